@@ -65,10 +65,10 @@ pub(crate) fn is_vat_on_top(receipt: &Receipt) -> bool {
     if receipt.tax.is_some() {
         return receipt.price_vat() == PriceVat::Added;
     }
-    let fits = |line: &ReceiptLine| {
+    let adds_vat = |line: &ReceiptLine| {
         let net = (line.amount - line.vat).to_decimal() + line.discount.to_decimal();
         (line.unit_price.to_decimal() * line.quantity.to_decimal() - net).abs() * Decimal::TWO < line.vat.to_decimal()
     };
     let mut taxed = receipt.lines.iter().filter(|line| !line.voided && line.vat.is_positive()).peekable();
-    taxed.peek().is_some() && taxed.all(fits)
+    taxed.peek().is_some() && taxed.all(adds_vat)
 }

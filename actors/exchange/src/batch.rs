@@ -24,9 +24,9 @@ const MEMORY_BYTES_MAX: usize = 4 << 20;
 pub struct ExportPeriod {
     pub from: NaiveDate,
     pub to: NaiveDate,
-    /// Empty: all.
+    /// An empty list means all stores.
     pub stores: Vec<String>,
-    /// Empty: all.
+    /// An empty list means all tills.
     pub tills: Vec<u32>,
 }
 
@@ -45,8 +45,13 @@ impl ExportPeriod {
 impl fmt::Display for ExportPeriod {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} – {}", self.from, self.to)?;
-        self.stores.iter().try_for_each(|store| write!(f, ", {store}"))?;
-        self.tills.iter().try_for_each(|till| write!(f, ", #{till}"))
+        for store in &self.stores {
+            write!(f, ", {store}")?;
+        }
+        for till in &self.tills {
+            write!(f, ", #{till}")?;
+        }
+        Ok(())
     }
 }
 
@@ -56,7 +61,7 @@ pub struct BatchItem {
     pub document: Document,
     /// The place of a cash movement among those of its shift, from 1; 0 for other documents.
     pub cash_number: u64,
-    /// What a return refers to, if this node has that sale.
+    /// The sale that a return refers to, if this node has it.
     pub sale: Option<Sale>,
 }
 
@@ -100,8 +105,9 @@ impl ExportBatch {
             let mut cash_number = 0;
             let mut sale = None;
             if let Document::CashMoved(cash) = &document {
-                let shift = movements.entry((cash.store.clone(), cash.till, cash.shift));
-                cash_number = *shift.and_modify(|count| *count += 1).or_insert(1);
+                let count = movements.entry((cash.store.clone(), cash.till, cash.shift)).or_insert(0);
+                *count += 1;
+                cash_number = *count;
             } else if let Document::ReceiptClosed(receipt) = &document {
                 sales.insert(receipt.uid, Sale::of(receipt));
                 sale = receipt.of.and_then(|uid| sales.get(&uid).cloned());
@@ -113,14 +119,16 @@ impl ExportBatch {
 
     pub(crate) fn in_memory(
         stream: &'static str,
-        mut items: impl Iterator<Item = anyhow::Result<BatchItem>>,
+        items: impl Iterator<Item = anyhow::Result<BatchItem>>,
     ) -> anyhow::Result<ExportBatch> {
         let mut builder = BatchBuilder::new(stream, SpooledTempFile::new(usize::MAX));
-        items.try_for_each(|item| builder.push(&item?))?;
+        for item in items {
+            builder.push(&item?)?;
+        }
         Ok(builder.finish())
     }
 
-    /// Unique, and fit for a file name. The labels of queued batches sort in the order of sending.
+    /// The label is unique and fit for a file name. Those of queued batches sort in the order of sending.
     pub fn label(&self) -> String {
         format!("{:08}-{:08x}", self.number, self.id.as_fields().0)
     }
@@ -133,11 +141,6 @@ impl ExportBatch {
 
     pub fn documents(&self) -> impl Iterator<Item = anyhow::Result<Document>> + Send + use<> {
         self.items().map(|item| Ok(item?.document))
-    }
-
-    /// Each document with its [`BatchItem::cash_number`].
-    pub fn numbered(&self) -> impl Iterator<Item = anyhow::Result<(u64, Document)>> + Send + use<> {
-        self.items().map(|item| item.map(|item| (item.cash_number, item.document)))
     }
 
     pub(crate) fn queued_as(self, partner: &str, number: i64) -> ExportBatch {
@@ -175,12 +178,14 @@ impl BatchBuilder {
         BatchBuilder::new(stream, SpooledTempFile::new_in(MEMORY_BYTES_MAX, folder))
     }
 
-    pub(crate) fn push(&mut self, BatchItem { document, cash_number, sale }: &BatchItem) -> anyhow::Result<()> {
+    pub(crate) fn push(&mut self, item: &BatchItem) -> anyhow::Result<()> {
+        let BatchItem { document, cash_number, sale } = item;
         let mut frame = Vec::new();
         for part in [to_body(&(document.type_id(), cash_number, sale)), document.to_body()] {
             frame.extend(u32::try_from(part.len())?.to_le_bytes());
             frame.extend(part);
         }
+
         self.file.write_all(&frame)?;
         self.hash.update(&frame);
         self.count += 1;
@@ -213,19 +218,24 @@ impl Read for FrameReader {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let mut file = self.file.lock().unwrap_or_else(PoisonError::into_inner);
         file.seek(SeekFrom::Start(self.position))?;
-        file.read(buffer).inspect(|count| self.position += *count as u64)
+        let count = file.read(buffer)?;
+        self.position += count as u64;
+        Ok(count)
     }
 }
 
 fn read_frame(input: &mut impl Read) -> anyhow::Result<BatchItem> {
-    let mut part = || {
-        let mut length = [0; 4];
-        let mut bytes = Vec::new();
-        input.read_exact(&mut length)?;
-        input.by_ref().take(u32::from_le_bytes(length).into()).read_to_end(&mut bytes).map(|_| bytes)
-    };
-    let (type_id, cash_number, sale) = from_body(&part()?)?;
-    Ok(BatchItem { document: Document::from_body(type_id, &part()?)?, cash_number, sale })
+    let (type_id, cash_number, sale) = from_body(&read_length_prefixed(input)?)?;
+    let document = Document::from_body(type_id, &read_length_prefixed(input)?)?;
+    Ok(BatchItem { document, cash_number, sale })
+}
+
+fn read_length_prefixed(input: &mut impl Read) -> io::Result<Vec<u8>> {
+    let mut length = [0; 4];
+    input.read_exact(&mut length)?;
+    let mut bytes = Vec::new();
+    input.by_ref().take(u32::from_le_bytes(length).into()).read_to_end(&mut bytes)?;
+    Ok(bytes)
 }
 
 fn time_of(document: &Document) -> DateTime<FixedOffset> {

@@ -106,41 +106,41 @@ struct FormatChoice {
 
 impl FormatChoice {
     async fn resolve(&self, opened: &OpenedNode) -> anyhow::Result<(PartnerSettings, Arc<dyn ExchangeFormat>)> {
-        let mut chosen = match &self.partner {
+        let mut settings = match &self.partner {
             Some(name) => opened.settings.0.get(name).cloned().with_context(|| {
                 format!("the settings have no [exchange.{name}]; check the name, and give the file with --config")
             })?,
             None => PartnerSettings { format: self.format.clone().unwrap_or_default(), ..PartnerSettings::default() },
         };
+
         for option in &self.options {
             let (key, text) =
                 option.split_once('=').with_context(|| format!("--option {option}: expected KEY=VALUE"))?;
             // "20" is a number or text, whichever the format takes.
-            set(&mut chosen.options, key, serde_json::from_str(text).unwrap_or_else(|_| text.into()));
-            let mut as_text = chosen.options.clone();
-            set(&mut as_text, key, text.into());
-            let is_valid = |options: &FormatOptions| formats::make(&chosen.format, options.clone()).is_ok();
-            if !is_valid(&chosen.options) && is_valid(&as_text) {
-                chosen.options = as_text;
+            set_option(&mut settings.options, key, serde_json::from_str(text).unwrap_or_else(|_| text.into()));
+            let mut as_text = settings.options.clone();
+            set_option(&mut as_text, key, text.into());
+            let is_valid = |options: &FormatOptions| formats::make(&settings.format, options.clone()).is_ok();
+            if !is_valid(&settings.options) && is_valid(&as_text) {
+                settings.options = as_text;
             }
         }
-        chosen.trade_in(read_business(&opened.database.reader).await?.currency())?;
-        let format = formats::make(&chosen.format, chosen.options.clone())?;
-        Ok((chosen, format))
+
+        settings.trade_in(read_business(&opened.database.reader).await?.currency())?;
+        let format = formats::make(&settings.format, settings.options.clone())?;
+        Ok((settings, format))
     }
 }
 
 /// Dots in `key` lead into tables.
-fn set(options: &mut FormatOptions, key: &str, value: Value) {
-    let (key, value) = match key.split_once('.') {
-        None => (key, value),
-        Some((table, rest)) => {
-            let mut inner = options.get(table).and_then(Value::as_object).cloned().unwrap_or_default();
-            set(&mut inner, rest, value);
-            (table, inner.into())
-        }
+fn set_option(options: &mut FormatOptions, key: &str, value: Value) {
+    let Some((table, rest)) = key.split_once('.') else {
+        options.insert(key.to_owned(), value);
+        return;
     };
-    options.insert(key.to_owned(), value);
+    let mut inner = options.get(table).and_then(Value::as_object).cloned().unwrap_or_default();
+    set_option(&mut inner, rest, value);
+    options.insert(table.to_owned(), inner.into());
 }
 
 #[derive(Args)]
@@ -162,13 +162,14 @@ struct PeriodChoice {
 impl PeriodChoice {
     /// Fails on a store that the ledger does not know: a typing error must not pass for a day without sales.
     async fn resolve(self, opened: &OpenedNode) -> anyhow::Result<ExportPeriod> {
-        let every = PartnerSettings { foreign: true, ..PartnerSettings::default() };
-        let known = crate::source::tills(&opened.database.reader, &every, None).await?;
+        let all_tills = PartnerSettings { foreign: true, ..PartnerSettings::default() };
+        let known = crate::source::tills(&opened.database.reader, &all_tills, None).await?;
         for store in &self.stores {
             anyhow::ensure!(known.iter().any(|till| till.store == *store), "no store \"{store}\" has sent documents");
         }
         let period =
             ExportPeriod { from: self.from, to: self.to.unwrap_or(self.from), stores: self.stores, tills: self.tills };
-        period.check().map(|()| period)
+        period.check()?;
+        Ok(period)
     }
 }

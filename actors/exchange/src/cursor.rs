@@ -21,7 +21,7 @@ pub(crate) struct ExportCursor {
     pub(crate) cash: BTreeSet<(i64, Uuid)>,
 }
 
-/// What identifies a document within its till.
+/// Identifies a document within its till.
 #[derive(Clone, Copy)]
 pub(crate) enum DocumentKey {
     Opening,

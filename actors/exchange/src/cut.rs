@@ -12,6 +12,7 @@ use sea_orm::{DatabaseTransaction, DbErr, EntityTrait, Set};
 
 use crate::batch::{BatchItem, ExportBatch};
 use crate::cursor::ExportCursor;
+use crate::format::ExchangeFormat;
 use crate::journal::{EntryKind, ExchangeEntry, ExchangeState};
 use crate::partner::{Partner, blocking};
 use crate::source::{ExportScan, TillSnapshot};
@@ -32,6 +33,23 @@ fn is_full(items: &[BatchItem]) -> bool {
         _ => 0,
     });
     items.len() >= DOCUMENTS_MAX || lines.sum::<usize>() >= LINES_MAX
+}
+
+struct PackedBatch {
+    batch: ExportBatch,
+    packed: Vec<u8>,
+}
+
+/// Makes one batch for each stream of the format, even if it stays empty.
+fn pack_by_stream(format: &dyn ExchangeFormat, mut items: Vec<BatchItem>) -> anyhow::Result<Vec<PackedBatch>> {
+    let mut batches = Vec::new();
+    for &stream in format.streams() {
+        let in_stream = items.extract_if(.., |item| format.stream(&item.document) == Some(stream));
+        let batch = ExportBatch::in_memory(stream, in_stream.map(Ok))?;
+        let packed = batch.pack()?;
+        batches.push(PackedBatch { batch, packed });
+    }
+    Ok(batches)
 }
 
 /// The place in the ledger that a cut has reached.
@@ -67,23 +85,17 @@ impl Partner {
         } else {
             return Ok(false);
         };
+
         let format = self.format.clone();
-        let batches = blocking(move || {
-            let batches = format.streams().iter().map(|&stream| {
-                let batch = ExportBatch::in_memory(
-                    stream,
-                    items.extract_if(.., |item| format.stream(&item.document) == Some(stream)).map(Ok),
-                )?;
-                Ok((batch.pack()?, batch))
-            });
-            batches.collect::<anyhow::Result<Vec<_>>>()
-        })
-        .await?;
+        let batches = blocking(move || pack_by_stream(&*format, items)).await?;
 
         let transaction = self.journal.begin().await?;
         let is_claimed = self.journal.claim_cut(&transaction, cuts).await?;
         ensure!(is_claimed, "another process is exporting to this partner; try again");
-        for (packed, batch) in batches.into_iter().filter(|(_, batch)| batch.count > 0) {
+        for PackedBatch { batch, packed } in batches {
+            if batch.count == 0 {
+                continue;
+            }
             let entry = |number| self.entry_of(EntryKind::Export, &batch.queued_as(&self.name, number));
             self.journal.append(&transaction, entry, Some(packed)).await?;
         }
@@ -107,17 +119,22 @@ impl Partner {
         let reader = &self.journal.database.reader;
         let mut cursors = Vec::new();
         let days = self.settings.since.unwrap_or(NaiveDate::MIN)..=LAST_DAY;
-        while let Some(till) = tills.front().filter(|_| cursors.len() < TILLS_MAX && !is_full(items)) {
+        while let Some(till) = tills.front()
+            && cursors.len() < TILLS_MAX
+            && !is_full(items)
+        {
             let key = (self.journal.partner.clone(), till.store.clone(), till.till);
             let mut cursor = match exchange_cursor::Entity::find_by_id(key).fetch_optional(reader).await? {
                 Some(row) => serde_json::from_str(&row.taken)?,
                 None if self.settings.since.is_some() => till.narrow(reader, &days).await?.1,
                 None => ExportCursor::default(),
             };
+
             let mut is_finished = false;
             while !is_finished && !is_full(items) {
                 is_finished = till.read_page(reader, &mut cursor, &days, items).await?;
             }
+
             cursors.push(exchange_cursor::ActiveModel {
                 partner: Set(self.journal.partner.clone()),
                 store: Set(till.store.clone()),
@@ -135,15 +152,16 @@ impl Partner {
     async fn read_again(&self, resend: &ExchangeEntry, items: &mut Vec<BatchItem>) -> anyhow::Result<CutPosition> {
         let reader = &self.journal.database.reader;
         let stored = self.journal.body(resend.number).await?.context("the period to resend is missing")?;
-        let mut walk: ExportScan = serde_json::from_slice(&stored)?;
-        let mut tills = walk.tills(reader, &self.settings).await?;
+        let mut scan: ExportScan = serde_json::from_slice(&stored)?;
+        let mut tills = scan.tills(reader, &self.settings).await?;
         while !tills.is_empty() && !is_full(items) {
-            walk.step(reader, &mut tills, items).await?;
+            scan.step(reader, &mut tills, items).await?;
         }
+
         items.retain(|item| self.format.stream(&item.document).is_some());
         let state = if tills.is_empty() { ExchangeState::Done } else { ExchangeState::Working };
         let added = i64::try_from(items.len())?;
-        let update = self.journal.resend_progress(resend.number, added, state, serde_json::to_vec(&walk)?);
+        let update = self.journal.resend_progress(resend.number, added, state, serde_json::to_vec(&scan)?);
         Ok(CutPosition::Resend(Box::new(update)))
     }
 }

@@ -29,6 +29,7 @@ impl Partner {
         let Some(to) = &self.settings.to else { return Ok(0) };
         let _turn = self.sending.lock().await;
         let mut delivered = 0;
+
         self.prepare(to).await?;
         loop {
             while let Some(entry) = self.journal.queue(EntryKind::Export).await?.into_iter().next() {
@@ -51,18 +52,21 @@ impl Partner {
     }
 
     async fn deliver(&self, to: &PartnerAddress, mut entry: ExchangeEntry) -> anyhow::Result<()> {
-        let batch = self.queued(&entry).await?;
+        let batch = self.queued_batch(&entry).await?;
         entry.attempts += 1;
         let answer = match to {
             PartnerAddress::Folder(to) => {
-                self.put(to, &batch, &mut entry).await.map(|()| format!("written to {}", to.display()))
+                self.put_in_folder(to, &batch, &mut entry).await.map(|()| format!("written to {}", to.display()))
             }
             PartnerAddress::Url(url) => {
                 self.in_time(self.format.deliver(self, url, &batch)).await.context(to.to_string())
             }
         };
         match &answer {
-            Ok(answer) => (entry.state, entry.answer) = (ExchangeState::Done, answer.clone()),
+            Ok(answer) => {
+                entry.state = ExchangeState::Done;
+                entry.answer = answer.clone();
+            }
             Err(error) => entry.answer = format!("{error:#}"),
         }
         self.journal.update(&entry).await?;
@@ -72,7 +76,7 @@ impl Partner {
 
     /// The journal says "working" only while a complete file is staged or was moved out of staging. After a crash an
     /// empty staging folder therefore proves delivery, even if the partner has removed the file (EX-2).
-    async fn put(&self, to: &Path, batch: &ExportBatch, entry: &mut ExchangeEntry) -> anyhow::Result<()> {
+    async fn put_in_folder(&self, to: &Path, batch: &ExportBatch, entry: &mut ExchangeEntry) -> anyhow::Result<()> {
         let id = entry.digest.clone();
         if entry.state == ExchangeState::Working && !self.on_disk(to, move |_, to| folder::is_staged(to, &id)).await? {
             entry.state = ExchangeState::Waiting;
@@ -107,6 +111,7 @@ impl Partner {
                 sent => return sent.map(drop),
             },
         };
+
         let _turn = self.sending.lock().await;
         self.prepare(address).await?;
         for batch in batches {
@@ -116,8 +121,8 @@ impl Partner {
                 folder::publish(to, format, &batch).and(folder::unstage(to, &batch.id.to_string()))
             })
             .await?;
-            self.pulled(ExchangeEntry { answer: period.map(ExportPeriod::to_string).unwrap_or_default(), ..entry })
-                .await?;
+            let answer = period.map(ExportPeriod::to_string).unwrap_or_default();
+            self.record_pull(ExchangeEntry { answer, ..entry }).await?;
         }
         Ok(())
     }
@@ -125,16 +130,16 @@ impl Partner {
     /// The documents of `period` in the partner's stores. Scheduled exports are not affected.
     pub async fn period(&self, period: &ExportPeriod, stream: &str) -> anyhow::Result<ExportBatch> {
         let batch = self.source().period(period, &[self.stream(stream)?], drop).await?.remove(0);
-        self.pulled(ExchangeEntry { name: period.to_string(), ..self.entry_of(EntryKind::Pull, &batch) }).await?;
+        self.record_pull(ExchangeEntry { name: period.to_string(), ..self.entry_of(EntryKind::Pull, &batch) }).await?;
         Ok(batch)
     }
 
-    async fn pulled(&self, entry: ExchangeEntry) -> anyhow::Result<()> {
+    async fn record_pull(&self, entry: ExchangeEntry) -> anyhow::Result<()> {
         let entry = self.journal.add(ExchangeEntry { state: ExchangeState::Done, attempts: 1, ..entry }, None).await?;
         self.journal.set(PartnerUpdate { last_sent_ms: Set(Some(entry.created_ms)), ..Default::default() }).await
     }
 
-    /// For a partner that pulls: the same batch until [`Partner::confirm`]; `None` if nothing is new.
+    /// A partner that pulls gets the same batch until [`Partner::confirm`], and `None` if nothing is new.
     pub async fn next_batch(&self, stream: &str) -> anyhow::Result<Option<ExportBatch>> {
         ensure!(self.settings.to.is_none(), "new documents are sent to the partner's `to`, and cannot also be pulled");
         let _turn = self.sending.lock().await;
@@ -142,14 +147,10 @@ impl Partner {
         loop {
             let queue = self.journal.queue(EntryKind::Export).await?;
             if let Some(entry) = queue.iter().find(|entry| entry.tag == stream) {
-                let batch = self.queued(entry).await?;
-                self.journal
-                    .update(&ExchangeEntry {
-                        state: ExchangeState::Working,
-                        attempts: entry.attempts + 1,
-                        ..entry.clone()
-                    })
-                    .await?;
+                let batch = self.queued_batch(entry).await?;
+                let attempts = entry.attempts + 1;
+                let handed_out = ExchangeEntry { state: ExchangeState::Working, attempts, ..entry.clone() };
+                self.journal.update(&handed_out).await?;
                 return Ok(Some(batch));
             }
             ensure!((queue.len() as u64) < WAITING_MAX, "{WAITING_MAX} batches of other documents must be taken first");
@@ -164,9 +165,8 @@ impl Partner {
         let first = self.journal.queue(EntryKind::Export).await?.into_iter().find(|entry| entry.tag == stream);
         let handed_out = first.filter(|entry| entry.state == ExchangeState::Working && self.settings.to.is_none());
         let Some(entry) = handed_out else { return Ok(false) };
-        self.journal
-            .update(&ExchangeEntry { state: ExchangeState::Done, answer: "confirmed".to_owned(), ..entry })
-            .await
+        let confirmed = ExchangeEntry { state: ExchangeState::Done, answer: "confirmed".to_owned(), ..entry };
+        self.journal.update(&confirmed).await
     }
 
     /// The batch of a journal entry; `None` if it is no export or its documents were pruned.
@@ -177,7 +177,7 @@ impl Partner {
         blocking(move || ExportBatch::unpack(stream, number, entry.digest.parse()?, &packed).map(Some)).await
     }
 
-    async fn queued(&self, entry: &ExchangeEntry) -> anyhow::Result<ExportBatch> {
+    async fn queued_batch(&self, entry: &ExchangeEntry) -> anyhow::Result<ExportBatch> {
         self.batch(entry.number).await?.with_context(|| format!("batch {} has no documents", entry.number))
     }
 

@@ -11,7 +11,7 @@ use crate::format::ExchangeFormat;
 /// Processed files that stay in `done/`.
 const ARCHIVED_MAX: usize = 100;
 const FILES_MAX: usize = 100_000;
-const SPOOL_KEPT: Duration = Duration::from_secs(86_400);
+const SPOOL_RETENTION: Duration = Duration::from_secs(86_400);
 const STAGED_FILE: &str = ".part";
 
 #[derive(Debug, thiserror::Error)]
@@ -41,8 +41,11 @@ pub(crate) fn list(folder: &Path) -> io::Result<Vec<(FileStamp, PathBuf)>> {
             continue;
         }
         // A file may vanish between the listing and this.
-        files
-            .extend(entry.metadata().ok().filter(Metadata::is_file).map(|found| (FileStamp::of(&found), entry.path())));
+        if let Ok(metadata) = entry.metadata()
+            && metadata.is_file()
+        {
+            files.push((FileStamp::of(&metadata), entry.path()));
+        }
         if files.len() > FILES_MAX {
             return Err(io::Error::other(format!("the folder has more than {FILES_MAX} files")));
         }
@@ -59,13 +62,15 @@ pub(crate) fn oldest_first(files: &mut [(FileStamp, PathBuf)]) {
 pub fn archive(file: &Path) -> io::Result<()> {
     let done = file.with_file_name("done");
     fs::create_dir_all(&done)?;
-    let mut kept = list(&done)?;
-    oldest_first(&mut kept);
-    kept.iter().rev().skip(ARCHIVED_MAX - 1).try_for_each(|(_, old)| fs::remove_file(old))?;
+    let mut archived = list(&done)?;
+    oldest_first(&mut archived);
+    for (_, old) in archived.iter().rev().skip(ARCHIVED_MAX - 1) {
+        fs::remove_file(old)?;
+    }
     fs::rename(file, done.join(file.file_name().unwrap_or_default()))
 }
 
-/// Inside `to`, so that the move out of it is atomic.
+/// The staging folder is inside `to`, so that the move out of it is atomic.
 fn staging(to: &Path, id: &str) -> PathBuf {
     to.join(format!(".{id}.tmp"))
 }
@@ -77,7 +82,8 @@ pub(crate) fn stage(to: &Path, id: &str, mut content: File) -> anyhow::Result<()
     let mut file = File::create(staging.join(STAGED_FILE))?;
     io::copy(&mut content, &mut file)?;
     file.sync_all()?;
-    Ok(sync(&staging).and_then(|()| sync(to))?)
+    sync(&staging)?;
+    Ok(sync(to)?)
 }
 
 /// Fails while `to` is away: then nobody can tell.
@@ -124,9 +130,13 @@ fn sync(folder: &Path) -> io::Result<()> {
 pub(crate) fn sweep(spool: &Path) -> anyhow::Result<()> {
     for entry in fs::read_dir(spool)? {
         let entry = entry?;
-        let found = entry.metadata()?;
-        if found.modified()?.elapsed().is_ok_and(|age| age > SPOOL_KEPT) {
-            if found.is_dir() { fs::remove_dir_all(entry.path()) } else { fs::remove_file(entry.path()) }?;
+        let metadata = entry.metadata()?;
+        if metadata.modified()?.elapsed().is_ok_and(|age| age > SPOOL_RETENTION) {
+            if metadata.is_dir() {
+                fs::remove_dir_all(entry.path())?;
+            } else {
+                fs::remove_file(entry.path())?;
+            }
         }
     }
     Ok(())

@@ -52,7 +52,11 @@ pub(crate) fn receipt(uid: ReceiptId, store: StoreId, at: DateTime<FixedOffset>,
 
 /// Gives `receipt` its tenders and change, and returns what was paid. A payment below zero is change if it is cash,
 /// and otherwise must reverse an earlier one.
-pub(crate) fn pay(receipt: &mut Receipt, payments: Vec<ReceiptTender>, is_negated: bool) -> anyhow::Result<Money> {
+pub(crate) fn add_payments(
+    receipt: &mut Receipt,
+    payments: Vec<ReceiptTender>,
+    is_negated: bool,
+) -> anyhow::Result<Money> {
     for payment in payments {
         let amount = if is_negated { -payment.amount } else { payment.amount };
         if !amount.is_negative() {
@@ -69,45 +73,47 @@ pub(crate) fn pay(receipt: &mut Receipt, payments: Vec<ReceiptTender>, is_negate
     Ok(receipt.tenders.iter().map(|tender| tender.amount).sum::<Money>() - receipt.change)
 }
 
-/// With the total, the discount and the VAT that its lines make.
-pub(crate) fn totalled(receipt: Receipt) -> Receipt {
+/// Sets the total, the discount and the VAT from the receipt's lines.
+pub(crate) fn with_totals(receipt: Receipt) -> Receipt {
     let mut vat = BTreeMap::<VatRate, Money>::new();
-    live(&receipt).for_each(|line| *vat.entry(line.vat_rate).or_default() += line.vat);
+    for line in live_lines(&receipt) {
+        *vat.entry(line.vat_rate).or_default() += line.vat;
+    }
     Receipt {
-        total: sum(&receipt, |line| line.amount),
-        discount: sum(&receipt, |line| line.discount),
+        total: sum_lines(&receipt, |line| line.amount),
+        discount: sum_lines(&receipt, |line| line.discount),
         vat: vat.into_iter().map(|(rate, amount)| VatSum { rate, amount }).collect(),
         ..receipt
     }
 }
 
-pub(crate) fn live(receipt: &Receipt) -> impl Iterator<Item = &ReceiptLine> {
+pub(crate) fn live_lines(receipt: &Receipt) -> impl Iterator<Item = &ReceiptLine> {
     receipt.lines.iter().filter(|line| !line.voided)
 }
 
-pub(crate) fn sum(receipt: &Receipt, of: impl Fn(&ReceiptLine) -> Money) -> Money {
-    live(receipt).map(of).sum()
+pub(crate) fn sum_lines(receipt: &Receipt, amount_of: impl Fn(&ReceiptLine) -> Money) -> Money {
+    live_lines(receipt).map(amount_of).sum()
 }
 
 /// Each line that is not voided, with its share of `total`.
-pub(crate) fn shares(receipt: &mut Receipt, total: Money) -> impl Iterator<Item = (&mut ReceiptLine, Money)> {
-    let weights: Vec<_> = live(receipt).map(|line| line.amount).collect();
+pub(crate) fn line_shares(receipt: &mut Receipt, total: Money) -> impl Iterator<Item = (&mut ReceiptLine, Money)> {
+    let weights: Vec<_> = live_lines(receipt).map(|line| line.amount).collect();
     receipt.lines.iter_mut().filter(|line| !line.voided).zip(spread(total, &weights))
 }
 
 /// Spreads a discount over the lines; one below zero raises them. Their VAT stays as stated.
-pub(crate) fn take_off(receipt: &mut Receipt, total: Money, by: OffBy) -> anyhow::Result<()> {
-    ensure!(total <= sum(receipt, |line| line.amount), "its discount of {total} is more than its lines make");
-    ensure!(total.is_zero() || live(receipt).next().is_some(), "it adds {} but has no lines", -total);
-    for (line, amount) in shares(receipt, total).filter(|(_, amount)| !amount.is_zero()) {
+pub(crate) fn spread_discount(receipt: &mut Receipt, total: Money, by: OffBy) -> anyhow::Result<()> {
+    ensure!(total <= sum_lines(receipt, |line| line.amount), "its discount of {total} is more than its lines make");
+    ensure!(total.is_zero() || live_lines(receipt).next().is_some(), "it adds {} but has no lines", -total);
+    for (line, amount) in line_shares(receipt, total).filter(|(_, amount)| !amount.is_zero()) {
         line.amount -= amount;
         line.discount += amount;
-        add_off(&mut line.off, Deduction { by, amount });
+        add_deduction(&mut line.off, Deduction { by, amount });
     }
     Ok(())
 }
 
-pub(crate) fn add_off(parts: &mut Vec<Deduction>, more: Deduction) {
+pub(crate) fn add_deduction(parts: &mut Vec<Deduction>, more: Deduction) {
     match parts.binary_search_by_key(&more.by, |part| part.by) {
         Ok(index) => parts[index].amount += more.amount,
         Err(index) => parts.insert(index, more),

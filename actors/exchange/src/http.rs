@@ -10,10 +10,10 @@ use tokio::io::AsyncWriteExt;
 use crate::batch::ExportBatch;
 use crate::journal::one_line;
 use crate::partner::Partner;
-use crate::settings::PartnerAddress;
+use crate::settings::{PartnerAddress, PartnerSettings};
 
 const ANSWER_BYTES_MAX: usize = 1 << 20;
-/// For a whole download or upload. The partner's timeout limits each pause in it.
+/// This limits a whole download or upload. The partner's timeout limits each pause in it.
 pub(crate) const TRANSFER_TIMEOUT: Duration = Duration::from_secs(3_600);
 
 #[derive(Clone, Debug)]
@@ -58,6 +58,7 @@ pub async fn fetch(partner: &Partner, url: &str) -> anyhow::Result<()> {
         return Ok(());
     }
     ensure!(response.status() == StatusCode::OK, "HTTP {}", response.status());
+
     let mut file = tokio::fs::File::from_std(partner.temp_file()?);
     let mut bytes = 0;
     let download = async {
@@ -71,6 +72,7 @@ pub async fn fetch(partner: &Partner, url: &str) -> anyhow::Result<()> {
     };
     tokio::time::timeout(TRANSFER_TIMEOUT, download).await.context("the download takes more than an hour")??;
     drop(response);
+
     let file = file.into_std().await;
     let mut inbox = partner.inbox.lock().await;
     let digest = Some(partner.digest(&file).await?);
@@ -101,12 +103,16 @@ async fn call(
     body: Vec<u8>,
 ) -> anyhow::Result<Response> {
     let settings = &partner.settings;
-    let basic = settings.remote_user.as_ref().map(|user| {
-        let pair = format!("{user}:{}", settings.remote_password.as_deref().unwrap_or_default());
-        format!("Basic {}", BASE64.encode(pair.as_bytes()))
-    });
-    let credentials = basic.or_else(|| settings.remote_token.as_ref().map(|token| format!("Bearer {token}")));
+    let credentials = authorization(settings);
     let headers: Vec<_> =
         credentials.iter().map(|value| ("authorization", value.as_str())).chain(headers.iter().copied()).collect();
     program::http::call(method, &parse(url)?, &headers, body, settings.ca_file.clone()).await
+}
+
+fn authorization(settings: &PartnerSettings) -> Option<String> {
+    if let Some(user) = &settings.remote_user {
+        let pair = format!("{user}:{}", settings.remote_password.as_deref().unwrap_or_default());
+        return Some(format!("Basic {}", BASE64.encode(pair.as_bytes())));
+    }
+    settings.remote_token.as_ref().map(|token| format!("Bearer {token}"))
 }

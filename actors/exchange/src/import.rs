@@ -3,7 +3,7 @@
 use std::fs::File;
 use std::io::{Read, Seek};
 use std::sync::atomic::{AtomicI64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use anyhow::{Context, bail, ensure};
@@ -19,7 +19,7 @@ use crate::journal::{ExchangeEntry, ExchangeState, one_line};
 use crate::partner::{Partner, blocking};
 use crate::settings::PartnerSettings;
 
-const WARNINGS_KEPT: usize = 1_000;
+const WARNINGS_MAX: usize = 1_000;
 /// A running import stores its progress, which also tells it from one whose process died.
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(2);
 
@@ -33,15 +33,15 @@ impl Partner {
 
     /// Like [`Partner::import`], in the background. While the queue is full it waits, up to the timeout.
     pub async fn submit(&self, name: &str, key: &str, file: File) -> anyhow::Result<()> {
-        let place = self.in_time(async { Ok(self.submitted.clone().acquire_owned().await?) }).await;
-        let place = place.context("too many imports are waiting")?;
+        let permit = self.in_time(async { Ok(self.submitted.clone().acquire_owned().await?) }).await;
+        let permit = permit.context("too many imports are waiting")?;
         let (entry, stamp) = self.register(name, key, &file).await?;
         let partner = self.clone();
         actix_web::rt::spawn(async move {
             if let Err(error) = partner.complete(entry, file, stamp).await {
                 tracing::warn!(partner = partner.name, error = format!("{error:#}"), "import failed");
             }
-            drop(place);
+            drop(permit);
         });
         Ok(())
     }
@@ -78,13 +78,16 @@ impl Partner {
         let digest = self.digest(file).await?;
         let last = self.journal.last_import().await?.filter(|last| {
             matches!(last.state, ExchangeState::Failed | ExchangeState::Repeated)
-                && (&last.name, &last.tag, &last.digest) == (&name, &tag, &digest)
+                && last.name == name
+                && last.tag == tag
+                && last.digest == digest
         });
         let entry =
             ExchangeEntry { state: ExchangeState::Working, name, tag, digest, attempts: 1, ..ExchangeEntry::default() };
         let Some(ExchangeEntry { number, created_ms, attempts, .. }) = last else {
             return Ok((self.journal.add(entry, None).await?, stamp));
         };
+
         // Retries share one entry, so that they do not flood the journal.
         let entry =
             ExchangeEntry { number, created_ms, updated_ms: self.clock.now_ms(), attempts: attempts + 1, ..entry };
@@ -96,14 +99,16 @@ impl Partner {
         let format = self.format.clone();
         let settings = self.settings.clone();
         let now = self.clock.now().naive_local();
-        let reading =
+        let import =
             FileImport { format, settings, file, stamp, now, clock: self.clock.clone(), records: Arc::default() };
-        let heartbeat = self.heartbeat(entry.number, reading.records.clone());
+        let heartbeat = self.heartbeat(entry.number, import.records.clone());
+
         let work = async {
             let _turn = self.importing.lock().await;
-            let applied = self.apply(&mut entry, reading).await;
+            let applied = self.apply(&mut entry, import).await;
             if let Err(error) = &applied {
-                (entry.state, entry.answer) = (ExchangeState::Failed, format!("{error:#}"));
+                entry.state = ExchangeState::Failed;
+                entry.answer = format!("{error:#}");
             }
             self.journal.update(&entry).await?;
             applied.map(|()| entry)
@@ -114,37 +119,44 @@ impl Partner {
         }
     }
 
-    async fn apply(&self, entry: &mut ExchangeEntry, reading: FileImport) -> anyhow::Result<()> {
+    async fn apply(&self, entry: &mut ExchangeEntry, import: FileImport) -> anyhow::Result<()> {
         if let Some(first) = self.original(entry).await? {
-            (entry.state, entry.count) = (ExchangeState::Repeated, first.count);
-            (entry.oddities, entry.oddity_count) = (first.oddities, first.oddity_count);
+            entry.state = ExchangeState::Repeated;
+            entry.count = first.count;
+            entry.oddities = first.oddities;
+            entry.oddity_count = first.oddity_count;
             entry.answer = match first.state {
                 ExchangeState::Done => format!("already imported as entry {} ({})", first.number, first.answer),
                 _ => first.answer,
             };
             return Ok(());
         }
+
         let oddities = Arc::new(ImportWarnings::default());
         let incoming = port::IncomingFile {
             name: format!("{}: {}", self.name, entry.name),
-            source: reading.into_source(),
+            source: import.into_source(),
             preview: false,
             default_vat: self.settings.default_vat,
             observer: oddities.clone(),
         };
-        let taken = self.intake.take(incoming).await;
-        (entry.oddities, entry.oddity_count) = oddities.0.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        match taken {
+        let result = self.intake.take(incoming).await;
+        let warnings = oddities.lock().clone();
+        entry.oddities = warnings.first;
+        entry.oddity_count = warnings.count;
+
+        match result {
             Ok(outcome) => {
-                (entry.state, entry.count, entry.answer) =
-                    (ExchangeState::Done, outcome.records.try_into()?, outcome.to_string());
+                entry.count = outcome.records.try_into()?;
+                entry.state = ExchangeState::Done;
+                entry.answer = outcome.to_string();
             }
-            Err(IntakeError::Refused(why)) => {
+            Err(IntakeError::Refused(warning)) => {
                 entry.state = ExchangeState::Failed;
-                entry.answer = one_line(&if why.line == 0 { why.reason } else { why.to_string() });
+                entry.answer = one_line(&if warning.line == 0 { warning.reason } else { warning.to_string() });
                 tracing::warn!(partner = self.name, file = entry.name, reason = entry.answer, "file refused");
             }
-            Err(IntakeError::Unavailable(why)) => bail!("{} cannot be imported now: {why}", entry.name),
+            Err(IntakeError::Unavailable(reason)) => bail!("{} cannot be imported now: {reason}", entry.name),
         }
         Ok(())
     }
@@ -196,7 +208,7 @@ impl FileImport {
         let mut file = self.file.try_clone()?;
         ensure!(self.stamp.bytes <= settings.file_bytes_max(), "the file is larger than {} MB", settings.file_mb_max);
         file.rewind()?;
-        self.format.read(file, &mut ForwardingSink { sink, reading: self })?;
+        self.format.read(file, &mut ForwardingSink { sink, import: self })?;
         ensure!(FileStamp::of(&self.file.metadata()?) == self.stamp, "the file changed while it was read");
         Ok(())
     }
@@ -205,14 +217,14 @@ impl FileImport {
 /// Passes records on to the port, except receipts of stores that are not the partner's.
 struct ForwardingSink<'a> {
     sink: &'a mut dyn port::RecordSink,
-    reading: &'a FileImport,
+    import: &'a FileImport,
 }
 
 impl FormatSink for ForwardingSink<'_> {
     fn record(&mut self, line: u64, record: ImportRecord) -> anyhow::Result<()> {
-        self.reading.records.fetch_add(1, Ordering::Relaxed);
+        self.import.records.fetch_add(1, Ordering::Relaxed);
         match record {
-            ImportRecord::Receipt(foreign) if !self.reading.settings.has_store(foreign.receipt.store.as_str()) => {
+            ImportRecord::Receipt(foreign) if !self.import.settings.has_store(foreign.receipt.store.as_str()) => {
                 self.oddity(line, format!("receipt skipped: {} is not a store of this partner", foreign.receipt.store));
             }
             record => self.sink.record(line, record),
@@ -225,24 +237,36 @@ impl FormatSink for ForwardingSink<'_> {
     }
 
     fn now(&self) -> NaiveDateTime {
-        self.reading.now
+        self.import.now
     }
 
     fn clock(&self) -> Clock {
-        self.reading.clock.clone()
+        self.import.clock.clone()
     }
 }
 
 /// The first oddities of a file, and the number of all.
+#[derive(Clone, Default)]
+struct WarningList {
+    first: Vec<(u64, String)>,
+    count: i64,
+}
+
 #[derive(Default)]
-struct ImportWarnings(Mutex<(Vec<(u64, String)>, i64)>);
+struct ImportWarnings(Mutex<WarningList>);
+
+impl ImportWarnings {
+    fn lock(&self) -> MutexGuard<'_, WarningList> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
 
 impl ImportObserver for ImportWarnings {
     fn oddity(&self, warning: ImportWarning) {
-        let (kept, count) = &mut *self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        *count += 1;
-        if kept.len() < WARNINGS_KEPT {
-            kept.push((warning.line, one_line(&warning.reason)));
+        let mut warnings = self.lock();
+        warnings.count += 1;
+        if warnings.first.len() < WARNINGS_MAX {
+            warnings.first.push((warning.line, one_line(&warning.reason)));
         }
     }
 }

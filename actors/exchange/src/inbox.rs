@@ -14,7 +14,7 @@ use crate::journal::{ExchangeEntry, ExchangeState, one_line};
 use crate::partner::Partner;
 use crate::settings::PartnerAddress;
 
-/// What earlier looks have found.
+/// Remembers what earlier polls have found.
 #[derive(Default)]
 pub(crate) struct Inbox {
     files: HashMap<PathBuf, SeenFile>,
@@ -25,14 +25,26 @@ pub(crate) struct Inbox {
 struct SeenFile {
     stamp: FileStamp,
     since: Instant,
-    /// Refused, or an export of ours. It is left alone until it changes.
+    /// The file was refused, or is an export of ours. It is left alone until it changes.
     is_skipped: bool,
 }
 
 impl Inbox {
     pub(crate) fn retry_refused(&mut self) {
         self.fetched = None;
-        self.files.values_mut().for_each(|seen| seen.is_skipped = false);
+        for seen in self.files.values_mut() {
+            seen.is_skipped = false;
+        }
+    }
+
+    /// Forgets the files that are gone. A new or changed one counts as first seen `now`.
+    fn refresh(&mut self, files: &[(FileStamp, PathBuf)], now: Instant) {
+        let mut before = std::mem::take(&mut self.files);
+        for (stamp, path) in files {
+            let unchanged = before.remove(path).filter(|seen| seen.stamp == *stamp);
+            let seen = unchanged.unwrap_or(SeenFile { stamp: *stamp, since: now, is_skipped: false });
+            self.files.insert(path.clone(), seen);
+        }
     }
 }
 
@@ -50,26 +62,22 @@ impl Partner {
         let mut inbox = self.inbox.lock().await;
         let is_unused = self.journal.head().await?.last_received_ms.is_none();
         let files = self.on_disk(from, move |format, from| list(format, from, is_unused)).await?;
-        let mut before = std::mem::take(&mut inbox.files);
+
         let now = Instant::now();
-        for (stamp, path) in &files {
-            let same = before.remove(path).filter(|seen| seen.stamp == *stamp);
-            inbox.files.insert(path.clone(), same.unwrap_or(SeenFile { stamp: *stamp, since: now, is_skipped: false }));
-        }
+        inbox.refresh(&files, now);
+
         let settle = Duration::from_millis(self.settings.settle_ms);
         let mut answered = Ok(());
         for (stamp, path) in files {
-            let ready = inbox.files.get_mut(&path).filter(|seen| !seen.is_skipped && now - seen.since >= settle);
-            let Some(seen) = ready else { continue };
+            let Some(seen) = inbox.files.get_mut(&path) else { continue };
+            if seen.is_skipped || now - seen.since < settle {
+                continue;
+            }
             let name = one_line(&path.file_name().unwrap_or_default().to_string_lossy());
             let task = self.on_disk(&path, move |format, path| Ok(inspect(format, path, stamp))).await?;
             let is_taken = match task {
                 Ok(None) => continue,
-                Ok(Some((IncomingKind::Data, file))) => {
-                    let own = self.journal.last_outgoing(&name).await?;
-                    let is_own = own.is_some() && self.settings.to == self.settings.from;
-                    !is_own && self.import(&name, None, file).await?.state != ExchangeState::Failed
-                }
+                Ok(Some((IncomingKind::Data, file))) => self.import_unless_own(&name, file).await?,
                 Ok(Some((request, _))) => {
                     let period = if let IncomingKind::Resend(period) = &request { Some(period) } else { None };
                     match self.fulfil_request(period).await {
@@ -84,30 +92,42 @@ impl Partner {
                     }
                 }
                 Err(error) => {
-                    let answer = format!("{error:#}");
-                    let entry = ExchangeEntry {
-                        state: ExchangeState::Failed,
-                        name,
-                        attempts: 1,
-                        answer,
-                        ..ExchangeEntry::default()
-                    };
-                    self.journal.add(entry, None).await?;
+                    self.record_refusal(name, &error).await?;
                     false
                 }
             };
             seen.is_skipped = !is_taken;
             if is_taken {
-                // A file that was replaced meanwhile is a new one.
-                let acknowledge = move |format: &dyn ExchangeFormat, path: &Path| match is_unchanged(path, stamp) {
-                    true => Ok(format.acknowledge(path)?),
-                    false => Ok(()),
-                };
-                self.on_disk(&path, acknowledge).await?;
+                self.on_disk(&path, move |format, path| acknowledge(format, path, stamp)).await?;
             }
         }
         answered
     }
+
+    /// Returns whether the file was accepted. A folder that serves both directions also holds our own exports.
+    async fn import_unless_own(&self, name: &str, file: File) -> anyhow::Result<bool> {
+        let export = self.journal.last_outgoing(name).await?;
+        if export.is_some() && self.settings.to == self.settings.from {
+            return Ok(false);
+        }
+        Ok(self.import(name, None, file).await?.state != ExchangeState::Failed)
+    }
+
+    async fn record_refusal(&self, name: String, error: &anyhow::Error) -> anyhow::Result<()> {
+        let answer = format!("{error:#}");
+        let entry =
+            ExchangeEntry { state: ExchangeState::Failed, name, attempts: 1, answer, ..ExchangeEntry::default() };
+        self.journal.add(entry, None).await?;
+        Ok(())
+    }
+}
+
+fn acknowledge(format: &dyn ExchangeFormat, path: &Path, stamp: FileStamp) -> anyhow::Result<()> {
+    // A file that was replaced meanwhile is a new one.
+    if is_unchanged(path, stamp) {
+        format.acknowledge(path)?;
+    }
+    Ok(())
 }
 
 fn list(format: &dyn ExchangeFormat, from: &Path, may_create: bool) -> anyhow::Result<Vec<(FileStamp, PathBuf)>> {
@@ -132,7 +152,7 @@ fn inspect(format: &dyn ExchangeFormat, path: &Path, stamp: FileStamp) -> anyhow
     let incoming = if is_unchanged(path, stamp) { format.incoming(path)? } else { IncomingKind::Ignored };
     match &incoming {
         IncomingKind::Ignored => return Ok(None),
-        // Created, but not written yet.
+        // The file was created, but is not written yet.
         IncomingKind::Data if stamp.bytes == 0 => return Ok(None),
         IncomingKind::Resend(period) => period.check()?,
         IncomingKind::Data | IncomingKind::SendNew => {}

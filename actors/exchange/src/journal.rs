@@ -62,7 +62,7 @@ pub(crate) struct PartnerRow {
     pub(crate) send_error: Option<String>,
     pub(crate) receive_error: Option<String>,
     retry_ms: Option<i64>,
-    /// By the machine's clock, which a demo does not move.
+    /// This time is by the machine's clock, which a demo does not move.
     alive_ms: Option<i64>,
 }
 
@@ -119,7 +119,10 @@ impl ExchangeJournal {
         // A refused file is no error of the connection, but the tills lack its prices.
         let refused = self.last_import().await?.filter(|last| last.state == ExchangeState::Failed);
         let receive_error = receive_error.or(refused.map(|last| format!("{}: {}", last.name, last.answer)));
-        let error = send_error.into_iter().chain(receive_error).reduce(|first, second| format!("{first}; {second}"));
+        let error = match (send_error, receive_error) {
+            (Some(send), Some(receive)) => Some(format!("{send}; {receive}")),
+            (send, receive) => send.or(receive),
+        };
         let is_running = alive_ms.is_some_and(|at_ms| Clock::system().now_ms() - at_ms < STOPPED_AFTER_MS);
         Ok(PartnerStatus {
             is_running,
@@ -170,11 +173,13 @@ impl ExchangeJournal {
             .col_expr(exchange_partner::Column::LastNumber, Expr::value(number))
             .execute(transaction)
             .await?;
+
         let now_ms = self.clock.now_ms();
         let entry = ExchangeEntry { number, created_ms: now_ms, updated_ms: now_ms, ..make(number) };
         if entry.kind == EntryKind::Import {
             trail::write(transaction, &TrailAction::new("exchange", "imported", &entry.name).by(&self.partner)).await?;
         }
+
         let row = exchange_entry::ActiveModel {
             partner: Set(self.partner.clone()),
             number: Set(number),
@@ -193,6 +198,7 @@ impl ExchangeJournal {
             body: Set(body),
         };
         exchange_entry::Entity::insert(row).execute(transaction).await?;
+
         if number % PRUNE_EVERY_ENTRIES == 0 {
             self.prune(transaction, number).await?;
         }
@@ -210,6 +216,7 @@ impl ExchangeJournal {
             .filter(finished_up_to(last_number - ENTRIES_KEPT))
             .execute(transaction)
             .await?;
+
         let stripped = exchange_entry::ActiveModel {
             body: Set(None),
             oddities: Set(NO_ODDITIES.to_owned()),
@@ -248,6 +255,7 @@ impl ExchangeJournal {
         let may_change = Condition::any().add(Column::Kind.eq(EntryKind::Import)).add(Expr::cust(OPEN));
         let is_changed =
             self.update_entry(entry.number).set(outcome).filter(may_change).execute(&transaction).await? > 0;
+
         if is_changed && entry.state == ExchangeState::Done {
             let column = if entry.kind == EntryKind::Import {
                 exchange_partner::Column::LastReceivedMs
@@ -318,7 +326,7 @@ impl ExchangeJournal {
 
     /// Queue `period`, unless it is queued already.
     pub(crate) async fn resend(&self, period: &ExportPeriod, by: &str) -> anyhow::Result<()> {
-        let walk = ExportScan::new(period)?;
+        let scan = ExportScan::new(period)?;
         let name = period.to_string();
         let queued = self.queue(EntryKind::Resend).await?;
         ensure!((queued.len() as u64) < WAITING_MAX, "{WAITING_MAX} periods are already waiting to be sent");
@@ -329,7 +337,7 @@ impl ExchangeJournal {
                 answer: format!("ordered by {by}"),
                 ..ExchangeEntry::default()
             };
-            self.add(entry, Some(serde_json::to_vec(&walk)?)).await?;
+            self.add(entry, Some(serde_json::to_vec(&scan)?)).await?;
         }
         Ok(())
     }

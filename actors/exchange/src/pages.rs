@@ -105,29 +105,32 @@ fn entry_address(path: &str, partner: &Partner, entry: &ExchangeEntry) -> String
 
 fn section(table: Table, live: Option<&'static str>) -> Section {
     let mut section = Section::new(&table.caption);
-    (section.table, section.live) = (Some(table), live);
+    section.table = Some(table);
+    section.live = live;
     section
 }
 
-fn render_live(page: &ExchangePage, title: &str, from: &str, sheet: &PageLayout) -> HttpResult {
-    sheet.respond(&PageFrame { live: Some(from), ..page.site.frame(title, PATH, &page.principal) })
+fn render_live(page: &ExchangePage, title: &str, from: &str, layout: &PageLayout) -> HttpResult {
+    layout.respond(&PageFrame { live: Some(from), ..page.site.frame(title, PATH, &page.principal) })
 }
 
 async fn overview(page: ExchangePage) -> HttpResult {
     let partners = tables::partners(&page.l10n, page.partners()).await.map_err(HttpError::internal)?;
-    let sheet = PageLayout { sections: vec![section(partners, Some("partners"))], ..PageLayout::default() };
-    render_live(&page, &page.tr("exchange-title"), LIVE, &sheet)
+    let layout = PageLayout { sections: vec![section(partners, Some("partners"))], ..PageLayout::default() };
+    render_live(&page, &page.tr("exchange-title"), LIVE, &layout)
 }
 
 /// The stream ends when the database fails, and the page then says that it is out of date.
-async fn live(page: ExchangePage, chosen: Query<PartnerQuery>) -> HttpResult {
-    let one = if chosen.partner.is_empty() { None } else { Some(chosen.partner(&page)?.clone()) };
+async fn live(page: ExchangePage, query: Query<PartnerQuery>) -> HttpResult {
+    let selected = if query.partner.is_empty() { None } else { Some(query.partner(&page)?.clone()) };
     let l10n = page.l10n;
     let all = page.partners().to_vec();
-    let (sender, receiver) = watch::channel(fragments(&l10n, &all, one.as_ref()).await.map_err(HttpError::internal)?);
+    let (sender, receiver) =
+        watch::channel(fragments(&l10n, &all, selected.as_ref()).await.map_err(HttpError::internal)?);
     actix_web::rt::spawn(async move {
         while tokio::time::timeout(REFRESH_INTERVAL, sender.closed()).await.is_err()
-            && let Ok(Ok(fresh)) = tokio::time::timeout(REFRESH_TIMEOUT, fragments(&l10n, &all, one.as_ref())).await
+            && let Ok(Ok(fresh)) =
+                tokio::time::timeout(REFRESH_TIMEOUT, fragments(&l10n, &all, selected.as_ref())).await
         {
             sender.send_replace(fresh);
         }
@@ -135,28 +138,30 @@ async fn live(page: ExchangePage, chosen: Query<PartnerQuery>) -> HttpResult {
     page.stream(receiver, |_, fragments| fragments.clone())
 }
 
-async fn fragments(l10n: &Localizer, all: &[Partner], one: Option<&Partner>) -> anyhow::Result<Vec<Fragment>> {
-    let partners = tables::partners(l10n, one.map_or(all, std::slice::from_ref)).await?;
+async fn fragments(l10n: &Localizer, all: &[Partner], selected: Option<&Partner>) -> anyhow::Result<Vec<Fragment>> {
+    let partners = tables::partners(l10n, selected.map_or(all, std::slice::from_ref)).await?;
     let mut fragments = vec![Fragment { name: "partners", html: partners.to_string() }];
-    if let Some(partner) = one {
+    if let Some(partner) = selected {
         let entries = partner.journal(None, ENTRIES_MAX as u64).await?;
         fragments.push(Fragment { name: "journal", html: tables::journal(l10n, partner, &entries).to_string() });
     }
     Ok(fragments)
 }
 
-async fn journal(page: ExchangePage, chosen: Query<PartnerQuery>) -> HttpResult {
-    render_journal(&page, &chosen, Flash::done(page.l10n.find(&format!("exchange-done-{}", chosen.done)))).await
+async fn journal(page: ExchangePage, query: Query<PartnerQuery>) -> HttpResult {
+    render_journal(&page, &query, Flash::done(page.l10n.find(&format!("exchange-done-{}", query.done)))).await
 }
 
-async fn render_journal(page: &ExchangePage, chosen: &PartnerQuery, flash: Flash) -> HttpResult {
+async fn render_journal(page: &ExchangePage, query: &PartnerQuery, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
-    let partner = chosen.partner(page)?;
+    let partner = query.partner(page)?;
     let here = address(JOURNAL, partner);
+
     let table = tables::partners(l10n, std::slice::from_ref(partner)).await.map_err(HttpError::internal)?;
     let mut state = section(table, Some("partners"));
     state.title = l10n.tr("exchange-state");
     state.facts = tables::settings(l10n, partner);
+
     let mut actions = Section::new(l10n.tr("exchange-actions"));
     actions.forms = vec![
         Form::post("", &here, vec![button("run", l10n.tr("exchange-run"))]),
@@ -165,19 +170,18 @@ async fn render_journal(page: &ExchangePage, chosen: &PartnerQuery, flash: Flash
             .fields(period_fields(page)),
     ];
 
-    let entries = partner.journal(chosen.before, ENTRIES_MAX as u64).await.map_err(HttpError::internal)?;
-    let mut list = section(tables::journal(l10n, partner, &entries), chosen.before.is_none().then_some("journal"));
-    list.links.extend(chosen.before.map(|_| (l10n.tr("journal-newest"), here.clone())));
+    let entries = partner.journal(query.before, ENTRIES_MAX as u64).await.map_err(HttpError::internal)?;
+    let mut list = section(tables::journal(l10n, partner, &entries), query.before.is_none().then_some("journal"));
+    if query.before.is_some() {
+        list.links.push((l10n.tr("journal-newest"), here.clone()));
+    }
     if let Some(last) = entries.get(ENTRIES_MAX - 1) {
         list.links.push((l10n.tr("journal-older"), format!("{here}&before={}", last.number)));
     }
+
     let title = l10n.tr_with("partner-title", [("partner", partner.name.as_str().into())]);
-    render_live(
-        page,
-        &title,
-        &address(LIVE, partner),
-        &PageLayout { flash, sections: vec![state, actions, list], ..PageLayout::default() },
-    )
+    let layout = PageLayout { flash, sections: vec![state, actions, list], ..PageLayout::default() };
+    render_live(page, &title, &address(LIVE, partner), &layout)
 }
 
 fn period_fields(page: &ExchangePage) -> Vec<Field> {
@@ -204,42 +208,52 @@ fn period(page: &ExchangePage, form_data: &FormData) -> Result<ExportPeriod, Htt
     Ok(ExportPeriod { stores: store.into_iter().collect(), ..ExportPeriod::days(from, to) })
 }
 
-async fn act(page: ExchangePage, chosen: Query<PartnerQuery>, FormBody(form_data): FormBody<FormData>) -> HttpResult {
-    let partner = chosen.partner(&page)?;
+async fn act(page: ExchangePage, query: Query<PartnerQuery>, FormBody(form_data): FormBody<FormData>) -> HttpResult {
+    let partner = query.partner(&page)?;
     let action = forms::text(&form_data, forms::ACTION);
-    let done = async {
-        let done = match action {
-            "run" => partner.run_now().await,
-            "resend" => partner.resend(&period(&page, &form_data)?, &page.principal.name).await,
-            "skip" => partner.skip(chosen.number, &page.principal.name).await,
-            _ => return Err(HttpError::no_such_page()),
-        };
-        let refused = |error| page.l10n.tr_with("exchange-refused", [("reason", format!("{error:#}").into())]);
-        done.map_err(|error| HttpError::against_rules(refused(error)))
-    };
-    match done.await {
+    match perform(&page, partner, action, query.number, &form_data).await {
         Ok(()) => Ok(redirect(&format!("{}&done={action}", address(JOURNAL, partner)))),
-        Err(refusal) => render_journal(&page, &chosen, Flash::refused(refusal, form_data.clone())).await,
+        Err(refusal) => render_journal(&page, &query, Flash::refused(refusal, form_data.clone())).await,
     }
 }
 
-async fn entry(page: ExchangePage, chosen: Query<PartnerQuery>) -> HttpResult {
+async fn perform(
+    page: &ExchangePage,
+    partner: &Partner,
+    action: &str,
+    entry_number: i64,
+    form_data: &FormData,
+) -> Result<(), HttpError> {
+    let result = match action {
+        "run" => partner.run_now().await,
+        "resend" => partner.resend(&period(page, form_data)?, &page.principal.name).await,
+        "skip" => partner.skip(entry_number, &page.principal.name).await,
+        _ => return Err(HttpError::no_such_page()),
+    };
+    result.map_err(|error| {
+        let message = page.l10n.tr_with("exchange-refused", [("reason", format!("{error:#}").into())]);
+        HttpError::against_rules(message)
+    })
+}
+
+async fn entry(page: ExchangePage, query: Query<PartnerQuery>) -> HttpResult {
     let l10n = &page.l10n;
-    let partner = chosen.partner(&page)?;
-    let entry = chosen.entry(&page).await?;
+    let partner = query.partner(&page)?;
+    let entry = query.entry(&page).await?;
+
     let mut about = Section::new(l10n.tr(&format!("entry-kind-{}", entry.kind)));
     about.facts = tables::entry(l10n, partner, &entry);
     if partner.batch(entry.number).await.map_err(HttpError::internal)?.is_some() {
         about.links.push((l10n.tr("entry-download"), entry_address(FILE, partner, &entry)));
     }
     about.links.push((l10n.tr("journal-title"), address(JOURNAL, partner)));
-    if matches!(
-        (entry.kind, entry.state),
-        (EntryKind::Export | EntryKind::Resend, ExchangeState::Waiting | ExchangeState::Working)
-    ) {
+    let is_outgoing = matches!(entry.kind, EntryKind::Export | EntryKind::Resend);
+    let is_unfinished = matches!(entry.state, ExchangeState::Waiting | ExchangeState::Working);
+    if is_outgoing && is_unfinished {
         let skip = button("skip", l10n.tr("entry-skip")).asks(l10n.tr("entry-skip-question"));
         about.forms.push(Form::post("", entry_address(JOURNAL, partner, &entry), vec![skip]));
     }
+
     let mut sections = vec![about];
     if matches!(entry.kind, EntryKind::Import) {
         let mut oddities = section(tables::oddities(l10n, &entry), None);
@@ -249,13 +263,14 @@ async fn entry(page: ExchangePage, chosen: Query<PartnerQuery>) -> HttpResult {
         }
         sections.push(oddities);
     }
+
     let title = [("partner", partner.name.as_str().into()), ("number", entry.number.to_string().into())];
     page.render_sheet(&l10n.tr_with("entry-title", title), PATH, &PageLayout { sections, ..PageLayout::default() })
 }
 
-async fn file(page: ExchangePage, chosen: Query<PartnerQuery>) -> HttpResult {
-    let partner = chosen.partner(&page)?;
-    let batch = partner.batch(chosen.number).await.map_err(HttpError::internal)?;
+async fn file(page: ExchangePage, query: Query<PartnerQuery>) -> HttpResult {
+    let partner = query.partner(&page)?;
+    let batch = partner.batch(query.number).await.map_err(HttpError::internal)?;
     let batch = batch.ok_or_else(|| HttpError::not_found(page.tr("entry-no-file")))?;
     let file = partner.render(&batch).await.map_err(HttpError::internal)?;
     Ok(HttpResponse::Ok()

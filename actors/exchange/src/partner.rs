@@ -40,10 +40,11 @@ impl Exchange {
         clock: &Clock,
         intake: &Arc<dyn FileIntake>,
     ) -> anyhow::Result<Exchange> {
-        let partners = settings.0.iter().map(|(name, settings)| {
+        let mut partners = Vec::with_capacity(settings.0.len());
+        for (name, settings) in &settings.0 {
             let spool = folder.join("exchange-spool").join(name);
             std::fs::create_dir_all(&spool).with_context(|| format!("cannot create {}", spool.display()))?;
-            anyhow::Ok(Partner(Arc::new(PartnerInner {
+            partners.push(Partner(Arc::new(PartnerInner {
                 name: name.clone(),
                 settings: settings.clone(),
                 format: formats::make(&settings.format, settings.options.clone())?,
@@ -56,12 +57,12 @@ impl Exchange {
                 inbox: Mutex::default(),
                 submitted: Arc::new(Semaphore::new(SUBMITTED_MAX)),
                 folders: Arc::new(Semaphore::new(1)),
-            })))
-        });
-        Ok(Exchange { clock: clock.clone(), throttle: Arc::default(), partners: partners.collect::<Result<_, _>>()? })
+            })));
+        }
+        Ok(Exchange { clock: clock.clone(), throttle: Arc::default(), partners: partners.into() })
     }
 
-    /// Sorted by name.
+    /// The partners are sorted by name.
     pub fn partners(&self) -> &[Partner] {
         &self.partners
     }
@@ -110,7 +111,7 @@ impl Partner {
         tempfile::tempfile_in(&self.spool)
     }
 
-    /// `batch` in the partner's format, ready to be read.
+    /// Writes `batch` in the partner's format to a file that is ready to be read.
     pub async fn render(&self, batch: &ExportBatch) -> anyhow::Result<File> {
         let partner = self.clone();
         let batch = batch.clone();

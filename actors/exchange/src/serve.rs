@@ -26,47 +26,72 @@ const DAY_MS: i64 = 86_400_000;
 /// The partner of this format whose Basic credentials or session the request has, or that lists its address. Otherwise
 /// 401, or 429 after several wrong attempts.
 pub fn caller(request: &HttpRequest, format: &str) -> Result<Partner, Error> {
-    let unknown = || {
-        let challenge = (WWW_AUTHENTICATE, "Basic realm=\"exchange\", charset=\"UTF-8\"");
-        refusal(HttpResponse::Unauthorized().insert_header(challenge), "wrong or missing user name and password")
-    };
-    let credentials = basic(request);
+    let credentials = basic_credentials(request);
     let cookie = request.cookie(COOKIE);
-    if let Some(partner) = by_address(request, format).filter(|_| credentials.is_none()) {
+    if credentials.is_none()
+        && let Some(partner) = by_address(request, format)
+    {
         return Ok(partner.clone());
     }
+
     // Clients first ask without credentials, which is no guess.
-    let exchange = request.app_data::<Data<Exchange>>().filter(|_| credentials.is_some() || cookie.is_some());
-    let exchange = exchange.ok_or_else(unknown)?;
-    let named = exchange.partners().iter().filter(|partner| partner.settings.format == format).find_map(|partner| {
-        let (user, password) = partner.settings.user.as_ref().zip(partner.settings.password.as_ref())?;
-        let is_right = match &credentials {
-            Some(pair) => is_same(pair.strip_prefix(format!("{user}:").as_bytes())?, password),
-            None => {
-                let given = cookie.as_ref()?.value().strip_prefix(&format!("{}.", partner.name))?;
-                [0, 1].iter().any(|days_ago| is_same(given.as_bytes(), &signature(partner, *days_ago)))
-            }
-        };
-        Some((partner, is_right))
-    });
+    if credentials.is_none() && cookie.is_none() {
+        return Err(unauthorized());
+    }
+    let exchange = request.app_data::<Data<Exchange>>().ok_or_else(unauthorized)?;
+    let session = cookie.as_ref().map(|cookie| cookie.value());
+    let mut partners = exchange.partners().iter().filter(|partner| partner.settings.format == format);
+    let attempt = partners.find_map(|partner| check_secret(partner, credentials.as_deref(), session));
+
     let address = web::client::address(request);
-    let key = format!("{address} {}", named.map_or("", |(partner, _)| &partner.name));
+    let key = format!("{address} {}", attempt.as_ref().map_or("", |attempt| &attempt.partner.name));
     if let Err(wait) = exchange.throttle.attempt(&[&key]) {
         let retry = (RETRY_AFTER, wait.seconds);
         return Err(refusal(HttpResponse::TooManyRequests().insert_header(retry), "too many wrong passwords"));
     }
-    let Some((partner, true)) = named else {
+    let Some(SignInAttempt { partner, is_correct: true }) = attempt else {
         tracing::warn!(address, format, "wrong credentials of a partner");
-        return Err(unknown());
+        return Err(unauthorized());
     };
     exchange.throttle.forgive(&[&key]);
     Ok(partner.clone())
 }
 
+struct SignInAttempt<'a> {
+    partner: &'a Partner,
+    is_correct: bool,
+}
+
+/// Returns `None` if the request does not name this partner. A session counts only without credentials.
+fn check_secret<'a>(
+    partner: &'a Partner,
+    credentials: Option<&[u8]>,
+    session: Option<&str>,
+) -> Option<SignInAttempt<'a>> {
+    let user = partner.settings.user.as_ref()?;
+    let password = partner.settings.password.as_ref()?;
+    let is_correct = match credentials {
+        Some(pair) => is_same(pair.strip_prefix(format!("{user}:").as_bytes())?, password),
+        None => {
+            let presented = session?.strip_prefix(&format!("{}.", partner.name))?;
+            [0, 1].iter().any(|days_ago| is_same(presented.as_bytes(), &signature(partner, *days_ago)))
+        }
+    };
+    Some(SignInAttempt { partner, is_correct })
+}
+
+fn unauthorized() -> Error {
+    let challenge = (WWW_AUTHENTICATE, "Basic realm=\"exchange\", charset=\"UTF-8\"");
+    refusal(HttpResponse::Unauthorized().insert_header(challenge), "wrong or missing user name and password")
+}
+
 /// Only the socket's address counts, since anyone can write `X-Forwarded-For`. A call with an `Origin` comes from a web
 /// page that is open on the partner's computer, not from the partner.
 fn by_address<'a>(request: &'a HttpRequest, format: &str) -> Option<&'a Partner> {
-    let peer = request.peer_addr().filter(|_| !request.headers().contains_key(ORIGIN))?.ip().to_canonical();
+    if request.headers().contains_key(ORIGIN) {
+        return None;
+    }
+    let peer = request.peer_addr()?.ip().to_canonical();
     request.app_data::<Data<Exchange>>()?.partners().iter().find(|partner| {
         let settings = &partner.settings;
         settings.format == format && settings.allow_from.iter().any(|listed| listed.to_canonical() == peer)
@@ -84,14 +109,17 @@ fn signature(partner: &Partner, days_ago: i64) -> String {
     HEXLOWER.encode(hmac::sign(&key, text.as_bytes()).as_ref())
 }
 
-fn basic(request: &HttpRequest) -> Option<Vec<u8>> {
+fn basic_credentials(request: &HttpRequest) -> Option<Vec<u8>> {
     let (scheme, encoded) = request.headers().get(AUTHORIZATION)?.to_str().ok()?.split_once(' ')?;
-    BASE64.decode(encoded.trim().as_bytes()).ok().filter(|_| scheme.eq_ignore_ascii_case("basic"))
+    if !scheme.eq_ignore_ascii_case("basic") {
+        return None;
+    }
+    BASE64.decode(encoded.trim().as_bytes()).ok()
 }
 
 /// Compares hashes, so that the time taken says nothing about the secret.
-fn is_same(given: &[u8], secret: &str) -> bool {
-    Sha256::digest(given) == Sha256::digest(secret)
+fn is_same(presented: &[u8], secret: &str) -> bool {
+    Sha256::digest(presented) == Sha256::digest(secret)
 }
 
 fn refusal(response: &mut HttpResponseBuilder, text: &'static str) -> Error {
@@ -105,6 +133,7 @@ pub async fn receive(partner: &Partner, mut payload: Payload, file: &mut File) -
     let deadline = Instant::now() + TRANSFER_TIMEOUT;
     let before = file.seek(SeekFrom::End(0))?;
     let mut out = tokio::fs::File::from_std(file.try_clone()?);
+
     let copy = async {
         let mut bytes = 0;
         loop {
@@ -120,6 +149,7 @@ pub async fn receive(partner: &Partner, mut payload: Payload, file: &mut File) -
         out.flush().await?;
         Ok(bytes)
     };
+
     let received = copy.await;
     if received.is_err() {
         out.set_len(before).await?;

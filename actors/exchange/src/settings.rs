@@ -33,7 +33,8 @@ impl ExchangeSettings {
             exchange: ExchangeSettings,
         }
         let Some(file) = file else { return Ok(ExchangeSettings::default()) };
-        Ok(program::settings::read::<Node>(file, env_prefix, &[])?.0.exchange)
+        let (node, _) = program::settings::read::<Node>(file, env_prefix, &[])?;
+        Ok(node.exchange)
     }
 }
 
@@ -81,28 +82,28 @@ pub struct PartnerSettings {
     pub options: FormatOptions,
     pub from: Option<PartnerAddress>,
     pub to: Option<PartnerAddress>,
-    /// Between exports; 0: only on request.
+    /// The pause between exports. With 0 they happen only on request.
     pub every_s: u64,
     /// Local times of the daily exports, instead of `every_s`.
     pub at: Vec<NaiveTime>,
-    /// Between looks at `from`; by default 1 for a folder and 60 otherwise.
+    /// The pause between polls of `from`; by default 1 for a folder and 60 otherwise.
     pub poll_s: Option<u64>,
     /// How long a file must stay unchanged before it is read.
     pub settle_ms: u64,
-    /// Empty: all.
+    /// An empty list means all stores.
     pub stores: Vec<String>,
     /// The first business day of scheduled exports.
     pub since: Option<NaiveDate>,
     /// Also export the receipts that were imported from other systems.
     pub foreign: bool,
-    /// For new items that come without a rate.
+    /// New items that come without a rate get this one.
     pub default_vat: Option<VatRate>,
-    /// With which the partner calls us.
+    /// The partner calls us with this user and `password`.
     pub user: Option<String>,
     pub password: Option<String>,
     /// The addresses from which the partner calls us without credentials. Empty: none.
     pub allow_from: Vec<IpAddr>,
-    /// With which we call the partner.
+    /// We call the partner with this user and `remote_password`, or else with `remote_token`.
     pub remote_user: Option<String>,
     pub remote_password: Option<String>,
     pub remote_token: Option<String>,
@@ -143,9 +144,10 @@ impl Default for PartnerSettings {
 impl PartnerSettings {
     /// Makes the business's currency that of the partner's files. Fails if the options name another one.
     pub fn trade_in(&mut self, currency: Option<&Currency>) -> anyhow::Result<()> {
-        let Some(Currency { code, .. }) = currency.filter(|_| formats::has_currency(&self.format)) else {
+        let Some(Currency { code, .. }) = currency else { return Ok(()) };
+        if !formats::has_currency(&self.format) {
             return Ok(());
-        };
+        }
         let named = self.options.entry("currency").or_insert_with(|| code.as_str().into());
         let is_ours = named.as_str().is_some_and(|named| named.eq_ignore_ascii_case(code));
         ensure!(is_ours, "the option currency is {named}, but this business trades in {code}: remove the option");
@@ -161,11 +163,8 @@ impl PartnerSettings {
     }
 
     pub(crate) fn poll(&self) -> Duration {
-        Duration::from_secs(self.poll_s.unwrap_or(if matches!(self.from, Some(PartnerAddress::Url(_))) {
-            60
-        } else {
-            1
-        }))
+        let default_s = if matches!(self.from, Some(PartnerAddress::Url(_))) { 60 } else { 1 };
+        Duration::from_secs(self.poll_s.unwrap_or(default_s))
     }
 
     pub(crate) fn has_store(&self, store: &str) -> bool {
@@ -188,26 +187,21 @@ impl PartnerSettings {
         ensure!(!self.format.is_empty(), "`format` is missing, expected one of {}", formats::names().join(", "));
         let schemes = formats::make(&self.format, self.options.clone())?.schemes();
         for address in self.from.iter().chain(&self.to) {
-            match address {
-                PartnerAddress::Folder(folder) => {
-                    ensure!(folder != Path::new(""), "`from` and `to` cannot be empty");
-                    // These would be created as local folders, where no partner looks.
-                    let first = folder.iter().next().unwrap_or_default().to_string_lossy();
-                    ensure!(
-                        !first.starts_with('~') && !first.contains([':', '\\']),
-                        "`from` and `to` take the path of a mounted folder, without ~, or an address that begins with {}",
-                        schemes.join(" or ")
-                    );
-                }
-                PartnerAddress::Url(url) => {
-                    let is_known = schemes.iter().any(|scheme| url.starts_with(scheme));
-                    ensure!(is_known, "the address {address} must begin with {}", schemes.join(" or "));
-                    if url.starts_with("http") {
-                        crate::http::parse(url)?;
-                    }
-                }
-            }
+            address.check(schemes)?;
         }
+        self.check_access()?;
+
+        ensure!(self.every_s <= INTERVAL_S_MAX, "`every_s` must be at most {INTERVAL_S_MAX}");
+        ensure!((1..=INTERVAL_S_MAX).contains(&self.poll().as_secs()), "`poll_s` must be 1 to {INTERVAL_S_MAX}");
+        ensure!((1..=3_600).contains(&self.timeout_s), "`timeout_s` must be 1 to 3600");
+        ensure!(self.file_mb_max > 0, "`file_mb_max` must be above 0");
+        for store in &self.stores {
+            StoreId::new(store)?;
+        }
+        Ok(())
+    }
+
+    fn check_access(&self) -> anyhow::Result<()> {
         if self.allow_from.is_empty() {
             ensure!(self.from.is_some() || self.to.is_some() || self.user.is_some(), "set `from`, `to` or `user`");
         } else {
@@ -222,11 +216,7 @@ impl PartnerSettings {
             self.remote_user.is_none() || self.remote_token.is_none(),
             "set `remote_user` or `remote_token`, not both"
         );
-        ensure!(self.every_s <= INTERVAL_S_MAX, "`every_s` must be at most {INTERVAL_S_MAX}");
-        ensure!((1..=INTERVAL_S_MAX).contains(&self.poll().as_secs()), "`poll_s` must be 1 to {INTERVAL_S_MAX}");
-        ensure!((1..=3_600).contains(&self.timeout_s), "`timeout_s` must be 1 to 3600");
-        ensure!(self.file_mb_max > 0, "`file_mb_max` must be above 0");
-        Ok(self.stores.iter().try_for_each(|store| StoreId::new(store).map(drop))?)
+        Ok(())
     }
 }
 
@@ -236,6 +226,31 @@ impl PartnerSettings {
 pub enum PartnerAddress {
     Folder(PathBuf),
     Url(String),
+}
+
+impl PartnerAddress {
+    fn check(&self, schemes: &[&str]) -> anyhow::Result<()> {
+        match self {
+            PartnerAddress::Folder(folder) => {
+                ensure!(folder != Path::new(""), "`from` and `to` cannot be empty");
+                // These would be created as local folders, where no partner looks.
+                let first = folder.iter().next().unwrap_or_default().to_string_lossy();
+                ensure!(
+                    !first.starts_with('~') && !first.contains([':', '\\']),
+                    "`from` and `to` take the path of a mounted folder, without ~, or an address that begins with {}",
+                    schemes.join(" or ")
+                );
+            }
+            PartnerAddress::Url(url) => {
+                let is_known = schemes.iter().any(|scheme| url.starts_with(scheme));
+                ensure!(is_known, "the address {self} must begin with {}", schemes.join(" or "));
+                if url.starts_with("http") {
+                    crate::http::parse(url)?;
+                }
+            }
+        }
+        Ok(())
+    }
 }
 
 impl From<String> for PartnerAddress {

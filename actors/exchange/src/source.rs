@@ -116,18 +116,21 @@ impl TillSnapshot {
     ) -> anyhow::Result<bool> {
         let queues = rows::load(reader, self, cursor).await;
         let mut queues = queues.with_context(|| format!("cannot read till {} of store {}", self.till, self.store))?;
+
         let mut last_shift = 0;
         // When a full page runs out, the next document in order may be one that was not loaded.
         while !queues.iter().any(|queue| queue.has_more && queue.rows.is_empty()) {
-            let heads = queues.iter_mut().filter_map(|queue| Some((queue.rows.front()?.order(), queue)));
-            let next = heads.min_by_key(|(order, _)| *order).and_then(|(_, queue)| queue.rows.pop_front());
-            let Some(row) = next else { break };
+            let Some(row) = rows::pop_earliest(&mut queues) else { break };
             cursor.take(row.shift, row.key);
             last_shift = row.shift;
-            let Some(document) = row.document.filter(|_| days.contains(&row.day)) else { continue };
+            let Some(document) = row.document else { continue };
+            if !days.contains(&row.day) {
+                continue;
+            }
             let cash_number = if matches!(row.key, DocumentKey::Cash(_)) { cursor.cash_count(row.shift) } else { 0 };
             items.push(BatchItem { sale: rows::sale(reader, &document).await?, document, cash_number });
         }
+
         if self.parked == 0 {
             cursor.forget_cash_before(last_shift.min(self.shift));
         }
@@ -155,13 +158,13 @@ impl ExportScan {
         settings: &PartnerSettings,
     ) -> anyhow::Result<VecDeque<TillSnapshot>> {
         let period = &self.period;
-        let mut left = tills(reader, settings, None).await?;
-        left.retain(|till| {
+        let mut remaining = tills(reader, settings, None).await?;
+        remaining.retain(|till| {
             (period.stores.is_empty() || period.stores.contains(&till.store))
                 && (period.tills.is_empty() || period.tills.iter().any(|number| i64::from(*number) == till.till))
                 && self.position.as_ref().is_none_or(|(current, _)| current.key() <= till.key())
         });
-        Ok(left)
+        Ok(remaining)
     }
 
     /// Append a page of the first of `tills`, and remove that till after its last page.
@@ -185,7 +188,7 @@ impl ExportScan {
     }
 }
 
-/// What an export on demand reads from.
+/// An export on demand reads from this.
 pub(crate) struct ExportSource<'a> {
     pub(crate) reader: &'a DatabaseConnection,
     pub(crate) settings: &'a PartnerSettings,
@@ -194,7 +197,7 @@ pub(crate) struct ExportSource<'a> {
 }
 
 impl ExportSource<'_> {
-    /// One batch for each of `streams`. `progress` hears the number of documents of each page.
+    /// Makes one batch for each of `streams`. `progress` gets the number of documents of each page.
     pub(crate) async fn period(
         &self,
         period: &ExportPeriod,
@@ -202,11 +205,11 @@ impl ExportSource<'_> {
         progress: impl Fn(u64),
     ) -> anyhow::Result<Vec<ExportBatch>> {
         let mut builders: Vec<_> = streams.iter().map(|stream| BatchBuilder::spooled(stream, self.spool)).collect();
-        let mut walk = ExportScan::new(period)?;
-        let mut tills = walk.tills(self.reader, self.settings).await?;
+        let mut scan = ExportScan::new(period)?;
+        let mut tills = scan.tills(self.reader, self.settings).await?;
         let mut items = Vec::new();
         while !tills.is_empty() {
-            walk.step(self.reader, &mut tills, &mut items).await?;
+            scan.step(self.reader, &mut tills, &mut items).await?;
             progress(items.len() as u64);
             for item in items.drain(..) {
                 let stream = self.format.stream(&item.document);

@@ -15,7 +15,7 @@ use db::database::begin_deferred;
 use db::{Executor, QueryExt};
 use futures_util::future::LocalBoxFuture;
 use messages::v1::document::Document;
-use sea_orm::{ConnectOptions, DatabaseConnection, DbErr};
+use sea_orm::{ConnectOptions, DatabaseConnection, DbBackend, DbErr};
 
 use crate::batch::ExportBatch;
 use crate::format::{ExchangeFormat, FormatDefinition, FormatOptions, FormatSink};
@@ -71,11 +71,11 @@ impl ExchangeFormat for Transit {
         url: &'a str,
         batch: &'a ExportBatch,
     ) -> LocalBoxFuture<'a, anyhow::Result<String>> {
-        Box::pin(connected(partner, url, async move |database| deliver(partner, database, batch).await))
+        Box::pin(with_connection(partner, url, async move |database| deliver(partner, database, batch).await))
     }
 
     fn fetch<'a>(&'a self, partner: &'a Partner, url: &'a str) -> LocalBoxFuture<'a, anyhow::Result<()>> {
-        Box::pin(connected(partner, url, async move |database| packages::fetch(partner, database).await))
+        Box::pin(with_connection(partner, url, async move |database| packages::fetch(partner, database).await))
     }
 
     fn schemes(&self) -> &'static [&'static str] {
@@ -84,7 +84,7 @@ impl ExchangeFormat for Transit {
 }
 
 /// Connect, create the tables if they are missing, work, and disconnect.
-async fn connected<T>(
+async fn with_connection<T>(
     partner: &Partner,
     url: &str,
     work: impl AsyncFnOnce(&DatabaseConnection) -> anyhow::Result<T>,
@@ -97,12 +97,14 @@ async fn connected<T>(
         .sqlx_logging(false)
         .map_sqlx_sqlite_opts(|sqlite| sqlite.create_if_missing(true))
         .map_sqlx_postgres_opts(move |postgres| postgres.options([("statement_timeout", &timeout_ms)]));
+
     let database = in_time(partner, db::database::connect(options))
         .await
         // The driver may quote the address, with its password.
         .map_err(|error| {
             anyhow::anyhow!("cannot open the transit database: {}", error.to_string().replace(url, "…"))
         })?;
+
     in_time(partner, schema::create(&database)).await?;
     let done = work(&database).await?;
     in_time(partner, database.close()).await?;
@@ -112,13 +114,13 @@ async fn connected<T>(
 async fn in_time<T>(partner: &Partner, step: impl Future<Output = Result<T, DbErr>>) -> anyhow::Result<T> {
     let timeout = partner.settings.timeout();
     let answer = tokio::time::timeout(timeout, step).await.ok();
-    // As a text, because each cause of a `DbErr` repeats its message.
+    // The error becomes a text, because each cause of a `DbErr` repeats its message.
     answer
         .with_context(|| format!("no answer from the database in {} s", timeout.as_secs()))?
         .map_err(anyhow::Error::msg)
 }
 
-/// One transaction. The row in `out_batches` stops a repeat even if the partner has deleted what the batch brought.
+/// Runs in one transaction. The row in `out_batches` stops a repeat even if the partner has deleted the batch's rows.
 async fn deliver(partner: &Partner, database: &DatabaseConnection, batch: &ExportBatch) -> anyhow::Result<String> {
     let transaction = in_time(partner, begin_deferred(database)).await?;
     let id = [vec![batch.id.to_string()]];
@@ -126,11 +128,12 @@ async fn deliver(partner: &Partner, database: &DatabaseConnection, batch: &Expor
         in_time(partner, transaction.rollback()).await?;
         return Ok("already delivered".to_owned());
     }
+
     let mut counts = Vec::new();
     for table in ExportTable::ALL {
         let name = format!("out_{}", table.name());
         let columns = table.columns();
-        let mut documents = batch.numbered().peekable();
+        let mut documents = batch.items().peekable();
         let mut rows = Vec::new();
         let mut count = 0;
         while let Some(document) = documents.next() {
@@ -154,15 +157,19 @@ async fn insert(
 ) -> Result<u64, DbErr> {
     let mut count = 0;
     for rows in rows.chunks(ROWS_PER_INSERT) {
-        let names: Vec<&str> = columns.iter().map(|(name, _)| *name).collect();
-        let types = columns.iter().map(|(_, kind)| schema::type_name(database.backend(), *kind)).cycle();
-        let cells: Vec<_> =
-            (1..=rows.len() * columns.len()).zip(types).map(|(at, kind)| format!("CAST(${at} AS {kind})")).collect();
-        let tuples: Vec<_> = cells.chunks(columns.len()).map(|row| format!("({})", row.join(", "))).collect();
-        let sql =
-            format!("INSERT INTO {table} ({}) VALUES {} ON CONFLICT DO NOTHING", names.join(", "), tuples.join(", "));
+        let sql = insert_statement(database.backend(), table, columns, rows.len());
         let values = rows.iter().flatten().map(|cell| (!cell.is_empty()).then(|| cell.clone()).into());
         count += db::sql(sql, values).execute(database).await?;
     }
     Ok(count)
+}
+
+/// Every value is bound as text and cast to the type of its column.
+fn insert_statement(backend: DbBackend, table: &str, columns: &[(&str, ColumnType)], row_count: usize) -> String {
+    let names: Vec<&str> = columns.iter().map(|(name, _)| *name).collect();
+    let types = columns.iter().map(|(_, kind)| schema::type_name(backend, *kind)).cycle();
+    let parameters = 1..=row_count * columns.len();
+    let cells: Vec<_> = parameters.zip(types).map(|(number, kind)| format!("CAST(${number} AS {kind})")).collect();
+    let tuples: Vec<_> = cells.chunks(columns.len()).map(|row| format!("({})", row.join(", "))).collect();
+    format!("INSERT INTO {table} ({}) VALUES {} ON CONFLICT DO NOTHING", names.join(", "), tuples.join(", "))
 }

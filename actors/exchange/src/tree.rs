@@ -26,7 +26,7 @@ use crate::settings::ExchangeSettings;
 use crate::{folder, pages};
 
 /// How often the partner's row is read. Orders come from commands and other processes, which share only the database
-/// with the actor; a look costs one row by its key.
+/// with the actor; a poll costs one row by its key.
 const TICK: Duration = Duration::from_millis(500);
 const RETRY_MAX: Duration = Duration::from_secs(300);
 const LEASE_LIFETIME: Duration = Duration::from_secs(15);
@@ -78,28 +78,8 @@ impl Actor for PartnerWorker {
     type State = WorkerState;
 
     async fn started(&mut self, scope: &Scope<PartnerWorker>) -> Result<(), StartError> {
-        let worker = self.clone();
-        let partner = self.partner.clone();
-        scope.spawn(async move {
-            loop {
-                let Err(error) = worker.work().await;
-                let error = format!("{error:#}");
-                tracing::error!(partner = worker.partner.name, error, "exchange interrupted");
-                worker.observed.replace(WorkerState { last_error: Some(error), ..WorkerState::default() });
-                sleep(LEASE_RENEWAL_INTERVAL).await;
-            }
-        });
-        scope.spawn(async move {
-            loop {
-                let spool = partner.spool.clone();
-                if let Err(error) =
-                    blocking(move || folder::sweep(&spool)).await.and(partner.journal.fail_abandoned().await)
-                {
-                    tracing::warn!(partner = partner.name, %error, "abandoned imports were not cleaned up");
-                }
-                sleep(SWEEP_INTERVAL).await;
-            }
-        });
+        scope.spawn(self.clone().keep_working());
+        scope.spawn(keep_sweeping(self.partner.clone()));
         Ok(())
     }
 
@@ -108,28 +88,49 @@ impl Actor for PartnerWorker {
     }
 }
 
+async fn keep_sweeping(partner: Partner) {
+    loop {
+        let spool = partner.spool.clone();
+        let swept = blocking(move || folder::sweep(&spool)).await;
+        let marked = partner.journal.fail_abandoned().await;
+        if let Err(error) = swept.and(marked) {
+            tracing::warn!(partner = partner.name, %error, "abandoned imports were not cleaned up");
+        }
+        sleep(SWEEP_INTERVAL).await;
+    }
+}
+
 impl PartnerWorker {
+    async fn keep_working(self) {
+        loop {
+            let Err(error) = self.work().await;
+            let error = format!("{error:#}");
+            tracing::error!(partner = self.partner.name, error, "exchange interrupted");
+            self.observed.replace(WorkerState { last_error: Some(error), ..WorkerState::default() });
+            sleep(LEASE_RENEWAL_INTERVAL).await;
+        }
+    }
+
     /// Ends only when our own database fails or the lease is lost.
     async fn work(&self) -> anyhow::Result<Infallible> {
         while !self.holds_lease().await? {
             sleep(TICK).await;
         }
-        let renew = async {
-            loop {
-                let alive_ms = Some(Clock::system().now_ms());
-                self.partner.journal.set(PartnerUpdate { alive_ms: Set(alive_ms), ..Default::default() }).await?;
-                sleep(LEASE_RENEWAL_INTERVAL).await;
-                ensure!(
-                    timeout(LEASE_LIFETIME / 2, self.holds_lease()).await??,
-                    "the partner was left to another process"
-                );
-            }
-        };
         tokio::select! {
             biased;
-            failed = renew => failed,
+            failed = self.keep_lease() => failed,
             failed = Box::pin(self.keep_sending()) => failed,
             failed = Box::pin(self.keep_receiving()) => failed,
+        }
+    }
+
+    async fn keep_lease(&self) -> anyhow::Result<Infallible> {
+        loop {
+            let alive_ms = Some(Clock::system().now_ms());
+            self.partner.journal.set(PartnerUpdate { alive_ms: Set(alive_ms), ..Default::default() }).await?;
+            sleep(LEASE_RENEWAL_INTERVAL).await;
+            let is_held = timeout(LEASE_LIFETIME / 2, self.holds_lease()).await??;
+            ensure!(is_held, "the partner was left to another process");
         }
     }
 
@@ -156,46 +157,36 @@ impl PartnerWorker {
         let partner = &self.partner;
         let journal = &self.partner.journal;
         let settings = &self.partner.settings;
-        let every =
-            Some(Duration::from_secs(settings.every_s)).filter(|every| settings.at.is_empty() && !every.is_zero());
+        let is_periodic = settings.at.is_empty() && settings.every_s > 0;
+        let interval = if is_periodic { Duration::from_secs(settings.every_s) } else { Duration::ZERO };
         let first = journal.head().await?;
         if first.scheduled_ms.is_none() {
             let scheduled_ms = settings.scheduled_ms(partner.clock.now());
             journal.set(PartnerUpdate { scheduled_ms: Set(scheduled_ms), ..Default::default() }).await?;
         }
-        let mut pace = RoundTimer::new(first.runs_asked);
+
+        let mut timer = RoundTimer::new(first.runs_asked);
         let mut wants_new = false;
         loop {
             let head = journal.head().await?;
             let scheduled_ms = settings.scheduled_ms(partner.clock.now());
             let last_error = head.send_error.clone().or(head.receive_error);
             self.observed.replace(WorkerState { is_active: true, waiting: head.waiting, last_error });
-            wants_new |= pace.is_asked(head.runs_asked) || scheduled_ms != head.scheduled_ms;
-            wants_new |= every.is_some() && pace.is_due();
-            let has_work = settings.to.is_some() && (wants_new || head.waiting > 0) || head.send_error.is_some();
-            if has_work && (pace.failures == 0 || pace.is_due()) {
+
+            wants_new |= timer.is_run_requested(head.runs_asked) || scheduled_ms != head.scheduled_ms;
+            wants_new |= is_periodic && timer.is_due();
+            let has_work = (settings.to.is_some() && (wants_new || head.waiting > 0)) || head.send_error.is_some();
+            if has_work && (timer.failures == 0 || timer.is_due()) {
                 let sent = if wants_new { partner.send().await } else { partner.flush([].into()).await.map(drop) };
                 // A file that awaits collection is no fault, but the next one must follow it promptly.
                 let is_held = sent.as_ref().is_err_and(|error| error.is::<folder::NotCollected>());
-                let pause = pace.after(sent.is_ok(), if is_held { TICK } else { every.unwrap_or_default() });
+                let pause = timer.start_pause(sent.is_ok(), if is_held { TICK } else { interval });
                 if let Some(error) = self.report(if is_held { Ok(()) } else { sent }, head.send_error.as_ref()) {
-                    let retry_ms = partner.clock.now_ms() + i64::try_from(pause.as_millis())?;
-                    let failure = PartnerUpdate {
-                        send_error: Set(Some(error)),
-                        retry_ms: Set(Some(retry_ms)),
-                        ..Default::default()
-                    };
-                    journal.set(failure).await?;
+                    self.save_send_failure(error, pause).await?;
                 } else {
                     wants_new &= is_held;
                     if head.send_error.is_some() || scheduled_ms != head.scheduled_ms {
-                        let success = PartnerUpdate {
-                            send_error: Set(None),
-                            retry_ms: Set(None),
-                            scheduled_ms: Set(scheduled_ms),
-                            ..Default::default()
-                        };
-                        journal.set(success).await?;
+                        self.save_send_success(scheduled_ms).await?;
                     }
                 }
             }
@@ -203,17 +194,34 @@ impl PartnerWorker {
         }
     }
 
+    async fn save_send_failure(&self, error: String, pause: Duration) -> anyhow::Result<()> {
+        let retry_ms = self.partner.clock.now_ms() + i64::try_from(pause.as_millis())?;
+        let update =
+            PartnerUpdate { send_error: Set(Some(error)), retry_ms: Set(Some(retry_ms)), ..Default::default() };
+        self.partner.journal.set(update).await
+    }
+
+    async fn save_send_success(&self, scheduled_ms: Option<i64>) -> anyhow::Result<()> {
+        let update = PartnerUpdate {
+            send_error: Set(None),
+            retry_ms: Set(None),
+            scheduled_ms: Set(scheduled_ms),
+            ..Default::default()
+        };
+        self.partner.journal.set(update).await
+    }
+
     async fn keep_receiving(&self) -> anyhow::Result<Infallible> {
         let partner = &self.partner;
-        let mut pace = RoundTimer::new(0);
+        let mut timer = RoundTimer::new(0);
         loop {
             let head = partner.journal.head().await?;
-            if pace.is_asked(head.runs_asked) {
+            if timer.is_run_requested(head.runs_asked) {
                 partner.inbox.lock().await.retry_refused();
             }
-            if pace.is_due() {
+            if timer.is_due() {
                 let received = partner.receive().await;
-                pace.after(received.is_ok(), partner.settings.poll());
+                timer.start_pause(received.is_ok(), partner.settings.poll());
                 let error = self.report(received, head.receive_error.as_ref());
                 if error != head.receive_error {
                     partner.journal.set(PartnerUpdate { receive_error: Set(error), ..Default::default() }).await?;
@@ -250,16 +258,16 @@ impl RoundTimer {
     }
 
     /// Whether somebody has asked for a run since the last call. That ends any pause.
-    fn is_asked(&mut self, runs_asked: i64) -> bool {
-        let is_asked = runs_asked != self.runs_asked;
-        if is_asked {
+    fn is_run_requested(&mut self, runs_asked: i64) -> bool {
+        let is_run_requested = runs_asked != self.runs_asked;
+        if is_run_requested {
             *self = RoundTimer::new(runs_asked);
         }
-        is_asked
+        is_run_requested
     }
 
     /// Start the pause after a round. After failures it doubles from a second, up to ten intervals or [`RETRY_MAX`].
-    fn after(&mut self, is_success: bool, interval: Duration) -> Duration {
+    fn start_pause(&mut self, is_success: bool, interval: Duration) -> Duration {
         let longest = if interval.is_zero() { RETRY_MAX } else { RETRY_MAX.min(interval * 10) };
         let pause = if is_success { interval } else { Duration::from_secs(1 << self.failures.min(10)).min(longest) };
         self.failures = if is_success { 0 } else { self.failures.saturating_add(1) };

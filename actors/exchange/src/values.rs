@@ -7,13 +7,19 @@ use encoding_rs::Encoding;
 use rust_decimal::Decimal;
 use serde::Deserialize;
 
-/// Larger than any sale, and small enough that sums of such numbers cannot overflow.
+/// This is larger than any sale, and small enough that sums of such numbers cannot overflow.
 const NUMBER_MAX: i64 = 10_000_000_000;
 
 /// A number with a decimal comma or point, if `T` holds it exactly.
 pub(crate) fn number<T: FromStr>(text: &str) -> Option<T> {
-    let value = Decimal::from_str_exact(&text.replace(',', ".")).ok().filter(|_| !text.contains('_'))?;
-    (value.abs() <= Decimal::from(NUMBER_MAX)).then(|| value.normalize().to_string())?.parse().ok()
+    if text.contains('_') {
+        return None;
+    }
+    let value = Decimal::from_str_exact(&text.replace(',', ".")).ok()?;
+    if value.abs() > Decimal::from(NUMBER_MAX) {
+        return None;
+    }
+    value.normalize().to_string().parse().ok()
 }
 
 /// `31.01.2026` or `31.01.26`; a time after it is ignored.

@@ -28,7 +28,7 @@ const START_BYTES: u64 = 64 << 10;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Element {
     pub name: String,
-    /// Of the start tag, from 1.
+    /// The line of the start tag, from 1.
     pub line: u64,
     pub attributes: Vec<(String, String)>,
     /// Its own text, trimmed.
@@ -37,7 +37,7 @@ pub struct Element {
 }
 
 impl Element {
-    /// Trimmed; `None` if missing or empty.
+    /// Returns the trimmed value, or `None` if it is missing or empty.
     pub fn attribute(&self, name: &str) -> Option<&str> {
         let (_, value) = self.attributes.iter().find(|(key, _)| key == name)?;
         Some(value.trim()).filter(|value| !value.is_empty())
@@ -86,6 +86,7 @@ impl<'a> XmlReader<'a> {
         let mut decoder = DecodeReaderBytesBuilder::new();
         let text =
             decoder.encoding(encoding).utf8_passthru(true).strip_bom(true).build(Cursor::new(start).chain(input));
+
         let metered = MeteredReader { input: BufReader::new(Box::new(text)), line: 1, bytes: 0 };
         let mut parser = quick_xml::Reader::from_reader(metered);
         parser.config_mut().expand_empty_elements = true;
@@ -109,7 +110,7 @@ impl<'a> XmlReader<'a> {
         }
     }
 
-    /// Reads the content of the element that [`Reader::next_start`] has just returned.
+    /// Reads the content of the element that [`XmlReader::next_start`] has just returned.
     pub fn complete(&mut self, mut element: Element) -> Result<Element, ImportWarning> {
         let mut parents = Vec::new();
         let mut nodes = 0;
@@ -118,10 +119,8 @@ impl<'a> XmlReader<'a> {
                 Token::Start(child) => {
                     nodes += 1 + child.attributes.len();
                     if nodes > NODES_MAX {
-                        return Err(ImportWarning::new(
-                            child.line,
-                            format!("an element has more than {NODES_MAX} parts"),
-                        ));
+                        let reason = format!("an element has more than {NODES_MAX} parts");
+                        return Err(ImportWarning::new(child.line, reason));
                     }
                     parents.push(std::mem::replace(&mut element, child));
                 }
@@ -261,11 +260,17 @@ fn encoding_of(start: &[u8]) -> Result<&'static Encoding, ImportWarning> {
         (_, [0, b'<', ..]) => return Ok(UTF_16BE),
         _ => {}
     }
-    let is_utf8 = std::str::from_utf8(start).err().is_none_or(|error| error.error_len().is_none());
+
+    let is_utf8 = match std::str::from_utf8(start) {
+        Ok(_) => true,
+        // The sample may end in the middle of a character.
+        Err(error) => error.error_len().is_none(),
+    };
     // Editors save a file as UTF-8 and leave its declaration; text in a code page is hardly ever valid UTF-8.
     if is_utf8 && start.utf8_chunks().any(|chunk| !chunk.valid().is_ascii()) {
         return Ok(UTF_8);
     }
+
     let label = match quick_xml::Reader::from_reader(start.trim_ascii_start()).read_event() {
         Ok(Event::Decl(declaration)) => declaration.encoding().and_then(Result::ok).map(String::from),
         _ => None,

@@ -37,6 +37,7 @@ impl ExportArgs {
         let out = self.out;
         settings.foreign |= self.foreign;
         let period = self.period.resolve(opened).await?;
+
         let is_folder = out.is_dir() || out.to_string_lossy().ends_with(std::path::is_separator);
         let mut streams = format.streams().to_vec();
         streams.retain(|stream| self.stream.as_ref().is_none_or(|wanted| wanted == stream));
@@ -46,13 +47,17 @@ impl ExportArgs {
         } else {
             streams.truncate(1);
         }
+
         // The system's temporary folder may be in memory.
         let spool = if opened.folder.is_dir() { opened.folder.clone() } else { std::env::temp_dir() };
         let source =
             ExportSource { reader: &opened.database.reader, settings: &settings, format: &*format, spool: &spool };
         let bar = ProgressBar::no_length();
         progress::stage(&bar, "documents read".to_owned(), None);
-        for batch in progress::show(&bar, || (), source.period(&period, &streams, |count| bar.inc(count))).await? {
+        let reading = source.period(&period, &streams, |count| bar.inc(count));
+        let batches = progress::show(&bar, || (), reading).await?;
+
+        for batch in batches {
             let path = if is_folder { out.join(format.file_name(&batch)) } else { out.clone() };
             let name = path.display().to_string();
             let count = batch.count;

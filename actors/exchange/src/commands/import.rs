@@ -38,7 +38,11 @@ impl ImportArgs {
         let (mut settings, format) = self.format.resolve(opened).await?;
         // The limit is for what partners send unattended.
         settings.file_mb_max = u64::MAX;
-        self.files.iter().try_for_each(|path| open(path).map(drop))?;
+        // A mistyped path must fail before the first file changes anything.
+        for path in &self.files {
+            open(path)?;
+        }
+
         let mut status = ExitCode::SUCCESS;
         for path in &self.files {
             let file = open(path)?;
@@ -46,7 +50,7 @@ impl ImportArgs {
             let bar = ProgressBar::no_length();
             let stamp = FileStamp::of(&file.metadata()?);
             progress::stage(&bar, format!("reading {name}"), Some(stamp.bytes));
-            let report =
+            let printer =
                 Arc::new(ProgressPrinter { name: name.clone(), bar: bar.clone(), is_read: AtomicBool::new(false) });
             let reading = FileImport {
                 format: format.clone(),
@@ -62,24 +66,25 @@ impl ImportArgs {
                 source: reading.into_source(),
                 preview: self.preview,
                 default_vat: self.default_vat.or(settings.default_vat),
-                observer: report.clone(),
+                observer: printer.clone(),
             };
+
             // The reader's handle shares its position with this one.
             let refresh = || {
-                if !report.is_read.load(Ordering::Relaxed) {
+                if !printer.is_read.load(Ordering::Relaxed) {
                     bar.set_position((&file).stream_position().unwrap_or(0));
                 }
             };
             match progress::show(&bar, refresh, intake.take(incoming)).await {
                 Ok(outcome) if self.preview => {
-                    report.print(&format!("{name}: {outcome} (preview, nothing was changed)"))
+                    printer.print(&format!("{name}: {outcome} (preview, nothing was changed)"))
                 }
-                Ok(outcome) => report.print(&format!("{name}: {outcome}")),
-                Err(IntakeError::Refused(why)) => {
-                    eprintln!("{} (file refused, nothing was changed)", report.line(&why));
+                Ok(outcome) => printer.print(&format!("{name}: {outcome}")),
+                Err(IntakeError::Refused(reason)) => {
+                    eprintln!("{} (file refused, nothing was changed)", printer.line(&reason));
                     status = ExitCode::FAILURE;
                 }
-                Err(IntakeError::Unavailable(why)) => bail!("{name}: {why}"),
+                Err(IntakeError::Unavailable(reason)) => bail!("{name}: {reason}"),
             }
         }
         Ok(status)

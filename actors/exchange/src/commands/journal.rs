@@ -1,7 +1,7 @@
 //! `exchange status`, `resend` and `skip`. They reach the running node through its journal.
 
 use std::collections::BTreeSet;
-use std::io::Write;
+use std::io::{self, Write};
 use std::process::ExitCode;
 
 use anyhow::{Context, ensure};
@@ -9,7 +9,7 @@ use clap::Args;
 use runtime::clock::Clock;
 
 use super::{OpenedNode, PeriodChoice};
-use crate::journal::{ExchangeEntry, ExchangeJournal, partner_names};
+use crate::journal::{ExchangeEntry, ExchangeJournal, PartnerStatus, partner_names};
 
 #[derive(Args)]
 pub(super) struct StatusArgs {
@@ -25,56 +25,60 @@ pub(super) struct StatusArgs {
 
 impl StatusArgs {
     pub(super) async fn run(self, opened: &OpenedNode) -> anyhow::Result<ExitCode> {
-        let mut out = std::io::stdout();
+        let mut out = io::stdout();
         let mut exit = ExitCode::SUCCESS;
         let journals = journals(opened, self.partner.as_ref()).await?;
-        let time = |at_ms| time(&opened.clock, at_ms);
-        let row = |entry: &ExchangeEntry| row(&opened.clock, entry);
         if journals.is_empty() {
             writeln!(out, "No partners. Add a table [exchange.NAME] to the settings.")?;
         }
         for journal in journals {
-            let name = &journal.partner;
             let status = journal.status().await?;
-            let sent = time(status.last_sent_ms);
-            let received = time(status.last_received_ms);
-            writeln!(out, "{name}: last sent {sent}, last received {received}, {} waiting", status.waiting)?;
-            if !status.is_running {
-                writeln!(out, "  not running")?;
-            }
-            if let Some(error) = status.error {
-                let retry = status.retry_ms.map(|_| format!("; next attempt {}", time(status.retry_ms)));
-                writeln!(out, "  failing: {error}{}", retry.unwrap_or_default())?;
+            print_status(&mut out, &opened.clock, &journal.partner, &status)?;
+            if status.error.is_some() {
                 exit = ExitCode::FAILURE;
             }
+
             if let Some(number) = self.entry {
                 let entry = journal.entry(number).await?;
                 let entry = entry.with_context(|| format!("the journal has no entry {number}"))?;
-                writeln!(out, "{}", row(&entry))?;
-                entry
-                    .oddities
-                    .iter()
-                    .try_for_each(|(line, reason)| writeln!(out, "{}:{line}: {reason}", entry.name))?;
+                writeln!(out, "{}", format_entry(&opened.clock, &entry))?;
+                for (line, reason) in &entry.oddities {
+                    writeln!(out, "{}:{line}: {reason}", entry.name)?;
+                }
             } else if self.partner.is_some() {
-                journal.page(None, self.last).await?.iter().try_for_each(|entry| writeln!(out, "{}", row(entry)))?;
+                for entry in journal.page(None, self.last).await? {
+                    writeln!(out, "{}", format_entry(&opened.clock, &entry))?;
+                }
             }
         }
         Ok(exit)
     }
 }
 
-fn row(
-    clock: &Clock,
-    ExchangeEntry { number, kind, state, count, name, answer, updated_ms, oddity_count, .. }: &ExchangeEntry,
-) -> String {
+fn print_status(out: &mut dyn Write, clock: &Clock, name: &str, status: &PartnerStatus) -> io::Result<()> {
+    let sent = format_time(clock, status.last_sent_ms);
+    let received = format_time(clock, status.last_received_ms);
+    writeln!(out, "{name}: last sent {sent}, last received {received}, {} waiting", status.waiting)?;
+    if !status.is_running {
+        writeln!(out, "  not running")?;
+    }
+    if let Some(error) = &status.error {
+        let retry = status.retry_ms.map(|at_ms| format!("; next attempt {}", format_time(clock, Some(at_ms))));
+        writeln!(out, "  failing: {error}{}", retry.unwrap_or_default())?;
+    }
+    Ok(())
+}
+
+fn format_entry(clock: &Clock, entry: &ExchangeEntry) -> String {
+    let ExchangeEntry { number, kind, state, count, name, answer, updated_ms, oddity_count, .. } = entry;
     let oddities = if *oddity_count > 0 { format!("; oddities: {oddity_count}") } else { String::new() };
     format!(
         "{number:>6}  {}  {kind:<6}  {state:<8}  {count:>7}  {name}  {answer}{oddities}",
-        time(clock, Some(*updated_ms))
+        format_time(clock, Some(*updated_ms))
     )
 }
 
-fn time(clock: &Clock, at_ms: Option<i64>) -> String {
+fn format_time(clock: &Clock, at_ms: Option<i64>) -> String {
     at_ms.map_or("never".to_owned(), |at_ms| clock.local(at_ms).format("%F %T").to_string())
 }
 

@@ -32,7 +32,7 @@ const ROOT: &str = "КоммерческаяИнформация";
 #[derive(Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 struct CommerceMl {
-    /// Named in documents. Prices in another currency are skipped.
+    /// Documents name this currency. Prices in another one are skipped.
     currency: CurrencyCode,
     /// The name or id of the price type at which tills sell.
     price_type: Option<String>,

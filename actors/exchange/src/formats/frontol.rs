@@ -72,6 +72,14 @@ enum Dialect {
     LsFusion,
 }
 
+#[derive(PartialEq)]
+struct PaymentCodes {
+    /// The partner's code of a tender.
+    code: u32,
+    /// Frontol's fixed code of its operation.
+    operation: u32,
+}
+
 fn make(options: FormatOptions) -> anyhow::Result<Arc<dyn ExchangeFormat>> {
     let mut frontol: Frontol = serde_json::from_value(options.into())?;
     for name in [&frontol.load_flag, &frontol.request_flag, &frontol.report_file].into_iter().flatten() {
@@ -90,11 +98,16 @@ impl Frontol {
     }
 
     fn rate_of(&self, tax_group: u32) -> Option<VatRate> {
+        if let Some(rate) = self.tax_groups.get(&tax_group) {
+            return Some(*rate);
+        }
+        if let Some(number) = tax_group.checked_sub(OTHER_RATES_FROM) {
+            let rate = VatRate::from_number(number.into());
+            return (rate <= VatRate::percent(100)).then_some(rate);
+        }
         let usual = if self.dialect == Dialect::OneC { &RATES_OF_1C } else { &USUAL_RATES };
-        self.tax_groups.get(&tax_group).copied().or_else(|| match tax_group.checked_sub(OTHER_RATES_FROM) {
-            Some(number) => Some(VatRate::from_number(number.into())).filter(|rate| *rate <= VatRate::percent(100)),
-            None => usual.get(tax_group.checked_sub(1)? as usize)?.parse().ok(),
-        })
+        let index = tax_group.checked_sub(1)? as usize;
+        usual.get(index)?.parse().ok()
     }
 
     fn tax_group(&self, rate: VatRate) -> u32 {
@@ -104,8 +117,7 @@ impl Frontol {
             .unwrap_or(u32::try_from(rate.number()).map_or(0, |number| OTHER_RATES_FROM + number))
     }
 
-    /// The partner's code of a tender, and Frontol's fixed code of its operation.
-    fn payment(&self, tender: TenderKind) -> (u32, u32) {
+    fn payment(&self, tender: TenderKind) -> PaymentCodes {
         let (code, operation) = match tender {
             TenderKind::Cash => (1, 0),
             TenderKind::Card => (2, 1),
@@ -118,7 +130,7 @@ impl Frontol {
         };
         // lsFusion takes every code but 2 for cash.
         let code = if self.dialect == Dialect::LsFusion { code.min(2) } else { code };
-        (self.payments.get(&tender).copied().unwrap_or(code), operation)
+        PaymentCodes { code: self.payments.get(&tender).copied().unwrap_or(code), operation }
     }
 }
 

@@ -10,6 +10,7 @@ use std::io::Write;
 use std::sync::Arc;
 
 use anyhow::{Context, anyhow, ensure};
+use domain::validation::ValidationError;
 use encoding_rs::UTF_8;
 use messages::v1::document::Document;
 use messages::v1::exchange::{ImportRecord, ImportWarning};
@@ -69,7 +70,9 @@ impl Mapping {
                 fields.join(", ")
             );
         }
-        mapping.export.keys().try_for_each(|table| mapping.columns(*table).map(drop))?;
+        for table in mapping.export.keys() {
+            mapping.columns(*table)?;
+        }
         ensure!(!mapping.replace || mapping.records == RecordKind::Items, "replace: only items can be replaced");
         ensure!(
             !matches!(mapping.rows, Some(ExportTable::Cash | ExportTable::Shifts)),
@@ -116,36 +119,50 @@ impl Mapping {
 
 struct CsvFormat(Mapping);
 
+fn refusal(invalid: ValidationError) -> anyhow::Error {
+    anyhow!(explain(&invalid))
+}
+
+/// Finds the column of each field, and reports those that are missing or not mapped.
+fn match_columns(
+    mapping: &Mapping,
+    header: &[String],
+    line: u64,
+    sink: &mut dyn FormatSink,
+) -> anyhow::Result<BTreeMap<&'static str, usize>> {
+    let mut columns = BTreeMap::new();
+    for field in mapping.records.fields() {
+        let name = mapping.source(field);
+        if let Some(column) = sheets::find_column(header, &[name]).map_err(refusal)? {
+            columns.insert(field, column);
+            continue;
+        }
+        ensure!(field != "code", ImportWarning::new(line, format!("the column \"{name}\" is missing")));
+        if mapping.import.contains_key(field) {
+            sink.oddity(line, format!("the column \"{name}\" is missing; {field} stays unchanged"));
+        }
+    }
+    for (index, name) in header.iter().enumerate() {
+        if !name.is_empty() && !columns.values().any(|column| *column == index) {
+            sink.oddity(line, format!("the column \"{name}\" is not mapped; skipped"));
+        }
+    }
+    Ok(columns)
+}
+
 impl ExchangeFormat for CsvFormat {
     fn read(&self, input: File, sink: &mut dyn FormatSink) -> anyhow::Result<()> {
         let CsvFormat(mapping) = self;
-        let refusal = |invalid| anyhow!(explain(&invalid));
         let fields = mapping.records.fields();
         let names: Vec<&str> = fields.iter().map(|field| mapping.source(field)).collect();
         let options =
             sheets::SheetOptions { encoding: mapping.encoding.map(|charset| charset.0.name().to_owned()), sheet: None };
         let mut sheet = Sheet::read(input, &options, &|cell| sheets::is_named(cell, &names)).map_err(refusal)?;
-        let mut columns = BTreeMap::new();
-        let header = sheet.header_row();
-        for (field, name) in fields.iter().zip(&names) {
-            let column = sheets::find_column(sheet.header(), &[name]).map_err(refusal)?;
-            ensure!(
-                column.is_some() || *field != "code",
-                ImportWarning::new(header, format!("the column \"{name}\" is missing"))
-            );
-            if column.is_none() && mapping.import.contains_key(*field) {
-                sink.oddity(header, format!("the column \"{name}\" is missing; {field} stays unchanged"));
-            }
-            columns.extend(column.map(|column| (*field, column)));
-        }
-        for (index, name) in sheet.header().iter().enumerate() {
-            if !name.is_empty() && !columns.values().any(|column| *column == index) {
-                sink.oddity(header, format!("the column \"{name}\" is not mapped; skipped"));
-            }
-        }
+        let columns = match_columns(mapping, sheet.header(), sheet.header_row(), sink)?;
         if mapping.replace {
-            sink.record(header, ImportRecord::ReplaceItems)?;
+            sink.record(sheet.header_row(), ImportRecord::ReplaceItems)?;
         }
+
         let mut row = Row::default();
         let mut short_last_row = None;
         while sheet.next_row(&mut row).map_err(refusal)? {
@@ -166,9 +183,10 @@ impl ExchangeFormat for CsvFormat {
                 }
             }
         }
-        short_last_row.map_or(Ok(()), |line| {
-            Err(ImportWarning::new(line, "the last row is incomplete: the file seems cut off").into())
-        })
+        match short_last_row {
+            Some(line) => Err(ImportWarning::new(line, "the last row is incomplete: the file seems cut off").into()),
+            None => Ok(()),
+        }
     }
 
     fn stream(&self, document: &Document) -> Option<&'static str> {
@@ -188,11 +206,12 @@ impl ExchangeFormat for CsvFormat {
         if mapping.encoding.is_none() {
             out.write_all(sheets::write::UTF8_MARK)?;
         }
+
         let separator = u8::try_from(mapping.separator.unwrap_or(','))?;
         let mut csv = csv::WriterBuilder::new().delimiter(separator).terminator(csv::Terminator::CRLF).from_writer(out);
         csv.write_record(columns.iter().map(|column| encoding.encode(column.name).0))?;
-        for numbered in batch.numbered() {
-            for row in table.rows(&numbered?) {
+        for item in batch.items() {
+            for row in table.rows(&item?) {
                 csv.write_record(columns.iter().map(|column| match (column.kind, &row[column.index]) {
                     (ColumnType::Text, cell) => encoding.encode(&sheets::write::guard(cell)).0.into_owned(),
                     (ColumnType::Decimal, cell) if mapping.decimal_comma => cell.replace('.', ",").into_bytes(),

@@ -26,9 +26,9 @@ const EXTENSION: &str = "urn:openstore:poslog:1";
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 struct PosLog {
-    /// Named in exports. Imported receipts in another currency are skipped.
+    /// Exports name this currency. Imported receipts in another one are skipped.
     currency: Option<CurrencyCode>,
-    /// Of imported times that have no zone or are in UTC. Without it the store's recorded zone counts, or else UTC.
+    /// It applies to imported times that have no zone or are in UTC. The default is the store's zone, or else UTC.
     utc_offset_minutes: Option<i16>,
 }
 

@@ -32,7 +32,7 @@ struct ReportNames {
     stream: &'static str,
     root: &'static str,
     file: &'static str,
-    /// In the names of SOAP operations.
+    /// The names of SOAP operations contain this.
     title: &'static str,
 }
 
@@ -158,7 +158,7 @@ fn local_time(text: &str, time: NaiveTime) -> Option<NaiveDateTime> {
     let (day, rest) = text.split_at_checked("yyyy-mm-dd".len())?;
     let time = match rest.split(['Z', '+', '-']).next()? {
         "" => time,
-        given => given.strip_prefix(['T', ' '])?.parse().ok()?,
+        suffix => suffix.strip_prefix(['T', ' '])?.parse().ok()?,
     };
     Some(day.parse::<NaiveDate>().ok()?.and_time(time))
 }

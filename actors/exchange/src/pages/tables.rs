@@ -72,7 +72,7 @@ pub(super) fn journal(l10n: &Localizer, partner: &Partner, entries: &[ExchangeEn
 
 fn state(l10n: &Localizer, entry: &ExchangeEntry) -> Cell {
     // Its batches have their own entries, which say whether they arrived.
-    if (entry.kind, entry.state) == (EntryKind::Resend, ExchangeState::Done) {
+    if entry.kind == EntryKind::Resend && entry.state == ExchangeState::Done {
         return Cell::text(l10n.tr("entry-batched")).tone("quiet");
     }
     Cell::text(l10n.tr(&format!("entry-state-{}", entry.state))).tone(match entry.state {
@@ -111,6 +111,9 @@ fn time(l10n: &Localizer, partner: &Partner, at_ms: Option<i64>) -> String {
 }
 
 fn excerpt(text: &str) -> Cell {
-    let cut = text.char_indices().nth(ANSWER_CHARS_MAX);
-    Cell::text(cut.map_or_else(|| text.to_owned(), |(end, _)| format!("{}…", &text[..end]))).tone("wide")
+    let shortened = match text.char_indices().nth(ANSWER_CHARS_MAX) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text.to_owned(),
+    };
+    Cell::text(shortened).tone("wide")
 }

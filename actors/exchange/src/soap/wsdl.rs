@@ -36,21 +36,21 @@ impl SoapService {
 
         xml.open("types").open("xs:schema").attribute("targetNamespace", namespace);
         xml.attribute("xmlns:xs", "http://www.w3.org/2001/XMLSchema");
-        for (_, message, fields) in messages() {
-            complex_type(xml.open("xs:element").attribute("name", message), fields).close();
+        for message in messages() {
+            complex_type(xml.open("xs:element").attribute("name", message.name), message.fields).close();
         }
         xml.close().close();
 
-        for (_, message, _) in messages() {
-            xml.open("message").attribute("name", &message).open("part").attribute("name", "parameters");
-            xml.attribute("element", format!("tns:{message}")).close().close();
+        for message in messages() {
+            xml.open("message").attribute("name", &message.name).open("part").attribute("name", "parameters");
+            xml.attribute("element", format!("tns:{}", message.name)).close().close();
         }
 
         xml.open("portType").attribute("name", name);
         for operation in operations {
             xml.open("operation").attribute("name", &operation.name);
-            for (direction, message, _) in operation.messages() {
-                xml.open(direction).attribute("message", format!("tns:{message}")).close();
+            for message in operation.messages() {
+                xml.open(message.direction).attribute("message", format!("tns:{}", message.name)).close();
             }
             xml.close();
         }
@@ -62,8 +62,8 @@ impl SoapService {
         for operation in operations {
             xml.open("operation").attribute("name", &operation.name);
             xml.open("soap:operation").attribute("soapAction", "").close();
-            for (direction, ..) in operation.messages() {
-                xml.open(direction).open("soap:body").attribute("use", "literal").close().close();
+            for message in operation.messages() {
+                xml.open(message.direction).open("soap:body").attribute("use", "literal").close().close();
             }
             xml.close();
         }
@@ -75,9 +75,18 @@ impl SoapService {
     }
 }
 
+struct WsdlMessage<'a> {
+    direction: &'static str,
+    name: String,
+    fields: &'a [SoapField],
+}
+
 impl SoapOperation {
-    fn messages(&self) -> [(&'static str, String, &[SoapField]); 2] {
-        [("input", self.name.clone(), &self.input), ("output", format!("{}Response", self.name), &self.output)]
+    fn messages(&self) -> [WsdlMessage<'_>; 2] {
+        [
+            WsdlMessage { direction: "input", name: self.name.clone(), fields: &self.input },
+            WsdlMessage { direction: "output", name: format!("{}Response", self.name), fields: &self.output },
+        ]
     }
 }
 

@@ -28,7 +28,7 @@ pub(super) struct DocumentRow {
 }
 
 impl DocumentRow {
-    pub(super) fn order(&self) -> (i64, i64) {
+    fn order(&self) -> (i64, i64) {
         (self.shift, self.at_ms)
     }
 }
@@ -45,6 +45,12 @@ impl DocumentQueue {
     }
 }
 
+/// Of two rows with the same shift and time, the one in the earlier queue comes first.
+pub(super) fn pop_earliest(queues: &mut [DocumentQueue]) -> Option<DocumentRow> {
+    let waiting = queues.iter_mut().filter(|queue| !queue.rows.is_empty());
+    waiting.min_by_key(|queue| queue.rows[0].order())?.rows.pop_front()
+}
+
 pub(super) async fn load(
     reader: &DatabaseConnection,
     till: &TillSnapshot,
@@ -55,6 +61,7 @@ pub(super) async fn load(
     let movements = cash::movements(reader, &address, cursor.cash_from_shift..=till.shift, cash_limit).await?;
     let mut cash = DocumentQueue::new(movements.into_iter().map(movement).collect(), cash_limit);
     cash.rows.retain(|row| !matches!(row.key, DocumentKey::Cash(id) if cursor.cash.contains(&(row.shift, id))));
+
     let page = |taken, last| FeedPage { till: &address, taken, last, limit: PAGE_ROWS };
     let openings = shifts::openings(reader, page(&cursor.openings, till.shift)).await?;
     let receipts = feed::receipts(reader, page(&cursor.receipts, till.last_sequence)).await?;
@@ -69,10 +76,10 @@ pub(super) async fn load(
 
 /// The sale that a return refers to.
 pub(super) async fn sale(reader: &DatabaseConnection, document: &Document) -> anyhow::Result<Option<Sale>> {
-    let uid = if let Document::ReceiptClosed(receipt) = document { receipt.of } else { None };
-    let Some(uid) = uid else { return Ok(None) };
-    let found = receipts::find(reader, &ReceiptKey::Uid(uid)).await?;
-    found.map(|row| Ok(Sale::of(&row.decode()?))).transpose()
+    let Document::ReceiptClosed(receipt) = document else { return Ok(None) };
+    let Some(uid) = receipt.of else { return Ok(None) };
+    let Some(row) = receipts::find(reader, &ReceiptKey::Uid(uid)).await? else { return Ok(None) };
+    Ok(Some(Sale::of(&row.decode()?)))
 }
 
 fn receipt(row: &StoredReceipt) -> anyhow::Result<DocumentRow> {

@@ -24,7 +24,7 @@ const ROWS_PER_QUERY: usize = 500;
 /// Room for the longest list of barcodes.
 const CELL_CHARS_MAX: usize = 4_096;
 
-/// What the partner reads back.
+/// The partner reads this back from the signal row and from `in_problems`.
 #[derive(Default)]
 struct PackageStatus {
     done: bool,
@@ -94,7 +94,7 @@ pub(super) async fn fetch(partner: &Partner, database: &DatabaseConnection) -> a
                 ..PackageStatus::default()
             },
         };
-        in_time(partner, answer(database, id, outcome)).await?;
+        in_time(partner, save_status(database, id, outcome)).await?;
     }
     Ok(())
 }
@@ -112,7 +112,8 @@ async fn claim(database: &DatabaseConnection) -> Result<Option<ClaimedPackage>, 
     Ok(Some(ClaimedPackage { id, kind, attempt }))
 }
 
-/// The kind on one line, then each row as a JSON pair of its id and its cells. `None` past the partner's size limit.
+/// Writes the kind on one line, then each row as a JSON pair of its id and its cells. Returns `None` past the
+/// partner's size limit.
 async fn copy(
     partner: &Partner,
     database: &DatabaseConnection,
@@ -131,6 +132,7 @@ async fn copy(
          WHERE package = $1 AND id > $2 ORDER BY id LIMIT {ROWS_PER_QUERY}",
         records.name()
     );
+
     let mut file = BufWriter::new(partner.temp_file()?);
     let mut id = i64::MIN;
     let mut bytes = 0;
@@ -161,6 +163,7 @@ pub(super) fn read(input: File, sink: &mut dyn FormatSink) -> anyhow::Result<()>
     if kind == b"all_items\n" {
         sink.record(0, ImportRecord::ReplaceItems)?;
     }
+
     let fields = records.fields();
     for row in serde_json::Deserializer::from_reader(input).into_iter::<(u64, Vec<String>)>() {
         let (id, row) = row?;
@@ -168,22 +171,24 @@ pub(super) fn read(input: File, sink: &mut dyn FormatSink) -> anyhow::Result<()>
             Some((_, text)) if text.chars().count() > CELL_CHARS_MAX => {
                 Err(MappedCellError::TooLong { chars_max: CELL_CHARS_MAX })
             }
-            found => Ok(found.map(|(_, text)| text.clone()).unwrap_or_default()),
+            Some((_, text)) => Ok(text.clone()),
+            None => Ok(String::new()),
         };
         records.read(&Cells { cell: &cell, decimals: None, dates: DateOrder::Unknown, currency: None }, id, sink)?;
     }
     Ok(())
 }
 
-async fn answer(database: &DatabaseConnection, id: i64, answer: PackageStatus) -> Result<(), DbErr> {
+async fn save_status(database: &DatabaseConnection, id: i64, status: PackageStatus) -> Result<(), DbErr> {
     let transaction = begin_deferred(database).await?;
     let sql = "UPDATE in_packages SET state = $1, result = $2, problems = $3 WHERE id = $4 AND state = 'working'";
-    let state = if answer.done { "done" } else { "failed" };
-    let values = [state.into(), answer.result.into(), answer.problem_count.into(), id.into()];
+    let state = if status.done { "done" } else { "failed" };
+    let values = [state.into(), status.result.into(), status.problem_count.into(), id.into()];
     db::sql(sql, values).execute(&transaction).await?;
+
     db::sql("DELETE FROM in_problems WHERE package = $1", [id.into()]).execute(&transaction).await?;
     let rows: Vec<_> =
-        answer.problems.into_iter().map(|(row, reason)| vec![id.to_string(), row.to_string(), reason]).collect();
+        status.problems.into_iter().map(|(row, reason)| vec![id.to_string(), row.to_string(), reason]).collect();
     let columns = [("package", ColumnType::Integer), ("row_id", ColumnType::Integer), ("reason", ColumnType::Text)];
     insert(&transaction, "in_problems", &columns, &rows).await?;
     transaction.commit().await

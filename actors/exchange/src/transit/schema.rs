@@ -38,7 +38,7 @@ pub(super) async fn create(database: &DatabaseConnection) -> Result<(), DbErr> {
         transaction.commit().await
     };
     match created.await {
-        // Unless another connection was quicker.
+        // The error does not count if another connection was quicker.
         Err(error) if exists().await.is_err() => Err(error),
         _ => Ok(()),
     }
@@ -58,6 +58,7 @@ fn script(backend: DbBackend) -> String {
          CREATE TABLE IF NOT EXISTS out_batches (id TEXT PRIMARY KEY, written_at {} DEFAULT CURRENT_TIMESTAMP);",
         type_name(backend, ColumnType::Time)
     );
+
     for records in [RecordKind::Items, RecordKind::Customers] {
         let columns = incoming_columns(records).map(|name| format!("{name} TEXT")).collect::<Vec<_>>().join(", ");
         script += &format!(
@@ -66,6 +67,7 @@ fn script(backend: DbBackend) -> String {
             records.name()
         );
     }
+
     for table in ExportTable::ALL {
         let (key, is_document) = match table {
             ExportTable::Receipts => ("receipt", true),

@@ -29,7 +29,8 @@ impl XmlWriter {
         self.indent();
         self.pending.extend(["<", &name]);
         self.open.push(name);
-        (self.in_tag, self.has_text) = (true, false);
+        self.in_tag = true;
+        self.has_text = false;
         self
     }
 

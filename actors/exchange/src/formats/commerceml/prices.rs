@@ -23,7 +23,7 @@ struct PriceType {
     name: String,
     currency: Option<String>,
     includes_vat: bool,
-    /// Named by the options or, if they name none, called retail.
+    /// The options name this type or, if they name none, it is called retail.
     is_wanted: bool,
 }
 
@@ -45,6 +45,13 @@ fn type_id(price: &Element) -> &str {
     price.text_of("ИдТипаЦены").unwrap_or_default()
 }
 
+/// Whether the price holds only for a pack, or from a minimum quantity on.
+fn is_bulk_price(price: &Element) -> anyhow::Result<bool> {
+    let is_for_pack = number_at(price, "Коэффициент")?.is_some_and(|units| units != Decimal::ONE);
+    Ok(is_for_pack || number_at(price, "МинКоличество")?.is_some_and(|least| least > Decimal::ONE))
+}
+
+#[derive(Clone, Copy, PartialEq)]
 pub(super) struct ChosenPrice {
     pub(super) amount: Price,
     pub(super) includes_vat: bool,
@@ -78,9 +85,7 @@ impl<'a> PriceTypes<'a> {
     pub(super) fn choose(&mut self, prices: &Element, sink: &mut dyn FormatSink) -> anyhow::Result<ChosenPrice> {
         let mut chosen = None;
         for price in prices.all("Цена").filter(|price| self.may_use(price)) {
-            let is_for_pack = number_at(price, "Коэффициент")?.is_some_and(|units| units != Decimal::ONE);
-            if is_for_pack || number_at(price, "МинКоличество")?.is_some_and(|least| least > Decimal::ONE)
-            {
+            if is_bulk_price(price)? {
                 continue;
             }
             let value = self.value_of(price)?;
@@ -89,27 +94,27 @@ impl<'a> PriceTypes<'a> {
             let other = self.name_of(price);
             ensure!(agreed == value, "\"{one}\" and \"{other}\" differ; name one in the option price_type");
         }
-        let (price, (amount, includes_vat)) = chosen.with_context(|| {
+
+        let (price, value) = chosen.with_context(|| {
             let present: Vec<_> = prices.all("Цена").take(5).map(|price| self.name_of(price)).collect();
             let wanted = self.options.price_type.as_deref().unwrap_or("retail");
             format!("no {wanted} price of a single unit among {present:?}; see the option price_type")
         })?;
-        if !std::mem::replace(&mut self.has_explained, true) {
-            let name = self.name_of(price);
-            if !self.is_decided {
-                sink.oddity(
-                    price.line,
-                    format!("no price type is called retail: using \"{name}\" (option price_type)"),
-                );
-            }
-            if !includes_vat && self.options.prices_include_vat.is_none() {
-                sink.oddity(
-                    price.line,
-                    format!("prices \"{name}\" exclude VAT: adding it (option prices_include_vat)"),
-                );
-            }
+        if !self.has_explained {
+            self.has_explained = true;
+            self.explain_choice(price, value, sink);
         }
-        Ok(ChosenPrice { amount, includes_vat })
+        Ok(value)
+    }
+
+    fn explain_choice(&self, price: &Element, value: ChosenPrice, sink: &mut dyn FormatSink) {
+        let name = self.name_of(price);
+        if !self.is_decided {
+            sink.oddity(price.line, format!("no price type is called retail: using \"{name}\" (option price_type)"));
+        }
+        if !value.includes_vat && self.options.prices_include_vat.is_none() {
+            sink.oddity(price.line, format!("prices \"{name}\" exclude VAT: adding it (option prices_include_vat)"));
+        }
     }
 
     fn type_of(&self, price: &Element) -> Option<&PriceType> {
@@ -129,7 +134,7 @@ impl<'a> PriceTypes<'a> {
         }
     }
 
-    fn value_of(&self, price: &Element) -> anyhow::Result<(Price, bool)> {
+    fn value_of(&self, price: &Element) -> anyhow::Result<ChosenPrice> {
         let declared = self.type_of(price);
         let ours = &self.options.currency;
         if let Some(currency) = price.text_of("Валюта").or(declared.and_then(|kind| kind.currency.as_deref())) {
@@ -137,7 +142,8 @@ impl<'a> PriceTypes<'a> {
         }
         let value = number_at(price, "ЦенаЗаЕдиницу")?.context("it has no ЦенаЗаЕдиницу")?;
         let amount = Price::from_decimal_exact(value).filter(|amount| !amount.is_negative());
+        let amount = amount.with_context(|| format!("{value} is negative or has more than three decimals"))?;
         let includes_vat = self.options.prices_include_vat.unwrap_or(declared.is_none_or(|kind| kind.includes_vat));
-        Ok((amount.with_context(|| format!("{value} is negative or has more than three decimals"))?, includes_vat))
+        Ok(ChosenPrice { amount, includes_vat })
     }
 }

@@ -15,7 +15,7 @@ use crate::xml::{Element, XmlReader};
 
 pub(super) fn catalogue(options: &CommerceMl, input: File, sink: &mut dyn FormatSink) -> anyhow::Result<()> {
     let mut xml = XmlReader::new(input)?;
-    let mut reading = CommerceMlReader { sink, prices: PriceTypes::new(options), replaces: false };
+    let mut reader = CommerceMlReader { sink, prices: PriceTypes::new(options), replaces: false };
     let mut is_full = false;
     while let Some(start) = xml.next_start()? {
         match (start.name.as_str(), xml.path().len()) {
@@ -34,18 +34,19 @@ pub(super) fn catalogue(options: &CommerceMl, input: File, sink: &mut dyn Format
             }
             (other, 2) => {
                 let reason = format!("{} skipped: only goods and offers are imported", excerpt(other));
-                reading.sink.oddity(start.line, reason);
+                reader.sink.oddity(start.line, reason);
                 xml.skip()?;
             }
             ("Группы" | "ТипыЦен" | "Товары" | "Предложения", 3) => {}
-            ("Группа", _) => reading.group(&xml.complete(start)?)?,
-            ("ТипЦены", _) => reading.prices.declare(&xml.complete(start)?)?,
+            ("Группа", _) => reader.group(&xml.complete(start)?)?,
+            ("ТипЦены", _) => reader.prices.declare(&xml.complete(start)?)?,
             ("Товар" | "Предложение", _) => {
-                // Only now, so that an empty package removes nothing.
-                if is_full && options.remove_missing && !std::mem::replace(&mut reading.replaces, true) {
-                    reading.sink.record(start.line, ImportRecord::ReplaceItems)?;
+                // The catalogue is replaced only at the first item, so that an empty package removes nothing.
+                if is_full && options.remove_missing && !reader.replaces {
+                    reader.replaces = true;
+                    reader.sink.record(start.line, ImportRecord::ReplaceItems)?;
                 }
-                reading.item(&xml.complete(start)?)?;
+                reader.item(&xml.complete(start)?)?;
             }
             _ => xml.skip()?,
         }
@@ -67,7 +68,7 @@ impl CommerceMlReader<'_> {
             }
             None => self.sink.oddity(group.line, "group skipped: it has no Ид or no Наименование".to_owned()),
         }
-        listed(group, "Группы").try_for_each(|inner| self.group(inner))
+        entries_of(group, "Группы").try_for_each(|inner| self.group(inner))
     }
 
     fn item(&mut self, item: &Element) -> anyhow::Result<()> {
@@ -78,6 +79,7 @@ impl CommerceMlReader<'_> {
             self.sink.oddity(item.line, format!("{} skipped: it has no Ид", item.name));
             return Ok(());
         }
+
         let is_variant = !variant.is_empty() && Uuid::parse_str(variant) != Ok(Uuid::nil());
         let is_offer = item.name == "Предложение";
         let code = if is_variant { variant_code(product, variant) } else { product.to_owned() };
@@ -89,6 +91,7 @@ impl CommerceMlReader<'_> {
             }
             return self.sink.record(item.line, ImportRecord::RemoveItem { code });
         }
+
         if is_variant && self.replaces {
             self.sink.record(item.line, ItemChange::of(product).into())?;
         }
@@ -104,23 +107,29 @@ impl CommerceMlReader<'_> {
         if is_variant && is_offer && item.child("ХарактеристикиТовара").is_none() {
             change.default_name = change.name.take_if(|name| !name.contains('('));
         }
-        if let Some(rate) = listed(item, "СтавкиНалогов").find(|tax| is_vat(tax)).and_then(|tax| tax.child("Ставка"))
-        {
-            change.vat = cell::vat(&rate.text).ok();
-            if change.vat.is_none() {
-                self.sink.oddity(rate.line, format!("\"{}\" is not a VAT rate: ignored", excerpt(&rate.text)));
-            }
-        }
-        if let Some(prices) = item.child("Цены").filter(|prices| !prices.children.is_empty()) {
-            match self.prices.choose(prices, self.sink) {
-                Ok(price) => {
-                    change.price = Some(price.amount);
-                    change.price_excludes_vat = !price.includes_vat;
-                }
-                Err(why) => self.sink.oddity(prices.line, format!("price of {} skipped: {why}", excerpt(id))),
-            }
-        }
+        self.read_vat(item, &mut change);
+        self.read_price(item, id, &mut change);
         self.sink.record(item.line, change.into())
+    }
+
+    fn read_vat(&mut self, item: &Element, change: &mut ItemChange) {
+        let vat = entries_of(item, "СтавкиНалогов").find(|tax| is_vat(tax));
+        let Some(rate) = vat.and_then(|tax| tax.child("Ставка")) else { return };
+        change.vat = cell::vat(&rate.text).ok();
+        if change.vat.is_none() {
+            self.sink.oddity(rate.line, format!("\"{}\" is not a VAT rate: ignored", excerpt(&rate.text)));
+        }
+    }
+
+    fn read_price(&mut self, item: &Element, id: &str, change: &mut ItemChange) {
+        let Some(prices) = item.child("Цены").filter(|prices| !prices.children.is_empty()) else { return };
+        match self.prices.choose(prices, self.sink) {
+            Ok(price) => {
+                change.price = Some(price.amount);
+                change.price_excludes_vat = !price.includes_vat;
+            }
+            Err(reason) => self.sink.oddity(prices.line, format!("price of {} skipped: {reason}", excerpt(id))),
+        }
     }
 
     /// From 2.08 the text is the unit's code.
@@ -128,19 +137,21 @@ impl CommerceMlReader<'_> {
         let text = Some(unit.text.as_str()).filter(|text| !text.is_empty());
         let names = [text, unit.attribute("НаименованиеПолное"), unit.attribute("Код")].into_iter().flatten();
         let known = names.clone().find_map(|name| units::with_code(name).or_else(|| cell::unit(name).ok()));
-        if let (None, Some(name)) = (known, names.map(excerpt).next()) {
+        if known.is_none()
+            && let Some(name) = names.map(excerpt).next()
+        {
             self.sink.oddity(unit.line, format!("unit \"{name}\" is not supported: a new item is sold by the piece"));
         }
         known
     }
 }
 
-fn listed<'a>(parent: &'a Element, list: &str) -> impl Iterator<Item = &'a Element> + use<'a> {
+fn entries_of<'a>(parent: &'a Element, list: &str) -> impl Iterator<Item = &'a Element> + use<'a> {
     parent.child(list).into_iter().flat_map(|list| &list.children)
 }
 
 fn properties<'a>(item: &'a Element, name: &'a str) -> impl Iterator<Item = &'a str> {
-    let named = listed(item, "ЗначенияРеквизитов").filter(move |entry| entry.text_of("Наименование") == Some(name));
+    let named = entries_of(item, "ЗначенияРеквизитов").filter(move |entry| entry.text_of("Наименование") == Some(name));
     named.filter_map(|entry| entry.text_of("Значение"))
 }
 
@@ -158,7 +169,8 @@ fn is_deleted(item: &Element) -> bool {
 /// A variant's name gets its characteristics, unless it has them already.
 fn name_of(item: &Element, is_variant: bool) -> Option<String> {
     let name = cell::single_spaced(item.text_of("Наименование")?);
-    let values: Vec<_> = listed(item, "ХарактеристикиТовара").filter_map(|entry| entry.text_of("Значение")).collect();
+    let values: Vec<_> =
+        entries_of(item, "ХарактеристикиТовара").filter_map(|entry| entry.text_of("Значение")).collect();
     let brackets = name.split_once('(').map_or("", |(_, inside)| inside);
     let is_named = values.iter().all(|value| name.split([' ', ',']).any(|word| word == *value))
         || values.iter().any(|value| brackets.contains(value));
@@ -166,7 +178,7 @@ fn name_of(item: &Element, is_variant: bool) -> Option<String> {
 }
 
 fn barcodes_of(item: &Element) -> Vec<String> {
-    let elements = item.all("Штрихкод").chain(item.all("ШтрихКод")).chain(listed(item, "Штрихкоды"));
+    let elements = item.all("Штрихкод").chain(item.all("ШтрихКод")).chain(entries_of(item, "Штрихкоды"));
     let texts = elements.map(|barcode| barcode.text.as_str()).chain(properties(item, "Штрихкод"));
     texts.filter(|barcode| !barcode.is_empty()).map(str::to_owned).collect()
 }

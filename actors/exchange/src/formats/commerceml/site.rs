@@ -17,7 +17,7 @@ use crate::partner::Partner;
 use crate::serve;
 
 const PATH: &str = "/exchange/commerceml";
-/// Below the default body limit of common reverse proxies.
+/// A chunk stays below the default body limit of common reverse proxies.
 const CHUNK_BYTES: u64 = 1_000_000;
 /// 1C asks again at once after `progress`, so that answer comes only after this many polls.
 const POLLS: u32 = 20;
@@ -39,7 +39,7 @@ async fn call(request: HttpRequest, body: Payload) -> HttpResponse {
     match serve::caller(&request, KIND.name) {
         Ok(partner) => {
             let answered = answer(&partner, request.query_string(), body).await;
-            answered.unwrap_or_else(|why| lines(&format!("failure\n{why:#}")))
+            answered.unwrap_or_else(|error| text_response(&format!("failure\n{error:#}")))
         }
         Err(refusal) => refusal.error_response().set_body(format!("failure\n{refusal}")).map_into_boxed_body(),
     }
@@ -69,7 +69,10 @@ async fn answer(partner: &Partner, query: &str, body: Payload) -> anyhow::Result
         ("catalog", "import") => import(partner, uploads, filename).await?,
         ("catalog", "deactivate" | "complete") | ("sale", "import") => "success".to_owned(),
         ("sale", "query") => {
-            let batch = partner.next_batch(STREAM).await?.map_or_else(|| ExportBatch::of(STREAM, []), Ok)?;
+            let batch = match partner.next_batch(STREAM).await? {
+                Some(batch) => batch,
+                None => ExportBatch::of(STREAM, [])?,
+            };
             let file = partner.render(&batch).await?;
             return Ok(HttpResponse::Ok().content_type(partner.format.content_type()).body(serve::body(file)));
         }
@@ -79,7 +82,7 @@ async fn answer(partner: &Partner, query: &str, body: Payload) -> anyhow::Result
         }
         _ => bail!("type={}&mode={} is not supported", excerpt(&r#type), excerpt(&mode)),
     };
-    Ok(lines(&text))
+    Ok(text_response(&text))
 }
 
 async fn import(partner: &Partner, uploads: UploadFolder, filename: String) -> anyhow::Result<String> {
@@ -102,7 +105,7 @@ async fn import(partner: &Partner, uploads: UploadFolder, filename: String) -> a
 }
 
 /// 1C reads these answers in the code page of Russian Windows.
-fn lines(text: &str) -> HttpResponse {
+fn text_response(text: &str) -> HttpResponse {
     let (bytes, ..) = encoding_rs::WINDOWS_1251.encode(text);
     HttpResponse::Ok().content_type("text/plain; charset=windows-1251").body(bytes.into_owned())
 }

@@ -7,7 +7,7 @@ use domain::word::word_of;
 use messages::v1::exchange::ExchangedStockDocument;
 use messages::v1::receipt::VatSum;
 
-use super::write::{DATE_TIME, list, properties, taxes, unit};
+use super::write::{DATE_TIME, write_list, write_properties, write_taxes, write_unit};
 use super::{CommerceMl, ROOT, id_of};
 use crate::xml::XmlWriter;
 
@@ -15,15 +15,14 @@ pub fn stock_documents(documents: &[ExchangedStockDocument], currency: &str, now
     let mut xml = XmlWriter::new();
     xml.open(ROOT).attribute("xmlns", "urn:1C.ru:commerceml_2").attribute("ВерсияСхемы", "2.09");
     xml.attribute("ДатаФормирования", now.format(DATE_TIME));
-    documents.iter().for_each(|document| write(&mut xml, document, currency));
+    for document in documents {
+        write_document(&mut xml, document, currency);
+    }
     xml.finish()
 }
 
-fn write(
-    xml: &mut XmlWriter,
-    ExchangedStockDocument { document, supplier_name, tax_number, lines }: &ExchangedStockDocument,
-    currency: &str,
-) {
+fn write_document(xml: &mut XmlWriter, exchanged: &ExchangedStockDocument, currency: &str) {
+    let document = &exchanged.document;
     let (operation, name) = match document.kind {
         StockDocumentKind::Order => ("Заказ товара", "Заказ поставщику"),
         StockDocumentKind::Delivery => ("Отпуск товара", "Поступление товаров"),
@@ -37,54 +36,72 @@ fn write(
     };
     let at = document.at.unwrap_or_default();
     let store = &document.store;
-    let is_bought = document.kind.has_supplier();
-    let vat = |nth: usize| {
-        let line = &document.lines[nth];
-        Vec::from_iter(line.vat.filter(|_| is_bought).map(|rate| VatSum { rate, amount: line.vat_amount() }))
-    };
-    let total: Money =
-        lines.iter().map(|line| line.3).chain((0..lines.len()).flat_map(vat).map(|sum| sum.amount)).sum();
+
     xml.open("Документ").leaf("Ид", format!("stock-{}", document.id));
     xml.leaf("Номер", format!("{store}-{}", document.number)).leaf("Дата", at.date_naive());
     xml.leaf("ХозОперация", operation).leaf("Роль", "Покупатель");
-    xml.leaf("Валюта", currency).leaf("Курс", 1).leaf("Сумма", total);
-    let other = if matches!(document.kind, StockDocumentKind::Transfer | StockDocumentKind::Arrival) || is_bought {
-        &document.party
-    } else {
-        store
-    };
-    let called = if is_bought { supplier_name } else { other };
-    xml.open("Контрагенты").open("Контрагент").leaf("Ид", other).leaf("Наименование", called);
-    xml.leaf("ПолноеНаименование", called)
-        .leaf("Роль", if is_bought { "Продавец" } else { "Получатель" })
-        .close()
-        .close();
+    xml.leaf("Валюта", currency).leaf("Курс", 1).leaf("Сумма", total_with_vat(exchanged));
+    write_counterparty(xml, exchanged);
     xml.leaf("Время", at.format("%H:%M:%S"));
     xml.open("Склады").open("Склад").leaf("Ид", store).leaf("Наименование", store).close().close();
-    list(
-        xml,
-        ["Товары", "Товар"],
-        lines.iter().enumerate(),
-        |xml, (nth, (name, measure, quantity, amount))| {
-            xml.leaf("Ид", format!("{:.80}", id_of(&document.lines[nth].item)))
-                .leaf("Наименование", format!("{name:.255}"));
-            unit(xml, *measure);
-            if let Some(price) = document.lines[nth].price.filter(|_| is_bought) {
-                xml.leaf("ЦенаЗаЕдиницу", price.rounded());
-            }
-            xml.leaf("Количество", quantity).leaf("Сумма", amount);
-            taxes(xml, &CommerceMl::default(), &vat(nth), true);
-        },
-    );
-    let filled = |text: &str| Some(text.to_owned()).filter(|text| !text.is_empty());
-    properties(
+    write_list(xml, ["Товары", "Товар"], 0..exchanged.lines.len(), |xml, index| {
+        write_line(xml, exchanged, index)
+    });
+
+    let reason = if document.kind == StockDocumentKind::WriteOff { word_of(&document.reason) } else { "" };
+    write_properties(
         xml,
         [
-            ("Вид документа", filled(name)),
-            ("ИНН контрагента", filled(tax_number)),
-            ("Номер входящего документа", filled(&document.reference)),
-            ("Причина", filled(word_of(&document.reason)).filter(|_| document.kind == StockDocumentKind::WriteOff)),
+            ("Вид документа", non_empty(name)),
+            ("ИНН контрагента", non_empty(&exchanged.tax_number)),
+            ("Номер входящего документа", non_empty(&document.reference)),
+            ("Причина", non_empty(reason)),
         ],
     );
     xml.close();
+}
+
+/// A document that has neither a supplier nor a second store names its own store.
+fn write_counterparty(xml: &mut XmlWriter, exchanged: &ExchangedStockDocument) {
+    let document = &exchanged.document;
+    let has_supplier = document.kind.has_supplier();
+    let is_between_stores = matches!(document.kind, StockDocumentKind::Transfer | StockDocumentKind::Arrival);
+    let id = if is_between_stores || has_supplier { &document.party } else { &document.store };
+    let name = if has_supplier { &exchanged.supplier_name } else { id };
+    let role = if has_supplier { "Продавец" } else { "Получатель" };
+    xml.open("Контрагенты").open("Контрагент").leaf("Ид", id).leaf("Наименование", name);
+    xml.leaf("ПолноеНаименование", name).leaf("Роль", role).close().close();
+}
+
+fn write_line(xml: &mut XmlWriter, exchanged: &ExchangedStockDocument, index: usize) {
+    let (name, measure, quantity, amount) = &exchanged.lines[index];
+    let line = &exchanged.document.lines[index];
+    xml.leaf("Ид", format!("{:.80}", id_of(&line.item))).leaf("Наименование", format!("{name:.255}"));
+    write_unit(xml, *measure);
+    if exchanged.document.kind.has_supplier()
+        && let Some(price) = line.price
+    {
+        xml.leaf("ЦенаЗаЕдиницу", price.rounded());
+    }
+    xml.leaf("Количество", quantity).leaf("Сумма", amount);
+    write_taxes(xml, &CommerceMl::default(), line_vat(exchanged, index).as_slice(), true);
+}
+
+/// Only documents with a supplier state VAT.
+fn line_vat(exchanged: &ExchangedStockDocument, index: usize) -> Option<VatSum> {
+    if !exchanged.document.kind.has_supplier() {
+        return None;
+    }
+    let line = &exchanged.document.lines[index];
+    line.vat.map(|rate| VatSum { rate, amount: line.vat_amount() })
+}
+
+fn total_with_vat(exchanged: &ExchangedStockDocument) -> Money {
+    let amounts = exchanged.lines.iter().map(|(_, _, _, amount)| *amount);
+    let vat_sums = (0..exchanged.lines.len()).filter_map(|index| line_vat(exchanged, index));
+    amounts.chain(vat_sums.map(|vat| vat.amount)).sum()
+}
+
+fn non_empty(text: &str) -> Option<String> {
+    (!text.is_empty()).then(|| text.to_owned())
 }

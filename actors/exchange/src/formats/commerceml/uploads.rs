@@ -20,7 +20,7 @@ const KEY: &str = "key";
 /// Every method blocks.
 pub(super) struct UploadFolder {
     folder: PathBuf,
-    /// Of all waiting files together.
+    /// The limit is for all waiting files together.
     bytes_max: u64,
 }
 
@@ -43,7 +43,8 @@ impl UploadFolder {
     pub(super) fn append(&self, name: &str, mut chunk: File) -> anyhow::Result<()> {
         self.check_room(chunk.metadata()?.len())?;
         chunk.rewind()?;
-        io::copy(&mut chunk, &mut File::options().create(true).append(true).open(self.path(name, UPLOADED))?)?;
+        let mut upload = File::options().create(true).append(true).open(self.path(name, UPLOADED))?;
+        io::copy(&mut chunk, &mut upload)?;
         Ok(())
     }
 
@@ -51,6 +52,7 @@ impl UploadFolder {
         for upload in self.files()?.iter().filter(|file| has_extension(file, UPLOADED)) {
             self.unpack(upload).context("the archive cannot be unpacked")?;
         }
+
         let ready = self.path(name, READY);
         let key_file = self.path(name, KEY);
         let file = match File::open(&ready) {
@@ -60,6 +62,7 @@ impl UploadFolder {
             }
             file => file?,
         };
+
         // 1C uses the same names in every session, and yesterday's prices may come back.
         let key = Uuid::now_v7().to_string();
         fs::write(key_file, &key)?;
@@ -74,6 +77,7 @@ impl UploadFolder {
         if file.read_exact(&mut magic).is_err() || &magic != b"PK" {
             return Ok(fs::rename(upload, upload.with_extension(READY))?);
         }
+
         fs::remove_file(upload)?;
         let mut archive = ZipArchive::new(BufReader::new(file))?;
         for index in 0..archive.len() {

@@ -23,21 +23,21 @@ const BUYER: &str = "Розничный покупатель";
 pub(super) fn documents(options: &CommerceMl, batch: &ExportBatch, out: &mut dyn Write) -> anyhow::Result<()> {
     let mut xml = XmlWriter::new();
     xml.open(ROOT).attribute("xmlns", "urn:1C.ru:commerceml_2").attribute("ВерсияСхемы", "2.09");
-    // Not the time of writing: a second export must be the same file.
+    // The time of writing would make a second export differ from the first.
     xml.attribute("ДатаФормирования", batch.newest.unwrap_or_default().format(DATE_TIME));
     for next in batch.documents() {
         // The batch may have been cut before the options changed.
         if let Document::ReceiptClosed(receipt) = next?
             && options.sends(receipt.kind)
         {
-            document(&mut xml, options, &receipt);
+            write_document(&mut xml, options, &receipt);
             xml.drain_to(out)?;
         }
     }
     Ok(out.write_all(xml.finish().as_bytes())?)
 }
 
-fn document(xml: &mut XmlWriter, options: &CommerceMl, receipt: &Receipt) {
+fn write_document(xml: &mut XmlWriter, options: &CommerceMl, receipt: &Receipt) {
     let Receipt { store, till, sequence, at, .. } = receipt;
     let number = format!("{store}-{till}-{sequence}");
     let operation = match receipt.kind {
@@ -45,23 +45,32 @@ fn document(xml: &mut XmlWriter, options: &CommerceMl, receipt: &Receipt) {
         ReceiptKind::Sale => "Отпуск товара",
         ReceiptKind::Return => "Возврат товара",
     };
+
     xml.open("Документ").leaf("Ид", receipt.uid).leaf("Номер", &number).leaf("Дата", at.date_naive());
     xml.leaf("ХозОперация", operation).leaf("Роль", "Продавец");
     xml.leaf("Валюта", &options.currency).leaf("Курс", 1).leaf("Сумма", receipt.total);
     xml.open("Контрагенты").open("Контрагент").leaf("Ид", "retail-customer").leaf("Наименование", BUYER);
     xml.leaf("ПолноеНаименование", BUYER).leaf("Роль", "Покупатель").close().close();
-    payments(xml, receipt, &number);
+    write_payments(xml, receipt, &number);
     xml.leaf("Время", at.format("%H:%M:%S"));
+
     let vat_on_top = is_vat_on_top(receipt);
-    taxes(xml, options, &receipt.vat, vat_on_top);
+    write_taxes(xml, options, &receipt.vat, vat_on_top);
     // In an order 1C takes it for a pick-up point, and fails without its address and contacts.
     if !options.sales_as_orders {
         xml.open("Склады").open("Склад").leaf("Ид", store).leaf("Наименование", store).close().close();
     }
+
     let lines = receipt.lines.iter().filter(|line| !line.voided);
-    list(xml, ["Товары", "Товар"], lines, |xml, line| item(xml, options, line, vat_on_top));
+    write_list(xml, ["Товары", "Товар"], lines, |xml, line| write_item(xml, options, line, vat_on_top));
+    write_receipt_properties(xml, options, receipt);
+    xml.close();
+}
+
+fn write_receipt_properties(xml: &mut XmlWriter, options: &CommerceMl, receipt: &Receipt) {
+    let Receipt { store, till, .. } = receipt;
     let fiscal = receipt.fiscal.as_ref();
-    properties(
+    write_properties(
         xml,
         [
             ("Магазин", text(store).filter(|_| options.sales_as_orders)),
@@ -76,15 +85,14 @@ fn document(xml: &mut XmlWriter, options: &CommerceMl, receipt: &Receipt) {
             ("Фискальный признак", fiscal.and_then(|fiscal| text(&fiscal.sign))),
         ],
     );
-    xml.close();
 }
 
-/// Net of change, so that they add up to the document.
-fn payments(xml: &mut XmlWriter, receipt: &Receipt, number: &str) {
+/// Payments are net of change, so that they add up to the document.
+fn write_payments(xml: &mut XmlWriter, receipt: &Receipt, number: &str) {
     let mut tenders = receipt.tenders.clone();
     tenders.sort_by_key(|tender| tender.tender != TenderKind::Cash);
     let mut change = receipt.change;
-    list(xml, ["Оплаты", "Оплата"], (1..).zip(tenders), |xml, (place, tender)| {
+    write_list(xml, ["Оплаты", "Оплата"], (1..).zip(tenders), |xml, (place, tender)| {
         let given_back = change.min(tender.amount);
         change -= given_back;
         let reference = tender.proof.map_or_else(|| format!("{number}-{place}"), |proof| proof.reference);
@@ -107,15 +115,16 @@ fn tender_name(kind: TenderKind) -> &'static str {
     }
 }
 
-fn item(xml: &mut XmlWriter, options: &CommerceMl, line: &ReceiptLine, vat_on_top: bool) {
+fn write_item(xml: &mut XmlWriter, options: &CommerceMl, line: &ReceiptLine, vat_on_top: bool) {
     xml.leaf("Ид", format!("{:.80}", id_of(&line.code.0))).leaf("Наименование", format!("{:.255}", line.name));
-    unit(xml, line.unit);
+    write_unit(xml, line.unit);
     xml.open("СтавкиНалогов").open("СтавкаНалога").leaf("Наименование", "НДС");
     xml.leaf("Ставка", rate_name(options, line.vat_rate)).close().close();
+
     let kind = if line.load { "Услуга" } else { "Товар" };
     // The schema allows two decimals in a price.
     let exact_price = text(line.unit_price).filter(|_| line.unit_price.exact().is_none());
-    properties(
+    write_properties(
         xml,
         [
             ("ВидНоменклатуры", text(kind)),
@@ -124,11 +133,13 @@ fn item(xml: &mut XmlWriter, options: &CommerceMl, line: &ReceiptLine, vat_on_to
             ("Код маркировки", line.mark.clone()),
         ],
     );
+
     xml.leaf("ЦенаЗаЕдиницу", line.unit_price.rounded()).leaf("Количество", line.quantity);
     xml.leaf("Сумма", line.amount - if vat_on_top { line.vat } else { Money::ZERO });
-    taxes(xml, options, &[VatSum { rate: line.vat_rate, amount: line.vat }], vat_on_top);
+    write_taxes(xml, options, &[VatSum { rate: line.vat_rate, amount: line.vat }], vat_on_top);
+
     let parts = line.discount_parts();
-    list(xml, ["Скидки", "Скидка"], parts.iter(), |xml, part| {
+    write_list(xml, ["Скидки", "Скидка"], parts.iter(), |xml, part| {
         let name = match part.by {
             OffBy::Points => "Бонусы",
             OffBy::Promotion(_) => "Акция",
@@ -139,14 +150,14 @@ fn item(xml: &mut XmlWriter, options: &CommerceMl, line: &ReceiptLine, vat_on_to
     });
 }
 
-pub(super) fn unit(xml: &mut XmlWriter, unit: Unit) {
+pub(super) fn write_unit(xml: &mut XmlWriter, unit: Unit) {
     let units::Okei { code, full_name, international, symbol } = units::okei(unit);
     xml.open("БазоваяЕдиница").attribute("Код", code).attribute("НаименованиеПолное", full_name);
     xml.attribute("МеждународноеСокращение", international).text(symbol).close();
 }
 
-pub(super) fn taxes(xml: &mut XmlWriter, options: &CommerceMl, sums: &[VatSum], vat_on_top: bool) {
-    list(xml, ["Налоги", "Налог"], sums, |xml, vat| {
+pub(super) fn write_taxes(xml: &mut XmlWriter, options: &CommerceMl, sums: &[VatSum], vat_on_top: bool) {
+    write_list(xml, ["Налоги", "Налог"], sums, |xml, vat| {
         xml.leaf("Наименование", "НДС").leaf("УчтеноВСумме", !vat_on_top);
         xml.leaf("Сумма", vat.amount).leaf("Ставка", rate_name(options, vat.rate));
     });
@@ -165,9 +176,9 @@ fn text(value: impl Display) -> Option<String> {
     Some(value.to_string())
 }
 
-pub(super) fn properties(xml: &mut XmlWriter, values: impl IntoIterator<Item = (&'static str, Option<String>)>) {
+pub(super) fn write_properties(xml: &mut XmlWriter, values: impl IntoIterator<Item = (&'static str, Option<String>)>) {
     let present = values.into_iter().filter_map(|(name, value)| Some((name, value?)));
-    list(
+    write_list(
         xml,
         ["ЗначенияРеквизитов", "ЗначениеРеквизита"],
         present,
@@ -178,7 +189,7 @@ pub(super) fn properties(xml: &mut XmlWriter, values: impl IntoIterator<Item = (
 }
 
 /// The schema allows no empty list.
-pub(super) fn list<T>(
+pub(super) fn write_list<T>(
     xml: &mut XmlWriter,
     [list, entry]: [&'static str; 2],
     values: impl IntoIterator<Item = T>,

@@ -13,17 +13,31 @@ const CARD_BYTES_MAX: usize = 50;
 
 #[derive(Default)]
 pub(super) struct ClientReader {
-    /// By code.
+    /// The key is the client's code.
     clients: BTreeMap<u64, Client>,
-    /// The link's line and the client's code, by card type and card code.
-    links: BTreeMap<(u64, u64), (u64, u64)>,
+    links: BTreeMap<CardKey, CardLink>,
+}
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct CardKey {
+    card_type: u64,
+    code: u64,
+}
+
+struct CardLink {
+    line: u64,
+    client: u64,
+}
+
+struct InactiveCard {
+    line: u64,
+    number: String,
 }
 
 struct Client {
     line: u64,
     customer: Box<CustomerChange>,
-    /// Each with its line.
-    inactive_cards: Vec<(u64, String)>,
+    inactive_cards: Vec<InactiveCard>,
 }
 
 impl ClientReader {
@@ -38,14 +52,14 @@ impl ClientReader {
         }
         let customer =
             Box::new(CustomerChange { name: line.text(3), phone: line.text(16), birthday, ..Default::default() });
-        self.clients
-            .insert(line.number(1, "client")?, Client { line: line.number, customer, inactive_cards: Vec::new() });
+        let code = line.number(1, "client")?;
+        self.clients.insert(code, Client { line: line.number, customer, inactive_cards: Vec::new() });
         Ok(())
     }
 
     pub(super) fn add_link(&mut self, line: &FrontolLine) -> LineResult<()> {
-        let card = (line.number(2, "card type")?, line.number(3, "card code")?);
-        self.links.insert(card, (line.number, line.number(1, "client")?));
+        let key = CardKey { card_type: line.number(2, "card type")?, code: line.number(3, "card code")? };
+        self.links.insert(key, CardLink { line: line.number, client: line.number(1, "client")? });
         Ok(())
     }
 
@@ -53,13 +67,15 @@ impl ClientReader {
     pub(super) fn card(&mut self, line: &FrontolLine) -> LineResult<Option<ImportRecord>> {
         let number = line.text(3).filter(|card| card.len() <= CARD_BYTES_MAX).ok_or_else(|| line.invalid(3, "card"))?;
         let blocked = line.optional::<u8>(6, "state")?.map(|state| state == 0);
-        let key = (line.optional(2, "card type")?.unwrap_or(0), line.number(1, "card code")?);
-        let Some(client) = self.links.get(&key).and_then(|(_, client)| self.clients.get_mut(client)) else {
+        let card_type = line.optional(2, "card type")?.unwrap_or(0);
+        let key = CardKey { card_type, code: line.number(1, "card code")? };
+        let Some(client) = self.links.get(&key).and_then(|link| self.clients.get_mut(&link.client)) else {
             return Ok(Some(ClientReader::lone_card(number, blocked)));
         };
+
         self.links.remove(&key);
         if blocked == Some(true) {
-            client.inactive_cards.push((line.number, number));
+            client.inactive_cards.push(InactiveCard { line: line.number, number });
         } else {
             client.customer.cards.push(number);
             client.customer.blocked = blocked;
@@ -72,16 +88,17 @@ impl ClientReader {
     }
 
     pub(super) fn finish(self, sink: &mut dyn FormatSink) -> anyhow::Result<()> {
-        for (line, _) in self.links.into_values() {
+        for CardLink { line, .. } in self.links.into_values() {
             sink.oddity(line, "the card and its client must both be in the file; link skipped".to_owned());
         }
+
         for Client { line, mut customer, mut inactive_cards } in self.clients.into_values() {
             // A block applies to a whole account.
             if customer.cards.is_empty() && !inactive_cards.is_empty() {
-                customer.cards.extend(inactive_cards.drain(..).map(|(_, card)| card));
+                customer.cards.extend(inactive_cards.drain(..).map(|card| card.number));
                 customer.blocked = Some(true);
             }
-            for (line, _) in inactive_cards {
+            for InactiveCard { line, .. } in inactive_cards {
                 sink.oddity(line, "one card of an active client cannot be blocked alone; line skipped".to_owned());
             }
             if customer.cards.is_empty() && customer.phone.is_none() {

@@ -18,12 +18,18 @@ const REQUEST_FLAG: &str = "sales-flag.txt";
 /// Enough for a header or a request, also in UTF-16.
 const HEAD_BYTES: u64 = 256;
 
-/// The first two lines.
-fn head(file: &Path) -> io::Result<[String; 2]> {
+/// The first two lines of a file.
+struct FileHead {
+    first: String,
+    second: String,
+}
+
+fn read_head(file: &Path) -> io::Result<FileHead> {
     let mut bytes = Vec::new();
     sheets::text::stream(File::open(file)?.take(HEAD_BYTES))?.read_to_end(&mut bytes)?;
     let text = String::from_utf8_lossy(&bytes);
-    Ok([0, 1].map(|index| text.lines().nth(index).unwrap_or_default().trim().to_owned()))
+    let line = |index| text.lines().nth(index).unwrap_or_default().trim().to_owned();
+    Ok(FileHead { first: line(0), second: line(1) })
 }
 
 pub(super) fn incoming(options: &Frontol, file: &Path) -> anyhow::Result<IncomingKind> {
@@ -32,10 +38,14 @@ pub(super) fn incoming(options: &Frontol, file: &Path) -> anyhow::Result<Incomin
         clear_flag(options, file)?;
         return Ok(IncomingKind::Ignored);
     }
-    let [first, second] = head(file)?;
+
+    let FileHead { first, second } = read_head(file)?;
+    if is_request(options, file, &first) {
+        return parse_request(&first, &second);
+    }
+
     let is_flagged = options.load_flag.as_ref().is_none_or(|flag| file.with_file_name(flag).exists());
     let is_data = match first.as_str() {
-        _ if is_request(options, file, &first) => return request(&first, &second),
         LOAD_FILE => second != PROCESSED && is_flagged,
         // With one folder for both directions the report is our own.
         NEW => options.import_reports,
@@ -51,7 +61,7 @@ fn is_request(options: &Frontol, file: &Path, first_line: &str) -> bool {
         || (first_line.starts_with("$$$") && first_line.contains("TRANSACTIONS"))
 }
 
-fn request(command: &str, range: &str) -> anyhow::Result<IncomingKind> {
+fn parse_request(command: &str, range: &str) -> anyhow::Result<IncomingKind> {
     match command {
         "" | "$$$NEWTRANSACTIONS" => Ok(IncomingKind::SendNew),
         "$$$TRANSACTIONSBYDATERANGE" | "$$$TRANSACTIONSBYDATETIMERANGE" => {
@@ -66,28 +76,34 @@ fn request(command: &str, range: &str) -> anyhow::Result<IncomingKind> {
 }
 
 pub(super) fn acknowledge(options: &Frontol, file: &Path) -> io::Result<()> {
-    match head(file)?.each_ref().map(String::as_str) {
-        [first, _] if is_request(options, file, first) => fs::remove_file(file),
-        // Its first line has two hashes of its own.
-        [LOAD_FILE, NEW] => mark(file, 2).and_then(|()| clear_flag(options, file)),
-        [NEW, _] => mark(file, 0),
-        [LOAD_FILE, PROCESSED] | [PROCESSED, _] => Ok(()),
+    let FileHead { first, second } = read_head(file)?;
+    if is_request(options, file, &first) {
+        return fs::remove_file(file);
+    }
+    match (first.as_str(), second.as_str()) {
+        (LOAD_FILE, NEW) => {
+            // The first line has two hashes of its own.
+            mark_processed(file, 2)?;
+            clear_flag(options, file)
+        }
+        (NEW, _) => mark_processed(file, 0),
+        (LOAD_FILE, PROCESSED) | (PROCESSED, _) => Ok(()),
         _ => folder::archive(file),
     }
 }
 
 pub(super) fn is_collected(report: &Path) -> bool {
-    head(report).is_ok_and(|[mark, _]| mark == PROCESSED)
+    read_head(report).is_ok_and(|head| head.first == PROCESSED)
 }
 
 /// Turn a `#` into `@` in place. They differ by one byte in UTF-16 too.
-fn mark(file: &Path, hashes_before: usize) -> io::Result<()> {
+fn mark_processed(file: &Path, hashes_before: usize) -> io::Result<()> {
     let mut file = File::options().read(true).write(true).open(file)?;
     let mut bytes = Vec::new();
     (&file).take(HEAD_BYTES).read_to_end(&mut bytes)?;
-    let (at, _) =
-        (0..).zip(bytes).filter(|(_, byte)| *byte == b'#').nth(hashes_before).ok_or(io::ErrorKind::InvalidData)?;
-    file.seek(SeekFrom::Start(at))?;
+    let mut hashes = (0..bytes.len()).filter(|index| bytes[*index] == b'#');
+    let position = hashes.nth(hashes_before).ok_or(io::ErrorKind::InvalidData)?;
+    file.seek(SeekFrom::Start(position as u64))?;
     file.write_all(PROCESSED.as_bytes())?;
     file.sync_data()
 }
@@ -95,8 +111,14 @@ fn mark(file: &Path, hashes_before: usize) -> io::Result<()> {
 /// Remove the flag in the folder of `file` once the load files there are processed.
 fn clear_flag(options: &Frontol, file: &Path) -> io::Result<()> {
     let flag = file.with_file_name(options.load_flag.as_deref().unwrap_or(LOAD_FLAG));
-    let Some(folder) = flag.parent().filter(|_| flag.exists()) else { return Ok(()) };
-    let heads = folder::list(folder)?.into_iter().filter_map(|(_, path)| head(&path).ok());
-    let mut loads = heads.filter(|[first, _]| first == LOAD_FILE).peekable();
-    if loads.peek().is_some() && loads.all(|[_, mark]| mark == PROCESSED) { fs::remove_file(&flag) } else { Ok(()) }
+    let Some(folder) = flag.parent() else { return Ok(()) };
+    if !flag.exists() {
+        return Ok(());
+    }
+    let heads = folder::list(folder)?.into_iter().filter_map(|(_, path)| read_head(&path).ok());
+    let mut load_files = heads.filter(|head| head.first == LOAD_FILE).peekable();
+    if load_files.peek().is_some() && load_files.all(|head| head.second == PROCESSED) {
+        fs::remove_file(&flag)?;
+    }
+    Ok(())
 }

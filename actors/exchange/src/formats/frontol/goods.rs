@@ -2,6 +2,7 @@
 
 use std::collections::{HashMap, HashSet};
 
+use chrono::NaiveDateTime;
 use domain::quantity::Unit;
 use domain::vat::VatRate;
 use messages::v1::exchange::{ImportRecord, ItemChange, PriceChange};
@@ -30,8 +31,13 @@ pub(super) struct GoodsReader<'a> {
 
 impl<'a> GoodsReader<'a> {
     pub(super) fn new(options: &'a Frontol) -> GoodsReader<'a> {
-        let (rates, tax_groups, remarks) = Default::default();
-        GoodsReader { options, rates, tax_groups, first_enterprise: None, remarks }
+        GoodsReader {
+            options,
+            rates: HashMap::new(),
+            tax_groups: HashMap::new(),
+            first_enterprise: None,
+            remarks: HashSet::new(),
+        }
     }
 
     pub(super) fn add_rate(&mut self, line: &FrontolLine) -> LineResult<()> {
@@ -48,7 +54,9 @@ impl<'a> GoodsReader<'a> {
     pub(super) fn add_tax_group(&mut self, line: &FrontolLine) -> LineResult<()> {
         let rate = line.number(3, "tax rate")?;
         let known = self.tax_groups.entry(line.number(2, "tax group")?).or_insert(Some(rate));
-        *known = known.filter(|known| *known == rate);
+        if *known != Some(rate) {
+            *known = None;
+        }
         Ok(())
     }
 
@@ -57,17 +65,17 @@ impl<'a> GoodsReader<'a> {
             return Ok(None);
         }
         let code = line.required(1, "item")?;
-        // Frontol knows no quoting, so a `;` inside a quoted name would move another field into the price.
-        let is_open = line.field(3).starts_with('"') && line.field(3).matches('"').count() % 2 == 1;
-        if code.starts_with('"') || is_open && line.field(4).ends_with('"') && !line.field(4).starts_with('"') {
+        if code.starts_with('"') || has_split_name(line) {
             return Err(FrontolLineError::QuotedField);
         }
+
         let flags: Vec<&str> = line.field(8).split(',').map(str::trim).collect();
         let flag = |number: usize| flags.get(number - 1).filter(|flag| !flag.is_empty()).map(|flag| *flag == "1");
         if flag(2) == Some(false) {
             sink.oddity(line.number, "the flags forbid selling the item; removed from the catalogue".to_owned());
             return Ok(Some(ImportRecord::RemoveItem { code }));
         }
+
         let product_type: Option<u32> = line.optional(55, "product type")?;
         let mut item = ItemChange {
             name: line.text(3).or_else(|| line.text(4)),
@@ -105,10 +113,8 @@ impl<'a> GoodsReader<'a> {
 
     /// Keeps the item of an unreadable line on sale when the file replaces the catalogue.
     pub(super) fn unchanged(line: &FrontolLine) -> Option<ImportRecord> {
-        Some(
-            ItemChange { add_barcodes: barcodes(line, 2, 14).unwrap_or_default(), ..ItemChange::of(line.text(1)?) }
-                .into(),
-        )
+        let add_barcodes = barcodes(line, 2, 14).unwrap_or_default();
+        Some(ItemChange { add_barcodes, ..ItemChange::of(line.text(1)?) }.into())
     }
 
     pub(super) fn barcode(line: &FrontolLine) -> LineResult<ImportRecord> {
@@ -116,7 +122,7 @@ impl<'a> GoodsReader<'a> {
     }
 
     pub(super) fn price(&mut self, line: &FrontolLine, sink: &mut dyn FormatSink) -> LineResult<Option<ImportRecord>> {
-        let from = line.text(5).map(|_| line.moment(5)).transpose()?;
+        let from = optional_moment(line, 5)?;
         self.dated(PriceChange::Set { price: line.number(4, "price")?, from, until: None }, line, sink)
     }
 
@@ -125,7 +131,8 @@ impl<'a> GoodsReader<'a> {
         line: &FrontolLine,
         sink: &mut dyn FormatSink,
     ) -> LineResult<Option<ImportRecord>> {
-        self.dated(PriceChange::Cancel { from: line.text(4).map(|_| line.moment(4)).transpose()? }, line, sink)
+        let from = optional_moment(line, 4)?;
+        self.dated(PriceChange::Cancel { from }, line, sink)
     }
 
     fn dated(
@@ -157,8 +164,7 @@ impl<'a> GoodsReader<'a> {
     fn set_vat(&mut self, item: &mut ItemChange, group: u32, line: &FrontolLine, sink: &mut dyn FormatSink) {
         let configured = self.options.rate_of(group);
         let in_file = self.tax_groups.get(&group).map(|rate| rate.and_then(|code| self.rates.get(&code).copied()));
-        let remark;
-        (item.vat, remark) = match (in_file, configured) {
+        let (vat, remark) = match (in_file, configured) {
             (Some(Some(rate)), _) if Some(rate) == configured => (configured, None),
             (Some(Some(rate)), _) => (Some(rate), Some(format!("has VAT {rate} only for this file"))),
             _ if group == 0 || self.options.tax_groups.contains_key(&group) => (configured, None),
@@ -169,6 +175,7 @@ impl<'a> GoodsReader<'a> {
             }
             _ => (None, Some("has no single known rate; its items keep their VAT".to_owned())),
         };
+        item.vat = vat;
         if let Some(remark) = remark {
             let advice = "set the option tax_groups, or dialect 1c for files of 1C";
             self.remark(line, sink, format!("tax group {group} {remark} ({advice})"));
@@ -178,20 +185,40 @@ impl<'a> GoodsReader<'a> {
     /// Report at its first line what may hold for every item of the file.
     fn remark(&mut self, line: &FrontolLine, sink: &mut dyn FormatSink, remark: String) {
         if !self.remarks.contains(&remark) {
-            self.remarks.extend((self.remarks.len() < REMARKS_MAX).then(|| remark.clone()));
+            if self.remarks.len() < REMARKS_MAX {
+                self.remarks.insert(remark.clone());
+            }
             sink.oddity(line.number, remark);
         }
     }
 }
 
+/// Frontol knows no quoting, so a `;` inside a quoted name would move another field into the price.
+fn has_split_name(line: &FrontolLine) -> bool {
+    let name = line.field(3);
+    let has_open_quote = name.starts_with('"') && name.matches('"').count() % 2 == 1;
+    has_open_quote && line.field(4).ends_with('"') && !line.field(4).starts_with('"')
+}
+
+fn optional_moment(line: &FrontolLine, field: usize) -> LineResult<Option<NaiveDateTime>> {
+    if line.field(field).is_empty() {
+        return Ok(None);
+    }
+    line.moment(field).map(Some)
+}
+
 /// A pack's barcode is refused: the till would sell the whole pack at the price of one piece.
 fn barcodes(line: &FrontolLine, field: usize, factor_field: usize) -> LineResult<Vec<String>> {
-    match line.optional::<Decimal>(factor_field, "barcode factor")? {
-        Some(factor) if !factor.is_zero() && factor != Decimal::ONE => Err(FrontolLineError::PackBarcode { factor }),
-        // A spreadsheet's 4,6E+12 would become the barcodes 4 and 6E+12.
-        _ if line.field(field).contains("E+") => Err(line.invalid(field, "barcodes")),
-        _ => {
-            Ok(line.field(field).split(',').map(str::trim).filter(|code| !code.is_empty()).map(str::to_owned).collect())
-        }
+    if let Some(factor) = line.optional::<Decimal>(factor_field, "barcode factor")?
+        && !factor.is_zero()
+        && factor != Decimal::ONE
+    {
+        return Err(FrontolLineError::PackBarcode { factor });
     }
+    let text = line.field(field);
+    // A spreadsheet's 4,6E+12 would become the barcodes 4 and 6E+12.
+    if text.contains("E+") {
+        return Err(line.invalid(field, "barcodes"));
+    }
+    Ok(text.split(',').map(str::trim).filter(|code| !code.is_empty()).map(str::to_owned).collect())
 }

@@ -104,11 +104,8 @@ impl<'a> LineReader<'a> {
         self.number += 1;
         let length = self.input.by_ref().take(LINE_BYTES_MAX).read_until(b'\n', &mut bytes)?;
         if length as u64 == LINE_BYTES_MAX {
-            return Err(ImportWarning::new(
-                self.number,
-                format!("the line is longer than {} KB", LINE_BYTES_MAX >> 10),
-            )
-            .into());
+            let reason = format!("the line is longer than {} KB", LINE_BYTES_MAX >> 10);
+            return Err(ImportWarning::new(self.number, reason).into());
         }
         let text =
             String::from_utf8(bytes).unwrap_or_else(|other| self.encoding.decode(other.as_bytes()).0.into_owned());
@@ -118,10 +115,11 @@ impl<'a> LineReader<'a> {
 }
 
 impl FrontolLine {
-    /// Empty past the end of the line.
+    /// A field past the end of the line is empty.
     pub(super) fn field(&self, field: usize) -> &str {
-        let start = || field.checked_sub(2).map_or(0, |before| self.ends[before] + 1);
-        self.ends.get(field - 1).map_or("", |&end| self.text[start()..end].trim())
+        let Some(&end) = self.ends.get(field - 1) else { return "" };
+        let start = if field == 1 { 0 } else { self.ends[field - 2] + 1 };
+        self.text[start..end].trim()
     }
 
     pub(super) fn text(&self, field: usize) -> Option<String> {
@@ -132,13 +130,16 @@ impl FrontolLine {
         self.text(field).ok_or_else(|| self.invalid(field, name))
     }
 
-    /// With a decimal comma or point.
+    /// Accepts a decimal comma or point.
     pub(super) fn number<T: FromStr>(&self, field: usize, name: &'static str) -> LineResult<T> {
         values::number(self.field(field)).ok_or_else(|| self.invalid(field, name))
     }
 
     pub(super) fn optional<T: FromStr>(&self, field: usize, name: &'static str) -> LineResult<Option<T>> {
-        (!self.field(field).is_empty()).then(|| self.number(field, name)).transpose()
+        if self.field(field).is_empty() {
+            return Ok(None);
+        }
+        self.number(field, name).map(Some)
     }
 
     /// The date in `field`, and the time in the next one.

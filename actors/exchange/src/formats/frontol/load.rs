@@ -14,8 +14,8 @@ use super::lines::{FrontolLine, FrontolLineError, LineReader, LineResult};
 use super::{Frontol, LOAD_FILE, NEW, PROCESSED};
 use crate::format::FormatSink;
 
-/// Memory for taxes and clients: about half a million clients with a card each.
-const KEPT_BYTES_MAX: usize = 256 << 20;
+/// Taxes and clients may take this much memory: about half a million clients with a card each.
+const COLLECTED_BYTES_MAX: usize = 256 << 20;
 
 /// Call `visit` with each command and no line, and then with each of the command's lines.
 fn walk(
@@ -39,68 +39,95 @@ fn walk(
 }
 
 pub(super) fn read(options: &Frontol, file: &File, sink: &mut dyn FormatSink) -> anyhow::Result<()> {
-    let mut goods = GoodsReader::new(options);
-    let mut clients = ClientReader::default();
-    let mut kept_bytes = 0;
-    walk(options, file, |command, number, line| {
-        let Some(line) = line else { return Ok(()) };
-        let kept = match command {
-            "ADDQUANTITY" if line.field(17) == "0" => match line.text(1).zip(line.text(3)) {
-                Some((id, name)) => return sink.record(number, ImportRecord::Group { id, name }),
-                None => Err(FrontolLineError::IncompleteGroup),
-            },
-            "ADDTAXRATES" => goods.add_rate(line),
-            "ADDTAXGROUPRATES" => goods.add_tax_group(line),
-            "ADDCLIENTDISCS" => clients.add_client(line, sink),
-            "ADDCLIENTCCARDS" => clients.add_link(line),
-            _ => return Ok(()),
-        };
-        kept.unwrap_or_else(|reason| sink.oddity(number, format!("{reason}; line skipped")));
-        kept_bytes += 200 + [3, 16].iter().map(|field| line.field(*field).len()).sum::<usize>();
-        anyhow::ensure!(
-            kept_bytes <= KEPT_BYTES_MAX,
-            ImportWarning::new(number, "too many clients or taxes: split the file")
-        );
-        Ok(())
+    let mut reader = LoadFileReader {
+        goods: GoodsReader::new(options),
+        clients: ClientReader::default(),
+        sink,
+        collected_bytes: 0,
+        handler: Some(|_, _| Err(FrontolLineError::NoCommand)),
+    };
+    walk(options, file, |command, _, line| match line {
+        Some(line) => reader.collect(command, line),
+        None => Ok(()),
     })?;
-
-    let mut handler: Option<Handler> = Some(|_, _| Err(FrontolLineError::NoCommand));
-    let mut load = LoadFileReader { goods, clients, sink };
-    walk(options, file, |command, number, line| {
-        let Some(line) = line else {
-            handler = handler_of(command);
-            match command {
-                "DELETEALLWARES" => {
-                    load.sink.record(number, ImportRecord::ReplaceItems)?;
-                    load.sink.record(number, ImportRecord::ReplaceBarcodes)?;
-                }
-                "DELETEALLBARCODES" => load.sink.record(number, ImportRecord::ReplaceBarcodes)?,
-                "DELETEALLPRICES" => load.sink.record(number, ImportRecord::CancelFuturePrices)?,
-                _ if handler.is_some() => {}
-                _ => load
-                    .sink
-                    .oddity(number, format!("$$${} is not supported; skipped with its lines", excerpt(command))),
-            }
-            return Ok(());
-        };
-        let record = handler.map_or(Ok(None), |handle| handle(&mut load, line)).unwrap_or_else(|reason| {
-            load.sink.oddity(number, format!("{reason}; line skipped"));
-            GoodsReader::unchanged(line).filter(|_| command == "ADDQUANTITY")
-        });
-        record.map_or(Ok(()), |record| load.sink.record(number, record))
+    walk(options, file, |command, number, line| match line {
+        Some(line) => reader.read_line(command, line),
+        None => reader.begin_command(command, number),
     })?;
-    load.clients.finish(load.sink)
+    reader.clients.finish(reader.sink)
 }
 
 struct LoadFileReader<'a> {
     goods: GoodsReader<'a>,
     clients: ClientReader,
     sink: &'a mut dyn FormatSink,
+    /// An estimate of the memory that the first pass has taken.
+    collected_bytes: usize,
+    /// Reads the lines of the current command. Without one they are skipped.
+    handler: Option<Handler>,
+}
+
+impl LoadFileReader<'_> {
+    /// The first pass takes groups, taxes and clients.
+    fn collect(&mut self, command: &str, line: &FrontolLine) -> anyhow::Result<()> {
+        let collected = match command {
+            "ADDQUANTITY" if line.field(17) == "0" => match line.text(1).zip(line.text(3)) {
+                Some((id, name)) => return self.sink.record(line.number, ImportRecord::Group { id, name }),
+                None => Err(FrontolLineError::IncompleteGroup),
+            },
+            "ADDTAXRATES" => self.goods.add_rate(line),
+            "ADDTAXGROUPRATES" => self.goods.add_tax_group(line),
+            "ADDCLIENTDISCS" => self.clients.add_client(line, self.sink),
+            "ADDCLIENTCCARDS" => self.clients.add_link(line),
+            _ => return Ok(()),
+        };
+        if let Err(reason) = collected {
+            self.sink.oddity(line.number, format!("{reason}; line skipped"));
+        }
+
+        // A client's name and phone are the only texts that stay in memory.
+        self.collected_bytes += 200 + line.field(3).len() + line.field(16).len();
+        anyhow::ensure!(
+            self.collected_bytes <= COLLECTED_BYTES_MAX,
+            ImportWarning::new(line.number, "too many clients or taxes: split the file")
+        );
+        Ok(())
+    }
+
+    fn begin_command(&mut self, command: &str, number: u64) -> anyhow::Result<()> {
+        self.handler = handler_of(command);
+        match command {
+            "DELETEALLWARES" => {
+                self.sink.record(number, ImportRecord::ReplaceItems)?;
+                self.sink.record(number, ImportRecord::ReplaceBarcodes)?;
+            }
+            "DELETEALLBARCODES" => self.sink.record(number, ImportRecord::ReplaceBarcodes)?,
+            "DELETEALLPRICES" => self.sink.record(number, ImportRecord::CancelFuturePrices)?,
+            _ if self.handler.is_some() => {}
+            _ => self.sink.oddity(number, format!("$$${} is not supported; skipped with its lines", excerpt(command))),
+        }
+        Ok(())
+    }
+
+    fn read_line(&mut self, command: &str, line: &FrontolLine) -> anyhow::Result<()> {
+        let Some(handler) = self.handler else { return Ok(()) };
+        let record = match handler(self, line) {
+            Ok(record) => record,
+            Err(reason) => {
+                self.sink.oddity(line.number, format!("{reason}; line skipped"));
+                if command == "ADDQUANTITY" { GoodsReader::unchanged(line) } else { None }
+            }
+        };
+        if let Some(record) = record {
+            self.sink.record(line.number, record)?;
+        }
+        Ok(())
+    }
 }
 
 type Handler = fn(&mut LoadFileReader<'_>, &FrontolLine) -> LineResult<Option<ImportRecord>>;
 
-/// What reads the lines of a command in the second pass.
+/// Chooses the function that reads the lines of a command in the second pass.
 fn handler_of(command: &str) -> Option<Handler> {
     let handler: Handler = match command {
         "ADDQUANTITY" => |load, line| load.goods.item(line, load.sink),

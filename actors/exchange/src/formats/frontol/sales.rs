@@ -15,9 +15,9 @@ use runtime::clock::Clock;
 use sheets::excerpt;
 use uuid::Uuid;
 
-use super::Frontol;
 use super::lines::{FrontolLine, FrontolLineError, LineReader, LineResult};
 use super::transactions::{CANCELLED, CLOSED, FISCALISED, ITEM, OPENED, PAYMENT, TAX, VOID};
+use super::{Frontol, PaymentCodes};
 use crate::foreign;
 use crate::format::FormatSink;
 
@@ -31,11 +31,28 @@ const EXACT_PAYMENT: u32 = 41;
 /// Receipts that may be open at once: parked ones, and those of other tills.
 const OPEN_MAX: usize = 100;
 
+/// All transactions of one document have the same key.
+#[derive(Default, PartialEq)]
+struct ReceiptKey {
+    enterprise: String,
+    workplace: String,
+    number: String,
+}
+
+impl ReceiptKey {
+    fn of(line: &FrontolLine) -> ReceiptKey {
+        ReceiptKey {
+            enterprise: excerpt(line.field(27)),
+            workplace: excerpt(line.field(5)),
+            number: excerpt(line.field(6)),
+        }
+    }
+}
+
 /// A receipt whose closing transaction has not come yet.
 #[derive(Default)]
 struct PartialReceipt {
-    /// Enterprise, workplace and document number.
-    key: [String; 3],
+    key: ReceiptKey,
     first_line: u64,
     lines: Vec<ReceiptLine>,
     /// Indices of the lines that wait for their tax.
@@ -57,14 +74,15 @@ pub(super) fn read(options: &Frontol, mut lines: LineReader<'_>, sink: &mut dyn 
             sink.oddity(line.number, format!("{}; line skipped", line.invalid(4, "transaction type")));
             continue;
         };
-        let key = [27, 5, 6].map(|field| excerpt(line.field(field)));
+        let key = ReceiptKey::of(&line);
         if !matches!(line.field(13), "0" | "1") {
             if last_other.as_ref() != Some(&key) {
-                sink.oddity(line.number, format!("document {} is neither a sale nor a return; skipped", key[2]));
+                sink.oddity(line.number, format!("document {} is neither a sale nor a return; skipped", key.number));
             }
             last_other = Some(key);
             continue;
         }
+
         let index = match open.iter().position(|draft| draft.key == key) {
             Some(index) => index,
             None if matches!(kind, OPENED | ITEM | FREE_PRICE_ITEM | CLOSED) => {
@@ -77,37 +95,53 @@ pub(super) fn read(options: &Frontol, mut lines: LineReader<'_>, sink: &mut dyn 
             // Counters and other notes may follow the closing.
             None => continue,
         };
-        let draft = &mut open[index];
-        let is_last = matches!(kind, CLOSED | CANCELLED);
-        let receipt = match (draft.is_skipped, is_last) {
-            (true, _) => Ok(None),
-            (false, true) => draft.close(options, &sink.clock(), &database, &line, kind == CANCELLED).map(Some),
-            (false, false) => draft.add(options, kind, &line).map(|()| None),
-        };
-        match receipt {
-            Ok(None) => {}
-            Ok(Some(receipt)) => {
-                if kind == CLOSED && !draft.untaxed.is_empty() {
-                    sink.oddity(draft.first_line, "items without a tax transaction are booked without VAT".to_owned());
-                }
-                sink.record(draft.first_line, ImportRecord::Receipt(Box::new(receipt)))?;
-            }
-            Err(reason) => {
-                sink.oddity(line.number, format!("{reason}; receipt {} skipped", draft.key[2]));
-                draft.is_skipped = true;
-            }
-        }
-        if is_last {
+
+        open[index].read_transaction(options, &database, kind, &line, sink)?;
+        if matches!(kind, CLOSED | CANCELLED) {
             open.remove(index);
         }
     }
-    open.into_iter().for_each(|draft| draft.abandon(sink));
+    for draft in open {
+        draft.abandon(sink);
+    }
     Ok(())
 }
 
 impl PartialReceipt {
+    /// Passes the receipt to `sink` at its last transaction. After a bad one the rest is ignored.
+    fn read_transaction(
+        &mut self,
+        options: &Frontol,
+        database: &str,
+        kind: u32,
+        line: &FrontolLine,
+        sink: &mut dyn FormatSink,
+    ) -> anyhow::Result<()> {
+        if self.is_skipped {
+            return Ok(());
+        }
+        let finished = match kind {
+            CLOSED | CANCELLED => self.close(options, &sink.clock(), database, line, kind == CANCELLED).map(Some),
+            _ => self.add(options, kind, line).map(|()| None),
+        };
+        match finished {
+            Ok(None) => {}
+            Ok(Some(receipt)) => {
+                if kind == CLOSED && !self.untaxed.is_empty() {
+                    sink.oddity(self.first_line, "items without a tax transaction are booked without VAT".to_owned());
+                }
+                sink.record(self.first_line, ImportRecord::Receipt(Box::new(receipt)))?;
+            }
+            Err(reason) => {
+                sink.oddity(line.number, format!("{reason}; receipt {} skipped", self.key.number));
+                self.is_skipped = true;
+            }
+        }
+        Ok(())
+    }
+
     fn abandon(self, sink: &mut dyn FormatSink) {
-        let number = &self.key[2];
+        let number = &self.key.number;
         let sum = self.lines.iter().map(|line| line.amount).sum::<Money>();
         let reason = format!("receipt {number}, with items for {sum}, has no closing transaction (55 or 56); skipped");
         sink.oddity(self.first_line, reason);
@@ -136,7 +170,8 @@ impl PartialReceipt {
             }
             ROUNDING => self.rounding = line.number(12, "rounding")?,
             FISCALISED => {
-                let [device, sign] = [22, 25].map(|field| excerpt(line.field(field)));
+                let device = excerpt(line.field(22));
+                let sign = excerpt(line.field(25));
                 self.fiscal = line.optional(24, "fiscal document")?.map(|number| FiscalProof { device, number, sign });
             }
             _ => {}
@@ -175,11 +210,12 @@ impl PartialReceipt {
         let enterprise = line.text(27).unwrap_or_else(|| database.to_owned());
         let store = options.enterprises.iter().find(|(_, code)| code.to_string() == enterprise);
         let at = line.moment(2)?;
-        let [_, workplace, number] = &self.key;
+        let ReceiptKey { workplace, number, .. } = &self.key;
         let name = format!("frontol/{database}/{enterprise}/{workplace}/{number}/{at}");
         // A real Frontol may put here an order's id, which receipts can share; ours are never of these versions.
         let own_uid = Uuid::parse_str(line.field(33)).ok().filter(|uid| !matches!(uid.get_version_num(), 1 | 4));
         let uid = ReceiptId(own_uid.unwrap_or_else(|| Uuid::new_v5(&Uuid::NAMESPACE_URL, name.as_bytes())));
+
         let store =
             StoreId::new(store.map_or(&enterprise, |(store, _)| store)).map_err(|_| line.invalid(27, "enterprise"))?;
         let at = clock.of_store(store.as_str()).instant_from(at);
@@ -193,21 +229,21 @@ impl PartialReceipt {
             ..foreign::receipt(uid, store, at, line.field(7))
         };
         if !cancelled {
-            self.settle(&mut receipt, line.number::<Money>(12, "total")?.abs())
-                .map_err(FrontolLineError::Unbalanced)?;
+            let total = line.number::<Money>(12, "total")?.abs();
+            self.settle(&mut receipt, total).map_err(FrontolLineError::Unbalanced)?;
         }
-        Ok(ForeignReceipt { workstation: workplace.clone(), cancelled, receipt: foreign::totalled(receipt) })
+        Ok(ForeignReceipt { workstation: workplace.clone(), cancelled, receipt: foreign::with_totals(receipt) })
     }
 
     /// Items and payments must add up to `total`. Only the document's rounding may be missing from the items.
     fn settle(&self, receipt: &mut Receipt, total: Money) -> anyhow::Result<()> {
-        let sum = foreign::sum(receipt, |line| line.amount);
+        let sum = foreign::sum_lines(receipt, |line| line.amount);
         receipt.rounding = total - sum;
         let adds_up = sum == total || receipt.rounding.abs() == self.rounding.abs();
         ensure!(adds_up, "the items add up to {sum}, but the total is {total}");
-        foreign::take_off(receipt, sum - total, OffBy::Rounding)?;
+        foreign::spread_discount(receipt, sum - total, OffBy::Rounding)?;
         let is_negated = self.payments.iter().map(|payment| payment.amount).sum::<Money>().is_negative();
-        let paid = foreign::pay(receipt, self.payments.clone(), is_negated)?;
+        let paid = foreign::add_payments(receipt, self.payments.clone(), is_negated)?;
         ensure!(paid == total, "the payments add up to {paid}, but the total is {total}");
         Ok(())
     }
@@ -250,8 +286,8 @@ fn item(line: &FrontolLine, number: u32) -> LineResult<ReceiptLine> {
 fn tender(options: &Frontol, line: &FrontolLine) -> LineResult<TenderKind> {
     let code = line.number(9, "payment code")?;
     let operation = line.number(10, "payment operation")?;
-    let matches =
-        |kind: &TenderKind| options.payments.get(kind) == Some(&code) || options.payment(*kind) == (code, operation);
+    let codes = PaymentCodes { code, operation };
+    let matches = |kind: &TenderKind| options.payments.get(kind) == Some(&code) || options.payment(*kind) == codes;
     match (TenderKind::ALL.iter().copied().find(matches), operation) {
         (Some(kind), _) => Ok(kind),
         (None, 0) => Ok(TenderKind::Cash),

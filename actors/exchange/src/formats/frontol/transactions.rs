@@ -10,11 +10,11 @@ use domain::quantity::Quantity;
 use domain::receipt::ReceiptKind;
 use domain::rounding;
 use domain::tender::TenderKind;
-use messages::v1::document::Document;
+use messages::v1::document::{CashMoved, Document, ShiftClosed, ShiftOpened};
 use messages::v1::receipt::{Receipt, ReceiptLine};
 
-use super::{Dialect, Frontol, NEW};
-use crate::batch::ExportBatch;
+use super::{Dialect, Frontol, NEW, PaymentCodes};
+use crate::batch::{BatchItem, ExportBatch};
 
 // Transaction types, in field 4.
 pub(super) const ITEM: u32 = 11;
@@ -53,43 +53,29 @@ enum OperationCode {
     CloseShift = 10,
 }
 
-type TransactionOrigin<'a> = (&'a StoreId, TillId, u32, &'a OperatorNumber, DateTime<FixedOffset>);
+struct TransactionOrigin<'a> {
+    store: &'a StoreId,
+    till: TillId,
+    shift: u32,
+    operator: &'a OperatorNumber,
+    at: DateTime<FixedOffset>,
+}
+
+fn shift_document_number(shift: u32, place: u64) -> u64 {
+    SHIFT_DOCUMENTS_FROM + u64::from(shift) * DOCUMENTS_PER_SHIFT + place
+}
 
 pub(super) fn write(options: &Frontol, batch: &ExportBatch, out: &mut dyn Write) -> anyhow::Result<()> {
     write!(out, "{NEW}\r\n1\r\n{}\r\n", batch.number)?;
     let mut report = TransactionWriter { options, out, shared: Vec::new(), number: 0, is_return: false };
-    let in_shift = |shift: u32, place: u64| SHIFT_DOCUMENTS_FROM + u64::from(shift) * DOCUMENTS_PER_SHIFT + place;
-    for numbered in batch.numbered() {
-        match numbered? {
-            (_, Document::ReceiptClosed(receipt)) => report.receipt(&receipt, CLOSED)?,
-            (_, Document::ReceiptCancelled(cancelled)) => report.receipt(&cancelled.receipt, CANCELLED)?,
-            (_, Document::ShiftOpened(open)) => {
-                let place = (&open.store, open.till, open.shift, &open.operator, open.at);
-                report.begin(place, in_shift(open.shift, 0), OperationCode::OpenShift);
-                report.line(SHIFT_OPENED, &[])?;
-            }
-            (number, Document::CashMoved(cash)) => {
-                let (operation, kind) = if cash.amount.is_negative() {
-                    (OperationCode::CashOut, CASH_OUT)
-                } else {
-                    (OperationCode::CashIn, CASH_IN)
-                };
-                let place = (&cash.store, cash.till, cash.shift, &cash.operator, cash.at);
-                report.begin(place, in_shift(cash.shift, number), operation);
-                let amount = report.decimal(cash.amount.abs());
-                // 1C books no cash movements, but would confuse an opened one with a receipt of the same number.
-                let kinds: &[u32] = if options.dialect == Dialect::OneC { &[kind] } else { &[OPENED, kind, CLOSED] };
-                kinds.iter().try_for_each(|kind| report.line(*kind, &[(12, &amount)]))?;
-            }
-            (_, Document::ShiftClosed(close)) => {
-                let totals = &close.totals;
-                let place = (&close.store, close.till, totals.shift, &close.operator, close.at);
-                report.begin(place, in_shift(totals.shift, DOCUMENTS_PER_SHIFT - 1), OperationCode::CloseShift);
-                let [revenue, cash, sales] =
-                    [totals.sales - totals.returns, totals.cash_expected, totals.sales].map(|sum| report.decimal(sum));
-                report.line(Z_REPORT, &[(10, &revenue), (11, &cash), (12, &sales)])?;
-                report.line(SHIFT_CLOSED, &[(10, &revenue), (12, &sales)])?;
-            }
+    for item in batch.items() {
+        let BatchItem { document, cash_number, .. } = item?;
+        match document {
+            Document::ReceiptClosed(receipt) => report.receipt(&receipt, CLOSED)?,
+            Document::ReceiptCancelled(cancelled) => report.receipt(&cancelled.receipt, CANCELLED)?,
+            Document::ShiftOpened(opened) => report.shift_opened(&opened)?,
+            Document::CashMoved(cash) => report.cash_moved(&cash, cash_number)?,
+            Document::ShiftClosed(closed) => report.shift_closed(&closed)?,
             _ => {}
         }
     }
@@ -101,18 +87,14 @@ struct TransactionWriter<'a> {
     out: &'a mut dyn Write,
     /// The fields that all transactions of the current document have.
     shared: Vec<(usize, String)>,
-    /// Of the last transaction.
+    /// The number of the last transaction.
     number: u128,
     is_return: bool,
 }
 
 impl TransactionWriter<'_> {
-    fn begin(
-        &mut self,
-        (store, till, shift, operator, at): TransactionOrigin<'_>,
-        mut document: u64,
-        operation: OperationCode,
-    ) {
+    fn begin(&mut self, origin: TransactionOrigin<'_>, mut document: u64, operation: OperationCode) {
+        let TransactionOrigin { store, till, shift, operator, at } = origin;
         self.is_return = operation == OperationCode::Return;
         self.number = u128::from(document) * NUMBERS_PER_DOCUMENT;
         if self.is_lsfusion() {
@@ -124,6 +106,7 @@ impl TransactionWriter<'_> {
             // It ignores field 5, and loses the second of two receipts with the same number.
             document = u64::from(till.0) * DOCUMENTS_PER_TILL + document % DOCUMENTS_PER_TILL;
         }
+
         let enterprise = self.options.enterprises.get(store.as_str());
         self.shared = vec![
             (2, at.format("%d.%m.%Y").to_string()),
@@ -140,30 +123,68 @@ impl TransactionWriter<'_> {
         ];
     }
 
+    fn shift_opened(&mut self, opened: &ShiftOpened) -> io::Result<()> {
+        let ShiftOpened { till, shift, at, .. } = *opened;
+        let origin = TransactionOrigin { store: &opened.store, till, shift, operator: &opened.operator, at };
+        self.begin(origin, shift_document_number(shift, 0), OperationCode::OpenShift);
+        self.line(SHIFT_OPENED, &[])
+    }
+
+    fn cash_moved(&mut self, cash: &CashMoved, cash_number: u64) -> io::Result<()> {
+        let CashMoved { till, shift, at, .. } = *cash;
+        let origin = TransactionOrigin { store: &cash.store, till, shift, operator: &cash.operator, at };
+        let operation = if cash.amount.is_negative() { OperationCode::CashOut } else { OperationCode::CashIn };
+        self.begin(origin, shift_document_number(shift, cash_number), operation);
+
+        let amount = self.decimal(cash.amount.abs());
+        let kind = if operation == OperationCode::CashOut { CASH_OUT } else { CASH_IN };
+        // 1C books no cash movements, but would confuse an opened one with a receipt of the same number.
+        let kinds: &[u32] = if self.options.dialect == Dialect::OneC { &[kind] } else { &[OPENED, kind, CLOSED] };
+        for kind in kinds {
+            self.line(*kind, &[(12, &amount)])?;
+        }
+        Ok(())
+    }
+
+    fn shift_closed(&mut self, closed: &ShiftClosed) -> io::Result<()> {
+        let ShiftClosed { store, operator, totals, .. } = closed;
+        let origin = TransactionOrigin { store, till: closed.till, shift: totals.shift, operator, at: closed.at };
+        self.begin(origin, shift_document_number(totals.shift, DOCUMENTS_PER_SHIFT - 1), OperationCode::CloseShift);
+
+        let revenue = self.decimal(totals.sales - totals.returns);
+        let cash = self.decimal(totals.cash_expected);
+        let sales = self.decimal(totals.sales);
+        self.line(Z_REPORT, &[(10, &revenue), (11, &cash), (12, &sales)])?;
+        self.line(SHIFT_CLOSED, &[(10, &revenue), (12, &sales)])
+    }
+
     fn receipt(&mut self, receipt: &Receipt, end: u32) -> io::Result<()> {
         let operation = if receipt.kind == ReceiptKind::Return { OperationCode::Return } else { OperationCode::Sale };
-        self.begin(
-            (&receipt.store, receipt.till, receipt.shift, &receipt.operator, receipt.at),
-            receipt.sequence,
-            operation,
-        );
+        let Receipt { till, shift, at, .. } = *receipt;
+        let origin = TransactionOrigin { store: &receipt.store, till, shift, operator: &receipt.operator, at };
+        self.begin(origin, receipt.sequence, operation);
+
         let sold = receipt.lines.iter().filter(|line| !line.voided);
         let quantity = self.signed(sold.map(|line| line.quantity).sum::<Quantity>());
-        let [total, regular] = [receipt.total, receipt.total + receipt.discount].map(|sum| self.signed(sum));
+        let total = self.signed(receipt.total);
+        let regular = self.signed(receipt.total + receipt.discount);
         let card = receipt.customer.as_deref().unwrap_or_default();
         let uid = receipt.uid.to_string();
         let summary = [(8, card), (11, &quantity), (12, &total), (16, &total), (20, &regular), (33, &uid)];
         self.line(OPENED, &summary)?;
+
         // 1C would void the first line with the same item, price and quantity, whatever its discount.
         let has_voids = self.options.dialect != Dialect::OneC;
-        receipt.lines.iter().filter(|line| has_voids || !line.voided).try_for_each(|line| self.item(line))?;
+        for line in receipt.lines.iter().filter(|line| has_voids || !line.voided) {
+            self.item(line)?;
+        }
+
         if end == CLOSED {
-            let change = (!receipt.change.is_zero()).then(|| (TenderKind::Cash, -receipt.change));
-            for (tender, amount) in receipt.tenders.iter().map(|tender| (tender.tender, tender.amount)).chain(change) {
-                let (code, operation) = self.options.payment(tender);
-                let amount = self.signed(amount);
-                let tenth = if self.is_lsfusion() { amount.clone() } else { operation.to_string() };
-                self.line(PAYMENT, &[(9, &code.to_string()), (10, &tenth), (11, &amount), (12, &amount)])?;
+            for tender in &receipt.tenders {
+                self.payment(tender.tender, tender.amount)?;
+            }
+            if !receipt.change.is_zero() {
+                self.payment(TenderKind::Cash, -receipt.change)?;
             }
             if let Some(fiscal) = &receipt.fiscal {
                 let number = fiscal.number.to_string();
@@ -172,6 +193,13 @@ impl TransactionWriter<'_> {
             self.line(PRINT_GROUP_CLOSED, &[(12, &total)])?;
         }
         self.line(end, &summary)
+    }
+
+    fn payment(&mut self, tender: TenderKind, amount: Money) -> io::Result<()> {
+        let PaymentCodes { code, operation } = self.options.payment(tender);
+        let amount = self.signed(amount);
+        let tenth = if self.is_lsfusion() { amount.clone() } else { operation.to_string() };
+        self.line(PAYMENT, &[(9, &code.to_string()), (10, &tenth), (11, &amount), (12, &amount)])
     }
 
     fn item(&mut self, line: &ReceiptLine) -> io::Result<()> {
@@ -187,13 +215,17 @@ impl TransactionWriter<'_> {
             let sum = self.signed(line.discount);
             self.line(DISCOUNT, &[(10, "0"), (11, &value), (12, &sum)])?;
         }
+
         let group = self.options.tax_group(line.vat_rate).to_string();
-        let [vat, paid, regular] = [line.vat, line.amount, line.amount + line.discount].map(|sum| self.signed(sum));
+        let vat = self.signed(line.vat);
+        let paid = self.signed(line.amount);
+        let regular = self.signed(line.amount + line.discount);
         self.line(TAX, &[(8, &line.code.0), (10, &group), (11, &group), (12, &vat), (16, &paid), (20, &regular)])
     }
 
     fn registration(&mut self, kind: u32, line: &ReceiptLine) -> io::Result<()> {
-        let [paid, regular] = [line.amount, line.amount + line.discount].map(|sum| self.signed(sum));
+        let paid = self.signed(line.amount);
+        let regular = self.signed(line.amount + line.discount);
         let (sum, final_price) = if self.is_lsfusion() {
             // It books field 12 as what was paid, and field 12 less field 15 as the discount.
             (&paid, Price::from(line.amount.abs() - line.discount))
@@ -224,6 +256,7 @@ impl TransactionWriter<'_> {
         for (field, text) in shared.chain([(1, number.as_str()), (4, &kind)]).chain(own.iter().copied()) {
             fields[field - 1] = text;
         }
+
         let mut bytes = Vec::with_capacity(256);
         let encoding = self.options.encoding();
         for text in fields {

@@ -99,8 +99,12 @@ impl RecordKind {
         sink: &mut dyn FormatSink,
     ) -> anyhow::Result<()> {
         sink.oddity(line, format!("{reason}; row skipped"));
-        let code = cells.code("code").ok().flatten().filter(|_| self == RecordKind::Items);
-        code.map_or(Ok(()), |code| sink.record(line, ItemChange::of(code).into()))
+        if self == RecordKind::Items
+            && let Ok(Some(code)) = cells.code("code")
+        {
+            sink.record(line, ItemChange::of(code).into())?;
+        }
+        Ok(())
     }
 }
 

@@ -19,7 +19,7 @@ use crate::batch::ExportBatch;
 use crate::format::{ExchangeFormat, FormatSink};
 
 const OBJECT_BYTES_MAX: usize = 1 << 20;
-/// Of a value beside the list, which is passed over.
+/// This limits a value beside the list, which is passed over.
 const SKIPPED_BYTES_MAX: usize = 64 << 20;
 /// A JSON number that is not an integer keeps this many digits before its point exactly, with three after it.
 const EXACT_DIGITS_MAX: usize = 12;
@@ -34,18 +34,16 @@ impl ExchangeFormat for JsonFormat {
         }
         let path = mapping.path.as_deref().unwrap_or(mapping.records.name());
         let position = Position { line: 1.into(), bytes_left: OBJECT_BYTES_MAX.into() };
-        let mut parser = serde_json::Deserializer::from_reader(MeteredReader(sheets::text::stream(input)?, &position));
+        let reader = MeteredReader { input: sheets::text::stream(input)?, position: &position };
+        let mut parser = serde_json::Deserializer::from_reader(reader);
+
         let mut sink_error = None;
         let mut is_first = true;
         let mut missing = mapping.import.clone();
         let mut take = |line, object: Value| {
-            if std::mem::take(&mut is_first) {
-                let paths: Vec<_> = mapping.records.fields().into_iter().map(|field| mapping.source(field)).collect();
-                for (key, _) in object.as_object().into_iter().flatten() {
-                    if !paths.iter().any(|path| path == key || path.split('.').next() == Some(key)) {
-                        sink.oddity(line, format!("the key \"{}\" is not mapped; skipped", sheets::excerpt(key)));
-                    }
-                }
+            if is_first {
+                is_first = false;
+                report_unmapped_keys(mapping, &object, line, sink);
             }
             missing.retain(|_, path| find(&object, path).is_ok_and(|text| text.is_empty()));
             let cell = |field: &str| find(&object, mapping.source(field));
@@ -54,13 +52,18 @@ impl ExchangeFormat for JsonFormat {
             sink_error.is_none()
         };
         let found = ListVisitor { path, position: &position, take: &mut take }.deserialize(&mut parser);
-        sink_error.map_or(Ok(()), Err)?;
+        if let Some(error) = sink_error {
+            return Err(error);
+        }
+
         let found = found.and_then(|found| parser.end().map(|()| found));
         let found =
             found.map_err(|error| ImportWarning::new(position.line.get(), sheets::excerpt(&error.to_string())))?;
         ensure!(found, ImportWarning::new(1, format!("the file has no list at \"{path}\": set the option path")));
-        for (field, path) in missing.iter().filter(|_| !is_first) {
-            sink.oddity(1, format!("no object has a value at \"{path}\"; {field} stays unchanged"));
+        if !is_first {
+            for (field, path) in &missing {
+                sink.oddity(1, format!("no object has a value at \"{path}\"; {field} stays unchanged"));
+            }
         }
         Ok(())
     }
@@ -79,20 +82,27 @@ impl ExchangeFormat for JsonFormat {
         for part in [ExportTable::Lines, ExportTable::Payments] {
             let mut columns = mapping.columns(part)?;
             columns.retain(|column| column.index >= HEAD.len() || mapping.export.contains_key(&part));
-            parts.extend((!columns.is_empty()).then_some((part, columns)));
+            if !columns.is_empty() {
+                parts.push((part, columns));
+            }
         }
+
         write!(out, "{{\"batch\":\"{}\"", batch.id)?;
         for table in [ExportTable::Receipts, ExportTable::Cash, ExportTable::Shifts] {
             write!(out, ",\n\"{}\":[", table.name())?;
             let columns = mapping.columns(table)?;
             let mut separator = "";
-            for document in batch.numbered() {
+            for document in batch.items() {
                 let document = document?;
                 let Some(row) = table.rows(&document).pop() else { continue };
-                write!(out, "{}\n{{{}", std::mem::replace(&mut separator, ","), members(&columns, &row))?;
-                for (part, columns) in parts.iter().filter(|_| table == ExportTable::Receipts) {
-                    let objects = part.rows(&document).into_iter().map(|row| format!("{{{}}}", members(columns, &row)));
-                    write!(out, ",\"{}\":[{}]", part.name(), objects.collect::<Vec<_>>().join(","))?;
+                write!(out, "{separator}\n{{{}", members(&columns, &row))?;
+                separator = ",";
+                if table == ExportTable::Receipts {
+                    for (part, columns) in &parts {
+                        let objects =
+                            part.rows(&document).into_iter().map(|row| format!("{{{}}}", members(columns, &row)));
+                        write!(out, ",\"{}\":[{}]", part.name(), objects.collect::<Vec<_>>().join(","))?;
+                    }
                 }
                 out.write_all(b"}")?;
             }
@@ -107,6 +117,16 @@ impl ExchangeFormat for JsonFormat {
 
     fn content_type(&self) -> &'static str {
         "application/json"
+    }
+}
+
+fn report_unmapped_keys(mapping: &Mapping, object: &Value, line: u64, sink: &mut dyn FormatSink) {
+    let Some(object) = object.as_object() else { return };
+    let paths: Vec<_> = mapping.records.fields().into_iter().map(|field| mapping.source(field)).collect();
+    for key in object.keys() {
+        if !paths.iter().any(|path| path == key || path.split('.').next() == Some(key)) {
+            sink.oddity(line, format!("the key \"{}\" is not mapped; skipped", sheets::excerpt(key)));
+        }
     }
 }
 
@@ -133,25 +153,30 @@ fn find(value: &Value, path: &str) -> Result<String, MappedCellError> {
         (Value::Object(_), _) => Err(MappedCellError::Object),
         (Value::String(text), _) => Ok(text.clone()),
         (Value::Bool(flag), _) => Ok(flag.to_string()),
-        (Value::Number(number), _) => Some(number.to_string())
-            .filter(|text| !text.contains('e') && text.find('.').is_none_or(|digits| digits <= EXACT_DIGITS_MAX))
-            .ok_or_else(|| MappedCellError::InexactNumber { number: number.clone() }),
+        (Value::Number(number), _) => {
+            let text = number.to_string();
+            let is_exact = !text.contains('e') && text.find('.').is_none_or(|digits| digits <= EXACT_DIGITS_MAX);
+            if is_exact { Ok(text) } else { Err(MappedCellError::InexactNumber { number: number.clone() }) }
+        }
     }
 }
 
 struct Position {
     line: Cell<u64>,
-    /// For the value that is being read.
+    /// The value that is being read may take this many more bytes.
     bytes_left: Cell<usize>,
 }
 
 /// The parser takes one byte at a time, so the position is exact.
-struct MeteredReader<'a, R>(R, &'a Position);
+struct MeteredReader<'a, R> {
+    input: R,
+    position: &'a Position,
+}
 
 impl<R: Read> Read for MeteredReader<'_, R> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        let count = self.0.read(buffer)?;
-        let Position { line, bytes_left } = self.1;
+        let count = self.input.read(buffer)?;
+        let Position { line, bytes_left } = self.position;
         bytes_left.set(bytes_left.get().checked_sub(count).ok_or_else(|| io::Error::other("the value is too large"))?);
         line.set(line.get() + buffer[..count].iter().filter(|byte| **byte == b'\n').count() as u64);
         Ok(count)

@@ -15,6 +15,7 @@ use messages::v1::document::{CashMoved, Document, ShiftClosed};
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use serde::{Deserialize, Serialize};
 
+use crate::batch::BatchItem;
 use ColumnType::{Date, Decimal, Integer, Text, Time};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -115,7 +116,8 @@ const SHIFT: Columns<fn(&ShiftClosed) -> String> = &[
 ];
 
 fn signed<T: Display + Neg<Output = T>>(receipt: &Receipt, value: T) -> String {
-    if receipt.kind == ReceiptKind::Return { -value } else { value }.to_string()
+    let value = if receipt.kind == ReceiptKind::Return { -value } else { value };
+    value.to_string()
 }
 
 fn optional(value: Option<impl Display>) -> String {
@@ -131,8 +133,10 @@ fn row<Cell>(head: &[String], columns: Columns<Cell>, fill: impl Fn(&Cell) -> St
 }
 
 fn payments(receipt: &Receipt) -> BTreeMap<TenderKind, Money> {
-    let change = (!receipt.change.is_zero()).then(|| (TenderKind::Cash, -receipt.change));
-    let mut sums = BTreeMap::from_iter(change);
+    let mut sums = BTreeMap::new();
+    if !receipt.change.is_zero() {
+        sums.insert(TenderKind::Cash, -receipt.change);
+    }
     for tender in &receipt.tenders {
         *sums.entry(tender.tender).or_default() += tender.amount;
     }
@@ -167,10 +171,10 @@ impl ExportTable {
         }
     }
 
-    /// What a document of [`crate::batch::ExportBatch::numbered`] adds to this table.
-    pub(crate) fn rows(self, (number, document): &(u64, Document)) -> Vec<Vec<String>> {
+    /// Returns the rows that a document adds to this table.
+    pub(crate) fn rows(self, item: &BatchItem) -> Vec<Vec<String>> {
         let head = |receipt: &Receipt| row(&[], HEAD, |cell| cell(receipt));
-        match (self, document) {
+        match (self, &item.document) {
             (ExportTable::Receipts, Document::ReceiptClosed(receipt)) => {
                 vec![row(&head(receipt), RECEIPT, |cell| cell(receipt))]
             }
@@ -184,7 +188,7 @@ impl ExportTable {
                 let paid = payments(receipt).into_iter();
                 paid.map(|(tender, amount)| row(&head, PAYMENT, |cell| cell(receipt, tender, amount))).collect()
             }
-            (ExportTable::Cash, Document::CashMoved(cash)) => vec![row(&[], CASH, |cell| cell(cash, *number))],
+            (ExportTable::Cash, Document::CashMoved(cash)) => vec![row(&[], CASH, |cell| cell(cash, item.cash_number))],
             (ExportTable::Shifts, Document::ShiftClosed(shift)) => vec![row(&[], SHIFT, |cell| cell(shift))],
             _ => Vec::new(),
         }

@@ -21,7 +21,7 @@ use sheets::excerpt;
 
 use super::{derived_id, method_code, tender_types};
 use crate::amounts::{number, number_at};
-use crate::foreign::{add_off, live, pay, shares, sum, take_off, totalled};
+use crate::foreign::{add_deduction, add_payments, line_shares, live_lines, spread_discount, sum_lines, with_totals};
 use crate::format::FormatSink;
 use crate::xml::Element;
 
@@ -37,7 +37,7 @@ pub(super) struct PoslogBasket {
     tenders: Vec<ReceiptTender>,
     change: Money,
     cashback: Money,
-    /// Of the whole receipt.
+    /// The discount on the whole receipt.
     discount: Money,
     rounding: Money,
     taxes: Vec<VatSum>,
@@ -47,6 +47,21 @@ pub(super) struct PoslogBasket {
     flags_voided_lines: bool,
     /// The lines and names of the parts that were not understood.
     pub(super) ignored: Vec<(u64, String)>,
+}
+
+/// One way to get from the amounts of the lines to the total.
+#[derive(Clone, Copy)]
+struct TotalReading {
+    /// The lines do not yet include this discount.
+    discount: Money,
+    is_tax_on_top: bool,
+}
+
+impl TotalReading {
+    fn total(self, goods: Money, tax: Money) -> Money {
+        let added_tax = if self.is_tax_on_top { tax } else { Money::ZERO };
+        goods - self.discount + added_tax
+    }
 }
 
 impl PoslogBasket {
@@ -68,9 +83,10 @@ impl PoslogBasket {
                 } else {
                     basket.add_other(part, sink)
                 };
-                added.map_err(|why| anyhow::anyhow!("{} at line {}: {why}", part.name, part.line))?;
+                added.map_err(|error| anyhow::anyhow!("{} at line {}: {error}", part.name, part.line))?;
             }
         }
+
         // Cashback may be stated again as cash that leaves the drawer.
         if !basket.tenders.iter().any(|paid| paid.tender == TenderKind::Cash && paid.amount == -basket.cashback) {
             basket.change += basket.cashback;
@@ -84,16 +100,10 @@ impl PoslogBasket {
         let name = item.text_of("Description").or(item.child("ItemID").and_then(|id| id.attribute("Name")));
         let count = number_at(item, "Quantity")?.unwrap_or(Decimal::ONE);
         let quantity = Quantity::from_decimal_exact(count.abs()).context("Quantity has more than three decimals")?;
-        let amount = match money_at(item, "ExtendedAmount")? {
-            Some(amount) => amount,
-            None => {
-                let amount = number_at(item, "ActualSalesUnitPrice")?.context("no ExtendedAmount")? * count;
-                ensure!(amount.abs() <= AMOUNT_MAX.to_decimal(), "the amount is too large");
-                to_money(amount)
-            }
-        };
-        let comes_back = item.name.starts_with("Return") || count < Decimal::ZERO || amount.is_negative();
-        self.flags_voided_lines |= voided && !comes_back;
+        let amount = extended_amount(item, count)?;
+
+        let is_returned = item.name.starts_with("Return") || count < Decimal::ZERO || amount.is_negative();
+        self.flags_voided_lines |= voided && !is_returned;
         if voided && amount.is_negative() && item.name == "Sale" && !self.flags_voided_lines {
             let is_reversed = |sold: &&mut ReceiptLine| !sold.voided && sold.code.0 == code && sold.amount == -amount;
             if let Some(sold) = self.sold.iter_mut().rfind(is_reversed) {
@@ -101,6 +111,7 @@ impl PoslogBasket {
                 return Ok(());
             }
         }
+
         let off = discounts_of(item)?;
         let regular = (amount.abs() + off::sum(&off)).to_decimal().checked_div(count).unwrap_or_default();
         let price = number_at(item, "RegularSalesUnitPrice")?.unwrap_or(regular).abs().round_dp(3);
@@ -110,9 +121,10 @@ impl PoslogBasket {
         if let Some((quantity, amount)) = item.text_of("VoidedQuantity").zip(money_at(item, "VoidedAmount")?) {
             self.reductions.push(QuantityReduction { line, quantity: quantity.parse()?, amount });
         }
+
         let line_at = |path| item.text_of(path).and_then(|number| number.parse().ok());
         let unit = self.unit_of(item);
-        let side = if comes_back { &mut self.returned } else { &mut self.sold };
+        let side = if is_returned { &mut self.returned } else { &mut self.sold };
         side.push(ReceiptLine {
             line,
             code: ItemCode(code.to_owned()),
@@ -150,40 +162,54 @@ impl PoslogBasket {
     }
 
     fn add_other(&mut self, part: &Element, sink: &mut dyn FormatSink) -> anyhow::Result<()> {
-        let amount = || anyhow::Ok(money_at(part, "Amount")?.unwrap_or_default().abs());
         match part.name.as_str() {
-            "Discount" => self.discount += amount()?,
+            "Discount" => self.discount += unsigned_amount(part, "Amount")?,
             // NCR lists a promotion both item by item and as a summary.
             "LoyaltyReward"
                 if part.text_of("RewardCategory") == Some("Monetary") && is_set(part, "summarizedActivity") =>
             {
-                self.discount += money_at(part, "ExtendedRewardAmount")?.unwrap_or_default().abs();
+                self.discount += unsigned_amount(part, "ExtendedRewardAmount")?;
             }
             "Tax" => self.taxes.push(tax_of([part])?),
             "Rounding" if part.text.is_empty() => {}
             "Rounding" if part.attribute("RoundingDirection") == Some("Down") => self.rounding -= money(part)?.abs(),
             "Rounding" => self.rounding += money(part)?,
-            "Tender" | "TenderChange" => {
-                if part.name == "Tender" {
-                    self.tenders.extend(tender_of(part, sink)?);
-                } else if part.child("TenderChange").is_none() {
-                    self.change += amount()?;
-                }
-                self.cashback += money_at(part, "Cashback")?.unwrap_or_default().abs();
-                // A negative tender that repeats its amount as change is that change.
-                let own = money_at(part, "Amount")?.filter(|own| part.name == "Tender" && own.is_negative());
-                let is_repeated =
-                    own.is_some() && own.map(Money::abs) == money_at(part, "TenderChange/Amount")?.map(Money::abs);
-                part.all("TenderChange")
-                    .filter(|_| !is_repeated)
-                    .chain(part.all("Rounding"))
-                    .try_for_each(|inner| self.add_other(inner, sink))?;
-            }
+            "Tender" | "TenderChange" => self.add_tender(part, sink)?,
             "Voids" => {}
             other if !part.children.is_empty() => self.ignored.push((part.line, excerpt(other))),
             _ => {}
         }
         Ok(())
+    }
+
+    fn add_tender(&mut self, part: &Element, sink: &mut dyn FormatSink) -> anyhow::Result<()> {
+        if part.name == "Tender" {
+            self.tenders.extend(tender_of(part, sink)?);
+        } else if part.child("TenderChange").is_none() {
+            self.change += unsigned_amount(part, "Amount")?;
+        }
+        self.cashback += unsigned_amount(part, "Cashback")?;
+
+        if !repeats_amount_as_change(part)? {
+            for change in part.all("TenderChange") {
+                self.add_other(change, sink)?;
+            }
+        }
+        for rounding in part.all("Rounding") {
+            self.add_other(rounding, sink)?;
+        }
+        Ok(())
+    }
+
+    /// The reading that the file states comes first.
+    fn readings(&self) -> [TotalReading; 4] {
+        let stated = self.says_tax_on_top;
+        [
+            TotalReading { discount: self.discount, is_tax_on_top: stated },
+            TotalReading { discount: Money::ZERO, is_tax_on_top: stated },
+            TotalReading { discount: self.discount, is_tax_on_top: !stated },
+            TotalReading { discount: Money::ZERO, is_tax_on_top: !stated },
+        ]
     }
 
     /// One receipt, or two that pay for each other if goods were both sold and returned.
@@ -198,60 +224,67 @@ impl PoslogBasket {
         let mut main = Receipt { lines: std::mem::take(&mut self.sold), of: None, ..heading.clone() };
         let mut other =
             Receipt { lines: std::mem::take(&mut self.returned), kind: ReceiptKind::Return, ..heading.clone() };
-        let size = |receipt: &Receipt| (sum(receipt, |line| line.amount), live(receipt).count(), receipt.lines.len());
+        let size = |receipt: &Receipt| {
+            (sum_lines(receipt, |line| line.amount), live_lines(receipt).count(), receipt.lines.len())
+        };
         if size(&other) > size(&main) {
             std::mem::swap(&mut main, &mut other);
         }
-        let is_alone = live(&other).next().is_none();
+
+        let is_alone = live_lines(&other).next().is_none();
         // Some tills do not mark the tenders of a plain return as refunds.
         let is_unmarked = is_alone && !self.tenders.iter().any(|tender| tender.amount.is_negative());
         let is_negated = main.kind == ReceiptKind::Return && !is_unmarked;
-        (main.change, main.reductions) = (self.change, std::mem::take(&mut self.reductions));
-        let paid = pay(&mut main, std::mem::take(&mut self.tenders), is_negated)?;
+        main.change = self.change;
+        main.reductions = std::mem::take(&mut self.reductions);
+        let paid = add_payments(&mut main, std::mem::take(&mut self.tenders), is_negated)?;
+
         let taxed_in_total = self.spread_tax(&mut main, body)?;
-        let goods = sum(&main, |line| line.amount) - sum(&other, |line| line.amount);
-        let tax = sum(&main, |line| line.vat) - sum(&other, |line| line.vat);
-        let stated = (self.discount, self.says_tax_on_top);
-        let gap = |(discount, on_top)| paid - (goods - discount + if on_top { tax } else { Money::ZERO });
-        let readings = [stated, (Money::ZERO, stated.1), (stated.0, !stated.1), (Money::ZERO, !stated.1)];
-        let explains = |reading: &_| cancelled || [Money::ZERO, self.rounding.abs()].contains(&gap(*reading).abs());
-        let Some(reading @ (discount, on_top)) = readings.into_iter().find(explains) else {
+        let goods = sum_lines(&main, |line| line.amount) - sum_lines(&other, |line| line.amount);
+        let tax = sum_lines(&main, |line| line.vat) - sum_lines(&other, |line| line.vat);
+        let explains_payment = |reading: &TotalReading| {
+            let gap = paid - reading.total(goods, tax);
+            gap.is_zero() || gap.abs() == self.rounding.abs()
+        };
+        let Some(reading) = self.readings().into_iter().find(|reading| cancelled || explains_payment(reading)) else {
             bail!("its lines make {goods}, but {paid} was paid");
         };
-        let rounding = if cancelled { Money::ZERO } else { gap(reading) };
+        let rounding = if cancelled { Money::ZERO } else { paid - reading.total(goods, tax) };
         let grand = total_of(body, "TransactionGrandAmount")?;
-        if let Some(grand) = grand.filter(|_| !cancelled) {
+        if !cancelled && let Some(grand) = grand {
             ensure!(grand == paid || grand == paid - rounding, "its total is {grand}, but {paid} was paid");
         }
-        take_off(&mut main, discount, OffBy::Hand)?;
-        for line in main.lines.iter_mut().chain(&mut other.lines).filter(|line| on_top && !line.voided) {
+
+        spread_discount(&mut main, reading.discount, OffBy::Hand)?;
+        for line in main.lines.iter_mut().chain(&mut other.lines).filter(|line| reading.is_tax_on_top && !line.voided) {
             line.amount += line.vat;
         }
         if taxed_in_total {
             let rate = self.common_rate(&main);
-            main.lines.iter_mut().for_each(|line| line.vat_rate = rate);
+            for line in &mut main.lines {
+                line.vat_rate = rate;
+            }
             sink.oddity(body.line, format!("lines have no tax: the total of {tax} is spread over them, rate {rate}"));
         } else if !self.has_line_taxes && !cancelled {
             sink.oddity(body.line, "no tax is stated: booked without VAT".to_owned());
         }
-        take_off(&mut main, -rounding, OffBy::Rounding)?;
+        spread_discount(&mut main, -rounding, OffBy::Rounding)?;
         main.rounding += rounding;
-        let prices = if on_top { PriceVat::Added } else { PriceVat::Included };
+
+        let prices = if reading.is_tax_on_top { PriceVat::Added } else { PriceVat::Included };
         for receipt in [&mut main, &mut other] {
-            let summary = TaxSummary::of(prices, live(receipt).map(ReceiptLine::taxed));
+            let summary = TaxSummary::of(prices, live_lines(receipt).map(ReceiptLine::taxed));
             receipt.tax = (!cancelled && !summary.is_plain()).then(|| Box::new(summary));
         }
+
         if is_alone {
-            let main = totalled(main);
+            let main = with_totals(main);
             // A receipt may be cancelled before the tax on top of its prices has reached the lines.
             return Ok(vec![Receipt { total: grand.filter(|_| cancelled).unwrap_or(main.total), ..main }]);
         }
+
         sink.oddity(body.line, "goods are both sold and returned: booked as an exchange of two receipts".to_owned());
-        let exchanged = ReceiptTender::new(TenderKind::Exchange, sum(&other, |line| line.amount));
-        main.tenders.insert(0, exchanged.clone());
-        other.tenders.push(exchanged);
-        other.uid = ReceiptId(derived_id(&format!("{}/exchanged", heading.uid)));
-        Ok(vec![totalled(main), totalled(other)])
+        Ok(exchange_receipts(main, other))
     }
 
     /// Whether the tax was stated only for the whole receipt, and so had to be spread.
@@ -261,18 +294,20 @@ impl PoslogBasket {
         if self.has_line_taxes || receipt.lines.is_empty() {
             return Ok(false);
         }
-        shares(receipt, tax).for_each(|(line, share)| line.vat = share);
+        for (line, share) in line_shares(receipt, tax) {
+            line.vat = share;
+        }
         Ok(true)
     }
 
     /// The only stated rate, or the whole percentage that gives the receipt's tax, or none.
     fn common_rate(&self, receipt: &Receipt) -> VatRate {
-        let gross = sum(receipt, |line| line.amount);
-        let tax = sum(receipt, |line| line.vat);
+        let gross = sum_lines(receipt, |line| line.amount);
+        let tax = sum_lines(receipt, |line| line.vat);
         let percent = (tax.to_decimal() * Decimal::ONE_HUNDRED).checked_div((gross - tax).to_decimal());
         let nearest = percent.and_then(|percent| percent.round().to_string().parse::<VatRate>().ok());
         let fits = |rate: &VatRate| {
-            rate.contained_in(gross) == tax || sum(receipt, |line| rate.contained_in(line.amount)) == tax
+            rate.contained_in(gross) == tax || sum_lines(receipt, |line| rate.contained_in(line.amount)) == tax
         };
         match self.taxes[..] {
             [only] if only.rate != VatRate::None => only.rate,
@@ -282,9 +317,40 @@ impl PoslogBasket {
     }
 }
 
+/// Lets the smaller receipt pay for a part of the larger one, and gives it an id of its own.
+fn exchange_receipts(mut main: Receipt, mut other: Receipt) -> Vec<Receipt> {
+    let exchanged = ReceiptTender::new(TenderKind::Exchange, sum_lines(&other, |line| line.amount));
+    main.tenders.insert(0, exchanged.clone());
+    other.tenders.push(exchanged);
+    other.uid = ReceiptId(derived_id(&format!("{}/exchanged", main.uid)));
+    vec![with_totals(main), with_totals(other)]
+}
+
 fn is_item(part: &Element) -> bool {
     let kind = part.name.trim_end_matches("ForDelivery").trim_end_matches("ForPickup");
     matches!(kind, "Sale" | "Return" | "FuelSale")
+}
+
+fn extended_amount(item: &Element, count: Decimal) -> anyhow::Result<Money> {
+    if let Some(amount) = money_at(item, "ExtendedAmount")? {
+        return Ok(amount);
+    }
+    let amount = number_at(item, "ActualSalesUnitPrice")?.context("no ExtendedAmount")? * count;
+    ensure!(amount.abs() <= AMOUNT_MAX.to_decimal(), "the amount is too large");
+    Ok(to_money(amount))
+}
+
+fn unsigned_amount(part: &Element, path: &str) -> anyhow::Result<Money> {
+    Ok(money_at(part, path)?.unwrap_or_default().abs())
+}
+
+/// A negative tender that repeats its amount as change is that change.
+fn repeats_amount_as_change(part: &Element) -> anyhow::Result<bool> {
+    let Some(amount) = money_at(part, "Amount")? else { return Ok(false) };
+    if part.name != "Tender" || !amount.is_negative() {
+        return Ok(false);
+    }
+    Ok(money_at(part, "TenderChange/Amount")?.map(Money::abs) == Some(amount.abs()))
 }
 
 fn discounts_of(item: &Element) -> anyhow::Result<Vec<Deduction>> {
@@ -298,10 +364,10 @@ fn discounts_of(item: &Element) -> anyhow::Result<Vec<Deduction>> {
         };
         let is_named = |by: &OffBy| modifier.attribute("MethodCode") == Some(method_code(*by));
         let by = [OffBy::Points, OffBy::Rounding].into_iter().find(is_named).unwrap_or(OffBy::Hand);
-        add_off(&mut parts, Deduction { by, amount });
+        add_deduction(&mut parts, Deduction { by, amount });
     }
     // Some tills state modifiers for one unit; this amount is always for the line.
-    let stated = money_at(item, "ExtendedDiscountAmount")?.unwrap_or_default().abs();
+    let stated = unsigned_amount(item, "ExtendedDiscountAmount")?;
     Ok(if stated.is_zero() || stated == off::sum(&parts) { parts } else { off::parts_of(stated, Money::ZERO) })
 }
 
@@ -353,7 +419,7 @@ fn tender_of(element: &Element, sink: &mut dyn FormatSink) -> anyhow::Result<Opt
     Ok(Some(ReceiptTender { tender, amount, proof }))
 }
 
-/// Without its sign.
+/// Reads a total without its sign.
 fn total_of(body: &Element, kind: &str) -> anyhow::Result<Option<Money>> {
     let total = body.all("Total").find(|total| total.attribute("TotalType") == Some(kind));
     total.map(|total| Ok(money(total.child("Amount").unwrap_or(total))?.abs())).transpose()

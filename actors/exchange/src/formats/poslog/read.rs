@@ -29,26 +29,36 @@ pub(super) fn log(options: &PosLog, input: File, sink: &mut dyn FormatSink) -> a
     if let Some(root) = xml.next_start()?.filter(|root| root.name != "POSLog") {
         bail!(ImportWarning::new(root.line, format!("not a POSLog: the root element is <{}>", excerpt(&root.name))));
     }
-    let mut reading = PoslogReader {
+    let mut reader = PoslogReader {
         sink,
         currency: options.currency.clone(),
         offset_minutes: options.utc_offset_minutes,
         ignored: Vec::new(),
     };
-    let mut others = None;
+
+    let mut first_skipped_line = None;
+    let mut skipped_count = 0_u64;
     while let Some(transaction) = xml.next_named(&["Transaction"])? {
         // Version 2 has its lines directly in the transaction.
         let body = transaction.child("RetailTransaction").or(transaction.child("LineItem").map(|_| &transaction));
-        match body.map(|body| reading.receipts(&transaction, body)) {
-            Some(Ok(records)) => {
-                records.into_iter().try_for_each(|record| reading.sink.record(transaction.line, record))?;
+        let Some(body) = body else {
+            first_skipped_line.get_or_insert(transaction.line);
+            skipped_count += 1;
+            continue;
+        };
+        match reader.receipts(&transaction, body) {
+            Ok(records) => {
+                for record in records {
+                    reader.sink.record(transaction.line, record)?;
+                }
             }
-            Some(Err(why)) => reading.sink.oddity(transaction.line, format!("transaction skipped: {why}")),
-            None => others.get_or_insert((transaction.line, 0_u64)).1 += 1,
+            Err(reason) => reader.sink.oddity(transaction.line, format!("transaction skipped: {reason}")),
         }
     }
-    if let Some((line, count)) = others {
-        sink.oddity(line, format!("only receipts are imported; shifts, cash and other transactions skipped: {count}"));
+    if let Some(line) = first_skipped_line {
+        let reason =
+            format!("only receipts are imported; shifts, cash and other transactions skipped: {skipped_count}");
+        sink.oddity(line, reason);
     }
     Ok(())
 }
@@ -73,6 +83,7 @@ impl PoslogReader<'_> {
             "Canceled" | "Cancelled" | "Voided" | "TransactionVoided" => true,
             other => bail!("its status is {}", excerpt(other)),
         };
+
         self.check_currency(transaction)?;
         let workstation = first_text(transaction, &["WorkstationID", "TillID"]).context("it has no WorkstationID")?;
         let heading = self.heading(transaction, body)?;
@@ -80,9 +91,12 @@ impl PoslogReader<'_> {
         for (line, name) in basket.ignored.drain(..) {
             if !self.ignored.contains(&name) {
                 self.sink.oddity(line, format!("{name} is ignored, here and below"));
-                self.ignored.extend((self.ignored.len() < IGNORED_MAX).then_some(name));
+                if self.ignored.len() < IGNORED_MAX {
+                    self.ignored.push(name);
+                }
             }
         }
+
         let receipts = basket.into_receipts(&heading, body, cancelled, self.sink)?;
         let foreign = |receipt| ForeignReceipt { workstation: workstation.to_owned(), cancelled, receipt };
         Ok(receipts.into_iter().map(|receipt| ImportRecord::Receipt(Box::new(foreign(receipt)))).collect())
@@ -138,11 +152,12 @@ impl PoslogReader<'_> {
             let wall = text.parse::<NaiveDateTime>().ok()?;
             return zone.map(|zone| zone.instant_of(wall)).or(wall.and_local_timezone(configured).single());
         };
+
         let assumed = zone.map_or(configured, |zone| zone.offset_at(&at));
         let local = TIMES.iter().find_map(|path| transaction.text_of(path)?.parse::<NaiveDateTime>().ok());
         let ahead_s = local.and_then(|local| i32::try_from((local - at.naive_utc()).num_seconds()).ok());
-        let shown = ahead_s.filter(|seconds| seconds % (15 * 60) == 0).and_then(FixedOffset::east_opt);
-        Some(if text.ends_with('Z') { at.with_timezone(&shown.unwrap_or(assumed)) } else { at })
+        let implied = ahead_s.filter(|seconds| seconds % (15 * 60) == 0).and_then(FixedOffset::east_opt);
+        Some(if text.ends_with('Z') { at.with_timezone(&implied.unwrap_or(assumed)) } else { at })
     }
 }
 
@@ -154,8 +169,8 @@ fn date_at(element: &Element, paths: &[&str]) -> Option<NaiveDate> {
     first_text(element, paths)?.get(..10)?.parse().ok()
 }
 
-/// Of a transaction, or of the one that a link names. Sequence numbers start over, so the day and the sender's
-/// `own_id` are part of it. No option is: a receipt keeps its id when the settings change.
+/// Returns the id of a transaction, or of the one that a link names. Sequence numbers start over, so the day and the
+/// sender's `own_id` are part of it. No option is: a receipt keeps its id when the settings change.
 fn id_of(element: &Element, own_id: Option<&str>) -> Option<ReceiptId> {
     if let Some(uuid) = element.text_of("TransactionID").and_then(|id| Uuid::parse_str(id).ok()) {
         return Some(ReceiptId(uuid));

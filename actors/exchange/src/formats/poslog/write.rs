@@ -20,11 +20,11 @@ use uuid::Uuid;
 
 use super::{EXTENSION, PosLog, derived_id, method_code, tender_types};
 use crate::amounts::is_vat_on_top;
-use crate::batch::ExportBatch;
+use crate::batch::{BatchItem, ExportBatch};
 use crate::xml::XmlWriter;
 
 const AMOUNT_MAX: Price = Price::from_minor(9_999_999_999);
-/// Missing from the schema's list, so valid only with a prefix.
+/// The schema's list lacks these, so they are valid only with a prefix.
 const NEWER_CURRENCIES: &str =
     "AFN AZN BYN GHS MGA MRU MZN RON RSD SDG SLE SRD SSP STN TMT TRY VED VES XCG ZMW ZWG ZWL";
 
@@ -35,8 +35,8 @@ pub(super) fn log(options: &PosLog, batch: &ExportBatch, out: &mut dyn Write) ->
     log.xml.open("POSLog").attribute("xmlns", "http://www.nrf-arts.org/IXRetail/namespace/");
     log.xml.attribute("xmlns:os", EXTENSION);
     log.xml.attribute("MajorVersion", 6).attribute("MinorVersion", 0).attribute("FixVersion", 0);
-    for next in batch.numbered() {
-        let (cash_number, document) = next?;
+    for item in batch.items() {
+        let BatchItem { document, cash_number, .. } = item?;
         match document {
             Document::ReceiptClosed(receipt) => log.receipt(&receipt, "Finished"),
             Document::ReceiptCancelled(cancelled) => log.receipt(&cancelled.receipt, "Canceled"),
@@ -50,12 +50,24 @@ pub(super) fn log(options: &PosLog, batch: &ExportBatch, out: &mut dyn Write) ->
     Ok(out.write_all(log.xml.finish().as_bytes())?)
 }
 
-fn fits(amount: impl Into<Price>) -> bool {
+fn fits_schema(amount: impl Into<Price>) -> bool {
     (Price::ZERO..=AMOUNT_MAX).contains(&amount.into())
 }
 
 fn type_code(receipt: &Receipt) -> &'static str {
     if receipt.kind == ReceiptKind::Sale { "Sale" } else { "Refund" }
+}
+
+fn unit_code(unit: Unit) -> &'static str {
+    match unit {
+        Unit::Piece => "EA",
+        Unit::Kilogram => "KGM",
+        Unit::Gram => "GRM",
+        Unit::Pound => "LBR",
+        Unit::Ounce => "ONZ",
+        Unit::Litre => "LTR",
+        Unit::Metre => "MTR",
+    }
 }
 
 /// The schema's kind of tax: one that the name contains, or else what is usual for such prices.
@@ -91,7 +103,7 @@ impl PoslogWriter {
     /// Opens an element that is or holds `amount`. If that may not fit, nothing standard may follow in the parent.
     fn open_for(&mut self, name: &'static str, amount: impl Into<Price>) -> &mut XmlWriter {
         self.xml.open(name);
-        if fits(amount) { &mut self.xml } else { self.xml.attribute("xmlns", EXTENSION) }
+        if fits_schema(amount) { &mut self.xml } else { self.xml.attribute("xmlns", EXTENSION) }
     }
 
     /// Fills and closes the element that was just opened.
@@ -107,13 +119,13 @@ impl PoslogWriter {
         self.value(amount.into())
     }
 
-    /// The amounts that fit, then `rest`, then the other amounts; closes their parent.
+    /// Writes the amounts that fit, then `rest`, then the other amounts, and closes their parent.
     fn amounts<A: Into<Price> + Copy>(&mut self, amounts: &[(&'static str, A)], rest: impl FnOnce(&mut PoslogWriter)) {
-        for &(name, amount) in amounts.iter().filter(|(_, amount)| fits(*amount)) {
+        for &(name, amount) in amounts.iter().filter(|(_, amount)| fits_schema(*amount)) {
             self.amount(name, amount);
         }
         rest(self);
-        for &(name, amount) in amounts.iter().filter(|(_, amount)| !fits(*amount)) {
+        for &(name, amount) in amounts.iter().filter(|(_, amount)| !fits_schema(*amount)) {
             self.amount(name, amount);
         }
         self.xml.close();
@@ -124,6 +136,7 @@ impl PoslogWriter {
         self.xml.leaf("SequenceNumber", receipt.sequence);
         self.identify(receipt.uid.0, receipt.at, &receipt.operator);
         self.xml.open("RetailTransaction").attribute("TransactionStatus", status);
+
         let vat_on_top = is_vat_on_top(receipt);
         for line in &receipt.lines {
             self.xml.open("LineItem");
@@ -133,6 +146,7 @@ impl PoslogWriter {
             self.item(receipt, line, vat_on_top && !line.voided);
             self.xml.leaf("SequenceNumber", line.line).close();
         }
+
         let last_line = receipt.lines.iter().map(|line| line.line as usize).max().unwrap_or(0);
         let gives_change = receipt.tenders.iter().rposition(|tender| tender.tender == TenderKind::Cash).unwrap_or(0);
         for (index, tender) in receipt.tenders.iter().enumerate() {
@@ -140,6 +154,7 @@ impl PoslogWriter {
             self.tender(tender, if index == gives_change { receipt.change } else { Money::ZERO });
             self.xml.leaf("SequenceNumber", last_line + 1 + index).close();
         }
+
         self.totals(receipt);
         if let Some(customer) = &receipt.customer {
             self.xml.open("LoyaltyAccount").leaf("CustomerID", customer).close();
@@ -147,7 +162,9 @@ impl PoslogWriter {
         if let Some(sale) = receipt.of {
             self.xml.open("TransactionLink").attribute("ReasonCode", "Return").leaf("TransactionID", sale).close();
         }
-        self.optional("os:IncludedRounding", Some(receipt.rounding).filter(|rounding| !rounding.is_zero()));
+        if !receipt.rounding.is_zero() {
+            self.xml.leaf("os:IncludedRounding", receipt.rounding);
+        }
         if let Some(points) = &receipt.points {
             self.xml.open("os:Points").attribute("Earned", points.earned).attribute("Burned", points.burned).close();
         }
@@ -167,19 +184,14 @@ impl PoslogWriter {
         self.xml.leaf("ItemID", &line.code);
         self.optional("MerchandiseHierarchy", line.group.as_ref());
         self.xml.leaf("Description", &line.name);
+
         let extended = if vat_on_top { line.amount - line.vat } else { line.amount };
         let mut amounts = vec![("RegularSalesUnitPrice", line.unit_price), ("ExtendedAmount", extended.into())];
-        amounts.extend(line.discount.is_positive().then(|| ("ExtendedDiscountAmount", line.discount.into())));
+        if line.discount.is_positive() {
+            amounts.push(("ExtendedDiscountAmount", line.discount.into()));
+        }
         self.amounts(&amounts, |log| {
-            let unit = match line.unit {
-                Unit::Piece => "EA",
-                Unit::Kilogram => "KGM",
-                Unit::Gram => "GRM",
-                Unit::Pound => "LBR",
-                Unit::Ounce => "ONZ",
-                Unit::Litre => "LTR",
-                Unit::Metre => "MTR",
-            };
+            let unit = unit_code(line.unit);
             log.xml.open("Quantity").attribute("UnitOfMeasureCode", unit).text(line.quantity).close();
             log.modifiers(line);
             if line.taxes.is_empty() {
@@ -216,7 +228,7 @@ impl PoslogWriter {
         let rate = Some(line.vat_rate).filter(|rate| *rate != VatRate::None);
         if rate.is_none() {
             self.xml.attribute("TaxSubType", "Exempt");
-        } else if fits(taxable) {
+        } else if fits_schema(taxable) {
             self.xml.open("TaxableAmount").attribute("TaxIncludedInTaxableAmountFlag", !vat_on_top);
             self.value(taxable);
         }
@@ -230,16 +242,21 @@ impl PoslogWriter {
         if tax.exempt {
             self.xml.attribute("TaxSubType", "Exempt");
         }
-        self.optional("TaxAuthority", Some(&tax.name).filter(|name| !name.is_empty()));
+        if !tax.name.is_empty() {
+            self.xml.leaf("TaxAuthority", &tax.name);
+        }
         let base = line.taxed().base(receipt.price_vat());
-        if fits(base) && !tax.exempt {
+        if fits_schema(base) && !tax.exempt {
             self.xml.open("TaxableAmount").attribute("TaxIncludedInTaxableAmountFlag", false);
             self.value(base);
         }
-        let exemption = receipt.tax.as_ref().and_then(|summary| summary.exemption.as_ref()).filter(|_| tax.exempt);
+        let exemption = receipt.tax.as_ref().and_then(|summary| summary.exemption.as_ref());
         self.amounts(&[("Amount", tax.amount)], |log| {
-            log.optional("Percent", Some(tax.rate).filter(|_| !tax.exempt));
-            if let Some(exemption) = exemption.filter(|_| fits(base)) {
+            if !tax.exempt {
+                log.xml.leaf("Percent", tax.rate);
+            } else if let Some(exemption) = exemption
+                && fits_schema(base)
+            {
                 log.xml.open("TaxExemption").leaf("CustomerExemptionID", &exemption.reason);
                 log.amount("ExemptTaxableAmount", base);
                 log.amount("ExemptTaxAmount", tax.rate.added_to(base)).close();
@@ -316,6 +333,7 @@ impl PoslogWriter {
         self.xml.open("TillEOD").leaf("StartDateTimestamp", totals.opened_at.to_rfc3339());
         self.xml.leaf("EndDateTimestamp", at.to_rfc3339()).open("SessionSettle");
         self.xml.leaf("TransactionCount", totals.sales_count + totals.returns_count);
+
         let vat = totals.vat.iter().map(|rate| rate.sales_vat - rate.returns_vat).sum();
         let amounts =
             [("TotalTaxAmount", vat), ("GrossPositiveAmount", totals.sales), ("GrossNegativeAmount", totals.returns)];
@@ -329,11 +347,8 @@ impl PoslogWriter {
             log.summary("PaidOut", TenderKind::Cash, totals.cash_out);
             if !closed.not_counted {
                 log.summary("Ending", TenderKind::Cash, closed.counted);
-                log.summary(
-                    if over_short.is_negative() { "Short" } else { "Over" },
-                    TenderKind::Cash,
-                    over_short.abs(),
-                );
+                let name = if over_short.is_negative() { "Short" } else { "Over" };
+                log.summary(name, TenderKind::Cash, over_short.abs());
             }
         });
         self.xml.close().close().close();

@@ -31,15 +31,16 @@ pub(super) fn read(input: impl Read, shop: Option<u32>, sink: &mut dyn FormatSin
         let record = match (reader.path().len(), name.as_str()) {
             (1, "goods-catalog" | "cards-catalog") => continue,
             (1, _) => {
-                Err(ImportWarning::new(line, format!("expected <goods-catalog> or <cards-catalog>, found <{name}>")))?
+                let reason = format!("expected <goods-catalog> or <cards-catalog>, found <{name}>");
+                return Err(ImportWarning::new(line, reason).into());
             }
             (_, "good") => catalogue.good(&reader.complete(start)?),
-            (_, "price-entry") => catalogue.price_alone(&reader.complete(start)?),
-            (_, "bar-code") => catalogue.barcode_alone(&reader.complete(start)?),
+            (_, "price-entry") => catalogue.standalone_price(&reader.complete(start)?),
+            (_, "bar-code") => catalogue.standalone_barcode(&reader.complete(start)?),
             (_, "max-discount-restriction") => catalogue.discount_limit(&reader.complete(start)?),
             (_, "internal-card") => catalogue.card(&reader.complete(start)?),
             _ => {
-                catalogue.note(line, format!("<{name}> is not supported: all are skipped"));
+                catalogue.warn_once(line, format!("<{name}> is not supported: all are skipped"));
                 reader.skip()?;
                 continue;
             }
@@ -70,9 +71,10 @@ impl CatalogueReader<'_> {
         if is_set(good, "delete-from-cash")? || is_set(good, "deleted")? {
             return Ok(self.is_for_our_shop(&[good]).then_some(ImportRecord::RemoveItem { code: item.code }));
         }
+
         item.name = field(good, "name").or(field(good, "fullname")).map(str::to_owned);
         item.group = good.text_of("group/name").map(str::to_owned);
-        item.vat = parsed(good, "vat", |text| match text.parse() {
+        item.vat = parse_field(good, "vat", |text| match text.parse() {
             Ok(rate) if Quantity::from_thousandths(-1000) == rate => Some(VatRate::None),
             _ => cell::vat(text).ok(),
         })?;
@@ -103,8 +105,13 @@ impl CatalogueReader<'_> {
     fn unit(&mut self, good: &Element) -> Option<Unit> {
         let name = good.text_of("measure-type/name");
         let named = name.and_then(|name| cell::unit(name).ok());
-        if let (Some(name), None) = (name, named) {
-            self.note(good.line, format!("unit \"{}\" is not supported: pieces or kilograms are used", excerpt(name)));
+        if let Some(name) = name
+            && named.is_none()
+        {
+            self.warn_once(
+                good.line,
+                format!("unit \"{}\" is not supported: pieces or kilograms are used", excerpt(name)),
+            );
         }
         let measured = named.filter(|unit| !unit.is_piece()).or(Some(Unit::Kilogram));
         match (field(good, "product-type"), self.optional::<Quantity>(good, "precision")) {
@@ -116,30 +123,33 @@ impl CatalogueReader<'_> {
         }
     }
 
-    fn price_alone(&mut self, entry: &Element) -> ElementResult<ImportRecord> {
+    fn standalone_price(&mut self, entry: &Element) -> ElementResult<ImportRecord> {
         let Some(change) = self.price(entry, entry)? else { return Ok(None) };
         Ok(Some(ItemChange { dated_prices: vec![change], ..ItemChange::of(required(entry, CODE)?) }.into()))
     }
 
     fn price(&mut self, entry: &Element, good: &Element) -> ElementResult<PriceChange> {
-        if let Some(number) = parsed(entry, "number", |text| text.parse::<u32>().ok())?.filter(|number| *number != 1) {
-            self.note(entry.line, format!("prices number {number} are skipped: only price 1 is used"));
+        if let Some(number) =
+            parse_field(entry, "number", |text| text.parse::<u32>().ok())?.filter(|number| *number != 1)
+        {
+            self.warn_once(entry.line, format!("prices number {number} are skipped: only price 1 is used"));
             return Ok(None);
         }
         if !self.is_for_our_shop(&[entry, good]) {
             return Ok(None);
         }
-        let from = parsed(entry, "begin-date", |text| local_time(text, NaiveTime::MIN))?;
-        let until = parsed(entry, "end-date", |text| local_time(text, END_OF_DAY))?;
+
+        let from = parse_field(entry, "begin-date", |text| local_time(text, NaiveTime::MIN))?;
+        let until = parse_field(entry, "end-date", |text| local_time(text, END_OF_DAY))?;
         if is_set(entry, "deleted")? {
             return Ok(Some(PriceChange::Delete { from, until }));
         }
         required(entry, "price")?;
-        let price = parsed(entry, "price", |text| cell::price(text, DecimalMark::Point).ok())?;
+        let price = parse_field(entry, "price", |text| cell::price(text, DecimalMark::Point).ok())?;
         Ok(price.map(|price| PriceChange::Set { price, from, until }))
     }
 
-    fn barcode_alone(&mut self, barcode: &Element) -> ElementResult<ImportRecord> {
+    fn standalone_barcode(&mut self, barcode: &Element) -> ElementResult<ImportRecord> {
         if field(barcode, CODE).is_none() && is_set(barcode, "deleted")? {
             return Ok(Some(ImportRecord::RemoveBarcode { barcode: required(barcode, "code")? }));
         }
@@ -155,14 +165,13 @@ impl CatalogueReader<'_> {
             return Ok(());
         }
         // The till would charge one unit for the whole pack.
-        if parsed(barcode, "count", |text| text.parse::<Quantity>().ok())?.is_some_and(|count| count != Quantity::ONE) {
-            return Err(ImportWarning::new(
-                barcode.line,
-                format!("{} stands for a pack, not one unit", excerpt(&code)),
-            ));
+        let count = parse_field(barcode, "count", |text| text.parse::<Quantity>().ok())?;
+        if count.is_some_and(|count| count != Quantity::ONE) {
+            let reason = format!("{} stands for a pack, not one unit", excerpt(&code));
+            return Err(ImportWarning::new(barcode.line, reason));
         }
         if let Some(price) = barcode.child("price-entry") {
-            self.note(price.line, "prices of barcodes are skipped: the item's price applies".to_owned());
+            self.warn_once(price.line, "prices of barcodes are skipped: the item's price applies".to_owned());
         }
         item.add_barcodes.push(code);
         Ok(())
@@ -170,7 +179,7 @@ impl CatalogueReader<'_> {
 
     fn discount_limit(&mut self, limit: &Element) -> ElementResult<ImportRecord> {
         let is_lifted = is_set(limit, "deleted")?;
-        let is_zero = parsed(limit, "value", |text| text.parse().ok())? == Some(Price::ZERO);
+        let is_zero = parse_field(limit, "value", |text| text.parse().ok())? == Some(Price::ZERO);
         if field(limit, "subject-type") != Some("GOOD") || !(is_lifted || is_zero) {
             return Err(ImportWarning::new(limit.line, "only a limit of 0 on one item is supported"));
         }
@@ -181,25 +190,28 @@ impl CatalogueReader<'_> {
 
     fn card(&mut self, card: &Element) -> ElementResult<ImportRecord> {
         let mut customer = CustomerChange { cards: vec![required(card, "number")?], ..CustomerChange::default() };
-        let end = parsed(card, "expiration-date", |text| local_time(text, END_OF_DAY))?;
-        customer.blocked = match is_set(card, "deleted")? || end.is_some_and(|end| end < self.now) {
-            true => Some(true),
-            false => field(card, "status").map(|status| !status.eq_ignore_ascii_case("ACTIVE")),
+        let end = parse_field(card, "expiration-date", |text| local_time(text, END_OF_DAY))?;
+        let is_expired = end.is_some_and(|end| end < self.now);
+        customer.blocked = if is_set(card, "deleted")? || is_expired {
+            Some(true)
+        } else {
+            field(card, "status").map(|status| !status.eq_ignore_ascii_case("ACTIVE"))
         };
         if self.optional::<Price>(card, "amount").is_some_and(|amount| !amount.is_zero()) {
-            self.note(card.line, "amounts of cards are ignored: they are past purchases, not points".to_owned());
+            self.warn_once(card.line, "amounts of cards are ignored: they are past purchases, not points".to_owned());
         }
+
         if let Some(client) = card.child("client") {
             let names = ["last-name", "first-name", "middle-name"].into_iter().filter_map(|name| field(client, name));
             customer.name = Some(names.collect::<Vec<_>>().join(" ")).filter(|name| !name.is_empty());
             customer.phone = field(client, "mobile-phone").map(str::to_owned);
-            let birthday = parsed(client, "birth-date", |text| local_time(text, NaiveTime::MIN));
+            let birthday = parse_field(client, "birth-date", |text| local_time(text, NaiveTime::MIN));
             customer.birthday = self.or_ignored(birthday).map(|time| time.date());
         }
         Ok(Some(ImportRecord::Customer(Box::new(customer))))
     }
 
-    /// By the first of `elements` that names shops.
+    /// The first of `elements` that names shops decides.
     fn is_for_our_shop(&mut self, elements: &[&Element]) -> bool {
         let Some(shops) = elements.iter().find_map(|element| element.text_of("shop-indices")) else { return true };
         let line = elements[0].line;
@@ -215,8 +227,8 @@ impl CatalogueReader<'_> {
 
     /// Discount limits are not scheduled, so one that starts or ends later is named.
     fn is_in_force(&mut self, element: &Element) -> Result<bool, ImportWarning> {
-        let begin = parsed(element, "since-date", |text| local_time(text, NaiveTime::MIN))?;
-        let end = parsed(element, "till-date", |text| local_time(text, END_OF_DAY))?;
+        let begin = parse_field(element, "since-date", |text| local_time(text, NaiveTime::MIN))?;
+        let end = parse_field(element, "till-date", |text| local_time(text, END_OF_DAY))?;
         let (is_in_force, remark) = match (begin, end) {
             (Some(begin), _) if begin > self.now => (false, format!("starts on {begin}: skipped, send it again then")),
             (_, Some(end)) if end < self.now => (false, format!("ended on {}: skipped", end.date())),
@@ -231,15 +243,21 @@ impl CatalogueReader<'_> {
 
     /// A field without which the element is still of use.
     fn optional<T: FromStr>(&mut self, element: &Element, name: &str) -> Option<T> {
-        self.or_ignored(parsed(element, name, |text| text.parse().ok()))
+        self.or_ignored(parse_field(element, name, |text| text.parse().ok()))
     }
 
     fn or_ignored<T>(&mut self, found: ElementResult<T>) -> Option<T> {
-        found.map_err(|warning| self.sink.oddity(warning.line, format!("{}: ignored", warning.reason))).ok()?
+        match found {
+            Ok(value) => value,
+            Err(warning) => {
+                self.sink.oddity(warning.line, format!("{}: ignored", warning.reason));
+                None
+            }
+        }
     }
 
-    /// An oddity that is named once in a file.
-    fn note(&mut self, line: u64, reason: String) {
+    /// Reports an oddity only at its first place in the file.
+    fn warn_once(&mut self, line: u64, reason: String) {
         if self.notes.len() < NOTES_MAX && self.notes.insert(reason.clone()) {
             self.sink.oddity(line, reason);
         }
@@ -247,7 +265,7 @@ impl CatalogueReader<'_> {
 }
 
 /// A value with its line, from an attribute, a child or a `plugin-property`.
-fn located<'a>(element: &'a Element, name: &str) -> Option<(u64, &'a str)> {
+fn locate_field<'a>(element: &'a Element, name: &str) -> Option<(u64, &'a str)> {
     let of_child = |child: &'a Element| match child.name.as_str() {
         "plugin-property" if child.attribute("key") == Some(name) => Some((child.line, child.attribute("value")?)),
         other => (other == name && !child.text.is_empty()).then_some((child.line, child.text.as_str())),
@@ -256,7 +274,7 @@ fn located<'a>(element: &'a Element, name: &str) -> Option<(u64, &'a str)> {
 }
 
 fn field<'a>(element: &'a Element, name: &str) -> Option<&'a str> {
-    located(element, name).map(|(_, text)| text)
+    locate_field(element, name).map(|(_, text)| text)
 }
 
 fn required(element: &Element, name: &str) -> Result<String, ImportWarning> {
@@ -265,11 +283,11 @@ fn required(element: &Element, name: &str) -> Result<String, ImportWarning> {
         .ok_or_else(|| ImportWarning::new(element.line, format!("{name} is missing")))
 }
 
-fn parsed<T>(element: &Element, name: &str, parse: impl Fn(&str) -> Option<T>) -> ElementResult<T> {
-    let Some((line, text)) = located(element, name) else { return Ok(None) };
+fn parse_field<T>(element: &Element, name: &str, parse: impl Fn(&str) -> Option<T>) -> ElementResult<T> {
+    let Some((line, text)) = locate_field(element, name) else { return Ok(None) };
     parse(text).map(Some).ok_or_else(|| ImportWarning::new(line, format!("invalid {name} \"{}\"", excerpt(text))))
 }
 
 fn is_set(element: &Element, name: &str) -> Result<bool, ImportWarning> {
-    Ok(parsed(element, name, |text| cell::flag(text).ok())? == Some(true))
+    Ok(parse_field(element, name, |text| cell::flag(text).ok())? == Some(true))
 }

@@ -25,8 +25,12 @@ const STATUS_WORKING: i8 = 2;
 const STATUS_DONE: i8 = 3;
 
 pub(super) fn routes() -> Vec<GuardedRoute> {
-    let both = |path| [get(path, None, |route| route.to(describe)), post(path, None, |route| route.to(call))];
-    ["/SET-ERPIntegration/{service}", "/SET-ERPIntegration/SET/{service}"].into_iter().flat_map(both).collect()
+    let mut routes = Vec::new();
+    for path in ["/SET-ERPIntegration/{service}", "/SET-ERPIntegration/SET/{service}"] {
+        routes.push(get(path, None, |route| route.to(describe)));
+        routes.push(post(path, None, |route| route.to(call)));
+    }
+    routes
 }
 
 #[derive(Clone, Copy)]
@@ -50,13 +54,14 @@ fn service(name: &str) -> Option<(EndpointRole, SoapService)> {
 }
 
 fn operations(role: EndpointRole) -> Vec<SoapOperation> {
-    let of =
-        |name: String, input: &[SoapField], output| SoapOperation { name, input: input.to_vec(), output: vec![output] };
     match role {
         EndpointRole::Import { operation, field } => {
             let input = [Value(field, "base64Binary"), Value("TI", "string")];
             let output = Value("return", "boolean");
-            vec![of(operation.to_owned(), &input[..1], output), of(format!("{operation}WithTi"), &input, output)]
+            vec![
+                soap_operation(operation.to_owned(), &input[..1], output),
+                soap_operation(format!("{operation}WithTi"), &input, output),
+            ]
         }
         EndpointRole::Feedback => {
             const PACKAGE: &[SoapField] = &[
@@ -66,34 +71,57 @@ fn operations(role: EndpointRole) -> Vec<SoapOperation> {
                 Attribute("status-message", "string"),
             ];
             const STATUS: SoapField = Group("xmlGetstatus", &[Group("import", PACKAGE)]);
-            vec![of("getPackageStatus".to_owned(), &[STATUS], STATUS)]
+            vec![soap_operation("getPackageStatus".to_owned(), &[STATUS], STATUS)]
         }
-        EndpointRole::Export => {
-            let file = Value("return", "base64Binary");
-            let period = [Value("fromDate", "dateTime"), Value("toDate", "dateTime")];
-            let pulls = |ReportNames { title, .. }| {
-                let mut params = vec![Value("dateOperDay", "date"), Value("shopNumber", "string")];
-                params.extend([Value("cashNumber", "long"), Value("shiftNumber", "long")]);
-                params.extend((title == PURCHASES.title).then_some(Value("purchaseNumber", "long")));
-                [("OperDay", &params[..1]), ("Params", &params[..]), ("Period", &period[..])]
-                    .map(|(by, input)| of(format!("get{title}By{by}"), input, file))
-            };
-            let [_, by_params, _] = pulls(PURCHASES);
-            let full = SoapOperation { name: "getFullPurchasesByParams".to_owned(), ..by_params };
-            REPORTS.into_iter().flat_map(pulls).chain([full]).collect()
-        }
+        EndpointRole::Export => export_operations(),
     }
+}
+
+fn export_operations() -> Vec<SoapOperation> {
+    let file = Value("return", "base64Binary");
+    let period = [Value("fromDate", "dateTime"), Value("toDate", "dateTime")];
+    let day = Value("dateOperDay", "date");
+    let purchase = [
+        day,
+        Value("shopNumber", "string"),
+        Value("cashNumber", "long"),
+        Value("shiftNumber", "long"),
+        Value("purchaseNumber", "long"),
+    ];
+    let shift = &purchase[..purchase.len() - 1];
+
+    let mut operations = Vec::new();
+    for ReportNames { title, .. } in REPORTS {
+        let params = if title == PURCHASES.title { purchase.as_slice() } else { shift };
+        operations.push(soap_operation(format!("get{title}ByOperDay"), &[day], file));
+        operations.push(soap_operation(format!("get{title}ByParams"), params, file));
+        operations.push(soap_operation(format!("get{title}ByPeriod"), &period, file));
+    }
+    operations.push(soap_operation("getFullPurchasesByParams".to_owned(), &purchase, file));
+    operations
+}
+
+fn soap_operation(name: String, input: &[SoapField], output: SoapField) -> SoapOperation {
+    SoapOperation { name, input: input.to_vec(), output: vec![output] }
 }
 
 /// A WSDL holds nothing of the chain, and tools fetch it without credentials.
 async fn describe(request: HttpRequest, exchange: Data<Exchange>) -> actix_web::Result<HttpResponse> {
     let name = request.match_info().query("service");
-    let pushed = || REPORTS.into_iter().map(push::service).find(|service| service.name == name);
     let is_in_use = exchange.partners().iter().any(|partner| partner.settings.format == KIND.name);
-    let service = service(name).map(|(_, service)| service).or_else(pushed).filter(|_| is_in_use);
+    if !is_in_use {
+        return Err(no_such_service());
+    }
+    let service = match service(name) {
+        Some((_, service)) => service,
+        None => {
+            REPORTS.into_iter().map(push::service).find(|service| service.name == name).ok_or_else(no_such_service)?
+        }
+    };
+
     let connection = request.connection_info();
     let address = format!("{}://{}{}", connection.scheme(), connection.host(), request.path());
-    Ok(soap::response(&mut service.ok_or_else(no_such_service)?.wsdl(&address)))
+    Ok(soap::response(&mut service.wsdl(&address)))
 }
 
 async fn call(request: HttpRequest, payload: Payload) -> actix_web::Result<HttpResponse> {
@@ -123,6 +151,7 @@ async fn answer(
     if !service.operations.iter().any(|operation| operation.name == call.name) {
         return Err(SoapFault::Client(anyhow!("{} has no operation {}", service.name, excerpt(&call.name))));
     }
+
     let mut xml = soap::message(&service.namespace, &format!("{}Response", call.name));
     match role {
         EndpointRole::Import { .. } => {
@@ -137,13 +166,15 @@ async fn answer(
 /// A package with an id is applied in the background: the ERP asks for its status.
 async fn import(partner: &Partner, call: &Element, field: &str, file: File) -> Result<(), SoapFault> {
     call.child(field).with_context(|| format!("{field} is missing")).map_err(SoapFault::Client)?;
-    match call.text_of("TI").or(call.text_of("ti")) {
-        Some(id) => Ok(partner.submit(&format!("{field} {id}"), package_id(Some(id))?, file).await?),
-        None => match partner.import(field, None, file).await? {
-            entry if entry.state == ExchangeState::Failed => Err(SoapFault::Client(anyhow!(entry.answer))),
-            _ => Ok(()),
-        },
+    if let Some(id) = call.text_of("TI").or(call.text_of("ti")) {
+        partner.submit(&format!("{field} {id}"), package_id(Some(id))?, file).await?;
+        return Ok(());
     }
+    let entry = partner.import(field, None, file).await?;
+    if entry.state == ExchangeState::Failed {
+        return Err(SoapFault::Client(anyhow!(entry.answer)));
+    }
+    Ok(())
 }
 
 fn package_id(id: Option<&str>) -> Result<&str, SoapFault> {
@@ -178,6 +209,7 @@ async fn export(partner: &Partner, call: &Element, mut xml: XmlWriter) -> Result
     let report = REPORTS.into_iter().find(|report| call.name.contains(report.title)).context("unknown report")?;
     let (period, filter) = format.read_call(call).map_err(SoapFault::Client)?;
     let batch = partner.period(&period, report.stream).await?;
+
     let mut plain = BufWriter::new(partner.temp_file()?);
     let mut answer = partner.temp_file()?;
     let answer = block(move || -> anyhow::Result<File> {

@@ -11,8 +11,9 @@ use crate::soap::wsdl::SoapField::Value;
 use crate::soap::wsdl::{SoapOperation, SoapService};
 use crate::{http, soap};
 
-/// What the ERP must offer to receive `report`.
-pub(super) fn service(ReportNames { stream, title, .. }: ReportNames) -> SoapService {
+/// Describes the service that the ERP must offer to receive `report`.
+pub(super) fn service(report: ReportNames) -> SoapService {
+    let ReportNames { stream, title, .. } = report;
     SoapService {
         name: format!("Set10{title}Service"),
         namespace: format!("http://{stream}.erpi.crystals.ru"),
@@ -36,6 +37,7 @@ pub(super) async fn deliver(partner: &Partner, url: &str, batch: &ExportBatch) -
     let url = if url.ends_with('/') { format!("{url}{}", batch.stream) } else { url.to_owned() };
     let headers = [("Content-Type", soap::CONTENT_TYPE), ("SOAPAction", "\"\""), ("Idempotency-Key", &id)];
     let http::PartnerResponse { status, body } = http::post(partner, &url, &headers, body).await?;
+
     let answer = soap::read(body.as_slice(), "", &mut io::sink()).with_context(|| format!("HTTP {status}"))?;
     let returned = answer.text_of("return").unwrap_or_default();
     if (200..300).contains(&status) && (returned == "1" || returned.eq_ignore_ascii_case("true")) {

@@ -46,7 +46,13 @@ impl SetRetail {
         Ok(out.write_all(xml.finish().as_bytes())?)
     }
 
-    fn place<'a>(&self, xml: &'a mut XmlWriter, store: &StoreId, till: TillId, shift: u32) -> &'a mut XmlWriter {
+    fn till_attributes<'a>(
+        &self,
+        xml: &'a mut XmlWriter,
+        store: &StoreId,
+        till: TillId,
+        shift: u32,
+    ) -> &'a mut XmlWriter {
         xml.attribute("shop", self.shop_of(store)).attribute("cash", till).attribute("shift", shift)
     }
 
@@ -55,7 +61,7 @@ impl SetRetail {
         let at = time(receipt.at);
         xml.attribute("tabNumber", &receipt.operator).attribute("operationType", receipt.kind == ReceiptKind::Sale);
         xml.attribute("operDay", format!("{}{}", receipt.business_day, receipt.at.offset()));
-        self.place(xml, &receipt.store, receipt.till, receipt.shift).attribute("number", receipt.sequence);
+        self.till_attributes(xml, &receipt.store, receipt.till, receipt.shift).attribute("number", receipt.sequence);
         xml.attribute("saletime", &at).attribute("begintime", &at);
         xml.attribute("amount", receipt.total).attribute("discountAmount", receipt.discount);
         if let Some(inn) = &self.inn {
@@ -68,21 +74,13 @@ impl SetRetail {
         property(xml, "uid", Some(receipt.uid));
         property(xml, "original.uid", receipt.of);
 
-        xml.open("positions");
-        let mut loads: Vec<_> = receipt.accounts.iter().filter(|account| account.kind == MovementKind::Load).collect();
-        for line in receipt.lines.iter().filter(|line| !line.voided) {
-            position(xml.open("position"), line).attribute("dateCommit", &at);
-            property(xml, "excise-token", line.mark.as_ref());
-            let load = loads.extract_if(.., |load| line.load && load.amount == line.amount).next();
-            property(xml, "gift.card.number", load.filter(|load| load.wallet == Wallet::Gift).map(|load| &load.number));
-            xml.close();
-        }
-        self.payments(xml.close(), receipt);
+        positions(xml, receipt, &at);
+        self.payments(xml, receipt);
         if let Some(card) = &receipt.customer {
             xml.open("discountCards").leaf("discountCard", card).close();
         }
         if let Some(sale) = sale {
-            self.place(xml.open("original-purchase"), &sale.store, sale.till, sale.shift);
+            self.till_attributes(xml.open("original-purchase"), &sale.store, sale.till, sale.shift);
             xml.attribute("number", sale.sequence).attribute("saletime", time(sale.at)).close();
         }
         xml.close();
@@ -93,12 +91,15 @@ impl SetRetail {
         if receipt.kind == ReceiptKind::Sale {
             accounts.retain(|account| account.kind == MovementKind::Spend);
         }
+
         xml.open("payments");
         for paid in &receipt.tenders {
             xml.open("payment").attribute("typeClass", self.type_class(paid.tender));
             xml.attribute("amount", paid.amount).attribute("description", paid.tender.name());
-            let wanted = (paid.tender.wallet(), paid.amount);
-            let account = accounts.extract_if(.., |account| (Some(account.wallet), account.amount) == wanted).next();
+            let wallet = paid.tender.wallet();
+            let account = accounts
+                .extract_if(.., |account| Some(account.wallet) == wallet && account.amount == paid.amount)
+                .next();
             property(xml, "card.number", account.map(|account| &account.number));
             if let Some(proof) = &paid.proof {
                 property(xml, "card.number", Some(&proof.card).filter(|card| !card.is_empty()));
@@ -129,7 +130,7 @@ impl SetRetail {
 
     fn cash_movement(&self, xml: &mut XmlWriter, moved: &CashMoved, number: u64) {
         xml.open(if moved.amount.is_negative() { "withdrawal" } else { "introduction" });
-        self.place(xml, &moved.store, moved.till, moved.shift).attribute("number", number);
+        self.till_attributes(xml, &moved.store, moved.till, moved.shift).attribute("number", number);
         xml.attribute("tabNumber", &moved.operator).attribute("regtime", time(moved.at));
         xml.attribute("amount", moved.amount.abs()).close();
     }
@@ -137,7 +138,9 @@ impl SetRetail {
     fn z_report(&self, xml: &mut XmlWriter, closed: &ShiftClosed) {
         let totals = &closed.totals;
         let cash = totals.tenders.iter().find(|total| total.tender == TenderKind::Cash);
-        let (cash_sales, cash_returns) = cash.map_or((Money::ZERO, Money::ZERO), |cash| (cash.sales, cash.returns));
+        let cash_sales = cash.map_or(Money::ZERO, |cash| cash.sales);
+        let cash_returns = cash.map_or(Money::ZERO, |cash| cash.returns);
+
         xml.open("zreport").leaf("reportType", "ZReport").leaf("shiftNumber", totals.shift);
         xml.leaf("shopNumber", self.shop_of(&closed.store)).leaf("docNumber", totals.shift);
         xml.leaf("cashNumber", closed.till).leaf("userTabNumber", &closed.operator);
@@ -157,6 +160,7 @@ impl SetRetail {
         if let Some(inn) = &self.inn {
             xml.leaf("inn", inn);
         }
+
         xml.open("payments");
         for total in &totals.tenders {
             xml.open("payment").attribute("typeClass", self.type_class(total.tender));
@@ -169,6 +173,19 @@ impl SetRetail {
         }
         xml.close().close();
     }
+}
+
+fn positions(xml: &mut XmlWriter, receipt: &Receipt, at: &str) {
+    xml.open("positions");
+    let mut loads: Vec<_> = receipt.accounts.iter().filter(|account| account.kind == MovementKind::Load).collect();
+    for line in receipt.lines.iter().filter(|line| !line.voided) {
+        position(xml.open("position"), line).attribute("dateCommit", at);
+        property(xml, "excise-token", line.mark.as_ref());
+        let load = loads.extract_if(.., |load| line.load && load.amount == line.amount).next();
+        property(xml, "gift.card.number", load.filter(|load| load.wallet == Wallet::Gift).map(|load| &load.number));
+        xml.close();
+    }
+    xml.close();
 }
 
 fn position<'a>(xml: &'a mut XmlWriter, line: &ReceiptLine) -> &'a mut XmlWriter {
@@ -187,7 +204,10 @@ fn unit_price(line: &ReceiptLine, sum: Money) -> Price {
     let exact = sum.to_decimal().checked_div(line.quantity.to_decimal());
     let decimals = if line.unit_price.exact().is_some() { 2 } else { 3 };
     let derived = exact.and_then(|exact| Price::from_decimal_exact(exact.round_dp(decimals)));
-    derived.filter(|_| line_amount(line.unit_price, line.quantity) != sum).unwrap_or(line.unit_price)
+    match derived {
+        Some(price) if line_amount(line.unit_price, line.quantity) != sum => price,
+        _ => line.unit_price,
+    }
 }
 
 fn property(xml: &mut XmlWriter, key: &str, value: Option<impl Display>) {

@@ -19,7 +19,7 @@ const LIST_MAX: usize = 10_000;
 /// How far a document's date may be from its business day, allowing for night shifts and time zones.
 const DAY_MARGIN: Days = Days::new(2);
 
-/// Narrows a [`ExportPeriod`].
+/// Narrows an [`ExportPeriod`].
 #[derive(Debug, Default, PartialEq)]
 pub(super) struct DocumentFilter {
     shift: Option<u32>,
@@ -30,15 +30,27 @@ pub(super) struct DocumentFilter {
 #[derive(Clone, Copy, Debug, PartialEq)]
 struct ZonedTime {
     time: NaiveDateTime,
-    /// `None`: that of each store.
+    /// Without a zone the time is local to each store.
     zone: Option<FixedOffset>,
+}
+
+impl ZonedTime {
+    /// A date alone gets `default_time`.
+    fn read(call: &Element, name: &str, default_time: NaiveTime) -> anyhow::Result<ZonedTime> {
+        let text = call.text_of(name).with_context(|| format!("{name} is missing"))?;
+        let time =
+            local_time(text, default_time).with_context(|| format!("{name} must be a date such as 2026-03-14"))?;
+        Ok(ZonedTime { time, zone: DateTime::parse_from_rfc3339(text).ok().map(|at| *at.offset()) })
+    }
 }
 
 impl DocumentFilter {
     pub(super) fn takes(&self, document: &Document) -> bool {
         let (shift, receipt, at) = match document {
             Document::ReceiptClosed(receipt) => (receipt.shift, Some(receipt.sequence), receipt.at),
-            Document::ReceiptCancelled(was) => (was.receipt.shift, Some(was.receipt.sequence), was.receipt.at),
+            Document::ReceiptCancelled(cancelled) => {
+                (cancelled.receipt.shift, Some(cancelled.receipt.sequence), cancelled.receipt.at)
+            }
             Document::CashMoved(moved) => (moved.shift, None, moved.at),
             Document::ShiftClosed(closed) => (closed.totals.shift, None, closed.at),
             _ => return false,
@@ -52,25 +64,23 @@ impl DocumentFilter {
 
 impl SetRetail {
     pub(super) fn read_call(&self, call: &Element) -> anyhow::Result<(ExportPeriod, DocumentFilter)> {
-        let moment = |name: &str, time: NaiveTime| -> anyhow::Result<ZonedTime> {
-            let text = call.text_of(name).with_context(|| format!("{name} is missing"))?;
-            let time = local_time(text, time).with_context(|| format!("{name} must be a date such as 2026-03-14"))?;
-            Ok(ZonedTime { time, zone: DateTime::parse_from_rfc3339(text).ok().map(|at| *at.offset()) })
-        };
-        let (mut period, between) = if call.name.ends_with("ByPeriod") {
-            let from = moment("fromDate", NaiveTime::MIN)?;
-            let to = moment("toDate", END_OF_DAY)?;
+        let mut filter = DocumentFilter::default();
+        let mut period = if call.name.ends_with("ByPeriod") {
+            let from = ZonedTime::read(call, "fromDate", NaiveTime::MIN)?;
+            let to = ZonedTime::read(call, "toDate", END_OF_DAY)?;
             ensure!(from.time.date() <= to.time.date(), "toDate is before fromDate");
-            (ExportPeriod::days(from.time.date() - DAY_MARGIN, to.time.date() + DAY_MARGIN), Some((from, to)))
+            filter.between = Some((from, to));
+            ExportPeriod::days(from.time.date() - DAY_MARGIN, to.time.date() + DAY_MARGIN)
         } else {
-            let day = moment("dateOperDay", NaiveTime::MIN)?.time.date();
-            (ExportPeriod::days(day, day), None)
+            let day = ZonedTime::read(call, "dateOperDay", NaiveTime::MIN)?.time.date();
+            ExportPeriod::days(day, day)
         };
+
         period.stores.extend(call.text_of("shopNumber").map(|shop| self.store_of(shop)));
         period.tills.extend(number_in::<u32>(call, "cashNumber")?);
-        let shift = number_in(call, "shiftNumber")?;
-        let receipt = number_in(call, "purchaseNumber")?;
-        Ok((period, DocumentFilter { shift, receipt, between }))
+        filter.shift = number_in(call, "shiftNumber")?;
+        filter.receipt = number_in(call, "purchaseNumber")?;
+        Ok((period, filter))
     }
 
     /// `None` while the file is empty: the ERP has only just created it.
@@ -80,6 +90,7 @@ impl SetRetail {
         if text.is_empty() {
             return Ok(None);
         }
+
         let mut days = None;
         let mut stores = Vec::new();
         let mut tills = Vec::new();
@@ -90,9 +101,11 @@ impl SetRetail {
                     let (from, to) = value.split_once('-').unwrap_or((value, value));
                     days = values::date(from).zip(values::date(to)).filter(|(from, to)| from <= to);
                 }
-                "shop" | "shopsRange" => stores = list(value)?.iter().map(|shop| self.store_of(shop)).collect(),
+                "shop" | "shopsRange" => {
+                    stores = expand_ranges(value)?.iter().map(|shop| self.store_of(shop)).collect()
+                }
                 "cash" | "cashesRange" => {
-                    tills = list(value)?.iter().map(|till| number(key, till)).collect::<Result<_, _>>()?;
+                    tills = expand_ranges(value)?.iter().map(|till| number(key, till)).collect::<Result<_, _>>()?;
                 }
                 "report" | "" => {}
                 other => bail!("unknown key \"{}\"", excerpt(other)),
@@ -103,8 +116,8 @@ impl SetRetail {
     }
 }
 
-/// "1,4-6" as 1, 4, 5 and 6.
-fn list(text: &str) -> anyhow::Result<Vec<String>> {
+/// Reads "1,4-6" as 1, 4, 5 and 6.
+fn expand_ranges(text: &str) -> anyhow::Result<Vec<String>> {
     let mut items = Vec::new();
     for part in text.split(',').map(str::trim).filter(|part| !part.is_empty()) {
         match part.split_once('-').map(|(first, last)| (first.trim().parse::<u32>(), last.trim().parse())) {
