@@ -2,6 +2,12 @@
 
 use crate::money::Money;
 
+/// One line's share in whole pennies, and the remainder of the division.
+struct Share {
+    pennies: i128,
+    remainder: i128,
+}
+
 /// `total` spread over `weights` in proportion, by largest remainder; equal remainders go to the earlier line.
 ///
 /// Parts add up to `total` and have its sign or are zero. A weight of zero gets nothing, unless all weights are zero:
@@ -16,24 +22,27 @@ pub fn spread(total: Money, weights: &[Money]) -> Vec<Money> {
         let whole = |index| if index == 0 { total } else { Money::ZERO };
         return (0..weights.len()).map(whole).collect();
     }
+
     let sign = if total.is_negative() { -1 } else { 1 };
     let minor = i128::from(total.minor()).abs();
-    let mut parts: Vec<(i128, i128)> = weights
+    let mut parts: Vec<Share> = weights
         .iter()
         .map(|weight| {
             let share = minor * i128::from(weight.minor());
-            (share / sum, share % sum)
+            Share { pennies: share / sum, remainder: share % sum }
         })
         .collect();
-    let given: i128 = parts.iter().map(|(part, _)| part).sum();
+
+    let allocated: i128 = parts.iter().map(|part| part.pennies).sum();
+    let odd_pennies = usize::try_from(minor - allocated).expect("fewer pennies are left than lines");
     let mut order: Vec<usize> = (0..parts.len()).collect();
-    order.sort_by_key(|&index| (std::cmp::Reverse(parts[index].1), index));
-    for &index in order.iter().take(usize::try_from(minor - given).expect("fewer pennies are left than lines")) {
-        parts[index].0 += 1;
+    order.sort_by_key(|&index| (std::cmp::Reverse(parts[index].remainder), index));
+    for &index in order.iter().take(odd_pennies) {
+        parts[index].pennies += 1;
     }
     parts
         .into_iter()
-        .map(|(part, _)| Money::from_minor(sign * i64::try_from(part).expect("a part is within the total")))
+        .map(|part| Money::from_minor(sign * i64::try_from(part.pennies).expect("a part is within the total")))
         .collect()
 }
 

@@ -113,7 +113,9 @@ impl Claims {
     }
 
     fn change(&mut self, from: impl Fn(ClaimState) -> bool, to: ClaimState) {
-        self.held.iter_mut().filter(|(_, state)| from(*state)).for_each(|(_, state)| *state = to);
+        for (_, state) in self.held.iter_mut().filter(|(_, state)| from(*state)) {
+            *state = to;
+        }
     }
 }
 

@@ -205,6 +205,6 @@ fn days_before(day: NaiveDate, days: u32) -> NaiveDate {
 }
 
 fn points_of(minor: i128) -> Money {
-    let kept = minor.clamp(0, i128::from(POINTS_MAX.minor()));
-    Money::from_minor(i64::try_from(kept).expect("the most points fit into money"))
+    let clamped = minor.clamp(0, i128::from(POINTS_MAX.minor()));
+    Money::from_minor(i64::try_from(clamped).expect("the most points fit into money"))
 }

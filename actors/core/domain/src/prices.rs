@@ -25,7 +25,7 @@ pub const ROWS_MAX: usize = 30_000;
 const PLACES_MAX: usize = 50;
 const PACK_MAX: u32 = 10_000;
 /// Returns without a receipt look this far back for a lower price.
-const KEPT: TimeDelta = TimeDelta::days(31);
+const RETENTION: TimeDelta = TimeDelta::days(31);
 
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, strum::VariantArray, JsonSchema,
@@ -154,38 +154,52 @@ pub struct PriceQuery<'a> {
     pub version: u64,
 }
 
+impl PriceEntry {
+    fn runs_at(&self, query: PriceQuery<'_>, at: NaiveDateTime) -> bool {
+        let has_begun = self.from <= at || (self.is_at_once && at == query.at.naive_local());
+        has_begun && self.until.is_none_or(|until| at < until) && self.version <= query.version
+    }
+
+    /// A lower rank is more specific, and the whole chain comes last. Returns `None` if the entry is for other places.
+    fn place_rank(&self, places: &[&str]) -> Option<usize> {
+        if self.stores.is_empty() {
+            return Some(usize::MAX);
+        }
+        places.iter().position(|place| self.stores.contains(*place))
+    }
+}
+
 impl ItemPrices {
     fn winner(
         &self,
-        wanted: PriceQuery<'_>,
+        query: PriceQuery<'_>,
         at: NaiveDateTime,
         is_meant: impl Fn(&PriceEntry) -> bool,
     ) -> Option<&PriceEntry> {
-        let has_begun = |entry: &PriceEntry| entry.from <= at || (entry.is_at_once && at == wanted.at.naive_local());
-        let runs = |entry: &&PriceEntry| {
-            has_begun(entry) && entry.until.is_none_or(|until| at < until) && entry.version <= wanted.version
-        };
-        let ranked = self.entries.iter().filter(runs).filter(|entry| is_meant(entry)).filter_map(|entry| {
-            let place = wanted.places.iter().position(|place| entry.stores.contains(*place));
-            Some((Reverse(place.or(entry.stores.is_empty().then_some(usize::MAX))?), entry.from, entry.version, entry))
-        });
-        ranked.max_by_key(|(place, from, version, _)| (*place, *from, *version)).map(|(.., entry)| entry)
+        let (_, winner) = self
+            .entries
+            .iter()
+            .filter(|entry| entry.runs_at(query, at) && is_meant(entry))
+            .filter_map(|entry| Some((entry.place_rank(query.places)?, entry)))
+            .max_by_key(|(rank, entry)| (Reverse(*rank), entry.from, entry.version))?;
+        Some(winner)
     }
 
-    /// `None`: no document says.
-    pub fn price(&self, wanted: PriceQuery<'_>, at: NaiveDateTime, kind: PriceKind) -> Option<Price> {
-        self.winner(wanted, at, |entry| entry.kind == kind && entry.pack.is_none()).map(|entry| entry.price)
+    /// Returns `None` if no document has such a price.
+    pub fn price(&self, query: PriceQuery<'_>, at: NaiveDateTime, kind: PriceKind) -> Option<Price> {
+        self.winner(query, at, |entry| entry.kind == kind && entry.pack.is_none()).map(|entry| entry.price)
     }
 
     /// Gives the item its retail price, and adds those that it had lately to its past prices.
-    pub fn put_on(&self, item: &mut Item, wanted: PriceQuery<'_>) {
-        let now = wanted.at.naive_local();
-        let own = item.price;
-        let price_at = |at| self.price(wanted, at, PriceKind::Retail).unwrap_or(own);
-        let changes: BTreeSet<NaiveDateTime> = self.moments().filter(|at| (now - KEPT..=now).contains(at)).collect();
+    pub fn put_on(&self, item: &mut Item, query: PriceQuery<'_>) {
+        let now = query.at.naive_local();
+        let catalogue_price = item.price;
+        let price_at = |at| self.price(query, at, PriceKind::Retail).unwrap_or(catalogue_price);
+        let changes: BTreeSet<NaiveDateTime> =
+            self.moments().filter(|at| (now - RETENTION..=now).contains(at)).collect();
         let past = changes.into_iter().rev().filter_map(|at| {
             let price = price_at(at - TimeDelta::nanoseconds(1));
-            let until = wanted.at - (now - at);
+            let until = query.at - (now - at);
             (price != price_at(at)).then_some(PastPrice { price, until })
         });
         item.past_prices.splice(0..0, past);
@@ -193,16 +207,17 @@ impl ItemPrices {
     }
 
     /// The prices of the other kinds, for a line of the item.
-    pub fn note_in(&self, facts: &mut LineFacts, wanted: PriceQuery<'_>) {
-        let price = |kind| self.price(wanted, wanted.at.naive_local(), kind);
-        (facts.member_price, facts.staff_price) = (price(PriceKind::Member), price(PriceKind::Staff));
+    pub fn note_in(&self, facts: &mut LineFacts, query: PriceQuery<'_>) {
+        let price = |kind| self.price(query, query.at.naive_local(), kind);
+        facts.member_price = price(PriceKind::Member);
+        facts.staff_price = price(PriceKind::Staff);
         facts.least_price = price(PriceKind::Least);
     }
 
     /// The pieces and the price of the pack with any of these barcodes.
-    pub fn pack(&self, barcodes: &[String], wanted: PriceQuery<'_>) -> Option<(u32, Money)> {
+    pub fn pack(&self, barcodes: &[String], query: PriceQuery<'_>) -> Option<(u32, Money)> {
         let is_meant = |entry: &PriceEntry| entry.pack.as_ref().is_some_and(|pack| barcodes.contains(&pack.barcode));
-        let entry = self.winner(wanted, wanted.at.naive_local(), is_meant)?;
+        let entry = self.winner(query, query.at.naive_local(), is_meant)?;
         Some((entry.pack.as_ref()?.pieces, entry.price.rounded()))
     }
 
@@ -213,13 +228,15 @@ impl ItemPrices {
 
     /// Drops prices that ended, or were replaced for good, more than a month before `now`.
     pub fn forget_old(&mut self, now: NaiveDateTime) {
-        let old = now - KEPT;
+        let old = now - RETENTION;
         let mut replaced = BTreeSet::new();
         self.entries.sort_by_key(|entry| Reverse((entry.from, entry.version)));
         self.entries.retain(|entry| {
             let key = (entry.kind, entry.stores.clone(), entry.pack.as_ref().map(|pack| pack.barcode.clone()));
             let is_kept = !replaced.contains(&key) && entry.until.is_none_or(|until| until > old);
-            replaced.extend((entry.from < old && entry.until.is_none()).then_some(key));
+            if entry.from < old && entry.until.is_none() {
+                replaced.insert(key);
+            }
             is_kept
         });
     }

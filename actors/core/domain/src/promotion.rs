@@ -20,6 +20,7 @@ mod engine;
 mod goods;
 mod offers;
 mod outcome;
+mod pieces;
 mod search;
 mod settle;
 
@@ -129,6 +130,23 @@ pub struct PromotionLimits {
     pub unchecked: bool,
 }
 
+impl PromotionLimits {
+    fn check(&self) -> Result<(), ValidationError> {
+        for (field, limit) in [
+            ("limit_receipt", self.receipt),
+            ("limit_customer", self.customer),
+            ("limit_customer_day", self.customer_day),
+            ("limit_day", self.day),
+            ("limit_total", self.total),
+        ] {
+            if let Some(limit) = limit {
+                check_range(field, limit, 1..=u32::MAX)?;
+            }
+        }
+        Ok(())
+    }
+}
+
 impl Promotion {
     pub fn new(id: u32, name: impl Into<String>, offer: Offer) -> Promotion {
         Promotion {
@@ -159,9 +177,9 @@ impl Promotion {
     }
 
     /// Whether such a check has this argument, in any case.
-    pub fn names(&self, word: &str, given: &str) -> bool {
+    pub fn names(&self, word: &str, argument: &str) -> bool {
         let checks = self.when.iter().flat_map(Condition::checks).filter(|(own, _)| *own == word);
-        checks.flat_map(|(_, all)| all).any(|own| goods::is_same(own, given))
+        checks.flat_map(|(_, arguments)| arguments).any(|own| goods::is_same(own, argument))
     }
 
     /// The counters at the head office that a receipt with this promotion uses, without that of a coupon.
@@ -169,14 +187,21 @@ impl Promotion {
         let id = self.id;
         let day = at.date();
         let limits = self.limits;
-        let counted = |max: Option<u32>, of: &dyn Fn() -> String| max.map(|max| PromotionUse { key: of(), max });
-        let all = [
-            counted(limits.customer, &|| format!("{id}/customer/{customer}")),
-            counted(limits.customer_day, &|| format!("{id}/customer/{customer}/{day}")),
-            counted(limits.day, &|| format!("{id}/day/{day}")),
-            counted(limits.total, &|| format!("{id}/total")),
-        ];
-        all.into_iter().flatten().collect()
+
+        let mut uses = Vec::new();
+        if let Some(max) = limits.customer {
+            uses.push(PromotionUse { key: format!("{id}/customer/{customer}"), max });
+        }
+        if let Some(max) = limits.customer_day {
+            uses.push(PromotionUse { key: format!("{id}/customer/{customer}/{day}"), max });
+        }
+        if let Some(max) = limits.day {
+            uses.push(PromotionUse { key: format!("{id}/day/{day}"), max });
+        }
+        if let Some(max) = limits.total {
+            uses.push(PromotionUse { key: format!("{id}/total"), max });
+        }
+        uses
     }
 
     /// What the head office demands of every promotion; the engine relies on it.
@@ -188,11 +213,7 @@ impl Promotion {
         check_range("priority", self.priority, 0..=PRIORITY_MAX)?;
         self.goods.check()?;
         self.offer.check(self)?;
-        let PromotionLimits { receipt, customer, customer_day, day, total, .. } = self.limits;
-        let names = ["limit_receipt", "limit_customer", "limit_customer_day", "limit_day", "limit_total"];
-        for (name, limit) in names.into_iter().zip([receipt, customer, customer_day, day, total]) {
-            limit.map_or(Ok(()), |limit| check_range(name, limit, 1..=u32::MAX))?;
-        }
+        self.limits.check()?;
         require!(self.issue.is_none() || self.asks("coupon"), "issue", "bad-issue");
         require!(!self.asks("coupon") || !self.secret.is_empty(), "secret", "bad-empty");
         Ok(())

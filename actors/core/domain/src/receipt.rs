@@ -308,7 +308,8 @@ impl OpenReceipt {
             ReceiptEvent::Repriced { lines } => lines.iter().for_each(|priced| self.put(priced, OffBy::Hand)),
             ReceiptEvent::PriceChanged { line, price, amount, vat, .. } => {
                 let changed = self.line_mut(*line);
-                (changed.price, changed.source) = (Price::from(*price), LineSource::OpenPrice);
+                changed.price = Price::from(*price);
+                changed.source = LineSource::OpenPrice;
                 changed.traits.facts.is_overridden = true;
                 changed.drop_promotions();
                 self.put(&LinePrice { line: *line, discount: Money::ZERO, amount: *amount, vat: *vat }, OffBy::Hand);
@@ -328,11 +329,15 @@ impl OpenReceipt {
             ReceiptEvent::AccountsSettled { movements } => self.settles.clone_from(movements),
             ReceiptEvent::PointsBurned { burn, lines } => {
                 self.account_asked = None;
-                lines.iter().for_each(|priced| self.put(priced, OffBy::Points));
+                for priced in lines {
+                    self.put(priced, OffBy::Points);
+                }
                 self.burn = Some(burn.clone());
             }
             ReceiptEvent::BurnUndone { lines } => {
-                lines.iter().for_each(|priced| self.put(priced, OffBy::Points));
+                for priced in lines {
+                    self.put(priced, OffBy::Points);
+                }
                 self.burn = None;
             }
             ReceiptEvent::TenderUndone { tender } => self.undo_tender(*tender),
@@ -346,10 +351,14 @@ impl OpenReceipt {
             ReceiptEvent::Taxed { lines } => {
                 self.taxed = true;
                 // The discounts stay as they are: only the sum changes.
-                lines.iter().for_each(|priced| self.put(priced, OffBy::Hand));
+                for priced in lines {
+                    self.put(priced, OffBy::Hand);
+                }
             }
             ReceiptEvent::Rounded { by, lines } => {
-                lines.iter().for_each(|priced| self.put(priced, OffBy::Rounding));
+                for priced in lines {
+                    self.put(priced, OffBy::Rounding);
+                }
                 self.rounding += *by;
             }
             ReceiptEvent::TerminalAsked(asked) => self.asked = Some(asked.clone()),
@@ -364,7 +373,8 @@ impl OpenReceipt {
                 self.state = if self.tendered.is_zero() { ReceiptState::Open } else { ReceiptState::Paying };
             }
             ReceiptEvent::Tendered(tender) => {
-                (self.asked, self.account_asked) = (None, None);
+                self.asked = None;
+                self.account_asked = None;
                 self.tendered += tender.amount;
                 self.tenders.push(tender.clone());
                 self.state = ReceiptState::Paying;
@@ -397,7 +407,8 @@ impl OpenReceipt {
         let vat = self.vat_held(&self.lines[index(priced.line)], priced.vat);
         let line = self.line_mut(priced.line);
         let before = line.amount;
-        (line.discount, line.amount) = (priced.discount, priced.amount);
+        line.discount = priced.discount;
+        line.amount = priced.amount;
         line.set_vat(vat);
         off::now(&mut line.off, priced.discount, by);
         self.total = self.total - before + priced.amount;

@@ -79,12 +79,15 @@ impl Refundable {
         if !kind.is_electronic() || amount.is_zero() {
             return self.only_to(kind, amount);
         }
+
         let mut others = self.clone();
         others.payments.retain(|payment| payment.kind != TenderKind::Cash);
         others.payments.sort_by_key(|payment| payment.kind != kind);
         let mut parts = others.deduct(None, amount);
         let rest = amount - parts.iter().map(|part| part.amount).sum();
-        parts.extend(rest.is_positive().then(|| Tender::new(TenderKind::Cash, rest)));
+        if rest.is_positive() {
+            parts.push(Tender::new(TenderKind::Cash, rest));
+        }
         Ok(parts)
     }
 }

@@ -82,13 +82,19 @@ impl SoldLine {
     fn off_between(&self, from: Quantity, to: Quantity) -> Vec<Deduction> {
         let mut sum = Money::ZERO;
         let mut before = Money::ZERO;
-        let parts = self.off.iter().map(|off| {
+        let mut parts = Vec::new();
+        for off in &self.off {
             sum += off.amount;
-            let share = if off.by == OffBy::Rounding { SoldLine::all_off_up_to } else { SoldLine::up_to };
-            let so_far = share(self, to, sum) - share(self, from, sum);
-            Deduction { by: off.by, amount: so_far - std::mem::replace(&mut before, so_far) }
-        });
-        parts.filter(|off| !off.amount.is_zero()).collect()
+            let so_far = match off.by {
+                OffBy::Rounding => self.all_off_up_to(to, sum) - self.all_off_up_to(from, sum),
+                _ => self.up_to(to, sum) - self.up_to(from, sum),
+            };
+            if so_far != before {
+                parts.push(Deduction { by: off.by, amount: so_far - before });
+            }
+            before = so_far;
+        }
+        parts
     }
 
     /// The share of all that `came_off` a line, ending with the rounding of cash. It follows the odd pennies of the
@@ -177,7 +183,8 @@ pub fn withhold(lines: &mut [NewLine], sum: Money, promotion: u32) {
     let amounts: Vec<Money> = lines.iter().map(|line| line.amount.unwrap_or_default()).collect();
     let parts = allocation::spread(sum.min(amounts.iter().copied().sum()), &amounts);
     for ((line, amount), part) in lines.iter_mut().zip(amounts).zip(parts).filter(|(_, part)| !part.is_zero()) {
-        (line.amount, line.vat) = (Some(amount - part), None);
+        line.amount = Some(amount - part);
+        line.vat = None;
         match line.off.iter_mut().find(|off| matches!(off.by, OffBy::Promotion(_))) {
             Some(off) => off.amount += part,
             None => line.off.push(Deduction { by: OffBy::Promotion(promotion), amount: part }),
@@ -198,9 +205,9 @@ pub fn everything(sold: &[SoldLine]) -> Result<Vec<NewLine>, SaleError> {
 }
 
 /// The requested quantities of the requested lines. A line may be requested more than once.
-pub fn by_line(sold: &mut [SoldLine], asked: &[(u32, Quantity)]) -> Result<Vec<NewLine>, SaleError> {
-    let mut parts = Vec::with_capacity(asked.len());
-    for &(number, quantity) in asked {
+pub fn by_line(sold: &mut [SoldLine], requested: &[(u32, Quantity)]) -> Result<Vec<NewLine>, SaleError> {
+    let mut parts = Vec::with_capacity(requested.len());
+    for &(number, quantity) in requested {
         let line = sold.iter_mut().find(|line| line.line == number).ok_or(SaleError::NoSuchLine(number))?;
         parts.push(line.part(quantity)?);
         line.returned = line.returned + quantity;
@@ -209,9 +216,9 @@ pub fn by_line(sold: &mut [SoldLine], asked: &[(u32, Quantity)]) -> Result<Vec<N
 }
 
 /// The requested quantities of the requested items, taken from the receipt's lines in order.
-pub fn by_item(sold: &mut [SoldLine], asked: &[(ItemCode, Quantity)]) -> Result<Vec<NewLine>, SaleError> {
+pub fn by_item(sold: &mut [SoldLine], requested: &[(ItemCode, Quantity)]) -> Result<Vec<NewLine>, SaleError> {
     let mut parts = Vec::new();
-    for (code, quantity) in asked {
+    for (code, quantity) in requested {
         if !quantity.is_positive() {
             return Err(SaleError::QuantityNotPositive);
         }

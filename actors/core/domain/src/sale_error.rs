@@ -304,7 +304,7 @@ pub struct ErrorDetails {
     pub amount: Option<Money>,
     pub number: Option<i64>,
     pub reason: Option<Reason>,
-    /// Of a person or an item.
+    /// It belongs to a person or an item.
     pub name: Option<String>,
 }
 

@@ -21,11 +21,19 @@ impl Zone {
 
     /// The names of all zones that stand for a place, in alphabetical order.
     pub fn names() -> Vec<String> {
-        const REGIONS: [&str; 9] =
-            ["Africa", "America", "Antarctica", "Arctic", "Asia", "Atlantic", "Australia", "Europe", "Indian"];
-        let is_place = |name: &String| {
-            name.split_once('/').is_some_and(|(region, _)| region == "Pacific" || REGIONS.contains(&region))
-        };
+        const REGIONS: [&str; 10] = [
+            "Africa",
+            "America",
+            "Antarctica",
+            "Arctic",
+            "Asia",
+            "Atlantic",
+            "Australia",
+            "Europe",
+            "Indian",
+            "Pacific",
+        ];
+        let is_place = |name: &String| name.split_once('/').is_some_and(|(region, _)| REGIONS.contains(&region));
         let all = jiff::tz::db().available().map(|name| name.as_str().to_owned());
         let mut names: Vec<String> = all.filter(is_place).collect();
         names.sort();

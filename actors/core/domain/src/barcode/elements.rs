@@ -41,7 +41,7 @@ enum Alphabet {
 }
 
 /// How long the identifier at the start of `text` is, and what may follow it.
-fn describe(text: &str) -> Option<(usize, Length, Alphabet)> {
+fn element_format(text: &str) -> Option<(usize, Length, Alphabet)> {
     use Alphabet::{Any, Digits};
     use Length::{Fixed, UpTo};
     let described = match text.get(..2)? {
@@ -70,7 +70,7 @@ impl Gs1Elements {
         let mut elements = Gs1Elements::default();
         let mut rest = data.trim_start_matches(GROUP_SEPARATOR);
         while !rest.is_empty() {
-            let Some((element, after)) = take(rest) else {
+            let Some((element, after)) = split_element(rest) else {
                 elements.unread = Some(rest.to_owned());
                 break;
             };
@@ -141,8 +141,8 @@ impl Gs1Elements {
 }
 
 /// The element at the start of `text`, and what follows it.
-fn take(text: &str) -> Option<(Gs1Element, &str)> {
-    let (identifier_length, length, alphabet) = describe(text)?;
+fn split_element(text: &str) -> Option<(Gs1Element, &str)> {
+    let (identifier_length, length, alphabet) = element_format(text)?;
     let (identifier, rest) = text.split_at_checked(identifier_length)?;
     let value = match length {
         Length::Fixed(digits) => rest.get(..digits)?,

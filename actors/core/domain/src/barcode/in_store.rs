@@ -109,24 +109,27 @@ impl InStoreRule {
             // A card's number is often the whole label, including the prefix and the check digit.
             return match self.value.count {
                 0 => Err(BadRule::NoNumber),
-                _ => self.lies_between("value", self.value, 0, self.length),
+                _ => self.check_within("value", self.value, 0, self.length),
             };
         }
+
         let end = self.length - usize::from(is_gtin_length(self.length));
         if !(1..=ITEM_DIGITS_MAX).contains(&self.item.count) {
             return Err(BadRule::ItemDigits(self.item.count));
         }
-        self.lies_between("item", self.item, self.prefix.len(), end)?;
+        self.check_within("item", self.item, self.prefix.len(), end)?;
+
         let value_digits_min = usize::from(self.kind != LabelKind::Pieces);
         if !(value_digits_min..=VALUE_DIGITS_MAX).contains(&self.value.count) {
             return Err(BadRule::ValueDigits(self.value.count));
         }
         if self.value.count > 0 {
-            self.lies_between("value", self.value, self.prefix.len(), end)?;
+            self.check_within("value", self.value, self.prefix.len(), end)?;
             if self.item.from < self.value.end() && self.value.from < self.item.end() {
                 return Err(BadRule::Overlap);
             }
         }
+
         let decimals_max = if self.kind == LabelKind::Price { MONEY_SCALE } else { QUANTITY_SCALE };
         if self.decimals > decimals_max {
             return Err(BadRule::Decimals { decimals: self.decimals, decimals_max });
@@ -134,7 +137,7 @@ impl InStoreRule {
         Ok(())
     }
 
-    fn lies_between(&self, name: &'static str, field: LabelField, from: usize, end: usize) -> Result<(), BadRule> {
+    fn check_within(&self, name: &'static str, field: LabelField, from: usize, end: usize) -> Result<(), BadRule> {
         if field.from >= from && field.end() <= end {
             return Ok(());
         }
@@ -153,6 +156,7 @@ impl InStoreRule {
                 return Some(Err(WrongCheckDigit { expected }));
             }
         }
+
         let number = self.value.of(label);
         if let LabelKind::Coupon | LabelKind::Card = self.kind {
             return Some(Ok(InStoreLabel::Number { kind: self.kind, number: number.to_owned() }));
@@ -163,6 +167,7 @@ impl InStoreRule {
         if !item.bytes().chain(number.bytes()).all(|byte| byte.is_ascii_digit()) {
             return None;
         }
+
         let quantity =
             Quantity::from_thousandths(value * 10_i64.pow(QUANTITY_SCALE - self.decimals.min(QUANTITY_SCALE)));
         let label = match self.kind {

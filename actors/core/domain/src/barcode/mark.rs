@@ -34,12 +34,12 @@ impl UnitCode {
         }
         let elements = Gs1Elements::parse(&code);
         if let (Some(gtin), Some(serial)) = (elements.gtin(), elements.get("21")) {
-            let signed = ["91", "92", "93"].iter().any(|identifier| elements.get(identifier).is_some());
-            let good = has_check_digit(gtin) && signed;
-            return good.then(|| UnitCode { identity: format!("01{gtin}21{serial}"), gtin: gtin.to_owned(), code });
+            let is_signed = ["91", "92", "93"].iter().any(|identifier| elements.get(identifier).is_some());
+            let is_valid = has_check_digit(gtin) && is_signed;
+            return is_valid.then(|| UnitCode { identity: format!("01{gtin}21{serial}"), gtin: gtin.to_owned(), code });
         }
-        let pack = code.len() == PACK_CHARS && code.is_ascii() && has_check_digit(&code[..14]);
-        pack.then(|| UnitCode { identity: code[..21].to_owned(), gtin: code[..14].to_owned(), code })
+        let is_pack = code.len() == PACK_CHARS && code.is_ascii() && has_check_digit(&code[..14]);
+        is_pack.then(|| UnitCode { identity: code[..21].to_owned(), gtin: code[..14].to_owned(), code })
     }
 }
 

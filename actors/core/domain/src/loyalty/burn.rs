@@ -68,19 +68,20 @@ impl BurnRule {
 
     /// How much of the line may still be paid with points.
     fn room(&self, line: &LoyaltyLine) -> Money {
-        let takes = line.quantity.is_positive() && self.goods.have(line);
-        if takes { (line.amount - self.line_money_min).max(Money::ZERO) } else { Money::ZERO }
+        let is_eligible = line.quantity.is_positive() && self.goods.have(line);
+        if is_eligible { (line.amount - self.line_money_min).max(Money::ZERO) } else { Money::ZERO }
     }
 
     /// How much of the receipt may still be paid with points, in money.
     fn allowed(&self, lines: &[LoyaltyLine]) -> Money {
-        let whole = |line: &LoyaltyLine| line.amount + line.points;
-        let sum: Money = lines.iter().map(whole).sum();
+        let full_amount = |line: &LoyaltyLine| line.amount + line.points;
+        let sum: Money = lines.iter().map(full_amount).sum();
         if sum < self.sum_min {
             return Money::ZERO;
         }
-        let own: Money = lines.iter().filter(|line| self.goods.have(line)).map(whole).sum();
-        let share = points_of(i128::from(own.minor()) * i128::from(self.share_hundredths_max) / 10_000);
+
+        let eligible: Money = lines.iter().filter(|line| self.goods.have(line)).map(full_amount).sum();
+        let share = points_of(i128::from(eligible.minor()) * i128::from(self.share_hundredths_max) / 10_000);
         let used: Money = lines.iter().map(|line| line.points).sum();
         let in_money: Money = lines.iter().map(|line| line.amount).sum();
         let room: Money = lines.iter().map(|line| self.room(line)).sum();

@@ -45,7 +45,7 @@ impl LoyaltyProgramme {
     /// # Errors
     /// The first mistake found.
     pub fn check(&self) -> Result<(), ValidationError> {
-        self.whole().map_err(|invalid| invalid.within(&self.name, ": "))?;
+        self.check_terms().map_err(|invalid| invalid.within(&self.name, ": "))?;
         for (index, rule) in self.earn.iter().enumerate() {
             let place = format!("{}, \"{}\"", self.name, rule.name);
             require!(self.earn.iter().take(index).all(|other| other.name != rule.name), place, "bad-rule-twice");
@@ -56,25 +56,25 @@ impl LoyaltyProgramme {
         Ok(())
     }
 
-    fn whole(&self) -> Result<(), ValidationError> {
-        name("name", &self.name)?;
+    fn check_terms(&self) -> Result<(), ValidationError> {
+        check_name("name", &self.name)?;
         require!(self.asset != 0, "asset", "bad-asset");
-        dates(Some(self.from), self.until)?;
+        check_dates(Some(self.from), self.until)?;
         require!(self.decimals <= MONEY_SCALE, "decimals", "bad-above", given = self.decimals, max = MONEY_SCALE);
         check_count("campaigns", self.campaigns.len(), RULES_MAX)?;
         check_count("earn", self.earn.len(), RULES_MAX)?;
         for (index, campaign) in self.campaigns.iter().enumerate() {
-            name("campaigns", &campaign.name)?;
+            check_name("campaigns", &campaign.name)?;
             let first = self.campaigns.iter().take(index).all(|other| other.id != campaign.id);
             require!(first, "campaigns", "bad-number-twice", given = campaign.id);
-            limit("campaigns", campaign.budget)?;
+            check_limit("campaigns", campaign.budget)?;
         }
-        limit("day_max", self.day_max)?;
-        burn(&self.burn)?;
-        tiers(&self.tiers)?;
-        days("activation_days", self.activation_days)?;
-        expiry(&self.expiry)?;
-        amount("change_to_points_max", self.change_to_points_max)
+        check_limit("day_max", self.day_max)?;
+        check_burn(&self.burn)?;
+        check_tiers(&self.tiers)?;
+        check_days("activation_days", self.activation_days)?;
+        check_expiry(&self.expiry)?;
+        check_sum("change_to_points_max", self.change_to_points_max)
     }
 }
 
@@ -84,10 +84,10 @@ impl GiftRules {
     pub fn check(&self) -> Result<(), ValidationError> {
         let digits = self.prefix.len() <= PREFIX_DIGITS_MAX && self.prefix.bytes().all(|byte| byte.is_ascii_digit());
         require!(digits, "prefix", "bad-gift-prefix", given = self.prefix, max = PREFIX_DIGITS_MAX);
-        days("valid_days", self.valid_days.unwrap_or(0))?;
+        check_days("valid_days", self.valid_days.unwrap_or(0))?;
         require!(self.valid_days != Some(0), "valid_days", "bad-gift-days");
-        amount("load_min", self.load_min)?;
-        amount("balance_max", self.balance_max)?;
+        check_sum("load_min", self.load_min)?;
+        check_sum("balance_max", self.balance_max)?;
         let least = self.load_min;
         let most = self.balance_max;
         require!(least <= most, "load_min", "bad-gift-load", given = least, max = most);
@@ -96,8 +96,8 @@ impl GiftRules {
 }
 
 fn check_rule(rule: &EarnRule, tiers: &Tiers) -> Result<(), ValidationError> {
-    name("name", &rule.name)?;
-    when(&rule.when, tiers)?;
+    check_name("name", &rule.name)?;
+    check_condition(&rule.when, tiers)?;
     for (field, named) in [
         ("goods.items", rule.goods.items.len()),
         ("goods.groups", rule.goods.groups.len()),
@@ -106,35 +106,41 @@ fn check_rule(rule: &EarnRule, tiers: &Tiers) -> Result<(), ValidationError> {
     ] {
         check_count(field, named, GOODS_MAX)?;
     }
-    let gives = |points: Money| {
-        require!(points.is_positive(), "points", "bad-not-positive", given = points);
-        amount("points", points)
-    };
+    check_formula(rule)?;
+    check_multiplier(rule.multiplier_hundredths)?;
+    check_limit("receipt_max", rule.receipt_max)?;
+    check_days("again_after_days", rule.again_after_days)?;
+    check_days("activation_days", rule.activation_days.unwrap_or(0))?;
+    rule.expiry.as_ref().map_or(Ok(()), check_expiry)
+}
+
+fn check_formula(rule: &EarnRule) -> Result<(), ValidationError> {
     match &rule.give {
         EarnFormula::PerStep { step, points } => {
             require!(step.is_positive(), "step", "bad-not-positive", given = step);
-            gives(*points)?;
+            check_award(*points)?;
         }
         EarnFormula::PerQuantity { every, points } => {
             require!(every.is_positive(), "every", "bad-not-positive", given = every);
-            gives(*points)?;
+            check_award(*points)?;
         }
         EarnFormula::Percent { hundredths } => check_range("hundredths", *hundredths, 1..=WHOLE_HUNDREDTHS)?,
-        EarnFormula::Receipt { points } => gives(*points)?,
+        EarnFormula::Receipt { points } => check_award(*points)?,
         EarnFormula::Referral { points } => {
-            gives(*points)?;
+            check_award(*points)?;
             require!(rule.when.first_purchase, "when.first_purchase", "bad-referral");
         }
     }
-    multiplier(rule.multiplier_hundredths)?;
-    limit("receipt_max", rule.receipt_max)?;
-    days("again_after_days", rule.again_after_days)?;
-    days("activation_days", rule.activation_days.unwrap_or(0))?;
-    rule.expiry.as_ref().map_or(Ok(()), expiry)
+    Ok(())
 }
 
-fn when(when: &EarnCondition, tiers: &Tiers) -> Result<(), ValidationError> {
-    dates(when.from, when.until)?;
+fn check_award(points: Money) -> Result<(), ValidationError> {
+    require!(points.is_positive(), "points", "bad-not-positive", given = points);
+    check_sum("points", points)
+}
+
+fn check_condition(when: &EarnCondition, tiers: &Tiers) -> Result<(), ValidationError> {
+    check_dates(when.from, when.until)?;
     if let Some(tier) = when.tiers.iter().find(|name| tiers.levels.iter().all(|tier| tier.name != **name)) {
         return Err(validation_error!("when.tiers", "bad-tier", given = tier));
     }
@@ -142,28 +148,28 @@ fn when(when: &EarnCondition, tiers: &Tiers) -> Result<(), ValidationError> {
         let most = window.days_before.max(window.days_after);
         require!(most <= BIRTHDAY_DAYS_MAX, "when.birthday", "bad-days", given = most, max = BIRTHDAY_DAYS_MAX);
     }
-    amount("when.sum_min", when.sum_min)
+    check_sum("when.sum_min", when.sum_min)
 }
 
-fn burn(rule: &BurnRule) -> Result<(), ValidationError> {
+fn check_burn(rule: &BurnRule) -> Result<(), ValidationError> {
     let share = rule.share_hundredths_max;
     require!(share <= WHOLE_HUNDREDTHS, "burn.share_hundredths_max", "bad-percent", given = share);
-    amount("burn.sum_min", rule.sum_min)?;
-    amount("burn.money_min", rule.money_min)?;
-    amount("burn.line_money_min", rule.line_money_min)?;
-    amount("burn.worth", rule.worth)?;
+    check_sum("burn.sum_min", rule.sum_min)?;
+    check_sum("burn.money_min", rule.money_min)?;
+    check_sum("burn.line_money_min", rule.line_money_min)?;
+    check_sum("burn.worth", rule.worth)?;
     require!(rule.worth.is_positive(), "burn.worth", "bad-worth");
     Ok(())
 }
 
-fn tiers(tiers: &Tiers) -> Result<(), ValidationError> {
+fn check_tiers(tiers: &Tiers) -> Result<(), ValidationError> {
     check_count("tiers.levels", tiers.levels.len(), RULES_MAX)?;
     check_range("tiers.period_days", tiers.period_days, 1..=DAYS_MAX)?;
     for (index, tier) in tiers.levels.iter().enumerate() {
-        name("tiers.levels", &tier.name)?;
-        amount("tiers.levels", tier.from)?;
-        days("tiers.levels", tier.keep_days)?;
-        multiplier(tier.multiplier_hundredths)?;
+        check_name("tiers.levels", &tier.name)?;
+        check_sum("tiers.levels", tier.from)?;
+        check_days("tiers.levels", tier.keep_days)?;
+        check_multiplier(tier.multiplier_hundredths)?;
         for lower in tiers.levels.iter().take(index) {
             require!(lower.name != tier.name, "tiers.levels", "bad-name-twice", given = tier.name);
             require!(lower.from < tier.from, "tiers.levels", "bad-tier-order", given = tier.name, other = lower.name);
@@ -172,10 +178,10 @@ fn tiers(tiers: &Tiers) -> Result<(), ValidationError> {
     Ok(())
 }
 
-fn expiry(expiry: &Expiry) -> Result<(), ValidationError> {
+fn check_expiry(expiry: &Expiry) -> Result<(), ValidationError> {
     match *expiry {
         Expiry::Never => (),
-        Expiry::AfterDays(count) | Expiry::AfterActivityDays(count) => days("expiry", count)?,
+        Expiry::AfterDays(count) | Expiry::AfterActivityDays(count) => check_days("expiry", count)?,
         Expiry::EndOfMonthAfter(months) => {
             require!(months <= MONTHS_MAX, "expiry", "bad-months", given = months, max = MONTHS_MAX);
         }
@@ -191,12 +197,12 @@ fn expiry(expiry: &Expiry) -> Result<(), ValidationError> {
     Ok(())
 }
 
-fn name(field: &str, name: &str) -> Result<(), ValidationError> {
+fn check_name(field: &str, name: &str) -> Result<(), ValidationError> {
     require!(is_plain(name, NAME_CHARS_MAX), field, "bad-name", given = name, max = NAME_CHARS_MAX);
     Ok(())
 }
 
-fn dates(from: Option<NaiveDate>, until: Option<NaiveDate>) -> Result<(), ValidationError> {
+fn check_dates(from: Option<NaiveDate>, until: Option<NaiveDate>) -> Result<(), ValidationError> {
     match (from, until) {
         (Some(from), Some(until)) if until < from => {
             Err(validation_error!("until", "bad-until", until = until, from = from))
@@ -205,19 +211,19 @@ fn dates(from: Option<NaiveDate>, until: Option<NaiveDate>) -> Result<(), Valida
     }
 }
 
-fn amount(field: &str, amount: Money) -> Result<(), ValidationError> {
+fn check_sum(field: &str, amount: Money) -> Result<(), ValidationError> {
     check_amount(field, amount, POINTS_MAX)
 }
 
-fn limit(field: &str, most: Option<Money>) -> Result<(), ValidationError> {
-    most.map_or(Ok(()), |most| amount(field, most))
+fn check_limit(field: &str, most: Option<Money>) -> Result<(), ValidationError> {
+    most.map_or(Ok(()), |most| check_sum(field, most))
 }
 
-fn days(field: &str, days: u32) -> Result<(), ValidationError> {
+fn check_days(field: &str, days: u32) -> Result<(), ValidationError> {
     require!(days <= DAYS_MAX, field, "bad-days", given = days, max = DAYS_MAX);
     Ok(())
 }
 
-fn multiplier(hundredths: u32) -> Result<(), ValidationError> {
+fn check_multiplier(hundredths: u32) -> Result<(), ValidationError> {
     check_range("multiplier_hundredths", hundredths, 1..=MULTIPLIER_HUNDREDTHS_MAX)
 }

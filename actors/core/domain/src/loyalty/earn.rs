@@ -83,7 +83,7 @@ pub struct BirthdayWindow {
 pub enum EarnFormula {
     /// For every full `step` paid in money.
     PerStep { step: Money, points: Money },
-    /// Of the amount paid in money.
+    /// A share of the amount paid in money.
     Percent { hundredths: u32 },
     /// For every full `every` of the quantity.
     PerQuantity { every: Quantity, points: Money },
@@ -103,24 +103,28 @@ pub enum Stacking {
     Exclusive,
 }
 
-/// What the receipt earns, in the order of the rules.
+/// The awards that the receipt earns, in the order of the rules.
 pub fn earn(programme: &LoyaltyProgramme, lines: &[LoyaltyLine], facts: &CustomerFacts) -> Vec<Award> {
     if !programme.counts_on(facts.day) {
         return Vec::new();
     }
     let best = best_exclusive(programme, lines, facts).map(|(index, _)| index);
-    let mut left = programme.day_max.map(|day_max| day_max - facts.earned_today);
+    let mut left_today = programme.day_max.map(|day_max| day_max - facts.earned_today);
     let mut awards = Vec::new();
     for (index, rule) in programme.earn.iter().enumerate() {
         if rule.stacking == Stacking::Exclusive && best != Some(index) {
             continue;
         }
+
         let to = facts.referred_by.filter(|_| matches!(rule.give, EarnFormula::Referral { .. }));
         let mut amount = points_by(programme, rule, lines, facts);
-        if let Some(left) = left.as_mut().filter(|_| to.is_none()) {
-            amount = amount.min(*left);
-            *left -= amount.max(Money::ZERO);
+        if let Some(left_today) = &mut left_today
+            && to.is_none()
+        {
+            amount = amount.min(*left_today);
+            *left_today -= amount.max(Money::ZERO);
         }
+
         if amount.is_positive() {
             let activates_on = days_after(facts.day, rule.activation_days.unwrap_or(programme.activation_days));
             let expiry = rule.expiry.as_ref().unwrap_or(&programme.expiry);
@@ -150,30 +154,31 @@ pub(super) fn best_exclusive(
         .max_by_key(|(index, points)| (*points, std::cmp::Reverse(*index)))
 }
 
-/// What one rule gives by itself. Fewer goods never give more.
+/// The points that one rule gives by itself. Fewer goods never give more.
 pub(super) fn points_by(
     programme: &LoyaltyProgramme,
     rule: &EarnRule,
     lines: &[LoyaltyLine],
     facts: &CustomerFacts,
 ) -> Money {
-    let own: Vec<&LoyaltyLine> =
+    let rule_lines: Vec<&LoyaltyLine> =
         lines.iter().filter(|line| line.quantity.is_positive() && rule.goods.have(line)).collect();
-    let sum: Money = own.iter().map(|line| line.amount.max(Money::ZERO)).sum();
-    if own.is_empty() || sum < rule.when.sum_min || !rule.holds(facts) {
+    let sum: Money = rule_lines.iter().map(|line| line.amount.max(Money::ZERO)).sum();
+    if rule_lines.is_empty() || sum < rule.when.sum_min || !rule.holds(facts) {
         return Money::ZERO;
     }
+
     let tier = programme.tiers.levels.iter().find(|tier| tier.name == facts.tier);
     let tier = tier.map_or(ONCE_HUNDREDTHS, |tier| tier.multiplier_hundredths);
     let sum = i128::from(sum.minor());
     // The share of the money is rounded only after all factors are applied.
     let (points, divisor, tier) = match &rule.give {
-        EarnFormula::PerStep { step, points } => (full(sum, step.minor()) * i128::from(points.minor()), 1, tier),
+        EarnFormula::PerStep { step, points } => (full_steps(sum, step.minor()) * i128::from(points.minor()), 1, tier),
         EarnFormula::Percent { hundredths } => (sum * i128::from(*hundredths), 10_000, tier),
         EarnFormula::PerQuantity { every, points } => {
-            let quantity: Quantity = own.iter().map(|line| line.quantity).sum();
-            let full = full(i128::from(quantity.thousandths()), every.thousandths());
-            (full * i128::from(points.minor()), 1, tier)
+            let quantity: Quantity = rule_lines.iter().map(|line| line.quantity).sum();
+            let steps = full_steps(i128::from(quantity.thousandths()), every.thousandths());
+            (steps * i128::from(points.minor()), 1, tier)
         }
         EarnFormula::Receipt { points } => (i128::from(points.minor()), 1, ONCE_HUNDREDTHS),
         EarnFormula::Referral { points } if facts.referred_by.is_some() => {
@@ -181,21 +186,23 @@ pub(super) fn points_by(
         }
         EarnFormula::Referral { .. } => return Money::ZERO,
     };
+
     let factors = i128::from(rule.multiplier_hundredths) * i128::from(tier);
     let unit = programme.unit_minor();
-    let given = points_of(points * factors / (divisor * 10_000 * unit) * unit);
-    rule.receipt_max.map_or(given, |receipt_max| given.min(receipt_max))
+    let earned = points_of(points * factors / (divisor * 10_000 * unit) * unit);
+    rule.receipt_max.map_or(earned, |receipt_max| earned.min(receipt_max))
 }
 
-fn full(whole: i128, step: i64) -> i128 {
+fn full_steps(whole: i128, step: i64) -> i128 {
     if step > 0 { whole / i128::from(step) } else { 0 }
 }
 
 impl EarnRule {
     fn holds(&self, facts: &CustomerFacts) -> bool {
         let too_early = |day: NaiveDate| day <= facts.day && facts.day < days_after(day, self.again_after_days);
-        let again = facts.given.iter().any(|given| given.campaign == self.campaign && too_early(given.day));
-        !again && self.when.holds(facts)
+        let was_awarded_recently =
+            facts.given.iter().any(|award| award.campaign == self.campaign && too_early(award.day));
+        !was_awarded_recently && self.when.holds(facts)
     }
 }
 

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::money::Money;
 use crate::receipt::account::{AccountMovement, MovementKind};
-use crate::receipt::{Line, OpenReceipt, ReceiptKind};
+use crate::receipt::{OpenReceipt, ReceiptKind};
 use crate::tender::Wallet;
 
 /// `None` means no limit.
@@ -50,15 +50,24 @@ pub enum LimitReached {
 }
 
 /// The operations of a receipt that count towards the cashier's limits.
-pub fn cashier_operations(receipt: &OpenReceipt, settles: &[AccountMovement]) -> Vec<CashierOperation> {
-    let put_back =
-        |movement: &&AccountMovement| movement.kind == MovementKind::PutBack && movement.wallet == Wallet::Points;
-    let put_back = settles.iter().filter(put_back).map(|movement| CashierOperation::PutBack(movement.amount));
-    let sale = receipt.opening().kind == ReceiptKind::Sale;
-    // Change that is taken in points has its own limit.
-    let loads = |line: &&Line| line.traits.load.as_ref().is_some_and(|load| load.wallet != Wallet::Points);
-    let loads = receipt.live_lines().filter(loads).filter(|line| sale && line.amount.is_positive());
-    put_back.chain(loads.map(|line| CashierOperation::GiftLoad(line.amount))).collect()
+pub fn cashier_operations(receipt: &OpenReceipt, movements: &[AccountMovement]) -> Vec<CashierOperation> {
+    let mut operations = Vec::new();
+    for movement in movements {
+        if movement.kind == MovementKind::PutBack && movement.wallet == Wallet::Points {
+            operations.push(CashierOperation::PutBack(movement.amount));
+        }
+    }
+
+    if receipt.opening().kind == ReceiptKind::Sale {
+        for line in receipt.live_lines() {
+            // Change that is taken in points has its own limit.
+            let loads_money = line.traits.load.as_ref().is_some_and(|load| load.wallet != Wallet::Points);
+            if loads_money && line.amount.is_positive() {
+                operations.push(CashierOperation::GiftLoad(line.amount));
+            }
+        }
+    }
+    operations
 }
 
 impl SoFar {
@@ -70,17 +79,19 @@ impl SoFar {
 
 /// The cashier's totals including this operation, or the limit that it exceeds.
 pub fn within(limits: &CashierLimits, so_far: &SoFar, operation: CashierOperation) -> Result<SoFar, LimitReached> {
-    if limits.operations_day_max.is_some_and(|most| so_far.operations >= most) {
+    if limits.operations_day_max.is_some_and(|limit| so_far.operations >= limit) {
         return Err(LimitReached::Operations { operations: so_far.operations });
     }
+
     let mut after = SoFar { operations: so_far.operations.saturating_add(1), ..*so_far };
-    let (sum, amount, most) = match operation {
+    let (sum, amount, limit) = match operation {
         CashierOperation::PutBack(amount) => (&mut after.put_back, amount, limits.put_back_day_max),
         CashierOperation::GiftLoad(amount) => (&mut after.gift_load, amount, limits.gift_load_day_max),
     };
+
     // A negative amount does not free up any of the limit.
     let amount = amount.max(Money::ZERO);
-    if let Some(left) = most.map(|most| (most - *sum).max(Money::ZERO)).filter(|left| amount > *left) {
+    if let Some(left) = limit.map(|limit| (limit - *sum).max(Money::ZERO)).filter(|left| amount > *left) {
         return Err(match operation {
             CashierOperation::PutBack(_) => LimitReached::PutBack { left },
             CashierOperation::GiftLoad(_) => LimitReached::GiftLoad { left },

@@ -51,7 +51,8 @@ impl<'a> Phone<'a> {
 }
 
 fn split_country(digits: &str) -> (Option<&str>, &str) {
-    let has_two = digits[..2].parse().is_ok_and(|code: u8| TWO_DIGIT_COUNTRIES.iter().any(|of| of.contains(&code)));
+    let has_two =
+        digits[..2].parse().is_ok_and(|code: u8| TWO_DIGIT_COUNTRIES.iter().any(|range| range.contains(&code)));
     let length = match digits.as_bytes() {
         [b'1' | b'7', ..] => 1,
         _ if has_two => 2,
@@ -132,10 +133,15 @@ pub fn written(number: &str, format: &PhoneFormat) -> Option<String> {
     let pattern_prefix: String = format.pattern.chars().filter(char::is_ascii_digit).collect();
     let is_international = prefix.strip_prefix("00").unwrap_or(prefix) == format.calling_code;
     let is_domestic = !number.contains('+') && (prefix == format.trunk_prefix || prefix == pattern_prefix);
+    if !is_international && !is_domestic {
+        return None;
+    }
+
     let mut national = national.chars();
     let filled = format.pattern.chars().filter_map(|sign| if sign == '#' { national.next() } else { Some(sign) });
-    // What is shown must find the customer again.
-    Some(filled.collect::<String>()).filter(|text| (is_international || is_domestic) && same(text, number))
+    let text: String = filled.collect();
+    // The written form must find the customer again.
+    same(&text, number).then_some(text)
 }
 
 #[cfg(test)]

@@ -64,15 +64,15 @@ pub fn take_back(
     earned: &[Award],
 ) -> Vec<Money> {
     let whole: Vec<LoyaltyLine> = sold.iter().map(|sold| sold.line.clone()).collect();
-    let before: Vec<LoyaltyLine> = sold.iter().map(|sold| left(&sold.line, sold.returned)).collect();
+    let before: Vec<LoyaltyLine> = sold.iter().map(|sold| remaining_line(&sold.line, sold.returned)).collect();
     let after: Vec<LoyaltyLine> =
-        sold.iter().zip(now).map(|(sold, now)| left(&sold.line, sold.returned + *now)).collect();
-    let kept = |award: &Award, lines: &[LoyaltyLine]| kept(programme, facts, award, &whole, lines);
-    earned.iter().map(|award| kept(award, &before) - kept(award, &after)).collect()
+        sold.iter().zip(now).map(|(sold, now)| remaining_line(&sold.line, sold.returned + *now)).collect();
+    let retained = |award: &Award, lines: &[LoyaltyLine]| retained_points(programme, facts, award, &whole, lines);
+    earned.iter().map(|award| retained(award, &before) - retained(award, &after)).collect()
 }
 
 /// The part of an award that the customer keeps when only `lines` of the receipt remain.
-fn kept(
+fn retained_points(
     programme: &LoyaltyProgramme,
     facts: &CustomerFacts,
     award: &Award,
@@ -80,7 +80,7 @@ fn kept(
     lines: &[LoyaltyLine],
 ) -> Money {
     let rule = programme.earn.iter().find(|rule| rule.name == award.rule && rule.campaign == award.campaign);
-    let natural = match rule {
+    let still_earned = match rule {
         // For the remaining goods another exclusive rule may be better, as if only they had been bought.
         Some(rule) if rule.stacking == Stacking::Exclusive => {
             best_exclusive(programme, lines, facts).map_or(Money::ZERO, |(_, points)| points)
@@ -92,33 +92,33 @@ fn kept(
             points_of(i128::from(award.amount.minor()) * sum(lines) / sum(whole).max(1))
         }
     };
-    natural.min(award.amount)
+    still_earned.min(award.amount)
 }
 
 /// How `wanted` points are taken from a customer who has `available` (what is put back now included).
 pub fn settle(programme: &LoyaltyProgramme, wanted: Money, available: Money, refund: Money) -> ClawbackSplit {
     let points = wanted.min(available).max(Money::ZERO);
-    let short = wanted - points;
+    let shortfall = wanted - points;
     match programme.clawback {
         Clawback::Forgive => ClawbackSplit { points, ..ClawbackSplit::default() },
-        Clawback::Owe => ClawbackSplit { points, owed: short, ..ClawbackSplit::default() },
+        Clawback::Owe => ClawbackSplit { points, owed: shortfall, ..ClawbackSplit::default() },
         Clawback::ReduceRefund => {
-            let refund_less = programme.burn.money_for(short).min(refund.max(Money::ZERO));
-            let paid = if refund_less == programme.burn.money_for(short) {
-                short
+            let refund_less = programme.burn.money_for(shortfall).min(refund.max(Money::ZERO));
+            let paid = if refund_less == programme.burn.money_for(shortfall) {
+                shortfall
             } else {
                 programme.burn.points_within(refund_less)
             };
-            ClawbackSplit { points, refund_less, owed: short - paid }
+            ClawbackSplit { points, refund_less, owed: shortfall - paid }
         }
     }
 }
 
 /// The line without its first `returned` units.
-fn left(line: &LoyaltyLine, returned: Quantity) -> LoyaltyLine {
+fn remaining_line(line: &LoyaltyLine, returned: Quantity) -> LoyaltyLine {
     let left = line.quantity - returned.min(line.quantity);
-    let of = |sum: Money| sum - up_to(line, returned, sum);
-    LoyaltyLine { quantity: left, amount: of(line.amount), points: of(line.points), ..line.clone() }
+    let remainder_of = |sum: Money| sum - up_to(line, returned, sum);
+    LoyaltyLine { quantity: left, amount: remainder_of(line.amount), points: remainder_of(line.points), ..line.clone() }
 }
 
 /// The share of `sum` that belongs to the first `quantity` of the line, as for its money in [`crate::returns`].

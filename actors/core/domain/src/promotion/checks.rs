@@ -58,15 +58,15 @@ pub(super) const ALL: &[(&str, CheckScope, CheckParser)] = &[
     ("barcode", CheckScope::Line, barcode::prefix),
 ];
 
-fn test(holds: impl Fn(&LineContext<'_>) -> bool + Send + Sync + 'static) -> Option<Predicate> {
+fn predicate(holds: impl Fn(&LineContext<'_>) -> bool + Send + Sync + 'static) -> Option<Predicate> {
     Some(Arc::new(holds))
 }
 
-fn one<T: FromStr>(given: &[String]) -> Option<T> {
-    if let [only] = given { only.parse().ok() } else { None }
+fn parse_one<T: FromStr>(arguments: &[String]) -> Option<T> {
+    if let [only] = arguments { only.parse().ok() } else { None }
 }
 
-/// One or more.
-fn all<T: FromStr>(given: &[String]) -> Option<Vec<T>> {
-    given.iter().map(|text| text.parse().ok()).collect::<Option<Vec<T>>>().filter(|all| !all.is_empty())
+/// Parses one or more arguments.
+fn parse_list<T: FromStr>(arguments: &[String]) -> Option<Vec<T>> {
+    arguments.iter().map(|text| text.parse().ok()).collect::<Option<Vec<T>>>().filter(|all| !all.is_empty())
 }

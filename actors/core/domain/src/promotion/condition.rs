@@ -20,7 +20,7 @@ pub struct Condition(ConditionNode);
 
 #[derive(Clone)]
 enum ConditionNode {
-    Check { word: &'static str, given: Vec<String>, of: CheckScope, test: Predicate },
+    Check { word: &'static str, arguments: Vec<String>, scope: CheckScope, predicate: Predicate },
     Not(Box<ConditionNode>),
     All(Vec<ConditionNode>),
     Any(Vec<ConditionNode>),
@@ -28,7 +28,9 @@ enum ConditionNode {
 
 /// The answers of the checks that are the same for all lines, in the order in which they stand.
 #[derive(Default)]
-pub(super) struct CachedChecks(Vec<bool>);
+pub(super) struct CachedChecks {
+    answers: Vec<bool>,
+}
 
 impl Condition {
     /// The words that begin checks.
@@ -38,13 +40,14 @@ impl Condition {
 
     pub fn read(text: &str) -> Result<Condition, ValidationError> {
         require!(text.chars().count() <= CHARS_MAX, "when", "bad-length", max = CHARS_MAX);
-        let mut tokens = tokens(text)?.into_iter().peekable();
-        let node = joined(&mut tokens, "or", 0)?;
+        let mut tokens = tokenize(text)?.into_iter().peekable();
+        let node = parse_or(&mut tokens, 0)?;
         // The stored text has spaces around quotes and brackets, so it may be longer, and it must be read again.
         require!(node.to_string().chars().count() <= CHARS_MAX, "when", "bad-length", max = CHARS_MAX);
-        tokens
-            .next()
-            .map_or(Ok(Condition(node)), |token| Err(validation_error!("when", "bad-condition", given = token.text)))
+        if let Some(token) = tokens.next() {
+            return Err(validation_error!("when", "bad-condition", given = token.text));
+        }
+        Ok(Condition(node))
     }
 
     /// An argument as it is written in a condition.
@@ -63,14 +66,14 @@ impl Condition {
 
     /// Its word and arguments, if it is a single check.
     pub fn as_check(&self) -> Option<(&'static str, &[String])> {
-        if let ConditionNode::Check { word, given, .. } = &self.0 { Some((word, given)) } else { None }
+        if let ConditionNode::Check { word, arguments, .. } = &self.0 { Some((word, arguments)) } else { None }
     }
 
     pub(super) fn checks(&self) -> impl Iterator<Item = (&'static str, &[String])> {
         let mut all = Vec::new();
         self.0.visit(&mut |node| {
-            if let ConditionNode::Check { word, given, .. } = node {
-                all.push((*word, given.as_slice()));
+            if let ConditionNode::Check { word, arguments, .. } = node {
+                all.push((*word, arguments.as_slice()));
             }
         });
         all.into_iter()
@@ -78,15 +81,15 @@ impl Condition {
 
     /// Whether it holds for any line.
     pub(super) fn holds(&self, promotion: &Promotion, basket: &Basket) -> bool {
-        let mut known = CachedChecks::default();
-        let case =
+        let mut cache = CachedChecks::default();
+        let context =
             |article| LineContext { promotion, basket, article, at: basket.time_of(article, promotion.line_time) };
-        basket.articles.iter().any(|article| self.unmet(&case(article), &mut known).is_none())
+        basket.articles.iter().any(|article| self.unmet(&context(article), &mut cache).is_none())
     }
 
-    /// The part that fails. `known` is kept from line to line of one basket.
-    pub(super) fn unmet(&self, case: &LineContext<'_>, known: &mut CachedChecks) -> Option<UnmetCondition<'_>> {
-        self.0.unmet(case, known, &mut 0).map(UnmetCondition)
+    /// The part that fails. `cache` is kept from line to line of one basket.
+    pub(super) fn unmet(&self, context: &LineContext<'_>, cache: &mut CachedChecks) -> Option<UnmetCondition<'_>> {
+        self.0.unmet(context, cache, &mut 0).map(UnmetCondition)
     }
 }
 
@@ -102,8 +105,8 @@ impl PartialEq for UnmetCondition<'_> {
 impl UnmetCondition<'_> {
     pub(super) fn verdict(self) -> PromotionVerdict {
         match self.0 {
-            ConditionNode::Check { word, given, .. } => {
-                PromotionVerdict::Unmet { check: (*word).to_owned(), given: given.join(", ") }
+            ConditionNode::Check { word, arguments, .. } => {
+                PromotionVerdict::Unmet { check: (*word).to_owned(), given: arguments.join(", ") }
             }
             other => PromotionVerdict::Unmet { check: String::new(), given: other.to_string() },
         }
@@ -111,31 +114,36 @@ impl UnmetCondition<'_> {
 }
 
 impl ConditionNode {
-    fn visit<'a>(&'a self, see: &mut impl FnMut(&'a ConditionNode)) {
+    fn visit<'a>(&'a self, visitor: &mut impl FnMut(&'a ConditionNode)) {
         match self {
-            ConditionNode::Check { .. } => see(self),
-            ConditionNode::Not(node) => node.visit(see),
-            ConditionNode::All(nodes) | ConditionNode::Any(nodes) => nodes.iter().for_each(|node| node.visit(see)),
+            ConditionNode::Check { .. } => visitor(self),
+            ConditionNode::Not(node) => node.visit(visitor),
+            ConditionNode::All(nodes) | ConditionNode::Any(nodes) => nodes.iter().for_each(|node| node.visit(visitor)),
         }
     }
 
-    /// Asks every check, so that `place` counts those of the receipt in the same way for each line.
-    fn unmet(&self, case: &LineContext<'_>, known: &mut CachedChecks, place: &mut usize) -> Option<&ConditionNode> {
+    /// Asks every check, so that `position` counts those of the receipt in the same way for each line.
+    fn unmet(
+        &self,
+        context: &LineContext<'_>,
+        cache: &mut CachedChecks,
+        position: &mut usize,
+    ) -> Option<&ConditionNode> {
         let holds = match self {
-            ConditionNode::Check { of: CheckScope::Line, test, .. } => test(case),
-            ConditionNode::Check { of: CheckScope::Receipt, test, .. } => {
-                if known.0.len() == *place {
-                    known.0.push(test(case));
+            ConditionNode::Check { scope: CheckScope::Line, predicate, .. } => predicate(context),
+            ConditionNode::Check { scope: CheckScope::Receipt, predicate, .. } => {
+                if cache.answers.len() == *position {
+                    cache.answers.push(predicate(context));
                 }
-                *place += 1;
-                known.0[*place - 1]
+                *position += 1;
+                cache.answers[*position - 1]
             }
-            ConditionNode::Not(node) => node.unmet(case, known, place).is_some(),
+            ConditionNode::Not(node) => node.unmet(context, cache, position).is_some(),
             ConditionNode::All(nodes) => {
-                return nodes.iter().map(|node| node.unmet(case, known, place)).fold(None, Option::or);
+                return nodes.iter().map(|node| node.unmet(context, cache, position)).fold(None, Option::or);
             }
             ConditionNode::Any(nodes) => {
-                nodes.iter().filter(|node| node.unmet(case, known, place).is_none()).count() > 0
+                nodes.iter().filter(|node| node.unmet(context, cache, position).is_none()).count() > 0
             }
         };
         (!holds).then_some(self)
@@ -163,7 +171,7 @@ fn is_joiner(text: &str) -> bool {
     ["and", "or", "not", "(", ")"].iter().any(|word| text.eq_ignore_ascii_case(word))
 }
 
-fn tokens(text: &str) -> Result<Vec<Token>, ValidationError> {
+fn tokenize(text: &str) -> Result<Vec<Token>, ValidationError> {
     let mut tokens = Vec::new();
     let mut rest = text;
     while let Some(first) = rest.chars().next() {
@@ -173,59 +181,67 @@ fn tokens(text: &str) -> Result<Vec<Token>, ValidationError> {
             _ if ends_word(first) => ("", &rest[first.len_utf8()..]),
             _ => rest.split_at(rest.find(ends_word).unwrap_or(rest.len())),
         };
-        tokens.extend((!token.is_empty()).then(|| Token { text: token.to_owned(), is_quoted: first == '"' }));
+        if !token.is_empty() {
+            tokens.push(Token { text: token.to_owned(), is_quoted: first == '"' });
+        }
         rest = after;
     }
     Ok(tokens)
 }
 
 /// `and` binds more tightly than `or`.
-fn joined(tokens: &mut Tokens, by: &str, depth: usize) -> Result<ConditionNode, ValidationError> {
-    let operand = |tokens: &mut Tokens| if by == "or" { joined(tokens, "and", depth) } else { single(tokens, depth) };
-    let mut nodes = vec![operand(tokens)?];
-    while tokens.next_if(|token| token.is(by)).is_some() {
-        nodes.push(operand(tokens)?);
+fn parse_or(tokens: &mut Tokens, depth: usize) -> Result<ConditionNode, ValidationError> {
+    let mut nodes = vec![parse_and(tokens, depth)?];
+    while tokens.next_if(|token| token.is("or")).is_some() {
+        nodes.push(parse_and(tokens, depth)?);
     }
-    Ok(match (nodes.len(), by) {
-        (1, _) => nodes.remove(0),
-        (_, "or") => ConditionNode::Any(nodes),
-        _ => ConditionNode::All(nodes),
-    })
+    Ok(if nodes.len() == 1 { nodes.remove(0) } else { ConditionNode::Any(nodes) })
 }
 
-fn single(tokens: &mut Tokens, depth: usize) -> Result<ConditionNode, ValidationError> {
+fn parse_and(tokens: &mut Tokens, depth: usize) -> Result<ConditionNode, ValidationError> {
+    let mut nodes = vec![parse_operand(tokens, depth)?];
+    while tokens.next_if(|token| token.is("and")).is_some() {
+        nodes.push(parse_operand(tokens, depth)?);
+    }
+    Ok(if nodes.len() == 1 { nodes.remove(0) } else { ConditionNode::All(nodes) })
+}
+
+fn parse_operand(tokens: &mut Tokens, depth: usize) -> Result<ConditionNode, ValidationError> {
     require!(depth < DEPTH_MAX, "when", "bad-condition-depth", max = DEPTH_MAX);
     let first = tokens.next().ok_or_else(|| validation_error!("when", "bad-condition-end"))?;
     if first.is("not") {
-        return Ok(ConditionNode::Not(Box::new(single(tokens, depth + 1)?)));
+        return Ok(ConditionNode::Not(Box::new(parse_operand(tokens, depth + 1)?)));
     }
     if first.is("(") {
-        let node = joined(tokens, "or", depth + 1)?;
+        let node = parse_or(tokens, depth + 1)?;
         require!(tokens.next_if(|token| token.is(")")).is_some(), "when", "bad-condition-end");
         return Ok(node);
     }
+
     let check = checks::ALL.iter().find(|(word, ..)| first.is(word));
-    let &(word, of, read) = check.ok_or_else(|| validation_error!("when", "bad-condition", given = first.text))?;
-    let arguments = std::iter::from_fn(|| tokens.next_if(|token| token.is_quoted || !is_joiner(&token.text)));
-    let given: Vec<String> = arguments.map(|token| token.text).collect();
-    let test =
-        read(&given).ok_or_else(|| validation_error!(word, "bad-check", check = word, given = given.join(" ")))?;
-    Ok(ConditionNode::Check { word, given, of, test })
+    let &(word, scope, parse) = check.ok_or_else(|| validation_error!("when", "bad-condition", given = first.text))?;
+    let mut arguments = Vec::new();
+    while let Some(token) = tokens.next_if(|token| token.is_quoted || !is_joiner(&token.text)) {
+        arguments.push(token.text);
+    }
+    let predicate = parse(&arguments)
+        .ok_or_else(|| validation_error!(word, "bad-check", check = word, given = arguments.join(" ")))?;
+    Ok(ConditionNode::Check { word, arguments, scope, predicate })
 }
 
 impl fmt::Display for ConditionNode {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let inner = |node: &ConditionNode| match node {
+        let bracketed = |node: &ConditionNode| match node {
             ConditionNode::All(_) | ConditionNode::Any(_) => format!("({node})"),
             _ => node.to_string(),
         };
         match self {
-            ConditionNode::Check { word, given, .. } => {
+            ConditionNode::Check { word, arguments, .. } => {
                 f.write_str(word)?;
-                given.iter().try_for_each(|text| write!(f, " {}", Condition::quoted(text)))
+                arguments.iter().try_for_each(|text| write!(f, " {}", Condition::quoted(text)))
             }
-            ConditionNode::Not(node) => write!(f, "not {}", inner(node)),
-            ConditionNode::All(nodes) => f.write_str(&nodes.iter().map(inner).collect::<Vec<_>>().join(" and ")),
+            ConditionNode::Not(node) => write!(f, "not {}", bracketed(node)),
+            ConditionNode::All(nodes) => f.write_str(&nodes.iter().map(bracketed).collect::<Vec<_>>().join(" and ")),
             ConditionNode::Any(nodes) => {
                 f.write_str(&nodes.iter().map(ConditionNode::to_string).collect::<Vec<_>>().join(" or "))
             }

@@ -14,19 +14,19 @@ const SERIALS: u64 = 1_000_000_000_000;
 /// Serial numbers up to this are for printed runs; tills take theirs from above it.
 pub const PRINTED_MAX: u32 = 10_000_000;
 
-fn number(text: &str) -> u64 {
+fn hash_number(text: &str) -> u64 {
     Sha256::digest(text).iter().take(8).fold(0, |number, byte| number << 8 | u64::from(*byte))
 }
 
 pub fn code(promotion: &Promotion, serial: u64) -> String {
     let body = format!("{PREFIX}{:05}{:012}", promotion.id, serial % SERIALS);
-    format!("{body}{:05}", number(&format!("{} {body}", promotion.secret)) % 100_000)
+    format!("{body}{:05}", hash_number(&format!("{} {body}", promotion.secret)) % 100_000)
 }
 
 /// The coupon that a receipt earns; always the same one.
 pub fn of_receipt(promotion: &Promotion, receipt: ReceiptId) -> String {
     let first = u64::from(PRINTED_MAX) + 1;
-    code(promotion, first + number(&receipt.to_string()) % (SERIALS - first))
+    code(promotion, first + hash_number(&receipt.to_string()) % (SERIALS - first))
 }
 
 /// The promotion that `text` names, if it has the form of a coupon.

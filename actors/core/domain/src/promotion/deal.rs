@@ -17,7 +17,7 @@ use crate::{require, rounding};
 pub(super) type PreciseAmount = i128;
 pub(super) const PENNY: PreciseAmount = 1_000_000_000_000;
 
-pub(super) fn fine(amount: Money) -> PreciseAmount {
+pub(super) fn precise(amount: Money) -> PreciseAmount {
     PreciseAmount::from(amount.minor()) * PENNY
 }
 

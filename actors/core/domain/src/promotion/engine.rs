@@ -2,105 +2,90 @@
 //! is decided in `settle`.
 
 use std::cmp::Reverse;
-use std::ops::Range;
 
 use super::checks::LineContext;
 use super::condition::{CachedChecks, UnmetCondition};
 use super::deal::Deal;
 use super::offers::BasketView;
+use super::pieces::{ActivePromotion, PieceTable};
 use super::settle::{Allocation, settle};
 use super::{
     Basket, BasketLine, CARD_PRICE, CombineMode, ConsideredPromotion, Offer, Promotion, PromotionOutcome,
     PromotionShare, PromotionVerdict,
 };
 use crate::money::Money;
-use crate::quantity::Quantity;
-use crate::rounding::line_amount;
-
-/// Pieces of a receipt that are looked at one by one. The rest takes no part in sets.
-const PIECES_MAX: i64 = 10_000;
-
-/// A single piece, or a line that nothing needs to take apart.
-pub(super) struct Piece {
-    pub(super) article: usize,
-    pub(super) quantity: Quantity,
-    pub(super) regular: Money,
-    /// What it must still cost.
-    pub(super) floor: Money,
-    /// It can fill a place in a set.
-    pub(super) is_single: bool,
-}
-
-/// A promotion whose condition is met.
-pub(super) struct ActivePromotion<'a> {
-    pub(super) promotion: &'a Promotion,
-    pub(super) deal: Deal<'a>,
-    articles: Vec<usize>,
-    /// The pieces that it is for, dearest first, each with as much of it as its limit allows.
-    pub(super) reach: Vec<(usize, Quantity)>,
-}
-
-pub(super) struct PieceTable<'a> {
-    pub(super) basket: &'a Basket,
-    /// Dearest first, in an order that does not depend on the order of the lines (PR-2).
-    pub(super) articles: Vec<&'a BasketLine>,
-    pub(super) pieces: Vec<Piece>,
-    /// The pieces of each article.
-    pub(super) pieces_of: Vec<Range<usize>>,
-    /// By priority, then by id.
-    pub(super) live: Vec<ActivePromotion<'a>>,
-}
 
 pub(super) fn apply<'a>(promotions: impl Iterator<Item = &'a Promotion>, basket: &Basket) -> PromotionOutcome {
     let card_price = Promotion::new(CARD_PRICE, "", Offer::card_price());
+    let articles = dearest_first(basket);
+    let mut running = running_promotions(promotions, basket);
+    running.push(&card_price);
+    running.sort_by_key(|promotion| (Reverse(promotion.priority), promotion.id));
+
+    let mut table = PieceTable { basket, articles, pieces: Vec::new(), pieces_of: Vec::new(), active: Vec::new() };
+    let mut considered = Vec::new();
+    let sum = basket.sum();
+    for promotion in running {
+        let active = table.consider(promotion, sum, &mut considered);
+        table.active.extend(active);
+    }
+
+    let is_whole = table.take_apart();
+    let allocation = table.cheapest();
+    table.record_verdicts(&allocation, &mut considered);
+    considered.sort_by_key(|promotion| (promotion.verdict != PromotionVerdict::Taken, promotion.promotion));
+
+    let share = |(&(active, article), &amount): (&(usize, usize), &Money)| PromotionShare {
+        line: table.articles[article].line,
+        promotion: table.active[active].promotion.id,
+        amount,
+    };
+    let mut shares: Vec<PromotionShare> = allocation.discounts.iter().map(share).collect();
+    shares.sort_unstable();
+    PromotionOutcome { shares, considered, is_cheapest: is_whole && allocation.is_cheapest }
+}
+
+fn dearest_first(basket: &Basket) -> Vec<&BasketLine> {
     let mut articles: Vec<&BasketLine> = basket.articles.iter().collect();
     articles.sort_by_key(|line| {
         let each = line.pieces().map_or(line.regular, |(_, each)| each);
         (Reverse(each), &line.code, &line.group, line.is_discountable, &line.facts, Reverse(line.quantity), line.line)
     });
-    let times = articles.iter().flat_map(|line| [basket.time_of(line, true), basket.time_of(line, false)]);
+    articles
+}
+
+/// Keeps the promotions whose period overlaps the times of the basket's lines.
+fn running_promotions<'a>(promotions: impl Iterator<Item = &'a Promotion>, basket: &Basket) -> Vec<&'a Promotion> {
+    let times = basket.articles.iter().flat_map(|line| [basket.time_of(line, true), basket.time_of(line, false)]);
     let first = times.clone().min();
     let last = times.max();
-    let mut running: Vec<&Promotion> = Vec::new();
-    for promotion in
-        promotions.filter(|promotion| promotion.from <= last && promotion.until.is_none_or(|until| Some(until) > first))
-    {
-        running.push(promotion);
-    }
-    running.push(&card_price);
-    running.sort_by_key(|promotion| (Reverse(promotion.priority), promotion.id));
+    promotions
+        .filter(|promotion| promotion.from <= last && promotion.until.is_none_or(|until| Some(until) > first))
+        .collect()
+}
 
-    let mut table = PieceTable { basket, articles, pieces: Vec::new(), pieces_of: Vec::new(), live: Vec::new() };
-    let mut considered = Vec::new();
-    let sum = basket.sum();
-    for promotion in running {
-        let live = table.consider(promotion, sum, &mut considered);
-        table.live.extend(live);
+/// Says why the promotion's limits bar it from the whole sale, if they do.
+fn barred_verdict(promotion: &Promotion, basket: &Basket) -> Option<PromotionVerdict> {
+    if let Some((_, verdict)) = basket.occasion.barred.iter().find(|(id, _)| *id == promotion.id) {
+        return Some(verdict.clone());
     }
-    let is_whole = table.take_apart();
-    let settled = table.cheapest();
-    table.judge(&settled, &mut considered);
-    considered.sort_by_key(|promotion| (promotion.verdict != PromotionVerdict::Taken, promotion.promotion));
-    let share = |(&(live, article), &amount): (&(usize, usize), &Money)| PromotionShare {
-        line: table.articles[article].line,
-        promotion: table.live[live].promotion.id,
-        amount,
-    };
-    let mut shares: Vec<PromotionShare> = settled.given.iter().map(share).collect();
-    shares.sort_unstable();
-    PromotionOutcome { shares, considered, is_cheapest: is_whole && settled.is_cheapest }
+    let is_personal = promotion.limits.customer.is_some() || promotion.limits.customer_day.is_some();
+    if is_personal && basket.occasion.customer.is_none() {
+        return Some(PromotionVerdict::Unmet { check: "member".to_owned(), given: String::new() });
+    }
+    None
 }
 
 /// Adds a line to the entries of one promotion, which begin at `from`.
-fn note(
+fn record_verdict(
     considered: &mut Vec<ConsideredPromotion>,
     from: usize,
     promotion: &Promotion,
     verdict: &PromotionVerdict,
     line: u32,
 ) {
-    match considered[from..].iter_mut().find(|known| known.verdict == *verdict) {
-        Some(known) => known.lines.insert(known.lines.partition_point(|other| *other < line), line),
+    match considered[from..].iter_mut().find(|entry| entry.verdict == *verdict) {
+        Some(entry) => entry.lines.insert(entry.lines.partition_point(|other| *other < line), line),
         None => {
             let name = promotion.name.clone();
             let verdict = verdict.clone();
@@ -110,6 +95,7 @@ fn note(
 }
 
 impl<'a> PieceTable<'a> {
+    /// Activates the promotion if it offers something on this basket, and records why it refuses any line.
     fn consider(
         &self,
         promotion: &'a Promotion,
@@ -118,150 +104,121 @@ impl<'a> PieceTable<'a> {
     ) -> Option<ActivePromotion<'a>> {
         let basket = self.basket;
         let from = considered.len();
-        let limits = promotion.limits;
-        let is_personal = limits.customer.or(limits.customer_day).is_some();
-        let nobody = is_personal && basket.occasion.customer.is_none();
-        let barred = basket.occasion.barred.iter().find(|(id, _)| *id == promotion.id).map(|(_, why)| why.clone());
-        let barred =
-            barred.or(nobody.then(|| PromotionVerdict::Unmet { check: "member".to_owned(), given: String::new() }));
+        let barred = barred_verdict(promotion, basket);
+
         let mut articles = Vec::new();
-        let mut known = CachedChecks::default();
+        let mut cache = CachedChecks::default();
         let mut last_unmet = None::<(UnmetCondition<'_>, PromotionVerdict)>;
         for (index, &article) in self.articles.iter().enumerate() {
             let is_card_price = promotion.id == CARD_PRICE;
-            if !(if is_card_price { basket.card_price(article).is_some() } else { promotion.is_for(article) }) {
+            let applies = if is_card_price { basket.card_price(article).is_some() } else { promotion.is_for(article) };
+            if !applies {
                 continue;
             }
             let at = basket.time_of(article, promotion.line_time);
-            let case = LineContext { promotion, basket, article, at };
-            let refusal = match promotion.when.as_ref().and_then(|when| when.unmet(&case, &mut known)) {
+            let context = LineContext { promotion, basket, article, at };
+            let refusal = match promotion.when.as_ref().and_then(|when| when.unmet(&context, &mut cache)) {
                 _ if !promotion.runs_at(at) => Some(&PromotionVerdict::OutOfPeriod),
                 _ if !article.is_discountable => Some(&PromotionVerdict::NotDiscountable),
                 Some(unmet) => {
                     last_unmet.take_if(|(last, _)| *last != unmet);
-                    Some(&last_unmet.get_or_insert_with(|| (unmet, unmet.verdict())).1)
+                    let (_, verdict) = last_unmet.get_or_insert_with(|| (unmet, unmet.verdict()));
+                    Some(&*verdict)
                 }
                 None => barred.as_ref(),
             };
             match refusal {
-                Some(verdict) => note(considered, from, promotion, verdict, article.line),
+                Some(verdict) => record_verdict(considered, from, promotion, verdict, article.line),
                 None => articles.push(index),
             }
         }
-        let lines: Vec<&BasketLine> = articles.iter().map(|index| self.articles[*index]).collect();
-        lines.first()?;
-        match promotion.offer.deal(&BasketView { goods: &promotion.goods, lines: &lines, sum }) {
-            Ok(deal) => return Some(ActivePromotion { promotion, deal, articles, reach: Vec::new() }),
-            Err(verdict) => lines.iter().for_each(|line| note(considered, from, promotion, &verdict, line.line)),
+        if articles.is_empty() {
+            return None;
         }
-        None
-    }
 
-    /// Makes the pieces. Returns false if there were too many.
-    fn take_apart(&mut self) -> bool {
-        let mut is_counted = vec![false; self.articles.len()];
-        let counts = |active: &&ActivePromotion<'_>| {
-            matches!(active.deal, Deal::Sets(_)) || active.promotion.limits.receipt.is_some()
-        };
-        self.live
-            .iter()
-            .filter(counts)
-            .flat_map(|promotion| &promotion.articles)
-            .for_each(|article| is_counted[*article] = true);
-        let mut room = PIECES_MAX;
-        let mut is_whole = true;
-        for (index, article) in self.articles.iter().enumerate() {
-            let (count, each) = article.pieces().filter(|_| is_counted[index]).unwrap_or_default();
-            let singles = count.min(room);
-            let first = self.pieces.len();
-            (room, is_whole) = (room - singles, is_whole && singles == count);
-            let piece = |quantity: Quantity, regular: Money, is_single| {
-                let least = article.facts.least_price.unwrap_or_default();
-                let least = if article.pieces().is_some() { least.rounded().into() } else { least };
-                Piece { article: index, quantity, regular, floor: line_amount(least, quantity).min(regular), is_single }
-            };
-            self.pieces.extend((0..singles).map(|_| piece(Quantity::ONE, each, true)));
-            let rest = article.quantity - Quantity::from_thousandths(singles * 1_000);
-            let regular = article.regular - Money::from_minor(each.minor() * singles);
-            self.pieces.extend(rest.is_positive().then(|| piece(rest, regular, false)));
-            self.pieces_of.push(first..self.pieces.len());
-        }
-        for live in &mut self.live {
-            // The limit of a set counts sets, which the search does.
-            let limit = live.promotion.limits.receipt.filter(|_| !matches!(live.deal, Deal::Sets(_)));
-            let mut left = Quantity::from_thousandths(limit.map_or(i64::MAX, |limit| i64::from(limit) * 1_000));
-            for piece in live.articles.iter().flat_map(|article| self.pieces_of[*article].clone()) {
-                let quantity = self.pieces[piece].quantity.min(left);
-                left = left - quantity;
-                live.reach.extend(quantity.is_positive().then_some((piece, quantity)));
+        let lines: Vec<&BasketLine> = articles.iter().map(|index| self.articles[*index]).collect();
+        match promotion.offer.deal(&BasketView { goods: &promotion.goods, lines: &lines, sum }) {
+            Ok(deal) => Some(ActivePromotion { promotion, deal, articles, reach: Vec::new() }),
+            Err(verdict) => {
+                for line in &lines {
+                    record_verdict(considered, from, promotion, &verdict, line.line);
+                }
+                None
             }
         }
-        is_whole
     }
 
     /// A sum that stacks comes last, so the search does not know what an exclusive promotion costs of it.
     fn cheapest(&self) -> Allocation {
         let all = settle(self, |_| true);
-        let is_exclusive = |live: &ActivePromotion<'_>| live.promotion.combine == CombineMode::Exclusive;
-        if !all.has_late_sums || !all.winners.iter().flatten().any(|live| is_exclusive(&self.live[*live])) {
+
+        if !all.has_late_sums || !all.winners.iter().flatten().any(|active| self.active[*active].is_exclusive()) {
             return all;
         }
-        let others = settle(self, |live| !is_exclusive(live) || live.promotion.priority > 0);
-        let saved = |settled: &Allocation| settled.given.values().copied().sum::<Money>();
+        let others = settle(self, |active| !active.is_exclusive() || active.promotion.priority > 0);
+        let saved = |allocation: &Allocation| allocation.discounts.values().copied().sum::<Money>();
         if saved(&others) > saved(&all) { Allocation { is_cheapest: false, ..others } } else { all }
     }
 
-    fn judge(&self, settled: &Allocation, considered: &mut Vec<ConsideredPromotion>) {
-        let mut first_given = vec![None; self.articles.len()];
-        settled.given.keys().rev().for_each(|&(live, article)| first_given[article] = Some(live));
-        for (index, live) in self.live.iter().enumerate() {
+    fn record_verdicts(&self, allocation: &Allocation, considered: &mut Vec<ConsideredPromotion>) {
+        let mut first_applied = vec![None; self.articles.len()];
+        for &(active, article) in allocation.discounts.keys().rev() {
+            first_applied[article] = Some(active);
+        }
+
+        for (index, active) in self.active.iter().enumerate() {
             let from = considered.len();
-            let is_short = matches!(&live.deal, Deal::Sets(set) if !self.has_enough(live, set));
-            for &article in &live.articles {
-                let verdict = match first_given[article] {
-                    Some(_) if settled.given.contains_key(&(index, article)) => PromotionVerdict::Taken,
+            let is_short = matches!(&active.deal, Deal::Sets(set) if !self.has_enough(active, set));
+            for &article in &active.articles {
+                let verdict = match first_applied[article] {
+                    Some(_) if allocation.discounts.contains_key(&(index, article)) => PromotionVerdict::Taken,
                     _ if is_short => PromotionVerdict::TooFew,
-                    other => self.why_not(settled, index, article, other),
+                    other => self.losing_verdict(allocation, index, article, other),
                 };
-                note(considered, from, live.promotion, &verdict, self.articles[article].line);
+                record_verdict(considered, from, active.promotion, &verdict, self.articles[article].line);
             }
         }
     }
 
     /// `other` is a promotion that the article has got.
-    fn why_not(&self, settled: &Allocation, index: usize, article: usize, other: Option<usize>) -> PromotionVerdict {
-        let live = &self.live[index];
+    fn losing_verdict(
+        &self,
+        allocation: &Allocation,
+        index: usize,
+        article: usize,
+        other: Option<usize>,
+    ) -> PromotionVerdict {
+        let active = &self.active[index];
         let pieces = self.pieces_of[article].clone();
-        let own = live.promotion;
+        let promotion = active.promotion;
         let first = &self.pieces[pieces.start];
-        let winner = pieces.clone().filter_map(|piece| settled.winners[piece]).find(|winner| *winner != index);
-        let sets = settled.sets.get(&index).copied();
-        let is_past_limit = match live.deal {
-            Deal::Sets(_) => sets.is_some() && sets == own.limits.receipt,
-            _ => live.reach.last().is_none_or(|(last, _)| *last < pieces.start),
+        let winner = pieces.clone().filter_map(|piece| allocation.winners[piece]).find(|winner| *winner != index);
+        let sets = allocation.sets.get(&index).copied();
+        let is_past_limit = match active.deal {
+            Deal::Sets(_) => sets.is_some() && sets == promotion.limits.receipt,
+            _ => active.reach.last().is_none_or(|(last, _)| *last < pieces.start),
         };
-        let is_stacked = own.combine == CombineMode::Stack;
-        let is_set = matches!(live.deal, Deal::Sets(_));
-        match winner.map(|winner| &self.live[winner]) {
+        let is_stacked = promotion.combine == CombineMode::Stack;
+        let is_set = active.makes_sets();
+
+        match winner.map(|winner| &self.active[winner]) {
             _ if is_past_limit => PromotionVerdict::ReceiptLimit,
-            Some(winner) if is_stacked && winner.promotion.combine == CombineMode::Exclusive => {
+            Some(winner) if is_stacked && winner.is_exclusive() => {
                 PromotionVerdict::Excluded { by: winner.promotion.id }
             }
-            Some(winner) if is_stacked && matches!(winner.deal, Deal::Sets(_)) => {
-                PromotionVerdict::InSet { of: winner.promotion.id }
-            }
-            Some(winner) if !is_stacked && winner.promotion.priority > own.priority => {
+            Some(winner) if is_stacked && winner.makes_sets() => PromotionVerdict::InSet { of: winner.promotion.id },
+            Some(winner) if !is_stacked && winner.promotion.priority > promotion.priority => {
                 PromotionVerdict::Outranked { by: winner.promotion.id }
             }
             Some(winner) if !is_stacked => PromotionVerdict::Worse { than: winner.promotion.id },
             _ if is_set && (sets.is_some() || !first.is_single) => PromotionVerdict::TooFew,
-            _ if first.floor.is_positive() && settled.room[article].is_zero() => PromotionVerdict::LeastPrice,
+            _ if first.floor.is_positive() && allocation.room[article].is_zero() => PromotionVerdict::LeastPrice,
             _ => {
                 // A set may have lost its other pieces.
-                let rival = live.reach.iter().filter(|_| is_set).find_map(|(piece, _)| settled.winners[*piece]);
-                let rival = rival.or(other.filter(|_| is_set || own.combine == CombineMode::Exclusive));
+                let rival = active.reach.iter().filter(|_| is_set).find_map(|(piece, _)| allocation.winners[*piece]);
+                let rival = rival.or(other.filter(|_| is_set || promotion.combine == CombineMode::Exclusive));
                 rival.map_or(PromotionVerdict::NoSaving, |rival| PromotionVerdict::Worse {
-                    than: self.live[rival].promotion.id,
+                    than: self.active[rival].promotion.id,
                 })
             }
         }

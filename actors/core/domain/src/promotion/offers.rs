@@ -27,7 +27,7 @@ pub(super) struct BasketView<'a, 'b> {
     pub(super) goods: &'a PromotionGoods,
     /// Those of its goods that meet its condition and take discounts.
     pub(super) lines: &'b [&'b BasketLine],
-    /// Of the whole receipt, at regular prices.
+    /// The sum of the whole receipt, at regular prices.
     pub(super) sum: Money,
 }
 
@@ -35,7 +35,7 @@ trait OfferKind {
     fn check(&self) -> Result<(), ValidationError>;
 
     /// What it offers on this basket, or why nothing.
-    fn deal<'a>(&'a self, scene: &BasketView<'a, '_>) -> Result<Deal<'a>, PromotionVerdict>;
+    fn deal<'a>(&'a self, basket: &BasketView<'a, '_>) -> Result<Deal<'a>, PromotionVerdict>;
 
     /// For an offer that names goods of its own: whether the article has to do with it.
     fn has(&self, _goods: &PromotionGoods, _article: &BasketLine) -> Option<bool> {
@@ -97,8 +97,8 @@ impl Offer {
         kind.check()
     }
 
-    pub(super) fn deal<'a>(&'a self, scene: &BasketView<'a, '_>) -> Result<Deal<'a>, PromotionVerdict> {
-        self.kind().deal(scene)
+    pub(super) fn deal<'a>(&'a self, basket: &BasketView<'a, '_>) -> Result<Deal<'a>, PromotionVerdict> {
+        self.kind().deal(basket)
     }
 
     /// The offer that stands for card prices, which differ from line to line.

@@ -22,21 +22,39 @@ pub(super) struct SetShape {
 }
 
 /// A part of a shape, by their indexes.
-pub(super) type Slot = (usize, usize);
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct SetSlot {
+    pub(super) shape: usize,
+    pub(super) part: usize,
+}
 
-/// The way before a piece, and where the piece went.
-type SearchStep = (usize, Option<Slot>);
+/// Where one piece went.
+#[derive(Clone, Copy)]
+struct SearchStep {
+    /// The index of the way that this step continues.
+    previous_way: usize,
+    /// `None` if the piece stays out of all sets.
+    slot: Option<SetSlot>,
+}
 
+/// A possible step, with the key and the gain of the way to which it leads.
+struct Candidate {
+    key: u64,
+    gain: PreciseAmount,
+    step: SearchStep,
+}
+
+/// One way to place the pieces so far.
 struct Assignment {
     /// For each part, the pieces that it has got. Without a limit, whole sets are not counted.
-    form_data: Vec<u32>,
+    filled: Vec<u32>,
     /// The [`digest`] of `filled`.
     key: u64,
     gain: PreciseAmount,
 }
 
-/// Of counts that begin at `first`. Digests of stretches add up, so a step need not read or copy the whole of a way. If
-/// two ways ever had the same one, a combination would be missed, alike on every node.
+/// Hashes the counts that begin at `first`. Digests of stretches add up, so a step need not read or copy the whole of a
+/// way. If two ways ever had the same one, a combination would be missed, alike on every node.
 fn digest(first: usize, filled: &[u32]) -> u64 {
     let weight = |at: usize| {
         let mixed = (at as u64 + 1).wrapping_mul(0x9E37_79B9_7F4A_7C15);
@@ -50,38 +68,49 @@ fn digest(first: usize, filled: &[u32]) -> u64 {
 /// Returns the slot of each piece, and whether no way was left out. All sets are whole.
 pub(super) fn best(
     shapes: &[SetShape],
-    fits: &[Vec<Slot>],
-    gain: impl Fn(usize, Slot, u32) -> PreciseAmount,
-) -> (Vec<Option<Slot>>, bool) {
+    fits: &[Vec<SetSlot>],
+    gain: impl Fn(usize, SetSlot, u32) -> PreciseAmount,
+) -> (Vec<Option<SetSlot>>, bool) {
     let choices: usize = fits.iter().filter(|slots| !slots.is_empty()).map(|slots| slots.len() + 1).sum();
     let ways_max = (TRIES_MAX / choices.max(1)).clamp(*WAYS_AT_ONCE.start(), *WAYS_AT_ONCE.end());
-    // Shapes that share no piece, not even through others, are searched apart.
-    let mut family: Vec<usize> = (0..shapes.len()).collect();
-    for slots in fits {
-        for pair in slots.windows(2) {
-            let one = family[pair[0].0];
-            let other = family[pair[1].0];
-            if one != other {
-                family.iter_mut().filter(|member| **member == other).for_each(|member| *member = one);
-            }
-        }
-    }
+
+    let families = families(shapes.len(), fits);
+    let family_of = |piece: &usize| families[fits[*piece][0].shape];
     let mut pieces: Vec<usize> = (0..fits.len()).filter(|piece| !fits[*piece].is_empty()).collect();
-    pieces.sort_by_key(|piece| family[fits[*piece][0].0]);
+    pieces.sort_by_key(family_of);
+
     let mut chosen = vec![None; fits.len()];
     let mut is_exact = true;
-    for pieces in pieces.chunk_by(|a, b| family[fits[*a][0].0] == family[fits[*b][0].0]) {
+    for pieces in pieces.chunk_by(|a, b| family_of(a) == family_of(b)) {
         let mut search = SetSearch::new(shapes, pieces.iter().map(|piece| &fits[*piece]));
         for &piece in pieces {
-            is_exact &= search.take(&fits[piece], |slot, place| gain(piece, slot, place), ways_max);
+            is_exact &= search.add_piece(&fits[piece], |slot, place| gain(piece, slot, place), ways_max);
         }
         // No set can be completed any more, so one way is left.
         let mut way = 0;
         for (&piece, steps) in pieces.iter().zip(&search.steps).rev() {
-            (way, chosen[piece]) = steps[way];
+            chosen[piece] = steps[way].slot;
+            way = steps[way].previous_way;
         }
     }
     (chosen, is_exact)
+}
+
+/// Returns the family of each shape. Shapes that share no piece, not even through others, are searched apart.
+fn families(shape_count: usize, fits: &[Vec<SetSlot>]) -> Vec<usize> {
+    let mut families: Vec<usize> = (0..shape_count).collect();
+    for slots in fits {
+        for pair in slots.windows(2) {
+            let one = families[pair[0].shape];
+            let other = families[pair[1].shape];
+            if one != other {
+                for family in families.iter_mut().filter(|family| **family == other) {
+                    *family = one;
+                }
+            }
+        }
+    }
+    families
 }
 
 struct SetSearch<'a> {
@@ -95,81 +124,97 @@ struct SetSearch<'a> {
 }
 
 impl<'a> SetSearch<'a> {
-    fn new<'b>(shapes: &'a [SetShape], fits: impl Iterator<Item = &'b Vec<Slot>>) -> SetSearch<'a> {
+    fn new<'b>(shapes: &'a [SetShape], fits: impl Iterator<Item = &'b Vec<SetSlot>>) -> SetSearch<'a> {
         let mut first = vec![usize::MAX; shapes.len()];
         let mut left = Vec::new();
-        for &(shape, part) in fits.flatten() {
+        for &SetSlot { shape, part } in fits.flatten() {
             if first[shape] == usize::MAX {
                 first[shape] = left.len();
                 left.resize(left.len() + shapes[shape].counts.len(), 0);
             }
             left[first[shape] + part] += 1;
         }
-        let ways = vec![Assignment { form_data: vec![0; left.len()], key: 0, gain: 0 }];
+        let ways = vec![Assignment { filled: vec![0; left.len()], key: 0, gain: 0 }];
         SetSearch { shapes, first, left, ways, steps: Vec::new() }
     }
 
-    /// Returns whether all ways were kept.
-    fn take(&mut self, slots: &[Slot], gain: impl Fn(Slot, u32) -> PreciseAmount, ways_max: usize) -> bool {
-        slots.iter().for_each(|(shape, part)| self.left[self.first[*shape] + part] -= 1);
-        let mut shapes: Vec<usize> = slots.iter().map(|(shape, _)| *shape).collect();
+    /// Continues every way with one more piece. Returns whether all ways were kept.
+    fn add_piece(&mut self, slots: &[SetSlot], gain: impl Fn(SetSlot, u32) -> PreciseAmount, ways_max: usize) -> bool {
+        for slot in slots {
+            self.left[self.first[slot.shape] + slot.part] -= 1;
+        }
+        let mut shapes: Vec<usize> = slots.iter().map(|slot| slot.shape).collect();
         shapes.dedup();
-        let mut next = self.tries(slots, &shapes, gain);
+
+        let mut candidates = self.candidates(slots, &shapes, gain);
         // Of equal ways the first is kept, so one more piece leaves the sets of the earlier ones as they are.
-        next.sort_unstable_by_key(|&(key, gain, (way, slot))| (key, Reverse(gain), slot, way));
-        next.dedup_by_key(|(key, ..)| *key);
-        let is_exact = next.len() <= ways_max;
+        candidates
+            .sort_unstable_by_key(|&Candidate { key, gain, step }| (key, Reverse(gain), step.slot, step.previous_way));
+        candidates.dedup_by_key(|candidate| candidate.key);
+        let is_exact = candidates.len() <= ways_max;
         if !is_exact {
             // The first has no open set, so that there is always a way to end.
-            next[1..].sort_unstable_by_key(|&(key, gain, _)| (Reverse(gain), key));
-            next.truncate(ways_max);
+            candidates[1..].sort_unstable_by_key(|candidate| (Reverse(candidate.gain), candidate.key));
+            candidates.truncate(ways_max);
         }
-        let made = |&(key, gain, (before, slot)): &(u64, PreciseAmount, SearchStep)| {
-            let mut form_data = self.ways[before].form_data.clone();
-            slot.into_iter().for_each(|(shape, part)| form_data[self.first[shape] + part] += 1);
-            for &shape in &shapes {
-                self.can_end(shape, &mut form_data[self.parts(shape)]);
-            }
-            Assignment { form_data, key, gain }
-        };
-        self.ways = next.iter().map(made).collect();
-        self.steps.push(next.iter().map(|(.., step)| *step).collect());
+
+        self.ways = candidates.iter().map(|candidate| self.way_after(candidate, &shapes)).collect();
+        self.steps.push(candidates.iter().map(|candidate| candidate.step).collect());
         is_exact
     }
 
-    /// The key and the gain of each step after which the open sets of `shapes`, those of the slots, can still end.
-    fn tries(
+    fn way_after(&self, candidate: &Candidate, shapes: &[usize]) -> Assignment {
+        let mut filled = self.ways[candidate.step.previous_way].filled.clone();
+        if let Some(slot) = candidate.step.slot {
+            filled[self.first[slot.shape] + slot.part] += 1;
+        }
+        for &shape in shapes {
+            self.can_end(shape, &mut filled[self.parts(shape)]);
+        }
+        Assignment { filled, key: candidate.key, gain: candidate.gain }
+    }
+
+    /// Lists the steps after which the open sets of `shapes`, those of the slots, can still end.
+    fn candidates(
         &self,
-        slots: &[Slot],
+        slots: &[SetSlot],
         shapes: &[usize],
-        gain: impl Fn(Slot, u32) -> PreciseAmount,
-    ) -> Vec<(u64, PreciseAmount, SearchStep)> {
-        let mut tries = Vec::new();
-        let mut own = Vec::new();
+        gain: impl Fn(SetSlot, u32) -> PreciseAmount,
+    ) -> Vec<Candidate> {
+        let mut candidates = Vec::new();
+        let mut after = Vec::new();
         let mut gains = BTreeMap::new();
         for (index, way) in self.ways.iter().enumerate() {
             // What the piece changes of the key in one shape, if it goes into this part or into none.
             let mut change = |shape: usize, part: Option<usize>| {
                 let first = self.first[shape];
-                let before = &way.form_data[self.parts(shape)];
-                before.clone_into(&mut own);
-                part.into_iter().for_each(|part| own[part] += 1);
-                self.can_end(shape, &mut own).then(|| digest(first, &own).wrapping_sub(digest(first, before)))
+                let before = &way.filled[self.parts(shape)];
+                before.clone_into(&mut after);
+                if let Some(part) = part {
+                    after[part] += 1;
+                }
+                self.can_end(shape, &mut after).then(|| digest(first, &after).wrapping_sub(digest(first, before)))
             };
             let outside: Vec<(usize, Option<u64>)> = shapes.iter().map(|&shape| (shape, change(shape, None))).collect();
             let key_without = |skipped: Option<usize>| {
                 let mut others = outside.iter().filter(|(shape, _)| Some(*shape) != skipped);
                 others.try_fold(way.key, |key, (_, change)| Some(key.wrapping_add((*change)?)))
             };
-            tries.extend(key_without(None).map(|key| (key, way.gain, (index, None))));
-            for &slot @ (shape, part) in slots {
+
+            if let Some(key) = key_without(None) {
+                let step = SearchStep { previous_way: index, slot: None };
+                candidates.push(Candidate { key, gain: way.gain, step });
+            }
+            for &slot in slots {
+                let SetSlot { shape, part } = slot;
                 let Some((key, change)) = key_without(Some(shape)).zip(change(shape, Some(part))) else { continue };
-                let place = way.form_data[self.first[shape] + part] % self.shapes[shape].counts[part];
+                let place = way.filled[self.first[shape] + part] % self.shapes[shape].counts[part];
                 let more = *gains.entry((slot, place)).or_insert_with(|| gain(slot, place));
-                tries.push((key.wrapping_add(change), way.gain + more, (index, Some(slot))));
+                let step = SearchStep { previous_way: index, slot: Some(slot) };
+                candidates.push(Candidate { key: key.wrapping_add(change), gain: way.gain + more, step });
             }
         }
-        tries
+        candidates
     }
 
     fn parts(&self, shape: usize) -> Range<usize> {
@@ -188,7 +233,9 @@ impl<'a> SetSearch<'a> {
         let can_end = (0..counts.len()).all(|part| begun * counts[part] <= filled[part] + left[part]);
         if sets_max.is_none() || left.iter().all(|left| *left == 0) {
             let whole = filled.iter().zip(counts).map(|(filled, count)| filled / count).min().unwrap_or(0);
-            filled.iter_mut().zip(counts).for_each(|(filled, count)| *filled -= whole * count);
+            for (filled, count) in filled.iter_mut().zip(counts) {
+                *filled -= whole * count;
+            }
         }
         can_end && sets_max.is_none_or(|max| begun <= max)
     }

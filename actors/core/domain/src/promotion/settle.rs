@@ -6,9 +6,9 @@
 
 use std::collections::BTreeMap;
 
-use super::deal::{Deal, DealSet, PENNY, PreciseAmount, PriceReduction, fine};
-use super::engine::{ActivePromotion, PieceTable};
-use super::search::{self, SetShape, Slot};
+use super::deal::{Deal, DealSet, PENNY, PreciseAmount, PriceReduction, precise};
+use super::pieces::{ActivePromotion, PieceTable};
+use super::search::{self, SetShape, SetSlot};
 use super::{CARD_PRICE, CombineMode};
 use crate::allocation::spread;
 use crate::money::Money;
@@ -20,7 +20,7 @@ const STACKS_MAX: usize = 8;
 
 pub(super) struct Allocation {
     /// What each promotion takes off each article, by their indexes; never zero.
-    pub(super) given: BTreeMap<(usize, usize), Money>,
+    pub(super) discounts: BTreeMap<(usize, usize), Money>,
     /// For each piece, the promotion that won it.
     pub(super) winners: Vec<Option<usize>>,
     /// How many sets each promotion has made.
@@ -32,11 +32,29 @@ pub(super) struct Allocation {
 }
 
 /// A promotion that stacks, and how much of a piece it is for.
-type StackedPromotion = (usize, Quantity);
+#[derive(Clone, Copy)]
+struct StackedPromotion {
+    index: usize,
+    quantity: Quantity,
+}
+
+/// The amount that a competing promotion would take off one piece.
+#[derive(Clone, Copy)]
+struct PieceOffer {
+    index: usize,
+    off: PreciseAmount,
+}
+
+/// The highest offers for one piece. The exclusive one is held apart, because nothing stacks on it.
+#[derive(Clone, Copy, Default)]
+struct BestOffers {
+    open: Option<PieceOffer>,
+    exclusive: Option<PieceOffer>,
+}
 
 struct Allocator<'t, 'a> {
     table: &'t PieceTable<'a>,
-    out: Allocation,
+    allocation: Allocation,
     /// For each piece, in the order in which they apply; without the sums that come last.
     stacks: Vec<Vec<StackedPromotion>>,
     /// For each kind of set, the stacking promotions that are for all its pieces.
@@ -49,66 +67,73 @@ struct Allocator<'t, 'a> {
 
 /// Leaves out the competing promotions that are not `admitted`.
 pub(super) fn settle(table: &PieceTable<'_>, admitted: impl Fn(&ActivePromotion<'_>) -> bool) -> Allocation {
-    let pieces = &table.pieces;
-    let room =
-        table.pieces_of.iter().map(|own| pieces[own.clone()].iter().map(|piece| piece.regular - piece.floor).sum());
-    let given = BTreeMap::new();
-    let sets = BTreeMap::new();
-    let winners = vec![None; pieces.len()];
-    let mut allocator = Allocator {
-        table,
-        out: Allocation { given, winners, sets, room: room.collect(), has_late_sums: false, is_cheapest: true },
-        stacks: vec![Vec::new(); pieces.len()],
-        stacks_of_sets: BTreeMap::new(),
-        net: pieces.iter().map(|piece| fine(piece.regular)).collect(),
-        exact: vec![Vec::new(); table.live.len()],
-    };
+    let mut allocator = Allocator::new(table);
     let mut competing = Vec::new();
     let mut stacking = Vec::new();
     let mut late = Vec::new();
-    for (index, live) in table.live.iter().enumerate() {
-        match (live.promotion.combine, &live.deal) {
-            (CombineMode::Stack, Deal::Together(percent, max)) if percent.of(table.sum_of(live)) > fine(*max) => {
+    for (index, active) in table.active.iter().enumerate() {
+        match (active.promotion.combine, &active.deal) {
+            (CombineMode::Stack, Deal::Together(percent, max)) if percent.of(table.sum_of(active)) > precise(*max) => {
                 late.push(index);
             }
             (CombineMode::Stack, _) => {
-                for &(piece, quantity) in &live.reach {
+                for &(piece, quantity) in &active.reach {
                     let has_room = allocator.stacks[piece].len() < STACKS_MAX;
-                    allocator.stacks[piece].extend(has_room.then_some((index, quantity)));
-                    allocator.out.is_cheapest &= has_room;
+                    if has_room {
+                        allocator.stacks[piece].push(StackedPromotion { index, quantity });
+                    }
+                    allocator.allocation.is_cheapest &= has_room;
                 }
                 stacking.push(index);
             }
-            _ => competing.extend(admitted(live).then_some(index)),
+            _ if admitted(active) => competing.push(index),
+            _ => {}
         }
     }
-    for rivals in competing.chunk_by(|a, b| table.live[*a].promotion.priority == table.live[*b].promotion.priority) {
+
+    for rivals in competing.chunk_by(|a, b| table.active[*a].promotion.priority == table.active[*b].promotion.priority)
+    {
         allocator.compete(rivals);
     }
     allocator.stack();
     allocator.round(competing.into_iter().chain(stacking));
-    allocator.out.has_late_sums = !late.is_empty();
-    late.into_iter().for_each(|index| allocator.take_sum(index));
-    allocator.out
+
+    allocator.allocation.has_late_sums = !late.is_empty();
+    for index in late {
+        allocator.take_sum(index);
+    }
+    allocator.allocation
 }
 
 impl PieceTable<'_> {
-    fn sum_of(&self, live: &ActivePromotion<'_>) -> PreciseAmount {
-        live.reach.iter().map(|(piece, _)| fine(self.pieces[*piece].regular)).sum()
+    fn sum_of(&self, active: &ActivePromotion<'_>) -> PreciseAmount {
+        active.reach.iter().map(|(piece, _)| precise(self.pieces[*piece].regular)).sum()
     }
 
-    fn singles<'s>(&'s self, live: &'s ActivePromotion<'_>) -> impl Iterator<Item = usize> + 's {
-        live.reach.iter().map(|(piece, _)| *piece).filter(|piece| self.pieces[*piece].is_single)
+    fn singles<'s>(&'s self, active: &'s ActivePromotion<'_>) -> impl Iterator<Item = usize> + 's {
+        active.reach.iter().map(|(piece, _)| *piece).filter(|piece| self.pieces[*piece].is_single)
+    }
+
+    /// Lists the stacking promotions that go on top of a set. A set is one thing, so they must be for all its goods.
+    fn stacking_on_set(&self, set: &ActivePromotion<'_>) -> Vec<usize> {
+        let mut covering = Vec::new();
+        for (index, other) in self.active.iter().enumerate() {
+            let reaches = |piece| other.reach.binary_search(&(piece, Quantity::ONE)).is_ok();
+            if other.promotion.combine == CombineMode::Stack && self.singles(set).all(reaches) {
+                covering.push(index);
+            }
+        }
+        covering
     }
 
     /// Whether the basket has the pieces for one set, if no other promotion takes any.
-    pub(super) fn has_enough(&self, live: &ActivePromotion<'_>, set: &DealSet<'_>) -> bool {
+    pub(super) fn has_enough(&self, active: &ActivePromotion<'_>, set: &DealSet<'_>) -> bool {
         let has = |goods: &super::PromotionGoods, piece: &usize| goods.has(self.articles[self.pieces[*piece].article]);
-        self.singles(live).count() >= set.parts.iter().map(|part| part.count as usize).sum()
+        self.singles(active).count() >= set.parts.iter().map(|part| part.count as usize).sum()
             && set
                 .parts
                 .iter()
-                .all(|part| self.singles(live).filter(|piece| has(part.goods, piece)).count() >= part.count as usize)
+                .all(|part| self.singles(active).filter(|piece| has(part.goods, piece)).count() >= part.count as usize)
     }
 }
 
@@ -128,151 +153,220 @@ fn share_out(total: Money, weights: &[Money], rooms: &[Money]) -> Vec<Money> {
     if over.is_positive() {
         let rooms: Vec<Money> = rooms.iter().zip(&parts).map(|(room, part)| *room - *part).collect();
         let more = spread(over.min(rooms.iter().copied().sum()), &rooms);
-        parts.iter_mut().zip(more).for_each(|(part, more)| *part += more);
+        for (part, more) in parts.iter_mut().zip(more) {
+            *part += more;
+        }
     }
     parts
 }
 
-impl Allocator<'_, '_> {
-    /// What a stacking promotion wants off a piece that costs `net` so far.
-    fn wants(&self, (live, quantity): StackedPromotion, piece: usize, net: PreciseAmount) -> PreciseAmount {
-        match self.table.live[live].deal {
+impl<'t, 'a> Allocator<'t, 'a> {
+    fn new(table: &'t PieceTable<'a>) -> Self {
+        let pieces = &table.pieces;
+        let room =
+            table.pieces_of.iter().map(|own| pieces[own.clone()].iter().map(|piece| piece.regular - piece.floor).sum());
+        let discounts = BTreeMap::new();
+        let sets = BTreeMap::new();
+        let winners = vec![None; pieces.len()];
+        Allocator {
+            table,
+            allocation: Allocation {
+                discounts,
+                winners,
+                sets,
+                room: room.collect(),
+                has_late_sums: false,
+                is_cheapest: true,
+            },
+            stacks: vec![Vec::new(); pieces.len()],
+            stacks_of_sets: BTreeMap::new(),
+            net: pieces.iter().map(|piece| precise(piece.regular)).collect(),
+            exact: vec![Vec::new(); table.active.len()],
+        }
+    }
+
+    /// The amount that a stacking promotion would take off a piece that costs `net` so far.
+    fn stacked_discount(&self, stacked: StackedPromotion, piece: usize, net: PreciseAmount) -> PreciseAmount {
+        let StackedPromotion { index, quantity } = stacked;
+        match self.table.active[index].deal {
             Deal::Each(PriceReduction::Percent(percent)) | Deal::Together(percent, _) => {
                 part_of(percent.of(net), quantity, self.table.pieces[piece].quantity)
             }
-            Deal::Each(PriceReduction::Amount(amount)) => part_of(fine(amount), quantity, Quantity::ONE),
+            Deal::Each(PriceReduction::Amount(amount)) => part_of(precise(amount), quantity, Quantity::ONE),
             // `Promotion::check` does not let these stack.
             Deal::Each(PriceReduction::Price(_)) | Deal::Sets(_) => 0,
         }
     }
 
-    /// What a piece outside any set costs in the end, after `off`.
-    fn cost(&self, piece: usize, off: PreciseAmount, is_exclusive: bool) -> PreciseAmount {
-        let floor = fine(self.table.pieces[piece].floor);
-        let stacks = self.stacks[piece].iter().filter(|_| !is_exclusive);
-        stacks.fold((self.net[piece] - off).max(floor), |net, stack| (net - self.wants(*stack, piece, net)).max(floor))
+    /// The cost of a piece after `off`, with nothing on top.
+    fn cost_after(&self, piece: usize, off: PreciseAmount) -> PreciseAmount {
+        (self.net[piece] - off).max(precise(self.table.pieces[piece].floor))
+    }
+
+    /// The final cost of a piece outside any set, after `off` and all promotions that stack.
+    fn stacked_cost_after(&self, piece: usize, off: PreciseAmount) -> PreciseAmount {
+        let floor = precise(self.table.pieces[piece].floor);
+        let mut net = self.cost_after(piece, off);
+        for &stacked in &self.stacks[piece] {
+            net = (net - self.stacked_discount(stacked, piece, net)).max(floor);
+        }
+        net
     }
 
     /// Whether a stacking promotion goes on top of what the piece has got.
     fn is_open_to(&self, piece: usize, stacking: usize) -> bool {
-        self.out.winners[piece].is_none_or(|winner| {
-            self.table.live[winner].promotion.combine != CombineMode::Exclusive
+        self.allocation.winners[piece].is_none_or(|winner| {
+            self.table.active[winner].promotion.combine != CombineMode::Exclusive
                 && self.stacks_of_sets.get(&winner).is_none_or(|all| all.contains(&stacking))
         })
     }
 
-    /// For each piece, the most that one of the `rivals` takes off it: without and with being exclusive.
-    fn best_offers(&self, rivals: &[usize]) -> Vec<[Option<(usize, PreciseAmount)>; 2]> {
+    /// Finds the most that one of the `rivals` takes off each piece.
+    fn best_offers(&self, rivals: &[usize]) -> Vec<BestOffers> {
         let table = self.table;
-        let mut best = vec![[None; 2]; table.pieces.len()];
+        let mut best = vec![BestOffers::default(); table.pieces.len()];
         for &index in rivals {
-            let live = &table.live[index];
-            let sum = if matches!(live.deal, Deal::Together(..)) { table.sum_of(live) } else { 0 };
-            for &(piece, quantity) in live.reach.iter().filter(|(piece, _)| self.out.winners[*piece].is_none()) {
+            let active = &table.active[index];
+            let sum = if matches!(active.deal, Deal::Together(..)) { table.sum_of(active) } else { 0 };
+            for &(piece, quantity) in active.reach.iter().filter(|(piece, _)| self.allocation.winners[*piece].is_none())
+            {
                 let own = &table.pieces[piece];
                 let article = table.articles[table.pieces[piece].article];
                 let each = |by: PriceReduction| {
-                    part_of(fine(by.off(article, own.quantity, own.regular)), quantity, own.quantity)
+                    part_of(precise(by.off(article, own.quantity, own.regular)), quantity, own.quantity)
                 };
-                let off = match live.deal {
-                    Deal::Each(_) if live.promotion.id == CARD_PRICE => {
+                let off = match active.deal {
+                    Deal::Each(_) if active.promotion.id == CARD_PRICE => {
                         table.basket.card_price(article).map_or(0, |price| each(PriceReduction::Price(price)))
                     }
                     Deal::Each(by) => each(by),
-                    Deal::Together(percent, max) if percent.of(sum) > fine(max) => {
-                        fine(max) * PreciseAmount::from(own.regular.minor()) / (sum / PENNY)
+                    Deal::Together(percent, max) if percent.of(sum) > precise(max) => {
+                        precise(max) * PreciseAmount::from(own.regular.minor()) / (sum / PENNY)
                     }
-                    Deal::Together(percent, _) => percent.of(fine(own.regular)),
+                    Deal::Together(percent, _) => percent.of(precise(own.regular)),
                     Deal::Sets(_) => break,
                 };
-                let known = &mut best[piece][usize::from(live.promotion.combine == CombineMode::Exclusive)];
-                if off > known.map_or(0, |(_, off)| off) {
-                    *known = Some((index, off));
+
+                let highest = if active.is_exclusive() { &mut best[piece].exclusive } else { &mut best[piece].open };
+                if off > highest.map_or(0, |offer| offer.off) {
+                    *highest = Some(PieceOffer { index, off });
                 }
             }
         }
         best
     }
 
+    /// Returns the least that a piece costs outside any set, and the offer that makes it so.
+    fn cheapest_alone(&self, piece: usize, offers: BestOffers) -> (PreciseAmount, Option<PieceOffer>) {
+        let mut least = self.stacked_cost_after(piece, 0);
+        let mut winner = None;
+        if let Some(offer) = offers.open {
+            let cost = self.stacked_cost_after(piece, offer.off);
+            if cost < least {
+                least = cost;
+                winner = Some(offer);
+            }
+        }
+        if let Some(offer) = offers.exclusive {
+            let cost = self.cost_after(piece, offer.off);
+            if cost < least {
+                least = cost;
+                winner = Some(offer);
+            }
+        }
+        (least, winner)
+    }
+
+    /// Shares out the free pieces among promotions of one priority: sets first, then offers for single pieces.
     fn compete(&mut self, rivals: &[usize]) {
-        // What each piece costs if it is in no set, and the offer that makes it so.
-        let alone = |(piece, offers): (usize, [Option<(usize, PreciseAmount)>; 2])| {
-            let offers = offers.into_iter().zip([false, true]);
-            let costs =
-                offers.filter_map(|(offer, is_exclusive)| Some((self.cost(piece, offer?.1, is_exclusive), offer)));
-            std::iter::once((self.cost(piece, 0, false), None))
-                .chain(costs)
-                .min_by_key(|(cost, _)| *cost)
-                .unwrap_or_default()
-        };
-        let alone: Vec<(PreciseAmount, Option<(usize, PreciseAmount)>)> =
-            self.best_offers(rivals).into_iter().enumerate().map(alone).collect();
-        self.make_sets(rivals, &alone.iter().map(|(cost, _)| *cost).collect::<Vec<_>>());
-        for (piece, (_, offer)) in alone.into_iter().enumerate() {
-            if let Some((index, off)) = offer.filter(|_| self.out.winners[piece].is_none()) {
-                self.out.winners[piece] = Some(index);
-                self.take(index, piece, off);
+        let best_offers = self.best_offers(rivals).into_iter().enumerate();
+        let (costs, offers): (Vec<_>, Vec<_>) =
+            best_offers.map(|(piece, offers)| self.cheapest_alone(piece, offers)).unzip();
+        self.make_sets(rivals, &costs);
+
+        for (piece, offer) in offers.into_iter().enumerate() {
+            if let Some(offer) = offer
+                && self.allocation.winners[piece].is_none()
+            {
+                self.allocation.winners[piece] = Some(offer.index);
+                self.take(offer.index, piece, offer.off);
             }
         }
     }
 
     /// Returns whether all of `off` could be taken.
     fn take(&mut self, index: usize, piece: usize, off: PreciseAmount) -> bool {
-        let taken = off.min(self.net[piece] - fine(self.table.pieces[piece].floor));
+        let taken = off.min(self.net[piece] - precise(self.table.pieces[piece].floor));
         self.net[piece] -= taken;
         self.exact[index].push((piece, taken));
         taken == off
     }
 
-    fn make_sets(&mut self, rivals: &[usize], alone: &[PreciseAmount]) {
+    fn make_sets(&mut self, rivals: &[usize], costs_alone: &[PreciseAmount]) {
         let table = self.table;
         let mut kinds: Vec<(usize, &DealSet<'_>)> = Vec::new();
-        let mut fits: Vec<Vec<Slot>> = vec![Vec::new(); table.pieces.len()];
-        for (index, live) in rivals.iter().map(|index| (*index, &table.live[*index])) {
-            let Deal::Sets(set) = &live.deal else { continue };
-            if !table.has_enough(live, set) {
+        let mut fits: Vec<Vec<SetSlot>> = vec![Vec::new(); table.pieces.len()];
+        for &index in rivals {
+            let active = &table.active[index];
+            let Deal::Sets(set) = &active.deal else { continue };
+            if !table.has_enough(active, set) {
                 continue;
             }
-            for piece in table.singles(live).filter(|piece| self.out.winners[*piece].is_none()) {
+            for piece in table.singles(active).filter(|piece| self.allocation.winners[*piece].is_none()) {
                 let parts = set.parts.iter().enumerate();
                 let parts = parts.filter(|(_, part)| part.goods.has(table.articles[table.pieces[piece].article]));
-                fits[piece].extend(parts.map(|(part, _)| (kinds.len(), part)));
+                fits[piece].extend(parts.map(|(part, _)| SetSlot { shape: kinds.len(), part }));
             }
-            // A set is one thing: only what is for all its goods goes on top of it.
-            let stacks = |(_, active): &(usize, &ActivePromotion<'_>)| active.promotion.combine == CombineMode::Stack;
-            let has = |other: &ActivePromotion<'_>, piece| other.reach.binary_search(&(piece, Quantity::ONE)).is_ok();
-            let others = table.live.iter().enumerate().filter(stacks);
-            let covering = others.filter(|(_, other)| table.singles(live).all(|piece| has(other, piece)));
-            self.stacks_of_sets.insert(index, covering.map(|(other, _)| other).collect());
+            self.stacks_of_sets.insert(index, table.stacking_on_set(active));
             kinds.push((index, set));
         }
+
         let shape = |(index, set): &(usize, &DealSet<'_>)| SetShape {
             counts: set.parts.iter().map(|part| part.count).collect(),
-            sets_max: table.live[*index].promotion.limits.receipt,
+            sets_max: table.active[*index].promotion.limits.receipt,
         };
         let shapes: Vec<SetShape> = kinds.iter().map(shape).collect();
-        let (chosen, is_exact) = search::best(&shapes, &fits, |piece, (shape, part), place| {
+        let (chosen, is_exact) = search::best(&shapes, &fits, |piece, SetSlot { shape, part }, place| {
             let (index, set) = kinds[shape];
             let regular = table.pieces[piece].regular;
             // Each piece bears an equal share of the charge, so that sets that are still open compare fairly.
-            let charge = fine(set.charge) / PreciseAmount::from(shapes[shape].counts.iter().sum::<u32>());
-            let net = fine(regular - set.parts[part].off(place, regular)) + charge;
-            let is_open = table.live[index].promotion.combine != CombineMode::Exclusive;
-            let stacks = self.stacks[piece]
-                .iter()
-                .filter(|(stacked, _)| is_open && self.stacks_of_sets[&index].contains(stacked));
+            let charge = precise(set.charge) / PreciseAmount::from(shapes[shape].counts.iter().sum::<u32>());
+            let net = precise(regular - set.parts[part].off(place, regular)) + charge;
+
             // A set that gains nothing but the rounding of those shares is not made.
-            alone[piece] - stacks.fold(net, |net, stack| net - self.wants(*stack, piece, net)) - PENNY / 1_000_000_000
+            costs_alone[piece] - self.stacked_cost_in_set(index, piece, net) - PENNY / 1_000_000_000
         });
-        self.out.is_cheapest &= is_exact;
-        let mut members: BTreeMap<Slot, Vec<usize>> = BTreeMap::new();
-        for (piece, slot) in chosen.into_iter().enumerate() {
-            slot.into_iter().for_each(|slot| members.entry(slot).or_default().push(piece));
+        self.allocation.is_cheapest &= is_exact;
+        self.make_chosen_sets(kinds, chosen);
+    }
+
+    /// The final cost of a piece that costs `net` in a set of the promotion `index`.
+    fn stacked_cost_in_set(&self, index: usize, piece: usize, mut net: PreciseAmount) -> PreciseAmount {
+        if self.table.active[index].is_exclusive() {
+            return net;
         }
+        for &stacked in &self.stacks[piece] {
+            if self.stacks_of_sets[&index].contains(&stacked.index) {
+                net -= self.stacked_discount(stacked, piece, net);
+            }
+        }
+        net
+    }
+
+    /// Groups the pieces into sets. `chosen` has the slot that the search found for each piece.
+    fn make_chosen_sets(&mut self, kinds: Vec<(usize, &DealSet<'_>)>, chosen: Vec<Option<SetSlot>>) {
+        let mut members: BTreeMap<SetSlot, Vec<usize>> = BTreeMap::new();
+        for (piece, slot) in chosen.into_iter().enumerate() {
+            if let Some(slot) = slot {
+                members.entry(slot).or_default().push(piece);
+            }
+        }
+
         for (shape, (index, set)) in kinds.into_iter().enumerate() {
-            let sets = members.get(&(shape, 0)).map_or(0, Vec::len) / set.parts[0].count as usize;
+            let sets = members.get(&SetSlot { shape, part: 0 }).map_or(0, Vec::len) / set.parts[0].count as usize;
             for nth in 0..sets {
-                let of_part = |(part, count): (usize, usize)| &members[&(shape, part)][nth * count..][..count];
+                let of_part =
+                    |(part, count): (usize, usize)| &members[&SetSlot { shape, part }][nth * count..][..count];
                 let counts = set.parts.iter().map(|part| part.count as usize);
                 self.make_set(index, set, &counts.enumerate().map(of_part).collect::<Vec<_>>());
             }
@@ -289,82 +383,100 @@ impl Allocator<'_, '_> {
         let off = offs.sum::<Money>() - set.charge;
         let all = parts.concat();
         if !off.is_positive() {
-            self.out.is_cheapest = false;
+            self.allocation.is_cheapest = false;
             return;
         }
+
         let weights: Vec<Money> = all.iter().map(|piece| pieces[*piece].regular).collect();
         let rooms: Vec<Money> = all.iter().map(|piece| pieces[*piece].regular - pieces[*piece].floor).collect();
-        self.out.is_cheapest &= off <= rooms.iter().copied().sum();
+        self.allocation.is_cheapest &= off <= rooms.iter().copied().sum();
         for (piece, part) in all.into_iter().zip(share_out(off, &weights, &rooms)) {
-            self.out.winners[piece] = Some(index);
-            self.take(index, piece, fine(part));
+            self.allocation.winners[piece] = Some(index);
+            self.take(index, piece, precise(part));
         }
-        *self.out.sets.entry(index).or_default() += 1;
+        *self.allocation.sets.entry(index).or_default() += 1;
     }
 
     fn stack(&mut self) {
         for (piece, stacks) in std::mem::take(&mut self.stacks).into_iter().enumerate() {
-            let is_in_set = self.out.winners[piece].is_some_and(|winner| self.out.sets.contains_key(&winner));
+            let is_in_set =
+                self.allocation.winners[piece].is_some_and(|winner| self.allocation.sets.contains_key(&winner));
             for stacked in stacks {
-                if self.is_open_to(piece, stacked.0) {
-                    let is_whole = self.take(stacked.0, piece, self.wants(stacked, piece, self.net[piece]));
-                    self.out.is_cheapest &= is_whole || !is_in_set;
+                if self.is_open_to(piece, stacked.index) {
+                    let is_whole =
+                        self.take(stacked.index, piece, self.stacked_discount(stacked, piece, self.net[piece]));
+                    self.allocation.is_cheapest &= is_whole || !is_in_set;
                 }
             }
         }
     }
 
+    /// Adds up what a promotion takes off the pieces of each article.
+    fn sums_by_article(&self, index: usize) -> BTreeMap<usize, PreciseAmount> {
+        let mut sums: BTreeMap<usize, PreciseAmount> = BTreeMap::new();
+        for &(piece, off) in &self.exact[index] {
+            if off > 0 {
+                *sums.entry(self.table.pieces[piece].article).or_default() += off;
+            }
+        }
+        sums
+    }
+
     /// Whole pennies first; then the running sum of the rest is rounded, so that the total is rounded only once.
     fn round(&mut self, promotions: impl Iterator<Item = usize>) {
-        let by_article = |index: usize| {
-            let mut sums: BTreeMap<usize, PreciseAmount> = BTreeMap::new();
-            let offs = self.exact[index].iter().filter(|(_, off)| *off > 0);
-            offs.for_each(|(piece, off)| *sums.entry(self.table.pieces[*piece].article).or_default() += off);
-            (index, sums)
-        };
+        let by_article = |index| (index, self.sums_by_article(index));
         let (whole, others): (Vec<_>, Vec<_>) =
             promotions.map(by_article).partition(|(_, sums)| sums.values().all(|sum| sum % PENNY == 0));
         for (index, sums) in whole {
-            sums.into_iter().for_each(|(article, sum)| self.give(index, article, rounding::half_down(sum, PENNY)));
+            for (article, sum) in sums {
+                self.grant(index, article, rounding::half_down(sum, PENNY));
+            }
         }
+
         let mut exact = 0;
-        let mut given = Money::ZERO;
+        let mut granted = Money::ZERO;
         for (index, sums) in others {
             exact += sums.values().sum::<PreciseAmount>();
             let weights = sums.iter().map(|(article, sum)| (*article, rounding::half_down(*sum, PENNY / 10_000)));
-            given += self.give_out(index, rounding::half_down(exact, PENNY) - given, &weights.collect::<Vec<_>>());
+            granted +=
+                self.grant_spread(index, rounding::half_down(exact, PENNY) - granted, &weights.collect::<Vec<_>>());
         }
-        self.out.is_cheapest &= given == rounding::half_down(exact, PENNY);
+        self.allocation.is_cheapest &= granted == rounding::half_down(exact, PENNY);
     }
 
-    fn give(&mut self, index: usize, article: usize, amount: Money) {
+    fn grant(&mut self, index: usize, article: usize, amount: Money) {
         if amount.is_positive() {
-            self.out.room[article] -= amount;
-            self.out.given.insert((index, article), amount);
+            self.allocation.room[article] -= amount;
+            self.allocation.discounts.insert((index, article), amount);
         }
     }
 
     /// Spreads `total` over articles by their weights. Returns how much of it they had room for.
-    fn give_out(&mut self, index: usize, total: Money, weights: &[(usize, Money)]) -> Money {
-        let rooms: Vec<Money> = weights.iter().map(|(article, _)| self.out.room[*article]).collect();
+    fn grant_spread(&mut self, index: usize, total: Money, weights: &[(usize, Money)]) -> Money {
+        let rooms: Vec<Money> = weights.iter().map(|(article, _)| self.allocation.room[*article]).collect();
         let parts = share_out(total, &weights.iter().map(|(_, weight)| *weight).collect::<Vec<_>>(), &rooms);
-        weights.iter().zip(&parts).for_each(|((article, _), part)| self.give(index, *article, *part));
+        for ((article, _), part) in weights.iter().zip(&parts) {
+            self.grant(index, *article, *part);
+        }
         parts.into_iter().sum()
     }
 
     /// A sum comes off whatever has no exclusive promotion, in sets too.
     fn take_sum(&mut self, index: usize) {
         let table = self.table;
-        let live = &self.table.live[index];
-        let Deal::Together(percent, max) = live.deal else { return };
-        let is_exclusive = |winner: usize| table.live[winner].promotion.combine == CombineMode::Exclusive;
+        let active = &self.table.active[index];
+        let Deal::Together(percent, max) = active.deal else { return };
+        let is_exclusive = |winner: usize| table.active[winner].is_exclusive();
         let mut left: BTreeMap<usize, PreciseAmount> = BTreeMap::new();
-        for &(piece, _) in live.reach.iter().filter(|(piece, _)| !self.out.winners[*piece].is_some_and(is_exclusive)) {
+        for &(piece, _) in
+            active.reach.iter().filter(|(piece, _)| !self.allocation.winners[*piece].is_some_and(is_exclusive))
+        {
             *left.entry(table.pieces[piece].article).or_default() += self.net[piece];
         }
+
         let wanted = rounding::half_down(percent.of(left.values().sum()), PENNY).min(max);
         let weights: Vec<_> =
             left.into_iter().map(|(article, net)| (article, rounding::half_down(net, PENNY))).collect();
-        self.out.is_cheapest &= self.give_out(index, wanted, &weights) == max;
+        self.allocation.is_cheapest &= self.grant_spread(index, wanted, &weights) == max;
     }
 }

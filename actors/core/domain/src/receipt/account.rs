@@ -157,7 +157,7 @@ pub struct PointsGiven {
 
 impl KnownCustomer {
     pub fn given_by(&self, asset: u32) -> Option<&PointsGiven> {
-        self.points.iter().find(|given| given.asset == asset)
+        self.points.iter().find(|points| points.asset == asset)
     }
 }
 
@@ -213,16 +213,16 @@ impl OpenReceipt {
     pub fn account_holds(&self) -> Vec<uuid::Uuid> {
         let burned = self.burn.iter().map(|burn| burn.taken.operation);
         let paid = self.account_tenders().map(|(_, taken)| taken.operation);
-        burned.chain(paid).chain(self.account_asked.iter().map(|asked| asked.operation)).collect()
+        burned.chain(paid).chain(self.account_asked.iter().map(|request| request.operation)).collect()
     }
 
     /// Tenders that are still valid and took money from an account, with their indexes.
     fn account_tenders(&self) -> impl DoubleEndedIterator<Item = (usize, &AccountMovement)> {
-        self.tenders.iter().enumerate().filter(|(_, tender)| tender.amount.is_positive()).filter_map(
-            |(place, tender)| {
-                tender.account.as_deref().filter(|taken| taken.kind == MovementKind::Spend).map(|taken| (place, taken))
-            },
-        )
+        self.tenders.iter().enumerate().filter_map(|(index, tender)| {
+            let movement = tender.account.as_deref()?;
+            let has_spent = tender.amount.is_positive() && movement.kind == MovementKind::Spend;
+            has_spent.then_some((index, movement))
+        })
     }
 
     /// What closing the receipt would do to accounts, as decided so far: points burned for lines that were not voided,
@@ -231,8 +231,8 @@ impl OpenReceipt {
         let mut movements = Vec::new();
         if let Some(burn) = &self.burn {
             // A line that was taken out of the paid receipt gives its points back.
-            let stands = burn.parts.iter().filter(|part| !self.lines[super::index(part.line)].voided);
-            let amount = burn.points_of(stands.map(|part| part.amount).sum());
+            let live_parts = burn.parts.iter().filter(|part| !self.lines[super::index(part.line)].voided);
+            let amount = burn.points_of(live_parts.map(|part| part.amount).sum());
             if amount.is_positive() {
                 let lots = Lot::first(&burn.taken.lots, amount);
                 movements.push(AccountMovement { amount, lots, ..burn.taken.clone() });
@@ -245,20 +245,20 @@ impl OpenReceipt {
     }
 
     /// Whether the processing centre may be asked for this.
-    pub(super) fn decide_account_ask(&self, asked: &AccountAsked) -> Result<Vec<ReceiptEvent>, SaleError> {
+    pub(super) fn decide_account_ask(&self, request: &AccountAsked) -> Result<Vec<ReceiptEvent>, SaleError> {
         if self.opening.kind == ReceiptKind::Return {
             return Err(SaleError::NotOfAReturn);
         }
-        match asked.wallet {
+        match request.wallet {
             Wallet::Points => self.may_burn()?,
             wallet => {
-                self.may_tender(wallet.tender().ok_or(SaleError::AccountAsked)?, asked.amount, None)?;
+                self.may_tender(wallet.tender().ok_or(SaleError::AccountAsked)?, request.amount, None)?;
             }
         }
-        if !asked.amount.is_positive() {
+        if !request.amount.is_positive() {
             return Err(SaleError::AmountNotPositive);
         }
-        Ok(vec![ReceiptEvent::AccountAsked(asked.clone())])
+        Ok(vec![ReceiptEvent::AccountAsked(request.clone())])
     }
 
     /// Points are only taken off once all lines are entered, and before any other payment.
@@ -274,9 +274,9 @@ impl OpenReceipt {
 
     /// An approval must match the request.
     pub(super) fn check_matches_request(&self, taken: &AccountMovement) -> Result<(), SaleError> {
-        let asked = self.account_asked.as_ref().ok_or(SaleError::NothingWaits)?;
-        let same = (taken.operation, taken.wallet, taken.asset) == (asked.operation, asked.wallet, asked.asset);
-        let enough = taken.amount == asked.amount || (asked.up_to && taken.amount < asked.amount);
+        let request = self.account_asked.as_ref().ok_or(SaleError::NothingWaits)?;
+        let same = (taken.operation, taken.wallet, taken.asset) == (request.operation, request.wallet, request.asset);
+        let enough = taken.amount == request.amount || (request.up_to && taken.amount < request.amount);
         if same && enough && taken.amount.is_positive() { Ok(()) } else { Err(SaleError::AccountAsked) }
     }
 
@@ -290,7 +290,7 @@ impl OpenReceipt {
             if twice || part.amount.is_negative() || part.amount > line.amount {
                 return Err(SaleError::DiscountTooLarge);
             }
-            lines.push(less(line, part.amount));
+            lines.push(reduced(line, part.amount));
         }
         if !burn.money().is_positive() {
             return Err(SaleError::AmountNotPositive);
@@ -320,14 +320,14 @@ impl OpenReceipt {
     /// The events that undo the burned points, so that lines cost what they did before.
     pub(super) fn unburned(&self) -> Option<Vec<ReceiptEvent>> {
         let burn = self.burn.as_deref()?;
-        let lines = burn.parts.iter().map(|part| less(&self.lines[super::index(part.line)], -part.amount)).collect();
+        let lines = burn.parts.iter().map(|part| reduced(&self.lines[super::index(part.line)], -part.amount)).collect();
         let released = ReceiptEvent::Released { kind: ClaimKind::Points, key: burn.taken.operation.to_string() };
         Some(vec![released, ReceiptEvent::BurnUndone { lines }])
     }
 }
 
 /// The line, costing `by` less.
-fn less(line: &Line, by: Money) -> LinePrice {
+fn reduced(line: &Line, by: Money) -> LinePrice {
     let amount = line.amount - by;
     LinePrice { line: line.number, discount: line.discount + by, amount, vat: line.vat_rate.contained_in(amount) }
 }

@@ -15,30 +15,8 @@ use crate::tax::{ExemptBy, LineTax};
 
 impl OpenReceipt {
     pub fn decide(&self, input: &ReceiptInput) -> Result<Vec<ReceiptEvent>, SaleError> {
-        if matches!(
-            self.state,
-            ReceiptState::Closed { .. } | ReceiptState::Cancelled { .. } | ReceiptState::Parked { .. }
-        ) {
-            return Err(SaleError::NoReceipt);
-        }
-        match input {
-            ReceiptInput::TerminalRefused { .. }
-            | ReceiptInput::Reversed { .. }
-            | ReceiptInput::Tender { .. }
-            | ReceiptInput::TakeOut { .. } => {}
-            // Nothing else happens while a terminal moves money.
-            _ if self.asked.is_some() => return Err(SaleError::TerminalAsked),
-            _ => {}
-        }
-        match input {
-            ReceiptInput::AccountRefused { .. }
-            | ReceiptInput::Burn(_)
-            | ReceiptInput::Tender { .. }
-            | ReceiptInput::Known(_) => {}
-            // Nor while an account is being asked.
-            _ if self.account_asked.is_some() => return Err(SaleError::AccountAsked),
-            _ => {}
-        }
+        self.check_ready_for(input)?;
+
         let takes_money = matches!(self.state, ReceiptState::Open | ReceiptState::Paying);
         match input {
             ReceiptInput::Add(lines) => self.decide_add(lines),
@@ -54,9 +32,9 @@ impl OpenReceipt {
             ReceiptInput::Known(known) => {
                 self.only_if(takes_money && self.customer.is_some(), || ReceiptEvent::CustomerKnown(known.clone()))
             }
-            ReceiptInput::AskAccount(asked) => self.decide_account_ask(asked),
+            ReceiptInput::AskAccount(request) => self.decide_account_ask(request),
             ReceiptInput::AccountRefused { operation, code, may_hold } => match &self.account_asked {
-                Some(asked) if asked.operation == *operation => Ok(vec![ReceiptEvent::AccountRefused {
+                Some(request) if request.operation == *operation => Ok(vec![ReceiptEvent::AccountRefused {
                     operation: *operation,
                     code: code.clone(),
                     may_hold: *may_hold,
@@ -76,7 +54,7 @@ impl OpenReceipt {
             }
             ReceiptInput::ConfirmAge { years } => Ok(vec![ReceiptEvent::AgeConfirmed { years: *years }]),
             ReceiptInput::Approve(approval) => Ok(vec![ReceiptEvent::Approved(approval.clone())]),
-            ReceiptInput::AskTerminal(asked) => self.decide_ask(asked),
+            ReceiptInput::AskTerminal(request) => self.decide_ask(request),
             ReceiptInput::TerminalRefused { reason } => match self.asked {
                 Some(_) => Ok(vec![ReceiptEvent::TerminalRefused { reason: reason.clone() }]),
                 None => Err(SaleError::NothingWaits),
@@ -119,6 +97,35 @@ impl OpenReceipt {
         }
     }
 
+    /// Refuses any input on a finished receipt, and most inputs while an answer is awaited.
+    fn check_ready_for(&self, input: &ReceiptInput) -> Result<(), SaleError> {
+        if matches!(
+            self.state,
+            ReceiptState::Closed { .. } | ReceiptState::Cancelled { .. } | ReceiptState::Parked { .. }
+        ) {
+            return Err(SaleError::NoReceipt);
+        }
+        match input {
+            ReceiptInput::TerminalRefused { .. }
+            | ReceiptInput::Reversed { .. }
+            | ReceiptInput::Tender { .. }
+            | ReceiptInput::TakeOut { .. } => {}
+            // Nothing else happens while a terminal moves money.
+            _ if self.asked.is_some() => return Err(SaleError::TerminalAsked),
+            _ => {}
+        }
+        match input {
+            ReceiptInput::AccountRefused { .. }
+            | ReceiptInput::Burn(_)
+            | ReceiptInput::Tender { .. }
+            | ReceiptInput::Known(_) => {}
+            // Nor while an account is being asked.
+            _ if self.account_asked.is_some() => return Err(SaleError::AccountAsked),
+            _ => {}
+        }
+        Ok(())
+    }
+
     /// Whether payment has begun without tax, on the certificate of another customer.
     fn is_waived_for_other_than(&self, customer: &str) -> bool {
         let is_by_customer = self.exemption.as_ref().is_some_and(|exemption| exemption.by == ExemptBy::Customer);
@@ -158,6 +165,7 @@ impl OpenReceipt {
         if self.lines.len() + new.len() > LINES_MAX {
             return Err(SaleError::TooManyLines);
         }
+
         let mut total = self.total;
         let mut lines = Vec::with_capacity(new.len());
         for (number, line) in (self.next_line()..).zip(new) {
@@ -168,11 +176,12 @@ impl OpenReceipt {
         if total > AMOUNT_MAX {
             return Err(SaleError::AmountTooLarge);
         }
+
         let mut events = Vec::with_capacity(1);
         for mark in lines.iter().filter_map(|line| line.traits.mark.as_ref()) {
-            let twice =
+            let claims_same_mark =
                 |event: &ReceiptEvent| matches!(event, ReceiptEvent::Claimed { claim } if claim.key == mark.identity);
-            if self.claims.holds(ClaimKind::Mark, &mark.identity) || events.iter().any(twice) {
+            if self.claims.holds(ClaimKind::Mark, &mark.identity) || events.iter().any(claims_same_mark) {
                 return Err(SaleError::MarkTwice);
             }
             let claim = Claim { kind: ClaimKind::Mark, key: mark.identity.clone(), amount: None };
@@ -188,8 +197,11 @@ impl OpenReceipt {
         if self.discounts.is_empty() && !events.iter().any(discounted) {
             return Ok(events);
         }
+
         let mut after = self.clone();
-        events.iter().for_each(|event| after.apply(event));
+        for event in &events {
+            after.apply(event);
+        }
         let lines = pricing::reprice(&after.lines, &after.discounts);
         if !lines.is_empty() {
             let repriced = ReceiptEvent::Repriced { lines };
@@ -210,6 +222,7 @@ impl OpenReceipt {
             }
             _ => (new.price, new.vat_rate, new.taxes.clone()),
         };
+
         // A sale that was rounded up has lines with negative discounts; they are returned as they were.
         let discount = off::sum(&new.off);
         let is_surcharge = discount.is_negative() && new.source != LineSource::Returned;
@@ -225,6 +238,7 @@ impl OpenReceipt {
         if let Some(goods) = new.traits.deposit_of.filter(|goods| *goods == 0 || *goods >= number) {
             return Err(SaleError::NoSuchLine(goods));
         }
+
         let amount = match new.amount {
             Some(fixed) => fixed,
             None => amount_of(price, new.quantity)?,
@@ -270,18 +284,19 @@ impl OpenReceipt {
         if line.traits.mark.is_some() || line.traits.load.is_some() {
             return Err(SaleError::OneUnit(number));
         }
-        let mut events = vec![changed(line, quantity)?];
+
+        let mut events = vec![quantity_changed(line, quantity)?];
         for deposit in self.deposits_of(number) {
-            events.push(changed(deposit, quantity)?);
+            events.push(quantity_changed(deposit, quantity)?);
         }
-        let mut after = self.total;
+        let mut total = self.total;
         for event in &events {
             if let ReceiptEvent::QuantityChanged { line, amount, .. } = event {
                 let before = &self.lines[super::index(*line)];
-                after = after - before.amount + *amount;
+                total = total - before.amount + *amount;
             }
         }
-        if after > AMOUNT_MAX {
+        if total > AMOUNT_MAX {
             return Err(SaleError::AmountTooLarge);
         }
         self.repriced(events)
@@ -293,23 +308,24 @@ impl OpenReceipt {
 
     fn decide_discount(&self, discount: &Discount) -> Result<Vec<ReceiptEvent>, SaleError> {
         self.lines_may_change()?;
-        let zero = match discount.by {
+        let is_zero = match discount.by {
             DiscountBy::Percent { hundredths } if hundredths > 10_000 => return Err(SaleError::DiscountTooLarge),
             DiscountBy::Percent { hundredths } => hundredths == 0,
             DiscountBy::Amount(amount) => !amount.is_positive(),
         };
-        if zero {
+        if is_zero {
             return Err(SaleError::AmountNotPositive);
         }
+
         let stays = |before: &&Discount| before.line.is_none() || before.line != discount.line;
         if self.discounts.iter().filter(stays).count() >= DISCOUNTS_MAX {
             return Err(SaleError::TooManyDiscounts);
         }
-        let touches = match discount.line {
+        let is_discountable = match discount.line {
             Some(number) => pricing::is_discountable(self.live_line(number)?),
             None => self.lines.iter().any(pricing::is_discountable),
         };
-        if !touches {
+        if !is_discountable {
             return Err(SaleError::NotDiscountable);
         }
         if let DiscountBy::Amount(amount) = discount.by
@@ -355,6 +371,7 @@ impl OpenReceipt {
         if voided > line.quantity {
             return Err(SaleError::VoidTooMuch { line: number, there_is: line.quantity });
         }
+
         if voided == line.quantity {
             let mut events = vec![ReceiptEvent::LineVoided { line: number }];
             events.extend(self.deposits_of(number).map(|deposit| ReceiptEvent::LineVoided { line: deposit.number }));
@@ -367,6 +384,7 @@ impl OpenReceipt {
         if line.traits.mark.is_some() || line.traits.load.is_some() {
             return Err(SaleError::OneUnit(number));
         }
+
         let quantity = line.quantity - voided;
         let mut events = vec![part_voided(line, quantity)?];
         for deposit in self.deposits_of(number).filter(|deposit| deposit.quantity > quantity) {
@@ -376,7 +394,7 @@ impl OpenReceipt {
     }
 }
 
-fn changed(line: &Line, quantity: Quantity) -> Result<ReceiptEvent, SaleError> {
+fn quantity_changed(line: &Line, quantity: Quantity) -> Result<ReceiptEvent, SaleError> {
     let amount = amount_of(line.price, quantity)?;
     Ok(ReceiptEvent::QuantityChanged { line: line.number, quantity, amount, vat: line.vat_rate.contained_in(amount) })
 }

@@ -14,8 +14,8 @@ use crate::tender::TenderKind;
 impl PendingPayment {
     /// Whether `tender` is what was requested, with the terminal's approval.
     fn answered_by(&self, tender: &Tender) -> bool {
-        let moves_on = !matches!(self.for_what, PendingPaymentKind::Reversal { .. });
-        moves_on && self.kind == tender.kind && self.amount == tender.amount && tender.proof.is_some()
+        let is_reversal = matches!(self.for_what, PendingPaymentKind::Reversal { .. });
+        !is_reversal && self.kind == tender.kind && self.amount == tender.amount && tender.proof.is_some()
     }
 
     /// Whether this is a request to pay back `amount` of this tender.
@@ -52,6 +52,7 @@ impl OpenReceipt {
         if self.tenders.len() >= TENDERS_MAX {
             return Err(SaleError::TooManyTenders);
         }
+
         let due = if kind == TenderKind::Cash { self.due_in_cash(rounding) } else { self.due() };
         if amount.is_negative() || (amount.is_zero() && !due.is_zero()) {
             return Err(SaleError::AmountNotPositive);
@@ -59,6 +60,7 @@ impl OpenReceipt {
         if amount > AMOUNT_MAX {
             return Err(SaleError::AmountTooLarge);
         }
+
         let gives_change = kind == TenderKind::Cash && self.opening.kind == ReceiptKind::Sale;
         // A customer who owes 7.50 may pay exactly 7.50 even if 7.00 would do.
         let due_max = due.max(self.due());
@@ -81,32 +83,39 @@ impl OpenReceipt {
         match &self.asked {
             None if tender.proof.is_some() => return Err(SaleError::NothingWaits),
             None => {}
-            Some(asked) if asked.answered_by(tender) => {}
+            Some(request) if request.answered_by(tender) => {}
             Some(_) => return Err(SaleError::TerminalAsked),
         }
-        let taken = tender.account.as_deref().filter(|movement| movement.kind == MovementKind::Spend);
-        match taken {
-            Some(taken) => self.check_matches_request(taken)?,
+        let spending = tender.account.as_deref().filter(|movement| movement.kind == MovementKind::Spend);
+        match spending {
+            Some(spending) => self.check_matches_request(spending)?,
             None if self.account_asked.is_some() => return Err(SaleError::AccountAsked),
             None => {}
         }
+
         let mut events = self.taxing();
         let mut after = self.clone();
-        events.iter().for_each(|event| after.apply(event));
+        for event in &events {
+            after.apply(event);
+        }
         let due = after.may_tender(tender.kind, tender.amount, rounding)?;
+
         let by = due - after.due();
         let mut tender = tender.clone();
-        let begun = events.len();
+        let applied = events.len();
         if tender.amount >= due && !by.is_zero() {
             events.push(ReceiptEvent::Rounded { by, lines: pricing::round(&after.lines, by, self.opening.price_vat) });
             if self.opening.kind == ReceiptKind::Return {
                 tender.amount = due;
             }
         }
-        events.extend(taken.map(|taken| ReceiptEvent::Claimed { claim: account::claim(taken) }));
+
+        events.extend(spending.map(|spending| ReceiptEvent::Claimed { claim: account::claim(spending) }));
         events.push(ReceiptEvent::Tendered(tender.clone()));
         if tender.amount >= due {
-            events[begun..].iter().for_each(|event| after.apply(event));
+            for event in &events[applied..] {
+                after.apply(event);
+            }
             // Can exceed this tender, if the earlier ones overpaid and one of them was paid back.
             let change = after.tendered - after.total;
             events.extend(after.paying(change));
@@ -146,10 +155,13 @@ impl OpenReceipt {
         if self.lines.len() >= LINES_MAX {
             return Err(SaleError::TooManyLines);
         }
+
         let change = change - line.amount;
         events.push(ReceiptEvent::LinesAdded { lines: vec![line] });
         let mut after = self.clone();
-        events.iter().for_each(|event| after.apply(event));
+        for event in &events {
+            after.apply(event);
+        }
         if after.total > AMOUNT_MAX {
             return Err(SaleError::AmountTooLarge);
         }
@@ -157,14 +169,14 @@ impl OpenReceipt {
         Ok(events)
     }
 
-    pub(super) fn decide_ask(&self, asked: &PendingPayment) -> Result<Vec<ReceiptEvent>, SaleError> {
-        if !asked.kind.is_electronic() {
-            return Err(SaleError::TenderNotTaken(asked.kind));
+    pub(super) fn decide_ask(&self, request: &PendingPayment) -> Result<Vec<ReceiptEvent>, SaleError> {
+        if !request.kind.is_electronic() {
+            return Err(SaleError::TenderNotTaken(request.kind));
         }
-        match &asked.for_what {
+        match &request.for_what {
             PendingPaymentKind::Payment | PendingPaymentKind::Refund { .. } => {
-                self.may_tender(asked.kind, asked.amount, None)?;
-                if asked.amount.is_zero() {
+                self.may_tender(request.kind, request.amount, None)?;
+                if request.amount.is_zero() {
                     return Err(SaleError::AmountNotPositive);
                 }
             }
@@ -173,21 +185,24 @@ impl OpenReceipt {
                 if self.state == ReceiptState::Fiscalised {
                     return Err(self.wrong_state());
                 }
-                let there_is = self.tenders.get(*tender);
-                let there_is = there_is.filter(|tender| tender.proof.is_some() && tender.kind == asked.kind);
-                let there_is = there_is.map_or(Money::ZERO, |tender| tender.amount);
-                if !asked.amount.is_positive() || asked.amount > there_is {
-                    return Err(SaleError::OverDue { due: there_is });
+                let reversible = match self.tenders.get(*tender) {
+                    Some(tender) if tender.proof.is_some() && tender.kind == request.kind => tender.amount,
+                    _ => Money::ZERO,
+                };
+                if !request.amount.is_positive() || request.amount > reversible {
+                    return Err(SaleError::OverDue { due: reversible });
                 }
             }
         }
-        Ok(vec![ReceiptEvent::TerminalAsked(asked.clone())])
+        Ok(vec![ReceiptEvent::TerminalAsked(request.clone())])
     }
 
     pub(super) fn decide_reversed(&self, proof: &PaymentProof) -> Result<Vec<ReceiptEvent>, SaleError> {
-        let asked = self.asked.as_ref().ok_or(SaleError::NothingWaits)?;
-        let PendingPaymentKind::Reversal { tender, .. } = asked.for_what else { return Err(SaleError::TerminalAsked) };
-        Ok(vec![ReceiptEvent::TenderReversed { tender, amount: asked.amount, proof: proof.clone() }])
+        let request = self.asked.as_ref().ok_or(SaleError::NothingWaits)?;
+        let PendingPaymentKind::Reversal { tender, .. } = request.for_what else {
+            return Err(SaleError::TerminalAsked);
+        };
+        Ok(vec![ReceiptEvent::TenderReversed { tender, amount: request.amount, proof: proof.clone() }])
     }
 
     /// The tender through which a line that is taken out, with its deposits, is paid back; none: in cash.
@@ -196,15 +211,15 @@ impl OpenReceipt {
             return Err(self.wrong_state());
         }
         let amount: Money = self.taken_out(line)?.iter().map(|line| line.amount).sum();
-        let gives = |tender: &Tender| tender.proof.is_some() && amount.is_positive() && tender.amount >= amount;
-        let by = self.tenders.iter().enumerate().find(|(_, tender)| gives(tender));
+        let can_refund = |tender: &Tender| tender.proof.is_some() && amount.is_positive() && tender.amount >= amount;
+        let by = self.tenders.iter().enumerate().find(|(_, tender)| can_refund(tender));
         Ok(by.map(|(index, tender)| (index, tender, amount)))
     }
 
     /// The lines that are taken out together: the line itself and its deposits. At least one other line must remain.
     fn taken_out(&self, line: u32) -> Result<Vec<&Line>, SaleError> {
-        let out: Vec<&Line> = std::iter::once(self.live_line(line)?).chain(self.deposits_of(line)).collect();
-        if out.len() == self.live_lines().count() { Err(SaleError::LastLine) } else { Ok(out) }
+        let removed: Vec<&Line> = std::iter::once(self.live_line(line)?).chain(self.deposits_of(line)).collect();
+        if removed.len() == self.live_lines().count() { Err(SaleError::LastLine) } else { Ok(removed) }
     }
 
     pub(super) fn decide_take_out(
@@ -212,26 +227,29 @@ impl OpenReceipt {
         line: u32,
         reversed: Option<&PaymentProof>,
     ) -> Result<Vec<ReceiptEvent>, SaleError> {
-        let by = self.gives_back(line)?;
-        let out = self.taken_out(line)?;
+        let refund = self.gives_back(line)?;
+        let removed = self.taken_out(line)?;
         let mut events = Vec::new();
-        let change = match (by, reversed, &self.asked) {
-            (Some((tender, _, amount)), Some(proof), Some(asked)) if asked.gives_back(tender, amount) => {
+        let change = match (refund, reversed, &self.asked) {
+            (Some((tender, _, amount)), Some(proof), Some(request)) if request.gives_back(tender, amount) => {
                 events.push(ReceiptEvent::TenderReversed { tender, amount, proof: proof.clone() });
                 self.change
             }
             (_, _, Some(_)) => return Err(SaleError::TerminalAsked),
             (_, Some(_), None) => return Err(SaleError::NothingWaits),
             (Some(_), None, None) => return Err(SaleError::PaymentNotReversed),
-            (None, None, None) => self.change + out.iter().map(|line| line.amount).sum(),
+            (None, None, None) => self.change + removed.iter().map(|line| line.amount).sum(),
         };
         if change > self.tendered_as(TenderKind::Cash) {
             return Err(SaleError::PaymentNotReversed);
         }
-        events.extend(out.iter().map(|line| ReceiptEvent::LineVoided { line: line.number }));
-        events.extend(out.iter().filter_map(|line| line.mark_released()));
+
+        events.extend(removed.iter().map(|line| ReceiptEvent::LineVoided { line: line.number }));
+        events.extend(removed.iter().filter_map(|line| line.mark_released()));
         let mut after = self.clone();
-        events.iter().for_each(|event| after.apply(event));
+        for event in &events {
+            after.apply(event);
+        }
         events.extend(after.paying(change));
         Ok(events)
     }

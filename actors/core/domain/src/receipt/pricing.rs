@@ -18,9 +18,10 @@ pub(super) fn is_discountable(line: &Line) -> bool {
 
 /// The lines whose price changes under `discounts`.
 pub(super) fn reprice(lines: &[Line], discounts: &[Discount]) -> Vec<LinePrice> {
-    let open: Vec<&Line> = lines.iter().filter(|line| is_discountable(line)).collect();
-    open.iter()
-        .zip(nets(&open, discounts.iter()))
+    let eligible: Vec<&Line> = lines.iter().filter(|line| is_discountable(line)).collect();
+    eligible
+        .iter()
+        .zip(net_amounts(&eligible, discounts.iter()))
         .filter(|(line, net)| line.amount != *net)
         .map(|(line, net)| priced(line, line.amount + line.discount - net, net))
         .collect()
@@ -28,20 +29,21 @@ pub(super) fn reprice(lines: &[Line], discounts: &[Discount]) -> Vec<LinePrice> 
 
 /// What the other discounts leave of a line: a new discount of this line applies to that.
 pub(super) fn left_of(number: u32, lines: &[Line], discounts: &[Discount]) -> Money {
-    let open: Vec<&Line> = lines.iter().filter(|line| is_discountable(line)).collect();
+    let eligible: Vec<&Line> = lines.iter().filter(|line| is_discountable(line)).collect();
     let others = discounts.iter().filter(|discount| discount.line != Some(number));
-    let left = open.iter().zip(nets(&open, others)).find(|(line, _)| line.number == number);
+    let left = eligible.iter().zip(net_amounts(&eligible, others)).find(|(line, _)| line.number == number);
     left.map_or(Money::ZERO, |(_, net)| net)
 }
 
-/// What each of `open` costs after `discounts`, one after another.
-fn nets<'a>(open: &[&Line], discounts: impl Iterator<Item = &'a Discount>) -> Vec<Money> {
-    let mut net: Vec<Money> = open.iter().map(|line| line.after_promotions()).collect();
+/// The cost of each line after `discounts`, one after another.
+fn net_amounts<'a>(eligible: &[&Line], discounts: impl Iterator<Item = &'a Discount>) -> Vec<Money> {
+    let mut net: Vec<Money> = eligible.iter().map(|line| line.after_promotions()).collect();
     for discount in discounts {
-        let touched: Vec<usize> =
-            (0..open.len()).filter(|&index| discount.line.is_none_or(|line| line == open[index].number)).collect();
+        let touched: Vec<usize> = (0..eligible.len())
+            .filter(|&index| discount.line.is_none_or(|line| line == eligible[index].number))
+            .collect();
         let weights: Vec<Money> = touched.iter().map(|&index| net[index]).collect();
-        let off = taken(discount.by, weights.iter().copied().sum());
+        let off = discount_amount(discount.by, weights.iter().copied().sum());
         for (&index, part) in touched.iter().zip(allocation::spread(off, &weights)) {
             net[index] -= part;
         }
@@ -49,9 +51,9 @@ fn nets<'a>(open: &[&Line], discounts: impl Iterator<Item = &'a Discount>) -> Ve
     net
 }
 
-/// What `by` takes off `sum`: never more than `sum`. What a percentage leaves is rounded, so that 2.30 less 5 % is
+/// A discount takes off `sum` at most. The remainder after a percentage is rounded, so that 2.30 less 5 % is
 /// 2.19, as it is for everyone who multiplies by 0.95.
-fn taken(by: DiscountBy, sum: Money) -> Money {
+fn discount_amount(by: DiscountBy, sum: Money) -> Money {
     let off = match by {
         DiscountBy::Amount(amount) => amount,
         DiscountBy::Percent { hundredths } => {
@@ -78,16 +80,17 @@ pub fn hundredths_of(by: DiscountBy, sum: Money) -> u32 {
 /// Spread a rounding difference over the lines: `by` is negative if it favours the customer. Tax that was added
 /// stays as it is, because it is owed on the price and not on the coins.
 pub(super) fn round(lines: &[Line], by: Money, prices: PriceVat) -> Vec<LinePrice> {
-    let mut open: Vec<&Line> =
+    let mut eligible: Vec<&Line> =
         lines.iter().filter(|line| !line.voided && line.source != LineSource::Returned).collect();
     // A gift card keeps its face value if the goods can bear the difference.
-    let goods: Money = open.iter().filter(|line| line.traits.load.is_none()).map(|line| line.amount).sum();
+    let goods: Money = eligible.iter().filter(|line| line.traits.load.is_none()).map(|line| line.amount).sum();
     if goods.is_positive() && goods >= -by {
-        open.retain(|line| line.traits.load.is_none());
+        eligible.retain(|line| line.traits.load.is_none());
     }
-    let weights: Vec<Money> = open.iter().map(|line| line.amount).collect();
+    let weights: Vec<Money> = eligible.iter().map(|line| line.amount).collect();
     let parts = allocation::spread(by, &weights);
-    open.iter()
+    eligible
+        .iter()
         .zip(parts)
         .filter(|(_, part)| !part.is_zero())
         .map(|(line, part)| {

@@ -49,7 +49,7 @@ impl OpenReceipt {
         &self.promoted.codes
     }
 
-    /// As it was when the last payment began.
+    /// The summary as it was when the last payment began.
     pub fn report(&self) -> Option<&PromotionSummary> {
         self.promoted.report.as_deref()
     }
@@ -83,12 +83,16 @@ impl OpenReceipt {
 
     pub(super) fn decide_code(&self, code: &str) -> Result<Vec<ReceiptEvent>, SaleError> {
         self.lines_may_change()?;
-        match &self.promoted.codes {
-            _ if self.opening.kind == ReceiptKind::Return => Err(SaleError::NotOfAReturn),
-            codes if codes.iter().any(|known| known == code) => Err(SaleError::CouponTwice),
-            codes if codes.len() >= CODES_MAX => Err(SaleError::TooManyDiscounts),
-            _ => Ok(vec![ReceiptEvent::CodeShown { code: code.to_owned() }]),
+        if self.opening.kind == ReceiptKind::Return {
+            return Err(SaleError::NotOfAReturn);
         }
+        if self.codes().iter().any(|known| known == code) {
+            return Err(SaleError::CouponTwice);
+        }
+        if self.codes().len() >= CODES_MAX {
+            return Err(SaleError::TooManyDiscounts);
+        }
+        Ok(vec![ReceiptEvent::CodeShown { code: code.to_owned() }])
     }
 
     /// `shares` are all that come off, sorted by line. There are no events if they are on the lines already.
@@ -96,14 +100,18 @@ impl OpenReceipt {
         self.lines_may_change()?;
         let mut lines = Vec::new();
         for line in self.lines.iter().filter(|line| pricing::is_discountable(line)) {
-            let own = shares[shares.partition_point(|share| share.line < line.number)..].iter();
-            let own = own.take_while(|share| share.line == line.number);
-            let off: Vec<Deduction> =
-                own.map(|share| Deduction { by: OffBy::Promotion(share.promotion), amount: share.amount }).collect();
+            let first = shares.partition_point(|share| share.line < line.number);
+            let off: Vec<Deduction> = shares[first..]
+                .iter()
+                .take_while(|share| share.line == line.number)
+                .map(|share| Deduction { by: OffBy::Promotion(share.promotion), amount: share.amount })
+                .collect();
             if off::sum(&off) > line.amount + line.discount || off.iter().any(|off| !off.amount.is_positive()) {
                 return Err(SaleError::DiscountTooLarge);
             }
-            lines.extend((!line.promotions().eq(&off)).then_some(PromotedLine { line: line.number, off }));
+            if !line.promotions().eq(&off) {
+                lines.push(PromotedLine { line: line.number, off });
+            }
         }
         if lines.is_empty() { Ok(Vec::new()) } else { self.repriced(vec![ReceiptEvent::Promoted { lines }]) }
     }

@@ -109,8 +109,11 @@ impl OpenReceipt {
         ) {
             return summary(self);
         }
+
         let mut settled = self.clone();
-        self.taxing().iter().for_each(|event| settled.apply(event));
+        for event in &self.taxing() {
+            settled.apply(event);
+        }
         let lines: Vec<_> = settled.contained_charges().iter().map(|charge| (charge.paid(), charge.total())).collect();
         for (taxes, vat) in lines {
             let line = settled.line_mut(taxes.line);
@@ -156,6 +159,7 @@ impl OpenReceipt {
         if charges.is_empty() {
             return Vec::new();
         }
+
         let is_exempt = self.exemption.is_some();
         let priced = charges.iter().map(|charge| LinePrice {
             line: charge.line.number,
@@ -167,7 +171,7 @@ impl OpenReceipt {
             true => charge.exempted(self.opening.price_vat),
             false => charge.paid(),
         });
-        std::iter::once(ReceiptEvent::Taxed { lines: priced.collect() }).chain(settling(settled)).collect()
+        std::iter::once(ReceiptEvent::Taxed { lines: priced.collect() }).chain(settled_event(settled)).collect()
     }
 
     /// The events that make the receipt paid, and the tax that its prices contain final.
@@ -176,11 +180,13 @@ impl OpenReceipt {
         let is_grouped = self.opening.vat_rounding != VatRounding::Line && !charges.is_empty();
         let vats = is_grouped.then(|| {
             let mut vats: Vec<Money> = self.lines.iter().map(|line| line.vat).collect();
-            charges.iter().for_each(|charge| vats[super::index(charge.line.number)] = charge.total());
+            for charge in &charges {
+                vats[super::index(charge.line.number)] = charge.total();
+            }
             vats
         });
         let several = charges.iter().filter(|charge| charge.amounts.len() > 1).map(LineTaxes::paid);
-        settling(several).into_iter().chain([ReceiptEvent::Paid { change, vats }]).collect()
+        settled_event(several).into_iter().chain([ReceiptEvent::Paid { change, vats }]).collect()
     }
 
     pub(super) fn settle_taxes(&mut self, lines: &[SettledTaxes]) {
@@ -235,17 +241,18 @@ impl OpenReceipt {
 }
 
 fn round_each_tax(charges: &mut [LineTaxes<'_>], prices: PriceVat) {
-    let mut places: BTreeMap<(&str, VatRate), Vec<TaxPosition>> = BTreeMap::new();
+    let mut positions: BTreeMap<(&str, VatRate), Vec<TaxPosition>> = BTreeMap::new();
     for (charge, line) in charges.iter().map(|charge| charge.line).enumerate() {
         for (tax, key) in line.rates().enumerate() {
-            places.entry(key).or_default().push(TaxPosition { charge, tax });
+            positions.entry(key).or_default().push(TaxPosition { charge, tax });
         }
     }
-    for ((_, rate), places) in places {
-        let lines: Vec<&Line> = places.iter().map(|place| charges[place.charge].line).collect();
+
+    for ((_, rate), positions) in positions {
+        let lines: Vec<&Line> = positions.iter().map(|position| charges[position.charge].line).collect();
         let shares = allocation::spread(rounded_once(&lines, rate, prices), &net_weights(&lines, prices));
-        for (place, share) in places.iter().zip(shares) {
-            charges[place.charge].amounts[place.tax] = share;
+        for (position, share) in positions.iter().zip(shares) {
+            charges[position.charge].amounts[position.tax] = share;
         }
     }
 }
@@ -255,6 +262,7 @@ fn round_combined(charges: &mut [LineTaxes<'_>], prices: PriceVat) {
     for (index, line) in charges.iter().map(|charge| charge.line).enumerate() {
         alike.entry(line.rates().collect()).or_default().push(index);
     }
+
     for (taxes, indexes) in alike {
         let lines: Vec<&Line> = indexes.iter().map(|index| charges[*index].line).collect();
         let rates = || taxes.iter().map(|(_, rate)| *rate);
@@ -295,7 +303,7 @@ fn net_weights(lines: &[&Line], prices: PriceVat) -> Vec<Money> {
 }
 
 /// Lines with one unnamed rate need no event, so the journals of shops without named taxes have none.
-fn settling(lines: impl Iterator<Item = SettledTaxes>) -> Option<ReceiptEvent> {
+fn settled_event(lines: impl Iterator<Item = SettledTaxes>) -> Option<ReceiptEvent> {
     let lines: Vec<SettledTaxes> = lines.filter(|line| !line.taxes.is_empty()).collect();
     (!lines.is_empty()).then_some(ReceiptEvent::TaxesSettled { lines })
 }

@@ -4,13 +4,18 @@ use super::*;
 use crate::promotion::coupon;
 use crate::promotion::goods::is_same;
 
-/// The till has checked its digits.
-pub(super) fn coupon(given: &[String]) -> Option<Predicate> {
-    let is_own = |case: &LineContext<'_>, code: &str| coupon::promotion_of(code) == Some(case.promotion.id);
-    test(move |case| case.basket.occasion.codes.iter().any(|code| is_own(case, code))).filter(|_| given.is_empty())
+/// A coupon of this promotion was entered. The till has checked its digits.
+pub(super) fn coupon(arguments: &[String]) -> Option<Predicate> {
+    let is_own = |context: &LineContext<'_>, code: &str| coupon::promotion_of(code) == Some(context.promotion.id);
+    if !arguments.is_empty() {
+        return None;
+    }
+    predicate(move |context| context.basket.occasion.codes.iter().any(|code| is_own(context, code)))
 }
 
-pub(super) fn code(given: &[String]) -> Option<Predicate> {
-    let codes: Vec<String> = all(given)?;
-    test(move |case| case.basket.occasion.codes.iter().any(|shown| codes.iter().any(|code| is_same(code, shown))))
+pub(super) fn code(arguments: &[String]) -> Option<Predicate> {
+    let codes: Vec<String> = parse_list(arguments)?;
+    predicate(move |context| {
+        context.basket.occasion.codes.iter().any(|entered| codes.iter().any(|code| is_same(code, entered)))
+    })
 }

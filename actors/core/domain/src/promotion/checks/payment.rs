@@ -4,15 +4,15 @@ use super::*;
 use crate::money::Money;
 use crate::tender::TenderKind;
 
-pub(super) fn tender(given: &[String]) -> Option<Predicate> {
+pub(super) fn tender(arguments: &[String]) -> Option<Predicate> {
     let pays = |kind: &&TenderKind| !matches!(kind, TenderKind::Points | TenderKind::Exchange);
     let named = |name: &String| TenderKind::ALL.iter().filter(pays).find(|kind| kind.name().eq_ignore_ascii_case(name));
-    let kinds: Vec<&TenderKind> = all::<String>(given)?.iter().map(named).collect::<Option<_>>()?;
-    test(move |case| case.basket.occasion.tender.is_some_and(|tender| kinds.contains(&&tender)))
+    let kinds: Vec<&TenderKind> = parse_list::<String>(arguments)?.iter().map(named).collect::<Option<_>>()?;
+    predicate(move |context| context.basket.occasion.tender.is_some_and(|tender| kinds.contains(&&tender)))
 }
 
-/// At least this many are spent.
-pub(super) fn points(given: &[String]) -> Option<Predicate> {
-    let least = one::<Money>(given).filter(|least| least.is_positive())?;
-    test(move |case| case.basket.occasion.points >= least)
+/// At least this many points are spent.
+pub(super) fn points(arguments: &[String]) -> Option<Predicate> {
+    let least = parse_one::<Money>(arguments).filter(|least| least.is_positive())?;
+    predicate(move |context| context.basket.occasion.points >= least)
 }

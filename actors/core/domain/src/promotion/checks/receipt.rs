@@ -6,49 +6,49 @@ use super::*;
 use crate::money::Money;
 use crate::quantity::Quantity;
 
-pub(super) fn sum(given: &[String]) -> Option<Predicate> {
-    let least: Money = one(given)?;
-    test(move |case| case.basket.sum() >= least)
+pub(super) fn sum(arguments: &[String]) -> Option<Predicate> {
+    let least: Money = parse_one(arguments)?;
+    predicate(move |context| context.basket.sum() >= least)
 }
 
-fn goods<'a>(case: &LineContext<'a>) -> impl Iterator<Item = &'a BasketLine> {
-    let goods = &case.promotion.goods;
-    case.basket.articles.iter().filter(|article| goods.has(article))
+fn goods<'a>(context: &LineContext<'a>) -> impl Iterator<Item = &'a BasketLine> {
+    let goods = &context.promotion.goods;
+    context.basket.articles.iter().filter(|article| goods.has(article))
 }
 
-pub(super) fn goods_sum(given: &[String]) -> Option<Predicate> {
-    let least: Money = one(given)?;
-    test(move |case| goods(case).map(|article| article.regular).sum::<Money>() >= least)
+pub(super) fn goods_sum(arguments: &[String]) -> Option<Predicate> {
+    let least: Money = parse_one(arguments)?;
+    predicate(move |context| goods(context).map(|article| article.regular).sum::<Money>() >= least)
 }
 
-pub(super) fn goods_quantity(given: &[String]) -> Option<Predicate> {
-    let least: Quantity = one(given)?;
-    test(move |case| goods(case).map(|article| article.quantity).sum::<Quantity>() >= least)
+pub(super) fn goods_quantity(arguments: &[String]) -> Option<Predicate> {
+    let least: Quantity = parse_one(arguments)?;
+    predicate(move |context| goods(context).map(|article| article.quantity).sum::<Quantity>() >= least)
 }
 
-/// Any of these items or groups.
-pub(super) fn with(given: &[String]) -> Option<Predicate> {
-    let names: Vec<String> = all(given)?;
-    test(move |case| {
-        case.basket.articles.iter().any(|line| names.iter().any(|name| line.code.0 == *name || line.is_in(name)))
+/// The receipt has any of these items or groups.
+pub(super) fn with(arguments: &[String]) -> Option<Predicate> {
+    let names: Vec<String> = parse_list(arguments)?;
+    predicate(move |context| {
+        context.basket.articles.iter().any(|line| names.iter().any(|name| line.code.0 == *name || line.is_in(name)))
     })
 }
 
 /// Every n-th receipt of a till.
-pub(super) fn every(given: &[String]) -> Option<Predicate> {
-    let every: NonZeroU64 = one(given)?;
-    test(move |case| case.basket.occasion.sequence % every == 0)
+pub(super) fn every(arguments: &[String]) -> Option<Predicate> {
+    let every: NonZeroU64 = parse_one(arguments)?;
+    predicate(move |context| context.basket.occasion.sequence % every == 0)
 }
 
-pub(super) fn till(given: &[String]) -> Option<Predicate> {
-    let tills: Vec<u32> = all(given)?;
-    test(move |case| tills.contains(&case.basket.occasion.till))
+pub(super) fn till(arguments: &[String]) -> Option<Predicate> {
+    let tills: Vec<u32> = parse_list(arguments)?;
+    predicate(move |context| tills.contains(&context.basket.occasion.till))
 }
 
-/// From 1, without voided lines.
-pub(super) fn position(given: &[String]) -> Option<Predicate> {
-    let positions: Vec<usize> = all(given)?;
-    test(move |case| {
-        positions.contains(&case.basket.articles.iter().filter(|line| line.line <= case.article.line).count())
+/// Positions count from 1, without voided lines.
+pub(super) fn position(arguments: &[String]) -> Option<Predicate> {
+    let positions: Vec<usize> = parse_list(arguments)?;
+    predicate(move |context| {
+        positions.contains(&context.basket.articles.iter().filter(|line| line.line <= context.article.line).count())
     })
 }

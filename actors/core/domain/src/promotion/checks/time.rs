@@ -5,18 +5,21 @@ use chrono::{Datelike, NaiveDate, Weekday};
 use super::*;
 use crate::hours::Hours;
 
-pub(super) fn hours(given: &[String]) -> Option<Predicate> {
-    let all: Vec<Hours> = all(given)?;
-    test(move |case| all.iter().any(|hours| hours.contain(case.at.time())))
+pub(super) fn hours(arguments: &[String]) -> Option<Predicate> {
+    let periods: Vec<Hours> = parse_list(arguments)?;
+    predicate(move |context| periods.iter().any(|hours| hours.contain(context.at.time())))
 }
 
-pub(super) fn weekdays(given: &[String]) -> Option<Predicate> {
-    let days: Vec<Weekday> = all(given)?;
-    test(move |case| days.contains(&case.at.weekday()))
+pub(super) fn weekdays(arguments: &[String]) -> Option<Predicate> {
+    let days: Vec<Weekday> = parse_list(arguments)?;
+    predicate(move |context| days.contains(&context.at.weekday()))
 }
 
-/// The first day and the last.
-pub(super) fn dates(given: &[String]) -> Option<Predicate> {
-    let [first, last]: [NaiveDate; 2] = all(given)?.try_into().ok().filter(|[first, last]: &[_; 2]| first <= last)?;
-    test(move |case| (first..=last).contains(&case.at.date()))
+/// The arguments are the first day and the last.
+pub(super) fn dates(arguments: &[String]) -> Option<Predicate> {
+    let [first, last]: [NaiveDate; 2] = parse_list(arguments)?.try_into().ok()?;
+    if first > last {
+        return None;
+    }
+    predicate(move |context| (first..=last).contains(&context.at.date()))
 }

@@ -12,7 +12,7 @@ pub struct Gift {
     /// Pieces of the promotion's goods for each gift. With zero, only its condition and its limit count.
     count: u32,
     gift: PromotionGoods,
-    /// Off the gift; without it the gift is free.
+    /// This comes off the gift; without it the gift is free.
     #[serde(default)]
     percent: Option<Percent>,
 }

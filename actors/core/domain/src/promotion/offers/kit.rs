@@ -7,7 +7,7 @@ use crate::promotion::deal::DealSet;
 #[serde(deny_unknown_fields)]
 pub struct Kit {
     parts: Vec<KitPart>,
-    /// Of the kit as a whole.
+    /// The reduction applies to the kit as a whole.
     by: PriceReduction,
 }
 

@@ -7,7 +7,7 @@ use crate::promotion::deal::DealSet;
 #[serde(deny_unknown_fields)]
 pub struct Mix {
     count: u32,
-    /// Of the set as a whole.
+    /// The reduction applies to the set as a whole.
     by: PriceReduction,
 }
 

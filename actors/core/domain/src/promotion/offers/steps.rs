@@ -19,8 +19,8 @@ impl OfferKind for Steps {
         self.0.iter().try_for_each(|step| step.by.check())
     }
 
-    fn deal<'a>(&'a self, scene: &BasketView<'a, '_>) -> Result<Deal<'a>, PromotionVerdict> {
-        let quantity = scene.lines.iter().map(|line| line.quantity).sum();
+    fn deal<'a>(&'a self, basket: &BasketView<'a, '_>) -> Result<Deal<'a>, PromotionVerdict> {
+        let quantity = basket.lines.iter().map(|line| line.quantity).sum();
         let step = self.0.iter().rfind(|step| step.from <= quantity);
         let too_few =
             || PromotionVerdict::Unmet { check: "goods_quantity".to_owned(), given: self.0[0].from.to_string() };

@@ -25,18 +25,22 @@ impl OfferKind for Threshold {
         check_steps(self.0.iter().map(|level| level.from))?;
         for level in &self.0 {
             require!(level.percent.is_some() || level.amount.is_some(), "steps", "bad-no-reduction");
-            level.percent.map_or(Ok(()), |percent| percent.check("percent"))?;
-            level.amount.map_or(Ok(()), |amount| check_positive("amount", amount))?;
+            if let Some(percent) = level.percent {
+                percent.check("percent")?;
+            }
+            if let Some(amount) = level.amount {
+                check_positive("amount", amount)?;
+            }
         }
         Ok(())
     }
 
-    fn deal<'a>(&'a self, scene: &BasketView<'a, '_>) -> Result<Deal<'a>, PromotionVerdict> {
+    fn deal<'a>(&'a self, basket: &BasketView<'a, '_>) -> Result<Deal<'a>, PromotionVerdict> {
         // "10 % off from 2,000 except tobacco": tobacco counts, unless a condition says otherwise.
         let sum =
-            if scene.goods.is_everything() { scene.sum } else { scene.lines.iter().map(|line| line.regular).sum() };
+            if basket.goods.is_everything() { basket.sum } else { basket.lines.iter().map(|line| line.regular).sum() };
         let level = self.0.iter().rfind(|level| level.from <= sum).ok_or_else(|| {
-            let check = if scene.goods.is_everything() { "sum" } else { "goods_sum" }.to_owned();
+            let check = if basket.goods.is_everything() { "sum" } else { "goods_sum" }.to_owned();
             PromotionVerdict::Unmet { check, given: self.0[0].from.to_string() }
         })?;
         Ok(Deal::Together(level.percent.unwrap_or(Percent::ALL), level.amount.unwrap_or(AMOUNT_MAX)))

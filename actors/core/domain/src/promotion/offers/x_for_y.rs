@@ -10,7 +10,7 @@ use crate::promotion::deal::{DealSet, SetPart};
 pub struct XForY {
     count: u32,
     paid: u32,
-    /// Off the others; without it they are free.
+    /// This comes off the others; without it they are free.
     #[serde(default)]
     percent: Option<Percent>,
 }

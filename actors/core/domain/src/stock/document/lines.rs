@@ -16,9 +16,9 @@ impl<'de> Visitor<'de> for LinesVisitor {
         formatter.write_str("a sequence")
     }
 
-    fn visit_seq<A: SeqAccess<'de>>(self, mut given: A) -> Result<Vec<DocumentLine>, A::Error> {
+    fn visit_seq<A: SeqAccess<'de>>(self, mut sequence: A) -> Result<Vec<DocumentLine>, A::Error> {
         let mut lines = Vec::new();
-        while let Some(line) = given.next_element()? {
+        while let Some(line) = sequence.next_element()? {
             if lines.len() == GROWING_LINES_MAX {
                 lines.reserve_exact(LINES_MAX);
             }
