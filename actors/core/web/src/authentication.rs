@@ -139,7 +139,7 @@ impl ApiToken {
 
 #[derive(Clone)]
 pub struct Authenticator {
-    people: Arc<dyn UserStore>,
+    users: Arc<dyn UserStore>,
     tokens: Arc<[ApiToken]>,
     cookie: &'static str,
     https: bool,
@@ -149,9 +149,9 @@ pub struct Authenticator {
 impl Authenticator {
     /// `cookie` differs by kind of node, so that two nodes on one host keep separate sessions. With `https`
     /// the browser sends it over TLS only.
-    pub fn new(people: impl UserStore, tokens: Vec<ApiToken>, cookie: &'static str, https: bool) -> Authenticator {
+    pub fn new(users: impl UserStore, tokens: Vec<ApiToken>, cookie: &'static str, https: bool) -> Authenticator {
         Authenticator {
-            people: Arc::new(people),
+            users: Arc::new(users),
             tokens: tokens.into(),
             cookie,
             https,
@@ -166,26 +166,28 @@ impl Authenticator {
     }
 
     async fn identify(&self, attempt: &Arc<SignInAttempt>, password: &str, code: &str) -> Result<User, HttpError> {
-        let namesakes = self.people.find(&attempt.name).await.map_err(HttpError::internal)?;
+        let namesakes = self.users.find(&attempt.name).await.map_err(HttpError::internal)?;
         let turn = HashingTurn::wait().await?;
         self.guesses.begin(attempt)?;
-        let given = password.to_owned();
+
+        let typed = password.to_owned();
         let guesses = self.guesses.clone();
         let counted = attempt.clone();
         // A right password is forgiven within the turn, before the next attempt is counted.
-        let check = move || with_password(namesakes, &given).inspect(|_| guesses.password_was_right(&counted));
-        let Some(person) = turn.run(check).await? else {
+        let check = move || find_by_password(namesakes, &typed).inspect(|_| guesses.password_was_right(&counted));
+        let Some(user) = turn.run(check).await? else {
             tracing::warn!(name = %attempt.name, from = %attempt.address, "wrong name or password");
             return Err(HttpError::wrong_password());
         };
+
         if !code.is_empty() {
             self.guesses.begin_code(attempt)?;
         }
-        if !self.people.passes_second_factor(&person.name, code).await.map_err(HttpError::internal)? {
+        if !self.users.passes_second_factor(&user.name, code).await.map_err(HttpError::internal)? {
             tracing::warn!(name = %attempt.name, from = %attempt.address, "wrong code of a second factor");
             return Err(HttpError::wrong_code());
         }
-        Ok(person)
+        Ok(user)
     }
 
     /// The cookie of a new session, if name, password and the code of a second factor are right.
@@ -196,16 +198,17 @@ impl Authenticator {
     ) -> Result<Cookie<'static>, HttpError> {
         let name = name.trim().chars().take(NAME_CHARS_MAX).collect();
         let attempt = Arc::new(SignInAttempt { name, address: crate::client::address(request) });
-        let person = self.identify(&attempt, password, code).await.inspect_err(|refusal| {
+        let user = self.identify(&attempt, password, code).await.inspect_err(|refusal| {
             if refusal.status().is_client_error() {
                 self.guesses.failed(&attempt);
             }
         })?;
         self.guesses.succeeded(&attempt);
+
         let token = random_token();
         let now_ms = Clock::system().now_ms();
         let lasts_ms = i64::try_from(SESSION_LIFETIME.as_millis()).unwrap_or(0);
-        let opened = self.people.open_session(hash_of(&token), person.name.clone(), now_ms, now_ms + lasts_ms);
+        let opened = self.users.open_session(hash_of(&token), user.name.clone(), now_ms, now_ms + lasts_ms);
         opened.await.map_err(HttpError::internal)?;
         tracing::info!(name = %attempt.name, from = %attempt.address, "signed in");
         Ok(self.session_cookie(request, token))
@@ -214,7 +217,7 @@ impl Authenticator {
     /// End the session of this request. Returns a cookie that clears the old one.
     pub async fn sign_out(&self, request: &HttpRequest) -> Result<Cookie<'static>, HttpError> {
         if let Some(token) = request.cookie(self.cookie) {
-            self.people.end_session(hash_of(token.value())).await.map_err(HttpError::internal)?;
+            self.users.end_session(hash_of(token.value())).await.map_err(HttpError::internal)?;
         }
         let mut cookie = self.session_cookie(request, String::new());
         cookie.set_max_age(actix_web::cookie::time::Duration::ZERO);
@@ -234,12 +237,13 @@ impl Authenticator {
             let hash = hash_of(token);
             return match self.tokens.iter().find(|known| known.hash == hash) {
                 Some(known) => Ok(Some(Principal::new(known.name.clone(), known.role, known.stores.clone()))),
-                None => self.people.of_token(hash, Clock::system().now_ms()).await.map_err(HttpError::internal),
+                None => self.users.of_token(hash, Clock::system().now_ms()).await.map_err(HttpError::internal),
             };
         }
+
         let Some(token) = request.cookie(self.cookie) else { return Ok(None) };
         let now_ms = Clock::system().now_ms();
-        let principal = self.people.of_session(hash_of(token.value()), now_ms).await.map_err(HttpError::internal)?;
+        let principal = self.users.of_session(hash_of(token.value()), now_ms).await.map_err(HttpError::internal)?;
         Ok(principal.map(|principal| Principal { language: Language::of(request), ..principal }))
     }
 
@@ -249,12 +253,12 @@ impl Authenticator {
 }
 
 /// It takes as long for a name that nobody has as for a wrong password.
-fn with_password(mut namesakes: Vec<User>, given: &str) -> Option<User> {
-    namesakes.retain(|person| person.enabled);
+fn find_by_password(mut namesakes: Vec<User>, typed: &str) -> Option<User> {
+    namesakes.retain(|user| user.enabled);
     if namesakes.is_empty() {
-        password::is_right(given, None);
+        password::is_right(typed, None);
     }
-    namesakes.into_iter().find(|person| password::is_right(given, Some(&person.password_hash)))
+    namesakes.into_iter().find(|user| password::is_right(typed, Some(&user.password_hash)))
 }
 
 pub(crate) fn bearer(request: &HttpRequest) -> Option<&str> {

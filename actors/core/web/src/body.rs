@@ -106,16 +106,18 @@ pub async fn read(
     if let Some(buffered) = BufferedBody::take(request) {
         return Ok(if matches!(format, BodyFormat::Form) { buffered.form } else { buffered.bytes });
     }
+
     let packing = Compression::of(request);
-    let read =
-        read_chunks(request, &mut payload, bytes_max, if packing.is_some() { BodyFormat::File } else { format }).await;
-    if read.is_err() {
+    let wire_format = if packing.is_some() { BodyFormat::File } else { format };
+    let received = read_chunks(request, &mut payload, bytes_max, wire_format).await;
+    if received.is_err() {
         // Most clients send everything before they look for an answer, and would see only a closed connection.
         let discard = async { while let Some(Ok(_)) = payload.next().await {} };
         tokio::time::timeout(DISCARD_TIMEOUT, discard).await.ok();
     }
-    let Some(packing) = packing else { return read };
-    let body = packing.unpack(&read?, bytes_max)?;
+
+    let Some(packing) = packing else { return received };
+    let body = packing.unpack(&received?, bytes_max)?;
     ValueCounter::new(format).count(&body)?;
     Ok(body)
 }

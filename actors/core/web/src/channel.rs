@@ -82,6 +82,7 @@ pub(crate) async fn apply_rules(
         let answer = send_to_tls(request.request());
         return Ok(request.into_response(answer));
     }
+
     if channel == ConnectionSecurity::Tls {
         // Handlers learn the scheme from `connection_info`, which knows only one for a port unless it is told this way.
         request.headers_mut().insert(HeaderName::from_static("x-forwarded-proto"), HeaderValue::from_static("https"));
@@ -92,6 +93,7 @@ pub(crate) async fn apply_rules(
         ConnectionSecurity::Plain => rules.https,
         ConnectionSecurity::PlainToTlsPort => false,
     };
+
     let mut answer = next.call(request).await?.map_into_boxed_body();
     if pins_tls {
         answer.headers_mut().insert(header::STRICT_TRANSPORT_SECURITY, HeaderValue::from_static(HSTS));

@@ -62,27 +62,30 @@ pub fn vertical_bars(
 ) -> Option<String> {
     let skipped = labels.len().saturating_sub(BARS_MAX);
     let amounts = amounts.get(skipped..).filter(|amounts| !amounts.is_empty())?;
+
     let width = i64::from(width);
     let height = i64::from(height);
     let scale = Axis::of(amounts);
     let left = scale.label_width(l10n) + 2 * EDGE;
     let plot_width = width - left - EDGE;
     let plot_height = height - LINE_HEIGHT - 2 * EDGE;
-    let above_ground = |amount| EDGE + plot_height - scale.place(amount, plot_height);
+    let y_of = |amount| EDGE + plot_height - scale.position(amount, plot_height);
+
     let mut chart = Chart { width, height, lines: vec![], bars: vec![], labels: vec![] };
     for mark in scale.marks() {
-        let y = above_ground(mark);
+        let y = y_of(mark);
         chart.lines.push(GridLine { from: (left, y), to: (width - EDGE, y) });
         chart.labels.push(AxisLabel { x: left - EDGE, y: y + 5, anchor: "end", text: mark_text(l10n, mark) });
     }
-    let slots = length(amounts.len().max(BARS_MIN));
+
+    let slots = to_i64(amounts.len().max(BARS_MIN));
     let step = (labels.len() - skipped).div_ceil(LABELS_MAX).max(1);
     for (index, (amount, text)) in amounts.iter().zip(labels.into_iter().skip(skipped)).enumerate() {
-        let slot = |place: i64| left + plot_width * place / slots;
-        let from = slot(length(index));
-        let to = slot(length(index) + 1);
-        let zero = above_ground(0);
-        let end = above_ground(amount.minor());
+        let slot = |position: i64| left + plot_width * position / slots;
+        let from = slot(to_i64(index));
+        let to = slot(to_i64(index) + 1);
+        let zero = y_of(0);
+        let end = y_of(amount.minor());
         let gap = (to - from) / 6;
         chart.bars.push(Bar {
             x: from + gap,
@@ -94,7 +97,7 @@ pub fn vertical_bars(
             chart.labels.push(AxisLabel { x: (from + to) / 2, y: height - EDGE, anchor: "middle", text });
         }
     }
-    drawn(&chart)
+    render_svg(&chart)
 }
 
 /// Horizontal bars for a ranking, with the first at the top.
@@ -105,21 +108,23 @@ pub fn horizontal_bars(l10n: &Localizer, labels: Vec<String>, amounts: &[Money],
     let width = i64::from(width);
     let scale = Axis::of(amounts);
     let longest = labels.iter().map(|label| label.chars().count()).max().unwrap_or_default();
-    let left = (length(longest) * LETTER_WIDTH).min(width / 3) + 2 * EDGE;
+    let left = (to_i64(longest) * LETTER_WIDTH).min(width / 3) + 2 * EDGE;
     // Half of the last tick's label overhangs the plot.
     let plot_width = width - left - scale.label_width(l10n) / 2 - EDGE;
-    let rows_height = ROW_HEIGHT * length(amounts.len());
+    let rows_height = ROW_HEIGHT * to_i64(amounts.len());
     let height = rows_height + LINE_HEIGHT + EDGE;
+
     let mut chart = Chart { width, height, lines: vec![], bars: vec![], labels: vec![] };
     for mark in scale.marks() {
-        let x = left + scale.place(mark, plot_width);
+        let x = left + scale.position(mark, plot_width);
         chart.lines.push(GridLine { from: (x, 0), to: (x, rows_height) });
         chart.labels.push(AxisLabel { x, y: height - EDGE, anchor: "middle", text: mark_text(l10n, mark) });
     }
+
     for (index, (amount, text)) in amounts.iter().zip(labels).enumerate() {
-        let top = ROW_HEIGHT * length(index);
-        let zero = scale.place(0, plot_width);
-        let end = scale.place(amount.minor(), plot_width);
+        let top = ROW_HEIGHT * to_i64(index);
+        let zero = scale.position(0, plot_width);
+        let end = scale.position(amount.minor(), plot_width);
         chart.bars.push(Bar {
             x: left + zero.min(end),
             y: top + EDGE / 2,
@@ -128,7 +133,7 @@ pub fn horizontal_bars(l10n: &Localizer, labels: Vec<String>, amounts: &[Money],
         });
         chart.labels.push(AxisLabel { x: left - EDGE, y: top + ROW_HEIGHT * 2 / 3, anchor: "end", text });
     }
-    drawn(&chart)
+    render_svg(&chart)
 }
 
 /// Ticks at round amounts, from the lowest bar or zero to the highest; in minor units.
@@ -140,7 +145,7 @@ struct Axis {
 
 impl Axis {
     fn of(amounts: &[Money]) -> Axis {
-        let all = || amounts.iter().map(|amount| shown(amount.minor()));
+        let all = || amounts.iter().map(|amount| clamped(amount.minor()));
         let lowest = all().min().unwrap_or_default().min(0);
         let highest = all().max().unwrap_or_default().max(0);
         let step = round_top(highest.max(lowest.saturating_neg())) / SPLITS;
@@ -157,18 +162,18 @@ impl Axis {
     }
 
     /// The position of an amount on an axis of this length.
-    fn place(&self, amount: i64, length: i64) -> i64 {
-        let place = i128::from(shown(amount) - self.from) * i128::from(length) / i128::from(self.to - self.from);
-        i64::try_from(place).unwrap_or_default()
+    fn position(&self, amount: i64, length: i64) -> i64 {
+        let position = i128::from(clamped(amount) - self.from) * i128::from(length) / i128::from(self.to - self.from);
+        i64::try_from(position).unwrap_or_default()
     }
 
     fn label_width(&self, l10n: &Localizer) -> i64 {
-        self.marks().map(|mark| length(mark_text(l10n, mark).chars().count()) * LETTER_WIDTH).max().unwrap_or_default()
+        self.marks().map(|mark| to_i64(mark_text(l10n, mark).chars().count()) * LETTER_WIDTH).max().unwrap_or_default()
     }
 }
 
 /// A bar is cut at an amount that no chain's sales reach, so that nothing overflows.
-fn shown(amount: i64) -> i64 {
+fn clamped(amount: i64) -> i64 {
     amount.clamp(-LARGEST, LARGEST)
 }
 
@@ -187,11 +192,11 @@ fn mark_text(l10n: &Localizer, mark: i64) -> String {
     l10n.number(text.strip_suffix(".00").unwrap_or(&text))
 }
 
-fn length(count: usize) -> i64 {
+fn to_i64(count: usize) -> i64 {
     i64::try_from(count).unwrap_or(i64::MAX)
 }
 
-fn drawn(chart: &Chart) -> Option<String> {
+fn render_svg(chart: &Chart) -> Option<String> {
     chart.render().inspect_err(|error| tracing::warn!(%error, "chart not drawn")).ok()
 }
 
@@ -231,6 +236,6 @@ mod tests {
     #[test]
     fn bars_reach_from_zero_to_their_amount() {
         let scale = Axis::of(&[Money::from_minor(-200), Money::from_minor(400)]);
-        assert_eq!([-200, 0, 100, 400].map(|amount| scale.place(amount, 600)), [0, 200, 300, 600]);
+        assert_eq!([-200, 0, 100, 400].map(|amount| scale.position(amount, 600)), [0, 200, 300, 600]);
     }
 }

@@ -22,15 +22,20 @@ pub fn of_form(form: &FormData) -> Map<String, Value> {
     let is_secret =
         |name: &str| name.split(['.', '_']).any(|part| ["password", "pin", "secret", "token"].contains(&part));
     let is_shown = |name: &str| ![ACTION, stale::SEEN, "tab"].contains(&name) && !is_secret(name);
+
     let mut rows_by_field: BTreeMap<&str, Vec<Vec<&str>>> = BTreeMap::new();
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     for (name, value) in form.iter().filter(|(name, _)| is_shown(name)) {
         let rows = rows_by_field.entry(name.split_once('.').map_or(name, |(table, _)| table)).or_default();
         let row = counts.entry(name).or_default();
         rows.resize(rows.len().max(*row + 1), Vec::new());
-        rows[*row].extend(Some(value.trim()).filter(|value| !value.is_empty()));
+        let value = value.trim();
+        if !value.is_empty() {
+            rows[*row].push(value);
+        }
         *row += 1;
     }
+
     let texts =
         |rows: Vec<Vec<&str>>| Vec::from_iter(rows.iter().filter(|row| !row.is_empty()).map(|row| row.join(" · ")));
     rows_by_field.into_iter().map(|(name, rows)| (name.to_owned(), json!([null, texts(rows)]))).collect()
@@ -48,11 +53,11 @@ impl Wording<'_> {
     pub fn differences(self, fields: &Map<String, Value>) -> Vec<Difference> {
         let mut fields = Vec::from_iter(fields);
         fields.sort_by_key(|(name, _)| *name != "price");
-        let mut all = Vec::new();
+        let mut differences = Vec::new();
         for (name, values) in fields {
-            self.compare("", name, [&values[0], &values[1]], &mut all);
+            self.compare("", name, &values[0], &values[1], &mut differences);
         }
-        all
+        differences
     }
 
     fn text(self, kind: &str, name: &str) -> String {
@@ -65,7 +70,7 @@ impl Wording<'_> {
         )
     }
 
-    fn compare(self, path: &str, field: &str, [old, new]: [&Value; 2], all: &mut Vec<Difference>) {
+    fn compare(self, path: &str, field: &str, old: &Value, new: &Value, differences: &mut Vec<Difference>) {
         let name = self.text("field", field);
         let label = if path.is_empty() { name } else { format!("{path} › {name}") };
         match (old, new) {
@@ -73,19 +78,23 @@ impl Wording<'_> {
                 let names =
                     BTreeSet::from_iter([old, new].into_iter().filter_map(Value::as_object).flat_map(Map::keys));
                 for name in names.into_iter().filter(|name| old[name] != new[name]) {
-                    self.compare(&label, name, [&old[name], &new[name]], all);
+                    self.compare(&label, name, &old[name], &new[name], differences);
                 }
             }
             (Value::Array(before), Value::Array(after)) if before.len() == after.len() && old[0].is_object() => {
                 for (nth, (old, new)) in (1..).zip(before.iter().zip(after)).filter(|(_, (old, new))| old != new) {
-                    self.compare(&label, &u32::to_string(&nth), [old, new], all);
+                    self.compare(&label, &u32::to_string(&nth), old, new, differences);
                 }
             }
-            _ => all.push(Difference { label, before: self.plain(field, old), after: self.plain(field, new) }),
+            _ => differences.push(Difference {
+                label,
+                before: self.describe(field, old),
+                after: self.describe(field, new),
+            }),
         }
     }
 
-    fn plain(self, field: &str, value: &Value) -> String {
+    fn describe(self, field: &str, value: &Value) -> String {
         let l10n = self.l10n;
         match value {
             Value::Null => NOTHING.to_owned(),
@@ -98,13 +107,13 @@ impl Wording<'_> {
                 self.rights.find(id).map_or_else(|| id.clone(), |right| right.label(l10n))
             }
             Value::String(text) => text.clone(),
-            Value::Array(all) if all.is_empty() => NOTHING.to_owned(),
-            Value::Array(all) => Vec::from_iter(all.iter().map(|value| self.plain(field, value))).join(", "),
+            Value::Array(values) if values.is_empty() => NOTHING.to_owned(),
+            Value::Array(values) => Vec::from_iter(values.iter().map(|value| self.describe(field, value))).join(", "),
             Value::Object(fields) => {
-                let given = fields.iter().filter(|(_, value)| !value.is_null());
-                let said =
-                    given.map(|(name, value)| format!("{} {}", self.text("field", name), self.plain(name, value)));
-                format!("({})", Vec::from_iter(said).join(", "))
+                let present = fields.iter().filter(|(_, value)| !value.is_null());
+                let descriptions =
+                    present.map(|(name, value)| format!("{} {}", self.text("field", name), self.describe(name, value)));
+                format!("({})", Vec::from_iter(descriptions).join(", "))
             }
         }
     }

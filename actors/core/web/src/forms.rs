@@ -163,17 +163,7 @@ pub fn read(l10n: &Localizer, fields: &[Field], form_data: &FormData) -> Result<
     let mut group = None;
     for field in fields {
         group = field.heading.as_deref().or(group);
-        let value = value(field, form_data).map_err(|InvalidInput { key, given }| {
-            let why = l10n.tr_with(key, [("given", given.into())]);
-            let of_field = [("field", field.label.as_str().into()), ("why", why.into())];
-            match group {
-                None => l10n.tr_with("form-field", of_field),
-                Some(group) => {
-                    let [field, why] = of_field;
-                    l10n.tr_with("form-of-field", [("group", group.into()), field, why])
-                }
-            }
-        })?;
+        let value = value(field, form_data).map_err(|invalid| invalid.message(l10n, group, field))?;
         object.insert(field.name.clone(), value);
     }
     Ok(object)
@@ -197,11 +187,24 @@ pub fn explain(l10n: &Localizer, invalid: &ValidationError) -> String {
 struct InvalidInput<'a> {
     /// The text with this key explains the mistake.
     key: &'static str,
-    given: &'a str,
+    input: &'a str,
+}
+
+impl InvalidInput<'_> {
+    fn message(&self, l10n: &Localizer, group: Option<&str>, field: &Field) -> String {
+        let why = l10n.tr_with(self.key, [("given", self.input.into())]);
+        let label = field.label.as_str();
+        match group {
+            None => l10n.tr_with("form-field", [("field", label.into()), ("why", why.into())]),
+            Some(group) => {
+                l10n.tr_with("form-of-field", [("group", group.into()), ("field", label.into()), ("why", why.into())])
+            }
+        }
+    }
 }
 
 fn amount(text: &str) -> Result<Money, InvalidInput<'_>> {
-    plain_amount(text).parse::<Money>().map_err(|_| InvalidInput { key: "form-not-amount", given: text })
+    plain_amount(text).parse::<Money>().map_err(|_| InvalidInput { key: "form-not-amount", input: text })
 }
 
 fn is_no_limit(text: &str) -> bool {
@@ -210,43 +213,49 @@ fn is_no_limit(text: &str) -> bool {
 }
 
 fn value<'a>(field: &Field, form_data: &'a FormData) -> Result<Value, InvalidInput<'a>> {
-    let given = text(form_data, &field.name);
+    let input = text(form_data, &field.name);
     let may_be_empty = matches!(
         field.kind,
-        FieldKind::Flag | FieldKind::Amounts | FieldKind::Texts | FieldKind::Words(_) | FieldKind::Rows(_)
+        FieldKind::Flag
+            | FieldKind::Choice(_)
+            | FieldKind::Amounts
+            | FieldKind::Texts
+            | FieldKind::Words(_)
+            | FieldKind::Rows(_)
     );
-    if !may_be_empty && given.is_empty() && !matches!(field.kind, FieldKind::Choice(_)) {
-        return if field.optional { Ok(Value::Null) } else { Err(InvalidInput { key: "form-empty", given: "" }) };
+    if !may_be_empty && input.is_empty() {
+        return if field.optional { Ok(Value::Null) } else { Err(InvalidInput { key: "form-empty", input: "" }) };
     }
+
     Ok(match &field.kind {
-        FieldKind::Flag => Value::Bool(is_checked(given)),
-        FieldKind::Whole => given.parse::<u32>().map_err(|_| InvalidInput { key: "form-not-whole", given })?.into(),
-        FieldKind::Limit if is_no_limit(given) => AMOUNT_MAX.to_string().into(),
-        FieldKind::Amount | FieldKind::Limit => amount(given)?.to_string().into(),
-        FieldKind::Price => plain_amount(given)
+        FieldKind::Flag => Value::Bool(is_checked(input)),
+        FieldKind::Whole => input.parse::<u32>().map_err(|_| InvalidInput { key: "form-not-whole", input })?.into(),
+        FieldKind::Limit if is_no_limit(input) => AMOUNT_MAX.to_string().into(),
+        FieldKind::Amount | FieldKind::Limit => amount(input)?.to_string().into(),
+        FieldKind::Price => plain_amount(input)
             .parse::<Price>()
-            .map_err(|_| InvalidInput { key: "form-not-amount", given })?
+            .map_err(|_| InvalidInput { key: "form-not-amount", input })?
             .to_string()
             .into(),
         FieldKind::Amounts => {
-            let amounts = lines(given).map(|line| Ok(amount(line)?.to_string().into()));
+            let amounts = lines(input).map(|line| Ok(amount(line)?.to_string().into()));
             Value::Array(amounts.collect::<Result<_, InvalidInput<'_>>>()?)
         }
         FieldKind::Percent => {
-            let hundredths = amount(given).ok().and_then(|given| u32::try_from(given.minor()).ok());
-            hundredths.ok_or(InvalidInput { key: "form-not-percent", given })?.into()
+            let hundredths = amount(input).ok().and_then(|input| u32::try_from(input.minor()).ok());
+            hundredths.ok_or(InvalidInput { key: "form-not-percent", input })?.into()
         }
-        FieldKind::Day => given
+        FieldKind::Day => input
             .parse::<chrono::NaiveDate>()
-            .map_err(|_| InvalidInput { key: "form-not-day", given })?
+            .map_err(|_| InvalidInput { key: "form-not-day", input })?
             .to_string()
             .into(),
-        FieldKind::Text | FieldKind::Password | FieldKind::Search | FieldKind::Moment => given.into(),
-        FieldKind::Texts => lines(given).map(Value::from).collect(),
-        FieldKind::Area => given.replace("\r\n", "\n").into(),
-        FieldKind::Choice(choices) => match choices.iter().find(|choice| choice.value == given) {
+        FieldKind::Text | FieldKind::Password | FieldKind::Search | FieldKind::Moment => input.into(),
+        FieldKind::Texts => lines(input).map(Value::from).collect(),
+        FieldKind::Area => input.replace("\r\n", "\n").into(),
+        FieldKind::Choice(choices) => match choices.iter().find(|choice| choice.value == input) {
             Some(choice) => choice.value.as_str().into(),
-            None => return Err(InvalidInput { key: "form-not-choice", given }),
+            None => return Err(InvalidInput { key: "form-not-choice", input }),
         },
         FieldKind::Words(_) => texts(form_data, &field.name).map(Value::from).collect(),
         FieldKind::Rows(columns) => {
@@ -259,8 +268,8 @@ fn value<'a>(field: &Field, form_data: &'a FormData) -> Result<Value, InvalidInp
 }
 
 /// Pages of earlier versions send "yes".
-fn is_checked(given: &str) -> bool {
-    given == CHECKED || given == "yes"
+fn is_checked(input: &str) -> bool {
+    input == CHECKED || input == "yes"
 }
 
 /// Convert JSON to a form's initial values.
@@ -345,52 +354,52 @@ fn render_fields(l10n: &Localizer, id: &str, fields: &[Field], form_data: &FormD
         if matches!(field.kind, FieldKind::Limit) && is_no_limit(&value) { l10n.tr("no-limit") } else { value }
     };
     let values: Vec<String> = fields.iter().map(value).collect();
-    let drawn = fields.iter().zip(&values).map(|(field, value)| render_field(field, value, form_data)).collect();
+    let views = fields.iter().zip(&values).map(|(field, value)| field_view(field, value, form_data)).collect();
     let is_grouped = fields.first().is_some_and(|field| field.heading.is_some());
-    FieldsTemplate { l10n, id, fields: drawn, is_grouped, seen: text(form_data, stale::SEEN) }.render()
+    FieldsTemplate { l10n, id, fields: views, is_grouped, seen: text(form_data, stale::SEEN) }.render()
 }
 
-fn render_field<'a>(field: &'a Field, value: &'a str, form_data: &FormData) -> FieldView<'a> {
+fn field_view<'a>(field: &'a Field, value: &'a str, form_data: &FormData) -> FieldView<'a> {
     let options = Vec::new();
     let columns = Vec::new();
     let rows = Vec::new();
-    let mut drawn = FieldView { field, control: "text", value, options, columns, rows, lines: 0 };
+    let mut view = FieldView { field, control: "text", value, options, columns, rows, lines: 0 };
     match &field.kind {
-        FieldKind::Flag => drawn.control = "flag",
-        FieldKind::Whole => drawn.control = "whole",
-        FieldKind::Amount | FieldKind::Price | FieldKind::Percent => drawn.control = "decimal",
-        FieldKind::Limit => drawn.control = "limit",
+        FieldKind::Flag => view.control = "flag",
+        FieldKind::Whole => view.control = "whole",
+        FieldKind::Amount | FieldKind::Price | FieldKind::Percent => view.control = "decimal",
+        FieldKind::Limit => view.control = "limit",
         FieldKind::Text => (),
         FieldKind::Password => {
-            drawn.control = "password";
-            drawn.value = "";
+            view.control = "password";
+            view.value = "";
         }
-        FieldKind::Search => drawn.control = "search",
-        FieldKind::Day => drawn.control = "day",
-        FieldKind::Moment => drawn.control = "moment",
+        FieldKind::Search => view.control = "search",
+        FieldKind::Day => view.control = "day",
+        FieldKind::Moment => view.control = "moment",
         FieldKind::Amounts | FieldKind::Texts => {
-            drawn.control = "area";
-            drawn.lines = value.lines().count().max(4);
+            view.control = "area";
+            view.lines = value.lines().count().max(4);
         }
         FieldKind::Area => {
-            drawn.control = "area";
-            drawn.lines = 16;
+            view.control = "area";
+            view.lines = 16;
         }
         FieldKind::Choice(choices) => {
-            drawn.control = "choice";
-            drawn.options = choices.iter().map(|choice| (choice, choice.value == value)).collect();
+            view.control = "choice";
+            view.options = choices.iter().map(|choice| (choice, choice.value == value)).collect();
         }
         FieldKind::Words(choices) => {
-            drawn.control = "words";
+            view.control = "words";
             let has = |choice: &Choice| texts(form_data, &field.name).any(|word| word == choice.value);
-            drawn.options = choices.iter().map(|choice| (choice, has(choice))).collect();
+            view.options = choices.iter().map(|choice| (choice, has(choice))).collect();
         }
         FieldKind::Rows(columns) => {
-            drawn.control = "rows";
-            drawn.rows = self::rows(form_data, field, columns);
-            drawn.rows.extend((0..EMPTY_ROWS).map(|_| vec![String::new(); columns.len()]));
-            drawn.columns = columns.iter().map(|column| (input_name(field, column), column.label.as_str())).collect();
+            view.control = "rows";
+            view.rows = self::rows(form_data, field, columns);
+            view.rows.extend((0..EMPTY_ROWS).map(|_| vec![String::new(); columns.len()]));
+            view.columns = columns.iter().map(|column| (input_name(field, column), column.label.as_str())).collect();
         }
     }
-    drawn
+    view
 }

@@ -19,8 +19,8 @@ use crate::site::Site;
 /// The visitor, if they have the right. The route's guard may have authenticated them already.
 /// The future is boxed so that it is compiled here, and not again in every feature.
 pub(crate) fn authorise(request: &HttpRequest, right: Right) -> LocalBoxFuture<'_, Result<Principal, HttpError>> {
-    let seen = request.extensions().get::<Principal>().cloned();
-    match seen {
+    let authenticated = request.extensions().get::<Principal>().cloned();
+    match authenticated {
         Some(principal) if principal.may(right) => Box::pin(std::future::ready(Ok(principal))),
         _ => Box::pin(admit(request, right, &RouteScope::WholeChain)),
     }
@@ -82,11 +82,13 @@ async fn landing_page(request: &HttpRequest) -> Option<&'static str> {
     if principal.must_visit.is_some() && !request.path().starts_with(crate::http_error::API) {
         return principal.must_visit;
     }
-    let site = request.app_data::<web::Data<Site>>().filter(|_| request.path() == "/")?;
-    site.menu(&principal)
-        .first()
-        .map(|(page, _)| *page)
-        .filter(|_| principal.role == Role::Waiter || principal.scopes != Default::default())
+
+    let has_few_rights = principal.role == Role::Waiter || principal.scopes != Default::default();
+    if request.path() != "/" || !has_few_rights {
+        return None;
+    }
+    let site = request.app_data::<web::Data<Site>>()?;
+    site.menu(&principal).first().map(|(page, _)| *page)
 }
 
 /// Guards the whole server: changes come only from this site's own pages, or from a machine with a token (WB-3).
@@ -112,10 +114,10 @@ fn is_same_origin(request: &HttpRequest) -> bool {
     }
     let text = |name| request.headers().get(name).and_then(|value| value.to_str().ok());
     match (text(header::ORIGIN), text(header::HOST)) {
-        (Some(origin), Some(host)) => origin.split_once("://").is_some_and(|(scheme, at)| {
+        (Some(origin), Some(host)) => origin.split_once("://").is_some_and(|(scheme, origin_host)| {
             // Anybody on the network can forge a plain page of this host, so it is not the site that TLS protects.
             let is_downgraded = ConnectionSecurity::of(request) == ConnectionSecurity::Tls && scheme != "https";
-            at.eq_ignore_ascii_case(host) && !is_downgraded
+            origin_host.eq_ignore_ascii_case(host) && !is_downgraded
         }),
         (Some(_), None) => false,
         // Every current browser says where a form was sent from; a client that does not is a program, and has no

@@ -11,7 +11,7 @@ use actix_web::http::header::{CACHE_CONTROL, ContentEncoding};
 use actix_web::web::Bytes;
 use futures_util::stream::{self, StreamExt};
 use serde::Serialize;
-use tokio::sync::{Semaphore, watch};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 use tokio::time::Instant;
 
 use crate::http_error::{HttpError, HttpResult};
@@ -37,12 +37,12 @@ pub struct Fragment {
 /// Room for the open streams of a node.
 #[derive(Clone, Debug)]
 pub struct StreamSlots {
-    seats: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
 }
 
 impl Default for StreamSlots {
     fn default() -> StreamSlots {
-        StreamSlots { seats: Arc::new(Semaphore::new(VIEWERS_MAX)) }
+        StreamSlots { permits: Arc::new(Semaphore::new(VIEWERS_MAX)) }
     }
 }
 
@@ -69,13 +69,14 @@ impl BrowserState {
     /// The update for the browser; `None` if it is up to date.
     fn event(&mut self, part: &Fragment) -> Option<String> {
         let rows: Vec<&str> = part.html.split(ROW).collect();
-        let sums: Vec<u64> =
+        let hashes: Vec<u64> =
             rows.iter().map(|row| BuildHasherDefault::<DefaultHasher>::default().hash_one(row)).collect();
-        let known = self.parts.insert(part.name, sums).unwrap_or_default();
-        let sums = &self.parts[part.name];
-        let changed = (0..rows.len()).filter(|at| known.get(*at) != sums.get(*at));
+        let previous = self.parts.insert(part.name, hashes).unwrap_or_default();
+        let hashes = &self.parts[part.name];
+        let changed = (0..rows.len()).filter(|at| previous.get(*at) != hashes.get(*at));
         let changed: Vec<(usize, &str)> = changed.map(|at| (at, rows[at])).collect();
-        let news = if known.len() != rows.len() {
+
+        let update = if previous.len() != rows.len() {
             FragmentUpdate { name: part.name, html: Some(&part.html), rows: Vec::new() }
         } else if changed.is_empty() {
             return None;
@@ -83,7 +84,42 @@ impl BrowserState {
             FragmentUpdate { name: part.name, html: None, rows: changed }
         };
         // JSON has no line break of its own, so an event is one line.
-        Some(format!("event: fragment\ndata: {}\n\n", serde_json::to_string(&news).ok()?))
+        Some(format!("event: fragment\ndata: {}\n\n", serde_json::to_string(&update).ok()?))
+    }
+}
+
+/// One browser's stream.
+struct LiveStream<T, F> {
+    state: watch::Receiver<T>,
+    draw: F,
+    browser: BrowserState,
+    ends: Instant,
+    _permit: OwnedSemaphorePermit,
+}
+
+impl<T, F: Fn(&T) -> Vec<Fragment>> LiveStream<T, F> {
+    /// Waits for something to send. Returns `None` when the stream ends.
+    async fn next_events(&mut self) -> Option<Bytes> {
+        let quiet_until = (Instant::now() + KEEP_ALIVE).min(self.ends);
+        loop {
+            let is_quiet = match tokio::time::timeout_at(quiet_until, self.state.changed()).await {
+                Ok(Ok(())) => false,
+                Ok(Err(_closed)) => return None,
+                Err(_) if quiet_until == self.ends => return None,
+                // Draw an unchanged state too: ages grow, and a state that nobody refreshes becomes unknown.
+                Err(_) => true,
+            };
+            tokio::time::sleep_until((Instant::now() + GATHER).min(self.ends)).await;
+
+            let parts = (self.draw)(&self.state.borrow_and_update());
+            let events: String = parts.iter().filter_map(|part| self.browser.event(part)).collect();
+            if !events.is_empty() {
+                return Some(events.into());
+            }
+            if is_quiet {
+                return Some(Bytes::from_static(b": still here\n\n"));
+            }
+        }
     }
 }
 
@@ -93,33 +129,17 @@ where
     T: Clone + 'static,
     F: Fn(&T) -> Vec<Fragment> + 'static,
 {
-    let seat = viewers.seats.clone().try_acquire_owned();
-    let seat = seat.map_err(|_| HttpError::busy("Too many pages are open just now: reload this one later."))?;
+    let Ok(permit) = viewers.permits.clone().try_acquire_owned() else {
+        return Err(HttpError::busy("Too many pages are open just now: reload this one later."));
+    };
     state.mark_changed();
     let ends = Instant::now() + STREAM_LIFETIME;
-    let events = stream::unfold(
-        (state, draw, seat, BrowserState::default()),
-        move |(mut state, draw, seat, mut shown)| async move {
-            let quiet_until = (Instant::now() + KEEP_ALIVE).min(ends);
-            loop {
-                let is_quiet = match tokio::time::timeout_at(quiet_until, state.changed()).await {
-                    Ok(changed) => changed.map(|()| false).ok()?,
-                    Err(_) if quiet_until == ends => return None,
-                    // Draw an unchanged state too: ages grow, and a state that nobody refreshes becomes unknown.
-                    Err(_) => true,
-                };
-                tokio::time::sleep_until((Instant::now() + GATHER).min(ends)).await;
-                let parts = draw(&state.borrow_and_update());
-                let events: String = parts.iter().filter_map(|part| shown.event(part)).collect();
-                if !events.is_empty() {
-                    return Some((events.into(), (state, draw, seat, shown)));
-                }
-                if is_quiet {
-                    return Some((Bytes::from_static(b": still here\n\n"), (state, draw, seat, shown)));
-                }
-            }
-        },
-    );
+    let page = LiveStream { state, draw, browser: BrowserState::default(), ends, _permit: permit };
+    let events = stream::unfold(page, |mut page| async move {
+        let events = page.next_events().await?;
+        Some((events, page))
+    });
+
     let retry = Bytes::from(format!("retry: {}\n\n", RETRY.as_millis()));
     let all = stream::once(std::future::ready(retry)).chain(events);
     Ok(HttpResponse::Ok()
@@ -136,8 +156,8 @@ mod tests {
 
     #[test]
     fn only_rows_that_changed_are_sent_again() {
-        let mut shown = BrowserState::default();
-        let mut event = |html: &str| shown.event(&Fragment { name: "stores", html: html.to_owned() });
+        let mut browser = BrowserState::default();
+        let mut event = |html: &str| browser.event(&Fragment { name: "stores", html: html.to_owned() });
         let whole = |html: &str| Some(format!("event: fragment\ndata: {{\"name\":\"stores\",\"html\":{html:?}}}\n\n"));
         let two = "<table>\n<tr>one</tr>\n<tr>two</tr>";
         assert_eq!(event(two), whole(two));

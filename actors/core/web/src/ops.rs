@@ -87,16 +87,16 @@ fn is_link(child: &ChildView) -> bool {
 
 async fn tree(state: web::Data<OpsState>) -> HttpResponse {
     match state.node.inspect().await {
-        Some(seen) => json_answer(&seen),
+        Some(tree) => json_answer(&tree),
         None => gone(),
     }
 }
 
 async fn links(state: web::Data<OpsState>) -> HttpResponse {
     match state.node.inspect().await {
-        Some(seen) => {
-            let links: Vec<ChildView> = seen.children.into_iter().filter(is_link).collect();
-            json_answer(&json!({ "node": seen.name, "links": links }))
+        Some(tree) => {
+            let links: Vec<ChildView> = tree.children.into_iter().filter(is_link).collect();
+            json_answer(&json!({ "node": tree.name, "links": links }))
         }
         None => gone(),
     }
@@ -107,7 +107,7 @@ async fn metrics(request: HttpRequest, state: web::Data<OpsState>) -> HttpRespon
     let accepted = request.headers().get(header::ACCEPT).map_or(&[][..], |accepted| accepted.as_bytes());
     match prometheus_client::encoding::text::encode(&mut text, &state.registry) {
         Ok(()) if accepted.starts_with(b"text/plain") => {
-            HttpResponse::Ok().content_type(PLAIN_METRICS).body(plain(&text))
+            HttpResponse::Ok().content_type(PLAIN_METRICS).body(to_plain_format(&text))
         }
         Ok(()) => HttpResponse::Ok().content_type(OPEN_METRICS).body(text),
         Err(_) => HttpResponse::InternalServerError().json(json!({ "error": "The metrics could not be written." })),
@@ -115,7 +115,7 @@ async fn metrics(request: HttpRequest, state: web::Data<OpsState>) -> HttpRespon
 }
 
 /// Prometheus's older format, in which a counter is described under its full name. It allows only base units.
-fn plain(open_metrics: &str) -> String {
+fn to_plain_format(open_metrics: &str) -> String {
     let counters: Vec<_> =
         open_metrics.lines().filter_map(|line| line.strip_prefix("# TYPE ")?.strip_suffix(" counter")).collect();
     let line = |line: &str| match line.strip_prefix("# ").and_then(|rest| rest.split(' ').nth(1)) {
@@ -139,7 +139,7 @@ async fn order(request: HttpRequest, state: web::Data<OpsState>, target: web::Pa
     let from = request.peer_addr().map(|address| format!(" ({})", address.ip())).unwrap_or_default();
     let query =
         web::Query::<FormData>::from_query(request.query_string()).map(web::Query::into_inner).unwrap_or_default();
-    let done = match name.parse::<SupervisorOrder>() {
+    let result = match name.parse::<SupervisorOrder>() {
         Ok(order) => state
             .node
             .order_by(&path, order, &format!("ops_token{from}"), text(&query, "why"))
@@ -147,7 +147,7 @@ async fn order(request: HttpRequest, state: web::Data<OpsState>, target: web::Pa
             .map_err(|error| error.to_string()),
         Err(error) => Err(error.to_string()),
     };
-    match (done, access::wants_page(&request)) {
+    match (result, access::wants_page(&request)) {
         (Ok(()), true) => HttpResponse::SeeOther().insert_header((header::LOCATION, "/ops")).finish(),
         (Ok(()), false) => HttpResponse::Accepted().json(json!({ "actor": path, "order": name })),
         (Err(_), true) => page::render(&request, &state, Some(format!("{name} {path}"))).await,

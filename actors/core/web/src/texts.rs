@@ -60,7 +60,7 @@ impl Language {
     /// The visitor's choice, else what the browser asks for.
     pub fn of(request: &HttpRequest) -> Language {
         let chosen = request.cookie(COOKIE).and_then(|cookie| Language::with_code(cookie.value()));
-        chosen.or_else(|| asked_for(request)).unwrap_or_default()
+        chosen.or_else(|| browser_language(request)).unwrap_or_default()
     }
 }
 
@@ -78,7 +78,7 @@ impl FromStr for Language {
     }
 }
 
-fn asked_for(request: &HttpRequest) -> Option<Language> {
+fn browser_language(request: &HttpRequest) -> Option<Language> {
     let ranked = AcceptLanguage::parse(request).ok()?.ranked();
     ranked.iter().find_map(|wanted| match wanted {
         Preference::Specific(tag) => Language::with_code(tag.primary_language()),

@@ -59,7 +59,7 @@ impl Throttle {
         if let Some(wait) = waits.max() {
             return Err(MustWait { seconds: wait.as_secs() + 1 });
         }
-        Ok(keys.iter().map(|key| count(&mut tries, key)).max().unwrap_or_default())
+        Ok(keys.iter().map(|key| count_failure(&mut tries, key)).max().unwrap_or_default())
     }
 
     /// The attempt was right after all.
@@ -80,7 +80,7 @@ impl Throttle {
     }
 }
 
-fn count(tries: &mut HashMap<String, FailedAttempts>, key: &str) -> u32 {
+fn count_failure(tries: &mut HashMap<String, FailedAttempts>, key: &str) -> u32 {
     if tries.len() >= KEYS_MAX {
         tries.retain(|_, tries| tries.last.elapsed() < FORGET_AFTER);
     }

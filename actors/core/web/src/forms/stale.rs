@@ -41,40 +41,44 @@ pub fn check(l10n: &Localizer, fields: &[Field], current: &FormData, sent: &Form
     if !is_stamped(sent) {
         return None;
     }
+
     // With a damaged stamp every stored value counts as changed, which is the safe side.
-    let mut seen: BTreeMap<String, Vec<String>> = serde_json::from_str(text(sent, SEEN)).unwrap_or_default();
+    let mut original: BTreeMap<String, Vec<String>> = serde_json::from_str(text(sent, SEEN)).unwrap_or_default();
     let mut merged = sent.clone();
     let mut changes = Vec::new();
     let mut group = None;
     for field in fields {
         group = field.heading.as_deref().or(group);
-        let old = seen.remove(&field.name).unwrap_or_default();
+        let old = original.remove(&field.name).unwrap_or_default();
         let new = entries(field, current);
         let typed = if field.fixed { old.clone() } else { entries(field, sent) };
         if new == old || new == typed {
             continue;
         }
+
         let removed = without(&old, &new);
         let added = without(&new, &old);
         let key = if typed == old {
-            set(&mut merged, field, &new);
+            set_entries(&mut merged, field, &new);
             "stale-field"
         } else if matches!(field.kind, FieldKind::Words(_) | FieldKind::Texts | FieldKind::Amounts | FieldKind::Rows(_))
         {
-            set(&mut merged, field, &[without(&typed, &removed), without(&added, &typed)].concat());
+            set_entries(&mut merged, field, &[without(&typed, &removed), without(&added, &typed)].concat());
             "stale-field"
         } else {
             "stale-field-both"
         };
+
         let is_reordered = removed.is_empty() && added.is_empty();
-        let sides = if is_reordered { [old, new] } else { [removed, added] };
-        let [old, new] = sides.map(|entries| shown(l10n, field, &entries));
+        let old = describe(l10n, field, if is_reordered { &old } else { &removed });
+        let new = describe(l10n, field, if is_reordered { &new } else { &added });
         let label = group.map_or_else(|| field.label.clone(), |group| format!("{group}, {}", field.label));
         changes.push(l10n.tr_with(key, [("field", label.into()), ("old", old.into()), ("new", new.into())]));
     }
     if changes.is_empty() {
         return None;
     }
+
     merged.retain(|(name, _)| name != SEEN);
     merged.push(stamp(fields, current));
     let message = [l10n.tr("stale-form"), changes.join("\n"), l10n.tr("stale-save-again")].join("\n");
@@ -83,9 +87,10 @@ pub fn check(l10n: &Localizer, fields: &[Field], current: &FormData, sent: &Form
 
 /// A field's value in comparable form: its lines, rows or checked boxes, or one entry. Empty if it has no value.
 fn entries(field: &Field, form_data: &FormData) -> Vec<String> {
-    let given = text(form_data, &field.name);
+    let input = text(form_data, &field.name);
     match &field.kind {
-        FieldKind::Flag => is_checked(given).then(|| CHECKED.to_owned()).into_iter().collect(),
+        FieldKind::Flag if is_checked(input) => vec![CHECKED.to_owned()],
+        FieldKind::Flag => Vec::new(),
         FieldKind::Words(_) => {
             let mut checked: Vec<String> = texts(form_data, &field.name).map(str::to_owned).collect();
             checked.sort();
@@ -94,16 +99,16 @@ fn entries(field: &Field, form_data: &FormData) -> Vec<String> {
         FieldKind::Rows(columns) => {
             rows(form_data, field, columns).iter().map(|row| row.join(CELL_SEPARATOR)).collect()
         }
-        FieldKind::Amount | FieldKind::Limit | FieldKind::Price if !given.is_empty() => {
-            vec![value(field, form_data).map_or_else(|_| given.to_owned(), |amount| plain(&amount))]
+        FieldKind::Amount | FieldKind::Limit | FieldKind::Price if !input.is_empty() => {
+            vec![value(field, form_data).map_or_else(|_| input.to_owned(), |amount| plain(&amount))]
         }
-        FieldKind::Area => given.lines().map(str::to_owned).collect(),
-        _ => lines(given).map(str::to_owned).collect(),
+        FieldKind::Area => input.lines().map(str::to_owned).collect(),
+        _ => lines(input).map(str::to_owned).collect(),
     }
 }
 
 /// The inverse of [`entries`].
-fn set(form_data: &mut FormData, field: &Field, entries: &[String]) {
+fn set_entries(form_data: &mut FormData, field: &Field, entries: &[String]) {
     form_data.retain(|(name, _)| *name != field.name);
     match &field.kind {
         FieldKind::Words(_) => form_data.extend(entries.iter().map(|word| (field.name.clone(), word.clone()))),
@@ -121,7 +126,10 @@ fn set(form_data: &mut FormData, field: &Field, entries: &[String]) {
 /// `all` in its order, less one occurrence for each of `dropped`.
 fn without(all: &[String], dropped: &[String]) -> Vec<String> {
     let mut counts: HashMap<&str, usize> = HashMap::new();
-    dropped.iter().for_each(|entry| *counts.entry(entry).or_default() += 1);
+    for entry in dropped {
+        *counts.entry(entry).or_default() += 1;
+    }
+
     let mut left = Vec::new();
     for entry in all {
         match counts.get_mut(entry.as_str()).filter(|count| **count > 0) {
@@ -132,7 +140,7 @@ fn without(all: &[String], dropped: &[String]) -> Vec<String> {
     left
 }
 
-fn shown(l10n: &Localizer, field: &Field, entries: &[String]) -> String {
+fn describe(l10n: &Localizer, field: &Field, entries: &[String]) -> String {
     let entry = |entry: &String| match &field.kind {
         FieldKind::Choice(choices) | FieldKind::Words(choices) => {
             choices.iter().find(|choice| choice.value == *entry).map_or(entry, |choice| &choice.label).clone()

@@ -6,7 +6,7 @@ use serde_json::Value;
 use super::{ApiDocsState, document, entries, is_required};
 use crate::http_error::HttpResult;
 use crate::page::Page;
-use crate::rights::KeepOwnAccount;
+use crate::rights::{KeepOwnAccount, RightRegistry};
 use crate::texts::Localizer;
 
 struct OperationView {
@@ -43,41 +43,62 @@ fn outline(schema: &Value) -> String {
     })
 }
 
-/// A parameter, a field, a body or an answer.
-fn about(thing: &Value, schema: &Value) -> String {
+/// Describes a parameter, a field, a body or an answer.
+fn describe(thing: &Value, schema: &Value) -> String {
     let bodies = entries(&thing["content"]).map(|(kind, body)| format!("{kind}: {}.", outline(&body["schema"])));
     let own = schema.is_object().then(|| outline(schema) + ".");
     own.into_iter().chain(bodies).chain([text(&thing["description"])]).collect::<Vec<_>>().join(" ")
 }
 
+fn operation_facts(l10n: &Localizer, rights: &RightRegistry, operation: &Value) -> Vec<(String, String)> {
+    let mut facts = Vec::new();
+    if let Some(right) = operation["x-right"].as_str().and_then(|id| rights.find(id)) {
+        facts.push((l10n.tr("interface-right"), right.label(l10n)));
+    }
+    if let Some(note) = operation["description"].as_str() {
+        facts.push((l10n.tr("interface-note"), note.to_owned()));
+    }
+    for parameter in operation["parameters"].as_array().into_iter().flatten() {
+        let label = format!("{} ({})", text(&parameter["name"]), text(&parameter["in"]));
+        facts.push((label, describe(parameter, &parameter["schema"])));
+    }
+    if let Some(body) = operation.get("requestBody") {
+        facts.push((l10n.tr("interface-body"), describe(body, &Value::Null)));
+    }
+    for (status, response) in entries(&operation["responses"]) {
+        facts.push((status.clone(), describe(response, &Value::Null)));
+    }
+    facts
+}
+
+fn schema_view(name: &str, schema: &Value) -> OperationView {
+    let mut facts = Vec::new();
+    for (field_name, field) in entries(&schema["properties"]) {
+        let mark = if is_required(schema, field_name) { " *" } else { "" };
+        facts.push((format!("{field_name}{mark}"), describe(field, field)));
+    }
+    if facts.is_empty() {
+        facts.push((name.to_owned(), outline(schema)));
+    }
+    OperationView { title: name.to_owned(), summary: text(&schema["description"]), facts }
+}
+
 pub(super) async fn page(page: Page<KeepOwnAccount, ApiDocsState>) -> HttpResult {
     let l10n = &page.l10n;
     let document = document(&page.site);
-    let operation = |path: &str, method: &str, value: &Value| {
-        let right = value["x-right"].as_str().and_then(|id| page.site.rights.find(id));
-        let mut facts = Vec::from_iter(right.map(|right| (l10n.tr("interface-right"), right.label(l10n))));
-        facts.extend(value["description"].as_str().map(|note| (l10n.tr("interface-note"), note.to_owned())));
-        let parameters = value["parameters"].as_array().into_iter().flatten();
-        facts.extend(parameters.map(|value| {
-            (format!("{} ({})", text(&value["name"]), text(&value["in"])), about(value, &value["schema"]))
-        }));
-        facts.extend(value.get("requestBody").map(|body| (l10n.tr("interface-body"), about(body, &Value::Null))));
-        facts
-            .extend(entries(&value["responses"]).map(|(status, answer)| (status.clone(), about(answer, &Value::Null))));
-        OperationView { title: format!("{} {path}", method.to_uppercase()), summary: text(&value["summary"]), facts }
-    };
-    let schema = |(name, value): (&String, &Value)| {
-        let field = |(name, field): (&String, &Value)| {
-            (format!("{name}{}", if is_required(value, name) { " *" } else { "" }), about(field, field))
-        };
-        let mut facts: Vec<_> = entries(&value["properties"]).map(field).collect();
-        facts.extend(facts.is_empty().then(|| (name.clone(), outline(value))));
-        OperationView { title: name.clone(), summary: text(&value["description"]), facts }
-    };
-    let all = entries(&document["paths"])
-        .flat_map(|(path, item)| entries(item).map(move |(method, value)| (path, method, value)));
-    let operations = all.map(|(path, method, value)| operation(path, method, value)).collect();
-    let schemas = entries(&document["components"]["schemas"]).map(schema).collect();
+
+    let mut operations = Vec::new();
+    for (path, methods) in entries(&document["paths"]) {
+        for (method, operation) in entries(methods) {
+            operations.push(OperationView {
+                title: format!("{} {path}", method.to_uppercase()),
+                summary: text(&operation["summary"]),
+                facts: operation_facts(l10n, &page.site.rights, operation),
+            });
+        }
+    }
+    let schemas = entries(&document["components"]["schemas"]).map(|(name, schema)| schema_view(name, schema)).collect();
+
     let body = ApiDocsTemplate {
         l10n,
         parts: [(l10n.tr("interface-operations"), operations), (l10n.tr("interface-schemas"), schemas)],

@@ -55,12 +55,12 @@ impl OpsToken {
     }
 
     fn is(&self, offered: &str) -> bool {
-        same(self.0.as_bytes(), offered.trim().as_bytes())
+        constant_time_eq(self.0.as_bytes(), offered.trim().as_bytes())
     }
 }
 
 /// Compare in constant time, so that the duration does not reveal how much was right.
-fn same(one: &[u8], other: &[u8]) -> bool {
+fn constant_time_eq(one: &[u8], other: &[u8]) -> bool {
     let differing = one.iter().zip(other).fold(0, |differing, (a, b)| black_box(differing | (a ^ b)));
     one.len() == other.len() && differing == 0
 }
@@ -85,8 +85,9 @@ impl OpsSessions {
 
     fn knows(&self, id: &str) -> bool {
         self.open.lock().is_ok_and(|open| {
-            open.iter()
-                .any(|(known, since)| since.elapsed() < SESSION_LIFETIME && same(known.as_bytes(), id.as_bytes()))
+            open.iter().any(|(known, since)| {
+                since.elapsed() < SESSION_LIFETIME && constant_time_eq(known.as_bytes(), id.as_bytes())
+            })
         })
     }
 
@@ -177,9 +178,9 @@ pub(super) async fn sign_out(request: HttpRequest, state: web::Data<OpsState>) -
     answer.insert_header((header::LOCATION, "/ops"));
     if let Some(cookie) = request.cookie(SESSION_COOKIE) {
         state.sessions.end(cookie.value());
-        let mut gone = session_cookie(&request, String::new());
-        gone.make_removal();
-        answer.cookie(gone);
+        let mut removal = session_cookie(&request, String::new());
+        removal.make_removal();
+        answer.cookie(removal);
     }
     answer.finish()
 }

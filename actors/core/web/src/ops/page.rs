@@ -123,7 +123,7 @@ pub(super) async fn show(request: HttpRequest, state: web::Data<OpsState>) -> Ht
 
 /// The page; after an order that does not exist, or to an unknown actor, `refused` names it.
 pub(super) async fn render(request: &HttpRequest, state: &OpsState, refused: Option<String>) -> HttpResponse {
-    let Some(seen) = state.node.inspect().await else { return gone() };
+    let Some(tree) = state.node.inspect().await else { return gone() };
     let l10n = Localizer::new(&TEXTS, Language::of(request));
     let page = OpsPage {
         l10n,
@@ -131,8 +131,8 @@ pub(super) async fn render(request: &HttpRequest, state: &OpsState, refused: Opt
         node: &state.node,
         // A till has no site, and so no record to follow here.
         clock: request.app_data::<Data<Site>>().map(|site| site.clock.clone()).unwrap_or_default(),
-        children: &seen.children,
-        links: seen.children.iter().filter(|child| is_link(child)).collect(),
+        children: &tree.children,
+        links: tree.children.iter().filter(|child| is_link(child)).collect(),
         letters: state.node.dead_letters().newest().into_iter().rev().take(LETTERS_SHOWN_MAX).collect(),
     };
     html(if page.refusal.is_some() { HttpResponse::NotFound() } else { HttpResponse::Ok() }, &page)

@@ -20,11 +20,13 @@ pub fn text(table: &ReportTable) -> String {
         None => String::new(),
     });
     let mut lines: Vec<Vec<String>> = std::iter::once(names).chain(rows).chain([totals.collect()]).collect();
+
     let width = |index: usize| lines.iter().map(|line| line[index].chars().count()).max().unwrap_or(0);
     let widths: Vec<usize> = (0..table.columns.len()).map(width).collect();
     let rule: Vec<String> = widths.iter().map(|width| "-".repeat(*width)).collect();
     lines.insert(lines.len() - 1, rule.clone());
     lines.insert(1, rule);
+
     let mut text = String::new();
     for line in lines {
         for (index, (cell, width)) in line.iter().zip(widths.iter().copied()).enumerate() {
@@ -85,40 +87,43 @@ pub fn xlsx(title: &str, table: &ReportTable) -> Result<Vec<u8>, XlsxError> {
     let bold = Format::new().set_bold();
     // Keeps a leading `=` text even after the cell is edited.
     let plain = Format::new().set_num_format("@");
+
     let sheet = book.add_worksheet();
     sheet.set_name(title)?.set_freeze_panes(1, 0)?;
     for (index, column) in (0u16..).zip(&table.columns) {
         sheet.write_with_format(0, index, column.name, &head)?;
         sheet.set_column_width(index, if column.kind == ColumnKind::Text { 22 } else { 15 })?;
     }
-    let mut number = 0;
+
+    let mut row_index = 0;
     for row in &table.rows {
-        number += 1;
+        row_index += 1;
         for (index, cell) in (0u16..).zip(row) {
             match cell {
                 ReportCell::Text(text) | ReportCell::Word(text) => {
-                    sheet.write_string_with_format(number, index, text, &plain)?
+                    sheet.write_string_with_format(row_index, index, text, &plain)?
                 }
-                ReportCell::Count(count) => sheet.write(number, index, *count)?,
-                ReportCell::Quantity(quantity) => sheet.write(number, index, quantity.to_decimal().to_f64())?,
+                ReportCell::Count(count) => sheet.write(row_index, index, *count)?,
+                ReportCell::Quantity(quantity) => sheet.write(row_index, index, quantity.to_decimal().to_f64())?,
                 ReportCell::Money(amount) => {
-                    sheet.write_with_format(number, index, amount.to_decimal().to_f64(), &money)?
+                    sheet.write_with_format(row_index, index, amount.to_decimal().to_f64(), &money)?
                 }
             };
         }
     }
-    number += 1;
-    sheet.write_with_format(number, 0, "total", &bold)?;
+    row_index += 1;
+
+    sheet.write_with_format(row_index, 0, "total", &bold)?;
     for (index, total) in (0u16..).zip(table.totals()) {
         match total {
             Some(ReportCell::Money(amount)) => {
-                sheet.write_with_format(number, index, amount.to_decimal().to_f64(), &money_total)?;
+                sheet.write_with_format(row_index, index, amount.to_decimal().to_f64(), &money_total)?;
             }
             Some(ReportCell::Count(count)) => {
-                sheet.write_with_format(number, index, count, &bold)?;
+                sheet.write_with_format(row_index, index, count, &bold)?;
             }
             Some(ReportCell::Quantity(quantity)) => {
-                sheet.write_with_format(number, index, quantity.to_decimal().to_f64(), &bold)?;
+                sheet.write_with_format(row_index, index, quantity.to_decimal().to_f64(), &bold)?;
             }
             Some(ReportCell::Text(_) | ReportCell::Word(_)) | None => {}
         }
