@@ -32,14 +32,18 @@ pub struct Commands {
 
 impl Commands {
     pub fn of<C: RunCommand>() -> Commands {
-        let run = |given: &ArgMatches| {
-            let is_mine = given.subcommand_name().is_some_and(C::has_subcommand);
-            is_mine.then(|| match C::from_arg_matches(given) {
-                Ok(command) => command.run().boxed_local(),
-                Err(error) => error.exit(),
-            })
-        };
-        Commands { add: C::augment_subcommands, run }
+        Commands { add: C::augment_subcommands, run: start_if_named::<C> }
+    }
+}
+
+/// Returns `None` if the command line names a command of another feature.
+fn start_if_named<C: RunCommand>(matches: &ArgMatches) -> Option<LocalBoxFuture<'static, CommandResult>> {
+    if !C::has_subcommand(matches.subcommand_name()?) {
+        return None;
+    }
+    match C::from_arg_matches(matches) {
+        Ok(command) => Some(command.run().boxed_local()),
+        Err(error) => error.exit(),
     }
 }
 
@@ -54,15 +58,16 @@ pub fn main(
     let program = Command::new(name).version(env!("CARGO_PKG_VERSION")).subcommand_required(true);
     let program = features.iter().fold(program, |program, feature| (feature.add)(program));
     // Set last, because the doc comment of a feature's commands would replace it.
-    let given = program.about(about).arg_required_else_help(true).get_matches_from(arguments);
-    let done = runtime::system::run(async {
+    let matches = program.about(about).arg_required_else_help(true).get_matches_from(arguments);
+
+    let result = runtime::system::run(async {
         tokio::spawn(memory::release_regularly());
-        match features.iter().find_map(|feature| (feature.run)(&given)) {
+        match features.iter().find_map(|feature| (feature.run)(&matches)) {
             Some(command) => command.await,
             None => Ok(ExitCode::from(EXIT_USAGE)),
         }
     });
-    done.unwrap_or_else(|error| {
+    result.unwrap_or_else(|error| {
         eprintln!("{name}: {error:#}");
         if error.is::<SettingsError>() { ExitCode::from(EXIT_USAGE) } else { ExitCode::FAILURE }
     })

@@ -25,7 +25,7 @@ const FLAGS: [&str; 5] = ["by", "format", "from", "to", "store"];
 #[derive(Debug, Args)]
 pub struct ReportOptions {
     /// Filters that only some reports have, as kind=approved or without_receipt=yes.
-    #[arg(value_name = "NAME=VALUE", value_parser = pair)]
+    #[arg(value_name = "NAME=VALUE", value_parser = parse_filter)]
     more: Vec<(String, String)>,
     /// Group sales by day, store, till, product, hour, tender, vat, group or cashier.
     #[arg(long)]
@@ -43,7 +43,7 @@ pub struct ReportOptions {
     store: Option<String>,
 }
 
-fn pair(text: &str) -> Result<(String, String), String> {
+fn parse_filter(text: &str) -> Result<(String, String), String> {
     let (name, value) = text.split_once('=').ok_or_else(|| format!("\"{text}\" is not like kind=approved"))?;
     Ok((name.to_owned(), value.to_owned()))
 }
@@ -66,6 +66,7 @@ impl ReportOptions {
         if let Some((flag, value)) = more.iter().find(|(name, _)| FLAGS.contains(&name.as_str())) {
             anyhow::bail!("write --{flag} {value} instead of {flag}={value}");
         }
+
         let upgraded = Database::require_upgraded::<ServerMigrator>(database).await;
         let more = more.into_iter().collect();
         let is_before_upgrade = upgraded.is_err();
@@ -76,6 +77,7 @@ impl ReportOptions {
             upgraded.context("the database cannot be read")?;
         }
         let table = table.map_err(anyhow::Error::msg)?;
+
         let bytes = match format {
             ReportFormat::Table => render::text(&table).into_bytes(),
             ReportFormat::Csv => render::csv(&table),

@@ -68,14 +68,14 @@ struct TomlFile {
 impl TomlFile {
     /// A code page is tolerated in comments, where it garbles nothing.
     fn read(path: &Path) -> Result<TomlFile, TextError> {
-        let of = |text: &str| TomlFile { name: path.display().to_string(), text: text::plain_spaces(text) };
+        let with_text = |text: &str| TomlFile { name: path.display().to_string(), text: text::plain_spaces(text) };
         match text::read(path) {
             Err(error @ TextError::Encoding { .. }) => {
-                let file = of(&String::from_utf8_lossy(&std::fs::read(path)?));
-                let is_whole = |keys| !Value::from(keys).to_string().contains(char::REPLACEMENT_CHARACTER);
-                if file.collect().is_ok_and(is_whole) { Ok(file) } else { Err(error) }
+                let file = with_text(&String::from_utf8_lossy(&std::fs::read(path)?));
+                let is_intact = |keys| !Value::from(keys).to_string().contains(char::REPLACEMENT_CHARACTER);
+                if file.collect().is_ok_and(is_intact) { Ok(file) } else { Err(error) }
             }
-            text => Ok(of(&text?)),
+            text => Ok(with_text(&text?)),
         }
     }
 }
@@ -112,31 +112,36 @@ pub fn read<T: DeserializeOwned>(
     let found = [file.to_owned(), file.with_added_extension("toml")].into_iter().find(|path| path.is_file());
     let found = found.ok_or_else(|| refused(&format!("configuration file \"{}\" not found", file.display())))?;
     let file = TomlFile::read(&found).map_err(|error| refused(&error))?;
+
     let sources = Config::builder()
         .add_source(file)
         .add_source(Environment::with_prefix(prefix).prefix_separator("__").separator("__"));
     let mut keys = sources.build().and_then(|all| all.cache.into_table()).map_err(|error| refused(&error))?;
     place_data(&mut keys, &found).map_err(|error| refused(&error))?;
+
     let mut decoded = Vec::new();
     for ConfigSection { name, decode } in sections {
         let section = keys.remove(*name).map(decode).transpose();
         decoded.extend(section.map_err(|error| refused(&format!("[{name}]: {error}")))?);
     }
-    let own = Value::from(keys).try_deserialize().map_err(|error| match error {
+
+    let settings = Value::from(keys).try_deserialize().map_err(|error| match error {
         // Only a key at the top level is refused without a place. Serde lists the keys of `T`; the sections are valid too.
         ConfigError::Message(text) if text.starts_with("unknown field") => {
             refused(&sections.iter().fold(text, |text, section| format!("{text}, `{}`", section.name)))
         }
         error => refused(&error),
     })?;
-    Ok((own, ConfigSections(decoded)))
+    Ok((settings, ConfigSections(decoded)))
 }
 
 /// With `data_beside_settings`, a relative `data` begins at the folder of `file` and not at the current one. Such a
 /// folder can be moved, and commands find its data from anywhere.
 fn place_data(keys: &mut Map<String, Value>, file: &Path) -> Result<(), ConfigError> {
     let is_beside = keys.remove("data_beside_settings").map(Value::into_bool).transpose()?;
-    if let Some(data) = keys.get_mut("data").filter(|_| is_beside == Some(true)) {
+    if let Some(data) = keys.get_mut("data")
+        && is_beside == Some(true)
+    {
         let placed = file.parent().unwrap_or(Path::new("")).join(data.clone().into_string()?);
         *data = placed.to_string_lossy().into_owned().into();
     }
