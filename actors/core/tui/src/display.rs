@@ -33,7 +33,7 @@ impl Console {
         match opened {
             Ok(terminal) => Ok(Console { terminal }),
             Err(error) => {
-                give_back();
+                restore_terminal();
                 Err(error)
             }
         }
@@ -42,12 +42,12 @@ impl Console {
 
 impl Drop for Console {
     fn drop(&mut self) {
-        give_back();
+        restore_terminal();
     }
 }
 
 /// If this fails the terminal is gone, so there is nowhere to report the error.
-fn give_back() {
+fn restore_terminal() {
     execute!(stdout(), terminal::LeaveAlternateScreen, cursor::Show).ok();
     terminal::disable_raw_mode().ok();
 }
@@ -96,30 +96,30 @@ impl HeadlessContents {
 #[derive(Clone, Debug)]
 pub struct Headless {
     terminal: Terminal<TestBackend>,
-    shown: Arc<watch::Sender<HeadlessContents>>,
+    contents: Arc<watch::Sender<HeadlessContents>>,
 }
 
 impl Headless {
     pub fn new(width: u16, height: u16) -> (Headless, watch::Receiver<HeadlessContents>) {
         let terminal = Terminal::new(TestBackend::new(width, height)).expect("a buffer in memory can be opened");
-        let shown = HeadlessContents { buffer: terminal.backend().buffer().clone(), frames: 0, bells: 0 };
-        let (sender, receiver) = watch::channel(shown);
-        (Headless { terminal, shown: Arc::new(sender) }, receiver)
+        let contents = HeadlessContents { buffer: terminal.backend().buffer().clone(), frames: 0, bells: 0 };
+        let (sender, receiver) = watch::channel(contents);
+        (Headless { terminal, contents: Arc::new(sender) }, receiver)
     }
 }
 
 impl ScreenOutput for Headless {
     fn draw(&mut self, model: &ViewModel) -> io::Result<()> {
         self.terminal.draw(|frame| draw::draw(model, frame)).map_err(io::Error::other)?;
-        self.shown.send_modify(|shown| {
-            shown.buffer.clone_from(self.terminal.backend().buffer());
-            shown.frames += 1;
+        self.contents.send_modify(|contents| {
+            contents.buffer.clone_from(self.terminal.backend().buffer());
+            contents.frames += 1;
         });
         Ok(())
     }
 
     fn bell(&mut self) -> io::Result<()> {
-        self.shown.send_modify(|shown| shown.bells += 1);
+        self.contents.send_modify(|contents| contents.bells += 1);
         Ok(())
     }
 }

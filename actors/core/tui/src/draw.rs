@@ -22,9 +22,9 @@ use super::model::{FrameMode, LightModel, MessageKind, Overlay, Prompt, ScreenMe
 pub const WIDTH_MIN: u16 = 80;
 pub const HEIGHT_MIN: u16 = 24;
 
-/// From this window width on, the quick keys and the other keys are shown beside the receipt, in `PANEL` columns.
+/// From this window width on, the quick keys and the other keys are shown beside the receipt, in a panel.
 const PANEL_FROM: u16 = 100;
-const PANEL: u16 = 25;
+const PANEL_WIDTH: u16 = 25;
 
 /// From this window size on, the last line and the total are twice as high.
 const LARGE_FROM: Size = Size::new(120, 38);
@@ -75,54 +75,56 @@ impl ScreenAreas {
 pub fn draw(model: &ViewModel, frame: &mut Frame<'_>) {
     let area = frame.area();
     if area.width < WIDTH_MIN || area.height < HEIGHT_MIN {
-        let says = Paragraph::new(model.too_small.as_str()).style(STRONG).wrap(Wrap { trim: true });
-        return frame.render_widget(says, area);
+        let warning = Paragraph::new(model.too_small.as_str()).style(STRONG).wrap(Wrap { trim: true });
+        return frame.render_widget(warning, area);
     }
-    let places = ScreenAreas::of(area);
+
+    let areas = ScreenAreas::of(area);
     let buffer = frame.buffer_mut();
-    self::frame(model, area, &places, buffer);
-    let over = Rect { y: area.y + 1, height: places.second_rule - area.y - 1, ..places.table };
+    draw_frame(model, area, &areas, buffer);
+    let overlay_area = Rect { y: area.y + 1, height: areas.second_rule - area.y - 1, ..areas.table };
     match &model.cover {
-        Some(Overlay::Panes(shown)) => panes::draw(shown, over, buffer),
-        Some(Overlay::List(shown)) => panes::pane(shown, over, buffer),
-        Some(Overlay::Hall { pane, lines, cursor }) => venue::hall(pane, lines, *cursor, over, buffer),
-        Some(Overlay::Answer(tone, lines)) => venue::answer(*tone, lines, over, buffer),
-        None => receipt(model, area, &places, buffer),
+        Some(Overlay::Panes(pair)) => panes::draw(pair, overlay_area, buffer),
+        Some(Overlay::List(list)) => panes::pane(list, overlay_area, buffer),
+        Some(Overlay::Hall { pane, lines, cursor }) => venue::hall(pane, lines, *cursor, overlay_area, buffer),
+        Some(Overlay::Answer(tone, lines)) => venue::answer(*tone, lines, overlay_area, buffer),
+        None => draw_receipt(model, area, &areas, buffer),
     }
-    status(model, places.status, buffer);
-    let mut cursor = prompt(&model.prompt, places.prompt, buffer);
-    if let Some(shown) = &model.dialog {
-        cursor = dialog::draw(shown, over, buffer);
+
+    draw_status(model, areas.status, buffer);
+    let mut cursor = draw_prompt(&model.prompt, areas.prompt, buffer);
+    if let Some(dialog) = &model.dialog {
+        cursor = dialog::draw(dialog, overlay_area, buffer);
     }
-    if let Some(shown) = &model.message {
+    if let Some(message) = &model.message {
         // A box leaves the total in sight, unless the place above it is taken by a dialog.
-        let box_end = if model.dialog.is_some() || model.cover.is_some() { places.second_rule } else { places.total.y };
-        message(shown, places.message, box_end, buffer);
+        let box_end = if model.dialog.is_some() || model.cover.is_some() { areas.second_rule } else { areas.total.y };
+        draw_message(message, areas.message, box_end, buffer);
     }
     if let Some(cursor) = cursor {
         frame.set_cursor_position(cursor);
     }
 }
 
-fn receipt(model: &ViewModel, area: Rect, places: &ScreenAreas, buffer: &mut Buffer) {
-    let panel = if area.width >= PANEL_FROM { PANEL } else { 0 };
-    let receipt = Rect { width: places.table.width - panel, ..places.table };
+fn draw_receipt(model: &ViewModel, area: Rect, areas: &ScreenAreas, buffer: &mut Buffer) {
+    let panel = if area.width >= PANEL_FROM { PANEL_WIDTH } else { 0 };
+    let receipt = Rect { width: areas.table.width - panel, ..areas.table };
     table::draw(&model.table, receipt, buffer);
     if panel > 0 {
-        self::panel(model, Rect { x: receipt.right(), width: panel, ..places.table }, buffer);
+        draw_panel(model, Rect { x: receipt.right(), width: panel, ..areas.table }, buffer);
     }
-    figures::last(&model.last, model.change.as_ref(), places.last, buffer);
-    figures::total(&model.total, places.total, buffer);
+    figures::last(&model.last, model.change.as_ref(), areas.last, buffer);
+    figures::total(&model.total, areas.total, buffer);
 }
 
-fn frame(model: &ViewModel, area: Rect, places: &ScreenAreas, buffer: &mut Buffer) {
+fn draw_frame(model: &ViewModel, area: Rect, areas: &ScreenAreas, buffer: &mut Buffer) {
     let (set, [left, right]) = match model.mood {
         FrameMode::Sale => (border::PLAIN, ["├", "┤"]),
         FrameMode::Return => (border::DOUBLE, ["╟", "╢"]),
         FrameMode::Training => (border::QUADRANT_OUTSIDE, ["▌", "▐"]),
         FrameMode::Stopped => (border::THICK, ["┠", "┨"]),
     };
-    let style = Style::new().fg(colours(model.mood)[0]);
+    let style = Style::new().fg(colours(model.mood).accent);
     let document = format!(" {} ", model.document);
     let room = area.width.saturating_sub(4 + width(&document));
     let place = cut(&format!(" {} ", model.place), room);
@@ -131,20 +133,23 @@ fn frame(model: &ViewModel, area: Rect, places: &ScreenAreas, buffer: &mut Buffe
         .border_style(style)
         .title_top(Line::from(Span::styled(place, STRONG)))
         .title_top(Line::from(Span::styled(document, QUIET)).right_aligned())
-        .title_bottom(keys(model, area.width - 2))
+        .title_bottom(key_hints(model, area.width - 2))
         .render(area, buffer);
-    for y in [places.first_rule, places.second_rule, places.third_rule].into_iter().skip(model.cover.iter().len()) {
-        let line = rule(&model.training, area.width - 2);
+
+    // An overlay covers the first rule.
+    let covered_rules = usize::from(model.cover.is_some());
+    for y in [areas.first_rule, areas.second_rule, areas.third_rule].into_iter().skip(covered_rules) {
+        let line = rule_text(&model.training, area.width - 2);
         buffer.set_string(area.x, y, format!("{left}{line}{right}"), style);
     }
     if let Some(banner) = &model.banner {
-        let text = cut(&format!(" {banner} "), places.status.width);
-        buffer.set_string(places.status.x, places.third_rule, text, Style::new().fg(Color::Black).bg(Color::Yellow));
+        let text = cut(&format!(" {banner} "), areas.status.width);
+        buffer.set_string(areas.status.x, areas.third_rule, text, Style::new().fg(Color::Black).bg(Color::Yellow));
     }
 }
 
 /// A rule across the frame; in training it repeats the word for training.
-fn rule(training: &str, columns: u16) -> String {
+fn rule_text(training: &str, columns: u16) -> String {
     let plain = "─".repeat(usize::from(columns));
     if training.is_empty() {
         return plain;
@@ -156,7 +161,7 @@ fn rule(training: &str, columns: u16) -> String {
 }
 
 /// Lists as many keys as fit; the first are the most needed.
-fn keys(model: &ViewModel, room: u16) -> Line<'static> {
+fn key_hints(model: &ViewModel, room: u16) -> Line<'static> {
     let mut spans = vec![Span::raw(" ")];
     let mut used = 1;
     for (key, word) in &model.keys {
@@ -173,7 +178,7 @@ fn keys(model: &ViewModel, room: u16) -> Line<'static> {
 }
 
 /// The keys beside the receipt: what to press, and the label.
-fn panel(model: &ViewModel, area: Rect, buffer: &mut Buffer) {
+fn draw_panel(model: &ViewModel, area: Rect, buffer: &mut Buffer) {
     const KEY: u16 = 4;
     let inside = Rect { x: area.x + 3, width: area.width - 3, ..area };
     for y in area.top()..area.bottom() {
@@ -187,7 +192,7 @@ fn panel(model: &ViewModel, area: Rect, buffer: &mut Buffer) {
 }
 
 /// A text that is too long for the line goes into a box that ends above row `box_end`.
-fn message(message: &ScreenMessage, area: Rect, box_end: u16, buffer: &mut Buffer) {
+fn draw_message(message: &ScreenMessage, area: Rect, box_end: u16, buffer: &mut Buffer) {
     let (mark, style) = match message.kind {
         MessageKind::Refusal => ("!", Style::new().fg(Color::White).bg(Color::Red).add_modifier(Modifier::BOLD)),
         MessageKind::Notice => ("✓", Style::new().fg(Color::Green).add_modifier(Modifier::BOLD)),
@@ -201,6 +206,7 @@ fn message(message: &ScreenMessage, area: Rect, box_end: u16, buffer: &mut Buffe
     if !line.contains('\n') && width(&line) <= room {
         return buffer.set_string(area.x, area.y, line, style);
     }
+
     buffer.set_string(area.x, area.y, format!("{mark} ▴"), style);
     let rows: Vec<String> = message.text.lines().flat_map(|text| wrap(text, area.width - 4)).collect();
     let height = u16::try_from(rows.len() + 2).unwrap_or(u16::MAX).min(box_end - 1);
@@ -225,7 +231,7 @@ fn wrap(text: &str, room: u16) -> Vec<String> {
 }
 
 /// Draws the input line. Returns the cursor position if the line is active.
-fn prompt(prompt: &Prompt, area: Rect, buffer: &mut Buffer) -> Option<Position> {
+fn draw_prompt(prompt: &Prompt, area: Rect, buffer: &mut Buffer) -> Option<Position> {
     buffer.set_string(area.x, area.y, "▸", STRONG);
     let room = area.width.saturating_sub(3 + width(&prompt.busy));
     let text = cut_front(&prompt.text, room.saturating_sub(1));
@@ -243,22 +249,28 @@ fn prompt(prompt: &Prompt, area: Rect, buffer: &mut Buffer) -> Option<Position> 
     prompt.active.then_some(cursor)
 }
 
-/// The colour of a mood, and the colour of text on it.
-fn colours(mood: FrameMode) -> [Color; 2] {
+struct ModeColours {
+    accent: Color,
+    /// Text on the accent has this colour.
+    text: Color,
+}
+
+fn colours(mood: FrameMode) -> ModeColours {
     match mood {
-        FrameMode::Sale => [Color::Cyan, Color::Black],
-        FrameMode::Return => [Color::Yellow, Color::Black],
-        FrameMode::Training => [Color::Magenta, Color::White],
-        FrameMode::Stopped => [Color::Red, Color::White],
+        FrameMode::Sale => ModeColours { accent: Color::Cyan, text: Color::Black },
+        FrameMode::Return => ModeColours { accent: Color::Yellow, text: Color::Black },
+        FrameMode::Training => ModeColours { accent: Color::Magenta, text: Color::White },
+        FrameMode::Stopped => ModeColours { accent: Color::Red, text: Color::White },
     }
 }
 
-fn status(model: &ViewModel, area: Rect, buffer: &mut Buffer) {
-    let [colour, on_it] = colours(model.mood);
-    let badge = Style::new().fg(on_it).bg(colour);
+fn draw_status(model: &ViewModel, area: Rect, buffer: &mut Buffer) {
+    let colours = colours(model.mood);
+    let badge = Style::new().fg(colours.text).bg(colours.accent);
     let mode = format!(" {} ", model.mode);
     let room = area.width.saturating_sub(width(&model.unsent) + 1);
-    let details = details(&model.lights, room.saturating_sub(width(&mode)));
+    let details = fitted_details(&model.lights, room.saturating_sub(width(&mode)));
+
     let mut spans = vec![Span::styled(mode, badge.add_modifier(Modifier::BOLD))];
     for (light, detail) in model.lights.iter().zip(details) {
         let (shape, style) = match light.works {
@@ -277,7 +289,7 @@ fn status(model: &ViewModel, area: Rect, buffer: &mut Buffer) {
 }
 
 /// The texts after the status lights. The longest is shortened until all lights fit.
-fn details(lights: &[LightModel], room: u16) -> Vec<String> {
+fn fitted_details(lights: &[LightModel], room: u16) -> Vec<String> {
     let mut details: Vec<String> = lights.iter().map(|light| light.detail.clone()).collect();
     let shapes: u16 = lights.iter().map(|light| width(&light.word) + 4).sum();
     while shapes + details.iter().map(|detail| width(detail) + 1).sum::<u16>() > room {
@@ -301,9 +313,9 @@ pub(super) fn cut(text: &str, room: u16) -> String {
     if width(text) <= room {
         return text.to_owned();
     }
-    let mut kept = text.to_owned();
-    while width(&kept) >= room.max(1) && kept.pop().is_some() {}
-    if room > 0 { kept + "…" } else { kept }
+    let mut shortened = text.to_owned();
+    while width(&shortened) >= room.max(1) && shortened.pop().is_some() {}
+    if room > 0 { shortened + "…" } else { shortened }
 }
 
 /// The end of `text` in at most `room` columns, so that the last characters typed stay visible.

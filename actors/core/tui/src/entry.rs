@@ -9,45 +9,47 @@ pub const ENTRY_CHARS_MAX: usize = 256;
 
 /// A line being typed. Edited only at its end: a cashier corrects by erasing, not by moving in the line.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct InputLine(String);
+pub struct InputLine {
+    text: String,
+}
 
 impl InputLine {
     pub fn as_str(&self) -> &str {
-        &self.0
+        &self.text
     }
 
     pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.text.is_empty()
     }
 
     /// False if the line is full.
     pub fn push(&mut self, character: char) -> bool {
-        let fits = self.0.chars().count() < ENTRY_CHARS_MAX;
+        let fits = self.text.chars().count() < ENTRY_CHARS_MAX;
         if fits {
-            self.0.push(character);
+            self.text.push(character);
         }
         fits
     }
 
     pub fn erase(&mut self) {
-        self.0.pop();
+        self.text.pop();
     }
 
     pub fn clear(&mut self) {
-        self.0.clear();
+        self.text.clear();
     }
 
     /// Replaces the text, truncating it if necessary.
     pub fn set(&mut self, text: &str) {
-        self.0 = text.chars().take(ENTRY_CHARS_MAX).collect();
+        self.text = text.chars().take(ENTRY_CHARS_MAX).collect();
     }
 
     pub fn take(&mut self) -> String {
-        std::mem::take(&mut self.0)
+        std::mem::take(&mut self.text)
     }
 
     pub fn amount(&self) -> Option<Money> {
-        amount(&self.0)
+        amount(&self.text)
     }
 }
 

@@ -57,8 +57,8 @@ const fn glyph(character: char) -> Option<Glyph> {
 
 /// Columns that `text` takes; one is free between glyphs.
 pub(super) fn columns(text: &str, size: Size) -> u16 {
-    let of = |character| glyph(character).map_or(0, |rows| points(&rows) * size.columns() + 1);
-    text.chars().map(of).sum::<u16>().saturating_sub(1)
+    let columns_of = |character| glyph(character).map_or(0, |rows| glyph_width(&rows) * size.columns() + 1);
+    text.chars().map(columns_of).sum::<u16>().saturating_sub(1)
 }
 
 /// Draws `text` in the top right corner of `area`.
@@ -66,27 +66,27 @@ pub(super) fn draw_right(text: &str, size: Size, area: Rect, style: Style, buffe
     let mut x = area.right().saturating_sub(columns(text, size));
     for rows in text.chars().filter_map(glyph) {
         draw_glyph(&rows, size, x, area, style, buffer);
-        x += points(&rows) * size.columns() + 1;
+        x += glyph_width(&rows) * size.columns() + 1;
     }
 }
 
 fn draw_glyph(rows: &Glyph, size: Size, x: u16, area: Rect, style: Style, buffer: &mut Buffer) {
-    let lit =
+    let is_lit =
         |row: usize, column: usize| rows.get(row).is_some_and(|points| points.as_bytes().get(column) == Some(&b'#'));
-    for column in 0..points(rows) {
+    for column in 0..glyph_width(rows) {
         let point = usize::from(column);
         match size {
             Size::Full | Size::Double => {
                 let pixel = "█".repeat(usize::from(size.columns()));
                 for row in 0..size.rows() {
-                    if lit(usize::from(row * 5 / size.rows()), point) {
+                    if is_lit(usize::from(row * 5 / size.rows()), point) {
                         buffer.set_string(x + column * size.columns(), area.y + row, &pixel, style);
                     }
                 }
             }
             Size::Half => {
                 for row in 0..3u16 {
-                    let cell = match (lit(usize::from(row) * 2, point), lit(usize::from(row) * 2 + 1, point)) {
+                    let cell = match (is_lit(usize::from(row) * 2, point), is_lit(usize::from(row) * 2 + 1, point)) {
                         (true, true) => "█",
                         (true, false) => "▀",
                         (false, true) => "▄",
@@ -99,6 +99,6 @@ fn draw_glyph(rows: &Glyph, size: Size, x: u16, area: Rect, style: Style, buffer
     }
 }
 
-fn points(rows: &Glyph) -> u16 {
+fn glyph_width(rows: &Glyph) -> u16 {
     u16::try_from(rows[0].len()).unwrap_or(0)
 }

@@ -19,14 +19,16 @@ pub(super) fn last(figure: &LargeFigure, beside: Option<&LargeFigure>, area: Rec
         return draw(figure, area, STRONG, buffer);
     };
     // Halves, unless a large amount on the left needs a little of the right.
-    let left = (area.width / 2 - SPACE).max(needs(figure)).min(area.width.saturating_sub(needs(beside) + SPACE));
+    let left = (area.width / 2 - SPACE)
+        .max(columns_needed(figure))
+        .min(area.width.saturating_sub(columns_needed(beside) + SPACE));
     draw(figure, Rect { width: left, ..area }, STRONG, buffer);
     let from = left + SPACE;
     draw(beside, Rect { x: area.x + from, width: area.width - from, ..area }, STRONG, buffer);
 }
 
 /// Columns for the label and the digits beside it.
-fn needs(figure: &LargeFigure) -> u16 {
+fn columns_needed(figure: &LargeFigure) -> u16 {
     width(&figure.label) + 1 + columns(&figure.amount, Size::Half)
 }
 
@@ -43,16 +45,18 @@ fn draw(figure: &LargeFigure, area: Rect, style: Style, buffer: &mut Buffer) {
     let digits = columns(&figure.amount, size);
     let fits = width(&figure.label) + 1 + digits <= area.width;
     let room = if fits && digits > 0 { area.width - digits - 1 } else { area.width };
-    let words = [
+
+    let captions = [
         (&figure.label, QUIET.add_modifier(Modifier::BOLD)),
         (&figure.first, STRONG),
         (&figure.second, QUIET),
         (&figure.third, QUIET),
         (&figure.fourth, QUIET),
     ];
-    for (row, (text, style)) in (0..area.height).zip(words) {
+    for (row, (text, style)) in (0..area.height).zip(captions) {
         buffer.set_string(area.x, area.y + row, cut(text, room), style);
     }
+
     if fits {
         draw_right(&figure.amount, size, area, style, buffer);
     } else {
