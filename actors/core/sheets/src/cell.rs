@@ -38,6 +38,7 @@ const FORMULA_ERRORS: &str =
 const FRACTION_MILLIONTHS_MAX: u32 = 3_000;
 /// No number, date or keyword is longer.
 const VALUE_BYTES_MAX: usize = 100;
+const EAN_DIGITS_MIN: usize = 8;
 
 fn refused(key: &'static str, cell: &str) -> ValidationError {
     ValidationError { field: String::new(), key, args: vec![("given", excerpt(cell))] }
@@ -128,22 +129,27 @@ pub fn code(cell: &str) -> Result<Cow<'_, str>, ValidationError> {
     text(cell)
 }
 
+/// Returns the digits of a barcode whose cell has a number format: 4,600,000,000,015 or 4600000000015,00.
+fn formatted_ean(text: &str) -> Option<String> {
+    if text.starts_with('0') || !text.contains([' ', ',', '.', '\u{a0}', '\u{202f}']) {
+        return None;
+    }
+    let value = unsigned(&folded(text))?.value;
+    if !value.is_integer() || value.scale() > 3 {
+        return None;
+    }
+    let digits = value.normalize().to_string();
+    (digits.len() >= EAN_DIGITS_MIN).then_some(digits)
+}
+
 /// Codes separated by `|`, `;`, `,` or line breaks, or whole EANs separated by spaces.
 pub fn barcodes(cell: &str) -> Result<Vec<String>, ValidationError> {
-    const EAN_DIGITS_MIN: usize = 8;
     let mut codes = Vec::new();
     for part in cell.split(['|', ';', '\n', '\r']).map(str::trim) {
         if is_exponent(part) {
             return Err(refused("bad-cell-code", part));
         }
-        // The cell may have a number format: 4,600,000,000,015 or 4600000000015,00.
-        if part.contains([' ', ',', '.', '\u{a0}', '\u{202f}'])
-            && let Some(number) = unsigned(&folded(part)).filter(|number| number.value.is_integer())
-            && let digits = number.value.normalize().to_string()
-            && digits.len() >= EAN_DIGITS_MIN
-            && number.value.scale() <= 3
-            && !part.starts_with('0')
-        {
+        if let Some(digits) = formatted_ean(part) {
             codes.push(digits);
             continue;
         }

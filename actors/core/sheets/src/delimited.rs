@@ -40,14 +40,20 @@ pub(crate) struct DelimitedFile {
     cell: Vec<u8>,
 }
 
-/// Refuse binary data and overlong lines wherever they are, and detect the encoding. Also tells whether a line may be
-/// long enough to have too many columns.
-fn scan(file: &File, chosen: Option<&'static Encoding>) -> Result<(&'static Encoding, bool), ValidationError> {
+struct FileScan {
+    encoding: &'static Encoding,
+    /// A line may be long enough to have too many columns.
+    has_long_line: bool,
+}
+
+/// Refuses binary data and overlong lines wherever they are, and detects the encoding.
+fn scan(file: &File, chosen: Option<&'static Encoding>) -> Result<FileScan, ValidationError> {
     let mut input = BufReader::with_capacity(CHUNK_BYTES, file.take(FILE_BYTES_MAX));
     let start = input.fill_buf().map_err(unreadable)?;
     let known = encoding::evident(start).or(chosen);
     let controls = start.iter().filter(|byte| matches!(byte, 1..=8 | 14..=25)).count();
     require!(known.is_some() || controls * 50 <= start.len().max(100), "", "bad-sheet-format");
+
     let is_line_end = |byte: &u8| matches!(byte, b'\n' | b'\r');
     let mut sample = Sample::default();
     let mut line_bytes = 0;
@@ -56,7 +62,7 @@ fn scan(file: &File, chosen: Option<&'static Encoding>) -> Result<(&'static Enco
         let chunk = input.fill_buf().map_err(unreadable)?;
         let length = chunk.len();
         if length == 0 {
-            return Ok((known.unwrap_or_else(|| sample.encoding()), has_long_line));
+            return Ok(FileScan { encoding: known.unwrap_or_else(|| sample.encoding()), has_long_line });
         }
         sample.add(chunk);
         has_long_line |= chunk.chunks_exact(COLUMNS_MAX / 2).any(|part| !part.iter().any(is_line_end));
@@ -79,7 +85,8 @@ impl DelimitedFile {
             Encoding::for_label_no_replacement(label.as_bytes())
                 .ok_or_else(|| validation_error!("", "bad-sheet-encoding", given = excerpt(label)))
         };
-        let (encoding, has_long_line) = scan(&file, label.map(named).transpose()?)?;
+        let FileScan { encoding, has_long_line } = scan(&file, label.map(named).transpose()?)?;
+
         let mut input = from_start(&file, encoding).map_err(unreadable)?;
         let mut start = Vec::new();
         input.by_ref().take(8).read_to_end(&mut start).map_err(unreadable)?;
@@ -134,7 +141,8 @@ impl RowSource for DelimitedFile {
 
     fn start(&mut self, source: usize) -> Result<(), ValidationError> {
         self.input = from_start(&self.file, self.encoding).map_err(unreadable)?;
-        (self.separator, self.after_cr) = (self.separators[source], false);
+        self.separator = self.separators[source];
+        self.after_cr = false;
         if self.has_sep_line {
             self.next(&mut Row::default())?;
         }
@@ -146,13 +154,13 @@ impl RowSource for DelimitedFile {
         self.rows_read += 1;
         row.begin(self.rows_read);
         self.cell.clear();
-        let mut place = ParserState::BeforeCell;
+        let mut state = ParserState::BeforeCell;
         let mut row_bytes = 0;
         loop {
             let chunk = self.input.fill_buf().map_err(unreadable)?;
             let length = chunk.len();
             if length == 0 || row_bytes > ROW_BYTES_MAX {
-                require!(place != ParserState::Quoted, "", "bad-sheet-quote", row = row.number());
+                require!(state != ParserState::Quoted, "", "bad-sheet-quote", row = row.number());
                 if length > 0 {
                     return Err(row_too_long(row.number()));
                 }
@@ -163,9 +171,10 @@ impl RowSource for DelimitedFile {
                 self.input.consume(1);
                 continue;
             }
+
             let mut cell_start = 0;
             for (at, &byte) in chunk.iter().enumerate() {
-                place = match (place, byte) {
+                state = match (state, byte) {
                     (ParserState::Quoted, b'"') => ParserState::AfterQuote,
                     (ParserState::Quoted, _) | (ParserState::BeforeCell | ParserState::AfterQuote, b'"') => {
                         ParserState::Quoted

@@ -36,30 +36,36 @@ pub(crate) fn decoded<R: Read>(input: R, encoding: &'static Encoding) -> impl Re
 
 /// The first words of a file that are not ASCII, however far into it they are.
 #[derive(Default)]
-pub(crate) struct Sample(Vec<u8>);
+pub(crate) struct Sample {
+    bytes: Vec<u8>,
+}
 
 impl Sample {
     pub(crate) fn add(&mut self, bytes: &[u8]) {
-        if self.0.len() >= SAMPLE_BYTES_MAX || bytes.is_ascii() {
+        if self.bytes.len() >= SAMPLE_BYTES_MAX || bytes.is_ascii() {
             return;
         }
         let words = bytes.split_inclusive(|byte| byte.is_ascii_whitespace() || matches!(byte, b',' | b';'));
-        let room = SAMPLE_BYTES_MAX - self.0.len();
-        self.0.extend(words.filter(|word| !word.is_ascii()).flatten().take(room));
+        let room = SAMPLE_BYTES_MAX - self.bytes.len();
+        self.bytes.extend(words.filter(|word| !word.is_ascii()).flatten().take(room));
     }
 
     /// UTF-8 with a few broken bytes is still UTF-8: those cells are refused, instead of all others being garbled.
     pub(crate) fn encoding(&self) -> &'static Encoding {
-        let valid: usize =
-            self.0.utf8_chunks().map(|chunk| chunk.valid().chars().filter(|letter| !letter.is_ascii()).count()).sum();
-        let broken: usize = self.0.utf8_chunks().map(|chunk| chunk.invalid().len()).sum();
+        let valid: usize = self
+            .bytes
+            .utf8_chunks()
+            .map(|chunk| chunk.valid().chars().filter(|letter| !letter.is_ascii()).count())
+            .sum();
+        let broken: usize = self.bytes.utf8_chunks().map(|chunk| chunk.invalid().len()).sum();
         if valid >= broken * 4 { UTF_8 } else { self.legacy_encoding() }
     }
 
     pub(crate) fn legacy_encoding(&self) -> &'static Encoding {
         // A no-break space in an amount is the commonest letter of cp866.
-        let mut bytes = [b" ", &self.0[..], b" "].concat();
+        let mut bytes = [b" ", &self.bytes[..], b" "].concat();
         bytes.dedup_by(|byte, before| *byte == 0xA0 && before.is_ascii_digit());
+
         let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
         detector.feed(&bytes, true);
         let is_enough = bytes.iter().filter(|byte| !byte.is_ascii()).count() >= STATISTICS_BYTES_MIN;
@@ -68,8 +74,12 @@ impl Sample {
         if !is_non_latin(&bytes) || (is_enough && !guess.is_single_byte()) {
             return guess;
         }
+
         let pages = [(KOI8_U, -KOI8_HANDICAP), (IBM866, 0), (WINDOWS_1251, 0)].into_iter();
-        let best = pages.max_by_key(|(page, head_start)| cyrillic_score(&page.decode(&bytes).0) + head_start);
+        let best = pages.max_by_key(|(page, head_start)| {
+            let (text, ..) = page.decode(&bytes);
+            cyrillic_score(&text) + head_start
+        });
         best.map_or(guess, |(page, _)| page)
     }
 }

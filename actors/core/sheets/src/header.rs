@@ -78,29 +78,43 @@ impl Header {
                 (rows.iter().position(|row| row.filled_cells() * 2 > fullest)?, 0)
             }
         };
-        let upwards = (1..LEVELS_MAX).filter_map(|more| rows.get(at.checked_sub(more)?..=at));
-        // An item has no names of columns under the names of columns.
-        let has_no_item = |levels: &&[Row]| {
-            let mut pairs = rows[at].cells().zip(levels[levels.len() - 1].cells());
-            pairs.all(|(upper, lower)| lower.is_empty() || is_known(lower) || !is_known(upper))
-        };
-        let downwards = (1..LEVELS_MAX).filter_map(|more| rows.get(at..=at + more)).filter(has_no_item);
-        let levels = downwards.chain(upwards).find(|levels| is_one_header(levels, &is_known)).unwrap_or(&rows[at..=at]);
+
+        let levels = header_rows(rows, at, &is_known);
         let top = &levels[0];
         let bottom = &levels[levels.len() - 1];
-        let name = |column: usize| {
-            let upper = top.cell(column);
-            let lower = bottom.cell(column);
-            if lower.is_empty() || bottom.filled_cells() == 1 && is_known(upper) {
-                return excerpt(upper);
-            }
-            // "Price" under both "Wholesale" and "Retail". A merged cell has its text on the left.
-            let is_repeated = levels.len() > 1 && bottom.cells().filter(|cell| *cell == lower).count() > 1;
-            let over = (0..=column).rev().map(|left| top.cell(left)).find(|cell| !cell.is_empty());
-            over.filter(|_| is_repeated).map_or_else(|| excerpt(lower), |over| excerpt(&format!("{lower} ({over})")))
-        };
-        let names = (0..top.cells().count().max(bottom.cells().count())).map(name).collect();
+        let width = top.cells().count().max(bottom.cells().count());
+        let names = (0..width).map(|column| column_name(levels, column, &is_known)).collect();
         Some(Header { row: rows[at].clone(), names, end: bottom.number(), known })
+    }
+}
+
+/// Returns the row `at` with the rows below or above it that complete the header.
+fn header_rows<'a>(rows: &'a [Row], at: usize, is_known: &dyn Fn(&str) -> bool) -> &'a [Row] {
+    let upwards = (1..LEVELS_MAX).filter_map(|more| rows.get(at.checked_sub(more)?..=at));
+    // An item has no names of columns under the names of columns.
+    let has_no_item = |levels: &&[Row]| {
+        let mut pairs = rows[at].cells().zip(levels[levels.len() - 1].cells());
+        pairs.all(|(upper, lower)| lower.is_empty() || is_known(lower) || !is_known(upper))
+    };
+    let downwards = (1..LEVELS_MAX).filter_map(|more| rows.get(at..=at + more)).filter(has_no_item);
+    downwards.chain(upwards).find(|levels| is_one_header(levels, is_known)).unwrap_or(&rows[at..=at])
+}
+
+fn column_name(levels: &[Row], column: usize, is_known: &dyn Fn(&str) -> bool) -> String {
+    let top = &levels[0];
+    let bottom = &levels[levels.len() - 1];
+    let upper = top.cell(column);
+    let lower = bottom.cell(column);
+    if lower.is_empty() || bottom.filled_cells() == 1 && is_known(upper) {
+        return excerpt(upper);
+    }
+
+    // "Price" under both "Wholesale" and "Retail". A merged cell has its text on the left.
+    let is_repeated = levels.len() > 1 && bottom.cells().filter(|cell| *cell == lower).count() > 1;
+    let group = (0..=column).rev().map(|left| top.cell(left)).find(|cell| !cell.is_empty());
+    match group {
+        Some(group) if is_repeated => excerpt(&format!("{lower} ({group})")),
+        _ => excerpt(lower),
     }
 }
 

@@ -64,7 +64,8 @@ impl Row {
     pub(crate) fn begin(&mut self, number: u64) {
         self.text.clear();
         self.spans.clear();
-        (self.number, self.width) = (number, 0);
+        self.number = number;
+        self.width = 0;
     }
 
     pub(crate) fn set(&mut self, column: usize, text: &str) -> Result<(), ValidationError> {

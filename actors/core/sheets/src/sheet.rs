@@ -89,16 +89,19 @@ impl DetectedLayout {
                 break;
             }
             bytes += row.width + row.cells().map(str::len).sum::<usize>();
-            sample.extend((!row.is_empty()).then(|| row.clone()));
+            if !row.is_empty() {
+                sample.push(row.clone());
+            }
         }
+
         let Some(header) = Header::find(&sample, known) else { return Ok(None) };
         let cells = || sample.iter().filter(|row| row.number() > header.end).flat_map(Row::cells);
-        let seen = DecimalMark::of(cells());
+        let detected = DecimalMark::of(cells());
         let date_order = DateOrder::of(cells());
         let decimals = match source {
             // Semicolons come from a computer set to the decimal comma, whatever some cells have.
-            SheetSource::Csv { separator: ';', .. } if seen == DecimalMark::Point => DecimalMark::Unknown,
-            SheetSource::Csv { .. } => seen,
+            SheetSource::Csv { separator: ';', .. } if detected == DecimalMark::Point => DecimalMark::Unknown,
+            SheetSource::Csv { .. } => detected,
             // Numeric cells say nothing about how the author types numbers into text cells.
             SheetSource::Workbook { .. } => DecimalMark::Unknown,
         };
@@ -120,6 +123,7 @@ impl DetectedLayout {
             });
             require!(!sources.is_empty(), "", "bad-sheet-name", given = excerpt(wanted));
         }
+
         let rank = |layout: &DetectedLayout| (layout.header.known, layout.regular_rows, layout.header.names.len());
         let mut best = None;
         let mut failure = None;
@@ -166,19 +170,17 @@ impl Sheet {
         if bytes_total > FILE_BYTES_MAX {
             return Err(too_large(FILE_BYTES_MAX));
         }
-        let [encoding, sheet] = [&options.encoding, &options.sheet]
-            .map(|choice| choice.as_deref().map(str::trim).filter(|text| !text.is_empty()));
-        let mut magic = Vec::new();
-        file.rewind()
-            .and_then(|()| (&file).take(4).read_to_end(&mut magic))
-            .and_then(|_| file.rewind())
-            .map_err(unreadable)?;
+
+        let encoding = chosen(options.encoding.as_deref());
+        let sheet = chosen(options.sheet.as_deref());
+        let magic = first_bytes(&mut file).map_err(unreadable)?;
         let mut rows: Box<dyn RowSource> = match &magic[..] {
             b"PK\x03\x04" => Box::new(XlsxBook::open(file)?),
             b"\xd0\xcf\x11\xe0" => Box::new(XlsBook::open(file, bytes_total)?),
             b"%PDF" | b"<?xm" | b"<htm" | b"<!DO" => return Err(validation_error!("", "bad-sheet-format")),
             _ => Box::new(DelimitedFile::open(file, encoding)?),
         };
+
         let layout = DetectedLayout::best(rows.as_mut(), sheet, known)?;
         if rows.needs_width_check() {
             rows.start(layout.index)?;
@@ -247,4 +249,17 @@ impl Sheet {
     pub fn bytes_total(&self) -> u64 {
         self.bytes_total
     }
+}
+
+fn chosen(option: Option<&str>) -> Option<&str> {
+    option.map(str::trim).filter(|text| !text.is_empty())
+}
+
+/// Reads the bytes that tell the format, and leaves the file at its start.
+fn first_bytes(file: &mut File) -> std::io::Result<Vec<u8>> {
+    let mut magic = Vec::new();
+    file.rewind()?;
+    file.by_ref().take(4).read_to_end(&mut magic)?;
+    file.rewind()?;
+    Ok(magic)
 }

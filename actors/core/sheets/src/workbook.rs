@@ -31,10 +31,10 @@ fn damaged<E>(_: E) -> ValidationError {
     validation_error!("", "bad-sheet-format")
 }
 
-fn visible(sheets: &[calamine::Sheet]) -> Vec<String> {
-    let shown =
+fn visible_names(sheets: &[calamine::Sheet]) -> Vec<String> {
+    let worksheets =
         sheets.iter().filter(|sheet| sheet.typ == SheetType::WorkSheet && sheet.visible == SheetVisible::Visible);
-    shown.map(|sheet| sheet.name.clone()).collect()
+    worksheets.map(|sheet| sheet.name.clone()).collect()
 }
 
 fn sources(format: &'static str, names: &[String]) -> Vec<SheetSource> {
@@ -42,11 +42,11 @@ fn sources(format: &'static str, names: &[String]) -> Vec<SheetSource> {
 }
 
 /// A cell as text. `format` is Excel's number format.
-fn shown<'a>(value: &'a Data, format: &str) -> Cow<'a, str> {
+fn cell_text<'a>(value: &'a Data, format: &str) -> Cow<'a, str> {
     match value {
         Data::String(text) => text.into(),
-        Data::Float(number) => shown_number(*number, format).into(),
-        Data::Int(number) => shown_number(*number as f64, format).into(),
+        Data::Float(number) => number_text(*number, format).into(),
+        Data::Int(number) => number_text(*number as f64, format).into(),
         Data::DateTime(moment) => {
             let (year, month, day, ..) = moment.to_ymd_hms_milli();
             format!("{year:04}-{month:02}-{day:02}").into()
@@ -55,7 +55,7 @@ fn shown<'a>(value: &'a Data, format: &str) -> Cow<'a, str> {
     }
 }
 
-fn shown_number(number: f64, format: &str) -> String {
+fn number_text(number: f64, format: &str) -> String {
     // Excel keeps 15 digits. Further ones are binary noise in a price, and lost in a code: the exponent shows that.
     let scientific = format!("{number:.14e}");
     let Some(exact) = Decimal::from_scientific(&scientific).ok().filter(|_| number.abs() < 1e15) else {
@@ -87,7 +87,7 @@ impl XlsxBook {
         limits::check_xlsx(&file)?;
         file.rewind().map_err(unreadable)?;
         let book = Xlsx::new(BufReader::new(file)).map_err(damaged)?;
-        let names = visible(book.sheets_metadata());
+        let names = visible_names(book.sheets_metadata());
         let cursor = Some(Cursor::new(MutBorrow::new(book), |_| None));
         Ok(XlsxBook { cursor, names, ahead: Row::default(), rows_total: 1 })
     }
@@ -117,7 +117,7 @@ impl RowSource for XlsxBook {
             while let Some((cell, style)) = cells.next_cell_with_style_id().map_err(damaged)? {
                 let format = cells.styles().get(style).and_then(|style| style.number_format.as_ref());
                 let value = Data::from(cell.get_value().clone());
-                let text = shown(&value, format.map_or("", |format| &format.format_code));
+                let text = cell_text(&value, format.map_or("", |format| &format.format_code));
                 let (index, column) = cell.get_position();
                 let number = u64::from(index) + 1;
                 if number != row.number() {
@@ -156,7 +156,7 @@ impl XlsBook {
         options.force_codepage = (!survey.has_code_page).then_some(1251);
         let book = Xls::new_with_options(BufReader::new(file), options).map_err(damaged)?;
         Ok(XlsBook {
-            names: visible(book.sheets_metadata()),
+            names: visible_names(book.sheets_metadata()),
             book,
             survey,
             sheet: 0,
@@ -173,7 +173,8 @@ impl RowSource for XlsBook {
 
     fn start(&mut self, source: usize) -> Result<(), ValidationError> {
         // The library hands out a copy: free the previous one first.
-        (self.cells, self.rows_read) = (Range::empty(), 0);
+        self.cells = Range::empty();
+        self.rows_read = 0;
         self.sheet = self.book.sheet_names().iter().position(|name| *name == self.names[source]).unwrap_or(0);
         self.cells = self.book.worksheet_range(&self.names[source]).map_err(damaged)?;
         Ok(())
@@ -186,7 +187,7 @@ impl RowSource for XlsBook {
         let index = top as usize + self.rows_read;
         row.begin(index as u64 + 1);
         for (column, value) in (left as usize..).zip(&self.cells[self.rows_read]) {
-            row.set(column, &shown(value, self.survey.format([self.sheet, index, column])))?;
+            row.set(column, &cell_text(value, self.survey.format(self.sheet, index, column)))?;
         }
         self.rows_read += 1;
         Ok(true)

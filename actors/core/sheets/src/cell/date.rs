@@ -34,19 +34,25 @@ pub enum DateOrder {
 
 impl DateOrder {
     pub(crate) fn of<'a>(cells: impl Iterator<Item = &'a str>) -> DateOrder {
-        let mut orders = cells.filter_map(|cell| {
-            let mut parts = cell.split(['/', ' ']);
-            let first = parts.next()?;
-            let second = parts.next()?;
-            let year = parts.next()?;
-            match (first.parse::<u8>().ok()?, second.parse::<u8>().ok()?) {
-                _ if !cell.contains('/') => None,
-                (13.., _) => date_of(year, second, first).map(|_| DateOrder::DayFirst),
-                (_, 13..) => date_of(year, first, second).map(|_| DateOrder::MonthFirst),
-                _ => None,
-            }
-        });
-        orders.next().filter(|first| orders.all(|order| order == *first)).unwrap_or(DateOrder::Unknown)
+        let mut orders = cells.filter_map(DateOrder::of_cell);
+        match orders.next() {
+            Some(first) if orders.all(|order| order == first) => first,
+            _ => DateOrder::Unknown,
+        }
+    }
+
+    /// Returns `None` unless the cell is a date with slashes and only one reading.
+    fn of_cell(cell: &str) -> Option<DateOrder> {
+        let mut parts = cell.split(['/', ' ']);
+        let first = parts.next()?;
+        let second = parts.next()?;
+        let year = parts.next()?;
+        match (first.parse::<u8>().ok()?, second.parse::<u8>().ok()?) {
+            _ if !cell.contains('/') => None,
+            (13.., _) => date_of(year, second, first).map(|_| DateOrder::DayFirst),
+            (_, 13..) => date_of(year, first, second).map(|_| DateOrder::MonthFirst),
+            _ => None,
+        }
     }
 }
 

@@ -17,7 +17,10 @@ impl DecimalMark {
         let numbers = cells.filter(|cell| cell.contains(['.', ','])).filter_map(super::amount);
         let marks = numbers.filter(|number| !number.may_be_thousands).map(|number| number.mark);
         let mut marks = marks.filter(|mark| *mark != DecimalMark::Unknown);
-        marks.next().filter(|first| marks.all(|mark| mark == *first)).unwrap_or_default()
+        match marks.next() {
+            Some(first) if marks.all(|mark| mark == first) => first,
+            _ => DecimalMark::Unknown,
+        }
     }
 }
 
@@ -49,7 +52,10 @@ fn is_grouped(whole: &str) -> bool {
 
 /// Parse a number in lower case that has no sign and no unit.
 pub(super) fn unsigned(text: &str) -> Option<ParsedNumber> {
-    let (digits, exponent) = text.split_once('e').map_or((text, None), |(digits, exponent)| (digits, Some(exponent)));
+    let (digits, exponent) = match text.split_once('e') {
+        Some((digits, exponent)) => (digits, Some(exponent)),
+        None => (text, None),
+    };
     let (whole, mark, fraction) =
         match digits.rfind(['.', ',']).map(|at| (&digits[..at], &digits[at..=at], &digits[at + 1..])) {
             Some((whole, ".", fraction)) if !whole.contains('.') => (whole, DecimalMark::Point, fraction),
@@ -60,12 +66,27 @@ pub(super) fn unsigned(text: &str) -> Option<ParsedNumber> {
     if !whole_fits || !(fraction.is_empty() || is_digits(fraction)) {
         return None;
     }
-    let mut all = whole.bytes().chain(fraction.bytes()).filter(u8::is_ascii_digit);
-    let mantissa = all.try_fold(0_i128, |sum, digit| sum.checked_mul(10)?.checked_add(i128::from(digit - b'0')))?;
-    let scale = i32::try_from(fraction.len()).ok()? - i32::from(exponent.map_or(Ok(0), str::parse::<i8>).ok()?);
-    let mantissa = mantissa.checked_mul(10_i128.checked_pow(scale.min(0).unsigned_abs())?)?;
-    let value = Decimal::try_from_i128_with_scale(mantissa, scale.max(0).unsigned_abs()).ok()?.round_dp(DECIMALS_KEPT);
+
+    let value = to_decimal(whole, fraction, exponent)?.round_dp(DECIMALS_KEPT);
     let may_be_thousands = exponent.is_none() && fraction.len() == 3 && is_first_group(whole);
     // The bound lets callers scale the value without overflow.
     (value <= Decimal::from(i64::MAX)).then_some(ParsedNumber { value, mark, may_be_thousands })
+}
+
+/// Skips the separators in `whole`. Returns `None` if the number does not fit.
+fn to_decimal(whole: &str, fraction: &str, exponent: Option<&str>) -> Option<Decimal> {
+    let mut mantissa = 0_i128;
+    for digit in whole.bytes().chain(fraction.bytes()).filter(u8::is_ascii_digit) {
+        mantissa = mantissa.checked_mul(10)?.checked_add(i128::from(digit - b'0'))?;
+    }
+
+    let exponent: i8 = match exponent {
+        Some(text) => text.parse().ok()?,
+        None => 0,
+    };
+    let scale = i32::try_from(fraction.len()).ok()? - i32::from(exponent);
+    if scale < 0 {
+        mantissa = mantissa.checked_mul(10_i128.checked_pow(scale.unsigned_abs())?)?;
+    }
+    Decimal::try_from_i128_with_scale(mantissa, scale.max(0).unsigned_abs()).ok()
 }
