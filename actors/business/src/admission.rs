@@ -46,9 +46,9 @@ pub fn register(context: &mut NodeContext, links: &DownlinksHandle, store: Optio
         revoked: RefCell::default(),
         closing: RefCell::default(),
     };
-    let look =
-        PeriodicTask::spec("admission/records", Duration::ZERO, POLL_INTERVAL, async move || admission.look().await);
-    context.tree.group("admission", Strategy::OneForOne).child(look);
+    let task =
+        PeriodicTask::spec("admission/records", Duration::ZERO, POLL_INTERVAL, async move || admission.poll().await);
+    context.tree.group("admission", Strategy::OneForOne).child(task);
 }
 
 /// A store lets the bearer of the head office's code enrol as one of its tills.
@@ -74,14 +74,14 @@ struct Admission {
     datasets: Arc<TableDatasets>,
     links: DownlinksHandle,
     open_shifts: OpenShifts,
-    /// The revocations that the database is known to have, which saves a write at every look.
+    /// The revocations that the database is known to have, which saves a write at every poll.
     revoked: RefCell<BTreeMap<TillAddress, i64>>,
     /// The key is the node's name.
     closing: RefCell<BTreeMap<String, ClosingState>>,
 }
 
 impl Admission {
-    async fn look(&self) -> anyhow::Result<()> {
+    async fn poll(&self) -> anyhow::Result<()> {
         let directory = self.directory.current();
         self.revoke(&directory).await?;
         let closed = self.closed_nodes(&directory);
@@ -116,8 +116,8 @@ impl Admission {
 
     async fn let_in_again(&self, closed: &BTreeSet<String>) -> anyhow::Result<()> {
         let closing = self.closing.borrow().clone();
-        for (name, stage) in closing {
-            match stage {
+        for (name, state) in closing {
+            match state {
                 ClosingState::FinishedSince(_) if closed.contains(&name) => continue,
                 ClosingState::FinishedSince(_) => {}
                 ClosingState::RefusedSince(since) if closed.contains(&name) && since.elapsed() < REFUSED_FOR => {
@@ -138,13 +138,14 @@ impl Admission {
         if linked.is_empty() {
             return Ok(());
         }
+
         let head = self.datasets.head(BUSINESS).await?;
         let open_shifts = (self.open_shifts)().await?;
         for peer in linked {
-            let stage = self.closing.borrow().get(&peer.name).copied();
-            let next = match stage {
+            let state = self.closing.borrow().get(&peer.name).copied();
+            let next = match state {
                 _ if !is_finished(&peer, head, &open_shifts) => None,
-                Some(ClosingState::FinishedSince(since)) if since.elapsed() < FINISHED_FOR => stage,
+                Some(ClosingState::FinishedSince(since)) if since.elapsed() < FINISHED_FOR => state,
                 Some(_) => {
                     self.links.reference().ask(SetLine { peer: peer.name.clone(), up: false }).await?;
                     Some(ClosingState::RefusedSince(Instant::now()))
@@ -162,7 +163,7 @@ impl Admission {
 
 /// `head` is the newest version of the records. A node of an earlier release never asks for them.
 fn is_finished(peer: &PeerStatus, head: u64, open_shifts: &[TillAddress]) -> bool {
-    let has_heard = peer.datasets.get(BUSINESS).is_none_or(|version| *version >= head);
+    let has_latest_records = peer.datasets.get(BUSINESS).is_none_or(|version| *version >= head);
     let is_selling = open_shifts.iter().any(|till| till.store.as_str() == peer.name || till.to_string() == peer.name);
-    has_heard && !is_selling && peer.lag == 0 && peer.pending == 0
+    has_latest_records && !is_selling && peer.lag == 0 && peer.pending == 0
 }

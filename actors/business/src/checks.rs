@@ -27,11 +27,13 @@ pub fn check_store(store: &StoreRecord, directory: &Directory) -> Result<(), Val
     check_optional("phone", &store.phone, NUMBER_CHARS_MAX)?;
     check_optional("tax_number", store.tax_number.as_deref().unwrap_or_default(), NUMBER_CHARS_MAX)?;
     store.language.as_deref().map_or(Ok(()), check_language)?;
+
     let name = store.name.to_lowercase();
     let is_namesake =
         |other: &StoreRecord| other.code != store.code && !other.is_closed && other.name.to_lowercase() == name;
     let is_name_free = store.is_closed || !directory.stores.values().any(is_namesake);
     require!(is_name_free, "name", "bad-store-name-taken", given = store.name);
+
     if let Some(country) = &store.country {
         let business =
             directory.business.as_ref().ok_or_else(|| validation_error!("country", "bad-business-missing"))?;

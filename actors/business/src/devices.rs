@@ -135,16 +135,23 @@ pub trait DevicePorts: Send + Sync + 'static {
 /// One mistake for each device that a till could not use. Its field is the form's, such as "printer.address".
 pub fn check_devices(ports: &dyn DevicePorts, devices: &TillDevices) -> Vec<ValidationError> {
     let mut lines = Vec::new();
-    let mut check = |kind: DeviceKind, device: DeviceRecord| {
-        check_device(ports, kind, &device)?;
+    let mut mistakes = Vec::new();
+    for kind in DeviceKind::ALL {
+        let Some(device) = kind.of(devices) else { continue };
+        if let Err(invalid) = check_device(ports, kind, &device) {
+            mistakes.push(invalid);
+            continue;
+        }
+
         let line = device.address.split(BAUD).next().unwrap_or_default().to_owned();
         // A cable leads to one device, but one terminal on the network may take both cards and QR codes.
-        let is_shared = line.contains("/dev/") && lines.contains(&line);
-        require!(!is_shared, kind.field("address"), "bad-device-shared");
-        lines.push(line);
-        Ok(())
-    };
-    DeviceKind::ALL.into_iter().filter_map(|kind| check(kind, kind.of(devices)?).err()).collect()
+        if line.contains("/dev/") && lines.contains(&line) {
+            mistakes.push(validation_error!(kind.field("address"), "bad-device-shared"));
+        } else {
+            lines.push(line);
+        }
+    }
+    mistakes
 }
 
 fn check_device(ports: &dyn DevicePorts, kind: DeviceKind, device: &DeviceRecord) -> Result<(), ValidationError> {
@@ -221,7 +228,10 @@ fn read_device(kind: DeviceKind, sent: &FormData) -> Result<Option<DeviceRecord>
         }
         CABLE if typed.starts_with(USB_PRINTER) => typed.to_owned(),
         CABLE => {
-            let speed = Some(part("speed")).filter(|speed| !speed.is_empty()).unwrap_or(kind.usual_speed());
+            let speed = match part("speed") {
+                "" => kind.usual_speed(),
+                speed => speed,
+            };
             format!("{SERIAL}{typed}{BAUD}{speed}")
         }
         _ => return Err(validation_error!(kind.field("line"), "bad-device-line")),
@@ -248,7 +258,7 @@ pub struct DevicesForm {
 }
 
 impl DevicesForm {
-    /// `values` come from [`filled`] or from the browser, and `mistakes` from [`read`].
+    /// `values` come from [`form_values`] or from the browser, and `mistakes` from [`read`].
     pub fn new(
         ports: &dyn DevicePorts,
         language: Language,

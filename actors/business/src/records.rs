@@ -43,7 +43,7 @@ pub struct BusinessRecords {
     clock: Clock,
     cache: DirectoryCache,
     /// They tell the stores' links, and the head office's other processes, about a change.
-    bells: [Notifier; 2],
+    notifiers: [Notifier; 2],
 }
 
 impl BusinessRecords {
@@ -52,7 +52,7 @@ impl BusinessRecords {
             database: context.database.clone(),
             clock: context.clock.clone(),
             cache: context.directory.clone(),
-            bells: [context.datasets_changed.clone(), published],
+            notifiers: [context.datasets_changed.clone(), published],
         }
     }
 
@@ -124,7 +124,7 @@ impl BusinessRecords {
         datasets::put(&transaction, BUSINESS, vec![(change.subject.clone(), body)]).await?;
         changes::write(&transaction, who, self.clock.now_ms(), [change]).await?;
         transaction.commit().await?;
-        self.bells.iter().for_each(Notifier::notify);
+        self.notifiers.iter().for_each(Notifier::notify);
         self.cache.refresh().await
     }
 }

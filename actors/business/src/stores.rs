@@ -78,14 +78,14 @@ fn routes() -> Vec<GuardedRoute> {
         get(LIST, Some(ViewStores), |route| route.to(list::page)),
         post(LIST, Some(OperateTills), |route| route.to(joining::show_code)),
         get(LIVE, Some(ViewStores), |route| route.to(list::live)),
-        get(ADD_TILL, Some(OperateTills), |route| route.to(joining::ask_till)),
+        get(ADD_TILL, Some(OperateTills), |route| route.to(joining::new_till_form)),
         post(ADD_TILL, Some(OperateTills), |route| route.to(joining::add_till)),
         get(STORE, Some(ViewStores), |route| route.to(store::page)),
         get(TILL, Some(ViewStores), |route| route.to(till::page)),
         post(TILL, Some(OperateTills), |route| route.to(till::submit)),
     ];
     let of_chain = [
-        get(ADD_STORE, Some(ManageBusiness), |route| route.to(joining::ask_store)),
+        get(ADD_STORE, Some(ManageBusiness), |route| route.to(joining::new_store_form)),
         post(ADD_STORE, Some(ManageBusiness), |route| route.to(joining::add_store)),
         post(STORE, Some(ManageBusiness), |route| route.to(store::submit)),
     ];
@@ -217,8 +217,8 @@ struct FormDraft {
 }
 
 impl FormDraft {
-    fn rejected(l10n: &Localizer, values: FormData, why: FormRejection) -> Result<FormDraft, HttpError> {
-        let (refusal, mistakes) = match why {
+    fn rejected(l10n: &Localizer, values: FormData, rejection: FormRejection) -> Result<FormDraft, HttpError> {
+        let (refusal, mistakes) = match rejection {
             FormRejection::Mistakes(mistakes) => (HttpError::against_rules(l10n.tr("not-saved")), mistakes),
             FormRejection::Whole(refusal) => (refusal, Vec::new()),
             FormRejection::Failed(refusal) => return Err(refusal),

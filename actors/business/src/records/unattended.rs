@@ -33,7 +33,7 @@ impl BusinessRecords {
             part.retain(|(key, _)| !taken.contains_key(key));
             added += part.len();
             datasets::put(&transaction, BUSINESS, part).await?;
-            self.commit_and_tell(transaction).await?;
+            self.commit_and_notify(transaction).await?;
         }
         Ok(added)
     }
@@ -57,7 +57,7 @@ impl BusinessRecords {
         let change = change.redone_by(Redo { key: None, ..redo(BUSINESS, &key, Some(&to_body(&after))) });
         datasets::put(&transaction, BUSINESS, vec![(key, to_body(&after))]).await?;
         changes::write(&transaction, "", self.clock.now_ms(), [change]).await?;
-        self.commit_and_tell(transaction).await
+        self.commit_and_notify(transaction).await
     }
 
     /// No other writer of the dataset can commit before this transaction ends.
@@ -67,9 +67,9 @@ impl BusinessRecords {
         Ok(transaction)
     }
 
-    async fn commit_and_tell(&self, transaction: DatabaseTransaction) -> Result<(), DbErr> {
+    async fn commit_and_notify(&self, transaction: DatabaseTransaction) -> Result<(), DbErr> {
         transaction.commit().await?;
-        self.bells.iter().for_each(Notifier::notify);
+        self.notifiers.iter().for_each(Notifier::notify);
         self.cache.refresh().await
     }
 }

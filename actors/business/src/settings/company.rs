@@ -108,6 +108,7 @@ impl FormState {
         require!(self.country().is_some(), "country", "bad-not-chosen");
         require!(!self.value("currency").is_empty(), "currency", "bad-not-chosen");
         require!(!self.value("zone").is_empty(), "zone", "bad-not-chosen");
+
         let zone = self
             .value("zone")
             .parse()
@@ -201,6 +202,7 @@ impl BusinessSettings {
         if let Some(country) = Country::with_code(&business.country) {
             self.adopt_country(who, previous, country).await?;
         }
+
         self.records.put_business(&who.name, business).await?;
         for store in directory.stores.values() {
             if let Some(followed) = following(store, directory.business.as_ref(), business) {
@@ -238,6 +240,7 @@ pub(super) async fn save(page: OwnerPage, FormBody(sent): FormBody<FormData>) ->
         form.fill_from_country();
         return render(&page, &form, false).await;
     }
+
     let saving = async {
         form.require_fresh(&page.records.directory().business)?;
         let business = form.read_business()?;
@@ -257,6 +260,7 @@ async fn confirm_zone(page: &OwnerPage, form: &mut FormState, zone: &Zone) -> Re
     if directory.business.is_some() || form.value(CONFIRMED_ZONE) == zone.name() {
         return Ok(());
     }
+
     let shifts = page.tills.last_shifts().await?;
     let elsewhere: BTreeSet<&str> =
         shifts.iter().filter(|shift| !shift.is_in(zone)).map(|shift| &*shift.store).collect();
@@ -266,6 +270,7 @@ async fn confirm_zone(page: &OwnerPage, form: &mut FormState, zone: &Zone) -> Re
     if names.is_empty() {
         return Ok(());
     }
+
     if names.len() > NAMED_STORES_MAX {
         names.truncate(NAMED_STORES_MAX);
         names.push("…");

@@ -52,7 +52,9 @@ pub(crate) async fn html_with_taxes(
     }
 
     let mut taxes = settings.tax_rules(chosen_store.as_ref()).await?;
-    if let Some(country) = profile.country.filter(|_| taxes.classes.is_empty()) {
+    if let Some(country) = profile.country
+        && taxes.classes.is_empty()
+    {
         taxes = defaults::tax_rules(country);
     } else if profile.country.is_none() && form.is_checked("is_first_store") {
         // No rate is known before a country is chosen.

@@ -94,7 +94,9 @@ impl TaxForm {
         let class_after = |prefix: &str| class_after(prefix).filter(|index| *index < self.classes.len());
         if let Some(index) = class_after("add-tax-") {
             self.classes[index].taxes.push(TaxFormRow::default());
-        } else if let Some(index) = class_after("remove-class-").filter(|_| self.classes.len() > 1) {
+        } else if let Some(index) = class_after("remove-class-")
+            && self.classes.len() > 1
+        {
             self.classes.remove(index);
         } else if action == "add-class" {
             self.classes.push(ClassRow { taxes: vec![TaxFormRow::default()], ..ClassRow::default() });
@@ -120,6 +122,7 @@ impl TaxForm {
             let id = if row.id.is_empty() { self.unused_id(base, &classes) } else { TaxClassId(row.id.clone()) };
             classes.push(TaxClass { id, name: row.name.clone(), taxes });
         }
+
         require!(!classes.is_empty(), "class-0-name", "bad-empty");
         let price_vat = if self.prices_include_tax { PriceVat::Included } else { PriceVat::Added };
         Ok(TaxRules { classes, price_vat, ..base.clone() })
@@ -155,6 +158,7 @@ fn read_taxes(class: usize, rows: &[TaxFormRow]) -> Result<Vec<Tax>, ValidationE
         check_text(&name_field, &row.name, NAME_CHARS_MAX)?;
         require!(taxes.iter().all(|tax| tax.name != row.name), name_field, "bad-name-twice", given = row.name);
         require!(!row.rate.is_empty(), rate_field, "bad-rate-missing", name = row.name);
+
         let digits = row.rate.trim_end_matches('%').trim_end().replace(',', ".");
         let rate = digits.parse().ok().filter(|rate| *rate != VatRate::None);
         let rate = rate.ok_or_else(|| validation_error!(rate_field, "bad-tax-rate", given = row.rate))?;

@@ -48,6 +48,7 @@ impl BusinessSettings {
         let removed: Vec<TaxClassId> = before.iter().map(|class| class.id.clone()).filter(is_removed).collect();
         let item = if removed.is_empty() { None } else { self.tills.item_taxed_by(&removed).await? };
         let Some(item) = item else { return Ok(()) };
+
         let class = before.iter().find(|class| Some(&class.id) == item.tax_class.as_ref());
         let names = [("class", class.map_or("", |class| &class.name).into()), ("item", item.name.as_str().into())];
         Err(HttpError::against_rules(form.l10n.tr_with("taxes-class-in-use", names)))
@@ -86,14 +87,15 @@ pub(super) async fn page(page: OwnerPage, query: Query<PageQuery>) -> HttpResult
         // The classes of the business come first.
         return Ok(redirect(PATH));
     }
+
     let mut form = FormState::new(page.l10n, vec![("store".to_owned(), query.store.clone())]);
     form.stamp(&rules);
     let country = page.records.directory().country();
-    let mut taxes = match country.filter(|_| rules.classes.is_empty()) {
-        Some(country) => {
+    let mut taxes = match country {
+        Some(country) if rules.classes.is_empty() => {
             TaxForm::suggesting(&TaxRules { classes: defaults::tax_rules(country).classes, ..rules.clone() })
         }
-        None => TaxForm::of(&rules),
+        _ => TaxForm::of(&rules),
     };
     taxes.press(if taxes.classes.is_empty() { "add-class" } else { "expand-taxes" });
     render(&page, &form, &taxes, &scope, query.saved).await
@@ -128,6 +130,7 @@ async fn publish(
     if store.is_some() && form.action() == SettingsScope::RESET {
         return Ok(page.tills.put_section(&page.principal, TaxRules::NAME, store, None).await?);
     }
+
     let mut rules = taxes.read(&stored)?;
     if store.is_some() {
         // A class that the store leaves alone goes on following the business.

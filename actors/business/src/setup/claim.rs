@@ -81,6 +81,7 @@ pub(super) async fn save(
         Ok(owner) => owner,
         Err(invalid) => return render(&FormState { error: Some(FormError::Field(invalid)), ..form }),
     };
+
     if !setup.first_run.spend_key(key) {
         return render_dead_link(&form);
     }
@@ -88,6 +89,7 @@ pub(super) async fn save(
     if !added.inspect_err(|_| setup.first_run.restore_key(key))? {
         return render_dead_link(&form);
     }
+
     let session = authenticator.sign_in(&request, [&name, &password, ""]).await?;
     Ok(HttpResponse::SeeOther().cookie(session).insert_header((header::LOCATION, SetupStep::Business.path())).finish())
 }

@@ -58,6 +58,7 @@ pub(super) async fn save(page: SetupPage, FormBody(sent): FormBody<FormData>) ->
         form.fill_from_country();
         return render(&page, &form, &suggested_taxes(&form)).await;
     }
+
     let mut taxes = TaxForm::sent(&form).unwrap_or_else(|| suggested_taxes(&form));
     if taxes.press(form.action()) {
         return render(&page, &form, &taxes).await;
@@ -86,6 +87,7 @@ async fn publish(page: &SetupPage, form: &FormState, taxes: &TaxForm) -> Result<
 
     settings.put_section(owner, None, &text).await?;
     settings.put_section(owner, None, &rules).await?;
+
     let code = &page.first_run.store;
     let directory = settings.records.directory();
     let store = StoreRecord {

@@ -66,13 +66,13 @@ impl FirstRun {
     }
 
     /// Hashes are compared, so the time that it takes tells a guesser nothing about the key.
-    pub(super) fn is_key(&self, given: &str) -> bool {
-        self.key().as_deref().is_some_and(|key| hash_of(key) == hash_of(given))
+    pub(super) fn is_key(&self, offered: &str) -> bool {
+        self.key().as_deref().is_some_and(|key| hash_of(key) == hash_of(offered))
     }
 
     /// Uses the key up. Of two requests with the right key, only one gets true.
-    pub(super) fn spend_key(&self, given: &str) -> bool {
-        self.key().take_if(|key| hash_of(key) == hash_of(given)).is_some()
+    pub(super) fn spend_key(&self, offered: &str) -> bool {
+        self.key().take_if(|key| hash_of(key) == hash_of(offered)).is_some()
     }
 
     /// Makes a spent key work again, after the owner could not be stored.
@@ -102,7 +102,11 @@ impl FirstRun {
     pub(super) async fn start_store(&self) -> Option<RunningStore> {
         self.is_store_wanted.send_replace(true);
         let mut running = self.running.subscribe();
-        tokio::time::timeout(STORE_START_DEADLINE, running.wait_for(Option::is_some)).await.ok()?.ok()?.clone()
+        let started = running.wait_for(Option::is_some);
+        match tokio::time::timeout(STORE_START_DEADLINE, started).await {
+            Ok(Ok(store)) => store.clone(),
+            _ => None,
+        }
     }
 }
 

@@ -83,13 +83,13 @@ async fn publish_samples(page: &SetupPage, business: &Business) -> Result<(), Ht
     page.settings.tills.put_items(&page.principal, sample_items(page, business).await?).await
 }
 
-fn customers_words(business: &Business) -> Localizer {
+fn customer_localizer(business: &Business) -> Localizer {
     Localizer::new(SetupState::texts(), Language::with_code(&business.language).unwrap_or_default())
 }
 
 async fn sample_items(page: &SetupPage, business: &Business) -> Result<Vec<Item>, HttpError> {
     let rules = page.settings.tax_rules(None).await?;
-    Ok(samples::items(business.product, country_of(business)?, &rules, &customers_words(business)))
+    Ok(samples::items(business.product, country_of(business)?, &rules, &customer_localizer(business)))
 }
 
 /// The codes of the samples of `business` whose names and prices the owner has left as they were.
@@ -119,7 +119,7 @@ pub(super) async fn remove_outdated_samples(page: &SetupPage, business: &Busines
 
 /// Every restaurant gets a menu and tables. A venue gets a hall only if its owner has asked for samples.
 pub(super) async fn store_samples(page: &SetupPage, business: &Business) -> Result<Option<StoreSamples>, HttpError> {
-    let l10n = customers_words(business);
+    let l10n = customer_localizer(business);
     let country = country_of(business)?;
     let rules = page.settings.tax_rules(None).await?;
     Ok(match business.product {

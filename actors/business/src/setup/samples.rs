@@ -14,9 +14,9 @@ use web::texts::Localizer;
 /// The law of a country usually tells these kinds of goods apart.
 #[derive(Clone, Copy)]
 enum TaxCategory {
-    AsGroceries,
-    AsMeals,
-    Generally,
+    Groceries,
+    Meals,
+    General,
 }
 
 #[derive(Clone, Copy)]
@@ -27,53 +27,53 @@ struct SampleItem {
     group: &'static str,
     /// This is the price in cents where the country's price level is 1.
     cents: i64,
-    taxed: TaxCategory,
+    tax_category: TaxCategory,
     is_weighed: bool,
 }
 
-const fn piece(key: &'static str, group: &'static str, cents: i64, taxed: TaxCategory) -> SampleItem {
-    SampleItem { key, group, cents, taxed, is_weighed: false }
+const fn piece(key: &'static str, group: &'static str, cents: i64, tax_category: TaxCategory) -> SampleItem {
+    SampleItem { key, group, cents, tax_category, is_weighed: false }
 }
 
 const fn weighed(key: &'static str, cents: i64) -> SampleItem {
-    SampleItem { is_weighed: true, ..piece(key, "produce", cents, TaxCategory::AsGroceries) }
+    SampleItem { is_weighed: true, ..piece(key, "produce", cents, TaxCategory::Groceries) }
 }
 
 const SHOP: [SampleItem; 12] = [
-    piece("bread", "groceries", 340, TaxCategory::AsGroceries),
-    piece("milk", "groceries", 135, TaxCategory::AsGroceries),
-    piece("towels", "household", 249, TaxCategory::Generally),
-    piece("batteries", "household", 599, TaxCategory::Generally),
+    piece("bread", "groceries", 340, TaxCategory::Groceries),
+    piece("milk", "groceries", 135, TaxCategory::Groceries),
+    piece("towels", "household", 249, TaxCategory::General),
+    piece("batteries", "household", 599, TaxCategory::General),
     weighed("bananas", 69),
     weighed("apples", 199),
     weighed("tomatoes", 279),
-    piece("eggs", "groceries", 329, TaxCategory::AsGroceries),
-    piece("rice", "groceries", 215, TaxCategory::AsGroceries),
-    piece("cola", "drinks", 189, TaxCategory::Generally),
-    piece("soap", "household", 175, TaxCategory::Generally),
-    piece("toothpaste", "household", 310, TaxCategory::Generally),
+    piece("eggs", "groceries", 329, TaxCategory::Groceries),
+    piece("rice", "groceries", 215, TaxCategory::Groceries),
+    piece("cola", "drinks", 189, TaxCategory::General),
+    piece("soap", "household", 175, TaxCategory::General),
+    piece("toothpaste", "household", 310, TaxCategory::General),
 ];
 
 const RESTAURANT: [SampleItem; 9] = [
-    piece("cappuccino", "drinks", 360, TaxCategory::AsMeals),
-    piece("soup", "kitchen", 650, TaxCategory::AsMeals),
-    piece("cheesecake", "desserts", 480, TaxCategory::AsMeals),
-    piece("cola", "drinks", 280, TaxCategory::Generally),
-    piece("espresso", "drinks", 260, TaxCategory::AsMeals),
-    piece("tea", "drinks", 240, TaxCategory::AsMeals),
-    piece("burger", "kitchen", 1250, TaxCategory::AsMeals),
-    piece("salad", "kitchen", 890, TaxCategory::AsMeals),
-    piece("croissant", "desserts", 290, TaxCategory::AsMeals),
+    piece("cappuccino", "drinks", 360, TaxCategory::Meals),
+    piece("soup", "kitchen", 650, TaxCategory::Meals),
+    piece("cheesecake", "desserts", 480, TaxCategory::Meals),
+    piece("cola", "drinks", 280, TaxCategory::General),
+    piece("espresso", "drinks", 260, TaxCategory::Meals),
+    piece("tea", "drinks", 240, TaxCategory::Meals),
+    piece("burger", "kitchen", 1250, TaxCategory::Meals),
+    piece("salad", "kitchen", 890, TaxCategory::Meals),
+    piece("croissant", "desserts", 290, TaxCategory::Meals),
 ];
 
 const VENUE: [SampleItem; 4] = [
-    piece("popcorn", "snacks", 550, TaxCategory::Generally),
-    piece("cola", "snacks", 350, TaxCategory::Generally),
-    piece("nachos", "snacks", 600, TaxCategory::Generally),
-    piece("programme", "snacks", 300, TaxCategory::Generally),
+    piece("popcorn", "snacks", 550, TaxCategory::General),
+    piece("cola", "snacks", 350, TaxCategory::General),
+    piece("nachos", "snacks", 600, TaxCategory::General),
+    piece("programme", "snacks", 300, TaxCategory::General),
 ];
 
-/// The samples, with the codes 1, 2, 3 and so on. `l10n` are in the language of the receipts.
+/// The samples, with the codes 1, 2, 3 and so on. `l10n` is in the language of the receipts.
 pub(super) fn items(product: Product, country: &Country, rules: &TaxRules, l10n: &Localizer) -> Vec<Item> {
     let samples: &[SampleItem] = match product {
         Product::Store => &SHOP,
@@ -81,10 +81,10 @@ pub(super) fn items(product: Product, country: &Country, rules: &TaxRules, l10n:
         Product::Show => &VENUE,
     };
     let item = |(sample, code): (&SampleItem, u32)| {
-        let class = match sample.taxed {
-            TaxCategory::AsGroceries => class_or_first(rules, &country.samples.groceries),
-            TaxCategory::AsMeals => class_or_first(rules, &country.samples.meals),
-            TaxCategory::Generally => rules.classes.first(),
+        let class = match sample.tax_category {
+            TaxCategory::Groceries => class_or_first(rules, &country.samples.groceries),
+            TaxCategory::Meals => class_or_first(rules, &country.samples.meals),
+            TaxCategory::General => rules.classes.first(),
         };
         let name = l10n.tr(&format!("sample-{}", sample.key));
         let rate = class.map_or(VatRate::None, TaxClass::rate);

@@ -10,6 +10,7 @@ use web::body::FormBody;
 use web::forms::FormData;
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::redirect;
+use web::texts::Localizer;
 
 use super::{PATH, SetupPage, SetupStep, back_to_start, items, render_step};
 use crate::devices::{self, DevicesForm, OutcomeNotice};
@@ -60,6 +61,7 @@ pub(super) async fn save(page: SetupPage, FormBody(sent): FormBody<FormData>) ->
             return render(&page, &business, &form, &mistakes, None);
         }
     };
+
     if let Err(error) = start_till(&page, &business, &till).await {
         return render(&page, &business, &FormState { error: Some(error), ..form }, &[], None);
     }
@@ -67,6 +69,7 @@ pub(super) async fn save(page: SetupPage, FormBody(sent): FormBody<FormData>) ->
         let outcome = devices::test_print(&*page.drivers, page.l10n.language(), &till, &page.principal.name).await;
         return render(&page, &business, &form, &[], Some(outcome));
     }
+
     let finished = Business { is_setup_pending: false, ..business };
     page.settings.records.put_business(&page.principal.name, &finished).await.map_err(HttpError::internal)?;
     Ok(redirect(PATH))
@@ -86,7 +89,7 @@ async fn start_till(page: &SetupPage, business: &Business, till: &TillRecord) ->
 #[derive(Template)]
 #[template(path = "setup_ready.html")]
 struct ReadyTemplate {
-    l10n: web::texts::Localizer,
+    l10n: Localizer,
     title: String,
     needs_restart: bool,
     steps: Vec<String>,
@@ -115,6 +118,18 @@ pub(super) async fn ready(page: &SetupPage, business: &Business) -> HttpResult {
     if business.product == Product::Show && items::store_samples(page, business).await?.is_none() {
         steps.insert(0, l10n.tr("ready-plan-first"));
     }
+
+    let body = ReadyTemplate {
+        l10n,
+        title: l10n.tr_with("ready-title", [("name", business.name.as_str().into())]),
+        needs_restart: page.first_run.running_product().is_some_and(|running| running != product),
+        steps,
+        links: next_links(&l10n, product),
+    };
+    page.render_console(&page.tr("setup-menu"), PATH, None, &body)
+}
+
+fn next_links(l10n: &Localizer, product: Product) -> Vec<NextLink> {
     let link = |href, label| NextLink { href, label: l10n.tr(label) };
     let mut links = vec![link("/", "ready-link-home"), link("/catalogue", "ready-link-items")];
     match product {
@@ -124,12 +139,5 @@ pub(super) async fn ready(page: &SetupPage, business: &Business) -> HttpResult {
     }
     links.push(link("/tills/people", "ready-link-cashiers"));
     links.push(link(crate::stores::LIST, "ready-link-tills"));
-    let body = ReadyTemplate {
-        l10n,
-        title: l10n.tr_with("ready-title", [("name", business.name.as_str().into())]),
-        needs_restart: page.first_run.running_product().is_some_and(|running| running != product),
-        steps,
-        links,
-    };
-    page.render_console(&page.tr("setup-menu"), PATH, None, &body)
+    links
 }

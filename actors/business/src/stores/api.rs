@@ -98,14 +98,14 @@ struct CodeOptions {
     server: String,
 }
 
-fn refusal<R>(page: &Page<R, StoresState>, why: impl Into<FormRejection>) -> HttpError {
-    why.into().refusal(&page.l10n)
+fn refusal<R>(page: &Page<R, StoresState>, error: impl Into<FormRejection>) -> HttpError {
+    error.into().refusal(&page.l10n)
 }
 
 async fn stores(page: Page<ViewStores, StoresState>) -> JsonResponse<Vec<StoreWithTills<'static>>> {
     let directory = page.records.directory();
-    let own = directory.stores.values().filter(|store| page.principal.stores.has(store.code.as_str()));
-    JsonResponse::ok(&own.map(|store| StoreWithTills::of(&directory, store)).collect::<Vec<_>>())
+    let visible = directory.stores.values().filter(|store| page.principal.stores.has(store.code.as_str()));
+    JsonResponse::ok(&visible.map(|store| StoreWithTills::of(&directory, store)).collect::<Vec<_>>())
 }
 
 async fn store(page: Page<ViewStores, StoresState>, subject: Path<StoreOrTill>) -> JsonResult<StoreWithTills<'static>> {
@@ -120,26 +120,26 @@ async fn put_store(
 ) -> JsonResult<StoreWithTills<'static>> {
     let _editing = page.editing.lock().await;
     let known = subject.store(&page).map(|store| store.code);
-    let code = known.or_else(|_| joining::new_store_code(&subject.store)).map_err(|why| refusal(&page, why))?;
+    let code = known.or_else(|_| joining::new_store_code(&subject.store)).map_err(|error| refusal(&page, error))?;
     let StoreFields { name, address, phone, tax_number, country, language, zone, product, is_closed } = fields;
     let store = StoreRecord { code, name, address, phone, tax_number, country, language, zone, product, is_closed };
-    page.records.put_store(&page.principal.name, &store).await.map_err(|why| refusal(&page, why))?;
+    page.records.put_store(&page.principal.name, &store).await.map_err(|error| refusal(&page, error))?;
     Ok(JsonResponse::ok(&StoreWithTills { store: &store, tills: None }))
 }
 
 fn read_devices(
     page: &Page<OperateTills, StoresState>,
-    given: serde_json::Map<String, Value>,
+    fields: serde_json::Map<String, Value>,
 ) -> Result<TillDevices, HttpError> {
     let kinds = json!(TillDevices::default());
-    if let Some(unknown) = given.keys().find(|kind| kinds.get(kind).is_none()) {
+    if let Some(unknown) = fields.keys().find(|kind| kinds.get(kind).is_none()) {
         return Err(HttpError::bad_request(format!("\"{unknown}\" is not a kind of device.")));
     }
-    let read: TillDevices =
-        serde_json::from_value(given.into()).map_err(|error| HttpError::bad_request(format!("devices: {error}.")))?;
-    match devices::check_devices(&*page.devices, &read).first() {
+    let parsed: TillDevices =
+        serde_json::from_value(fields.into()).map_err(|error| HttpError::bad_request(format!("devices: {error}.")))?;
+    match devices::check_devices(&*page.devices, &parsed).first() {
         Some(invalid) => Err(HttpError::against_rules(format!("{}: {}", invalid.field, devices::explain(invalid)))),
-        None => Ok(read),
+        None => Ok(parsed),
     }
 }
 
@@ -160,14 +160,14 @@ async fn put_till(
         ..known.unwrap_or_else(|| TillRecord::new(store, number))
     };
     let till = till.with_devices(read_devices(&page, fields.devices)?);
-    page.records.put_till(&page.principal.name, &till).await.map_err(|why| refusal(&page, why))?;
+    page.records.put_till(&page.principal.name, &till).await.map_err(|error| refusal(&page, error))?;
     Ok(JsonResponse::ok(&till))
 }
 
 async fn revoke_till(page: Page<OperateTills, StoresState>, subject: Path<StoreOrTill>) -> JsonResult<TillRecord> {
     let _editing = page.editing.lock().await;
-    let till = till::revoked(&page, &subject.till(&page)?).map_err(|why| refusal(&page, why))?;
-    page.records.put_till(&page.principal.name, &till).await.map_err(|why| refusal(&page, why))?;
+    let till = till::revoked(&page, &subject.till(&page)?).map_err(|error| refusal(&page, error))?;
+    page.records.put_till(&page.principal.name, &till).await.map_err(|error| refusal(&page, error))?;
     Ok(JsonResponse::ok(&till))
 }
 
@@ -193,7 +193,7 @@ async fn store_code(
     let store = subject.store(&page)?;
     let issued =
         joining::issue_for_store(&page, &store, &joining::office_listener(&page, &request), &options.server).await;
-    Ok(code_response(issued.map_err(|why| refusal(&page, why))?))
+    Ok(code_response(issued.map_err(|error| refusal(&page, error))?))
 }
 
 async fn till_code(
@@ -204,5 +204,5 @@ async fn till_code(
     let store = subject.store(&page)?;
     let till = subject.till(&page)?;
     let issued = joining::issue_for_till(&page, &store, &till, &options.server).await;
-    Ok(code_response(issued.map_err(|why| refusal(&page, why))?))
+    Ok(code_response(issued.map_err(|error| refusal(&page, error))?))
 }

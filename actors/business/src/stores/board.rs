@@ -56,6 +56,7 @@ impl TillSummary {
         if !is_gone && till.revoked_ms > setup.and_then(|setup| setup.last_revocation_ms) {
             return TillSummary::BeingRevoked;
         }
+
         let state = machine.and_then(|machine| machine.till.as_ref());
         let has_open_shift = state.is_some_and(|state| state.has_open_shift);
         let is_admitted = setup.is_some_and(|setup| {
@@ -66,6 +67,7 @@ impl TillSummary {
             let has_work = has_open_shift || machine.is_some_and(|machine| machine.unsent > 0);
             return if has_work && !is_revoked { TillSummary::Closing } else { TillSummary::Closed };
         }
+
         match (machine.map(|machine| machine.contact), state.map(|state| state.mode)) {
             _ if is_revoked => TillSummary::Revoked,
             (None, _) => TillSummary::NotJoined,
@@ -114,26 +116,26 @@ pub(super) struct StoreCard {
 /// The stores and tills as one visitor sees them. It outlives the request, for a live page.
 #[derive(Clone)]
 pub(super) struct StoreBoard {
-    pub(super) estate: StoresState,
+    pub(super) state: StoresState,
     pub(super) l10n: Localizer,
     shows_sales: bool,
 }
 
 impl StoreBoard {
     pub(super) fn new<R>(page: &Page<R, StoresState>) -> StoreBoard {
-        StoreBoard { estate: StoresState::clone(page), l10n: page.l10n, shows_sales: page.may(ViewSales) }
+        StoreBoard { state: StoresState::clone(page), l10n: page.l10n, shows_sales: page.may(ViewSales) }
     }
 
     pub(super) fn directory(&self) -> Arc<Directory> {
-        self.estate.records.directory()
+        self.state.records.directory()
     }
 
     pub(super) fn server(&self, store: &StoreId) -> Option<MachineStatus> {
-        self.estate.chain.machine(store.as_str())
+        self.state.chain.machine(store.as_str())
     }
 
     pub(super) fn machine(&self, till: &TillRecord) -> Option<MachineStatus> {
-        self.estate.chain.machine(&till.address().to_string())
+        self.state.chain.machine(&till.address().to_string())
     }
 
     /// A server of an earlier release does not read the records.
@@ -152,7 +154,7 @@ impl StoreBoard {
 
     /// It has every till of the store, closed ones too.
     pub(super) async fn card(&self, store: &StoreRecord) -> Result<StoreCard, DbErr> {
-        let trade = self.estate.chain.trade(&store.code).await?;
+        let trade = self.state.chain.trade(&store.code).await?;
         let server = self.server(&store.code);
         let directory = self.directory();
         let row = |till: &TillRecord| {
@@ -208,6 +210,7 @@ impl StoreBoard {
             TillSummary::Closing => (l10n.tr("status-closing"), "is-warn"),
             TillSummary::Closed => (l10n.tr("status-closed"), ""),
         };
+
         TillRow {
             title: till_title(l10n, till),
             address: till_address(TILL, till),
@@ -258,7 +261,7 @@ impl StoreBoard {
     }
 
     fn recency(&self, store: &StoreId, at_ms: i64) -> String {
-        match (self.estate.clock.now_ms() - at_ms) / MINUTE_MS {
+        match (self.state.clock.now_ms() - at_ms) / MINUTE_MS {
             0 => self.l10n.tr("stores-just-now"),
             minutes @ 1..RECENT_MINUTES => self.l10n.tr_with("stores-minutes-ago", [("count", minutes.into())]),
             _ => self.moment(store, at_ms),
@@ -267,7 +270,7 @@ impl StoreBoard {
 
     /// An instant on the store's clock, with its date unless that is today.
     pub(super) fn moment(&self, store: &StoreId, at_ms: i64) -> String {
-        let clock = self.estate.clock.of_store(store.as_str());
+        let clock = self.state.clock.of_store(store.as_str());
         let local = clock.local(at_ms);
         let formats = self.directory().profile(store).country.map(|country| &country.formats);
         let time = formats.map_or_else(|| local.format("%H:%M").to_string(), |formats| formats.time(local.time()));

@@ -75,8 +75,8 @@ pub(super) struct JoinProgress {
 }
 
 pub(super) async fn progress(board: &StoreBoard, code_id: &str, store: &str) -> Result<JoinProgress, DbErr> {
-    let at_store = board.estate.chain.machine(store).and_then(|machine| machine.server).unwrap_or_default().used_codes;
-    let here = enrolment::recently_used(&board.estate.database).await?;
+    let at_store = board.state.chain.machine(store).and_then(|machine| machine.server).unwrap_or_default().used_codes;
+    let here = enrolment::recently_used(&board.state.database).await?;
     Ok(JoinProgress { l10n: board.l10n, has_joined: at_store.iter().chain(&here).any(|used| used == code_id) })
 }
 
@@ -100,13 +100,15 @@ fn server_address(listener: &ListenAddress, typed: &str) -> Result<ServerAddress
 
 /// The name under which the owner's browser has reached the head office is likelier to work for a store than the
 /// machine's own addresses, which may be behind a router.
-pub(super) fn office_listener(estate: &StoresState, request: &HttpRequest) -> ListenAddress {
-    let mut listener = estate.listener.clone();
+pub(super) fn office_listener(state: &StoresState, request: &HttpRequest) -> ListenAddress {
+    let mut listener = state.listener.clone();
     let is_public = |address: &ServerAddress| !address.is_loopback();
     let listens_to_others = server_address(&listener, "").is_ok_and(|address| is_public(&address));
     let visited = request.headers().get("host").and_then(|host| host.to_str().ok());
     let visited = visited.and_then(|host| server_address(&listener, host).ok()).filter(is_public);
-    if let Some(visited) = visited.filter(|_| listens_to_others) {
+    if let Some(visited) = visited
+        && listens_to_others
+    {
         listener.addresses.insert(0, visited.to_string());
     }
     listener
@@ -136,8 +138,9 @@ pub(super) async fn issue_for_store<R>(
     if running.as_ref().is_some_and(|server| server.is_local) {
         return Err(conflict(&page.l10n, "join-store-is-local"));
     }
-    let of_business = page.records.directory().profile(&store.code).product;
-    let product = store.product.or(running.map(|server| server.product)).or(of_business).unwrap_or_default();
+
+    let business_product = page.records.directory().profile(&store.code).product;
+    let product = store.product.or(running.map(|server| server.product)).or(business_product).unwrap_or_default();
     let code = JoinCode::draw(server_address(listener, typed_address)?, product);
     let token = token_of(&code).await?;
     let peer = Peer { name: store.code.to_string(), role: PeerRole::Store };
@@ -173,6 +176,7 @@ pub(super) async fn issue_for_till<R>(
     if server.local_tills.contains(&till.number) {
         return Err(conflict(&page.l10n, "till-is-local"));
     }
+
     let code = JoinCode::draw(server_address(&server.listener, typed_address)?, server.product);
     let token = token_of(&code).await?;
     let invitation = TillInvitation {
@@ -181,6 +185,7 @@ pub(super) async fn issue_for_till<R>(
         proving_key: token.proving_key(),
         revoked_ms: till.revoked_ms,
     };
+
     let invited = page.chain.invite_till(&store.code, invitation, &page.principal.name).await;
     invited.map_err(|refused| FormRejection::Whole(HttpError::conflict(refused.message(&page.l10n, "join"))))?;
     page.records.note(&page.principal.name, &TillRecord::key(&till.address()), &store.code, "code_made").await?;
@@ -189,15 +194,16 @@ pub(super) async fn issue_for_till<R>(
 
 /// Checks the licence against the open stores and tills, counting those that are about to be added.
 async fn licence_warning(
-    estate: &StoresState,
+    state: &StoresState,
     l10n: &Localizer,
     new_stores: usize,
     new_tills: usize,
 ) -> Result<Option<String>, HttpError> {
-    let allowance = estate.chain.allowance().await.map_err(HttpError::internal)?;
-    let directory = estate.records.directory();
+    let allowance = state.chain.allowance().await.map_err(HttpError::internal)?;
+    let directory = state.records.directory();
     let open: Vec<&StoreRecord> = directory.stores.values().filter(|store| !store.is_closed).collect();
     let tills = open.iter().flat_map(|store| directory.tills_of(&store.code)).filter(|till| !till.is_closed).count();
+
     let lacks_stores = allowance.stores.is_some_and(|covered| open.len() + new_stores > covered as usize);
     let lacks_tills = tills + new_tills > allowance.tills as usize;
     Ok(match allowance.is_licensed {
@@ -209,7 +215,7 @@ async fn licence_warning(
 }
 
 /// A 307 makes the browser send the same form there.
-fn sent_on(address: String) -> HttpResponse {
+fn resend_form_to(address: String) -> HttpResponse {
     HttpResponse::TemporaryRedirect().insert_header((LOCATION, address)).finish()
 }
 
@@ -229,7 +235,7 @@ fn free_store_code(directory: &Directory, typed: &str) -> Result<StoreId, Valida
     new_store_code(typed)
 }
 
-pub(super) async fn ask_store(page: Page<ManageBusiness, StoresState>) -> HttpResult {
+pub(super) async fn new_store_form(page: Page<ManageBusiness, StoresState>) -> HttpResult {
     let product = page.records.directory().business.as_ref().map(|business| business.product).unwrap_or_default();
     let values = vec![("product".to_owned(), product.name().to_owned())];
     store_dialog(&page, FormDraft { values, ..FormDraft::default() }).await
@@ -243,6 +249,7 @@ async fn store_dialog(page: &Page<ManageBusiness, StoresState>, draft: FormDraft
     let mut controls = super::store::controls(page, &draft.values, &draft.mistakes);
     controls.retain(|control| ["name", "address", "zone"].contains(&control.name.as_str()));
     controls.push(control("product", "store-product").among(products(&l10n)));
+
     let dialog = JoinDialog {
         l10n,
         title: l10n.tr("add-store"),
@@ -256,25 +263,29 @@ async fn store_dialog(page: &Page<ManageBusiness, StoresState>, draft: FormDraft
     list::render(page, &StoreFilter::default(), &draft, Some(dialog)).await
 }
 
+async fn create_store(
+    page: &Page<ManageBusiness, StoresState>,
+    form: &StoreRecordForm,
+) -> Result<StoreId, FormRejection> {
+    let _editing = page.editing.lock().await;
+    let code = free_store_code(&page.records.directory(), &form.code)?;
+    let store = super::store::read(&StoreRecord::new(code.clone()), form)?;
+    page.records.put_store(&page.principal.name, &store).await?;
+    page.records.put_till(&page.principal.name, &TillRecord::new(code.clone(), TillId(1))).await?;
+    Ok(code)
+}
+
 pub(super) async fn add_store(
     page: Page<ManageBusiness, StoresState>,
     FormBody(form): FormBody<Lenient<StoreRecordForm>>,
 ) -> HttpResult {
-    let adding = async {
-        let _editing = page.editing.lock().await;
-        let code = free_store_code(&page.records.directory(), &form.code)?;
-        let store = super::store::read(&StoreRecord::new(code.clone()), &form)?;
-        page.records.put_store(&page.principal.name, &store).await?;
-        page.records.put_till(&page.principal.name, &TillRecord::new(code.clone(), TillId(1))).await?;
-        Ok(code)
-    };
-    match adding.await {
-        Ok(code) => Ok(sent_on(store_address(LIST, &code))),
-        Err(why) => store_dialog(&page, FormDraft::rejected(&page.l10n, form.pairs, why)?).await,
+    match create_store(&page, &form).await {
+        Ok(code) => Ok(resend_form_to(store_address(LIST, &code))),
+        Err(rejection) => store_dialog(&page, FormDraft::rejected(&page.l10n, form.pairs, rejection)?).await,
     }
 }
 
-pub(super) async fn ask_till(page: Page<OperateTills, StoresState>, Query(values): Query<FormData>) -> HttpResult {
+pub(super) async fn new_till_form(page: Page<OperateTills, StoresState>, Query(values): Query<FormData>) -> HttpResult {
     till_dialog(&page, FormDraft { values, ..FormDraft::default() }).await
 }
 
@@ -282,10 +293,11 @@ async fn till_dialog(page: &Page<OperateTills, StoresState>, draft: FormDraft) -
     let l10n = page.l10n;
     let control = |name, label| FormControl::new(name, l10n.tr(label), &draft.values).marked(&l10n, &draft.mistakes);
     let directory = page.records.directory();
-    let own =
+    let open_stores =
         directory.stores.values().filter(|store| !store.is_closed && page.principal.stores.has(store.code.as_str()));
-    let mut stores: Vec<_> = own.map(|store| choice(store.code.as_str(), &store.name)).collect();
+    let mut stores: Vec<_> = open_stores.map(|store| choice(store.code.as_str(), &store.name)).collect();
     stores.sort_by_cached_key(|store| store.label.to_lowercase());
+
     let dialog = JoinDialog {
         l10n,
         title: l10n.tr("add-till"),
@@ -308,27 +320,35 @@ pub(super) struct NewTillForm {
     name: String,
 }
 
+async fn create_till(
+    page: &Page<OperateTills, StoresState>,
+    store: &StoreRecord,
+    form: &NewTillForm,
+) -> Result<TillRecord, FormRejection> {
+    let server = ready_server(page, store)?;
+    let _editing = page.editing.lock().await;
+    // A till may have a key or a token before it has a record.
+    let recorded: Vec<TillId> = page.records.directory().tills_of(&store.code).map(|till| till.number).collect();
+    let last = [recorded, server.local_tills, server.enrolled_tills].into_iter().flatten().max();
+    let number = last.map_or(1, |TillId(last)| last.saturating_add(1));
+    if TillId(number) >= FIRST_FOREIGN_TILL {
+        return Err(conflict(&page.l10n, "join-no-number"));
+    }
+
+    let till = TillRecord { name: form.name.clone(), ..TillRecord::new(store.code.clone(), TillId(number)) };
+    page.records.put_till(&page.principal.name, &till).await?;
+    Ok(till)
+}
+
 pub(super) async fn add_till(
     page: Page<OperateTills, StoresState>,
     FormBody(form): FormBody<Lenient<NewTillForm>>,
 ) -> HttpResult {
     let store = StoreOrTill { store: form.store.clone(), till: None, done: String::new() }.store(&page)?;
-    let adding = async {
-        let server = ready_server(&page, &store)?;
-        let _editing = page.editing.lock().await;
-        // A till may have a key or a token before it has a record.
-        let recorded: Vec<TillId> = page.records.directory().tills_of(&store.code).map(|till| till.number).collect();
-        let last = [recorded, server.local_tills, server.enrolled_tills].into_iter().flatten().max();
-        let number = Some(last.map_or(1, |last| last.0.saturating_add(1)))
-            .filter(|number| *number < FIRST_FOREIGN_TILL.0)
-            .ok_or_else(|| conflict(&page.l10n, "join-no-number"))?;
-        let till = TillRecord { name: form.name.clone(), ..TillRecord::new(store.code.clone(), TillId(number)) };
-        page.records.put_till(&page.principal.name, &till).await?;
-        Ok(till)
-    };
-    match adding.await {
-        Ok(till) => Ok(sent_on(till_address(LIST, &till))),
-        Err(why) => till_dialog(&page, FormDraft::rejected(&page.l10n, form.pairs, why)?).await,
+
+    match create_till(&page, &store, &form).await {
+        Ok(till) => Ok(resend_form_to(till_address(LIST, &till))),
+        Err(rejection) => till_dialog(&page, FormDraft::rejected(&page.l10n, form.pairs, rejection)?).await,
     }
 }
 
@@ -355,36 +375,46 @@ pub(super) async fn show_code(
         }
         None => return Err(HttpError::right_missing(&page.principal, ManageBusiness)),
     };
+
     let label = l10n.tr(if till.is_some() { "join-store-address" } else { "join-office-address" });
     let address = FormControl::new(SERVER, label, &form.pairs).hint(l10n.tr("join-address-hint"));
     let mut dialog = JoinDialog {
         l10n,
-        title: till
-            .as_ref()
-            .map_or_else(|| store.name.clone(), |till| format!("{}, {}", till_title(&l10n, till), store.name)),
-        action: till.as_ref().map_or_else(|| store_address(LIST, &store.code), |till| till_address(LIST, till)),
+        title: match &till {
+            Some(till) => format!("{}, {}", till_title(&l10n, till), store.name),
+            None => store.name.clone(),
+        },
+        action: match &till {
+            Some(till) => till_address(LIST, till),
+            None => store_address(LIST, &store.code),
+        },
         outcome: None,
         warnings: licence_warning(&page, &l10n, 0, 0).await?.into_iter().collect(),
         controls: Vec::new(),
         folded: Vec::new(),
         code: None,
     };
+
     let IssuedCode { code, id, expires_ms } = match issued {
         Ok(issued) => issued,
-        Err(why) => {
-            let draft = FormDraft::rejected(&l10n, form.pairs, why)?;
+        Err(rejection) => {
+            let draft = FormDraft::rejected(&l10n, form.pairs, rejection)?;
             dialog.outcome.clone_from(&draft.outcome);
-            dialog
-                .controls
-                .extend(Some(address.marked(&l10n, &draft.mistakes)).filter(|control| control.error.is_some()));
+            let address = address.marked(&l10n, &draft.mistakes);
+            if address.error.is_some() {
+                dialog.controls.push(address);
+            }
             return list::render(&page, &StoreFilter::default(), &draft, Some(dialog)).await;
         }
     };
+
     let board = StoreBoard::new(&page);
     let valid_until = board.moment(&store.code, expires_ms);
     let first_till = || board.directory().tills_of(&store.code).next().cloned();
     dialog.warnings.extend(till.clone().or_else(first_till).and_then(|till| board.devices_warning(&till)));
-    dialog.warnings.extend(code.server.is_loopback().then(|| l10n.tr("join-loopback")));
+    if code.server.is_loopback() {
+        dialog.warnings.push(l10n.tr("join-loopback"));
+    }
     dialog.folded.push(FormControl { value: code.server.to_string(), ..address });
     dialog.code = Some(ShownCode {
         text: code.to_string(),

@@ -54,10 +54,10 @@ impl StoreFilter {
 
     /// The matching stores by name.
     fn stores<'a>(&self, directory: &'a Directory, visible: &StoreScope) -> Vec<&'a StoreRecord> {
-        let sought = self.q.trim().to_lowercase();
+        let search = self.q.trim().to_lowercase();
         let is_found = |store: &StoreRecord| {
             let texts = [store.name.as_str(), store.code.as_str(), &store.address];
-            sought.is_empty() || texts.iter().any(|text| text.to_lowercase().contains(&sought))
+            search.is_empty() || texts.iter().any(|text| text.to_lowercase().contains(&search))
         };
         let listed = directory.stores.values().filter(|store| store.is_closed != self.closed.is_empty());
         let mut found: Vec<_> = listed.filter(|store| visible.has(store.code.as_str()) && is_found(store)).collect();
@@ -71,7 +71,7 @@ impl StoreFilter {
 struct CardsTemplate {
     l10n: Localizer,
     cards: Vec<StoreCard>,
-    /// What is said in place of the cards, if there are none.
+    /// This text stands in place of the cards, if there are none.
     empty: String,
     is_filtered: bool,
     /// "1–20 of 968", if there is more than one page.
@@ -100,12 +100,14 @@ async fn cards(board: &StoreBoard, visible: &StoreScope, filter: &StoreFilter) -
     let found = filter.stores(&directory, visible);
     let skip = if filter.skip < found.len() { filter.skip } else { 0 };
     let end = found.len().min(skip + STORES_PER_PAGE);
+
     let mut cards = Vec::new();
     for store in &found[skip..end] {
         let mut card = board.card(store).await?;
         card.tills.retain(|till| till.kind != TillSummary::Closed);
         cards.push(card);
     }
+
     let is_filtered = !filter.q.is_empty() || !filter.closed.is_empty();
     let range = [("first", (skip + 1).into()), ("last", end.into()), ("count", found.len().into())];
     Ok(CardsTemplate {
@@ -113,7 +115,7 @@ async fn cards(board: &StoreBoard, visible: &StoreScope, filter: &StoreFilter) -
         cards,
         empty: match filter.q.as_str() {
             "" => l10n.tr("stores-none"),
-            sought => l10n.tr_with("stores-none-found", [("sought", sought.into())]),
+            search => l10n.tr_with("stores-none-found", [("sought", search.into())]),
         },
         is_filtered,
         range: (found.len() > STORES_PER_PAGE).then(|| l10n.tr_with("stores-range", range)),
@@ -131,17 +133,21 @@ fn summary(board: &StoreBoard, visible: &StoreScope) -> String {
         let open = directory.tills_of(&store.code).filter(|till| !till.is_closed);
         statuses.extend(open.map(|till| TillSummary::of(till, board.machine(till).as_ref(), server.as_ref())));
     }
+
     let count = |kinds: &[TillSummary]| statuses.iter().filter(|status| kinds.contains(status)).count();
     let selling = count(&[TillSummary::Selling, TillSummary::Paused]);
     let offline = count(&[TillSummary::Offline, TillSummary::Unknown]);
     let l10n = &board.l10n;
-    let sentences = [
-        (!statuses.is_empty())
-            .then(|| l10n.tr_with("stores-selling", [("count", selling.into()), ("all", statuses.len().into())])),
-        (offline > 0).then(|| l10n.tr_with("stores-offline", [("count", offline.into())])),
-        Some(l10n.tr("stores-live")),
-    ];
-    sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
+
+    let mut sentences = Vec::new();
+    if !statuses.is_empty() {
+        sentences.push(l10n.tr_with("stores-selling", [("count", selling.into()), ("all", statuses.len().into())]));
+    }
+    if offline > 0 {
+        sentences.push(l10n.tr_with("stores-offline", [("count", offline.into())]));
+    }
+    sentences.push(l10n.tr("stores-live"));
+    sentences.join(" ")
 }
 
 pub(super) async fn page(page: Page<ViewStores, StoresState>, Query(filter): Query<StoreFilter>) -> HttpResult {
@@ -189,15 +195,15 @@ async fn fragments(board: &StoreBoard, visible: &StoreScope, filter: &StoreFilte
 pub(super) async fn live(page: Page<ViewStores, StoresState>, Query(filter): Query<StoreFilter>) -> HttpResult {
     let board = StoreBoard::new(&page);
     let visible = page.principal.stores.clone();
-    let (drawn, shown) = watch::channel(fragments(&board, &visible, &filter).await.map_err(HttpError::internal)?);
+    let (sender, receiver) = watch::channel(fragments(&board, &visible, &filter).await.map_err(HttpError::internal)?);
     // The task ends with the stream. A failure ends the stream too, so the page says that it is no longer live.
     actix_web::rt::spawn(async move {
-        while tokio::time::timeout(REDRAW_INTERVAL, drawn.closed()).await.is_err() {
+        while tokio::time::timeout(REDRAW_INTERVAL, sender.closed()).await.is_err() {
             match fragments(&board, &visible, &filter).await {
-                Ok(fragments) => drawn.send_replace(fragments),
+                Ok(fragments) => sender.send_replace(fragments),
                 Err(error) => return tracing::warn!(%error, "the page of stores and tills cannot be refreshed"),
             };
         }
     });
-    page.stream(shown, |_, fragments| fragments.clone())
+    page.stream(receiver, |_, fragments| fragments.clone())
 }

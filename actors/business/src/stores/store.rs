@@ -112,6 +112,7 @@ pub(super) fn controls<R>(
         };
         std::iter::once(choice("", label)).chain(own)
     };
+
     let country_name =
         |country: &'static Country| country.names.in_language(l10n.language().code()).unwrap_or(&country.code);
     let same_currency = Country::all()
@@ -122,6 +123,7 @@ pub(super) fn controls<R>(
     let language = business.and_then(|business| Language::with_code(&business.language));
     let zones = Zone::names().into_iter().map(|name| choice(&name, name.replace('_', " "))).collect();
     let kinds = [choice("", l10n.tr("store-product-unchanged"))].into_iter().chain(products(l10n));
+
     vec![
         control("name", "store-name"),
         control("address", "store-address"),
@@ -142,20 +144,26 @@ async fn render<R>(page: &Page<R, StoresState>, store: &StoreRecord, draft: Form
     let unsent = machine.as_ref().map_or(0, |machine| machine.unsent);
     let other_product =
         setup.map(|setup| setup.product).filter(|running| store.product.is_some_and(|product| product != *running));
-    let notes = [
-        store.is_closed.then(|| l10n.tr("store-is-closed")),
-        board.old_server_warning(&store.code),
-        (unsent > 0).then(|| l10n.tr_with("machine-unsent", [("count", unsent.into())])),
-        other_product
-            .map(|product| l10n.tr_with("store-other-product", [("product", product_title(&l10n, product).into())])),
-    ];
+
+    let mut notes = Vec::new();
+    if store.is_closed {
+        notes.push(l10n.tr("store-is-closed"));
+    }
+    notes.extend(board.old_server_warning(&store.code));
+    if unsent > 0 {
+        notes.push(l10n.tr_with("machine-unsent", [("count", unsent.into())]));
+    }
+    if let Some(product) = other_product {
+        notes.push(l10n.tr_with("store-other-product", [("product", product_title(&l10n, product).into())]));
+    }
+
     let controls = controls(page, &draft.values, &draft.mistakes);
     let (shown, folded) = controls.split_at(SHOWN_CONTROLS);
     let body = StorePage {
         l10n,
         store,
         outcome: draft.outcome.clone(),
-        notes: notes.into_iter().flatten().collect(),
+        notes,
         card: board.card(store).await.map_err(HttpError::internal)?,
         shown,
         folded,
@@ -194,16 +202,17 @@ pub(super) async fn submit(
     {
         return render(&page, &store, merged).await;
     }
-    match carry_out(&page, &store, &form).await {
+
+    match apply_action(&page, &store, &form).await {
         Ok(()) => Ok(redirect(&format!("{}&done=store-{action}", store_address(STORE, &store.code)))),
-        Err(why) => {
-            let shown = if action == "save" { form.pairs } else { current };
-            render(&page, &store, FormDraft::rejected(&page.l10n, shown, why)?).await
+        Err(rejection) => {
+            let values_to_show = if action == "save" { form.pairs } else { current };
+            render(&page, &store, FormDraft::rejected(&page.l10n, values_to_show, rejection)?).await
         }
     }
 }
 
-async fn carry_out(
+async fn apply_action(
     page: &Page<ManageBusiness, StoresState>,
     store: &StoreRecord,
     form: &StoreRecordForm,

@@ -68,9 +68,9 @@ fn controls<R>(
 ) -> Vec<FormControl> {
     let l10n = &page.l10n;
     let control = |name, label| FormControl::new(name, l10n.tr(label), values).marked(l10n, mistakes);
-    let of_store = page.records.directory().profile(&till.store).language;
-    let of_store = of_store.as_deref().and_then(Language::with_code).unwrap_or_default();
-    let inherited = choice("", l10n.tr_with("till-as-store", [("value", of_store.name().into())]));
+    let store_language = page.records.directory().profile(&till.store).language;
+    let store_language = store_language.as_deref().and_then(Language::with_code).unwrap_or_default();
+    let inherited = choice("", l10n.tr_with("till-as-store", [("value", store_language.name().into())]));
     let unnamed = TillRecord::new(till.store.clone(), till.number);
     vec![
         control("name", "till-name").placeholder(till_title(l10n, &unnamed)),
@@ -95,21 +95,29 @@ fn notes(l10n: &Localizer, status: TillSummary, machine: Option<&MachineStatus>)
     let setup = state.and_then(|state| state.setup.as_ref());
     let overridden = setup.map(|setup| setup.overridden.join(", ")).filter(|keys| !keys.is_empty());
     let unsent = machine.map_or(0, |machine| machine.unsent);
-    let notes = [
-        match status {
-            TillSummary::BeingRevoked => Some(l10n.tr("till-being-revoked")),
-            TillSummary::Closing => Some(l10n.tr("till-closing")),
-            _ => None,
-        },
-        (unsent > 0).then(|| l10n.tr_with("machine-unsent", [("count", unsent.into())])),
-        state
-            .and_then(|state| state.device_fault.as_deref())
-            .map(|why| l10n.tr_with("till-fault", [("why", why.into())])),
-        setup.is_some_and(|setup| setup.is_change_waiting).then(|| l10n.tr("till-change-waits")),
-        overridden.map(|keys| l10n.tr_with("till-overridden", [("keys", keys.into())])),
-        (state.is_some() && setup.is_none()).then(|| l10n.tr("till-too-old")),
-    ];
-    notes.into_iter().flatten().collect()
+
+    let mut notes = Vec::new();
+    match status {
+        TillSummary::BeingRevoked => notes.push(l10n.tr("till-being-revoked")),
+        TillSummary::Closing => notes.push(l10n.tr("till-closing")),
+        _ => {}
+    }
+    if unsent > 0 {
+        notes.push(l10n.tr_with("machine-unsent", [("count", unsent.into())]));
+    }
+    if let Some(fault) = state.and_then(|state| state.device_fault.as_deref()) {
+        notes.push(l10n.tr_with("till-fault", [("why", fault.into())]));
+    }
+    if setup.is_some_and(|setup| setup.is_change_waiting) {
+        notes.push(l10n.tr("till-change-waits"));
+    }
+    if let Some(keys) = overridden {
+        notes.push(l10n.tr_with("till-overridden", [("keys", keys.into())]));
+    }
+    if state.is_some() && setup.is_none() {
+        notes.push(l10n.tr("till-too-old"));
+    }
+    notes
 }
 
 async fn render<R>(page: &Page<R, StoresState>, subject: &StoreOrTill, draft: FormDraft) -> HttpResult {
@@ -120,6 +128,7 @@ async fn render<R>(page: &Page<R, StoresState>, subject: &StoreOrTill, draft: Fo
     let rows = board.card(&store).await.map_err(HttpError::internal)?.tills;
     let row =
         rows.into_iter().find(|row| row.address == till_address(TILL, &till)).ok_or_else(HttpError::no_such_page)?;
+
     let machine = board.machine(&till);
     let setup = machine.as_ref().and_then(|machine| machine.till.as_ref()?.setup.clone()).unwrap_or_default();
     let country = board.directory().profile(&till.store).country;
@@ -127,13 +136,16 @@ async fn render<R>(page: &Page<R, StoresState>, subject: &StoreOrTill, draft: Fo
         .requiring_fiscal(country.is_some_and(|country| country.fiscal_law.requires_device()))
         .overridden_by(&setup.overridden);
     let node_page = with_query(NODE_PAGE, [("node", till.address().to_string().as_str())]);
+
     let has_own_fiscal = setup.overridden.iter().any(|key| key == "fiscal");
     let is_too_old =
         machine.as_ref().and_then(|machine| machine.till.as_ref()).is_some_and(|activity| activity.setup.is_none());
-    let other_notes = [
-        board.devices_warning(&till).filter(|_| !has_own_fiscal && !is_too_old),
-        board.old_server_warning(&till.store),
-    ];
+    let mut notes = notes(&l10n, row.kind, machine.as_ref());
+    if !has_own_fiscal && !is_too_old {
+        notes.extend(board.devices_warning(&till));
+    }
+    notes.extend(board.old_server_warning(&till.store));
+
     let controls = controls(page, &till, &draft.values, &draft.mistakes);
     let stamp = draft.stamp(&controls.iter().cloned().chain(devices.controls()).collect::<Vec<_>>());
     let body = TillPage {
@@ -141,7 +153,7 @@ async fn render<R>(page: &Page<R, StoresState>, subject: &StoreOrTill, draft: Fo
         till: &till,
         store_name: store.name,
         outcome: draft.outcome.clone(),
-        notes: [notes(&l10n, row.kind, machine.as_ref()), other_notes.into_iter().flatten().collect()].concat(),
+        notes,
         row,
         controls,
         devices,
@@ -175,28 +187,25 @@ pub(super) async fn submit(
     {
         return render(&page, &subject, merged).await;
     }
-    let done = carry_out(&page, &till, &form).await;
+
+    let result = apply_action(&page, &till, &form).await;
     drop(editing);
-    match done {
+    match result {
         Ok(saved) if action == "print" => {
             let outcome = devices::test_print(&*page.devices, page.l10n.language(), &saved, &page.principal.name).await;
-            render(
-                &page,
-                &subject,
-                FormDraft { values: values(&saved), outcome: Some(outcome), ..FormDraft::default() },
-            )
-            .await
+            let draft = FormDraft { values: values(&saved), outcome: Some(outcome), ..FormDraft::default() };
+            render(&page, &subject, draft).await
         }
         Ok(_) => Ok(redirect(&format!("{}&done=till-{action}", till_address(TILL, &till)))),
-        Err(why) => {
-            render(&page, &subject, FormDraft::rejected(&page.l10n, if is_saving { form.pairs } else { current }, why)?)
-                .await
+        Err(rejection) => {
+            let values = if is_saving { form.pairs } else { current };
+            render(&page, &subject, FormDraft::rejected(&page.l10n, values, rejection)?).await
         }
     }
 }
 
 /// Returns the record as it was saved.
-async fn carry_out(
+async fn apply_action(
     page: &Page<OperateTills, StoresState>,
     till: &TillRecord,
     form: &Lenient<TillRecordForm>,
