@@ -25,7 +25,7 @@ use serde::{Deserialize, Serialize};
 use crate::{losses, now_ms};
 
 /// This is as long as links keep documents for a node that has lost them.
-pub(crate) const KEPT_MS: i64 = 35 * 86_400_000;
+pub(crate) const RETENTION_MS: i64 = 35 * 86_400_000;
 const PRUNE_INTERVAL: Duration = Duration::from_secs(600);
 /// Rows that one statement deletes, so that other writers do not wait long.
 const PRUNED_MAX: usize = 20_000;
@@ -127,12 +127,9 @@ impl TrailHead {
     fn seal(&self, number: i64, lines: &str) -> anyhow::Result<TrailBatch> {
         let mut sealed = zstd::bulk::compress(lines.as_bytes(), 1)?;
         let nonce: [u8; NONCE_LEN] = rand::random();
-        let done = self.key.seal_in_place_append_tag(
-            Nonce::assume_unique_for_key(nonce),
-            Aad::from(number.to_be_bytes()),
-            &mut sealed,
-        );
-        done.map_err(|_| anyhow!("a batch of the trail cannot be sealed"))?;
+        self.key
+            .seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::from(number.to_be_bytes()), &mut sealed)
+            .map_err(|_| anyhow!("a batch of the trail cannot be sealed"))?;
         sealed.extend(nonce);
         Ok(TrailBatch { number, body: BASE64.encode(&sealed) })
     }
@@ -147,13 +144,13 @@ impl TrailHead {
     }
 }
 
-/// Clones share their bells.
+/// Clones share their notifiers.
 #[derive(Clone)]
 pub(crate) struct OwnTrail {
     pub(crate) database: Database,
-    /// It rings when there is a new batch.
+    /// It notifies when there is a new batch.
     pub(crate) sealed: Notifier,
-    /// It rings when another server has returned actions.
+    /// It notifies when another server has returned actions.
     pub(crate) returned: Notifier,
 }
 
@@ -179,6 +176,7 @@ impl OwnTrail {
                 .await?;
             found = trail_head::Entity::find().fetch_optional(writer).await?;
         }
+
         let trail_head::Model { key_id, secret, pruned_to, .. } = found.context("the key of the trail was not kept")?;
         let key =
             UnboundKey::new(&CHACHA20_POLY1305, &secret).map_err(|_| anyhow!("the key of the trail is damaged"))?;
@@ -194,18 +192,22 @@ impl OwnTrail {
         if waiting.is_empty() {
             return Ok(false);
         }
+
         let (ids, lines): (Vec<String>, Vec<String>) =
             take_fitting(waiting, |row| row.body.len()).map(|row| (row.id, row.body)).unzip();
         let head = self.head().await?;
+
         let transaction = self.database.begin().await?;
         let last = head.batch_store().newest(&transaction, i64::MAX).await?.max(head.pruned_to);
-        head.batch_store().put(&transaction, head.seal(now_ms().max(last + 1), &lines.join("\n"))?).await?;
+        let batch = head.seal(now_ms().max(last + 1), &lines.join("\n"))?;
+        head.batch_store().put(&transaction, batch).await?;
         trail_action::Entity::update_many()
             .col_expr(trail_action::Column::IsSealed, Expr::value(true))
             .filter(trail_action::Column::Id.is_in(&ids))
             .execute(&transaction)
             .await?;
         transaction.commit().await?;
+
         self.sealed.notify();
         Ok(ids.len() < waiting_count || waiting_count == ACTIONS_MAX)
     }
@@ -243,7 +245,7 @@ impl OwnTrail {
                  (SELECT id FROM trail_action WHERE kept_ms < $1 AND is_sealed LIMIT {PRUNED_MAX})"
             ),
         ];
-        let oldest_ms = now_ms() - KEPT_MS;
+        let oldest_ms = now_ms() - RETENTION_MS;
         for statement in statements {
             db::sql(statement, [oldest_ms.into()]).execute(&self.database.writer).await?;
         }

@@ -97,22 +97,18 @@ pub async fn run_restore(
     let mut lines = vec![format!("restored {} from {}", machine.data.display(), from.display())];
     lines.extend(restored.replaced_folder.map(|folder| format!("the replaced files are in {}", folder.display())));
     lines.push(format!("the backup is from {}", time(restored.backup_ms)));
+
     let has_till = machine.nodes.iter().any(|node| node.kind == NodeKind::Till);
     match restored.spared_till {
         Some(till) => lines.push(format!("till {till} is whole and was left as it is: its newer receipts come back")),
         None if has_till && machine.name() == HEAD_OFFICE => lines.push("WARNING: what this machine's till sold after the backup is lost, and those receipt numbers will be used again".to_owned()),
         None => {}
     }
+
     for (node, salvaged) in &restored.servers {
-        lines.extend(losses(&node.name, salvaged, rights));
+        lines.extend(describe_losses(&node.name, salvaged, rights));
         if let Some(database @ Location::Postgres(_)) = node.location() {
-            let dump = from.join(dump_file(node));
-            let source = if dump.exists() { dump.display().to_string() } else { "your own dump or archive".to_owned() };
-            let then = if node.name == HEAD_OFFICE { ", then run `hq-node accounts restored`" } else { "" };
-            lines.push(format!(
-                "NOT DONE YET: before the start, restore the database {database} from {source} as \
-                 docs/guides/backups.md says{then}"
-            ));
+            lines.push(postgres_instruction(node, database, from));
         }
     }
     if !restored.servers.is_empty() {
@@ -125,7 +121,17 @@ pub async fn run_restore(
     Ok(lines.join("\n") + "\n")
 }
 
-fn losses(node: &str, salvaged: &SalvageSummary, rights: &RightRegistry) -> Vec<String> {
+fn postgres_instruction(node: &NodeData, database: &Location, from: &Path) -> String {
+    let dump = from.join(dump_file(node));
+    let source = if dump.exists() { dump.display().to_string() } else { "your own dump or archive".to_owned() };
+    let then = if node.name == HEAD_OFFICE { ", then run `hq-node accounts restored`" } else { "" };
+    format!(
+        "NOT DONE YET: before the start, restore the database {database} from {source} as \
+         docs/guides/backups.md says{then}"
+    )
+}
+
+fn describe_losses(node: &str, salvaged: &SalvageSummary, rights: &RightRegistry) -> Vec<String> {
     let SalvageSummary { is_complete, lost, lost_count, redone_count } = salvaged;
     let l10n = Localizer::new(&TEXTS, Language::En);
     let mut lines = Vec::new();
@@ -137,6 +143,7 @@ fn losses(node: &str, salvaged: &SalvageSummary, rights: &RightRegistry) -> Vec<
             "{node}: later actions that will be done again at the start: {redone_count}; that are lost: {lost_count}"
         ));
     }
+
     for action in lost {
         let parts = [
             time(action.at_ms),
@@ -146,6 +153,8 @@ fn losses(node: &str, salvaged: &SalvageSummary, rights: &RightRegistry) -> Vec<
         ];
         lines.push(format!("  {}", parts.join("  ").trim_end()));
     }
-    lines.extend((*lost_count > lost.len()).then(|| format!("  and {} more", lost_count - lost.len())));
+    if *lost_count > lost.len() {
+        lines.push(format!("  and {} more", lost_count - lost.len()));
+    }
     lines
 }

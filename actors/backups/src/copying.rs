@@ -48,18 +48,18 @@ pub(crate) fn holds_copies(path: &Path) -> bool {
 pub(crate) fn files(data: &Path) -> anyhow::Result<Vec<PathBuf>> {
     let mut found = Vec::new();
     let mut folders = vec![PathBuf::new()];
-    while let Some(inner) = folders.pop() {
-        let outer = data.join(&inner);
-        for entry in fs::read_dir(&outer).with_context(|| format!("{} cannot be read", outer.display()))? {
+    while let Some(relative) = folders.pop() {
+        let folder = data.join(&relative);
+        for entry in fs::read_dir(&folder).with_context(|| format!("{} cannot be read", folder.display()))? {
             let entry = entry?;
             let path = entry.path();
             if is_left_out(&entry.file_name().to_string_lossy()) {
                 continue;
             }
             if path.is_file() {
-                found.push(inner.join(entry.file_name()));
+                found.push(relative.join(entry.file_name()));
             } else if path.is_dir() && !holds_copies(&path) {
-                folders.push(inner.join(entry.file_name()));
+                folders.push(relative.join(entry.file_name()));
             }
             ensure!(found.len() + folders.len() <= FILES_MAX, "{} has more than {FILES_MAX} files", data.display());
         }
@@ -108,6 +108,7 @@ pub(crate) async fn back_up(
 ) -> anyhow::Result<VerifiedBackup> {
     let is_in_use = fs::read_dir(to).is_ok_and(|mut entries| entries.next().is_some());
     ensure!(!is_in_use, "{} is not empty: choose another folder", to.display());
+
     let at_ms = crate::now_ms();
     let data = machine.data.clone();
     let files = spawn_blocking(move || files(&data)).await??;
@@ -127,14 +128,17 @@ pub(crate) async fn back_up(
     fs::set_permissions(to, fs::Permissions::from_mode(0o700)).ok();
 
     let mut extras = Vec::new();
-    for node in nodes.iter().filter(|_| postgres == PostgresHandling::Dumped) {
-        if let Some(Location::Postgres(url)) = node.location() {
+    for node in &nodes {
+        if postgres == PostgresHandling::Dumped
+            && let Some(Location::Postgres(url)) = node.location()
+        {
             dump(url, &to.join(dump_file(node))).await?;
             extras.push(dump_file(node));
         }
     }
+
     let (mut databases, others): (Vec<_>, Vec<_>) = files.into_iter().partition(|file| is_database(file));
-    // BA-4.
+    // The servers' main databases are copied first (BA-4).
     databases.sort_by_key(|file| !nodes.iter().any(|node| node.file == *file && node.location().is_some()));
     for file in &databases {
         let from = machine.data.join(file);
@@ -180,12 +184,13 @@ async fn dump(url: &str, to: &Path) -> anyhow::Result<()> {
         command.env("PGPASSWORD", &*percent_encoding::percent_decode_str(password).decode_utf8_lossy());
         address = format!("postgres://{user}@{place}");
     }
+
     command.args(["--format=custom", "--no-password", "--dbname", &address]);
     command.stdin(Stdio::null()).stdout(create_private(to)?).stderr(Stdio::piped()).kill_on_drop(true);
-    let running = command.spawn().context("pg_dump cannot be run: install the client programs of PostgreSQL")?;
-    let ended =
-        tokio::time::timeout(DUMP_TIMEOUT, running.wait_with_output()).await.context("pg_dump does not end")??;
-    ensure!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr).trim());
+    let child = command.spawn().context("pg_dump cannot be run: install the client programs of PostgreSQL")?;
+    let output =
+        tokio::time::timeout(DUMP_TIMEOUT, child.wait_with_output()).await.context("pg_dump does not end")??;
+    ensure!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr).trim());
     Ok(())
 }
 
@@ -213,8 +218,8 @@ impl BackupDraft {
         write(LABEL_FILE, &serde_json::to_string_pretty(&label)?)?;
         all.push(LABEL_FILE.into());
         let hashes = all.iter().map(|file| Ok(format!("{}  {}\n", sha256(&folder.join(file))?, file.display())));
-        let of_list = format!("{}  {LIST_FILE}\n", sha256(&folder.join(&unfinished_list))?);
-        write(HASHES_FILE, &(hashes.collect::<io::Result<String>>()? + &of_list))?;
+        let list_hash = format!("{}  {LIST_FILE}\n", sha256(&folder.join(&unfinished_list))?);
+        write(HASHES_FILE, &(hashes.collect::<io::Result<String>>()? + &list_hash))?;
 
         all.extend([HASHES_FILE, &unfinished_list].map(PathBuf::from));
         sync_files(&folder, &all)?;

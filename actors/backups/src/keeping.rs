@@ -82,6 +82,7 @@ async fn answer_as_owner(trail: &OwnTrail, keeper: FromKeeper, has_other_keepers
     if !keeper.batches.is_empty() {
         trail.take_back(&head, keeper.batches).await?;
     }
+
     let known = head.batch_store().newest(&trail.database.reader, keeper.newest).await?.max(head.pruned_to);
     if known < keeper.newest {
         answer.wants_after = Some(known);
@@ -103,6 +104,7 @@ async fn answer_as_keeper(database: &Database, name: &str, owner: FromOwner) -> 
         }
         transaction.commit().await?;
     }
+
     let batches = match owner.wants_after {
         Some(number) => batch_store.after(&database.reader, number).await?,
         None => Vec::new(),
@@ -112,10 +114,10 @@ async fn answer_as_keeper(database: &Database, name: &str, owner: FromOwner) -> 
 
 pub(crate) fn register_at_store(context: &mut NodeContext, trail: OwnTrail, upstream: ActorRef<Question>) {
     let database = trail.database.clone();
-    let line = upstream.clone();
-    context
-        .tree
-        .child(PeriodicTask::spec("backups/offer", Duration::ZERO, RETRY, async move || offer(&trail, &line).await));
+    let offer_upstream = upstream.clone();
+    context.tree.child(PeriodicTask::spec("backups/offer", Duration::ZERO, RETRY, async move || {
+        offer(&trail, &offer_upstream).await
+    }));
     context.tree.child(PeriodicTask::spec("backups/keep", Duration::ZERO, RETRY, async move || {
         keep(&database, &upstream).await
     }));

@@ -93,8 +93,8 @@ pub(crate) async fn add(
                 .filter(trail_action::Column::Id.eq(&action.id))
                 .execute(db)
                 .await?;
-            settle(db, &action, if action.redo.is_some() { UndoneOutcome::Waiting } else { UndoneOutcome::Lost })
-                .await?;
+            let outcome = if action.redo.is_some() { UndoneOutcome::Waiting } else { UndoneOutcome::Lost };
+            settle(db, &action, outcome).await?;
         }
     }
     Ok(())

@@ -88,7 +88,7 @@ pub(crate) fn pages(backups: BackupsState) -> Pages {
 }
 
 fn routes() -> Vec<GuardedRoute> {
-    let pages = [get(PATH, Some(RIGHT), |route| route.to(page)), post(PATH, Some(RIGHT), |route| route.to(act))];
+    let pages = [get(PATH, Some(RIGHT), |route| route.to(page)), post(PATH, Some(RIGHT), |route| route.to(submit))];
     pages.into_iter().chain(api::routes()).collect()
 }
 
@@ -112,12 +112,12 @@ pub(crate) fn details(wording: Wording<'_>, action: &TrailAction) -> String {
     let mut fields = action.fields.clone();
     fields.retain(|name, _| !["id", ACTION].contains(&name.as_str()) && !name.ends_with("_ms"));
     let unticked = wording.l10n.tr("no");
-    let said = |Difference { label, before, after }| match before.as_str() {
+    let describe = |Difference { label, before, after }| match before.as_str() {
         NOTHING if after == NOTHING || after == unticked => None,
         NOTHING => Some(format!("{label}: {after}")),
         _ => Some(format!("{label}: {before} → {after}")),
     };
-    let parts = wording.differences(&fields).into_iter().filter_map(said).chain([action.details.clone()]);
+    let parts = wording.differences(&fields).into_iter().filter_map(describe).chain([action.details.clone()]);
     Vec::from_iter(parts.filter(|part| !part.is_empty())).join("; ")
 }
 
@@ -139,15 +139,15 @@ async fn page(page: BackupsPage, query: Query<Lenient<BackupsQuery>>) -> HttpRes
     render(&page, &query, Flash::done(page.l10n.find(&format!("done-{}", query.done)))).await
 }
 
-async fn act(page: BackupsPage, FormBody(sent): FormBody<Lenient<BackupsForm>>) -> HttpResult {
-    let done = match sent.action {
-        BackupsAction::Review => restores::review(&page, &sent.node).await.map(|()| "review"),
+async fn submit(page: BackupsPage, FormBody(form): FormBody<Lenient<BackupsForm>>) -> HttpResult {
+    let done = match form.action {
+        BackupsAction::Review => restores::review(&page, &form.node).await.map(|()| "review"),
         BackupsAction::BackUp => scheduling::back_up(&page).await.map(|is_made| if is_made { "made" } else { "begun" }),
-        BackupsAction::Save => scheduling::save(&page, &sent.pairs).await.map(|()| "save"),
+        BackupsAction::Save => scheduling::save(&page, &form.pairs).await.map(|()| "save"),
         BackupsAction::Unknown => Err(HttpError::no_such_page()),
     };
     match done {
         Ok(word) => Ok(redirect(&format!("{PATH}?done={word}"))),
-        Err(refusal) => render(&page, &BackupsQuery::default(), Flash::refused(refusal, sent.pairs)).await,
+        Err(refusal) => render(&page, &BackupsQuery::default(), Flash::refused(refusal, form.pairs)).await,
     }
 }

@@ -14,7 +14,7 @@ use runtime::actor::{Actor, Scope};
 use runtime::concerns::{Concern, Concerns};
 use runtime::spec::StartError;
 
-use crate::batches::{KEPT_MS, OwnTrail};
+use crate::batches::{OwnTrail, RETENTION_MS};
 use crate::losses::{self, RestoreRecord, UndoneOutcome};
 use crate::restoring::RestoreNotice;
 use crate::{commands, now_ms, receipts};
@@ -55,34 +55,43 @@ impl RecoveryRunner {
         let pruned_to = self.trail.head().await?.pruned_to;
         let database = &self.trail.database;
         if self.notice_file.exists() {
-            let mut notice = RestoreNotice::read(&self.notice_file)?;
-            let is_own = notice.created_s == RestoreNotice::created_s(&database.reader).await?;
-            notice.is_complete &= is_own;
-            let transaction = database.begin().await?;
-            let restore_ms = losses::add_restore(&transaction, now_ms(), &notice).await?;
-            let actions =
-                RestoreNotice::actions(&self.notice_file)?.filter(|action| is_own && action.at_ms > pruned_to);
-            losses::add(&transaction, restore_ms, actions).await?;
-            if is_own {
-                receipts::await_again(&transaction, &notice.last_receipts).await?;
-            }
-            let logged = LogColumns {
-                subject: notice.backup_ms.map(commands::time).unwrap_or_default(),
-                name: String::new(),
-                store: String::new(),
-            };
-            changes::write_again(
-                &transaction,
-                &TrailAction { logged: Some(logged), ..TrailAction::new(crate::RECOVERY.area, "restored", "") },
-            )
-            .await?;
-            transaction.commit().await?;
-            std::fs::remove_file(&self.notice_file)?;
+            self.record_restore(pruned_to).await?;
         }
         // A node below may not have linked since the restore, and must then be compared at once.
-        if losses::last_restore(&database.reader).await?.is_some_and(|restore| now_ms() - restore.at_ms < KEPT_MS) {
+        if losses::last_restore(&database.reader).await?.is_some_and(|restore| now_ms() - restore.at_ms < RETENTION_MS)
+        {
             self.datasets.request_comparison();
         }
+        Ok(())
+    }
+
+    /// Moves the notice that a restore has left into the database.
+    async fn record_restore(&self, pruned_to: i64) -> anyhow::Result<()> {
+        let database = &self.trail.database;
+        let mut notice = RestoreNotice::read(&self.notice_file)?;
+        let is_own = notice.created_s == RestoreNotice::created_s(&database.reader).await?;
+        notice.is_complete &= is_own;
+
+        let transaction = database.begin().await?;
+        let restore_ms = losses::add_restore(&transaction, now_ms(), &notice).await?;
+        let actions = RestoreNotice::actions(&self.notice_file)?.filter(|action| is_own && action.at_ms > pruned_to);
+        losses::add(&transaction, restore_ms, actions).await?;
+        if is_own {
+            receipts::await_again(&transaction, &notice.last_receipts).await?;
+        }
+
+        let logged = LogColumns {
+            subject: notice.backup_ms.map(commands::time).unwrap_or_default(),
+            name: String::new(),
+            store: String::new(),
+        };
+        changes::write_again(
+            &transaction,
+            &TrailAction { logged: Some(logged), ..TrailAction::new(crate::RECOVERY.area, "restored", "") },
+        )
+        .await?;
+        transaction.commit().await?;
+        std::fs::remove_file(&self.notice_file)?;
         Ok(())
     }
 
@@ -96,6 +105,7 @@ impl RecoveryRunner {
             let began = Instant::now();
             while self.trail.seal().await? && began.elapsed() < TURN_MAX {}
         }
+
         // The alarm also lasts while anything is still to be redone, so that a recovery which is stuck is seen.
         let is_unreviewed = match restore {
             Some(restore) => {
@@ -115,9 +125,10 @@ impl RecoveryRunner {
         let mut prepared = losses::prepared(&database.reader).await?;
         let mut unprepared = BTreeSet::new();
         for (kind, RedoHandlers { prepare, .. }) in &handlers {
-            let Some(prepare) = prepare.as_ref().filter(|_| prepared.get(*kind) != Some(&restore.at_ms)) else {
+            let Some(prepare) = prepare else { continue };
+            if prepared.get(*kind) == Some(&restore.at_ms) {
                 continue;
-            };
+            }
             if let Err(error) = prepare().await {
                 tracing::error!(kind, %error, "a feature cannot follow the restore yet");
                 unprepared.insert(*kind);
@@ -126,11 +137,11 @@ impl RecoveryRunner {
                 losses::set_prepared(&database.writer, &prepared).await?;
             }
         }
-        for kind in
-            losses::waiting_kinds(&database.reader).await?.iter().filter(|kind| !unprepared.contains(kind.as_str()))
-        {
-            let own = handlers.get(kind.as_str()).cloned().unwrap_or_default();
-            if let Err(error) = self.redo_waiting(kind, &own).await {
+
+        let waiting_kinds = losses::waiting_kinds(&database.reader).await?;
+        for kind in waiting_kinds.iter().filter(|kind| !unprepared.contains(kind.as_str())) {
+            let kind_handlers = handlers.get(kind.as_str()).cloned().unwrap_or_default();
+            if let Err(error) = self.redo_waiting(kind, &kind_handlers).await {
                 tracing::error!(kind, %error, "an action cannot be redone yet");
             }
         }
@@ -188,11 +199,11 @@ impl Actor for RecoveryRunner {
         self.begin().await.map_err(StartError::new)?;
         let mut returned = self.trail.returned.listen();
         let mut last_error = self.work_or_log(None).await;
-        let recovering = self.clone();
+        let runner = self.clone();
         scope.spawn(async move {
             loop {
                 tokio::time::timeout(WORK_INTERVAL, returned.notified()).await.ok();
-                last_error = recovering.work_or_log(last_error).await;
+                last_error = runner.work_or_log(last_error).await;
             }
         });
         Ok(())

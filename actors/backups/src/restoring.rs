@@ -49,10 +49,11 @@ pub(crate) async fn restore(
     if !part.as_os_str().is_empty() {
         require_same_history(machine, backup.at_ms).await?;
     }
+
     let copy = from.join(part);
     let mut spared = None;
     for node in &machine.nodes {
-        let is_same = require_own(machine, node, &copy).await?;
+        let is_same = require_same_installation(machine, node, &copy).await?;
         if node.kind == NodeKind::Till && is_same && whole_till == WholeTill::Spared && is_spared(machine, node).await?
         {
             spared = Some(node);
@@ -64,24 +65,11 @@ pub(crate) async fn restore(
     let staged = async {
         stage(&copy, &files, &staging)?;
         if let Some(till) = spared {
-            let own = machine.data.join(till.folder());
+            let till_folder = machine.data.join(till.folder());
             fs::remove_dir_all(staging.join(till.folder()))?;
-            stage(&own, &till_files(&own)?, &staging.join(till.folder()))?;
+            stage(&till_folder, &till_files(&till_folder)?, &staging.join(till.folder()))?;
         }
-        let mut servers = Vec::new();
-        for node in &machine.nodes {
-            let Some(current) = node.location() else { continue };
-            let notice = staging.join(node.folder()).join(RESTORED_FILE);
-            let earlier = machine.data.join(node.folder()).join(RESTORED_FILE);
-            let sources = salvage::SalvageSources {
-                current,
-                earlier_notice: &earlier,
-                backup: &copy.join(&node.file),
-                backup_ms: backup.at_ms,
-            };
-            servers.push((node.clone(), salvage::write_notice(&sources, &notice).await?));
-        }
-        anyhow::Ok(servers)
+        write_notices(machine, &copy, &staging, backup.at_ms).await
     };
     let servers = staged.await.inspect_err(|_| drop(fs::remove_dir_all(&staging)))?;
     let replaced_folder = swap(&machine.data, &staging, from)?;
@@ -91,6 +79,25 @@ pub(crate) async fn restore(
         spared_till: spared.map(|till| till.name.clone()),
         servers,
     })
+}
+
+/// Stages a notice for each server with the actions that the backup lacks.
+async fn write_notices(
+    machine: &BackupMachine,
+    copy: &Path,
+    staging: &Path,
+    backup_ms: i64,
+) -> anyhow::Result<Vec<(NodeData, SalvageSummary)>> {
+    let mut servers = Vec::new();
+    for node in &machine.nodes {
+        let Some(current) = node.location() else { continue };
+        let notice = staging.join(node.folder()).join(RESTORED_FILE);
+        let earlier = machine.data.join(node.folder()).join(RESTORED_FILE);
+        let sources =
+            salvage::SalvageSources { current, earlier_notice: &earlier, backup: &copy.join(&node.file), backup_ms };
+        servers.push((node.clone(), salvage::write_notice(&sources, &notice).await?));
+    }
+    Ok(servers)
 }
 
 /// The folder of the backup that becomes the data folder. It is the backup itself, except for a head office that is
@@ -103,6 +110,7 @@ fn part_for(machine: &BackupMachine, backup: &VerifiedBackup) -> anyhow::Result<
     for node in machine.nodes.iter().filter(is_in_use).chain([main]) {
         ensure!(backup.folder_of(node).is_some(), "it is a backup of {owner}, and this is \"{}\"", node.name);
     }
+
     let folder = backup.folder_of(main).unwrap_or_default();
     let has_file = backup.files.contains(&folder.join(main.file.file_name().unwrap_or_default()));
     match main.location() {
@@ -136,11 +144,11 @@ async fn require_same_history(machine: &BackupMachine, backup_ms: i64) -> anyhow
 
 /// Refuses to replace a database that has receipts by that of another installation. Returns whether both are known to
 /// be of the same.
-async fn require_own(machine: &BackupMachine, node: &NodeData, copy: &Path) -> anyhow::Result<bool> {
+async fn require_same_installation(machine: &BackupMachine, node: &NodeData, copy: &Path) -> anyhow::Result<bool> {
     let current = Lineage::of(&Location::File(machine.data.join(&node.file))).await;
-    let of_backup = Lineage::of(&Location::File(copy.join(&node.file))).await;
-    let Some((current, of_backup)) = current.zip(of_backup) else { return Ok(false) };
-    let is_same = current.is_same_as(&of_backup);
+    let in_backup = Lineage::of(&Location::File(copy.join(&node.file))).await;
+    let Some((current, in_backup)) = current.zip(in_backup) else { return Ok(false) };
+    let is_same = current.is_same_as(&in_backup);
     if !is_same && current.has_receipts && node.location().is_some() {
         bail!(
             "this is the backup of another installation of \"{}\". To restore it all the same, move {} away first",
@@ -161,6 +169,7 @@ async fn is_spared(machine: &BackupMachine, till: &NodeData) -> anyhow::Result<b
     if machine.nodes.iter().any(|node| node.location().is_some()) {
         return Ok(true);
     }
+
     let database = open_to_read(&Location::File(machine.data.join(&till.file))).await?;
     let unsent = link::outbox::count_unconfirmed(&database).await?;
     database.close().await?;
@@ -198,6 +207,7 @@ fn swap(data: &Path, staging: &Path, backup: &Path) -> anyhow::Result<Option<Pat
     };
     let mut replaced = fs::read_dir(data)?.collect::<Result<Vec<_>, _>>()?;
     replaced.retain(|entry| !stays(&entry.path()));
+
     let aside = (1..u32::MAX).map(|number| data.join(format!("{REPLACED}{number}"))).find(|folder| !folder.exists());
     let aside = aside.context("the data folder is full of replaced files")?;
     for entry in &replaced {

@@ -63,11 +63,15 @@ impl BackupSchedule {
     /// Which of the backups of these times, newest first, are no longer kept. Days are those of UTC.
     pub fn outdated(&self, times_ms: &[i64]) -> Vec<i64> {
         let mut days = BTreeSet::new();
-        let mut is_kept = |nth: u32, at_ms: i64| {
+        let mut outdated = Vec::new();
+        for (nth, &at_ms) in (0..).zip(times_ms) {
             let is_daily = days.insert(at_ms / DAY_MS) && days.len() <= self.keep_days as usize;
-            is_daily || nth < self.keep_last.max(1)
-        };
-        (0..).zip(times_ms).filter(|(nth, at_ms)| !is_kept(*nth, **at_ms)).map(|(_, at_ms)| *at_ms).collect()
+            let is_recent = nth < self.keep_last.max(1);
+            if !is_daily && !is_recent {
+                outdated.push(at_ms);
+            }
+        }
+        outdated
     }
 }
 
@@ -127,14 +131,7 @@ impl BackupScheduler {
     pub(crate) async fn stored(&self, schedule: &BackupSchedule) -> anyhow::Result<Vec<StoredBackup>> {
         let folder = self.folder(schedule);
         let prefix = self.prefix().await?;
-        let read = move |entry: fs::DirEntry| {
-            let name = entry.file_name().into_string().ok()?;
-            name.strip_prefix(&prefix).filter(|time| time.ends_with('Z'))?;
-            let label = BackupLabel::read(&entry.path()).ok()??;
-            Some(StoredBackup { folder: entry.path(), at_ms: label.at_ms, bytes: label.bytes })
-        };
-        let list = move || Vec::from_iter(fs::read_dir(folder).into_iter().flatten().flatten().filter_map(read));
-        let mut stored = spawn_blocking(list).await?;
+        let mut stored = spawn_blocking(move || list_backups(&folder, &prefix)).await?;
         // One that is dated ahead was made under a wrong clock. It must not count as the newest for ever.
         stored.sort_by_key(|backup| (backup.at_ms > now_ms() + MINUTE_MS, -backup.at_ms));
         Ok(stored)
@@ -147,6 +144,7 @@ impl BackupScheduler {
             self.concerns.set(Concern::BackupOld, None);
             return Ok(());
         }
+
         let interval_ms = i64::from(schedule.every_minutes) * MINUTE_MS;
         let newest_ms = self.stored(&schedule).await?.first().map_or(0, |newest| newest.at_ms);
         // A folder that has just been chosen gets its first backup at once.
@@ -154,6 +152,7 @@ impl BackupScheduler {
         let age_ms = move || (now_ms() - newest_ms).abs();
         // The probe goes on if this chore hangs on a disk that does not answer.
         self.concerns.watch(Concern::BackupOld, move || (age_ms() > 2 * interval_ms).then(String::new));
+
         let since_attempt_ms = (now_ms() - *self.last_attempt_ms.lock().await).abs();
         if age_ms() >= interval_ms && (!has_failed || since_attempt_ms >= RETRY_AFTER_MS.min(interval_ms)) {
             self.back_up().await?;
@@ -165,9 +164,9 @@ impl BackupScheduler {
     pub(crate) async fn back_up(&self) -> anyhow::Result<()> {
         let mut last_attempt_ms = self.last_attempt_ms.try_lock().ok().context("a backup is being made already")?;
         *last_attempt_ms = now_ms();
-        let made = self.make_and_rotate().await.map_err(|error| anyhow::anyhow!("{error:#}"));
-        self.concerns.set(Concern::BackupFailed, made.as_ref().err().map(ToString::to_string));
-        made.inspect(|()| self.concerns.set(Concern::BackupOld, None))
+        let result = self.make_and_rotate().await.map_err(|error| anyhow::anyhow!("{error:#}"));
+        self.concerns.set(Concern::BackupFailed, result.as_ref().err().map(ToString::to_string));
+        result.inspect(|()| self.concerns.set(Concern::BackupOld, None))
     }
 
     async fn make_and_rotate(&self) -> anyhow::Result<()> {
@@ -183,11 +182,11 @@ impl BackupScheduler {
         self.make_room(&folder, self.stored(&schedule).await?).await?;
 
         let postgres = if schedule.pg_dump { PostgresHandling::Dumped } else { PostgresHandling::LeftOut };
-        let made = copying::back_up(&self.machine, &unfinished, postgres).await;
-        if made.is_err() {
+        let result = copying::back_up(&self.machine, &unfinished, postgres).await;
+        if result.is_err() {
             remove(unfinished.clone()).await.ok();
         }
-        let at = DateTime::from_timestamp_millis(made?.at_ms).unwrap_or_default();
+        let at = DateTime::from_timestamp_millis(result?.at_ms).unwrap_or_default();
         let finished = folder.join(format!("{prefix}{}", at.format("%Y%m%dT%H%M%SZ")));
         // Somebody may press the button twice within a second.
         remove(finished.clone()).await.ok();
@@ -205,16 +204,7 @@ impl BackupScheduler {
     /// Backups often share a disk with a till, which stops selling when that is full.
     async fn make_room(&self, folder: &Path, mut stored: Vec<StoredBackup>) -> anyhow::Result<()> {
         let data = self.machine.data.clone();
-        let size = move || {
-            anyhow::Ok(
-                copying::files(&data)?
-                    .iter()
-                    .flat_map(|file| data.join(file).metadata())
-                    .map(|metadata| metadata.len())
-                    .sum(),
-            )
-        };
-        let data_bytes: u64 = spawn_blocking(size).await??;
+        let data_bytes = spawn_blocking(move || data_size(&data)).await??;
         let needed = stored.first().map_or(0, |newest| newest.bytes).max(data_bytes);
         let disk = Disk::of(folder);
         let percent_after = |freed: u64| {
@@ -222,12 +212,14 @@ impl BackupScheduler {
                 .and_then(|space| ((space.used + needed).saturating_sub(freed) * 100).checked_div(space.total))
                 .unwrap_or(0)
         };
+
         let older_bytes = stored.iter().skip(1).map(|backup| backup.bytes).sum();
         ensure!(
             percent_after(older_bytes) < SCARCE_PERCENT,
             "the disk of {} has no room for another backup",
             folder.display()
         );
+
         // If other files have crowded the disk, deleting every old backup would not help.
         let limit = if percent_after(older_bytes) < CROWDED_PERCENT { CROWDED_PERCENT } else { SCARCE_PERCENT };
         while percent_after(0) >= limit
@@ -239,6 +231,25 @@ impl BackupScheduler {
         }
         Ok(())
     }
+}
+
+/// Lists the finished backups with this prefix. Anything that cannot be read is skipped.
+fn list_backups(folder: &Path, prefix: &str) -> Vec<StoredBackup> {
+    let Ok(entries) = fs::read_dir(folder) else { return Vec::new() };
+    let mut backups = Vec::new();
+    for entry in entries.flatten() {
+        let Ok(name) = entry.file_name().into_string() else { continue };
+        let is_finished = name.strip_prefix(prefix).is_some_and(|time| time.ends_with('Z'));
+        if is_finished && let Ok(Some(label)) = BackupLabel::read(&entry.path()) {
+            backups.push(StoredBackup { folder: entry.path(), at_ms: label.at_ms, bytes: label.bytes });
+        }
+    }
+    backups
+}
+
+fn data_size(data: &Path) -> anyhow::Result<u64> {
+    let files = copying::files(data)?;
+    Ok(files.iter().filter_map(|file| data.join(file).metadata().ok()).map(|metadata| metadata.len()).sum())
 }
 
 async fn remove(folder: PathBuf) -> anyhow::Result<()> {

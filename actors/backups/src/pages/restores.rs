@@ -1,5 +1,6 @@
 //! The parts of the page that tell about restores: the last one, and what any would do.
 
+use db::trail::TrailAction;
 use program::recovery::FeatureRecovery;
 use runtime::concerns::Concern;
 use sea_orm::DbErr;
@@ -11,7 +12,7 @@ use web::page_layout::{ROWS_SHOWN, Section};
 use web::table::{Cell, TableOf};
 
 use super::{BackupsPage, BackupsQuery, PATH, details, what, who};
-use crate::batches::KEPT_MS;
+use crate::batches::RETENTION_MS;
 use crate::losses::{self, UndoneOutcome};
 use crate::machine::{HEAD_OFFICE, RunningServer};
 use crate::receipts;
@@ -30,33 +31,20 @@ pub(super) async fn section(
 ) -> Result<Option<Section>, DbErr> {
     let l10n = &page.l10n;
     let reader = &server.database.reader;
-    let restore = losses::last_restore(reader).await?;
-    let Some(restore) =
-        restore.filter(|restore| restore.reviewed_by.is_none() || crate::now_ms() - restore.at_ms < KEPT_MS)
-    else {
+    let Some(restore) = losses::last_restore(reader).await? else { return Ok(None) };
+    if restore.reviewed_by.is_some() && crate::now_ms() - restore.at_ms >= RETENTION_MS {
         return Ok(None);
-    };
+    }
+
     let no_choice = BackupsQuery::default();
     let query = if query.node == server.name { query } else { &no_choice };
     let outcome = chosen_outcome(&query.outcome);
     let address = |outcome: UndoneOutcome, after: &str| {
         with_query(PATH, [("node", server.name.as_str()), ("outcome", outcome.name()), ("after", after)])
     };
-    let title = match server.name.as_str() {
-        HEAD_OFFICE => l10n.tr("restored-office"),
-        code => l10n.tr_with("restored-store", [("name", page.site.directory().store_name(code).into())]),
-    };
 
     let actions = restore.list(reader, outcome, &query.after, ROWS_SHOWN).await?;
-    let table = TableOf::new(title, &actions)
-        .text(l10n.tr("column-at"), |action| l10n.time(action.at_ms, &page.clock))
-        .text(l10n.tr("column-who"), |action| who(action))
-        .text(l10n.tr("column-what"), |action| Cell::text(what(l10n, action)).tone("wide"))
-        .text(l10n.tr("column-details"), |action| {
-            Cell::text(details(Wording { l10n, site: Some(&page.site), rights: &page.site.rights }, action))
-                .tone("wide")
-        });
-    let mut section = Section::of(table.or(l10n.tr("actions-none")));
+    let mut section = actions_table(page, server, &actions);
     section.note = l10n.tr(match outcome {
         UndoneOutcome::Waiting => "list-waiting",
         UndoneOutcome::Redone => "list-redone",
@@ -64,6 +52,7 @@ pub(super) async fn section(
         UndoneOutcome::Lost if restore.is_complete => "list-complete",
         UndoneOutcome::Lost => "list-incomplete",
     });
+
     for other in OUTCOMES {
         let count = restore.count_actions(reader, other).await?;
         if count > 0 || other != UndoneOutcome::Waiting {
@@ -71,11 +60,12 @@ pub(super) async fn section(
             section.switch.push((label, address(other, ""), other == outcome));
         }
     }
+
     section.facts.push((l10n.tr("restored-at"), l10n.time(restore.at_ms, &page.clock)));
     section.facts.extend(restore.backup_ms.map(|at_ms| (l10n.tr("backup-of"), l10n.time(at_ms, &page.clock))));
-    section
-        .links
-        .extend(actions.get(ROWS_SHOWN - 1).map(|last| (l10n.tr("actions-later"), address(outcome, &last.id))));
+    if let Some(last) = actions.get(ROWS_SHOWN - 1) {
+        section.links.push((l10n.tr("actions-later"), address(outcome, &last.id)));
+    }
     match restore.reviewed_by {
         Some(name) => section.facts.push((l10n.tr("reviewed-by"), name)),
         None => section
@@ -83,6 +73,24 @@ pub(super) async fn section(
             .push(Form::post("", PATH, vec![button("review", l10n.tr("review"))]).hidden("node", &server.name)),
     }
     Ok(Some(section))
+}
+
+fn actions_table(page: &BackupsPage, server: &RunningServer, actions: &[TrailAction]) -> Section {
+    let l10n = &page.l10n;
+    let title = match server.name.as_str() {
+        HEAD_OFFICE => l10n.tr("restored-office"),
+        code => l10n.tr_with("restored-store", [("name", page.site.directory().store_name(code).into())]),
+    };
+
+    let table = TableOf::new(title, actions)
+        .text(l10n.tr("column-at"), |action| l10n.time(action.at_ms, &page.clock))
+        .text(l10n.tr("column-who"), |action| who(action))
+        .text(l10n.tr("column-what"), |action| Cell::text(what(l10n, action)).tone("wide"))
+        .text(l10n.tr("column-details"), |action| {
+            Cell::text(details(Wording { l10n, site: Some(&page.site), rights: &page.site.rights }, action))
+                .tone("wide")
+        });
+    Section::of(table.or(l10n.tr("actions-none")))
 }
 
 pub(super) async fn missing_receipts(page: &BackupsPage, server: &RunningServer) -> Result<Option<Section>, DbErr> {

@@ -70,18 +70,22 @@ pub(super) async fn sections(page: &BackupsPage) -> anyhow::Result<Vec<Section>>
     stored.facts.push((l10n.tr("stored-in"), scheduler.folder(&schedule).display().to_string()));
     stored.forms.push(Form::post("", PATH, vec![button("back_up", l10n.tr("back-up"))]));
 
-    let mut setting = Section::new(l10n.tr("schedule"));
+    Ok(vec![stored, schedule_section(l10n, scheduler, &schedule)])
+}
+
+fn schedule_section(l10n: &Localizer, scheduler: &BackupScheduler, schedule: &BackupSchedule) -> Section {
+    let mut section = Section::new(l10n.tr("schedule"));
     if scheduler.machine.schedule.is_some() {
-        setting.note = l10n.tr("schedule-in-file");
-        setting.facts = vec![
+        section.note = l10n.tr("schedule-in-file");
+        section.facts = vec![
             (l10n.tr("field-every-minutes"), l10n.count(schedule.every_minutes)),
-            (l10n.tr("field-folder"), scheduler.folder(&schedule).display().to_string()),
+            (l10n.tr("field-folder"), scheduler.folder(schedule).display().to_string()),
         ];
     } else {
-        setting.note = l10n.tr("folder-help");
-        setting.forms.push(form(l10n, scheduler, &schedule));
+        section.note = l10n.tr("folder-help");
+        section.forms.push(form(l10n, scheduler, schedule));
     }
-    Ok(vec![stored, setting])
+    section
 }
 
 /// Returns false if the backup is still being made.
@@ -105,21 +109,11 @@ pub(super) async fn save(page: &BackupsPage, sent: &FormData) -> Result<(), Http
     if let Some(stale) = form(l10n, scheduler, &before).stale(l10n, sent).and_then(|flash| flash.refusal) {
         return Err(stale);
     }
+
     let values = forms::read(l10n, &fields(l10n, scheduler), sent).map_err(HttpError::against_rules)?;
     let schedule: BackupSchedule = serde_json::from_value(values.into()).map_err(HttpError::internal)?;
-    if schedule.every_minutes > EVERY_MINUTES_MAX
-        || !(1..=KEPT_MAX).contains(&schedule.keep_last)
-        || schedule.keep_days > KEPT_MAX
-    {
-        let limits = [("minutes", EVERY_MINUTES_MAX.into()), ("max", KEPT_MAX.into())];
-        return Err(HttpError::against_rules(l10n.tr_with("schedule-limits", limits)));
-    }
-    let is_usable = |folder: &Path| {
-        folder.is_absolute() && folder.is_dir() && nix::unistd::access(folder, nix::unistd::AccessFlags::W_OK).is_ok()
-    };
-    if !schedule.folder.as_deref().is_none_or(is_usable) {
-        return Err(HttpError::against_rules(l10n.tr("folder-unusable")));
-    }
+    check_schedule(l10n, &schedule)?;
+
     let stored = async {
         let transaction = page.server.database.begin().await?;
         node_settings::write(&transaction, SETTING, &schedule).await?;
@@ -128,4 +122,22 @@ pub(super) async fn save(page: &BackupsPage, sent: &FormData) -> Result<(), Http
         transaction.commit().await
     };
     stored.await.map_err(HttpError::internal)
+}
+
+fn check_schedule(l10n: &Localizer, schedule: &BackupSchedule) -> Result<(), HttpError> {
+    if schedule.every_minutes > EVERY_MINUTES_MAX
+        || !(1..=KEPT_MAX).contains(&schedule.keep_last)
+        || schedule.keep_days > KEPT_MAX
+    {
+        let limits = [("minutes", EVERY_MINUTES_MAX.into()), ("max", KEPT_MAX.into())];
+        return Err(HttpError::against_rules(l10n.tr_with("schedule-limits", limits)));
+    }
+
+    let is_usable = |folder: &Path| {
+        folder.is_absolute() && folder.is_dir() && nix::unistd::access(folder, nix::unistd::AccessFlags::W_OK).is_ok()
+    };
+    if !schedule.folder.as_deref().is_none_or(is_usable) {
+        return Err(HttpError::against_rules(l10n.tr("folder-unusable")));
+    }
+    Ok(())
 }

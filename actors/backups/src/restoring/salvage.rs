@@ -33,7 +33,7 @@ pub(crate) struct RestoreNotice {
     pub(crate) backup_ms: Option<i64>,
     /// The replaced trail was read whole, and reached back to the backup.
     pub(crate) is_complete: bool,
-    /// That of the replaced database. Its actions mean nothing to another installation.
+    /// The creation time of the replaced database. Its actions mean nothing to another installation.
     pub(crate) created_s: Option<i64>,
     #[serde(default)]
     pub(crate) last_receipts: LastReceipts,
@@ -121,32 +121,35 @@ struct Salvage {
     notice: BufWriter<File>,
     backup: Option<DatabaseConnection>,
     backup_ms: i64,
-    found: SalvageSummary,
+    summary: SalvageSummary,
 }
 
 impl Salvage {
     /// `actions` are in the order of their ids.
     async fn add(&mut self, actions: Vec<TrailAction>) -> anyhow::Result<()> {
         let Some((first, last)) = actions.first().zip(actions.last()) else { return Ok(()) };
-        let mut known = HashSet::new();
+        let mut ids_in_backup = HashSet::new();
         if let Some(backup) = &self.backup {
             let ids = trail_action::Entity::find()
                 .select_only()
                 .column(trail_action::Column::Id)
                 .filter(trail_action::Column::Id.between(&first.id, &last.id));
             // The backup of an earlier release has no trail.
-            known.extend(ids.fetch_column::<String>(backup).await.unwrap_or_default());
+            ids_in_backup.extend(ids.fetch_column::<String>(backup).await.unwrap_or_default());
         }
-        for action in actions.into_iter().filter(|action| !known.contains(&action.id)) {
+
+        for action in actions.into_iter().filter(|action| !ids_in_backup.contains(&action.id)) {
             writeln!(self.notice, "{}", action.to_json())?;
             if action.area.is_empty() || (self.backup.is_none() && action.at_ms < self.backup_ms) {
                 continue;
             }
             if action.redo.is_some() {
-                self.found.redone_count += 1;
+                self.summary.redone_count += 1;
             } else {
-                self.found.lost_count += 1;
-                self.found.lost.extend((self.found.lost_count <= PRINTED_MAX).then_some(action));
+                self.summary.lost_count += 1;
+                if self.summary.lost_count <= PRINTED_MAX {
+                    self.summary.lost.push(action);
+                }
             }
         }
         Ok(())
@@ -174,22 +177,23 @@ impl Salvage {
 }
 
 pub(super) async fn write_notice(sources: &SalvageSources<'_>, to: &Path) -> anyhow::Result<SalvageSummary> {
-    let in_backup = Location::File(sources.backup.to_owned());
-    let of_backup = Lineage::of(&in_backup).await;
+    let backup_location = Location::File(sources.backup.to_owned());
+    let backup_lineage = Lineage::of(&backup_location).await;
     let current = Lineage::of(sources.current)
         .await
-        .filter(|lineage| of_backup.as_ref().is_none_or(|other| lineage.is_same_as(other)));
+        .filter(|lineage| backup_lineage.as_ref().is_none_or(|other| lineage.is_same_as(other)));
     let mut salvage = Salvage {
         notice: BufWriter::new(create_private(to)?),
-        backup: open_to_read(&in_backup).await.ok(),
+        backup: open_to_read(&backup_location).await.ok(),
         backup_ms: sources.backup_ms,
-        found: SalvageSummary::default(),
+        summary: SalvageSummary::default(),
     };
+
     let mut is_complete = false;
     let mut last_receipts = LastReceipts::new();
     if let Some(current) = &current {
         let database = open_to_read(sources.current).await?;
-        let had_trail = of_backup.is_none_or(|backup| backup.key_id.is_some());
+        let had_trail = backup_lineage.is_none_or(|backup| backup.key_id.is_some());
         is_complete = salvage.add_trail(&database).await? && had_trail && current.pruned_to_ms <= sources.backup_ms;
         last_receipts = receipts::last_known(&database).await;
         database.close().await?;
@@ -202,6 +206,7 @@ pub(super) async fn write_notice(sources: &SalvageSources<'_>, to: &Path) -> any
             }
         }
     }
+
     let notice = RestoreNotice {
         backup_ms: Some(sources.backup_ms),
         is_complete,
@@ -213,5 +218,5 @@ pub(super) async fn write_notice(sources: &SalvageSources<'_>, to: &Path) -> any
     if let Some(backup) = salvage.backup {
         backup.close().await?;
     }
-    Ok(SalvageSummary { is_complete, ..salvage.found })
+    Ok(SalvageSummary { is_complete, ..salvage.summary })
 }
