@@ -21,14 +21,16 @@ use messages::v1::catalogue::{BARCODE_RULES, BarcodeRule, ITEMS};
 use messages::v1::promotions::PRICES;
 use messages::v1::settings::TaxRules;
 use migrations::stock::stock_item;
-use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect};
+use sea_orm::{
+    ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect,
+};
 
 use crate::rows::{KEYS_MAX, in_keys, unreadable, values};
 use crate::{Stock, settings};
 
 const VERSION: &str = "catalogue";
 const STEP_ITEMS: u64 = 2_000;
-/// Ten million items.
+/// This is enough for ten million items.
 const STEPS_MAX: usize = 5_000;
 const ITEM: UpsertSpec = UpsertSpec::new("stock_item", &["code", "name", "search", "item_group", "barcodes"]);
 const BARCODE: UpsertSpec = UpsertSpec::new("stock_barcode", &["item", "barcode"]);
@@ -41,45 +43,51 @@ impl Stock {
             if settings::read::<u64>(reader, VERSION).await? >= link::datasets::version(reader, ITEMS).await? {
                 break;
             }
+
             let transaction = self.begin().await?.transaction;
             let head = link::datasets::version(&transaction, ITEMS).await?;
             let indexed = settings::read(&transaction, VERSION).await?;
             let changed = encoded::changes(&transaction, ITEMS, indexed, STEP_ITEMS).await?;
-            let codes = Vec::from_iter(changed.iter().map(|row| row.key.as_str()));
-            for (table, column) in [(ITEM.table, "code"), (BARCODE.table, "item")] {
-                for codes in codes.chunks(KEYS_MAX) {
-                    let filter = in_keys(&transaction, column, codes);
-                    let text = format!("DELETE FROM {table} WHERE {}", filter.sql);
-                    db::sql(text, filter.values).execute(&transaction).await?;
-                }
-            }
-            let mut items = Vec::new();
-            let mut barcodes = Vec::new();
-            for DatasetRow { key: code, body, .. } in changed.iter().filter(|row| !row.deleted) {
-                let item: Item = from_body(body).map_err(unreadable)?;
-                let keys = item
-                    .barcodes
-                    .iter()
-                    .map(|code| barcode::key(code))
-                    .chain(item.plu.map(|plu| plu_key(&plu.to_string())));
-                let keys: BTreeSet<String> = keys.chain([name_key(&item.name)]).collect();
-                barcodes.extend(keys.into_iter().flat_map(|key| values![code, key]));
-                let search = search_form(&format!("{code} {}", item.name));
-                items.extend(values![
-                    code,
-                    item.name,
-                    search,
-                    item.group.unwrap_or_default(),
-                    item.barcodes.join("\n")
-                ]);
-            }
-            bulk::write(&transaction, &ITEM, items).await?;
-            bulk::write(&transaction, &BARCODE, barcodes).await?;
+            remove_from_index(&transaction, &changed).await?;
+            add_to_index(&transaction, &changed).await?;
             settings::write(&transaction, VERSION, changed.last().map_or(head, |row| row.version).to_string()).await?;
             transaction.commit().await?;
         }
         Ok(())
     }
+}
+
+async fn remove_from_index(transaction: &DatabaseTransaction, changed: &[DatasetRow]) -> Result<(), DbErr> {
+    let codes = Vec::from_iter(changed.iter().map(|row| row.key.as_str()));
+    for (table, column) in [(ITEM.table, "code"), (BARCODE.table, "item")] {
+        for codes in codes.chunks(KEYS_MAX) {
+            let filter = in_keys(transaction, column, codes);
+            let text = format!("DELETE FROM {table} WHERE {}", filter.sql);
+            db::sql(text, filter.values).execute(transaction).await?;
+        }
+    }
+    Ok(())
+}
+
+async fn add_to_index(transaction: &DatabaseTransaction, changed: &[DatasetRow]) -> Result<(), DbErr> {
+    let mut items = Vec::new();
+    let mut barcodes = Vec::new();
+    for DatasetRow { key: code, body, .. } in changed.iter().filter(|row| !row.deleted) {
+        let item: Item = from_body(body).map_err(unreadable)?;
+        for key in lookup_keys(&item) {
+            barcodes.extend(values![code, key]);
+        }
+        let search = search_form(&format!("{code} {}", item.name));
+        items.extend(values![code, item.name, search, item.group.unwrap_or_default(), item.barcodes.join("\n")]);
+    }
+    bulk::write(transaction, &ITEM, items).await?;
+    bulk::write(transaction, &BARCODE, barcodes).await
+}
+
+fn lookup_keys(item: &Item) -> BTreeSet<String> {
+    let barcodes = item.barcodes.iter().map(|code| barcode::key(code));
+    let plu = item.plu.map(|plu| plu_key(&plu.to_string()));
+    barcodes.chain(plu).chain([name_key(&item.name)]).collect()
 }
 
 /// Numbers on scales and names share the index of barcodes, which have no line breaks.
@@ -95,7 +103,7 @@ pub(crate) async fn items(db: &dyn Executor, codes: Vec<&str>) -> Result<BTreeMa
     by_keys(db, ITEMS, codes).await
 }
 
-/// Pieces if the item is not in the catalogue.
+/// An item that is not in the catalogue is counted in pieces.
 pub(crate) async fn unit_of(db: &dyn Executor, code: &str) -> Result<Unit, DbErr> {
     Ok(items(db, vec![code]).await?.get(code).map(|item| item.unit).unwrap_or_default())
 }
@@ -192,7 +200,7 @@ impl<'a> ItemFinder<'a> {
     async fn by_barcode(&self, key: String) -> Result<Option<String>, DbErr> {
         let text = "SELECT item FROM stock_barcode WHERE barcode = $1 LIMIT 2";
         let mut found: Vec<String> = db::sql(text, values![key]).fetch_column(self.db).await?;
-        Ok(found.pop().filter(|_| found.is_empty()))
+        Ok(if found.len() == 1 { found.pop() } else { None })
     }
 
     async fn by_code(&self, code: &str) -> Result<Option<String>, DbErr> {
@@ -204,41 +212,46 @@ impl<'a> ItemFinder<'a> {
         if let Some(item) = self.by_code(&text).await? {
             return Ok(Some(ItemMatch::one(item)));
         }
+
         let scanned = ScannedCode::parse(&text);
-        let (code, elements, expires) = match &scanned.reading {
-            BarcodeContent::Elements(read) => {
-                let expires = read.date("17", self.today).or(read.date("15", self.today));
-                (read.gtin().unwrap_or(&scanned.text), Some(read), expires)
-            }
-            BarcodeContent::Gtin(gtin) => (gtin.as_str(), None, None),
-            _ => (scanned.text.as_str(), None, None),
+        let code = match &scanned.reading {
+            BarcodeContent::Elements(elements) => elements.gtin().unwrap_or(&scanned.text),
+            BarcodeContent::Gtin(gtin) => gtin.as_str(),
+            _ => scanned.text.as_str(),
         };
         let key = barcode::key(code);
         if let Some(item) = self.by_barcode(key.clone()).await? {
-            let prices: BTreeMap<String, ItemPrices> = by_keys(self.db, PRICES, [item.as_str()]).await?;
-            let packs = prices
-                .values()
-                .flat_map(|prices| &prices.entries)
-                .filter_map(|entry| Some((entry.version, entry.pack.as_ref()?)));
-            let pack = packs.filter(|(_, pack)| barcode::key(&pack.barcode) == key).max();
-            let pieces = pack.map(|(_, pack)| Quantity::from_thousandths(i64::from(pack.pieces) * 1_000));
-            let each = match elements {
-                Some(read) => {
-                    let unit = unit_of(self.db, &item).await?;
-                    read.measured_in(unit).or(read.count().filter(|_| unit.is_piece()))
-                }
-                None => None,
-            };
-            return Ok(Some(ItemMatch { item, each: each.or(pieces).unwrap_or(Quantity::ONE), expires }));
+            let pieces = self.pieces_in_pack(&item, &key).await?;
+            let mut found = ItemMatch { item, each: pieces.unwrap_or(Quantity::ONE), expires: None };
+            if let BarcodeContent::Elements(elements) = &scanned.reading {
+                let unit = unit_of(self.db, &found.item).await?;
+                let count = if unit.is_piece() { elements.count() } else { None };
+                found.each = elements.measured_in(unit).or(count).unwrap_or(found.each);
+                // In GS1 codes, 17 is the expiry date and 15 is "best before".
+                found.expires = elements.date("17", self.today).or(elements.date("15", self.today));
+            }
+            return Ok(Some(found));
         }
+
         match self.rules.read(&scanned.text) {
             Some(Ok(label)) => self.labelled(label).await,
             _ => Ok(self.by_barcode(name_key(&text)).await?.map(ItemMatch::one)),
         }
     }
 
-    /// The same for what our own staff have typed, which may also be a PLU. In a supplier's file such a number would
-    /// be the supplier's.
+    /// The newest price document with a pack of this barcode says how many pieces it has.
+    async fn pieces_in_pack(&self, item: &str, key: &str) -> Result<Option<Quantity>, DbErr> {
+        let prices: BTreeMap<String, ItemPrices> = by_keys(self.db, PRICES, [item]).await?;
+        let packs = prices
+            .values()
+            .flat_map(|prices| &prices.entries)
+            .filter_map(|entry| Some((entry.version, entry.pack.as_ref()?)));
+        let pack = packs.filter(|(_, pack)| barcode::key(&pack.barcode) == key).max();
+        Ok(pack.map(|(_, pack)| Quantity::from_thousandths(i64::from(pack.pieces) * 1_000)))
+    }
+
+    /// Finds what our own staff have typed, which may also be a PLU. In a supplier's file such a number would be the
+    /// supplier's.
     pub(crate) async fn find_typed(&self, text: &str) -> Result<Option<ItemMatch>, DbErr> {
         match self.find(text).await? {
             None if text.parse::<u32>().is_ok() => Ok(self.by_barcode(plu_key(text)).await?.map(ItemMatch::one)),
@@ -253,6 +266,7 @@ impl<'a> ItemFinder<'a> {
             return Ok(None);
         };
         let Some(item) = self.by_barcode(plu_key(item)).await?.or(self.by_code(item).await?) else { return Ok(None) };
+
         let each = match label {
             InStoreLabel::Weight { quantity, .. } => {
                 let unit = unit_of(self.db, &item).await?;

@@ -35,16 +35,19 @@ impl Stock {
         );
         let own: Option<CursorTotals> = db::sql(select, []).fetch_row(reader).await?;
         let Some(own) = own.filter(|own| own.stores > 0) else { return Ok(BTreeSet::new()) };
+
         // The totals are read before the tills, so that the next poll notices whatever arrives in between.
         let totals = PollTotals { feed: feed::totals(reader).await?, own };
         if *self.idle_at.lock().await == Some(totals) {
             return Ok(BTreeSet::new());
         }
+
         let columns = [stock_cursor::Column::Store, stock_cursor::Column::Till, stock_cursor::Column::Version];
         let cursors: Vec<CursorVersion> =
             stock_cursor::Entity::find().select_only().columns(columns).fetch_rows(reader).await?;
         let heads = feed::changed(reader, &cursors).await?;
         let changed: BTreeSet<&str> = heads.iter().map(|head| head.address.store.as_str()).collect();
+
         let keeping = stock_store::Entity::find().filter(stock_store::Column::SinceMs.is_not_null());
         let mut stores: Vec<String> =
             keeping.select_only().column(stock_store::Column::Store).fetch_column(reader).await?;
@@ -79,10 +82,14 @@ pub(crate) async fn of_store(db: &dyn Executor, store: &str) -> Result<Vec<Chang
     let cursors: Vec<PostingCursor> = db::sql(select, values![store]).fetch_rows(db).await?;
     let Some(since_ms) = cursors.first().map(|cursor| cursor.since_ms) else { return Ok(Vec::new()) };
     let mut cursors: BTreeMap<i64, _> = cursors.into_iter().filter_map(|cursor| Some((cursor.till?, cursor))).collect();
-    let with_cursor = |head: TillHead| {
+
+    let mut changed = Vec::new();
+    for head in feed::heads(db, Some(store)).await? {
         let cursor = cursors.remove(&i64::from(head.address.till.0));
-        ChangedTill { head, cursor: cursor.unwrap_or(PostingCursor { since_ms, ..PostingCursor::default() }) }
-    };
-    let tills = feed::heads(db, Some(store)).await?.into_iter().map(with_cursor);
-    Ok(tills.filter(|till| till.cursor.version != Some(till.head.version)).collect())
+        let cursor = cursor.unwrap_or(PostingCursor { since_ms, ..PostingCursor::default() });
+        if cursor.version != Some(head.version) {
+            changed.push(ChangedTill { head, cursor });
+        }
+    }
+    Ok(changed)
 }

@@ -26,17 +26,21 @@ impl Stock {
     /// Closes all days up to `day` for the whole chain. A day before the last closed one opens those after it again.
     pub async fn close(&self, who: &str, day: NaiveDate) -> Result<(), StockError> {
         // A day is over when it has ended in every store.
-        self.clock.of_every_zone().iter().try_for_each(|clock| check(day, clock.now().date_naive()))?;
+        for clock in self.clock.of_every_zone() {
+            check(day, clock.now().date_naive())?;
+        }
         self.catch_up().await?;
+
         let change = self.begin().await?;
-        let opens = change.closed.is_some_and(|closed| day < closed);
-        if opens {
+        let reopens = change.closed.is_some_and(|closed| day < closed);
+        if reopens {
             db::sql("DELETE FROM stock_vat WHERE day > $1", values![day]).execute(&change.transaction).await?;
         } else {
             vat_book::fix(&change.transaction, change.closed, day).await?;
         }
+
         settings::write(&change.transaction, KEY, to_json(&day)).await?;
-        documents::note(&change, 0, who, if opens { "reopened" } else { "closed" }, day.to_string()).await?;
+        documents::note(&change, 0, who, if reopens { "reopened" } else { "closed" }, day.to_string()).await?;
         Ok(change.transaction.commit().await?)
     }
 }

@@ -8,7 +8,7 @@ use db::bulk::{self, UpsertSpec};
 use db::trail::{self, TrailAction};
 use db::{QueryExt, SelectExt, counters};
 use domain::require;
-use domain::stock::document::{DocumentLine, DocumentState, StockDocument, StockDocumentKind};
+use domain::stock::document::{DocumentState, StockDocument, StockDocumentKind};
 use domain::validation::ValidationError;
 use domain::word::word_of;
 use migrations::stock::stock_supplier;
@@ -38,22 +38,29 @@ const DOCUMENT: UpsertSpec = UpsertSpec {
     ..UpsertSpec::new("stock_document", &["store", "kind"])
 };
 
-/// Gives a new document its id.
+/// An order is done with its first delivery, and a transfer when all has arrived.
+async fn awaits_goods(change: &StockTransaction, document: &StockDocument) -> Result<bool, DbErr> {
+    if document.state != DocumentState::Posted {
+        return Ok(false);
+    }
+    Ok(match document.kind {
+        StockDocumentKind::Order => answers(&change.transaction, document.id).await?.is_empty(),
+        StockDocumentKind::Transfer => {
+            !outstanding(document, &answers(&change.transaction, document.id).await?).is_empty()
+        }
+        _ => false,
+    })
+}
+
+/// Writes the document's next version. A new document gets its id.
 pub(crate) async fn store(change: &StockTransaction, document: &mut StockDocument) -> Result<(), DbErr> {
     if document.id == 0 {
         let last = db::sql("SELECT MAX(id) FROM stock_document", []).fetch_value(&change.transaction).await?;
         document.id = counters::next(&change.transaction, "stock document", last.unwrap_or(0)).await?;
     }
     document.version += 1;
-    // An order is done with its first delivery; a transfer when all has arrived.
-    let is_open = document.state == DocumentState::Posted
-        && match document.kind {
-            StockDocumentKind::Order => answers(&change.transaction, document.id).await?.is_empty(),
-            StockDocumentKind::Transfer => {
-                !outstanding(document, &answers(&change.transaction, document.id).await?).is_empty()
-            }
-            _ => false,
-        };
+    let is_open = awaits_goods(change, document).await?;
+
     let StockDocument { id, store, kind, number, state, party, reference, basis, replaces, .. } = &*document;
     let posted_at = document.at.filter(|_| document.state != DocumentState::Draft);
     let day = posted_at.unwrap_or_else(|| change.time_of(document)).date_naive();
@@ -88,22 +95,24 @@ pub(crate) async fn note_in_trail(
     let StockDocument { store, number, party, reference, lines, .. } = document;
     let kind = web::texts::humanise(word_of(&document.kind));
     let subject = if *number == 0 { format!("{kind} {store}") } else { format!("{kind} {store}-{number}") };
+
     let supplier = stock_supplier::Entity::find_by_id(party).fetch_optional(&change.transaction).await?;
-    let party = supplier.filter(|_| document.kind.has_supplier()).map_or_else(|| party.clone(), |known| known.name);
-    let head = [change.time_of(document).format("%Y-%m-%d %H:%M").to_string(), party, reference.clone()];
-    let names = NamesByCode::of(
-        &change.transaction,
-        lines.iter().take(LINES_NAMED_MAX).map(|line| line.item.as_str()).collect(),
-    )
-    .await?;
-    let line = |line: &DocumentLine| {
-        let price = line.price.map(|price| format!(" × {price}")).unwrap_or_default();
-        format!("{} {}: {}{price}", line.item, names.get(&line.item), line.quantity)
+    let party = match supplier {
+        Some(supplier) if document.kind.has_supplier() => supplier.name,
+        _ => party.clone(),
     };
-    let details = head.into_iter().filter(|part| !part.is_empty()).chain(lines.iter().take(LINES_NAMED_MAX).map(line));
-    let action = TrailAction::new(crate::RECOVERY.area, verb, &subject)
-        .by(who)
-        .with_details(&Vec::from_iter(details).join("; "));
+    let time = change.time_of(document).format("%Y-%m-%d %H:%M").to_string();
+    let mut details = vec![time, party, reference.clone()];
+    details.retain(|detail| !detail.is_empty());
+
+    let lines = &lines[..lines.len().min(LINES_NAMED_MAX)];
+    let names = NamesByCode::of(&change.transaction, lines.iter().map(|line| line.item.as_str()).collect()).await?;
+    for line in lines {
+        let price = line.price.map(|price| format!(" × {price}")).unwrap_or_default();
+        details.push(format!("{} {}: {}{price}", line.item, names.get(&line.item), line.quantity));
+    }
+
+    let action = TrailAction::new(crate::RECOVERY.area, verb, &subject).by(who).with_details(&details.join("; "));
     trail::write(&change.transaction, &action).await.map(drop)
 }
 
@@ -112,27 +121,32 @@ pub(crate) fn correction(posted: StockDocument) -> StockDocument {
     StockDocument { replaces: posted.id, id: 0, number: 0, version: 0, state: DocumentState::Draft, ..posted }
 }
 
-fn check_unchanged(known: &StockDocument, version: u32) -> Result<(), ValidationError> {
-    require!(known.state == DocumentState::Draft, "", "bad-not-draft");
-    require!(known.version == version, "", "bad-changed");
+fn check_unchanged(stored: &StockDocument, version: u32) -> Result<(), ValidationError> {
+    require!(stored.state == DocumentState::Draft, "", "bad-not-draft");
+    require!(stored.version == version, "", "bad-changed");
     Ok(())
 }
 
-/// The first changed quantities, for the history.
-fn changes(before: &StockDocument, after: &StockDocument) -> String {
+/// Names the first changed quantities, for the history.
+fn describe_changes(before: &StockDocument, after: &StockDocument) -> String {
     const NAMED_MAX: usize = 10;
     let old = before.quantities();
     let new = after.quantities();
     let items = new.keys().chain(old.keys().filter(|item| !new.contains_key(*item)));
-    let shown = |quantity: Option<&_>| quantity.map_or_else(|| web::texts::NOTHING.to_owned(), ToString::to_string);
-    let changed = items.filter(|item| old.get(*item) != new.get(*item));
-    let mut named: Vec<String> = changed
-        .take(NAMED_MAX + 1)
-        .map(|item| format!("{item}: {} → {}", shown(old.get(item)), shown(new.get(item))))
-        .collect();
-    named.get_mut(NAMED_MAX).into_iter().for_each(|last| *last = "…".to_owned());
-    named.extend((before.amount() != after.amount()).then(|| format!("Σ {} → {}", before.amount(), after.amount())));
-    named.join("; ")
+    let display = |quantity: Option<&_>| quantity.map_or_else(|| web::texts::NOTHING.to_owned(), ToString::to_string);
+
+    let mut changes = Vec::new();
+    for item in items.filter(|item| old.get(*item) != new.get(*item)) {
+        if changes.len() == NAMED_MAX {
+            changes.push("…".to_owned());
+            break;
+        }
+        changes.push(format!("{item}: {} → {}", display(old.get(item)), display(new.get(item))));
+    }
+    if before.amount() != after.amount() {
+        changes.push(format!("Σ {} → {}", before.amount(), after.amount()));
+    }
+    changes.join("; ")
 }
 
 async fn save(change: &StockTransaction, who: &str, mut document: StockDocument) -> Result<StockDocument, StockError> {
@@ -141,11 +155,14 @@ async fn save(change: &StockTransaction, who: &str, mut document: StockDocument)
     if document.id != 0 {
         before = get(&change.transaction, document.id).await?;
         check_unchanged(&before, document.version)?;
-        (document.kind, document.store) = (before.kind, before.store.clone());
+        document.kind = before.kind;
+        document.store = before.store.clone();
     }
-    (document.state, document.number) = (DocumentState::Draft, 0);
+
+    document.state = DocumentState::Draft;
+    document.number = 0;
     store(change, &mut document).await?;
-    note(change, document.id, who, "saved", changes(&before, &document)).await?;
+    note(change, document.id, who, "saved", describe_changes(&before, &document)).await?;
     Ok(document)
 }
 
@@ -169,7 +186,8 @@ impl Stock {
     pub async fn enter(&self, who: &str, document: StockDocument) -> Result<StockDocument, StockError> {
         self.index_catalogue().await?;
         let change = self.begin().await?;
-        let document = posting::post(&change, who, save(&change, who, document).await?).await?;
+        let draft = save(&change, who, document).await?;
+        let document = posting::post(&change, who, draft).await?;
         change.transaction.commit().await?;
         Ok(document)
     }
@@ -202,7 +220,7 @@ impl Stock {
         Ok(change.transaction.commit().await?)
     }
 
-    /// A draft that corrects a posted document.
+    /// Finds or makes the draft that corrects a posted document.
     pub async fn correct(&self, who: &str, id: i64) -> Result<StockDocument, StockError> {
         let open = queries::correction_of(&self.database.reader, id, DocumentState::Draft).await?;
         match open {
@@ -211,24 +229,26 @@ impl Stock {
         }
     }
 
-    /// A draft that receives what an order or a transfer has not brought yet.
+    /// Finds or makes the draft that receives what an order or a transfer has not brought yet.
     pub async fn receive(&self, who: &str, id: i64) -> Result<StockDocument, StockError> {
         let reader = &self.database.reader;
         if let Some(draft) = queries::draft_answer(reader, id).await? {
             return Ok(draft);
         }
+
         let basis = get(reader, id).await?;
-        let (kind, store, party) = match (basis.kind, basis.state) {
-            (StockDocumentKind::Order, DocumentState::Posted) => {
-                (StockDocumentKind::Delivery, &basis.store, &basis.party)
-            }
-            (StockDocumentKind::Transfer, DocumentState::Posted) => {
-                (StockDocumentKind::Arrival, &basis.party, &basis.store)
-            }
+        let draft = match (basis.kind, basis.state) {
+            (StockDocumentKind::Order, DocumentState::Posted) => StockDocument {
+                party: basis.party.clone(),
+                ..StockDocument::new(StockDocumentKind::Delivery, &basis.store)
+            },
+            (StockDocumentKind::Transfer, DocumentState::Posted) => StockDocument {
+                party: basis.store.clone(),
+                ..StockDocument::new(StockDocumentKind::Arrival, &basis.party)
+            },
             _ => return Err(domain::validation_error!("", "bad-basis").into()),
         };
         let lines = outstanding(&basis, &answers(reader, id).await?);
-        self.save(who, StockDocument { party: party.clone(), basis: id, lines, ..StockDocument::new(kind, store) })
-            .await
+        self.save(who, StockDocument { basis: id, lines, ..draft }).await
     }
 }

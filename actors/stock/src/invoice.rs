@@ -16,13 +16,14 @@ use sheets::cell::{DateOrder, StatedQuantity};
 use sheets::{DecimalMark, Row, Sheet, SheetOptions, cell, find_column, is_named};
 
 use crate::catalogue::{self, ItemFinder};
-use crate::rows::{self, values};
+use crate::rows::{unreadable, values};
 use crate::rules::document::check_line;
 use crate::{Stock, StockError};
 
 /// Lines of "field: name | name", the best name first.
 const COLUMNS: &str = include_str!("invoice-columns.txt");
 
+/// Returns the headings that mean `field`. An empty `field` gives those of all fields.
 fn aliases(field: &str) -> Vec<&'static str> {
     let names =
         COLUMNS.lines().filter_map(|line| line.split_once(": ")).filter(|(of, _)| field.is_empty() || *of == field);
@@ -35,7 +36,7 @@ struct InvoiceRow {
     code: String,
     row: u64,
     stated: StatedQuantity,
-    /// From a column of units. Only weights count: "box" or "pc" there says nothing about the item's unit.
+    /// It comes from a column of units. Only weights count: "box" or "pc" there says nothing about the item's unit.
     weight_unit: Option<Unit>,
     line: DocumentLine,
 }
@@ -63,6 +64,16 @@ struct MoneyColumn {
     includes_vat: bool,
 }
 
+impl MoneyColumn {
+    fn net(index: usize) -> MoneyColumn {
+        MoneyColumn { index, includes_vat: false }
+    }
+
+    fn gross(index: usize) -> MoneyColumn {
+        MoneyColumn { index, includes_vat: true }
+    }
+}
+
 #[derive(Clone, Copy)]
 struct VatColumn {
     index: usize,
@@ -88,18 +99,56 @@ struct InvoiceLayout {
     date_order: DateOrder,
 }
 
+/// A bare "Sum" includes VAT if the price does, unless another column has the sum with VAT.
+fn sum_column(
+    sheet: &Sheet,
+    gross: Option<usize>,
+    price: Option<MoneyColumn>,
+) -> Result<Option<MoneyColumn>, ValidationError> {
+    let net = find_column(sheet.header(), &aliases("net_sum"))?;
+    let bare = find_column(sheet.header(), &aliases("sum"))?;
+    if let Some(index) = net {
+        return Ok(Some(MoneyColumn::net(index)));
+    }
+    if bare != gross
+        && let Some(index) = bare
+    {
+        let includes_vat = gross.is_none() && price.is_some_and(|price| price.includes_vat);
+        return Ok(Some(MoneyColumn { index, includes_vat }));
+    }
+    Ok(gross.map(MoneyColumn::gross))
+}
+
+fn vat_column(sheet: &Sheet) -> Result<Option<VatColumn>, ValidationError> {
+    let rate = find_column(sheet.header(), &aliases("vat_rate"))?;
+    let bare = find_column(sheet.header(), &aliases("vat"))?;
+    Ok(rate.or(bare).map(|index| VatColumn { index, is_rate: rate.is_some() }))
+}
+
+fn parse_cell<'a, T>(
+    field: &str,
+    cell: Option<&'a str>,
+    parse: impl Fn(&'a str) -> Result<T, ValidationError>,
+) -> Result<Option<T>, ValidationError> {
+    cell.map(parse).transpose().map_err(|invalid| invalid.within(field, "."))
+}
+
+/// Official forms have a row "1, 2, 3, …" below their headings.
+fn numbers_columns(row: &Row) -> bool {
+    let filled = row.cells().filter(|text| !text.is_empty());
+    row.filled_cells() > 3 && filled.zip(1..).all(|(text, number)| text.parse() == Ok(number))
+}
+
 impl InvoiceLayout {
     fn of(sheet: &Sheet, currency: Option<&'static str>) -> Result<InvoiceLayout, ValidationError> {
         let column = |field| find_column(sheet.header(), &aliases(field));
-        let net = |index| MoneyColumn { index, includes_vat: false };
-        let gross = |index| MoneyColumn { index, includes_vat: true };
-        // "Price, incl. VAT" also passes for "price", since what follows a comma is taken for a remark.
-        let bare =
-            |field, gross_index: Option<usize>| column(field).map(|found| found.filter(|_| found != gross_index));
         let gross_price = column("gross_price")?;
         let gross_sum = column("gross_sum")?;
-        let price = column("net_price")?.or(bare("price", gross_price)?).map(net).or(gross_price.map(gross));
-        let includes_vat = gross_sum.is_none() && price.is_some_and(|price| price.includes_vat);
+        let net_price = column("net_price")?;
+        // "Price, incl. VAT" also passes for "price", since what follows a comma is taken for a remark.
+        let bare_price = column("price")?.filter(|index| Some(*index) != gross_price);
+        let price = net_price.or(bare_price).map(MoneyColumn::net).or(gross_price.map(MoneyColumn::gross));
+
         let layout = InvoiceLayout {
             barcode: column("barcode")?,
             code: column("code")?,
@@ -108,13 +157,8 @@ impl InvoiceLayout {
             // Forms such as the УПД have two such columns, for the code and the symbol.
             unit: column("unit").unwrap_or_default(),
             price,
-            sum: column("net_sum")?
-                .map(net)
-                .or(bare("sum", gross_sum)?.map(|index| MoneyColumn { index, includes_vat }))
-                .or(gross_sum.map(gross)),
-            vat: column("vat_rate")?
-                .map(|index| VatColumn { index, is_rate: true })
-                .or(column("vat")?.map(|index| VatColumn { index, is_rate: false })),
+            sum: sum_column(sheet, gross_sum, price)?,
+            vat: vat_column(sheet)?,
             expires: column("expires")?,
             currency_column: column("currency").unwrap_or_default(),
             currency,
@@ -130,31 +174,25 @@ impl InvoiceLayout {
     fn require_currency<'a>(&self, cell_at: impl Fn(usize) -> &'a str) -> Result<(), ValidationError> {
         let columns =
             [self.price.map(|column| column.index), self.sum.map(|column| column.index), self.currency_column];
-        let checked =
-            columns.into_iter().flatten().try_for_each(|at| cell::require_currency(cell_at(at), self.currency));
-        checked.map_err(|invalid| invalid.within("price", "."))
+        for index in columns.into_iter().flatten() {
+            cell::require_currency(cell_at(index), self.currency).map_err(|invalid| invalid.within("price", "."))?;
+        }
+        Ok(())
     }
 
-    /// `None` for totals, signatures, headings of groups, and goods that were not delivered.
+    /// Returns `None` for totals, signatures, headings of groups, and goods that were not delivered.
     fn read(&mut self, row: &Row) -> Result<Option<InvoiceRow>, ValidationError> {
-        fn read<'a, T>(
-            field: &str,
-            cell: Option<&'a str>,
-            by: impl Fn(&'a str) -> Result<T, ValidationError>,
-        ) -> Result<Option<T>, ValidationError> {
-            cell.map(by).transpose().map_err(|invalid| invalid.within(field, "."))
-        }
-        let at = |column: Option<usize>| column.map(|column| row.cell(column)).filter(|cell| !cell.is_empty());
-        let price = at(self.price.map(|column| column.index));
-        let sum = at(self.sum.map(|column| column.index));
-        let vat = at(self.vat.map(|column| column.index));
-        let numbers_columns = row.filled_cells() > 3
-            && row.cells().filter(|text| !text.is_empty()).zip(1..).all(|(text, n)| text.parse() == Ok(n));
-        if row.is_total() || numbers_columns || at(self.barcode).or(at(self.code)).or(at(self.name)).is_none() {
+        let text_in = |column: Option<usize>| column.map(|column| row.cell(column)).filter(|cell| !cell.is_empty());
+        let price = text_in(self.price.map(|column| column.index));
+        let sum = text_in(self.sum.map(|column| column.index));
+        let names_item = text_in(self.barcode).or(text_in(self.code)).or(text_in(self.name)).is_some();
+        if row.is_total() || numbers_columns(row) || !names_item {
             return Ok(None);
         }
+
         let decimals = self.decimals;
-        let Some(stated) = read("quantity", at(Some(self.quantity)), |text| quantity(text, decimals))? else {
+        let Some(stated) = parse_cell("quantity", text_in(Some(self.quantity)), |text| parse_quantity(text, decimals))?
+        else {
             let is_charged =
                 price.is_some() && sum.is_some_and(|text| cell::money(text, decimals).is_ok_and(Money::is_positive));
             require!(!is_charged, "quantity", "bad-empty");
@@ -162,41 +200,53 @@ impl InvoiceLayout {
         };
         row.check_width()?;
         self.require_currency(|at| row.cell(at))?;
+
         let mut line = DocumentLine::new("-", stated.in_unit(stated.unit.unwrap_or_default())?);
-        line.invoiced = read("amount", sum, |text| cell::money(text, decimals))?;
-        let price = read("price", price, |text| cell::price(text, decimals));
+        line.invoiced = parse_cell("amount", sum, |text| cell::money(text, decimals))?;
+        let price = parse_cell("price", price, |text| cell::price(text, decimals));
         // A price with four decimals cannot be kept, but its sum says all.
         line.price = if line.invoiced.is_some() { price.unwrap_or_default() } else { price? };
-        match read("vat_rate", vat, cell::vat) {
-            Err(_)
-                if matches!(self.vat, Some(VatColumn { is_rate: false, .. }))
-                    && vat.is_some_and(|text| cell::money(text, decimals).is_ok()) =>
-            {
-                self.vat = None
-            }
-            rate => line.vat = rate?,
-        }
-        line.expires = read("expires", at(self.expires), |text| cell::date(text, self.date_order))?;
-        line.description = read("name", at(self.name), cell::text)?.unwrap_or_default().into_owned();
+        line.vat = self.read_vat(text_in(self.vat.map(|column| column.index)))?;
+        line.expires = parse_cell("expires", text_in(self.expires), |text| cell::date(text, self.date_order))?;
+        line.description = parse_cell("name", text_in(self.name), cell::text)?.unwrap_or_default().into_owned();
         check_line(&line)?;
-        let barcode = read("item", at(self.barcode), cell::barcodes)?.into_iter().flatten().next().unwrap_or_default();
+
+        let barcode =
+            parse_cell("item", text_in(self.barcode), cell::barcodes)?.into_iter().flatten().next().unwrap_or_default();
         Ok(Some(InvoiceRow {
             barcode,
-            code: read("item", at(self.code), cell::code)?.unwrap_or_default().into_owned(),
+            code: parse_cell("item", text_in(self.code), cell::code)?.unwrap_or_default().into_owned(),
             row: row.number(),
             stated,
-            weight_unit: at(self.unit).and_then(|unit| cell::unit(unit).ok()).filter(|unit| unit.is_weight()),
+            weight_unit: text_in(self.unit).and_then(|unit| cell::unit(unit).ok()).filter(|unit| unit.is_weight()),
             line,
         }))
     }
 
+    fn may_have_vat_amounts(&self) -> bool {
+        self.vat.is_some_and(|column| !column.is_rate)
+    }
+
+    /// A bare "VAT" column that turns out to have amounts is ignored from then on.
+    fn read_vat(&mut self, text: Option<&str>) -> Result<Option<VatRate>, ValidationError> {
+        let rate = parse_cell("vat_rate", text, cell::vat);
+        let is_amount = rate.is_err()
+            && self.may_have_vat_amounts()
+            && text.is_some_and(|text| cell::money(text, self.decimals).is_ok());
+        if is_amount {
+            self.vat = None;
+            return Ok(None);
+        }
+        rate
+    }
+
     /// Whether what was read as the line's rate is the amount of VAT at the catalogue's rate.
     fn has_vat_amount(&self, line: &DocumentLine, own: VatRate) -> bool {
-        let (Some(VatColumn { is_rate: false, .. }), Some(hundredths)) =
-            (self.vat, line.vat.and_then(VatRate::hundredths))
-        else {
+        if !self.may_have_vat_amounts() {
             return false;
-        };
+        }
+        let Some(hundredths) = line.vat.and_then(VatRate::hundredths) else { return false };
+
         let sum = line.invoiced.unwrap_or_else(|| line.amount());
         let is_close = |vat: Money| (vat.minor() - i64::from(hundredths)).abs() <= 1;
         line.vat != Some(own) && hundredths > 0 && (is_close(own.added_to(sum)) || is_close(own.contained_in(sum)))
@@ -210,6 +260,7 @@ impl InvoiceLayout {
             Some(MoneyColumn { includes_vat: true, .. }) => sum - rate.contained_in(sum),
             _ => sum,
         };
+
         // A bare "Total" beside a price without VAT may have the VAT in it.
         let is_gross = |sum: &Money| {
             by_price.is_some_and(|amount| amount != *sum && (amount + rate.added_to(amount) - *sum).minor().abs() <= 1)
@@ -220,31 +271,39 @@ impl InvoiceLayout {
 }
 
 /// "1.200" in a file with decimal commas may be a weight or twelve hundred pieces.
-fn quantity(text: &str, decimals: DecimalMark) -> Result<StatedQuantity, ValidationError> {
+fn parse_quantity(text: &str, decimals: DecimalMark) -> Result<StatedQuantity, ValidationError> {
     match cell::price(text, decimals) {
         Err(doubt) if doubt.key == "bad-cell-thousands" => Err(doubt),
         _ => cell::quantity(text, decimals),
     }
 }
 
-fn read(bytes: &[u8], currency: Option<&'static str>) -> Result<(InvoiceLayout, Vec<InvoiceRow>), ValidationError> {
-    let spool = || {
-        let mut file = tempfile::tempfile()?;
-        file.write_all(bytes)?;
-        file.rewind().map(|()| file)
-    };
-    let file = spool().map_err(|error| validation_error!("", "bad-sheet-unreadable", why = error))?;
+struct ParsedInvoice {
+    layout: InvoiceLayout,
+    rows: Vec<InvoiceRow>,
+}
+
+fn to_temporary_file(bytes: &[u8]) -> std::io::Result<std::fs::File> {
+    let mut file = tempfile::tempfile()?;
+    file.write_all(bytes)?;
+    file.rewind()?;
+    Ok(file)
+}
+
+fn parse_invoice(bytes: &[u8], currency: Option<&'static str>) -> Result<ParsedInvoice, ValidationError> {
+    let file = to_temporary_file(bytes).map_err(|error| validation_error!("", "bad-sheet-unreadable", why = error))?;
     let known = aliases("");
     let mut sheet = Sheet::read(file, &SheetOptions::default(), &|name| is_named(name, &known))?;
     let mut layout = InvoiceLayout::of(&sheet, currency)?;
-    let mut all = Vec::new();
+
+    let mut rows = Vec::new();
     let mut row = Row::default();
     while sheet.next_row(&mut row)? {
-        all.extend(layout.read(&row).map_err(|invalid| invalid.within(&row.number().to_string(), "."))?);
-        check_count("lines", all.len(), LINES_MAX)?;
+        rows.extend(layout.read(&row).map_err(|invalid| invalid.within(&row.number().to_string(), "."))?);
+        check_count("lines", rows.len(), LINES_MAX)?;
     }
-    require!(!all.is_empty(), "", "bad-no-lines");
-    Ok((layout, all))
+    require!(!rows.is_empty(), "", "bad-no-lines");
+    Ok(ParsedInvoice { layout, rows })
 }
 
 /// The barcode says most; then what this supplier's article meant before; then our own code, and the name.
@@ -253,19 +312,21 @@ async fn identify(
     db: &dyn Executor,
     finder: &ItemFinder<'_>,
     supplier: &str,
-    given: &mut InvoiceRow,
+    row: &mut InvoiceRow,
 ) -> Result<Quantity, DbErr> {
-    let line = &mut given.line;
-    let names = [&given.code, &given.barcode, &line.description];
+    let line = &mut row.line;
+    let names = [&row.code, &row.barcode, &line.description];
     line.article = names.into_iter().find(|name| !name.is_empty()).cloned().unwrap_or_default();
+
     let text = "SELECT item FROM stock_article WHERE supplier = $1 AND article = $2";
     let learned: String = db::sql(text, values![supplier, &line.article]).fetch_value(db).await?.unwrap_or_default();
-    for name in [&given.barcode, &learned, &given.code, &line.description].into_iter().filter(|name| !name.is_empty()) {
-        if let Some(meant) = finder.find(name).await? {
-            line.item = meant.item;
-            return Ok(meant.each);
+    for name in [&row.barcode, &learned, &row.code, &line.description].into_iter().filter(|name| !name.is_empty()) {
+        if let Some(found) = finder.find(name).await? {
+            line.item = found.item;
+            return Ok(found.each);
         }
     }
+
     // Somebody must say which item it is; the next invoice will know.
     line.item = line.article.chars().take(domain::item::CODE_CHARS_MAX).collect::<String>().trim_end().to_owned();
     Ok(Quantity::ONE)
@@ -280,36 +341,48 @@ impl Stock {
     /// Replaces the lines of a draft by those of a CSV or Excel file.
     pub(crate) async fn read_lines(&self, document: &mut StockDocument, file: Vec<u8>) -> Result<(), StockError> {
         let currency = read_business(&self.database.reader).await?.currency().map(|currency| currency.code.as_str());
-        let read = tokio::task::spawn_blocking(move || read(&file, currency)).await;
-        let (layout, mut all) = read.map_err(rows::unreadable)??;
+        let parsed = tokio::task::spawn_blocking(move || parse_invoice(&file, currency)).await;
+        let ParsedInvoice { layout, mut rows } = parsed.map_err(unreadable)??;
+
         let reader = &self.database.reader;
         let finder = ItemFinder::new(reader, self.clock.now().date_naive()).await?;
         let mut packs = Vec::new();
-        for given in &mut all {
-            packs.push(identify(reader, &finder, &document.party, given).await?);
+        for row in &mut rows {
+            packs.push(identify(reader, &finder, &document.party, row).await?);
         }
-        let items = catalogue::items(reader, all.iter().map(|given| given.line.item.as_str()).collect()).await?;
+
+        let items = catalogue::items(reader, rows.iter().map(|row| row.line.item.as_str()).collect()).await?;
         let tax = read_tax_rules(reader, Some(&document.store)).await?;
         let own_rate = |line: &DocumentLine| items.get(&line.item).map(|item| catalogue::purchase_rate(item, &tax));
         let has_amounts =
-            all.iter().any(|row| own_rate(&row.line).is_some_and(|own| layout.has_vat_amount(&row.line, own)));
-        let lines = all.into_iter().zip(packs).map(|(given, pieces)| {
+            rows.iter().any(|row| own_rate(&row.line).is_some_and(|own| layout.has_vat_amount(&row.line, own)));
+        let has_rates = layout.vat.is_some() && !has_amounts;
+
+        let lines = rows.into_iter().zip(packs).map(|(row, pieces)| {
             // An item that nobody has named yet may be in any unit.
-            let unit = items.get(&given.line.item).map(|item| item.unit);
-            let unit = unit.or(given.stated.unit.map(Unit::on_labels)).unwrap_or_default();
-            let quantity = given.quantity_in(unit)?;
-            let mut line = DocumentLine { quantity: given.priced_quantity(unit)?, ..given.line };
-            line.vat = line.vat.filter(|_| layout.vat.is_some() && !has_amounts).or(own_rate(&line));
+            let unit = items.get(&row.line.item).map(|item| item.unit);
+            let unit = unit.or(row.stated.unit.map(Unit::on_labels)).unwrap_or_default();
+            let quantity = row.quantity_in(unit)?;
+            let mut line = DocumentLine { quantity: row.priced_quantity(unit)?, ..row.line };
+
+            if !has_rates || line.vat.is_none() {
+                line.vat = own_rate(&line);
+            }
             layout.make_net(&mut line);
             line.quantity = pieces.times(quantity);
             let is_exact = line.price.is_some() && Some(line.amount()) == line.invoiced;
-            line.price =
-                line.invoiced.filter(|_| !is_exact).and_then(|sum| unit_price(sum, line.quantity)).or(line.price);
-            line.expected = Some(line.quantity).filter(|_| document.kind.receives());
-            line.invoiced = line.invoiced.filter(|_| document.kind == StockDocumentKind::Delivery);
+            if !is_exact && let Some(sum) = line.invoiced {
+                line.price = unit_price(sum, line.quantity).or(line.price);
+            }
+
+            line.expected = document.kind.receives().then_some(line.quantity);
+            if document.kind != StockDocumentKind::Delivery {
+                line.invoiced = None;
+            }
             Ok(line)
         });
-        (document.lines, document.is_scanned) = (lines.collect::<Result<_, ValidationError>>()?, false);
+        document.lines = lines.collect::<Result<_, ValidationError>>()?;
+        document.is_scanned = false;
         Ok(())
     }
 }

@@ -80,25 +80,24 @@ pub struct StockPorts {
     pub commerceml: fn(&[ExchangedStockDocument], &str, NaiveDateTime) -> String,
 }
 
-/// At the head office. In a process that `follows`, `stock/sales` posts receipts; while it is down, stock only lags.
+/// Runs at the head office. In a process that `follows`, `stock/sales` posts receipts; while it is down, stock only lags.
 pub fn register(context: &mut NodeContext, ports: StockPorts, follows: bool) -> Registration {
-    let office = StockBackend {
+    let backend = StockBackend {
         stock: Stock::new(context.database.clone(), context.clock.clone()),
         ports,
         trail: context.trail.clone(),
     };
-    pages::relay::serve(context, office.clone());
+    pages::relay::serve(context, backend.clone());
     if follows {
-        let stock = office.stock.clone();
+        let stock = backend.stock.clone();
         context.tree.group("stock", Strategy::OneForOne);
         context.tree.child(PeriodicTask::spec("stock/sales", FOLLOW_INTERVAL, FOLLOW_INTERVAL, async move || {
             stock.follow().await
         }));
     }
-    Ok(Some(pages::at_office(office)))
+    Ok(Some(pages::at_office(backend)))
 }
 
-/// At a store server.
 pub fn register_at_store(upstream: ActorRef<Question>) -> Registration {
     Ok(Some(pages::at_store(StockUpstream(upstream))))
 }
@@ -163,16 +162,20 @@ impl StockTransaction {
     }
 
     /// Fixes the times of a document that is being posted, so that its days stay the same if a zone changes later.
-    fn date(&self, document: &mut StockDocument) {
+    fn fix_times(&self, document: &mut StockDocument) {
         let at = self.time_of(document);
         let clock = self.clock.of_store(&document.store);
-        // A clock that disagrees about the document's own time hangs in another zone, and knows nothing of its lines.
+        // A clock that disagrees about the document's own time is in another zone, so it cannot date the lines.
         let is_own_zone = clock.local(at.timestamp_millis()).timezone() == at.timezone();
         document.at = Some(at);
         for line in &mut document.lines {
-            let offset = line.counted_ms.filter(|_| is_own_zone).map(|at_ms| clock.local(at_ms).timezone());
-            line.counted_offset_s =
-                offset.filter(|offset| *offset != at.timezone()).map(|offset| offset.local_minus_utc());
+            line.counted_offset_s = None;
+            if is_own_zone && let Some(counted_ms) = line.counted_ms {
+                let offset = clock.local(counted_ms).timezone();
+                if offset != at.timezone() {
+                    line.counted_offset_s = Some(offset.local_minus_utc());
+                }
+            }
         }
     }
 }

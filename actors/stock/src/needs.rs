@@ -1,12 +1,13 @@
 //! What a store should order, and what needs its attention.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::{DateTime, Days, FixedOffset, NaiveDate};
 use db::{Executor, QueryExt};
 use domain::quantity::Quantity;
 use domain::stock::document::StockDocumentKind;
 use sea_orm::{DbErr, FromQueryResult};
+use web::rights::StoreScope;
 
 use crate::rows::{KEYS_MAX, in_keys, sum, values};
 use crate::rules::document::outstanding;
@@ -35,55 +36,27 @@ pub(crate) struct ItemNeed {
 }
 
 impl ItemNeed {
-    /// Until the open order is due, or else until one that is placed today would be.
+    /// Counts the days until the open order is due, or else until one that is placed today would be.
     pub(crate) fn days_to_delivery(&self, today: NaiveDate) -> i64 {
         self.due.map_or(self.need.lead_days, |due| (due - today).num_days().max(0))
     }
 }
 
-/// Every item that the store has had, has ordered, or has terms of its own for.
+/// Returns every item that the store has had, has ordered, or has terms of its own for.
 pub(crate) async fn of_store(
     db: &dyn Executor,
     store: &str,
-    reader_stores: &web::rights::StoreScope,
+    reader_stores: &StoreScope,
     now: DateTime<FixedOffset>,
 ) -> Result<BTreeMap<String, ItemNeed>, DbErr> {
-    let today = now.date_naive();
-    let text = "SELECT item, quantity FROM stock_balance WHERE store = $1";
-    let in_stock = |ItemQuantity { item, quantity }| {
-        let need = ItemDemand { stock: Quantity::from_thousandths(quantity), ..ItemDemand::default() };
-        (item, ItemNeed { need, ..ItemNeed::default() })
-    };
-    let mut all: BTreeMap<String, ItemNeed> =
-        db::sql(text, values![store]).fetch_rows(db).await?.into_iter().map(in_stock).collect();
-    for item in db::sql("SELECT item FROM stock_terms WHERE store = $1", values![store]).fetch_column(db).await? {
-        all.entry(item).or_default();
-    }
-    let since_ms = balances::kept_since_ms(db, store).await?;
-    let kept_ms = since_ms.map_or(0, |since_ms| now.timestamp_millis() - since_ms);
-    let days = ((kept_ms + DAY_MS - 1) / DAY_MS).clamp(1, DEMAND_DAYS);
-    let text = format!(
-        "SELECT item, {} AS quantity FROM stock_day WHERE store = $1 AND day > $2 \
-         AND kind IN ('sale', 'return', 'ingredient', 'dispatch') GROUP BY item",
-        sum("-quantity")
-    );
-    let since = today - Days::new(DEMAND_DAYS.unsigned_abs());
-    for ItemQuantity { item, quantity: used } in db::sql(text, values![store, since]).fetch_rows(db).await? {
-        if let Some(entry) = all.get_mut(&item) {
-            entry.need.used = Quantity::from_thousandths(used);
-        }
-    }
-    for document in documents::queries::incoming(db, store).await? {
-        for line in outstanding(&document, &documents::answers(db, document.id).await?) {
-            let entry = all.entry(line.item).or_default();
-            entry.need.coming = entry.need.coming + line.quantity;
-            entry.due = entry.due.into_iter().chain(document.due).min();
-            entry.is_on_the_way |= document.kind == StockDocumentKind::Transfer;
-        }
-    }
+    let mut needs = stocked_items(db, store).await?;
+    let days = observed_days(db, store, now).await?;
+    add_usage(db, store, now.date_naive(), &mut needs).await?;
+    add_incoming(db, store, &mut needs).await?;
+
     let mut terms = setup::terms(db, store, None, reader_stores).await?;
     let suppliers = setup::suppliers(db).await?;
-    for (item, ItemNeed { need, terms: own, .. }) in &mut all {
+    for (item, ItemNeed { need, terms: own, .. }) in &mut needs {
         *own = terms.remove(item).unwrap_or_default();
         let supplier = own.supplier.as_ref().and_then(|id| suppliers.get(id));
         need.days = days;
@@ -92,10 +65,76 @@ pub(crate) async fn of_store(
         need.least = own.least.unwrap_or_default();
         need.pack = own.pack.unwrap_or_default();
     }
-    Ok(all)
+    Ok(needs)
 }
 
-/// For each of these negative items, the key of the text that names the probable cause.
+async fn stocked_items(db: &dyn Executor, store: &str) -> Result<BTreeMap<String, ItemNeed>, DbErr> {
+    let text = "SELECT item, quantity FROM stock_balance WHERE store = $1";
+    let in_stock = |ItemQuantity { item, quantity }| {
+        let need = ItemDemand { stock: Quantity::from_thousandths(quantity), ..ItemDemand::default() };
+        (item, ItemNeed { need, ..ItemNeed::default() })
+    };
+    let mut needs: BTreeMap<String, ItemNeed> =
+        db::sql(text, values![store]).fetch_rows(db).await?.into_iter().map(in_stock).collect();
+    for item in db::sql("SELECT item FROM stock_terms WHERE store = $1", values![store]).fetch_column(db).await? {
+        needs.entry(item).or_default();
+    }
+    Ok(needs)
+}
+
+/// A store that began to keep stock lately has fewer days to average over.
+async fn observed_days(db: &dyn Executor, store: &str, now: DateTime<FixedOffset>) -> Result<i64, DbErr> {
+    let since_ms = balances::kept_since_ms(db, store).await?;
+    let elapsed_ms = since_ms.map_or(0, |since_ms| now.timestamp_millis() - since_ms);
+    Ok(((elapsed_ms + DAY_MS - 1) / DAY_MS).clamp(1, DEMAND_DAYS))
+}
+
+async fn add_usage(
+    db: &dyn Executor,
+    store: &str,
+    today: NaiveDate,
+    needs: &mut BTreeMap<String, ItemNeed>,
+) -> Result<(), DbErr> {
+    let text = format!(
+        "SELECT item, {} AS quantity FROM stock_day WHERE store = $1 AND day > $2 \
+         AND kind IN ('sale', 'return', 'ingredient', 'dispatch') GROUP BY item",
+        sum("-quantity")
+    );
+    let since = today - Days::new(DEMAND_DAYS.unsigned_abs());
+    for ItemQuantity { item, quantity: used } in db::sql(text, values![store, since]).fetch_rows(db).await? {
+        if let Some(entry) = needs.get_mut(&item) {
+            entry.need.used = Quantity::from_thousandths(used);
+        }
+    }
+    Ok(())
+}
+
+async fn add_incoming(db: &dyn Executor, store: &str, needs: &mut BTreeMap<String, ItemNeed>) -> Result<(), DbErr> {
+    for document in documents::queries::incoming(db, store).await? {
+        for line in outstanding(&document, &documents::answers(db, document.id).await?) {
+            let entry = needs.entry(line.item).or_default();
+            entry.need.coming = entry.need.coming + line.quantity;
+            entry.due = entry.due.into_iter().chain(document.due).min();
+            entry.is_on_the_way |= document.kind == StockDocumentKind::Transfer;
+        }
+    }
+    Ok(())
+}
+
+/// Returns those of the items that a document has ever brought into the store.
+async fn ever_received(db: &dyn Executor, store: &str, items: Vec<&str>) -> Result<BTreeSet<String>, DbErr> {
+    let mut stocked = Vec::new();
+    for codes in items.chunks(KEYS_MAX) {
+        let mut filter = in_keys(db, "item", codes);
+        filter.and("store = ?", store);
+        let text =
+            format!("SELECT DISTINCT item FROM stock_movement WHERE {} AND till = 0 AND quantity > 0", filter.sql);
+        stocked.extend(db::sql(text, filter.values).fetch_column::<String>(db).await?);
+    }
+    Ok(BTreeSet::from_iter(stocked))
+}
+
+/// Returns, for each of these negative items, the key of the text that names the probable cause.
 pub(crate) async fn causes(
     db: &dyn Executor,
     store: &str,
@@ -103,29 +142,30 @@ pub(crate) async fn causes(
 ) -> Result<Vec<&'static str>, DbErr> {
     let codes = || items.iter().map(|(item, _)| item.as_str());
     let drafts = documents::queries::incoming_drafts(db, store).await?;
-    let drafted: std::collections::BTreeSet<&String> =
+    let drafted: BTreeSet<&String> =
         drafts.iter().flat_map(|document| &document.lines).map(|line| &line.item).collect();
     let recipes = setup::recipes_of(db, codes().collect()).await?;
-    let mut stocked = Vec::new();
-    for codes in Vec::from_iter(codes()).chunks(KEYS_MAX) {
-        let mut filter = in_keys(db, "item", codes);
-        filter.and("store = ?", store);
-        let text =
-            format!("SELECT DISTINCT item FROM stock_movement WHERE {} AND till = 0 AND quantity > 0", filter.sql);
-        stocked.extend(db::sql(text, filter.values).fetch_column::<String>(db).await?);
-    }
-    let stocked = std::collections::BTreeSet::from_iter(stocked);
+    let received = ever_received(db, store, codes().collect()).await?;
     let balances = ledger::balances(db, store, codes().collect()).await?;
-    let cause = |(item, need): &(&String, &ItemNeed)| match () {
-        () if drafted.contains(item) => "cause_draft",
-        () if need.is_on_the_way => "cause_transfer",
-        () if need.need.coming.is_positive() => "cause_order",
-        () if recipes.of(item, i64::MAX).is_some_and(|recipe| !recipe.parts.is_empty()) => "cause_production",
-        () if balances.get(*item).is_some_and(|balance| balance.places.values().any(|there| there.is_positive())) => {
+
+    let mut causes = Vec::with_capacity(items.len());
+    for &(item, entry) in items {
+        let cause = if drafted.contains(item) {
+            "cause_draft"
+        } else if entry.is_on_the_way {
+            "cause_transfer"
+        } else if entry.need.coming.is_positive() {
+            "cause_order"
+        } else if recipes.of(item, i64::MAX).is_some_and(|recipe| !recipe.parts.is_empty()) {
+            "cause_production"
+        } else if balances.get(item).is_some_and(|balance| balance.places.values().any(|stock| stock.is_positive())) {
             "cause_place"
-        }
-        () if !stocked.contains(*item) => "cause_never",
-        () => "cause_mixed",
-    };
-    Ok(items.iter().map(cause).collect())
+        } else if !received.contains(item) {
+            "cause_never"
+        } else {
+            "cause_mixed"
+        };
+        causes.push(cause);
+    }
+    Ok(causes)
 }

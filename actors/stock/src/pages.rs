@@ -2,6 +2,8 @@
 
 mod context;
 mod document;
+mod document_actions;
+mod document_lines;
 mod editor;
 mod item;
 mod layer;
@@ -88,8 +90,8 @@ fn routes() -> Vec<GuardedRoute> {
         get(DOCUMENTS, Some(ViewStock), |route| layered(route.to(listing::page))).for_stores(),
         post(DOCUMENTS, Some(KeepStock), |route| layered(route.to(listing::create))).for_stores(),
         get(DOCUMENT, Some(ViewStock), |route| layered(route.to(document::page))).for_stores(),
-        post(DOCUMENT, Some(KeepStock), |route| layered(route.to(editor::act))).for_stores(),
-        post(LINES_FILE, Some(KeepStock), |route| layered(route.to(editor::upload))).for_stores(),
+        post(DOCUMENT, Some(KeepStock), |route| layered(route.to(document_actions::act))).for_stores(),
+        post(LINES_FILE, Some(KeepStock), |route| layered(route.to(document_actions::upload))).for_stores(),
         get(ORDERS, Some(ViewStock), |route| layered(route.to(orders::page))).for_stores(),
         post(ORDERS, Some(KeepStock), |route| layered(route.to(orders::create))).for_stores(),
         get(WARNINGS, Some(ViewStock), |route| layered(route.to(warnings::page))).for_stores(),
@@ -131,17 +133,28 @@ fn label(l10n: &Localizer, field: &str) -> String {
     l10n.find(&format!("column-{}", field.replace('_', "-"))).unwrap_or_else(|| field.to_owned())
 }
 
-/// A mistake as a sentence. Its field is a column's name, after the number of a line if it has one: "3.price".
+fn as_sentence(text: &str) -> String {
+    let mut letters = text.chars();
+    let mut sentence = String::new();
+    if let Some(first) = letters.next() {
+        sentence.extend(first.to_uppercase());
+    }
+    sentence.extend(letters);
+    sentence.push('.');
+    sentence
+}
+
+/// Words a mistake as a sentence. Its field is a column's name, after the number of a line if it has one: "3.price".
 pub(crate) fn error_message(l10n: &Localizer, invalid: &ValidationError) -> String {
     let why = web::forms::explain(l10n, invalid);
+    if invalid.field.is_empty() {
+        return as_sentence(&why);
+    }
+
     let part = |part: &str| match part.parse::<u64>() {
         Ok(number) => l10n.tr_with("line-number", [("number", number.to_string().into())]),
         Err(_) => label(l10n, part),
     };
-    if invalid.field.is_empty() {
-        let mut letters = why.chars();
-        return letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).chain(['.']).collect();
-    }
     let field = invalid.field.split('.').map(part).collect::<Vec<_>>().join(", ");
     l10n.tr_with("form-field", [("field", field.into()), ("why", why.into())])
 }

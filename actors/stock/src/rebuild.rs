@@ -12,7 +12,7 @@ use crate::sales::{STEPS_MAX, post_store};
 use crate::{Stock, StockError, StockTransaction, documents};
 
 /// Posts a store's receipts until they are past `at_ms`. `reached_ms` is `None` once all are posted.
-async fn advance(
+async fn post_receipts_until(
     change: &StockTransaction,
     store: &str,
     reached_ms: &mut Option<i64>,
@@ -32,6 +32,12 @@ pub(crate) async fn compute(change: &StockTransaction, only: Option<&str>) -> Re
     // No store has an empty code, so the second condition takes them all, with the same number of values.
     let chosen = if only.is_some() { "store = $1" } else { "store <> $1" };
     let store = only.unwrap_or_default();
+    clear(change, chosen, store).await?;
+    post_again(change, chosen, store).await
+}
+
+/// Deletes all that was computed, but the sums of closed days. `chosen` is a condition that takes `store` as its value.
+async fn clear(change: &StockTransaction, chosen: &str, store: &str) -> Result<(), DbErr> {
     let transaction = &change.transaction;
     let closed = change.closed.unwrap_or_default();
     for table in ["stock_movement", "stock_balance", "stock_cursor"] {
@@ -41,6 +47,7 @@ pub(crate) async fn compute(change: &StockTransaction, only: Option<&str>) -> Re
     db::sql(reset, values![store]).execute(transaction).await?;
     let open_days = format!("DELETE FROM stock_day WHERE {chosen} AND day > $2");
     db::sql(open_days, values![store, closed]).execute(transaction).await?;
+
     // Movements of closed days are booked to the first open day, so that day starts with their opposite.
     let sums = ["quantity", "average", "fifo", "sold", "revenue"].map(|column| format!("-{}", sum(column))).join(", ");
     let text = format!(
@@ -48,10 +55,16 @@ pub(crate) async fn compute(change: &StockTransaction, only: Option<&str>) -> Re
          GROUP BY store, kind, item, about"
     );
     db::sql(text, values![store, closed.succ_opt()]).execute(transaction).await?;
-    // Documents and receipts go in together, in about the order of time. Either first would make all of the other late.
+    Ok(())
+}
+
+/// Documents and receipts go in together, in about the order of time. Either first would make all of the other late.
+async fn post_again(change: &StockTransaction, chosen: &str, store: &str) -> Result<(), StockError> {
+    let transaction = &change.transaction;
     let stores = format!("SELECT store FROM stock_store WHERE {chosen}");
     let stores: Vec<String> = db::sql(stores, values![store]).fetch_column(transaction).await?;
     let mut reached: BTreeMap<String, Option<i64>> = stores.into_iter().map(|store| (store, Some(i64::MIN))).collect();
+
     let posted = format!(
         "SELECT id FROM stock_document WHERE state = 'posted' AND kind <> 'order' AND {chosen} ORDER BY day, id"
     );
@@ -59,11 +72,12 @@ pub(crate) async fn compute(change: &StockTransaction, only: Option<&str>) -> Re
         let document = documents::get(transaction, id).await?;
         let store = &document.store;
         let at_ms = document.at.unwrap_or_default().timestamp_millis();
-        advance(change, store, reached.entry(store.clone()).or_default(), at_ms).await?;
+        post_receipts_until(change, store, reached.entry(store.clone()).or_default(), at_ms).await?;
         documents::posting::book(change, &document, movements::of_document(&document), PostingCause::Rebuild).await?;
     }
+
     for (store, reached_ms) in &mut reached {
-        advance(change, store, reached_ms, i64::MAX).await?;
+        post_receipts_until(change, store, reached_ms, i64::MAX).await?;
     }
     Ok(())
 }
@@ -85,9 +99,11 @@ impl Stock {
         let change = self.begin().await?;
         compute(&change, None).await?;
         change.transaction.commit().await?;
+
         let after = self.fingerprints().await?;
         let gone = before.keys().filter(|key| !after.contains_key(*key)).count();
-        Ok((after.len(), gone + after.iter().filter(|(key, figures)| before.get(*key) != Some(figures)).count()))
+        let changed = after.iter().filter(|(key, figures)| before.get(*key) != Some(figures)).count();
+        Ok((after.len(), gone + changed))
     }
 
     async fn fingerprints(&self) -> Result<BTreeMap<(String, String), [i64; 3]>, DbErr> {

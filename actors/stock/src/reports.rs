@@ -16,7 +16,7 @@ use db::QueryExt;
 use db::filter::SqlFilter;
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
+use domain::stock::document::{StockDocument, StockDocumentKind};
 use domain::validation::check_count;
 use domain::vat::VatRate;
 use messages::v1::exchange::ExchangedStockDocument;
@@ -30,6 +30,7 @@ pub(crate) use self::revaluations::revaluations_by;
 use crate::rights::ViewStock;
 use crate::rows::in_stores;
 use crate::rules::{PER_LINE, StockValue};
+use crate::setup::Supplier;
 use crate::{Stock, StockError, catalogue, documents, ledger, setup};
 
 pub static REPORTS: ReportSet<DatabaseConnection> = ReportSet {
@@ -48,10 +49,11 @@ pub static REPORTS: ReportSet<DatabaseConnection> = ReportSet {
 };
 
 pub(crate) const METHOD: ReportParameter = ReportParameter { name: "method", values: &["average", "fifo"] };
-/// Documents that are read at once, and for one report.
+/// This many documents are read at once.
 const PAGE_DOCUMENTS: usize = 200;
+/// One report reads at most this many documents.
 const DOCUMENTS_MAX: usize = 200_000;
-/// Lines of documents in one file for the accountant.
+/// One file for the accountant has at most this many lines.
 const EXPORTED_LINES_MAX: usize = 300_000;
 /// A longer report is refused, since a cut one would have wrong totals.
 const ROWS_MAX: usize = 1_000_000;
@@ -133,7 +135,7 @@ impl<'a> StockPeriod<'a> {
     async fn each_document(
         &self,
         kinds: &str,
-        mut see: impl FnMut(StockDocument) -> Result<(), StockError>,
+        mut visit: impl FnMut(StockDocument) -> Result<(), StockError>,
     ) -> Result<(), StockError> {
         let SqlFilter { sql: filter, values } = self.filter();
         let text = format!(
@@ -141,67 +143,77 @@ impl<'a> StockPeriod<'a> {
         );
         let ids: Vec<i64> = db::sql(text, values).fetch_column(self.db).await?;
         check_count("documents", ids.len(), DOCUMENTS_MAX)?;
-        for some in ids.chunks(PAGE_DOCUMENTS) {
-            documents::queries::by_ids(self.db, some).await?.into_iter().try_for_each(&mut see)?;
+
+        for page in ids.chunks(PAGE_DOCUMENTS) {
+            for document in documents::queries::by_ids(self.db, page).await? {
+                visit(document)?;
+            }
         }
         Ok(())
     }
 
-    /// The period's documents that change the value of stock. Goods that leave have their cost by the method.
+    /// Returns the period's documents that change the value of stock.
     pub(crate) async fn for_accountant(&self) -> Result<Vec<ExchangedStockDocument>, StockError> {
         let mut found = Vec::new();
         let mut lines = 0;
-        let mut all = Vec::new();
         let add = |document: StockDocument| {
             lines += document.lines.len();
             found.push(document);
             Ok(check_count("lines", lines, EXPORTED_LINES_MAX)?)
         };
-        self.each_document(
-            "'delivery', 'supplier_return', 'count', 'write_off', 'transfer', 'arrival', 'production'",
-            add,
-        )
-        .await?;
+        let kinds = "'delivery', 'supplier_return', 'count', 'write_off', 'transfer', 'arrival', 'production'";
+        self.each_document(kinds, add).await?;
+
         let suppliers = setup::suppliers(self.db).await?;
+        let mut exported = Vec::new();
         for document in found {
-            let items =
-                catalogue::items(self.db, document.lines.iter().map(|line| line.item.as_str()).collect()).await?;
-            let effects = line_effects(self.db, &document).await?;
-            let line = |(line, LineEffect { quantity, value }): (&DocumentLine, LineEffect)| {
-                let (name, unit) = items
-                    .get(&line.item)
-                    .map_or((line.item.clone(), Default::default()), |item| (item.name.clone(), item.unit));
-                match document.kind {
-                    StockDocumentKind::Count => (name, unit, quantity, self.method.of(value)),
-                    kind if kind.has_supplier() => (name, unit, line.accepted(), line.amount()),
-                    _ => (name, unit, line.quantity, self.method.of(value).abs()),
-                }
-            };
-            let lines = document.lines.iter().zip(effects).map(line).collect();
             let supplier =
                 suppliers.get(&document.party).filter(|_| document.kind.has_supplier()).cloned().unwrap_or_default();
-            all.push(ExchangedStockDocument {
-                document,
-                supplier_name: supplier.name,
-                tax_number: supplier.tax_number,
-                lines,
+            exported.push(self.export(document, supplier).await?);
+        }
+        Ok(exported)
+    }
+
+    /// Goods that leave have their cost by the period's method.
+    async fn export(&self, document: StockDocument, supplier: Supplier) -> Result<ExchangedStockDocument, DbErr> {
+        let items = catalogue::items(self.db, document.lines.iter().map(|line| line.item.as_str()).collect()).await?;
+        let effects = line_effects(self.db, &document).await?;
+
+        let mut lines = Vec::with_capacity(document.lines.len());
+        for (line, LineEffect { quantity, value }) in document.lines.iter().zip(effects) {
+            let item = items.get(&line.item);
+            let name = item.map_or(&line.item, |item| &item.name).clone();
+            let unit = item.map(|item| item.unit).unwrap_or_default();
+            lines.push(match document.kind {
+                StockDocumentKind::Count => (name, unit, quantity, self.method.of(value)),
+                kind if kind.has_supplier() => (name, unit, line.accepted(), line.amount()),
+                _ => (name, unit, line.quantity, self.method.of(value).abs()),
             });
         }
-        Ok(all)
+        Ok(ExchangedStockDocument { document, supplier_name: supplier.name, tax_number: supplier.tax_number, lines })
     }
 }
 
-fn vat_columns<T>(rows: ReportBuilder<T>, of: impl Fn(&T) -> (VatRate, i64, i64)) -> ReportTable {
-    let rows = rows
-        .text("vat_rate", |row| of(row).0)
-        .money("net", |row| of(row).1)
-        .summed()
-        .money("vat", |row| of(row).2)
-        .summed();
-    rows.money("gross", |row| of(row).1 + of(row).2).summed().table()
+/// The amounts are in minor units.
+#[derive(Clone, Copy)]
+struct VatAmounts {
+    rate: VatRate,
+    net: i64,
+    vat: i64,
 }
 
-/// As people say it: "S1-12". Empty for a draft.
+fn vat_columns<T>(rows: ReportBuilder<T>, amounts: impl Fn(&T) -> VatAmounts) -> ReportTable {
+    rows.text("vat_rate", |row| amounts(row).rate)
+        .money("net", |row| amounts(row).net)
+        .summed()
+        .money("vat", |row| amounts(row).vat)
+        .summed()
+        .money("gross", |row| amounts(row).net + amounts(row).vat)
+        .summed()
+        .table()
+}
+
+/// Returns the number as people say it: "S1-12". It is empty for a draft.
 pub(crate) fn number(document: &StockDocument) -> String {
     if document.number == 0 { String::new() } else { format!("{}-{}", document.store, document.number) }
 }
@@ -216,11 +228,13 @@ pub(crate) struct LineEffect {
 pub(crate) async fn line_effects(db: &DatabaseConnection, document: &StockDocument) -> Result<Vec<LineEffect>, DbErr> {
     let mut effects = vec![Default::default(); document.lines.len()];
     for row in ledger::of_document(db, document.id).await? {
-        let nth = row.movement.key.line / PER_LINE - 1;
+        let index = row.movement.key.line / PER_LINE - 1;
         let part = row.movement.key.line % PER_LINE;
         let is_own = if document.kind == StockDocumentKind::Production { part == PER_LINE - 1 } else { part == 0 };
-        let effect = usize::try_from(nth).ok().filter(|_| is_own).and_then(|nth| effects.get_mut(nth));
-        if let Some(effect) = effect {
+        if is_own
+            && let Ok(index) = usize::try_from(index)
+            && let Some(effect) = effects.get_mut(index)
+        {
             *effect = LineEffect { quantity: row.effect.quantity, value: row.effect.value };
         }
     }

@@ -174,21 +174,25 @@ impl StockBalance {
     /// `movement` must not be earlier than the last one.
     pub fn apply(&mut self, movement: &StockMovement) -> MovementEffect {
         let mut effect = self.skip(movement);
-        let had = self.places.remove(&movement.place).unwrap_or_default();
-        let change = if movement.kind == MovementType::Count { movement.quantity - had } else { movement.quantity };
-        if !(had + change).is_zero() {
-            self.places.insert(movement.place.clone(), had + change);
+        let before = self.places.remove(&movement.place).unwrap_or_default();
+        let change = if movement.kind == MovementType::Count { movement.quantity - before } else { movement.quantity };
+        if !(before + change).is_zero() {
+            self.places.insert(movement.place.clone(), before + change);
         }
         effect.quantity = change;
+
         if matches!(movement.kind, MovementType::Sale | MovementType::Ingredient) {
             self.idle_since_ms = movement.key.at_ms;
         }
         if movement.kind == MovementType::Move || change.is_zero() {
             return effect;
         }
+
         if change.is_positive() {
-            let given = movement.cost.filter(|_| movement.quantity.is_positive());
-            let cost = given.map_or_else(|| self.cost_of(change), |cost| cost.share(change, movement.quantity));
+            let cost = match movement.cost {
+                Some(cost) if movement.quantity.is_positive() => cost.share(change, movement.quantity),
+                _ => self.cost_of(change),
+            };
             effect.value = cost;
             effect.shortfall.average = self.average.put(change, cost.average, 1);
             effect.shortfall.fifo = self.fifo.put(change, cost.fifo, LAYERS_MAX);
@@ -206,11 +210,14 @@ impl StockBalance {
                 self.lots.insert(expires, lot);
             }
         }
+
         let mut excess = self.lots.values().copied().sum::<Quantity>() - self.quantity();
         while excess.is_positive()
             && let Some((expires, lot)) = self.lots.pop_first()
         {
-            self.lots.extend((lot > excess).then(|| (expires, lot - excess)));
+            if lot > excess {
+                self.lots.insert(expires, lot - excess);
+            }
             excess = excess - lot;
         }
     }

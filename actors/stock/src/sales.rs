@@ -21,20 +21,20 @@ use crate::rules::recipe::Recipes;
 use crate::rules::{MovementKey, MovementType, PER_LINE, StockMovement};
 use crate::{Stock, StockTransaction, documents, setup};
 
-/// Of one transaction. Incoming receipts wait for it if the database is a file.
+/// One transaction posts about this many. Incoming receipts wait for it if the database is a file.
 const STEP_RECEIPTS: usize = 500;
 const STEP_STORES: usize = 50;
 /// A till's clock may be this far ahead of the head office's.
 const AHEAD_MAX_MS: i64 = 15 * 60_000;
-/// Of each till in a step, however many tills the store has.
+/// A step reads at least this many from each till, however many tills the store has.
 const TILL_RECEIPTS_MIN: usize = 25;
-/// More receipts a second than this are a backlog coming in. Posting then rests [`REST`] times as long as it works.
+/// More receipts a second are a backlog coming in. Posting then rests [`REST_FACTOR`] times as long as it works.
 const BACKLOG_PER_SECOND: u128 = 1_000;
-const REST: u32 = 40;
+const REST_FACTOR: u32 = 40;
 /// The inflow is measured over at least this long: several batches of the link.
-const WATCH: Duration = Duration::from_millis(300);
+const SAMPLE_INTERVAL: Duration = Duration::from_millis(300);
 const REST_MAX: Duration = Duration::from_secs(60);
-/// Of one run; the next run goes on.
+/// One run takes at most this many steps, and the next run goes on.
 pub(crate) const STEPS_MAX: usize = 10_000_000;
 /// A cursor's version before its till was looked at, or while it has more to post.
 pub(crate) const FRESH: i64 = -2;
@@ -49,7 +49,7 @@ const CURSOR: UpsertSpec = UpsertSpec {
 struct TillCursor {
     number: i64,
     version: i64,
-    /// Posted, or from before the store kept stock.
+    /// These receipts are posted, or from before the store kept stock.
     seen: NumberSet,
     posted: NumberSet,
     /// Their moments are corrected where the till's clock was wrong.
@@ -57,65 +57,101 @@ struct TillCursor {
     has_more: bool,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum PostingPace {
+    FullSpeed,
+    GivingWay,
+}
+
+/// The number of receipts that had arrived at one moment.
+#[derive(Clone, Copy)]
+struct InflowSample {
+    at: Instant,
+    receipts: i64,
+}
+
+impl InflowSample {
+    fn is_backlog_since(self, earlier: InflowSample) -> bool {
+        let arrived = u128::from((self.receipts - earlier.receipts).unsigned_abs());
+        arrived * 1_000 > BACKLOG_PER_SECOND * (self.at - earlier.at).as_millis()
+    }
+}
+
 impl Stock {
     /// Posts all receipts that have arrived.
     pub async fn catch_up(&self) -> Result<(), DbErr> {
-        self.post_receipts(false).await
+        self.post_receipts(PostingPace::FullSpeed).await
     }
 
-    /// The same in the background: it gives way while a backlog of receipts comes in.
+    /// Posts them in the background, and gives way while a backlog of receipts comes in.
     pub async fn follow(&self) -> Result<(), DbErr> {
-        self.post_receipts(true).await
+        self.post_receipts(PostingPace::GivingWay).await
     }
 
-    async fn post_receipts(&self, gives_way: bool) -> Result<(), DbErr> {
+    async fn post_receipts(&self, pace: PostingPace) -> Result<(), DbErr> {
         let mut stores = VecDeque::from_iter(self.changed_stores().await?);
         if !stores.is_empty() {
-            // So that no visitor waits for it after a large import.
+            // It is done here, so that no visitor waits for it after a large import.
             self.index_catalogue().await?;
         }
+
         let mut inflow = None;
         for _ in 0..STEPS_MAX {
             if stores.is_empty() {
                 break;
             }
-            if gives_way {
+            if pace == PostingPace::GivingWay {
                 inflow = Some(self.give_way(inflow).await?);
             }
-            let change = self.begin().await?;
-            let mut receipts = 0;
-            for _ in 0..STEP_STORES {
-                let Some(store) = stores.pop_front_if(|_| receipts < STEP_RECEIPTS) else { break };
-                let progress = post_store(&change, &store, PostingCause::Receipts).await?;
-                receipts += progress.receipts;
-                stores.extend(progress.reached_ms.map(|_| store));
-            }
-            change.transaction.commit().await?;
+            self.post_step(&mut stores).await?;
         }
         Ok(())
     }
 
-    /// Rests while receipts pour in. Takes and returns when they were last counted, and their count.
-    async fn give_way(&self, last: Option<(Instant, i64)>) -> Result<(Instant, i64), DbErr> {
-        let count = async || {
-            let arrived = feed::receipt_count(&self.database.reader).await?;
-            Ok::<_, DbErr>((Instant::now(), arrived))
-        };
-        let is_first = last.is_none();
-        let mut last = if let Some(last) = last { last } else { count().await? };
-        if is_first {
-            sleep(WATCH).await;
-        }
-        let rest_until = Instant::now() + (last.0.elapsed() * REST).min(REST_MAX);
-        while last.0.elapsed() >= WATCH {
-            let before = std::mem::replace(&mut last, count().await?);
-            let came = u128::from((last.1 - before.1).unsigned_abs());
-            if came * 1_000 <= BACKLOG_PER_SECOND * (last.0 - before.0).as_millis() || last.0 >= rest_until {
+    /// Posts one transaction. A store that has more to post goes to the back of the queue.
+    async fn post_step(&self, stores: &mut VecDeque<String>) -> Result<(), DbErr> {
+        let change = self.begin().await?;
+        let mut receipts = 0;
+        for _ in 0..STEP_STORES {
+            let Some(store) = stores.pop_front() else { break };
+            let progress = post_store(&change, &store, PostingCause::Receipts).await?;
+            receipts += progress.receipts;
+            if progress.reached_ms.is_some() {
+                stores.push_back(store);
+            }
+            if receipts >= STEP_RECEIPTS {
                 break;
             }
-            sleep(WATCH).await;
         }
-        Ok(last)
+        change.transaction.commit().await
+    }
+
+    async fn sample_inflow(&self) -> Result<InflowSample, DbErr> {
+        let receipts = feed::receipt_count(&self.database.reader).await?;
+        Ok(InflowSample { at: Instant::now(), receipts })
+    }
+
+    /// Rests while receipts pour in. Takes and returns the latest sample.
+    async fn give_way(&self, latest: Option<InflowSample>) -> Result<InflowSample, DbErr> {
+        let mut latest = match latest {
+            Some(sample) => sample,
+            None => {
+                let first = self.sample_inflow().await?;
+                sleep(SAMPLE_INTERVAL).await;
+                first
+            }
+        };
+
+        let rest_until = Instant::now() + (latest.at.elapsed() * REST_FACTOR).min(REST_MAX);
+        while latest.at.elapsed() >= SAMPLE_INTERVAL {
+            let earlier = latest;
+            latest = self.sample_inflow().await?;
+            if !latest.is_backlog_since(earlier) || latest.at >= rest_until {
+                break;
+            }
+            sleep(SAMPLE_INTERVAL).await;
+        }
+        Ok(latest)
     }
 }
 
@@ -137,17 +173,20 @@ pub(crate) async fn post_store(
     let Some(since_ms) = changed.first().map(|till| till.cursor.since_ms) else {
         return Ok(PostingProgress::default());
     };
+
     let limit = (STEP_RECEIPTS / changed.len()).max(TILL_RECEIPTS_MIN);
     let mut tills = Vec::new();
     for till in changed {
         tills.push(read_till(change, till, limit).await?);
     }
+
     // All tills advance together. One that ran ahead would make every receipt of the others a late one.
     let ends = tills
         .iter()
         .filter(|till| till.has_more)
         .filter_map(|till| till.receipts.iter().map(|stored| stored.at_ms).max());
     let until_ms = ends.min().unwrap_or(i64::MAX);
+
     let mut receipts = Vec::new();
     let mut cursors = Vec::new();
     let mut count = 0;
@@ -155,34 +194,46 @@ pub(crate) async fn post_store(
     for mut till in tills {
         for stored in till.receipts {
             let StoredReceipt { sequence, at_ms, .. } = stored;
-            till.has_more |= at_ms > until_ms;
             if at_ms > until_ms {
+                till.has_more = true;
                 continue;
             }
             count += 1;
             till.seen.insert(sequence);
             if at_ms >= since_ms {
                 till.posted.insert(sequence);
-                let receipt = stored.kind.is_closed().then(|| stored.decode()).transpose().map_err(unreadable)?;
-                receipts.extend(receipt.map(|receipt| dated(receipt, at_ms)));
+                if stored.kind.is_closed() {
+                    receipts.push(dated(stored.decode().map_err(unreadable)?, at_ms));
+                }
             }
         }
         has_more |= till.has_more;
         let version = if till.has_more { BEHIND } else { till.version };
         cursors.extend(values![store, till.number, version, to_json(&till.seen), to_json(&till.posted)]);
     }
+
+    book_receipts(change, store, cause, &receipts).await?;
+    bulk::write(&change.transaction, &CURSOR, cursors).await?;
+    Ok(PostingProgress { receipts: count, reached_ms: has_more.then_some(until_ms) })
+}
+
+async fn book_receipts(
+    change: &StockTransaction,
+    store: &str,
+    cause: PostingCause,
+    receipts: &[Receipt],
+) -> Result<(), DbErr> {
     let codes: BTreeSet<&str> =
         receipts.iter().flat_map(|receipt| &receipt.lines).map(|line| line.code.0.as_str()).collect();
     let recipes = setup::recipes_of(&change.transaction, codes).await?;
+
     let mut booking = StorePosting::new(change, store, cause);
     let mut movements = Vec::new();
-    for receipt in &receipts {
+    for receipt in receipts {
         add_receipt(receipt, &recipes, &mut booking, &mut movements);
     }
     let sources = booking.write(movements).await?;
-    documents::posting::follow_sources(change, sources, cause).await?;
-    bulk::write(&change.transaction, &CURSOR, cursors).await?;
-    Ok(PostingProgress { receipts: count, reached_ms: has_more.then_some(until_ms) })
+    documents::posting::follow_sources(change, sources, cause).await
 }
 
 /// A receipt cannot be from the future, or from long before its business day. One that says so has the time of a wrong
@@ -202,8 +253,11 @@ async fn read_till(change: &StockTransaction, changed: ChangedTill, limit: usize
     let posted = numbers(cursor.posted.as_deref())?;
     if cursor.version.is_none_or(|version| version == FRESH) {
         let before = trade::shifts::last_receipt_before(db, &head.address, cursor.since_ms).await?;
-        before.into_iter().for_each(|before| seen.insert_all(1, before));
+        if let Some(before) = before {
+            seen.insert_all(1, before);
+        }
     }
+
     let page = FeedPage { till: &head.address, taken: &seen, last: head.last_sequence, limit };
     let mut receipts = feed::receipts(db, page).await?;
     redate(change, &changed, &mut receipts).await?;
@@ -219,18 +273,20 @@ async fn redate(change: &StockTransaction, till: &ChangedTill, receipts: &mut [S
     let now_ms = change.now.timestamp_millis();
     let store = till.head.address.store.as_str();
     let number = i64::from(till.head.address.till.0);
+
     let mut redated = BTreeMap::new();
     if till.cursor.last_redated.is_none_or(|sequence| sequence >= first.sequence) {
         let of_till = Entity::find().filter(Column::Store.eq(store)).filter(Column::Till.eq(number));
         let rows = of_till.filter(Column::Sequence.between(first.sequence, last.sequence)).fetch_all(db).await?;
         redated.extend(rows.into_iter().map(|row| (row.sequence, row.at_ms)));
     }
+
     // A head office whose own clock is before its first document is no judge of time.
     let may_judge = now_ms >= till.cursor.since_ms;
     for receipt in receipts {
         if let Some(at_ms) = redated.get(&receipt.sequence) {
             receipt.at_ms = *at_ms;
-        } else if let Some(at_ms) = corrected_ms(receipt.at_ms, receipt.business_day, now_ms).filter(|_| may_judge) {
+        } else if may_judge && let Some(at_ms) = corrected_ms(receipt.at_ms, receipt.business_day, now_ms) {
             let row = values![store, number, receipt.sequence, at_ms];
             db::sql("INSERT INTO stock_redated VALUES ($1, $2, $3, $4)", row).execute(db).await?;
             receipt.at_ms = at_ms;
@@ -259,26 +315,30 @@ fn add_receipt(
     let kind = if is_sale { MovementType::Sale } else { MovementType::Return };
     let till = i64::from(receipt.till.0) + 1;
     let number = i64::try_from(receipt.sequence).unwrap_or(i64::MAX);
+
     for line in receipt.lines.iter().filter(|line| !line.voided && !line.load && line.ticket.is_none()) {
         let code = line.code.0.as_str();
-        let revenue = line.amount - line.vat;
-        let (sold, revenue) = if is_sale { (line.quantity, revenue) } else { (-line.quantity, -revenue) };
+        let net = line.amount - line.vat;
+        let revenue = if is_sale { net } else { -net };
+        let sold = if is_sale { line.quantity } else { -line.quantity };
         booking.sold(day, kind, code, sold, revenue);
-        let (parts, about) = match recipes.is_made_to_order(code, at_ms) {
-            true => (recipes.parts(code, sold, at_ms), code),
-            false => (vec![(code.to_owned(), sold)], ""),
-        };
-        movements.extend(parts.into_iter().zip(0..).map(|((item, quantity), part)| StockMovement {
-            store: receipt.store.to_string(),
-            item,
-            key: MovementKey { at_ms, till, number, line: i64::from(line.line) * PER_LINE + part },
-            kind,
-            day,
-            place: String::new(),
-            quantity: -quantity,
-            cost: None,
-            expires: line.facts.expires.filter(|_| about.is_empty()),
-            about: about.to_owned(),
-        }));
+
+        let is_made_to_order = recipes.is_made_to_order(code, at_ms);
+        let parts = if is_made_to_order { recipes.parts(code, sold, at_ms) } else { vec![(code.to_owned(), sold)] };
+        let about = if is_made_to_order { code } else { "" };
+        for ((item, quantity), part) in parts.into_iter().zip(0..) {
+            movements.push(StockMovement {
+                store: receipt.store.to_string(),
+                item,
+                key: MovementKey { at_ms, till, number, line: i64::from(line.line) * PER_LINE + part },
+                kind,
+                day,
+                place: String::new(),
+                quantity: -quantity,
+                cost: None,
+                expires: line.facts.expires.filter(|_| about.is_empty()),
+                about: about.to_owned(),
+            });
+        }
     }
 }

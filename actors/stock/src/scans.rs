@@ -1,7 +1,5 @@
 //! Takes a phone's scans into documents, each exactly once, however often and however late it is sent.
 
-use std::collections::BTreeMap;
-
 use chrono::{DateTime, FixedOffset, TimeDelta};
 use db::{Executor, QueryExt, SelectExt};
 use domain::quantity::Quantity;
@@ -20,11 +18,11 @@ use crate::{Stock, StockError, StockTransaction, documents, setup};
 
 pub(crate) const BATCH_MAX: usize = 200;
 const ID_CHARS_MAX: usize = 64;
-/// More than any barcode holds that shops use.
+/// No barcode that shops use holds this much.
 const CODE_CHARS_MAX: usize = 300;
 /// An older scan is from a phone whose clock was set in between.
 const AGE_MAX: TimeDelta = TimeDelta::days(60);
-/// Corrections of corrections that are followed.
+/// At most this many corrections of corrections are followed.
 const CORRECTIONS_MAX: usize = 1_000;
 
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
@@ -49,13 +47,19 @@ pub struct CountScan {
 pub struct ScanOutcome {
     /// The item's code, or the scanned one if no item has it.
     pub item: String,
-    /// Of the item on the document.
+    /// The document now has this much of the item.
     pub total: Quantity,
     /// The document was posted already, so the scan is on a draft that corrects it.
     pub is_late: bool,
 }
 
-/// The draft that takes scans for the document `id`: itself, or its correction.
+struct AcceptedScan {
+    item: String,
+    /// It is false if the phone has sent this scan before.
+    is_new: bool,
+}
+
+/// Finds the draft that takes scans for the document `id`: itself, or its correction.
 async fn draft_for(change: &StockTransaction, id: i64, stores: &StoreScope) -> Result<StockDocument, StockError> {
     let mut document = documents::get(&change.transaction, id).await?;
     if !stores.has(&document.store) {
@@ -73,25 +77,42 @@ async fn draft_for(change: &StockTransaction, id: i64, stores: &StoreScope) -> R
     })
 }
 
+/// Prefers a line with the scanned expiry date. Otherwise either the line or the scan must be without a date.
+fn find_line(lines: &[DocumentLine], found: &ItemMatch) -> Option<usize> {
+    let same_date = lines.iter().position(|line| line.item == found.item && line.expires == found.expires);
+    same_date.or_else(|| {
+        lines.iter().position(|line| line.item == found.item && (line.expires.is_none() || found.expires.is_none()))
+    })
+}
+
+/// Until the first scan, what was ordered or invoiced is only assumed to be there.
+fn clear_assumed_quantity(line: &mut DocumentLine) {
+    if line.expected.is_some() {
+        line.quantity = Quantity::ZERO;
+        line.damaged = Quantity::ZERO;
+    }
+}
+
 /// Leaves the document as it was if the scan is refused.
-fn add(
+fn add_scan(
     document: &mut StockDocument,
     scan: &CountScan,
-    meant: &ItemMatch,
+    found: &ItemMatch,
     at: DateTime<FixedOffset>,
 ) -> Result<(), ValidationError> {
-    let amount = meant.each.times(scan.quantity);
-    check_line(&DocumentLine::new(&meant.item, amount))?;
-    let is_meant = |line: &DocumentLine| line.item == meant.item;
-    let dated = document.lines.iter().position(|line| is_meant(line) && line.expires == meant.expires);
-    let nth = dated
-        .or_else(|| document.lines.iter().position(|line| is_meant(line) && line.expires.zip(meant.expires).is_none()));
-    let resets = document.kind.receives() && !document.is_scanned;
-    let mut line =
-        nth.map_or_else(|| DocumentLine::new(&meant.item, Quantity::ZERO), |nth| document.lines[nth].clone());
-    if resets && line.expected.is_some() {
-        (line.quantity, line.damaged) = (Quantity::ZERO, Quantity::ZERO);
+    let amount = found.each.times(scan.quantity);
+    check_line(&DocumentLine::new(&found.item, amount))?;
+
+    let index = find_line(&document.lines, found);
+    let mut line = match index {
+        Some(index) => document.lines[index].clone(),
+        None => DocumentLine::new(&found.item, Quantity::ZERO),
+    };
+    let is_first_scan = document.kind.receives() && !document.is_scanned;
+    if is_first_scan {
+        clear_assumed_quantity(&mut line);
     }
+
     let change = if scan.is_undo { -amount.min(line.quantity) } else { amount };
     line.quantity = line.quantity + change;
     if scan.is_damaged && document.kind.receives() {
@@ -99,28 +120,34 @@ fn add(
     }
     line.damaged = line.damaged.clamp(Quantity::ZERO, line.quantity);
     line.scans = if scan.is_undo { line.scans.saturating_sub(1) } else { line.scans + 1 };
-    line.expires = line.expires.or(meant.expires);
+    line.expires = line.expires.or(found.expires);
     if document.kind == StockDocumentKind::Count && !scan.is_undo {
         line.counted_ms = line.counted_ms.max(Some(at.timestamp_millis()));
     }
     check_line(&line)?;
-    check_count("lines", document.lines.len() + usize::from(nth.is_none()), LINES_MAX)?;
-    if resets {
-        // What was ordered or invoiced was only assumed to be there.
-        let assumed = document.lines.iter_mut().filter(|line| line.expected.is_some());
-        assumed.for_each(|line| (line.quantity, line.damaged) = (Quantity::ZERO, Quantity::ZERO));
+    check_count("lines", document.lines.len() + usize::from(index.is_none()), LINES_MAX)?;
+
+    if is_first_scan {
+        document.lines.iter_mut().for_each(clear_assumed_quantity);
     }
     document.is_scanned = true;
     document.at.get_or_insert(at);
+
     // A count of zero would empty the item's stock, so a line whose scans were all undone goes.
     let is_gone = scan.is_undo && line.scans == 0 && line.quantity.is_zero() && line.expected.is_none();
-    let nth = nth.map_or(document.lines.len()..document.lines.len(), |nth| nth..nth + 1);
-    document.lines.splice(nth, (!is_gone).then_some(line));
+    match index {
+        Some(index) if is_gone => {
+            document.lines.remove(index);
+        }
+        Some(index) => document.lines[index] = line,
+        None if is_gone => {}
+        None => document.lines.push(line),
+    }
     Ok(())
 }
 
 impl Stock {
-    /// One result for each scan. `now` is the time of the server that the phone talks to.
+    /// Returns one result for each scan. `now` is the time of the server that the phone talks to.
     pub async fn take_scans(
         &self,
         who: &str,
@@ -131,6 +158,7 @@ impl Stock {
         self.index_catalogue().await?;
         let change = self.begin().await?;
         let finder = ItemFinder::new(&change.transaction, now.date_naive()).await?;
+
         let mut results = Vec::new();
         for scans in scans.chunk_by(|one, next| one.document == next.document) {
             let mut document = match draft_for(&change, scans[0].document, stores).await {
@@ -141,12 +169,13 @@ impl Stock {
                     continue;
                 }
             };
+
             let mut added = 0;
             for scan in scans {
-                match take(&change, &finder, &mut document, who, now, scan).await {
+                match take_scan(&change, &finder, &mut document, who, now, scan).await {
                     Err(StockError::Database(error)) => return Err(error),
                     Err(refused) => results.push(Err(refused)),
-                    Ok((item, is_new)) => {
+                    Ok(AcceptedScan { item, is_new }) => {
                         added += usize::from(is_new);
                         let total =
                             document.lines.iter().filter(|line| line.item == item).map(|line| line.quantity).sum();
@@ -154,6 +183,7 @@ impl Stock {
                     }
                 }
             }
+
             if added > 0 {
                 fill_prices(&change.transaction, &mut document, stores).await?;
                 documents::note_in_trail(&change, who, "saved", &document).await?;
@@ -166,31 +196,31 @@ impl Stock {
     }
 }
 
-/// Returns the item, and whether the scan is new.
-async fn take(
+async fn take_scan(
     change: &StockTransaction,
     finder: &ItemFinder<'_>,
     document: &mut StockDocument,
     who: &str,
     now: DateTime<FixedOffset>,
     scan: &CountScan,
-) -> Result<(String, bool), StockError> {
+) -> Result<AcceptedScan, StockError> {
     check_text("", &scan.id, ID_CHARS_MAX)?;
     // GS1 codes have a control character as their separator.
     let code: String = scan.code.chars().filter(|letter| !letter.is_control()).collect();
     check_text("item", code.trim(), CODE_CHARS_MAX)?;
     check_line(&DocumentLine::new("-", scan.quantity))?;
-    let meant = finder.find(scan.code.trim()).await?.unwrap_or_else(|| ItemMatch::one(code.trim()));
+
+    let found = finder.find(scan.code.trim()).await?.unwrap_or_else(|| ItemMatch::one(code.trim()));
     let known = db::sql("SELECT id FROM stock_scan WHERE id = $1", values![&scan.id]);
     let is_new = known.fetch_value::<String>(&change.transaction).await?.is_none();
     if is_new {
         let at = now - TimeDelta::milliseconds(scan.age_ms.clamp(0, AGE_MAX.num_milliseconds()));
-        add(document, scan, &meant, at)?;
+        add_scan(document, scan, &found, at)?;
         let quantity = if scan.is_undo { -scan.quantity } else { scan.quantity }.thousandths();
         let row = values![&scan.id, scan.document, code, quantity, at.timestamp_millis(), who];
         db::sql("INSERT INTO stock_scan VALUES ($1, $2, $3, $4, $5, $6)", row).execute(&change.transaction).await?;
     }
-    Ok((meant.item, is_new))
+    Ok(AcceptedScan { item: found.item, is_new })
 }
 
 /// Lines without a price get that of the item's last delivery.
@@ -200,9 +230,8 @@ pub(crate) async fn fill_prices(
     reader_stores: &StoreScope,
 ) -> Result<(), DbErr> {
     let unpriced = document.lines.iter().filter(|line| document.kind.has_supplier() && line.price.is_none());
-    let terms: BTreeMap<_, _> =
-        setup::terms(db, &document.store, Some(unpriced.map(|line| line.item.as_str()).collect()), reader_stores)
-            .await?;
+    let items = unpriced.map(|line| line.item.as_str()).collect();
+    let terms = setup::terms(db, &document.store, Some(items), reader_stores).await?;
     for line in &mut document.lines {
         line.price = line.price.or(terms.get(&line.item).and_then(|terms| terms.price));
     }

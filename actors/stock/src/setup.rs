@@ -18,7 +18,7 @@ use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, QuerySelect};
 use web::rights::StoreScope;
 
 use crate::rows::{KEYS_MAX, from_json, in_keys, to_json, values};
-use crate::rules::document::TEXT_CHARS_MAX;
+use crate::rules::document::{TEXT_CHARS_MAX, check_optional_text};
 use crate::rules::recipe::{Recipe, Recipes};
 use crate::rules::supply::MarginRule;
 use crate::{Stock, StockError, StockTransaction, ledger, settings};
@@ -28,7 +28,7 @@ const NAME_CHARS_MAX: usize = 200;
 const DAYS_MAX: u32 = 365;
 const RULES_MAX: usize = 500;
 const MARGINS: &str = "margins";
-/// Recipes within recipes that are looked up; [`Recipes::put`] allows no more.
+/// Recipes within recipes are looked up to this depth; [`Recipes::put`] allows no more.
 const DEPTH_MAX: usize = 1_000;
 
 const SUPPLIER: UpsertSpec = UpsertSpec {
@@ -49,27 +49,25 @@ const RECIPE: UpsertSpec =
 
 #[derive(Clone, Debug, Default)]
 pub struct Supplier {
-    /// Empty for a new one.
+    /// It is empty for a new supplier.
     pub id: String,
     pub name: String,
     pub tax_number: String,
     pub contact: String,
-    /// From an order to its delivery.
+    /// This many days pass from an order to its delivery.
     pub lead_days: u32,
-    /// From one order to the next.
+    /// This many days pass from one order to the next.
     pub interval_days: u32,
 }
 
 impl Supplier {
     fn check(&self, all: &BTreeMap<String, Supplier>) -> Result<(), ValidationError> {
         check_text("name", &self.name, NAME_CHARS_MAX)?;
-        for (field, text) in [("tax_number", &self.tax_number), ("contact", &self.contact)] {
-            Some(text)
-                .filter(|text| !text.is_empty())
-                .map_or(Ok(()), |text| check_text(field, text, TEXT_CHARS_MAX))?;
-        }
+        check_optional_text("tax_number", &self.tax_number, TEXT_CHARS_MAX)?;
+        check_optional_text("contact", &self.contact, TEXT_CHARS_MAX)?;
         check_range("lead_days", self.lead_days, 0..=DAYS_MAX)?;
         check_range("interval_days", self.interval_days, 1..=DAYS_MAX)?;
+
         require!(self.id.is_empty() || all.contains_key(&self.id), "", "bad-supplier", given = self.id);
         let is_taken =
             all.values().any(|other| other.id != self.id && other.name.to_lowercase() == self.name.to_lowercase());
@@ -82,7 +80,7 @@ impl Supplier {
 #[derive(Clone, Debug, Default)]
 pub struct SupplyTerms {
     pub supplier: Option<String>,
-    /// Of the last delivery.
+    /// The last delivery had this price.
     pub price: Option<Price>,
     pub pack: Option<Quantity>,
     pub least: Option<Quantity>,
@@ -109,7 +107,7 @@ pub(crate) async fn suppliers(db: &dyn Executor) -> Result<BTreeMap<String, Supp
     Ok(all.into_iter().map(supplier).collect())
 }
 
-/// Stores that may link or have sold, and warehouses.
+/// Returns the stores that may link or have sold, and warehouses.
 pub(crate) async fn stores(db: &dyn Executor, directory: &Directory) -> Result<BTreeSet<String>, DbErr> {
     // A warehouse that was just added, or a store whose first receipts were just imported, gets its record in a moment.
     let own = ledger_stores(db).await?;
@@ -122,25 +120,34 @@ pub async fn ledger_stores(db: &dyn Executor) -> Result<Vec<String>, DbErr> {
     stock_store::Entity::find().select_only().column(stock_store::Column::Store).fetch_column(db).await
 }
 
-/// The terms in `store`, of `items` or else of all. An empty `store` is the chain.
+async fn terms_rows(
+    db: &dyn Executor,
+    store: &str,
+    items: Option<Vec<&str>>,
+) -> Result<Vec<stock_terms::Model>, DbErr> {
+    let Some(items) = items else {
+        return stock_terms::Entity::find().filter(stock_terms::Column::Store.is_in(["", store])).fetch_all(db).await;
+    };
+
+    let mut found: Vec<stock_terms::Model> = Vec::new();
+    for items in items.chunks(KEYS_MAX) {
+        let mut filter = in_keys(db, "item", items);
+        filter.and("store IN ('', ?)", store);
+        let text =
+            format!("SELECT store, item, supplier, price, pack, least_stock FROM stock_terms WHERE {}", filter.sql);
+        found.extend(db::sql(text, filter.values).fetch_rows(db).await?);
+    }
+    Ok(found)
+}
+
+/// Reads the terms in `store`, of `items` or else of all. An empty `store` is the chain.
 pub(crate) async fn terms(
     db: &dyn Executor,
     store: &str,
     items: Option<Vec<&str>>,
     reader_stores: &StoreScope,
 ) -> Result<BTreeMap<String, SupplyTerms>, DbErr> {
-    let mut found: Vec<stock_terms::Model> = Vec::new();
-    if let Some(items) = items {
-        for items in items.chunks(KEYS_MAX) {
-            let mut filter = in_keys(db, "item", items);
-            filter.and("store IN ('', ?)", store);
-            let text =
-                format!("SELECT store, item, supplier, price, pack, least_stock FROM stock_terms WHERE {}", filter.sql);
-            found.extend(db::sql(text, filter.values).fetch_rows(db).await?);
-        }
-    } else {
-        found = stock_terms::Entity::find().filter(stock_terms::Column::Store.is_in(["", store])).fetch_all(db).await?;
-    }
+    let found = terms_rows(db, store, items).await?;
     let mut all = BTreeMap::<String, SupplyTerms>::new();
     for stock_terms::Model { store, item, supplier, price, pack, least_stock } in found {
         let is_of_chain = store.is_empty();
@@ -150,6 +157,7 @@ pub(crate) async fn terms(
         let price = price.filter(|_| !is_of_chain || reader_stores.is_all());
         // Both have three decimals.
         let price = price.and_then(|price| Price::from_decimal_exact(Quantity::from_thousandths(price).to_decimal()));
+
         let new = SupplyTerms { supplier, price, pack, least };
         let terms = all.entry(item).or_default();
         let known = std::mem::take(terms);
@@ -169,10 +177,12 @@ pub(crate) async fn learn(
     let prices: BTreeMap<_, _> = lines().filter_map(|line| Some((&line.item, line.price?.thousandths()))).collect();
     let articles: BTreeMap<_, _> =
         lines().filter(|line| !line.article.is_empty()).map(|line| (&line.article, &line.item)).collect();
+
     let transaction = &change.transaction;
     let supplier = &document.party;
     let chain =
         terms(transaction, "", Some(prices.keys().map(|item| item.as_str()).collect()), &StoreScope::default()).await?;
+
     let mut learned = Vec::new();
     for (item, price) in prices {
         // A store names its supplier only if that is not the chain's, so that a change for the chain reaches it.
@@ -181,12 +191,9 @@ pub(crate) async fn learn(
         learned.extend(values![&document.store, item, is_other.then(|| supplier.clone()), price]);
     }
     bulk::write(transaction, &LEARNED, learned).await?;
-    bulk::write(
-        transaction,
-        &ARTICLE,
-        articles.into_iter().flat_map(|(article, item)| values![supplier, article, item]).collect(),
-    )
-    .await
+
+    let rows = articles.into_iter().flat_map(|(article, item)| values![supplier, article, item]).collect();
+    bulk::write(transaction, &ARTICLE, rows).await
 }
 
 fn add_recipes(recipes: &mut Recipes, found: Vec<stock_recipe::Model>) -> Result<(), DbErr> {
@@ -196,23 +203,30 @@ fn add_recipes(recipes: &mut Recipes, found: Vec<stock_recipe::Model>) -> Result
     Ok(())
 }
 
-/// The recipes of these items and of their parts.
+/// Reads the recipes of these items and of their parts.
 pub(crate) async fn recipes_of(db: &dyn Executor, items: BTreeSet<&str>) -> Result<Recipes, DbErr> {
     let mut recipes = Recipes::default();
     if db::sql("SELECT item FROM stock_recipe LIMIT 1", []).fetch_value::<String>(db).await?.is_none() {
         return Ok(recipes);
     }
-    let mut asked: BTreeSet<String> = items.into_iter().map(str::to_owned).collect();
-    let mut open = Vec::from_iter(asked.clone());
+
+    let mut requested: BTreeSet<String> = items.into_iter().map(str::to_owned).collect();
+    let mut pending = Vec::from_iter(requested.clone());
     for _ in 0..DEPTH_MAX {
-        for items in Vec::from_iter(open.iter().map(String::as_str)).chunks(KEYS_MAX) {
+        for items in Vec::from_iter(pending.iter().map(String::as_str)).chunks(KEYS_MAX) {
             let filter = in_keys(db, "item", items);
             let text = format!("SELECT item, from_ms, body FROM stock_recipe WHERE {}", filter.sql);
             add_recipes(&mut recipes, db::sql(text, filter.values).fetch_rows(db).await?)?;
         }
+
         let parts = recipes.0.values().flat_map(BTreeMap::values).flat_map(|recipe| &recipe.parts);
-        open = parts.filter(|(part, _)| asked.insert(part.clone())).map(|(part, _)| part.clone()).collect();
-        if open.is_empty() {
+        pending.clear();
+        for (part, _) in parts {
+            if requested.insert(part.clone()) {
+                pending.push(part.clone());
+            }
+        }
+        if pending.is_empty() {
             break;
         }
     }
@@ -234,22 +248,11 @@ fn check_rules(rules: &[MarginRule]) -> Result<(), ValidationError> {
     check_count("rules", rules.len(), RULES_MAX)?;
     let mut seen = BTreeSet::new();
     for rule in rules {
-        require!(
-            (Percent::default()..Percent::ALL).contains(&rule.margin),
-            "margin",
-            "bad-range",
-            given = rule.margin,
-            min = 0,
-            max = 99
-        );
-        require!(
-            rule.ending.is_none_or(|ending| (0..100_000).contains(&ending.minor())),
-            "ending",
-            "bad-range",
-            given = rule.ending.unwrap_or_default(),
-            min = 0,
-            max = 999
-        );
+        let fits = (Percent::default()..Percent::ALL).contains(&rule.margin);
+        require!(fits, "margin", "bad-range", given = rule.margin, min = 0, max = 99);
+        if let Some(ending) = rule.ending {
+            require!((0..100_000).contains(&ending.minor()), "ending", "bad-range", given = ending, min = 0, max = 999);
+        }
         require!(seen.insert(&rule.group), "group", "bad-part-twice", given = rule.group);
     }
     Ok(())
@@ -257,15 +260,9 @@ fn check_rules(rules: &[MarginRule]) -> Result<(), ValidationError> {
 
 fn check_terms(item: &str, terms: &SupplyTerms) -> Result<(), ValidationError> {
     domain::item::check_code("item", &domain::ids::ItemCode(item.to_owned()))?;
-    for (field, given) in [("pack", terms.pack.unwrap_or_default()), ("least", terms.least.unwrap_or_default())] {
-        require!(
-            (Quantity::ZERO..=QUANTITY_MAX).contains(&given),
-            field,
-            "bad-range",
-            given = given,
-            min = 0,
-            max = QUANTITY_MAX
-        );
+    for (field, quantity) in [("pack", terms.pack.unwrap_or_default()), ("least", terms.least.unwrap_or_default())] {
+        let fits = (Quantity::ZERO..=QUANTITY_MAX).contains(&quantity);
+        require!(fits, field, "bad-range", given = quantity, min = 0, max = QUANTITY_MAX);
     }
     Ok(())
 }
@@ -276,25 +273,23 @@ impl Stock {
         let transaction = self.begin().await?.transaction;
         let all = suppliers(&transaction).await?;
         supplier.check(&all)?;
+
         let Supplier { id, name, tax_number, contact, lead_days, interval_days } = supplier;
         let highest = all.keys().filter_map(|id| id.parse().ok()).max().unwrap_or(0);
         let id =
             if id.is_empty() { db::counters::next(&transaction, "supplier", highest).await?.to_string() } else { id };
-        bulk::write(
-            &transaction,
-            &SUPPLIER,
-            values![&id, name, tax_number, contact, i64::from(lead_days), i64::from(interval_days)],
-        )
-        .await?;
+        let row = values![&id, name, tax_number, contact, i64::from(lead_days), i64::from(interval_days)];
+        bulk::write(&transaction, &SUPPLIER, row).await?;
         transaction.commit().await?;
         Ok(id)
     }
 
-    /// For a store, or with an empty one for the chain. The price stays.
+    /// Sets the terms of a store, or with an empty `store` those of the chain. The price stays.
     pub async fn put_terms(&self, store: &str, item: &str, terms: SupplyTerms) -> Result<(), StockError> {
         check_terms(item, &terms)?;
         let transaction = self.begin().await?.transaction;
-        let [pack, least] = [terms.pack, terms.least].map(|quantity| quantity.map(Quantity::thousandths));
+        let pack = terms.pack.map(Quantity::thousandths);
+        let least = terms.least.map(Quantity::thousandths);
         bulk::write(&transaction, &TERMS, values![store, item, terms.supplier, pack, least]).await?;
         Ok(transaction.commit().await?)
     }
@@ -317,7 +312,7 @@ impl Stock {
         Ok(settings::write(&self.database.writer, MARGINS, to_json(&(rules, is_vat_on_top))).await?)
     }
 
-    /// A store without tills.
+    /// Adds a store without tills.
     pub async fn add_warehouse(&self, code: &str) -> Result<(), StockError> {
         StoreId::new(code).map_err(|_| domain::validation_error!("warehouse", "bad-store", given = code))?;
         let transaction = self.begin().await?.transaction;

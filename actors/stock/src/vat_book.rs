@@ -64,6 +64,7 @@ async fn late_entries(
         let entry = VatBookEntry { day, is_late: true, ..sold.into() };
         entries.insert((entry.store.clone(), entry.rate), entry);
     }
+
     let filter = store_filter(stores);
     let sums = format!("{} AS gross, {} AS vat", sum("gross"), sum("vat"));
     let select = format!("SELECT store, rate, {sums} FROM stock_vat WHERE {} GROUP BY store, rate", filter.sql);
@@ -90,6 +91,7 @@ pub(crate) async fn entries(
     let columns = "day, store, rate, late <> 0 AS is_late, gross, vat";
     let select = format!("SELECT {columns} FROM stock_vat WHERE {} LIMIT {limit}", filter.sql);
     let mut entries: Vec<VatBookEntry> = db::sql(select, filter.values).fetch_rows(db).await?;
+
     let first_open = first_open_day(closed);
     let open_days = first_open.max(*days.start())..=*days.end();
     let open = sales::vat_by_day(db, open_days, stores, Some(limit - entries.len())).await?;
@@ -97,6 +99,7 @@ pub(crate) async fn entries(
     if days.contains(&first_open) {
         entries.extend(late_entries(db, closed, stores).await?);
     }
+
     entries.sort_unstable();
     entries.truncate(limit);
     Ok(entries)

@@ -16,14 +16,15 @@ pub(super) fn encode(document: &StockDocument) -> Result<String, DbErr> {
     if document.lines.len() <= PLAIN_LINES_MAX {
         return Ok(to_json(document));
     }
-    let compress = || {
-        let mut writer = BufWriter::new(zstd::Encoder::new(Vec::new(), 1)?);
-        serde_json::to_writer(&mut writer, document)?;
-        writer.into_inner()?.finish()
-    };
-    compress()
-        .map(|bytes| BASE64.encode(&bytes))
-        .map_err(|error| DbErr::Custom(format!("a document cannot be compressed: {error}")))
+    let bytes =
+        compress(document).map_err(|error| DbErr::Custom(format!("a document cannot be compressed: {error}")))?;
+    Ok(BASE64.encode(&bytes))
+}
+
+fn compress(document: &StockDocument) -> std::io::Result<Vec<u8>> {
+    let mut writer = BufWriter::new(zstd::Encoder::new(Vec::new(), 1)?);
+    serde_json::to_writer(&mut writer, document)?;
+    writer.into_inner()?.finish()
 }
 
 pub(super) fn decode(body: &str) -> Result<StockDocument, DbErr> {

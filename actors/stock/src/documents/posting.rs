@@ -24,9 +24,9 @@ use crate::rules::{MovementKey, MovementType, PER_LINE, StockMovement, StockValu
 use crate::sales::FRESH;
 use crate::{StockError, StockTransaction, balances, catalogue, setup};
 
-/// Documents that one change revalues in turn. Values only flow forward in time, so the work always ends.
+/// One change revalues at most this many documents in turn. Values only flow forward in time, so the work always ends.
 const SOURCES_MAX: usize = 1_000_000;
-/// Items that an incident names.
+/// An incident names at most this many items.
 const NAMED_MAX: usize = 10;
 /// An older date is a mistyped year.
 const AGE_MAX: TimeDelta = TimeDelta::days(5 * 366);
@@ -37,44 +37,33 @@ pub(super) async fn post(
     mut document: StockDocument,
 ) -> Result<StockDocument, StockError> {
     let transaction = &change.transaction;
-    change.date(&mut document);
+    change.fix_times(&mut document);
     // They are booked together with the new movements, so that what follows is revalued once.
-    let mut reversals = Vec::new();
-    if document.replaces != 0 {
-        let old = get(transaction, document.replaces).await?;
-        if (old.kind, &old.store, old.basis) != (document.kind, &document.store, document.basis) {
-            return Err(validation_error!("", "bad-basis").into());
-        }
-        if old.state != DocumentState::Reversed {
-            reversals = cancel(change, who, old).await?;
-        }
-        if queries::correction_of(transaction, document.replaces, DocumentState::Posted).await?.is_some() {
-            return Err(validation_error!("", "bad-not-posted").into());
-        }
-    }
+    let mut reversals = cancel_replaced(change, who, &document).await?;
+
     complete(change, &mut document).await?;
     check_posting(&document, change.now, change.closed)?;
     if document.at.is_some_and(|at| change.now - at > AGE_MAX) {
         return Err(validation_error!("at", "bad-years-ago").into());
     }
     check_references(change, &document).await?;
-    let last = "SELECT COALESCE(MAX(number), 0) FROM stock_document WHERE store = $1 AND kind = $2";
-    let last = db::sql(last, values![&document.store, word_of(&document.kind)]).fetch_value(transaction).await?;
-    let counter = format!("stock {} {}", word_of(&document.kind), document.store);
-    document.number = counters::next(transaction, &counter, last.unwrap_or(0)).await?;
+
+    document.number = next_number(change, &document).await?;
     document.state = DocumentState::Posted;
     store(change, &mut document).await?;
     note(change, document.id, who, "posted", String::new()).await?;
     note_in_trail(change, who, "posted", &document).await?;
+
     if document.kind != StockDocumentKind::Order {
-        begin_keeping(change, &document).await?;
+        start_keeping_stock(change, &document).await?;
     }
     let mut movements = movements::of_document(&document);
     movements.append(&mut reversals);
     book(change, &document, movements, PostingCause::Document(document.id)).await?;
     if document.replaces != 0 {
-        begin_later(change, &get(transaction, document.replaces).await?).await?;
+        postpone_stock_start(change, &get(transaction, document.replaces).await?).await?;
     }
+
     for lines in document.lines.chunks(ITEMS_AT_ONCE) {
         setup::learn(change, &document, lines).await?;
     }
@@ -82,10 +71,40 @@ pub(super) async fn post(
     Ok(document)
 }
 
+/// Cancels the document that `document` corrects, if there is one. Returns the movements that must be booked for that.
+async fn cancel_replaced(
+    change: &StockTransaction,
+    who: &str,
+    document: &StockDocument,
+) -> Result<Vec<StockMovement>, StockError> {
+    if document.replaces == 0 {
+        return Ok(Vec::new());
+    }
+    let transaction = &change.transaction;
+    let old = get(transaction, document.replaces).await?;
+    if old.kind != document.kind || old.store != document.store || old.basis != document.basis {
+        return Err(validation_error!("", "bad-basis").into());
+    }
+
+    let reversals = if old.state == DocumentState::Reversed { Vec::new() } else { cancel(change, who, old).await? };
+    if queries::correction_of(transaction, document.replaces, DocumentState::Posted).await?.is_some() {
+        return Err(validation_error!("", "bad-not-posted").into());
+    }
+    Ok(reversals)
+}
+
+async fn next_number(change: &StockTransaction, document: &StockDocument) -> Result<i64, DbErr> {
+    let transaction = &change.transaction;
+    let last = "SELECT COALESCE(MAX(number), 0) FROM stock_document WHERE store = $1 AND kind = $2";
+    let last = db::sql(last, values![&document.store, word_of(&document.kind)]).fetch_value(transaction).await?;
+    let counter = format!("stock {} {}", word_of(&document.kind), document.store);
+    counters::next(transaction, &counter, last.unwrap_or(0)).await
+}
+
 pub(super) async fn reverse(change: &StockTransaction, who: &str, document: StockDocument) -> Result<(), StockError> {
     let reversals = cancel(change, who, document.clone()).await?;
     book(change, &document, reversals, PostingCause::Document(document.id)).await?;
-    begin_later(change, &document).await?;
+    postpone_stock_start(change, &document).await?;
     update_basis(change, &StockDocument { state: DocumentState::Reversed, ..document }).await
 }
 
@@ -101,6 +120,7 @@ async fn cancel(
     store(change, &mut document).await?;
     note(change, document.id, who, "reversed", String::new()).await?;
     note_in_trail(change, who, "reversed", &document).await?;
+
     let reversal = |StoredMovement { movement, .. }| {
         let key = MovementKey { line: -movement.key.line, ..movement.key };
         StockMovement { key, quantity: -movement.quantity, kind: MovementType::Reversal, cost: None, ..movement }
@@ -125,10 +145,11 @@ async fn complete_lines(
     let codes = BTreeSet::from_iter(document.lines[first..].iter().take(ITEMS_AT_ONCE).map(|line| line.item.as_str()));
     let items: BTreeMap<String, Item> = catalogue::items(transaction, codes.iter().copied().collect()).await?;
     // Goods that have left the catalogue may still be in stock.
-    let gone = codes.iter().copied().filter(|code| !items.contains_key(*code)).collect();
-    let stocked = ledger::balances(transaction, &document.store, gone).await?;
+    let delisted = codes.iter().copied().filter(|code| !items.contains_key(*code)).collect();
+    let stocked = ledger::balances(transaction, &document.store, delisted).await?;
     let recipes = setup::recipes_of(transaction, codes).await?;
     let tax = read_tax_rules(transaction, Some(&document.store)).await?;
+
     let kind = document.kind;
     for (line, number) in document.lines[first..].iter_mut().take(ITEMS_AT_ONCE).zip(first + 1..) {
         let item = items.get(&line.item);
@@ -165,19 +186,27 @@ async fn complete(change: &StockTransaction, document: &mut StockDocument) -> Re
         complete_lines(change, document, first).await?;
     }
     if document.kind == StockDocumentKind::Count && document.is_full {
-        let transaction = &change.transaction;
-        let at = document.at.unwrap_or(change.now);
-        let codes = BTreeSet::from_iter(document.lines.iter().map(|line| line.item.clone()));
-        let text = format!(
-            "SELECT item FROM stock_movement WHERE store = $1 AND place = $2 AND at_ms <= $3 \
-             GROUP BY item HAVING {} <> 0",
-            sum("quantity")
-        );
-        let values = values![&document.store, &document.place, at.timestamp_millis()];
-        let there: Vec<String> = db::sql(text, values).fetch_column(transaction).await?;
-        document.lines.extend(
-            there.into_iter().filter(|item| !codes.contains(item)).map(|item| DocumentLine::new(item, Quantity::ZERO)),
-        );
+        add_uncounted_items(change, document).await?;
+    }
+    Ok(())
+}
+
+/// A full count says that whatever it does not list is gone.
+async fn add_uncounted_items(change: &StockTransaction, document: &mut StockDocument) -> Result<(), DbErr> {
+    let at = document.at.unwrap_or(change.now);
+    let codes = BTreeSet::from_iter(document.lines.iter().map(|line| line.item.clone()));
+    let text = format!(
+        "SELECT item FROM stock_movement WHERE store = $1 AND place = $2 AND at_ms <= $3 \
+         GROUP BY item HAVING {} <> 0",
+        sum("quantity")
+    );
+    let values = values![&document.store, &document.place, at.timestamp_millis()];
+    let in_stock: Vec<String> = db::sql(text, values).fetch_column(&change.transaction).await?;
+
+    for item in in_stock {
+        if !codes.contains(&item) {
+            document.lines.push(DocumentLine::new(item, Quantity::ZERO));
+        }
     }
     Ok(())
 }
@@ -197,14 +226,17 @@ async fn check_references(change: &StockTransaction, document: &StockDocument) -
         // Suppliers number their invoices from 1 again every year.
         let since = document.at.unwrap_or(change.now).date_naive() - Days::new(300);
         if let Some(number) = queries::same_invoice(transaction, document, since).await? {
-            return Err(validation_error!(
-                "reference",
-                "bad-invoice-twice",
-                given = format!("{}-{number}", document.store)
-            )
-            .into());
+            let delivery = format!("{}-{number}", document.store);
+            return Err(validation_error!("reference", "bad-invoice-twice", given = delivery).into());
         }
     }
+    check_basis(change, document).await
+}
+
+/// A delivery may answer an order of the same store and supplier. An arrival must answer a transfer to its store.
+async fn check_basis(change: &StockTransaction, document: &StockDocument) -> Result<(), StockError> {
+    let transaction = &change.transaction;
+    let party = &document.party;
     if document.basis == 0 && document.kind != StockDocumentKind::Arrival {
         return Ok(());
     }
@@ -231,11 +263,12 @@ fn set_kept_since(store: &str, since_ms: Option<i64>) -> UpdateMany<stock_store:
 }
 
 /// A store keeps stock from the moment of its earliest document.
-async fn begin_keeping(change: &StockTransaction, document: &StockDocument) -> Result<(), DbErr> {
+async fn start_keeping_stock(change: &StockTransaction, document: &StockDocument) -> Result<(), DbErr> {
     let transaction = &change.transaction;
     let store = &document.store;
     let since_ms = first_moment_ms(document);
     bulk::write(transaction, &ledger::STORE, values![store, 0_i64, 0_i64, 0_i64, 0_i64]).await?;
+
     let begins_later =
         Condition::any().add(stock_store::Column::SinceMs.is_null()).add(stock_store::Column::SinceMs.gt(since_ms));
     if set_kept_since(store, since_ms).filter(begins_later).execute(transaction).await? > 0 {
@@ -250,20 +283,23 @@ async fn begin_keeping(change: &StockTransaction, document: &StockDocument) -> R
 }
 
 /// If the store kept stock from the moment of `reversed`, it now does from its next document, and earlier sales go.
-async fn begin_later(change: &StockTransaction, reversed: &StockDocument) -> Result<(), StockError> {
+async fn postpone_stock_start(change: &StockTransaction, reversed: &StockDocument) -> Result<(), StockError> {
     let transaction = &change.transaction;
     let store = &reversed.store;
     let since_ms = balances::kept_since_ms(transaction, store).await?;
     if reversed.kind == StockDocumentKind::Order || first_moment_ms(reversed) != since_ms {
         return Ok(());
     }
+
     let next = "SELECT MIN(m.at_ms) FROM stock_document d JOIN stock_movement m ON m.till = 0 AND m.number = d.id \
                 WHERE d.store = $1 AND d.state = 'posted'";
     let next_ms: Option<i64> = db::sql(next, values![store]).fetch_value(transaction).await?;
     set_kept_since(store, next_ms).execute(transaction).await?;
+
     let earlier = "SELECT number FROM stock_movement WHERE store = $1 AND till > 0 AND at_ms < $2 LIMIT 1";
     if db::sql(earlier, values![store, next_ms.unwrap_or(i64::MAX)]).fetch_value::<i64>(transaction).await?.is_some() {
-        crate::rebuild::compute(change, Some(store)).await?;
+        // A rebuild is rare, so its deeply nested future is kept out of that of every posting.
+        Box::pin(crate::rebuild::compute(change, Some(store))).await?;
     }
     Ok(())
 }
@@ -279,12 +315,13 @@ pub(crate) async fn book(
     movements: Vec<StockMovement>,
     cause: PostingCause,
 ) -> Result<(), DbErr> {
-    let mut sources = BTreeSet::from_iter(match document.kind {
+    let own_source = match document.kind {
         StockDocumentKind::Order => return Ok(()),
         StockDocumentKind::Arrival => Some(document.basis),
         StockDocumentKind::Production => Some(document.id),
         _ => None,
-    });
+    };
+    let mut sources = BTreeSet::from_iter(own_source);
     sources.extend(StorePosting::new(change, &document.store, cause).write(movements).await?);
     follow_sources(change, sources, cause).await
 }
@@ -300,13 +337,8 @@ pub(crate) async fn follow_sources(
         let Some(source) = queries::posted(&change.transaction, id).await? else {
             continue;
         };
-        let mut taken = BTreeMap::<i64, StockValue>::new();
-        for row in ledger::of_document(&change.transaction, id).await? {
-            if matches!(row.movement.kind, MovementType::Dispatch | MovementType::Ingredient) {
-                let sum = taken.entry(row.movement.key.line / PER_LINE).or_default();
-                *sum = *sum - row.effect.value;
-            }
-        }
+        let taken = taken_values(change, id).await?;
+
         let (store, movements) = match source.kind {
             StockDocumentKind::Transfer => {
                 let mut arrivals = answers(&change.transaction, id).await?;
@@ -322,6 +354,18 @@ pub(crate) async fn follow_sources(
     Err(DbErr::Custom(format!("a change of cost reaches more than {SOURCES_MAX} documents")))
 }
 
+/// Adds up the value that each line of a transfer or a production took out of stock, by the line's number.
+async fn taken_values(change: &StockTransaction, id: i64) -> Result<BTreeMap<i64, StockValue>, DbErr> {
+    let mut taken = BTreeMap::<i64, StockValue>::new();
+    for row in ledger::of_document(&change.transaction, id).await? {
+        if matches!(row.movement.kind, MovementType::Dispatch | MovementType::Ingredient) {
+            let sum = taken.entry(row.movement.key.line / PER_LINE).or_default();
+            *sum = *sum - row.effect.value;
+        }
+    }
+    Ok(taken)
+}
+
 /// Opens or closes the order or the transfer. Goods that did not arrive are an incident.
 async fn update_basis(change: &StockTransaction, document: &StockDocument) -> Result<(), StockError> {
     if document.basis == 0 {
@@ -331,23 +375,30 @@ async fn update_basis(change: &StockTransaction, document: &StockDocument) -> Re
     store(change, &mut basis).await?;
     let missing = outstanding(&basis, &answers(&change.transaction, basis.id).await?);
     if document.kind == StockDocumentKind::Arrival && document.state == DocumentState::Posted && !missing.is_empty() {
-        let named: Vec<_> =
-            missing.iter().take(NAMED_MAX).map(|line| format!("{} of {}", line.quantity, line.item)).collect();
-        let more = if missing.len() > NAMED_MAX { " and more" } else { "" };
-        let from = &basis.store;
-        let number = basis.number;
-        let to = &document.store;
-        let text = format!(
-            "Transfer {from}-{number} reached {to} without {}{more}. The rest is still on the way.",
-            named.join(", ")
-        );
-        let about = document.id.to_string();
-        let at_ms = change.now.timestamp_millis();
-        incidents::write(
-            &change.transaction,
-            incidents::row("transfer_short", Uuid::nil(), (to.clone(), 0), at_ms, &about, text).into(),
-        )
-        .await?;
+        report_short_transfer(change, &basis, document, &missing).await?;
     }
     Ok(())
+}
+
+async fn report_short_transfer(
+    change: &StockTransaction,
+    transfer: &StockDocument,
+    arrival: &StockDocument,
+    missing: &[DocumentLine],
+) -> Result<(), DbErr> {
+    let named: Vec<_> =
+        missing.iter().take(NAMED_MAX).map(|line| format!("{} of {}", line.quantity, line.item)).collect();
+    let more = if missing.len() > NAMED_MAX { " and more" } else { "" };
+    let from = &transfer.store;
+    let number = transfer.number;
+    let to = &arrival.store;
+    let text = format!(
+        "Transfer {from}-{number} reached {to} without {}{more}. The rest is still on the way.",
+        named.join(", ")
+    );
+
+    let about = arrival.id.to_string();
+    let at_ms = change.now.timestamp_millis();
+    let incident = incidents::row("transfer_short", Uuid::nil(), (to.clone(), 0), at_ms, &about, text);
+    incidents::write(&change.transaction, incident.into()).await
 }

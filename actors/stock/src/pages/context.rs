@@ -6,10 +6,10 @@ use std::sync::Arc;
 
 use actix_web::HttpResponse;
 use actix_web::web::Query;
-use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime};
+use chrono::{DateTime, Datelike, FixedOffset, NaiveDate, NaiveDateTime};
 use domain::quantity::{Quantity, Unit};
 use domain::validation::ValidationError;
-use domain::validation_error;
+use domain::{require, validation_error};
 use messages::v1::business::Directory;
 use program::recovery::action_of;
 use runtime::clock::Clock;
@@ -39,6 +39,16 @@ use super::{
 };
 use crate::reports::CostMethod;
 use crate::{Stock, StockError, setup};
+
+/// A worksheet holds this many rows.
+pub(super) const FILE_ROWS_MAX: usize = 1_000_000;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum StoreSelection {
+    One,
+    /// The first choice is all stores.
+    OneOrAll,
+}
 
 /// These parameters mean the same on every stock page.
 #[derive(Deserialize, JsonSchema)]
@@ -128,7 +138,7 @@ impl StockContext {
         self.clock_of(store).local(self.now.timestamp_millis())
     }
 
-    /// In the store of the address or the visitor's only store, or else in the zone of the business.
+    /// Returns the date in the visitor's only store or that of the address, or else in the zone of the business.
     pub(super) fn today(&self) -> NaiveDate {
         let only_own = self.principal.stores.only().filter(|own| own.len() == 1).map(|own| own[0]);
         self.now_in(only_own.unwrap_or(&self.view.store)).date_naive()
@@ -140,9 +150,9 @@ impl StockContext {
 
     /// This address, with one parameter changed.
     pub(super) fn address_with(&self, name: &str, value: &str) -> String {
-        let kept = self.view.pairs.iter().filter(|(of, _)| ![name, "done", "format"].contains(&of.as_str()));
-        let kept = kept.filter(|(of, _)| of.bytes().all(|letter| letter.is_ascii_lowercase() || letter == b'_'));
-        with_query(self.path, kept.map(|(of, value)| (of.as_str(), value.as_str())).chain([(name, value)]))
+        let others = self.view.pairs.iter().filter(|(key, _)| ![name, "done", "format"].contains(&key.as_str()));
+        let others = others.filter(|(key, _)| key.bytes().all(|letter| letter.is_ascii_lowercase() || letter == b'_'));
+        with_query(self.path, others.map(|(key, value)| (key.as_str(), value.as_str())).chain([(name, value)]))
     }
 
     pub(super) fn current_address(&self) -> String {
@@ -157,7 +167,7 @@ impl StockContext {
         })
     }
 
-    /// The store of the address, or the only one. Empty if there are several.
+    /// Returns the store of the address, or the only one. The result is empty if there are several.
     pub(super) fn store<'a>(&'a self, stores: &'a BTreeSet<String>) -> Result<&'a str, StockError> {
         match self.view.store.as_str() {
             "" => Ok(stores.first().filter(|_| stores.len() == 1).map_or("", String::as_str)),
@@ -165,10 +175,12 @@ impl StockContext {
         }
     }
 
-    /// For queries: `store`, or else the visitor's stores. `None` is the whole chain.
+    /// Returns the stores for a query: `store`, or else the visitor's. `None` is the whole chain.
     pub(super) fn scope(&self, store: &str) -> Option<Vec<String>> {
-        let own = || self.principal.stores.only().map(|own| own.into_iter().map(str::to_owned).collect());
-        if store.is_empty() { own() } else { Some(vec![store.to_owned()]) }
+        if !store.is_empty() {
+            return Some(vec![store.to_owned()]);
+        }
+        self.principal.stores.only().map(|own| own.into_iter().map(str::to_owned).collect())
     }
 
     pub(super) fn method(&self) -> CostMethod {
@@ -198,40 +210,47 @@ impl StockContext {
         self.filter("method", FieldKind::Choice(methods.collect()))
     }
 
-    /// None if there is nothing to choose. With `all` the first choice is all stores.
-    pub(super) fn store_field(&self, stores: &BTreeSet<String>, store: &str, all: bool) -> Option<Field> {
-        let offered = store_choices(&self.directory(), stores, &[store]);
-        let choices = all.then(|| choice("", self.tr("all-stores"))).into_iter().chain(offered);
-        (stores.len() > 1).then(|| self.filter("store", FieldKind::Choice(choices.collect())).with(store))
+    /// Returns `None` if there is nothing to choose.
+    pub(super) fn store_field(
+        &self,
+        stores: &BTreeSet<String>,
+        store: &str,
+        selection: StoreSelection,
+    ) -> Option<Field> {
+        if stores.len() <= 1 {
+            return None;
+        }
+        let mut choices = Vec::new();
+        if selection == StoreSelection::OneOrAll {
+            choices.push(choice("", self.tr("all-stores")));
+        }
+        choices.extend(store_choices(&self.directory(), stores, &[store]));
+        Some(self.filter("store", FieldKind::Choice(choices)).with(store))
     }
 
     pub(super) fn decimals(&self) -> DecimalMark {
         if self.principal.language == Language::En { DecimalMark::Point } else { DecimalMark::Unknown }
     }
 
-    /// In `unit`, which a bare number means too.
+    /// Reads a quantity and converts it to `unit`. A bare number is in that unit already.
     pub(super) fn quantity(&self, field: &str, text: &str, unit: Unit) -> Result<Option<Quantity>, ValidationError> {
-        typed(field, text, |text| cell::quantity(text, self.decimals())?.in_unit(unit))
+        parse_optional(field, text, |text| cell::quantity(text, self.decimals())?.in_unit(unit))
     }
 
     pub(super) fn day(&self, field: &str, text: &str) -> Result<Option<NaiveDate>, ValidationError> {
-        let day = typed(field, text, |text| cell::date(text, DateOrder::Unknown))?;
-        domain::require!(
-            day.is_none_or(|day| (2000..=2999).contains(&chrono::Datelike::year(&day))),
-            field,
-            "bad-year"
-        );
+        let day = parse_optional(field, text, |text| cell::date(text, DateOrder::Unknown))?;
+        require!(day.is_none_or(|day| (2000..=2999).contains(&day.year())), field, "bad-year");
         Ok(day)
     }
 
-    /// A wall time of `store`.
+    /// Reads a wall time of `store`.
     pub(super) fn moment(
         &self,
         store: &str,
         field: &str,
         text: &str,
     ) -> Result<Option<DateTime<FixedOffset>>, ValidationError> {
-        typed(field, text, |text| {
+        parse_optional(field, text, |text| {
             let local = ["%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"]
                 .iter()
                 .find_map(|form| NaiveDateTime::parse_from_str(text, form).ok());
@@ -246,7 +265,6 @@ impl StockContext {
         Section::new(title).table(&self.l10n, &named, &self.tr("nothing-here"), link).totals(&self.l10n, table)
     }
 
-    /// The table as a file, if the address asks for one.
     pub(super) fn wants_file(&self) -> bool {
         !self.view.format.is_empty()
     }
@@ -283,6 +301,7 @@ impl StockContext {
         ];
         let tabs = tabs.into_iter().filter(|(path, _)| *path != MARGINS || self.principal.may(ChangeCatalogue));
         let tabs = tabs.map(|(path, key)| (path, self.tr(key))).collect();
+
         let figures =
             figures.into_iter().map(|(name, value)| (label(&self.l10n, name), value, String::new())).collect();
         let layout = PageLayout { flash: self.flash.take(), tabs, tab, figures, sections };
@@ -294,14 +313,14 @@ impl StockContext {
     }
 }
 
-/// What a worksheet holds.
-pub(super) const FILE_ROWS_MAX: usize = 1_000_000;
-
-/// `None` if nothing was typed.
-pub(super) fn typed<T>(
+/// Returns `None` if nothing was typed.
+pub(super) fn parse_optional<T>(
     field: &str,
     text: &str,
     read: impl FnOnce(&str) -> Result<T, ValidationError>,
 ) -> Result<Option<T>, ValidationError> {
-    (!text.is_empty()).then(|| read(text).map_err(|invalid| invalid.within(field, "."))).transpose()
+    if text.is_empty() {
+        return Ok(None);
+    }
+    read(text).map(Some).map_err(|invalid| invalid.within(field, "."))
 }

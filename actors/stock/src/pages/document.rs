@@ -2,7 +2,6 @@
 
 use actix_web::web::Query;
 use domain::money::Money;
-use domain::quantity::Quantity;
 use domain::stock::document::{DocumentLine, DocumentState, StockDocument, StockDocumentKind};
 use domain::word::word_of;
 use serde::Deserialize;
@@ -11,20 +10,20 @@ use web::forms::lenient::{Lenient, parsed};
 use web::forms::{Form, button};
 use web::page::Page;
 use web::page_layout::{ROWS_SHOWN, Section};
-use web::report::{ReportBuilder, ReportCell, ReportColumn, ReportTable};
+use web::report::ReportBuilder;
 
 use super::context::{StockContext, ViewQuery};
+use super::document_lines::{self, LineFilter, LinePage};
 use super::editor::StockDraftForm;
 use super::item::place_name;
 use super::listing::address_of;
 use super::{DOCUMENT, DOCUMENTS, ITEM, PageResult, SCAN, StockBackend, editor, label};
-use crate::catalogue::NamesByCode;
-use crate::reports::{self, LineEffect, line_effects, number};
+use crate::reports::{self, number};
 use crate::rights::{KeepStock, ViewStock};
 use crate::rules::document::outstanding;
-use crate::{StockError, documents, ledger, setup};
+use crate::{StockError, documents, setup};
 
-/// Lines on paper; a longer document is for its file.
+/// At most this many lines are printed. A longer document must be downloaded.
 const PRINTED_MAX: usize = 3_000;
 
 #[derive(Deserialize)]
@@ -33,7 +32,14 @@ pub(super) struct StockDocumentQuery {
     id: Option<i64>,
     view: String,
     #[serde(deserialize_with = "parsed")]
-    pub(super) from: Option<usize>,
+    from: Option<usize>,
+}
+
+impl StockDocumentQuery {
+    /// A page shows a part of the lines. Returns the index of its first.
+    pub(super) fn first_line(&self, context: &StockContext, document: &StockDocument) -> usize {
+        if context.wants_file() { 0 } else { self.from.unwrap_or(0).min(document.lines.len()) }
+    }
 }
 
 /// A posted transfer is also seen by the store that it goes to.
@@ -59,8 +65,8 @@ pub(super) fn title(context: &StockContext, document: &StockDocument) -> String 
     } else {
         format!(" ({})", context.l10n.word(word_of(&document.state)))
     };
-    let called = if document.number == 0 { document.store.clone() } else { number(document) };
-    format!("{} {called}{state}", context.l10n.word(word_of(&document.kind)))
+    let name = if document.number == 0 { document.store.clone() } else { number(document) };
+    format!("{} {name}{state}", context.l10n.word(word_of(&document.kind)))
 }
 
 pub(super) async fn page(
@@ -78,9 +84,9 @@ pub(super) async fn draw(
     refused: Option<&StockDraftForm>,
 ) -> PageResult {
     let document = requested_document(context, query).await?;
-    let view = &query.view;
-    let from = editor::first_line(context, query, &document);
-    let is_paper = !view.is_empty();
+    let from = query.first_line(context, &document);
+    let is_paper = !query.view.is_empty();
+    let filter = if query.view == "differences" { LineFilter::Differing } else { LineFilter::All };
     let limit = if context.wants_file() {
         usize::MAX
     } else if is_paper {
@@ -88,61 +94,81 @@ pub(super) async fn draw(
     } else {
         ROWS_SHOWN
     };
-    let (table, items, has_more) = lines(context, &document, from, limit, view == "differences").await?;
+    let LinePage { table, items, has_more } = document_lines::read(context, &document, from, limit, filter).await?;
     if context.wants_file() {
         return context.file("document", table).await;
     }
+
     let mut about = Section::new(context.tr("about"));
     about.facts = facts(context, &document).await?;
+
     let link = |row: usize| {
-        Some(with_query(ITEM, [("item", items[row].as_str()), ("store", document.store.as_str())]))
-            .filter(|_| !is_paper && !items[row].is_empty())
+        let item = items[row].as_str();
+        (!is_paper && !item.is_empty()).then(|| with_query(ITEM, [("item", item), ("store", document.store.as_str())]))
     };
-    let mut lines = Section::new(label(&context.l10n, "lines")).table_of(
-        &context.l10n,
-        &table,
-        limit,
-        &context.tr("no-lines"),
-        link,
-    );
-    if from == 0 && !has_more {
+    let heading = label(&context.l10n, "lines");
+    let mut lines = Section::new(heading).table_of(&context.l10n, &table, limit, &context.tr("no-lines"), link);
+    if has_more {
+        lines.links.push((context.tr("next-page"), context.address_with("from", &(from + limit).to_string())));
+    } else if from == 0 {
         lines = lines.totals(&context.l10n, &table);
     }
-    lines
-        .links
-        .extend(has_more.then(|| (context.tr("next-page"), context.address_with("from", &(from + limit).to_string()))));
+
     if is_paper {
-        let mut signatures = Section::new(context.tr("signatures"));
-        signatures.facts = ["handed-over", "taken-by"].map(|key| (context.tr(key), "_".repeat(32))).into();
-        signatures.links.push((context.tr("go-back"), address_of(document.id, "")));
-        let heading = if view == "differences" { format!("{}: ", context.tr("differences")) } else { String::new() };
-        return context.render(heading + &title(context, &document), DOCUMENTS, vec![about, lines, signatures]);
+        return draw_paper(context, &document, filter, vec![about, lines]);
     }
+
     about.links = links(context, &document).await?;
-    let is_own = context.principal.may(KeepStock) && context.principal.stores.has(&document.store);
-    let mut sections = vec![about, lines.files(&address_of(document.id, ""))];
-    if document.state == DocumentState::Draft && is_own {
-        let editor = editor::sections(context, &document, from, refused).await?;
-        sections.truncate(if document.lines.is_empty() { 1 } else { 2 });
-        sections.extend(editor);
+    let lines = lines.files(&address_of(document.id, ""));
+    let mut sections = Vec::new();
+    if document.state == DocumentState::Draft && may_change(context, &document) {
+        sections.push(about);
+        if !document.lines.is_empty() {
+            sections.push(lines);
+        }
+        sections.extend(editor::sections(context, &document, from, refused).await?);
     } else {
-        sections[0].forms.extend(actions(context, &document, is_own).await?);
+        about.forms.extend(actions(context, &document).await?);
+        sections.extend([about, lines]);
     }
-    let revalued = reports::revaluations_by(context.db(), context.method(), document.id).await?;
-    if !revalued.rows.is_empty() && context.principal.stores.has(&document.store) {
-        let own = ReportTable {
-            rows: revalued
-                .rows
-                .iter()
-                .filter(|row| context.principal.stores.has(&row[2].to_string()))
-                .cloned()
-                .collect(),
-            ..revalued
-        };
-        sections.push(context.table(context.tr("revalued"), &own, |_| None).note(context.tr("revalued-note")));
-    }
+    sections.extend(revaluations(context, &document).await?);
     sections.push(history(context, &document.store, document.id).await?);
     context.render(title(context, &document), DOCUMENTS, sections)
+}
+
+fn draw_paper(
+    context: &StockContext,
+    document: &StockDocument,
+    filter: LineFilter,
+    mut sections: Vec<Section>,
+) -> PageResult {
+    let mut signatures = Section::new(context.tr("signatures"));
+    signatures.facts = ["handed-over", "taken-by"].map(|key| (context.tr(key), "_".repeat(32))).into();
+    signatures.links.push((context.tr("go-back"), address_of(document.id, "")));
+    sections.push(signatures);
+
+    let prefix = match filter {
+        LineFilter::Differing => format!("{}: ", context.tr("differences")),
+        LineFilter::All => String::new(),
+    };
+    context.render(prefix + &title(context, document), DOCUMENTS, sections)
+}
+
+fn may_change(context: &StockContext, document: &StockDocument) -> bool {
+    context.principal.may(KeepStock) && context.principal.stores.has(&document.store)
+}
+
+/// Shows what the document has revalued in the visitor's stores.
+async fn revaluations(context: &StockContext, document: &StockDocument) -> Result<Option<Section>, StockError> {
+    const STORE_COLUMN: usize = 2;
+    let stores = &context.principal.stores;
+    let mut table = reports::revaluations_by(context.db(), context.method(), document.id).await?;
+    if table.rows.is_empty() || !stores.has(&document.store) {
+        return Ok(None);
+    }
+
+    table.rows.retain(|row| stores.has(&row[STORE_COLUMN].to_string()));
+    Ok(Some(context.table(context.tr("revalued"), &table, |_| None).note(context.tr("revalued-note"))))
 }
 
 async fn facts(context: &StockContext, document: &StockDocument) -> Result<Vec<(String, String)>, StockError> {
@@ -153,8 +179,9 @@ async fn facts(context: &StockContext, document: &StockDocument) -> Result<Vec<(
         .remove(&document.party)
         .filter(|_| kind.has_supplier())
         .unwrap_or_default();
-    let only = |of: StockDocumentKind, text: String| if kind == of { text } else { String::new() };
+    let only_for = |wanted: StockDocumentKind, text: String| if kind == wanted { text } else { String::new() };
     let vat: Money = document.lines.iter().map(DocumentLine::vat_amount).sum();
+
     let facts = [
         ("store", context.store_name(&document.store)),
         ("at", document.at.map(|at| context.time(&document.store, at.timestamp_millis())).unwrap_or_default()),
@@ -162,15 +189,15 @@ async fn facts(context: &StockContext, document: &StockDocument) -> Result<Vec<(
             "place",
             if kind == StockDocumentKind::Move { place_name(context, &document.place) } else { document.place.clone() },
         ),
-        ("to_place", only(StockDocumentKind::Move, place_name(context, &document.party))),
-        ("to_store", only(StockDocumentKind::Transfer, context.store_name(&document.party))),
-        ("from_store", only(StockDocumentKind::Arrival, context.store_name(&document.party))),
+        ("to_place", only_for(StockDocumentKind::Move, place_name(context, &document.party))),
+        ("to_store", only_for(StockDocumentKind::Transfer, context.store_name(&document.party))),
+        ("from_store", only_for(StockDocumentKind::Arrival, context.store_name(&document.party))),
         ("supplier", supplier.name),
         ("tax_number", supplier.tax_number),
-        ("contact", only(StockDocumentKind::Order, supplier.contact)),
+        ("contact", only_for(StockDocumentKind::Order, supplier.contact)),
         ("reference", document.reference.clone()),
         ("due", document.due.map(|due| l10n.day(due)).unwrap_or_default()),
-        ("reason", only(StockDocumentKind::WriteOff, l10n.word(word_of(&document.reason)))),
+        ("reason", only_for(StockDocumentKind::WriteOff, l10n.word(word_of(&document.reason)))),
         ("is_full", if document.is_full { context.tr("yes") } else { String::new() }),
         ("gross", if kind.has_supplier() { l10n.money(document.amount() + vat) } else { String::new() }),
         ("note", document.note.clone()),
@@ -196,7 +223,7 @@ async fn links(context: &StockContext, document: &StockDocument) -> Result<Vec<(
     Ok(links)
 }
 
-async fn actions(context: &StockContext, document: &StockDocument, is_own: bool) -> Result<Option<Form>, StockError> {
+async fn actions(context: &StockContext, document: &StockDocument) -> Result<Option<Form>, StockError> {
     let mut buttons = Vec::new();
     let is_posted = document.state == DocumentState::Posted;
     let receiver = if document.kind == StockDocumentKind::Transfer { &document.party } else { &document.store };
@@ -205,124 +232,22 @@ async fn actions(context: &StockContext, document: &StockDocument, is_own: bool)
         && context.principal.stores.has(receiver)
     {
         let is_open = !outstanding(document, &documents::answers(context.db(), document.id).await?).is_empty();
-        buttons.extend(is_open.then(|| button("receive", context.tr("receive"))));
-        let lose = button("lose", context.tr("lose")).asks(context.tr("lose-sure"));
-        buttons.extend((is_open && document.kind == StockDocumentKind::Transfer).then_some(lose));
+        if is_open {
+            buttons.push(button("receive", context.tr("receive")));
+        }
+        if is_open && document.kind == StockDocumentKind::Transfer {
+            buttons.push(button("lose", context.tr("lose")).asks(context.tr("lose-sure")));
+        }
     }
-    if is_own && is_posted {
+    if is_posted && may_change(context, document) {
         buttons.push(button("correct", context.tr("correct")));
         buttons.push(button("reverse", context.tr("reverse")).asks(context.tr("reverse-sure")));
     }
-    let may = context.principal.may(KeepStock) && !buttons.is_empty();
-    Ok(may.then(|| Form::post("", address_of(document.id, ""), buttons)))
-}
 
-/// A line with what it did, or for the draft of a count what it would do.
-struct LineView<'a> {
-    number: usize,
-    line: &'a DocumentLine,
-    change: Quantity,
-    value: Option<Money>,
-}
-
-/// The table, the items of its rows (empty for unknown ones), and whether more follow.
-async fn lines(
-    context: &StockContext,
-    document: &StockDocument,
-    from: usize,
-    limit: usize,
-    only_differing: bool,
-) -> Result<(ReportTable, Vec<String>, bool), StockError> {
-    let kind = document.kind;
-    let is_posted = document.state == DocumentState::Posted;
-    let effects = line_effects(context.db(), document).await?.into_iter();
-    let all = (1..).zip(document.lines.iter().zip(effects));
-    let all = all.map(|(number, (line, LineEffect { quantity: change, value }))| LineView {
-        number,
-        line,
-        change,
-        value: is_posted.then(|| context.method().of(value)),
-    });
-    let is_shown = |view: &LineView| {
-        !only_differing
-            || view.line.differs()
-            || (kind == StockDocumentKind::Count && !(is_posted && view.change.is_zero()))
-    };
-    let mut shown: Vec<LineView> = all.filter(is_shown).skip(from).take(limit.saturating_add(1)).collect();
-    let has_more = shown.len() > limit;
-    shown.truncate(limit);
-    if kind == StockDocumentKind::Count && !is_posted {
-        let dated = StockDocument { at: document.at.or(Some(context.now)), lines: Vec::new(), ..document.clone() };
-        let counted = document.quantities();
-        let mut seen = std::collections::BTreeSet::new();
-        for view in shown.iter_mut().rev().filter(|line| seen.insert(line.line.item.clone())) {
-            let item = view.line.item.as_str();
-            let at_ms = dated.moment_of(view.line).timestamp_millis();
-            let book = ledger::quantity_before(context.db(), &document.store, item, &document.place, at_ms).await?;
-            view.change = counted[item] - book;
-        }
-        shown.retain(|line| !only_differing || !line.change.is_zero());
+    if buttons.is_empty() || !context.principal.may(KeepStock) {
+        return Ok(None);
     }
-    let names = NamesByCode::of(context.db(), shown.iter().map(|line| line.line.item.as_str()).collect()).await?;
-    let name = |line: &DocumentLine| match names.get(&line.item) {
-        "" => context.tr("not-in-catalogue"),
-        name => name.to_owned(),
-    };
-    let any = |has: fn(&DocumentLine) -> bool| shown.iter().any(|line| has(line.line));
-    let mut rows = ReportBuilder::new(&shown).text("item", |line| &line.line.item).text("name", |line| name(line.line));
-    if document.state == DocumentState::Draft {
-        if any(|line| !line.description.is_empty()) {
-            rows = rows.text("in_file", |line| &line.line.description);
-        }
-        rows = rows.count("line", |line| line.number);
-    }
-    if any(|line| line.expected.is_some()) {
-        rows = rows.quantity("expected", |line| line.line.expected);
-    }
-    rows = match kind {
-        StockDocumentKind::Count => {
-            let rows = rows.text("at", |line| {
-                line.line.counted_ms.map(|at_ms| context.time(&document.store, at_ms)).unwrap_or_default()
-            });
-            let rows = rows
-                .quantity("book", |line| line.line.quantity - line.change)
-                .quantity("counted", |line| line.line.quantity);
-            rows.quantity("difference", |line| line.change)
-        }
-        _ => rows.quantity(if kind.receives() { "received" } else { "quantity" }, |line| line.line.quantity),
-    };
-    if any(DocumentLine::differs) {
-        let missing = |line: &DocumentLine| {
-            line.expected.map(|expected| line.quantity - expected).filter(|quantity| !quantity.is_zero())
-        };
-        rows = rows.quantity("difference", |line| missing(line.line)).quantity("damaged", |line| line.line.damaged);
-        rows = rows.quantity("accepted", |line| line.line.accepted());
-    }
-    if any(|line| line.expires.is_some()) {
-        rows = rows.text("expires", |line| line.line.expires.map(|day| day.to_string()).unwrap_or_default());
-    }
-    if any(|line| line.price.is_some()) {
-        rows = rows.column(ReportColumn::money("price"), |line| {
-            match line.line.price.map(|price| (price, price.exact())) {
-                Some((_, Some(price))) => ReportCell::Money(price),
-                price => ReportCell::Text(price.map(|(price, _)| price.to_string()).unwrap_or_default()),
-            }
-        });
-    }
-    if kind.has_supplier() {
-        rows = rows.money("amount", |line| line.line.amount().minor()).summed();
-        rows = rows.text("vat_rate", |line| line.line.vat.map(|rate| rate.to_string()).unwrap_or_default());
-        rows = rows.money("vat", |line| line.line.vat_amount().minor()).summed();
-    } else if is_posted && kind != StockDocumentKind::Move {
-        rows = rows
-            .money("value", |line| {
-                line.value.map(|value| if kind == StockDocumentKind::Count { value } else { value.abs() }.minor())
-            })
-            .summed();
-    }
-    let known =
-        |view: &LineView| if names.get(&view.line.item).is_empty() { String::new() } else { view.line.item.clone() };
-    Ok((rows.table(), shown.iter().map(known).collect(), has_more))
+    Ok(Some(Form::post("", address_of(document.id, ""), buttons)))
 }
 
 /// Shows the history of a document of `store`, or with id 0 that of the periods.

@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use actix_web::web::Query;
-use domain::quantity::Quantity;
+use domain::money::Money;
+use domain::quantity::{Quantity, Unit};
 use domain::validation_error;
 use serde::Deserialize;
 use serde_json::json;
@@ -15,7 +16,7 @@ use web::page::Page;
 use web::page_layout::{ROWS_SHOWN, Section};
 use web::report::{ReportBuilder, ReportTable};
 
-use super::context::{FILE_ROWS_MAX, StockContext, ViewQuery};
+use super::context::{FILE_ROWS_MAX, StockContext, StoreSelection, ViewQuery};
 use super::list::unit_cost;
 use super::{DOCUMENT, ITEM, PageResult, STOCK, StockBackend, StockPageError, label};
 use crate::catalogue::{ItemFinder, NamesByCode, unit_of};
@@ -23,7 +24,7 @@ use crate::ledger::{self, StoredMovement};
 use crate::rights::{KeepStock, ManageStock, ViewStock};
 use crate::rules::recipe::Recipe;
 use crate::rules::{MovementEffect, MovementKey, MovementType, StockBalance, StockMovement};
-use crate::setup::{self, SupplyTerms};
+use crate::setup::{self, Supplier, SupplyTerms};
 use crate::{StockError, balances, documents};
 
 #[derive(Deserialize)]
@@ -60,6 +61,12 @@ struct PartRow {
     quantity: String,
 }
 
+struct LinkedTable {
+    table: ReportTable,
+    /// It has the address to which each row leads.
+    links: Vec<Option<String>>,
+}
+
 pub(super) async fn page(
     page: Page<ViewStock, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
@@ -74,21 +81,15 @@ async fn draw(context: &StockContext, query: &StockItemQuery) -> PageResult {
     let item = query.item.as_str();
     let store = context.store(&stores)?;
     let names = NamesByCode::of(context.db(), vec![item]).await?;
+
     let mut figures = Vec::new();
     let mut sections = Vec::new();
-    let (table, links) = if store.is_empty() {
+    let LinkedTable { table, links } = if store.is_empty() {
         in_all_stores(context, item).await?
     } else {
         let balance = ledger::balances(context.db(), store, vec![item]).await?.remove(item).unwrap_or_default();
-        let value = context.method().of(balance.value());
-        let cost = context.method().of(balance.cost_of(Quantity::ONE));
-        let cost =
-            unit_cost(balance.quantity().thousandths(), value.minor()).map_or(cost, domain::money::Money::from_minor);
         let unit = unit_of(context.db(), item).await?;
-        let number = context.l10n.number(&balance.quantity().to_string());
-        let on_hand = if unit.is_piece() { number } else { format!("{number} {}", context.l10n.word(unit.symbol())) };
-        figures.push(("quantity", on_hand));
-        figures.extend([("unit_cost", context.l10n.money(cost)), ("value", context.l10n.money(value))]);
+        figures = balance_figures(context, &balance, unit);
         sections.extend(whereabouts(context, &balance));
         movements(context, store, item, &balance).await?
     };
@@ -98,46 +99,59 @@ async fn draw(context: &StockContext, query: &StockItemQuery) -> PageResult {
     if context.wants_file() {
         return context.file("item", table).await;
     }
+
     let title = if store.is_empty() {
         context.tr("all-stores")
     } else {
         context.l10n.tr_with("movements-in", [("store", context.store_name(store).into())])
     };
     let mut main = context.table(title, &table, |row| links[row].clone()).files(&context.current_address());
-    let fields = context.store_field(&stores, store, true).into_iter().chain([context.method_field()]).collect();
+    let mut fields = Vec::from_iter(context.store_field(&stores, store, StoreSelection::OneOrAll));
+    fields.push(context.method_field());
     main.filter = Some(Form::get(ITEM, fields, context.tr("show")).hidden("item", item));
     sections.push(main);
     sections.extend([terms(context, &stores, store, item).await?, recipe(context, item).await?]);
     context.render_with(format!("{item} {}", names.get(item)), STOCK, figures, sections)
 }
 
-async fn in_all_stores(context: &StockContext, item: &str) -> Result<(ReportTable, Vec<Option<String>>), StockError> {
+fn balance_figures(context: &StockContext, balance: &StockBalance, unit: Unit) -> Vec<(&'static str, String)> {
+    let value = context.method().of(balance.value());
+    let cost = match unit_cost(balance.quantity().thousandths(), value.minor()) {
+        Some(minor) => Money::from_minor(minor),
+        None => context.method().of(balance.cost_of(Quantity::ONE)),
+    };
+    let number = context.l10n.number(&balance.quantity().to_string());
+    let on_hand = if unit.is_piece() { number } else { format!("{number} {}", context.l10n.word(unit.symbol())) };
+    vec![("quantity", on_hand), ("unit_cost", context.l10n.money(cost)), ("value", context.l10n.money(value))]
+}
+
+async fn in_all_stores(context: &StockContext, item: &str) -> Result<LinkedTable, StockError> {
     let found = balances::of_item(context.db(), item, context.scope("").as_deref(), context.method()).await?;
-    let rows = ReportBuilder::new(&found)
+    let table = ReportBuilder::new(&found)
         .text("store", |row| &row.store)
         .quantity("quantity", |row| Quantity::from_thousandths(row.quantity))
-        .summed();
-    let table = rows
+        .summed()
         .money("unit_cost", |row| unit_cost(row.quantity, row.value))
         .money("value", |row| row.value)
         .summed()
         .table();
-    Ok((table, found.iter().map(|row| Some(context.address_with("store", &row.store))).collect()))
+    let links = found.iter().map(|row| Some(context.address_with("store", &row.store))).collect();
+    Ok(LinkedTable { table, links })
 }
 
-/// Places and expiry dates, if the store uses them.
+/// Shows places and expiry dates, if the store uses them.
 fn whereabouts(context: &StockContext, balance: &StockBalance) -> Option<Section> {
     let mut section = Section::new(context.tr("whereabouts"));
-    let shown = |quantity: &Quantity| context.l10n.number(&quantity.to_string());
+    let number = |quantity: &Quantity| context.l10n.number(&quantity.to_string());
     if balance.places.keys().any(|place| !place.is_empty()) {
-        section
-            .facts
-            .extend(balance.places.iter().map(|(place, quantity)| (place_name(context, place), shown(quantity))));
+        for (place, quantity) in &balance.places {
+            section.facts.push((place_name(context, place), number(quantity)));
+        }
     }
-    let dated = |(day, quantity): (_, &Quantity)| {
-        (format!("{} {}", label(&context.l10n, "expires"), context.l10n.day(day)), shown(quantity))
-    };
-    section.facts.extend(balance.lots.iter().take(ROWS_SHOWN).map(|(day, quantity)| dated((*day, quantity))));
+    for (day, quantity) in balance.lots.iter().take(ROWS_SHOWN) {
+        let name = format!("{} {}", label(&context.l10n, "expires"), context.l10n.day(*day));
+        section.facts.push((name, number(quantity)));
+    }
     (!section.facts.is_empty()).then_some(section)
 }
 
@@ -151,15 +165,30 @@ struct MovementRow<'a> {
     stock_after: Quantity,
 }
 
+fn movement_note(context: &StockContext, movement: &StockMovement) -> String {
+    let about = match movement.kind {
+        MovementType::WriteOff => context.l10n.word(&movement.about),
+        _ => movement.about.clone(),
+    };
+    format!("{} {about}", movement.place).trim().to_owned()
+}
+
+/// The movement of a receipt leads nowhere.
+fn document_link(row: &StoredMovement) -> Option<String> {
+    let key = row.movement.key;
+    (key.till == 0).then(|| with_query(DOCUMENT, [("id", key.number.to_string().as_str())]))
+}
+
 /// Lists the newest movement first, each with the stock after it.
 async fn movements(
     context: &StockContext,
     store: &str,
     item: &str,
     balance: &StockBalance,
-) -> Result<(ReportTable, Vec<Option<String>>), StockError> {
+) -> Result<LinkedTable, StockError> {
     let limit = if context.wants_file() { FILE_ROWS_MAX } else { ROWS_SHOWN + 1 };
     let found = ledger::newest_of_item(context.db(), store, item, limit).await?;
+
     let ids: BTreeSet<i64> =
         found.iter().map(|row| row.movement.key).filter(|key| key.till == 0).map(|key| key.number).collect();
     let mut numbers = BTreeMap::new();
@@ -170,28 +199,25 @@ async fn movements(
         0 => format!("{store}-{}", numbers.get(&number).copied().flatten().unwrap_or_default()),
         till => format!("{store}/{}-{number}", till - 1),
     };
-    let mut left = balance.quantity();
-    let method = context.method();
-    let with_stock = found.iter().map(|row| {
-        left = left - row.effect.quantity;
-        MovementRow { movement: &row.movement, effect: row.effect, stock_after: left + row.effect.quantity }
+
+    let mut stock_after = balance.quantity();
+    let with_stock = found.iter().map(|stored| {
+        let row = MovementRow { movement: &stored.movement, effect: stored.effect, stock_after };
+        stock_after = stock_after - stored.effect.quantity;
+        row
     });
-    let about = |movement: &StockMovement| match movement.kind {
-        MovementType::WriteOff => context.l10n.word(&movement.about),
-        _ => movement.about.clone(),
-    };
-    let rows = ReportBuilder::new(with_stock)
+
+    let method = context.method();
+    let table = ReportBuilder::new(with_stock)
         .text("at", |row| context.time(store, row.movement.key.at_ms))
         .word("kind", |row| <&str>::from(row.movement.kind))
         .text("number", |row| source(row.movement.key))
-        .text("note", |row| [row.movement.place.clone(), about(row.movement)].join(" ").trim().to_owned())
+        .text("note", |row| movement_note(context, row.movement))
         .quantity("change", |row| row.effect.quantity)
-        .money("value_change", |row| method.of(row.effect.total()).minor());
-    let link = |row: &StoredMovement| {
-        (row.movement.key.till == 0)
-            .then(|| with_query(DOCUMENT, [("id", row.movement.key.number.to_string().as_str())]))
-    };
-    Ok((rows.quantity("stock", |row| row.stock_after).table(), found.iter().map(link).collect()))
+        .money("value_change", |row| method.of(row.effect.total()).minor())
+        .quantity("stock", |row| row.stock_after)
+        .table();
+    Ok(LinkedTable { table, links: found.iter().map(document_link).collect() })
 }
 
 async fn terms(
@@ -205,9 +231,9 @@ async fn terms(
         .remove(item)
         .unwrap_or_default();
     let suppliers = setup::suppliers(context.db()).await?;
+
     let is_chain = store.is_empty() && stores.len() > 1;
     let mut section = Section::new(context.tr(if is_chain { "terms-chain" } else { "terms" }));
-    let text = |quantity: Option<Quantity>| quantity.map(|quantity| quantity.to_string()).unwrap_or_default();
     let supplier = terms.supplier.as_ref().and_then(|id| suppliers.get(id)).map(|supplier| supplier.name.clone());
     let facts = [
         ("supplier", supplier),
@@ -215,20 +241,26 @@ async fn terms(
         ("pack", terms.pack.map(|quantity| context.l10n.number(&quantity.to_string()))),
         ("least", terms.least.map(|quantity| context.l10n.number(&quantity.to_string()))),
     ];
-    section.facts = facts
-        .map(|(name, it)| (label(&context.l10n, name), it.unwrap_or_else(|| web::texts::NOTHING.to_owned())))
-        .into();
+    for (name, value) in facts {
+        section.facts.push((label(&context.l10n, name), value.unwrap_or_else(|| web::texts::NOTHING.to_owned())));
+    }
+
+    let right = if store.is_empty() { ManageStock } else { KeepStock };
+    if context.principal.may(right) {
+        section.forms.push(terms_form(context, terms, &suppliers));
+    }
+    Ok(section)
+}
+
+fn terms_form(context: &StockContext, terms: SupplyTerms, suppliers: &BTreeMap<String, Supplier>) -> Form {
+    let text = |quantity: Option<Quantity>| quantity.map(|quantity| quantity.to_string()).unwrap_or_default();
+    let choices = super::suppliers::choices(context, suppliers);
     let fields = vec![
-        context
-            .field("supplier", FieldKind::Choice(super::suppliers::choices(context, &suppliers)))
-            .with(terms.supplier.unwrap_or_default()),
+        context.field("supplier", FieldKind::Choice(choices)).with(terms.supplier.unwrap_or_default()),
         context.field("pack", FieldKind::Price).with(text(terms.pack)),
         context.field("least", FieldKind::Price).with(text(terms.least)),
     ];
-    let form = Form::post(context.tr("edit"), context.current_address(), vec![button("terms", context.tr("save"))])
-        .fields(fields);
-    section.forms.extend(context.principal.may(if store.is_empty() { ManageStock } else { KeepStock }).then_some(form));
-    Ok(section)
+    Form::post(context.tr("edit"), context.current_address(), vec![button("terms", context.tr("save"))]).fields(fields)
 }
 
 async fn recipe(context: &StockContext, item: &str) -> Result<Section, StockError> {
@@ -240,16 +272,28 @@ async fn recipe(context: &StockContext, item: &str) -> Result<Section, StockErro
         (false, true) => "recipe-none",
         (false, false) => "recipe-ahead",
     };
+
     let mut section = Section::new(context.tr("recipe"));
     let names = NamesByCode::of(context.db(), recipe.parts.iter().map(|(part, _)| part.as_str()).collect()).await?;
     if !recipe.parts.is_empty() {
-        let rows =
-            ReportBuilder::new(&recipe.parts).text("item", |(part, _)| part).text("name", |(part, _)| names.get(part));
-        let link = |row: usize| Some(context.address_with("item", &recipe.parts[row].0));
-        section =
-            context.table(context.tr("recipe"), &rows.quantity("quantity", |(_, quantity)| *quantity).table(), link);
+        let table = ReportBuilder::new(&recipe.parts)
+            .text("item", |(part, _)| part)
+            .text("name", |(part, _)| names.get(part))
+            .quantity("quantity", |(_, quantity)| *quantity)
+            .table();
+        let link = |row: usize| recipe.parts.get(row).map(|(part, _)| context.address_with("item", part));
+        section = context.table(context.tr("recipe"), &table, link);
         section.facts.push((label(&context.l10n, "yields"), context.l10n.number(&recipe.yields.to_string())));
     }
+
+    if context.principal.may(ManageStock) {
+        section.forms.push(recipe_form(context, &recipe));
+        section.html = super::editor::item_script(&names)?;
+    }
+    Ok(section.note(context.tr(note)))
+}
+
+fn recipe_form(context: &StockContext, recipe: &Recipe) -> Form {
     let columns = ["item", "quantity"].map(|name| choice(name, label(&context.l10n, name))).into();
     let fields = vec![
         context.field("to_order", FieldKind::Flag),
@@ -258,14 +302,9 @@ async fn recipe(context: &StockContext, item: &str) -> Result<Section, StockErro
     ];
     let parts: Vec<_> =
         recipe.parts.iter().map(|(item, quantity)| json!({ "item": item, "quantity": quantity })).collect();
-    let form = Form::post(context.tr("edit"), context.current_address(), vec![button("recipe", context.tr("save"))])
-        .fields(fields);
-    let form = form.editing(&json!({ "to_order": recipe.is_made_to_order, "yields": recipe.yields, "parts": parts }));
-    if context.principal.may(ManageStock) {
-        section.forms.push(form);
-        section.html = super::editor::helper(&names)?;
-    }
-    Ok(section.note(context.tr(note)))
+    Form::post(context.tr("edit"), context.current_address(), vec![button("recipe", context.tr("save"))])
+        .fields(fields)
+        .editing(&json!({ "to_order": recipe.is_made_to_order, "yields": recipe.yields, "parts": parts }))
 }
 
 pub(super) async fn act(
@@ -295,26 +334,38 @@ async fn save(context: &StockContext, query: &StockItemQuery, form: &StockItemFo
     if (form.action != ItemAction::Terms || store.is_empty()) && !context.principal.may(ManageStock) {
         return Err(context.other_stores());
     }
+
     let unit = unit_of(context.db(), item).await?;
     if form.action == ItemAction::Terms {
-        let known = setup::suppliers(context.db()).await?;
-        let supplier = Some(form.supplier.clone()).filter(|id| known.contains_key(id));
-        let pack = context.quantity("pack", &form.pack, unit)?;
-        let least = context.quantity("least", &form.least, unit)?;
-        context.stock().put_terms(store, item, SupplyTerms { supplier, price: None, pack, least }).await?;
+        let terms = read_terms(context, form, unit).await?;
+        context.stock().put_terms(store, item, terms).await?;
     } else {
-        let finder = ItemFinder::new(context.db(), context.today()).await?;
-        let mut parts = Vec::new();
-        for (number, PartRow { item: name, quantity }) in (1..).zip(&form.parts) {
-            let part = finder.find(name).await?.ok_or_else(|| {
-                validation_error!(format!("{number}.item"), "bad-item", given = sheets::excerpt(name))
-            })?;
-            let part_unit = unit_of(context.db(), &part.item).await?;
-            let quantity = context.quantity(&format!("{number}.quantity"), quantity, part_unit)?;
-            parts.push((part.item, quantity.unwrap_or_default()));
-        }
-        let yields = context.quantity("yields", &form.yields, unit)?.unwrap_or(Quantity::ONE);
-        context.stock().put_recipe(item, Recipe { is_made_to_order: form.to_order, yields, parts }).await?;
+        let recipe = read_recipe(context, form, unit).await?;
+        context.stock().put_recipe(item, recipe).await?;
     }
     Ok(context.address_with("done", "saved"))
+}
+
+async fn read_terms(context: &StockContext, form: &StockItemForm, unit: Unit) -> Result<SupplyTerms, StockError> {
+    let known = setup::suppliers(context.db()).await?;
+    let supplier = Some(form.supplier.clone()).filter(|id| known.contains_key(id));
+    let pack = context.quantity("pack", &form.pack, unit)?;
+    let least = context.quantity("least", &form.least, unit)?;
+    Ok(SupplyTerms { supplier, price: None, pack, least })
+}
+
+async fn read_recipe(context: &StockContext, form: &StockItemForm, unit: Unit) -> Result<Recipe, StockError> {
+    let finder = ItemFinder::new(context.db(), context.today()).await?;
+    let mut parts = Vec::new();
+    for (number, PartRow { item: name, quantity }) in (1..).zip(&form.parts) {
+        let part = finder
+            .find(name)
+            .await?
+            .ok_or_else(|| validation_error!(format!("{number}.item"), "bad-item", given = sheets::excerpt(name)))?;
+        let part_unit = unit_of(context.db(), &part.item).await?;
+        let quantity = context.quantity(&format!("{number}.quantity"), quantity, part_unit)?;
+        parts.push((part.item, quantity.unwrap_or_default()));
+    }
+    let yields = context.quantity("yields", &form.yields, unit)?.unwrap_or(Quantity::ONE);
+    Ok(Recipe { is_made_to_order: form.to_order, yields, parts })
 }

@@ -92,12 +92,14 @@ async fn around_handler(mut request: ServiceRequest, next: Next<BoxBody>) -> Res
         Ok(page) => page,
         Err(refusal) => return Ok(request.error_response(refusal)),
     };
+
     let format = body_format(request.request());
     let payload = request.take_payload();
     match read_body(&page.l10n, request.request(), payload, BODY_BYTES_MAX, format).await {
         Ok(body) => request.extensions_mut().insert(body),
         Err(refusal) => return Ok(request.error_response(refusal)),
     };
+
     let answer = match page.stock.index_catalogue().await {
         Ok(()) => next.call(request).await?,
         Err(error) => request.error_response(StockPageError::from(error)),

@@ -14,16 +14,16 @@ use web::forms::lenient::Lenient;
 use web::forms::{FieldKind, Form};
 use web::page::Page;
 use web::page_layout::{ROWS_SHOWN, Section};
-use web::report::ReportBuilder;
+use web::report::{ReportBuilder, ReportTable};
 
-use super::context::{FILE_ROWS_MAX, StockContext, ViewQuery};
+use super::context::{FILE_ROWS_MAX, StockContext, StoreSelection, ViewQuery};
 use super::{DOCUMENTS, ITEM, PageResult, STOCK, StockBackend};
 use crate::StockError;
-use crate::balances::{self, ListedItems, StoreStock};
+use crate::balances::{self, ListedItems, NamedBalance, StoreStock};
 use crate::catalogue::{self, ItemFinder};
 use crate::rights::ViewStock;
 
-/// Words of a search that count.
+/// Only this many words of a search count.
 const WORDS_MAX: usize = 8;
 
 #[derive(Deserialize)]
@@ -47,64 +47,94 @@ pub(super) async fn page(
     let stores = context.stores().await?;
     let store = context.store(&stores)?;
     let method = context.method();
-    let kept = balances::store_totals(context.db(), context.scope(store).as_deref(), method).await?;
-    let mut fields = Vec::from_iter(context.store_field(&stores, store, true));
-    fields.push(context.filter("q", FieldKind::Search));
-    fields.extend((!store.is_empty()).then(|| context.filter("at", FieldKind::Moment)));
-    fields.push(context.method_field());
-    let filter = Some(Form::get(STOCK, fields, context.tr("show")));
-    let total = |of: fn(&StoreStock) -> i64| kept.iter().map(of).sum::<i64>();
-    let mut figures = vec![
-        ("value", context.l10n.money(Money::from_minor(total(|row| row.value)))),
-        ("in_stock", context.l10n.count(total(|row| row.in_stock))),
-        ("negative", context.l10n.count(total(|row| row.negative))),
-    ];
-    let mut section = if kept.is_empty() && !context.wants_file() {
-        figures.clear();
-        let mut first = Section::new(context.tr("not-kept")).note(context.tr("not-kept-note"));
-        first.links.push((context.tr("new-document"), with_query(DOCUMENTS, [("store", store), ("new", "count")])));
-        first
+    let totals = balances::store_totals(context.db(), context.scope(store).as_deref(), method).await?;
+
+    let shows_introduction = totals.is_empty() && !context.wants_file();
+    let mut section = if shows_introduction {
+        introduction(context, store)
     } else if store.is_empty() && !query.q.is_empty() {
         found_items(context, &query.q).await?
     } else if store.is_empty() {
-        let rows = ReportBuilder::new(&kept)
-            .text("store", |row| &row.store)
-            .text("kept_since", |row| context.time(&row.store, row.since_ms));
-        let rows = rows.count("in_stock", |row| row.in_stock).summed().count("negative", |row| row.negative).summed();
-        let table = rows.money("value", |row| row.value).summed().table();
+        let table = stores_table(context, &totals);
         if context.wants_file() {
             return context.file("stock", table).await;
         }
-        context
-            .table(context.tr("all-stores"), &table, |row| Some(context.address_with("store", &kept[row].store)))
-            .files(&context.current_address())
+        let link = |row: usize| Some(context.address_with("store", &totals[row].store));
+        context.table(context.tr("all-stores"), &table, link).files(&context.current_address())
     } else {
-        match of_store(context, &query, store).await? {
-            Ok(section) => section,
-            Err(file) => return file,
+        let balances = read_balances(context, &query, store).await?;
+        if context.wants_file() {
+            return context.file("stock", balances.table).await;
         }
+        store_section(context, store, &balances)
     };
-    if !query.at.is_empty() {
-        figures.clear();
+    if !totals.is_empty() || stores.len() > 1 {
+        section.filter = Some(filter_form(context, &stores, store));
     }
-    section.filter = filter.filter(|_| !kept.is_empty() || stores.len() > 1);
+
+    // The totals are those of now, so they are not shown beside a past moment.
+    let figures = if shows_introduction || !query.at.is_empty() { Vec::new() } else { total_figures(context, &totals) };
     context.render_with(context.tr("menu-stock"), STOCK, figures, vec![section])
 }
 
+fn filter_form(context: &StockContext, stores: &BTreeSet<String>, store: &str) -> Form {
+    let mut fields = Vec::from_iter(context.store_field(stores, store, StoreSelection::OneOrAll));
+    fields.push(context.filter("q", FieldKind::Search));
+    if !store.is_empty() {
+        fields.push(context.filter("at", FieldKind::Moment));
+    }
+    fields.push(context.method_field());
+    Form::get(STOCK, fields, context.tr("show"))
+}
+
+fn total_figures(context: &StockContext, totals: &[StoreStock]) -> Vec<(&'static str, String)> {
+    let value: i64 = totals.iter().map(|store| store.value).sum();
+    let in_stock: i64 = totals.iter().map(|store| store.in_stock).sum();
+    let negative: i64 = totals.iter().map(|store| store.negative).sum();
+    vec![
+        ("value", context.l10n.money(Money::from_minor(value))),
+        ("in_stock", context.l10n.count(in_stock)),
+        ("negative", context.l10n.count(negative)),
+    ]
+}
+
+fn introduction(context: &StockContext, store: &str) -> Section {
+    let mut section = Section::new(context.tr("not-kept")).note(context.tr("not-kept-note"));
+    section.links.push((context.tr("new-document"), with_query(DOCUMENTS, [("store", store), ("new", "count")])));
+    section
+}
+
+fn stores_table(context: &StockContext, totals: &[StoreStock]) -> ReportTable {
+    ReportBuilder::new(totals)
+        .text("store", |row| &row.store)
+        .text("kept_since", |row| context.time(&row.store, row.since_ms))
+        .count("in_stock", |row| row.in_stock)
+        .summed()
+        .count("negative", |row| row.negative)
+        .summed()
+        .money("value", |row| row.value)
+        .summed()
+        .table()
+}
+
+/// Binds the word in `filter`, and returns the condition that an item has it.
+fn has_word(filter: &mut SqlFilter, word: &str) -> String {
+    let pattern = format!("%{}%", word.replace('!', "!!").replace('%', "!%").replace('_', "!_"));
+    // SQLite checks the escape character again for every row. Without one, PostgreSQL takes a backslash for it.
+    let escape = if pattern.contains(['!', '\\']) { " ESCAPE '!'" } else { "" };
+    format!("i.search LIKE {}{escape}", filter.bind(pattern))
+}
+
 /// Makes a filter on `stock_item i` for what was searched.
-pub(super) async fn searched(context: &StockContext, asked: &str) -> Result<SqlFilter, StockError> {
-    let words = search_form(asked);
-    let scanned = ItemFinder::new(context.db(), context.today()).await?.find(asked).await?.map(|meant| meant.item);
+pub(super) async fn search_filter(context: &StockContext, text: &str) -> Result<SqlFilter, StockError> {
+    let words = search_form(text);
+    let scanned = ItemFinder::new(context.db(), context.today()).await?.find(text).await?.map(|found| found.item);
     let words: BTreeSet<&str> = words.split(' ').take(WORDS_MAX).collect();
+
     let mut filter = SqlFilter::default();
     let code = scanned.map(|code| filter.bind(code));
-    let has_word = |word: &str| {
-        let pattern = format!("%{}%", word.replace('!', "!!").replace('%', "!%").replace('_', "!_"));
-        // SQLite checks the escape character again for every row. Without one, PostgreSQL takes a backslash for it.
-        let escape = if pattern.contains(['!', '\\']) { " ESCAPE '!'" } else { "" };
-        format!("i.search LIKE {}{escape}", filter.bind(pattern))
-    };
-    let has_words = Vec::from_iter(words.into_iter().map(has_word)).join(" AND ");
+    let conditions: Vec<String> = words.into_iter().map(|word| has_word(&mut filter, word)).collect();
+    let has_words = conditions.join(" AND ");
     filter.sql = match code {
         Some(code) => format!("(i.code = {code} OR ({has_words}))"),
         None => has_words,
@@ -112,51 +142,59 @@ pub(super) async fn searched(context: &StockContext, asked: &str) -> Result<SqlF
     Ok(filter)
 }
 
-async fn found_items(context: &StockContext, asked: &str) -> Result<Section, StockError> {
-    let found = catalogue::search(context.db(), searched(context, asked).await?, ROWS_SHOWN + 1).await?;
+async fn found_items(context: &StockContext, text: &str) -> Result<Section, StockError> {
+    let found = catalogue::search(context.db(), search_filter(context, text).await?, ROWS_SHOWN + 1).await?;
     let table = ReportBuilder::new(&found).text("item", |row| &row.code).text("name", |row| &row.name).table();
-    Ok(context
-        .table(context.tr("found-items"), &table, |row| Some(with_query(ITEM, [("item", found[row].code.as_str())]))))
+    let link = |row: usize| Some(with_query(ITEM, [("item", found[row].code.as_str())]));
+    Ok(context.table(context.tr("found-items"), &table, link))
 }
 
-/// A page of the list, or as the error the whole of it in a file.
-async fn of_store(
-    context: &StockContext,
-    query: &StockListQuery,
-    store: &str,
-) -> Result<Result<Section, PageResult>, StockError> {
+struct BalancePage {
+    balances: Vec<NamedBalance>,
+    table: ReportTable,
+    /// The next page begins behind this item.
+    next: Option<String>,
+}
+
+/// Reads a page of the store's list, or for a file the whole of it.
+async fn read_balances(context: &StockContext, query: &StockListQuery, store: &str) -> Result<BalancePage, StockError> {
     let method = context.method();
     let at = context.moment(store, "at", &query.at)?;
-    let (limit, after) = if context.wants_file() { (FILE_ROWS_MAX, "") } else { (ROWS_SHOWN, query.after.as_str()) };
+    let limit = if context.wants_file() { FILE_ROWS_MAX } else { ROWS_SHOWN };
+    let after = if context.wants_file() { "" } else { query.after.as_str() };
     let items = match query.q.as_str() {
         "" if at.is_some() => ListedItems::EverStocked,
         "" => ListedItems::NonZero,
-        asked => ListedItems::Matching(searched(context, asked).await?),
+        text => ListedItems::Matching(search_filter(context, text).await?),
     };
+
     let mut found = balances::of_store(context.db(), store, items, after, limit + 1, method).await?;
     let next = (found.len() > limit).then(|| found[limit - 1].item.clone());
     found.truncate(limit);
     if let Some(at) = at {
         balances::rewind(context.db(), store, &mut found, at.timestamp_millis(), method).await?;
     }
-    let rows = ReportBuilder::new(&found).text("item", |row| &row.item).text("name", |row| &row.name);
-    let rows = rows
+
+    let rows = ReportBuilder::new(&found)
+        .text("item", |row| &row.item)
+        .text("name", |row| &row.name)
         .quantity("quantity", |row| Quantity::from_thousandths(row.quantity))
-        .money("unit_cost", |row| unit_cost(row.quantity, row.value));
-    let rows = rows.money("value", |row| row.value);
+        .money("unit_cost", |row| unit_cost(row.quantity, row.value))
+        .money("value", |row| row.value);
     // The sum of one page of several would be taken for the store's.
-    let table = if next.is_none() && after.is_empty() { rows.summed() } else { rows }.table();
-    if context.wants_file() {
-        return Ok(Err(context.file("stock", table).await));
-    }
+    let table = if next.is_none() && after.is_empty() { rows.summed().table() } else { rows.table() };
+    Ok(BalancePage { balances: found, table, next })
+}
+
+fn store_section(context: &StockContext, store: &str, page: &BalancePage) -> Section {
     let title = context.l10n.tr_with("store-title", [("store", context.store_name(store).into())]);
     let link = |row: usize| {
-        Some(with_query(
-            ITEM,
-            [("item", found[row].item.as_str()), ("store", store), ("method", context.view.method.as_str())],
-        ))
+        let item = page.balances[row].item.as_str();
+        Some(with_query(ITEM, [("item", item), ("store", store), ("method", context.view.method.as_str())]))
     };
-    let mut section = context.table(title, &table, link);
-    section.links.extend(next.map(|next| (context.tr("next-page"), context.address_with("after", &next))));
-    Ok(Ok(section.files(&context.current_address())))
+    let mut section = context.table(title, &page.table, link);
+    if let Some(next) = &page.next {
+        section.links.push((context.tr("next-page"), context.address_with("after", next)));
+    }
+    section.files(&context.current_address())
 }

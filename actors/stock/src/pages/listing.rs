@@ -1,5 +1,7 @@
 //! The list of documents, and new ones: from the page, or whole from a program.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use actix_web::web::Query;
 use db::filter::SqlFilter;
 use domain::stock::document::{DocumentState, StockDocument, StockDocumentKind};
@@ -14,15 +16,16 @@ use web::forms::lenient::{Lenient, parsed};
 use web::forms::{FieldKind, Form, button, choice};
 use web::page::Page;
 use web::page_layout::{ROWS_SHOWN, Section, redirect};
-use web::report::ReportBuilder;
+use web::report::{ReportBuilder, ReportTable};
 use web::routes::api::JsonResponse;
 
-use super::context::{FILE_ROWS_MAX, StockContext, ViewQuery};
+use super::context::{FILE_ROWS_MAX, StockContext, StoreSelection, ViewQuery};
 use super::{API_DOCUMENTS, DOCUMENT, DOCUMENTS, PageResult, StockBackend, json_response, parse_json};
+use crate::StockError;
 use crate::documents::queries::{self, StockDocumentSummary};
 use crate::reports::number;
 use crate::rights::{KeepStock, ViewStock};
-use crate::{StockError, setup};
+use crate::setup::{self, Supplier};
 
 #[derive(Deserialize)]
 pub(super) struct StockDocumentsQuery {
@@ -52,12 +55,11 @@ pub(super) fn address_of(id: i64, done: &str) -> String {
     with_query(DOCUMENT, [("id", id.to_string().as_str()), ("done", done)])
 }
 
-/// The variant with this word.
-pub(super) fn named<T: VariantArray + Serialize + Copy>(word: &str) -> Option<T> {
+pub(super) fn from_word<T: VariantArray + Serialize + Copy>(word: &str) -> Option<T> {
     T::VARIANTS.iter().copied().find(|variant| word_of(variant) == word)
 }
 
-async fn listed(
+async fn find_documents(
     context: &StockContext,
     query: &StockDocumentsQuery,
     store: &str,
@@ -70,6 +72,7 @@ async fn listed(
         filter.sql +=
             &format!(" AND (store IN ({list}) OR (party IN ({list}) AND kind = 'transfer' AND state = 'posted'))");
     }
+
     for (column, word) in [("kind", query.kind.as_str()), ("state", query.state.as_str())] {
         if !["", "open"].contains(&word) {
             filter.and(&format!("{column} = ?"), word);
@@ -80,6 +83,7 @@ async fn listed(
         "open" => " AND is_open",
         _ => "",
     };
+
     let limit = if context.wants_file() { FILE_ROWS_MAX } else { ROWS_SHOWN };
     Ok(queries::summaries(context.db(), filter, limit).await?)
 }
@@ -97,58 +101,83 @@ async fn draw(context: &StockContext, query: &StockDocumentsQuery) -> PageResult
     let stores = context.stores().await?;
     let suppliers = setup::suppliers(context.db()).await?;
     let store = context.store(&stores)?;
-    let found = listed(context, query, store).await?;
-    let has_supplier =
-        |row: &StockDocumentSummary| named::<StockDocumentKind>(&row.kind).is_some_and(StockDocumentKind::has_supplier);
-    let party = |row: &StockDocumentSummary| {
-        if matches!(named(&row.kind), Some(StockDocumentKind::Transfer | StockDocumentKind::Arrival))
-            && !context.wants_file()
-        {
-            return context.store_name(&row.party);
-        }
-        suppliers.get(&row.party).filter(|_| has_supplier(row)).map_or(row.party.clone(), |known| known.name.clone())
-    };
-    let rows = ReportBuilder::new(&found).word("kind", |row| &row.kind);
-    let rows =
-        rows.text(
-            "number",
-            |row| if row.number == 0 { row.store.clone() } else { format!("{}-{}", row.store, row.number) },
-        );
-    let rows = rows.text("day", |row| row.day).text("party", |row| party(row)).text("reference", |row| &row.reference);
-    let rows = rows.word("state", |row| if row.is_open { "open" } else { &row.state }).count("lines", |row| row.lines);
-    let table = rows.money("amount", |row| Some(row.amount).filter(|_| has_supplier(row))).table();
+    let found = find_documents(context, query, store).await?;
+    let table = documents_table(context, &found, &suppliers);
     if context.wants_file() {
         return context.file("documents", table).await;
     }
+
     let mut list = context.table(context.tr("tab-documents"), &table, |row| Some(address_of(found[row].id, "")));
-    let any = |mut choices: Vec<_>| {
-        choices.insert(0, choice("", context.tr("any")));
-        FieldKind::Choice(choices)
-    };
-    let mut fields = Vec::from_iter(context.store_field(&stores, store, true));
-    fields.push(context.filter("kind", any(context.word_choices(StockDocumentKind::VARIANTS.iter().map(word_of)))));
-    fields.push(
-        context.filter("state", any(context.word_choices(DocumentState::VARIANTS.iter().map(word_of).chain(["open"])))),
-    );
-    list.filter = Some(Form::get(DOCUMENTS, fields, context.tr("show")));
-    let last = found.last().filter(|_| found.len() == ROWS_SHOWN);
-    list.links.extend(last.map(|last| (context.tr("next-page"), context.address_with("before", &last.id.to_string()))));
-    let mut new = Section::new(context.tr("new-document"));
-    let kinds = context.word_choices(
-        StockDocumentKind::VARIANTS.iter().filter(|kind| **kind != StockDocumentKind::Arrival).map(word_of),
-    );
-    let fields = [context.filter("new", FieldKind::Choice(kinds))]
-        .into_iter()
-        .chain(context.store_field(&stores, store, false))
-        .collect();
-    new.forms
-        .push(Form::post("", context.current_address(), vec![button("create", context.tr("create"))]).fields(fields));
-    let new = context.principal.may(KeepStock).then_some(new);
-    context.render(
-        context.tr("menu-stock"),
-        DOCUMENTS,
-        new.into_iter().chain([list.files(&context.current_address())]).collect(),
-    )
+    list.filter = Some(filter_form(context, &stores, store));
+    if found.len() == ROWS_SHOWN
+        && let Some(last) = found.last()
+    {
+        list.links.push((context.tr("next-page"), context.address_with("before", &last.id.to_string())));
+    }
+
+    let mut sections = Vec::new();
+    if context.principal.may(KeepStock) {
+        sections.push(new_document_section(context, &stores, store));
+    }
+    sections.push(list.files(&context.current_address()));
+    context.render(context.tr("menu-stock"), DOCUMENTS, sections)
+}
+
+fn has_supplier(row: &StockDocumentSummary) -> bool {
+    from_word(&row.kind).is_some_and(StockDocumentKind::has_supplier)
+}
+
+/// A page names the other store, while a file has its code.
+fn party_name(context: &StockContext, row: &StockDocumentSummary, suppliers: &BTreeMap<String, Supplier>) -> String {
+    let is_store = matches!(from_word(&row.kind), Some(StockDocumentKind::Transfer | StockDocumentKind::Arrival));
+    if is_store && !context.wants_file() {
+        return context.store_name(&row.party);
+    }
+    match suppliers.get(&row.party) {
+        Some(supplier) if has_supplier(row) => supplier.name.clone(),
+        _ => row.party.clone(),
+    }
+}
+
+fn documents_table(
+    context: &StockContext,
+    documents: &[StockDocumentSummary],
+    suppliers: &BTreeMap<String, Supplier>,
+) -> ReportTable {
+    ReportBuilder::new(documents)
+        .word("kind", |row| &row.kind)
+        .text("number", |row| if row.number == 0 { row.store.clone() } else { format!("{}-{}", row.store, row.number) })
+        .text("day", |row| row.day)
+        .text("party", |row| party_name(context, row, suppliers))
+        .text("reference", |row| &row.reference)
+        .word("state", |row| if row.is_open { "open" } else { &row.state })
+        .count("lines", |row| row.lines)
+        .money("amount", |row| has_supplier(row).then_some(row.amount))
+        .table()
+}
+
+fn filter_form(context: &StockContext, stores: &BTreeSet<String>, store: &str) -> Form {
+    let mut kinds = context.word_choices(StockDocumentKind::VARIANTS.iter().map(word_of));
+    kinds.insert(0, choice("", context.tr("any")));
+    let mut states = context.word_choices(DocumentState::VARIANTS.iter().map(word_of).chain(["open"]));
+    states.insert(0, choice("", context.tr("any")));
+
+    let mut fields = Vec::from_iter(context.store_field(stores, store, StoreSelection::OneOrAll));
+    fields.push(context.filter("kind", FieldKind::Choice(kinds)));
+    fields.push(context.filter("state", FieldKind::Choice(states)));
+    Form::get(DOCUMENTS, fields, context.tr("show"))
+}
+
+fn new_document_section(context: &StockContext, stores: &BTreeSet<String>, store: &str) -> Section {
+    // An arrival is made from its transfer.
+    let kinds = StockDocumentKind::VARIANTS.iter().filter(|kind| **kind != StockDocumentKind::Arrival);
+    let mut fields = vec![context.filter("new", FieldKind::Choice(context.word_choices(kinds.map(word_of))))];
+    fields.extend(context.store_field(stores, store, StoreSelection::One));
+
+    let form = Form::post("", context.current_address(), vec![button("create", context.tr("create"))]);
+    let mut section = Section::new(context.tr("new-document"));
+    section.forms.push(form.fields(fields));
+    section
 }
 
 pub(super) async fn create(
@@ -172,7 +201,7 @@ async fn create_draft(context: &StockContext, form: &NewStockDocumentForm) -> Re
     let stores = context.stores().await?;
     let store = stores.get(&form.store).or(stores.first().filter(|_| stores.len() == 1 && form.store.is_empty()));
     let store = store.ok_or_else(|| validation_error!("store", "bad-store", given = sheets::excerpt(&form.store)))?;
-    let kind = named(&form.new)
+    let kind = from_word(&form.new)
         .filter(|kind| *kind != StockDocumentKind::Arrival)
         .ok_or_else(|| validation_error!("new", "bad-empty"))?;
     let draft = context.stock().save(&context.principal.name, StockDocument::new(kind, store)).await?;
@@ -190,6 +219,7 @@ pub(super) async fn enter(
     if !context.stores().await?.contains(&document.store) {
         return Err(validation_error!("store", "bad-store", given = sheets::excerpt(&document.store)).into());
     }
+
     let stock = context.stock();
     let who = &context.principal.name;
     for id in [document.basis, document.replaces].into_iter().filter(|id| *id != 0) {

@@ -15,7 +15,7 @@ use web::page::Page;
 use web::page_layout::redirect;
 use web::report::ReportBuilder;
 
-use super::context::{StockContext, ViewQuery};
+use super::context::{StockContext, StoreSelection, ViewQuery};
 use super::listing::address_of;
 use super::{DOCUMENTS, ITEM, ORDERS, PageResult, StockBackend};
 use crate::catalogue::NamesByCode;
@@ -37,28 +37,31 @@ pub(super) struct DraftOrdersForm {}
 
 /// Orders and warnings are shown for one store: that of the address, or else the first that is open.
 pub(super) fn chosen_store<'a>(context: &'a StockContext, stores: &'a BTreeSet<String>) -> Result<&'a str, StockError> {
-    let asked = context.store(stores)?;
-    if !asked.is_empty() {
-        return Ok(asked);
+    let requested = context.store(stores)?;
+    if !requested.is_empty() {
+        return Ok(requested);
     }
     let first_open = stores.iter().min_by_key(|store| context.directory().is_closed(store));
     Ok(first_open.map_or("", String::as_str))
 }
 
 pub(super) fn store_filter(context: &StockContext, stores: &BTreeSet<String>, store: &str) -> Option<Form> {
-    context.store_field(stores, store, false).map(|field| Form::get(context.path, vec![field], context.tr("show")))
+    context
+        .store_field(stores, store, StoreSelection::One)
+        .map(|field| Form::get(context.path, vec![field], context.tr("show")))
 }
 
 /// Goods that the store makes itself are not ordered.
 async fn proposals(context: &StockContext, store: &str) -> Result<Vec<OrderProposal>, StockError> {
-    let mut all = needs::of_store(context.db(), store, &context.principal.stores, context.now_in(store)).await?;
-    all.retain(|_, entry| entry.need.to_order().is_positive());
-    let recipes = setup::recipes_of(context.db(), all.keys().map(String::as_str).collect()).await?;
+    let mut needs = needs::of_store(context.db(), store, &context.principal.stores, context.now_in(store)).await?;
+    needs.retain(|_, entry| entry.need.to_order().is_positive());
+    let recipes = setup::recipes_of(context.db(), needs.keys().map(String::as_str).collect()).await?;
     let is_made = |item: &str| {
         recipes.of(item, i64::MAX).is_some_and(|recipe| recipe.is_made_to_order || !recipe.parts.is_empty())
     };
-    let names = NamesByCode::of(context.db(), all.keys().map(String::as_str).collect()).await?;
-    let mut proposals: Vec<OrderProposal> = all
+    let names = NamesByCode::of(context.db(), needs.keys().map(String::as_str).collect()).await?;
+
+    let mut proposals: Vec<OrderProposal> = needs
         .into_iter()
         .filter(|(item, _)| !is_made(item) && !names.get(item).is_empty())
         .map(|(item, ItemNeed { need, terms, .. })| OrderProposal { item, need, terms })
@@ -76,11 +79,12 @@ async fn draw(context: &StockContext) -> PageResult {
     let stores = context.stores().await?;
     let suppliers = setup::suppliers(context.db()).await?;
     let store = chosen_store(context, &stores)?;
-    let all = proposals(context, store).await?;
-    let names = NamesByCode::of(context.db(), all.iter().map(|row| row.item.as_str()).collect()).await?;
+    let proposals = proposals(context, store).await?;
+    let names = NamesByCode::of(context.db(), proposals.iter().map(|row| row.item.as_str()).collect()).await?;
+
     let supplier =
         |terms: &SupplyTerms| terms.supplier.as_ref().and_then(|id| suppliers.get(id)).map_or("", |known| &known.name);
-    let table = ReportBuilder::new(&all)
+    let table = ReportBuilder::new(&proposals)
         .text("item", |row| &row.item)
         .text("name", |row| names.get(&row.item))
         .text("supplier", |row| supplier(&row.terms))
@@ -94,14 +98,17 @@ async fn draw(context: &StockContext) -> PageResult {
     if context.wants_file() {
         return context.file("orders", table).await;
     }
-    let link = |row: usize| Some(with_query(ITEM, [("item", all[row].item.as_str()), ("store", store)]));
+
+    let link = |row: usize| Some(with_query(ITEM, [("item", proposals[row].item.as_str()), ("store", store)]));
     let mut section = context
         .table(context.tr("tab-orders"), &table, link)
         .note(context.tr("orders-note"))
         .files(&context.current_address());
     section.filter = store_filter(context, &stores, store);
-    let form = Form::post("", context.address_with("store", store), vec![button("create", context.tr("draft-orders"))]);
-    section.forms.extend((context.principal.may(KeepStock) && !all.is_empty()).then_some(form));
+    if context.principal.may(KeepStock) && !proposals.is_empty() {
+        let buttons = vec![button("create", context.tr("draft-orders"))];
+        section.forms.push(Form::post("", context.address_with("store", store), buttons));
+    }
     context.render(context.tr("menu-stock"), ORDERS, vec![section])
 }
 
@@ -126,22 +133,25 @@ async fn draft_orders(context: &StockContext) -> Result<String, StockError> {
     let stores = context.stores().await?;
     let suppliers = setup::suppliers(context.db()).await?;
     let store = chosen_store(context, &stores)?;
+
     let mut orders = BTreeMap::<String, Vec<DocumentLine>>::new();
-    let mut ids = Vec::new();
     for OrderProposal { item, need, terms } in proposals(context, store).await? {
         let line = DocumentLine { price: terms.price, ..DocumentLine::new(item, need.to_order().min(QUANTITY_MAX)) };
         orders.entry(terms.supplier.unwrap_or_default()).or_default().push(line);
     }
+
+    let mut ids = Vec::new();
     for (party, lines) in orders {
         let due = suppliers.get(&party).map(|supplier| context.today() + Days::new(supplier.lead_days.into()));
         // Pressing the button again must not order twice.
-        let known = documents::queries::draft_order(context.db(), store, &party).await?;
+        let existing = documents::queries::draft_order(context.db(), store, &party).await?;
         let mut draft =
-            known.unwrap_or(StockDocument { party, due, ..StockDocument::new(StockDocumentKind::Order, store) });
+            existing.unwrap_or(StockDocument { party, due, ..StockDocument::new(StockDocumentKind::Order, store) });
         let listed: BTreeSet<String> = draft.lines.iter().map(|line| line.item.clone()).collect();
         draft.lines.extend(lines.into_iter().filter(|line| !listed.contains(&line.item)));
         ids.push(context.stock().save(&context.principal.name, draft).await?.id);
     }
+
     Ok(match ids[..] {
         [id] => address_of(id, ""),
         _ => with_query(DOCUMENTS, [("store", store), ("kind", "order"), ("state", "draft")]),

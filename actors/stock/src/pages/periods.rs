@@ -13,11 +13,11 @@ use web::forms::lenient::Lenient;
 use web::forms::{Field, FieldKind, Form, button};
 use web::page::Page;
 use web::page_layout::Section;
-use web::report::ReportArguments;
 use web::report::export::attachment;
+use web::report::{ReportArguments, ReportTable};
 
-use super::context::{StockContext, ViewQuery};
-use super::{DOCUMENTS, PERIODS, PageResult, REPORTS, StockBackend, document, label};
+use super::context::{StockContext, StoreSelection, ViewQuery};
+use super::{DOCUMENTS, ITEM, PERIODS, PageResult, REPORTS, StockBackend, document, label};
 use crate::reports::{self, METHOD, StockPeriod};
 use crate::rights::{ManageStock, ViewStock};
 use crate::{StockError, balances, closing, documents};
@@ -36,21 +36,25 @@ pub(super) struct PeriodClosingForm {
     until: String,
 }
 
-/// The period is this month, unless the address says otherwise. Returns the fields of its filter too.
-async fn arguments(
-    context: &StockContext,
-    query: &StockPeriodQuery,
-) -> Result<(ReportArguments, Vec<Field>), StockError> {
+struct ChosenPeriod {
+    arguments: ReportArguments,
+    /// The filter has these fields, filled in with the choice.
+    fields: Vec<Field>,
+}
+
+/// The period is this month, unless the address says otherwise.
+async fn chosen_period(context: &StockContext, query: &StockPeriodQuery) -> Result<ChosenPeriod, StockError> {
     let stores = context.stores().await?;
     let today = context.today();
     let store = context.store(&stores)?;
     let from = context.day("from", &query.from)?.or(today.with_day(1)).unwrap_or(today);
     let to = context.day("to", &query.to)?.unwrap_or(today);
-    let mut fields = Vec::from_iter(context.store_field(&stores, store, true));
-    fields.extend(
-        [("from", from), ("to", to)].map(|(name, day)| context.filter(name, FieldKind::Day).with(day.to_string())),
-    );
+
+    let mut fields = Vec::from_iter(context.store_field(&stores, store, StoreSelection::OneOrAll));
+    fields.push(context.filter("from", FieldKind::Day).with(from.to_string()));
+    fields.push(context.filter("to", FieldKind::Day).with(to.to_string()));
     fields.push(context.method_field());
+
     let arguments = ReportArguments {
         by: Some(query.by.clone()),
         store: (!store.is_empty()).then(|| store.to_owned()),
@@ -58,7 +62,7 @@ async fn arguments(
         more: [(METHOD.name.to_owned(), context.view.method.clone())].into(),
         ..ReportArguments::between(from, to)
     };
-    Ok((arguments, fields))
+    Ok(ChosenPeriod { arguments, fields })
 }
 
 /// This page and its files name a report without the prefix that it has among those of other features.
@@ -72,33 +76,40 @@ pub(super) async fn report(
     query: Query<Lenient<StockPeriodQuery>>,
 ) -> PageResult {
     let context = &StockContext::new(page.erase_right(), REPORTS, view);
-    let (arguments, mut fields) = arguments(context, &query).await?;
+    let ChosenPeriod { arguments, mut fields } = chosen_period(context, &query).await?;
     let all = reports::REPORTS.reports;
     let report = all.iter().find(|report| short_name(report.spec().name) == query.report).unwrap_or(&all[0]);
     let spec = report.spec();
     let name = short_name(spec.name);
+
     // The one filter serves all reports, so arguments that this one does not take are ignored and not refused.
     let table = report.table(context.db(), &arguments).await?;
     if context.wants_file() {
         return context.file(name, table).await;
     }
+
     let names = reports::REPORTS.names().map(short_name);
     fields.insert(0, context.filter("report", FieldKind::Choice(context.word_choices(names))));
     if !spec.by.is_empty() {
         fields.push(context.filter("by", FieldKind::Choice(context.word_choices(spec.by.iter().copied()))));
     }
-    let of_item = |row: usize| {
-        with_query(
-            super::ITEM,
-            [("item", table.rows[row][0].to_string().as_str()), ("store", context.view.store.as_str())],
-        )
-    };
-    let section =
-        context.table(context.l10n.word(name), &table, |row| (table.columns[0].name == "item").then(|| of_item(row)));
-    let mut section =
-        section.note(context.tr(&format!("about-{}", spec.name.replace('_', "-")))).files(&context.current_address());
+
+    let note = context.tr(&format!("about-{}", spec.name.replace('_', "-")));
+    let mut section = context
+        .table(context.l10n.word(name), &table, |row| item_link(context, &table, row))
+        .note(note)
+        .files(&context.current_address());
     section.filter = Some(Form::get(REPORTS, fields, context.tr("show")));
     context.render(context.tr("menu-stock"), REPORTS, vec![section])
+}
+
+/// The rows of a report lead to their items if its first column has those.
+fn item_link(context: &StockContext, table: &ReportTable, row: usize) -> Option<String> {
+    if table.columns[0].name != "item" {
+        return None;
+    }
+    let item = table.rows[row][0].to_string();
+    Some(with_query(ITEM, [("item", item.as_str()), ("store", context.view.store.as_str())]))
 }
 
 pub(super) async fn page(
@@ -111,50 +122,73 @@ pub(super) async fn page(
 }
 
 async fn draw(context: &StockContext, query: &StockPeriodQuery) -> PageResult {
-    let (arguments, mut fields) = arguments(context, query).await?;
+    let ChosenPeriod { arguments, fields } = chosen_period(context, query).await?;
     let own_currency = read_business(context.db()).await?.currency().map(|currency| currency.code.as_str());
     if context.wants_file() {
-        let currency = query.currency.to_uppercase();
-        if currency.len() != 3 || !currency.bytes().all(|letter| letter.is_ascii_uppercase()) {
-            return Err(validation_error!("currency", "bad-currency").into());
-        }
-        if let Some(own) = own_currency.filter(|own| *own != currency) {
-            return Err(validation_error!("currency", "bad-other-currency", given = currency, currency = own).into());
-        }
-        let period = StockPeriod::new(context.db(), &arguments);
-        let xml =
-            (context.page.ports.commerceml)(&period.for_accountant().await?, &currency, context.now.naive_local());
-        return Ok(HttpResponse::Ok()
-            .content_type("application/xml")
-            .insert_header((header::CACHE_CONTROL, "no-store"))
-            .insert_header(attachment(&format!("stock-{}-{}.xml", period.from, period.to)))
-            .body(xml));
+        return commerceml_file(context, query, &arguments, own_currency).await;
     }
-    let closed = closing::closed(context.db()).await?;
-    let mut state = Section::new(context.tr("tab-periods")).note(context.tr("closing-note"));
-    state
-        .facts
-        .push((label(&context.l10n, "closed"), closed.map_or_else(|| context.tr("none"), |day| context.l10n.day(day))));
-    let mut sections = Vec::new();
+
+    let mut sections = vec![closing_section(context).await?, accountant_section(context, fields, own_currency)];
     if context.principal.may(ManageStock) {
-        let last_month = context.today() - Days::new(context.today().day().into());
-        let drafts = documents::queries::count_drafts(context.db()).await?.cast_signed();
-        let negative = balances::count_negative(context.db()).await?;
-        let count = |(name, count): (_, i64)| (label(&context.l10n, name), context.l10n.count(count));
-        state.facts.extend([("drafts", drafts), ("negative", negative)].map(count));
-        state.links.push((label(&context.l10n, "drafts"), with_query(DOCUMENTS, [("state", "draft")])));
-        let form = Form::post("", PERIODS, vec![button("close", context.tr("close"))]);
-        state.forms.push(form.fields(vec![context.field("until", FieldKind::Day).with(last_month.to_string())]));
         sections.push(document::history(context, "", 0).await?);
     }
-    let mut files = Section::new(context.tr("for-accountant")).note(context.tr("for-accountant-note"));
+    context.render(context.tr("menu-stock"), PERIODS, sections)
+}
+
+async fn commerceml_file(
+    context: &StockContext,
+    query: &StockPeriodQuery,
+    arguments: &ReportArguments,
+    own_currency: Option<&str>,
+) -> PageResult {
+    let currency = query.currency.to_uppercase();
+    if currency.len() != 3 || !currency.bytes().all(|letter| letter.is_ascii_uppercase()) {
+        return Err(validation_error!("currency", "bad-currency").into());
+    }
+    if let Some(own) = own_currency.filter(|own| *own != currency) {
+        return Err(validation_error!("currency", "bad-other-currency", given = currency, currency = own).into());
+    }
+
+    let period = StockPeriod::new(context.db(), arguments);
+    let documents = period.for_accountant().await?;
+    let xml = (context.page.ports.commerceml)(&documents, &currency, context.now.naive_local());
+    Ok(HttpResponse::Ok()
+        .content_type("application/xml")
+        .insert_header((header::CACHE_CONTROL, "no-store"))
+        .insert_header(attachment(&format!("stock-{}-{}.xml", period.from, period.to)))
+        .body(xml))
+}
+
+async fn closing_section(context: &StockContext) -> Result<Section, StockError> {
+    let closed = closing::closed(context.db()).await?;
+    let closed = closed.map_or_else(|| context.tr("none"), |day| context.l10n.day(day));
+    let mut section = Section::new(context.tr("tab-periods")).note(context.tr("closing-note"));
+    section.facts.push((label(&context.l10n, "closed"), closed));
+    if !context.principal.may(ManageStock) {
+        return Ok(section);
+    }
+
+    let drafts = documents::queries::count_drafts(context.db()).await?.cast_signed();
+    let negative = balances::count_negative(context.db()).await?;
+    section.facts.push((label(&context.l10n, "drafts"), context.l10n.count(drafts)));
+    section.facts.push((label(&context.l10n, "negative"), context.l10n.count(negative)));
+    section.links.push((label(&context.l10n, "drafts"), with_query(DOCUMENTS, [("state", "draft")])));
+
+    let last_month = context.today() - Days::new(context.today().day().into());
+    let form = Form::post("", PERIODS, vec![button("close", context.tr("close"))]);
+    section.forms.push(form.fields(vec![context.field("until", FieldKind::Day).with(last_month.to_string())]));
+    Ok(section)
+}
+
+fn accountant_section(context: &StockContext, mut fields: Vec<Field>, own_currency: Option<&str>) -> Section {
+    let mut section = Section::new(context.tr("for-accountant")).note(context.tr("for-accountant-note"));
     fields.push(
         Field::new("currency", label(&context.l10n, "currency"), FieldKind::Text).with(own_currency.unwrap_or("RUB")),
     );
-    files.forms.push(Form::get(PERIODS, fields, context.tr("download-commerceml")).hidden("format", "commerceml"));
+    section.forms.push(Form::get(PERIODS, fields, context.tr("download-commerceml")).hidden("format", "commerceml"));
     let report = |name| (context.l10n.word(name), with_query(REPORTS, [("report", name)]));
-    files.links = ["turnover", "vat_sales", "vat_purchases"].map(report).into();
-    context.render(context.tr("menu-stock"), PERIODS, [state, files].into_iter().chain(sections).collect())
+    section.links = ["turnover", "vat_sales", "vat_purchases"].map(report).into();
+    section
 }
 
 pub(super) async fn close(

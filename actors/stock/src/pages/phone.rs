@@ -26,10 +26,10 @@ use crate::catalogue::{self, IndexedItem, NamesByCode};
 use crate::rights::KeepStock;
 use crate::scans::{BATCH_MAX, CountScan, ScanOutcome};
 
-/// Of the catalogue, in one answer; fewer if they are long.
+/// One answer has this many items of the catalogue, or fewer if they are long.
 const PAGE_ITEMS: u64 = 5_000;
 const PAGE_BYTES: usize = 400_000;
-const SUGGESTED: usize = 20;
+const SUGGESTIONS_MAX: usize = 20;
 
 #[derive(Deserialize)]
 pub(super) struct ScanItemsQuery {
@@ -104,8 +104,8 @@ pub(super) fn allow_camera(mut answer: HttpResponse) -> HttpResponse {
     answer
 }
 
-/// Code, name and barcodes of the items after `after`, so that the phone can name them without a line; or of the
-/// first that match `q`.
+/// Lists code, name and barcodes of the items after `after`, so that the phone can name them offline. With `q` it
+/// lists the first that match.
 pub(super) async fn items(
     page: Page<KeepStock, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
@@ -113,9 +113,11 @@ pub(super) async fn items(
 ) -> PageResult<ItemsResponse> {
     let context = &StockContext::new(page.erase_right(), SCAN_ITEMS, view);
     if !query.q.is_empty() {
-        let found = catalogue::search(context.db(), list::searched(context, &query.q).await?, SUGGESTED).await?;
+        let found =
+            catalogue::search(context.db(), list::search_filter(context, &query.q).await?, SUGGESTIONS_MAX).await?;
         return Ok(items_response(&found));
     }
+
     let mut found = catalogue::items_after(context.db(), &query.after, PAGE_ITEMS).await?;
     let mut bytes = 0;
     found.retain(|IndexedItem { code, name, barcodes }| {
@@ -140,11 +142,22 @@ pub(super) async fn scans(
     let context = &StockContext::new(page.erase_right(), API_SCANS, view);
     let scans: Vec<CountScan> = parse_json(body)?;
     check_count("lines", scans.len(), BATCH_MAX)?;
+
     let results =
         context.stock().take_scans(&context.principal.name, &context.principal.stores, context.now, &scans).await?;
     let names =
         NamesByCode::of(context.db(), results.iter().flatten().map(|taken| taken.item.as_str()).collect()).await?;
-    let answer = |(scan, result): (&CountScan, &Result<ScanOutcome, StockError>)| match result {
+    let answers = scans.iter().zip(&results).map(|(scan, result)| scan_answer(context, &names, scan, result));
+    Ok(json_response(&answers.collect::<Vec<_>>()))
+}
+
+fn scan_answer(
+    context: &StockContext,
+    names: &NamesByCode,
+    scan: &CountScan,
+    result: &Result<ScanOutcome, StockError>,
+) -> ScanAnswer {
+    match result {
         Ok(ScanOutcome { item, total, is_late }) => {
             let total = context.l10n.number(&total.to_string());
             let taken = Some(TakenScan { is_late: *is_late, name: names.get(item).to_owned(), total });
@@ -154,6 +167,5 @@ pub(super) async fn scans(
             ScanAnswer { id: scan.id.clone(), taken: None, refused: Some(error_message(&context.l10n, invalid)) }
         }
         Err(_) => ScanAnswer { id: scan.id.clone(), taken: None, refused: Some(context.tr("refusal-no-such-page")) },
-    };
-    Ok(json_response(&scans.iter().zip(&results).map(answer).collect::<Vec<_>>()))
+    }
 }

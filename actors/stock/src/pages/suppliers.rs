@@ -13,7 +13,7 @@ use web::page::Page;
 use web::page_layout::Section;
 use web::report::ReportBuilder;
 
-use super::context::{StockContext, ViewQuery, typed};
+use super::context::{StockContext, ViewQuery, parse_optional};
 use super::{PageResult, SUPPLIERS, StockBackend};
 use crate::StockError;
 use crate::rights::{ManageStock, ViewStock};
@@ -52,10 +52,9 @@ fn by_name(suppliers: &BTreeMap<String, Supplier>) -> Vec<&Supplier> {
 }
 
 pub(super) fn choices(context: &StockContext, suppliers: &BTreeMap<String, Supplier>) -> Vec<Choice> {
-    [choice("", context.tr("none"))]
-        .into_iter()
-        .chain(by_name(suppliers).into_iter().map(|supplier| choice(&supplier.id, &supplier.name)))
-        .collect()
+    let mut choices = vec![choice("", context.tr("none"))];
+    choices.extend(by_name(suppliers).into_iter().map(|supplier| choice(&supplier.id, &supplier.name)));
+    choices
 }
 
 pub(super) async fn page(
@@ -69,20 +68,21 @@ pub(super) async fn page(
 
 async fn draw(context: &StockContext, query: &SupplierQuery) -> PageResult {
     let suppliers = setup::suppliers(context.db()).await?;
-    let all = by_name(&suppliers);
-    let may = context.principal.may(ManageStock);
-    let rows = ReportBuilder::new(&all)
+    let sorted = by_name(&suppliers);
+    let may_manage = context.principal.may(ManageStock);
+    let table = ReportBuilder::new(&sorted)
         .text("name", |supplier| &supplier.name)
         .text("tax_number", |supplier| &supplier.tax_number)
-        .text("contact", |supplier| &supplier.contact);
-    let rows = rows
+        .text("contact", |supplier| &supplier.contact)
         .count("lead_days", |supplier| supplier.lead_days)
-        .count("interval_days", |supplier| supplier.interval_days);
-    let table = rows.text("id", |supplier| &supplier.id).table();
+        .count("interval_days", |supplier| supplier.interval_days)
+        .text("id", |supplier| &supplier.id)
+        .table();
     if context.wants_file() {
         return context.file("suppliers", table).await;
     }
-    let link = |row: usize| may.then(|| with_query(SUPPLIERS, [("id", all[row].id.as_str())]));
+
+    let link = |row: usize| may_manage.then(|| with_query(SUPPLIERS, [("id", sorted[row].id.as_str())]));
     let list = Section::new(context.tr("tab-suppliers")).table_of(
         &context.l10n,
         &table,
@@ -90,31 +90,42 @@ async fn draw(context: &StockContext, query: &SupplierQuery) -> PageResult {
         &context.tr("nothing-here"),
         link,
     );
+
     let mut sections = vec![list.files(SUPPLIERS)];
-    if may {
-        let known = suppliers.get(&query.id);
-        let supplier = known.cloned().unwrap_or(Supplier { lead_days: 2, interval_days: 7, ..Supplier::default() });
-        let fields = vec![
-            context
-                .field("name", FieldKind::Text)
-                .with(&supplier.name)
-                .heading(known.map_or_else(|| context.tr("about"), |supplier| supplier.name.clone())),
-            context.field("tax_number", FieldKind::Text).with(supplier.tax_number),
-            context.field("contact", FieldKind::Text).with(supplier.contact),
-            context.field("lead_days", FieldKind::Whole).with(supplier.lead_days.to_string()),
-            context.field("interval_days", FieldKind::Whole).with(supplier.interval_days.to_string()),
-        ];
-        let mut edit = Section::new(context.tr(if known.is_some() { "edit" } else { "new-supplier" }));
-        edit.forms.push(
-            Form::post("", context.current_address(), vec![button("supplier", context.tr("save"))]).fields(fields),
-        );
-        sections.insert(usize::from(known.is_none()), edit);
-        let mut warehouses = Section::new(context.tr("warehouses")).note(context.tr("warehouses-note"));
-        let form = Form::post("", SUPPLIERS, vec![button("warehouse", context.tr("create"))]);
-        warehouses.forms.push(form.fields(vec![context.field("warehouse", FieldKind::Text)]));
-        sections.push(warehouses);
+    if may_manage {
+        let edited = suppliers.get(&query.id);
+        // The form of a chosen supplier goes above the list, and that of a new one below it.
+        let position = if edited.is_some() { 0 } else { 1 };
+        sections.insert(position, supplier_section(context, edited));
+        sections.push(warehouse_section(context));
     }
     context.render(context.tr("menu-stock"), SUPPLIERS, sections)
+}
+
+fn supplier_section(context: &StockContext, edited: Option<&Supplier>) -> Section {
+    let supplier = edited.cloned().unwrap_or(Supplier { lead_days: 2, interval_days: 7, ..Supplier::default() });
+    let fields = vec![
+        context
+            .field("name", FieldKind::Text)
+            .with(&supplier.name)
+            .heading(edited.map_or_else(|| context.tr("about"), |supplier| supplier.name.clone())),
+        context.field("tax_number", FieldKind::Text).with(supplier.tax_number),
+        context.field("contact", FieldKind::Text).with(supplier.contact),
+        context.field("lead_days", FieldKind::Whole).with(supplier.lead_days.to_string()),
+        context.field("interval_days", FieldKind::Whole).with(supplier.interval_days.to_string()),
+    ];
+
+    let mut section = Section::new(context.tr(if edited.is_some() { "edit" } else { "new-supplier" }));
+    let form = Form::post("", context.current_address(), vec![button("supplier", context.tr("save"))]);
+    section.forms.push(form.fields(fields));
+    section
+}
+
+fn warehouse_section(context: &StockContext) -> Section {
+    let mut section = Section::new(context.tr("warehouses")).note(context.tr("warehouses-note"));
+    let form = Form::post("", SUPPLIERS, vec![button("warehouse", context.tr("create"))]);
+    section.forms.push(form.fields(vec![context.field("warehouse", FieldKind::Text)]));
+    section
 }
 
 pub(super) async fn act(
@@ -138,7 +149,8 @@ async fn save(context: &StockContext, query: &SupplierQuery, form: &SupplierForm
     if form.action == SupplierAction::Warehouse {
         context.stock().add_warehouse(&form.warehouse).await?;
     } else {
-        let days = |name, text| typed(name, text, |text| cell::whole(text, u32::MAX)).map(Option::unwrap_or_default);
+        let days =
+            |name, text| parse_optional(name, text, |text| cell::whole(text, u32::MAX)).map(Option::unwrap_or_default);
         let supplier = Supplier {
             id: query.id.clone(),
             name: form.name.clone(),

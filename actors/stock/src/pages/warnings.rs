@@ -85,8 +85,8 @@ async fn item_columns<'a, T>(
     rows: &'a [T],
     item: fn(&T) -> &str,
 ) -> Result<ReportBuilder<&'a T>, StockError> {
-    let shown = rows.iter().take(if context.wants_file() { rows.len() } else { ROWS_SHOWN });
-    let names = NamesByCode::of(context.db(), shown.map(item).collect()).await?;
+    let visible = rows.iter().take(if context.wants_file() { rows.len() } else { ROWS_SHOWN });
+    let names = NamesByCode::of(context.db(), visible.map(item).collect()).await?;
     Ok(ReportBuilder::new(rows).text("item", |row| item(row)).text("name", |row| names.get(item(row))))
 }
 

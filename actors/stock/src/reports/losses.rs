@@ -41,11 +41,11 @@ async fn read_table(period: StockPeriod<'_>) -> ReportResult {
     );
     let found: Vec<LossRow> = db::sql(text, values).fetch_rows(period.db).await?;
     let names = NamesByCode::of(period.db, found.iter().map(|row| row.item.as_str()).collect()).await?;
-    let rows = ReportBuilder::new(&found)
+
+    Ok(ReportBuilder::new(&found)
         .text("item", |row| &row.item)
         .text("name", |row| names.get(&row.item))
-        .word("reason", |row| &row.reason);
-    Ok(rows
+        .word("reason", |row| &row.reason)
         .quantity("quantity", |row| Quantity::from_thousandths(row.quantity))
         .money("value", |row| row.value)
         .summed()

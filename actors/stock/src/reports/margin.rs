@@ -39,6 +39,7 @@ async fn read_table(period: StockPeriod<'_>, by: &str) -> ReportResult {
         "group" => ("group", format!("COALESCE((SELECT item_group FROM stock_item WHERE code = {SOLD}), '')")),
         _ => ("item", SOLD.to_owned()),
     };
+
     let SqlFilter { sql: filter, values } = period.filter();
     let cost = sum(&format!("-{}", period.method));
     let sold = sum("sold");
@@ -49,15 +50,20 @@ async fn read_table(period: StockPeriod<'_>, by: &str) -> ReportResult {
          GROUP BY 1 HAVING {sold} <> 0 OR {revenue} <> 0 OR {cost} <> 0"
     );
     let mut found: Vec<MarginRow> = db::sql(text, values).fetch_rows(period.db).await?;
+    // Days come in their own order, and everything else with the largest margin first.
     found.sort_by_cached_key(|row| (if by == "day" { 0 } else { row.cost - row.revenue }, row.label.clone()));
+
     let mut rows = ReportBuilder::new(&found).text(by, |row| &row.label);
     if by == "item" {
         let names = NamesByCode::of(period.db, found.iter().map(|row| row.label.as_str()).collect()).await?;
         rows =
             rows.text("name", |row| names.get(&row.label)).quantity("sold", |row| Quantity::from_thousandths(row.sold));
     }
-    let rows = rows.money("revenue", |row| row.revenue).summed().money("cost", |row| row.cost).summed();
     Ok(rows
+        .money("revenue", |row| row.revenue)
+        .summed()
+        .money("cost", |row| row.cost)
+        .summed()
         .money("margin", |row| row.revenue - row.cost)
         .summed()
         .quantity("margin_percent", |row| percent(row.revenue - row.cost, row.revenue))

@@ -63,16 +63,15 @@ async fn revaluations(db: &dyn Executor, method: CostMethod, filter: SqlFilter) 
     );
     let found: Vec<RevaluationRow> = db::sql(text, filter.values).fetch_rows(db).await?;
     check_count("lines", found.len(), ROWS_MAX)?;
-    let rows = ReportBuilder::new(&found)
+
+    Ok(ReportBuilder::new(&found)
         .text("item", |row| &row.item)
         .text("day", |row| row.day)
-        .text("store", |row| &row.store);
-    let rows = rows
+        .text("store", |row| &row.store)
         .word("cause", |row| &row.cause)
         .text("number", |row| &row.number)
         .count("movements", |row| row.movements)
-        .summed();
-    Ok(rows
+        .summed()
         .column(ReportColumn::money("value_change"), |row| ReportCell::Money(Money::from_minor(row.value_change)))
         .summed()
         .table())

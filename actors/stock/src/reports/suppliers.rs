@@ -23,53 +23,63 @@ impl Report<DatabaseConnection> for StockSuppliersReport {
     }
 }
 
-async fn read_table(period: StockPeriod<'_>) -> ReportResult {
-    #[derive(Default)]
-    struct Record {
-        deliveries: i64,
-        differing: i64,
-        expected: Quantity,
-        missing: Quantity,
-        damaged: Quantity,
-        bought: Money,
-        returned: Money,
-    }
-    let mut all = BTreeMap::<String, Record>::new();
-    let add = |document: StockDocument| {
-        let record = all.entry(document.party.clone()).or_default();
+#[derive(Default)]
+struct SupplierTotals {
+    deliveries: i64,
+    differing: i64,
+    expected: Quantity,
+    missing: Quantity,
+    damaged: Quantity,
+    bought: Money,
+    returned: Money,
+}
+
+impl SupplierTotals {
+    fn add(&mut self, document: &StockDocument) {
         if document.kind == StockDocumentKind::SupplierReturn {
-            record.returned += document.amount();
-            return Ok(());
+            self.returned += document.amount();
+            return;
         }
-        (record.deliveries, record.bought) = (record.deliveries + 1, record.bought + document.amount());
-        record.differing += i64::from(document.lines.iter().any(DocumentLine::differs));
+
+        self.deliveries += 1;
+        self.bought += document.amount();
+        self.differing += i64::from(document.lines.iter().any(DocumentLine::differs));
         for line in &document.lines {
             let expected = line.expected.unwrap_or(line.quantity);
-            (record.expected, record.damaged) = (record.expected + expected, record.damaged + line.damaged);
-            record.missing = record.missing + (expected - line.quantity).max(Quantity::ZERO);
+            self.expected = self.expected + expected;
+            self.damaged = self.damaged + line.damaged;
+            self.missing = self.missing + (expected - line.quantity).max(Quantity::ZERO);
         }
+    }
+
+    /// Returns the share of the expected goods that came undamaged.
+    fn fill_percent(&self) -> Option<Quantity> {
+        percent((self.expected - self.missing - self.damaged).thousandths(), self.expected.thousandths())
+    }
+}
+
+async fn read_table(period: StockPeriod<'_>) -> ReportResult {
+    let mut by_supplier = BTreeMap::<String, SupplierTotals>::new();
+    let add = |document: StockDocument| {
+        by_supplier.entry(document.party.clone()).or_default().add(&document);
         Ok(())
     };
     period.each_document("'delivery', 'supplier_return'", add).await.map_err(report_error)?;
+
     let suppliers = setup::suppliers(period.db).await?;
-    let filled = |record: &Record| {
-        percent((record.expected - record.missing - record.damaged).thousandths(), record.expected.thousandths())
-    };
-    let rows =
-        ReportBuilder::new(all).text("supplier", |(party, _)| suppliers.get(party).map_or("", |known| &known.name));
-    let rows = rows
-        .count("deliveries", |(_, record)| record.deliveries)
+    Ok(ReportBuilder::new(by_supplier)
+        .text("supplier", |(party, _)| suppliers.get(party).map_or("", |supplier| &supplier.name))
+        .count("deliveries", |(_, totals)| totals.deliveries)
         .summed()
-        .count("differing", |(_, record)| record.differing)
-        .summed();
-    let rows =
-        rows.quantity("expected", |(_, record)| record.expected).quantity("missing", |(_, record)| record.missing);
-    let rows =
-        rows.quantity("damaged", |(_, record)| record.damaged).quantity("fill_percent", |(_, record)| filled(record));
-    Ok(rows
-        .money("bought", |(_, record)| record.bought.minor())
+        .count("differing", |(_, totals)| totals.differing)
         .summed()
-        .money("returned", |(_, record)| record.returned.minor())
+        .quantity("expected", |(_, totals)| totals.expected)
+        .quantity("missing", |(_, totals)| totals.missing)
+        .quantity("damaged", |(_, totals)| totals.damaged)
+        .quantity("fill_percent", |(_, totals)| totals.fill_percent())
+        .money("bought", |(_, totals)| totals.bought.minor())
+        .summed()
+        .money("returned", |(_, totals)| totals.returned.minor())
         .summed()
         .table())
 }

@@ -74,10 +74,11 @@ async fn read_table(period: StockPeriod<'_>) -> ReportResult {
         filter.sql,
     );
     let found: Vec<TurnoverRow> = db::sql(text, filter.values).fetch_rows(period.db).await?;
+
     let mut rows =
         ReportBuilder::new(found).text("store", |row| row.store.clone()).money("opening", |row| row.opening).summed();
-    for (nth, (name, _)) in COLUMNS.into_iter().enumerate() {
-        rows = rows.money(name, |row| row.changes()[nth]).summed();
+    for (index, (name, _)) in COLUMNS.into_iter().enumerate() {
+        rows = rows.money(name, |row| row.changes()[index]).summed();
     }
     Ok(rows.money("closing", |row| row.opening + row.changes().iter().sum::<i64>()).summed().table())
 }

@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 
 use domain::stock::document::{StockDocument, StockDocumentKind};
 use domain::vat::VatRate;
+use domain::word::word_of;
 use sea_orm::DatabaseConnection;
 use web::report::{Report, ReportArguments, ReportBuilder, ReportFuture, ReportResult, ReportSpec};
 
-use super::{StockPeriod, number, report_error, stock_spec, vat_columns};
+use super::{StockPeriod, VatAmounts, number, report_error, stock_spec, vat_columns};
 use crate::setup;
 
 pub(super) struct StockVatPurchasesReport;
@@ -22,27 +23,41 @@ impl Report<DatabaseConnection> for StockVatPurchasesReport {
     }
 }
 
+struct PurchaseRow {
+    /// It is without its lines.
+    document: StockDocument,
+    amounts: VatAmounts,
+}
+
+/// Adds a row for each rate in the document. The amounts of a return are negative.
+fn add_rows(rows: &mut Vec<PurchaseRow>, mut document: StockDocument) {
+    let sign = if document.kind == StockDocumentKind::Delivery { 1 } else { -1 };
+    let mut by_rate = BTreeMap::new();
+    for line in std::mem::take(&mut document.lines) {
+        let rate = line.vat.unwrap_or(VatRate::None);
+        let amounts = by_rate.entry(rate).or_insert(VatAmounts { rate, net: 0, vat: 0 });
+        amounts.net += sign * line.amount().minor();
+        amounts.vat += sign * line.vat_amount().minor();
+    }
+    rows.extend(by_rate.into_values().map(|amounts| PurchaseRow { document: document.clone(), amounts }));
+}
+
 async fn read_table(period: StockPeriod<'_>) -> ReportResult {
     let suppliers = setup::suppliers(period.db).await?;
-    let mut all = Vec::new();
-    let add = |mut document: StockDocument| {
-        let mut rates = BTreeMap::<VatRate, [i64; 2]>::new();
-        let sign = if document.kind == StockDocumentKind::Delivery { 1 } else { -1 };
-        for line in std::mem::take(&mut document.lines) {
-            let [net, vat] = rates.entry(line.vat.unwrap_or(VatRate::None)).or_default();
-            (*net, *vat) = (*net + sign * line.amount().minor(), *vat + sign * line.vat_amount().minor());
-        }
-        all.extend(rates.into_iter().map(|(rate, [net, vat])| (document.clone(), (rate, net, vat))));
+    let mut rows = Vec::new();
+    let add = |document| {
+        add_rows(&mut rows, document);
         Ok(())
     };
     period.each_document("'delivery', 'supplier_return'", add).await.map_err(report_error)?;
+
     let supplier = |document: &StockDocument| suppliers.get(&document.party).cloned().unwrap_or_default();
-    let rows = ReportBuilder::new(&all).text("day", |(document, _)| document.at.unwrap_or_default().date_naive());
-    let rows = rows
-        .word("entry", |(document, _)| domain::word::word_of(&document.kind))
-        .text("number", |(document, _)| number(document));
-    let rows = rows
-        .text("reference", |(document, _)| &document.reference)
-        .text("supplier", |(document, _)| supplier(document).name);
-    Ok(vat_columns(rows.text("tax_number", |(document, _)| supplier(document).tax_number), |(_, amounts)| *amounts))
+    let columns = ReportBuilder::new(&rows)
+        .text("day", |row| row.document.at.unwrap_or_default().date_naive())
+        .word("entry", |row| word_of(&row.document.kind))
+        .text("number", |row| number(&row.document))
+        .text("reference", |row| &row.document.reference)
+        .text("supplier", |row| supplier(&row.document).name)
+        .text("tax_number", |row| supplier(&row.document).tax_number);
+    Ok(vat_columns(columns, |row| row.amounts))
 }

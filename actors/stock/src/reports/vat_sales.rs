@@ -5,7 +5,7 @@ use domain::vat::VatRate;
 use sea_orm::DatabaseConnection;
 use web::report::{Report, ReportArguments, ReportBuilder, ReportError, ReportFuture, ReportResult, ReportSpec};
 
-use super::{ROWS_MAX, StockPeriod, stock_spec, vat_columns};
+use super::{ROWS_MAX, StockPeriod, VatAmounts, stock_spec, vat_columns};
 use crate::{closing, vat_book};
 
 pub(super) struct StockVatSalesReport;
@@ -26,7 +26,14 @@ async fn read_table(period: StockPeriod<'_>) -> ReportResult {
     let found =
         vat_book::entries(period.db, closed, period.from..=period.to, period.stores.as_deref(), ROWS_MAX + 1).await?;
     check_count("lines", found.len(), ROWS_MAX).map_err(ReportError::Invalid)?;
-    let rows = ReportBuilder::new(&found).text("day", |entry| entry.day).text("store", |entry| &entry.store);
-    let rows = rows.word("entry", |entry| if entry.is_late { "late_receipts" } else { "receipts" });
-    Ok(vat_columns(rows, |entry| (VatRate::from_number(entry.rate), entry.gross - entry.vat, entry.vat)))
+
+    let rows = ReportBuilder::new(&found)
+        .text("day", |entry| entry.day)
+        .text("store", |entry| &entry.store)
+        .word("entry", |entry| if entry.is_late { "late_receipts" } else { "receipts" });
+    Ok(vat_columns(rows, |entry| VatAmounts {
+        rate: VatRate::from_number(entry.rate),
+        net: entry.gross - entry.vat,
+        vat: entry.vat,
+    }))
 }

@@ -19,26 +19,30 @@ const AHEAD_MAX: TimeDelta = TimeDelta::minutes(10);
 /// A unit price times any quantity still fits an amount.
 const PRICE_MAX: Money = Money::from_minor(100_000_000_000);
 
-/// The lines of an order or a transfer that `answers` have not brought yet, ready to be received.
+/// Returns the lines of an order or a transfer that `answers` have not brought yet, ready to be received.
 pub(crate) fn outstanding(document: &StockDocument, answers: &[StockDocument]) -> Vec<DocumentLine> {
-    let mut came = BTreeMap::<&str, Quantity>::new();
+    let mut received = BTreeMap::<&str, Quantity>::new();
     for (item, quantity) in answers.iter().flat_map(StockDocument::quantities) {
-        came.entry(item).and_modify(|sum| *sum = *sum + quantity).or_insert(quantity);
+        received.entry(item).and_modify(|sum| *sum = *sum + quantity).or_insert(quantity);
     }
-    let rest = document.lines.iter().map(|line| {
-        let came = came.entry(&line.item).or_default();
-        let covered = line.quantity.min(*came);
-        *came = *came - covered;
+
+    let mut lines = Vec::new();
+    for line in &document.lines {
+        let received = received.entry(&line.item).or_default();
+        let covered = line.quantity.min(*received);
+        *received = *received - covered;
         let rest = line.quantity - covered;
-        DocumentLine {
-            expected: Some(rest),
-            price: line.price,
-            vat: line.vat,
-            expires: line.expires,
-            ..DocumentLine::new(&line.item, rest)
+        if rest.is_positive() {
+            lines.push(DocumentLine {
+                expected: Some(rest),
+                price: line.price,
+                vat: line.vat,
+                expires: line.expires,
+                ..DocumentLine::new(&line.item, rest)
+            });
         }
-    });
-    rest.filter(|line| line.quantity.is_positive()).collect()
+    }
+    lines
 }
 
 /// Even a draft must pass these checks.
@@ -67,24 +71,23 @@ pub(crate) fn check_posting(
     check_draft(document)?;
     require!(!document.lines.is_empty(), "", "bad-no-lines");
     require!(!document.kind.has_supplier() || !document.party.is_empty(), "supplier", "bad-empty");
-    require!(document.kind != StockDocumentKind::Transfer || !document.party.is_empty(), "to_store", "bad-empty");
-    require!(
-        document.kind != StockDocumentKind::Transfer || document.party != document.store,
-        "to_store",
-        "bad-same-place"
-    );
-    require!(
-        document.kind != StockDocumentKind::Move || document.party != document.place,
-        "to_place",
-        "bad-same-place"
-    );
+    if document.kind == StockDocumentKind::Transfer {
+        require!(!document.party.is_empty(), "to_store", "bad-empty");
+        require!(document.party != document.store, "to_store", "bad-same-place");
+    }
+    if document.kind == StockDocumentKind::Move {
+        require!(document.party != document.place, "to_place", "bad-same-place");
+    }
+
     for (line, number) in document.lines.iter().zip(1..) {
         let may_be_zero =
             document.kind == StockDocumentKind::Count || (document.kind.receives() && line.expected.is_some());
         require!(may_be_zero || line.quantity.is_positive(), format!("{number}.quantity"), "bad-empty");
+
         let needs_price = matches!(document.kind, StockDocumentKind::Delivery | StockDocumentKind::SupplierReturn)
             && line.accepted().is_positive();
         require!(!needs_price || line.price.is_some(), format!("{number}.price"), "bad-empty");
+
         let at = document.moment_of(line);
         require!(at <= now + AHEAD_MAX, "at", "bad-future");
         check_year("at", Some(at))?;
@@ -94,7 +97,10 @@ pub(crate) fn check_posting(
 
 /// Nothing is posted or reversed in a closed period.
 pub(crate) fn check_open(document: &StockDocument, closed: Option<NaiveDate>) -> Result<(), ValidationError> {
-    let Some(closed) = closed.filter(|_| document.kind != StockDocumentKind::Order) else { return Ok(()) };
+    if document.kind == StockDocumentKind::Order {
+        return Ok(());
+    }
+    let Some(closed) = closed else { return Ok(()) };
     let is_open = document.lines.iter().all(|line| document.moment_of(line).date_naive() > closed);
     require!(is_open, "", "bad-closed", given = closed);
     Ok(())
@@ -124,16 +130,18 @@ pub(crate) fn check_line(line: &DocumentLine) -> Result<(), ValidationError> {
     }
     let fits = (Quantity::ZERO..=line.quantity).contains(&line.damaged);
     require!(fits, "damaged", "bad-range", given = line.damaged, min = 0, max = line.quantity);
+
     let price = line.price.unwrap_or(Price::ZERO);
     let fits = !price.is_negative() && price.rounded() <= PRICE_MAX;
     require!(fits, "price", "bad-range", given = price, min = 0, max = PRICE_MAX);
     check_amount("amount", line.invoiced.unwrap_or_default(), AMOUNT_MAX)?;
     check_amount("amount", line.amount(), AMOUNT_MAX)?;
+
     check_year("expires", line.expires)?;
     check_optional_text("article", &line.article, TEXT_CHARS_MAX)?;
     check_optional_text("name", &line.description, TEXT_CHARS_MAX)
 }
 
-fn check_optional_text(field: &str, text: &str, chars_max: usize) -> Result<(), ValidationError> {
+pub(crate) fn check_optional_text(field: &str, text: &str, chars_max: usize) -> Result<(), ValidationError> {
     if text.is_empty() { Ok(()) } else { check_text(field, text, chars_max) }
 }

@@ -16,27 +16,41 @@ impl CostLayer {
         CostLayer(quantity.thousandths(), value.minor())
     }
 
+    fn thousandths(self) -> i64 {
+        self.0
+    }
+
+    fn value(self) -> i64 {
+        self.1
+    }
+
+    /// Values a quantity at this layer's unit cost.
     fn worth(self, thousandths: i64) -> i64 {
-        let [quantity, of] = [thousandths, self.0].map(Quantity::from_thousandths);
-        if self.0 > 0 { worth(Money::from_minor(self.1), quantity, of).minor() } else { 0 }
+        if self.thousandths() <= 0 {
+            return 0;
+        }
+        let part = Quantity::from_thousandths(thousandths);
+        let whole = Quantity::from_thousandths(self.thousandths());
+        worth(Money::from_minor(self.value()), part, whole).minor()
     }
 
     /// Splits off at most `thousandths`.
     fn split(&mut self, thousandths: i64) -> CostLayer {
-        let part = CostLayer(thousandths.min(self.0), self.worth(thousandths.min(self.0)));
-        *self = CostLayer(self.0 - part.0, self.1 - part.1);
-        part
+        let thousandths = thousandths.min(self.thousandths());
+        let value = self.worth(thousandths);
+        *self = CostLayer(self.thousandths() - thousandths, self.value() - value);
+        CostLayer(thousandths, value)
     }
 
     fn join(&mut self, other: CostLayer) {
-        *self = CostLayer(self.0 + other.0, self.1 + other.1);
+        *self = CostLayer(self.thousandths() + other.thousandths(), self.value() + other.value());
     }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct CostPool {
     layers: VecDeque<CostLayer>,
-    /// What left although it was not there.
+    /// These goods left although they were not there.
     owed: CostLayer,
     /// The newest layer, as it was when goods last came in.
     last: CostLayer,
@@ -44,7 +58,8 @@ pub(super) struct CostPool {
 
 impl CostPool {
     pub(super) fn value(&self) -> Money {
-        Money::from_minor(self.layers.iter().map(|layer| layer.1).sum::<i64>() - self.owed.1)
+        let in_stock: i64 = self.layers.iter().map(|layer| layer.value()).sum();
+        Money::from_minor(in_stock - self.owed.value())
     }
 
     pub(super) fn cost_of(&self, quantity: Quantity) -> Money {
@@ -55,35 +70,37 @@ impl CostPool {
     pub(super) fn put(&mut self, quantity: Quantity, cost: Money, layers_max: usize) -> Money {
         let mut new = CostLayer::new(quantity, cost);
         self.last = new;
-        let assumed = self.owed.split(new.0);
-        let actual = new.split(assumed.0);
-        if new.0 > 0 {
+        let assumed = self.owed.split(new.thousandths());
+        let actual = new.split(assumed.thousandths());
+
+        if new.thousandths() > 0 {
             let is_full = self.layers.len() >= layers_max;
-            match self.layers.back_mut().filter(|_| is_full) {
-                Some(newest) => {
-                    newest.join(new);
-                    self.last = *newest;
-                }
-                None => self.layers.push_back(new),
+            if is_full && let Some(newest) = self.layers.back_mut() {
+                newest.join(new);
+                self.last = *newest;
+            } else {
+                self.layers.push_back(new);
             }
         }
-        Money::from_minor(assumed.1 - actual.1)
+        Money::from_minor(assumed.value() - actual.value())
     }
 
     /// Returns the cost of what was taken.
     pub(super) fn take(&mut self, quantity: Quantity) -> Money {
         let wanted = quantity.thousandths();
         let mut taken = CostLayer::default();
-        while taken.0 < wanted
+        while taken.thousandths() < wanted
             && let Some(oldest) = self.layers.front_mut()
         {
-            taken.join(oldest.split(wanted - taken.0));
-            if oldest.0 == 0 {
+            taken.join(oldest.split(wanted - taken.thousandths()));
+            if oldest.thousandths() == 0 {
                 self.layers.pop_front();
             }
         }
-        let missing = CostLayer(wanted - taken.0, self.last.worth(wanted - taken.0));
+
+        let shortfall = wanted - taken.thousandths();
+        let missing = CostLayer(shortfall, self.last.worth(shortfall));
         self.owed.join(missing);
-        Money::from_minor(taken.1 + missing.1)
+        Money::from_minor(taken.value() + missing.value())
     }
 }

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 /// One recipe has at most this many parts.
 const PARTS_MAX: usize = 100;
-/// Parts that are looked at for one item, those of nested recipes included.
+/// At most this many parts are looked at for one item, those of nested recipes included.
 const STEPS_MAX: usize = 900;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -27,6 +27,12 @@ pub struct Recipe {
 #[derive(Clone, Debug, Default)]
 pub struct Recipes(pub BTreeMap<String, BTreeMap<i64, Recipe>>);
 
+struct Expansion {
+    parts: Vec<(String, Quantity)>,
+    /// It is false if [`STEPS_MAX`] steps were not enough, as with recipes that contain each other.
+    is_complete: bool,
+}
+
 impl Recipes {
     pub fn of(&self, item: &str, at_ms: i64) -> Option<&Recipe> {
         self.0.get(item)?.range(..=at_ms).next_back().map(|(_, recipe)| recipe)
@@ -38,28 +44,31 @@ impl Recipes {
 
     /// The stocked items that make `quantity` of `item`. Each is rounded to a thousandth.
     pub fn parts(&self, item: &str, quantity: Quantity, at_ms: i64) -> Vec<(String, Quantity)> {
-        self.expand(item, quantity, at_ms).0
+        self.expand(item, quantity, at_ms).parts
     }
 
-    /// Also says whether it came to an end.
-    fn expand(&self, item: &str, quantity: Quantity, at_ms: i64) -> (Vec<(String, Quantity)>, bool) {
+    fn expand(&self, item: &str, quantity: Quantity, at_ms: i64) -> Expansion {
         let mut found = BTreeMap::<&str, Quantity>::new();
-        let mut open = vec![(item, quantity)];
+        let mut pending = vec![(item, quantity)];
         for step in 0..STEPS_MAX {
-            let Some((item, quantity)) = open.pop() else { break };
-            match self.of(item, at_ms).filter(|recipe| step == 0 || recipe.is_made_to_order) {
-                Some(recipe) => {
-                    open.extend(
-                        recipe.parts.iter().map(|(part, each)| (part.as_str(), each.scaled(quantity, recipe.yields))),
-                    );
+            let Some((item, quantity)) = pending.pop() else { break };
+            // The item itself is always taken apart, but a part only if it has no stock of its own.
+            let is_root = step == 0;
+            match self.of(item, at_ms) {
+                Some(recipe) if is_root || recipe.is_made_to_order => {
+                    for (part, amount) in &recipe.parts {
+                        pending.push((part.as_str(), amount.scaled(quantity, recipe.yields)));
+                    }
                 }
-                None if step == 0 => {}
-                None => {
+                None if is_root => {}
+                _ => {
                     found.entry(item).and_modify(|sum| *sum = *sum + quantity).or_insert(quantity);
                 }
             }
         }
-        (found.into_iter().map(|(item, quantity)| (item.to_owned(), quantity)).collect(), open.is_empty())
+
+        let parts = found.into_iter().map(|(item, quantity)| (item.to_owned(), quantity)).collect();
+        Expansion { parts, is_complete: pending.is_empty() }
     }
 
     /// Adds a recipe. After an error the list must not be used.
@@ -71,9 +80,11 @@ impl Recipes {
             require!(quantity.is_positive() && *quantity <= QUANTITY_MAX, "parts", "bad-amount-of", given = part);
         }
         require!(recipe.yields.is_positive() && recipe.yields <= QUANTITY_MAX, "yields", "bad-amount-of", given = item);
+
         self.0.entry(item.to_owned()).or_default().insert(from_ms, recipe);
         for item in self.0.keys() {
-            require!(self.expand(item, Quantity::ZERO, i64::MAX).1, "parts", "bad-recipe-circle", given = item);
+            let expansion = self.expand(item, Quantity::ZERO, i64::MAX);
+            require!(expansion.is_complete, "parts", "bad-recipe-circle", given = item);
         }
         Ok(())
     }

@@ -15,14 +15,14 @@ pub const DEMAND_DAYS: i64 = 28;
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ItemDemand {
     pub stock: Quantity,
-    /// Ordered, or on the way from another store.
+    /// This much is ordered, or on the way from another store.
     pub coming: Quantity,
-    /// Sold or used in the last `days`.
+    /// This much was sold or used in the last `days`.
     pub used: Quantity,
     pub days: i64,
-    /// From an order to its delivery.
+    /// This many days pass from an order to its delivery.
     pub lead_days: i64,
-    /// From one order to the next.
+    /// This many days pass from one order to the next.
     pub interval_days: i64,
     pub least: Quantity,
     /// Orders are multiples of it; zero counts as one.
@@ -34,7 +34,7 @@ impl ItemDemand {
         Quantity::from_thousandths(self.used.thousandths().max(0).saturating_mul(days) / self.days.max(1))
     }
 
-    /// Enough to have the least stock left when the order after this one arrives. Negative stock counts as none.
+    /// Orders enough to have the least stock left when the next order arrives. Negative stock counts as none.
     pub fn to_order(&self) -> Quantity {
         let wanted = self.demand(self.lead_days + self.interval_days) + self.least;
         let lacking = (wanted - self.stock.max(Quantity::ZERO) - self.coming).thousandths().max(0);
@@ -42,7 +42,7 @@ impl ItemDemand {
         Quantity::from_thousandths((lacking + pack - 1) / pack * pack)
     }
 
-    /// Whole days for which the stock lasts; `None` if nothing is used.
+    /// Returns the whole days for which the stock lasts, or `None` if nothing is used.
     pub fn days_left(&self) -> Option<i64> {
         let stock = self.stock.thousandths().max(0).saturating_mul(self.days.max(1));
         self.used.is_positive().then(|| stock / self.used.thousandths())
@@ -51,7 +51,7 @@ impl ItemDemand {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MarginRule {
-    /// With its subgroups; empty: all goods.
+    /// It includes its subgroups. An empty one means all goods.
     pub group: String,
     /// The margin is a share of the price without VAT, from 0 to 99.
     pub margin: Percent,
@@ -62,10 +62,15 @@ pub struct MarginRule {
 impl MarginRule {
     /// The rule of the narrowest group that the goods are in.
     pub fn find<'a>(rules: &'a [MarginRule], group: &str) -> Option<&'a MarginRule> {
-        let is_below = |rest: &str| rest.is_empty() || rest.trim_start().starts_with(['/', '>']);
-        let covers =
-            |rule: &&MarginRule| rule.group.is_empty() || group.strip_prefix(&rule.group).is_some_and(is_below);
-        rules.iter().filter(covers).max_by_key(|rule| rule.group.len())
+        rules.iter().filter(|rule| rule.covers(group)).max_by_key(|rule| rule.group.len())
+    }
+
+    fn covers(&self, group: &str) -> bool {
+        if self.group.is_empty() {
+            return true;
+        }
+        let Some(rest) = group.strip_prefix(&self.group) else { return false };
+        rest.is_empty() || rest.trim_start().starts_with(['/', '>'])
     }
 
     /// The price of goods that cost `cost`, with `vat` in it.

@@ -1,0 +1,112 @@
+//! Carries out the buttons on a document's page, and takes a file with its lines.
+
+use actix_web::web::Query;
+use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
+use web::address::with_query;
+use web::body::{BufferedBody, FormBody};
+use web::forms::lenient::Lenient;
+use web::page::Page;
+use web::page_layout::redirect;
+
+use super::context::{StockContext, ViewQuery};
+use super::document::{self, StockDocumentQuery};
+use super::editor::{self, DocumentAction, StockDraftForm};
+use super::listing::address_of;
+use super::{DOCUMENT, DOCUMENTS, LINES_FILE, PageResult, StockBackend, StockPageError};
+use crate::rights::KeepStock;
+use crate::rules::document::outstanding;
+use crate::{StockError, documents, scans};
+
+pub(super) async fn act(
+    page: Page<KeepStock, StockBackend>,
+    view: Query<Lenient<ViewQuery>>,
+    query: Query<Lenient<StockDocumentQuery>>,
+    FormBody(form): FormBody<Lenient<StockDraftForm>>,
+) -> PageResult {
+    let context = &StockContext::new(page.erase_right(), DOCUMENT, view);
+    match apply(context, &query, &form).await {
+        Ok(next) => Ok(redirect(&next)),
+        Err(error) => {
+            context.refuse_form(error, form.pairs)?;
+            document::draw(context, &query, Some(&form.value)).await
+        }
+    }
+}
+
+/// Returns the address to go on to.
+async fn apply(
+    context: &StockContext,
+    query: &StockDocumentQuery,
+    form: &StockDraftForm,
+) -> Result<String, StockPageError> {
+    let document = document::requested_document(context, query).await?;
+    let stock = context.stock();
+    let who = context.principal.name.as_str();
+    let id = document.id;
+    let action = form.action;
+    let is_receiving = document.kind == StockDocumentKind::Transfer
+        && matches!(action, DocumentAction::Receive | DocumentAction::Lose);
+    let acting_store = if is_receiving { &document.party } else { &document.store };
+    if !context.principal.stores.has(acting_store) {
+        return Err(context.other_stores());
+    }
+
+    let from = query.first_line(context, &document);
+    Ok(match action {
+        DocumentAction::Save => {
+            let draft = editor::read(context, form, document, from).await?;
+            stock.save(who, draft).await?;
+            context.address_with("done", "saved")
+        }
+        DocumentAction::Post => {
+            let draft = editor::read(context, form, document, from).await?;
+            form.check_date(context, &draft)?;
+            post(context, draft).await?;
+            address_of(id, "posted")
+        }
+        DocumentAction::Delete => {
+            stock.delete(who, id, form.version()?).await?;
+            with_query(DOCUMENTS, [("done", "deleted")])
+        }
+        DocumentAction::Reverse => {
+            stock.reverse(who, id).await?;
+            address_of(id, "reversed")
+        }
+        DocumentAction::Correct => address_of(stock.correct(who, id).await?.id, "correcting"),
+        DocumentAction::Receive => address_of(stock.receive(who, id).await?.id, ""),
+        DocumentAction::Lose if is_receiving => address_of(write_off_rest(context, &document).await?.id, "posted"),
+        DocumentAction::Lose | DocumentAction::Unknown => return Err(StockError::Unknown.into()),
+    })
+}
+
+/// A draft without a time gets that of the visit.
+async fn post(context: &StockContext, mut draft: StockDocument) -> Result<StockDocument, StockError> {
+    draft.at.get_or_insert(context.now);
+    context.stock().enter(&context.principal.name, draft).await
+}
+
+/// Posts an arrival in which all that is still on the way counts as damaged.
+async fn write_off_rest(context: &StockContext, transfer: &StockDocument) -> Result<StockDocument, StockError> {
+    let arrival = context.stock().receive(&context.principal.name, transfer.id).await?;
+    let answers = documents::answers(context.db(), transfer.id).await?;
+    let lost = outstanding(transfer, &answers).into_iter().map(|line| DocumentLine { damaged: line.quantity, ..line });
+    post(context, StockDocument { lines: lost.collect(), ..arrival }).await
+}
+
+pub(super) async fn upload(
+    page: Page<KeepStock, StockBackend>,
+    view: Query<Lenient<ViewQuery>>,
+    query: Query<Lenient<StockDocumentQuery>>,
+    file: BufferedBody,
+) -> PageResult {
+    let context = &StockContext::new(page.erase_right(), LINES_FILE, view);
+    let mut draft = document::requested_document(context, &query).await?;
+    if !context.principal.stores.has(&draft.store) {
+        return Err(context.other_stores());
+    }
+
+    context.stock().read_lines(&mut draft, file.bytes).await?;
+    scans::fill_prices(context.db(), &mut draft, &context.principal.stores).await?;
+    let saved = context.stock().save(&context.principal.name, draft).await?;
+    Ok(redirect(&address_of(saved.id, "saved")))
+}
