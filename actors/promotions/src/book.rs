@@ -39,7 +39,7 @@ const KEPT_AT_TILLS: TimeDelta = TimeDelta::days(100);
 const START_YEARS_MAX: i32 = 100;
 /// The history cuts a value to this length; the record itself has all of it.
 const VALUE_CHARS_MAX: usize = 300;
-/// The kind under which the history of zones and groups stands.
+/// The history of zones and groups is stored under this kind.
 pub(crate) const GROUPS: &str = "groups";
 
 #[derive(Debug)]
@@ -98,6 +98,16 @@ pub(crate) struct RecordSummary {
     pub(crate) until_at: String,
 }
 
+/// One change in the history of a record.
+struct HistoryEntry<'a> {
+    kind: &'a str,
+    id: i64,
+    who: &'a str,
+    action: &'static str,
+    before: &'a Value,
+    after: &'a Value,
+}
+
 #[derive(Clone)]
 pub struct PromotionBook {
     pub(crate) database: Database,
@@ -138,7 +148,7 @@ impl PromotionBook {
         Ok(())
     }
 
-    /// The newest first; at most `limit`, below the id `before`.
+    /// Lists at most `limit` records below the id `before`, the newest first.
     pub(crate) async fn list<R: BookRecord>(&self, before: u32, limit: u32) -> Result<Vec<RecordSummary>, DbErr> {
         storage::summaries(&self.database.reader, R::KIND, before, limit).await
     }
@@ -150,7 +160,7 @@ impl PromotionBook {
             .ok_or(BookError::Unknown)
     }
 
-    /// The newest first.
+    /// Lists the newest change first.
     pub(crate) async fn history(&self, kind: &str, id: u32, limit: u32) -> Result<Vec<pricing_change::Model>, DbErr> {
         storage::history(&self.database.reader, kind, id, limit).await
     }
@@ -163,33 +173,40 @@ impl PromotionBook {
             let next = counters::next(&transaction, R::KIND, last).await?;
             record.set_id(u32::try_from(next).unwrap_or(ID_MAX + 1));
         }
+
         let before: Option<BookEntry<R>> = read(&transaction, record.id()).await?;
         if before.as_ref().is_some_and(|entry| entry.state != PublishState::Draft) {
             return Err(validation_error!("", "bad-published").into());
         }
+
         let before = before.map(|entry| entry.record);
         record.complete(before.as_ref());
         record.check()?;
         if state != PublishState::Deleted {
-            let RecordPeriod { from, until } = record.period();
-            // Only entries are held to sensible years. Tills must still read older records, and those ended "in 1970".
-            check_period(from, until)?;
-            if from.is_some_and(|from| from.year() > self.now().year() + START_YEARS_MAX) {
-                return Err(validation_error!("from", "bad-years-ahead", max = START_YEARS_MAX).into());
-            }
-            self.check_exists("from", from, &record)?;
-            self.check_exists("until", until, &record)?;
+            self.check_entered_period(&record)?;
         }
+
         if state == PublishState::Published {
-            self.may_publish(&record)?;
+            self.check_not_over(&record)?;
             record.publish(&transaction, self.now()).await?;
         }
         let action = if state == PublishState::Draft { "saved" } else { domain::word::word_of(&state) };
         self.write(&transaction, who, action, before.as_ref(), &record, state).await?;
-        self.commit(transaction).await.map(|()| record.id())
+        self.commit(transaction).await?;
+        Ok(record.id())
     }
 
-    /// The clocks of the stores where `record` holds. A price zone may have any store in it.
+    fn check_entered_period(&self, record: &impl BookRecord) -> Result<(), ValidationError> {
+        let RecordPeriod { from, until } = record.period();
+        // Only entries are held to sensible years. Tills must still read older records, and those ended "in 1970".
+        check_period(from, until)?;
+        let is_too_far = from.is_some_and(|from| from.year() > self.now().year() + START_YEARS_MAX);
+        require!(!is_too_far, "from", "bad-years-ahead", max = START_YEARS_MAX);
+        self.check_not_skipped("from", from, record)?;
+        self.check_not_skipped("until", until, record)
+    }
+
+    /// Returns the clocks of the stores where `record` holds. A price zone may have any store in it.
     fn clocks_of(&self, record: &impl BookRecord) -> Vec<Clock> {
         let directory = self.directory();
         let is_store = |place: &String| place.parse::<StoreId>().is_ok_and(|code| directory.stores.contains_key(&code));
@@ -206,24 +223,23 @@ impl PromotionBook {
     }
 
     /// Refuses a time that the clocks of one of the record's stores skip.
-    fn check_exists(
+    fn check_not_skipped(
         &self,
         field: &str,
         wall: Option<NaiveDateTime>,
         record: &impl BookRecord,
     ) -> Result<(), ValidationError> {
         let Some(wall) = wall else { return Ok(()) };
-        let skipped = self.clocks_of(record).iter().find_map(|clock| clock.instant_of(wall).err());
-        skipped.map_or(Ok(()), |skipped| Err(skipped.mistake(field)))
+        for clock in self.clocks_of(record) {
+            clock.instant_of(wall).map_err(|skipped| skipped.mistake(field))?;
+        }
+        Ok(())
     }
 
-    fn may_publish(&self, record: &impl BookRecord) -> Result<(), ValidationError> {
+    fn check_not_over(&self, record: &impl BookRecord) -> Result<(), ValidationError> {
         // No store's clock is a day behind.
-        require!(
-            record.period().until.is_none_or(|until| until + TimeDelta::days(1) > self.now()),
-            "until",
-            "bad-past"
-        );
+        let is_over = record.period().until.is_some_and(|until| until + TimeDelta::days(1) <= self.now());
+        require!(!is_over, "until", "bad-past");
         Ok(())
     }
 
@@ -232,17 +248,20 @@ impl PromotionBook {
         check_year("until", until.filter(|until| until.year() != 9999))?;
         let transaction = self.begin().await?;
         let BookEntry { record: before, state } = read::<R>(&transaction, id).await?.ok_or(BookError::Unknown)?;
-        self.check_exists("until", until, &before)?;
-        let RecordPeriod { from, until: old } = before.period();
-        let new = until.unwrap_or(self.now());
-        if state != PublishState::Published || (until.is_some() && old.is_some_and(|old| old <= new)) {
+        self.check_not_skipped("until", until, &before)?;
+
+        let RecordPeriod { from, until: old_end } = before.period();
+        let new_end = until.unwrap_or(self.now());
+        if state != PublishState::Published || (until.is_some() && old_end.is_some_and(|old_end| old_end <= new_end)) {
             return Err(validation_error!("until", "bad-not-earlier").into());
         }
+
         let is_at_once = until.is_none_or(|until| from.is_some_and(|from| until <= from));
         let mut record = before.clone();
-        record.set_until(old.map_or(new, |old| old.min(new)));
+        record.set_until(old_end.map_or(new_end, |old_end| old_end.min(new_end)));
         let ending = if is_at_once { RecordEnding::AtOnce } else { RecordEnding::Scheduled };
         record.end(&transaction, ending, self.now()).await?;
+
         let state = if is_at_once { PublishState::Stopped } else { PublishState::Published };
         self.write(&transaction, who, "ended", Some(&before), &record, state).await?;
         self.commit(transaction).await
@@ -256,22 +275,24 @@ impl PromotionBook {
     /// Replaces the zones and the groups of customers, at once.
     pub async fn put_groups(&self, who: &str, groups: &TargetGroups) -> Result<(), BookError> {
         groups.check()?;
-        let flat = |groups: &TargetGroups| {
-            groups.zones.iter().chain(&groups.customers).map(|(name, members)| (name.clone(), json!(members))).collect()
-        };
-        let before = self.groups().await?;
+        let before = members_by_name(&self.groups().await?);
+        let after = members_by_name(groups);
+
         let transaction = self.begin().await?;
         datasets::put(&transaction, PROMOTIONS, vec![records::row(GROUPS_KEY.to_owned(), to_body(groups))?]).await?;
-        let change = self.note(&transaction, (GROUPS, 0), who, "saved", &flat(&before), &flat(groups)).await?;
+        let entry = HistoryEntry { kind: GROUPS, id: 0, who, action: "saved", before: &before, after: &after };
+        let change = self.add_history(&transaction, entry).await?;
         changes::write(&transaction, who, self.clock.now_ms(), [change]).await?;
         self.commit(transaction).await
     }
 
+    /// Takes the promotions that ended long ago off the tills.
     pub(crate) async fn retire(&self) -> Result<(), DbErr> {
         let reader = &self.database.reader;
         let old = BTreeSet::from_iter(storage::promotions_ended_before(reader, self.now() - KEPT_AT_TILLS).await?);
         let ids = catalogue::rules(reader).await?.promotions.into_iter().map(|promotion| promotion.id);
         let keys: Vec<String> = ids.filter(|id| old.contains(&i64::from(*id))).map(|id| id.to_string()).collect();
+
         let transaction = self.begin().await?;
         datasets::remove(&transaction, PROMOTIONS, keys).await?;
         transaction.commit().await
@@ -303,8 +324,9 @@ impl PromotionBook {
 
         // A new record is its own history.
         let before = before.map(|before| json!(before));
-        let mut change =
-            self.note(transaction, (R::KIND, id), who, action, before.as_ref().unwrap_or(&body), &body).await?;
+        let entry =
+            HistoryEntry { kind: R::KIND, id, who, action, before: before.as_ref().unwrap_or(&body), after: &body };
+        let mut change = self.add_history(transaction, entry).await?;
         if before.is_none() {
             // Whoever must enter it again after a restore needs to know what it was.
             change.fields = differences(&Value::Null, &body);
@@ -317,15 +339,12 @@ impl PromotionBook {
     }
 
     /// Adds to the record's own history, and returns the entry for the log of changes.
-    async fn note(
+    async fn add_history(
         &self,
         transaction: &DatabaseTransaction,
-        (kind, id): (&str, i64),
-        who: &str,
-        action: &'static str,
-        before: &Value,
-        after: &Value,
+        entry: HistoryEntry<'_>,
     ) -> Result<changes::LoggedChange, DbErr> {
+        let HistoryEntry { kind, id, who, action, before, after } = entry;
         let fields = differences(before, after);
         let text = "INSERT INTO pricing_change (kind, id, number, at, who, action, changes) \
                     SELECT $1, $2, COALESCE(MAX(number), 0) + 1, $3, $4, $5, $6 FROM pricing_change WHERE kind = $1 AND id = $2";
@@ -338,6 +357,7 @@ impl PromotionBook {
             json!(fields).to_string().into(),
         ];
         db::sql(text, values).execute(transaction).await?;
+
         let area = if kind == PriceDocument::KIND { "prices" } else { "promotions" };
         let name = after["name"].as_str().unwrap_or(kind).to_owned();
         Ok(changes::LoggedChange {
@@ -351,16 +371,24 @@ impl PromotionBook {
     }
 }
 
-/// The old and the new value of each field that differs, in short.
+fn members_by_name(groups: &TargetGroups) -> Value {
+    groups.zones.iter().chain(&groups.customers).map(|(name, members)| (name.clone(), json!(members))).collect()
+}
+
+fn short_text(value: &Value) -> String {
+    match value {
+        Value::Null => String::new(),
+        Value::String(text) => text.chars().take(VALUE_CHARS_MAX).collect(),
+        other => other.to_string().replace('"', "").chars().take(VALUE_CHARS_MAX).collect(),
+    }
+}
+
+/// Returns the old and the new value of each field that differs, in short.
 fn differences(before: &Value, after: &Value) -> serde_json::Map<String, Value> {
     let names: BTreeSet<&String> =
         [before, after].into_iter().filter_map(Value::as_object).flat_map(|object| object.keys()).collect();
-    let short = |value: &Value| -> String {
-        let text = value.as_str().map_or_else(|| value.to_string().replace('"', ""), str::to_owned);
-        if value.is_null() { String::new() } else { text.chars().take(VALUE_CHARS_MAX).collect() }
-    };
     let changed = names.into_iter().filter(|name| before[*name] != after[*name] && *name != "secret");
-    changed.map(|name| (name.clone(), json!([short(&before[name]), short(&after[name])]))).collect()
+    changed.map(|name| (name.clone(), json!([short_text(&before[name]), short_text(&after[name])]))).collect()
 }
 
 async fn read<R: BookRecord>(db: &dyn Executor, id: u32) -> Result<Option<BookEntry<R>>, DbErr> {

@@ -12,7 +12,7 @@ use messages::v1::catalogue::ITEMS;
 use messages::v1::promotions::{PRICES, PROMOTIONS, rules_of};
 use sea_orm::DbErr;
 
-/// Items of a name or of a group that are collected: no price document or promotion takes more.
+/// At most this many items are collected by name or by group. No price document or promotion takes more.
 const FOUND_MAX: usize = domain::prices::ROWS_MAX + 1;
 
 pub(crate) async fn prices(
@@ -25,7 +25,8 @@ pub(crate) async fn prices(
 /// Returns the rules that the tills have, or will have.
 pub(crate) async fn rules(db: &dyn Executor) -> Result<PromotionRules, DbErr> {
     let rows = encoded::all(db, PROMOTIONS).await?;
-    Ok(rules_of(rows.into_iter().map(|row| (row.key, row.body))).0)
+    let (rules, _) = rules_of(rows.into_iter().map(|row| (row.key, row.body)));
+    Ok(rules)
 }
 
 /// The items and groups that one typed name may mean.
@@ -41,45 +42,66 @@ pub(crate) struct NameMatch {
 
 /// Codes are found at once; anything else takes one pass through the catalogue. `groups` are never taken for items.
 pub(crate) async fn look_up(db: &dyn Executor, names: &[&str], groups: &[&str]) -> Result<FoundItems, DbErr> {
-    let coded: BTreeMap<String, Item> = by_keys(db, ITEMS, names.iter().copied()).await?;
-    let others = names.iter().filter(|name| !coded.contains_key(**name)).chain(groups);
-    let mut found: BTreeMap<String, NameMatch> = others.map(|name| (search_form(name), NameMatch::default())).collect();
-    let mut room = FOUND_MAX;
-    if !found.is_empty() {
+    let by_code: BTreeMap<String, Item> = by_keys(db, ITEMS, names.iter().copied()).await?;
+    let others = names.iter().filter(|name| !by_code.contains_key(**name)).chain(groups);
+    let mut search =
+        NameSearch { matches: others.map(|name| (search_form(name), NameMatch::default())).collect(), room: FOUND_MAX };
+    if !search.matches.is_empty() {
         scan(db, ITEMS, |_, item: Item| {
-            let mut keep = |list: &mut Vec<Item>| {
-                list.extend((room > 0).then(|| item.clone()));
-                room = room.saturating_sub(1);
-            };
-            for name in item.barcodes.iter().chain([&item.name]).map(|name| search_form(name)) {
-                found.get_mut(&name).into_iter().for_each(|meant| keep(&mut meant.items));
-            }
-            let group = item.group.as_deref().unwrap_or_default();
-            for end in group.match_indices(['/', '>']).map(|(at, _)| at).chain([group.len()]) {
-                let path = group[..end].trim_end();
-                let last = path.rsplit(['/', '>']).next().unwrap_or(path);
-                for name in BTreeSet::from([search_form(path), search_form(last)]) {
-                    if let Some(meant) = found.get_mut(&name) {
-                        meant.groups.insert(path.to_owned());
-                        keep(&mut meant.members);
-                    }
-                }
-            }
+            search.match_item(&item);
+            search.match_groups(&item);
         })
         .await?;
     }
-    Ok(FoundItems { coded, others: found })
+    Ok(FoundItems { by_code, by_name: search.matches })
+}
+
+struct NameSearch {
+    /// The keys are the search forms of the wanted names.
+    matches: BTreeMap<String, NameMatch>,
+    /// This many more items may be collected.
+    room: usize,
+}
+
+impl NameSearch {
+    fn match_item(&mut self, item: &Item) {
+        for name in item.barcodes.iter().chain([&item.name]) {
+            if let Some(found) = self.matches.get_mut(&search_form(name))
+                && self.room > 0
+            {
+                found.items.push(item.clone());
+                self.room -= 1;
+            }
+        }
+    }
+
+    /// The item's group and each group above it match by their whole path, or by its last part.
+    fn match_groups(&mut self, item: &Item) {
+        let group = item.group.as_deref().unwrap_or_default();
+        for end in group.match_indices(['/', '>']).map(|(at, _)| at).chain([group.len()]) {
+            let path = group[..end].trim_end();
+            let last = path.rsplit(['/', '>']).next().unwrap_or(path);
+            for name in BTreeSet::from([search_form(path), search_form(last)]) {
+                let Some(found) = self.matches.get_mut(&name) else { continue };
+                found.groups.insert(path.to_owned());
+                if self.room > 0 {
+                    found.members.push(item.clone());
+                    self.room -= 1;
+                }
+            }
+        }
+    }
 }
 
 pub(crate) struct FoundItems {
-    coded: BTreeMap<String, Item>,
-    others: BTreeMap<String, NameMatch>,
+    by_code: BTreeMap<String, Item>,
+    by_name: BTreeMap<String, NameMatch>,
 }
 
 impl FoundItems {
     /// An item's code wins over any other meaning of `name`.
     pub(crate) fn resolve(&self, name: &str) -> NameMatch {
-        match self.coded.get(name) {
+        match self.by_code.get(name) {
             Some(item) => NameMatch { items: vec![item.clone()], ..NameMatch::default() },
             None => self.resolve_name(name),
         }
@@ -87,6 +109,6 @@ impl FoundItems {
 
     /// Never takes `name` for an item's code, so it suits the name of a group.
     pub(crate) fn resolve_name(&self, name: &str) -> NameMatch {
-        self.others.get(&search_form(name)).cloned().unwrap_or_default()
+        self.by_name.get(&search_form(name)).cloned().unwrap_or_default()
     }
 }

@@ -1,10 +1,11 @@
 //! `hq-node explain` and `hq-node replay-promotions`. Both only read, so they may run beside the head office.
 
+use std::collections::BTreeSet;
 use std::io::{Read, Write};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use anyhow::{Context, ensure};
+use anyhow::{Context, bail, ensure};
 use chrono::NaiveDate;
 use clap::{Args, Subcommand, ValueEnum};
 use domain::promotion::{ID_MAX, Promotion, PromotionRules, TargetGroups};
@@ -16,6 +17,7 @@ use web::report::{ReportTable, render};
 use web::texts::Language;
 
 use crate::book::{BookError, BookRecord};
+use crate::replay::ReplayResults;
 use crate::{catalogue, explain, replay};
 
 const FILE_BYTES_MAX: u64 = 64 << 20;
@@ -104,69 +106,102 @@ impl RunCommand for PromotionsCommand {
 #[serde(deny_unknown_fields)]
 struct RulesFile {
     promotions: Vec<Promotion>,
-    /// Without them, the published ones.
+    /// If they are left out, the published ones count.
     groups: Option<TargetGroups>,
 }
 
-fn read(path: &Path) -> anyhow::Result<RulesFile> {
+fn read_rules(path: &Path) -> anyhow::Result<RulesFile> {
     let mut text = String::new();
     sheets::text::stream(std::fs::File::open(path)?.take(FILE_BYTES_MAX + 1))?.read_to_string(&mut text)?;
     ensure!(text.len() as u64 <= FILE_BYTES_MAX, "it has more than {FILE_BYTES_MAX} bytes");
     let text = text.trim_start_matches('\u{feff}');
-    let mut file = match text.trim_start().starts_with('[') {
-        true => RulesFile { promotions: serde_json::from_str(text)?, groups: None },
-        false => serde_json::from_str(text)?,
+
+    let mut file = if text.trim_start().starts_with('[') {
+        RulesFile { promotions: serde_json::from_str(text)?, groups: None }
+    } else {
+        serde_json::from_str(text)?
     };
-    let mut ids = std::collections::BTreeSet::new();
-    for promotion in file.promotions.iter().filter(|promotion| promotion.id > 0) {
+    complete_and_check(&mut file.promotions)?;
+    Ok(file)
+}
+
+fn complete_and_check(promotions: &mut [Promotion]) -> anyhow::Result<()> {
+    let mut ids = BTreeSet::new();
+    for promotion in promotions.iter().filter(|promotion| promotion.id > 0) {
         ensure!(ids.insert(promotion.id), "two promotions have the id {}", promotion.id);
     }
-    // From the top, so that no old coupon is taken for a new promotion's.
+
+    // New ids are taken from the top, so that no old coupon is taken for a new promotion's.
     let mut free = (1..=ID_MAX).rev().filter(|id| !ids.contains(id));
-    for promotion in &mut file.promotions {
-        promotion.id = if promotion.id == 0 { free.next().unwrap_or(0) } else { promotion.id };
+    for promotion in promotions {
+        if promotion.id == 0 {
+            promotion.id = free.next().unwrap_or(0);
+        }
         promotion.complete(None);
-        let name = &promotion.name;
-        promotion
-            .check()
-            .map_err(|invalid| anyhow::anyhow!("{name:?}: {}", BookError::from(invalid).english_message()))?;
+        if let Err(invalid) = promotion.check() {
+            bail!("{:?}: {}", promotion.name, BookError::from(invalid).english_message());
+        }
     }
-    Ok(file)
+    Ok(())
+}
+
+struct ReplayProgress {
+    bar: ProgressBar,
+    tenths_done: u64,
+}
+
+impl ReplayProgress {
+    fn update(&mut self, done: u64, all: u64) {
+        self.bar.set_length(all);
+        self.bar.set_position(done);
+
+        // A log has no bar, so it gets a line for each tenth.
+        if self.bar.is_hidden() {
+            let tenths_done = done * 10 / all;
+            if tenths_done > self.tenths_done && done < all {
+                writeln!(std::io::stderr(), "{done} of {all} receipts").ok();
+            }
+            self.tenths_done = tenths_done;
+        }
+    }
 }
 
 impl ReplayArgs {
     async fn run(self) -> anyhow::Result<()> {
         ensure!(self.from <= self.to, "--from is after --to");
-        let RulesFile { mut promotions, groups } = read(&self.with).with_context(|| self.with.display().to_string())?;
-        promotions
-            .iter_mut()
-            .filter(|_| self.ignore_dates)
-            .for_each(|promotion| (promotion.from, promotion.until) = (None, None));
-        let runs = |promotion: &&Promotion| {
-            promotion.from.is_none_or(|at| at.date() <= self.to)
-                && promotion.until.is_none_or(|at| at.date() >= self.from)
-        };
-        let idle = promotions.len() - promotions.iter().filter(runs).count();
-        let mut notes = std::io::stderr();
-        if idle > 0 {
-            writeln!(notes, "{idle} of the file's promotions do not run on these days: see --ignore-dates")?;
+        let RulesFile { mut promotions, groups } =
+            read_rules(&self.with).with_context(|| self.with.display().to_string())?;
+        if self.ignore_dates {
+            for promotion in &mut promotions {
+                promotion.from = None;
+                promotion.until = None;
+            }
         }
+        let idle = promotions.iter().filter(|promotion| !self.overlaps(promotion)).count();
+        if idle > 0 {
+            writeln!(
+                std::io::stderr(),
+                "{idle} of the file's promotions do not run on these days: see --ignore-dates"
+            )?;
+        }
+
         let reader = self.at.read_only().await?;
         let groups = groups.unwrap_or(catalogue::rules(&reader).await?.groups);
-        let bar = ProgressBar::new(0);
-        let mut tenths = 0;
-        let progress = |done: u64, all: u64| {
-            bar.set_length(all);
-            bar.set_position(done);
-            // A log has no bar.
-            if bar.is_hidden() && std::mem::replace(&mut tenths, done * 10 / all) < tenths && done < all {
-                writeln!(std::io::stderr(), "{done} of {all} receipts").ok();
-            }
-        };
         let rules = PromotionRules { promotions, groups };
         let l10n = crate::localizer(Language::En);
-        let replayed = replay::run(&reader, &rules, &l10n, self.from..=self.to, progress).await?;
-        bar.finish_and_clear();
+        let mut progress = ReplayProgress { bar: ProgressBar::new(0), tenths_done: 0 };
+        let replayed =
+            replay::run(&reader, &rules, &l10n, self.from..=self.to, |done, all| progress.update(done, all)).await?;
+        progress.bar.finish_and_clear();
+
+        self.print_results(&replayed)
+    }
+
+    fn overlaps(&self, promotion: &Promotion) -> bool {
+        promotion.from.is_none_or(|at| at.date() <= self.to) && promotion.until.is_none_or(|at| at.date() >= self.from)
+    }
+
+    fn print_results(&self, replayed: &ReplayResults) -> anyhow::Result<()> {
         let tables = [
             (ReplayGrouping::Promotion, replayed.by_promotion()),
             (ReplayGrouping::Item, replayed.by_item()),
@@ -178,13 +213,15 @@ impl ReplayArgs {
                 writeln!(std::io::stdout())?;
             }
         }
+
         let all = &replayed.all;
         let cost = all.regular - all.given;
         let would = all.regular - all.would_give;
         writeln!(
-            notes,
+            std::io::stderr(),
             "{} sales cost {cost} and would have cost {would}; {} of them differ",
-            all.receipts, replayed.changed
+            all.receipts,
+            replayed.changed
         )?;
         Ok(())
     }

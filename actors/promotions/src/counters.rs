@@ -5,15 +5,17 @@
 
 use db::QueryExt;
 use db::database::Database;
+use db::trail::{self, Redo, TrailAction};
 use domain::promotion::PromotionUse;
 use link::apply::Peer;
 use link::requests::{ClaimUsesRpc, RequestRefusal, Responder};
 use messages::v1::promotions::ClaimUses;
 use sea_orm::{DatabaseTransaction, DbErr};
+use serde::{Deserialize, Serialize};
 
-use crate::recovery::UseChange;
-
-/// A coupon and the four limits of its promotion.
+/// The trail stores each [`UseChange`] under this kind.
+pub(crate) const USES: &str = "promotion_use";
+/// A claim has at most a coupon and the four limits of its promotion.
 const USES_MAX: usize = 5;
 const KEY_BYTES_MAX: usize = 100;
 
@@ -21,16 +23,30 @@ pub(crate) struct UsageCounters {
     pub(crate) database: Database,
 }
 
+#[derive(Serialize, Deserialize)]
+pub(crate) struct UseChange {
+    pub(crate) receipt: String,
+    pub(crate) key: String,
+    pub(crate) is_held: bool,
+}
+
+impl UseChange {
+    pub(crate) async fn note(self, transaction: &DatabaseTransaction) -> Result<(), DbErr> {
+        let redo = Redo::of_record(USES, &format!("{} {}", self.receipt, self.key), &self);
+        trail::write(transaction, &TrailAction::unlisted(redo)).await.map(drop)
+    }
+}
+
 /// Counts a use for the receipt, unless it has it already. Returns whether the counter is within its limit.
 pub(crate) async fn take(
     transaction: &DatabaseTransaction,
     receipt: &str,
-    wanted: &PromotionUse,
+    usage: &PromotionUse,
 ) -> Result<bool, DbErr> {
-    let change = UseChange { receipt: receipt.to_owned(), key: wanted.key.clone(), is_held: true };
+    let change = UseChange { receipt: receipt.to_owned(), key: usage.key.clone(), is_held: true };
     let Some(used) = apply(transaction, &change).await? else { return Ok(true) };
     change.note(transaction).await?;
-    Ok(used <= i64::from(wanted.max))
+    Ok(used <= i64::from(usage.max))
 }
 
 pub(crate) async fn release(transaction: &DatabaseTransaction, receipt: &str, key: &str) -> Result<(), DbErr> {
@@ -41,31 +57,34 @@ pub(crate) async fn release(transaction: &DatabaseTransaction, receipt: &str, ke
 
 /// Returns the counter's new value, or `None` if nothing has changed.
 pub(crate) async fn apply(transaction: &DatabaseTransaction, change: &UseChange) -> Result<Option<i64>, DbErr> {
-    let statement = match change.is_held {
-        true => "INSERT INTO promotion_use (receipt, key, place) VALUES ($1, $2, '') ON CONFLICT DO NOTHING",
-        false => "DELETE FROM promotion_use WHERE receipt = $1 AND key = $2",
+    let statement = if change.is_held {
+        "INSERT INTO promotion_use (receipt, key, place) VALUES ($1, $2, '') ON CONFLICT DO NOTHING"
+    } else {
+        "DELETE FROM promotion_use WHERE receipt = $1 AND key = $2"
     };
     if db::sql(statement, [(&change.receipt).into(), (&change.key).into()]).execute(transaction).await? == 0 {
         return Ok(None);
     }
+
     let count = "INSERT INTO promotion_counter (key, used) VALUES ($1, $2) \
                  ON CONFLICT (key) DO UPDATE SET used = promotion_counter.used + $2 RETURNING used";
     let step: i64 = if change.is_held { 1 } else { -1 };
     db::sql(count, [(&change.key).into(), step.into()]).fetch_value(transaction).await
 }
 
-pub(crate) fn is_well_formed(wanted: &PromotionUse) -> bool {
-    domain::validation::is_plain(&wanted.key, KEY_BYTES_MAX) && wanted.key.contains('/')
+pub(crate) fn is_well_formed(usage: &PromotionUse) -> bool {
+    domain::validation::is_plain(&usage.key, KEY_BYTES_MAX) && usage.key.contains('/')
 }
 
 impl UsageCounters {
     async fn claim(&self, ClaimUses { receipt, mut uses }: ClaimUses) -> anyhow::Result<bool> {
         anyhow::ensure!(uses.len() <= USES_MAX && uses.iter().all(is_well_formed), "these are no uses of a promotion");
-        // The same order everywhere, or two claims could wait for each other.
+
+        // Counters are locked in the same order everywhere, or two claims could wait for each other.
         uses.sort();
         let transaction = self.database.begin().await?;
-        for wanted in &uses {
-            if !take(&transaction, &receipt.to_string(), wanted).await? {
+        for usage in &uses {
+            if !take(&transaction, &receipt.to_string(), usage).await? {
                 transaction.rollback().await?;
                 return Ok(false);
             }

@@ -64,13 +64,14 @@ pub fn register(context: &mut NodeContext, published: Notifier) -> Registration 
     context.apply = Arc::new(tally::Tally { next: context.apply.clone() });
     context.requests.route::<ClaimUsesRpc>(counters::UsageCounters { database: context.database.clone() });
     recovery::take_part(context, &book);
-    let own = book.clone();
+
+    let task_book = book.clone();
     context.tree.group("promotions", Strategy::OneForOne);
     context.tree.child(PeriodicTask::spec(
         "promotions/retire",
         RETIRE_INTERVAL / 24,
         RETIRE_INTERVAL,
-        async move || own.retire().await,
+        async move || task_book.retire().await,
     ));
     Ok(Some(pages::pages(book)))
 }

@@ -118,9 +118,6 @@ fn render<R>(
         .into_iter()
         .filter(|(path, _, right)| page.may(*right) && page.site.leads_to(path, &page.principal))
         .map(|(path, key, _)| (path, page.tr(key)));
-    page.render_sheet(
-        title,
-        PROMOTIONS,
-        &PageLayout { flash, tabs: tabs.collect(), tab, sections, ..PageLayout::default() },
-    )
+    let layout = PageLayout { flash, tabs: tabs.collect(), tab, sections, ..PageLayout::default() };
+    page.render_sheet(title, PROMOTIONS, &layout)
 }

@@ -1,18 +1,16 @@
 //! After a restore, what was ended stays ended, and a coupon stays used even while its receipt is not back yet.
 
 use chrono::NaiveDateTime;
-use db::trail::{self, Redo, TrailAction};
+use db::trail::Redo;
 use domain::prices::PriceDocument;
 use domain::promotion::Promotion;
 use program::feature::NodeContext;
 use program::recovery::RedoOutcome;
-use sea_orm::{DatabaseTransaction, DbErr};
 use serde::{Deserialize, Serialize};
 
 use crate::book::{BookError, BookRecord, PromotionBook, PublishState};
-use crate::counters;
+use crate::counters::{self, USES};
 
-const USES: &str = "promotion_use";
 const ENDINGS: &str = "promotion_ending";
 
 #[derive(Serialize, Deserialize)]
@@ -22,20 +20,6 @@ struct EarlyEnd {
     who: String,
     /// `None` for at once.
     until: Option<NaiveDateTime>,
-}
-
-#[derive(Serialize, Deserialize)]
-pub(crate) struct UseChange {
-    pub(crate) receipt: String,
-    pub(crate) key: String,
-    pub(crate) is_held: bool,
-}
-
-impl UseChange {
-    pub(crate) async fn note(self, transaction: &DatabaseTransaction) -> Result<(), DbErr> {
-        let redo = Redo::of_record(USES, &format!("{} {}", self.receipt, self.key), &self);
-        trail::write(transaction, &TrailAction::unlisted(redo)).await.map(drop)
-    }
 }
 
 pub(crate) fn of_ending<R: BookRecord>(who: &str, record: &R, state: PublishState) -> Redo {

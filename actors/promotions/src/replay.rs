@@ -16,7 +16,7 @@ use web::report::{ReportBuilder, ReportTable};
 use web::texts::Localizer;
 
 use crate::catalogue;
-use crate::explain::name_of;
+use crate::explain::name_among;
 
 const PAGE_RECEIPTS: i64 = 500;
 
@@ -50,7 +50,7 @@ struct Replay<'a> {
     used: BTreeMap<String, u32>,
     /// It says whether each item takes discounts now, for receipts that do not record that.
     discountable: BTreeMap<String, bool>,
-    out: ReplayResults,
+    results: ReplayResults,
 }
 
 /// `progress` is told the receipts that are done and how many there may be.
@@ -69,8 +69,9 @@ pub async fn run(
         limited,
         used: BTreeMap::new(),
         discountable: BTreeMap::new(),
-        out: ReplayResults::default(),
+        results: ReplayResults::default(),
     };
+
     let shifts = trade::shifts::with_receipts(reader, &days).await?;
     let mut done = 0;
     let all = shifts.iter().map(|shift| shift.last.abs_diff(shift.first) + 1).sum();
@@ -78,106 +79,112 @@ pub async fn run(
         for from in (shift.first..=shift.last).step_by(PAGE_RECEIPTS as usize) {
             let to = shift.last.min(from.saturating_add(PAGE_RECEIPTS - 1));
             let receipts: Vec<Receipt> = shift.sales(reader, from..=to).await?.collect::<Result<_, _>>()?;
-            replay.look_up(reader, &receipts).await?;
-            receipts.iter().for_each(|receipt| replay.add(receipt));
+            replay.load_discountable(reader, &receipts).await?;
+            for receipt in &receipts {
+                replay.add(receipt);
+            }
             done += to.abs_diff(from) + 1;
             progress(done, all);
         }
     }
-    Ok(replay.out)
+    Ok(replay.results)
 }
 
 impl Replay<'_> {
-    async fn look_up(&mut self, reader: &DatabaseConnection, receipts: &[Receipt]) -> anyhow::Result<()> {
+    async fn load_discountable(&mut self, reader: &DatabaseConnection, receipts: &[Receipt]) -> anyhow::Result<()> {
         let lines = receipts.iter().filter(|receipt| receipt.promotions.is_none()).flat_map(|receipt| &receipt.lines);
         let codes: BTreeSet<&str> =
             lines.map(|line| line.code.0.as_str()).filter(|code| !self.discountable.contains_key(*code)).collect();
         let items: BTreeMap<String, Item> = catalogue::by_keys(reader, ITEMS, codes.iter().copied()).await?;
-        let known =
-            codes.into_iter().map(|code| (code.to_owned(), items.get(code).is_none_or(|item| item.discountable)));
-        self.discountable.extend(known);
+        for code in codes {
+            self.discountable.insert(code.to_owned(), items.get(code).is_none_or(|item| item.discountable));
+        }
         Ok(())
     }
 
-    /// Limits are counted day by day, and within a day till by till.
-    fn outcome(&mut self, receipt: &Receipt) -> (Basket, PromotionOutcome) {
+    /// Rebuilds a receipt's basket, with the replay's customer groups and used-up limits.
+    fn basket_of(&self, receipt: &Receipt) -> Basket {
         let mut basket = receipt.basket();
+        if receipt.promotions.is_none() {
+            for article in &mut basket.articles {
+                article.is_discountable &= self.discountable.get(&article.code.0).copied().unwrap_or(true);
+            }
+        }
+
         let number = receipt.customer.as_deref().unwrap_or_default();
-        for article in basket.articles.iter_mut().filter(|_| receipt.promotions.is_none()) {
-            article.is_discountable &= self.discountable.get(&article.code.0).copied().unwrap_or(true);
-        }
         let occasion = &mut basket.occasion;
-        occasion
-            .customer
-            .iter_mut()
-            .for_each(|customer| customer.groups.extend(self.rules.groups.of_customer(number).cloned()));
-        let at = occasion.at;
-        let is_used_up = |promotion: &&&Promotion| {
-            promotion.uses(at, number).iter().any(|usage| self.used.get(&usage.key) >= Some(&usage.max))
-        };
-        occasion.barred.retain(|(_, why)| *why == PromotionVerdict::Unchecked);
-        occasion
-            .barred
-            .extend(self.limited.iter().filter(is_used_up).map(|promotion| (promotion.id, PromotionVerdict::UsedUp)));
-        let outcome = self.rules.apply(&receipt.store, &basket);
-        for used in self
-            .limited
-            .iter()
-            .filter(|promotion| outcome.takes(promotion.id))
-            .flat_map(|promotion| promotion.uses(at, number))
-        {
-            *self.used.entry(used.key).or_default() += 1;
+        if let Some(customer) = &mut occasion.customer {
+            customer.groups.extend(self.rules.groups.of_customer(number).cloned());
         }
-        (basket, outcome)
+
+        occasion.barred.retain(|(_, why)| *why == PromotionVerdict::Unchecked);
+        for promotion in &self.limited {
+            let uses = promotion.uses(occasion.at, number);
+            if uses.iter().any(|usage| self.used.get(&usage.key) >= Some(&usage.max)) {
+                occasion.barred.push((promotion.id, PromotionVerdict::UsedUp));
+            }
+        }
+        basket
+    }
+
+    /// Limits are counted day by day, and within a day till by till.
+    fn count_uses(&mut self, receipt: &Receipt, basket: &Basket, outcome: &PromotionOutcome) {
+        let number = receipt.customer.as_deref().unwrap_or_default();
+        for promotion in self.limited.iter().filter(|promotion| outcome.takes(promotion.id)) {
+            for usage in promotion.uses(basket.occasion.at, number) {
+                *self.used.entry(usage.key).or_default() += 1;
+            }
+        }
     }
 
     fn add(&mut self, receipt: &Receipt) {
-        let (basket, outcome) = self.outcome(receipt);
-        let out = &mut self.out;
-        let l10n = self.l10n;
-        let then = receipt.promotions.as_deref().map_or(&[][..], |report| &report.considered);
-        let key = |id: u32, all: &[domain::promotion::ConsideredPromotion]| {
-            (
-                id,
-                name_of(
-                    l10n,
-                    id,
-                    all.iter().find(|promotion| promotion.promotion == id).map(|promotion| promotion.name.as_str()),
-                ),
-            )
-        };
-        let mut whole = ReplaySums { receipts: 1, ..ReplaySums::default() };
+        let basket = self.basket_of(receipt);
+        let outcome = self.rules.apply(&receipt.store, &basket);
+        self.count_uses(receipt, &basket, &outcome);
+        self.add_sums(receipt, &basket, &outcome);
+    }
+
+    fn add_sums(&mut self, receipt: &Receipt, basket: &Basket, outcome: &PromotionOutcome) {
+        let results = &mut self.results;
+        let considered_at_till = receipt.promotions.as_deref().map_or(&[][..], |report| &report.considered);
+
+        let mut receipt_sums = ReplaySums { receipts: 1, ..ReplaySums::default() };
         let mut is_changed = false;
-        let mut items = BTreeSet::new();
-        let mut promotions = BTreeSet::new();
+        let mut counted_items = BTreeSet::new();
+        let mut counted_promotions = BTreeSet::new();
         let mut shares = outcome.shares.iter().peekable();
+
         for article in &basket.articles {
             let Some(line) = receipt.lines.iter().find(|line| line.line == article.line) else { continue };
-            let mut own = ReplaySums { regular: article.regular, ..ReplaySums::default() };
+            let mut line_sums = ReplaySums { regular: article.regular, ..ReplaySums::default() };
             for (id, given) in line.promotions() {
-                own.given += given;
-                out.promotions.entry(key(id, then)).or_default().given += given;
+                line_sums.given += given;
+                let name = name_among(self.l10n, id, considered_at_till);
+                results.promotions.entry((id, name)).or_default().given += given;
             }
             while let Some(share) = shares.next_if(|share| share.line == article.line) {
-                own.would_give += share.amount;
-                let receipts = promotions.insert(share.promotion).into();
+                line_sums.would_give += share.amount;
+                let receipts = counted_promotions.insert(share.promotion).into();
                 let sums = ReplaySums {
                     receipts,
                     regular: article.regular,
                     would_give: share.amount,
                     ..ReplaySums::default()
                 };
-                out.promotions.entry(key(share.promotion, &outcome.considered)).or_default().add(&sums);
+                let name = name_among(self.l10n, share.promotion, &outcome.considered);
+                results.promotions.entry((share.promotion, name)).or_default().add(&sums);
             }
-            is_changed |= own.given != own.would_give;
-            whole.add(&own);
-            own.receipts = items.insert(&article.code).into();
+
+            is_changed |= line_sums.given != line_sums.would_give;
+            receipt_sums.add(&line_sums);
+            line_sums.receipts = counted_items.insert(&article.code).into();
             let new = || ReplaySums { name: line.name.clone(), ..ReplaySums::default() };
-            out.items.entry(article.code.0.clone()).or_insert_with(new).add(&own);
+            results.items.entry(article.code.0.clone()).or_insert_with(new).add(&line_sums);
         }
-        out.changed += u64::from(is_changed);
-        out.all.add(&whole);
-        out.stores.entry(receipt.store.to_string()).or_default().add(&whole);
+
+        results.changed += u64::from(is_changed);
+        results.all.add(&receipt_sums);
+        results.stores.entry(receipt.store.to_string()).or_default().add(&receipt_sums);
     }
 }
 

@@ -27,7 +27,7 @@ use sea_orm::{DatabaseConnection, DbErr};
 
 use crate::catalogue;
 
-/// Shorter than the three seconds that a till waits for its store.
+/// It is shorter than the three seconds that a till waits for its store.
 const UPSTREAM_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Answers the tills' questions about promotions.
@@ -64,8 +64,22 @@ pub struct PricedItems {
     changed: Notifier,
     prices: RwLock<BTreeMap<String, Price>>,
     generation: AtomicU64,
-    /// It holds the versions that `prices` were computed from, and when the next one begins or ends.
-    read: tokio::sync::Mutex<Option<([u64; 3], Option<NaiveDateTime>)>>,
+    last_refresh: tokio::sync::Mutex<Option<PriceRefresh>>,
+}
+
+#[derive(Clone, Copy)]
+struct PriceRefresh {
+    /// The prices were computed from these versions.
+    source: SourceVersions,
+    /// The next price begins or ends then.
+    next_change: Option<NaiveDateTime>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct SourceVersions {
+    prices: u64,
+    zones: u64,
+    generation: u64,
 }
 
 impl PricedItems {
@@ -78,7 +92,7 @@ impl PricedItems {
             changed: context.datasets_changed.clone(),
             prices: RwLock::default(),
             generation: AtomicU64::new(0),
-            read: tokio::sync::Mutex::default(),
+            last_refresh: tokio::sync::Mutex::default(),
         })
     }
 
@@ -89,27 +103,34 @@ impl PricedItems {
     }
 
     async fn refresh(&self) -> Result<(), DbErr> {
-        let mut read = self.read.lock().await;
+        let mut last_refresh = self.last_refresh.lock().await;
         let at = self.clock.now();
         let version = self.datasets.head(PRICES).await?;
         let zones = if version > 0 { self.datasets.head(PROMOTIONS).await? } else { 0 };
         let now = at.naive_local();
-        let source = [version, zones, self.datasets.generation()];
-        if read.is_some_and(|(known, due)| known == source && due.is_none_or(|due| now < due)) {
+        let source = SourceVersions { prices: version, zones, generation: self.datasets.generation() };
+        if last_refresh.is_some_and(|last| last.source == source && last.next_change.is_none_or(|change| now < change))
+        {
             return Ok(());
         }
+
         let groups = catalogue::rules(&self.reader).await?.groups;
         let mut prices = BTreeMap::new();
-        let mut due = None;
-        let wanted = PriceQuery { places: &groups.places(&self.store), at, version };
-        catalogue::scan(&self.reader, PRICES, |code, all: ItemPrices| {
-            due = all.moments().filter(|moment| *moment > now).chain(due).min();
-            prices.extend(all.price(wanted, now, PriceKind::Retail).map(|price| (code, price)));
+        let mut next_change = None;
+        let query = PriceQuery { places: &groups.places(&self.store), at, version };
+        catalogue::scan(&self.reader, PRICES, |code, item_prices: ItemPrices| {
+            next_change = item_prices.moments().filter(|moment| *moment > now).chain(next_change).min();
+            if let Some(price) = item_prices.price(query, now, PriceKind::Retail) {
+                prices.insert(code, price);
+            }
         })
         .await?;
-        let is_first = read.replace((source, due)).is_none();
-        let mut known = self.prices.write().unwrap_or_else(PoisonError::into_inner);
-        if std::mem::replace(&mut *known, prices) != *known && !is_first {
+
+        let is_first = last_refresh.replace(PriceRefresh { source, next_change }).is_none();
+        let mut current = self.prices.write().unwrap_or_else(PoisonError::into_inner);
+        let has_changed = *current != prices;
+        *current = prices;
+        if has_changed && !is_first {
             self.generation.fetch_add(1, Ordering::AcqRel);
             self.changed.notify();
         }
@@ -130,9 +151,14 @@ impl DatasetSource for PricedItems {
     fn changes(&self, dataset: &'static str, after: u64, limit: u64) -> BoxFuture<'_, Result<Vec<DatasetRow>, DbErr>> {
         Box::pin(async move {
             let mut changes = self.datasets.changes(dataset, after, limit).await?;
+            if dataset != ITEMS {
+                return Ok(changes);
+            }
+
             let prices = self.prices.read().unwrap_or_else(PoisonError::into_inner);
-            for change in changes.iter_mut().filter(|_| dataset == ITEMS) {
-                if let Some((&price, Ok(item))) = prices.get(&change.key).map(|price| (price, from_body(&change.body)))
+            for change in &mut changes {
+                if let Some(&price) = prices.get(&change.key)
+                    && let Ok(item) = from_body(&change.body)
                 {
                     change.body = to_body(&Item { price, ..item });
                 }

@@ -63,22 +63,25 @@ fn paid(receipts: &[EndedReceipt]) -> impl Iterator<Item = &Receipt> {
     receipts.iter().filter(|ended| ended.is_paid).map(|ended| &ended.receipt)
 }
 
-async fn settle(transaction: &DatabaseTransaction, receipts: &[EndedReceipt]) -> Result<(), DbErr> {
+/// Confirms the uses of paid receipts, and releases all others that these receipts have claimed.
+async fn settle_claims(transaction: &DatabaseTransaction, receipts: &[EndedReceipt]) -> Result<(), DbErr> {
     let reported = receipts.iter().filter(|ended| ended.receipt.promotions.is_some());
     let uids: Vec<sea_orm::Value> = reported.map(|ended| ended.receipt.uid.to_string().into()).collect();
     if uids.is_empty() {
         return Ok(());
     }
+
     let held = promotion_use::Entity::find()
         .select_only()
         .columns([promotion_use::Column::Receipt, promotion_use::Column::Key])
         .filter(promotion_use::Column::Receipt.is_in(uids));
     let mut held = BTreeSet::from_iter(held.fetch_rows::<HeldUse>(transaction).await?);
+
     for receipt in paid(receipts) {
         let Some(report) = &receipt.promotions else { continue };
-        for used in report.uses.iter().filter(|used| counters::is_well_formed(used)) {
-            held.remove(&HeldUse { receipt: receipt.uid.to_string(), key: used.key.clone() });
-            confirm(transaction, receipt, used).await?;
+        for usage in report.uses.iter().filter(|usage| counters::is_well_formed(usage)) {
+            held.remove(&HeldUse { receipt: receipt.uid.to_string(), key: usage.key.clone() });
+            confirm_use(transaction, receipt, usage).await?;
         }
     }
     for HeldUse { receipt, key } in held {
@@ -87,36 +90,48 @@ async fn settle(transaction: &DatabaseTransaction, receipts: &[EndedReceipt]) ->
     Ok(())
 }
 
-async fn confirm(transaction: &DatabaseTransaction, receipt: &Receipt, used: &PromotionUse) -> Result<(), DbErr> {
+async fn confirm_use(transaction: &DatabaseTransaction, receipt: &Receipt, usage: &PromotionUse) -> Result<(), DbErr> {
     let uid = receipt.uid.to_string();
-    let key = used.key.as_str();
-    let is_within = counters::take(transaction, &uid, used).await?;
+    let key = usage.key.as_str();
+    let is_within_limit = counters::take(transaction, &uid, usage).await?;
     let place = format!("{}/{}-{}", receipt.store, receipt.till, receipt.sequence);
-    let name = "UPDATE promotion_use SET place = $3 WHERE receipt = $1 AND key = $2";
-    db::sql(name, [uid.into(), key.into(), place.as_str().into()]).execute(transaction).await?;
-    if is_within {
-        return Ok(());
+    let set_place = "UPDATE promotion_use SET place = $3 WHERE receipt = $1 AND key = $2";
+    db::sql(set_place, [uid.into(), key.into(), place.as_str().into()]).execute(transaction).await?;
+
+    if !is_within_limit {
+        report_overuse(transaction, receipt, usage, &place).await?;
     }
+    Ok(())
+}
+
+async fn report_overuse(
+    transaction: &DatabaseTransaction,
+    receipt: &Receipt,
+    usage: &PromotionUse,
+    place: &str,
+) -> Result<(), DbErr> {
+    let key = usage.key.as_str();
     let others: Vec<String> = promotion_use::Entity::find()
         .select_only()
         .column(promotion_use::Column::Place)
         .filter(promotion_use::Column::Key.eq(key))
-        .filter(promotion_use::Column::Place.is_not_in(["", place.as_str()]))
+        .filter(promotion_use::Column::Place.is_not_in(["", place]))
         .limit(NAMED_MAX)
         .fetch_column(transaction)
         .await?;
     let others = if others.is_empty() { "a receipt that is still open".to_owned() } else { others.join(", ") };
+
     let text = format!(
         "Receipt {place} took {key} without the head office, past its limit of {}. It was also taken by {others}.",
-        used.max
+        usage.max
     );
     let till = (receipt.store.to_string(), receipt.till.0.into());
     let at_ms = receipt.at.timestamp_millis();
-    incidents::write(transaction, incidents::row("promotion_overused", receipt.uid.0, till, at_ms, key, text).into())
-        .await
+    let incident = incidents::row("promotion_overused", receipt.uid.0, till, at_ms, key, text);
+    incidents::write(transaction, incident.into()).await
 }
 
-async fn add_up(transaction: &DatabaseTransaction, receipts: &[EndedReceipt]) -> Result<(), DbErr> {
+async fn add_to_results(transaction: &DatabaseTransaction, receipts: &[EndedReceipt]) -> Result<(), DbErr> {
     let mut sums: BTreeMap<(u32, NaiveDate, &str), DaySums> = BTreeMap::new();
     for receipt in paid(receipts) {
         let sign = if receipt.kind == ReceiptKind::Sale { 1 } else { -1 };
@@ -130,6 +145,7 @@ async fn add_up(transaction: &DatabaseTransaction, receipts: &[EndedReceipt]) ->
             }
         }
     }
+
     let text = "INSERT INTO sales_promotion (promotion, business_day, store, receipts, sales, given) \
         VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT (promotion, business_day, store) DO UPDATE SET \
         receipts = sales_promotion.receipts + excluded.receipts, sales = sales_promotion.sales + excluded.sales, \
@@ -153,8 +169,8 @@ impl Apply for Tally {
             let outcomes = self.next.apply(transaction, from, batch).await?;
             let applied = batch.iter().zip(&outcomes).filter(|(_, outcome)| **outcome == ApplyOutcome::Applied);
             let receipts: Vec<EndedReceipt> = applied.filter_map(|(received, _)| ended(received)).collect();
-            settle(transaction, &receipts).await?;
-            add_up(transaction, &receipts).await?;
+            settle_claims(transaction, &receipts).await?;
+            add_to_results(transaction, &receipts).await?;
             Ok(outcomes)
         })
     }

@@ -17,7 +17,7 @@ use serde::de::DeserializeOwned;
 use super::BookError;
 use crate::catalogue;
 
-/// Promotions that a till holds in memory: running, planned and lately ended.
+/// A till holds at most this many promotions in memory: running, planned and lately ended.
 const AT_TILLS_MAX: usize = 5_000;
 
 /// Both ends go by each store's own clock. An end that is left out is open.
@@ -69,7 +69,8 @@ pub trait BookRecord: Clone + Serialize + DeserializeOwned + 'static {
     ) -> impl Future<Output = Result<(), BookError>>;
 }
 
-macro_rules! fields {
+/// Implements the methods that are the same for both kinds, whose fields have the same names.
+macro_rules! shared_methods {
     ($kind:literal, $record:ty) => {
         const KIND: &'static str = $kind;
 
@@ -117,7 +118,7 @@ async fn put(transaction: &DatabaseTransaction, promotion: &Promotion) -> Result
 }
 
 impl BookRecord for Promotion {
-    fields!("promotion", Promotion);
+    shared_methods!("promotion", Promotion);
 
     fn make_new(&mut self) {
         self.id = 0;
@@ -157,7 +158,7 @@ impl BookRecord for Promotion {
 }
 
 impl BookRecord for PriceDocument {
-    fields!("prices", PriceDocument);
+    shared_methods!("prices", PriceDocument);
 
     fn make_new(&mut self) {
         self.id = 0;
@@ -166,12 +167,16 @@ impl BookRecord for PriceDocument {
     }
 
     async fn publish(&self, transaction: &DatabaseTransaction, now: NaiveDateTime) -> Result<(), BookError> {
-        let items = self.rows.iter().map(|row| &row.item).collect::<BTreeSet<_>>().len();
-        let version = datasets::version(transaction, PRICES).await? + items as u64;
-        let mut all = catalogue::prices(transaction, self.rows.iter().map(|row| row.item.0.as_str())).await?;
-        all.values_mut().for_each(|prices| prices.forget_old(now));
+        let item_count = self.rows.iter().map(|row| &row.item).collect::<BTreeSet<_>>().len();
+        let version = datasets::version(transaction, PRICES).await? + item_count as u64;
+        let mut prices_by_item =
+            catalogue::prices(transaction, self.rows.iter().map(|row| row.item.0.as_str())).await?;
+        for prices in prices_by_item.values_mut() {
+            prices.forget_old(now);
+        }
+
         for row in &self.rows {
-            all.entry(row.item.0.clone()).or_default().entries.push(PriceEntry {
+            prices_by_item.entry(row.item.0.clone()).or_default().entries.push(PriceEntry {
                 document: self.id,
                 version,
                 kind: self.kind,
@@ -183,7 +188,9 @@ impl BookRecord for PriceDocument {
                 pack: row.pack.clone(),
             });
         }
-        let rows = all.into_iter().map(|(code, prices)| row(code, to_body(&prices))).collect::<Result<_, _>>()?;
+
+        let rows =
+            prices_by_item.into_iter().map(|(code, prices)| row(code, to_body(&prices))).collect::<Result<_, _>>()?;
         datasets::put(transaction, PRICES, rows).await?;
         Ok(())
     }
@@ -194,18 +201,18 @@ impl BookRecord for PriceDocument {
         ending: RecordEnding,
         now: NaiveDateTime,
     ) -> Result<(), BookError> {
-        let mut all = catalogue::prices(transaction, self.rows.iter().map(|row| row.item.0.as_str())).await?;
-        for prices in all.values_mut() {
+        let mut prices_by_item =
+            catalogue::prices(transaction, self.rows.iter().map(|row| row.item.0.as_str())).await?;
+        for prices in prices_by_item.values_mut() {
             prices.forget_old(now);
             prices.entries.retain(|entry| entry.document != self.id || ending == RecordEnding::Scheduled);
-            prices
-                .entries
-                .iter_mut()
-                .filter(|entry| entry.document == self.id)
-                .for_each(|entry| entry.until = self.until);
+            for entry in prices.entries.iter_mut().filter(|entry| entry.document == self.id) {
+                entry.until = self.until;
+            }
         }
-        datasets::put(transaction, PRICES, all.into_iter().map(|(code, prices)| (code, to_body(&prices))).collect())
-            .await?;
+
+        let rows = prices_by_item.into_iter().map(|(code, prices)| (code, to_body(&prices))).collect();
+        datasets::put(transaction, PRICES, rows).await?;
         Ok(())
     }
 }

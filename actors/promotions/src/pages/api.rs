@@ -17,7 +17,7 @@ use web::routes::api::{EmptyObject, JsonError, JsonResponse, JsonResult, get, po
 use super::{EditorPage, ViewerPage, refusal};
 use crate::book::{BookError, BookRecord, PublishState};
 
-/// The newest of the book that a download has.
+/// A download has at most this many promotions, the newest ones.
 const DOWNLOAD_MAX: u32 = 5_000;
 
 pub(super) fn routes() -> [GuardedRoute; 6] {
@@ -44,9 +44,11 @@ struct PromotionFile {
 }
 
 async fn promotions(page: ViewerPage) -> JsonResult<PromotionFile> {
+    let summaries = page.list::<Promotion>(u32::MAX, DOWNLOAD_MAX).await.map_err(refused)?;
     let mut promotions = Vec::new();
-    for listed in page.list::<Promotion>(u32::MAX, DOWNLOAD_MAX).await.map_err(refused)?.into_iter().rev() {
-        let promotion = page.get::<Promotion>(u32::try_from(listed.id).unwrap_or(0)).await.map_err(refused)?.record;
+    for summary in summaries.into_iter().rev() {
+        let id = u32::try_from(summary.id).unwrap_or(0);
+        let promotion = page.get::<Promotion>(id).await.map_err(refused)?.record;
         promotions.push(Promotion { secret: String::new(), ..promotion });
     }
     let file = PromotionFile { promotions };

@@ -2,8 +2,8 @@
 
 use domain::promotion::{CombineMode, Condition, Promotion, PromotionGoods, PromotionLimits};
 use domain::validation::ValidationError;
-use domain::validation_error;
 use domain::word::word_of;
+use domain::{require, validation_error};
 use serde_json::{Value, json};
 use strum::VariantArray;
 use web::forms::lenient::Lenient;
@@ -44,47 +44,68 @@ const CHECKS: [(&str, ArgumentKind); 11] = [
 const LIMITS: [&str; 5] = ["limit_receipt", "limit_customer", "limit_customer_day", "limit_day", "limit_total"];
 
 fn fields(l10n: &Localizer, kind: OfferKind) -> Vec<Field> {
-    let plain = |name: &str, kind: FieldKind| field(l10n, name, kind);
-    let mut all = vec![Field::new("name", label(l10n, "name"), FieldKind::Text).help(l10n.tr("help-name"))];
-    if kind.name != "kit" {
-        all.extend([plain("goods", FieldKind::Texts), plain("except", FieldKind::Text)]);
-    }
-    all.extend(kinds::fields(l10n, kind.inputs));
-    let mut group = |heading: &str, fields: Vec<Field>| {
-        let start = all.len();
-        all.extend(fields);
-        all[start] = all[start].clone().heading(l10n.tr(heading));
-    };
-    group("heading-where", record::period_fields(l10n));
-    let check = |(word, asked): (&str, ArgumentKind)| match asked {
-        ArgumentKind::Flag => plain(word, FieldKind::Flag),
-        ArgumentKind::Choices(all) => plain(
-            word,
-            FieldKind::Words(
-                all.iter().map(|argument| choice(*argument, l10n.tr(&format!("{word}-{argument}")))).collect(),
-            ),
-        ),
-        ArgumentKind::Text | ArgumentKind::List | ArgumentKind::Sum => plain(word, FieldKind::Text),
-    };
-    let more = [plain("when", FieldKind::Text), plain("line_time", FieldKind::Flag), plain("issue", FieldKind::Text)];
-    group("heading-when", CHECKS.into_iter().map(check).chain(more).collect());
-    let combines = CombineMode::VARIANTS.iter().map(|mode| choice(word_of(mode), combine(l10n, *mode))).collect();
-    // A discount of the receipt usually goes on top of what is on the shelves.
-    let usual = if kind.name == "threshold" { CombineMode::Stack } else { CombineMode::BestPrice };
-    group(
-        "heading-others",
-        vec![plain("combine", FieldKind::Choice(combines)).with(word_of(&usual)), plain("priority", FieldKind::Text)],
-    );
-    let limits = LIMITS.into_iter().filter(|name| kind.name != "threshold" || *name != "limit_receipt");
-    group(
-        "heading-limits",
-        limits.map(|name| plain(name, FieldKind::Text)).chain([plain("unchecked", FieldKind::Flag)]).collect(),
-    );
-    all[0] = all[0].clone().heading(l10n.tr("heading-offer"));
-    all
+    let mut fields = Vec::new();
+    fields.extend(with_heading(l10n.tr("heading-offer"), offer_fields(l10n, kind)));
+    fields.extend(with_heading(l10n.tr("heading-where"), record::period_fields(l10n)));
+    fields.extend(with_heading(l10n.tr("heading-when"), condition_fields(l10n)));
+    fields.extend(with_heading(l10n.tr("heading-others"), combination_fields(l10n, kind)));
+    fields.extend(with_heading(l10n.tr("heading-limits"), limit_fields(l10n, kind)));
+    fields
 }
 
-pub(super) fn combine(l10n: &Localizer, combine: CombineMode) -> String {
+fn with_heading(heading: String, mut fields: Vec<Field>) -> Vec<Field> {
+    fields[0] = fields[0].clone().heading(heading);
+    fields
+}
+
+fn offer_fields(l10n: &Localizer, kind: OfferKind) -> Vec<Field> {
+    let mut fields = vec![Field::new("name", label(l10n, "name"), FieldKind::Text).help(l10n.tr("help-name"))];
+    if kind.name != "kit" {
+        fields.push(field(l10n, "goods", FieldKind::Texts));
+        fields.push(field(l10n, "except", FieldKind::Text));
+    }
+    fields.extend(kinds::fields(l10n, kind.inputs));
+    fields
+}
+
+fn condition_fields(l10n: &Localizer) -> Vec<Field> {
+    let mut fields = Vec::new();
+    for (check, argument_kind) in CHECKS {
+        let kind = match argument_kind {
+            ArgumentKind::Flag => FieldKind::Flag,
+            ArgumentKind::Choices(arguments) => {
+                let choices =
+                    arguments.iter().map(|argument| choice(*argument, l10n.tr(&format!("{check}-{argument}"))));
+                FieldKind::Words(choices.collect())
+            }
+            ArgumentKind::Text | ArgumentKind::List | ArgumentKind::Sum => FieldKind::Text,
+        };
+        fields.push(field(l10n, check, kind));
+    }
+    fields.push(field(l10n, "when", FieldKind::Text));
+    fields.push(field(l10n, "line_time", FieldKind::Flag));
+    fields.push(field(l10n, "issue", FieldKind::Text));
+    fields
+}
+
+fn combination_fields(l10n: &Localizer, kind: OfferKind) -> Vec<Field> {
+    let modes = CombineMode::VARIANTS.iter().map(|mode| choice(word_of(mode), combine_label(l10n, *mode))).collect();
+    // A discount of the receipt usually goes on top of what is on the shelves.
+    let usual = if kind.name == "threshold" { CombineMode::Stack } else { CombineMode::BestPrice };
+    vec![
+        field(l10n, "combine", FieldKind::Choice(modes)).with(word_of(&usual)),
+        field(l10n, "priority", FieldKind::Text),
+    ]
+}
+
+fn limit_fields(l10n: &Localizer, kind: OfferKind) -> Vec<Field> {
+    let limits = LIMITS.into_iter().filter(|name| kind.name != "threshold" || *name != "limit_receipt");
+    let mut fields: Vec<Field> = limits.map(|name| field(l10n, name, FieldKind::Text)).collect();
+    fields.push(field(l10n, "unchecked", FieldKind::Flag));
+    fields
+}
+
+pub(super) fn combine_label(l10n: &Localizer, combine: CombineMode) -> String {
     l10n.tr(&format!("combine-{}", word_of(&combine).replace('_', "-")))
 }
 
@@ -110,30 +131,51 @@ pub(super) fn edit_form(l10n: &Localizer, promotion: &Promotion) -> Form {
         "priority": promotion.priority,
         "unchecked": limits.unchecked,
     });
-    offer.into_iter().for_each(|(name, value)| values[name] = value);
+    for (name, value) in offer {
+        values[name] = value;
+    }
     record::period_values(&mut values, promotion);
-    LIMITS.into_iter().zip(limit_values(limits)).for_each(|(name, limit)| values[name] = json!(limit));
+    for (name, limit) in LIMITS.into_iter().zip(limit_values(limits)) {
+        values[name] = json!(limit);
+    }
+    add_condition_values(&mut values, promotion);
+
+    empty_form(l10n, l10n.tr("edit"), promotion.id, kind).editing(&values)
+}
+
+/// Puts each check into its own field if that is still free. The other parts go into the text field `when`.
+fn add_condition_values(values: &mut Value, promotion: &Promotion) {
     let mut rest = Vec::new();
     for part in promotion.when.iter().flat_map(Condition::parts) {
-        let own = part.as_check().filter(|(word, _)| values.get(word).is_none()).and_then(|(word, given)| {
-            let value = match CHECKS.iter().find(|(known, _)| *known == word)?.1 {
-                ArgumentKind::Flag => json!(true),
-                ArgumentKind::Choices(all) => {
-                    json!(given.iter().all(|argument| all.contains(&argument.as_str())).then_some(given)?)
-                }
-                _ if given.is_empty() || given.iter().any(|argument| argument.contains(',')) => return None,
-                ArgumentKind::Text | ArgumentKind::List | ArgumentKind::Sum => json!(given.join(", ")),
-            };
-            Some((word, value))
-        });
-        match own {
-            Some((word, value)) => values[word] = value,
-            None if part.as_check().is_some() => rest.push(part.to_string()),
-            None => rest.push(format!("({part})")),
+        let Some((check, arguments)) = part.as_check() else {
+            rest.push(format!("({part})"));
+            continue;
+        };
+        if values.get(check).is_none()
+            && let Some(value) = field_value(check, arguments)
+        {
+            values[check] = value;
+        } else {
+            rest.push(part.to_string());
         }
     }
     values["when"] = json!(rest.join(" and "));
-    empty_form(l10n, l10n.tr("edit"), promotion.id, kind).editing(&values)
+}
+
+/// Returns `None` if the check has no field, or its field cannot show these arguments.
+fn field_value(check: &str, arguments: &[String]) -> Option<Value> {
+    let (_, kind) = CHECKS.into_iter().find(|(name, _)| *name == check)?;
+    match kind {
+        ArgumentKind::Flag => Some(json!(true)),
+        ArgumentKind::Choices(choices) => {
+            let are_offered = arguments.iter().all(|argument| choices.contains(&argument.as_str()));
+            are_offered.then(|| json!(arguments))
+        }
+        ArgumentKind::Text | ArgumentKind::List | ArgumentKind::Sum => {
+            let has_comma = arguments.iter().any(|argument| argument.contains(','));
+            if arguments.is_empty() || has_comma { None } else { Some(json!(arguments.join(", "))) }
+        }
+    }
 }
 
 pub(super) fn limit_values(limits: &PromotionLimits) -> [Option<u32>; 5] {
@@ -144,39 +186,42 @@ pub(super) fn limit_labels(l10n: &Localizer) -> [String; 5] {
     LIMITS.map(|name| label(l10n, name))
 }
 
+/// Writes the value of a check's field as a part of a condition. Returns `None` if the field was left empty.
+fn read_check(check: &str, kind: ArgumentKind, value: &Value) -> Result<Option<String>, ValidationError> {
+    let input = value.as_str().unwrap_or_default();
+    let arguments: Vec<String> = match kind {
+        ArgumentKind::Flag if value == &json!(true) => Vec::new(),
+        ArgumentKind::Choices(_) if value != &json!([]) => serde_json::from_value(value.clone()).unwrap_or_default(),
+        _ if input.is_empty() => return Ok(None),
+        ArgumentKind::Sum => vec![typed::money(check, input)?.to_string()],
+        ArgumentKind::List if check == "hours" => typed::list(input, &[',', ';'])
+            .map(|argument| argument.replace(['–', '—'], "-").replace(' ', "").replace('.', ":"))
+            .collect(),
+        ArgumentKind::List => typed::list(input, &[',', ';']).map(str::to_owned).collect(),
+        _ => typed::list(input, &[',', ' ']).map(str::to_owned).collect(),
+    };
+    let has_quote = arguments.iter().any(|argument| argument.contains('"'));
+    require!(!has_quote, check, "bad-check", check = check, given = input);
+
+    let mut part = check.to_owned();
+    for argument in &arguments {
+        part = format!("{part} {}", Condition::quoted(argument));
+    }
+    Ok(Some(part))
+}
+
 fn read_condition(values: &Value) -> Result<Option<Condition>, ValidationError> {
     let mut parts = Vec::new();
-    for (word, asked) in CHECKS {
-        let value = &values[word];
-        let given = values[word].as_str().unwrap_or_default();
-        let arguments: Vec<String> = match asked {
-            ArgumentKind::Flag if value == &json!(true) => Vec::new(),
-            ArgumentKind::Choices(_) if value != &json!([]) => {
-                serde_json::from_value(value.clone()).unwrap_or_default()
-            }
-            _ if given.is_empty() => continue,
-            ArgumentKind::Sum => vec![typed::money(word, given)?.to_string()],
-            ArgumentKind::List if word == "hours" => typed::list(given, &[',', ';'])
-                .map(|argument| argument.replace(['–', '—'], "-").replace(' ', "").replace('.', ":"))
-                .collect(),
-            ArgumentKind::List => typed::list(given, &[',', ';']).map(str::to_owned).collect(),
-            _ => typed::list(given, &[',', ' ']).map(str::to_owned).collect(),
-        };
-        domain::require!(
-            arguments.iter().all(|argument| !argument.contains('"')),
-            word,
-            "bad-check",
-            check = word,
-            given = given
-        );
-        parts.push(
-            arguments.iter().fold(word.to_owned(), |part, argument| format!("{part} {}", Condition::quoted(argument))),
-        );
+    for (check, kind) in CHECKS {
+        parts.extend(read_check(check, kind, &values[check])?);
     }
     if let Some(more) = values["when"].as_str() {
         parts.extend(Condition::read(more)?.parts().iter().map(|part| format!("({part})")));
     }
-    (!parts.is_empty()).then(|| Condition::read(&parts.join(" and "))).transpose()
+    if parts.is_empty() {
+        return Ok(None);
+    }
+    Condition::read(&parts.join(" and ")).map(Some)
 }
 
 pub(super) async fn read(
@@ -185,40 +230,49 @@ pub(super) async fn read(
     id: u32,
     form: &Lenient<RecordForm>,
 ) -> Result<Promotion, HttpError> {
-    let sent = &form.pairs;
     let kind = kinds::find(&form.kind).ok_or_else(HttpError::no_such_page)?;
-    let values = Value::Object(forms::read(l10n, &fields(l10n, kind), sent).map_err(HttpError::against_rules)?);
-    let promotion = async {
-        let offer = json!({ kind.name: kinds::read(book, l10n, kind.inputs, &values).await? });
-        let offer =
-            serde_json::from_value(offer).map_err(|error| validation_error!("", "bad-number", given = error))?;
-        let goods = goods::read(book, "goods", text(sent, "goods")).await?;
-        let except = goods::read(book, "except", text(sent, "except")).await?;
-        let [receipt, customer, customer_day, day, total] = LIMITS.map(|name| typed::whole(name, text(sent, name)));
-        let limits = PromotionLimits {
-            receipt: receipt?,
-            customer: customer?,
-            customer_day: customer_day?,
-            day: day?,
-            total: total?,
-            unchecked: values["unchecked"] == json!(true),
-        };
-        let issue = values["issue"].as_str().map(Condition::read).transpose();
-        let RecordPeriod { from, until } = form.period()?;
-        let stores = goods::stores(book, &form.stores).await?;
-        Ok::<_, BookError>(Promotion {
-            from,
-            until,
-            stores,
-            goods: PromotionGoods { except_items: except.items, except_groups: except.groups, ..goods },
-            when: read_condition(&values)?,
-            combine: serde_json::from_value(values["combine"].clone()).unwrap_or_default(),
-            priority: typed::whole("priority", text(sent, "priority"))?.unwrap_or(0),
-            line_time: values["line_time"] == json!(true),
-            limits,
-            issue: issue.map_err(|invalid| ValidationError { field: "issue".to_owned(), ..invalid })?,
-            ..Promotion::new(id, form.name.as_str(), offer)
-        })
+    let values = forms::read(l10n, &fields(l10n, kind), &form.pairs).map_err(HttpError::against_rules)?;
+    read_promotion(book, l10n, id, kind, form, &Value::Object(values)).await.map_err(|error| refusal(l10n, error))
+}
+
+async fn read_promotion(
+    book: &PromotionBook,
+    l10n: &Localizer,
+    id: u32,
+    kind: OfferKind,
+    form: &Lenient<RecordForm>,
+    values: &Value,
+) -> Result<Promotion, BookError> {
+    let pairs = &form.pairs;
+    let offer = json!({ kind.name: kinds::read(book, l10n, kind.inputs, values).await? });
+    let offer = serde_json::from_value(offer).map_err(|error| validation_error!("", "bad-number", given = error))?;
+    let goods = goods::read(book, "goods", text(pairs, "goods")).await?;
+    let except = goods::read(book, "except", text(pairs, "except")).await?;
+
+    let whole_number = |name| typed::whole(name, text(pairs, name));
+    let limits = PromotionLimits {
+        receipt: whole_number("limit_receipt")?,
+        customer: whole_number("limit_customer")?,
+        customer_day: whole_number("limit_customer_day")?,
+        day: whole_number("limit_day")?,
+        total: whole_number("limit_total")?,
+        unchecked: values["unchecked"] == json!(true),
     };
-    promotion.await.map_err(|error| refusal(l10n, error))
+    let issue = values["issue"].as_str().map(Condition::read).transpose();
+    let RecordPeriod { from, until } = form.period()?;
+    let stores = goods::stores(book, &form.stores).await?;
+
+    Ok(Promotion {
+        from,
+        until,
+        stores,
+        goods: PromotionGoods { except_items: except.items, except_groups: except.groups, ..goods },
+        when: read_condition(values)?,
+        combine: serde_json::from_value(values["combine"].clone()).unwrap_or_default(),
+        priority: whole_number("priority")?.unwrap_or(0),
+        line_time: values["line_time"] == json!(true),
+        limits,
+        issue: issue.map_err(|invalid| ValidationError { field: "issue".to_owned(), ..invalid })?,
+        ..Promotion::new(id, form.name.as_str(), offer)
+    })
 }

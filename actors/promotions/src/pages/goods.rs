@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use domain::ids::StoreId;
 use domain::item::Item;
 use domain::promotion::PromotionGoods;
-use domain::{require, validation_error};
+use domain::validation_error;
 use messages::v1::catalogue::ITEMS;
 use sea_orm::DbErr;
 use web::texts::{Language, Localizer};
@@ -17,7 +17,7 @@ use crate::catalogue;
 /// A summary names at most this many items.
 const NAMED_MAX: usize = 30;
 
-/// The name after "group:", in any of our languages.
+/// Returns the name that follows "group:", in any of our languages.
 pub(super) fn group_in(entry: &str) -> Option<&str> {
     let (word, name) = entry.split_once(':')?;
     let is_word = |language| crate::localizer(language).tr("goods-group") == word.trim().to_lowercase();
@@ -26,10 +26,16 @@ pub(super) fn group_in(entry: &str) -> Option<&str> {
 
 /// A group that is named as one need not be in the catalogue: menu sections, shows and tariffs are not.
 pub(super) async fn read(book: &PromotionBook, field: &str, text: &str) -> Result<PromotionGoods, BookError> {
-    let entries: Vec<&str> = list(text, &[';']).collect();
-    let (groups, names): (Vec<&str>, Vec<&str>) = entries.iter().partition(|entry| group_in(entry).is_some());
-    let groups: Vec<&str> = groups.into_iter().filter_map(group_in).collect();
+    let mut groups = Vec::new();
+    let mut names = Vec::new();
+    for entry in list(text, &[';']) {
+        match group_in(entry) {
+            Some(group) => groups.push(group),
+            None => names.push(entry),
+        }
+    }
     let known = catalogue::look_up(&book.database.reader, &names, &groups).await?;
+
     let mut goods = PromotionGoods::default();
     for name in groups {
         let found = known.resolve_name(name).groups;
@@ -40,30 +46,39 @@ pub(super) async fn read(book: &PromotionBook, field: &str, text: &str) -> Resul
         if found.items.is_empty() && found.groups.is_empty() {
             return Err(validation_error!(field, "bad-goods", given = name).into());
         }
-        goods.groups.extend(found.groups.into_iter().filter(|_| found.items.is_empty()));
+        if found.items.is_empty() {
+            goods.groups.extend(found.groups);
+        }
         goods.items.extend(found.items.into_iter().map(|item| item.code.0));
     }
     Ok(goods)
 }
 
 /// Writes goods in the form that [`read`] takes.
-pub(super) fn text(l10n: &Localizer, items: &BTreeSet<String>, groups: &BTreeSet<String>, between: &str) -> String {
+pub(super) fn text(l10n: &Localizer, items: &BTreeSet<String>, groups: &BTreeSet<String>, separator: &str) -> String {
     let groups = groups.iter().map(|group| format!("{}: {group}", l10n.tr("goods-group")));
-    groups.chain(items.iter().cloned()).collect::<Vec<_>>().join(between)
+    groups.chain(items.iter().cloned()).collect::<Vec<_>>().join(separator)
 }
 
 /// Lists the goods of `text` with the names of the items.
 pub(super) async fn describe(book: &PromotionBook, l10n: &Localizer, text: &str) -> Result<String, DbErr> {
     let entries: Vec<&str> = list(text, &[';']).collect();
-    let first = || entries.iter().copied().take(NAMED_MAX);
-    let items: BTreeMap<String, Item> = catalogue::by_keys(&book.database.reader, ITEMS, first()).await?;
-    let named =
-        first().map(|code| items.get(code).map_or_else(|| code.to_owned(), |item| format!("{} ({code})", item.name)));
-    let more = entries.len().checked_sub(NAMED_MAX).filter(|more| *more > 0);
-    Ok(named
-        .chain(more.map(|more| l10n.tr_with("goods-more", [("count", more.into())])))
-        .collect::<Vec<_>>()
-        .join("; "))
+    let listed = &entries[..entries.len().min(NAMED_MAX)];
+    let items: BTreeMap<String, Item> =
+        catalogue::by_keys(&book.database.reader, ITEMS, listed.iter().copied()).await?;
+
+    let mut names = Vec::new();
+    for &code in listed {
+        match items.get(code) {
+            Some(item) => names.push(format!("{} ({code})", item.name)),
+            None => names.push(code.to_owned()),
+        }
+    }
+    let omitted = entries.len() - listed.len();
+    if omitted > 0 {
+        names.push(l10n.tr_with("goods-more", [("count", omitted.into())]));
+    }
+    Ok(names.join("; "))
 }
 
 /// A slip of the finger would leave a store without its promotion, so each must be a zone, in one, or a store. A store
@@ -71,12 +86,16 @@ pub(super) async fn describe(book: &PromotionBook, l10n: &Localizer, text: &str)
 pub(super) async fn stores(book: &PromotionBook, text: &str) -> Result<BTreeSet<String>, BookError> {
     let zones = book.groups().await?.zones;
     let directory = book.directory();
-    let place = |name: &str| {
+
+    let mut places = BTreeSet::new();
+    for name in list(text, &[',', ';']) {
         let name = if zones.contains_key(name) { name } else { directory.code_of(name) };
         let is_store = name.parse::<StoreId>().is_ok_and(|code| directory.stores.contains_key(&code));
         let is_known = is_store || zones.contains_key(name) || zones.values().any(|zone| zone.contains(name));
-        require!(is_known, "stores", "bad-store", given = name);
-        Ok(name.to_owned())
-    };
-    Ok(list(text, &[',', ';']).map(place).collect::<Result<_, _>>()?)
+        if !is_known {
+            return Err(validation_error!("stores", "bad-store", given = name).into());
+        }
+        places.insert(name.to_owned());
+    }
+    Ok(places)
 }

@@ -19,6 +19,7 @@ use web::texts::Localizer;
 
 use super::record::{self, RecordPageQuery};
 use super::{EditorPage, GROUPS, field, refusal, render, typed};
+use crate::book::{self, BookError};
 
 type NamedGroups = BTreeMap<String, BTreeSet<String>>;
 
@@ -28,63 +29,68 @@ pub(super) struct TargetGroupsForm {
     customer_groups: String,
 }
 
-fn form(l10n: &Localizer, groups: &TargetGroups) -> Form {
-    let line = |(name, members): (&String, &BTreeSet<String>)| {
-        format!("{name}: {}", Vec::from_iter(members.clone()).join(", "))
-    };
-    let lines = |all: &NamedGroups| all.iter().map(line).collect::<Vec<_>>();
+fn lines(groups: &NamedGroups) -> Vec<String> {
+    groups.iter().map(|(name, members)| format!("{name}: {}", Vec::from_iter(members.clone()).join(", "))).collect()
+}
+
+fn groups_form(l10n: &Localizer, groups: &TargetGroups) -> Form {
     let fields = vec![field(l10n, "zones", FieldKind::Texts), field(l10n, "customer_groups", FieldKind::Texts)];
     let form = Form::post("", GROUPS, vec![button("save", l10n.tr("save"))]).fields(fields);
     form.editing(&json!({ "zones": lines(&groups.zones), "customer_groups": lines(&groups.customers) }))
 }
 
 /// A line without a name goes on with the one before it, so a column can be pasted.
-fn read(field: &str, text: &str, member: impl Fn(&str) -> Option<String>) -> Result<NamedGroups, ValidationError> {
-    let mut all = NamedGroups::new();
-    let mut name = None;
+fn parse_groups(
+    field: &str,
+    text: &str,
+    parse_member: impl Fn(&str) -> Option<String>,
+) -> Result<NamedGroups, ValidationError> {
+    let mut groups = NamedGroups::new();
+    let mut current_name = None;
     for line in typed::list(text, &[]) {
-        let (own, members) = line.split_once(':').map_or((None, line), |(name, members)| (Some(name.trim()), members));
-        name = own.or(name);
-        let known = all
-            .entry(name.ok_or_else(|| validation_error!(field, "bad-member", given = line))?.to_owned())
-            .or_default();
-        for given in typed::list(members, &[',', ';']) {
-            known.insert(member(given).ok_or_else(|| validation_error!(field, "bad-member", given = given))?);
+        let mut entries = line;
+        if let Some((name, rest)) = line.split_once(':') {
+            current_name = Some(name.trim());
+            entries = rest;
+        }
+        let name = current_name.ok_or_else(|| validation_error!(field, "bad-member", given = line))?;
+
+        let members = groups.entry(name.to_owned()).or_default();
+        for entry in typed::list(entries, &[',', ';']) {
+            let member = parse_member(entry).ok_or_else(|| validation_error!(field, "bad-member", given = entry))?;
+            members.insert(member);
         }
     }
-    Ok(all)
+    Ok(groups)
 }
 
-async fn show(page: &EditorPage, groups: &TargetGroups, flash: Flash) -> HttpResult {
+async fn render_groups(page: &EditorPage, groups: &TargetGroups, flash: Flash) -> HttpResult {
     let mut section = Section::new(page.tr("tab-groups"));
-    section.forms.push(form(&page.l10n, groups));
-    render(
-        page,
-        &page.tr("tab-promotions"),
-        GROUPS,
-        flash,
-        vec![section, record::history(page, crate::book::GROUPS, 0).await?],
-    )
+    section.forms.push(groups_form(&page.l10n, groups));
+    let history = record::history(page, book::GROUPS, 0).await?;
+    render(page, &page.tr("tab-promotions"), GROUPS, flash, vec![section, history])
 }
 
 pub(super) async fn page(page: EditorPage, query: Query<Lenient<RecordPageQuery>>) -> HttpResult {
-    show(&page, &page.groups().await.map_err(HttpError::internal)?, query.flash(&page.l10n)).await
+    let groups = page.groups().await.map_err(HttpError::internal)?;
+    render_groups(&page, &groups, query.flash(&page.l10n)).await
 }
 
-pub(super) async fn save(page: EditorPage, FormBody(sent): FormBody<Lenient<TargetGroupsForm>>) -> HttpResult {
-    let known = page.groups().await.map_err(HttpError::internal)?;
-    if let Some(stale) = form(&page.l10n, &known).stale(&page.l10n, &sent.pairs) {
-        return show(&page, &known, stale).await;
+pub(super) async fn save(page: EditorPage, FormBody(form): FormBody<Lenient<TargetGroupsForm>>) -> HttpResult {
+    let stored = page.groups().await.map_err(HttpError::internal)?;
+    if let Some(stale) = groups_form(&page.l10n, &stored).stale(&page.l10n, &form.pairs) {
+        return render_groups(&page, &stored, stale).await;
     }
-    let saved = async {
-        let zones = read("zones", &sent.zones, |typed| {
-            StoreId::new(page.directory().code_of(typed)).ok().map(|store| store.to_string())
-        })?;
-        let customers = read("customer_groups", &sent.customer_groups, phone::digits)?;
-        page.put_groups(&page.principal.name, &TargetGroups { zones, customers }).await
-    };
-    match saved.await {
+
+    match replace_groups(&page, &form).await {
         Ok(()) => Ok(redirect(&format!("{GROUPS}?done=publish"))),
-        Err(error) => show(&page, &known, Flash::refused(refusal(&page.l10n, error), sent.pairs)).await,
+        Err(error) => render_groups(&page, &stored, Flash::refused(refusal(&page.l10n, error), form.pairs)).await,
     }
+}
+
+async fn replace_groups(page: &EditorPage, form: &TargetGroupsForm) -> Result<(), BookError> {
+    let store_code = |name: &str| StoreId::new(page.directory().code_of(name)).ok().map(|store| store.to_string());
+    let zones = parse_groups("zones", &form.zones, store_code)?;
+    let customers = parse_groups("customer_groups", &form.customer_groups, phone::digits)?;
+    page.put_groups(&page.principal.name, &TargetGroups { zones, customers }).await
 }

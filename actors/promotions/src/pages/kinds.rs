@@ -3,6 +3,7 @@
 use domain::money::Price;
 use domain::promotion::{Offer, Percent, PromotionGoods};
 use domain::quantity::Quantity;
+use domain::validation::ValidationError;
 use domain::validation_error;
 use serde_json::{Map, Value, json};
 use web::forms::{Field, FieldKind, choice, rows_of};
@@ -11,30 +12,55 @@ use web::texts::Localizer;
 use super::{goods, label, typed};
 use crate::book::{BookError, PromotionBook};
 
+/// No offer takes this many rows. They are limited because each row of a kit may search the catalogue.
+const ROWS_READ_MAX: usize = 13;
+
 #[derive(Clone, Copy)]
-pub(super) enum InputKind {
-    /// Each of these has the name of its field, and its key in the JSON; an empty key is the JSON itself.
-    Whole(&'static str, &'static str),
-    Sum(&'static str, &'static str),
-    Amount(&'static str, &'static str),
-    Number(&'static str, &'static str),
-    Share(&'static str, &'static str),
-    Items(&'static str, &'static str),
-    /// Exactly one of these, as an object with its key.
-    OneOf(&'static [InputKind], &'static str),
-    Rows(&'static str, &'static str, &'static [InputKind]),
+pub(super) struct OfferInput {
+    /// The form's field has this name. [`InputKind::OneOf`] has no field of its own.
+    field: &'static str,
+    /// The value has this key in the offer's JSON. With an empty key, the value is the whole JSON.
+    key: &'static str,
+    kind: InputKind,
 }
 
-use InputKind::{Amount, Items, Number, OneOf, Rows, Share, Sum, Whole};
+#[derive(Clone, Copy)]
+enum InputKind {
+    Count,
+    Money,
+    Price,
+    Quantity,
+    Percent,
+    Goods,
+    /// Exactly one of these is filled in. It becomes an object with its key.
+    OneOf(&'static [OfferInput]),
+    Rows(&'static [OfferInput]),
+}
 
-const OFF: &[InputKind] = &[Share("percent", "percent"), Sum("amount", "amount")];
-const EACH: &[InputKind] = &[Amount("price", "price"), Share("percent", "percent"), Sum("amount", "amount")];
-const SET: &[InputKind] = &[Amount("set_price", "price"), Share("percent", "percent"), Sum("amount", "amount")];
+const fn input(field: &'static str, key: &'static str, kind: InputKind) -> OfferInput {
+    OfferInput { field, key, kind }
+}
+
+const fn one_of(key: &'static str, alternatives: &'static [OfferInput]) -> OfferInput {
+    input("", key, InputKind::OneOf(alternatives))
+}
+
+const COUNT: OfferInput = input("count", "count", InputKind::Count);
+const PERCENT_OFF: OfferInput = input("percent", "percent", InputKind::Percent);
+const AMOUNT_OFF: OfferInput = input("amount", "amount", InputKind::Money);
+const UNIT_DISCOUNT: OfferInput = one_of("by", &[input("price", "price", InputKind::Price), PERCENT_OFF, AMOUNT_OFF]);
+const SET_DISCOUNT: OfferInput =
+    one_of("by", &[input("set_price", "price", InputKind::Price), PERCENT_OFF, AMOUNT_OFF]);
+
+const QUANTITY_STEP: &[OfferInput] = &[input("from_quantity", "from", InputKind::Quantity), UNIT_DISCOUNT];
+const THRESHOLD_STEP: &[OfferInput] = &[input("from_sum", "from", InputKind::Money), PERCENT_OFF, AMOUNT_OFF];
+const KIT_PART: &[OfferInput] =
+    &[input("part", "goods", InputKind::Goods), input("part_count", "count", InputKind::Count)];
 
 #[derive(Clone, Copy)]
 pub(super) struct OfferKind {
     pub(super) name: &'static str,
-    pub(super) inputs: &'static [InputKind],
+    pub(super) inputs: &'static [OfferInput],
 }
 
 impl OfferKind {
@@ -49,122 +75,131 @@ impl OfferKind {
 
 /// The page offers them in this order.
 pub(super) const KINDS: &[OfferKind] = &[
-    OfferKind { name: "price", inputs: &[Amount("price", "")] },
-    OfferKind { name: "off", inputs: &[OneOf(OFF, "")] },
+    OfferKind { name: "price", inputs: &[input("price", "", InputKind::Price)] },
+    OfferKind { name: "off", inputs: &[one_of("", &[PERCENT_OFF, AMOUNT_OFF])] },
     OfferKind {
         name: "x_for_y",
-        inputs: &[Whole("count", "count"), Whole("paid", "paid"), Share("rest_percent", "percent")],
+        inputs: &[COUNT, input("paid", "paid", InputKind::Count), input("rest_percent", "percent", InputKind::Percent)],
     },
-    OfferKind { name: "mix", inputs: &[Whole("count", "count"), OneOf(SET, "by")] },
-    OfferKind { name: "steps", inputs: &[Rows("steps", "", &[Number("from_quantity", "from"), OneOf(EACH, "by")])] },
-    OfferKind {
-        name: "kit",
-        inputs: &[Rows("parts", "parts", &[Items("part", "goods"), Whole("part_count", "count")]), OneOf(SET, "by")],
-    },
+    OfferKind { name: "mix", inputs: &[COUNT, SET_DISCOUNT] },
+    OfferKind { name: "steps", inputs: &[input("steps", "", InputKind::Rows(QUANTITY_STEP))] },
+    OfferKind { name: "kit", inputs: &[input("parts", "parts", InputKind::Rows(KIT_PART)), SET_DISCOUNT] },
     OfferKind {
         name: "gift",
-        inputs: &[Whole("bought", "count"), Items("gift", "gift"), Share("gift_percent", "percent")],
+        inputs: &[
+            input("bought", "count", InputKind::Count),
+            input("gift", "gift", InputKind::Goods),
+            input("gift_percent", "percent", InputKind::Percent),
+        ],
     },
-    OfferKind {
-        name: "threshold",
-        inputs: &[Rows("steps", "", &[Sum("from_sum", "from"), Share("percent", "percent"), Sum("amount", "amount")])],
-    },
+    OfferKind { name: "threshold", inputs: &[input("steps", "", InputKind::Rows(THRESHOLD_STEP))] },
 ];
 
 pub(super) fn find(name: &str) -> Option<OfferKind> {
     KINDS.iter().copied().find(|kind| kind.name == name)
 }
 
-impl InputKind {
-    fn field_name(self) -> &'static str {
-        match self {
-            Whole(name, _) | Sum(name, _) | Amount(name, _) | Number(name, _) | Share(name, _) => name,
-            Items(name, _) | Rows(name, ..) => name,
-            OneOf(..) => "",
-        }
-    }
-
-    fn json_key(self) -> &'static str {
-        match self {
-            Whole(_, key) | Sum(_, key) | Amount(_, key) | Number(_, key) | Share(_, key) => key,
-            Items(_, key) | Rows(_, key, _) | OneOf(_, key) => key,
-        }
-    }
+/// Lists the inputs with each [`InputKind::OneOf`] replaced by its alternatives.
+fn flatten(inputs: &[OfferInput]) -> impl Iterator<Item = &OfferInput> {
+    inputs.iter().flat_map(|input| match input.kind {
+        InputKind::OneOf(alternatives) => alternatives,
+        _ => std::slice::from_ref(input),
+    })
 }
 
-/// Lists the inputs with each [`OneOf`] replaced by its alternatives.
-pub(super) fn flat(inputs: &'static [InputKind]) -> impl Iterator<Item = InputKind> {
-    inputs.iter().flat_map(|input| if let OneOf(all, _) = input { all } else { std::slice::from_ref(input) }).copied()
-}
-
-pub(super) fn fields(l10n: &Localizer, inputs: &'static [InputKind]) -> Vec<Field> {
-    let field = |input: InputKind| {
-        let name = input.field_name();
-        let kind = match input {
-            Rows(.., columns) => FieldKind::Rows(
-                flat(columns).map(|kind| choice(kind.field_name(), label(l10n, kind.field_name()))).collect(),
-            ),
+pub(super) fn fields(l10n: &Localizer, inputs: &'static [OfferInput]) -> Vec<Field> {
+    let mut fields = Vec::new();
+    for input in flatten(inputs) {
+        let kind = match input.kind {
+            InputKind::Rows(columns) => {
+                let headings = flatten(columns).map(|column| choice(column.field, label(l10n, column.field)));
+                FieldKind::Rows(headings.collect())
+            }
             _ => FieldKind::Text,
         };
-        super::field(l10n, name, kind)
-    };
-    flat(inputs).map(field).collect()
+        fields.push(super::field(l10n, input.field, kind));
+    }
+    fields
 }
 
-/// The JSON of an offer from the values of its fields.
+/// Makes the JSON of an offer from the values of its fields.
 pub(super) async fn read(
     book: &PromotionBook,
     l10n: &Localizer,
-    inputs: &[InputKind],
+    inputs: &[OfferInput],
     values: &Value,
 ) -> Result<Value, BookError> {
     let mut object = Map::new();
     for &input in inputs {
-        let name = input.field_name();
-        let key = input.json_key();
-        let given = values[name].as_str().unwrap_or_default();
-        let value = match input {
-            OneOf(all, _) => {
-                let mut one = Box::pin(read(book, l10n, all, values)).await?;
-                one.as_object_mut().into_iter().for_each(|one| one.retain(|_, value| !value.is_null()));
-                if one.as_object().is_none_or(|one| one.len() != 1) {
-                    let names: Vec<String> =
-                        all.iter().map(|kind| format!("“{}”", label(l10n, kind.field_name()))).collect();
-                    return Err(validation_error!("", "bad-one-of", given = names.join(", ")).into());
-                }
-                one
-            }
-            Rows(_, _, columns) => {
-                let mut rows = Vec::new();
-                for row in rows_of(values, name).take(ROWS_READ_MAX) {
-                    rows.push(Box::pin(read(book, l10n, columns, row)).await?);
-                }
-                Value::Array(rows)
-            }
-            Items(..) => json!(goods::read(book, name, given).await?),
-            // A part has one piece, and a threshold begins at nothing, unless something else is said.
-            Whole("part_count", _) if given.is_empty() => json!(1),
-            Sum("from_sum", _) if given.is_empty() => json!("0"),
-            Whole(..) | Number(..) | Amount(_, "") if given.is_empty() => {
-                return Err(validation_error!(name, "form-empty").into());
-            }
-            _ if given.is_empty() => Value::Null,
-            Whole(..) => json!(typed::whole(name, given)?),
-            Sum(..) => json!(typed::money(name, given)?.abs()),
-            Amount(..) => json!(typed::decimal::<Price>(l10n, name, given)?),
-            Number(..) => json!(typed::decimal::<Quantity>(l10n, name, given)?),
-            Share(..) => json!(typed::decimal::<Percent>(l10n, name, given.trim_start_matches(['-', '−', '–']))?),
-        };
-        if key.is_empty() {
+        let value = read_input(book, l10n, input, values).await?;
+        if input.key.is_empty() {
             return Ok(value);
         }
-        object.insert(key.to_owned(), value);
+        object.insert(input.key.to_owned(), value);
     }
     Ok(Value::Object(object))
 }
 
-/// More than any offer takes; each row of a kit may search the catalogue.
-const ROWS_READ_MAX: usize = 13;
+async fn read_input(
+    book: &PromotionBook,
+    l10n: &Localizer,
+    input: OfferInput,
+    values: &Value,
+) -> Result<Value, BookError> {
+    let name = input.field;
+    let text = values[name].as_str().unwrap_or_default();
+    Ok(match input.kind {
+        InputKind::OneOf(alternatives) => {
+            let object = Box::pin(read(book, l10n, alternatives, values)).await?;
+            only_filled_alternative(l10n, alternatives, object)?
+        }
+        InputKind::Rows(columns) => {
+            let mut rows = Vec::new();
+            for row in rows_of(values, name).take(ROWS_READ_MAX) {
+                rows.push(Box::pin(read(book, l10n, columns, row)).await?);
+            }
+            Value::Array(rows)
+        }
+        InputKind::Goods => json!(goods::read(book, name, text).await?),
+        _ if text.is_empty() => default_value(input)?,
+        InputKind::Count => json!(typed::whole(name, text)?),
+        InputKind::Money => json!(typed::money(name, text)?.abs()),
+        InputKind::Price => json!(typed::decimal::<Price>(l10n, name, text)?),
+        InputKind::Quantity => json!(typed::decimal::<Quantity>(l10n, name, text)?),
+        InputKind::Percent => json!(typed::decimal::<Percent>(l10n, name, text.trim_start_matches(['-', '−', '–']))?),
+    })
+}
+
+fn only_filled_alternative(
+    l10n: &Localizer,
+    alternatives: &[OfferInput],
+    object: Value,
+) -> Result<Value, ValidationError> {
+    if let Value::Object(mut filled) = object {
+        filled.retain(|_, value| !value.is_null());
+        if filled.len() == 1 {
+            return Ok(Value::Object(filled));
+        }
+    }
+    let names: Vec<String> = alternatives.iter().map(|input| format!("“{}”", label(l10n, input.field))).collect();
+    Err(validation_error!("", "bad-one-of", given = names.join(", ")))
+}
+
+/// Returns the value of a field that was left empty, or refuses a required one.
+fn default_value(input: OfferInput) -> Result<Value, ValidationError> {
+    let is_required = match input.kind {
+        InputKind::Count | InputKind::Quantity => true,
+        InputKind::Price => input.key.is_empty(),
+        _ => false,
+    };
+    match input.field {
+        // A part has one piece, and a threshold begins at nothing, unless something else is said.
+        "part_count" => Ok(json!(1)),
+        "from_sum" => Ok(json!("0")),
+        name if is_required => Err(validation_error!(name, "form-empty")),
+        _ => Ok(Value::Null),
+    }
+}
 
 /// An offer as its form shows it.
 pub(super) struct OfferValues {
@@ -175,45 +210,46 @@ pub(super) struct OfferValues {
 pub(super) fn values(l10n: &Localizer, offer: &Offer) -> OfferValues {
     let json = json!(offer);
     let kind = *KINDS.iter().find(|kind| json.get(kind.name).is_some()).expect("every kind has its fields");
-    OfferValues { kind, values: write(l10n, kind.inputs, &json[kind.name]) }
+    OfferValues { kind, values: field_values(l10n, kind.inputs, &json[kind.name]) }
 }
 
-fn write(l10n: &Localizer, inputs: &[InputKind], json: &Value) -> Map<String, Value> {
+fn field_values(l10n: &Localizer, inputs: &[OfferInput], json: &Value) -> Map<String, Value> {
     let mut values = Map::new();
-    for &input in inputs {
-        let name = input.field_name();
-        let key = input.json_key();
-        let own = if key.is_empty() { json } else { &json[key] };
-        let value = match input {
-            OneOf(all, _) => {
-                values.extend(write(l10n, all, own));
+    for input in inputs {
+        let part = if input.key.is_empty() { json } else { &json[input.key] };
+        let value = match input.kind {
+            InputKind::OneOf(alternatives) => {
+                values.extend(field_values(l10n, alternatives, part));
                 continue;
             }
-            Rows(_, _, columns) => own.as_array().into_iter().flatten().map(|row| write(l10n, columns, row)).collect(),
-            Items(..) => {
-                let goods: PromotionGoods = serde_json::from_value(own.clone()).unwrap_or_default();
+            InputKind::Rows(columns) => {
+                let rows = part.as_array().into_iter().flatten();
+                rows.map(|row| field_values(l10n, columns, row)).collect()
+            }
+            InputKind::Goods => {
+                let goods: PromotionGoods = serde_json::from_value(part.clone()).unwrap_or_default();
                 goods::text(l10n, &goods.items, &goods.groups, "; ").into()
             }
-            Whole(..) => own.to_string().into(),
-            _ => own.clone(),
+            InputKind::Count => part.to_string().into(),
+            _ => part.clone(),
         };
-        values.insert(name.to_owned(), value);
+        values.insert(input.field.to_owned(), value);
     }
     values
 }
 
-/// Label and value of each field that is filled in.
+/// Returns the label and the value of each field that is filled in.
 pub(super) async fn facts(
     book: &PromotionBook,
     l10n: &Localizer,
-    inputs: &'static [InputKind],
+    inputs: &'static [OfferInput],
     values: &Map<String, Value>,
 ) -> Result<Vec<(String, String)>, sea_orm::DbErr> {
     let mut facts = Vec::new();
-    for input in flat(inputs) {
-        let name = input.field_name();
-        match (input, &values[name]) {
-            (Rows(_, _, columns), Value::Array(rows)) => {
+    for input in flatten(inputs) {
+        let name = input.field;
+        match (input.kind, &values[name]) {
+            (InputKind::Rows(columns), Value::Array(rows)) => {
                 for (number, row) in (1..).zip(rows.iter().filter_map(Value::as_object)) {
                     let cells = Box::pin(self::facts(book, l10n, columns, row)).await?;
                     let cells: Vec<String> =
@@ -221,7 +257,7 @@ pub(super) async fn facts(
                     facts.push((format!("{}, {number}", label(l10n, name)), cells.join("; ")));
                 }
             }
-            (Items(..), Value::String(text)) => {
+            (InputKind::Goods, Value::String(text)) => {
                 facts.push((label(l10n, name), goods::describe(book, l10n, text).await?))
             }
             (_, Value::String(text)) => facts.push((label(l10n, name), l10n.number(text))),

@@ -27,16 +27,24 @@ pub(super) struct NewPromotionQuery {
 
 pub(super) async fn list(page: ViewerPage, query: Query<Lenient<RecordListQuery>>) -> HttpResult {
     let l10n = &page.l10n;
-    let mut all = record::list::<Promotion>(&page, PROMOTIONS, l10n.tr("all-promotions"), &query).await?;
-    all.links.extend(page.link("download", "/api/v1/promotions".to_owned()));
+    let mut promotions = record::list::<Promotion>(&page, PROMOTIONS, l10n.tr("all-promotions"), &query).await?;
+    promotions.links.extend(page.link("download", "/api/v1/promotions".to_owned()));
+
+    let mut sections = Vec::new();
+    if page.may(ChangeCatalogue) {
+        sections.push(offer_kinds_section(l10n));
+    }
+    sections.push(promotions);
+    render(&page, &l10n.tr("tab-promotions"), PROMOTIONS, Flash::default(), sections)
+}
+
+fn offer_kinds_section(l10n: &Localizer) -> Section {
     let kinds = TableOf::new(l10n.tr("new-promotion"), kinds::KINDS)
         .text(l10n.tr("column-kind"), |kind| {
             Cell::link(kind.title(l10n), format!("{PROMOTIONS}/new?kind={}", kind.name))
         })
         .text(l10n.tr("column-example"), |kind| wrapping(kind.example(l10n)));
-    let new = Section::of(kinds.or(String::new())).note(l10n.tr("new-note"));
-    let sections = page.may(ChangeCatalogue).then_some(new).into_iter().chain([all]).collect();
-    render(&page, &l10n.tr("tab-promotions"), PROMOTIONS, Flash::default(), sections)
+    Section::of(kinds.or(String::new())).note(l10n.tr("new-note"))
 }
 
 fn render_new(page: &EditorPage, kind: &str, flash: Flash) -> HttpResult {
@@ -53,7 +61,7 @@ pub(super) async fn new(page: EditorPage, query: Query<Lenient<NewPromotionQuery
 
 fn conditions(l10n: &Localizer, condition: &Condition) -> String {
     let part = |part: &Condition| match part.as_check() {
-        Some((word, given)) => explain::condition(l10n, word, &given.join(", ")),
+        Some((check, arguments)) => explain::condition(l10n, check, &arguments.join(", ")),
         None => explain::condition(l10n, "", &part.to_string()),
     };
     condition.parts().iter().map(part).collect::<Vec<_>>().join("; ")
@@ -61,21 +69,40 @@ fn conditions(l10n: &Localizer, condition: &Condition) -> String {
 
 async fn facts(book: &PromotionBook, l10n: &Localizer, promotion: &Promotion) -> Result<Vec<(String, String)>, DbErr> {
     let OfferValues { kind, values } = kinds::values(l10n, &promotion.offer);
-    let own = &promotion.goods;
+    let selection = &promotion.goods;
     let mut facts = vec![(l10n.tr("column-kind"), kind.title(l10n))];
-    let named = goods::describe(book, l10n, &goods::text(l10n, &own.items, &own.groups, "\n")).await?;
-    let named = if own.is_everything() && kind.name != "kit" { l10n.tr("all-goods") } else { named };
-    let except = goods::describe(book, l10n, &goods::text(l10n, &own.except_items, &own.except_groups, "\n")).await?;
-    facts.extend([(label(l10n, "goods"), named), (label(l10n, "except"), except)]);
+
+    let included = goods::describe(book, l10n, &goods::text(l10n, &selection.items, &selection.groups, "\n")).await?;
+    let included = if selection.is_everything() && kind.name != "kit" { l10n.tr("all-goods") } else { included };
+    let excluded =
+        goods::describe(book, l10n, &goods::text(l10n, &selection.except_items, &selection.except_groups, "\n"))
+            .await?;
+    facts.extend([(label(l10n, "goods"), included), (label(l10n, "except"), excluded)]);
     facts.extend(kinds::facts(book, l10n, kind.inputs, &values).await?);
-    facts.extend(promotion.when.iter().map(|when| (l10n.tr("heading-when"), conditions(l10n, when))));
-    facts.extend(promotion.issue.iter().map(|issue| (label(l10n, "issue"), conditions(l10n, issue))));
-    facts.push((label(l10n, "combine"), editor::combine(l10n, promotion.combine)));
-    facts.extend((promotion.priority > 0).then(|| (label(l10n, "priority"), promotion.priority.to_string())));
-    let limits = editor::limit_labels(l10n).into_iter().zip(editor::limit_values(&promotion.limits));
-    facts.extend(limits.filter_map(|(label, limit)| Some((label, l10n.count(limit?)))));
-    let flags = [("line_time", promotion.line_time), ("unchecked", promotion.limits.unchecked)];
-    facts.extend(flags.into_iter().filter(|(_, is_set)| *is_set).map(|(name, _)| (label(l10n, name), l10n.tr("yes"))));
+
+    if let Some(when) = &promotion.when {
+        facts.push((l10n.tr("heading-when"), conditions(l10n, when)));
+    }
+    if let Some(issue) = &promotion.issue {
+        facts.push((label(l10n, "issue"), conditions(l10n, issue)));
+    }
+    facts.push((label(l10n, "combine"), editor::combine_label(l10n, promotion.combine)));
+    if promotion.priority > 0 {
+        facts.push((label(l10n, "priority"), promotion.priority.to_string()));
+    }
+
+    for (name, limit) in editor::limit_labels(l10n).into_iter().zip(editor::limit_values(&promotion.limits)) {
+        if let Some(limit) = limit {
+            facts.push((name, l10n.count(limit)));
+        }
+    }
+    if promotion.line_time {
+        facts.push((label(l10n, "line_time"), l10n.tr("yes")));
+    }
+    if promotion.limits.unchecked {
+        facts.push((label(l10n, "unchecked"), l10n.tr("yes")));
+    }
+
     facts.retain(|(_, value)| !value.is_empty());
     Ok(facts)
 }
@@ -89,11 +116,13 @@ async fn render_one(
     let l10n = &page.l10n;
     let BookEntry { record: promotion, state } =
         record::visible::<Promotion>(page, id).await?.ok_or_else(|| HttpError::other_stores(&page.principal))?;
+
     let mut about = Section::new(explain::name_of(l10n, id, None));
     about.facts = record::facts(page, &promotion, state, &promotion.stores);
     about.facts.extend(facts(page, l10n, &promotion).await.map_err(HttpError::internal)?);
     about.forms = record::forms(page, PROMOTIONS, &promotion, state, editor::edit_form(l10n, &promotion));
     let mut sections = vec![about];
+
     // Results and trials tell about other stores too.
     if !page.principal.stores.is_all() {
         return render(page, &promotion.name, PROMOTIONS, flash, sections);
@@ -101,9 +130,9 @@ async fn render_one(
     if state != PublishState::Draft && page.may(ViewSales) {
         sections.extend(results::sections(page, &promotion).await?);
     }
-    let tried = trial::section(page, &format!("{PROMOTIONS}/{id}"), Some(&promotion), query, &mut flash).await?;
+    let trial = trial::section(page, &format!("{PROMOTIONS}/{id}"), Some(&promotion), query, &mut flash).await?;
     // The answer to a trial is what the visitor has come back for.
-    sections.insert(if query.basket.is_empty() { 1 } else { 0 }, tried);
+    sections.insert(if query.basket.is_empty() { 1 } else { 0 }, trial);
     sections.extend(results::coupon_section(page, &promotion));
     sections.push(record::history(page, Promotion::KIND, id).await?);
     render(page, &promotion.name, PROMOTIONS, flash, sections)
@@ -125,27 +154,30 @@ pub(super) async fn submit(
 ) -> HttpResult {
     let id = *id;
     let l10n = &page.l10n;
-    let done = match form.button {
+    let outcome = match form.button {
         RecordButton::Save => {
             if id > 0 {
-                let known = page.get::<Promotion>(id).await.map_err(|error| refusal(l10n, error))?.record;
-                if let Some(stale) = editor::edit_form(l10n, &known).stale(l10n, &form.pairs) {
+                let stored = page.get::<Promotion>(id).await.map_err(|error| refusal(l10n, error))?.record;
+                if let Some(stale) = editor::edit_form(l10n, &stored).stale(l10n, &form.pairs) {
                     return render_one(&page, id, &TrialQuery::empty(), stale).await;
                 }
             }
-            let saved = async {
-                let promotion = editor::read(&page, l10n, id, &form).await?;
-                page.put(&page.principal.name, promotion, PublishState::Draft)
-                    .await
-                    .map_err(|error| refusal(l10n, error))
-            };
-            saved.await.map(|id| format!("{PROMOTIONS}/{id}?done=save"))
+            save_draft(&page, id, &form).await
         }
         _ => record::carry_out::<Promotion>(&page, PROMOTIONS, id, &form).await.map_err(|error| refusal(l10n, error)),
     };
-    match done {
+
+    match outcome {
         Ok(address) => Ok(redirect(&address)),
         Err(refusal) if id == 0 => render_new(&page, &form.value.kind, Flash::refused(refusal, form.pairs)),
         Err(refusal) => render_one(&page, id, &TrialQuery::empty(), Flash::refused(refusal, form.pairs)).await,
     }
+}
+
+/// Returns the address to go to.
+async fn save_draft(page: &EditorPage, id: u32, form: &Lenient<RecordForm>) -> Result<String, HttpError> {
+    let promotion = editor::read(page, &page.l10n, id, form).await?;
+    let saved = page.put(&page.principal.name, promotion, PublishState::Draft).await;
+    let id = saved.map_err(|error| refusal(&page.l10n, error))?;
+    Ok(format!("{PROMOTIONS}/{id}?done=save"))
 }

@@ -93,7 +93,7 @@ pub(super) fn period_values(values: &mut Value, record: &impl BookRecord) {
     values["stores"] = json!(Vec::from_iter(record.places().iter().cloned()).join(", "));
 }
 
-/// It runs from its start in the first store to its end in the last. `now` spans the stores' local times.
+/// A record runs from its start in the first store to its end in the last. `now` spans the stores' local times.
 fn state_text(
     l10n: &Localizer,
     state: PublishState,
@@ -109,8 +109,9 @@ fn state_text(
 }
 
 fn period_text(l10n: &Localizer, RecordPeriod { from, until }: RecordPeriod) -> String {
-    let shown = |at| typed::display_moment(l10n, at);
-    format!("{} – {}", from.map_or_else(|| l10n.tr("at-once"), shown), until.map_or_else(|| l10n.tr("no-end"), shown))
+    let from = from.map_or_else(|| l10n.tr("at-once"), |at| typed::display_moment(l10n, at));
+    let until = until.map_or_else(|| l10n.tr("no-end"), |at| typed::display_moment(l10n, at));
+    format!("{from} – {until}")
 }
 
 pub(super) fn facts<R: BookRecord>(
@@ -138,6 +139,7 @@ pub(super) async fn visible<R: BookRecord>(
     if stores.is_all() {
         return Ok(Some(BookEntry { record, state }));
     }
+
     let zones = page.groups().await.map_err(HttpError::internal)?.zones;
     let is_theirs = |place: &String| {
         stores.has(place) || zones.get(place).is_some_and(|zone| zone.iter().any(|store| stores.has(store.as_str())))
@@ -154,33 +156,36 @@ pub(super) async fn list<R: BookRecord>(
 ) -> Result<Section, HttpError> {
     let l10n = &page.l10n;
     let before = query.before.unwrap_or(u32::MAX);
-    let listed = page.list::<R>(before, ROWS_SHOWN as u32).await.map_err(HttpError::internal)?;
-    let mut all = Vec::new();
-    for row in &listed {
+    let summaries = page.list::<R>(before, ROWS_SHOWN as u32).await.map_err(HttpError::internal)?;
+    let mut visible_rows = Vec::new();
+    for row in &summaries {
         if page.principal.stores.is_all() || visible::<R>(page, u32::try_from(row.id).unwrap_or(0)).await?.is_some() {
-            all.push(row);
+            visible_rows.push(row);
         }
     }
+
     // The list does not read which stores a record is for, so it goes by the clock of the business.
     let now = page.now();
     let period = |summary: &RecordSummary| RecordPeriod {
         from: typed::moment("", &summary.from_at).ok().flatten(),
         until: typed::moment("", &summary.until_at).ok().flatten(),
     };
-    let table = TableOf::new(title, all)
+    let table = TableOf::new(title, visible_rows)
         .text(l10n.tr("column-name"), |summary| Cell::link(&summary.name, format!("{path}/{}", summary.id)))
         .number(l10n.tr("column-number"), |summary| l10n.count(summary.id))
         .text(l10n.tr("column-state"), |summary| {
             state_text(l10n, summary.state.parse().unwrap_or(PublishState::Draft), period(summary), now..=now)
         })
         .text(l10n.tr("column-period"), |summary| period_text(l10n, period(summary)));
+
     let mut section = Section::of(table.or(l10n.tr("none-yet")));
-    let last = listed.get(ROWS_SHOWN - 1);
-    section.links.extend(last.map(|last| (l10n.tr("next-page"), format!("{path}?before={}", last.id))));
+    if let Some(last) = summaries.get(ROWS_SHOWN - 1) {
+        section.links.push((l10n.tr("next-page"), format!("{path}?before={}", last.id)));
+    }
     Ok(section)
 }
 
-/// The buttons that a record in this state has. `edit` is its form as a draft.
+/// Returns the forms that a record in this state has. `edit` is its form as a draft.
 pub(super) fn forms<R: BookRecord>(
     page: &Page<impl Sized, PromotionBook>,
     path: &str,
@@ -188,31 +193,29 @@ pub(super) fn forms<R: BookRecord>(
     state: PublishState,
     edit: Form,
 ) -> Vec<Form> {
+    if !page.may(ChangeCatalogue) {
+        return Vec::new();
+    }
     let l10n = &page.l10n;
     let action = format!("{path}/{}", record.id());
-    let copy = button("copy", l10n.tr("copy"));
-    match state {
-        _ if !page.may(ChangeCatalogue) => Vec::new(),
-        PublishState::Draft => vec![publishing(l10n, action, record), edit],
-        PublishState::Published
-            if record.period().until.is_none_or(|until| *page.times_in_stores(record).start() < until) =>
-        {
-            let end = button("end", l10n.tr("end")).asks(l10n.tr("end-question"));
-            let form = Form::post(l10n.tr("end-early"), &action, vec![end]).fields(vec![field(
-                l10n,
-                "end",
-                FieldKind::Moment,
-            )]);
-            vec![form, Form::post("", action, vec![copy])]
-        }
-        PublishState::Published | PublishState::Stopped | PublishState::Deleted => {
-            vec![Form::post("", action, vec![copy])]
-        }
+    if state == PublishState::Draft {
+        return vec![publish_form(l10n, action, record), edit];
     }
+
+    let mut forms = Vec::new();
+    let can_end = state == PublishState::Published
+        && record.period().until.is_none_or(|until| *page.times_in_stores(record).start() < until);
+    if can_end {
+        let end = button("end", l10n.tr("end")).asks(l10n.tr("end-question"));
+        let fields = vec![field(l10n, "end", FieldKind::Moment)];
+        forms.push(Form::post(l10n.tr("end-early"), &action, vec![end]).fields(fields));
+    }
+    forms.push(Form::post("", action, vec![button("copy", l10n.tr("copy"))]));
+    forms
 }
 
 /// It carries a digest of the draft, so that nobody publishes what somebody else has changed meanwhile.
-fn publishing(l10n: &Localizer, action: String, record: &impl BookRecord) -> Form {
+fn publish_form(l10n: &Localizer, action: String, record: &impl BookRecord) -> Form {
     let publish = button("publish", l10n.tr("publish")).asks(l10n.tr("publish-question"));
     let delete = button("delete", l10n.tr("delete")).asks(l10n.tr("sure"));
     Form::post("", action, vec![publish, delete]).hidden("digest", digest(record))
@@ -254,18 +257,19 @@ pub(super) async fn carry_out<R: BookRecord>(
     }
 }
 
+fn describe_changes(l10n: &Localizer, json: &str) -> String {
+    let changes: BTreeMap<String, [String; 2]> = serde_json::from_str(json).unwrap_or_default();
+    let texts = changes.iter().map(|(name, [old, new])| format!("{}: {old} → {new}", label(l10n, name)));
+    texts.collect::<Vec<_>>().join("; ")
+}
+
 pub(super) async fn history(page: &Page<impl Sized, PromotionBook>, kind: &str, id: u32) -> Result<Section, HttpError> {
     let l10n = &page.l10n;
-    let changes = |json: &str| {
-        let all: BTreeMap<String, [String; 2]> = serde_json::from_str(json).unwrap_or_default();
-        let each = all.iter().map(|(name, [old, new])| format!("{}: {old} → {new}", label(l10n, name)));
-        each.collect::<Vec<_>>().join("; ")
-    };
     let entries = page.history(kind, id, ROWS_SHOWN as u32).await.map_err(HttpError::internal)?;
     let table = TableOf::new(l10n.tr("history"), entries)
         .text(l10n.tr("column-when"), |entry| entry.at.clone())
         .text(l10n.tr("column-who"), |entry| wrapping(entry.who.clone()))
         .text(l10n.tr("column-what"), |entry| l10n.word(&entry.action))
-        .text(l10n.tr("column-changes"), |entry| wrapping(changes(&entry.changes)));
+        .text(l10n.tr("column-changes"), |entry| wrapping(describe_changes(l10n, &entry.changes)));
     Ok(Section::of(table.or(l10n.tr("none-yet"))))
 }

@@ -87,16 +87,17 @@ fn with_sums(l10n: &Localizer, table: TableOf<&PromotionSales>) -> Table {
 }
 
 pub(super) fn coupon_section(page: &Page<impl Sized, PromotionBook>, promotion: &Promotion) -> Option<Section> {
+    if !promotion.asks("coupon") || !page.may(ChangeCatalogue) {
+        return None;
+    }
+
     let l10n = &page.l10n;
     let fields =
         vec![field(l10n, "first", FieldKind::Whole).with("1"), field(l10n, "run", FieldKind::Whole).with("1000")];
     let mut section = Section::new(l10n.tr("coupons")).note(l10n.tr("coupons-note"));
-    section.forms.push(Form::get(
-        format!("{PROMOTIONS}/{}/coupons", promotion.id),
-        fields,
-        l10n.tr("coupons-download"),
-    ));
-    (promotion.asks("coupon") && page.may(ChangeCatalogue)).then_some(section)
+    let action = format!("{PROMOTIONS}/{}/coupons", promotion.id);
+    section.forms.push(Form::get(action, fields, l10n.tr("coupons-download")));
+    Some(section)
 }
 
 /// The default is a workbook, since Excel would round the codes of a CSV file to fifteen digits.
@@ -111,19 +112,20 @@ pub(super) async fn coupons(page: EditorPage, id: Path<u32>, query: Query<Lenien
 
 pub(super) async fn explain(page: Page<ViewSales, PromotionBook>, query: Query<Lenient<ExplainQuery>>) -> HttpResult {
     let l10n = &page.l10n;
-    let asked = query.receipt.as_str();
+    let number = query.receipt.as_str();
     let mut flash = Flash::default();
     let mut section = Section::new(l10n.tr("tab-explain"));
-    match explain::find(&page.database.reader, asked).await.map_err(HttpError::internal)? {
+    match explain::find(&page.database.reader, number).await.map_err(HttpError::internal)? {
         Some(receipt) => {
             section.note = typed::display_moment(l10n, receipt.at.naive_local());
             let table = explain::of_receipt(l10n, receipt);
             section = section.table(l10n, &table, "", |_| None).totals(l10n, &table);
         }
-        None if asked.is_empty() => {}
-        None => flash.refusal = Some(HttpError::not_found(l10n.tr_with("no-receipt", [("given", asked.into())]))),
+        None if number.is_empty() => {}
+        None => flash.refusal = Some(HttpError::not_found(l10n.tr_with("no-receipt", [("given", number.into())]))),
     }
+
     section.filter =
-        Some(Form::get(EXPLAIN, vec![field(l10n, "receipt", FieldKind::Search).with(asked)], l10n.tr("show")));
+        Some(Form::get(EXPLAIN, vec![field(l10n, "receipt", FieldKind::Search).with(number)], l10n.tr("show")));
     render(&page, &l10n.tr("tab-promotions"), EXPLAIN, flash, vec![section])
 }

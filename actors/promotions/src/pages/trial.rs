@@ -9,9 +9,13 @@ use domain::item::Item;
 use domain::limits::{AMOUNT_MAX, QUANTITY_MAX};
 use domain::money::{Money, Price};
 use domain::prices::PriceQuery;
-use domain::promotion::{Basket, BasketCustomer, BasketLine, Promotion, PromotionRules, SaleContext, coupon};
+use domain::promotion::{
+    Basket, BasketCustomer, BasketLine, Promotion, PromotionOutcome, PromotionRules, SaleContext, coupon,
+};
 use domain::quantity::Quantity;
+use domain::rounding::line_amount;
 use domain::validation::{ValidationError, check_count};
+use domain::vat::VatRate;
 use domain::{require, validation_error};
 use serde::Deserialize;
 use web::forms::lenient::Lenient;
@@ -24,7 +28,7 @@ use web::texts::Localizer;
 use super::editor::TENDERS;
 use super::{TRIAL, ViewerPage, field, goods, refusal, render, typed};
 use crate::book::{BookError, PromotionBook};
-use crate::catalogue;
+use crate::catalogue::{self, FoundItems};
 use crate::explain::{self, ExplainedLine};
 
 /// The basket travels in the address.
@@ -56,14 +60,26 @@ impl TrialQuery {
     }
 }
 
+struct TrialLine {
+    quantity: Quantity,
+    item: Item,
+}
+
+/// One way to read a typed line. "7 Up" may be an item's name, or seven pieces of "Up".
+struct LineReading<'a> {
+    quantity: Quantity,
+    name: &'a str,
+}
+
 struct TrialOutcome {
     /// It names the store and the moment that were assumed.
     note: String,
     lines: Vec<ExplainedLine>,
 }
 
-fn form(l10n: &Localizer, action: &str, sent: &FormData) -> Form {
-    let tenders = TENDERS.iter().map(|tender| choice(*tender, l10n.tr(&format!("tender-{tender}"))));
+fn form(l10n: &Localizer, action: &str, pairs: &FormData) -> Form {
+    let mut tenders = vec![choice("", l10n.tr("none"))];
+    tenders.extend(TENDERS.iter().map(|tender| choice(*tender, l10n.tr(&format!("tender-{tender}")))));
     let fields = [
         ("basket", FieldKind::Texts),
         ("try_store", FieldKind::Text),
@@ -73,156 +89,184 @@ fn form(l10n: &Localizer, action: &str, sent: &FormData) -> Form {
         ("try_groups", FieldKind::Text),
         ("try_code", FieldKind::Text),
         ("try_coupon", FieldKind::Flag),
-        ("try_tender", FieldKind::Choice([choice("", l10n.tr("none"))].into_iter().chain(tenders).collect())),
+        ("try_tender", FieldKind::Choice(tenders)),
         ("try_points", FieldKind::Text),
         ("try_expires", FieldKind::Text),
     ];
-    Form::get(action, fields.map(|(name, kind)| field(l10n, name, kind).with(text(sent, name))).into(), l10n.tr("try"))
+    let fields = fields.map(|(name, kind)| field(l10n, name, kind).with(text(pairs, name)));
+    Form::get(action, fields.into(), l10n.tr("try"))
 }
 
-/// "3 × Milk", "0.5 CHEESE", "2 group: Drinks @ 250": the quantity if there is one, and the rest.
-fn split_quantity<'a>(l10n: &Localizer, line: &'a str) -> Option<(Quantity, &'a str)> {
+/// Reads a line that begins with a quantity: "3 × Milk", "0.5 CHEESE", "2 group: Drinks @ 250".
+fn split_quantity<'a>(l10n: &Localizer, line: &'a str) -> Option<LineReading<'a>> {
     let at = line.find([' ', '*', '×', '\t'])?;
     let quantity = typed::decimal(l10n, "", line[..at].trim_end_matches(['x', 'х'])).ok()?;
     let rest = line[at..].trim_start_matches([' ', '*', '×', '\t']);
-    Some((quantity, ["x ", "х "].iter().find_map(|sign| rest.strip_prefix(sign)).unwrap_or(rest).trim()))
+    let name = ["x ", "х "].iter().find_map(|sign| rest.strip_prefix(sign)).unwrap_or(rest).trim();
+    Some(LineReading { quantity, name })
 }
 
-/// Something that is not in the catalogue, such as a ticket: its group and its price.
+/// The whole line is tried as a name first.
+fn readings<'a>(l10n: &Localizer, line: &'a str) -> impl Iterator<Item = LineReading<'a>> {
+    std::iter::once(LineReading { quantity: Quantity::ONE, name: line }).chain(split_quantity(l10n, line))
+}
+
+/// Makes an item from a group and a price, for something that is not in the catalogue, such as a ticket.
 fn unlisted_item(l10n: &Localizer, text: &str) -> Option<Item> {
     let (group, price) = goods::group_in(text)?.rsplit_once('@')?;
-    let price = typed::decimal::<Price>(l10n, "", price)
-        .ok()
-        .filter(|price| !price.is_negative() && price.rounded() <= AMOUNT_MAX)?;
-    let item =
-        Item::new(ItemCode(group.trim().to_owned()), group.trim().to_owned(), Money::ZERO, domain::vat::VatRate::None);
+    let price = typed::decimal::<Price>(l10n, "", price).ok()?;
+    if price.is_negative() || price.rounded() > AMOUNT_MAX {
+        return None;
+    }
+    let group = group.trim();
+    let item = Item::new(ItemCode(group.to_owned()), group.to_owned(), Money::ZERO, VatRate::None);
     Some(Item { price, group: Some(item.name.clone()), ..item })
 }
 
-async fn read_basket(book: &PromotionBook, l10n: &Localizer, basket: &str) -> Result<Vec<(Quantity, Item)>, BookError> {
+fn read_line(l10n: &Localizer, found: &FoundItems, line: &str) -> Result<TrialLine, ValidationError> {
+    for LineReading { quantity, name } in readings(l10n, line) {
+        let item = unlisted_item(l10n, name).or_else(|| found.resolve(name).items.into_iter().next());
+        let Some(item) = item else { continue };
+        let fits =
+            quantity.is_positive() && quantity <= QUANTITY_MAX && line_amount(item.price, quantity) <= AMOUNT_MAX;
+        require!(fits, "basket", "bad-number", given = line);
+        return Ok(TrialLine { quantity, item });
+    }
+    Err(validation_error!("basket", "bad-item", given = line))
+}
+
+async fn read_basket(book: &PromotionBook, l10n: &Localizer, basket: &str) -> Result<Vec<TrialLine>, BookError> {
     let lines: Vec<&str> = typed::list(basket, &[';']).collect();
     check_count("basket", lines.len(), LINES_MAX)?;
-    let readings = |line| [Some((Quantity::ONE, line)), split_quantity(l10n, line)].into_iter().flatten();
-    let names: Vec<&str> = lines.iter().flat_map(|line| readings(*line)).map(|(_, name)| name).collect();
-    let known = catalogue::look_up(&book.database.reader, &names, &[]).await?;
-    let item = |line| -> Result<(Quantity, Item), ValidationError> {
-        let find = |name| unlisted_item(l10n, name).or_else(|| known.resolve(name).items.into_iter().next());
-        let found = readings(line).find_map(|(quantity, name)| Some((quantity, find(name)?)));
-        let (quantity, item) = found.ok_or_else(|| validation_error!("basket", "bad-item", given = line))?;
-        let fits = quantity.is_positive() && quantity <= QUANTITY_MAX;
-        require!(
-            fits && domain::rounding::line_amount(item.price, quantity) <= AMOUNT_MAX,
-            "basket",
-            "bad-number",
-            given = line
-        );
-        Ok((quantity, item))
-    };
-    Ok(lines.into_iter().map(item).collect::<Result<_, _>>()?)
+
+    let names: Vec<&str> = lines.iter().flat_map(|line| readings(l10n, line)).map(|reading| reading.name).collect();
+    let found = catalogue::look_up(&book.database.reader, &names, &[]).await?;
+    Ok(lines.into_iter().map(|line| read_line(l10n, &found, line)).collect::<Result<_, _>>()?)
 }
 
 fn sale_context(
     book: &PromotionBook,
     rules: &PromotionRules,
-    own: Option<&Promotion>,
+    tested: Option<&Promotion>,
     query: &TrialQuery,
 ) -> Result<SaleContext, ValidationError> {
-    let begins = own.and_then(|own| own.from).filter(|from| *from > book.now());
+    let begins = tested.and_then(|tested| tested.from).filter(|from| *from > book.now());
     let at = typed::moment("try_at", &query.try_at)?.or(begins).unwrap_or(book.now());
     let customer = query.has_customer().then(|| BasketCustomer {
         groups: typed::list(&query.try_groups, &[',']).map(str::to_owned).collect(),
         birthday: query.try_birthday.then(|| (at.month(), at.day())),
     });
-    let coupons =
-        rules.promotions.iter().filter(|promotion| query.try_coupon && own.is_none_or(|own| own.id == promotion.id));
-    let codes = typed::list(&query.try_code, &[',']).map(str::to_owned);
+
+    let mut codes: Vec<String> = typed::list(&query.try_code, &[',']).map(str::to_owned).collect();
+    if query.try_coupon {
+        for promotion in &rules.promotions {
+            if tested.is_none_or(|tested| tested.id == promotion.id) && promotion.asks("coupon") {
+                codes.push(coupon::code(promotion, 0));
+            }
+        }
+    }
+
     Ok(SaleContext {
         at,
         till: 1,
         sequence: 1,
         customer,
-        codes: codes
-            .chain(coupons.filter(|promotion| promotion.asks("coupon")).map(|promotion| coupon::code(promotion, 0)))
-            .collect(),
+        codes,
         tender: serde_json::from_value(query.try_tender.as_str().into()).ok(),
         points: if query.try_points.is_empty() { Money::ZERO } else { typed::money("try_points", &query.try_points)? },
         barred: Vec::new(),
     })
 }
 
+/// The `tested` promotion takes part even as a draft.
 async fn run(
     book: &PromotionBook,
     l10n: &Localizer,
-    own: Option<&Promotion>,
+    tested: Option<&Promotion>,
     query: &TrialQuery,
 ) -> Result<TrialOutcome, BookError> {
     let reader = &book.database.reader;
     let mut rules = catalogue::rules(reader).await?;
-    rules.promotions.retain(|promotion| own.is_none_or(|own| own.id != promotion.id));
-    rules.promotions.extend(own.cloned());
+    rules.promotions.retain(|promotion| tested.is_none_or(|tested| tested.id != promotion.id));
+    rules.promotions.extend(tested.cloned());
+
     let place = goods::stores(book, &query.try_store).await?.pop_first();
-    let place = place.or_else(|| own?.stores.first().cloned()).unwrap_or_default();
+    let place = place.or_else(|| tested?.stores.first().cloned()).unwrap_or_default();
     let code = rules.groups.zones.get(&place).and_then(|zone| zone.first()).unwrap_or(&place);
     // No store is called this, so it has only what is for the whole chain.
     let store = StoreId::new(code).or_else(|_| StoreId::new(web::texts::NOTHING)).expect("a dash is a code");
-    let occasion = sale_context(book, &rules, own, query)?;
-    let mut items = read_basket(book, l10n, &query.basket).await?;
-    let prices = catalogue::prices(reader, items.iter().map(|(_, item)| item.code.0.as_str())).await?;
-    let wanted = PriceQuery {
+
+    let occasion = sale_context(book, &rules, tested, query)?;
+    let mut lines = read_basket(book, l10n, &query.basket).await?;
+    let prices = catalogue::prices(reader, lines.iter().map(|line| line.item.code.0.as_str())).await?;
+    let price_query = PriceQuery {
         places: &rules.groups.places(&store),
         at: occasion.at.and_utc().fixed_offset(),
         version: u64::MAX,
     };
     let days_left = typed::whole("try_expires", &query.try_expires)?;
+
     let mut articles = Vec::new();
-    for (line, (quantity, item)) in (1..).zip(&mut items) {
-        let own = prices.get(&item.code.0).cloned().unwrap_or_default();
-        own.put_on(item, wanted);
+    for (line, TrialLine { quantity, item }) in (1..).zip(&mut lines) {
+        let item_prices = prices.get(&item.code.0).cloned().unwrap_or_default();
+        item_prices.put_on(item, price_query);
         let mut article = BasketLine::new(line, item.code.clone(), item.price, *quantity);
         article.group = item.group.clone();
         article.unit = item.unit;
         article.is_discountable = item.discountable;
-        own.note_in(&mut article.facts, wanted);
+        item_prices.note_in(&mut article.facts, price_query);
         article.facts.expires = days_left.and_then(|days| occasion.at.date().checked_add_days(Days::new(days.into())));
         article.facts.barcode = item.barcodes.first().cloned();
         articles.push(article);
     }
-    let store_name = if place.is_empty() { l10n.tr("all-stores") } else { book.directory().node_name(store.as_str()) };
-    let assumed = [("store", store_name.into()), ("at", typed::display_moment(l10n, occasion.at).into())];
     let basket = Basket { occasion, articles };
     let outcome = rules.apply(&store, &basket);
-    let mut taken: BTreeMap<u32, Vec<(u32, Money)>> = BTreeMap::new();
-    for share in &outcome.shares {
-        taken.entry(share.line).or_default().push((share.promotion, share.amount));
-    }
-    let priced = |(article, (quantity, item)): (&BasketLine, &(Quantity, Item))| {
-        let taken = taken.get(&article.line).map_or(&[][..], Vec::as_slice);
-        ExplainedLine {
-            what: format!("{} × {}", l10n.number(&quantity.to_string()), item.name),
-            regular: article.regular,
-            amount: article.regular - taken.iter().map(|(_, amount)| *amount).sum(),
-            reasons: explain::reasons(l10n, article.line, taken, &outcome.considered),
-        }
-    };
-    let mut note = l10n.tr_with("try-assumed", assumed);
-    if own.is_some_and(|own| outcome.considered.iter().all(|promotion| promotion.promotion != own.id)) {
+
+    let store_name = if place.is_empty() { l10n.tr("all-stores") } else { book.directory().node_name(store.as_str()) };
+    let at = typed::display_moment(l10n, basket.occasion.at);
+    let mut note = l10n.tr_with("try-assumed", [("store", store_name.into()), ("at", at.into())]);
+    if tested.is_some_and(|tested| outcome.considered.iter().all(|promotion| promotion.promotion != tested.id)) {
         note = format!("{note} {}", l10n.tr("try-missed"));
     }
-    Ok(TrialOutcome { note, lines: basket.articles.iter().zip(&items).map(priced).collect() })
+    Ok(TrialOutcome { note, lines: explain_lines(l10n, &lines, &basket, &outcome) })
 }
 
-/// The form, and the answer if a basket was typed. A refusal goes into `flash`.
+fn explain_lines(
+    l10n: &Localizer,
+    lines: &[TrialLine],
+    basket: &Basket,
+    outcome: &PromotionOutcome,
+) -> Vec<ExplainedLine> {
+    let mut discounts: BTreeMap<u32, Vec<(u32, Money)>> = BTreeMap::new();
+    for share in &outcome.shares {
+        discounts.entry(share.line).or_default().push((share.promotion, share.amount));
+    }
+
+    let mut explained = Vec::with_capacity(lines.len());
+    for (article, TrialLine { quantity, item }) in basket.articles.iter().zip(lines) {
+        let discounts = discounts.get(&article.line).map(Vec::as_slice).unwrap_or_default();
+        explained.push(ExplainedLine {
+            description: format!("{} × {}", l10n.number(&quantity.to_string()), item.name),
+            regular: article.regular,
+            amount: article.regular - discounts.iter().map(|(_, amount)| *amount).sum(),
+            reasons: explain::reasons(l10n, article.line, discounts, &outcome.considered),
+        });
+    }
+    explained
+}
+
+/// Shows the form, and the answer if a basket was typed. A refusal goes into `flash`.
 pub(super) async fn section(
     page: &Page<impl Sized, PromotionBook>,
     action: &str,
-    own: Option<&Promotion>,
+    tested: Option<&Promotion>,
     query: &Lenient<TrialQuery>,
     flash: &mut Flash,
 ) -> Result<Section, HttpError> {
     let l10n = &page.l10n;
     let mut section = Section::new(l10n.tr("tab-trial")).note(l10n.tr("try-note"));
     if !query.basket.is_empty() {
-        match run(page, l10n, own, query).await {
+        match run(page, l10n, tested, query).await {
             Ok(TrialOutcome { note, lines }) => {
                 let regular: Money = lines.iter().map(|line| line.regular).sum();
                 let paid: Money = lines.iter().map(|line| line.amount).sum();
