@@ -13,13 +13,14 @@ use program::http::{self, Method, Uri};
 use ring::hmac;
 
 use crate::now_ms;
-use crate::outbox::MAIL;
 use crate::settings::{DispatchSettings, MailSettings, Webhook};
 
+/// The queue knows the mail channel by this name.
+pub(crate) const MAIL: &str = "mail";
 const DEADLINE: Duration = Duration::from_secs(30);
 /// A receiver may ask for a pause of at most a day.
 const PAUSE_MAX_MS: i64 = 86_400_000;
-/// These refuse our sign-in and not the mail, which goes out once the settings are mended.
+/// These refuse our sign-in and not the mail, which goes out once the settings are corrected.
 const SIGN_IN_CODES: [&str; 4] = ["530", "534", "535", "538"];
 
 pub(crate) enum DeliveryChannel {
@@ -51,8 +52,11 @@ impl From<anyhow::Error> for DeliveryError {
 
 /// A server without SMTPUTF8 takes a domain in other alphabets only as Punycode.
 pub(crate) fn with_ascii_domain(address: &Address) -> Address {
-    let domain = idna::domain_to_ascii(address.domain()).ok().filter(|_| !address.domain().is_ascii());
-    domain.and_then(|domain| Address::new(address.user(), domain).ok()).unwrap_or_else(|| address.clone())
+    if address.domain().is_ascii() {
+        return address.clone();
+    }
+    let Ok(domain) = idna::domain_to_ascii(address.domain()) else { return address.clone() };
+    Address::new(address.user(), domain).unwrap_or_else(|_| address.clone())
 }
 
 /// Relays refuse a greeting that is not a full domain name, so a bare host name is put into the sender's domain.
@@ -68,19 +72,26 @@ fn greeting(from: &Address) -> String {
     }
 }
 
+fn without_credentials(url: &str) -> Uri {
+    match url.rsplit_once('@') {
+        Some((_, server)) => format!("smtp://{server}").parse().unwrap_or_default(),
+        None => url.parse().unwrap_or_default(),
+    }
+}
+
 fn mail_channel(mail: &MailSettings) -> anyhow::Result<DeliveryChannel> {
     let from = with_ascii_domain(&mail.from.email);
     let mut transport =
         AsyncSmtpTransport::<Tokio1Executor>::from_url(&mail.url).context("the URL of [dispatch.mail]")?;
-    let place = mail.url.rsplit_once('@').map_or_else(|| mail.url.clone(), |(_, place)| format!("smtp://{place}"));
-    let place: Uri = place.parse().unwrap_or_default();
+
+    let server = without_credentials(&mail.url);
     // A path in the URL is the name to greet with.
-    if place.path().len() <= 1 {
+    if server.path().len() <= 1 {
         transport = transport.hello_name(ClientId::Domain(greeting(&from)));
     }
     if let Some(file) = &mail.ca_file {
         let pem = std::fs::read(file).with_context(|| format!("cannot read {}", file.display()))?;
-        let tls = TlsParameters::builder(place.host().unwrap_or_default().trim_matches(['[', ']']).to_owned());
+        let tls = TlsParameters::builder(server.host().unwrap_or_default().trim_matches(['[', ']']).to_owned());
         let tls = tls.add_root_certificate(Certificate::from_pem(&pem)?).build()?;
         transport = transport.tls(if mail.url.starts_with("smtps:") { Tls::Wrapper(tls) } else { Tls::Required(tls) });
     }
@@ -98,12 +109,13 @@ fn retry_at_ms(text: &str) -> Option<i64> {
 
 impl DeliveryChannel {
     pub(crate) fn all(settings: &DispatchSettings) -> anyhow::Result<Vec<DeliveryChannel>> {
-        let mut channels = Vec::from_iter(settings.mail.as_ref().map(mail_channel).transpose()?);
+        let mut channels = Vec::new();
+        if let Some(mail) = &settings.mail {
+            channels.push(mail_channel(mail)?);
+        }
         for hook in &settings.webhooks {
-            channels.push(DeliveryChannel::Webhook(
-                Box::new(hook.clone()),
-                hmac::Key::new(hmac::HMAC_SHA256, &hook.key()?),
-            ));
+            let key = hmac::Key::new(hmac::HMAC_SHA256, &hook.key()?);
+            channels.push(DeliveryChannel::Webhook(Box::new(hook.clone()), key));
         }
         Ok(channels)
     }
@@ -120,7 +132,7 @@ impl DeliveryChannel {
         let sending = async {
             match self {
                 DeliveryChannel::Mail(transport, from) => send_mail(transport, from, target, body).await,
-                DeliveryChannel::Webhook(hook, key) => call(hook, key, event_id, body).await,
+                DeliveryChannel::Webhook(hook, key) => call_webhook(hook, key, event_id, body).await,
             }
         };
         tokio::time::timeout(DEADLINE, sending).await.context("no answer within 30 seconds")?
@@ -136,17 +148,15 @@ async fn send_mail(
     let to = with_ascii_domain(&to.parse().context("the address")?);
     let needs_utf8 = !to.user().is_ascii();
     let envelope = Envelope::new(Some(from.clone()), vec![to]).context("the envelope")?;
-    transport.send_raw(&envelope, body).await.map(drop).map_err(|error| {
-        let is_about_sign_in = error.status().is_some_and(|code| SIGN_IN_CODES.contains(&code.to_string().as_str()));
-        let is_final = (error.is_permanent() && !is_about_sign_in) || (error.is_client() && needs_utf8);
-        DeliveryError {
-            reason: error.to_string(),
-            advice: if is_final { RetryAdvice::GiveUp } else { RetryAdvice::Retry },
-        }
-    })
+    let Err(error) = transport.send_raw(&envelope, body).await else { return Ok(()) };
+
+    let is_about_sign_in = error.status().is_some_and(|code| SIGN_IN_CODES.contains(&code.to_string().as_str()));
+    let is_final = (error.is_permanent() && !is_about_sign_in) || (error.is_client() && needs_utf8);
+    let advice = if is_final { RetryAdvice::GiveUp } else { RetryAdvice::Retry };
+    Err(DeliveryError { reason: error.to_string(), advice })
 }
 
-async fn call(hook: &Webhook, key: &hmac::Key, id: &str, body: &[u8]) -> Result<(), DeliveryError> {
+async fn call_webhook(hook: &Webhook, key: &hmac::Key, id: &str, body: &[u8]) -> Result<(), DeliveryError> {
     let timestamp = (now_ms() / 1_000).to_string();
     let signed = hmac::sign(key, &[format!("{id}.{timestamp}.").as_bytes(), body].concat());
     let signature = format!("v1,{}", BASE64.encode(signed.as_ref()));
@@ -156,6 +166,7 @@ async fn call(hook: &Webhook, key: &hmac::Key, id: &str, body: &[u8]) -> Result<
         ("webhook-timestamp", &timestamp),
         ("webhook-signature", &signature),
     ];
+
     let answer = http::call(Method::POST, &hook.url, &headers, body.to_vec(), hook.ca_file.clone()).await?;
     let retry_at_ms = answer.headers().get("retry-after").and_then(|value| retry_at_ms(value.to_str().ok()?));
     let advice = match answer.status().as_u16() {

@@ -66,6 +66,7 @@ pub fn register(context: &mut NodeContext, reports: Arc<dyn ReportSource>, works
         folder: context.folder.join("reports"),
         clock: context.clock.clone(),
     };
+
     if works {
         let tree = context.tree.group("dispatch", Strategy::OneForOne);
         for channel in channel::DeliveryChannel::all(&outbox.settings)? {
@@ -75,15 +76,18 @@ pub fn register(context: &mut NodeContext, reports: Arc<dyn ReportSource>, works
                 sender::send_due(&channel, &database).await
             }));
         }
+
         let watched = outbox.clone();
         let concerns = tree.concerns();
         tree.child(PeriodicTask::spec("dispatch/failures", POLL_INTERVAL, POLL_INTERVAL * 3, async move || {
             sender::failures(&watched).await.map(|failures| concerns.set(Concern::DeliveryFailed, failures))
         }));
+
         let saved = saved.clone();
         tree.child(PeriodicTask::spec("dispatch/reports", SCHEDULE_INTERVAL, SCHEDULE_INTERVAL, async move || {
             saved.make_due().await
         }));
+
         tree.child(PeriodicTask::spec("dispatch/prune", PRUNE_INTERVAL, PRUNE_INTERVAL, async move || {
             outbox.prune().await
         }));

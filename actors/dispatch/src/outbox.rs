@@ -16,13 +16,12 @@ use uuid::Uuid;
 use web::http_error::HttpError;
 use web::texts::{Language, Localizer};
 
-use crate::channel::{DeliveryChannel, with_ascii_domain};
-use crate::settings::{DispatchSettings, Webhook};
+use crate::channel::{DeliveryChannel, MAIL, with_ascii_domain};
+use crate::settings::{AlarmRecipient, DispatchSettings, Webhook};
 use crate::{TEXTS, now_ms};
 
-pub(crate) const MAIL: &str = "mail";
-const KEPT_MS: i64 = 7 * 86_400_000;
-/// RFC 5321.
+const RETENTION_MS: i64 = 7 * 86_400_000;
+/// RFC 5321 sets this limit.
 const ADDRESS_BYTES_MAX: usize = 254;
 /// With this many mails unsent, no more are taken from people and programs. Alarms and reports still are.
 const WAITING_MAX: u64 = 10_000;
@@ -114,14 +113,14 @@ impl WebhookEvent<'_> {
     }
 }
 
-pub(crate) fn address(l10n: &Localizer, typed: &str) -> Result<Mailbox, HttpError> {
-    let address = typed.trim().parse().ok().filter(|_| typed.len() <= ADDRESS_BYTES_MAX);
-    let refused = || {
-        HttpError::against_rules(
-            l10n.tr_with("not-an-address", [("given", typed.chars().take(80).collect::<String>().into())]),
-        )
-    };
-    address.map(|address| Mailbox::new(None, address)).ok_or_else(refused)
+pub(crate) fn parse_address(l10n: &Localizer, text: &str) -> Result<Mailbox, HttpError> {
+    if text.len() <= ADDRESS_BYTES_MAX
+        && let Ok(address) = text.trim().parse()
+    {
+        return Ok(Mailbox::new(None, address));
+    }
+    let excerpt: String = text.chars().take(80).collect();
+    Err(HttpError::against_rules(l10n.tr_with("not-an-address", [("given", excerpt.into())])))
 }
 
 impl DeliveryQueue {
@@ -136,16 +135,17 @@ impl DeliveryQueue {
         self.settings.mail.is_some()
     }
 
-    /// `None` if this node sends no mail.
+    /// Returns the statement that queues a mail, or `None` if this node sends no mail.
     pub(crate) fn mail(&self, to: &Mailbox, subject: &str, text: String, file: Option<SinglePart>) -> Option<RawSql> {
-        self.letter(to, subject, text, file).map(Delivery::into_insert)
+        self.compose_mail(to, subject, text, file).map(Delivery::into_insert)
     }
 
-    fn letter(&self, to: &Mailbox, subject: &str, text: String, file: Option<SinglePart>) -> Option<Delivery> {
+    fn compose_mail(&self, to: &Mailbox, subject: &str, text: String, file: Option<SinglePart>) -> Option<Delivery> {
         let in_ascii = |mailbox: &Mailbox| Mailbox::new(mailbox.name.clone(), with_ascii_domain(&mailbox.email));
         let from = in_ascii(&self.settings.mail.as_ref()?.from);
         let id = Uuid::now_v7();
         let message_id = format!("<{}@{}>", id.simple(), from.email.domain());
+
         let subject = subject.replace(char::is_control, " ");
         let head = Message::builder().from(from).to(in_ascii(to)).subject(&subject).message_id(Some(message_id));
         let message = match file {
@@ -153,6 +153,7 @@ impl DeliveryQueue {
             None => head.singlepart(SinglePart::plain(text)),
         };
         let message = message.expect("it has a sender and a recipient");
+
         Some(Delivery {
             event_id: id.simple().to_string(),
             channel: MAIL.to_owned(),
@@ -165,8 +166,9 @@ impl DeliveryQueue {
     /// Queues a mail to an address that somebody typed; a refusal is in their `language`.
     pub async fn send_mail(&self, language: Language, to: &str, subject: &str, text: String) -> Result<(), HttpError> {
         let l10n = Localizer::new(&TEXTS, language);
-        let mail = self.mail(&address(&l10n, to)?, subject, text, None);
+        let mail = self.mail(&parse_address(&l10n, to)?, subject, text, None);
         let mail = mail.ok_or_else(|| HttpError::against_rules(l10n.tr("no-mail")))?;
+
         let waiting = delivery::Entity::find()
             .filter(delivery::Column::Channel.eq(MAIL))
             .filter(delivery::Column::DueMs.is_not_null());
@@ -176,60 +178,60 @@ impl DeliveryQueue {
         mail.execute(&self.database.writer).await.map(drop).map_err(HttpError::internal)
     }
 
-    /// A call for each webhook that wants this event of this store.
+    /// Makes a call for each webhook that wants this event of this store.
     pub(crate) fn calls(&self, event: &WebhookEvent<'_>, store: &str) -> Vec<Delivery> {
         let hooks = self.settings.webhooks.iter().filter(|hook| hook.wants(event.kind) && hook.stores.has(store));
         hooks.map(|hook| event.call(hook)).collect()
     }
 
     pub fn alarms(&self, alarms: &[AlarmNotification]) -> Vec<RawSql> {
-        self.about_alarms(alarms).into_iter().map(Delivery::into_insert).collect()
+        self.alarm_deliveries(alarms).into_iter().map(Delivery::into_insert).collect()
     }
 
     /// Sends an alarm past the queue, for when the database takes no writes. Returns false if every attempt has failed.
     pub async fn send_at_once(self, alarm: AlarmNotification) -> bool {
         let channels = DeliveryChannel::all(&self.settings).unwrap_or_default();
-        let deliveries = self.about_alarms(&[alarm]);
+        let deliveries = self.alarm_deliveries(&[alarm]);
         let mut attempts = Vec::new();
         for Delivery { event_id, channel, target, body, .. } in &deliveries {
-            attempts.extend(
-                channels
-                    .iter()
-                    .find(|known| known.name() == *channel)
-                    .map(|channel| channel.send(event_id, target, body)),
-            );
+            if let Some(channel) = channels.iter().find(|known| known.name() == *channel) {
+                attempts.push(channel.send(event_id, target, body));
+            }
         }
         attempts.is_empty() || join_all(attempts).await.iter().any(Result::is_ok)
     }
 
     /// Each recipient gets one mail for all of them, so that a cut backbone is one mail and not a thousand.
-    fn about_alarms(&self, alarms: &[AlarmNotification]) -> Vec<Delivery> {
+    fn alarm_deliveries(&self, alarms: &[AlarmNotification]) -> Vec<Delivery> {
         let mut deliveries = Vec::new();
         for AlarmNotification { event, store, data, .. } in alarms {
             let cause = Uuid::new_v5(&Uuid::NAMESPACE_OID, data.to_string().as_bytes());
             deliveries.extend(self.calls(&WebhookEvent { kind: event, cause, data }, store));
         }
+
         for recipient in &self.settings.alarms {
-            let nth = Language::ALL.iter().position(|language| *language == recipient.language).unwrap_or_default();
-            let lines = Vec::from_iter(
-                alarms
-                    .iter()
-                    .filter(|notification| recipient.stores.has(&notification.store))
-                    .map(|notification| notification.lines[nth].as_str()),
-            );
-            let subject = match lines[..] {
-                [] => continue,
-                [only] => only.to_owned(),
-                [first, ..] => format!("{first} (+{})", lines.len() - 1),
-            };
-            deliveries.extend(self.letter(
-                &recipient.to,
-                &subject,
-                lines[..lines.len().min(ALARMS_LISTED_MAX)].join("\n"),
-                None,
-            ));
+            deliveries.extend(self.alarm_mail(recipient, alarms));
         }
         deliveries
+    }
+
+    /// Returns `None` if no alarm concerns the recipient's stores.
+    fn alarm_mail(&self, recipient: &AlarmRecipient, alarms: &[AlarmNotification]) -> Option<Delivery> {
+        let language_index =
+            Language::ALL.iter().position(|language| *language == recipient.language).unwrap_or_default();
+        let lines: Vec<&str> = alarms
+            .iter()
+            .filter(|alarm| recipient.stores.has(&alarm.store))
+            .map(|alarm| alarm.lines[language_index].as_str())
+            .collect();
+
+        let subject = match lines[..] {
+            [] => return None,
+            [only] => only.to_owned(),
+            [first, ..] => format!("{first} (+{})", lines.len() - 1),
+        };
+        let text = lines[..lines.len().min(ALARMS_LISTED_MAX)].join("\n");
+        self.compose_mail(&recipient.to, &subject, text, None)
     }
 
     pub(crate) async fn newest(&self, filter: DeliveryFilter) -> Result<Vec<DeliverySummary>, DbErr> {
@@ -246,6 +248,6 @@ impl DeliveryQueue {
     /// Ids begin with their time, so the oldest are found without an index of their own.
     pub(crate) async fn prune(&self) -> Result<u64, DbErr> {
         let old = "DELETE FROM delivery WHERE id IN (SELECT id FROM delivery WHERE id < $1 ORDER BY id LIMIT 20000)";
-        db::sql(old, [format!("{:012x}", now_ms() - KEPT_MS).into()]).execute(&self.database.writer).await
+        db::sql(old, [format!("{:012x}", now_ms() - RETENTION_MS).into()]).execute(&self.database.writer).await
     }
 }

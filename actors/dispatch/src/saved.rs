@@ -24,7 +24,7 @@ use web::report::{ReportTable, export};
 use web::rights::{ManageUsers, ViewSales};
 use web::texts::{Language, Localizer};
 
-use crate::outbox::address;
+use crate::outbox::parse_address;
 use crate::{DeliveryQueue, TEXTS};
 
 /// Mail servers commonly refuse more, once it is encoded.
@@ -85,16 +85,20 @@ impl RelativePeriod {
 }
 
 impl ReportSchedule {
-    /// The first such day's `hour` from now on. An hour that the clocks skip means the one after it.
+    /// Finds the first such day's `hour` from now on. An hour that the clocks skip means the one after it.
     pub fn next(self, hour: u32, clock: &Clock) -> Option<DateTime<FixedOffset>> {
         let now = clock.now();
-        let days = now.date_naive().iter_days().take(33).filter(|day| match self {
+        let days = now.date_naive().iter_days().take(33).filter(|day| self.includes(*day));
+        days.filter_map(|day| Some(clock.instant_from(day.and_hms_opt(hour, 0, 0)?))).find(|at| *at > now)
+    }
+
+    fn includes(self, day: NaiveDate) -> bool {
+        match self {
             ReportSchedule::Never => false,
             ReportSchedule::Daily => true,
             ReportSchedule::Mondays => day.weekday() == Weekday::Mon,
             ReportSchedule::Monthly => day.day() == 1,
-        });
-        days.filter_map(|day| Some(clock.instant_from(day.and_hms_opt(hour, 0, 0)?))).find(|at| *at > now)
+        }
     }
 }
 
@@ -105,7 +109,7 @@ pub(crate) struct SavedReport {
     pub(crate) query: ReportParameters,
     pub(crate) period: RelativePeriod,
     pub(crate) schedule: ReportSchedule,
-    /// By the head office's clock.
+    /// It goes by the head office's clock.
     pub(crate) hour: u32,
     pub(crate) format: String,
     /// Without any address it goes to a file.
@@ -115,8 +119,11 @@ pub(crate) struct SavedReport {
 
 impl SavedReport {
     pub(crate) fn query_on(&self, today: NaiveDate) -> ReportParameters {
-        let days = ["from", "to"].into_iter().zip(self.period.days(today));
-        self.query.clone().into_iter().chain(days.map(|(name, day)| (name.to_owned(), day.to_string()))).collect()
+        let [from, to] = self.period.days(today);
+        let mut query = self.query.clone();
+        query.insert("from".to_owned(), from.to_string());
+        query.insert("to".to_owned(), to.to_string());
+        query
     }
 
     pub(crate) fn due_ms(&self, clock: &Clock) -> Option<i64> {
@@ -152,6 +159,7 @@ fn write_file(folder: &Path, name: &str, bytes: &[u8]) -> std::io::Result<()> {
     let unfinished = folder.join(".unfinished");
     std::fs::write(&unfinished, bytes)?;
     std::fs::rename(unfinished, folder.join(name))?;
+
     let mut files: Vec<PathBuf> = std::fs::read_dir(folder)?.filter_map(|entry| Some(entry.ok()?.path())).collect();
     files.retain(|file| file.extension() == Path::new(name).extension());
     files.sort();
@@ -169,10 +177,20 @@ impl SavedReports {
         if !sees_all {
             select = select.filter(saved_report::Column::Owner.eq(&visitor.name));
         }
-        let decode = |saved_report::Model { id, owner, body, due_ms, error }| {
-            Some(StoredReport { id, owner, report: serde_json::from_str(&body).ok()?, due_ms, error })
-        };
-        Ok(select.fetch_all(&self.outbox.database.reader).await?.into_iter().filter_map(decode).collect())
+
+        let mut reports = Vec::new();
+        for row in select.fetch_all(&self.outbox.database.reader).await? {
+            if let Ok(report) = serde_json::from_str(&row.body) {
+                reports.push(StoredReport {
+                    id: row.id,
+                    owner: row.owner,
+                    report,
+                    due_ms: row.due_ms,
+                    error: row.error,
+                });
+            }
+        }
+        Ok(reports)
     }
 
     pub(crate) async fn add_report(&self, owner: &str, report: &SavedReport) -> Result<(), DbErr> {
@@ -185,6 +203,7 @@ impl SavedReports {
             error: String::new(),
         };
         let change = LoggedChange::between("saved_reports", owner, &Value::Null, &record);
+
         let transaction = self.outbox.database.begin().await?;
         saved_report::Entity::insert(row.into_active_model()).execute(&transaction).await?;
         changes::write(&transaction, owner, self.clock.now_ms(), [change]).await?;
@@ -203,27 +222,27 @@ impl SavedReports {
     pub(crate) async fn make(&self, id: &str, owner: &str, saved: &SavedReport) -> Result<Vec<RawSql>, HttpError> {
         let l10n = Localizer::new(&TEXTS, saved.language);
         let today = self.clock.now().date_naive();
-        let owner =
-            self.reports.user(owner).await.map_err(HttpError::internal)?.filter(|principal| principal.may(ViewSales));
-        let owner = Principal {
-            language: saved.language,
-            ..owner.ok_or_else(|| HttpError::against_rules(l10n.tr("owner-may-not")))?
+        let owner = match self.reports.user(owner).await.map_err(HttpError::internal)? {
+            Some(user) if user.may(ViewSales) => Principal { language: saved.language, ..user },
+            _ => return Err(HttpError::against_rules(l10n.tr("owner-may-not"))),
         };
         let (title, table) = self.reports.run(&owner, &saved.report, saved.query_on(today)).await?;
+
         let [from, to] = saved.period.days(today);
-        let count = table.rows.len();
+        let row_count = table.rows.len();
         let format = saved.format.clone();
-        let name = format!("{}-{from}-{to}.{format}", saved.report);
+        let file_name = format!("{}-{from}-{to}.{format}", saved.report);
         let sheet = saved.report.clone();
-        let written = tokio::task::spawn_blocking(move || export::file(&sheet, &format, &table));
-        let (kind, _, bytes) = written.await.map_err(HttpError::internal)??;
+        let exported = tokio::task::spawn_blocking(move || export::file(&sheet, &format, &table));
+        let (content_type, _, bytes) = exported.await.map_err(HttpError::internal)??;
+
         if saved.to.is_empty() {
             let folder = self.folder.join(saved.folder(id));
-            let kept = tokio::task::spawn_blocking(move || write_file(&folder, &name, &bytes))
-                .await
-                .map_err(HttpError::internal)?;
-            return kept.map(|()| Vec::new()).map_err(|error| HttpError::busy(error.to_string()));
+            let written = tokio::task::spawn_blocking(move || write_file(&folder, &file_name, &bytes)).await;
+            written.map_err(HttpError::internal)?.map_err(|error| HttpError::busy(error.to_string()))?;
+            return Ok(Vec::new());
         }
+
         if bytes.len() > ATTACHED_BYTES_MAX {
             return Err(HttpError::too_large(l10n.tr("too-large-for-mail")));
         }
@@ -231,55 +250,62 @@ impl SavedReports {
         let facts = [
             ("report", title.into()),
             ("days", days.as_str().into()),
-            ("rows", count.into()),
+            ("rows", row_count.into()),
             ("owner", owner.name.into()),
         ];
         let subject = format!("{}, {days}", saved.name);
         let text = l10n.tr_with("report-mail", facts);
-        let file = Attachment::new(name).body(bytes, ContentType::parse(kind).map_err(HttpError::internal)?);
-        let mail = |to: &String| {
-            let mail = self.outbox.mail(&address(&l10n, to)?, &subject, text.clone(), Some(file.clone()));
-            mail.ok_or_else(|| HttpError::against_rules(l10n.tr("no-mail")))
-        };
-        saved.to.iter().map(mail).collect()
+
+        let file =
+            Attachment::new(file_name).body(bytes, ContentType::parse(content_type).map_err(HttpError::internal)?);
+        let mut mails = Vec::new();
+        for recipient in &saved.to {
+            let mailbox = parse_address(&l10n, recipient)?;
+            let mail = self.outbox.mail(&mailbox, &subject, text.clone(), Some(file.clone()));
+            mails.push(mail.ok_or_else(|| HttpError::against_rules(l10n.tr("no-mail")))?);
+        }
+        Ok(mails)
+    }
+
+    pub(crate) async fn make_due(&self) -> Result<(), DbErr> {
+        let now_ms = self.clock.now().timestamp_millis();
+        let due = saved_report::Entity::find()
+            .filter(saved_report::Column::DueMs.lte(now_ms))
+            .order_by_asc(saved_report::Column::DueMs)
+            .limit(100);
+        for row in due.fetch_all(&self.outbox.database.reader).await? {
+            self.make_and_reschedule(row, now_ms).await?;
+        }
+        Ok(())
     }
 
     /// Of several processes, only the one that moves a report's time sends its mails.
-    pub(crate) async fn make_due(&self) -> Result<(), DbErr> {
-        let database = &self.outbox.database;
-        let now = self.clock.now();
-        let due = saved_report::Entity::find()
-            .filter(saved_report::Column::DueMs.lte(now.timestamp_millis()))
-            .order_by_asc(saved_report::Column::DueMs)
-            .limit(100);
-        for saved_report::Model { id, owner, body, due_ms, error: last_error, .. } in
-            due.fetch_all(&database.reader).await?
-        {
-            let saved: SavedReport = serde_json::from_str(&body).map_err(|error| DbErr::Json(error.to_string()))?;
-            let made = self.make(&id, &owner, &saved).await;
-            let status = made.as_ref().err().map(HttpError::status);
-            // A missing report gets one more try, since the store server in this process may not have started yet.
-            let is_newly_missing = status == Some(StatusCode::NOT_FOUND) && last_error.is_empty();
-            let is_passing = is_newly_missing || status.is_some_and(|status| status.is_server_error());
-            let next_ms = if is_passing { Some(now.timestamp_millis() + RETRY_MS) } else { saved.due_ms(&self.clock) };
-            let error = made
-                .as_ref()
-                .err()
-                .map(|refusal| refusal.message(&Localizer::new(&TEXTS, saved.language)))
-                .unwrap_or_default();
-            let transaction = database.begin().await?;
-            let reschedule = saved_report::Entity::update_many()
-                .col_expr(saved_report::Column::DueMs, Expr::value(next_ms))
-                .col_expr(saved_report::Column::Error, Expr::value(error))
-                .filter(saved_report::Column::Id.eq(id))
-                .filter(saved_report::Column::DueMs.eq(due_ms));
-            if reschedule.execute(&transaction).await? > 0 {
-                for mail in made.unwrap_or_default() {
-                    mail.execute(&transaction).await?;
-                }
+    async fn make_and_reschedule(&self, row: saved_report::Model, now_ms: i64) -> Result<(), DbErr> {
+        let saved_report::Model { id, owner, body, due_ms, error: last_error } = row;
+        let saved: SavedReport = serde_json::from_str(&body).map_err(|error| DbErr::Json(error.to_string()))?;
+        let outcome = self.make(&id, &owner, &saved).await;
+
+        let status = outcome.as_ref().err().map(HttpError::status);
+        // A missing report gets one more try, since the store server in this process may not have started yet.
+        let is_newly_missing = status == Some(StatusCode::NOT_FOUND) && last_error.is_empty();
+        let is_temporary = is_newly_missing || status.is_some_and(|status| status.is_server_error());
+        let next_ms = if is_temporary { Some(now_ms + RETRY_MS) } else { saved.due_ms(&self.clock) };
+        let error = match &outcome {
+            Ok(_) => String::new(),
+            Err(refusal) => refusal.message(&Localizer::new(&TEXTS, saved.language)),
+        };
+
+        let transaction = self.outbox.database.begin().await?;
+        let reschedule = saved_report::Entity::update_many()
+            .col_expr(saved_report::Column::DueMs, Expr::value(next_ms))
+            .col_expr(saved_report::Column::Error, Expr::value(error))
+            .filter(saved_report::Column::Id.eq(id))
+            .filter(saved_report::Column::DueMs.eq(due_ms));
+        if reschedule.execute(&transaction).await? > 0 {
+            for mail in outcome.unwrap_or_default() {
+                mail.execute(&transaction).await?;
             }
-            transaction.commit().await?;
         }
-        Ok(())
+        transaction.commit().await
     }
 }

@@ -8,7 +8,7 @@ use migrations::dispatch::{delivery, delivery_pause};
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, FromQueryResult, IntoActiveModel, QueryFilter};
 
-use crate::channel::{DeliveryChannel, DeliveryError, RetryAdvice};
+use crate::channel::{DeliveryChannel, DeliveryError, MAIL, RetryAdvice};
 use crate::settings::Webhook;
 use crate::{DeliveryQueue, now_ms};
 
@@ -45,6 +45,7 @@ async fn is_open(channel: &DeliveryChannel, database: &Database) -> Result<bool,
     if let Some(until_ms) = pause.until_ms {
         return Ok(until_ms <= now_ms());
     }
+
     delivery::Entity::update_many()
         .col_expr(delivery::Column::DueMs, Expr::value(None::<i64>))
         .col_expr(delivery::Column::Error, Expr::value("not sent, because an earlier answer was 410 Gone"))
@@ -64,21 +65,20 @@ pub(crate) async fn send_due(channel: &DeliveryChannel, database: &Database) -> 
         "UPDATE delivery SET due_ms = $2 + {CLAIM_MS} WHERE due_ms <= $2 AND id IN ({due}) \
          RETURNING id, COALESCE(event_id, id) AS event_id, target, body, tries"
     );
-    let now = || [channel.name().into(), now_ms().into()];
-    while db::sql(&due, now()).fetch_value::<String>(&database.reader).await?.is_some()
+    let parameters = || [channel.name().into(), now_ms().into()];
+
+    while db::sql(&due, parameters()).fetch_value::<String>(&database.reader).await?.is_some()
         && is_open(channel, database).await?
     {
-        let batch: Vec<ClaimedDelivery> = db::sql(&claim, now()).fetch_rows(&database.writer).await?;
-        let outcomes =
-            join_all(batch.iter().map(|delivery| channel.send(&delivery.event_id, &delivery.target, &delivery.body)))
-                .await;
+        let batch: Vec<ClaimedDelivery> = db::sql(&claim, parameters()).fetch_rows(&database.writer).await?;
+        let attempts = batch.iter().map(|delivery| channel.send(&delivery.event_id, &delivery.target, &delivery.body));
+        let outcomes = join_all(attempts).await;
+
         let transaction = database.begin().await?;
         for (delivery, outcome) in batch.iter().zip(&outcomes) {
-            if let Err(error) = outcome {
-                note_failure(&transaction, channel, delivery, error).await?;
-            } else {
-                let done = "UPDATE delivery SET tries = tries + 1, due_ms = NULL, error = '', body = $2 WHERE id = $1";
-                db::sql(done, [(&delivery.id).into(), Vec::<u8>::new().into()]).execute(&transaction).await?;
+            match outcome {
+                Ok(()) => note_success(&transaction, delivery).await?,
+                Err(error) => note_failure(&transaction, channel, delivery, error).await?,
             }
         }
         transaction.commit().await?;
@@ -89,6 +89,32 @@ pub(crate) async fn send_due(channel: &DeliveryChannel, database: &Database) -> 
     Ok(())
 }
 
+async fn note_success(transaction: &DatabaseTransaction, delivery: &ClaimedDelivery) -> Result<(), DbErr> {
+    let done = "UPDATE delivery SET tries = tries + 1, due_ms = NULL, error = '', body = $2 WHERE id = $1";
+    db::sql(done, [(&delivery.id).into(), Vec::<u8>::new().into()]).execute(transaction).await.map(drop)
+}
+
+/// Returns `None` if the delivery is given up.
+fn next_attempt_ms(tries: i64, advice: RetryAdvice) -> Option<i64> {
+    let wait_s = WAITS_S.get(usize::try_from(tries).ok()?)?;
+    let due_ms = now_ms() + wait_s * 1_000;
+    match advice {
+        RetryAdvice::Retry => Some(due_ms),
+        RetryAdvice::PauseUntil(until_ms) => Some(due_ms.max(until_ms)),
+        RetryAdvice::GiveUp | RetryAdvice::Stop => None,
+    }
+}
+
+/// Without `until_ms` the pause has no end.
+async fn pause_webhook(transaction: &DatabaseTransaction, hook: &Webhook, until_ms: Option<i64>) -> Result<(), DbErr> {
+    let pause = delivery_pause::Model { channel: hook.channel(), address_hash: address_hash(hook), until_ms };
+    let replace = OnConflict::column(delivery_pause::Column::Channel)
+        .update_columns([delivery_pause::Column::AddressHash, delivery_pause::Column::UntilMs])
+        .to_owned();
+    delivery_pause::Entity::insert(pause.into_active_model()).on_conflict(replace).execute(transaction).await?;
+    Ok(())
+}
+
 async fn note_failure(
     transaction: &DatabaseTransaction,
     channel: &DeliveryChannel,
@@ -96,22 +122,19 @@ async fn note_failure(
     error: &DeliveryError,
 ) -> Result<(), DbErr> {
     let reason: String = error.reason.chars().take(ERROR_CHARS_MAX).collect();
-    let wait_s = usize::try_from(delivery.tries).ok().and_then(|tries| WAITS_S.get(tries));
-    let wait_s = wait_s.filter(|_| !matches!(error.advice, RetryAdvice::GiveUp | RetryAdvice::Stop));
-    let pause_ms = if let RetryAdvice::PauseUntil(until_ms) = error.advice { Some(until_ms) } else { None };
-    let due_ms = wait_s.map(|wait_s| (now_ms() + wait_s * 1_000).max(pause_ms.unwrap_or(0)));
+    let due_ms = next_attempt_ms(delivery.tries, error.advice);
     if due_ms.is_none() {
         tracing::error!(channel = channel.name(), id = delivery.id, error = reason, "a delivery was given up");
     }
-    if let (DeliveryChannel::Webhook(hook, _), RetryAdvice::PauseUntil(_) | RetryAdvice::Stop) = (channel, error.advice)
-    {
-        let pause =
-            delivery_pause::Model { channel: hook.channel(), address_hash: address_hash(hook), until_ms: pause_ms };
-        let replace = OnConflict::column(delivery_pause::Column::Channel)
-            .update_columns([delivery_pause::Column::AddressHash, delivery_pause::Column::UntilMs])
-            .to_owned();
-        delivery_pause::Entity::insert(pause.into_active_model()).on_conflict(replace).execute(transaction).await?;
+
+    if let DeliveryChannel::Webhook(hook, _) = channel {
+        match error.advice {
+            RetryAdvice::PauseUntil(until_ms) => pause_webhook(transaction, hook, Some(until_ms)).await?,
+            RetryAdvice::Stop => pause_webhook(transaction, hook, None).await?,
+            RetryAdvice::Retry | RetryAdvice::GiveUp => {}
+        }
     }
+
     let failed = "UPDATE delivery SET tries = tries + 1, due_ms = $2, error = $3 WHERE id = $1";
     db::sql(failed, [(&delivery.id).into(), due_ms.into(), reason.into()]).execute(transaction).await.map(drop)
 }
@@ -119,7 +142,7 @@ async fn note_failure(
 /// Names the channels of the settings that have given up on a delivery.
 pub(crate) async fn failures(outbox: &DeliveryQueue) -> Result<Option<String>, DbErr> {
     let select = format!("SELECT channel FROM delivery WHERE {GIVEN_UP} AND channel = $1 LIMIT 1");
-    let mail = outbox.sends_mail().then(|| crate::outbox::MAIL.to_owned());
+    let mail = outbox.sends_mail().then(|| MAIL.to_owned());
     let mut failed = Vec::new();
     for channel in mail.into_iter().chain(outbox.settings.webhooks.iter().map(Webhook::channel)) {
         failed.extend(db::sql(&select, [channel.into()]).fetch_value::<String>(&outbox.database.reader).await?);

@@ -21,7 +21,7 @@ struct WebhookApply {
     next: Arc<dyn Apply>,
 }
 
-/// `next` itself if no webhook wants these events.
+/// Wraps `next`, unless no webhook wants these events.
 pub(crate) fn watching(outbox: &DeliveryQueue, next: Arc<dyn Apply>) -> Arc<dyn Apply> {
     let is_wanted = outbox.settings.webhooks.iter().any(|hook| hook.wants(RECEIPT) || hook.wants(SHIFT));
     if is_wanted { Arc::new(WebhookApply { outbox: outbox.clone(), next }) } else { next }

@@ -2,6 +2,7 @@
 
 use actix_web::web::Query;
 use db::QueryExt;
+use runtime::clock::Clock;
 use sea_orm::DbErr;
 use serde::Deserialize;
 use serde_json::json;
@@ -13,10 +14,12 @@ use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::rights::OperateNode;
 use web::table::{Cell, TableOf};
+use web::texts::Localizer;
 
 use crate::outbox::{DeliveryFilter, DeliverySummary, WebhookEvent};
 use crate::saved::SavedReports;
 use crate::sender;
+use crate::settings::DispatchSettings;
 
 pub(super) const PATH: &str = "/deliveries";
 
@@ -44,79 +47,83 @@ enum DeliveriesAction {
 
 pub(super) async fn page(page: Page<OperateNode, SavedReports>, query: Query<Lenient<DeliveriesQuery>>) -> HttpResult {
     let l10n = &page.l10n;
-    let settings = &page.outbox.settings;
-    let clock = &page.clock;
     let filter = if query.only_failed { DeliveryFilter::Failed } else { DeliveryFilter::All };
     let rows = page.outbox.newest(filter).await.map_err(HttpError::internal)?;
-    let state = |row: &DeliverySummary| match (row.due_ms, row.error.is_empty()) {
-        (None, true) => Cell::text(l10n.tr("delivered")).tone("good"),
-        (None, false) => Cell::text(l10n.tr("given-up")).tone("bad"),
-        (Some(_), true) => Cell::text(l10n.tr("queued")),
-        (Some(due_ms), false) => {
+
+    let sections = vec![list_section(l10n, &page.clock, rows, filter), channels_section(l10n, &page.outbox.settings)];
+    let flash = Flash::done(query.done.then(|| l10n.tr("queued-now")));
+    page.render_sheet(&l10n.tr("deliveries"), "/nodes", &PageLayout { flash, sections, ..PageLayout::default() })
+}
+
+fn state_cell(l10n: &Localizer, clock: &Clock, delivery: &DeliverySummary) -> Cell {
+    let has_failed = !delivery.error.is_empty();
+    match delivery.due_ms {
+        Some(due_ms) if has_failed => {
             Cell::text(l10n.tr_with("again-at", [("time", l10n.time(due_ms, clock).into())])).tone("bad")
         }
-    };
+        Some(_) => Cell::text(l10n.tr("queued")),
+        None if has_failed => Cell::text(l10n.tr("given-up")).tone("bad"),
+        None => Cell::text(l10n.tr("delivered")).tone("good"),
+    }
+}
+
+fn list_section(l10n: &Localizer, clock: &Clock, rows: Vec<DeliverySummary>, filter: DeliveryFilter) -> Section {
     let table = TableOf::new(l10n.tr("deliveries-newest"), rows)
         .text(l10n.tr("column-at"), |row| l10n.time(row.at_ms, clock))
         .text(l10n.tr("column-channel"), |row| format!("{}: {}", row.channel, row.target))
         .text(l10n.tr("column-subject"), |row| Cell::text(&row.subject).tone("wide"))
-        .text(l10n.tr("column-state"), state)
+        .text(l10n.tr("column-state"), |row| state_cell(l10n, clock, row))
         .number(l10n.tr("column-tries"), |row| l10n.count(row.tries))
         .text(l10n.tr("column-error"), |row| Cell::text(&row.error).tone("wide"));
+
     let mut list = Section::of(table.or(l10n.tr("deliveries-none")));
     list.switch = vec![
         (l10n.tr("all"), PATH.to_owned(), filter == DeliveryFilter::All),
         (l10n.tr("failed"), format!("{PATH}?only=failed"), filter == DeliveryFilter::Failed),
     ];
-    list.forms.push(Form::post(
-        "",
-        PATH,
-        vec![
-            button("retry", l10n.tr("retry")),
-            button("test", l10n.tr("test")),
-            button("discard", l10n.tr("discard")).asks(l10n.tr("discard-sure")),
-        ],
-    ));
+    let buttons = vec![
+        button("retry", l10n.tr("retry")),
+        button("test", l10n.tr("test")),
+        button("discard", l10n.tr("discard")).asks(l10n.tr("discard-sure")),
+    ];
+    list.forms.push(Form::post("", PATH, buttons));
+    list
+}
 
+fn channels_section(l10n: &Localizer, settings: &DispatchSettings) -> Section {
     let mut channels = Section::new(l10n.tr("channels")).note(l10n.tr("channels-note"));
     channels.facts.extend(settings.mail.iter().map(|mail| (l10n.tr("mail-from"), mail.from.to_string())));
     channels.facts.extend(settings.alarms.iter().map(|recipient| (l10n.tr("alarms-to"), recipient.to.to_string())));
     channels.facts.extend(settings.webhooks.iter().map(|hook| (hook.channel(), hook.events.join(", "))));
-    let flash = Flash::done(query.done.then(|| l10n.tr("queued-now")));
-    page.render_sheet(
-        &l10n.tr("deliveries"),
-        "/nodes",
-        &PageLayout { flash, sections: vec![list, channels], ..PageLayout::default() },
-    )
+    channels
 }
 
 async fn queue_tests(page: &Page<OperateNode, SavedReports>) -> Result<(), DbErr> {
     let outbox = &page.outbox;
     let by = &page.principal.name;
     let event = WebhookEvent { kind: "test", cause: uuid::Uuid::now_v7(), data: &json!({ "by": by }) };
-    let calls = outbox.settings.webhooks.iter().map(|hook| event.call(hook).into_insert());
-    let mails = outbox
-        .settings
-        .alarms
-        .iter()
-        .filter_map(|recipient| outbox.mail(&recipient.to, &page.tr("test-mail"), by.clone(), None));
-    for insert in calls.chain(mails) {
-        insert.execute(&outbox.database.writer).await?;
+    for hook in &outbox.settings.webhooks {
+        event.call(hook).into_insert().execute(&outbox.database.writer).await?;
+    }
+    for recipient in &outbox.settings.alarms {
+        if let Some(mail) = outbox.mail(&recipient.to, &page.tr("test-mail"), by.clone(), None) {
+            mail.execute(&outbox.database.writer).await?;
+        }
     }
     Ok(())
 }
 
 pub(super) async fn change(
     page: Page<OperateNode, SavedReports>,
-    FormBody(sent): FormBody<Lenient<DeliveriesForm>>,
+    FormBody(form): FormBody<Lenient<DeliveriesForm>>,
 ) -> HttpResult {
     let writer = &page.outbox.database.writer;
-    let changed = match sent.action {
+    let changed = match form.action {
         DeliveriesAction::Test => queue_tests(&page).await,
         DeliveriesAction::Discard => sender::discard_given_up(writer).await,
         DeliveriesAction::Retry => sender::retry_failed(writer).await,
     };
     changed.map_err(HttpError::internal)?;
-    let done = if sent.action == DeliveriesAction::Discard { "" } else { "yes" };
+    let done = if form.action == DeliveriesAction::Discard { "" } else { "yes" };
     Ok(redirect(&format!("{PATH}?done={done}")))
 }

@@ -15,7 +15,7 @@ use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::rights::ViewSales;
 
-use crate::outbox::address;
+use crate::outbox::parse_address;
 use crate::saved::{self, RelativePeriod, ReportSchedule, SavedReport, SavedReports, StoredReport};
 
 pub(super) const PATH: &str = "/saved-reports";
@@ -44,21 +44,21 @@ async fn visible(page: &SavedReportsPage) -> Result<Vec<StoredReport>, HttpError
 
 fn fields(page: &SavedReportsPage) -> Vec<Field> {
     let field = |name: &str, kind| Field::new(name, page.tr(&format!("field-{name}")), kind);
-    let among = |names: Vec<&str>| {
+    let word_choice = |names: Vec<&str>| {
         FieldKind::Choice(names.into_iter().map(|name| choice(name, page.l10n.word(name))).collect())
     };
+    let hours = (0..24).map(|hour| choice(hour.to_string(), format!("{hour:02}:00"))).collect();
+
     let mut fields = vec![
         field("name", FieldKind::Text),
-        field("period", among(RelativePeriod::VARIANTS.iter().map(Into::into).collect())),
-        field("schedule", among(ReportSchedule::VARIANTS.iter().map(Into::into).collect())),
-        field(
-            "hour",
-            FieldKind::Choice((0..24).map(|hour| choice(hour.to_string(), format!("{hour:02}:00"))).collect()),
-        )
-        .with("7"),
+        field("period", word_choice(RelativePeriod::VARIANTS.iter().map(Into::into).collect())),
+        field("schedule", word_choice(ReportSchedule::VARIANTS.iter().map(Into::into).collect())),
+        field("hour", FieldKind::Choice(hours)).with("7"),
         field("format", FieldKind::Choice(vec![choice("xlsx", "Excel"), choice("csv", "CSV")])),
     ];
-    fields.extend(page.outbox.sends_mail().then(|| field("to", FieldKind::Texts).help(page.tr("help-to"))));
+    if page.outbox.sends_mail() {
+        fields.push(field("to", FieldKind::Texts).help(page.tr("help-to")));
+    }
     fields
 }
 
@@ -76,27 +76,33 @@ fn section(page: &SavedReportsPage, StoredReport { id, owner, report, due_ms, er
     ];
     section.facts =
         facts.into_iter().filter(|(_, value)| !value.is_empty()).map(|(name, value)| (l10n.tr(name), value)).collect();
+
     let query = report.query_on(page.clock.now().date_naive());
     let path = format!("/reports/{}", escaped(&report.report));
-    section
-        .links
-        .push((l10n.tr("open"), with_query(&path, query.iter().map(|(name, value)| (name.as_str(), value.as_str())))));
+    let address = with_query(&path, query.iter().map(|(name, value)| (name.as_str(), value.as_str())));
+    section.links.push((l10n.tr("open"), address));
+
     let buttons =
         vec![button("send", l10n.tr("send-now")), button("delete", l10n.tr("delete")).asks(l10n.tr("delete-sure"))];
     section.forms.push(Form::post("", PATH, buttons).hidden("id", id));
     section
 }
 
+fn new_report_section(page: &SavedReportsPage, parameters: String) -> Section {
+    let form =
+        Form::post("", PATH, vec![button("save", page.tr("save"))]).fields(fields(page)).hidden("kept", parameters);
+    let mut section = Section::new(page.tr("saved-new"));
+    section.note = if page.outbox.sends_mail() { String::new() } else { page.tr("saved-to-file") };
+    section.forms.push(form);
+    section
+}
+
 /// `new` is the address's query as JSON, if it names a report.
 async fn render_reports(page: &SavedReportsPage, new: Option<String>, flash: Flash) -> HttpResult {
-    let mut sections = Vec::from_iter(new.map(|kept| {
-        let form =
-            Form::post("", PATH, vec![button("save", page.tr("save"))]).fields(fields(page)).hidden("kept", kept);
-        let mut section = Section::new(page.tr("saved-new"));
-        section.note = if page.outbox.sends_mail() { String::new() } else { page.tr("saved-to-file") };
-        section.forms.push(form);
-        section
-    }));
+    let mut sections = Vec::new();
+    if let Some(parameters) = new {
+        sections.push(new_report_section(page, parameters));
+    }
     sections.extend(visible(page).await?.iter().map(|stored| section(page, stored)));
     if sections.is_empty() {
         sections.push(Section::new(page.tr("saved-none")).note(page.tr("saved-how")));
@@ -109,18 +115,18 @@ pub(super) async fn page(page: SavedReportsPage, Query(query): Query<saved::Repo
     render_reports(&page, query.contains_key("report").then(|| json!(query).to_string()), flash).await
 }
 
-/// The report is made once, so that what cannot work is refused now and not at night.
-async fn read(page: &SavedReportsPage, sent: &Lenient<SavedReportForm>) -> Result<SavedReport, HttpError> {
-    let refused = |key: &str| HttpError::against_rules(page.tr(key));
+async fn read(page: &SavedReportsPage, form: &Lenient<SavedReportForm>) -> Result<SavedReport, HttpError> {
     let mut values =
-        Value::from(forms::read(&page.l10n, &fields(page), &sent.pairs).map_err(HttpError::against_rules)?);
-    let mut query: saved::ReportParameters = serde_json::from_str(&sent.kept).map_err(|_| refused("saved-how"))?;
+        Value::from(forms::read(&page.l10n, &fields(page), &form.pairs).map_err(HttpError::against_rules)?);
+    let mut query: saved::ReportParameters =
+        serde_json::from_str(&form.kept).map_err(|_| HttpError::against_rules(page.tr("saved-how")))?;
     values["report"] = query.remove("report").unwrap_or_default().into();
     values["to"] = values["to"].as_array().cloned().unwrap_or_default().into();
     values["query"] = json!(query);
     values["language"] = json!(page.principal.language);
-    values["hour"] = sent.hour.unwrap_or_default().into();
+    values["hour"] = form.hour.unwrap_or_default().into();
     let mut report: SavedReport = serde_json::from_value(values).map_err(HttpError::internal)?;
+
     report.to = report
         .to
         .iter()
@@ -128,35 +134,43 @@ async fn read(page: &SavedReportsPage, sent: &Lenient<SavedReportForm>) -> Resul
         .filter(|address| !address.is_empty())
         .map(str::to_owned)
         .collect();
-    if report.name.chars().count() > NAME_CHARS_MAX || report.to.len() > RECIPIENTS_MAX {
-        return Err(refused("saved-too-long"));
-    }
-    report.to.iter().try_for_each(|to| address(&page.l10n, to).map(drop))?;
-    page.reports
-        .user(&page.principal.name)
-        .await
-        .map_err(HttpError::internal)?
-        .ok_or_else(|| refused("owner-may-not"))?;
-    page.reports.run(&page.principal, &report.report, report.query_on(page.clock.now().date_naive())).await?;
     Ok(report)
 }
 
-async fn apply_action(page: &SavedReportsPage, sent: &Lenient<SavedReportForm>) -> Result<(), HttpError> {
+/// The report is made once, so that what cannot work is refused now and not at night.
+async fn check_report(page: &SavedReportsPage, report: &SavedReport) -> Result<(), HttpError> {
+    if report.name.chars().count() > NAME_CHARS_MAX || report.to.len() > RECIPIENTS_MAX {
+        return Err(HttpError::against_rules(page.tr("saved-too-long")));
+    }
+    for recipient in &report.to {
+        parse_address(&page.l10n, recipient)?;
+    }
+    if page.reports.user(&page.principal.name).await.map_err(HttpError::internal)?.is_none() {
+        return Err(HttpError::against_rules(page.tr("owner-may-not")));
+    }
+
+    let today = page.clock.now().date_naive();
+    page.reports.run(&page.principal, &report.report, report.query_on(today)).await?;
+    Ok(())
+}
+
+async fn apply_action(page: &SavedReportsPage, form: &Lenient<SavedReportForm>) -> Result<(), HttpError> {
     let database = &page.outbox.database;
     let who = &page.principal.name;
     let all = visible(page).await?;
-    let known = all.iter().find(|report| report.id == sent.id).ok_or_else(HttpError::no_such_page);
-    match sent.action.as_str() {
+    let chosen = all.iter().find(|report| report.id == form.id).ok_or_else(HttpError::no_such_page);
+    match form.action.as_str() {
         "save" if all.iter().filter(|report| report.owner == *who).count() >= SAVED_MAX => {
             Err(HttpError::conflict(page.tr("saved-limit")))
         }
         "save" => {
-            let report = read(page, sent).await?;
+            let report = read(page, form).await?;
+            check_report(page, &report).await?;
             page.add_report(who, &report).await.map_err(HttpError::internal)
         }
-        "delete" => page.delete_report(who, known?).await.map_err(HttpError::internal),
+        "delete" => page.delete_report(who, chosen?).await.map_err(HttpError::internal),
         _ => {
-            let StoredReport { id, owner, report, .. } = known?;
+            let StoredReport { id, owner, report, .. } = chosen?;
             for mail in page.make(id, owner, report).await? {
                 mail.execute(&database.writer).await.map_err(HttpError::internal)?;
             }
@@ -165,12 +179,12 @@ async fn apply_action(page: &SavedReportsPage, sent: &Lenient<SavedReportForm>) 
     }
 }
 
-pub(super) async fn change(page: SavedReportsPage, FormBody(sent): FormBody<Lenient<SavedReportForm>>) -> HttpResult {
-    match apply_action(&page, &sent).await {
-        Ok(()) => Ok(redirect(&with_query(PATH, [("done", sent.action.as_str())]))),
+pub(super) async fn change(page: SavedReportsPage, FormBody(form): FormBody<Lenient<SavedReportForm>>) -> HttpResult {
+    match apply_action(&page, &form).await {
+        Ok(()) => Ok(redirect(&with_query(PATH, [("done", form.action.as_str())]))),
         Err(refusal) => {
-            let kept = Some(sent.value.kept).filter(|kept| !kept.is_empty());
-            render_reports(&page, kept, Flash::refused(refusal, sent.pairs)).await
+            let parameters = Some(form.value.kept).filter(|parameters| !parameters.is_empty());
+            render_reports(&page, parameters, Flash::refused(refusal, form.pairs)).await
         }
     }
 }
