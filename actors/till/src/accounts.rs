@@ -35,7 +35,7 @@ pub(crate) use gift::{check_load, check_loads};
 pub(crate) use identify::{CustomerAnswered, customer_digits};
 pub(crate) use limits::{check_cashier_limits, check_cashier_limits_of};
 pub(crate) use release::Released;
-pub(crate) use settles::{refund_to_accounts, settle, settled_without, settles, settling};
+pub(crate) use settles::{open_return_settlement, points_settlement, refund_to_accounts, settle, settled_without};
 use witness::OperationReporter;
 pub(crate) use witness::Told;
 
@@ -62,10 +62,10 @@ pub(crate) struct TillAccounts {
     customer: Option<CustomerAnswered>,
     /// `None` in training, where nothing is sent.
     scope: Option<Scope<Till>>,
-    /// The receipt's sequence and the number that is being looked up for it.
-    identifying: Rc<RefCell<Option<(u64, String)>>>,
+    /// This look-up has not been answered yet.
+    identifying: Rc<RefCell<Option<identify::CustomerLookup>>>,
     releasing: Rc<Cell<bool>>,
-    witness: OperationReporter,
+    reporter: OperationReporter,
 }
 
 impl TillAccounts {
@@ -77,7 +77,7 @@ impl TillAccounts {
         }
     }
 
-    /// The scope in which to spawn a background request, and the node to send it to.
+    /// Returns the scope in which to spawn a background request, and the node to send it to.
     fn background_link(&self, till_state: &TillState) -> Option<(Scope<Till>, ActorRef<AskAbove>)> {
         Some((self.scope.clone()?, till_state.upstream.clone()?))
     }
@@ -89,7 +89,7 @@ impl TillAccounts {
     }
 }
 
-/// The version of each programme that is in force today.
+/// Returns the version of each programme that is in force today.
 fn programmes(till_state: &TillState) -> Vec<LoyaltyProgramme> {
     let Ok(day) = till_state.shift().map(|shift| shift.business_day) else { return Vec::new() };
     let loyalty = till_state.section::<Loyalty>();

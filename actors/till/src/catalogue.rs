@@ -93,7 +93,7 @@ pub enum LookupResult {
 }
 
 impl LookupResult {
-    /// The item, if the input means exactly one.
+    /// Returns the item, if the input means exactly one.
     pub fn item(&self) -> Option<&Item> {
         match self {
             LookupResult::Item(item)
@@ -107,7 +107,7 @@ impl LookupResult {
         }
     }
 
-    /// What the input says about the item with this code, if that is among the items it may mean.
+    /// Returns what the input says about the item with this code, if that is among the items it may mean.
     pub fn of_item(&self, code: &ItemCode) -> Option<&LookupResult> {
         match self {
             LookupResult::Several(all) => all.iter().find_map(|found| found.of_item(code)),
@@ -147,6 +147,7 @@ impl Catalogue {
         let database = Database::open_sqlite::<CatalogueMigrator>(file).await?;
         db::sql(SETTINGS, []).execute(&database.writer).await?;
         rows::reset_outdated_cursors(&database.writer, LAYOUT).await?;
+
         let rules = rows::rules(&database.reader).await?;
         let items_version = rows::cursor(&database.reader, ITEMS).await?;
         let settings = SettingsSnapshot::new(rows::bodies(&database.reader, "till_setting").await?);
@@ -168,7 +169,7 @@ impl Catalogue {
         CatalogueSink::new(self.shared.clone())
     }
 
-    /// The version of the items it holds; 0 before the first load.
+    /// Returns the version of the items it holds; 0 before the first load.
     pub fn version(&self) -> u64 {
         self.shared.items_version.load(Ordering::Acquire)
     }
@@ -188,12 +189,14 @@ impl Catalogue {
         {
             return self.find_elements(elements, gtin).await;
         }
+
         // An add-on after an EAN-13, such as a magazine's issue, is not part of the barcode.
         let barcode = match &reading {
             BarcodeContent::Gtin(identity) if !is_gtin_length(text.len()) => identity,
             _ => &text,
         };
-        let known = self.known(&text, barcode).await?;
+        let known = self.matching_items(&text, barcode).await?;
+
         let mut labels = Vec::new();
         let otherwise = match (self.rules().read(&text), reading) {
             (Some(Ok(InStoreLabel::Number { kind, number })), _) => LookupResult::NotForSale { kind, value: number },
@@ -213,13 +216,13 @@ impl Catalogue {
         Ok(self.items(&[(rows::CODE, &code.0)]).await?.pop())
     }
 
-    /// Items that match a few letters or digits: first by a whole code, then by its beginning, then by name.
+    /// Finds items that match a few letters or digits: first by a whole code, then by its beginning, then by name.
     pub async fn search(&self, text: &str, limit: usize) -> Result<Vec<Item>, DbErr> {
         let text = text.trim();
         if text.is_empty() {
             return Ok(Vec::new());
         }
-        let mut items = self.known(text, text).await?;
+        let mut items = self.matching_items(text, text).await?;
         items.extend(self.repriced(rows::items_by_code(self.reader(), text, limit).await?).await?);
         items.extend(self.by_name(text, limit).await?);
         let mut items = rows::distinct(items);
@@ -227,19 +230,19 @@ impl Catalogue {
         Ok(items)
     }
 
-    /// A section of the till settings: the store's own, else the chain's, else the default.
+    /// Returns a section of the till settings: the store's own, else the chain's, else the default.
     pub fn section<S: SettingsSection>(&self, store: &StoreId) -> Arc<S> {
         let settings = self.shared.settings.read().unwrap_or_else(PoisonError::into_inner).clone();
         settings.section(store)
     }
 
-    /// A section as the chain has it, whatever a store has of its own.
+    /// Returns a section as the chain has it, whatever a store has of its own.
     pub(crate) fn chain_section<S: SettingsSection>(&self) -> Arc<S> {
         self.shared.settings.read().unwrap_or_else(PoisonError::into_inner).chain_section()
     }
 
-    /// The items with the code or PLU `text`, or with any form of `barcode`.
-    async fn known(&self, text: &str, barcode: &str) -> Result<Vec<Item>, DbErr> {
+    /// Finds the items with the code or PLU `text`, or with any form of `barcode`.
+    async fn matching_items(&self, text: &str, barcode: &str) -> Result<Vec<Item>, DbErr> {
         let forms = spellings(barcode);
         let forms_as = |kind| forms.iter().map(move |form| (kind, form.as_str()));
         let mut exact = vec![(rows::CODE, text)];
@@ -252,6 +255,7 @@ impl Catalogue {
         if !items.is_empty() || !text.bytes().all(|byte| byte.is_ascii_digit()) {
             return Ok(items);
         }
+
         // Looser matches never compete with exact ones, or the code 0010 and the PLU 10 would be a question each time.
         // Many shops use the barcode as the item's code.
         let mut loose: Vec<_> = forms_as(rows::CODE).collect();
@@ -262,14 +266,18 @@ impl Catalogue {
     }
 
     async fn find_elements(&self, elements: &Gs1Elements, gtin: &str) -> Result<LookupResult, DbErr> {
-        if let Some(expected) = expected_check_digit(gtin).filter(|_| !has_check_digit(gtin)) {
+        if !has_check_digit(gtin)
+            && let Some(expected) = expected_check_digit(gtin)
+        {
             return Ok(LookupResult::BadCheckDigit { expected });
         }
-        let read = |item| with_elements(item, elements);
-        Ok(LookupResult::any_of(self.known(gtin, gtin).await?.into_iter().map(read)).unwrap_or(LookupResult::Unknown))
+        let items = self.matching_items(gtin, gtin).await?;
+        let results = items.into_iter().map(|item| with_elements(item, elements));
+        Ok(LookupResult::any_of(results).unwrap_or(LookupResult::Unknown))
     }
 
-    /// The items that a label's number refers to. Scales print PLUs, so item codes count only if no item has that PLU.
+    /// Finds the items that a label's number refers to. Scales print PLUs, so item codes count only if no item has that
+    /// PLU.
     async fn labelled(&self, label: &InStoreLabel) -> Result<Vec<Item>, DbErr> {
         let (InStoreLabel::Weight { item: number, .. }
         | InStoreLabel::Price { item: number, .. }
@@ -288,8 +296,8 @@ impl Catalogue {
         self.items(&[(rows::CODE, number), (rows::CODE, short)]).await
     }
 
-    async fn items(&self, ways: &[rows::KnownAs<'_>]) -> Result<Vec<Item>, DbErr> {
-        self.repriced(rows::items(self.reader(), ways).await?).await
+    async fn items(&self, identities: &[rows::ItemIdentity<'_>]) -> Result<Vec<Item>, DbErr> {
+        self.repriced(rows::items(self.reader(), identities).await?).await
     }
 
     fn rules(&self) -> Arc<InStoreRules> {
@@ -348,7 +356,7 @@ fn with_label(item: Item, label: &InStoreLabel) -> LookupResult {
     }
 }
 
-/// A label with a sum: the sum is final, and the weight follows from the price at which the label was printed.
+/// Reads a label with a sum: the sum is final, and the weight follows from the price at which the label was printed.
 fn priced(item: Item, amount: Money, printed: Option<Quantity>) -> LookupResult {
     let prices = std::iter::once(item.price).chain(item.past_prices.iter().map(|past| past.price));
     let price = rounding::printed_price(amount, printed, item.unit == Unit::Piece, prices);

@@ -11,7 +11,7 @@ use crate::accounts::check_loads;
 use crate::dialogue::{Dialogue, PromptAnswers};
 use crate::goods::lowest_price;
 use crate::store::TillChanges;
-use crate::till_state::{TillState, not_read, refused};
+use crate::till_state::{TillState, read_error, refused};
 use crate::till_status::JournalRecord;
 
 /// Applies `input` and makes `line` the current line.
@@ -26,15 +26,18 @@ pub(crate) async fn change(
     // Refuse an invalid change before prompting anybody.
     let after = till_state.after_input(&input)?;
     if let (ReceiptInput::Void { .. }, Some(receipt)) = (&input, till_state.receipt()) {
-        has_the_unit(receipt, line, &dialogue.answers)?;
+        require_scanned_mark(receipt, line, &dialogue.answers)?;
     }
     if let ReceiptInput::ChangePrice { price, .. } = input {
         check_price(till_state, &after, line, price).await?;
     }
+
+    let needed = till_state.receipt().map(|before| needed_rights(before, &after, &input)).unwrap_or_default();
     let mut permitted = TillChanges::default();
-    for (asked, amount) in till_state.receipt().map(|before| needs(before, &after, &input)).unwrap_or_default() {
-        permitted = permitted.and(till_state.permit_for(asked, amount).await?);
+    for NeededRight { request, at_stake } in needed {
+        permitted = permitted.and(till_state.permit_for(request, at_stake).await?);
     }
+
     let mut records = till_state.decide(&input)?;
     let is_fixed = |discount: &Discount| discount.line.is_none() && matches!(discount.by, DiscountBy::Amount(_));
     if after.discount_by_hand().is_zero() && after.discounts().iter().any(is_fixed) {
@@ -47,11 +50,10 @@ pub(crate) async fn change(
 }
 
 /// Voiding a marked unit requires scanning its code.
-fn has_the_unit(receipt: &OpenReceipt, line: u32, answers: &PromptAnswers) -> Result<(), TillError> {
-    let voided = receipt.live_lines().find(|live| live.number == line);
-    let Some((name, mark)) = voided.and_then(|line| Some((line.name.clone(), line.traits.mark.as_ref()?))) else {
-        return Ok(());
-    };
+fn require_scanned_mark(receipt: &OpenReceipt, line: u32, answers: &PromptAnswers) -> Result<(), TillError> {
+    let Some(voided) = receipt.live_lines().find(|live| live.number == line) else { return Ok(()) };
+    let Some(mark) = &voided.traits.mark else { return Ok(()) };
+    let name = voided.name.clone();
     let Some(code) = &answers.mark else { return Err(TillError::Asks(TillPrompt::Mark { name })) };
     match UnitCode::parse(code) {
         Some(unit) if unit.identity == mark.identity => Ok(()),
@@ -65,7 +67,7 @@ async fn check_price(till_state: &TillState, after: &OpenReceipt, line: u32, pri
     if after.opening().kind == ReceiptKind::Sale {
         return if line.traits.load.is_some() { check_loads(till_state, after).await } else { Ok(()) };
     }
-    let item = till_state.goods().by_code(&line.code).await.map_err(not_read)?;
+    let item = till_state.goods().by_code(&line.code).await.map_err(read_error)?;
     let item = item.filter(|item| item.open_price.is_none() && !item.buy_back);
     match item.map(|item| lowest_price(till_state, &item, price.into()).rounded()) {
         Some(to) if to < price => Err(refused(SaleError::PriceOutOfRange { from: Money::ZERO, to })),
@@ -73,35 +75,44 @@ async fn check_price(till_state: &TillState, after: &OpenReceipt, line: u32, pri
     }
 }
 
-/// The permissions needed for `input`, which turns the receipt into `after`, each with the money at stake.
-fn needs(before: &OpenReceipt, after: &OpenReceipt, input: &ReceiptInput) -> Vec<(RightRequest, Money)> {
-    let own = match input {
+struct NeededRight {
+    request: RightRequest,
+    at_stake: Money,
+}
+
+/// Returns the rights that are needed for `input`, which turns the receipt `before` into `after`.
+fn needed_rights(before: &OpenReceipt, after: &OpenReceipt, input: &ReceiptInput) -> Vec<NeededRight> {
+    let mut needed = Vec::new();
+    match input {
         ReceiptInput::Discount(Discount { line, by, .. }) => {
             let hundredths = hundredths_of(*by, before.discountable(*line)).max(stacked_hundredths(after));
             let discounted = after.live_lines().filter(|live| line.is_none_or(|line| live.number == line));
-            return vec![(
-                RightRequest::Discount { hundredths },
-                discounted.map(|live| live.discount() - live.promoted()).sum(),
-            )];
+            let at_stake = discounted.map(|live| live.discount() - live.promoted()).sum();
+            return vec![NeededRight { request: RightRequest::Discount { hundredths }, at_stake }];
         }
-        ReceiptInput::ChangePrice { price, .. } => Some((RightRequest::Right(TillRight::ChangePrice), *price)),
+        ReceiptInput::ChangePrice { price, .. } => {
+            needed.push(NeededRight { request: RightRequest::Right(TillRight::ChangePrice), at_stake: *price });
+        }
         // Reducing a quantity counts as a void; increasing it does not.
-        ReceiptInput::ChangeQuantity { .. } if before.voids() == after.voids() => None,
+        ReceiptInput::ChangeQuantity { .. } if before.voids() == after.voids() => {}
         ReceiptInput::ChangeQuantity { .. } | ReceiptInput::Void { .. } => {
-            Some((RightRequest::Voids { sum: after.voids() }, after.voids() - before.voids()))
+            let at_stake = after.voids() - before.voids();
+            needed.push(NeededRight { request: RightRequest::Voids { sum: after.voids() }, at_stake });
         }
         _ => return Vec::new(),
-    };
+    }
+
     // A discount of a fixed amount becomes a larger share when the goods under it shrink.
     let shares = fixed_hundredths(before).zip(fixed_hundredths(after));
     let grown = shares.filter(|(before, after)| after > before).map(|(_, after)| after).max();
-    own.into_iter()
-        .chain(grown.map(|hundredths| (RightRequest::Discount { hundredths }, after.discount_by_hand())))
-        .collect()
+    if let Some(hundredths) = grown {
+        needed.push(NeededRight { request: RightRequest::Discount { hundredths }, at_stake: after.discount_by_hand() });
+    }
+    needed
 }
 
-/// All discounts together, which count against one limit. If all are percentages, the penny that rounding may add to
-/// each is ignored.
+/// Sums up all discounts together, which count against one limit. If all are percentages, the penny that rounding may
+/// add to each is ignored.
 fn stacked_hundredths(receipt: &OpenReceipt) -> u32 {
     let penny = |discount: &Discount| matches!(discount.by, DiscountBy::Percent { .. }).then(|| Money::from_minor(1));
     let rounding = receipt.discounts().iter().map(penny).sum::<Option<Money>>().unwrap_or_default();
@@ -117,7 +128,7 @@ fn fixed_hundredths(receipt: &OpenReceipt) -> impl Iterator<Item = u32> {
     })
 }
 
-/// In hundredths of a per cent, from 0 to 10,000.
+/// Returns the share in hundredths of a per cent, from 0 to 10,000.
 fn share(part: Money, whole: Money) -> u32 {
     if part.is_positive() && whole.is_positive() {
         hundredths_of(DiscountBy::Amount(part.min(whole)), whole)

@@ -35,12 +35,14 @@ impl Till {
             }
             command => command,
         };
+
         self.may_begin(&command)?;
         self.accounts.release_interrupted(&mut self.till_state).await?;
         if !matches!(command, TillCommand::Resume) {
             self.dialogue.restored = None;
             self.dialogue.finished = None;
         }
+
         match (command, self.dialogue.asks()) {
             (TillCommand::Answer(answer), _) => self.answered(answer).await,
             (TillCommand::Approve { operator, pin, reason }, _) => self.approve(operator, pin, reason).await,
@@ -63,29 +65,31 @@ impl Till {
 
     /// While the fiscal device or a terminal has not answered, only finishing, cancelling and parking are allowed.
     fn may_begin(&self, command: &TillCommand) -> Result<(), TillError> {
-        let answers =
+        let answers_prompt =
             matches!(command, TillCommand::Approve { .. } | TillCommand::Decline) && self.dialogue.asks().is_some();
-        let unlocks = answers || matches!(command, TillCommand::SignOn { .. } | TillCommand::Resume);
+        let unlocks = answers_prompt || matches!(command, TillCommand::SignOn { .. } | TillCommand::Resume);
         if self.till_state.status().locked.is_some() && !unlocks {
             return Err(refused(SaleError::Locked(self.till_state.operator_name())));
         }
-        let asked = pending_request(&self.till_state).is_some();
-        let unfinished = self.till_state.receipt().is_some_and(OpenReceipt::is_unfinished) && !asked;
+
+        let awaits_terminal = pending_request(&self.till_state).is_some();
+        let awaits_fiscal = self.till_state.receipt().is_some_and(OpenReceipt::is_unfinished) && !awaits_terminal;
         let finishes = match command {
             TillCommand::Resume
             | TillCommand::SettleConflict { .. }
             | TillCommand::Approve { .. }
             | TillCommand::Decline => true,
-            TillCommand::Cancel | TillCommand::TakeOut { .. } => unfinished,
-            TillCommand::Park { .. } => asked,
+            TillCommand::Cancel | TillCommand::TakeOut { .. } => awaits_fiscal,
+            TillCommand::Park { .. } => awaits_terminal,
             _ => false,
         };
-        if finishes || !self.till_state.owes() {
+
+        if finishes || !self.till_state.has_unfinished_work() {
             return Ok(());
         }
         Err(refused(match &self.devices.trouble {
             Some(trouble) if trouble.conflict => SaleError::FiscalConflict(trouble.reason.to_string()),
-            _ if asked => SaleError::TerminalAsked,
+            _ if awaits_terminal => SaleError::TerminalAsked,
             _ => SaleError::WaitingForFiscal,
         }))
     }
@@ -97,9 +101,10 @@ impl Till {
             self.participants.change(&mut self.till_state, ReceiptHook::Paying).await?;
             Box::pin(self.promote_payment(&mut command)).await?;
         }
-        let of_lines = is_of_lines(&command);
+
+        let may_change_lines = changes_lines(&command);
         let mut reply = Box::pin(self.dispatch(command)).await?;
-        if of_lines {
+        if may_change_lines {
             match self.participants.lines_changed(&mut self.till_state).await {
                 Ok(false) => {}
                 Ok(true) => reply.due = self.till_state.due(),
@@ -130,12 +135,12 @@ impl Till {
                 change(till_state, dialogue, line, ReceiptInput::Void { line, quantity }).await
             }
             Do::Discount { line, by, reason } => {
-                let at = line.or(dialogue.last_line).unwrap_or(1);
-                change(till_state, dialogue, at, ReceiptInput::Discount(Discount { line, by, reason })).await
+                let current_line = line.or(dialogue.last_line).unwrap_or(1);
+                change(till_state, dialogue, current_line, ReceiptInput::Discount(Discount { line, by, reason })).await
             }
             Do::RemoveDiscount { line } => {
-                let at = line.or(dialogue.last_line).unwrap_or(1);
-                change(till_state, dialogue, at, ReceiptInput::RemoveDiscount { line }).await
+                let current_line = line.or(dialogue.last_line).unwrap_or(1);
+                change(till_state, dialogue, current_line, ReceiptInput::RemoveDiscount { line }).await
             }
             Do::ChangePrice { line, price, reason } => {
                 change(till_state, dialogue, line, ReceiptInput::ChangePrice { line, price, reason }).await
@@ -176,7 +181,7 @@ impl Till {
             Do::OpenDrawer { reason } => open_drawer(till_state, devices, reason).await,
             Do::ListReceipts => list_receipts(till_state).await,
             Do::Reprint { sequence } => devices.reprint(till_state, sequence).await,
-            Do::Permit(asked) => till_state.require(asked).await.map(|()| TillReply::default()),
+            Do::Permit(request) => till_state.require(request).await.map(|()| TillReply::default()),
             Do::PrintSlip(slip) => devices.print_slip(till_state, slip).await,
             Do::PrintBill { mut slip, articles, total, label, language } => {
                 slip.rows.extend(promoting::quote(till_state, articles, total, label, &language));
@@ -191,7 +196,7 @@ impl Till {
 }
 
 /// Commands that change the lines of the open receipt or its customer. Participants look at the lines again after them.
-fn is_of_lines(command: &TillCommand) -> bool {
+fn changes_lines(command: &TillCommand) -> bool {
     use TillCommand as Do;
     matches!(
         command,

@@ -17,7 +17,7 @@ use crate::linked::LinkedReceipt;
 use crate::returns::AS_PAID;
 use crate::store::{self, TillChanges};
 use crate::till::Till;
-use crate::till_state::{TillState, not_read, refused};
+use crate::till_state::{TillState, read_error, refused};
 use crate::{finding, unsettled, wire};
 
 impl TillState {
@@ -44,18 +44,20 @@ impl Till {
         if !is_money(tender) || (tender.needs_terminal() && !self.devices.has_terminal(tender)) {
             return Err(refused(SaleError::TenderNotTaken(tender)));
         }
-        unsettled::terminal_is_free(till_state, tender)?;
-        let found = correctable(till_state, sequence).await?;
+        unsettled::require_free_terminal(till_state, tender)?;
+
+        let found = find_correctable(till_state, sequence).await?;
         let sale = &found.receipt;
         if sale.tenders.iter().all(|paid| paid.tender == tender) {
             return Err(refused(SaleError::SameTender));
         }
-        let before: Vec<&str> = sale.tenders.iter().map(|paid| paid.tender.name()).collect();
-        let reason = format!("{} → {}", before.join(" + "), tender.name());
+
+        let old_tenders: Vec<&str> = sale.tenders.iter().map(|paid| paid.tender.name()).collect();
+        let reason = format!("{} → {}", old_tenders.join(" + "), tender.name());
         let note = till_state.audit(AuditKind::TenderCorrected, sale.sequence.to_string(), reason);
         let note = note.map(|note| AuditNoted { receipt: Some(sale.uid), amount: Some(sale.total), ..note });
-        let linked =
-            TillChanges::of(vec![LinkedReceipt::record(&sold_again(till_state, &found)?, tender)?]).noting(note);
+        let new_sale = sold_again(till_state, &found)?;
+        let linked = TillChanges::of(vec![LinkedReceipt::record(&new_sale, tender)?]).noting(note);
         Box::pin(self.begin_return(&found, &[], AS_PAID, linked)).await
     }
 }
@@ -64,30 +66,37 @@ fn is_money(tender: TenderKind) -> bool {
     tender == TenderKind::Cash || tender.is_electronic()
 }
 
-async fn correctable(till_state: &TillState, sequence: Option<u64>) -> Result<FoundReceipt, TillError> {
+async fn find_correctable(till_state: &TillState, sequence: Option<u64>) -> Result<FoundReceipt, TillError> {
     let database = &till_state.database.reader;
     let own = match sequence {
-        Some(sequence) => store::receipt_by_number(database, sequence).await.map_err(not_read)?,
-        None => store::last_closed(database, 1).await.map_err(not_read)?.pop(),
+        Some(sequence) => store::receipt_by_number(database, sequence).await.map_err(read_error)?,
+        None => store::last_closed(database, 1).await.map_err(read_error)?.pop(),
     };
     let shift = till_state.shift()?.number;
-    let own = own.filter(|sale| {
-        (sale.kind, sale.shift) == (ReceiptKind::Sale, shift)
-            && sale.tenders.iter().all(|paid| is_money(paid.tender))
-            // The return would free their seats.
-            && sale.lines.iter().all(|line| line.voided || line.ticket.is_none())
-            && sale.accounts.iter().all(|moved| moved.kind == MovementKind::Earn)
-    });
-    let found = finding::sale(till_state, own.ok_or_else(|| refused(SaleError::NotCorrectable))?.uid).await?;
+    let Some(own) = own.filter(|sale| is_correctable(sale, shift)) else {
+        return Err(refused(SaleError::NotCorrectable));
+    };
+    let found = finding::sale(till_state, own.uid).await?;
     if found.returned.is_empty() { Ok(found) } else { Err(refused(SaleError::NotCorrectable)) }
 }
 
-/// The same goods at the same sums, less the rounding of cash.
+fn is_correctable(sale: &Sale, open_shift: u32) -> bool {
+    sale.kind == ReceiptKind::Sale
+        && sale.shift == open_shift
+        && sale.tenders.iter().all(|paid| is_money(paid.tender))
+        // The return would free the seats of tickets.
+        && sale.lines.iter().all(|line| line.voided || line.ticket.is_none())
+        && sale.accounts.iter().all(|movement| movement.kind == MovementKind::Earn)
+}
+
+/// Drafts a sale of the same goods at the same sums, less the rounding of cash.
 fn sold_again(till_state: &TillState, found: &FoundReceipt) -> Result<ReceiptDraft, TillError> {
     let sale = &found.receipt;
     let mut opening = till_state.opening(ReceiptKind::Sale, till_state.signed_on()?.number.clone(), None)?;
     // The lines bring their VAT with them.
-    (opening.price_vat, opening.vat_rounding) = (sale.price_vat(), VatRounding::Line);
+    opening.price_vat = sale.price_vat();
+    opening.vat_rounding = VatRounding::Line;
+
     let sold = wire::sold(found);
     let renumbered = |old: u32| (1..).zip(&sold).find(|(_, line)| line.line == old).map(|(new, _)| new);
     let mut lines = Vec::with_capacity(sold.len());
@@ -96,43 +105,56 @@ fn sold_again(till_state: &TillState, found: &FoundReceipt) -> Result<ReceiptDra
         new.off.retain(|off| off.by != OffBy::Rounding);
         let rounded_off = off::sum(&line.off) - off::sum(&new.off);
         let keeps_tax = rounded_off.is_zero() || sale.price_vat() == PriceVat::Added;
-        (new.amount, new.vat) = (Some(line.amount + rounded_off), new.vat.filter(|_| keeps_tax));
+        new.amount = Some(line.amount + rounded_off);
+        new.vat = new.vat.filter(|_| keeps_tax);
         // It keeps `of_line`, by which parking knows that its sums are final.
-        (new.source, new.traits.no_discount) = (LineSource::Label, true);
-        (new.traits.group, new.traits.deposit_of) = (before.group.clone(), before.deposit_of.and_then(renumbered));
+        new.source = LineSource::Label;
+        new.traits.no_discount = true;
+        new.traits.group = before.group.clone();
+        new.traits.deposit_of = before.deposit_of.and_then(renumbered);
         lines.push(new);
     }
-    let customer = sale.customer.clone().map(|number| ReceiptInput::Customer { number });
-    let known = customer_then(till_state, sale).map(|known| ReceiptInput::Known(Box::new(known)));
+
     let mut draft = ReceiptDraft::open(opening);
-    for input in std::iter::once(ReceiptInput::Add(lines)).chain(customer).chain(known) {
-        draft.decide(&input).map_err(refused)?;
+    draft.decide(&ReceiptInput::Add(lines)).map_err(refused)?;
+    if let Some(number) = sale.customer.clone() {
+        draft.decide(&ReceiptInput::Customer { number }).map_err(refused)?;
+    }
+    if let Some(customer) = customer_at_sale(till_state, sale) {
+        draft.decide(&ReceiptInput::Known(Box::new(customer))).map_err(refused)?;
     }
     draft.exempt_as(sale).map_err(refused)?;
     Ok(draft)
 }
 
-/// The customer as the sale knew them, so that the new sale earns what the return takes back: a daily cap leaves the
-/// same room, and a one-off campaign that gave nothing then gives nothing now.
-fn customer_then(till_state: &TillState, sale: &Sale) -> Option<KnownCustomer> {
+/// Returns the customer as the sale knew them, so that the new sale earns what the return takes back: a daily cap
+/// leaves the same room, and a one-off campaign that gave nothing then gives nothing now.
+fn customer_at_sale(till_state: &TillState, sale: &Sale) -> Option<KnownCustomer> {
     let points = sale.customer.as_ref().and(sale.points.as_deref())?;
     let day = sale.business_day;
-    let own = || sale.accounts.iter().filter(|earned| !earned.number.is_empty());
-    let given = |programme: &LoyaltyProgramme| {
+    let own_movements = || sale.accounts.iter().filter(|earned| !earned.number.is_empty());
+    let points_given = |programme: &LoyaltyProgramme| {
         let asset = programme.asset;
-        let earned = own().filter(|earned| earned.asset == asset).map(|earned| earned.amount).sum();
-        let gave = |campaign| points.awards.iter().any(|award| (award.asset, award.campaign) == (asset, campaign));
-        let campaigns = programme.earn.iter().filter(|rule| !gave(rule.campaign)).map(|rule| (rule.campaign, day));
+        let earned = own_movements().filter(|earned| earned.asset == asset).map(|earned| earned.amount).sum();
+        let was_awarded =
+            |campaign| points.awards.iter().any(|award| (award.asset, award.campaign) == (asset, campaign));
+        let campaigns =
+            programme.earn.iter().filter(|rule| !was_awarded(rule.campaign)).map(|rule| (rule.campaign, day));
         PointsGiven { asset, earned: programme.day_max.map(|max| (day, max - earned)), campaigns: campaigns.collect() }
     };
-    let all = &till_state.section::<Loyalty>().programmes;
+
+    let programmes = &till_state.section::<Loyalty>().programmes;
     Some(KnownCustomer {
-        owner: own().next().map_or(0, |earned| earned.owner),
+        owner: own_movements().next().map_or(0, |earned| earned.owner),
         tier: points.tier.clone(),
         birthday: points.birthday,
         first_purchase: points.first_purchase,
         referred_by: points.referred_by,
-        points: all.iter().filter_map(|any| loyalty::programme_on(all, any.asset, day)).map(given).collect(),
+        points: programmes
+            .iter()
+            .filter_map(|programme| loyalty::programme_on(programmes, programme.asset, day))
+            .map(points_given)
+            .collect(),
         ..KnownCustomer::default()
     })
 }

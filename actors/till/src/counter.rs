@@ -64,7 +64,7 @@ impl Devices {
         }
     }
 
-    /// The weight on the scale, less tare. The result and `tare` are in the item's unit.
+    /// Returns the weight on the scale, less tare. The result and `tare` are in the item's unit.
     pub(crate) async fn net_weight(&mut self, item: &Item, tare: Option<Quantity>) -> Result<Quantity, TillError> {
         let Some(scale) = &mut self.scale else {
             return Err(refused(SaleError::Scale(Reason::new(ReasonKind::NoneHere, "there is none at this till"))));
@@ -76,6 +76,7 @@ impl Devices {
         if !weight.stable {
             return Err(refused(SaleError::WeightUnstable));
         }
+
         // A tare set at the scale replaces the item's own.
         let wrapping = if weight.is_net { Quantity::ZERO } else { item.tare.unwrap_or(Quantity::ZERO) };
         let gross = weight.in_unit(item.unit).ok_or_else(|| refused(SaleError::NotWeighed))?;
@@ -112,8 +113,8 @@ impl Devices {
     }
 
     /// Record why the device did not do its part. Returns the error for the caller.
-    pub(crate) async fn record_failure(&mut self, till_state: &mut TillState, why: FiscalFailure) -> TillError {
-        match why {
+    pub(crate) async fn record_failure(&mut self, till_state: &mut TillState, failure: FiscalFailure) -> TillError {
+        match failure {
             FiscalFailure::Refused(reason) => {
                 let given_up = JournalRecord::DeviceGivenUp { reason: reason.to_string() };
                 if let Err(error) = till_state.commit(TillChanges::of(vec![given_up])).await {
@@ -123,7 +124,7 @@ impl Devices {
                 refused(SaleError::Fiscal(reason))
             }
             FiscalFailure::Conflict(text) => self.conflict(till_state, text).await,
-            FiscalFailure::NotKnown(reason) => self.wait(till_state, reason),
+            FiscalFailure::Unknown(reason) => self.wait(till_state, reason),
         }
     }
 
@@ -133,9 +134,8 @@ impl Devices {
         let known = self.trouble.as_ref().is_some_and(|trouble| trouble.conflict && trouble.reason.text == text);
         if !known {
             self.trouble = Some(DeviceFault { reason: text.as_str().into(), conflict: true, since: till_state.now() });
-            let noted =
-                till_state.commit(TillChanges::of(vec![JournalRecord::FiscalConflict { text: text.clone() }])).await;
-            if let Err(error) = noted {
+            let conflict = JournalRecord::FiscalConflict { text: text.clone() };
+            if let Err(error) = till_state.commit(TillChanges::of(vec![conflict])).await {
                 return error;
             }
         }
@@ -143,7 +143,7 @@ impl Devices {
     }
 }
 
-/// The refusal for a request that the device did not carry out.
+/// Returns the refusal for a request that the device did not carry out.
 pub(crate) fn device_error(error: FiscalError) -> TillError {
     refused(SaleError::Fiscal(error.into()))
 }

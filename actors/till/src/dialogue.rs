@@ -16,17 +16,28 @@ use sea_orm::DbErr;
 use crate::selling::identify;
 use crate::store::{self, TillChanges};
 use crate::till::Till;
-use crate::till_state::{TillState, not_read, refused};
+use crate::till_state::{MissingRightRequest, TillState, read_error, refused};
 use crate::till_status::JournalRecord;
+
+/// An answer that is refused with one of these codes was probably mistyped, so the till prompts again.
+const TYPING_MISTAKES: [&str; 7] = [
+    "not_the_mark",
+    "price_out_of_range",
+    "quantity_not_positive",
+    "not_a_gift_card",
+    "gift_card_sold",
+    "gift_card_expired",
+    "wrong_pin",
+];
 
 /// A command that waits for an answer.
 #[derive(Clone, Debug)]
 struct PendingCommand {
     command: TillCommand,
     answers: PromptAnswers,
-    ask: TillPrompt,
+    prompt: TillPrompt,
     /// The missing right, if the prompt is for an approval.
-    wanted: Option<ApprovalShown>,
+    approval: Option<ApprovalShown>,
 }
 
 /// The answers given so far for the current command.
@@ -47,7 +58,7 @@ pub(crate) struct Dialogue {
     pending: Option<PendingCommand>,
     pub(crate) answers: PromptAnswers,
     pub(crate) last_line: Option<u32>,
-    /// The receipt that was closed last, until the next one begins. Of an exchange, the sale.
+    /// This receipt was closed last, and stays until the next one begins. After an exchange it is the sale.
     pub(crate) closed: Option<Box<v1::Receipt>>,
     /// The return of that exchange.
     pub(crate) returned: Option<Box<v1::Receipt>>,
@@ -59,11 +70,11 @@ pub(crate) struct Dialogue {
 
 impl Dialogue {
     pub(crate) fn asks(&self) -> Option<&TillPrompt> {
-        self.pending.as_ref().map(|pending| &pending.ask)
+        self.pending.as_ref().map(|pending| &pending.prompt)
     }
 
     pub(crate) fn approval(&self) -> Option<&ApprovalShown> {
-        self.pending.as_ref()?.wanted.as_ref()
+        self.pending.as_ref()?.approval.as_ref()
     }
 
     pub(crate) fn note_closed(&mut self, receipt: v1::Receipt) {
@@ -71,7 +82,8 @@ impl Dialogue {
         if exchanged && receipt.kind == ReceiptKind::Return && self.closed.is_some() {
             self.returned = Some(Box::new(receipt));
         } else {
-            (self.closed, self.returned) = (Some(Box::new(receipt)), None);
+            self.closed = Some(Box::new(receipt));
+            self.returned = None;
         }
     }
 
@@ -81,7 +93,9 @@ impl Dialogue {
         let next = till_state.status().next_sequence - u64::from(till_state.receipt().is_some_and(ends_exchange));
         let shift = till_state.shift().ok().map(|shift| shift.number);
         if last.first().is_some_and(|last| last.sequence + 1 == next && Some(last.shift) == shift) {
-            last.into_iter().rev().for_each(|receipt| self.note_closed(receipt));
+            for receipt in last.into_iter().rev() {
+                self.note_closed(receipt);
+            }
         }
         Ok(())
     }
@@ -102,16 +116,19 @@ impl Dialogue {
         TillReply { line, ..till_state.due_reply() }
     }
 
-    /// The same for a new line, which also clears the change from the previous sale.
+    /// Makes a new line the current one, and clears the change from the previous sale.
     pub(crate) fn added(&mut self, till_state: &TillState, line: Option<u32>) -> TillReply {
-        (self.closed, self.returned) = (None, None);
+        self.closed = None;
+        self.returned = None;
         self.at_line(till_state, line)
     }
 
     /// Drops the pending command. An unconfirmed age check is recorded.
     pub(crate) async fn decline(&mut self, till_state: &mut TillState) -> Result<(), TillError> {
         match self.pending.take() {
-            Some(PendingCommand { ask: TillPrompt::Age { name, .. }, .. }) => note_age_declined(till_state, name).await,
+            Some(PendingCommand { prompt: TillPrompt::Age { name, .. }, .. }) => {
+                note_age_declined(till_state, name).await
+            }
             _ => Ok(()),
         }
     }
@@ -122,14 +139,14 @@ pub(crate) fn ends_exchange(receipt: &OpenReceipt) -> bool {
     receipt.opening().kind == ReceiptKind::Return && receipt.tendered_as(TenderKind::Exchange).is_positive()
 }
 
-/// What a supervisor needs to know about `command`, if it lacks a right.
-async fn to_approve(
+/// Collects what a supervisor needs to know about `command`, if it lacks a right.
+async fn approval_details(
     till_state: &TillState,
     command: &TillCommand,
     answers: &PromptAnswers,
 ) -> Result<Option<ApprovalShown>, TillError> {
     use TillCommand as Do;
-    let Some((asked, at_stake)) = till_state.lacks else { return Ok(None) };
+    let Some(MissingRightRequest { request, at_stake }) = till_state.missing_right else { return Ok(None) };
     let receipt = till_state.receipt();
     let (item, amount) = match command {
         Do::ChangeQuantity { line, .. }
@@ -142,24 +159,25 @@ async fn to_approve(
         }
         Do::Sell { item: ItemChoice::Name(name), price, .. } => (Some(name.clone()), price.or(answers.price)),
         Do::Sell { item: ItemChoice::Code(code), price, .. } => {
-            let item = till_state.goods().by_code(code).await.map_err(not_read)?;
+            let item = till_state.goods().by_code(code).await.map_err(read_error)?;
             (Some(item.map_or_else(|| code.0.clone(), |item| item.name)), price.or(answers.price))
         }
         Do::Scan { data, .. } | Do::Weigh { data, .. } => {
             (identify(till_state, answers, data).await?.item().map(|item| item.name.clone()), answers.price)
         }
         Do::MoveCash { amount, .. } | Do::Pay { amount, .. } => (None, Some(*amount)),
-        _ if asked == RightRequest::SettleBySlip => {
-            (None, receipt.and_then(OpenReceipt::pending_payment).map(|asked| asked.amount))
+        _ if request == RightRequest::SettleBySlip => {
+            (None, receipt.and_then(OpenReceipt::pending_payment).map(|payment| payment.amount))
         }
         Do::Cancel | Do::SettleConflict { .. } | Do::Return { .. } => (None, receipt.map(OpenReceipt::total)),
         _ => (None, None),
     };
+
     let limit = match &till_state.status().operator {
-        Some(operator) => till_state.permissions(&operator.number).await?.limit(asked),
+        Some(operator) => till_state.permissions(&operator.number).await?.limit(request),
         None => None,
     };
-    Ok(Some(ApprovalShown { asked, limit, item, amount: at_stake.or(amount) }))
+    Ok(Some(ApprovalShown { asked: request, limit, item, amount: at_stake.or(amount) }))
 }
 
 async fn note_age_declined(till_state: &mut TillState, name: String) -> Result<(), TillError> {
@@ -172,27 +190,29 @@ impl Till {
     /// Runs a command; if it needs an answer first, it is left pending.
     pub(crate) async fn run(&mut self, command: TillCommand, answers: PromptAnswers) -> Result<TillReply, TillError> {
         self.dialogue.answers = answers.clone();
-        self.till_state.lacks = None;
-        let mut done = self.perform(command.clone()).await;
-        if let Err(TillError::Asks(ask)) = &done {
-            let wanted = to_approve(&self.till_state, &command, &answers).await?;
-            self.dialogue.pending = Some(PendingCommand { command, answers, ask: ask.clone(), wanted });
+        self.till_state.missing_right = None;
+        let mut result = self.perform(command.clone()).await;
+        if let Err(TillError::Asks(prompt)) = &result {
+            let approval = approval_details(&self.till_state, &command, &answers).await?;
+            self.dialogue.pending = Some(PendingCommand { command, answers, prompt: prompt.clone(), approval });
         }
+
         self.till_state.withdraw_credit().await;
-        if let (true, Ok(reply)) = (self.promote().await, &mut done) {
+        let sums_changed = self.promote().await;
+        if sums_changed && let Ok(reply) = &mut result {
             reply.due = self.till_state.due();
         }
-        Box::pin(self.follow_up(done)).await
+        Box::pin(self.follow_up(result)).await
     }
 
-    async fn go_on(&mut self, pending: PendingCommand) -> Result<TillReply, TillError> {
+    async fn run_pending(&mut self, pending: PendingCommand) -> Result<TillReply, TillError> {
         self.dialogue.pending = None;
         Box::pin(self.run(pending.command, pending.answers)).await
     }
 
     pub(crate) async fn answered(&mut self, answer: PromptAnswer) -> Result<TillReply, TillError> {
         let Some(mut pending) = self.dialogue.pending.take() else { return Err(refused(SaleError::NothingAsked)) };
-        match (&pending.ask, answer) {
+        match (&pending.prompt, answer) {
             (TillPrompt::Age { name, .. }, PromptAnswer::OldEnough(false)) => {
                 note_age_declined(&mut self.till_state, name.clone()).await?;
                 return Err(refused(SaleError::TooYoung(name.clone())));
@@ -215,22 +235,13 @@ impl Till {
                 return Err(refused(SaleError::NothingAsked));
             }
         }
+
         let before = pending.clone();
-        let done = self.go_on(pending).await;
-        if let Err(TillError::Refused { code, .. }) = &done
-            && !matches!(before.ask, TillPrompt::Age { .. } | TillPrompt::Approval { .. })
-            && matches!(
-                code.as_str(),
-                "not_the_mark"
-                    | "price_out_of_range"
-                    | "quantity_not_positive"
-                    | "not_a_gift_card"
-                    | "gift_card_sold"
-                    | "gift_card_expired"
-                    | "wrong_pin"
-            )
+        let result = self.run_pending(pending).await;
+        if let Err(TillError::Refused { code, .. }) = &result
+            && !matches!(before.prompt, TillPrompt::Age { .. } | TillPrompt::Approval { .. })
+            && TYPING_MISTAKES.contains(&code.as_str())
         {
-            // Probably a typing mistake: prompt again.
             let answers = PromptAnswers {
                 item: before.answers.item.clone(),
                 old_enough: before.answers.old_enough,
@@ -238,7 +249,7 @@ impl Till {
             };
             self.dialogue.pending = Some(PendingCommand { answers, ..before });
         }
-        done
+        result
     }
 
     /// Records a supervisor's approval of the pending command, then runs the command.
@@ -249,10 +260,10 @@ impl Till {
         reason: String,
     ) -> Result<TillReply, TillError> {
         let Some(pending) = self.dialogue.pending.clone() else { return Err(refused(SaleError::NothingAsked)) };
-        let (TillPrompt::Approval { .. }, Some(wanted)) = (&pending.ask, &pending.wanted) else {
+        let (TillPrompt::Approval { .. }, Some(approval)) = (&pending.prompt, &pending.approval) else {
             return Err(refused(SaleError::NothingAsked));
         };
-        self.till_state.grant(wanted.asked, number, pin, reason).await?;
-        self.go_on(pending).await
+        self.till_state.grant(approval.asked, number, pin, reason).await?;
+        self.run_pending(pending).await
     }
 }

@@ -19,22 +19,28 @@ impl ReceiptDraft {
         }
     }
 
-    /// A receipt with events that were decided earlier, perhaps under another number.
+    /// Makes a receipt with events that were decided earlier, perhaps under another number.
     pub(crate) fn replay(opening: ReceiptOpening, events: &[ReceiptEvent]) -> ReceiptDraft {
         let mut draft = ReceiptDraft::open(opening);
-        events.iter().for_each(|event| draft.note(event.clone()));
+        for event in events {
+            draft.note(event.clone());
+        }
         draft
     }
 
     pub(crate) fn decide(&mut self, input: &ReceiptInput) -> Result<(), SaleError> {
-        self.receipt.decide(input)?.into_iter().for_each(|event| self.note(event));
+        for event in self.receipt.decide(input)? {
+            self.note(event);
+        }
         Ok(())
     }
 
     /// Records the exemption of `sale`, if it had one, on a receipt that repeats or returns its lines.
     pub(crate) fn exempt_as(&mut self, sale: &Sale) -> Result<(), SaleError> {
-        let exemption = sale.tax.as_ref().and_then(|summary| summary.exemption.clone());
-        exemption.map_or(Ok(()), |exemption| self.decide(&ReceiptInput::Exempt(Some(exemption))))
+        match sale.tax.as_ref().and_then(|summary| summary.exemption.clone()) {
+            Some(exemption) => self.decide(&ReceiptInput::Exempt(Some(exemption))),
+            None => Ok(()),
+        }
     }
 
     pub(crate) fn note(&mut self, event: ReceiptEvent) {

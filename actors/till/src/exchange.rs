@@ -19,7 +19,7 @@ use crate::draft::ReceiptDraft;
 use crate::finding::sale;
 use crate::linked::LinkedReceipt;
 use crate::refunds::cash_of;
-use crate::returns::{AS_PAID, permit_return, still_returnable};
+use crate::returns::{AS_PAID, permit_return, require_returnable};
 use crate::selling::identify;
 use crate::staff::noted_grants;
 use crate::store::TillChanges;
@@ -29,31 +29,30 @@ use crate::till_status::JournalRecord;
 use crate::{goods, wire};
 
 impl TillState {
-    /// The return that waits for the open sale.
-    pub(crate) fn coming_back(&self) -> Option<ReceiptDraft> {
-        self.status()
-            .linked
-            .as_deref()
-            .filter(|linked| linked.opening.kind == ReceiptKind::Return)
-            .map(LinkedReceipt::draft)
+    /// Drafts the return that waits for the open sale.
+    pub(crate) fn exchange_return(&self) -> Option<ReceiptDraft> {
+        let linked = self.status().linked.as_deref()?;
+        (linked.opening.kind == ReceiptKind::Return).then(|| linked.draft())
     }
 
-    /// The returned lines that the open receipt answers for: its own if it is a return, or those of its exchange. The
-    /// return that ends an exchange has none, since its sale has answered for them.
+    /// Returns the returned lines that the open receipt answers for: its own if it is a return, or those of its
+    /// exchange. The return that ends an exchange has none, since its sale has answered for them.
     pub fn returned_lines(&self) -> Vec<Line> {
-        match (self.receipt(), self.coming_back()) {
-            (Some(_), Some(back)) => back.receipt.live_lines().cloned().collect(),
-            (Some(back), None) if back.opening().kind == ReceiptKind::Return && !ends_exchange(back) => {
-                back.live_lines().cloned().collect()
+        match (self.receipt(), self.exchange_return()) {
+            (Some(_), Some(returned)) => returned.receipt.live_lines().cloned().collect(),
+            (Some(returned), None) if returned.opening().kind == ReceiptKind::Return && !ends_exchange(returned) => {
+                returned.live_lines().cloned().collect()
             }
             _ => Vec::new(),
         }
     }
 
-    /// The part of the open sale that returned goods will pay, until it becomes the sale's first tender.
+    /// Returns the part of the open sale that returned goods will pay, until it becomes the sale's first tender.
     pub(crate) fn credit(&self) -> Money {
-        match (self.receipt(), self.coming_back()) {
-            (Some(sale), Some(back)) if *sale.state() == ReceiptState::Open => back.receipt.due().min(sale.due()),
+        match (self.receipt(), self.exchange_return()) {
+            (Some(sale), Some(return_draft)) if *sale.state() == ReceiptState::Open => {
+                return_draft.receipt.due().min(sale.due())
+            }
             _ => Money::ZERO,
         }
     }
@@ -73,7 +72,7 @@ impl TillState {
 
 impl Till {
     pub(crate) async fn exchange(&mut self, of: ReceiptId, lines: &[ReturnLine]) -> Result<TillReply, TillError> {
-        may_change(&self.till_state)?;
+        require_unpaid_sale(&self.till_state)?;
         if self.till_state.status().linked.is_some() {
             return Err(refused(SaleError::ExchangeOpen));
         }
@@ -81,66 +80,69 @@ impl Till {
             // They may be the points that these goods earned.
             return Err(refused(SaleError::PointsBurned));
         }
+
         let found = sale(&self.till_state, of).await?;
-        let mut back = self.draft_return(&found, lines).await?;
+        let mut return_draft = self.draft_return(&found, lines).await?;
         // Goods count at their price before cash was rounded, so that like for like leaves no odd cent to pay.
-        let rounded_at_sale = back.receipt.tax_summary().rounding;
+        let rounded_at_sale = return_draft.receipt.tax_summary().rounding;
         if self.till_state.section::<CashRules>().round_refunds
             && !rounded_at_sale.is_zero()
-            && back.receipt.tenders().is_empty()
+            && return_draft.receipt.tenders().is_empty()
         {
-            back.decide(&ReceiptInput::RoundRefund(-rounded_at_sale)).map_err(refused)?;
+            return_draft.decide(&ReceiptInput::RoundRefund(-rounded_at_sale)).map_err(refused)?;
         }
-        let permitted = permit_return(&mut self.till_state, &back.receipt).await?;
-        noted_grants(&permitted).into_iter().for_each(|event| back.note(event));
-        self.link_return(&back, AS_PAID, permitted).await
+
+        let permitted = permit_return(&mut self.till_state, &return_draft.receipt).await?;
+        for event in noted_grants(&permitted) {
+            return_draft.note(event);
+        }
+        self.link_return(&return_draft, AS_PAID, permitted).await
     }
 
     pub(crate) async fn buy_back(&mut self, data: &str, quantity: Option<Quantity>) -> Result<TillReply, TillError> {
         let till_state = &self.till_state;
         let answers = &self.dialogue.answers;
-        may_change(till_state)?;
-        let (item, line) =
-            goods::resolve_input(till_state, answers, identify(till_state, answers, data).await?, quantity, data)?;
+        require_unpaid_sale(till_state)?;
+        let found = identify(till_state, answers, data).await?;
+        let (item, line) = goods::resolve_input(till_state, answers, found, quantity, data)?;
         if !item.buy_back || line.source != LineSource::Catalogue {
             return Err(refused(SaleError::NotBoughtBack(item.name)));
         }
-        let mut back = match till_state.coming_back() {
-            Some(back) if back.receipt.opening().of.is_some() => return Err(refused(SaleError::ExchangeOpen)),
-            Some(back) => back,
+
+        let mut return_draft = match till_state.exchange_return() {
+            Some(return_draft) if return_draft.receipt.opening().of.is_some() => {
+                return Err(refused(SaleError::ExchangeOpen));
+            }
+            Some(return_draft) => return_draft,
             None => {
-                let mut opening =
-                    till_state.opening(ReceiptKind::Return, till_state.signed_on()?.number.clone(), None)?;
+                let operator = till_state.signed_on()?.number.clone();
+                let mut opening = till_state.opening(ReceiptKind::Return, operator, None)?;
                 opening.of_fiscal = None;
                 ReceiptDraft::open(opening)
             }
         };
-        back.decide(&ReceiptInput::Add(vec![line])).map_err(refused)?;
-        self.link_return(&back, TenderKind::Cash, TillChanges::default()).await
+        return_draft.decide(&ReceiptInput::Add(vec![line])).map_err(refused)?;
+        self.link_return(&return_draft, TenderKind::Cash, TillChanges::default()).await
     }
 
-    /// Makes `back` follow the open sale, opening one if there is none.
+    /// Makes the return follow the open sale, opening one if there is none.
     async fn link_return(
         &mut self,
-        back: &ReceiptDraft,
+        return_draft: &ReceiptDraft,
         rest: TenderKind,
         permitted: TillChanges,
     ) -> Result<TillReply, TillError> {
         let Till { till_state, dialogue, .. } = self;
-        till_state.require_vat_rates_of(&back.records).await?;
+        till_state.require_vat_rates_of(&return_draft.records).await?;
         let line = till_state.receipt().and(dialogue.last_line);
         let mut records = match till_state.receipt() {
             Some(_) => Vec::new(),
             None => {
-                ReceiptDraft::open(till_state.opening(
-                    ReceiptKind::Sale,
-                    till_state.signed_on()?.number.clone(),
-                    None,
-                )?)
-                .records
+                let operator = till_state.signed_on()?.number.clone();
+                ReceiptDraft::open(till_state.opening(ReceiptKind::Sale, operator, None)?).records
             }
         };
-        records.push(LinkedReceipt::record(back, rest)?);
+        records.push(LinkedReceipt::record(return_draft, rest)?);
         till_state.commit(permitted.and(TillChanges::of(records))).await?;
         Ok(dialogue.added(till_state, line))
     }
@@ -149,20 +151,23 @@ impl Till {
     /// sale. What could stop the return is checked here, while the sale can still be cancelled.
     pub(crate) async fn tender_credit(&mut self, offered: Money) -> Result<bool, TillError> {
         let is_open = self.till_state.receipt().is_some_and(|sale| *sale.state() == ReceiptState::Open);
-        let Some(back) = self.till_state.coming_back().filter(|_| is_open) else { return Ok(false) };
+        let Some(return_draft) = self.till_state.exchange_return().filter(|_| is_open) else { return Ok(false) };
+
         let credit = self.till_state.credit();
-        let mut cash = back.receipt.due() - credit;
-        if let Some(of) = back.receipt.opening().of {
+        let mut cash = return_draft.receipt.due() - credit;
+        if let Some(of) = return_draft.receipt.opening().of {
             let found = sale(&self.till_state, of).await?;
-            still_returnable(Some(&back.receipt), &found)?;
-            cash = cash_of(&self.refundable(&found).await?.plan(AS_PAID, cash).map_err(refused)?);
+            require_returnable(Some(&return_draft.receipt), &found)?;
+            let parts = self.refundable(&found).await?.plan(AS_PAID, cash).map_err(refused)?;
+            cash = cash_of(&parts);
         }
         let till_state = &mut self.till_state;
         till_state.shift()?.decide_drawer(cash).map_err(refused)?;
-        till_state.require_vat_rates_of(&back.records).await?;
+        till_state.require_vat_rates_of(&return_draft.records).await?;
         if credit.is_zero() {
             return Ok(false);
         }
+
         let input = ReceiptInput::Tender { tender: Tender::new(TenderKind::Exchange, credit), rounding: None };
         let covered = till_state.after_input(&input)?.is_unfinished();
         if covered && !offered.is_zero() {
@@ -175,16 +180,16 @@ impl Till {
 }
 
 pub(crate) async fn cancel_exchange(till_state: &mut TillState) -> Result<TillReply, TillError> {
-    if till_state.coming_back().is_none() {
+    if till_state.exchange_return().is_none() {
         return Err(refused(SaleError::NoExchange));
     }
-    may_change(till_state)?;
+    require_unpaid_sale(till_state)?;
     till_state.commit(TillChanges::of(vec![JournalRecord::Unlinked])).await?;
     Ok(till_state.due_reply())
 }
 
 /// Goods come back against a sale, and only before its payment begins.
-fn may_change(till_state: &TillState) -> Result<(), TillError> {
+fn require_unpaid_sale(till_state: &TillState) -> Result<(), TillError> {
     till_state.may_sell()?;
     match till_state.receipt() {
         Some(receipt) if receipt.opening().kind == ReceiptKind::Return => Err(refused(SaleError::ReceiptOpen)),
@@ -194,9 +199,9 @@ fn may_change(till_state: &TillState) -> Result<(), TillError> {
 }
 
 pub(crate) fn exchange_view(till_state: &TillState) -> Option<Box<ExchangeShown>> {
-    let back = till_state.coming_back()?.receipt;
+    let returned = till_state.exchange_return()?.receipt;
     let sale = till_state.receipt()?;
-    let lines = back.lines().iter().map(wire::line).collect();
-    let credit = back.due();
+    let lines = returned.lines().iter().map(wire::line).collect();
+    let credit = returned.due();
     Some(Box::new(ExchangeShown { lines, credit, refund: (credit - sale.total()).max(Money::ZERO) }))
 }

@@ -12,19 +12,22 @@ use messages::v1::requests::SaleBy;
 use messages::v1::till::{TillError, TillReply};
 
 use crate::store;
-use crate::till_state::{TillState, not_read, refused};
+use crate::till_state::{TillState, read_error, refused};
 
 /// A customer at the counter waits this long for the store's answer.
 const FIND_DEADLINE: Duration = Duration::from_secs(5);
 
+/// The nodes above gave no usable answer.
+pub(crate) struct UpstreamUnreachable;
+
 pub(crate) async fn find_sale(till_state: &TillState, text: String) -> Result<TillReply, TillError> {
     till_state.may_sell()?;
     let by = sale_by(till_state, &text)?;
-    let found = found(till_state, &by, &text).await?;
+    let found = load_sale(till_state, &by, &text).await?;
     Ok(TillReply { found: Some(Box::new(found)), ..TillReply::default() })
 }
 
-/// A number of this till ("117"), of another one ("2-117", "S1/2-117"), a uid, or the text of a QR code.
+/// Parses a number of this till ("117"), of another one ("2-117", "S1/2-117"), a uid, or the text of a QR code.
 fn sale_by(till_state: &TillState, text: &str) -> Result<SaleBy, TillError> {
     let text = text.trim();
     if text.contains("fn=") {
@@ -33,6 +36,7 @@ fn sale_by(till_state: &TillState, text: &str) -> Result<SaleBy, TillError> {
     if let Ok(uid) = text.parse() {
         return Ok(SaleBy::Uid(ReceiptId(uid)));
     }
+
     let (store, rest) = match text.rsplit_once('/') {
         Some((store, rest)) => (Some(store.to_owned()), rest),
         None => (None, text),
@@ -51,25 +55,30 @@ pub(crate) fn fiscal_code(text: &str) -> Result<FiscalCode, TillError> {
     text.parse::<FiscalCode>().map_err(|error| refused(SaleError::NotFiscalCode(error.to_string())))
 }
 
-/// The sale and its returns so far, at this till and, as far as the nodes above know, at others.
-async fn found(till_state: &TillState, by: &SaleBy, text: &str) -> Result<FoundReceipt, TillError> {
-    let own = own_sale(till_state, by).await.map_err(not_read)?;
-    let above = ask_upstream(till_state, by).await;
-    let (receipt, mut returned) = match (own, above) {
+/// Reads the sale and its returns so far, at this till and, as far as the nodes above know, at others.
+async fn load_sale(till_state: &TillState, by: &SaleBy, text: &str) -> Result<FoundReceipt, TillError> {
+    let own = own_sale(till_state, by).await.map_err(read_error)?;
+    let upstream = ask_upstream(till_state, by).await;
+    let (receipt, mut returned) = match (own, upstream) {
         // Returns at other tills count too, but an unreachable store does not hold up the customer.
         (Some(own), Ok(Some(found))) => (own, found.returned),
         (Some(own), _) => (own, Vec::new()),
         (None, Ok(Some(found))) => (found.receipt, found.returned),
-        (None, above) => {
-            return Err(refused(match (by, above) {
-                (SaleBy::Uid(uid), Ok(_)) => SaleError::UnknownReceipt(*uid),
-                (SaleBy::Uid(uid), Err(())) => SaleError::StoreUnreachable(*uid),
-                (SaleBy::Number { .. } | SaleBy::Fiscal(_), Ok(_)) => SaleError::SaleNotFound(text.to_owned()),
-                (SaleBy::Number { .. } | SaleBy::Fiscal(_), Err(())) => SaleError::SaleUnreachable(text.to_owned()),
+        (None, Ok(None)) => {
+            return Err(refused(match by {
+                SaleBy::Uid(uid) => SaleError::UnknownReceipt(*uid),
+                SaleBy::Number { .. } | SaleBy::Fiscal(_) => SaleError::SaleNotFound(text.to_owned()),
+            }));
+        }
+        (None, Err(UpstreamUnreachable)) => {
+            return Err(refused(match by {
+                SaleBy::Uid(uid) => SaleError::StoreUnreachable(*uid),
+                SaleBy::Number { .. } | SaleBy::Fiscal(_) => SaleError::SaleUnreachable(text.to_owned()),
             }));
         }
     };
-    merge(&mut returned, store::returned(&till_state.database.reader, receipt.uid).await.map_err(not_read)?);
+
+    merge(&mut returned, store::returned(&till_state.database.reader, receipt.uid).await.map_err(read_error)?);
     if receipt.kind != ReceiptKind::Sale {
         return Err(refused(SaleError::NotASale));
     }
@@ -89,22 +98,25 @@ async fn own_sale(till_state: &TillState, by: &SaleBy) -> Result<Option<Closed>,
     }
 }
 
-/// `Ok(None)`: no node above knows the sale. `Err`: there was no usable answer.
-pub(crate) async fn ask_upstream(till_state: &TillState, by: &SaleBy) -> Result<Option<FoundReceipt>, ()> {
+/// Returns `Ok(None)` if no node above knows the sale.
+pub(crate) async fn ask_upstream(
+    till_state: &TillState,
+    by: &SaleBy,
+) -> Result<Option<FoundReceipt>, UpstreamUnreachable> {
     let Some(upstream) = &till_state.upstream else { return Ok(None) };
     match ask_above::<FindSaleRpc>(upstream, by, FIND_DEADLINE).await {
         Ok(found) => Ok(Some(found)),
         Err(RequestError::Undecodable(error)) => {
             tracing::error!(%error, "cannot decode the answer to a sale look-up");
-            Err(())
+            Err(UpstreamUnreachable)
         }
-        Err(error) if error.is_unreachable() => Err(()),
+        Err(error) if error.is_unreachable() => Err(UpstreamUnreachable),
         Err(_) => Ok(None),
     }
 }
 
 pub(crate) async fn sale(till_state: &TillState, of: ReceiptId) -> Result<FoundReceipt, TillError> {
-    found(till_state, &SaleBy::Uid(of), &of.to_string()).await
+    load_sale(till_state, &SaleBy::Uid(of), &of.to_string()).await
 }
 
 /// A return that is in both lists counts once.

@@ -15,7 +15,7 @@ use domain::sale_error::SaleError;
 use domain::tender::Wallet;
 use domain::vat::VatRate;
 use messages::v1::catalogue::Item;
-use messages::v1::document::AuditKind;
+use messages::v1::document::{AuditKind, AuditNoted};
 use messages::v1::settings::Loyalty;
 use messages::v1::till::{ItemShown, TillError, TillPrompt, WholeLine};
 
@@ -23,7 +23,7 @@ use crate::accounts::check_load;
 use crate::catalogue::LookupResult;
 use crate::dialogue::PromptAnswers;
 use crate::store::TillChanges;
-use crate::till_state::{TillState, not_read, refused};
+use crate::till_state::{TillState, read_error, refused};
 use crate::till_status::JournalRecord;
 
 /// How far back a return without receipt looks for a lower price.
@@ -42,7 +42,7 @@ pub(crate) struct CheckedLine {
     pub(crate) permitted: TillChanges,
 }
 
-/// The item and the line that an input means.
+/// Returns the item and the line that an input means.
 pub(crate) fn resolve_input(
     till_state: &TillState,
     answers: &PromptAnswers,
@@ -77,7 +77,7 @@ pub(crate) fn resolve_input(
     }
 }
 
-/// The question or the refusal for an input that does not mean exactly one item.
+/// Returns the question or the refusal for an input that does not mean exactly one item.
 pub(crate) fn not_one_item(found: LookupResult, data: &str) -> TillError {
     match found {
         LookupResult::Several(all) => TillError::Asks(TillPrompt::Item {
@@ -90,7 +90,7 @@ pub(crate) fn not_one_item(found: LookupResult, data: &str) -> TillError {
     }
 }
 
-/// The item with its price, or with the sum on its label.
+/// Returns the item with its price, or with the sum on its label.
 pub(crate) fn item_view(found: &LookupResult) -> Option<ItemShown> {
     let item = found.item()?;
     let price = if let LookupResult::Priced { amount, .. } = found { Price::from(*amount) } else { item.price };
@@ -99,7 +99,7 @@ pub(crate) fn item_view(found: &LookupResult) -> Option<ItemShown> {
 }
 
 /// Checks that the line may be sold now, and completes it.
-pub(crate) async fn ready(
+pub(crate) async fn check_line(
     till_state: &mut TillState,
     answered: &PromptAnswers,
     item: &Item,
@@ -107,32 +107,22 @@ pub(crate) async fn ready(
     unit: Option<UnitCode>,
 ) -> Result<CheckedLine, TillError> {
     let mut answers = Vec::new();
-    let returns = till_state.next_kind() == ReceiptKind::Return;
-    if let Some(hours) = item.no_sale.filter(|hours| !returns && hours.contain(till_state.now().time())) {
+    let is_return = till_state.next_kind() == ReceiptKind::Return;
+    if let Some(hours) = item.no_sale.filter(|hours| !is_return && hours.contain(till_state.now().time())) {
         return Err(refused(SaleError::NoSaleNow { name: item.name.clone(), hours }));
     }
     let confirmed = till_state.receipt().map_or(0, OpenReceipt::age_confirmed);
-    if let Some(years) = item.min_age.filter(|years| !returns && *years > confirmed) {
+    if let Some(years) = item.min_age.filter(|years| !is_return && *years > confirmed) {
         if answered.old_enough != Some(true) {
             return Err(TillError::Asks(TillPrompt::Age { years, name: item.name.clone() }));
         }
         answers.push(JournalRecord::Receipt(ReceiptEvent::AgeConfirmed { years }));
     }
     if item.gift_card {
-        line = loading(till_state, answered, item, line)?;
+        line = account_load_line(till_state, answered, item, line)?;
     }
-    let mut permitted = TillChanges::default();
-    if let (LineSource::Label, Some(amount)) = (line.source, line.amount)
-        && !line.traits.facts.is_pack
-        && (line.price != item.price || line_amount(line.price, line.quantity) != amount)
-    {
-        // The scale or the label has an old price, or somebody set a price at the scale. The customer pays what the
-        // label says.
-        let printed =
-            if line.price == item.price { "no price that is known".to_owned() } else { line.price.to_string() };
-        let reason = format!("printed at {printed}, now {}", item.price);
-        permitted = permitted.noting(till_state.audit(AuditKind::OldLabel, item.code.0.clone(), reason));
-    }
+
+    let mut permitted = TillChanges::default().noting(old_label_note(till_state, item, &line));
     if line.source == LineSource::OpenPrice {
         permitted = permit_price(till_state, Some(item), line.price).await?;
     } else if let Some([from, to]) = item.open_price {
@@ -143,29 +133,46 @@ pub(crate) async fn ready(
             return Err(refused(SaleError::PriceOutOfRange { from, to }));
         }
         permitted = permit_price(till_state, Some(item), price.into()).await?;
-        (line.price, line.source) = (price.into(), LineSource::OpenPrice);
+        line.price = price.into();
+        line.source = LineSource::OpenPrice;
     }
-    if returns && item.open_price.is_none() && !line.traits.facts.is_pack {
+    if is_return && item.open_price.is_none() && !line.traits.facts.is_pack {
         line.price = lowest_price(till_state, item, line.price);
     }
+
     if item.marked {
         if line.quantity != Quantity::ONE {
-            return Err(refused(one_unit(till_state)));
+            return Err(refused(one_unit_error(till_state)));
         }
-        line.traits.mark = Some(unit_of(till_state, answered, item, unit).await?);
+        line.traits.mark = Some(scanned_mark(till_state, answered, item, unit).await?);
     }
     check_load(till_state, &mut line).await?;
     Ok(CheckedLine { line, answers, permitted })
 }
 
-/// The deposit of `item`, for the line that is added next.
+/// Notes a label whose sum does not follow from the item's price: the scale or the label has an old price, or somebody
+/// set a price at the scale. The customer pays what the label says.
+fn old_label_note(till_state: &TillState, item: &Item, line: &NewLine) -> Option<AuditNoted> {
+    if line.source != LineSource::Label || line.traits.facts.is_pack {
+        return None;
+    }
+    let amount = line.amount?;
+    if line.price == item.price && line_amount(line.price, line.quantity) == amount {
+        return None;
+    }
+    let printed = if line.price == item.price { "no price that is known".to_owned() } else { line.price.to_string() };
+    let reason = format!("printed at {printed}, now {}", item.price);
+    till_state.audit(AuditKind::OldLabel, item.code.0.clone(), reason)
+}
+
+/// Returns the deposit of `item`, for the line that is added next.
 pub(crate) async fn deposit_of(
     till_state: &TillState,
     item: &Item,
     quantity: Quantity,
 ) -> Result<Option<NewLine>, TillError> {
     let Some(code) = &item.deposit else { return Ok(None) };
-    let deposit = till_state.goods().by_code(code).await.map_err(not_read)?;
+    let deposit = till_state.goods().by_code(code).await.map_err(read_error)?;
     let deposit = deposit.ok_or_else(|| refused(SaleError::UnknownCode(code.0.clone())))?;
     let mut deposit = line_of(till_state, deposit, quantity)?;
     deposit.traits.deposit_of = Some(next_line(till_state));
@@ -176,13 +183,13 @@ pub(crate) fn next_line(till_state: &TillState) -> u32 {
     till_state.receipt().map_or(1, OpenReceipt::next_line)
 }
 
-fn one_unit(till_state: &TillState) -> SaleError {
+fn one_unit_error(till_state: &TillState) -> SaleError {
     SaleError::OneUnit(next_line(till_state))
 }
 
-/// A line that loads a gift card or the customer's prepaid account; prompts for its number. It is a prepayment, so it
-/// has no VAT, no discount and no points.
-fn loading(
+/// Makes a line that loads a gift card or the customer's prepaid account; prompts for its number. It is a prepayment,
+/// so it has no VAT, no discount and no points.
+fn account_load_line(
     till_state: &TillState,
     answered: &PromptAnswers,
     item: &Item,
@@ -192,13 +199,14 @@ fn loading(
         return Err(refused(SaleError::LoadNotReturned));
     }
     if line.quantity != Quantity::ONE {
-        return Err(refused(one_unit(till_state)));
+        return Err(refused(one_unit_error(till_state)));
     }
     let loads =
         till_state.receipt().into_iter().flat_map(OpenReceipt::live_lines).filter(|line| line.traits.load.is_some());
     if loads.count() >= LOADS_MAX {
         return Err(refused(SaleError::TooManyLines));
     }
+
     let Some(number) = &answered.gift else {
         return Err(TillError::Asks(TillPrompt::Gift { name: item.name.clone() }));
     };
@@ -208,6 +216,7 @@ fn loading(
         Some(customer) => (Wallet::Prepaid, customer.to_owned()),
         None => (Wallet::Gift, number),
     };
+
     let loyalty = till_state.section::<Loyalty>();
     let prefix = &loyalty.gift.prefix;
     let digits = GIFT_DIGITS.contains(&number.len()) && number.bytes().all(|byte| byte.is_ascii_digit());
@@ -215,6 +224,7 @@ fn loading(
     if wallet == Wallet::Gift && !(digits && well_formed) {
         return Err(refused(SaleError::NotAGiftCard));
     }
+
     line.vat_rate = VatRate::None;
     line.taxes.clear();
     line.traits.no_discount = true;
@@ -229,16 +239,13 @@ pub(crate) async fn permit_price(
     item: Option<&Item>,
     price: Price,
 ) -> Result<TillChanges, TillError> {
-    let right = match item.map(|item| item.open_price) {
-        Some(None) => TillRight::ChangePrice,
-        Some(Some([from, to])) if !(from..=to).contains(&price.rounded()) => TillRight::ChangePrice,
-        Some(Some(_)) | None => TillRight::EnterPrice,
-    };
+    let is_in_range = |item: &Item| item.open_price.is_some_and(|[from, to]| (from..=to).contains(&price.rounded()));
+    let right = if item.is_none_or(is_in_range) { TillRight::EnterPrice } else { TillRight::ChangePrice };
     till_state.permit(RightRequest::Right(right)).await
 }
 
-/// The marked unit that was scanned; prompts for its code if there is none.
-async fn unit_of(
+/// Returns the marked unit that was scanned; prompts for its code if there is none.
+async fn scanned_mark(
     till_state: &TillState,
     answered: &PromptAnswers,
     item: &Item,
@@ -249,7 +256,7 @@ async fn unit_of(
         (None, None) => return Err(TillError::Asks(TillPrompt::Mark { name: item.name.clone() })),
         (None, Some(code)) => {
             let unit = UnitCode::parse(code).ok_or_else(|| refused(SaleError::NotTheMark(item.name.clone())))?;
-            match till_state.goods().find(code).await.map_err(not_read)?.of_item(&item.code) {
+            match till_state.goods().find(code).await.map_err(read_error)?.of_item(&item.code) {
                 Some(LookupResult::Item(_)) => unit,
                 _ => return Err(refused(SaleError::NotTheMark(item.name.clone()))),
             }
@@ -265,11 +272,11 @@ pub(crate) fn lowest_price(till_state: &TillState, item: &Item, price: Price) ->
         return price.min(item.price);
     }
     let since = till_state.now() - PAST_PRICES;
-    let of_late = item.past_prices.iter().filter(|past| past.until >= since).map(|past| past.price);
-    of_late.fold(price.min(item.price), Price::min)
+    let recent_prices = item.past_prices.iter().filter(|past| past.until >= since).map(|past| past.price);
+    recent_prices.fold(price.min(item.price), Price::min)
 }
 
-/// A line for a catalogue item or, if a price is given, for any item.
+/// Makes a line for a catalogue item or, if a price is given, for any item.
 pub(crate) fn line(till_state: &TillState, line: WholeLine, item: Option<Item>) -> Result<NewLine, TillError> {
     let WholeLine { code, name, quantity, price, vat } = line;
     match (price, item) {
@@ -309,7 +316,7 @@ pub(crate) fn line_of(till_state: &TillState, item: Item, quantity: Quantity) ->
     till_state.with_taxes(line, item.tax_class.as_ref())
 }
 
-/// A line with a manually entered price.
+/// Makes a line with a manually entered price.
 pub(crate) fn entered(
     code: ItemCode,
     name: String,

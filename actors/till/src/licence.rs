@@ -44,7 +44,8 @@ impl Licensing {
                 if till_state.status().operator.as_ref() != Some(operator) {
                     till_state.commit(TillChanges::of(vec![JournalRecord::SignedOn(operator.clone())])).await?;
                 }
-                till_state.require(RightRequest::ShiftInGrace).await.map(|()| true)
+                till_state.require(RightRequest::ShiftInGrace).await?;
+                Ok(true)
             }
             NextShift::Refused if returns_offered => Ok(false),
             NextShift::Refused => {

@@ -1,7 +1,8 @@
 //! A receipt that must follow the open one: the return of an exchange, or the new sale of a correction.
 //!
-//! Invariant TL-11: it waits in the desk without a number. Cancelling the open receipt drops it. The commit that closes
-//! the open receipt makes it due, and from then on the till does nothing else until it is opened, even after a crash.
+//! Invariant TL-11: it waits in the till's status without a number. Cancelling the open receipt drops it. The commit
+//! that closes the open receipt makes it due, and from then on the till does nothing else until it is opened, even
+//! after a crash.
 
 use domain::money::Money;
 use domain::receipt::{OpenReceipt, ReceiptEvent, ReceiptInput, ReceiptOpening, Tender};
@@ -22,20 +23,20 @@ use crate::till_status::JournalRecord;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LinkedReceipt {
     pub(crate) opening: ReceiptOpening,
-    /// What follows the opening.
+    /// These events follow the opening.
     events: Vec<ReceiptEvent>,
-    /// How what is due of it is paid.
+    /// This tender pays what is still due.
     tender: TenderKind,
     /// Set when the first receipt closes: how much of that one was paid in exchanged goods.
     pub(crate) offset: Option<Money>,
 }
 
 impl LinkedReceipt {
-    /// The record that makes `draft` follow the open receipt.
+    /// Makes the record that makes `draft` follow the open receipt.
     pub(crate) fn record(draft: &ReceiptDraft, tender: TenderKind) -> Result<JournalRecord, TillError> {
         let events = draft.records.iter().filter_map(JournalRecord::event).skip(1).cloned().collect();
         let linked = LinkedReceipt { opening: draft.receipt.opening().clone(), events, tender, offset: None };
-        // The desk is read back as one body.
+        // The till's status is read back as one body.
         if to_body(&linked).len() > BODY_BYTES_MAX / 2 {
             return Err(refused(SaleError::TooManyLines));
         }
@@ -60,13 +61,13 @@ impl TillState {
             let tender = Tender::new(TenderKind::Exchange, offset);
             draft.decide(&ReceiptInput::Tender { tender, rounding: None }).map_err(refused)?;
         }
-        let command = finishing(self, &draft.receipt, linked.tender);
+        let command = finishing_command(self, &draft.receipt, linked.tender);
         self.commit(TillChanges::of(draft.records)).await?;
         Ok(Some(command))
     }
 }
 
-fn finishing(till_state: &TillState, receipt: &OpenReceipt, tender: TenderKind) -> TillCommand {
+fn finishing_command(till_state: &TillState, receipt: &OpenReceipt, tender: TenderKind) -> TillCommand {
     match receipt.opening().of {
         _ if receipt.is_unfinished() => TillCommand::Resume,
         Some(of) => TillCommand::Return { of: Some(of), lines: Vec::new(), tender },
@@ -75,22 +76,20 @@ fn finishing(till_state: &TillState, receipt: &OpenReceipt, tender: TenderKind) 
 }
 
 impl Till {
-    /// Goes on with the linked receipt if the command that gave `done` made it due. The reply to a pair has the sale
+    /// Goes on with the linked receipt if the command that gave `result` made it due. The reply to a pair has the sale
     /// as its `receipt` and the return as `returned`, whichever closed last.
-    pub(crate) async fn follow_up(&mut self, done: Result<TillReply, TillError>) -> Result<TillReply, TillError> {
+    pub(crate) async fn follow_up(&mut self, result: Result<TillReply, TillError>) -> Result<TillReply, TillError> {
         let opened = self.till_state.open_linked().await;
-        match opened.map_err(|error| self.devices.wait(&self.till_state, error.to_string().into()))? {
-            None => done.map(|reply| self.dialogue.with_sale(reply)),
-            Some(command) => {
-                self.devices.trouble = None;
-                if let Some(number) = self.till_state.receipt().and_then(OpenReceipt::customer) {
-                    self.accounts.fetch_balances(&self.till_state, number.to_owned()).await;
-                }
-                let second = Box::pin(self.run(command, PromptAnswers::default())).await?;
-                let first = done?;
-                let notes = [first.notes, second.notes].concat();
-                Ok(TillReply { returned: second.returned.or(first.receipt), notes, ..second })
-            }
+        let command = opened.map_err(|error| self.devices.wait(&self.till_state, error.to_string().into()))?;
+        let Some(command) = command else { return result.map(|reply| self.dialogue.with_sale(reply)) };
+
+        self.devices.trouble = None;
+        if let Some(number) = self.till_state.receipt().and_then(OpenReceipt::customer) {
+            self.accounts.fetch_balances(&self.till_state, number.to_owned()).await;
         }
+        let second = Box::pin(self.run(command, PromptAnswers::default())).await?;
+        let first = result?;
+        let notes = [first.notes, second.notes].concat();
+        Ok(TillReply { returned: second.returned.or(first.receipt), notes, ..second })
     }
 }

@@ -15,7 +15,7 @@ use messages::v1::till::TillError;
 
 use crate::participants::{HookResult, Participant, ReceiptHook};
 use crate::store;
-use crate::till_state::{TillState, not_read, refused};
+use crate::till_state::{TillState, read_error, refused};
 use crate::till_status::JournalRecord;
 use crate::upstream::ask;
 
@@ -27,8 +27,8 @@ const ANSWERED_EVERY_MIN: i64 = 10;
 pub(crate) struct MarksParticipant;
 
 impl Participant for MarksParticipant {
-    fn at<'a>(&'a mut self, moment: ReceiptHook<'a>, till_state: &'a TillState) -> HookResult<'a> {
-        let mark = match moment {
+    fn at<'a>(&'a mut self, hook: ReceiptHook<'a>, till_state: &'a TillState) -> HookResult<'a> {
+        let mark = match hook {
             ReceiptHook::Adding { line, kind: ReceiptKind::Sale } => line.traits.mark.as_ref(),
             // The store learns how the receipt ended from its document.
             _ => None,
@@ -47,11 +47,12 @@ async fn claim(till_state: &TillState, identity: &str) -> Result<Option<JournalR
     if till_state.receipt().is_some_and(|receipt| receipt.claims().holds(ClaimKind::Mark, identity)) {
         return Err(refused(SaleError::MarkTwice));
     }
-    if store::mark_sold(&till_state.database.reader, identity).await.map_err(not_read)?.is_some() {
+    if store::mark_sold(&till_state.database.reader, identity).await.map_err(read_error)?.is_some() {
         return Err(refused(SaleError::MarkSold));
     }
+
     let now = till_state.now();
-    let answered = till_state.status().marks_answered;
+    let last_answer_at = till_state.status().marks_answered;
     let question = ClaimMark { identity: identity.to_owned(), receipt: till_state.uid(), returns: false };
     let claimed = ask::<ClaimMarkRpc>(till_state.upstream.as_ref(), &question, CLAIM_DEADLINE).await;
     if claimed.is_none() && till_state.upstream.is_some() {
@@ -59,11 +60,11 @@ async fn claim(till_state: &TillState, identity: &str) -> Result<Option<JournalR
     }
     match claimed {
         Some(MarkClaimed::Yes) => {
-            let fresh = answered.is_some_and(|at| (now - at).num_minutes() < ANSWERED_EVERY_MIN);
+            let fresh = last_answer_at.is_some_and(|at| (now - at).num_minutes() < ANSWERED_EVERY_MIN);
             Ok((!fresh).then_some(JournalRecord::MarksAnswered { at: now }))
         }
         Some(MarkClaimed::Taken { .. }) => Err(refused(SaleError::MarkSold)),
-        None => match answered {
+        None => match last_answer_at {
             // The hours are counted from the first time that nobody answered.
             None => Ok(Some(JournalRecord::MarksAnswered { at: now })),
             Some(at) => {

@@ -22,9 +22,9 @@ const SPAN_AT_ONCE: TimeDelta = TimeDelta::hours(6);
 const ENTRIES_AT_ONCE: i64 = 5_000;
 const RECEIPTS_AT_ONCE: i64 = 500;
 
-/// A child that deletes journal entries and receipts older than `kept`.
-pub fn retention(database: Database, clock: Clock, kept: Months) -> ChildSpec<PeriodicTask> {
-    let purge = async move || let_go(&database, clock.now().to_utc() - kept).await;
+/// Makes a child that deletes journal entries and receipts older than `period`.
+pub fn retention(database: Database, clock: Clock, period: Months) -> ChildSpec<PeriodicTask> {
+    let purge = async move || let_go(&database, clock.now().to_utc() - period).await;
     PeriodicTask::spec("database/retention", PURGE_INTERVAL, PURGE_INTERVAL, purge)
 }
 
@@ -34,6 +34,7 @@ pub async fn let_go(database: &Database, before: DateTime<Utc>) -> Result<(), Db
     let Some(oldest_ms) = store::first_at_ms(&transaction).await? else { return Ok(()) };
     let before_ms = before.timestamp_millis().min(oldest_ms.saturating_add(SPAN_AT_ONCE.num_milliseconds()));
     let Some(last) = store::last_expired_entry(&transaction, before_ms, ENTRIES_AT_ONCE).await? else { return Ok(()) };
+
     let mut writes = Writes::new(&transaction);
     store::begin_journal_after(&mut writes, last).await?;
     store::delete_expired_receipts(&mut writes, before_ms, RECEIPTS_AT_ONCE).await?;

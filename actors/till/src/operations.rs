@@ -50,12 +50,15 @@ pub(crate) async fn open_shift(
     if !permissions.allow(RightRequest::Right(TillRight::OpenShift)) {
         return Err(refused(SaleError::MissingRight { name: operator.name, right: TillRight::OpenShift }));
     }
-    if let Some(bar) = till_state.settings.shift_bar.filter(|_| !till_state.settings.training) {
+    if !till_state.settings.training
+        && let Some(bar) = till_state.settings.shift_bar
+    {
         return Err(bar.refusal());
     }
-    store_is_not_older(till_state).await?;
+    require_store_not_older(till_state).await?;
+
     let mut trusted = TillChanges::default();
-    if let Err(wrong) = till_state.clock_is_right() {
+    if let Err(wrong) = till_state.require_right_clock() {
         // A clock that was fast for a while must not stop the shop for good: somebody who may resolve conflicts can
         // vouch for the current time.
         if !permissions.allow(RightRequest::Right(TillRight::ResolveConflict)) {
@@ -64,20 +67,23 @@ pub(crate) async fn open_shift(
         trusted = TillChanges::of(vec![JournalRecord::ClockTrusted { at: till_state.now() }]);
     }
     if !answers.is_clock_accepted
-        && let Some(question) = doubt_about_clock(till_state).await
+        && let Some(question) = clock_prompt(till_state).await
     {
         return Err(TillError::Asks(question));
     }
+
+    // This only checks the float. The real shift opens once the device has opened its own.
     Shift::open(1, till_state.now(), till_state.now().date_naive(), operator.number.clone(), float).map_err(refused)?;
     let returns_only = !licensing.may_sell(till_state, &operator).await?;
     till_state.commit_if_any(trusted).await?;
     close_stray_shift(till_state, devices, &operator).await?;
     let business_day = business_day(till_state).await;
-    begin(till_state, devices, FiscalOperation::OpenShift { operator, float, business_day, returns_only }).await
+    begin_operation(till_state, devices, FiscalOperation::OpenShift { operator, float, business_day, returns_only })
+        .await
 }
 
 /// The store's clock decides. Without an answer from the store, the till's own last entry does.
-async fn doubt_about_clock(till_state: &TillState) -> Option<TillPrompt> {
+async fn clock_prompt(till_state: &TillState) -> Option<TillPrompt> {
     let at_store: Option<DateTime<FixedOffset>> =
         ask::<StoreTimeRpc>(till_state.upstream.as_ref(), &NilBody, DAY_DEADLINE).await;
     let now = till_state.now();
@@ -92,7 +98,7 @@ async fn doubt_about_clock(till_state: &TillState) -> Option<TillPrompt> {
 
 /// A till that is newer than its store would send what the store cannot read. If the store does not answer, the check
 /// passes: selling never waits for the store.
-async fn store_is_not_older(till_state: &TillState) -> Result<(), TillError> {
+async fn require_store_not_older(till_state: &TillState) -> Result<(), TillError> {
     let Some(upstream) = &till_state.upstream else { return Ok(()) };
     let till = &till_state.settings.software;
     let answer = ask_above::<ProgramRpc>(upstream, &PlainText(till.clone()), DAY_DEADLINE).await;
@@ -135,14 +141,14 @@ pub(crate) async fn move_cash(
     amount: Money,
     reason: String,
 ) -> Result<TillReply, TillError> {
-    till_state.clock_is_right()?;
+    till_state.require_right_clock()?;
     if !amount.is_positive() {
         return Err(refused(SaleError::AmountNotPositive));
     }
     let amount = if kind.goes_out() { -amount } else { amount };
     till_state.shift()?.decide_cash(amount).map_err(refused)?;
     till_state.require(RightRequest::Right(TillRight::MoveCash)).await?;
-    begin(till_state, devices, FiscalOperation::MoveCash { amount, reason, kind }).await
+    begin_operation(till_state, devices, FiscalOperation::MoveCash { amount, reason, kind }).await
 }
 
 pub(crate) async fn close_shift(
@@ -166,33 +172,38 @@ pub(crate) async fn close_shift(
     if till_state.status().unsettled.is_some() && !expired {
         return Err(refused(SaleError::PaymentParked));
     }
+
     let mut permitted = till_state.permit(RightRequest::Right(TillRight::CloseShift)).await?;
     let difference = (counted - expected).abs();
     if difference > till_state.section::<CashRules>().difference_max {
-        let asked = RightRequest::Right(TillRight::CloseWithDifference);
+        let request = RightRequest::Right(TillRight::CloseWithDifference);
         // The cashier sees the prompt too.
         let blind = till_state.section::<CashRules>().blind_count;
-        let granted =
-            if blind { till_state.permit(asked).await } else { till_state.permit_for(asked, counted - expected).await };
+        let granted = if blind {
+            till_state.permit(request).await
+        } else {
+            till_state.permit_for(request, counted - expected).await
+        };
         permitted = permitted.and(granted?);
     }
     let approver = permitted.records.iter().find_map(|record| match record {
         JournalRecord::GrantUsed(grant) => Some(grant.approver.clone()),
         _ => None,
     });
+
     check_journal(till_state).await?;
     till_state.commit_if_any(permitted).await?;
-    begin(till_state, devices, FiscalOperation::CloseShift { counted, pieces, not_counted, approver }).await
+    begin_operation(till_state, devices, FiscalOperation::CloseShift { counted, pieces, not_counted, approver }).await
 }
 
-/// The shift closes all the same: the shop must go on selling.
+/// Notes a broken journal. The shift closes all the same: the shop must go on selling.
 async fn check_journal(till_state: &mut TillState) -> Result<(), TillError> {
     let Err(error) = records::verify_shift(&till_state.database).await else { return Ok(()) };
     let note = till_state.audit(AuditKind::JournalBroken, "journal".to_owned(), error.to_string());
     till_state.commit(TillChanges::default().noting(note)).await
 }
 
-/// On the order of an administrator who is elsewhere. Nobody counts the drawer.
+/// Closes the shift on the order of an administrator who is elsewhere. Nobody counts the drawer.
 pub(crate) async fn close_remotely(
     till_state: &mut TillState,
     devices: &mut Devices,
@@ -208,12 +219,8 @@ pub(crate) async fn close_remotely(
     check_journal(till_state).await?;
     let note = till_state.audit(AuditKind::Approved, TillRight::CloseShift.name().to_owned(), by);
     till_state.commit(TillChanges::default().noting(note)).await?;
-    begin(
-        till_state,
-        devices,
-        FiscalOperation::CloseShift { counted, pieces: Vec::new(), not_counted: true, approver: None },
-    )
-    .await
+    let operation = FiscalOperation::CloseShift { counted, pieces: Vec::new(), not_counted: true, approver: None };
+    begin_operation(till_state, devices, operation).await
 }
 
 pub(crate) async fn count(till_state: &mut TillState, counted: CountedCash) -> Result<TillReply, TillError> {
@@ -271,14 +278,13 @@ pub(crate) async fn open_drawer(
 ) -> Result<TillReply, TillError> {
     let permitted = till_state.permit(RightRequest::Right(TillRight::OpenDrawer)).await?;
     let note = till_state.audit(AuditKind::DrawerOpened, "drawer".to_owned(), reason.clone());
-    till_state
-        .commit(permitted.and(TillChanges::of(vec![JournalRecord::DrawerOpened { reason }]).noting(note)))
-        .await?;
+    let opened = TillChanges::of(vec![JournalRecord::DrawerOpened { reason }]).noting(note);
+    till_state.commit(permitted.and(opened)).await?;
     devices.open_drawer(till_state).await?;
     Ok(TillReply::default())
 }
 
-async fn begin(
+async fn begin_operation(
     till_state: &mut TillState,
     devices: &mut Devices,
     operation: FiscalOperation,
@@ -290,12 +296,11 @@ async fn begin(
         let begun = BegunOperation { operation, baseline, drawer: Money::ZERO, at: till_state.now(), devices: totals };
         return Box::pin(end_operation(till_state, devices, begun, None)).await;
     }
+
     let baseline = fiscal::baseline(&mut *devices.fiscal).await.map_err(device_error)?;
     let counted = devices.fiscal.totals().await.map_err(device_error)?;
     let totals = match operation {
-        FiscalOperation::CloseShift { .. } => {
-            Some(Box::new(devices.totals(till_state, (&baseline.device, baseline.last_document), &counted).await))
-        }
+        FiscalOperation::CloseShift { .. } => Some(Box::new(devices.totals(till_state, &baseline, &counted).await)),
         _ => None,
     };
     let begun =
@@ -317,7 +322,7 @@ pub(crate) async fn finish_operation(
     let name = till_state.operator_name();
     match fiscal::perform(&mut *devices.fiscal, &begun, &name).await {
         Ok(sign) => end_operation(till_state, devices, begun, sign).await,
-        Err(why) => Err(devices.record_failure(till_state, why).await),
+        Err(failure) => Err(devices.record_failure(till_state, failure).await),
     }
 }
 
@@ -350,11 +355,42 @@ async fn end_operation(
     let is_journalled = till_state.status().begun.is_some();
     let mut records = if is_journalled { Vec::new() } else { vec![JournalRecord::DeviceBegun(begun.clone())] };
     records.push(JournalRecord::DeviceDone { at, sign });
+    let document = operation_document(till_state, begun, at)?;
+
+    let changes = TillChanges { records, documents: vec![document.clone()], ..TillChanges::default() };
+    if let Err(error) = till_state.commit(changes).await {
+        return Err(if is_journalled { devices.wait(till_state, error.to_string().into()) } else { error });
+    }
+    devices.trouble = None;
+    devices.silent = None;
+
+    let mut reply = TillReply::default();
+    match document {
+        Document::CashMoved(moved) if !is_fiscal => devices.queue_cash_slip(till_state, &moved),
+        Document::ShiftClosed(closed) => {
+            if !is_fiscal {
+                let count =
+                    if closed.not_counted { DrawerCount::NotCounted } else { DrawerCount::Counted(closed.counted) };
+                reply.printout = Some(print_report(till_state, devices, &closed.totals, Some(count)).await);
+            }
+            reply.over_short = Some(closed.over_short);
+            reply.totals = Some(Box::new(closed.totals));
+        }
+        _ => {}
+    }
+    Ok(reply)
+}
+
+/// Builds the document that reports an operation to the store, from the state before the operation is applied.
+fn operation_document(
+    till_state: &TillState,
+    begun: BegunOperation,
+    at: DateTime<FixedOffset>,
+) -> Result<Document, TillError> {
     let store = till_state.settings.store.clone();
     let till = till_state.settings.till;
     let status = till_state.status();
-    let number = |operator: &Option<SignedOn>| operator.as_ref().map(|operator| operator.number.clone());
-    let mut reply = TillReply::default();
+    let signed_on = status.operator.as_ref().map(|operator| &operator.number);
     let document = match begun.operation {
         FiscalOperation::OpenShift { operator, float, business_day, .. } => Document::ShiftOpened(ShiftOpened {
             store,
@@ -367,16 +403,14 @@ async fn end_operation(
         }),
         FiscalOperation::MoveCash { amount, reason, kind } => {
             let shift = till_state.shift()?;
-            let operator = number(&status.operator).unwrap_or_else(|| shift.operator.clone());
+            let operator = signed_on.unwrap_or(&shift.operator).clone();
             Document::CashMoved(CashMoved { store, till, shift: shift.number, at, operator, amount, reason, kind })
         }
         FiscalOperation::CloseShift { counted, pieces, not_counted, approver } => {
             let shift = till_state.shift()?;
-            let operator = number(&status.operator).unwrap_or_else(|| shift.operator.clone());
+            let operator = signed_on.unwrap_or(&shift.operator).clone();
             let over_short = shift.over_short(counted);
             let totals = wire::totals(shift, till_state.head());
-            reply.over_short = Some(over_short);
-            reply.totals = Some(Box::new(totals.clone()));
             Document::ShiftClosed(Box::new(ShiftClosed {
                 store,
                 till,
@@ -392,19 +426,7 @@ async fn end_operation(
             }))
         }
     };
-    let stored =
-        till_state.commit(TillChanges { records, documents: vec![document.clone()], ..TillChanges::default() }).await;
-    stored.map_err(|error| if is_journalled { devices.wait(till_state, error.to_string().into()) } else { error })?;
-    (devices.trouble, devices.silent) = (None, None);
-    match &document {
-        Document::CashMoved(moved) if !is_fiscal => devices.queue_cash_slip(till_state, moved),
-        Document::ShiftClosed(closed) if !is_fiscal => {
-            let count = if closed.not_counted { DrawerCount::NotCounted } else { DrawerCount::Counted(closed.counted) };
-            reply.printout = Some(print_report(till_state, devices, &closed.totals, Some(count)).await);
-        }
-        _ => {}
-    }
-    Ok(reply)
+    Ok(document)
 }
 
 fn check_counted(counted: Money) -> Result<(), TillError> {

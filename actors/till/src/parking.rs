@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use domain::ids::ReceiptId;
+use domain::money::Money;
 use domain::promotion::LineFacts;
 use domain::receipt::{LineSource, NewLine, PriceVat, ReceiptInput, ReceiptKind, UnitMark, VatRounding};
 use domain::sale_error::SaleError;
@@ -28,7 +29,7 @@ use crate::goods::{entered, line_of, traits_of};
 use crate::participants::Participants;
 use crate::store::{self, ReceiptEnd, ReceiptOutcome, TillChanges};
 use crate::till::Till;
-use crate::till_state::{TillState, not_read, refused};
+use crate::till_state::{TillState, read_error, refused};
 use crate::till_status::JournalRecord;
 use crate::upstream::ask;
 use crate::wire;
@@ -42,20 +43,19 @@ impl Till {
         if self.till_state.status().linked.is_some() {
             return Err(refused(SaleError::ExchangeOpen));
         }
-        if self
-            .till_state
-            .receipt()
-            .is_some_and(|open| open.live_lines().any(|line| line.source == LineSource::Ordered))
-        {
-            // Parking frees the check, which could then be paid twice.
-            return Err(refused(SaleError::OnCheck));
-        }
-        if self.till_state.receipt().is_some_and(|open| open.live_lines().any(|line| line.traits.ticket.is_some())) {
-            return Err(refused(SaleError::HasTickets));
+        if let Some(receipt) = self.till_state.receipt() {
+            if receipt.live_lines().any(|line| line.source == LineSource::Ordered) {
+                // Parking frees the check, which could then be paid twice.
+                return Err(refused(SaleError::OnCheck));
+            }
+            if receipt.live_lines().any(|line| line.traits.ticket.is_some()) {
+                return Err(refused(SaleError::HasTickets));
+            }
         }
         if pending_request(&self.till_state).is_some() {
             return self.park_unsettled(name).await;
         }
+
         let Till { till_state, dialogue, accounts, .. } = self;
         let at = till_state.now();
         let input = ReceiptInput::Park { at, name: name.clone() };
@@ -66,6 +66,7 @@ impl Till {
         for (stored, line) in ended.lines.iter_mut().zip(parked.lines()) {
             stored.of_line = line.of_line;
         }
+
         let document = ReceiptParked { receipt: ended.clone(), name: name.clone() };
         let changes = TillChanges {
             records,
@@ -74,6 +75,7 @@ impl Till {
             ..TillChanges::default()
         };
         till_state.commit(changes).await?;
+
         till_state.parked += 1;
         accounts.release_held(till_state);
         dialogue.added(till_state, None);
@@ -86,6 +88,7 @@ impl Till {
         if till_state.receipt().is_some() {
             return Err(refused(SaleError::ReceiptOpen));
         }
+
         let uid = match parked {
             Some(uid) => uid,
             None => match all_parked(till_state).await?.as_slice() {
@@ -97,13 +100,14 @@ impl Till {
         if let Some(unsettled) = till_state.status().unsettled.clone().filter(|unsettled| unsettled.parked.uid == uid) {
             return self.recall_unsettled(&unsettled).await;
         }
-        if store::was_recalled(&till_state.database.reader, uid).await.map_err(not_read)? {
+        if store::was_recalled(&till_state.database.reader, uid).await.map_err(read_error)? {
             return Err(refused(SaleError::ParkedTaken(till_state.settings.till)));
         }
         till_state.shift_allows(ReceiptKind::Sale)?;
+
         let parked = take_parked(till_state, uid).await?;
-        let notes = go_on_with(till_state, participants, parked).await?;
-        accounts.ask_who(till_state);
+        let notes = open_recalled(till_state, participants, parked).await?;
+        accounts.identify_in_background(till_state);
         let last = till_state.receipt().and_then(|receipt| receipt.lines().last()).map(|line| line.number);
         Ok(TillReply { notes, ..dialogue.added(till_state, last) })
     }
@@ -115,36 +119,37 @@ pub(crate) async fn list_parked(till_state: &mut TillState) -> Result<TillReply,
     Ok(TillReply { parked: Some(parked), ..TillReply::default() })
 }
 
-/// The store's parked receipts, plus this till's that have not reached it yet.
+/// Returns the store's parked receipts, plus this till's that have not reached it yet.
 async fn all_parked(till_state: &mut TillState) -> Result<Vec<ParkedReceipt>, TillError> {
-    let own = store::parked(&till_state.database.reader).await.map_err(not_read)?;
+    let own = store::parked(&till_state.database.reader).await.map_err(read_error)?;
     let question = ListParked { own: own.iter().map(|parked| parked.receipt.uid).collect() };
-    let above = ask::<ListParkedRpc>(till_state.upstream.as_ref(), &question, PARKED_DEADLINE).await;
-    let ParkedList { parked: mut all, gone } = above.unwrap_or_default();
+    let store_answer = ask::<ListParkedRpc>(till_state.upstream.as_ref(), &question, PARKED_DEADLINE).await;
+    let ParkedList { parked: mut all, gone } = store_answer.unwrap_or_default();
+
     let own = own.into_iter().filter(|parked| !gone.contains(&parked.receipt.uid));
-    let own: Vec<ParkedReceipt> = own.map(|parked| listed(&parked.name, &parked.receipt)).collect();
+    let own: Vec<ParkedReceipt> = own.map(|parked| parked_summary(&parked.name, &parked.receipt)).collect();
     till_state.parked = u32::try_from(own.len()).unwrap_or(u32::MAX);
-    for parked in own.into_iter().chain(till_state.status().unsettled.iter().map(|unsettled| unsettled.parked.clone()))
-    {
+    let unsettled = till_state.status().unsettled.as_ref().map(|unsettled| unsettled.parked.clone());
+    for parked in own.into_iter().chain(unsettled) {
         if all.iter().all(|known| known.uid != parked.uid) {
             all.push(parked);
         }
     }
+
     for uid in gone {
-        till_state.commit(TillChanges { taken: Some(uid), ..TillChanges::default() }).await?;
+        till_state.commit(TillChanges { recalled: Some(uid), ..TillChanges::default() }).await?;
     }
     all.sort_by_key(|parked| (parked.at, parked.uid));
     Ok(all)
 }
 
-/// The parked receipt, from the store, or this till's own while the store does not answer or does not have it yet.
+/// Takes the receipt from the store, or this till's own copy while the store does not answer or does not have it yet.
 async fn take_parked(till_state: &TillState, uid: ReceiptId) -> Result<Parked, TillError> {
-    let own = store::parked(&till_state.database.reader).await.map_err(not_read)?;
+    let own = store::parked(&till_state.database.reader).await.map_err(read_error)?;
     let own = own.into_iter().map(|parked| parked.receipt).find(|receipt| receipt.uid == uid);
-    let above =
-        ask::<TakeParkedRpc>(till_state.upstream.as_ref(), &TakeParked { uid, has_named_taxes: true }, PARKED_DEADLINE)
-            .await;
-    match (above, own) {
+    let request = TakeParked { uid, has_named_taxes: true };
+    let store_answer = ask::<TakeParkedRpc>(till_state.upstream.as_ref(), &request, PARKED_DEADLINE).await;
+    match (store_answer, own) {
         (Some(RecallOutcome::Yes(receipt)), _) => Ok(*receipt),
         (Some(RecallOutcome::Gone { till }), _) => Err(refused(SaleError::ParkedTaken(till))),
         (Some(RecallOutcome::Unknown) | None, Some(own)) => Ok(own),
@@ -155,17 +160,18 @@ async fn take_parked(till_state: &TillState, uid: ReceiptId) -> Result<Parked, T
 
 /// Opens a receipt with the goods of the parked one, at current prices unless the shop keeps the old ones. Returns
 /// notes for the cashier.
-async fn go_on_with(
+async fn open_recalled(
     till_state: &mut TillState,
     participants: &mut Participants,
     parked: Parked,
 ) -> Result<Vec<String>, TillError> {
-    let keep = till_state.section::<SaleRules>().parked_keep_prices;
+    let keeps_prices = till_state.section::<SaleRules>().parked_keep_prices;
     let operator = till_state.signed_on()?.number.clone();
     let mut opening = till_state.opening(ReceiptKind::Sale, operator, None)?;
     opening.recalled = Some(parked.uid);
     if parked.lines.iter().any(|line| line.of_line.is_some() && !line.voided) {
-        (opening.price_vat, opening.vat_rounding) = (parked.price_vat(), VatRounding::Line);
+        opening.price_vat = parked.price_vat();
+        opening.vat_rounding = VatRounding::Line;
     }
     let recalled = ParkedRecalled {
         store: till_state.settings.store.clone(),
@@ -175,18 +181,19 @@ async fn go_on_with(
         by: opening.uid,
         by_sequence: opening.sequence,
     };
+
     let mut draft = ReceiptDraft::open(opening);
     let mut notes = Vec::new();
-    let mut answered: Vec<JournalRecord> = Vec::new();
+    let mut claims: Vec<JournalRecord> = Vec::new();
     // Voided lines are dropped, so line numbers change. Discounts still refer to the old ones.
-    let mut numbers = BTreeMap::new();
+    let mut new_numbers = BTreeMap::new();
     for line in parked.lines.iter().filter(|line| !line.voided) {
         if line.load {
             // The parked receipt does not record which card was to be loaded.
             notes.push(format!("{} is left out: sell the card again", line.name));
             continue;
         }
-        let mut new = match taken_up(till_state, line, parked.price_vat(), keep, &mut notes).await {
+        let mut new = match recalled_line(till_state, line, parked.price_vat(), keeps_prices, &mut notes).await {
             Ok(new) => new,
             Err(error @ TillError::Refused { .. }) => {
                 notes.push(format!("{} is left out: {error}", line.name));
@@ -196,7 +203,7 @@ async fn go_on_with(
         };
         if let Some(parent) = line.deposit_of {
             // The deposit of goods that are left out is left out too.
-            let Some(parent) = numbers.get(&parent).copied() else { continue };
+            let Some(parent) = new_numbers.get(&parent).copied() else { continue };
             new.traits.deposit_of = Some(parent);
         }
         let claimed = match till_state.require_vat_rate(&new.code, &new.name, new.vat_rate).await {
@@ -204,33 +211,26 @@ async fn go_on_with(
             Err(error) => Err(error),
         };
         match claimed {
-            Ok(records) => answered.extend(records),
+            Ok(records) => claims.extend(records),
             Err(error) => {
                 notes.push(format!("{} is left out: {error}", line.name));
                 continue;
             }
         }
-        numbers.insert(line.line, draft.receipt.next_line());
+        new_numbers.insert(line.line, draft.receipt.next_line());
         draft.decide(&ReceiptInput::Add(vec![new])).map_err(refused)?;
     }
-    let discounts = parked.discounts.iter().filter_map(wire::discount_of).filter_map(|mut discount| {
-        if let Some(line) = discount.line {
-            discount.line = Some(*numbers.get(&line)?);
-        }
-        Some(ReceiptInput::Discount(discount))
-    });
-    let customer = parked.customer.clone().map(|number| ReceiptInput::Customer { number });
-    let codes = parked.promotions.iter().flat_map(|report| &report.occasion.codes).cloned().map(ReceiptInput::ShowCode);
-    let exemption = parked.tax_summary().exemption.map(|exemption| ReceiptInput::Exempt(Some(exemption)));
-    for input in discounts.chain(customer).chain(exemption).chain(codes) {
+
+    for input in inputs_after_lines(&parked, &new_numbers) {
         if let Err(refusal) = draft.decide(&input) {
             notes.push(refusal.to_string());
         }
     }
+
     let changes = TillChanges {
-        records: draft.records.into_iter().chain(answered).collect(),
+        records: draft.records.into_iter().chain(claims).collect(),
         documents: vec![Document::ParkedRecalled(recalled)],
-        taken: Some(parked.uid),
+        recalled: Some(parked.uid),
         ..TillChanges::default()
     };
     till_state.commit(changes).await?;
@@ -240,58 +240,62 @@ async fn go_on_with(
     Ok(notes)
 }
 
-/// A parked line as it is sold now.
-async fn taken_up(
+/// Returns the inputs that restore a parked receipt's discounts, customer, tax exemption and codes.
+fn inputs_after_lines(parked: &Parked, new_numbers: &BTreeMap<u32, u32>) -> impl Iterator<Item = ReceiptInput> {
+    let discounts = parked.discounts.iter().filter_map(wire::discount_of).filter_map(|mut discount| {
+        if let Some(line) = discount.line {
+            discount.line = Some(*new_numbers.get(&line)?);
+        }
+        Some(ReceiptInput::Discount(discount))
+    });
+    let customer = parked.customer.clone().map(|number| ReceiptInput::Customer { number });
+    let codes = parked.promotions.iter().flat_map(|report| &report.occasion.codes).cloned().map(ReceiptInput::ShowCode);
+    let exemption = parked.tax_summary().exemption.map(|exemption| ReceiptInput::Exempt(Some(exemption)));
+    discounts.chain(customer).chain(exemption).chain(codes)
+}
+
+/// Returns a parked line as it is sold now.
+async fn recalled_line(
     till_state: &TillState,
     line: &ReceiptLine,
     prices: PriceVat,
-    keep: bool,
+    keeps_prices: bool,
     notes: &mut Vec<String>,
 ) -> Result<NewLine, TillError> {
-    let item = till_state.goods().by_code(&line.code).await.map_err(not_read)?;
+    let item = till_state.goods().by_code(&line.code).await.map_err(read_error)?;
     let mark = line.mark.as_ref().map(|mark| UnitMark { identity: mark.clone(), code: mark.clone() });
     // Its tax was already added or waived if a payment was undone before it was parked.
-    let regular = line.shelf_amount(prices) + line.discount;
-    let by_price = domain::rounding::line_amount(line.unit_price, line.quantity) == regular && !line.facts.is_pack;
-    let kept = |amount, source| {
-        let code = line.code.clone();
-        let name = line.name.clone();
-        let taxes: Vec<LineTax> = line.taxed().each_tax().iter().map(LineTax::unsettled).collect();
-        let rate = VatRate::sum(taxes.iter().map(|tax| tax.rate));
-        let taxes = taxes.into_iter().filter(|tax| !tax.name.is_empty()).collect();
-        NewLine { amount, source, taxes, ..entered(code, name, line.unit_price, line.quantity, rate) }
-    };
+    let regular_amount = line.shelf_amount(prices) + line.discount;
+    let is_price_times_quantity =
+        domain::rounding::line_amount(line.unit_price, line.quantity) == regular_amount && !line.facts.is_pack;
     // Tax is owed at the rates of the day of the sale, whichever price is kept.
-    let kept_of = |item: &Item, amount, source| {
-        till_state.with_taxes(NewLine { traits: traits_of(item), ..kept(amount, source) }, item.tax_class.as_ref())
+    let as_parked_item = |item: &Item, amount, source| {
+        let new = NewLine { traits: traits_of(item), ..as_parked(line, amount, source) };
+        till_state.with_taxes(new, item.tax_class.as_ref())
     };
+
     let mut new = match item {
-        _ if line.of_line.is_some() => {
-            let mut new = kept(Some(line.amount), LineSource::Label);
-            (new.off, new.vat, new.of_line) = (line.off.clone(), Some(line.vat), line.of_line);
-            (new.vat_rate, new.taxes) = (line.vat_rate, line.taxes.clone());
-            (new.traits.group, new.traits.unit, new.traits.no_discount) = (line.group.clone(), line.unit, true);
-            new
-        }
+        _ if line.of_line.is_some() => corrected_line(line),
         // A label's sum is final.
-        Some(item) if !by_price => kept_of(&item, Some(regular), LineSource::Label)?,
-        None if !by_price => kept(Some(regular), LineSource::Label),
+        Some(item) if !is_price_times_quantity => as_parked_item(&item, Some(regular_amount), LineSource::Label)?,
+        None if !is_price_times_quantity => as_parked(line, Some(regular_amount), LineSource::Label),
         // Today's price says nothing about a quantity that was parked in another unit.
         Some(item) if item.unit != line.unit => {
-            let mut new = kept_of(&item, None, LineSource::OpenPrice)?;
+            let mut new = as_parked_item(&item, None, LineSource::OpenPrice)?;
             new.traits.unit = line.unit;
             new
         }
         // An open-price item has no list price to update to.
-        Some(item) if item.open_price.is_none() && !keep => {
+        Some(item) if item.open_price.is_none() && !keeps_prices => {
             if item.price != line.unit_price {
                 notes.push(format!("{}: {} is now {}", line.name, line.unit_price, item.price));
             }
             line_of(till_state, item, line.quantity)?
         }
-        Some(item) => kept_of(&item, None, LineSource::OpenPrice)?,
-        None => kept(None, LineSource::OpenPrice),
+        Some(item) => as_parked_item(&item, None, LineSource::OpenPrice)?,
+        None => as_parked(line, None, LineSource::OpenPrice),
     };
+
     new.traits.mark = mark;
     let is_overridden = line.facts.is_overridden && new.source != LineSource::Catalogue;
     new.traits.facts = LineFacts { entered_s: None, is_overridden, ..line.facts.clone() };
@@ -299,7 +303,31 @@ async fn taken_up(
     Ok(new)
 }
 
-pub(crate) fn listed(name: &str, receipt: &Parked) -> ParkedReceipt {
+/// Repeats a line at the price and the tax rates with which it was parked.
+fn as_parked(line: &ReceiptLine, amount: Option<Money>, source: LineSource) -> NewLine {
+    let code = line.code.clone();
+    let name = line.name.clone();
+    let taxes: Vec<LineTax> = line.taxed().each_tax().iter().map(LineTax::unsettled).collect();
+    let rate = VatRate::sum(taxes.iter().map(|tax| tax.rate));
+    let taxes = taxes.into_iter().filter(|tax| !tax.name.is_empty()).collect();
+    NewLine { amount, source, taxes, ..entered(code, name, line.unit_price, line.quantity, rate) }
+}
+
+/// Repeats a line of a corrected sale, whose sums are final.
+fn corrected_line(line: &ReceiptLine) -> NewLine {
+    let mut new = as_parked(line, Some(line.amount), LineSource::Label);
+    new.off = line.off.clone();
+    new.vat = Some(line.vat);
+    new.of_line = line.of_line;
+    new.vat_rate = line.vat_rate;
+    new.taxes = line.taxes.clone();
+    new.traits.group = line.group.clone();
+    new.traits.unit = line.unit;
+    new.traits.no_discount = true;
+    new
+}
+
+pub(crate) fn parked_summary(name: &str, receipt: &Parked) -> ParkedReceipt {
     let lines = receipt.lines.iter().filter(|line| !line.voided).count();
     ParkedReceipt {
         uid: receipt.uid,

@@ -20,7 +20,7 @@ use crate::records::{self, EndedReceipt};
 use crate::settings::ParticipantFactory;
 use crate::store::TillChanges;
 use crate::till::Till;
-use crate::till_state::{TillState, not_read};
+use crate::till_state::{TillState, read_error};
 use crate::till_status::JournalRecord;
 
 /// How often an unconfirmed end is reported again.
@@ -56,7 +56,7 @@ pub type HookResult<'a> = LocalBoxFuture<'a, Result<Vec<JournalRecord>, TillErro
 pub trait Participant {
     fn at<'a>(&'a mut self, moment: ReceiptHook<'a>, till_state: &'a TillState) -> HookResult<'a>;
 
-    /// Receipts for which something is held, as far as its owner knows now.
+    /// Lists receipts for which something is held, as far as its owner knows now.
     fn holds(&mut self) -> LocalBoxFuture<'_, Vec<ReceiptId>> {
         Box::pin(std::future::ready(Vec::new()))
     }
@@ -66,7 +66,8 @@ pub trait Participant {
         Box::pin(std::future::ready(Ok(())))
     }
 
-    /// The oldest paper that is owed to a customer. It is offered again until [`Participant::printed`] is called.
+    /// Returns the oldest paper that is owed to a customer. It is offered again until [`Participant::printed`] is
+    /// called.
     fn paper(&mut self) -> Option<Slip> {
         None
     }
@@ -90,9 +91,9 @@ pub(crate) struct Participants {
 }
 
 impl Participants {
-    pub(crate) fn new(given: &[ParticipantFactory]) -> Participants {
+    pub(crate) fn new(factories: &[ParticipantFactory]) -> Participants {
         let marks: Box<dyn Participant> = Box::new(MarksParticipant);
-        let all = std::iter::once(marks).chain(given.iter().map(|make| make())).collect();
+        let all = std::iter::once(marks).chain(factories.iter().map(|make| make())).collect();
         Participants { all, is_printer_down: false }
     }
 
@@ -122,8 +123,8 @@ impl Participants {
         kind: ReceiptKind,
     ) -> Result<Vec<JournalRecord>, TillError> {
         let mut records = Vec::new();
-        for one in &mut self.all {
-            records.extend(one.at(ReceiptHook::Adding { line, kind }, till_state).await?);
+        for participant in &mut self.all {
+            records.extend(participant.at(ReceiptHook::Adding { line, kind }, till_state).await?);
         }
         Ok(records)
     }
@@ -132,11 +133,11 @@ impl Participants {
     pub(crate) async fn change(
         &mut self,
         till_state: &mut TillState,
-        moment: ReceiptHook<'_>,
+        hook: ReceiptHook<'_>,
     ) -> Result<bool, TillError> {
         let mut changed = false;
-        for one in &mut self.all {
-            let records = one.at(moment, till_state).await?;
+        for participant in &mut self.all {
+            let records = participant.at(hook, till_state).await?;
             changed |= !records.is_empty();
             till_state.commit_if_any(TillChanges::of(records)).await?;
         }
@@ -151,8 +152,8 @@ impl Participants {
     }
 
     pub(crate) async fn price_return(&mut self, lines: &mut [NewLine]) -> Result<(), TillError> {
-        for one in &mut self.all {
-            one.price_return(lines).await?;
+        for participant in &mut self.all {
+            participant.price_return(lines).await?;
         }
         Ok(())
     }
@@ -164,9 +165,12 @@ impl Participants {
             return false;
         }
         for _ in 0..PAPERS_AT_ONCE_MAX {
-            let Some((slip, one)) = self.all.iter_mut().find_map(|one| Some((one.paper()?, one))) else { return false };
+            let next = self.all.iter_mut().find_map(|participant| Some((participant.paper()?, participant)));
+            let Some((slip, participant)) = next else { return false };
             let printed = devices.print_with_code(till_state, &slip).await;
-            if let (Err(error), false) = (&printed, self.is_printer_down) {
+            if !self.is_printer_down
+                && let Err(error) = &printed
+            {
                 let error = error.to_string();
                 tracing::warn!(till = %till_state.settings.till, error, "papers wait for the printer");
             }
@@ -174,31 +178,33 @@ impl Participants {
             if self.is_printer_down {
                 return false;
             }
-            one.printed().await;
+            participant.printed().await;
         }
         true
     }
 
     /// Money has been taken, so the receipt continues even if a participant fails.
     pub(crate) async fn pin(&mut self, till_state: &TillState) {
-        for one in &mut self.all {
-            if let Err(error) = one.at(ReceiptHook::Pinned, till_state).await {
+        for participant in &mut self.all {
+            if let Err(error) = participant.at(ReceiptHook::Pinned, till_state).await {
                 tracing::warn!(till = %till_state.settings.till, %error, "cannot pin the claims of a paid receipt");
             }
         }
     }
 
     pub(crate) async fn notify_ends(&mut self, till_state: &TillState) {
-        for one in &mut self.all {
-            for uid in
-                one.holds().await.into_iter().filter(|uid| till_state.receipt().is_none() || *uid != till_state.uid())
-            {
-                let told = match records::ended(&till_state.database, uid).await.map_err(not_read) {
-                    Ok(Some(ended)) => one.at(ReceiptHook::Ended(&ended), till_state).await.map(drop),
-                    Ok(None) => one.at(ReceiptHook::Unknown(uid), till_state).await.map(drop),
+        for participant in &mut self.all {
+            for uid in participant.holds().await {
+                let is_open = till_state.receipt().is_some() && uid == till_state.uid();
+                if is_open {
+                    continue;
+                }
+                let reported = match records::ended(&till_state.database, uid).await.map_err(read_error) {
+                    Ok(Some(ended)) => participant.at(ReceiptHook::Ended(&ended), till_state).await.map(drop),
+                    Ok(None) => participant.at(ReceiptHook::Unknown(uid), till_state).await.map(drop),
                     Err(error) => Err(error),
                 };
-                if let Err(error) = told {
+                if let Err(error) = reported {
                     tracing::warn!(till = %till_state.settings.till, %uid, %error, "will retry reporting a receipt's end");
                 }
             }

@@ -17,18 +17,18 @@ use crate::store::TillChanges;
 use crate::till::Till;
 use crate::till_state::{TillState, refused};
 
-/// How the reference of a payment begins that a supervisor settled. The bank does not know it.
+/// This begins the reference of a payment that a supervisor settled. The bank does not know that reference.
 pub(crate) const SEEN_ON_SLIP: &str = "seen by a supervisor: ";
 
 impl Till {
-    /// Cash whose change is taken in points.
+    /// Takes cash and gives its change in points.
     pub(crate) async fn change_to_points(&mut self, cash: Money) -> Result<TillReply, TillError> {
         self.till_state.may_sell()?;
-        may_be_paid_now(&self.till_state)?;
+        require_sale_hours(&self.till_state)?;
         if !self.tender_credit(cash).await? {
             self.accounts.keep_change(&mut self.till_state, cash).await?;
         }
-        self.paid_or_paying().await
+        self.finish_if_paid().await
     }
 
     pub(crate) async fn pay(
@@ -38,41 +38,46 @@ impl Till {
         number: Option<String>,
     ) -> Result<TillReply, TillError> {
         self.till_state.may_sell()?;
-        may_be_paid_now(&self.till_state)?;
+        require_sale_hours(&self.till_state)?;
         if kind == TenderKind::Exchange {
             return Err(refused(SaleError::TenderNotTaken(kind)));
         }
         if kind != TenderKind::Points && Box::pin(self.tender_credit(amount)).await? {
             return self.finish_and_hand_over().await;
         }
+
         let Till { till_state, accounts, dialogue, devices, .. } = self;
         let pin = dialogue.answers.pin.as_deref();
         let Some(receipt) = till_state.receipt() else { return Err(refused(SaleError::NoReceipt)) };
         if kind == TenderKind::Points {
             return accounts.burn(till_state, Some(amount), pin).await;
         }
+
         let receipt_kind = receipt.opening().kind;
-        let of = receipt.opening().of;
+        let returned_sale = receipt.opening().of;
         let account =
             accounts.takes_from(till_state, kind, number.as_ref()).filter(|_| receipt_kind == ReceiptKind::Sale);
         let tender = Tender { number, ..Tender::new(kind, amount) };
         let input = ReceiptInput::Tender { tender: tender.clone(), rounding: cash_rounding(till_state) };
         till_state.decide(&input)?;
-        drawer_holds(till_state, receipt_kind, &tender)?;
+        require_cash_in_drawer(till_state, receipt_kind, &tender)?;
+
         if let Some(wallet) = account {
             let permitted = check_cashier_limits(till_state, &[]).await?;
             let taken = accounts.pay(till_state, wallet, tender, pin, permitted).await?;
-            let reply = self.paid_or_paying().await?;
+            let reply = self.finish_if_paid().await?;
             return Ok(TillReply { taken: Some(taken), ..reply });
         }
-        let promise = kind == TenderKind::Credit;
-        if of.is_none() && receipt_kind == ReceiptKind::Return && kind.wallet().is_some() && !promise {
+
+        let is_on_credit = kind == TenderKind::Credit;
+        if returned_sale.is_none() && receipt_kind == ReceiptKind::Return && kind.wallet().is_some() && !is_on_credit {
             return Err(refused(SaleError::NotOfAReturn));
         }
         let permitted = permit_payment(till_state, kind).await?;
-        if let Some(of) = of {
-            return Box::pin(self.refund(of, tender, permitted)).await;
+        if let Some(returned_sale) = returned_sale {
+            return Box::pin(self.refund(returned_sale, tender, permitted)).await;
         }
+
         let permitted = permitted.and(check_cashier_limits(till_state, &[]).await?);
         let has_terminal = devices.has_terminal(kind);
         if kind.is_electronic() && has_terminal && !amount.is_zero() {
@@ -86,9 +91,10 @@ impl Till {
         if kind.needs_terminal() && !has_terminal {
             return Err(refused(SaleError::NoTerminal));
         }
+
         let records = till_state.decide(&input)?;
         till_state.commit(permitted.and(TillChanges::of(records))).await?;
-        self.paid_or_paying().await
+        self.finish_if_paid().await
     }
 
     pub(crate) async fn undo_tender(&mut self) -> Result<TillReply, TillError> {
@@ -99,7 +105,7 @@ impl Till {
     }
 
     /// After a tender: replies with what is still due, or fiscalises the paid receipt.
-    pub(crate) async fn paid_or_paying(&mut self) -> Result<TillReply, TillError> {
+    pub(crate) async fn finish_if_paid(&mut self) -> Result<TillReply, TillError> {
         match self.till_state.receipt() {
             Some(receipt) if *receipt.state() == ReceiptState::Paying => {
                 Ok(TillReply { due: Some(receipt.due()), ..TillReply::default() })
@@ -126,7 +132,7 @@ impl Till {
 
     /// Removes a line from a paid receipt that the fiscal device refuses, and refunds it the way it was paid.
     pub(crate) async fn take_out(&mut self, line: u32) -> Result<TillReply, TillError> {
-        self.device_did_nothing().await?;
+        self.require_not_registered().await?;
         let Some(receipt) = self.till_state.receipt() else { return Err(refused(SaleError::NothingWaits)) };
         self.till_state.require_no_correction()?;
         let moves_points = receipt.movements().iter().any(|moved| moved.wallet == Wallet::Points);
@@ -134,18 +140,22 @@ impl Till {
             // Its points were settled for all the lines, and it can be cancelled and made again.
             return Err(refused(SaleError::PaymentBegun));
         }
-        let by = receipt.gives_back(line).map_err(refused)?;
-        let in_part = by.is_some_and(|(place, _, amount)| !receipt.is_whole(place, amount));
-        if in_part && receipt.opening().kind == ReceiptKind::Return {
+
+        let reversal = receipt.gives_back(line).map_err(refused)?;
+        let is_partial = reversal.is_some_and(|(place, _, amount)| !receipt.is_whole(place, amount));
+        if is_partial && receipt.opening().kind == ReceiptKind::Return {
             // A terminal undoes a part by refunding it, which would pay the customer a second time.
             return Err(refused(SaleError::PaymentNotReversed));
         }
+
         let settled = Box::pin(settled_without(&self.till_state, line)).await?;
-        let by = by.map(|(place, tender, amount)| (place, tender.clone(), amount));
-        let less = receipt.lines().iter().find(|open| open.number == line).map_or(Money::ZERO, |line| line.amount);
-        let voids = receipt.voids() + less;
+        let reversal = reversal.map(|(place, tender, amount)| (place, tender.clone(), amount));
+        let line_amount =
+            receipt.lines().iter().find(|open| open.number == line).map_or(Money::ZERO, |line| line.amount);
+        let voids = receipt.voids() + line_amount;
         self.till_state.require(RightRequest::Voids { sum: voids }).await?;
-        match by {
+
+        match reversal {
             Some((place, tender, amount)) => self.reverse(place, &tender, amount, Some(line)).await?,
             None => {
                 let taken_out = self.till_state.decide(&ReceiptInput::TakeOut { line, reversed: None })?;
@@ -172,10 +182,10 @@ impl Till {
         amount: Money,
         for_what: PendingPaymentKind,
     ) -> Result<TillReply, TillError> {
-        self.devices.begin_asking(&mut self.till_state, kind, amount, for_what).await?;
+        self.devices.begin_request(&mut self.till_state, kind, amount, for_what).await?;
         self.show();
-        let said = self.devices.perform_request(&self.till_state).await;
-        Box::pin(self.heard(said)).await
+        let response = self.devices.perform_request(&self.till_state).await;
+        Box::pin(self.apply_terminal_response(response)).await
     }
 
     /// Reverses `amount` of a tender. If `line` is given, it is removed in the same commit.
@@ -193,17 +203,17 @@ impl Till {
     }
 
     /// Finds out the outcome of a terminal request after a crash or a lost answer.
-    pub(crate) async fn finish_asking(&mut self) -> Result<TillReply, TillError> {
-        let Some(asked) = pending_request(&self.till_state) else { return Err(refused(SaleError::NothingWaits)) };
-        match self.devices.inquire_terminal(&asked).await {
-            TerminalResponse::Yes(proof) => self.take_and_go_on(proof).await,
-            said => self.heard(said).await,
+    pub(crate) async fn recover_terminal_request(&mut self) -> Result<TillReply, TillError> {
+        let Some(request) = pending_request(&self.till_state) else { return Err(refused(SaleError::NothingWaits)) };
+        match self.devices.inquire_terminal(&request).await {
+            TerminalResponse::Approved(proof) => self.apply_late_approval(proof).await,
+            response => self.apply_terminal_response(response).await,
         }
     }
 
     /// Handles an approval that was discovered late. If it removed a line from a paid receipt, fiscalisation continues.
-    async fn take_and_go_on(&mut self, proof: PaymentProof) -> Result<TillReply, TillError> {
-        let reply = self.heard(TerminalResponse::Yes(proof)).await?;
+    async fn apply_late_approval(&mut self, proof: PaymentProof) -> Result<TillReply, TillError> {
+        let reply = self.apply_terminal_response(TerminalResponse::Approved(proof)).await?;
         if self.till_state.receipt().is_some_and(OpenReceipt::is_unfinished) {
             return self.finish_and_hand_over().await;
         }
@@ -218,38 +228,39 @@ impl Till {
     ) -> Result<TillReply, TillError> {
         if made {
             let reference = format!("{SEEN_ON_SLIP}{reason}");
-            return self
-                .take_and_go_on(PaymentProof { reference, authorisation: String::new(), card: String::new() })
-                .await;
+            let proof = PaymentProof { reference, authorisation: String::new(), card: String::new() };
+            return self.apply_late_approval(proof).await;
         }
-        match self.heard(TerminalResponse::No(reason.into())).await {
+        match self.apply_terminal_response(TerminalResponse::Declined(reason.into())).await {
             Err(TillError::Refused { .. }) => Ok(self.till_state.due_reply()),
             other => other,
         }
     }
 
     /// Acts on the terminal's answer.
-    async fn heard(&mut self, said: TerminalResponse) -> Result<TillReply, TillError> {
+    async fn apply_terminal_response(&mut self, response: TerminalResponse) -> Result<TillReply, TillError> {
         let Till { till_state, devices, .. } = self;
-        match said {
-            TerminalResponse::Yes(proof) => match devices.store_yes(till_state, proof).await? {
+        match response {
+            TerminalResponse::Approved(proof) => match devices.store_approval(till_state, proof).await? {
                 PendingPaymentKind::Reversal { .. } => Ok(till_state.due_reply()),
-                PendingPaymentKind::Payment | PendingPaymentKind::Refund { .. } => self.paid_or_paying().await,
+                PendingPaymentKind::Payment | PendingPaymentKind::Refund { .. } => self.finish_if_paid().await,
             },
-            TerminalResponse::No(reason) => devices.store_no(till_state, reason).await,
-            TerminalResponse::NotKnown(reason) => Err(devices.wait_for_terminal(till_state, reason)),
+            TerminalResponse::Declined(reason) => devices.store_decline(till_state, reason).await,
+            TerminalResponse::Unknown(reason) => Err(devices.wait_for_terminal(till_state, reason)),
         }
     }
 }
 
 /// Refuses if any line may not be sold at this hour.
-fn may_be_paid_now(till_state: &TillState) -> Result<(), TillError> {
-    let sale = till_state.receipt().filter(|receipt| receipt.opening().kind == ReceiptKind::Sale);
-    let forbidden = sale.and_then(|receipt| receipt.forbidden_at(till_state.now().time()));
-    match forbidden.and_then(|line| Some((line.name.clone(), line.traits.no_sale?))) {
-        Some((name, hours)) => Err(refused(SaleError::NoSaleNow { name, hours })),
-        None => Ok(()),
+fn require_sale_hours(till_state: &TillState) -> Result<(), TillError> {
+    if let Some(receipt) = till_state.receipt()
+        && receipt.opening().kind == ReceiptKind::Sale
+        && let Some(line) = receipt.forbidden_at(till_state.now().time())
+        && let Some(hours) = line.traits.no_sale
+    {
+        return Err(refused(SaleError::NoSaleNow { name: line.name.clone(), hours }));
     }
+    Ok(())
 }
 
 /// Checks the rights that a tender needs.
@@ -258,13 +269,14 @@ async fn permit_payment(till_state: &mut TillState, kind: TenderKind) -> Result<
     if kind == TenderKind::Credit {
         permitted = permitted.and(till_state.permit(RightRequest::Right(TillRight::SellOnCredit)).await?);
     }
-    let begins = |receipt: &&OpenReceipt| {
+
+    let is_unpaid_blind_return = |receipt: &&OpenReceipt| {
         let opening = receipt.opening();
         opening.kind == ReceiptKind::Return && opening.of.is_none() && *receipt.state() == ReceiptState::Open
     };
-    if let Some(receipt) = till_state.receipt().filter(begins) {
+    if let Some(receipt) = till_state.receipt().filter(is_unpaid_blind_return) {
         let total = receipt.total();
-        let asked = match &receipt.opening().of_fiscal {
+        let request = match &receipt.opening().of_fiscal {
             Some(code) if total > code.total => return Err(refused(SaleError::ReturnOverSale { left: code.total })),
             Some(_) => RightRequest::Right(TillRight::ReturnByFiscalCode),
             None if receipt.live_lines().all(Line::is_bought_back) => return Ok(permitted),
@@ -273,12 +285,12 @@ async fn permit_payment(till_state: &mut TillState, kind: TenderKind) -> Result<
                 RightRequest::ReturnsWithoutReceipt { sum: before + total - receipt.bought_back() }
             }
         };
-        permitted = permitted.and(till_state.permit_for(asked, total).await?);
+        permitted = permitted.and(till_state.permit_for(request, total).await?);
     }
     Ok(permitted)
 }
 
-/// What is due if the rest is paid by `tender`, after the credit of an exchange.
+/// Returns what is due if the rest is paid by `tender`, after the credit of an exchange.
 pub(crate) fn due_by(till_state: &TillState, receipt: &OpenReceipt, tender: TenderKind) -> Money {
     let rounding = cash_rounding(till_state).filter(|_| tender == TenderKind::Cash);
     match till_state.credit() {
@@ -287,14 +299,18 @@ pub(crate) fn due_by(till_state: &TillState, receipt: &OpenReceipt, tender: Tend
     }
 }
 
-/// How cash is rounded in this store, if it is.
+/// Returns how cash is rounded in this store, if it is.
 pub(crate) fn cash_rounding(till_state: &TillState) -> Option<CashRounding> {
     let rules = till_state.section::<CashRules>();
     rules.round_to.is_positive().then_some(CashRounding { to: rules.round_to, direction: rules.round })
 }
 
 /// The drawer must hold enough for a cash refund.
-pub(crate) fn drawer_holds(till_state: &TillState, kind: ReceiptKind, tender: &Tender) -> Result<(), TillError> {
+pub(crate) fn require_cash_in_drawer(
+    till_state: &TillState,
+    kind: ReceiptKind,
+    tender: &Tender,
+) -> Result<(), TillError> {
     match (kind, tender.kind) {
         (ReceiptKind::Return, TenderKind::Cash) => till_state.shift()?.decide_drawer(tender.amount).map_err(refused),
         _ => Ok(()),

@@ -22,7 +22,7 @@ use tokio::time::Instant;
 use crate::catalogue::Catalogue;
 use crate::store::TillChanges;
 use crate::till::Till;
-use crate::till_state::{TillState, not_read, refused};
+use crate::till_state::{TillState, read_error, refused};
 use crate::upstream::ask;
 
 const ASK_TIME_INTERVAL: Duration = Duration::from_secs(10);
@@ -36,43 +36,50 @@ const ALARM_FROM: TimeDelta = TimeDelta::minutes(2);
 /// How the store's clock differs from the till's, as of its last answer since the till started.
 #[derive(Default)]
 pub(crate) struct StoreClock {
-    /// By how much it is ahead, and its time zone; `None` if the clocks agree.
-    differs: Rc<Cell<Option<(TimeDelta, FixedOffset)>>>,
-    asked: Option<Instant>,
+    /// This is `None` if the clocks agree.
+    difference: Rc<Cell<Option<ClockDifference>>>,
+    last_request: Option<Instant>,
     is_reported: bool,
+}
+
+#[derive(Clone, Copy)]
+struct ClockDifference {
+    store_ahead_by: TimeDelta,
+    store_offset: FixedOffset,
 }
 
 impl TillState {
     /// Asks in the background, if anything depends on the answer.
     pub(crate) fn ask_store_time(&mut self, scope: &Scope<Till>) {
         let matters = self.catalogue.price_version() > 0 || !self.catalogue.promotions().promotions.is_empty();
-        if !matters || self.store_clock.asked.is_some_and(|at| at.elapsed() < ASK_TIME_INTERVAL) {
+        if !matters || self.store_clock.last_request.is_some_and(|at| at.elapsed() < ASK_TIME_INTERVAL) {
             return;
         }
-        self.store_clock.asked = Some(Instant::now());
+        self.store_clock.last_request = Some(Instant::now());
         let upstream = self.upstream.clone();
         let clock = self.clock.clone();
-        let differs = self.store_clock.differs.clone();
+        let difference = self.store_clock.difference.clone();
         scope.spawn(async move {
             let before = clock.now();
-            let there: Option<DateTime<FixedOffset>> =
-                ask::<StoreTimeRpc>(upstream.as_ref(), &NilBody, ASK_TIME_TIMEOUT).await;
-            let here = clock.now();
+            let answer = ask::<StoreTimeRpc>(upstream.as_ref(), &NilBody, ASK_TIME_TIMEOUT).await;
+            let till_time = clock.now();
             // A clock that was set meanwhile says nothing.
-            if let Some(there) =
-                there.filter(|_| (here - before).abs() < AGREEMENT_TOLERANCE && here.offset() == before.offset())
+            if let Some(store_time) = answer
+                && times_agree(till_time, before)
             {
-                let agree = (there - here).abs() < AGREEMENT_TOLERANCE && there.offset() == here.offset();
-                differs.set((!agree).then_some((there - here, *there.offset())));
+                let measured =
+                    ClockDifference { store_ahead_by: store_time - till_time, store_offset: *store_time.offset() };
+                difference.set(if times_agree(store_time, till_time) { None } else { Some(measured) });
             }
         });
     }
 
-    /// Once for each time that the clocks have parted.
+    /// Writes one audit note for each time that the clocks have parted.
     pub(crate) async fn report_wrong_clock(&mut self) {
-        let behind = self.store_clock.differs.get().map(|(by, _)| by).filter(|by| by.abs() >= ALARM_FROM);
+        let behind = self.store_clock.difference.get().map(|difference| difference.store_ahead_by);
+        let behind = behind.filter(|behind| behind.abs() >= ALARM_FROM);
         let was_reported = std::mem::replace(&mut self.store_clock.is_reported, behind.is_some());
-        if let Some(behind) = behind.filter(|_| !was_reported) {
+        if !was_reported && let Some(behind) = behind {
             let minutes = format!("{:+}", (30 - behind.num_seconds()).div_euclid(60));
             let note = self.audit(AuditKind::ClockWrong, minutes, String::new());
             self.store_clock.is_reported =
@@ -80,15 +87,18 @@ impl TillState {
         }
     }
 
-    /// A time of this till by the store's clock.
+    /// Converts a time of this till to the store's clock.
     pub(crate) fn store_time(&self, at: DateTime<FixedOffset>) -> DateTime<FixedOffset> {
-        let Some((ahead, answered_offset)) = self.store_clock.differs.get() else { return at };
-        let there = at.checked_add_signed(ahead).unwrap_or(at);
+        let Some(difference) = self.store_clock.difference.get() else { return at };
+        let store_time = at.checked_add_signed(difference.store_ahead_by).unwrap_or(at);
         // The store's last answer may be from before the clocks changed, so a recorded zone knows better.
-        self.clock.zone().map_or_else(|| there.with_timezone(&answered_offset), |zone| zone.local(&there))
+        match self.clock.zone() {
+            Some(zone) => zone.local(&store_time),
+            None => store_time.with_timezone(&difference.store_offset),
+        }
     }
 
-    /// The catalogue at the prices of the open receipt, or of one that is opened now.
+    /// Returns the catalogue at the prices of the open receipt, or of one that is opened now.
     pub(crate) fn goods(&self) -> Catalogue {
         let (at, version) = match self.receipt().map(|receipt| receipt.opening()) {
             Some(opening) => (opening.at, opening.price_version),
@@ -102,8 +112,8 @@ impl TillState {
         self.any_promotion(|_| true)
     }
 
-    fn any_promotion(&self, is_so: impl Fn(&Promotion) -> bool) -> bool {
-        self.catalogue.promotions().of_store(&self.settings.store).any(is_so)
+    fn any_promotion(&self, predicate: impl Fn(&Promotion) -> bool) -> bool {
+        self.catalogue.promotions().of_store(&self.settings.store).any(predicate)
     }
 
     /// Notes what the engine needs to know of any new line.
@@ -111,7 +121,7 @@ impl TillState {
         if let Some(receipt) = self.receipt().filter(|_| self.any_promotion(|promotion| promotion.line_time)) {
             line.traits.facts.entered_s = (self.now() - receipt.opening().at).num_seconds().try_into().ok();
         }
-        self.goods().note_prices(&line.code, &mut line.traits.facts).await.map_err(not_read)
+        self.goods().note_prices(&line.code, &mut line.traits.facts).await.map_err(read_error)
     }
 
     /// Takes from the scanned code what promotions ask about, and makes the line a pack if the barcode is one's.
@@ -127,15 +137,31 @@ impl TillState {
             let known = item.barcodes.iter().find(|own| forms.contains(own));
             facts.barcode = known.cloned().or_else(|| elements.is_none().then_some(text));
         }
-        let pack = self.goods().pack(&item.code, &forms).await.map_err(not_read)?;
-        let Some((pieces, price)) = pack.filter(|_| line.source == LineSource::Catalogue) else { return Ok(()) };
-        let quantity = line.quantity.thousandths().checked_mul(pieces.into()).map(Quantity::from_thousandths);
-        let quantity = quantity.filter(|quantity| *quantity <= domain::limits::QUANTITY_MAX);
-        let quantity = quantity.ok_or_else(|| refused(SaleError::AmountTooLarge))?;
-        let each: Money =
-            to_money(price.to_decimal() / Quantity::from_thousandths(i64::from(pieces) * 1_000).to_decimal());
-        (line.amount, line.source, facts.is_pack) = (Some(line_amount(price, line.quantity)), LineSource::Label, true);
-        (line.quantity, line.price) = (quantity, each.into());
-        Ok(())
+
+        let pack = self.goods().pack(&item.code, &forms).await.map_err(read_error)?;
+        match pack {
+            Some((pieces, price)) if line.source == LineSource::Catalogue => sell_as_pack(line, pieces.into(), price),
+            _ => Ok(()),
+        }
     }
+}
+
+/// Turns a line that counts packs into one that counts their pieces, at the price of the packs.
+fn sell_as_pack(line: &mut NewLine, pieces: i64, pack_price: Money) -> Result<(), TillError> {
+    let quantity = line.quantity.thousandths().checked_mul(pieces).map(Quantity::from_thousandths);
+    let quantity = quantity.filter(|quantity| *quantity <= domain::limits::QUANTITY_MAX);
+    let quantity = quantity.ok_or_else(|| refused(SaleError::AmountTooLarge))?;
+    let piece_price: Money =
+        to_money(pack_price.to_decimal() / Quantity::from_thousandths(pieces * 1_000).to_decimal());
+
+    line.amount = Some(line_amount(pack_price, line.quantity));
+    line.source = LineSource::Label;
+    line.traits.facts.is_pack = true;
+    line.quantity = quantity;
+    line.price = piece_price.into();
+    Ok(())
+}
+
+fn times_agree(one: DateTime<FixedOffset>, other: DateTime<FixedOffset>) -> bool {
+    (one - other).abs() < AGREEMENT_TOLERANCE && one.offset() == other.offset()
 }

@@ -35,13 +35,18 @@ const CLAIMS_AT_ONCE_MAX: usize = 8;
 #[derive(Default)]
 pub(crate) struct PromotionState {
     receipt: Option<ReceiptId>,
-    /// As they were when the receipt was opened.
+    /// The rules stay as they were when the receipt was opened.
     rules: Arc<PromotionRules>,
-    /// Uses that were not granted.
-    refused: Vec<(Vec<PromotionUse>, PromotionVerdict)>,
+    refused: Vec<RefusedUses>,
     /// The head office has failed to answer once; the customer does not wait for it again.
     is_cut_off: bool,
     pub(crate) outcomes: OutcomeCache,
+}
+
+/// The head office did not grant these uses of a promotion.
+struct RefusedUses {
+    uses: Vec<PromotionUse>,
+    verdict: PromotionVerdict,
 }
 
 /// How the customer is about to pay.
@@ -52,18 +57,18 @@ struct PaymentIntent {
 }
 
 impl Till {
-    /// The open sale, if promotions may change it. The sums of a corrected sale are final.
+    /// Returns the open sale, if promotions may change it. The sums of a corrected sale are final.
     fn sale(&self) -> Option<&OpenReceipt> {
         let is_new = |sale: &&OpenReceipt| sale.lines().iter().all(|line| line.of_line.is_none());
         self.till_state.receipt().filter(|receipt| receipt.takes_promotions()).filter(is_new)
     }
 
     fn rules(&self) -> Arc<PromotionRules> {
-        let is_kept = self.till_state.receipt().is_some() && self.promoting.receipt == Some(self.till_state.uid());
-        if is_kept { self.promoting.rules.clone() } else { self.till_state.catalogue.promotions() }
+        let is_pinned = self.till_state.receipt().is_some() && self.promoting.receipt == Some(self.till_state.uid());
+        if is_pinned { self.promoting.rules.clone() } else { self.till_state.catalogue.promotions() }
     }
 
-    fn keep_rules(&mut self) {
+    fn pin_rules(&mut self) {
         let receipt = self.till_state.receipt().map(|_| self.till_state.uid());
         if self.promoting.receipt != receipt {
             self.promoting =
@@ -94,18 +99,31 @@ impl Till {
             barred: Vec::new(),
         };
         for promotion in rules.of_store(&self.till_state.settings.store) {
-            let is_personal = promotion.limits.customer.or(promotion.limits.customer_day).is_some();
-            // One person may have several cards: the limit waits until the store has said who it is.
-            let waits = is_personal
-                && occasion.customer.is_some()
-                && sale.known_customer().is_none()
-                && !promotion.limits.unchecked;
-            let uses = uses(promotion, sale, &occasion);
-            let refused = self.promoting.refused.iter().find(|(asked, _)| !asked.is_empty() && *asked == uses);
-            let why = refused.map(|(_, why)| why.clone()).or(waits.then_some(PromotionVerdict::Unchecked));
-            occasion.barred.extend(why.map(|why| (promotion.id, why)));
+            if let Some(verdict) = self.barring_verdict(promotion, sale, &occasion) {
+                occasion.barred.push((promotion.id, verdict));
+            }
         }
         Basket { occasion, articles: sale.articles() }
+    }
+
+    /// Returns why the sale may not take a limited promotion, if it may not.
+    fn barring_verdict(
+        &self,
+        promotion: &Promotion,
+        sale: &OpenReceipt,
+        occasion: &SaleContext,
+    ) -> Option<PromotionVerdict> {
+        let uses = uses(promotion, sale, occasion);
+        if !uses.is_empty()
+            && let Some(refused) = self.promoting.refused.iter().find(|refused| refused.uses == uses)
+        {
+            return Some(refused.verdict.clone());
+        }
+
+        // One person may have several cards: the limit waits until the store has said who it is.
+        let is_personal = promotion.limits.customer.is_some() || promotion.limits.customer_day.is_some();
+        let is_unidentified = occasion.customer.is_some() && sale.known_customer().is_none();
+        (is_personal && is_unidentified && !promotion.limits.unchecked).then_some(PromotionVerdict::Unchecked)
     }
 
     fn outcome(&self, sale: &OpenReceipt, intent: PaymentIntent) -> (Basket, PromotionOutcome) {
@@ -115,44 +133,52 @@ impl Till {
         (basket, outcome)
     }
 
-    /// The outcome, once the head office has counted each limited promotion in it.
-    async fn granted(&mut self, intent: PaymentIntent) -> Result<Option<(Basket, PromotionOutcome)>, TillError> {
-        self.keep_rules();
+    /// Returns the outcome, once the head office has counted each limited promotion in it.
+    async fn granted_outcome(
+        &mut self,
+        intent: PaymentIntent,
+    ) -> Result<Option<(Basket, PromotionOutcome)>, TillError> {
+        self.pin_rules();
         let rules = self.rules();
-        let mut asked = 0;
+        let mut rounds = 0;
         loop {
             let Some(sale) = self.sale().filter(|sale| self.may_be_promoted(sale)) else { return Ok(None) };
             let (basket, outcome) = self.outcome(sale, intent);
             let is_held = |usage: &PromotionUse| sale.claims().holds(ClaimKind::Promotion, &usage.key);
-            let mut wanted =
-                taken(&rules, &outcome).map(|promotion| (promotion, uses(promotion, sale, &basket.occasion)));
+            let mut wanted = applied_promotions(&rules, &outcome)
+                .map(|promotion| (promotion, uses(promotion, sale, &basket.occasion)));
             let Some((promotion, uses)) = wanted.find(|(_, uses)| !uses.iter().all(is_held)) else {
                 return Ok(Some((basket, outcome)));
             };
+
             // Each round grants or bars one promotion, so there are no more rounds than promotions.
-            asked += 1;
-            let why = if asked > CLAIMS_AT_ONCE_MAX {
+            rounds += 1;
+            let refusal = if rounds > CLAIMS_AT_ONCE_MAX {
                 Some(PromotionVerdict::Unchecked)
             } else {
                 self.claim(promotion, &uses).await?
             };
-            self.promoting.refused.extend(why.map(|why| (uses, why)));
+            if let Some(verdict) = refusal {
+                self.promoting.refused.push(RefusedUses { uses, verdict });
+            }
         }
     }
 
     /// Returns whether the receipt's sums have changed.
     pub(crate) async fn promote(&mut self) -> bool {
-        let promoted = async {
-            let Some((_, outcome)) = self.granted(PaymentIntent::default()).await? else { return Ok(false) };
-            let records = self.till_state.decide(&ReceiptInput::Promote(outcome.shares))?;
-            let is_changed = !records.is_empty();
-            self.till_state.commit_if_any(TillChanges::of(records)).await.map(|()| is_changed)
-        };
-        Box::pin(promoted).await.unwrap_or_else(|error: TillError| {
+        Box::pin(self.try_promote()).await.unwrap_or_else(|error| {
             // The payment tries again, and is refused if that fails too.
             tracing::warn!(%error, "cannot apply promotions yet");
             false
         })
+    }
+
+    async fn try_promote(&mut self) -> Result<bool, TillError> {
+        let Some((_, outcome)) = self.granted_outcome(PaymentIntent::default()).await? else { return Ok(false) };
+        let records = self.till_state.decide(&ReceiptInput::Promote(outcome.shares))?;
+        let is_changed = !records.is_empty();
+        self.till_state.commit_if_any(TillChanges::of(records)).await?;
+        Ok(is_changed)
     }
 
     /// Applies the promotions that depend on how the customer pays, and stores the report. If that changes the total, a
@@ -168,61 +194,73 @@ impl Till {
             TenderKind::Points => PaymentIntent { tender: None, points: *amount },
             _ => PaymentIntent { tender: Some(tender), points: Money::ZERO },
         };
-        let Some((mut basket, mut outcome)) = self.granted(intent).await? else { return Ok(()) };
+
+        let Some((mut basket, mut outcome)) = self.granted_outcome(intent).await? else { return Ok(()) };
         let after = self.till_state.after_input(&ReceiptInput::Promote(outcome.shares.clone()))?;
         let due = due_by(&self.till_state, &after, tender);
         if intent.tender.is_some() && *amount < due {
-            (basket, outcome) = self.granted(PaymentIntent::default()).await?.unwrap_or((basket, outcome));
+            (basket, outcome) = self.granted_outcome(PaymentIntent::default()).await?.unwrap_or((basket, outcome));
         } else if !matches!(tender, TenderKind::Cash | TenderKind::Points) && Some(*amount) == self.till_state.due() {
             *amount = due;
         }
+
         let Some(sale) = self.sale() else { return Ok(()) };
         let mut records = self.till_state.decide(&ReceiptInput::Promote(outcome.shares.clone()))?;
         records.extend(self.report(sale, &basket, outcome).map(JournalRecord::Receipt));
         self.till_state.commit_if_any(TillChanges::of(records)).await
     }
 
-    /// The event that stores the report, unless there is nothing new to say.
+    /// Returns the event that stores the report, unless there is nothing new to say.
     fn report(&self, sale: &OpenReceipt, basket: &Basket, outcome: PromotionOutcome) -> Option<ReceiptEvent> {
         let rules = self.rules();
-        let uses = taken(&rules, &outcome).flat_map(|promotion| uses(promotion, sale, &basket.occasion)).collect();
+        let uses = applied_promotions(&rules, &outcome)
+            .flat_map(|promotion| uses(promotion, sale, &basket.occasion))
+            .collect();
         let issued = rules.issued(&self.till_state.settings.store, basket);
         let coupons = issued
             .map(|promotion| (promotion.name.clone(), coupon::of_receipt(promotion, sale.opening().uid)))
             .collect();
         let report = PromotionSummary { uses, coupons, ..PromotionSummary::new(basket, outcome.considered) };
-        let is_empty = report.considered.is_empty() && report.coupons.is_empty();
-        sale.report().map_or(!is_empty, |known| *known != report).then(|| ReceiptEvent::Explained(Box::new(report)))
+        let is_new = match sale.report() {
+            Some(stored) => *stored != report,
+            None => !report.considered.is_empty() || !report.coupons.is_empty(),
+        };
+        is_new.then(|| ReceiptEvent::Explained(Box::new(report)))
     }
 
-    /// For a whole receipt of a script. It cannot wait for the head office, so it gets no limited promotion.
+    /// Promotes a whole receipt of a script. It cannot wait for the head office, so it gets no limited promotion.
     pub(crate) fn promote_whole(&self, draft: &mut ReceiptDraft, tender: Option<TenderKind>) -> Result<(), TillError> {
         if !draft.receipt.takes_promotions() || !self.may_be_promoted(&draft.receipt) {
             return Ok(());
         }
         let rules = self.rules();
         let mut basket = self.basket(&rules, &draft.receipt, PaymentIntent { tender, points: Money::ZERO });
-        basket.occasion.barred = counted(&rules);
+        basket.occasion.barred = barred_without_claim(&rules);
         let outcome = rules.apply(&self.till_state.settings.store, &basket);
         draft.decide(&ReceiptInput::Promote(outcome.shares.clone())).map_err(refused)?;
-        self.report(&draft.receipt, &basket, outcome).into_iter().for_each(|event| draft.note(event));
+        if let Some(event) = self.report(&draft.receipt, &basket, outcome) {
+            draft.note(event);
+        }
         Ok(())
     }
 
     pub(crate) fn explain(&self) -> Result<TillReply, TillError> {
         self.till_state.signed_on()?;
-        let said =
+        let considered_in =
             |report: Option<&PromotionSummary>| report.map(|report| report.considered.clone()).unwrap_or_default();
         let explained = match (self.till_state.receipt(), &self.dialogue.closed) {
             (Some(open), _) => PriceExplanation {
                 lines: open.lines().iter().map(wire::line).collect(),
                 considered: match self.sale() {
-                    Some(sale) => self.outcome(sale, PaymentIntent::default()).1.considered,
-                    None => said(open.report()),
+                    Some(sale) => {
+                        let (_, outcome) = self.outcome(sale, PaymentIntent::default());
+                        outcome.considered
+                    }
+                    None => considered_in(open.report()),
                 },
             },
             (None, Some(last)) => {
-                PriceExplanation { lines: last.lines.clone(), considered: said(last.promotions.as_deref()) }
+                PriceExplanation { lines: last.lines.clone(), considered: considered_in(last.promotions.as_deref()) }
             }
             (None, None) => PriceExplanation::default(),
         };
@@ -237,29 +275,30 @@ impl Till {
         named.map(|promotion| (promotion.id, promotion.name.clone())).collect()
     }
 
+    /// Returns what is due with each tender that a promotion makes cheaper.
     pub(crate) fn due_by_tender(&self) -> Vec<(TenderKind, Money)> {
         let Some(sale) = self.sale() else { return Vec::new() };
         let rules = self.rules();
         let by_tender: Vec<&Promotion> =
             rules.of_store(&self.till_state.settings.store).filter(|promotion| promotion.asks("tender")).collect();
-        let cheaper = |&tender: &TenderKind| {
-            let shares = self.outcome(sale, PaymentIntent { tender: Some(tender), points: Money::ZERO }).1.shares;
-            let after = self
-                .till_state
-                .after_input(&ReceiptInput::Promote(shares))
-                .ok()
-                .filter(|receipt| receipt.total() < sale.total())?;
-            Some((tender, due_by(&self.till_state, &after, tender)))
-        };
-        TenderKind::ALL
-            .iter()
-            .filter(|kind| by_tender.iter().any(|promotion| promotion.names("tender", kind.name())))
-            .filter_map(cheaper)
-            .collect()
+
+        let mut cheaper = Vec::new();
+        for &tender in TenderKind::ALL.iter() {
+            if !by_tender.iter().any(|promotion| promotion.names("tender", tender.name())) {
+                continue;
+            }
+            let (_, outcome) = self.outcome(sale, PaymentIntent { tender: Some(tender), points: Money::ZERO });
+            if let Ok(after) = self.till_state.after_input(&ReceiptInput::Promote(outcome.shares))
+                && after.total() < sale.total()
+            {
+                cheaper.push((tender, due_by(&self.till_state, &after, tender)));
+            }
+        }
+        cheaper
     }
 }
 
-/// The rows of a pre-bill for the promotions that any guest gets now; none if there are none.
+/// Returns the rows of a pre-bill for the promotions that any guest gets now; none if there are none.
 pub(crate) fn quote(
     till_state: &TillState,
     articles: Vec<BasketLine>,
@@ -274,30 +313,34 @@ pub(crate) fn quote(
         at,
         till,
         sequence: till_state.status().next_sequence,
-        barred: counted(&rules),
+        barred: barred_without_claim(&rules),
         ..SaleContext::default()
     };
     let outcome = rules.apply(&till_state.settings.store, &Basket { occasion, articles });
+
     let saved =
         |id| outcome.shares.iter().filter(|share| share.promotion == id).map(|share| share.amount).sum::<Money>();
-    let rows = taken(&rules, &outcome).map(|promotion| (promotion.name.clone(), -saved(promotion.id)));
+    let rows = applied_promotions(&rules, &outcome).map(|promotion| (promotion.name.clone(), -saved(promotion.id)));
     let left = outcome.saved().is_positive().then(|| (label, total - outcome.saved()));
     rows.chain(left).map(|(text, amount)| (text, receipt_text::figure(language, amount))).collect()
 }
 
-/// The promotions that need the head office's answer, barred.
-fn counted(rules: &PromotionRules) -> Vec<(u32, PromotionVerdict)> {
+/// Bars the promotions that need the head office's answer.
+fn barred_without_claim(rules: &PromotionRules) -> Vec<(u32, PromotionVerdict)> {
     let is_counted =
         |promotion: &&Promotion| !promotion.limits.unchecked && !promotion.uses(Default::default(), "").is_empty();
     rules.promotions.iter().filter(is_counted).map(|promotion| (promotion.id, PromotionVerdict::Unchecked)).collect()
 }
 
-fn taken<'a>(rules: &'a PromotionRules, outcome: &PromotionOutcome) -> impl Iterator<Item = &'a Promotion> + use<'a> {
+fn applied_promotions<'a>(
+    rules: &'a PromotionRules,
+    outcome: &PromotionOutcome,
+) -> impl Iterator<Item = &'a Promotion> + use<'a> {
     let ids: BTreeSet<u32> = outcome.shares.iter().map(|share| share.promotion).collect();
     rules.promotions.iter().filter(move |promotion| ids.contains(&promotion.id))
 }
 
-/// What the head office counts if the sale takes this promotion.
+/// Returns what the head office counts if the sale takes this promotion.
 fn uses(promotion: &Promotion, sale: &OpenReceipt, occasion: &SaleContext) -> Vec<PromotionUse> {
     let owner = sale.known_customer().map(|known| format!("#{}", known.owner));
     let mut uses = promotion.uses(occasion.at, owner.as_deref().or(sale.customer()).unwrap_or_default());

@@ -64,7 +64,7 @@ pub struct PrintContext {
 }
 
 impl PrintContext {
-    /// An original with what the records say about a till and its store.
+    /// Makes an original with what the records say about a till and its store.
     pub fn of_till(directory: &Directory, till: &TillAddress) -> PrintContext {
         PrintContext {
             store: Some(directory.profile(&till.store)),
@@ -89,7 +89,7 @@ impl PrintContext {
         country.is_some_and(|country| country.fiscal_law.requires_device())
     }
 
-    /// An amount with the currency's symbol, or with its letters where the paper cannot show the symbol.
+    /// Formats an amount with the currency's symbol, or with its letters where the paper cannot show the symbol.
     fn with_currency(&self, l10n: SlipLocalizer, amount: Money) -> String {
         let store = self.store.as_ref();
         let written = store.and_then(|store| Some(money_in(self.charset, amount, store.country?, store.currency?)));
@@ -97,10 +97,10 @@ impl PrintContext {
     }
 }
 
-/// An amount as its country writes it, for a device that may lack the symbol: "£16.80", or else "GBP 16.80".
+/// Formats an amount as its country writes it, for a device that may lack the symbol: "£16.80", or else "GBP 16.80".
 pub fn money_in(charset: Charset, amount: Money, country: &Country, currency: &Currency) -> String {
-    let shown = charset.as_printed(&currency.symbol);
-    let mut symbol = if shown.contains('?') { currency.code.clone() } else { shown };
+    let printed = charset.as_printed(&currency.symbol);
+    let mut symbol = if printed.contains('?') { currency.code.clone() } else { printed };
     if symbol != currency.symbol && country.formats.money.contains("{symbol}{amount}") {
         symbol.push(' ');
     }
@@ -111,7 +111,7 @@ fn columns(settings: &ReceiptText) -> usize {
     usize::try_from(settings.columns.clamp(COLUMNS_MIN, COLUMNS_MAX)).expect("a paper has few columns")
 }
 
-/// The lines to print. A template that cannot be read is logged once.
+/// Returns the lines to print. A template that cannot be read is logged once.
 pub fn receipt(settings: &ReceiptText, receipt: &Receipt, paper: &PrintContext) -> Vec<PrintLine> {
     let l10n = paper.localizer(settings);
     let template = settings.template.as_deref().and_then(|text| match template::parse(text) {
@@ -124,22 +124,24 @@ pub fn receipt(settings: &ReceiptText, receipt: &Receipt, paper: &PrintContext) 
     let template = template.unwrap_or_else(|| {
         template::parse(l10n.tr(TEMPLATE)).expect("the built-in templates can be read: a test reads them all")
     });
+
     let slip = SlipData { receipt, tax: receipt.tax_summary(), settings, paper, l10n };
     let is_not_fiscal = slip.fiscal().is_none() && (receipt.fiscal.is_some() || paper.needs_fiscal_device());
-    marked(writing::write(&template, &slip), settings, paper, is_not_fiscal.then_some(NOT_FISCAL))
+    with_banners(writing::write(&template, &slip), settings, paper, is_not_fiscal.then_some(NOT_FISCAL))
 }
 
-/// Its text without logo and barcodes, for a page or a mail. The last two are those of [`PrintContext`].
+/// Returns a receipt's text without logo and barcodes, for a page or a mail. `operator` and `copy` are those of
+/// [`PrintContext`].
 pub fn plain(
     settings: &ReceiptText,
     directory: &Directory,
-    shown: &Receipt,
+    closed: &Receipt,
     operator: String,
     copy: Option<u32>,
 ) -> Vec<String> {
-    let till = TillAddress { store: shown.store.clone(), till: shown.till };
+    let till = TillAddress { store: closed.store.clone(), till: closed.till };
     let paper = PrintContext { copy, operator, charset: Charset::Unicode, ..PrintContext::of_till(directory, &till) };
-    let mut document = receipt(settings, shown, &paper);
+    let mut document = receipt(settings, closed, &paper);
     document.retain(|line| matches!(line, PrintLine::Text { .. }));
     paper.charset.to_text(&document, columns(settings))
 }
@@ -149,7 +151,7 @@ pub(crate) fn change_in_points(language: &str) -> &'static str {
     SlipLocalizer::of(language).tr(CHANGE_IN_POINTS)
 }
 
-/// An amount as receipts print it, for a slip.
+/// Formats an amount as receipts print it, for a slip.
 pub(crate) fn figure(language: &str, amount: Money) -> String {
     SlipLocalizer::of(language).figure(amount).replace(char::is_whitespace, " ")
 }
@@ -159,37 +161,40 @@ pub fn check(template: &str) -> Result<(), TemplateError> {
     template::parse(template).map(|_| ())
 }
 
-/// The template for a shop that has none of its own. Unknown languages fall back to English.
+/// Returns the template for a shop that has none of its own. Unknown languages fall back to English.
 pub fn built_in(language: &str) -> &'static str {
     SlipLocalizer::of(language).tr(TEMPLATE)
 }
 
 /// Puts the banners around each slip between cuts. `warning` is left out where another banner says more.
-fn marked(
+fn with_banners(
     document: Vec<PrintLine>,
     settings: &ReceiptText,
     paper: &PrintContext,
     warning: Option<Translations>,
 ) -> Vec<PrintLine> {
     let l10n = paper.localizer(settings);
-    let mark = |text: &str, double| {
+    let large = Style { centre: true, bold: true, double: true };
+    let small = Style { double: false, ..large };
+    let lay_out = |text: &str, style| {
         let mut sheet = paper.sheet(settings);
-        sheet.text(text, 0, Style { centre: true, bold: true, double });
+        sheet.text(text, 0, style);
         sheet.lines
     };
-    let copy = paper.copy.map(|copy| mark(&format!("{} {copy}", l10n.tr(COPY)), true)).unwrap_or_default();
+    let copy = paper.copy.map(|copy| lay_out(&format!("{} {copy}", l10n.tr(COPY)), large)).unwrap_or_default();
     let unreal = if paper.is_test { Some(TEST) } else { paper.training.then_some(TRAINING) };
     let banner = match unreal {
-        Some(word) => [mark(l10n.tr(word), true), mark(l10n.tr(NO_RECEIPT), false)].concat(),
-        None => warning.map(|warning| mark(l10n.tr(warning), false)).unwrap_or_default(),
+        Some(word) => [lay_out(l10n.tr(word), large), lay_out(l10n.tr(NO_RECEIPT), small)].concat(),
+        None => warning.map(|warning| lay_out(l10n.tr(warning), small)).unwrap_or_default(),
     };
     if copy.is_empty() && banner.is_empty() {
         return document;
     }
+
     let mut out = Vec::with_capacity(document.len());
     for piece in document.split_inclusive(|line| *line == PrintLine::Cut) {
-        let cut = usize::from(piece.last() == Some(&PrintLine::Cut));
-        let (text, cut) = piece.split_at(piece.len() - cut);
+        let text = piece.strip_suffix(&[PrintLine::Cut]).unwrap_or(piece);
+        let cut = &piece[text.len()..];
         if !text.is_empty() {
             for part in [&copy[..], &banner, text, &banner, &copy] {
                 out.extend_from_slice(part);

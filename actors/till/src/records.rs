@@ -44,17 +44,17 @@ pub async fn verify_journal(database: &Database) -> Result<JournalHead, JournalE
     verify_after(database, store::journal_begins_after(&database.reader).await?).await
 }
 
-/// The same for the entries since the last shift was closed.
+/// Verifies only the entries since the last shift was closed.
 pub(crate) async fn verify_shift(database: &Database) -> Result<JournalHead, JournalError> {
     let Some(closed) = store::last_shift_closing(&database.reader).await? else {
         return verify_journal(database).await;
     };
     let closed = store::entries(&database.reader, closed, 1).await?;
-    verify_after(
-        database,
-        closed.first().map_or(JournalHead::START, |entry| JournalHead { sequence: entry.sequence, hash: entry.hash }),
-    )
-    .await
+    let head = match closed.first() {
+        Some(entry) => JournalHead { sequence: entry.sequence, hash: entry.hash },
+        None => JournalHead::START,
+    };
+    verify_after(database, head).await
 }
 
 async fn verify_after(database: &Database, mut head: JournalHead) -> Result<JournalHead, JournalError> {
@@ -77,19 +77,20 @@ async fn verify_after(database: &Database, mut head: JournalHead) -> Result<Jour
     Ok(head)
 }
 
-/// Up to `limit` entries of the journal from number `from` on.
+/// Reads up to `limit` entries of the journal from number `from` on.
 pub async fn journal(database: &Database, from: u64, limit: u64) -> Result<Vec<JournalEntry>, DbErr> {
     store::entries(&database.reader, from, limit).await
 }
 
-/// The last `limit` entries before number `before`, oldest first.
+/// Reads the last `limit` entries before number `before`, oldest first.
 pub async fn journal_before(database: &Database, before: u64, limit: u64) -> Result<Vec<JournalEntry>, DbErr> {
     let before = before.min(store::last_entry_number(&database.reader).await? + 1);
     let from = before.saturating_sub(limit);
     Ok(journal(database, from, limit).await?.into_iter().filter(|entry| entry.sequence < before).collect())
 }
 
-/// The entries from the opening of a receipt to its end, `limit` at most. Empty if the journal no longer has them.
+/// Reads the entries from the opening of a receipt to its end, `limit` at most. Empty if the journal no longer has
+/// them.
 pub async fn steps(database: &Database, sequence: u64, limit: u64) -> Result<Vec<JournalEntry>, DbErr> {
     // Receipts open in the order of their numbers, so the journal can be bisected.
     let mut low = 0;
@@ -104,15 +105,9 @@ pub async fn steps(database: &Database, sequence: u64, limit: u64) -> Result<Vec
             }
             Some((JournalRecord::Receipt(ReceiptEvent::Opened(opening)), at)) if opening.sequence == sequence => {
                 let mut entries = journal(database, at, limit).await?;
-                let is_end = |entry: &JournalEntry| {
-                    matches!(
-                        record(entry),
-                        Ok(JournalRecord::Receipt(
-                            ReceiptEvent::Closed { .. } | ReceiptEvent::Cancelled { .. } | ReceiptEvent::Parked { .. }
-                        ))
-                    )
-                };
-                entries.truncate(entries.iter().position(is_end).map_or(entries.len(), |end| end + 1));
+                if let Some(end) = entries.iter().position(ends_receipt) {
+                    entries.truncate(end + 1);
+                }
                 return Ok(entries);
             }
             _ if middle == 0 => break,
@@ -122,32 +117,37 @@ pub async fn steps(database: &Database, sequence: u64, limit: u64) -> Result<Vec
     Ok(Vec::new())
 }
 
+fn ends_receipt(entry: &JournalEntry) -> bool {
+    let Ok(JournalRecord::Receipt(event)) = record(entry) else { return false };
+    matches!(event, ReceiptEvent::Closed { .. } | ReceiptEvent::Cancelled { .. } | ReceiptEvent::Parked { .. })
+}
+
 /// Decodes an entry.
 pub fn record(entry: &JournalEntry) -> Result<JournalRecord, DbErr> {
     from_body(&entry.body).map_err(unreadable)
 }
 
-/// Up to `limit` ended receipts with a number above `after`, by number.
+/// Reads up to `limit` ended receipts with a number above `after`, by number.
 pub async fn receipts(database: &Database, after: u64, limit: u64) -> Result<Vec<EndedReceipt>, DbErr> {
     store::ended_after(&database.reader, after, limit).await
 }
 
-/// The receipt with this id, however it ended here.
+/// Reads the receipt with this id, however it ended here.
 pub async fn ended(database: &Database, uid: ReceiptId) -> Result<Option<EndedReceipt>, DbErr> {
     store::ended(&database.reader, uid).await
 }
 
-/// The receipt with this id, if this till closed it.
+/// Reads the receipt with this id, if this till closed it.
 pub async fn receipt(database: &Database, uid: ReceiptId) -> Result<Option<Receipt>, DbErr> {
     store::receipt(&database.reader, uid).await
 }
 
-/// The receipt that ended last.
+/// Reads the receipt that ended last.
 pub async fn last_receipt(database: &Database) -> Result<Option<EndedReceipt>, DbErr> {
     store::last_ended(&database.reader).await
 }
 
-/// Totals of the open shift. None if it is closed.
+/// Reads the totals of the open shift, or `None` if it is closed.
 pub async fn shift(database: &Database) -> Result<Option<ShiftTotals>, DbErr> {
     let state = store::load(&database.reader).await?.state;
     Ok(state.status.shift.as_ref().map(|shift| wire::totals(shift, state.head)))

@@ -27,13 +27,13 @@ use tokio::time::Instant;
 
 use crate::counter::Devices;
 use crate::store::{self, PersistedState, ReceiptEnd, ReceiptOutcome, TillChanges};
-use crate::till_state::{TillState, not_read, refused};
+use crate::till_state::{TillState, read_error, refused};
 use crate::till_status::{JournalRecord, TillStatus};
 
 /// Most fiscal documents to check: more than a till makes in a week offline.
-const LOOKED_AT_MAX: u32 = 20_000;
+const CHECKED_DOCUMENTS_MAX: u32 = 20_000;
 /// How long a starting till waits for the store to confirm its state: a little longer than the link waits.
-const TOLD_TIMEOUT: Duration = Duration::from_secs(4);
+const COMPARISON_TIMEOUT: Duration = Duration::from_secs(4);
 /// Two series of receipts cannot be merged: each number is on a customer's paper.
 const NUMBERS_USED_TWICE: &str = "receipt numbers were used twice, by this till and by a copy of it: \
                                   move its data folder aside and start it with an empty one";
@@ -57,34 +57,36 @@ struct MissingDocuments {
 #[derive(Clone, Copy, Debug)]
 pub struct TillRestore;
 
-async fn put_back(transaction: &DatabaseTransaction, documents: &[ReceivedDocument]) -> Result<(), DbErr> {
+async fn restore_documents(transaction: &DatabaseTransaction, documents: &[ReceivedDocument]) -> Result<(), DbErr> {
     let loaded = store::load(transaction).await?;
-    let mut standing = loaded.state;
+    let mut state = loaded.state;
     let mut open = loaded.open_receipt.map(|receipt| receipt.opening().uid);
-    let mut taken = store::recovered_documents(transaction).await?.unwrap_or_default();
+    let mut recovered = store::recovered_documents(transaction).await?.unwrap_or_default();
+
     let mut writes = Writes::new(transaction);
     for received in documents {
         let document = Document::from_body(received.type_id, &received.body)
             .map_err(|error| DbErr::Custom(format!("document {} of this till: {error}", received.origin.sequence)))?;
-        taken.documents += 1;
-        let status = &mut standing.status;
+        recovered.documents += 1;
+        let status = &mut state.status;
         // An operation that is pending in an old backup was finished after the backup was made.
         status.begun = None;
         match document {
             Document::ReceiptClosed(receipt) => {
-                count(status, &receipt)?;
+                add_to_shift(status, &receipt)?;
                 let fiscal = receipt.fiscal.as_ref().map(|fiscal| (fiscal.device.clone(), fiscal.number));
-                taken.fiscal = fiscal.or(taken.fiscal);
-                end(&mut writes, &mut standing, &mut open, *receipt, ReceiptEnd::Closed).await?;
+                recovered.fiscal = fiscal.or(recovered.fiscal);
+                restore_receipt(&mut writes, &mut state, &mut open, *receipt, ReceiptEnd::Closed).await?;
             }
             Document::ReceiptCancelled(cancelled) => {
                 if let Some(shift) = status.shift.as_mut().filter(|shift| shift.number == cancelled.receipt.shift) {
                     shift.count_cancelled(cancelled.receipt.total);
                 }
-                end(&mut writes, &mut standing, &mut open, cancelled.receipt, ReceiptEnd::Cancelled).await?;
+                restore_receipt(&mut writes, &mut state, &mut open, cancelled.receipt, ReceiptEnd::Cancelled).await?;
             }
             Document::ReceiptParked(parked) => {
-                end(&mut writes, &mut standing, &mut open, parked.receipt, ReceiptEnd::Parked(parked.name)).await?;
+                restore_receipt(&mut writes, &mut state, &mut open, parked.receipt, ReceiptEnd::Parked(parked.name))
+                    .await?;
             }
             Document::ParkedRecalled(recalled) => {
                 store::mark_recalled(&mut writes, recalled.parked, recalled.at.timestamp_millis()).await?;
@@ -92,7 +94,8 @@ async fn put_back(transaction: &DatabaseTransaction, documents: &[ReceivedDocume
             Document::ShiftOpened(opened) => open_shift(status, opened)?,
             Document::ShiftClosed(_) => {
                 status.close_shift();
-                (status.operator, status.locked) = (None, None);
+                status.operator = None;
+                status.locked = None;
             }
             Document::CashMoved(moved) => {
                 if let Some(shift) = status.shift.as_mut().filter(|shift| shift.number == moved.shift) {
@@ -103,31 +106,33 @@ async fn put_back(transaction: &DatabaseTransaction, documents: &[ReceivedDocume
         }
     }
     writes.flush().await?;
-    if taken.fiscal.is_none() {
-        taken.fiscal = store::last_fiscal(transaction).await?;
+
+    if recovered.fiscal.is_none() {
+        recovered.fiscal = store::last_fiscal(transaction).await?;
     }
-    if taken == RecoveredDocuments::default() {
+    if recovered == RecoveredDocuments::default() {
         return Ok(());
     }
-    store::write_state(&mut writes, &standing).await?;
-    store::save_recovered(&mut writes, &taken).await?;
+    store::write_state(&mut writes, &state).await?;
+    store::save_recovered(&mut writes, &recovered).await?;
     writes.flush().await
 }
 
-async fn end(
+async fn restore_receipt(
     writes: &mut Writes<'_>,
-    standing: &mut PersistedState,
+    state: &mut PersistedState,
     open: &mut Option<ReceiptId>,
     receipt: v1::Receipt,
     how: ReceiptEnd,
 ) -> Result<(), DbErr> {
-    let status = &mut standing.status;
+    let status = &mut state.status;
     status.next_sequence = status.next_sequence.max(receipt.sequence + 1);
     status.unsettled.take_if(|unsettled| receipt.recalled == Some(unsettled.parked.uid));
     // A linked receipt in an old backup was made or dropped after the backup.
     status.linked = None;
     if *open == Some(receipt.uid) {
-        (standing.receipt_from, *open) = (None, None);
+        state.receipt_from = None;
+        *open = None;
     }
     store::write_ended(writes, &ReceiptOutcome { receipt, how }).await
 }
@@ -142,19 +147,19 @@ impl RestoreDocuments for TillRestore {
             Some(SqlErr::UniqueConstraintViolation(_)) => DbErr::Custom(format!("{NUMBERS_USED_TWICE} ({error})")),
             _ => error,
         };
-        put_back(transaction, documents).map_err(explained).boxed()
+        restore_documents(transaction, documents).map_err(explained).boxed()
     }
 }
 
 /// Adds a receipt to its shift's totals, unless the opening of that shift is no longer kept.
-fn count(status: &mut TillStatus, receipt: &v1::Receipt) -> Result<(), DbErr> {
+fn add_to_shift(status: &mut TillStatus, receipt: &v1::Receipt) -> Result<(), DbErr> {
     let Some(shift) = status.shift.as_mut().filter(|shift| shift.number == receipt.shift) else { return Ok(()) };
     shift
-        .count(&counted(receipt))
+        .count(&shift_contribution(receipt))
         .map_err(|error| DbErr::Custom(format!("receipt {} of this till does not add up: {error}", receipt.sequence)))
 }
 
-fn counted(receipt: &v1::Receipt) -> ShiftContribution {
+fn shift_contribution(receipt: &v1::Receipt) -> ShiftContribution {
     let live = || receipt.lines.iter().filter(|line| !line.voided);
     let tenders = receipt.tenders.iter().map(|tender| (tender.tender, tender.amount));
     let kind = receipt.kind;
@@ -183,14 +188,14 @@ pub(crate) struct Comparison {
     /// None: there is no store.
     compared: Option<watch::Receiver<bool>>,
     /// The deadline for the store's answer.
-    told_until: Instant,
+    deadline: Instant,
     /// The state in memory was read from a database that has been compared.
     settled: bool,
 }
 
 impl Comparison {
     pub(crate) fn new(compared: Option<watch::Receiver<bool>>) -> Comparison {
-        Comparison { compared, told_until: Instant::now() + TOLD_TIMEOUT, settled: false }
+        Comparison { compared, deadline: Instant::now() + COMPARISON_TIMEOUT, settled: false }
     }
 
     /// Refuses until the database has been compared with the store's. Reloads the state if documents were restored.
@@ -202,9 +207,9 @@ impl Comparison {
         if self.settled {
             return Ok(());
         }
-        if let Some(taken) = store::recovered_documents(&till_state.database.writer).await.map_err(not_read)? {
-            till_state.read_again().await.map_err(not_read)?;
-            look_for_missing(till_state, devices, &taken).await?;
+        if let Some(recovered) = store::recovered_documents(&till_state.database.writer).await.map_err(read_error)? {
+            till_state.reload().await.map_err(read_error)?;
+            record_missing(till_state, devices, &recovered).await?;
         }
         self.settled = true;
         Ok(())
@@ -213,44 +218,51 @@ impl Comparison {
     /// A till that has just started waits briefly for the store's answer.
     async fn is_compared(&self) -> bool {
         let Some(mut compared) = self.compared.clone() else { return true };
-        let told = tokio::time::timeout_at(self.told_until, compared.wait_for(|compared| *compared)).await;
-        matches!(told, Ok(Ok(_)))
+        let answer = tokio::time::timeout_at(self.deadline, compared.wait_for(|compared| *compared)).await;
+        matches!(answer, Ok(Ok(_)))
     }
 }
 
-async fn look_for_missing(
+async fn record_missing(
     till_state: &mut TillState,
     devices: &mut Devices,
-    taken: &RecoveredDocuments,
+    recovered: &RecoveredDocuments,
 ) -> Result<(), TillError> {
-    let missing = missing(&mut *devices.fiscal, taken).await.map_err(|error| {
+    let missing = find_missing(&mut *devices.fiscal, recovered).await.map_err(|error| {
         tracing::warn!(%error, "cannot check the fiscal device for unsent receipts yet");
         refused(SaleError::WaitingForFiscal)
     })?;
+
     let first = till_state.status().next_sequence;
     let count = missing.receipts.len() as u64;
-    let documents =
-        missing.receipts.iter().zip(first..).map(|(document, sequence)| lost(till_state, document, sequence));
+    let documents = missing
+        .receipts
+        .iter()
+        .zip(first..)
+        .map(|(document, sequence)| missing_receipt_note(till_state, document, sequence));
     let documents = documents.collect();
-    tracing::warn!(documents = taken.documents, missing = count, "restored lost documents from the store");
-    let documents_back = taken.documents;
+    tracing::warn!(documents = recovered.documents, missing = count, "restored lost documents from the store");
     let shift_closed = missing.shift_closed;
-    let record = JournalRecord::TakenBack { documents: documents_back, missing: count, shift_closed };
+    let record = JournalRecord::TakenBack { documents: recovered.documents, missing: count, shift_closed };
     till_state.commit(TillChanges { documents, ..TillChanges::of(vec![record]) }).await
 }
 
-async fn missing(device: &mut dyn FiscalDevice, taken: &RecoveredDocuments) -> Result<MissingDocuments, FiscalError> {
+async fn find_missing(
+    device: &mut dyn FiscalDevice,
+    recovered: &RecoveredDocuments,
+) -> Result<MissingDocuments, FiscalError> {
     let mut missing = MissingDocuments::default();
     if !device.is_present() {
         return Ok(missing);
     }
     let state = device.state().await?;
-    let Some((storage, known)) = &taken.fiscal else { return Ok(missing) };
+    let Some((storage, known)) = &recovered.fiscal else { return Ok(missing) };
     // A new fiscal storage has its own numbering, and the old one can no longer be queried.
     if *storage != state.device {
         return Ok(missing);
     }
-    let from = (known + 1).max(state.last_document.saturating_sub(LOOKED_AT_MAX));
+
+    let from = (known + 1).max(state.last_document.saturating_sub(CHECKED_DOCUMENTS_MAX));
     for number in from..=state.last_document {
         let Some(document) = device.find_document(number).await? else { continue };
         match document.kind {
@@ -264,7 +276,7 @@ async fn missing(device: &mut dyn FiscalDevice, taken: &RecoveredDocuments) -> R
     Ok(missing)
 }
 
-fn lost(till_state: &TillState, document: &FiscalDocument, sequence: u64) -> Document {
+fn missing_receipt_note(till_state: &TillState, document: &FiscalDocument, sequence: u64) -> Document {
     let status = till_state.status();
     let what = if document.kind == FiscalDocumentKind::Sale { "sale" } else { "return" };
     Document::AuditNoted(Box::new(AuditNoted {

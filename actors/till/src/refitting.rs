@@ -53,7 +53,7 @@ pub struct Refit {
 impl Till {
     fn is_between_receipts(&self) -> bool {
         let has_work = self.till_state.receipt().is_some()
-            || self.till_state.owes()
+            || self.till_state.has_unfinished_work()
             || self.till_state.status().unsettled.is_some();
         !has_work && self.dialogue.asks().is_none() && self.training.till().is_none()
     }
@@ -66,6 +66,7 @@ impl Handle<Refit> for Till {
             return Ok(false);
         }
         commit()?;
+
         let previous = std::mem::replace(&mut self.devices, Devices::new(&ports));
         if !changes_fiscal_device {
             self.devices.fiscal = previous.fiscal;
@@ -75,13 +76,14 @@ impl Handle<Refit> for Till {
         if !changes_printer {
             self.devices.printer = previous.printer;
         }
+
         self.till_state.settings = settings;
         self.till_state.has_fiscal_device = self.devices.fiscal.is_present();
         self.till_state.vat_rates.of_driver = self.devices.fiscal.vat_rates();
         self.participants = Participants::new(&ports.participants);
         self.training = Training::new(ports.counter.training);
         if changes_fiscal_device || changes_printer {
-            self.greet_devices(scope);
+            self.probe_devices(scope);
         }
         self.show();
         Ok(true)

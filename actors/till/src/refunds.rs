@@ -15,20 +15,20 @@ use messages::v1::requests::SaleBy;
 use messages::v1::settings::CashRules;
 use messages::v1::till::{TillError, TillReply};
 
-use crate::accounts::{check_cashier_limits, refund_to_accounts, settle, settling};
+use crate::accounts::{check_cashier_limits, open_return_settlement, refund_to_accounts, settle};
 use crate::draft::ReceiptDraft;
-use crate::finding::{ask_upstream, sale};
+use crate::finding::{UpstreamUnreachable, ask_upstream, sale};
 use crate::participants::ReceiptHook;
 use crate::paying::SEEN_ON_SLIP;
 use crate::promoting::returns::withheld;
-use crate::returns::still_returnable;
+use crate::returns::require_returnable;
 use crate::store::{self, TillChanges};
 use crate::till::Till;
-use crate::till_state::{TillState, not_read, refused};
+use crate::till_state::{TillState, read_error, refused};
 use crate::wire::sold;
 
 impl Till {
-    /// What this till can still refund to each payment of a sale, after its earlier returns and the open one.
+    /// Returns what this till can still refund to each payment of a sale, after its earlier returns and the open one.
     pub(crate) async fn refundable(&mut self, found: &FoundReceipt) -> Result<Refundable, TillError> {
         let mut left = refundable(&self.till_state, found).await?;
         for &kind in TenderKind::ALL.iter().filter(|kind| kind.needs_terminal()) {
@@ -49,26 +49,31 @@ impl Till {
         if tender.kind.needs_terminal() && !self.devices.has_terminal(tender.kind) {
             return Err(refused(SaleError::NoTerminal));
         }
+
         let begun = self.till_state.receipt().is_some_and(|receipt| *receipt.state() == ReceiptState::Paying);
         let found = match sale(&self.till_state, of).await {
             // A half-paid return must not wait for the store.
             Err(_) if begun && tender.kind == TenderKind::Cash => {
                 self.till_state.require(RightRequest::Right(TillRight::RefundInCash)).await?;
                 self.till_state.record(&ReceiptInput::Tender { tender, rounding: None }).await?;
-                return self.paid_or_paying().await;
+                return self.finish_if_paid().await;
             }
             found => found?,
         };
-        still_returnable(self.till_state.receipt(), &found)?;
+
+        require_returnable(self.till_state.receipt(), &found)?;
         let left = self.refundable(&found).await?;
         let mut parts = left.only_to(tender.kind, tender.amount).map_err(refused)?;
-        parts.iter_mut().for_each(|part| part.number.clone_from(&tender.number));
+        for part in &mut parts {
+            part.number.clone_from(&tender.number);
+        }
+
         let Till { till_state, accounts, .. } = self;
         let permitted = permitted.and(permit_cash(till_state, &left, &parts).await?);
-        let settling = settling(till_state, accounts, &found).await;
-        let permitted = permitted.and(check_cashier_limits(till_state, &settling.movements).await?);
+        let settlement = open_return_settlement(till_state, accounts, &found).await;
+        let permitted = permitted.and(check_cashier_limits(till_state, &settlement.movements).await?);
         till_state.commit_if_any(permitted).await?;
-        settle(till_state, settling).await?;
+        settle(till_state, settlement).await?;
         self.pay_back(&found, parts).await
     }
 
@@ -77,7 +82,9 @@ impl Till {
         self.participants.change(&mut self.till_state, ReceiptHook::Paying).await?;
         // The whole refund may have been withheld for points.
         let is_paid = self.till_state.receipt().is_some_and(OpenReceipt::is_unfinished);
-        for part in parts.into_iter().filter(|_| !is_paid) {
+        let unpaid_parts = if is_paid { Vec::new() } else { parts };
+
+        for part in unpaid_parts {
             if self.devices.has_terminal(part.kind) && part.amount.is_positive() {
                 let of = part.proof.map(|proof| proof.reference).filter(|of| !of.starts_with(SEEN_ON_SLIP));
                 let reply = self.ask_terminal(part.kind, part.amount, PendingPaymentKind::Refund { of }).await?;
@@ -90,7 +97,7 @@ impl Till {
                 }
             }
         }
-        self.paid_or_paying().await
+        self.finish_if_paid().await
     }
 }
 
@@ -102,6 +109,7 @@ pub(crate) async fn refundable(till_state: &TillState, found: &FoundReceipt) -> 
     let payment =
         |paid: &v1::ReceiptTender| Tender { proof: paid.proof.clone(), ..Tender::new(paid.tender, paid.amount) };
     let mut left = Refundable::new(sale.tenders.iter().filter(can_take).map(payment), sale.change);
+
     let mut unexplained: Money = sold(found).iter().map(|line| line.amount_up_to(line.returned)).sum();
     let returns = earlier_returns(till_state, found).await?;
     unexplained -= withheld(found, &returns);
@@ -112,6 +120,7 @@ pub(crate) async fn refundable(till_state: &TillState, found: &FoundReceipt) -> 
     }
     // A return that cannot be read now is taken to have gone back as the sale was paid.
     left.deduct(None, unexplained);
+
     let open = till_state.receipt().filter(|receipt| receipt.opening().of == Some(sale.uid));
     for paid in open.into_iter().flat_map(OpenReceipt::tenders) {
         left.deduct(Some(paid.kind), paid.amount);
@@ -123,8 +132,8 @@ fn rounding_added(returns: &[v1::Receipt]) -> Money {
     returns.iter().map(|earlier| earlier.rounding).sum()
 }
 
-/// The parts in which `draft` is refunded when the cashier chooses `kind`. Where the store asks for it, the return is
-/// first rounded so that there are coins for its cash.
+/// Plans the parts in which `draft` is refunded when the cashier chooses `kind`. Where the store asks for it, the
+/// return is first rounded so that there are coins for its cash.
 pub(crate) async fn plan_refund(
     till_state: &TillState,
     found: &FoundReceipt,
@@ -140,12 +149,12 @@ pub(crate) async fn plan_refund(
     left.plan(kind, draft.receipt.due()).map_err(refused)
 }
 
-/// What rounds the cash among `parts`, in which the return `back` would be refunded. It is `None` once that is done.
+/// Returns the input that rounds the cash among the `parts` of a refund, or `None` once that is done.
 pub(crate) async fn refund_rounding(
     till_state: &TillState,
     found: &FoundReceipt,
     left: &Refundable,
-    back: &OpenReceipt,
+    open_return: &OpenReceipt,
     parts: &[Tender],
 ) -> Result<Option<ReceiptInput>, TillError> {
     let rules = till_state.section::<CashRules>();
@@ -153,11 +162,12 @@ pub(crate) async fn refund_rounding(
     if !rules.round_refunds || cash.is_zero() {
         return Ok(None);
     }
-    let added_before = rounding_added(&earlier_returns(till_state, found).await?) + back.rounding();
-    let by = rounding_of(cash, added_before, rules.round_to);
+
+    let added_before = rounding_added(&earlier_returns(till_state, found).await?) + open_return.rounding();
+    let adjustment = rounding_of(cash, added_before, rules.round_to);
     // Rounding alone never makes a refund exceed the sale's cash, which would need a supervisor.
-    let would_exceed = (cash..cash + by).contains(&left.left(TenderKind::Cash));
-    Ok((!by.is_zero() && !would_exceed).then_some(ReceiptInput::RoundRefund(by)))
+    let would_exceed = (cash..cash + adjustment).contains(&left.left(TenderKind::Cash));
+    Ok((!adjustment.is_zero() && !would_exceed).then_some(ReceiptInput::RoundRefund(adjustment)))
 }
 
 /// Whether an account of this kind paid. A replayed receipt may name such a tender without an account behind it.
@@ -165,7 +175,7 @@ pub(crate) fn was_debited(sale: &v1::Receipt, kind: TenderKind) -> bool {
     sale.accounts.iter().any(|moved| moved.kind == MovementKind::Spend && Some(moved.wallet) == kind.wallet())
 }
 
-/// The returns of a sale that can be read, here or above. The customer waits for at most one unanswered request.
+/// Loads the readable returns of a sale, here or upstream. The customer waits for at most one unanswered request.
 pub(crate) async fn earlier_returns(
     till_state: &TillState,
     found: &FoundReceipt,
@@ -173,10 +183,10 @@ pub(crate) async fn earlier_returns(
     let mut returns = Vec::new();
     let mut reachable = true;
     for uid in found.returned.iter().map(|returned| returned.by).collect::<BTreeSet<_>>() {
-        match store::receipt(&till_state.database.reader, uid).await.map_err(not_read)? {
+        match store::receipt(&till_state.database.reader, uid).await.map_err(read_error)? {
             None if reachable => match ask_upstream(till_state, &SaleBy::Uid(uid)).await {
-                Ok(above) => returns.extend(above.map(|found| found.receipt)),
-                Err(()) => reachable = false,
+                Ok(answer) => returns.extend(answer.map(|found| found.receipt)),
+                Err(UpstreamUnreachable) => reachable = false,
             },
             own => returns.extend(own),
         }

@@ -16,7 +16,7 @@ pub enum RemoteOrder {
     Lock {
         by: String,
     },
-    /// Only this shift, so that a late order cannot close the next one.
+    /// The order names its shift, so that a late one cannot close the next shift.
     CloseShift {
         shift: u32,
         by: String,
@@ -26,7 +26,7 @@ pub enum RemoteOrder {
 }
 
 impl Till {
-    async fn obey(&mut self, order: RemoteOrder) -> Result<(), TillError> {
+    async fn execute_order(&mut self, order: RemoteOrder) -> Result<(), TillError> {
         match order {
             RemoteOrder::TestPrint => self.devices.print_test(&self.till_state).await,
             RemoteOrder::Lock { by } => {
@@ -54,7 +54,7 @@ impl Till {
             return Err(TillError::Refused { code, text, facts: Box::default() });
         }
         self.comparison.settle(&mut self.till_state, &mut self.devices).await?;
-        if self.till_state.owes() {
+        if self.till_state.has_unfinished_work() {
             return Err(refused(SaleError::WaitingForFiscal));
         }
         Ok(())
@@ -63,8 +63,8 @@ impl Till {
 
 impl Handle<RemoteOrder> for Till {
     async fn handle(&mut self, order: RemoteOrder, _: &Scope<Till>) -> Result<(), TillError> {
-        let done = Box::pin(self.obey(order)).await;
+        let result = Box::pin(self.execute_order(order)).await;
         self.show();
-        done
+        result
     }
 }

@@ -14,7 +14,9 @@ use messages::v1::receipt::FoundReceipt;
 use messages::v1::settings::SaleRules;
 use messages::v1::till::{ReturnLine, TillError, TillReply};
 
-use crate::accounts::{check_cashier_limits, check_cashier_limits_of, settle, settles, settling};
+use crate::accounts::{
+    check_cashier_limits, check_cashier_limits_of, open_return_settlement, points_settlement, settle,
+};
 use crate::catalogue::LookupResult;
 use crate::dialogue::PromptAnswers;
 use crate::draft::ReceiptDraft;
@@ -46,45 +48,51 @@ impl Till {
             return Err(refused(SaleError::ReceiptOpen));
         }
         let found = sale(&self.till_state, of).await?;
-        let Some(back) = self.till_state.receipt().cloned() else {
+        let Some(open_return) = self.till_state.receipt().cloned() else {
             return Box::pin(self.begin_return(&found, &lines, kind, TillChanges::default())).await;
         };
-        still_returnable(self.till_state.receipt(), &found)?;
-        let left = self.refundable(&found).await?;
+
+        require_returnable(self.till_state.receipt(), &found)?;
+        let refundable = self.refundable(&found).await?;
         let Till { till_state, accounts, .. } = self;
-        let settling = settling(till_state, accounts, &found).await;
-        let mut parts = left.plan(kind, back.due() - settling.kept).map_err(refused)?;
-        if let Some(rounding) = refund_rounding(till_state, &found, &left, &back, &parts).await? {
-            parts = left.plan(kind, till_state.after_input(&rounding)?.due() - settling.kept).map_err(refused)?;
+        let settlement = open_return_settlement(till_state, accounts, &found).await;
+        let mut parts = refundable.plan(kind, open_return.due() - settlement.withheld).map_err(refused)?;
+        if let Some(rounding) = refund_rounding(till_state, &found, &refundable, &open_return, &parts).await? {
+            let rounded_due = till_state.after_input(&rounding)?.due();
+            parts = refundable.plan(kind, rounded_due - settlement.withheld).map_err(refused)?;
             till_state.commit_if_any(TillChanges::of(till_state.decide(&rounding)?)).await?;
         }
-        let permitted = permit_cash(till_state, &left, &parts).await?;
-        let permitted = permitted.and(check_cashier_limits(till_state, &settling.movements).await?);
+
+        let permitted = permit_cash(till_state, &refundable, &parts).await?;
+        let permitted = permitted.and(check_cashier_limits(till_state, &settlement.movements).await?);
         till_state.commit_if_any(permitted).await?;
-        settle(till_state, settling).await?;
+        settle(till_state, settlement).await?;
         Box::pin(self.pay_back(&found, parts)).await
     }
 
-    /// Opens a return, in one commit with `also`, and refunds it. Every right is asked for before any money moves.
+    /// Opens a return, in one commit with `extra_changes`, and refunds it. Every right is asked for before money moves.
     pub(crate) async fn begin_return(
         &mut self,
         found: &FoundReceipt,
         lines: &[ReturnLine],
         kind: TenderKind,
-        also: TillChanges,
+        extra_changes: TillChanges,
     ) -> Result<TillReply, TillError> {
         let mut draft = self.draft_return(found, lines).await?;
-        let left = self.refundable(found).await?;
-        let parts = plan_refund(&self.till_state, found, &left, &mut draft, kind).await?;
+        let refundable = self.refundable(found).await?;
+        let parts = plan_refund(&self.till_state, found, &refundable, &mut draft, kind).await?;
+
         let till_state = &mut self.till_state;
-        let permitted =
-            permit_return(till_state, &draft.receipt).await?.and(permit_cash(till_state, &left, &parts).await?);
-        noted_grants(&permitted).into_iter().for_each(|event| draft.note(event));
-        till_state.commit(permitted.and(TillChanges::of(draft.records)).and(also)).await?;
+        let permitted = permit_return(till_state, &draft.receipt).await?;
+        let permitted = permitted.and(permit_cash(till_state, &refundable, &parts).await?);
+        for event in noted_grants(&permitted) {
+            draft.note(event);
+        }
+        till_state.commit(permitted.and(TillChanges::of(draft.records)).and(extra_changes)).await?;
         Box::pin(self.pay_back(found, parts)).await
     }
 
-    /// The return of `lines` (none: all that is left) with what it does to points. What is due of it is the refund.
+    /// Drafts the return of `lines` (none: all that is left) with its effect on points. The amount due is the refund.
     pub(crate) async fn draft_return(
         &mut self,
         found: &FoundReceipt,
@@ -92,13 +100,15 @@ impl Till {
     ) -> Result<ReceiptDraft, TillError> {
         let till_state = &self.till_state;
         let sale = &found.receipt;
-        not_too_late(till_state, till_state.now() - sale.at)?;
-        if lines.iter().any(|asked| sale.lines.iter().any(|sold| sold.line == asked.line && sold.load)) {
+        require_return_period(till_state, till_state.now() - sale.at)?;
+        if lines.iter().any(|requested| sale.lines.iter().any(|sold| sold.line == requested.line && sold.load)) {
             return Err(refused(SaleError::LoadNotReturned));
         }
+
         let mut sold = sold(found);
-        let asked: Vec<_> = lines.iter().map(|line| (line.line, line.quantity)).collect();
-        let back = if asked.is_empty() { returns::everything(&sold) } else { returns::by_line(&mut sold, &asked) };
+        let requested: Vec<_> = lines.iter().map(|line| (line.line, line.quantity)).collect();
+        let returned_lines =
+            if requested.is_empty() { returns::everything(&sold) } else { returns::by_line(&mut sold, &requested) };
         let operator = till_state.signed_on()?.number.clone();
         let mut draft = ReceiptDraft::open(till_state.opening(ReceiptKind::Return, operator, Some(sale))?);
         // Points and money go to the customer of the sale.
@@ -106,21 +116,23 @@ impl Till {
             draft.decide(&ReceiptInput::Customer { number }).map_err(refused)?;
         }
         draft.exempt_as(sale).map_err(refused)?;
-        let mut back = back.map_err(refused)?;
-        for line in &mut back {
+
+        let mut returned_lines = returned_lines.map_err(refused)?;
+        for line in &mut returned_lines {
             let sold = sale.lines.iter().find(|sold| Some(sold.line) == line.of_line);
             line.traits.ticket = sold.and_then(|sold| sold.ticket.clone());
         }
-        Box::pin(self.reprice_return(found, &mut back)).await?;
-        self.participants.price_return(&mut back).await?;
-        draft.decide(&ReceiptInput::Add(back)).map_err(refused)?;
+        Box::pin(self.reprice_return(found, &mut returned_lines)).await?;
+        self.participants.price_return(&mut returned_lines).await?;
+        draft.decide(&ReceiptInput::Add(returned_lines)).map_err(refused)?;
+
         let customer = self.accounts.owner_of(till_state, found).await;
-        let settling = settles(till_state, &draft.receipt, found, customer.as_ref());
-        if !settling.movements.is_empty() {
-            draft.decide(&ReceiptInput::Settle(settling.movements)).map_err(refused)?;
+        let settlement = points_settlement(till_state, &draft.receipt, found, customer.as_ref());
+        if !settlement.movements.is_empty() {
+            draft.decide(&ReceiptInput::Settle(settlement.movements)).map_err(refused)?;
         }
-        if settling.kept.is_positive() {
-            let tender = Tender::new(TenderKind::Points, settling.kept);
+        if settlement.withheld.is_positive() {
+            let tender = Tender::new(TenderKind::Points, settlement.withheld);
             draft.decide(&ReceiptInput::Tender { tender, rounding: None }).map_err(refused)?;
         }
         Ok(draft)
@@ -130,29 +142,33 @@ impl Till {
         self.till_state.may_sell()?;
         let found = sale(&self.till_state, of).await?;
         let mut draft = self.draft_return(&found, lines).await?;
-        let left = self.refundable(&found).await?;
-        let parts = plan_refund(&self.till_state, &found, &left, &mut draft, AS_PAID).await?;
-        let back = draft.receipt;
-        let refund = back.tenders().iter().chain(&parts).filter(|part| part.amount.is_positive()).map(wire::tender);
+        let refundable = self.refundable(&found).await?;
+        let parts = plan_refund(&self.till_state, &found, &refundable, &mut draft, AS_PAID).await?;
+        let open_return = draft.receipt;
+        let refund =
+            open_return.tenders().iter().chain(&parts).filter(|part| part.amount.is_positive()).map(wire::tender);
         Ok(TillReply { refund: Some(refund.collect()), ..TillReply::default() })
     }
 }
 
 /// Refuses a waiting return whose goods another till has taken back since. Once its refund has begun it must finish.
-pub(crate) fn still_returnable(back: Option<&OpenReceipt>, found: &FoundReceipt) -> Result<(), TillError> {
-    let unpaid = back.filter(|back| back.paid().iter().all(|(kind, _)| *kind == TenderKind::Points));
+pub(crate) fn require_returnable(open_return: Option<&OpenReceipt>, found: &FoundReceipt) -> Result<(), TillError> {
+    let unpaid = open_return.filter(|receipt| receipt.paid().iter().all(|(kind, _)| *kind == TenderKind::Points));
     let lines = unpaid.into_iter().flat_map(OpenReceipt::live_lines);
-    let asked: Vec<_> = lines.filter_map(|line| Some((line.of_line?, line.quantity))).collect();
-    returns::by_line(&mut sold(found), &asked).map(drop).map_err(refused)
+    let requested: Vec<_> = lines.filter_map(|line| Some((line.of_line?, line.quantity))).collect();
+    returns::by_line(&mut sold(found), &requested).map(drop).map_err(refused)
 }
 
-/// The rights that a return against a sale needs, however it is paid.
-pub(crate) async fn permit_return(till_state: &mut TillState, back: &OpenReceipt) -> Result<TillChanges, TillError> {
-    let permitted = till_state.permit_for(RightRequest::Right(TillRight::ReturnByReceipt), back.total()).await?;
-    Ok(permitted.and(check_cashier_limits_of(till_state, back, &back.movements()).await?))
+/// Checks the rights that a return against a sale needs, however it is paid.
+pub(crate) async fn permit_return(
+    till_state: &mut TillState,
+    open_return: &OpenReceipt,
+) -> Result<TillChanges, TillError> {
+    let permitted = till_state.permit_for(RightRequest::Right(TillRight::ReturnByReceipt), open_return.total()).await?;
+    Ok(permitted.and(check_cashier_limits_of(till_state, open_return, &open_return.movements()).await?))
 }
 
-/// The lines of the sale `of` that `data` means and that can still be returned.
+/// Finds the lines of the sale `of` that `data` means and that can still be returned.
 pub(crate) async fn pick(
     till_state: &TillState,
     answers: &PromptAnswers,
@@ -167,6 +183,7 @@ pub(crate) async fn pick(
         LookupResult::Priced { amount, .. } => (None, Some(amount)),
         _ => (None, None),
     };
+
     let unit = UnitCode::parse(data).map(|unit| unit.identity);
     let mut lines = sold(&sale(till_state, of).await?);
     lines.retain(|line| line.code == code && line.left().is_positive());
@@ -174,16 +191,19 @@ pub(crate) async fn pick(
     if lines.is_empty() {
         return Err(refused(SaleError::NotOnReceipt(code)));
     }
+
     let regular = |line: &SoldLine| line.amount + line.off.iter().map(|off| off.amount).sum::<Money>();
+    // The lines that match the label come first.
     lines.sort_by_key(|line| label_quantity != Some(line.quantity) && label_amount != Some(regular(line)));
     let picked = lines.iter().map(|line| {
-        let one = if line.unit == Unit::Piece && label_amount.is_none() { Quantity::ONE } else { line.left() };
-        ReturnLine { line: line.line, quantity: label_quantity.unwrap_or(one).min(line.left()) }
+        let default_quantity =
+            if line.unit == Unit::Piece && label_amount.is_none() { Quantity::ONE } else { line.left() };
+        ReturnLine { line: line.line, quantity: label_quantity.unwrap_or(default_quantity).min(line.left()) }
     });
     Ok(TillReply { picked: Some(picked.collect()), ..TillReply::default() })
 }
 
-fn not_too_late(till_state: &TillState, age: TimeDelta) -> Result<(), TillError> {
+fn require_return_period(till_state: &TillState, age: TimeDelta) -> Result<(), TillError> {
     let days = till_state.section::<SaleRules>().return_days_max;
     if days > 0 && age > TimeDelta::days(i64::from(days)) {
         return Err(refused(SaleError::ReturnTooLate { days }));
@@ -199,10 +219,12 @@ pub(crate) async fn choose_next(till_state: &mut TillState, code: Option<String>
     if till_state.receipt().is_some() {
         return Err(refused(SaleError::ReceiptOpen));
     }
+
     let chosen = match (code, till_state.status().kind) {
         (Some(code), _) => {
             let code = fiscal_code(&code)?;
-            not_too_late(till_state, code.day.map_or(TimeDelta::zero(), |day| till_state.now().date_naive() - day))?;
+            let age = code.day.map_or(TimeDelta::zero(), |day| till_state.now().date_naive() - day);
+            require_return_period(till_state, age)?;
             JournalRecord::FiscalCodeChosen { code }
         }
         (None, ReceiptKind::Sale) => JournalRecord::KindChosen { kind: ReceiptKind::Return },

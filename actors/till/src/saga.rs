@@ -24,6 +24,13 @@ use crate::till_state::refused;
 use crate::till_status::JournalRecord;
 use crate::wire;
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum FiscalAttempt {
+    First,
+    /// The device may have registered the receipt already, so it is asked before anything is sent.
+    Repeated,
+}
+
 impl Till {
     /// Completes the paid receipt from whichever step it has reached.
     pub(crate) async fn finish_receipt(&mut self) -> Result<TillReply, TillError> {
@@ -40,57 +47,57 @@ impl Till {
             }
             return self.close(None).await;
         };
+
         match receipt.state().clone() {
             ReceiptState::Paid => {
                 let baseline = fiscal::baseline(&mut *devices.fiscal).await;
                 let baseline = baseline.map_err(|error| devices.wait(till_state, error.into()))?;
-                let decided = till_state.decide(&ReceiptInput::Fiscalise(baseline.clone()))?;
-                let stored = till_state.commit(TillChanges::of(decided)).await;
+                let records = till_state.decide(&ReceiptInput::Fiscalise(baseline.clone()))?;
+                let stored = till_state.commit(TillChanges::of(records)).await;
                 stored.map_err(|error| devices.wait(till_state, error.to_string().into()))?;
-                self.register(&document, &baseline, true).await
+                self.register(&document, &baseline, FiscalAttempt::First).await
             }
-            ReceiptState::Fiscalising(baseline) => self.register(&document, &baseline, false).await,
+            ReceiptState::Fiscalising(baseline) => self.register(&document, &baseline, FiscalAttempt::Repeated).await,
             _ => Err(refused(SaleError::NothingWaits)),
         }
     }
 
-    /// Registers the receipt exactly once. Unless this is the `first` attempt, checks whether the device already has.
+    /// Registers the receipt exactly once.
     pub(crate) async fn register(
         &mut self,
         document: &FiscalReceipt,
         baseline: &FiscalBaseline,
-        first: bool,
+        mut attempt: FiscalAttempt,
     ) -> Result<TillReply, TillError> {
         self.participants.pin(&self.till_state).await;
         let marks = self.till_state.receipt().map(fiscal::marks).unwrap_or_default();
-        let mut look = !first;
+
         for _ in 0..TRIES_MAX {
             let Till { till_state, devices, .. } = self;
             let till = till_state.settings.till;
-            if look {
+            if attempt == FiscalAttempt::Repeated {
                 match fiscal::inquire(&mut *devices.fiscal, baseline, document).await {
                     Ok(None) => {}
                     Ok(Some(sign)) => {
                         tracing::info!(%till, document = sign.number, "the receipt was already fiscalised");
                         return self.close(Some(sign)).await;
                     }
-                    Err(why) => return Err(devices.record_failure(till_state, why).await),
+                    Err(failure) => return Err(devices.record_failure(till_state, failure).await),
                 }
             }
             match devices.fiscal.register_marked(document, &marks).await {
-                Ok(made) => {
+                Ok(registered) => {
                     till_state.step(SagaStep::Registered);
-                    let mut reply = self.close(Some(fiscal::sign(made))).await?;
+                    let mut reply = self.close(Some(fiscal::sign(registered))).await?;
                     if self.devices.fiscal.is_unprinted() {
-                        reply
-                            .notes
-                            .push("the paper ran out: load it, and the rest is printed with the next receipt".into());
+                        let note = "the paper ran out: load it, and the rest is printed with the next receipt";
+                        reply.notes.push(note.into());
                     }
                     return Ok(reply);
                 }
                 Err(error @ FiscalError::NoAnswer { .. }) => {
                     tracing::warn!(%till, %error, "checking whether the receipt was fiscalised");
-                    look = true;
+                    attempt = FiscalAttempt::Repeated;
                 }
                 Err(error) => return Err(devices.wait(till_state, error.into())),
             }
@@ -105,13 +112,16 @@ impl Till {
         let stored = self.till_state.commit(changes).await;
         // The document is registered; the till queries the device again when it resumes.
         stored.map_err(|error| self.devices.wait(&self.till_state, error.to_string().into()))?;
+
         self.devices.trouble = None;
-        self.devices.silent.take_if(|_| closed.fiscal.is_some());
+        if closed.fiscal.is_some() {
+            self.devices.silent = None;
+        }
         self.dialogue.note_closed(closed.clone());
         Ok(closed_reply(closed))
     }
 
-    /// The changes that close a paid receipt.
+    /// Returns the changes that close a paid receipt, and the receipt as it is stored.
     pub(crate) fn closing(
         &self,
         receipt: &OpenReceipt,
@@ -145,11 +155,12 @@ impl Till {
         let untouched = receipt.lines().iter().all(is_check) && receipt.tenders().is_empty();
         // The goods of such a return have already paid for a sale: without it the books do not balance.
         let right = if ends_exchange(receipt) { TillRight::ResolveConflict } else { TillRight::CancelReceipt };
-        self.device_did_nothing().await?;
+        self.require_not_registered().await?;
         if !untouched {
             // Use up the grant before money moves, so that it cannot be used for anything else.
             self.till_state.require(RightRequest::Right(right)).await?;
         }
+
         self.reverse_payments().await?;
         let Till { till_state, devices, dialogue, accounts, .. } = self;
         let at = till_state.now();
@@ -162,6 +173,7 @@ impl Till {
             documents: vec![Document::ReceiptCancelled(Box::new(ReceiptCancelled { receipt: ended.clone() }))],
             ..TillChanges::default()
         };
+
         till_state.commit(cancelled).await?;
         devices.trouble = None;
         dialogue.added(till_state, None);
@@ -170,7 +182,7 @@ impl Till {
     }
 
     /// Checks that the device has not registered the receipt. If it has, closes the receipt and refuses.
-    pub(crate) async fn device_did_nothing(&mut self) -> Result<(), TillError> {
+    pub(crate) async fn require_not_registered(&mut self) -> Result<(), TillError> {
         let Till { till_state, devices, .. } = self;
         let Some(receipt) = till_state.receipt() else { return Ok(()) };
         let ReceiptState::Fiscalising(baseline) = receipt.state().clone() else { return Ok(()) };
@@ -181,7 +193,7 @@ impl Till {
                 self.close(Some(sign)).await?;
                 Err(refused(SaleError::Paid))
             }
-            Err(why) => Err(devices.record_failure(till_state, why).await),
+            Err(failure) => Err(devices.record_failure(till_state, failure).await),
         }
     }
 
@@ -189,24 +201,27 @@ impl Till {
     /// through.
     pub(crate) async fn settle_conflict(&mut self, made: bool, reason: String) -> Result<TillReply, TillError> {
         let Till { till_state, devices, .. } = self;
-        let asked = pending_request(till_state).is_some();
-        if !devices.trouble.as_ref().is_some_and(|trouble| trouble.conflict) && !asked {
+        let awaits_terminal = pending_request(till_state).is_some();
+        if !devices.trouble.as_ref().is_some_and(|trouble| trouble.conflict) && !awaits_terminal {
             return Err(refused(SaleError::NothingWaits));
         }
-        till_state
-            .require(if asked { RightRequest::SettleBySlip } else { RightRequest::Right(TillRight::ResolveConflict) })
-            .await?;
-        let word = if made { "made" } else { "not made" };
-        let note = till_state.audit(AuditKind::ConflictSettled, word.to_owned(), reason.clone());
+        let request =
+            if awaits_terminal { RightRequest::SettleBySlip } else { RightRequest::Right(TillRight::ResolveConflict) };
+        till_state.require(request).await?;
+
+        let outcome = if made { "made" } else { "not made" };
+        let note = till_state.audit(AuditKind::ConflictSettled, outcome.to_owned(), reason.clone());
         let settled = JournalRecord::ConflictSettled { made, reason: reason.clone() };
         till_state.commit(TillChanges::of(vec![settled]).noting(note)).await?;
         devices.trouble = None;
-        if asked {
+
+        if awaits_terminal {
             return self.resolve_terminal_request(made, reason).await;
         }
         if let Some(begun) = till_state.status().begun.clone() {
             return settle_operation(till_state, devices, begun, made, reason).await;
         }
+
         let Some(receipt) = till_state.receipt() else { return Err(refused(SaleError::NothingWaits)) };
         if made {
             let state = devices.fiscal.state().await.map_err(device_error)?;
@@ -215,21 +230,21 @@ impl Till {
             let sign = FiscalProof { device: state.device, number: state.last_document, sign };
             return self.close(Some(sign)).await;
         }
+
         let Some(document) = fiscal::document(till_state, receipt, &till_state.operator_name()) else {
             return self.close(None).await;
         };
         // Start again from the device's current state.
         let baseline = fiscal::baseline(&mut *devices.fiscal).await;
         let baseline = baseline.map_err(|error| devices.wait(till_state, error.into()))?;
-        till_state
-            .commit(TillChanges::of(vec![JournalRecord::Receipt(ReceiptEvent::Fiscalising(baseline.clone()))]))
-            .await?;
-        self.register(&document, &baseline, true).await
+        let fiscalising = JournalRecord::Receipt(ReceiptEvent::Fiscalising(baseline.clone()));
+        till_state.commit(TillChanges::of(vec![fiscalising])).await?;
+        self.register(&document, &baseline, FiscalAttempt::First).await
     }
 
     pub(crate) async fn resume(&mut self) -> Result<TillReply, TillError> {
         if pending_request(&self.till_state).is_some() {
-            return self.finish_asking().await;
+            return self.recover_terminal_request().await;
         }
         if self.till_state.receipt().is_some_and(OpenReceipt::is_unfinished) {
             let reply = self.finish_and_hand_over().await?;
@@ -249,14 +264,14 @@ impl Till {
     /// Makes the documents that are owed. Paying a linked receipt is left to the cashier, who may not be there yet.
     async fn finish_owed(&mut self) -> Result<TillReply, TillError> {
         let reply = match self.till_state.receipt() {
-            Some(receipt) if receipt.pending_payment().is_some() => self.finish_asking().await?,
+            Some(receipt) if receipt.pending_payment().is_some() => self.recover_terminal_request().await?,
             Some(receipt) if receipt.is_unfinished() => self.finish_unattended().await?,
             None if self.till_state.linked_due().is_some() => TillReply::default(),
             _ => finish_operation(&mut self.till_state, &mut self.devices).await?,
         };
         match self.till_state.open_linked().await? {
             None => Ok(reply),
-            Some(_) if self.till_state.owes() => self.finish_unattended().await,
+            Some(_) if self.till_state.has_unfinished_work() => self.finish_unattended().await,
             Some(_) => Ok(self.till_state.due_reply()),
         }
     }
@@ -264,14 +279,16 @@ impl Till {
     /// Finishes the receipt and has it printed, as a fiscal device would. The drawer stays shut.
     async fn finish_unattended(&mut self) -> Result<TillReply, TillError> {
         let reply = self.finish_receipt().await?;
-        if let Some(receipt) = reply.receipt.as_deref().filter(|_| !self.till_state.is_fiscal()) {
+        if !self.till_state.is_fiscal()
+            && let Some(receipt) = reply.receipt.as_deref()
+        {
             self.devices.queue_receipt(&self.till_state, receipt, false);
         }
         Ok(reply)
     }
 
     /// Finishes a device or terminal operation that a restart interrupted.
-    pub(crate) async fn finish_what_was_begun(&mut self) {
+    pub(crate) async fn finish_interrupted(&mut self) {
         match self.finish_owed().await {
             Ok(reply) => {
                 self.dialogue.restored = Some(match (&reply.receipt, self.till_state.receipt()) {
@@ -287,7 +304,7 @@ impl Till {
                 self.dialogue.restored = Some(match error {
                     TillError::WaitingForTerminal { .. } => "waiting_for_terminal",
                     // The terminal certainly did nothing: the receipt is as it was before the request.
-                    _ if !self.till_state.owes() => "restored_open_receipt",
+                    _ if !self.till_state.has_unfinished_work() => "restored_open_receipt",
                     _ => "waiting_for_fiscal",
                 });
             }

@@ -19,7 +19,7 @@ use crate::participants::ReceiptHook;
 use crate::staff::noted_grants;
 use crate::store::TillChanges;
 use crate::till::Till;
-use crate::till_state::{TillState, not_read, refused};
+use crate::till_state::{TillState, read_error, refused};
 use crate::till_status::JournalRecord;
 
 /// How many search results are checked for an exact match of the name.
@@ -32,12 +32,13 @@ impl Till {
         if let LookupResult::NotForSale { kind: LabelKind::Card, value } = found {
             return self.accounts.customer(&mut self.till_state, &value).await;
         }
-        let code = match &found {
+
+        let coupon_code = match &found {
             LookupResult::NotForSale { kind: LabelKind::Coupon, value } => Some(value),
             found => found.item().is_none().then_some(&data),
         };
-        if let Some(code) = code
-            && let Some(reply) = Box::pin(self.take_code(code)).await?
+        if let Some(coupon_code) = coupon_code
+            && let Some(reply) = Box::pin(self.take_code(coupon_code)).await?
         {
             return Ok(reply);
         }
@@ -47,10 +48,11 @@ impl Till {
             let line = self.till_state.receipt().and_then(|receipt| receipt.lines().last()).map(|line| line.number);
             return Ok(self.dialogue.added(&self.till_state, line));
         }
+
         match goods::resolve_input(&self.till_state, &self.dialogue.answers, found, quantity, &data) {
             Ok((item, mut line)) => {
                 self.till_state.read_code(&item, &mut line, &data).await?;
-                self.offer(Some(item), line, UnitCode::parse(&data)).await
+                self.add_line(Some(item), line, UnitCode::parse(&data)).await
             }
             Err(TillError::Refused { code, text, facts }) => {
                 let rejected = JournalRecord::InputRejected { data, code: code.clone() };
@@ -69,37 +71,41 @@ impl Till {
         if !item.unit.is_weight() {
             return Err(refused(SaleError::NotWeighed));
         }
+
         let net = self.devices.net_weight(&item, tare).await?;
         let line = line_of(&self.till_state, item.clone(), net)?;
-        self.offer(Some(item), line, None).await
+        self.add_line(Some(item), line, None).await
     }
 
     /// Repeats the last item that is not voided, at its price on this receipt.
     pub(crate) async fn repeat_last(&mut self) -> Result<TillReply, TillError> {
         self.till_state.may_sell()?;
-        let goods = |receipt: &OpenReceipt| {
+        let last_item_line = |receipt: &OpenReceipt| {
             receipt.live_lines().filter(|line| line.traits.deposit_of.is_none()).last().cloned()
         };
-        let last = self.till_state.receipt().and_then(goods).filter(|line| line.source != LineSource::Returned);
+        let last =
+            self.till_state.receipt().and_then(last_item_line).filter(|line| line.source != LineSource::Returned);
         let Some(last) = last else { return Err(refused(SaleError::NothingToRepeat)) };
         if last.source == LineSource::Label {
             // A label belongs to one pack.
             return Err(refused(SaleError::LabelQuantity));
         }
-        let item = self.till_state.goods().by_code(&last.code).await.map_err(not_read)?;
+
+        let item = self.till_state.goods().by_code(&last.code).await.map_err(read_error)?;
         if last.source == LineSource::OpenPrice {
             // Repeat the entered price, without the traits that belong to that one piece.
             let traits = LineTraits { mark: None, deposit_of: None, load: None, ..last.traits };
             let line = goods::entered(last.code, last.name, last.price, Quantity::ONE, last.vat_rate);
-            return self.offer(item, NewLine { traits, taxes: last.taxes, ..line }, None).await;
+            return self.add_line(item, NewLine { traits, taxes: last.taxes, ..line }, None).await;
         }
+
         let item = item.ok_or_else(|| refused(SaleError::UnknownCode(last.code.0.clone())))?;
         let quantity = self.dialogue.answers.quantity;
         if !item.unit.is_piece() && quantity.is_none() {
             return Err(TillError::Asks(TillPrompt::Quantity { name: item.name, unit: item.unit }));
         }
         let line = line_of(&self.till_state, item.clone(), quantity.unwrap_or(Quantity::ONE))?;
-        self.offer(Some(item), line, None).await
+        self.add_line(Some(item), line, None).await
     }
 
     pub(crate) async fn sell(
@@ -110,13 +116,13 @@ impl Till {
         vat: Option<VatRate>,
     ) -> Result<TillReply, TillError> {
         self.till_state.may_sell()?;
-        let (code, item) = chosen(&self.till_state, choice).await?;
+        let (code, item) = find_chosen_item(&self.till_state, choice).await?;
         let line = goods::line(&self.till_state, WholeLine { code, name: None, quantity, price, vat }, item.clone())?;
-        self.offer(item, line, None).await
+        self.add_line(item, line, None).await
     }
 
     /// Checks and adds a line; `item` is `None` if it is not in the catalogue. The first line opens the receipt.
-    async fn offer(
+    async fn add_line(
         &mut self,
         item: Option<Item>,
         line: NewLine,
@@ -133,8 +139,9 @@ impl Till {
             till_state.require_one_tax(&line.name, &line.taxes)?;
             till_state.require_vat_rate(&line.code, &line.name, line.vat_rate).await?;
         }
+
         let CheckedLine { mut line, mut answers, permitted } = match &item {
-            Some(item) => goods::ready(till_state, &dialogue.answers, item, line, unit).await?,
+            Some(item) => goods::check_line(till_state, &dialogue.answers, item, line, unit).await?,
             None => {
                 let permitted = goods::permit_price(till_state, None, line.price).await?;
                 CheckedLine { line, answers: Vec::new(), permitted }
@@ -145,6 +152,7 @@ impl Till {
         if let Some(mark) = &line.traits.mark {
             devices.check_mark(till_state, &mark.code).await?;
         }
+
         let number = goods::next_line(till_state);
         let quantity = line.quantity;
         let mut lines = vec![line];
@@ -153,6 +161,7 @@ impl Till {
         }
         let mut records = till_state.adding(lines)?;
         if till_state.receipt().is_none() {
+            // The grants follow the record that opens the receipt.
             records.splice(1..1, noted_grants(&permitted).into_iter().map(JournalRecord::Receipt));
         }
         records.extend(answers);
@@ -161,13 +170,13 @@ impl Till {
     }
 }
 
-/// What `data` means. If it means several items, asks which until the answer names one of them.
+/// Looks up what `data` means. If it means several items, asks which until the answer names one of them.
 pub(crate) async fn identify(
     till_state: &TillState,
     answers: &PromptAnswers,
     data: &str,
 ) -> Result<LookupResult, TillError> {
-    let found = till_state.goods().find(data).await.map_err(not_read)?;
+    let found = till_state.goods().find(data).await.map_err(read_error)?;
     if let Some(chosen) = answers.item.as_ref().and_then(|code| found.of_item(code)) {
         return Ok(chosen.clone());
     }
@@ -186,19 +195,19 @@ pub(crate) async fn check_price(
     till_state.signed_on()?;
     let found = identify(till_state, answers, &data).await?;
     let Some(mut item) = goods::item_view(&found) else { return Err(goods::not_one_item(found, &data)) };
-    let pack = till_state.goods().pack(&item.code, &spellings(data.trim())).await.map_err(not_read)?;
+    let pack = till_state.goods().pack(&item.code, &spellings(data.trim())).await.map_err(read_error)?;
     item.price = pack.map_or(item.price, |(_, price)| price.into());
     Ok(TillReply { item: Some(Box::new(item)), ..TillReply::default() })
 }
 
-async fn chosen(till_state: &TillState, choice: ItemChoice) -> Result<(ItemCode, Option<Item>), TillError> {
+async fn find_chosen_item(till_state: &TillState, choice: ItemChoice) -> Result<(ItemCode, Option<Item>), TillError> {
     match choice {
         ItemChoice::Code(code) => {
-            let item = till_state.goods().by_code(&code).await.map_err(not_read)?;
+            let item = till_state.goods().by_code(&code).await.map_err(read_error)?;
             Ok((code, item))
         }
         ItemChoice::Name(name) => {
-            let items = till_state.goods().by_name(&name, NAMES_MAX).await.map_err(not_read)?;
+            let items = till_state.goods().by_name(&name, NAMES_MAX).await.map_err(read_error)?;
             // Nobody can see or type the difference between kinds of spaces.
             let is_verbatim = items.iter().any(|item| item.name == name);
             let mut exact = items.into_iter().filter(|item| {

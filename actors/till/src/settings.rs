@@ -144,7 +144,7 @@ impl TillSettings {
 /// Where views go. Nothing is built while nobody has a receiver.
 pub type ViewSender = Arc<watch::Sender<Option<Arc<TillView>>>>;
 
-/// A channel for views. It outlives restarts of the till, so create it once per node.
+/// Makes a channel for views. It outlives restarts of the till, so create it once per node.
 pub fn views() -> (ViewSender, watch::Receiver<Option<Arc<TillView>>>) {
     let (sender, receiver) = watch::channel(None);
     (Arc::new(sender), receiver)

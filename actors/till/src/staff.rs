@@ -17,7 +17,7 @@ use sha2::{Digest, Sha256};
 
 use crate::settings::UnknownOperators;
 use crate::store::TillChanges;
-use crate::till_state::{TillState, not_read, refused};
+use crate::till_state::{MissingRightRequest, TillState, read_error, refused};
 use crate::till_status::{JournalRecord, SignedOn};
 
 /// After this many wrong PINs in a row, the next attempt must wait.
@@ -33,14 +33,15 @@ impl TillState {
     pub(crate) async fn sign_on(&mut self, number: OperatorNumber, pin: String) -> Result<TillReply, TillError> {
         let operator = self.identify(number, pin).await?;
         let status = self.status();
-        let other = status.operator.as_ref().is_some_and(|before| before.number != operator.number);
-        if other && self.receipt().is_some() {
+        let is_other_operator = status.operator.as_ref().is_some_and(|before| before.number != operator.number);
+        if is_other_operator && self.receipt().is_some() {
             // Only a supervisor may take over somebody else's open receipt.
             let permissions = self.permissions(&operator.number).await?;
             if !permissions.allow(RightRequest::Right(TillRight::Approve)) {
                 return Err(refused(SaleError::Locked(self.operator_name())));
             }
         }
+
         let note = self.audit(AuditKind::Unlocked, operator.number.0.clone(), String::new());
         let note = note.filter(|_| self.status().locked.is_some());
         self.commit(TillChanges::of(vec![JournalRecord::SignedOn(operator)]).noting(note)).await?;
@@ -64,24 +65,26 @@ impl TillState {
         Ok(TillReply::default())
     }
 
-    /// The person with this number and PIN, or with this card. A wrong PIN is journalled, and slows down the next.
+    /// Finds the person with this number and PIN, or this card. A wrong PIN is journalled, and slows down the next.
     pub(crate) async fn identify(&mut self, number: OperatorNumber, pin: String) -> Result<SignedOn, TillError> {
-        let known = self.catalogue.operator(&number).await.map_err(not_read)?;
+        let known = self.catalogue.operator(&number).await.map_err(read_error)?;
         let Some(operator) = known else {
-            let by_card = self.catalogue.operator_by_card(&card_hash(&number.0)).await.map_err(not_read)?;
+            let by_card = self.catalogue.operator_by_card(&card_hash(&number.0)).await.map_err(read_error)?;
             return match by_card {
-                Some(operator) => self.of_this_store(&operator),
-                None => self.reject_unknown(number).await,
+                Some(operator) => self.require_own_store(&operator),
+                None => self.identify_unknown(number).await,
             };
         };
-        let person = self.of_this_store(&operator)?;
-        self.may_try(&number).await?;
-        if is_pin(pin, operator.pin_hash).await {
+
+        let person = self.require_own_store(&operator)?;
+        self.throttle_pin_attempts(&number).await?;
+        if verify_pin(pin, operator.pin_hash).await {
             return Ok(person);
         }
-        let before = self.status().wrong_pins.get(&number).map_or(0, |wrong| wrong.count);
+
+        let earlier_failures = self.status().wrong_pins.get(&number).map_or(0, |wrong| wrong.count);
         let note = self.audit(AuditKind::PinBlocked, number.0.clone(), String::new());
-        let note = note.filter(|_| before + 1 == PINS_MAX);
+        let note = note.filter(|_| earlier_failures + 1 == PINS_MAX);
         let data = format!("sign on {number}");
         let code = SaleError::WrongPin.code().to_owned();
         let wrong = JournalRecord::PinWrong { operator: number, at: self.now() };
@@ -89,7 +92,7 @@ impl TillState {
         Err(refused(SaleError::WrongPin))
     }
 
-    fn of_this_store(&self, operator: &Operator) -> Result<SignedOn, TillError> {
+    fn require_own_store(&self, operator: &Operator) -> Result<SignedOn, TillError> {
         if !operator.works_in(&self.settings.store) {
             return Err(refused(SaleError::UnknownOperator(operator.number.clone())));
         }
@@ -97,28 +100,29 @@ impl TillState {
     }
 
     pub(crate) async fn is_badge(&self, data: &str) -> Result<bool, TillError> {
-        Ok(self.catalogue.operator_by_card(&card_hash(data)).await.map_err(not_read)?.is_some())
+        Ok(self.catalogue.operator_by_card(&card_hash(data)).await.map_err(read_error)?.is_some())
     }
 
-    async fn reject_unknown(&mut self, number: OperatorNumber) -> Result<SignedOn, TillError> {
-        let refusal = match self.let_in(number.clone()) {
+    async fn identify_unknown(&mut self, number: OperatorNumber) -> Result<SignedOn, TillError> {
+        let refusal = match self.admit_unknown(number.clone()) {
             Ok(operator) => return Ok(operator),
             Err(refusal) => refusal,
         };
         let code = refusal.code().to_owned();
-        self.commit(TillChanges::of(vec![JournalRecord::InputRejected { data: format!("sign on {number}"), code }]))
-            .await?;
+        let rejected = JournalRecord::InputRejected { data: format!("sign on {number}"), code };
+        self.commit(TillChanges::of(vec![rejected])).await?;
         Err(refused(refusal))
     }
 
     /// Enforces the wait after a few wrong PINs, and a supervisor's approval after many.
-    async fn may_try(&mut self, number: &OperatorNumber) -> Result<(), TillError> {
+    async fn throttle_pin_attempts(&mut self, number: &OperatorNumber) -> Result<(), TillError> {
         let Some(wrong) = self.status().wrong_pins.get(number).copied() else { return Ok(()) };
         if wrong.count >= PINS_MAX {
             let granted = self.granted(RightRequest::Right(TillRight::Approve))?;
             let forgiven = TillChanges::of(vec![JournalRecord::PinForgiven { operator: number.clone() }]);
             return self.commit(granted.and(forgiven)).await;
         }
+
         let Some(over) = wrong.count.checked_sub(PINS_FREE) else { return Ok(()) };
         let wait = (PIN_WAIT_S << over.min(10)).min(PIN_WAIT_MAX_S);
         let left = TimeDelta::seconds(wait) - (self.now() - wrong.last);
@@ -130,13 +134,13 @@ impl TillState {
 
     /// Looks up an operator without checking the PIN, for replays.
     pub(crate) async fn name_of(&self, number: OperatorNumber) -> Result<SignedOn, TillError> {
-        match self.catalogue.operator(&number).await.map_err(not_read)? {
-            Some(operator) => self.of_this_store(&operator),
-            None => self.let_in(number).map_err(refused),
+        match self.catalogue.operator(&number).await.map_err(read_error)? {
+            Some(operator) => self.require_own_store(&operator),
+            None => self.admit_unknown(number).map_err(refused),
         }
     }
 
-    fn let_in(&self, number: OperatorNumber) -> Result<SignedOn, SaleError> {
+    fn admit_unknown(&self, number: OperatorNumber) -> Result<SignedOn, SaleError> {
         match self.settings.unknown_operators {
             UnknownOperators::Allow => Ok(SignedOn { name: number.to_string(), number }),
             UnknownOperators::Refuse => Err(SaleError::UnknownOperator(number)),
@@ -144,7 +148,7 @@ impl TillState {
     }
 
     pub(crate) async fn permissions(&self, number: &OperatorNumber) -> Result<Permissions, TillError> {
-        match self.catalogue.operator(number).await.map_err(not_read)? {
+        match self.catalogue.operator(number).await.map_err(read_error)? {
             Some(operator) if operator.works_in(&self.settings.store) => {
                 Ok(self.section::<Roles>().permissions(operator.role))
             }
@@ -155,22 +159,26 @@ impl TillState {
 
     /// Checks that the operator has the right or a supervisor's grant; otherwise asks for a supervisor. The returned
     /// changes use up the grant and must be committed with the action.
-    pub(crate) async fn permit(&mut self, asked: RightRequest) -> Result<TillChanges, TillError> {
+    pub(crate) async fn permit(&mut self, request: RightRequest) -> Result<TillChanges, TillError> {
         let number = self.signed_on()?.number.clone();
-        if self.permissions(&number).await?.allow(asked) {
+        if self.permissions(&number).await?.allow(request) {
             return Ok(TillChanges::default());
         }
-        self.granted(asked)
+        self.granted(request)
     }
 
     /// Like [`TillState::permit`], and shows the supervisor `amount` as the money at stake.
-    pub(crate) async fn permit_for(&mut self, asked: RightRequest, amount: Money) -> Result<TillChanges, TillError> {
-        self.permit(asked).await.inspect_err(|_| self.lacks = Some((asked, Some(amount))))
+    pub(crate) async fn permit_for(&mut self, request: RightRequest, amount: Money) -> Result<TillChanges, TillError> {
+        let permitted = self.permit(request).await;
+        if permitted.is_err() {
+            self.missing_right = Some(MissingRightRequest { request, at_stake: Some(amount) });
+        }
+        permitted
     }
 
     /// Like [`TillState::permit`], but commits the use of a grant at once.
-    pub(crate) async fn require(&mut self, asked: RightRequest) -> Result<(), TillError> {
-        let permitted = self.permit(asked).await?;
+    pub(crate) async fn require(&mut self, request: RightRequest) -> Result<(), TillError> {
+        let permitted = self.permit(request).await?;
         self.commit_if_any(permitted).await
     }
 
@@ -179,6 +187,7 @@ impl TillState {
         if self.receipt().is_some_and(|receipt| receipt.sign().is_none()) {
             records.push(JournalRecord::Receipt(approved(&grant)));
         }
+
         let amount = match grant.asked {
             RightRequest::Voids { sum } | RightRequest::ReturnsWithoutReceipt { sum } => Some(sum),
             RightRequest::Given { put_back, gift_load, .. } => Some(put_back + gift_load),
@@ -194,20 +203,20 @@ impl TillState {
         TillChanges::of(records).noting(note.map(|note| AuditNoted { operator, approver, amount, ..note }))
     }
 
-    /// Uses a grant that covers `asked`, or asks for a supervisor.
-    fn granted(&mut self, asked: RightRequest) -> Result<TillChanges, TillError> {
+    /// Uses a grant that covers `request`, or asks for a supervisor.
+    fn granted(&mut self, request: RightRequest) -> Result<TillChanges, TillError> {
         let now = self.now();
-        if let Some(grant) = self.status().grants.iter().find(|grant| grant.covers(asked, now)) {
+        if let Some(grant) = self.status().grants.iter().find(|grant| grant.covers(request, now)) {
             return Ok(self.use_grant(grant.clone()));
         }
-        self.lacks = Some((asked, None));
-        Err(TillError::Asks(TillPrompt::Approval { right: asked.right().name().to_owned() }))
+        self.missing_right = Some(MissingRightRequest { request, at_stake: None });
+        Err(TillError::Asks(TillPrompt::Approval { right: request.right().name().to_owned() }))
     }
 
-    /// Records a supervisor's grant of `asked`.
+    /// Records a supervisor's grant of `request`.
     pub(crate) async fn grant(
         &mut self,
-        asked: RightRequest,
+        request: RightRequest,
         number: OperatorNumber,
         pin: String,
         reason: String,
@@ -218,13 +227,14 @@ impl TillState {
             return Err(refused(SaleError::OwnApproval));
         }
         let permissions = self.permissions(&approver.number).await?;
-        if let Some(lacked) =
-            [RightRequest::Right(TillRight::Approve), asked].into_iter().find(|one| !permissions.allow(*one))
-        {
-            return Err(refused(SaleError::MissingRight { name: approver.name, right: lacked.right() }));
+        for needed in [RightRequest::Right(TillRight::Approve), request] {
+            if !permissions.allow(needed) {
+                return Err(refused(SaleError::MissingRight { name: approver.name, right: needed.right() }));
+            }
         }
+
         let grant = RightGrant {
-            asked,
+            asked: request,
             requester: requester.number,
             requester_name: requester.name,
             approver: approver.number,
@@ -235,7 +245,7 @@ impl TillState {
         self.commit(TillChanges::of(vec![JournalRecord::Granted(grant)])).await
     }
 
-    /// A note for the loss-prevention reports. None while no shift is open: then there is nothing to lose.
+    /// Makes a note for the loss-prevention reports, or `None` while no shift is open: then there is nothing to lose.
     pub(crate) fn audit(&self, kind: AuditKind, subject: String, reason: String) -> Option<AuditNoted> {
         let status = self.status();
         let shift = status.shift.as_ref()?;
@@ -257,7 +267,7 @@ impl TillState {
     }
 }
 
-/// The event that records a grant on the receipt.
+/// Returns the event that records a grant on the receipt.
 fn approved(grant: &RightGrant) -> ReceiptEvent {
     let RightGrant { asked, requester, approver, reason, .. } = grant.clone();
     ReceiptEvent::Approved(SupervisorApproval { right: asked.right(), requester, approver, reason })
@@ -272,13 +282,13 @@ pub(crate) fn noted_grants(permitted: &TillChanges) -> Vec<ReceiptEvent> {
     used.collect()
 }
 
-/// The stored form of the code on an operator's card.
+/// Returns the stored form of the code on an operator's card.
 fn card_hash(text: &str) -> String {
     Sha256::digest(text.as_bytes()).iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 /// Verifying takes tens of milliseconds on purpose, so it runs off the actor's thread.
-async fn is_pin(pin: String, hash: String) -> bool {
+async fn verify_pin(pin: String, hash: String) -> bool {
     let verified = tokio::task::spawn_blocking(move || match PasswordHash::new(&hash) {
         Ok(hash) => Argon2::default().verify_password(pin.as_bytes(), &hash).is_ok(),
         Err(error) => {

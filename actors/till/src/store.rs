@@ -1,6 +1,8 @@
-//! The till's tables: the journal, the desk as it last changed, and the receipts that ended.
+//! The till's tables: the journal, the status as it last changed, and the receipts that ended.
 //!
 //! The statements of every scan and every receipt are written out, because building them would cost time.
+
+use std::collections::BTreeMap;
 
 use chrono::{DateTime, FixedOffset};
 use db::database::Database;
@@ -84,9 +86,9 @@ pub(crate) struct TillChanges {
     pub(crate) ended: Option<ReceiptOutcome>,
     pub(crate) documents: Vec<Document>,
     /// A parked receipt that was recalled.
-    pub(crate) taken: Option<ReceiptId>,
+    pub(crate) recalled: Option<ReceiptId>,
     /// The number of a receipt that was reprinted.
-    pub(crate) copied: Option<u64>,
+    pub(crate) reprinted: Option<u64>,
 }
 
 impl TillChanges {
@@ -94,7 +96,7 @@ impl TillChanges {
         TillChanges { records, ..TillChanges::default() }
     }
 
-    /// With a note for the loss-prevention reports.
+    /// Adds a note for the loss-prevention reports.
     pub(crate) fn noting(mut self, note: Option<AuditNoted>) -> TillChanges {
         self.documents.extend(note.map(|note| Document::AuditNoted(Box::new(note))));
         self
@@ -105,8 +107,8 @@ impl TillChanges {
         self.records.extend(then.records);
         self.documents.extend(then.documents);
         self.ended = then.ended.or(self.ended);
-        self.taken = then.taken.or(self.taken);
-        self.copied = then.copied.or(self.copied);
+        self.recalled = then.recalled.or(self.recalled);
+        self.reprinted = then.reprinted.or(self.reprinted);
         self
     }
 }
@@ -167,12 +169,12 @@ pub(crate) async fn commit(
     state: Option<&PersistedState>,
     changes: &TillChanges,
 ) -> Result<(), CommitError> {
-    let more = state.is_some()
+    let writes_other_tables = state.is_some()
         || changes.ended.is_some()
-        || changes.taken.is_some()
-        || changes.copied.is_some()
+        || changes.recalled.is_some()
+        || changes.reprinted.is_some()
         || !changes.documents.is_empty();
-    if !more && (1..=INSERT_ROWS_MAX).contains(&entries.len()) {
+    if !writes_other_tables && (1..=INSERT_ROWS_MAX).contains(&entries.len()) {
         // A single statement is its own transaction: one round trip to the database thread instead of three.
         let insert = insert_entries(entries).map_err(CommitError::Aborted)?;
         let stored = insert.execute(&database.writer).await;
@@ -181,6 +183,7 @@ pub(crate) async fn commit(
             _ => CommitError::Unknown(error),
         });
     }
+
     let transaction = database.begin().await.map_err(CommitError::Aborted)?;
     let written = write(&transaction, settings, at, entries, state, changes).await;
     if let Err(error) = written {
@@ -212,13 +215,13 @@ async fn write(
     if let Some(ended) = &changes.ended {
         write_ended(&mut writes, ended).await?;
     }
-    if let Some(taken) = changes.taken {
-        mark_recalled(&mut writes, taken, at.timestamp_millis()).await?;
+    if let Some(recalled) = changes.recalled {
+        mark_recalled(&mut writes, recalled, at.timestamp_millis()).await?;
     }
     if changes.records.iter().any(|record| matches!(record, JournalRecord::TakenBack { .. })) {
         writes.add(till_state::Entity::delete_many().filter(till_state::Column::Id.eq(RECOVERED_ROW))).await?;
     }
-    if let Some(sequence) = changes.copied {
+    if let Some(sequence) = changes.reprinted {
         let count_copy = receipt::Entity::update_many()
             .col_expr(receipt::Column::Copies, Expr::cust("copies + 1"))
             .filter(receipt::Column::Sequence.eq(signed(sequence)?));
@@ -242,8 +245,8 @@ pub(crate) async fn write_state(writes: &mut Writes<'_>, state: &PersistedState)
 }
 
 /// Notes that documents were restored and the fiscal device has not been checked yet.
-pub(crate) async fn save_recovered(writes: &mut Writes<'_>, taken: &RecoveredDocuments) -> Result<(), DbErr> {
-    write_state_row(writes, RECOVERED_ROW, to_body(taken)).await
+pub(crate) async fn save_recovered(writes: &mut Writes<'_>, recovered: &RecoveredDocuments) -> Result<(), DbErr> {
+    write_state_row(writes, RECOVERED_ROW, to_body(recovered)).await
 }
 
 pub(crate) async fn recovered_documents(connection: &dyn Executor) -> Result<Option<RecoveredDocuments>, DbErr> {
@@ -260,9 +263,9 @@ async fn write_state_row(writes: &mut Writes<'_>, id: i64, body: Vec<u8>) -> Res
 }
 
 /// Marks a parked receipt as recalled. One from another till gets a new row, so that it cannot be recalled here twice.
-pub(crate) async fn mark_recalled(writes: &mut Writes<'_>, taken: ReceiptId, at_ms: i64) -> Result<(), DbErr> {
+pub(crate) async fn mark_recalled(writes: &mut Writes<'_>, uid: ReceiptId, at_ms: i64) -> Result<(), DbErr> {
     let row = put_aside::ActiveModel {
-        uid: Set(taken.to_string()),
+        uid: Set(uid.to_string()),
         taken: Set(1),
         at_ms: Set(at_ms),
         name: Set(String::new()),
@@ -315,6 +318,7 @@ pub(crate) async fn write_ended(writes: &mut Writes<'_>, ended: &ReceiptOutcome)
         fiscal.map(|fiscal| i64::from(fiscal.number)).into(),
     ];
     writes.add(db::sql(sql, values)).await?;
+
     match &ended.how {
         ReceiptEnd::Closed => write_marks(writes, receipt).await?,
         ReceiptEnd::Cancelled => return Ok(()),
@@ -329,15 +333,9 @@ pub(crate) async fn write_ended(writes: &mut Writes<'_>, ended: &ReceiptOutcome)
             return writes.add(put_aside::Entity::insert(row).on_conflict(db::keep_existing())).await;
         }
     }
+
     let Some(of) = receipt.of else { return Ok(()) };
-    let mut returned = std::collections::BTreeMap::new();
-    for line in receipt.lines.iter().filter(|line| !line.voided) {
-        if let Some(of_line) = line.of_line {
-            let sum = returned.entry(of_line).or_insert(Quantity::ZERO);
-            *sum = *sum + line.quantity;
-        }
-    }
-    for (line, quantity) in returned {
+    for (line, quantity) in returned_quantities(receipt) {
         let sql = "INSERT INTO returned (of_uid, line, by_uid, quantity) VALUES ($1, $2, $3, $4)";
         let values = [
             of.to_string().into(),
@@ -348,6 +346,18 @@ pub(crate) async fn write_ended(writes: &mut Writes<'_>, ended: &ReceiptOutcome)
         writes.add(db::sql(sql, values)).await?;
     }
     Ok(())
+}
+
+/// Sums up how much of each line of its sale a return takes back.
+fn returned_quantities(receipt: &v1::Receipt) -> BTreeMap<u32, Quantity> {
+    let mut returned = BTreeMap::new();
+    for line in receipt.lines.iter().filter(|line| !line.voided) {
+        if let Some(of_line) = line.of_line {
+            let sum = returned.entry(of_line).or_insert(Quantity::ZERO);
+            *sum = *sum + line.quantity;
+        }
+    }
+    returned
 }
 
 /// Records marked units as sold, or as available again after a return.
@@ -366,14 +376,14 @@ async fn write_marks(writes: &mut Writes<'_>, receipt: &v1::Receipt) -> Result<(
     Ok(())
 }
 
-/// The first entry that is needed to rebuild the open receipt or one parked with its payment. None: there is neither.
+/// Reads the first entry that is needed to rebuild the open receipt or one parked with its payment. None: there is
+/// neither.
 async fn receipt_from(connection: &dyn Executor) -> Result<Option<u64>, DbErr> {
-    Ok(read_state_row::<StateRow>(connection, STATE_ROW)
-        .await?
-        .and_then(|row| row.desk.unsettled.map(|parked| parked.first_entry).or(row.receipt_from)))
+    let Some(row) = read_state_row::<StateRow>(connection, STATE_ROW).await? else { return Ok(None) };
+    Ok(row.desk.unsettled.map(|parked| parked.first_entry).or(row.receipt_from))
 }
 
-/// The head saved in the state row. The journal reached at least this far, which reveals a truncated end.
+/// Reads the head saved in the state row. The journal reached at least this far, which reveals a truncated end.
 pub(crate) async fn written_head(connection: &dyn Executor) -> Result<JournalHead, DbErr> {
     let row: Option<StateRow> = read_state_row(connection, STATE_ROW).await?;
     Ok(row.map_or(JournalHead::START, |row| JournalHead { sequence: row.sequence, hash: Hash(row.hash) }))

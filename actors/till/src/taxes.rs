@@ -11,7 +11,7 @@ use crate::store::TillChanges;
 use crate::till_state::{TillState, refused};
 
 impl TillState {
-    /// `line` with the taxes that `class` has in this store, or else in the chain. Without a class it keeps its rate.
+    /// Gives `line` the taxes of `class` in this store, or else in the chain. Without a class it keeps its rate.
     ///
     /// # Errors
     /// `unknown_tax_class`: goods are never sold at a guessed rate.
@@ -25,7 +25,7 @@ impl TillState {
         }
     }
 
-    /// `line` with the taxes of goods that are not in the catalogue: the first class, or else the default rate.
+    /// Gives `line` the taxes of goods that are not in the catalogue: the first class, or else the default rate.
     pub(crate) fn with_default_taxes(&self, line: NewLine) -> NewLine {
         let own = self.section::<TaxRules>();
         let chain = self.catalogue.chain_section::<TaxRules>();
@@ -52,11 +52,13 @@ pub(crate) async fn exempt(till_state: &mut TillState, reason: Option<String>) -
     if till_state.receipt().is_some_and(repeats_a_sale) {
         return Err(refused(SaleError::NotOfAReturn));
     }
+
     let exemption = reason.map(|reason| Exemption { reason: reason.trim().to_owned(), by: ExemptBy::Cashier });
     let is_granted = exemption.is_some();
     let input = ReceiptInput::Exempt(exemption);
-    let saved =
-        till_state.receipt().map(OpenReceipt::total).unwrap_or_default() - till_state.after_input(&input)?.total();
+    let total_before = till_state.receipt().map(OpenReceipt::total).unwrap_or_default();
+    let saved = total_before - till_state.after_input(&input)?.total();
+
     let mut permitted = TillChanges::default();
     if is_granted {
         permitted = till_state.permit_for(RightRequest::Right(TillRight::ExemptFromTax), saved).await?;

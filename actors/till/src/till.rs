@@ -125,6 +125,7 @@ impl Till {
         };
         till.till_state.has_fiscal_device = till.devices.fiscal.is_present();
         till.till_state.vat_rates.of_driver = till.devices.fiscal.vat_rates();
+
         if let Some(receipt) = till.till_state.receipt().filter(|receipt| !receipt.is_unfinished()) {
             till.dialogue.last_line = receipt.lines().last().map(|line| line.number);
             till.dialogue.restored = Some("restored_open_receipt");
@@ -137,13 +138,13 @@ impl Till {
     }
 
     /// Finds out whether devices that are new to this actor work, so that their lights are right.
-    pub(crate) fn greet_devices(&self, scope: &Scope<Till>) {
+    pub(crate) fn probe_devices(&self, scope: &Scope<Till>) {
         if self.till_state.settings.fiscal_light == FiscalLight::Checked {
             scope.me::<CheckFiscal>().tell_lossy(CheckFiscal);
         }
         if let Some(printer) = self.devices.printer.as_ref().filter(|_| !self.till_state.is_fiscal()) {
             show_changes(scope, printer.watch());
-            printer.leave(PrinterJob::default());
+            printer.enqueue(PrinterJob::default());
         }
     }
 }
@@ -152,13 +153,13 @@ impl Actor for Till {
     type State = TillMonitorView;
 
     async fn started(&mut self, scope: &Scope<Till>) -> Result<(), StartError> {
-        if self.till_state.owes() || self.till_state.receipt().is_some() {
+        if self.till_state.has_unfinished_work() || self.till_state.receipt().is_some() {
             scope.me::<FinishBegun>().tell_lossy(FinishBegun);
         }
         // A till may get a fiscal device while it runs.
         scope.every(CHECK_FISCAL_INTERVAL, || CheckFiscal);
         show_changes(scope, self.till_state.catalogue.watch_directory());
-        self.greet_devices(scope);
+        self.probe_devices(scope);
         self.accounts.started(&self.till_state, scope);
         self.participants.started(scope);
         Ok(())
@@ -207,13 +208,15 @@ impl Handle<FinishBegun> for Till {
             // The database may be an old backup, whose pending work was finished long ago.
             return;
         }
+
         if let Err(error) = self.accounts.release_interrupted(&mut self.till_state).await {
             tracing::warn!(%error, "cannot release an interrupted authorisation yet");
         }
-        if self.till_state.owes() {
-            self.finish_what_was_begun().await;
+        if self.till_state.has_unfinished_work() {
+            self.finish_interrupted().await;
         }
         self.till_state.withdraw_credit().await;
+
         // The till may have stopped after adding a line but before participants reacted to it.
         if let Err(error) = self.participants.lines_changed(&mut self.till_state).await {
             tracing::warn!(%error, "a participant failed to process the open receipt");
@@ -225,7 +228,9 @@ impl Handle<FinishBegun> for Till {
 
 impl Handle<CheckFiscal> for Till {
     async fn handle(&mut self, _: CheckFiscal, _: &Scope<Till>) {
-        let idle = self.till_state.receipt().is_none() && !self.till_state.owes() && self.training.till().is_none();
+        let idle = self.till_state.receipt().is_none()
+            && !self.till_state.has_unfinished_work()
+            && self.training.till().is_none();
         let is_checked = self.till_state.settings.fiscal_light == FiscalLight::Checked;
         if is_checked && idle && self.devices.check_fiscal(&self.till_state).await {
             self.show();
@@ -257,8 +262,8 @@ impl Handle<Released> for Till {
 }
 
 impl Handle<Told> for Till {
-    async fn handle(&mut self, told: Told, _: &Scope<Till>) {
-        self.accounts.on_reported(&mut self.till_state, told).await;
+    async fn handle(&mut self, answer: Told, _: &Scope<Till>) {
+        self.accounts.on_reported(&mut self.till_state, answer).await;
     }
 }
 
@@ -273,15 +278,15 @@ impl Handle<TellEnds> for Till {
 
 impl Handle<TillCommand> for Till {
     async fn handle(&mut self, command: TillCommand, scope: &Scope<Till>) -> Result<TillReply, TillError> {
-        let receipt = self.till_state.uid();
-        let done = self.execute(command).await;
+        let receipt_before = self.till_state.uid();
+        let result = self.execute(command).await;
         self.show();
         self.till_state.ask_store_time(scope);
         Box::pin(self.till_state.report_wrong_clock()).await;
-        if self.till_state.uid() != receipt {
+        if self.till_state.uid() != receipt_before {
             self.participants.receipt_ended(scope);
         }
-        done
+        result
     }
 }
 

@@ -34,9 +34,15 @@ use crate::vat_rates::VatRates;
 /// Clock corrections amount to minutes; a clock that is further behind than this is wrong.
 const CLOCK_BACK_MAX_MS: i64 = 10 * 60 * 1000;
 
+#[derive(Clone, Copy)]
+pub(crate) struct MissingRightRequest {
+    pub(crate) request: RightRequest,
+    pub(crate) at_stake: Option<Money>,
+}
+
 /// The stored state, with the database, catalogue and clock that the till works with.
 pub struct TillState {
-    standing: PersistedState,
+    persisted: PersistedState,
     receipt: Option<OpenReceipt>,
     /// The id of the next receipt; claims made before its first line use it.
     next_uid: ReceiptId,
@@ -45,7 +51,7 @@ pub struct TillState {
     /// The number of parked receipts.
     pub(crate) parked: u32,
     /// The right that the current command lacks, and the money at stake; the dialogue asks a supervisor for it.
-    pub(crate) lacks: Option<(RightRequest, Option<Money>)>,
+    pub(crate) missing_right: Option<MissingRightRequest>,
     pub(crate) has_fiscal_device: bool,
     pub(crate) vat_rates: VatRates,
     pub(crate) store_clock: StoreClock,
@@ -61,13 +67,13 @@ impl TillState {
     pub(crate) async fn open(settings: TillSettings, ports: &TillPorts) -> Result<TillState, DbErr> {
         let loaded = store::load(&ports.database.writer).await?;
         let mut till_state = TillState {
-            standing: loaded.state,
+            persisted: loaded.state,
             receipt: loaded.open_receipt,
             next_uid: ReceiptId(Uuid::now_v7()),
             commits: 0,
             outbox_bell: ports.outbox_bell.clone(),
             parked: 0,
-            lacks: None,
+            missing_right: None,
             has_fiscal_device: true,
             vat_rates: VatRates::default(),
             store_clock: StoreClock::default(),
@@ -83,9 +89,9 @@ impl TillState {
     }
 
     /// Reloads the state after lost documents were restored into the database.
-    pub(crate) async fn read_again(&mut self) -> Result<(), DbErr> {
+    pub(crate) async fn reload(&mut self) -> Result<(), DbErr> {
         let loaded = store::load(&self.database.writer).await?;
-        self.standing = loaded.state;
+        self.persisted = loaded.state;
         self.receipt = loaded.open_receipt;
         self.count_parked().await
     }
@@ -100,7 +106,7 @@ impl TillState {
         self.receipt.as_ref()
     }
 
-    /// The id of the open receipt, or of the next one.
+    /// Returns the id of the open receipt, or of the next one.
     pub fn uid(&self) -> ReceiptId {
         self.receipt.as_ref().map_or(self.next_uid, |receipt| receipt.opening().uid)
     }
@@ -110,21 +116,21 @@ impl TillState {
     }
 
     pub(crate) fn status(&self) -> &TillStatus {
-        &self.standing.status
+        &self.persisted.status
     }
 
     pub(crate) fn head(&self) -> JournalHead {
-        self.standing.head
+        self.persisted.head
     }
 
-    /// The journal entry at which the open receipt begins.
+    /// Returns the journal entry at which the open receipt begins.
     pub(crate) fn receipt_from(&self) -> Option<u64> {
-        self.standing.receipt_from
+        self.persisted.receipt_from
     }
 
-    /// The latest time in the journal.
+    /// Returns the latest time in the journal.
     pub(crate) fn latest_ms(&self) -> Option<i64> {
-        self.standing.latest_ms
+        self.persisted.latest_ms
     }
 
     pub(crate) fn commits(&self) -> u64 {
@@ -132,7 +138,7 @@ impl TillState {
     }
 
     /// Whether an operation on the fiscal device or a terminal is unfinished.
-    pub(crate) fn owes(&self) -> bool {
+    pub(crate) fn has_unfinished_work(&self) -> bool {
         self.status().begun.is_some()
             || self.linked_due().is_some()
             || self.receipt.as_ref().is_some_and(OpenReceipt::is_unfinished)
@@ -156,12 +162,12 @@ impl TillState {
         self.status().operator.as_ref().map(|operator| operator.name.clone()).unwrap_or_default()
     }
 
-    /// The kind of the open receipt, or of the next one.
+    /// Returns the kind of the open receipt, or of the next one.
     pub fn next_kind(&self) -> ReceiptKind {
         self.receipt.as_ref().map_or(self.status().kind, |receipt| receipt.opening().kind)
     }
 
-    /// A section of the settings as it applies to this store.
+    /// Returns a section of the settings as it applies to this store.
     pub(crate) fn section<S: SettingsSection>(&self) -> Arc<S> {
         self.catalogue.section(&self.settings.store)
     }
@@ -177,8 +183,8 @@ impl TillState {
         if self.shift()?.is_expired(self.now()) {
             return Err(refused(SaleError::ShiftExpired));
         }
-        self.clock_is_right()?;
-        self.disk_has_room()
+        self.require_right_clock()?;
+        self.require_disk_room()
     }
 
     /// Refuses a sale in a shift that was opened for returns only.
@@ -191,33 +197,33 @@ impl TillState {
     }
 
     /// Refuses if the clock is behind the journal, so that no document gets a wrong time.
-    pub(crate) fn clock_is_right(&self) -> Result<(), TillError> {
+    pub(crate) fn require_right_clock(&self) -> Result<(), TillError> {
         let Some(last) = self.entry_ahead_of_clock() else { return Ok(()) };
         Err(refused(SaleError::ClockSetBack { now: to_the_minute(self.now()), last: to_the_minute(last) }))
     }
 
-    /// The time of the journal's latest entry, if the clock is well behind it.
+    /// Returns the time of the journal's latest entry, if the clock is well behind it.
     pub(crate) fn entry_ahead_of_clock(&self) -> Option<DateTime<FixedOffset>> {
-        let last = self.standing.latest_ms.filter(|last| self.now().timestamp_millis() + CLOCK_BACK_MAX_MS < *last);
+        let last = self.persisted.latest_ms.filter(|last| self.now().timestamp_millis() + CLOCK_BACK_MAX_MS < *last);
         last.map(|last| self.clock.local(last))
     }
 
     /// On a nearly full disk no new receipt is opened; the open one still has room to finish.
-    fn disk_has_room(&self) -> Result<(), TillError> {
+    fn require_disk_room(&self) -> Result<(), TillError> {
         match self.disk.room() {
             FreeSpace::None { percent } if self.receipt.is_none() => Err(refused(SaleError::DiskFull { percent })),
             FreeSpace::None { .. } | FreeSpace::Scarce { .. } | FreeSpace::Enough => Ok(()),
         }
     }
 
-    /// The records that `input` produces on the open receipt. Commits nothing.
+    /// Returns the records that `input` produces on the open receipt. Commits nothing.
     pub fn decide(&self, input: &ReceiptInput) -> Result<Vec<JournalRecord>, TillError> {
         let receipt = self.receipt.as_ref().ok_or_else(|| refused(SaleError::NoReceipt))?;
         let events = receipt.decide(input).map_err(refused)?;
         Ok(events.into_iter().map(JournalRecord::Receipt).collect())
     }
 
-    /// The records that add these lines, opening a receipt if there is none.
+    /// Returns the records that add these lines, opening a receipt if there is none.
     pub fn adding(&self, lines: Vec<NewLine>) -> Result<Vec<JournalRecord>, TillError> {
         let input = ReceiptInput::Add(lines);
         if self.receipt.is_some() {
@@ -228,14 +234,16 @@ impl TillState {
         Ok(std::iter::once(ReceiptEvent::Opened(opening)).chain(events).map(JournalRecord::Receipt).collect())
     }
 
-    /// The open receipt as `input` would leave it.
+    /// Returns the open receipt as `input` would leave it.
     pub(crate) fn after_input(&self, input: &ReceiptInput) -> Result<OpenReceipt, TillError> {
         let mut after = self.receipt.clone().ok_or_else(|| refused(SaleError::NoReceipt))?;
-        self.decide(input)?.iter().filter_map(JournalRecord::event).for_each(|event| after.apply(event));
+        for event in self.decide(input)?.iter().filter_map(JournalRecord::event) {
+            after.apply(event);
+        }
         Ok(after)
     }
 
-    /// The opening of a receipt that the current operator starts now.
+    /// Returns the opening of a receipt that the current operator starts now.
     pub(crate) fn next_opening(&self) -> Result<ReceiptOpening, TillError> {
         self.opening(self.status().kind, self.signed_on()?.number.clone(), None)
     }
@@ -269,19 +277,19 @@ impl TillState {
         })
     }
 
-    /// `before` with the next id and number, in the current shift.
+    /// Repeats the opening `before` with the next id and number, in the current shift.
     pub(crate) fn reopening(&self, before: &ReceiptOpening) -> Result<ReceiptOpening, TillError> {
         let sequence = self.status().next_sequence;
         let shift = self.shift()?.number;
         Ok(ReceiptOpening { uid: self.next_uid, sequence, shift, at: self.now(), ..before.clone() })
     }
 
-    /// What the customer still has to pay.
+    /// Returns what the customer still has to pay.
     pub(crate) fn due(&self) -> Option<Money> {
         self.receipt().map(|receipt| receipt.due() - self.credit())
     }
 
-    /// A reply that says only what is still due.
+    /// Makes a reply that says only what is still due.
     pub(crate) fn due_reply(&self) -> TillReply {
         TillReply { due: self.due(), ..TillReply::default() }
     }
@@ -298,21 +306,25 @@ impl TillState {
     /// Commits `changes`, then applies them. Every change of state goes through here.
     pub(crate) async fn commit(&mut self, changes: TillChanges) -> Result<(), TillError> {
         self.require_vat_rates_of(&changes.records).await?;
+
         let at = self.now();
-        let mut head = self.standing.head;
+        let mut head = self.persisted.head;
         let entries: Vec<JournalEntry> = changes
             .records
             .iter()
             .map(|record| head.append(at.timestamp_millis(), record.kind(), to_body(record)))
             .collect();
-        let (mut next, opened) = self.after(head, &entries, &changes.records);
-        let trusted = changes.records.iter().any(|record| matches!(record, JournalRecord::ClockTrusted { .. }));
+        let (mut next, opened) = self.state_after(head, &entries, &changes.records);
+        if changes.records.iter().any(|record| matches!(record, JournalRecord::ClockTrusted { .. })) {
+            next.latest_ms = None;
+        }
         // Entries written while the clock is behind must not lower the latest time.
-        next.latest_ms = next.latest_ms.filter(|_| !trusted).max(Some(at.timestamp_millis()));
-        let moved = next.status != self.standing.status || next.receipt_from != self.standing.receipt_from;
-        let standing = moved.then_some(&next);
+        next.latest_ms = next.latest_ms.max(Some(at.timestamp_millis()));
+
+        let has_changed = next.status != self.persisted.status || next.receipt_from != self.persisted.receipt_from;
+        let new_state = has_changed.then_some(&next);
         // Boxed, like the other large futures here: inlined into every caller they overflow the stack of a debug build.
-        match Box::pin(store::commit(&self.database, &self.settings, at, &entries, standing, &changes)).await {
+        match Box::pin(store::commit(&self.database, &self.settings, at, &entries, new_state, &changes)).await {
             Ok(()) => {}
             Err(CommitError::Aborted(error)) => {
                 tracing::error!(till = %self.settings.till, %error, "nothing was stored");
@@ -323,32 +335,38 @@ impl TillState {
                 panic!("TL-5: it is not known whether a commit was stored: {error}");
             }
         }
+
         self.commits += 1;
-        self.standing = next;
+        self.persisted = next;
         if opened.is_some() {
             self.receipt = opened;
             self.next_uid = ReceiptId(Uuid::now_v7());
         } else if let Some(receipt) = &mut self.receipt {
-            changes.records.iter().filter_map(JournalRecord::event).for_each(|event| receipt.apply(event));
+            for event in changes.records.iter().filter_map(JournalRecord::event) {
+                receipt.apply(event);
+            }
         }
-        if self.standing.receipt_from.is_none() {
+        if self.persisted.receipt_from.is_none() {
             self.receipt = None;
         }
-        if let Some(notifier) = self.outbox_bell.as_ref().filter(|_| !changes.documents.is_empty()) {
+
+        if !changes.documents.is_empty()
+            && let Some(notifier) = &self.outbox_bell
+        {
             notifier.notify();
         }
         self.note_steps(&changes.records);
         Ok(())
     }
 
-    /// The till's state after `records`, and the receipt that they open, if any.
-    fn after(
+    /// Returns the till's state after `records`, and the receipt that they open, if any.
+    fn state_after(
         &self,
         head: JournalHead,
         entries: &[JournalEntry],
         records: &[JournalRecord],
     ) -> (PersistedState, Option<OpenReceipt>) {
-        let mut next = PersistedState { head, ..self.standing.clone() };
+        let mut next = PersistedState { head, ..self.persisted.clone() };
         let mut opened: Option<OpenReceipt> = None;
         for (entry, record) in entries.iter().zip(records) {
             next.status.apply(record, opened.as_ref().or(self.receipt.as_ref()));
@@ -391,13 +409,13 @@ impl TillState {
     }
 }
 
-/// A refusal by the rules, as the error of the command.
+/// Returns a refusal by the rules, as the error of the command.
 pub(crate) fn refused(refusal: SaleError) -> TillError {
     let facts = Box::new(refusal.facts());
     TillError::Refused { code: refusal.code().to_owned(), text: refusal.to_string(), facts }
 }
 
-pub(crate) fn not_read(error: DbErr) -> TillError {
+pub(crate) fn read_error(error: DbErr) -> TillError {
     TillError::NotStored { reason: store::error_message(&error) }
 }
 

@@ -199,7 +199,7 @@ pub struct BegunOperation {
     /// Cash in the device's drawer register.
     pub drawer: Money,
     pub at: DateTime<FixedOffset>,
-    /// Only for the close of a shift.
+    /// Only the close of a shift has these.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub devices: Option<Box<DeviceTotals>>,
 }
@@ -279,7 +279,8 @@ impl TillStatus {
             JournalRecord::Receipt(event) => self.apply_event(event, receipt),
             JournalRecord::SignedOn(operator) => {
                 self.wrong_pins.remove(&operator.number);
-                (self.operator, self.locked) = (Some(operator.clone()), None);
+                self.operator = Some(operator.clone());
+                self.locked = None;
             }
             JournalRecord::SignedOff => {
                 self.operator = None;
@@ -296,16 +297,23 @@ impl TillStatus {
                 self.grants.push(grant.clone());
             }
             JournalRecord::GrantUsed(grant) => self.grants.retain(|before| before != grant),
-            JournalRecord::KindChosen { kind } => (self.kind, self.fiscal_code) = (*kind, None),
+            JournalRecord::KindChosen { kind } => {
+                self.kind = *kind;
+                self.fiscal_code = None;
+            }
             JournalRecord::FiscalCodeChosen { code } => {
-                (self.kind, self.fiscal_code) = (ReceiptKind::Return, Some(code.clone()))
+                self.kind = ReceiptKind::Return;
+                self.fiscal_code = Some(code.clone());
             }
             JournalRecord::Linked(linked) => self.linked = Some(linked.clone()),
             JournalRecord::Unlinked => self.linked = None,
             JournalRecord::PaymentParked(unsettled) => self.unsettled = Some(unsettled.clone()),
             JournalRecord::MarksAnswered { at } => self.marks_answered = Some(*at),
             JournalRecord::ReleaseHeard { operation } => self.releases.retain(|waiting| waiting != operation),
-            JournalRecord::OperationsKept { from, mark } => (self.operations_from, self.store_mark) = (*from, *mark),
+            JournalRecord::OperationsKept { from, mark } => {
+                self.operations_from = *from;
+                self.store_mark = *mark;
+            }
             JournalRecord::DeviceBegun(begun) => self.begun = Some(begun.clone()),
             JournalRecord::DeviceGivenUp { .. } => self.begun = None,
             JournalRecord::DeviceDone { at, .. } => {
@@ -341,7 +349,9 @@ impl TillStatus {
         if self.wrong_pins.len() > WRONG_PINS_KEPT_MAX {
             let oldest =
                 self.wrong_pins.iter().min_by_key(|(_, wrong)| wrong.last).map(|(operator, _)| operator.clone());
-            oldest.and_then(|operator| self.wrong_pins.remove(&operator));
+            if let Some(oldest) = oldest {
+                self.wrong_pins.remove(&oldest);
+            }
         }
     }
 
@@ -357,19 +367,20 @@ impl TillStatus {
             ReceiptEvent::Opened(opening) => {
                 assert_eq!(opening.sequence, self.next_sequence, "TL-3: numbers have no gaps");
                 self.next_sequence += 1;
-                (self.kind, self.fiscal_code) = (ReceiptKind::Sale, None);
+                self.kind = ReceiptKind::Sale;
+                self.fiscal_code = None;
                 self.linked = None;
                 self.unsettled.take_if(|unsettled| opening.recalled == Some(unsettled.parked.uid));
             }
             ReceiptEvent::Closed { .. } => {
-                let (shift, receipt) = self.counting(receipt);
+                let (shift, receipt) = self.shift_and_receipt(receipt);
                 let before = shift.returns_without_receipt;
                 shift.count_receipt(receipt);
                 let day = shift.business_day;
                 if shift.returns_without_receipt > before && receipt.bought_back().is_positive() {
                     *self.bought_back.get_or_insert_default() += receipt.bought_back();
                 }
-                self.count_given(day, receipt);
+                self.count_credits(day, receipt);
                 if let Some(linked) = &mut self.linked {
                     linked.offset = Some(receipt.tendered_as(TenderKind::Exchange));
                 }
@@ -385,32 +396,35 @@ impl TillStatus {
             ReceiptEvent::Cancelled { .. } => {
                 self.linked = None;
                 self.release_holds(receipt);
-                let (shift, receipt) = self.counting(receipt);
+                let (shift, receipt) = self.shift_and_receipt(receipt);
                 shift.count_cancelled(receipt.total());
             }
             _ => {}
         }
     }
 
-    /// What this operator credited to accounts on a business day, over all shifts at this till.
+    /// Returns what this operator credited to accounts on a business day, over all shifts at this till.
     pub(crate) fn credited_on(&self, day: NaiveDate, operator: &OperatorNumber) -> SoFar {
-        let of_day = self.given.as_ref().filter(|(given_on, _)| *given_on == day);
-        of_day.and_then(|(_, given)| given.get(operator)).copied().unwrap_or_default()
+        let of_day = self.given.as_ref().filter(|(credited_day, _)| *credited_day == day);
+        of_day.and_then(|(_, credits)| credits.get(operator)).copied().unwrap_or_default()
     }
 
-    fn count_given(&mut self, day: NaiveDate, receipt: &OpenReceipt) {
+    fn count_credits(&mut self, day: NaiveDate, receipt: &OpenReceipt) {
         let operator = &receipt.opening().operator;
         for operation in limits::cashier_operations(receipt, &receipt.movements()) {
             let so_far = self.credited_on(day, operator).and(operation);
-            let of_day = self.given.take().filter(|(given_on, _)| *given_on == day);
-            let (_, given) = self.given.insert(of_day.unwrap_or_else(|| (day, BTreeMap::new())));
-            given.insert(operator.clone(), so_far);
+            let of_day = self.given.take().filter(|(credited_day, _)| *credited_day == day);
+            let (_, credits) = self.given.insert(of_day.unwrap_or_else(|| (day, BTreeMap::new())));
+            credits.insert(operator.clone(), so_far);
         }
     }
 
     /// Queues the account holds of an ending receipt for release.
     fn release_holds(&mut self, receipt: Option<&OpenReceipt>) {
-        receipt.iter().flat_map(|receipt| receipt.account_holds()).for_each(|operation| self.release(operation));
+        let Some(receipt) = receipt else { return };
+        for operation in receipt.account_holds() {
+            self.release(operation);
+        }
     }
 
     fn release(&mut self, operation: Uuid) {
@@ -419,7 +433,7 @@ impl TillStatus {
         }
     }
 
-    fn counting<'a>(&mut self, receipt: Option<&'a OpenReceipt>) -> (&mut Shift, &'a OpenReceipt) {
+    fn shift_and_receipt<'a>(&mut self, receipt: Option<&'a OpenReceipt>) -> (&mut Shift, &'a OpenReceipt) {
         let shift = self.shift.as_mut().expect("TL-6: a receipt ends in its shift");
         (shift, receipt.expect("TL-6: the receipt that ends is known"))
     }
@@ -433,7 +447,8 @@ impl TillStatus {
                 let opened = Shift::open(self.last_shift, at, day, operator.number.clone(), float);
                 self.shift = Some(opened.expect("the float was checked before the device was asked"));
                 self.wrong_pins.remove(&operator.number);
-                (self.operator, self.locked) = (Some(operator), None);
+                self.operator = Some(operator);
+                self.locked = None;
             }
             FiscalOperation::MoveCash { amount, .. } => {
                 if let Some(shift) = &mut self.shift {
@@ -446,7 +461,9 @@ impl TillStatus {
 
     pub(crate) fn close_shift(&mut self) {
         self.blind_returns = self.shift.as_ref().map(|shift| (shift.business_day, self.blind_returns_of_day(shift)));
-        (self.shift, self.bought_back, self.returns_only) = (None, None, false);
+        self.shift = None;
+        self.bought_back = None;
+        self.returns_only = false;
         self.shift_without_device = false;
     }
 }

@@ -60,13 +60,14 @@ impl Till {
 
     pub(crate) async fn begin_training(&mut self) -> Result<TillReply, TillError> {
         let till_state = &mut self.till_state;
-        if till_state.receipt().is_some() || till_state.owes() {
+        if till_state.receipt().is_some() || till_state.has_unfinished_work() {
             return Err(refused(SaleError::ReceiptOpen));
         }
         let Some(ground) = &self.training.ground else { return Err(refused(SaleError::NoTraining)) };
         let permitted = till_state.permit(RightRequest::Right(TillRight::Train)).await?;
         let note = till_state.audit(AuditKind::TrainingBegan, String::new(), String::new());
         till_state.commit(permitted.and(TillChanges::of(vec![JournalRecord::TrainingBegan]).noting(note))).await?;
+
         // The same cancel key must stop the simulated terminals.
         let counter =
             Peripherals { cancel: self.devices.cancel.clone(), training: None, ..ground.counter.as_ref().clone() };
@@ -115,6 +116,7 @@ async fn training_till(
     std::fs::create_dir_all(&ground.folder)?;
     let file = ground.folder.join("training.sqlite");
     let database = Database::open_sqlite::<TillMigrator>(&file).await?;
+
     let settings = TillSettings { training: true, on_step: None, ..till_state.settings.clone() };
     let no_device: DeviceFactory = Arc::new(|| Box::new(NoFiscalDevice));
     let ports = TillPorts {
@@ -131,6 +133,7 @@ async fn training_till(
         participants: Vec::new(),
         licence: None,
     };
+
     let mut till = Till::open(settings, ports).await?;
     if let Some(operator) = till_state.status().operator.clone() {
         let signed_on = TillChanges::of(vec![JournalRecord::SignedOn(operator)]);

@@ -14,10 +14,10 @@ use messages::v1::view::TerminalWork;
 use serde::{Deserialize, Serialize};
 
 use crate::draft::ReceiptDraft;
-use crate::parking::listed;
+use crate::parking::parked_summary;
 use crate::store::{self, ReceiptEnd, ReceiptOutcome, TillChanges};
 use crate::till::Till;
-use crate::till_state::{TillState, not_read, refused};
+use crate::till_state::{TillState, read_error, refused};
 use crate::till_status::JournalRecord;
 use crate::{records, wire};
 
@@ -30,7 +30,7 @@ pub struct UnsettledWork {
     last_entry: u64,
 }
 
-pub(crate) fn terminal_is_free(till_state: &TillState, kind: TenderKind) -> Result<(), TillError> {
+pub(crate) fn require_free_terminal(till_state: &TillState, kind: TenderKind) -> Result<(), TillError> {
     match &till_state.status().unsettled {
         Some(unsettled) if unsettled.payment.tender == kind => Err(refused(SaleError::PaymentParked)),
         _ => Ok(()),
@@ -43,41 +43,45 @@ impl Till {
         let Some((receipt, first_entry)) = till_state.receipt().zip(till_state.receipt_from()) else {
             return Err(refused(SaleError::NoReceipt));
         };
-        let asked = receipt.pending_payment().filter(|asked| asked.for_what == PendingPaymentKind::Payment);
-        let Some(asked) = asked else { return Err(refused(SaleError::TerminalAsked)) };
+        let request = receipt.pending_payment().filter(|request| request.for_what == PendingPaymentKind::Payment);
+        let Some(request) = request else { return Err(refused(SaleError::TerminalAsked)) };
         if till_state.status().unsettled.is_some() {
             return Err(refused(SaleError::PaymentParked));
         }
+
         let at = till_state.now();
         let ended = wire::receipt(&till_state.settings, till_state.shift()?.business_day, receipt, at, None);
-        let payment = TerminalWork { tender: asked.kind, amount: asked.amount, since: at, gives_back: false };
+        let payment = TerminalWork { tender: request.kind, amount: request.amount, since: at, gives_back: false };
         let unsettled = UnsettledWork {
-            parked: listed(&name, &ended),
+            parked: parked_summary(&name, &ended),
             payment,
             first_entry,
             last_entry: till_state.head().sequence,
         };
-        // Recalled by itself: the store counts its number and offers it to no other till.
+
+        // The receipt recalls itself, so the store counts its number and offers it to no other till.
         let store = ended.store.clone();
         let till = ended.till;
         let uid = ended.uid;
-        let kept_here = ParkedRecalled { store, till, at, parked: uid, by: uid, by_sequence: ended.sequence };
+        let self_recall = ParkedRecalled { store, till, at, parked: uid, by: uid, by_sequence: ended.sequence };
         let mut parked = ReceiptParked { receipt: ended.clone(), name: name.clone() };
         // The recalled sale reports the voids.
         parked.receipt.lines.retain(|line| !line.voided);
         parked.receipt.reductions.clear();
+
         let changes = TillChanges {
             ended: Some(ReceiptOutcome { receipt: ended.clone(), how: ReceiptEnd::Parked(name.clone()) }),
             records: vec![
                 JournalRecord::PaymentParked(Box::new(unsettled)),
                 JournalRecord::Receipt(ReceiptEvent::Parked { at, name }),
             ],
-            documents: vec![Document::ParkedRecalled(kept_here), Document::ReceiptParked(Box::new(parked))],
-            taken: Some(uid),
+            documents: vec![Document::ParkedRecalled(self_recall), Document::ReceiptParked(Box::new(parked))],
+            recalled: Some(uid),
             ..TillChanges::default()
         };
         till_state.commit(changes).await?;
-        (devices.trouble, devices.terminal_since) = (None, None);
+        devices.trouble = None;
+        devices.terminal_since = None;
         dialogue.added(till_state, None);
         Ok(TillReply { receipt: Some(Box::new(ended)), ..TillReply::default() })
     }
@@ -86,21 +90,20 @@ impl Till {
     pub(crate) async fn recall_unsettled(&mut self, unsettled: &UnsettledWork) -> Result<TillReply, TillError> {
         let Till { till_state, dialogue, .. } = self;
         let count = unsettled.last_entry - unsettled.first_entry + 1;
+        let entries =
+            store::entries(&till_state.database.reader, unsettled.first_entry, count).await.map_err(read_error)?;
         let mut events = Vec::new();
-        for entry in
-            store::entries(&till_state.database.reader, unsettled.first_entry, count).await.map_err(not_read)?
-        {
-            events.extend(records::record(&entry).map_err(not_read)?.event().cloned());
+        for entry in entries {
+            events.extend(records::record(&entry).map_err(read_error)?.event().cloned());
         }
         let [ReceiptEvent::Opened(opening), events @ ..] = &events[..] else {
             return Err(refused(SaleError::NothingParked));
         };
-        let draft = ReceiptDraft::replay(
-            ReceiptOpening { recalled: Some(opening.uid), ..till_state.reopening(opening)? },
-            events,
-        );
+
+        let opening = ReceiptOpening { recalled: Some(opening.uid), ..till_state.reopening(opening)? };
+        let draft = ReceiptDraft::replay(opening, events);
         till_state.commit(TillChanges::of(draft.records)).await?;
         dialogue.added(till_state, draft.receipt.lines().last().map(|line| line.number));
-        self.finish_asking().await
+        self.recover_terminal_request().await
     }
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 use link::requests::{AskAbove, LinkRequest, RequestError, ask_above};
 use runtime::reference::ActorRef;
 
-/// `None` if there is no node above, it does not answer in time, or its answer cannot be decoded.
+/// Returns `None` if there is no node above, it does not answer in time, or its answer cannot be decoded.
 pub(crate) async fn ask<R: LinkRequest>(
     upstream: Option<&ActorRef<AskAbove>>,
     question: &R::Params,

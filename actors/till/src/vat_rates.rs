@@ -25,8 +25,15 @@ const REPORTED_MAX: usize = 1_000;
 pub(crate) struct VatRates {
     /// The rates that the device's protocol has; `None`: any.
     pub(crate) of_driver: Option<Vec<VatRate>>,
-    /// Shift, item and rate that the head office was told about since the till started.
-    reported: BTreeSet<(u32, ItemCode, VatRate)>,
+    /// The head office was told about these since the till started.
+    reported: BTreeSet<MissingRateReport>,
+}
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct MissingRateReport {
+    shift: u32,
+    item: ItemCode,
+    rate: VatRate,
 }
 
 impl TillState {
@@ -50,13 +57,15 @@ impl TillState {
         if self.has_vat_rate(rate) {
             return Ok(());
         }
+
         let refusal = SaleError::VatRateMissing { name: name.to_owned(), rate };
-        let report = (self.status().last_shift, code.clone(), rate);
+        let report = MissingRateReport { shift: self.status().last_shift, item: code.clone(), rate };
         let note = self.audit(AuditKind::VatRateMissing, code.0.clone(), rate.to_string());
         let note = note.filter(|_| !self.vat_rates.reported.contains(&report));
         let rejected = JournalRecord::InputRejected { data: code.0.clone(), code: refusal.code().to_owned() };
         // Boxed because every commit comes back here.
         Box::pin(self.commit(TillChanges::of(vec![rejected]).noting(note))).await?;
+
         if self.vat_rates.reported.len() >= REPORTED_MAX {
             self.vat_rates.reported.clear();
         }

@@ -18,7 +18,7 @@ pub(crate) fn mode(till_state: &TillState) -> TillMode {
     let receipt = till_state.receipt();
     if receipt.is_some_and(|receipt| receipt.pending_payment().is_some()) {
         TillMode::WaitingForTerminal
-    } else if till_state.owes() {
+    } else if till_state.has_unfinished_work() {
         TillMode::WaitingForFiscal
     } else if status.operator.is_some() && status.locked.is_some() {
         TillMode::Locked
@@ -62,6 +62,7 @@ impl Till {
             // Keep the real till's version, so that no screen mistakes this for an old view.
             return TillView { version: self.version, training: true, ..training.view() };
         }
+
         let till_state = &self.till_state;
         let dialogue = &self.dialogue;
         let status = till_state.status();
@@ -72,6 +73,7 @@ impl Till {
             .as_ref()
             .filter(|closed| till_state.shift().is_ok_and(|shift| shift.number == closed.shift));
         let nothing_known = StatusLight { works: false, since: None, reason: None };
+
         TillView {
             version: self.version,
             store: till_state.settings.store.clone(),
@@ -105,17 +107,17 @@ impl Till {
             customer: receipt.and_then(|receipt| receipt.customer().map(str::to_owned)),
             discounts: receipt.map(wire::discounts).unwrap_or_default(),
             due_in_cash: receipt.map_or(Money::ZERO, |receipt| due_by(till_state, receipt, TenderKind::Cash)),
-            locked: status.locked.zip(status.operator.as_ref()).map(|((since, break_), by)| TillLock {
-                operator: by.name.clone(),
-                number: by.number.clone(),
+            locked: status.locked.zip(status.operator.as_ref()).map(|((since, break_), operator)| TillLock {
+                operator: operator.name.clone(),
+                number: operator.number.clone(),
                 since,
                 break_,
             }),
-            terminal: receipt.and_then(OpenReceipt::pending_payment).map(|asked| TerminalWork {
-                tender: asked.kind,
-                amount: asked.amount,
+            terminal: receipt.and_then(OpenReceipt::pending_payment).map(|payment| TerminalWork {
+                tender: payment.kind,
+                amount: payment.amount,
                 since: self.devices.terminal_since.unwrap_or(now),
-                gives_back: !matches!(asked.for_what, PendingPaymentKind::Payment),
+                gives_back: !matches!(payment.for_what, PendingPaymentKind::Payment),
             }),
             parked: till_state.parked.saturating_add(u32::from(status.unsettled.is_some())),
             account: receipt

@@ -10,18 +10,18 @@ use domain::tender::TenderKind;
 use messages::v1::receipt::FoundReceipt;
 use messages::v1::till::{TillError, TillReply, WholeLine, WholeReceipt};
 
-use crate::accounts::{check_cashier_limits_of, customer_digits, refund_to_accounts, settles};
+use crate::accounts::{check_cashier_limits_of, customer_digits, points_settlement, refund_to_accounts};
 use crate::counter::fiscal;
 use crate::draft::ReceiptDraft;
 use crate::finding::sale;
 use crate::goods;
-use crate::paying::drawer_holds;
+use crate::paying::require_cash_in_drawer;
 use crate::refunds::{refundable, was_debited};
-use crate::saga::closed_reply;
+use crate::saga::{FiscalAttempt, closed_reply};
 use crate::staff::noted_grants;
 use crate::store::TillChanges;
 use crate::till::Till;
-use crate::till_state::{TillState, not_read, refused};
+use crate::till_state::{TillState, read_error, refused};
 use crate::till_status::SignedOn;
 use crate::wire::sold;
 
@@ -42,76 +42,84 @@ impl Till {
             Some(number) => till_state.name_of(number).await?,
             None => till_state.signed_on()?.clone(),
         };
-        let mut back_of = None;
-        let lines = match of {
-            Some(of) => {
-                let found = sale(till_state, of).await?;
-                let mut sold = sold(&found);
-                let asked: Vec<_> = lines.into_iter().map(|line| (line.code, line.quantity)).collect();
-                let back =
-                    if asked.is_empty() { returns::everything(&sold) } else { returns::by_item(&mut sold, &asked) };
-                let back = back.map_err(refused)?;
-                back_of = Some(found);
-                back
-            }
+
+        let returned_sale = match of {
+            Some(of) => Some(sale(till_state, of).await?),
+            None => None,
+        };
+        let lines = match &returned_sale {
+            Some(found) => returned_lines(found, lines).map_err(refused)?,
             None => whole_lines(till_state, lines).await?,
         };
         let kind = if of.is_some() { ReceiptKind::Return } else { kind };
+
         // No terminal is used: the script says that the receipt was paid.
         let mut tenders: Vec<_> = tenders.into_iter().map(|tender| Tender::new(tender.tender, tender.amount)).collect();
         if tenders.iter().any(|tender| tender.kind == TenderKind::Exchange) {
             return Err(refused(SaleError::TenderNotTaken(TenderKind::Exchange)));
         }
-        if let Some(found) = &back_of {
+        if let Some(found) = &returned_sale {
             tenders = refunds(till_state, found, tenders).await?;
         }
+
         let customer = customer.map(|number| customer_digits(&number)).transpose().map_err(refused)?;
-        let goods = ReceiptContents { sale: back_of, lines, customer };
-        let reply = self.at_once(kind, operator, goods, tenders).await?;
+        let contents = ReceiptContents { sale: returned_sale, lines, customer };
+        let reply = self.close_whole(kind, operator, contents, tenders).await?;
         self.devices.hand_over(&self.till_state, &reply).await;
         Ok(reply)
     }
 
-    /// A whole receipt: its lines, its tenders and the device's baseline in one commit, its document in the next.
-    async fn at_once(
+    /// Stores the lines, the tenders and the device's baseline in one commit, and the document in the next.
+    async fn close_whole(
         &mut self,
         kind: ReceiptKind,
         operator: SignedOn,
-        goods: ReceiptContents,
+        contents: ReceiptContents,
         mut tenders: Vec<Tender>,
     ) -> Result<TillReply, TillError> {
         let till_state = &self.till_state;
         if till_state.receipt().is_some() {
             return Err(refused(SaleError::ReceiptOpen));
         }
-        let ReceiptContents { sale, lines, customer } = goods;
+
+        let ReceiptContents { sale, lines, customer } = contents;
         let of = sale.as_ref().map(|found| &found.receipt);
         let mut draft = ReceiptDraft::open(till_state.opening(kind, operator.number, of)?);
         draft.decide(&ReceiptInput::Add(lines)).map_err(refused)?;
         if let Some(number) = customer {
             draft.decide(&ReceiptInput::Customer { number }).map_err(refused)?;
         }
-        of.map_or(Ok(()), |sale| draft.exempt_as(sale)).map_err(refused)?;
-        let first = tenders.first().map(|tender| tender.kind);
-        self.promote_whole(&mut draft, first.filter(|kind| tenders.iter().all(|tender| tender.kind == *kind)))?;
-        let Till { till_state, devices, .. } = self;
-        let settles = sale.as_ref().map(|found| settles(till_state, &draft.receipt, found, None).movements);
-        let settles = settles.unwrap_or_default();
-        let permitted = check_cashier_limits_of(till_state, &draft.receipt, &settles).await?;
-        noted_grants(&permitted).into_iter().for_each(|event| draft.note(event));
-        if !settles.is_empty() {
-            draft.decide(&ReceiptInput::Settle(settles)).map_err(refused)?;
+        if let Some(sale) = of {
+            draft.exempt_as(sale).map_err(refused)?;
         }
+        let first_kind = tenders.first().map(|tender| tender.kind);
+        let only_kind = first_kind.filter(|kind| tenders.iter().all(|tender| tender.kind == *kind));
+        self.promote_whole(&mut draft, only_kind)?;
+
+        let Till { till_state, devices, .. } = self;
+        let movements = match &sale {
+            Some(found) => points_settlement(till_state, &draft.receipt, found, None).movements,
+            None => Vec::new(),
+        };
+        let permitted = check_cashier_limits_of(till_state, &draft.receipt, &movements).await?;
+        for event in noted_grants(&permitted) {
+            draft.note(event);
+        }
+        if !movements.is_empty() {
+            draft.decide(&ReceiptInput::Settle(movements)).map_err(refused)?;
+        }
+
         if tenders.is_empty() && draft.receipt.total().is_zero() {
             tenders.push(Tender::new(TenderKind::Cash, Money::ZERO));
         }
         for tender in tenders {
-            drawer_holds(till_state, kind, &tender)?;
+            require_cash_in_drawer(till_state, kind, &tender)?;
             draft.decide(&ReceiptInput::Tender { tender, rounding: None }).map_err(refused)?;
         }
         if *draft.receipt.state() != ReceiptState::Paid {
             return Err(refused(SaleError::NotCovered { due: draft.receipt.due() }));
         }
+
         let Some(document) = fiscal::document(till_state, &draft.receipt, &operator.name) else {
             // Nothing goes to the fiscal device, so one commit is enough.
             let (closing, closed) = self.closing(&draft.receipt, None)?;
@@ -125,13 +133,20 @@ impl Till {
         }
         till_state.commit(permitted.and(TillChanges::of(draft.records))).await?;
         match baseline {
-            Ok(baseline) => self.register(&document, &baseline, true).await,
+            Ok(baseline) => self.register(&document, &baseline, FiscalAttempt::First).await,
             Err(error) => Err(devices.wait(till_state, error.into())),
         }
     }
 }
 
-/// The tenders of a return. A card or an account that paid gets no more than is left of its payment.
+/// Picks the lines that come back from a sale. A return that names none takes back all that is left.
+fn returned_lines(found: &FoundReceipt, lines: Vec<WholeLine>) -> Result<Vec<NewLine>, SaleError> {
+    let mut sold = sold(found);
+    let requested: Vec<_> = lines.into_iter().map(|line| (line.code, line.quantity)).collect();
+    if requested.is_empty() { returns::everything(&sold) } else { returns::by_item(&mut sold, &requested) }
+}
+
+/// Returns the tenders of a return. A card or an account that paid gets no more than is left of its payment.
 async fn refunds(till_state: &TillState, found: &FoundReceipt, tenders: Vec<Tender>) -> Result<Vec<Tender>, TillError> {
     let sale = &found.receipt;
     let left = refundable(till_state, found).await?;
@@ -143,6 +158,7 @@ async fn refunds(till_state: &TillState, found: &FoundReceipt, tenders: Vec<Tend
             None => refunds.push(tender),
         }
     }
+
     let mut parts = Vec::new();
     for refund in refunds {
         let kind = refund.kind;
@@ -150,27 +166,27 @@ async fn refunds(till_state: &TillState, found: &FoundReceipt, tenders: Vec<Tend
         if kind.is_electronic() && sale.tenders.iter().any(|paid| paid.tender == kind) {
             left.only_to(kind, amount).map_err(refused)?;
         }
-        parts.extend(if was_debited(sale, kind) {
-            refund_to_accounts(till_state, found, refund).await?
+        if was_debited(sale, kind) {
+            parts.extend(refund_to_accounts(till_state, found, refund).await?);
         } else {
-            vec![refund]
-        });
+            parts.push(refund);
+        }
     }
     Ok(parts)
 }
 
 async fn whole_lines(till_state: &TillState, lines: Vec<WholeLine>) -> Result<Vec<NewLine>, TillError> {
-    let mut made = Vec::with_capacity(lines.len());
+    let mut new_lines = Vec::with_capacity(lines.len());
     for line in lines {
         let complete = line.price.is_some() && line.name.is_some() && line.vat.is_some();
-        let item = if complete { None } else { till_state.goods().by_code(&line.code).await.map_err(not_read)? };
+        let item = if complete { None } else { till_state.goods().by_code(&line.code).await.map_err(read_error)? };
         if item.as_ref().is_some_and(|item| item.gift_card) {
             // A whole receipt has no field for the gift card's number.
             return Err(refused(SaleError::NoGiftCard));
         }
         let mut line = goods::line(till_state, line, item)?;
         till_state.note_facts(&mut line).await?;
-        made.push(line);
+        new_lines.push(line);
     }
-    Ok(made)
+    Ok(new_lines)
 }

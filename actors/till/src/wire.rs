@@ -26,17 +26,15 @@ pub(crate) fn tenders(receipt: &OpenReceipt) -> Vec<v1::ReceiptTender> {
 }
 
 pub(crate) fn discounts(receipt: &OpenReceipt) -> Vec<v1::ManualDiscount> {
-    receipt
-        .discounts()
-        .iter()
-        .map(|discount| {
-            let (percent, amount) = match discount.by {
-                DiscountBy::Percent { hundredths } => (Some(percent(hundredths)), None),
-                DiscountBy::Amount(amount) => (None, Some(amount)),
-            };
-            v1::ManualDiscount { line: discount.line, percent, amount, reason: discount.reason.clone() }
-        })
-        .collect()
+    receipt.discounts().iter().map(manual_discount).collect()
+}
+
+fn manual_discount(discount: &Discount) -> v1::ManualDiscount {
+    let (percent, amount) = match discount.by {
+        DiscountBy::Percent { hundredths } => (Some(percent(hundredths)), None),
+        DiscountBy::Amount(amount) => (None, Some(amount)),
+    };
+    v1::ManualDiscount { line: discount.line, percent, amount, reason: discount.reason.clone() }
 }
 
 /// Hundredths of a per cent as people write them: "10", "2.5".
@@ -96,7 +94,7 @@ pub(crate) fn operation(movement: &AccountMovement) -> accounts::AccountOperatio
     }
 }
 
-/// The receipt as it ends at `at`.
+/// Returns the receipt as it ends at `at`.
 pub(crate) fn receipt(
     settings: &TillSettings,
     business_day: NaiveDate,
@@ -152,52 +150,48 @@ pub(crate) fn receipt(
     }
 }
 
-/// The report of a receipt that ends unpaid: it has earned no coupon, and a parked one needs its codes again.
+/// Returns the report of a receipt that ends unpaid: it has earned no coupon, and a parked one needs its codes again.
 fn unpaid_report(receipt: &OpenReceipt) -> Option<Box<PromotionSummary>> {
     let occasion = SaleContext { codes: receipt.codes().to_vec(), ..SaleContext::default() };
     (receipt.report().is_some() || !occasion.codes.is_empty())
         .then(|| Box::new(PromotionSummary { occasion, ..PromotionSummary::default() }))
 }
 
-/// The lines of a sale, with the quantity already returned of each.
+/// Returns the lines of a sale, with the quantity already returned of each.
 pub(crate) fn sold(found: &v1::FoundReceipt) -> Vec<SoldLine> {
-    // The first release stored no unit, so a fraction there was weighed. Elsewhere it is a share of a split check.
-    let may_lack_units = found.receipt.tax.is_none();
-    found
-        .receipt
-        .lines
-        .iter()
-        // A sold gift card cannot be returned.
-        .filter(|line| !line.voided && !line.load)
-        .map(|line| SoldLine {
-            line: line.line,
-            code: line.code.clone(),
-            name: line.name.clone(),
-            quantity: line.quantity,
-            unit: if may_lack_units && line.unit.is_piece() && !line.quantity.is_whole() {
-                Unit::Kilogram
-            } else {
-                line.unit
-            },
-            price: line.unit_price,
-            off: if line.off.is_empty() { parts_of(line.discount, line.points) } else { line.off.clone() },
-            amount: line.amount,
-            vat_rate: line.vat_rate,
-            vat: line.vat,
-            taxes: line.taxes.clone(),
-            prices: found.receipt.price_vat(),
-            mark: line.mark.clone(),
-            returned: returned(found, line.line),
-        })
-        .collect()
+    // A sold gift card cannot be returned.
+    let returnable = found.receipt.lines.iter().filter(|line| !line.voided && !line.load);
+    returnable.map(|line| sold_line(found, line)).collect()
 }
 
-/// How much of a sold line was returned.
+fn sold_line(found: &v1::FoundReceipt, line: &v1::ReceiptLine) -> SoldLine {
+    // The first release stored no unit, so a fraction there was weighed. Elsewhere it is a share of a split check.
+    let may_lack_units = found.receipt.tax.is_none();
+    let was_weighed = may_lack_units && line.unit.is_piece() && !line.quantity.is_whole();
+    SoldLine {
+        line: line.line,
+        code: line.code.clone(),
+        name: line.name.clone(),
+        quantity: line.quantity,
+        unit: if was_weighed { Unit::Kilogram } else { line.unit },
+        price: line.unit_price,
+        off: if line.off.is_empty() { parts_of(line.discount, line.points) } else { line.off.clone() },
+        amount: line.amount,
+        vat_rate: line.vat_rate,
+        vat: line.vat,
+        taxes: line.taxes.clone(),
+        prices: found.receipt.price_vat(),
+        mark: line.mark.clone(),
+        returned: returned(found, line.line),
+    }
+}
+
+/// Returns how much of a sold line was returned.
 pub(crate) fn returned(found: &v1::FoundReceipt, line: u32) -> Quantity {
     found.returned.iter().filter(|returned| returned.line == line).map(|returned| returned.quantity).sum()
 }
 
-/// Totals of a shift whose journal is at `head`.
+/// Returns the totals of a shift whose journal is at `head`.
 pub(crate) fn totals(shift: &Shift, head: JournalHead) -> ShiftTotals {
     ShiftTotals {
         shift: shift.number,

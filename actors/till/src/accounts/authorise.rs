@@ -24,7 +24,14 @@ use crate::upstream;
 pub(crate) const RELEASES_MAX: usize = 500;
 
 /// How many characters of a card number are shown.
-const LAST_SIGNS: usize = 4;
+const VISIBLE_CHARS: usize = 4;
+
+/// Tells whether a failed authorisation may have left a hold, which must then be released.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum AccountHold {
+    None,
+    Possible,
+}
 
 /// An approval, and what is left to spend at this store.
 pub(super) struct ApprovedDebit {
@@ -44,37 +51,38 @@ impl TillAccounts {
     pub(super) async fn authorise(
         &mut self,
         till_state: &mut TillState,
-        asked: AccountAsked,
+        request: AccountAsked,
         pin: Option<&str>,
     ) -> Result<ApprovedDebit, TillError> {
         if till_state.status().releases.len() >= RELEASES_MAX {
             return Err(refused(SaleError::TooManyReleases));
         }
-        let records = till_state.decide(&ReceiptInput::AskAccount(asked.clone()))?;
+        let records = till_state.decide(&ReceiptInput::AskAccount(request.clone()))?;
         if till_state.upstream.is_none() && !till_state.settings.training {
             return Err(refused(SaleError::AccountsUnreachable));
         }
         till_state.commit(TillChanges::of(records)).await?;
-        match ask_for(till_state, &asked, pin).await {
-            Some(Authorisation::Approved(approval)) if fits(&approval, &asked) => {
+
+        match send_request(till_state, &request, pin).await {
+            Some(Authorisation::Approved(approval)) if answers_request(&approval, &request) => {
                 till_state.step(SagaStep::AccountAnswered);
-                self.witness.saw(approval.mark);
-                Ok(yes(asked, approval))
+                self.reporter.note_mark(approval.mark);
+                Ok(approved_debit(request, approval))
             }
-            Some(Authorisation::Declined(no)) => {
-                self.refuse(till_state, &asked, word_of(&no.code).to_owned(), false).await?;
-                match no.code {
+            Some(Authorisation::Declined(decline)) => {
+                self.refuse(till_state, &request, word_of(&decline.code).to_owned(), AccountHold::None).await?;
+                match decline.code {
                     DeclineCode::WrongPin if pin.is_none() => {
-                        return Err(TillError::Asks(TillPrompt::Pin { name: last_signs(&asked.number) }));
+                        return Err(TillError::Asks(TillPrompt::Pin { name: last_chars(&request.number) }));
                     }
                     // A store that is recovering its books waits for this till's operations.
                     DeclineCode::NotReady => self.restart_report(),
                     _ => {}
                 }
-                Err(declined(&no))
+                Err(declined(&decline))
             }
             Some(Authorisation::Approved(_)) | None => {
-                self.refuse(till_state, &asked, "no_answer".to_owned(), true).await?;
+                self.refuse(till_state, &request, "no_answer".to_owned(), AccountHold::Possible).await?;
                 Err(refused(SaleError::AccountsUnreachable))
             }
         }
@@ -83,11 +91,12 @@ impl TillAccounts {
     pub(super) async fn refuse(
         &mut self,
         till_state: &mut TillState,
-        asked: &AccountAsked,
+        request: &AccountAsked,
         code: String,
-        may_hold: bool,
+        hold: AccountHold,
     ) -> Result<(), TillError> {
-        let refused = ReceiptInput::AccountRefused { operation: asked.operation, code, may_hold };
+        let may_hold = hold == AccountHold::Possible;
+        let refused = ReceiptInput::AccountRefused { operation: request.operation, code, may_hold };
         till_state.record(&refused).await?;
         self.release_held(till_state);
         Ok(())
@@ -96,7 +105,7 @@ impl TillAccounts {
     /// Releases an authorisation that was interrupted by a restart or whose answer could not be stored.
     pub(crate) async fn release_interrupted(&mut self, till_state: &mut TillState) -> Result<(), TillError> {
         match till_state.receipt().and_then(|receipt| receipt.account_request().cloned()) {
-            Some(asked) => self.refuse(till_state, &asked, "interrupted".to_owned(), true).await,
+            Some(request) => self.refuse(till_state, &request, "interrupted".to_owned(), AccountHold::Possible).await,
             None => Ok(()),
         }
     }
@@ -111,18 +120,19 @@ impl TillAccounts {
         permitted: TillChanges,
     ) -> Result<AccountDebit, TillError> {
         let number = payer(till_state, wallet, tender.number)?;
-        let asset = self.wallet_known(till_state, wallet, None).map_or(MONEY_ASSET, |state| state.asset);
-        let asked = ask(wallet, asset, number.clone(), tender.amount, false);
-        let yes = self.authorise(till_state, asked, pin).await?;
-        let taken = yes.account_debit();
-        let account = Some(Box::new(yes.movement));
+        let asset = self.known_wallet(till_state, wallet, None).map_or(MONEY_ASSET, |state| state.asset);
+        let request = new_request(wallet, asset, number.clone(), tender.amount);
+        let approved = self.authorise(till_state, request, pin).await?;
+
+        let taken = approved.account_debit();
+        let account = Some(Box::new(approved.movement));
         let tender = Tender { number: Some(number), account, ..Tender::new(tender.kind, tender.amount) };
         let records = till_state.decide(&ReceiptInput::Tender { tender, rounding: None })?;
         till_state.commit(permitted.and(TillChanges::of(records))).await?;
         Ok(taken)
     }
 
-    /// The wallet that this payment draws on, if any. Credit without an account is only a promise to pay.
+    /// Returns the wallet that this payment draws on, if any. Credit without an account is only a promise to pay.
     pub(crate) fn takes_from(
         &self,
         till_state: &TillState,
@@ -130,7 +140,7 @@ impl TillAccounts {
         number: Option<&String>,
     ) -> Option<Wallet> {
         match kind.wallet()? {
-            Wallet::Credit if number.is_none() && self.wallet_known(till_state, Wallet::Credit, None).is_none() => None,
+            Wallet::Credit if number.is_none() && self.known_wallet(till_state, Wallet::Credit, None).is_none() => None,
             wallet => Some(wallet),
         }
     }
@@ -144,34 +154,34 @@ impl TillAccounts {
     }
 }
 
-/// A new operation, not yet sent.
-pub(super) fn ask(wallet: Wallet, asset: u32, number: String, amount: Money, up_to: bool) -> AccountAsked {
-    AccountAsked { operation: operation_of(Uuid::now_v7()), wallet, asset, number, amount, up_to }
+/// Makes a new operation for exactly `amount`, without sending it.
+pub(super) fn new_request(wallet: Wallet, asset: u32, number: String, amount: Money) -> AccountAsked {
+    AccountAsked { operation: operation_of(Uuid::now_v7()), wallet, asset, number, amount, up_to: false }
 }
 
-/// `None` if there was no answer, or it cannot be decoded.
-async fn ask_for(till_state: &TillState, asked: &AccountAsked, pin: Option<&str>) -> Option<Authorisation> {
+/// Returns `None` if there was no answer, or it cannot be decoded.
+async fn send_request(till_state: &TillState, request: &AccountAsked, pin: Option<&str>) -> Option<Authorisation> {
     if till_state.settings.training {
-        return Some(Authorisation::Approved(played(asked)));
+        return Some(Authorisation::Approved(training_approval(request)));
     }
     let question = Authorise {
-        operation: asked.operation,
+        operation: request.operation,
         receipt: till_state.receipt()?.opening().uid,
-        number: asked.number.clone(),
+        number: request.number.clone(),
         pin: pin.map(str::to_owned),
-        wallet: asked.wallet,
-        asset: asked.asset,
-        amount: asked.amount,
-        up_to: asked.up_to,
+        wallet: request.wallet,
+        asset: request.asset,
+        amount: request.amount,
+        up_to: request.up_to,
         operator: till_state.signed_on().ok()?.number.clone(),
         business_day: till_state.shift().ok()?.business_day,
         timeout_s: 0,
-        once: asked.wallet == Wallet::Gift && till_state.section::<Loyalty>().gift.remainder_to_breakage,
+        once: request.wallet == Wallet::Gift && till_state.section::<Loyalty>().gift.remainder_to_breakage,
     };
     upstream::ask::<AuthoriseRpc>(till_state.upstream.as_ref(), &question, COUNTER_DEADLINE).await
 }
 
-/// The number of the account that pays.
+/// Returns the number of the account that pays.
 fn payer(till_state: &TillState, wallet: Wallet, number: Option<String>) -> Result<String, TillError> {
     let customer = || till_state.receipt().and_then(|receipt| receipt.customer().map(str::to_owned));
     let number = number.map(|number| number.trim().to_owned()).filter(|number| !number.is_empty());
@@ -181,19 +191,19 @@ fn payer(till_state: &TillState, wallet: Wallet, number: Option<String>) -> Resu
     }
 }
 
-fn fits(approval: &AccountApproval, asked: &AccountAsked) -> bool {
-    let amount = approval.amount == asked.amount || (asked.up_to && approval.amount < asked.amount);
-    approval.operation == asked.operation && amount && approval.amount.is_positive()
+fn answers_request(approval: &AccountApproval, request: &AccountAsked) -> bool {
+    let amount_matches = approval.amount == request.amount || (request.up_to && approval.amount < request.amount);
+    approval.operation == request.operation && amount_matches && approval.amount.is_positive()
 }
 
-fn yes(asked: AccountAsked, approval: AccountApproval) -> ApprovedDebit {
+fn approved_debit(request: AccountAsked, approval: AccountApproval) -> ApprovedDebit {
     let movement = AccountMovement {
-        operation: asked.operation,
+        operation: request.operation,
         kind: MovementKind::Spend,
         owner: approval.owner,
-        number: asked.number,
-        wallet: asked.wallet,
-        asset: asked.asset,
+        number: request.number,
+        wallet: request.wallet,
+        asset: request.asset,
         amount: approval.amount,
         lots: approval.lots.clone(),
         of: None,
@@ -204,11 +214,11 @@ fn yes(asked: AccountAsked, approval: AccountApproval) -> ApprovedDebit {
 }
 
 /// In training, every request is approved in full.
-fn played(asked: &AccountAsked) -> AccountApproval {
+fn training_approval(request: &AccountAsked) -> AccountApproval {
     AccountApproval {
-        operation: asked.operation,
+        operation: request.operation,
         owner: 0,
-        amount: asked.amount,
+        amount: request.amount,
         lots: Vec::new(),
         online: true,
         here: Money::ZERO,
@@ -218,20 +228,20 @@ fn played(asked: &AccountAsked) -> AccountApproval {
 }
 
 /// Enough of a card's number to know which of two cards is meant.
-fn last_signs(number: &str) -> String {
-    let skipped = number.chars().count().saturating_sub(LAST_SIGNS);
+fn last_chars(number: &str) -> String {
+    let skipped = number.chars().count().saturating_sub(VISIBLE_CHARS);
     number.chars().skip(skipped).collect()
 }
 
-/// The processing centre's decline as an error, with the available amount.
-pub(super) fn declined(no: &Declined) -> TillError {
-    let mut text = no.code.to_string();
-    if let Some(available) = no.available {
+/// Returns the processing centre's decline as an error, with the available amount.
+pub(super) fn declined(decline: &Declined) -> TillError {
+    let mut text = decline.code.to_string();
+    if let Some(available) = decline.available {
         text.push_str(&format!(": {available} can be taken"));
     }
-    if !no.online {
+    if !decline.online {
         text.push_str(" (the head office was not asked)");
     }
-    let facts = Box::new(ErrorDetails { amount: no.available, ..ErrorDetails::default() });
-    TillError::Refused { code: word_of(&no.code).to_owned(), text, facts }
+    let facts = Box::new(ErrorDetails { amount: decline.available, ..ErrorDetails::default() });
+    TillError::Refused { code: word_of(&decline.code).to_owned(), text, facts }
 }

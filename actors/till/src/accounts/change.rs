@@ -35,14 +35,17 @@ impl TillAccounts {
             return Err(refused(SaleError::NotOfAReturn));
         }
         let number = receipt.customer().map(str::to_owned).ok_or_else(|| refused(SaleError::NoCustomer))?;
-        let Some(programme) = self.burned_by(till_state) else { return Err(refused(SaleError::NoProgramme)) };
+        let Some(programme) = self.redemption_programme(till_state) else {
+            return Err(refused(SaleError::NoProgramme));
+        };
+
         let rounding = cash_rounding(till_state);
         let change = cash - receipt.due_in_cash(rounding);
-        let kept = programme.change_to_points(change);
-        let (money, amount) = kept.ok_or_else(|| refused(SaleError::NoChangeToKeep))?;
+        let (money, amount) = programme.change_to_points(change).ok_or_else(|| refused(SaleError::NoChangeToKeep))?;
         let day = till_state.shift()?.business_day;
         let expires_on = loyalty::expires_on(&programme.expiry, day, day);
         let points = Some(BoughtPoints { asset: programme.asset, amount, expires_on });
+
         let store = till_state.catalogue.directory().profile(&till_state.settings.store);
         let name =
             receipt_text::change_in_points(till_state.section::<ReceiptText>().language_at(Some(&store))).to_owned();
@@ -50,8 +53,10 @@ impl TillAccounts {
         let traits = LineTraits { no_discount: true, load, ..LineTraits::default() };
         let line = entered(ItemCode(CODE.to_owned()), name, money, Quantity::ONE, VatRate::None);
         let line = Box::new(NewLine { traits, ..line });
+
         let tender = Tender::new(TenderKind::Cash, cash);
         let input = ReceiptInput::KeepChange { tender, rounding, line };
+        // An invalid payment is refused before a supervisor is asked.
         till_state.decide(&input)?;
         let permitted = check_cashier_limits(till_state, &[]).await?;
         let records = till_state.decide(&input)?;

@@ -72,12 +72,15 @@ impl<'a> CardLookup<'a> {
 
     async fn after_loads(&self, number: &str, amounts: &[Money]) -> Result<Option<GiftCard>, TillError> {
         let day = self.till_state.shift()?.business_day;
-        let card = self.card(number).await?;
+        let mut card = self.card(number).await?;
         let rules = &self.till_state.section::<Loyalty>().gift;
-        amounts.iter().try_fold(card, |card, amount| rules.load(card, *amount, day).map(Some)).map_err(broken)
+        for &amount in amounts {
+            card = Some(rules.load(card, amount, day).map_err(gift_error)?);
+        }
+        Ok(card)
     }
 
-    /// `None` if the card was never loaded, as far as can be known now.
+    /// Returns `None` if the card was never loaded, as far as can be known now.
     async fn card(&self, number: &str) -> Result<Option<GiftCard>, TillError> {
         let has_card =
             |settled: &&ReceiptSettlement| settled.operations.iter().any(|operation| operation.number == number);
@@ -92,51 +95,52 @@ impl<'a> CardLookup<'a> {
                 let card = GiftCard { balance: wallet.balance, valid_until: wallet.valid_until };
                 Ok((wallet.loaded || wallet.balance.is_positive()).then_some(card))
             }
-            Some(Identification::Declined(no))
-                if matches!(no.code, DeclineCode::CardBlocked | DeclineCode::AccountClosed) =>
+            Some(Identification::Declined(decline))
+                if matches!(decline.code, DeclineCode::CardBlocked | DeclineCode::AccountClosed) =>
             {
-                Err(declined(&no))
+                Err(declined(&decline))
             }
             Some(Identification::Declined(_)) | None => Ok(as_sold_here),
         }
     }
 }
 
-/// The card as these receipts left it.
+/// Returns the card as these receipts left it.
 fn as_sold(receipts: &[ReceiptSettlement], number: &str) -> Option<GiftCard> {
-    let all = receipts.iter().flat_map(|settled| &settled.operations);
-    all.filter(|operation| operation.wallet == Wallet::Gift && operation.number == number).fold(
-        None,
-        |card, operation| {
-            let GiftCard { balance, valid_until } =
-                card.unwrap_or(GiftCard { balance: Money::ZERO, valid_until: None });
-            let balance = match operation.kind {
-                MovementKind::Spend | MovementKind::TakeBack => (balance - operation.amount).max(Money::ZERO),
-                MovementKind::Load | MovementKind::PutBack | MovementKind::Earn => balance + operation.amount,
-            };
-            let valid_until = valid_until.max(operation.lots.last().and_then(|lot| lot.expires_on));
-            Some(GiftCard { balance: operation.left.unwrap_or(balance), valid_until })
-        },
-    )
+    let mut card = None;
+    for operation in receipts.iter().flat_map(|settled| &settled.operations) {
+        if operation.wallet != Wallet::Gift || operation.number != number {
+            continue;
+        }
+        let GiftCard { balance, valid_until } = card.unwrap_or(GiftCard { balance: Money::ZERO, valid_until: None });
+        let balance = match operation.kind {
+            MovementKind::Spend | MovementKind::TakeBack => (balance - operation.amount).max(Money::ZERO),
+            MovementKind::Load | MovementKind::PutBack | MovementKind::Earn => balance + operation.amount,
+        };
+        let valid_until = valid_until.max(operation.lots.last().and_then(|lot| lot.expires_on));
+        card = Some(GiftCard { balance: operation.left.unwrap_or(balance), valid_until });
+    }
+    card
 }
 
-fn broken(rule: GiftRefusal) -> TillError {
+fn gift_error(rule: GiftRefusal) -> TillError {
     let facts = Box::new(ErrorDetails { amount: rule.limit(), ..ErrorDetails::default() });
     TillError::Refused { code: word_of(&rule).to_owned(), text: rule.to_string(), facts }
 }
 
 /// Leaves the final balance of each card on its last payment. If cards are redeemed only once, takes the remainder.
 pub(super) fn close_payments(till_state: &TillState, movements: &mut Vec<AccountMovement>) {
-    for at in 0..movements.len() {
-        let Some(left) = movements[at].left.take() else { continue };
-        let payment = movements[at].clone();
-        let of_card = |other: &&AccountMovement| {
-            (other.kind, other.wallet, other.owner) == (payment.kind, payment.wallet, payment.owner)
+    for index in 0..movements.len() {
+        let Some(left) = movements[index].left.take() else { continue };
+        let payment = movements[index].clone();
+        let is_same_card = |other: &&AccountMovement| {
+            other.kind == payment.kind && other.wallet == payment.wallet && other.owner == payment.owner
         };
-        if movements[at + 1..].iter().any(|other| of_card(&other)) {
+        if movements[index + 1..].iter().any(|other| is_same_card(&other)) {
             continue;
         }
-        let earlier: Money = movements[..at].iter().filter(of_card).map(|other| other.amount).sum();
+
+        let earlier: Money = movements[..index].iter().filter(is_same_card).map(|other| other.amount).sum();
         let mut left = (left - earlier).max(Money::ZERO);
         if left.is_positive() && till_state.section::<Loyalty>().gift.remainder_to_breakage {
             let operation = operation_of(Uuid::now_v7());
@@ -149,16 +153,22 @@ pub(super) fn close_payments(till_state: &TillState, movements: &mut Vec<Account
                 ..payment
             });
         }
-        movements[at].left = Some(left);
+        movements[index].left = Some(left);
     }
 }
 
 /// Money that is refunded to an expired card gets a new term, or the customer would lose both goods and money.
 pub(super) fn renew_refunds(till_state: &TillState, movements: &mut [AccountMovement]) {
     let Ok(day) = till_state.shift().map(|shift| shift.business_day) else { return };
-    let refunds = movements.iter_mut().filter(|back| (back.kind, back.wallet) == (MovementKind::PutBack, Wallet::Gift));
-    for lot in refunds.flat_map(|back| &mut back.lots).filter(|lot| lot.expires_on.is_some_and(|last| last < day)) {
-        let days = till_state.section::<Loyalty>().gift.valid_days;
-        lot.expires_on = days.and_then(|days| day.checked_add_days(chrono::Days::new(days.into())));
+    for movement in movements {
+        if movement.kind != MovementKind::PutBack || movement.wallet != Wallet::Gift {
+            continue;
+        }
+        for lot in &mut movement.lots {
+            if lot.expires_on.is_some_and(|last_day| last_day < day) {
+                let days = till_state.section::<Loyalty>().gift.valid_days;
+                lot.expires_on = days.and_then(|days| day.checked_add_days(chrono::Days::new(days.into())));
+            }
+        }
     }
 }

@@ -27,6 +27,13 @@ use crate::upstream::ask;
 /// Allowed length of a card or phone number.
 const CUSTOMER_DIGITS: std::ops::RangeInclusive<usize> = 4..=20;
 
+/// Names the number that is being looked up, and the receipt for which it is.
+#[derive(Clone, PartialEq, Eq)]
+pub(super) struct CustomerLookup {
+    sequence: u64,
+    number: String,
+}
+
 /// The store's answer to a customer look-up.
 ///
 /// Sender: the till's own task. Repeat: yes.
@@ -53,35 +60,38 @@ impl TillAccounts {
         let number = customer_digits(number).map_err(refused)?;
         let records = match till_state.receipt() {
             Some(_) => till_state.decide(&ReceiptInput::Customer { number })?,
-            None => [ReceiptEvent::Opened(till_state.next_opening()?), ReceiptEvent::CustomerIdentified { number }]
-                .map(JournalRecord::Receipt)
-                .into(),
+            None => vec![
+                JournalRecord::Receipt(ReceiptEvent::Opened(till_state.next_opening()?)),
+                JournalRecord::Receipt(ReceiptEvent::CustomerIdentified { number }),
+            ],
         };
         till_state.commit(TillChanges::of(records)).await?;
-        self.ask_who(till_state);
+        self.identify_in_background(till_state);
         Ok(till_state.due_reply())
     }
 
-    /// Ask who the customer of the open receipt is.
-    pub(crate) fn ask_who(&mut self, till_state: &TillState) {
+    /// Asks in the background who the customer of the open receipt is.
+    pub(crate) fn identify_in_background(&mut self, till_state: &TillState) {
         let Some(number) = till_state.receipt().and_then(OpenReceipt::customer).map(str::to_owned) else { return };
         let Some((scope, upstream)) = self.background_link(till_state) else { return };
-        let asking = self.identifying.clone();
-        let asked = (sequence(till_state), number.clone());
-        if asking.replace(Some(asked.clone())).as_ref() == Some(&asked) {
+        let in_flight = self.identifying.clone();
+        let lookup = CustomerLookup { sequence: sequence(till_state), number: number.clone() };
+        let previous = in_flight.replace(Some(lookup.clone()));
+        if previous.as_ref() == Some(&lookup) {
             return;
         }
-        let unreported = recent(till_state, self.witness.told);
+
+        let unreported = recent(till_state, self.reporter.last_reported);
         let receipt = till_state.receipt().map(|receipt| receipt.opening().uid);
         let question = IdentifyCustomer { number: number.clone(), receipt };
         let me = scope.me::<CustomerAnswered>();
         scope.spawn(async move {
             let identified = look_up(Some(&upstream), unreported.await, &question, BACKGROUND_DEADLINE).await;
-            if asking.borrow().as_ref() == Some(&asked) {
-                asking.take();
+            if in_flight.borrow().as_ref() == Some(&lookup) {
+                in_flight.take();
             }
             if let Some(identified) = identified {
-                me.tell_lossy(CustomerAnswered { sequence: asked.0, number, identified });
+                me.tell_lossy(CustomerAnswered { sequence: lookup.sequence, number, identified });
             }
         });
     }
@@ -89,8 +99,8 @@ impl TillAccounts {
     /// Repeats a look-up that was not answered, or whose answer was lost in a restart.
     pub(super) fn identify_again(&mut self, till_state: &TillState) {
         let number = till_state.receipt().and_then(OpenReceipt::customer);
-        if number.is_some() && self.customer_known(till_state).is_none() && self.identifying.borrow().is_none() {
-            self.ask_who(till_state);
+        if number.is_some() && self.identification(till_state).is_none() && self.identifying.borrow().is_none() {
+            self.identify_in_background(till_state);
         }
     }
 
@@ -108,7 +118,7 @@ impl TillAccounts {
                 birthday: customer.birthday,
                 first_purchase: customer.first_purchase,
                 referred_by: customer.referred_by,
-                points: customer.wallets.iter().filter_map(given).collect(),
+                points: customer.wallets.iter().filter_map(points_given).collect(),
             }));
             // A receipt that is already being fiscalised keeps only the number.
             if let Ok(records) = till_state.decide(&known)
@@ -131,9 +141,13 @@ impl TillAccounts {
     /// sale is not of this business day, whose points may not have reached it yet.
     pub(crate) async fn owner_of(&mut self, till_state: &TillState, sale: &FoundReceipt) -> Option<IdentifiedCustomer> {
         let sale = &sale.receipt;
-        sale.accounts.iter().find(|operation| operation.wallet == Wallet::Points)?;
+        if !sale.accounts.iter().any(|operation| operation.wallet == Wallet::Points) {
+            return None;
+        }
         let identified = self.fetch_balances(till_state, sale.customer.clone()?).await?;
-        till_state.shift().ok().filter(|shift| sale.business_day < shift.business_day)?;
+        if sale.business_day >= till_state.shift().ok()?.business_day {
+            return None;
+        }
         match identified {
             Identification::Customer(customer) if customer.online => Some(*customer),
             Identification::Customer(_) | Identification::Declined(_) => None,
@@ -144,50 +158,50 @@ impl TillAccounts {
     pub(crate) async fn fetch_balances(&mut self, till_state: &TillState, number: String) -> Option<Identification> {
         let receipt = till_state.receipt().map(|receipt| receipt.opening().uid);
         let question = IdentifyCustomer { number: number.clone(), receipt };
-        let unreported = recent(till_state, self.witness.told).await;
+        let unreported = recent(till_state, self.reporter.last_reported).await;
         let identified = look_up(till_state.upstream.as_ref(), unreported, &question, COUNTER_DEADLINE).await?;
         self.customer =
             Some(CustomerAnswered { sequence: sequence(till_state), number, identified: identified.clone() });
         Some(identified)
     }
 
-    pub(super) fn is_asking_who(&self) -> bool {
+    pub(super) fn is_identifying(&self) -> bool {
         self.identifying.borrow().is_some()
     }
 
-    /// The store's answer about the customer of the open receipt.
-    pub(super) fn customer_known(&self, till_state: &TillState) -> Option<&Identification> {
+    /// Returns the store's answer about the customer of the open receipt.
+    pub(super) fn identification(&self, till_state: &TillState) -> Option<&Identification> {
         self.customer
             .as_ref()
             .filter(|answered| answered.is_for_open_receipt(till_state))
             .map(|answered| &answered.identified)
     }
 
-    /// The store has answered that the number is no customer's.
+    /// Whether the store has answered that the number is no customer's.
     pub(crate) fn is_declined(&self, till_state: &TillState) -> bool {
-        matches!(self.customer_known(till_state), Some(Identification::Declined(_)))
+        matches!(self.identification(till_state), Some(Identification::Declined(_)))
     }
 
-    pub(super) fn customer_here(&self, till_state: &TillState) -> Option<&IdentifiedCustomer> {
-        match self.customer_known(till_state)? {
+    pub(super) fn identified_customer(&self, till_state: &TillState) -> Option<&IdentifiedCustomer> {
+        match self.identification(till_state)? {
             Identification::Customer(customer) => Some(customer),
             Identification::Declined(_) => None,
         }
     }
 
-    /// The customer's wallet of this kind, as the store last reported it.
-    pub(super) fn wallet_known(
+    /// Returns the customer's wallet of this kind, as the store last reported it.
+    pub(super) fn known_wallet(
         &self,
         till_state: &TillState,
         wallet: Wallet,
         asset: Option<u32>,
     ) -> Option<&WalletState> {
-        let is = |state: &&WalletState| state.wallet == wallet && asset.is_none_or(|asset| state.asset == asset);
-        self.customer_here(till_state)?.wallets.iter().find(is)
+        let is_wanted = |state: &&WalletState| state.wallet == wallet && asset.is_none_or(|asset| state.asset == asset);
+        self.identified_customer(till_state)?.wallets.iter().find(is_wanted)
     }
 }
 
-/// The sequence of the open receipt, or of the next one.
+/// Returns the sequence of the open receipt, or of the next one.
 fn sequence(till_state: &TillState) -> u64 {
     till_state.receipt().map_or(till_state.status().next_sequence, |receipt| receipt.opening().sequence)
 }
@@ -199,7 +213,7 @@ pub(super) async fn look_up(
     question: &IdentifyCustomer,
     within: Duration,
 ) -> Option<Identification> {
-    let both = async {
+    let report_and_identify = async {
         if !unreported.is_empty() {
             // With `more`, the store does not take this for the till's complete report.
             let report = TillOperations { settled: unreported, open: Vec::new(), more: true, mark: 0 };
@@ -207,16 +221,16 @@ pub(super) async fn look_up(
         }
         ask::<IdentifyRpc>(upstream, question, within).await
     };
-    tokio::time::timeout(within, Box::pin(both)).await.ok().flatten()
+    tokio::time::timeout(within, Box::pin(report_and_identify)).await.ok().flatten()
 }
 
-/// The digits of a card or phone number, without punctuation.
+/// Returns the digits of a card or phone number, without punctuation.
 pub(crate) fn customer_digits(number: &str) -> Result<String, SaleError> {
     phone::digits(number).filter(|digits| CUSTOMER_DIGITS.contains(&digits.len())).ok_or(SaleError::NotACustomer)
 }
 
-/// What a points wallet has recently earned, if anything.
-fn given(state: &WalletState) -> Option<PointsGiven> {
+/// Returns what a points wallet has recently earned, if anything.
+fn points_given(state: &WalletState) -> Option<PointsGiven> {
     let is_given = state.wallet == Wallet::Points && state.earned.is_some();
     is_given.then(|| PointsGiven { asset: state.asset, earned: state.earned, campaigns: state.given.clone() })
 }

@@ -64,6 +64,5 @@ impl TillAccounts {
 
 /// Any answer except "try again later" confirms the release.
 fn is_final(answer: &Authorisation) -> bool {
-    let later = |no: &Declined| matches!(no.code, DeclineCode::NotReady | DeclineCode::Busy);
-    !matches!(answer, Authorisation::Declined(no) if later(no))
+    !matches!(answer, Authorisation::Declined(Declined { code: DeclineCode::NotReady | DeclineCode::Busy, .. }))
 }

@@ -23,7 +23,7 @@ const REPORT_INTERVAL: Duration = Duration::from_secs(5);
 /// Most receipts read for one message; the majority have no operations.
 const RECEIPTS_READ_MAX: u64 = 500;
 /// A message is full at this many operations: about 300 kB, far below the body limit.
-const OPERATIONS_TOLD_MAX: usize = 1_000;
+const REPORTED_OPERATIONS_MAX: usize = 1_000;
 
 /// Most receipts read while a customer waits.
 const RECENT_MAX: u64 = 64;
@@ -31,11 +31,11 @@ const RECENT_MAX: u64 = 64;
 /// Progress of the reports to the store.
 #[derive(Debug, Default)]
 pub(super) struct OperationReporter {
-    asking: bool,
+    is_in_flight: bool,
     /// When the store last answered. `None`: the next report is due at once, as after a lost connection.
-    heard: Option<Instant>,
+    answered_at: Option<Instant>,
     /// The last receipt reported; `None`: start from the first one the store needs.
-    pub(super) told: Option<u64>,
+    pub(super) last_reported: Option<u64>,
     /// The store has asked for everything from this day on, overriding what it asked for earlier.
     wanted_from: Option<NaiveDate>,
     /// The highest mark of the store's book seen since start-up.
@@ -43,7 +43,7 @@ pub(super) struct OperationReporter {
 }
 
 impl OperationReporter {
-    pub(super) fn saw(&mut self, mark: u64) {
+    pub(super) fn note_mark(&mut self, mark: u64) {
         self.mark = self.mark.max(mark);
     }
 }
@@ -54,7 +54,7 @@ impl OperationReporter {
 #[derive(Clone, Debug, Message)]
 #[rtype(result = "()")]
 pub(crate) struct Told {
-    /// None: it did not answer.
+    /// This is `None` if the store did not answer.
     taken: Option<OperationsTaken>,
     up_to: u64,
     more: bool,
@@ -62,20 +62,21 @@ pub(crate) struct Told {
 
 impl TillAccounts {
     pub(super) async fn report_operations(&mut self, till_state: &TillState) {
-        let witness = &self.witness;
-        if witness.asking || witness.heard.is_some_and(|heard| heard.elapsed() < REPORT_INTERVAL) {
+        let reporter = &self.reporter;
+        if reporter.is_in_flight || reporter.answered_at.is_some_and(|at| at.elapsed() < REPORT_INTERVAL) {
             return;
         }
         let Some((scope, upstream)) = self.background_link(till_state) else { return };
-        let (operations, up_to) = match self.operations_to_tell(till_state).await {
+        let (operations, up_to) = match self.next_report(till_state).await {
             Ok(operations) => operations,
             Err(error) => {
                 tracing::warn!(%error, "cannot read the account operations of closed receipts");
                 return;
             }
         };
+
         let more = operations.more;
-        self.witness.asking = true;
+        self.reporter.is_in_flight = true;
         let me = scope.me::<Told>();
         scope.spawn(async move {
             let taken = ask::<TillOperationsRpc>(Some(&upstream), &operations, BACKGROUND_DEADLINE).await;
@@ -85,34 +86,36 @@ impl TillAccounts {
 
     /// Starts the report over at once, in case the store has lost something.
     pub(super) fn restart_report(&mut self) {
-        let witness = &mut self.witness;
-        if !witness.asking {
-            (witness.heard, witness.told) = (None, None);
+        let reporter = &mut self.reporter;
+        if !reporter.is_in_flight {
+            reporter.answered_at = None;
+            reporter.last_reported = None;
             if let Some(scope) = &self.scope {
                 scope.me::<LookAtAccounts>().tell_lossy(LookAtAccounts);
             }
         }
     }
 
-    /// The next report, and the number of the last receipt it covers.
-    async fn operations_to_tell(&self, till_state: &TillState) -> Result<(TillOperations, u64), sea_orm::DbErr> {
-        let witness = &self.witness;
+    /// Returns the next report, and the number of the last receipt it covers.
+    async fn next_report(&self, till_state: &TillState) -> Result<(TillOperations, u64), sea_orm::DbErr> {
+        let reporter = &self.reporter;
         let database = &till_state.database.reader;
-        let from = witness.wanted_from.or(till_state.status().operations_from);
-        let after = match witness.told {
-            Some(told) => told,
+        let from = reporter.wanted_from.or(till_state.status().operations_from);
+        let after = match reporter.last_reported {
+            Some(last_reported) => last_reported,
             None => match from {
                 Some(from) => store::last_before(database, from).await?,
                 None => 0,
             },
         };
+
         let receipts = store::closed_after(database, after, RECEIPTS_READ_MAX).await?;
         let mut more = u64::try_from(receipts.len()).is_ok_and(|read| read == RECEIPTS_READ_MAX);
         let mut up_to = after;
         let mut settled = Vec::new();
         let mut operations = 0;
         for receipt in receipts {
-            if operations >= OPERATIONS_TOLD_MAX {
+            if operations >= REPORTED_OPERATIONS_MAX {
                 more = true;
                 break;
             }
@@ -122,53 +125,60 @@ impl TillAccounts {
                 settled.push(receipt);
             }
         }
+
         let open = till_state.receipt().map(OpenReceipt::account_holds).unwrap_or_default();
-        let mark = witness.mark.max(till_state.status().store_mark);
+        let mark = reporter.mark.max(till_state.status().store_mark);
         Ok((TillOperations { settled, open, more, mark }, up_to))
     }
 
-    pub(crate) async fn on_reported(&mut self, till_state: &mut TillState, told: Told) {
-        let Told { taken, up_to, more } = told;
-        let witness = &mut self.witness;
-        witness.asking = false;
+    pub(crate) async fn on_reported(&mut self, till_state: &mut TillState, answer: Told) {
+        let Told { taken, up_to, more } = answer;
+        let reporter = &mut self.reporter;
+        reporter.is_in_flight = false;
         let Some(OperationsTaken { keep_from, tell_from, mark }) = taken else {
             // After reconnecting, report everything again: the store may have lost some of it.
-            (witness.heard, witness.told) = (None, None);
+            reporter.answered_at = None;
+            reporter.last_reported = None;
             return;
         };
-        witness.saw(mark);
-        (witness.told, witness.heard) = (Some(up_to), Some(Instant::now()));
-        if tell_from.is_some() && witness.wanted_from != tell_from {
-            (witness.wanted_from, witness.told, witness.heard) = (tell_from, None, None);
+
+        reporter.note_mark(mark);
+        reporter.last_reported = Some(up_to);
+        reporter.answered_at = Some(Instant::now());
+        if tell_from.is_some() && reporter.wanted_from != tell_from {
+            reporter.wanted_from = tell_from;
+            reporter.last_reported = None;
+            reporter.answered_at = None;
         } else if more {
-            witness.heard = None;
+            reporter.answered_at = None;
         } else {
-            witness.wanted_from = None;
+            reporter.wanted_from = None;
         }
-        let again = witness.heard.is_none();
+        let is_due_again = reporter.answered_at.is_none();
+
         let status = till_state.status();
         let from = keep_from.or(status.operations_from);
-        let mark = witness.mark.max(status.store_mark);
+        let mark = reporter.mark.max(status.store_mark);
         if (from, mark) != (status.operations_from, status.store_mark) {
-            let kept = JournalRecord::OperationsKept { from, mark };
-            if let Err(error) = till_state.commit(TillChanges::of(vec![kept])).await {
+            let progress = JournalRecord::OperationsKept { from, mark };
+            if let Err(error) = till_state.commit(TillChanges::of(vec![progress])).await {
                 tracing::warn!(%error, "cannot store the progress of account reports");
             }
         }
-        if again && let Some(scope) = &self.scope {
+        if is_due_again && let Some(scope) = &self.scope {
             scope.me::<LookAtAccounts>().tell_lossy(LookAtAccounts);
         }
     }
 }
 
-/// The operations of the till's last receipts, after the one numbered `told`. Empty if they cannot be read.
+/// Reads the operations of the till's last receipts after `last_reported`. Returns none if they cannot be read.
 pub(super) fn recent(
     till_state: &TillState,
-    told: Option<u64>,
+    last_reported: Option<u64>,
 ) -> impl Future<Output = Vec<ReceiptSettlement>> + use<> {
     let database = till_state.database.reader.clone();
     let from = till_state.status().operations_from;
-    let after = till_state.status().next_sequence.saturating_sub(RECENT_MAX).max(told.unwrap_or(0));
+    let after = till_state.status().next_sequence.saturating_sub(RECENT_MAX).max(last_reported.unwrap_or(0));
     async move {
         let receipts = Box::pin(store::closed_after(&database, after, RECENT_MAX)).await;
         let receipts = receipts.inspect_err(|error| tracing::warn!(%error, "cannot read the last receipts"));
@@ -176,7 +186,7 @@ pub(super) fn recent(
     }
 }
 
-/// `None` if the receipt has no operations, or is from before the business day `from`.
+/// Returns `None` if the receipt has no operations, or is from before the business day `from`.
 fn settled_since(receipt: Closed, from: Option<NaiveDate>) -> Option<ReceiptSettlement> {
     let Closed { uid, operator, business_day, accounts: operations, .. } = receipt;
     let counts = !operations.is_empty() && from.is_none_or(|from| business_day >= from);

@@ -49,28 +49,30 @@ pub(super) async fn save(transaction: &DatabaseTransaction, changes: Vec<Dataset
     let mut writes = ItemWrites::default();
     for change in changes {
         let old = stored.remove(&change.key);
-        let Some(item) = read(&change) else {
+        let Some(item) = decode_item(&change) else {
             if let Some(old) = old {
                 delete(transaction, &old).await?;
             }
             continue;
         };
+
         let id = old.as_ref().map_or(next_id, |old| old.id);
         next_id = next_id.max(id + 1);
-        let (known_by, name) = match old.and_then(|old| old.item) {
+        let (old_identities, old_words) = match old.and_then(|old| old.item) {
             Some(old) => (identities(&old), Some(word_form(&old.name))),
             None => (BTreeSet::new(), None),
         };
-        let to_be_known_by = identities(&item);
-        for (kind, value) in known_by.difference(&to_be_known_by) {
+        let new_identities = identities(&item);
+        for (kind, value) in old_identities.difference(&new_identities) {
             delete_identity(transaction, *kind, value, id).await?;
         }
-        for (kind, value) in to_be_known_by.difference(&known_by) {
+        for (kind, value) in new_identities.difference(&old_identities) {
             writes.identities.push([value.as_str().into(), (*kind).into(), id.into()]);
         }
+
         let words = word_form(&item.name);
-        if name.as_ref() != Some(&words) {
-            if name.is_some() {
+        if old_words.as_ref() != Some(&words) {
+            if old_words.is_some() {
                 delete_words(transaction, id).await?;
             }
             writes.words.push([id.into(), words.into()]);
@@ -80,8 +82,9 @@ pub(super) async fn save(transaction: &DatabaseTransaction, changes: Vec<Dataset
     write(transaction, writes).await
 }
 
-/// The item in a change; `None` if it is deleted or cannot be decoded: goods with an unknown price are not sold.
-fn read(change: &DatasetRow) -> Option<Item> {
+/// Returns the item in a change, or `None` if it is deleted or cannot be decoded: goods with an unknown price are not
+/// sold.
+fn decode_item(change: &DatasetRow) -> Option<Item> {
     if change.deleted {
         return None;
     }
@@ -105,6 +108,7 @@ async fn write(transaction: &DatabaseTransaction, mut writes: ItemWrites) -> Res
     insert(transaction, "INSERT INTO item (id, version, body)", writes.items, newer).await?;
     insert(transaction, "INSERT OR IGNORE INTO pos_identity_recent (value, kind, item)", writes.identities, "").await?;
     insert(transaction, "INSERT INTO item_words (rowid, name)", writes.words, "").await?;
+
     let count = db::sql("SELECT COUNT(*) FROM pos_identity_recent", []).fetch_value::<i64>(transaction).await?;
     if count.unwrap_or(0) > IDENTITIES_RECENT_MAX {
         settle(transaction).await?;
@@ -128,7 +132,7 @@ async fn last_id(transaction: &DatabaseTransaction) -> Result<i64, DbErr> {
     Ok(db::sql("SELECT MAX(id) FROM item", []).fetch_value(transaction).await?.unwrap_or(0))
 }
 
-/// The stored versions of the changed items, by code.
+/// Reads the stored versions of the changed items, by code.
 async fn stored_items(
     transaction: &DatabaseTransaction,
     changes: &[DatasetRow],

@@ -36,7 +36,7 @@ impl Catalogue {
         self.shared.promotions.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// The version of the price documents that it holds; 0 if there are none.
+    /// Returns the version of the price documents that it holds; 0 if there are none.
     pub fn price_version(&self) -> u64 {
         self.shared.price_version.load(Ordering::Acquire)
     }
@@ -57,26 +57,28 @@ impl Catalogue {
         let select = db::sql("SELECT body FROM item_price WHERE key = $1", [code.0.as_str().into()]);
         let Some(body) = select.fetch_value::<Vec<u8>>(self.reader()).await? else { return Ok(None) };
         let rules = self.promotions();
-        Ok(Some(read(
-            &rows::decode(&body)?,
-            PriceQuery { places: &rules.groups.places(store), at: *at, version: *version },
-        )))
+        let prices = rows::decode(&body)?;
+        let places = rules.groups.places(store);
+        Ok(Some(read(&prices, PriceQuery { places: &places, at: *at, version: *version })))
     }
 
     pub(super) async fn repriced(&self, mut items: Vec<Item>) -> Result<Vec<Item>, DbErr> {
-        for item in items.iter_mut().filter(|_| self.pricing.is_some()) {
-            self.with_prices(&item.code.clone(), |prices, wanted| prices.put_on(item, wanted)).await?;
+        if self.pricing.is_none() {
+            return Ok(items);
+        }
+        for item in &mut items {
+            self.with_prices(&item.code.clone(), |prices, query| prices.put_on(item, query)).await?;
         }
         Ok(items)
     }
 
     /// Notes the item's least, members' and staff prices.
     pub(crate) async fn note_prices(&self, code: &ItemCode, facts: &mut LineFacts) -> Result<(), DbErr> {
-        self.with_prices(code, |prices, wanted| prices.note_in(facts, wanted)).await.map(drop)
+        self.with_prices(code, |prices, query| prices.note_in(facts, query)).await.map(drop)
     }
 
-    /// The pieces and the price, if any of these barcodes of the item has a price of its own.
+    /// Returns the pieces and the price, if any of these barcodes of the item has a price of its own.
     pub(crate) async fn pack(&self, code: &ItemCode, barcodes: &[String]) -> Result<Option<(u32, Money)>, DbErr> {
-        self.with_prices(code, |prices, wanted| prices.pack(barcodes, wanted)).await.map(Option::flatten)
+        self.with_prices(code, |prices, query| prices.pack(barcodes, query)).await.map(Option::flatten)
     }
 }

@@ -21,10 +21,10 @@ pub(super) const CODE: i32 = 1;
 pub(super) const PLU: i32 = 2;
 
 /// An identity of an item: kind and value.
-pub(super) type KnownAs<'a> = (i32, &'a str);
+pub(super) type ItemIdentity<'a> = (i32, &'a str);
 
 /// How many matching names are ranked. A word that matches more is too common to tell goods apart.
-const NAMES_LOOKED_AT: i64 = 200;
+const RANKED_NAMES_MAX: i64 = 200;
 
 #[derive(FromQueryResult)]
 pub(super) struct CatalogueRecord {
@@ -58,12 +58,12 @@ pub(super) async fn reset_outdated_cursors(db: &dyn Executor, layout: i64) -> Re
     Ok(())
 }
 
-/// The items that have any of these identities, each once: in the order of `ways`, which must not be empty, then by
-/// code. A placeholder barcode may be on thousands of items, so only a few are read for each identity.
-pub(super) async fn items(db: &dyn Executor, ways: &[KnownAs<'_>]) -> Result<Vec<Item>, DbErr> {
+/// Finds the items that have any of these identities, each once: in the order of `identities`, which must not be empty,
+/// then by code. A placeholder barcode may be on thousands of items, so only a few are read for each identity.
+pub(super) async fn items(db: &dyn Executor, identities: &[ItemIdentity<'_>]) -> Result<Vec<Item>, DbErr> {
     let mut select = String::from("SELECT claim.place, item.body FROM (");
     let mut union = "";
-    for ((kind, _), place) in ways.iter().zip(1..) {
+    for ((kind, _), place) in identities.iter().zip(1..) {
         for table in ["pos_identity", "pos_identity_recent"] {
             let claim = format_args!("SELECT item FROM {table} WHERE value = ${place} AND kind = {kind}");
             write!(select, "{union}SELECT {place} AS place, item FROM ({claim} LIMIT {CHOICES_MAX})")
@@ -72,7 +72,8 @@ pub(super) async fn items(db: &dyn Executor, ways: &[KnownAs<'_>]) -> Result<Vec
         }
     }
     select.push_str(") AS claim CROSS JOIN item ON item.id = claim.item");
-    let values = ways.iter().map(|(_, value)| (*value).into());
+
+    let values = identities.iter().map(|(_, value)| (*value).into());
     let mut found = Vec::new();
     for row in db::sql(select, values).fetch_rows::<MatchRow>(db).await? {
         found.push(MatchedItem { place: row.place, item: decode(&row.body)? });
@@ -81,7 +82,7 @@ pub(super) async fn items(db: &dyn Executor, ways: &[KnownAs<'_>]) -> Result<Vec
     Ok(distinct(found.into_iter().map(|matched| matched.item)))
 }
 
-/// The first occurrence of each item in a short list.
+/// Returns the first occurrence of each item in a short list.
 pub(super) fn distinct(all: impl IntoIterator<Item = Item>) -> Vec<Item> {
     let mut items: Vec<Item> = Vec::new();
     for item in all {
@@ -92,7 +93,7 @@ pub(super) fn distinct(all: impl IntoIterator<Item = Item>) -> Vec<Item> {
     items
 }
 
-/// All bodies of a small table, by key.
+/// Reads all bodies of a small table, by key.
 pub(super) async fn bodies(db: &dyn Executor, table: &'static str) -> Result<HashMap<String, Vec<u8>>, DbErr> {
     let rows: Vec<CatalogueRecord> = db::sql(format!("SELECT key, body FROM {table}"), []).fetch_rows(db).await?;
     Ok(rows.into_iter().map(|row| (row.key, row.body)).collect())
@@ -104,7 +105,7 @@ impl Catalogue {
         select.fetch_value::<Vec<u8>>(self.reader()).await?.as_deref().map(decode).transpose()
     }
 
-    /// The operator with this card. Staff lists are short, so a full scan is fine.
+    /// Finds the operator with this card. Staff lists are short, so a full scan is fine.
     pub async fn operator_by_card(&self, card_hash: &str) -> Result<Option<Operator>, DbErr> {
         for body in db::sql("SELECT body FROM operator", []).fetch_column::<Vec<u8>>(self.reader()).await? {
             let operator: Operator = decode(&body)?;
@@ -115,7 +116,7 @@ impl Catalogue {
         Ok(None)
     }
 
-    /// Items whose names contain every word of `text`, whole or as a prefix. An exact match comes first.
+    /// Finds items whose names contain every word of `text`, whole or as a prefix. An exact match comes first.
     pub async fn by_name(&self, text: &str, limit: usize) -> Result<Vec<Item>, DbErr> {
         let wanted = word_form(text);
         let words = wanted.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty());
@@ -123,9 +124,10 @@ impl Catalogue {
         if query.is_empty() {
             return Ok(Vec::new());
         }
+
         let select = "SELECT body FROM item WHERE id IN
             (SELECT rowid FROM item_words WHERE item_words MATCH $1 ORDER BY rowid LIMIT $2)";
-        let mut items = fetch_items(self.reader(), db::sql(select, [query.into(), NAMES_LOOKED_AT.into()])).await?;
+        let mut items = fetch_items(self.reader(), db::sql(select, [query.into(), RANKED_NAMES_MAX.into()])).await?;
         items.sort_by_cached_key(|item| {
             let name = word_form(&item.name);
             (name != wanted, !name.starts_with(&wanted), name)
@@ -135,7 +137,7 @@ impl Catalogue {
     }
 }
 
-/// Items whose barcode, code or PLU begins with `text`, ordered by that value. An item may come twice.
+/// Finds items whose barcode, code or PLU begins with `text`, ordered by that value. An item may come twice.
 pub(super) async fn items_by_code(db: &dyn Executor, text: &str, limit: usize) -> Result<Vec<Item>, DbErr> {
     // Every value with the prefix sorts between the prefix and the prefix followed by the highest character. Each table
     // returns only its first few in index order, so a short prefix never sorts a million rows.
@@ -154,7 +156,7 @@ async fn fetch_items(db: &dyn Executor, bodies: RawSql) -> Result<Vec<Item>, DbE
     bodies.fetch_column::<Vec<u8>>(db).await?.iter().map(|body| decode(body)).collect()
 }
 
-/// The in-store barcode rules. An invalid one is logged and skipped, so that the other labels can still be read.
+/// Reads the in-store barcode rules. An invalid one is logged and skipped, so that the other labels can still be read.
 pub(super) async fn rules(db: &dyn Executor) -> Result<InStoreRules, DbErr> {
     // With the cast, a value of another type spoils only its own rule.
     let bodies: Vec<Vec<u8>> = db::sql("SELECT CAST(body AS BLOB) FROM barcode_rule", []).fetch_column(db).await?;

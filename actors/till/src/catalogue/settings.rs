@@ -24,12 +24,12 @@ impl SettingsSnapshot {
         SettingsSnapshot { bodies, decoded: Mutex::default() }
     }
 
-    /// The store's own section, else the chain's, else the default.
+    /// Returns the store's own section, else the chain's, else the default.
     pub(super) fn section<S: SettingsSection>(&self, store: &StoreId) -> Arc<S> {
         self.look_up(Some(store))
     }
 
-    /// The chain's section, whatever a store has of its own.
+    /// Returns the chain's section, whatever a store has of its own.
     pub(super) fn chain_section<S: SettingsSection>(&self) -> Arc<S> {
         self.look_up(None)
     }

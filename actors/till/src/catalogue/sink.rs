@@ -53,6 +53,7 @@ impl DatasetSink for CatalogueSink {
                 None => items::save(&transaction, changes).await?,
                 Some(table) => save_bodies(&transaction, table, changes).await?,
             }
+
             let reached = reached.max(upto);
             let cursor = dataset_cursor::ActiveModel {
                 dataset: Set(dataset.to_owned()),
@@ -75,8 +76,8 @@ impl DatasetSink for CatalogueSink {
             let version = rows::cursor(reader, dataset).await?;
             let mut sums = BucketSums::default();
             dataset_repair::for_each_row(reader, table_of(dataset)?, |_, row| sums.add(&row)).await?;
-            let steady = rows::cursor(reader, dataset).await? == version;
-            Ok(steady.then_some(Versioned { version, of: sums }))
+            let is_unchanged = rows::cursor(reader, dataset).await? == version;
+            Ok(is_unchanged.then_some(Versioned { version, of: sums }))
         }
         .boxed()
     }
@@ -95,6 +96,7 @@ impl DatasetSink for CatalogueSink {
             if rows::cursor(&transaction, dataset).await? != version {
                 return Ok(None);
             }
+
             let repair = repair(own.rows, theirs);
             match table {
                 None => dataset_repair::items(&transaction, repair.put, &repair.forget, &own.ids, own.broken).await?,
@@ -143,7 +145,7 @@ pub(super) struct BodyTable {
     pub(super) key: &'static str,
 }
 
-/// The table of a dataset; `None` for items, which have their own tables.
+/// Returns the table of a dataset, or `None` for items, which have their own tables.
 fn table_of(dataset: &str) -> Result<Option<BodyTable>, DbErr> {
     match dataset {
         ITEMS => Ok(None),
@@ -166,16 +168,16 @@ async fn save_bodies(
     BodyTable { table, key }: BodyTable,
     changes: Vec<DatasetRow>,
 ) -> Result<(), DbErr> {
-    let mut kept = Vec::with_capacity(changes.len());
+    let mut upserts = Vec::with_capacity(changes.len());
     for change in changes {
         if change.deleted {
             let delete = format!("DELETE FROM {table} WHERE {key} = $1");
             db::sql(delete, [change.key.into()]).execute(transaction).await?;
         } else {
-            kept.push([change.key.into(), signed(change.version)?.into(), change.body.into()]);
+            upserts.push([change.key.into(), signed(change.version)?.into(), change.body.into()]);
         }
     }
-    insert(transaction, &format!("INSERT OR REPLACE INTO {table} ({key}, version, body)"), kept, "").await
+    insert(transaction, &format!("INSERT OR REPLACE INTO {table} ({key}, version, body)"), upserts, "").await
 }
 
 /// Inserts `rows` in batches of [`BATCH_ROWS`].
@@ -201,7 +203,7 @@ pub(super) async fn insert<const COLUMNS: usize>(
     Ok(())
 }
 
-/// The largest batch size that fits into `count`, for queries with a list of values.
+/// Returns the largest batch size that fits into `count`, for queries with a list of values.
 pub(super) fn batch_of(count: usize) -> usize {
     BATCH_ROWS.into_iter().find(|size| *size <= count).unwrap_or(count)
 }

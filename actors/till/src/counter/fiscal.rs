@@ -18,21 +18,22 @@ pub(crate) const TRIES_MAX: u32 = 3;
 
 /// Why a request to the device did not complete.
 pub(crate) enum FiscalFailure {
-    /// Certainly not done.
+    /// The device certainly did nothing.
     Refused(Reason),
     /// It did something that this till did not ask for.
     Conflict(String),
     /// The device is unreachable, so the outcome is unknown.
-    NotKnown(Reason),
+    Unknown(Reason),
 }
 
 impl From<FiscalError> for FiscalFailure {
     fn from(error: FiscalError) -> FiscalFailure {
-        FiscalFailure::NotKnown(error.into())
+        FiscalFailure::Unknown(error.into())
     }
 }
 
-/// The fiscal document for a receipt; `None` if no line has an amount, or if the till works without a fiscal device.
+/// Returns the fiscal document for a receipt, or `None` if no line has an amount, or if the till works without a fiscal
+/// device.
 pub(crate) fn document(till_state: &TillState, receipt: &OpenReceipt, operator: &str) -> Option<FiscalReceipt> {
     if !till_state.is_fiscal() {
         return None;
@@ -51,6 +52,7 @@ pub(crate) fn document(till_state: &TillState, receipt: &OpenReceipt, operator: 
     if lines.is_empty() {
         return None;
     }
+
     let mut payments = FiscalPayments::default();
     for tender in receipt.tenders() {
         match tender.kind.traits().fiscal {
@@ -68,7 +70,7 @@ fn on_document(receipt: &OpenReceipt) -> impl Iterator<Item = &Line> {
     receipt.live_lines().filter(|line| line.amount.is_positive())
 }
 
-/// The codes of the marked units on the document.
+/// Lists the codes of the marked units on the document.
 pub(crate) fn marks(receipt: &OpenReceipt) -> Vec<LineMark> {
     let marked = on_document(receipt).enumerate().filter_map(|(place, line)| Some((place, line.traits.mark.as_ref()?)));
     marked.map(|(line, mark)| LineMark { line, code: mark.code.clone(), permission: None }).collect()
@@ -100,10 +102,10 @@ pub(crate) async fn inquire(
         FiscalKind::Sale => FiscalDocumentKind::Sale,
         FiscalKind::Return => FiscalDocumentKind::Return,
     };
-    look(device, before, kind, document.total()).await
+    find_registered(device, before, kind, document.total()).await
 }
 
-async fn look(
+async fn find_registered(
     device: &mut dyn FiscalDevice,
     before: &FiscalBaseline,
     kind: FiscalDocumentKind,
@@ -116,6 +118,7 @@ async fn look(
             state.device, before.device
         )));
     }
+
     let last = state.last_document;
     if last == before.last_document {
         if state.document_open {
@@ -123,6 +126,7 @@ async fn look(
         }
         return Ok(None);
     }
+
     let found = if last == before.last_document + 1 { device.find_document(last).await? } else { None };
     match found {
         Some(found) if found.kind == kind && found.total == total => {
@@ -147,43 +151,43 @@ pub(crate) async fn perform(
 ) -> Result<Option<FiscalProof>, FiscalFailure> {
     match &begun.operation {
         FiscalOperation::OpenShift { operator, float, .. } => {
-            let sign = turn_shift(device, begun, FiscalDocumentKind::OpenShift, &operator.name).await?;
+            let sign = open_or_close_shift(device, begun, FiscalDocumentKind::OpenShift, &operator.name).await?;
             align_drawer(device, *float).await?;
             Ok(Some(sign))
         }
         FiscalOperation::CloseShift { .. } => {
-            turn_shift(device, begun, FiscalDocumentKind::CloseShift, operator).await.map(Some)
+            open_or_close_shift(device, begun, FiscalDocumentKind::CloseShift, operator).await.map(Some)
         }
         FiscalOperation::MoveCash { amount, .. } => move_cash(device, begun.drawer, *amount).await.map(|()| None),
     }
 }
 
-async fn turn_shift(
+async fn open_or_close_shift(
     device: &mut dyn FiscalDevice,
     begun: &BegunOperation,
     kind: FiscalDocumentKind,
     operator: &str,
 ) -> Result<FiscalProof, FiscalFailure> {
     for _ in 0..TRIES_MAX {
-        if let Some(sign) = look(device, &begun.baseline, kind, Money::ZERO).await? {
+        if let Some(sign) = find_registered(device, &begun.baseline, kind, Money::ZERO).await? {
             return Ok(sign);
         }
-        let turned = match kind {
+        let result = match kind {
             FiscalDocumentKind::OpenShift => device.open_shift(operator).await,
             _ => device.close_shift(operator).await,
         };
-        match turned {
-            Ok(made) => return Ok(sign(made)),
+        match result {
+            Ok(registered) => return Ok(sign(registered)),
             Err(FiscalError::NoAnswer { .. }) => {}
             Err(error) => return Err(FiscalFailure::Refused(error.into())),
         }
     }
-    Err(FiscalFailure::NotKnown(no_answer()))
+    Err(FiscalFailure::Unknown(no_answer()))
 }
 
 /// Brings the device's drawer register to `target`. Idempotent.
 async fn align_drawer(device: &mut dyn FiscalDevice, target: Money) -> Result<(), FiscalError> {
-    let mut last = None;
+    let mut timeout = None;
     for _ in 0..TRIES_MAX {
         let drawer = device.totals().await?.cash_in_drawer;
         let moved = match target - drawer {
@@ -193,13 +197,15 @@ async fn align_drawer(device: &mut dyn FiscalDevice, target: Money) -> Result<()
         };
         match moved {
             Ok(()) => {}
-            Err(error @ FiscalError::NoAnswer { .. }) => last = Some(error),
+            Err(error @ FiscalError::NoAnswer { .. }) => timeout = Some(error),
             Err(error) => return Err(error),
         }
     }
     match device.totals().await?.cash_in_drawer {
         drawer if drawer == target => Ok(()),
-        _ => Err(last.unwrap_or(FiscalError::Protocol { what: format!("its drawer cannot be brought to {target}") })),
+        _ => {
+            Err(timeout.unwrap_or(FiscalError::Protocol { what: format!("its drawer cannot be brought to {target}") }))
+        }
     }
 }
 
@@ -222,7 +228,7 @@ async fn move_cash(device: &mut dyn FiscalDevice, before: Money, amount: Money) 
             Err(error) => return Err(FiscalFailure::Refused(error.into())),
         }
     }
-    Err(FiscalFailure::NotKnown(no_answer()))
+    Err(FiscalFailure::Unknown(no_answer()))
 }
 
 pub(crate) fn no_answer() -> Reason {

@@ -26,7 +26,9 @@ impl Devices {
         let since = self.silent.as_ref().map_or_else(|| till_state.now(), |silent| silent.since);
         let error = self.fiscal.state().await.err();
         let silent = error.map(|error| DeviceFault { reason: error.into(), conflict: false, since });
-        std::mem::replace(&mut self.silent, silent) != self.silent
+        let has_changed = self.silent != silent;
+        self.silent = silent;
+        has_changed
     }
 
     /// The printer has a light only where it takes the place of a fiscal device.
@@ -48,17 +50,15 @@ impl Devices {
 
     pub(crate) fn fiscal_light(&self, till_state: &TillState) -> StatusLight {
         // While a terminal is asked, the light is the terminal's.
-        let is_fiscal = pending_request(till_state).is_none();
-        match self.trouble.as_ref().or(self.silent.as_ref().filter(|_| is_fiscal && till_state.is_fiscal())) {
-            Some(trouble) => {
-                StatusLight { works: false, since: Some(trouble.since), reason: Some(trouble.reason.clone()) }
-            }
-            None => {
-                let none_here =
-                    is_fiscal && (till_state.settings.fiscal_light == FiscalLight::NoDevice || !till_state.is_fiscal());
-                let reason = none_here.then(|| Reason::new(ReasonKind::NoneHere, "this till has no fiscal device"));
-                StatusLight { works: true, since: None, reason }
-            }
+        let is_for_fiscal = pending_request(till_state).is_none();
+        let failed_check = if is_for_fiscal && till_state.is_fiscal() { self.silent.as_ref() } else { None };
+        if let Some(fault) = self.trouble.as_ref().or(failed_check) {
+            return StatusLight { works: false, since: Some(fault.since), reason: Some(fault.reason.clone()) };
         }
+
+        let has_no_device = till_state.settings.fiscal_light == FiscalLight::NoDevice || !till_state.is_fiscal();
+        let reason = (is_for_fiscal && has_no_device)
+            .then(|| Reason::new(ReasonKind::NoneHere, "this till has no fiscal device"));
+        StatusLight { works: true, since: None, reason }
     }
 }

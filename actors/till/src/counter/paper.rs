@@ -19,11 +19,11 @@ use super::printing::{PrintQueue, PrintSubject, PrinterJob};
 use super::{Devices, device_error};
 use crate::receipt_text::{self, PrintContext, ShiftReport};
 use crate::store::{self, TillChanges};
-use crate::till_state::{TillState, not_read, refused};
+use crate::till_state::{TillState, read_error, refused};
 use crate::till_status::JournalRecord;
 
 /// How many recent receipts are listed.
-const LISTED: u64 = 20;
+const LISTED_RECEIPTS_MAX: u64 = 20;
 /// How long somebody waits to hear whether a report or a test came out. An order from the head office lasts longer.
 const PRINT_TIMEOUT: Duration = Duration::from_secs(15);
 const NO_PRINTER: &str = "the till has no receipt printer";
@@ -39,7 +39,7 @@ pub(crate) enum CodePrintError {
 
 pub(crate) async fn list_receipts(till_state: &TillState) -> Result<TillReply, TillError> {
     till_state.signed_on()?;
-    let receipts = store::last_closed(&till_state.database.reader, LISTED).await.map_err(not_read)?;
+    let receipts = store::last_closed(&till_state.database.reader, LISTED_RECEIPTS_MAX).await.map_err(read_error)?;
     Ok(TillReply { receipts: Some(receipts), ..TillReply::default() })
 }
 
@@ -51,26 +51,28 @@ impl Devices {
     ) -> Result<TillReply, TillError> {
         let database = &till_state.database.reader;
         let receipt = match sequence {
-            Some(sequence) => store::receipt_by_number(database, sequence).await.map_err(not_read)?,
-            None => store::last_closed(database, 1).await.map_err(not_read)?.pop(),
+            Some(sequence) => store::receipt_by_number(database, sequence).await.map_err(read_error)?,
+            None => store::last_closed(database, 1).await.map_err(read_error)?.pop(),
         };
         let Some(receipt) = receipt else { return Err(refused(SaleError::NothingToPrint)) };
-        let copy = store::copies(database, receipt.sequence).await.map_err(not_read)? + 1;
+        let copy = store::copies(database, receipt.sequence).await.map_err(read_error)? + 1;
         let permitted = till_state.permit(RightRequest::Right(TillRight::Reprint)).await?;
+
         let job = self.receipt_job(till_state, &receipt, Some(copy));
         self.print(till_state, job).await?;
         self.print_coupons(till_state, &receipt).await?;
+
         let note = till_state.audit(AuditKind::Reprinted, receipt.sequence.to_string(), format!("copy {copy}"));
         let note = note.map(|note| AuditNoted { receipt: Some(receipt.uid), amount: Some(receipt.total), ..note });
         let printed = TillChanges::of(vec![JournalRecord::Reprinted { sequence: receipt.sequence, copy }]).noting(note);
-        till_state.commit(permitted.and(TillChanges { copied: Some(receipt.sequence), ..printed })).await?;
+        till_state.commit(permitted.and(TillChanges { reprinted: Some(receipt.sequence), ..printed })).await?;
         Ok(TillReply { receipt: Some(Box::new(receipt)), notes: vec![format!("copy {copy}")], ..TillReply::default() })
     }
 
     pub(crate) async fn print_slip(&mut self, till_state: &TillState, slip: Slip) -> Result<TillReply, TillError> {
         till_state.signed_on()?;
-        self.print(till_state, PrinterJob { document: self.slip_document(till_state, &slip), ..PrinterJob::default() })
-            .await?;
+        let document = self.slip_document(till_state, &slip);
+        self.print(till_state, PrinterJob { document, ..PrinterJob::default() }).await?;
         Ok(TillReply::default())
     }
 
@@ -83,9 +85,8 @@ impl Devices {
     /// Prints a paper that is worthless without its QR code, which needs a receipt printer.
     pub(crate) async fn print_with_code(&mut self, till_state: &TillState, slip: &Slip) -> Result<(), CodePrintError> {
         let printer = self.printer.as_ref().ok_or(CodePrintError::NoPrinter)?;
-        let printed =
-            printer.submit(PrinterJob { document: self.slip_document(till_state, slip), ..PrinterJob::default() });
-        Ok(printed.await?)
+        let document = self.slip_document(till_state, slip);
+        Ok(printer.submit(PrinterJob { document, ..PrinterJob::default() }).await?)
     }
 
     /// Opens the drawer and prints, once the receipt is stored. A restart does not repeat this. A fault of the printer
@@ -96,6 +97,7 @@ impl Devices {
         if !till_state.is_fiscal() {
             return self.queue_receipt(till_state, receipt, opens_drawer);
         }
+
         let till = till_state.settings.till;
         if opens_drawer && let Err(error) = self.open_drawer(till_state).await {
             tracing::warn!(%till, %error, "the drawer did not open");
@@ -118,7 +120,7 @@ impl Devices {
         let mut job = self.receipt_job(till_state, receipt, None);
         job.opens_drawer = opens_drawer && !till_state.settings.training;
         job.document.extend(self.coupons(till_state, receipt));
-        printer.leave(job);
+        printer.enqueue(job);
     }
 
     fn receipt_job(&self, till_state: &TillState, receipt: &Receipt, copy: Option<u32>) -> PrinterJob {
@@ -127,13 +129,14 @@ impl Devices {
         PrinterJob { document, opens_drawer: false, subject: PrintSubject::Receipt(receipt.sequence) }
     }
 
-    /// Each is a slip of its own, which a copy of the receipt repeats: a coupon is taken once however many there are.
+    /// Each coupon is a slip, which a copy of the receipt repeats: a coupon is taken once however many slips there are.
     fn coupons(&self, till_state: &TillState, receipt: &Receipt) -> Vec<PrintLine> {
-        let coupons =
-            receipt.promotions.iter().flat_map(|report| &report.coupons).filter(|_| !till_state.settings.training);
+        if till_state.settings.training {
+            return Vec::new();
+        }
         let mut document = Vec::new();
-        for (name, code) in coupons {
-            let rows = [name, code].map(|text| (text.clone(), String::new())).into();
+        for (name, code) in receipt.promotions.iter().flat_map(|report| &report.coupons) {
+            let rows = vec![(name.clone(), String::new()), (code.clone(), String::new())];
             document.extend(self.slip_document(till_state, &Slip { rows, code: code.clone() }));
         }
         document
@@ -177,7 +180,7 @@ impl Devices {
     pub(crate) fn queue_cash_slip(&self, till_state: &TillState, moved: &CashMoved) {
         let Some(printer) = &self.printer else { return };
         let document = receipt_text::cash_slip(&till_state.section(), moved, &self.paper(till_state));
-        printer.leave(PrinterJob {
+        printer.enqueue(PrinterJob {
             document,
             opens_drawer: !till_state.settings.training,
             subject: PrintSubject::Other,
@@ -191,6 +194,7 @@ impl Devices {
         let document =
             receipt_text::example_at(&address, &till_state.section(), &till_state.section(), till_state.now(), &paper);
         let job = PrinterJob { document, ..PrinterJob::default() };
+
         let has_real_device = till_state.is_fiscal() && till_state.settings.fiscal_light != FiscalLight::NoDevice;
         let reason = match &self.printer {
             Some(printer) => match within_deadline(printer, job).await {
@@ -200,6 +204,7 @@ impl Devices {
             None if has_real_device => return self.print(till_state, job).await,
             None => no_printer(),
         };
+
         let code = match reason.kind {
             ReasonKind::NoneHere => "no_printer",
             ReasonKind::PaperOut => "paper_out",
@@ -210,7 +215,7 @@ impl Devices {
         Err(TillError::Refused { code: code.to_owned(), text: reason.text, facts: Box::default() })
     }
 
-    /// What every printout of this till shows about the store, the till and the operator.
+    /// Returns what every printout of this till shows about the store, the till and the operator.
     fn paper(&self, till_state: &TillState) -> PrintContext {
         let address = TillAddress { store: till_state.settings.store.clone(), till: till_state.settings.till };
         PrintContext {
@@ -221,7 +226,7 @@ impl Devices {
         }
     }
 
-    /// On the receipt printer, or as plain text on the fiscal device.
+    /// Prints on the receipt printer, or as plain text on the fiscal device.
     async fn print(&mut self, till_state: &TillState, mut job: PrinterJob) -> Result<(), TillError> {
         let printed = match &self.printer {
             Some(printer) => printer.submit(job).await.map_err(Reason::from),

@@ -90,7 +90,7 @@ impl PrintQueue {
     }
 
     /// Queues the job for a caller who does not wait for it. A failure shows in the [state](PrintQueue::state).
-    pub(crate) fn leave(&self, job: PrinterJob) {
+    pub(crate) fn enqueue(&self, job: PrinterJob) {
         drop(self.submit(job));
     }
 
@@ -114,8 +114,8 @@ struct PrintWorker {
 impl PrintWorker {
     async fn run(mut self, mut queue: mpsc::Receiver<QueuedJob>) {
         loop {
-            let is_well = self.state.borrow().fault.is_none() && self.owed_report.is_none();
-            let next = if is_well { Ok(queue.recv().await) } else { timeout(RECHECK_INTERVAL, queue.recv()).await };
+            let is_healthy = self.state.borrow().fault.is_none() && self.owed_report.is_none();
+            let next = if is_healthy { Ok(queue.recv().await) } else { timeout(RECHECK_INTERVAL, queue.recv()).await };
             match next {
                 Ok(Some(QueuedJob { mut job, at, done })) => {
                     job.opens_drawer &= at.elapsed() < PULSE_TIMEOUT;
@@ -132,6 +132,7 @@ impl PrintWorker {
 
     async fn carry_out(&mut self, job: PrinterJob) -> Result<(), PrinterError> {
         let outcome = self.drive(&job).await;
+
         let before = self.state.borrow().clone();
         let since = before.fault.as_ref().map_or_else(|| self.clock.now(), |fault| fault.since);
         let fault = outcome.clone().err().map(|error| PrinterFault { reason: error.into(), since });
@@ -140,6 +141,7 @@ impl PrintWorker {
         {
             tracing::warn!(%error, "the receipt printer does not work");
         }
+
         let unprinted = match job.subject {
             PrintSubject::Receipt(sequence) => outcome.is_err().then_some(sequence),
             PrintSubject::ZReport | PrintSubject::Other => before.unprinted,
@@ -148,9 +150,10 @@ impl PrintWorker {
         if after != before {
             self.state.send_replace(after);
         }
+
         // After `NoAnswer` the report may be on paper, and is not sent again.
-        if job.subject == PrintSubject::ZReport && outcome.as_ref().is_err_and(|error| *error != PrinterError::NoAnswer)
-        {
+        let is_surely_unprinted = outcome.as_ref().is_err_and(|error| *error != PrinterError::NoAnswer);
+        if job.subject == PrintSubject::ZReport && is_surely_unprinted {
             self.owed_report = Some(job);
         }
         outcome

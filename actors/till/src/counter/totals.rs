@@ -2,6 +2,7 @@
 
 use devices::fiscal::{FiscalDocumentKind, FiscalPayments, FiscalTotals};
 use domain::money::Money;
+use domain::receipt::FiscalBaseline;
 use domain::tender::TenderKind;
 use messages::v1::document::DeviceTotals;
 
@@ -9,8 +10,9 @@ use super::Devices;
 use crate::store;
 use crate::till_state::TillState;
 
-/// Fiscal documents that are read from the device, and those that are looked at.
+/// At most this many documents that the till does not know are taken from the device.
 const STRAYS_MAX: usize = 20;
+/// The search goes back over at most this many document numbers.
 const DOCUMENTS_MAX: usize = 10_000;
 
 fn sum(payments: FiscalPayments) -> Money {
@@ -21,12 +23,12 @@ impl Devices {
     pub(crate) async fn totals(
         &mut self,
         till_state: &TillState,
-        device: (&str, u32),
+        baseline: &FiscalBaseline,
         counted: &FiscalTotals,
     ) -> DeviceTotals {
         let fiscal = sum(counted.sales) - sum(counted.returns);
         let differs = till_state.shift().is_ok_and(|shift| shift.turnover.sales - shift.turnover.returns != fiscal);
-        let strays = if differs { self.strays(till_state, device).await } else { Vec::new() };
+        let strays = if differs { self.strays(till_state, baseline).await } else { Vec::new() };
         DeviceTotals { fiscal: Some(fiscal), strays, ..self.terminal_totals().await }
     }
 
@@ -34,26 +36,32 @@ impl Devices {
         let mut totals = DeviceTotals::default();
         for (kind, terminal) in [(TenderKind::Card, &mut self.card_terminal), (TenderKind::Qr, &mut self.qr_terminal)] {
             if let Some(terminal) = terminal {
-                totals.terminals.push((kind, terminal.totals().await.ok().map(|totals| totals.sales - totals.refunds)));
+                let net = terminal.totals().await.ok().map(|totals| totals.sales - totals.refunds);
+                totals.terminals.push((kind, net));
             }
         }
         totals
     }
 
-    /// Goes back from the last document to the opening of the shift.
-    async fn strays(&mut self, till_state: &TillState, (device, last): (&str, u32)) -> Vec<(u32, Money)> {
+    /// Lists the numbers and sums of receipts that only the device has, from its last one back to the shift's opening.
+    async fn strays(&mut self, till_state: &TillState, baseline: &FiscalBaseline) -> Vec<(u32, Money)> {
         let mut strays = Vec::new();
         let mut read = 0;
-        for number in (1..=last).rev().take(DOCUMENTS_MAX) {
-            if matches!(store::receipt_by_fiscal(&till_state.database.reader, device, number).await, Ok(Some(_))) {
+        for number in (1..=baseline.last_document).rev().take(DOCUMENTS_MAX) {
+            let own = store::receipt_by_fiscal(&till_state.database.reader, &baseline.device, number).await;
+            if matches!(own, Ok(Some(_))) {
                 continue;
             }
             read += 1;
-            match self.fiscal.find_document(number).await.ok().flatten().filter(|_| read <= STRAYS_MAX) {
-                Some(found) if found.kind == FiscalDocumentKind::Sale => strays.push((number, found.total)),
-                Some(found) if found.kind == FiscalDocumentKind::Return => strays.push((number, -found.total)),
-                Some(found) if found.kind == FiscalDocumentKind::Other => {}
-                _ => break,
+            let Ok(Some(found)) = self.fiscal.find_document(number).await else { break };
+            if read > STRAYS_MAX {
+                break;
+            }
+            match found.kind {
+                FiscalDocumentKind::Sale => strays.push((number, found.total)),
+                FiscalDocumentKind::Return => strays.push((number, -found.total)),
+                FiscalDocumentKind::Other => {}
+                FiscalDocumentKind::OpenShift | FiscalDocumentKind::CloseShift => break,
             }
         }
         strays

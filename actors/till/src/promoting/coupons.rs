@@ -30,33 +30,33 @@ impl Till {
         let store = self.till_state.settings.store.clone();
         let code = code.trim().to_uppercase();
         let coupon_of = coupon::promotion_of(&code);
-        let is_meant = |promotion: &&Promotion| match coupon_of {
+        let matches_code = |promotion: &&Promotion| match coupon_of {
             Some(_) => promotion.asks("coupon") && coupon::is_genuine(promotion, &code),
             None => promotion.names("code", &code),
         };
-        if !rules.promotions.iter().any(|promotion| is_meant(&promotion)) {
+        if !rules.promotions.iter().any(|promotion| matches_code(&promotion)) {
             return if coupon_of.is_some() { Err(refused(SaleError::CouponUnknown)) } else { Ok(None) };
         }
-        let at = self
-            .till_state
-            .store_time(self.till_state.receipt().map_or(self.till_state.now(), |open| open.opening().at));
-        let running = rules.of_store(&store).filter(is_meant).find(|promotion| promotion.runs_at(at.naive_local()));
+
+        let opened_at = self.till_state.receipt().map_or(self.till_state.now(), |open| open.opening().at);
+        let at = self.till_state.store_time(opened_at);
+        let running = rules.of_store(&store).filter(matches_code).find(|promotion| promotion.runs_at(at.naive_local()));
         let promotion = running.ok_or_else(|| refused(SaleError::CouponNotNow))?;
         if self.till_state.next_kind() == ReceiptKind::Return {
             return Err(refused(SaleError::NotForSale(code)));
         }
-        let mut shown = self.till_state.receipt().into_iter().flat_map(OpenReceipt::codes);
-        if coupon_of.is_some() && shown.any(|other| coupon::promotion_of(other) == coupon_of) {
+        let mut presented_codes = self.till_state.receipt().into_iter().flat_map(OpenReceipt::codes);
+        if coupon_of.is_some() && presented_codes.any(|other| coupon::promotion_of(other) == coupon_of) {
             return Err(refused(SaleError::CouponTwice));
         }
+
         if self.till_state.receipt().is_none() {
-            self.till_state
-                .commit(TillChanges::of(ReceiptDraft::open(self.till_state.next_opening()?).records))
-                .await?;
+            let draft = ReceiptDraft::open(self.till_state.next_opening()?);
+            self.till_state.commit(TillChanges::of(draft.records)).await?;
         }
         let records = self.till_state.decide(&ReceiptInput::ShowCode(code.clone()))?;
         if coupon_of.is_some() {
-            self.keep_rules();
+            self.pin_rules();
             // The cashier has asked for this wait.
             self.promoting.is_cut_off = false;
             match self.claim(promotion, &[coupon::use_of(promotion.id, &code)]).await? {
@@ -69,7 +69,7 @@ impl Till {
         Ok(Some(TillReply { promotion: Some(promotion.name.clone()), ..self.till_state.due_reply() }))
     }
 
-    /// Has the open receipt hold these uses. Returns why it does not.
+    /// Claims these uses for the open receipt. Returns the reason if they are refused.
     pub(super) async fn claim(
         &mut self,
         promotion: &Promotion,
@@ -83,6 +83,7 @@ impl Till {
             let report = ReceiptEvent::Explained(Box::<PromotionSummary>::default());
             self.till_state.commit(TillChanges::of(vec![JournalRecord::Receipt(report)])).await?;
         }
+
         let question = ClaimUses { receipt: self.till_state.uid(), uses };
         let upstream = self.till_state.upstream.as_ref().filter(|_| !self.promoting.is_cut_off);
         let granted: Option<bool> = ask::<ClaimUsesRpc>(upstream, &question, CLAIM_DEADLINE).await;
@@ -94,9 +95,11 @@ impl Till {
             }
             Some(true) | None => {}
         }
+
         let claims =
             question.uses.into_iter().map(|usage| Claim { kind: ClaimKind::Promotion, key: usage.key, amount: None });
         let records = claims.map(|claim| JournalRecord::Receipt(ReceiptEvent::Claimed { claim })).collect();
-        self.till_state.commit(TillChanges::of(records)).await.map(|()| None)
+        self.till_state.commit(TillChanges::of(records)).await?;
+        Ok(None)
     }
 }

@@ -70,8 +70,8 @@ pub(crate) fn example_at(
 ) -> Vec<PrintLine> {
     let opening = ReceiptOpening {
         uid: ReceiptId(Uuid::nil()),
-        // No real receipt has this number, so a test print cannot be used for a return.
-        sequence: u64::from(!paper.is_test),
+        // No real receipt has the number 0, so a test print cannot be used for a return.
+        sequence: if paper.is_test { 0 } else { 1 },
         shift: 1,
         kind: ReceiptKind::Sale,
         operator: OperatorNumber(String::new()),
@@ -97,17 +97,19 @@ fn lines(l10n: SlipLocalizer, tax: &TaxRules, paper: &PrintContext) -> Vec<NewLi
     let country = paper.store.as_ref().and_then(|store| store.country);
     let price_level = country.map_or(1, |country| i64::from(country.samples.price_level));
     let lowest = tax.classes.iter().min_by_key(|class| (class.rate().millionths(), class.taxes.is_empty()));
-    let line = |(item, code): (&ExampleItem, u32)| {
+
+    let mut lines = Vec::with_capacity(ITEMS.len());
+    for (item, code) in ITEMS.iter().zip(1_u32..) {
         let price = Money::from_minor(item.price * price_level);
         let quantity = Quantity::from_thousandths(item.pieces * 1_000);
         let line = entered(ItemCode(code.to_string()), l10n.tr(item.name).to_owned(), price, quantity, tax.default_vat);
         let class = if item.is_staple { lowest } else { tax.classes.first() };
-        match class {
+        lines.push(match class {
             Some(class) => NewLine { vat_rate: class.rate(), taxes: class.line_taxes(), ..line },
             None => line,
-        }
-    };
-    ITEMS.iter().zip(1..).map(line).collect()
+        });
+    }
+    lines
 }
 
 fn ring_up(draft: &mut ReceiptDraft, lines: Vec<NewLine>) -> Result<(), SaleError> {

@@ -82,22 +82,22 @@ impl SlipData<'_> {
         }
     }
 
-    /// The receipt's fiscal document, unless an emulator or a test storage has made it up.
+    /// Returns the receipt's fiscal document, unless an emulator or a test storage has made it up.
     pub(super) fn fiscal(&self) -> Option<&FiscalProof> {
         self.receipt.fiscal.as_ref().filter(|fiscal| !is_test_storage(&fiscal.device))
     }
 
-    /// The same for the sale whose goods are returned.
+    /// Returns the same for the sale whose goods are returned.
     fn of_fiscal(&self) -> Option<&FiscalCode> {
         self.receipt.of_fiscal.as_ref().filter(|sale| !is_test_storage(&sale.device))
     }
 
-    /// The number of a return's sale, or its id if the return does not have the number.
+    /// Returns the number of a return's sale, or its id if the return does not have the number.
     fn sale_number(&self) -> Option<String> {
         self.receipt.of_number.clone().or_else(|| Some(self.receipt.of?.to_string()))
     }
 
-    /// The content of the fiscal document's QR code. There is none in training.
+    /// Returns the content of the fiscal document's QR code. There is none in training.
     pub(super) fn qr(&self) -> Option<String> {
         let fiscal = self.fiscal().filter(|fiscal| !fiscal.sign.is_empty() && !self.paper.training)?;
         let code = FiscalCode {
@@ -116,7 +116,7 @@ impl SlipData<'_> {
 }
 
 impl TemplateField {
-    /// The lists inside which the field may be used; empty if it may be used anywhere.
+    /// Returns the lists inside which the field may be used; empty if it may be used anywhere.
     pub(super) fn lists(&self) -> &'static [TemplateList] {
         match self {
             TemplateField::Receipt(_) => &[],
@@ -143,7 +143,7 @@ impl TemplateField {
     }
 }
 
-/// What cash rounding took off a line; negative if it added.
+/// Returns what cash rounding took off a line; negative if it added.
 fn rounded_off(line: &ReceiptLine) -> Money {
     -line.taxed().rounding()
 }
@@ -152,8 +152,13 @@ fn saving(line: &ReceiptLine) -> Money {
     line.discount - rounded_off(line)
 }
 
-fn word_if(is_so: bool, word: &str) -> String {
-    if is_so { word.to_owned() } else { String::new() }
+fn word_if(condition: bool, word: &str) -> String {
+    if condition { word.to_owned() } else { String::new() }
+}
+
+/// Names `kind` if the receipt is of that kind.
+fn kind_if(slip: &SlipData<'_>, kind: ReceiptKind) -> String {
+    word_if(slip.receipt.kind == kind, slip.l10n.kind(kind))
 }
 
 /// Formats points: whole numbers without decimals, zero as an empty string.
@@ -166,160 +171,164 @@ fn proof(tender: &ReceiptTender, part: fn(&PaymentProof) -> String) -> String {
     tender.proof.as_ref().map(part).unwrap_or_default()
 }
 
+/// A copy names the cashier by number, because whoever prints it may not have made the sale.
+fn operator(slip: &SlipData<'_>) -> String {
+    match slip.paper.copy {
+        None if !slip.paper.operator.is_empty() => slip.paper.operator.clone(),
+        _ => slip.receipt.operator.to_string(),
+    }
+}
+
+fn cost_before_discounts(slip: &SlipData<'_>) -> String {
+    let cost = slip.receipt.total + slip.receipt.discount;
+    word_if(cost != slip.receipt.total || !slip.receipt.rounding.is_zero(), &slip.l10n.figure(cost))
+}
+
+fn exemption_reason(slip: &SlipData<'_>) -> String {
+    slip.tax.exemption.as_ref().map(|exemption| exemption.reason.clone()).unwrap_or_default()
+}
+
+fn total_saving(slip: &SlipData<'_>) -> String {
+    slip.l10n.money_if_any(slip.receipt.lines.iter().filter(|line| !line.voided).map(saving).sum())
+}
+
+fn withheld_for_points(slip: &SlipData<'_>) -> String {
+    slip.l10n.money_if_any(slip.receipt.points.as_deref().map(|points| points.kept).unwrap_or_default())
+}
+
+fn is_simple(line: &ReceiptLine) -> bool {
+    let is_one_piece = line.quantity == Quantity::ONE && line.unit.is_piece();
+    is_one_piece && saving(line).is_zero() && !line.voided && line.deposit_of.is_none()
+}
+
+fn promotion_names(slip: &SlipData<'_>, line: &ReceiptLine) -> String {
+    let Some(report) = &slip.receipt.promotions else { return String::new() };
+    let mut names = Vec::new();
+    for (id, _) in line.promotions() {
+        if let Some(promotion) = report.considered.iter().find(|considered| considered.promotion == id)
+            && !promotion.name.is_empty()
+        {
+            names.push(promotion.name.as_str());
+        }
+    }
+    names.join(", ")
+}
+
+fn discount_value(slip: &SlipData<'_>, discount: &ManualDiscount) -> String {
+    match &discount.percent {
+        Some(percent) => slip.l10n.percent(percent),
+        None => slip.l10n.money_if_any(discount.amount.unwrap_or_default()),
+    }
+}
+
+fn vat_turnover(slip: &SlipData<'_>, vat: &VatSum) -> String {
+    let lines = slip.receipt.lines.iter().filter(|line| !line.voided && line.vat_rate == vat.rate);
+    slip.l10n.figure(lines.map(|line| line.amount).sum::<Money>())
+}
+
 /// Every field, as listed in `docs/reference/receipt-template.md`.
 pub(super) static FIELDS: &[(&str, TemplateField)] = &[
-    ("store", TemplateField::Receipt(|s| s.receipt.store.to_string())),
-    ("business", TemplateField::Receipt(|s| s.paper.business_name(&s.receipt.store))),
-    ("branch", TemplateField::Receipt(|s| s.paper.branch_name(&s.receipt.store))),
-    ("store.name", TemplateField::Receipt(|s| s.paper.store_name(&s.receipt.store))),
-    ("store.address", TemplateField::Receipt(|s| s.paper.of_store(|store| &store.address))),
-    ("store.phone", TemplateField::Receipt(|s| s.paper.of_store(|store| &store.phone))),
-    ("tax_number", TemplateField::Receipt(|s| s.paper.tax_number())),
-    ("footer", TemplateField::Receipt(|s| s.settings.footer.trim().to_owned())),
-    ("till", TemplateField::Receipt(|s| s.receipt.till.to_string())),
-    ("till.name", TemplateField::Receipt(|s| s.paper.till_called(s.l10n, s.receipt.till))),
-    ("number.full", TemplateField::Receipt(|s| s.receipt.full_number())),
-    ("number", TemplateField::Receipt(|s| s.receipt.sequence.to_string())),
-    ("uid", TemplateField::Receipt(|s| s.receipt.uid.to_string())),
-    ("shift", TemplateField::Receipt(|s| s.receipt.shift.to_string())),
-    (
-        "operator",
-        TemplateField::Receipt(|s| match s.paper.copy {
-            None if !s.paper.operator.is_empty() => s.paper.operator.clone(),
-            _ => s.receipt.operator.to_string(),
-        }),
-    ),
-    ("operator.number", TemplateField::Receipt(|s| s.receipt.operator.to_string())),
-    ("printed_by", TemplateField::Receipt(|s| word_if(s.paper.copy.is_some(), &s.paper.operator))),
-    ("at", TemplateField::Receipt(|s| s.l10n.date_and_time(s.receipt.at))),
-    ("date", TemplateField::Receipt(|s| s.l10n.date(s.receipt.at.date_naive()))),
-    ("time", TemplateField::Receipt(|s| s.l10n.time(s.receipt.at))),
-    ("day", TemplateField::Receipt(|s| s.l10n.date(s.receipt.business_day))),
-    ("kind", TemplateField::Receipt(|s| s.l10n.kind(s.receipt.kind).to_owned())),
-    ("sale", TemplateField::Receipt(|s| word_if(s.receipt.kind == ReceiptKind::Sale, s.l10n.kind(ReceiptKind::Sale)))),
-    (
-        "return",
-        TemplateField::Receipt(|s| word_if(s.receipt.kind == ReceiptKind::Return, s.l10n.kind(ReceiptKind::Return))),
-    ),
-    ("copy", TemplateField::Receipt(|s| s.paper.copy.map(|copy| copy.to_string()).unwrap_or_default())),
-    ("training", TemplateField::Receipt(|s| word_if(s.paper.training, s.l10n.tr(TRAINING)))),
-    ("count", TemplateField::Receipt(|s| s.receipt.lines.iter().filter(|line| !line.voided).count().to_string())),
-    (
-        "cost",
-        TemplateField::Receipt(|s| {
-            let cost = s.receipt.total + s.receipt.discount;
-            word_if(cost != s.receipt.total || !s.receipt.rounding.is_zero(), &s.l10n.figure(cost))
-        }),
-    ),
+    ("store", TemplateField::Receipt(|slip| slip.receipt.store.to_string())),
+    ("business", TemplateField::Receipt(|slip| slip.paper.business_name(&slip.receipt.store))),
+    ("branch", TemplateField::Receipt(|slip| slip.paper.branch_name(&slip.receipt.store))),
+    ("store.name", TemplateField::Receipt(|slip| slip.paper.store_name(&slip.receipt.store))),
+    ("store.address", TemplateField::Receipt(|slip| slip.paper.of_store(|store| &store.address))),
+    ("store.phone", TemplateField::Receipt(|slip| slip.paper.of_store(|store| &store.phone))),
+    ("tax_number", TemplateField::Receipt(|slip| slip.paper.tax_number())),
+    ("footer", TemplateField::Receipt(|slip| slip.settings.footer.trim().to_owned())),
+    ("till", TemplateField::Receipt(|slip| slip.receipt.till.to_string())),
+    ("till.name", TemplateField::Receipt(|slip| slip.paper.till_label(slip.l10n, slip.receipt.till))),
+    ("number.full", TemplateField::Receipt(|slip| slip.receipt.full_number())),
+    ("number", TemplateField::Receipt(|slip| slip.receipt.sequence.to_string())),
+    ("uid", TemplateField::Receipt(|slip| slip.receipt.uid.to_string())),
+    ("shift", TemplateField::Receipt(|slip| slip.receipt.shift.to_string())),
+    ("operator", TemplateField::Receipt(operator)),
+    ("operator.number", TemplateField::Receipt(|slip| slip.receipt.operator.to_string())),
+    ("printed_by", TemplateField::Receipt(|slip| word_if(slip.paper.copy.is_some(), &slip.paper.operator))),
+    ("at", TemplateField::Receipt(|slip| slip.l10n.date_and_time(slip.receipt.at))),
+    ("date", TemplateField::Receipt(|slip| slip.l10n.date(slip.receipt.at.date_naive()))),
+    ("time", TemplateField::Receipt(|slip| slip.l10n.time(slip.receipt.at))),
+    ("day", TemplateField::Receipt(|slip| slip.l10n.date(slip.receipt.business_day))),
+    ("kind", TemplateField::Receipt(|slip| slip.l10n.kind(slip.receipt.kind).to_owned())),
+    ("sale", TemplateField::Receipt(|slip| kind_if(slip, ReceiptKind::Sale))),
+    ("return", TemplateField::Receipt(|slip| kind_if(slip, ReceiptKind::Return))),
+    ("copy", TemplateField::Receipt(|slip| slip.paper.copy.map(|copy| copy.to_string()).unwrap_or_default())),
+    ("training", TemplateField::Receipt(|slip| word_if(slip.paper.training, slip.l10n.tr(TRAINING)))),
+    ("count", TemplateField::Receipt(|slip| slip.receipt.lines.iter().filter(|line| !line.voided).count().to_string())),
+    ("cost", TemplateField::Receipt(cost_before_discounts)),
     // Line discounts include rounding, which a template shows separately.
-    ("discount", TemplateField::Receipt(|s| s.l10n.money_if_any(s.receipt.discount + s.receipt.rounding))),
-    ("rounding", TemplateField::Receipt(|s| s.l10n.money_if_any(s.receipt.rounding))),
-    ("subtotal", TemplateField::Receipt(|s| s.l10n.figure(s.tax.subtotal))),
-    ("subtotal.rounding", TemplateField::Receipt(|s| s.l10n.money_if_any(s.tax.rounding))),
-    ("tax_added", TemplateField::Receipt(|s| word_if(s.tax.prices == PriceVat::Added, "1"))),
-    ("untaxed", TemplateField::Receipt(|s| s.l10n.money_if_any(s.tax.untaxed))),
+    ("discount", TemplateField::Receipt(|slip| slip.l10n.money_if_any(slip.receipt.discount + slip.receipt.rounding))),
+    ("rounding", TemplateField::Receipt(|slip| slip.l10n.money_if_any(slip.receipt.rounding))),
+    ("subtotal", TemplateField::Receipt(|slip| slip.l10n.figure(slip.tax.subtotal))),
+    ("subtotal.rounding", TemplateField::Receipt(|slip| slip.l10n.money_if_any(slip.tax.rounding))),
+    ("tax_added", TemplateField::Receipt(|slip| word_if(slip.tax.prices == PriceVat::Added, "1"))),
+    ("untaxed", TemplateField::Receipt(|slip| slip.l10n.money_if_any(slip.tax.untaxed))),
+    ("exemption", TemplateField::Receipt(exemption_reason)),
+    ("waived", TemplateField::Receipt(|slip| slip.l10n.money_if_any(slip.tax.waived))),
+    ("saving", TemplateField::Receipt(total_saving)),
+    ("total", TemplateField::Receipt(|slip| slip.l10n.figure(slip.receipt.total))),
+    ("total.currency", TemplateField::Receipt(|slip| slip.paper.with_currency(slip.l10n, slip.receipt.total))),
+    ("vat", TemplateField::Receipt(|slip| slip.l10n.money_if_any(slip.receipt.vat.iter().map(|vat| vat.amount).sum()))),
+    ("change", TemplateField::Receipt(|slip| slip.l10n.money_if_any(slip.receipt.change))),
+    ("customer", TemplateField::Receipt(|slip| slip.receipt.customer.as_deref().map(masked).unwrap_or_default())),
+    ("points.earned", TemplateField::Receipt(|slip| points(slip, |points| points.earned))),
+    ("points.burned", TemplateField::Receipt(|slip| points(slip, |points| points.burned))),
+    ("points.kept", TemplateField::Receipt(withheld_for_points)),
+    ("points.balance", TemplateField::Receipt(|slip| points(slip, |points| points.balance.unwrap_or_default()))),
     (
-        "exemption",
-        TemplateField::Receipt(|s| {
-            s.tax.exemption.as_ref().map(|exemption| exemption.reason.clone()).unwrap_or_default()
-        }),
+        "fiscal.device",
+        TemplateField::Receipt(|slip| slip.fiscal().map(|proof| proof.device.clone()).unwrap_or_default()),
     ),
-    ("waived", TemplateField::Receipt(|s| s.l10n.money_if_any(s.tax.waived))),
     (
-        "saving",
-        TemplateField::Receipt(|s| {
-            s.l10n.money_if_any(s.receipt.lines.iter().filter(|line| !line.voided).map(saving).sum())
-        }),
+        "fiscal.number",
+        TemplateField::Receipt(|slip| slip.fiscal().map(|proof| proof.number.to_string()).unwrap_or_default()),
     ),
-    ("total", TemplateField::Receipt(|s| s.l10n.figure(s.receipt.total))),
-    ("total.currency", TemplateField::Receipt(|s| s.paper.with_currency(s.l10n, s.receipt.total))),
-    ("vat", TemplateField::Receipt(|s| s.l10n.money_if_any(s.receipt.vat.iter().map(|vat| vat.amount).sum()))),
-    ("change", TemplateField::Receipt(|s| s.l10n.money_if_any(s.receipt.change))),
-    ("customer", TemplateField::Receipt(|s| s.receipt.customer.as_deref().map(masked).unwrap_or_default())),
-    ("points.earned", TemplateField::Receipt(|s| points(s, |points| points.earned))),
-    ("points.burned", TemplateField::Receipt(|s| points(s, |points| points.burned))),
-    (
-        "points.kept",
-        TemplateField::Receipt(|s| {
-            s.l10n.money_if_any(s.receipt.points.as_deref().map(|points| points.kept).unwrap_or_default())
-        }),
-    ),
-    ("points.balance", TemplateField::Receipt(|s| points(s, |points| points.balance.unwrap_or_default()))),
-    ("fiscal.device", TemplateField::Receipt(|s| s.fiscal().map(|f| f.device.clone()).unwrap_or_default())),
-    ("fiscal.number", TemplateField::Receipt(|s| s.fiscal().map(|f| f.number.to_string()).unwrap_or_default())),
-    ("fiscal.sign", TemplateField::Receipt(|s| s.fiscal().map(|f| f.sign.clone()).unwrap_or_default())),
-    ("of", TemplateField::Receipt(|s| s.receipt.of.map(|of| of.to_string()).unwrap_or_default())),
-    ("of.receipt", TemplateField::Receipt(|s| s.sale_number().unwrap_or_default())),
-    ("of.device", TemplateField::Receipt(|s| s.of_fiscal().map(|of| of.device.clone()).unwrap_or_default())),
-    ("of.number", TemplateField::Receipt(|s| s.of_fiscal().map(|of| of.number.to_string()).unwrap_or_default())),
-    ("of.sign", TemplateField::Receipt(|s| s.of_fiscal().map(|of| of.sign.clone()).unwrap_or_default())),
+    ("fiscal.sign", TemplateField::Receipt(|slip| slip.fiscal().map(|proof| proof.sign.clone()).unwrap_or_default())),
+    ("of", TemplateField::Receipt(|slip| slip.receipt.of.map(|of| of.to_string()).unwrap_or_default())),
+    ("of.receipt", TemplateField::Receipt(|slip| slip.sale_number().unwrap_or_default())),
+    ("of.device", TemplateField::Receipt(|slip| slip.of_fiscal().map(|of| of.device.clone()).unwrap_or_default())),
+    ("of.number", TemplateField::Receipt(|slip| slip.of_fiscal().map(|of| of.number.to_string()).unwrap_or_default())),
+    ("of.sign", TemplateField::Receipt(|slip| slip.of_fiscal().map(|of| of.sign.clone()).unwrap_or_default())),
     ("line.number", TemplateField::Line(|_, line| line.line.to_string())),
     ("line.code", TemplateField::Line(|_, line| line.code.to_string())),
     ("line.name", TemplateField::Line(|_, line| line.name.clone())),
     ("line.mark", TemplateField::Line(|_, line| word_if(line.mark.is_some(), "[M]"))),
-    ("line.quantity", TemplateField::Line(|s, line| s.l10n.quantity(line.quantity, line.unit))),
+    ("line.quantity", TemplateField::Line(|slip, line| slip.l10n.quantity(line.quantity, line.unit))),
+    ("line.is_simple", TemplateField::Line(|_, line| word_if(is_simple(line), "1"))),
+    ("line.price", TemplateField::Line(|slip, line| slip.l10n.figure(line.unit_price))),
     (
-        "line.is_simple",
-        TemplateField::Line(|_, line| {
-            let is_one_piece = line.quantity == Quantity::ONE && line.unit.is_piece();
-            word_if(is_one_piece && saving(line).is_zero() && !line.voided && line.deposit_of.is_none(), "1")
-        }),
+        "line.cost",
+        TemplateField::Line(|slip, line| slip.l10n.figure(line.shelf_amount(slip.tax.prices) + line.discount)),
     ),
-    ("line.price", TemplateField::Line(|s, line| s.l10n.figure(line.unit_price))),
-    ("line.cost", TemplateField::Line(|s, line| s.l10n.figure(line.shelf_amount(s.tax.prices) + line.discount))),
-    ("line.discount", TemplateField::Line(|s, line| s.l10n.money_if_any(line.discount))),
-    (
-        "line.promotions",
-        TemplateField::Line(|s, line| {
-            let considered = || s.receipt.promotions.iter().flat_map(|report| &report.considered);
-            let names =
-                line.promotions().filter_map(|(id, _)| considered().find(|promotion| promotion.promotion == id));
-            names
-                .map(|promotion| promotion.name.as_str())
-                .filter(|name| !name.is_empty())
-                .collect::<Vec<_>>()
-                .join(", ")
-        }),
-    ),
-    ("line.points", TemplateField::Line(|s, line| s.l10n.money_if_any(line.points))),
-    ("line.saving", TemplateField::Line(|s, line| s.l10n.money_if_any(saving(line)))),
+    ("line.discount", TemplateField::Line(|slip, line| slip.l10n.money_if_any(line.discount))),
+    ("line.promotions", TemplateField::Line(promotion_names)),
+    ("line.points", TemplateField::Line(|slip, line| slip.l10n.money_if_any(line.points))),
+    ("line.saving", TemplateField::Line(|slip, line| slip.l10n.money_if_any(saving(line)))),
     (
         "line.subtotal",
-        TemplateField::Line(|s, line| s.l10n.figure(line.shelf_amount(s.tax.prices) + rounded_off(line))),
+        TemplateField::Line(|slip, line| slip.l10n.figure(line.shelf_amount(slip.tax.prices) + rounded_off(line))),
     ),
-    ("line.amount", TemplateField::Line(|s, line| s.l10n.figure(line.amount))),
-    ("line.rate", TemplateField::Line(|s, line| s.l10n.rate(line.vat_rate))),
-    ("line.vat", TemplateField::Line(|s, line| s.l10n.money_if_any(line.vat))),
-    ("line.voided", TemplateField::Line(|s, line| word_if(line.voided, s.l10n.tr(VOIDED)))),
+    ("line.amount", TemplateField::Line(|slip, line| slip.l10n.figure(line.amount))),
+    ("line.rate", TemplateField::Line(|slip, line| slip.l10n.rate(line.vat_rate))),
+    ("line.vat", TemplateField::Line(|slip, line| slip.l10n.money_if_any(line.vat))),
+    ("line.voided", TemplateField::Line(|slip, line| word_if(line.voided, slip.l10n.tr(VOIDED)))),
     ("line.deposit", TemplateField::Line(|_, line| line.deposit_of.map(|goods| goods.to_string()).unwrap_or_default())),
-    (
-        "discount.value",
-        TemplateField::Discount(|s, discount| match (&discount.percent, discount.amount) {
-            (Some(percent), _) => s.l10n.percent(percent),
-            (None, amount) => s.l10n.money_if_any(amount.unwrap_or_default()),
-        }),
-    ),
+    ("discount.value", TemplateField::Discount(discount_value)),
     (
         "discount.line",
         TemplateField::Discount(|_, discount| discount.line.map(|line| line.to_string()).unwrap_or_default()),
     ),
     ("discount.reason", TemplateField::Discount(|_, discount| discount.reason.clone())),
-    ("tax.name", TemplateField::Tax(|s, tax| s.l10n.tax_name(&tax.name).to_owned())),
-    ("tax.rate", TemplateField::Tax(|s, tax| s.l10n.rate(tax.rate))),
-    ("tax.base", TemplateField::Tax(|s, tax| s.l10n.money_if_any(tax.base))),
-    ("tax.amount", TemplateField::Tax(|s, tax| s.l10n.figure(tax.amount))),
-    ("tax.exempt", TemplateField::Tax(|s, tax| s.l10n.money_if_any(tax.exempt))),
-    ("vat.rate", TemplateField::Vat(|s, vat| s.l10n.rate(vat.rate))),
-    ("vat.amount", TemplateField::Vat(|s, vat| s.l10n.figure(vat.amount))),
-    (
-        "vat.turnover",
-        TemplateField::Vat(|s, vat| {
-            let lines = s.receipt.lines.iter().filter(|line| !line.voided && line.vat_rate == vat.rate);
-            s.l10n.figure(lines.map(|line| line.amount).sum::<Money>())
-        }),
-    ),
-    ("tender.name", TemplateField::Tender(|s, tender| s.l10n.tender(tender.tender).to_owned())),
-    ("tender.amount", TemplateField::Tender(|s, tender| s.l10n.figure(tender.amount))),
+    ("tax.name", TemplateField::Tax(|slip, tax| slip.l10n.tax_name(&tax.name).to_owned())),
+    ("tax.rate", TemplateField::Tax(|slip, tax| slip.l10n.rate(tax.rate))),
+    ("tax.base", TemplateField::Tax(|slip, tax| slip.l10n.money_if_any(tax.base))),
+    ("tax.amount", TemplateField::Tax(|slip, tax| slip.l10n.figure(tax.amount))),
+    ("tax.exempt", TemplateField::Tax(|slip, tax| slip.l10n.money_if_any(tax.exempt))),
+    ("vat.rate", TemplateField::Vat(|slip, vat| slip.l10n.rate(vat.rate))),
+    ("vat.amount", TemplateField::Vat(|slip, vat| slip.l10n.figure(vat.amount))),
+    ("vat.turnover", TemplateField::Vat(vat_turnover)),
+    ("tender.name", TemplateField::Tender(|slip, tender| slip.l10n.tender(tender.tender).to_owned())),
+    ("tender.amount", TemplateField::Tender(|slip, tender| slip.l10n.figure(tender.amount))),
     ("tender.card", TemplateField::Tender(|_, tender| proof(tender, |proof| masked(&proof.card)))),
     ("tender.reference", TemplateField::Tender(|_, tender| proof(tender, |proof| proof.reference.clone()))),
     ("tender.authorisation", TemplateField::Tender(|_, tender| proof(tender, |proof| proof.authorisation.clone()))),

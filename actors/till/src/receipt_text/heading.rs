@@ -17,7 +17,7 @@ pub(super) fn write_logo(settings: &ReceiptText, sheet: &mut SlipLayout) {
     }
 }
 
-/// A header or a footer. Its lines are centred, and nothing in them has a meaning.
+/// Writes a header or a footer. Its lines are centred, and nothing in them has a meaning.
 pub(super) fn write_note(note: &str, sheet: &mut SlipLayout) {
     for line in note.trim().lines().take(ReceiptText::NOTE_LINES_MAX) {
         sheet.text(line, 0, Style::CENTRED);
@@ -25,7 +25,7 @@ pub(super) fn write_note(note: &str, sheet: &mut SlipLayout) {
 }
 
 impl PrintContext {
-    /// A part of the store's record; empty if there is none.
+    /// Returns a part of the store's record; empty if there is none.
     pub(super) fn of_store(&self, part: fn(&StoreProfile) -> &str) -> String {
         self.store.as_ref().map(part).unwrap_or_default().to_owned()
     }
@@ -34,19 +34,19 @@ impl PrintContext {
         self.store.as_ref().map_or_else(|| code.to_string(), |store| store.name.clone())
     }
 
-    /// The name at the top: that of the business, or else that of the store.
+    /// Returns the name at the top: that of the business, or else that of the store.
     pub(super) fn business_name(&self, code: &StoreId) -> String {
         let name = self.store.as_ref().and_then(|store| store.business_name.clone());
         name.unwrap_or_else(|| self.store_name(code))
     }
 
-    /// The store's name if it says more than the business's does.
+    /// Returns the store's name if it says more than the business's does.
     pub(super) fn branch_name(&self, code: &StoreId) -> String {
         let name = self.store_name(code);
         if name == self.business_name(code) { String::new() } else { name }
     }
 
-    /// The tax number after its country's label, such as "VAT no. GB 123 4567 89"; empty if there is no number.
+    /// Returns the tax number after its country's label, such as "VAT no. GB 123 4567 89"; empty if there is no number.
     pub(super) fn tax_number(&self) -> String {
         let Some(store) = self.store.as_ref().filter(|store| !store.tax_number.is_empty()) else {
             return String::new();
@@ -57,7 +57,7 @@ impl PrintContext {
         }
     }
 
-    pub(super) fn till_called(&self, l10n: SlipLocalizer, till: TillId) -> String {
+    pub(super) fn till_label(&self, l10n: SlipLocalizer, till: TillId) -> String {
         self.till_name.clone().unwrap_or_else(|| format!("{} {till}", l10n.tr(TILL)))
     }
 }

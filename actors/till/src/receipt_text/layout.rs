@@ -29,7 +29,7 @@ impl SlipLayout {
         SlipLayout { columns, charset, lines: Vec::new() }
     }
 
-    /// The text in characters that the paper has. Spaces inside a figure stay unbreakable.
+    /// Returns the text in characters that the paper has. Spaces inside a figure stay unbreakable.
     fn printable(&self, text: &str) -> String {
         text.split('\u{A0}').map(|part| self.charset.as_printed(part)).collect::<Vec<_>>().join("\u{A0}")
     }
@@ -39,7 +39,7 @@ impl SlipLayout {
         self.lines.push(PrintLine::Picture(picture.fitted(width_max)));
     }
 
-    /// A Code 128 of `text`. It is left out if it is wider than the paper, because half a code is of no use.
+    /// Writes a Code 128 of `text`. It is left out if it is wider than the paper, because half a code is of no use.
     pub(super) fn barcode(&mut self, text: String) {
         // A character has 11 modules of two dots. Start, check and stop take 35 modules.
         let dots = (text.len() * 11 + 35) * 2;
@@ -67,17 +67,19 @@ impl SlipLayout {
         if right.is_empty() {
             return self.text(left, indent, style);
         }
-        let taken = right.chars().count() + 1;
-        let room = width.saturating_sub(taken);
-        let all = wrapped(left, indent, width);
-        let fits = match &all[..] {
+
+        let right_width = right.chars().count() + 1;
+        let room = width.saturating_sub(right_width);
+        let full_rows = wrapped(left, indent, width);
+        let fits = match &full_rows[..] {
             [] => true,
             [row] => row.chars().count() <= room,
             _ => false,
         };
+
         // A name squeezed into less than a third of the width is unreadable.
-        let mut rows = if !fits && room >= width / 3 { wrapped(left, indent, room) } else { all };
-        if (fits || room >= width / 3) && taken <= width {
+        let mut rows = if !fits && room >= width / 3 { wrapped(left, indent, room) } else { full_rows };
+        if (fits || room >= width / 3) && right_width <= width {
             let last = rows.pop().unwrap_or_default();
             let gap = width - right.chars().count() - last.chars().count();
             rows.push(last + &" ".repeat(gap) + &right);
@@ -110,18 +112,20 @@ fn wrapped(text: &str, indent: usize, width: usize) -> Vec<String> {
     let indent = indent.min(width / 2);
     let width = (width - indent).max(1);
     let mut rows: Vec<String> = Vec::new();
-    let mut taken = 0;
+    let mut row_width = 0;
     for word in words(text) {
         let letters: Vec<char> = word.chars().collect();
-        if let Some(row) = rows.last_mut().filter(|_| taken + 1 + letters.len() <= width) {
+        if row_width + 1 + letters.len() <= width
+            && let Some(row) = rows.last_mut()
+        {
             row.push(' ');
             row.push_str(word);
-            taken += 1 + letters.len();
+            row_width += 1 + letters.len();
             continue;
         }
         for part in letters.chunks(width) {
             rows.push(" ".repeat(indent) + &part.iter().collect::<String>());
-            taken = part.len();
+            row_width = part.len();
         }
     }
     rows

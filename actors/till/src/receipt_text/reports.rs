@@ -10,7 +10,7 @@ use messages::v1::settings::ReceiptText;
 
 use super::layout::{SlipLayout, Style};
 use super::words::{SlipLocalizer, Translations};
-use super::{PrintContext, marked};
+use super::{PrintContext, with_banners};
 
 const X_REPORT: Translations = ["X REPORT", "X-ОТЧЁТ", "X-ЗВІТ"];
 const Z_REPORT: Translations = ["Z REPORT", "Z-ОТЧЁТ", "Z-ЗВІТ"];
@@ -55,19 +55,19 @@ pub(crate) enum DrawerCount {
 
 pub(crate) fn shift_report(settings: &ReceiptText, report: &ShiftReport<'_>, paper: &PrintContext) -> Vec<PrintLine> {
     let totals = report.totals;
-    let mut form = SlipBuilder::new(settings, paper);
-    form.heading(report.store, if report.count.is_some() { Z_REPORT } else { X_REPORT });
-    form.occasion(report.till, totals.shift, report.at);
-    form.row(form.l10n.tr(OPENED), &form.l10n.date_and_time(totals.opened_at));
-    form.row(form.l10n.tr(BUSINESS_DAY), &form.l10n.date(totals.business_day));
-    form.sheet.rule('-');
-    form.takings(totals);
-    form.sheet.rule('-');
-    if form.taxes(totals) {
-        form.sheet.rule('-');
+    let mut slip = SlipBuilder::new(settings, paper);
+    slip.heading(report.store, if report.count.is_some() { Z_REPORT } else { X_REPORT });
+    slip.occasion(report.till, totals.shift, report.at);
+    slip.row(slip.l10n.tr(OPENED), &slip.l10n.date_and_time(totals.opened_at));
+    slip.row(slip.l10n.tr(BUSINESS_DAY), &slip.l10n.date(totals.business_day));
+    slip.sheet.rule('-');
+    slip.takings(totals);
+    slip.sheet.rule('-');
+    if slip.taxes(totals) {
+        slip.sheet.rule('-');
     }
-    form.drawer(totals, report.count);
-    form.finish()
+    slip.drawer(totals, report.count);
+    slip.finish()
 }
 
 pub(crate) fn cash_slip(settings: &ReceiptText, moved: &CashMoved, paper: &PrintContext) -> Vec<PrintLine> {
@@ -77,17 +77,17 @@ pub(crate) fn cash_slip(settings: &ReceiptText, moved: &CashMoved, paper: &Print
         CashKind::PaidIn => ["PAID IN", "ПРИХОД", "НАДХОДЖЕННЯ"],
         CashKind::PaidOut => ["PAID OUT", "РАСХОД", "ВИДАТОК"],
     };
-    let mut form = SlipBuilder::new(settings, paper);
-    form.heading(&moved.store, title);
-    form.occasion(moved.till, moved.shift, moved.at);
-    form.sheet.rule('-');
-    form.total(AMOUNT, moved.amount.abs());
+    let mut slip = SlipBuilder::new(settings, paper);
+    slip.heading(&moved.store, title);
+    slip.occasion(moved.till, moved.shift, moved.at);
+    slip.sheet.rule('-');
+    slip.total(AMOUNT, moved.amount.abs());
     if !moved.reason.is_empty() {
-        form.sheet.text(&moved.reason, 0, Style::default());
+        slip.sheet.text(&moved.reason, 0, Style::default());
     }
-    form.sheet.text("", 0, Style::default());
-    form.row(form.l10n.tr(SIGNATURE), "______________");
-    form.finish()
+    slip.sheet.text("", 0, Style::default());
+    slip.row(slip.l10n.tr(SIGNATURE), "______________");
+    slip.finish()
 }
 
 /// A report or a slip while it is being drawn.
@@ -115,7 +115,7 @@ impl<'a> SlipBuilder<'a> {
 
     fn occasion(&mut self, till: TillId, shift: u32, at: DateTime<FixedOffset>) {
         let paper = self.paper;
-        self.row(&self.l10n.date_and_time(at), &paper.till_called(self.l10n, till));
+        self.row(&self.l10n.date_and_time(at), &paper.till_label(self.l10n, till));
         self.row(self.l10n.tr(SHIFT), &shift.to_string());
         if !paper.operator.is_empty() {
             self.row(self.l10n.tr(CASHIER), &paper.operator);
@@ -133,7 +133,7 @@ impl<'a> SlipBuilder<'a> {
         self.counted(CANCELLED, totals.cancelled_count, totals.cancelled);
     }
 
-    /// Each tax on sales less returns. Returns whether there was any row.
+    /// Writes each tax on sales less returns. Returns whether there was any row.
     fn taxes(&mut self, totals: &ShiftTotals) -> bool {
         let l10n = self.l10n;
         let rows_before = self.sheet.lines.len();
@@ -190,6 +190,7 @@ impl<'a> SlipBuilder<'a> {
 
     fn finish(mut self) -> Vec<PrintLine> {
         self.sheet.lines.push(PrintLine::Cut);
-        marked(self.sheet.lines, self.settings, self.paper, self.paper.needs_fiscal_device().then_some(NOT_FISCAL))
+        let warning = self.paper.needs_fiscal_device().then_some(NOT_FISCAL);
+        with_banners(self.sheet.lines, self.settings, self.paper, warning)
     }
 }

@@ -109,23 +109,23 @@ struct TemplateParser {
 }
 
 pub(super) fn parse(template: &str) -> Result<Vec<TemplateNode>, TemplateError> {
-    let mut reader = TemplateParser { line: 0, top: Vec::new(), open: Vec::new() };
+    let mut parser = TemplateParser { line: 0, top: Vec::new(), open: Vec::new() };
     for line in template.lines() {
-        reader.line += 1;
-        let read = if reader.line > LINES_MAX { Err(Problem::TooLong) } else { reader.read(line) };
-        read.map_err(|problem| TemplateError { line: reader.line, problem })?;
+        parser.line += 1;
+        let read = if parser.line > LINES_MAX { Err(Problem::TooLong) } else { parser.read(line) };
+        read.map_err(|problem| TemplateError { line: parser.line, problem })?;
     }
-    if let Some(block) = reader.open.pop() {
+    if let Some(block) = parser.open.pop() {
         let name = match block.kind {
             BlockKind::If(_) | BlockKind::Else(..) => "@if".to_owned(),
             BlockKind::Each(name, _) => format!("@{name}"),
         };
         return Err(TemplateError { line: block.line, problem: Problem::NotEnded(name) });
     }
-    if reader.top.is_empty() {
-        return Err(TemplateError { line: reader.line.max(1), problem: Problem::Empty });
+    if parser.top.is_empty() {
+        return Err(TemplateError { line: parser.line.max(1), problem: Problem::Empty });
     }
-    Ok(reader.top)
+    Ok(parser.top)
 }
 
 impl TemplateParser {
@@ -147,7 +147,10 @@ impl TemplateParser {
     }
 
     fn put(&mut self, node: TemplateNode) {
-        self.open.last_mut().map_or(&mut self.top, |block| &mut block.nodes).push(node);
+        match self.open.last_mut() {
+            Some(block) => block.nodes.push(node),
+            None => self.top.push(node),
+        }
     }
 
     fn read_command(&mut self, command: &str) -> Result<(), Problem> {
@@ -160,6 +163,7 @@ impl TemplateParser {
             let field = self.field(rest)?;
             return self.begin(BlockKind::If(field));
         }
+
         let list = TemplateList::ALL.into_iter().find(|(list, _)| name[1..] == **list);
         let known = list.is_some()
             || matches!(name, "@else" | "@end" | "@logo" | "@header" | "@footer" | "@barcode" | "@qr" | "@cut");
@@ -169,6 +173,7 @@ impl TemplateParser {
         if !rest.is_empty() {
             return Err(Problem::Surplus(name.to_owned()));
         }
+
         match (name, list) {
             (_, Some((list_name, list))) => {
                 if self.list().is_some() {
@@ -208,7 +213,7 @@ impl TemplateParser {
         Ok(())
     }
 
-    /// The enclosing list, if any.
+    /// Returns the enclosing list, if any.
     fn list(&self) -> Option<TemplateList> {
         self.open.iter().find_map(|block| match block.kind {
             BlockKind::Each(_, list) => Some(list),
@@ -237,11 +242,13 @@ impl TemplateParser {
                 '!' => &mut style.bold,
                 _ => &mut style.double,
             };
-            if std::mem::replace(switch, true) {
+            if *switch {
                 return Err(Problem::StyleTwice(mark));
             }
+            *switch = true;
             text = &text[1..];
         }
+
         let words = text.trim_start_matches([' ', '\t']);
         let indent = text.len() - words.len();
         let (left, right) = self.read_parts(words)?;
@@ -266,8 +273,8 @@ impl TemplateParser {
                 '{' => {
                     let (name, behind) = rest.as_str().split_once('}').ok_or(Problem::NotClosed)?;
                     rest = behind.chars();
-                    let (name, may_be_empty) = name.strip_suffix('?').map_or((name, false), |name| (name, true));
-                    let field = self.field(name)?;
+                    let may_be_empty = name.ends_with('?');
+                    let field = self.field(name.strip_suffix('?').unwrap_or(name))?;
                     end_text(column, &mut plain);
                     column.push(RowPart::Field { field, may_be_empty });
                 }
@@ -292,7 +299,7 @@ fn end_text(column: &mut Vec<RowPart>, plain: &mut String) {
     }
 }
 
-/// The character of a line that is a rule.
+/// Returns the character of a line that is a rule.
 fn rule(line: &str) -> Option<char> {
     let first = line.chars().next().filter(|letter| matches!(letter, '-' | '=' | '*' | '_'))?;
     (line.len() >= RULE_LETTERS_MIN && line.chars().all(|letter| letter == first)).then_some(first)

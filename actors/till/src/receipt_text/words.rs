@@ -136,6 +136,7 @@ impl SlipLocalizer {
         if let Some(formats) = self.formats {
             return formats.number(&plain).replace(' ', &NO_BREAK.to_string());
         }
+
         let (group, point) = if self.language == 0 { (',', '.') } else { (NO_BREAK, ',') };
         let (sign, digits) = plain.strip_prefix('-').map_or(("", &*plain), |digits| ("-", digits));
         let (whole, part) = digits.split_once('.').unwrap_or((digits, ""));
@@ -157,7 +158,7 @@ impl SlipLocalizer {
 /// Hides all but the end of a number, and all of a short one. Digits that a terminal has hidden count for its length.
 pub(super) fn masked(number: &str) -> String {
     let letters: Vec<char> = number.chars().filter(|letter| letter.is_alphanumeric() || *letter == '*').collect();
-    let shown = if letters.len() > DIGITS_SHOWN { &letters[letters.len() - DIGITS_SHOWN..] } else { &[] };
+    let visible = if letters.len() > DIGITS_SHOWN { &letters[letters.len() - DIGITS_SHOWN..] } else { &[] };
     let stars = if number.is_empty() { "" } else { "****" };
-    stars.chars().chain(shown.iter().copied()).collect()
+    stars.chars().chain(visible.iter().copied()).collect()
 }

@@ -29,8 +29,8 @@ fn write_nodes(nodes: &[TemplateNode], slip: &SlipData<'_>, item: Option<ListIte
             TemplateNode::Qr => sheet.lines.extend(slip.qr().map(PrintLine::Qr)),
             TemplateNode::Cut => sheet.lines.push(PrintLine::Cut),
             TemplateNode::If { field, then, otherwise } => {
-                let has = !field.read(slip, item).trim().is_empty();
-                write_nodes(if has { then } else { otherwise }, slip, item, sheet);
+                let has_value = !field.read(slip, item).trim().is_empty();
+                write_nodes(if has_value { then } else { otherwise }, slip, item, sheet);
             }
             TemplateNode::Each { list, body } => {
                 for item in slip.items(*list) {
@@ -43,28 +43,30 @@ fn write_nodes(nodes: &[TemplateNode], slip: &SlipData<'_>, item: Option<ListIte
 
 /// A row with an empty field is left out.
 fn write_row(row: &TemplateRow, slip: &SlipData<'_>, item: Option<ListItem<'_>>, sheet: &mut SlipLayout) {
-    let filled = |parts: &[RowPart]| {
-        let mut text = String::new();
-        for part in parts {
-            match part {
-                RowPart::Text(plain) => text.push_str(plain),
-                RowPart::Field { field, may_be_empty } => {
-                    let value = field.read(slip, item);
-                    if value.trim().is_empty() && !may_be_empty {
-                        return None;
-                    }
-                    text.push_str(&value);
-                }
-            }
-        }
-        Some(text)
-    };
-    let Some(left) = filled(&row.left) else { return };
+    let Some(left) = fill_column(&row.left, slip, item) else { return };
     match &row.right {
         None => sheet.text(&left, row.indent, row.style),
         Some(right) => {
-            let Some(right) = filled(right) else { return };
+            let Some(right) = fill_column(right, slip, item) else { return };
             sheet.columns(&left, row.indent, &right, row.style);
         }
     }
+}
+
+/// Returns `None` if a field that must have a value has none.
+fn fill_column(parts: &[RowPart], slip: &SlipData<'_>, item: Option<ListItem<'_>>) -> Option<String> {
+    let mut text = String::new();
+    for part in parts {
+        match part {
+            RowPart::Text(plain) => text.push_str(plain),
+            RowPart::Field { field, may_be_empty } => {
+                let value = field.read(slip, item);
+                if value.trim().is_empty() && !may_be_empty {
+                    return None;
+                }
+                text.push_str(&value);
+            }
+        }
+    }
+    Some(text)
 }

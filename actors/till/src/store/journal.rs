@@ -122,7 +122,7 @@ pub(crate) async fn begin_journal_after(writes: &mut Writes<'_>, last: JournalHe
     writes.add(journal::Entity::delete_many().filter(Column::Seq.lte(signed(last.sequence)?))).await
 }
 
-/// The head before the oldest entry that is still kept.
+/// Reads the head before the oldest entry that is still kept.
 pub(crate) async fn journal_begins_after(connection: &dyn Executor) -> Result<JournalHead, DbErr> {
     let row: Option<(u64, [u8; 32])> = read_state_row(connection, JOURNAL_START_ROW).await?;
     Ok(row.map_or(JournalHead::START, |(sequence, hash)| JournalHead { sequence, hash: Hash(hash) }))

@@ -42,7 +42,7 @@ impl EndedRow {
     }
 }
 
-/// A receipt of this till that was closed.
+/// Reads a receipt of this till that was closed.
 pub(crate) async fn receipt(connection: &dyn Executor, uid: ReceiptId) -> Result<Option<v1::Receipt>, DbErr> {
     first_receipt(connection, select_closed().filter(Column::Uid.eq(uid.to_string()))).await
 }
@@ -122,12 +122,12 @@ pub(crate) async fn last_fiscal(connection: &dyn Executor) -> Result<Option<(Str
     Ok(Some((row.fiscal_device, u32::try_from(row.fiscal_number).map_err(unreadable)?)))
 }
 
-/// The receipts that were closed last, newest first.
+/// Reads the receipts that were closed last, newest first.
 pub(crate) async fn last_closed(connection: &dyn Executor, limit: u64) -> Result<Vec<v1::Receipt>, DbErr> {
     all_receipts(connection, select_closed().order_by_desc(Column::Sequence).limit(limit.min(LIMIT_MAX))).await
 }
 
-/// Receipts that were closed after this number, oldest first.
+/// Reads receipts that were closed after this number, oldest first.
 pub(crate) async fn closed_after(
     connection: &dyn Executor,
     sequence: u64,
@@ -137,8 +137,8 @@ pub(crate) async fn closed_after(
     all_receipts(connection, select.limit(limit.min(LIMIT_MAX))).await
 }
 
-/// The number of a receipt that precedes all those of this business day. It errs early by a few days, so that late
-/// shifts and the time of day do not matter.
+/// Returns the number of a receipt that precedes all those of this business day. It errs early by a few days, so that
+/// late shifts and the time of day do not matter.
 pub(crate) async fn last_before(connection: &dyn Executor, day: NaiveDate) -> Result<u64, DbErr> {
     let before = day - Days::new(BUSINESS_DAY_AHEAD_MAX);
     let sql = "SELECT MAX(sequence) FROM receipt WHERE at_ms < $1";
@@ -146,13 +146,13 @@ pub(crate) async fn last_before(connection: &dyn Executor, day: NaiveDate) -> Re
     db::sql(sql, [before_ms.into()]).fetch_value(connection).await?.map_or(Ok(0), unsigned)
 }
 
-/// How many times a receipt was reprinted.
+/// Returns how many times a receipt was reprinted.
 pub(crate) async fn copies(connection: &dyn Executor, sequence: u64) -> Result<u32, DbErr> {
     let select = receipt::Entity::find_by_id(signed(sequence)?).select_only().column(Column::Copies);
     u32::try_from(select.fetch_value::<i64>(connection).await?.unwrap_or(0)).map_err(unreadable)
 }
 
-/// Receipts parked here and not yet recalled, oldest first, with their names.
+/// Reads receipts parked here and not yet recalled, oldest first, with their names.
 pub(crate) async fn parked(connection: &dyn Executor) -> Result<Vec<ParkedEntry>, DbErr> {
     let select = put_aside::Entity::find().filter(put_aside::Column::Taken.eq(0)).order_by_asc(put_aside::Column::AtMs);
     let rows = select.fetch_all(connection).await?;
@@ -165,7 +165,7 @@ pub(crate) async fn was_recalled(connection: &dyn Executor, uid: ReceiptId) -> R
     Ok(recalled.fetch_count(connection).await? > 0)
 }
 
-/// The receipt by which this till sold the unit.
+/// Returns the receipt by which this till sold the unit.
 pub(crate) async fn mark_sold(connection: &dyn Executor, identity: &str) -> Result<Option<String>, DbErr> {
     db::sql("SELECT receipt FROM mark_sold WHERE identity = $1", [identity.into()]).fetch_value(connection).await
 }
