@@ -69,8 +69,8 @@ pub enum ActionScope {
 }
 
 impl ActionScope {
-    pub fn includes(self, place: ActionScope) -> bool {
-        self == ActionScope::Both || self == place
+    pub fn includes(self, scope: ActionScope) -> bool {
+        self == ActionScope::Both || self == scope
     }
 }
 
@@ -87,7 +87,7 @@ pub struct ActionDefinition {
     pub text: &'static str,
 }
 
-const fn known(
+const fn define(
     act: CashierAction,
     name: &'static str,
     on: ActionScope,
@@ -111,31 +111,31 @@ const fn in_menu(
 use ActionScope::{Both, Payment, Sale};
 
 pub const ALL: &[ActionDefinition] = &[
-    known(CashierAction::Total, "total", Sale, &["+", "F12"], &["TL", "ИТ"], "key-total"),
-    known(CashierAction::Void, "void", Sale, &["-", "Del"], &["VD", "СТ"], "key-void"),
-    known(CashierAction::Quantity, "quantity", Sale, &["*"], &["KOL", "X", "Х"], "key-quantity"),
-    known(CashierAction::Weigh, "weigh", Sale, &["/"], &["TW", "ВЕС", "ВАГА"], "key-weigh"),
-    known(CashierAction::Search, "search", Sale, &["F2"], &["PV", "ПОИСК", "ПОШУК"], "key-search"),
-    known(CashierAction::CheckPrice, "check_price", Sale, &["F3"], &["PC", "ЦЕНА", "ЦІНА"], "key-price"),
-    known(CashierAction::Customer, "customer", Sale, &["F4"], &["ID", "КАРТА", "КАРТКА"], "key-customer"),
-    known(CashierAction::Discount, "discount", Sale, &["F5"], &["DI", "DA", "СК", "ЗН"], "key-discount"),
-    known(CashierAction::PercentOff, "percent_off", Sale, &["%", "F10"], &[], "key-percent"),
-    known(CashierAction::Repeat, "repeat", Sale, &["F6"], &["RI", "ЕЩЁ", "ЕЩЕ", "ЩЕ"], "key-repeat"),
-    known(CashierAction::Park, "park", Sale, &["F7"], &["SU", "RC", "ОТЛ", "ВІД"], "key-park"),
-    known(CashierAction::Return, "return", Sale, &["F8"], &["RF", "ВЗ", "ПВ"], "key-return"),
-    known(CashierAction::BuyBack, "buy_back", Sale, &["Ctrl+B"], &[], "key-buy-back"),
-    known(CashierAction::Explain, "explain", Both, &["Ctrl+E"], &["WHY", "ПОЧЕМУ", "ЧОМУ"], "key-explain"),
-    known(CashierAction::CorrectTender, "correct_tender", Sale, &["Ctrl+T"], &[], "key-correct"),
-    known(CashierAction::QuickKeys, "quick_keys", Sale, &["Ins"], &["QK", "БК", "ШК"], "key-quick"),
-    known(CashierAction::Pay(TenderKind::Cash), "cash", Payment, &["+", "F12"], &["CA", "НАЛ", "ГОТ"], "key-cash"),
-    known(CashierAction::Pay(TenderKind::Card), "card", Payment, &["F2"], &["CC", "БН", "КРТ"], "key-card"),
-    known(CashierAction::Pay(TenderKind::Qr), "qr", Payment, &["F3"], &["QR", "СБП"], "key-qr"),
-    known(CashierAction::Burn, "points", Payment, &["F4"], &["BON", "БОН"], "key-points"),
-    known(CashierAction::Pay(TenderKind::Gift), "gift", Payment, &["F5"], &["GC", "ПК"], "key-gift"),
-    known(CashierAction::Pay(TenderKind::Credit), "credit", Payment, &["F6"], &["CH", "КР"], "key-credit"),
-    known(CashierAction::Pay(TenderKind::Prepaid), "prepaid", Payment, &[], &["PRE", "ЛС", "ОР"], "key-prepaid"),
-    known(CashierAction::GiveBack, "give_back", Payment, &["F8", "Del"], &["GB", "ВЕРН", "ПОВЕРН"], "key-give-back"),
-    known(
+    define(CashierAction::Total, "total", Sale, &["+", "F12"], &["TL", "ИТ"], "key-total"),
+    define(CashierAction::Void, "void", Sale, &["-", "Del"], &["VD", "СТ"], "key-void"),
+    define(CashierAction::Quantity, "quantity", Sale, &["*"], &["KOL", "X", "Х"], "key-quantity"),
+    define(CashierAction::Weigh, "weigh", Sale, &["/"], &["TW", "ВЕС", "ВАГА"], "key-weigh"),
+    define(CashierAction::Search, "search", Sale, &["F2"], &["PV", "ПОИСК", "ПОШУК"], "key-search"),
+    define(CashierAction::CheckPrice, "check_price", Sale, &["F3"], &["PC", "ЦЕНА", "ЦІНА"], "key-price"),
+    define(CashierAction::Customer, "customer", Sale, &["F4"], &["ID", "КАРТА", "КАРТКА"], "key-customer"),
+    define(CashierAction::Discount, "discount", Sale, &["F5"], &["DI", "DA", "СК", "ЗН"], "key-discount"),
+    define(CashierAction::PercentOff, "percent_off", Sale, &["%", "F10"], &[], "key-percent"),
+    define(CashierAction::Repeat, "repeat", Sale, &["F6"], &["RI", "ЕЩЁ", "ЕЩЕ", "ЩЕ"], "key-repeat"),
+    define(CashierAction::Park, "park", Sale, &["F7"], &["SU", "RC", "ОТЛ", "ВІД"], "key-park"),
+    define(CashierAction::Return, "return", Sale, &["F8"], &["RF", "ВЗ", "ПВ"], "key-return"),
+    define(CashierAction::BuyBack, "buy_back", Sale, &["Ctrl+B"], &[], "key-buy-back"),
+    define(CashierAction::Explain, "explain", Both, &["Ctrl+E"], &["WHY", "ПОЧЕМУ", "ЧОМУ"], "key-explain"),
+    define(CashierAction::CorrectTender, "correct_tender", Sale, &["Ctrl+T"], &[], "key-correct"),
+    define(CashierAction::QuickKeys, "quick_keys", Sale, &["Ins"], &["QK", "БК", "ШК"], "key-quick"),
+    define(CashierAction::Pay(TenderKind::Cash), "cash", Payment, &["+", "F12"], &["CA", "НАЛ", "ГОТ"], "key-cash"),
+    define(CashierAction::Pay(TenderKind::Card), "card", Payment, &["F2"], &["CC", "БН", "КРТ"], "key-card"),
+    define(CashierAction::Pay(TenderKind::Qr), "qr", Payment, &["F3"], &["QR", "СБП"], "key-qr"),
+    define(CashierAction::Burn, "points", Payment, &["F4"], &["BON", "БОН"], "key-points"),
+    define(CashierAction::Pay(TenderKind::Gift), "gift", Payment, &["F5"], &["GC", "ПК"], "key-gift"),
+    define(CashierAction::Pay(TenderKind::Credit), "credit", Payment, &["F6"], &["CH", "КР"], "key-credit"),
+    define(CashierAction::Pay(TenderKind::Prepaid), "prepaid", Payment, &[], &["PRE", "ЛС", "ОР"], "key-prepaid"),
+    define(CashierAction::GiveBack, "give_back", Payment, &["F8", "Del"], &["GB", "ВЕРН", "ПОВЕРН"], "key-give-back"),
+    define(
         CashierAction::ChangeToPoints,
         "change_to_points",
         Payment,
@@ -143,8 +143,8 @@ pub const ALL: &[ActionDefinition] = &[
         &["CTP", "СДАЧА", "РЕШТА"],
         "key-change-points",
     ),
-    known(CashierAction::ToReceipt, "to_receipt", Payment, &["F7"], &["BACK", "НАЗАД"], "key-to-receipt"),
-    known(CashierAction::Menu, "menu", Both, &["F9"], &["MG", "МЕНЮ"], "key-menu"),
+    define(CashierAction::ToReceipt, "to_receipt", Payment, &["F7"], &["BACK", "НАЗАД"], "key-to-receipt"),
+    define(CashierAction::Menu, "menu", Both, &["F9"], &["MG", "МЕНЮ"], "key-menu"),
     in_menu(CashierAction::CashIn, "cash_in", '1', &["RA", "ВН"], "menu-cash-in"),
     in_menu(CashierAction::CashOut, "cash_out", '2', &["PO", "ИЗ", "ВЛ"], "menu-cash-out"),
     in_menu(CashierAction::ReportX, "report_x", '3', &["XR", "ХО"], "menu-x"),
@@ -155,41 +155,41 @@ pub const ALL: &[ActionDefinition] = &[
     in_menu(CashierAction::Train, "train", '8', &["TR", "УЧ", "НАВ"], "menu-train"),
     in_menu(CashierAction::CancelReceipt, "cancel_receipt", '9', &["CN", "ОТМ", "СКАС"], "menu-cancel"),
     in_menu(CashierAction::Away, "away", '0', &["AW", "УХОД", "ВІДІЙ"], "menu-away"),
-    known(CashierAction::Lock, "lock", Both, &["Ctrl+L"], &["LOCK", "БЛОК"], "key-lock"),
-    known(CashierAction::Break, "break", Both, &[], &["BRK", "ПЕРЕРЫВ", "ПЕРЕРВА"], "menu-break"),
-    known(CashierAction::SignOff, "sign_off", Both, &[], &["SO", "ВЫХОД", "ВИХІД"], "menu-sign-off"),
-    known(CashierAction::Copy, "copy", Both, &["Ctrl+P"], &["COPY", "КОПИЯ", "КОПІЯ"], "key-copy"),
-    known(CashierAction::Drawer, "drawer", Both, &["Ctrl+O"], &["NS", "ЯЩИК", "СКР"], "key-drawer"),
-    known(CashierAction::Clear, "clear", Both, &["Esc"], &["CL", "НЕТ", "НІ"], "key-clear"),
-    known(CashierAction::Leave, "leave", Both, &["Ctrl+Q"], &[], "key-leave"),
-    known(CashierAction::Help, "help", Both, &["F1"], &["HELP", "ПОМ", "ДОП"], "key-help"),
+    define(CashierAction::Lock, "lock", Both, &["Ctrl+L"], &["LOCK", "БЛОК"], "key-lock"),
+    define(CashierAction::Break, "break", Both, &[], &["BRK", "ПЕРЕРЫВ", "ПЕРЕРВА"], "menu-break"),
+    define(CashierAction::SignOff, "sign_off", Both, &[], &["SO", "ВЫХОД", "ВИХІД"], "menu-sign-off"),
+    define(CashierAction::Copy, "copy", Both, &["Ctrl+P"], &["COPY", "КОПИЯ", "КОПІЯ"], "key-copy"),
+    define(CashierAction::Drawer, "drawer", Both, &["Ctrl+O"], &["NS", "ЯЩИК", "СКР"], "key-drawer"),
+    define(CashierAction::Clear, "clear", Both, &["Esc"], &["CL", "НЕТ", "НІ"], "key-clear"),
+    define(CashierAction::Leave, "leave", Both, &["Ctrl+Q"], &[], "key-leave"),
+    define(CashierAction::Help, "help", Both, &["F1"], &["HELP", "ПОМ", "ДОП"], "key-help"),
 ];
 
 pub fn of(act: CashierAction) -> &'static ActionDefinition {
-    ALL.iter().find(|known| known.act == act).expect("every action is in the list")
+    ALL.iter().find(|action| action.act == act).expect("every action is in the list")
 }
 
-/// The tenders offered for a refund: those that have a built-in payment key, on the same keys.
+/// Lists the tenders offered for a refund: those that have a built-in payment key, on the same keys.
 pub fn refunds() -> impl Iterator<Item = (TenderKind, &'static ActionDefinition)> {
-    ALL.iter().filter(|known| !known.keys.is_empty()).filter_map(|known| match known.act {
-        CashierAction::Pay(tender) => Some((tender, known)),
-        CashierAction::Burn => Some((TenderKind::Points, known)),
+    ALL.iter().filter(|action| !action.keys.is_empty()).filter_map(|action| match action.act {
+        CashierAction::Pay(tender) => Some((tender, action)),
+        CashierAction::Burn => Some((TenderKind::Points, action)),
         _ => None,
     })
 }
 
 pub fn by_name(name: &str) -> Option<CashierAction> {
-    ALL.iter().find(|known| known.name == name).map(|known| known.act)
+    ALL.iter().find(|action| action.name == name).map(|action| action.act)
 }
 
-/// The built-in action of a key.
-pub fn by_key(name: &str, place: ActionScope) -> Option<CashierAction> {
-    let has = |known: &&ActionDefinition| known.on.includes(place) && known.keys.contains(&name);
-    ALL.iter().find(has).map(|known| known.act)
+/// Returns the built-in action of a key.
+pub fn by_key(name: &str, scope: ActionScope) -> Option<CashierAction> {
+    let is_match = |action: &&ActionDefinition| action.on.includes(scope) && action.keys.contains(&name);
+    ALL.iter().find(is_match).map(|action| action.act)
 }
 
-/// The built-in action of a word in capitals.
-pub fn by_word(word: &str, place: ActionScope) -> Option<CashierAction> {
-    let has = |known: &&ActionDefinition| known.on.includes(place) && known.words.contains(&word);
-    ALL.iter().find(has).map(|known| known.act)
+/// Returns the built-in action of a word in capitals.
+pub fn by_word(word: &str, scope: ActionScope) -> Option<CashierAction> {
+    let is_match = |action: &&ActionDefinition| action.on.includes(scope) && action.words.contains(&word);
+    ALL.iter().find(is_match).map(|action| action.act)
 }

@@ -35,6 +35,7 @@ use tui::plugin::PluginFactory;
 use web::texts::Language;
 
 use crate::promotion_texts::PromotionTexts;
+use crate::screen::Screen;
 use session::ScreenSession;
 
 /// Capacity of the scan channel from the mailbox to the session, which drains it at once.
@@ -49,10 +50,10 @@ pub type SettingSource<S> = Arc<dyn Fn() -> S + Send + Sync>;
 #[derive(Clone)]
 pub struct ScreenOptions {
     pub language: Language,
-    /// For a screen whose language may change while it runs.
+    /// This is set if the screen's language may change while it runs.
     pub language_now: Option<SettingSource<Language>>,
     pub scanner: WedgeSettings,
-    /// The till's own.
+    /// The screen shares the till's clock.
     pub clock: Clock,
     /// Rung when the cashier wants the payment terminal to stop.
     pub cancel: CancelSignal,
@@ -89,7 +90,6 @@ impl Default for ScreenOptions {
             quick_keys: Arc::new(QuickKeys::default),
             cash: Arc::new(CashRules::default),
             trouble: None,
-
             has_server: false,
             plugin: None,
         }
@@ -132,8 +132,8 @@ pub struct ScreenState {
 }
 
 impl CashierScreen {
-    /// A screen on the terminal of this process. `quit` becomes true when the cashier asks to leave, or the terminal is
-    /// gone.
+    /// Makes a screen on the terminal of this process. `quit` becomes true when the cashier asks to leave, or the
+    /// terminal is gone.
     pub fn spec(
         path: impl Into<String>,
         till: ActorRef<TillCommand>,
@@ -146,7 +146,7 @@ impl CashierScreen {
         CashierScreen::child(path, ports, display, terminal_events)
     }
 
-    /// A screen without a terminal: keys come from a channel, frames go to what `display` makes.
+    /// Makes a screen without a terminal: keys come from a channel, frames go to what `display` makes.
     pub fn headless(
         path: impl Into<String>,
         till: ActorRef<TillCommand>,
@@ -180,9 +180,10 @@ impl CashierScreen {
             let built = display().map_err(StartError::new).map(|display| {
                 let state =
                     Rc::new(RefCell::new(ScreenState { language: ports.options.language, ..ScreenState::default() }));
-                let again = started_before.replace(true);
+                let is_restart = started_before.replace(true);
+                let screen = if is_restart { Screen::restarted() } else { Screen::default() };
                 let (scans, scanned) = mpsc::channel(SCANS_MAX);
-                let session = ScreenSession::new(ports.clone(), display, keys(), scanned, state.clone(), again);
+                let session = ScreenSession::new(ports.clone(), display, keys(), scanned, state.clone(), screen);
                 CashierScreen { session: Some(session), scans, state }
             });
             std::future::ready(built)

@@ -41,7 +41,7 @@ impl Default for Keyboard {
 }
 
 impl Keyboard {
-    /// A keyboard that asks all that a cashier is asked. `look_up` finds the items that a code means.
+    /// Makes a keyboard that asks all that a cashier is asked. `look_up` finds the items that a code means.
     pub fn of_cashier(look_up: fn(&str) -> Vec<Item>) -> Keyboard {
         Keyboard { screen: Screen::default(), look_up }
     }
@@ -68,7 +68,7 @@ impl Keyboard {
         self.take(view, keys.into_iter().map(ScreenInput::Key).collect(), send).await
     }
 
-    /// What a scanner sent.
+    /// Handles what a scanner sent.
     pub async fn scan<Sent>(
         &mut self,
         view: Arc<TillView>,
@@ -81,7 +81,7 @@ impl Keyboard {
         self.take(view, VecDeque::from([ScreenInput::Scan(data.into())]), send).await
     }
 
-    /// Keys and scans in any order.
+    /// Handles keys and scans in any order.
     pub async fn take<Sent>(
         &mut self,
         mut view: Arc<TillView>,
@@ -105,11 +105,12 @@ impl Keyboard {
                     }
                     ScreenEffect::Leave => outcomes.push(KeyOutcome::Left),
                     ScreenEffect::Bell => {
-                        let new = self.screen.refusal().filter(|refusal| Some(*refusal) != newest.as_ref());
-                        outcomes.extend(new.map(|refusal| KeyOutcome::Refused {
-                            code: refusal.code.clone(),
-                            text: english.refusal(refusal),
-                        }));
+                        if let Some(refusal) = self.screen.refusal()
+                            && Some(refusal) != newest.as_ref()
+                        {
+                            let text = english.refusal(refusal);
+                            outcomes.push(KeyOutcome::Refused { code: refusal.code.clone(), text });
+                        }
                     }
                     ScreenEffect::Send(command) => {
                         let (answer, after) = send(command.clone()).await;

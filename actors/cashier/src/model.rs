@@ -28,24 +28,15 @@ pub fn view_model(
 ) -> ViewModel {
     let texts = &texts.at(&view.place);
     let stage = screen.stage(view);
-    let (last, change, total) = figures::figures(screen, view, stage, texts);
+    let figures = figures::figures(screen, view, stage, texts);
     ViewModel {
-        mood: match view.mode {
-            _ if stage == ScreenStage::Stopped => FrameMode::Stopped,
-            _ if view.training => FrameMode::Training,
-            _ if stage == ScreenStage::Back => FrameMode::Return,
-            TillMode::Selling | TillMode::Paying if !view.shift_expired => match view.kind {
-                ReceiptKind::Sale => FrameMode::Sale,
-                ReceiptKind::Return => FrameMode::Return,
-            },
-            _ => FrameMode::Stopped,
-        },
+        mood: frame_mode(view, stage),
         place: frame::place(view, texts),
         document: frame::document(view, texts, now),
         table: frame::table(screen, view, texts),
-        last,
-        change,
-        total,
+        last: figures.left,
+        change: figures.middle,
+        total: figures.right,
         cover: None,
         dialog: dialogs::dialog(screen, view, stage, texts, now),
         message: frame::message(screen, view, texts),
@@ -64,7 +55,22 @@ pub fn view_model(
     }
 }
 
-/// The keys in the bottom line, with the Fluent keys of their words.
+fn frame_mode(view: &TillView, stage: ScreenStage) -> FrameMode {
+    let is_selling = matches!(view.mode, TillMode::Selling | TillMode::Paying) && !view.shift_expired;
+    if stage == ScreenStage::Stopped {
+        FrameMode::Stopped
+    } else if view.training {
+        FrameMode::Training
+    } else if stage == ScreenStage::Back || (is_selling && view.kind == ReceiptKind::Return) {
+        FrameMode::Return
+    } else if is_selling {
+        FrameMode::Sale
+    } else {
+        FrameMode::Stopped
+    }
+}
+
+/// Lists the keys in the bottom line, with the Fluent keys of their words.
 pub(crate) fn keys_of(stage: ScreenStage, shop: &ShopKeys) -> Vec<(String, &'static str)> {
     use CashierAction::Pay;
     use TenderKind::{Card, Cash, Gift, Qr};
@@ -94,10 +100,10 @@ pub(crate) fn keys_of(stage: ScreenStage, shop: &ShopKeys) -> Vec<(String, &'sta
     const GO_ON: &[(&str, &str)] = &[("Enter", "key-next"), ("Esc", "key-back"), ("F1", "key-help")];
     const CHOOSE: &[(&str, &str)] = &[("1-9", "key-choose"), ("Esc", "key-back"), ("F1", "key-help")];
     let keys: &[(&str, &str)] = match stage {
-        ScreenStage::Sale => return acts(SALE.iter(), shop),
+        ScreenStage::Sale => return action_keys(SALE.iter(), shop),
         ScreenStage::Payment { begun } => {
             let useless = if begun { CashierAction::ToReceipt } else { CashierAction::GiveBack };
-            return acts(PAYMENT.iter().filter(|act| **act != useless), shop);
+            return action_keys(PAYMENT.iter().filter(|act| **act != useless), shop);
         }
         ScreenStage::SignOn => &[
             ("Enter", "key-next"),
@@ -132,6 +138,6 @@ pub(crate) fn keys_of(stage: ScreenStage, shop: &ShopKeys) -> Vec<(String, &'sta
     keys.iter().map(|(key, text)| ((*key).to_owned(), *text)).collect()
 }
 
-fn acts<'act>(acts: impl Iterator<Item = &'act CashierAction>, shop: &ShopKeys) -> Vec<(String, &'static str)> {
+fn action_keys<'act>(acts: impl Iterator<Item = &'act CashierAction>, shop: &ShopKeys) -> Vec<(String, &'static str)> {
     acts.filter_map(|act| Some((shop.keys_of(*act).next()?.to_owned(), actions::of(*act).text))).collect()
 }

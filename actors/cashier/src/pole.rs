@@ -32,7 +32,7 @@ pub struct PoleDisplay {
     display: Box<dyn CustomerDisplay>,
     views: watch::Receiver<Arc<TillView>>,
     money_in: MoneyWriter,
-    shown: [String; 2],
+    displayed: [String; 2],
     failure: Option<String>,
 }
 
@@ -53,23 +53,23 @@ impl PoleDisplay {
         views: watch::Receiver<Arc<TillView>>,
         money_in: MoneyWriter,
     ) -> PoleDisplay {
-        PoleDisplay { display, views, money_in, shown: Default::default(), failure: None }
+        PoleDisplay { display, views, money_in, displayed: Default::default(), failure: None }
     }
 
-    async fn follow(&mut self) {
+    async fn refresh(&mut self) {
         let lines = lines(&self.views.borrow_and_update().clone(), self.money_in);
-        if lines == self.shown && self.failure.is_none() {
+        if lines == self.displayed && self.failure.is_none() {
             return;
         }
         self.failure = self.display.show(&lines).await.err().map(|error| {
             tracing::warn!(%error, "the customer display does not show what is sold");
             error.to_string()
         });
-        self.shown = lines;
+        self.displayed = lines;
     }
 }
 
-/// What the customer is shown: the last line and its sum, then the total, the amount due, and the change.
+/// Returns what the customer is shown: the last line and its sum, then the total, the amount due, and the change.
 pub fn lines(view: &TillView, money_in: MoneyWriter) -> [String; 2] {
     let place = &view.place;
     let language = Language::ALL.into_iter().find(|language| Some(language.code()) == place.language.as_deref());
@@ -87,6 +87,7 @@ pub fn lines(view: &TillView, money_in: MoneyWriter) -> [String; 2] {
         let fitting = in_full.filter(|sum| word.chars().count() + sum.chars().count() < COLUMNS);
         spread(&word, &fitting.unwrap_or_else(|| figure(amount)))
     };
+
     if let Some(work) = &view.terminal {
         return [total("display-card", work.amount), String::new()];
     }
@@ -104,15 +105,15 @@ pub fn lines(view: &TillView, money_in: MoneyWriter) -> [String; 2] {
             [total("display-total", view.total), total("display-due", view.due)]
         }
         (Some(line), _) => {
-            [spread(&goods(line), &figure(line.shelf_amount(view.tax.prices))), total("display-total", view.total)]
+            [spread(&line_label(line), &figure(line.shelf_amount(view.tax.prices))), total("display-total", view.total)]
         }
         (None, Some(change)) => [total("display-change", change), String::new()],
         (None, None) => Default::default(),
     }
 }
 
-/// The name of a line, after its weight or measure: the customer cannot count that on the counter.
-fn goods(line: &ReceiptLine) -> String {
+/// Returns the name of a line, after its weight or measure: the customer cannot count that on the counter.
+fn line_label(line: &ReceiptLine) -> String {
     if line.unit.is_piece() { line.name.clone() } else { format!("{}{} {}", line.quantity, line.unit, line.name) }
 }
 
@@ -128,7 +129,7 @@ impl Actor for PoleDisplay {
     type State = PoleState;
 
     async fn started(&mut self, scope: &Scope<PoleDisplay>) -> Result<(), StartError> {
-        self.follow().await;
+        self.refresh().await;
         let me = scope.me::<Changed>();
         let mut views = self.views.clone();
         scope.spawn(async move {
@@ -141,12 +142,12 @@ impl Actor for PoleDisplay {
     }
 
     fn observe(&self) -> PoleState {
-        PoleState { lines: self.shown.clone(), failure: self.failure.clone() }
+        PoleState { lines: self.displayed.clone(), failure: self.failure.clone() }
     }
 }
 
 impl Handle<Changed> for PoleDisplay {
     async fn handle(&mut self, _: Changed, _: &Scope<PoleDisplay>) {
-        self.follow().await;
+        self.refresh().await;
     }
 }

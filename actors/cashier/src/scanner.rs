@@ -93,8 +93,8 @@ impl Actor for Scanner {
 }
 
 impl Handle<Said> for Scanner {
-    async fn handle(&mut self, Said(heard): Said, _: &Scope<Scanner>) {
-        match heard {
+    async fn handle(&mut self, Said(event): Said, _: &Scope<Scanner>) {
+        match event {
             ScannerEvent::Scan(data) => {
                 self.state.scans += 1;
                 // While the screen restarts, the scan waits in its mailbox. If that is full, it becomes a dead letter.

@@ -29,16 +29,18 @@ use domain::ids::ItemCode;
 use domain::reason::Reason;
 use messages::v1::receipt::Receipt;
 use messages::v1::settings::EntryLimits;
-use messages::v1::till::{TillCommand, TillPrompt};
+use messages::v1::till::TillCommand;
 use messages::v1::view::{TillMode, TillView};
 use tui::entry::InputLine;
 use tui::input::{ScreenEffect, ScreenInput};
 use tui::key::{KeyCode, KeyEvent, KeyEventKind};
 
 use super::shop::ShopKeys;
+use prompt_dialog::RepliedPrompt;
 use typing::{PendingLookup, TypingState};
 
 pub use count::CountDialog;
+pub(crate) use form::FormLayout;
 pub use form::{DialogField, DialogFieldKind, FormDialog, FormKind};
 pub(crate) use limits::UnusualNumber;
 pub use list::{ListChoices, ListDialog, ListPurpose};
@@ -75,10 +77,9 @@ pub struct Screen {
     pub(crate) trouble: Option<String>,
     /// The cashier asked the terminal to stop.
     pub(crate) cancelling: bool,
-    /// A prompt that came in an answer, and the view's version at the time. A newer view overrides it.
-    said: Option<(TillPrompt, u64)>,
+    replied_prompt: Option<RepliedPrompt>,
     /// The command that caused the prompt.
-    asked_for: Option<TillCommand>,
+    prompted_command: Option<TillCommand>,
     /// A command is in flight.
     sent: bool,
     /// The command in flight was typed, not scanned, so its success dismisses earlier refusals.
@@ -88,7 +89,7 @@ pub struct Screen {
     /// The first view of a started till has been seen.
     started: bool,
     typing: TypingState,
-    doubt: Option<PendingLookup>,
+    pending_lookup: Option<PendingLookup>,
     /// The number in the command that is about to be sent needs no question any more.
     confirmed: bool,
     /// The item that the cashier has picked; it answers the till's question about a code that several items share.
@@ -100,13 +101,13 @@ pub struct Screen {
 }
 
 impl Screen {
-    /// A screen for the keys of a script, whose meaning must not depend on a shop's limits. It does not ask about large
-    /// numbers or before closing a shift, fills in no field, and Esc goes back one field at a time.
+    /// Makes a screen for the keys of a script, whose meaning must not depend on a shop's limits. It does not ask about
+    /// large numbers or before closing a shift, fills in no field, and Esc goes back one field at a time.
     pub fn scripted() -> Screen {
         Screen { scripted: true, ..Screen::default() }
     }
 
-    /// A screen with a notice that it was restarted.
+    /// Makes a screen with a notice that it was restarted.
     pub fn restarted() -> Screen {
         Screen { notice: Some(Notice::Plain("screen-restarted")), ..Screen::default() }
     }
@@ -116,12 +117,12 @@ impl Screen {
         self.shop = shop;
     }
 
-    /// Why the till cannot start; `None` once it has started.
+    /// Sets why the till cannot start, or `None` once it has started.
     pub fn set_start_error(&mut self, trouble: Option<String>) {
         self.trouble = trouble;
     }
 
-    /// The newest unread refusal.
+    /// Returns the newest unread refusal.
     pub fn refusal(&self) -> Option<&UnreadError> {
         self.refusals.back()
     }
@@ -140,8 +141,8 @@ impl Screen {
         self.follow(view);
         let action = match input {
             ScreenInput::Key(key) if key.kind == KeyEventKind::Release => None,
-            ScreenInput::Key(key) => self.typed(view, key, false),
-            ScreenInput::Early(key) => self.typed(view, key, true),
+            ScreenInput::Key(key) => self.on_key(view, key),
+            ScreenInput::Early(key) => self.on_early_key(view, key),
             ScreenInput::Scan(data) => self.burst(view, data),
             ScreenInput::Known(items) => self.looked_up(view, &items),
             ScreenInput::Found { text, items } => {
@@ -149,6 +150,7 @@ impl Screen {
                 None
             }
         };
+
         let checked = std::mem::take(&mut self.confirmed) || self.scripted;
         let action = match action {
             Some(ScreenEffect::Send(command)) if !checked => self.check_limits(view, command),
@@ -170,17 +172,23 @@ impl Screen {
         if self.sign_on.kind != kind {
             self.sign_on = FormDialog::new(kind);
         }
+
         // After a crash the customer may still be waiting for the change.
         if !self.started && view.version > 0 && !self.scripted {
             self.started = true;
             self.closed = view.closed.clone().filter(|_| view.mode == TillMode::Selling);
         }
+
         // At a locked till cashiers type the PIN first, so focus the PIN field.
-        if let Some(locked) = view.locked.as_ref().filter(|_| !self.lock_seen && !self.scripted) {
+        if !self.lock_seen
+            && !self.scripted
+            && let Some(locked) = &view.locked
+        {
             self.sign_on = FormDialog::prefilled(kind, &locked.number.0);
             self.sign_on.go_to(DialogFieldKind::Pin);
         }
         self.lock_seen = view.locked.is_some();
+
         if self.selected.is_some_and(|selected| view.lines.iter().all(|line| line.line != selected)) {
             self.selected = None;
         }
@@ -191,11 +199,10 @@ impl Screen {
         if view.mode != TillMode::WaitingForTerminal {
             self.cancelling = false;
         }
-        self.follow_asks(view);
+        self.follow_prompt(view);
     }
 
     fn pressed(&mut self, view: &TillView, key: KeyEvent) -> Option<ScreenEffect> {
-        let control = key.is_control;
         if key.code == KeyCode::Esc && self.stage(view) == (ScreenStage::Terminal { lost: false }) {
             self.cancelling = true;
             return Some(ScreenEffect::CancelTerminal);
@@ -207,12 +214,13 @@ impl Screen {
         if key.kind == KeyEventKind::Repeat && (confirms || self.asks_yes_or_no() || self.closed.is_some()) {
             return Some(ScreenEffect::Bell);
         }
+
         // A notice is newer than the refusals and covers them, so Esc uncovers them first.
         let covered = self.notice.take().is_some() && !self.refusals.is_empty();
         if key.code == KeyCode::Esc && (covered || self.dismiss()) {
             return None;
         }
-        if control && matches!(key.code, KeyCode::Char('c' | 'q')) {
+        if key.is_control && matches!(key.code, KeyCode::Char('c' | 'q')) {
             self.help = None;
             self.closed = None;
             return self.turn_to(ScreenPage::Ask(Confirmation::Leave));
@@ -228,6 +236,7 @@ impl Screen {
         if self.closed.take().is_some() && matches!(key.code, KeyCode::Enter | KeyCode::Esc | KeyCode::Char('+')) {
             return None;
         }
+
         match self.stage(view) {
             ScreenStage::Stopped => Some(ScreenEffect::Bell),
             ScreenStage::SignOn => self.key_on_sign_on(view, key),
@@ -236,12 +245,12 @@ impl Screen {
             ScreenStage::Expired => self.key_on_expired(key),
             ScreenStage::Terminal { lost } => self.key_on_terminal(key, lost),
             ScreenStage::Waiting => self.key_on_waiting(view, key),
-            ScreenStage::Asking => self.key_on_asking(view, key),
+            ScreenStage::Asking => self.key_on_prompt(view, key),
             ScreenStage::Menu => self.key_on_menu(view, key),
             ScreenStage::Form => self.key_on_form(key),
             ScreenStage::Ask => self.key_on_question(key),
             ScreenStage::List => self.key_on_list(view, key),
-            ScreenStage::Back => self.key_on_back(key),
+            ScreenStage::Back => self.key_on_return(key),
             ScreenStage::Search => self.key_on_search(key),
             ScreenStage::Count => self.key_on_count(key),
             ScreenStage::QuickKeys => self.key_on_quick_keys(key),
@@ -266,9 +275,9 @@ impl Screen {
         match self.stage(view) {
             ScreenStage::Stopped => return self.refuse("till_restarting", Some(data)),
             ScreenStage::SignOn => return self.scan_on_sign_on(view, data),
-            ScreenStage::Asking => return self.scan_on_asking(data),
+            ScreenStage::Asking => return self.scan_on_prompt(data),
             ScreenStage::Form => return self.scan_on_form(data),
-            ScreenStage::Back => return self.scan_on_back(data),
+            ScreenStage::Back => return self.scan_on_return(data),
             ScreenStage::Sale => {}
             // A new item changes the total, so clear the typed amount.
             ScreenStage::Payment { begun: false } => self.entry.clear(),
@@ -318,7 +327,7 @@ impl Screen {
     }
 }
 
-/// The scroll position after a key; `None` if the key closes the text.
+/// Returns the scroll position after a key, or `None` if the key closes the text.
 fn scrolled(from: usize, code: KeyCode) -> Option<usize> {
     const PAGE: usize = 10;
     match code {

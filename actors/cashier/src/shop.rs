@@ -11,9 +11,9 @@ use super::actions::{self, ActionScope, CashierAction};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ShopKeys {
     bindings: KeyBindings,
-    /// By the names of keys.
+    /// This maps the names of keys to their actions.
     keys: BTreeMap<String, CashierAction>,
-    /// By words in capitals.
+    /// This maps words, in capitals, to their actions.
     words: BTreeMap<String, CashierAction>,
     pub quick_keys: QuickKeys,
     pub cash: CashRules,
@@ -46,27 +46,27 @@ impl ShopKeys {
         shop
     }
 
-    /// Made from the same settings?
+    /// Whether this was made from the same settings.
     pub fn is_of(&self, bindings: &KeyBindings, quick_keys: &QuickKeys, cash: &CashRules) -> bool {
         self.bindings == *bindings && self.quick_keys == *quick_keys && self.cash == *cash
     }
 
-    /// The keys that lead to an action: built-in ones that the shop left alone, and its own.
+    /// Lists the keys that lead to an action: built-in ones that the shop left alone, and its own.
     pub fn keys_of(&self, act: CashierAction) -> impl Iterator<Item = &str> {
-        let taken = move |key: &str| self.keys.get(key).is_some_and(|own| *own != act);
-        let built_in = actions::of(act).keys.iter().copied().filter(move |key| !taken(key));
+        let is_rebound = move |key: &str| self.keys.get(key).is_some_and(|own| *own != act);
+        let built_in = actions::of(act).keys.iter().copied().filter(move |key| !is_rebound(key));
         let own = self.keys.iter().filter(move |(_, bound)| **bound == act).map(|(key, _)| key.as_str());
         built_in.chain(own)
     }
 
-    pub fn act_of(&self, key: &KeyEvent, place: ActionScope) -> Option<CashierAction> {
+    pub fn act_of(&self, key: &KeyEvent, scope: ActionScope) -> Option<CashierAction> {
         let name = key_names::name_of(key);
-        let own = self.keys.get(&name).copied().filter(|act| actions::of(*act).on.includes(place));
-        own.or_else(|| actions::by_key(&name, place))
+        let own = self.keys.get(&name).copied().filter(|act| actions::of(*act).on.includes(scope));
+        own.or_else(|| actions::by_key(&name, scope))
     }
 
-    /// The action that a typed line names, if it is a word: alone, after a number, or before one.
-    pub fn command_word(&self, line: &str, place: ActionScope) -> Option<CommandWord> {
+    /// Returns the action that a typed line names, if it is a word: alone, after a number, or before one.
+    pub fn command_word(&self, line: &str, scope: ActionScope) -> Option<CommandWord> {
         let line = line.trim();
         let is_figure = |c: char| c.is_ascii_digit() || matches!(c, '.' | ',' | '*');
         let before: String = line.chars().take_while(|c| is_figure(*c)).collect();
@@ -74,12 +74,14 @@ impl ShopKeys {
         let word: String = rest.chars().take_while(|c| c.is_alphabetic()).collect();
         let after = rest[word.len()..].trim();
         let word = word.to_uppercase();
-        let own = self.words.get(&word).copied().filter(|act| actions::of(*act).on.includes(place));
-        let act = own.or_else(|| actions::by_word(&word, place))?;
-        let one_side = before.is_empty() || after.is_empty() || act == CashierAction::Quantity;
-        if !one_side || !after.chars().all(|c| is_figure(c) || act == CashierAction::Search) {
+
+        let own = self.words.get(&word).copied().filter(|act| actions::of(*act).on.includes(scope));
+        let act = own.or_else(|| actions::by_word(&word, scope))?;
+        let has_one_argument = before.is_empty() || after.is_empty() || act == CashierAction::Quantity;
+        if !has_one_argument || !after.chars().all(|c| is_figure(c) || act == CashierAction::Search) {
             return None;
         }
+
         let argument = match act {
             CashierAction::Quantity => format!("{before}*{after}"),
             _ if before.is_empty() => after.to_owned(),

@@ -63,7 +63,7 @@ impl ScreenTexts {
         ScreenTexts { formats: self.formats.at(place), ..*self }
     }
 
-    /// Why a printer does not print, in a few words where the kind of fault has them.
+    /// Says why a printer does not print, in a few words where the kind of fault has them.
     pub fn printer_fault(&self, reason: &Reason) -> String {
         match reason.kind {
             ReasonKind::Other => reason.text.clone(),
@@ -83,12 +83,12 @@ impl ScreenTexts {
         self.words().tr_with(key, args)
     }
 
-    /// The text of `key`, if this language or English has it.
+    /// Returns the text of `key`, if this language or English has it.
     pub fn find(&self, key: &str) -> Option<String> {
         self.words().find(key)
     }
 
-    /// The message for a refusal: translated by its code, or the till's own, more detailed text in English.
+    /// Returns the message for a refusal: translated by its code, or the till's own, more detailed text in English.
     pub fn refusal(&self, refusal: &UnreadError) -> String {
         let sentence = match self.language() {
             Language::En if DETAILED.contains(&refusal.code.as_str()) && !refusal.text.is_empty() => {
@@ -98,9 +98,9 @@ impl ScreenTexts {
         };
         match &refusal.subject {
             Some(subject) if !sentence.contains(subject.as_str()) => {
-                let shown: String = subject.chars().take(SUBJECT_CHARS_MAX).collect();
-                let more = if shown.len() < subject.len() { "…" } else { "" };
-                format!("{shown}{more}: {sentence}")
+                let excerpt: String = subject.chars().take(SUBJECT_CHARS_MAX).collect();
+                let ellipsis = if excerpt.len() < subject.len() { "…" } else { "" };
+                format!("{excerpt}{ellipsis}: {sentence}")
             }
             _ => sentence,
         }
@@ -111,8 +111,8 @@ impl ScreenTexts {
         if let Some(Reason { kind: ReasonKind::Declined, detail, .. }) = reason {
             // The bank's own words help only if the cashier can read them.
             let readable = !detail.is_empty() && detail.is_ascii() == (self.language() == Language::En);
-            let said = self.tr("refusal-card-declined");
-            return Some(if readable { format!("{said} ({detail})") } else { said });
+            let sentence = self.tr("refusal-card-declined");
+            return Some(if readable { format!("{sentence} ({detail})") } else { sentence });
         }
         let detail = reason.as_ref().map(|reason| self.reason(reason)).unwrap_or_default();
         let amount = amount.map(|amount| self.money(amount)).unwrap_or_default();
@@ -126,22 +126,24 @@ impl ScreenTexts {
         self.words().find_with(&format!("refusal-{}", refusal.code.replace('_', "-")), args)
     }
 
-    /// A note about a recalled receipt. The till sends English sentences, which scripts compare; the usual two are
-    /// translated.
+    /// Formats a note about a recalled receipt. The till sends English sentences, which scripts compare; the usual two
+    /// are translated.
     pub fn note(&self, note: &str) -> String {
-        let repriced = || {
-            let (name, prices) = note.rsplit_once(": ")?;
-            let (old, new) = prices.split_once(" is now ")?;
-            let args = [("name", name.into()), ("old", self.grouped(old).into()), ("new", self.grouped(new).into())];
-            Some(self.tr_with("notes-price", args))
-        };
-        match note.split_once(" is left out").filter(|_| self.language() != Language::En) {
-            Some((name, _)) => self.tr_with("notes-left-out", [("name", name.into())]),
-            None => repriced().unwrap_or_else(|| note.to_owned()),
+        if self.language() != Language::En
+            && let Some((name, _)) = note.split_once(" is left out")
+        {
+            return self.tr_with("notes-left-out", [("name", name.into())]);
         }
+        if let Some((name, prices)) = note.rsplit_once(": ")
+            && let Some((old, new)) = prices.split_once(" is now ")
+        {
+            let args = [("name", name.into()), ("old", self.grouped(old).into()), ("new", self.grouped(new).into())];
+            return self.tr_with("notes-price", args);
+        }
+        note.to_owned()
     }
 
-    /// Why a device failed: translated by kind, or the driver's own message.
+    /// Says why a device failed: translated by kind, or the driver's own message.
     pub fn reason(&self, reason: &Reason) -> String {
         let is_code = reason.text == reason.kind.code();
         if reason.kind == ReasonKind::Other || (self.language() == Language::En && !is_code) {
@@ -162,7 +164,7 @@ impl ScreenTexts {
         if unit.is_piece() { number } else { format!("{number} {}", self.unit(unit)) }
     }
 
-    /// A plain number ("2100000.00") as people say it: "2 million 100 thousand".
+    /// Formats a plain number ("2100000.00") as people say it: "2 million 100 thousand".
     pub fn in_words(&self, plain: &str) -> String {
         const ORDERS: [(u64, &str); 3] = [(1_000_000_000, "billions"), (1_000_000, "millions"), (1_000, "thousands")];
         let (whole, decimals) = plain.split_once('.').unwrap_or((plain, ""));

@@ -30,7 +30,7 @@ impl SearchRunner {
         }
     }
 
-    /// The next result; never ready while no search is running. Cancel-safe.
+    /// Waits for the next result; never ready while no search is running. Cancel-safe.
     pub(super) async fn found(&mut self) -> (String, Vec<Item>) {
         let Some(running) = &mut self.running else { return pending().await };
         let found = running.await;

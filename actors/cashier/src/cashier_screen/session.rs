@@ -54,14 +54,14 @@ const CLOCK_PERIOD: Duration = Duration::from_secs(1);
 
 type TillResponse = Result<Result<TillReply, TillError>, SendError>;
 
-struct OnItsWay {
+struct SentCommand {
     command: TillCommand,
     since: Instant,
     /// Ready once the view that follows the answer has arrived.
     answer: LocalBoxFuture<'static, TillResponse>,
     scanned: bool,
     /// The till has answered; only its view is awaited.
-    heard: Rc<Cell<bool>>,
+    is_answered: Rc<Cell<bool>>,
 }
 
 pub(super) struct ScreenSession {
@@ -75,20 +75,20 @@ pub(super) struct ScreenSession {
     plugin: Option<Box<dyn ScreenPlugin>>,
     wedge: KeyboardWedge,
     inputs: VecDeque<ScreenInput>,
-    on_its_way: Option<OnItsWay>,
-    finding: SearchRunner,
+    in_flight: Option<SentCommand>,
+    searches: SearchRunner,
     /// A look-up that the next input waits for.
-    looking: Option<LocalBoxFuture<'static, Vec<Item>>>,
+    lookup: Option<LocalBoxFuture<'static, Vec<Item>>>,
     /// A character did not fit into the queue, so the rest of its code is dropped too.
     overflowed: bool,
-    stale: bool,
+    needs_redraw: bool,
     drawn_at: Option<Instant>,
     /// When the oldest scan whose line is not drawn yet was sent.
-    scan_shown_next: Option<Instant>,
+    undrawn_scan_at: Option<Instant>,
     views_ended: bool,
     began: Instant,
     /// When the till last prompted.
-    asked_at: Option<Instant>,
+    prompted_at: Option<Instant>,
 }
 
 impl ScreenSession {
@@ -98,97 +98,98 @@ impl ScreenSession {
         keys: InputStream,
         scans: mpsc::Receiver<String>,
         state: Rc<RefCell<ScreenState>>,
-        again: bool,
+        screen: Screen,
     ) -> ScreenSession {
         ScreenSession {
             texts: ScreenTexts::with_promotions(ports.options.language, ports.options.promotion_texts),
             wedge: KeyboardWedge::new(ports.options.scanner.clone(), Instant::now()),
-            finding: SearchRunner::new(ports.options.finder.clone()),
+            searches: SearchRunner::new(ports.options.finder.clone()),
             plugin: ports.options.plugin.as_ref().map(|make| make(ports.options.language)),
             ports,
             display,
             keys,
             scans,
             state,
-            screen: if again { Screen::restarted() } else { Screen::default() },
+            screen,
             inputs: VecDeque::new(),
-            on_its_way: None,
-            looking: None,
+            in_flight: None,
+            lookup: None,
             overflowed: false,
-            stale: true,
+            needs_redraw: true,
             drawn_at: None,
-            scan_shown_next: None,
+            undrawn_scan_at: None,
             views_ended: false,
             began: Instant::now(),
-            asked_at: None,
+            prompted_at: None,
         }
     }
 
     pub(super) async fn run(mut self) {
-        match self.live().await {
+        match self.event_loop().await {
             Ok(()) => tracing::info!("the cashier left"),
             Err(error) => tracing::error!(%error, "the terminal is gone"),
         }
         self.ports.quit.send_replace(true);
     }
 
-    async fn live(&mut self) -> io::Result<()> {
+    async fn event_loop(&mut self) -> io::Result<()> {
         let mut clock = tokio::time::interval(CLOCK_PERIOD);
         clock.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
-            while self.on_its_way.is_none()
-                && self.looking.is_none()
+            while self.in_flight.is_none()
+                && self.lookup.is_none()
                 && !self.plugin.as_ref().is_some_and(|plugin| plugin.is_busy())
                 && let Some(input) = self.inputs.pop_front()
             {
-                if self.take(input)? {
+                if self.handle_input(input)? {
                     return Ok(());
                 }
             }
+
             let settle_at = self.wedge.deadline();
             let draw_at = self.draw_at();
-            let answer = OptionFuture::from(self.on_its_way.as_mut().map(|sent| &mut sent.answer));
-            let known = OptionFuture::from(self.looking.as_mut());
+            let answer = OptionFuture::from(self.in_flight.as_mut().map(|sent| &mut sent.answer));
+            let known = OptionFuture::from(self.lookup.as_mut());
             let plugin_changed = OptionFuture::from(self.plugin.as_mut().map(|plugin| plugin.changed()));
             tokio::select! {
                 biased;
                 Some(answer) = answer => self.answered(answer)?,
                 Some(items) = known => {
-                    self.looking = None;
+                    self.lookup = None;
                     self.inputs.push_front(ScreenInput::Known(items));
                 }
                 Some(()) = plugin_changed => self.plugin_changed()?,
-                heard = self.keys.next() => match heard {
-                    Some(heard) => self.hear(heard?)?,
+                event = self.keys.next() => match event {
+                    Some(event) => self.on_event(event?)?,
                     None => return Ok(()),
                 },
-                Some(data) = self.scans.recv() => self.hear(InputEvent::Scan(data))?,
+                Some(data) = self.scans.recv() => self.on_event(InputEvent::Scan(data))?,
                 changed = self.ports.views.changed(), if !self.views_ended => {
                     self.views_ended = changed.is_err();
-                    self.stale = true;
+                    self.needs_redraw = true;
                     // Once the till has answered, a view with a busy terminal is out of date.
-                    if self.on_its_way.as_ref().is_some_and(|sent| !sent.heard.get()) {
-                        self.sift()?;
+                    if self.in_flight.as_ref().is_some_and(|sent| !sent.is_answered.get()) {
+                        self.filter_inputs_for_terminal()?;
                     }
                 }
                 () = until(settle_at), if settle_at.is_some() => {
-                    let mut heard = VecDeque::new();
+                    let mut inputs = VecDeque::new();
                     let now = Instant::now();
-                    self.wedge.settle(now, &mut heard);
-                    self.queue(heard, now)?;
+                    self.wedge.settle(now, &mut inputs);
+                    self.queue(inputs, now)?;
                 }
-                (text, items) = self.finding.found() => {
+                (text, items) = self.searches.found() => {
                     let view = self.view();
                     self.screen.reduce(&view, ScreenInput::Found { text, items });
-                    self.stale = true;
+                    self.needs_redraw = true;
                 }
                 () = until(draw_at), if draw_at.is_some() => self.draw()?,
                 _ = clock.tick() => {
-                    self.look_at_till();
-                    self.look_at_language();
-                    self.look_at_shop();
-                    self.ring_again();
-                    self.stale = true;
+                    self.refresh_start_error();
+                    self.refresh_language();
+                    self.refresh_shop_settings();
+                    self.repeat_cancel();
+                    self.needs_redraw = true;
                 }
             }
         }
@@ -199,14 +200,14 @@ impl ScreenSession {
     }
 
     /// Shows a failure if the till reports that it cannot start, or has never published a view.
-    fn look_at_till(&mut self) {
-        let said = self.ports.options.trouble.as_ref().and_then(|trouble| trouble.borrow().clone());
+    fn refresh_start_error(&mut self) {
+        let reported = self.ports.options.trouble.as_ref().and_then(|trouble| trouble.borrow().clone());
         let silent = self.view().version == 0 && self.began.elapsed() > SILENT_MAX;
-        self.screen.set_start_error(said.or_else(|| silent.then(|| "no_answer".to_owned())));
+        self.screen.set_start_error(reported.or_else(|| silent.then(|| "no_answer".to_owned())));
     }
 
     /// Repeats a cancel request, which is lost if it comes before the terminal listens.
-    fn ring_again(&mut self) {
+    fn repeat_cancel(&mut self) {
         let view = self.view();
         if self.screen.cancelling && self.screen.stage(&view) == (ScreenStage::Terminal { lost: false }) {
             self.ports.options.cancel.ask();
@@ -214,7 +215,7 @@ impl ScreenSession {
     }
 
     /// The plugin begins anew in another language, so its requests finish first.
-    fn look_at_language(&mut self) {
+    fn refresh_language(&mut self) {
         let options = &mut self.ports.options;
         let language = options.language_now.as_ref().map_or(options.language, |now| now());
         let is_busy = self.plugin.as_ref().is_some_and(|plugin| plugin.is_busy());
@@ -227,7 +228,7 @@ impl ScreenSession {
         self.state.borrow_mut().language = language;
     }
 
-    fn look_at_shop(&mut self) {
+    fn refresh_shop_settings(&mut self) {
         let options = &self.ports.options;
         self.screen.limits = (options.limits)();
         self.screen.has_server = options.has_server;
@@ -239,64 +240,63 @@ impl ScreenSession {
         }
     }
 
-    fn hear(&mut self, heard: InputEvent) -> io::Result<()> {
-        match heard {
-            InputEvent::Resized => self.stale = true,
+    fn on_event(&mut self, event: InputEvent) -> io::Result<()> {
+        match event {
+            InputEvent::Resized => self.needs_redraw = true,
             InputEvent::Key(..) | InputEvent::Scan(_) if self.inputs.len() >= INPUTS_MAX || self.overflowed => {
-                self.overflowed = matches!(heard, InputEvent::Key(key, _) if character(&key).is_some());
+                self.overflowed = matches!(event, InputEvent::Key(key, _) if character(&key).is_some());
                 // The beginning of that code must not stay behind as a number.
                 self.wedge = KeyboardWedge::new(self.ports.options.scanner.clone(), Instant::now());
-                while self
-                    .inputs
-                    .back()
-                    .is_some_and(|last| matches!(last, ScreenInput::Key(key) if character(key).is_some()))
+                while let Some(ScreenInput::Key(key)) = self.inputs.back()
+                    && character(key).is_some()
                 {
                     self.inputs.pop_back();
                 }
                 self.screen.too_fast();
-                self.stale = true;
+                self.needs_redraw = true;
                 self.display.bell()?;
             }
             InputEvent::Key(key, at) => {
-                let mut heard = VecDeque::new();
-                self.wedge.press(key, at, &mut heard);
-                self.queue(heard, at)?;
+                let mut inputs = VecDeque::new();
+                self.wedge.press(key, at, &mut inputs);
+                self.queue(inputs, at)?;
             }
             InputEvent::Scan(data) => {
-                let mut heard = VecDeque::new();
+                let mut inputs = VecDeque::new();
                 let now = Instant::now();
-                self.wedge.scanned(data, now, &mut heard);
-                self.queue(heard, now)?;
+                self.wedge.scanned(data, now, &mut inputs);
+                self.queue(inputs, now)?;
             }
         }
         Ok(())
     }
 
     /// Disarms keys that were pressed before anybody could have read the prompt.
-    fn queue(&mut self, mut heard: VecDeque<ScreenInput>, at: Instant) -> io::Result<()> {
-        let unread = self.asked_at.is_some_and(|asked| at < asked + READ_MIN) && self.screen.asks_yes_or_no();
-        if unread && heard.iter().any(|input| matches!(input, ScreenInput::Key(_))) {
-            disarm(&mut heard);
+    fn queue(&mut self, mut inputs: VecDeque<ScreenInput>, at: Instant) -> io::Result<()> {
+        let unread = self.prompted_at.is_some_and(|prompted| at < prompted + READ_MIN) && self.screen.asks_yes_or_no();
+        if unread && inputs.iter().any(|input| matches!(input, ScreenInput::Key(_))) {
+            disarm(&mut inputs);
             self.display.bell()?;
         }
-        self.inputs.extend(heard);
-        self.sift()
+        self.inputs.extend(inputs);
+        self.filter_inputs_for_terminal()
     }
 
     /// While a terminal is busy with our command, Esc skips the queue and other keys are disarmed: an impatient key
     /// press must not start a payment after a decline. Scans stay queued, to be sold or refused depending on the
     /// result.
-    fn sift(&mut self) -> io::Result<()> {
+    fn filter_inputs_for_terminal(&mut self) -> io::Result<()> {
         let view = self.view();
-        let at_work = self.on_its_way.is_some() && self.screen.stage(&view) == (ScreenStage::Terminal { lost: false });
-        if !at_work || !self.inputs.iter().any(|input| matches!(input, ScreenInput::Key(_))) {
+        let is_terminal_busy =
+            self.in_flight.is_some() && self.screen.stage(&view) == (ScreenStage::Terminal { lost: false });
+        if !is_terminal_busy || !self.inputs.iter().any(|input| matches!(input, ScreenInput::Key(_))) {
             return Ok(());
         }
-        let stops =
-            self.inputs.iter().find(|key| matches!(key, ScreenInput::Key(key) if key.code == KeyCode::Esc)).cloned();
+        let is_escape = |input: &&ScreenInput| matches!(input, ScreenInput::Key(key) if key.code == KeyCode::Esc);
+        let escape = self.inputs.iter().find(is_escape).cloned();
         disarm(&mut self.inputs);
-        self.stale = true;
-        match stops.and_then(|key| self.screen.reduce(&view, key)) {
+        self.needs_redraw = true;
+        match escape.and_then(|key| self.screen.reduce(&view, key)) {
             Some(ScreenEffect::CancelTerminal) => self.ports.options.cancel.ask(),
             _ => self.display.bell()?,
         }
@@ -304,10 +304,10 @@ impl ScreenSession {
     }
 
     /// Handles one input. Returns true if the cashier leaves.
-    fn take(&mut self, input: ScreenInput) -> io::Result<bool> {
+    fn handle_input(&mut self, input: ScreenInput) -> io::Result<bool> {
         let view = self.view();
         let scanned = matches!(input, ScreenInput::Scan(_));
-        self.stale = true;
+        self.needs_redraw = true;
         self.screen.follow(&view);
         let effect = match &mut self.plugin {
             Some(plugin) => plugin.on_input(&mut self.screen, &view, input),
@@ -319,7 +319,7 @@ impl ScreenSession {
     }
 
     fn plugin_changed(&mut self) -> io::Result<()> {
-        self.stale = true;
+        self.needs_redraw = true;
         let view = self.view();
         let effect = self.plugin.as_mut().and_then(|plugin| plugin.on_changed(&view));
         self.act_for_plugin(&view, effect).map(drop)
@@ -349,38 +349,41 @@ impl ScreenSession {
             Some(ScreenEffect::LookUp(code)) => {
                 let found = OptionFuture::from(self.ports.options.look_up.as_ref().map(|look_up| look_up(code)));
                 let known = timeout(LOOK_UP_TIMEOUT, found).map(|items| items.ok().flatten().unwrap_or_default());
-                self.looking = Some(known.boxed_local());
+                self.lookup = Some(known.boxed_local());
             }
             Some(ScreenEffect::Bell) => self.display.bell()?,
             Some(ScreenEffect::Leave) => return Ok(true),
-            Some(ScreenEffect::Search(text)) => self.finding.search(text),
+            Some(ScreenEffect::Search(text)) => self.searches.search(text),
             Some(ScreenEffect::CancelTerminal) => self.ports.options.cancel.ask(),
             Some(ScreenEffect::Send(command)) => {
                 self.state.borrow_mut().commands_sent += 1;
-                let heard = Rc::new(Cell::new(false));
-                let answer = answer(self.ports.clone(), command.clone(), view.version, heard.clone()).boxed_local();
-                self.on_its_way = Some(OnItsWay { command, since: Instant::now(), answer, scanned, heard });
+                let is_answered = Rc::new(Cell::new(false));
+                let answer =
+                    answer(self.ports.clone(), command.clone(), view.version, is_answered.clone()).boxed_local();
+                self.in_flight = Some(SentCommand { command, since: Instant::now(), answer, scanned, is_answered });
             }
         }
         Ok(false)
     }
 
     fn answered(&mut self, answer: TillResponse) -> io::Result<()> {
-        let Some(OnItsWay { command, since, scanned, .. }) = self.on_its_way.take() else { return Ok(()) };
+        let Some(SentCommand { command, since, scanned, .. }) = self.in_flight.take() else { return Ok(()) };
         let view = self.view();
         let answer = match answer {
             Ok(answer) => answer.map_err(CommandFailure::Till),
             Err(error) => Err(CommandFailure::Send(error)),
         };
+
         if matches!(answer, Err(CommandFailure::Till(TillError::Asks(_)))) {
             // Keys pressed before the prompt appeared do not answer it; scans are refused one by one.
             disarm(&mut self.inputs);
-            self.asked_at = Some(Instant::now());
+            self.prompted_at = Some(Instant::now());
         }
         if scanned && answer.is_ok() {
-            self.scan_shown_next.get_or_insert(since);
+            self.undrawn_scan_at.get_or_insert(since);
         }
-        self.stale = true;
+        self.needs_redraw = true;
+
         let action = match &mut self.plugin {
             Some(plugin) => plugin.on_answer(&mut self.screen, &view, &command, answer),
             None => self.screen.answered(&view, &command, answer),
@@ -388,13 +391,13 @@ impl ScreenSession {
         self.act(&view, action, false).map(drop)
     }
 
-    /// When the next frame is due, if one is.
+    /// Returns when the next frame is due, if one is.
     fn draw_at(&self) -> Option<Instant> {
-        if !self.stale {
+        if !self.needs_redraw {
             return None;
         }
         let paced = self.drawn_at.map_or_else(Instant::now, |at| at + FRAME_PERIOD);
-        Some(match &self.on_its_way {
+        Some(match &self.in_flight {
             Some(sent) => paced.max(sent.since + ANSWER_SOON),
             None => paced,
         })
@@ -403,7 +406,7 @@ impl ScreenSession {
     fn draw(&mut self) -> io::Result<()> {
         let view = self.view();
         self.screen.follow(&view);
-        let busy = self.on_its_way.as_ref().map(|sent| sent.since.elapsed());
+        let busy = self.in_flight.as_ref().map(|sent| sent.since.elapsed());
         let now = self.ports.options.clock.now();
         let mut model = view_model(&self.screen, &view, &self.texts, now, busy);
         if let Some(plugin) = &mut self.plugin {
@@ -411,12 +414,13 @@ impl ScreenSession {
         }
         self.display.draw(&model)?;
         self.drawn_at = Some(Instant::now());
-        self.stale = false;
+        self.needs_redraw = false;
+
         let mut state = self.state.borrow_mut();
         state.frames += 1;
         state.inputs_waiting = self.inputs.len();
         state.refusals_unread = self.screen.refusals_unread();
-        if let Some(since) = self.scan_shown_next.take() {
+        if let Some(since) = self.undrawn_scan_at.take() {
             let took = u64::try_from(since.elapsed().as_micros()).unwrap_or(u64::MAX);
             state.scan_to_line_us_last = took;
             state.scan_to_line_us_max = state.scan_to_line_us_max.max(took);
@@ -431,8 +435,8 @@ fn disarm(inputs: &mut VecDeque<ScreenInput>) {
     inputs.retain_mut(|input| {
         let ScreenInput::Key(key) = *input else { return true };
         *input = ScreenInput::Early(key);
-        let of_code = character(&key).is_some() || matches!(key.code, KeyCode::Enter | KeyCode::Tab);
-        of_code && key.kind == KeyEventKind::Press
+        let may_be_code = character(&key).is_some() || matches!(key.code, KeyCode::Enter | KeyCode::Tab);
+        may_be_code && key.kind == KeyEventKind::Press
     });
     // A key that is held down must leave room for Esc.
     while inputs.len() > INPUTS_MAX / 2
@@ -443,13 +447,19 @@ fn disarm(inputs: &mut VecDeque<ScreenInput>) {
 }
 
 /// Waits for the till's answer and for the view that follows it, which the next input needs.
-async fn answer(mut ports: ScreenPorts, command: TillCommand, version: u64, heard: Rc<Cell<bool>>) -> TillResponse {
+async fn answer(
+    mut ports: ScreenPorts,
+    command: TillCommand,
+    version: u64,
+    is_answered: Rc<Cell<bool>>,
+) -> TillResponse {
     let answer = ports.till.ask_within(COMMAND_DEADLINE, command).await;
     if answer.is_ok() {
-        heard.set(true);
-        let at_work = matches!(answer, Ok(Err(TillError::WaitingForTerminal { .. })));
-        let is_after =
-            |view: &Arc<TillView>| view.version > version && (at_work || view.mode != TillMode::WaitingForTerminal);
+        is_answered.set(true);
+        let is_terminal_busy = matches!(answer, Ok(Err(TillError::WaitingForTerminal { .. })));
+        let is_after = |view: &Arc<TillView>| {
+            view.version > version && (is_terminal_busy || view.mode != TillMode::WaitingForTerminal)
+        };
         timeout(VIEW_TIMEOUT, ports.views.wait_for(is_after)).await.ok();
     }
     answer

@@ -10,15 +10,15 @@ use chrono::{DateTime, FixedOffset};
 use domain::money::Money;
 use domain::quantity::{Quantity, Unit};
 use domain::tender::TenderKind;
-use messages::v1::receipt::ReceiptLine;
+use messages::v1::receipt::{Receipt, ReceiptLine};
 use messages::v1::view::TillView;
 use tui::model::{Dialog, DialogRow};
 
 use crate::actions::{self, CashierAction};
 use crate::model::figures::tender_key;
 use crate::screen::{
-    CashierMenu, Confirmation, DialogFieldKind, FormDialog, FormKind, Screen, ScreenPage, ScreenStage, UnusualNumber,
-    rows,
+    CashierMenu, Confirmation, DialogFieldKind, FormDialog, FormKind, FormLayout, Screen, ScreenPage, ScreenStage,
+    UnusualNumber, rows,
 };
 use crate::texts::ScreenTexts;
 
@@ -45,9 +45,9 @@ pub(super) fn dialog(
         (ScreenStage::Asking, _) => screen.asking.as_ref().map(|asking| asking::asking(asking, view, texts)),
         (ScreenStage::Menu, ScreenPage::Menu { menu, at }) => Some(self::menu(*menu, *at, view, texts)),
         (ScreenStage::Form, ScreenPage::Form(open)) => Some(form(open, view, texts)),
-        (ScreenStage::Ask, ScreenPage::Ask(question)) => Some(ask(question, screen, view, texts)),
+        (ScreenStage::Ask, ScreenPage::Ask(question)) => Some(confirmation(question, screen, view, texts)),
         (ScreenStage::List, ScreenPage::List(list)) => Some(lists::list(list, view, texts)),
-        (ScreenStage::Back, ScreenPage::Back(back)) => Some(lists::back(back, texts)),
+        (ScreenStage::Back, ScreenPage::Back(dialog)) => Some(lists::return_lines(dialog, texts)),
         (ScreenStage::Search, ScreenPage::Search(search)) => Some(lists::search(search, texts)),
         (ScreenStage::QuickKeys, _) => Some(lists::quick_keys(screen, texts)),
         (ScreenStage::Count, ScreenPage::Count(count)) => Some(reports::count(count, texts)),
@@ -56,7 +56,7 @@ pub(super) fn dialog(
     }
 }
 
-/// A wide dialog in the warning colour.
+/// Makes a wide dialog in the warning colour.
 fn warning_dialog(title: String, rows: Vec<DialogRow>, foot: String) -> Dialog {
     Dialog { warning: true, ..Dialog::new(title, rows, foot, WIDE) }
 }
@@ -89,20 +89,20 @@ fn sign_on(screen: &Screen, view: &TillView, texts: &ScreenTexts, now: DateTime<
     let Some(locked) = &view.locked else { return dialog };
     let since = now.signed_duration_since(locked.since);
     let key = if locked.break_ { "locked-break" } else { "locked-by" };
-    let who = [
+    let arguments = [
         ("name", locked.operator.clone().into()),
         ("at", texts.time(locked.since.time()).into()),
         ("age", texts.age(since).into()),
     ];
     dialog.title = texts.tr("form-locked");
     dialog.warning = true;
-    dialog.rows.splice(0..0, [DialogRow::Text(texts.tr_with(key, who)), DialogRow::Blank]);
+    dialog.rows.splice(0..0, [DialogRow::Text(texts.tr_with(key, arguments)), DialogRow::Blank]);
     dialog
 }
 
 fn form(form: &FormDialog, view: &TillView, texts: &ScreenTexts) -> Dialog {
     let mut rows: Vec<DialogRow> = Vec::new();
-    let (title, lead, _) = form.kind.parts();
+    let FormLayout { title, lead, .. } = form.kind.layout();
     if let Some(lead) = lead {
         rows.extend([DialogRow::Text(texts.tr(lead)), DialogRow::Blank]);
     }
@@ -119,27 +119,27 @@ fn form(form: &FormDialog, view: &TillView, texts: &ScreenTexts) -> Dialog {
 }
 
 fn fields(form: &FormDialog, texts: &ScreenTexts) -> Vec<DialogRow> {
-    let field = |(index, field): (usize, &crate::screen::DialogField)| DialogRow::Field {
+    let rows = form.fields.iter().enumerate().map(|(index, field)| DialogRow::Field {
         label: texts.tr(field.label),
         value: match field.kind {
             DialogFieldKind::Pin => "•".repeat(field.value.as_str().chars().count()),
             _ => field.value.as_str().to_owned(),
         },
         at: index == form.at,
-    };
-    form.fields.iter().enumerate().map(field).collect()
+    });
+    rows.collect()
 }
 
 fn line_row(number: u32, view: &TillView, texts: &ScreenTexts) -> Option<DialogRow> {
-    let of = view.lines.iter().find(|line| line.line == number)?;
-    Some(DialogRow::Sum { left: line_name(of), right: texts.money(of.amount) })
+    let line = view.lines.iter().find(|line| line.line == number)?;
+    Some(DialogRow::Sum { left: line_name(line), right: texts.money(line.amount) })
 }
 
 fn line_name(line: &ReceiptLine) -> String {
     format!("{}  {}", line.line, line.name)
 }
 
-fn ask(question: &Confirmation, screen: &Screen, view: &TillView, texts: &ScreenTexts) -> Dialog {
+fn confirmation(question: &Confirmation, screen: &Screen, view: &TillView, texts: &ScreenTexts) -> Dialog {
     let total = || sum(texts, "total", view.total);
     let text = |key| DialogRow::Text(texts.tr(key));
     let cannot_print = view.printer.as_ref().is_some_and(|printer| printer.light.reason.is_some());
@@ -153,7 +153,7 @@ fn ask(question: &Confirmation, screen: &Screen, view: &TillView, texts: &Screen
             (texts.tr("ask-close-expired"), vec![text("paper-close-expired")])
         }
         Confirmation::CloseExpired => (texts.tr("ask-close-expired"), vec![text("ask-close-expired-what")]),
-        Confirmation::Number { number, .. } => return unusual(*number, view, texts),
+        Confirmation::Number { number, .. } => return unusual_number(*number, view, texts),
         Confirmation::CloseShift { counted, over_short } => {
             let mut rows = reports::count_rows(counted.amount, *over_short, texts);
             rows.extend([DialogRow::Blank, text(if cannot_print { "paper-close" } else { "ask-close-what" })]);
@@ -166,16 +166,7 @@ fn ask(question: &Confirmation, screen: &Screen, view: &TillView, texts: &Screen
         Confirmation::CancelExchange => {
             (texts.tr("menu-cancel-exchange") + "?", vec![text("ask-cancel-exchange-what")])
         }
-        Confirmation::CorrectTender(sale) => {
-            let paid: Vec<String> = sale.tenders.iter().map(|paid| texts.tr(&tender_key(paid.tender))).collect();
-            let left = format!("{:08}  {}", sale.sequence, paid.join(", "));
-            let mut rows = vec![DialogRow::Sum { left, right: texts.money(sale.total) }, text("ask-correct-what")];
-            rows.extend([TenderKind::Card, TenderKind::Qr, TenderKind::Cash].into_iter().filter_map(|tender| {
-                let left = screen.shop.keys_of(CashierAction::Pay(tender)).next()?.to_owned();
-                Some(DialogRow::Pair { left, right: texts.tr(&tender_key(tender)) })
-            }));
-            return warning_dialog(texts.tr("menu-correct"), rows, texts.tr("hint-dialog"));
-        }
+        Confirmation::CorrectTender(sale) => return tender_correction(sale, screen, texts),
         Confirmation::Leave if screen.has_server => {
             (texts.tr("ask-leave"), vec![text("ask-leave-what"), DialogRow::Blank, text("ask-leave-server")])
         }
@@ -184,7 +175,20 @@ fn ask(question: &Confirmation, screen: &Screen, view: &TillView, texts: &Screen
     warning_dialog(title, rows, texts.tr("foot-ask"))
 }
 
-fn unusual(number: UnusualNumber, view: &TillView, texts: &ScreenTexts) -> Dialog {
+fn tender_correction(sale: &Receipt, screen: &Screen, texts: &ScreenTexts) -> Dialog {
+    let paid: Vec<String> = sale.tenders.iter().map(|paid| texts.tr(&tender_key(paid.tender))).collect();
+    let left = format!("{:08}  {}", sale.sequence, paid.join(", "));
+    let mut rows =
+        vec![DialogRow::Sum { left, right: texts.money(sale.total) }, DialogRow::Text(texts.tr("ask-correct-what"))];
+    for tender in [TenderKind::Card, TenderKind::Qr, TenderKind::Cash] {
+        if let Some(key) = screen.shop.keys_of(CashierAction::Pay(tender)).next() {
+            rows.push(DialogRow::Pair { left: key.to_owned(), right: texts.tr(&tender_key(tender)) });
+        }
+    }
+    warning_dialog(texts.tr("menu-correct"), rows, texts.tr("hint-dialog"))
+}
+
+fn unusual_number(number: UnusualNumber, view: &TillView, texts: &ScreenTexts) -> Dialog {
     let question = |key, words: String| DialogRow::Text(texts.tr_with(key, [("number", words.into())]));
     let of_money = |key, amount: Money| {
         vec![question(key, texts.in_words(&amount.to_string())), DialogRow::Blank, sum(texts, "field-amount", amount)]

@@ -14,71 +14,80 @@ use super::frame::calculation;
 use crate::screen::{Screen, ScreenStage, UnreadError};
 use crate::texts::ScreenTexts;
 
-pub(super) fn figures(
-    screen: &Screen,
-    view: &TillView,
-    stage: ScreenStage,
-    texts: &ScreenTexts,
-) -> (LargeFigure, Option<LargeFigure>, LargeFigure) {
+/// The large figures stand side by side below the receipt. Only a payment has the middle one.
+#[derive(Default)]
+pub(super) struct LargeFigures {
+    pub(super) left: LargeFigure,
+    pub(super) middle: Option<LargeFigure>,
+    pub(super) right: LargeFigure,
+}
+
+pub(super) fn figures(screen: &Screen, view: &TillView, stage: ScreenStage, texts: &ScreenTexts) -> LargeFigures {
     if let Some(receipt) = &screen.closed {
         return closed(receipt, view.returned.as_deref(), texts);
     }
     match stage {
-        ScreenStage::SignOn | ScreenStage::Back => (LargeFigure::default(), None, LargeFigure::default()),
+        ScreenStage::SignOn | ScreenStage::Back => LargeFigures::default(),
         // Refunds are exact: there is no change.
-        ScreenStage::Payment { .. } if view.kind == ReceiptKind::Return => {
-            (LargeFigure::default(), Some(LargeFigure::default()), to_pay(view, texts))
-        }
-        ScreenStage::Payment { .. } => {
-            let (given, change) = paying(screen, view, texts);
-            (given, Some(change), to_pay(view, texts))
-        }
-        _ => (last(screen, view, texts), None, total(view, texts)),
+        ScreenStage::Payment { .. } if view.kind == ReceiptKind::Return => LargeFigures {
+            left: LargeFigure::default(),
+            middle: Some(LargeFigure::default()),
+            right: to_pay(view, texts),
+        },
+        ScreenStage::Payment { .. } => paying(screen, view, texts),
+        _ => LargeFigures { left: current_line(screen, view, texts), middle: None, right: total(view, texts) },
     }
 }
 
-/// How the receipt was paid, what the customer gets, and what is left on the accounts. `returned` is the other half of
-/// an exchange.
-fn closed(
-    receipt: &Receipt,
-    returned: Option<&Receipt>,
-    texts: &ScreenTexts,
-) -> (LargeFigure, Option<LargeFigure>, LargeFigure) {
+/// Shows how the receipt was paid, what the customer gets, and what is left on the accounts. `returned` is the other
+/// half of an exchange.
+fn closed(receipt: &Receipt, returned: Option<&Receipt>, texts: &ScreenTexts) -> LargeFigures {
     let is_sale = receipt.kind == ReceiptKind::Sale;
     let is_money = |paid: &&ReceiptTender| !matches!(paid.tender, TenderKind::Points | TenderKind::Exchange);
     let refund = if is_sale { returned } else { Some(receipt) };
     let refunds: Vec<&ReceiptTender> = refund.into_iter().flat_map(|refund| &refund.tenders).filter(is_money).collect();
+
     let paid = receipt.tenders.iter().filter(|paid| is_sale && !paid.amount.is_zero());
-    let ways = [("paid-by", listed(paid, texts)), ("refunded-by", listed(refunds.iter().copied(), texts))];
+    let ways = [("paid-by", tender_list(paid, texts)), ("refunded-by", tender_list(refunds.iter().copied(), texts))];
     let ways = ways.iter().filter(|(_, list)| !list.is_empty()).map(|(key, list)| format!("{} {list}", texts.tr(key)));
     let head = LargeFigure {
         label: texts.tr_with("closed", [("n", format!("{:08}", receipt.sequence).into())]),
         first: ways.collect::<Vec<_>>().join("; "),
-        second: pair(texts, "total-small", receipt.total),
+        second: labelled(texts, "total-small", receipt.total),
         ..LargeFigure::default()
     };
+
     // The big figure is what leaves the drawer, and nothing else.
     let cash: Money = refunds.iter().filter(|paid| paid.tender == TenderKind::Cash).map(|paid| paid.amount).sum();
     let label = texts.tr(if is_sale && cash.is_zero() { "change" } else { "cash-back" });
-    let saved = (is_sale && receipt.promoted().is_positive())
-        .then(|| pair(texts, "saves", receipt.discount + receipt.rounding));
-    let coupon =
-        receipt.promotions.iter().any(|promotion| !promotion.coupons.is_empty()).then(|| texts.tr("coupon-printed"));
-    let mut notes = saved.into_iter().chain(coupon).chain(accounts(receipt, texts));
-    let [first, second, third, fourth] = std::array::from_fn(|_| notes.next().unwrap_or_default());
-    (
-        head,
-        None,
-        LargeFigure { label, first, second, third, fourth, amount: texts.money(receipt.change + cash), stressed: true },
-    )
+    let mut notes = closing_notes(receipt, texts);
+    let change = LargeFigure {
+        label,
+        first: notes.next().unwrap_or_default(),
+        second: notes.next().unwrap_or_default(),
+        third: notes.next().unwrap_or_default(),
+        fourth: notes.next().unwrap_or_default(),
+        amount: texts.money(receipt.change + cash),
+        stressed: true,
+    };
+    LargeFigures { left: head, middle: None, right: change }
 }
 
-fn listed<'a>(tenders: impl Iterator<Item = &'a ReceiptTender>, texts: &ScreenTexts) -> String {
-    tenders.map(|paid| pair(texts, &tender_key(paid.tender), paid.amount)).collect::<Vec<_>>().join(" + ")
+/// Lists what the cashier may tell the customer: the savings, a coupon, and the balances.
+fn closing_notes(receipt: &Receipt, texts: &ScreenTexts) -> impl Iterator<Item = String> {
+    let has_saved = receipt.kind == ReceiptKind::Sale && receipt.promoted().is_positive();
+    let saved = has_saved.then(|| labelled(texts, "saves", receipt.discount + receipt.rounding));
+    let has_coupon = receipt.promotions.iter().any(|promotion| !promotion.coupons.is_empty());
+    let coupon = has_coupon.then(|| texts.tr("coupon-printed"));
+    saved.into_iter().chain(coupon).chain(account_notes(receipt, texts))
+}
+
+fn tender_list<'a>(tenders: impl Iterator<Item = &'a ReceiptTender>, texts: &ScreenTexts) -> String {
+    tenders.map(|paid| labelled(texts, &tender_key(paid.tender), paid.amount)).collect::<Vec<_>>().join(" + ")
 }
 
 /// "3 lines, 7 pieces". A weighed line is one piece, and a deposit is none.
-fn counted(lines: &[ReceiptLine], texts: &ScreenTexts) -> String {
+fn line_and_piece_count(lines: &[ReceiptLine], texts: &ScreenTexts) -> String {
     let live = || lines.iter().filter(|line| !line.voided);
     let pieces = |line: &ReceiptLine| {
         if line.unit.is_piece() && line.quantity.is_whole() { line.quantity.thousandths() / 1_000 } else { 1 }
@@ -94,7 +103,7 @@ fn counted(lines: &[ReceiptLine], texts: &ScreenTexts) -> String {
     }
 }
 
-fn last(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> LargeFigure {
+fn current_line(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> LargeFigure {
     let number = screen.selected.or(view.last_line);
     let Some(line) = number.and_then(|number| view.lines.iter().find(|line| line.line == number)) else {
         return LargeFigure::default();
@@ -125,7 +134,7 @@ fn line_state(line: &ReceiptLine, texts: &ScreenTexts) -> String {
     } else if line.discount.is_zero() {
         String::new()
     } else {
-        pair(texts, "discount", -line.discount)
+        labelled(texts, "discount", -line.discount)
     }
 }
 
@@ -136,11 +145,11 @@ fn total(view: &TillView, texts: &ScreenTexts) -> LargeFigure {
     let change = view.change.filter(|_| view.lines.is_empty());
     LargeFigure {
         label: texts.tr(if view.kind == ReceiptKind::Return { "total-return" } else { "total" }),
-        first: counted(&view.lines, texts),
+        first: line_and_piece_count(&view.lines, texts),
         second: discount(view, texts),
         third: customer(view, texts),
         fourth: match change {
-            Some(change) => pair(texts, "change-before", change),
+            Some(change) => labelled(texts, "change-before", change),
             None if view.parked > 0 => texts.tr_with("parked", [("n", u64::from(view.parked).into())]),
             None => String::new(),
         },
@@ -154,12 +163,12 @@ fn to_pay(view: &TillView, texts: &ScreenTexts) -> LargeFigure {
     LargeFigure {
         label: texts.tr(if view.kind == ReceiptKind::Return || refund.is_some() { "to-give-back" } else { "to-pay" }),
         first: if view.due == view.total {
-            counted(&view.lines, texts)
+            line_and_piece_count(&view.lines, texts)
         } else {
-            pair(texts, "total-small", view.total)
+            labelled(texts, "total-small", view.total)
         },
         second: match &view.exchange {
-            Some(exchange) => pair(texts, "taken-back", -exchange.credit),
+            Some(exchange) => labelled(texts, "taken-back", -exchange.credit),
             None => discount(view, texts),
         },
         third: other_dues(view, texts),
@@ -169,80 +178,89 @@ fn to_pay(view: &TillView, texts: &ScreenTexts) -> LargeFigure {
     }
 }
 
-/// What is due in rounded cash, and by a tender that has a promotion.
+/// Lists what is due in rounded cash, and by a tender that has a promotion.
 fn other_dues(view: &TillView, texts: &ScreenTexts) -> String {
-    let promoted = view.due_by_tender.iter().map(|(tender, due)| pair(texts, &tender_key(*tender), *due));
+    let promoted = view.due_by_tender.iter().map(|(tender, due)| labelled(texts, &tender_key(*tender), *due));
     let has_cash = view.due_by_tender.iter().any(|(tender, _)| *tender == TenderKind::Cash);
-    let cash = (view.due_in_cash != view.due && !has_cash).then(|| pair(texts, "in-cash", view.due_in_cash));
+    let cash = (view.due_in_cash != view.due && !has_cash).then(|| labelled(texts, "in-cash", view.due_in_cash));
     promoted.chain(cash).collect::<Vec<_>>().join(", ")
 }
 
-/// The tenders so far with the amount being typed, and the resulting change.
-fn paying(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> (LargeFigure, LargeFigure) {
+/// Shows the tenders so far with the amount being typed, and the resulting change.
+fn paying(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> LargeFigures {
     let typed = screen.entry.amount().filter(|_| !screen.entry.is_empty());
-    let mut taken = view.tenders.iter().map(|taken| pair(texts, &tender_key(taken.tender), taken.amount));
-    let given = LargeFigure {
+    let mut taken = view.tenders.iter().map(|taken| labelled(texts, &tender_key(taken.tender), taken.amount));
+    let tendered = LargeFigure {
         label: texts.tr("given"),
         first: taken.next().unwrap_or_default(),
         second: taken.collect::<Vec<_>>().join("  "),
         amount: typed.map_or_else(String::new, |typed| texts.money(typed)),
         ..LargeFigure::default()
     };
-    let over = typed.map(|typed| typed - view.due_in_cash);
+
+    let surplus = typed.map(|typed| typed - view.due_in_cash);
     let change = LargeFigure {
-        label: texts.tr(if over.is_some_and(Money::is_negative) { "still-to-pay" } else { "change" }),
-        amount: over.map_or_else(String::new, |over| texts.money(over.abs())),
+        label: texts.tr(if surplus.is_some_and(Money::is_negative) { "still-to-pay" } else { "change" }),
+        amount: surplus.map_or_else(String::new, |surplus| texts.money(surplus.abs())),
         ..LargeFigure::default()
     };
-    (given, change)
+    LargeFigures { left: tendered, middle: Some(change), right: to_pay(view, texts) }
 }
 
 pub(super) fn tender_key(tender: TenderKind) -> String {
     format!("tender-{}", tender.name().replace('_', "-"))
 }
 
-/// The customer's name and points. `None` if the store has not answered.
-fn known(account: &CustomerAccount, texts: &ScreenTexts) -> Option<String> {
+/// Formats the customer's name and points, or `None` if the store has not answered.
+fn account_summary(account: &CustomerAccount, texts: &ScreenTexts) -> Option<String> {
     match account.known.as_ref()? {
         Identification::Customer(customer) => {
             let points = customer.wallets.iter().find(|wallet| wallet.wallet == Wallet::Points);
-            let mut said = customer.name.clone();
+            let mut summary = customer.name.clone();
             if let Some(points) = points {
-                said = format!("{said} {}", pair(texts, "tender-points", points.balance - account.burned));
+                summary = format!("{summary} {}", labelled(texts, "tender-points", points.balance - account.burned));
             }
-            Some(if customer.online { said } else { format!("{said} ?") })
+            Some(if customer.online { summary } else { format!("{summary} ?") })
         }
-        Identification::Declined(no) => {
-            let code = word_of(&no.code).to_owned();
-            let facts = ErrorDetails { amount: no.available, ..ErrorDetails::default() };
-            Some(texts.refusal(&UnreadError { code, text: no.code.to_string(), facts, subject: None, keyed: false }))
+        Identification::Declined(decline) => {
+            let code = word_of(&decline.code).to_owned();
+            let facts = ErrorDetails { amount: decline.available, ..ErrorDetails::default() };
+            Some(texts.refusal(&UnreadError {
+                code,
+                text: decline.code.to_string(),
+                facts,
+                subject: None,
+                keyed: false,
+            }))
         }
     }
 }
 
-/// The points that a receipt earned or took back, and the balances of its gift cards and of the points.
-fn accounts(receipt: &Receipt, texts: &ScreenTexts) -> Vec<String> {
+/// Lists the points that a receipt earned or took back, and the balances of its gift cards and of the points.
+fn account_notes(receipt: &Receipt, texts: &ScreenTexts) -> Vec<String> {
     let points = receipt.points.as_ref();
     let key = if receipt.kind == ReceiptKind::Sale { "points-earned" } else { "points-taken-back" };
-    let earned = points.filter(|points| points.earned.is_positive()).map(|points| pair(texts, key, points.earned));
+    let earned = points.filter(|points| points.earned.is_positive()).map(|points| labelled(texts, key, points.earned));
     let cards = receipt.accounts.iter().filter_map(|card| {
         let args = [("card", masked(&card.number).into()), ("amount", texts.money(card.left?).into())];
         Some(texts.tr_with("gift-left", args))
     });
-    let balance = points.and_then(|points| points.balance).map(|balance| pair(texts, "points-now", balance));
+    let balance = points.and_then(|points| points.balance).map(|balance| labelled(texts, "points-now", balance));
     earned.into_iter().chain(cards).chain(balance).collect()
 }
 
 /// Only the last digits of a card or phone number, since others can see the screen.
 pub(super) fn masked(number: &str) -> String {
-    const SEEN: usize = 4;
-    let hidden = number.chars().count().saturating_sub(SEEN);
-    number.chars().skip(hidden).fold("*".to_owned(), |shown, digit| shown + digit.to_string().as_str())
+    const VISIBLE_DIGITS: usize = 4;
+    let hidden = number.chars().count().saturating_sub(VISIBLE_DIGITS);
+    let mut text = "*".to_owned();
+    text.extend(number.chars().skip(hidden));
+    text
 }
 
 fn customer(view: &TillView, texts: &ScreenTexts) -> String {
-    if let Some(said) = view.account.as_deref().and_then(|account| known(account, texts)) {
-        return said;
+    if let Some(summary) = view.account.as_deref().and_then(|account| account_summary(account, texts)) {
+        return summary;
     }
     view.customer.as_ref().map_or_else(String::new, |customer| format!("{} {}", texts.tr("customer"), masked(customer)))
 }
@@ -251,11 +269,11 @@ fn discount(view: &TillView, texts: &ScreenTexts) -> String {
     let is_promoted = view.lines.iter().any(|line| !line.voided && line.promotions().next().is_some());
     match view.discount {
         Money::ZERO => String::new(),
-        saved if is_promoted && view.kind == ReceiptKind::Sale => pair(texts, "saves", saved),
-        discount => pair(texts, "discount", -discount),
+        saved if is_promoted && view.kind == ReceiptKind::Sale => labelled(texts, "saves", saved),
+        discount => labelled(texts, "discount", -discount),
     }
 }
 
-fn pair(texts: &ScreenTexts, key: &str, amount: Money) -> String {
+fn labelled(texts: &ScreenTexts, key: &str, amount: Money) -> String {
     format!("{} {}", texts.tr(key), texts.money(amount))
 }

@@ -75,14 +75,8 @@ pub(super) fn table(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> Re
         Some(_) => view.returned.as_ref().map(|returned| &returned.lines),
         None => view.exchange.as_ref().map(|exchange| &exchange.lines),
     };
-    let taken_back = taken_back.into_iter().flatten().map(|line| ReceiptRow {
-        number: "←".to_owned(),
-        name: line.name.clone(),
-        quantity: texts.measure(-line.quantity, line.unit),
-        price: texts.money(line.unit_price),
-        amount: texts.money(-line.amount),
-        ..ReceiptRow::default()
-    });
+    let taken_back = taken_back.into_iter().flatten().map(|line| returned_row(line, texts));
+
     let tax = screen.closed.as_ref().map_or_else(|| view.tax.clone(), |receipt| receipt.tax_summary());
     let below = super::taxes::below_lines(&tax, texts).into_iter().filter(|_| !lines.is_empty());
     let below =
@@ -101,26 +95,44 @@ pub(super) fn table(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> Re
         selected: selected == Some(line.line),
         last: last == Some(line.line),
     });
+
     let rows: Vec<ReceiptRow> = taken_back.chain(sold).chain(below).collect();
     let in_sight = rows.iter().position(|row| row.selected);
-    let heads = ["column-number", "column-item", "column-quantity", "column-price", "column-amount"];
-    let [number, name, quantity, price, amount] = heads.map(|key| texts.tr(key));
-    ReceiptTable {
-        heads: ReceiptRow { number, name, quantity, price, amount, ..ReceiptRow::default() },
-        in_sight: in_sight.unwrap_or(rows.len().saturating_sub(1)),
-        rows,
+    ReceiptTable { heads: column_heads(texts), in_sight: in_sight.unwrap_or(rows.len().saturating_sub(1)), rows }
+}
+
+fn returned_row(line: &ReceiptLine, texts: &ScreenTexts) -> ReceiptRow {
+    ReceiptRow {
+        number: "←".to_owned(),
+        name: line.name.clone(),
+        quantity: texts.measure(-line.quantity, line.unit),
+        price: texts.money(line.unit_price),
+        amount: texts.money(-line.amount),
+        ..ReceiptRow::default()
+    }
+}
+
+fn column_heads(texts: &ScreenTexts) -> ReceiptRow {
+    ReceiptRow {
+        number: texts.tr("column-number"),
+        name: texts.tr("column-item"),
+        quantity: texts.tr("column-quantity"),
+        price: texts.tr("column-price"),
+        amount: texts.tr("column-amount"),
+        ..ReceiptRow::default()
     }
 }
 
 pub(super) fn message(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> Option<ScreenMessage> {
     if screen.refusal().is_some() && screen.notice.is_none() {
-        let rows: Vec<String> = screen.refusals_shown().map(|refusal| texts.refusal(refusal)).collect();
+        let rows: Vec<String> = screen.visible_refusals().map(|refusal| texts.refusal(refusal)).collect();
         let way_out = match screen.refusals.len() {
             1 => texts.tr("way-out"),
             n => texts.tr_with("way-out-of-several", [("n", (n as u64).into())]),
         };
         return Some(ScreenMessage { kind: MessageKind::Refusal, text: rows.join("\n"), way_out });
     }
+
     let text = match screen.notice {
         Some(Notice::Plain(text)) => texts.tr(text),
         Some(Notice::Amount(text, amount)) => texts.tr_with(text, [("amount", texts.money(amount).into())]),
@@ -135,7 +147,7 @@ pub(super) fn message(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> 
     Some(ScreenMessage { kind: MessageKind::Notice, text, way_out: String::new() })
 }
 
-/// It is shown between customers, until another receipt or a copy comes out.
+/// Warns of a receipt that was not printed. This is shown between customers, until another one or a copy comes out.
 fn unprinted_receipt(view: &TillView, texts: &ScreenTexts) -> Option<String> {
     let printer = view.printer.as_ref().filter(|_| view.lines.is_empty())?;
     let number = ("n", printer.unprinted?.to_string().into());
@@ -172,7 +184,7 @@ pub(super) fn prompt(
     }
 }
 
-/// What licence trouble means for the cashier, its reason, and the code to tell the administrator.
+/// Says what licence trouble means for the cashier, its reason, and the code to tell the administrator.
 pub(super) fn banner(view: &TillView, texts: &ScreenTexts) -> Option<String> {
     if let Some(message) = &view.message {
         return Some(texts.tr_with("banner-message", [("text", message.as_str().into())]));
@@ -190,41 +202,48 @@ pub(super) fn banner(view: &TillView, texts: &ScreenTexts) -> Option<String> {
 }
 
 pub(super) fn lights(view: &TillView, texts: &ScreenTexts, now: DateTime<FixedOffset>) -> Vec<LightModel> {
-    let light = |key, light: &StatusLight| {
-        let (works, detail) = match &light.reason {
-            _ if !light.works => (Some(false), why_dark(light, texts, now)),
-            Some(Reason { kind: ReasonKind::NoneHere, .. }) => (None, texts.tr("light-none")),
-            _ => (Some(true), String::new()),
-        };
-        LightModel { word: texts.tr(key), works, detail }
-    };
     // While the till waits for a terminal, this light stands for the terminal.
     let device = match &view.printer {
-        _ if view.mode == TillMode::WaitingForTerminal => light("light-terminal", &view.fiscal),
-        None => light("light-fiscal", &view.fiscal),
+        _ if view.mode == TillMode::WaitingForTerminal => light("light-terminal", &view.fiscal, texts, now),
+        None => light("light-fiscal", &view.fiscal, texts, now),
         Some(printer) => {
-            let mut shown = light("light-printer", &printer.light);
-            if let Some(reason) = printer.light.reason.as_ref().filter(|_| !printer.light.works) {
-                shown.detail = texts.printer_fault(reason);
+            let mut model = light("light-printer", &printer.light, texts, now);
+            if !printer.light.works
+                && let Some(reason) = &printer.light.reason
+            {
+                model.detail = texts.printer_fault(reason);
             }
-            shown
+            model
         }
     };
-    let mut lights = vec![device, light("light-server", &view.server)];
+    let mut lights = vec![device, light("light-server", &view.server, texts, now)];
     if view.unsettled.is_some() {
         lights.push(LightModel { word: texts.tr("light-terminal"), works: Some(false), detail: "F7".to_owned() });
     }
     lights
 }
 
-fn why_dark(light: &StatusLight, texts: &ScreenTexts, now: DateTime<FixedOffset>) -> String {
+fn light(key: &str, status: &StatusLight, texts: &ScreenTexts, now: DateTime<FixedOffset>) -> LightModel {
+    let word = texts.tr(key);
+    if !status.works {
+        return LightModel { word, works: Some(false), detail: fault_detail(status, texts, now) };
+    }
+    match &status.reason {
+        Some(Reason { kind: ReasonKind::NoneHere, .. }) => {
+            LightModel { word, works: None, detail: texts.tr("light-none") }
+        }
+        _ => LightModel { word, works: Some(true), detail: String::new() },
+    }
+}
+
+fn fault_detail(light: &StatusLight, texts: &ScreenTexts, now: DateTime<FixedOffset>) -> String {
     let age = light.since.map(|since| texts.age(now.signed_duration_since(since)));
     let translated = |reason: &&Reason| reason.kind != ReasonKind::Other || texts.language() == Language::En;
     let reason = light.reason.as_ref().filter(translated).map(|reason| texts.reason(reason));
     reason.into_iter().chain(age).collect::<Vec<_>>().join(", ")
 }
 
-/// The number of unsent documents, and the disk usage once it is high.
+/// Formats the number of unsent documents, and the disk usage once it is high.
 pub(super) fn backlog_text(view: &TillView, texts: &ScreenTexts, now: DateTime<FixedOffset>) -> String {
     let unsent = unsent(view, texts, now);
     match view.disk_percent {
@@ -253,7 +272,7 @@ pub(super) fn keys(screen: &Screen, view: &TillView, stage: ScreenStage, texts: 
         (_, ScreenStage::Asking) if screen.asks_yes_or_no() => {
             &[("+", "key-yes"), ("Esc", "key-no"), ("F1", "key-help")]
         }
-        (ScreenPage::Back(back), ScreenStage::Back) if back.refund.is_some() => {
+        (ScreenPage::Back(dialog), ScreenStage::Back) if dialog.refund.is_some() => {
             &[("+", "key-cash"), ("F2", "key-as-paid"), ("F8", "key-exchange"), ("Esc", "key-back")]
         }
         (ScreenPage::Ask(Confirmation::CorrectTender(_)), _) => &[("Esc", "key-back")],
@@ -267,17 +286,26 @@ pub(super) fn keys(screen: &Screen, view: &TillView, stage: ScreenStage, texts: 
     }
 }
 
-/// The keys beside the receipt, while they can be used: quick keys first, then the actions.
+/// Lists the keys beside the receipt, while they can be used: quick keys first, then the actions.
 pub(super) fn panel(screen: &Screen, stage: ScreenStage, texts: &ScreenTexts) -> Vec<(String, String)> {
-    let place = match stage {
+    let scope = match stage {
         ScreenStage::Sale | ScreenStage::QuickKeys => ActionScope::Sale,
         ScreenStage::Payment { .. } => ActionScope::Payment,
         _ => return Vec::new(),
     };
-    let quick = screen.shop.quick_keys.keys.iter().enumerate().filter(|_| place == ActionScope::Sale);
-    let here = actions::ALL.iter().filter(|known| known.on.includes(place));
-    let acts = here.filter_map(|known| Some((screen.shop.keys_of(known.act).next()?.to_owned(), texts.tr(known.text))));
-    quick.map(|(index, key)| (format!(".{}", index + 1), key.label.clone())).chain(acts).collect()
+
+    let mut rows = Vec::new();
+    if scope == ActionScope::Sale {
+        for (index, key) in screen.shop.quick_keys.keys.iter().enumerate() {
+            rows.push((format!(".{}", index + 1), key.label.clone()));
+        }
+    }
+    for action in actions::ALL.iter().filter(|action| action.on.includes(scope)) {
+        if let Some(key) = screen.shop.keys_of(action.act).next() {
+            rows.push((key.to_owned(), texts.tr(action.text)));
+        }
+    }
+    rows
 }
 
 /// "0.475 kg × 749.00 =".

@@ -14,7 +14,7 @@ pub(super) struct TaxCaption {
     pub(super) amount: Money,
 }
 
-/// What leads from shelf prices to the total. It is empty if they add up as they are.
+/// Returns the rows that lead from shelf prices to the total. There are none if the prices add up as they are.
 pub(super) fn below_lines(summary: &TaxSummary, texts: &ScreenTexts) -> Vec<TaxCaption> {
     let rounding = TaxCaption { label: texts.tr("cash-rounding"), amount: summary.rounding };
     let rounding = Some(rounding).filter(|row| !row.amount.is_zero());
@@ -36,10 +36,11 @@ pub(super) fn below_lines(summary: &TaxSummary, texts: &ScreenTexts) -> Vec<TaxC
     rows
 }
 
-/// Each tax of a shift that has named or added taxes, net of returns.
+/// Lists each tax of a shift that has named or added taxes, net of returns.
 pub(super) fn of_shift(totals: &ShiftTotals, texts: &ScreenTexts) -> Vec<TaxCaption> {
-    let taxes = totals.taxes.iter();
-    taxes
+    totals
+        .taxes
+        .iter()
         .map(|tax| TaxCaption {
             label: label(&tax.name, tax.rate, texts),
             amount: tax.amount.sales - tax.amount.returns,

@@ -8,6 +8,7 @@ use messages::v1::view::{TillMode, TillView};
 use runtime::reference::SendError;
 use tui::input::{CommandFailure, ScreenEffect};
 
+use super::prompt_dialog::RepliedPrompt;
 use super::{
     Confirmation, DialogFieldKind, FormDialog, FormKind, InfoDialog, ListChoices, ListDialog, Notice, ReturnDialog,
     Screen, ScreenPage, UnreadError,
@@ -26,18 +27,19 @@ impl Screen {
             TillCommand::Answer(PromptAnswer::Item(code)) => Some(code.clone()),
             _ => None,
         };
-        let answers =
+        let answers_prompt =
             matches!(command, TillCommand::Answer(_) | TillCommand::Approve { .. } | TillCommand::Weigh { .. });
         // Answering a prompt resumes the command that caused it.
-        let command = match &self.asked_for {
-            Some(before) if answers => before.clone(),
+        let command = match &self.prompted_command {
+            Some(before) if answers_prompt => before.clone(),
             _ => command.clone(),
         };
-        self.said = None;
+
+        self.replied_prompt = None;
         let by_digit = std::mem::take(&mut self.typing.by_digit);
         let action = match answer {
             Ok(reply) => {
-                self.asked_for = None;
+                self.prompted_command = None;
                 if std::mem::take(&mut self.by_hand) {
                     self.refusals.clear();
                 } else {
@@ -46,25 +48,27 @@ impl Screen {
                 if by_digit {
                     self.typing.undo = undo_of(&command, &reply, &self.typing.parked_name);
                 }
-                self.done(view, &command, reply);
+                self.on_success(view, &command, reply);
                 None
             }
             Err(CommandFailure::Till(TillError::Asks(ask))) => {
                 // Prompted again: clear the previous answer.
                 if let Some(form) = self.asking.as_mut().and_then(|asking| asking.form.as_mut()) {
-                    form.again();
+                    form.clear();
                 }
-                self.asked_for = Some(command);
-                self.said = Some((ask, view.version));
+                self.prompted_command = Some(command);
+                self.replied_prompt = Some(RepliedPrompt { prompt: ask, view_version: view.version });
                 self.by_hand = false;
                 Some(ScreenEffect::Bell)
             }
-            Err(failure) => self.failed(view, &command, failure),
+            Err(failure) => self.on_failure(view, &command, failure),
         };
+
         self.follow(view);
         match (self.asking.as_ref().map(|asking| &asking.ask), self.chosen_item.take()) {
             (Some(TillPrompt::Item { items, .. }), Some(code)) if items.iter().any(|item| item.code == code) => {
-                (self.sent, self.typing.by_digit) = (true, by_digit);
+                self.sent = true;
+                self.typing.by_digit = by_digit;
                 return self.send_by_hand(TillCommand::Answer(PromptAnswer::Item(code)));
             }
             // Weighing names the item by its code once more.
@@ -74,7 +78,7 @@ impl Screen {
         action
     }
 
-    fn done(&mut self, view: &TillView, command: &TillCommand, reply: TillReply) {
+    fn on_success(&mut self, view: &TillView, command: &TillCommand, reply: TillReply) {
         self.waiting_reason = None;
         if reply.notes.iter().any(|note| note.starts_with("the paper ran out")) {
             self.refuse("paper_ran_out", None);
@@ -89,10 +93,12 @@ impl Screen {
             }
             TillCommand::Pay { .. } | TillCommand::Burn { .. } | TillCommand::GiveBack if reply.receipt.is_none() => {
                 self.page = ScreenPage::Payment;
-                let given_back = matches!(command, TillCommand::GiveBack).then_some(Notice::Plain("done-given-back"));
                 let text = if matches!(command, TillCommand::Burn { .. }) { "done-points" } else { "done-taken" };
-                let taken = reply.taken.map(|taken| Notice::Amount(text, taken.amount));
-                self.notice = taken.or(given_back);
+                self.notice = match reply.taken {
+                    Some(debit) => Some(Notice::Amount(text, debit.amount)),
+                    None if matches!(command, TillCommand::GiveBack) => Some(Notice::Plain("done-given-back")),
+                    None => None,
+                };
             }
             TillCommand::Pay { .. }
             | TillCommand::ChangeToPoints { .. }
@@ -106,15 +112,9 @@ impl Screen {
                 self.closed = reply.receipt;
                 self.page = ScreenPage::Base;
             }
-            TillCommand::Cancel | TillCommand::Park { .. } | TillCommand::Reprint { .. } => {
-                let text = match command {
-                    TillCommand::Cancel => "done-cancelled",
-                    TillCommand::Park { .. } => "done-parked",
-                    _ => "done-reprinted",
-                };
-                self.page = ScreenPage::Base;
-                self.notice = reply.receipt.map(|receipt| Notice::Receipt(text, receipt.sequence));
-            }
+            TillCommand::Cancel => self.finish_with_receipt("done-cancelled", &reply),
+            TillCommand::Park { .. } => self.finish_with_receipt("done-parked", &reply),
+            TillCommand::Reprint { .. } => self.finish_with_receipt("done-reprinted", &reply),
             TillCommand::MoveCash { kind, amount, .. } => {
                 let text = if kind.goes_out() { "done-cash-out" } else { "done-cash-in" };
                 self.finish_form(Notice::Amount(text, *amount));
@@ -126,10 +126,8 @@ impl Screen {
                 self.finish_form(Notice::Plain(if *on { "done-training" } else { "done-training-ended" }));
             }
             TillCommand::Explain => {
-                self.report(InfoDialog::Explained(
-                    reply.explained.unwrap_or_default(),
-                    self.chosen(view).map(|line| line.line),
-                ));
+                let line = self.current_line(view).map(|line| line.line);
+                self.report(InfoDialog::Explained(reply.explained.unwrap_or_default(), line));
             }
             TillCommand::Scan { .. } if reply.promotion.is_some() => self.finish_form(Notice::Plain("done-code")),
             TillCommand::ReportX => {
@@ -158,32 +156,9 @@ impl Screen {
                     self.report(InfoDialog::Item(item));
                 }
             }
-            TillCommand::FindSale { .. } => {
-                if let Some(found) = reply.found {
-                    self.page = ScreenPage::Back(Box::new(ReturnDialog::of(*found)));
-                    if matches!(&self.page, ScreenPage::Back(back) if back.lines.is_empty()) {
-                        self.page = ScreenPage::Base;
-                        self.refuse("nothing_left", None);
-                    }
-                }
-            }
-            TillCommand::ListParked => match reply.parked {
-                Some(parked) if !parked.is_empty() => {
-                    self.page = ScreenPage::List(ListDialog::of(ListChoices::Parked(parked)))
-                }
-                _ => {
-                    self.refuse("nothing_parked", None);
-                }
-            },
-            TillCommand::ListReceipts => match reply.receipts {
-                Some(receipts) if !receipts.is_empty() => {
-                    let choices = ListChoices::Receipts { receipts, purpose: self.purpose };
-                    self.page = ScreenPage::List(ListDialog::of(choices));
-                }
-                _ => {
-                    self.refuse("nothing_to_print", None);
-                }
-            },
+            TillCommand::FindSale { .. } => self.show_found_sale(reply),
+            TillCommand::ListParked => self.show_parked(reply),
+            TillCommand::ListReceipts => self.show_receipts(reply),
             TillCommand::UndoTender => {
                 self.page = ScreenPage::Payment;
                 self.notice = Some(Notice::Plain("done-undone"));
@@ -245,6 +220,40 @@ impl Screen {
         }
     }
 
+    fn show_found_sale(&mut self, reply: TillReply) {
+        let Some(found) = reply.found else { return };
+        let dialog = ReturnDialog::of(*found);
+        if dialog.lines.is_empty() {
+            self.page = ScreenPage::Base;
+            self.refuse("nothing_left", None);
+        } else {
+            self.page = ScreenPage::Back(Box::new(dialog));
+        }
+    }
+
+    fn show_parked(&mut self, reply: TillReply) {
+        let parked = reply.parked.unwrap_or_default();
+        if parked.is_empty() {
+            self.refuse("nothing_parked", None);
+        } else {
+            self.page = ScreenPage::List(ListDialog::of(ListChoices::Parked(parked)));
+        }
+    }
+
+    fn show_receipts(&mut self, reply: TillReply) {
+        let receipts = reply.receipts.unwrap_or_default();
+        if receipts.is_empty() {
+            self.refuse("nothing_to_print", None);
+        } else {
+            self.page = ScreenPage::List(ListDialog::of(ListChoices::Receipts { receipts, purpose: self.purpose }));
+        }
+    }
+
+    fn finish_with_receipt(&mut self, text: &'static str, reply: &TillReply) {
+        self.page = ScreenPage::Base;
+        self.notice = reply.receipt.as_ref().map(|receipt| Notice::Receipt(text, receipt.sequence));
+    }
+
     fn report(&mut self, report: InfoDialog) {
         self.page = ScreenPage::Report { report, from: 0 };
     }
@@ -254,13 +263,14 @@ impl Screen {
         self.notice = Some(notice);
     }
 
-    fn failed(&mut self, view: &TillView, command: &TillCommand, failure: CommandFailure) -> Option<ScreenEffect> {
+    fn on_failure(&mut self, view: &TillView, command: &TillCommand, failure: CommandFailure) -> Option<ScreenEffect> {
         let keyed = std::mem::take(&mut self.by_hand);
-        self.type_again(command, matches!(&failure, CommandFailure::Till(error) if error.code().contains("pin")));
+        self.clear_refused_fields(command, &failure);
         if matches!(command, TillCommand::SettleConflict { .. }) {
             // The supervisor's decision may have ended the wait even though the command failed.
             self.page = ScreenPage::Base;
         }
+
         let left_open = match command {
             TillCommand::Return { .. } => view.kind == ReceiptKind::Return,
             TillCommand::CorrectTender { .. } => {
@@ -272,6 +282,7 @@ impl Screen {
             // The bank declined, and the receipt waits for another way to pay.
             self.page = ScreenPage::Payment;
         }
+
         let subject = match command {
             TillCommand::Scan { data, .. } | TillCommand::Weigh { data, .. } | TillCommand::CheckPrice { data } => {
                 Some(data.clone())
@@ -281,8 +292,8 @@ impl Screen {
         let text = failure.to_string();
         let mut facts = ErrorDetails::default();
         let code = match failure {
-            CommandFailure::Till(TillError::Refused { code, facts: told, .. }) => {
-                facts = *told;
+            CommandFailure::Till(TillError::Refused { code, facts: details, .. }) => {
+                facts = *details;
                 match view.approval.as_ref().map(|approval| approval.asked) {
                     Some(RightRequest::Discount { hundredths }) if code == "missing_right" => {
                         facts.number = Some(hundredths.into());
@@ -306,6 +317,7 @@ impl Screen {
             CommandFailure::Send(SendError::Full) => "till_busy".to_owned(),
             CommandFailure::Send(SendError::Deadline | SendError::Interrupted) => "outcome_unknown".to_owned(),
         };
+
         if let TillCommand::FindSale { text } = command
             && matches!(code.as_str(), "sale_unreachable" | "store_unreachable")
             && (view.printer.is_none() || text.contains("fn="))
@@ -319,22 +331,23 @@ impl Screen {
     }
 
     /// Clears only the fields that must be typed again after a refusal.
-    fn type_again(&mut self, command: &TillCommand, about_pin: bool) {
+    fn clear_refused_fields(&mut self, command: &TillCommand, failure: &CommandFailure) {
+        let about_pin = matches!(failure, CommandFailure::Till(error) if error.code().contains("pin"));
         if matches!(command, TillCommand::SignOn { .. } | TillCommand::OpenShift { .. }) {
-            self.sign_on.again_from(DialogFieldKind::Pin);
+            self.sign_on.clear_from(DialogFieldKind::Pin);
         }
         if let Some(asking) = &mut self.asking
             && let Some(form) = &mut asking.form
         {
             match asking.ask {
-                TillPrompt::Approval { .. } if about_pin || self.scripted => form.again_from(DialogFieldKind::Pin),
-                _ => form.again(),
+                TillPrompt::Approval { .. } if about_pin || self.scripted => form.clear_from(DialogFieldKind::Pin),
+                _ => form.clear(),
             }
         }
     }
 }
 
-/// The command that reverses one which a single digit of a menu or a list has sent.
+/// Returns the command that reverses one which a single digit of a menu or a list has sent.
 fn undo_of(command: &TillCommand, reply: &TillReply, parked_name: &str) -> Option<TillCommand> {
     match command {
         TillCommand::Scan { .. } => reply.line.map(|line| TillCommand::VoidLine { line, quantity: None }),

@@ -28,7 +28,7 @@ impl CountDialog {
         CountDialog { closing, sum: InputLine::default(), pieces, at: 0 }
     }
 
-    /// The count so far; `None` if an entry is not a number.
+    /// Returns the count so far, or `None` if an entry is not a number.
     pub fn counted(&self) -> Option<CountedCash> {
         let typed: Vec<_> = self.pieces.iter().filter(|(_, count)| !count.is_empty()).collect();
         if typed.is_empty() {
@@ -44,7 +44,7 @@ impl CountDialog {
         Some(CountedCash { amount: Money::from_minor(minor), pieces })
     }
 
-    /// The entry that the cursor is in.
+    /// Returns the entry that the cursor is in.
     pub(super) fn field(&mut self) -> &mut InputLine {
         match self.at.checked_sub(1).and_then(|index| self.pieces.get_mut(index)) {
             Some((_, field)) => field,
@@ -58,7 +58,7 @@ impl CountDialog {
     }
 }
 
-/// R, on any layout.
+/// Whether the key is R, on any layout.
 pub(super) fn is_recount(key: KeyEvent) -> bool {
     matches!(key.code, KeyCode::Char('r' | 'R' | 'к' | 'К'))
 }
@@ -70,6 +70,7 @@ impl Screen {
             count.at = to;
             return None;
         }
+
         let by_pieces = count.by_pieces();
         let at = count.at;
         let rows = count.pieces.len();

@@ -24,7 +24,7 @@ pub enum FormKind {
     OpenDrawer,
     CheckPrice,
     Customer,
-    /// From a line, or from the whole receipt.
+    /// The discount is taken off a line, or off the whole receipt.
     Discount {
         line: Option<u32>,
         percent: bool,
@@ -94,18 +94,39 @@ impl Default for FormDialog {
     }
 }
 
+/// Lists the kinds of a form's fields with the text keys of their labels.
+type FieldList = &'static [(DialogFieldKind, &'static str)];
+
+/// Holds the text keys of a form's title and introduction, and its fields.
+pub(crate) struct FormLayout {
+    pub(crate) title: &'static str,
+    pub(crate) lead: Option<&'static str>,
+    fields: FieldList,
+}
+
+fn titled(title: &'static str, fields: FieldList) -> FormLayout {
+    FormLayout { title, lead: None, fields }
+}
+
+fn with_lead(title: &'static str, lead: &'static str, fields: FieldList) -> FormLayout {
+    FormLayout { title, lead: Some(lead), fields }
+}
+
+/// The till's prompts have their own titles.
+fn untitled(fields: FieldList) -> FormLayout {
+    titled("", fields)
+}
+
 impl FormKind {
-    /// The text keys of the title and the introduction, and the fields with the keys of their labels. The till's
-    /// prompts have their own titles.
-    pub(crate) fn parts(self) -> (&'static str, Option<&'static str>, &'static [(DialogFieldKind, &'static str)]) {
+    pub(crate) fn layout(self) -> FormLayout {
         use DialogFieldKind::{Amount, Code, Operator, Percent, Pin, Quantity, Reason};
         const REASON: (DialogFieldKind, &str) = (Reason, "field-reason");
         const PIN: (DialogFieldKind, &str) = (Pin, "field-pin");
         const OPERATOR: (DialogFieldKind, &str) = (Operator, "field-operator");
         match self {
-            FormKind::SignOn => ("form-sign-on", None, &[OPERATOR, PIN]),
+            FormKind::SignOn => titled("form-sign-on", &[OPERATOR, PIN]),
             FormKind::OpenShift => {
-                ("form-open-shift", Some("lead-open-shift"), &[OPERATOR, PIN, (Amount, "field-float")])
+                with_lead("form-open-shift", "lead-open-shift", &[OPERATOR, PIN, (Amount, "field-float")])
             }
             FormKind::MoveCash(kind) => {
                 let title = match kind {
@@ -114,55 +135,55 @@ impl FormKind {
                     CashKind::Pickup => "menu-pickup",
                     CashKind::PaidOut => "menu-paid-out",
                 };
-                (title, None, &[(Amount, "field-amount"), REASON])
+                titled(title, &[(Amount, "field-amount"), REASON])
             }
-            FormKind::OpenDrawer => ("form-drawer", Some("lead-drawer"), &[REASON]),
-            FormKind::CheckPrice => ("form-price", Some("lead-price"), &[(Code, "field-code")]),
-            FormKind::Customer => ("form-customer", Some("lead-customer"), &[(Code, "field-customer")]),
+            FormKind::OpenDrawer => with_lead("form-drawer", "lead-drawer", &[REASON]),
+            FormKind::CheckPrice => with_lead("form-price", "lead-price", &[(Code, "field-code")]),
+            FormKind::Customer => with_lead("form-customer", "lead-customer", &[(Code, "field-customer")]),
             FormKind::Discount { line, percent: true } => {
                 let title = if line.is_some() { "menu-line-percent" } else { "menu-receipt-percent" };
-                (title, None, &[(Percent, "field-percent"), REASON])
+                titled(title, &[(Percent, "field-percent"), REASON])
             }
             FormKind::Discount { line, percent: false } => {
                 let title = if line.is_some() { "menu-line-sum" } else { "menu-receipt-sum" };
-                (title, None, &[(Amount, "field-discount"), REASON])
+                titled(title, &[(Amount, "field-discount"), REASON])
             }
-            FormKind::ChangePrice { .. } => ("menu-line-price", None, &[(Amount, "field-price"), REASON]),
-            FormKind::Exempt => ("menu-exempt", Some("lead-exempt"), &[(Reason, "field-certificate")]),
-            FormKind::Park => ("form-park", Some("lead-park"), &[(Reason, "field-name")]),
-            FormKind::BuyBack => ("menu-buy-back", Some("lead-buy-back"), &[(Code, "field-code")]),
-            FormKind::FindSale => ("menu-return-receipt", Some("lead-find-sale"), &[(Code, "field-sale")]),
+            FormKind::ChangePrice { .. } => titled("menu-line-price", &[(Amount, "field-price"), REASON]),
+            FormKind::Exempt => with_lead("menu-exempt", "lead-exempt", &[(Reason, "field-certificate")]),
+            FormKind::Park => with_lead("form-park", "lead-park", &[(Reason, "field-name")]),
+            FormKind::BuyBack => with_lead("menu-buy-back", "lead-buy-back", &[(Code, "field-code")]),
+            FormKind::FindSale => with_lead("menu-return-receipt", "lead-find-sale", &[(Code, "field-sale")]),
             FormKind::ReturnByFiscalCode => {
-                ("menu-return-fiscal", Some("lead-fiscal-code"), &[(Code, "field-fiscal-code")])
+                with_lead("menu-return-fiscal", "lead-fiscal-code", &[(Code, "field-fiscal-code")])
             }
-            FormKind::Gift { .. } => ("tender-gift", Some("lead-gift"), &[(Reason, "field-gift")]),
-            FormKind::Settle { made: true } => ("menu-settle-made", Some("lead-settle"), &[REASON]),
-            FormKind::Settle { made: false } => ("menu-settle-not-made", Some("lead-settle"), &[REASON]),
-            FormKind::Burn => ("form-points", Some("lead-points"), &[(Amount, "field-points")]),
-            FormKind::GiftCard => ("", None, &[(Code, "field-gift")]),
-            FormKind::CardPin => ("", None, &[PIN]),
-            FormKind::Mark => ("", None, &[(Code, "field-mark")]),
-            FormKind::Price => ("", None, &[(Amount, "field-price")]),
-            FormKind::Quantity(Unit::Piece) => ("", None, &[(Quantity, "field-quantity")]),
-            FormKind::Quantity(Unit::Kilogram) => ("", None, &[(Quantity, "field-weight")]),
-            FormKind::Quantity(Unit::Gram) => ("", None, &[(Quantity, "field-grams")]),
-            FormKind::Quantity(Unit::Pound) => ("", None, &[(Quantity, "field-pounds")]),
-            FormKind::Quantity(Unit::Ounce) => ("", None, &[(Quantity, "field-ounces")]),
-            FormKind::Quantity(Unit::Litre) => ("", None, &[(Quantity, "field-litres")]),
-            FormKind::Quantity(Unit::Metre) => ("", None, &[(Quantity, "field-metres")]),
-            FormKind::Approve => ("", None, &[(Operator, "field-supervisor"), PIN, REASON]),
+            FormKind::Gift { .. } => with_lead("tender-gift", "lead-gift", &[(Reason, "field-gift")]),
+            FormKind::Settle { made: true } => with_lead("menu-settle-made", "lead-settle", &[REASON]),
+            FormKind::Settle { made: false } => with_lead("menu-settle-not-made", "lead-settle", &[REASON]),
+            FormKind::Burn => with_lead("form-points", "lead-points", &[(Amount, "field-points")]),
+            FormKind::GiftCard => untitled(&[(Code, "field-gift")]),
+            FormKind::CardPin => untitled(&[PIN]),
+            FormKind::Mark => untitled(&[(Code, "field-mark")]),
+            FormKind::Price => untitled(&[(Amount, "field-price")]),
+            FormKind::Quantity(Unit::Piece) => untitled(&[(Quantity, "field-quantity")]),
+            FormKind::Quantity(Unit::Kilogram) => untitled(&[(Quantity, "field-weight")]),
+            FormKind::Quantity(Unit::Gram) => untitled(&[(Quantity, "field-grams")]),
+            FormKind::Quantity(Unit::Pound) => untitled(&[(Quantity, "field-pounds")]),
+            FormKind::Quantity(Unit::Ounce) => untitled(&[(Quantity, "field-ounces")]),
+            FormKind::Quantity(Unit::Litre) => untitled(&[(Quantity, "field-litres")]),
+            FormKind::Quantity(Unit::Metre) => untitled(&[(Quantity, "field-metres")]),
+            FormKind::Approve => untitled(&[(Operator, "field-supervisor"), PIN, REASON]),
         }
     }
 }
 
 impl FormDialog {
     pub fn new(kind: FormKind) -> FormDialog {
-        let (_, _, fields) = kind.parts();
+        let fields = kind.layout().fields;
         let field = |&(kind, label)| DialogField { kind, label, value: InputLine::default() };
         FormDialog { kind, fields: fields.iter().map(field).collect(), at: 0 }
     }
 
-    /// A form whose first field is filled already.
+    /// Makes a form whose first field is filled already.
     pub fn prefilled(kind: FormKind, text: &str) -> FormDialog {
         let mut form = FormDialog::new(kind);
         if let Some(first) = form.fields.first_mut() {
@@ -172,17 +193,21 @@ impl FormDialog {
     }
 
     /// Moves back to the field of this kind and clears it and all later fields.
-    pub fn again_from(&mut self, kind: DialogFieldKind) {
+    pub fn clear_from(&mut self, kind: DialogFieldKind) {
         if let Some(at) = self.fields.iter().position(|field| field.kind == kind) {
             self.at = at;
-            self.fields.iter_mut().skip(at).for_each(|field| field.value.clear());
+            for field in &mut self.fields[at..] {
+                field.value.clear();
+            }
         }
     }
 
     /// Clears the whole form.
-    pub fn again(&mut self) {
+    pub fn clear(&mut self) {
         self.at = 0;
-        self.fields.iter_mut().for_each(|field| field.value.clear());
+        for field in &mut self.fields {
+            field.value.clear();
+        }
     }
 
     pub fn fill(&mut self, kind: DialogFieldKind, text: &str) {
@@ -257,18 +282,18 @@ impl FormDialog {
 pub(super) enum FormStep {
     Stay,
     Bell,
-    Away,
+    Leave,
     /// The input is not valid for the field.
-    Bad(&'static str),
+    Invalid(&'static str),
     Done(Option<TillCommand>),
 }
 
 impl FormDialog {
     pub(super) fn key(&mut self, key: KeyEvent) -> FormStep {
         let last = self.fields.len() - 1;
-        let Some(field) = self.fields.get_mut(self.at) else { return FormStep::Away };
+        let Some(field) = self.fields.get_mut(self.at) else { return FormStep::Leave };
         match key.code {
-            KeyCode::Esc if field.value.is_empty() && self.at == 0 => return FormStep::Away,
+            KeyCode::Esc if field.value.is_empty() && self.at == 0 => return FormStep::Leave,
             KeyCode::Esc if field.value.is_empty() => self.at -= 1,
             KeyCode::Esc => field.value.clear(),
             KeyCode::Backspace => field.value.erase(),
@@ -282,17 +307,19 @@ impl FormDialog {
             }
             KeyCode::Enter => {
                 // An earlier field may have been left with ↓ or Tab.
-                if let Some((at, bad)) = (0..=self.at).find_map(|at| Some((at, bad(&self.fields[at])?))) {
-                    self.at = at;
-                    self.fields[at].value.clear();
-                    return FormStep::Bad(bad);
+                for (index, field) in self.fields[..=self.at].iter_mut().enumerate() {
+                    if let Some(code) = error_code(field) {
+                        self.at = index;
+                        field.value.clear();
+                        return FormStep::Invalid(code);
+                    }
                 }
                 if self.at == last {
                     return FormStep::Done(self.command());
                 }
                 self.at += 1;
             }
-            KeyCode::Char(c) if fits(field.kind, c) && !key.is_control && field.value.push(c) => {}
+            KeyCode::Char(c) if accepts_char(field.kind, c) && !key.is_control && field.value.push(c) => {}
             KeyCode::Char(_) => return FormStep::Bell,
             _ => {}
         }
@@ -300,7 +327,7 @@ impl FormDialog {
     }
 }
 
-fn bad(field: &DialogField) -> Option<&'static str> {
+fn error_code(field: &DialogField) -> Option<&'static str> {
     let text = field.value.as_str();
     match field.kind {
         DialogFieldKind::Amount if entry::amount(text).is_none() => Some("bad_amount"),
@@ -310,7 +337,7 @@ fn bad(field: &DialogField) -> Option<&'static str> {
     }
 }
 
-fn fits(kind: DialogFieldKind, c: char) -> bool {
+fn accepts_char(kind: DialogFieldKind, c: char) -> bool {
     match kind {
         DialogFieldKind::Amount | DialogFieldKind::Percent | DialogFieldKind::Quantity => {
             c.is_ascii_digit() || c == '.' || c == ','
@@ -324,13 +351,13 @@ fn fits(kind: DialogFieldKind, c: char) -> bool {
 impl Screen {
     pub(super) fn key_on_form(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
         let ScreenPage::Form(form) = &mut self.page else { return None };
-        let was_gift = matches!(form.kind, FormKind::Gift { .. } | FormKind::Burn);
+        let is_part_of_payment = matches!(form.kind, FormKind::Gift { .. } | FormKind::Burn);
         let empty = form.fields.get(form.at).is_none_or(|field| field.value.is_empty());
-        let step = if key.code == KeyCode::Esc && empty && !self.scripted { FormStep::Away } else { form.key(key) };
-        if matches!(step, FormStep::Away) {
-            self.page = if was_gift { ScreenPage::Payment } else { ScreenPage::Base };
+        let step = if key.code == KeyCode::Esc && empty && !self.scripted { FormStep::Leave } else { form.key(key) };
+        if matches!(step, FormStep::Leave) {
+            self.page = if is_part_of_payment { ScreenPage::Payment } else { ScreenPage::Base };
         }
-        self.stepped(step)
+        self.apply_form_step(step)
     }
 
     /// Codes of goods, receipts and cards may be scanned where they are asked for; money and reasons may not.
@@ -357,12 +384,12 @@ impl Screen {
         }
         if view.mode == TillMode::Locked && !self.scripted && matches!(key.code, KeyCode::Up | KeyCode::Esc) {
             // ↑ switches the operator. Esc returns to the masked PIN field.
-            self.sign_on.again();
+            self.sign_on.clear();
             self.lock_seen = key.code == KeyCode::Up;
             return None;
         }
         let step = self.sign_on.key(key);
-        self.stepped(step)
+        self.apply_form_step(step)
     }
 
     /// A badge may be scanned; money and PINs may not.
@@ -379,11 +406,11 @@ impl Screen {
         None
     }
 
-    pub(super) fn stepped(&mut self, step: FormStep) -> Option<ScreenEffect> {
+    pub(super) fn apply_form_step(&mut self, step: FormStep) -> Option<ScreenEffect> {
         match step {
-            FormStep::Stay | FormStep::Away => None,
+            FormStep::Stay | FormStep::Leave => None,
             FormStep::Bell => Some(ScreenEffect::Bell),
-            FormStep::Bad(code) => self.refuse(code, None),
+            FormStep::Invalid(code) => self.refuse(code, None),
             FormStep::Done(command) => command.and_then(|command| self.send_by_hand(command)),
         }
     }

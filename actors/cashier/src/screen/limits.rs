@@ -18,7 +18,7 @@ use super::{Confirmation, DialogFieldKind, Screen, ScreenPage};
 pub(crate) enum UnusualNumber {
     /// Cash from the customer.
     Cash(Money),
-    /// With the key of the question's text.
+    /// The text is the key of the question.
     Amount(&'static str, Money),
     Quantity(Quantity, Unit),
 }
@@ -47,7 +47,7 @@ impl Screen {
             }
             TillCommand::BuyBack { quantity: Some(pieces), .. } => self.unusual(*pieces, Unit::Piece),
             TillCommand::ChangeQuantity { line, quantity } => {
-                view.lines.iter().find(|of| of.line == *line).and_then(|line| self.unusual(*quantity, line.unit))
+                view.lines.iter().find(|sold| sold.line == *line).and_then(|line| self.unusual(*quantity, line.unit))
             }
             TillCommand::Scan { data, quantity: Some(quantity) }
                 if *quantity > limits.weight_max.min(limits.quantity_max) =>
@@ -93,8 +93,8 @@ impl Screen {
             (None, _) => Some(&mut self.sign_on).filter(|form| form.at > 0),
         };
         if let Some(form) = form {
-            form.again_from(DialogFieldKind::Amount);
-            form.again_from(DialogFieldKind::Quantity);
+            form.clear_from(DialogFieldKind::Amount);
+            form.clear_from(DialogFieldKind::Quantity);
         }
     }
 }

@@ -60,6 +60,7 @@ impl Screen {
             list.at = to;
             return None;
         }
+
         let row = match key.code {
             KeyCode::Esc => return self.turn_to(ScreenPage::Base),
             KeyCode::Enter => list.at,
@@ -68,6 +69,7 @@ impl Screen {
                 None => return Some(ScreenEffect::Bell),
             },
         };
+
         match list.choices.clone() {
             ListChoices::Parked(parked) => {
                 let parked = parked.into_iter().nth(row)?;

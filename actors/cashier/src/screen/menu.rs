@@ -13,7 +13,7 @@ use crate::actions::{self, ActionScope, CashierAction};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CashierMenu {
-    /// F9.
+    /// F9 opens this menu.
     Cashier,
     CashIn,
     CashOut,
@@ -52,7 +52,7 @@ pub struct MenuRow {
 }
 
 impl MenuRow {
-    /// The row's entry in the list of actions, if it has one.
+    /// Returns the row's entry in the list of actions, if it has one.
     pub fn act(&self) -> Option<CashierAction> {
         match self.pick {
             MenuAction::Act(act) => Some(act),
@@ -101,13 +101,13 @@ const SETTLE: [MenuRow; 2] = [
     row('2', "menu-settle-not-made", MenuAction::Form(FormKind::Settle { made: false })),
 ];
 
-/// The rows of a menu in digit order; the cashier's menu lists the actions that have a digit. Never change a digit:
-/// cashiers know them by heart.
+/// Lists the rows of a menu in digit order; the cashier's menu lists the actions that have a digit. Never change a
+/// digit: cashiers know them by heart.
 pub fn rows(menu: CashierMenu, view: &TillView) -> Vec<MenuRow> {
     let rows: &[MenuRow] = match menu {
         CashierMenu::Cashier => {
-            let with_digit = |known: &actions::ActionDefinition| {
-                known.digit.map(|digit| row(digit, known.text, MenuAction::Act(known.act)))
+            let with_digit = |action: &actions::ActionDefinition| {
+                action.digit.map(|digit| row(digit, action.text, MenuAction::Act(action.act)))
             };
             return actions::ALL.iter().filter_map(with_digit).collect();
         }
@@ -133,9 +133,9 @@ impl Screen {
         let rows = rows(menu, view);
         match key.code {
             KeyCode::Esc | KeyCode::F(9) => {
-                let inner = matches!(menu, CashierMenu::CashIn | CashierMenu::CashOut | CashierMenu::Away)
+                let returns_to_main = matches!(menu, CashierMenu::CashIn | CashierMenu::CashOut | CashierMenu::Away)
                     && key.code == KeyCode::Esc;
-                if inner { self.open_menu() } else { self.turn_to(ScreenPage::Base) }
+                if returns_to_main { self.open_menu() } else { self.turn_to(ScreenPage::Base) }
             }
             KeyCode::Up => self.turn_to(ScreenPage::Menu { menu, at: at.checked_sub(1).unwrap_or(rows.len() - 1) }),
             KeyCode::Down => self.turn_to(ScreenPage::Menu { menu, at: (at + 1) % rows.len() }),
@@ -156,7 +156,7 @@ impl Screen {
             }
             MenuAction::Form(kind) => self.open_form(kind),
             MenuAction::LineDiscount { .. } | MenuAction::LinePrice => {
-                let Some(line) = self.chosen(view).map(|line| line.line) else {
+                let Some(line) = self.current_line(view).map(|line| line.line) else {
                     self.page = ScreenPage::Base;
                     return self.refuse("no_line", None);
                 };
@@ -166,7 +166,7 @@ impl Screen {
                 })
             }
             MenuAction::RemoveDiscount { of_line } => {
-                let line = self.chosen(view).map(|line| line.line).filter(|_| of_line);
+                let line = self.current_line(view).map(|line| line.line).filter(|_| of_line);
                 self.open(ScreenPage::Ask(Confirmation::RemoveDiscount { line }))
             }
             MenuAction::Exemption if view.tax.exemption.is_none() => self.open_form(FormKind::Exempt),
@@ -189,8 +189,9 @@ impl Screen {
             Some(CashierAction::Pay(tender @ (TenderKind::Cash | TenderKind::Card | TenderKind::Qr))) => Some(tender),
             _ => None,
         };
+
         // Questions that follow a typed number have keys of their own: Enter and + are what the hand presses next.
-        let yes = match question {
+        let is_confirmed = match question {
             Confirmation::Number { .. } => matches!(key.code, KeyCode::Char('*' | 'y' | 'Y' | 'д' | 'Д')),
             Confirmation::CloseShift { .. } if is_recount(key) => {
                 return self.open(ScreenPage::Count(CountDialog::new(true, &self.shop.cash)));
@@ -200,20 +201,22 @@ impl Screen {
             Confirmation::CorrectTender(_) => tender.is_some(),
             _ => key.code == KeyCode::Enter,
         };
-        if !yes && key.code != KeyCode::Esc {
+        if !is_confirmed && key.code != KeyCode::Esc {
             return Some(ScreenEffect::Bell);
         }
+
         self.page = ScreenPage::Base;
         match question {
             Confirmation::Number { command, behind, .. } => {
-                (self.page, self.confirmed) = (*behind, yes);
-                if !yes {
+                self.page = *behind;
+                self.confirmed = is_confirmed;
+                if !is_confirmed {
                     self.type_number_again();
                     return None;
                 }
                 self.send_by_hand(*command)
             }
-            _ if !yes => None,
+            _ if !is_confirmed => None,
             Confirmation::CloseShift { counted, .. } => {
                 self.send_by_hand(TillCommand::CloseShift { counted: Some(counted) })
             }

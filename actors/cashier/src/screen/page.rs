@@ -22,7 +22,7 @@ pub(crate) enum Confirmation {
         line: u32,
     },
     Cancel,
-    /// Of a line, or of the whole receipt.
+    /// The discount is that of a line, or of the whole receipt.
     RemoveDiscount {
         line: Option<u32>,
     },

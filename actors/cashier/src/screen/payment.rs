@@ -40,12 +40,12 @@ impl Screen {
         }
     }
 
-    /// An amount in cash, or a word.
+    /// Handles Enter after an amount in cash, or after a command word.
     fn entered_on_payment(&mut self, view: &TillView, begun: bool) -> Option<ScreenEffect> {
         let typed = self.entry.take();
         match self.shop.command_word(&typed, ActionScope::Payment) {
-            Some(spoken) if spoken.act == CashierAction::ToReceipt && begun => self.refuse("payment_begun", None),
-            Some(spoken) => self.act(view, spoken.act, Some(spoken)),
+            Some(word) if word.act == CashierAction::ToReceipt && begun => self.refuse("payment_begun", None),
+            Some(word) => self.act(view, word.act, Some(word)),
             None => self.pay(view, TenderKind::Cash, &typed),
         }
     }
@@ -55,8 +55,8 @@ impl Screen {
         self.entry.clear();
         let Some(account) = &view.account else { return self.refuse("no_customer", None) };
         if typed.is_empty() {
-            let most = account.points_max;
-            let proposed = if most.is_positive() { most.to_string() } else { String::new() };
+            let points_max = account.points_max;
+            let proposed = if points_max.is_positive() { points_max.to_string() } else { String::new() };
             return self.open(ScreenPage::Form(FormDialog::prefilled(FormKind::Burn, &proposed)));
         }
         match entry::amount(typed) {
@@ -67,13 +67,13 @@ impl Screen {
 
     /// In a script the key undoes an account's payment first, even if cash was taken after it.
     pub(super) fn undo_tender(&mut self, view: &TillView) -> Option<ScreenEffect> {
-        let points = view.account.as_ref().is_some_and(|account| account.burned.is_positive());
-        let account = points || view.tenders.iter().any(|paid| paid.tender.wallet().is_some());
+        let has_burned = view.account.as_ref().is_some_and(|account| account.burned.is_positive());
+        let has_debit = has_burned || view.tenders.iter().any(|paid| paid.tender.wallet().is_some());
         self.entry.clear();
-        self.send_by_hand(if self.scripted && account { TillCommand::GiveBack } else { TillCommand::UndoTender })
+        self.send_by_hand(if self.scripted && has_debit { TillCommand::GiveBack } else { TillCommand::UndoTender })
     }
 
-    /// The cash that was typed; its change is taken in points.
+    /// Pays the cash that was typed, and gives its change in points.
     pub(super) fn change_to_points(&mut self, typed: &str) -> Option<ScreenEffect> {
         self.entry.clear();
         match entry::amount(typed).filter(|cash| cash.is_positive()) {

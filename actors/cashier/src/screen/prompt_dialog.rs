@@ -13,6 +13,13 @@ use super::form::FormStep;
 use super::typing::PendingLookup;
 use super::{DialogFieldKind, FormDialog, FormKind, Screen};
 
+/// This prompt came in the reply to a command. A view that is newer than `view_version` overrides it.
+#[derive(Clone, Debug)]
+pub(super) struct RepliedPrompt {
+    pub(super) prompt: TillPrompt,
+    pub(super) view_version: u64,
+}
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PromptDialog {
     pub ask: TillPrompt,
@@ -39,19 +46,19 @@ impl PromptDialog {
 
 impl Screen {
     /// Takes the current prompt from the view, or from an answer that is newer than the view.
-    pub(super) fn follow_asks(&mut self, view: &TillView) {
-        if self.said.as_ref().is_some_and(|(_, version)| view.version > *version) {
-            self.said = None;
+    pub(super) fn follow_prompt(&mut self, view: &TillView) {
+        if self.replied_prompt.as_ref().is_some_and(|replied| view.version > replied.view_version) {
+            self.replied_prompt = None;
         }
-        let asks = self.said.as_ref().map(|(ask, _)| ask).or(view.asks.as_ref());
+        let prompt = self.replied_prompt.as_ref().map(|replied| &replied.prompt).or(view.asks.as_ref());
         // A till that is locked takes nothing but a sign-on.
-        let asks = asks.filter(|_| view.mode != TillMode::Locked);
-        if self.asking.as_ref().map(|asking| &asking.ask) != asks {
-            self.asking = asks.cloned().map(PromptDialog::new);
+        let prompt = prompt.filter(|_| view.mode != TillMode::Locked);
+        if self.asking.as_ref().map(|asking| &asking.ask) != prompt {
+            self.asking = prompt.cloned().map(PromptDialog::new);
         }
         // The view can lose the prompt before the reply comes, and the reply belongs to the command that prompted.
         if self.asking.is_none() && !self.sent {
-            self.asked_for = None;
+            self.prompted_command = None;
         }
     }
 
@@ -61,7 +68,7 @@ impl Screen {
             .is_some_and(|asking| matches!(asking.ask, TillPrompt::Age { .. } | TillPrompt::Clock { .. }))
     }
 
-    pub(super) fn key_on_asking(&mut self, view: &TillView, key: KeyEvent) -> Option<ScreenEffect> {
+    pub(super) fn key_on_prompt(&mut self, view: &TillView, key: KeyEvent) -> Option<ScreenEffect> {
         let asking = self.asking.as_mut()?;
         if let TillPrompt::Item { items, .. } = &asking.ask {
             let selected = asking.at.and_then(|at| items.get(at)).map(|item| item.code.clone());
@@ -75,25 +82,16 @@ impl Screen {
                 }
             };
         }
+
         let Some(form) = &mut asking.form else {
-            let is_age = matches!(asking.ask, TillPrompt::Age { .. });
-            // Enter is not a yes here: it may be the end of a scan.
-            return match key.code {
-                KeyCode::Char('+' | 'y' | 'Y' | 'д' | 'Д') => self.send_by_hand(TillCommand::Answer(if is_age {
-                    PromptAnswer::OldEnough(true)
-                } else {
-                    PromptAnswer::ClockAccepted
-                })),
-                KeyCode::Esc | KeyCode::Char('-' | 'n' | 'N' | 'н' | 'Н') => self.send_by_hand(if is_age {
-                    TillCommand::Answer(PromptAnswer::OldEnough(false))
-                } else {
-                    TillCommand::Decline
-                }),
-                _ => Some(ScreenEffect::Bell),
+            return match yes_or_no_answer(&asking.ask, key.code) {
+                Some(command) => self.send_by_hand(command),
+                None => Some(ScreenEffect::Bell),
             };
         };
+
         match (&asking.ask, key.code) {
-            (TillPrompt::Quantity { .. }, KeyCode::Char('/')) => return self.weigh_what_is_asked(view),
+            (TillPrompt::Quantity { .. }, KeyCode::Char('/')) => return self.weigh_for_prompt(view),
             (TillPrompt::Approval { .. }, KeyCode::Esc) if !self.scripted => {
                 return self.send_by_hand(TillCommand::Decline);
             }
@@ -101,13 +99,13 @@ impl Screen {
         }
         let step = form.key(key);
         match step {
-            FormStep::Away => self.send_by_hand(TillCommand::Decline),
-            step => self.stepped(step),
+            FormStep::Leave => self.send_by_hand(TillCommand::Decline),
+            step => self.apply_form_step(step),
         }
     }
 
     /// A scan is accepted only where the prompt expects one.
-    pub(super) fn scan_on_asking(&mut self, data: String) -> Option<ScreenEffect> {
+    pub(super) fn scan_on_prompt(&mut self, data: String) -> Option<ScreenEffect> {
         match &mut self.asking {
             Some(PromptDialog { ask: TillPrompt::Mark { .. }, .. }) => {
                 self.send_scanned(TillCommand::Answer(PromptAnswer::Mark(data)))
@@ -133,13 +131,13 @@ impl Screen {
     }
 
     /// Answers a weight prompt from the scale; a typed quantity is the tare.
-    fn weigh_what_is_asked(&mut self, view: &TillView) -> Option<ScreenEffect> {
+    fn weigh_for_prompt(&mut self, view: &TillView) -> Option<ScreenEffect> {
         let typed = self.asking.as_ref()?.form.as_ref()?.text(DialogFieldKind::Quantity);
         let tare: Option<Quantity> = entry::quantity(&typed);
         if tare.is_none() && !typed.is_empty() {
             return self.refuse("bad_quantity", None);
         }
-        let data = match &self.asked_for {
+        let data = match &self.prompted_command {
             Some(TillCommand::Scan { data, .. }) => Some(data.clone()),
             _ => view.lines.iter().rfind(|line| !line.voided).map(|line| line.code.0.clone()),
         };
@@ -159,4 +157,19 @@ impl Screen {
             _ => self.refuse("code_before_slash", None),
         }
     }
+}
+
+/// Returns the command by which a key answers the question about an age or the clock. Enter is not a yes here: it may
+/// be the end of a scan.
+fn yes_or_no_answer(prompt: &TillPrompt, key: KeyCode) -> Option<TillCommand> {
+    let is_yes = match key {
+        KeyCode::Char('+' | 'y' | 'Y' | 'д' | 'Д') => true,
+        KeyCode::Esc | KeyCode::Char('-' | 'n' | 'N' | 'н' | 'Н') => false,
+        _ => return None,
+    };
+    Some(match prompt {
+        TillPrompt::Age { .. } => TillCommand::Answer(PromptAnswer::OldEnough(is_yes)),
+        _ if is_yes => TillCommand::Answer(PromptAnswer::ClockAccepted),
+        _ => TillCommand::Decline,
+    })
 }

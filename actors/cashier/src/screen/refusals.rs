@@ -29,7 +29,7 @@ pub struct UnreadError {
 }
 
 impl Screen {
-    /// A refusal by the screen itself; even its English text comes from the locale files.
+    /// Shows a refusal by the screen itself; even its English text comes from the locale files.
     pub(super) fn refuse(&mut self, code: &str, subject: Option<String>) -> Option<ScreenEffect> {
         self.show(UnreadError {
             code: code.to_owned(),
@@ -51,29 +51,29 @@ impl Screen {
     }
 
     /// Newest first. Reminders take one line together, so that new lines of the receipt stay in sight.
-    pub(crate) fn refusals_shown(&self) -> impl Iterator<Item = &UnreadError> {
+    pub(crate) fn visible_refusals(&self) -> impl Iterator<Item = &UnreadError> {
         let older = self.refusals.iter().rev().skip(1).filter(|refusal| refusal.code != REMINDER);
         self.refusal().into_iter().chain(older).take(SHOWN_MAX)
     }
 
     /// Dismisses all refusals; in a script only the newest. False if there were none.
     pub(super) fn dismiss(&mut self) -> bool {
-        let any = self.refusals.pop_back().is_some();
+        let had_any = self.refusals.pop_back().is_some();
         if !self.scripted {
             self.refusals.clear();
         }
-        any
+        had_any
     }
 
     /// A scan has succeeded. Cashiers scan without looking, so unsold goods and faults of devices stay on the screen.
-    pub(super) fn outdate_refusals(&mut self, done: &TillCommand) {
+    pub(super) fn outdate_refusals(&mut self, succeeded: &TillCommand) {
         self.refusals.retain_mut(|refusal| match &refusal.subject {
             _ if matches!(refusal.code.as_str(), "outcome_unknown" | "paper_ran_out" | "too_fast") => true,
             None => refusal.facts.reason.is_some(),
             Some(code) if refusal.keyed && code.len() < CODE_DIGITS_MIN => false,
             Some(code) => {
                 REMINDER.clone_into(&mut refusal.code);
-                !matches!(done, TillCommand::Scan { data, .. } if data == code)
+                !matches!(succeeded, TillCommand::Scan { data, .. } if data == code)
             }
         });
     }

@@ -33,15 +33,15 @@ pub struct BackLine {
 
 impl ReturnDialog {
     pub fn of(found: FoundReceipt) -> ReturnDialog {
-        let left = |line: u32, sold: Quantity| {
-            let came_back = found.returned.iter().filter(|returned| returned.line == line);
-            sold - came_back.map(|returned| returned.quantity).sum()
-        };
-        let lines = found.receipt.lines.iter().filter(|line| !line.voided);
-        let lines = lines
-            .map(|line| BackLine { line: line.line, left: left(line.line, line.quantity), taken: Quantity::ZERO })
-            .filter(|line| line.left.is_positive())
-            .collect();
+        let mut lines = Vec::new();
+        for sold in found.receipt.lines.iter().filter(|line| !line.voided) {
+            let returns = found.returned.iter().filter(|returned| returned.line == sold.line);
+            let returned: Quantity = returns.map(|returned| returned.quantity).sum();
+            let left = sold.quantity - returned;
+            if left.is_positive() {
+                lines.push(BackLine { line: sold.line, left, taken: Quantity::ZERO });
+            }
+        }
         ReturnDialog { lines, found, at: 0, entry: InputLine::default(), refund: None }
     }
 
@@ -52,58 +52,64 @@ impl ReturnDialog {
 
     /// Adds a scan to the first of its lines that has something left. False if none has.
     pub(crate) fn pick(&mut self, picked: &[ReturnLine]) -> bool {
-        let with_room = |pick: &ReturnLine| {
-            let at = self.lines.iter().position(|line| line.line == pick.line && line.taken < line.left)?;
-            Some((at, pick.quantity))
-        };
-        let Some((at, quantity)) = picked.iter().find_map(with_room) else { return false };
-        let line = &mut self.lines[at];
-        line.taken = (line.taken + quantity).min(line.left);
-        (self.at, self.refund) = (at, None);
-        true
+        for pick in picked {
+            if let Some(index) = self.lines.iter().position(|line| line.line == pick.line && line.taken < line.left) {
+                let line = &mut self.lines[index];
+                line.taken = (line.taken + pick.quantity).min(line.left);
+                self.at = index;
+                self.refund = None;
+                return true;
+            }
+        }
+        false
     }
 }
 
 impl Screen {
-    pub(super) fn scan_on_back(&mut self, data: String) -> Option<ScreenEffect> {
-        let ScreenPage::Back(back) = &self.page else { return None };
-        self.send_scanned(TillCommand::PickReturn { of: back.found.receipt.uid, data })
+    pub(super) fn scan_on_return(&mut self, data: String) -> Option<ScreenEffect> {
+        let ScreenPage::Back(dialog) = &self.page else { return None };
+        self.send_scanned(TillCommand::PickReturn { of: dialog.found.receipt.uid, data })
     }
 
-    pub(super) fn key_on_back(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
-        let ScreenPage::Back(back) = &mut self.page else { return None };
-        let of = back.found.receipt.uid;
-        let lines = back.chosen();
-        if key.code == KeyCode::F(8) && !lines.is_empty() && back.entry.is_empty() {
+    pub(super) fn key_on_return(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
+        let ScreenPage::Back(dialog) = &mut self.page else { return None };
+        let of = dialog.found.receipt.uid;
+        let lines = dialog.chosen();
+        if key.code == KeyCode::F(8) && !lines.is_empty() && dialog.entry.is_empty() {
             return self.send_by_hand(TillCommand::Exchange { of, lines });
         }
-        if back.refund.is_some() {
+        if dialog.refund.is_some() {
             if matches!(key.code, KeyCode::Esc | KeyCode::F(7)) {
-                back.refund = None;
+                dialog.refund = None;
                 return None;
             }
             let name = key_names::name_of(&key.code.into());
-            let chosen = actions::refunds().find(|(_, known)| known.keys.contains(&name.as_str()));
+            let chosen = actions::refunds().find(|(_, action)| action.keys.contains(&name.as_str()));
             let Some((tender, _)) = chosen else { return Some(ScreenEffect::Bell) };
             return self.send_by_hand(TillCommand::Return { of: Some(of), lines, tender });
         }
-        if let Some(to) = moved(back.at, back.lines.len(), key.code) {
-            back.at = to;
-            back.entry.clear();
+
+        if let Some(to) = moved(dialog.at, dialog.lines.len(), key.code) {
+            dialog.at = to;
+            dialog.entry.clear();
             return None;
         }
         match key.code {
-            KeyCode::Esc if !back.entry.is_empty() => back.entry.clear(),
+            KeyCode::Esc if !dialog.entry.is_empty() => dialog.entry.clear(),
             KeyCode::Esc => self.page = ScreenPage::Base,
-            KeyCode::Backspace => back.entry.erase(),
-            KeyCode::Char('*') => back.lines.iter_mut().for_each(|line| line.taken = line.left),
+            KeyCode::Backspace => dialog.entry.erase(),
+            KeyCode::Char('*') => {
+                for line in &mut dialog.lines {
+                    line.taken = line.left;
+                }
+            }
             KeyCode::Char('-') | KeyCode::Delete => {
-                if let Some(line) = back.lines.get_mut(back.at) {
+                if let Some(line) = dialog.lines.get_mut(dialog.at) {
                     line.taken = Quantity::ZERO;
                 }
             }
             KeyCode::Char('+') | KeyCode::F(8 | 12) => {
-                if !back.entry.is_empty() {
+                if !dialog.entry.is_empty() {
                     return self.refuse("finish_entry_first", None);
                 }
                 if lines.is_empty() {
@@ -112,11 +118,11 @@ impl Screen {
                 if !self.scripted {
                     return self.send_by_hand(TillCommand::PlanReturn { of, lines });
                 }
-                back.refund = Some(Vec::new());
+                dialog.refund = Some(Vec::new());
             }
             KeyCode::Enter => return self.take_back_line(),
             KeyCode::Char(c) if c.is_ascii_digit() || c == '.' || c == ',' => {
-                return (!back.entry.push(c)).then_some(ScreenEffect::Bell);
+                return (!dialog.entry.push(c)).then_some(ScreenEffect::Bell);
             }
             KeyCode::Char(_) => return Some(ScreenEffect::Bell),
             _ => {}
@@ -126,17 +132,17 @@ impl Screen {
 
     /// Enter alone takes all that is left of the line.
     fn take_back_line(&mut self) -> Option<ScreenEffect> {
-        let ScreenPage::Back(back) = &mut self.page else { return None };
-        let last = back.lines.len().saturating_sub(1);
-        let typed = back.entry.take();
-        let line = back.lines.get_mut(back.at)?;
+        let ScreenPage::Back(dialog) = &mut self.page else { return None };
+        let last = dialog.lines.len().saturating_sub(1);
+        let typed = dialog.entry.take();
+        let line = dialog.lines.get_mut(dialog.at)?;
         let wanted = if typed.is_empty() { Some(line.left) } else { entry::quantity(&typed) };
         match wanted {
             None => return self.refuse("bad_quantity", None),
             Some(quantity) if quantity > line.left => return self.refuse("return_too_much", None),
             Some(quantity) => line.taken = quantity,
         }
-        back.at = (back.at + 1).min(last);
+        dialog.at = (dialog.at + 1).min(last);
         None
     }
 }

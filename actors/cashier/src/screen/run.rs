@@ -50,38 +50,48 @@ impl KeyRun {
         }
     }
 
-    /// What was typed on the page that is open now.
+    /// Returns what was typed on the page that is open now.
     pub(super) fn on_page(&self) -> &str {
         &self.text[self.picked..]
     }
 
-    /// Where the groups of digits are, except those that go on with one or two decimals.
+    /// Finds the groups of digits, except those that go on with one or two decimals.
     fn groups(&self) -> impl Iterator<Item = Range<usize>> {
-        let mut at = 0;
-        let all = self.text.as_bytes().chunk_by(|a, b| a.is_ascii_digit() && b.is_ascii_digit());
-        let all = all.filter_map(move |chunk| {
-            at += chunk.len();
-            chunk[0].is_ascii_digit().then(|| at - chunk.len()..at)
+        let mut end = 0;
+        let groups = self.text.as_bytes().chunk_by(|a, b| a.is_ascii_digit() && b.is_ascii_digit());
+        let groups = groups.filter_map(move |chunk| {
+            end += chunk.len();
+            chunk[0].is_ascii_digit().then(|| end - chunk.len()..end)
         });
-        all.filter(|group| {
+        groups.filter(|group| {
             let decimals = self.text[group.end..].strip_prefix(['.', ',']);
             decimals.is_none_or(|rest| rest.chars().take_while(char::is_ascii_digit).count() > 2)
         })
     }
 
-    /// The EAN or UPC with a correct check digit at the end of a group of digits; something may be typed before it.
+    /// Finds the EAN or UPC with a correct check digit at the end of a group of digits; something may be typed before
+    /// it.
     fn gtin_at(&self) -> Option<Range<usize>> {
-        let ends = |group: Range<usize>| {
-            let fits = [14, 13, 12, 8].into_iter().filter(|digits| *digits <= group.len());
-            // A zero before a barcode is more likely the end of a typed amount, and means the same item anyway.
-            let padded = |end: &Range<usize>| end.len() == 14 && self.text[end.clone()].starts_with('0');
-            let mut ends = fits.map(|digits| group.end - digits..group.end);
-            ends.find(|end| !padded(end) && is_gtin(&self.text[end.clone()]))
-        };
-        self.groups().filter_map(ends).last()
+        self.groups().filter_map(|group| self.gtin_ending(group)).last()
     }
 
-    /// A marking code or GS1 elements: a number of 14 digits, and then any characters at all.
+    fn gtin_ending(&self, group: Range<usize>) -> Option<Range<usize>> {
+        for length in [14, 13, 12, 8] {
+            if length > group.len() {
+                continue;
+            }
+            let start = group.end - length;
+            let digits = &self.text[start..group.end];
+            // A zero before a barcode is more likely the end of a typed amount, and means the same item anyway.
+            let is_padded = length == 14 && digits.starts_with('0');
+            if !is_padded && is_gtin(digits) {
+                return Some(start..group.end);
+            }
+        }
+        None
+    }
+
+    /// Finds a marking code or GS1 elements: a number of 14 digits, and then any characters at all.
     pub(super) fn marking(&self) -> Option<String> {
         let group = self.groups().find(|group| group.len() >= 14)?;
         let (before, code) = self.text.split_at(group.start);
@@ -92,7 +102,7 @@ impl KeyRun {
         ((tagged || bare) && !before.contains(char::is_alphabetic)).then(|| layout::latin(code))
     }
 
-    /// The barcode in the run, if a check digit proves that there is one.
+    /// Finds the barcode in the run, if a check digit proves that there is one.
     pub(super) fn barcode(&self) -> Option<String> {
         self.marking().or_else(|| self.gtin_at().map(|at| self.text[at].to_owned()))
     }
@@ -133,7 +143,7 @@ impl KeyRun {
         ((3..CODE_DIGITS_MIN).contains(&self.text.len()) && !number.is_multiple_of(50)).then(|| self.text.clone())
     }
 
-    /// The run with a burst after it, if the burst is only the end of a barcode that began slowly.
+    /// Returns the run with a burst after it, if the burst is only the end of a barcode that began slowly.
     pub(super) fn joined(&self, burst: &str) -> Option<KeyRun> {
         if self.text.is_empty() || is_long_gtin(burst) {
             return None;

@@ -23,12 +23,12 @@ impl Screen {
             KeyCode::Char('%') => !self.entry.is_empty() && hundredths(self.entry.as_str()).is_none(),
             _ => false,
         };
-        if let Some(act) = self.shop.act_of(&key, ActionScope::Sale).filter(|_| !in_code) {
+        if !in_code && let Some(act) = self.shop.act_of(&key, ActionScope::Sale) {
             return self.act(view, act, None);
         }
         match key.code {
             _ if key.is_control => None,
-            KeyCode::Enter => self.entered(view),
+            KeyCode::Enter => self.enter_on_sale(view),
             KeyCode::Backspace => {
                 self.entry.erase();
                 None
@@ -49,9 +49,9 @@ impl Screen {
             return self.send_scanned(TillCommand::Scan { data, quantity: Some(quantity) });
         }
         // A marking code may have a star in it, but never so near to its beginning.
-        let near = data.split_once('*').is_some_and(|(before, _)| before.len() <= QUANTITY_CHARS_MAX);
+        let has_quantity = data.split_once('*').is_some_and(|(before, _)| before.len() <= QUANTITY_CHARS_MAX);
         let command = match ParsedInput::read(&data) {
-            ParsedInput::Code { data, quantity } if near => TillCommand::Scan { data, quantity },
+            ParsedInput::Code { data, quantity } if has_quantity => TillCommand::Scan { data, quantity },
             _ => TillCommand::Scan { data, quantity: None },
         };
         self.send_scanned(command)
@@ -62,35 +62,25 @@ impl Screen {
         &mut self,
         view: &TillView,
         act: CashierAction,
-        spoken: Option<CommandWord>,
+        command_word: Option<CommandWord>,
     ) -> Option<ScreenEffect> {
-        let by_key = spoken.is_none();
-        let word = spoken.as_ref().map(|spoken| spoken.word.clone()).unwrap_or_default();
-        let typed = match (spoken, act) {
-            (Some(spoken), _) => spoken.argument,
-            (
-                None,
-                CashierAction::Weigh
-                | CashierAction::Search
-                | CashierAction::CheckPrice
-                | CashierAction::Customer
-                | CashierAction::Discount,
-            ) => self.entry.take(),
-            (
-                None,
-                CashierAction::Pay(_) | CashierAction::Burn | CashierAction::ChangeToPoints | CashierAction::PercentOff,
-            ) => self.entry.take(),
-            (None, _) => String::new(),
+        let by_key = command_word.is_none();
+        let word = command_word.as_ref().map(|command_word| command_word.word.clone()).unwrap_or_default();
+        let typed = match command_word {
+            Some(command_word) => command_word.argument,
+            None if takes_input_line(act) => self.entry.take(),
+            None => String::new(),
         };
+
         match act {
             CashierAction::Total => self.open_payment(view),
             CashierAction::Void => {
                 let named = typed.parse().ok();
-                let line = named.or_else(|| self.chosen(view).map(|line| line.line));
+                let line = named.or_else(|| self.current_line(view).map(|line| line.line));
                 self.ask_void(line)
             }
-            CashierAction::Quantity if by_key => self.star(),
-            CashierAction::Quantity => self.keyed(view, &typed),
+            CashierAction::Quantity if by_key => self.type_star(),
+            CashierAction::Quantity => self.submit_code_or_quantity(view, &typed),
             CashierAction::Weigh => self.weigh(&typed),
             CashierAction::Clear => {
                 self.dismiss();
@@ -109,7 +99,7 @@ impl Screen {
                 self.open(ScreenPage::Menu { menu: CashierMenu::Discounts, at: 0 })
             }
             CashierAction::Discount if word == "DA" => self.discount_form(None, &typed),
-            CashierAction::Discount => match self.chosen(view).map(|line| line.line) {
+            CashierAction::Discount => match self.current_line(view).map(|line| line.line) {
                 Some(line) => self.discount_form(Some(line), &typed),
                 None => self.refuse("no_line", None),
             },
@@ -165,26 +155,25 @@ impl Screen {
     }
 
     /// Enter on an empty line is ignored: some scanners send it twice.
-    fn entered(&mut self, view: &TillView) -> Option<ScreenEffect> {
+    fn enter_on_sale(&mut self, view: &TillView) -> Option<ScreenEffect> {
         if self.entry.is_empty() {
             return None;
         }
         let typed = self.entry.take();
         match self.shop.command_word(&typed, ActionScope::Sale) {
-            Some(spoken) => self.act(view, spoken.act, Some(spoken)),
-            None => self.keyed(view, &typed),
+            Some(command_word) => self.act(view, command_word.act, Some(command_word)),
+            None => self.submit_code_or_quantity(view, &typed),
         }
     }
 
-    /// A code, a quantity, or both.
-    fn keyed(&mut self, view: &TillView, typed: &str) -> Option<ScreenEffect> {
+    fn submit_code_or_quantity(&mut self, view: &TillView, typed: &str) -> Option<ScreenEffect> {
         match ParsedInput::read(typed) {
             ParsedInput::BadQuantity => self.refuse("bad_quantity", None),
-            ParsedInput::Code { data, quantity } => match quick(&data) {
+            ParsedInput::Code { data, quantity } => match quick_key_index(&data) {
                 Some(index) => self.sell_quick(index, quantity),
                 None => self.send_by_hand(TillCommand::Scan { data, quantity }),
             },
-            ParsedInput::Quantity(quantity) => match self.chosen(view).map(|line| line.line) {
+            ParsedInput::Quantity(quantity) => match self.current_line(view).map(|line| line.line) {
                 Some(line) => self.send_by_hand(TillCommand::ChangeQuantity { line, quantity }),
                 None => self.refuse("no_line", None),
             },
@@ -202,7 +191,7 @@ impl Screen {
         None
     }
 
-    fn star(&mut self) -> Option<ScreenEffect> {
+    fn type_star(&mut self) -> Option<ScreenEffect> {
         let quantity_before = self.entry.as_str().chars().all(|c| c.is_ascii_digit() || c == '.' || c == ',');
         if self.entry.is_empty() || !quantity_before {
             return self.refuse("quantity_before_star", None);
@@ -218,16 +207,14 @@ impl Screen {
         }
     }
 
-    /// The selected line, or else the last one that is not voided.
-    pub(super) fn chosen<'view>(&self, view: &'view TillView) -> Option<&'view ReceiptLine> {
+    /// Returns the selected line, or else the last one that is not voided.
+    pub(super) fn current_line<'view>(&self, view: &'view TillView) -> Option<&'view ReceiptLine> {
         let by_number = |number: u32| view.lines.iter().find(|line| line.line == number);
-        let last = || {
-            view.last_line
-                .and_then(by_number)
-                .filter(|line| !line.voided)
-                .or_else(|| view.lines.iter().rfind(|line| !line.voided))
-        };
-        self.selected.map_or_else(last, by_number)
+        if let Some(selected) = self.selected {
+            return by_number(selected);
+        }
+        let last = view.last_line.and_then(by_number).filter(|line| !line.voided);
+        last.or_else(|| view.lines.iter().rfind(|line| !line.voided))
     }
 
     fn move_selection(&mut self, view: &TillView, code: KeyCode) {
@@ -242,9 +229,27 @@ impl Screen {
     }
 }
 
-/// The index, from 0, of the quick key that is typed as `.5` for the fifth.
-fn quick(typed: &str) -> Option<usize> {
+/// Whether the key of this action takes what was typed before it as its argument.
+fn takes_input_line(action: CashierAction) -> bool {
+    matches!(
+        action,
+        CashierAction::Weigh
+            | CashierAction::Search
+            | CashierAction::CheckPrice
+            | CashierAction::Customer
+            | CashierAction::Discount
+            | CashierAction::Pay(_)
+            | CashierAction::Burn
+            | CashierAction::ChangeToPoints
+            | CashierAction::PercentOff
+    )
+}
+
+/// Returns the index, from 0, of the quick key that is typed as `.5` for the fifth.
+fn quick_key_index(typed: &str) -> Option<usize> {
     let digits = typed.strip_prefix(['.', ','])?;
-    let all_digits = (1..=2).contains(&digits.len()) && digits.chars().all(|c| c.is_ascii_digit());
-    digits.parse::<usize>().ok().filter(|_| all_digits)?.checked_sub(1)
+    if !(1..=2).contains(&digits.len()) || !digits.chars().all(|c| c.is_ascii_digit()) {
+        return None;
+    }
+    digits.parse::<usize>().ok()?.checked_sub(1)
 }

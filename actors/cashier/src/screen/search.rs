@@ -51,9 +51,9 @@ impl Screen {
         };
         let mut search = SearchDialog { quantity, ..SearchDialog::default() };
         search.entry.set(&text);
-        let asks = search.text();
+        let query = search.text();
         self.open(ScreenPage::Search(search));
-        asks.map(ScreenEffect::Search)
+        query.map(ScreenEffect::Search)
     }
 
     /// Results for an outdated search text are ignored.
@@ -79,6 +79,7 @@ impl Screen {
             search.at = Some(to);
             return None;
         }
+
         let row = match key.code {
             KeyCode::Esc | KeyCode::Backspace => {
                 search.at = None;
@@ -108,9 +109,9 @@ impl Screen {
             KeyCode::Esc => search.entry.clear(),
             KeyCode::F(2) => return self.turn_to(ScreenPage::Base),
             KeyCode::Enter | KeyCode::Down => {
-                let some = !search.items.is_empty() && !search.is_searching();
-                search.at = some.then_some(0);
-                return (!some).then_some(ScreenEffect::Bell);
+                let has_results = !search.items.is_empty() && !search.is_searching();
+                search.at = has_results.then_some(0);
+                return (!has_results).then_some(ScreenEffect::Bell);
             }
             KeyCode::Backspace => search.entry.erase(),
             KeyCode::Char(c) if !search.entry.push(c) => return Some(ScreenEffect::Bell),
@@ -119,7 +120,8 @@ impl Screen {
         }
         let text = search.text();
         if text.is_none() {
-            (search.items, search.found_for) = (Vec::new(), None);
+            search.items = Vec::new();
+            search.found_for = None;
         }
         text.map(ScreenEffect::Search)
     }
@@ -133,20 +135,16 @@ impl Screen {
     }
 
     pub(super) fn key_on_quick_keys(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
-        match key.code {
-            KeyCode::Esc | KeyCode::Insert => self.turn_to(ScreenPage::Base),
-            code => match by_digit(code) {
-                Some(index) => {
-                    let typed = self.entry.take();
-                    let quantity = match ParsedInput::read(&typed) {
-                        ParsedInput::Quantity(quantity) => Some(quantity),
-                        ParsedInput::Code { .. } | ParsedInput::BadQuantity => None,
-                    };
-                    self.sell_quick(index, quantity)
-                }
-                None => Some(ScreenEffect::Bell),
-            },
+        if matches!(key.code, KeyCode::Esc | KeyCode::Insert) {
+            return self.turn_to(ScreenPage::Base);
         }
+        let Some(index) = by_digit(key.code) else { return Some(ScreenEffect::Bell) };
+        let typed = self.entry.take();
+        let quantity = match ParsedInput::read(&typed) {
+            ParsedInput::Quantity(quantity) => Some(quantity),
+            ParsedInput::Code { .. } | ParsedInput::BadQuantity => None,
+        };
+        self.sell_quick(index, quantity)
     }
 
     /// Sells the item on a quick key, counted from 0.

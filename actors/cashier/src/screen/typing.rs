@@ -55,66 +55,87 @@ enum Focus {
     Keys,
 }
 
+/// Returns what characters mean in the form's current field, and that field.
+fn form_focus(form: &mut FormDialog) -> (Focus, Option<&mut InputLine>) {
+    let Some(field) = form.fields.get_mut(form.at) else { return (Focus::Keys, None) };
+    let focus = match field.kind {
+        _ if form.kind == FormKind::BuyBack => Focus::Line,
+        DialogFieldKind::Amount | DialogFieldKind::Percent | DialogFieldKind::Quantity => Focus::Number,
+        DialogFieldKind::Reason if !matches!(form.kind, FormKind::Gift { .. }) => Focus::Reason,
+        _ => Focus::Text,
+    };
+    (focus, Some(&mut field.value))
+}
+
+fn ends_input(key: KeyEvent) -> bool {
+    matches!(key.code, KeyCode::Enter | KeyCode::Tab)
+}
+
 impl Screen {
     fn focus(&mut self, view: &TillView) -> (Focus, Option<&mut InputLine>) {
-        fn of_form(form: &mut FormDialog) -> (Focus, Option<&mut InputLine>) {
-            let Some(field) = form.fields.get_mut(form.at) else { return (Focus::Keys, None) };
-            let focus = match field.kind {
-                _ if form.kind == FormKind::BuyBack => Focus::Line,
-                DialogFieldKind::Amount | DialogFieldKind::Percent | DialogFieldKind::Quantity => Focus::Number,
-                DialogFieldKind::Reason if !matches!(form.kind, FormKind::Gift { .. }) => Focus::Reason,
-                _ => Focus::Text,
-            };
-            (focus, Some(&mut field.value))
-        }
         match (self.stage(view), &mut self.page) {
             _ if self.help.is_some() => (Focus::Keys, None),
             (ScreenStage::Sale, _) => (Focus::Line, Some(&mut self.entry)),
             (ScreenStage::Payment { .. }, _) => (Focus::Number, Some(&mut self.entry)),
-            (ScreenStage::SignOn, _) => of_form(&mut self.sign_on),
+            (ScreenStage::SignOn, _) => form_focus(&mut self.sign_on),
             (ScreenStage::Asking, _) => {
-                self.asking.as_mut().and_then(|asking| asking.form.as_mut()).map_or((Focus::Keys, None), of_form)
+                self.asking.as_mut().and_then(|asking| asking.form.as_mut()).map_or((Focus::Keys, None), form_focus)
             }
-            (ScreenStage::Form, ScreenPage::Form(form)) => of_form(form),
-            (ScreenStage::Back, ScreenPage::Back(back)) => (Focus::Number, Some(&mut back.entry)),
+            (ScreenStage::Form, ScreenPage::Form(form)) => form_focus(form),
+            (ScreenStage::Back, ScreenPage::Back(dialog)) => (Focus::Number, Some(&mut dialog.entry)),
             (ScreenStage::Count, ScreenPage::Count(count)) => (Focus::Number, Some(count.field())),
             (ScreenStage::Search, ScreenPage::Search(search)) if search.at.is_none() => (Focus::Text, None),
             _ => (Focus::Keys, None),
         }
     }
 
-    /// An `early` key came while the screen took none: it counts only as a part of a barcode.
-    pub(super) fn typed(&mut self, view: &TillView, key: KeyEvent, early: bool) -> Option<ScreenEffect> {
-        let ends = matches!(key.code, KeyCode::Enter | KeyCode::Tab);
-        if ends && self.typing.after_scan {
+    /// Handles a key that came while the screen took none: it counts only as a part of a barcode.
+    pub(super) fn on_early_key(&mut self, view: &TillView, key: KeyEvent) -> Option<ScreenEffect> {
+        if ends_input(key) && self.typing.after_scan {
             return None;
         }
         self.typing.after_scan = false;
+
+        if let Some(c) = character(&key) {
+            self.typing.run.push_early(c);
+            return None;
+        }
+        let code = self.typing.run.barcode();
+        let action = code.and_then(|code| self.take_code(view, code));
+        self.typing.run = KeyRun::default();
+        action
+    }
+
+    pub(super) fn on_key(&mut self, view: &TillView, key: KeyEvent) -> Option<ScreenEffect> {
+        if ends_input(key) && self.typing.after_scan {
+            return None;
+        }
+        self.typing.after_scan = false;
+
         let (focus, field) = self.focus(view);
         let field = KeyRun::of(field.map_or("", |field| field.as_str()));
-        match character(&key) {
-            Some(c) if early => {
-                self.typing.run.push_early(c);
-                return None;
-            }
-            Some(c) if self.is_inside_code(view, c, focus) => {
-                self.typing.run.push(c);
-                return (c == '+').then_some(ScreenEffect::Bell);
-            }
-            _ if early => {
-                let code = self.typing.run.barcode();
-                let action = code.and_then(|code| self.take_code(view, code));
-                self.typing.run = KeyRun::default();
-                return action;
-            }
-            _ => {}
+        if let Some(c) = character(&key)
+            && self.is_inside_code(view, c, focus)
+        {
+            self.typing.run.push(c);
+            return (c == '+').then_some(ScreenEffect::Bell);
         }
-        let tenders = matches!(key.code, KeyCode::F(2..) | KeyCode::Char('+' | '/') | KeyCode::Down);
-        if !(ends || (focus == Focus::Number && tenders)) {
+
+        let submits_number = matches!(key.code, KeyCode::F(2..) | KeyCode::Char('+' | '/') | KeyCode::Down);
+        let submits = ends_input(key) || (focus == Focus::Number && submits_number);
+        if !submits {
             return self.press_and_note(view, key);
         }
+        match self.typed_barcode(view, key, focus, &field) {
+            Some(code) => self.take_code(view, code),
+            None => self.submit_typed(view, key, focus, &field),
+        }
+    }
+
+    /// Returns the barcode that `key` would otherwise submit as typing, if there is one.
+    fn typed_barcode(&self, view: &TillView, key: KeyEvent, focus: Focus, field: &KeyRun) -> Option<String> {
         let run = &self.typing.run;
-        let barcode = match focus {
+        match focus {
             Focus::Number if run.is_round_amount_after_menu() => None,
             Focus::Number => run.barcode().or_else(|| field.barcode()),
             Focus::Keys => run.barcode(),
@@ -127,18 +148,21 @@ impl Screen {
             Focus::Line if is_gtin(run.on_page()) && run.on_page() != field.on_page() => run.barcode(),
             Focus::Reason if is_gtin(run.on_page()) => run.barcode(),
             Focus::Line | Focus::Reason | Focus::Text => run.marking(),
-        };
-        if let Some(code) = barcode {
-            return self.take_code(view, code);
         }
+    }
+
+    /// Lets `key` submit the input, unless that may be a code which no check digit proves.
+    fn submit_typed(&mut self, view: &TillView, key: KeyEvent, focus: Focus, field: &KeyRun) -> Option<ScreenEffect> {
+        let run = &self.typing.run;
         // One digit chooses among the items of a code; two are that code typed again.
         let retyped = self.stage(view) == ScreenStage::Asking && !self.asks_yes_or_no() && run.on_page().len() > 1;
         let stray = self.has_stray_keys(view) || run.on_page().len() >= CODE_DIGITS_MIN;
         // A count of notes has no decimals by which a cashier could insist on it.
-        let notes = matches!(&self.page, ScreenPage::Count(count) if count.at > 0);
-        let short = field.short_code().filter(|_| ends && !notes);
-        let shortest = short.as_ref().map_or(CODE_DIGITS_MIN, String::len);
-        match (focus, run.doubtful().or(short)) {
+        let counts_banknotes = matches!(&self.page, ScreenPage::Count(count) if count.at > 0);
+        let short_code = field.short_code().filter(|_| ends_input(key) && !counts_banknotes);
+        let shortest = short_code.as_ref().map_or(CODE_DIGITS_MIN, String::len);
+
+        match (focus, run.doubtful().or(short_code)) {
             (Focus::Keys, _) if retyped => self.refuse_run(view, "not_an_answer"),
             _ if self.scripted => self.press_and_note(view, key),
             (Focus::Number, _) if run.is_code() || field.is_code() => self.refuse_run(view, "code_not_number"),
@@ -187,7 +211,7 @@ impl Screen {
         action
     }
 
-    /// A code that came at a scanner's speed. On a busy machine its beginning may have come as keys.
+    /// Handles a code that came at a scanner's speed. On a busy machine its beginning may have come as keys.
     pub(super) fn burst(&mut self, view: &TillView, data: String) -> Option<ScreenEffect> {
         if let Some(joined) = self.typing.run.joined(&data) {
             let code = joined.barcode().unwrap_or(data);
@@ -195,7 +219,8 @@ impl Screen {
             return self.take_code(view, code);
         }
         // A card number has no check digit to tell where it began, and half of one may be somebody else's.
-        if self.focus(view).0 == Focus::Text && !self.typing.run.on_page().is_empty() {
+        let (focus, _) = self.focus(view);
+        if focus == Focus::Text && !self.typing.run.on_page().is_empty() {
             return self.refuse_run(view, "scan_in_parts");
         }
         self.take_code(view, data)
@@ -239,14 +264,14 @@ impl Screen {
         take(&mut self.typing)
     }
 
-    pub(super) fn look_up(&mut self, code: String, doubt: PendingLookup) -> Option<ScreenEffect> {
-        self.doubt = Some(doubt);
+    pub(super) fn look_up(&mut self, code: String, lookup: PendingLookup) -> Option<ScreenEffect> {
+        self.pending_lookup = Some(lookup);
         Some(ScreenEffect::LookUp(code))
     }
 
     /// Goes on with what waited for the catalogue; `items` are those that the code means.
     pub(super) fn looked_up(&mut self, view: &TillView, items: &[Item]) -> Option<ScreenEffect> {
-        match self.doubt.take()? {
+        match self.pending_lookup.take()? {
             PendingLookup::Digits { digits, .. } if items.iter().any(|item| is_code_of(item, &digits)) => {
                 // A short code may be meant as a number. In a return it only picks a line, which costs nothing.
                 if digits.len() < CODE_DIGITS_MIN && self.stage(view) != ScreenStage::Back {

@@ -21,11 +21,11 @@ impl Screen {
     }
 
     pub(super) fn key_on_waiting(&mut self, view: &TillView, key: KeyEvent) -> Option<ScreenEffect> {
-        let receipt = !view.lines.is_empty();
+        let has_receipt = !view.lines.is_empty();
         match key.code {
             KeyCode::Enter | KeyCode::Char('r' | 'R' | 'к' | 'К') => self.send_by_hand(TillCommand::Resume),
-            KeyCode::Char('9') if receipt => self.open(ScreenPage::Ask(Confirmation::GiveUp)),
-            KeyCode::Char('t' | 'T' | 'е' | 'Е') if receipt => {
+            KeyCode::Char('9') if has_receipt => self.open(ScreenPage::Ask(Confirmation::GiveUp)),
+            KeyCode::Char('t' | 'T' | 'е' | 'Е') if has_receipt => {
                 self.open(ScreenPage::List(ListDialog::of(ListChoices::TakeOut)))
             }
             KeyCode::Char('s' | 'S' | 'ы' | 'Ы' | 'і' | 'І') => {

@@ -65,34 +65,39 @@ pub(super) fn asking(asking: &PromptDialog, view: &TillView, texts: &ScreenTexts
     warning_dialog(title, rows, texts.tr(foot))
 }
 
-/// Why a supervisor is needed, and for what item and amount.
-fn approval(right: &str, shown: Option<&ApprovalShown>, texts: &ScreenTexts) -> Vec<DialogRow> {
-    if shown.is_some_and(|shown| shown.asked == RightRequest::ShiftInGrace) {
+/// Says why a supervisor is needed, and for what item and amount.
+fn approval(right: &str, details: Option<&ApprovalShown>, texts: &ScreenTexts) -> Vec<DialogRow> {
+    if details.is_some_and(|details| details.asked == RightRequest::ShiftInGrace) {
         return ["asks-licence", "asks-licence-confirm"].map(|key| DialogRow::Text(texts.tr(key))).into();
     }
-    if shown.is_some_and(|shown| shown.asked == RightRequest::FullRefund) {
+    if details.is_some_and(|details| details.asked == RightRequest::FullRefund) {
         return vec![DialogRow::Text(texts.tr("asks-full-refund"))];
     }
-    let size = |asked| match asked {
-        RightRequest::Discount { hundredths } => Some(format!("{} %", texts.percent(hundredths.into()))),
-        RightRequest::Voids { sum } | RightRequest::ReturnsWithoutReceipt { sum } => Some(texts.money(sum)),
-        _ => None,
-    };
+
     let mut rows = Vec::new();
-    if let Some(limit) = shown.and_then(|shown| size(shown.limit?)) {
+    if let Some(limit) = details.and_then(|details| request_size(details.limit?, texts)) {
         rows.push(DialogRow::Text(texts.tr_with("asks-over-limit", [("limit", limit.into())])));
     }
     let right = texts.find(&format!("right-{}", right.replace('_', "-"))).unwrap_or_else(|| right.to_owned());
-    let what = match shown.and_then(|shown| size(shown.asked)) {
+    let what = match details.and_then(|details| request_size(details.asked, texts)) {
         Some(size) => format!("{right}, {size}"),
         None => right,
     };
     rows.push(DialogRow::Text(texts.tr_with("asks-approval", [("right", what.into())])));
-    if let Some(ApprovalShown { item, amount, .. }) =
-        shown.filter(|shown| shown.item.is_some() || shown.amount.is_some())
+    if let Some(ApprovalShown { item, amount, .. }) = details
+        && (item.is_some() || amount.is_some())
     {
         let left = item.clone().unwrap_or_else(|| texts.tr("field-amount"));
         rows.push(DialogRow::Sum { left, right: amount.map(|amount| texts.money(amount)).unwrap_or_default() });
     }
     rows
+}
+
+/// Formats the percentage or the sum that a request is about, if it has one.
+fn request_size(request: RightRequest, texts: &ScreenTexts) -> Option<String> {
+    match request {
+        RightRequest::Discount { hundredths } => Some(format!("{} %", texts.percent(hundredths.into()))),
+        RightRequest::Voids { sum } | RightRequest::ReturnsWithoutReceipt { sum } => Some(texts.money(sum)),
+        _ => None,
+    }
 }

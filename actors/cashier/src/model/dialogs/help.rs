@@ -17,14 +17,14 @@ pub(super) fn help(
     texts: &ScreenTexts,
 ) -> Dialog {
     let rows = match stage {
-        ScreenStage::Sale => on(
+        ScreenStage::Sale => action_rows(
             ActionScope::Sale,
             screen,
             texts,
             &["help-quantity", "help-percent", "help-weigh", "help-quick", "help-words"],
         ),
         ScreenStage::Payment { .. } => {
-            on(ActionScope::Payment, screen, texts, &["help-cash", "help-part", "help-undo", "help-words"])
+            action_rows(ActionScope::Payment, screen, texts, &["help-cash", "help-part", "help-undo", "help-words"])
         }
         _ => keys.into_iter().map(|(left, right)| DialogRow::Pair { left, right }).collect(),
     };
@@ -32,32 +32,32 @@ pub(super) fn help(
 }
 
 /// Two columns of actions, and below them notes on combined input.
-fn on(place: ActionScope, screen: &Screen, texts: &ScreenTexts, notes: &[&str]) -> Vec<DialogRow> {
-    let here: Vec<[String; 3]> = actions::ALL
+fn action_rows(scope: ActionScope, screen: &Screen, texts: &ScreenTexts, notes: &[&str]) -> Vec<DialogRow> {
+    let cells: Vec<[String; 3]> = actions::ALL
         .iter()
         // The menu shows its own actions with their command words.
-        .filter(|known| known.on.includes(place) && known.digit.is_none())
-        .map(|known| {
-            let keys: Vec<&str> = screen.shop.keys_of(known.act).collect();
-            [keys.join(" "), texts.tr(known.text), word(known, texts.language())]
+        .filter(|action| action.on.includes(scope) && action.digit.is_none())
+        .map(|action| {
+            let keys: Vec<&str> = screen.shop.keys_of(action.act).collect();
+            [keys.join(" "), texts.tr(action.text), word(action, texts.language())]
         })
         .collect();
-    let half = here.len().div_ceil(2);
+    let half = cells.len().div_ceil(2);
     let mut rows: Vec<DialogRow> =
-        (0..half).map(|index| DialogRow::Keys([here.get(index).cloned(), here.get(index + half).cloned()])).collect();
+        (0..half).map(|index| DialogRow::Keys([cells.get(index).cloned(), cells.get(index + half).cloned()])).collect();
     rows.push(DialogRow::Blank);
     rows.extend(notes.iter().map(|note| DialogRow::Text(texts.tr(note))));
     rows
 }
 
-/// The word in Latin letters, and the one of the cashier's language.
-pub(super) fn word(known: &ActionDefinition, language: Language) -> String {
-    let latin = known.words.iter().find(|word| word.is_ascii());
-    let mut own = known.words.iter().filter(|word| !word.is_ascii());
-    let own = match language {
+/// Returns the word in Latin letters, and the one of the cashier's language.
+pub(super) fn word(action: &ActionDefinition, language: Language) -> String {
+    let latin = action.words.iter().find(|word| word.is_ascii());
+    let mut local = action.words.iter().filter(|word| !word.is_ascii());
+    let local = match language {
         Language::En => None,
-        Language::Ru => own.next(),
-        Language::Uk => own.next_back(),
+        Language::Ru => local.next(),
+        Language::Uk => local.next_back(),
     };
-    latin.into_iter().chain(own).copied().collect::<Vec<_>>().join(" ")
+    latin.into_iter().chain(local).copied().collect::<Vec<_>>().join(" ")
 }

@@ -1,6 +1,7 @@
 //! Dialogs for choosing receipts, lines or goods.
 
 use domain::tender::TenderKind;
+use messages::v1::receipt::ReceiptTender;
 use messages::v1::view::TillView;
 use tui::model::{Dialog, DialogRow};
 
@@ -9,7 +10,7 @@ use crate::model::figures::tender_key;
 use crate::screen::{ListChoices, ListDialog, ListPurpose, ReturnDialog, Screen, SearchDialog};
 use crate::texts::ScreenTexts;
 
-/// The digit of a row, if it has one.
+/// Returns the digit of a row, if it has one.
 fn digit(index: usize) -> String {
     if index < 9 { (index + 1).to_string() } else { String::new() }
 }
@@ -58,44 +59,53 @@ pub(super) fn list(list: &ListDialog, view: &TillView, texts: &ScreenTexts) -> D
     Dialog::new(texts.tr(title), rows, texts.tr(foot), WIDE)
 }
 
-pub(super) fn back(back: &ReturnDialog, texts: &ScreenTexts) -> Dialog {
-    let sale = &back.found.receipt;
+pub(super) fn return_lines(dialog: &ReturnDialog, texts: &ScreenTexts) -> Dialog {
+    let sale = &dialog.found.receipt;
     let title = texts.tr_with("back-title", [("n", format!("{:08}", sale.sequence).into())]);
-    if let Some(refund) = &back.refund {
-        let (withheld, money): (Vec<_>, Vec<_>) = refund.iter().partition(|part| part.tender == TenderKind::Points);
-        let mut rows = vec![sum(texts, "to-give-back", money.iter().map(|part| part.amount).sum())];
-        rows.extend(money.iter().map(|part| {
-            let card = part.proof.as_ref().map_or("", |proof| &proof.card);
-            let left = format!("  {} {card}", texts.tr(&tender_key(part.tender)));
-            DialogRow::Sum { left, right: texts.money(part.amount) }
-        }));
-        rows.extend(withheld.iter().map(|part| sum(texts, "back-withheld", part.amount)));
-        rows.extend([DialogRow::Blank, DialogRow::Text(texts.tr("back-how"))]);
-        let only_cash = money.iter().all(|part| part.tender == TenderKind::Cash);
-        let ways = [("F2", "back-as-paid"), ("+", "back-in-cash"), ("F8", "back-exchange")];
-        let ways = ways.into_iter().skip(usize::from(only_cash));
-        rows.extend(ways.map(|(key, text)| DialogRow::Pair { left: key.to_owned(), right: texts.tr(text) }));
-        return warning_dialog(title, rows, texts.tr("foot-back-pay"));
+    if let Some(refund) = &dialog.refund {
+        return warning_dialog(title, refund_rows(refund, texts), texts.tr("foot-back-pay"));
     }
+
     let mut rows = vec![DialogRow::Choice {
         key: String::new(),
         left: texts.date_and_time(sale.at),
         right: texts.tr("back-heads"),
         chosen: false,
     }];
-    rows.extend(back.lines.iter().enumerate().filter_map(|(index, row)| {
+    rows.extend(dialog.lines.iter().enumerate().filter_map(|(index, row)| {
         let line = sale.lines.iter().find(|line| line.line == row.line)?;
         let counted = format!("{:>8} / {:<8}", texts.quantity(row.taken), texts.measure(row.left, line.unit));
         Some(DialogRow::Choice {
             key: line.line.to_string(),
             left: line.name.clone(),
             right: format!("{counted} {:>12}", texts.money(line.amount)),
-            chosen: index == back.at,
+            chosen: index == dialog.at,
         })
     }));
     rows.push(DialogRow::Blank);
-    rows.push(DialogRow::Field { label: texts.tr("field-quantity"), value: back.entry.as_str().into(), at: true });
+    rows.push(DialogRow::Field { label: texts.tr("field-quantity"), value: dialog.entry.as_str().into(), at: true });
     Dialog::new(title, rows, texts.tr("foot-back"), WIDE)
+}
+
+/// Shows the parts of a planned refund, and the keys that pay it out.
+fn refund_rows(refund: &[ReceiptTender], texts: &ScreenTexts) -> Vec<DialogRow> {
+    let (withheld, money): (Vec<_>, Vec<_>) = refund.iter().partition(|part| part.tender == TenderKind::Points);
+    let mut rows = vec![sum(texts, "to-give-back", money.iter().map(|part| part.amount).sum())];
+    for part in &money {
+        let card = part.proof.as_ref().map_or("", |proof| &proof.card);
+        let left = format!("  {} {card}", texts.tr(&tender_key(part.tender)));
+        rows.push(DialogRow::Sum { left, right: texts.money(part.amount) });
+    }
+    rows.extend(withheld.iter().map(|part| sum(texts, "back-withheld", part.amount)));
+
+    rows.extend([DialogRow::Blank, DialogRow::Text(texts.tr("back-how"))]);
+    let key_row = |key: &str, text| DialogRow::Pair { left: key.to_owned(), right: texts.tr(text) };
+    if money.iter().any(|part| part.tender != TenderKind::Cash) {
+        rows.push(key_row("F2", "back-as-paid"));
+    }
+    rows.push(key_row("+", "back-in-cash"));
+    rows.push(key_row("F8", "back-exchange"));
+    rows
 }
 
 pub(super) fn search(search: &SearchDialog, texts: &ScreenTexts) -> Dialog {

@@ -19,12 +19,12 @@ use crate::texts::ScreenTexts;
 pub(super) fn report(report: &InfoDialog, from: usize, texts: &ScreenTexts) -> Dialog {
     let (title, rows, width) = match report {
         InfoDialog::X { totals, printout } => {
-            let mut rows = printout_rows(printout.as_ref(), false, texts);
+            let mut rows = printout_rows(printout.as_ref(), "paper-report-missing", texts);
             rows.extend(totals_rows(totals, texts));
             (texts.tr_with("report-x", [("n", totals.shift.into())]), rows, NARROW)
         }
         InfoDialog::Z { totals, over_short, printout } => {
-            let mut rows = printout_rows(printout.as_ref(), true, texts);
+            let mut rows = printout_rows(printout.as_ref(), "paper-report-later", texts);
             rows.extend(totals.iter().flat_map(|totals| totals_rows(totals, texts)));
             rows.extend(over_short.map(|amount| over_short_row(amount, texts)));
             (texts.tr("report-z"), rows, NARROW)
@@ -48,8 +48,9 @@ pub(super) fn report(report: &InfoDialog, from: usize, texts: &ScreenTexts) -> D
     Dialog { from, ..Dialog::new(title, rows, texts.tr("foot-close"), width) }
 }
 
-/// Whether the report is on paper. `is_retried`: the till prints it when the printer works again.
-fn printout_rows(printout: Option<&Printout>, is_retried: bool, texts: &ScreenTexts) -> Vec<DialogRow> {
+/// Says whether the report is on paper. `fault_key` names the text for a faulty printer, which differs because the
+/// till prints only a Z report once the printer works again.
+fn printout_rows(printout: Option<&Printout>, fault_key: &str, texts: &ScreenTexts) -> Vec<DialogRow> {
     let reason = match printout {
         None => return Vec::new(),
         Some(Printout::Printed) => return vec![DialogRow::Text(texts.tr("paper-report-printed"))],
@@ -59,17 +60,18 @@ fn printout_rows(printout: Option<&Printout>, is_retried: bool, texts: &ScreenTe
     let text = match reason.kind {
         ReasonKind::NoneHere => texts.tr("paper-report-no-printer"),
         ReasonKind::NoAnswer => texts.tr("paper-report-unconfirmed"),
-        _ if is_retried => texts.tr_with("paper-report-later", why),
-        _ => texts.tr_with("paper-report-missing", why),
+        _ => texts.tr_with(fault_key, why),
     };
     vec![DialogRow::Text(text)]
 }
 
-/// What was counted and, unless the count is blind, how it differs.
+/// Shows what was counted and, unless the count is blind, how it differs.
 pub(super) fn count_rows(counted: Money, over_short: Option<Money>, texts: &ScreenTexts) -> Vec<DialogRow> {
-    let differs =
-        over_short.map(|amount| [sum(texts, "cash-expected", counted - amount), over_short_row(amount, texts)]);
-    [sum(texts, "counted", counted)].into_iter().chain(differs.into_iter().flatten()).collect()
+    let counted_row = sum(texts, "counted", counted);
+    match over_short {
+        Some(amount) => vec![counted_row, sum(texts, "cash-expected", counted - amount), over_short_row(amount, texts)],
+        None => vec![counted_row],
+    }
 }
 
 pub(super) fn count(count: &CountDialog, texts: &ScreenTexts) -> Dialog {
@@ -93,6 +95,7 @@ fn explained_rows(explained: &PriceExplanation, first: Option<u32>, texts: &Scre
     let mut lines = (texts.promotions.explain)(texts.language(), explained);
     lines.retain(|explanation| !explanation.reasons.is_empty());
     lines.sort_by_key(|explanation| Some(explanation.line.line) != first);
+
     let mut rows = Vec::new();
     for LineExplanation { line, reasons } in lines {
         rows.push(DialogRow::Sum { left: format!("{}  {}", line.line, line.name), right: texts.money(line.amount) });
@@ -102,7 +105,12 @@ fn explained_rows(explained: &PriceExplanation, first: Option<u32>, texts: &Scre
         }));
         rows.push(DialogRow::Blank);
     }
-    if rows.pop().is_none() { vec![DialogRow::Text(texts.tr("explain-none"))] } else { rows }
+    if rows.is_empty() {
+        return vec![DialogRow::Text(texts.tr("explain-none"))];
+    }
+    // No blank row follows the last line.
+    rows.pop();
+    rows
 }
 
 fn item_rows(item: &ItemShown, texts: &ScreenTexts) -> Vec<DialogRow> {
@@ -117,9 +125,9 @@ fn item_rows(item: &ItemShown, texts: &ScreenTexts) -> Vec<DialogRow> {
 }
 
 fn receipt_rows(receipt: &Receipt, texts: &ScreenTexts) -> Vec<DialogRow> {
-    let back = receipt.kind == ReceiptKind::Return;
+    let is_return = receipt.kind == ReceiptKind::Return;
     let mut rows = vec![DialogRow::Sum {
-        left: texts.tr(if back { "mode-return" } else { "mode-sale" }),
+        left: texts.tr(if is_return { "mode-return" } else { "mode-sale" }),
         right: texts.date_and_time(receipt.at),
     }];
     for line in &receipt.lines {
@@ -132,20 +140,27 @@ fn receipt_rows(receipt: &Receipt, texts: &ScreenTexts) -> Vec<DialogRow> {
         rows.push(DialogRow::Text(format!("     {}", calculation(line, texts))));
     }
     rows.push(DialogRow::Blank);
+
     let discount = receipt.discount + receipt.tax_summary().rounding;
     if !discount.is_zero() {
         rows.push(sum(texts, "discount", -discount));
     }
     rows.extend(taxes::below_lines(&receipt.tax_summary(), texts).into_iter().map(|row| tax_row(row, texts)));
-    rows.push(sum(texts, if back { "total-return" } else { "total" }, receipt.total));
+    rows.push(sum(texts, if is_return { "total-return" } else { "total" }, receipt.total));
     rows.extend(receipt.tenders.iter().map(|paid| sum(texts, &tender_key(paid.tender), paid.amount)));
     if !receipt.change.is_zero() {
         rows.push(sum(texts, "change", receipt.change));
     }
-    let customer = receipt.customer.iter().map(|customer| (texts.tr("customer"), masked(customer)));
-    let fiscal =
-        receipt.fiscal.iter().map(|fiscal| (texts.tr("light-fiscal"), format!("{} {}", fiscal.number, fiscal.sign)));
-    rows.extend(customer.chain(fiscal).map(|(left, right)| DialogRow::Sum { left, right }));
+
+    if let Some(customer) = &receipt.customer {
+        rows.push(DialogRow::Sum { left: texts.tr("customer"), right: masked(customer) });
+    }
+    if let Some(fiscal) = &receipt.fiscal {
+        rows.push(DialogRow::Sum {
+            left: texts.tr("light-fiscal"),
+            right: format!("{} {}", fiscal.number, fiscal.sign),
+        });
+    }
     rows
 }
 
@@ -161,8 +176,11 @@ fn totals_rows(totals: &ShiftTotals, texts: &ScreenTexts) -> Vec<DialogRow> {
         DialogRow::Blank,
     ];
     rows.extend(totals.tenders.iter().map(|total| sum(texts, &tender_key(total.tender), total.sales - total.returns)));
+
     let taxes = taxes::of_shift(totals, texts);
-    rows.extend((!taxes.is_empty()).then_some(DialogRow::Blank));
+    if !taxes.is_empty() {
+        rows.push(DialogRow::Blank);
+    }
     rows.extend(taxes.into_iter().map(|row| tax_row(row, texts)));
     rows.extend([
         DialogRow::Blank,

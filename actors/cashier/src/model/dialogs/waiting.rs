@@ -14,7 +14,7 @@ fn reason(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> Option<Dialo
     Some(DialogRow::Text(texts.tr_with("waiting-why", [("reason", reason.into())])))
 }
 
-fn all(texts: &ScreenTexts, keys: &[&str]) -> impl Iterator<Item = DialogRow> {
+fn text_rows(texts: &ScreenTexts, keys: &[&str]) -> impl Iterator<Item = DialogRow> {
     keys.iter().map(|key| DialogRow::Text(texts.tr(key)))
 }
 
@@ -30,10 +30,11 @@ pub(super) fn fiscal(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> D
             ["waiting-safe", "waiting-do-1", "waiting-do-2", "waiting-do-t", "waiting-do-9", "waiting-do-s"];
         ("waiting-title", "waiting-what", &KEYS)
     };
+
     let mut rows = vec![DialogRow::Text(texts.tr(what))];
     rows.extend(reason(screen, view, texts));
     rows.push(DialogRow::Blank);
-    rows.extend(all(texts, keys));
+    rows.extend(text_rows(texts, keys));
     warning_dialog(texts.tr(title), rows, texts.tr("waiting-foot"))
 }
 
@@ -51,33 +52,33 @@ pub(super) fn terminal(
         rows.push(DialogRow::Text(texts.tr("terminal-lost")));
         rows.extend(reason(screen, view, texts));
         rows.push(DialogRow::Blank);
-        rows.extend(all(texts, &["waiting-safe", "terminal-do-r", "terminal-do-s", "terminal-do-park"]));
+        rows.extend(text_rows(texts, &["waiting-safe", "terminal-do-r", "terminal-do-s", "terminal-do-park"]));
         return warning_dialog(texts.tr("terminal-lost-title"), rows, texts.tr("terminal-lost-foot"));
     }
+
     let seconds = work.map_or(0, |work| now.signed_duration_since(work.since).num_seconds().max(0));
-    let back = work.is_some_and(|work| work.gives_back);
+    let is_refund = work.is_some_and(|work| work.gives_back);
     rows.push(DialogRow::Sum { left: texts.tr("terminal-waits"), right: texts.seconds(seconds) });
     rows.push(DialogRow::Blank);
-    rows.extend(all(texts, if screen.cancelling { &["terminal-cancelling"] } else { &["terminal-nothing-else"] }));
-    let title = texts.tr(if back { "terminal-back-title" } else { "terminal-title" });
+    let hint = if screen.cancelling { "terminal-cancelling" } else { "terminal-nothing-else" };
+    rows.push(DialogRow::Text(texts.tr(hint)));
+    let title = texts.tr(if is_refund { "terminal-back-title" } else { "terminal-title" });
     warning_dialog(title, rows, texts.tr("terminal-foot"))
 }
 
-/// The till cannot start.
+/// Says that the till cannot start.
 pub(super) fn stopped(screen: &Screen, texts: &ScreenTexts) -> Dialog {
     let reason = texts.reason(&screen.trouble.as_deref().unwrap_or_default().into());
     let mut rows = vec![DialogRow::Text(texts.tr_with("waiting-why", [("reason", reason.into())])), DialogRow::Blank];
-    rows.extend(all(texts, &["stopped-what", "stopped-do-1", "stopped-do-2", "stopped-do-3"]));
+    rows.extend(text_rows(texts, &["stopped-what", "stopped-do-1", "stopped-do-2", "stopped-do-3"]));
     warning_dialog(texts.tr("stopped-title"), rows, texts.tr("stopped-foot"))
 }
 
 pub(super) fn expired(view: &TillView, texts: &ScreenTexts) -> Dialog {
-    let mut rows: Vec<DialogRow> = all(texts, &["expired-what"]).collect();
-    rows.push(DialogRow::Blank);
-    let open = !view.lines.is_empty();
-    rows.extend(all(
-        texts,
-        if open { &["expired-cancel", "expired-z", "expired-count"] } else { &["expired-z", "expired-count"] },
-    ));
+    let mut rows = vec![DialogRow::Text(texts.tr("expired-what")), DialogRow::Blank];
+    if !view.lines.is_empty() {
+        rows.push(DialogRow::Text(texts.tr("expired-cancel")));
+    }
+    rows.extend(text_rows(texts, &["expired-z", "expired-count"]));
     warning_dialog(texts.tr("expired-title"), rows, texts.tr("expired-foot"))
 }
