@@ -28,7 +28,7 @@ impl BlockFeed {
     }
 
     /// Subscribe to all blocks after the current one.
-    pub fn ear(&self) -> Listener {
+    pub fn listen(&self) -> Listener {
         self.notifier.listen()
     }
 }

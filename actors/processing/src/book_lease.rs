@@ -1,4 +1,4 @@
-//! Decides which of several processes owns the book. A turn is a lease in the book's own database, checked in the
+//! Decides which of several processes owns the book. Its owner has a lease in the book's own database, checked in the
 //! transaction of every block.
 //!
 //! A process serves no requests while it waits for the lease. If it loses the lease, because it or its database was
@@ -55,8 +55,8 @@ impl LeaseCandidate {
     pub async fn wait(&self) -> BookLease {
         let mut database = None;
         loop {
-            match self.once(&mut database).await {
-                Ok(Some(turn)) => return turn,
+            match self.connect_and_take(&mut database).await {
+                Ok(Some(taken)) => return taken,
                 Ok(None) => {}
                 Err(error) => tracing::warn!(%error, "the account book cannot be opened"),
             }
@@ -64,7 +64,7 @@ impl LeaseCandidate {
         }
     }
 
-    async fn once(&self, opened: &mut Option<Database>) -> Result<Option<BookLease>, DbErr> {
+    async fn connect_and_take(&self, opened: &mut Option<Database>) -> Result<Option<BookLease>, DbErr> {
         let database = match opened {
             Some(database) => database,
             None => opened.insert(self.open().await?),
@@ -75,19 +75,19 @@ impl LeaseCandidate {
     /// Take the lease without waiting, or return its holder's name.
     pub async fn take_now(&self) -> Result<Result<BookLease, BookInUse>, DbErr> {
         let database = self.open().await?;
-        if let Some(turn) = self.try_take(&database).await? {
-            return Ok(Ok(turn));
+        if let Some(taken) = self.try_take(&database).await? {
+            return Ok(Ok(taken));
         }
         let held = lease::all(&database.writer).await?.into_iter().find(|lease| lease.role == ROLE);
         Ok(Err(BookInUse { holder: held.map_or_else(String::new, |lease| lease.holder) }))
     }
 
     async fn try_take(&self, database: &Database) -> Result<Option<BookLease>, DbErr> {
-        let asked = Instant::now();
+        let requested_at = Instant::now();
         let taken = lease::take(&database.writer, ROLE, &self.holder, LEASE_LIFETIME, 1).await?;
         Ok(taken.into_iter().next().map(|fence| {
             tracing::info!(holder = self.holder, fence = fence.fence, "this process keeps the account book");
-            let until = Mutex::new(asked + LEASE_LIFETIME);
+            let until = Mutex::new(requested_at + LEASE_LIFETIME);
             BookLease { database: database.clone(), holder: self.holder.clone(), fence, until }
         }))
     }
@@ -108,10 +108,10 @@ impl BookLease {
     pub async fn renew_until_lost(&self) {
         loop {
             tokio::time::sleep(RENEW_INTERVAL).await;
-            let asked = Instant::now();
+            let requested_at = Instant::now();
             match lease::renew(&self.database.writer, &self.holder, LEASE_LIFETIME).await {
                 Ok(held) if held.contains(&self.fence) => {
-                    *self.until.lock().expect("nothing panics while holding this lock") = asked + LEASE_LIFETIME;
+                    *self.until.lock().expect("nothing panics while holding this lock") = requested_at + LEASE_LIFETIME;
                 }
                 Ok(_) => return,
                 Err(error) => tracing::warn!(%error, "the lease on the account book could not be renewed"),

@@ -28,9 +28,10 @@ pub fn campaigns(programmes: &[LoyaltyProgramme], day: NaiveDate) -> BTreeMap<u3
     for programme in programmes {
         let entry = all.entry(programme.asset).or_default();
         entry.limited.day |= programme.day_max.is_some();
-        let again = programme.earn.iter().filter(|rule| rule.again_after_days > 0);
-        entry.limited.campaigns.extend(again.map(|rule| rule.campaign));
+        let repeatable = programme.earn.iter().filter(|rule| rule.again_after_days > 0);
+        entry.limited.campaigns.extend(repeatable.map(|rule| rule.campaign));
     }
+
     for (asset, entry) in &mut all {
         let today = programme_on(programmes, *asset, day);
         let campaigns = today.iter().flat_map(|programme| &programme.campaigns);
@@ -56,6 +57,7 @@ pub fn sync_to_root(root: &mut Root, loyalty: Option<&Loyalty>, day: NaiveDate) 
     let today = all.keys().filter_map(|asset| programme_on(programmes, *asset, day));
     let days = today.map(|programme| (programme.asset, activity_days(programme))).filter(|(_, days)| !days.is_empty());
     root.set_terms(LoyaltyTerms { gift: loyalty.map(|loyalty| loyalty.gift.clone()), activity_days: days.collect() });
+
     for (asset, entry) in &all {
         root.set_limited(*asset, entry.limited.clone());
         for (campaign, budget) in &entry.budgets {

@@ -6,7 +6,7 @@
 pub(crate) mod book;
 mod change;
 mod import;
-mod look;
+mod show;
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -111,7 +111,7 @@ pub enum CustomerCommand {
         /// Card or phone.
         number: String,
         #[command(flatten)]
-        shown: OutputArgs,
+        output: OutputArgs,
     },
     /// List all customers.
     List(OutputArgs),
@@ -169,7 +169,7 @@ pub enum AccountsAction {
         #[arg(long, allow_hyphen_values = true)]
         amount: String,
         #[command(flatten)]
-        asker: RequesterArgs,
+        requester: RequesterArgs,
         #[command(flatten)]
         at: HqLocation,
     },
@@ -205,7 +205,7 @@ pub enum AccountsAction {
         #[arg(long, default_value_t = 1_000)]
         lines: usize,
         #[command(flatten)]
-        shown: OutputArgs,
+        output: OutputArgs,
     },
     /// List open holds of web shops and apps.
     Holds(OutputArgs),
@@ -217,7 +217,7 @@ pub enum AccountsAction {
     Fence {
         store: String,
         #[command(flatten)]
-        asker: RequesterArgs,
+        requester: RequesterArgs,
         #[command(flatten)]
         at: HqLocation,
     },
@@ -225,7 +225,7 @@ pub enum AccountsAction {
     WriteOff {
         store: String,
         #[command(flatten)]
-        asker: RequesterArgs,
+        requester: RequesterArgs,
         #[command(flatten)]
         at: HqLocation,
     },
@@ -239,7 +239,7 @@ pub enum AccountsAction {
         #[arg(long)]
         most: Option<String>,
         #[command(flatten)]
-        shown: OutputArgs,
+        output: OutputArgs,
     },
     /// Issue gift cards and print their numbers. (Stop the head office first.)
     IssueGift {
@@ -286,37 +286,37 @@ pub enum AccountsAction {
     },
 }
 
-async fn run(what: AccountsAction) -> anyhow::Result<()> {
-    match what {
+async fn run(action: AccountsAction) -> anyhow::Result<()> {
+    match action {
         AccountsAction::Customer(CustomerCommand::Add(new)) => change::add(new).await,
-        AccountsAction::Customer(CustomerCommand::Show { number, shown }) => look::customer(&number, &shown).await,
-        AccountsAction::Customer(CustomerCommand::List(shown)) => look::customers(&shown).await,
+        AccountsAction::Customer(CustomerCommand::Show { number, output }) => show::customer(&number, &output).await,
+        AccountsAction::Customer(CustomerCommand::List(output)) => show::customers(&output).await,
         AccountsAction::Import(file) => import::run(file).await,
         AccountsAction::Block { number, card_only, at } => change::block(&at, &number, card_only, true).await,
         AccountsAction::Unblock { number, card_only, at } => change::block(&at, &number, card_only, false).await,
         AccountsAction::Replace { old, new, at } => change::replace(&at, &old, &new).await,
         AccountsAction::Merge { from, into, at } => change::merge(&at, &from, &into).await,
         AccountsAction::Unmerge { merge, at } => change::unmerge(&at, merge).await,
-        AccountsAction::Adjust { of, amount, asker, at } => change::adjust(&at, &of, &amount, asker).await,
-        AccountsAction::Requests(shown) => look::requests(&shown).await,
+        AccountsAction::Adjust { of, amount, requester, at } => change::adjust(&at, &of, &amount, requester).await,
+        AccountsAction::Requests(output) => show::requests(&output).await,
         AccountsAction::Allow { operation, by, at } => change::judge(&at, &operation, by, true).await,
         AccountsAction::Refuse { operation, by, at } => change::judge(&at, &operation, by, false).await,
-        AccountsAction::Statement { of, as_of, rights, lines, shown } => {
-            look::statement(&of, as_of.as_deref(), rights, lines, &shown).await
+        AccountsAction::Statement { of, as_of, rights, lines, output } => {
+            show::statement(&of, as_of.as_deref(), rights, lines, &output).await
         }
-        AccountsAction::Holds(shown) => look::holds(&shown).await,
-        AccountsAction::Stores(shown) => look::stores(&shown).await,
-        AccountsAction::Alerts(shown) => look::alerts(&shown).await,
-        AccountsAction::Fence { store, asker, at } => {
-            change::store(&at, &store, asker, change::StoreRequestKind::Fence).await
+        AccountsAction::Holds(output) => show::holds(&output).await,
+        AccountsAction::Stores(output) => show::stores(&output).await,
+        AccountsAction::Alerts(output) => show::alerts(&output).await,
+        AccountsAction::Fence { store, requester, at } => {
+            change::store(&at, &store, requester, change::StoreRequestKind::Fence).await
         }
-        AccountsAction::WriteOff { store, asker, at } => {
-            change::store(&at, &store, asker, change::StoreRequestKind::WriteOff).await
+        AccountsAction::WriteOff { store, requester, at } => {
+            change::store(&at, &store, requester, change::StoreRequestKind::WriteOff).await
         }
-        AccountsAction::Budget { campaign: Some(campaign), asset, most, shown } => {
-            change::budget(&shown.at, campaign, asset.unwrap_or_default(), most.as_deref()).await
+        AccountsAction::Budget { campaign: Some(campaign), asset, most, output } => {
+            change::budget(&output.at, campaign, asset.unwrap_or_default(), most.as_deref()).await
         }
-        AccountsAction::Budget { shown, .. } => look::budgets(&shown).await,
+        AccountsAction::Budget { output, .. } => show::budgets(&output).await,
         AccountsAction::IssueGift { label, count, prefix, value, valid_days, by, at } => {
             let batch = GiftCardBatch::read(&label, &prefix, &count, &value, &valid_days)?;
             change::issue_gift(&at, batch, by).await

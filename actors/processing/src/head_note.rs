@@ -43,7 +43,7 @@ impl HeadNote {
 
     /// Keep the file up to date.
     pub async fn update_periodically(self, blocks: BlockFeed) {
-        let mut listener = blocks.ear();
+        let mut listener = blocks.listen();
         loop {
             listener.notified().await;
             if let Err(error) = self.write(blocks.last()) {

@@ -17,7 +17,7 @@ const PAGES_PER_BLOCK_MAX: u32 = 128;
 /// Approximate size of a posting without lots.
 const POSTING_BYTES_USUAL: usize = 192;
 /// The space of the writer's own row, which records where the last complete round of pages began.
-const OWN: u16 = 0;
+const OWN_SPACE: u16 = 0;
 
 /// A block to be written.
 #[derive(Clone, Debug)]
@@ -48,19 +48,21 @@ impl BlockSealer {
         self.elapsed_ms
     }
 
-    /// Seal the machine's changes into the next block; `None` if there are none. The writer assumes that the block gets
-    /// written: if that fails, discard both writer and machine and load them again.
+    /// Seal the machine's changes into the next block; `None` if there are none. The sealer assumes that the block gets
+    /// written: if that fails, discard both sealer and machine and load them again.
     pub fn seal<M: LedgerMachine>(&mut self, machine: &mut M, now: InputTime) -> Option<SealedBlock> {
         let BookChanges { postings, mut rows } = machine.book_mut().take();
         if postings.is_empty() && rows.is_empty() {
             return None;
         }
+
         let count = u32::try_from(postings.len()).expect("a batch is bounded by its mailbox");
         let pages = self.pages(machine, u64::from(count), &mut rows);
         let mut bytes = Vec::with_capacity(postings.len() * POSTING_BYTES_USUAL);
         for posting in &postings {
             encode(posting, &mut bytes);
         }
+
         let elapsed_ms = now.moment.elapsed_ms;
         let day = now.moment.day;
         let block = Block::seal(self.head, elapsed_ms, day, bytes, count, rows);
@@ -70,19 +72,22 @@ impl BlockSealer {
     }
 
     fn pages<M: LedgerMachine>(&mut self, machine: &M, postings: u64, rows: &mut Vec<StateRow>) -> Vec<AccountPage> {
-        let all = machine.book().ledger.pages();
-        self.owed += postings * u64::from(all);
-        let due = u32::try_from(self.owed / ROUND_POSTINGS).unwrap_or(u32::MAX).min(PAGES_PER_BLOCK_MAX).min(all);
+        let page_count = machine.book().ledger.pages();
+        self.owed += postings * u64::from(page_count);
+        let due =
+            u32::try_from(self.owed / ROUND_POSTINGS).unwrap_or(u32::MAX).min(PAGES_PER_BLOCK_MAX).min(page_count);
         if due == 0 {
             return Vec::new();
         }
+
         self.owed -= u64::from(due) * ROUND_POSTINGS;
         let before = self.rounds.replay_from();
-        let turn = self.rounds.turn(self.head.number + 1, all, due);
+        let turn = self.rounds.turn(self.head.number + 1, page_count, due);
         if self.rounds.replay_from() != before {
             let value = self.rounds.to_bytes().to_vec();
-            rows.push(StateRow { space: OWN, key: b"pages".to_vec(), value: Some(value) });
+            rows.push(StateRow { space: OWN_SPACE, key: b"pages".to_vec(), value: Some(value) });
         }
+
         let page = |number| {
             let mut bytes = Vec::with_capacity(4096);
             machine.book().ledger.page(number, &mut bytes);
@@ -95,24 +100,24 @@ impl BlockSealer {
 /// Loads a book from a store into a machine.
 pub struct BookLoader<'m, M> {
     machine: &'m mut M,
-    writer: BlockSealer,
+    sealer: BlockSealer,
     replayed: u64,
 }
 
 impl<'m, M: LedgerMachine> BookLoader<'m, M> {
     pub fn new(machine: &'m mut M) -> BookLoader<'m, M> {
-        BookLoader { machine, writer: BlockSealer::default(), replayed: 0 }
+        BookLoader { machine, sealer: BlockSealer::default(), replayed: 0 }
     }
 
-    /// The writer that continues after the last block.
+    /// The sealer that continues after the last block.
     pub fn finish(mut self, head: BookHead) -> BlockSealer {
         self.machine.loaded();
-        self.writer.head = head;
-        self.writer.rounds.restart(head.number);
+        self.sealer.head = head;
+        self.sealer.rounds.restart(head.number);
         // Catch up on pages that the previous run did not save. Otherwise a node that is switched off every night would
         // replay its whole history.
-        self.writer.owed = self.replayed * u64::from(self.machine.book().ledger.pages());
-        self.writer
+        self.sealer.owed = self.replayed * u64::from(self.machine.book().ledger.pages());
+        self.sealer
     }
 }
 
@@ -127,16 +132,16 @@ impl<M: LedgerMachine + Send> BookSink for BookLoader<'_, M> {
     }
 
     fn row(&mut self, row: StateRow) -> Result<(), StoreError> {
-        if row.space != OWN {
+        if row.space != OWN_SPACE {
             return self.machine.load_row(&row);
         }
         let rounds = row.value.as_deref().and_then(Rounds::of_bytes);
-        self.writer.rounds = rounds.ok_or_else(|| StoreError::damaged("the row of saved pages cannot be read"))?;
+        self.sealer.rounds = rounds.ok_or_else(|| StoreError::damaged("the row of saved pages cannot be read"))?;
         Ok(())
     }
 
     fn replay_from(&mut self, _: Option<u64>) -> u64 {
-        self.writer.rounds.replay_from()
+        self.sealer.rounds.replay_from()
     }
 
     fn block(&mut self, block: Block) -> Result<(), StoreError> {
@@ -148,7 +153,7 @@ impl<M: LedgerMachine + Send> BookSink for BookLoader<'_, M> {
             self.replayed += 1;
             rest = after;
         }
-        self.writer.elapsed_ms = self.writer.elapsed_ms.max(block.elapsed_ms);
+        self.sealer.elapsed_ms = self.sealer.elapsed_ms.max(block.elapsed_ms);
         Ok(())
     }
 }

@@ -38,13 +38,13 @@ impl CustomerIntake {
     }
 
     async fn import(&self, feed: &mut dyn RecordFeed, preview: bool) -> anyhow::Result<ImportCounts> {
-        let (count, mut snapshot) = match self {
+        let (batch_size, mut snapshot) = match self {
             CustomerIntake::Running(_) => (RECORDS_PER_TURN, None),
             CustomerIntake::Stopped(at) if preview => (RECORDS_PER_BLOCK, Some(book::read_root_or_empty(at).await?)),
             CustomerIntake::Stopped(_) => (RECORDS_PER_BLOCK, None),
         };
         let mut tally = Tally::default();
-        while let Some(records) = feed.next(count)? {
+        while let Some(records) = feed.next(batch_size)? {
             let work =
                 move |root: &mut Root, now: Option<InputTime>| tally.add(root, records, now.filter(|_| !preview));
             tally = match (self, &mut snapshot) {
@@ -54,7 +54,9 @@ impl CustomerIntake {
                 }
                 (CustomerIntake::Stopped(at), _) => book::change(at, |root, now| work(root, Some(now))).await?,
             };
-            tally.oddities.drain(..).for_each(|(line, reason)| feed.oddity(line, reason));
+            for (line, reason) in tally.oddities.drain(..) {
+                feed.oddity(line, reason);
+            }
         }
         Ok(tally.counts)
     }
@@ -75,16 +77,20 @@ impl Tally {
             let ImportRecord::Customer(change) = record else { continue };
             let mut report = CustomerImportReport::default();
             report.programmes.clone_from(&programmes);
-            let mut odd = |invalid, outcome| {
+            let mut note_oddity = |invalid, outcome| {
                 self.oddities.push((line, format!("{}; {outcome}", explained(&l10n, &invalid))));
             };
-            let entry = CustomerEntry::of(line, *change, &programmes, &mut |bad| odd(bad, "the value was left out"));
+            let entry =
+                CustomerEntry::of(line, *change, &programmes, &mut |bad| note_oddity(bad, "the value was left out"));
             match (entry, now) {
                 (Ok(entry), Some(now)) => report.apply(root, &[entry], &by, now)?,
                 (Ok(entry), None) => report.preview(root, &[entry]),
                 (Err(invalid), _) => report.refuse(line, invalid),
             }
-            report.bad.drain(..).for_each(|(_, invalid)| odd(invalid, "the customer was skipped"));
+            for (_, invalid) in report.bad.drain(..) {
+                note_oddity(invalid, "the customer was skipped");
+            }
+
             self.counts.new += report.new as u64;
             self.counts.changed += report.changed as u64;
             self.counts.unchanged += report.unchanged as u64;

@@ -29,6 +29,7 @@ use crate::machine::{InputTime, LedgerMachine, NodeId, day_of};
 use crate::rules::ledger::transfer::LedgerTime;
 use crate::rules::ledger::{Posting, TransferId};
 use crate::store::index::{PendingRun, TransferIndex};
+use crate::store::run::IndexRun;
 use crate::store::{BookStore, StoreError};
 
 use opener::LedgerOpener;
@@ -56,7 +57,7 @@ pub enum LedgerUnavailable {
 
 type DeferredReply = Box<dyn FnOnce() + Send>;
 type LedgerWork<M> = Box<dyn FnOnce(&mut M, InputTime) -> DeferredReply + Send>;
-type PendingWrite = oneshot::Receiver<Result<crate::store::run::IndexRun, StoreError>>;
+type PendingWrite = oneshot::Receiver<Result<IndexRun, StoreError>>;
 
 struct LedgerJob<M> {
     /// Transfers to load from disk before the job runs, in case they have left memory.
@@ -69,34 +70,34 @@ struct OpenLedger<M> {
     store: Arc<dyn BookStore>,
     blocks: BlockFeed,
     /// The lease; `None` if no other process can open the book.
-    turn: Option<Arc<BookLease>>,
+    lease: Option<Arc<BookLease>>,
 }
 
 impl<M> OpenLedger<M> {
     /// Whether the lease still holds, so that the machine's state is current and it may answer.
     fn is_current(&self) -> bool {
-        self.turn.as_ref().is_none_or(|turn| turn.lasts())
+        self.lease.as_ref().is_none_or(|lease| lease.lasts())
     }
 }
 
-/// One bell per node: rung after a commit that has something for it.
+/// Each node is notified after a commit that has news for it.
 type NodeNotifiers = Mutex<BTreeMap<NodeId, Notifier>>;
 
 /// A handle to an account book's writer.
 pub struct LedgerHandle<M> {
-    inside: Arc<ArcSwapOption<OpenLedger<M>>>,
-    bells: Arc<NodeNotifiers>,
+    ledger: Arc<ArcSwapOption<OpenLedger<M>>>,
+    notifiers: Arc<NodeNotifiers>,
 }
 
 impl<M> Clone for LedgerHandle<M> {
     fn clone(&self) -> LedgerHandle<M> {
-        LedgerHandle { inside: self.inside.clone(), bells: self.bells.clone() }
+        LedgerHandle { ledger: self.ledger.clone(), notifiers: self.notifiers.clone() }
     }
 }
 
 impl<M> Default for LedgerHandle<M> {
     fn default() -> LedgerHandle<M> {
-        LedgerHandle { inside: Arc::new(ArcSwapOption::empty()), bells: Arc::default() }
+        LedgerHandle { ledger: Arc::new(ArcSwapOption::empty()), notifiers: Arc::default() }
     }
 }
 
@@ -117,14 +118,14 @@ impl<M: Send + 'static> LedgerHandle<M> {
         ids: Vec<TransferId>,
         work: impl FnOnce(&mut M, InputTime) -> R + Send + 'static,
     ) -> Result<oneshot::Receiver<R>, LedgerUnavailable> {
-        let inside = self.inside.load_full().filter(|inside| inside.is_current()).ok_or(LedgerUnavailable::NotReady)?;
+        let ledger = self.ledger.load_full().filter(|ledger| ledger.is_current()).ok_or(LedgerUnavailable::NotReady)?;
         let (answer, answered) = oneshot::channel();
         let run = Box::new(move |machine: &mut M, now| {
             let result = work(machine, now);
             // The caller may have given up.
             Box::new(move || drop(answer.send(result))) as DeferredReply
         });
-        inside.queue.try_send(LedgerJob { ids, run }).map_err(|error| match error {
+        ledger.queue.try_send(LedgerJob { ids, run }).map_err(|error| match error {
             mpsc::error::TrySendError::Full(_) => LedgerUnavailable::Busy,
             mpsc::error::TrySendError::Closed(_) => LedgerUnavailable::NotReady,
         })?;
@@ -133,7 +134,7 @@ impl<M: Send + 'static> LedgerHandle<M> {
 
     /// Whether this process currently owns the book.
     pub fn is_open(&self) -> bool {
-        self.inside.load().as_ref().is_some_and(|inside| inside.is_current())
+        self.ledger.load().as_ref().is_some_and(|ledger| ledger.is_current())
     }
 
     /// Wait until the book is open, or the timeout passes.
@@ -148,17 +149,17 @@ impl<M: Send + 'static> LedgerHandle<M> {
 
     /// The number of the last block, as it grows.
     pub fn blocks(&self) -> Result<BlockFeed, LedgerUnavailable> {
-        Ok(self.inside.load().as_ref().ok_or(LedgerUnavailable::NotReady)?.blocks.clone())
+        Ok(self.ledger.load().as_ref().ok_or(LedgerUnavailable::NotReady)?.blocks.clone())
     }
 
-    /// Rung when there is news for a node.
+    /// The notifier fires when there is news for the node.
     pub fn bell(&self, node: NodeId) -> Notifier {
-        self.bells.lock().expect("nothing panics while holding this lock").entry(node).or_default().clone()
+        self.notifiers.lock().expect("nothing panics while holding this lock").entry(node).or_default().clone()
     }
 
     /// The book itself, for reading what is committed.
     pub fn store(&self) -> Result<Arc<dyn BookStore>, LedgerUnavailable> {
-        Ok(self.inside.load().as_ref().ok_or(LedgerUnavailable::NotReady)?.store.clone())
+        Ok(self.ledger.load().as_ref().ok_or(LedgerUnavailable::NotReady)?.store.clone())
     }
 }
 
@@ -183,9 +184,9 @@ pub struct LedgerWriter<M: LedgerMachine + Send + 'static> {
 
 impl<M: LedgerMachine + Send + 'static> LedgerWriter<M> {
     pub fn new(factory: LedgerFactory<M>, handle: LedgerHandle<M>, clock: Clock) -> LedgerWriter<M> {
-        let see = watch::Sender::default();
-        let turn = ArcSwapOption::empty();
-        LedgerWriter { opener: Arc::new(LedgerOpener { factory, handle, clock, see, turn }) }
+        let state = watch::Sender::default();
+        let lease = ArcSwapOption::empty();
+        LedgerWriter { opener: Arc::new(LedgerOpener { factory, handle, clock, state, lease }) }
     }
 }
 
@@ -195,7 +196,7 @@ impl<M: LedgerMachine + Send + 'static> Actor for LedgerWriter<M> {
     async fn started(&mut self, scope: &Scope<LedgerWriter<M>>) -> Result<(), StartError> {
         let factory = &self.opener.factory;
         match &factory.book {
-            BookLocation::InTurn(queue) => scope.spawn(self.opener.clone().in_turn(queue.clone())),
+            BookLocation::InTurn(candidate) => scope.spawn(self.opener.clone().in_turn(candidate.clone())),
             BookLocation::Own(opening) => {
                 let store = opening().await.map_err(StartError::new)?;
                 let writing = self.opener.open(store, None).await.map_err(StartError::new)?;
@@ -209,25 +210,25 @@ impl<M: LedgerMachine + Send + 'static> Actor for LedgerWriter<M> {
     }
 
     async fn stopping(&mut self) {
-        self.opener.handle.inside.store(None);
-        if let Some(turn) = self.opener.turn.swap(None) {
-            turn.release().await;
+        self.opener.handle.ledger.store(None);
+        if let Some(lease) = self.opener.lease.swap(None) {
+            lease.release().await;
         }
     }
 
     fn observe(&self) -> KeeperState {
-        self.opener.see.borrow().clone()
+        self.opener.state.borrow().clone()
     }
 }
 
 impl<M: LedgerMachine + Send + 'static> Drop for LedgerWriter<M> {
     fn drop(&mut self) {
-        self.opener.handle.inside.store(None);
+        self.opener.handle.ledger.store(None);
     }
 }
 
 /// A block being written, with the answers and notifications that wait for it.
-struct OnItsWay {
+struct BlockInFlight {
     append: BoxFuture<'static, Result<(), StoreError>>,
     number: u64,
     postings: Vec<Posting>,
@@ -237,7 +238,7 @@ struct OnItsWay {
 }
 
 /// Waits for the block that is being written; for ever, if there is none.
-async fn appended(writing: &mut Option<OnItsWay>) -> (OnItsWay, Result<(), StoreError>) {
+async fn appended(writing: &mut Option<BlockInFlight>) -> (BlockInFlight, Result<(), StoreError>) {
     let Some(block) = writing else { return std::future::pending().await };
     let result = block.append.as_mut().await;
     (writing.take().expect("it was just there"), result)
@@ -247,7 +248,7 @@ async fn appended(writing: &mut Option<OnItsWay>) -> (OnItsWay, Result<(), Store
 struct WriteLoop<M> {
     opener: Arc<LedgerOpener<M>>,
     machine: M,
-    writer: BlockSealer,
+    sealer: BlockSealer,
     store: Arc<dyn BookStore>,
     index: TransferIndex,
     /// The ledger has old ids, and forgets them once the index has them in a run.
@@ -271,23 +272,24 @@ impl<M: LedgerMachine + Send + 'static> WriteLoop<M> {
         let mut machine = (factory.machine)();
         let mut loader = BookLoader::new(&mut machine);
         let head = store.load(&mut loader).await?;
-        let writer = loader.finish(head);
+        let sealer = loader.finish(head);
         let index = TransferIndex::open_with(store.as_ref(), factory.run_ids).await?;
         if factory.seen.as_ref().is_some_and(|seen| seen.is_older(head.number)) {
             tracing::error!(block = head.number, "the account book was restored from a backup");
             (factory.restored)(&mut machine);
         }
+
         let loaded_in_ms = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
         tracing::debug!(block = head.number, loaded_in_ms, "the account book is loaded");
-        opener.see.send_modify(|state| {
+        opener.state.send_modify(|state| {
             state.block = head.number;
             state.loaded_in_ms = loaded_in_ms;
         });
-        let elapsed_before_ms = writer.elapsed_ms();
+        let elapsed_before_ms = sealer.elapsed_ms();
         Ok(WriteLoop {
             opener,
             machine,
-            writer,
+            sealer,
             store,
             index,
             has_old_ids: false,
@@ -333,10 +335,11 @@ impl<M: LedgerMachine + Send + 'static> WriteLoop<M> {
             if writing.is_none() && !is_open {
                 return;
             }
+
             tokio::select! {
                 biased;
                 // Polled first, so that the write goes on while the machine works.
-                written = appended(&mut writing) => self.written(written),
+                (block, result) = appended(&mut writing) => self.on_written(block, result),
                 count = self.jobs.recv_many(&mut fresh, BATCH_MAX), if is_open && waiting.is_empty() => {
                     is_open = count > 0;
                     waiting.extend(fresh.drain(..));
@@ -346,11 +349,11 @@ impl<M: LedgerMachine + Send + 'static> WriteLoop<M> {
     }
 
     /// Start writing the machine's changes as a block. If there are none, answer the callers and return `None`.
-    fn seal(&mut self, answers: Vec<DeferredReply>) -> Option<OnItsWay> {
+    fn seal(&mut self, answers: Vec<DeferredReply>) -> Option<BlockInFlight> {
         let began = Instant::now();
         let now = self.now();
         let rings = self.machine.take_rings();
-        let Some(SealedBlock { block, pages, postings }) = self.writer.seal(&mut self.machine, now) else {
+        let Some(SealedBlock { block, pages, postings }) = self.sealer.seal(&mut self.machine, now) else {
             self.answer(rings, answers, began);
             return None;
         };
@@ -359,22 +362,23 @@ impl<M: LedgerMachine + Send + 'static> WriteLoop<M> {
             self.machine.book_mut().ledger.begin_age();
             self.has_old_ids = true;
         }
+
         let number = block.number;
         let store = self.store.clone();
         let append = Box::pin(async move { store.append(block, pages).await });
-        Some(OnItsWay { append, number, postings, rings, answers, began })
+        Some(BlockInFlight { append, number, postings, rings, answers, began })
     }
 
     /// # Panics
     /// If the write failed, since memory and disk may now differ. The supervisor reloads the book.
-    fn written(&mut self, (block, result): (OnItsWay, Result<(), StoreError>)) {
+    fn on_written(&mut self, block: BlockInFlight, result: Result<(), StoreError>) {
         if let Err(error) = result {
             panic!("the account book was not written: {error}");
         }
         self.index.add(block.number, &block.postings);
         self.make_run();
         self.blocks.written(block.number);
-        self.opener.see.send_modify(|state| {
+        self.opener.state.send_modify(|state| {
             state.blocks += 1;
             state.block = block.number;
         });
@@ -382,12 +386,15 @@ impl<M: LedgerMachine + Send + 'static> WriteLoop<M> {
     }
 
     fn answer(&self, rings: BTreeSet<NodeId>, answers: Vec<DeferredReply>, began: Instant) {
-        let bells = self.opener.handle.bells.lock().expect("nothing panics while holding this lock");
-        rings.iter().filter_map(|node| bells.get(node)).for_each(Notifier::notify);
-        drop(bells);
+        let notifiers = self.opener.handle.notifiers.lock().expect("nothing panics while holding this lock");
+        rings.iter().filter_map(|node| notifiers.get(node)).for_each(Notifier::notify);
+        drop(notifiers);
+
         let count = answers.len() as u64;
-        answers.into_iter().for_each(|answer| answer());
-        self.opener.see.send_modify(|state| {
+        for answer in answers {
+            answer();
+        }
+        self.opener.state.send_modify(|state| {
             state.questions += count;
             state.accounts = u64::from(self.machine.book().ledger.pages()) * 32;
             state.waiting = self.jobs.len();
@@ -404,7 +411,8 @@ impl<M: LedgerMachine + Send + 'static> WriteLoop<M> {
             Some(Ok(Ok(run))) => {
                 self.index.sealed(run);
                 self.machine.book_mut().ledger.forget_old();
-                (self.sealing, self.has_old_ids) = (None, false);
+                self.sealing = None;
+                self.has_old_ids = false;
                 return;
             }
             Some(Ok(Err(error))) => {
@@ -414,9 +422,9 @@ impl<M: LedgerMachine + Send + 'static> WriteLoop<M> {
             Some(Err(oneshot::error::TryRecvError::Closed)) | None => {}
         }
         self.sealing = self.index.seal().map(|sealing| {
-            let (tell, told) = oneshot::channel();
-            tokio::spawn(build_run(sealing, self.store.clone(), tell));
-            told
+            let (sender, receiver) = oneshot::channel();
+            tokio::spawn(build_run(sealing, self.store.clone(), sender));
+            receiver
         });
     }
 
@@ -443,12 +451,12 @@ impl<M: LedgerMachine + Send + 'static> WriteLoop<M> {
 async fn build_run(
     sealing: PendingRun,
     store: Arc<dyn BookStore>,
-    tell: oneshot::Sender<Result<crate::store::run::IndexRun, StoreError>>,
+    sender: oneshot::Sender<Result<IndexRun, StoreError>>,
 ) {
     let built = tokio::task::spawn_blocking(move || sealing.build()).await;
     let run = match built {
         Ok(built) => built.write(store.as_ref()).await,
         Err(error) => Err(StoreError::Refused(error.to_string())),
     };
-    tell.send(run).ok();
+    sender.send(run).ok();
 }

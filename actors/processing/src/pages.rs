@@ -7,6 +7,7 @@
 pub mod api;
 mod changes;
 mod customer;
+mod customer_view;
 mod customers;
 mod gift;
 mod import;
@@ -61,7 +62,7 @@ pub struct AccountsState {
     /// Tiers follow from what was bought, which the trade knows.
     pub tier: TierLookup,
     pub uploads: PendingUploads,
-    /// Has the log of changes.
+    /// This database holds the log of changes.
     pub log: Database,
     pub trail: TrailWriter,
 }
@@ -132,7 +133,9 @@ struct ListQuery {
 /// A page with the tabs of all accounts above it.
 fn render<R>(page: &Page<R, AccountsState>, title: &str, layout: PageLayout) -> HttpResult {
     let mut tabs = TABS.map(|(href, label)| (href, page.tr(label))).to_vec();
-    tabs.extend(page.may(ChangeAccounts).then(|| (import::PATH, page.tr("tab-import"))));
+    if page.may(ChangeAccounts) {
+        tabs.push((import::PATH, page.tr("tab-import")));
+    }
     page.render_sheet(title, PATH, &PageLayout { tabs, ..layout })
 }
 
@@ -141,9 +144,9 @@ fn names_for<R>(page: &Page<R, AccountsState>, format: &str, codes: StoreNames) 
     if format.is_empty() { codes.as_recorded(&page.site.directory()) } else { codes }
 }
 
-/// A list under its title; `none` stands there if it is empty.
-fn list(l10n: &Localizer, title: &str, made: &ReportTable, none: &str) -> Section {
-    Section::new(l10n.tr(title)).table(l10n, made, &l10n.tr(none), |_| None)
+/// A list under its title; the text `empty_key` stands there if it is empty.
+fn list_section(l10n: &Localizer, title: &str, table: &ReportTable, empty_key: &str) -> Section {
+    Section::new(l10n.tr(title)).table(l10n, table, &l10n.tr(empty_key), |_| None)
 }
 
 /// What the page says after a change, by the word in its address.
@@ -155,7 +158,7 @@ fn flash_for(l10n: &Localizer, done: &str) -> Flash {
     })
 }
 
-fn against(l10n: &Localizer, reason: &impl LocalizedReason) -> HttpError {
+fn rule_refusal(l10n: &Localizer, reason: &impl LocalizedReason) -> HttpError {
     HttpError::against_rules(reason.message(l10n))
 }
 
@@ -164,9 +167,9 @@ fn list_localizer(l10n: &Localizer, format: &str) -> Localizer {
     if format.is_empty() { *l10n } else { english() }
 }
 
-/// A list as a file, if a form of files is asked for.
-fn file(name: &str, format: &str, made: &ReportTable) -> Option<HttpResult> {
-    (!format.is_empty()).then(|| export::respond(name, format, made))
+/// A list as a file, if the query names a file format.
+fn file_response(name: &str, format: &str, table: &ReportTable) -> Option<HttpResult> {
+    (!format.is_empty()).then(|| export::respond(name, format, table))
 }
 
 /// Let the root's writer do `work`. `ids`: transfers that it may look up.
@@ -184,7 +187,7 @@ async fn change<R, T: Send + 'static, E: LocalizedReason + Send + 'static>(
     ids: Vec<TransferId>,
     work: impl FnOnce(&mut Root, InputTime) -> Result<T, E> + Send + 'static,
 ) -> Result<T, HttpError> {
-    ask(page, ids, work).await?.map_err(|reason| against(&page.l10n, &reason))
+    ask(page, ids, work).await?.map_err(|reason| rule_refusal(&page.l10n, &reason))
 }
 
 async fn query_root<R, T: Send + 'static>(
@@ -194,7 +197,7 @@ async fn query_root<R, T: Send + 'static>(
     ask(page, Vec::new(), |root, now| work(root, now)).await
 }
 
-fn by<R>(page: &Page<R, AccountsState>) -> OperatorNumber {
+fn operator_of<R>(page: &Page<R, AccountsState>) -> OperatorNumber {
     OperatorNumber(page.principal.name.clone())
 }
 

@@ -120,15 +120,7 @@ pub(crate) async fn forget(database: &Database, records: &[Customer]) -> Result<
         for body in trail_bodies(&transaction, &owner).await? {
             let mut action: TrailAction =
                 serde_json::from_str(&body).map_err(|error| DbErr::Custom(error.to_string()))?;
-            action.subject.clone_from(&owner);
-            action.details.clear();
-            action.fields.clear();
-            action.logged.iter_mut().for_each(|logged| logged.name.clear());
-            // After a restore, the customer's payments still need their wallets.
-            if let Some(redo) = action.redo.as_mut().filter(|redo| redo.key.is_some()) {
-                let nameless = Customer { owner: record.owner, wallets: record.wallets.clone(), ..Customer::default() };
-                redo.state = DeskChange::Edited(nameless).redo().state;
-            }
+            anonymise(&mut action, record, &owner);
             trail_action::Entity::update_many()
                 .col_expr(trail_action::Column::Body, Expr::value(action.to_json()))
                 .filter(trail_action::Column::Id.eq(&action.id))
@@ -137,6 +129,22 @@ pub(crate) async fn forget(database: &Database, records: &[Customer]) -> Result<
         }
     }
     transaction.commit().await
+}
+
+/// Leaves only `owner`, the customer's number, to say whom the action is about.
+fn anonymise(action: &mut TrailAction, record: &Customer, owner: &str) {
+    owner.clone_into(&mut action.subject);
+    action.details.clear();
+    action.fields.clear();
+    action.logged.iter_mut().for_each(|logged| logged.name.clear());
+
+    // After a restore, the customer's payments still need their wallets.
+    if let Some(redo) = &mut action.redo
+        && redo.key.is_some()
+    {
+        let nameless = Customer { owner: record.owner, wallets: record.wallets.clone(), ..Customer::default() };
+        redo.state = DeskChange::Edited(nameless).redo().state;
+    }
 }
 
 /// Returns the JSON of each action in the trail that is about this customer.

@@ -7,10 +7,10 @@ use crate::machine::wire::RootReply;
 use crate::store::{BookStore, StateRow, StoreError};
 
 /// The replies of a root, with the entries that they name.
-pub async fn replies(out: Vec<RootOutput>, store: &dyn BookStore) -> Result<Vec<RootReply>, StoreError> {
-    let mut replies = Vec::with_capacity(out.len());
-    for out in out {
-        replies.push(match out {
+pub async fn replies(outputs: Vec<RootOutput>, store: &dyn BookStore) -> Result<Vec<RootReply>, StoreError> {
+    let mut replies = Vec::with_capacity(outputs.len());
+    for output in outputs {
+        replies.push(match output {
             RootOutput::Reply(reply) => reply,
             RootOutput::Entries { epoch, ups, downs } => RootReply::Downs {
                 epoch,

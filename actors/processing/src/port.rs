@@ -43,7 +43,7 @@ pub enum AccountsPortError {
     #[error("a question cannot be read: {0}")]
     Unreadable(String),
     #[error(transparent)]
-    Door(#[from] LedgerUnavailable),
+    Ledger(#[from] LedgerUnavailable),
 }
 
 /// Where the port is, as the settings say.
@@ -96,7 +96,7 @@ pub async fn serve(listener: TcpListener, handle: LedgerHandle<Root>, token: Str
                 let handle = handle.clone();
                 let token = token.clone();
                 tokio::spawn(async move {
-                    if let Err(error) = connection(stream, handle, &token).await {
+                    if let Err(error) = serve_connection(stream, handle, &token).await {
                         tracing::warn!(%error, %from, "a connection to the accounts port ended");
                     }
                 });
@@ -109,46 +109,61 @@ pub async fn serve(listener: TcpListener, handle: LedgerHandle<Root>, token: Str
     }
 }
 
-async fn connection(stream: TcpStream, handle: LedgerHandle<Root>, token: &str) -> Result<(), AccountsPortError> {
+async fn serve_connection(stream: TcpStream, handle: LedgerHandle<Root>, token: &str) -> Result<(), AccountsPortError> {
     stream.set_nodelay(true)?;
     let (read, write) = stream.into_split();
     let mut read = BufReader::with_capacity(256 * 1024, read);
-    let first = frame(&mut read, TOKEN_BYTES_MAX).await?.ok_or(AccountsPortError::Token)?;
-    // Compared whole, so that the time it takes does not tell how much of the token was right.
-    let same = first.len() == token.len() && first.iter().zip(token.bytes()).fold(0, |d, (a, b)| d | (a ^ b)) == 0;
-    if !same || token.is_empty() {
+    let first = read_frame(&mut read, TOKEN_BYTES_MAX).await?.ok_or(AccountsPortError::Token)?;
+    if !is_same_token(&first, token) || token.is_empty() {
         return Err(AccountsPortError::Token);
     }
+
     let (answers, waiting) = mpsc::channel(PIPELINE_MAX);
     let writer = tokio::spawn(write_answers(write, waiting));
-    let asked = ask_all(&mut read, &handle, &answers).await;
+    let submitted = submit_batches(&mut read, &handle, &answers).await;
     drop(answers);
     writer.await.map_err(|error| AccountsPortError::Unreadable(error.to_string()))??;
-    asked
+    submitted
 }
 
-type PendingBatch = (u64, oneshot::Receiver<Result<Vec<ResultCode>, LedgerUnavailable>>);
+/// All bytes are compared, so that the time it takes does not tell how much of the token was right.
+fn is_same_token(received: &[u8], token: &str) -> bool {
+    if received.len() != token.len() {
+        return false;
+    }
+    let difference = received.iter().zip(token.bytes()).fold(0, |bits, (left, right)| bits | (left ^ right));
+    difference == 0
+}
 
-async fn ask_all(
+struct PendingBatch {
+    number: u64,
+    answer: oneshot::Receiver<Result<Vec<ResultCode>, LedgerUnavailable>>,
+}
+
+async fn submit_batches(
     read: &mut BufReader<OwnedReadHalf>,
     handle: &LedgerHandle<Root>,
     answers: &mpsc::Sender<PendingBatch>,
 ) -> Result<(), AccountsPortError> {
-    while let Some(bytes) = frame(read, FRAME_BYTES_MAX).await? {
-        let (number, transfers) = question(&bytes)?;
-        let (tell, told) = oneshot::channel();
+    while let Some(bytes) = read_frame(read, FRAME_BYTES_MAX).await? {
+        let (number, transfers) = parse_batch(&bytes)?;
+        let (sender, receiver) = oneshot::channel();
         // Room in the pipeline first: it bounds what is not answered yet.
-        if answers.send((number, told)).await.is_err() {
+        if answers.send(PendingBatch { number, answer: receiver }).await.is_err() {
             return Ok(());
         }
         let handle = handle.clone();
-        let ids = transfers.iter().flat_map(|t| [t.id, t.pending]).filter(|id| *id != TransferId::NONE).collect();
-        let asking = handle.put(ids, move |root, now| root.post_plain(&transfers, now));
-        match asking {
+        let ids = transfers
+            .iter()
+            .flat_map(|transfer| [transfer.id, transfer.pending])
+            .filter(|id| *id != TransferId::NONE)
+            .collect();
+        let queued = handle.put(ids, move |root, now| root.post_plain(&transfers, now));
+        match queued {
             Ok(answer) => {
-                tokio::spawn(async move { tell.send(answer.await.map_err(|_| LedgerUnavailable::Interrupted)) });
+                tokio::spawn(async move { sender.send(answer.await.map_err(|_| LedgerUnavailable::Interrupted)) });
             }
-            Err(error) => drop(tell.send(Err(error))),
+            Err(error) => drop(sender.send(Err(error))),
         }
     }
     Ok(())
@@ -158,7 +173,7 @@ async fn write_answers(
     mut write: OwnedWriteHalf,
     mut waiting: mpsc::Receiver<PendingBatch>,
 ) -> Result<(), AccountsPortError> {
-    while let Some((number, answer)) = waiting.recv().await {
+    while let Some(PendingBatch { number, answer }) = waiting.recv().await {
         let codes = answer.await.map_err(|_| LedgerUnavailable::Interrupted)??;
         let length = HEAD_BYTES + codes.len();
         let mut bytes = Vec::with_capacity(4 + length);
@@ -171,8 +186,11 @@ async fn write_answers(
     Ok(())
 }
 
-/// The next frame; none: the other side is done.
-async fn frame(read: &mut BufReader<OwnedReadHalf>, bytes_max: usize) -> Result<Option<Vec<u8>>, AccountsPortError> {
+/// Returns `None` once the other side is done.
+async fn read_frame(
+    read: &mut BufReader<OwnedReadHalf>,
+    bytes_max: usize,
+) -> Result<Option<Vec<u8>>, AccountsPortError> {
     let length = match read.read_u32_le().await {
         Ok(length) => length as usize,
         Err(error) if error.kind() == std::io::ErrorKind::UnexpectedEof => return Ok(None),
@@ -186,7 +204,7 @@ async fn frame(read: &mut BufReader<OwnedReadHalf>, bytes_max: usize) -> Result<
     Ok(Some(bytes))
 }
 
-fn question(bytes: &[u8]) -> Result<(u64, Vec<Transfer>), AccountsPortError> {
+fn parse_batch(bytes: &[u8]) -> Result<(u64, Vec<Transfer>), AccountsPortError> {
     let short = || AccountsPortError::Unreadable("it is too short".to_owned());
     let (number, rest) = bytes.split_first_chunk::<8>().ok_or_else(short)?;
     let (count, mut rest) = rest.split_first_chunk::<4>().ok_or_else(short)?;
@@ -194,6 +212,7 @@ fn question(bytes: &[u8]) -> Result<(u64, Vec<Transfer>), AccountsPortError> {
     if count > TRANSFERS_MAX {
         return Err(AccountsPortError::Unreadable(format!("{count} transfers are more than {TRANSFERS_MAX}")));
     }
+
     let mut transfers = Vec::with_capacity(count);
     for _ in 0..count {
         let (posting, after) = decode(rest).map_err(|error| AccountsPortError::Unreadable(error.to_string()))?;

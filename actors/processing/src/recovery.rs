@@ -19,9 +19,9 @@ use crate::personal_data;
 use crate::rules::ledger::OperationId;
 use crate::store::Block;
 
-/// These wait until every store has reported.
+/// Redo steps of this kind wait until every store has reported.
 pub(crate) const DESK: &str = "account_desk";
-/// These are redone at once.
+/// Redo steps of this kind run at once.
 pub(crate) const BLOCKS: &str = "account_blocks";
 pub(crate) const AREA: &str = "accounts";
 const BOOK_OPEN_TIMEOUT: Duration = Duration::from_secs(3);
@@ -78,31 +78,40 @@ pub(crate) fn actions_of(block: &Block) -> Vec<TrailAction> {
     {
         return Vec::new();
     }
+
     let change = match (&customers[..], &rows(space::REQUEST)[..]) {
-        (_, [request]) => {
-            read(request).ok().and_then(|PendingApproval { operation, by, what, state, .. }| match state {
-                _ if !matches!(what, DeskAction::Adjust { .. }) => None,
-                RequestState::Waits => Some(DeskChange::Asked(DeskRequest { operation, by, reference: 0, what })),
-                RequestState::Done { by } => Some(DeskChange::Judged { operation, by, allow: true }),
-                RequestState::Refused { by } => Some(DeskChange::Judged { operation, by, allow: false }),
-            })
-        }
+        (_, [request]) => read(request).ok().and_then(change_of_approval),
         ([customer], []) if block.posting_count == 0 => read(customer).ok().map(DeskChange::Edited),
         _ => None,
     };
+
     let details = format!("customers: {}; movements: {}", customers.len(), block.posting_count);
     let action = TrailAction::new(AREA, "changed", "hq-node accounts").with_details(&details);
     let urgent = change.as_ref().and_then(DeskChange::urgent_part);
     [TrailAction { redo: change.map(|change| change.redo()), ..action }].into_iter().chain(urgent).collect()
 }
 
-/// For a process that may keep the root's book.
+/// Only corrections of balances are redone.
+fn change_of_approval(approval: PendingApproval) -> Option<DeskChange> {
+    let PendingApproval { operation, by, what, state, .. } = approval;
+    if !matches!(what, DeskAction::Adjust { .. }) {
+        return None;
+    }
+    Some(match state {
+        RequestState::Waits => DeskChange::Asked(DeskRequest { operation, by, reference: 0, what }),
+        RequestState::Done { by } => DeskChange::Judged { operation, by, allow: true },
+        RequestState::Refused { by } => DeskChange::Judged { operation, by, allow: false },
+    })
+}
+
+/// Registers the steps of a restore in a process that may keep the root's book.
 pub fn take_part(context: &NodeContext, root: &LedgerHandle<Root>) {
     let handle = root.clone();
     context.restore_steps.prepare(BLOCKS, async move || {
         handle.opens_within(BOOK_OPEN_TIMEOUT).await;
         Ok(handle.ask(Vec::new(), |root, _| root.skip_owners()).await?)
     });
+
     let handle = root.clone();
     context.restore_steps.redo(BLOCKS, async move |body: Vec<u8>| {
         if let DeskChange::Edited(later) = from_body(&body)? {
@@ -110,6 +119,7 @@ pub fn take_part(context: &NodeContext, root: &LedgerHandle<Root>) {
         }
         Ok(RedoOutcome::Done)
     });
+
     let handle = root.clone();
     let database = context.database.clone();
     context.restore_steps.redo(DESK, async move |body: Vec<u8>| {
@@ -132,16 +142,20 @@ async fn redo(handle: &LedgerHandle<Root>, database: &Database, change: DeskChan
         DeskChange::GiftCards(cards) => {
             let ids = cards.iter().filter_map(|card| Some(card.load.as_ref()?.operation.line(1))).collect();
             let is_done = handle.ask(ids, move |root, now| {
-                cards.iter().filter(|card| !root.issue_again(&card.customer, card.load.as_ref(), now)).count() == 0
+                let mut all_issued = true;
+                for card in &cards {
+                    all_issued &= root.issue_again(&card.customer, card.load.as_ref(), now);
+                }
+                all_issued
             });
             RedoOutcome::done_if(is_done.await?)
         }
-        DeskChange::Asked(asked) => {
-            let mut ids = vec![asked.operation.line(1)];
-            if let DeskAction::Capture { hold, .. } | DeskAction::Void { hold } = asked.what {
+        DeskChange::Asked(request) => {
+            let mut ids = vec![request.operation.line(1)];
+            if let DeskAction::Capture { hold, .. } | DeskAction::Void { hold } = request.what {
                 ids.push(hold.line(1));
             }
-            handle.ask(ids, move |root, now| root.ask_again(&asked, now)).await?
+            handle.ask(ids, move |root, now| root.ask_again(&request, now)).await?
         }
         DeskChange::Judged { operation, by, allow } => {
             handle.ask(vec![operation.line(1)], move |root, now| root.judge_again(operation, &by, allow, now)).await?

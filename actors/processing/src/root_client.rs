@@ -47,7 +47,7 @@ pub enum RootClientError {
     #[error(transparent)]
     Line(#[from] RequestError),
     #[error(transparent)]
-    Door(#[from] LedgerUnavailable),
+    Ledger(#[from] LedgerUnavailable),
     #[error("the answer of the root cannot be read: {0}")]
     Body(#[from] messages::codec::BodyError),
 }
@@ -89,14 +89,14 @@ impl RootClient {
         let node = self.handle.ask(Vec::new(), |store, _| store.me()).await?;
         let body = RootRequest { node, messages, waits }.to_body();
         let within = if waits { LONG_POLL_TIMEOUT } else { ANSWER_TIMEOUT };
-        let answered: RootResponse = from_body(&self.line.exchange(body, within).await?)?;
-        let ids = answered.replies.iter().flat_map(ids_of).collect();
+        let response: RootResponse = from_body(&self.line.exchange(body, within).await?)?;
+        let ids = response.replies.iter().flat_map(ids_of).collect();
         let more = self.handle.ask(ids, move |store, now| {
             if !store.is_enrolled() {
-                store.enrol(answered.node);
+                store.enrol(response.node);
                 return vec![store.poll()];
             }
-            answered.replies.into_iter().flat_map(|reply| store.on_reply(reply, now)).collect()
+            response.replies.into_iter().flat_map(|reply| store.on_reply(reply, now)).collect()
         });
         Ok(more.await?)
     }
@@ -105,12 +105,16 @@ impl RootClient {
 /// Transfers that the store may have to look up in its book because of a reply.
 fn ids_of(reply: &RootReply) -> Vec<TransferId> {
     let RootReply::Downs { ups, downs, .. } = reply else { return Vec::new() };
-    let documents = ups.iter().filter_map(|entry| entry.read::<StoreDocument>().ok());
-    let told = downs.iter().filter_map(|entry| entry.read::<RootNotice>().ok());
-    let of_document = documents.flat_map(|document| [document.operation.line(1), document.operation.line(2)]);
-    let of_told = told.flat_map(|told| match told {
-        RootNotice::Grant { transfers } => transfers.into_iter().map(|transfer| transfer.id).collect(),
-        _ => Vec::new(),
-    });
-    of_document.chain(of_told).collect()
+    let mut ids = Vec::new();
+    for entry in ups {
+        if let Ok(StoreDocument { operation, .. }) = entry.read() {
+            ids.extend([operation.line(1), operation.line(2)]);
+        }
+    }
+    for entry in downs {
+        if let Ok(RootNotice::Grant { transfers }) = entry.read() {
+            ids.extend(transfers.iter().map(|transfer| transfer.id));
+        }
+    }
+    ids
 }

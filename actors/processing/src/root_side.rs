@@ -22,19 +22,19 @@ use crate::store::StoreError;
 
 const TICK: Duration = Duration::from_secs(1);
 /// A long poll is answered this long before it would time out.
-const SOONER: Duration = Duration::from_millis(500);
+const LONG_POLL_MARGIN: Duration = Duration::from_millis(500);
 /// Limit per request.
 const MESSAGES_MAX: usize = 16;
 /// How many stores may upload documents at once: about 20 ms of work. The rest queue, so that a customer at a till is
 /// not kept waiting by stores with a long backlog.
-const BRINGING_MAX: usize = 4;
+const UPLOADS_MAX: usize = 4;
 
 #[derive(Debug, thiserror::Error)]
 enum RootError {
     #[error("a store has at most {MESSAGES_MAX} things to say at once")]
-    TooMuch,
+    TooManyMessages,
     #[error(transparent)]
-    Door(#[from] LedgerUnavailable),
+    Ledger(#[from] LedgerUnavailable),
     #[error(transparent)]
     Store(#[from] StoreError),
 }
@@ -42,31 +42,30 @@ enum RootError {
 /// The route of the stores' account requests.
 pub fn root_router(handle: LedgerHandle<Root>) -> RequestRouter {
     let mut router = RequestRouter::default();
-    router.route::<AccountsSyncRpc>(RootRequestHandler { handle, bringing: Semaphore::new(BRINGING_MAX) });
+    router.route::<AccountsSyncRpc>(RootRequestHandler { handle, uploads: Semaphore::new(UPLOADS_MAX) });
     router
 }
 
 struct RootRequestHandler {
     handle: LedgerHandle<Root>,
-    bringing: Semaphore,
+    uploads: Semaphore,
 }
 
 impl RootRequestHandler {
-    async fn work(&self, from: &Peer, envelope: RootRequest) -> Result<RootResponse, RootError> {
+    async fn answer(&self, from: &Peer, envelope: RootRequest) -> Result<RootResponse, RootError> {
         if envelope.messages.len() > MESSAGES_MAX {
-            return Err(RootError::TooMuch);
+            return Err(RootError::TooManyMessages);
         }
+
         let ids: Vec<TransferId> = envelope.messages.iter().flat_map(ids_of).collect();
-        let turn = match ids.is_empty() {
-            true => None,
-            false => self.bringing.acquire().await.ok(),
-        };
+        let permit = if ids.is_empty() { None } else { self.uploads.acquire().await.ok() };
+
         // Subscribe before handling the request, so that no news is missed before the wait starts.
         let mut listener = self.handle.bell(envelope.node).listen();
         let name = from.name.clone();
         let messages = envelope.messages;
-        let asked = messages.clone();
-        let (node, out) = self
+        let to_repeat = messages.clone();
+        let (node, outputs) = self
             .handle
             .ask(ids, move |root, now| {
                 let node = root.number_of(&name);
@@ -74,20 +73,22 @@ impl RootRequestHandler {
                 (node, own.flat_map(|message| root.on_store(message, now)).collect::<Vec<_>>())
             })
             .await?;
-        drop(turn);
-        let mut replies = self.replies(out).await?;
+        drop(permit);
+
+        let mut replies = self.replies(outputs).await?;
         if envelope.waits && replies.iter().all(is_no_news) {
-            tokio::time::timeout(LONG_POLL_TIMEOUT - SOONER, listener.notified()).await.ok();
-            let again = asked.into_iter().filter(|message| message.from == node);
+            tokio::time::timeout(LONG_POLL_TIMEOUT - LONG_POLL_MARGIN, listener.notified()).await.ok();
+            let again = to_repeat.into_iter().filter(|message| message.from == node);
             let again: Vec<ToRoot> = again.collect();
-            let work = move |root: &mut Root, now| again.into_iter().flat_map(|m| root.on_store(m, now)).collect();
+            let work =
+                move |root: &mut Root, now| again.into_iter().flat_map(|message| root.on_store(message, now)).collect();
             replies = self.replies(self.handle.ask(Vec::new(), work).await?).await?;
         }
         Ok(RootResponse { node, replies })
     }
 
-    async fn replies(&self, out: Vec<RootOutput>) -> Result<Vec<RootReply>, RootError> {
-        Ok(pipe::replies(out, self.handle.store()?.as_ref()).await?)
+    async fn replies(&self, outputs: Vec<RootOutput>) -> Result<Vec<RootReply>, RootError> {
+        Ok(pipe::replies(outputs, self.handle.store()?.as_ref()).await?)
     }
 }
 
@@ -97,33 +98,34 @@ fn is_no_news(reply: &RootReply) -> bool {
 
 /// Transfers that the root may have to look up in its book because of a message.
 fn ids_of(message: &ToRoot) -> Vec<TransferId> {
-    let documents = |entries: &[LogEntry]| {
-        let read = entries.iter().filter_map(|entry| entry.read::<StoreDocument>().ok());
-        let ids = |document: StoreDocument| {
-            let accrual = match &document.act {
-                StoreAction::Move(back) if back.code == TransferCode::Clawback => {
-                    Some(OperationId(back.reference).line(MOVED))
-                }
-                _ => None,
-            };
-            (1..=6).map(move |line| document.operation.line(line)).chain(accrual)
-        };
-        read.flat_map(ids).collect::<Vec<_>>()
-    };
     match &message.say {
-        StoreMessage::Push { up, .. } => documents(up),
+        StoreMessage::Push { up, .. } => ids_of_documents(up),
         StoreMessage::Sync(sync) => {
-            let told = sync.downs.iter().filter_map(|entry| entry.read::<RootNotice>().ok());
-            let told = told.flat_map(|told| match told {
-                RootNotice::Grant { transfers } | RootNotice::Copy { transfers } => {
-                    transfers.into_iter().map(|t| t.id).collect()
+            let mut ids = ids_of_documents(&sync.ups);
+            for entry in &sync.downs {
+                if let Ok(RootNotice::Grant { transfers } | RootNotice::Copy { transfers }) = entry.read() {
+                    ids.extend(transfers.iter().map(|transfer| transfer.id));
                 }
-                _ => Vec::new(),
-            });
-            documents(&sync.ups).into_iter().chain(told).collect()
+            }
+            ids
         }
         StoreMessage::Hello | StoreMessage::Want { .. } => Vec::new(),
     }
+}
+
+fn ids_of_documents(entries: &[LogEntry]) -> Vec<TransferId> {
+    let mut ids = Vec::new();
+    for entry in entries {
+        let Ok(document) = entry.read::<StoreDocument>() else { continue };
+        ids.extend((1..=6).map(|line| document.operation.line(line)));
+        if let StoreAction::Move(transfer) = &document.act
+            && transfer.code == TransferCode::Clawback
+        {
+            let accrual = OperationId(transfer.reference);
+            ids.push(accrual.line(MOVED));
+        }
+    }
+    ids
 }
 
 impl Responder<AccountsSyncRpc> for RootRequestHandler {
@@ -135,7 +137,7 @@ impl Responder<AccountsSyncRpc> for RootRequestHandler {
     }
 
     async fn respond(&self, from: &Peer, envelope: RootRequest) -> Result<RootResponse, RequestRefusal> {
-        self.work(from, envelope).await.map_err(RequestRefusal::other)
+        self.answer(from, envelope).await.map_err(RequestRefusal::other)
     }
 }
 
@@ -192,15 +194,15 @@ impl Actor for RootTicks {
                 ticks.tick().await;
                 // In steps, so that requests can run in between.
                 while let Ok(true) = handle.ask(Vec::new(), |root, now| root.tick(now)).await {}
-                let look = handle.ask(Vec::new(), |root, _| RootState {
+                let snapshot = handle.ask(Vec::new(), |root, _| RootState {
                     epoch: root.epoch(),
                     recovering: root.is_recovering(),
                     customers: root.customer_count(),
                     alerts: root.alert_count(),
                     stores: root.peers(),
                 });
-                if let Ok(now) = look.await {
-                    state.send_replace(now);
+                if let Ok(current) = snapshot.await {
+                    state.send_replace(current);
                 }
             }
         });

@@ -29,7 +29,7 @@ const TRIES: usize = 8;
 #[derive(Debug, thiserror::Error)]
 pub enum StatementError {
     #[error(transparent)]
-    Door(#[from] LedgerUnavailable),
+    Ledger(#[from] LedgerUnavailable),
     #[error("the account book could not be read")]
     Store(#[from] StoreError),
     #[error("the wallet is changing too often to be read: try again")]
@@ -56,6 +56,17 @@ pub struct StatementQuery {
     pub lines_max: usize,
     /// Include grants and returns of store rights.
     pub with_rights: bool,
+}
+
+impl StatementQuery {
+    /// Whether a block that was written at `at_ms` is later than `as_of`.
+    fn excludes(&self, block: &Block, at_ms: Option<i64>) -> bool {
+        let Some((as_of_ms, as_of_day)) = self.as_of else { return false };
+        match at_ms {
+            Some(at_ms) => at_ms > as_of_ms,
+            None => block.day > as_of_day,
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -91,25 +102,25 @@ pub struct Statement {
 pub async fn newest(handle: &LedgerHandle<Root>, wallet: AccountId) -> Result<StatementCursor, StatementError> {
     for _ in 0..TRIES {
         let before = handle.blocks()?.last();
-        let look = move |root: &mut Root, _: InputTime| (root.total(wallet), root.turnover(wallet));
-        let (balance, turnover) = handle.ask(Vec::new(), look).await?;
+        let read_totals = move |root: &mut Root, _: InputTime| (root.total(wallet), root.turnover(wallet));
+        let (balance, turnover) = handle.ask(Vec::new(), read_totals).await?;
         let block = handle.blocks()?.last();
-        if !moved(handle.store()?.as_ref(), wallet, before + 1, block).await? {
+        if !has_moved(handle.store()?.as_ref(), wallet, before + 1, block).await? {
             return Ok(StatementCursor { block, balance, turnover });
         }
     }
     Err(StatementError::Restless)
 }
 
-async fn moved(store: &dyn BookStore, wallet: AccountId, first: u64, last: u64) -> Result<bool, StoreError> {
+async fn has_moved(store: &dyn BookStore, wallet: AccountId, first: u64, last: u64) -> Result<bool, StoreError> {
     let mut moved = false;
-    for block in range(store, first, last).await? {
+    for block in read_blocks(store, first, last).await? {
         each_posting(&block, |posting| moved |= PostingEffect::of(&posting, wallet).is_some())?;
     }
     Ok(moved)
 }
 
-async fn range(store: &dyn BookStore, first: u64, last: u64) -> Result<Vec<Block>, StoreError> {
+async fn read_blocks(store: &dyn BookStore, first: u64, last: u64) -> Result<Vec<Block>, StoreError> {
     let mut blocks: Vec<Block> = Vec::new();
     let mut next = first;
     while next <= last {
@@ -124,80 +135,82 @@ async fn range(store: &dyn BookStore, first: u64, last: u64) -> Result<Vec<Block
     Ok(blocks)
 }
 
-/// Read back from `place`.
+/// Read back from `cursor`.
 pub async fn read(
     store: &dyn BookStore,
-    place: StatementCursor,
-    wanted: &StatementQuery,
+    cursor: StatementCursor,
+    query: &StatementQuery,
 ) -> Result<Statement, StoreError> {
-    let mut place = place;
-    let mut clock = None;
+    let mut cursor = cursor;
+    let mut clock_offset = None;
     let mut balance_then = None;
     let mut lines = Vec::new();
-    let mut looked_at = 0;
-    while place.block > 0 && place.turnover > 0 {
-        let first = place.block.saturating_sub(BLOCKS_AT_ONCE - 1).max(1);
-        let blocks = range(store, first, place.block).await?;
-        let times = times(&blocks, &mut clock)?;
+    let mut scanned = 0;
+
+    while cursor.block > 0 && cursor.turnover > 0 {
+        let first = cursor.block.saturating_sub(BLOCKS_AT_ONCE - 1).max(1);
+        let blocks = read_blocks(store, first, cursor.block).await?;
+        let times = wall_times(&blocks, &mut clock_offset)?;
         for (block, at_ms) in blocks.iter().zip(times).rev() {
-            let is_later = match (wanted.as_of, at_ms) {
-                (None, _) => false,
-                (Some((as_of_ms, _)), Some(at_ms)) => at_ms > as_of_ms,
-                (Some((_, day)), None) => block.day > day,
-            };
+            let is_later = query.excludes(block, at_ms);
             if !is_later && balance_then.is_none() {
-                balance_then = Some(place.balance);
+                balance_then = Some(cursor.balance);
             }
+
             let mut effects = Vec::new();
             each_posting(block, |posting| {
-                effects.extend(PostingEffect::of(&posting, wanted.wallet).map(|effect| (effect, posting)));
+                effects.extend(PostingEffect::of(&posting, query.wallet).map(|effect| (effect, posting)));
             })?;
             for (effect, posting) in effects.iter().rev() {
-                if !is_later && (wanted.with_rights || effect.is_seen()) {
-                    lines.push(effect.line(posting, block, at_ms, place.balance));
+                if !is_later && (query.with_rights || effect.changes_wallet()) {
+                    lines.push(effect.line(posting, block, at_ms, cursor.balance));
                 }
-                place.balance -= effect.amount;
-                place.turnover -= effect.turnover;
+                cursor.balance -= effect.amount;
+                cursor.turnover -= effect.turnover;
             }
-            place.block = block.number - 1;
-            looked_at += u64::from(block.posting_count);
-            if place.turnover <= 0 {
+
+            cursor.block = block.number - 1;
+            scanned += u64::from(block.posting_count);
+            if cursor.turnover <= 0 {
                 break;
             }
-            if lines.len() >= wanted.lines_max || looked_at >= POSTINGS_MAX {
-                let next = (place.block > 0).then_some(place);
+            if lines.len() >= query.lines_max || scanned >= POSTINGS_MAX {
+                let next = (cursor.block > 0).then_some(cursor);
                 return Ok(Statement { balance: balance_then, lines, next });
             }
         }
     }
-    Ok(Statement { balance: balance_then.or(Some(place.balance)), lines, next: None })
+    Ok(Statement { balance: balance_then.or(Some(cursor.balance)), lines, next: None })
 }
 
 /// When these transfers were posted. Only recent blocks are searched, which is enough for holds.
 pub async fn posted_at(store: &dyn BookStore, ids: &[TransferId]) -> Result<Vec<(TransferId, i64)>, StoreError> {
     let mut found = Vec::new();
     let mut block = store.head().await?.number;
-    let mut clock = None;
-    let mut looked_at = 0;
-    while block > 0 && found.len() < ids.len() && looked_at < POSTINGS_MAX {
+    let mut clock_offset = None;
+    let mut scanned = 0;
+    while block > 0 && found.len() < ids.len() && scanned < POSTINGS_MAX {
         let first = block.saturating_sub(BLOCKS_AT_ONCE - 1).max(1);
-        let blocks = range(store, first, block).await?;
-        for (block, at_ms) in blocks.iter().zip(times(&blocks, &mut clock)?) {
-            let mut here = |posting: Posting| {
-                if let Some(at_ms) = at_ms.filter(|_| ids.contains(&posting.transfer.id)) {
+        let blocks = read_blocks(store, first, block).await?;
+        for (block, at_ms) in blocks.iter().zip(wall_times(&blocks, &mut clock_offset)?) {
+            let mut collect = |posting: Posting| {
+                if let Some(at_ms) = at_ms
+                    && ids.contains(&posting.transfer.id)
+                {
                     found.push((posting.transfer.id, at_ms));
                 }
             };
-            each_posting(block, &mut here)?;
-            looked_at += u64::from(block.posting_count);
+            each_posting(block, &mut collect)?;
+            scanned += u64::from(block.posting_count);
         }
         block = first - 1;
     }
     Ok(found)
 }
 
-/// The wall time of each block. `clock` is wall minus elapsed time from a later block, used if these have no mark.
-fn times(blocks: &[Block], clock: &mut Option<i64>) -> Result<Vec<Option<i64>>, StoreError> {
+/// The wall time of each block. If none has a mark, `clock_offset` is used: the wall time less the elapsed time of a
+/// later block.
+fn wall_times(blocks: &[Block], clock_offset: &mut Option<i64>) -> Result<Vec<Option<i64>>, StoreError> {
     let elapsed = |block: &Block| i64::try_from(block.elapsed_ms).unwrap_or(i64::MAX);
     let mut marks = Vec::with_capacity(blocks.len());
     let mut last = i64::MIN;
@@ -207,14 +220,15 @@ fn times(blocks: &[Block], clock: &mut Option<i64>) -> Result<Vec<Option<i64>>, 
         last = mark.unwrap_or(last);
         marks.push(mark.map(|wall_ms| wall_ms - elapsed(block)));
     }
-    let first = marks.iter().flatten().next().copied().or(*clock);
+
+    let first = marks.iter().flatten().next().copied().or(*clock_offset);
     let mut now = first;
     let mut times = Vec::with_capacity(blocks.len());
     for (block, mark) in blocks.iter().zip(marks) {
         now = mark.or(now);
         times.push(now.map(|offset| offset + elapsed(block)));
     }
-    *clock = first;
+    *clock_offset = first;
     Ok(times)
 }
 
@@ -225,7 +239,7 @@ fn mark_of(block: &Block) -> Result<Option<i64>, StoreError> {
     }
     let mut newest = None;
     each_posting(block, |posting| {
-        if is_the_roots(posting.transfer.code) {
+        if has_timestamp_id(posting.transfer.code) {
             newest = newest.max(i64::try_from(posting.transfer.id.0 >> 80).ok());
         }
     })?;
@@ -233,7 +247,7 @@ fn mark_of(block: &Block) -> Result<Option<i64>, StoreError> {
 }
 
 /// Whether the root generates such transfers' ids at posting time, so that they start with a timestamp.
-fn is_the_roots(code: TransferCode) -> bool {
+fn has_timestamp_id(code: TransferCode) -> bool {
     use TransferCode::{Activate, LeaseGrant, LotExpire, MergeMove, Settle, UnmergeMove};
     matches!(code, LeaseGrant | Activate | LotExpire | Settle | MergeMove | UnmergeMove)
 }
@@ -263,23 +277,24 @@ impl PostingEffect {
         if posting.code != ResultCode::Created || !(ours(debit) || ours(credit)) {
             return None;
         }
+
         let held = match transfer.flags & (PENDING | POST_PENDING | VOID_PENDING) {
             0 => 0,
             PENDING => transfer.amount,
             _ => -posting.held,
         };
         let posted = if transfer.flags & (PENDING | VOID_PENDING) == 0 { transfer.amount } else { 0 };
-        let on = |is: &dyn Fn(AccountId) -> bool| posted * (i64::from(is(credit)) - i64::from(is(debit)));
+        let net_change = |is: &dyn Fn(AccountId) -> bool| posted * (i64::from(is(credit)) - i64::from(is(debit)));
         Some(PostingEffect {
-            amount: on(&is_whole),
-            pending: on(&is_pending),
+            amount: net_change(&is_whole),
+            pending: net_change(&is_pending),
             held: if is_whole(debit) { held } else { 0 },
             turnover: i128::from(posted) * (i128::from(ours(debit)) + i128::from(ours(credit))),
             other: if ours(debit) && (!ours(credit) || credit != wallet) { credit } else { debit },
         })
     }
 
-    fn is_seen(&self) -> bool {
+    fn changes_wallet(&self) -> bool {
         self.amount != 0 || self.pending != 0 || self.held != 0
     }
 

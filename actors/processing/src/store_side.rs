@@ -40,7 +40,7 @@ const READY_POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// The interval for expiring holds, returning unused rights and polling the root.
 const TICK: Duration = Duration::from_secs(1);
 /// Receipts per batch.
-const FEED_AT_ONCE: usize = 64;
+const FEED_BATCH_SIZE: usize = 64;
 /// The pause after a failed exchange with the root.
 const RETRY_DELAY: Duration = Duration::from_millis(500);
 
@@ -67,8 +67,8 @@ impl Responder<IdentifyRpc> for RootClient {
         till_of(from).map(drop)
     }
 
-    async fn respond(&self, _: &Peer, asked: IdentifyCustomer) -> Result<Identification, RequestRefusal> {
-        Ok(self.identify(asked).await)
+    async fn respond(&self, _: &Peer, request: IdentifyCustomer) -> Result<Identification, RequestRefusal> {
+        Ok(self.identify(request).await)
     }
 }
 
@@ -77,8 +77,8 @@ impl Responder<AuthoriseRpc> for RootClient {
         till_of(from).map(drop)
     }
 
-    async fn respond(&self, _: &Peer, asked: Authorise) -> Result<Authorisation, RequestRefusal> {
-        Ok(self.authorise(asked).await)
+    async fn respond(&self, _: &Peer, request: Authorise) -> Result<Authorisation, RequestRefusal> {
+        Ok(self.authorise(request).await)
     }
 }
 
@@ -87,8 +87,8 @@ impl Responder<ReleaseRpc> for RootClient {
         till_of(from).map(drop)
     }
 
-    async fn respond(&self, _: &Peer, asked: ReleaseHold) -> Result<Authorisation, RequestRefusal> {
-        self.release(asked).await.map(Authorisation::Declined).map_err(RequestRefusal::other)
+    async fn respond(&self, _: &Peer, request: ReleaseHold) -> Result<Authorisation, RequestRefusal> {
+        self.release(request).await.map(Authorisation::Declined).map_err(RequestRefusal::other)
     }
 }
 
@@ -97,33 +97,32 @@ impl Responder<TillOperationsRpc> for RootClient {
         till_of(from).map(drop)
     }
 
-    async fn respond(&self, from: &Peer, told: TillOperations) -> Result<OperationsTaken, RequestRefusal> {
+    async fn respond(&self, from: &Peer, report: TillOperations) -> Result<OperationsTaken, RequestRefusal> {
         let till = till_of(from)?;
-        let ids = told.settled.iter().flat_map(ids_of_settled).collect::<Vec<_>>();
-        let open = told.open.iter().flat_map(|open| lines(*open));
+        let ids = report.settled.iter().flat_map(ids_of_settled).collect::<Vec<_>>();
+        let open = report.open.iter().flat_map(|open| transfer_ids(*open));
         let ids = ids.into_iter().chain(open).collect();
-        let answer = self.handle.ask(ids, move |store, now| match store.is_enrolled() {
-            true => Some(store.till_operations(till, &told, now)),
-            false => None,
-        });
+        let answer = self
+            .handle
+            .ask(ids, move |store, now| store.is_enrolled().then(|| store.till_operations(till, &report, now)));
         let answer = answer.await.map_err(RequestRefusal::other)?;
         answer.ok_or_else(|| RequestRefusal::other("this store has no number of the root yet"))
     }
 }
 
-fn lines(operation: uuid::Uuid) -> [TransferId; 2] {
+fn transfer_ids(operation: uuid::Uuid) -> [TransferId; 2] {
     let operation = self::operation(operation);
     [operation.line(1), operation.line(2)]
 }
 
 fn ids_of_settled(settled: &ReceiptSettlement) -> Vec<TransferId> {
-    settled.operations.iter().flat_map(|what| lines(what.operation)).collect()
+    settled.operations.iter().flat_map(|entry| transfer_ids(entry.operation)).collect()
 }
 
 impl RootClient {
     /// Identify a customer: ask the root if it is reachable, otherwise use local data.
-    pub async fn identify(&self, asked: IdentifyCustomer) -> Identification {
-        let number = asked.number;
+    pub async fn identify(&self, request: IdentifyCustomer) -> Identification {
+        let number = request.number;
         if number.len() > NUMBER_BYTES_MAX {
             return Identification::Declined(Declined {
                 code: DeclineCode::UnknownCard,
@@ -148,67 +147,69 @@ impl RootClient {
     }
 
     /// Ask the root for a customer or a right. Returns false if it is unreachable.
-    async fn want(&self, who: WantTarget) -> bool {
-        let question = self.handle.ask(Vec::new(), move |store, _| store.want(who)).await;
+    async fn want(&self, target: WantTarget) -> bool {
+        let question = self.handle.ask(Vec::new(), move |store, _| store.want(target)).await;
         match question {
             Ok(Some(question)) => self.send(vec![question], false).await.is_ok(),
             _ => false,
         }
     }
 
-    pub async fn authorise(&self, asked: Authorise) -> Authorisation {
-        let until = Instant::now() + GRANT_TIMEOUT;
-        let ids = lines(asked.operation).to_vec();
-        let mut looks = tokio::time::interval(READY_POLL_INTERVAL);
+    pub async fn authorise(&self, request: Authorise) -> Authorisation {
+        let deadline = Instant::now() + GRANT_TIMEOUT;
+        let ids = transfer_ids(request.operation).to_vec();
+        let mut ready_polls = tokio::time::interval(READY_POLL_INTERVAL);
         let mut online = false;
-        let mut is_last = false;
+        let mut is_last_try = false;
         loop {
-            let question = asked.clone();
+            let question = request.clone();
             // Check and authorise in one job, or another till could take the right in between.
-            let turn = self.handle.ask(ids.clone(), move |store, now| match needed(store, &question, online, now) {
-                Some(need) if !is_last => Err(need),
-                _ if store.is_enrolled() => Ok(store.authorise(&question, online, now)),
-                _ => Ok(Authorisation::Declined(Declined { code: DeclineCode::NotReady, available: None, online })),
+            let attempt = self.handle.ask(ids.clone(), move |store, now| {
+                match missing_prerequisite(store, &question, online, now) {
+                    Some(need) if !is_last_try => Err(need),
+                    _ if store.is_enrolled() => Ok(store.authorise(&question, online, now)),
+                    _ => Ok(Authorisation::Declined(Declined { code: DeclineCode::NotReady, available: None, online })),
+                }
             });
-            match turn.await {
+            match attempt.await {
                 Ok(Ok(answer)) => return answer,
-                Ok(Err(Prerequisite::Ready)) => drop(looks.tick().await),
+                Ok(Err(Prerequisite::Ready)) => drop(ready_polls.tick().await),
                 Ok(Err(Prerequisite::Customer)) => {
-                    online = self.want(WantTarget::Number(asked.number.clone())).await;
-                    is_last = !online;
+                    online = self.want(WantTarget::Number(request.number.clone())).await;
+                    is_last_try = !online;
                 }
                 Ok(Err(Prerequisite::Right { account, amount })) => {
-                    online = self.want_right(account, amount, &asked).await;
-                    is_last = !online;
+                    online = self.want_right(account, amount, &request).await;
+                    is_last_try = !online;
                 }
                 Err(error) => return Authorisation::Declined(declined(error, online)),
             }
-            is_last |= Instant::now() >= until;
+            is_last_try |= Instant::now() >= deadline;
         }
     }
 
     /// Ask the root for a right and wait briefly for it. Returns false if the root is unreachable.
-    async fn want_right(&self, account: AccountId, amount: i64, asked: &Authorise) -> bool {
-        let news = self.handle.blocks().map(|blocks| blocks.ear());
+    async fn want_right(&self, account: AccountId, amount: i64, request: &Authorise) -> bool {
+        let news = self.handle.blocks().map(|blocks| blocks.listen());
         let online = self.want(WantTarget::Account { account, amount }).await;
         // Other stores were asked to return their rights. Any resulting grant arrives as a new block here.
-        let again = Instant::now() + GRANT_RETRY_DELAY;
-        if let (true, Ok(mut news)) = (online, news) {
-            while self.is_missing(asked).await && tokio::time::timeout_at(again, news.notified()).await.is_ok() {}
+        let retry_at = Instant::now() + GRANT_RETRY_DELAY;
+        if online && let Ok(mut news) = news {
+            while self.is_missing(request).await && tokio::time::timeout_at(retry_at, news.notified()).await.is_ok() {}
         }
         online
     }
 
     /// Whether the right here is smaller than what is asked for.
-    async fn is_missing(&self, asked: &Authorise) -> bool {
-        let asked = asked.clone();
-        let missing = self.handle.ask(Vec::new(), move |store, now| store.lacks(&asked, now).is_some()).await;
+    async fn is_missing(&self, request: &Authorise) -> bool {
+        let request = request.clone();
+        let missing = self.handle.ask(Vec::new(), move |store, now| store.lacks(&request, now).is_some()).await;
         missing.unwrap_or(false)
     }
 
     /// Answers `OperationEnded`, or `NotReady` if the till must release it again later.
     pub async fn release(&self, release: ReleaseHold) -> Result<Declined, LedgerUnavailable> {
-        let ids = lines(release.operation).to_vec();
+        let ids = transfer_ids(release.operation).to_vec();
         let ended = self.handle.ask(ids, move |store, now| {
             let enrolled = store.is_enrolled();
             if enrolled {
@@ -239,14 +240,19 @@ enum Prerequisite {
     },
 }
 
-fn needed(store: &Subordinate, asked: &Authorise, online: bool, now: InputTime) -> Option<Prerequisite> {
+fn missing_prerequisite(
+    store: &Subordinate,
+    request: &Authorise,
+    online: bool,
+    now: InputTime,
+) -> Option<Prerequisite> {
     if !store.may_spend() {
         return Some(Prerequisite::Ready);
     }
-    if !online && store.owner_of_number(&asked.number).is_none() {
+    if !online && store.owner_of_number(&request.number).is_none() {
         return Some(Prerequisite::Customer);
     }
-    store.lacks(asked, now).map(|(account, amount)| Prerequisite::Right { account, amount })
+    store.lacks(request, now).map(|(account, amount)| Prerequisite::Right { account, amount })
 }
 
 fn declined(error: LedgerUnavailable, online: bool) -> Declined {
@@ -285,15 +291,15 @@ async fn push(root_client: RootClient, standing: watch::Sender<Option<SyncStatus
     let mut ticks = tokio::time::interval(TICK);
     ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     loop {
-        let news = root_client.handle.blocks().map(|blocks| blocks.ear());
-        let turn = root_client.handle.ask(Vec::new(), |store, _| {
+        let news = root_client.handle.blocks().map(|blocks| blocks.listen());
+        let job = root_client.handle.ask(Vec::new(), |store, _| {
             let standing = store.sync_status();
             let has_news = standing.agreed && standing.unsent > 0;
             (has_news.then(|| store.poll()), standing)
         });
-        if let Ok((message, now)) = turn.await {
-            let is_agreed = now.agreed;
-            standing.send_replace(Some(now));
+        if let Ok((message, status)) = job.await {
+            let is_agreed = status.agreed;
+            standing.send_replace(Some(status));
             let exchanged = if is_agreed {
                 root_client.send(Vec::from_iter(message), false).await
             } else {
@@ -305,6 +311,7 @@ async fn push(root_client: RootClient, standing: watch::Sender<Option<SyncStatus
                 continue;
             }
         }
+
         let changed = async {
             match news {
                 Ok(mut news) => news.notified().await,
@@ -314,7 +321,7 @@ async fn push(root_client: RootClient, standing: watch::Sender<Option<SyncStatus
         tokio::select! {
             // Fixed order, so that a busy book cannot starve the tick and simulations are reproducible.
             biased;
-            _ = ticks.tick() => drop(root_client.handle.ask(Vec::new(), |store, now| store.tick(now)).await),
+            _ = ticks.tick() => drop(root_client.handle.ask(Vec::new(), |store, status| store.tick(status)).await),
             () = changed => {}
         }
     }
@@ -325,11 +332,11 @@ async fn listen(root_client: RootClient) {
     loop {
         let message =
             root_client.handle.ask(Vec::new(), |store, _| store.sync_status().agreed.then(|| store.listen())).await;
-        let heard = match message {
+        let is_answered = match message {
             Ok(Some(message)) => root_client.send(vec![message], true).await.is_ok(),
             _ => false,
         };
-        if !heard {
+        if !is_answered {
             tokio::time::sleep(RETRY_DELAY).await;
         }
     }
@@ -365,7 +372,7 @@ impl Actor for SettlementFeed {
         let mut listener = self.committed.listen();
         scope.spawn(async move {
             loop {
-                match feed.turn().await {
+                match feed.settle_next_batches().await {
                     Ok(true) => continue,
                     Ok(false) => {}
                     Err(error) => tracing::warn!(%error, "account operations of receipts could not be processed"),
@@ -386,34 +393,35 @@ enum FeedError {
     #[error(transparent)]
     Database(#[from] DbErr),
     #[error(transparent)]
-    Door(#[from] LedgerUnavailable),
+    Ledger(#[from] LedgerUnavailable),
     #[error("receipt {0} cannot be read: {1}")]
     Body(uuid::Uuid, messages::codec::BodyError),
 }
 
 impl SettlementFeed {
     /// Returns true if there may be more.
-    async fn turn(&self) -> Result<bool, FeedError> {
+    async fn settle_next_batches(&self) -> Result<bool, FeedError> {
         if !self.handle.ask(Vec::new(), |store, _| store.is_enrolled()).await? {
             return Ok(false);
         }
         let mut more = false;
         for head in feed::heads(&self.database.reader, Some(&self.store)).await? {
             if head.is_linked {
-                more |= self.till(&head).await?;
+                more |= self.settle_batch(&head).await?;
             }
         }
         Ok(more)
     }
 
-    async fn till(&self, head: &TillHead) -> Result<bool, FeedError> {
+    async fn settle_batch(&self, head: &TillHead) -> Result<bool, FeedError> {
         let till = head.address.till.0;
         let from = self.handle.ask(Vec::new(), move |store, _| store.fed(till)).await?;
         let taken = NumberSet::below(from + 1);
-        let page = FeedPage { till: &head.address, taken: &taken, last: head.last_sequence, limit: FEED_AT_ONCE };
+        let page = FeedPage { till: &head.address, taken: &taken, last: head.last_sequence, limit: FEED_BATCH_SIZE };
         let rows = feed::receipts(&self.database.reader, page).await?;
         let Some(last) = rows.last().map(|row| row.sequence) else { return Ok(false) };
-        let full = rows.len() == FEED_AT_ONCE;
+        let full = rows.len() == FEED_BATCH_SIZE;
+
         let mut settled = Vec::new();
         for row in rows.into_iter().filter(|row| row.kind.is_closed()) {
             let receipt = row.decode().map_err(|error| FeedError::Body(row.uid, error))?;
@@ -421,12 +429,15 @@ impl SettlementFeed {
                 settled.push(settled_of(receipt));
             }
         }
+
         let ids = settled.iter().flat_map(ids_of_settled).collect();
-        let door = self.handle.ask(ids, move |store, now| {
-            settled.iter().for_each(|settled| store.settle(till, settled, now));
+        let job = self.handle.ask(ids, move |store, now| {
+            for settlement in &settled {
+                store.settle(till, settlement, now);
+            }
             store.set_fed(till, last, !settled.is_empty());
         });
-        door.await?;
+        job.await?;
         self.fed.send_modify(|fed| {
             fed.insert(till, last);
         });

@@ -82,7 +82,13 @@ pub async fn record_tiers(
     }
     let day = day_of(day);
     let set_tiers = move |root: &mut Root, _| {
-        changes.iter().filter(|(owner, name)| root.set_tier(*owner, name, day)).count() as u64
+        let mut moved = 0;
+        for (owner, name) in &changes {
+            if root.set_tier(*owner, name, day) {
+                moved += 1;
+            }
+        }
+        moved
     };
     accounts.ask(Vec::new(), set_tiers).await
 }

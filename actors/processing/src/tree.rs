@@ -20,15 +20,17 @@ pub fn register(context: &mut NodeContext, store: &StoreId, root_client: &RootCl
     let excusing = excuse_retired_tills(context, store.clone(), root_client.clone());
     let NodeContext { tree, folder, database, clock, committed, requests, .. } = context;
     tree.group("accounts", Strategy::OneForOne);
+
     let empty = || Subordinate::new(0, SubordinatePolicy::default(), false);
     let factory = LedgerFactory::in_file(folder.join(crate::FILE), empty, Subordinate::restored);
     let handle = root_client.handle.clone();
     let clock = clock.clone();
-    let talking = root_client.clone();
+    let sync_client = root_client.clone();
     tree.child(ChildSpec::of("accounts/book", "keeper", move || {
         LedgerWriter::new(factory.clone(), handle.clone(), clock.clone())
     }));
-    tree.child(ChildSpec::of("accounts/talk", "store_talk", move || RootSync::new(talking.clone())));
+    tree.child(ChildSpec::of("accounts/talk", "store_talk", move || RootSync::new(sync_client.clone())));
+
     let store = store.clone();
     let database = database.clone();
     let handle = root_client.handle.clone();
@@ -36,6 +38,7 @@ pub fn register(context: &mut NodeContext, store: &StoreId, root_client: &RootCl
     tree.child(ChildSpec::of("accounts/feed", "feed", move || {
         SettlementFeed::new(store.to_string(), database.clone(), handle.clone(), committed.clone())
     }));
+
     tree.child(excusing);
     requests.merge(account_router(root_client.clone()));
     Ok(None)

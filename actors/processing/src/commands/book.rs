@@ -34,8 +34,8 @@ const SNAPSHOT_LIFETIME: Duration = Duration::from_secs(7 * 24 * 3600);
 
 /// The book as of now, regardless of later writes.
 pub(super) async fn snapshot(at: &HqLocation) -> anyhow::Result<DatabaseStore> {
-    let place = at.location()?;
-    let (mut options, begin) = match &place {
+    let location = at.location()?;
+    let (mut options, begin) = match &location {
         Location::File(_) => {
             let file = at.folder()?.join(FILE);
             anyhow::ensure!(
@@ -51,6 +51,7 @@ pub(super) async fn snapshot(at: &HqLocation) -> anyhow::Result<DatabaseStore> {
             (options, "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY")
         }
     };
+
     options
         .max_connections(1)
         .min_connections(1)
@@ -58,6 +59,7 @@ pub(super) async fn snapshot(at: &HqLocation) -> anyhow::Result<DatabaseStore> {
         .max_lifetime(SNAPSHOT_LIFETIME)
         .test_before_acquire(false)
         .sqlx_logging(false);
+
     let open = async {
         let database = db::database::connect(options).await?;
         // The first read of a transaction determines what all later ones see.
@@ -65,7 +67,7 @@ pub(super) async fn snapshot(at: &HqLocation) -> anyhow::Result<DatabaseStore> {
         account_block::Entity::find().fetch_count(&database).await?;
         Ok::<_, sea_orm::DbErr>(database)
     };
-    let database = open.await.with_context(|| format!("the account book of {place} cannot be read"))?;
+    let database = open.await.with_context(|| format!("the account book of {location} cannot be read"))?;
     Ok(DatabaseStore::new(Database { writer: database.clone(), reader: database }))
 }
 
@@ -79,8 +81,8 @@ async fn load(store: &DatabaseStore) -> anyhow::Result<(Root, BlockSealer)> {
     let mut root = Root::new(RootPolicy::default());
     let mut loader = BookLoader::new(&mut root);
     let head = store.load(&mut loader).await?;
-    let writer = loader.finish(head);
-    Ok((root, writer))
+    let sealer = loader.finish(head);
+    Ok((root, sealer))
 }
 
 /// The root and its book, as they were at one moment.
@@ -93,8 +95,8 @@ pub(super) struct RootSnapshot {
 /// Read the root as of now.
 pub(super) async fn read_root(at: &HqLocation) -> anyhow::Result<RootSnapshot> {
     let store = snapshot(at).await?;
-    let (root, writer) = load(&store).await?;
-    Ok(RootSnapshot { root, now: now(&at.clock().await?, writer.elapsed_ms()), store })
+    let (root, sealer) = load(&store).await?;
+    Ok(RootSnapshot { root, now: now(&at.clock().await?, sealer.elapsed_ms()), store })
 }
 
 /// The root as of now, or an empty one if the head office has no book file yet.
@@ -116,7 +118,7 @@ where
     change_noted(at, work, |_, block| crate::recovery::actions_of(block)).await
 }
 
-/// The same, where `actions` says what the trail gets.
+/// Works like [`change`], and writes the result of `actions` to the trail.
 pub(super) async fn change_noted<R, E>(
     at: &HqLocation,
     work: impl FnOnce(&mut Root, InputTime) -> Result<R, E>,
@@ -131,16 +133,16 @@ where
         Location::File(_) => {
             let file = at.folder()?.join(FILE);
             let store = DatabaseStore::open_sqlite(&file).await?;
-            let done = change_in(at, &store, &clock, Some(HeadNote::beside(&file)), work, actions).await?;
+            let outcome = change_in(at, &store, &clock, Some(HeadNote::beside(&file)), work, actions).await?;
             store.close().await?;
-            Ok(done)
+            Ok(outcome)
         }
         Location::Postgres(url) => {
-            let queue = LeaseCandidate { url, holder: format!("the command of process {}", std::process::id()) };
-            let turn = queue.take_now().await.context("the account book cannot be opened")??;
-            let done = change_in(at, &turn.store(), &clock, None, work, actions).await;
-            turn.release().await;
-            done
+            let candidate = LeaseCandidate { url, holder: format!("the command of process {}", std::process::id()) };
+            let lease = candidate.take_now().await.context("the account book cannot be opened")??;
+            let outcome = change_in(at, &lease.store(), &clock, None, work, actions).await;
+            lease.release().await;
+            outcome
         }
     }
 }
@@ -155,9 +157,9 @@ pub(super) async fn restored(at: &HqLocation) -> anyhow::Result<()> {
         }
         Location::Postgres(url) => {
             // A dump has the lease of the process that ran at the time. Only a living process renews it.
-            let queue = LeaseCandidate { url, holder: format!("the command of process {}", std::process::id()) };
-            match queue.take_now().await.context("the account book cannot be opened")? {
-                Ok(turn) => turn.release().await,
+            let candidate = LeaseCandidate { url, holder: format!("the command of process {}", std::process::id()) };
+            match candidate.take_now().await.context("the account book cannot be opened")? {
+                Ok(lease) => lease.release().await,
                 Err(_) => tokio::time::sleep(LEASE_LIFETIME).await,
             }
             let declare = |root: &mut Root, _| {
@@ -176,23 +178,24 @@ async fn change_in<R, E>(
     at: &HqLocation,
     store: &DatabaseStore,
     clock: &Clock,
-    seen: Option<HeadNote>,
+    head_note: Option<HeadNote>,
     work: impl FnOnce(&mut Root, InputTime) -> Result<R, E>,
     actions: impl FnOnce(&R, &Block) -> Vec<TrailAction>,
 ) -> anyhow::Result<R>
 where
     anyhow::Error: From<E>,
 {
-    let (mut root, mut writer) = load(store).await?;
+    let (mut root, mut sealer) = load(store).await?;
     anyhow::ensure!(
-        !seen.is_some_and(|seen| seen.is_older(writer.head().number)),
+        !head_note.is_some_and(|head_note| head_note.is_older(sealer.head().number)),
         "the account book was restored from a backup: start the head office first, so that stores report"
     );
-    let now = now(clock, writer.elapsed_ms());
+
+    let now = now(clock, sealer.elapsed_ms());
     root.mark_time(now);
-    let done = work(&mut root, now)?;
-    if let Some(SealedBlock { block, pages, .. }) = writer.seal(&mut root, now) {
-        let actions = actions(&done, &block);
+    let outcome = work(&mut root, now)?;
+    if let Some(SealedBlock { block, pages, .. }) = sealer.seal(&mut root, now) {
+        let actions = actions(&outcome, &block);
         let database = if actions.is_empty() { None } else { Some(at.open().await?) };
         store.append(block, pages).await?;
         if let Some(database) = database {
@@ -202,7 +205,7 @@ where
             database.close().await?;
         }
     }
-    Ok(done)
+    Ok(outcome)
 }
 
 fn hex(bytes: &[u8]) -> String {
@@ -211,14 +214,14 @@ fn hex(bytes: &[u8]) -> String {
 
 pub(super) async fn export(file: &Path, at: &HqLocation) -> anyhow::Result<()> {
     let store = snapshot(at).await?;
-    let cannot = || format!("{} cannot be written", file.display());
-    let mut out = BufWriter::new(File::create(file).with_context(cannot)?);
-    let done = write_export(&store, ROOT, &mut out).await?;
-    out.flush().with_context(cannot)?;
-    out.into_inner().map_err(std::io::IntoInnerError::into_error)?.sync_all().with_context(cannot)?;
-    println!("{} blocks in {}", done.head.number, file.display());
-    println!("last block {}", hex(&done.head.hash));
-    println!("file {}", hex(&done.hash));
+    let write_failed = || format!("{} cannot be written", file.display());
+    let mut out = BufWriter::new(File::create(file).with_context(write_failed)?);
+    let exported = write_export(&store, ROOT, &mut out).await?;
+    out.flush().with_context(write_failed)?;
+    out.into_inner().map_err(std::io::IntoInnerError::into_error)?.sync_all().with_context(write_failed)?;
+    println!("{} blocks in {}", exported.head.number, file.display());
+    println!("last block {}", hex(&exported.head.hash));
+    println!("file {}", hex(&exported.hash));
     Ok(())
 }
 

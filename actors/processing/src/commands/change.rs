@@ -11,20 +11,25 @@ use crate::desk::changes::{self, ChangeError, submit, wallet_by_number};
 use crate::desk::gift::{self, GiftCardBatch};
 use crate::desk::words::{MONEY_ASSET, amount, birthday, decimal, new_operation, operation_of, operation_text};
 use crate::machine::customer::{CardState, CustomerWallet};
-use crate::machine::root::{DeskAction, DeskError, DeskOutcome, PeopleError};
+use crate::machine::root::{DeskAction, DeskError, DeskOutcome, PeopleError, Root};
 use crate::recovery::actions_of_gift_cards;
 
 pub(super) async fn add(new: NewCustomerArgs) -> anyhow::Result<()> {
-    let held = |wallet, asset, limit| CustomerWallet { wallet, asset, limit };
-    let mut wallets: Vec<CustomerWallet> = new.points.iter().map(|asset| held(Wallet::Points, *asset, 0)).collect();
-    wallets.extend(new.stamps.iter().map(|asset| held(Wallet::Stamps, *asset, 0)));
-    wallets.extend(new.prepaid.then(|| held(Wallet::Prepaid, MONEY_ASSET, 0)));
-    let limit = new.credit.as_deref().map(amount).transpose()?;
-    wallets.extend(limit.map(|limit| held(Wallet::Credit, MONEY_ASSET, limit)));
+    let new_wallet = |wallet, asset, limit| CustomerWallet { wallet, asset, limit };
+    let mut wallets: Vec<CustomerWallet> =
+        new.points.iter().map(|asset| new_wallet(Wallet::Points, *asset, 0)).collect();
+    wallets.extend(new.stamps.iter().map(|asset| new_wallet(Wallet::Stamps, *asset, 0)));
+    if new.prepaid {
+        wallets.push(new_wallet(Wallet::Prepaid, MONEY_ASSET, 0));
+    }
+    if let Some(limit) = &new.credit {
+        wallets.push(new_wallet(Wallet::Credit, MONEY_ASSET, amount(limit)?));
+    }
+
     let birthday = new.birthday.as_deref().map(|text| birthday(text).ok_or(ChangeError::Birthday)).transpose()?;
     let numbers = new.card.into_iter().chain(new.phone).collect();
-    let wanted = changes::NewCustomer { name: new.name, numbers, birthday, brought_by: new.brought_by, wallets };
-    let owner = change(&new.at, |root, now| changes::open(root, wanted, now)).await?;
+    let customer = changes::NewCustomer { name: new.name, numbers, birthday, brought_by: new.brought_by, wallets };
+    let owner = change(&new.at, |root, now| changes::open(root, customer, now)).await?;
     println!("customer {owner}");
     Ok(())
 }
@@ -71,21 +76,26 @@ pub(super) async fn unmerge(at: &HqLocation, merge: u64) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn print_outcome(done: &DeskOutcome) {
-    match done {
+fn print_outcome(outcome: &DeskOutcome) {
+    match outcome {
         DeskOutcome::Waits { operation } => println!("{} waits for a second person", operation_text(*operation)),
         DeskOutcome::Posted { operation, .. } => println!("{} is done", operation_text(*operation)),
     }
 }
 
-pub(super) async fn adjust(at: &HqLocation, of: &OfWallet, amount: &str, asker: RequesterArgs) -> anyhow::Result<()> {
+pub(super) async fn adjust(
+    at: &HqLocation,
+    of: &OfWallet,
+    amount: &str,
+    requester: RequesterArgs,
+) -> anyhow::Result<()> {
     let amount = changes::adjusted(amount)?;
-    let done = change(at, |root, now| {
+    let outcome = change(at, |root, now| {
         let account = wallet_by_number(root, &of.number, of.wallet, of.asset)?;
-        let what = DeskAction::Adjust { account, amount, reason: asker.reason };
-        Ok::<DeskOutcome, ChangeError>(submit(root, new_operation(), OperatorNumber(asker.by), what, now)?)
+        let action = DeskAction::Adjust { account, amount, reason: requester.reason };
+        Ok::<DeskOutcome, ChangeError>(submit(root, new_operation(), OperatorNumber(requester.by), action, now)?)
     });
-    print_outcome(&done.await?);
+    print_outcome(&outcome.await?);
     Ok(())
 }
 
@@ -104,36 +114,36 @@ pub(super) enum StoreRequestKind {
 pub(super) async fn store(
     at: &HqLocation,
     name: &str,
-    asker: RequesterArgs,
+    requester: RequesterArgs,
     kind: StoreRequestKind,
 ) -> anyhow::Result<()> {
-    let done = change(at, |root, now| {
+    let outcome = change(at, |root, now| {
         let store = root.store_named(name).ok_or(DeskError::NoStore)?;
-        let reason = asker.reason;
-        let what = match kind {
+        let reason = requester.reason;
+        let action = match kind {
             StoreRequestKind::Fence => DeskAction::Fence { store, reason },
             StoreRequestKind::WriteOff => DeskAction::WriteOff { store, reason },
         };
-        submit(root, new_operation(), OperatorNumber(asker.by), what, now)
+        submit(root, new_operation(), OperatorNumber(requester.by), action, now)
     });
-    print_outcome(&done.await?);
+    print_outcome(&outcome.await?);
     Ok(())
 }
 
-pub(super) async fn budget(at: &HqLocation, campaign: u32, asset: u32, most: Option<&str>) -> anyhow::Result<()> {
-    let most = most.map(amount).transpose()?;
+pub(super) async fn budget(at: &HqLocation, campaign: u32, asset: u32, limit: Option<&str>) -> anyhow::Result<()> {
+    let limit = limit.map(amount).transpose()?;
     change(at, |root, _| {
-        root.set_budget(asset, campaign, most);
+        root.set_budget(asset, campaign, limit);
         Ok::<(), PeopleError>(())
     })
     .await?;
-    println!("campaign {campaign}: {}", most.map_or_else(|| "no limit".to_owned(), decimal));
+    println!("campaign {campaign}: {}", limit.map_or_else(|| "no limit".to_owned(), decimal));
     Ok(())
 }
 
 pub(super) async fn issue_gift(at: &HqLocation, batch: GiftCardBatch, by: String) -> anyhow::Result<()> {
     let random = gift::random(batch.count);
-    let issue = |root: &mut crate::machine::root::Root, now| {
+    let issue = |root: &mut Root, now| {
         gift::check_label(root, &batch)?;
         gift::issue(root, &batch, &random, &OperatorNumber(by.clone()), now)
     };

@@ -48,6 +48,7 @@ pub(super) async fn run(command: CustomerImportArgs) -> anyhow::Result<()> {
     if let Some(invalid) = &report.failure {
         anyhow::bail!("{}: {}", file.display(), explained(&english(), invalid));
     }
+
     let mut planned = report.clone();
     planned.preview(&root, &entries);
     drop(root);
@@ -60,6 +61,7 @@ pub(super) async fn run(command: CustomerImportArgs) -> anyhow::Result<()> {
             println!("row {}, {}, {}: \"{}\" -> \"{}\"", row[0], row[1], row[2], row[3], row[4]);
         }
     }
+
     anyhow::ensure!(
         planned.bad_rows == 0 || skip_bad,
         "nothing was imported: correct the bad rows ({}), or pass --skip-bad",

@@ -72,7 +72,7 @@ pub fn name_of(text: &str) -> Result<String, ChangeError> {
     if fits { Ok(name.to_owned()) } else { Err(ChangeError::Name) }
 }
 
-/// Refused if the customer already has this number.
+/// A number that the customer already has is refused.
 pub fn add_card(root: &mut Root, owner: u64, card: Card) -> Result<(), PeopleError> {
     if root.owner_of_number(&card.number).is_some_and(|known| known.owner == owner) {
         return Err(PeopleError::NumberTaken(card.number, owner));
@@ -125,11 +125,11 @@ pub fn submit(
     now: InputTime,
 ) -> Result<DeskOutcome, DeskError> {
     root.mark_time(now);
-    let asked = DeskRequest { operation, by, reference: 0, what };
-    if let Some(known) = root.answered(&asked, now) {
+    let request = DeskRequest { operation, by, reference: 0, what };
+    if let Some(known) = root.answered(&request, now) {
         return known;
     }
-    root.ask(&asked, now)
+    root.ask(&request, now)
 }
 
 /// The second person's decision. A correction that exceeds the free balance would be refused permanently, so the rights
@@ -142,8 +142,8 @@ pub fn judge(
     now: InputTime,
 ) -> Result<DeskOutcome, ChangeError> {
     root.mark_time(now);
-    let waits = root.requests().find(|known| known.operation == operation && known.state == RequestState::Waits);
-    if let Some(DeskAction::Adjust { account, amount, .. }) = waits.map(|request| request.what.clone())
+    let waiting = root.requests().find(|known| known.operation == operation && known.state == RequestState::Waits);
+    if let Some(DeskAction::Adjust { account, amount, .. }) = waiting.map(|request| request.what.clone())
         && allow
         && amount < 0
     {

@@ -71,12 +71,14 @@ impl GiftCardBatch {
         let prefix = prefix.trim();
         let value = value.trim();
         let valid_days = valid_days.trim();
+
         if label.is_empty() || label.len() > LABEL_BYTES_MAX || label.chars().any(char::is_control) {
             return Err(GiftError::Label);
         }
         if prefix.len() > PREFIX_DIGITS_MAX || !prefix.bytes().all(|byte| byte.is_ascii_digit()) {
             return Err(GiftError::Prefix);
         }
+
         let count = count.trim().parse().ok().filter(|count| (1..=CARDS_MAX).contains(count));
         let value = match value {
             "" | "0" | "0.00" => 0,
@@ -88,6 +90,7 @@ impl GiftCardBatch {
                 Some(text.parse().ok().filter(|days| (1..=VALID_DAYS_MAX).contains(days)).ok_or(GiftError::ValidDays)?)
             }
         };
+
         let label = label.to_owned();
         let prefix = prefix.to_owned();
         Ok(GiftCardBatch { label, prefix, count: count.ok_or(GiftError::Count)?, value, valid_days })
@@ -101,9 +104,10 @@ impl GiftCardBatch {
 /// Refuse a label that is in use. This looks at every customer: call it once per batch.
 pub fn check_label(root: &Root, batch: &GiftCardBatch) -> Result<(), GiftError> {
     let name = batch.name();
-    match root.customers().any(|customer| customer.name == name) {
-        true => Err(GiftError::LabelTaken(batch.label.clone())),
-        false => Ok(()),
+    if root.customers().any(|customer| customer.name == name) {
+        Err(GiftError::LabelTaken(batch.label.clone()))
+    } else {
+        Ok(())
     }
 }
 
@@ -125,6 +129,7 @@ pub fn issue(
     if batch.value > 0 {
         root.check_gift_load(None, batch.value, now.moment.day).map_err(DeskError::Gift)?;
     }
+
     let mut issued = Vec::with_capacity(random.len());
     for random in random {
         let number = gift_number(&batch.prefix, *random);
@@ -135,11 +140,12 @@ pub fn issue(
             ..Customer::default()
         };
         let owner = root.open_customer(customer.clone())?;
+
         let mut load = None;
         if batch.value > 0 {
             let account = AccountId::wallet(AccountKind::Gift, MONEY_ASSET, owner);
-            let last = |days: i32| now.moment.day.saturating_add(days);
-            let lot = batch.valid_days.map(|days| LotTerms { expires_on: last(days), ..LotTerms::NONE });
+            let last_day = |days: i32| now.moment.day.saturating_add(days);
+            let lot = batch.valid_days.map(|days| LotTerms { expires_on: last_day(days), ..LotTerms::NONE });
             let what = DeskAction::TopUp { account, amount: batch.value, tender: 0, lot };
             let operation = new_operation();
             submit(root, operation, by.clone(), what.clone(), now)?;

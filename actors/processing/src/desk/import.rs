@@ -99,13 +99,20 @@ impl CustomerImportReport {
 
     /// Record a row, and return the customer to save, if any.
     fn plan(&mut self, root: &Root, entry: &CustomerEntry) -> Option<Customer> {
-        let merged = merged(root, entry, &self.programmes);
-        let (old, new) = merged.map_err(|invalid| self.refuse(entry.row, invalid)).ok()?;
+        let (old, new) = match merged(root, entry, &self.programmes) {
+            Ok(versions) => versions,
+            Err(invalid) => {
+                self.refuse(entry.row, invalid);
+                return None;
+            }
+        };
+
         let number = if entry.is_gift_card { masked(&entry.numbers[0]) } else { entry.numbers[0].clone() };
         let change = |field, old, new| CustomerFieldChange { row: entry.row, number: number.clone(), field, old, new };
         let pairs = values(old.unwrap_or(&Customer::default())).into_iter().zip(values(&new));
         let mut changes: Vec<CustomerFieldChange> =
             pairs.filter(|(old, new)| old != new).map(|((field, old), (_, new))| change(field, old, new)).collect();
+
         let mut balances = entry.balances.iter().filter(|(_, amount)| *amount > 0);
         if old.is_some() {
             self.balances_ignored += usize::from(balances.next().is_some());
@@ -124,12 +131,17 @@ impl CustomerImportReport {
             self.unchanged += 1;
             return None;
         }
+
         for CustomerFieldChange { row, old, new, .. } in &changes {
             self.digest = hash(&[&self.digest.to_le_bytes(), &row.to_le_bytes(), old.as_bytes(), new.as_bytes()]);
         }
-        let (count, listed) =
-            if old.is_some() { (&mut self.changed, &mut self.changes) } else { (&mut self.new, &mut self.additions) };
-        *count += 1;
+        let listed = if old.is_some() {
+            self.changed += 1;
+            &mut self.changes
+        } else {
+            self.new += 1;
+            &mut self.additions
+        };
         listed.extend(changes.into_iter().take(LISTED_MAX - listed.len()));
         Some(new)
     }
@@ -227,6 +239,7 @@ fn merged<'r>(
         let fits = old.get_or_insert(known).owner == known.owner && known.is_gift_card() == entry.is_gift_card;
         require!(fits, "", "refused-number-taken", number = number, customer = known.owner);
     }
+
     let mut new = old.cloned().unwrap_or_else(|| blank(entry, programmes));
     new.cards.extend(cards);
     require!(new.cards.len() <= CARDS_MAX, "", "refused-cards", most = CARDS_MAX);
@@ -247,15 +260,15 @@ fn merged<'r>(
 
 /// A new customer with the wallets that the row needs.
 fn blank(entry: &CustomerEntry, programmes: &[u32]) -> Customer {
-    let held = |wallet, asset| CustomerWallet { wallet, asset, limit: 0 };
+    let new_wallet = |wallet, asset| CustomerWallet { wallet, asset, limit: 0 };
     if entry.is_gift_card {
         let name = format!("{}{GIFT_LABEL}", gift::NAME);
-        return Customer { name, wallets: vec![held(Wallet::Gift, MONEY_ASSET)], ..Customer::default() };
+        return Customer { name, wallets: vec![new_wallet(Wallet::Gift, MONEY_ASSET)], ..Customer::default() };
     }
-    let points = programmes.iter().map(|asset| held(Wallet::Points, *asset));
+    let points = programmes.iter().map(|asset| new_wallet(Wallet::Points, *asset));
     let has_prepaid = entry.balances.iter().any(|(wallet, _)| *wallet == Wallet::Prepaid);
     Customer {
-        wallets: points.chain(has_prepaid.then(|| held(Wallet::Prepaid, MONEY_ASSET))).collect(),
+        wallets: points.chain(has_prepaid.then(|| new_wallet(Wallet::Prepaid, MONEY_ASSET))).collect(),
         ..Customer::default()
     }
 }
@@ -273,11 +286,11 @@ fn open(
         let account = wallet_of(&customer, wallet, None).ok_or(ChangeError::NoWallet)?;
         let expires_on = entry.valid_until.filter(|_| entry.is_gift_card).unwrap_or(NEVER);
         let lot = Some(LotTerms { expires_on, ..LotTerms::NONE });
-        let what = match wallet {
+        let action = match wallet {
             Wallet::Points => DeskAction::Give { account, amount, campaign: 0, lot },
             _ => DeskAction::TopUp { account, amount, tender: 0, lot },
         };
-        submit(root, new_operation(), by.clone(), what, now)?;
+        submit(root, new_operation(), by.clone(), action, now)?;
     }
     if customer.blocked {
         root.update_customer(customer.owner, |customer| customer.blocked = true)?;

@@ -58,7 +58,10 @@ impl Notation {
 
     /// An asset as a word of a table: the business's currency, or else the number.
     pub fn asset_word(self, asset: u32) -> String {
-        self.currency_code().filter(|_| asset == MONEY_ASSET).map_or_else(|| asset.to_string(), str::to_owned)
+        match self.currency_code() {
+            Some(code) if asset == MONEY_ASSET => code.to_owned(),
+            _ => asset.to_string(),
+        }
     }
 
     /// A wallet's display name: "Prepaid (USD)".

@@ -52,15 +52,15 @@ pub fn state_text(l10n: &Localizer, customer: &Customer) -> String {
 }
 
 /// A bearer card: anyone who has it may spend it.
-fn is_bearers(customer: &Customer) -> bool {
+fn is_bearer_card(customer: &Customer) -> bool {
     customer.wallets.iter().any(|held| kind_of(held.wallet) == AccountKind::Gift)
 }
 
 pub fn customers(l10n: &Localizer, notation: Notation, customers: &[Customer]) -> ReportTable {
     let numbers = |customer: &Customer| {
-        let shown =
-            |card: &Card| if is_bearers(customer) { masked(&card.number) } else { notation.number(&card.number) };
-        customer.cards.iter().map(shown).collect::<Vec<_>>().join(", ")
+        let number_text =
+            |card: &Card| if is_bearer_card(customer) { masked(&card.number) } else { notation.number(&card.number) };
+        customer.cards.iter().map(number_text).collect::<Vec<_>>().join(", ")
     };
     let wallets = |customer: &Customer| {
         customer.wallets.iter().map(|held| l10n.word(wallet_word(held.wallet))).collect::<Vec<_>>().join(", ")
@@ -86,7 +86,7 @@ pub fn sums(l10n: &Localizer, notation: Notation, sums: &BTreeMap<(u32, AccountK
 
 /// `whole`: do not mask gift card numbers.
 pub fn cards(l10n: &Localizer, notation: Notation, customer: &Customer, whole: bool) -> ReportTable {
-    let number = |card: &Card| match (is_bearers(customer), whole) {
+    let number = |card: &Card| match (is_bearer_card(customer), whole) {
         (false, _) => notation.number(&card.number),
         (true, true) => card.number.clone(),
         (true, false) => masked(&card.number),
@@ -95,23 +95,23 @@ pub fn cards(l10n: &Localizer, notation: Notation, customer: &Customer, whole: b
         .text("number", |card| number(card))
         .word("state", |card| card_word(card.state))
         .text("limit_of_a_day", |card| {
-            card.day_max.map_or_else(|| l10n.tr("limit-none"), |most| amount_text(l10n, most))
+            card.day_max.map_or_else(|| l10n.tr("limit-none"), |limit| amount_text(l10n, limit))
         })
         .table()
 }
 
 pub fn wallets(notation: Notation, wallets: &[WalletNow]) -> ReportTable {
     ReportBuilder::new(wallets)
-        .word("wallet", |now| wallet_word(now.wallet))
-        .word("asset", |now| notation.asset_word(now.asset))
-        .money("balance", |now| now.balance)
-        .money("free", |now| now.free)
-        .money("held", |now| now.held)
-        .money("at_stores", |now| now.at_stores())
-        .money("set_aside", |now| now.set_aside())
-        .money("pending", |now| now.pending)
-        .money("owed", |now| now.owed)
-        .money("credit_limit", |now| now.limit)
+        .word("wallet", |wallet| wallet_word(wallet.wallet))
+        .word("asset", |wallet| notation.asset_word(wallet.asset))
+        .money("balance", |wallet| wallet.balance)
+        .money("free", |wallet| wallet.free)
+        .money("held", |wallet| wallet.held)
+        .money("at_stores", |wallet| wallet.at_stores())
+        .money("set_aside", |wallet| wallet.set_aside())
+        .money("pending", |wallet| wallet.pending)
+        .money("owed", |wallet| wallet.owed)
+        .money("credit_limit", |wallet| wallet.limit)
         .table()
 }
 
@@ -121,13 +121,10 @@ pub fn lots(l10n: &Localizer, notation: Notation, wallets: &[WalletNow], names: 
         (Some(store), _) => names.name(l10n, store),
         (None, _) => l10n.tr("lot-here"),
     };
-    let active_from = |lot: &LotNow| match lot.pending {
-        true => day_text(l10n, lot.slice.activates_on),
-        false => String::new(),
-    };
-    ReportBuilder::new(wallets.iter().flat_map(|now| now.lots.iter().map(move |lot| (now, lot))))
-        .word("wallet", |(now, _)| wallet_word(now.wallet))
-        .word("asset", |(now, _)| notation.asset_word(now.asset))
+    let active_from = |lot: &LotNow| if lot.pending { day_text(l10n, lot.slice.activates_on) } else { String::new() };
+    ReportBuilder::new(wallets.iter().flat_map(|wallet| wallet.lots.iter().map(move |lot| (wallet, lot))))
+        .word("wallet", |(wallet, _)| wallet_word(wallet.wallet))
+        .word("asset", |(wallet, _)| notation.asset_word(wallet.asset))
         .text("place", |(_, lot)| place(lot))
         .money("amount", |(_, lot)| lot.slice.amount)
         .money("held", |(_, lot)| lot.held)
@@ -142,36 +139,45 @@ fn right_text(l10n: &Localizer, is_set_aside: bool) -> String {
     l10n.tr(if is_set_aside { "right-set-aside" } else { "right-spendable" })
 }
 
+struct ExposureRow<'a> {
+    wallet: &'a WalletNow,
+    store: NodeId,
+    amount: i64,
+    is_set_aside: bool,
+}
+
 /// What stores may still spend from a customer's wallets until they hear of a change made here.
 pub fn exposure(l10n: &Localizer, notation: Notation, wallets: &[WalletNow], names: &StoreNames) -> ReportTable {
-    let parts = wallets.iter().flat_map(|now| {
-        let spendable = now.stores.iter().map(move |(store, amount)| (now, *store, *amount, false));
-        spendable.chain(now.quarantined.iter().map(move |(store, amount)| (now, *store, *amount, true)))
+    let rows = wallets.iter().flat_map(|wallet| {
+        let row =
+            move |&(store, amount): &(NodeId, i64), is_set_aside| ExposureRow { wallet, store, amount, is_set_aside };
+        let spendable = wallet.stores.iter().map(move |right| row(right, false));
+        spendable.chain(wallet.quarantined.iter().map(move |right| row(right, true)))
     });
-    ReportBuilder::new(parts)
-        .text("store", |(_, store, ..)| names.name(l10n, *store))
-        .word("wallet", |(now, ..)| wallet_word(now.wallet))
-        .word("asset", |(now, ..)| notation.asset_word(now.asset))
-        .text("what", |(.., is_set_aside)| right_text(l10n, *is_set_aside))
-        .money("amount", |(_, _, amount, _)| *amount)
+    ReportBuilder::new(rows)
+        .text("store", |row| names.name(l10n, row.store))
+        .word("wallet", |row| wallet_word(row.wallet.wallet))
+        .word("asset", |row| notation.asset_word(row.wallet.asset))
+        .text("what", |row| right_text(l10n, row.is_set_aside))
+        .money("amount", |row| row.amount)
         .table()
 }
 
 /// A short description of an account.
 pub fn account_text(l10n: &Localizer, id: AccountId, names: &StoreNames) -> String {
     let Some(kind) = id.kind() else { return id.to_string() };
-    let what = match kind {
+    let text = match kind {
         _ if kind.is_wallet() => {
-            let of = [("kind", kind_word(l10n, kind).into()), ("customer", id.owner().to_string().into())];
-            return l10n.tr_with("account-of-customer", of);
+            let arguments = [("kind", kind_word(l10n, kind).into()), ("customer", id.owner().to_string().into())];
+            return l10n.tr_with("account-of-customer", arguments);
         }
         AccountKind::Expense => numbered(l10n, "account-of-campaign", id.owner()),
         AccountKind::TenderIn => numbered(l10n, "account-of-tender", id.owner()),
         _ => kind_word(l10n, kind),
     };
     match id.node() {
-        0 => what,
-        store => format!("{what}, {}", names.name(l10n, store)),
+        0 => text,
+        store => format!("{text}, {}", names.name(l10n, store)),
     }
 }
 
@@ -192,33 +198,40 @@ pub fn statement(l10n: &Localizer, lines: &[StatementLine], names: &StoreNames, 
 pub fn holds(
     l10n: &Localizer,
     holds: &[OpenHold],
-    made: &[(TransferId, i64)],
+    posted_at: &[(TransferId, i64)],
     now_ms: i64,
     clock: &Clock,
 ) -> ReportTable {
-    let made = |hold: &OpenHold| made.iter().find(|(id, _)| *id == hold.id).map(|(_, at_ms)| *at_ms);
-    let time =
-        |at_ms: Option<i64>, without: &str| at_ms.map_or_else(|| l10n.tr(without), |at_ms| l10n.time(at_ms, clock));
+    let posted_at = |hold: &OpenHold| posted_at.iter().find(|(id, _)| *id == hold.id).map(|(_, at_ms)| *at_ms);
+    let time = |at_ms: Option<i64>, fallback_key: &str| {
+        at_ms.map_or_else(|| l10n.tr(fallback_key), |at_ms| l10n.time(at_ms, clock))
+    };
     let ends = |in_ms: u64| now_ms.saturating_add(i64::try_from(in_ms).unwrap_or(i64::MAX));
     ReportBuilder::new(holds)
         .text("operation", |hold| operation_text(hold.id.operation()))
         .text("customer", |hold| hold.account.owner().to_string())
         .text("wallet", |hold| hold.account.kind().map_or_else(String::new, |kind| kind_word(l10n, kind)))
         .money("amount", |hold| hold.amount)
-        .text("since", |hold| time(made(hold), "time-unknown"))
-        .text("age", |hold| made(hold).map_or_else(String::new, |at_ms| l10n.ago(at_ms, now_ms)))
+        .text("since", |hold| time(posted_at(hold), "time-unknown"))
+        .text("age", |hold| posted_at(hold).map_or_else(String::new, |at_ms| l10n.ago(at_ms, now_ms)))
         .text("ends", |hold| time(hold.ends_in_ms.map(ends), "never"))
         .table()
 }
 
+fn store_state_key(peer: &PeerStanding) -> &'static str {
+    if peer.retired {
+        "store-given-up"
+    } else if peer.recovering {
+        "store-fenced"
+    } else if !peer.synced {
+        "store-silent"
+    } else {
+        "store-in-touch"
+    }
+}
+
 pub fn stores(l10n: &Localizer, peers: &[PeerStanding], names: &StoreNames, now: InputTime) -> ReportTable {
-    let state = |peer: &PeerStanding| match () {
-        () if peer.retired => "store-given-up",
-        () if peer.recovering => "store-fenced",
-        () if !peer.synced => "store-silent",
-        () => "store-in-touch",
-    };
-    let heard = |peer: &PeerStanding| {
+    let last_contact = |peer: &PeerStanding| {
         if peer.heard_ms == 0 {
             return l10n.tr("heard-never");
         }
@@ -230,8 +243,8 @@ pub fn stores(l10n: &Localizer, peers: &[PeerStanding], names: &StoreNames, now:
     ReportBuilder::new(peers)
         .text("store", |peer| names.name(l10n, peer.store))
         .count("number", |peer| peer.store)
-        .text("state", |peer| l10n.tr(state(peer)))
-        .text("heard", |peer| heard(peer))
+        .text("state", |peer| l10n.tr(store_state_key(peer)))
+        .text("heard", |peer| last_contact(peer))
         .count("incarnation", |peer| peer.incarnation)
         .count("documents", |peer| peer.up_next)
         .count("to_tell", |peer| peer.down_next.saturating_sub(peer.applied))
@@ -264,20 +277,20 @@ pub fn alerts(l10n: &Localizer, alerts: &[Alert], names: &StoreNames, clock: &Cl
 pub fn budgets(l10n: &Localizer, budgets: &[BudgetNow]) -> ReportTable {
     let or_none = |minor: Option<i64>| minor.map_or_else(|| l10n.tr("budget-none"), |minor| amount_text(l10n, minor));
     ReportBuilder::new(budgets)
-        .count("campaign", |now| now.campaign)
-        .word("asset", |now| now.asset.to_string())
-        .money("given", |now| now.given)
-        .text("budget", |now| or_none(now.budget))
-        .text("left", |now| or_none(now.budget.map(|budget| budget - now.given)))
+        .count("campaign", |row| row.campaign)
+        .word("asset", |row| row.asset.to_string())
+        .money("given", |row| row.given)
+        .text("budget", |row| or_none(row.budget))
+        .text("left", |row| or_none(row.budget.map(|budget| budget - row.given)))
         .table()
 }
 
 /// What was requested, as a sentence without its full stop.
-pub fn request_text(l10n: &Localizer, what: &DeskAction, names: &StoreNames) -> String {
+pub fn request_text(l10n: &Localizer, action: &DeskAction, names: &StoreNames) -> String {
     let of_store = |key: &str, store: NodeId, reason: &str| {
         l10n.tr_with(key, [("store", names.name(l10n, store).into()), ("reason", reason.into())])
     };
-    match what {
+    match action {
         DeskAction::Adjust { account, amount, reason } => {
             let key = if *amount < 0 { "asked-take" } else { "asked-give" };
             let amount = amount_text(l10n, amount.saturating_abs());
@@ -313,12 +326,12 @@ pub fn requests<'a>(
 /// With full numbers: anyone who has the file can spend the money.
 pub fn gift_cards(l10n: &Localizer, cards: &[(Customer, Option<WalletNow>)]) -> ReportTable {
     let last_day = |wallet: &Option<WalletNow>| {
-        let lots = wallet.iter().flat_map(|now| &now.lots);
+        let lots = wallet.iter().flat_map(|wallet| &wallet.lots);
         lots.map(|lot| lot.slice.expires_on).max().unwrap_or(NEVER)
     };
     ReportBuilder::new(cards)
         .text("number", |(card, _)| card.cards.first().map(|card| card.number.clone()).unwrap_or_default())
-        .money("balance", |(_, wallet)| wallet.as_ref().map_or(0, |now| now.balance))
+        .money("balance", |(_, wallet)| wallet.as_ref().map_or(0, |wallet| wallet.balance))
         .text("last_day", |(_, wallet)| day_text(l10n, last_day(wallet)))
         .text("state", |(card, _)| state_text(l10n, card))
         .table()

@@ -57,9 +57,9 @@ pub enum BadAmount {
 /// Parse an amount with at most two decimals. It may be negative.
 pub fn signed_amount(text: &str) -> Result<i64, BadAmount> {
     let digits = text.strip_prefix('-').unwrap_or(text);
-    let (whole, parts) = digits.split_once('.').unwrap_or((digits, "00"));
+    let (whole, fraction) = digits.split_once('.').unwrap_or((digits, "00"));
     let all_digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
-    if text.len() > AMOUNT_CHARS_MAX || !all_digits(whole) || !all_digits(parts) || parts.len() > 2 {
+    if text.len() > AMOUNT_CHARS_MAX || !all_digits(whole) || !all_digits(fraction) || fraction.len() > 2 {
         return Err(BadAmount::Bad);
     }
     let amount: Money = text.parse().map_err(|_| BadAmount::Bad)?;
@@ -144,8 +144,8 @@ pub fn birthday_text((month, day): (u32, u32)) -> String {
 
 /// The customer's wallet of this kind; if there are several, the asset must say which.
 pub fn wallet_of(customer: &Customer, wallet: Wallet, asset: Option<u32>) -> Option<AccountId> {
-    let is_it = |held: &&CustomerWallet| held.wallet == wallet && asset.is_none_or(|asset| held.asset == asset);
-    let mut found = customer.wallets.iter().filter(is_it);
+    let is_wanted = |held: &&CustomerWallet| held.wallet == wallet && asset.is_none_or(|asset| held.asset == asset);
+    let mut found = customer.wallets.iter().filter(is_wanted);
     let held = found.next()?;
     found.next().is_none().then(|| customer.account(held.wallet, held.asset))
 }

@@ -58,11 +58,11 @@ impl<M> LedgerFactory<M> {
 
     /// A book shared by several processes: each waits for the lease and then loads it.
     pub fn in_turn(
-        queue: LeaseCandidate,
+        candidate: LeaseCandidate,
         machine: impl Fn() -> M + Send + Sync + 'static,
         restored: impl Fn(&mut M) + Send + Sync + 'static,
     ) -> LedgerFactory<M> {
-        LedgerFactory::new(BookLocation::InTurn(queue), machine, restored)
+        LedgerFactory::new(BookLocation::InTurn(candidate), machine, restored)
     }
 }
 

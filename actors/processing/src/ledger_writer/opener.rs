@@ -16,8 +16,8 @@ pub(super) struct LedgerOpener<M> {
     pub(super) factory: LedgerFactory<M>,
     pub(super) handle: LedgerHandle<M>,
     pub(super) clock: Clock,
-    pub(super) see: watch::Sender<KeeperState>,
-    pub(super) turn: ArcSwapOption<BookLease>,
+    pub(super) state: watch::Sender<KeeperState>,
+    pub(super) lease: ArcSwapOption<BookLease>,
 }
 
 impl<M: LedgerMachine + Send + 'static> LedgerOpener<M> {
@@ -25,28 +25,28 @@ impl<M: LedgerMachine + Send + 'static> LedgerOpener<M> {
     pub(super) async fn open(
         self: &Arc<Self>,
         store: Arc<dyn BookStore>,
-        turn: Option<Arc<BookLease>>,
+        lease: Option<Arc<BookLease>>,
     ) -> Result<WriteLoop<M>, StoreError> {
         let (queue, jobs) = mpsc::channel(QUEUE_MAX);
         let writing = WriteLoop::load(self.clone(), store, jobs).await?;
-        let inside = OpenLedger { queue, store: writing.store.clone(), blocks: writing.blocks.clone(), turn };
-        self.handle.inside.store(Some(Arc::new(inside)));
+        let ledger = OpenLedger { queue, store: writing.store.clone(), blocks: writing.blocks.clone(), lease };
+        self.handle.ledger.store(Some(Arc::new(ledger)));
         Ok(writing)
     }
 
     /// # Panics
     /// If the lease is lost or the book cannot be read. After the restart the process waits for the lease again.
-    pub(super) async fn in_turn(self: Arc<Self>, queue: LeaseCandidate) {
-        let turn = Arc::new(queue.wait().await);
-        self.turn.store(Some(turn.clone()));
-        let keeping = turn.clone();
+    pub(super) async fn in_turn(self: Arc<Self>, candidate: LeaseCandidate) {
+        let lease = Arc::new(candidate.wait().await);
+        self.lease.store(Some(lease.clone()));
+        let renewed = lease.clone();
         let serving = async {
-            let opened = self.open(Arc::new(turn.store()), Some(turn.clone())).await;
+            let opened = self.open(Arc::new(lease.store()), Some(lease.clone())).await;
             opened.unwrap_or_else(|error| panic!("the account book was not loaded: {error}")).run().await;
         };
         tokio::select! {
             () = serving => {}
-            () = keeping.renew_until_lost() => panic!("another process has taken over the account book"),
+            () = renewed.renew_until_lost() => panic!("another process has taken over the account book"),
         }
     }
 }

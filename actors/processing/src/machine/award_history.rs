@@ -45,22 +45,24 @@ impl AwardHistory {
 
     /// Count a points movement, or return false if it is not tracked. With `limited` of `None`, all rules are.
     fn note(&mut self, transfer: &Transfer, day: Day, limited: Option<&LimitedRules>) -> bool {
-        let (points, gives) = match transfer.code {
+        let (points, is_award) = match transfer.code {
             TransferCode::Accrue | TransferCode::AccruePending => (transfer.amount, true),
             TransferCode::Clawback => (-transfer.amount, false),
             _ => return false,
         };
-        if limited.is_some_and(|limited| if gives { !limited.has(transfer) } else { !limited.day }) {
+        if limited.is_some_and(|limited| if is_award { !limited.has(transfer) } else { !limited.day }) {
             return false;
         }
+
         if day > self.day || self.is_empty() {
-            (self.day, self.earned) = (day, 0);
+            self.day = day;
+            self.earned = 0;
         }
         if day == self.day {
             self.earned = self.earned.saturating_add(points).max(0);
         }
-        if gives {
-            self.gave(transfer.lot.campaign, day);
+        if is_award {
+            self.note_campaign(transfer.lot.campaign, day);
         }
         true
     }
@@ -68,11 +70,14 @@ impl AwardHistory {
     /// Merge in another node's figures for the same customer. Both may have counted some of the same movements.
     pub(crate) fn merge(&mut self, other: &AwardHistory) {
         if other.day > self.day || self.is_empty() {
-            (self.day, self.earned) = (other.day, other.earned);
+            self.day = other.day;
+            self.earned = other.earned;
         } else if other.day == self.day {
             self.earned = self.earned.max(other.earned);
         }
-        other.campaigns.iter().for_each(|(campaign, day)| self.gave(*campaign, *day));
+        for (campaign, day) in &other.campaigns {
+            self.note_campaign(*campaign, *day);
+        }
     }
 
     /// Add the awards of a customer who was merged into this one.
@@ -82,7 +87,7 @@ impl AwardHistory {
         self.earned = self.earned.max(both);
     }
 
-    fn gave(&mut self, campaign: u32, day: Day) {
+    fn note_campaign(&mut self, campaign: u32, day: Day) {
         let last = self.campaigns.entry(campaign).or_insert(day);
         *last = (*last).max(day);
         if self.campaigns.len() > CAMPAIGNS_MAX {
@@ -93,21 +98,21 @@ impl AwardHistory {
 }
 
 /// Recent awards by points account.
-pub(crate) type AllGiven = BTreeMap<AccountId, AwardHistory>;
+pub(crate) type AwardsByAccount = BTreeMap<AccountId, AwardHistory>;
 
 /// Count a points movement, and persist the result if it is tracked.
 pub(crate) fn note(
-    all: &mut AllGiven,
+    all: &mut AwardsByAccount,
     book: &mut AccountBook,
     transfer: &Transfer,
     day: Day,
     limited: Option<&LimitedRules>,
 ) {
     let Some(points) = points_of(transfer) else { return };
-    let mut given = all.get(&points).cloned().unwrap_or_default();
-    if given.note(transfer, day, limited) {
-        book.put(space::GIVEN, &points.0.to_be_bytes(), &given);
-        all.insert(points, given);
+    let mut history = all.get(&points).cloned().unwrap_or_default();
+    if history.note(transfer, day, limited) {
+        book.put(space::GIVEN, &points.0.to_be_bytes(), &history);
+        all.insert(points, history);
     }
 }
 

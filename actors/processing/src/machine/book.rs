@@ -8,7 +8,7 @@ use serde::de::DeserializeOwned;
 
 use super::InputTime;
 use crate::rules::ledger::transfer::{Posting, ResultCode, Transfer};
-use crate::rules::ledger::{Account, AccountId, Ledger};
+use crate::rules::ledger::{Account, AccountId, Ledger, TransferId};
 use crate::store::{StateRow, StoreError};
 
 /// Key spaces of rows. The numbers are stored in books: never reuse one.
@@ -98,13 +98,18 @@ impl AccountBook {
         all.filter(|account| wanted(account)).map(|account| account.id).collect()
     }
 
+    /// Whether a transfer is known and was not refused.
+    pub(crate) fn is_posted(&self, id: TransferId) -> bool {
+        self.ledger.known_transfer(id).is_some_and(|known| known.is_posted())
+    }
+
     /// The last uncommitted posting, as [`AccountBook::post_one`] just resolved it.
     pub fn last_posting(&self) -> Option<&Posting> {
         self.postings.last()
     }
 
     /// Release a hold that has timed out.
-    pub fn expire(&mut self, hold: crate::rules::ledger::TransferId, now: InputTime) {
+    pub fn expire(&mut self, hold: TransferId, now: InputTime) {
         self.ledger.expire(hold, now.moment, &mut self.postings);
     }
 

@@ -148,6 +148,7 @@ impl CustomerIndex {
                 }
             }
         }
+
         let by_store = customer.owner & PROVISIONAL != 0;
         for card in &customer.cards {
             let taken = self.by_number.get(&card.number).is_some_and(|owner| owner & PROVISIONAL == 0);

@@ -29,7 +29,7 @@ pub struct LogEntry {
 }
 
 impl LogEntry {
-    /// The [`StoreDocument`] of a store, or what the root [`RootNotice`] it.
+    /// Decodes the body: a [`StoreDocument`] in the up-log, a [`RootNotice`] in the down-log.
     pub fn read<T: DeserializeOwned>(&self) -> Result<T, BodyError> {
         from_body(&self.body)
     }

@@ -25,13 +25,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use messages::codec::to_body;
 use serde::{Deserialize, Serialize};
 
-use super::award_history::{AllGiven, LimitedRules};
+use super::award_history::{AwardsByAccount, LimitedRules};
 use super::book::{AccountBook, account_of, log_key, number_of, read, space};
 use super::customer::CustomerIndex;
 use super::log::{LogEnd, LogRange, RootNotice};
 use super::wire::RootReply;
 use super::{InputTime, LedgerMachine, NodeId};
-use crate::rules::ledger::transfer::{Day, Transfer};
+use crate::rules::ledger::transfer::{Day, ResultCode, Transfer};
 use crate::rules::ledger::{AccountId, AccountKind, OperationId};
 use crate::store::{StateRow, StoreError};
 
@@ -148,14 +148,14 @@ pub struct Root {
     peers: BTreeMap<NodeId, StorePeer>,
     people: CustomerIndex,
     /// Which stores were told of a customer.
-    knows: BTreeMap<u64, BTreeSet<NodeId>>,
+    informed_stores: BTreeMap<u64, BTreeSet<NodeId>>,
     alerts: BTreeMap<u64, Alert>,
     budgets: BTreeMap<(u32, u32), i64>,
     stores: BTreeMap<String, NodeId>,
     requests: BTreeMap<OperationId, PendingApproval>,
     merges: BTreeMap<u64, Merge>,
     arrivals: BTreeMap<AccountId, Vec<merges::Arrival>>,
-    given: AllGiven,
+    awards: AwardsByAccount,
     limited: BTreeMap<u32, LimitedRules>,
     terms: terms::LoyaltyTerms,
     /// By wallet and campaign.
@@ -195,19 +195,19 @@ impl LedgerMachine for Root {
     }
 
     fn load_row(&mut self, row: &StateRow) -> Result<(), StoreError> {
-        let bad = StoreError::damaged;
-        let short = || bad("a key of the account book is too short".to_owned());
+        let damaged = StoreError::damaged;
+        let short = || damaged("a key of the account book is too short".to_owned());
         let account = || account_of(row).ok_or_else(short);
         match row.space {
             space::META => self.meta = read(row)?,
             space::CUSTOMER => self.people.know(read(row)?),
             space::PEER => {
-                let row: (NodeId, PeerRow) = read(row)?;
-                self.peers.insert(row.0, StorePeer { row: row.1, ..StorePeer::default() });
+                let (store, row): (NodeId, PeerRow) = read(row)?;
+                self.peers.insert(store, StorePeer { row, ..StorePeer::default() });
             }
             space::KNOWS => {
                 let store = row.key.get(8..12).and_then(|bytes| bytes.try_into().ok()).ok_or_else(short)?;
-                self.knows.entry(number_of(row)?).or_default().insert(u32::from_be_bytes(store));
+                self.informed_stores.entry(number_of(row)?).or_default().insert(u32::from_be_bytes(store));
             }
             space::ALERT => self.alerts.extend([(number_of(row)?, read(row)?)]),
             space::REQUEST => {
@@ -216,7 +216,7 @@ impl LedgerMachine for Root {
             }
             space::MERGE => self.merges.extend([(number_of(row)?, read(row)?)]),
             space::ARRIVAL => self.arrivals.extend([(account()?, read(row)?)]),
-            space::GIVEN => self.given.extend([(account()?, read(row)?)]),
+            space::GIVEN => self.awards.extend([(account()?, read(row)?)]),
             space::LIMITED => self.limited.extend([read::<(u32, LimitedRules)>(row)?]),
             space::TERMS => self.terms = read(row)?,
             space::VALIDITY => self.validity.extend([(account()?, read(row)?)]),
@@ -227,7 +227,7 @@ impl LedgerMachine for Root {
             space::STORE => self.stores.extend([read::<(String, NodeId)>(row)?]),
             // Read on demand.
             space::UP | space::DOWN => {}
-            other => return Err(bad(format!("rows of space {other} are not the root's"))),
+            other => return Err(damaged(format!("rows of space {other} are not the root's"))),
         }
         Ok(())
     }
@@ -273,8 +273,8 @@ impl Root {
     }
 
     fn epoch_after(&mut self, epoch: u32, now: InputTime) {
-        let about: [&[u8]; 2] = [b"epoch", &now.wall_ms.to_le_bytes()];
-        self.meta.epoch = epoch + (super::derived(now, &about).0 >> 4) as u32 % EPOCHS_APART;
+        let subject: [&[u8]; 2] = [b"epoch", &now.wall_ms.to_le_bytes()];
+        self.meta.epoch = epoch + (super::derived(now, &subject).0 >> 4) as u32 % EPOCHS_APART;
         self.put_meta();
     }
 
@@ -343,24 +343,24 @@ impl Root {
     }
 
     /// Append to a store's down-log. A store that has not synced since the last restore is skipped and told later.
-    fn send_notice(&mut self, store: NodeId, told: &RootNotice) -> bool {
-        self.send_numbered_notice(store, told).is_some()
+    fn send_notice(&mut self, store: NodeId, notice: &RootNotice) -> bool {
+        self.send_numbered_notice(store, notice).is_some()
     }
 
     /// Like [`Root::send_notice`], but returns the entry's sequence number.
-    fn send_numbered_notice(&mut self, store: NodeId, told: &RootNotice) -> Option<u64> {
+    fn send_numbered_notice(&mut self, store: NodeId, notice: &RootNotice) -> Option<u64> {
         let epoch = self.meta.epoch;
         let peer = self.peers.get_mut(&store)?;
         if peer.row.synced != epoch || peer.row.retired {
             return None;
         }
-        let entry = peer.row.down.entry(epoch, 0, to_body(told));
+        let entry = peer.row.down.entry(epoch, 0, to_body(notice));
         peer.row.down.advance(&entry);
-        let place = entry.seq;
-        self.book.put(space::DOWN, &log_key(store, place), &entry);
+        let seq = entry.seq;
+        self.book.put(space::DOWN, &log_key(store, seq), &entry);
         self.put_peer(store);
         self.rings.insert(store);
-        Some(place)
+        Some(seq)
     }
 
     /// Ensure that a wallet's account exists. Returns false if its customer is unknown.
@@ -383,36 +383,32 @@ impl Root {
     /// Grant rights again when every store has reported.
     fn end_recovery(&mut self, now: InputTime) {
         let epoch = self.meta.epoch;
-        let done = |peer: &StorePeer| peer.row.retired || (peer.row.synced == epoch && !peer.row.waits());
-        if self.meta.recovering && self.peers.values().all(done) {
+        let has_reported = |peer: &StorePeer| peer.row.retired || (peer.row.synced == epoch && !peer.row.waits());
+        if self.meta.recovering && self.peers.values().all(has_reported) {
             self.meta.recovering = false;
             self.put_meta();
-            self.unite(now);
+            self.finish_merges(now);
             tracing::info!(epoch, "every store has reported: rights are given again");
         }
     }
 
     /// Post raw transfers, for clients that apply their own rules.
-    pub fn post_plain(
-        &mut self,
-        transfers: &[Transfer],
-        now: InputTime,
-    ) -> Vec<crate::rules::ledger::transfer::ResultCode> {
+    pub fn post_plain(&mut self, transfers: &[Transfer], now: InputTime) -> Vec<ResultCode> {
         self.book.post(transfers, now)
     }
 
     /// Post a movement made by the root or by a store.
-    fn post(&mut self, transfer: Transfer, now: InputTime) -> crate::rules::ledger::transfer::ResultCode {
+    fn post(&mut self, transfer: Transfer, now: InputTime) -> ResultCode {
         for account in [transfer.debit, transfer.credit] {
             if account.kind() == Some(AccountKind::Expense) {
-                self.campaign(account);
+                self.open_campaign(account);
             }
         }
         self.book.post_one(transfer, now)
     }
 
     /// Call after crediting a wallet: settles debts, forwards a merged customer's funds, and serves waiting stores.
-    fn came_in(&mut self, wallet: AccountId, now: InputTime) {
+    fn after_credit(&mut self, wallet: AccountId, now: InputTime) {
         self.expire_now(wallet, now);
         self.settle_shortfall(wallet, now);
         self.forward(wallet, now);

@@ -11,6 +11,7 @@ mod balances;
 mod leases;
 pub mod limits;
 mod retained_log;
+mod settlement;
 mod sync;
 pub mod till;
 
@@ -21,7 +22,7 @@ use serde::{Deserialize, Serialize};
 
 use retained_log::{RetainedLog, load_entry};
 
-use super::award_history::AllGiven;
+use super::award_history::AwardsByAccount;
 use super::book::{AccountBook, account_of, log_key, number_of, read, space};
 use super::customer::{Customer, CustomerIndex};
 use super::log::{LogEnd, LogEntry, OriginStamp, StoreAction, StoreDocument};
@@ -31,7 +32,7 @@ use crate::rules::ledger::{AccountId, AccountKind, OperationId, TransferId};
 use crate::store::{StateRow, StoreError};
 
 /// Acknowledged log entries that stay in memory, in case the root is restored from a backup.
-const KEPT_MAX: usize = 100_000;
+const RETAINED_MAX: usize = 100_000;
 /// An error is logged if more documents than this wait for the first sync after startup.
 const WAITING_MAX: usize = 100_000;
 
@@ -39,7 +40,7 @@ const WAITING_MAX: usize = 100_000;
 const MARK_DOCUMENTS_BITS: u32 = 40;
 
 /// How many of a till's receipts without account operations may be rescanned after a restart.
-const LOOKED_AT_AGAIN_MAX: i64 = 1_000;
+const RESCANNED_MAX: i64 = 1_000;
 
 /// Parameters that simulations override.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -115,30 +116,32 @@ pub struct Subordinate {
     down: RetainedLog,
     people: CustomerIndex,
     tills: BTreeSet<u32>,
-    told: BTreeMap<AccountId, i64>,
+    /// Whole balances by wallet, as far as this store knows them.
+    balances: BTreeMap<AccountId, i64>,
     /// Gift cards that have been loaded, with their last days.
     gift_cards: BTreeMap<AccountId, Day>,
-    given: AllGiven,
+    awards: AwardsByAccount,
     limits: BTreeMap<Vec<u8>, i64>,
     waiting: BTreeMap<u64, StoreDocument>,
     /// Keys of `waiting`, by operation.
-    waits: BTreeMap<OperationId, u64>,
+    waiting_keys: BTreeMap<OperationId, u64>,
+    /// The last processed receipt of each till.
     fed: BTreeMap<u32, i64>,
     /// `fed` as last persisted.
-    fed_kept: BTreeMap<u32, i64>,
+    fed_stored: BTreeMap<u32, i64>,
     // Not persisted: found out again after every start.
     restored: bool,
     agreed: bool,
     trusted: bool,
-    heard: BTreeSet<u32>,
+    reported_tills: BTreeSet<u32>,
     started_ms: Option<u64>,
     /// The root's end of the up-log, as it last said.
     root_next: u64,
     nonce: Option<u64>,
     /// Nonces of the syncs in which this store reported a restore.
-    asked_fence: VecDeque<u64>,
+    fence_nonces: VecDeque<u64>,
     used_ms: BTreeMap<AccountId, u64>,
-    swept: Option<Day>,
+    swept_on: Option<Day>,
 }
 
 impl LedgerMachine for Subordinate {
@@ -151,8 +154,8 @@ impl LedgerMachine for Subordinate {
     }
 
     fn load_row(&mut self, row: &StateRow) -> Result<(), StoreError> {
-        let bad = StoreError::damaged;
-        let account = || account_of(row).ok_or_else(|| bad("a key is not an account".to_owned()));
+        let damaged = StoreError::damaged;
+        let account = || account_of(row).ok_or_else(|| damaged("a key is not an account".to_owned()));
         match row.space {
             space::META => {
                 self.meta = read(row)?;
@@ -162,22 +165,22 @@ impl LedgerMachine for Subordinate {
                 let till = number_of(row)? as u32;
                 let sequence = read(row)?;
                 self.fed.insert(till, sequence);
-                self.fed_kept.insert(till, sequence);
+                self.fed_stored.insert(till, sequence);
             }
             space::CUSTOMER => self.people.know(read(row)?),
             space::UP => load_entry(&mut self.up, read(row)?),
             space::DOWN => load_entry(&mut self.down, read(row)?),
             space::TILL => self.tills.extend([number_of(row)? as u32]),
-            space::TOLD => self.told.extend([(account()?, read(row)?)]),
+            space::TOLD => self.balances.extend([(account()?, read(row)?)]),
             space::VALIDITY => self.gift_cards.extend([(account()?, read(row)?)]),
-            space::GIVEN => self.given.extend([(account()?, read(row)?)]),
+            space::GIVEN => self.awards.extend([(account()?, read(row)?)]),
             space::LIMIT => self.limits.extend([(row.key.clone(), read(row)?)]),
             space::WAITING => {
                 let document: StoreDocument = read(row)?;
-                self.waits.insert(document.operation, number_of(row)?);
+                self.waiting_keys.insert(document.operation, number_of(row)?);
                 self.waiting.insert(number_of(row)?, document);
             }
-            other => return Err(bad(format!("rows of space {other} are not a store's"))),
+            other => return Err(damaged(format!("rows of space {other} are not a store's"))),
         }
         Ok(())
     }
@@ -211,7 +214,8 @@ impl Subordinate {
     /// Set the number that the root gave this store. It keeps it for ever.
     pub fn enrol(&mut self, me: NodeId) {
         if self.me == super::ROOT && me != super::ROOT {
-            (self.me, self.meta.me) = (me, me);
+            self.me = me;
+            self.meta.me = me;
             self.put_meta();
         }
     }
@@ -234,9 +238,9 @@ impl Subordinate {
     /// they are rescanned after a restart.
     pub fn set_fed(&mut self, till: u32, sequence: i64, keep: bool) {
         self.fed.insert(till, sequence);
-        let kept = self.fed_kept.entry(till).or_default();
-        if keep || sequence - *kept >= LOOKED_AT_AGAIN_MAX {
-            *kept = sequence;
+        let stored = self.fed_stored.entry(till).or_default();
+        if keep || sequence - *stored >= RESCANNED_MAX {
+            *stored = sequence;
             self.book.put(space::FED, &u64::from(till).to_be_bytes(), &sequence);
         }
     }
@@ -283,7 +287,12 @@ impl Subordinate {
     }
 
     pub(crate) fn unheard(&self) -> impl Iterator<Item = u32> {
-        self.tills.iter().copied().filter(|till| !self.heard.contains(till))
+        self.tills.iter().copied().filter(|till| !self.reported_tills.contains(till))
+    }
+
+    /// Whether the end of the up-log is known, so that documents may be appended to it.
+    fn is_in_sync(&self) -> bool {
+        self.agreed && !self.restored
     }
 
     fn put_meta(&mut self) {
@@ -298,14 +307,14 @@ impl Subordinate {
     /// Apply a document and append it to the log. Until the end of the log is known the document is queued, because it
     /// could otherwise land on the wrong side of a fence that is yet to be recovered.
     fn write(&mut self, document: StoreDocument, now: InputTime) {
-        if self.agreed && !self.restored {
-            self.carry_out(&document, now);
+        if self.is_in_sync() {
+            self.apply_document(&document, now);
             self.append(document);
         } else {
             if let StoreAction::Open { .. } = document.act {
-                self.carry_out(&document, now);
+                self.apply_document(&document, now);
             }
-            self.wait(document);
+            self.enqueue(document);
         }
     }
 
@@ -315,7 +324,7 @@ impl Subordinate {
         self.up.push(entry);
     }
 
-    fn wait(&mut self, document: StoreDocument) {
+    fn enqueue(&mut self, document: StoreDocument) {
         if self.waiting.len() >= WAITING_MAX {
             tracing::error!(operation = ?document.operation, "too many documents wait for the root");
         }
@@ -323,55 +332,30 @@ impl Subordinate {
         self.meta.next_waiting += 1;
         self.book.put(space::WAITING, &number.to_be_bytes(), &document);
         self.put_meta();
-        self.waits.insert(document.operation, number);
+        self.waiting_keys.insert(document.operation, number);
         self.waiting.insert(number, document);
     }
 
-    fn waits_no_more(&mut self) -> Vec<StoreDocument> {
+    fn take_waiting(&mut self) -> Vec<StoreDocument> {
         for number in self.waiting.keys() {
             self.book.remove(space::WAITING, &number.to_be_bytes());
         }
-        self.waits.clear();
+        self.waiting_keys.clear();
         std::mem::take(&mut self.waiting).into_values().collect()
     }
 
     /// Append the queued documents, now that the end of the log is known.
     fn flush(&mut self, now: InputTime) {
-        for document in self.waits_no_more() {
-            self.carry_out(&document, now);
+        for document in self.take_waiting() {
+            self.apply_document(&document, now);
             self.append(document);
         }
     }
 
     /// Apply a document to this book, unless it was applied before.
-    fn carry_out(&mut self, document: &StoreDocument, now: InputTime) {
+    fn apply_document(&mut self, document: &StoreDocument, now: InputTime) {
         match &document.act {
-            StoreAction::Move(transfer) => {
-                let mut local = self.local(transfer, document.recovered);
-                if self.book.ledger.known_transfer(local.id).is_some() {
-                    return;
-                }
-                let code = self.book.post_one(local.clone(), now);
-                if !code.is_posted() {
-                    // Fund it from the clearing account instead, under a new id because the refusal used up the first.
-                    tracing::warn!(
-                        operation = ?document.operation, %code,
-                        "the store's book refused a movement: using the clearing account"
-                    );
-                    local.id = TransferId(local.id.0 ^ 0xF);
-                    local.debit = AccountId::house(AccountKind::Clearing, local.debit.asset(), self.me, 0);
-                    if !local.credit.has_lots() {
-                        local.slices.clear();
-                    }
-                    let code = self.book.post_one(local, now);
-                    if !code.is_posted() {
-                        tracing::error!(
-                            operation = ?document.operation, %code,
-                            "a movement could not be posted to the store's book"
-                        );
-                    }
-                }
-            }
+            StoreAction::Move(transfer) => self.post_movement(document, transfer, now),
             StoreAction::Open { customer } => {
                 if !self.people.by_owner.contains_key(&customer.owner) {
                     self.book.put(space::CUSTOMER, &customer.owner.to_be_bytes(), customer);
@@ -385,10 +369,39 @@ impl Subordinate {
         }
     }
 
+    fn post_movement(&mut self, document: &StoreDocument, transfer: &Transfer, now: InputTime) {
+        let mut local = self.local_transfer(transfer, document.recovered);
+        if self.book.ledger.known_transfer(local.id).is_some() {
+            return;
+        }
+        let code = self.book.post_one(local.clone(), now);
+        if code.is_posted() {
+            return;
+        }
+
+        // Fund it from the clearing account instead, under a new id because the refusal used up the first.
+        tracing::warn!(
+            operation = ?document.operation, %code,
+            "the store's book refused a movement: using the clearing account"
+        );
+        local.id = TransferId(local.id.0 ^ 0xF);
+        local.debit = AccountId::house(AccountKind::Clearing, local.debit.asset(), self.me, 0);
+        if !local.credit.has_lots() {
+            local.slices.clear();
+        }
+        let code = self.book.post_one(local, now);
+        if !code.is_posted() {
+            tracing::error!(
+                operation = ?document.operation, %code,
+                "a movement could not be posted to the store's book"
+            );
+        }
+    }
+
     /// Map a movement onto this store's book: accounts that the store does not keep become its clearing account.
-    fn local(&self, transfer: &Transfer, recovered: bool) -> Transfer {
+    fn local_transfer(&self, transfer: &Transfer, recovered: bool) -> Transfer {
         let clearing = |id: AccountId| AccountId::house(AccountKind::Clearing, id.asset(), self.me, 0);
-        let here = |id: AccountId| match id.kind() {
+        let local_account = |id: AccountId| match id.kind() {
             Some(AccountKind::Escrow) if id.node() == self.me && !recovered => id,
             Some(AccountKind::Redeemed | AccountKind::TenderIn) if id.node() == self.me => id,
             Some(AccountKind::Expense) => AccountId::house(AccountKind::Adjustment, id.asset(), self.me, 0),
@@ -396,7 +409,8 @@ impl Subordinate {
         };
         let mut local = transfer.clone();
         local.flags |= IMPORTED;
-        (local.debit, local.credit) = (here(transfer.debit), here(transfer.credit));
+        local.debit = local_account(transfer.debit);
+        local.credit = local_account(transfer.credit);
         if !local.debit.has_lots() && !local.credit.has_lots() {
             local.slices.clear();
         }

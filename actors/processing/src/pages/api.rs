@@ -22,7 +22,7 @@ use web::rights::ViewAccounts;
 use web::routes::GuardedRoute;
 use web::routes::api::{JsonResponse, get};
 
-use super::statement::{place_text, read};
+use super::statement::{cursor_text, read};
 use super::{AccountsState, personal};
 use crate::desk::english;
 use crate::desk::notation::Notation;
@@ -104,7 +104,7 @@ struct FoundCustomer {
     notation: Notation,
 }
 
-fn look(root: &Root, notation: Notation, number: &str, now: InputTime) -> Option<FoundCustomer> {
+fn read_customer(root: &Root, notation: Notation, number: &str, now: InputTime) -> Option<FoundCustomer> {
     let customer = root.owner_of_number(number)?.clone();
     let today = now.moment.day;
     Some(FoundCustomer {
@@ -116,48 +116,50 @@ fn look(root: &Root, notation: Notation, number: &str, now: InputTime) -> Option
     })
 }
 
-async fn found(page: &Page<ViewAccounts, AccountsState>, number: String) -> Result<FoundCustomer, ApiError> {
+async fn find_customer(page: &Page<ViewAccounts, AccountsState>, number: String) -> Result<FoundCustomer, ApiError> {
     let notation = Notation::of(&page.site.directory());
-    let found = page.root.ask(Vec::new(), move |root, now| look(root, notation, &number, now)).await?;
+    let found = page.root.ask(Vec::new(), move |root, now| read_customer(root, notation, &number, now)).await?;
     found.ok_or_else(|| ApiErrorKind::UnknownCard.into())
 }
 
 async fn customer(page: Page<ViewAccounts, AccountsState>, path: Path<CustomerPath>) -> ApiResult<CustomerResponse> {
-    let found = found(&page, path.into_inner().number).await?;
+    let found = find_customer(&page, path.into_inner().number).await?;
     Ok(JsonResponse::ok(&CustomerResponse::new(found)))
 }
 
-fn chosen<'f>(found: &'f FoundCustomer, which: &WalletQuery) -> Result<&'f WalletNow, ApiError> {
-    let none = || ApiError::from(ApiErrorKind::NoSuchWallet);
-    let asset = match which.asset.as_str() {
+fn chosen_wallet<'f>(found: &'f FoundCustomer, query: &WalletQuery) -> Result<&'f WalletNow, ApiError> {
+    let no_such_wallet = || ApiError::from(ApiErrorKind::NoSuchWallet);
+    let asset = match query.asset.as_str() {
         "" => None,
-        text => Some(text.parse().map_err(|_| none())?),
+        text => Some(text.parse().map_err(|_| no_such_wallet())?),
     };
-    let account = match (which.wallet.as_str(), &found.wallets[..]) {
+    let account = match (query.wallet.as_str(), &found.wallets[..]) {
         ("", [only]) => Some(only.account),
-        (word, _) => found.notation.account_of(&found.customer, wallet_named(word).ok_or_else(none)?, asset)?,
+        (word, _) => {
+            found.notation.account_of(&found.customer, wallet_named(word).ok_or_else(no_such_wallet)?, asset)?
+        }
     };
-    found.wallets.iter().find(|now| Some(now.account) == account).ok_or_else(none)
+    found.wallets.iter().find(|wallet| Some(wallet.account) == account).ok_or_else(no_such_wallet)
 }
 
 async fn balance(
     page: Page<ViewAccounts, AccountsState>,
     path: Path<CustomerPath>,
-    which: Query<WalletQuery>,
+    query: Query<WalletQuery>,
 ) -> ApiResult<WalletResponse> {
-    let found = found(&page, path.into_inner().number).await?;
-    Ok(JsonResponse::ok(&WalletResponse::new(chosen(&found, &which)?, &found)))
+    let found = find_customer(&page, path.into_inner().number).await?;
+    Ok(JsonResponse::ok(&WalletResponse::new(chosen_wallet(&found, &query)?, &found)))
 }
 
 /// Newest first. Pass the answer's `before` to get the next page.
 async fn statement(
     page: Page<ViewAccounts, AccountsState>,
     path: Path<CustomerPath>,
-    which: Query<WalletQuery>,
+    query: Query<WalletQuery>,
     range: Query<MovementsQuery>,
 ) -> ApiResult<StatementResponse> {
-    let found = found(&page, path.into_inner().number).await?;
-    let now = chosen(&found, &which)?;
+    let found = find_customer(&page, path.into_inner().number).await?;
+    let wallet = chosen_wallet(&found, &query)?;
     let clock = &page.clock;
     let as_of = match range.as_of.as_str() {
         "" => None,
@@ -165,14 +167,15 @@ async fn statement(
             Some(moment(text, clock).map_err(|why| ApiError::address(format!("\"{text}\" is not a moment: {why}")))?)
         }
     };
-    let wanted = StatementQuery { wallet: now.account, as_of, lines_max: LINES_MAX, with_rights: false };
+
+    let wanted = StatementQuery { wallet: wallet.account, as_of, lines_max: LINES_MAX, with_rights: false };
     let read =
         read(&english(), &page.root, &range.before, &wanted).await.map_err(|refusal| ApiError::of_refusal(&refusal))?;
     Ok(JsonResponse::ok(&StatementResponse {
-        wallet: now.wallet,
-        asset: now.asset,
+        wallet: wallet.wallet,
+        asset: wallet.asset,
         balance: read.balance.map(Into::into),
         lines: read.lines.iter().map(|line| ShownMovement::new(line, &found.names, clock)).collect(),
-        before: read.next.as_ref().map(place_text),
+        before: read.next.as_ref().map(cursor_text),
     }))
 }

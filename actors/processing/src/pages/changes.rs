@@ -7,7 +7,7 @@ use web::forms::{ACTION, Button, Field, FieldKind, Form, FormData, button, text}
 use web::page_layout::Flash;
 use web::texts::Localizer;
 
-use super::customer::CustomerView;
+use super::customer_view::CustomerView;
 use super::{choices, field, field_value, typed_amount};
 use crate::desk::changes::{
     ChangeError, account_of, add_card, adjusted, card, name_of, replace_card, set_wallet, submit,
@@ -24,7 +24,7 @@ use crate::machine::root::views::WalletNow;
 use crate::machine::root::{DeskAction, DeskOutcome, DeskRequest, PeopleError, Root};
 use crate::recovery::DeskChange;
 
-fn does(l10n: &Localizer, value: &'static str, label: &str) -> Button {
+fn action_button(l10n: &Localizer, value: &'static str, label: &str) -> Button {
     button(value, l10n.tr(label))
 }
 
@@ -41,7 +41,7 @@ pub(super) fn stale(l10n: &Localizer, notation: Notation, customer: &Customer, s
     form.stale(l10n, sent)
 }
 
-fn which_card(l10n: &Localizer, customer: &Customer, label: &str) -> Field {
+fn card_field(l10n: &Localizer, customer: &Customer, label: &str) -> Field {
     let named = |card: &Card| format!("{} ({})", card.number, l10n.word(card_word(card.state)));
     field(l10n, "card", label, choices(customer.cards.iter().map(|card| (card.number.clone(), named(card)))))
 }
@@ -52,25 +52,24 @@ fn day_max_field(l10n: &Localizer) -> Field {
 
 fn card_form(l10n: &Localizer, customer: &Customer, path: &str) -> Form {
     let buttons = vec![
-        does(l10n, "block_card", "button-block").asks(l10n.tr("card-block-sure")),
-        does(l10n, "unblock_card", "button-unblock"),
-        does(l10n, "limit_card", "card-set-limit"),
+        action_button(l10n, "block_card", "button-block").asks(l10n.tr("card-block-sure")),
+        action_button(l10n, "unblock_card", "button-unblock"),
+        action_button(l10n, "limit_card", "card-set-limit"),
     ];
-    let form = Form::post(l10n.tr("card-change"), path, buttons)
-        .fields(vec![which_card(l10n, customer, "field-card"), day_max_field(l10n)]);
-    customer.cards.iter().fold(form, |form, Card { number, state, day_max, .. }| {
+    let mut form = Form::post(l10n.tr("card-change"), path, buttons)
+        .fields(vec![card_field(l10n, customer, "field-card"), day_max_field(l10n)]);
+    for Card { number, state, day_max, .. } in &customer.cards {
         let label = |key| format!("{number}, {}", l10n.tr(key));
-        form.watching(format!("state.{number}"), label("column-state"), l10n.word(card_word(*state))).watching(
-            format!("limit.{number}"),
-            label("column-limit-of-a-day"),
-            day_max.map(decimal).unwrap_or_default(),
-        )
-    })
+        let limit = day_max.map(decimal).unwrap_or_default();
+        form = form.watching(format!("state.{number}"), label("column-state"), l10n.word(card_word(*state)));
+        form = form.watching(format!("limit.{number}"), label("column-limit-of-a-day"), limit);
+    }
+    form
 }
 
 fn name_form(l10n: &Localizer, customer: &Customer, path: &str) -> Form {
     let born = customer.birthday.map(birthday_text).unwrap_or_default();
-    Form::post(l10n.tr("customer-rename"), path, vec![does(l10n, "rename", "save")]).guarded().fields(vec![
+    Form::post(l10n.tr("customer-rename"), path, vec![action_button(l10n, "rename", "save")]).guarded().fields(vec![
         field(l10n, "name", "field-name", FieldKind::Text).with(&customer.name),
         field(l10n, "birthday", "field-birthday", FieldKind::Text).optional().with(born),
     ])
@@ -78,7 +77,7 @@ fn name_form(l10n: &Localizer, customer: &Customer, path: &str) -> Form {
 
 fn referrer_form(l10n: &Localizer, customer: &Customer, path: &str) -> Form {
     let referrer = customer.referred_by.map(|owner| owner.to_string()).unwrap_or_default();
-    Form::post(l10n.tr("customer-brought"), path, vec![does(l10n, "brought", "save")])
+    Form::post(l10n.tr("customer-brought"), path, vec![action_button(l10n, "brought", "save")])
         .note(l10n.tr("customer-brought-note"))
         .fields(vec![field(l10n, "brought_by", "field-brought-by-or-nobody", FieldKind::Text).optional()])
         .watching("referrer", l10n.tr("fact-brought-by"), referrer)
@@ -86,7 +85,7 @@ fn referrer_form(l10n: &Localizer, customer: &Customer, path: &str) -> Form {
 
 fn exemption_form(l10n: &Localizer, customer: &Customer, path: &str) -> Form {
     let number = customer.tax_certificate.clone().unwrap_or_default();
-    Form::post(l10n.tr("customer-exempt"), path, vec![does(l10n, "exempt", "save")])
+    Form::post(l10n.tr("customer-exempt"), path, vec![action_button(l10n, "exempt", "save")])
         .note(l10n.tr("customer-exempt-note"))
         .guarded()
         .fields(vec![field(l10n, "tax_certificate", "field-tax-certificate", FieldKind::Text).optional().with(number)])
@@ -94,27 +93,31 @@ fn exemption_form(l10n: &Localizer, customer: &Customer, path: &str) -> Form {
 
 fn limit_form(l10n: &Localizer, notation: Notation, customer: &Customer, path: &str) -> Form {
     let kinds = choices(WALLETS.map(wallet_word).map(|word| (word.to_owned(), l10n.word(word))));
-    let form = Form::post(l10n.tr("wallet-open"), path, vec![does(l10n, "wallet", "save")]).fields(vec![
+    let mut form = Form::post(l10n.tr("wallet-open"), path, vec![action_button(l10n, "wallet", "save")]).fields(vec![
         field(l10n, "wallet", "field-kind", kinds),
         field(l10n, "asset", "field-asset", FieldKind::Text).with(l10n.word(&notation.asset_word(MONEY_ASSET))),
         field(l10n, "limit", "field-limit", FieldKind::Amount).with("0.00"),
     ]);
-    customer.wallets.iter().fold(form.guarded(), |form, &CustomerWallet { wallet, asset, limit }| {
+    form = form.guarded();
+    for &CustomerWallet { wallet, asset, limit } in &customer.wallets {
         let label = format!("{}, {}", l10n.tr("field-limit"), notation.wallet_text(l10n, wallet, asset));
-        form.watching(wallet_key(wallet, asset), label, decimal(limit))
-    })
+        form = form.watching(wallet_key(wallet, asset), label, decimal(limit));
+    }
+    form
 }
 
 pub(super) fn card_forms(l10n: &Localizer, CustomerView { customer, .. }: &CustomerView, path: &str) -> Vec<Form> {
     let form = |title, button| Form::post(l10n.tr(title), path, vec![button]);
     let number = |label| field(l10n, "number", label, FieldKind::Text);
-    let add = form("card-add", does(l10n, "add_card", "button-add"));
+    let add = form("card-add", action_button(l10n, "add_card", "button-add"));
     let mut forms = vec![add.fields(vec![number("field-number"), day_max_field(l10n)])];
     if !customer.cards.is_empty() {
-        let replace =
-            form("card-replace", does(l10n, "replace_card", "button-replace").asks(l10n.tr("card-replace-sure")))
-                .note(l10n.tr("card-replace-note"))
-                .fields(vec![which_card(l10n, customer, "field-old-card"), number("field-new-number")]);
+        let replace = form(
+            "card-replace",
+            action_button(l10n, "replace_card", "button-replace").asks(l10n.tr("card-replace-sure")),
+        )
+        .note(l10n.tr("card-replace-note"))
+        .fields(vec![card_field(l10n, customer, "field-old-card"), number("field-new-number")]);
         forms.extend([card_form(l10n, customer, path), replace]);
     }
     forms.extend([
@@ -125,49 +128,54 @@ pub(super) fn card_forms(l10n: &Localizer, CustomerView { customer, .. }: &Custo
     forms
 }
 
-pub(super) fn wallet_forms(l10n: &Localizer, seen: &CustomerView, path: &str) -> Vec<Form> {
+pub(super) fn wallet_forms(l10n: &Localizer, view: &CustomerView, path: &str) -> Vec<Form> {
     let form = |title, buttons| Form::post(l10n.tr(title), path, buttons);
     let field = |name, label, kind| field(l10n, name, label, kind);
-    let mut forms = vec![limit_form(l10n, seen.notation, &seen.customer, path)];
+    let mut forms = vec![limit_form(l10n, view.notation, &view.customer, path)];
     let other = || field("number", "field-other", FieldKind::Text);
-    if !seen.wallets.is_empty() {
-        let keys = seen.wallets.iter().map(|now| (now.wallet, now.asset));
-        let keys =
-            keys.map(|(wallet, asset)| (wallet_key(wallet, asset), seen.notation.wallet_text(l10n, wallet, asset)));
-        let which: Field = field("wallet", "field-wallet", choices(keys));
+    if !view.wallets.is_empty() {
+        let wallet_field = view.wallet_field(l10n);
         let operation = || operation_text(new_operation());
         let sum = || field("amount", "field-amount", FieldKind::Amount);
         forms.push(
-            form("wallet-adjust", vec![does(l10n, "adjust", "button-ask")])
+            form("wallet-adjust", vec![action_button(l10n, "adjust", "button-ask")])
                 .note(l10n.tr("wallet-adjust-note"))
                 .hidden("operation", operation())
-                .fields(vec![which.clone(), sum(), field("reason", "field-reason", FieldKind::Text)]),
+                .fields(vec![wallet_field.clone(), sum(), field("reason", "field-reason", FieldKind::Text)]),
         );
         forms.push(
-            form("wallet-transfer", vec![does(l10n, "transfer", "wallet-move").asks(l10n.tr("wallet-transfer-sure"))])
-                .hidden("operation", operation())
-                .fields(vec![which, other(), sum()]),
+            form(
+                "wallet-transfer",
+                vec![action_button(l10n, "transfer", "wallet-move").asks(l10n.tr("wallet-transfer-sure"))],
+            )
+            .hidden("operation", operation())
+            .fields(vec![wallet_field, other(), sum()]),
         );
     }
-    let merge = does(l10n, "merge", "button-merge").asks(l10n.tr("merge-sure"));
+
+    let merge = action_button(l10n, "merge", "button-merge").asks(l10n.tr("merge-sure"));
     forms.push(form("merge-form", vec![merge]).note(l10n.tr("merge-note")).fields(vec![other()]));
     forms
 }
 
-pub(super) fn block_form(l10n: &Localizer, seen: &CustomerView, path: &str) -> Form {
-    if seen.customer.blocked {
-        return Form::post(l10n.tr("customer-unblock"), path, vec![does(l10n, "unblock", "button-unblock")]);
+pub(super) fn block_form(l10n: &Localizer, view: &CustomerView, path: &str) -> Form {
+    if view.customer.blocked {
+        return Form::post(l10n.tr("customer-unblock"), path, vec![action_button(l10n, "unblock", "button-unblock")]);
     }
-    let exposed = seen.wallets.iter().map(WalletNow::at_stores).sum();
+    let exposed = view.wallets.iter().map(WalletNow::at_stores).sum();
     let exposed = [("amount", l10n.money(Money::from_minor(exposed)).into())];
-    let block = does(l10n, "block", "button-block").asks(l10n.tr("customer-block-sure"));
+    let block = action_button(l10n, "block", "button-block").asks(l10n.tr("customer-block-sure"));
     Form::post(l10n.tr("customer-block"), path, vec![block]).note(l10n.tr_with("customer-block-note", exposed))
 }
 
 pub(super) fn unmerge_form(l10n: &Localizer, merge: u64, from: u64, path: &str) -> Form {
-    Form::post(l10n.tr("merge-undo"), path, vec![does(l10n, "unmerge", "button-undo").asks(l10n.tr("merge-undo-sure"))])
-        .hidden("merge", merge.to_string())
-        .note(numbered(l10n, "merge-undo-note", from))
+    Form::post(
+        l10n.tr("merge-undo"),
+        path,
+        vec![action_button(l10n, "unmerge", "button-undo").asks(l10n.tr("merge-undo-sure"))],
+    )
+    .hidden("merge", merge.to_string())
+    .note(numbered(l10n, "merge-undo-note", from))
 }
 
 fn day_max(sent: &FormData) -> Result<Option<i64>, ChangeError> {
@@ -181,7 +189,7 @@ pub(super) struct AppliedChange {
 }
 
 /// Run the pressed button's action.
-pub(super) fn carry(
+pub(super) fn apply(
     root: &mut Root,
     notation: Notation,
     owner: u64,
@@ -190,45 +198,36 @@ pub(super) fn carry(
     now: InputTime,
 ) -> Result<AppliedChange, ChangeError> {
     let action = text(sent, ACTION);
-    let known = text(sent, "card");
+    let card_number = text(sent, "card");
     let number = text(sent, "number");
-    let of_this = |root: &Root| match root.owner_of_number(known).map(|customer| customer.owner) {
-        Some(known) if known == owner => Ok(()),
-        _ => Err(PeopleError::UnknownNumber(known.to_owned())),
-    };
+
     if root.customer(owner).is_some_and(|customer| customer.erased) {
         return Err(PeopleError::Erased(owner).into());
     }
+
     root.mark_time(now);
     match action {
         "block" => root.update_customer(owner, |customer| customer.blocked = true)?,
         "unblock" => root.update_customer(owner, |customer| customer.blocked = false)?,
-        "rename" => {
-            let name = name_of(text(sent, "name"))?;
-            let born =
-                field_value(sent, "birthday").map(|text| birthday(text).ok_or(ChangeError::Birthday)).transpose()?;
-            root.update_customer(owner, |customer| {
-                customer.name = name;
-                // Only a form that showed the birthday can clear it.
-                customer.birthday = if is_stamped(sent) { born } else { born.or(customer.birthday) };
-            })?;
-        }
+        "rename" => rename(root, owner, sent)?,
         "add_card" => add_card(root, owner, Card { day_max: day_max(sent)?, ..card(number.to_owned()) })?,
         "block_card" | "unblock_card" => {
-            of_this(root)?;
+            require_own_card(root, owner, card_number)?;
             let state = if action == "block_card" { CardState::Blocked } else { CardState::Active };
-            root.set_card(known, state)?;
+            root.set_card(card_number, state)?;
         }
         "limit_card" => {
-            of_this(root)?;
+            require_own_card(root, owner, card_number)?;
             let limit = day_max(sent)?;
             root.update_customer(owner, |customer| {
-                customer.cards.iter_mut().filter(|card| card.number == known).for_each(|card| card.day_max = limit);
+                for card in customer.cards.iter_mut().filter(|card| card.number == card_number) {
+                    card.day_max = limit;
+                }
             })?;
         }
         "replace_card" => {
-            of_this(root)?;
-            replace_card(root, known, number)?;
+            require_own_card(root, owner, card_number)?;
+            replace_card(root, card_number, number)?;
         }
         "wallet" => {
             let wallet = wallet_named(text(sent, "wallet")).ok_or(ChangeError::Wallet)?;
@@ -252,8 +251,27 @@ pub(super) fn carry(
         "adjust" | "transfer" => return move_amount(root, owner, sent, by, now),
         _ => return Err(ChangeError::Unknown),
     }
+
     let edited = root.customer(owner).filter(|_| !["merge", "unmerge"].contains(&action));
     Ok(AppliedChange { word: "saved", redo: edited.cloned().map(DeskChange::Edited) })
+}
+
+fn require_own_card(root: &Root, owner: u64, number: &str) -> Result<(), PeopleError> {
+    match root.owner_of_number(number) {
+        Some(customer) if customer.owner == owner => Ok(()),
+        _ => Err(PeopleError::UnknownNumber(number.to_owned())),
+    }
+}
+
+fn rename(root: &mut Root, owner: u64, sent: &FormData) -> Result<(), ChangeError> {
+    let name = name_of(text(sent, "name"))?;
+    let born = field_value(sent, "birthday").map(|text| birthday(text).ok_or(ChangeError::Birthday)).transpose()?;
+    root.update_customer(owner, |customer| {
+        customer.name = name;
+        // Only a form that showed the birthday can clear it.
+        customer.birthday = if is_stamped(sent) { born } else { born.or(customer.birthday) };
+    })?;
+    Ok(())
 }
 
 fn move_amount(
@@ -275,6 +293,7 @@ fn move_amount(
         let to = account_of(root, other, wallet, asset)?;
         DeskAction::Give2 { from, to, amount: amount(&sum)? }
     };
+
     let redo = Some(DeskChange::Asked(DeskRequest { operation, by: by.clone(), reference: 0, what: what.clone() }));
     let word = match submit(root, operation, by, what, now)? {
         DeskOutcome::Waits { .. } => "asked",

@@ -1,8 +1,10 @@
 //! One customer: cards, wallets with all their parts, what stores may still spend, merges, and a wallet's statement.
 
+use actix_web::web::{Path, Query};
 use domain::money::Money;
-use domain::tender::Wallet;
 use serde::Deserialize;
+use serde_json::Value;
+use web::body::FormBody;
 use web::forms::FormData;
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
@@ -10,18 +12,16 @@ use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::rights::ViewAccounts;
 use web::texts::Localizer;
 
+use super::customer_view::CustomerView;
 use super::{
-    AccountsState, PATH, against, ask, by, changes, customer_path, file, flash_for, list, list_localizer, log,
-    personal, query_root, render, statement,
+    AccountsState, PATH, ask, changes, customer_path, file_response, flash_for, list_localizer, list_section, log,
+    operator_of, personal, query_root, render, rule_refusal, statement,
 };
 use crate::desk::notation::Notation;
 use crate::desk::tables::{self, StoreNames, numbered};
 use crate::desk::words::{BadMoment, birthday_text, moment, operation_of, wallet_of_key};
-use crate::machine::customer::Customer;
-use crate::machine::root::Merge;
 use crate::machine::root::views::WalletNow;
 use crate::rights::ChangeAccounts;
-use crate::rules::ledger::AccountId;
 use crate::rules::tiers::TierNow;
 use crate::statement::StatementQuery;
 
@@ -42,22 +42,14 @@ pub(super) struct CustomerQuery {
     done: String,
 }
 
-pub(super) struct CustomerView {
-    pub(super) customer: Customer,
-    pub(super) wallets: Vec<WalletNow>,
-    merges: Vec<(u64, Merge)>,
-    names: StoreNames,
-    pub(super) notation: Notation,
-}
-
-fn missing(l10n: &Localizer) -> HttpError {
+fn no_such_customer(l10n: &Localizer) -> HttpError {
     HttpError::not_found(l10n.tr("refused-no-customer"))
 }
 
-async fn seen<R>(page: &Page<R, AccountsState>, owner: &str) -> Result<CustomerView, HttpError> {
-    let owner: u64 = owner.parse().map_err(|_| missing(&page.l10n))?;
+async fn load_view<R>(page: &Page<R, AccountsState>, owner: &str) -> Result<CustomerView, HttpError> {
+    let owner: u64 = owner.parse().map_err(|_| no_such_customer(&page.l10n))?;
     let notation = Notation::of(&page.site.directory());
-    let seen = query_root(page, move |root, now| {
+    let view = query_root(page, move |root, now| {
         let customer = root.customer(owner)?.clone();
         let merges = root.merges().zip(1..).filter(|(merge, _)| merge.into == owner || merge.from == owner);
         let merges = merges.map(|(merge, number)| (number, merge.clone())).collect();
@@ -69,53 +61,33 @@ async fn seen<R>(page: &Page<R, AccountsState>, owner: &str) -> Result<CustomerV
             notation,
         })
     });
-    seen.await?.ok_or_else(|| missing(&page.l10n))
+    view.await?.ok_or_else(|| no_such_customer(&page.l10n))
 }
 
 pub(super) async fn page(
     page: Page<ViewAccounts, AccountsState>,
-    owner: actix_web::web::Path<String>,
-    query: actix_web::web::Query<CustomerQuery>,
+    owner: Path<String>,
+    query: Query<CustomerQuery>,
 ) -> HttpResult {
-    shown(&page, &owner, &query, flash_for(&page.l10n, &query.done)).await
+    draw(&page, &owner, &query, flash_for(&page.l10n, &query.done)).await
 }
 
 /// The wallet that the query names, or the first.
-fn chosen(seen: &CustomerView, query: &CustomerQuery) -> Option<(Wallet, u32, AccountId)> {
-    let named = wallet_of_key(&query.wallet);
-    let now = seen.wallets.iter().find(|now| named == Some((now.wallet, now.asset))).or(seen.wallets.first())?;
-    Some((now.wallet, now.asset, now.account))
+fn chosen_wallet<'a>(view: &'a CustomerView, query: &CustomerQuery) -> Option<&'a WalletNow> {
+    let key = wallet_of_key(&query.wallet);
+    view.wallets.iter().find(|wallet| key == Some((wallet.wallet, wallet.asset))).or(view.wallets.first())
 }
 
-async fn shown<R>(page: &Page<R, AccountsState>, owner: &str, query: &CustomerQuery, mut flash: Flash) -> HttpResult {
+async fn draw<R>(page: &Page<R, AccountsState>, owner: &str, query: &CustomerQuery, mut flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
-    let seen = seen(page, owner).await?;
-    let path = customer_path(seen.customer.owner);
-    let may_change = page.may(ChangeAccounts) && !seen.customer.erased;
-    let tier = (page.tier)(seen.customer.clone()).await.map_err(HttpError::internal)?;
-    let mut sections = vec![facts(l10n, &seen, tier.as_ref())];
+    let view = load_view(page, owner).await?;
+    let path = customer_path(view.customer.owner);
+    let may_change = page.may(ChangeAccounts) && !view.customer.erased;
+    let tier = (page.tier)(view.customer.clone()).await.map_err(HttpError::internal)?;
+    let mut sections = vec![facts(l10n, &view, tier.as_ref())];
+    add_account_sections(&mut sections, l10n, &view, &path, may_change);
 
-    let mut cards =
-        list(l10n, "cards-title", &tables::cards(l10n, seen.notation, &seen.customer, may_change), "cards-none");
-    let mut wallets = list(l10n, "wallets-title", &tables::wallets(seen.notation, &seen.wallets), "wallets-none")
-        .note(l10n.tr("wallets-note"));
-    let exposed = seen.wallets.iter().map(WalletNow::at_stores).sum();
-    let exposed = [("amount", l10n.money(Money::from_minor(exposed)).into())];
-    let rights = tables::exposure(l10n, seen.notation, &seen.wallets, &seen.names);
-    let mut exposure =
-        list(l10n, "exposure-title", &rights, "leases-none").note(l10n.tr_with("exposure-note", exposed));
-    if may_change && seen.customer.forward.is_none() {
-        cards.forms = changes::card_forms(l10n, &seen, &path);
-        wallets.forms = changes::wallet_forms(l10n, &seen, &path);
-        exposure.forms.push(changes::block_form(l10n, &seen, &path));
-    }
-    sections.extend([cards, wallets, exposure]);
-    let lots = tables::lots(l10n, seen.notation, &seen.wallets, &seen.names);
-    if !lots.rows.is_empty() {
-        sections.push(Section::new(l10n.tr("lots-title")).table(l10n, &lots, "", |_| None));
-    }
-
-    if let Some((wallet, asset, account)) = chosen(&seen, query) {
+    if let Some(wallet) = chosen_wallet(&view, query) {
         let clock = &page.clock;
         let typed = moment(&query.as_of, clock);
         let is_file = !query.format.is_empty();
@@ -129,27 +101,67 @@ async fn shown<R>(page: &Page<R, AccountsState>, owner: &str, query: &CustomerQu
             }
             flash.refusal = Some(refusal);
         }
+
         let lines_max = if is_file { statement::LINES_EXPORTED } else { LINES_SHOWN };
-        let wanted = StatementQuery { wallet: account, as_of, lines_max, with_rights: query.rights };
+        let wanted = StatementQuery { wallet: wallet.account, as_of, lines_max, with_rights: query.rights };
         let read = if is_file {
             statement::read_all(l10n, &page.root, &query.from, &wanted).await?
         } else {
             statement::read(l10n, &page.root, &query.from, &wanted).await?
         };
-        let made = tables::statement(&list_localizer(l10n, &query.format), &read.lines, &seen.names, clock);
-        if let Some(file) = file("statement", &query.format, &made) {
+        let table = tables::statement(&list_localizer(l10n, &query.format), &read.lines, &view.names, clock);
+        if let Some(file) = file_response("statement", &query.format, &table) {
             return file;
         }
-        let section = statement::section(l10n, &seen, query, &path, (wallet, asset), &read, &made);
+        let section = statement::section(l10n, &view, query, &path, wallet, &read, &table);
         // The note would give today's balance as that of the mistyped moment.
         sections.push(if bad_moment.is_some() { section.note("") } else { section });
     }
-    if !seen.merges.is_empty() {
-        sections.push(merges(l10n, &seen, &path, may_change));
+
+    if !view.merges.is_empty() {
+        sections.push(merges(l10n, &view, &path, may_change));
     }
-    sections.extend(may_change.then(|| personal::section(l10n, &path)));
-    let title = numbered(l10n, "customer-title", seen.customer.owner);
+    if may_change {
+        sections.push(personal::section(l10n, &path));
+    }
+    let title = numbered(l10n, "customer-title", view.customer.owner);
     render(page, &title, PageLayout { flash, tab: PATH, sections, ..PageLayout::default() })
+}
+
+/// Adds the cards, the wallets, the rights at stores and the lots.
+fn add_account_sections(
+    sections: &mut Vec<Section>,
+    l10n: &Localizer,
+    view: &CustomerView,
+    path: &str,
+    may_change: bool,
+) {
+    let mut cards = list_section(
+        l10n,
+        "cards-title",
+        &tables::cards(l10n, view.notation, &view.customer, may_change),
+        "cards-none",
+    );
+    let mut wallets =
+        list_section(l10n, "wallets-title", &tables::wallets(view.notation, &view.wallets), "wallets-none")
+            .note(l10n.tr("wallets-note"));
+    let exposed = view.wallets.iter().map(WalletNow::at_stores).sum();
+    let exposed = [("amount", l10n.money(Money::from_minor(exposed)).into())];
+    let rights = tables::exposure(l10n, view.notation, &view.wallets, &view.names);
+    let mut exposure =
+        list_section(l10n, "exposure-title", &rights, "leases-none").note(l10n.tr_with("exposure-note", exposed));
+
+    if may_change && view.customer.forward.is_none() {
+        cards.forms = changes::card_forms(l10n, view, path);
+        wallets.forms = changes::wallet_forms(l10n, view, path);
+        exposure.forms.push(changes::block_form(l10n, view, path));
+    }
+
+    sections.extend([cards, wallets, exposure]);
+    let lots = tables::lots(l10n, view.notation, &view.wallets, &view.names);
+    if !lots.rows.is_empty() {
+        sections.push(Section::new(l10n.tr("lots-title")).table(l10n, &lots, "", |_| None));
+    }
 }
 
 /// The customer's tier, until when, and how much is missing for the next one.
@@ -167,20 +179,21 @@ fn tier_text(l10n: &Localizer, now: &TierNow) -> String {
     text
 }
 
-fn facts(l10n: &Localizer, seen: &CustomerView, tier: Option<&TierNow>) -> Section {
-    let customer = &seen.customer;
-    let or = |text: Option<String>, without: &str| text.unwrap_or_else(|| l10n.tr(without));
-    let named = |text: &str| Some(text.to_owned()).filter(|text| !text.is_empty());
-    let home = (customer.home != 0).then(|| seen.names.name(l10n, customer.home));
-    let tier = tier.map(|now| tier_text(l10n, now)).or_else(|| named(&customer.tier));
+fn facts(l10n: &Localizer, view: &CustomerView, tier: Option<&TierNow>) -> Section {
+    let customer = &view.customer;
+    let or_fallback = |text: Option<String>, fallback_key: &str| text.unwrap_or_else(|| l10n.tr(fallback_key));
+    let non_empty = |text: &str| Some(text.to_owned()).filter(|text| !text.is_empty());
+    let home = (customer.home != 0).then(|| view.names.name(l10n, customer.home));
+    let tier = tier.map(|now| tier_text(l10n, now)).or_else(|| non_empty(&customer.tier));
     let brought_by = customer.referred_by.map(|by| numbered(l10n, "customer-number", by));
-    let mut section = Section::new(or(named(&customer.name), "none"));
+
+    let mut section = Section::new(or_fallback(non_empty(&customer.name), "none"));
     section.facts = vec![
         (l10n.tr("fact-state"), tables::state_text(l10n, customer)),
-        (l10n.tr("fact-tier"), or(tier, "none")),
-        (l10n.tr("fact-brought-by"), or(brought_by, "brought-by-nobody")),
-        (l10n.tr("fact-birthday"), or(customer.birthday.map(birthday_text), "none")),
-        (l10n.tr("fact-home"), or(home, "home-none")),
+        (l10n.tr("fact-tier"), or_fallback(tier, "none")),
+        (l10n.tr("fact-brought-by"), or_fallback(brought_by, "brought-by-nobody")),
+        (l10n.tr("fact-birthday"), or_fallback(customer.birthday.map(birthday_text), "none")),
+        (l10n.tr("fact-home"), or_fallback(home, "home-none")),
     ];
     section.facts.extend(customer.tax_certificate.clone().map(|number| (l10n.tr("fact-tax-certificate"), number)));
     if let Some(into) = customer.forward {
@@ -189,60 +202,71 @@ fn facts(l10n: &Localizer, seen: &CustomerView, tier: Option<&TierNow>) -> Secti
     section
 }
 
-fn merges(l10n: &Localizer, seen: &CustomerView, path: &str, may_change: bool) -> Section {
+fn merges(l10n: &Localizer, view: &CustomerView, path: &str, may_change: bool) -> Section {
     let mut section = Section::new(l10n.tr("merges-title"));
-    for (number, merge) in &seen.merges {
+    for (number, merge) in &view.merges {
         let key = if merge.undone { "merge-undone" } else { "merge-done" };
         let text =
             l10n.tr_with(key, [("from", merge.from.to_string().into()), ("into", merge.into.to_string().into())]);
-        let other = if merge.from == seen.customer.owner { merge.into } else { merge.from };
+        let other = if merge.from == view.customer.owner { merge.into } else { merge.from };
         section.links.push((text, customer_path(other)));
-        if may_change && !merge.undone && merge.into == seen.customer.owner {
+        if may_change && !merge.undone && merge.into == view.customer.owner {
             section.forms.push(changes::unmerge_form(l10n, *number, merge.from, path));
         }
     }
     section
 }
 
+enum FormOutcome {
+    /// The log of changes gets the customer as it was `before` and `after`.
+    Applied { applied: changes::AppliedChange, before: Value, after: Value },
+    /// The customer was changed after the form had been opened.
+    Stale(Flash),
+}
+
 pub(super) async fn change(
     page: Page<ChangeAccounts, AccountsState>,
-    owner: actix_web::web::Path<String>,
-    sent: web::body::FormBody<FormData>,
+    owner: Path<String>,
+    sent: FormBody<FormData>,
 ) -> HttpResult {
-    let number: u64 = owner.parse().map_err(|_| missing(&page.l10n))?;
+    let number: u64 = owner.parse().map_err(|_| no_such_customer(&page.l10n))?;
     let sent = sent.into_inner();
-    let person = by(&page);
+    let person = operator_of(&page);
     if web::forms::text(&sent, web::forms::ACTION) == "erase" {
         return match personal::erase(&page, number).await {
             Ok(()) => Ok(redirect(&format!("{}?done=saved", customer_path(number)))),
-            Err(refusal) => shown(&page, &owner, &CustomerQuery::default(), Flash::refused(refusal, sent)).await,
+            Err(refusal) => draw(&page, &owner, &CustomerQuery::default(), Flash::refused(refusal, sent)).await,
         };
     }
+
     let operation = operation_of(web::forms::text(&sent, "operation"));
     let ids = operation.map(|operation| operation.line(1)).into_iter().collect();
     let l10n = page.l10n;
-    let wanted = sent.clone();
+    let form = sent.clone();
     let notation = Notation::of(&page.site.directory());
     let changed = ask(&page, ids, move |root, now| {
-        let customer = root.customer(number).ok_or_else(|| missing(&l10n))?;
-        if let Some(stale) = changes::stale(&l10n, notation, customer, &wanted) {
-            return Ok(Err(stale));
+        let customer = root.customer(number).ok_or_else(|| no_such_customer(&l10n))?;
+        if let Some(stale) = changes::stale(&l10n, notation, customer, &form) {
+            return Ok(FormOutcome::Stale(stale));
         }
         let before = log::customer(root, number, now);
-        let carried =
-            changes::carry(root, notation, number, &wanted, person, now).map_err(|error| against(&l10n, &error))?;
-        Ok(Ok((carried, before, log::customer(root, number, now))))
+        let applied =
+            changes::apply(root, notation, number, &form, person, now).map_err(|error| rule_refusal(&l10n, &error))?;
+        let after = log::customer(root, number, now);
+        Ok(FormOutcome::Applied { applied, before, after })
     });
+
     let flash = match changed.await.flatten() {
-        Ok(Ok((changes::AppliedChange { word, redo }, before, mut after))) => {
+        Ok(FormOutcome::Applied { applied, before, mut after }) => {
+            let changes::AppliedChange { word, redo } = applied;
             if word == "asked" {
                 after["requested"] = log::form(&sent);
             }
             log::write(&page, &number.to_string(), &before, &after, redo).await;
             return Ok(redirect(&format!("{}?done={word}", customer_path(number))));
         }
-        Ok(Err(stale)) => stale,
+        Ok(FormOutcome::Stale(stale)) => stale,
         Err(refusal) => Flash::refused(refusal, sent),
     };
-    shown(&page, &owner, &CustomerQuery::default(), flash).await
+    draw(&page, &owner, &CustomerQuery::default(), flash).await
 }

@@ -1,9 +1,12 @@
 //! All customers: a search, sums of their money and points, and a form for a new one.
 
+use std::collections::BTreeMap;
+
 use actix_web::web::Query;
 use domain::money::Money;
 use domain::tender::Wallet;
 use serde::Deserialize;
+use serde_json::Value;
 use web::address::escaped;
 use web::body::FormBody;
 use web::forms::lenient::Lenient;
@@ -15,31 +18,32 @@ use web::rights::ViewAccounts;
 use web::texts::Localizer;
 
 use super::{
-    AccountsState, ListQuery, PATH, SCANNED_AT_ONCE, against, change, customer_path, field, file, filled, flash_for,
-    list, list_localizer, log, query_root, render,
+    AccountsState, ListQuery, PATH, SCANNED_AT_ONCE, change, customer_path, field, file_response, filled, flash_for,
+    list_localizer, list_section, log, query_root, render, rule_refusal,
 };
 use crate::desk::changes::{ChangeError, NewCustomer, open};
 use crate::desk::notation::Notation;
 use crate::desk::tables;
 use crate::desk::words::{MONEY_ASSET, birthday};
 use crate::machine::customer::{Customer, CustomerWallet};
-use crate::machine::root::RequestState;
+use crate::machine::root::views::AccountTotals;
+use crate::machine::root::{RequestState, Root};
 use crate::recovery::DeskChange;
 use crate::rights::ChangeAccounts;
 use crate::rules::ledger::AccountKind;
-use serde_json::Value;
 
 /// Most customers that a search finds.
 const FOUND_MAX: usize = 50;
-/// Of those that wait for a second person; their own page has all.
+/// This many waiting requests are shown here. Their own page has all of them.
 const REQUESTS_SHOWN: usize = 3;
 
 /// Search by card, phone, customer number or part of the name. An empty search lists the newest.
-async fn found<R>(page: &Page<R, AccountsState>, text: &str) -> Result<Vec<Customer>, HttpError> {
+async fn search_customers<R>(page: &Page<R, AccountsState>, text: &str) -> Result<Vec<Customer>, HttpError> {
     let text = text.trim().to_owned();
     if text.is_empty() {
         return query_root(page, |root, _| root.newest(SCANNED_AT_ONCE, FOUND_MAX)).await;
     }
+
     let number = text.clone();
     let by_number = query_root(page, move |root, _| {
         let mut found = root.numbered(&number, FOUND_MAX);
@@ -49,15 +53,19 @@ async fn found<R>(page: &Page<R, AccountsState>, text: &str) -> Result<Vec<Custo
         found
     });
     let mut found = by_number.await?;
+
     let mut from = Some(0);
-    while let Some(next) =
-        from.filter(|_| found.len() < FOUND_MAX && text.chars().any(|letter| !letter.is_ascii_digit()))
+    let may_be_name = text.chars().any(|letter| !letter.is_ascii_digit());
+    while let Some(next) = from
+        && may_be_name
+        && found.len() < FOUND_MAX
     {
         let text = text.clone();
         let room = FOUND_MAX - found.len();
-        let (named, further) = query_root(page, move |root, _| root.named(&text, next, SCANNED_AT_ONCE, room)).await?;
+        let (named, resume_at) =
+            query_root(page, move |root, _| root.named(&text, next, SCANNED_AT_ONCE, room)).await?;
         found.extend(named);
-        from = further;
+        from = resume_at;
     }
     Ok(found)
 }
@@ -66,42 +74,77 @@ pub(super) async fn page(page: Page<ViewAccounts, AccountsState>, query: Query<L
     draw(&page, &query, flash_for(&page.l10n, &query.done)).await
 }
 
+struct Overview {
+    sums: BTreeMap<(u32, AccountKind), AccountTotals>,
+    customers: usize,
+    alerts: usize,
+    waiting_requests: usize,
+    epoch: u32,
+    is_recovering: bool,
+}
+
+impl Overview {
+    fn of(root: &Root) -> Overview {
+        Overview {
+            sums: root.sums(),
+            customers: root.customer_count(),
+            alerts: root.alert_count(),
+            waiting_requests: root.requests().filter(|request| request.state == RequestState::Waits).count(),
+            epoch: root.epoch(),
+            is_recovering: root.is_recovering(),
+        }
+    }
+
+    /// The label, value and note of each figure at the top of the page.
+    fn figures(&self, l10n: &Localizer) -> Vec<(String, String, String)> {
+        let suspense = self.sums.iter().filter(|((_, kind), _)| *kind == AccountKind::Suspense);
+        let suspense: u128 = suspense.map(|(_, sum)| sum.balance.unsigned_abs()).sum();
+        let suspense = Money::from_minor(i64::try_from(suspense).unwrap_or(i64::MAX));
+        let figure = |name: &str, value: String, note: &str| (l10n.tr(name), value, l10n.tr(note));
+        vec![
+            (l10n.tr("figure-customers"), l10n.count(self.customers), String::new()),
+            figure("figure-requests", l10n.count(self.waiting_requests), "figure-requests-note"),
+            figure("figure-alerts", l10n.count(self.alerts), "figure-alerts-note"),
+            figure("figure-suspense", l10n.money(suspense), "figure-suspense-note"),
+            figure(
+                "figure-epoch",
+                self.epoch.to_string(),
+                if self.is_recovering { "epoch-restored" } else { "epoch-gives" },
+            ),
+        ]
+    }
+}
+
 async fn draw<R>(page: &Page<R, AccountsState>, query: &ListQuery, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
-    let found = found(page, &query.q).await?;
-    let made = tables::customers(&list_localizer(l10n, &query.format), Notation::of(&page.site.directory()), &found);
-    if let Some(file) = file("customers", &query.format, &made) {
+    let found = search_customers(page, &query.q).await?;
+    let table = tables::customers(&list_localizer(l10n, &query.format), Notation::of(&page.site.directory()), &found);
+    if let Some(file) = file_response("customers", &query.format, &table) {
         return file;
     }
-    let (sums, count, alerts, waiting, epoch, recovering) = query_root(page, |root, _| {
-        let waiting = root.requests().filter(|request| request.state == RequestState::Waits).count();
-        (root.sums(), root.customer_count(), root.alert_count(), waiting, root.epoch(), root.is_recovering())
-    })
-    .await?;
-    let suspense = sums.iter().filter(|((_, kind), _)| *kind == AccountKind::Suspense);
-    let suspense: u128 = suspense.map(|(_, sum)| sum.balance.unsigned_abs()).sum();
-    let suspense = Money::from_minor(i64::try_from(suspense).unwrap_or(i64::MAX));
-    let figure = |name: &str, value: String, note: &str| (l10n.tr(name), value, l10n.tr(note));
-    let figures = vec![
-        (l10n.tr("figure-customers"), l10n.count(count), String::new()),
-        figure("figure-requests", l10n.count(waiting), "figure-requests-note"),
-        figure("figure-alerts", l10n.count(alerts), "figure-alerts-note"),
-        figure("figure-suspense", l10n.money(suspense), "figure-suspense-note"),
-        figure("figure-epoch", epoch.to_string(), if recovering { "epoch-restored" } else { "epoch-gives" }),
-    ];
+
+    let overview = query_root(page, |root, _| Overview::of(root)).await?;
+    let figures = overview.figures(l10n);
+
     let title = if query.q.trim().is_empty() { "customers-newest" } else { "customers-found" };
     let link = |row: usize| found.get(row).map(|customer| customer_path(customer.owner));
-    let mut customers = Section::new(l10n.tr(title)).table(l10n, &made, &l10n.tr("customers-none"), link);
+    let mut customers = Section::new(l10n.tr(title)).table(l10n, &table, &l10n.tr("customers-none"), link);
     let search = field(l10n, "q", "customers-search", FieldKind::Search).optional().with(&query.q);
     customers.filter = Some(Form::get(PATH, vec![search], l10n.tr("search")));
     customers = customers.files(&format!("{PATH}?q={}", escaped(&query.q)));
     if page.may(ChangeAccounts) {
         customers.forms.push(new_customer(l10n));
     }
-    let kinds = list(l10n, "sums-title", &tables::sums(l10n, Notation::of(&page.site.directory()), &sums), "sums-none");
+    let kinds = list_section(
+        l10n,
+        "sums-title",
+        &tables::sums(l10n, Notation::of(&page.site.directory()), &overview.sums),
+        "sums-none",
+    );
+
     // What waits for this visitor's decision comes first.
     let mut sections = Vec::new();
-    if waiting > 0 && page.may(ChangeAccounts) {
+    if overview.waiting_requests > 0 && page.may(ChangeAccounts) {
         let me = page.principal.name.clone();
         let (others, names) = query_root(page, move |root, _| {
             let others =
@@ -143,14 +186,14 @@ pub(super) struct NewCustomerForm {
 }
 
 fn parse_customer(sent: &NewCustomerForm) -> Result<NewCustomer, ChangeError> {
-    let held = |wallet, asset| CustomerWallet { wallet, asset, limit: 0 };
+    let new_wallet = |wallet, asset| CustomerWallet { wallet, asset, limit: 0 };
     let mut wallets = Vec::new();
     if sent.points == "true" {
         let asset = sent.asset.parse().ok().filter(|asset| *asset > 0);
-        wallets.push(held(Wallet::Points, asset.ok_or(ChangeError::Asset)?));
+        wallets.push(new_wallet(Wallet::Points, asset.ok_or(ChangeError::Asset)?));
     }
     if sent.prepaid == "true" {
-        wallets.push(held(Wallet::Prepaid, MONEY_ASSET));
+        wallets.push(new_wallet(Wallet::Prepaid, MONEY_ASSET));
     }
     Ok(NewCustomer {
         name: sent.name.clone(),
@@ -167,7 +210,7 @@ pub(super) async fn add(
 ) -> HttpResult {
     let opened = match parse_customer(&sent) {
         Ok(wanted) => change(&page, Vec::new(), move |root, now| open(root, wanted, now)).await,
-        Err(error) => Err(against(&page.l10n, &error)),
+        Err(error) => Err(rule_refusal(&page.l10n, &error)),
     };
     match opened {
         Ok(owner) => {

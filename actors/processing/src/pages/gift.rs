@@ -19,7 +19,9 @@ use web::report::{ReportCell, ReportColumn, ReportTable, export};
 use web::rights::ViewAccounts;
 use web::texts::Localizer;
 
-use super::{AccountsState, ListQuery, SCANNED_AT_ONCE, against, by, field, flash_for, query_root, render};
+use super::{
+    AccountsState, ListQuery, SCANNED_AT_ONCE, field, flash_for, operator_of, query_root, render, rule_refusal,
+};
 use crate::desk::gift::{CARDS_AT_ONCE, GiftCardBatch, NAME, block, check_label, issue, random};
 use crate::desk::{english, tables};
 use crate::recovery::{DeskChange, actions_of_gift_cards};
@@ -35,10 +37,10 @@ async fn labels<R>(page: &Page<R, AccountsState>) -> Result<BTreeSet<String>, Ht
     let mut labels = BTreeSet::new();
     let mut from = Some(0);
     while let Some(next) = from {
-        let (found, further) =
+        let (found, resume_at) =
             query_root(page, move |root, _| root.named(NAME, next, SCANNED_AT_ONCE, usize::MAX)).await?;
         labels.extend(found.iter().filter_map(|card| card.name.strip_prefix(NAME).map(str::to_owned)));
-        from = further;
+        from = resume_at;
     }
     Ok(labels)
 }
@@ -46,15 +48,16 @@ async fn labels<R>(page: &Page<R, AccountsState>) -> Result<BTreeSet<String>, Ht
 async fn draw<R>(page: &Page<R, AccountsState>, flash: Flash) -> HttpResult {
     let labels: Vec<String> = labels(page).await?.into_iter().collect();
     let rows = labels.iter().map(|label| vec![ReportCell::Text(label.clone())]).collect();
-    let made = ReportTable { columns: vec![ReportColumn::text("batch")], rows };
+    let table = ReportTable { columns: vec![ReportColumn::text("batch")], rows };
     let l10n = &page.l10n;
+
     let may_change = page.may(ChangeAccounts);
-    let file = |row: usize| {
+    let file_link = |row: usize| {
         let label = labels.get(row).filter(|_| may_change)?;
         Some(format!("{PATH}/numbers?q={}&format=csv", escaped(label)))
     };
     let batches = Section::new(l10n.tr("batches-title")).note(l10n.tr("batches-note"));
-    let mut sections = vec![batches.table(l10n, &made, &l10n.tr("batches-none"), file)];
+    let mut sections = vec![batches.table(l10n, &table, &l10n.tr("batches-none"), file_link)];
     if may_change {
         let mut section = Section::new(l10n.tr("gift-change"));
         section.forms = forms(l10n);
@@ -66,25 +69,17 @@ async fn draw<R>(page: &Page<R, AccountsState>, flash: Flash) -> HttpResult {
 fn forms(l10n: &Localizer) -> Vec<Form> {
     let field = |name, label, kind| field(l10n, name, label, kind);
     let block = button("block", l10n.tr("button-block")).asks(l10n.tr("card-block-sure"));
+    let issue = button("issue", l10n.tr("button-issue")).asks(l10n.tr("gift-issue-sure"));
+    let number = field("number", "field-number", FieldKind::Text);
     vec![
-        Form::post(
-            l10n.tr("gift-issue"),
-            PATH,
-            vec![button("issue", l10n.tr("button-issue")).asks(l10n.tr("gift-issue-sure"))],
-        )
-        .note(l10n.tr("gift-issue-note"))
-        .fields(vec![
+        Form::post(l10n.tr("gift-issue"), PATH, vec![issue]).note(l10n.tr("gift-issue-note")).fields(vec![
             field("label", "field-label", FieldKind::Text),
             field("prefix", "field-prefix", FieldKind::Whole).optional(),
             field("count", "field-count", FieldKind::Whole).with("100"),
             field("value", "field-value", FieldKind::Amount).with("0.00"),
             field("valid_days", "field-valid-days", FieldKind::Whole).optional(),
         ]),
-        Form::post(l10n.tr("gift-block"), PATH, vec![block]).fields(vec![field(
-            "number",
-            "field-number",
-            FieldKind::Text,
-        )]),
+        Form::post(l10n.tr("gift-block"), PATH, vec![block]).fields(vec![number]),
     ]
 }
 
@@ -105,7 +100,7 @@ pub(super) async fn change(
     page: Page<ChangeAccounts, AccountsState>,
     FormBody(sent): FormBody<Lenient<GiftCardForm>>,
 ) -> HttpResult {
-    let done = match sent.action.as_str() {
+    let outcome = match sent.action.as_str() {
         // The cards are in the trail already, so the entry of the log needs none.
         "issue" => issue_all(&page, &sent).await.map(|()| Some(DeskChange::GiftCards(Vec::new()))),
         "block" => {
@@ -117,7 +112,7 @@ pub(super) async fn change(
         }
         _ => Err(HttpError::bad_request(page.tr("refused-action"))),
     };
-    match done {
+    match outcome {
         Ok(redo) => {
             super::log::write(&page, "gift cards", &serde_json::Value::Null, &super::log::form(&sent.pairs), redo)
                 .await;
@@ -130,8 +125,9 @@ pub(super) async fn change(
 async fn issue_all(page: &Page<ChangeAccounts, AccountsState>, sent: &GiftCardForm) -> Result<(), HttpError> {
     let value = plain_amount(&sent.value);
     let batch = GiftCardBatch::read(&sent.label, &sent.prefix, &sent.count, &value, &sent.valid_days)
-        .map_err(|error| against(&page.l10n, &error))?;
-    let person = by(page);
+        .map_err(|error| rule_refusal(&page.l10n, &error))?;
+
+    let person = operator_of(page);
     for (index, part) in random(batch.count).chunks(CARDS_AT_ONCE).enumerate() {
         let batch = batch.clone();
         let part = part.to_vec();
@@ -156,19 +152,20 @@ pub(super) async fn numbers(page: Page<ChangeAccounts, AccountsState>, query: Qu
     let mut from = Some(0);
     while let Some(next) = from {
         let wanted = name.clone();
-        let (part, further) = query_root(&page, move |root, now| {
-            let (found, further) = root.named(&wanted, next, SCANNED_AT_ONCE, usize::MAX);
+        let (part, resume_at) = query_root(&page, move |root, now| {
+            let (found, resume_at) = root.named(&wanted, next, SCANNED_AT_ONCE, usize::MAX);
             let found = found.into_iter().filter(|card| card.name == wanted);
             let with_wallet = found.map(|card| {
                 let wallet = root.wallets_now(card.owner, now.moment.day).into_iter().next();
                 (card, wallet)
             });
-            (with_wallet.collect::<Vec<_>>(), further)
+            (with_wallet.collect::<Vec<_>>(), resume_at)
         })
         .await?;
         cards.extend(part);
-        from = further;
+        from = resume_at;
     }
+
     if cards.is_empty() {
         return Err(HttpError::not_found(page.tr("refused-no-batch")));
     }

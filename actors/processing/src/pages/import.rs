@@ -14,7 +14,7 @@ use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::texts::Localizer;
 
 use super::upload::{ImportPage, check, receive};
-use super::{choices, field, field_value, list, render};
+use super::{choices, field, field_value, list_section, render};
 use crate::desk::import::{CustomerField, CustomerImportReport, ImportChoices, explained};
 use crate::desk::words::as_sentence;
 
@@ -34,25 +34,27 @@ struct Upload {
 
 /// The last upload of each user. A restart forgets them.
 #[derive(Clone, Default)]
-pub struct PendingUploads(Arc<Mutex<VecDeque<(String, Upload)>>>);
-
-fn last_upload(page: &ImportPage) -> Option<Upload> {
-    let all = page.uploads.0.lock().unwrap_or_else(PoisonError::into_inner);
-    all.iter().find(|(user, _)| *user == page.principal.name).map(|(_, upload)| upload.clone())
+pub struct PendingUploads {
+    by_user: Arc<Mutex<VecDeque<(String, Upload)>>>,
 }
 
-fn keep(page: &ImportPage, file: Option<Arc<TempPath>>, choices: ImportChoices, report: CustomerImportReport) {
-    let mut all = page.uploads.0.lock().unwrap_or_else(PoisonError::into_inner);
-    all.retain(|(user, _)| *user != page.principal.name);
-    all.push_front((page.principal.name.clone(), Upload { id: Uuid::now_v7(), file, choices, report }));
-    all.truncate(UPLOADS_MAX);
+fn last_upload(page: &ImportPage) -> Option<Upload> {
+    let uploads = page.uploads.by_user.lock().unwrap_or_else(PoisonError::into_inner);
+    uploads.iter().find(|(user, _)| *user == page.principal.name).map(|(_, upload)| upload.clone())
+}
+
+fn save_upload(page: &ImportPage, file: Option<Arc<TempPath>>, choices: ImportChoices, report: CustomerImportReport) {
+    let mut uploads = page.uploads.by_user.lock().unwrap_or_else(PoisonError::into_inner);
+    uploads.retain(|(user, _)| *user != page.principal.name);
+    uploads.push_front((page.principal.name.clone(), Upload { id: Uuid::now_v7(), file, choices, report }));
+    uploads.truncate(UPLOADS_MAX);
 }
 
 pub(super) async fn page(page: ImportPage) -> HttpResult {
-    shown(&page, Flash::default())
+    draw(&page, Flash::default())
 }
 
-fn shown(page: &ImportPage, mut flash: Flash) -> HttpResult {
+fn draw(page: &ImportPage, mut flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
     let mut sections = vec![Section::new(l10n.tr("import-file")).note(l10n.tr("import-note"))];
     sections[0].upload = Some("/accounts/import/file".to_owned());
@@ -67,13 +69,18 @@ fn shown(page: &ImportPage, mut flash: Flash) -> HttpResult {
         }
         if !is_applied {
             summary.forms.push(columns_form(l10n, &upload));
-            summary.forms.extend((report.new + report.changed > 0).then(|| apply_form(l10n, &upload)));
+            if report.new + report.changed > 0 {
+                summary.forms.push(apply_form(l10n, &upload));
+            }
         }
         sections.push(summary);
+
         for (title, table) in
             [("import-bad-list", report.bad_table(l10n)), ("import-changes", report.changes_table(l10n))]
         {
-            sections.extend((!table.rows.is_empty()).then(|| list(l10n, title, &table, "none")));
+            if !table.rows.is_empty() {
+                sections.push(list_section(l10n, title, &table, "none"));
+            }
         }
     }
     render(page, &l10n.tr("import-title"), PageLayout { flash, tab: PATH, sections, ..PageLayout::default() })
@@ -82,11 +89,12 @@ fn shown(page: &ImportPage, mut flash: Flash) -> HttpResult {
 fn columns_form(l10n: &Localizer, Upload { id, choices: chosen, report, .. }: &Upload) -> Form {
     let known = CustomerField::VARIANTS.iter().map(|field| (field.name().to_owned(), l10n.word(field.name())));
     let kind = choices([(String::new(), l10n.tr("import-ignore"))].into_iter().chain(known));
-    let columns = report.columns.iter().enumerate().map(|(at, (name, field))| {
-        forms::Field::new(format!("column{at}"), name, kind.clone())
+    let columns = report.columns.iter().enumerate().map(|(index, (name, field))| {
+        forms::Field::new(format!("column{index}"), name, kind.clone())
             .optional()
             .with(field.map_or("", CustomerField::name))
     });
+
     let options = [
         ("programme", "field-programme", chosen.programme.map(|asset| asset.to_string())),
         ("encoding", "import-encoding", chosen.options.encoding.clone()),
@@ -115,35 +123,36 @@ pub(super) async fn upload(page: ImportPage, body: Payload) -> HttpResult {
 
 async fn preview(page: &ImportPage, file: Arc<TempPath>, choices: ImportChoices) -> Result<(), HttpError> {
     let report = check(page, file.clone(), choices.clone()).await?.preview;
-    keep(page, Some(file), choices, report);
+    save_upload(page, Some(file), choices, report);
     Ok(())
 }
 
 pub(super) async fn submit(page: ImportPage, sent: web::body::FormBody<FormData>) -> HttpResult {
-    match act(&page, &sent).await {
+    match preview_or_apply(&page, &sent).await {
         Ok(()) => Ok(redirect(PATH)),
-        Err(refusal) => shown(&page, Flash::refused(refusal, sent.into_inner())),
+        Err(refusal) => draw(&page, Flash::refused(refusal, sent.into_inner())),
     }
 }
 
-async fn act(page: &ImportPage, sent: &FormData) -> Result<(), HttpError> {
+async fn preview_or_apply(page: &ImportPage, sent: &FormData) -> Result<(), HttpError> {
     let upload = last_upload(page).filter(|upload| upload.id.to_string() == text(sent, "id"));
     let Some(Upload { file: Some(file), choices, report, .. }) = upload else {
         return Err(HttpError::conflict(page.tr("import-gone")));
     };
     if text(sent, ACTION) != "apply" {
-        return preview(page, file, chosen(&page.l10n, sent, &choices.options, &report)?).await;
+        return preview(page, file, parse_choices(&page.l10n, sent, &choices.options, &report)?).await;
     }
+
     let checked = check(page, file.clone(), choices.clone()).await?;
     if checked.preview != report {
-        keep(page, Some(file), choices, checked.preview);
+        save_upload(page, Some(file), choices, checked.preview);
         return Err(HttpError::conflict(page.tr("import-stale")));
     }
-    keep(page, None, choices, checked.apply(page).await?);
+    save_upload(page, None, choices, checked.apply(page).await?);
     Ok(())
 }
 
-fn chosen(
+fn parse_choices(
     l10n: &Localizer,
     sent: &FormData,
     before: &SheetOptions,
@@ -151,11 +160,16 @@ fn chosen(
 ) -> Result<ImportChoices, HttpError> {
     let programme = field_value(sent, "programme").map(str::parse).transpose();
     let programme = programme.map_err(|_| HttpError::against_rules(l10n.tr("refused-programme")))?;
-    let [encoding, sheet] = ["encoding", "sheet"].map(|name| field_value(sent, name).map(str::to_owned));
+    let encoding = field_value(sent, "encoding").map(str::to_owned);
+    let sheet = field_value(sent, "sheet").map(str::to_owned);
     let options = SheetOptions { encoding, sheet };
+
     // Another encoding or worksheet has other names in its header.
-    let columns = report.columns.iter().enumerate().filter(|_| options == *before);
-    let mapping =
-        columns.map(|(at, (name, _))| (name.clone(), text(sent, &format!("column{at}")).to_owned())).collect();
+    let mut mapping = Vec::new();
+    if options == *before {
+        for (index, (name, _)) in report.columns.iter().enumerate() {
+            mapping.push((name.clone(), text(sent, &format!("column{index}")).to_owned()));
+        }
+    }
     Ok(ImportChoices { options, mapping, programme })
 }

@@ -14,8 +14,8 @@ use web::texts::Localizer;
 
 use super::refused::LocalizedReason;
 use super::{
-    AccountsState, ListQuery, ask, customer_path, field, file, filled, flash_for, list, list_localizer, query_root,
-    render,
+    AccountsState, ListQuery, ask, customer_path, field, file_response, filled, flash_for, list_localizer,
+    list_section, query_root, render,
 };
 use crate::desk::tables::{self, StoreNames};
 use crate::desk::words::{amount, decimal};
@@ -34,14 +34,16 @@ pub(super) async fn holds(page: Page<ViewAccounts, AccountsState>, query: Query<
     let l10n = &page.l10n;
     let store = page.root.store().map_err(|error| HttpError::busy(error.message(l10n)))?;
     let ids: Vec<_> = holds.iter().map(|hold| hold.id).collect();
-    let made = statement::posted_at(store.as_ref(), &ids).await;
-    let made = made.map_err(|error| HttpError::internal(error.to_string()))?;
+    let posted_at = statement::posted_at(store.as_ref(), &ids).await;
+    let posted_at = posted_at.map_err(|error| HttpError::internal(error.to_string()))?;
     // The oldest first; one that is older than the blocks that were searched comes before them all.
-    holds.sort_by_key(|hold| made.iter().find(|(id, _)| *id == hold.id).map(|(_, at_ms)| *at_ms));
-    let table = tables::holds(&list_localizer(l10n, &query.format), &holds, &made, wall_ms, &page.clock);
-    if let Some(file) = file("holds", &query.format, &table) {
+    holds.sort_by_key(|hold| posted_at.iter().find(|(id, _)| *id == hold.id).map(|(_, at_ms)| *at_ms));
+
+    let table = tables::holds(&list_localizer(l10n, &query.format), &holds, &posted_at, wall_ms, &page.clock);
+    if let Some(file) = file_response("holds", &query.format, &table) {
         return file;
     }
+
     let link = |row: usize| holds.get(row).map(|hold| customer_path(hold.account.owner()));
     let section = Section::new(l10n.tr("holds-list")).note(l10n.tr("holds-note"));
     let sections = vec![section.table(l10n, &table, &l10n.tr("holds-none"), link).files(HOLDS)];
@@ -53,10 +55,10 @@ pub(super) async fn alerts(page: Page<ViewAccounts, AccountsState>, query: Query
     let l10n = &page.l10n;
     let names = super::names_for(&page, &query.format, names);
     let table = tables::alerts(&list_localizer(l10n, &query.format), &alerts, &names, &page.clock);
-    if let Some(file) = file("alerts", &query.format, &table) {
+    if let Some(file) = file_response("alerts", &query.format, &table) {
         return file;
     }
-    let sections = vec![list(l10n, "alerts-list", &table, "alerts-none").files(ALERTS)];
+    let sections = vec![list_section(l10n, "alerts-list", &table, "alerts-none").files(ALERTS)];
     render(&page, &l10n.tr("alerts-title"), PageLayout { tab: ALERTS, sections, ..PageLayout::default() })
 }
 
@@ -68,10 +70,12 @@ async fn draw_budgets<R>(page: &Page<R, AccountsState>, query: &ListQuery, flash
     let l10n = &page.l10n;
     let budgets = query_root(page, |root, _| root.budgets_now()).await?;
     let table = tables::budgets(&list_localizer(l10n, &query.format), &budgets);
-    if let Some(file) = file("budgets", &query.format, &table) {
+    if let Some(file) = file_response("budgets", &query.format, &table) {
         return file;
     }
-    let mut section = list(l10n, "budgets-list", &table, "budgets-none").note(l10n.tr("budgets-note")).files(BUDGETS);
+
+    let mut section =
+        list_section(l10n, "budgets-list", &table, "budgets-none").note(l10n.tr("budgets-note")).files(BUDGETS);
     if page.may(ChangeAccounts) {
         section.forms.push(budget_form(l10n, &budgets));
     }
@@ -93,8 +97,8 @@ struct BudgetChange {
 }
 
 fn parse_budget(l10n: &Localizer, sent: &CampaignBudgetForm) -> Result<BudgetChange, HttpError> {
-    let number = |given: &str, key: &str| {
-        given.parse::<u32>().map_err(|_| HttpError::against_rules(l10n.tr_with(key, [("given", given.into())])))
+    let number = |text: &str, key: &str| {
+        text.parse::<u32>().map_err(|_| HttpError::against_rules(l10n.tr_with(key, [("given", text.into())])))
     };
     let budget = filled(&sent.budget).map(|typed| amount(&plain_amount(typed)));
     Ok(BudgetChange {
@@ -120,6 +124,7 @@ pub(super) async fn set_budget(
         }
         Ok(stale)
     });
+
     let flash = match saved.await.flatten() {
         Ok(None) => {
             super::log::write(&page, "budgets", &serde_json::Value::Null, &super::log::form(&sent.pairs), None).await;
@@ -132,13 +137,16 @@ pub(super) async fn set_budget(
 }
 
 fn budget_form(l10n: &Localizer, budgets: &[BudgetNow]) -> Form {
-    let form = Form::post(l10n.tr("budget-set"), BUDGETS, vec![button("set", l10n.tr("save"))]).fields(vec![
+    let mut form = Form::post(l10n.tr("budget-set"), BUDGETS, vec![button("set", l10n.tr("save"))]).fields(vec![
         field(l10n, "campaign", "column-campaign", FieldKind::Whole),
         field(l10n, "asset", "field-programme", FieldKind::Whole).with("1"),
         field(l10n, "budget", "field-budget", FieldKind::Amount).optional(),
     ]);
-    budgets.iter().fold(form.guarded(), |form, now| {
-        let label = format!("{} {}", l10n.tr("column-campaign"), now.campaign);
-        form.watching(format!("{}.{}", now.asset, now.campaign), label, now.budget.map(decimal).unwrap_or_default())
-    })
+    form = form.guarded();
+    for row in budgets {
+        let label = format!("{} {}", l10n.tr("column-campaign"), row.campaign);
+        let limit = row.budget.map(decimal).unwrap_or_default();
+        form = form.watching(format!("{}.{}", row.asset, row.campaign), label, limit);
+    }
+    form
 }

@@ -36,13 +36,15 @@ pub(super) fn customer(root: &Root, owner: u64, now: InputTime) -> Value {
 
 /// A submitted form, for what has no earlier state.
 pub(super) fn form(sent: &FormData) -> Value {
-    let shown = sent
-        .iter()
-        .filter(|(name, value)| !value.is_empty() && !["operation", web::forms::stale::SEEN].contains(&name.as_str()));
-    let field = |(name, value): &(String, String)| {
-        (name.clone(), if name == "number" { masked(value) } else { value.clone() }.into())
-    };
-    Map::from_iter(shown.map(field)).into()
+    let mut record = Map::new();
+    for (name, value) in sent {
+        if value.is_empty() || name == "operation" || name == web::forms::stale::SEEN {
+            continue;
+        }
+        let value = if name == "number" { masked(value) } else { value.clone() };
+        record.insert(name.clone(), value.into());
+    }
+    record.into()
 }
 
 pub(super) async fn write<R>(

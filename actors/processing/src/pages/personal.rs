@@ -54,13 +54,13 @@ async fn wallets(page: &PersonalDataPage, owner: u64) -> Result<Vec<Value>, Http
         query_root(page, move |root, now| (root.wallets_now(owner, now.moment.day), StoreNames::of(root))).await?;
     let mut wallets = Vec::new();
     for wallet in all {
-        let wanted = StatementQuery {
+        let query = StatementQuery {
             wallet: wallet.account,
             as_of: None,
             lines_max: statement::LINES_EXPORTED,
             with_rights: false,
         };
-        let read = statement::read_all(&page.l10n, &page.root, "", &wanted).await?;
+        let read = statement::read_all(&page.l10n, &page.root, "", &query).await?;
         let (.., movements) =
             export::file("", "json", &tables::statement(&english(), &read.lines, &names, &page.clock))?;
         let movements: Value = serde_json::from_slice(&movements).map_err(HttpError::internal)?;
@@ -93,6 +93,7 @@ async fn copy_of(page: &PersonalDataPage, owner: u64) -> HttpResult {
                 "damaged_receipts": purchases.damaged.len(),
             }));
         }
+
         let changes = personal_data::changes(&page.log.reader, record.owner).await.map_err(HttpError::internal)?;
         let wallets = wallets(page, record.owner).await?;
         copies.push(json!({
@@ -101,6 +102,7 @@ async fn copy_of(page: &PersonalDataPage, owner: u64) -> HttpResult {
             "state": tables::state_text(&english(), &record), "cards": cards, "wallets": wallets, "changes": changes,
         }));
     }
+
     log::write_change(page, entry(owner, "exported").redone_by(Redo::step(LOG_ONLY, &())), None).await;
     let copy = PersonalDataCopy { at: page.clock.now(), records: copies };
     let body = serde_json::to_string_pretty(&copy).map_err(HttpError::internal)?;
@@ -120,6 +122,7 @@ pub(super) async fn erase(page: &PersonalDataPage, owner: u64) -> Result<(), Htt
     change(page, Vec::new(), move |root, now| root.require_settled(owner, now.moment.day)).await?;
     page.trail.flush().await.map_err(HttpError::internal)?;
     personal_data::forget(&page.log, &records(page, owner).await?).await.map_err(HttpError::internal)?;
+
     let erased = change(page, Vec::new(), move |root, now| {
         root.require_settled(owner, now.moment.day)?;
         root.erase(owner);

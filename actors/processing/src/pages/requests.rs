@@ -2,6 +2,7 @@
 
 use actix_web::web::Query;
 use serde::Deserialize;
+use serde_json::json;
 use web::body::FormBody;
 use web::forms::lenient::Lenient;
 use web::forms::{Form, button};
@@ -11,7 +12,10 @@ use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::rights::ViewAccounts;
 use web::texts::Localizer;
 
-use super::{AccountsState, ListQuery, by, file, flash_for, list, list_localizer, log, query_root, render};
+use super::{
+    AccountsState, ListQuery, file_response, flash_for, list_localizer, list_section, log, operator_of, query_root,
+    render,
+};
 use crate::desk::changes;
 use crate::desk::english;
 use crate::desk::tables::{self, StoreNames};
@@ -19,7 +23,6 @@ use crate::desk::words::{operation_of, operation_text};
 use crate::machine::root::{PendingApproval, RequestState};
 use crate::recovery::DeskChange;
 use crate::rights::ChangeAccounts;
-use serde_json::json;
 
 pub(super) const PATH: &str = "/accounts/requests";
 /// Most waiting requests that are shown with their buttons.
@@ -39,12 +42,13 @@ async fn draw<R>(page: &Page<R, AccountsState>, query: &ListQuery, flash: Flash)
     let l10n = &page.l10n;
     let clock = &page.clock;
     let names = super::names_for(page, &query.format, names);
-    let made = tables::requests(&list_localizer(l10n, &query.format), requests.iter(), &names, clock);
-    if let Some(file) = file("requests", &query.format, &made) {
+    let table = tables::requests(&list_localizer(l10n, &query.format), requests.iter(), &names, clock);
+    if let Some(file) = file_response("requests", &query.format, &table) {
         return file;
     }
+
     let mut sections = waiting(page, &requests, &names);
-    sections.push(list(l10n, "requests-all", &made, "requests-none").files(PATH));
+    sections.push(list_section(l10n, "requests-all", &table, "requests-none").files(PATH));
     render(page, &l10n.tr("requests-title"), PageLayout { flash, tab: PATH, sections, ..PageLayout::default() })
 }
 
@@ -54,35 +58,35 @@ pub(super) fn waiting<R>(
     requests: &[PendingApproval],
     names: &StoreNames,
 ) -> Vec<Section> {
-    let l10n = &page.l10n;
-    let clock = &page.clock;
     let waiting = requests.iter().filter(|request| request.state == RequestState::Waits).take(WAITING_SHOWN);
-    waiting
-        .map(|request| {
-            let is_own = request.by.0 == page.principal.name;
-            let by = l10n.tr_with("request-title", [("name", request.by.0.as_str().into())]);
-            let mut section = Section::new(by);
-            section.facts = vec![
-                (l10n.tr("column-what"), tables::request_text(l10n, &request.what, names)),
-                (l10n.tr("column-since"), l10n.time(request.wall_ms, clock)),
-                (l10n.tr("column-operation"), operation_text(request.operation)),
-            ];
-            if page.may(ChangeAccounts) {
-                section.forms.push(form(l10n, request, is_own));
-            }
-            if is_own { section.note(l10n.tr("refused-same-person")) } else { section }
-        })
-        .collect()
+    waiting.map(|request| request_section(page, request, names)).collect()
+}
+
+fn request_section<R>(page: &Page<R, AccountsState>, request: &PendingApproval, names: &StoreNames) -> Section {
+    let l10n = &page.l10n;
+    let is_own = request.by.0 == page.principal.name;
+    let title = l10n.tr_with("request-title", [("name", request.by.0.as_str().into())]);
+    let mut section = Section::new(title);
+    section.facts = vec![
+        (l10n.tr("column-what"), tables::request_text(l10n, &request.what, names)),
+        (l10n.tr("column-since"), l10n.time(request.wall_ms, &page.clock)),
+        (l10n.tr("column-operation"), operation_text(request.operation)),
+    ];
+    if page.may(ChangeAccounts) {
+        section.forms.push(form(l10n, request, is_own));
+    }
+    if is_own { section.note(l10n.tr("refused-same-person")) } else { section }
 }
 
 /// Withdrawing your own request needs no confirmation, since it can be made again. Deciding another's is final.
 fn form(l10n: &Localizer, request: &PendingApproval, is_own: bool) -> Form {
-    let buttons = match is_own {
-        true => vec![button("refuse", l10n.tr("request-take-back"))],
-        false => vec![
+    let buttons = if is_own {
+        vec![button("refuse", l10n.tr("request-take-back"))]
+    } else {
+        vec![
             button("allow", l10n.tr("request-allow")).asks(l10n.tr("request-allow-sure")),
             button("refuse", l10n.tr("request-refuse")).asks(l10n.tr("request-refuse-sure")),
-        ],
+        ]
     };
     Form::post("", PATH, buttons).hidden("operation", operation_text(request.operation))
 }
@@ -112,24 +116,20 @@ async fn decide(page: &Page<ChangeAccounts, AccountsState>, sent: &ApprovalForm)
         "refuse" => false,
         _ => return Err(bad("refused-action")),
     };
-    let person = by(page);
+
+    let person = operator_of(page);
     let judged = super::change(page, vec![operation.line(1)], move |root, now| {
         let request = root.requests().find(|request| request.operation == operation);
-        let what = request.map(|approval| {
+        let description = request.map(|approval| {
             format!("{}: {}", approval.by.0, tables::request_text(&english(), &approval.what, &StoreNames::of(root)))
         });
-        changes::judge(root, operation, &person, allow, now).map(|_| what)
+        changes::judge(root, operation, &person, allow, now).map(|_| description)
     });
-    let what = judged.await?;
-    let before = json!({ "name": what, "request": "waiting" });
-    let after = json!({ "name": what, "request": if allow { "allowed" } else { "refused" } });
-    log::write(
-        page,
-        &operation_text(operation),
-        &before,
-        &after,
-        Some(DeskChange::Judged { operation, by: by(page), allow }),
-    )
-    .await;
+    let description = judged.await?;
+
+    let before = json!({ "name": description, "request": "waiting" });
+    let after = json!({ "name": description, "request": if allow { "allowed" } else { "refused" } });
+    let redo = DeskChange::Judged { operation, by: operator_of(page), allow };
+    log::write(page, &operation_text(operation), &before, &after, Some(redo)).await;
     Ok(())
 }

@@ -13,7 +13,7 @@ use web::http_error::HttpError;
 use web::page::Page;
 use web::texts::Localizer;
 
-use super::{AccountsState, by, change, query_root};
+use super::{AccountsState, change, operator_of, query_root};
 use crate::desk::import::{self, CustomerEntry, CustomerImportReport, FILE_BYTES_MAX, ImportChoices, explained};
 use crate::desk::notation::Notation;
 use crate::desk::words::as_sentence;
@@ -49,7 +49,7 @@ pub(super) async fn receive(l10n: &Localizer, mut body: Payload) -> Result<Arc<T
 /// A file that was read and compared with the accounts.
 pub(super) struct CheckedFile {
     entries: Vec<CustomerEntry>,
-    /// Of the reading alone.
+    /// This report covers only the reading of the file.
     read: CustomerImportReport,
     pub(super) preview: CustomerImportReport,
 }
@@ -63,6 +63,7 @@ pub(super) async fn check(
     let notation = Notation::of(&page.site.directory());
     let (entries, read) =
         block(move || import::read(&file, &choices, &programmes, notation)).await.map_err(HttpError::internal)?;
+
     let mut preview = read.clone();
     for part in entries.chunks(ROWS_AT_ONCE).map(<[CustomerEntry]>::to_vec) {
         let compared = query_root(page, move |root, _| {
@@ -79,11 +80,12 @@ impl CheckedFile {
     pub(super) async fn apply(self, page: &ImportPage) -> Result<CustomerImportReport, HttpError> {
         let mut report = self.read;
         for part in self.entries.chunks(ROWS_AT_ONCE).map(<[CustomerEntry]>::to_vec) {
-            let person = by(page);
+            let person = operator_of(page);
             report =
                 change(page, Vec::new(), move |root, now| report.apply(root, &part, &person, now).map(|()| report))
                     .await?;
         }
+
         let counts = format!("new: {}; changed: {}", report.new, report.changed);
         page.trail.note(
             TrailAction::new(AREA, "imported", super::import::PATH).by(&page.principal.name).with_details(&counts),

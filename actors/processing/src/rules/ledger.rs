@@ -61,7 +61,7 @@ pub struct Ledger {
     /// The block of the page that each account was loaded from; accounts beyond its end came from no page.
     as_of: Vec<u64>,
     /// Set while a chain is being posted.
-    before: Option<Vec<UndoRecord>>,
+    undo_log: Option<Vec<UndoRecord>>,
 }
 
 impl Ledger {

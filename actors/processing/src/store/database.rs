@@ -48,7 +48,7 @@ struct HeadRow {
 }
 
 impl DatabaseStore {
-    /// In a database that has [`AccountsMigrator`]'s tables.
+    /// The database must have [`AccountsMigrator`]'s tables.
     pub fn new(database: Database) -> DatabaseStore {
         DatabaseStore { database, head: Mutex::new(None), fence: None }
     }
@@ -81,9 +81,8 @@ impl DatabaseStore {
             .limit(1)
             .fetch_row(&self.database.writer)
             .await?;
-        last.map_or(Ok(BookHead::default()), |last: HeadRow| {
-            Ok(BookHead { number: last.number as u64, hash: hash(last.number, last.hash)? })
-        })
+        let Some(last): Option<HeadRow> = last else { return Ok(BookHead::default()) };
+        Ok(BookHead { number: last.number as u64, hash: hash(last.number, last.hash)? })
     }
 
     async fn begin(&self) -> Result<DatabaseTransaction, StoreError> {
@@ -115,6 +114,7 @@ impl DatabaseStore {
             insert.execute(&self.database.writer).await.map_err(failed)?;
             return Ok(());
         }
+
         let transaction = self.begin().await?;
         insert.execute(&transaction).await.map_err(failed)?;
         write_rows(&transaction, block.rows).await.map_err(failed)?;
@@ -134,11 +134,17 @@ impl DatabaseStore {
             .limit(limit as u64)
             .fetch_column(&self.database.reader)
             .await?;
-        let within = sizes.iter().scan(0, |sum, size| {
-            *sum += *size as usize;
-            Some(*sum)
-        });
-        Ok(within.take_while(|sum| *sum <= READ_BYTES_MAX).count().max(1))
+
+        let mut bytes = 0;
+        let mut count: usize = 0;
+        for size in sizes {
+            bytes += size as usize;
+            if bytes > READ_BYTES_MAX {
+                break;
+            }
+            count += 1;
+        }
+        Ok(count.max(1))
     }
 }
 
@@ -164,6 +170,7 @@ async fn write_rows(database: &dyn Executor, rows: Vec<StateRow>) -> Result<(), 
             None => removed.entry(space).or_default().push(key),
         }
     }
+
     for batch in batches(written) {
         account_row::Entity::insert_many(batch)
             .on_conflict(
@@ -286,6 +293,7 @@ impl BookStore for DatabaseStore {
             *head = Some(before);
             return Ok(());
         }
+
         block.check_follows(before)?;
         *head = None;
         self.write(block, pages).await?;
@@ -293,28 +301,30 @@ impl BookStore for DatabaseStore {
         Ok(())
     }
 
-    async fn load(&self, into: &mut dyn BookSink) -> Result<BookHead, StoreError> {
+    async fn load(&self, sink: &mut dyn BookSink) -> Result<BookHead, StoreError> {
         let mut oldest: Option<u64> = None;
         let mut pages =
             account_page::Entity::find().order_by_asc(account_page::Column::Number).fetch_stream(&self.database.reader);
         while let Some(model) = pages.try_next().await? {
             let page = saved_page(model)?;
             oldest = Some(oldest.map_or(page.as_of, |oldest| oldest.min(page.as_of)));
-            into.page(page)?;
+            sink.page(page)?;
         }
         drop(pages);
-        let left_out = into.leaves_out().iter().map(|space| i32::from(*space));
+
+        let left_out = sink.leaves_out().iter().map(|space| i32::from(*space));
         let mut rows = account_row::Entity::find()
             .filter(account_row::Column::Space.is_not_in(left_out))
             .order_by_asc(account_row::Column::Space)
             .order_by_asc(account_row::Column::Key)
             .fetch_stream(&self.database.reader);
         while let Some(model) = rows.try_next().await? {
-            into.row(saved_row(model)?)?;
+            sink.row(saved_row(model)?)?;
         }
         drop(rows);
+
         let head = self.head().await?;
-        let mut next = into.replay_from(oldest).max(1);
+        let mut next = sink.replay_from(oldest).max(1);
         while next <= head.number {
             let blocks = self.blocks(next, LOAD_BLOCKS).await?;
             if blocks.is_empty() {
@@ -325,7 +335,7 @@ impl BookStore for DatabaseStore {
                     return Err(StoreError::damaged(format!("block {next} is missing")));
                 }
                 next += 1;
-                into.block(block)?;
+                sink.block(block)?;
             }
         }
         Ok(head)

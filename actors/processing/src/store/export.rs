@@ -49,6 +49,7 @@ pub async fn export(
     let mut out = HashingStream { inner: out, hasher: blake3::Hasher::new() };
     out.write_all(MAGIC)?;
     out.write_all(&node.to_le_bytes())?;
+
     let mut head = BookHead::default();
     let mut bytes = Vec::new();
     while head.number < end.number {
@@ -65,6 +66,7 @@ pub async fn export(
             head = block.head();
         }
     }
+
     out.write_all(&0_u32.to_le_bytes())?;
     out.write_all(&head.number.to_le_bytes())?;
     out.write_all(&head.hash)?;
@@ -129,9 +131,10 @@ impl<R: Read> ExportReader<R> {
         }
         let length = u32::from_le_bytes(self.take()?) as usize;
         if length == 0 {
-            self.end()?;
+            self.read_trailer()?;
             return Ok(None);
         }
+
         let damaged = ExportError::Damaged(self.head.number);
         if length > BLOCK_BYTES_MAX {
             return Err(damaged);
@@ -142,6 +145,7 @@ impl<R: Read> ExportReader<R> {
         if bytes.len() < length {
             return Err(ExportError::Short(self.head.number));
         }
+
         match Block::decode(&bytes) {
             Ok((block, [])) if block.check_follows(self.head).is_ok() => {
                 self.head = block.head();
@@ -156,7 +160,7 @@ impl<R: Read> ExportReader<R> {
         self.exported
     }
 
-    fn end(&mut self) -> Result<(), ExportError> {
+    fn read_trailer(&mut self) -> Result<(), ExportError> {
         let count = u64::from_le_bytes(self.take()?);
         let last = self.take::<32>()?;
         let hash = *self.input.hasher.finalize().as_bytes();

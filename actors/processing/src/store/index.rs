@@ -128,8 +128,15 @@ impl PendingRun {
 pub struct Lookup {
     id: TransferId,
     blocks: BTreeSet<u64>,
-    /// Run, page of it, and the run's first block.
-    pages: Vec<(u32, u32, u64)>,
+    pages: Vec<PageAddress>,
+}
+
+#[derive(Debug)]
+struct PageAddress {
+    run: u32,
+    page: u32,
+    /// The offsets on the page count from this block.
+    first_block: u64,
 }
 
 /// The book's record of an id.
@@ -145,12 +152,13 @@ pub struct IndexedTransfer {
 impl Lookup {
     /// Read the id's record from the book.
     pub async fn follow(mut self, store: &dyn BookStore) -> Result<Option<IndexedTransfer>, StoreError> {
-        for (run, page, first_block) in self.pages {
+        for PageAddress { run, page, first_block } in self.pages {
             let bytes = store.run_page(run, page).await?;
             let bytes = bytes
                 .ok_or_else(|| StoreError::damaged(format!("page {page} of run {run} of the index is missing")))?;
             self.blocks.extend(run::find(run, page, &bytes, self.id)?.map(|offset| first_block + u64::from(offset)));
         }
+
         let mut found = None;
         let mut end = None;
         for number in &self.blocks {
@@ -165,6 +173,7 @@ impl Lookup {
                 }
             })?;
         }
+
         match found {
             Some((posting, block)) => Ok(Some(IndexedTransfer { posting, block, end })),
             None if self.blocks.is_empty() => Ok(None),
@@ -186,6 +195,7 @@ impl TransferIndex {
                 Vec::new()
             }
         };
+
         let after = runs.last().map_or(0, |run| run.last_block);
         let mut index = TransferIndex { runs, sealing: None, tail: IndexTail::after(after), run_ids };
         loop {
@@ -209,7 +219,9 @@ impl TransferIndex {
         self.tail.last_block = block;
         let offset = self.tail.offset(block);
         self.tail.fresh.extend(postings.iter().map(|posting| (posting.transfer.id, offset)));
-        postings.iter().for_each(|posting| self.tail.end_hold(offset, posting));
+        for posting in postings {
+            self.tail.end_hold(offset, posting);
+        }
     }
 
     /// Whether a run can be made once this many more postings are added.
@@ -242,19 +254,21 @@ impl TransferIndex {
 
     /// Whether the id may be on disk. There are no false negatives.
     pub fn maybe(&self, id: TransferId) -> bool {
-        self.tails().any(|tail| tail.ids.contains_key(&id)) || self.runs.iter().any(|run| run.maybe(id))
+        self.tails().any(|tail| tail.ids.contains_key(&id)) || self.runs.iter().any(|run| run.may_contain(id))
     }
 
-    pub fn look(&self, id: TransferId) -> Lookup {
+    pub fn lookup(&self, id: TransferId) -> Lookup {
+        let address =
+            |run: &IndexRun| Some(PageAddress { run: run.number, page: run.page(id)?, first_block: run.first_block });
         Lookup {
             id,
             blocks: self.tails().flat_map(|tail| tail.blocks(id)).collect(),
-            pages: self.runs.iter().filter_map(|run| Some((run.number, run.page(id)?, run.first_block))).collect(),
+            pages: self.runs.iter().filter_map(address).collect(),
         }
     }
 
     pub async fn find(&self, store: &dyn BookStore, id: TransferId) -> Result<Option<IndexedTransfer>, StoreError> {
-        self.look(id).follow(store).await
+        self.lookup(id).follow(store).await
     }
 
     /// How many ids are in memory, and how many runs there are.
@@ -267,7 +281,7 @@ impl TransferIndex {
     }
 }
 
-/// None: they are damaged, have gaps, or belong to another book.
+/// Returns `None` if the runs are damaged, have gaps, or belong to another book.
 fn read_runs(heads: &[RunHead], last_block: u64) -> Option<Vec<IndexRun>> {
     let mut runs: Vec<IndexRun> = Vec::with_capacity(heads.len());
     for head in heads {

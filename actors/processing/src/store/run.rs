@@ -56,17 +56,7 @@ impl BuiltRun {
         for (id, _) in &ids {
             filter.add(id.0);
         }
-        let page = |(page, ids): (u32, &[(TransferId, u32)])| {
-            let mut bytes = Vec::with_capacity(ids.len() * ENTRY_BYTES + 4);
-            for (id, offset) in ids {
-                bytes.extend_from_slice(&id.0.to_le_bytes());
-                bytes.extend_from_slice(&offset.to_le_bytes());
-            }
-            let checksum = page_checksum(number, page, &bytes);
-            bytes.extend_from_slice(&checksum.to_le_bytes());
-            RunPage { run: number, page, bytes }
-        };
-        let pages = (0..).zip(chunks(&ids)).map(page).collect();
+        let pages = (0..).zip(chunks(&ids)).map(|(page, ids)| encode_page(number, page, ids)).collect();
         let run = IndexRun {
             number,
             first_block: tail.first_block,
@@ -90,14 +80,13 @@ impl BuiltRun {
 }
 
 impl IndexRun {
-    pub(super) fn maybe(&self, id: TransferId) -> bool {
-        id <= self.last && self.firsts.first().is_some_and(|first| *first <= id) && self.filter.maybe(id.0)
+    pub(super) fn may_contain(&self, id: TransferId) -> bool {
+        id <= self.last && self.firsts.first().is_some_and(|first| *first <= id) && self.filter.may_contain(id.0)
     }
 
     /// The page that the id would be on.
     pub(super) fn page(&self, id: TransferId) -> Option<u32> {
-        let maybe = self.maybe(id);
-        maybe.then(|| self.firsts.partition_point(|first| *first <= id) as u32 - 1)
+        self.may_contain(id).then(|| self.firsts.partition_point(|first| *first <= id) as u32 - 1)
     }
 
     fn head(&self) -> RunHead {
@@ -115,13 +104,14 @@ impl IndexRun {
         RunHead { number: self.number, first_block: self.first_block, last_block: self.last_block, bytes }
     }
 
-    /// None: damaged.
+    /// Returns `None` if the head is damaged.
     pub(super) fn read(head: &RunHead) -> Option<IndexRun> {
         let (bytes, checksum) = head.bytes.split_last_chunk::<4>()?;
         let RunHead { number, first_block, last_block, .. } = *head;
         if head_checksum(number, first_block, last_block, bytes) != u32::from_le_bytes(*checksum) {
             return None;
         }
+
         let (last, bytes) = bytes.split_first_chunk::<16>()?;
         let (count, bytes) = bytes.split_first_chunk::<4>()?;
         let (firsts, words) = bytes.split_at_checked(u32::from_le_bytes(*count) as usize * 16)?;
@@ -135,6 +125,17 @@ impl IndexRun {
             filter: IdFilter::of_words(words)?,
         })
     }
+}
+
+fn encode_page(run: u32, page: u32, ids: &[(TransferId, u32)]) -> RunPage {
+    let mut bytes = Vec::with_capacity(ids.len() * ENTRY_BYTES + 4);
+    for (id, offset) in ids {
+        bytes.extend_from_slice(&id.0.to_le_bytes());
+        bytes.extend_from_slice(&offset.to_le_bytes());
+    }
+    let checksum = page_checksum(run, page, &bytes);
+    bytes.extend_from_slice(&checksum.to_le_bytes());
+    RunPage { run, page, bytes }
 }
 
 /// Split into pages, keeping both entries of a hold on the same page.
@@ -153,14 +154,16 @@ fn chunks(ids: &[(TransferId, u32)]) -> impl Iterator<Item = &[(TransferId, u32)
 
 /// The block offsets at which the id was posted and, for a hold, ended.
 pub(super) fn find(run: u32, page: u32, bytes: &[u8], id: TransferId) -> Result<impl Iterator<Item = u32>, StoreError> {
-    let sound = bytes.split_last_chunk::<4>().filter(|(entries, checksum)| {
+    let intact = bytes.split_last_chunk::<4>().filter(|(entries, checksum)| {
         entries.len().is_multiple_of(ENTRY_BYTES) && page_checksum(run, page, entries) == u32::from_le_bytes(**checksum)
     });
-    let (entries, _) = sound.ok_or_else(|| StoreError::damaged(format!("page {page} of run {run} of the index")))?;
+    let (entries, _) = intact.ok_or_else(|| StoreError::damaged(format!("page {page} of run {run} of the index")))?;
+
     let entries = entries.as_chunks::<ENTRY_BYTES>().0;
-    let of = |entry: &[u8; ENTRY_BYTES]| u128::from_le_bytes(*entry.first_chunk().expect("an entry begins with an id"));
-    let first = entries.partition_point(|entry| of(entry) < id.0);
-    let same = entries[first..].iter().take_while(move |entry| of(entry) == id.0);
+    let id_of =
+        |entry: &[u8; ENTRY_BYTES]| u128::from_le_bytes(*entry.first_chunk().expect("an entry begins with an id"));
+    let first = entries.partition_point(|entry| id_of(entry) < id.0);
+    let same = entries[first..].iter().take_while(move |entry| id_of(entry) == id.0);
     Ok(same.map(|entry| u32::from_le_bytes(*entry.last_chunk().expect("an entry ends with a block"))))
 }
 

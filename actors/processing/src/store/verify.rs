@@ -80,16 +80,17 @@ impl Verifier {
     pub fn block(&mut self, block: &Block) -> Result<(), BookFault> {
         let number = block.number;
         block.check_follows(self.head).map_err(|error| fault(self.head.number + 1, None, error.to_string()))?;
-        let mut wrong = None;
+        let mut first_fault = None;
         each_posting(block, |posting| {
-            if wrong.is_none() {
-                wrong = self.post(number, block.elapsed_ms, &posting).err();
+            if first_fault.is_none() {
+                first_fault = self.post(number, block.elapsed_ms, &posting).err();
             }
         })
         .map_err(|error| fault(number, None, error.to_string()))?;
-        if let Some(wrong) = wrong {
-            return Err(wrong);
+        if let Some(first_fault) = first_fault {
+            return Err(first_fault);
         }
+
         for row in &block.rows {
             let key = (row.space, row.key.clone());
             match &row.value {
@@ -97,6 +98,7 @@ impl Verifier {
                 None => self.last_values.remove(&key),
             };
         }
+
         self.postings += u64::from(block.posting_count);
         self.head = block.head();
         if self.remembered >= IDS_REMEMBERED {
@@ -120,20 +122,21 @@ impl Verifier {
         if posting.code == ResultCode::Created && amounts.clone().any(|amount| amount < 0) {
             return wrong("has an amount below zero");
         }
-        let fits = |id: AccountId| {
-            self.ledger.account(id).is_none_or(|account| {
-                let sums =
-                    [account.debits_posted, account.debits_pending, account.credits_posted, account.credits_pending];
-                sums.into_iter()
-                    .all(|sum| sum.checked_add(transfer.amount).is_some() && sum.checked_sub(posting.held).is_some())
-            })
-        };
-        if !fits(transfer.debit) || !fits(transfer.credit) {
+        if !self.sums_fit(transfer.debit, posting) || !self.sums_fit(transfer.credit, posting) {
             return wrong("makes a sum that cannot be counted");
         }
+
         self.ledger.apply(posting, elapsed_ms);
         self.remembered += 1;
         Ok(())
+    }
+
+    /// Whether the posting can be applied to the account without an overflow.
+    fn sums_fit(&self, id: AccountId, posting: &Posting) -> bool {
+        let Some(account) = self.ledger.account(id) else { return true };
+        let fits =
+            |sum: i64| sum.checked_add(posting.transfer.amount).is_some() && sum.checked_sub(posting.held).is_some();
+        sums(Some(account)).into_iter().all(fits)
     }
 
     /// Compare a page as of the block that was replayed last.
@@ -144,15 +147,18 @@ impl Verifier {
         let mut page = Ledger::new();
         page.load_page(0, &saved.page.bytes, as_of)
             .map_err(|error| fault(as_of, Some(&name), format!("page {number} of the accounts: {error}")))?;
-        let none = Ledger::new();
+
+        let empty = Ledger::new();
         for (_, account) in page.accounts() {
             let id = account.id;
-            let again = if self.ledger.account(id).is_some() { &self.ledger } else { &none };
-            let same_holds = page.holds(id).eq(again.holds(id));
-            if sums(Some(account)) != sums(again.account(id)) || !page.lots(id).eq(again.lots(id)) || !same_holds {
+            let replayed = if self.ledger.account(id).is_some() { &self.ledger } else { &empty };
+            let same_holds = page.holds(id).eq(replayed.holds(id));
+            if sums(Some(account)) != sums(replayed.account(id)) || !page.lots(id).eq(replayed.lots(id)) || !same_holds
+            {
                 let sentence = format!("page {number} does not have account {id} as the blocks up to {as_of} make it");
                 return Err(fault(as_of, Some(&id.to_string()), sentence));
             }
+
             let free = i128::from(account.limit) + i128::from(account.balance()) - i128::from(account.debits_pending);
             if account.is_guarded() && !account.has_lots() && account.flags & OVER_LIMIT == 0 && free < 0 {
                 let sentence = format!("account {id} was {} below its limit after block {as_of}", -free);
@@ -169,8 +175,8 @@ impl Verifier {
         let block = self.head.number;
         let name = row_name(space, &row.key);
         let written = self.last_values.remove(&(space, row.key.clone()));
-        let kept = row.value.as_deref().map(short_hash);
-        if written.is_none() || written != kept {
+        let stored = row.value.as_deref().map(short_hash);
+        if written.is_none() || written != stored {
             return Err(fault(block, Some(&name), format!("{name} is not what was last written to it")));
         }
         self.rows += 1;
@@ -220,6 +226,7 @@ pub async fn verify(store: &dyn BookStore, mut done: impl FnMut(u64) + Send) -> 
     let head = store.head().await.map_err(|error| unreadable(error, 0))?;
     let order = pages_by_block(store).await?;
     let mut order = order.into_iter().peekable();
+
     while verifier.head().number < head.number {
         let next = verifier.head().number + 1;
         let blocks = store.blocks(next, BLOCKS_AT_ONCE).await.map_err(|error| unreadable(error, next))?;
@@ -237,6 +244,7 @@ pub async fn verify(store: &dyn BookStore, mut done: impl FnMut(u64) + Send) -> 
             done(block.number);
         }
     }
+
     if verifier.head() != head {
         return Err(fault(head.number, None, "the last block has another hash than the book says".to_owned()).into());
     }

@@ -29,7 +29,7 @@ impl CustomerField {
         self.into()
     }
 
-    /// The likeliest first.
+    /// Returns the names that the column may have, the likeliest first.
     fn aliases(self) -> Vec<&'static str> {
         let others = match self {
             CustomerField::Name => {
@@ -102,24 +102,32 @@ pub(super) fn fields(
         require!(may_repeat || !fields.contains(&Some(field)), field.name(), "bad-column-twice");
         fields[column] = Some(field);
     }
+
+    recognise_unmapped(&mut fields, &unmapped)?;
+    Ok(fields)
+}
+
+/// Fills in `fields` by the usual names of columns. In `unmapped`, the names that the user has mapped are empty.
+fn recognise_unmapped(fields: &mut [Option<CustomerField>], unmapped: &[String]) -> Result<(), ValidationError> {
     for &field in CustomerField::VARIANTS {
         // Without gift cards, "Balance" could be points or money.
         let is_doubtful = matches!(field, CustomerField::GiftBalance | CustomerField::ValidUntil)
             && !fields.contains(&Some(CustomerField::GiftCard));
         if !is_doubtful
             && !fields.contains(&Some(field))
-            && let Some(column) = find_column(&unmapped, &field.aliases())?
+            && let Some(column) = find_column(unmapped, &field.aliases())?
         {
             fields[column] = Some(field);
         }
     }
+
     // A customer may have only the second of "Phone" and "Mobile".
-    for (field, name) in fields.iter_mut().zip(&unmapped) {
+    for (field, name) in fields.iter_mut().zip(unmapped) {
         if field.is_none()
             && is_named(name, &["mobile", "mobil", "mobile phone", "мобильный телефон", "мобільний телефон"])
         {
             *field = Some(CustomerField::Phone);
         }
     }
-    Ok(fields)
+    Ok(())
 }

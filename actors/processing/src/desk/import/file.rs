@@ -73,7 +73,9 @@ impl CustomerEntry {
         let has_full_name = fields.contains(&Some(CustomerField::Name));
         for (column, field) in fields.iter().enumerate() {
             let is_part = matches!(field, Some(CustomerField::FirstName | CustomerField::MiddleName));
-            if let Some(field) = field.filter(|_| !(is_part && has_full_name)) {
+            if let Some(field) = *field
+                && !(is_part && has_full_name)
+            {
                 let set = entry.set(field, row.cell(column), sheet);
                 set.map_err(|invalid| invalid.within(&sheet.header()[column], ""))?;
             }
@@ -98,9 +100,12 @@ impl CustomerEntry {
             valid_until: change.valid_until.map(day_of),
             ..CustomerEntry::default()
         };
+
         let cards = change.cards.into_iter().map(|card| (CustomerField::Card, card));
         for (field, number) in cards.chain(change.phone.map(|phone| (CustomerField::Phone, phone))) {
-            entry.add_number(field, number.trim()).unwrap_or_else(&mut *left_out);
+            if let Err(invalid) = entry.add_number(field, number.trim()) {
+                left_out(invalid);
+            }
         }
         if let Some(points) = change.points.filter(|points| !points.is_zero()) {
             require!(programmes.len() == 1, "", "import-one-programme");
@@ -128,15 +133,7 @@ impl CustomerEntry {
             // Nobody is unblocked, and no card or name is lost, by a cell that was left empty.
             _ if text.is_empty() => {}
             CustomerField::Name | CustomerField::FirstName | CustomerField::MiddleName | CustomerField::LastName => {
-                let before = self.name.take().unwrap_or_default();
-                let part = cell::text(text)?;
-                // "Name" beside "Surname" may be the first name or the full one.
-                let name = match field {
-                    CustomerField::LastName if before.split(' ').any(|word| word == part) => before,
-                    CustomerField::Name if part.contains(&before) => part.into_owned(),
-                    _ => format!("{before} {part}"),
-                };
-                self.name = Some(checked_name(&name)?);
+                self.add_name_part(field, text)?;
             }
             CustomerField::Card | CustomerField::Phone | CustomerField::GiftCard => {
                 self.is_gift_card |= field == CustomerField::GiftCard;
@@ -156,6 +153,19 @@ impl CustomerEntry {
             CustomerField::GiftBalance => self.balances.push((Wallet::Gift, amount()?)),
             CustomerField::ValidUntil => self.valid_until = Some(day_of(cell::date(text, sheet.date_order())?)),
         }
+        Ok(())
+    }
+
+    fn add_name_part(&mut self, field: CustomerField, text: &str) -> Result<(), ValidationError> {
+        let before = self.name.take().unwrap_or_default();
+        let part = cell::text(text)?;
+        // "Name" beside "Surname" may be the first name or the full one.
+        let name = match field {
+            CustomerField::LastName if before.split(' ').any(|word| word == part) => before,
+            CustomerField::Name if part.contains(&before) => part.into_owned(),
+            _ => format!("{before} {part}"),
+        };
+        self.name = Some(checked_name(&name)?);
         Ok(())
     }
 
@@ -213,13 +223,13 @@ fn index_key(number: &str) -> String {
 impl CustomerEntries {
     fn holder(&self, number: &str) -> Option<usize> {
         let mut alike = self.by_key.get(&index_key(number))?.iter().copied();
-        alike.find(|at| self.all[*at].numbers.iter().any(|known| phone::same(known, number)))
+        alike.find(|index| self.all[*index].numbers.iter().any(|known| phone::same(known, number)))
     }
 
     fn add(&mut self, entry: CustomerEntry) -> Result<(), ValidationError> {
         for number in &entry.numbers {
-            if let Some(at) = self.holder(number) {
-                return Err(validation_error!("", "import-number-twice", given = number, row = self.all[at].row));
+            if let Some(index) = self.holder(number) {
+                return Err(validation_error!("", "import-number-twice", given = number, row = self.all[index].row));
             }
         }
         for number in &entry.numbers {
@@ -257,11 +267,13 @@ fn entries(
     require!(bytes <= FILE_BYTES_MAX, "", "bad-sheet-size", max = FILE_BYTES_MAX >> 20);
     let mut sheet = Sheet::open(path, &choices.options, &columns::recogniser(&choices.mapping))?;
     report.source = sheet.source().to_string();
+
     let fields = columns::fields(sheet.header(), &choices.mapping);
     let field_of = |column: usize| fields.as_ref().ok().and_then(|fields| fields[column]);
     let named = sheet.header().iter().enumerate().filter(|(_, name)| !name.is_empty());
     report.columns = named.map(|(column, name)| (name.clone(), field_of(column))).collect();
     let fields = fields?;
+
     require_currency(&sheet, &fields, notation, |column| &sheet.header()[column])?;
     let has = |field| fields.contains(&Some(field));
     require!(
@@ -269,9 +281,11 @@ fn entries(
         "",
         "import-no-number-column"
     );
+
     report.programmes = choices.programme.map_or_else(|| programmes.to_vec(), |asset| vec![asset]);
     require!(!report.programmes.contains(&0), "", "refused-programme");
     require!(!has(CustomerField::Points) || report.programmes.len() == 1, "", "import-which-programme");
+
     let mut entries = CustomerEntries::default();
     let mut row = Row::default();
     while sheet.next_row(&mut row)? {

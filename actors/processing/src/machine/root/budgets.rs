@@ -9,7 +9,7 @@ const UNLIMITED: i64 = i64::MAX / 4;
 
 impl Root {
     /// Ensure that a campaign's expense account exists. Its limit is the budget.
-    pub(super) fn campaign(&mut self, account: AccountId) {
+    pub(super) fn open_campaign(&mut self, account: AccountId) {
         if self.book.ledger.account(account).is_none() {
             self.book.open(account, self.budget(account));
         }

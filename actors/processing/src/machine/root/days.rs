@@ -29,21 +29,22 @@ impl Root {
         if self.meta.recovering {
             return false;
         }
-        self.pass(now)
+        self.continue_daily_pass(now)
     }
 
-    fn pass(&mut self, now: InputTime) -> bool {
+    fn continue_daily_pass(&mut self, now: InputTime) -> bool {
         let today = now.moment.day;
         if self.pass.day != Some(today) {
             self.pass = DailyPass { day: Some(today), next: 0 };
         }
+
         let end = self.pass.next.saturating_add(ACCOUNTS_PER_TURN);
         let mut lots = 0;
         while self.pass.next < end {
             let Some(account) = self.book.ledger.at(self.pass.next) else { return false };
             let id = account.id;
-            if id.kind().is_some_and(AccountKind::is_wallet) && id.has_lots() {
-                lots += self.day_of(id, now);
+            if id.is_wallet() && id.has_lots() {
+                lots += self.move_due_lots(id, now);
             }
             self.pass.next += 1;
             if lots >= LOTS_PER_TURN {
@@ -54,19 +55,25 @@ impl Root {
     }
 
     /// Activate or expire the account's due lots, and return how many moved.
-    fn day_of(&mut self, account: AccountId, now: InputTime) -> usize {
+    fn move_due_lots(&mut self, account: AccountId, now: InputTime) -> usize {
         let today = now.moment.day;
         if account.kind() == Some(AccountKind::BonusPending) {
             let active = AccountId::wallet(AccountKind::Bonus, account.asset(), account.owner());
-            let due: Vec<LotSlice> =
-                self.book.ledger.lots(account).map(|lot| lot.slice).filter(|s| s.activates_on <= today).collect();
+            let due: Vec<LotSlice> = self
+                .book
+                .ledger
+                .lots(account)
+                .map(|lot| lot.slice)
+                .filter(|slice| slice.activates_on <= today)
+                .collect();
             let lots = due.len();
             if !self.move_slices(account, active, TransferCode::Activate, due, now) {
                 return 0;
             }
-            self.came_in(active, now);
+            self.after_credit(active, now);
             return lots;
         }
+
         self.renew(account, now);
         let expired = self.book.ledger.expired_lots(account, today);
         let lots = expired.len();
@@ -77,7 +84,7 @@ impl Root {
     /// Also expire or activate lots that a store returned after the daily pass.
     pub(super) fn expire_now(&mut self, account: AccountId, now: InputTime) {
         if account.has_lots() {
-            self.day_of(account, now);
+            self.move_due_lots(account, now);
         }
     }
 
@@ -90,12 +97,13 @@ impl Root {
         now: InputTime,
     ) -> bool {
         let amount: i64 = slices.iter().map(|slice| slice.amount).sum();
-        if amount == 0 || (to.kind().is_some_and(AccountKind::is_wallet) && !self.open_wallet(to)) {
+        if amount == 0 || (to.is_wallet() && !self.open_wallet(to)) {
             return false;
         }
+
         let moved = self.book.ledger.account(from).map_or(0, |account| account.debits_posted);
-        let about: [&[u8]; 3] = [b"day", &from.0.to_le_bytes(), &moved.to_le_bytes()];
-        let mut transfer = movement(derived(now, &about).line(1), code, from, to, amount, 0);
+        let subject: [&[u8]; 3] = [b"day", &from.0.to_le_bytes(), &moved.to_le_bytes()];
+        let mut transfer = movement(derived(now, &subject).line(1), code, from, to, amount, 0);
         transfer.slices = slices;
         self.post(transfer, now).is_posted()
     }

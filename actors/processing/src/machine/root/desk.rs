@@ -11,9 +11,9 @@ use crate::machine::book::space;
 use crate::machine::customer::pending_of;
 use crate::machine::log::RootNotice;
 use crate::machine::subordinate::movement;
-use crate::machine::{InputTime, NodeId, ROOT};
+use crate::machine::{InputTime, NodeId, ROOT, derived};
 use crate::rules::ledger::transfer::{
-    Day, LotSlice, LotTerms, PENDING, POST_PENDING, ResultCode, Transfer, TransferCode, VOID_PENDING,
+    Day, IMPORTED, LotSlice, LotTerms, PENDING, POST_PENDING, ResultCode, Transfer, TransferCode, VOID_PENDING,
 };
 use crate::rules::ledger::{AccountId, AccountKind, OperationId, TransferId};
 
@@ -163,31 +163,34 @@ impl Root {
     }
 
     /// Execute the request, or queue it for a second person's approval.
-    pub fn ask(&mut self, asked: &DeskRequest, now: InputTime) -> Result<DeskOutcome, DeskError> {
-        if asked.operation.0 == 0 || asked.operation.0 & 0xF != 0 {
+    pub fn ask(&mut self, request: &DeskRequest, now: InputTime) -> Result<DeskOutcome, DeskError> {
+        if request.operation.0 == 0 || request.operation.0 & 0xF != 0 {
             return Err(DeskError::NoOperation);
         }
-        if !asked.what.needs_two() {
-            return self.carry(asked.operation, &asked.what, asked.reference, now);
+        if !request.what.needs_two() {
+            return self.execute(request.operation, &request.what, request.reference, now);
         }
-        self.check_reason(&asked.what)?;
-        if let Some(known) = self.requests.get(&asked.operation) {
-            let same = known.what == asked.what && known.by == asked.by;
-            return match same {
-                true => Ok(DeskOutcome::Waits { operation: asked.operation }),
-                false => Err(DeskError::Refused(ResultCode::ExistsWithDifferentTerms)),
+
+        self.check_reason(&request.what)?;
+        if let Some(known) = self.requests.get(&request.operation) {
+            let same = known.what == request.what && known.by == request.by;
+            return if same {
+                Ok(DeskOutcome::Waits { operation: request.operation })
+            } else {
+                Err(DeskError::Refused(ResultCode::ExistsWithDifferentTerms))
             };
         }
-        let request = PendingApproval {
-            operation: asked.operation,
+
+        let approval = PendingApproval {
+            operation: request.operation,
             day: now.moment.day,
             wall_ms: now.wall_ms,
-            by: asked.by.clone(),
-            what: asked.what.clone(),
+            by: request.by.clone(),
+            what: request.what.clone(),
             state: RequestState::Waits,
         };
-        self.put_request(request);
-        Ok(DeskOutcome::Waits { operation: asked.operation })
+        self.put_request(approval);
+        Ok(DeskOutcome::Waits { operation: request.operation })
     }
 
     /// The second person's decision.
@@ -198,8 +201,8 @@ impl Root {
         allow: bool,
         now: InputTime,
     ) -> Result<DeskOutcome, DeskError> {
-        let waits = self.requests.get(&operation).filter(|request| request.state == RequestState::Waits);
-        let mut request = waits.cloned().ok_or(DeskError::NoRequest)?;
+        let waiting = self.requests.get(&operation).filter(|request| request.state == RequestState::Waits);
+        let mut request = waiting.cloned().ok_or(DeskError::NoRequest)?;
         if allow && request.by == *by {
             return Err(DeskError::SamePerson);
         }
@@ -208,10 +211,11 @@ impl Root {
             self.put_request(request);
             return Ok(DeskOutcome::Posted { operation, code: ResultCode::AlreadyFailed, amount: 0 });
         }
-        let done = self.carry(operation, &request.what, 0, now)?;
+
+        let outcome = self.execute(operation, &request.what, 0, now)?;
         request.state = RequestState::Done { by: by.clone() };
         self.put_request(request);
-        Ok(done)
+        Ok(outcome)
     }
 
     fn put_request(&mut self, request: PendingApproval) {
@@ -219,8 +223,8 @@ impl Root {
         self.requests.insert(request.operation, request);
     }
 
-    fn check_reason(&self, what: &DeskAction) -> Result<(), DeskError> {
-        match what {
+    fn check_reason(&self, action: &DeskAction) -> Result<(), DeskError> {
+        match action {
             DeskAction::Adjust { reason, .. }
             | DeskAction::WriteOff { reason, .. }
             | DeskAction::Fence { reason, .. } => {
@@ -231,35 +235,49 @@ impl Root {
         }
     }
 
-    fn carry(
+    fn execute(
         &mut self,
         operation: OperationId,
-        what: &DeskAction,
+        action: &DeskAction,
         reference: u128,
         now: InputTime,
     ) -> Result<DeskOutcome, DeskError> {
         let line = operation.line(1);
-        match what {
+        self.prepare(action, line, now)?;
+        let Some(mut transfer) = transfer_of(action, line, reference) else {
+            return Ok(DeskOutcome::Posted { operation, code: ResultCode::Created, amount: 0 });
+        };
+
+        let is_load = matches!(action, DeskAction::TopUp { lot: None, .. } | DeskAction::Give2 { .. });
+        if is_load && is_gift(transfer.credit) && self.book.ledger.known_transfer(line).is_none() {
+            self.apply_gift_rules(&mut transfer, now.moment.day)?;
+        }
+        self.post_at_desk(operation, transfer, now)
+    }
+
+    /// Checks an action that moves money. An action on a store has no transfer, so it takes effect here.
+    fn prepare(&mut self, action: &DeskAction, line: TransferId, now: InputTime) -> Result<(), DeskError> {
+        match action {
             DeskAction::TopUp { account, amount, .. } | DeskAction::Give { account, amount, .. } => {
-                self.may_move(*account, *amount, false, line)?;
+                self.check_movement(*account, *amount, false, line)?;
             }
             DeskAction::Spend { account, amount } | DeskAction::Hold { account, amount, .. } => {
-                self.may_spend(*account, *amount, line, now)?;
+                self.check_spending(*account, *amount, line, now)?;
             }
             DeskAction::Give2 { from, to, amount } => {
-                self.may_spend(*from, *amount, line, now)?;
-                self.may_move(*to, *amount, false, line)?;
+                self.check_spending(*from, *amount, line, now)?;
+                self.check_movement(*to, *amount, false, line)?;
             }
             DeskAction::Adjust { account, amount, .. } => {
                 let sum = amount.checked_abs().ok_or(DeskError::AmountNotPositive)?;
-                self.may_move(*account, sum, true, line)?;
+                self.check_movement(*account, sum, true, line)?;
             }
             DeskAction::Capture { .. } | DeskAction::Void { .. } => {}
             DeskAction::WriteOff { store, .. } => {
                 if !self.peers.contains_key(store) {
                     return Err(DeskError::NoStore);
                 }
-                self.recovered(*store, now);
+                self.release_quarantine(*store, now);
             }
             DeskAction::Fence { store, .. } => {
                 let peer = self.peers.get(store).ok_or(DeskError::NoStore)?;
@@ -270,47 +288,46 @@ impl Root {
                 }
             }
         }
-        let Some(mut transfer) = transfer_of(what, line, reference) else {
-            return Ok(DeskOutcome::Posted { operation, code: ResultCode::Created, amount: 0 });
-        };
-        let loads = matches!(what, DeskAction::TopUp { lot: None, .. } | DeskAction::Give2 { .. });
-        if loads && is_gift(transfer.credit) && self.book.ledger.known_transfer(line).is_none() {
-            let amount = transfer.amount;
-            let expires_on = self.check_gift_load(Some(transfer.credit), amount, now.moment.day)?;
-            if !transfer.debit.has_lots() {
-                // A slice, not the transfer's terms: a repeat on a later day must still be the same transfer.
-                transfer.slices.push(LotSlice {
-                    expires_on,
-                    origin: line,
-                    activates_on: Day::MIN,
-                    campaign: PAID_FOR,
-                    amount,
-                });
-            }
-        }
-        self.carry_transfer(operation, transfer, now)
+        Ok(())
     }
 
-    fn carry_transfer(
+    fn apply_gift_rules(&self, load: &mut Transfer, day: Day) -> Result<(), GiftRefusal> {
+        let amount = load.amount;
+        let expires_on = self.check_gift_load(Some(load.credit), amount, day)?;
+        if !load.debit.has_lots() {
+            // The day goes into a slice, not the terms: a repeat on a later day must still be the same transfer.
+            load.slices.push(LotSlice {
+                expires_on,
+                origin: load.id,
+                activates_on: Day::MIN,
+                campaign: PAID_FOR,
+                amount,
+            });
+        }
+        Ok(())
+    }
+
+    fn post_at_desk(
         &mut self,
         operation: OperationId,
         mut transfer: Transfer,
         now: InputTime,
     ) -> Result<DeskOutcome, DeskError> {
         // Expired lots cannot be spent here, unlike in movements imported from stores.
-        transfer.flags &= !crate::rules::ledger::transfer::IMPORTED;
+        transfer.flags &= !IMPORTED;
         let code = self.post(transfer, now);
         if !code.is_posted() {
             return Err(DeskError::Refused(code));
         }
+
         let amount = self.book.ledger.known_transfer(operation.line(1)).map_or(0, |known| known.amount);
         if code == ResultCode::Created {
             let posted = self.book.last_posting().expect("it was just posted").transfer.clone();
             self.send_backup_copy(&posted);
             self.apply_terms_at_desk(&posted, now);
             for wallet in [posted.debit, posted.credit] {
-                if wallet.kind().is_some_and(AccountKind::is_wallet) {
-                    self.came_in(wallet, now);
+                if wallet.is_wallet() {
+                    self.after_credit(wallet, now);
                     self.send_gift_balance(wallet, ROOT);
                 }
             }
@@ -323,25 +340,26 @@ impl Root {
         if posted.flags & PENDING != 0 {
             return;
         }
-        let wallets =
-            [posted.credit, posted.debit].map(|id| id.kind().is_some_and(AccountKind::is_wallet).then_some(id));
-        let home = wallets.iter().flatten().next().and_then(|wallet| self.people.get(wallet.owner()));
-        let home = home.map(|customer| customer.home).filter(|home| *home != 0);
+        let wallet = [posted.credit, posted.debit].into_iter().find(|account| account.is_wallet());
+        let customer = wallet.and_then(|wallet| self.people.get(wallet.owner()));
+        let home = customer.map(|customer| customer.home).filter(|home| *home != 0);
+
         let mut copy = posted.clone();
         if copy.flags & POST_PENDING != 0 {
             // A capture is copied as a standalone movement that names its hold.
             copy.flags = 0;
         }
-        copy.flags |= crate::rules::ledger::transfer::IMPORTED;
-        let copied = RootNotice::Copy { transfers: vec![copy.clone()] };
-        let told = home.and_then(|home| Some((home, self.send_numbered_notice(home, &copied)?)));
-        if wallets.iter().flatten().count() == wallets.len() {
-            self.arrived(copy, told);
+        copy.flags |= IMPORTED;
+
+        let notice = RootNotice::Copy { transfers: vec![copy.clone()] };
+        let sent_to = home.and_then(|home| Some((home, self.send_numbered_notice(home, &notice)?)));
+        if posted.credit.is_wallet() && posted.debit.is_wallet() {
+            self.record_arrival(copy, sent_to);
         }
     }
 
     /// A repeated operation skips these checks: it passed them the first time, and the ledger answers it.
-    fn may_move(
+    fn check_movement(
         &mut self,
         account: AccountId,
         amount: i64,
@@ -354,12 +372,13 @@ impl Root {
         if amount <= 0 {
             return Err(DeskError::AmountNotPositive);
         }
-        if !account.kind().is_some_and(AccountKind::is_wallet) {
+        if !account.is_wallet() {
             return Err(DeskError::NoWallet);
         }
         if self.meta.recovering {
             return Err(DeskError::Recovering);
         }
+
         let owner = account.owner();
         let customer = self.people.get(owner).ok_or(PeopleError::Unknown(owner))?;
         let mut own = customer.wallets.iter().map(|held| customer.account(held.wallet, held.asset));
@@ -374,14 +393,14 @@ impl Root {
     }
 
     /// If too little is free and stores hold rights, recall the rights and tell the caller to retry.
-    fn may_spend(
+    fn check_spending(
         &mut self,
         account: AccountId,
         amount: i64,
         line: TransferId,
         now: InputTime,
     ) -> Result<(), DeskError> {
-        self.may_move(account, amount, false, line)?;
+        self.check_movement(account, amount, false, line)?;
         if self.book.ledger.known_transfer(line).is_some() {
             return Ok(());
         }
@@ -400,16 +419,18 @@ impl Root {
     fn retire(&mut self, store: NodeId, now: InputTime) {
         if let Some(peer) = self.peers.get_mut(&store) {
             peer.row.retired = true;
-            (peer.row.recover, peer.row.doubtful) = (false, false);
+            peer.row.recover = false;
+            peer.row.doubtful = false;
         }
         self.put_peer(store);
         self.quarantine(store, u32::MAX, now);
+
         let is_spent = |kind: AccountKind| kind.is_wallet() && kind != AccountKind::BonusPending;
         for wallet in self.book.accounts(|account| account.id.kind().is_some_and(is_spent)) {
             let part = self.book.ledger.available(wallet, now.moment.day).min(self.policy.standing_max);
             if part > 0 {
-                let about: [&[u8]; 3] = [b"retire", &store.to_le_bytes(), &wallet.0.to_le_bytes()];
-                let id = crate::machine::derived(now, &about).line(1);
+                let subject: [&[u8]; 3] = [b"retire", &store.to_le_bytes(), &wallet.0.to_le_bytes()];
+                let id = derived(now, &subject).line(1);
                 let to = wallet.at(AccountKind::Quarantine, store);
                 self.post(Transfer::plain(id, TransferCode::Fence, wallet, to, part), now);
             }
@@ -419,12 +440,12 @@ impl Root {
 }
 
 /// The transfer for a request; `None` if the request itself moves nothing.
-pub(super) fn transfer_of(what: &DeskAction, line: TransferId, reference: u128) -> Option<Transfer> {
+pub(super) fn transfer_of(action: &DeskAction, line: TransferId, reference: u128) -> Option<Transfer> {
     let web = |asset: u32| AccountId::house(AccountKind::Redeemed, asset, 0, 0);
     let moves = |code, debit, credit, amount| movement(line, code, debit, credit, amount, reference);
     let with_lot = |lot: &Option<LotTerms>, transfer| Transfer { lot: lot.unwrap_or(LotTerms::NONE), ..transfer };
     let none = AccountId(0);
-    Some(match what {
+    Some(match action {
         DeskAction::TopUp { account, amount, tender, lot } => {
             let from = AccountId::house(AccountKind::TenderIn, account.asset(), 0, *tender);
             with_lot(lot, moves(TransferCode::TopUp, from, *account, *amount))

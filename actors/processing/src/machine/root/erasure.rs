@@ -15,8 +15,8 @@ impl Root {
     /// Nobody could claim or collect money afterwards. Points and stamps lapse.
     pub(crate) fn require_settled(&self, owner: u64, day: Day) -> Result<(), PeopleError> {
         let wallets = self.records_of(owner).into_iter().flat_map(|record| self.wallets_now(record.owner, day));
-        let mut of_money = wallets.filter(|wallet| !matches!(wallet.wallet, Wallet::Points | Wallet::Stamps));
-        if of_money.any(|wallet| wallet.balance != 0 || wallet.held != 0 || wallet.owed != 0) {
+        let mut money_wallets = wallets.filter(|wallet| !matches!(wallet.wallet, Wallet::Points | Wallet::Stamps));
+        if money_wallets.any(|wallet| wallet.balance != 0 || wallet.held != 0 || wallet.owed != 0) {
             Err(PeopleError::Unsettled(owner))
         } else {
             Ok(())
@@ -30,7 +30,7 @@ impl Root {
             for (number, merge) in Vec::from_iter(merges.map(|(number, merge)| (*number, merge.clone()))) {
                 self.put_merge(number, Merge { cards: Vec::new(), ..merge });
             }
-            self.change(Customer {
+            self.publish_customer(Customer {
                 owner,
                 version,
                 wallets,

@@ -6,8 +6,8 @@ use crate::machine::customer::{CardState, pending_of};
 use crate::machine::log::RootNotice;
 use crate::machine::wire::{NUMBER_BYTES_MAX, WantTarget};
 use crate::machine::{InputTime, NodeId, ROOT, derived};
-use crate::rules::ledger::transfer::{Transfer, TransferCode};
-use crate::rules::ledger::{AccountId, AccountKind};
+use crate::rules::ledger::transfer::{LotSlice, Transfer, TransferCode};
+use crate::rules::ledger::{AccountId, AccountKind, TransferId};
 
 /// Most stores that wait for one wallet.
 const WANTS_MAX: usize = 64;
@@ -17,24 +17,26 @@ const WANT_MS: u64 = 5_000;
 const GRANT_FACTOR: i64 = 2;
 
 impl Root {
-    pub(super) fn on_want(&mut self, store: NodeId, who: WantTarget, now: InputTime) {
-        match who {
-            WantTarget::Number(number) if number.len() <= NUMBER_BYTES_MAX => self.asked_who(store, &number, now),
+    pub(super) fn on_want(&mut self, store: NodeId, target: WantTarget, now: InputTime) {
+        match target {
+            WantTarget::Number(number) if number.len() <= NUMBER_BYTES_MAX => {
+                self.on_customer_lookup(store, &number, now)
+            }
             WantTarget::Number(_) => {}
             WantTarget::Account { account, amount } => {
                 let allowed = account.kind().is_some_and(|kind| kind.is_wallet() && kind != AccountKind::BonusPending)
                     && self.is_active(account.owner());
                 if allowed && amount > 0 {
-                    self.ask_for(store, account, amount, now);
+                    self.grant_or_recall(store, account, amount, now);
                 }
             }
         }
     }
 
-    fn asked_who(&mut self, store: NodeId, number: &str, now: InputTime) {
+    fn on_customer_lookup(&mut self, store: NodeId, number: &str, now: InputTime) {
         let Some(customer) = self.owner_of_number(number).cloned() else { return };
         self.introduce(store, &customer);
-        let spends =
+        let may_spend =
             self.is_active(customer.owner) && customer.card(number).is_some_and(|card| card.state == CardState::Active);
         for held in &customer.wallets {
             let account = customer.account(held.wallet, held.asset);
@@ -42,13 +44,15 @@ impl Root {
             let right =
                 |root: &Root| root.book.ledger.available(account.at(AccountKind::Escrow, store), now.moment.day);
             let before = right(self);
-            if spends {
-                self.ask_for(store, account, self.policy.standing_max, now);
+            if may_spend {
+                self.grant_or_recall(store, account, self.policy.standing_max, now);
             }
             // A grant brings the balance with it.
-            let untold = (right(self) == before).then_some(account);
-            for account in untold.into_iter().chain(pending_of(account)) {
+            if right(self) == before {
                 self.send_balance(store, account);
+            }
+            if let Some(pending) = pending_of(account) {
+                self.send_balance(store, pending);
             }
         }
     }
@@ -59,9 +63,10 @@ impl Root {
 
     /// A wallet's total balance, including rights at stores and in quarantine.
     pub fn total(&self, wallet: AccountId) -> i64 {
-        let of = |id: AccountId| self.book.ledger.account(id).map_or(0, |account| account.balance());
-        let at = |kind: AccountKind| self.peers.keys().map(move |store| of(wallet.at(kind, *store))).sum::<i64>();
-        of(wallet) + at(AccountKind::Escrow) + at(AccountKind::Quarantine)
+        let balance_of = |id: AccountId| self.book.ledger.account(id).map_or(0, |account| account.balance());
+        let at_stores =
+            |kind: AccountKind| self.peers.keys().map(move |store| balance_of(wallet.at(kind, *store))).sum::<i64>();
+        balance_of(wallet) + at_stores(AccountKind::Escrow) + at_stores(AccountKind::Quarantine)
     }
 
     /// What the customer has in all: with the wallets merged into this one, less debts.
@@ -69,12 +74,16 @@ impl Root {
         self.with_merged(wallet).map(|part| self.total(part)).sum::<i64>() - self.debt(wallet)
     }
 
-    /// Tell the stores that know a gift card, except `but`, its new balance: they show it without asking.
-    pub(super) fn send_gift_balance(&mut self, wallet: AccountId, but: NodeId) {
+    /// Tell the stores that know a gift card, other than `except`, its new balance: they show it without asking.
+    pub(super) fn send_gift_balance(&mut self, wallet: AccountId, except: NodeId) {
         if is_gift(wallet) {
             let card = self.people.surviving(wallet);
-            let stores = self.knows.get(&card.owner()).cloned().unwrap_or_default();
-            stores.into_iter().filter(|store| *store != but).for_each(|store| self.send_balance(store, card));
+            let stores = self.informed_stores.get(&card.owner()).cloned().unwrap_or_default();
+            for store in stores {
+                if store != except {
+                    self.send_balance(store, card);
+                }
+            }
         }
     }
 
@@ -88,20 +97,22 @@ impl Root {
         }
     }
 
-    fn ask_for(&mut self, store: NodeId, wallet: AccountId, amount: i64, now: InputTime) {
+    fn grant_or_recall(&mut self, store: NodeId, wallet: AccountId, amount: i64, now: InputTime) {
         if self.grant(store, wallet, amount, now) {
             return;
         }
+
         // Other stores may hold rights on this wallet or on one merged into it. Recall them, and serve this store when
         // they come back.
         let held: Vec<(AccountId, NodeId)> = self
             .with_merged(wallet)
             .map(|held| (held, if held == wallet { store } else { ROOT }))
-            .filter(|(held, but)| self.holders(*held).any(|(holder, _)| holder != *but))
+            .filter(|(held, except)| self.holders(*held).any(|(holder, _)| holder != *except))
             .collect();
         if held.is_empty() {
             return;
         }
+
         let until_ms = now.moment.elapsed_ms + WANT_MS;
         let wants = self.wants.entry(wallet).or_default();
         wants.retain(|want| want.until_ms > now.moment.elapsed_ms && want.store != store);
@@ -110,15 +121,15 @@ impl Root {
             wants.push(PendingGrant { store, amount, until_ms });
         }
         if first {
-            for (held, but) in held {
-                self.ask_back(held, but);
+            for (held, except) in held {
+                self.ask_back(held, except);
             }
         }
     }
 
-    /// Recall a wallet's rights from all stores except `but`. Returns the total that they hold.
-    pub fn ask_back(&mut self, wallet: AccountId, but: NodeId) -> i64 {
-        let holders: Vec<(NodeId, i64)> = self.holders(wallet).filter(|(holder, _)| *holder != but).collect();
+    /// Recall a wallet's rights from all stores other than `except`. Returns the total that they hold.
+    pub fn ask_back(&mut self, wallet: AccountId, except: NodeId) -> i64 {
+        let holders: Vec<(NodeId, i64)> = self.holders(wallet).filter(|(holder, _)| *holder != except).collect();
         for (store, _) in &holders {
             self.send_notice(*store, &RootNotice::Recall { account: wallet });
         }
@@ -139,20 +150,22 @@ impl Root {
             return false;
         }
         let day = now.moment.day;
-        let has = self.book.ledger.available(wallet.at(AccountKind::Escrow, store), day);
-        let needs = amount - has;
-        if needs <= 0 {
+        let current = self.book.ledger.available(wallet.at(AccountKind::Escrow, store), day);
+        let missing = amount - current;
+        if missing <= 0 {
             return true;
         }
-        let standing = amount.saturating_mul(GRANT_FACTOR).min(self.policy.standing_max) - has;
-        let gives = self.book.ledger.available(wallet, day).min(needs.max(standing));
-        if gives > 0 {
+
+        let standing = amount.saturating_mul(GRANT_FACTOR).min(self.policy.standing_max) - current;
+        let granted_amount = self.book.ledger.available(wallet, day).min(missing.max(standing));
+        if granted_amount > 0 {
             let next = self.peers[&store].row.down.next;
-            let about: [&[u8]; 4] =
+            let subject: [&[u8]; 4] =
                 [b"grant", &store.to_le_bytes(), &self.meta.epoch.to_le_bytes(), &next.to_le_bytes()];
-            let id = derived(now, &about).line(1);
+            let id = derived(now, &subject).line(1);
             let right = wallet.at(AccountKind::Escrow, store);
-            if self.post(Transfer::plain(id, TransferCode::LeaseGrant, wallet, right, gives), now).is_posted() {
+            if self.post(Transfer::plain(id, TransferCode::LeaseGrant, wallet, right, granted_amount), now).is_posted()
+            {
                 self.send_arrivals(store, wallet);
                 // First, because a store does not spend a right above the balance that it knows.
                 self.send_balance(store, wallet);
@@ -160,52 +173,55 @@ impl Root {
                 self.send_notice(store, &RootNotice::Grant { transfers: vec![granted] });
             }
         }
-        gives >= needs
+        granted_amount >= missing
     }
 
     pub(super) fn serve_wants(&mut self, wallet: AccountId, now: InputTime) {
         // Grant nothing if the customer was blocked after the store asked.
         let Some(wants) = self.wants.remove(&wallet).filter(|_| self.is_active(wallet.owner())) else { return };
-        let mut left = Vec::new();
+        let mut unserved = Vec::new();
         for want in wants {
             if want.until_ms <= now.moment.elapsed_ms {
                 continue;
             }
             if !self.grant(want.store, wallet, want.amount, now) {
-                left.push(want);
+                unserved.push(want);
             }
         }
-        if !left.is_empty() {
-            self.wants.insert(wallet, left);
+        if !unserved.is_empty() {
+            self.wants.insert(wallet, unserved);
         }
     }
 
     /// Replay a grant that was lost in a restore. The credits that funded it may not have been replayed yet.
     pub(super) fn grant_again(&mut self, transfer: Transfer, now: InputTime) {
         let wallet = transfer.debit;
-        if self.book.ledger.known_transfer(transfer.id).is_some_and(|known| known.is_posted()) {
+        if self.book.is_posted(transfer.id) {
             return;
         }
+
         self.open_wallet(wallet);
-        let free: i64 = match wallet.has_lots() {
-            true => self.has_slices(wallet, &transfer),
-            false => self.book.ledger.available(wallet, now.moment.day),
+        let free: i64 = if wallet.has_lots() {
+            self.covered_by_lots(wallet, &transfer)
+        } else {
+            self.book.ledger.available(wallet, now.moment.day)
         };
         if free >= transfer.amount && self.post(transfer.clone(), now).is_posted() {
             return;
         }
-        let mut aside = transfer;
-        aside.id = crate::rules::ledger::TransferId(aside.id.0 ^ 0x8);
-        aside.debit = AccountId::house(AccountKind::Suspense, wallet.asset(), 0, wallet.owner());
-        let code = self.post(aside, now);
+
+        let mut from_suspense = transfer;
+        from_suspense.id = TransferId(from_suspense.id.0 ^ 0x8);
+        from_suspense.debit = AccountId::house(AccountKind::Suspense, wallet.asset(), 0, wallet.owner());
+        let code = self.post(from_suspense, now);
         if !code.is_posted() {
             tracing::error!(%code, %wallet, "a grant lost in the restore could not be replayed");
         }
         self.settle_shortfall(wallet, now);
     }
 
-    fn has_slices(&self, wallet: AccountId, transfer: &Transfer) -> i64 {
-        let there = |slice: &crate::rules::ledger::transfer::LotSlice| {
+    fn covered_by_lots(&self, wallet: AccountId, transfer: &Transfer) -> i64 {
+        let is_present = |slice: &LotSlice| {
             let mut lots = self.book.ledger.lots(wallet);
             lots.any(|lot| {
                 lot.slice.origin == slice.origin
@@ -213,14 +229,15 @@ impl Root {
                     && lot.free() >= slice.amount
             })
         };
-        if transfer.slices.iter().all(there) { transfer.amount } else { 0 }
+        if transfer.slices.iter().all(is_present) { transfer.amount } else { 0 }
     }
 
     /// Fence a store: a new incarnation; the rights of the old one are set aside.
     pub(super) fn fence(&mut self, store: NodeId, nonce: u64, now: InputTime) {
         let Some(peer) = self.peers.get_mut(&store) else { return };
         peer.row.inc += 1;
-        (peer.row.recover, peer.row.doubtful) = (true, false);
+        peer.row.recover = true;
+        peer.row.doubtful = false;
         let inc = peer.row.inc;
         let up_next = peer.row.up.next;
         let tills = peer.row.tills.iter().copied().collect();

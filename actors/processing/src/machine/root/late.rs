@@ -24,17 +24,18 @@ impl Root {
     }
 
     /// The store has reported everything: release the rest of its quarantine to the customers.
-    pub(super) fn recovered(&mut self, store: NodeId, now: InputTime) {
+    pub(super) fn release_quarantine(&mut self, store: NodeId, now: InputTime) {
         let inc = self.peers.get(&store).map_or(0, |peer| peer.row.inc);
         for account in self.rights(AccountKind::Quarantine, store) {
             let Some(wallet) = account.underlying() else { continue };
-            let about: [&[u8]; 2] = [b"release", &inc.to_le_bytes()];
-            if self.move_all(account, wallet, TransferCode::QuarantineRelease, &about, now) {
-                self.came_in(wallet, now);
+            let subject: [&[u8]; 2] = [b"release", &inc.to_le_bytes()];
+            if self.move_all(account, wallet, TransferCode::QuarantineRelease, &subject, now) {
+                self.after_credit(wallet, now);
             }
         }
         if let Some(peer) = self.peers.get_mut(&store) {
-            (peer.row.recover, peer.row.doubtful) = (false, false);
+            peer.row.recover = false;
+            peer.row.doubtful = false;
         }
         self.put_peer(store);
         self.end_recovery(now);
@@ -49,23 +50,23 @@ impl Root {
         from: AccountId,
         to: AccountId,
         code: TransferCode,
-        about: &[&[u8]],
+        subject: &[&[u8]],
         now: InputTime,
     ) -> bool {
         let Some(balance) = self.book.ledger.account(from).map(|account| account.balance()) else { return false };
         if balance <= 0 {
             return false;
         }
-        if to.kind().is_some_and(AccountKind::is_wallet) && !self.open_wallet(to) {
+        if to.is_wallet() && !self.open_wallet(to) {
             tracing::error!(%from, %to, "a quarantined amount belongs to an unknown customer");
             return false;
         }
-        let mut about = about.to_vec();
+
+        let mut subject = subject.to_vec();
         let account = from.0.to_le_bytes();
-        let balanced = self.book.ledger.account(from).map(|a| a.credits_posted);
-        let total = balanced.unwrap_or(0).to_le_bytes();
-        about.extend([&account[..], &total[..]]);
-        let mut transfer = movement(derived(now, &about).line(1), code, from, to, balance, 0);
+        let total = self.book.ledger.account(from).map_or(0, |account| account.credits_posted).to_le_bytes();
+        subject.extend([&account[..], &total[..]]);
+        let mut transfer = movement(derived(now, &subject).line(1), code, from, to, balance, 0);
         transfer.slices = self.book.ledger.lots(from).map(|lot| lot.slice).collect();
         let posted = self.post(transfer, now);
         assert!(posted.is_posted(), "I3: what is set aside is moved whole, but: {posted}");
@@ -88,6 +89,7 @@ impl Root {
             Some(known) if !known.is_posted() => TransferId(transfer.id.operation().0 | 3),
             _ => transfer.id,
         };
+
         let quarantine = wallet.at(AccountKind::Quarantine, store);
         let mut left = transfer.amount;
         left -= self.take_from(quarantine, left, TransferCode::QuarantineSpend, own, transfer, now);
@@ -109,19 +111,19 @@ impl Root {
         amount: i64,
         code: TransferCode,
         id: TransferId,
-        of: &Transfer,
+        original: &Transfer,
         now: InputTime,
     ) -> i64 {
-        let there_is = self.book.ledger.available(source, now.moment.day).min(amount);
+        let available = self.book.ledger.available(source, now.moment.day).min(amount);
         // Lots that have expired since were good when the goods were handed over.
         let all: i64 = self.book.ledger.lots(source).map(|lot| lot.free()).sum();
-        let part = if source.has_lots() { all.min(amount) } else { there_is };
+        let part = if source.has_lots() { all.min(amount) } else { available };
         if part <= 0 {
             return 0;
         }
-        let mut transfer = movement(id, code, source, of.credit, part, of.reference);
+        let mut transfer = movement(id, code, source, original.credit, part, original.reference);
         if source.has_lots() {
-            transfer.slices = self.slices_of(source, &of.slices, part);
+            transfer.slices = self.slices_of(source, &original.slices, part);
         } else {
             transfer.flags |= BALANCING;
         }
@@ -137,8 +139,9 @@ impl Root {
     /// The lots that were named, if they are still there, then the first to expire.
     fn slices_of(&self, source: AccountId, wanted: &[LotSlice], amount: i64) -> Vec<LotSlice> {
         let lots: Vec<_> = self.book.ledger.lots(source).collect();
-        let named =
-            |slice: &LotSlice| wanted.iter().any(|w| w.origin == slice.origin && w.expires_on == slice.expires_on);
+        let named = |slice: &LotSlice| {
+            wanted.iter().any(|lot| lot.origin == slice.origin && lot.expires_on == slice.expires_on)
+        };
         let (first, then): (Vec<_>, Vec<_>) = lots.into_iter().partition(|lot| named(&lot.slice));
         let free = first.into_iter().chain(then).map(|lot| LotSlice { amount: lot.free(), ..lot.slice });
         first_of(free, amount)
@@ -151,18 +154,20 @@ impl Root {
         let mut left = transfer.amount;
         let mut id = transfer.id;
         let of_accrual = OperationId(transfer.reference);
-        let mine = |slice: &LotSlice| slice.origin.operation() == of_accrual;
+        let is_from_accrual = |slice: &LotSlice| slice.origin.operation() == of_accrual;
         // Points beyond a campaign's budget were never credited.
         if self.book.ledger.known_transfer(of_accrual.line(MOVED)).is_some_and(|accrual| !accrual.is_posted()) {
             return;
         }
+
         if let Some(pending) = pending_of(wallet) {
-            let waiting: Vec<LotSlice> = self.book.ledger.lots(pending).map(|lot| lot.slice).filter(mine).collect();
+            let waiting: Vec<LotSlice> =
+                self.book.ledger.lots(pending).map(|lot| lot.slice).filter(is_from_accrual).collect();
             left -= self.take_slices(pending, &waiting, transfer, left, &mut id, now);
         }
         let mut free: Vec<LotSlice> =
             self.book.ledger.lots(wallet).map(|lot| LotSlice { amount: lot.free(), ..lot.slice }).collect();
-        free.sort_by_key(|slice| !mine(slice));
+        free.sort_by_key(|slice| !is_from_accrual(slice));
         left -= self.take_slices(wallet, &free, transfer, left, &mut id, now);
         if left > 0 {
             let owed = movement(id, transfer.code, debt_of(wallet), transfer.credit, left, transfer.reference);
@@ -199,7 +204,7 @@ impl Root {
         &mut self,
         from: AccountId,
         slices: &[LotSlice],
-        of: &Transfer,
+        original: &Transfer,
         amount: i64,
         id: &mut TransferId,
         now: InputTime,
@@ -209,7 +214,7 @@ impl Root {
         if part == 0 {
             return 0;
         }
-        let mut transfer = movement(*id, of.code, from, of.credit, part, of.reference);
+        let mut transfer = movement(*id, original.code, from, original.credit, part, original.reference);
         transfer.slices = chosen;
         if !self.post(transfer, now).is_posted() {
             return 0;
@@ -220,28 +225,34 @@ impl Root {
 
     /// Incoming funds first repay debts left by a lost store's operations and by replayed grants.
     pub(super) fn settle_shortfall(&mut self, wallet: AccountId, now: InputTime) {
-        let kinds = [(AccountKind::Suspense, b"suspense"), (AccountKind::Debt, b"debt    ")];
         // Ignore merges during recovery: one that a store has reported may have been undone later.
         let debtors = if self.meta.recovering { vec![wallet.owner()] } else { self.one_person(wallet.owner()) };
-        for ((kind, word), debtor) in debtors.into_iter().flat_map(|debtor| kinds.map(|kind| (kind, debtor))) {
-            let owed_to = AccountId::house(kind, wallet.asset(), 0, debtor);
-            let Some(account) = self.book.ledger.account(owed_to) else { continue };
-            let owed = account.debits_posted - account.credits_posted;
-            let there_is = self.book.ledger.available(wallet, now.moment.day).min(owed);
-            if there_is <= 0 {
-                continue;
-            }
-            let about: [&[u8]; 4] =
-                [word, &wallet.0.to_le_bytes(), &debtor.to_le_bytes(), &account.credits_posted.to_le_bytes()];
-            let operation = derived(now, &about);
-            let Some(payer) = self.gives_to(debtor, operation, wallet, there_is, now) else { continue };
-            self.post(Transfer::plain(operation.line(1), TransferCode::Settle, payer, owed_to, there_is), now);
+        for debtor in debtors {
+            self.repay(wallet, debtor, AccountKind::Suspense, b"suspense", now);
+            self.repay(wallet, debtor, AccountKind::Debt, b"debt    ", now);
         }
+    }
+
+    /// Pays from `wallet` what the debtor owes on the account of this kind. The operation's id is derived from `tag`.
+    fn repay(&mut self, wallet: AccountId, debtor: u64, kind: AccountKind, tag: &[u8], now: InputTime) {
+        let owed_to = AccountId::house(kind, wallet.asset(), 0, debtor);
+        let Some(account) = self.book.ledger.account(owed_to) else { return };
+        let owed = account.debits_posted - account.credits_posted;
+        let available = self.book.ledger.available(wallet, now.moment.day).min(owed);
+        if available <= 0 {
+            return;
+        }
+
+        let subject: [&[u8]; 4] =
+            [tag, &wallet.0.to_le_bytes(), &debtor.to_le_bytes(), &account.credits_posted.to_le_bytes()];
+        let operation = derived(now, &subject);
+        let Some(payer) = self.fund_debtor(debtor, operation, wallet, available, now) else { return };
+        self.post(Transfer::plain(operation.line(1), TransferCode::Settle, payer, owed_to, available), now);
     }
 
     /// The debtor's own wallet, funded from `wallet` if that is another customer's. Like every transfer between
     /// customers this gets a backup copy, or a restored root would give the money to both.
-    fn gives_to(
+    fn fund_debtor(
         &mut self,
         debtor: u64,
         operation: OperationId,
@@ -253,8 +264,8 @@ impl Root {
             return Some(wallet);
         }
         let own = AccountId::wallet(wallet.kind()?, wallet.asset(), debtor);
-        let gives = Transfer::plain(operation.line(FREE), TransferCode::MergeMove, wallet, own, amount);
-        if !self.open_wallet(own) || !self.post(gives, now).is_posted() {
+        let funding = Transfer::plain(operation.line(FREE), TransferCode::MergeMove, wallet, own, amount);
+        if !self.open_wallet(own) || !self.post(funding, now).is_posted() {
             return None;
         }
         let posted = self.book.last_posting().expect("it was just posted").transfer.clone();
@@ -263,7 +274,7 @@ impl Root {
     }
 
     /// Post an unknown customer's movement to a suspense account and raise an alert.
-    pub(super) fn unknown_customer(
+    pub(super) fn post_to_suspense(
         &mut self,
         store: NodeId,
         document: &StoreDocument,
@@ -272,16 +283,18 @@ impl Root {
         now: InputTime,
     ) {
         let suspense = AccountId::house(AccountKind::Suspense, wallet.asset(), store, wallet.owner());
-        let aside = |id: AccountId| {
-            let is_customer = id.kind().is_some_and(AccountKind::is_wallet) || id.kind() == Some(AccountKind::Escrow);
+        let redirect = |id: AccountId| {
+            let is_customer = id.is_wallet() || id.kind() == Some(AccountKind::Escrow);
             if is_customer { suspense } else { id }
         };
         let mut moved = transfer;
-        (moved.debit, moved.credit) = (aside(moved.debit), aside(moved.credit));
+        moved.debit = redirect(moved.debit);
+        moved.credit = redirect(moved.credit);
         moved.slices.clear();
         if moved.debit != moved.credit {
             self.post(moved, now);
         }
+
         let sentence = format!("customer {} is not known: the movement is in suspense", wallet.owner());
         self.alert(store, document.operation, sentence, now);
     }

@@ -89,11 +89,12 @@ impl Root {
         if now.moment.day > merge.day + UNMERGE_DAYS {
             return Err(PeopleError::TooLate);
         }
+
         let mut source = self.people.get(merge.from).cloned().ok_or(PeopleError::Unknown(merge.from))?;
         let into = self.resolve(merge.into);
         let mut target = self.people.get(into).cloned().ok_or(PeopleError::Unknown(into))?;
-        let back = |card: &Card| merge.cards.iter().any(|moved| moved.number == card.number);
-        (source.cards, target.cards) = target.cards.into_iter().partition(back);
+        let was_moved = |card: &Card| merge.cards.iter().any(|moved| moved.number == card.number);
+        (source.cards, target.cards) = target.cards.into_iter().partition(was_moved);
         source.forward = None;
         source.closed = false;
         merge.undone = true;
@@ -114,20 +115,22 @@ impl Root {
         let cards = std::mem::take(&mut source.cards);
         source.forward = Some(into);
         source.closed = true;
+
         // A store's spelling of a known phone is dropped: as a card of its own it would escape the block and the PIN.
         let is_known = |card: &Card| {
             target.card(&card.number).is_some_and(|known| known.number == card.number || from & PROVISIONAL != 0)
         };
-        let news = cards.iter().filter(|card| !is_known(card)).cloned().collect::<Vec<_>>();
-        target.cards.extend(news);
+        let new_cards = cards.iter().filter(|card| !is_known(card)).cloned().collect::<Vec<_>>();
+        target.cards.extend(new_cards);
         target.cards.truncate(CARDS_MAX);
         for held in &source.wallets {
             if !target.has(held.wallet, held.asset) {
                 target.wallets.push(CustomerWallet { limit: 0, ..*held });
             }
         }
+
         self.hand_over(source, target);
-        let number = self.number_merge(from, into, cards, now.moment.day);
+        let number = self.record_merge(from, into, cards, now.moment.day);
         for account in self.wallets_of(from) {
             self.forward(account, now);
         }
@@ -136,14 +139,14 @@ impl Root {
 
     /// Tell stores about the cards' new owner first, so that none can report the loss of a card without its new owner.
     fn hand_over(&mut self, loser: Customer, mut taker: Customer) {
-        for store in self.knows.get(&loser.owner).cloned().unwrap_or_default() {
-            self.keep_known(taker.owner, store);
+        for store in self.informed_stores.get(&loser.owner).cloned().unwrap_or_default() {
+            self.mark_informed(taker.owner, store);
         }
         if taker.home == 0 {
             taker.home = loser.home;
         }
-        self.change(taker);
-        self.change(loser);
+        self.publish_customer(taker);
+        self.publish_customer(loser);
     }
 
     fn wallets_of(&self, owner: u64) -> Vec<AccountId> {
@@ -155,7 +158,7 @@ impl Root {
         [own, pending].concat()
     }
 
-    fn number_merge(&mut self, from: u64, into: u64, cards: Vec<Card>, day: Day) -> u64 {
+    fn record_merge(&mut self, from: u64, into: u64, cards: Vec<Card>, day: Day) -> u64 {
         let number = self.merges.len() as u64 + 1;
         self.put_merge(number, Merge { from, into, day, cards, moved: Vec::new(), undone: false });
         number
@@ -194,11 +197,12 @@ impl Root {
 
     /// Once recovery ends and merges are certain, forward the remaining funds of merged customers and settle their
     /// debts.
-    pub(super) fn unite(&mut self, now: InputTime) {
+    pub(super) fn finish_merges(&mut self, now: InputTime) {
         let merged: Vec<u64> = self.people.merged.values().flatten().copied().collect();
         for wallet in merged.into_iter().flat_map(|owner| self.wallets_of(owner)).collect::<Vec<_>>() {
             self.forward(wallet, now);
         }
+
         let owing = self.book.accounts(|account| {
             matches!(account.id.kind(), Some(AccountKind::Suspense | AccountKind::Debt)) && account.balance() < 0
         });
@@ -206,6 +210,25 @@ impl Root {
         for wallet in payers.into_iter().flat_map(|owner| self.wallets_of(owner)).collect::<Vec<_>>() {
             self.settle_shortfall(wallet, now);
         }
+    }
+
+    /// The free parts of a wallet's lots, limited to those in `only` if it is given.
+    fn movable_lots(&self, wallet: AccountId, only: Option<&MovedBalance>) -> Vec<LotSlice> {
+        let mut slices = Vec::new();
+        for lot in self.book.ledger.lots(wallet) {
+            let mut amount = lot.free();
+            if let Some(only) = only {
+                let moved = only
+                    .lots
+                    .iter()
+                    .find(|moved| moved.origin == lot.slice.origin && moved.expires_on == lot.slice.expires_on);
+                amount = amount.min(moved.map_or(0, |moved| moved.amount));
+            }
+            if amount > 0 {
+                slices.push(LotSlice { amount, ..lot.slice });
+            }
+        }
+        slices
     }
 
     /// Move the free balance: all of it, or what remains of the lots or amount in `only`.
@@ -220,22 +243,7 @@ impl Root {
         let account = self.book.ledger.account(from)?;
         let free = account.credits_posted - account.debits_posted - account.debits_pending;
         let moved = account.debits_posted.to_le_bytes();
-        let lots: Vec<LotSlice> = self
-            .book
-            .ledger
-            .lots(from)
-            .filter_map(|lot| {
-                let wanted = match only {
-                    None => lot.free(),
-                    Some(only) => {
-                        let same = |s: &&LotSlice| s.origin == lot.slice.origin && s.expires_on == lot.slice.expires_on;
-                        only.lots.iter().find(same).map_or(0, |slice| slice.amount)
-                    }
-                };
-                let amount = lot.free().min(wanted);
-                (amount > 0).then_some(LotSlice { amount, ..lot.slice })
-            })
-            .collect();
+        let lots = self.movable_lots(from, only);
         let amount = match (from.has_lots(), only) {
             (true, _) => lots.iter().map(|slice| slice.amount).sum(),
             (false, Some(only)) => free.min(only.amount),
@@ -244,8 +252,9 @@ impl Root {
         if amount <= 0 || !self.open_wallet(to) {
             return None;
         }
-        let about: [&[u8]; 4] = [b"merge", &from.0.to_le_bytes(), &to.0.to_le_bytes(), &moved];
-        let mut transfer = movement(derived(now, &about).line(1), code, from, to, amount, 0);
+
+        let subject: [&[u8]; 4] = [b"merge", &from.0.to_le_bytes(), &to.0.to_le_bytes(), &moved];
+        let mut transfer = movement(derived(now, &subject).line(1), code, from, to, amount, 0);
         transfer.slices = lots.clone();
         if !self.post(transfer, now).is_posted() {
             return None;
@@ -259,10 +268,10 @@ impl Root {
 
     /// Record a transfer from another customer. Until one store confirms its copy, every store gets a copy before any
     /// right on the wallet. A restored root hears from that store before it grants anything.
-    pub(super) fn arrived(&mut self, copy: Transfer, told: Option<(NodeId, u64)>) {
+    pub(super) fn record_arrival(&mut self, copy: Transfer, sent_to: Option<(NodeId, u64)>) {
         let wallet = copy.credit;
         let mut arrivals = self.unconfirmed(wallet);
-        arrivals.push(Arrival { transfer: copy, told: told.into_iter().collect() });
+        arrivals.push(Arrival { transfer: copy, told: sent_to.into_iter().collect() });
         let spare = arrivals.len().saturating_sub(ARRIVALS_MAX);
         arrivals.drain(..spare);
         self.put_arrivals(wallet, arrivals);
@@ -274,24 +283,24 @@ impl Root {
             return;
         }
         let mut arrivals = self.unconfirmed(wallet);
-        let news = arrivals.iter_mut().filter(|arrival| !arrival.told.contains_key(&store)).collect::<Vec<_>>();
-        let transfers = news.iter().map(|arrival| arrival.transfer.clone()).collect::<Vec<_>>();
+        let unsent = arrivals.iter_mut().filter(|arrival| !arrival.told.contains_key(&store)).collect::<Vec<_>>();
+        let transfers = unsent.iter().map(|arrival| arrival.transfer.clone()).collect::<Vec<_>>();
         if !transfers.is_empty()
-            && let Some(place) = self.send_numbered_notice(store, &RootNotice::Copy { transfers })
+            && let Some(seq) = self.send_numbered_notice(store, &RootNotice::Copy { transfers })
         {
-            for arrival in news {
-                arrival.told.insert(store, place);
+            for arrival in unsent {
+                arrival.told.insert(store, seq);
             }
         }
         self.put_arrivals(wallet, arrivals);
     }
 
     fn unconfirmed(&mut self, wallet: AccountId) -> Vec<Arrival> {
-        let has = |(store, place): (&NodeId, &u64)| {
-            self.peers.get(store).is_some_and(|peer| peer.applied > *place && !peer.row.retired)
+        let is_confirmed = |(store, seq): (&NodeId, &u64)| {
+            self.peers.get(store).is_some_and(|peer| peer.applied > *seq && !peer.row.retired)
         };
         let mut arrivals = self.arrivals.remove(&wallet).unwrap_or_default();
-        arrivals.retain(|arrival| !arrival.told.iter().any(has));
+        arrivals.retain(|arrival| !arrival.told.iter().any(is_confirmed));
         arrivals
     }
 
@@ -313,12 +322,13 @@ impl Root {
         if self.people.get(owner).is_none() {
             customer.provisional = false;
             customer.cards.truncate(CARDS_MAX);
-            self.keep_known(owner, store);
-            self.change(customer.clone());
-            self.one_of_a_number(&customer, now);
+            self.mark_informed(owner, store);
+            self.publish_customer(customer.clone());
+            self.merge_duplicates(&customer, now);
         } else if let Some(known) = self.people.get(owner).cloned() {
             self.introduce(store, &known);
         }
+
         let real = self.resolve(owner);
         if real != owner
             && let Some(real) = self.people.get(real).cloned()
@@ -328,13 +338,13 @@ impl Root {
     }
 
     /// If a store created a provisional customer for a number that the root already knows, merge the two.
-    fn one_of_a_number(&mut self, customer: &Customer, now: InputTime) {
+    fn merge_duplicates(&mut self, customer: &Customer, now: InputTime) {
         for card in &customer.cards {
             let by_store = provisional(&card.number);
             let exact = self.people.by_number.get(&card.number).copied().filter(|real| *real != by_store);
             let Some(real) = exact.or_else(|| self.people.owner_in_other_form(&card.number)) else { continue };
-            let apart = self.people.get(by_store).is_some_and(|customer| customer.forward.is_none());
-            if apart && self.resolve(real) != by_store {
+            let is_unmerged = self.people.get(by_store).is_some_and(|customer| customer.forward.is_none());
+            if is_unmerged && self.resolve(real) != by_store {
                 self.absorb(by_store, self.resolve(real), now);
             }
         }
@@ -351,14 +361,14 @@ impl Root {
             }
             let numbers = customer.cards.iter().filter_map(|card| self.people.by_number.get(&card.number));
             let others: BTreeSet<u64> = numbers.copied().filter(|owner| *owner != customer.owner).collect();
-            self.keep(&customer);
+            self.save_customer(&customer);
             self.relearn_merge(before.as_ref(), &customer, now);
-            self.one_of_a_number(&customer, now);
+            self.merge_duplicates(&customer, now);
             for other in others.into_iter().filter(|other| other & PROVISIONAL == 0) {
                 self.relearn_cards(other, before.as_ref(), &customer, now);
             }
         }
-        self.keep_known(customer.owner, store);
+        self.mark_informed(customer.owner, store);
     }
 
     /// Recover a merge of this customer, or its undoing.
@@ -367,7 +377,7 @@ impl Root {
             (Some((number, merge)), None) => self.put_merge(number, Merge { undone: true, ..merge }),
             (None, Some(into)) => {
                 let cards = before.map(|before| before.cards.clone()).unwrap_or_default();
-                self.number_merge(customer.owner, into, cards, now.moment.day);
+                self.record_merge(customer.owner, into, cards, now.moment.day);
             }
             _ => {}
         }
@@ -375,11 +385,11 @@ impl Root {
 
     /// Cards move from one customer to another only when two are merged or separated again.
     fn relearn_cards(&mut self, other: u64, before: Option<&Customer>, customer: &Customer, now: InputTime) {
-        let Some(mut had) = self.people.get(other).cloned() else { return };
+        let Some(mut previous_owner) = self.people.get(other).cloned() else { return };
         if before.is_some_and(|before| before.forward == Some(other)) {
-            had.cards.retain(|card| customer.card(&card.number).is_none());
-            self.change(had);
-        } else if had.forward.is_none() && self.resolve(customer.owner) != other {
+            previous_owner.cards.retain(|card| customer.card(&card.number).is_none());
+            self.publish_customer(previous_owner);
+        } else if previous_owner.forward.is_none() && self.resolve(customer.owner) != other {
             self.absorb(other, self.resolve(customer.owner), now);
             let operation = derived(now, &[b"merged", &other.to_le_bytes(), &customer.owner.to_le_bytes()]);
             let sentence = format!(

@@ -88,7 +88,7 @@ impl Root {
             self.put_meta();
         }
         let owner = customer.owner;
-        self.change(customer);
+        self.publish_customer(customer);
         Ok(owner)
     }
 
@@ -104,7 +104,7 @@ impl Root {
         change(&mut customer);
         customer.owner = owner;
         self.check_cards(&customer)?;
-        self.change(customer);
+        self.publish_customer(customer);
         Ok(())
     }
 
@@ -119,14 +119,14 @@ impl Root {
 
     /// Set the tier earned by purchases. Returns false if it is unchanged or the customer is unknown.
     pub fn set_tier(&mut self, owner: u64, tier: &str, day: Day) -> bool {
-        let changes = self.people.get(owner).is_some_and(|customer| customer.tier != tier);
-        changes
-            && self
-                .update_customer(owner, |customer| {
-                    tier.clone_into(&mut customer.tier);
-                    customer.tier_since = day;
-                })
-                .is_ok()
+        if self.people.get(owner).is_none_or(|customer| customer.tier == tier) {
+            return false;
+        }
+        let updated = self.update_customer(owner, |customer| {
+            tier.clone_into(&mut customer.tier);
+            customer.tier_since = day;
+        });
+        updated.is_ok()
     }
 
     /// How much each store can still spend before it learns that the customer is blocked.
@@ -146,9 +146,10 @@ impl Root {
         if customer.cards.len() > CARDS_MAX {
             return Err(PeopleError::TooManyCards);
         }
-        for (at, card) in customer.cards.iter().enumerate() {
+
+        for (index, card) in customer.cards.iter().enumerate() {
             let number = &card.number;
-            if customer.cards[..at].iter().any(|before| before.number == *number) {
+            if customer.cards[..index].iter().any(|before| before.number == *number) {
                 return Err(PeopleError::NumberTwice(number.clone()));
             }
             if number.is_empty() || number.len() > NUMBER_BYTES_MAX || number.chars().any(char::is_control) {
@@ -159,7 +160,8 @@ impl Root {
             }
             // Duplicates that are stored already must not stand in the way of other changes.
             if !self.people.by_number.contains_key(number)
-                && let Some((_, other)) = self.people.other_forms(number).iter().find(|(_, of)| *of != customer.owner)
+                && let Some((_, other)) =
+                    self.people.other_forms(number).iter().find(|(_, owner)| *owner != customer.owner)
             {
                 return Err(PeopleError::NumberTaken(number.clone(), *other));
             }
@@ -168,16 +170,16 @@ impl Root {
     }
 
     /// Save a new version of the customer and send it to the stores that know the customer.
-    pub(super) fn change(&mut self, mut customer: Customer) {
+    pub(super) fn publish_customer(&mut self, mut customer: Customer) {
         customer.version += 1;
-        self.keep(&customer);
-        let stores = self.knows.get(&customer.owner).cloned().unwrap_or_default();
+        self.save_customer(&customer);
+        let stores = self.informed_stores.get(&customer.owner).cloned().unwrap_or_default();
         for store in stores {
             self.send_notice(store, &RootNotice::Customer(Box::new(customer.clone())));
         }
     }
 
-    pub(super) fn keep(&mut self, customer: &Customer) {
+    pub(super) fn save_customer(&mut self, customer: &Customer) {
         self.book.put(space::CUSTOMER, &customer.owner.to_be_bytes(), customer);
         for held in &customer.wallets {
             self.book.open(customer.account(held.wallet, held.asset), held.limit);
@@ -195,28 +197,28 @@ impl Root {
 
     /// Tell a store about a customer for the first time.
     pub(super) fn introduce(&mut self, store: NodeId, customer: &Customer) {
-        if self.knows.get(&customer.owner).is_some_and(|stores| stores.contains(&store)) {
+        if self.informed_stores.get(&customer.owner).is_some_and(|stores| stores.contains(&store)) {
             return;
         }
         if self.send_notice(store, &RootNotice::Customer(Box::new(customer.clone()))) {
-            self.keep_known(customer.owner, store);
+            self.mark_informed(customer.owner, store);
             if customer.home == 0 {
                 let mut customer = customer.clone();
                 customer.home = store;
-                self.keep(&customer);
+                self.save_customer(&customer);
             }
         }
     }
 
-    pub(super) fn keep_known(&mut self, owner: u64, store: NodeId) {
+    pub(super) fn mark_informed(&mut self, owner: u64, store: NodeId) {
         let key = [&owner.to_be_bytes()[..], &store.to_be_bytes()].concat();
         self.book.put(space::KNOWS, &key, &());
-        self.knows.entry(owner).or_default().insert(store);
+        self.informed_stores.entry(owner).or_default().insert(store);
     }
 
     /// Resend all its customers to a store that was out of sync after the root's restore.
-    pub(super) fn retell(&mut self, store: NodeId) {
-        let known = self.knows.iter().filter(|(_, stores)| stores.contains(&store)).map(|(owner, _)| *owner);
+    pub(super) fn resend_customers(&mut self, store: NodeId) {
+        let known = self.informed_stores.iter().filter(|(_, stores)| stores.contains(&store)).map(|(owner, _)| *owner);
         for owner in known.collect::<Vec<_>>() {
             if let Some(customer) = self.people.get(owner).cloned() {
                 self.send_notice(store, &RootNotice::Customer(Box::new(customer)));
@@ -224,15 +226,16 @@ impl Root {
         }
     }
 
-    pub(super) fn bought(&mut self, owner: u64, transfer: &Transfer) {
-        let buys = matches!(transfer.code, TransferCode::Purchase | TransferCode::Accrue | TransferCode::AccruePending);
+    pub(super) fn mark_bought(&mut self, owner: u64, transfer: &Transfer) {
+        let is_purchase =
+            matches!(transfer.code, TransferCode::Purchase | TransferCode::Accrue | TransferCode::AccruePending);
         if let Some(customer) = self.people.get(owner)
-            && buys
+            && is_purchase
             && !customer.bought
         {
             let mut customer = customer.clone();
             customer.bought = true;
-            self.change(customer);
+            self.publish_customer(customer);
         }
     }
 
@@ -245,26 +248,27 @@ impl Root {
         {
             let mut customer = customer.clone();
             customer.wallets.push(CustomerWallet { wallet, asset: account.asset(), limit: 0 });
-            self.change(customer);
+            self.publish_customer(customer);
         }
     }
 
     /// Note what was given under a rule with a limit.
     pub(super) fn record_award(&mut self, transfer: &Transfer, day: Day) {
         let limited = points_of(transfer).and_then(|points| self.limited.get(&points.asset()));
-        let posted = || self.book.ledger.known_transfer(transfer.id).is_some_and(|known| known.is_posted());
-        if limited.is_some() && posted() {
-            award_history::note(&mut self.given, &mut self.book, transfer, day, limited);
+        if limited.is_some() && self.book.is_posted(transfer.id) {
+            award_history::note(&mut self.awards, &mut self.book, transfer, day, limited);
         }
     }
 
     /// What was given recently to a customer and to all who were merged into it.
     pub(super) fn recent_awards(&self, points: AccountId) -> AwardHistory {
         let mut all = AwardHistory::default();
-        if points.kind() == Some(AccountKind::Bonus) && !self.given.is_empty() {
+        if points.kind() == Some(AccountKind::Bonus) && !self.awards.is_empty() {
             let owners = self.one_person(points.owner()).into_iter();
             let wallets = owners.map(|owner| AccountId::wallet(AccountKind::Bonus, points.asset(), owner));
-            wallets.filter_map(|wallet| self.given.get(&wallet)).for_each(|given| all.add(given));
+            for awards in wallets.filter_map(|wallet| self.awards.get(&wallet)) {
+                all.add(awards);
+            }
         }
         all
     }

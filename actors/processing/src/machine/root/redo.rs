@@ -34,20 +34,7 @@ impl Root {
         let is_done = match self.customer(later.owner) {
             // A store has brought back a state that is later still.
             Some(known) if known.erased || known.forward.is_some() => true,
-            Some(_) => self
-                .update_customer(later.owner, |known| {
-                    let mut edited = later.clone();
-                    edited.wallets.extend(known.wallets.iter().filter(|held| !later.has(held.wallet, held.asset)));
-                    *known = Customer {
-                        version: known.version,
-                        home: known.home,
-                        tier: known.tier.clone(),
-                        tier_since: known.tier_since,
-                        bought: known.bought,
-                        ..edited
-                    };
-                })
-                .is_ok(),
+            Some(_) => self.update_customer(later.owner, |known| copy_edits(later, known)).is_ok(),
             None if later.owner & PROVISIONAL != 0 => false,
             None => {
                 self.meta.next_owner = self.meta.next_owner.max(later.owner + 1);
@@ -68,13 +55,13 @@ impl Root {
     }
 
     fn has_posted(&self, operation: OperationId) -> bool {
-        self.book.ledger.known_transfer(operation.line(1)).is_some_and(|known| known.is_posted())
+        self.book.is_posted(operation.line(1))
     }
 
-    pub(crate) fn ask_again(&mut self, asked: &DeskRequest, now: InputTime) -> RedoOutcome {
-        if self.has_posted(asked.operation) {
+    pub(crate) fn ask_again(&mut self, request: &DeskRequest, now: InputTime) -> RedoOutcome {
+        if self.has_posted(request.operation) {
             // A store's copy of a capture stands alone, and the hold may have been redone after it.
-            if let DeskAction::Capture { hold, .. } = asked.what {
+            if let DeskAction::Capture { hold, .. } = request.what {
                 self.end_hold(hold.line(1), now);
             }
             return RedoOutcome::Done;
@@ -82,11 +69,11 @@ impl Root {
         self.mark_time(now);
         // A block that came after the payment is in force again already.
         self.is_redoing = true;
-        let done = self.ask(asked, now);
+        let outcome = self.ask(request, now);
         self.is_redoing = false;
-        match done {
+        match outcome {
             Err(DeskError::NotFree { .. }) => RedoOutcome::NotYet,
-            done => RedoOutcome::done_if(done.is_ok()),
+            outcome => RedoOutcome::done_if(outcome.is_ok()),
         }
     }
 
@@ -103,4 +90,18 @@ impl Root {
         let is_judged = is_correction && self.judge(operation, by, allow, now).is_ok();
         RedoOutcome::done_if(is_judged || self.has_posted(operation))
     }
+}
+
+/// Overwrites `known` with `later`, except for the fields that the root maintains itself. No wallet is dropped.
+fn copy_edits(later: &Customer, known: &mut Customer) {
+    let mut edited = later.clone();
+    edited.wallets.extend(known.wallets.iter().filter(|held| !later.has(held.wallet, held.asset)));
+    *known = Customer {
+        version: known.version,
+        home: known.home,
+        tier: known.tier.clone(),
+        tier_since: known.tier_since,
+        bought: known.bought,
+        ..edited
+    };
 }

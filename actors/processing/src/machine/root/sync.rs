@@ -8,7 +8,7 @@ use crate::machine::book::{log_key, space};
 use crate::machine::log::{LogEntry, LogRange, RootNotice, StoreAction, StoreDocument};
 use crate::machine::subordinate::{MOVED, void};
 use crate::machine::wire::{ENTRIES_MAX, LogSync, RootReply, StoreMessage, ToRoot};
-use crate::machine::{InputTime, NodeId};
+use crate::machine::{InputTime, NodeId, ROOT, derived};
 use crate::rules::ledger::transfer::{ResultCode, Transfer, TransferCode, VOID_PENDING};
 use crate::rules::ledger::{AccountId, AccountKind, TransferId};
 
@@ -20,7 +20,7 @@ impl Root {
     pub fn on_store(&mut self, message: ToRoot, now: InputTime) -> Vec<RootOutput> {
         let store = message.from;
         self.announce_epoch(now);
-        if store == crate::machine::ROOT || !self.on_higher_epoch(store, message.epoch, now) {
+        if store == ROOT || !self.on_higher_epoch(store, message.epoch, now) {
             return Vec::new();
         }
         if !self.peers.contains_key(&store) {
@@ -31,21 +31,23 @@ impl Root {
         if peer.row.retired {
             return Vec::new();
         }
+
         if self.has_lost(store, &message.say) {
             tracing::error!(store, "a store has entries that the root lacks: the root was restored without being told");
             self.restored();
             self.announce_epoch(now);
             return self.welcome(store, now);
         }
+
         match message.say {
             StoreMessage::Hello => self.welcome(store, now),
             StoreMessage::Sync(sync) => self.synchronise(store, *sync, now),
             StoreMessage::Push { epoch, inc, up, down_next, trusted, .. } => {
-                let out = self.pushed(store, epoch, inc, up, down_next, now);
+                let outputs = self.on_push(store, epoch, inc, up, down_next, now);
                 if trusted {
-                    self.no_doubt(store, now);
+                    self.clear_doubt(store, now);
                 }
-                out
+                outputs
             }
             StoreMessage::Want { epoch, inc, down_next, who } => {
                 if epoch == self.meta.epoch && inc == self.peers[&store].row.inc {
@@ -58,9 +60,9 @@ impl Root {
 
     /// Whether the store refers to entries of this epoch that the root lacks. A delayed message cannot cause that; only
     /// data loss at the root can.
-    fn has_lost(&self, store: NodeId, say: &StoreMessage) -> bool {
+    fn has_lost(&self, store: NodeId, message: &StoreMessage) -> bool {
         let row = &self.peers[&store].row;
-        let (epoch, inc, down_next, up_next) = match say {
+        let (epoch, inc, down_next, up_next) = match message {
             StoreMessage::Push { epoch, inc, down_next, up_next, .. } => (*epoch, *inc, *down_next, *up_next),
             StoreMessage::Want { epoch, inc, down_next, .. } => (*epoch, *inc, *down_next, 0),
             StoreMessage::Hello | StoreMessage::Sync(_) => return false,
@@ -71,13 +73,13 @@ impl Root {
 
     fn welcome(&mut self, store: NodeId, now: InputTime) -> Vec<RootOutput> {
         self.nonces += 1;
-        let about: [&[u8]; 4] = [
+        let subject: [&[u8]; 4] = [
             &store.to_le_bytes(),
             &self.nonces.to_le_bytes(),
             &now.moment.elapsed_ms.to_le_bytes(),
             &now.wall_ms.to_le_bytes(),
         ];
-        let nonce = (crate::machine::derived(now, &about).0 >> 4) as u64 | 1;
+        let nonce = (derived(now, &subject).0 >> 4) as u64 | 1;
         let epoch = self.meta.epoch;
         let peer = self.peers.get_mut(&store).expect("on_store registered the store");
         peer.nonce = Some(nonce);
@@ -103,26 +105,28 @@ impl Root {
             // Both sides may have lost track of grants made before the backup; only the tills know how they were spent.
             peer.row.doubtful = self.meta.recovering && (sync.restored || sync.unheard);
             self.put_peer(store);
-            self.retell(store);
+            self.resend_customers(store);
             self.end_recovery(now);
         }
+
         let row = &self.peers[&store].row;
         let caught_up = sync.up.next >= row.up.next && sync.down.next == row.down.next && sync.inc == row.inc;
         // Fence only a store that has caught up. Otherwise an earlier fence may be on its way, and one is enough.
         if sync.restored && caught_up && row.synced == epoch {
             self.fence(store, sync.nonce, now);
         }
+
         let row = &self.peers[&store].row;
         let ups = LogRange { peer: store, from: sync.up.next, to: row.up.next.min(sync.up.next + ENTRIES_MAX as u64) };
-        let mut out = self.answer(store, sync.down.next, sync.nonce);
+        let mut outputs = self.answer(store, sync.down.next, sync.nonce);
         if !ups.is_empty() {
             let nothing = LogRange { peer: store, from: 0, to: 0 };
-            out.insert(0, RootOutput::Entries { epoch, ups, downs: nothing });
+            outputs.insert(0, RootOutput::Entries { epoch, ups, downs: nothing });
         }
-        out
+        outputs
     }
 
-    fn pushed(
+    fn on_push(
         &mut self,
         store: NodeId,
         epoch: u32,
@@ -141,7 +145,7 @@ impl Root {
     }
 
     /// Its tills have reported everything, and the store has lost nothing of it.
-    fn no_doubt(&mut self, store: NodeId, now: InputTime) {
+    fn clear_doubt(&mut self, store: NodeId, now: InputTime) {
         let epoch = self.meta.epoch;
         if let Some(peer) = self.peers.get_mut(&store).filter(|peer| peer.row.doubtful && peer.row.synced == epoch) {
             peer.row.doubtful = false;
@@ -154,10 +158,10 @@ impl Root {
     fn answer(&self, store: NodeId, from: u64, nonce: u64) -> Vec<RootOutput> {
         let epoch = self.meta.epoch;
         let row = &self.peers[&store].row;
-        let mut out = Vec::new();
+        let mut outputs = Vec::new();
         let downs = LogRange { peer: store, from, to: row.down.next.min(from.saturating_add(ENTRIES_MAX as u64)) };
         if !downs.is_empty() && row.synced == epoch {
-            out.push(RootOutput::Entries { epoch, ups: LogRange { peer: store, from: 0, to: 0 }, downs });
+            outputs.push(RootOutput::Entries { epoch, ups: LogRange { peer: store, from: 0, to: 0 }, downs });
         }
         let ack = RootReply::Ack {
             epoch,
@@ -167,8 +171,8 @@ impl Root {
             recover: row.recover,
             nonce,
         };
-        out.push(RootOutput::Reply(ack));
-        out
+        outputs.push(RootOutput::Reply(ack));
+        outputs
     }
 
     fn merge(&mut self, store: NodeId, ups: Vec<LogEntry>, downs: Vec<LogEntry>, now: InputTime) {
@@ -181,29 +185,29 @@ impl Root {
             let admissible =
                 |entry: &LogEntry| entry.inc == row.inc && entry.down_seen <= row.down.next && row.up.takes(entry);
             if let Some(entry) = ups.next_if(admissible) {
-                self.take(store, entry, now);
+                self.apply_entry(store, entry, now);
                 continue;
             }
             let row = &self.peers[&store].row;
             let Some(entry) = downs.next_if(|entry| row.down.takes(entry)) else { return };
-            let told = match entry.read::<RootNotice>() {
-                Ok(told) => told,
+            let notice = match entry.read::<RootNotice>() {
+                Ok(notice) => notice,
                 Err(error) => {
                     tracing::error!(store, %error, "a lost log entry that a store sent back cannot be read");
                     return;
                 }
             };
-            if let RootNotice::Fence { up_next, .. } = told
+            if let RootNotice::Fence { up_next, .. } = notice
                 && row.up.next != up_next
             {
                 return;
             }
-            self.relearn(store, entry, told, now);
+            self.relearn(store, entry, notice, now);
         }
     }
 
     /// Apply a store's next document.
-    fn take(&mut self, store: NodeId, entry: LogEntry, now: InputTime) {
+    fn apply_entry(&mut self, store: NodeId, entry: LogEntry, now: InputTime) {
         let peer = self.peers.get_mut(&store).expect("on_store registered the store");
         peer.row.up.advance(&entry);
         self.book.put(space::UP, &log_key(store, entry.seq), &entry);
@@ -212,56 +216,42 @@ impl Root {
                 if document.stamp.till != 0 {
                     self.peers.get_mut(&store).expect("it is known").row.tills.insert(document.stamp.till);
                 }
-                self.carry_out(store, document, now);
+                self.apply_document(store, document, now);
             }
             Err(error) => {
-                let operation = crate::machine::derived(now, &[b"unreadable", &entry.chain]);
+                let operation = derived(now, &[b"unreadable", &entry.chain]);
                 self.alert(store, operation, format!("a document of the store cannot be read: {error}"), now);
             }
         }
         self.put_peer(store);
     }
 
-    fn carry_out(&mut self, store: NodeId, document: StoreDocument, now: InputTime) {
+    fn apply_document(&mut self, store: NodeId, document: StoreDocument, now: InputTime) {
         match document.act.clone() {
             StoreAction::Open { customer } => self.opened_by_store(store, *customer, now),
-            StoreAction::Recovered => self.recovered(store, now),
-            StoreAction::Move(transfer) => self.moved(store, &document, transfer, now),
+            StoreAction::Recovered => self.release_quarantine(store, now),
+            StoreAction::Move(transfer) => self.apply_movement(store, &document, transfer, now),
         }
     }
 
-    fn moved(&mut self, store: NodeId, document: &StoreDocument, transfer: Transfer, now: InputTime) {
+    fn apply_movement(&mut self, store: NodeId, document: &StoreDocument, transfer: Transfer, now: InputTime) {
         // A late operation may have been posted in parts, each under a line of its own.
-        let posted = |line| {
-            self.book.ledger.known_transfer(document.operation.line(line)).is_some_and(|known| known.is_posted())
-        };
+        let posted = |line| self.book.is_posted(document.operation.line(line));
         if (MOVED..=PARTS_LAST).any(posted) {
             return;
         }
-        let wallet = [transfer.debit, transfer.credit].into_iter().find_map(|id| match id.kind() {
-            Some(AccountKind::Escrow) => id.underlying(),
-            Some(kind) if kind.is_wallet() => Some(id),
-            _ => None,
-        });
-        let is_sum = (1..=AMOUNT_MAX.minor()).contains(&transfer.amount);
-        let wallet = match wallet {
-            _ if transfer.id != document.operation.line(MOVED) => Err("has a number of another operation"),
-            _ if !is_sum || transfer.debit.asset() != transfer.credit.asset() => {
-                Err("has an amount or a currency that no receipt has")
-            }
-            _ if !self.is_from(store, &transfer) => Err("names accounts of others"),
-            wallet => wallet.ok_or("is of no customer"),
-        };
-        let wallet = match wallet {
+
+        let wallet = match self.checked_wallet(store, document, &transfer) {
             Ok(wallet) => wallet,
-            Err(wrong) => {
-                let sentence = format!("a movement of the store {wrong}: nothing was posted");
+            Err(flaw) => {
+                let sentence = format!("a movement of the store {flaw}: nothing was posted");
                 return self.alert(store, document.operation, sentence, now);
             }
         };
         if !self.open_wallet(wallet) {
-            return self.unknown_customer(store, document, transfer, wallet, now);
+            return self.post_to_suspense(store, document, transfer, wallet, now);
         }
+
         self.apply_terms(store, document, &transfer, wallet, now);
         match transfer.code {
             TransferCode::Clawback if is_gift(wallet) => self.write_off_remainder(&transfer, now),
@@ -271,18 +261,19 @@ impl Root {
                 let mut posted = transfer.clone();
                 if document.recovered && posted.credit.kind() == Some(AccountKind::Escrow) {
                     // A till may hold an approval on it that it has not reported yet.
-                    let aside = self.peers[&store].row.recover;
-                    posted.credit = if aside { wallet.at(AccountKind::Quarantine, store) } else { wallet };
+                    let is_recovering = self.peers[&store].row.recover;
+                    posted.credit = if is_recovering { wallet.at(AccountKind::Quarantine, store) } else { wallet };
                 }
                 let code = self.post(posted, now);
                 if !code.is_posted() {
-                    self.did_not_fit(store, document, &transfer, wallet, code, now);
+                    self.on_refused_movement(store, document, &transfer, wallet, code, now);
                 }
             }
         }
-        self.bought(wallet.owner(), &transfer);
+
+        self.mark_bought(wallet.owner(), &transfer);
         self.record_award(&transfer, document.stamp.day);
-        self.came_in(wallet, now);
+        self.after_credit(wallet, now);
         if transfer.code == TransferCode::TopUp {
             self.add_paid_wallet(wallet);
         }
@@ -295,6 +286,32 @@ impl Root {
         }
     }
 
+    /// The wallet that a store's movement concerns. The error words the movement's flaw for an alert.
+    fn checked_wallet(
+        &self,
+        store: NodeId,
+        document: &StoreDocument,
+        transfer: &Transfer,
+    ) -> Result<AccountId, &'static str> {
+        if transfer.id != document.operation.line(MOVED) {
+            return Err("has a number of another operation");
+        }
+        let is_in_range = (1..=AMOUNT_MAX.minor()).contains(&transfer.amount);
+        if !is_in_range || transfer.debit.asset() != transfer.credit.asset() {
+            return Err("has an amount or a currency that no receipt has");
+        }
+        if !self.is_from(store, transfer) {
+            return Err("names accounts of others");
+        }
+
+        let wallet = [transfer.debit, transfer.credit].into_iter().find_map(|id| match id.kind() {
+            Some(AccountKind::Escrow) => id.underlying(),
+            Some(kind) if kind.is_wallet() => Some(id),
+            _ => None,
+        });
+        wallet.ok_or("is of no customer")
+    }
+
     /// Whether this store is allowed to make the transfer.
     fn is_from(&self, store: NodeId, transfer: &Transfer) -> bool {
         use AccountKind::{Escrow, Expense, Redeemed, TenderIn};
@@ -304,12 +321,12 @@ impl Root {
             Some(kind) => kind.is_wallet(),
             None => false,
         };
-        let of = |id: AccountId| id.underlying().unwrap_or(id);
+        let wallet_of = |id: AccountId| id.underlying().unwrap_or(id);
         let fits = match (transfer.code, transfer.debit.kind(), transfer.credit.kind()) {
             (TransferCode::Purchase, Some(Escrow), Some(Redeemed))
             | (TransferCode::TopUp, Some(TenderIn), Some(Escrow))
             | (TransferCode::Refund, Some(Redeemed), Some(Escrow)) => true,
-            (TransferCode::LeaseReturn, Some(Escrow), _) => of(transfer.debit) == transfer.credit,
+            (TransferCode::LeaseReturn, Some(Escrow), _) => wallet_of(transfer.debit) == transfer.credit,
             (TransferCode::Accrue | TransferCode::AccruePending, Some(Expense), Some(wallet))
             | (TransferCode::Clawback, Some(wallet), Some(Expense)) => wallet.is_wallet(),
             _ => false,
@@ -317,7 +334,7 @@ impl Root {
         fits && own(transfer.debit) && own(transfer.credit)
     }
 
-    fn did_not_fit(
+    fn on_refused_movement(
         &mut self,
         store: NodeId,
         document: &StoreDocument,
@@ -334,13 +351,15 @@ impl Root {
     }
 
     /// An entry that the root itself had lost, returned by the store.
-    fn relearn(&mut self, store: NodeId, entry: LogEntry, told: RootNotice, now: InputTime) {
+    fn relearn(&mut self, store: NodeId, entry: LogEntry, notice: RootNotice, now: InputTime) {
         let peer = self.peers.get_mut(&store).expect("on_store registered the store");
         peer.row.down.advance(&entry);
         self.book.put(space::DOWN, &log_key(store, entry.seq), &entry);
-        match told {
+        match notice {
             RootNotice::Grant { transfers } => {
-                transfers.into_iter().for_each(|transfer| self.grant_again(transfer, now))
+                for transfer in transfers {
+                    self.grant_again(transfer, now);
+                }
             }
             RootNotice::Fence { inc, tills, .. } => {
                 let peer = self.peers.get_mut(&store).expect("it is known");
@@ -351,7 +370,9 @@ impl Root {
             }
             RootNotice::Customer(customer) => self.relearn_customer(*customer, store, now),
             RootNotice::Copy { transfers } => {
-                transfers.into_iter().for_each(|transfer| self.relearn_copy(transfer, now))
+                for transfer in transfers {
+                    self.relearn_copy(transfer, now);
+                }
             }
             RootNotice::Balance { .. } | RootNotice::Recall { .. } => {}
         }
@@ -361,7 +382,7 @@ impl Root {
     /// Replay a lost transfer of the root's own. Money changed hands, so it is posted, from suspense if necessary.
     fn relearn_copy(&mut self, mut transfer: Transfer, now: InputTime) {
         for id in [transfer.debit, transfer.credit] {
-            if id.kind().is_some_and(AccountKind::is_wallet) {
+            if id.is_wallet() {
                 self.open_wallet(id);
             }
         }
@@ -369,9 +390,10 @@ impl Root {
         if !is_void && transfer.pending != TransferId::NONE {
             self.end_hold(std::mem::replace(&mut transfer.pending, TransferId::NONE), now);
         }
+
         let debit = transfer.debit;
         let credit = transfer.credit;
-        let known = self.book.ledger.known_transfer(transfer.id).is_some_and(|known| known.is_posted());
+        let known = self.book.is_posted(transfer.id);
         if !known && !self.post(transfer.clone(), now).is_posted() && !is_void {
             transfer.id = TransferId(transfer.id.0 ^ 0x8);
             transfer.debit = AccountId::house(AccountKind::Suspense, debit.asset(), 0, debit.owner());
@@ -383,15 +405,16 @@ impl Root {
                 tracing::error!(%code, %debit, %credit, "a transfer lost in the restore could not be replayed");
             }
         }
-        for wallet in [debit, credit].into_iter().filter(|id| id.kind().is_some_and(AccountKind::is_wallet)) {
-            self.came_in(wallet, now);
+
+        for wallet in [debit, credit].into_iter().filter(|id| id.is_wallet()) {
+            self.after_credit(wallet, now);
         }
     }
 
     /// Void a hold whose lost capture is being replayed as a standalone movement.
     pub(super) fn end_hold(&mut self, hold: TransferId, now: InputTime) {
         if self.book.ledger.hold(hold).is_some() {
-            let id = crate::machine::derived(now, &[b"captured", &hold.0.to_le_bytes()]).line(1);
+            let id = derived(now, &[b"captured", &hold.0.to_le_bytes()]).line(1);
             self.post(void(id, TransferCode::Void, hold), now);
         }
     }

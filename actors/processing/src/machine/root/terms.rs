@@ -65,7 +65,11 @@ impl Root {
         if !is_gift(wallet) || self.with_merged(wallet).all(|part| self.turnover(part) == 0) {
             return None;
         }
-        let noted = self.validity.get(&wallet).and_then(|all| all.get(&PAID_FOR)).map(|validity| validity.until);
+        let noted = self
+            .validity
+            .get(&wallet)
+            .and_then(|by_campaign| by_campaign.get(&PAID_FOR))
+            .map(|validity| validity.until);
         let lots = self.book.ledger.lots(wallet).map(|lot| lot.slice).chain(self.lots_at_stores(wallet));
         Some(lots.map(|lot| lot.expires_on).chain(noted).max().unwrap_or(NEVER))
     }
@@ -99,7 +103,7 @@ impl Root {
                     let sentence = format!("{amount} was loaded on the gift card of customer {owner}, but {refusal}");
                     self.alert(store, document.operation, sentence, now);
                 }
-                self.extend(card, PAID_FOR, day, transfer.lot.expires_on, now);
+                self.extend_validity(card, PAID_FOR, day, transfer.lot.expires_on, now);
             }
             TransferCode::Purchase | TransferCode::Accrue | TransferCode::AccruePending => {
                 self.note_purchase(wallet, day, now);
@@ -114,7 +118,7 @@ impl Root {
         let day = now.moment.day;
         match (posted.code, posted.slices.first()) {
             (TransferCode::TopUp, Some(lot)) if is_gift(posted.credit) => {
-                self.extend(posted.credit, PAID_FOR, day, lot.expires_on, now);
+                self.extend_validity(posted.credit, PAID_FOR, day, lot.expires_on, now);
             }
             (TransferCode::Purchase | TransferCode::Capture | TransferCode::PersonToPerson, _)
                 if self.is_redeemed_once(payer) =>
@@ -127,35 +131,42 @@ impl Root {
         }
     }
 
-    /// Write off what is left on the gift card that `of` debits, up to its amount and under its id.
-    pub(super) fn write_off_remainder(&mut self, of: &Transfer, now: InputTime) {
-        let amount = of.amount.min(self.net_balance(of.debit));
-        let breakage = AccountId::house(AccountKind::Breakage, of.debit.asset(), 0, 0);
-        self.claw_back(&movement(of.id, TransferCode::LotExpire, of.debit, breakage, amount, of.reference), now);
+    /// Write off what is left on the gift card that `payment` debits, up to its amount and under its id.
+    pub(super) fn write_off_remainder(&mut self, payment: &Transfer, now: InputTime) {
+        let amount = payment.amount.min(self.net_balance(payment.debit));
+        let breakage = AccountId::house(AccountKind::Breakage, payment.debit.asset(), 0, 0);
+        self.claw_back(
+            &movement(payment.id, TransferCode::LotExpire, payment.debit, breakage, amount, payment.reference),
+            now,
+        );
     }
 
     fn note_purchase(&mut self, wallet: AccountId, day: Day, now: InputTime) {
         let is_points = matches!(wallet.kind(), Some(AccountKind::Bonus | AccountKind::BonusPending));
-        let Some(campaigns) = self.terms.activity_days.get(&wallet.asset()).filter(|_| is_points).cloned() else {
+        if !is_points {
             return;
-        };
+        }
+        let Some(campaigns) = self.terms.activity_days.get(&wallet.asset()).cloned() else { return };
+
         let points = AccountId::wallet(AccountKind::Bonus, wallet.asset(), self.resolve(wallet.owner()));
         for (campaign, days) in campaigns {
-            self.extend(points, campaign, day, day.saturating_add_unsigned(days), now);
+            self.extend_validity(points, campaign, day, day.saturating_add_unsigned(days), now);
         }
     }
 
     /// From `day` on, the wallet's lots of this campaign are valid through `until`.
-    fn extend(&mut self, wallet: AccountId, campaign: u32, day: Day, until: Day, now: InputTime) {
-        let before = self.validity.get(&wallet).and_then(|all| all.get(&campaign)).copied();
+    fn extend_validity(&mut self, wallet: AccountId, campaign: u32, day: Day, until: Day, now: InputTime) {
+        let before = self.validity.get(&wallet).and_then(|by_campaign| by_campaign.get(&campaign)).copied();
         if until == NEVER || before.is_some_and(|before| before.until >= until) {
             return;
         }
+
         let since = before.filter(|before| before.until >= day).map_or(day, |before| before.since);
-        let all = self.validity.entry(wallet).or_default();
-        all.insert(campaign, Validity { since, until });
-        self.book.put(space::VALIDITY, &wallet.0.to_be_bytes(), all);
+        let by_campaign = self.validity.entry(wallet).or_default();
+        by_campaign.insert(campaign, Validity { since, until });
+        self.book.put(space::VALIDITY, &wallet.0.to_be_bytes(), by_campaign);
         self.renew(wallet, now);
+
         // Points move with every purchase, and a recall leaves the store nothing to spend offline: so only at half term.
         let recalled_before = if is_gift(wallet) { until } else { day.midpoint(until) };
         if self.lots_at_stores(wallet).any(|lot| lot.campaign == campaign && lot.expires_on < recalled_before) {
@@ -165,13 +176,14 @@ impl Root {
 
     /// Give the wallet's free lots the last day to which they were extended.
     pub(super) fn renew(&mut self, wallet: AccountId, now: InputTime) {
-        let Some(all) = self.validity.get(&wallet) else { return };
+        let Some(by_campaign) = self.validity.get(&wallet) else { return };
         let due = self.book.ledger.lots(wallet).filter(|lot| lot.free() > 0).filter_map(|lot| {
-            let Validity { since, until } = *all.get(&lot.slice.campaign)?;
+            let Validity { since, until } = *by_campaign.get(&lot.slice.campaign)?;
             let old = LotSlice { amount: lot.free(), ..lot.slice };
             (since..until).contains(&old.expires_on).then_some((old, LotSlice { expires_on: until, ..old }))
         });
         let (old, new): (Vec<LotSlice>, Vec<LotSlice>) = due.take(SLICES_MAX).unzip();
+
         let clearing = AccountId::house(AccountKind::Clearing, wallet.asset(), ROOT, 0);
         if self.move_slices(wallet, clearing, TransferCode::Renew, old, now)
             && !self.move_slices(clearing, wallet, TransferCode::Renew, new, now)

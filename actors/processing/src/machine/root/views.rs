@@ -15,7 +15,7 @@ use crate::machine::book::{log_key, space};
 use crate::machine::customer::{Customer, pending_of};
 use crate::machine::{InputTime, NodeId, ROOT};
 use crate::rules::ledger::transfer::{Day, LotSlice};
-use crate::rules::ledger::{AccountId, AccountKind, NO_TIMEOUT, TransferId};
+use crate::rules::ledger::{AccountId, AccountKind, NEVER, NO_TIMEOUT, ResultCode, TransferId};
 
 /// The key of the time mark. It uses the root's own log, which is otherwise empty. Earlier values are in the blocks.
 pub(crate) fn time_key() -> [u8; 12] {
@@ -65,7 +65,7 @@ impl WalletNow {
 
     /// What expires next, with its last day.
     pub fn expiring(&self, today: Day) -> Option<(i64, Day)> {
-        let dated = self.lots.iter().filter(|lot| !lot.pending && lot.slice.expires_on != crate::rules::ledger::NEVER);
+        let dated = self.lots.iter().filter(|lot| !lot.pending && lot.slice.expires_on != NEVER);
         let day = dated.clone().map(|lot| lot.slice.expires_on).filter(|day| *day >= today).min()?;
         let amount = dated.filter(|lot| lot.slice.expires_on == day).map(|lot| lot.slice.amount).sum();
         Some((amount, day))
@@ -121,13 +121,14 @@ impl Root {
     fn wallet_now(&self, account: AccountId, wallet: Wallet, limit: i64, day: Day) -> WalletNow {
         let ledger = &self.book.ledger;
         let balance = |id: AccountId| ledger.account(id).map_or(0, |account| account.balance());
-        let at = |kind: AccountKind| {
+        let by_store = |kind: AccountKind| {
             let all = self.peers.keys().map(|store| (*store, balance(account.at(kind, *store))));
             all.filter(|(_, amount)| *amount != 0).collect::<Vec<_>>()
         };
         let pending = pending_of(account);
-        let stores = at(AccountKind::Escrow);
-        let quarantined = at(AccountKind::Quarantine);
+        let stores = by_store(AccountKind::Escrow);
+        let quarantined = by_store(AccountKind::Quarantine);
+
         let lots_of = |id: AccountId, store: Option<NodeId>, pending: bool| {
             ledger.lots(id).map(move |lot| LotNow { slice: lot.slice, held: lot.held, store, pending })
         };
@@ -137,8 +138,8 @@ impl Root {
         }
         lots.extend(pending.into_iter().flat_map(|pending| lots_of(pending, None, true)));
         lots.sort_by_key(|lot| (lot.slice.expires_on, lot.slice.activates_on, lot.slice.origin, lot.store));
-        let owed = [AccountKind::Debt, AccountKind::Suspense]
-            .map(|kind| -balance(AccountId::house(kind, account.asset(), 0, account.owner())));
+
+        let owed_on = |kind| -balance(AccountId::house(kind, account.asset(), 0, account.owner()));
         WalletNow {
             account,
             wallet,
@@ -150,7 +151,7 @@ impl Root {
             stores,
             quarantined,
             pending: pending.map_or(0, balance),
-            owed: owed.iter().sum(),
+            owed: owed_on(AccountKind::Debt) + owed_on(AccountKind::Suspense),
             lots,
         }
     }
@@ -158,13 +159,13 @@ impl Root {
     /// All debits plus credits ever posted to a wallet, its pending account and its rights. A backward scan of the book
     /// can stop once it has seen this much.
     pub fn turnover(&self, wallet: AccountId) -> i128 {
-        let of = |id: AccountId| {
+        let turnover_of = |id: AccountId| {
             let account = self.book.ledger.account(id);
             account.map_or(0, |account| i128::from(account.credits_posted) + i128::from(account.debits_posted))
         };
         let kinds = [AccountKind::Escrow, AccountKind::Quarantine];
-        let rights = self.peers.keys().flat_map(|store| kinds.map(|kind| of(wallet.at(kind, *store))));
-        rights.sum::<i128>() + of(wallet) + pending_of(wallet).map_or(0, of)
+        let rights = self.peers.keys().flat_map(|store| kinds.map(|kind| turnover_of(wallet.at(kind, *store))));
+        rights.sum::<i128>() + turnover_of(wallet) + pending_of(wallet).map_or(0, turnover_of)
     }
 
     /// Scan up to `scan_max` customers from `from` for names containing `text`. Also returns where to continue.
@@ -259,28 +260,22 @@ impl Root {
 
     /// By store, then wallet.
     pub fn leases(&self) -> Vec<SpendingRight> {
-        let mut leases: BTreeMap<(NodeId, bool, AccountKind, u32), (u64, i64)> = BTreeMap::new();
+        let mut leases = BTreeMap::new();
         for (_, account) in self.book.ledger.accounts() {
             let quarantined = account.id.kind() == Some(AccountKind::Quarantine);
             if !quarantined && account.id.kind() != Some(AccountKind::Escrow) || account.balance() == 0 {
                 continue;
             }
             if let Some(wallet) = account.id.underlying().and_then(AccountId::kind) {
-                let key = (account.id.node(), quarantined, wallet, account.id.asset());
-                let lease = leases.entry(key).or_default();
-                lease.0 += 1;
-                lease.1 += account.balance();
+                let store = account.id.node();
+                let asset = account.id.asset();
+                let empty = SpendingRight { store, quarantined, wallet, asset, accounts: 0, amount: 0 };
+                let lease = leases.entry((store, quarantined, wallet, asset)).or_insert(empty);
+                lease.accounts += 1;
+                lease.amount += account.balance();
             }
         }
-        let lease = |((store, quarantined, wallet, asset), (accounts, amount))| SpendingRight {
-            store,
-            quarantined,
-            wallet,
-            asset,
-            accounts,
-            amount,
-        };
-        leases.into_iter().map(lease).collect()
+        leases.into_values().collect()
     }
 
     /// Every campaign that has a budget or gave something.
@@ -292,11 +287,11 @@ impl Root {
                 given.insert((account.id.asset(), campaign), -account.balance());
             }
         }
-        let now = |((asset, campaign), given)| {
+        let with_budget = |((asset, campaign), given)| {
             let budget = self.budgets.get(&(asset, campaign)).copied();
             BudgetNow { asset, campaign, budget, given }
         };
-        given.into_iter().map(now).collect()
+        given.into_iter().map(with_budget).collect()
     }
 
     /// The store of this name, if the root knows it.
@@ -306,25 +301,24 @@ impl Root {
 
     /// The original answer to a repeated operation, even if the customer has been blocked since. `None` if the
     /// operation is new, or if [`Root::ask`] handles its repeat correctly.
-    pub fn answered(&mut self, asked: &DeskRequest, now: InputTime) -> Option<Result<DeskOutcome, DeskError>> {
-        let line = asked.operation.line(1);
+    pub fn answered(&mut self, request: &DeskRequest, now: InputTime) -> Option<Result<DeskOutcome, DeskError>> {
+        let line = request.operation.line(1);
         let known = *self.book.ledger.known_transfer(line)?;
-        if matches!(asked.what, DeskAction::Capture { .. } | DeskAction::Void { .. } | DeskAction::Adjust { .. }) {
+        if matches!(request.what, DeskAction::Capture { .. } | DeskAction::Void { .. } | DeskAction::Adjust { .. }) {
             return None;
         }
-        let again = transfer_of(&asked.what, line, asked.reference)?;
+
+        let repeat = transfer_of(&request.what, line, request.reference)?;
         if !known.is_posted() {
-            let code = match known.asked == again.amount {
-                true => known.code,
-                false => crate::rules::ledger::ResultCode::ExistsWithDifferentAmount,
-            };
+            let code = if known.asked == repeat.amount { known.code } else { ResultCode::ExistsWithDifferentAmount };
             return Some(Err(DeskError::Refused(code)));
         }
         // The ledger knows the id, so this posts nothing.
-        let code = self.post(again, now);
-        Some(match code.is_posted() {
-            true => Ok(DeskOutcome::Posted { operation: asked.operation, code, amount: known.amount }),
-            false => Err(DeskError::Refused(code)),
+        let code = self.post(repeat, now);
+        Some(if code.is_posted() {
+            Ok(DeskOutcome::Posted { operation: request.operation, code, amount: known.amount })
+        } else {
+            Err(DeskError::Refused(code))
         })
     }
 

@@ -17,7 +17,7 @@ const UNSENT_COUNTED_MAX: usize = 1_024;
 impl Subordinate {
     /// The whole balance in minor units; below zero if the customer owes something.
     pub(super) fn balance(&self, wallet: AccountId) -> i64 {
-        self.told.get(&wallet).copied().unwrap_or_else(|| self.right_with_holds(wallet))
+        self.balances.get(&wallet).copied().unwrap_or_else(|| self.right_with_holds(wallet))
     }
 
     fn right_with_holds(&self, wallet: AccountId) -> i64 {
@@ -26,16 +26,18 @@ impl Subordinate {
 
     fn set_balance(&mut self, wallet: AccountId, balance: i64) {
         self.book.put(space::TOLD, &wallet.0.to_be_bytes(), &balance);
-        self.told.insert(wallet, balance);
+        self.balances.insert(wallet, balance);
     }
 
     pub(super) fn raise_balances_to_rights(&mut self) {
-        let low =
-            self.told.iter().filter(|(wallet, told)| wallet.has_lots() && **told < self.right_with_holds(**wallet));
+        let low = self
+            .balances
+            .iter()
+            .filter(|(wallet, balance)| wallet.has_lots() && **balance < self.right_with_holds(**wallet));
         for wallet in low.map(|(wallet, _)| *wallet).collect::<Vec<_>>() {
             self.set_balance(wallet, self.right_with_holds(wallet));
         }
-        if !self.told.is_empty() {
+        if !self.balances.is_empty() {
             self.put_meta();
         }
     }
@@ -43,13 +45,18 @@ impl Subordinate {
     /// Take the root's figure, which includes this store's first `up_seen` documents.
     pub(super) fn on_root_balance(&mut self, wallet: AccountId, balance: i64, up_seen: Option<u64>) {
         let unsent = self.up.from(up_seen.unwrap_or(self.up.end.next), UNSENT_COUNTED_MAX);
-        if unsent.len() == UNSENT_COUNTED_MAX && self.told.contains_key(&wallet) {
+        if unsent.len() == UNSENT_COUNTED_MAX && self.balances.contains_key(&wallet) {
             return;
         }
         let unsent: Vec<StoreDocument> = unsent.iter().filter_map(|entry| entry.read().ok()).collect();
-        let changes = unsent.iter().chain(self.waiting.values()).filter_map(|document| self.change_by(document));
-        let own = changes.filter(|(changed, _)| *changed == wallet);
-        let balance = own.fold(balance, |balance, (_, change)| balance.saturating_add(change));
+        let mut balance = balance;
+        for document in unsent.iter().chain(self.waiting.values()) {
+            if let Some((changed_wallet, change)) = self.change_by(document)
+                && changed_wallet == wallet
+            {
+                balance = balance.saturating_add(change);
+            }
+        }
         self.set_balance(wallet, balance);
     }
 
@@ -59,7 +66,7 @@ impl Subordinate {
             return self.write(document, now);
         };
         // Without a figure of the root the balance is the right, from which a purchase is already captured.
-        if transfer.code != TransferCode::Purchase || self.told.contains_key(&wallet) {
+        if transfer.code != TransferCode::Purchase || self.balances.contains_key(&wallet) {
             self.set_balance(wallet, self.balance(wallet).saturating_add(change));
         }
         match transfer.code {
@@ -110,9 +117,9 @@ impl Subordinate {
     /// Return that part to the root, starting with the lots that `accrual` made.
     pub(super) fn return_excess(&mut self, wallet: AccountId, accrual: Option<OperationId>, now: InputTime) {
         let excess = self.excess(wallet, now.moment.day);
-        if excess > 0 && self.agreed && !self.restored {
+        if excess > 0 && self.is_in_sync() {
             let right = wallet.at(AccountKind::Escrow, self.me);
-            let mut lots: Vec<LotSlice> = self.chosen(right, self.right(wallet, now.moment.day), now);
+            let mut lots: Vec<LotSlice> = self.first_slices(right, self.right(wallet, now.moment.day), now);
             lots.sort_by_key(|lot| Some(lot.origin.operation()) != accrual);
             self.give_back(right, wallet, excess, first_of(lots.into_iter(), excess), now);
         }
@@ -156,14 +163,14 @@ mod tests {
             (AccountKind::Prepaid, 3_000, 3_000),
         ] {
             let wallet = AccountId::wallet(kind, 1, 7);
-            let told =
+            let balance =
                 StateRow { space: space::TOLD, key: wallet.0.to_be_bytes().to_vec(), value: Some(to_body(&stored)) };
-            let mut rows = vec![meta.clone(), told.clone()];
+            let mut rows = vec![meta.clone(), balance.clone()];
             let mut store = started(wallet, &rows);
             assert_eq!((store.balance(wallet), store.excess(wallet, NOW.moment.day)), (raised, 0));
             rows.extend(store.book.take().rows);
             assert_eq!(started(wallet, &rows).balance(wallet), raised, "the new balance was stored");
-            rows.push(told);
+            rows.push(balance);
             assert_eq!(started(wallet, &rows).balance(wallet), stored, "a balance that falls later stays low");
         }
     }

@@ -14,25 +14,27 @@ const PIN_TRIES_MAX: i64 = 5;
 
 impl Subordinate {
     /// After a few wrong PINs the card is locked here, even while the root cannot be asked.
-    pub(super) fn right_pin(
+    pub(super) fn check_pin(
         &mut self,
         customer: &Customer,
         number: &str,
         pin: Option<&str>,
     ) -> Result<(), DeclineCode> {
-        let Some(kept) = customer.card(number).and_then(|card| card.pin.as_deref()) else { return Ok(()) };
+        let Some(stored_hash) = customer.card(number).and_then(|card| card.pin.as_deref()) else { return Ok(()) };
         let key = [b"pin:", number.as_bytes()].concat();
-        let wrong = self.limits.get(&key).copied().unwrap_or(0);
-        if wrong >= PIN_TRIES_MAX {
+        let failed_tries = self.limits.get(&key).copied().unwrap_or(0);
+        if failed_tries >= PIN_TRIES_MAX {
             return Err(DeclineCode::PinLocked);
         }
+
         // A replacement card keeps the hash that was made with the number of the card before it.
-        if pin.is_some_and(|pin| customer.cards.iter().any(|card| pin_of(&card.number, pin) == kept)) {
-            if wrong > 0 {
-                self.add_used(key, -wrong);
+        if pin.is_some_and(|pin| customer.cards.iter().any(|card| pin_of(&card.number, pin) == stored_hash)) {
+            if failed_tries > 0 {
+                self.add_used(key, -failed_tries);
             }
             return Ok(());
         }
+
         // A request without a PIN does not count as an attempt.
         if pin.is_some() {
             self.add_used(key, 1);
@@ -40,7 +42,7 @@ impl Subordinate {
         Err(DeclineCode::WrongPin)
     }
 
-    pub(super) fn within_day(
+    pub(super) fn check_daily_limit(
         &self,
         customer: &Customer,
         number: &str,
@@ -53,7 +55,7 @@ impl Subordinate {
     }
 
     /// Count a new hold in the card's daily limit.
-    pub(super) fn use_day(&mut self, customer: &Customer, number: &str, hold: TransferId, now: InputTime) {
+    pub(super) fn reserve_daily_limit(&mut self, customer: &Customer, number: &str, hold: TransferId, now: InputTime) {
         if customer.card(number).is_some_and(|card| card.day_max.is_some()) {
             let amount = self.book.ledger.hold(hold).map_or(0, |hold| hold.amount);
             let day = day_key(number, now.moment.day);
@@ -63,7 +65,7 @@ impl Subordinate {
     }
 
     /// A hold has ended: only the `spent` part of it stays in the limit of the day on which it was placed.
-    pub(super) fn free_day(&mut self, hold: TransferId, spent: i64) {
+    pub(super) fn release_daily_limit(&mut self, hold: TransferId, spent: i64) {
         let prefix = hold_prefix(hold);
         let found = self.limits.range(prefix.clone()..).next().filter(|(key, _)| key.starts_with(&prefix));
         if let Some((key, held)) = found.map(|(key, held)| (key.clone(), *held)) {

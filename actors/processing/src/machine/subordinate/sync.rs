@@ -8,11 +8,21 @@ use crate::machine::book::{log_key, space};
 use crate::machine::log::{LogEnd, LogEntry, OriginStamp, RootNotice, StoreAction, StoreDocument};
 use crate::machine::wire::{ENTRIES_MAX, LogSync, RootReply, StoreMessage, ToRoot, WantTarget};
 use crate::machine::{InputTime, derived};
-use crate::rules::ledger::transfer::TransferCode;
+use crate::rules::ledger::transfer::{Transfer, TransferCode};
 use crate::rules::ledger::{AccountId, AccountKind};
 
 /// How many sync nonces are remembered. Any of them may be answered with a fence; older ones no longer can be.
-const FENCES_ASKED_MAX: usize = 256;
+const FENCE_NONCES_MAX: usize = 256;
+
+/// The fields of [`RootReply::Ack`].
+struct RootAck {
+    epoch: u32,
+    inc: u32,
+    up_next: u64,
+    down_next: u64,
+    recover: bool,
+    nonce: u64,
+}
 
 impl Subordinate {
     fn to_root(&self, say: StoreMessage) -> ToRoot {
@@ -21,7 +31,7 @@ impl Subordinate {
 
     /// The next message to send. Called on connecting, after a write, and once a second.
     pub fn poll(&mut self) -> ToRoot {
-        if !self.agreed || self.restored {
+        if !self.is_in_sync() {
             return self.to_root(StoreMessage::Hello);
         }
         let up = self.up.from(self.root_next, ENTRIES_MAX);
@@ -53,22 +63,22 @@ impl Subordinate {
     pub fn on_reply(&mut self, reply: RootReply, now: InputTime) -> Vec<ToRoot> {
         match reply {
             RootReply::Welcome { epoch, nonce, up, down_next, down_chain } => {
-                self.welcomed(epoch, nonce, up, LogEnd { next: down_next, chain: down_chain })
+                self.on_welcome(epoch, nonce, up, LogEnd { next: down_next, chain: down_chain })
             }
             RootReply::Downs { epoch, ups, downs } => {
-                if self.takes_epoch(epoch) {
+                if self.accept_epoch(epoch) {
                     self.merge(ups, downs, now);
                 }
                 Vec::new()
             }
             RootReply::Ack { epoch, inc, up_next, down_next, recover, nonce } => {
-                self.acknowledged(epoch, inc, up_next, down_next, recover, nonce, now)
+                self.on_ack(RootAck { epoch, inc, up_next, down_next, recover, nonce }, now)
             }
         }
     }
 
     /// Ignore a root with an older epoch: it was restored without knowing it, or is a duplicate.
-    fn takes_epoch(&mut self, epoch: u32) -> bool {
+    fn accept_epoch(&mut self, epoch: u32) -> bool {
         if epoch < self.meta.epoch {
             tracing::error!(epoch, known = self.meta.epoch, "a root of an earlier epoch is refused");
             return false;
@@ -81,16 +91,17 @@ impl Subordinate {
         true
     }
 
-    fn welcomed(&mut self, epoch: u32, nonce: u64, up: LogEnd, down: LogEnd) -> Vec<ToRoot> {
-        if !self.takes_epoch(epoch) || (self.agreed && !self.restored) {
+    fn on_welcome(&mut self, epoch: u32, nonce: u64, up: LogEnd, down: LogEnd) -> Vec<ToRoot> {
+        if !self.accept_epoch(epoch) || self.is_in_sync() {
             return Vec::new();
         }
+
         let forked = self.up.end_at(up.next).is_some_and(|mine| mine.next != self.up.base.next && mine != up);
         if forked {
             self.cut_fork();
         }
         if up.next > self.up.end.next || forked {
-            self.fear_restored();
+            self.assume_restored();
         }
         if let Some(mine) = self.down.end_at(down.next)
             && mine.next != self.down.base.next
@@ -101,14 +112,16 @@ impl Subordinate {
             );
             return Vec::new();
         }
+
         self.agreed = false;
         self.nonce = Some(nonce);
         if self.restored {
-            if self.asked_fence.len() >= FENCES_ASKED_MAX {
-                self.asked_fence.pop_front();
+            if self.fence_nonces.len() >= FENCE_NONCES_MAX {
+                self.fence_nonces.pop_front();
             }
-            self.asked_fence.push_back(nonce);
+            self.fence_nonces.push_back(nonce);
         }
+
         let sync = LogSync {
             nonce,
             inc: self.meta.inc,
@@ -123,7 +136,7 @@ impl Subordinate {
     }
 
     /// Assume that the book was restored and may have lost acknowledged operations.
-    pub(super) fn fear_restored(&mut self) {
+    pub(super) fn assume_restored(&mut self) {
         if self.policy.mutant == Some(Mutant::KeepsRights) {
             return;
         }
@@ -138,45 +151,47 @@ impl Subordinate {
         if common.next < self.up.base.next {
             return;
         }
-        self.lose_place(common);
+        self.requeue_after(common);
     }
 
     /// Requeue the entries after `end` ahead of those already queued, so that a customer is opened before its
     /// movements.
-    fn lose_place(&mut self, end: LogEnd) {
-        let later = self.waits_no_more();
+    fn requeue_after(&mut self, end: LogEnd) {
+        let later = self.take_waiting();
         for entry in self.up.cut(end) {
             self.book.remove(space::UP, &log_key(0, entry.seq));
             match entry.read::<StoreDocument>() {
-                Ok(document) => self.keep_orphan(document),
+                Ok(document) => self.requeue(document),
                 Err(error) => tracing::error!(%error, "a document of this store cannot be read"),
             }
         }
-        later.into_iter().for_each(|document| self.wait(document));
+        for document in later {
+            self.enqueue(document);
+        }
     }
 
-    fn keep_orphan(&mut self, mut document: StoreDocument) {
-        let gone = match &document.act {
+    fn requeue(&mut self, mut document: StoreDocument) {
+        let is_obsolete = match &document.act {
             // The right that it gave back is fenced with the others.
             StoreAction::Move(transfer) => transfer.code == TransferCode::LeaseReturn,
             StoreAction::Recovered => true,
             StoreAction::Open { .. } => false,
         };
-        if !gone {
+        if !is_obsolete {
             document.recovered = true;
-            self.wait(document);
+            self.enqueue(document);
         }
     }
 
     fn merge(&mut self, ups: Vec<LogEntry>, downs: Vec<LogEntry>, now: InputTime) {
-        let mut ups =
-            ups.into_iter().filter(|entry| entry.seq >= self.up.end.next).collect::<Vec<_>>().into_iter().peekable();
+        let new_ups: Vec<_> = ups.into_iter().filter(|entry| entry.seq >= self.up.end.next).collect();
+        let mut ups = new_ups.into_iter().peekable();
         let mut downs = downs.into_iter().peekable();
         // Recover own documents only while out of sync, so that a delayed reply cannot overwrite newer entries.
-        let relearns = !self.agreed;
+        let may_recover = !self.agreed;
         loop {
             while downs.next_if(|entry| entry.seq < self.down.end.next).is_some() {}
-            if relearns
+            if may_recover
                 && let Some(entry) = ups.peek()
                 && entry.inc == self.meta.inc
                 && entry.down_seen <= self.down.end.next
@@ -187,25 +202,26 @@ impl Subordinate {
                 }
                 if !self.up.end.takes(entry) {
                     self.cut_fork();
-                    self.fear_restored();
+                    self.assume_restored();
                     return;
                 }
                 let entry = ups.next().expect("it was looked at");
-                self.relearn(entry, now);
+                self.recover_entry(entry, now);
                 continue;
             }
+
             let Some(entry) = downs.peek() else { return };
             if !self.down.end.takes(entry) {
                 return;
             }
-            let told = match entry.read::<RootNotice>() {
-                Ok(told) => told,
+            let notice = match entry.read::<RootNotice>() {
+                Ok(notice) => notice,
                 Err(error) => {
                     tracing::error!(%error, seq = entry.seq, "an entry of the root cannot be read by this version");
                     return;
                 }
             };
-            if let RootNotice::Fence { up_next, .. } = told
+            if let RootNotice::Fence { up_next, .. } = notice
                 && self.up.end.next < up_next
             {
                 return;
@@ -213,20 +229,20 @@ impl Subordinate {
             let entry = downs.next().expect("it was looked at");
             self.book.put(space::DOWN, &log_key(0, entry.seq), &entry);
             self.down.push(entry);
-            self.hear(told, now);
+            self.on_notice(notice, now);
         }
     }
 
     /// Recover one of this store's documents from the root's copy.
-    fn relearn(&mut self, entry: LogEntry, now: InputTime) {
+    fn recover_entry(&mut self, entry: LogEntry, now: InputTime) {
         match entry.read::<StoreDocument>() {
             Ok(document) => {
                 // It is in the log now, so remove it from the queue.
-                if let Some(number) = self.waits.remove(&document.operation) {
+                if let Some(number) = self.waiting_keys.remove(&document.operation) {
                     self.waiting.remove(&number);
                     self.book.remove(space::WAITING, &number.to_be_bytes());
                 }
-                self.carry_out(&document, now);
+                self.apply_document(&document, now);
             }
             Err(error) => tracing::error!(%error, "a document of this store cannot be read"),
         }
@@ -234,14 +250,14 @@ impl Subordinate {
         self.up.push(entry);
     }
 
-    fn hear(&mut self, told: RootNotice, now: InputTime) {
-        match told {
-            RootNotice::Grant { transfers } => self.granted(&transfers, now),
+    fn on_notice(&mut self, notice: RootNotice, now: InputTime) {
+        match notice {
+            RootNotice::Grant { transfers } => self.on_grant(&transfers, now),
             RootNotice::Fence { inc, up_next, tills, nonce } => {
                 // Only a fence that answers this restore ends it. An older one is just a recovered entry: rights
                 // granted after it are still live, and this store does not know how they were spent.
-                self.restored &= !self.asked_fence.contains(&nonce);
-                self.fenced(inc, up_next, tills, now);
+                self.restored &= !self.fence_nonces.contains(&nonce);
+                self.on_fence(inc, up_next, tills, now);
             }
             RootNotice::Customer(customer) => {
                 self.book.put(space::CUSTOMER, &customer.owner.to_be_bytes(), &customer);
@@ -253,20 +269,20 @@ impl Subordinate {
                     self.note_loaded(account, valid_until);
                 }
                 if !given.is_empty() {
-                    let here = self.given.entry(account).or_default();
+                    let here = self.awards.entry(account).or_default();
                     here.merge(&given);
                     self.book.put(space::GIVEN, &account.0.to_be_bytes(), &here);
                 }
             }
             // While out of sync the store cannot append to its log, so it keeps the right.
-            RootNotice::Recall { account } if self.agreed && !self.restored => self.return_right(account, now),
+            RootNotice::Recall { account } if self.is_in_sync() => self.return_right(account, now),
             RootNotice::Recall { .. } | RootNotice::Copy { .. } => {}
         }
     }
 
-    fn granted(&mut self, transfers: &[crate::rules::ledger::transfer::Transfer], now: InputTime) {
+    fn on_grant(&mut self, transfers: &[Transfer], now: InputTime) {
         for transfer in transfers {
-            let code = self.book.post_one(self.local(transfer, false), now);
+            let code = self.book.post_one(self.local_transfer(transfer, false), now);
             if !code.is_posted() {
                 tracing::error!(%code, "a grant from the root could not be posted to the store's book");
             }
@@ -275,13 +291,14 @@ impl Subordinate {
     }
 
     /// Drop all rights of the old incarnation. Documents cut from the log will be sent again.
-    fn fenced(&mut self, inc: u32, up_next: u64, tills: Vec<u32>, now: InputTime) {
+    fn on_fence(&mut self, inc: u32, up_next: u64, tills: Vec<u32>, now: InputTime) {
         if let Some(end) = self.up.end_at(up_next) {
-            self.lose_place(end);
+            self.requeue_after(end);
             // The root has everything before the fence, so no later fork can reach into an earlier incarnation.
             self.meta.acked = end;
         }
         self.drop_rights(inc, now);
+
         for document in self.waiting.values_mut() {
             document.recovered = true;
         }
@@ -292,11 +309,13 @@ impl Subordinate {
             self.tills.insert(till);
             self.book.put(space::TILL, &u64::from(till).to_be_bytes(), &());
         }
+
         self.meta.inc = inc;
         self.meta.recover = true;
         self.put_meta();
-        (self.agreed, self.trusted) = (false, false);
-        self.heard.clear();
+        self.agreed = false;
+        self.trusted = false;
+        self.reported_tills.clear();
         tracing::warn!(
             inc,
             "this store was fenced: it gets rights again once all tills have reported their operations"
@@ -305,56 +324,51 @@ impl Subordinate {
 
     fn drop_rights(&mut self, inc: u32, now: InputTime) {
         for right in self.book.accounts(|account| account.id.kind() == Some(AccountKind::Escrow)) {
-            let about = |what: &[u8], of: u128| derived(now, &[what, &inc.to_le_bytes(), &of.to_le_bytes()]).line(1);
+            let derived_id = |purpose: &[u8], subject: u128| {
+                derived(now, &[purpose, &inc.to_le_bytes(), &subject.to_le_bytes()]).line(1)
+            };
             let holds: Vec<_> = self.book.ledger.holds(right).map(|(id, hold)| (id, hold.amount)).collect();
             for (hold, amount) in holds {
                 // Its receipt may still close.
-                self.free_day(hold, amount);
-                self.book.post_one(void(about(b"fence hold", hold.0), TransferCode::Fence, hold), now);
+                self.release_daily_limit(hold, amount);
+                self.book.post_one(void(derived_id(b"fence hold", hold.0), TransferCode::Fence, hold), now);
             }
+
             let lots: Vec<_> = self.book.ledger.lots(right).map(|lot| lot.slice).collect();
             let balance = self.book.ledger.account(right).map_or(0, |account| account.balance());
             if balance > 0 {
                 let clearing = AccountId::house(AccountKind::Clearing, right.asset(), self.me, 0);
-                let id = about(b"fence", right.0);
-                let mut away = movement(id, TransferCode::Fence, right, clearing, balance, u128::from(inc));
-                away.slices = lots;
-                let code = self.book.post_one(away, now);
+                let id = derived_id(b"fence", right.0);
+                let mut removal = movement(id, TransferCode::Fence, right, clearing, balance, u128::from(inc));
+                removal.slices = lots;
+                let code = self.book.post_one(removal, now);
                 assert!(code.is_posted(), "I4: the rights of a fenced incarnation end, but: {code}");
             }
         }
         self.used_ms.clear();
     }
 
-    #[expect(clippy::too_many_arguments, reason = "one argument a field of the message")]
-    fn acknowledged(
-        &mut self,
-        epoch: u32,
-        inc: u32,
-        up_next: u64,
-        down_next: u64,
-        recover: bool,
-        nonce: u64,
-        now: InputTime,
-    ) -> Vec<ToRoot> {
-        if !self.takes_epoch(epoch) {
+    fn on_ack(&mut self, ack: RootAck, now: InputTime) -> Vec<ToRoot> {
+        let RootAck { epoch, inc, up_next, down_next, recover, nonce } = ack;
+        if !self.accept_epoch(epoch) {
             return Vec::new();
         }
-        let equal = inc == self.meta.inc && down_next == self.down.end.next;
+
+        let positions_match = inc == self.meta.inc && down_next == self.down.end.next;
         if !self.agreed {
             // Only the answer to this store's latest `LogSync` counts.
-            let mine = self.nonce.is_some_and(|known| known == nonce);
-            if !mine {
+            if self.nonce != Some(nonce) {
                 return Vec::new();
             }
             self.nonce = None;
-            if equal && up_next == self.up.end.next && !self.restored {
+            if positions_match && up_next == self.up.end.next && !self.restored {
                 self.agree(up_next, recover, now);
                 return Vec::new();
             }
             // There is more to exchange than fits into one turn.
             return vec![self.to_root(StoreMessage::Hello)];
         }
+
         // Within one epoch the root's positions only grow: a lower one is from an older message that came late.
         if inc < self.meta.inc || up_next < self.root_next || down_next < self.down.end.next {
             return Vec::new();
@@ -363,20 +377,19 @@ impl Subordinate {
             self.agreed = false;
             return vec![self.to_root(StoreMessage::Hello)];
         }
-        self.heard_of(up_next);
+
+        self.advance_acked(up_next);
         if recover && !self.meta.recover {
             // The root never got `Recovered`, and this store has lost that document too.
             self.meta.recover = true;
             self.put_meta();
         }
-        self.settle_trust(now);
-        match self.root_next < self.up.end.next || down_next > self.down.end.next {
-            true => vec![self.poll()],
-            false => Vec::new(),
-        }
+        self.update_trust(now);
+        let has_more = self.root_next < self.up.end.next || down_next > self.down.end.next;
+        if has_more { vec![self.poll()] } else { Vec::new() }
     }
 
-    fn heard_of(&mut self, up_next: u64) {
+    fn advance_acked(&mut self, up_next: u64) {
         self.root_next = up_next;
         if let Some(end) = self.up.end_at(up_next)
             && end.next > self.meta.acked.next
@@ -392,13 +405,14 @@ impl Subordinate {
 
     /// Drop old log entries that the root already has.
     fn forget_old(&mut self) {
-        let spare = self.up.entries.len().saturating_sub(super::KEPT_MAX);
-        let had = usize::try_from(self.root_next.saturating_sub(self.up.base.next)).unwrap_or(usize::MAX);
-        for entry in self.up.entries.drain(..spare.min(had)).collect::<Vec<_>>() {
+        let spare = self.up.entries.len().saturating_sub(super::RETAINED_MAX);
+        let acked = usize::try_from(self.root_next.saturating_sub(self.up.base.next)).unwrap_or(usize::MAX);
+        for entry in self.up.entries.drain(..spare.min(acked)).collect::<Vec<_>>() {
             self.book.remove(space::UP, &log_key(0, entry.seq));
             self.up.base = LogEnd { next: entry.seq + 1, chain: entry.chain };
         }
-        let spare = self.down.entries.len().saturating_sub(super::KEPT_MAX);
+
+        let spare = self.down.entries.len().saturating_sub(super::RETAINED_MAX);
         for entry in self.down.entries.drain(..spare).collect::<Vec<_>>() {
             self.book.remove(space::DOWN, &log_key(0, entry.seq));
             self.down.base = LogEnd { next: entry.seq + 1, chain: entry.chain };
@@ -415,7 +429,7 @@ impl Subordinate {
         self.meta.recover |= recover;
         self.put_meta();
         self.flush(now);
-        self.settle_trust(now);
+        self.update_trust(now);
     }
 
     /// Whether rights may be spent.
@@ -424,15 +438,15 @@ impl Subordinate {
     }
 
     /// Re-evaluate whether the book can be trusted. Called after every message from the root or a till.
-    pub(super) fn settle_trust(&mut self, now: InputTime) {
-        let all_heard = self.unheard().next().is_none();
-        let agreed = self.agreed && !self.restored;
-        if agreed && self.meta.recover && all_heard {
+    pub(super) fn update_trust(&mut self, now: InputTime) {
+        let all_reported = self.unheard().next().is_none();
+        let agreed = self.is_in_sync();
+        if agreed && self.meta.recover && all_reported {
             let about: [&[u8]; 3] = [b"recovered", &self.me.to_le_bytes(), &self.meta.inc.to_le_bytes()];
             let stamp = OriginStamp::of_store(now);
             let operation = derived(now, &about);
             self.write(StoreDocument { operation, stamp, recovered: false, act: StoreAction::Recovered }, now);
         }
-        self.trusted = all_heard && !self.meta.recover && agreed;
+        self.trusted = all_reported && !self.meta.recover && agreed;
     }
 }

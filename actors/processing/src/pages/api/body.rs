@@ -29,9 +29,10 @@ const TIMEOUT_S: u32 = 15 * 60;
 /// Longest hold, in seconds: thirty days.
 const TIMEOUT_S_MAX: u32 = 30 * 24 * 3600;
 const TENDER_MAX: u64 = 999;
-/// The mask of a UUID's version bits, and their value for name-based UUIDs.
-const VERSION: (u128, u128) = (0xF << 76, 0x5 << 76);
-const VARIANT: (u128, u128) = (0x3 << 62, 0x2 << 62);
+/// These bits of a UUID hold its version and its variant.
+const UUID_KIND_MASK: u128 = 0xF << 76 | 0x3 << 62;
+/// They have this value in a name-based UUID.
+const UUID_NAME_BASED: u128 = 0x5 << 76 | 0x2 << 62;
 
 #[derive(Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -121,7 +122,7 @@ fn hold_of(text: &str) -> Result<OperationId, ApiError> {
 }
 
 /// The wallets of the customers with these numbers, and an amount for them.
-fn wallets<const N: usize>(
+fn wallets_and_amount<const N: usize>(
     numbers: [String; N],
     wallet: Wallet,
     asset: Option<u32>,
@@ -139,12 +140,12 @@ type OperationBuilder = dyn Fn(&[AccountId]) -> DeskAction + Send + Sync;
 
 /// A validated body: the wallets to resolve, and the request to make with their accounts.
 pub struct OperationPlan {
-    pub of: Vec<WalletRef>,
+    pub wallets: Vec<WalletRef>,
     /// How much the first of them pays.
     pub pays: Option<i64>,
     /// The hold that it ends.
     pub hold: Option<OperationId>,
-    pub what: Box<OperationBuilder>,
+    pub action: Box<OperationBuilder>,
 }
 
 /// A wallet identified by a card or phone.
@@ -155,8 +156,11 @@ pub struct WalletRef {
 }
 
 impl OperationPlan {
-    fn new(of: Vec<WalletRef>, what: impl Fn(&[AccountId]) -> DeskAction + Send + Sync + 'static) -> OperationPlan {
-        OperationPlan { of, pays: None, hold: None, what: Box::new(what) }
+    fn new(
+        wallets: Vec<WalletRef>,
+        action: impl Fn(&[AccountId]) -> DeskAction + Send + Sync + 'static,
+    ) -> OperationPlan {
+        OperationPlan { wallets, pays: None, hold: None, action: Box::new(action) }
     }
 }
 
@@ -171,8 +175,8 @@ impl OperationBody for SpendBody {
     const NAME: &'static str = "spend";
 
     fn plan(self) -> Result<OperationPlan, ApiError> {
-        let (of, amount) = wallets([self.number], self.wallet, self.asset, &self.amount)?;
-        let plan = OperationPlan::new(of, move |accounts| DeskAction::Spend { account: accounts[0], amount });
+        let (wallets, amount) = wallets_and_amount([self.number], self.wallet, self.asset, &self.amount)?;
+        let plan = OperationPlan::new(wallets, move |accounts| DeskAction::Spend { account: accounts[0], amount });
         Ok(OperationPlan { pays: Some(amount), ..plan })
     }
 }
@@ -181,12 +185,13 @@ impl OperationBody for HoldBody {
     const NAME: &'static str = "hold";
 
     fn plan(self) -> Result<OperationPlan, ApiError> {
-        let (of, amount) = wallets([self.number], self.wallet, self.asset, &self.amount)?;
+        let (wallets, amount) = wallets_and_amount([self.number], self.wallet, self.asset, &self.amount)?;
         let timeout_s = self.timeout_s.unwrap_or(TIMEOUT_S);
         if !(1..=TIMEOUT_S_MAX).contains(&timeout_s) {
             return Err(ApiError::body(format!("timeout_s is 1 to {TIMEOUT_S_MAX}")));
         }
-        let plan = OperationPlan::new(of, move |accounts| DeskAction::Hold { account: accounts[0], amount, timeout_s });
+        let plan =
+            OperationPlan::new(wallets, move |accounts| DeskAction::Hold { account: accounts[0], amount, timeout_s });
         Ok(OperationPlan { pays: Some(amount), ..plan })
     }
 }
@@ -195,13 +200,14 @@ impl OperationBody for TopUp {
     const NAME: &'static str = "topup";
 
     fn plan(self) -> Result<OperationPlan, ApiError> {
-        let (of, amount) = wallets([self.number], self.wallet, self.asset, &self.amount)?;
+        let (wallets, amount) = wallets_and_amount([self.number], self.wallet, self.asset, &self.amount)?;
         let tender = self.tender;
         if tender > TENDER_MAX {
             return Err(ApiError::body(format!("tender is 0 to {TENDER_MAX}")));
         }
-        let what = move |accounts: &[AccountId]| DeskAction::TopUp { account: accounts[0], amount, tender, lot: None };
-        Ok(OperationPlan::new(of, what))
+        let action =
+            move |accounts: &[AccountId]| DeskAction::TopUp { account: accounts[0], amount, tender, lot: None };
+        Ok(OperationPlan::new(wallets, action))
     }
 }
 
@@ -209,9 +215,9 @@ impl OperationBody for TransferBody {
     const NAME: &'static str = "transfer";
 
     fn plan(self) -> Result<OperationPlan, ApiError> {
-        let (of, amount) = wallets([self.from, self.to], self.wallet, self.asset, &self.amount)?;
-        let what = move |accounts: &[AccountId]| DeskAction::Give2 { from: accounts[0], to: accounts[1], amount };
-        Ok(OperationPlan { pays: Some(amount), ..OperationPlan::new(of, what) })
+        let (wallets, amount) = wallets_and_amount([self.from, self.to], self.wallet, self.asset, &self.amount)?;
+        let action = move |accounts: &[AccountId]| DeskAction::Give2 { from: accounts[0], to: accounts[1], amount };
+        Ok(OperationPlan { pays: Some(amount), ..OperationPlan::new(wallets, action) })
     }
 }
 
@@ -254,13 +260,14 @@ pub async fn read<T: OperationBody>(mut payload: Payload) -> Result<(T, u128), A
     if length > BODY_BYTES_MAX {
         return Err(ApiError::too_long(BODY_BYTES_MAX));
     }
+
     let bytes = bytes.strip_prefix(sheets::write::UTF8_MARK).unwrap_or(&bytes);
     if bytes.trim_ascii_start().first() != Some(&b'{') {
         return Err(ApiError::body("a JSON object is expected"));
     }
     let body: T = serde_json::from_slice(bytes).map_err(ApiError::body)?;
-    let same = serde_json::to_vec(&body).map_err(ApiError::body)?;
-    Ok((body, hash(&[T::NAME.as_bytes(), &same])))
+    let canonical = serde_json::to_vec(&body).map_err(ApiError::body)?;
+    Ok((body, hash(&[T::NAME.as_bytes(), &canonical])))
 }
 
 /// Use one for each thing that is to be done once. The same key is the same operation for ever.
@@ -275,7 +282,7 @@ pub fn operation(request: &HttpRequest, machine: &str) -> Result<OperationId, Ap
     if key.is_empty() || key.len() > KEY_BYTES_MAX || !key.iter().all(u8::is_ascii_graphic) {
         return Err(ApiErrorKind::KeyBad.into());
     }
-    let named = hash(&[b"operation", machine.as_bytes(), key]);
-    let named = named & !VERSION.0 | VERSION.1;
-    Ok(OperationId::from_uuid(named & !VARIANT.0 | VARIANT.1))
+    let digest = hash(&[b"operation", machine.as_bytes(), key]);
+
+    Ok(OperationId::from_uuid(digest & !UUID_KIND_MASK | UUID_NAME_BASED))
 }

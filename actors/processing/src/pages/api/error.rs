@@ -48,11 +48,12 @@ impl ApiErrorKind {
     pub const ALL: &[ApiErrorKind] = <ApiErrorKind as strum::VariantArray>::VARIANTS;
 
     pub fn code(self) -> &'static str {
-        self.said().0
+        let (code, _) = self.code_and_text();
+        code
     }
 
     /// The code and the default message.
-    fn said(self) -> (&'static str, &'static str) {
+    fn code_and_text(self) -> (&'static str, &'static str) {
         use ApiErrorKind::*;
         match self {
             UnknownCard => ("unknown_card", "No customer has this card or phone."),
@@ -145,7 +146,8 @@ impl ApiError {
 
 impl From<ApiErrorKind> for ApiError {
     fn from(kind: ApiErrorKind) -> ApiError {
-        ApiError { kind, status: kind.status(), text: kind.said().1.to_owned() }
+        let (_, text) = kind.code_and_text();
+        ApiError { kind, status: kind.status(), text: text.to_owned() }
     }
 }
 

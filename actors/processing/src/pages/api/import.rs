@@ -45,20 +45,20 @@ struct ImportParameters {
 
 /// An unknown name is refused: a misspelt `preview` must not apply the file.
 fn parameters(pairs: &[(String, String)]) -> Result<ImportParameters, ApiError> {
-    let mut all = ImportParameters::default();
+    let mut parsed = ImportParameters::default();
     for (name, value) in pairs {
         let bad = || ApiError::address(format!("\"{}\" is not a value for `{name}`", excerpt(value)));
         match name.as_str() {
-            "preview" => all.preview = value.parse().map_err(|_| bad())?,
-            "skip_bad" => all.skip_bad = value.parse().map_err(|_| bad())?,
-            "programme" => all.programme = Some(value.parse().map_err(|_| bad())?),
-            "map" => all.map.push(column_and_field(value).map_err(ApiError::address)?),
-            "encoding" => all.encoding = Some(value.clone()),
-            "sheet" => all.sheet = Some(value.clone()),
+            "preview" => parsed.preview = value.parse().map_err(|_| bad())?,
+            "skip_bad" => parsed.skip_bad = value.parse().map_err(|_| bad())?,
+            "programme" => parsed.programme = Some(value.parse().map_err(|_| bad())?),
+            "map" => parsed.map.push(column_and_field(value).map_err(ApiError::address)?),
+            "encoding" => parsed.encoding = Some(value.clone()),
+            "sheet" => parsed.sheet = Some(value.clone()),
             _ => return Err(ApiError::address(format!("unknown parameter `{}`", excerpt(name)))),
         }
     }
-    Ok(all)
+    Ok(parsed)
 }
 
 /// It tells what has changed, or what would change.
@@ -99,7 +99,7 @@ struct ChangedField<'a> {
     new: String,
 }
 
-fn shown(report: &CustomerImportReport) -> ImportResponse<'_> {
+fn response_of(report: &CustomerImportReport) -> ImportResponse<'_> {
     let l10n = english();
     let bad = report.bad.iter().map(|(row, invalid)| RefusedRow { row: *row, reason: explained(&l10n, invalid) });
     let changes = report.listed_changes().map(|change| ChangedField {
@@ -140,15 +140,17 @@ async fn import(
     if let Some(invalid) = &checked.preview.failure {
         return Err(ApiError::body(explained(&page.l10n, invalid)));
     }
+
     if preview {
-        return Ok(JsonResponse::ok(&shown(&checked.preview)));
+        return Ok(JsonResponse::ok(&response_of(&checked.preview)));
     }
     if checked.preview.bad_rows > 0 && !skip_bad {
         let text = "Nothing was imported: correct the bad rows, or pass skip_bad=true.";
         let refusal = Some(RefusalBody { code: ApiErrorKind::BodyBad.code(), text });
-        let answer = ImportResponse { refusal, ..shown(&checked.preview) };
+        let answer = ImportResponse { refusal, ..response_of(&checked.preview) };
         return Ok(JsonResponse::with(&mut HttpResponse::UnprocessableEntity(), &answer));
     }
+
     let report = checked.apply(&page).await.map_err(refused)?;
-    Ok(JsonResponse::ok(&ImportResponse { applied: true, ..shown(&report) }))
+    Ok(JsonResponse::ok(&ImportResponse { applied: true, ..response_of(&report) }))
 }

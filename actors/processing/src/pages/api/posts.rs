@@ -36,7 +36,7 @@ use crate::rights::UseAccounts;
 use crate::rules::ledger::{AccountId, OperationId};
 
 /// How long a caller waits for stores to return what was recalled.
-const WAITS: Duration = Duration::from_millis(1_500);
+const RECALL_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// The longest pause between retries while waiting.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
@@ -67,16 +67,21 @@ struct PostedOperation {
     amount: AmountText,
 }
 
-/// The wallet's account, its customer, and the card or phone that was given.
-type FoundWallet = (AccountId, Customer, String);
-
-fn resolve(root: &Root, notation: Notation, of: &WalletRef) -> Result<FoundWallet, ApiError> {
-    let customer = root.owner_of_number(&of.number).ok_or(ApiErrorKind::UnknownCard)?;
-    let account = notation.account_of(customer, of.wallet, of.asset)?;
-    Ok((account.ok_or(ApiErrorKind::NoSuchWallet)?, customer.clone(), of.number.clone()))
+struct FoundWallet {
+    account: AccountId,
+    customer: Customer,
+    /// The caller named the wallet by this card or phone.
+    number: String,
 }
 
-fn usable((_, customer, number): &FoundWallet) -> Result<(), ApiError> {
+fn resolve(root: &Root, notation: Notation, wallet: &WalletRef) -> Result<FoundWallet, ApiError> {
+    let customer = root.owner_of_number(&wallet.number).ok_or(ApiErrorKind::UnknownCard)?;
+    let account = notation.account_of(customer, wallet.wallet, wallet.asset)?;
+    let account = account.ok_or(ApiErrorKind::NoSuchWallet)?;
+    Ok(FoundWallet { account, customer: customer.clone(), number: wallet.number.clone() })
+}
+
+fn require_usable(FoundWallet { customer, number, .. }: &FoundWallet) -> Result<(), ApiError> {
     if customer.closed {
         return Err(ApiErrorKind::AccountClosed.into());
     }
@@ -85,7 +90,7 @@ fn usable((_, customer, number): &FoundWallet) -> Result<(), ApiError> {
 }
 
 /// One payment may not exceed the card's daily limit. What the card spent at stores today is counted there.
-fn within_card((_, customer, number): &FoundWallet, amount: i64) -> Result<(), ApiError> {
+fn check_daily_limit(FoundWallet { customer, number, .. }: &FoundWallet, amount: i64) -> Result<(), ApiError> {
     match customer.card(number).and_then(|card| card.day_max) {
         Some(day_max) if amount > day_max => {
             Err(ApiError::against(format!("The card may spend at most {} a day.", decimal(day_max))))
@@ -98,52 +103,69 @@ fn within_card((_, customer, number): &FoundWallet, amount: i64) -> Result<(), A
 struct ApiOperation {
     operation: OperationId,
     by: OperatorNumber,
-    same: u128,
+    fingerprint: u128,
     plan: OperationPlan,
     notation: Notation,
 }
 
-/// One attempt. `again`: the rest was already recalled. With a new operation it returns what the trail gets.
-fn carry(
+struct PaymentResult {
+    outcome: DeskOutcome,
+    /// A repeated operation adds nothing to the trail.
+    action: Option<TrailAction>,
+}
+
+/// Tries to post the operation. `is_recalled` says that an earlier attempt has recalled the rights of stores.
+fn attempt(
     root: &mut Root,
-    wish: &ApiOperation,
-    again: bool,
+    payment: &ApiOperation,
+    is_recalled: bool,
     now: InputTime,
-) -> Result<(DeskOutcome, Option<TrailAction>), ApiError> {
-    let ApiOperation { operation, by, same, plan, notation } = wish;
-    let found = plan.of.iter().map(|of| resolve(root, *notation, of)).collect::<Result<Vec<_>, _>>()?;
-    let accounts: Vec<AccountId> = found.iter().map(|(account, ..)| *account).collect();
+) -> Result<PaymentResult, ApiError> {
+    let ApiOperation { operation, by, fingerprint, plan, notation } = payment;
+    let found = plan.wallets.iter().map(|wallet| resolve(root, *notation, wallet)).collect::<Result<Vec<_>, _>>()?;
+    let accounts: Vec<AccountId> = found.iter().map(|wallet| wallet.account).collect();
     if let [from, to] = accounts[..]
         && from == to
     {
         return Err(ApiError::body("from and to are the same customer"));
     }
-    let asked = DeskRequest { operation: *operation, by: by.clone(), reference: *same, what: (plan.what)(&accounts) };
-    if let Some(answered) = root.answered(&asked, now) {
-        return Ok((answered?, None));
+
+    let request =
+        DeskRequest { operation: *operation, by: by.clone(), reference: *fingerprint, what: (plan.action)(&accounts) };
+    if let Some(answered) = root.answered(&request, now) {
+        return Ok(PaymentResult { outcome: answered?, action: None });
     }
-    found.iter().try_for_each(usable)?;
+
+    found.iter().try_for_each(require_usable)?;
     if let (Some(amount), Some(payer)) = (plan.pays, found.first()) {
-        within_card(payer, amount)?;
-        let account = payer.0;
+        check_daily_limit(payer, amount)?;
+        let account = payer.account;
         let free = root.book().ledger.available(account, now.moment.day);
         let elsewhere: i64 = root.holders(account).map(|(_, right)| right).sum();
         if free < amount && elsewhere > 0 {
             if free.saturating_add(elsewhere) < amount {
                 return Err(ApiErrorKind::NotEnough.into());
             }
-            if again {
+            if is_recalled {
                 return Err(ApiErrorKind::Elsewhere.into());
             }
         }
     }
-    let done = root.ask(&asked, now)?;
+
+    let outcome = root.ask(&request, now)?;
     root.mark_time(now);
-    let customers = found.iter().map(|(_, customer, number)| format!("{} {}", customer.owner, masked(number)));
-    let amount = if let DeskOutcome::Posted { amount, .. } = done { decimal(amount) } else { String::new() };
-    let action = TrailAction::new(AREA, word_of(&asked.what), &Vec::from_iter(customers).join(" → ")).by(&by.0);
-    let action = action.with_details(&format!("amount: {amount}; operation: {}", operation_text(*operation)));
-    Ok((done, Some(action.redone_by(DeskChange::Asked(asked).redo()))))
+    let action = Some(trail_action(request, &found, &outcome));
+    Ok(PaymentResult { outcome, action })
+}
+
+fn trail_action(request: DeskRequest, wallets: &[FoundWallet], outcome: &DeskOutcome) -> TrailAction {
+    let customers = wallets.iter().map(|wallet| format!("{} {}", wallet.customer.owner, masked(&wallet.number)));
+    let subject = Vec::from_iter(customers).join(" → ");
+    let amount = if let DeskOutcome::Posted { amount, .. } = outcome { decimal(*amount) } else { String::new() };
+    let details = format!("amount: {amount}; operation: {}", operation_text(request.operation));
+
+    let action = TrailAction::new(AREA, word_of(&request.what), &subject).by(&request.by.0).with_details(&details);
+    action.redone_by(DeskChange::Asked(request).redo())
 }
 
 /// The idempotency key is checked before the body is read.
@@ -153,38 +175,40 @@ async fn pay<B: OperationBody>(
     payload: Payload,
 ) -> ApiResult<PostedOperation> {
     let operation = body::operation(&request, &shop.principal.name)?;
-    let (body, same) = body::read::<B>(payload).await?;
+    let (body, fingerprint) = body::read::<B>(payload).await?;
     let by = OperatorNumber(shop.principal.name.clone());
-    let wish = Arc::new(ApiOperation {
+    let payment = Arc::new(ApiOperation {
         operation,
         by,
-        same,
+        fingerprint,
         plan: body.plan()?,
         notation: Notation::of(&shop.site.directory()),
     });
-    let ids = [operation].into_iter().chain(wish.plan.hold).map(|operation| operation.line(1)).collect::<Vec<_>>();
-    let until = Instant::now() + WAITS;
-    let mut again = false;
-    let (done, action) = loop {
+    let ids = [operation].into_iter().chain(payment.plan.hold).map(|operation| operation.line(1)).collect::<Vec<_>>();
+
+    let deadline = Instant::now() + RECALL_TIMEOUT;
+    let mut is_recalled = false;
+    let PaymentResult { outcome, action } = loop {
         let blocks = shop.root.blocks()?;
-        let mut news = blocks.ear();
-        let wish = wish.clone();
-        let tried = shop.root.ask(ids.clone(), move |root, now| carry(root, &wish, again, now)).await?;
+        let mut news = blocks.listen();
+        let payment = payment.clone();
+        let tried = shop.root.ask(ids.clone(), move |root, now| attempt(root, &payment, is_recalled, now)).await?;
         let is_elsewhere = tried.as_ref().is_err_and(|error| error.kind == ApiErrorKind::Elsewhere);
-        if !is_elsewhere || Instant::now() >= until {
+        if !is_elsewhere || Instant::now() >= deadline {
             break tried?;
         }
-        if !again {
+        if !is_recalled {
             // The block that recalls the rights does not count as news.
-            news = blocks.ear();
+            news = blocks.listen();
         }
-        again = true;
+        is_recalled = true;
         tokio::time::timeout(POLL_INTERVAL, news.notified()).await.ok();
     };
+
     if let Some(action) = action {
         shop.trail.note(action);
     }
-    let (DeskOutcome::Posted { operation, .. } | DeskOutcome::Waits { operation }) = done;
-    let amount = if let DeskOutcome::Posted { amount, .. } = done { amount } else { 0 };
+    let (DeskOutcome::Posted { operation, .. } | DeskOutcome::Waits { operation }) = outcome;
+    let amount = if let DeskOutcome::Posted { amount, .. } = outcome { amount } else { 0 };
     Ok(JsonResponse::ok(&PostedOperation { operation: operation_text(operation), amount: amount.into() }))
 }

@@ -56,20 +56,20 @@ struct ExpiringAmount {
 }
 
 impl WalletResponse {
-    pub(super) fn new(now: &WalletNow, owner: &FoundCustomer) -> WalletResponse {
-        let expiring = now.expiring(owner.today);
+    pub(super) fn new(wallet: &WalletNow, owner: &FoundCustomer) -> WalletResponse {
+        let expiring = wallet.expiring(owner.today);
         WalletResponse {
-            wallet: now.wallet,
-            asset: now.asset,
-            currency: owner.notation.currency_code().filter(|_| now.asset == MONEY_ASSET),
-            balance: now.balance.into(),
-            free: now.free.into(),
-            held: now.held.into(),
-            at_stores: now.at_stores().into(),
-            set_aside: now.set_aside().into(),
-            pending: now.pending.into(),
-            owed: now.owed.into(),
-            credit_limit: now.limit.into(),
+            wallet: wallet.wallet,
+            asset: wallet.asset,
+            currency: owner.notation.currency_code().filter(|_| wallet.asset == MONEY_ASSET),
+            balance: wallet.balance.into(),
+            free: wallet.free.into(),
+            held: wallet.held.into(),
+            at_stores: wallet.at_stores().into(),
+            set_aside: wallet.set_aside().into(),
+            pending: wallet.pending.into(),
+            owed: wallet.owed.into(),
+            credit_limit: wallet.limit.into(),
             expiring: expiring.map(|(amount, day)| ExpiringAmount { amount: amount.into(), last_day: date_of(day) }),
         }
     }
@@ -97,9 +97,9 @@ struct ShownCard {
 
 impl CustomerResponse {
     pub(super) fn new(found: FoundCustomer) -> CustomerResponse {
-        let wallets = found.wallets.iter().map(|now| WalletResponse::new(now, &found)).collect();
+        let wallets = found.wallets.iter().map(|wallet| WalletResponse::new(wallet, &found)).collect();
         let customer = found.customer;
-        let shown =
+        let card_view =
             |card: Card| ShownCard { number: card.number, state: card.state, day_max: card.day_max.map(Into::into) };
         CustomerResponse {
             owner: customer.owner,
@@ -107,7 +107,7 @@ impl CustomerResponse {
             tier: customer.tier,
             blocked: customer.blocked,
             closed: customer.closed,
-            cards: customer.cards.into_iter().map(shown).collect(),
+            cards: customer.cards.into_iter().map(card_view).collect(),
             wallets,
         }
     }

@@ -40,11 +40,12 @@ impl Ledger {
         let place = |id: AccountId| self.index.get(&id).copied().unwrap_or(NOWHERE);
         let start = places.len();
         places.extend(
-            next.iter().map(|asked| AccountPositions { debit: place(asked.debit), credit: place(asked.credit) }),
+            next.iter()
+                .map(|transfer| AccountPositions { debit: place(transfer.debit), credit: place(transfer.credit) }),
         );
         let limit = |index: u32| self.accounts.get(index as usize).map_or(0, |account| account.limit);
         let touched = places[start..].iter().fold(0, |seen, places| seen | limit(places.debit) | limit(places.credit));
-        let known = next.iter().filter(|asked| self.known.get(asked.id).is_some()).count();
+        let known = next.iter().filter(|transfer| self.known.get(transfer.id).is_some()).count();
         black_box((touched, known));
     }
 }

@@ -31,14 +31,16 @@ impl Ledger {
                     i128::from(*amount);
             }
         }
+
         let mut assets: BTreeMap<u32, (i128, i128)> = BTreeMap::new();
         for (_, account) in self.accounts() {
-            let of = held.remove(&account.id).unwrap_or_default();
-            self.check_account(account, &of)?;
+            let account_holds = held.remove(&account.id).unwrap_or_default();
+            self.check_account(account, &account_holds)?;
             let (posted, pending) = assets.entry(account.id.asset()).or_default();
             *posted += i128::from(account.credits_posted) - i128::from(account.debits_posted);
             *pending += i128::from(account.credits_pending) - i128::from(account.debits_pending);
         }
+
         if let Some(id) = held.keys().next() {
             return Err(format!("I10: account {id} has a hold and is not open"));
         }
@@ -92,6 +94,7 @@ impl Ledger {
                 hash.update(lot.held.to_le_bytes());
             }
         }
+
         for (id, hold) in self.holds.iter() {
             hash.update(id.0.to_le_bytes());
             hash.update(hold.debit.0.to_le_bytes());
@@ -113,6 +116,7 @@ fn check_lots(account: &Account, lots: &Lots, held: &HeldAmounts) -> Result<(), 
     if sum != i128::from(account.balance()) {
         return Err(format!("I9: account {id} has lots of {sum} and a balance of {}", account.balance()));
     }
+
     let mut pinned = held.pinned.clone();
     for lot in lots.iter() {
         let LotSlice { expires_on, origin, activates_on, campaign, amount } = lot.slice;
@@ -121,6 +125,7 @@ fn check_lots(account: &Account, lots: &Lots, held: &HeldAmounts) -> Result<(), 
             return Err(format!("I9: account {id} has a lot of {amount} with {} held, its holds {by_holds}", lot.held));
         }
     }
+
     let sorted = lots.iter().map(|lot| lot.slice).is_sorted();
     if !sorted || !pinned.is_empty() {
         return Err(format!("I9: account {id} has lots out of order, or holds of lots that are not there"));

@@ -25,53 +25,49 @@ pub(super) struct TransferDecision {
 }
 
 impl TransferDecision {
-    pub(super) fn posting(self, asked: &Transfer) -> Posting {
+    pub(super) fn posting(self, request: &Transfer) -> Posting {
         let transfer =
-            Transfer { debit: self.debit, credit: self.credit, amount: self.amount, slices: self.slices, ..*asked };
-        Posting { transfer, code: ResultCode::Created, asked: asked.amount, held: self.held }
+            Transfer { debit: self.debit, credit: self.credit, amount: self.amount, slices: self.slices, ..*request };
+        Posting { transfer, code: ResultCode::Created, asked: request.amount, held: self.held }
     }
 }
 
-pub(super) fn refused(asked: &Transfer, code: ResultCode) -> Posting {
-    Posting { transfer: Transfer { slices: Vec::new(), ..*asked }, code, asked: asked.amount, held: 0 }
+pub(super) fn refused(request: &Transfer, code: ResultCode) -> Posting {
+    Posting { transfer: Transfer { slices: Vec::new(), ..*request }, code, asked: request.amount, held: 0 }
 }
 
 impl Ledger {
     pub(super) fn decide(
         &self,
-        asked: &Transfer,
+        request: &Transfer,
         places: AccountPositions,
         now: LedgerTime,
     ) -> Result<TransferDecision, ResultCode> {
-        let ends = asked.flags & (POST_PENDING | VOID_PENDING);
-        let conflict = asked.flags & !FLAGS != 0
-            || (asked.flags & (PENDING | POST_PENDING | VOID_PENDING)).count_ones() > 1
-            || (ends != 0 && asked.flags & BALANCING != 0)
-            || (ends != 0) != (asked.pending.0 != 0)
-            || (asked.timeout_s != 0 && asked.flags & PENDING == 0);
-        if conflict {
+        if flags_conflict(request) {
             return Err(ResultCode::FlagsConflict);
         }
-        if asked.amount < 0 || (asked.amount == 0 && ends == 0) {
+        let is_new = !ends_hold(request);
+        if request.amount < 0 || (request.amount == 0 && is_new) {
             return Err(ResultCode::AmountNotPositive);
         }
-        if ends == 0 { self.decide_new(asked, places, now) } else { self.decide_end(asked, now) }
+        if is_new { self.decide_new(request, places, now) } else { self.decide_end(request, now) }
     }
 
     fn decide_new(
         &self,
-        asked: &Transfer,
+        request: &Transfer,
         places: AccountPositions,
         now: LedgerTime,
     ) -> Result<TransferDecision, ResultCode> {
-        if asked.debit == asked.credit {
+        if request.debit == request.credit {
             return Err(ResultCode::AccountsSame);
         }
-        if asked.debit.asset() != asked.credit.asset() {
+        if request.debit.asset() != request.credit.asset() {
             return Err(ResultCode::AssetsDiffer);
         }
-        let debit = self.account_or_new(asked.debit, places.debit()).ok_or(ResultCode::DebitNotFound)?;
-        let credit = self.account_or_new(asked.credit, places.credit()).ok_or(ResultCode::CreditNotFound)?;
+
+        let debit = self.account_or_new(request.debit, places.debit()).ok_or(ResultCode::DebitNotFound)?;
+        let credit = self.account_or_new(request.credit, places.credit()).ok_or(ResultCode::CreditNotFound)?;
         if debit.flags & CLOSED != 0 {
             return Err(ResultCode::DebitClosed);
         }
@@ -81,14 +77,15 @@ impl Ledger {
         if debit.flags & BLOCKED != 0 {
             return Err(ResultCode::Blocked);
         }
-        if !asked.slices.is_empty() && !(fit(asked) && (debit.has_lots() || credit.has_lots())) {
+        if !request.slices.is_empty() && !(slices_add_up(request) && (debit.has_lots() || credit.has_lots())) {
             return Err(ResultCode::SlicesWrong);
         }
+
         let (amount, slices) = if debit.has_lots() {
-            self.take_lots(asked, &debit, now)?
+            self.take_lots(request, &debit, now)?
         } else {
-            let amount = take_balance(asked, &debit)?;
-            let slices = if credit.has_lots() { make_lots(asked, amount) } else { Vec::new() };
+            let amount = take_balance(request, &debit)?;
+            let slices = if credit.has_lots() { make_lots(request, amount) } else { Vec::new() };
             (amount, slices)
         };
         let fits = |pending: i64, posted: i64| pending.checked_add(posted).and_then(|sum| sum.checked_add(amount));
@@ -97,7 +94,7 @@ impl Ledger {
         {
             return Err(ResultCode::Overflow);
         }
-        Ok(TransferDecision { places, debit: asked.debit, credit: asked.credit, amount, held: 0, slices })
+        Ok(TransferDecision { places, debit: request.debit, credit: request.credit, amount, held: 0, slices })
     }
 
     /// Wallets are opened by the directory; accounts of any other known kind are opened on first use.
@@ -110,51 +107,55 @@ impl Ledger {
 
     fn take_lots(
         &self,
-        asked: &Transfer,
+        request: &Transfer,
         debit: &Account,
         now: LedgerTime,
     ) -> Result<(i64, Vec<LotSlice>), ResultCode> {
         let lots = self.lots.get(debit.slot as usize).unwrap_or(&NO_LOTS);
-        if !asked.slices.is_empty() {
-            let day = (asked.flags & IMPORTED == 0).then_some(now.day);
-            let slices = lots.named(&asked.slices, day).ok_or(ResultCode::LotsMissing)?;
-            return Ok((asked.amount, slices));
+        if !request.slices.is_empty() {
+            let day = (request.flags & IMPORTED == 0).then_some(now.day);
+            let slices = lots.named(&request.slices, day).ok_or(ResultCode::LotsMissing)?;
+            return Ok((request.amount, slices));
         }
-        let amount = match asked.flags & BALANCING {
-            0 => asked.amount,
-            _ => lots.available(now.day).min(asked.amount),
+        let amount = match request.flags & BALANCING {
+            0 => request.amount,
+            _ => lots.available(now.day).min(request.amount),
         };
         let slices = lots.choose(amount, now.day).ok_or(ResultCode::ExceedsCredits)?;
         Ok((amount, slices))
     }
 
-    fn decide_end(&self, asked: &Transfer, now: LedgerTime) -> Result<TransferDecision, ResultCode> {
-        let Some(hold) = self.holds.get(asked.pending) else {
-            return Err(match self.known_transfer(asked.pending).map(|known| known.end) {
+    fn decide_end(&self, request: &Transfer, now: LedgerTime) -> Result<TransferDecision, ResultCode> {
+        let Some(hold) = self.holds.get(request.pending) else {
+            return Err(match self.known_transfer(request.pending).map(|known| known.end) {
                 Some(HoldEnd::Captured) => ResultCode::PendingAlreadyPosted,
                 Some(HoldEnd::Voided) => ResultCode::PendingAlreadyVoided,
                 Some(HoldEnd::TimedOut) => ResultCode::PendingExpired,
                 None | Some(HoldEnd::NoHold | HoldEnd::Open | HoldEnd::Ended) => ResultCode::PendingNotFound,
             });
         };
-        let others = |asked: AccountId, held: AccountId| asked.0 != 0 && asked != held;
-        if others(asked.debit, hold.debit) || others(asked.credit, hold.credit) {
+
+        let differs = |named: AccountId, held: AccountId| named.0 != 0 && named != held;
+        if differs(request.debit, hold.debit) || differs(request.credit, hold.credit) {
             return Err(ResultCode::PendingDiffers);
         }
-        if hold.due_ms <= now.elapsed_ms && asked.flags & IMPORTED == 0 {
+        if hold.due_ms <= now.elapsed_ms && request.flags & IMPORTED == 0 {
             return Err(ResultCode::PendingExpired);
         }
-        let amount = if asked.amount == 0 { hold.amount } else { asked.amount };
+
+        let amount = if request.amount == 0 { hold.amount } else { request.amount };
         if amount > hold.amount {
             return Err(ResultCode::ExceedsPending);
         }
-        let captures = asked.flags & POST_PENDING != 0;
+        let captures = request.flags & POST_PENDING != 0;
         if !captures && amount != hold.amount {
             return Err(ResultCode::FlagsConflict);
         }
+
         let slices = if captures { lots::first_of(&hold.slices, amount) } else { Vec::new() };
-        let agreed = asked.slices.is_empty() || (fit(asked) && lots::in_order(&asked.slices) == slices);
-        if !agreed {
+        let slices_match =
+            request.slices.is_empty() || (slices_add_up(request) && lots::in_order(&request.slices) == slices);
+        if !slices_match {
             return Err(ResultCode::SlicesWrong);
         }
         let places = AccountPositions::UNKNOWN;
@@ -162,28 +163,42 @@ impl Ledger {
     }
 }
 
-fn take_balance(asked: &Transfer, debit: &Account) -> Result<i64, ResultCode> {
+fn ends_hold(request: &Transfer) -> bool {
+    request.flags & (POST_PENDING | VOID_PENDING) != 0
+}
+
+fn flags_conflict(request: &Transfer) -> bool {
+    let flags = request.flags;
+    let names_hold = request.pending.0 != 0;
+    flags & !FLAGS != 0
+        || (flags & (PENDING | POST_PENDING | VOID_PENDING)).count_ones() > 1
+        || (ends_hold(request) && flags & BALANCING != 0)
+        || ends_hold(request) != names_hold
+        || (request.timeout_s != 0 && flags & PENDING == 0)
+}
+
+fn take_balance(request: &Transfer, debit: &Account) -> Result<i64, ResultCode> {
     if !debit.is_guarded() {
-        return Ok(asked.amount);
+        return Ok(request.amount);
     }
     let free = debit.free();
-    if i128::from(asked.amount) <= free {
-        return Ok(asked.amount);
+    if i128::from(request.amount) <= free {
+        return Ok(request.amount);
     }
     match i64::try_from(free) {
-        Ok(free) if free > 0 && asked.flags & BALANCING != 0 => Ok(free),
+        Ok(free) if free > 0 && request.flags & BALANCING != 0 => Ok(free),
         _ => Err(ResultCode::ExceedsCredits),
     }
 }
 
-fn make_lots(asked: &Transfer, amount: i64) -> Vec<LotSlice> {
-    if !asked.slices.is_empty() {
-        return lots::first_of(&lots::in_order(&asked.slices), amount);
+fn make_lots(request: &Transfer, amount: i64) -> Vec<LotSlice> {
+    if !request.slices.is_empty() {
+        return lots::first_of(&lots::in_order(&request.slices), amount);
     }
-    let terms = asked.lot;
+    let terms = request.lot;
     vec![LotSlice {
         expires_on: terms.expires_on,
-        origin: asked.id,
+        origin: request.id,
         activates_on: terms.activates_on,
         campaign: terms.campaign,
         amount,
@@ -191,9 +206,9 @@ fn make_lots(asked: &Transfer, amount: i64) -> Vec<LotSlice> {
 }
 
 /// Whether there are not too many slices, each above zero, and they add up to the amount.
-fn fit(asked: &Transfer) -> bool {
-    let sum = asked.slices.iter().map(|slice| i128::from(slice.amount)).sum::<i128>();
-    asked.slices.len() <= SLICES_MAX
-        && asked.slices.iter().all(|slice| slice.amount > 0)
-        && sum == i128::from(asked.amount)
+fn slices_add_up(request: &Transfer) -> bool {
+    let sum = request.slices.iter().map(|slice| i128::from(slice.amount)).sum::<i128>();
+    request.slices.len() <= SLICES_MAX
+        && request.slices.iter().all(|slice| slice.amount > 0)
+        && sum == i128::from(request.amount)
 }

@@ -49,16 +49,17 @@ pub fn encode(posting: &Posting, out: &mut Vec<u8>) {
 
 /// The posting, and the bytes after it.
 pub fn decode(bytes: &[u8]) -> Result<(Posting, &[u8]), EncodeError> {
-    let mut reader = LedgerReader(bytes);
+    let mut reader = LedgerReader { rest: bytes };
     let version = reader.u8()?;
     if version != VERSION {
         return Err(EncodeError::Version(version));
     }
+
     let code = reader.u8()?;
     let code = ResultCode::from_repr(code).ok_or(EncodeError::Code(code.into()))?;
     let slices = reader.u16()?;
-    let of = reader.u16()?;
-    let of = TransferCode::from_repr(of).ok_or(EncodeError::Code(of))?;
+    let transfer_code = reader.u16()?;
+    let transfer_code = TransferCode::from_repr(transfer_code).ok_or(EncodeError::Code(transfer_code))?;
     let flags = reader.u16()?;
     let id = TransferId(reader.u128()?);
     let debit = AccountId(reader.u128()?);
@@ -70,12 +71,14 @@ pub fn decode(bytes: &[u8]) -> Result<(Posting, &[u8]), EncodeError> {
     let held = reader.i64()?;
     let timeout_s = reader.u32()?;
     let lot = LotTerms { activates_on: reader.i32()?, expires_on: reader.i32()?, campaign: reader.u32()? };
+
     if usize::from(slices) > SLICES_MAX {
         return Err(EncodeError::Slices(slices));
     }
     let slices = (0..slices).map(|_| reader.slice()).collect::<Result<_, _>>()?;
-    let transfer = Transfer { id, debit, credit, amount, pending, code: of, flags, timeout_s, lot, reference, slices };
-    Ok((Posting { transfer, code, asked, held }, reader.0))
+    let transfer =
+        Transfer { id, debit, credit, amount, pending, code: transfer_code, flags, timeout_s, lot, reference, slices };
+    Ok((Posting { transfer, code, asked, held }, reader.rest))
 }
 
 pub(super) fn put_slice(slice: &LotSlice, out: &mut Vec<u8>) {
@@ -86,13 +89,15 @@ pub(super) fn put_slice(slice: &LotSlice, out: &mut Vec<u8>) {
     out.extend(slice.campaign.to_le_bytes());
 }
 
-/// What is left to read.
-pub(super) struct LedgerReader<'a>(pub(super) &'a [u8]);
+/// Reads little-endian values from the front of a slice.
+pub(super) struct LedgerReader<'a> {
+    pub(super) rest: &'a [u8],
+}
 
 impl LedgerReader<'_> {
     fn take<const N: usize>(&mut self) -> Result<[u8; N], EncodeError> {
-        let (taken, rest) = self.0.split_first_chunk::<N>().ok_or(EncodeError::Short)?;
-        self.0 = rest;
+        let (taken, rest) = self.rest.split_first_chunk::<N>().ok_or(EncodeError::Short)?;
+        self.rest = rest;
         Ok(*taken)
     }
 

@@ -101,17 +101,30 @@ impl AccountId {
     /// The right of `node` to spend from this wallet; its twin of kind `Quarantine` after a fence.
     pub const fn at(self, kind: AccountKind, node: u32) -> AccountId {
         assert!(matches!(kind, AccountKind::Escrow | AccountKind::Quarantine));
-        AccountId::pack(kind, (self.0 >> 112) as u16, self.asset(), node, self.owner())
+        AccountId::pack(kind, self.kind_code(), self.asset(), node, self.owner())
     }
 
     /// The wallet that an escrow or a quarantine draws from.
     pub fn underlying(self) -> Option<AccountId> {
-        let wallet = AccountKind::from_repr((self.0 >> 96) as u16)?;
+        let wallet = AccountKind::from_repr(self.wallet_code())?;
         Some(AccountId::wallet(wallet, self.asset(), self.owner()))
     }
 
+    const fn kind_code(self) -> u16 {
+        (self.0 >> 112) as u16
+    }
+
+    /// The kind of the underlying wallet, or zero if there is none.
+    const fn wallet_code(self) -> u16 {
+        (self.0 >> 96) as u16
+    }
+
     pub fn kind(self) -> Option<AccountKind> {
-        AccountKind::from_repr((self.0 >> 112) as u16)
+        AccountKind::from_repr(self.kind_code())
+    }
+
+    pub(crate) fn is_wallet(self) -> bool {
+        self.kind().is_some_and(AccountKind::is_wallet)
     }
 
     pub const fn asset(self) -> u32 {
@@ -128,20 +141,20 @@ impl AccountId {
 
     /// True for what can expire.
     pub fn has_lots(self) -> bool {
-        let of = |code: u16| {
+        let can_expire = |code: u16| {
             matches!(
                 AccountKind::from_repr(code),
                 Some(AccountKind::Bonus | AccountKind::BonusPending | AccountKind::Gift | AccountKind::Stamps)
             )
         };
-        of((self.0 >> 112) as u16) || of((self.0 >> 96) as u16)
+        can_expire(self.kind_code()) || can_expire(self.wallet_code())
     }
 }
 
 impl fmt::Display for AccountId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let kind = (self.0 >> 112) as u16;
-        let wallet = (self.0 >> 96) as u16;
+        let kind = self.kind_code();
+        let wallet = self.wallet_code();
         write!(f, "{kind}")?;
         if wallet != 0 {
             write!(f, ".{wallet}")?;

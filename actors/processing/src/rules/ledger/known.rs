@@ -45,10 +45,10 @@ impl KnownTransfer {
         KnownTransfer {
             asked: posting.asked,
             amount: transfer.amount,
-            terms: terms(transfer),
-            lots: lots(&transfer.slices),
-            debit: short(transfer.debit.0),
-            credit: short(transfer.credit.0),
+            terms: terms_fingerprint(transfer),
+            lots: lots_fingerprint(&transfer.slices),
+            debit: account_fingerprint(transfer.debit.0),
+            credit: account_fingerprint(transfer.credit.0),
             code: posting.code,
             end,
         }
@@ -59,21 +59,22 @@ impl KnownTransfer {
     }
 
     /// The answer when the same id comes again.
-    pub(super) fn repeat_result(&self, again: &Transfer) -> ResultCode {
+    pub(super) fn repeat_result(&self, repeat: &Transfer) -> ResultCode {
         if !self.is_posted() {
             return ResultCode::AlreadyFailed;
         }
-        let settled_elsewhere = again.flags & IMPORTED != 0 && again.amount == self.amount;
-        if again.amount != self.asked && !settled_elsewhere {
+        let settled_elsewhere = repeat.flags & IMPORTED != 0 && repeat.amount == self.amount;
+        if repeat.amount != self.asked && !settled_elsewhere {
             return ResultCode::ExistsWithDifferentAmount;
         }
-        let may_be_left_out = again.flags & (POST_PENDING | VOID_PENDING) != 0;
-        let same = |account: u128, known: u32| (may_be_left_out && account == 0) || short(account) == known;
-        if !same(again.debit.0, self.debit) || !same(again.credit.0, self.credit) {
+        let may_be_left_out = repeat.flags & (POST_PENDING | VOID_PENDING) != 0;
+        let same =
+            |account: u128, known: u32| (may_be_left_out && account == 0) || account_fingerprint(account) == known;
+        if !same(repeat.debit.0, self.debit) || !same(repeat.credit.0, self.credit) {
             return ResultCode::ExistsWithDifferentAccounts;
         }
-        let other_lots = !again.slices.is_empty() && lots(&again.slices) != self.lots;
-        if terms(again) != self.terms || other_lots {
+        let other_lots = !repeat.slices.is_empty() && lots_fingerprint(&repeat.slices) != self.lots;
+        if terms_fingerprint(repeat) != self.terms || other_lots {
             return ResultCode::ExistsWithDifferentTerms;
         }
         ResultCode::Exists
@@ -82,7 +83,7 @@ impl KnownTransfer {
 
 /// A map moves all its entries when it grows. With this many shards each move takes under a millisecond, even with
 /// millions of ids.
-const PARTS: usize = 256;
+const SHARDS: usize = 256;
 
 /// Ids in two generations. The old one is dropped all at once: removing a million ids one by one would stall the
 /// ledger.
@@ -123,12 +124,12 @@ impl Generation {
     }
 
     /// Uses random bits of a UUIDv7; they differ in sequential ids as well.
-    fn part(id: TransferId) -> usize {
-        ((id.0 >> 4) ^ (id.0 >> 24)) as usize % PARTS
+    fn shard(id: TransferId) -> usize {
+        ((id.0 >> 4) ^ (id.0 >> 24)) as usize % SHARDS
     }
 
     fn place(&self, id: TransferId) -> Option<usize> {
-        self.places.get(Generation::part(id))?.get(&Generation::key(id)).map(|place| *place as usize)
+        self.places.get(Generation::shard(id))?.get(&Generation::key(id)).map(|place| *place as usize)
     }
 
     fn get(&self, id: TransferId) -> Option<&KnownTransfer> {
@@ -138,9 +139,9 @@ impl Generation {
     /// The first entry for an id is kept.
     fn insert(&mut self, id: TransferId, known: KnownTransfer) {
         if self.places.is_empty() {
-            self.places.resize(PARTS, FxHashMap::default());
+            self.places.resize(SHARDS, FxHashMap::default());
         }
-        let Entry::Vacant(new) = self.places[Generation::part(id)].entry(Generation::key(id)) else { return };
+        let Entry::Vacant(new) = self.places[Generation::shard(id)].entry(Generation::key(id)) else { return };
         self.last = self.last.max(id);
         match self.free.pop() {
             Some(place) => {
@@ -156,17 +157,17 @@ impl Generation {
 }
 
 impl KnownIds {
-    fn of_old(&self, id: TransferId) -> Option<&KnownTransfer> {
+    fn get_old(&self, id: TransferId) -> Option<&KnownTransfer> {
         if id <= self.old.last { self.old.get(id) } else { None }
     }
 
     pub(super) fn get(&self, id: TransferId) -> Option<&KnownTransfer> {
-        self.young.get(id).or_else(|| self.of_old(id))
+        self.young.get(id).or_else(|| self.get_old(id))
     }
 
     /// The first entry for an id is kept.
     pub(super) fn insert(&mut self, id: TransferId, known: KnownTransfer) {
-        if self.of_old(id).is_none() {
+        if self.get_old(id).is_none() {
             self.young.insert(id, known);
         }
     }
@@ -183,9 +184,11 @@ impl KnownIds {
 
     /// Restore what was known before a chain that failed.
     pub(super) fn put_back(&mut self, id: TransferId, before: Option<KnownTransfer>) {
-        self.young
-            .free
-            .extend(self.young.places.get_mut(Generation::part(id)).and_then(|ids| ids.remove(&Generation::key(id))));
+        if let Some(shard) = self.young.places.get_mut(Generation::shard(id))
+            && let Some(place) = shard.remove(&Generation::key(id))
+        {
+            self.young.free.push(place);
+        }
         if let Some(known) = before {
             self.insert(id, known);
         }
@@ -202,9 +205,9 @@ impl KnownIds {
     }
 
     /// Forget all old ids except these.
-    pub(super) fn forget_old(&mut self, but: impl Iterator<Item = TransferId>) {
+    pub(super) fn forget_old(&mut self, except: impl Iterator<Item = TransferId>) {
         let old = std::mem::take(&mut self.old);
-        for id in but {
+        for id in except {
             if let Some(known) = old.get(id) {
                 self.young.insert(id, *known);
             }
@@ -241,21 +244,21 @@ fn mix_wide(state: u64, word: u128) -> u64 {
     mix(mix(state, word as u64), (word >> 64) as u64)
 }
 
-fn short(account: u128) -> u32 {
+fn account_fingerprint(account: u128) -> u32 {
     (mix_wide(0x5D5B_CE4A_9E0D_3A11, account) >> 32) as u32
 }
 
 /// Everything but amount, accounts and slices. How it arrived (in a chain, from another node) does not matter.
-fn terms(transfer: &Transfer) -> u64 {
+fn terms_fingerprint(transfer: &Transfer) -> u64 {
     let flags = transfer.flags & !(LINKED | IMPORTED);
-    let what = (transfer.code as u64) << 48 | u64::from(flags) << 32 | u64::from(transfer.timeout_s);
+    let header = (transfer.code as u64) << 48 | u64::from(flags) << 32 | u64::from(transfer.timeout_s);
     let days = (transfer.lot.activates_on as u32 as u64) << 32 | u64::from(transfer.lot.expires_on as u32);
-    let state = mix(mix(what, days), u64::from(transfer.lot.campaign));
+    let state = mix(mix(header, days), u64::from(transfer.lot.campaign));
     mix_wide(mix_wide(state, transfer.pending.0), transfer.reference)
 }
 
 /// Equal for equal amounts with equal terms, regardless of order and origin: lots may have been merged.
-fn lots(slices: &[LotSlice]) -> u64 {
+fn lots_fingerprint(slices: &[LotSlice]) -> u64 {
     slices.iter().fold(0, |sum, slice| {
         let days = (slice.activates_on as u32 as u64) << 32 | u64::from(slice.expires_on as u32);
         let lot = mix(mix(0x2545_F491_4F6C_DD1D, days), u64::from(slice.campaign)) | 1;

@@ -35,10 +35,12 @@ impl LedgerLot {
 }
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Lots(Vec<LedgerLot>);
+pub(super) struct Lots {
+    sorted: Vec<LedgerLot>,
+}
 
 /// For an account that is just being opened.
-pub(super) static NO_LOTS: Lots = Lots(Vec::new());
+pub(super) static NO_LOTS: Lots = Lots { sorted: Vec::new() };
 
 type LotKey = (Day, TransferId, Day, u32);
 
@@ -50,10 +52,10 @@ fn key(slice: &LotSlice) -> LotKey {
 pub(super) fn in_order(slices: &[LotSlice]) -> Vec<LotSlice> {
     let mut sorted = slices.to_vec();
     sorted.sort_unstable();
-    sorted.dedup_by(|later, kept| {
-        let same = key(later) == key(kept);
+    sorted.dedup_by(|later, earlier| {
+        let same = key(later) == key(earlier);
         if same {
-            kept.amount += later.amount;
+            earlier.amount += later.amount;
         }
         same
     });
@@ -75,39 +77,39 @@ pub(super) fn first_of(slices: &[LotSlice], mut amount: i64) -> Vec<LotSlice> {
 }
 
 impl Lots {
-    /// From a page. `None` unless the lots are in order, add up to the balance and cover what the holds pin.
+    /// Restores the lots of a page. `None` unless they are in order, add up to the balance and cover what the holds pin.
     pub(super) fn restored<'a>(
         slices: Vec<LotSlice>,
         balance: i64,
         pinned: impl Iterator<Item = &'a [LotSlice]>,
     ) -> Option<Lots> {
         let sum = slices.iter().map(|slice| i128::from(slice.amount)).sum::<i128>();
-        let sound = sum == i128::from(balance)
+        let is_consistent = sum == i128::from(balance)
             && slices.iter().all(|slice| slice.amount > 0)
             && slices.is_sorted_by(|a, b| key(a) < key(b));
-        let mut lots = Lots(slices.into_iter().map(|slice| LedgerLot { slice, held: 0 }).collect());
+        let mut lots = Lots { sorted: slices.into_iter().map(|slice| LedgerLot { slice, held: 0 }).collect() };
         for slice in pinned.flatten() {
-            let at = lots.find(slice)?;
-            let lot = &mut lots.0[at];
+            let index = lots.find(slice)?;
+            let lot = &mut lots.sorted[index];
             if slice.amount <= 0 || slice.amount > lot.free() {
                 return None;
             }
             lot.held += slice.amount;
         }
-        sound.then_some(lots)
+        is_consistent.then_some(lots)
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = &LedgerLot> {
-        self.0.iter()
+        self.sorted.iter()
     }
 
     pub(super) fn len(&self) -> usize {
-        self.0.len()
+        self.sorted.len()
     }
 
     fn usable(&self, day: Day) -> impl Iterator<Item = &LedgerLot> {
-        let expired = self.0.partition_point(|lot| lot.slice.expires_on < day);
-        self.0[expired..].iter().filter(move |lot| lot.is_usable(day) && lot.free() > 0).take(SLICES_MAX)
+        let expired = self.sorted.partition_point(|lot| lot.slice.expires_on < day);
+        self.sorted[expired..].iter().filter(move |lot| lot.is_usable(day) && lot.free() > 0).take(SLICES_MAX)
     }
 
     /// What one transfer can take on this day.
@@ -135,23 +137,24 @@ impl Lots {
         let mut taken: BTreeMap<usize, i64> = BTreeMap::new();
         let mut missing = Vec::new();
         for slice in in_order(slices) {
-            let part = self.find(&slice).map_or(0, |at| {
-                let part = self.0[at].free().min(slice.amount);
-                taken.insert(at, part);
-                part
-            });
+            let mut part = 0;
+            if let Some(index) = self.find(&slice) {
+                part = self.sorted[index].free().min(slice.amount);
+                taken.insert(index, part);
+            }
             if part < slice.amount {
                 missing.push(LotSlice { amount: slice.amount - part, ..slice });
             }
         }
+
         for mut slice in missing {
-            let start = self.0.partition_point(|lot| lot.slice.expires_on < slice.expires_on);
-            for (at, lot) in self.0.iter().enumerate().skip(start) {
+            let start = self.sorted.partition_point(|lot| lot.slice.expires_on < slice.expires_on);
+            for (index, lot) in self.sorted.iter().enumerate().skip(start) {
                 if lot.slice.expires_on != slice.expires_on || slice.amount == 0 {
                     break;
                 }
                 if lot.slice.activates_on == slice.activates_on && lot.slice.campaign == slice.campaign {
-                    let so_far = taken.entry(at).or_insert(0);
+                    let so_far = taken.entry(index).or_insert(0);
                     let part = (lot.free() - *so_far).min(slice.amount);
                     *so_far += part;
                     slice.amount -= part;
@@ -161,49 +164,52 @@ impl Lots {
                 return None;
             }
         }
+
         taken.retain(|_, part| *part > 0);
-        let usable = taken.keys().all(|at| day.is_none_or(|day| self.0[*at].is_usable(day)));
-        let named =
-            taken.into_iter().map(|(at, part)| LotSlice { amount: part, ..self.0[at].slice }).collect::<Vec<_>>();
+        let usable = taken.keys().all(|index| day.is_none_or(|day| self.sorted[*index].is_usable(day)));
+        let named = taken
+            .into_iter()
+            .map(|(index, part)| LotSlice { amount: part, ..self.sorted[index].slice })
+            .collect::<Vec<_>>();
         (usable && named.len() <= SLICES_MAX).then_some(named)
     }
 
     fn find(&self, slice: &LotSlice) -> Option<usize> {
-        self.0.binary_search_by_key(&key(slice), |lot| key(&lot.slice)).ok()
+        self.sorted.binary_search_by_key(&key(slice), |lot| key(&lot.slice)).ok()
     }
 
     /// A slice whose lot is missing, which posting rules out, changes nothing; `check` reports it.
-    fn each(&mut self, slices: &[LotSlice], change: impl Fn(&mut LedgerLot, i64)) {
+    fn update_each(&mut self, slices: &[LotSlice], change: impl Fn(&mut LedgerLot, i64)) {
         for slice in slices {
-            if let Some(at) = self.find(slice) {
-                change(&mut self.0[at], slice.amount);
-                if self.0[at].slice.amount == 0 {
-                    self.0.remove(at);
+            if let Some(index) = self.find(slice) {
+                change(&mut self.sorted[index], slice.amount);
+                if self.sorted[index].slice.amount == 0 {
+                    self.sorted.remove(index);
                 }
             }
         }
     }
 
     pub(super) fn take(&mut self, slices: &[LotSlice]) {
-        self.each(slices, |lot, amount| lot.slice.amount -= amount);
+        self.update_each(slices, |lot, amount| lot.slice.amount -= amount);
     }
 
     pub(super) fn pin(&mut self, slices: &[LotSlice]) {
-        self.each(slices, |lot, amount| lot.held += amount);
+        self.update_each(slices, |lot, amount| lot.held += amount);
     }
 
     pub(super) fn unpin(&mut self, slices: &[LotSlice]) {
-        self.each(slices, |lot, amount| lot.held -= amount);
+        self.update_each(slices, |lot, amount| lot.held -= amount);
     }
 
     pub(super) fn add(&mut self, slices: &[LotSlice]) {
         for slice in slices {
-            match self.0.binary_search_by_key(&key(slice), |lot| key(&lot.slice)) {
-                Ok(at) => self.0[at].slice.amount += slice.amount,
-                Err(at) => self.0.insert(at, LedgerLot { slice: *slice, held: 0 }),
+            match self.sorted.binary_search_by_key(&key(slice), |lot| key(&lot.slice)) {
+                Ok(index) => self.sorted[index].slice.amount += slice.amount,
+                Err(index) => self.sorted.insert(index, LedgerLot { slice: *slice, held: 0 }),
             }
         }
-        if self.0.len() > LOTS_MERGED_ABOVE {
+        if self.sorted.len() > LOTS_MERGED_ABOVE {
             self.merge();
         }
     }
@@ -211,15 +217,15 @@ impl Lots {
     /// Held parts stay where their hold will look for them.
     fn merge(&mut self) {
         let mut first: BTreeMap<(Day, Day, u32), usize> = BTreeMap::new();
-        for at in 0..self.0.len() {
-            let LedgerLot { slice, .. } = self.0[at];
-            let into = *first.entry((slice.expires_on, slice.activates_on, slice.campaign)).or_insert(at);
-            if into != at {
-                let free = self.0[at].free();
-                self.0[at].slice.amount -= free;
-                self.0[into].slice.amount += free;
+        for index in 0..self.sorted.len() {
+            let LedgerLot { slice, .. } = self.sorted[index];
+            let into = *first.entry((slice.expires_on, slice.activates_on, slice.campaign)).or_insert(index);
+            if into != index {
+                let free = self.sorted[index].free();
+                self.sorted[index].slice.amount -= free;
+                self.sorted[into].slice.amount += free;
             }
         }
-        self.0.retain(|lot| lot.slice.amount > 0);
+        self.sorted.retain(|lot| lot.slice.amount > 0);
     }
 }

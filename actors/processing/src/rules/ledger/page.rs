@@ -65,11 +65,13 @@ impl Ledger {
             out.extend(sum.to_le_bytes());
         }
         out.extend(account.flags.to_le_bytes());
+
         let lots = self.lots.get(account.slot as usize);
         out.extend((lots.map_or(0, Lots::len) as u32).to_le_bytes());
         for lot in lots.into_iter().flat_map(Lots::iter) {
             put_slice(&lot.slice, out);
         }
+
         out.extend((self.holds.of(account.id).count() as u32).to_le_bytes());
         for (id, hold) in self.holds.of(account.id) {
             out.extend(id.0.to_le_bytes());
@@ -92,6 +94,7 @@ impl Ledger {
             .filter(|start| *start < u32::MAX - ACCOUNTS_A_PAGE)
             .ok_or(PageError::Number(page))?;
         let entries = read(bytes)?;
+
         let known = |entry: &PageEntry| {
             self.index.contains_key(&entry.account.id) || entry.holds.iter().any(|(id, _)| self.hold(*id).is_some())
         };
@@ -99,25 +102,26 @@ impl Ledger {
             return Err(PageError::Contradiction(entry.account.id));
         }
         let end = start + entries.len() as u32;
-        let taken = (start..end).any(|at| (at as usize) < self.accounts.len() && !self.vacant.contains(&at));
+        let taken = (start..end).any(|index| (index as usize) < self.accounts.len() && !self.vacant.contains(&index));
         if taken {
             return Err(PageError::Twice(page));
         }
+
         while self.accounts.len() < end as usize {
             self.vacant.insert(self.accounts.len() as u32);
             self.accounts.push(Account::new(AccountId(0), 0));
         }
         self.as_of.resize(self.accounts.len(), 0);
-        for (at, entry) in (start..end).zip(entries) {
+        for (index, entry) in (start..end).zip(entries) {
             let Some(PageEntry { mut account, lots, holds }) = entry else { continue };
             if account.has_lots() {
                 account.slot = self.lots.len() as u32;
                 self.lots.push(lots);
             }
-            self.vacant.remove(&at);
-            self.index.insert(account.id, at);
-            self.accounts[at as usize] = account;
-            self.as_of[at as usize] = as_of_block;
+            self.vacant.remove(&index);
+            self.index.insert(account.id, index);
+            self.accounts[index as usize] = account;
+            self.as_of[index as usize] = as_of_block;
             for (id, hold) in holds {
                 self.holds.insert(id, hold);
             }
@@ -127,31 +131,39 @@ impl Ledger {
 }
 
 fn read(bytes: &[u8]) -> Result<Vec<Option<PageEntry>>, PageError> {
-    let mut reader = LedgerReader(bytes);
+    let mut reader = LedgerReader { rest: bytes };
     let version = reader.u8()?;
     if version != VERSION {
         return Err(EncodeError::Version(version).into());
     }
     let count = reader.u8()?;
-    if u32::from(count) > ACCOUNTS_A_PAGE || count == 0 && !reader.0.is_empty() {
+    if u32::from(count) > ACCOUNTS_A_PAGE || count == 0 && !reader.rest.is_empty() {
         return Err(PageError::Longer);
     }
     let entries = (0..count).map(|_| read_entry(&mut reader)).collect::<Result<Vec<_>, _>>()?;
-    if !reader.0.is_empty() {
+    if !reader.rest.is_empty() {
         return Err(PageError::Longer);
     }
-    let mut seen: Vec<AccountId> = entries.iter().flatten().map(|entry| entry.account.id).collect();
-    seen.sort_unstable();
+    check_unique(&entries)?;
+    Ok(entries)
+}
+
+/// No account and no hold may appear twice in a page.
+fn check_unique(entries: &[Option<PageEntry>]) -> Result<(), PageError> {
+    let mut accounts: Vec<AccountId> = entries.iter().flatten().map(|entry| entry.account.id).collect();
+    accounts.sort_unstable();
     let mut holds: Vec<TransferId> =
         entries.iter().flatten().flat_map(|entry| entry.holds.iter().map(|(id, _)| *id)).collect();
     holds.sort_unstable();
-    if let Some(twice) = seen.windows(2).find(|pair| pair[0] == pair[1]) {
+    if let Some(twice) = accounts.windows(2).find(|pair| pair[0] == pair[1]) {
         return Err(PageError::Contradiction(twice[0]));
     }
-    match (holds.windows(2).any(|pair| pair[0] == pair[1]), seen.first()) {
-        (true, Some(first)) => Err(PageError::Contradiction(*first)),
-        _ => Ok(entries),
+    if let Some(first) = accounts.first()
+        && holds.windows(2).any(|pair| pair[0] == pair[1])
+    {
+        return Err(PageError::Contradiction(*first));
     }
+    Ok(())
 }
 
 fn read_entry(reader: &mut LedgerReader<'_>) -> Result<Option<PageEntry>, PageError> {
@@ -159,6 +171,7 @@ fn read_entry(reader: &mut LedgerReader<'_>) -> Result<Option<PageEntry>, PageEr
     if id == AccountId(0) {
         return Ok(None);
     }
+
     let mut account = Account::new(id, 0);
     account.debits_pending = reader.i64()?;
     account.debits_posted = reader.i64()?;
@@ -170,17 +183,19 @@ fn read_entry(reader: &mut LedgerReader<'_>) -> Result<Option<PageEntry>, PageEr
     let slices = reader.slices(count)?;
     let count = reader.u32()?;
     let holds = (0..count).map(|_| read_hold(reader, id)).collect::<Result<Vec<_>, _>>()?;
+
     let contradiction = PageError::Contradiction(id);
     let sums = [(account.debits_pending, account.debits_posted), (account.credits_pending, account.credits_posted)];
-    let countable =
+    let sums_fit =
         sums.iter().all(|(pending, posted)| *pending >= 0 && *posted >= 0 && pending.checked_add(*posted).is_some());
     let held = holds.iter().map(|(_, hold)| i128::from(hold.amount)).sum::<i128>();
-    if !countable || held != i128::from(account.debits_pending) || holds.iter().any(|(_, hold)| hold.amount <= 0) {
+    if !sums_fit || held != i128::from(account.debits_pending) || holds.iter().any(|(_, hold)| hold.amount <= 0) {
         return Err(contradiction);
     }
+
     let lots = if account.has_lots() {
-        let of = |balance: i64| Lots::restored(slices, balance, holds.iter().map(|(_, hold)| &hold.slices[..]));
-        of(account.balance()).ok_or(contradiction)?
+        let pinned = holds.iter().map(|(_, hold)| &hold.slices[..]);
+        Lots::restored(slices, account.balance(), pinned).ok_or(contradiction)?
     } else {
         Lots::default()
     };

@@ -20,12 +20,14 @@ impl Ledger {
     pub fn post(&mut self, transfers: &[Transfer], now: LedgerTime, postings: &mut Vec<Posting>) -> Vec<ResultCode> {
         let mut codes = Vec::with_capacity(transfers.len());
         let mut places = Vec::with_capacity(transfers.len());
-        while let Some(rest) = transfers.get(codes.len()..).filter(|rest| !rest.is_empty()) {
+        while codes.len() < transfers.len() {
+            let rest = &transfers[codes.len()..];
             let Some(last) = rest.iter().position(|transfer| transfer.flags & LINKED == 0) else {
                 codes.extend(rest[1..].iter().map(|_| ResultCode::LinkedFailed));
                 codes.push(ResultCode::LinkedChainOpen);
                 break;
             };
+
             let start = codes.len();
             let end = codes.len() + last + 1;
             if end > places.len() {
@@ -45,29 +47,29 @@ impl Ledger {
     /// `Ok` if it is posted, now or earlier; otherwise the reason why not.
     fn try_one(
         &mut self,
-        asked: &Transfer,
+        request: &Transfer,
         places: AccountPositions,
         now: LedgerTime,
         postings: &mut Vec<Posting>,
     ) -> Result<ResultCode, ResultCode> {
-        if asked.id == TransferId::NONE {
+        if request.id == TransferId::NONE {
             return Err(ResultCode::IdZero);
         }
-        if let Some(known) = self.known.get(asked.id) {
-            let code = known.repeat_result(asked);
+        if let Some(known) = self.known.get(request.id) {
+            let code = known.repeat_result(request);
             return if code.is_posted() { Ok(code) } else { Err(code) };
         }
-        let settled = self.decide(asked, places, now)?;
-        let places = settled.places;
-        let posting = settled.posting(asked);
+        let decision = self.decide(request, places, now)?;
+        let places = decision.places;
+        let posting = decision.posting(request);
         self.carry_out(&posting, places, now.elapsed_ms);
         postings.push(posting);
         Ok(ResultCode::Created)
     }
 
-    fn refuse(&mut self, asked: &Transfer, code: ResultCode, postings: &mut Vec<Posting>) -> ResultCode {
+    fn refuse(&mut self, request: &Transfer, code: ResultCode, postings: &mut Vec<Posting>) -> ResultCode {
         if code.is_for_ever() {
-            let posting = refused(asked, code);
+            let posting = refused(request, code);
             self.remember(&posting);
             postings.push(posting);
         }
@@ -84,25 +86,28 @@ impl Ledger {
     ) {
         let first_code = codes.len();
         let first_posting = postings.len();
-        self.before = Some(Vec::new());
-        let failed =
-            chain.iter().zip(places).find_map(|(asked, places)| match self.try_one(asked, *places, now, postings) {
-                Ok(code) => {
-                    codes.push(code);
-                    None
+        self.undo_log = Some(Vec::new());
+        let mut failed = None;
+        for (request, places) in chain.iter().zip(places) {
+            match self.try_one(request, *places, now, postings) {
+                Ok(code) => codes.push(code),
+                Err(code) => {
+                    failed = Some((request, code));
+                    break;
                 }
-                Err(code) => Some((asked, code)),
-            });
-        let before = self.before.take().unwrap_or_default();
-        if let Some((asked, code)) = failed {
-            self.undo(before);
+            }
+        }
+
+        let undo_log = self.undo_log.take().unwrap_or_default();
+        if let Some((request, code)) = failed {
+            self.undo(undo_log);
             postings.truncate(first_posting);
-            let at = codes.len();
+            let failed_index = codes.len();
             for code in codes[first_code..].iter_mut().filter(|code| **code == ResultCode::Created) {
                 *code = ResultCode::LinkedFailed;
             }
             codes.resize(first_code + chain.len(), ResultCode::LinkedFailed);
-            codes[at] = self.refuse(asked, code, postings);
+            codes[failed_index] = self.refuse(request, code, postings);
         }
     }
 

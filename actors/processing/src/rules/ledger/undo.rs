@@ -18,30 +18,30 @@ pub(super) enum UndoRecord {
 }
 
 impl Ledger {
-    pub(super) fn record_undo(&mut self, before: impl FnOnce() -> UndoRecord) {
-        if let Some(kept) = &mut self.before {
-            kept.push(before());
+    pub(super) fn record_undo(&mut self, record: impl FnOnce() -> UndoRecord) {
+        if let Some(undo_log) = &mut self.undo_log {
+            undo_log.push(record());
         }
     }
 
     pub(super) fn record_account_undo(&mut self, index: u32) {
-        let Some(kept) = &mut self.before else { return };
+        let Some(undo_log) = &mut self.undo_log else { return };
         let account = self.accounts[index as usize];
-        kept.push(UndoRecord::Account(index, account));
+        undo_log.push(UndoRecord::Account(index, account));
         if let Some(lots) = self.lots.get(account.slot as usize) {
-            kept.push(UndoRecord::Lots(account.slot, lots.clone()));
+            undo_log.push(UndoRecord::Lots(account.slot, lots.clone()));
         }
     }
 
     pub(super) fn record_transfer_undo(&mut self, id: TransferId) {
-        if let Some(kept) = &mut self.before {
-            kept.push(UndoRecord::Known(id, self.known.get(id).copied()));
+        if let Some(undo_log) = &mut self.undo_log {
+            undo_log.push(UndoRecord::Known(id, self.known.get(id).copied()));
         }
     }
 
-    pub(super) fn undo(&mut self, kept: Vec<UndoRecord>) {
-        for before in kept.into_iter().rev() {
-            match before {
+    pub(super) fn undo(&mut self, undo_log: Vec<UndoRecord>) {
+        for record in undo_log.into_iter().rev() {
+            match record {
                 UndoRecord::Opened(index) => self.take_back_account(index),
                 UndoRecord::Account(index, account) => self.accounts[index as usize] = account,
                 UndoRecord::Lots(slot, lots) => self.lots[slot as usize] = lots,

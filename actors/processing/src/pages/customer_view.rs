@@ -1,0 +1,30 @@
+//! The data from which the sections and forms of a customer's page are drawn.
+
+use web::forms::Field;
+use web::texts::Localizer;
+
+use super::{choices, field};
+use crate::desk::notation::Notation;
+use crate::desk::tables::StoreNames;
+use crate::desk::words::wallet_key;
+use crate::machine::customer::Customer;
+use crate::machine::root::Merge;
+use crate::machine::root::views::WalletNow;
+
+pub(super) struct CustomerView {
+    pub(super) customer: Customer,
+    pub(super) wallets: Vec<WalletNow>,
+    pub(super) merges: Vec<(u64, Merge)>,
+    pub(super) names: StoreNames,
+    pub(super) notation: Notation,
+}
+
+impl CustomerView {
+    /// A field that chooses one of the customer's wallets.
+    pub(super) fn wallet_field(&self, l10n: &Localizer) -> Field {
+        let options = self.wallets.iter().map(|&WalletNow { wallet, asset, .. }| {
+            (wallet_key(wallet, asset), self.notation.wallet_text(l10n, wallet, asset))
+        });
+        field(l10n, "wallet", "field-wallet", choices(options))
+    }
+}
