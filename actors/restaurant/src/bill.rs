@@ -1,4 +1,4 @@
-//! What a check costs, whole or in equal parts, and its pre-bill. Pure.
+//! Computes what a check costs, whole or in equal parts, and its pre-bill. Pure.
 
 mod taxes;
 
@@ -33,7 +33,7 @@ pub struct BillRow {
     pub quantity: Quantity,
     pub price: Money,
     pub discount: Money,
-    /// After the discount.
+    /// The discount is already taken off.
     pub amount: Money,
     pub vat_rate: VatRate,
     pub vat: Money,
@@ -43,52 +43,62 @@ pub struct BillRow {
     pub ordered: Option<NaiveDateTime>,
 }
 
-/// `hundredths` of a per cent of `sum`.
+/// Returns `hundredths` of a per cent of `sum`.
 pub(crate) fn share_of(sum: Money, hundredths: u32) -> Money {
     rounding::to_money(sum.to_decimal() * Decimal::from(hundredths) / Decimal::from(10_000))
 }
 
-/// Lines that are one row of the bill.
+/// Returns whether two lines are one row of the bill.
 fn is_same_row(a: &OrderLine, b: &OrderLine) -> bool {
-    let key = |line: &'_ OrderLine| {
-        (line.portion.price, line.portion.vat, line.portion.is_half, line.terms.discount_hundredths)
-    };
-    key(a) == key(b)
+    a.portion.price == b.portion.price
+        && a.portion.vat == b.portion.vat
+        && a.portion.is_half == b.portion.is_half
+        && has_same_discount(a, b)
         && a.portion.code == b.portion.code
         && a.portion.tax_class == b.portion.tax_class
         && a.portion.modifiers == b.portion.modifiers
 }
 
-/// For each group of lines that are the `same`: a sum that is computed from the total of their `weight`, and spread.
+fn has_same_discount(a: &OrderLine, b: &OrderLine) -> bool {
+    a.terms.discount_hundredths == b.terms.discount_hundredths
+}
+
+fn has_same_service(a: &OrderLine, b: &OrderLine) -> bool {
+    a.terms.service == b.terms.service
+}
+
+/// Rounds a sum once for each group of lines, and spreads it over their `field` in proportion to their `base`.
+/// `group_sum` computes it from the group's first line and the total of the bases.
 fn share_out(
     lines: &mut [OrderLine],
-    same: impl Fn(&OrderLine, &OrderLine) -> bool,
-    weight: impl Fn(&OrderLine) -> Money,
-    sum: impl Fn(&OrderLine, Money) -> Money,
+    is_same_group: impl Fn(&OrderLine, &OrderLine) -> bool,
+    base: impl Fn(&OrderLine) -> Money,
+    group_sum: impl Fn(&OrderLine, Money) -> Money,
     field: impl Fn(&mut LineSums) -> &mut Money,
 ) {
-    for group in grouped(lines.iter_mut(), |a, b| same(a, b)) {
-        let weights: Vec<Money> = group.iter().map(|line| weight(line)).collect();
-        let shares = spread(sum(group[0], weights.iter().copied().sum()), &weights);
-        group.into_iter().zip(shares).for_each(|(line, share)| *field(&mut line.sums) = share);
+    for group in grouped(lines.iter_mut(), |a, b| is_same_group(a, b)) {
+        let bases: Vec<Money> = group.iter().map(|line| base(line)).collect();
+        let shares = spread(group_sum(group[0], bases.iter().copied().sum()), &bases);
+        for (line, share) in group.into_iter().zip(shares) {
+            *field(&mut line.sums) = share;
+        }
     }
 }
 
 /// Computes the sums of a check's lines anew: when what it holds has changed, but not when lines were only moved.
 pub(crate) fn reprice(lines: &mut [OrderLine]) {
-    let discount = |line: &OrderLine| line.terms.discount_hundredths;
-    let left = |line: &OrderLine, regular| share_of(regular, 10_000 - discount(line));
-    share_out(lines, |a, b| discount(a) == discount(b), OrderLine::regular, left, |sums| &mut sums.amount);
+    let discounted = |line: &OrderLine, regular| share_of(regular, 10_000 - line.terms.discount_hundredths);
+    share_out(lines, has_same_discount, OrderLine::regular, discounted, |sums| &mut sums.amount);
 
     let amount = |line: &OrderLine| line.sums.amount;
     share_out(lines, is_same_row, amount, |line, sum| line.portion.vat.contained_in(sum), |sums| &mut sums.vat);
 
-    let same_service = |a: &OrderLine, b: &OrderLine| a.terms.service == b.terms.service;
     let service =
         |line: &OrderLine, sum| line.terms.service.map_or(Money::ZERO, |charge| share_of(sum, charge.hundredths));
-    share_out(lines, same_service, amount, service, |sums| &mut sums.service);
+    share_out(lines, has_same_service, amount, service, |sums| &mut sums.service);
+
     let vat = |line: &OrderLine, sum| line.terms.service.map_or(Money::ZERO, |charge| charge.vat.contained_in(sum));
-    share_out(lines, same_service, |line| line.sums.service, vat, |sums| &mut sums.service_vat);
+    share_out(lines, has_same_service, |line| line.sums.service, vat, |sums| &mut sums.service_vat);
 }
 
 impl LineSums {
@@ -109,15 +119,15 @@ impl LineSums {
     }
 }
 
-/// The rows of the whole check, the service charge last.
+/// Returns the rows of the whole check, the service charge last.
 pub fn rows(check: &Check, l10n: &Localizer) -> Vec<BillRow> {
     rows_by(check, l10n, false)
 }
 
 fn rows_by(check: &Check, l10n: &Localizer, by_time: bool) -> Vec<BillRow> {
-    let wanted = || check.lines.iter().filter(|line| line.count > 0);
-    let dishes = grouped(wanted(), |a, b| is_same_row(a, b) && (!by_time || a.ordered == b.ordered));
-    let charges = grouped(wanted(), |a, b| a.terms.service == b.terms.service);
+    let billed_lines = || check.lines.iter().filter(|line| line.count > 0);
+    let dishes = grouped(billed_lines(), |a, b| is_same_row(a, b) && (!by_time || a.ordered == b.ordered));
+    let charges = grouped(billed_lines(), |a, b| has_same_service(a, b));
     let dish_rows = dishes.iter().map(|lines| dish_row(lines));
     let service_rows = charges.iter().filter_map(|lines| service_row(lines, l10n));
     dish_rows.chain(service_rows).collect()
@@ -168,7 +178,7 @@ fn service_row(lines: &[&OrderLine], l10n: &Localizer) -> Option<BillRow> {
     })
 }
 
-/// "12.5" for 1250.
+/// Returns "12.5" for 1250.
 pub fn percent(hundredths: u32) -> String {
     Decimal::new(hundredths.into(), 2).normalize().to_string()
 }
@@ -177,16 +187,17 @@ pub fn percent(hundredths: u32) -> String {
 /// totals differ by one penny at most. `by_time` keeps portions apart that were ordered at different times.
 pub fn parts(check: &Check, l10n: &Localizer, by_time: bool) -> Vec<Vec<BillRow>> {
     let count = check.parts.len().max(1);
-    let equal = vec![Money::from_minor(1); count];
+    let equal_weights = vec![Money::from_minor(1); count];
     let mut parts = vec![Vec::new(); count];
     let mut odd_pennies = 0;
     for row in rows_by(check, l10n, by_time) {
-        let mut amounts = spread(row.amount, &equal);
+        let mut amounts = spread(row.amount, &equal_weights);
         amounts.rotate_right(odd_pennies % count);
         odd_pennies += row.amount.minor().unsigned_abs() as usize % count;
+
         let vats = spread(row.vat, &amounts);
-        let discounts = spread(row.discount, &equal);
-        let thousandths = spread(Money::from_minor(row.quantity.thousandths()), &equal);
+        let discounts = spread(row.discount, &equal_weights);
+        let thousandths = spread(Money::from_minor(row.quantity.thousandths()), &equal_weights);
         for (index, part) in parts.iter_mut().enumerate() {
             let quantity = Quantity::from_thousandths(thousandths[index].minor());
             part.push(BillRow {
@@ -201,8 +212,8 @@ pub fn parts(check: &Check, l10n: &Localizer, by_time: bool) -> Vec<Vec<BillRow>
     parts
 }
 
-/// A row with its number, as promotions see it. They do not go on top of the check's own discount.
-pub fn article((line, row): (u32, &BillRow)) -> BasketLine {
+/// Returns a row as promotions see it. They do not go on top of the check's own discount.
+pub fn article(line: u32, row: &BillRow) -> BasketLine {
     BasketLine {
         group: row.section.clone(),
         regular: row.amount + row.discount,
@@ -219,7 +230,7 @@ pub fn with_promotions(slip: Slip, rows: &[BillRow], menu: &Menu, l10n: &Localiz
     let language = l10n.language().code().to_owned();
     TillCommand::PrintBill {
         slip,
-        articles: (1..).zip(rows).map(article).collect(),
+        articles: (1..).zip(rows).map(|(line, row)| article(line, row)).collect(),
         total: total(rows),
         label,
         language,
@@ -230,7 +241,11 @@ pub fn total(rows: &[BillRow]) -> Money {
     rows.iter().map(|row| row.amount).sum()
 }
 
-/// What a till scans to take the payment of a check, or of its next equal part.
+fn total_with_tax(rows: &[BillRow], menu: &Menu) -> Money {
+    total(rows) + taxes::added_to(rows, menu).map(|tax| tax.added()).unwrap_or_default()
+}
+
+/// Returns the code that a till scans to take the payment of a check, or of its next equal part.
 pub fn code(check: CheckId) -> String {
     format!("{CODE_PREFIX}{}", check.0.simple())
 }
@@ -243,32 +258,40 @@ pub fn pre_bill(head: &OrderHead, check: &Check, menu: &Menu, l10n: &Localizer) 
     // Printers have no narrow spaces.
     let money = |amount: Money| l10n.money(amount).replace('\u{202f}', " ").replace('\u{2212}', "-");
     let text = |text: String| (text, String::new());
-    let all = rows(check, l10n);
+    let all_rows = rows(check, l10n);
     let parts = parts(check, l10n, false);
-    let (charges, dishes): (Vec<_>, Vec<_>) = all.iter().partition(|row| row.code.0 == SERVICE_CODE);
+    let (charges, dishes): (Vec<_>, Vec<_>) = all_rows.iter().partition(|row| row.code.0 == SERVICE_CODE);
     let discount: Money = dishes.iter().map(|row| row.discount).sum();
+
     let mut slip = vec![text(l10n.tr("bill-title")), (place(head, l10n), head.waiter.clone()), text(String::new())];
-    slip.extend(
-        dishes.iter().map(|row| (format!("{} x {}", row.quantity, row.name), money(row.amount + row.discount))),
-    );
-    slip.extend(discount.is_positive().then(|| (l10n.tr("bill-discount"), money(-discount))));
-    slip.extend(charges.iter().map(|row| (row.name.clone(), money(row.amount))));
+    for row in &dishes {
+        slip.push((format!("{} x {}", row.quantity, row.name), money(row.amount + row.discount)));
+    }
+    if discount.is_positive() {
+        slip.push((l10n.tr("bill-discount"), money(-discount)));
+    }
+    for row in &charges {
+        slip.push((row.name.clone(), money(row.amount)));
+    }
+
     slip.push(text(String::new()));
-    if let Some(summary) = taxes::added_to(&all, menu) {
+    if let Some(summary) = taxes::added_to(&all_rows, menu) {
         slip.push((l10n.tr("bill-subtotal"), money(summary.subtotal)));
         slip.extend(summary.taxes.iter().map(|tax| (taxes::label(tax, l10n), money(tax.amount))));
     }
-    let to_pay =
-        |rows: &[BillRow]| total(rows) + taxes::added_to(rows, menu).map(|tax| tax.added()).unwrap_or_default();
-    slip.push((l10n.tr("bill-total"), money(to_pay(&all))));
-    for (number, part) in (1_u32..).zip(&parts).filter(|_| parts.len() > 1) {
-        slip.push((l10n.tr_with("bill-part", [("number", number.into())]), money(to_pay(part))));
+    slip.push((l10n.tr("bill-total"), money(total_with_tax(&all_rows, menu))));
+    if parts.len() > 1 {
+        for (number, part) in (1_u32..).zip(&parts) {
+            slip.push((l10n.tr_with("bill-part", [("number", number.into())]), money(total_with_tax(part, menu))));
+        }
     }
-    slip.extend((!charges.is_empty()).then(|| text(l10n.tr("bill-service-voluntary"))));
+    if !charges.is_empty() {
+        slip.push(text(l10n.tr("bill-service-voluntary")));
+    }
     Slip { rows: slip, code: code(check.id) }
 }
 
-/// "Table 5" or "Takeaway 112".
+/// Returns a text such as "Table 5" or "Takeaway 112".
 pub fn place(head: &OrderHead, l10n: &Localizer) -> String {
     l10n.tr_with(&format!("place-{}", head.kind.name()), [("place", head.place().into())])
 }

@@ -1,4 +1,4 @@
-//! What waiters and tills ask of a restaurant.
+//! The commands that waiters and tills give a restaurant.
 
 use actix::Message;
 use chrono::NaiveDate;
@@ -69,12 +69,13 @@ pub enum OrderCommand {
         seat: u8,
         course: Option<u8>,
     },
-    /// More of the same, at the same price.
+    /// Add more portions of a line, at the same price.
     Repeat {
         line: LineId,
         count: u32,
     },
-    /// What the kitchen has needs a reason, and is cancelled there at once. `is_wasted`: it had been cooked.
+    /// Portions that the kitchen has need a reason, and are cancelled there at once. They are wasted if it has
+    /// cooked them.
     Void {
         picks: Vec<LinePick>,
         reason: String,
@@ -84,7 +85,7 @@ pub enum OrderCommand {
     Send {
         order: OrderId,
     },
-    /// The same, with the next held course.
+    /// Release the next held course, and then send.
     Fire {
         order: OrderId,
     },
@@ -92,7 +93,7 @@ pub enum OrderCommand {
         picks: Vec<LinePick>,
         to: MoveTarget,
     },
-    /// A check for each seat.
+    /// Give each seat a check of its own.
     SplitBySeat {
         check: CheckId,
     },
@@ -106,7 +107,7 @@ pub enum OrderCommand {
         from: Vec<OrderId>,
         into: OrderId,
     },
-    /// In hundredths of a per cent; zero takes it off.
+    /// The discount is in hundredths of a per cent; zero takes it off.
     Discount {
         check: CheckId,
         hundredths: u32,
@@ -146,7 +147,7 @@ pub enum OrderCommand {
     },
     /// The receipt is closed. Never refused.
     Settle(Box<CheckPayment>),
-    /// Credited to the order's waiter or, without an order, to the sender. It is not revenue.
+    /// A tip is credited to the order's waiter or, without an order, to the sender. It is not revenue.
     Tip {
         order: Option<OrderId>,
         amount: Money,
@@ -164,11 +165,11 @@ pub enum MoveTarget {
     /// The new check belongs to the order that the lines are in.
     NewCheck,
     Check(CheckId),
-    /// Its first open check.
+    /// The lines go to the order's first open check.
     Order(OrderId),
 }
 
-/// What a receipt is to pay for. The till keeps it until the receipt ends, whatever becomes of the check.
+/// Says what a receipt is to pay for. The till keeps it until the receipt ends, whatever becomes of the check.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CheckHold {
     pub receipt: ReceiptId,
@@ -202,15 +203,10 @@ pub struct SoldDish {
 pub struct DecideTicket(pub KitchenTicketId, pub Decision);
 
 impl OrderCommand {
-    /// The right that the till must grant first. A phone offers no such command.
+    /// Returns the right that the till must grant first. A phone offers no such command.
     pub fn needs(&self, floor: &Floor) -> Option<RightRequest> {
         match self {
-            OrderCommand::Void { picks, .. } => {
-                let lines = picks.iter().filter_map(|(id, count)| Some((floor.line(*id)?.line, i64::from(*count))));
-                let sent: Vec<_> = lines.filter(|(line, _)| line.sent > 0).collect();
-                let sum = sent.iter().map(|(line, count)| Money::from_minor(line.portion.price.minor() * count)).sum();
-                (!sent.is_empty()).then_some(RightRequest::Voids { sum })
-            }
+            OrderCommand::Void { picks, .. } => right_to_void(floor, picks),
             OrderCommand::Discount { hundredths: hundredths @ 1.., .. } => {
                 Some(RightRequest::Discount { hundredths: *hundredths })
             }
@@ -219,4 +215,20 @@ impl OrderCommand {
             _ => None,
         }
     }
+}
+
+/// Only portions that the kitchen already has need a right.
+fn right_to_void(floor: &Floor, picks: &[LinePick]) -> Option<RightRequest> {
+    let mut sent_amounts = Vec::new();
+    for &(id, count) in picks {
+        if let Some(found) = floor.line(id)
+            && found.line.sent > 0
+        {
+            sent_amounts.push(Money::from_minor(found.line.portion.price.minor() * i64::from(count)));
+        }
+    }
+    if sent_amounts.is_empty() {
+        return None;
+    }
+    Some(RightRequest::Voids { sum: sent_amounts.into_iter().sum() })
 }

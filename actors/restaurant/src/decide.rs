@@ -27,12 +27,12 @@ const STOCK_MAX: u32 = 99_999;
 /// A note or a reason has at most this many characters.
 const TEXT_CHARS_MAX: u32 = 100;
 
-/// What a decision depends on besides the floor.
+/// Holds all that a decision depends on besides the floor.
 #[derive(Clone, Copy)]
 pub(crate) struct DecisionContext<'a> {
     pub(crate) menu: &'a Menu,
     pub(crate) at: DateTime<FixedOffset>,
-    /// `None`: a phone or a page.
+    /// It is `None` for a phone or a page.
     pub(crate) till: Option<TillId>,
     /// The number that the command gets; `None` at a till without its server.
     pub(crate) sequence: Option<u64>,
@@ -75,15 +75,15 @@ impl<'a> DecisionDraft<'a> {
         if is_own || self.context.sequence.is_some() { Ok(()) } else { Err(OrderError::NeedsServer) }
     }
 
-    /// What a new check of an order begins with.
+    /// Returns the terms that a new check of the order begins with.
     fn terms(&self, head: &OrderHead) -> LineTerms {
         LineTerms {
             discount_hundredths: 0,
-            service: self.context.menu.service.filter(|_| head.kind == OrderKind::Table),
+            service: if head.kind == OrderKind::Table { self.context.menu.service } else { None },
         }
     }
 
-    /// The check `wanted` if it is open, else the first open one, else a new one.
+    /// Chooses the check `wanted` if it is open, else the first open one, else a new one.
     fn destination(&self, order: &Order, wanted: Option<CheckId>) -> Destination {
         let open = || order.checks.iter().filter(|check| !check.is_locked());
         let check = open().find(|check| Some(check.id) == wanted).or(open().next());
@@ -101,7 +101,7 @@ impl<'a> DecisionDraft<'a> {
     }
 
     fn open(&mut self, kind: OrderKind, table: Option<&str>, guests: u8) -> Result<OrderId, OrderError> {
-        let table = (kind == OrderKind::Table).then(|| self.table(table.unwrap_or_default())).transpose()?;
+        let table = if kind == OrderKind::Table { Some(self.table(table.unwrap_or_default())?) } else { None };
         if let Some(order) = table.as_deref().and_then(|table| self.floor.at_table(table).next()) {
             return Ok(order.head.id);
         }
@@ -109,6 +109,7 @@ impl<'a> DecisionDraft<'a> {
         if self.floor.orders.len() >= ORDERS_MAX {
             return Err(OrderError::TooManyOrders);
         }
+
         let id = OrderId(self.fact.id);
         let home = self.context.till;
         let waiter = self.fact.waiter.clone();
@@ -120,13 +121,42 @@ impl<'a> DecisionDraft<'a> {
         Ok(id)
     }
 
-    /// Each till has a hundred of its own, so that it needs no server for them. Numbers in use are skipped.
+    /// Each till has a hundred numbers of its own, so that it needs no server for them. Numbers in use are skipped.
     fn next_number(&self) -> u64 {
         let till = self.context.till.map_or(0, |till| till.0);
         let last = self.floor.counts.numbers.get(&till).map_or(0, |last| last % 100);
         let next = |step: u64| u64::from(till) * 100 + (last + step) % 99 + 1;
         let is_free = |number: &u64| self.floor.orders.values().all(|order| order.head.number != *number);
         (0..99).map(next).find(is_free).unwrap_or(next(0))
+    }
+
+    fn close(&mut self, order: OrderId) -> Result<(), OrderError> {
+        if self.order(order)?.lines().next().is_some() {
+            return Err(OrderError::NotEmpty);
+        }
+        self.push(OrderEvent::Closed(order));
+        Ok(())
+    }
+
+    fn set_guests(&mut self, order: OrderId, guests: u8) -> Result<(), OrderError> {
+        self.order(order)?;
+        require_number(guests.into(), GUESTS_MAX)?;
+        self.push(OrderEvent::Guests { order, guests });
+        Ok(())
+    }
+
+    fn set_kind(&mut self, order: OrderId, kind: OrderKind) -> Result<(), OrderError> {
+        if self.order(order)?.head.table.is_some() {
+            return Err(OrderError::Changed);
+        }
+        self.push(OrderEvent::Seated { order, kind, table: None });
+        Ok(())
+    }
+
+    fn fire(&mut self, order: OrderId) -> Result<(), OrderError> {
+        let course = self.order(order)?.held().ok_or(OrderError::NothingHeld)?;
+        self.push(OrderEvent::Fired { order, course });
+        self.send(order)
     }
 
     fn take_over(&mut self, id: OrderId) -> Result<(), OrderError> {
@@ -167,22 +197,10 @@ impl<'a> DecisionDraft<'a> {
     fn carry_out(&mut self, command: &OrderCommand) -> Result<Option<OrderId>, OrderError> {
         match command {
             OrderCommand::Open { kind, table, guests } => return self.open(*kind, table.as_deref(), *guests).map(Some),
-            OrderCommand::Close { order } if self.order(*order)?.lines().next().is_some() => {
-                return Err(OrderError::NotEmpty);
-            }
-            OrderCommand::Close { order } => self.push(OrderEvent::Closed(*order)),
-            OrderCommand::Guests { order, guests } => {
-                self.order(*order)?;
-                require_number((*guests).into(), GUESTS_MAX)?;
-                self.push(OrderEvent::Guests { order: *order, guests: *guests });
-            }
-            OrderCommand::Takeaway { order, .. } if self.order(*order)?.head.table.is_some() => {
-                return Err(OrderError::Changed);
-            }
-            OrderCommand::Takeaway { order, is_takeaway } => {
-                let kind = if *is_takeaway { OrderKind::Takeaway } else { OrderKind::Counter };
-                self.push(OrderEvent::Seated { order: *order, kind, table: None });
-            }
+            OrderCommand::Close { order } => self.close(*order)?,
+            OrderCommand::Guests { order, guests } => self.set_guests(*order, *guests)?,
+            OrderCommand::Takeaway { order, is_takeaway: true } => self.set_kind(*order, OrderKind::Takeaway)?,
+            OrderCommand::Takeaway { order, is_takeaway: false } => self.set_kind(*order, OrderKind::Counter)?,
             OrderCommand::Adopt { order } => {
                 self.push(OrderEvent::Adopted { order: self.order(*order)?.head.id, waiter: self.fact.waiter.clone() });
             }
@@ -195,15 +213,15 @@ impl<'a> DecisionDraft<'a> {
                 self.void(picks, reason, kind)?;
             }
             OrderCommand::Send { order } => self.send(*order)?,
-            OrderCommand::Fire { order } => {
-                let course = self.order(*order)?.held().ok_or(OrderError::NothingHeld)?;
-                self.push(OrderEvent::Fired { order: *order, course });
-                self.send(*order)?;
-            }
+            OrderCommand::Fire { order } => self.fire(*order)?,
             OrderCommand::Move { picks, to } => self.move_lines(picks, *to)?,
             OrderCommand::SplitBySeat { check } => self.split_by_seat(*check)?,
             OrderCommand::Transfer { order, table } => self.transfer(*order, table)?,
-            OrderCommand::Merge { from, into } => from.iter().try_for_each(|from| self.merge(*from, *into))?,
+            OrderCommand::Merge { from, into } => {
+                for source in from {
+                    self.merge(*source, *into)?;
+                }
+            }
             OrderCommand::Discount { check, hundredths, reason } => self.discount(*check, *hundredths, reason)?,
             OrderCommand::Service { check, is_charged: true, .. } => self.charge_service(*check)?,
             OrderCommand::Service { check, is_charged: false, reason } => self.waive_service(*check, reason)?,
@@ -238,7 +256,7 @@ pub(crate) fn decide(
 }
 
 /// Cancels in the kitchen what a till without its server has voided, believing that it had not been sent.
-pub(crate) fn catch_up(floor: &Floor, context: DecisionContext<'_>, after: &OrderFact) -> OrderFact {
+pub(crate) fn cancel_late_voids(floor: &Floor, context: DecisionContext<'_>, after: &OrderFact) -> OrderFact {
     let mut draft = DecisionDraft::new(floor, context, derived(after.id, "cancellations"), &after.waiter);
     draft.cancel_voided();
     draft.fact
@@ -248,7 +266,7 @@ fn require_number(number: u32, max: u32) -> Result<(), OrderError> {
     if (1..=max).contains(&number) { Ok(()) } else { Err(OrderError::BadNumber(max)) }
 }
 
-/// It may be empty.
+/// An empty text is accepted.
 fn require_text(text: &str) -> Result<(), OrderError> {
     let is_plain = text.chars().count() <= TEXT_CHARS_MAX as usize && !text.chars().any(char::is_control);
     if is_plain { Ok(()) } else { Err(OrderError::BadText(TEXT_CHARS_MAX)) }

@@ -1,4 +1,4 @@
-//! What happens in a restaurant. Events wait in a till's database while its server is away: fields may only be added,
+//! The events of a restaurant. They wait in a till's database while its server is away: fields may only be added,
 //! with defaults.
 
 use chrono::{DateTime, FixedOffset};
@@ -15,14 +15,14 @@ use crate::setup::ServiceCharge;
 /// The events of one command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OrderFact {
-    /// That of the request.
+    /// It is the id of the request.
     pub id: Uuid,
     pub at: DateTime<FixedOffset>,
     pub waiter: String,
     pub events: Vec<OrderEvent>,
 }
 
-/// Where lines go. If that check is locked or gone when the event arrives, they go to another one, never nowhere.
+/// Lines go to this check. If it is locked or gone when the event arrives, they go to another one and are never lost.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Destination {
     pub head: OrderHead,
@@ -34,7 +34,7 @@ pub struct Destination {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum OrderEvent {
     Opened(Destination),
-    /// Takes effect only while the order has no lines.
+    /// It takes effect only while the order has no lines.
     Closed(OrderId),
     Seated {
         order: OrderId,
@@ -147,7 +147,7 @@ pub struct OrderIncident {
 #[serde(rename_all = "snake_case")]
 pub enum IncidentKind {
     Void,
-    /// Voided after it was cooked.
+    /// The dish was voided after it was cooked.
     Waste,
     Discount,
     ServiceRefused,

@@ -16,8 +16,9 @@ use uuid::Uuid;
 use crate::bill::reprice;
 use crate::event::{Destination, IncidentKind, LineLabel, OrderEvent, OrderIncident};
 use crate::order::{
-    Check, CheckId, CheckPart, LineId, LinePick, LineTerms, Order, OrderHead, OrderId, OrderLine, PaymentClaim, derived,
+    Check, CheckId, CheckPart, LineId, LinePick, Order, OrderHead, OrderId, OrderLine, PaymentClaim, derived,
 };
+use crate::setup::ServiceCharge;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Floor {
@@ -36,7 +37,7 @@ pub struct FloorCounts {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PortionsLeft {
     pub left: u32,
-    /// What the kitchen said. Voids give portions back, but never more than this.
+    /// The kitchen has entered this number. Voids give portions back, but never more than this.
     pub most: u32,
 }
 
@@ -80,7 +81,7 @@ impl Floor {
         })
     }
 
-    /// Usually at most one. A till without its server may have opened a second.
+    /// A table usually has one order at most. A till without its server may have opened a second.
     pub fn at_table<'a>(&'a self, table: &'a str) -> impl Iterator<Item = &'a Order> {
         self.orders.values().map(|order| &**order).filter(move |order| order.head.table.as_deref() == Some(table))
     }
@@ -94,7 +95,7 @@ impl Floor {
         self.order_mut(order.head.id)?.checks.iter_mut().find(|check| check.id == id)
     }
 
-    /// The check of a line, and the line's index in it.
+    /// Returns the check of a line, and the line's index in it.
     fn line_mut(&mut self, id: LineId) -> Option<(&mut Check, usize)> {
         let check = self.line(id)?.check.id;
         let check = self.check_mut(check)?;
@@ -105,28 +106,25 @@ impl Floor {
     /// `sequence` is the number of the event's command at the server.
     pub fn apply(&mut self, event: &OrderEvent, sequence: u64) -> Vec<OrderIncident> {
         match event {
-            OrderEvent::Added { to, line } => return self.add(to, line),
-            OrderEvent::Told { line, by: by @ 1.., tickets, about } => {
+            OrderEvent::Added { to, line } => self.add(to, line),
+            OrderEvent::Told { line, by, tickets, about } if *by > 0 => {
                 let unbilled = self.mark_sent((*line, by.unsigned_abs()), tickets);
-                return Vec::from_iter((unbilled > 0).then(|| about.incident(IncidentKind::Unbilled, unbilled)));
+                incident_if_any(about, IncidentKind::Unbilled, unbilled)
             }
-            OrderEvent::Voided((line, wanted), about) => {
-                let mut missed = *wanted;
-                for (found, count) in self.trace(&[(*line, *wanted)], |check| !check.has_money()) {
-                    if self.void((found, count)).is_some() {
-                        missed -= count;
-                    }
-                }
-                return Vec::from_iter((missed > 0).then(|| about.incident(IncidentKind::VoidMissed, missed)));
+            OrderEvent::Voided(pick, about) => {
+                let missed = self.void_traced(*pick);
+                incident_if_any(about, IncidentKind::VoidMissed, missed)
             }
-            OrderEvent::Paid(payment) => return Vec::from_iter(self.pay(payment)),
-            OrderEvent::Noted(incident) => return vec![incident.clone()],
-            _ => self.change(event, sequence),
-        };
-        Vec::new()
+            OrderEvent::Paid(payment) => Vec::from_iter(self.pay(payment)),
+            OrderEvent::Noted(incident) => vec![incident.clone()],
+            _ => {
+                self.change(event, sequence);
+                Vec::new()
+            }
+        }
     }
 
-    /// `None` if what the event is about is gone.
+    /// Applies an event that causes no incident. Returns `None` if what the event is about is gone.
     fn change(&mut self, event: &OrderEvent, sequence: u64) -> Option<()> {
         match event {
             OrderEvent::Opened(to) => {
@@ -154,23 +152,10 @@ impl Floor {
                 let order = self.order_mut(*order)?;
                 order.fired = order.fired.max(*course);
             }
-            OrderEvent::Told { line, by, tickets, .. } => {
-                let (check, index) = self.line_mut(*line)?;
-                let line = &mut check.lines[index];
-                line.sent = line.sent.saturating_sub(by.unsigned_abs()).max(line.count.min(line.sent));
-                line.tickets.extend(tickets);
-                check.lines.retain(|line| line.count > 0 || line.sent > 0);
-            }
+            OrderEvent::Told { line, by, tickets, .. } => self.mark_cancelled((*line, by.unsigned_abs()), tickets)?,
             OrderEvent::Ticketed(ticket) => self.order_mut(OrderId(ticket.order))?.tickets += 1,
-            OrderEvent::Discounted { check, hundredths } => {
-                let check = self.check_mut(*check)?;
-                check.set_terms(|terms, is_discountable| {
-                    terms.discount_hundredths = if is_discountable { *hundredths } else { 0 }
-                });
-            }
-            OrderEvent::Charged { check, service } => {
-                self.check_mut(*check)?.set_terms(|terms, _| terms.service = *service)
-            }
+            OrderEvent::Discounted { check, hundredths } => self.check_mut(*check)?.set_discount(*hundredths),
+            OrderEvent::Charged { check, service } => self.check_mut(*check)?.set_service(*service),
             OrderEvent::Locked { check, lines, parts, is_prebilled } => {
                 self.lock(check, lines, *parts, *is_prebilled, sequence)?
             }
@@ -186,7 +171,9 @@ impl Floor {
             OrderEvent::Stopped { item, left: Some(left) } => {
                 self.counts.stop_list.insert(item.clone(), PortionsLeft { left: *left, most: *left });
             }
-            OrderEvent::Stopped { item, left: None } => drop(self.counts.stop_list.remove(item)),
+            OrderEvent::Stopped { item, left: None } => {
+                self.counts.stop_list.remove(item);
+            }
             OrderEvent::Added { .. }
             | OrderEvent::Voided(..)
             | OrderEvent::Paid(_)
@@ -196,16 +183,16 @@ impl Floor {
         Some(())
     }
 
-    /// The check that is meant, or else an open one. `seed` names a new check if the one that is meant is locked.
+    /// Returns the intended check, or else an open one. `seed` names a new check if the intended one is locked.
     fn destination(&mut self, Destination { head, check, terms }: &Destination, seed: Uuid) -> &mut Check {
         let order = Arc::make_mut(self.orders.entry(head.id).or_insert_with(|| Arc::new(Order::new(head.clone()))));
-        let meant = order.checks.iter().position(|existing| existing.id == *check);
-        let open = match meant {
+        let intended = order.checks.iter().position(|existing| existing.id == *check);
+        let open = match intended {
             Some(index) if order.checks[index].is_locked() => order.checks.iter().position(|other| !other.is_locked()),
-            _ => meant,
+            _ => intended,
         };
         let index = open.unwrap_or_else(|| {
-            let id = if meant.is_some() { CheckId(derived(seed, "check")) } else { *check };
+            let id = if intended.is_some() { CheckId(derived(seed, "check")) } else { *check };
             order.checks.push(Check::new(id, *terms));
             order.checks.len() - 1
         });
@@ -216,20 +203,24 @@ impl Floor {
         let check = self.destination(to, line.id.seed());
         check.lines.push(line.clone());
         reprice(&mut check.lines);
-        let oversold = line.portion.uses.iter().filter_map(|item| {
-            let stock = self.counts.stop_list.get_mut(item)?;
-            let count = line.count.saturating_sub(stock.left);
+
+        let mut incidents = Vec::new();
+        for item in &line.portion.uses {
+            let Some(stock) = self.counts.stop_list.get_mut(item) else { continue };
+            let oversold = line.count.saturating_sub(stock.left);
             stock.left = stock.left.saturating_sub(line.count);
-            (count > 0).then(|| LineLabel::of(&to.head, line).incident(IncidentKind::Oversold, count))
-        });
-        oversold.collect()
+            if oversold > 0 {
+                incidents.push(LineLabel::of(&to.head, line).incident(IncidentKind::Oversold, oversold));
+            }
+        }
+        incidents
     }
 
     /// Returns how many of the portions are on no check, and cannot be cancelled either.
     fn mark_sent(&mut self, (id, count): LinePick, tickets: &[KitchenTicketId]) -> u32 {
         let mut found = self.trace(&[(id, count)], |_| true);
         let voided = count - found.iter().map(|(_, count)| count).sum::<u32>();
-        // What was voided meanwhile counts as sent too, so that it is cancelled.
+        // Portions that were voided meanwhile count as sent too, so that they are cancelled.
         let Some((_, first)) = found.first_mut() else { return voided };
         *first += voided;
         for (id, count) in found {
@@ -241,7 +232,29 @@ impl Floor {
         0
     }
 
-    /// `None` if the line is gone.
+    /// Portions that are still wanted stay sent. Returns `None` if the line is gone.
+    fn mark_cancelled(&mut self, (id, count): LinePick, tickets: &[KitchenTicketId]) -> Option<()> {
+        let (check, index) = self.line_mut(id)?;
+        let line = &mut check.lines[index];
+        let still_wanted = line.count.min(line.sent);
+        line.sent = line.sent.saturating_sub(count).max(still_wanted);
+        line.tickets.extend(tickets);
+        check.lines.retain(|line| line.count > 0 || line.sent > 0);
+        Some(())
+    }
+
+    /// Voids the portions wherever they are by now. Returns how many of them are gone or being paid.
+    fn void_traced(&mut self, (id, wanted): LinePick) -> u32 {
+        let mut missed = wanted;
+        for (line, count) in self.trace(&[(id, wanted)], |check| !check.has_money()) {
+            if self.void((line, count)).is_some() {
+                missed -= count;
+            }
+        }
+        missed
+    }
+
+    /// Returns `None` if the line is gone.
     fn void(&mut self, (id, count): LinePick) -> Option<()> {
         let (check, index) = self.line_mut(id)?;
         let line = &mut check.lines[index];
@@ -251,6 +264,7 @@ impl Floor {
         check.lines.retain(|line| line.count > 0 || line.sent > 0);
         reprice(&mut check.lines);
         check.unlock();
+
         for item in uses {
             self.counts.stop_list.entry(item).and_modify(|stock| stock.left = (stock.left + unsent).min(stock.most));
         }
@@ -278,36 +292,49 @@ impl Floor {
         let home = from.head.home;
         let from = from.head.id;
         let check = check.id;
+
         let mut line = self.take(pick, split)?;
-        line.seat = if line.seat == 0 { 0 } else { line.seat.saturating_add(seats) };
+        if line.seat != 0 {
+            line.seat = line.seat.saturating_add(seats);
+        }
         self.destination(to, line.id.seed()).lines.push(line);
         self.check_mut(check)?.unlock();
         self.order_mut(from)?.drop_if_empty(check);
+
         let order = self.order_mut(to.head.id)?;
-        homes.extend(home.filter(|_| home != order.head.home).map(|till| (till, sequence)));
+        if let Some(till) = home
+            && home != order.head.home
+        {
+            homes.insert(till, sequence);
+        }
         for (till, since) in homes {
             order.former_homes.entry(till).and_modify(|known| *known = since.max(*known)).or_insert(since);
         }
         Some(())
     }
 
-    /// Where the portions of `picks` are by now, in the checks that count. What a line lacks is found in others of its
-    /// origin.
-    fn trace(&self, picks: &[LinePick], counts: impl Fn(&Check) -> bool) -> Vec<LinePick> {
-        let lines = self.checks().filter(|(_, check)| counts(check)).flat_map(|(_, check)| &check.lines);
+    /// Finds where the portions of `picks` are by now, in the checks that are searched. Each pick first takes from its
+    /// own line, and then from other lines of the same origin.
+    fn trace(&self, picks: &[LinePick], is_searched: impl Fn(&Check) -> bool) -> Vec<LinePick> {
+        let lines = self.checks().filter(|(_, check)| is_searched(check)).flat_map(|(_, check)| &check.lines);
         let lines = lines.filter(|line| picks.iter().any(|(id, _)| id.origin == line.id.origin));
-        let mut there = Vec::from_iter(lines.map(|line| (line.id, line.count)));
+        let mut available = Vec::from_iter(lines.map(|line| (line.id, line.count)));
+
         let mut wanted = picks.to_vec();
         let mut found = Vec::new();
         for is_exact in [true, false] {
             for (id, wanted) in &mut wanted {
-                for (line, left) in
-                    there.iter_mut().filter(|(other, _)| other == id || (!is_exact && other.origin == id.origin))
-                {
+                for (line, left) in &mut available {
+                    let is_match = if is_exact { line == id } else { line.origin == id.origin };
+                    if !is_match {
+                        continue;
+                    }
                     let count = (*wanted).min(*left);
                     *wanted -= count;
                     *left -= count;
-                    found.extend((count > 0).then_some((*line, count)));
+                    if count > 0 {
+                        found.push((*line, count));
+                    }
                 }
             }
         }
@@ -319,6 +346,10 @@ impl Floor {
             self.orders.remove(&id);
         }
     }
+}
+
+fn incident_if_any(line: &LineLabel, kind: IncidentKind, portions: u32) -> Vec<OrderIncident> {
+    if portions > 0 { vec![line.incident(kind, portions)] } else { Vec::new() }
 }
 
 impl Order {
@@ -336,8 +367,10 @@ impl Order {
         self.head.home = Some(till);
         self.former_homes.clear();
         for check in &mut self.checks {
-            let broken: Vec<_> = check.claims().filter(|(_, claim)| claim.till != till).collect();
-            broken.into_iter().for_each(|(index, _)| check.release(index));
+            let other_claims: Vec<_> = check.claims().filter(|(_, claim)| claim.till != till).collect();
+            for (index, _) in other_claims {
+                check.release(index);
+            }
         }
     }
 }
@@ -358,10 +391,23 @@ impl Check {
         }
     }
 
-    /// `change` is also told whether a discount may apply.
-    fn set_terms(&mut self, change: impl Fn(&mut LineTerms, bool)) {
-        change(&mut self.terms, true);
-        self.lines.iter_mut().for_each(|line| change(&mut line.terms, line.portion.is_discountable));
+    fn set_discount(&mut self, hundredths: u32) {
+        self.terms.discount_hundredths = hundredths;
+        for line in &mut self.lines {
+            line.terms.discount_hundredths = if line.portion.is_discountable { hundredths } else { 0 };
+        }
+        self.apply_new_terms();
+    }
+
+    fn set_service(&mut self, service: Option<ServiceCharge>) {
+        self.terms.service = service;
+        for line in &mut self.lines {
+            line.terms.service = service;
+        }
+        self.apply_new_terms();
+    }
+
+    fn apply_new_terms(&mut self) {
         reprice(&mut self.lines);
         if self.claims().next().is_some() {
             self.unlock();

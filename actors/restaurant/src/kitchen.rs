@@ -13,10 +13,10 @@ use crate::wire::fitting;
 /// Beyond this many undelivered tickets nothing more is ordered.
 const WAITING_MAX: usize = 5_000;
 const DECISIONS_MAX: usize = 100;
-/// Flagged tickets that are named while the print server is away.
+/// At most this many flagged tickets are named while the print server is away.
 const NAMED_MAX: usize = 30;
 
-/// What waiters are shown of the kitchen.
+/// Holds the state of the kitchen that waiters see.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KitchenView {
     /// Its states are those of the open orders' tickets.
@@ -27,9 +27,9 @@ pub struct KitchenView {
 
 #[derive(Debug, Default)]
 pub(crate) struct OutgoingTickets {
-    /// Committed with their commands, oldest first.
+    /// They were committed with their commands. The oldest is first.
     pub(crate) tickets: VecDeque<KitchenTicket>,
-    /// Still on disk; they are deleted with the next commit, because delivering them again does no harm.
+    /// These are still on disk. They are deleted with the next commit, because delivering them again does no harm.
     pub(crate) delivered: Vec<KitchenTicketId>,
     decisions: Vec<(KitchenTicketId, Decision)>,
     pub(crate) kitchen: KitchenView,
@@ -44,13 +44,13 @@ impl OutgoingTickets {
         self.tickets.len() >= WAITING_MAX
     }
 
-    pub(crate) fn decide(&mut self, decisions: impl IntoIterator<Item = (KitchenTicketId, Decision)>) {
+    pub(crate) fn queue_decisions(&mut self, decisions: impl IntoIterator<Item = (KitchenTicketId, Decision)>) {
         self.decisions.extend(decisions);
         self.decisions.truncate(DECISIONS_MAX);
     }
 
     /// Decisions are offered once: one that is carried out much later would surprise the kitchen.
-    pub(crate) fn next(&mut self, floor: &Floor) -> Deliver {
+    pub(crate) fn next_delivery(&mut self, floor: &Floor) -> Deliver {
         let states = &mut self.kitchen.board.states;
         let open: BTreeSet<KitchenTicketId> =
             floor.orders.values().flat_map(|order| order.lines()).flat_map(|line| &line.tickets).copied().collect();
@@ -68,15 +68,15 @@ impl OutgoingTickets {
         states.retain(|_, state| state.is_final());
         let mut board = answer.map(|answer| answer.board.clone()).unwrap_or_default();
         board.states.append(&mut states);
+
         if answer.is_some_and(|answer| answer.is_taken) {
             self.tickets.retain(|ticket| !offered.contains(&ticket.id));
             self.delivered.extend(offered);
         } else {
             let unprinted = || self.tickets.iter().filter(|ticket| ticket.settled.is_none());
             board.states.extend(unprinted().map(|ticket| (ticket.id, TicketState::Failed)));
-            board
-                .flagged
-                .extend(fitting(unprinted().take(NAMED_MAX).map(|ticket| (ticket.clone(), TicketState::Failed))));
+            let named = unprinted().take(NAMED_MAX).map(|ticket| (ticket.clone(), TicketState::Failed));
+            board.flagged.extend(fitting(named));
             board.flagged_count += unprinted().count();
         }
         self.kitchen = KitchenView { board, is_silent: answer.is_none() };

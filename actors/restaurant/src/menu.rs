@@ -21,7 +21,7 @@ use crate::setup::{ALL_ITEMS, MenuEntry, Modifier, ModifierGroup, RestaurantSetu
 
 /// The menu travels to the tills in one answer.
 pub const DISHES_MAX: usize = 1_500;
-/// All modifiers of one portion.
+/// One portion has at most this many modifiers.
 const CHOSEN_MAX: usize = 40;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -57,7 +57,7 @@ pub struct Dish {
     pub groups: Vec<String>,
 }
 
-/// What a guest wants.
+/// Describes a dish as a guest wants it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DishChoice {
     pub dish: ItemCode,
@@ -81,32 +81,32 @@ impl DishChoice {
     }
 }
 
-/// The entry that puts an item on the menu, with its index.
-pub fn entry_of<'a>(
-    setup: &'a RestaurantSetup,
-    code: &ItemCode,
-    group: Option<&String>,
-) -> Option<(usize, &'a MenuEntry)> {
-    let entries = || setup.entries.iter().enumerate();
-    let by_group = || entries().find(|(_, entry)| group == Some(&entry.what));
-    let for_all = || entries().find(|(_, entry)| entry.what == ALL_ITEMS);
-    entries().find(|(_, entry)| entry.what == code.0).or_else(by_group).or_else(for_all)
+/// Returns the index of the entry that puts an item on the menu. The narrowest entry wins.
+pub fn entry_index(setup: &RestaurantSetup, code: &ItemCode, group: Option<&String>) -> Option<usize> {
+    let find = |what: &str| setup.entries.iter().position(|entry| entry.what == what);
+    find(&code.0).or_else(|| find(group?)).or_else(|| find(ALL_ITEMS))
 }
 
 /// Goods that need a scale, a scan or an answer are sold on the receipt instead.
 pub fn can_be_ordered(item: &Item) -> bool {
-    let asks = item.marked || item.gift_card || item.open_price.is_some() || item.deposit.is_some();
-    item.unit == Unit::Piece && !asks && item.price.exact().is_some()
+    let needs_input = item.marked || item.gift_card || item.open_price.is_some() || item.deposit.is_some();
+    item.unit == Unit::Piece && !needs_input && item.price.exact().is_some()
 }
 
-impl Menu {
-    pub fn of<'a>(setup: &RestaurantSetup, items: impl Iterator<Item = &'a Item>) -> Menu {
-        let mut listed: Vec<_> = items
-            .filter(|item| can_be_ordered(item))
-            .filter_map(|item| Some((entry_of(setup, &item.code, item.group.as_ref())?, item)))
-            .collect();
-        listed.sort_by_key(|((index, _), item)| (*index, &item.group, &item.name));
-        let dish = |((_, entry), item): ((usize, &MenuEntry), &Item)| Dish {
+/// Says how well a dish matches a search. The best match sorts first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum SearchRank {
+    Code,
+    WholeName,
+    StartOfName,
+    /// It makes "tea" find the tea before the steak.
+    StartsOfWords,
+    Anywhere,
+}
+
+impl Dish {
+    fn new(item: &Item, entry: &MenuEntry) -> Dish {
+        Dish {
             code: item.code.clone(),
             name: item.name.clone(),
             price: item.price.rounded(),
@@ -120,9 +120,39 @@ impl Menu {
             course: entry.course.unwrap_or(1),
             half_percent: entry.half_percent,
             groups: entry.groups.clone(),
-        };
+        }
+    }
+
+    /// `query` must come from [`search_form`].
+    fn search_rank(&self, query: &str) -> Option<SearchRank> {
+        let name = search_form(&self.name);
+        let section = search_form(self.section.as_deref().unwrap_or_default());
+        if self.code.0.to_lowercase() == query {
+            Some(SearchRank::Code)
+        } else if name == query {
+            Some(SearchRank::WholeName)
+        } else if name.starts_with(query) {
+            Some(SearchRank::StartOfName)
+        } else if query.split(' ').all(|word| name.split(' ').any(|part| part.starts_with(word))) {
+            Some(SearchRank::StartsOfWords)
+        } else if query.split(' ').all(|word| name.contains(word) || section.contains(word)) {
+            Some(SearchRank::Anywhere)
+        } else {
+            None
+        }
+    }
+}
+
+impl Menu {
+    pub fn of<'a>(setup: &RestaurantSetup, items: impl Iterator<Item = &'a Item>) -> Menu {
+        let mut listed: Vec<_> = items
+            .filter(|item| can_be_ordered(item))
+            .filter_map(|item| Some((entry_index(setup, &item.code, item.group.as_ref())?, item)))
+            .collect();
+        listed.sort_by_key(|(index, item)| (*index, &item.group, &item.name));
+        let dishes = listed.into_iter().take(DISHES_MAX).map(|(index, item)| Dish::new(item, &setup.entries[index]));
         Menu {
-            dishes: listed.into_iter().take(DISHES_MAX).map(dish).collect(),
+            dishes: dishes.collect(),
             groups: setup.groups.iter().map(|group| (group.name.clone(), group.clone())).collect(),
             rooms: setup.rooms.clone(),
             service: setup.service,
@@ -148,23 +178,13 @@ impl Menu {
 
     /// The dish with this code, or else those whose name and section have all the words; the likeliest first.
     pub fn search(&self, text: &str) -> Vec<&Dish> {
-        let wanted = search_form(text);
-        let rank = |dish: &Dish| {
-            let name = search_form(&dish.name);
-            let section = search_form(dish.section.as_deref().unwrap_or_default());
-            let has_words = wanted.split(' ').all(|word| name.contains(word) || section.contains(word));
-            // "tea" means the tea before the steak.
-            let begins_words = wanted.split(' ').all(|word| name.split(' ').any(|part| part.starts_with(word)));
-            [dish.code.0.to_lowercase() == wanted, name == wanted, name.starts_with(&wanted), begins_words, has_words]
-                .iter()
-                .position(|is| *is)
-        };
-        let mut found: Vec<_> = self.dishes.iter().filter_map(|dish| Some((rank(dish)?, dish))).collect();
+        let query = search_form(text);
+        let mut found: Vec<_> = self.dishes.iter().filter_map(|dish| Some((dish.search_rank(&query)?, dish))).collect();
         found.sort_by_key(|(rank, _)| *rank);
         found.into_iter().map(|(_, dish)| dish).collect()
     }
 
-    /// Its name as it is set up, whatever the case of `typed`.
+    /// Returns the table's name as it is set up, whatever the case of `typed`.
     pub fn table(&self, typed: &str) -> Option<&String> {
         self.rooms.iter().flat_map(|room| &room.tables).find(|table| table.to_lowercase() == typed.to_lowercase())
     }
@@ -189,46 +209,53 @@ impl Menu {
             cooked: Vec::new(),
             uses: vec![dish.code.clone()],
         };
-        let main = portion.cook(dish.station.as_ref(), &name);
-        self.choose(&mut portion, main, &dish.groups, &choice.modifiers)?;
+
+        let main = portion.add_kitchen_item(dish.station.as_ref(), &name);
+        self.add_modifiers(&mut portion, main, &dish.groups, &choice.modifiers)?;
         if !choice.note.is_empty() {
-            portion.cooked.iter_mut().for_each(|cooked| cooked.details.push(format!("! {}", choice.note)));
+            for cooked in &mut portion.cooked {
+                cooked.details.push(format!("! {}", choice.note));
+            }
         }
         Ok(portion)
     }
 
-    /// `within` is the index of what is cooked that these modifiers belong to.
-    fn choose(
+    /// `parent_item` is the index of the kitchen item that these modifiers belong to.
+    fn add_modifiers(
         &self,
         portion: &mut Portion,
-        within: Option<usize>,
+        parent_item: Option<usize>,
         groups: &[String],
         chosen: &[ChosenModifier],
     ) -> Result<(), OrderError> {
-        if let Some(stranger) = chosen.iter().find(|one| !groups.contains(&one.group)) {
-            return Err(OrderError::NotOnMenu(stranger.name.clone()));
+        if let Some(unknown) = chosen.iter().find(|choice| !groups.contains(&choice.group)) {
+            return Err(OrderError::NotOnMenu(unknown.name.clone()));
         }
+
         for group in groups.iter().filter_map(|name| self.groups.get(name)) {
             let mut prices = Vec::new();
-            for one in chosen.iter().filter(|one| one.group == group.name) {
-                let modifier = group.modifiers.iter().find(|modifier| modifier.name == one.name);
+            for choice in chosen.iter().filter(|choice| choice.group == group.name) {
+                let modifier = group.modifiers.iter().find(|modifier| modifier.name == choice.name);
                 let Modifier { name, price, station, item, groups } =
-                    modifier.ok_or_else(|| OrderError::NotOnMenu(one.name.clone()))?;
+                    modifier.ok_or_else(|| OrderError::NotOnMenu(choice.name.clone()))?;
                 if prices.len() == group.most as usize || portion.modifiers.len() == CHOSEN_MAX {
                     return Err(OrderError::TooManyChosen(group.name.clone(), group.most));
                 }
+
                 prices.push(*price);
                 portion.modifiers.push(name.clone());
                 portion.uses.extend(item.clone());
-                let apart = portion.cook(station.as_ref(), name);
-                if let (None, Some(within)) = (apart, within) {
-                    portion.cooked[within].details.push(name.clone());
+                let own_item = portion.add_kitchen_item(station.as_ref(), name);
+                if let (None, Some(parent_item)) = (own_item, parent_item) {
+                    portion.cooked[parent_item].details.push(name.clone());
                 }
-                self.choose(portion, apart.or(within), groups, &one.nested)?;
+                self.add_modifiers(portion, own_item.or(parent_item), groups, &choice.nested)?;
             }
+
             if prices.len() < group.least as usize {
                 return Err(OrderError::TooFewChosen(group.name.clone(), group.least));
             }
+            // The cheapest modifiers are the free ones.
             prices.sort();
             portion.price += prices.into_iter().skip(group.free as usize).sum();
         }
@@ -237,7 +264,7 @@ impl Menu {
 }
 
 impl ModifierGroup {
-    /// "choose 1", "0 to 3, 1 free". `l10n` must come from [`crate::localizer`].
+    /// Returns a text such as "choose 1" or "0 to 3, 1 free". `l10n` must come from [`crate::localizer`].
     pub fn rule(&self, l10n: &Localizer) -> String {
         let key = if self.least == self.most { "group-exactly" } else { "group-between" };
         let rule = l10n.tr_with(key, [("least", self.least.into()), ("most", self.most.into())]);
@@ -250,9 +277,10 @@ impl ModifierGroup {
 }
 
 impl Portion {
-    /// The index of the new item, if there is a station for it.
-    fn cook(&mut self, station: Option<&String>, name: &str) -> Option<usize> {
-        self.cooked.push(KitchenItem { station: station?.clone(), name: name.to_owned(), details: Vec::new() });
+    /// Returns the index of the new item. Without a station, nothing is added.
+    fn add_kitchen_item(&mut self, station: Option<&String>, name: &str) -> Option<usize> {
+        let station = station?.clone();
+        self.cooked.push(KitchenItem { station, name: name.to_owned(), details: Vec::new() });
         Some(self.cooked.len() - 1)
     }
 }

@@ -23,16 +23,16 @@ use tokio::time::timeout;
 use uuid::Uuid;
 
 use crate::earlier_tills::EarlierMenu;
-use crate::menu::{DISHES_MAX, Menu, entry_of};
+use crate::menu::{DISHES_MAX, Menu, entry_index};
 use crate::setup::RestaurantSetup;
 use crate::store::{ONLY, OrderStore, RowKind, WriteBatch};
 use crate::wire::version;
 
 const PAGE_ROWS: u64 = 2_000;
-/// Leaves room in an answer of 1 MiB.
+/// This leaves room in an answer of 1 MiB.
 const MENU_BYTES_MAX: usize = 900_000;
 /// An import changes the catalogue many times a second.
-const REST: Duration = Duration::from_millis(100);
+const REFRESH_PAUSE: Duration = Duration::from_millis(100);
 
 #[derive(Clone, Debug, Default)]
 pub struct PublishedMenu {
@@ -66,10 +66,10 @@ struct CatalogueHead {
 pub struct MenuKeeper {
     ports: MenuPorts,
     setup: RestaurantSetup,
-    /// Those that an entry names, by code.
+    /// It has the items that an entry names, by their codes.
     items: BTreeMap<String, Item>,
     /// `items` are up to date with this state of the catalogue. It is `None` if they must be read anew.
-    read: Option<CatalogueHead>,
+    synced: Option<CatalogueHead>,
     tax: TaxRules,
 }
 
@@ -88,43 +88,49 @@ struct Refresh;
 impl MenuKeeper {
     pub(crate) async fn open(ports: MenuPorts) -> Result<MenuKeeper, StartError> {
         let setup = ports.store.only(RowKind::Setup).await.map_err(StartError::new)?;
-        let mut keeper = MenuKeeper { ports, setup, items: BTreeMap::new(), read: None, tax: TaxRules::default() };
-        // Before the server starts, or tills would be given an empty menu.
+        let mut keeper = MenuKeeper { ports, setup, items: BTreeMap::new(), synced: None, tax: TaxRules::default() };
+        // This must happen before the server starts, or tills would be given an empty menu.
         keeper.refresh().await.map_err(StartError::new)?;
         Ok(keeper)
     }
 
     async fn refresh(&mut self) -> Result<(), DbErr> {
         let tax = read_tax_rules(&self.ports.settings, Some(self.ports.store_code.as_str())).await?;
-        if std::mem::replace(&mut self.tax, tax) != self.tax && self.read.is_some() {
+        let has_tax_changed = tax != self.tax;
+        self.tax = tax;
+        if has_tax_changed && self.synced.is_some() {
             self.publish();
         }
+
         let catalogue = &self.ports.catalogue;
-        let now = CatalogueHead { generation: catalogue.generation(), version: catalogue.head(ITEMS).await? };
-        let mut after = match self.read.take() {
-            Some(read) if read == now => {
-                self.read = Some(read);
+        let head = CatalogueHead { generation: catalogue.generation(), version: catalogue.head(ITEMS).await? };
+        let mut after = match self.synced.take() {
+            Some(synced) if synced == head => {
+                self.synced = Some(synced);
                 return Ok(());
             }
-            Some(read) if read.generation == now.generation && self.items.len() <= DISHES_MAX => read.version,
+            Some(synced) if synced.generation == head.generation && self.items.len() <= DISHES_MAX => synced.version,
             _ => {
                 self.items.clear();
                 0
             }
         };
-        while after < now.version && !self.setup.entries.is_empty() {
+
+        while after < head.version && !self.setup.entries.is_empty() {
             let changes = catalogue.changes(ITEMS, after, PAGE_ROWS).await?;
-            after = changes.last().map_or(now.version, |last| last.version);
+            after = changes.last().map_or(head.version, |last| last.version);
             for change in changes {
                 self.items.remove(&change.key);
-                let item = from_body::<Item>(&change.body)
-                    .ok()
-                    .filter(|item| entry_of(&self.setup, &item.code, item.group.as_ref()).is_some());
-                // One more than fits, so that the page can say that there are too many.
-                self.items.extend(item.filter(|_| self.items.len() <= DISHES_MAX).map(|item| (change.key, item)));
+                let Ok(item) = from_body::<Item>(&change.body) else { continue };
+                let is_on_menu = entry_index(&self.setup, &item.code, item.group.as_ref()).is_some();
+                // One item more than fits is kept, so that the page can say that there are too many.
+                if is_on_menu && self.items.len() <= DISHES_MAX {
+                    self.items.insert(change.key, item);
+                }
             }
         }
-        self.read = Some(now);
+
+        self.synced = Some(head);
         self.publish();
         Ok(())
     }
@@ -135,6 +141,7 @@ impl MenuKeeper {
         while to_body(&menu).len() > MENU_BYTES_MAX && !menu.dishes.is_empty() {
             menu.dishes.truncate(menu.dishes.len() * 9 / 10);
         }
+
         let left_out =
             self.items.values().filter(|item| menu.dish(&item.code).is_none()).map(|item| item.name.clone()).collect();
         let published = PublishedMenu {
@@ -158,7 +165,7 @@ impl Actor for MenuKeeper {
         scope.spawn(async move {
             loop {
                 me.ask(Refresh).await.ok();
-                tokio::time::sleep(REST).await;
+                tokio::time::sleep(REFRESH_PAUSE).await;
                 timeout(POLL_INTERVAL, changed.notified()).await.ok();
             }
         });
@@ -167,7 +174,7 @@ impl Actor for MenuKeeper {
 
     fn observe(&self) -> Value {
         let dishes = self.ports.published.borrow().menu.dishes.len();
-        json!({ "dishes": dishes, "catalogue": self.read.map(|read| read.version) })
+        json!({ "dishes": dishes, "catalogue": self.synced.map(|synced| synced.version) })
     }
 }
 
@@ -185,7 +192,7 @@ impl Handle<PutSetup> for MenuKeeper {
         batch.put(RowKind::Setup, ONLY, &setup);
         self.ports.store.commit(batch).await?;
         self.setup = setup;
-        self.read = None;
+        self.synced = None;
         self.refresh().await
     }
 }

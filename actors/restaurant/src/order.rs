@@ -34,7 +34,7 @@ pub struct CheckId(pub Uuid);
 pub struct LineId {
     /// The command that added its portions. Lines of one origin can stand in for each other.
     pub origin: Uuid,
-    /// 0, unless it was split off.
+    /// It is 0 unless the line was split off.
     pub piece: u64,
 }
 
@@ -45,7 +45,7 @@ impl LineId {
         LineId { piece, ..self }
     }
 
-    /// Unique to the line.
+    /// Returns an id that is unique to the line.
     pub(crate) fn seed(self) -> Uuid {
         derived(self.origin, self.piece)
     }
@@ -57,20 +57,22 @@ pub type LinePick = (LineId, u32);
 /// Adds up the portions by the origins of their lines.
 pub(crate) fn portions(picks: &[LinePick]) -> BTreeMap<Uuid, u32> {
     let mut portions = BTreeMap::new();
-    picks.iter().for_each(|(line, count)| *portions.entry(line.origin).or_default() += count);
+    for (line, count) in picks {
+        *portions.entry(line.origin).or_default() += count;
+    }
     portions
 }
 
-/// An id that a till and its server both arrive at, if both decide the same command.
+/// Returns an id that a till and its server both arrive at, if both decide the same command.
 pub(crate) fn derived(from: Uuid, purpose: impl std::fmt::Display) -> Uuid {
     Uuid::new_v5(&from, purpose.to_string().as_bytes())
 }
 
-/// Enough about an order to open it again, should a late fact find it closed.
+/// Holds enough about an order to open it again, should a late fact find it closed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OrderHead {
     pub id: OrderId,
-    /// What is called out: the till's number, then two digits.
+    /// This number is called out. It is the till's number, then two digits.
     pub number: u64,
     pub kind: OrderKind,
     pub table: Option<String>,
@@ -82,21 +84,21 @@ pub struct OrderHead {
 }
 
 impl OrderHead {
-    /// The table, or else the number.
+    /// Returns the table, or else the number.
     pub fn place(&self) -> String {
         self.table.clone().unwrap_or_else(|| self.number.to_string())
     }
 }
 
-/// One visit.
+/// An order covers one visit of a party of guests.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Order {
     pub head: OrderHead,
-    /// Never empty.
+    /// There is always at least one.
     pub checks: Vec<Check>,
     /// Later courses are held.
     pub fired: u8,
-    /// How many tickets it has had.
+    /// It counts the kitchen tickets that the order has had.
     pub tickets: u32,
     /// Tills that were the home of some of its lines, and the command by which each lost them. Until it has seen that
     /// command, such a till may still take their payment.
@@ -158,14 +160,14 @@ pub struct Portion {
     pub section: Option<String>,
     pub is_discountable: bool,
     pub note: String,
-    /// What each station makes for it.
+    /// The stations make these items for it.
     pub cooked: Vec<KitchenItem>,
     /// The items that it takes off the stop list.
     pub uses: Vec<ItemCode>,
 }
 
 impl Portion {
-    /// "Burger (Cheese, No onion)".
+    /// Returns a text such as "Burger (Cheese, No onion)".
     pub fn full_name(&self) -> String {
         if self.modifiers.is_empty() {
             self.name.clone()
@@ -192,7 +194,7 @@ pub struct OrderLine {
     /// Portions that the kitchen has been told to make.
     pub sent: u32,
     pub tickets: Vec<KitchenTicketId>,
-    /// 0: for the whole table.
+    /// Seat 0 stands for the whole table.
     pub seat: u8,
     pub course: u8,
     pub terms: LineTerms,
@@ -205,7 +207,7 @@ pub struct OrderLine {
 /// A line's shares of what is rounded once for its check. They move with it, so a split changes no total (I-R4).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LineSums {
-    /// After the discount.
+    /// The discount is already taken off.
     pub amount: Money,
     pub vat: Money,
     pub service: Money,
@@ -213,19 +215,28 @@ pub struct LineSums {
 }
 
 impl OrderLine {
-    /// Before the discount.
+    /// Returns the amount before the discount.
     pub fn regular(&self) -> Money {
         Money::from_minor(self.portion.price.minor() * i64::from(self.count))
     }
+
+    fn looks_the_same_as(&self, other: &OrderLine) -> bool {
+        self.portion == other.portion
+            && self.seat == other.seat
+            && self.course == other.course
+            && self.terms == other.terms
+            && (self.sent > 0) == (other.sent > 0)
+            && self.tickets == other.tickets
+    }
 }
 
-/// `things` in groups that are the `same`, in the order of their first members.
-pub(crate) fn grouped<T>(things: impl IntoIterator<Item = T>, same: impl Fn(&T, &T) -> bool) -> Vec<Vec<T>> {
+/// Groups the items that are the same. The groups are in the order of their first members.
+pub(crate) fn grouped<T>(items: impl IntoIterator<Item = T>, is_same: impl Fn(&T, &T) -> bool) -> Vec<Vec<T>> {
     let mut groups: Vec<Vec<T>> = Vec::new();
-    for thing in things {
-        match groups.iter_mut().find(|group| same(&group[0], &thing)) {
-            Some(group) => group.push(thing),
-            None => groups.push(vec![thing]),
+    for item in items {
+        match groups.iter_mut().find(|group| is_same(&group[0], &item)) {
+            Some(group) => group.push(item),
+            None => groups.push(vec![item]),
         }
     }
     groups
@@ -233,29 +244,34 @@ pub(crate) fn grouped<T>(things: impl IntoIterator<Item = T>, same: impl Fn(&T, 
 
 /// Lines that a waiter sees as one.
 #[derive(Clone, Debug)]
-pub struct OrderRow<'a>(Vec<&'a OrderLine>);
+pub struct OrderRow<'a> {
+    lines: Vec<&'a OrderLine>,
+}
 
 impl<'a> OrderRow<'a> {
     pub fn line(&self) -> &'a OrderLine {
-        self.0[0]
+        self.lines[0]
     }
 
     pub fn count(&self) -> u32 {
-        self.0.iter().map(|line| line.count).sum()
+        self.lines.iter().map(|line| line.count).sum()
     }
 
     pub fn regular(&self) -> Money {
-        self.0.iter().map(|line| line.regular()).sum()
+        self.lines.iter().map(|line| line.regular()).sum()
     }
 
-    /// Up to `count` of its portions, the newest first.
+    /// Picks up to `count` of its portions, the newest first.
     pub fn pick(&self, mut count: u32) -> Vec<LinePick> {
-        let take = |line: &&OrderLine| {
+        let mut picks = Vec::new();
+        for line in self.lines.iter().rev() {
             let taken = count.min(line.count);
             count -= taken;
-            (line.id, taken)
-        };
-        self.0.iter().rev().map(take).filter(|(_, count)| *count > 0).collect()
+            if taken > 0 {
+                picks.push((line.id, taken));
+            }
+        }
+        picks
     }
 }
 
@@ -274,14 +290,11 @@ impl Check {
     }
 
     pub fn rows(&self) -> Vec<OrderRow<'_>> {
-        let same = |a: &&OrderLine, b: &&OrderLine| {
-            (&a.portion, a.seat, a.course, a.terms, a.sent > 0, &a.tickets)
-                == (&b.portion, b.seat, b.course, b.terms, b.sent > 0, &b.tickets)
-        };
-        grouped(&self.lines, same).into_iter().map(OrderRow).collect()
+        let groups = grouped(&self.lines, |a, b| a.looks_the_same_as(b));
+        groups.into_iter().map(|lines| OrderRow { lines }).collect()
     }
 
-    /// All of it.
+    /// Picks all portions of the check.
     pub fn picks(&self) -> Vec<LinePick> {
         self.lines.iter().filter(|line| line.count > 0).map(|line| (line.id, line.count)).collect()
     }
@@ -300,7 +313,7 @@ impl Check {
         due.or(self.claims().next().map(|(index, _)| index)).unwrap_or(0)
     }
 
-    /// Whether money has been taken for it, or may have been.
+    /// Returns whether money has been taken for it, or may have been.
     pub(crate) fn has_money(&self) -> bool {
         self.parts.contains(&CheckPart::Paid) || self.claims().any(|(_, claim)| claim.is_pinned)
     }
@@ -315,7 +328,7 @@ impl Order {
         self.checks.iter().map(Check::total).sum()
     }
 
-    /// The next course that waits to be fired.
+    /// Returns the next course that waits to be fired.
     pub fn held(&self) -> Option<u8> {
         self.lines().filter(|line| line.course > self.fired && line.sent < line.count).map(|line| line.course).min()
     }

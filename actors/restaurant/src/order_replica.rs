@@ -37,7 +37,7 @@ pub use claims::{ClaimCheck, CurrentMenu, EndClaim, Holds, PinClaim};
 use payments::RecentPayment;
 use sync::SyncFailure;
 
-/// Months of a busy till's commands.
+/// This is room for months of a busy till's commands.
 const FACTS_MAX: u64 = 500_000;
 
 /// The till's own print queue.
@@ -87,12 +87,12 @@ pub struct OrderReplica {
     holds: BTreeMap<ReceiptId, CheckHold>,
     /// The oldest is first.
     payments: Vec<RecentPayment>,
-    /// How many facts wait.
+    /// It counts the facts that wait for the server.
     unsent: u64,
     /// It is `None` while the desk decides alone.
     online: Option<ServerKnowledge>,
     /// Lines added offline and not yet reported. No other till can have sent them to the kitchen.
-    private: BTreeSet<LineId>,
+    unreported_lines: BTreeSet<LineId>,
     /// These tickets wait for the till's own print queue.
     outgoing: OutgoingTickets,
     /// The version of that queue's routes.
@@ -114,7 +114,7 @@ impl OrderReplica {
             payments: store.records(RowKind::Payment, None).await?.into_iter().map(RecentPayment::new).collect(),
             unsent: store.count(RowKind::Fact).await?,
             online: None,
-            private: BTreeSet::new(),
+            unreported_lines: BTreeSet::new(),
             outgoing: OutgoingTickets::of(store.records(RowKind::Ticket, None).await?),
             routing: Uuid::nil(),
             decisions: Vec::new(),
@@ -142,6 +142,7 @@ impl OrderReplica {
         if is_full && orders_more {
             return Err(OrderError::Backlog);
         }
+
         let menu = &self.menu.content;
         let at = self.ports.clock.now();
         let till = Some(self.ports.till);
@@ -149,26 +150,36 @@ impl OrderReplica {
             decide(&self.floor, DecisionContext { menu, at, till, sequence: None, seen: &self.seen }, request);
         let DecidedCommand { fact, order } =
             decided.map_err(|refusal| if is_in_doubt { OrderError::NoAnswer } else { refusal })?;
-        if fact.events.is_empty() {
-            return Ok(order);
+        if !fact.events.is_empty() {
+            self.commit_fact(&fact, failure).await?;
         }
+        Ok(order)
+    }
+
+    /// Stores a fact for the server, applies it to the till's copy, and prints its tickets.
+    async fn commit_fact(&mut self, fact: &OrderFact, failure: SyncFailure) -> Result<(), DbErr> {
         let mut floor = self.floor.clone();
         let mut batch = WriteBatch::default();
-        let tickets = self.tickets_of(&fact, failure);
+        let tickets = self.tickets_of(fact, failure);
         for event in &fact.events {
             floor.apply(event, 0);
         }
         batch.floor(&self.floor, &mut floor, Some(Uuid::nil()));
-        batch.put(RowKind::Fact, fact.id, &fact);
+        batch.put(RowKind::Fact, fact.id, fact);
         batch.tickets(&self.outgoing.delivered, &tickets);
         self.ports.store.commit(batch).await?;
+
         self.floor = floor;
         self.unsent += 1;
         self.outgoing.delivered.clear();
         for event in &fact.events {
             match event {
-                OrderEvent::Added { line, .. } if !is_in_doubt => drop(self.private.insert(line.id)),
-                OrderEvent::Told { line, .. } => drop(self.private.remove(line)),
+                OrderEvent::Added { line, .. } if failure == SyncFailure::NotSent => {
+                    self.unreported_lines.insert(line.id);
+                }
+                OrderEvent::Told { line, .. } => {
+                    self.unreported_lines.remove(line);
+                }
                 _ => {}
             }
         }
@@ -176,29 +187,34 @@ impl OrderReplica {
             self.outgoing.tickets.extend(tickets);
             self.print_own().await;
         }
-        Ok(order)
+        Ok(())
     }
 
     /// A ticket is marked as a repeat if the server can have printed it too, for this till or for another (I-R3).
     fn tickets_of(&self, fact: &OrderFact, failure: SyncFailure) -> Vec<KitchenTicket> {
-        let is_known = |id: &KitchenTicketId| {
-            fact.events.iter().any(|event| {
-                matches!(event, OrderEvent::Told { line, by: 1.., tickets, .. } if tickets.contains(id) && !self.private.contains(line))
-            })
-        };
-        let marked = |event: &OrderEvent| match event {
-            OrderEvent::Ticketed(ticket) => {
-                let is_repeat = failure == SyncFailure::InDoubt || is_known(&ticket.id);
-                Some(KitchenTicket { is_repeat, ..KitchenTicket::clone(ticket) })
+        let mut tickets = Vec::new();
+        for event in &fact.events {
+            if let OrderEvent::Ticketed(ticket) = event {
+                let is_repeat = failure == SyncFailure::InDoubt || self.orders_reported_line(fact, ticket.id);
+                tickets.push(KitchenTicket { is_repeat, ..KitchenTicket::clone(ticket) });
             }
-            _ => None,
-        };
-        fact.events.iter().filter_map(marked).collect()
+        }
+        tickets
+    }
+
+    /// Returns whether the ticket orders portions of a line that the server may know.
+    fn orders_reported_line(&self, fact: &OrderFact, ticket: KitchenTicketId) -> bool {
+        fact.events.iter().any(|event| match event {
+            OrderEvent::Told { line, by, tickets, .. } => {
+                *by > 0 && tickets.contains(&ticket) && !self.unreported_lines.contains(line)
+            }
+            _ => false,
+        })
     }
 
     /// Gives the till's own queue what waits for it, and learns how it is doing.
     async fn print_own(&mut self) {
-        let deliver = self.outgoing.next(&self.floor);
+        let deliver = self.outgoing.next_delivery(&self.floor);
         let offered: Vec<KitchenTicketId> = deliver.tickets.iter().map(|ticket| ticket.id).collect();
         let answer = self.ports.printing.deliver.ask(deliver).await.ok().and_then(Result::ok);
         self.outgoing.on_delivery(&offered, answer.as_ref());
@@ -254,7 +270,7 @@ impl Handle<DecideTicket> for OrderReplica {
             self.decisions.push((ticket, decision));
             self.sync().await;
         } else {
-            self.outgoing.decide([(ticket, decision)]);
+            self.outgoing.queue_decisions([(ticket, decision)]);
             self.print_own().await;
         }
         self.publish();

@@ -8,13 +8,15 @@ mod stop_list;
 
 use uuid::Uuid;
 use web::forms::{FormData, text};
+use web::http_error::HttpError;
 use web::page::{AppState, Page};
 use web::rights::{ServeGuests, SetUpRestaurant, ViewSales};
 use web::routes::{GuardedRoute, get, post};
 use web::site::{Banner, MenuGroup, MenuItem, Pages};
-use web::texts::Texts;
+use web::texts::{Localizer, Texts};
 
 use crate::command::{OrderCommand, OrderResult, Request};
+use crate::kitchen::KitchenView;
 use crate::order::derived;
 use crate::order_error::OrderError;
 use crate::reports::REPORTS;
@@ -39,13 +41,22 @@ pub fn pages(restaurant: RestaurantHandle, repeats_alarm: bool) -> Pages {
     let reports = REPORTS.bind(restaurant.reader.clone());
     Pages::new(&MENU, routes, restaurant).reports(reports).banner(move |l10n, _| {
         let kitchen = &views.borrow().kitchen;
-        let count = kitchen.board.flagged_count;
-        let silent = kitchen.is_silent.then(|| l10n.tr("alarm-silent"));
-        let flagged = (count > 0 && (repeats_alarm || kitchen.is_silent))
-            .then(|| l10n.tr_with("alarm-flagged", [("count", count.into())]));
-        let text = silent.into_iter().chain(flagged).collect::<Vec<_>>().join(" ");
-        (!text.is_empty()).then_some(Banner { text, href: phone::PATH, is_urgent: true })
+        if repeats_alarm || kitchen.is_silent { kitchen_alarm(l10n, kitchen) } else { None }
     })
+}
+
+fn kitchen_alarm(l10n: &Localizer, kitchen: &KitchenView) -> Option<Banner> {
+    let mut sentences = Vec::new();
+    if kitchen.is_silent {
+        sentences.push(l10n.tr("alarm-silent"));
+    }
+    if kitchen.board.flagged_count > 0 {
+        sentences.push(l10n.tr_with("alarm-flagged", [("count", kitchen.board.flagged_count.into())]));
+    }
+    if sentences.is_empty() {
+        return None;
+    }
+    Some(Banner { text: sentences.join(" "), href: phone::PATH, is_urgent: true })
 }
 
 fn routes() -> Vec<GuardedRoute> {
@@ -66,13 +77,15 @@ fn routes() -> Vec<GuardedRoute> {
 
 /// Carries out what a form asks. A form with a `token` that is sent twice, by a double tap or a reload over bad Wi-Fi,
 /// is carried out once.
-async fn run<R>(page: &Page<R, RestaurantHandle>, sent: &FormData, command: OrderCommand) -> OrderResult {
-    let token = text(sent, "token").parse();
-    let id = token.map_or_else(|_| Uuid::now_v7(), |token| derived(token, format!("{sent:?}")));
+async fn run<R>(page: &Page<R, RestaurantHandle>, form: &FormData, command: OrderCommand) -> OrderResult {
+    let id = match text(form, "token").parse() {
+        Ok(token) => derived(token, format!("{form:?}")),
+        Err(_) => Uuid::now_v7(),
+    };
     let request = Request { id, waiter: page.principal.name.clone(), command };
     page.requests.ask(request).await.unwrap_or(Err(OrderError::NoAnswer))
 }
 
-fn refused<R>(page: &Page<R, RestaurantHandle>, refusal: &OrderError) -> web::http_error::HttpError {
-    web::http_error::HttpError::against_rules(refusal.message(&page.l10n))
+fn refused<R>(page: &Page<R, RestaurantHandle>, refusal: &OrderError) -> HttpError {
+    HttpError::against_rules(refusal.message(&page.l10n))
 }

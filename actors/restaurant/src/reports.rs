@@ -10,7 +10,7 @@ use sea_orm::{DatabaseConnection, FromQueryResult};
 use web::report::{ReportArguments, ReportError, ReportScope, ReportSet, ReportSpec, not_too_many};
 use web::rights::ViewSales;
 
-pub(crate) use log::note;
+pub(crate) use log::log_event;
 
 /// A report has at most this many rows, which is far more than a year has.
 const ROWS_MAX: usize = 100_000;

@@ -24,7 +24,7 @@ use tokio::time::timeout;
 use uuid::Uuid;
 
 use crate::command::{OrderCommand, OrderResult, Request};
-use crate::decide::{DecisionContext, catch_up, decide};
+use crate::decide::{DecisionContext, cancel_late_voids, decide};
 use crate::earlier_tills::can_serve;
 use crate::event::{OrderEvent, OrderFact};
 use crate::floor::Floor;
@@ -37,7 +37,7 @@ use crate::store::{OrderStore, RowKind, WriteBatch};
 use crate::view::RestaurantView;
 use crate::wire::{OrderSyncRequest, OrderSyncResponse, fitting, version};
 
-/// How often the print server is asked about the tickets.
+/// The print server is asked about the tickets this often.
 const ASK_PRINT_INTERVAL: Duration = Duration::from_millis(250);
 
 /// The kind of [`Redo`] whose state is a [`OrderFact`].
@@ -56,6 +56,11 @@ pub(crate) struct RestaurantPorts {
     pub(crate) views: watch::Sender<Arc<RestaurantView>>,
 }
 
+struct VersionedRouting {
+    content: Routing,
+    version: Uuid,
+}
+
 pub struct RestaurantServer {
     ports: RestaurantPorts,
     floor: Floor,
@@ -63,9 +68,9 @@ pub struct RestaurantServer {
     sequence: u64,
     seen: BTreeMap<TillId, u64>,
     outgoing: OutgoingTickets,
-    /// The print server's, with its version, for tills that must print alone. `None` until it has answered.
-    routing: Option<(Routing, Uuid)>,
-    /// Rung when there is something for the print server.
+    /// Tills that must print alone need the print server's routes. They are `None` until it has answered.
+    routing: Option<VersionedRouting>,
+    /// It is notified when there is something for the print server.
     to_print: Notifier,
 }
 
@@ -97,13 +102,13 @@ enum PrintedBy {
     Till,
 }
 
-/// One transaction in the making.
+/// Collects the changes of one transaction.
 struct PendingCommit {
     floor: Floor,
     sequence: u64,
     tickets: Vec<KitchenTicket>,
     batch: WriteBatch,
-    /// The last command in it.
+    /// Changed orders get the id of the last command as their version.
     version: Option<Uuid>,
     /// They go to the trail after the commit.
     facts: Vec<OrderFact>,
@@ -117,7 +122,7 @@ impl PendingCommit {
         self.batch.command(fact.id, Some(self.sequence), now_ms, outcome);
         for event in &fact.events {
             let incidents = self.floor.apply(event, self.sequence);
-            reports::note(&mut self.batch, fact, event, &incidents);
+            reports::log_event(&mut self.batch, fact, event, &incidents);
             if let OrderEvent::Ticketed(ticket) = event
                 && printed_by == PrintedBy::Server
             {
@@ -171,7 +176,7 @@ impl RestaurantServer {
         for fact in facts {
             if !matches!(self.ports.store.outcome(fact.id).await?, Some(Ok(_))) {
                 change.accept(fact, &Ok(None), PrintedBy::Till, now_ms);
-                let cancellations = catch_up(&change.floor, self.context(change, &menu, None), fact);
+                let cancellations = cancel_late_voids(&change.floor, self.context(change, &menu, None), fact);
                 if !cancellations.events.is_empty() {
                     change.accept(&cancellations, &Ok(None), PrintedBy::Server, now_ms);
                 }
@@ -197,25 +202,25 @@ impl RestaurantServer {
             }
             _ => decide(&change.floor, self.context(change, &menu, till), request),
         };
+
         let outcome = decided.as_ref().map(|accepted| accepted.order).map_err(OrderError::clone);
         match decided {
             Ok(accepted) => change.accept(&accepted.fact, &outcome, PrintedBy::Server, now_ms),
-            // Remembered, so that a late copy is not accepted after the waiter has been told no.
+            // A refusal is stored, so that a late copy is not accepted after the waiter has been told no.
             Err(_) => change.batch.command(request.id, None, now_ms, &outcome),
         }
         Ok(outcome)
     }
 
-    async fn commit(
-        &mut self,
-        PendingCommit { mut floor, sequence, tickets, mut batch, version, facts }: PendingCommit,
-    ) -> Result<(), DbErr> {
+    async fn commit(&mut self, change: PendingCommit) -> Result<(), DbErr> {
+        let PendingCommit { mut floor, sequence, tickets, mut batch, version, facts } = change;
         if batch.is_empty() && tickets.is_empty() {
             return Ok(());
         }
         batch.floor(&self.floor, &mut floor, version);
         batch.tickets(&self.outgoing.delivered, &tickets);
         self.ports.store.commit(batch).await.inspect_err(|error| tracing::error!(%error, "orders cannot be stored"))?;
+
         self.floor = floor;
         self.sequence = sequence;
         self.outgoing.delivered.clear();
@@ -244,7 +249,7 @@ impl RestaurantServer {
     }
 
     /// The menu travels alone, because it may fill most of an answer.
-    fn news(&self, report: &OrderSyncRequest) -> OrderSyncResponse {
+    fn changes_for_till(&self, report: &OrderSyncRequest) -> OrderSyncResponse {
         let published = self.ports.menu.borrow().clone();
         let (menu, menu_version) = if report.has_named_taxes {
             (&published.menu, published.version)
@@ -254,24 +259,19 @@ impl RestaurantServer {
         if report.menu != menu_version {
             return OrderSyncResponse { menu: Some(menu.clone()), ..OrderSyncResponse::default() };
         }
-        let is_shown = |order: &&Arc<Order>| report.has_named_taxes || can_serve(order, &published.menu);
-        let shown = self.floor.orders.values().filter(is_shown);
-        let changed = shown.filter(|order| report.orders.get(&order.head.id) != Some(&order.version));
+
+        let is_visible = |order: &Arc<Order>| report.has_named_taxes || can_serve(order, &published.menu);
+        let visible = self.floor.orders.values().filter(|order| is_visible(order));
+        let changed = visible.filter(|order| report.orders.get(&order.head.id) != Some(&order.version));
         let orders = fitting(changed.clone().cloned());
+        let is_complete = orders.len() == changed.count();
+        let gone = report.orders.keys().filter(|id| !self.floor.orders.get(id).is_some_and(is_visible));
+        let new_routing = self.routing.as_ref().filter(|routing| routing.version != report.routing);
         OrderSyncResponse {
-            sequence: (orders.len() == changed.count()).then_some(self.sequence),
+            sequence: is_complete.then_some(self.sequence),
             orders,
-            gone: report
-                .orders
-                .keys()
-                .filter(|id| self.floor.orders.get(id).filter(is_shown).is_none())
-                .copied()
-                .collect(),
-            routing: self
-                .routing
-                .as_ref()
-                .filter(|(_, version)| *version != report.routing)
-                .map(|(routing, _)| routing.clone()),
+            gone: gone.copied().collect(),
+            routing: new_routing.map(|routing| routing.content.clone()),
             counts: self.floor.counts.clone(),
             seen: self.seen.clone(),
             kitchen: self.outgoing.kitchen.clone(),
@@ -289,7 +289,7 @@ impl Actor for RestaurantServer {
         let answered = scope.me::<Answered>();
         let print = self.ports.print.clone();
         let mut to_print = self.to_print.listen();
-        // In a task, so that no waiter waits for a print server.
+        // This runs in a task, so that no waiter waits for a print server.
         scope.spawn(async move {
             loop {
                 let mut has_more = false;
@@ -336,26 +336,27 @@ impl Handle<FromTill> for RestaurantServer {
         if has_tickets {
             change.tickets.append(&mut report.tickets);
         }
-        let mut outcome = None;
-        if let Some(request) = &report.request {
-            outcome = Some(if !report.has_named_taxes && self.claims_hidden_check(&change.floor, request) {
-                Err(OrderError::Changed)
-            } else {
-                self.take_request(&mut change, request, Some(till)).await?
-            });
-        }
+        let outcome = match &report.request {
+            Some(request) if !report.has_named_taxes && self.claims_hidden_check(&change.floor, request) => {
+                Some(Err(OrderError::Changed))
+            }
+            Some(request) => Some(self.take_request(&mut change, request, Some(till)).await?),
+            None => None,
+        };
         self.commit(change).await?;
+
         if !report.decisions.is_empty() {
-            self.outgoing.decide(std::mem::take(&mut report.decisions));
+            self.outgoing.queue_decisions(std::mem::take(&mut report.decisions));
             self.to_print.notify();
         }
         if report.has_more {
             return Ok(OrderSyncResponse { has_tickets, ..OrderSyncResponse::default() });
         }
+
         // A number from the future is that of a database which has since been replaced by a backup.
         let seen = self.seen.entry(till).or_default();
         *seen = if report.seen > self.sequence { 0 } else { report.seen.max(*seen) };
-        Ok(OrderSyncResponse { outcome, has_tickets, ..self.news(&report) })
+        Ok(OrderSyncResponse { outcome, has_tickets, ..self.changes_for_till(&report) })
     }
 }
 
@@ -367,7 +368,9 @@ impl Handle<RedoFact> for RestaurantServer {
         let mut change = self.begin_commit();
         change.accept(&fact, &Ok(None), PrintedBy::Server, self.ports.clock.now_ms());
         // The print server drops the tickets that it knows. Any other may or may not have reached the kitchen.
-        change.tickets.iter_mut().for_each(|ticket| ticket.is_repeat = true);
+        for ticket in &mut change.tickets {
+            ticket.is_repeat = true;
+        }
         // The trail has it already.
         change.facts.clear();
         self.commit(change).await
@@ -376,7 +379,7 @@ impl Handle<RedoFact> for RestaurantServer {
 
 impl Handle<NextDelivery> for RestaurantServer {
     async fn handle(&mut self, _: NextDelivery, _: &Scope<RestaurantServer>) -> Deliver {
-        self.outgoing.next(&self.floor)
+        self.outgoing.next_delivery(&self.floor)
     }
 }
 
@@ -390,9 +393,10 @@ impl Handle<Answered> for RestaurantServer {
         let answer = answer.ok();
         self.outgoing.on_delivery(&offered, answer.as_ref());
         self.publish();
+
         let Some(DeliveryResponse { is_taken, routing, .. }) = answer else { return false };
-        if self.routing.as_ref().is_none_or(|(known, _)| *known != routing) {
-            self.routing = Some((routing.clone(), version(&routing)));
+        if self.routing.as_ref().is_none_or(|known| known.content != routing) {
+            self.routing = Some(VersionedRouting { version: version(&routing), content: routing });
         }
         is_taken && !self.outgoing.tickets.is_empty()
     }

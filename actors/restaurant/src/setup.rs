@@ -1,4 +1,4 @@
-//! What a store's administrator enters about the restaurant, and its checks. Names and prices of dishes are not here:
+//! The set-up that a store's administrator enters, and its validation. Names and prices of dishes are not here:
 //! they come from the catalogue.
 
 use std::collections::BTreeSet;
@@ -14,12 +14,12 @@ use serde::{Deserialize, Serialize};
 const ROWS_MAX: usize = 500;
 pub const TABLES_MAX: usize = 500;
 const NAME_CHARS_MAX: usize = 60;
-/// What fits a tile of the till's screen.
+/// A name of this length fits a tile of the till's screen.
 const TABLE_CHARS_MAX: usize = 10;
 pub const COURSE_MAX: u8 = 9;
 /// A dish takes at most this many modifiers from one group.
 const CHOICES_MAX: u32 = 20;
-/// A combo, a dish in it, that dish's sauce.
+/// This depth allows a combo, a dish in it, and that dish's sauce.
 const DEPTH_MAX: usize = 3;
 const PRICE_MAX: Money = Money::from_minor(100_000_000);
 const SERVICE_HUNDREDTHS_MAX: u32 = 3_000;
@@ -45,11 +45,11 @@ pub const ALL_ITEMS: &str = "*";
 pub struct MenuEntry {
     /// An item's code, the name of a group, or [`ALL_ITEMS`]. The narrowest entry wins.
     pub what: String,
-    /// `None`: nobody prepares it, like a bottle of water, or a combo apart from its dishes.
+    /// Without a station nobody prepares it, like a bottle of water, or a combo apart from its dishes.
     pub station: Option<String>,
-    /// `None`: the first.
+    /// The default is the first course.
     pub course: Option<u8>,
-    /// What half a portion costs, in per cent of a whole one. `None`: there are no halves.
+    /// Half a portion costs this many per cent of a whole one. Without it there are no halves.
     pub half_percent: Option<u32>,
     /// The names of its groups of modifiers.
     pub groups: Vec<String>,
@@ -62,7 +62,7 @@ pub struct ModifierGroup {
     pub name: String,
     pub least: u32,
     pub most: u32,
-    /// How many modifiers are free of charge, the cheapest first.
+    /// This many modifiers are free of charge, the cheapest first.
     pub free: u32,
     pub modifiers: Vec<Modifier>,
 }
@@ -71,13 +71,13 @@ pub struct ModifierGroup {
 #[serde(default)]
 pub struct Modifier {
     pub name: String,
-    /// Added to the price of the dish.
+    /// It is added to the price of the dish.
     pub price: Money,
-    /// Set if it is prepared apart from the dish.
+    /// It is set if the modifier is prepared apart from the dish.
     pub station: Option<String>,
     /// The item that it uses up on the stop list.
     pub item: Option<ItemCode>,
-    /// Asked for once it is chosen.
+    /// These groups are asked for once the modifier is chosen.
     pub groups: Vec<String>,
 }
 
@@ -116,23 +116,30 @@ impl RestaurantSetup {
         let rows = [self.entries.len(), self.groups.len(), modifiers.count(), self.rooms.len()];
         require!(rows.iter().all(|rows| *rows <= ROWS_MAX), "", "bad-many-rows", max = ROWS_MAX);
         require!(tables.clone().count() <= TABLES_MAX, "", "bad-many-tables", max = TABLES_MAX);
+
         check_unique(tables, TABLE_CHARS_MAX)?;
         check_unique(self.rooms.iter().map(|room| &room.name), NAME_CHARS_MAX)?;
         check_unique(self.entries.iter().map(|entry| &entry.what), domain::item::GROUP_CHARS_MAX)?;
         check_unique(self.groups.iter().map(|group| &group.name), NAME_CHARS_MAX)?;
+
         for MenuEntry { what, station, course, half_percent, groups } in &self.entries {
-            self.check_use(station.as_deref(), groups)?;
+            self.check_station_and_groups(station.as_deref(), groups)?;
             require!(course.is_none_or(|course| (1..=COURSE_MAX).contains(&course)), "", "bad-course", name = what);
             require!(half_percent.is_none_or(|percent| (1..=100).contains(&percent)), "", "bad-half", name = what);
         }
-        self.groups.iter().try_for_each(|group| self.check_group(group))?;
+        for group in &self.groups {
+            self.check_group(group)?;
+        }
+
         let fits = self.service.is_none_or(|service| (1..=SERVICE_HUNDREDTHS_MAX).contains(&service.hundredths));
         require!(fits, "", "bad-service", max = SERVICE_HUNDREDTHS_MAX / 100);
         self.check_depth()
     }
 
-    fn check_use(&self, station: Option<&str>, groups: &[String]) -> Result<(), ValidationError> {
-        station.map_or(Ok(()), |station| check_name(station, NAME_CHARS_MAX))?;
+    fn check_station_and_groups(&self, station: Option<&str>, groups: &[String]) -> Result<(), ValidationError> {
+        if let Some(station) = station {
+            check_name(station, NAME_CHARS_MAX)?;
+        }
         for name in groups {
             require!(self.groups.iter().any(|group| group.name == *name), "", "bad-no-group", name = name);
         }
@@ -146,11 +153,14 @@ impl RestaurantSetup {
         require!(!modifiers.is_empty(), "", "bad-empty-group", name = name);
         // Dishes list their groups with commas between them.
         require!(!name.contains(','), "", "bad-comma", name = name);
+
         check_unique(modifiers.iter().map(|modifier| &modifier.name), NAME_CHARS_MAX)?;
         for Modifier { name, price, station, item, groups } in modifiers {
             require!((Money::ZERO..=PRICE_MAX).contains(price), "", "bad-price", name = name);
-            item.iter().try_for_each(|item| check_name(&item.0, domain::item::CODE_CHARS_MAX))?;
-            self.check_use(station.as_deref(), groups)?;
+            if let Some(item) = item {
+                check_name(&item.0, domain::item::CODE_CHARS_MAX)?;
+            }
+            self.check_station_and_groups(station.as_deref(), groups)?;
         }
         Ok(())
     }
@@ -162,8 +172,9 @@ impl RestaurantSetup {
             let reached = self.groups.iter().filter(|group| level.contains(&group.name));
             level = reached.flat_map(|group| &group.modifiers).flat_map(|modifier| &modifier.groups).collect();
         }
-        level
-            .first()
-            .map_or(Ok(()), |name| Err(domain::validation_error!("", "bad-depth", name = name, max = DEPTH_MAX)))
+        match level.first() {
+            Some(name) => Err(domain::validation_error!("", "bad-depth", name = name, max = DEPTH_MAX)),
+            None => Ok(()),
+        }
     }
 }

@@ -1,4 +1,4 @@
-//! The database of a restaurant server or a desk. What is live is a record with a kind and an id.
+//! The database of a restaurant server or a desk. All current state is kept as records with a kind and an id.
 
 use std::fmt::Display;
 use std::sync::Arc;
@@ -17,8 +17,8 @@ use crate::command::OrderResult;
 use crate::floor::Floor;
 use crate::order::Order;
 
-/// How long a command's id is remembered: longer than any till stays away.
-const COMMANDS_KEPT_MS: i64 = 35 * 24 * 3_600_000;
+/// A command's id is remembered for longer than any till stays away.
+const COMMAND_RETENTION_MS: i64 = 35 * 24 * 3_600_000;
 /// The id of a record that is the only one of its kind.
 pub(crate) const ONLY: &str = "";
 
@@ -29,7 +29,7 @@ pub(crate) enum RowKind {
     Counts,
     /// A ticket waits here for the print server.
     Ticket,
-    /// At the server.
+    /// Only the server has it.
     Setup,
     /// The rest are a till's.
     Menu,
@@ -51,26 +51,34 @@ fn decode<T: DeserializeOwned>(body: &[u8]) -> Result<T, DbErr> {
 
 /// The statements of one transaction. They are written out, because every command waits for them.
 #[derive(Debug, Default)]
-pub(crate) struct WriteBatch(pub(crate) Vec<RawSql>);
+pub(crate) struct WriteBatch {
+    statements: Vec<RawSql>,
+}
 
 impl WriteBatch {
     pub(crate) fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.statements.is_empty()
+    }
+
+    pub(crate) fn push(&mut self, statement: RawSql) {
+        self.statements.push(statement);
     }
 
     pub(crate) fn put(&mut self, kind: RowKind, id: impl Display, record: &impl Serialize) {
         let text = "INSERT INTO record (kind, id, body) VALUES ($1, $2, $3) \
                     ON CONFLICT (kind, id) DO UPDATE SET body = excluded.body";
-        self.0.push(db::sql(text, [kind.into(), id.to_string().into(), to_body(record).into()]));
+        self.push(db::sql(text, [kind.into(), id.to_string().into(), to_body(record).into()]));
     }
 
     pub(crate) fn delete(&mut self, kind: RowKind, id: impl Display) {
-        self.0.push(db::sql("DELETE FROM record WHERE kind = $1 AND id = $2", [kind.into(), id.to_string().into()]));
+        self.push(db::sql("DELETE FROM record WHERE kind = $1 AND id = $2", [kind.into(), id.to_string().into()]));
     }
 
     /// Stores what differs between two floors. With a `version`, the changed orders get it.
     pub(crate) fn floor(&mut self, before: &Floor, after: &mut Floor, version: Option<Uuid>) {
-        before.orders.keys().filter(|id| !after.orders.contains_key(id)).for_each(|id| self.delete(RowKind::Order, id));
+        for id in before.orders.keys().filter(|id| !after.orders.contains_key(id)) {
+            self.delete(RowKind::Order, id);
+        }
         for (id, order) in &mut after.orders {
             if !before.orders.get(id).is_some_and(|old| Arc::ptr_eq(old, order)) {
                 if let Some(version) = version {
@@ -85,22 +93,28 @@ impl WriteBatch {
     }
 
     pub(crate) fn tickets(&mut self, delivered: &[KitchenTicketId], new: &[KitchenTicket]) {
-        delivered.iter().for_each(|id| self.delete(RowKind::Ticket, id));
-        new.iter().for_each(|ticket| self.put(RowKind::Ticket, ticket.id, ticket));
+        for id in delivered {
+            self.delete(RowKind::Ticket, id);
+        }
+        for ticket in new {
+            self.put(RowKind::Ticket, ticket.id, ticket);
+        }
     }
 
     /// A refused command has no `sequence`.
     pub(crate) fn command(&mut self, id: Uuid, sequence: Option<u64>, at_ms: i64, outcome: &OrderResult) {
         let row = [id.to_string().into(), sequence.map(u64::cast_signed).into(), at_ms.into(), to_body(outcome).into()];
-        self.0.push(db::sql("INSERT OR REPLACE INTO command VALUES ($1, $2, $3, $4)", row));
+        self.push(db::sql("INSERT OR REPLACE INTO command VALUES ($1, $2, $3, $4)", row));
     }
 }
 
 #[derive(Clone, Debug)]
-pub(crate) struct OrderStore(pub(crate) Database);
+pub(crate) struct OrderStore {
+    pub(crate) database: Database,
+}
 
 impl OrderStore {
-    /// The oldest records of a kind; all if `limit` is `None`.
+    /// Returns the oldest records of a kind, or all if `limit` is `None`.
     pub(crate) async fn records<T: DeserializeOwned>(
         &self,
         kind: RowKind,
@@ -111,7 +125,7 @@ impl OrderStore {
             "SELECT body FROM record WHERE +kind = $1 ORDER BY position LIMIT $2",
             [kind.into(), limit.unwrap_or(-1).into()],
         );
-        select.fetch_column::<Vec<u8>>(&self.0.reader).await?.iter().map(|body| decode(body)).collect()
+        select.fetch_column::<Vec<u8>>(&self.database.reader).await?.iter().map(|body| decode(body)).collect()
     }
 
     pub(crate) async fn only<T: DeserializeOwned + Default>(&self, kind: RowKind) -> Result<T, DbErr> {
@@ -125,24 +139,24 @@ impl OrderStore {
     }
 
     pub(crate) async fn count(&self, kind: RowKind) -> Result<u64, DbErr> {
-        record::Entity::find().filter(record::Column::Kind.eq(kind)).fetch_count(&self.0.reader).await
+        record::Entity::find().filter(record::Column::Kind.eq(kind)).fetch_count(&self.database.reader).await
     }
 
     pub(crate) async fn last_sequence(&self) -> Result<u64, DbErr> {
-        let last = db::sql("SELECT MAX(sequence) FROM command", []).fetch_value(&self.0.reader).await?;
+        let last = db::sql("SELECT MAX(sequence) FROM command", []).fetch_value(&self.database.reader).await?;
         Ok(last.map_or(0, i64::unsigned_abs))
     }
 
-    /// How the command with this id ended, if it is known.
+    /// Returns how the command with this id ended, if it is known.
     pub(crate) async fn outcome(&self, id: Uuid) -> Result<Option<OrderResult>, DbErr> {
         let select = db::sql("SELECT outcome FROM command WHERE id = $1", [id.to_string().into()]);
-        select.fetch_value::<Vec<u8>>(&self.0.reader).await?.as_deref().map(decode).transpose()
+        select.fetch_value::<Vec<u8>>(&self.database.reader).await?.as_deref().map(decode).transpose()
     }
 
     /// The last command stays, so that sequence numbers never begin again.
     pub(crate) async fn forget_old(&self, now_ms: i64) -> Result<(), DbErr> {
         let text = "DELETE FROM command WHERE at_ms < $1 AND sequence IS NOT (SELECT MAX(sequence) FROM command)";
-        db::sql(text, [(now_ms - COMMANDS_KEPT_MS).into()]).execute(&self.0.writer).await.map(drop)
+        db::sql(text, [(now_ms - COMMAND_RETENTION_MS).into()]).execute(&self.database.writer).await.map(drop)
     }
 
     /// After an error nothing was stored.
@@ -153,8 +167,8 @@ impl OrderStore {
         if batch.is_empty() {
             return Ok(());
         }
-        let transaction = self.0.begin().await?;
-        for statement in batch.0 {
+        let transaction = self.database.begin().await?;
+        for statement in batch.statements {
             statement.execute(&transaction).await?;
         }
         transaction.commit().await.expect("I-R7: it is known whether a commit was stored");

@@ -28,7 +28,7 @@ use crate::wire::{OrderSyncRequest, OrderSyncResponse, OrdersRpc};
 
 const FORGET_INTERVAL: Duration = Duration::from_secs(3_600);
 
-/// How a running restaurant server is reached.
+/// Pages reach a running restaurant server through this handle.
 #[derive(Clone)]
 pub struct RestaurantHandle {
     pub requests: ActorRef<Request>,
@@ -49,33 +49,37 @@ pub fn register(
     print: PrintConnection,
 ) -> RestaurantHandle {
     let reader = database.reader.clone();
-    let store = OrderStore(database);
+    let store = OrderStore { database };
     let clock = context.clock.clone();
     let (published, menu) = watch::channel(Arc::default());
-    let (publish, views) = watch::channel(Arc::default());
+    let (view_sender, views) = watch::channel(Arc::default());
+
     let changed = context.datasets_changed.clone();
     let settings = context.database.reader.clone();
-    let keeping = menu_keeper::MenuPorts { store: store.clone(), catalogue, changed, settings, store_code, published };
-    let serving = server::RestaurantPorts {
+    let menu_ports =
+        menu_keeper::MenuPorts { store: store.clone(), catalogue, changed, settings, store_code, published };
+    let server_ports = server::RestaurantPorts {
         store: store.clone(),
         clock: clock.clone(),
         menu: menu.clone(),
         print,
         trail: context.trail.clone(),
-        views: publish,
+        views: view_sender,
     };
+
     let tree = context.tree.group("restaurant", Strategy::OneForOne);
     let keeper =
-        tree.child(ChildSpec::new("restaurant/menu", "menu_keeper", move || MenuKeeper::open(keeping.clone())));
-    let server =
-        tree.child(ChildSpec::new("restaurant/server", "restaurant", move || RestaurantServer::open(serving.clone())));
-    let now = clock.clone();
+        tree.child(ChildSpec::new("restaurant/menu", "menu_keeper", move || MenuKeeper::open(menu_ports.clone())));
+    let server = tree
+        .child(ChildSpec::new("restaurant/server", "restaurant", move || RestaurantServer::open(server_ports.clone())));
+    let retention_clock = clock.clone();
     tree.child(PeriodicTask::spec("restaurant/retention", FORGET_INTERVAL, FORGET_INTERVAL, async move || {
-        store.forget_old(now.now_ms()).await
+        store.forget_old(retention_clock.now_ms()).await
     }));
-    let redoing = server.reference();
+
+    let redo_target = server.reference();
     context.restore_steps.redo(server::REDO, async move |fact| {
-        redoing.ask(server::RedoFact(fact)).await??;
+        redo_target.ask(server::RedoFact(fact)).await??;
         Ok(RedoOutcome::Done)
     });
     context.requests.route::<OrdersRpc>(TillSyncHandler { server: server.reference() });
@@ -95,15 +99,16 @@ impl Responder<OrdersRpc> for TillSyncHandler {
 
     async fn respond(&self, from: &Peer, report: OrderSyncRequest) -> Result<OrderSyncResponse, RequestRefusal> {
         let till = from.name.rsplit('/').next().and_then(|number| number.parse().ok()).map(TillId);
-        let till = till
-            .filter(|_| from.role == PeerRole::Till)
-            .ok_or_else(|| RequestRefusal::other("only a till takes orders"))?;
-        let news = self.server.ask(FromTill(till, report)).await.map_err(RequestRefusal::other)?;
-        news.map_err(|refusal| RequestRefusal::other(refusal.code()))
+        let till = match till {
+            Some(till) if from.role == PeerRole::Till => till,
+            _ => return Err(RequestRefusal::other("only a till takes orders")),
+        };
+        let response = self.server.ask(FromTill(till, report)).await.map_err(RequestRefusal::other)?;
+        response.map_err(|refusal| RequestRefusal::other(refusal.code()))
     }
 }
 
-/// How a till's desk is reached.
+/// The till and its screen reach the desk through this handle.
 #[derive(Clone)]
 pub struct TillDesk {
     pub desk: ChildRef<OrderReplica>,
@@ -119,14 +124,14 @@ pub fn register_replica(
     server: ActorRef<Question>,
     printing: OwnPrinting,
 ) -> TillDesk {
-    let (publish, views) = watch::channel(Arc::default());
+    let (view_sender, views) = watch::channel(Arc::default());
     let ports = order_replica::OrderReplicaPorts {
         till,
-        store: OrderStore(database),
+        store: OrderStore { database },
         clock: clock.clone(),
         server,
         printing,
-        views: publish,
+        views: view_sender,
     };
     let open = move || {
         let ports = ports.clone();

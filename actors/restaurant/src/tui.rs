@@ -42,7 +42,7 @@ pub struct KitchenTexts {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum WaiterEffect {
-    /// For the desk, once the till has granted what it needs. The answer goes to [`WaiterScreen::on_result`].
+    /// The desk runs it once the till has granted its right. The answer goes to [`WaiterScreen::on_result`].
     Run(OrderCommand),
     Decide(KitchenTicketId, Decision),
     /// Open a receipt for the check.
@@ -53,7 +53,7 @@ pub enum WaiterEffect {
     Bell,
 }
 
-/// What follows once an order is open.
+/// Says what follows once an order is open.
 #[derive(Clone, Debug, Default)]
 enum AfterOpening {
     #[default]
@@ -90,18 +90,18 @@ pub struct WaiterScreen {
     mode: WaiterMode,
     entry: InputLine,
     /// This order is selected in the list.
-    listed: Option<OrderId>,
-    /// Among the rows of the order's checks; `None` is the last.
+    selected_order: Option<OrderId>,
+    /// This row of the order's checks is selected; `None` means the last.
     row: Option<usize>,
     /// The check that this till has paid last. The view has it until the server has heard of the payment.
     paid_check: Option<CheckId>,
-    /// Among the dishes that are shown, while the keys are in the menu.
+    /// This one of the listed dishes is selected, while the keys are in the menu.
     dish: Option<usize>,
     /// The dishes that are added next go to this seat; 0 is the whole table.
     seat: u8,
     course: Option<u8>,
     dialog: Option<WaiterDialog>,
-    then: AfterOpening,
+    after_opening: AfterOpening,
     message: Option<ScreenMessage>,
     /// The waiter has asked for the list, so a counter does not go straight to a new order.
     wants_list: bool,
@@ -116,14 +116,14 @@ impl WaiterScreen {
             is_counter,
             mode: WaiterMode::List,
             entry: InputLine::default(),
-            listed: None,
+            selected_order: None,
             row: None,
             paid_check: None,
             dish: None,
             seat: 0,
             course: None,
             dialog: None,
-            then: AfterOpening::Show,
+            after_opening: AfterOpening::Show,
             message: None,
             wants_list: false,
         }
@@ -142,7 +142,7 @@ impl WaiterScreen {
     }
 
     fn show(&mut self, mode: WaiterMode) {
-        self.listed = mode.order().or(self.mode.order());
+        self.selected_order = mode.order().or(self.mode.order());
         self.mode = mode;
         self.row = None;
         self.dish = None;
@@ -182,16 +182,16 @@ impl WaiterScreen {
         Some(WaiterEffect::Bell)
     }
 
-    fn refused(&mut self, refusal: &OrderError) -> Option<WaiterEffect> {
+    fn show_error(&mut self, refusal: &OrderError) -> Option<WaiterEffect> {
         self.refuse(refusal.message(&crate::localizer(self.language)))
     }
 
-    fn tell(&mut self, key: &str) {
+    fn show_notice(&mut self, key: &str) {
         self.message =
             Some(ScreenMessage { kind: MessageKind::Notice, text: self.localizer().tr(key), way_out: String::new() });
     }
 
-    /// Whether a barcode should be sold on the cashier's screen instead of being typed here.
+    /// Returns whether a barcode should be sold on the cashier's screen instead of being typed here.
     pub fn is_idle(&self) -> bool {
         self.mode.order().is_none() && !self.is_asking()
     }
@@ -213,6 +213,7 @@ impl WaiterScreen {
         if key.is_control || key.code == KeyCode::F(9) {
             return Some(WaiterEffect::Pass(key));
         }
+
         match (self.dialog.take(), key.code) {
             (Some(dialog), _) => self.key_in_dialog(view, dialog, key.code),
             (None, KeyCode::F(1)) => self.open(WaiterDialog::Help),
@@ -242,10 +243,10 @@ impl WaiterScreen {
     }
 
     fn key_in_list(&mut self, view: &RestaurantView, code: KeyCode) -> Option<WaiterEffect> {
-        let orders = listed(view);
-        let at = orders.iter().position(|order| Some(order.head.id) == self.listed).unwrap_or(0);
+        let orders = sorted_orders(view);
+        let selected = orders.iter().position(|order| Some(order.head.id) == self.selected_order).unwrap_or(0);
         match code {
-            KeyCode::Enter if self.entry.is_empty() => self.show(WaiterMode::Order(orders.get(at)?.head.id)),
+            KeyCode::Enter if self.entry.is_empty() => self.show(WaiterMode::Order(orders.get(selected)?.head.id)),
             KeyCode::Enter => {
                 let typed = self.entry.take();
                 return self.go_to(view, typed.trim());
@@ -253,24 +254,25 @@ impl WaiterScreen {
             KeyCode::Char('+') | KeyCode::F(2) => self.show(WaiterMode::NewOrder),
             KeyCode::Esc => self.wants_list = false,
             KeyCode::F(8) => return self.offer_more(view),
-            code => match moved(at, orders.len(), code) {
-                Some(to) => self.listed = Some(orders[to].head.id),
+            code => match move_selection(selected, orders.len(), code) {
+                Some(to) => self.selected_order = Some(orders[to].head.id),
                 None => return self.edit(code),
             },
         }
         None
     }
 
-    /// A table, or the number of an order.
+    /// Goes to the table, or to the order with the number, that was typed.
     fn go_to(&mut self, view: &RestaurantView, typed: &str) -> Option<WaiterEffect> {
         let table = view.menu.table(typed);
-        let is_meant = |order: &&Order| {
-            table.map_or(order.head.number.to_string() == typed, |name| order.head.table.as_ref() == Some(name))
+        let is_match = |order: &&Order| match table {
+            Some(name) => order.head.table.as_ref() == Some(name),
+            None => order.head.number.to_string() == typed,
         };
-        match (listed(view).into_iter().find(is_meant), table) {
+        match (sorted_orders(view).into_iter().find(is_match), table) {
             (Some(order), _) => self.show(WaiterMode::Order(order.head.id)),
             (None, Some(table)) => return self.open(WaiterDialog::Ask(WaiterPrompt::NewGuests(table.clone()))),
-            (None, None) => return self.refused(&OrderError::NoTable(typed.to_owned())),
+            (None, None) => return self.show_error(&OrderError::NoTable(typed.to_owned())),
         }
         None
     }
@@ -280,9 +282,9 @@ impl WaiterScreen {
         kind: OrderKind,
         table: Option<String>,
         guests: u8,
-        then: AfterOpening,
+        after_opening: AfterOpening,
     ) -> Option<WaiterEffect> {
-        self.then = then;
+        self.after_opening = after_opening;
         Some(WaiterEffect::Run(OrderCommand::Open { kind, table, guests }))
     }
 
@@ -293,48 +295,52 @@ impl WaiterScreen {
         command: &OrderCommand,
         outcome: OrderResult,
     ) -> Option<WaiterEffect> {
-        let then = std::mem::take(&mut self.then);
+        let after_opening = std::mem::take(&mut self.after_opening);
         let opened = match outcome {
             Ok(opened) => opened,
-            Err(refusal) => return self.refused(&refusal),
+            Err(refusal) => return self.show_error(&refusal),
         };
-        match (command, opened, then) {
+
+        match (command, opened, after_opening) {
             (_, Some(order), AfterOpening::MoveThere(picks)) => {
                 return Some(WaiterEffect::Run(OrderCommand::Move { picks, to: MoveTarget::Order(order) }));
             }
-            (_, Some(order), AfterOpening::Add(wish)) => {
+            (_, Some(order), AfterOpening::Add(request)) => {
                 self.mode = WaiterMode::Order(order);
-                return self.add(view, wish);
+                return self.add(view, request);
             }
             (_, Some(order), AfterOpening::Show) => self.show(WaiterMode::Order(order)),
             (OrderCommand::Add { .. } | OrderCommand::Repeat { .. }, ..) => self.select_newest(view),
-            (OrderCommand::Send { .. } | OrderCommand::Fire { .. }, ..) => self.tell("done-sent"),
+            (OrderCommand::Send { .. } | OrderCommand::Fire { .. }, ..) => self.show_notice("done-sent"),
             (OrderCommand::Transfer { table, .. }, ..) => {
-                let there = view.menu.table(table).and_then(|table| view.floor.at_table(table).next());
-                self.show(there.map_or(WaiterMode::List, |order| WaiterMode::Order(order.head.id)));
-                self.tell("done-moved");
+                let at_table = view.menu.table(table).and_then(|table| view.floor.at_table(table).next());
+                self.show(at_table.map_or(WaiterMode::List, |order| WaiterMode::Order(order.head.id)));
+                self.show_notice("done-moved");
             }
-            (OrderCommand::PreBill { check, .. }, ..) => {
-                let (order, check) = view.floor.check(*check)?;
-                let l10n = crate::localizer(self.language).with_formats(self.figures.formats());
-                let slip = bill::pre_bill(&order.head, check, &view.menu, &l10n);
-                let rows = bill::parts(check, &l10n, true);
-                self.tell("done-pre-bill");
-                return Some(WaiterEffect::Print(match &rows[..] {
-                    [rows] => bill::with_promotions(slip, rows, &view.menu, &l10n),
-                    _ => TillCommand::PrintSlip(slip),
-                }));
-            }
+            (OrderCommand::PreBill { check, .. }, ..) => return self.print_pre_bill(view, *check),
             (OrderCommand::Close { .. }, ..) => {}
-            _ => self.tell("done-done"),
+            _ => self.show_notice("done-done"),
         }
         self.follow(view);
         None
     }
+
+    /// Promotions are shown only for a check that is paid in one part.
+    fn print_pre_bill(&mut self, view: &RestaurantView, check: CheckId) -> Option<WaiterEffect> {
+        let (order, check) = view.floor.check(check)?;
+        let l10n = crate::localizer(self.language).with_formats(self.figures.formats());
+        let slip = bill::pre_bill(&order.head, check, &view.menu, &l10n);
+        let command = match bill::parts(check, &l10n, true).as_slice() {
+            [rows] => bill::with_promotions(slip, rows, &view.menu, &l10n),
+            _ => TillCommand::PrintSlip(slip),
+        };
+        self.show_notice("done-pre-bill");
+        Some(WaiterEffect::Print(command))
+    }
 }
 
-/// The open orders: tables in the order of the rooms, then the others by age.
-fn listed(view: &RestaurantView) -> Vec<&Order> {
+/// Returns the open orders: tables in the order of the rooms, then the others by age.
+fn sorted_orders(view: &RestaurantView) -> Vec<&Order> {
     let tables: Vec<&String> = view.menu.rooms.iter().flat_map(|room| &room.tables).collect();
     let mut orders: Vec<&Order> = view.floor.orders.values().map(|order| &**order).collect();
     orders.sort_by_cached_key(|order| {
@@ -344,14 +350,14 @@ fn listed(view: &RestaurantView) -> Vec<&Order> {
     orders
 }
 
-/// Where a key moves the selection among `count` rows; `None` if it is no such key.
-fn moved(at: usize, count: usize, code: KeyCode) -> Option<usize> {
+/// Returns where a key moves the selection among `count` rows, or `None` if it is no such key.
+fn move_selection(selected: usize, count: usize, code: KeyCode) -> Option<usize> {
     const PAGE: usize = 10;
     let to = match code {
-        KeyCode::Up => at.saturating_sub(1),
-        KeyCode::Down => at + 1,
-        KeyCode::PageUp => at.saturating_sub(PAGE),
-        KeyCode::PageDown => at + PAGE,
+        KeyCode::Up => selected.saturating_sub(1),
+        KeyCode::Down => selected + 1,
+        KeyCode::PageUp => selected.saturating_sub(PAGE),
+        KeyCode::PageDown => selected + PAGE,
         KeyCode::Home => 0,
         KeyCode::End => usize::MAX,
         _ => return None,

@@ -1,4 +1,4 @@
-//! What screens and pages are drawn from.
+//! The snapshot of a restaurant that screens and pages are drawn from.
 
 use std::sync::Arc;
 
@@ -16,23 +16,23 @@ pub struct RestaurantView {
     pub floor: Floor,
     pub menu: Arc<Menu>,
     pub kitchen: KitchenView,
-    /// False at a till that decides alone.
+    /// It is false at a till that decides alone.
     pub is_online: bool,
-    /// Commands that the server does not have yet.
+    /// It counts the commands that the server does not have yet.
     pub unsent: u64,
 }
 
-/// Whether the kitchen has something, from the best to the worst.
+/// Says whether the kitchen has a line. The states go from the best to the worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum KitchenStatus {
     Ready,
-    /// On paper or on a screen, with proof; or there is nothing to cook.
+    /// It is on paper or on a screen, with proof; or there is nothing to cook.
     Has,
     /// A printer without proof has taken it, or a person has settled it.
     Probably,
     Held,
     OnItsWay,
-    /// Not sent yet.
+    /// It has not been sent yet.
     New,
     /// A person must look.
     Lacks,
@@ -40,7 +40,15 @@ pub enum KitchenStatus {
 
 impl KitchenStatus {
     pub fn name(self) -> &'static str {
-        ["ready", "has", "probably", "held", "on-its-way", "new", "lacks"][self as usize]
+        match self {
+            KitchenStatus::Ready => "ready",
+            KitchenStatus::Has => "has",
+            KitchenStatus::Probably => "probably",
+            KitchenStatus::Held => "held",
+            KitchenStatus::OnItsWay => "on-its-way",
+            KitchenStatus::New => "new",
+            KitchenStatus::Lacks => "lacks",
+        }
     }
 
     /// `l10n` must come from [`crate::localizer`].
@@ -64,7 +72,7 @@ impl RestaurantView {
         line.tickets.iter().map(of_ticket).max().unwrap_or(KitchenStatus::Has)
     }
 
-    /// The worst of its lines; `None` if it has none.
+    /// Returns the worst status of the order's lines, or `None` if it has none.
     pub fn order_light(&self, order: &Order) -> Option<KitchenStatus> {
         order.lines().map(|line| self.light(order, line)).max()
     }

@@ -18,7 +18,7 @@ use crate::kitchen::KitchenView;
 use crate::menu::Menu;
 use crate::order::{Order, OrderId};
 
-/// What one list in a request or an answer may take, beyond its first member. A link carries 1 MiB.
+/// A list in a request or an answer takes at most this, unless it has one member. A link carries 1 MiB.
 const LIST_BYTES_MAX: usize = 128 * 1024;
 
 /// A till gives its server what was ordered, and gets what has changed.
@@ -30,16 +30,16 @@ impl LinkRequest for OrdersRpc {
     type Response = OrderSyncResponse;
 }
 
-/// May be repeated: the server knows facts, requests and tickets by their ids.
+/// It may be repeated: the server knows facts, requests and tickets by their ids.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct OrderSyncRequest {
-    /// What the till has decided alone, oldest first.
+    /// The till has decided these alone. The oldest is first.
     pub(crate) facts: Vec<OrderFact>,
     /// More facts follow. Until they are in, the till wants no orders and has seen nothing.
     pub(crate) has_more: bool,
     pub(crate) request: Option<Request>,
-    /// What the till's own print queue has done or given up.
+    /// The till's own print queue has printed these, or has given them up.
     pub(crate) tickets: Vec<KitchenTicket>,
     pub(crate) decisions: Vec<(KitchenTicketId, Decision)>,
     /// The versions of what the till has.
@@ -48,7 +48,7 @@ pub(crate) struct OrderSyncRequest {
     pub(crate) routing: Uuid,
     /// The last command whose effects it has stored.
     pub(crate) seen: u64,
-    /// False from the tills of earlier releases: see [`crate::earlier_tills`].
+    /// It is false from the tills of earlier releases: see [`crate::earlier_tills`].
     pub(crate) has_named_taxes: bool,
 }
 
@@ -56,9 +56,9 @@ pub(crate) struct OrderSyncRequest {
 #[serde(default)]
 pub(crate) struct OrderSyncResponse {
     pub(crate) outcome: Option<OrderResult>,
-    /// False if the server had no room for the report's tickets.
+    /// It is false if the server had no room for the report's tickets.
     pub(crate) has_tickets: bool,
-    /// Those that the till lacks or has in another version.
+    /// The till lacks these, or has them in another version.
     pub(crate) orders: Vec<Arc<Order>>,
     pub(crate) gone: Vec<OrderId>,
     pub(crate) menu: Option<Arc<Menu>>,
@@ -71,18 +71,21 @@ pub(crate) struct OrderSyncResponse {
     pub(crate) kitchen: KitchenView,
 }
 
-/// A version that follows from the content.
+/// Returns a version that follows from the content.
 pub(crate) fn version(content: &impl Serialize) -> Uuid {
     Uuid::new_v5(&Uuid::nil(), &to_body(content))
 }
 
-/// The first of `things` that fit one list.
-pub(crate) fn fitting<T: Serialize>(things: impl IntoIterator<Item = T>) -> Vec<T> {
+/// Returns the first items that fit one list. The very first is taken whatever its size.
+pub(crate) fn fitting<T: Serialize>(items: impl IntoIterator<Item = T>) -> Vec<T> {
+    let mut list = Vec::new();
     let mut bytes = 0;
-    let fits = |thing: &T| {
-        let is_first = bytes == 0;
-        bytes += to_body(thing).len();
-        is_first || bytes <= LIST_BYTES_MAX
-    };
-    things.into_iter().take_while(fits).collect()
+    for item in items {
+        bytes += to_body(&item).len();
+        if bytes > LIST_BYTES_MAX && !list.is_empty() {
+            break;
+        }
+        list.push(item);
+    }
+    list
 }

@@ -19,9 +19,9 @@ impl BillRow {
         if self.code.0 == SERVICE_CODE { menu.service_tax_class.as_ref() } else { self.dish_tax_class.as_ref() }
     }
 
-    /// Its line on a receipt, before it is given the taxes of its class.
+    /// Returns the row's line on a receipt, before it is given the taxes of its class.
     pub fn line(&self) -> NewLine {
-        let BasketLine { is_discountable, facts, .. } = article((0, self));
+        let BasketLine { is_discountable, facts, .. } = article(0, self);
         let group = self.section.clone();
         NewLine {
             code: self.code.clone(),
@@ -40,16 +40,21 @@ impl BillRow {
     }
 }
 
-/// The taxes of a receipt with these rows, by the till's own rules. `None` if prices include tax, or if a till would
-/// refuse the rows.
+/// Computes the taxes of a receipt with these rows by the till's own rules. Returns `None` if prices include tax, or
+/// if a till would refuse the rows.
 pub(super) fn added_to(rows: &[BillRow], menu: &Menu) -> Option<TaxSummary> {
     let rules = menu.added_tax.as_ref()?;
-    let line = |row: &BillRow| match row.tax_class(menu) {
-        None => Some(row.line()),
-        Some(id) => {
-            rules.class(id).map(|class| NewLine { vat_rate: class.rate(), taxes: class.line_taxes(), ..row.line() })
+    let mut lines = Vec::with_capacity(rows.len());
+    for row in rows {
+        let mut line = row.line();
+        if let Some(id) = row.tax_class(menu) {
+            let class = rules.class(id)?;
+            line.vat_rate = class.rate();
+            line.taxes = class.line_taxes();
         }
-    };
+        lines.push(line);
+    }
+
     let mut receipt = OpenReceipt::new(ReceiptOpening {
         uid: ReceiptId(Uuid::nil()),
         sequence: 0,
@@ -65,12 +70,13 @@ pub(super) fn added_to(rows: &[BillRow], menu: &Menu) -> Option<TaxSummary> {
         recalled: None,
         price_version: 0,
     });
-    let lines = rows.iter().map(line).collect::<Option<_>>()?;
-    receipt.decide(&ReceiptInput::Add(lines)).ok()?.iter().for_each(|event| receipt.apply(event));
+    for event in &receipt.decide(&ReceiptInput::Add(lines)).ok()? {
+        receipt.apply(event);
+    }
     Some(receipt.tax_summary())
 }
 
-/// "City tax 4.5 %".
+/// Returns a text such as "City tax 4.5 %".
 pub(super) fn label(tax: &TaxSum, l10n: &Localizer) -> String {
     let name = if tax.name.is_empty() { l10n.tr("bill-tax") } else { tax.name.clone() };
     format!("{name} {} %", l10n.number(&tax.rate.to_string()))

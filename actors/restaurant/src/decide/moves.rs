@@ -15,7 +15,7 @@ impl DecisionDraft<'_> {
     fn relocate(&mut self, picks: &[LinePick], to: &Destination, seats: u8) -> Result<(), OrderError> {
         self.require_own(self.order(to.head.id)?)?;
         for &pick in picks {
-            let FoundLine { order, check, line } = self.picked(pick)?;
+            let FoundLine { order, check, line } = self.find_changeable(pick)?;
             self.require_own(order)?;
             if check.id != to.check {
                 let split = line.id.split(derived(self.fact.id, self.fact.events.len()));
@@ -26,7 +26,7 @@ impl DecisionDraft<'_> {
     }
 
     pub(super) fn move_lines(&mut self, picks: &[LinePick], target: MoveTarget) -> Result<(), OrderError> {
-        let FoundLine { order, check, .. } = self.picked(*picks.first().ok_or(OrderError::EmptyCheck)?)?;
+        let FoundLine { order, check, .. } = self.find_changeable(*picks.first().ok_or(OrderError::EmptyCheck)?)?;
         let from = order.head.id;
         let place = order.head.place();
         let to = match target {
@@ -37,17 +37,19 @@ impl DecisionDraft<'_> {
             },
             MoveTarget::Check(id) => {
                 let (order, check) = self.check(id)?;
-                require_open(check).map(|()| self.destination(order, Some(id)))?
+                require_open(check)?;
+                self.destination(order, Some(id))
             }
             MoveTarget::Order(id) => self.destination(self.order(id)?, None),
         };
+
         let lines: Vec<OrderLine> =
             picks.iter().filter_map(|(id, _)| Some(self.floor.line(*id)?.line.clone())).collect();
         self.relocate(picks, &to, 0)?;
-        if from == to.head.id { Ok(()) } else { self.notify(to.head.id, &place, &lines) }
+        if from == to.head.id { Ok(()) } else { self.announce_move(to.head.id, &place, &lines) }
     }
 
-    /// What is for the whole table stays; if there is nothing of the kind, the first seat does.
+    /// Lines for the whole table stay on the check. If there are none, those of the first seat stay.
     pub(super) fn split_by_seat(&mut self, id: CheckId) -> Result<(), OrderError> {
         let (order, check) = self.check(id)?;
         let head = order.head.clone();
@@ -56,6 +58,7 @@ impl DecisionDraft<'_> {
         if seats.len() < 2 {
             return Err(OrderError::NoSeats);
         }
+
         for seat in seats.into_iter().skip(1) {
             let picks: Vec<LinePick> =
                 check.lines.iter().filter(|line| line.seat == seat).map(|line| (line.id, line.count)).collect();
@@ -69,13 +72,14 @@ impl DecisionDraft<'_> {
     pub(super) fn transfer(&mut self, id: OrderId, table: &str) -> Result<(), OrderError> {
         let table = self.table(table)?;
         let order = self.order(id)?.clone();
-        let there = self.floor.at_table(&table).map(|other| other.head.id).find(|other| *other != id);
-        if let Some(there) = there {
-            return self.merge(id, there);
+        let occupant = self.floor.at_table(&table).map(|other| other.head.id).find(|other| *other != id);
+        if let Some(occupant) = occupant {
+            return self.merge(id, occupant);
         }
+
         self.require_own(&order)?;
         self.push(OrderEvent::Seated { order: id, kind: OrderKind::Table, table: Some(table) });
-        self.notify(id, &order.head.place(), &order.lines().cloned().collect::<Vec<_>>())
+        self.announce_move(id, &order.head.place(), &order.lines().cloned().collect::<Vec<_>>())
     }
 
     /// The seats of `from` are numbered on after those of `into`. Courses that are held stay held until the next fire.
@@ -86,15 +90,17 @@ impl DecisionDraft<'_> {
             return Ok(());
         }
         self.require_own(&source)?;
+
         let seats = target.head.guests;
         let to = self.destination(target, None);
         let picks: Vec<LinePick> = source.checks.iter().flat_map(|check| check.picks()).collect();
         self.relocate(&picks, &to, seats)?;
+
         self.push(OrderEvent::Guests {
             order: into,
             guests: seats.saturating_add(source.head.guests).min(GUESTS_MAX as u8),
         });
         self.push(OrderEvent::Closed(from));
-        self.notify(into, &source.head.place(), &source.lines().cloned().collect::<Vec<_>>())
+        self.announce_move(into, &source.head.place(), &source.lines().cloned().collect::<Vec<_>>())
     }
 }

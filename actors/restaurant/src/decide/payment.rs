@@ -20,11 +20,18 @@ const PARTS_MAX: u32 = 50;
 impl DecisionDraft<'_> {
     fn own_check(&self, id: CheckId) -> Result<(&Order, &Check), OrderError> {
         let (order, check) = self.check(id)?;
-        self.require_own(order).map(|()| (order, check))
+        self.require_own(order)?;
+        Ok((order, check))
     }
 
     /// Changes what a check costs, and notes by how much it became cheaper.
-    fn cheapen(&mut self, id: CheckId, event: OrderEvent, kind: IncidentKind, reason: &str) -> Result<(), OrderError> {
+    fn reduce_total(
+        &mut self,
+        id: CheckId,
+        event: OrderEvent,
+        kind: IncidentKind,
+        reason: &str,
+    ) -> Result<(), OrderError> {
         let (_, check) = self.check(id)?;
         let before = check.total();
         self.push(event);
@@ -43,7 +50,12 @@ impl DecisionDraft<'_> {
             return Err(OrderError::BadNumber(100));
         }
         let reason = format!("{} % {reason}", bill::percent(hundredths));
-        self.cheapen(check, OrderEvent::Discounted { check, hundredths }, IncidentKind::Discount, reason.trim_end())
+        self.reduce_total(
+            check,
+            OrderEvent::Discounted { check, hundredths },
+            IncidentKind::Discount,
+            reason.trim_end(),
+        )
     }
 
     pub(super) fn charge_service(&mut self, id: CheckId) -> Result<(), OrderError> {
@@ -57,7 +69,7 @@ impl DecisionDraft<'_> {
         let (_, check) = self.own_check(id)?;
         require_unpaid(check)?;
         require_reason(reason)?;
-        self.cheapen(id, OrderEvent::Charged { check: id, service: None }, IncidentKind::ServiceRefused, reason)
+        self.reduce_total(id, OrderEvent::Charged { check: id, service: None }, IncidentKind::ServiceRefused, reason)
     }
 
     fn lock(&mut self, id: CheckId, parts: usize, is_prebilled: bool) -> Result<(), OrderError> {
@@ -79,6 +91,7 @@ impl DecisionDraft<'_> {
             require_unpaid(check)?;
             self.lock(id, parts.into(), true)?;
         }
+
         if let Some(language) = print {
             let (order, check) = self.check(id)?;
             let slip = Some(bill::pre_bill(&order.head, check, self.context.menu, &crate::localizer(language)));
@@ -103,11 +116,10 @@ impl DecisionDraft<'_> {
         Ok(())
     }
 
-    /// Refuses unless each of these tills, other than the one that asks, has stored that command.
-    fn require_seen(&self, mut needs: impl Iterator<Item = (TillId, u64)>) -> Result<(), OrderError> {
-        let has_seen = |till: &TillId, sequence: u64| self.context.seen.get(till).is_some_and(|seen| *seen >= sequence);
-        let behind = needs.find(|(till, sequence)| Some(*till) != self.context.till && !has_seen(till, *sequence));
-        behind.map_or(Ok(()), |(till, _)| Err(OrderError::TillAway(till)))
+    /// Refuses unless `till` is the one that asks, or has stored the command with this number.
+    fn require_seen(&self, till: TillId, sequence: u64) -> Result<(), OrderError> {
+        let has_seen = self.context.seen.get(&till).is_some_and(|seen| *seen >= sequence);
+        if Some(till) == self.context.till || has_seen { Ok(()) } else { Err(OrderError::TillAway(till)) }
     }
 
     pub(super) fn claim(&mut self, id: CheckId, index: usize, receipt: ReceiptId) -> Result<(), OrderError> {
@@ -123,6 +135,7 @@ impl DecisionDraft<'_> {
             Some(CheckPart::Claimed(claim)) => return Err(OrderError::BeingPaid(claim.till)),
             Some(CheckPart::Paid) | None => return Err(OrderError::Changed),
         }
+
         let claim = PaymentClaim { till, receipt, since: self.context.sequence.unwrap_or(0), is_pinned: false };
         self.push(OrderEvent::Claimed { check: id, index, claim });
         Ok(())
@@ -130,16 +143,22 @@ impl DecisionDraft<'_> {
 
     pub(super) fn pin(&mut self, receipt: ReceiptId) -> Result<(), OrderError> {
         let FoundClaim { order, check, part: index, claim } = self.floor.claim(receipt).ok_or(OrderError::ClaimLost)?;
-        if !claim.is_pinned {
-            let former = order.former_homes.iter().map(|(till, since)| (*till, *since));
-            self.require_seen(former.chain(order.head.home.map(|home| (home, claim.since))))?;
-            let id = check.id;
-            // Others may have changed the check at the server; it must become what this till takes money for.
-            if self.context.sequence.is_none() && check.claims().count() == 1 {
-                self.lock(id, check.parts.len(), check.is_prebilled)?;
-            }
-            self.push(OrderEvent::Claimed { check: id, index, claim: PaymentClaim { is_pinned: true, ..claim } });
+        if claim.is_pinned {
+            return Ok(());
         }
+        for (former_home, since) in &order.former_homes {
+            self.require_seen(*former_home, *since)?;
+        }
+        if let Some(home) = order.head.home {
+            self.require_seen(home, claim.since)?;
+        }
+
+        let id = check.id;
+        // Others may have changed the check at the server; it must become what this till takes money for.
+        if self.context.sequence.is_none() && check.claims().count() == 1 {
+            self.lock(id, check.parts.len(), check.is_prebilled)?;
+        }
+        self.push(OrderEvent::Claimed { check: id, index, claim: PaymentClaim { is_pinned: true, ..claim } });
         Ok(())
     }
 

@@ -1,4 +1,4 @@
-//! What the kitchen is told: the difference between what is wanted and what was sent, one ticket for each station.
+//! Tells the kitchen the difference between what is wanted and what was sent, one ticket for each station.
 
 use std::collections::BTreeSet;
 
@@ -10,11 +10,11 @@ use crate::order::{Check, Order, OrderId, OrderLine, derived};
 use crate::order_error::OrderError;
 
 impl DecisionDraft<'_> {
-    /// An empty ticket. `nth` counts the tickets of this command that are not applied yet.
-    pub(super) fn ticket(&self, order: &Order, station: &str, purpose: &str, nth: usize) -> KitchenTicket {
+    /// Makes an empty ticket. `pending_tickets` counts the tickets of this command that are not applied yet.
+    pub(super) fn ticket(&self, order: &Order, station: &str, purpose: &str, pending_tickets: usize) -> KitchenTicket {
         KitchenTicket {
             id: KitchenTicketId(derived(self.fact.id, format!("{purpose} {} {station}", order.head.id))),
-            number: format!("{}-{}", order.head.number, order.tickets as usize + nth + 1),
+            number: format!("{}-{}", order.head.number, order.tickets as usize + pending_tickets + 1),
             order: order.head.id.0,
             kind: order.head.kind,
             place: order.head.place(),
@@ -45,38 +45,62 @@ impl DecisionDraft<'_> {
 
     pub(super) fn notify_kitchen(&mut self, order: OrderId, is_due: impl Fn(&Check, &OrderLine) -> bool) {
         let Ok(order) = self.order(order) else { return };
-        let lines = order.checks.iter().flat_map(|check| check.lines.iter().map(move |line| (check, line)));
-        let mut lines: Vec<&OrderLine> = lines
-            .filter(|(check, line)| line.count != line.sent && is_due(check, line))
-            .map(|(_, line)| line)
-            .collect();
+        let mut lines: Vec<&OrderLine> = Vec::new();
+        for check in &order.checks {
+            lines.extend(check.lines.iter().filter(|line| line.count != line.sent && is_due(check, line)));
+        }
         lines.sort_by_key(|line| line.course);
+
         let mut tickets: Vec<KitchenTicket> = Vec::new();
-        let mut told = Vec::new();
+        let mut line_events = Vec::new();
         for line in lines {
             let by = line.count as i32 - line.sent as i32;
             let mut ids = Vec::new();
             for cooked in &line.portion.cooked {
-                let index = tickets.iter().position(|ticket| ticket.station == cooked.station).unwrap_or_else(|| {
-                    tickets.push(self.ticket(order, &cooked.station, "items", tickets.len()));
-                    tickets.len() - 1
-                });
-                let name = cooked.name.clone();
-                let details = cooked.details.clone();
-                add(
-                    &mut tickets[index].items,
-                    TicketItem { name, count: by, details, seat: line.seat, course: line.course },
-                );
-                ids.push(tickets[index].id);
+                let ticket = self.ticket_for_station(&mut tickets, order, &cooked.station);
+                let item = TicketItem {
+                    name: cooked.name.clone(),
+                    count: by,
+                    details: cooked.details.clone(),
+                    seat: line.seat,
+                    course: line.course,
+                };
+                add_item(&mut ticket.items, item);
+                ids.push(ticket.id);
             }
-            told.push(OrderEvent::Told { line: line.id, by, tickets: ids, about: LineLabel::of(&order.head, line) });
+            line_events.push(OrderEvent::Told {
+                line: line.id,
+                by,
+                tickets: ids,
+                about: LineLabel::of(&order.head, line),
+            });
         }
-        let tickets = tickets.into_iter().map(|ticket| OrderEvent::Ticketed(Box::new(ticket)));
-        tickets.chain(told).for_each(|event| self.push(event));
+
+        for ticket in tickets {
+            self.push(OrderEvent::Ticketed(Box::new(ticket)));
+        }
+        for event in line_events {
+            self.push(event);
+        }
+    }
+
+    /// Adds an empty ticket if the station has none among `tickets` yet.
+    fn ticket_for_station<'t>(
+        &self,
+        tickets: &'t mut Vec<KitchenTicket>,
+        order: &Order,
+        station: &str,
+    ) -> &'t mut KitchenTicket {
+        if let Some(index) = tickets.iter().position(|ticket| ticket.station == station) {
+            return &mut tickets[index];
+        }
+        let index = tickets.len();
+        tickets.push(self.ticket(order, station, "items", index));
+        &mut tickets[index]
     }
 
     /// Tells the stations that have had `lines` where the food must go now. Nothing is cooked again.
-    pub(super) fn notify(&mut self, order: OrderId, from: &str, lines: &[OrderLine]) -> Result<(), OrderError> {
+    pub(super) fn announce_move(&mut self, order: OrderId, from: &str, lines: &[OrderLine]) -> Result<(), OrderError> {
         let cooked = lines.iter().filter(|line| line.sent > 0).flat_map(|line| &line.portion.cooked);
         for station in cooked.map(|cooked| &cooked.station).collect::<BTreeSet<_>>() {
             let notice = self.ticket(self.order(order)?, station, &format!("moved from {from}"), 0);
@@ -92,7 +116,7 @@ impl DecisionDraft<'_> {
 }
 
 /// Equal items are one row, but a cancellation never hides in an order.
-fn add(items: &mut Vec<TicketItem>, item: TicketItem) {
+fn add_item(items: &mut Vec<TicketItem>, item: TicketItem) {
     let is_same = |other: &&mut TicketItem| {
         (other.count > 0) == (item.count > 0) && **other == TicketItem { count: other.count, ..item.clone() }
     };

@@ -1,12 +1,10 @@
 //! Applies the events that lock a check for its payment, and that pay it.
 
-use uuid::Uuid;
-
 use super::{Floor, FoundLine};
 use crate::bill::reprice;
-use crate::command::CheckPayment;
+use crate::command::{CheckHold, CheckPayment};
 use crate::event::{Destination, IncidentKind, OrderEvent, OrderIncident};
-use crate::order::{CheckPart, LineId, LinePick, derived, portions};
+use crate::order::{Check, CheckPart, LineId, LinePick, derived, portions};
 
 impl Floor {
     /// Makes the check what the till saw: `lines` come back to it, and its other lines go to another check.
@@ -25,6 +23,7 @@ impl Floor {
         if let Some(check) = self.check_mut(id) {
             check.unlock();
         }
+
         let lines = self.trace(lines, |check| !check.has_money());
         for (line, _) in &lines {
             let billed = lines.iter().filter(|(other, _)| other == line).map(|(_, count)| count).sum();
@@ -43,6 +42,7 @@ impl Floor {
         let check = self.check_mut(id)?;
         check.parts = vec![CheckPart::Due; parts];
         check.is_prebilled = is_prebilled;
+
         for &(unbilled, count) in &others {
             let line = self.take((unbilled, count), unbilled)?;
             let other = self.destination(to, line.id.seed());
@@ -69,32 +69,46 @@ impl Floor {
 
     /// The lines leave with the last part, wherever they are by then.
     pub(super) fn pay(&mut self, CheckPayment { hold, sold, .. }: &CheckPayment) -> Option<OrderIncident> {
-        let amount = sold.iter().map(|sold| sold.amount).sum();
-        let overpaid = OrderIncident { amount, ..OrderIncident::new(IncidentKind::Overpaid, hold.head.place()) };
-        if hold.parts > 1 {
-            let check = self.check_mut(hold.check).filter(|check| check.parts.len() == hold.parts);
-            let Some(check) =
-                check.filter(|check| check.parts.get(hold.part).is_some_and(|part| *part != CheckPart::Paid))
-            else {
-                self.change(&OrderEvent::Released(hold.receipt), 0);
-                return Some(overpaid);
-            };
-            check.parts[hold.part] = CheckPart::Paid;
-            if check.parts.iter().any(|part| *part != CheckPart::Paid) {
-                // The later parts are made from the check as it is now, so they will not show what this one paid for.
-                let owed = portions(&check.picks());
-                let is_owed = |(origin, count): (&Uuid, &u32)| owed.get(origin) >= Some(count);
-                return (!portions(&hold.lines).iter().all(is_owed)).then_some(overpaid);
-            }
+        let was_owed = if hold.parts > 1 { self.pay_part(hold) } else { self.remove_paid_lines(hold) };
+        if was_owed {
+            return None;
         }
-        let found = self.trace(&hold.lines, |check| check.id == hold.check || !check.has_money());
-        let mut places = vec![(hold.head.id, hold.check)];
+        let amount = sold.iter().map(|dish| dish.amount).sum();
+        Some(OrderIncident { amount, ..OrderIncident::new(IncidentKind::Overpaid, hold.head.place()) })
+    }
+
+    /// Marks one of several equal parts as paid. Returns whether all that it paid for was still owed.
+    fn pay_part(&mut self, hold: &CheckHold) -> bool {
+        let Some(check) = self.check_mut(hold.check).filter(|check| has_unpaid_part(check, hold)) else {
+            self.change(&OrderEvent::Released(hold.receipt), 0);
+            return false;
+        };
+        check.parts[hold.part] = CheckPart::Paid;
+        if check.parts.iter().all(|part| *part == CheckPart::Paid) {
+            return self.remove_paid_lines(hold);
+        }
+
+        // The later parts are made from the check as it is now, so they will not show what this one paid for.
+        let owed = portions(&check.picks());
+        portions(&hold.lines).iter().all(|(origin, paid)| owed.get(origin).is_some_and(|owed| owed >= paid))
+    }
+
+    /// Returns whether all the paid portions were found.
+    fn remove_paid_lines(&mut self, hold: &CheckHold) -> bool {
+        let may_change = |check: &Check| check.id == hold.check || !check.has_money();
+        let found = self.trace(&hold.lines, may_change);
+        let mut affected = vec![(hold.head.id, hold.check)];
         for &(line, count) in &found {
-            places.extend(self.line(line).map(|found| (found.order.head.id, found.check.id)));
+            if let Some(FoundLine { order, check, .. }) = self.line(line) {
+                affected.push((order.head.id, check.id));
+            }
             self.take((line, count), line);
         }
-        for (order, check) in places {
-            if let Some(check) = self.check_mut(check).filter(|check| check.id == hold.check || !check.has_money()) {
+
+        for (order, check) in affected {
+            if let Some(check) = self.check_mut(check)
+                && may_change(check)
+            {
                 check.parts = Vec::new();
                 check.is_prebilled = false;
             }
@@ -103,6 +117,11 @@ impl Floor {
             }
             self.remove_if_empty(order);
         }
-        (portions(&found) != portions(&hold.lines)).then_some(overpaid)
+        portions(&found) == portions(&hold.lines)
     }
+}
+
+/// Returns whether the check is still divided as the till saw it, and the held part is not paid yet.
+fn has_unpaid_part(check: &Check, hold: &CheckHold) -> bool {
+    check.parts.len() == hold.parts && check.parts.get(hold.part).is_some_and(|part| *part != CheckPart::Paid)
 }

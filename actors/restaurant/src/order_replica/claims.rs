@@ -51,21 +51,25 @@ pub struct Holds;
 pub struct CurrentMenu;
 
 impl OrderReplica {
-    async fn hold(&mut self, receipt: ReceiptId, hold: Option<CheckHold>) -> Result<(), OrderError> {
+    async fn store_hold(&mut self, hold: CheckHold) -> Result<(), OrderError> {
         let mut batch = WriteBatch::default();
-        match &hold {
-            Some(hold) => batch.put(RowKind::Hold, receipt, hold),
-            None => batch.delete(RowKind::Hold, receipt),
-        }
+        batch.put(RowKind::Hold, hold.receipt, &hold);
+        self.ports.store.commit(batch).await?;
+        self.holds.insert(hold.receipt, hold);
+        Ok(())
+    }
+
+    async fn remove_hold(&mut self, receipt: ReceiptId) -> Result<(), OrderError> {
+        let mut batch = WriteBatch::default();
+        batch.delete(RowKind::Hold, receipt);
         self.ports.store.commit(batch).await?;
         self.holds.remove(&receipt);
-        self.holds.extend(hold.map(|hold| (receipt, hold)));
         Ok(())
     }
 
     async fn release(&mut self, receipt: ReceiptId) -> Result<(), OrderError> {
         self.run(Request::new("", OrderCommand::Release { receipt })).await?;
-        self.hold(receipt, None).await
+        self.remove_hold(receipt).await
     }
 
     /// The server may have granted a claim whose answer never came.
@@ -93,9 +97,11 @@ impl Handle<ClaimCheck> for OrderReplica {
         if self.online.is_some() && self.floor.check(check).is_none() {
             self.sync().await;
         }
+
         let (_, unclaimed) = self.floor.check(check).ok_or(OrderError::Changed)?;
         let part = unclaimed.next_part();
         self.run(Request::new("", OrderCommand::Claim { check, part, receipt })).await?;
+
         let FoundClaim { order, check, part, .. } = self.floor.claim(receipt).ok_or(OrderError::Changed)?;
         let head = order.head.clone();
         let check = check.clone();
@@ -108,7 +114,8 @@ impl Handle<ClaimCheck> for OrderReplica {
             lines: check.picks(),
             is_pinned: false,
         };
-        self.hold(receipt, Some(hold)).await.map(|()| (check, part))
+        self.store_hold(hold).await?;
+        Ok((check, part))
     }
 }
 
@@ -119,12 +126,13 @@ impl Handle<PinClaim> for OrderReplica {
         if hold.is_pinned {
             return Ok(());
         }
+
         // The receipt may have been made from an old copy, before the server was back.
         let FoundClaim { check, .. } = self.floor.claim(receipt).ok_or(OrderError::ClaimLost)?;
         if portions(&check.picks()) != portions(&hold.lines) || check.parts.len() != hold.parts {
             return Err(OrderError::ClaimLost);
         }
-        self.hold(receipt, Some(CheckHold { is_pinned: true, ..hold })).await
+        self.store_hold(CheckHold { is_pinned: true, ..hold }).await
     }
 }
 
@@ -150,7 +158,7 @@ impl Handle<EndClaim> for OrderReplica {
                 self.settle(CheckPayment { hold, business_day: receipt.business_day, sold }).await
             }
             // It may have been paid before the till lost its database: the claim stays for a supervisor.
-            EndClaim::Unknown(_) if hold.is_pinned => self.hold(uid, None).await,
+            EndClaim::Unknown(_) if hold.is_pinned => self.remove_hold(uid).await,
             _ => self.release(uid).await,
         }
     }

@@ -13,7 +13,7 @@ use crate::order_error::OrderError;
 use crate::store::{RowKind, WriteBatch};
 
 /// The trail brings back earlier ones, unless the server was cut off from all others for that long.
-const PAYMENTS_KEPT: usize = 200;
+const RECENT_PAYMENTS_MAX: usize = 200;
 /// While the server redoes its trail, a check is open for a moment before its payment follows in the right order.
 const TRAIL_GRACE: Duration = Duration::from_secs(3);
 
@@ -33,13 +33,16 @@ impl RecentPayment {
         let is_unpaid = floor.check(hold.check).is_some_and(|(_, check)| {
             check.parts.get(hold.part) != Some(&CheckPart::Paid) && portions(&check.picks()) == portions(&hold.lines)
         });
-        self.unpaid_since = is_unpaid.then(|| self.unpaid_since.unwrap_or_else(Instant::now));
-        self.unpaid_since.is_some_and(|since| since.elapsed() >= TRAIL_GRACE)
+        if !is_unpaid {
+            self.unpaid_since = None;
+            return false;
+        }
+        self.unpaid_since.get_or_insert_with(Instant::now).elapsed() >= TRAIL_GRACE
     }
 }
 
 /// The id follows from the receipt, so a server that has the payment does not take it again.
-fn request_of(payment: &CheckPayment) -> Request {
+fn settle_request(payment: &CheckPayment) -> Request {
     Request {
         id: derived(payment.hold.receipt.0, "settle"),
         waiter: payment.hold.head.waiter.clone(),
@@ -50,9 +53,10 @@ fn request_of(payment: &CheckPayment) -> Request {
 impl OrderReplica {
     /// Reports the payment, and keeps it in place of its hold.
     pub(super) async fn settle(&mut self, payment: CheckPayment) -> Result<(), OrderError> {
-        self.run(request_of(&payment)).await?;
+        self.run(settle_request(&payment)).await?;
+
         let receipt = payment.hold.receipt;
-        let expired = (self.payments.len() + 1).saturating_sub(PAYMENTS_KEPT);
+        let expired = (self.payments.len() + 1).saturating_sub(RECENT_PAYMENTS_MAX);
         let mut batch = WriteBatch::default();
         batch.delete(RowKind::Hold, receipt);
         batch.put(RowKind::Payment, receipt, &payment);
@@ -60,6 +64,7 @@ impl OrderReplica {
             batch.delete(RowKind::Payment, old.payment.hold.receipt);
         }
         self.ports.store.commit(batch).await?;
+
         self.holds.remove(&receipt);
         self.payments.drain(..expired);
         self.payments.push(RecentPayment::new(payment));
@@ -74,7 +79,7 @@ impl OrderReplica {
             let recent = &mut self.payments[index];
             if recent.is_lost(&self.floor) {
                 recent.unpaid_since = None;
-                let request = request_of(&recent.payment);
+                let request = settle_request(&recent.payment);
                 self.ask_server(&request).await.ok();
             }
         }

@@ -7,6 +7,7 @@ use link::requests::{self, EncodedBody, Question, RequestError, Undecoded, decod
 use link::uplink::ASK_TIMEOUT;
 use messages::v1::kitchen::{HandOver, KitchenTicket, KitchenTicketId, SetRouting};
 use runtime::actor::{Handle, Scope};
+use runtime::reference::ActorRef;
 use sea_orm::DbErr;
 
 use super::{OrderReplica, ServerKnowledge, VersionedMenu};
@@ -38,6 +39,11 @@ pub(super) enum SyncFailure {
     InDoubt,
 }
 
+/// Returns whether the server answers an empty request.
+async fn probe(server: &ActorRef<Question>) -> bool {
+    requests::ask::<Undecoded<OrdersRpc>>(server, &EncodedBody::default(), ASK_TIMEOUT).await.is_ok()
+}
+
 impl OrderReplica {
     pub(super) fn run_sync(&self, scope: &Scope<OrderReplica>) {
         let me = scope.me::<Tick>();
@@ -45,11 +51,8 @@ impl OrderReplica {
         scope.spawn(async move {
             let mut is_online = false;
             loop {
-                // Probed from here, so that a line that swallows requests does not hold up the waiter again and again.
-                let is_reachable = is_online
-                    || requests::ask::<Undecoded<OrdersRpc>>(&server, &EncodedBody::default(), ASK_TIMEOUT)
-                        .await
-                        .is_ok();
+                // The task probes, so that a line that swallows requests does not hold up the waiter again and again.
+                let is_reachable = is_online || probe(&server).await;
                 is_online = me.ask(Tick { is_reachable }).await == Ok(true);
                 tokio::time::sleep(SYNC_INTERVAL).await;
             }
@@ -75,29 +78,33 @@ impl OrderReplica {
                 return;
             }
         }
-        if self.unsent > 0 {
-            return;
+        if self.unsent == 0 {
+            self.send_tickets_and_catch_up().await;
         }
+    }
+
+    /// The first round goes to the server even without tickets, because it also fetches the changed orders.
+    async fn send_tickets_and_catch_up(&mut self) {
         let mut taken = Vec::new();
         let mut decisions = std::mem::take(&mut self.decisions);
         for _ in 0..ROUNDS_MAX {
             let is_first = taken.is_empty();
-            let tickets = self.give_up_tickets(taken).await;
+            let tickets = self.hand_over_tickets(taken).await;
             if tickets.is_empty() && !is_first {
                 return;
             }
             taken = tickets.iter().map(|ticket| ticket.id).collect();
             let report =
                 OrderSyncRequest { tickets, decisions: std::mem::take(&mut decisions), ..OrderSyncRequest::default() };
-            let news = self.catch_up(report).await;
-            if taken.is_empty() || !news.is_ok_and(|news| news.has_tickets) {
+            let response = self.catch_up(report).await;
+            if taken.is_empty() || !response.is_ok_and(|response| response.has_tickets) {
                 return;
             }
         }
     }
 
-    /// The tickets of the till's own queue, once that has forgotten those that the server has `taken`.
-    async fn give_up_tickets(&mut self, taken: Vec<KitchenTicketId>) -> Vec<KitchenTicket> {
+    /// Returns the tickets of the till's own queue, once that has forgotten those that the server has `taken`.
+    async fn hand_over_tickets(&mut self, taken: Vec<KitchenTicketId>) -> Vec<KitchenTicket> {
         // The queue must not forget a ticket that a restart of the desk would give it again.
         let mut batch = WriteBatch::default();
         batch.tickets(&self.outgoing.delivered, &[]);
@@ -116,17 +123,20 @@ impl OrderReplica {
             self.ports.store.records(RowKind::Fact, Some(FACTS_AT_ONCE)).await.map_err(|_| SyncFailure::NotSent)?;
         let report = OrderSyncRequest { facts: fitting(facts), has_more: true, ..OrderSyncRequest::default() };
         let mut batch = WriteBatch::default();
-        self.private.clear();
+        self.unreported_lines.clear();
         self.exchange(&report).await?;
-        report.facts.iter().for_each(|fact| batch.delete(RowKind::Fact, fact.id));
+
+        for fact in &report.facts {
+            batch.delete(RowKind::Fact, fact.id);
+        }
         self.ports.store.commit(batch).await.map_err(|_| SyncFailure::InDoubt)?;
         self.unsent = if report.facts.is_empty() { 0 } else { self.unsent.saturating_sub(report.facts.len() as u64) };
         Ok(())
     }
 
     async fn exchange(&self, report: &OrderSyncRequest) -> Result<OrderSyncResponse, SyncFailure> {
-        let asked = self.ports.server.ask_within(ASK_TIMEOUT, Question::new::<OrdersRpc>(report)).await;
-        let pending = match asked {
+        let sent = self.ports.server.ask_within(ASK_TIMEOUT, Question::new::<OrdersRpc>(report)).await;
+        let pending = match sent {
             Ok(Ok(pending)) => pending,
             Ok(Err(RequestError::NoLine)) => return Err(SyncFailure::NotSent),
             Ok(Err(_)) | Err(_) => return Err(SyncFailure::InDoubt),
@@ -139,7 +149,9 @@ impl OrderReplica {
     /// moved is never in two orders. Returns the answer to the report itself. After an error the desk is offline.
     async fn catch_up(&mut self, report: OrderSyncRequest) -> Result<OrderSyncResponse, SyncFailure> {
         let caught_up = self.fetch(report).await;
-        if let Some(ServerKnowledge { kitchen, .. }) = self.online.take_if(|_| caught_up.is_err()) {
+        if caught_up.is_err()
+            && let Some(ServerKnowledge { kitchen, .. }) = self.online.take()
+        {
             tracing::warn!(till = %self.ports.till, "the restaurant server does not answer; the till goes on alone");
             self.outgoing.kitchen.board.states = kitchen.board.states;
             self.print_own().await;
@@ -150,67 +162,73 @@ impl OrderReplica {
     async fn fetch(&mut self, mut report: OrderSyncRequest) -> Result<OrderSyncResponse, SyncFailure> {
         let mut floor = self.floor.clone();
         let mut menu = self.menu.clone();
-        let mut first = None::<OrderSyncResponse>;
+        let mut first_response = None::<OrderSyncResponse>;
         for _ in 0..ROUNDS_MAX {
             report.orders = floor.orders.iter().map(|(id, order)| (*id, order.version)).collect();
             report.menu = menu.version;
             report.routing = self.routing;
             report.has_named_taxes = true;
             report.seen = self.seen.get(&self.ports.till).copied().unwrap_or(0);
+
             let exchanged = self.exchange(&std::mem::take(&mut report)).await;
             // After the first round the server has the report, whatever happens to later ones.
-            let mut news = exchanged.map_err(|failure| if first.is_some() { SyncFailure::InDoubt } else { failure })?;
-            first.get_or_insert(OrderSyncResponse {
-                outcome: news.outcome.take(),
-                has_tickets: news.has_tickets,
+            let mut response =
+                exchanged.map_err(|failure| if first_response.is_some() { SyncFailure::InDoubt } else { failure })?;
+            first_response.get_or_insert(OrderSyncResponse {
+                outcome: response.outcome.take(),
+                has_tickets: response.has_tickets,
                 ..OrderSyncResponse::default()
             });
-            floor.orders.retain(|id, _| !news.gone.contains(id));
-            floor.orders.extend(news.orders.drain(..).map(|order| (order.head.id, order)));
-            if let Some(new) = news.menu.take() {
+
+            floor.orders.retain(|id, _| !response.gone.contains(id));
+            floor.orders.extend(response.orders.drain(..).map(|order| (order.head.id, order)));
+            if let Some(new) = response.menu.take() {
                 menu = VersionedMenu::new(new);
             }
-            if let Some(sequence) = news.sequence {
-                news.seen.insert(self.ports.till, sequence);
-                if let Err(error) = self.store_news(floor, menu, news).await {
+            if let Some(sequence) = response.sequence {
+                response.seen.insert(self.ports.till, sequence);
+                if let Err(error) = self.store_response(floor, menu, response).await {
                     tracing::error!(%error, "orders cannot be stored");
                     return Err(SyncFailure::InDoubt);
                 }
-                return first.ok_or(SyncFailure::InDoubt);
+                return first_response.ok_or(SyncFailure::InDoubt);
             }
         }
         Err(SyncFailure::InDoubt)
     }
 
-    async fn store_news(
+    async fn store_response(
         &mut self,
         mut floor: Floor,
         menu: VersionedMenu,
-        news: OrderSyncResponse,
+        response: OrderSyncResponse,
     ) -> Result<(), DbErr> {
         // Every till may be cut off at once, so each counts on its part of what is left.
-        let tills = u32::try_from(news.seen.len()).unwrap_or(u32::MAX);
-        floor.counts = news.counts.clone();
+        let tills = u32::try_from(response.seen.len()).unwrap_or(u32::MAX);
+        floor.counts = response.counts.clone();
         floor.counts.numbers.retain(|till, _| *till == self.ports.till.0);
-        floor.counts.stop_list.values_mut().for_each(|stock| stock.left = stock.left.div_ceil(tills));
+        for stock in floor.counts.stop_list.values_mut() {
+            stock.left = stock.left.div_ceil(tills);
+        }
+
         let mut batch = WriteBatch::default();
         batch.floor(&self.floor, &mut floor, None);
         if menu.version != self.menu.version {
             batch.put(RowKind::Menu, ONLY, &menu.content);
         }
         if !batch.is_empty() {
-            batch.put(RowKind::Seen, ONLY, &news.seen);
+            batch.put(RowKind::Seen, ONLY, &response.seen);
         }
         self.ports.store.commit(batch).await?;
 
         self.floor = floor;
         self.menu = menu;
-        self.seen = news.seen;
-        self.online = Some(ServerKnowledge { counts: news.counts, kitchen: news.kitchen });
-        if let Some(routing) = news.routing {
-            let new = version(&routing);
+        self.seen = response.seen;
+        self.online = Some(ServerKnowledge { counts: response.counts, kitchen: response.kitchen });
+        if let Some(routing) = response.routing {
+            let new_version = version(&routing);
             if self.ports.printing.routing.ask(SetRouting(routing)).await == Ok(Ok(())) {
-                self.routing = new;
+                self.routing = new_version;
             }
         }
         Ok(())

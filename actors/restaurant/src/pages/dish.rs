@@ -70,20 +70,26 @@ struct GroupPart<'a> {
     l10n: &'a Localizer,
     group: &'a ModifierGroup,
     field: String,
-    /// Each with whether it is chosen, and its nested groups.
-    modifiers: Vec<(&'a Modifier, bool, String)>,
+    inputs: Vec<ModifierInput<'a>>,
 }
 
-/// The name of a group's inputs: the way to it, by the names of groups and modifiers.
-fn field(way: &[&str], group: &str) -> String {
-    serde_json::json!([way, group]).to_string()
+struct ModifierInput<'a> {
+    modifier: &'a Modifier,
+    is_chosen: bool,
+    /// It has the inputs of the modifier's own groups.
+    nested_html: String,
+}
+
+/// Names the inputs of a group. `path` has the names of the groups and modifiers that it is nested in.
+fn input_name(path: &[&str], group: &str) -> String {
+    serde_json::json!([path, group]).to_string()
 }
 
 fn render_groups(
     l10n: &Localizer,
     menu: &Menu,
     groups: &[String],
-    way: &[&str],
+    path: &[&str],
     form_data: &FormData,
     inputs_left: &mut usize,
 ) -> askama::Result<String> {
@@ -91,37 +97,31 @@ fn render_groups(
     for group in groups.iter().filter_map(|name| menu.groups.get(name)) {
         let Some(left) = inputs_left.checked_sub(group.modifiers.len()) else { break };
         *inputs_left = left;
-        let field = field(way, &group.name);
-        let mut modifiers = Vec::new();
+        let field = input_name(path, &group.name);
+        let mut inputs = Vec::new();
         for modifier in &group.modifiers {
-            let nested = render_groups(
-                l10n,
-                menu,
-                &modifier.groups,
-                &[way, &[&group.name, &modifier.name]].concat(),
-                form_data,
-                inputs_left,
-            )?;
-            modifiers.push((modifier, form_data.contains(&(field.clone(), modifier.name.clone())), nested));
+            let nested_path = [path, &[&group.name, &modifier.name]].concat();
+            let nested_html = render_groups(l10n, menu, &modifier.groups, &nested_path, form_data, inputs_left)?;
+            let is_chosen = form_data.contains(&(field.clone(), modifier.name.clone()));
+            inputs.push(ModifierInput { modifier, is_chosen, nested_html });
         }
-        html += &GroupPart { l10n, group, field, modifiers }.render()?;
+        html += &GroupPart { l10n, group, field, inputs }.render()?;
     }
     Ok(html)
 }
 
-/// What is ticked under a modifier that is not chosen does not count.
-fn read_groups(menu: &Menu, groups: &[String], way: &[&str], sent: &FormData) -> Vec<ChosenModifier> {
+/// A tick under a modifier that is not chosen does not count.
+fn read_groups(menu: &Menu, groups: &[String], path: &[&str], form_data: &FormData) -> Vec<ChosenModifier> {
     let mut chosen = Vec::new();
     for group in groups.iter().filter_map(|name| menu.groups.get(name)) {
-        let field = field(way, &group.name);
-        let ticked = sent.iter().filter(|(input, name)| *input == field && !name.is_empty());
+        let field = input_name(path, &group.name);
+        let ticked = form_data.iter().filter(|(input, name)| *input == field && !name.is_empty());
         for (_, name) in ticked.take(group.most as usize + 1) {
-            let nested = group
-                .modifiers
-                .iter()
-                .find(|modifier| modifier.name == *name)
-                .map_or(&[][..], |modifier| &modifier.groups);
-            let nested = read_groups(menu, nested, &[way, &[&group.name, name]].concat(), sent);
+            let nested_path = [path, &[&group.name, name]].concat();
+            let nested = match group.modifiers.iter().find(|modifier| modifier.name == *name) {
+                Some(modifier) => read_groups(menu, &modifier.groups, &nested_path, form_data),
+                None => Vec::new(),
+            };
             chosen.push(ChosenModifier { group: group.name.clone(), name: name.clone(), nested });
         }
     }

@@ -62,11 +62,19 @@ impl PhoneTemplate<'_> {
 struct TablesTemplate<'a> {
     l10n: &'a Localizer,
     view: &'a RestaurantView,
-    /// Each room, with each table and its orders.
-    rooms: Vec<(String, Vec<TableEntry<'a>>)>,
+    rooms: Vec<RoomTiles<'a>>,
 }
 
-type TableEntry<'a> = (String, Option<&'a Order>);
+struct RoomTiles<'a> {
+    name: String,
+    tiles: Vec<TableTile<'a>>,
+}
+
+struct TableTile<'a> {
+    name: String,
+    /// A free table has none.
+    order: Option<&'a Order>,
+}
 
 #[derive(Template)]
 #[template(path = "order.html")]
@@ -76,7 +84,7 @@ struct LinesTemplate<'a> {
     order: &'a Order,
 }
 
-/// The address and the form have the same fields. The pressed button is read by [`command`].
+/// The address and the form have the same fields. The pressed button is read by [`button_command`].
 #[derive(Deserialize)]
 pub(super) struct PhoneForm {
     #[serde(deserialize_with = "parsed")]
@@ -85,29 +93,40 @@ pub(super) struct PhoneForm {
     add: String,
 }
 
-/// The part of the page that others change.
+/// Renders the part of the page that other waiters change.
 fn live_part(l10n: &Localizer, view: &RestaurantView, order: Option<OrderId>) -> askama::Result<String> {
-    match order.map(|id| view.floor.orders.get(&id)) {
-        Some(Some(order)) => return LinesTemplate { l10n, view, order }.render(),
-        Some(None) => return Ok(l10n.tr("order-gone")),
-        None => {}
+    let Some(id) = order else { return TablesTemplate { l10n, view, rooms: room_tiles(l10n, view) }.render() };
+    match view.floor.orders.get(&id) {
+        Some(order) => LinesTemplate { l10n, view, order }.render(),
+        None => Ok(l10n.tr("order-gone")),
     }
-    let mut rooms: Vec<(String, Vec<TableEntry<'_>>)> = Vec::new();
+}
+
+/// A table has a tile for each of its orders. Orders that are at no known table follow as a room of their own.
+fn room_tiles<'a>(l10n: &Localizer, view: &'a RestaurantView) -> Vec<RoomTiles<'a>> {
+    let mut rooms = Vec::new();
     for room in &view.menu.rooms {
-        let places = room.tables.iter().flat_map(|table| {
-            let orders: Vec<_> = view.floor.at_table(table).map(Some).collect();
-            if orders.is_empty() { vec![None] } else { orders }.into_iter().map(|order| (table.clone(), order))
-        });
-        rooms.push((room.name.clone(), places.collect()));
+        let mut tiles = Vec::new();
+        for table in &room.tables {
+            let mut orders = view.floor.at_table(table).peekable();
+            if orders.peek().is_none() {
+                tiles.push(TableTile { name: table.clone(), order: None });
+            }
+            tiles.extend(orders.map(|order| TableTile { name: table.clone(), order: Some(order) }));
+        }
+        rooms.push(RoomTiles { name: room.name.clone(), tiles });
     }
-    let others = view
-        .floor
-        .orders
-        .values()
-        .filter(|order| order.head.table.as_ref().is_none_or(|table| view.menu.table(table).is_none()));
-    let others: Vec<TableEntry<'_>> = others.map(|order| (order.head.place(), Some(&**order))).collect();
-    rooms.extend((!others.is_empty()).then(|| (l10n.tr("tables-others"), others)));
-    TablesTemplate { l10n, view, rooms }.render()
+
+    let mut others = Vec::new();
+    for order in view.floor.orders.values() {
+        if order.head.table.as_ref().is_none_or(|table| view.menu.table(table).is_none()) {
+            others.push(TableTile { name: order.head.place(), order: Some(order) });
+        }
+    }
+    if !others.is_empty() {
+        rooms.push(RoomTiles { name: l10n.tr("tables-others"), tiles: others });
+    }
+    rooms
 }
 
 fn render(page: &WaiterPage, form: &PhoneForm, refusal: Option<OrderError>) -> HttpResult {
@@ -125,6 +144,7 @@ fn render(page: &WaiterPage, form: &PhoneForm, refusal: Option<OrderError>) -> H
         sections: grouped(&view.menu.dishes, |a, b| a.section == b.section),
         last: &form.add,
     };
+
     let title = order.map_or_else(|| l10n.tr("tables-title"), |order| bill::place(&order.head, l10n));
     let live = id.map_or_else(|| "/live/tables".to_owned(), |id| format!("/live/tables?order={id}"));
     let mut answer = page.render_live(&title, PATH, &live, &body)?;
@@ -149,51 +169,52 @@ pub(super) async fn style() -> HttpResponse {
     HttpResponse::Ok().content_type("text/css; charset=utf-8").body(include_str!("../../assets/phone.css"))
 }
 
-/// The button that was pressed, by its name.
-fn command(page: &WaiterPage, form: &Lenient<PhoneForm>) -> Option<OrderCommand> {
-    let order = form.order;
-    form.pairs.iter().find_map(|(button, value)| {
-        let line = || {
-            let (origin, piece) = value.split_once('.')?;
-            Some(LineId { origin: origin.parse().ok()?, piece: piece.parse().ok()? })
-        };
-        Some(match button.as_str() {
-            "open" => OrderCommand::Open { kind: OrderKind::Table, table: Some(value.clone()), guests: 1 },
-            "takeaway" => OrderCommand::Open { kind: OrderKind::Takeaway, table: None, guests: 1 },
-            "close" => OrderCommand::Close { order: order? },
-            "guests" => OrderCommand::Guests { order: order?, guests: value.parse().ok()? },
-            "add" => OrderCommand::Add {
-                order: order?,
-                check: None,
-                choice: DishChoice::plain(value),
-                count: 1,
-                seat: 0,
-                course: None,
-            },
-            "more" => OrderCommand::Repeat { line: line()?, count: 1 },
-            // Without a reason the server refuses what the kitchen has by now.
-            "fewer" => OrderCommand::Void { picks: vec![(line()?, 1)], reason: String::new(), is_wasted: false },
-            "send" => OrderCommand::Send { order: order? },
-            "fire" => OrderCommand::Fire { order: order? },
-            "bill" => {
-                let check = CheckId(value.parse().ok()?);
-                let parts = page.views.borrow().floor.check(check).map_or(1, |(_, check)| check.parts.len().max(1));
-                OrderCommand::PreBill { check, parts: parts.try_into().ok()?, print: Some(page.l10n.language()) }
-            }
-            _ => return None,
-        })
+fn parse_line_id(text: &str) -> Option<LineId> {
+    let (origin, piece) = text.split_once('.')?;
+    Some(LineId { origin: origin.parse().ok()?, piece: piece.parse().ok()? })
+}
+
+/// Returns `None` if the field is no button, or if its value cannot be read.
+fn button_command(page: &WaiterPage, order: Option<OrderId>, field: &str, value: &str) -> Option<OrderCommand> {
+    Some(match field {
+        "open" => OrderCommand::Open { kind: OrderKind::Table, table: Some(value.to_owned()), guests: 1 },
+        "takeaway" => OrderCommand::Open { kind: OrderKind::Takeaway, table: None, guests: 1 },
+        "close" => OrderCommand::Close { order: order? },
+        "guests" => OrderCommand::Guests { order: order?, guests: value.parse().ok()? },
+        "add" => OrderCommand::Add {
+            order: order?,
+            check: None,
+            choice: DishChoice::plain(value),
+            count: 1,
+            seat: 0,
+            course: None,
+        },
+        "more" => OrderCommand::Repeat { line: parse_line_id(value)?, count: 1 },
+        // Without a reason the server refuses what the kitchen has by now.
+        "fewer" => {
+            OrderCommand::Void { picks: vec![(parse_line_id(value)?, 1)], reason: String::new(), is_wasted: false }
+        }
+        "send" => OrderCommand::Send { order: order? },
+        "fire" => OrderCommand::Fire { order: order? },
+        "bill" => {
+            let check = CheckId(value.parse().ok()?);
+            let parts = page.views.borrow().floor.check(check).map_or(1, |(_, check)| check.parts.len().max(1));
+            OrderCommand::PreBill { check, parts: parts.try_into().ok()?, print: Some(page.l10n.language()) }
+        }
+        _ => return None,
     })
 }
 
 pub(super) async fn act(page: WaiterPage, FormBody(form): FormBody<Lenient<PhoneForm>>) -> HttpResult {
-    let command = command(&page, &form).ok_or_else(|| HttpError::bad_request(page.tr("no-such-button")))?;
+    let command = form.pairs.iter().find_map(|(field, value)| button_command(&page, form.order, field, value));
+    let command = command.ok_or_else(|| HttpError::bad_request(page.tr("no-such-button")))?;
     match run(&page, &form.pairs, command).await {
         Ok(opened) => Ok(back_to(opened.or(form.order), &form.add)),
         Err(refusal) => render(&page, &form, Some(refusal)),
     }
 }
 
-/// To the order, and in its menu to the dish that was `added`.
+/// Redirects to the order, and in its menu to the dish that was `added`.
 pub(super) fn back_to(order: Option<OrderId>, added: &str) -> HttpResponse {
     match order {
         Some(order) if added.is_empty() => redirect(&format!("{PATH}?order={order}")),

@@ -38,16 +38,16 @@ pub(super) async fn page(
     query: Query<Lenient<RestaurantSalesQuery>>,
 ) -> HttpResult {
     let l10n = &page.l10n;
-    let unknown = |key: &str, given: &str| HttpError::bad_request(l10n.tr_with(key, [("given", given.into())]));
-    let day = |typed: &str| match typed {
+    let invalid = |key: &str, value: &str| HttpError::bad_request(l10n.tr_with(key, [("given", value.into())]));
+    let parse_day = |typed: &str| match typed {
         "" => Ok(page.clock.now().date_naive()),
-        given => given.parse::<NaiveDate>().map_err(|_| unknown("form-not-day", given)),
+        value => value.parse::<NaiveDate>().map_err(|_| invalid("form-not-day", value)),
     };
-    let from = day(&query.from)?;
-    let to = day(&query.to)?;
+    let from = parse_day(&query.from)?;
+    let to = parse_day(&query.to)?;
     let report = match query.by.as_str() {
         "" => REPORTS.reports[0],
-        given => REPORTS.find(&format!("{NAME_PREFIX}{given}")).map_err(|_| unknown("form-not-choice", given))?,
+        value => REPORTS.find(&format!("{NAME_PREFIX}{value}")).map_err(|_| invalid("form-not-choice", value))?,
     };
 
     let table = report.table(&page.reader, &ReportArguments::between(from, to)).await.map_err(HttpError::internal)?;

@@ -1,5 +1,6 @@
 //! The pages of the set-up: dishes and stations, modifiers, rooms and tables.
 
+use std::ops::RangeInclusive;
 use std::str::FromStr;
 
 use actix_web::web::Query;
@@ -20,7 +21,7 @@ use web::report::ReportBuilder;
 use web::rights::SetUpRestaurant;
 use web::texts::Localizer;
 
-use crate::menu::{DISHES_MAX, entry_of};
+use crate::menu::{DISHES_MAX, Menu, entry_index};
 use crate::menu_keeper::{PublishedMenu, PutSetup};
 use crate::setup::{MenuEntry, Modifier, ModifierGroup, RestaurantSetup, Room, ServiceCharge, TABLES_MAX};
 use crate::tree::RestaurantHandle;
@@ -45,31 +46,35 @@ pub(super) struct RestaurantSetupForm {
 struct Tab {
     name: &'static str,
     address: &'static str,
-    /// Each table of inputs, with its columns.
-    tables: &'static [(&'static str, &'static [&'static str])],
+    tables: &'static [InputTable],
     read: fn(&Value, &TaxRules, &mut RestaurantSetup) -> Result<(), ValidationError>,
+}
+
+struct InputTable {
+    name: &'static str,
+    columns: &'static [&'static str],
 }
 
 const TABS: [Tab; 3] = [
     Tab {
         name: "dishes",
         address: PATH,
-        tables: &[("entries", &["what", "station", "course", "half", "groups"])],
+        tables: &[InputTable { name: "entries", columns: &["what", "station", "course", "half", "groups"] }],
         read: read_entries,
     },
     Tab {
         name: "modifiers",
         address: "/restaurant/menu?tab=modifiers",
         tables: &[
-            ("groups", &["group", "least", "most", "free"]),
-            ("modifiers", &["group", "name", "price", "apart", "item", "nested"]),
+            InputTable { name: "groups", columns: &["group", "least", "most", "free"] },
+            InputTable { name: "modifiers", columns: &["group", "name", "price", "apart", "item", "nested"] },
         ],
         read: read_groups,
     },
     Tab {
         name: "tables",
         address: "/restaurant/menu?tab=tables",
-        tables: &[("rooms", &["room", "tables"])],
+        tables: &[InputTable { name: "rooms", columns: &["room", "tables"] }],
         read: read_rooms,
     },
 ];
@@ -80,14 +85,13 @@ impl Tab {
     }
 
     fn fields(&self, l10n: &Localizer) -> Vec<Field> {
-        let table = |(name, columns): &(&str, &[&str])| {
+        let mut fields = Vec::new();
+        for InputTable { name, columns } in self.tables {
             let columns = columns.iter().map(|column| choice(*column, l10n.tr(&format!("column-{column}")))).collect();
             let title = l10n.tr(&format!("setup-{name}"));
-            Field::new(*name, &title, FieldKind::Rows(columns))
-                .heading(title)
-                .help(l10n.tr(&format!("setup-{name}-help")))
-        };
-        let mut fields: Vec<Field> = self.tables.iter().map(table).collect();
+            let help = l10n.tr(&format!("setup-{name}-help"));
+            fields.push(Field::new(*name, &title, FieldKind::Rows(columns)).heading(title).help(help));
+        }
         if self.name == "tables" {
             let percent = Field::new("service", l10n.tr("setup-service-percent"), FieldKind::Percent).optional();
             fields.push(percent.heading(l10n.tr("column-service")).help(l10n.tr("setup-service-help")));
@@ -140,13 +144,9 @@ fn values(setup: &RestaurantSetup, tax: &TaxRules) -> Value {
 }
 
 fn number<T: FromStr>(row: &Value, column: &str) -> Result<Option<T>, ValidationError> {
-    let read = |text: String| {
-        plain_amount(&text)
-            .trim_end_matches(['%', ' '])
-            .parse()
-            .map_err(|_| validation_error!("", "bad-number", given = text))
-    };
-    cell(row, column).map(read).transpose()
+    let Some(text) = cell(row, column) else { return Ok(None) };
+    let parsed = plain_amount(&text).trim_end_matches(['%', ' ']).parse();
+    parsed.map(Some).map_err(|_| validation_error!("", "bad-number", given = text))
 }
 
 fn list(row: &Value, column: &str) -> Vec<String> {
@@ -155,29 +155,34 @@ fn list(row: &Value, column: &str) -> Vec<String> {
 }
 
 fn read_entries(values: &Value, _: &TaxRules, setup: &mut RestaurantSetup) -> Result<(), ValidationError> {
-    let entry = |row| {
-        let what = cell(row, "what").unwrap_or_default();
-        let station = cell(row, "station");
-        let groups = list(row, "groups");
-        Ok(MenuEntry { what, station, course: number(row, "course")?, half_percent: number(row, "half")?, groups })
-    };
-    setup.entries = rows_of(values, "entries").map(entry).collect::<Result<_, ValidationError>>()?;
+    setup.entries.clear();
+    for row in rows_of(values, "entries") {
+        setup.entries.push(MenuEntry {
+            what: cell(row, "what").unwrap_or_default(),
+            station: cell(row, "station"),
+            course: number(row, "course")?,
+            half_percent: number(row, "half")?,
+            groups: list(row, "groups"),
+        });
+    }
     Ok(())
 }
 
 fn read_groups(values: &Value, _: &TaxRules, setup: &mut RestaurantSetup) -> Result<(), ValidationError> {
-    let group = |row| {
+    setup.groups.clear();
+    for row in rows_of(values, "groups") {
         let name = cell(row, "group").unwrap_or_default();
         let least = number(row, "least")?.unwrap_or(0);
         let most = number(row, "most")?.unwrap_or(least.max(1));
         let free = number(row, "free")?.unwrap_or(0);
-        Ok(ModifierGroup { name, least, most, free, modifiers: Vec::new() })
-    };
-    setup.groups = rows_of(values, "groups").map(group).collect::<Result<_, ValidationError>>()?;
+        setup.groups.push(ModifierGroup { name, least, most, free, modifiers: Vec::new() });
+    }
+
     for row in rows_of(values, "modifiers") {
         let name = cell(row, "group").unwrap_or_default();
         let group = setup.groups.iter_mut().find(|group| group.name == name);
-        group.ok_or_else(|| validation_error!("", "bad-no-group", name = name))?.modifiers.push(Modifier {
+        let group = group.ok_or_else(|| validation_error!("", "bad-no-group", name = name))?;
+        group.modifiers.push(Modifier {
             name: cell(row, "name").unwrap_or_default(),
             price: number(row, "price")?.unwrap_or_default(),
             station: cell(row, "apart"),
@@ -193,18 +198,18 @@ fn read_rooms(values: &Value, tax: &TaxRules, setup: &mut RestaurantSetup) -> Re
     for row in rows_of(values, "rooms") {
         let mut tables = Vec::new();
         for name in list(row, "tables") {
-            let range =
-                name.split_once(['-', '–']).and_then(|(a, b)| plain_number(a.trim()).zip(plain_number(b.trim())));
-            match range.filter(|(first, last)| first < last) {
-                Some((first, last)) => {
-                    tables.extend((first..=last).take(TABLES_MAX + 1).map(|number| number.to_string()))
-                }
+            match parse_range(&name) {
+                Some(range) => tables.extend(range.take(TABLES_MAX + 1).map(|number| number.to_string())),
                 None => tables.push(name),
             }
             require!(tables.len() <= TABLES_MAX, "", "bad-many-tables", max = TABLES_MAX);
         }
         setup.rooms.push(Room { name: cell(row, "room").unwrap_or_default(), tables });
     }
+    read_service_charge(values, tax, setup)
+}
+
+fn read_service_charge(values: &Value, tax: &TaxRules, setup: &mut RestaurantSetup) -> Result<(), ValidationError> {
     let hundredths =
         values["service"].as_u64().and_then(|number| u32::try_from(number).ok()).filter(|number| *number > 0);
     setup.service = None;
@@ -218,12 +223,20 @@ fn read_rooms(values: &Value, tax: &TaxRules, setup: &mut RestaurantSetup) -> Re
     Ok(())
 }
 
-/// Not "07", which would not read back the same.
+/// Reads table numbers such as "1-12".
+fn parse_range(text: &str) -> Option<RangeInclusive<u32>> {
+    let (first, last) = text.split_once(['-', '–'])?;
+    let first = plain_number(first.trim())?;
+    let last = plain_number(last.trim())?;
+    (first < last).then_some(first..=last)
+}
+
+/// Refuses a number such as "07", which would not read back the same.
 fn plain_number(name: &str) -> Option<u32> {
     name.parse().ok().filter(|number: &u32| number.to_string() == name)
 }
 
-/// "1-3, 7, Bar".
+/// Joins consecutive numbers into ranges, as in "1-3, 7, Bar".
 fn ranges(tables: &[String]) -> String {
     let follows =
         |a: &String, b: &String| plain_number(b).is_some_and(|b| plain_number(a) == b.checked_sub(1) && b > 0);
@@ -234,8 +247,8 @@ fn ranges(tables: &[String]) -> String {
     tables.chunk_by(follows).map(range).collect::<Vec<_>>().join(", ")
 }
 
-/// What the entries lead to, so that a mistyped code is seen at once.
-fn dishes(l10n: &Localizer, PublishedMenu { setup, menu, left_out, .. }: &PublishedMenu) -> Section {
+/// Lists the dishes that the entries lead to, so that a mistyped code is seen at once.
+fn dishes_section(l10n: &Localizer, PublishedMenu { setup, menu, left_out, .. }: &PublishedMenu) -> Section {
     let table = ReportBuilder::new(&menu.dishes)
         .text("dish", |dish| dish.name.clone())
         .text("code", |dish| dish.code.clone())
@@ -245,20 +258,23 @@ fn dishes(l10n: &Localizer, PublishedMenu { setup, menu, left_out, .. }: &Publis
         .text("groups", |dish| dish.groups.join(", "));
     let mut section =
         Section::new(l10n.tr("setup-menu")).table(l10n, &table.table(), &l10n.tr("setup-menu-none"), |_| None);
-    let used: Vec<usize> =
-        menu.dishes.iter().filter_map(|dish| Some(entry_of(setup, &dish.code, dish.section.as_ref())?.0)).collect();
-    let idle = setup
-        .entries
-        .iter()
-        .enumerate()
-        .filter(|(index, _)| !used.contains(index))
-        .map(|(_, entry)| entry.what.as_str());
-    let facts = [
-        (l10n.tr("setup-idle"), idle.collect::<Vec<_>>().join(", ")),
-        (l10n.tr_with("setup-left-out", [("max", DISHES_MAX.into())]), left_out.join(", ")),
-    ];
-    section.facts = facts.into_iter().filter(|(_, names)| !names.is_empty()).collect();
+
+    let unused = unused_entries(setup, menu).join(", ");
+    if !unused.is_empty() {
+        section.facts.push((l10n.tr("setup-idle"), unused));
+    }
+    let left_out = left_out.join(", ");
+    if !left_out.is_empty() {
+        section.facts.push((l10n.tr_with("setup-left-out", [("max", DISHES_MAX.into())]), left_out));
+    }
     section
+}
+
+fn unused_entries<'a>(setup: &'a RestaurantSetup, menu: &Menu) -> Vec<&'a str> {
+    let used: Vec<usize> =
+        menu.dishes.iter().filter_map(|dish| entry_index(setup, &dish.code, dish.section.as_ref())).collect();
+    let unused = setup.entries.iter().enumerate().filter(|(index, _)| !used.contains(index));
+    unused.map(|(_, entry)| entry.what.as_str()).collect()
 }
 
 fn render(page: &SetupPage, tab: &Tab, flash: Flash) -> HttpResult {
@@ -266,7 +282,11 @@ fn render(page: &SetupPage, tab: &Tab, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
     let mut edit = Section::new(l10n.tr("setup-title"));
     edit.forms.push(tab.form(l10n, &published.setup, &published.tax));
-    let sections = std::iter::once(edit).chain((tab.name == "dishes").then(|| dishes(l10n, &published))).collect();
+    let mut sections = vec![edit];
+    if tab.name == "dishes" {
+        sections.push(dishes_section(l10n, &published));
+    }
+
     let tabs = TABS.iter().map(|tab| (tab.address, l10n.tr(&format!("tab-{}", tab.name)))).collect();
     page.render_sheet(
         &l10n.tr("menu-title"),
@@ -281,22 +301,25 @@ pub(super) async fn page(page: SetupPage, query: Query<Lenient<RestaurantSetupQu
 
 pub(super) async fn save(page: SetupPage, FormBody(form): FormBody<Lenient<RestaurantSetupForm>>) -> HttpResult {
     let tab = Tab::named(&form.tab);
-    let sent = form.pairs;
+    let form_data = form.pairs;
     let l10n = &page.l10n;
     let mut setup = page.menu.borrow().setup.clone();
     let tax = page.menu.borrow().tax.clone();
-    if let Some(stale) = tab.form(l10n, &setup, &tax).stale(l10n, &sent) {
+    if let Some(stale) = tab.form(l10n, &setup, &tax).stale(l10n, &form_data) {
         return render(&page, tab, stale);
     }
-    let read = forms::read(l10n, &tab.fields(l10n), &sent).and_then(|values| {
+
+    let validated = forms::read(l10n, &tab.fields(l10n), &form_data).and_then(|values| {
         (tab.read)(&values.into(), &tax, &mut setup)
             .and_then(|()| setup.check())
             .map_err(|error| forms::explain(l10n, &error))
     });
-    if let Err(why) = read {
-        return render(&page, tab, Flash::refused(HttpError::against_rules(why), sent));
+    if let Err(why) = validated {
+        return render(&page, tab, Flash::refused(HttpError::against_rules(why), form_data));
     }
+
     let stored =
         page.put_setup.ask(PutSetup(setup)).await.map_err(|_| HttpError::busy(l10n.tr("refusal-no-answer")))?;
-    stored.map_err(HttpError::internal).map(|()| redirect(&format!("{PATH}?tab={}&done=save", tab.name)))
+    stored.map_err(HttpError::internal)?;
+    Ok(redirect(&format!("{PATH}?tab={}&done=save", tab.name)))
 }

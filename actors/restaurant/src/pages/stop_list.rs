@@ -10,9 +10,11 @@ use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::ReportBuilder;
 use web::rights::ServeGuests;
+use web::texts::Localizer;
 
 use super::{refused, run};
 use crate::command::OrderCommand;
+use crate::menu::Menu;
 use crate::tree::RestaurantHandle;
 
 pub(super) const PATH: &str = "/stop-list";
@@ -25,31 +27,36 @@ fn render(page: &Page<ServeGuests, RestaurantHandle>, flash: Flash) -> HttpResul
     let view = page.views.borrow().clone();
     let l10n = &page.l10n;
     let stopped = &view.floor.counts.stop_list;
-    let name = |code: &ItemCode| view.menu.name_of(code).unwrap_or(&code.0).clone();
-    let table =
-        ReportBuilder::new(stopped).text("dish", |(code, _)| name(code)).count("left", |(_, stock)| stock.left).table();
+    let table = ReportBuilder::new(stopped)
+        .text("dish", |(code, _)| item_name(&view.menu, code))
+        .count("left", |(_, stock)| stock.left)
+        .table();
     let mut list = Section::new(l10n.tr("stop-now")).table(l10n, &table, &l10n.tr("stop-none"), |_| None);
-    let item = |mut codes: Vec<&ItemCode>| {
-        codes.sort_by_cached_key(|code| (name(code), (*code).clone()));
-        codes.dedup();
-        Field::new(
-            "item",
-            l10n.tr("column-dish"),
-            FieldKind::Choice(codes.into_iter().map(|code| choice(&code.0, name(code))).collect()),
-        )
-    };
+
     let left = Field::new("left", l10n.tr("column-left"), FieldKind::Whole).with("0");
-    let all = item(view.menu.items().map(|(code, _)| code).collect());
+    let all = item_field(l10n, &view.menu, view.menu.items().map(|(code, _)| code).collect());
     list.forms.push(Form::post("", PATH, vec![button("stop", l10n.tr("stop-put"))]).fields(vec![all, left]));
     if !stopped.is_empty() {
         let lift = Form::post("", PATH, vec![button("lift", l10n.tr("stop-lift"))]);
-        list.forms.push(lift.fields(vec![item(stopped.keys().collect())]));
+        list.forms.push(lift.fields(vec![item_field(l10n, &view.menu, stopped.keys().collect())]));
     }
     page.render_sheet(
         &l10n.tr("stop-title"),
         PATH,
         &PageLayout { flash, sections: vec![list], ..PageLayout::default() },
     )
+}
+
+/// An item that has left the menu is shown by its code.
+fn item_name(menu: &Menu, code: &ItemCode) -> String {
+    menu.name_of(code).unwrap_or(&code.0).clone()
+}
+
+fn item_field(l10n: &Localizer, menu: &Menu, mut codes: Vec<&ItemCode>) -> Field {
+    codes.sort_by_cached_key(|code| (item_name(menu, code), (*code).clone()));
+    codes.dedup();
+    let choices = codes.into_iter().map(|code| choice(&code.0, item_name(menu, code))).collect();
+    Field::new("item", l10n.tr("column-dish"), FieldKind::Choice(choices))
 }
 
 #[derive(Deserialize)]

@@ -2,51 +2,100 @@
 
 use chrono::Timelike;
 use domain::word::word_of;
-use sea_orm::Value;
 
 use crate::bill::SERVICE_CODE;
+use crate::command::CheckPayment;
 use crate::event::{OrderEvent, OrderFact, OrderIncident};
 use crate::store::WriteBatch;
 
+/// A row of the table `sale` is a dish, a service charge or a tip. A tip has no order, guests or item.
+#[derive(Default)]
+struct SaleRow<'a> {
+    day: &'a str,
+    hour: u32,
+    order_id: &'a str,
+    waiter: &'a str,
+    place: &'a str,
+    guests: u8,
+    kind: &'a str,
+    code: &'a str,
+    name: &'a str,
+    thousandths: i64,
+    amount: i64,
+}
+
 /// Adds the rows that an event and its incidents leave for the reports.
-pub(crate) fn note(batch: &mut WriteBatch, fact: &OrderFact, event: &OrderEvent, incidents: &[OrderIncident]) {
-    const SALE: &str = "INSERT INTO sale VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)";
+pub(crate) fn log_event(batch: &mut WriteBatch, fact: &OrderFact, event: &OrderEvent, incidents: &[OrderIncident]) {
     let day = fact.at.date_naive().to_string();
-    let time = fact.at.format("%H:%M:%S").to_string();
-    if let OrderEvent::Paid(payment) = event {
-        let head = &payment.hold.head;
-        let place = head.table.as_deref().unwrap_or(head.kind.name());
-        let of_order: [Value; 6] = [
-            payment.business_day.to_string().into(),
-            head.opened.hour().into(),
-            head.id.to_string().into(),
-            (&head.waiter).into(),
-            place.into(),
-            head.guests.into(),
-        ];
-        for sold in &payment.sold {
-            let kind = if sold.code.0 == SERVICE_CODE { "service" } else { "dish" };
-            let quantity = sold.quantity.thousandths();
-            let amount = sold.amount.minor();
-            let own = [kind.into(), (&sold.code.0).into(), (&sold.name).into(), quantity.into(), amount.into()];
-            batch.0.push(db::sql(SALE, of_order.iter().cloned().chain(own)));
+    match event {
+        OrderEvent::Paid(payment) => log_payment(batch, payment),
+        OrderEvent::Tipped { waiter, place, amount, is_by_card } => {
+            let tip = SaleRow {
+                day: &day,
+                hour: fact.at.hour(),
+                waiter,
+                place,
+                kind: if *is_by_card { "card_tip" } else { "cash_tip" },
+                amount: amount.minor(),
+                ..SaleRow::default()
+            };
+            insert_sale(batch, &tip);
         }
+        _ => {}
     }
-    if let OrderEvent::Tipped { waiter, place, amount, is_by_card } = event {
-        let kind = if *is_by_card { "card_tip" } else { "cash_tip" };
-        let none = || Value::from("");
-        let of_order = [(&day).into(), fact.at.hour().into(), none(), waiter.into(), place.into(), 0.into()];
-        batch.0.push(db::sql(
-            SALE,
-            of_order.into_iter().chain([kind.into(), none(), none(), 0.into(), amount.minor().into()]),
-        ));
-    }
+
+    let time = fact.at.format("%H:%M:%S").to_string();
     for OrderIncident { kind, place, name, count, amount, reason } in incidents {
-        let who = [(&day).into(), (&time).into(), word_of(kind).into(), (&fact.waiter).into()];
-        let what = [place.into(), name.into(), (*count).into(), amount.minor().into(), reason.into()];
-        batch.0.push(db::sql(
-            "INSERT INTO incident VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)",
-            who.into_iter().chain(what),
-        ));
+        let values = [
+            day.as_str().into(),
+            time.as_str().into(),
+            word_of(kind).into(),
+            fact.waiter.as_str().into(),
+            place.into(),
+            name.into(),
+            (*count).into(),
+            amount.minor().into(),
+            reason.into(),
+        ];
+        batch.push(db::sql("INSERT INTO incident VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)", values));
     }
+}
+
+fn log_payment(batch: &mut WriteBatch, payment: &CheckPayment) {
+    let head = &payment.hold.head;
+    let day = payment.business_day.to_string();
+    let order_id = head.id.to_string();
+    for sold in &payment.sold {
+        let row = SaleRow {
+            day: &day,
+            hour: head.opened.hour(),
+            order_id: &order_id,
+            waiter: &head.waiter,
+            place: head.table.as_deref().unwrap_or(head.kind.name()),
+            guests: head.guests,
+            kind: if sold.code.0 == SERVICE_CODE { "service" } else { "dish" },
+            code: &sold.code.0,
+            name: &sold.name,
+            thousandths: sold.quantity.thousandths(),
+            amount: sold.amount.minor(),
+        };
+        insert_sale(batch, &row);
+    }
+}
+
+fn insert_sale(batch: &mut WriteBatch, row: &SaleRow<'_>) {
+    let values = [
+        row.day.into(),
+        row.hour.into(),
+        row.order_id.into(),
+        row.waiter.into(),
+        row.place.into(),
+        row.guests.into(),
+        row.kind.into(),
+        row.code.into(),
+        row.name.into(),
+        row.thousandths.into(),
+        row.amount.into(),
+    ];
+    batch.push(db::sql("INSERT INTO sale VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)", values));
 }

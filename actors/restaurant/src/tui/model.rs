@@ -1,18 +1,21 @@
 //! The waiter's screen as texts. It keeps the frame and the status line of the cashier's, and fills them anew.
 
 use chrono::{DateTime, FixedOffset};
+use devices::printer::rows::wrap;
 use domain::money::Money;
 use tui::model::{self, DialogRow, LightModel, Pane, PaneRow, Prompt, Tone, ViewModel};
 use web::texts::Localizer;
 
 use super::dialogs::{ChoiceList, WaiterDialog, WaiterPrompt};
 use super::picker::ModifierPicker;
-use super::{WaiterMode, WaiterScreen, listed, order};
+use super::{WaiterMode, WaiterScreen, order, sorted_orders};
 use crate::bill::{self, SERVICE_CODE};
-use crate::order::{Check, CheckPart, Order};
+use crate::menu::Dish;
+use crate::order::{Check, CheckPart, Order, OrderRow, Portion};
 use crate::view::{KitchenStatus, RestaurantView};
 
 const DIALOG_WIDTH: u16 = 60;
+const HELP_WIDTH: u16 = 72;
 const LIST_KEYS: [(&str, &str); 6] = [
     ("Enter", "key-open"),
     ("+", "key-new"),
@@ -52,17 +55,25 @@ const HELP: [(&str, &str); 14] = [
     ("+ ~ ‖ !", "help-lacks"),
 ];
 
-/// A sign as well as a colour, for terminals and eyes that have none.
-fn sign(light: Option<KitchenStatus>) -> (&'static str, Tone) {
-    match light {
-        Some(KitchenStatus::Ready) => ("✓", Tone::Good),
-        Some(KitchenStatus::Has) => ("●", Tone::Good),
-        Some(KitchenStatus::Probably) => ("○", Tone::Good),
-        Some(KitchenStatus::Held) => ("‖", Tone::Plain),
-        Some(KitchenStatus::OnItsWay) => ("~", Tone::Plain),
-        Some(KitchenStatus::New) => ("+", Tone::Attention),
-        Some(KitchenStatus::Lacks) => ("!", Tone::Bad),
-        None => (" ", Tone::Plain),
+/// A status has a sign as well as a colour, for terminals and eyes that have no colours.
+fn status_sign(status: KitchenStatus) -> &'static str {
+    match status {
+        KitchenStatus::Ready => "✓",
+        KitchenStatus::Has => "●",
+        KitchenStatus::Probably => "○",
+        KitchenStatus::Held => "‖",
+        KitchenStatus::OnItsWay => "~",
+        KitchenStatus::New => "+",
+        KitchenStatus::Lacks => "!",
+    }
+}
+
+fn status_tone(status: KitchenStatus) -> Tone {
+    match status {
+        KitchenStatus::Ready | KitchenStatus::Has | KitchenStatus::Probably => Tone::Good,
+        KitchenStatus::Held | KitchenStatus::OnItsWay => Tone::Plain,
+        KitchenStatus::New => Tone::Attention,
+        KitchenStatus::Lacks => Tone::Bad,
     }
 }
 
@@ -74,28 +85,36 @@ fn heading(left: String, right: String) -> PaneRow {
     PaneRow { tone: Tone::Heading, ..row(left, right) }
 }
 
+/// Returns `None` if the portion has neither modifiers nor a note.
+fn details_row(portion: &Portion) -> Option<PaneRow> {
+    let note = (!portion.note.is_empty()).then(|| format!("! {}", portion.note));
+    let details = portion.modifiers.iter().cloned().chain(note).collect::<Vec<_>>().join(", ");
+    (!details.is_empty()).then(|| row(format!("    {details}"), String::new()))
+}
+
 impl WaiterScreen {
     fn money(&self, amount: Money) -> String {
         self.figures.money(amount)
     }
 
-    fn of_restaurant(&self) -> Localizer {
+    fn bill_localizer(&self) -> Localizer {
         crate::localizer(self.language)
     }
 
-    /// What is down in the kitchen, as sentences.
+    /// Returns a sentence for each thing that is down in the kitchen.
     pub(super) fn troubles(&self, view: &RestaurantView) -> Vec<String> {
-        let print = (self.kitchen_texts.localizer)(self.language);
-        let down = view
-            .kitchen
-            .board
-            .troubles
-            .iter()
-            .map(|(name, trouble)| format!("{name}: {}.", print.word(trouble.name())));
-        view.kitchen.is_silent.then(|| self.localizer().tr("no-print-server")).into_iter().chain(down).collect()
+        let kitchen_l10n = (self.kitchen_texts.localizer)(self.language);
+        let mut sentences = Vec::new();
+        if view.kitchen.is_silent {
+            sentences.push(self.localizer().tr("no-print-server"));
+        }
+        for (name, trouble) in &view.kitchen.board.troubles {
+            sentences.push(format!("{name}: {}.", kitchen_l10n.word(trouble.name())));
+        }
+        sentences
     }
 
-    /// Shown on the cashier's screen too: a cashier in the middle of a payment must see it as well.
+    /// The light is on the cashier's screen too: a cashier in the middle of a payment must see it as well.
     pub fn add_light(&self, view: &RestaurantView, model: &mut ViewModel) {
         let flagged = view.kitchen.board.flagged_count;
         let troubles = self.troubles(view);
@@ -105,69 +124,81 @@ impl WaiterScreen {
             works: Some(works),
             detail: String::new(),
         });
-        let unprinted = (flagged > 0).then(|| self.localizer().tr_with("not-printed", [("count", flagged.into())]));
-        let alone = (!view.is_online).then(|| self.localizer().tr("alone"));
-        let banner = unprinted.into_iter().chain(alone).chain(troubles).chain(model.banner.take()).collect::<Vec<_>>();
+
+        let mut banner = Vec::new();
+        if flagged > 0 {
+            banner.push(self.localizer().tr_with("not-printed", [("count", flagged.into())]));
+        }
+        if !view.is_online {
+            banner.push(self.localizer().tr("alone"));
+        }
+        banner.extend(troubles);
+        banner.extend(model.banner.take());
         model.banner = (!banner.is_empty()).then(|| banner.join(" "));
     }
 
     /// Puts this screen in front.
     pub fn cover(&self, view: &RestaurantView, now: DateTime<FixedOffset>, model: &mut ViewModel) {
         let l10n = self.localizer();
-        let (panes, keys, hint) = match self.mode {
-            WaiterMode::List => ([self.orders(view, now), self.tables(view)], &LIST_KEYS[..], "hint-list"),
-            WaiterMode::NewOrder | WaiterMode::Order(_) => {
-                ([self.lines(view), self.menu(view)], &ORDER_KEYS[..], "hint-order")
-            }
+        let is_list = self.mode == WaiterMode::List;
+        let panes = if is_list {
+            [self.orders_pane(view, now), self.tables_pane(view)]
+        } else {
+            [self.lines_pane(view), self.menu_pane(view)]
         };
+        let keys = if is_list { LIST_KEYS.as_slice() } else { ORDER_KEYS.as_slice() };
         model.cover = Some(model::Overlay::Panes(panes));
-        model.mode = l10n.tr(if self.mode == WaiterMode::List { "mode-orders" } else { "mode-order" });
+        model.mode = l10n.tr(if is_list { "mode-orders" } else { "mode-order" });
         model.keys = keys.iter().map(|(key, text)| ((*key).to_owned(), l10n.tr(text))).collect();
         model.dialog = self.dialog.as_ref().map(|dialog| self.dialog(view, dialog));
         model.message = self.message.clone().or(model.message.take());
-        let text = if self.dialog.is_some() { String::new() } else { self.entry.as_str().to_owned() };
-        let hint = if self.dialog.is_some() { String::new() } else { l10n.tr(hint) };
-        model.prompt = Prompt { text, hint, busy: String::new(), active: self.dialog.is_none() };
+
+        model.prompt = if self.dialog.is_some() {
+            Prompt { text: String::new(), hint: String::new(), busy: String::new(), active: false }
+        } else {
+            let hint = l10n.tr(if is_list { "hint-list" } else { "hint-order" });
+            Prompt { text: self.entry.as_str().to_owned(), hint, busy: String::new(), active: true }
+        };
     }
 
-    fn orders(&self, view: &RestaurantView, now: DateTime<FixedOffset>) -> Pane {
-        let orders = listed(view);
-        let texts = self.figures;
-        let at = orders.iter().position(|order| Some(order.head.id) == self.listed).unwrap_or(0);
-        let rows = orders.iter().enumerate().map(|(index, order)| {
-            let head = &order.head;
-            let (sign, tone) = sign(view.order_light(order));
-            let is_billed = order.checks.iter().any(Check::is_locked);
-            let state = if is_billed { self.localizer().tr("state-billed") } else { texts.age(now - head.opened) };
-            let left = format!("{sign} {}  {}", bill::place(head, &self.of_restaurant()), head.waiter);
-            PaneRow { tone, is_selected: index == at, ..row(left, format!("{state} {:>9}", self.money(order.total()))) }
-        });
-        Pane {
-            title: heading(self.localizer().tr("open-orders"), orders.len().to_string()),
-            rows: rows.collect(),
-            foot: Vec::new(),
+    fn orders_pane(&self, view: &RestaurantView, now: DateTime<FixedOffset>) -> Pane {
+        let orders = sorted_orders(view);
+        let selected = orders.iter().position(|order| Some(order.head.id) == self.selected_order).unwrap_or(0);
+        let mut rows = Vec::with_capacity(orders.len());
+        for (index, order) in orders.iter().enumerate() {
+            rows.push(PaneRow { is_selected: index == selected, ..self.order_row(view, order, now) });
         }
+        Pane { title: heading(self.localizer().tr("open-orders"), orders.len().to_string()), rows, foot: Vec::new() }
     }
 
-    fn tables(&self, view: &RestaurantView) -> Pane {
-        /// Characters in a row of free tables, which fit the narrowest pane.
+    fn order_row(&self, view: &RestaurantView, order: &Order, now: DateTime<FixedOffset>) -> PaneRow {
+        let head = &order.head;
+        let status = view.order_light(order);
+        let sign = status.map_or(" ", status_sign);
+        let left = format!("{sign} {}  {}", bill::place(head, &self.bill_localizer()), head.waiter);
+
+        let is_billed = order.checks.iter().any(Check::is_locked);
+        let state = if is_billed { self.localizer().tr("state-billed") } else { self.figures.age(now - head.opened) };
+        let right = format!("{state} {:>9}", self.money(order.total()));
+        PaneRow { tone: status.map_or(Tone::Plain, status_tone), ..row(left, right) }
+    }
+
+    fn tables_pane(&self, view: &RestaurantView) -> Pane {
+        /// A row of this many characters fits the narrowest pane.
         const ROW_CHARS: usize = 26;
         let mut rows = Vec::new();
         for room in &view.menu.rooms {
             let free = room.tables.iter().filter(|table| view.floor.at_table(table).next().is_none());
             rows.push(heading(room.name.clone(), String::new()));
-            let free = devices::printer::rows::wrap(
-                &free.map(|table| table.replace(' ', "_")).collect::<Vec<_>>().join(" "),
-                ROW_CHARS,
-            );
-            rows.extend(free.into_iter().map(|tables| row(format!(" {tables}"), String::new())));
+            let names: Vec<String> = free.map(|table| table.replace(' ', "_")).collect();
+            for line in wrap(&names.join(" "), ROW_CHARS) {
+                rows.push(row(format!(" {line}"), String::new()));
+            }
         }
         if view.menu.dishes.is_empty() {
-            rows.extend(
-                devices::printer::rows::wrap(&self.localizer().tr("no-menu"), ROW_CHARS)
-                    .into_iter()
-                    .map(|text| row(text, String::new())),
-            );
+            for line in wrap(&self.localizer().tr("no-menu"), ROW_CHARS) {
+                rows.push(row(line, String::new()));
+            }
         }
         Pane { title: heading(self.localizer().tr("free-tables"), String::new()), rows, foot: Vec::new() }
     }
@@ -185,13 +216,14 @@ impl WaiterScreen {
         }
     }
 
-    fn lines(&self, view: &RestaurantView) -> Pane {
+    fn lines_pane(&self, view: &RestaurantView) -> Pane {
         let l10n = self.localizer();
         let Some(order) = self.current_order(view) else {
             return Pane { title: heading(l10n.tr("new-order"), String::new()), ..Pane::default() };
         };
         let mut rows = Vec::new();
-        let at = self.row_at(order::rows(order).len()).filter(|_| self.dish_at().is_none());
+        let is_in_menu = self.selected_dish().is_some();
+        let selected = if is_in_menu { None } else { self.selected_row_index(order::rows(order).len()) };
         let mut index = 0;
         for (number, check) in (1_u32..).zip(&order.checks) {
             if order.checks.len() > 1 || check.is_locked() {
@@ -199,41 +231,54 @@ impl WaiterScreen {
                     format!("{}  {}", l10n.tr_with("check", [("number", number.into())]), self.check_state(check));
                 rows.push(heading(name, self.money(check.total())));
             }
-            for one in check.rows() {
-                let line = one.line();
-                let (sign, tone) = sign(Some(view.light(order, one.line())));
-                let seat = (line.seat > 0).then(|| l10n.tr_with("short-seat", [("number", line.seat.into())]));
-                let course = (line.course > 1).then(|| l10n.tr_with("short-course", [("number", line.course.into())]));
-                let right = seat.into_iter().chain(course).chain([format!("{:>8}", self.money(one.regular()))]);
-                let left = format!("{sign} {} {}", one.count(), line.portion.name);
-                rows.push(PaneRow {
-                    tone,
-                    is_selected: at == Some(index),
-                    ..row(left, right.collect::<Vec<_>>().join(" "))
-                });
-                let note = Some(format!("! {}", line.portion.note)).filter(|_| !line.portion.note.is_empty());
-                let details = line.portion.modifiers.iter().cloned().chain(note).collect::<Vec<_>>().join(", ");
-                rows.extend((!details.is_empty()).then(|| row(format!("    {details}"), String::new())));
+            for lines in check.rows() {
+                rows.push(PaneRow { is_selected: selected == Some(index), ..self.line_row(view, order, &lines) });
+                rows.extend(details_row(&lines.line().portion));
                 index += 1;
             }
         }
+
         let guests = l10n.tr_with("guests", [("count", order.head.guests.into())]);
         let title =
-            heading(format!("{}  {}", bill::place(&order.head, &self.of_restaurant()), order.head.waiter), guests);
+            heading(format!("{}  {}", bill::place(&order.head, &self.bill_localizer()), order.head.waiter), guests);
         Pane { title, rows, foot: self.sums(order) }
+    }
+
+    fn line_row(&self, view: &RestaurantView, order: &Order, lines: &OrderRow<'_>) -> PaneRow {
+        let l10n = self.localizer();
+        let line = lines.line();
+        let status = view.light(order, line);
+        let left = format!("{} {} {}", status_sign(status), lines.count(), line.portion.name);
+
+        let mut right = Vec::new();
+        if line.seat > 0 {
+            right.push(l10n.tr_with("short-seat", [("number", line.seat.into())]));
+        }
+        if line.course > 1 {
+            right.push(l10n.tr_with("short-course", [("number", line.course.into())]));
+        }
+        right.push(format!("{:>8}", self.money(lines.regular())));
+        PaneRow { tone: status_tone(status), ..row(left, right.join(" ")) }
     }
 
     fn sums(&self, order: &Order) -> Vec<PaneRow> {
         let l10n = self.localizer();
-        let rows: Vec<_> = order.checks.iter().flat_map(|check| bill::rows(check, &self.of_restaurant())).collect();
+        let rows: Vec<_> = order.checks.iter().flat_map(|check| bill::rows(check, &self.bill_localizer())).collect();
         let discount: Money = rows.iter().map(|row| row.discount).sum();
         let service: Money = rows.iter().filter(|row| row.code.0 == SERVICE_CODE).map(|row| row.amount).sum();
-        let parts = [(l10n.tr("order-discount"), -discount), (l10n.tr("service-charge"), service)];
-        let parts = parts.into_iter().filter(|(_, sum)| !sum.is_zero()).map(|(name, sum)| row(name, self.money(sum)));
-        parts.chain([heading(l10n.tr("order-total"), self.money(order.total()))]).collect()
+
+        let mut sums = Vec::new();
+        if !discount.is_zero() {
+            sums.push(row(l10n.tr("order-discount"), self.money(-discount)));
+        }
+        if !service.is_zero() {
+            sums.push(row(l10n.tr("service-charge"), self.money(service)));
+        }
+        sums.push(heading(l10n.tr("order-total"), self.money(order.total())));
+        sums
     }
 
-    fn menu(&self, view: &RestaurantView) -> Pane {
+    fn menu_pane(&self, view: &RestaurantView) -> Pane {
         let l10n = self.localizer();
         let mut rows = Vec::new();
         let mut section = None;
@@ -242,77 +287,93 @@ impl WaiterScreen {
                 section.clone_from(&dish.section);
                 rows.push(heading(section.clone().unwrap_or_default(), String::new()));
             }
-            // A file without codes gives each item its name as its code.
-            let code = if dish.code.0 == dish.name { String::new() } else { format!("{} ", dish.code) };
-            let left = view.floor.counts.stop_list.get(&dish.code).map(|stock| stock.left);
-            let age = dish.min_age.map(|years| format!(" {years}+")).unwrap_or_default();
-            let price = left.map(|left| format!("[{left}] ")).unwrap_or_default() + &self.money(dish.price);
-            let tone = left.map_or(Tone::Plain, |left| if left == 0 { Tone::Bad } else { Tone::Attention });
-            rows.push(PaneRow {
-                tone,
-                is_selected: self.dish_at() == Some(index),
-                ..row(format!("{code}{}{age}", dish.name), price)
-            });
+            rows.push(PaneRow { is_selected: self.selected_dish() == Some(index), ..self.dish_row(view, dish) });
         }
+
         let seat = (self.seat > 0).then(|| l10n.tr_with("for-seat", [("number", self.seat.into())]));
         let course = self.course.map(|course| l10n.tr_with("for-course", [("number", course.into())]));
         let title = heading(l10n.tr("menu-pane"), seat.into_iter().chain(course).collect::<Vec<_>>().join(", "));
         Pane { title, rows, foot: Vec::new() }
     }
 
-    fn dialog(&self, view: &RestaurantView, dialog: &WaiterDialog) -> model::Dialog {
-        let l10n = self.localizer();
-        let (title, rows, foot) = match dialog {
-            WaiterDialog::Help => {
-                let rows =
-                    HELP.iter().map(|(key, text)| DialogRow::Pair { left: (*key).to_owned(), right: l10n.tr(text) });
-                return model::Dialog::new(l10n.tr("key-help"), rows.collect(), l10n.tr("foot-close"), 72);
-            }
-            WaiterDialog::List(ChoiceList { title, note, rows, at }) => {
-                let note = (!note.is_empty()).then(|| DialogRow::Text(note.clone()));
-                let rows =
-                    rows.iter().enumerate().map(|(index, (text, _))| choice(index, *at, text.clone(), String::new()));
-                (title.clone(), note.into_iter().chain(rows).collect(), "foot-choose")
-            }
-            WaiterDialog::Ask(question) => {
-                let title = match question {
-                    WaiterPrompt::NewGuests(table) => l10n.tr_with("new-guests", [("table", table.as_str().into())]),
-                    WaiterPrompt::Left(_, name) => l10n.tr_with("stop-list", [("name", name.as_str().into())]),
-                    _ => self
-                        .current_order(view)
-                        .map_or_else(|| l10n.tr("key-more"), |order| bill::place(&order.head, &self.of_restaurant())),
-                };
-                let field = DialogRow::Field {
-                    label: l10n.tr(question.text()),
-                    value: self.entry.as_str().to_owned(),
-                    at: true,
-                };
-                (title, vec![field], "foot-ask")
-            }
-            WaiterDialog::Pick(picker) => self.modifiers(view, picker),
+    fn dish_row(&self, view: &RestaurantView, dish: &Dish) -> PaneRow {
+        // A file without codes gives each item its name as its code.
+        let code = if dish.code.0 == dish.name { String::new() } else { format!("{} ", dish.code) };
+        let age = dish.min_age.map(|years| format!(" {years}+")).unwrap_or_default();
+        let name = format!("{code}{}{age}", dish.name);
+        let price = self.money(dish.price);
+
+        let Some(stock) = view.floor.counts.stop_list.get(&dish.code) else {
+            return PaneRow { tone: Tone::Plain, ..row(name, price) };
         };
-        model::Dialog::new(title, rows, l10n.tr(foot), DIALOG_WIDTH)
+        let tone = if stock.left == 0 { Tone::Bad } else { Tone::Attention };
+        PaneRow { tone, ..row(name, format!("[{}] {price}", stock.left)) }
     }
 
-    fn modifiers(&self, view: &RestaurantView, picker: &ModifierPicker) -> (String, Vec<DialogRow>, &'static str) {
-        let Some(group) = picker.group(&view.menu) else { return (picker.dish.clone(), Vec::new(), "foot-pick") };
-        let rows = group.modifiers.iter().enumerate().map(|(index, modifier)| {
+    fn dialog(&self, view: &RestaurantView, dialog: &WaiterDialog) -> model::Dialog {
+        let l10n = self.localizer();
+        match dialog {
+            WaiterDialog::Help => help_dialog(&l10n),
+            WaiterDialog::List(list) => list_dialog(&l10n, list),
+            WaiterDialog::Ask(question) => self.prompt_dialog(view, question),
+            WaiterDialog::Pick(picker) => self.picker_dialog(view, picker),
+        }
+    }
+
+    fn prompt_dialog(&self, view: &RestaurantView, question: &WaiterPrompt) -> model::Dialog {
+        let l10n = self.localizer();
+        let title = match question {
+            WaiterPrompt::NewGuests(table) => l10n.tr_with("new-guests", [("table", table.as_str().into())]),
+            WaiterPrompt::Left(_, name) => l10n.tr_with("stop-list", [("name", name.as_str().into())]),
+            _ => match self.current_order(view) {
+                Some(order) => bill::place(&order.head, &self.bill_localizer()),
+                None => l10n.tr("key-more"),
+            },
+        };
+        let field =
+            DialogRow::Field { label: l10n.tr(question.text()), value: self.entry.as_str().to_owned(), at: true };
+        model::Dialog::new(title, vec![field], l10n.tr("foot-ask"), DIALOG_WIDTH)
+    }
+
+    fn picker_dialog(&self, view: &RestaurantView, picker: &ModifierPicker) -> model::Dialog {
+        let l10n = self.localizer();
+        let Some(group) = picker.group(&view.menu) else {
+            return model::Dialog::new(picker.dish.clone(), Vec::new(), l10n.tr("foot-pick"), DIALOG_WIDTH);
+        };
+
+        let mut rows = vec![DialogRow::Text(format!("{}: {}", group.name, group.rule(&self.bill_localizer())))];
+        for (index, modifier) in group.modifiers.iter().enumerate() {
             let ticks = " ✓".repeat(picker.chosen(group).filter(|name| **name == modifier.name).count());
             let price =
                 if modifier.price.is_zero() { String::new() } else { format!("+{}", self.money(modifier.price)) };
-            choice(index, picker.at, format!("{}{ticks}", modifier.name), price)
-        });
-        let rule = DialogRow::Text(format!("{}: {}", group.name, group.rule(&self.of_restaurant())));
+            rows.push(choice(index, picker.selected, format!("{}{ticks}", modifier.name), price));
+        }
         let foot = if picker.chosen(group).count() < group.least as usize { "foot-choose" } else { "foot-pick" };
-        (picker.dish.clone(), std::iter::once(rule).chain(rows).collect(), foot)
+        model::Dialog::new(picker.dish.clone(), rows, l10n.tr(foot), DIALOG_WIDTH)
     }
 }
 
-fn choice(index: usize, at: usize, left: String, right: String) -> DialogRow {
+fn help_dialog(l10n: &Localizer) -> model::Dialog {
+    let rows = HELP.iter().map(|(key, text)| DialogRow::Pair { left: (*key).to_owned(), right: l10n.tr(text) });
+    model::Dialog::new(l10n.tr("key-help"), rows.collect(), l10n.tr("foot-close"), HELP_WIDTH)
+}
+
+fn list_dialog(l10n: &Localizer, list: &ChoiceList) -> model::Dialog {
+    let mut rows = Vec::new();
+    if !list.note.is_empty() {
+        rows.push(DialogRow::Text(list.note.clone()));
+    }
+    for (index, row) in list.rows.iter().enumerate() {
+        rows.push(choice(index, list.selected, row.label.clone(), String::new()));
+    }
+    model::Dialog::new(list.title.clone(), rows, l10n.tr("foot-choose"), DIALOG_WIDTH)
+}
+
+fn choice(index: usize, selected: usize, left: String, right: String) -> DialogRow {
     DialogRow::Choice {
         key: if index < 9 { (index + 1).to_string() } else { String::new() },
         left,
         right,
-        chosen: index == at,
+        chosen: index == selected,
     }
 }

@@ -14,12 +14,12 @@ pub(super) struct DishRequest {
 
 #[derive(Clone, Debug)]
 pub(super) struct ModifierPicker {
-    wish: DishRequest,
+    request: DishRequest,
     pub(super) dish: String,
-    /// That of the dish, then one for each chosen modifier whose own groups are being asked for. Never empty.
+    /// The dish's own level is first. One follows for each chosen modifier whose own groups are being asked for.
     levels: Vec<PickerLevel>,
-    /// The highlighted modifier.
-    pub(super) at: usize,
+    /// This is the index of the highlighted modifier.
+    pub(super) selected: usize,
 }
 
 #[derive(Clone, Debug)]
@@ -36,8 +36,8 @@ impl PickerLevel {
 }
 
 impl ModifierPicker {
-    pub(super) fn new(wish: DishRequest, dish: &Dish) -> ModifierPicker {
-        ModifierPicker { wish, dish: dish.name.clone(), levels: vec![PickerLevel::of(&dish.groups)], at: 0 }
+    pub(super) fn new(request: DishRequest, dish: &Dish) -> ModifierPicker {
+        ModifierPicker { request, dish: dish.name.clone(), levels: vec![PickerLevel::of(&dish.groups)], selected: 0 }
     }
 
     fn level(&mut self) -> &mut PickerLevel {
@@ -48,7 +48,7 @@ impl ModifierPicker {
         menu.groups.get(self.levels.last()?.groups.front()?)
     }
 
-    /// The names that are chosen from `group`, the current one.
+    /// Returns the names that are chosen from `group`, the current one.
     pub(super) fn chosen<'a>(&'a self, group: &'a ModifierGroup) -> impl Iterator<Item = &'a String> {
         let chosen = self.levels.last().into_iter().flat_map(|level| &level.chosen);
         chosen.filter(|chosen| chosen.group == group.name).map(|chosen| &chosen.name)
@@ -62,7 +62,7 @@ impl ModifierPicker {
             nested: Vec::new(),
         });
         self.levels.push(PickerLevel::of(&modifier.groups));
-        self.at = if modifier.groups.is_empty() { index } else { 0 };
+        self.selected = if modifier.groups.is_empty() { index } else { 0 };
     }
 
     pub(super) fn undo(&mut self, group: &ModifierGroup) {
@@ -71,10 +71,10 @@ impl ModifierPicker {
 
     pub(super) fn skip(&mut self) {
         self.level().groups.pop_front();
-        self.at = 0;
+        self.selected = 0;
     }
 
-    /// Passes the groups that are full. `None`: it stands at a group that needs an answer.
+    /// Passes the groups that are full. Returns `None` if it stops at a group that needs an answer.
     pub(super) fn finish(&mut self, menu: &Menu) -> Option<DishRequest> {
         loop {
             if !self.level().groups.is_empty() {
@@ -84,12 +84,13 @@ impl ModifierPicker {
                 }
                 continue;
             }
+
             let chosen = self.levels.pop().map(|level| level.chosen).unwrap_or_default();
             match self.levels.last_mut().and_then(|level| level.chosen.last_mut()) {
                 Some(parent) => parent.nested = chosen,
                 None => {
-                    let choice = DishChoice { modifiers: chosen, ..self.wish.choice.clone() };
-                    return Some(DishRequest { choice, ..self.wish });
+                    let choice = DishChoice { modifiers: chosen, ..self.request.choice.clone() };
+                    return Some(DishRequest { choice, ..self.request });
                 }
             }
         }

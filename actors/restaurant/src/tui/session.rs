@@ -23,15 +23,25 @@ struct WaiterSession {
     desk: TillDesk,
     waiter: WaiterScreen,
     /// The request that the next input waits for.
-    running: Option<LocalBoxFuture<'static, (OrderCommand, OrderResult)>>,
+    running: Option<LocalBoxFuture<'static, FinishedCommand>>,
     /// Its result waits here between `changed` and `on_changed`.
-    finished: Option<(OrderCommand, OrderResult)>,
-    /// Waits for a supervisor.
+    finished: Option<FinishedCommand>,
+    /// This command waits for a supervisor.
     unapproved: Option<OrderCommand>,
     /// The check of the open receipt, or of the one whose change is shown.
-    paying: Option<(CheckId, OrderHead)>,
+    paying: Option<CheckInPayment>,
     /// The cashier's screen was asked for.
-    is_aside: bool,
+    wants_cashier_screen: bool,
+}
+
+struct FinishedCommand {
+    command: OrderCommand,
+    outcome: OrderResult,
+}
+
+struct CheckInPayment {
+    check: CheckId,
+    head: OrderHead,
 }
 
 /// Makes the waiter's screen of a till. A counter works by order numbers even if there are tables.
@@ -44,7 +54,7 @@ pub fn plugin(desk: TillDesk, is_counter: bool, kitchen_texts: KitchenTexts) -> 
             finished: None,
             unapproved: None,
             paying: None,
-            is_aside: false,
+            wants_cashier_screen: false,
         })
     })
 }
@@ -64,8 +74,11 @@ impl WaiterSession {
     fn run(&mut self, till: &TillView, command: OrderCommand) {
         let desk = self.desk.desk.reference();
         let request = Request::new(till.operator.as_deref().unwrap_or_default(), command.clone());
-        self.running =
-            Some(async move { (command, desk.ask(request).await.unwrap_or(Err(OrderError::NoAnswer))) }.boxed_local());
+        let running = async move {
+            let outcome = desk.ask(request).await.unwrap_or(Err(OrderError::NoAnswer));
+            FinishedCommand { command, outcome }
+        };
+        self.running = Some(running.boxed_local());
     }
 
     fn carry_out(&mut self, till: &TillView, effect: WaiterEffect) -> Option<PluginEffect> {
@@ -74,16 +87,20 @@ impl WaiterSession {
             WaiterEffect::Bell => Some(PluginEffect::Bell),
             WaiterEffect::Print(command) => Some(PluginEffect::Send(command)),
             WaiterEffect::Pay(check) => {
-                self.paying = self.view().floor.check(check).map(|(order, _)| (check, order.head.clone()));
+                self.paying =
+                    self.view().floor.check(check).map(|(order, _)| CheckInPayment { check, head: order.head.clone() });
                 Some(PluginEffect::Send(TillCommand::Scan { data: bill::code(check), quantity: None }))
             }
             WaiterEffect::Decide(ticket, decision) => {
-                self.desk.desk.reference().tell(DecideTicket(ticket, decision)).err().map(|_| PluginEffect::Bell)
+                match self.desk.desk.reference().tell(DecideTicket(ticket, decision)) {
+                    Ok(_) => None,
+                    Err(_) => Some(PluginEffect::Bell),
+                }
             }
             WaiterEffect::Run(command) => match command.needs(&self.view().floor) {
-                Some(asked) => {
+                Some(right) => {
                     self.unapproved = Some(command);
-                    Some(PluginEffect::Send(TillCommand::Permit(asked)))
+                    Some(PluginEffect::Send(TillCommand::Permit(right)))
                 }
                 None => {
                     self.run(till, command);
@@ -91,6 +108,29 @@ impl WaiterSession {
                 }
             },
         }
+    }
+
+    /// Runs the waiting command once the till allows it, and drops it when the till no longer asks for approval.
+    fn follow_approval(&mut self, till: &TillView, command: &TillCommand, answer: &Result<TillReply, CommandFailure>) {
+        let is_allowed = answer.is_ok() && matches!(command, TillCommand::Permit(_) | TillCommand::Approve { .. });
+        let is_asking = till.asks.is_some() || matches!(answer, Err(CommandFailure::Till(TillError::Asks(_))));
+        if is_allowed && let Some(approved) = self.unapproved.take() {
+            self.run(till, approved);
+        } else if !is_asking {
+            self.unapproved = None;
+        }
+    }
+
+    fn on_receipt_closed(&mut self) -> Option<ScreenEffect> {
+        let CheckInPayment { check, head } = self.paying.as_ref()?;
+        self.waiter.paid(&self.view(), *check);
+        if head.table.is_some() {
+            return None;
+        }
+
+        // The guest needs the number that will be called.
+        let rows = vec![(bill::place(head, &crate::localizer(self.waiter.language)), String::new())];
+        Some(ScreenEffect::Send(TillCommand::PrintSlip(Slip { rows, code: String::new() })))
     }
 }
 
@@ -114,7 +154,7 @@ impl ScreenPlugin for WaiterSession {
     }
 
     fn on_changed(&mut self, till: &TillView) -> Option<PluginEffect> {
-        let (command, outcome) = self.finished.take()?;
+        let FinishedCommand { command, outcome } = self.finished.take()?;
         let effect = self.waiter.on_result(&self.view(), &command, outcome);
         self.carry_out(till, effect?)
     }
@@ -123,14 +163,15 @@ impl ScreenPlugin for WaiterSession {
         if !is_till_idle(host, till) {
             return Some(PluginEffect::Pass(input));
         }
+
         let scanned_check = if let ScreenInput::Scan(data) = &input { bill::read_code(data) } else { None };
         let effect = match input {
             ScreenInput::Key(KeyEvent { code: KeyCode::Char('r' | 'к'), is_control: true, .. }) => {
-                self.is_aside = !self.is_aside;
+                self.wants_cashier_screen = !self.wants_cashier_screen;
                 None
             }
             _ if scanned_check.is_some() => scanned_check.map(WaiterEffect::Pay),
-            input if self.is_aside => return Some(PluginEffect::Pass(input)),
+            input if self.wants_cashier_screen => return Some(PluginEffect::Pass(input)),
             // These keys only put the change away.
             ScreenInput::Key(key)
                 if host.shows_change() && matches!(key.code, KeyCode::Enter | KeyCode::Esc | KeyCode::Char('+')) =>
@@ -175,27 +216,18 @@ impl ScreenPlugin for WaiterSession {
                 if is_check && !host.awaits_answer() =>
             {
                 let refusal = host.refusal_text(self.waiter.language, &code, &text, &facts);
-                self.is_aside = false;
+                self.wants_cashier_screen = false;
                 self.waiter.refuse(refusal).map(|_| ScreenEffect::Bell)
             }
             answer => {
-                let is_allowed =
-                    answer.is_ok() && matches!(command, TillCommand::Permit(_) | TillCommand::Approve { .. });
-                let is_asking = till.asks.is_some() || matches!(answer, Err(CommandFailure::Till(TillError::Asks(_))));
-                if let Some(approved) = self.unapproved.take_if(|_| is_allowed || !is_asking).filter(|_| is_allowed) {
-                    self.run(till, approved);
-                }
+                self.follow_approval(till, command, &answer);
                 let is_closed = answer.as_ref().is_ok_and(|reply| reply.change.is_some() && reply.receipt.is_some());
-                self.paying.take_if(|_| till.lines.is_empty() && !is_closed && !host.shows_change());
-                let action = host.on_answer(till, command, answer);
-                let Some((check, head)) = self.paying.as_ref().filter(|_| is_closed) else { return action };
-                self.waiter.paid(&self.view(), *check);
-                // The guest needs the number that will be called.
-                let rows = vec![(bill::place(head, &crate::localizer(self.waiter.language)), String::new())];
-                action.or(head
-                    .table
-                    .is_none()
-                    .then(|| ScreenEffect::Send(TillCommand::PrintSlip(Slip { rows, code: String::new() }))))
+                if till.lines.is_empty() && !is_closed && !host.shows_change() {
+                    self.paying = None;
+                }
+                let host_effect = host.on_answer(till, command, answer);
+                let own_effect = if is_closed { self.on_receipt_closed() } else { None };
+                host_effect.or(own_effect)
             }
         }
     }
@@ -206,13 +238,16 @@ impl ScreenPlugin for WaiterSession {
         self.waiter.figures = self.waiter.figures.at(&till.place);
         self.waiter.follow(&view);
         self.waiter.add_light(&view, model);
-        if is_idle && !self.is_aside && !host.shows_change() {
+
+        if is_idle && !self.wants_cashier_screen && !host.shows_change() {
             return self.waiter.cover(&view, now, model);
         }
-        if is_idle && self.is_aside {
+        if is_idle && self.wants_cashier_screen {
             model.keys.insert(0, ("Ctrl+R".to_owned(), self.waiter.localizer().tr("key-orders")));
         }
-        if let Some((_, head)) = self.paying.as_ref().filter(|_| model.message.is_none()) {
+        if model.message.is_none()
+            && let Some(CheckInPayment { head, .. }) = &self.paying
+        {
             let text = bill::place(head, &crate::localizer(self.waiter.language));
             model.message = Some(ScreenMessage { kind: MessageKind::Notice, text, way_out: String::new() });
         }
