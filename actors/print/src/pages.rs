@@ -30,16 +30,16 @@ impl AppState for PrintServer {
     }
 }
 
-/// Within a store server.
+/// Returns the pages of a print server within a store server.
 pub fn pages(server: PrintServer) -> Pages {
     with_alarm(server, routes)
 }
 
-/// On a machine of its own, where it also has the first page and takes tickets over HTTP.
+/// On a machine of its own, a print server also has the first page and takes tickets over HTTP.
 pub fn pages_alone(server: PrintServer) -> Pages {
     with_alarm(server, || {
         let first = get("/", Some(ServeGuests), |route| route.to(screen::list));
-        let deliver = post(remote::PATH, Some(ServeGuests), |route| route.to(remote::take));
+        let deliver = post(remote::PATH, Some(ServeGuests), |route| route.to(remote::receive_delivery));
         routes().into_iter().chain([first, deliver]).collect()
     })
 }
@@ -64,13 +64,20 @@ fn routes() -> Vec<GuardedRoute> {
 }
 
 fn alarm(l10n: &Localizer, status: &SpoolerStatus) -> Option<Banner> {
-    let flagged = (status.flagged > 0).then(|| l10n.tr_with("alarm-flagged", [("count", status.flagged.into())]));
-    let troubles = status.troubles.iter().map(|(name, trouble)| format!("{name}: {}.", l10n.word(trouble.name())));
-    let text = flagged.into_iter().chain(troubles).collect::<Vec<_>>().join(" ");
-    (!text.is_empty()).then_some(Banner { text, href: tickets::PATH, is_urgent: status.flagged > 0 })
+    let mut sentences = Vec::new();
+    if status.flagged > 0 {
+        sentences.push(l10n.tr_with("alarm-flagged", [("count", status.flagged.into())]));
+    }
+    for (name, trouble) in &status.troubles {
+        sentences.push(format!("{name}: {}.", l10n.word(trouble.name())));
+    }
+    if sentences.is_empty() {
+        return None;
+    }
+    Some(Banner { text: sentences.join(" "), href: tickets::PATH, is_urgent: status.flagged > 0 })
 }
 
-/// The spooler's answer, for a page.
-pub(crate) fn ask_spooler<T>(asked: Result<Result<T, impl Display>, SendError>) -> Result<T, HttpError> {
-    asked.map_err(|error| HttpError::busy(format!("The print server: {error}.")))?.map_err(HttpError::internal)
+/// Turns a missing answer or an error of the spooler into the error of a page.
+pub(crate) fn spooler_answer<T>(answer: Result<Result<T, impl Display>, SendError>) -> Result<T, HttpError> {
+    answer.map_err(|error| HttpError::busy(format!("The print server: {error}.")))?.map_err(HttpError::internal)
 }

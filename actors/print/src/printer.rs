@@ -23,7 +23,7 @@ use crate::paper;
 use crate::queue::PrintOutcome;
 use crate::spooler::{Finished, HasWork, PrintAttempt, Spooler, SpoolerStatus, Take};
 
-/// How often an idle or broken printer is checked.
+/// An idle or broken printer is checked this often.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
 /// Even a slow impact printer finishes a short ticket in this time, and five lines in each further second.
@@ -31,7 +31,7 @@ const PRINT_TIMEOUT: Duration = Duration::from_secs(6);
 const SHORT_TICKET_LINES: usize = 30;
 const PER_LINE: Duration = Duration::from_millis(200);
 
-/// Where the queue runs.
+/// Says where the queue runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum QueueLocation {
     /// Printers are watched all the time.
@@ -48,7 +48,7 @@ pub(crate) struct PrinterActor {
     pub(crate) spooler: ChildRef<Spooler>,
     pub(crate) status: watch::Receiver<Arc<SpoolerStatus>>,
     pub(crate) work: Notifier,
-    pub(crate) checked: Option<Instant>,
+    pub(crate) last_check: Option<Instant>,
     pub(crate) trouble: Option<OutletFault>,
 }
 
@@ -57,12 +57,17 @@ pub(crate) struct PrinterActor {
 #[rtype(result = "bool")]
 struct Work;
 
+struct NamedPrinter {
+    name: String,
+    printer: KitchenPrinter,
+}
+
 impl PrinterActor {
-    fn printer(&self) -> Option<(String, KitchenPrinter)> {
+    fn printer(&self) -> Option<NamedPrinter> {
         let status = self.status.borrow();
         let mut printers =
             status.routing.outlets.iter().filter_map(|outlet| Some((&outlet.name, outlet.printer.as_ref()?)));
-        printers.nth(self.index).map(|(name, printer)| (name.clone(), printer.clone()))
+        printers.nth(self.index).map(|(name, printer)| NamedPrinter { name: name.clone(), printer: printer.clone() })
     }
 
     async fn connect(&self, printer: &KitchenPrinter) -> Result<Box<dyn ReceiptPrinter>, OutletFault> {
@@ -73,47 +78,60 @@ impl PrinterActor {
         }
         let kind: PrinterKind = printer.protocol.parse().map_err(|_| OutletFault::Fault)?;
         let mut driver = (kind.0.driver)(connector(address));
-        let status = timeout(STATUS_TIMEOUT, driver.status()).await.ok().and_then(Result::ok);
-        match status.map(|status| (status.paper, status.problem)) {
-            None => Err(OutletFault::NoAnswer),
-            Some((PaperLevel::Out, _)) => Err(OutletFault::PaperOut),
-            Some((_, Some(PrinterProblem::CoverOpen))) => Err(OutletFault::CoverOpen),
-            Some((_, Some(_))) => Err(OutletFault::Fault),
-            Some((_, None)) => Ok(driver),
+
+        let Ok(Ok(status)) = timeout(STATUS_TIMEOUT, driver.status()).await else { return Err(OutletFault::NoAnswer) };
+        if status.paper == PaperLevel::Out {
+            return Err(OutletFault::PaperOut);
+        }
+        match status.problem {
+            Some(PrinterProblem::CoverOpen) => Err(OutletFault::CoverOpen),
+            Some(_) => Err(OutletFault::Fault),
+            None => Ok(driver),
         }
     }
 
     async fn print_next(&mut self) -> Option<PrintOutcome> {
-        let (name, printer) = self.printer()?;
-        let is_due = self.checked.is_none_or(|at| at.elapsed() >= CHECK_INTERVAL);
+        let NamedPrinter { name, printer } = self.printer()?;
+        let is_check_due = self.last_check.is_none_or(|at| at.elapsed() >= CHECK_INTERVAL);
         let has_work = self.spooler.reference().ask(HasWork(name.clone())).await.ok()?;
-        let connects =
-            if has_work { is_due || self.trouble.is_none() } else { is_due && self.place == QueueLocation::Server };
-        if !connects {
+        let should_connect = if has_work {
+            is_check_due || self.trouble.is_none()
+        } else {
+            is_check_due && self.place == QueueLocation::Server
+        };
+        if !should_connect {
             return None;
         }
-        self.checked = Some(Instant::now());
+
+        self.last_check = Some(Instant::now());
         let driver = self.connect(&printer).await;
         let trouble = driver.as_ref().err().copied();
-        if let Some(trouble) = trouble.filter(|_| trouble != self.trouble) {
+        if trouble != self.trouble
+            && let Some(trouble) = trouble
+        {
             tracing::warn!(printer = name, trouble = trouble.name(), "a kitchen printer is down");
         }
         self.trouble = trouble;
-        let PrintAttempt { job, proof } =
-            self.spooler.reference().ask(Take { printer: name.clone(), trouble }).await.ok()??;
+
+        let attempt = self.spooler.reference().ask(Take { printer: name.clone(), trouble }).await.ok()??;
         let mut driver = driver.ok()?;
+        let outcome = self.print(driver.as_mut(), &attempt, printer.columns as usize).await;
+        self.spooler.reference().ask(Finished { printer: name, ticket: attempt.job.ticket.id, outcome }).await.ok()?;
+        Some(outcome)
+    }
+
+    async fn print(&self, driver: &mut dyn ReceiptPrinter, attempt: &PrintAttempt, columns: usize) -> PrintOutcome {
         let language = Language::with_code(&self.status.borrow().routing.language).unwrap_or_default();
-        let document = paper::document(&job, &crate::localizer(language), printer.columns as usize);
-        let within = PRINT_TIMEOUT + PER_LINE * document.len().saturating_sub(SHORT_TICKET_LINES) as u32;
-        driver.number_from(proof);
-        let outcome = match timeout(within, driver.print(&document)).await {
+        let document = paper::document(&attempt.job, &crate::localizer(language), columns);
+        let time_limit = PRINT_TIMEOUT + PER_LINE * document.len().saturating_sub(SHORT_TICKET_LINES) as u32;
+
+        driver.number_from(attempt.proof);
+        match timeout(time_limit, driver.print(&document)).await {
             Ok(Ok(())) if driver.proves() => PrintOutcome::Proved,
             Ok(Ok(())) => PrintOutcome::Received,
             Ok(Err(PrinterError::NoAnswer)) | Err(_) => PrintOutcome::Unconfirmed,
             Ok(Err(_)) => PrintOutcome::NotSent,
-        };
-        self.spooler.reference().ask(Finished { printer: name, ticket: job.ticket.id, outcome }).await.ok()?;
-        Some(outcome)
+        }
     }
 }
 
@@ -140,7 +158,7 @@ impl Actor for PrinterActor {
     }
 
     fn observe(&self) -> Value {
-        json!({ "printer": self.printer().map(|(name, _)| name), "trouble": self.trouble })
+        json!({ "printer": self.printer().map(|printer| printer.name), "trouble": self.trouble })
     }
 }
 

@@ -2,7 +2,7 @@
 //! takes them in afterwards.
 //!
 //! "Failed" and "stale" are never stored. They follow from the routes, the outlets' health and the time, so a job goes
-//! on by itself when a route is mended or a printer comes back.
+//! on by itself when a route is corrected or a printer comes back.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,9 +14,9 @@ use crate::routing;
 /// A first copy and one marked repeat. After that a person decides: a printer that prints without confirming would
 /// otherwise never stop.
 pub const ATTEMPTS_MAX: u32 = 2;
-/// How long a bumped ticket can be recalled.
+/// A bumped ticket can be recalled for this long.
 pub const RECALL_MS: i64 = 10 * 60_000;
-/// Longer than a request to the server takes.
+/// This is longer than a request to the server takes.
 const OFFERED_MS: i64 = 5_000;
 /// A ticket that nobody bumps leaves its screen after this time.
 const ON_SCREEN_MS: i64 = 24 * 3_600_000;
@@ -26,9 +26,9 @@ pub struct PrintJob {
     /// Its place in the order of arrival.
     pub position: i64,
     pub ticket: KitchenTicket,
-    /// Never a flagged state.
+    /// It is never a flagged state.
     pub stage: TicketState,
-    /// Where it was sent last.
+    /// It was last sent to this outlet.
     pub outlet: Option<String>,
     /// The outlet of a test print, which follows no route.
     pub only: Option<String>,
@@ -61,7 +61,7 @@ impl PrintJob {
         }
     }
 
-    /// Whether the queue still needs it in memory.
+    /// Returns whether the queue still needs it in memory.
     pub fn is_open(&self, now_ms: i64) -> bool {
         match self.stage {
             TicketState::Queued | TicketState::Sending => true,
@@ -79,7 +79,7 @@ impl PrintJob {
         PrintJob { stage, ..self.clone() }
     }
 
-    /// Back in the queue after an attempt that may have reached the kitchen.
+    /// Puts the job back into the queue after an attempt that may have reached the kitchen.
     #[must_use]
     pub fn unconfirmed(&self) -> PrintJob {
         let mut job = self.at_stage(TicketState::Queued);
@@ -121,18 +121,18 @@ pub struct HandOverOffer {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct OutletOutage {
     pub trouble: OutletFault,
-    /// Long enough for its backup to take over.
+    /// It has been down long enough for its backup to take over.
     pub is_lasting: bool,
 }
 
-/// What decisions depend on besides the queue.
+/// Holds all that decisions depend on besides the queue.
 #[derive(Clone, Debug, Default)]
 pub struct QueueContext {
-    pub ms: i64,
+    pub now_ms: i64,
     pub down: BTreeMap<String, OutletOutage>,
 }
 
-/// How an attempt to print ended.
+/// Says how an attempt to print ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PrintOutcome {
     Proved,
@@ -145,8 +145,13 @@ pub enum PrintOutcome {
 #[derive(Clone, Debug, Default)]
 pub struct TicketQueue {
     pub routing: Routing,
-    /// The open ones, by position.
+    /// It has the open jobs, by their positions.
     jobs: BTreeMap<i64, PrintJob>,
+}
+
+struct JobOutlets<'a> {
+    primary: &'a Outlet,
+    backup: Option<&'a Outlet>,
 }
 
 impl TicketQueue {
@@ -182,62 +187,78 @@ impl TicketQueue {
         outlet.is_some_and(|outlet| outlet.printer.is_none())
     }
 
-    /// The outlet that a job is meant for, then its backup.
-    fn outlets(&self, job: &PrintJob) -> [Option<&Outlet>; 2] {
-        let routed = || routing::route(&self.routing, &job.ticket).map(|route| &route.outlet);
-        let first = job.only.as_ref().or_else(routed).and_then(|name| routing::outlet(&self.routing, name));
-        let backup = first.and_then(|first| first.backup.as_deref()).filter(|_| job.only.is_none());
-        [first, backup.and_then(|name| routing::outlet(&self.routing, name))]
+    /// Returns `None` if the job has nowhere to go. A test print follows no route and has no backup.
+    fn outlets(&self, job: &PrintJob) -> Option<JobOutlets<'_>> {
+        if let Some(name) = &job.only {
+            return Some(JobOutlets { primary: routing::outlet(&self.routing, name)?, backup: None });
+        }
+        let route = routing::route(&self.routing, &job.ticket)?;
+        let primary = routing::outlet(&self.routing, &route.outlet)?;
+        let backup = primary.backup.as_deref().and_then(|name| routing::outlet(&self.routing, name));
+        Some(JobOutlets { primary, backup })
     }
 
-    fn is_stale(&self, job: &PrintJob, now: &QueueContext) -> bool {
-        now.ms - job.fresh_ms > routing::stale_ms(&self.routing, &job.ticket)
+    fn has_working_outlet(&self, job: &PrintJob, context: &QueueContext) -> bool {
+        let Some(JobOutlets { primary, backup }) = self.outlets(job) else { return false };
+        let is_up = |outlet: &Outlet| !context.down.contains_key(&outlet.name);
+        is_up(primary) || backup.is_some_and(is_up)
     }
 
-    pub fn state(&self, job: &PrintJob, now: &QueueContext) -> TicketState {
-        let is_up = |name: &String| routing::outlet(&self.routing, name).is_some() && !now.down.contains_key(name);
+    fn is_stale(&self, job: &PrintJob, context: &QueueContext) -> bool {
+        context.now_ms - job.fresh_ms > routing::stale_ms(&self.routing, &job.ticket)
+    }
+
+    pub fn state(&self, job: &PrintJob, context: &QueueContext) -> TicketState {
+        let is_up = |name: &String| routing::outlet(&self.routing, name).is_some() && !context.down.contains_key(name);
         match job.stage {
             TicketState::Sending if job.attempts > 0 || !job.outlet.as_ref().is_some_and(is_up) => TicketState::Unknown,
             TicketState::Queued if job.attempts > 0 => TicketState::Unknown,
-            TicketState::Queued if self.is_stale(job, now) => TicketState::Stale,
-            TicketState::Queued if !self.outlets(job).into_iter().flatten().any(|outlet| is_up(&outlet.name)) => {
-                TicketState::Failed
-            }
+            TicketState::Queued if self.is_stale(job, context) => TicketState::Stale,
+            TicketState::Queued if !self.has_working_outlet(job, context) => TicketState::Failed,
             stage => stage,
         }
     }
 
-    /// The job as `outlet` would take it now, if it may.
-    fn taken(&self, job: &PrintJob, outlet: &Outlet, now: &QueueContext) -> Option<PrintJob> {
-        let is_lasting = |name: &String| now.down.get(name).is_some_and(|down| down.is_lasting);
-        let is_stuck = job.stage == TicketState::Sending && self.is_on_screen(job) && !job.is_at(&outlet.name);
-        if job.stage != TicketState::Queued && !(is_stuck && job.outlet.as_ref().is_some_and(is_lasting)) {
+    /// Returns the job as `outlet` would take it now, if it may.
+    fn assign_to(&self, job: &PrintJob, outlet: &Outlet, context: &QueueContext) -> Option<PrintJob> {
+        let is_lasting = |name: &String| context.down.get(name).is_some_and(|down| down.is_lasting);
+        let is_on_other_screen =
+            job.stage == TicketState::Sending && self.is_on_screen(job) && !job.is_at(&outlet.name);
+        let is_stuck = is_on_other_screen && job.outlet.as_ref().is_some_and(is_lasting);
+        if job.stage != TicketState::Queued && !is_stuck {
             return None;
         }
-        let [first, backup] = self.outlets(job);
-        let is_rerouted = backup == Some(outlet) && first.is_some_and(|first| is_lasting(&first.name));
+
+        let JobOutlets { primary, backup } = self.outlets(job)?;
+        let is_rerouted = backup == Some(outlet) && is_lasting(&primary.name);
+        if primary != outlet && !is_rerouted {
+            return None;
+        }
+
         // A screen shows the age of a ticket and uses no paper, so it takes old and doubtful ones too.
-        let may_print = job.attempts < ATTEMPTS_MAX && !self.is_stale(job, now) && now.ms >= job.offered_until_ms;
-        if (first != Some(outlet) && !is_rerouted) || (outlet.printer.is_some() && !may_print) {
+        let may_print =
+            job.attempts < ATTEMPTS_MAX && !self.is_stale(job, context) && context.now_ms >= job.offered_until_ms;
+        if outlet.printer.is_some() && !may_print {
             return None;
         }
+
         let job = if is_stuck { job.unconfirmed() } else { job.clone() };
         Some(PrintJob { stage: TicketState::Sending, outlet: Some(outlet.name.clone()), is_rerouted, ..job })
     }
 
-    /// The jobs that an outlet may begin now, oldest first.
-    pub fn next<'a>(&'a self, outlet: &'a str, now: &'a QueueContext) -> impl Iterator<Item = PrintJob> + 'a {
+    /// Returns the jobs that an outlet may begin now, oldest first.
+    pub fn next_jobs<'a>(&'a self, outlet: &'a str, context: &'a QueueContext) -> impl Iterator<Item = PrintJob> + 'a {
         let outlet = routing::outlet(&self.routing, outlet);
-        self.jobs().filter_map(move |job| self.taken(job, outlet?, now))
+        self.jobs().filter_map(move |job| self.assign_to(job, outlet?, context))
     }
 
-    /// What a printer's actor was given and never reported on, now that it asks for more.
+    /// Returns the jobs that a printer's actor was given and never reported on, now that it asks for more.
     pub fn abandoned(&self, printer: &str) -> Vec<PrintJob> {
         let at_printer = self.jobs().filter(|job| job.stage == TicketState::Sending && job.is_at(printer));
         at_printer.map(PrintJob::unconfirmed).collect()
     }
 
-    pub fn finished(&self, id: KitchenTicketId, printer: &str, outcome: PrintOutcome) -> Option<PrintJob> {
+    pub fn after_attempt(&self, id: KitchenTicketId, printer: &str, outcome: PrintOutcome) -> Option<PrintJob> {
         let job = self.job(id).filter(|job| job.is_at(printer))?;
         match outcome {
             PrintOutcome::Proved => Some(job.at_stage(TicketState::Confirmed)),
@@ -248,36 +269,39 @@ impl TicketQueue {
         }
     }
 
-    /// The job after a person's decision. One that a printer is working on is left alone.
-    pub fn decided(&self, job: &PrintJob, decision: Decision, now_ms: i64) -> Option<PrintJob> {
+    /// Returns the job after a person's decision. One that a printer is working on is left alone.
+    pub fn after_decision(&self, job: &PrintJob, decision: Decision, now_ms: i64) -> Option<PrintJob> {
         if job.stage == TicketState::Sending && !self.is_on_screen(job) {
             return None;
         }
-        // What a screen was given may have been read, even if that was never confirmed.
-        let job = &if job.stage == TicketState::Sending { job.unconfirmed() } else { job.clone() };
-        let again = |job: PrintJob| Some(PrintJob { attempts: 0, fresh_ms: now_ms, bumped_ms: None, ..job });
+        // A ticket that a screen was given may have been read, even if that was never confirmed.
+        let job = if job.stage == TicketState::Sending { job.unconfirmed() } else { job.clone() };
+        let refreshed = |job: PrintJob| Some(PrintJob { attempts: 0, fresh_ms: now_ms, bumped_ms: None, ..job });
         match (decision, job.stage) {
             (Decision::Discard, TicketState::Queued) => Some(job.at_stage(TicketState::Discarded)),
             (Decision::Discard, _) => None,
-            (Decision::Print, TicketState::Queued | TicketState::Discarded) => again(job.at_stage(TicketState::Queued)),
-            (Decision::Print, _) => again(job.unconfirmed()),
+            (Decision::Print, TicketState::Queued | TicketState::Discarded) => {
+                refreshed(job.at_stage(TicketState::Queued))
+            }
+            (Decision::Print, _) => refreshed(job.unconfirmed()),
         }
     }
 
-    /// What the screens show that `routing` no longer has. It must come out somewhere else.
+    /// Returns the jobs on screens that `routing` no longer has. They must come out somewhere else.
     pub fn displaced_by(&self, routing: &Routing) -> Vec<PrintJob> {
-        let stays = |name: &str| routing::outlet(routing, name).is_some_and(|outlet| outlet.printer.is_none());
-        let shown = self.jobs().filter(|job| matches!(job.stage, TicketState::Sending | TicketState::Shown));
-        let gone = shown.filter(|job| self.is_on_screen(job) && !job.outlet.as_deref().is_some_and(stays));
+        let is_still_screen =
+            |name: &str| routing::outlet(routing, name).is_some_and(|outlet| outlet.printer.is_none());
+        let visible = self.jobs().filter(|job| matches!(job.stage, TicketState::Sending | TicketState::Shown));
+        let gone = visible.filter(|job| self.is_on_screen(job) && !job.outlet.as_deref().is_some_and(is_still_screen));
         gone.map(PrintJob::unconfirmed).collect()
     }
 
-    /// What a screen shows, and what it can recall, in the order of arrival.
+    /// Returns the jobs that a screen shows or can recall, in the order of arrival.
     pub fn on_screen<'a>(&'a self, screen: &'a str) -> impl Iterator<Item = &'a PrintJob> {
         self.jobs().filter(move |job| job.is_at(screen) && job.stage != TicketState::Queued)
     }
 
-    pub fn touched(&self, screen: &str, id: KitchenTicketId, touch: ScreenAction, now_ms: i64) -> Option<PrintJob> {
+    pub fn after_touch(&self, screen: &str, id: KitchenTicketId, touch: ScreenAction, now_ms: i64) -> Option<PrintJob> {
         let mut job = self.on_screen(screen).find(|job| job.ticket.id == id).filter(|job| job.is_open(now_ms))?.clone();
         match (touch, job.stage) {
             (ScreenAction::Seen, TicketState::Sending) => job.stage = TicketState::Shown,
@@ -300,7 +324,7 @@ impl TicketQueue {
     }
 }
 
-/// What happens to a ticket on a screen.
+/// A screen reports these actions on a ticket.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ScreenAction {
     /// The browser has drawn it.

@@ -27,10 +27,10 @@ const TOKEN_CHARS_MIN: usize = 16;
 #[derive(Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PrintSettings {
-    /// At the store server: where the print server listens, as `http://host:port`.
+    /// The store server reaches the print server here, at `http://host:port`.
     pub server: Option<String>,
     pub token: String,
-    /// At the print server: the password of "admin" for its pages at the first start.
+    /// The print server gives "admin" this password for its pages at the first start.
     pub admin_password: Option<String>,
 }
 
@@ -47,17 +47,19 @@ impl PrintSettings {
         if self.token.len() < TOKEN_CHARS_MIN || !self.token.chars().all(|c| c.is_ascii_graphic()) {
             return Err(PrintSettingsError::BadToken);
         }
-        match &self.server {
-            Some(_) if self.address().is_none() => Err(PrintSettingsError::BadServer),
-            _ => Ok(()),
+        if self.server.is_some() && self.address().is_none() {
+            return Err(PrintSettingsError::BadServer);
         }
+        Ok(())
     }
 
-    /// "host:port".
+    /// Returns "host:port", or `None` unless `server` is a plain HTTP address without a path.
     fn address(&self) -> Option<String> {
         let uri: Uri = self.server.as_ref()?.parse().ok()?;
-        let is_plain = uri.scheme_str() == Some("http") && uri.path() == "/";
-        Some(format!("{}:{}", uri.host()?, uri.port_u16()?)).filter(|_| is_plain)
+        if uri.scheme_str() != Some("http") || uri.path() != "/" {
+            return None;
+        }
+        Some(format!("{}:{}", uri.host()?, uri.port_u16()?))
     }
 
     /// Ask the print server at `server`. The error is a sentence; the request may have been carried out all the same.
@@ -77,11 +79,11 @@ impl PrintSettings {
     }
 }
 
-pub(crate) async fn take(page: Page<ServeGuests, PrintServer>, Json(deliver): Json<Deliver>) -> HttpResult {
+pub(crate) async fn receive_delivery(page: Page<ServeGuests, PrintServer>, Json(deliver): Json<Deliver>) -> HttpResult {
     if deliver.tickets.len() > DELIVERED_MAX {
         return Err(HttpError::too_large(format!("At most {DELIVERED_MAX} tickets are taken at once.")).as_json());
     }
     let delivered =
-        crate::pages::ask_spooler(page.spooler.reference().ask(deliver).await).map_err(HttpError::as_json)?;
+        crate::pages::spooler_answer(page.spooler.reference().ask(deliver).await).map_err(HttpError::as_json)?;
     Ok(HttpResponse::Ok().json(delivered))
 }

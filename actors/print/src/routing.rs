@@ -6,7 +6,7 @@ use domain::require;
 use domain::validation::{ValidationError, is_plain};
 use messages::v1::kitchen::{KitchenTicket, Outlet, Route, Routing};
 
-/// Each has an actor waiting for it in the tree.
+/// Each printer has an actor waiting for it in the tree.
 pub const PRINTERS_MAX: usize = 12;
 const OUTLETS_MAX: usize = 32;
 const ROUTES_MAX: usize = 100;
@@ -16,7 +16,7 @@ const STALE_MINUTES: u32 = 20;
 const BAR_STALE_MINUTES: u32 = 5;
 const STALE_MINUTES_MAX: u32 = 600;
 
-/// The first route that fits. Stations are compared without case.
+/// Returns the first route that fits. Stations are compared without case.
 pub fn route<'a>(routing: &'a Routing, ticket: &KitchenTicket) -> Option<&'a Route> {
     let station = ticket.station.to_lowercase();
     routing.routes.iter().find(|route| {
@@ -30,11 +30,11 @@ pub fn outlet<'a>(routing: &'a Routing, name: &str) -> Option<&'a Outlet> {
     routing.outlets.iter().find(|outlet| outlet.name == name)
 }
 
-/// The age from which a ticket is no longer printed by itself.
+/// Returns the age from which a ticket is no longer printed by itself.
 pub fn stale_ms(routing: &Routing, ticket: &KitchenTicket) -> i64 {
     let is_bar = ["bar", "бар"].contains(&ticket.station.to_lowercase().as_str());
-    let usual = if is_bar { BAR_STALE_MINUTES } else { STALE_MINUTES };
-    i64::from(route(routing, ticket).and_then(|route| route.stale_minutes).unwrap_or(usual)) * 60_000
+    let default_minutes = if is_bar { BAR_STALE_MINUTES } else { STALE_MINUTES };
+    i64::from(route(routing, ticket).and_then(|route| route.stale_minutes).unwrap_or(default_minutes)) * 60_000
 }
 
 pub fn check(routing: &Routing) -> Result<(), ValidationError> {
@@ -42,26 +42,30 @@ pub fn check(routing: &Routing) -> Result<(), ValidationError> {
     require!(printers <= PRINTERS_MAX, "", "bad-many-printers", max = PRINTERS_MAX);
     require!(routing.outlets.len() <= OUTLETS_MAX, "", "bad-many-rows", max = OUTLETS_MAX);
     require!(routing.routes.len() <= ROUTES_MAX, "", "bad-many-rows", max = ROUTES_MAX);
-    for (index, one) in routing.outlets.iter().enumerate() {
-        check_outlet(one, &routing.outlets[..index])?;
-        if let Some(name) = &one.backup {
-            let backup = outlet(routing, name);
-            require!(backup.is_some(), "", "bad-no-outlet", name = name);
-            require!(
-                backup.is_some_and(|backup| backup.backup.is_none()),
-                "",
-                "bad-backup",
-                name = one.name,
-                backup = name
-            );
-        }
+
+    for (index, outlet) in routing.outlets.iter().enumerate() {
+        check_outlet(outlet, &routing.outlets[..index])?;
+        check_backup(routing, outlet)?;
     }
+
     for route in &routing.routes {
         require!(outlet(routing, &route.outlet).is_some(), "", "bad-no-outlet", name = route.outlet);
-        route.station.as_deref().map_or(Ok(()), check_name)?;
+        if let Some(station) = &route.station {
+            check_name(station)?;
+        }
         let fits = route.stale_minutes.is_none_or(|minutes| (1..=STALE_MINUTES_MAX).contains(&minutes));
         require!(fits, "", "bad-minutes", max = STALE_MINUTES_MAX);
     }
+    Ok(())
+}
+
+/// A backup must exist, and must have no backup of its own.
+fn check_backup(routing: &Routing, primary: &Outlet) -> Result<(), ValidationError> {
+    let Some(name) = &primary.backup else { return Ok(()) };
+    let backup = outlet(routing, name);
+    require!(backup.is_some(), "", "bad-no-outlet", name = name);
+    let is_last = backup.is_some_and(|backup| backup.backup.is_none());
+    require!(is_last, "", "bad-backup", name = primary.name, backup = name);
     Ok(())
 }
 
@@ -70,16 +74,18 @@ fn check_name(name: &str) -> Result<(), ValidationError> {
     Ok(())
 }
 
-fn check_outlet(outlet: &Outlet, before: &[Outlet]) -> Result<(), ValidationError> {
+fn check_outlet(outlet: &Outlet, earlier: &[Outlet]) -> Result<(), ValidationError> {
     let name = &outlet.name;
     check_name(name)?;
-    require!(before.iter().all(|other| other.name != *name), "", "bad-twice", name = name);
+    require!(earlier.iter().all(|other| other.name != *name), "", "bad-twice", name = name);
+
     let Some(printer) = &outlet.printer else { return Ok(()) };
     let is_port = matches!(printer.address.parse(), Ok(PortAddress::Tcp { .. } | PortAddress::Serial { .. }));
     require!(is_port && is_plain(&printer.address, 200), "", "bad-address", name = name);
     // A network printer takes one connection at a time, so one actor must own it.
-    let is_shared = before.iter().flat_map(|other| &other.printer).any(|other| other.address == printer.address);
+    let is_shared = earlier.iter().flat_map(|other| &other.printer).any(|other| other.address == printer.address);
     require!(!is_shared, "", "bad-twice", name = printer.address);
+
     let known: Vec<_> = devices::printer::all().iter().map(|protocol| protocol.name).collect();
     require!(
         printer.protocol.parse::<PrinterKind>().is_ok(),

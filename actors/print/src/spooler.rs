@@ -25,7 +25,7 @@ use crate::recovery::RecoveryPorts;
 use crate::routing;
 use crate::store::{QueueStore, StoredQueue};
 
-/// Open jobs; more than two hours of the busiest kitchen.
+/// This many open jobs are more than two hours of the busiest kitchen.
 const JOBS_MAX: usize = 5_000;
 /// A backup takes over after this long, so that changing a roll or a hiccup does not send cooks running.
 const REROUTE_AFTER: Duration = Duration::from_secs(5);
@@ -36,7 +36,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 const FLAGGED_MAX: usize = 30;
 const FLAGGED_ITEMS_MAX: usize = 12;
 
-/// What pages and printers read without asking.
+/// Pages and printers read this without asking the spooler.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct SpoolerStatus {
     pub routing: Routing,
@@ -48,7 +48,7 @@ pub struct SpoolerStatus {
 pub(crate) struct SpoolerPorts {
     pub(crate) store: QueueStore,
     pub(crate) clock: Clock,
-    /// Rung when a printer may have work.
+    /// It is notified when a printer may have work.
     pub(crate) work: Notifier,
     pub(crate) status: watch::Sender<Arc<SpoolerStatus>>,
     pub(crate) recovery: Option<RecoveryPorts>,
@@ -65,8 +65,8 @@ pub struct Spooler {
     last_position: i64,
     /// Printers that are down, and since when.
     down: BTreeMap<String, PrinterOutage>,
-    /// When each screen last asked.
-    heard: BTreeMap<String, Instant>,
+    /// It has the time at which each screen last asked.
+    last_polls: BTreeMap<String, Instant>,
     started: Instant,
     /// Numbers the attempts, for the printers' proofs.
     proof: u16,
@@ -156,11 +156,12 @@ impl Spooler {
             ports.store.put(&doubtful, ports.clock.now_ms()).await.map_err(StartError::new)?;
             queue.apply(doubtful, ports.clock.now_ms());
         }
-        // Unlike the numbers of the last run, for which a printer may still send a proof.
+
+        // The numbers must differ from those of the last run, for which a printer may still send a proof.
         let proof = chrono::Utc::now().timestamp_millis() as u16;
         let down = BTreeMap::new();
-        let heard = BTreeMap::new();
-        Ok(Spooler { ports, queue, last_position, down, heard, started: Instant::now(), proof })
+        let last_polls = BTreeMap::new();
+        Ok(Spooler { ports, queue, last_position, down, last_polls, started: Instant::now(), proof })
     }
 
     /// Returns `None` while the outlet works.
@@ -169,25 +170,33 @@ impl Spooler {
             let outage = self.down.get(&outlet.name)?;
             return Some(OutletOutage { trouble: outage.trouble, is_lasting: outage.since.elapsed() >= REROUTE_AFTER });
         }
-        let silent_for = self.heard.get(&outlet.name).unwrap_or(&self.started).elapsed();
+        let silent_for = self.last_polls.get(&outlet.name).unwrap_or(&self.started).elapsed();
         let down_for = silent_for.checked_sub(SCREEN_SILENT)?;
         Some(OutletOutage { trouble: OutletFault::ScreenSilent, is_lasting: down_for >= REROUTE_AFTER })
     }
 
-    fn now(&self) -> QueueContext {
+    fn context(&self) -> QueueContext {
         let outlets = self.queue.routing.outlets.iter();
         let down = outlets.filter_map(|outlet| self.outage(outlet).map(|outage| (outlet.name.clone(), outage)));
-        QueueContext { ms: self.ports.clock.now_ms(), down: down.collect() }
+        QueueContext { now_ms: self.ports.clock.now_ms(), down: down.collect() }
     }
 
+    /// Stores the jobs. A job also goes to the trail when it is new, has ended, or is opened again.
     async fn commit(&mut self, jobs: Vec<PrintJob>) -> Result<(), SpoolerError> {
-        let is_news = |job: &&PrintJob| {
-            self.queue.job(job.ticket.id).is_none_or(|known| known.stage.is_final() != job.stage.is_final())
-        };
-        let news = Vec::from_iter(jobs.iter().filter(|_| self.ports.recovery.is_some()).filter(is_news).cloned());
+        let mut for_trail = Vec::new();
+        if self.ports.recovery.is_some() {
+            for job in &jobs {
+                if self.queue.job(job.ticket.id).is_none_or(|known| known.stage.is_final() != job.stage.is_final()) {
+                    for_trail.push(job.clone());
+                }
+            }
+        }
+
         self.store(jobs).await?;
         if let Some(recovery) = &self.ports.recovery {
-            news.iter().for_each(|job| recovery.note(job));
+            for job in &for_trail {
+                recovery.note(job);
+            }
         }
         Ok(())
     }
@@ -212,7 +221,7 @@ impl Spooler {
         Ok(())
     }
 
-    /// Open jobs from memory, which knows more than the disk after a restart; the others from the disk.
+    /// Takes open jobs from memory, which knows more than the disk after a restart, and the others from the disk.
     async fn find(
         &self,
         ids: impl Iterator<Item = KitchenTicketId>,
@@ -248,9 +257,10 @@ impl Spooler {
 
     async fn decide(&mut self, decisions: &[(KitchenTicketId, Decision)]) -> Result<(), SpoolerError> {
         let known = self.find(decisions.iter().map(|(id, _)| *id)).await?;
-        let now = self.now();
-        let decided =
-            decisions.iter().filter_map(|(id, decision)| self.queue.decided(known.get(id)?, *decision, now.ms));
+        let context = self.context();
+        let decided = decisions
+            .iter()
+            .filter_map(|(id, decision)| self.queue.after_decision(known.get(id)?, *decision, context.now_ms));
         self.commit(decided.collect()).await
     }
 
@@ -260,17 +270,13 @@ impl Spooler {
             self.queue_tickets(deliver.tickets).await?;
         }
         self.decide(&deliver.decisions).await?;
+
         let about = self.find(deliver.about.into_iter()).await?;
-        let now = self.now();
-        let brief = |(job, state): (&PrintJob, TicketState)| {
-            let mut ticket = KitchenTicket { slip: None, ..job.ticket.clone() };
-            ticket.items.truncate(FLAGGED_ITEMS_MAX);
-            ticket.items.iter_mut().for_each(|item| item.details.clear());
-            (ticket, state)
-        };
+        let context = self.context();
         let SpoolerStatus { routing, troubles, flagged: flagged_count } = self.status();
-        let states = about.iter().map(|(id, job)| (*id, self.queue.state(job, &now))).collect();
-        let flagged = self.flagged(&now).take(FLAGGED_MAX).map(brief).collect();
+        let states = about.iter().map(|(id, job)| (*id, self.queue.state(job, &context))).collect();
+        let flagged =
+            self.flagged(&context).take(FLAGGED_MAX).map(|(job, state)| (shortened(&job.ticket), state)).collect();
         Ok(DeliveryResponse { is_taken, board: KitchenBoard { states, flagged, flagged_count, troubles }, routing })
     }
 
@@ -289,6 +295,7 @@ impl Spooler {
             self.ports.store.forget(&taken).await.map_err(SpoolerError::Database)?;
             self.queue.forget(&taken);
         }
+
         let stored = self.ports.store.oldest(DELIVERED_MAX as u32).await.map_err(SpoolerError::Database)?;
         let jobs = stored.iter().map(|job| self.queue.job(job.ticket.id).unwrap_or(job));
         let now_ms = self.ports.clock.now_ms();
@@ -302,14 +309,14 @@ impl Spooler {
         Ok(tickets)
     }
 
-    fn flagged<'a>(&'a self, now: &'a QueueContext) -> impl Iterator<Item = (&'a PrintJob, TicketState)> {
-        self.queue.jobs().map(|job| (job, self.queue.state(job, now))).filter(|(_, state)| state.is_flagged())
+    fn flagged<'a>(&'a self, context: &'a QueueContext) -> impl Iterator<Item = (&'a PrintJob, TicketState)> {
+        self.queue.jobs().map(|job| (job, self.queue.state(job, context))).filter(|(_, state)| state.is_flagged())
     }
 
     fn status(&self) -> SpoolerStatus {
-        let now = self.now();
-        let troubles = now.down.iter().map(|(name, down)| (name.clone(), down.trouble)).collect();
-        SpoolerStatus { routing: self.queue.routing.clone(), troubles, flagged: self.flagged(&now).count() }
+        let context = self.context();
+        let troubles = context.down.iter().map(|(name, down)| (name.clone(), down.trouble)).collect();
+        SpoolerStatus { routing: self.queue.routing.clone(), troubles, flagged: self.flagged(&context).count() }
     }
 
     fn publish(&self) {
@@ -322,6 +329,16 @@ impl Spooler {
             self.ports.status.send_replace(Arc::new(status));
         }
     }
+}
+
+/// Leaves out what a board does not need.
+fn shortened(ticket: &KitchenTicket) -> KitchenTicket {
+    let mut ticket = KitchenTicket { slip: None, ..ticket.clone() };
+    ticket.items.truncate(FLAGGED_ITEMS_MAX);
+    for item in &mut ticket.items {
+        item.details.clear();
+    }
+    ticket
 }
 
 impl Actor for Spooler {
@@ -342,11 +359,11 @@ impl Actor for Spooler {
 
 impl Handle<Look> for Spooler {
     async fn handle(&mut self, _: Look, _: &Scope<Spooler>) {
-        let now = self.now();
-        if now.down.values().any(|down| down.is_lasting) {
+        let context = self.context();
+        if context.down.values().any(|down| down.is_lasting) {
             self.ports.work.notify();
         }
-        let expired = self.queue.jobs().filter(|job| !job.is_open(now.ms)).cloned().collect();
+        let expired = self.queue.jobs().filter(|job| !job.is_open(context.now_ms)).cloned().collect();
         self.commit(expired).await.ok();
         self.publish();
     }
@@ -374,7 +391,7 @@ impl Handle<SetRouting> for Spooler {
 
 impl Handle<HasWork> for Spooler {
     async fn handle(&mut self, HasWork(printer): HasWork, _: &Scope<Spooler>) -> bool {
-        self.queue.next(&printer, &self.now()).next().is_some() || !self.queue.abandoned(&printer).is_empty()
+        self.queue.next_jobs(&printer, &self.context()).next().is_some() || !self.queue.abandoned(&printer).is_empty()
     }
 }
 
@@ -382,11 +399,13 @@ impl Handle<Take> for Spooler {
     async fn handle(&mut self, Take { printer, trouble }: Take, _: &Scope<Spooler>) -> Option<PrintAttempt> {
         self.commit(self.queue.abandoned(&printer)).await.ok()?;
         if let Some(trouble) = trouble {
-            self.down.entry(printer).or_insert(PrinterOutage { trouble, since: Instant::now() }).trouble = trouble;
+            let outage = self.down.entry(printer).or_insert(PrinterOutage { trouble, since: Instant::now() });
+            outage.trouble = trouble;
             return None;
         }
+
         self.down.remove(&printer);
-        let job = self.queue.next(&printer, &self.now()).next()?;
+        let job = self.queue.next_jobs(&printer, &self.context()).next()?;
         self.commit(vec![job.clone()]).await.ok()?;
         self.proof = self.proof.wrapping_add(1);
         Some(PrintAttempt { job, proof: self.proof })
@@ -395,7 +414,7 @@ impl Handle<Take> for Spooler {
 
 impl Handle<Finished> for Spooler {
     async fn handle(&mut self, Finished { printer, ticket, outcome }: Finished, _: &Scope<Spooler>) {
-        self.commit(Vec::from_iter(self.queue.finished(ticket, &printer, outcome))).await.ok();
+        self.commit(Vec::from_iter(self.queue.after_attempt(ticket, &printer, outcome))).await.ok();
     }
 }
 
@@ -408,11 +427,12 @@ impl Handle<Watch> for Spooler {
         if routing::outlet(&self.queue.routing, &screen).is_none_or(|outlet| outlet.printer.is_some()) {
             return Err(SpoolerError::NoScreen(screen));
         }
-        self.heard.insert(screen.clone(), Instant::now());
-        let now = self.now();
-        let touched = touches.iter().filter_map(|(id, touch)| self.queue.touched(&screen, *id, *touch, now.ms));
-        self.commit(touched.chain(self.queue.next(&screen, &now)).collect()).await?;
-        Ok(self.queue.on_screen(&screen).filter(|job| job.is_open(now.ms)).cloned().collect())
+        self.last_polls.insert(screen.clone(), Instant::now());
+        let context = self.context();
+        let touched =
+            touches.iter().filter_map(|(id, touch)| self.queue.after_touch(&screen, *id, *touch, context.now_ms));
+        self.commit(touched.chain(self.queue.next_jobs(&screen, &context)).collect()).await?;
+        Ok(self.queue.on_screen(&screen).filter(|job| job.is_open(context.now_ms)).cloned().collect())
     }
 }
 
@@ -436,11 +456,11 @@ impl Handle<ListJobs> for Spooler {
         ListJobs(count): ListJobs,
         _: &Scope<Spooler>,
     ) -> Result<Vec<(PrintJob, TicketState)>, SpoolerError> {
-        let now = self.now();
+        let context = self.context();
         let newest = self.ports.store.newest(count).await.map_err(SpoolerError::Database)?;
         let newest = newest.iter().map(|job| self.queue.job(job.ticket.id).unwrap_or(job));
-        let others = newest.map(|job| (job, self.queue.state(job, &now))).filter(|(_, state)| !state.is_flagged());
-        Ok(self.flagged(&now).chain(others).map(|(job, state)| (job.clone(), state)).collect())
+        let others = newest.map(|job| (job, self.queue.state(job, &context))).filter(|(_, state)| !state.is_flagged());
+        Ok(self.flagged(&context).chain(others).map(|(job, state)| (job.clone(), state)).collect())
     }
 }
 

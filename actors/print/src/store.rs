@@ -11,13 +11,15 @@ use serde::de::DeserializeOwned;
 
 use crate::queue::{PrintJob, TicketQueue};
 
-/// Longer than any till stays away with tickets.
-const KEPT_MS: i64 = 35 * 24 * 3_600_000;
+/// This is longer than any till stays away with tickets.
+const RETENTION_MS: i64 = 35 * 24 * 3_600_000;
 /// The table `routing` has only this row.
 const ROUTING_ROW: i64 = 1;
 
 #[derive(Clone)]
-pub(crate) struct QueueStore(pub(crate) Database);
+pub(crate) struct QueueStore {
+    pub(crate) database: Database,
+}
 
 pub(crate) struct StoredQueue {
     pub(crate) queue: TicketQueue,
@@ -40,11 +42,11 @@ fn select_bodies() -> Select<job::Entity> {
 
 impl QueueStore {
     async fn fetch_jobs(&self, bodies: impl QueryExt) -> Result<Vec<PrintJob>, DbErr> {
-        bodies.fetch_column::<Vec<u8>>(&self.0.reader).await?.iter().map(|body| decode(body)).collect()
+        bodies.fetch_column::<Vec<u8>>(&self.database.reader).await?.iter().map(|body| decode(body)).collect()
     }
 
     pub(crate) async fn load(&self) -> Result<StoredQueue, DbErr> {
-        let row = routing::Entity::find().fetch_optional(&self.0.reader).await?;
+        let row = routing::Entity::find().fetch_optional(&self.database.reader).await?;
         let routing = row.map(|row| decode(&row.body)).transpose()?.unwrap_or_default();
         let jobs = self.fetch_jobs(select_bodies().filter(job::Column::IsOpen.eq(true))).await?;
         let last_position = self.newest(1).await?.pop().map_or(0, |job| job.position);
@@ -79,9 +81,9 @@ impl QueueStore {
             db::sql("INSERT OR REPLACE INTO job VALUES ($1, $2, $3, $4, $5)", row)
         };
         if let [only] = jobs {
-            return put(only).execute(&self.0.writer).await.map(drop);
+            return put(only).execute(&self.database.writer).await.map(drop);
         }
-        let transaction = self.0.begin().await?;
+        let transaction = self.database.begin().await?;
         for job in jobs {
             put(job).execute(&transaction).await?;
         }
@@ -91,18 +93,18 @@ impl QueueStore {
     pub(crate) async fn put_routing(&self, routing: &Routing) -> Result<(), DbErr> {
         let row = routing::ActiveModel { id: Set(ROUTING_ROW), body: Set(to_body(routing)) };
         let replace = OnConflict::column(routing::Column::Id).update_column(routing::Column::Body).to_owned();
-        routing::Entity::insert(row).on_conflict(replace).execute(&self.0.writer).await.map(drop)
+        routing::Entity::insert(row).on_conflict(replace).execute(&self.database.writer).await.map(drop)
     }
 
     pub(crate) async fn forget(&self, ids: &[KitchenTicketId]) -> Result<(), DbErr> {
         let forget = db::sql("DELETE FROM job WHERE id IN (SELECT value FROM json_each($1))", [json_array(ids)]);
-        forget.execute(&self.0.writer).await.map(drop)
+        forget.execute(&self.database.writer).await.map(drop)
     }
 
     pub(crate) async fn forget_old(&self, now_ms: i64) -> Result<(), DbErr> {
         let forget = job::Entity::delete_many()
             .filter(job::Column::IsOpen.eq(false))
-            .filter(job::Column::AtMs.lt(now_ms - KEPT_MS));
-        forget.execute(&self.0.writer).await.map(drop)
+            .filter(job::Column::AtMs.lt(now_ms - RETENTION_MS));
+        forget.execute(&self.database.writer).await.map(drop)
     }
 }

@@ -24,7 +24,7 @@ use crate::store::QueueStore;
 const PRINTER_SHUTDOWN: Duration = Duration::from_secs(10);
 const FORGET_INTERVAL: Duration = Duration::from_secs(3_600);
 
-/// How a running print server is reached.
+/// Pages and other actors reach a running print server through this handle.
 #[derive(Clone)]
 pub struct PrintServer {
     pub spooler: ChildRef<Spooler>,
@@ -37,7 +37,7 @@ pub fn register(tree: &mut Tree, database: Database, clock: &Clock, place: Queue
     register_children(tree, database, clock, place, None)
 }
 
-/// The same within a store server, whose trail carries the queue through a restore.
+/// Registers a print server within a store server, whose trail carries the queue through a restore.
 pub fn register_at_store(context: &mut NodeContext, database: Database) -> PrintServer {
     let ports = RecoveryPorts { trail: context.trail.clone(), notice_file: context.folder.join(RESTORED_FILE) };
     let server = register_children(&mut context.tree, database, &context.clock, QueueLocation::Server, Some(ports));
@@ -56,11 +56,17 @@ fn register_children(
     place: QueueLocation,
     recovery: Option<RecoveryPorts>,
 ) -> PrintServer {
-    let (publish, status) = watch::channel(Arc::default());
-    let store = QueueStore(database);
+    let (status_sender, status) = watch::channel(Arc::default());
+    let store = QueueStore { database };
     let work = Notifier::new();
-    let ports =
-        SpoolerPorts { store: store.clone(), clock: clock.clone(), work: work.clone(), status: publish, recovery };
+    let ports = SpoolerPorts {
+        store: store.clone(),
+        clock: clock.clone(),
+        work: work.clone(),
+        status: status_sender,
+        recovery,
+    };
+
     tree.group("print", Strategy::OneForOne);
     let spooler = tree.child(ChildSpec::new("print/spooler", "spooler", move || Spooler::open(ports.clone())));
     if place == QueueLocation::Server {
@@ -68,12 +74,13 @@ fn register_children(
         let forget = async move || store.forget_old(clock.now_ms()).await;
         tree.child(PeriodicTask::spec("print/retention", FORGET_INTERVAL, FORGET_INTERVAL, forget));
     }
+
     // A tree is fixed once it runs, while printers are added on a page: an actor waits for each that may come.
     for index in 0..PRINTERS_MAX {
         let spooler = spooler.clone();
         let status = status.clone();
         let work = work.clone();
-        let printer = PrinterActor { index, place, spooler, status, work, checked: None, trouble: None };
+        let printer = PrinterActor { index, place, spooler, status, work, last_check: None, trouble: None };
         let group = format!("printer-{}", index + 1);
         let spec = ChildSpec::of(format!("{group}/driver"), "printer", move || printer.clone());
         tree.group(group, Strategy::OneForOne).child(spec.shutdown_timeout(PRINTER_SHUTDOWN));

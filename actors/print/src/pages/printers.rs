@@ -19,13 +19,13 @@ use web::report::ReportBuilder;
 use web::rights::SetUpRestaurant;
 use web::texts::{Language, Localizer};
 
-use super::{ask_spooler, tickets};
+use super::{spooler_answer, tickets};
 use crate::routing;
 use crate::spooler::TestPrint;
 use crate::tree::PrintServer;
 
 pub(super) const PATH: &str = "/kitchen/printers";
-const COLUMNS: u32 = 42;
+const DEFAULT_COLUMNS: u32 = 42;
 
 type PrintersPage = Page<SetUpRestaurant, PrintServer>;
 
@@ -34,7 +34,7 @@ pub(super) struct PrintersQuery {
     done: String,
 }
 
-/// The tables of outlets and routes are validated field by field, and then go through [`read`].
+/// The tables of outlets and routes are validated field by field, and then go through [`read_routing`].
 #[derive(Deserialize)]
 pub(super) struct PrintersForm {
     #[serde(rename = "do")]
@@ -72,20 +72,23 @@ fn fields(l10n: &Localizer) -> Vec<Field> {
     ]
 }
 
+fn outlet_row(outlet: &Outlet) -> Value {
+    let mut row = json!(outlet.printer);
+    row["name"] = json!(outlet.name);
+    row["backup"] = json!(outlet.backup);
+    row
+}
+
+fn route_row(l10n: &Localizer, route: &Route) -> Value {
+    let Route { station, kind, hours, outlet, stale_minutes } = route;
+    let kind = kind.map(|kind| l10n.word(kind.name()));
+    json!({ "station": station, "kind": kind, "hours": hours, "outlet": outlet, "stale": stale_minutes })
+}
+
 fn form(l10n: &Localizer, routing: &Routing) -> Form {
-    let outlet = |Outlet { name, printer, backup }: &Outlet| {
-        let mut row = json!(printer);
-        row["name"] = json!(name);
-        row["backup"] = json!(backup);
-        row
-    };
-    let route = |Route { station, kind, hours, outlet, stale_minutes }: &Route| {
-        let kind = kind.map(|kind| l10n.word(kind.name()));
-        json!({ "station": station, "kind": kind, "hours": hours, "outlet": outlet, "stale": stale_minutes })
-    };
-    let outlets = routing.outlets.iter().map(outlet);
-    let routes = routing.routes.iter().map(route);
-    let values = json!({ "outlets": Value::from_iter(outlets), "routes": Value::from_iter(routes), "language": routing.language });
+    let outlets: Value = routing.outlets.iter().map(outlet_row).collect();
+    let routes: Value = routing.routes.iter().map(|route| route_row(l10n, route)).collect();
+    let values = json!({ "outlets": outlets, "routes": routes, "language": routing.language });
     Form::post("", PATH, vec![button("save", l10n.tr("save"))]).fields(fields(l10n)).editing(&values)
 }
 
@@ -99,18 +102,20 @@ fn render(page: &PrintersPage, flash: Flash) -> HttpResult {
         .text("address", |outlet| {
             outlet.printer.as_ref().map_or_else(|| l10n.tr("a-screen"), |printer| printer.address.clone())
         });
-    let mut now = Section::new(l10n.tr("outlets-now")).table(l10n, &table.table(), &l10n.tr("outlets-none"), |_| None);
+    let mut overview =
+        Section::new(l10n.tr("outlets-now")).table(l10n, &table.table(), &l10n.tr("outlets-none"), |_| None);
     if !outlets.is_empty() {
         let names = FieldKind::Choice(outlets.iter().map(|outlet| choice(&outlet.name, &outlet.name)).collect());
         let test = Form::post("", PATH, vec![button("test", l10n.tr("test-print"))]);
-        now.forms.push(test.fields(vec![Field::new("outlet", l10n.tr("column-outlet"), names)]));
+        overview.forms.push(test.fields(vec![Field::new("outlet", l10n.tr("column-outlet"), names)]));
     }
+
     let mut set_up = Section::new(l10n.tr("set-up"));
     set_up.forms.push(form(l10n, &status.routing));
     page.render_sheet(
         &page.tr("printers-title"),
         PATH,
-        &PageLayout { flash, sections: vec![now, set_up], ..PageLayout::default() },
+        &PageLayout { flash, sections: vec![overview, set_up], ..PageLayout::default() },
     )
 }
 
@@ -125,59 +130,65 @@ async fn print_test(page: PrintersPage, name: &str) -> HttpResult {
     let routing = page.status.borrow().routing.clone();
     let outlet = routing::outlet(&routing, name).ok_or_else(|| HttpError::not_found(page.tr("no-such-outlet")))?;
     let ticket = test_ticket(&page, &routing, &outlet.name);
-    ask_spooler(page.spooler.reference().ask(TestPrint { outlet: outlet.name.clone(), ticket }).await)?;
+    spooler_answer(page.spooler.reference().ask(TestPrint { outlet: outlet.name.clone(), ticket }).await)?;
     Ok(redirect(tickets::PATH))
 }
 
-async fn save(page: PrintersPage, sent: FormData) -> HttpResult {
+async fn save(page: PrintersPage, form_data: FormData) -> HttpResult {
     let before = page.status.borrow().routing.clone();
     let l10n = &page.l10n;
-    if let Some(stale) = form(l10n, &before).stale(l10n, &sent) {
+    if let Some(stale) = form(l10n, &before).stale(l10n, &form_data) {
         return render(&page, stale);
     }
-    let routing = forms::read(l10n, &fields(l10n), &sent)
-        .and_then(|values| read(&values.into()).map_err(|invalid| forms::explain(l10n, &invalid)));
+
+    let routing = forms::read(l10n, &fields(l10n), &form_data)
+        .and_then(|values| read_routing(&values.into()).map_err(|invalid| forms::explain(l10n, &invalid)));
     match routing {
-        Ok(routing) => ask_spooler(page.spooler.reference().ask(SetRouting(routing)).await)?,
-        Err(why) => return render(&page, Flash::refused(HttpError::against_rules(why), sent)),
+        Ok(routing) => spooler_answer(page.spooler.reference().ask(SetRouting(routing)).await)?,
+        Err(why) => return render(&page, Flash::refused(HttpError::against_rules(why), form_data)),
     }
     Ok(redirect(&format!("{PATH}?done=save")))
 }
 
-fn read(values: &Value) -> Result<Routing, ValidationError> {
-    let outlet = |row: &Value| {
-        let printer = cell(row, "address").map(|address| KitchenPrinter {
-            address: whole_address(address),
-            protocol: cell(row, "protocol").unwrap_or_else(|| devices::printer::all()[0].name.to_owned()),
-            columns: cell(row, "columns").map_or(COLUMNS, |columns| columns.parse().unwrap_or(0)),
-        });
-        Outlet { name: cell(row, "name").unwrap_or_default(), printer, backup: cell(row, "backup") }
-    };
-    let route = |row: &Value| {
-        let hours =
-            |text: String| text.replace(' ', "").parse().map_err(|_| validation_error!("", "bad-hours", given = text));
-        Ok(Route {
-            station: cell(row, "station"),
-            kind: cell(row, "kind").map(|text| order_kind(&text)).transpose()?,
-            hours: cell(row, "hours").map(hours).transpose()?,
-            outlet: cell(row, "outlet").unwrap_or_default(),
-            stale_minutes: cell(row, "stale").map(|minutes| minutes.parse().unwrap_or(0)),
-        })
-    };
+fn read_outlet(row: &Value) -> Outlet {
+    let printer = cell(row, "address").map(|address| KitchenPrinter {
+        address: complete_address(address),
+        protocol: cell(row, "protocol").unwrap_or_else(|| devices::printer::all()[0].name.to_owned()),
+        columns: cell(row, "columns").map_or(DEFAULT_COLUMNS, |columns| columns.parse().unwrap_or(0)),
+    });
+    Outlet { name: cell(row, "name").unwrap_or_default(), printer, backup: cell(row, "backup") }
+}
+
+fn read_route(row: &Value) -> Result<Route, ValidationError> {
+    let hours =
+        |text: String| text.replace(' ', "").parse().map_err(|_| validation_error!("", "bad-hours", given = text));
+    Ok(Route {
+        station: cell(row, "station"),
+        kind: cell(row, "kind").map(|text| order_kind(&text)).transpose()?,
+        hours: cell(row, "hours").map(hours).transpose()?,
+        outlet: cell(row, "outlet").unwrap_or_default(),
+        stale_minutes: cell(row, "stale").map(|minutes| minutes.parse().unwrap_or(0)),
+    })
+}
+
+fn read_routing(values: &Value) -> Result<Routing, ValidationError> {
     let routing = Routing {
-        outlets: rows_of(values, "outlets").map(outlet).collect(),
-        routes: rows_of(values, "routes").map(route).collect::<Result<_, ValidationError>>()?,
+        outlets: rows_of(values, "outlets").map(read_outlet).collect(),
+        routes: rows_of(values, "routes").map(read_route).collect::<Result<_, ValidationError>>()?,
         language: cell(values, "language").unwrap_or_default(),
     };
-    routing::check(&routing).map(|()| routing)
+    routing::check(&routing)?;
+    Ok(routing)
 }
 
 /// People know a printer by the address on its self-test slip, without a scheme or the usual port.
-fn whole_address(typed: String) -> String {
-    match (typed.contains('/'), typed.contains(':')) {
-        (true, _) => typed,
-        (false, true) => format!("tcp://{typed}"),
-        (false, false) => format!("tcp://{typed}:9100"),
+fn complete_address(typed: String) -> String {
+    if typed.contains('/') {
+        typed
+    } else if typed.contains(':') {
+        format!("tcp://{typed}")
+    } else {
+        format!("tcp://{typed}:9100")
     }
 }
 

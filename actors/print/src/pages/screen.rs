@@ -17,7 +17,7 @@ use web::report::ReportBuilder;
 use web::rights::ServeGuests;
 use web::texts::Localizer;
 
-use super::ask_spooler;
+use super::spooler_answer;
 use crate::queue::{PrintJob, ScreenAction};
 use crate::spooler::Watch;
 use crate::tree::PrintServer;
@@ -84,7 +84,7 @@ struct CardsTemplate<'a> {
 struct TicketCard<'a> {
     job: &'a PrintJob,
     minutes: i64,
-    /// "fresh", "slow" or "late".
+    /// It is "fresh", "slow" or "late".
     age: &'static str,
     items: Vec<CardRow>,
 }
@@ -99,19 +99,21 @@ struct CardRow {
 pub(super) async fn watch(page: KitchenPage, FormBody(form): FormBody<Lenient<ScreenForm>>) -> HttpResult {
     let screen = require_screen(&page, &form.name)?.to_owned();
     let touches = form.pairs.iter().filter_map(|(name, value)| touch(name, value)).take(CARDS_MAX + 1).collect();
-    let jobs = ask_spooler(page.spooler.reference().ask(Watch { screen, touches }).await)?;
+    let jobs = spooler_answer(page.spooler.reference().ask(Watch { screen, touches }).await)?;
+
     let (mut bumped, open): (Vec<&PrintJob>, Vec<&PrintJob>) =
         jobs.iter().partition(|job| job.stage == TicketState::Ready);
     bumped.sort_by_key(|job| std::cmp::Reverse(job.bumped_ms));
     bumped.truncate(RECALLS_MAX);
     let status = page.status.borrow().clone();
     let cards = open.iter().take(CARDS_MAX).map(|job| card(&page, &status.routing, job, &jobs)).collect();
+
     let cards = CardsTemplate { l10n: &page.l10n, cards, more: open.len().saturating_sub(CARDS_MAX), bumped };
     let html = cards.render().map_err(HttpError::internal)?;
     Ok(HttpResponse::Ok().insert_header(ContentType::html()).insert_header((CACHE_CONTROL, "no-store")).body(html))
 }
 
-/// `bump=ID`, or `tick=ID/2` for the third item.
+/// Reads a field such as `bump=ID`, or `tick=ID/2` for the third item.
 fn touch(name: &str, value: &str) -> Option<(KitchenTicketId, ScreenAction)> {
     let (id, item) = value.split_once('/').unwrap_or((value, ""));
     let touch = match name {
@@ -124,30 +126,39 @@ fn touch(name: &str, value: &str) -> Option<(KitchenTicketId, ScreenAction)> {
     Some((KitchenTicketId(id.parse().ok()?), touch))
 }
 
-fn card<'a>(page: &KitchenPage, routing: &Routing, job: &'a PrintJob, all: &[PrintJob]) -> TicketCard<'a> {
-    let row = |(index, item): (usize, &TicketItem)| {
-        let cancelled = cancelled(job, item, all);
-        let mut details = paper::details(item, &page.l10n);
-        details.extend((cancelled > 0).then(|| format!("{} {cancelled}", page.tr("ticket-cancel"))));
-        let is_struck = cancelled >= item.count;
-        CardRow { text: paper::item(item, &page.l10n), details, is_struck, is_ticked: job.ticked.contains(&index) }
-    };
+fn card<'a>(page: &KitchenPage, routing: &Routing, job: &'a PrintJob, jobs: &[PrintJob]) -> TicketCard<'a> {
     let age_ms = (page.clock.now_ms() - job.ticket.at.timestamp_millis()).max(0);
     let age = match 2 * age_ms / routing::stale_ms(routing, &job.ticket) {
         0 => "fresh",
         1 => "slow",
         _ => "late",
     };
-    TicketCard { job, minutes: age_ms / 60_000, age, items: job.ticket.items.iter().enumerate().map(row).collect() }
+    let items = (0..job.ticket.items.len()).map(|index| card_row(page, job, index, jobs)).collect();
+    TicketCard { job, minutes: age_ms / 60_000, age, items }
 }
 
-/// How many portions of an item the later tickets of its order have cancelled. A cancellation goes to the newest ticket
-/// that has the same thing.
-fn cancelled(job: &PrintJob, item: &TicketItem, all: &[PrintJob]) -> i32 {
+fn card_row(page: &KitchenPage, job: &PrintJob, index: usize, jobs: &[PrintJob]) -> CardRow {
+    let item = &job.ticket.items[index];
+    let cancelled = cancelled_portions(job, item, jobs);
+    let mut details = paper::details(item, &page.l10n);
+    if cancelled > 0 {
+        details.push(format!("{} {cancelled}", page.tr("ticket-cancel")));
+    }
+    let is_struck = cancelled >= item.count;
+    CardRow { text: paper::item(item, &page.l10n), details, is_struck, is_ticked: job.ticked.contains(&index) }
+}
+
+/// Counts the portions of an item that the later tickets of its order have cancelled. A cancellation has a negative
+/// count, and goes to the newest ticket that has the same thing.
+fn cancelled_portions(job: &PrintJob, item: &TicketItem, jobs: &[PrintJob]) -> i32 {
     let later =
-        all.iter().rev().filter(|other| other.ticket.order == job.ticket.order && other.position > job.position);
-    let same = later
-        .flat_map(|other| &other.ticket.items)
-        .filter(|other| TicketItem { count: item.count, ..(*other).clone() } == *item);
-    same.fold(0, |left, other| (left - other.count).max(0)).min(item.count.max(0))
+        jobs.iter().rev().filter(|other| other.ticket.order == job.ticket.order && other.position > job.position);
+    let mut cancelled = 0;
+    for other in later.flat_map(|other| &other.ticket.items) {
+        let is_same_dish = TicketItem { count: item.count, ..other.clone() } == *item;
+        if is_same_dish {
+            cancelled = (cancelled - other.count).max(0);
+        }
+    }
+    cancelled.min(item.count.max(0))
 }

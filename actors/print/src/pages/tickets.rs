@@ -12,51 +12,57 @@ use web::report::ReportBuilder;
 use web::rights::ServeGuests;
 use web::texts::Localizer;
 
-use super::ask_spooler;
+use super::spooler_answer;
 use crate::paper;
 use crate::queue::PrintJob;
 use crate::spooler::ListJobs;
 use crate::tree::PrintServer;
 
 pub(super) const PATH: &str = "/kitchen/tickets";
-const LATEST: u32 = 50;
+const LATEST_MAX: u32 = 50;
 
 type ListedTicket = (PrintJob, TicketState);
 
 pub(super) async fn page(page: Page<ServeGuests, PrintServer>) -> HttpResult {
-    let jobs = ask_spooler(page.spooler.reference().ask(ListJobs(LATEST)).await)?;
+    let jobs = spooler_answer(page.spooler.reference().ask(ListJobs(LATEST_MAX)).await)?;
     let (flagged, latest): (Vec<_>, Vec<_>) = jobs.into_iter().partition(|(_, state)| state.is_flagged());
     let l10n = &page.l10n;
-    let mut waiting = section(l10n, "tickets-flagged", &flagged, "tickets-none-flagged");
+    let sections = vec![flagged_section(l10n, &flagged), latest_section(l10n, &latest)];
+    page.render_sheet(&page.tr("tickets-title"), PATH, &PageLayout { sections, ..PageLayout::default() })
+}
+
+fn flagged_section(l10n: &Localizer, flagged: &[ListedTicket]) -> Section {
+    let mut section = table_section(l10n, "tickets-flagged", flagged, "tickets-none-flagged");
     if let Some((last, _)) = flagged.last() {
-        let buttons = || vec![button("print", l10n.tr("tickets-print")), button("discard", l10n.tr("tickets-discard"))];
-        let chosen = Field::new("ticket", l10n.tr("tickets-chosen"), FieldKind::Words(choices(l10n, &flagged)));
-        let all = button("discard_all", l10n.tr("tickets-discard-all")).asks(l10n.tr("tickets-discard-all-sure"));
-        waiting.note = l10n.tr("tickets-flagged-note");
-        waiting.forms.push(Form::post("", PATH, buttons()).fields(vec![chosen]));
-        waiting.forms.push(Form::post("", PATH, vec![all]).hidden("up_to", last.position.to_string()));
+        let buttons = vec![button("print", l10n.tr("tickets-print")), button("discard", l10n.tr("tickets-discard"))];
+        let chosen = Field::new("ticket", l10n.tr("tickets-chosen"), FieldKind::Words(choices(l10n, flagged)));
+        let discard_all =
+            button("discard_all", l10n.tr("tickets-discard-all")).asks(l10n.tr("tickets-discard-all-sure"));
+        section.note = l10n.tr("tickets-flagged-note");
+        section.forms.push(Form::post("", PATH, buttons).fields(vec![chosen]));
+        section.forms.push(Form::post("", PATH, vec![discard_all]).hidden("up_to", last.position.to_string()));
     }
-    let mut done = section(l10n, "tickets-latest", &latest, "tickets-none");
+    section
+}
+
+fn latest_section(l10n: &Localizer, latest: &[ListedTicket]) -> Section {
+    let mut section = table_section(l10n, "tickets-latest", latest, "tickets-none");
     if !latest.is_empty() {
-        let chosen = Field::new("ticket", l10n.tr("column-ticket"), FieldKind::Choice(choices(l10n, &latest)));
+        let chosen = Field::new("ticket", l10n.tr("column-ticket"), FieldKind::Choice(choices(l10n, latest)));
         let again = Form::post(l10n.tr("tickets-again"), PATH, vec![button("again", l10n.tr("tickets-print"))]);
-        done.forms.push(again.note(l10n.tr("tickets-again-note")).fields(vec![chosen]));
+        section.forms.push(again.note(l10n.tr("tickets-again-note")).fields(vec![chosen]));
     }
-    page.render_sheet(
-        &page.tr("tickets-title"),
-        PATH,
-        &PageLayout { sections: vec![waiting, done], ..PageLayout::default() },
-    )
+    section
 }
 
 fn choices(l10n: &Localizer, jobs: &[ListedTicket]) -> Vec<web::forms::Choice> {
-    let named = |(PrintJob { ticket, .. }, _): &ListedTicket| {
+    let ticket_choice = |(PrintJob { ticket, .. }, _): &ListedTicket| {
         choice(ticket.id.to_string(), format!("{} {}, {}", ticket.number, ticket.station, paper::heading(ticket, l10n)))
     };
-    jobs.iter().take(ROWS_SHOWN).map(named).collect()
+    jobs.iter().take(ROWS_SHOWN).map(ticket_choice).collect()
 }
 
-fn section(l10n: &Localizer, title: &str, jobs: &[ListedTicket], empty: &str) -> Section {
+fn table_section(l10n: &Localizer, title: &str, jobs: &[ListedTicket], empty: &str) -> Section {
     let items = |job: &PrintJob| {
         let items = job.ticket.items.iter().map(|item| paper::item(item, l10n));
         paper::marks(job, l10n).into_iter().chain(items).collect::<Vec<_>>().join(", ")
@@ -98,18 +104,20 @@ pub(super) async fn decide(
     FormBody(form): FormBody<Lenient<DecisionForm>>,
 ) -> HttpResult {
     let ids = form.pairs.iter().filter(|(name, _)| name == "ticket");
-    let named: Vec<KitchenTicketId> = ids.filter_map(|(_, id)| id.parse().ok().map(KitchenTicketId)).collect();
-    // Only tickets that the visitor saw, and that are still flagged: somebody else may have decided meanwhile.
+    let chosen: Vec<KitchenTicketId> = ids.filter_map(|(_, id)| id.parse().ok().map(KitchenTicketId)).collect();
+
+    // A ticket counts only if the visitor saw it and it is still flagged: somebody else may have decided meanwhile.
     let up_to = form.up_to.unwrap_or(0);
-    let flagged = ask_spooler(page.spooler.reference().ask(ListJobs(0)).await)?.into_iter().map(|(job, _)| job);
+    let flagged = spooler_answer(page.spooler.reference().ask(ListJobs(0)).await)?.into_iter().map(|(job, _)| job);
     let flagged =
-        flagged.filter(|job| named.contains(&job.ticket.id) || job.position <= up_to).map(|job| job.ticket.id);
+        flagged.filter(|job| chosen.contains(&job.ticket.id) || job.position <= up_to).map(|job| job.ticket.id);
+
     let decisions = match form.action {
         DecisionButton::Print => flagged.map(|id| (id, Decision::Print)).collect(),
         DecisionButton::Discard | DecisionButton::DiscardAll => flagged.map(|id| (id, Decision::Discard)).collect(),
-        DecisionButton::Again => named.iter().take(1).map(|id| (*id, Decision::Print)).collect(),
+        DecisionButton::Again => chosen.iter().take(1).map(|id| (*id, Decision::Print)).collect(),
         DecisionButton::Unknown => return Err(HttpError::bad_request(page.tr("no-such-button"))),
     };
-    ask_spooler(page.spooler.reference().ask(Deliver { decisions, ..Deliver::default() }).await)?;
+    spooler_answer(page.spooler.reference().ask(Deliver { decisions, ..Deliver::default() }).await)?;
     Ok(redirect(PATH))
 }
