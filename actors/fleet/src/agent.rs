@@ -1,4 +1,4 @@
-//! What every node says about itself, and the orders that every node can carry out.
+//! Makes a node's report about itself, and carries out the orders that every node knows.
 
 use std::sync::{Arc, OnceLock};
 
@@ -30,7 +30,7 @@ pub(crate) struct NewEvents {
 }
 
 impl NodeAgent {
-    /// `None` while the node is starting.
+    /// Returns `None` while the node is starting.
     pub(crate) async fn report(&self) -> Option<NodeReport> {
         let node = self.node.get()?;
         let statuses = node.counted().iter().map(|child| (child, child.stats.status()));
@@ -67,71 +67,60 @@ impl NodeAgent {
         NewEvents { events: events.into_iter().map(event).collect(), last_number }
     }
 
-    /// A server passes `own`, its result for the part of the order that only servers can carry out.
-    pub(crate) async fn carry_out(&self, order: &NodeOrder, own: Option<NodeOrderResult>) -> NodeOrderResult {
+    /// A server passes `server_result`, its result for the part of the order that only servers can carry out.
+    pub(crate) async fn carry_out(&self, order: &NodeOrder, server_result: Option<NodeOrderResult>) -> NodeOrderResult {
         let node = self.node.get().ok_or_else(|| OrderRejection::failed("the node is starting"))?;
-        let outcome = match (&order.act, own) {
-            (NodeAction::Look, own) => Ok([look(node).await?, own.transpose()?.unwrap_or_default()].concat()),
+        let outcome = match (&order.act, server_result) {
+            (NodeAction::Look, server_result) => {
+                let mut grids = inspect(node).await?;
+                if let Some(server_grids) = server_result {
+                    grids.extend(server_grids?);
+                }
+                Ok(grids)
+            }
             (_, Some(outcome)) => outcome,
             (NodeAction::Actor { path, order: name }, _) => {
-                // Nothing could reach the node afterwards to start it again.
-                let is_way_here =
-                    path.starts_with("fleet/") || ["uplink", "downlinks", "http_server"].contains(&kind(node, path));
-                if is_way_here && ["stop", "pause"].contains(&name.as_str()) {
+                if carries_orders(node, path) && ["stop", "pause"].contains(&name.as_str()) {
                     return Err(OrderRejection::new("cuts_off", "this would cut the node off"));
                 }
-                let done =
-                    node.order_by(path, name.parse().map_err(OrderRejection::failed)?, &order.who, &order.why).await;
-                done.map(|()| Vec::new()).map_err(OrderRejection::failed)
+                let actor_order = name.parse().map_err(OrderRejection::failed)?;
+                let result = node.order_by(path, actor_order, &order.who, &order.why).await;
+                result.map(|()| Vec::new()).map_err(OrderRejection::failed)
             }
             (NodeAction::PutAwayLetters, _) => {
                 node.dead_letters().put_away();
                 Ok(Vec::new())
             }
             (act, _) => {
-                let done = match &self.local {
-                    Some(local) => local.act(act, &by(order)).await,
+                let result = match &self.local {
+                    Some(local) => local.act(act, &author_and_reason(order)).await,
                     None => None,
                 };
-                done.unwrap_or_else(|| Err(OrderRejection::new("unknown_act", "this node cannot do that")))
+                result.unwrap_or_else(|| Err(OrderRejection::new("unknown_act", "this node cannot do that")))
             }
         };
-        if let Some(ActionEvent { kind, subject }) = order.act.event().filter(|_| outcome.is_ok()) {
+
+        if outcome.is_ok()
+            && let Some(ActionEvent { kind, subject }) = order.act.event()
+        {
             node.events().note(kind, &subject, &order.who, &order.why);
         }
         outcome
     }
 }
 
-pub(crate) fn by(order: &NodeOrder) -> String {
+pub(crate) fn author_and_reason(order: &NodeOrder) -> String {
     if order.why.is_empty() { order.who.clone() } else { format!("{}: {}", order.who, order.why) }
 }
 
-fn kind(node: &Node, path: &str) -> &'static str {
-    node.counted().iter().find(|child| child.path == path).map_or("", |child| child.kind)
+/// Nothing could reach the node to start such an actor again.
+fn carries_orders(node: &Node, path: &str) -> bool {
+    let kind = node.counted().iter().find(|child| child.path == path).map_or("", |child| child.kind);
+    path.starts_with("fleet/") || ["uplink", "downlinks", "http_server"].contains(&kind)
 }
 
-async fn look(node: &Node) -> NodeOrderResult {
-    let seen = node.inspect().await.ok_or_else(|| OrderRejection::failed("the node is shutting down"))?;
-    let actor = |child: ChildView| {
-        let state = child
-            .state
-            .map(|state| state.to_string().replace('"', ""))
-            .filter(|state| state != "{last_error:null}" && state != "null");
-        let state = child.last_failure.into_iter().chain(state).collect::<Vec<_>>().join(" ");
-        let numbers = [child.restarts, child.mailbox_depth as u64, child.handled].map(|number| number.to_string());
-        let [restarts, queued, handled] = numbers;
-        let rate = format!("{:.1}", child.rates.handled_per_s);
-        [
-            child.path,
-            child.status.as_str().to_owned(),
-            restarts,
-            queued,
-            handled,
-            rate,
-            state.chars().take(STATE_CHARS_MAX).collect(),
-        ]
-    };
+async fn inspect(node: &Node) -> NodeOrderResult {
+    let view = node.inspect().await.ok_or_else(|| OrderRejection::failed("the node is shutting down"))?;
     let columns = [
         ("actor", Text),
         ("status", Word),
@@ -141,11 +130,30 @@ async fn look(node: &Node) -> NodeOrderResult {
         ("rate", Number),
         ("state", Text),
     ];
+    let actors = Grid::new("actors", columns, view.children.into_iter().map(actor_row));
+    Ok(vec![actors, dead_letters_grid(node)])
+}
+
+fn actor_row(child: ChildView) -> [String; 7] {
+    let state = child
+        .state
+        .map(|state| state.to_string().replace('"', ""))
+        .filter(|state| state != "{last_error:null}" && state != "null");
+    let details: Vec<String> = child.last_failure.into_iter().chain(state).collect();
+    [
+        child.path,
+        child.status.as_str().to_owned(),
+        child.restarts.to_string(),
+        child.mailbox_depth.to_string(),
+        child.handled.to_string(),
+        format!("{:.1}", child.rates.handled_per_s),
+        details.join(" ").chars().take(STATE_CHARS_MAX).collect(),
+    ]
+}
+
+fn dead_letters_grid(node: &Node) -> Grid {
     let letters = node.dead_letters().newest().into_iter().rev();
-    let letters = letters
+    let rows = letters
         .map(|letter| [letter.at_ms.to_string(), letter.to, letter.message.to_owned(), letter.reason.to_owned()]);
-    Ok(vec![
-        Grid::new("actors", columns, seen.children.into_iter().map(actor)),
-        Grid::new("letters", [("at", Time), ("actor", Text), ("message", Text), ("why", Word)], letters),
-    ])
+    Grid::new("letters", [("at", Time), ("actor", Text), ("message", Text), ("why", Word)], rows)
 }

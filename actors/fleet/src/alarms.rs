@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 use web::texts::{Language, Localizer};
 
 use crate::events::{self, EventForwarding, event};
-use crate::view::{FaultKind, NodeContact, NodeNow};
+use crate::view::{FaultKind, NodeContact, NodeFault, NodeNow};
 use crate::wire::{NodeEvent, store_of};
 use crate::{TEXTS, pages};
 
@@ -59,18 +59,18 @@ impl Alarm {
     }
 }
 
-/// Covers a node and, for a store, its tills.
+/// A silence covers a node and, for a store, its tills.
 #[derive(Clone, Debug, FromQueryResult)]
 pub struct Silence {
     pub node: String,
-    /// Empty: every kind.
+    /// If it is empty, every kind is silenced.
     pub kind: String,
     pub until_ms: i64,
     pub who: String,
     pub why: String,
 }
 
-/// Minutes by kind, where the chain has set its own.
+/// Holds the minutes after which a fault becomes an alarm, for the kinds for which the chain has set its own.
 #[derive(Clone, Debug, Default)]
 pub struct AlarmDelays(pub BTreeMap<FaultKind, i64>);
 
@@ -87,45 +87,53 @@ pub enum AlarmStep {
     Clear(Alarm),
 }
 
-/// Since when each trouble has lasted. It is not stored: after a restart nodes first get time to connect again.
+/// Remembers when each fault began. It is not stored: after a restart nodes first get time to connect again.
 #[derive(Debug, Default)]
-pub struct PendingFaults(BTreeMap<(String, FaultKind), (i64, String)>);
+pub struct PendingFaults {
+    by_node_and_kind: BTreeMap<(String, FaultKind), PendingFault>,
+}
+
+#[derive(Debug)]
+struct PendingFault {
+    since_ms: i64,
+    /// The fault counts as new whenever this changes.
+    progress: String,
+}
 
 impl PendingFaults {
     pub fn decide(&mut self, nodes: &[NodeNow], alarms: &[Alarm], limits: &AlarmDelays, now_ms: i64) -> Vec<AlarmStep> {
         let raised: BTreeMap<_, _> = alarms.iter().map(|alarm| ((alarm.node.as_str(), alarm.kind), alarm)).collect();
         let mut steps = Vec::new();
-        let mut before = std::mem::take(&mut self.0);
-        for (node, trouble) in nodes.iter().flat_map(|node| node.troubles.iter().map(move |trouble| (node, trouble))) {
-            // A node that is still receiving prices is not stuck on old ones, however often they change.
-            let versions =
-                trouble.detail.split(", ").filter_map(|versions| versions.split_once('/')).map(|(has, _)| has);
-            let progress: String = versions.filter(|_| trouble.kind == FaultKind::OldPrices).collect();
-            let key = (node.name.clone(), trouble.kind);
-            let since_ms = before.remove(&key).filter(|(_, known)| *known == progress).map_or(now_ms, |(ms, _)| ms);
-            self.0.insert(key, (since_ms, progress));
-            if !raised.contains_key(&(&node.name, trouble.kind))
-                && now_ms - since_ms >= limits.minutes(trouble.kind) * 60_000
-            {
-                steps.push(AlarmStep::Raise(Alarm {
-                    node: node.name.clone(),
-                    kind: trouble.kind,
-                    detail: trouble.detail.clone(),
-                    since_ms,
-                    is_announced: false,
-                    acknowledged_by: None,
-                    silenced_until_ms: None,
-                }));
+        let mut previous = std::mem::take(&mut self.by_node_and_kind);
+        for node in nodes {
+            for fault in &node.troubles {
+                let key = (node.name.clone(), fault.kind);
+                let progress = progress_of(fault);
+                let since_ms = match previous.remove(&key) {
+                    Some(pending) if pending.progress == progress => pending.since_ms,
+                    _ => now_ms,
+                };
+                self.by_node_and_kind.insert(key, PendingFault { since_ms, progress });
+
+                let is_raised = raised.contains_key(&(&node.name, fault.kind));
+                if !is_raised && now_ms - since_ms >= limits.minutes(fault.kind) * 60_000 {
+                    steps.push(AlarmStep::Raise(Alarm {
+                        node: node.name.clone(),
+                        kind: fault.kind,
+                        detail: fault.detail.clone(),
+                        since_ms,
+                        is_announced: false,
+                        acknowledged_by: None,
+                        silenced_until_ms: None,
+                    }));
+                }
             }
         }
+
         for alarm in alarms {
             let node = nodes.binary_search_by(|node| node.name.cmp(&alarm.node)).ok().map(|at| &nodes[at]);
-            // FL-4. A node that is away and has no trouble at all is switched off or retired.
-            let is_unknown = node.is_some_and(|node| {
-                node.contact == NodeContact::Unknown
-                    || (node.contact == NodeContact::Offline && !node.troubles.is_empty())
-            });
-            if !self.0.contains_key(&(alarm.node.clone(), alarm.kind)) && !is_unknown {
+            let is_pending = self.by_node_and_kind.contains_key(&(alarm.node.clone(), alarm.kind));
+            if !is_pending && !node.is_some_and(is_state_unknown) {
                 steps.push(AlarmStep::Clear(alarm.clone()));
             } else if !alarm.is_announced && alarm.silenced_until_ms.is_none() {
                 steps.push(AlarmStep::Announce(alarm.clone()));
@@ -135,14 +143,27 @@ impl PendingFaults {
     }
 }
 
+/// A node that is still receiving prices is not stuck on old ones, however often they change.
+fn progress_of(fault: &NodeFault) -> String {
+    if fault.kind != FaultKind::OldPrices {
+        return String::new();
+    }
+    let versions = fault.detail.split(", ").filter_map(|dataset| dataset.split_once('/'));
+    versions.map(|(received, _served)| received).collect()
+}
+
+/// Such a node keeps its alarms (FL-4). One that is away and has no fault at all is switched off or retired.
+fn is_state_unknown(node: &NodeNow) -> bool {
+    node.contact == NodeContact::Unknown || (node.contact == NodeContact::Offline && !node.troubles.is_empty())
+}
+
 pub(crate) async fn limits(db: &dyn Executor) -> Result<AlarmDelays, DbErr> {
     let stored = alarm_limit::Entity::find().fetch_all(db).await?;
     Ok(AlarmDelays(stored.into_iter().filter_map(|limit| Some((limit.kind.parse().ok()?, limit.minutes))).collect()))
 }
 
-pub(crate) async fn store_limits(db: &dyn Executor, limits: &AlarmDelays) -> Result<(), DbErr> {
+pub(crate) async fn store_limits(db: &dyn Executor, AlarmDelays(limits): &AlarmDelays) -> Result<(), DbErr> {
     let rows = limits
-        .0
         .iter()
         .map(|(kind, minutes)| alarm_limit::ActiveModel { kind: Set(kind.name().to_owned()), minutes: Set(*minutes) });
     let replace = OnConflict::column(alarm_limit::Column::Kind).update_column(alarm_limit::Column::Minutes).to_owned();
@@ -174,7 +195,7 @@ impl AlarmChange<'_> {
                     .filter(alarm::Column::AcknowledgedBy.eq(""))
                     .execute(db)
                     .await?;
-                (changed > 0).then(|| event(node, "alarm_acknowledged", [kind, who, why]))
+                (changed > 0).then(|| event(node, "alarm_acknowledged", kind, who, why))
             }
             AlarmChange::Silence { node, kind, until_ms } => {
                 use alarm_silence::Column;
@@ -190,11 +211,11 @@ impl AlarmChange<'_> {
                     .update_columns([Column::UntilMs, Column::Who, Column::Why])
                     .to_owned();
                 alarm_silence::Entity::insert(row.into_active_model()).on_conflict(replace).execute(db).await?;
-                Some(event(node, "alarm_silenced", [kind, who, why]))
+                Some(event(node, "alarm_silenced", kind, who, why))
             }
             AlarmChange::EndSilences { node } => {
                 let delete = alarm_silence::Entity::delete_many().filter(alarm_silence::Column::Node.eq(node));
-                (delete.execute(db).await? > 0).then(|| event(node, "alarm_silence_ended", ["", who, why]))
+                (delete.execute(db).await? > 0).then(|| event(node, "alarm_silence_ended", "", who, why))
             }
         })
     }
@@ -204,30 +225,36 @@ fn update_alarm(node: &str, kind: &str) -> UpdateMany<alarm::Entity> {
     alarm::Entity::update_many().filter(alarm::Column::Node.eq(node)).filter(alarm::Column::Kind.eq(kind))
 }
 
-/// The most urgent first.
+/// Returns the most urgent alarm first.
 pub(crate) async fn load(db: &dyn Executor, now_ms: i64) -> Result<Vec<Alarm>, DbErr> {
     let stored = alarm::Entity::find().fetch_all(db).await?;
     let silences = if stored.is_empty() { Vec::new() } else { silences(db, now_ms).await? };
     let silences: BTreeMap<_, _> =
         silences.iter().map(|silence| ((silence.node.as_str(), silence.kind.as_str()), silence.until_ms)).collect();
-    let alarm = |alarm::Model { node, kind, detail, since_ms, announced, acknowledged_by }| {
-        let keys = [&node, store_of(&node)].into_iter().flat_map(|node| [(node, kind.as_str()), (node, "")]);
-        let silenced_until_ms = keys.filter_map(|key| silences.get(&key).copied()).max();
-        let is_announced = announced != 0;
-        let acknowledged_by = Some(acknowledged_by).filter(|by| !by.is_empty());
-        Some(Alarm {
-            kind: kind.parse().ok()?,
-            node,
-            detail,
-            since_ms,
-            is_announced,
-            acknowledged_by,
+
+    let mut alarms = Vec::new();
+    for row in stored {
+        let Ok(kind) = row.kind.parse() else { continue };
+        let node = row.node.as_str();
+        let store = store_of(node);
+        let covering = [(node, row.kind.as_str()), (node, ""), (store, row.kind.as_str()), (store, "")];
+        let silenced_until_ms = covering.iter().filter_map(|key| silences.get(key).copied()).max();
+        alarms.push(Alarm {
+            node: row.node,
+            kind,
+            detail: row.detail,
+            since_ms: row.since_ms,
+            is_announced: row.announced != 0,
+            acknowledged_by: Some(row.acknowledged_by).filter(|name| !name.is_empty()),
             silenced_until_ms,
-        })
-    };
-    let mut alarms: Vec<Alarm> = stored.into_iter().filter_map(alarm).collect();
+        });
+    }
     alarms.sort_by_cached_key(|alarm| (!alarm.is_new(), alarm.kind, alarm.since_ms, alarm.node.clone()));
     Ok(alarms)
+}
+
+fn alarm_event(kind: &str, alarm: &Alarm) -> NodeEvent {
+    event(&alarm.node, kind, alarm.kind.name(), "", &alarm.detail)
 }
 
 fn notice(event: &'static str, alarm: &Alarm, directory: &Directory) -> AlarmNotice {
@@ -276,23 +303,25 @@ pub(crate) async fn apply_steps(
     announce: Option<&AlarmAnnouncer>,
 ) -> Result<(), DbErr> {
     let transaction = database.begin().await?;
-    let mut happened = Vec::new();
+    let mut new_events = Vec::new();
     let mut notices = Vec::new();
     for step in &steps {
-        let (AlarmStep::Raise(alarm) | AlarmStep::Announce(alarm) | AlarmStep::Clear(alarm)) = step;
-        if store_step(&transaction, step).await? {
-            let noted = |kind| event(&alarm.node, kind, [alarm.kind.name(), "", &alarm.detail]);
-            match step {
-                AlarmStep::Raise(_) => happened.push(noted("alarm_raised")),
-                AlarmStep::Announce(_) => notices.push(notice("alarm.raised", alarm, directory)),
-                AlarmStep::Clear(_) => {
-                    happened.push(noted("alarm_cleared"));
-                    notices.extend(alarm.is_announced.then(|| notice("alarm.cleared", alarm, directory)));
+        if !store_step(&transaction, step).await? {
+            continue;
+        }
+        match step {
+            AlarmStep::Raise(alarm) => new_events.push(alarm_event("alarm_raised", alarm)),
+            AlarmStep::Announce(alarm) => notices.push(notice("alarm.raised", alarm, directory)),
+            AlarmStep::Clear(alarm) => {
+                new_events.push(alarm_event("alarm_cleared", alarm));
+                if alarm.is_announced {
+                    notices.push(notice("alarm.cleared", alarm, directory));
                 }
             }
         }
     }
-    events::save(&transaction, happened, EventForwarding::KeepHere).await?;
+
+    events::save(&transaction, new_events, EventForwarding::KeepHere).await?;
     for statement in announce.map(|announce| announce(notices)).unwrap_or_default() {
         statement.execute(&transaction).await?;
     }

@@ -13,9 +13,9 @@ use web::rights::StoreScope;
 use crate::now_ms;
 use crate::wire::{NodeEvent, store_of};
 
-const KEPT: Duration = Duration::from_secs(90 * 86_400);
+const RETENTION: Duration = Duration::from_secs(90 * 86_400);
 /// One insert takes this many events. A node's own list is no longer.
-const AT_ONCE: usize = 500;
+const EVENTS_PER_INSERT: usize = 500;
 const SELECT: &str = "SELECT id, at_ms, node, store, kind, subject, who, why, unsent FROM node_event";
 
 /// It says whether stored events are passed on.
@@ -25,31 +25,48 @@ pub(crate) enum EventForwarding {
     ToHeadOffice,
 }
 
-/// An event of the server's own, such as an alarm.
-pub(crate) fn event(node: &str, kind: &str, [subject, who, why]: [&str; 3]) -> NodeEvent {
-    let [node, kind, subject, who, why] = [node, kind, subject, who, why].map(str::to_owned);
-    NodeEvent { id: Uuid::now_v7(), at_ms: now_ms(), node, kind, subject, who, why }
+/// Makes an event of the server's own, such as an alarm.
+pub(crate) fn event(node: &str, kind: &str, subject: &str, who: &str, why: &str) -> NodeEvent {
+    NodeEvent {
+        id: Uuid::now_v7(),
+        at_ms: now_ms(),
+        node: node.to_owned(),
+        kind: kind.to_owned(),
+        subject: subject.to_owned(),
+        who: who.to_owned(),
+        why: why.to_owned(),
+    }
 }
 
 /// An event that is there already is left alone.
 pub(crate) async fn save(db: &dyn Executor, events: Vec<NodeEvent>, forwarding: EventForwarding) -> Result<(), DbErr> {
-    let is_unsent = forwarding == EventForwarding::ToHeadOffice;
-    for chunk in events.chunks(AT_ONCE) {
+    for chunk in events.chunks(EVENTS_PER_INSERT) {
         let mut insert = "INSERT INTO node_event (id, at_ms, unsent, node, store, kind, subject, who, why) ".to_owned();
         db::bulk::places(&mut insert, db.backend(), chunk.len(), 9);
-        let row = |event: &NodeEvent| {
-            let texts = [&event.node, store_of(&event.node), &event.kind, &event.subject, &event.who, &event.why]
-                .map(Value::from);
-            [event.id.to_string().into(), event.at_ms.into(), i64::from(is_unsent).into()].into_iter().chain(texts)
-        };
-        let insert = db::sql(insert + " ON CONFLICT DO NOTHING", chunk.iter().flat_map(row));
+        let values = chunk.iter().flat_map(|event| row_values(event, forwarding));
+        let insert = db::sql(insert + " ON CONFLICT DO NOTHING", values);
         insert.execute(db).await?;
     }
     Ok(())
 }
 
-async fn read(db: &dyn Executor, rest: &str, values: Vec<Value>) -> Result<Vec<NodeEvent>, DbErr> {
-    let found = db::sql(format!("{SELECT} {rest}"), values).fetch_rows(db).await?;
+fn row_values(event: &NodeEvent, forwarding: EventForwarding) -> [Value; 9] {
+    let is_unsent = forwarding == EventForwarding::ToHeadOffice;
+    [
+        event.id.to_string().into(),
+        event.at_ms.into(),
+        i64::from(is_unsent).into(),
+        event.node.as_str().into(),
+        store_of(&event.node).into(),
+        event.kind.as_str().into(),
+        event.subject.as_str().into(),
+        event.who.as_str().into(),
+        event.why.as_str().into(),
+    ]
+}
+
+async fn read(db: &dyn Executor, clauses: &str, values: Vec<Value>) -> Result<Vec<NodeEvent>, DbErr> {
+    let rows = db::sql(format!("{SELECT} {clauses}"), values).fetch_rows(db).await?;
     let event = |node_event::Model { id, at_ms, node, kind, subject, who, why, .. }| NodeEvent {
         id: id.parse().unwrap_or_default(),
         at_ms,
@@ -59,7 +76,7 @@ async fn read(db: &dyn Executor, rest: &str, values: Vec<Value>) -> Result<Vec<N
         who,
         why,
     };
-    Ok(found.into_iter().map(event).collect())
+    Ok(rows.into_iter().map(event).collect())
 }
 
 pub(crate) async fn unsent(database: &Database) -> Result<Vec<NodeEvent>, DbErr> {
@@ -88,25 +105,26 @@ pub(crate) struct EventFilter<'a> {
     pub(crate) limit: usize,
 }
 
-/// The newest first.
-pub(crate) async fn search(database: &Database, wanted: EventFilter<'_>) -> Result<Vec<NodeEvent>, DbErr> {
+/// Returns the newest event first.
+pub(crate) async fn search(database: &Database, query: EventFilter<'_>) -> Result<Vec<NodeEvent>, DbErr> {
     let mut filter = db::filter::SqlFilter::default();
-    filter.and("at_ms <= ?", wanted.until_ms);
-    filter.among("store", wanted.stores.only());
-    if !wanted.node.is_empty() {
-        filter.and("store = ?", store_of(wanted.node));
-        if wanted.node.contains('/') {
-            filter.and("node = ?", wanted.node);
+    filter.and("at_ms <= ?", query.until_ms);
+    filter.among("store", query.stores.only());
+    if !query.node.is_empty() {
+        filter.and("store = ?", store_of(query.node));
+        if query.node.contains('/') {
+            filter.and("node = ?", query.node);
         }
     }
-    filter.contains(&database.reader, &["subject", "who", "why"], wanted.text);
-    read(&database.reader, &format!("WHERE {} ORDER BY at_ms DESC LIMIT {}", filter.sql, wanted.limit), filter.values)
-        .await
+    filter.contains(&database.reader, &["subject", "who", "why"], query.text);
+
+    let clauses = format!("WHERE {} ORDER BY at_ms DESC LIMIT {}", filter.sql, query.limit);
+    read(&database.reader, &clauses, filter.values).await
 }
 
 pub(crate) async fn prune(database: &Database) -> Result<(), DbErr> {
     let writer = &database.writer;
-    let oldest_ms = now_ms() - KEPT.as_millis() as i64;
+    let oldest_ms = now_ms() - RETENTION.as_millis() as i64;
     node_event::Entity::delete_many().filter(node_event::Column::AtMs.lt(oldest_ms)).execute(writer).await?;
     node_report::Entity::delete_many().filter(node_report::Column::HeardMs.lt(oldest_ms)).execute(writer).await?;
     alarm_silence::Entity::delete_many().filter(alarm_silence::Column::UntilMs.lt(oldest_ms)).execute(writer).await?;

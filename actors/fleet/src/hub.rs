@@ -17,28 +17,20 @@ use runtime::disk::Disk;
 use tokio::sync::watch;
 
 use crate::agent::NodeAgent;
-use crate::view::FleetNow;
+use crate::view::{FleetNow, ReceivedReport};
 use crate::wire::{NodeOrder, NodeReport, NodeReportRequest, NodeReportRpc, store_of};
 use crate::{FleetPorts, events, now_ms, orders};
 
-/// A report that has not changed is repeated this often.
-pub(crate) const HEARTBEAT: Duration = Duration::from_secs(120);
 const HOLD_MAX: Duration = Duration::from_secs(10);
 /// One call brings at most this many reports: those of a store with its tills.
 const REPORTS_MAX: usize = 1_001;
 const REPORT_BYTES_MAX: usize = 16 * 1024;
-/// Ten times the largest chain.
+/// This is ten times the largest chain.
 const NODES_MAX: usize = 100_000;
 /// A call is never on its way for so long.
 const CLOCKS_DIFFER_MINUTES_MAX: i64 = 5;
 
-#[derive(Clone, Debug)]
-pub struct ReceivedReport {
-    pub report: Arc<NodeReport>,
-    pub at_ms: i64,
-}
-
-/// The feature at a server. Cheap to clone.
+/// Holds the state of the feature at a server. It is cheap to clone.
 #[derive(Clone)]
 pub struct Fleet(Arc<FleetInner>);
 
@@ -46,15 +38,15 @@ pub struct FleetInner {
     pub(crate) ports: FleetPorts,
     pub(crate) agent: NodeAgent,
     pub(crate) database: Database,
-    /// The shop's, for time zones and for the ages of tills' links.
+    /// The shop's clock gives the time zones and the ages of tills' links.
     pub(crate) clock: Clock,
     pub(crate) directory: DirectoryCache,
     pub(crate) disk: Disk,
     pub(crate) links: OnceLock<DownlinksHandle>,
-    heard: Mutex<BTreeMap<String, ReceivedReport>>,
+    reports: Mutex<BTreeMap<String, ReceivedReport>>,
     /// Orders for the nodes below that have no outcome yet.
     pub(crate) pending: watch::Sender<Vec<NodeOrder>>,
-    /// Rung when an order was given here.
+    /// It is notified when an order was given here.
     pub(crate) ordered: Notifier,
     pub(crate) now: watch::Sender<Arc<FleetNow>>,
 }
@@ -70,73 +62,75 @@ impl Deref for Fleet {
 impl Fleet {
     pub(crate) fn new(context: &NodeContext, ports: FleetPorts) -> Fleet {
         let agent = NodeAgent { name: ports.name.clone(), node: context.tree.node(), local: ports.local.clone() };
-        let database = context.database.clone();
-        let clock = context.clock.clone();
-        let disk = Disk::of(&context.folder);
-        let (links, heard, pending, ordered, now) = Default::default();
-        let directory = context.directory.clone();
         Fleet(Arc::new(FleetInner {
             ports,
             agent,
-            database,
-            clock,
-            directory,
-            disk,
-            links,
-            heard,
-            pending,
-            ordered,
-            now,
+            database: context.database.clone(),
+            clock: context.clock.clone(),
+            directory: context.directory.clone(),
+            disk: Disk::of(&context.folder),
+            links: OnceLock::new(),
+            reports: Mutex::default(),
+            pending: watch::Sender::default(),
+            ordered: Notifier::default(),
+            now: watch::Sender::default(),
         }))
     }
 
     pub(crate) fn latest_reports(&self) -> MutexGuard<'_, BTreeMap<String, ReceivedReport>> {
-        self.0.heard.lock().unwrap_or_else(PoisonError::into_inner)
+        self.reports.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Keeps a report unless a newer one is known.
     pub fn receive_report(&self, report: NodeReport, at_ms: i64) {
-        let mut heard = self.latest_reports();
-        if heard.get(&report.node).map_or(heard.len() < NODES_MAX, |known| known.at_ms <= at_ms) {
-            heard.insert(report.node.clone(), ReceivedReport { report: report.into(), at_ms });
+        let mut reports = self.latest_reports();
+        let is_accepted = match reports.get(&report.node) {
+            Some(known) => known.at_ms <= at_ms,
+            None => reports.len() < NODES_MAX,
+        };
+        if is_accepted {
+            reports.insert(report.node.clone(), ReceivedReport { report: report.into(), at_ms });
         }
     }
 
     fn compare_clock(&self, node: &str, clock_ms: i64) {
         let minutes = clock_ms.saturating_sub(now_ms()).saturating_add(30_000).div_euclid(60_000);
         let ahead = (minutes.abs() > CLOCKS_DIFFER_MINUTES_MAX).then_some(minutes);
-        if let Some(heard) =
-            self.latest_reports().get_mut(node).filter(|heard| heard.report.clock_ahead_minutes != ahead)
+        if let Some(latest) = self.latest_reports().get_mut(node)
+            && latest.report.clock_ahead_minutes != ahead
         {
-            Arc::make_mut(&mut heard.report).clock_ahead_minutes = ahead;
+            Arc::make_mut(&mut latest.report).clock_ahead_minutes = ahead;
         }
     }
 
     /// The latest view of all nodes.
     pub fn now(&self) -> Arc<FleetNow> {
-        self.0.now.borrow().clone()
+        self.now.borrow().clone()
     }
 }
 
 impl Responder<NodeReportRpc> for Fleet {
     async fn respond(&self, from: &Peer, call: NodeReportRequest) -> Result<Vec<NodeOrder>, RequestRefusal> {
         let is_below = |node: &str| node == from.name || (from.role == PeerRole::Store && store_of(node) == from.name);
-        let reports = call.reports.into_iter().take(REPORTS_MAX);
-        for (report, age_ms) in
-            reports.filter(|(report, _)| is_below(&report.node) && to_body(report).len() <= REPORT_BYTES_MAX)
-        {
-            self.receive_report(report, now_ms().saturating_sub(age_ms.max(0)));
+        for (report, age_ms) in call.reports.into_iter().take(REPORTS_MAX) {
+            if is_below(&report.node) && to_body(&report).len() <= REPORT_BYTES_MAX {
+                self.receive_report(report, now_ms().saturating_sub(age_ms.max(0)));
+            }
         }
         if let Some(clock_ms) = call.clock_ms {
             self.compare_clock(&from.name, clock_ms);
         }
-        let own = call.events.into_iter().filter(|event| is_below(&event.node)).collect();
-        events::save(&self.database.writer, own, self.ports.event_forwarding()).await.map_err(RequestRefusal::other)?;
+
+        let new_events = call.events.into_iter().filter(|event| is_below(&event.node)).collect();
+        events::save(&self.database.writer, new_events, self.ports.event_forwarding())
+            .await
+            .map_err(RequestRefusal::other)?;
         for (id, outcome) in &call.outcomes {
             if self.pending.borrow().iter().any(|order| order.id == *id && is_below(&order.node)) {
                 orders::finish(&self.database, *id, outcome).await.map_err(RequestRefusal::other)?;
             }
         }
+
         let is_new = |order: &NodeOrder| is_below(&order.node) && !call.received.contains(&order.id);
         let mut pending = self.pending.subscribe();
         let hold = Duration::from_millis(call.hold_ms).min(HOLD_MAX);

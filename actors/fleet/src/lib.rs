@@ -113,13 +113,15 @@ pub fn register(context: &mut NodeContext, fleet: &Fleet, links: &DownlinksHandl
     tree.child(PeriodicTask::spec("fleet/watch", Duration::ZERO, watcher::POLL_INTERVAL, async move || {
         watcher.check_nodes().await
     }));
-    let own = fleet.clone();
+
+    let for_orders = fleet.clone();
     tree.child(PeriodicTask::spec("fleet/orders", Duration::ZERO, orders::RETRY, async move || {
-        orders::hand_out(&own).await
+        orders::hand_out(&for_orders).await
     }));
     if let Some(upstream) = fleet.ports.upstream.clone() {
         tree.child(caller::spec(caller::ReportOrigin::Store(fleet.clone()), upstream));
     }
+
     let database = context.database.clone();
     tree.child(PeriodicTask::spec("fleet/prune", PRUNE_INTERVAL / 6, PRUNE_INTERVAL, async move || {
         events::prune(&database).await

@@ -10,10 +10,12 @@ use prometheus_client::registry::Registry;
 use strum::VariantArray;
 use web::site::Site;
 
-use crate::view::{FaultKind, NodeContact, NodeNow};
+use crate::view::{FaultKind, FleetNow, NodeContact, NodeNow};
 use crate::{Fleet, now_ms};
 
-struct Metrics(Fleet);
+struct Metrics {
+    fleet: Fleet,
+}
 
 impl fmt::Debug for Metrics {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -24,11 +26,11 @@ impl fmt::Debug for Metrics {
 /// Adds nothing if the node runs without the feature.
 pub fn register_metrics(site: &Site, registry: &mut Registry) {
     if let Some(fleet) = site.app_state::<Fleet>() {
-        registry.register_collector(Box::new(Metrics(fleet.clone())));
+        registry.register_collector(Box::new(Metrics { fleet: fleet.clone() }));
     }
 }
 
-fn gauges(
+fn encode_gauges(
     encoder: &mut DescriptorEncoder,
     name: &str,
     help: &str,
@@ -36,34 +38,38 @@ fn gauges(
     values: &[(&str, usize)],
 ) -> fmt::Result {
     let mut family = encoder.encode_descriptor(name, help, None, MetricType::Gauge)?;
-    values
-        .iter()
-        .try_for_each(|(key, value)| ConstGauge::new(*value as u64).encode(family.encode_family(&[(label, *key)])?))
+    for (key, value) in values {
+        ConstGauge::new(*value as u64).encode(family.encode_family(&[(label, *key)])?)?;
+    }
+    Ok(())
+}
+
+fn count_by_contact(now: &FleetNow, is_counted: fn(&NodeNow) -> bool) -> [(&'static str, usize); 3] {
+    let count = |contact| now.nodes().iter().filter(|node| is_counted(node) && node.contact == contact).count();
+    [
+        ("online", count(NodeContact::Online)),
+        ("offline", count(NodeContact::Offline)),
+        ("unknown", count(NodeContact::Unknown)),
+    ]
 }
 
 impl Collector for Metrics {
     fn encode(&self, mut encoder: DescriptorEncoder) -> fmt::Result {
-        let now = self.0.now();
-        let contacts =
-            [("online", NodeContact::Online), ("offline", NodeContact::Offline), ("unknown", NodeContact::Unknown)];
-        let by_contact = |is: fn(&NodeNow) -> bool| {
-            contacts.map(|(name, contact)| {
-                (name, now.nodes().iter().filter(|node| is(node) && node.contact == contact).count())
-            })
-        };
-        gauges(&mut encoder, "stores", "Store servers", "contact", &by_contact(NodeNow::is_store))?;
-        gauges(&mut encoder, "tills", "Tills", "contact", &by_contact(NodeNow::is_till))?;
-        let by_kind = |count: &dyn Fn(FaultKind) -> usize| {
-            FaultKind::VARIANTS.iter().map(|kind| (kind.name(), count(*kind))).collect::<Vec<_>>()
-        };
-        let troubles = by_kind(&|kind| {
-            now.nodes().iter().flat_map(|node| &node.troubles).filter(|fault| fault.kind == kind).count()
-        });
-        gauges(&mut encoder, "troubles", "Nodes with this trouble, however short", "kind", &troubles)?;
-        let alarms = by_kind(&|kind| {
-            now.alarms().iter().filter(|alarm| alarm.kind == kind && alarm.silenced_until_ms.is_none()).count()
-        });
-        gauges(&mut encoder, "alarms", "Alarms that are not silenced", "kind", &alarms)?;
+        let now = self.fleet.now();
+        encode_gauges(&mut encoder, "stores", "Store servers", "contact", &count_by_contact(&now, NodeNow::is_store))?;
+        encode_gauges(&mut encoder, "tills", "Tills", "contact", &count_by_contact(&now, NodeNow::is_till))?;
+
+        let mut troubles = Vec::with_capacity(FaultKind::VARIANTS.len());
+        let mut alarms = Vec::with_capacity(FaultKind::VARIANTS.len());
+        for &kind in FaultKind::VARIANTS {
+            let faults = now.nodes().iter().flat_map(|node| &node.troubles);
+            troubles.push((kind.name(), faults.filter(|fault| fault.kind == kind).count()));
+            let unsilenced = now.alarms().iter().filter(|alarm| alarm.silenced_until_ms.is_none());
+            alarms.push((kind.name(), unsilenced.filter(|alarm| alarm.kind == kind).count()));
+        }
+        encode_gauges(&mut encoder, "troubles", "Nodes with this trouble, however short", "kind", &troubles)?;
+        encode_gauges(&mut encoder, "alarms", "Alarms that are not silenced", "kind", &alarms)?;
+
         let unsent: u64 = now.nodes().iter().filter_map(|node| node.report.as_ref()).map(|report| report.unsent).sum();
         let age_s = u64::try_from((now_ms() - now.at_ms) / 1_000).unwrap_or_default();
         for (name, help, value) in [

@@ -16,13 +16,13 @@ use tokio::time::{Instant, sleep, timeout};
 use trade::receipts::{self, ReceiptKey};
 use uuid::Uuid;
 
-use crate::agent::by;
+use crate::agent::author_and_reason;
 use crate::view::NodeContact;
 use crate::wire::GridContent::{Number, Text, Time, Word};
 use crate::wire::{Grid, NodeAction, NodeOrder, NodeOrderResult, OrderRejection};
 use crate::{Fleet, now_ms, pages};
 
-/// Long enough for a fiscal device to print a Z report.
+/// This is long enough for a fiscal device to print a Z report.
 pub(crate) const LIFETIME: Duration = Duration::from_secs(30);
 /// Orders from another process or a command are noticed within this time.
 pub(crate) const RETRY: Duration = Duration::from_secs(1);
@@ -30,15 +30,16 @@ const POLL_MAX: Duration = Duration::from_millis(200);
 const PENDING_MAX: u64 = 200;
 const PARKED_SHOWN: u64 = 200;
 
-/// Stores an order and waits for its outcome. `stored` is called once it is in the database.
-pub(crate) async fn issue(database: &Database, order: &NodeOrder, stored: impl FnOnce()) -> NodeOrderResult {
+/// Stores an order and waits for its outcome. `on_stored` is called once it is in the database.
+pub(crate) async fn issue(database: &Database, order: &NodeOrder, on_stored: impl FnOnce()) -> NodeOrderResult {
     let id = order.id.to_string();
     let began = Instant::now();
     let expires_ms = now_ms() + LIFETIME.as_millis() as i64;
     let row = node_order::Model { id: id.clone(), expires_ms, body: to_body(order), outcome: None };
     let insert = node_order::Entity::insert(row.into_active_model()).on_conflict(db::keep_existing());
     insert.execute(&database.writer).await.map_err(OrderRejection::failed)?;
-    stored();
+    on_stored();
+
     while began.elapsed() < LIFETIME {
         sleep((began.elapsed() / 4).clamp(POLL_MAX / 50, POLL_MAX)).await;
         let outcome = node_order::Entity::find_by_id(&id).select_only().column(node_order::Column::Outcome);
@@ -57,6 +58,7 @@ pub(crate) async fn finish(database: &Database, id: Uuid, outcome: &NodeOrderRes
         .filter(node_order::Column::Outcome.is_null())
         .execute(&transaction)
         .await?;
+
     let oldest_ms = now_ms() - LIFETIME.as_millis() as i64;
     node_order::Entity::delete_many().filter(node_order::Column::ExpiresMs.lt(oldest_ms)).execute(&transaction).await?;
     transaction.commit().await
@@ -65,8 +67,8 @@ pub(crate) async fn finish(database: &Database, id: Uuid, outcome: &NodeOrderRes
 /// Ends only when the database fails.
 pub(crate) async fn hand_out(fleet: &Fleet) -> Result<(), DbErr> {
     let mut listener = fleet.ordered.listen();
-    let mut begun = BTreeSet::new();
-    // What was ordered before this start may have been carried out already.
+    let mut started_ids = BTreeSet::new();
+    // An order from before this start may have been carried out already.
     let started_ms = now_ms() + LIFETIME.as_millis() as i64;
     loop {
         let bodies: Vec<Vec<u8>> = node_order::Entity::find()
@@ -81,8 +83,12 @@ pub(crate) async fn hand_out(fleet: &Fleet) -> Result<(), DbErr> {
         let orders = bodies.iter().filter_map(|body| from_body::<NodeOrder>(body).ok());
         let (own, below): (Vec<_>, Vec<_>) = orders.partition(|order| order.node == fleet.ports.name);
         fleet.pending.send_if_modified(|pending| std::mem::replace(pending, below) != *pending);
-        begun.retain(|id| own.iter().any(|order| order.id == *id));
-        for order in own.into_iter().filter(|order| begun.insert(order.id)) {
+
+        started_ids.retain(|id| own.iter().any(|order| order.id == *id));
+        for order in own {
+            if !started_ids.insert(order.id) {
+                continue;
+            }
             let fleet = fleet.clone();
             tokio::spawn(async move {
                 let outcome = fleet.carry_out(&order).await;
@@ -95,11 +101,12 @@ pub(crate) async fn hand_out(fleet: &Fleet) -> Result<(), DbErr> {
     }
 }
 
-fn address(till: &str) -> Result<TillAddress, OrderRejection> {
-    let parts = till.split_once('/').and_then(|(store, till)| StoreId::new(store).ok().zip(till.parse().ok()));
-    parts
-        .map(|(store, till)| TillAddress { store, till: TillId(till) })
-        .ok_or_else(|| OrderRejection::failed("there is no such till"))
+fn parse_till(till: &str) -> Result<TillAddress, OrderRejection> {
+    let unknown = || OrderRejection::failed("there is no such till");
+    let (store, number) = till.split_once('/').ok_or_else(unknown)?;
+    let store = StoreId::new(store).map_err(|_| unknown())?;
+    let number = number.parse().map_err(|_| unknown())?;
+    Ok(TillAddress { store, till: TillId(number) })
 }
 
 impl Fleet {
@@ -117,34 +124,37 @@ impl Fleet {
 
     pub(crate) async fn issue(&self, order: NodeOrder) -> NodeOrderResult {
         let fleet = self.clone();
-        // A task of its own, so that a caller who gives up leaves nothing half done.
-        let given = tokio::spawn(async move {
-            match fleet.now().node(&order.node) {
-                _ if order.node == fleet.ports.name => fleet.carry_out(&order).await,
-                Some(node) if node.contact != NodeContact::Online => {
-                    Err(OrderRejection::new("offline", "the node is not connected"))
-                }
-                Some(node) if node.report.is_some() => issue(&fleet.database, &order, || fleet.ordered.notify()).await,
-                _ => Err(OrderRejection::new(
-                    "no_report",
-                    "the node has not reported yet, or its version takes no orders",
-                )),
+        // The order gets a task of its own, so that a caller who gives up leaves nothing half done.
+        let task = tokio::spawn(async move { fleet.route(&order).await });
+        task.await.map_err(OrderRejection::failed)?
+    }
+
+    async fn route(&self, order: &NodeOrder) -> NodeOrderResult {
+        if order.node == self.ports.name {
+            return self.carry_out(order).await;
+        }
+        match self.now().node(&order.node) {
+            Some(node) if node.contact != NodeContact::Online => {
+                Err(OrderRejection::new("offline", "the node is not connected"))
             }
-        });
-        given.await.map_err(OrderRejection::failed)?
+            Some(node) if node.report.is_some() => issue(&self.database, order, || self.ordered.notify()).await,
+            _ => Err(OrderRejection::new("no_report", "the node has not reported yet, or its version takes no orders")),
+        }
     }
 
     async fn carry_out(&self, order: &NodeOrder) -> NodeOrderResult {
-        let own = match &order.act {
+        let server_result = match &order.act {
             NodeAction::Look => Some(self.parked().await),
             NodeAction::Nodes => Some(Ok(vec![pages::nodes::grid(&self.now())])),
             NodeAction::RetryParked => Some(self.retry_parked().await),
-            NodeAction::PutAwayParked { till, sequence } => Some(self.put_away(till, *sequence, &by(order)).await),
+            NodeAction::PutAwayParked { till, sequence } => {
+                Some(self.put_away(till, *sequence, &author_and_reason(order)).await)
+            }
             NodeAction::SendCatalogue { node } => Some(self.send_catalogue(node).await),
             NodeAction::Trace { till, sequence } => Some(self.trace(till, *sequence).await),
             _ => None,
         };
-        self.agent.carry_out(order, own).await
+        self.agent.carry_out(order, server_result).await
     }
 
     fn started_links(&self) -> Result<&program::feature::DownlinksHandle, OrderRejection> {
@@ -172,7 +182,7 @@ impl Fleet {
     }
 
     async fn put_away(&self, till: &str, sequence: u64, by: &str) -> NodeOrderResult {
-        let till = address(till)?;
+        let till = parse_till(till)?;
         let relay = self.ports.upstream.is_some();
         if !parked::put_away(&self.database, (&till, sequence), relay, by).await.map_err(OrderRejection::failed)? {
             return Err(OrderRejection::new("not_parked", "it is not the first parked document of its till"));
@@ -181,21 +191,17 @@ impl Fleet {
     }
 
     async fn send_catalogue(&self, node: &str) -> NodeOrderResult {
-        match self
-            .started_links()?
-            .reference()
-            .ask(ComparePeer(node.to_owned()))
-            .await
-            .map_err(OrderRejection::failed)?
-        {
-            true => Ok(Vec::new()),
-            false => Err(OrderRejection::new("offline", "the node is not connected")),
+        let links = self.started_links()?.reference();
+        let is_connected = links.ask(ComparePeer(node.to_owned())).await.map_err(OrderRejection::failed)?;
+        if !is_connected {
+            return Err(OrderRejection::new("offline", "the node is not connected"));
         }
+        Ok(Vec::new())
     }
 
-    /// One row: the state of the receipt here, and a note on it.
+    /// Answers with one row: the state of the receipt here, and a note on it.
     async fn trace(&self, till: &str, sequence: u64) -> NodeOrderResult {
-        let till = address(till)?;
+        let till = parse_till(till)?;
         let reader = &self.database.reader;
         let key = ReceiptKey::Number { till: till.clone(), sequence: sequence.cast_signed() };
         let stored = receipts::listing(reader, &key).await.map_err(OrderRejection::failed)?;

@@ -110,15 +110,16 @@ fn banner(l10n: &Localizer, principal: &Principal, now: &FleetNow) -> Option<Ban
     if !principal.may(ViewStores) {
         return None;
     }
-    let all: Vec<_> =
+    let faults: Vec<_> =
         now.unattended_faults().iter().filter(|fault| is_visible(&principal.stores, &fault.node)).collect();
-    let named = all
+
+    let named = faults
         .iter()
         .take(NAMED_MAX)
         .map(|fault| format!("{}: {}", node_title(l10n, &now.directory, &fault.node), l10n.word(fault.kind.name())));
-    let named = Vec::from_iter(named).join("; ") + if all.len() > NAMED_MAX { "…" } else { "." };
-    let is_urgent = all.first()?.is_alarm;
-    let text = l10n.tr_with("alarm-banner", [("count", all.len().into()), ("named", named.into())]);
+    let named = Vec::from_iter(named).join("; ") + if faults.len() > NAMED_MAX { "…" } else { "." };
+    let is_urgent = faults.first()?.is_alarm;
+    let text = l10n.tr_with("alarm-banner", [("count", faults.len().into()), ("named", named.into())]);
     Some(Banner { text, href: if is_urgent { ALARMS } else { NODES }, is_urgent })
 }
 
@@ -139,6 +140,7 @@ fn figures(l10n: &Localizer, stores: &StoreScope, now: &FleetNow) -> Vec<Figure>
         sum.today = sum.today.saturating_add(figure.today);
         sum.week_ago = sum.week_ago.saturating_add(figure.week_ago);
     }
+
     let figure = |(name, sum): (&str, FigureSum)| {
         let note = l10n.tr_with("figure-week-ago", [("count", l10n.count(sum.week_ago).into())]);
         (l10n.word(name), l10n.count(sum.today), note)
@@ -162,23 +164,25 @@ fn node_link(l10n: &Localizer, directory: &Directory, node: &str) -> Cell {
     Cell::link(node_title(l10n, directory, node), address(NODE, node))
 }
 
-/// The node with this name, if the visitor may see it.
+/// Returns the node with this name, if the visitor may see it.
 fn find<R>(page: &Page<R, Fleet>, name: &str) -> Result<NodeNow, HttpError> {
-    let node = page.now().node(name).cloned().ok_or_else(|| HttpError::not_found(page.tr("node-unknown")));
     if !name.is_empty() {
         page.principal.require_store(store_of(name))?;
     }
-    node
+    page.now().node(name).cloned().ok_or_else(|| HttpError::not_found(page.tr("node-unknown")))
 }
 
-/// The clock on the wall of the node's store, or of the head office.
+/// Returns the clock on the wall of the node's store, or of the head office.
 fn clock_of<R>(page: &Page<R, Fleet>, node: &str) -> Clock {
     page.clock.of_store(store_of(node))
 }
 
 fn moment(l10n: &Localizer, at_ms: i64, clock: &Clock) -> String {
-    let at = DateTime::from_timestamp_millis(at_ms).map(|_| clock.local(at_ms));
-    at.map_or_else(|| NOTHING.to_owned(), |at| format!("{} {}", l10n.day(at.date_naive()), at.format("%H:%M:%S")))
+    if DateTime::from_timestamp_millis(at_ms).is_none() {
+        return NOTHING.to_owned();
+    }
+    let local = clock.local(at_ms);
+    format!("{} {}", l10n.day(local.date_naive()), local.format("%H:%M:%S"))
 }
 
 /// A long text may wrap.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
+use std::time::Duration;
 
 use domain::ability::Capability;
 use link::downlinks::PeerStatus;
@@ -11,15 +12,15 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use crate::alarms::Alarm;
-use crate::hub::HEARTBEAT;
-pub use crate::hub::ReceivedReport;
 use crate::wire::{NodeReport, OFFICE, Versions, store_of};
 
+/// A report that has not changed is repeated this often.
+pub(crate) const HEARTBEAT: Duration = Duration::from_secs(120);
 /// A node that has been silent for this long was taken out of service.
 const RETIRED_AFTER_MS: i64 = 30 * 86_400_000;
 /// A view that is older says nothing about the present.
 const FRESH_MS: i64 = 30_000;
-/// Fewer are just on their way.
+/// Fewer unsent documents are just on their way.
 const UNSENT_MIN: u64 = 20;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
@@ -78,7 +79,7 @@ impl FaultKind {
         self.into()
     }
 
-    /// How long it may last before it is an alarm, unless the chain has set its own limit.
+    /// Returns how long the fault may last before it is an alarm, unless the chain has set its own limit.
     pub fn default_minutes(self) -> i64 {
         match self {
             FaultKind::DocumentsParked
@@ -112,7 +113,7 @@ pub struct NodeFault {
 pub struct NodeNow {
     pub name: String,
     pub contact: NodeContact,
-    /// When it was last connected, or last heard of; `None` while it is online.
+    /// The node was last connected or heard of at this time. It is `None` while the node is online.
     pub silent_since_ms: Option<i64>,
     /// The last one, however old. Nodes of earlier versions send none.
     pub report: Option<Arc<NodeReport>>,
@@ -219,6 +220,12 @@ pub struct KnownNode {
     pub has_open_shift: bool,
 }
 
+#[derive(Clone, Debug)]
+pub struct ReceivedReport {
+    pub report: Arc<NodeReport>,
+    pub at_ms: i64,
+}
+
 pub struct FleetFacts<'a> {
     pub me: &'a str,
     pub now_ms: i64,
@@ -232,10 +239,16 @@ pub struct FleetFacts<'a> {
 #[derive(Default)]
 struct NodeDraft<'a> {
     link: Option<&'a PeerStatus>,
-    /// Whether it is connected, and since when.
-    line: Option<(bool, i64)>,
+    line: Option<LineState>,
     known: Option<&'a KnownNode>,
-    heard: Option<&'a ReceivedReport>,
+    latest: Option<&'a ReceivedReport>,
+}
+
+/// A connected line ranks above one that is not, and then a newer one above an older.
+#[derive(Clone, Copy, PartialEq, PartialOrd)]
+struct LineState {
+    is_connected: bool,
+    since_ms: i64,
 }
 
 pub fn assess(facts: &FleetFacts<'_>) -> Vec<NodeNow> {
@@ -244,49 +257,70 @@ pub fn assess(facts: &FleetFacts<'_>) -> Vec<NodeNow> {
     for link in facts.links {
         let draft = drafts.entry(link.name.clone()).or_default();
         // A store that moved to another gateway is reported by both.
-        if draft.line < Some((link.connected, link.since_ms)) {
-            (draft.link, draft.line) = (Some(link), Some((link.connected, link.since_ms)));
+        let line = Some(LineState { is_connected: link.connected, since_ms: link.since_ms });
+        if draft.line < line {
+            draft.link = Some(link);
+            draft.line = line;
         }
-        if let Some(presence) =
-            link.presence.as_ref().filter(|presence| link.connected && presence.is_valid(facts.shop_now_ms))
+        if let Some(presence) = &link.presence
+            && link.connected
+            && presence.is_valid(facts.shop_now_ms)
         {
             reporting.push(&link.name);
             for till in &presence.tills {
-                let line = (till.connected, facts.now_ms - (facts.shop_now_ms - till.since_ms));
+                let since_ms = facts.now_ms - (facts.shop_now_ms - till.since_ms);
+                let line = LineState { is_connected: till.connected, since_ms };
                 drafts.entry(format!("{}/{}", link.name, till.till)).or_default().line = Some(line);
             }
         }
     }
     reporting.sort_unstable();
-    facts.known.iter().for_each(|known| drafts.entry(known.name.clone()).or_default().known = Some(known));
-    facts.heard.iter().for_each(|(name, heard)| drafts.entry(name.clone()).or_default().heard = Some(heard));
-    let node = |(name, draft): (&String, &NodeDraft<'_>)| {
-        let store = store_of(name);
-        let is_till = !store.is_empty() && store != name;
-        let contact = match (draft.line, draft.heard) {
-            _ if name == facts.me => NodeContact::Online,
-            (Some((true, _)), _) => NodeContact::Online,
-            (_, Some(heard)) if store.is_empty() && facts.now_ms - heard.at_ms < 2 * HEARTBEAT.as_millis() as i64 => {
-                NodeContact::Online
-            }
-            _ if is_till && reporting.binary_search(&store).is_err() => NodeContact::Unknown,
-            _ => NodeContact::Offline,
-        };
-        let last_heard =
-            draft.heard.map(|report| report.at_ms).max(draft.known.map(|node| node.last_ms)).filter(|ms| *ms > 0);
-        let silent_since_ms = draft.line.map(|(_, ms)| ms).or(last_heard).filter(|_| contact != NodeContact::Online);
-        let report = draft.heard.map(|heard| heard.report.clone());
-        let mut node = NodeNow { name: name.clone(), contact, silent_since_ms, report, troubles: Vec::new() };
-        if contact != NodeContact::Unknown && silent_since_ms.is_none_or(|ms| facts.now_ms - ms < RETIRED_AFTER_MS) {
-            let above = facts
-                .heard
-                .get(if is_till { store } else { facts.me })
-                .filter(|_| !store.is_empty() && name != facts.me);
-            node.troubles = troubles(&node, draft, above.map(|above| &above.report.served));
-        }
-        node
+
+    for known in facts.known {
+        drafts.entry(known.name.clone()).or_default().known = Some(known);
+    }
+    for (name, latest) in facts.heard {
+        drafts.entry(name.clone()).or_default().latest = Some(latest);
+    }
+    drafts.iter().map(|(name, draft)| assess_node(facts, name, draft, &reporting)).collect()
+}
+
+/// `reporting` is the sorted list of the servers that say which of their tills are connected.
+fn assess_node(facts: &FleetFacts<'_>, name: &str, draft: &NodeDraft<'_>, reporting: &[&str]) -> NodeNow {
+    let store = store_of(name);
+    let is_office = store.is_empty();
+    let is_till = !is_office && store != name;
+    let is_connected = draft.line.is_some_and(|line| line.is_connected);
+    let is_running_office =
+        is_office && draft.latest.is_some_and(|latest| facts.now_ms - latest.at_ms < 2 * HEARTBEAT.as_millis() as i64);
+    let contact = if name == facts.me || is_connected || is_running_office {
+        NodeContact::Online
+    } else if is_till && reporting.binary_search(&store).is_err() {
+        NodeContact::Unknown
+    } else {
+        NodeContact::Offline
     };
-    drafts.iter().map(node).collect()
+
+    let silent_since_ms = if contact == NodeContact::Online { None } else { last_contact_ms(draft) };
+    let report = draft.latest.map(|latest| latest.report.clone());
+    let mut node = NodeNow { name: name.to_owned(), contact, silent_since_ms, report, troubles: Vec::new() };
+
+    let is_retired = silent_since_ms.is_some_and(|since_ms| facts.now_ms - since_ms >= RETIRED_AFTER_MS);
+    if contact != NodeContact::Unknown && !is_retired {
+        let server = if is_till { store } else { facts.me };
+        let upstream = if is_office || name == facts.me { None } else { facts.heard.get(server) };
+        node.troubles = find_faults(&node, draft, upstream.map(|latest| &latest.report.served));
+    }
+    node
+}
+
+fn last_contact_ms(draft: &NodeDraft<'_>) -> Option<i64> {
+    if let Some(line) = draft.line {
+        return Some(line.since_ms);
+    }
+    let reported_ms = draft.latest.map(|latest| latest.at_ms);
+    let delivered_ms = draft.known.map(|known| known.last_ms);
+    reported_ms.max(delivered_ms).filter(|at_ms| *at_ms > 0)
 }
 
 fn clock_difference(minutes: i64) -> String {
@@ -297,59 +331,109 @@ fn clock_difference(minutes: i64) -> String {
     }
 }
 
-fn troubles(node: &NodeNow, draft: &NodeDraft<'_>, served: Option<&Versions>) -> Vec<NodeFault> {
-    let mut all = Vec::new();
-    let report = node.report.as_deref();
+/// Returns the most urgent fault first.
+fn find_faults(node: &NodeNow, draft: &NodeDraft<'_>, served: Option<&Versions>) -> Vec<NodeFault> {
+    let mut faults = Vec::new();
     let is_online = node.contact == NodeContact::Online;
-    let mut add = |kind, detail: Option<String>| all.extend(detail.map(|detail| NodeFault { kind, detail }));
-    let count = |count: u64, least: u64| (count >= least).then(|| count.to_string());
-    let till = report.and_then(|report| report.till.as_ref());
 
     // A till that is switched off after its shift is in order, and gets its prices when it is switched on.
     let is_in_use = !node.is_till() || is_online || draft.known.is_some_and(|node| node.has_open_shift);
-    add(
-        if node.is_till() { FaultKind::TillSilent } else { FaultKind::ServerSilent },
-        (!is_online && is_in_use).then(String::new),
-    );
-    let has = |dataset: &String| match draft.link.filter(|link| !link.datasets.is_empty()) {
-        Some(link) => link.datasets.get(dataset.as_str()).copied(),
-        None => report?.received.get(dataset).copied(),
-    };
-    let behind = served.into_iter().flatten().filter_map(|(dataset, head)| {
-        has(dataset).filter(|version| version < head).map(|version| format!("{dataset} {version}/{head}"))
-    });
-    let scales = report
-        .filter(|report| is_online && report.scales_behind > 0)
-        .map(|report| format!("scales: {}", report.scales_behind));
-    let behind: Vec<String> = behind.chain(scales).collect();
-    add(FaultKind::OldPrices, (is_in_use && !behind.is_empty()).then(|| behind.join(", ")));
-    add(FaultKind::LinkIncident, draft.link.and_then(|link| link.incident.clone()));
-
-    if let Some(report) = report.filter(|_| is_online) {
-        let down = |(path, status): &(String, String)| format!("{path} {status}");
-        let (sales, others): (Vec<_>, Vec<_>) =
-            report.down.iter().partition(|(path, _)| till.is_some() && path == "sales/till");
-        let is_waiting =
-            till.is_some_and(|facts| matches!(facts.mode, TillMode::WaitingForFiscal | TillMode::WaitingForTerminal));
-        let fault = till.and_then(|facts| facts.device_fault.clone());
-        add(FaultKind::TillStuck, sales.first().copied().map(down).or(fault.clone().filter(|_| is_waiting)));
-        add(FaultKind::DeviceFault, fault.filter(|_| !is_waiting).or_else(|| report.printer_fault.clone()));
-        add(
-            FaultKind::ActorDown,
-            (!others.is_empty()).then(|| others.into_iter().map(down).collect::<Vec<_>>().join(", ")),
-        );
-        add(FaultKind::DocumentsParked, count(report.parked, 1));
-        add(FaultKind::DocumentsUnsent, count(report.unsent, UNSENT_MIN));
-        add(FaultKind::DiskFull, report.disk_percent.map(|percent| format!("{percent} %")));
-        add(FaultKind::ClockWrong, report.clock_ahead_minutes.map(clock_difference));
-        for (name, detail) in &report.concerns {
-            // A node of a later version may have kinds that this one does not know.
-            if let Ok(kind) = name.parse() {
-                add(kind, Some(detail.clone()));
-            }
-        }
-        add(FaultKind::ShiftExpired, till.filter(|facts| facts.is_shift_expired).map(|_| String::new()));
+    if is_in_use && !is_online {
+        let kind = if node.is_till() { FaultKind::TillSilent } else { FaultKind::ServerSilent };
+        faults.push(NodeFault { kind, detail: String::new() });
     }
-    all.sort_by_key(|trouble| trouble.kind);
-    all
+    let outdated = outdated_prices(node, draft, served);
+    if is_in_use && !outdated.is_empty() {
+        faults.push(NodeFault { kind: FaultKind::OldPrices, detail: outdated.join(", ") });
+    }
+    if let Some(detail) = draft.link.and_then(|link| link.incident.clone()) {
+        faults.push(NodeFault { kind: FaultKind::LinkIncident, detail });
+    }
+    if is_online && let Some(report) = &node.report {
+        add_actor_and_device_faults(report, &mut faults);
+        add_reported_faults(report, &mut faults);
+    }
+
+    faults.sort_by_key(|fault| fault.kind);
+    faults
+}
+
+/// Names each dataset of which the node has an older version than is served to it, and its scales with old prices.
+fn outdated_prices(node: &NodeNow, draft: &NodeDraft<'_>, served: Option<&Versions>) -> Vec<String> {
+    let mut outdated = Vec::new();
+    for (dataset, head) in served.into_iter().flatten() {
+        let received = match draft.link {
+            Some(link) if !link.datasets.is_empty() => link.datasets.get(dataset.as_str()),
+            _ => node.report.as_ref().and_then(|report| report.received.get(dataset)),
+        };
+        if let Some(version) = received
+            && version < head
+        {
+            outdated.push(format!("{dataset} {version}/{head}"));
+        }
+    }
+    if let Some(report) = &node.report
+        && node.contact == NodeContact::Online
+        && report.scales_behind > 0
+    {
+        outdated.push(format!("scales: {}", report.scales_behind));
+    }
+    outdated
+}
+
+fn add_actor_and_device_faults(report: &NodeReport, faults: &mut Vec<NodeFault>) {
+    let mut stuck_reason = None;
+    let mut actors_down = Vec::new();
+    for (path, status) in &report.down {
+        let detail = format!("{path} {status}");
+        if report.till.is_some() && path == "sales/till" {
+            stuck_reason.get_or_insert(detail);
+        } else {
+            actors_down.push(detail);
+        }
+    }
+
+    let mut device_fault = None;
+    if let Some(till) = &report.till {
+        if matches!(till.mode, TillMode::WaitingForFiscal | TillMode::WaitingForTerminal) {
+            stuck_reason = stuck_reason.or_else(|| till.device_fault.clone());
+        } else {
+            device_fault = till.device_fault.clone();
+        }
+    }
+
+    if let Some(detail) = stuck_reason {
+        faults.push(NodeFault { kind: FaultKind::TillStuck, detail });
+    }
+    if let Some(detail) = device_fault.or_else(|| report.printer_fault.clone()) {
+        faults.push(NodeFault { kind: FaultKind::DeviceFault, detail });
+    }
+    if !actors_down.is_empty() {
+        faults.push(NodeFault { kind: FaultKind::ActorDown, detail: actors_down.join(", ") });
+    }
+}
+
+fn add_reported_faults(report: &NodeReport, faults: &mut Vec<NodeFault>) {
+    let mut add = |kind, detail| faults.push(NodeFault { kind, detail });
+    if report.parked > 0 {
+        add(FaultKind::DocumentsParked, report.parked.to_string());
+    }
+    if report.unsent >= UNSENT_MIN {
+        add(FaultKind::DocumentsUnsent, report.unsent.to_string());
+    }
+    if let Some(percent) = report.disk_percent {
+        add(FaultKind::DiskFull, format!("{percent} %"));
+    }
+    if let Some(minutes) = report.clock_ahead_minutes {
+        add(FaultKind::ClockWrong, clock_difference(minutes));
+    }
+    for (name, detail) in &report.concerns {
+        // A node of a later version may have kinds that this one does not know.
+        if let Ok(kind) = name.parse() {
+            add(kind, detail.clone());
+        }
+    }
+    if report.till.as_ref().is_some_and(|till| till.is_shift_expired) {
+        add(FaultKind::ShiftExpired, String::new());
+    }
 }

@@ -173,7 +173,7 @@ pub enum NodeAction {
     Steps {
         sequence: u64,
     },
-    /// Whether a server has this receipt.
+    /// Asks whether a server has this receipt.
     Trace {
         till: String,
         sequence: u64,
@@ -249,7 +249,7 @@ pub enum GridContent {
     Number,
     /// Milliseconds since 1970.
     Time,
-    /// One of a closed list, to be translated.
+    /// The word comes from a closed list, and is translated.
     Word,
     #[serde(other)]
     Text,

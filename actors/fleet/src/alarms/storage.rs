@@ -9,7 +9,7 @@ use crate::view::FaultKind;
 use crate::{Fleet, now_ms};
 
 const RETRY: Duration = Duration::from_secs(30);
-/// They last an hour.
+/// These tries last an hour.
 const TRIES_MAX: usize = 120;
 
 #[derive(Default)]
@@ -22,7 +22,9 @@ pub(crate) struct StorageAlarm {
 impl StorageAlarm {
     /// `failure` says why nothing can be stored, while that lasts.
     pub(crate) fn follow(&mut self, fleet: &Fleet, failure: Option<&String>) {
-        if let Some(detail) = failure.filter(|_| self.raised.is_none()) {
+        if let Some(detail) = failure
+            && self.raised.is_none()
+        {
             let alarm = Alarm {
                 node: fleet.ports.name.clone(),
                 kind: FaultKind::StorageFailed,
@@ -34,7 +36,9 @@ impl StorageAlarm {
             };
             self.raised = Some(alarm.clone());
             self.announce(fleet, "alarm.raised", alarm);
-        } else if let Some(alarm) = self.raised.take_if(|_| failure.is_none()) {
+        } else if failure.is_none()
+            && let Some(alarm) = self.raised.take()
+        {
             self.announce(fleet, "alarm.cleared", alarm);
         }
     }
@@ -44,6 +48,7 @@ impl StorageAlarm {
             let kind = if self.raised.is_some() { "alarm_raised" } else { "alarm_cleared" };
             node.events().note(kind, alarm.kind.name(), "", &alarm.detail);
         }
+
         let Some(announce) = fleet.ports.announce_at_once.clone() else { return };
         let directory = fleet.directory.current();
         let sending = tokio::spawn(async move {

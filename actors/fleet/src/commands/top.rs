@@ -1,5 +1,6 @@
 //! `hq-node top`. It gives orders through the database as the pages do, so it needs neither an address nor a token.
 
+use std::cmp::Reverse;
 use std::io::{IsTerminal, Write};
 use std::time::Duration;
 
@@ -39,30 +40,48 @@ pub struct TopArgs {
     at: HqLocation,
 }
 
-fn text(l10n: &Localizer, grid: &Grid, rows: usize, clock: &Clock) -> String {
+/// Names come from other machines, and must not steer this terminal.
+fn printable(text: &str) -> String {
+    text.chars().filter(|letter| !letter.is_control()).take(CELL_CHARS_MAX).collect()
+}
+
+fn render_grid(l10n: &Localizer, grid: &Grid, rows: usize, clock: &Clock) -> String {
     let table = pages::grid_table(l10n, grid, clock);
-    // Names come from other machines, and must not steer this terminal.
-    let plain =
-        |text: &str| text.chars().filter(|letter| !letter.is_control()).take(CELL_CHARS_MAX).collect::<String>();
-    let cells = table.rows.iter().take(rows).map(|row| row.iter().map(|cell| plain(&cell.text)).collect());
-    let lines: Vec<Vec<String>> =
-        std::iter::once(table.columns.iter().map(|column| column.title.to_uppercase()).collect())
-            .chain(cells)
-            .collect();
-    let width = |at: usize| lines.iter().map(|line| line[at].chars().count()).max().unwrap_or(0);
+    let headings: Vec<String> = table.columns.iter().map(|column| column.title.to_uppercase()).collect();
+    let mut lines = vec![headings];
+    for row in table.rows.iter().take(rows) {
+        lines.push(row.iter().map(|cell| printable(&cell.text)).collect());
+    }
+
+    for (index, column) in table.columns.iter().enumerate() {
+        let width = lines.iter().map(|line| line[index].chars().count()).max().unwrap_or(0);
+        for line in &mut lines {
+            let cell = &line[index];
+            line[index] = if column.number { format!("{cell:>width$}") } else { format!("{cell:<width$}") };
+        }
+    }
+
     let mut text = format!("{}: {}\n", table.caption, grid.rows.len());
     for line in &lines {
-        let cell = |(at, cell): (usize, &String)| match (table.columns[at].number, width(at)) {
-            (true, width) => format!("{cell:>width$}"),
-            (false, width) => format!("{cell:<width$}"),
-        };
-        text = text + line.iter().enumerate().map(cell).collect::<Vec<_>>().join("  ").trim_end() + "\n";
+        text.push_str(line.join("  ").trim_end());
+        text.push('\n');
     }
     text
 }
 
-async fn screen(database: &Database, top: &TopArgs, clock: &Clock) -> anyhow::Result<String> {
-    let office: String = node_report::Entity::find()
+/// Actors that do not run come first, and then the busiest.
+fn sort_actors(actors: &mut Grid) {
+    const STATUS: usize = 1;
+    const QUEUED: usize = 3;
+    const RATE: usize = 5;
+
+    let number = |text: &str| text.replace('.', "").parse::<u64>().unwrap_or(0);
+    actors.rows.sort_by_key(|row| Reverse((row[STATUS] != "running", number(&row[QUEUED]), number(&row[RATE]))));
+}
+
+/// Returns the name of the head office's process that has reported last.
+async fn running_office(database: &Database) -> anyhow::Result<String> {
+    node_report::Entity::find()
         .select_only()
         .column(node_report::Column::Node)
         .filter(node_report::Column::Node.starts_with(OFFICE))
@@ -71,12 +90,17 @@ async fn screen(database: &Database, top: &TopArgs, clock: &Clock) -> anyhow::Re
         .limit(1)
         .fetch_value(&database.reader)
         .await?
-        .context("the head office is not running")?;
+        .context("the head office is not running")
+}
+
+async fn render_screen(database: &Database, top: &TopArgs, clock: &Clock) -> anyhow::Result<String> {
+    let office = running_office(database).await?;
     let (node, act) = match top.node.as_deref() {
         None => (office, NodeAction::Nodes),
         Some("hq") => (office, NodeAction::Look),
         Some(node) => (node.to_owned(), NodeAction::Look),
     };
+
     let order = NodeOrder { id: Uuid::now_v7(), node: node.clone(), act, who: String::new(), why: String::new() };
     let answer = tokio::time::timeout(ANSWER_TIMEOUT, orders::issue(database, &order, || ())).await;
     let mut grids = answer
@@ -84,11 +108,12 @@ async fn screen(database: &Database, top: &TopArgs, clock: &Clock) -> anyhow::Re
         .with_context(|| format!("{node} does not answer: is it running and connected?"))?
         .map_err(|rejection| anyhow::anyhow!(rejection.text))?;
     if let Some(actors) = grids.iter_mut().find(|grid| grid.title == "actors") {
-        let number = |text: &String| text.replace('.', "").parse::<u64>().unwrap_or(0);
-        actors.rows.sort_by_key(|row| std::cmp::Reverse((row[1] != "running", number(&row[3]), number(&row[5]))));
+        sort_actors(actors);
     }
+
     let l10n = Localizer::new(&TEXTS, Language::En);
-    let tables = grids.iter().filter(|grid| !grid.rows.is_empty()).map(|grid| text(&l10n, grid, top.rows, clock));
+    let tables =
+        grids.iter().filter(|grid| !grid.rows.is_empty()).map(|grid| render_grid(&l10n, grid, top.rows, clock));
     Ok(format!(
         "{} {}\n\n{}",
         pages::node_title(&l10n, &clock.directory(), &node),
@@ -100,16 +125,16 @@ async fn screen(database: &Database, top: &TopArgs, clock: &Clock) -> anyhow::Re
 pub(super) async fn run(top: TopArgs) -> anyhow::Result<()> {
     let database = top.at.existing().await?;
     let clock = top.at.clock().await?;
-    let first = screen(&database, &top, &clock).await?;
+    let mut screen = render_screen(&database, &top, &clock).await?;
     let mut out = std::io::stdout();
     if top.once || !out.is_terminal() {
-        return Ok(out.write_all(first.as_bytes())?);
+        return Ok(out.write_all(screen.as_bytes())?);
     }
-    let mut shown = first;
+
     loop {
         // Long lines are cut at the edge instead of wrapping.
-        write!(out, "{CLEAR}\x1b[?7l{shown}\x1b[?7h\nCtrl+C quits.").and_then(|()| out.flush())?;
+        write!(out, "{CLEAR}\x1b[?7l{screen}\x1b[?7h\nCtrl+C quits.").and_then(|()| out.flush())?;
         tokio::time::sleep(INTERVAL).await;
-        shown = screen(&database, &top, &clock).await.unwrap_or_else(|error| format!("{error:#}\n"));
+        screen = render_screen(&database, &top, &clock).await.unwrap_or_else(|error| format!("{error:#}\n"));
     }
 }

@@ -1,5 +1,7 @@
 //! Alarms: acknowledging and silencing them, and their limits.
 
+use std::collections::BTreeMap;
+
 use actix_web::web::Query;
 use db::changes::{self, LoggedChange};
 use messages::v1::business::Directory;
@@ -23,7 +25,7 @@ use super::{
 };
 use crate::alarms::{self, Alarm, AlarmChange, AlarmDelays, Silence};
 use crate::events::{self, EventForwarding};
-use crate::view::FaultKind;
+use crate::view::{FaultKind, FleetNow};
 use crate::{Fleet, now_ms};
 
 const SILENCE_HOURS: [i64; 5] = [1, 8, 24, 7 * 24, 90 * 24];
@@ -62,31 +64,52 @@ fn limits_form(l10n: &Localizer, limits: &AlarmDelays) -> Form {
     Form::post(l10n.tr("limits-change"), LIMITS, vec![button("limits", l10n.tr("save"))]).fields(fields).guarded()
 }
 
+fn limits_section<R>(page: &Page<R, Fleet>, limits: &AlarmDelays) -> Section {
+    let l10n = &page.l10n;
+    let mut section = Section::new(l10n.tr("limits")).note(l10n.tr("limits-note"));
+    for kind in FaultKind::VARIANTS {
+        let minutes = l10n.tr_with("ago-minutes", [("n", limits.minutes(*kind).into())]);
+        section.facts.push((l10n.word(kind.name()), minutes));
+    }
+    if page.site.leads_to(LIMITS, &page.principal) {
+        section.forms.push(limits_form(l10n, limits));
+    }
+    section
+}
+
+fn status_text<R>(page: &Page<R, Fleet>, alarm: &Alarm) -> String {
+    let l10n = &page.l10n;
+    if let Some(until_ms) = alarm.silenced_until_ms {
+        l10n.tr_with("alarm-silenced", [("until", l10n.time(until_ms, &clock_of(page, &alarm.node)).into())])
+    } else if let Some(who) = &alarm.acknowledged_by {
+        l10n.tr_with("alarm-acknowledged", [("who", who.as_str().into())])
+    } else {
+        l10n.tr("alarm-new")
+    }
+}
+
+/// Shows the fault's current detail, which may have changed since the alarm was raised.
+fn fault_cell<R>(page: &Page<R, Fleet>, now: &FleetNow, alarm: &Alarm) -> Cell {
+    let current = now.node(&alarm.node).and_then(|node| node.troubles.iter().find(|fault| fault.kind == alarm.kind));
+    let detail = current.map_or(&alarm.detail, |fault| &fault.detail);
+    let tone = if alarm.is_new() { "bad" } else { "wide" };
+    let mut cell = Cell::text(fault_text(&page.l10n, alarm.kind, detail)).tone(tone);
+
+    let has_details = matches!(alarm.kind, FaultKind::DocumentsParked | FaultKind::ActorDown);
+    if has_details && page.site.leads_to(ACTORS, &page.principal) {
+        cell.link = Some(address(ACTORS, &alarm.node));
+    }
+    cell
+}
+
 fn alarms_section<R>(page: &Page<R, Fleet>, alarms: &[Alarm]) -> Section {
     let l10n = &page.l10n;
     let now = page.now();
-    let state = |alarm: &Alarm| match (alarm.silenced_until_ms, &alarm.acknowledged_by) {
-        (Some(ms), _) => {
-            l10n.tr_with("alarm-silenced", [("until", l10n.time(ms, &clock_of(page, &alarm.node)).into())])
-        }
-        (None, Some(who)) => l10n.tr_with("alarm-acknowledged", [("who", who.as_str().into())]),
-        (None, None) => l10n.tr("alarm-new"),
-    };
-    let what = |alarm: &Alarm| {
-        let current =
-            now.node(&alarm.node).and_then(|node| node.troubles.iter().find(|trouble| trouble.kind == alarm.kind));
-        let mut cell = Cell::text(fault_text(l10n, alarm.kind, current.map_or(&alarm.detail, |fault| &fault.detail)))
-            .tone(if alarm.is_new() { "bad" } else { "wide" });
-        let has_details = matches!(alarm.kind, FaultKind::DocumentsParked | FaultKind::ActorDown)
-            && page.site.leads_to(ACTORS, &page.principal);
-        cell.link = has_details.then(|| address(ACTORS, &alarm.node));
-        cell
-    };
     let table = TableOf::new(l10n.tr("alarms-now"), alarms.iter().take(ROWS_SHOWN))
         .text(l10n.tr("column-node"), |alarm| node_link(l10n, &page.directory.current(), &alarm.node))
-        .text(l10n.tr("column-trouble"), |alarm| what(alarm))
+        .text(l10n.tr("column-trouble"), |alarm| fault_cell(page, &now, alarm))
         .text(l10n.tr("column-since"), |alarm| l10n.time(alarm.since_ms, &clock_of(page, &alarm.node)))
-        .text(l10n.tr("column-status"), |alarm| state(alarm));
+        .text(l10n.tr("column-status"), |alarm| status_text(page, alarm));
     let mut section = Section::of(table.or(l10n.tr("alarms-none")));
     if alarms.len() > ROWS_SHOWN {
         section.note = l10n.tr_with("nodes-cut", [("shown", ROWS_SHOWN.into()), ("all", alarms.len().into())]);
@@ -138,8 +161,10 @@ fn silences_section<R>(page: &Page<R, Fleet>, silences: &[Silence], node: &str) 
             Field::new("hours", l10n.tr("silence-for"), forms::FieldKind::Choice(hours.into())),
             reason_field(l10n).optional(),
         ];
-        let end = (!silences.is_empty()).then(|| button("end_silence", l10n.tr("silence-end")));
-        let buttons = [button("silence", l10n.tr("silence"))].into_iter().chain(end).collect();
+        let mut buttons = vec![button("silence", l10n.tr("silence"))];
+        if !silences.is_empty() {
+            buttons.push(button("end_silence", l10n.tr("silence-end")));
+        }
         section.forms.push(Form::post("", ALARMS, buttons).fields(fields));
     }
     section
@@ -154,17 +179,14 @@ async fn render_alarms<R>(page: &Page<R, Fleet>, node: &str, flash: Flash) -> Ht
     let mut silences = alarms::silences(reader, now_ms()).await.map_err(HttpError::internal)?;
     silences.retain(|silence| is_visible(stores, &silence.node));
     let limits = alarms::limits(reader).await.map_err(HttpError::internal)?;
-    let mut set = Section::new(l10n.tr("limits")).note(l10n.tr("limits-note"));
-    let minutes = |kind: FaultKind| l10n.tr_with("ago-minutes", [("n", limits.minutes(kind).into())]);
-    set.facts = FaultKind::VARIANTS.iter().map(|kind| (l10n.word(kind.name()), minutes(*kind))).collect();
-    set.forms.extend(page.site.leads_to(LIMITS, &page.principal).then(|| limits_form(l10n, &limits)));
-    let mut first = alarms_section(page, &alarms);
+
+    let mut current = alarms_section(page, &alarms);
     if page.now().is_stale(now_ms()) {
-        first.note = l10n.tr("nodes-stale");
-    } else if page.ports.upstream.is_some() && first.note.is_empty() {
-        first.note = l10n.tr("alarms-of-store");
+        current.note = l10n.tr("nodes-stale");
+    } else if page.ports.upstream.is_some() && current.note.is_empty() {
+        current.note = l10n.tr("alarms-of-store");
     }
-    let sections = vec![first, silences_section(page, &silences, node), set];
+    let sections = vec![current, silences_section(page, &silences, node), limits_section(page, &limits)];
     render(page, &l10n.tr("menu-alarms"), ALARMS, PageLayout { flash, sections, ..PageLayout::default() })
 }
 
@@ -201,11 +223,11 @@ fn read_silence(form: &AlarmForm) -> Option<AlarmChange<'_>> {
 
 async fn save_changes(page: &Page<OperateTills, Fleet>, changes: Vec<AlarmChange<'_>>, why: &str) -> Result<(), DbErr> {
     let transaction = page.database.begin().await?;
-    let mut happened = Vec::new();
+    let mut new_events = Vec::new();
     for change in changes {
-        happened.extend(change.apply(&transaction, &page.principal.name, why).await?);
+        new_events.extend(change.apply(&transaction, &page.principal.name, why).await?);
     }
-    events::save(&transaction, happened, EventForwarding::KeepHere).await?;
+    events::save(&transaction, new_events, EventForwarding::KeepHere).await?;
     transaction.commit().await?;
     // The view is updated at once, so that the banner of the next page is right.
     let alarms = alarms::load(&page.database.reader, now_ms()).await?;
@@ -225,27 +247,31 @@ pub(super) async fn submit(
     Ok(redirect(ALARMS))
 }
 
-pub(super) async fn set_limits(page: Page<OperateNode, Fleet>, FormBody(sent): FormBody<FormData>) -> HttpResult {
+pub(super) async fn set_limits(page: Page<OperateNode, Fleet>, FormBody(form): FormBody<FormData>) -> HttpResult {
     let l10n = &page.l10n;
     let before = alarms::limits(&page.database.reader).await.map_err(HttpError::internal)?;
-    if let Some(flash) = limits_form(l10n, &before).stale(l10n, &sent) {
+    if let Some(flash) = limits_form(l10n, &before).stale(l10n, &form) {
         return render_alarms(&page, "", flash).await;
     }
-    let Some(after) = read_limits(&sent) else {
+    let Some(after) = read_limits(&form) else {
         let refusal = HttpError::against_rules(l10n.tr_with("limits-range", [("max", LIMIT_MINUTES_MAX.into())]));
-        return render_alarms(&page, "", Flash::refused(refusal, sent)).await;
+        return render_alarms(&page, "", Flash::refused(refusal, form)).await;
     };
     save_limits(&page, &before, &after).await.map_err(HttpError::internal)?;
     Ok(redirect(ALARMS))
 }
 
 /// The form has a field for each kind of fault. Returns `None` if one is missing or out of range.
-fn read_limits(sent: &FormData) -> Option<AlarmDelays> {
-    let read = |kind: &FaultKind| {
-        let minutes = text(sent, kind.name()).parse().ok()?;
-        (0..=LIMIT_MINUTES_MAX).contains(&minutes).then_some((*kind, minutes))
-    };
-    FaultKind::VARIANTS.iter().map(read).collect::<Option<_>>().map(AlarmDelays)
+fn read_limits(form: &FormData) -> Option<AlarmDelays> {
+    let mut limits = BTreeMap::new();
+    for kind in FaultKind::VARIANTS {
+        let minutes = text(form, kind.name()).parse().ok()?;
+        if !(0..=LIMIT_MINUTES_MAX).contains(&minutes) {
+            return None;
+        }
+        limits.insert(*kind, minutes);
+    }
+    Some(AlarmDelays(limits))
 }
 
 async fn save_limits(page: &Page<OperateNode, Fleet>, before: &AlarmDelays, after: &AlarmDelays) -> Result<(), DbErr> {

@@ -83,5 +83,5 @@ async fn alarms(page: FleetPage) -> JsonResponse<AlarmList<'static>> {
 }
 
 async fn events(page: FleetPage, query: Query<Lenient<EventQuery>>) -> JsonResult<EventList> {
-    Ok(JsonResponse::ok(&events::found(&page, &query).await?))
+    Ok(JsonResponse::ok(&events::load(&page, &query).await?))
 }

@@ -53,29 +53,34 @@ pub(super) struct EventList {
     next_until_ms: Option<i64>,
 }
 
-/// A page of events, and the time at which the next begins. Events of that moment may be on both.
-pub(super) async fn found(page: &Page<ViewStores, Fleet>, query: &EventQuery) -> Result<EventList, HttpError> {
+/// Returns a page of events, and the time at which the next begins. Events of that moment may be on both.
+pub(super) async fn load(page: &Page<ViewStores, Fleet>, query: &EventQuery) -> Result<EventList, HttpError> {
     let node = query.node.as_str();
     let until_ms = query.until_ms.unwrap_or(i64::MAX);
     if !node.is_empty() {
         page.principal.require_store(store_of(node))?;
     }
-    let wanted = EventFilter { stores: &page.principal.stores, node, text: &query.text, until_ms, limit: ROWS_SHOWN };
-    let found = search(&page.database, wanted).await.map_err(HttpError::internal)?;
-    let next = found.get(ROWS_SHOWN - 1).map(|last| last.at_ms.min(until_ms.saturating_sub(1)));
-    Ok(EventList { events: found, next_until_ms: next })
+
+    let filter = EventFilter { stores: &page.principal.stores, node, text: &query.text, until_ms, limit: ROWS_SHOWN };
+    let events = search(&page.database, filter).await.map_err(HttpError::internal)?;
+    let next_until_ms = events.get(ROWS_SHOWN - 1).map(|last| last.at_ms.min(until_ms.saturating_sub(1)));
+    Ok(EventList { events, next_until_ms })
 }
 
 pub(super) async fn page(page: Page<ViewStores, Fleet>, query: Query<Lenient<EventQuery>>) -> HttpResult {
     let l10n = &page.l10n;
-    let EventList { events: found, next_until_ms: next } = found(&page, &query).await?;
-    let given = [("node", query.node.as_str()), ("text", &query.text)];
+    let EventList { events, next_until_ms } = load(&page, &query).await?;
+
+    let filters = [("node", query.node.as_str()), ("text", &query.text)];
     let field =
         |(name, value)| Field::new(name, l10n.tr(&format!("events-{name}")), FieldKind::Search).optional().with(value);
     let mut list =
-        Section::of(table(l10n, &page.directory.current(), &found, &page.clock)).note(l10n.tr("events-note"));
-    list.filter = Some(Form::get(EVENTS, given.map(field).into(), l10n.tr("search")));
-    let older = |ms: i64| with_query(EVENTS, given.into_iter().chain([("until_ms", ms.to_string().as_str())]));
-    list.links.extend(next.map(|ms| (l10n.tr("older"), older(ms))));
+        Section::of(table(l10n, &page.directory.current(), &events, &page.clock)).note(l10n.tr("events-note"));
+    list.filter = Some(Form::get(EVENTS, filters.map(field).into(), l10n.tr("search")));
+    if let Some(until_ms) = next_until_ms {
+        let until_ms = until_ms.to_string();
+        let older = with_query(EVENTS, filters.into_iter().chain([("until_ms", until_ms.as_str())]));
+        list.links.push((l10n.tr("older"), older));
+    }
     render(&page, &l10n.tr("tab-events"), EVENTS, PageLayout { sections: vec![list], ..PageLayout::default() })
 }

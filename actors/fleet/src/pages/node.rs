@@ -1,12 +1,13 @@
 //! One node: its state, what can be done to it, its tills and its latest events. Showing it asks the node nothing.
 
 use actix_web::web::Query;
+use web::address::with_query;
 use web::body::FormBody;
 use web::forms::lenient::Lenient;
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
-use web::rights::{OperateTills, ViewSales, ViewStores};
+use web::rights::{OperateTills, StoreScope, ViewSales, ViewStores};
 use web::texts::Localizer;
 
 use super::till_orders::{self, TillOrderForm};
@@ -16,58 +17,91 @@ use super::{
 };
 use crate::Fleet;
 use crate::events::{EventFilter, search};
-use crate::view::{NodeContact, NodeNow};
+use crate::view::{FleetNow, NodeContact, NodeNow};
 use crate::wire::store_of;
 
 const EVENTS_SHOWN: usize = 15;
 
 fn facts(l10n: &Localizer, node: &NodeNow, at_ms: i64) -> Vec<(String, String)> {
-    let report = node.report.as_deref();
-    let till = nodes::till(node);
-    let troubles = node.troubles.iter().map(|fault| ("trouble", Some(fault_text(l10n, fault.kind, &fault.detail))));
-    let facts = [
-        ("cashier", till.and_then(|facts| facts.cashier.clone())),
-        ("shift", till.and_then(|facts| facts.shift).map(|shift| shift.to_string())),
-        ("open-receipt", till.map(|_| nodes::receipt(l10n, till))),
-        ("device", till.map(|_| nodes::device(l10n, till))),
-        ("message", till.and_then(|facts| facts.message.clone())),
-        ("unsent", report.filter(|_| !store_of(&node.name).is_empty()).map(|report| l10n.count(report.unsent))),
-        ("restarts", report.map(|report| l10n.count(report.restarts))),
-        ("letters", report.filter(|report| report.dead_letters > 0).map(|report| l10n.count(report.dead_letters))),
-        ("software", Some(report.map_or_else(|| l10n.tr("node-no-report"), |report| report.software.clone()))),
-        ("abilities", nodes::too_old(l10n, node).map(|lacking| format!("{lacking}. {}", l10n.tr("too-old-note")))),
-    ];
-    let all = [("status", Some(nodes::state(l10n, node, at_ms).text))].into_iter().chain(troubles).chain(facts);
-    all.filter_map(|(name, value)| Some((l10n.tr(&format!("column-{name}")), value?))).collect()
+    let mut facts = Vec::new();
+    let mut add = |name: &str, value: String| facts.push((l10n.tr(&format!("column-{name}")), value));
+    add("status", nodes::state(l10n, node, at_ms).text);
+    for fault in &node.troubles {
+        add("trouble", fault_text(l10n, fault.kind, &fault.detail));
+    }
+
+    if let Some(till) = nodes::till(node) {
+        if let Some(cashier) = &till.cashier {
+            add("cashier", cashier.clone());
+        }
+        if let Some(shift) = till.shift {
+            add("shift", shift.to_string());
+        }
+        add("open-receipt", nodes::receipt(l10n, Some(till)));
+        add("device", nodes::device(l10n, Some(till)));
+        if let Some(message) = &till.message {
+            add("message", message.clone());
+        }
+    }
+
+    if let Some(report) = &node.report {
+        if !store_of(&node.name).is_empty() {
+            add("unsent", l10n.count(report.unsent));
+        }
+        add("restarts", l10n.count(report.restarts));
+        if report.dead_letters > 0 {
+            add("letters", l10n.count(report.dead_letters));
+        }
+        add("software", report.software.clone());
+    } else {
+        add("software", l10n.tr("node-no-report"));
+    }
+    if let Some(lacking) = nodes::too_old(l10n, node) {
+        add("abilities", format!("{lacking}. {}", l10n.tr("too-old-note")));
+    }
+    facts
+}
+
+fn state_section<R>(page: &Page<R, Fleet>, node: &NodeNow, now: &FleetNow) -> Section {
+    let name = node.name.as_str();
+    let store = store_of(name);
+    let mut section = Section::new(page.tr("node-state"));
+    section.facts = facts(&page.l10n, node, now.at_ms);
+    if node.contact != NodeContact::Online {
+        section.note = page.tr("node-away");
+    }
+
+    let links = &mut section.links;
+    links.extend(page.link("link-actors", address(ACTORS, name)));
+    if node.is_till() {
+        links.extend(page.link("link-journal", address(JOURNAL, name)));
+    }
+    if node.report.as_ref().is_some_and(|report| !report.figures.is_empty()) {
+        links.extend(page.link("link-product-sales", address(SALES, name)));
+    }
+    if node.is_store() {
+        links.extend(page.link("link-today", with_query("/today", [("store", store)])));
+    }
+    if page.may(OperateTills) {
+        links.extend(page.link("link-silence", address(ALARMS, name)));
+    }
+    if node.is_till() {
+        links.push((now.directory.node_name(store), address(NODE, store)));
+    }
+    section
 }
 
 async fn render_node<R>(page: &Page<R, Fleet>, name: &str, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
     let node = find(page, name)?;
     let now = page.now();
-    let mut about = Section::new(l10n.tr("node-state"));
-    about.facts = facts(l10n, &node, now.at_ms);
-    if node.contact != NodeContact::Online {
-        about.note = l10n.tr("node-away");
-    }
-    let has_figures = node.report.as_ref().is_some_and(|report| !report.figures.is_empty());
-    let links = [
-        page.link("link-actors", address(ACTORS, name)),
-        page.link("link-journal", address(JOURNAL, name)).filter(|_| node.is_till()),
-        page.link("link-product-sales", address(SALES, name)).filter(|_| has_figures),
-        page.link("link-today", web::address::with_query("/today", [("store", store_of(name))]))
-            .filter(|_| node.is_store()),
-        page.link("link-silence", address(ALARMS, name)).filter(|_| page.may(OperateTills)),
-        (node.is_till()).then(|| (now.directory.node_name(store_of(name)), address(NODE, store_of(name)))),
-    ];
-    about.links = links.into_iter().flatten().collect();
-    let mut sections = vec![about];
+    let mut sections = vec![state_section(page, &node, &now)];
 
     let forms = till_orders::forms(page, &node);
     if page.may(OperateTills) && node.contact == NodeContact::Online && !forms.is_empty() {
-        let mut acts = Section::new(l10n.tr("node-acts"));
-        acts.forms = forms;
-        sections.push(acts);
+        let mut actions = Section::new(l10n.tr("node-acts"));
+        actions.forms = forms;
+        sections.push(actions);
     }
     if node.is_store() {
         let tills: Vec<_> = now.nodes().iter().filter(|node| node.is_till() && store_of(&node.name) == name).collect();
@@ -75,21 +109,22 @@ async fn render_node<R>(page: &Page<R, Fleet>, name: &str, flash: Flash) -> Http
         tills.title = l10n.tr("node-tills");
         sections.push(tills);
     }
-    let wanted =
+
+    let filter =
         EventFilter { stores: &page.principal.stores, node: name, text: "", until_ms: i64::MAX, limit: EVENTS_SHOWN };
-    let found = search(&page.database, wanted).await.map_err(HttpError::internal)?;
-    let mut latest = Section::of(events::table(l10n, &now.directory, &found, &page.clock));
+    let latest_events = search(&page.database, filter).await.map_err(HttpError::internal)?;
+    let mut latest = Section::of(events::table(l10n, &now.directory, &latest_events, &page.clock));
     latest.links.push((l10n.tr("events-all"), address(EVENTS, name)));
     sections.push(latest);
-    let stores =
-        store_of(name).parse().ok().filter(|_| node.is_store()).map(|store| web::rights::StoreScope(vec![store]));
-    let figures = stores.map(|stores| super::figures(l10n, &stores, &now)).filter(|_| page.may(ViewSales));
-    render(
-        page,
-        &node_title(l10n, &now.directory, name),
-        "",
-        PageLayout { flash, sections, figures: figures.unwrap_or_default(), ..PageLayout::default() },
-    )
+
+    let mut layout = PageLayout { flash, sections, ..PageLayout::default() };
+    if node.is_store()
+        && page.may(ViewSales)
+        && let Ok(store) = store_of(name).parse()
+    {
+        layout.figures = super::figures(l10n, &StoreScope(vec![store]), &now);
+    }
+    render(page, &node_title(l10n, &now.directory, name), "", layout)
 }
 
 pub(super) async fn page(page: Page<ViewStores, Fleet>, query: Query<Lenient<NodeQuery>>) -> HttpResult {

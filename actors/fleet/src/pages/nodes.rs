@@ -33,33 +33,34 @@ pub(super) struct NodeListQuery {
 }
 
 pub(super) fn till(node: &NodeNow) -> Option<&TillFacts> {
-    node.report.as_ref().filter(|_| node.contact == NodeContact::Online)?.till.as_ref()
+    if node.contact != NodeContact::Online {
+        return None;
+    }
+    node.report.as_ref()?.till.as_ref()
 }
 
 pub(super) fn state(l10n: &Localizer, node: &NodeNow, now_ms: i64) -> Cell {
     let age = node.silent_since_ms.map(|ms| format!(", {}", l10n.ago(ms, now_ms))).unwrap_or_default();
-    match (node.contact, till(node)) {
-        (NodeContact::Online, Some(till)) => Cell::text(l10n.word(word_of(&till.mode))),
-        (NodeContact::Online, None) => Cell::text(l10n.word("online")),
-        (contact, _) => Cell::text(l10n.word(word_of(&contact)) + &age),
-    }
-    .tone(match node.contact {
-        _ if !node.troubles.is_empty() => "",
-        NodeContact::Online => "good",
-        _ => "quiet",
-    })
+    let text = match (node.contact, till(node)) {
+        (NodeContact::Online, Some(till)) => l10n.word(word_of(&till.mode)),
+        (NodeContact::Online, None) => l10n.word("online"),
+        (contact, _) => l10n.word(word_of(&contact)) + &age,
+    };
+    let tone = if !node.troubles.is_empty() {
+        ""
+    } else if node.contact == NodeContact::Online {
+        "good"
+    } else {
+        "quiet"
+    };
+    Cell::text(text).tone(tone)
 }
 
 pub(super) fn receipt(l10n: &Localizer, till: Option<&TillFacts>) -> String {
-    till.and_then(|facts| facts.receipt).map_or_else(
-        || NOTHING.to_owned(),
-        |(number, lines, total)| {
-            l10n.tr_with(
-                "open-receipt",
-                [("number", number.to_string().into()), ("lines", lines.into()), ("total", l10n.money(total).into())],
-            )
-        },
-    )
+    let Some((number, lines, total)) = till.and_then(|facts| facts.receipt) else { return NOTHING.to_owned() };
+    let arguments =
+        [("number", number.to_string().into()), ("lines", lines.into()), ("total", l10n.money(total).into())];
+    l10n.tr_with("open-receipt", arguments)
 }
 
 pub(super) fn device(l10n: &Localizer, till: Option<&TillFacts>) -> String {
@@ -70,7 +71,7 @@ pub(super) fn device(l10n: &Localizer, till: Option<&TillFacts>) -> String {
     }
 }
 
-/// Which goods a node refuses to sell because of its version.
+/// Says which goods a node refuses to sell because of its version.
 pub(super) fn too_old(l10n: &Localizer, node: &NodeNow) -> Option<String> {
     let lacking: Vec<String> = node.too_old_for().into_iter().map(|ability| l10n.word(ability.name())).collect();
     (!lacking.is_empty()).then(|| l10n.tr_with("too-old-for", [("abilities", lacking.join(", ").into())]))
@@ -78,7 +79,7 @@ pub(super) fn too_old(l10n: &Localizer, node: &NodeNow) -> Option<String> {
 
 fn matching_nodes<'a>(now: &'a FleetNow, stores: &StoreScope, query: &NodeListQuery) -> Vec<&'a NodeNow> {
     let name = query.name.to_lowercase();
-    let is_shown = |node: &&NodeNow| match query.show.as_str() {
+    let passes_filter = |node: &&NodeNow| match query.show.as_str() {
         "in_trouble" => !node.troubles.is_empty(),
         "to_update" => node.may_be_too_old() || !node.too_old_for().is_empty(),
         "silent" => node.contact != NodeContact::Online,
@@ -87,38 +88,48 @@ fn matching_nodes<'a>(now: &'a FleetNow, stores: &StoreScope, query: &NodeListQu
         }
         _ => true,
     };
-    let is_named = |node: &&NodeNow| {
+    let matches_name = |node: &&NodeNow| {
         let begins = |text: &str| text.to_lowercase().starts_with(&name);
         name.is_empty() || begins(&node.name) || begins(&now.directory.node_name(&node.name))
     };
-    let mut nodes: Vec<_> =
-        now.nodes().iter().filter(|node| is_visible(stores, &node.name)).filter(is_shown).filter(is_named).collect();
+
+    let mut nodes: Vec<_> = now
+        .nodes()
+        .iter()
+        .filter(|node| is_visible(stores, &node.name))
+        .filter(passes_filter)
+        .filter(matches_name)
+        .collect();
     nodes.sort_by_key(|node| (node.troubles.is_empty(), node.troubles.first().map(|fault| fault.kind)));
     nodes
 }
 
-pub(super) fn table(l10n: &Localizer, directory: &Directory, nodes: &[&NodeNow], at_ms: i64) -> Table {
-    let troubles = |node: &NodeNow| {
-        let all: Vec<_> = node.troubles.iter().map(|fault| fault_text(l10n, fault.kind, &fault.detail)).collect();
-        // Being old is no trouble in itself, so it raises no alarm and has no colour.
-        let tone = if all.is_empty() { "" } else { "bad" };
-        let all: Vec<_> = all.into_iter().chain(too_old(l10n, node)).collect();
-        if all.is_empty() { Cell::text(NOTHING) } else { Cell::text(all.join("; ")).tone(tone) }
-    };
-    let unsent = |node: &NodeNow| match &node.report {
+fn faults_cell(l10n: &Localizer, node: &NodeNow) -> Cell {
+    let mut texts: Vec<_> = node.troubles.iter().map(|fault| fault_text(l10n, fault.kind, &fault.detail)).collect();
+    // Being old is no trouble in itself, so it raises no alarm and has no colour.
+    let tone = if texts.is_empty() { "" } else { "bad" };
+    texts.extend(too_old(l10n, node));
+    if texts.is_empty() { Cell::text(NOTHING) } else { Cell::text(texts.join("; ")).tone(tone) }
+}
+
+fn unsent_text(l10n: &Localizer, node: &NodeNow) -> String {
+    match &node.report {
         Some(report) if node.contact == NodeContact::Online => l10n.count(report.unsent),
         _ => "?".to_owned(),
-    };
+    }
+}
+
+pub(super) fn table(l10n: &Localizer, directory: &Directory, nodes: &[&NodeNow], at_ms: i64) -> Table {
     let mut table = TableOf::new(l10n.tr("menu-nodes"), nodes.iter().copied().take(ROWS_SHOWN))
         .text(l10n.tr("column-node"), |node| node_link(l10n, directory, &node.name))
         .text(l10n.tr("column-status"), |node| state(l10n, node, at_ms))
-        .text(l10n.tr("column-trouble"), |node| troubles(node))
+        .text(l10n.tr("column-trouble"), |node| faults_cell(l10n, node))
         .text(l10n.tr("column-cashier"), |node| {
             till(node).and_then(|facts| facts.cashier.clone()).unwrap_or(NOTHING.to_owned())
         })
         .text(l10n.tr("column-open-receipt"), |node| receipt(l10n, till(node)))
         .text(l10n.tr("column-device"), |node| device(l10n, till(node)))
-        .number(l10n.tr("column-unsent"), |node| unsent(node))
+        .number(l10n.tr("column-unsent"), |node| unsent_text(l10n, node))
         .or(l10n.tr("nodes-none"));
     if nodes.len() > ROWS_SHOWN {
         table.totals = vec![l10n.tr_with("nodes-cut", [("shown", ROWS_SHOWN.into()), ("all", nodes.len().into())])];
@@ -147,10 +158,10 @@ pub(crate) fn grid(now: &FleetNow) -> Grid {
 
 /// A view that has stopped shows no nodes rather than green ones.
 fn current_table(l10n: &Localizer, now: &FleetNow, stores: &StoreScope, query: &NodeListQuery) -> Table {
-    match now.is_stale(now_ms()) {
-        true => Table { empty: l10n.tr("nodes-stale"), ..table(l10n, &now.directory, &[], now.at_ms) },
-        false => table(l10n, &now.directory, &matching_nodes(now, stores, query), now.at_ms),
+    if now.is_stale(now_ms()) {
+        return Table { empty: l10n.tr("nodes-stale"), ..table(l10n, &now.directory, &[], now.at_ms) };
     }
+    table(l10n, &now.directory, &matching_nodes(now, stores, query), now.at_ms)
 }
 
 pub(super) async fn page(page: Page<ViewStores, Fleet>, query: Query<Lenient<NodeListQuery>>) -> HttpResult {
@@ -158,24 +169,22 @@ pub(super) async fn page(page: Page<ViewStores, Fleet>, query: Query<Lenient<Nod
     let now = page.now();
     let name = query.name.as_str();
     let show = query.show.as_str();
+
     let mut list = Section::of(current_table(l10n, &now, &page.principal.stores, &query));
     let field = Field::new("name", l10n.tr("nodes-name"), forms::FieldKind::Search).optional().with(name);
     let search = Form::get(NODES, vec![field], l10n.tr("search")).hidden("show", show);
-    let shown = FILTERS.into_iter().find(|filter| *filter == show).unwrap_or(FILTERS[0]);
-    let filters = FILTERS
-        .map(|filter| (l10n.word(filter), with_query(NODES, [("name", name), ("show", filter)]), filter == shown));
-    list.title = l10n.word(shown);
+    let active_filter = FILTERS.into_iter().find(|filter| *filter == show).unwrap_or(FILTERS[0]);
+    let filters = FILTERS.map(|filter| {
+        (l10n.word(filter), with_query(NODES, [("name", name), ("show", filter)]), filter == active_filter)
+    });
+    list.title = l10n.word(active_filter);
     list.switch = filters.into();
     list.filter = Some(search);
     list.live = Some("nodes");
+
     let live = with_query(LIVE, [("name", name), ("show", show)]);
-    let title = l10n.tr("menu-nodes");
-    page.render_live_sheet(
-        &title,
-        NODES,
-        &live,
-        &with_tabs(&page, NODES, PageLayout { sections: vec![list], ..PageLayout::default() }),
-    )
+    let layout = with_tabs(&page, NODES, PageLayout { sections: vec![list], ..PageLayout::default() });
+    page.render_live_sheet(&l10n.tr("menu-nodes"), NODES, &live, &layout)
 }
 
 pub(super) async fn live(page: Page<ViewStores, Fleet>, Query(query): Query<Lenient<NodeListQuery>>) -> HttpResult {

@@ -93,7 +93,7 @@ pub(super) async fn page(page: Page<ViewStores, Fleet>, query: Query<Lenient<Rec
     section.table = Some(hops_table(&page, hops));
     section.links.extend(page.link("trace-open", with_query("/receipts", [("number", number)])));
     // The steps name goods and sums.
-    let steps = steps.ok().filter(|_| page.may(ViewSales)).unwrap_or_default();
+    let steps = if page.may(ViewSales) { steps.unwrap_or_default() } else { Vec::new() };
     render(&page, &l10n.tr("tab-trace"), TRACE, answer_layout(&page, &till, vec![section], Ok(steps)))
 }
 
