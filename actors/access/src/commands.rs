@@ -16,7 +16,7 @@ pub enum AccessCommand {
 
 impl RunCommand for AccessCommand {
     async fn run(self) -> anyhow::Result<ExitCode> {
-        let AccessCommand::User(what) = self;
-        users::run(what).await.map(|()| ExitCode::SUCCESS)
+        let AccessCommand::User(command) = self;
+        users::run(command).await.map(|()| ExitCode::SUCCESS)
     }
 }

@@ -38,8 +38,8 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     own_routes: &["/users", "/me"],
 };
 
-/// Three years.
-const CHANGES_KEPT_MS: i64 = 1_096 * 86_400_000;
+/// The log keeps an entry for three years.
+const LOG_RETENTION_MS: i64 = 1_096 * 86_400_000;
 const PRUNE_INTERVAL: Duration = Duration::from_secs(3_600);
 
 /// Registers the feature at the head office, which also tells its stores who may sign in there.
@@ -47,7 +47,7 @@ pub fn register(context: &mut NodeContext) -> Registration {
     let settings: office_users::AccessSettings = context.sections.get().copied().unwrap_or_default();
     UserOffers::new(context.database.clone(), settings.users_at_stores).route(&mut context.requests);
     prune_changes(context);
-    recovery::take_part(context);
+    recovery::register(context);
     Ok(Some(pages::pages(context, None)))
 }
 
@@ -56,7 +56,7 @@ pub fn register(context: &mut NodeContext) -> Registration {
 pub fn register_at_store(context: &mut NodeContext, upstream: ActorRef<Question>) -> Registration {
     let users = OfficeUsers::new(context.database.clone(), upstream);
     prune_changes(context);
-    recovery::take_part(context);
+    recovery::register(context);
     let followed = users.clone();
     context.tree.child(PeriodicTask::spec("access/users", Duration::ZERO, SYNC_INTERVAL, async move || {
         followed.follow().await
@@ -68,9 +68,11 @@ pub fn register_at_store(context: &mut NodeContext, upstream: ActorRef<Question>
 fn prune_changes(context: &mut NodeContext) {
     let database = context.database.clone();
     let clock = context.clock.clone();
-    // The oldest 10,000 at most, so that other writers do not wait long.
-    let old = "DELETE FROM change_log WHERE at_ms < $1 AND id IN (SELECT id FROM change_log ORDER BY id LIMIT 10000)";
-    let prune = async move || db::sql(old, [(clock.now_ms() - CHANGES_KEPT_MS).into()]).execute(&database.writer).await;
+    // One round deletes the oldest 10,000 at most, so that other writers do not wait long.
+    let delete =
+        "DELETE FROM change_log WHERE at_ms < $1 AND id IN (SELECT id FROM change_log ORDER BY id LIMIT 10000)";
+    let prune =
+        async move || db::sql(delete, [(clock.now_ms() - LOG_RETENTION_MS).into()]).execute(&database.writer).await;
     context.tree.group("access", Strategy::OneForOne).child(PeriodicTask::spec(
         "access/prune",
         PRUNE_INTERVAL,

@@ -32,7 +32,13 @@ pub(crate) fn record(account: &Account) -> Value {
     let stores: Value =
         account.stores.as_deref().and_then(|stores| serde_json::from_str(stores).ok()).unwrap_or(json!([]));
     let rights: Vec<&str> = account.rights.iter().flat_map(|rights| rights.split(',')).collect();
-    json!({ "role": account.role, "stores": stores, "rights": rights, "enabled": account.enabled, "password_hash": account.password_hash })
+    json!({
+        "role": account.role,
+        "stores": stores,
+        "rights": rights,
+        "enabled": account.enabled,
+        "password_hash": account.password_hash,
+    })
 }
 
 pub(crate) async fn log(
@@ -40,7 +46,8 @@ pub(crate) async fn log(
     who: &str,
     area: &'static str,
     name: &str,
-    [before, after]: [Value; 2],
+    before: Value,
+    after: Value,
     redo: Option<Redo>,
 ) -> Result<(), DbErr> {
     let change = LoggedChange { redo, ..LoggedChange::among_stores(area, name, &before, &after) };
@@ -50,15 +57,18 @@ pub(crate) async fn log(
 /// Add or update an account, or with `None` remove it. Its sessions end, so the change takes effect at once.
 pub(crate) async fn put(database: &Database, who: &str, name: &str, account: Option<Account>) -> Result<(), DbErr> {
     let transaction = database.begin().await?;
-    let before = find(&transaction, name).await?;
-    let records = [&before, &account].map(|account| account.as_ref().map_or(Value::Null, record));
+    let existing = find(&transaction, name).await?;
+    let before = existing.as_ref().map_or(Value::Null, record);
+    let after = account.as_ref().map_or(Value::Null, record);
     store(&transaction, name, account).await?;
-    let redo = Some(recovery::of_user(&transaction, name).await?).filter(|_| before.is_some());
-    log(&transaction, who, "users", name, records, redo).await?;
+
+    // A restore does not bring back a user whom the backup lacks.
+    let redo = recovery::of_user(&transaction, name).await?;
+    log(&transaction, who, "users", name, before, after, existing.is_some().then_some(redo)).await?;
     transaction.commit().await
 }
 
-/// The same without an entry in the log.
+/// Works like [`put`], but without an entry in the log.
 pub(crate) async fn store(
     transaction: &DatabaseTransaction,
     name: &str,
@@ -84,11 +94,14 @@ pub(crate) async fn log_field(
     who: &str,
     name: &str,
     field: &str,
-    values: [Value; 2],
+    before: Value,
+    after: Value,
 ) -> Result<(), DbErr> {
     let stores = find(transaction, name).await?.map(|account| record(&account)["stores"].take());
-    let records = values.map(|value| json!({ field: value, "stores": stores }));
-    log(transaction, who, "users", name, records, Some(recovery::of_user(transaction, name).await?)).await
+    let before = json!({ field: before, "stores": stores });
+    let after = json!({ field: after, "stores": stores });
+    let redo = recovery::of_user(transaction, name).await?;
+    log(transaction, who, "users", name, before, after, Some(redo)).await
 }
 
 /// Sets the second factor of a user, or with `None` takes it away.
@@ -99,9 +112,10 @@ pub(crate) async fn set_second_factor(
     secret: Option<FactorSecret>,
 ) -> Result<(), DbErr> {
     let transaction = database.begin().await?;
-    let states = [second_factor::secret_of(&transaction, name).await?.is_some(), secret.is_some()];
+    let had_factor = second_factor::secret_of(&transaction, name).await?.is_some();
+    let has_factor = secret.is_some();
     second_factor::store(&transaction, name, secret).await?;
-    log_field(&transaction, who, name, "second_factor", states.map(Value::from)).await?;
+    log_field(&transaction, who, name, "second_factor", had_factor.into(), has_factor.into()).await?;
     transaction.commit().await
 }
 

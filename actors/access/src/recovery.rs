@@ -69,7 +69,7 @@ pub(crate) fn of_requirement(is_required: bool) -> Redo {
     Redo::of_record(REDO, second_factor::REQUIRED, &AccessChange::SecondFactorRequired(is_required))
 }
 
-pub(crate) fn take_part(context: &NodeContext) {
+pub(crate) fn register(context: &NodeContext) {
     let writer = context.database.writer.clone();
     context.restore_steps.prepare(REDO, async move || {
         // Nobody knows which sessions have been ended since, and a store gets the head office's users afresh.
@@ -90,12 +90,9 @@ async fn redo(database: &Database, change: AccessChange) -> Result<RedoOutcome, 
                 return Ok(RedoOutcome::Lost);
             }
             let Credentials { role, password_hash, enabled, stores, rights, .. } = credentials;
-            people::store(
-                &transaction,
-                &name,
-                Some(Account { name: name.clone(), role, password_hash, enabled, stores, rights }),
-            )
-            .await?;
+            let account = Account { name: name.clone(), role, password_hash, enabled, stores, rights };
+            people::store(&transaction, &name, Some(account)).await?;
+
             let secret = credentials.second_factor.map(|secret| FactorSecret { secret, last_step: 0 });
             second_factor::store(&transaction, &name, secret).await?;
             second_factor::store_recovery_hashes(&transaction, &name, credentials.recovery_hashes).await?;

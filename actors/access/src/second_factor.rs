@@ -36,12 +36,12 @@ pub fn code(secret: &[u8], at_ms: i64) -> String {
     let key = hmac::Key::new(hmac::HMAC_SHA1_FOR_LEGACY_USE_ONLY, secret);
     let tag = hmac::sign(&key, &(at_ms / STEP_MS).to_be_bytes());
     let tag = tag.as_ref();
-    let at = usize::from(tag[19] & 0xf);
-    let number = u32::from_be_bytes([tag[at], tag[at + 1], tag[at + 2], tag[at + 3]]) & 0x7fff_ffff;
+    let offset = usize::from(tag[19] & 0xf);
+    let number = u32::from_be_bytes([tag[offset], tag[offset + 1], tag[offset + 2], tag[offset + 3]]) & 0x7fff_ffff;
     format!("{:06}", number % 1_000_000)
 }
 
-/// The step whose code was typed. A phone's clock may be one step off.
+/// Returns the step whose code was typed. A phone's clock may be one step off.
 pub(crate) fn step_of(secret: &[u8], typed: &str) -> Option<i64> {
     let typed = typed.replace(char::is_whitespace, "");
     let now = Clock::system().now_ms() / STEP_MS;
@@ -57,7 +57,7 @@ pub(crate) async fn secrets_by_user(db: &dyn Executor) -> Result<BTreeMap<String
     Ok(factors.into_iter().map(|factor| (factor.name, factor.secret)).collect())
 }
 
-/// True also for a user without a second factor. A code is good only once.
+/// A user without a second factor always passes. A code is good only once.
 pub(crate) async fn passes(database: &Database, name: &str, typed: &str) -> Result<bool, DbErr> {
     let Some(secret) = secret_of(&database.reader, name).await? else { return Ok(true) };
     let Some(step) = step_of(&secret, typed) else { return use_recovery_code(database, name, typed).await };
@@ -88,9 +88,11 @@ pub(crate) async fn is_required(db: &dyn Executor) -> Result<bool, DbErr> {
 
 pub(crate) async fn set_required(database: &Database, who: &str, required: bool) -> Result<(), DbErr> {
     let transaction = database.begin().await?;
-    let records = [is_required(&transaction).await?, required].map(|required| json!({ REQUIRED: required }));
+    let was_required = is_required(&transaction).await?;
+    let before = json!({ REQUIRED: was_required });
+    let after = json!({ REQUIRED: required });
     node_settings::write(&transaction, REQUIRED, &required).await?;
-    people::log(&transaction, who, "users", "*", records, Some(recovery::of_requirement(required))).await?;
+    people::log(&transaction, who, "users", "*", before, after, Some(recovery::of_requirement(required))).await?;
     transaction.commit().await
 }
 
@@ -116,13 +118,17 @@ pub(crate) async fn store_recovery_hashes(db: &dyn Executor, name: &str, hashes:
     Ok(())
 }
 
+fn random_recovery_code() -> String {
+    let groups: Vec<String> = (0..RECOVERY_GROUPS).map(|_| format!("{:05}", rand::random_range(0..100_000))).collect();
+    groups.join("-")
+}
+
 /// Replaces the user's recovery codes. Only their hashes are kept.
 pub(crate) async fn make_recovery_codes(database: &Database, name: &str) -> Result<Vec<String>, DbErr> {
-    let group = |_| format!("{:05}", rand::random_range(0..100_000));
-    let codes = Vec::from_iter((0..RECOVERY_CODES).map(|_| Vec::from_iter((0..RECOVERY_GROUPS).map(group)).join("-")));
+    let codes: Vec<String> = (0..RECOVERY_CODES).map(|_| random_recovery_code()).collect();
     let transaction = database.begin().await?;
     store_recovery_hashes(&transaction, name, codes.iter().map(|code| recovery_hash(name, code)).collect()).await?;
-    people::log_field(&transaction, name, name, "recovery_codes", [json!(null), json!(codes.len())]).await?;
+    people::log_field(&transaction, name, name, "recovery_codes", json!(null), json!(codes.len())).await?;
     transaction.commit().await?;
     Ok(codes)
 }
@@ -133,7 +139,7 @@ async fn use_recovery_code(database: &Database, name: &str, typed: &str) -> Resu
     let is_right = use_code.into_query().execute(&transaction).await? > 0;
     if is_right {
         let left = recovery_hashes(&transaction, name).await?.len();
-        people::log_field(&transaction, name, name, "recovery_codes", [json!(left + 1), json!(left)]).await?;
+        people::log_field(&transaction, name, name, "recovery_codes", json!(left + 1), json!(left)).await?;
     }
     transaction.commit().await?;
     Ok(is_right)

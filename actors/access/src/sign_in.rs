@@ -21,9 +21,9 @@ use crate::{second_factor, tokens};
 pub const FIRST_NAME: &str = "admin";
 /// Precedes the stamp of an operator's PIN and their number in a session.
 /// The name of an account never begins with a space.
-const WAITER: &str = " operator ";
+const WAITER_PREFIX: &str = " operator ";
 /// Precedes the stamp and the name of a head office's user in a session at a store.
-const OFFICE: &str = " office ";
+const OFFICE_PREFIX: &str = " office ";
 
 /// People and sessions in the node's database.
 #[derive(Clone, Debug)]
@@ -50,34 +50,34 @@ impl PeopleTable {
         PeopleTable { office_users, ..self }
     }
 
-    async fn office_person(&self, name: &str) -> Result<Option<User>, UserStoreError> {
+    async fn find_office_user(&self, name: &str) -> Result<Option<User>, UserStoreError> {
         let Some(office_users) = &self.office_users else { return Ok(None) };
         office_users.catch_up().await;
         Ok(office_users.find(name).await?.map(|CopiedUser { name, user, stamp }| User {
-            name: format!("{OFFICE}{stamp} {name}"),
+            name: format!("{OFFICE_PREFIX}{stamp} {name}"),
             role: user.role,
             password_hash: user.password_hash,
             enabled: true,
         }))
     }
 
-    /// `stamped` is what follows [`OFFICE`]. `None` if the head office has changed the user since.
-    async fn office_user(&self, stamped: &str) -> Result<Option<CopiedUser>, UserStoreError> {
+    /// `stamped` is what follows [`OFFICE_PREFIX`]. `None` if the head office has changed the user since.
+    async fn stamped_office_user(&self, stamped: &str) -> Result<Option<CopiedUser>, UserStoreError> {
         let (Some(office_users), Some((stamp, name))) = (&self.office_users, stamped.split_once(' ')) else {
             return Ok(None);
         };
         Ok(office_users.find(name).await?.filter(|copied| copied.stamp == stamp))
     }
 
-    async fn office_visitor(&self, stamped: &str) -> Result<Option<Principal>, UserStoreError> {
-        let Some(CopiedUser { name, user, .. }) = self.office_user(stamped).await? else { return Ok(None) };
+    async fn office_principal(&self, stamped: &str) -> Result<Option<Principal>, UserStoreError> {
+        let Some(CopiedUser { name, user, .. }) = self.stamped_office_user(stamped).await? else { return Ok(None) };
         // The log of changes must tell them from the store's own account of that name.
         let has_namesake = people::find(&self.database.reader, &name).await?.is_some();
         Ok(Some(user.principal(if has_namesake { format!("{name} (HQ)") } else { name })))
     }
 
     /// Where a second factor is required, a user without one may do nothing but set it up.
-    async fn held_to_second_factor(&self, user: Principal) -> Result<Principal, DbErr> {
+    async fn enforce_second_factor(&self, user: Principal) -> Result<Principal, DbErr> {
         let reader = &self.database.reader;
         let is_required = user.may(KeepOwnAccount) && second_factor::is_required(reader).await?;
         if !is_required || second_factor::secret_of(reader, &user.name).await?.is_some() {
@@ -98,7 +98,7 @@ fn pin_stamp(operator: &Operator) -> String {
     data_encoding::HEXLOWER.encode(&web::authentication::hash_of(&operator.pin_hash)[..8])
 }
 
-fn person(account: Account) -> Option<User> {
+fn account_user(account: Account) -> Option<User> {
     let Account { name, role, password_hash, enabled, .. } = account;
     match role.parse() {
         Ok(role) => Some(User { name, role, password_hash, enabled }),
@@ -109,7 +109,15 @@ fn person(account: Account) -> Option<User> {
     }
 }
 
-/// The stores to which an account is bound. A damaged list is an error, never the whole chain.
+/// Returns `None` if the token's role or stores cannot be read.
+fn token_principal(token: api_token::Model) -> Option<Principal> {
+    let role = token.role.parse().ok()?;
+    let stores = serde_json::from_str(&token.stores).ok()?;
+    let scopes = RightScopes::only(token.rights.split(','));
+    Some(Principal { scopes, ..Principal::new(format!("{} (token)", token.name), role, stores) })
+}
+
+/// Returns the stores to which an account is bound. A damaged list is an error, never the whole chain.
 pub fn stores_of(account: &Account) -> serde_json::Result<StoreScope> {
     account.stores.as_deref().map_or_else(|| Ok(StoreScope::default()), serde_json::from_str)
 }
@@ -119,38 +127,38 @@ pub(crate) fn user_scopes(rights: &str) -> RightScopes {
     RightScopes::only(rights.split(',').chain([KeepOwnAccount.id()]))
 }
 
-/// The user with this name, with the rights that they have now; `None` if they may not sign in.
+/// Returns the user with the rights that they have now, or `None` if they may not sign in.
 pub async fn principal(database: &Database, name: &str) -> Result<Option<Principal>, UserStoreError> {
     let account = people::find(&database.reader, name).await?;
     let Some(account) = account.filter(|account| account.enabled) else { return Ok(None) };
     let stores = stores_of(&account)?;
     let scopes = account.rights.as_deref().map(user_scopes).unwrap_or_default();
-    Ok(person(account).map(|person| Principal { scopes, ..Principal::new(person.name, person.role, stores) }))
+    Ok(account_user(account).map(|user| Principal { scopes, ..Principal::new(user.name, user.role, stores) }))
 }
 
 impl UserStore for PeopleTable {
     fn find<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Vec<User>, UserStoreError>> {
         async move {
             let own = match people::find(&self.database.reader, name).await? {
-                Some(account) => person(account),
+                Some(account) => account_user(account),
                 None => self.waiter(name).await?.map(|operator| User {
-                    name: format!("{WAITER}{} {name}", pin_stamp(&operator)),
+                    name: format!("{WAITER_PREFIX}{} {name}", pin_stamp(&operator)),
                     role: Role::Waiter,
                     password_hash: operator.pin_hash,
                     enabled: true,
                 }),
             };
-            Ok(own.into_iter().chain(self.office_person(name).await?).collect())
+            Ok(own.into_iter().chain(self.find_office_user(name).await?).collect())
         }
         .boxed()
     }
 
     fn passes_second_factor<'a>(&'a self, name: &'a str, code: &'a str) -> BoxFuture<'a, Result<bool, UserStoreError>> {
         async move {
-            let Some(stamped) = name.strip_prefix(OFFICE) else {
+            let Some(stamped) = name.strip_prefix(OFFICE_PREFIX) else {
                 return second_factor::passes(&self.database, name, code).await.map_err(UserStoreError::from);
             };
-            match (&self.office_users, self.office_user(stamped).await?) {
+            match (&self.office_users, self.stamped_office_user(stamped).await?) {
                 (Some(office_users), Some(copied)) => {
                     office_users.passes_second_factor(&copied, code).await.map_err(UserStoreError::from)
                 }
@@ -163,11 +171,7 @@ impl UserStore for PeopleTable {
     fn of_token(&self, token_hash: [u8; 32], now_ms: i64) -> BoxFuture<'_, Result<Option<Principal>, UserStoreError>> {
         async move {
             let found = tokens::find_unexpired(&self.database.reader, &token_hash, now_ms).await?;
-            Ok(found.and_then(|api_token::Model { name, role, stores, rights, .. }| {
-                let principal =
-                    Principal::new(format!("{name} (token)"), role.parse().ok()?, serde_json::from_str(&stores).ok()?);
-                Some(Principal { scopes: RightScopes::only(rights.split(',')), ..principal })
-            }))
+            Ok(found.and_then(token_principal))
         }
         .boxed()
     }
@@ -194,16 +198,16 @@ impl UserStore for PeopleTable {
         async move {
             let name = people::of_session(&self.database.reader, &token_hash, now_ms).await?;
             let Some(name) = name else { return Ok(None) };
-            if let Some(stamped) = name.strip_prefix(WAITER) {
+            if let Some(stamped) = name.strip_prefix(WAITER_PREFIX) {
                 let (stamp, number) = stamped.split_once(' ').unwrap_or_default();
                 let waiter = self.waiter(number).await?.filter(|operator| pin_stamp(operator) == stamp);
                 return Ok(waiter.map(|operator| Principal::new(operator.name, Role::Waiter, StoreScope::default())));
             }
-            if let Some(stamped) = name.strip_prefix(OFFICE) {
-                return self.office_visitor(stamped).await;
+            if let Some(stamped) = name.strip_prefix(OFFICE_PREFIX) {
+                return self.office_principal(stamped).await;
             }
             let Some(user) = principal(&self.database, &name).await? else { return Ok(None) };
-            self.held_to_second_factor(user).await.map(Some).map_err(UserStoreError::from)
+            self.enforce_second_factor(user).await.map(Some).map_err(UserStoreError::from)
         }
         .boxed()
     }
@@ -245,29 +249,30 @@ pub async fn put_for(
     if name.is_empty() {
         return Err(PutError::Nameless);
     }
+    let password_hash = password::hash(password)?;
+
+    // A new password must not widen somebody's rights.
+    let existing = people::find(&database.reader, name).await?;
+    let rights = existing.filter(|account| account.role == role.as_str()).and_then(|account| account.rights);
     let account = Account {
         name: name.to_owned(),
         role: role.as_str().to_owned(),
-        password_hash: password::hash(password)?,
+        password_hash,
         enabled: true,
         stores: stores.only().map(|codes| serde_json::Value::from(codes).to_string()),
-        // A new password must not widen somebody's rights.
-        rights: people::find(&database.reader, name)
-            .await?
-            .filter(|row| row.role == role.as_str())
-            .and_then(|row| row.rights),
+        rights,
     };
     people::put(database, "", name, Some(account)).await.map_err(PutError::NotStored)
 }
 
 /// If nobody is in the database, create "admin" with this role. Returns the password if it was generated, to be printed
 /// once.
-pub async fn first(database: &Database, role: Role, given: Option<&str>) -> Result<Option<String>, PutError> {
+pub async fn first(database: &Database, role: Role, configured: Option<&str>) -> Result<Option<String>, PutError> {
     if people::count(&database.reader).await? > 0 {
         return Ok(None);
     }
-    let made_up = if given.is_none() { Some(password::random()) } else { None };
-    let password = given.or(made_up.as_deref()).unwrap_or_default();
+    let generated = if configured.is_none() { Some(password::random()) } else { None };
+    let password = configured.or(generated.as_deref()).unwrap_or_default();
     put(database, FIRST_NAME, role, password).await.map_err(|error| PutError::First(Box::new(error)))?;
-    Ok(made_up)
+    Ok(generated)
 }

@@ -39,35 +39,38 @@ pub enum UserCommand {
     },
 }
 
-fn role_in(role: &str, stores: &StoreScope) -> String {
+fn describe_role(role: &str, stores: &StoreScope) -> String {
     if stores.is_all() { role.to_owned() } else { format!("{role} of {stores}") }
 }
 
-pub(super) async fn run(what: UserCommand) -> anyhow::Result<()> {
-    match what {
+pub(super) async fn run(command: UserCommand) -> anyhow::Result<()> {
+    match command {
         UserCommand::Add { name, role, stores, all_stores, no_second_factor, password, at } => {
             let database = at.open().await?;
-            let made_up = if password.is_none() { Some(password::random()) } else { None };
-            let secret = password.or(made_up.clone()).unwrap_or_default();
-            let known = people::find(&database.reader, name.trim()).await?;
+            let generated = if password.is_none() { Some(password::random()) } else { None };
+            let secret = password.or(generated.clone()).unwrap_or_default();
+
+            let existing = people::find(&database.reader, name.trim()).await?;
             anyhow::ensure!(
-                known.is_some() || !no_second_factor,
+                existing.is_some() || !no_second_factor,
                 "there is no user \"{name}\" whose second factor could be taken away"
             );
-            let stores = match known {
-                Some(known) if stores.is_empty() && !all_stores => sign_in::stores_of(&known)?,
+            let stores = match existing {
+                Some(existing) if stores.is_empty() && !all_stores => sign_in::stores_of(&existing)?,
                 _ => StoreScope(stores),
             };
+
             sign_in::put_for(&database, &name, role, &stores, &secret).await?;
             if no_second_factor {
                 people::set_second_factor(&database, "", name.trim(), None).await?;
             }
+
             if role == Role::StoreAdmin && stores.is_all() && !all_stores {
                 eprintln!("{name} administers ALL stores: use --store CODE to limit that");
             }
-            let role = role_in(role.as_str(), &stores);
-            match made_up {
-                Some(made_up) => println!("{name} may sign in as {role} with the password {made_up}"),
+            let role = describe_role(role.as_str(), &stores);
+            match generated {
+                Some(generated) => println!("{name} may sign in as {role} with the password {generated}"),
                 None => println!("{name} may sign in as {role}"),
             }
             Ok(database.close().await?)
@@ -75,7 +78,7 @@ pub(super) async fn run(what: UserCommand) -> anyhow::Result<()> {
         UserCommand::List { at } => {
             let database = at.open().await?;
             for person in people::all(&database.reader).await? {
-                let role = role_in(&person.role, &sign_in::stores_of(&person)?);
+                let role = describe_role(&person.role, &sign_in::stores_of(&person)?);
                 println!("{}  {role}{}", person.name, if person.enabled { "" } else { "  (may not sign in)" });
             }
             Ok(database.close().await?)

@@ -16,7 +16,7 @@ use tokio::sync::Mutex;
 use super::{AskUsers, OfficeUser, OfficeUserRecords, OfficeUsersRpc, digest_of};
 use crate::second_factor;
 
-/// How long a change at the head office takes at most to arrive, while the line is up.
+/// A change at the head office arrives within this time, while the line is up.
 pub(crate) const SYNC_INTERVAL: Duration = Duration::from_secs(10);
 /// A line that has just come up should bring the users at once: it may not last.
 const NO_LINE_RETRY: Duration = Duration::from_secs(1);
@@ -60,7 +60,7 @@ impl OfficeUsers {
         OfficeUsers { database, upstream, syncing: Arc::default() }
     }
 
-    /// One round of `access/users`. A line that is down is no error.
+    /// Runs one round of `access/users`. A line that is down is no error.
     pub(crate) async fn follow(&self) -> Result<(), SyncError> {
         let mut synced = self.sync().await;
         for _ in 0..NO_LINE_TRIES {
@@ -70,6 +70,7 @@ impl OfficeUsers {
             tokio::time::sleep(NO_LINE_RETRY).await;
             synced = self.sync().await;
         }
+
         match synced {
             Err(SyncError::Request(error)) if error.is_unreachable() => Ok(()),
             Err(SyncError::Request(error)) => {
@@ -81,7 +82,7 @@ impl OfficeUsers {
         }
     }
 
-    /// Before a sign-in, so that a password that was changed a moment ago is already the right one.
+    /// This runs before a sign-in, so that a password that was changed a moment ago is already the right one.
     pub(crate) async fn catch_up(&self) {
         if let Ok(Err(error)) = tokio::time::timeout(SIGN_IN_TIMEOUT, self.sync()).await {
             tracing::debug!(%error, "a sign-in uses the last copy of the head office's users");
@@ -92,8 +93,9 @@ impl OfficeUsers {
         let _turn = self.syncing.lock().await;
         let stored = office_user::Entity::find().fetch_all(&self.database.reader).await?;
         let known: OfficeUserRecords = stored.into_iter().map(|user| (user.name, user.record)).collect();
-        let asked = AskUsers { digest: digest_of(&known) };
-        let answer = match requests::ask::<OfficeUsersRpc>(&self.upstream, &asked, ANSWER_TIMEOUT).await {
+
+        let request = AskUsers { digest: digest_of(&known) };
+        let answer = match requests::ask::<OfficeUsersRpc>(&self.upstream, &request, ANSWER_TIMEOUT).await {
             Err(RequestError::Undecodable(reason)) => return Err(SyncError::Unreadable(reason)),
             answer => answer?,
         };
@@ -109,6 +111,7 @@ impl OfficeUsers {
         for name in known.keys().filter(|name| !records.contains_key(*name)) {
             office_user::Entity::delete_by_id(name).execute(&transaction).await?;
         }
+
         let replace = OnConflict::column(office_user::Column::Name)
             .update_columns([office_user::Column::Record, office_user::Column::Stamp])
             .to_owned();
@@ -132,11 +135,12 @@ impl OfficeUsers {
         Ok(office_user::Entity::find_by_id(name).fetch_optional(&self.database.reader).await?.and_then(decode_user))
     }
 
-    /// True also for a user without a second factor. A code is good only once at this store.
+    /// A user without a second factor always passes. A code is good only once at this store.
     pub(crate) async fn passes_second_factor(&self, copied: &CopiedUser, typed: &str) -> Result<bool, DbErr> {
         let Some(key) = &copied.user.second_factor else { return Ok(true) };
         let step = HEXLOWER.decode(key.as_bytes()).ok().and_then(|key| second_factor::step_of(&key, typed));
         let Some(step) = step else { return Ok(false) };
+
         let use_step = office_user::Entity::update_many()
             .col_expr(office_user::Column::LastStep, Expr::value(step))
             .filter(office_user::Column::Name.eq(&copied.name))
@@ -145,7 +149,7 @@ impl OfficeUsers {
     }
 }
 
-/// `None` for a role that only a later release knows.
+/// Returns `None` for a role that only a later release knows.
 fn decode_user(row: office_user::Model) -> Option<CopiedUser> {
     Some(CopiedUser { name: row.name, user: serde_json::from_str(&row.record).ok()?, stamp: row.stamp })
 }

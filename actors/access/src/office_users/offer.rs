@@ -18,7 +18,7 @@ use crate::{people, sign_in};
 /// So many records fit one frame of the link.
 const USERS_MAX: usize = 1_000;
 /// A reading of all users serves this many times as long as it took, so that thousands of stores cost a twentieth of
-/// one connection. Commands and other processes change users too, so no bell could say when to read again.
+/// one connection. Commands and other processes change users too, so no notification could say when to read again.
 const REUSE_FACTOR: u32 = 20;
 const REUSE_MAX: Duration = Duration::from_secs(10);
 
@@ -59,9 +59,9 @@ impl UserOffers {
         router.route_spawned::<OfficeUsersRpc>(self);
     }
 
-    async fn users_of(&self, store: &str, asked: &AskUsers) -> anyhow::Result<StoreUsers> {
+    async fn users_of(&self, store: &str, request: &AskUsers) -> anyhow::Result<StoreUsers> {
         let records = self.roster_for(store).await?.of_store(store);
-        if digest_of(&records) == asked.digest {
+        if digest_of(&records) == request.digest {
             return Ok(StoreUsers { records: None });
         }
         if records.len() == USERS_MAX {
@@ -74,11 +74,12 @@ impl UserOffers {
         let mut latest = self.latest.lock().await;
         let began = Instant::now();
         // A store that asks again so soon has somebody at its sign-in page, perhaps with a password that is brand new.
-        if let Some(reading) = latest.as_mut().filter(|reading| began < reading.serves_until)
-            && reading.served.insert(store.to_owned())
+        if let Some(cached) = latest.as_mut().filter(|cached| began < cached.serves_until)
+            && cached.served.insert(store.to_owned())
         {
-            return Ok(reading.roster.clone());
+            return Ok(cached.roster.clone());
         }
+
         let roster = Arc::new(self.read().await?);
         let serves_until = Instant::now() + (began.elapsed() * REUSE_FACTOR).min(REUSE_MAX);
         *latest = Some(CachedRoster { roster: roster.clone(), serves_until, served: [store.to_owned()].into() });
@@ -93,6 +94,7 @@ impl UserOffers {
         let accounts = people::all(&self.database.reader).await?;
         let keys = crate::second_factor::secrets_by_user(&self.database.reader).await?;
         let needs_key = crate::second_factor::is_required(&self.database.reader).await?;
+
         for account in accounts.into_iter().filter(|account| account.enabled) {
             let (Ok(role), Ok(stores)) = (account.role.parse::<Role>(), sign_in::stores_of(&account)) else { continue };
             // A web shop has nothing to do on a store's pages.
@@ -102,6 +104,7 @@ impl UserOffers {
             if needs_key && role.may(KeepOwnAccount) && !keys.contains_key(&account.name) {
                 continue;
             }
+
             let user = OfficeUser {
                 role,
                 stores: stores.0.iter().map(ToString::to_string).collect(),
@@ -126,7 +129,7 @@ impl Responder<OfficeUsersRpc> for UserOffers {
         require_store(from, "only a store may ask for users")
     }
 
-    async fn respond(&self, from: &Peer, asked: AskUsers) -> Result<StoreUsers, RequestRefusal> {
-        self.users_of(&from.name, &asked).await.map_err(RequestRefusal::other)
+    async fn respond(&self, from: &Peer, request: AskUsers) -> Result<StoreUsers, RequestRefusal> {
+        self.users_of(&from.name, &request).await.map_err(RequestRefusal::other)
     }
 }

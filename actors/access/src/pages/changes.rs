@@ -27,7 +27,7 @@ use super::{AccessState, CHANGE, CHANGES, UNDO};
 type ChangeLogPage = Page<ViewStores, AccessState>;
 
 const ENTRIES_SHOWN: usize = 100;
-/// Entries that one search for a text reads; the next page goes on from there.
+/// One search for a text reads this many entries; the next page goes on from there.
 const SEARCHED_MAX: usize = 50_000;
 const FIELDS_LISTED: usize = 3;
 const VALUE_CHARS_MAX: usize = 300;
@@ -106,16 +106,16 @@ fn area_label(l10n: &Localizer, area: &str) -> String {
     l10n.tr(&format!("area-{}", area.replace('_', "-")))
 }
 
-/// Returns the newest entries first.
-async fn search(page: &ChangeLogPage, query: &ChangeQuery) -> Result<ChangeList, HttpError> {
+/// Matches the entries that the visitor may read and that fit the query, apart from its text.
+fn entry_filter(page: &ChangeLogPage, query: &ChangeQuery) -> SqlFilter {
     let mut filter = SqlFilter::default();
-    let reader = &page.database.reader;
-    let ChangeQuery { id, area, subject, before, text: wanted } = query;
+    let ChangeQuery { id, area, subject, before, .. } = query;
     for (condition, value) in [("id = ?", id), ("area = ?", area), ("subject = ?", subject), ("id < ?", before)] {
         if !value.is_empty() {
             filter.and(condition, value.as_str());
         }
     }
+
     // The empty text keeps the planner from the index of areas, which would have to sort them all.
     filter.among("area || ''", Some(readable_areas(page).map(|area| area.name).collect()));
     if let Some(stores) = page.principal.stores.only() {
@@ -125,41 +125,48 @@ async fn search(page: &ChangeLogPage, query: &ChangeQuery) -> Result<ChangeList,
         filter.sql +=
             &format!(" AND (store IN ({}) OR store = '' AND area IN ({}))", own.join(", "), shared.join(", "));
     }
+    filter
+}
+
+/// Returns the newest entries first.
+async fn search(page: &ChangeLogPage, query: &ChangeQuery) -> Result<ChangeList, HttpError> {
+    let reader = &page.database.reader;
+    let mut filter = entry_filter(page, query);
     let mut searched_to = None;
-    if !wanted.is_empty() {
+    if !query.text.is_empty() {
         let last =
             format!("SELECT id FROM change_log WHERE {} ORDER BY id DESC LIMIT 1 OFFSET {SEARCHED_MAX}", filter.sql);
         searched_to =
             db::sql(last, filter.values.clone()).fetch_value::<String>(reader).await.map_err(HttpError::internal)?;
         filter.and("id >= ?", searched_to.clone().unwrap_or_default());
-        filter.contains(reader, &["subject", "name", "who"], wanted);
+        filter.contains(reader, &["subject", "name", "who"], &query.text);
     }
+
     let select = format!(
         "SELECT id, at_ms, who, area, subject, name, store, action, fields FROM change_log \
          WHERE {} ORDER BY id DESC LIMIT {ENTRIES_SHOWN}",
         filter.sql
     );
-    let entry = |change_log::Model { id, at_ms, who, area, subject, name, action, fields, .. }| ChangeLogEntry {
-        id,
-        at_ms,
-        who,
-        area,
-        subject,
-        name,
-        action,
-        fields: serde_json::from_str(&fields).unwrap_or_default(),
-    };
     let rows = db::sql(select, filter.values).fetch_rows(reader).await.map_err(HttpError::internal)?;
-    let entries: Vec<ChangeLogEntry> = rows.into_iter().map(entry).collect();
+    let entries: Vec<ChangeLogEntry> = rows.into_iter().map(ChangeLogEntry::from_row).collect();
     let next = entries.get(ENTRIES_SHOWN - 1).map(|last| last.id.clone()).or(searched_to);
     Ok(ChangeList { changes: entries, next_before: next })
 }
 
 fn cut(text: &str, chars_max: usize) -> String {
-    text.chars().take(chars_max).chain(text.chars().nth(chars_max).map(|_| '…')).collect()
+    match text.char_indices().nth(chars_max) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text.to_owned(),
+    }
 }
 
 impl ChangeLogEntry {
+    fn from_row(row: change_log::Model) -> ChangeLogEntry {
+        let change_log::Model { id, at_ms, who, area, subject, name, action, fields, .. } = row;
+        let fields = serde_json::from_str(&fields).unwrap_or_default();
+        ChangeLogEntry { id, at_ms, who, area, subject, name, action, fields }
+    }
+
     fn differences(&self, page: &ChangeLogPage) -> Vec<Difference> {
         let wording = Wording { l10n: &page.l10n, site: None, rights: &page.site.rights };
         let mut all = wording.differences(&self.fields);
@@ -179,7 +186,7 @@ impl ChangeLogEntry {
         )
     }
 
-    fn record(&self, page: &ChangeLogPage) -> Option<String> {
+    fn record_address(&self, page: &ChangeLogPage) -> Option<String> {
         let (route, address) = match (self.area.as_str(), escaped(&self.subject)) {
             _ if matches!(self.action.as_str(), "removed" | "imported") => return None,
             ("items", code) => ("/catalogue/items/{code:.+}", format!("/catalogue/items/{code}")),
@@ -192,44 +199,68 @@ impl ChangeLogEntry {
         };
         page.site.leads_to(route, &page.principal).then_some(address)
     }
+
+    /// Lists the first differences, and counts the rest.
+    fn summary(&self, page: &ChangeLogPage) -> String {
+        let differences = self.differences(page);
+        let mut parts = Vec::new();
+        for Difference { label, before, after } in differences.iter().take(FIELDS_LISTED) {
+            parts.push(format!("{label}: {} → {}", cut(before, LISTED_CHARS_MAX), cut(after, LISTED_CHARS_MAX)));
+        }
+        if differences.len() > FIELDS_LISTED {
+            parts.push(format!("+{}", differences.len() - FIELDS_LISTED));
+        }
+        parts.join("; ")
+    }
+
+    /// Returns `None` if the change cannot be undone.
+    fn undo_route(&self) -> Option<&'static str> {
+        let has_secret = self
+            .fields
+            .iter()
+            .any(|(name, values)| values[0] == HIDDEN || name.starts_with("second_factor") || name == "recovery_codes");
+        if has_secret || self.action == "imported" || (self.area == "users" && self.action != "changed") {
+            return None;
+        }
+        AREAS.into_iter().find(|area| area.name == self.area)?.undo_route
+    }
 }
 
 pub(super) async fn page(page: ChangeLogPage, query: Query<Lenient<ChangeQuery>>) -> HttpResult {
     let l10n = &page.l10n;
-    let clock = &page.clock;
-    let ChangeList { changes: entries, next_before: next } = search(&page, &query).await?;
-    let summary = |entry: &ChangeLogEntry| {
-        let all = entry.differences(&page);
-        let listed = all.iter().take(FIELDS_LISTED).map(|Difference { label, before, after }| {
-            format!("{label}: {} → {}", cut(before, LISTED_CHARS_MAX), cut(after, LISTED_CHARS_MAX))
-        });
-        let more = all.len().checked_sub(FIELDS_LISTED).filter(|more| *more > 0).map(|more| format!("+{more}"));
-        Cell::text(listed.chain(more).collect::<Vec<_>>().join("; ")).tone("wide")
-    };
-    let table = TableOf::new(l10n.tr("menu-changes"), &entries)
+    let ChangeList { changes, next_before } = search(&page, &query).await?;
+    let table = TableOf::new(l10n.tr("menu-changes"), &changes)
         .text(l10n.tr("column-at"), |entry| {
-            Cell::link(l10n.time(entry.at_ms, clock), with_query(CHANGE, [("id", entry.id.as_str())]))
+            Cell::link(l10n.time(entry.at_ms, &page.clock), with_query(CHANGE, [("id", entry.id.as_str())]))
         })
         .text(l10n.tr("column-who"), |entry| entry.who(l10n))
         .text(l10n.tr("column-what"), |entry| Cell {
-            link: entry.record(&page),
+            link: entry.record_address(&page),
             ..Cell::text(entry.title(l10n)).tone("wide")
         })
         .text(l10n.tr("column-action"), |entry| l10n.word(&entry.action))
-        .text(l10n.tr("column-change"), |entry| summary(entry));
-    let given = [("area", query.area.as_str()), ("subject", &query.subject), ("text", &query.text)];
-    let choices = readable_areas(&page).map(|area| choice(area.name, area_label(l10n, area.name)));
-    let choices = FieldKind::Choice([choice("", l10n.tr("area-all"))].into_iter().chain(choices).collect());
-    let kinds = given.into_iter().zip([choices, FieldKind::Text, FieldKind::Search]);
-    let fields = kinds.map(|((name, value), kind)| {
-        Field::new(name, l10n.tr(&format!("changes-{name}")), kind).optional().with(value)
-    });
+        .text(l10n.tr("column-change"), |entry| Cell::text(entry.summary(&page)).tone("wide"));
+
     let mut list = Section::of(table.or(l10n.tr("changes-none"))).note(l10n.tr("changes-note"));
-    list.filter = Some(Form::get(CHANGES, fields.collect(), l10n.tr("search")));
-    list.links.extend(
-        next.map(|id| (l10n.tr("older"), with_query(CHANGES, given.into_iter().chain([("before", id.as_str())])))),
-    );
+    list.filter = Some(search_form(&page, &query));
+    if let Some(before) = next_before {
+        let older =
+            [("area", query.area.as_str()), ("subject", &query.subject), ("text", &query.text), ("before", &before)];
+        list.links.push((l10n.tr("older"), with_query(CHANGES, older)));
+    }
     page.render_sheet(&l10n.tr("menu-changes"), CHANGES, &PageLayout { sections: vec![list], ..PageLayout::default() })
+}
+
+fn search_form(page: &ChangeLogPage, query: &ChangeQuery) -> Form {
+    let l10n = &page.l10n;
+    let mut areas = vec![choice("", l10n.tr("area-all"))];
+    areas.extend(readable_areas(page).map(|area| choice(area.name, area_label(l10n, area.name))));
+    let fields = vec![
+        Field::new("area", l10n.tr("changes-area"), FieldKind::Choice(areas)).optional().with(&query.area),
+        Field::new("subject", l10n.tr("changes-subject"), FieldKind::Text).optional().with(&query.subject),
+        Field::new("text", l10n.tr("changes-text"), FieldKind::Search).optional().with(&query.text),
+    ];
+    Form::get(CHANGES, fields, l10n.tr("search"))
 }
 
 pub(super) async fn entry(page: ChangeLogPage, query: Query<Lenient<ChangeQuery>>) -> HttpResult {
@@ -240,29 +271,22 @@ pub(super) async fn entry(page: ChangeLogPage, query: Query<Lenient<ChangeQuery>
         .text(l10n.tr("column-field"), |difference| difference.label.clone())
         .text(l10n.tr("column-before"), |difference| Cell::text(cut(&difference.before, VALUE_CHARS_MAX)).tone("wide"))
         .text(l10n.tr("column-after"), |difference| Cell::text(cut(&difference.after, VALUE_CHARS_MAX)).tone("wide"));
+
     let mut section = Section::of(table.or(l10n.tr("nothing")));
     section.facts =
         vec![(l10n.tr("column-at"), l10n.time(entry.at_ms, &page.clock)), (l10n.tr("column-who"), entry.who(l10n))];
     section
         .links
         .push((l10n.tr("history"), with_query(CHANGES, [("area", entry.area.as_str()), ("subject", &entry.subject)])));
-    section.links.extend(entry.record(&page).map(|address| (l10n.tr("open-record"), address)));
-    let is_hidden = entry
-        .fields
-        .iter()
-        .any(|(name, values)| values[0] == HIDDEN || name.starts_with("second_factor") || name == "recovery_codes");
-    let is_possible = !is_hidden && entry.action != "imported" && (entry.area != "users" || entry.action == "changed");
-    let route = AREAS
-        .into_iter()
-        .find(|area| area.name == entry.area)
-        .and_then(|area| area.undo_route)
-        .filter(|route| is_possible && page.site.leads_to(route, &page.principal));
-    match route {
-        Some(route) => section.forms.push(
-            Form::post("", route, vec![button("undo", l10n.tr("undo")).asks(l10n.tr("undo-sure"))])
-                .hidden("id", &entry.id),
-        ),
-        None => section.note = l10n.tr("undo-not-here"),
+    section.links.extend(entry.record_address(&page).map(|address| (l10n.tr("open-record"), address)));
+
+    if let Some(route) = entry.undo_route()
+        && page.site.leads_to(route, &page.principal)
+    {
+        let undo = button("undo", l10n.tr("undo")).asks(l10n.tr("undo-sure"));
+        section.forms.push(Form::post("", route, vec![undo]).hidden("id", &entry.id));
+    } else {
+        section.note = l10n.tr("undo-not-here");
     }
     page.render_sheet(&entry.title(l10n), CHANGES, &PageLayout { sections: vec![section], ..PageLayout::default() })
 }

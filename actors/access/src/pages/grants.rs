@@ -18,9 +18,9 @@ const NAME_CHARS_MAX: usize = 60;
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct AccessGrant {
     pub(super) role: Role,
-    /// Empty: the whole chain.
+    /// An empty list stands for the whole chain.
     pub(super) stores: Vec<StoreId>,
-    /// The ids of the rights to which the role is narrowed. Empty: it is not narrowed.
+    /// The role is narrowed to the rights with these ids, unless the list is empty.
     pub(super) rights: Vec<String>,
 }
 
@@ -29,11 +29,13 @@ pub(super) fn role_name(l10n: &Localizer, role: Role) -> String {
 }
 
 impl AccessGrant {
-    pub(super) fn rights(&self, known: &RightRegistry) -> impl Iterator<Item = Right> {
-        known.of_role(self.role).filter(|right| self.rights.is_empty() || self.rights.iter().any(|id| id == right.id()))
+    pub(super) fn rights(&self, registry: &RightRegistry) -> impl Iterator<Item = Right> {
+        registry
+            .of_role(self.role)
+            .filter(|right| self.rights.is_empty() || self.rights.iter().any(|id| id == right.id()))
     }
 
-    /// Whether the visitor of `page` has all these rights and stores.
+    /// Returns whether the visitor of `page` has all these rights and stores.
     pub(super) fn is_within(&self, page: &AdminPage) -> bool {
         let giver = &page.principal;
         giver.stores.cover(&self.stores) && self.rights(&page.site.rights).all(|right| giver.may(right))
@@ -41,29 +43,37 @@ impl AccessGrant {
 
     pub(super) fn require_within(&self, page: &AdminPage) -> Result<(), HttpError> {
         let giver = &page.principal;
+        if !giver.stores.cover(&self.stores) {
+            return Err(HttpError::other_stores(giver));
+        }
         match self.rights(&page.site.rights).find(|right| !giver.may(*right)) {
-            _ if !giver.stores.cover(&self.stores) => Err(HttpError::other_stores(giver)),
             Some(right) => Err(HttpError::right_missing(giver, right)),
             None => Ok(()),
         }
     }
 
-    pub(super) fn read(page: &AdminPage, sent: &FormData) -> Result<AccessGrant, HttpError> {
-        let wrong = |key, given: &str| HttpError::against_rules(page.l10n.tr_with(key, [("given", given.into())]));
-        let role: Role = text(sent, "role").parse().map_err(|_| wrong("form-not-choice", text(sent, "role")))?;
-        let codes = text(sent, "stores").lines().map(str::trim).filter(|code| !code.is_empty() && !page.is_store);
-        let directory = page.site.directory();
-        let stores = codes
-            .map(|code| StoreId::new(directory.code_of(code)).map_err(|_| wrong("not-a-store", code)))
-            .collect::<Result<_, _>>()?;
-        let ticked: Vec<&str> = texts(sent, "rights").collect();
+    pub(super) fn read(page: &AdminPage, form: &FormData) -> Result<AccessGrant, HttpError> {
+        let invalid = |key, value: &str| HttpError::against_rules(page.l10n.tr_with(key, [("given", value.into())]));
+        let role: Role = text(form, "role").parse().map_err(|_| invalid("form-not-choice", text(form, "role")))?;
+
+        let mut stores = Vec::new();
+        if !page.is_store {
+            let directory = page.site.directory();
+            for code in text(form, "stores").lines().map(str::trim).filter(|code| !code.is_empty()) {
+                stores.push(StoreId::new(directory.code_of(code)).map_err(|_| invalid("not-a-store", code))?);
+            }
+        }
+
+        let ticked: Vec<&str> = texts(form, "rights").collect();
         let rights: Vec<_> =
             page.site.rights.of_role(role).map(Right::id).filter(|id| ticked.contains(id)).map(str::to_owned).collect();
         if rights.is_empty() && !ticked.is_empty() {
             return Err(HttpError::against_rules(page.tr("no-right-of-role")));
         }
+
         let grant = AccessGrant { role, stores, rights };
-        grant.require_within(page).map(|()| grant)
+        grant.require_within(page)?;
+        Ok(grant)
     }
 
     pub(super) fn stores_text(&self, l10n: &Localizer, directory: &Directory) -> String {
@@ -84,34 +94,29 @@ pub(super) fn fields(page: &AdminPage, current: Option<Role>) -> Vec<Field> {
     let may_give = |role: Role| page.site.rights.of_role(role).all(|right| page.may(right));
     let roles =
         Role::ALL.into_iter().filter(|role| Some(*role) == current || *role == page.principal.role || may_give(*role));
+    let roles = roles.map(|role| choice(role.as_str(), role_name(l10n, role))).collect();
+    let mut fields = vec![Field::new("role", l10n.tr("field-role"), FieldKind::Choice(roles))];
+
+    if !page.is_store {
+        let own_stores = page.principal.stores.only().unwrap_or_default().join("\n");
+        let stores = Field::new("stores", l10n.tr("field-stores"), FieldKind::Texts).help(l10n.tr("stores-help"));
+        fields.push(stores.with(own_stores));
+    }
+
     let rights = page.site.rights.iter().filter(|right| page.may(*right) && *right != KeepOwnAccount);
-    let stores = Field::new("stores", l10n.tr("field-stores"), FieldKind::Texts).help(l10n.tr("stores-help"));
-    let fields = [
-        Some(Field::new(
-            "role",
-            l10n.tr("field-role"),
-            FieldKind::Choice(roles.map(|role| choice(role.as_str(), role_name(l10n, role))).collect()),
-        )),
-        (!page.is_store).then(|| stores.with(page.principal.stores.only().unwrap_or_default().join("\n"))),
-        Some(
-            Field::new(
-                "rights",
-                l10n.tr("rights-only"),
-                FieldKind::Words(rights.map(|right| choice(right.id(), right.label(l10n))).collect()),
-            )
-            .help(l10n.tr("rights-help")),
-        ),
-    ];
-    fields.into_iter().flatten().collect()
+    let rights = rights.map(|right| choice(right.id(), right.label(l10n))).collect();
+    fields.push(Field::new("rights", l10n.tr("rights-only"), FieldKind::Words(rights)).help(l10n.tr("rights-help")));
+    fields
 }
 
-pub(super) fn name<'a>(l10n: &Localizer, sent: &'a FormData) -> Result<&'a str, HttpError> {
-    let name = text(sent, "name");
+pub(super) fn read_name<'a>(l10n: &Localizer, form: &'a FormData) -> Result<&'a str, HttpError> {
+    let name = text(form, "name");
     let is_usable = (1..=NAME_CHARS_MAX).contains(&name.chars().count())
         && !name.contains(|letter: char| letter.is_control() || letter == '(');
-    is_usable
-        .then_some(name)
-        .ok_or_else(|| HttpError::against_rules(l10n.tr_with("not-a-name", [("max", NAME_CHARS_MAX.into())])))
+    if !is_usable {
+        return Err(HttpError::against_rules(l10n.tr_with("not-a-name", [("max", NAME_CHARS_MAX.into())])));
+    }
+    Ok(name)
 }
 
 pub(super) async fn roles(page: AdminPage) -> HttpResult {

@@ -29,85 +29,132 @@ struct OwnAccountForm<'a> {
 }
 
 impl OwnAccountForm<'_> {
-    fn read(sent: &FormData) -> OwnAccountForm<'_> {
+    fn read(form: &FormData) -> OwnAccountForm<'_> {
         let untrimmed =
-            |field: &str| sent.iter().find(|(name, _)| name == field).map(|(_, text)| text.clone()).unwrap_or_default();
+            |field: &str| form.iter().find(|(name, _)| name == field).map(|(_, text)| text.clone()).unwrap_or_default();
         OwnAccountForm {
-            action: text(sent, ACTION),
+            action: text(form, ACTION),
             current_password: untrimmed("current"),
             new_password: untrimmed("new"),
             repeated_password: untrimmed("again"),
-            code: text(sent, "code"),
-            secret: secret_of(sent),
+            code: text(form, "code"),
+            secret: secret_of(form),
         }
     }
 }
 
-fn secret_of(sent: &FormData) -> Option<Vec<u8>> {
-    BASE32_NOPAD.decode(text(sent, "secret").as_bytes()).ok().filter(|secret| secret.len() == SECRET_BYTES)
+fn secret_of(form: &FormData) -> Option<Vec<u8>> {
+    BASE32_NOPAD.decode(text(form, "secret").as_bytes()).ok().filter(|secret| secret.len() == SECRET_BYTES)
+}
+
+fn password_field(page: &OwnAccountPage, name: &str) -> Field {
+    Field::new(name, page.tr(&format!("me-{name}")), FieldKind::Password)
+}
+
+fn action_form(page: &OwnAccountPage, action: &'static str, label: &str, fields: Vec<Field>) -> Form {
+    Form::post("", ME, vec![button(action, page.tr(label))]).fields(fields)
+}
+
+fn factor_form(page: &OwnAccountPage, action: &'static str, label: &str) -> Form {
+    let code = Field::new("code", page.tr("sign-in-code"), FieldKind::Text);
+    action_form(page, action, label, vec![code, password_field(page, "current")])
+}
+
+fn role_section(page: &OwnAccountPage) -> Section {
+    let l10n = &page.l10n;
+    let rights = page.site.rights.of_role(page.principal.role).filter(|right| page.may(*right));
+    let rights: Vec<_> = rights.map(|right| right.label(l10n)).collect();
+    let stores = match page.principal.stores.only() {
+        Some(codes) => store_names(&page.site.directory(), codes),
+        None => l10n.tr("all-stores"),
+    };
+
+    let mut section = Section::new(role_name(l10n, page.principal.role));
+    section.facts = vec![(l10n.tr("field-stores"), stores), (l10n.tr("field-rights"), rights.join(", "))];
+    section.links.push((l10n.tr("tab-interface"), web::openapi::PAGE.to_owned()));
+    section
+}
+
+fn password_section(page: &OwnAccountPage) -> Section {
+    let fields = ["current", "new", "again"].map(|name| password_field(page, name));
+    let mut section = Section::new(page.tr("field-password")).note(page.tr("me-password-note"));
+    section.forms.push(action_form(page, "password", "me-change-password", fields.into()));
+    section
+}
+
+fn active_factor_section(page: &OwnAccountPage) -> Section {
+    let mut section = Section::new(page.tr("field-second-factor")).note(page.tr("me-factor-on"));
+    section.forms.push(factor_form(page, "factor_off", "me-turn-off"));
+    section
+}
+
+fn factor_setup_section(page: &OwnAccountPage, refused_form: &FormData) -> Section {
+    // After a mistyped code the app keeps the key that it has scanned.
+    let secret = secret_of(refused_form).unwrap_or_else(|| rand::random::<[u8; SECRET_BYTES]>().into());
+    let key = BASE32_NOPAD.encode(&secret);
+    let issuer = escaped(&format!("OpenStore {}", page.site.name));
+    let address = format!("otpauth://totp/{issuer}:{}?secret={key}&issuer={issuer}", escaped(&page.principal.name));
+
+    let mut section = Section::new(page.tr("field-second-factor")).note(page.tr("me-factor-off"));
+    section.html = qr::picture(page.tr("me-qr"), &address).unwrap_or_default();
+    section.facts.push((page.tr("me-key"), key.clone()));
+    section.forms.push(factor_form(page, "factor_on", "me-turn-on").hidden("secret", key));
+    section
+}
+
+async fn recovery_section(page: &OwnAccountPage) -> Result<Section, HttpError> {
+    let name = &page.principal.name;
+    let hashes = second_factor::recovery_hashes(&page.database.reader, name).await.map_err(HttpError::internal)?;
+    let note = page.l10n.tr_with("me-codes-left", [("count", hashes.len().into())]);
+    let mut section = Section::new(page.tr("field-recovery-codes")).note(note);
+    section.forms.push(action_form(page, "recovery_codes", "me-make-codes", vec![password_field(page, "current")]));
+    Ok(section)
 }
 
 async fn render_account(page: &OwnAccountPage, flash: Flash) -> HttpResult {
-    let l10n = &page.l10n;
     let name = &page.principal.name;
-    let secret = |name: &str| Field::new(name, l10n.tr(&format!("me-{name}")), FieldKind::Password);
-    let form =
-        |act: &'static str, label: &str, fields| Form::post("", ME, vec![button(act, l10n.tr(label))]).fields(fields);
-    let mut about = Section::new(role_name(l10n, page.principal.role));
-    let held = page.site.rights.of_role(page.principal.role).filter(|right| page.may(*right));
-    let rights: Vec<_> = held.map(|right| right.label(l10n)).collect();
-    let stores = page
-        .principal
-        .stores
-        .only()
-        .map_or_else(|| l10n.tr("all-stores"), |codes| store_names(&page.site.directory(), codes));
-    about.facts = vec![(l10n.tr("field-stores"), stores), (l10n.tr("field-rights"), rights.join(", "))];
-    about.links.push((l10n.tr("tab-interface"), web::openapi::PAGE.to_owned()));
     if page.principal.is_from_office {
-        about.note = l10n.tr("me-office");
-        return page.render_sheet(name, "", &PageLayout { flash, sections: vec![about], ..PageLayout::default() });
+        let sections = vec![role_section(page).note(page.tr("me-office"))];
+        return page.render_sheet(name, "", &PageLayout { flash, sections, ..PageLayout::default() });
     }
-    let mut password = Section::new(l10n.tr("field-password")).note(l10n.tr("me-password-note"));
-    password.forms.push(form(
-        "password",
-        "me-change-password",
-        vec![secret("current"), secret("new"), secret("again")],
-    ));
 
-    let mut factor = Section::new(l10n.tr("field-second-factor"));
-    let code = Field::new("code", l10n.tr("sign-in-code"), FieldKind::Text);
-    let mut recovery = None;
-    if second_factor::users(&page.database).await.map_err(HttpError::internal)?.contains(name) {
-        factor.note = l10n.tr("me-factor-on");
-        let left =
-            second_factor::recovery_hashes(&page.database.reader, name).await.map_err(HttpError::internal)?.len();
-        let mut codes =
-            Section::new(l10n.tr("field-recovery-codes")).note(l10n.tr_with("me-codes-left", [("count", left.into())]));
-        codes.forms.push(form("recovery_codes", "me-make-codes", vec![secret("current")]));
-        recovery = Some(codes);
-        factor.forms.push(form("factor_off", "me-turn-off", vec![code, secret("current")]));
-    } else {
-        // After a mistyped code the app keeps the key that it has scanned.
-        let key = BASE32_NOPAD
-            .encode(&secret_of(&flash.form_data).unwrap_or_else(|| rand::random::<[u8; SECRET_BYTES]>().into()));
-        let issuer = escaped(&format!("OpenStore {}", page.site.name));
-        let address = format!("otpauth://totp/{issuer}:{}?secret={key}&issuer={issuer}", escaped(name));
-        factor.note = l10n.tr("me-factor-off");
-        factor.html = qr::picture(l10n.tr("me-qr"), &address).unwrap_or_default();
-        factor.facts.push((l10n.tr("me-key"), key.clone()));
-        factor.forms.push(form("factor_on", "me-turn-on", vec![code, secret("current")]).hidden("secret", key));
-    }
+    let has_factor = second_factor::users(&page.database).await.map_err(HttpError::internal)?.contains(name);
+    let recovery = if has_factor { Some(recovery_section(page).await?) } else { None };
+    let mut factor =
+        if has_factor { active_factor_section(page) } else { factor_setup_section(page, &flash.form_data) };
     let sections = if page.principal.must_visit.is_some() {
-        factor.note = format!("{} {}", l10n.tr("me-factor-required"), factor.note);
+        factor.note = format!("{} {}", page.tr("me-factor-required"), factor.note);
         vec![factor]
     } else {
-        [about, password, factor].into_iter().chain(recovery).collect()
+        [role_section(page), password_section(page), factor].into_iter().chain(recovery).collect()
     };
     page.render_sheet(name, "", &PageLayout { flash, sections, ..PageLayout::default() })
 }
 
 pub(super) async fn page(page: OwnAccountPage) -> HttpResult {
     render_account(&page, Flash::default()).await
+}
+
+/// Returns the visitor's account if `typed` is its password.
+async fn verify_password(page: &OwnAccountPage, typed: String) -> Result<Account, HttpError> {
+    let account = people::find(&page.database.reader, &page.principal.name).await.map_err(HttpError::internal)?;
+    let hash = account.as_ref().map(|account| account.password_hash.clone());
+    let is_right = HashingTurn::wait().await?.run(move || password::is_right(&typed, hash.as_deref())).await?;
+    match account {
+        Some(account) if is_right => Ok(account),
+        _ => Err(HttpError::against_rules(page.tr("me-wrong-password"))),
+    }
+}
+
+async fn hash_new_password(page: &OwnAccountPage, new: String, repeated: String) -> Result<String, HttpError> {
+    let is_confirmed = new == repeated;
+    match HashingTurn::wait().await?.run(move || password::hash(&new)).await? {
+        Ok(hash) if is_confirmed => Ok(hash),
+        _ => {
+            let lengths = [("min", PASSWORD_CHARS_MIN.into()), ("max", PASSWORD_CHARS_MAX.into())];
+            Err(HttpError::against_rules(page.l10n.tr_with("me-bad-password", lengths)))
+        }
+    }
 }
 
 /// Returns the recovery codes, if it has made new ones.
@@ -117,50 +164,39 @@ async fn apply_action(page: &OwnAccountPage, form: OwnAccountForm<'_>) -> Result
     }
     let name = &page.principal.name;
     page.throttle.attempt(&[name]).map_err(HttpError::from)?;
-    let wrong = |key: &str| HttpError::against_rules(page.tr(key));
-    let account = people::find(&page.database.reader, name).await.map_err(HttpError::internal)?;
-    let current = form.current_password;
-    let stored = account.as_ref().map(|account| account.password_hash.clone());
-    let is_right = HashingTurn::wait().await?.run(move || password::is_right(&current, stored.as_deref())).await?;
-    let account = account.filter(|_| is_right).ok_or_else(|| wrong("me-wrong-password"))?;
+    let account = verify_password(page, form.current_password).await?;
     let has_factor = second_factor::users(&page.database).await.map_err(HttpError::internal)?.contains(name);
+
+    let wrong_code = || HttpError::against_rules(page.tr("me-wrong-code"));
     let mut codes = Vec::new();
     let stored = match form.action {
         "recovery_codes" if has_factor => {
             second_factor::make_recovery_codes(&page.database, name).await.map(|made| codes = made)
         }
         "factor_on" if !has_factor => {
-            let proved = form.secret.and_then(|secret| {
-                let last_step = second_factor::step_of(&secret, form.code)?;
-                Some(FactorSecret { secret, last_step })
-            });
-            people::set_second_factor(&page.database, name, name, Some(proved.ok_or_else(|| wrong("me-wrong-code"))?))
-                .await
+            let secret = form.secret.ok_or_else(wrong_code)?;
+            let last_step = second_factor::step_of(&secret, form.code).ok_or_else(wrong_code)?;
+            people::set_second_factor(&page.database, name, name, Some(FactorSecret { secret, last_step })).await
         }
-        "factor_off"
-            if second_factor::passes(&page.database, name, form.code).await.map_err(HttpError::internal)? =>
-        {
+        "factor_off" => {
+            if !second_factor::passes(&page.database, name, form.code).await.map_err(HttpError::internal)? {
+                return Err(wrong_code());
+            }
             people::set_second_factor(&page.database, name, name, None).await
         }
         "password" => {
             page.throttle.forgive(&[name]);
-            let new = form.new_password;
-            let again = form.repeated_password;
-            let hash =
-                HashingTurn::wait().await?.run(move || password::hash(&new).ok().filter(|_| new == again)).await?;
-            let lengths = [("min", PASSWORD_CHARS_MIN.into()), ("max", PASSWORD_CHARS_MAX.into())];
-            let password_hash =
-                hash.ok_or_else(|| HttpError::against_rules(page.l10n.tr_with("me-bad-password", lengths)))?;
+            let password_hash = hash_new_password(page, form.new_password, form.repeated_password).await?;
             people::put(&page.database, name, name, Some(Account { password_hash, ..account })).await
         }
-        _ => return Err(wrong("me-wrong-code")),
+        _ => return Err(wrong_code()),
     };
     page.throttle.forgive(&[name]);
     stored.map(|()| codes).map_err(HttpError::internal)
 }
 
-pub(super) async fn change(page: OwnAccountPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    match apply_action(&page, OwnAccountForm::read(&sent)).await {
+pub(super) async fn change(page: OwnAccountPage, FormBody(form): FormBody<FormData>) -> HttpResult {
+    match apply_action(&page, OwnAccountForm::read(&form)).await {
         Ok(codes) if codes.is_empty() => Ok(redirect(ME)),
         Ok(codes) => {
             let mut section = Section::new(page.tr("field-recovery-codes")).note(page.tr("me-codes-made"));
@@ -172,6 +208,6 @@ pub(super) async fn change(page: OwnAccountPage, FormBody(sent): FormBody<FormDa
                 &PageLayout { sections: vec![section], ..PageLayout::default() },
             )
         }
-        Err(refusal) => render_account(&page, Flash::refused(refusal, sent)).await,
+        Err(refusal) => render_account(&page, Flash::refused(refusal, form)).await,
     }
 }

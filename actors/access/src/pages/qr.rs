@@ -3,7 +3,7 @@
 use askama::Template;
 use qrcode::{Color, QrCode};
 
-/// Modules of white around a QR code, which readers need.
+/// Readers need this many white modules around a QR code.
 const MARGIN: usize = 4;
 
 #[derive(Template)]
@@ -17,7 +17,7 @@ struct QrTemplate {
     path: String,
 }
 
-/// The markup of the code of `text`; `None` if that is too long for one.
+/// Returns the markup of the code of `text`, or `None` if that is too long for one.
 pub(super) fn picture(label: String, text: &str) -> Option<String> {
     let code = QrCode::new(text).ok()?;
     let dark = code.to_colors().into_iter().enumerate().filter(|(_, color)| *color == Color::Dark);

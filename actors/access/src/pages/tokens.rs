@@ -15,7 +15,8 @@ use super::grants::{self, AccessGrant, role_name};
 use super::{AdminPage, TOKENS, render};
 use crate::tokens;
 
-const DAYS: [i64; 4] = [365, 30, 90, 1_825];
+/// The first one is the default.
+const LIFETIME_DAYS: [i64; 4] = [365, 30, 90, 1_825];
 const TOKENS_MAX: usize = 2_000;
 
 struct TokenRow {
@@ -25,21 +26,27 @@ struct TokenRow {
     expires_ms: i64,
 }
 
-async fn all(page: &AdminPage) -> Result<Vec<TokenRow>, HttpError> {
-    let token = |api_token::Model { name, role, stores, rights, issued_by, expires_ms, .. }| {
-        let rights = rights.split(',').map(str::to_owned).collect();
-        let grant = AccessGrant { role: role.parse().ok()?, stores: serde_json::from_str(&stores).ok()?, rights };
-        Some(TokenRow { name, grant, issued_by, expires_ms })
+/// Returns `None` if the role or the stores cannot be read.
+fn decode_token(row: api_token::Model) -> Option<TokenRow> {
+    let grant = AccessGrant {
+        role: row.role.parse().ok()?,
+        stores: serde_json::from_str(&row.stores).ok()?,
+        rights: row.rights.split(',').map(str::to_owned).collect(),
     };
-    let stored = tokens::all(&page.database.reader).await.map_err(HttpError::internal)?;
-    Ok(stored.into_iter().filter_map(token).collect())
+    Some(TokenRow { name: row.name, grant, issued_by: row.issued_by, expires_ms: row.expires_ms })
+}
+
+async fn load_tokens(page: &AdminPage) -> Result<Vec<TokenRow>, HttpError> {
+    let rows = tokens::all(&page.database.reader).await.map_err(HttpError::internal)?;
+    Ok(rows.into_iter().filter_map(decode_token).collect())
 }
 
 async fn render_tokens(page: &AdminPage, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
-    let mut tokens = all(page).await?;
+    let mut tokens = load_tokens(page).await?;
     let clock = &page.clock;
     tokens.retain(|token| token.grant.is_within(page));
+
     let tone = |token: &TokenRow| if token.expires_ms < Clock::system().now_ms() { "bad" } else { "" };
     let table = TableOf::new(l10n.tr("tab-tokens"), &tokens)
         .text(l10n.tr("field-name"), |row| row.name.clone())
@@ -48,33 +55,41 @@ async fn render_tokens(page: &AdminPage, flash: Flash) -> HttpResult {
         .text(l10n.tr("field-rights"), |row| row.grant.rights_text(page))
         .text(l10n.tr("token-issued-by"), |row| row.issued_by.clone())
         .text(l10n.tr("token-expires"), |row| Cell::text(l10n.time(row.expires_ms, clock)).tone(tone(row)));
+
     let mut list = Section::of(table.or(l10n.tr("nothing"))).note(l10n.tr("tokens-note"));
-    let days = DAYS.map(|days| choice(days.to_string(), l10n.tr_with("ago-days", [("n", days.into())])));
-    let own = vec![
+    list.forms.push(issue_form(page));
+    if !tokens.is_empty() {
+        list.forms.push(revoke_form(page, &tokens));
+    }
+    render(page, &l10n.tr("tab-tokens"), TOKENS, flash, vec![list])
+}
+
+fn issue_form(page: &AdminPage) -> Form {
+    let l10n = &page.l10n;
+    let days = LIFETIME_DAYS.map(|days| choice(days.to_string(), l10n.tr_with("ago-days", [("n", days.into())])));
+    let mut fields = vec![
         Field::new("name", l10n.tr("field-name"), FieldKind::Text).heading(l10n.tr("token-new")),
         Field::new("days", l10n.tr("token-lasts"), FieldKind::Choice(days.into())),
     ];
-    let issue = Form::post(l10n.tr("token-issue"), TOKENS, vec![button("issue", l10n.tr("token-issue"))]);
-    list.forms.push(issue.fields([own, grants::fields(page, None)].concat()));
-    if !tokens.is_empty() {
-        let which = Field::new(
-            "name",
-            l10n.tr("field-name"),
-            FieldKind::Choice(tokens.iter().map(|row| choice(&row.name, &row.name)).collect()),
-        );
-        let revoke = button("revoke", l10n.tr("token-revoke")).asks(l10n.tr("token-revoke-sure"));
-        list.forms.push(Form::post(l10n.tr("token-revoke"), TOKENS, vec![revoke]).fields(vec![which]));
-    }
-    render(page, &l10n.tr("tab-tokens"), TOKENS, flash, vec![list])
+    fields.extend(grants::fields(page, None));
+    Form::post(l10n.tr("token-issue"), TOKENS, vec![button("issue", l10n.tr("token-issue"))]).fields(fields)
+}
+
+fn revoke_form(page: &AdminPage, tokens: &[TokenRow]) -> Form {
+    let names = tokens.iter().map(|token| choice(&token.name, &token.name)).collect();
+    let field = Field::new("name", page.tr("field-name"), FieldKind::Choice(names));
+    let revoke = button("revoke", page.tr("token-revoke")).asks(page.tr("token-revoke-sure"));
+    Form::post(page.tr("token-revoke"), TOKENS, vec![revoke]).fields(vec![field])
 }
 
 pub(super) async fn page(page: AdminPage) -> HttpResult {
     render_tokens(&page, Flash::default()).await
 }
 
-async fn revoke(page: &AdminPage, sent: &FormData) -> Result<Flash, HttpError> {
-    let name = grants::name(&page.l10n, sent)?;
-    let token = all(page).await?.into_iter().find(|token| token.name == name).ok_or_else(HttpError::no_such_page)?;
+async fn revoke(page: &AdminPage, form: &FormData) -> Result<Flash, HttpError> {
+    let name = grants::read_name(&page.l10n, form)?;
+    let token =
+        load_tokens(page).await?.into_iter().find(|token| token.name == name).ok_or_else(HttpError::no_such_page)?;
     token.grant.require_within(page)?;
     tokens::revoke(&page.database, &page.principal.name, name, json!(token.grant))
         .await
@@ -82,16 +97,17 @@ async fn revoke(page: &AdminPage, sent: &FormData) -> Result<Flash, HttpError> {
     Ok(Flash::done(Some(page.tr("done"))))
 }
 
-async fn issue(page: &AdminPage, sent: &FormData) -> Result<Flash, HttpError> {
-    let name = grants::name(&page.l10n, sent)?;
-    let issued = all(page).await?;
+async fn issue(page: &AdminPage, form: &FormData) -> Result<Flash, HttpError> {
+    let name = grants::read_name(&page.l10n, form)?;
+    let issued = load_tokens(page).await?;
     if issued.iter().any(|token| token.name == name) {
         return Err(HttpError::conflict(page.tr("name-taken")));
     }
     if issued.len() >= TOKENS_MAX {
         return Err(HttpError::conflict(page.tr("tokens-limit")));
     }
-    let mut grant = AccessGrant::read(page, sent)?;
+
+    let mut grant = AccessGrant::read(page, form)?;
     let token = format!("os_{}", random_token());
     // A token that could issue tokens would never expire.
     let rights = grant.rights(&page.site.rights).filter(|right| ![ManageUsers, KeepOwnAccount].contains(right));
@@ -99,7 +115,8 @@ async fn issue(page: &AdminPage, sent: &FormData) -> Result<Flash, HttpError> {
     if grant.rights.is_empty() {
         return Err(HttpError::against_rules(page.tr("no-right-of-role")));
     }
-    let days = text(sent, "days").parse().ok().filter(|days| DAYS.contains(days)).unwrap_or(DAYS[0]);
+
+    let days = text(form, "days").parse().ok().filter(|days| LIFETIME_DAYS.contains(days)).unwrap_or(LIFETIME_DAYS[0]);
     let row = api_token::Model {
         name: name.to_owned(),
         hash: hash_of(&token).to_vec(),
@@ -113,11 +130,11 @@ async fn issue(page: &AdminPage, sent: &FormData) -> Result<Flash, HttpError> {
     Ok(Flash::done(Some(page.l10n.tr_with("token-is", [("token", token.into())]))))
 }
 
-pub(super) async fn change(page: AdminPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    let outcome = match text(&sent, ACTION) {
-        "revoke" => revoke(&page, &sent).await,
-        _ => issue(&page, &sent).await,
+pub(super) async fn change(page: AdminPage, FormBody(form): FormBody<FormData>) -> HttpResult {
+    let outcome = match text(&form, ACTION) {
+        "revoke" => revoke(&page, &form).await,
+        _ => issue(&page, &form).await,
     };
-    let flash = outcome.unwrap_or_else(|refusal| Flash::refused(refusal, sent));
+    let flash = outcome.unwrap_or_else(|refusal| Flash::refused(refusal, form));
     render_tokens(&page, flash).await
 }

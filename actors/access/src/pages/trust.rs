@@ -47,7 +47,9 @@ pub fn trust_pages(certificate: Arc<BrowserCertificate>, concerns: &Concerns) ->
     let watched = certificate.clone();
     concerns.watch(Concern::CertificateExpiring, move || watched.expiry_warning());
     Pages::new(&MENU, routes, TrustPageState { certificate: certificate.clone() }).banner(move |l10n, principal| {
-        certificate.problem().filter(|_| principal.may(ViewStores))?;
+        if certificate.problem().is_none() || !principal.may(ViewStores) {
+            return None;
+        }
         Some(Banner { text: l10n.tr("trust-not-renewed"), href: TRUST_PAGE, is_urgent: false })
     })
 }
@@ -73,20 +75,20 @@ struct TrustPage {
     problem: Option<String>,
 }
 
-/// How a phone finds the server.
+/// A phone finds the server by these addresses.
 struct PhoneAddress {
-    /// Without TLS, because the phone cannot trust the server yet.
+    /// This address is without TLS, because the phone cannot trust the server yet.
     trust_page: String,
     qr_code: String,
     first_page: String,
 }
 
-/// The host and port under which phones reach the server: those of this request, unless they mean "this machine".
+/// Phones reach the server under the host and port of this request, unless those mean "this machine".
 fn host_for_phones(request: &HttpRequest, addresses: &[IpAddr]) -> Option<String> {
-    let asked = requested_host(request)?;
-    let port = asked.port_u16().unwrap_or(HTTPS_PORT);
-    if !is_loopback(&asked) {
-        return Some(format!("{}:{port}", asked.host()));
+    let requested = requested_host(request)?;
+    let port = requested.port_u16().unwrap_or(HTTPS_PORT);
+    if !is_loopback(&requested) {
+        return Some(format!("{}:{port}", requested.host()));
     }
     let address = addresses.iter().find(|address| !address.is_loopback())?;
     Some(SocketAddr::new(*address, port).to_string())
@@ -99,7 +101,7 @@ fn fingerprint_lines(authority: &PublicAuthority) -> Vec<String> {
     bytes.chunks(FINGERPRINT_BYTES_PER_LINE).map(<[&str]>::concat).collect()
 }
 
-fn listed(names: &[HostName]) -> String {
+fn join_names(names: &[HostName]) -> String {
     names.iter().map(HostName::to_string).collect::<Vec<_>>().join(", ")
 }
 
@@ -117,14 +119,15 @@ async fn page(
         let qr_code = qr::picture(l10n.tr("trust-qr"), &trust_page).unwrap_or_default();
         PhoneAddress { trust_page, qr_code, first_page: format!("https://{host}/") }
     });
+
     let looks_after_server = principal.as_ref().is_some_and(|principal| principal.may(ViewStores));
     let body = TrustPage {
         l10n,
         authority: status.authority,
         for_phones,
-        names: listed(&status.names),
-        left_out: if looks_after_server { listed(&status.left_out) } else { String::new() },
-        problem: status.problem.filter(|_| looks_after_server),
+        names: join_names(&status.names),
+        left_out: if looks_after_server { join_names(&status.left_out) } else { String::new() },
+        problem: if looks_after_server { status.problem } else { None },
     };
     let title = l10n.tr("trust-title");
     match &principal {

@@ -66,7 +66,7 @@ struct ManagedUser {
     grant: AccessGrant,
 }
 
-/// `None` if the row is damaged; nobody manages such a user on the pages.
+/// Returns `None` if the row is damaged; nobody manages such a user on the pages.
 fn managed_user(account: Account) -> Option<ManagedUser> {
     crate::sign_in::stores_of(&account).ok()?;
     let grant = serde_json::from_value(record(&account)).ok()?;
@@ -87,14 +87,16 @@ fn address(name: &str) -> String {
     with_query(USER, [("name", name)])
 }
 
-/// The password and its hash.
-async fn new_password() -> Result<(String, String), HttpError> {
+/// The password is shown once, and only its hash is stored.
+struct GeneratedPassword {
+    password: String,
+    password_hash: String,
+}
+
+async fn new_password() -> Result<GeneratedPassword, HttpError> {
     let password = password::random();
-    password::HashingTurn::wait()
-        .await?
-        .run(|| password::hash(&password).map(|hash| (password, hash)))
-        .await?
-        .map_err(HttpError::internal)
+    let hash = || password::hash(&password).map(|password_hash| GeneratedPassword { password, password_hash });
+    password::HashingTurn::wait().await?.run(hash).await?.map_err(HttpError::internal)
 }
 
 fn password_flash(page: &AdminPage, name: &str, password: String) -> Flash {
@@ -106,11 +108,12 @@ async fn render_list(page: &AdminPage, search: &str, flash: Flash) -> HttpResult
     let all = people::all(&page.database.reader).await.map_err(HttpError::internal)?;
     let protected = second_factor::users(&page.database).await.map_err(HttpError::internal)?;
     let users = all.into_iter().filter_map(managed_user).filter(|user| user.grant.is_within(page));
-    let is_found = |user: &ManagedUser| {
+    let matches_search = |user: &ManagedUser| {
         user.account.name.to_lowercase().contains(&search.to_lowercase())
             || user.grant.stores.iter().any(|store| store.as_str() == search)
     };
-    let found: Vec<ManagedUser> = users.filter(is_found).collect();
+    let found: Vec<ManagedUser> = users.filter(matches_search).collect();
+
     let directory = page.site.directory();
     let yes_or_no = |is_so| l10n.tr(if is_so { "yes" } else { "no" });
     let table = TableOf::new(l10n.tr("menu-users"), found.iter().take(ROWS_SHOWN))
@@ -122,19 +125,26 @@ async fn render_list(page: &AdminPage, search: &str, flash: Flash) -> HttpResult
             Cell::text(yes_or_no(user.account.enabled)).tone(if user.account.enabled { "" } else { "bad" })
         })
         .text(l10n.tr("field-second-factor"), |user| yes_or_no(protected.contains(&user.account.name)));
+
     let mut list = Section::of(table.or(l10n.tr("nothing")));
     if found.len() > ROWS_SHOWN {
         list.note = l10n.tr_with("users-cut", [("shown", ROWS_SHOWN.into()), ("all", found.len().into())]);
     }
     let field = Field::new("search", l10n.tr("users-search"), FieldKind::Search).optional().with(search);
     list.filter = Some(Form::get(USERS, vec![field], l10n.tr("search")));
-    let name = Field::new("name", l10n.tr("field-name"), FieldKind::Text).heading(l10n.tr("user-new"));
-    let add =
-        Form::post(l10n.tr("user-add"), USERS, vec![button("add", l10n.tr("user-add"))]).note(l10n.tr("user-add-note"));
-    list.forms.push(add.fields([vec![name], grants::fields(page, None)].concat()));
-    let sections =
-        [list].into_iter().chain(office_users_section(page).await?).chain(second_factor_section(page).await?).collect();
+    list.forms.push(add_form(page));
+
+    let mut sections = vec![list];
+    sections.extend(office_users_section(page).await?);
+    sections.extend(second_factor_section(page).await?);
     render(page, &l10n.tr("menu-users"), USERS, flash, sections)
+}
+
+fn add_form(page: &AdminPage) -> Form {
+    let mut fields = vec![Field::new("name", page.tr("field-name"), FieldKind::Text).heading(page.tr("user-new"))];
+    fields.extend(grants::fields(page, None));
+    let add = button("add", page.tr("user-add"));
+    Form::post(page.tr("user-add"), USERS, vec![add]).note(page.tr("user-add-note")).fields(fields)
 }
 
 async fn second_factor_section(page: &AdminPage) -> Result<Option<Section>, HttpError> {
@@ -156,12 +166,12 @@ fn may_require(page: &AdminPage) -> bool {
 
 pub(super) async fn require_second_factor(
     page: AdminPage,
-    FormBody(sent): FormBody<Lenient<SecondFactorRuleForm>>,
+    FormBody(form): FormBody<Lenient<SecondFactorRuleForm>>,
 ) -> HttpResult {
     if !may_require(&page) {
         return Err(HttpError::against_rules(page.tr("factor-required-by-admin")));
     }
-    let is_required = sent.required.unwrap_or(false);
+    let is_required = form.required.unwrap_or(false);
     second_factor::set_required(&page.database, &page.principal.name, is_required)
         .await
         .map_err(HttpError::internal)?;
@@ -183,28 +193,30 @@ pub(super) async fn list(page: AdminPage, query: Query<Lenient<UserSearch>>) -> 
     render_list(&page, &query.search, Flash::default()).await
 }
 
-pub(super) async fn add(page: AdminPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    let added = async {
-        let name = grants::name(&page.l10n, &sent)?;
-        let grant = AccessGrant::read(&page, &sent)?;
-        let (password, password_hash) = new_password().await?;
-        if people::find(&page.database.reader, name).await.map_err(HttpError::internal)?.is_some() {
-            return Err(HttpError::conflict(page.tr("name-taken")));
-        }
-        let account = Account {
-            name: name.to_owned(),
-            role: String::new(),
-            password_hash,
-            enabled: true,
-            stores: None,
-            rights: None,
-        };
-        people::put(&page.database, &page.principal.name, name, Some(with_grant(account, &grant)))
-            .await
-            .map_err(HttpError::internal)?;
-        Ok(password_flash(&page, name, password))
+async fn create_user(page: &AdminPage, form: &FormData) -> Result<Flash, HttpError> {
+    let name = grants::read_name(&page.l10n, form)?;
+    let grant = AccessGrant::read(page, form)?;
+    let GeneratedPassword { password, password_hash } = new_password().await?;
+    if people::find(&page.database.reader, name).await.map_err(HttpError::internal)?.is_some() {
+        return Err(HttpError::conflict(page.tr("name-taken")));
+    }
+
+    let account = Account {
+        name: name.to_owned(),
+        role: String::new(),
+        password_hash,
+        enabled: true,
+        stores: None,
+        rights: None,
     };
-    let flash = added.await.unwrap_or_else(|refusal| Flash::refused(refusal, sent.clone()));
+    people::put(&page.database, &page.principal.name, name, Some(with_grant(account, &grant)))
+        .await
+        .map_err(HttpError::internal)?;
+    Ok(password_flash(page, name, password))
+}
+
+pub(super) async fn add(page: AdminPage, FormBody(form): FormBody<FormData>) -> HttpResult {
+    let flash = create_user(&page, &form).await.unwrap_or_else(|refusal| Flash::refused(refusal, form));
     render_list(&page, "", flash).await
 }
 
@@ -231,16 +243,17 @@ async fn render_user(page: &AdminPage, name: &str, flash: Flash) -> HttpResult {
     } else {
         let has_factor =
             second_factor::users(&page.database).await.map_err(HttpError::internal)?.contains(&account.name);
-        let acts =
-            [Some("new_password"), has_factor.then_some("drop_second_factor"), Some("remove")].into_iter().flatten();
-        let press = |act: &'static str| {
-            let key = format!("user-{}", act.replace('_', "-"));
-            button(act, l10n.tr(&key)).asks(l10n.tr(&format!("{key}-sure")))
+        let confirmed_button = |action: &'static str| {
+            let key = format!("user-{}", action.replace('_', "-"));
+            button(action, l10n.tr(&key)).asks(l10n.tr(&format!("{key}-sure")))
         };
-        section.forms = vec![
-            edit_form(page, &account, &grant),
-            Form::post("", USER, acts.map(press).collect()).hidden("name", name),
-        ];
+        let mut buttons = Vec::with_capacity(3);
+        buttons.push(confirmed_button("new_password"));
+        if has_factor {
+            buttons.push(confirmed_button("drop_second_factor"));
+        }
+        buttons.push(confirmed_button("remove"));
+        section.forms = vec![edit_form(page, &account, &grant), Form::post("", USER, buttons).hidden("name", name)];
     }
     render(page, name, "", flash, vec![section])
 }
@@ -249,7 +262,7 @@ pub(super) async fn page(page: AdminPage, query: Query<Lenient<UserQuery>>) -> H
     render_user(&page, &query.name, Flash::default()).await
 }
 
-/// Somebody else's account, which the visitor may change.
+/// Returns somebody else's account, if the visitor may change it.
 async fn find_other(page: &AdminPage, name: &str) -> Result<ManagedUser, HttpError> {
     if name == page.principal.name {
         Err(HttpError::against_rules(page.tr("user-is-you")))
@@ -258,14 +271,15 @@ async fn find_other(page: &AdminPage, name: &str) -> Result<ManagedUser, HttpErr
     }
 }
 
-async fn apply_action(page: &AdminPage, sent: &Lenient<UserForm>) -> Result<Flash, HttpError> {
-    let name = sent.name.as_str();
+async fn apply_action(page: &AdminPage, form: &Lenient<UserForm>) -> Result<Flash, HttpError> {
+    let name = form.name.as_str();
     let who = &page.principal.name;
     let ManagedUser { account, grant } = find_other(page, name).await?;
+
     let put = async |account| people::put(&page.database, who, name, account).await.map_err(HttpError::internal);
-    match sent.action {
+    match form.action {
         UserAction::NewPassword => {
-            let (password, password_hash) = new_password().await?;
+            let GeneratedPassword { password, password_hash } = new_password().await?;
             put(Some(Account { password_hash, ..account })).await?;
             return Ok(password_flash(page, name, password));
         }
@@ -274,37 +288,39 @@ async fn apply_action(page: &AdminPage, sent: &Lenient<UserForm>) -> Result<Flas
         }
         UserAction::Remove => put(None).await?,
         UserAction::Save => {
-            if let Some(stale) = edit_form(page, &account, &grant).stale(&page.l10n, &sent.pairs) {
+            if let Some(stale) = edit_form(page, &account, &grant).stale(&page.l10n, &form.pairs) {
                 return Ok(stale);
             }
-            let account = Account { enabled: sent.enabled.unwrap_or(false), ..account };
-            put(Some(with_grant(account, &AccessGrant::read(page, &sent.pairs)?))).await?;
+            let account = Account { enabled: form.enabled.unwrap_or(false), ..account };
+            put(Some(with_grant(account, &AccessGrant::read(page, &form.pairs)?))).await?;
         }
     }
     Ok(Flash::done(Some(page.tr("done"))))
 }
 
-pub(super) async fn change(page: AdminPage, FormBody(sent): FormBody<Lenient<UserForm>>) -> HttpResult {
-    let flash = match apply_action(&page, &sent).await {
-        Ok(_) if sent.action == UserAction::Remove => return Ok(redirect(USERS)),
+pub(super) async fn change(page: AdminPage, FormBody(form): FormBody<Lenient<UserForm>>) -> HttpResult {
+    let flash = match apply_action(&page, &form).await {
+        Ok(_) if form.action == UserAction::Remove => return Ok(redirect(USERS)),
         Ok(flash) => flash,
-        Err(refusal) => Flash::refused(refusal, sent.pairs.clone()),
+        Err(refusal) => Flash::refused(refusal, form.pairs.clone()),
     };
-    render_user(&page, &sent.name, flash).await
+    render_user(&page, &form.name, flash).await
 }
 
 /// Takes back a change of role, stores, rights or the permission to sign in.
-pub(super) async fn undo(page: AdminPage, FormBody(sent): FormBody<Lenient<UndoUserForm>>) -> HttpResult {
-    let entry = changes::read(&page.database.reader, &sent.id).await.map_err(HttpError::internal)?;
+pub(super) async fn undo(page: AdminPage, FormBody(form): FormBody<Lenient<UndoUserForm>>) -> HttpResult {
+    let entry = changes::read(&page.database.reader, &form.id).await.map_err(HttpError::internal)?;
     let changes::StoredChange { subject: name, action, fields, .. } =
         entry.filter(|entry| entry.area == "users").ok_or_else(HttpError::no_such_page)?;
     let ManagedUser { account, .. } = find_other(&page, &name).await?;
-    let earlier = changes::undone(&record(&account), &fields).filter(|_| action == "changed");
+
+    let earlier = if action == "changed" { changes::undone(&record(&account), &fields) } else { None };
     let refused = || HttpError::conflict(page.tr("undo-refused"));
     let earlier = earlier.ok_or_else(refused)?;
     let enabled = earlier["enabled"] == Value::Bool(true);
     let grant: AccessGrant = serde_json::from_value(earlier).map_err(|_| refused())?;
     grant.require_within(&page)?;
+
     let account = with_grant(Account { enabled, ..account }, &grant);
     people::put(&page.database, &page.principal.name, &name, Some(account)).await.map_err(HttpError::internal)?;
     Ok(redirect(&with_query(CHANGES, [("area", "users"), ("subject", &name)])))
