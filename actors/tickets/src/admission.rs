@@ -101,7 +101,7 @@ pub enum GateVerdict {
     Late(NaiveDateTime),
     /// The text names the ticket's hall.
     WrongGate(String),
-    /// When and where.
+    /// The time and the gate are those of the last entry.
     Used(NaiveDateTime, String),
     NotInside,
 }
@@ -124,7 +124,7 @@ impl GateVerdict {
         }
     }
 
-    /// The large answer, and its reason. `l10n` must come from [`crate::localizer`].
+    /// Returns the large answer and its reason. `l10n` must come from [`crate::localizer`].
     pub fn message(&self, l10n: &Localizer) -> [String; 2] {
         let (at, name) = match self {
             GateVerdict::Used(at, gate) => (Some(at), gate.clone()),
@@ -157,32 +157,34 @@ pub(crate) fn read(
     match code::read(code, &programme.keys) {
         Ok(grant) => Ok(grant),
         Err(CodeError::UnknownKey) if reader == CodeReader::Gate => Err(GateVerdict::NoLine),
-        Err(unread) => code::pretix::read(code, programme, now)
-            .map_err(|verdict| if unread == CodeError::Foreign { verdict } else { GateVerdict::Forged }),
+        Err(CodeError::Foreign) => code::pretix::read(code, programme, now),
+        Err(_) => code::pretix::read(code, programme, now).map_err(|_| GateVerdict::Forged),
     }
 }
 
-/// All reasons to refuse that need no single writer, in the order of I-T8. Anybody may leave.
+/// Checks all reasons to refuse that need no single writer, in the order of I-T8. Anybody may leave.
 pub(crate) fn check(
     usage: &TicketUsage,
     programme: &Programme,
     gate: &Gate,
     scan: &GateScan,
 ) -> Result<(), GateVerdict> {
+    if scan.is_exit || usage.has(scan) {
+        return Ok(());
+    }
+
     let grant = &usage.grant;
     let hall = programme.hall_name(grant.hall);
     let zone = programme.zone_name(grant.hall, grant.zone);
-    Err(match usage.bar {
-        _ if scan.is_exit || usage.has(scan) => return Ok(()),
-        Some(BarReason::Refunded) => GateVerdict::Refunded,
-        Some(BarReason::Conflict) => GateVerdict::Conflict,
-        _ if programme.sessions.get(&grant.session).is_some_and(|session| session.is_cancelled) => {
-            GateVerdict::Cancelled
-        }
-        Some(BarReason::Blocked) => GateVerdict::Blocked,
-        None if scan.at < grant.from => GateVerdict::Early(grant.from),
-        None if scan.at >= grant.until => GateVerdict::Late(grant.until),
-        None if !gate.admits(hall, zone) => GateVerdict::WrongGate(hall.to_owned()),
-        None => return Ok(()),
-    })
+    let is_cancelled = programme.sessions.get(&grant.session).is_some_and(|session| session.is_cancelled);
+    match usage.bar {
+        Some(BarReason::Refunded) => Err(GateVerdict::Refunded),
+        Some(BarReason::Conflict) => Err(GateVerdict::Conflict),
+        _ if is_cancelled => Err(GateVerdict::Cancelled),
+        Some(BarReason::Blocked) => Err(GateVerdict::Blocked),
+        None if scan.at < grant.from => Err(GateVerdict::Early(grant.from)),
+        None if scan.at >= grant.until => Err(GateVerdict::Late(grant.until)),
+        None if !gate.admits(hall, zone) => Err(GateVerdict::WrongGate(hall.to_owned())),
+        None => Ok(()),
+    }
 }

@@ -18,7 +18,7 @@ struct SeatCandidate<'a> {
     seats: &'a [SeatNo],
 }
 
-/// `count` neighbours of one zone that `is_wanted`, nearest to the middle of the hall; failing that, standing places.
+/// Finds `count` wanted neighbours of one zone, nearest to the middle of the hall, or else standing places.
 /// Seats that are free but not wanted still keep their neighbours company.
 pub fn best(
     plan: &SeatingPlan,
@@ -30,37 +30,61 @@ pub fn best(
         return None;
     }
     let seat = |number: &SeatNo| &plan.seats[*number as usize];
-    // Coordinates of middles are doubled, so that they stay whole numbers.
-    let middle = |of: fn(&Seat) -> i32| {
-        let all = || plan.seats.iter().filter(|seat| seat.is_drawn()).map(of);
-        i64::from(all().min().unwrap_or(0) + all().max().unwrap_or(0))
-    };
-    let x = middle(|seat| seat.x);
-    let y = middle(|seat| seat.y);
-    let fits = |number: &SeatNo| is_free(*number) && is_wanted(seat(number));
-    let mut choices = Vec::new();
+    let is_suitable = |number: &SeatNo| is_free(*number) && is_wanted(seat(number));
+    let centre = DoubledCentre::of(plan);
+
+    let mut candidates = Vec::new();
     for stretch in plan.runs.iter().flat_map(|run| run.split(|number| !is_free(*number))) {
         let mut together = 0;
         for (at, number) in stretch.iter().enumerate() {
-            let goes_on = together > 0 && seat(&stretch[at - 1]).zone == seat(number).zone;
-            together = if fits(number) { if goes_on { together + 1 } else { 1 } } else { 0 };
+            if !is_suitable(number) {
+                together = 0;
+                continue;
+            }
+            let continues_group = together > 0 && seat(&stretch[at - 1]).zone == seat(number).zone;
+            together = if continues_group { together + 1 } else { 1 };
+
             if together >= count {
-                let seats = &stretch[at + 1 - count..=at];
-                let first = seat(&seats[0]);
-                let last = seat(number);
-                let off_centre = (i64::from(first.x + last.x) - x).pow(2) + (i64::from(first.y + last.y) - y).pow(2);
                 let free_before = at + 1 - count;
                 let free_after = stretch.len() - at - 1;
-                choices.push(SeatCandidate { leaves_one: free_before == 1 || free_after == 1, off_centre, seats });
+                let seats = &stretch[free_before..=at];
+                candidates.push(SeatCandidate {
+                    leaves_one: free_before == 1 || free_after == 1,
+                    off_centre: centre.distance_squared(seat(&seats[0]), seat(number)),
+                    seats,
+                });
             }
         }
     }
-    if let Some(SeatCandidate { leaves_one, seats, .. }) = choices.into_iter().min() {
+    if let Some(SeatCandidate { leaves_one, seats, .. }) = candidates.into_iter().min() {
         return Some(BestSeats { seats: seats.to_vec(), leaves_one });
     }
-    let standing = (0..plan.seats.len() as SeatNo)
-        .filter(|number| plan.seat(*number).is_some_and(Seat::is_standing) && fits(number));
-    let standing: Vec<SeatNo> = standing.collect();
-    let enough = standing.chunk_by(|a, b| seat(a).zone == seat(b).zone).find(|zone| zone.len() >= count)?;
-    Some(BestSeats { seats: enough[..count].to_vec(), leaves_one: false })
+
+    let is_standing = |number: &SeatNo| plan.seat(*number).is_some_and(Seat::is_standing);
+    let standing: Vec<SeatNo> = (0..plan.seats.len() as SeatNo).filter(is_standing).filter(is_suitable).collect();
+    let mut by_zone = standing.chunk_by(|a, b| seat(a).zone == seat(b).zone);
+    let places = by_zone.find(|places| places.len() >= count)?;
+    Some(BestSeats { seats: places[..count].to_vec(), leaves_one: false })
+}
+
+/// The coordinates of the hall's middle are doubled, so that they stay whole numbers.
+struct DoubledCentre {
+    x: i64,
+    y: i64,
+}
+
+impl DoubledCentre {
+    fn of(plan: &SeatingPlan) -> DoubledCentre {
+        let seats = || plan.seats.iter().filter(|seat| seat.is_drawn());
+        let left = seats().map(|seat| seat.x).min().unwrap_or(0);
+        let right = seats().map(|seat| seat.x).max().unwrap_or(0);
+        let top = seats().map(|seat| seat.y).min().unwrap_or(0);
+        let bottom = seats().map(|seat| seat.y).max().unwrap_or(0);
+        DoubledCentre { x: i64::from(left + right), y: i64::from(top + bottom) }
+    }
+
+    /// Measures to the point halfway between the two seats.
+    fn distance_squared(&self, first: &Seat, last: &Seat) -> i64 {
+        (i64::from(first.x + last.x) - self.x).pow(2) + (i64::from(first.y + last.y) - self.y).pow(2)
+    }
 }

@@ -17,20 +17,21 @@ use crate::ticket::TicketId;
 const PREFIX: &str = "OS1";
 const CONTEXT: &[u8] = b"os-ticket1/";
 const PAYLOAD_BYTES: usize = 36;
+const NO_HOME_GATE: u32 = u32::MAX;
 
-/// Ed25519.
+/// Tickets are signed with Ed25519.
 pub type TicketPublicKey = [u8; 32];
 
 /// What a code allows: all that a gate needs to know about a ticket.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TicketGrant {
     pub id: TicketId,
-    /// 0 for a pass.
+    /// A pass has session 0.
     pub session: SessionId,
     pub seat: SeatNo,
     pub hall: HallId,
     pub zone: u8,
-    /// 0: one entry, and another after each exit.
+    /// Zero allows one entry, and another after each exit.
     pub visits: u8,
     /// The gate that admits it without asking.
     pub home: Option<TillId>,
@@ -59,7 +60,7 @@ impl Signer {
             &grant.seat.to_be_bytes(),
             &grant.hall.to_be_bytes(),
             &[grant.zone, grant.visits],
-            &grant.home.map_or(u32::MAX, |till| till.0).to_be_bytes(),
+            &grant.home.map_or(NO_HOME_GATE, |till| till.0).to_be_bytes(),
             &minutes(grant.from),
             &minutes(grant.until),
         ]
@@ -80,27 +81,42 @@ pub enum CodeError {
 pub fn read(code: &str, keys: &[TicketPublicKey]) -> Result<TicketGrant, CodeError> {
     // Caps Lock must not keep a guest out.
     let code = code.trim().to_ascii_uppercase();
-    let bytes = BASE32_NOPAD.decode(code.strip_prefix(PREFIX).ok_or(CodeError::Foreign)?.as_bytes());
-    let bytes = bytes.map_err(|_| CodeError::Forged)?;
+    let encoded = code.strip_prefix(PREFIX).ok_or(CodeError::Foreign)?;
+    let bytes = BASE32_NOPAD.decode(encoded.as_bytes()).map_err(|_| CodeError::Forged)?;
     let (payload, signature) = bytes.split_at_checked(PAYLOAD_BYTES).ok_or(CodeError::Forged)?;
+
+    // The payload begins with the first bytes of the key that signed it.
     let mut keys = keys.iter().filter(|key| key[..4] == payload[..4]).peekable();
-    keys.peek().ok_or(CodeError::UnknownKey)?;
+    if keys.peek().is_none() {
+        return Err(CodeError::UnknownKey);
+    }
     let signed = [CONTEXT, payload].concat();
     if !keys.any(|key| UnparsedPublicKey::new(&ED25519, key).verify(&signed, signature).is_ok()) {
         return Err(CodeError::Forged);
     }
-    let number =
-        |at: usize, bytes: usize| payload[at..at + bytes].iter().fold(0, |sum, byte| sum << 8 | u64::from(*byte));
-    let time = |at| DateTime::from_timestamp(number(at, 4) as i64 * 60, 0).unwrap_or_default().naive_utc();
-    Ok(TicketGrant {
-        id: number(4, 8),
-        session: number(12, 4) as u32,
-        seat: number(16, 4) as u32,
-        hall: number(20, 2) as u16,
+    Ok(read_grant(payload))
+}
+
+fn read_grant(payload: &[u8]) -> TicketGrant {
+    let home = read_number(&payload[24..28]) as u32;
+    TicketGrant {
+        id: read_number(&payload[4..12]),
+        session: read_number(&payload[12..16]) as u32,
+        seat: read_number(&payload[16..20]) as u32,
+        hall: read_number(&payload[20..22]) as u16,
         zone: payload[22],
         visits: payload[23],
-        home: Some(number(24, 4) as u32).filter(|till| *till != u32::MAX).map(TillId),
-        from: time(28),
-        until: time(32),
-    })
+        home: (home != NO_HOME_GATE).then_some(TillId(home)),
+        from: read_time(&payload[28..32]),
+        until: read_time(&payload[32..36]),
+    }
+}
+
+fn read_number(big_endian: &[u8]) -> u64 {
+    big_endian.iter().fold(0, |number, byte| number << 8 | u64::from(*byte))
+}
+
+fn read_time(bytes: &[u8]) -> NaiveDateTime {
+    let minutes = read_number(bytes) as i64;
+    DateTime::from_timestamp(minutes * 60, 0).unwrap_or_default().naive_utc()
 }

@@ -18,6 +18,7 @@ use uuid::Uuid;
 
 use crate::admission::{GateLight, GateScan, GateVerdict};
 use crate::programme::SessionId;
+use crate::seats::BookingNo;
 use crate::ticket::{Ticket, TicketOrder};
 use crate::ticket_error::TicketError;
 use crate::ticket_replica::{GateDecision, ReceiptEnding, ReceiptTickets, ReplicaView, TicketReplica};
@@ -42,12 +43,12 @@ pub struct BoxOfficeHandle {
     pub views: watch::Receiver<Arc<ReplicaView>>,
     pub clock: Clock,
     pub(crate) server: ActorRef<Question>,
-    /// Rung when the server should hear from this till at once.
+    /// This is notified when the server should hear from this till at once.
     pub(crate) notifier: Notifier,
 }
 
 impl BoxOfficeHandle {
-    /// A step that cannot be refused.
+    /// Runs a step that cannot be refused.
     pub async fn step<T: Send + 'static>(
         &self,
         step: impl FnOnce(&mut TicketReplica) -> T + Send + 'static,
@@ -73,10 +74,10 @@ impl BoxOfficeHandle {
     pub async fn watch(&self, session: Option<SessionId>) -> Result<(), TicketError> {
         self.step(move |counter| counter.watch(session)).await?;
         self.notifier.notify();
-        let is_there = |view: &Arc<ReplicaView>| {
-            !view.is_online || session.is_none() || view.map.as_ref().map(|(shown, _)| *shown) == session
+        let is_ready = |view: &Arc<ReplicaView>| {
+            !view.is_online || session.is_none() || view.map.as_ref().map(|(watched, _)| *watched) == session
         };
-        timeout(TRY_TIMEOUT, self.views.clone().wait_for(is_there)).await.ok();
+        timeout(TRY_TIMEOUT, self.views.clone().wait_for(is_ready)).await.ok();
         Ok(())
     }
 
@@ -89,26 +90,30 @@ impl BoxOfficeHandle {
     ) -> Result<Vec<Ticket>, TicketError> {
         self.await_first_report().await?;
         if let TicketOrder::Booking(number) = order {
-            let found: Vec<Booking> = self.ask(&TicketRequest::Bookings(number.to_string())).await?;
-            let booking = found.into_iter().find(|booking| booking.number == number).ok_or(TicketError::NoBooking)?;
-            // A ticket's id belongs to one sale, even if that is cancelled.
-            let renewed = |mut ticket: Ticket| {
-                ticket.grant.id = rand::random();
-                ticket
-            };
-            wanted.added = booking.tickets.into_iter().map(renewed).collect();
+            wanted.added = self.booked_tickets(number).await?;
             wanted.booking = Some(number);
         } else {
             wanted.added = self.counter.run(move |counter, now| counter.price(receipt, &order, now)).await?;
         }
         let tickets = wanted.added.clone();
-        self.want(receipt, wanted).await.map(|()| tickets)
+        self.want(receipt, wanted).await?;
+        Ok(tickets)
+    }
+
+    async fn booked_tickets(&self, number: BookingNo) -> Result<Vec<Ticket>, TicketError> {
+        let found: Vec<Booking> = self.ask(&TicketRequest::Bookings(number.to_string())).await?;
+        let mut booking = found.into_iter().find(|booking| booking.number == number).ok_or(TicketError::NoBooking)?;
+        // A ticket's id belongs to one sale, even if that is cancelled.
+        for ticket in &mut booking.tickets {
+            ticket.grant.id = rand::random();
+        }
+        Ok(booking.tickets)
     }
 
     /// A till learns from its first report that it was restored, and so which numbers and allotted seats it has used
     /// since the backup. It waits for that only if the server answers.
     async fn await_first_report(&self) -> Result<(), TicketError> {
-        if self.views.borrow().has_heard {
+        if self.views.borrow().has_synced {
             return Ok(());
         }
         let probe = TicketRequest::Quote(Vec::new());
@@ -117,8 +122,8 @@ impl BoxOfficeHandle {
         }
         self.notifier.notify();
         let mut views = self.views.clone();
-        let heard = timeout(ANSWER_TIMEOUT, views.wait_for(|view| view.has_heard)).await;
-        heard.map(drop).map_err(|_| TicketError::NoAnswer)
+        let synced = timeout(ANSWER_TIMEOUT, views.wait_for(|view| view.has_synced)).await;
+        synced.map(drop).map_err(|_| TicketError::NoAnswer)
     }
 
     /// Brings the receipt's claim in line with its lines. Once that succeeds with `is_paying`, money may move.
@@ -135,7 +140,8 @@ impl BoxOfficeHandle {
                 Ok(false) if !is_last_try => sleep(ASK_AGAIN_AFTER).await,
                 // The end of the receipt releases the rest.
                 _ if needs_nothing => return Ok(()),
-                answer => return Err(answer.err().unwrap_or(TicketError::NoAnswer)),
+                Ok(false) => return Err(TicketError::NoAnswer),
+                Err(error) => return Err(error),
             }
         }
         self.step(move |counter| counter.granted(receipt, declared.epoch)).await
@@ -147,7 +153,9 @@ impl BoxOfficeHandle {
             counter.end(till, receipt, ending, now);
             Ok(())
         });
-        ended.await.inspect(|()| self.notifier.notify())
+        ended.await?;
+        self.notifier.notify();
+        Ok(())
     }
 
     fn new_scan(&self, is_exit: bool) -> GateScan {
@@ -159,9 +167,13 @@ impl BoxOfficeHandle {
         let till = self.till;
         let code = code.to_owned();
         let scan = self.new_scan(is_exit);
-        let text = code.clone();
-        let new = scan.clone();
-        let alone = match self.counter.run(move |counter, now| Ok(counter.judge(till, &text, &new, now))).await {
+
+        let decision = self.counter.run({
+            let code = code.clone();
+            let scan = scan.clone();
+            move |counter, now| Ok(counter.judge(till, &code, &scan, now))
+        });
+        let offline_verdict = match decision.await {
             Ok(GateDecision::Here(verdict)) => {
                 self.notifier.notify();
                 return verdict;
@@ -169,17 +181,9 @@ impl BoxOfficeHandle {
             Ok(GateDecision::Elsewhere(verdict)) => verdict,
             Err(_) => GateVerdict::NoLine,
         };
-        let began = Instant::now();
+
         let request = TicketRequest::Scan { code: code.clone(), scan: scan.clone() };
-        let verdict = loop {
-            // A line that is known to be dead must not keep a queue waiting.
-            let is_online = self.views.borrow().is_online;
-            match if is_online { self.ask(&request).await } else { Err(TicketError::NeedsServer) } {
-                Ok(GateVerdict::HomeAway(_)) if began.elapsed() < RECALLED_TIMEOUT => sleep(ASK_AGAIN_AFTER).await,
-                Ok(verdict) => break verdict,
-                Err(_) => return alone,
-            }
-        };
+        let Ok(verdict) = self.ask_for_verdict(&request).await else { return offline_verdict };
         if verdict.light() == GateLight::Green {
             let remembered = self.counter.run(move |counter, now| {
                 counter.remember(&code, scan, now);
@@ -188,6 +192,21 @@ impl BoxOfficeHandle {
             remembered.await.ok();
         }
         verdict
+    }
+
+    /// Asks again for a while if the ticket's home gate has yet to give it up.
+    async fn ask_for_verdict(&self, request: &TicketRequest) -> Result<GateVerdict, TicketError> {
+        let began = Instant::now();
+        loop {
+            // A line that is known to be dead must not keep a queue waiting.
+            if !self.views.borrow().is_online {
+                return Err(TicketError::NeedsServer);
+            }
+            match self.ask(request).await? {
+                GateVerdict::HomeAway(_) if began.elapsed() < RECALLED_TIMEOUT => sleep(ASK_AGAIN_AFTER).await,
+                verdict => return Ok(verdict),
+            }
+        }
     }
 
     /// The usher lets a guest pass on amber. If the ticket was used elsewhere, the server reports an incident.

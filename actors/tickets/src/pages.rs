@@ -13,6 +13,8 @@ mod taxes;
 mod tills;
 mod usher;
 
+use std::collections::BTreeSet;
+
 use actix_web::HttpResponse;
 use domain::validation::ValidationError;
 use serde_json::Value;
@@ -81,7 +83,7 @@ fn routes() -> Vec<GuardedRoute> {
         post(sales::PATH, Some(ManageTickets), |route| route.to(sales::block)),
         get(tills::PATH, Some(AdmitGuests), |route| route.to(tills::page)),
         post(tills::PATH, Some(AdmitGuests), |route| route.to(tills::act)),
-        // Open to everybody, once the set-up allows it. Agents are known by their tokens.
+        // These are open to everybody, once the set-up allows it. Agents are known by their tokens.
         get(public::PATH, None, |route| route.to(public::list)),
         get("/book/{id}", None, |route| route.to(public::page)),
         post("/book/{id}", None, |route| route.to(public::book)),
@@ -104,7 +106,7 @@ fn asset(kind: &str, text: &'static str) -> HttpResponse {
 }
 
 impl TicketServer {
-    /// A step of the server, with its refusal as that of a page.
+    /// Runs a step of the server, and turns its refusal into that of a page.
     async fn run<T: Send + 'static>(
         &self,
         l10n: &Localizer,
@@ -120,7 +122,7 @@ impl TicketServer {
         })
     }
 
-    /// The same for a step that checks what the manager has entered.
+    /// Runs a step that checks what the manager has entered.
     async fn change<T: Send + 'static>(
         &self,
         l10n: &Localizer,
@@ -139,8 +141,13 @@ fn read(l10n: &Localizer, fields: &[Field], sent: &forms::FormData) -> Result<Va
 }
 
 fn choices<S: AsRef<str>>(names: impl IntoIterator<Item = S>) -> FieldKind {
-    let mut names: Vec<String> = names.into_iter().map(|name| name.as_ref().to_owned()).collect();
-    let mut seen = std::collections::BTreeSet::new();
-    names.retain(|name| seen.insert(name.clone()));
-    FieldKind::Choice(names.iter().map(|name| choice(name, name)).collect())
+    let mut seen = BTreeSet::new();
+    let mut choices = Vec::new();
+    for name in names {
+        let name = name.as_ref();
+        if seen.insert(name.to_owned()) {
+            choices.push(choice(name, name));
+        }
+    }
+    FieldKind::Choice(choices)
 }

@@ -109,12 +109,22 @@ pub struct HallDesign {
     pub names: BTreeMap<String, String>,
 }
 
-/// The index of the first that `is_it`, or of `new` at the end.
-fn place_in<T>(list: &mut Vec<T>, is_it: impl Fn(&T) -> bool, new: impl FnOnce() -> T) -> usize {
-    list.iter().position(is_it).unwrap_or_else(|| {
+/// Returns the index of the first member that `matches`. If there is none, `new` is added at the end.
+fn find_or_push<T>(list: &mut Vec<T>, matches: impl Fn(&T) -> bool, new: impl FnOnce() -> T) -> usize {
+    list.iter().position(matches).unwrap_or_else(|| {
         list.push(new());
         list.len() - 1
     })
+}
+
+/// Adds the section if it is new.
+fn section_index(sections: &mut Vec<String>, name: &str) -> usize {
+    find_or_push(sections, |known| known == name, || name.to_owned())
+}
+
+fn check_label(label: &str) -> Result<(), ValidationError> {
+    require!(label.is_empty() || is_plain(label, LABEL_CHARS_MAX), "", "bad-name", name = label, max = LABEL_CHARS_MAX);
+    Ok(())
 }
 
 impl SeatingPlan {
@@ -135,12 +145,12 @@ impl SeatingPlan {
         self.seats.iter().filter(|seat| !seat.is_removed).count()
     }
 
-    /// Empty unless the hall has several sections.
+    /// The name is empty unless the hall has several sections.
     pub fn section_of(&self, seat: &Seat) -> &str {
         if self.sections.len() > 1 && !seat.is_standing() { &self.sections[usize::from(seat.section)] } else { "" }
     }
 
-    /// "Balcony C-12", or the zone of a standing place.
+    /// Returns a name such as "Balcony C-12", or the zone of a standing place.
     pub fn name_of(&self, seat: SeatNo) -> String {
         match self.seats.get(seat as usize) {
             Some(seat) if seat.is_standing() => self.zone_of(seat).name.clone(),
@@ -149,7 +159,7 @@ impl SeatingPlan {
         }
     }
 
-    /// The next version of this plan.
+    /// Builds the next version of this plan.
     pub fn redesigned(
         &self,
         HallDesign { draft, standing, names, .. }: &HallDesign,
@@ -158,49 +168,57 @@ impl SeatingPlan {
         let count = standing.iter().fold(count, |count, zone| count.saturating_add(zone.places as usize));
         require!(count > 0, "", "bad-no-seats");
         require!(count <= SEATS_MAX, "", "bad-many-seats", max = SEATS_MAX);
+
         let mut plan = SeatingPlan { runs: Vec::new(), captions: draft.captions.clone(), ..self.clone() };
-        plan.seats.iter_mut().for_each(|seat| seat.is_removed = true);
+        for seat in &mut plan.seats {
+            seat.is_removed = true;
+        }
         let mut numbers: HashMap<u64, usize> = self.seats.iter().map(|seat| seat.id).zip(0..).collect();
         numbers.reserve(count);
         plan.seats.reserve(count.saturating_sub(self.seats.len()));
-        let mut put = |plan: &mut SeatingPlan, seat: Seat| {
-            let number = *numbers.entry(seat.id).or_insert(plan.seats.len());
-            plan.seats.resize(plan.seats.len().max(number + 1), Seat { is_removed: true, ..Seat::default() });
-            let is_new = std::mem::replace(&mut plan.seats[number], seat).is_removed;
-            require!(is_new, "", "bad-seat-twice", name = plan.name_of(number as SeatNo));
-            Ok(number as SeatNo)
-        };
-        let zones: Vec<u8> = draft.zones.iter().map(|zone| plan.zone(zone, names)).collect::<Result<_, _>>()?;
-        let sections: Vec<usize> = draft
-            .sections
-            .iter()
-            .map(|name| place_in(&mut plan.sections, |known| known == name, || name.clone()))
-            .collect();
+
+        let zones: Vec<u8> = draft.zones.iter().map(|zone| plan.put_zone(zone, names)).collect::<Result<_, _>>()?;
+        let sections: Vec<usize> = draft.sections.iter().map(|name| section_index(&mut plan.sections, name)).collect();
         require!(plan.sections.len() <= ZONES_MAX, "", "bad-many-zones", max = ZONES_MAX);
+
         for row in &draft.rows {
             let mut placed = Vec::new();
             for seat in row {
-                for label in [&seat.row, &seat.number].into_iter().filter(|label| !label.is_empty()) {
-                    require!(is_plain(label, LABEL_CHARS_MAX), "", "bad-name", name = label, max = LABEL_CHARS_MAX);
-                }
+                check_label(&seat.row)?;
+                check_label(&seat.number)?;
                 let zone = zones[usize::from(seat.zone)];
                 let section = sections[usize::from(seat.section)] as u16;
-                placed.push((put(&mut plan, Seat { zone, section, ..seat.clone() })?, seat));
+                let number = plan.put_seat(&mut numbers, Seat { zone, section, ..seat.clone() })?;
+                placed.push(NumberedSeat { number, seat });
             }
-            plan.runs.extend(runs(placed));
+            plan.runs.extend(split_into_runs(placed));
         }
+
         for StandingZone { zone: name, places } in standing {
-            let zone = plan.zone(&PriceZone { key: name.clone(), name: name.clone(), colour: String::new() }, names)?;
+            let zone =
+                plan.put_zone(&PriceZone { key: name.clone(), name: name.clone(), colour: String::new() }, names)?;
             for place in 0..*places {
-                put(&mut plan, Seat { id: crate::digest(&(name, place)), zone, ..Seat::default() })?;
+                plan.put_seat(&mut numbers, Seat { id: crate::digest(&(name, place)), zone, ..Seat::default() })?;
             }
         }
         require!(plan.seats.len() <= SEATS_MAX, "", "bad-many-seats", max = SEATS_MAX);
         Ok(plan)
     }
 
-    fn zone(&mut self, zone: &PriceZone, names: &BTreeMap<String, String>) -> Result<u8, ValidationError> {
-        let at = place_in(&mut self.zones, |known| known.key == zone.key, PriceZone::default);
+    /// `numbers` has the number of each seat by its id. A seat that is new to the hall gets the next one.
+    fn put_seat(&mut self, numbers: &mut HashMap<u64, usize>, seat: Seat) -> Result<SeatNo, ValidationError> {
+        let number = *numbers.entry(seat.id).or_insert(self.seats.len());
+        if number == self.seats.len() {
+            self.seats.push(seat);
+        } else {
+            let previous = std::mem::replace(&mut self.seats[number], seat);
+            require!(previous.is_removed, "", "bad-seat-twice", name = self.name_of(number as SeatNo));
+        }
+        Ok(number as SeatNo)
+    }
+
+    fn put_zone(&mut self, zone: &PriceZone, names: &BTreeMap<String, String>) -> Result<u8, ValidationError> {
+        let at = find_or_push(&mut self.zones, |known| known.key == zone.key, PriceZone::default);
         let name = names.get(&zone.key).unwrap_or(&zone.name).clone();
         require!(at < ZONES_MAX, "", "bad-many-zones", max = ZONES_MAX);
         require!(is_plain(&name, NAME_CHARS_MAX), "", "bad-name", name = name, max = NAME_CHARS_MAX);
@@ -210,22 +228,32 @@ impl SeatingPlan {
     }
 }
 
-fn distance_squared(a: &Seat, b: &Seat) -> i64 {
+pub(crate) fn distance_squared(a: &Seat, b: &Seat) -> i64 {
     i64::from(a.x - b.x).pow(2) + i64::from(a.y - b.y).pow(2)
 }
 
+struct NumberedSeat<'a> {
+    number: SeatNo,
+    seat: &'a Seat,
+}
+
 /// Orders a row along its axis, and breaks it at aisles: gaps of more than one and a half usual ones.
-fn runs(mut row: Vec<(SeatNo, &Seat)>) -> Vec<Vec<SeatNo>> {
-    let farthest = |from: &Seat| row.iter().map(|(_, seat)| *seat).max_by_key(|seat| distance_squared(from, seat));
-    let Some(one) = row.first().and_then(|(_, first)| farthest(first)) else { return Vec::new() };
-    let other = farthest(one).unwrap_or(one);
-    let (from, to) = if (one.x, one.y) < (other.x, other.y) { (one, other) } else { (other, one) };
-    row.sort_by_key(|(_, seat)| {
-        i64::from(seat.x) * i64::from(to.x - from.x) + i64::from(seat.y) * i64::from(to.y - from.y)
-    });
-    let mut gaps: Vec<i64> = row.windows(2).map(|pair| distance_squared(pair[0].1, pair[1].1)).collect();
+fn split_into_runs(mut row: Vec<NumberedSeat>) -> Vec<Vec<SeatNo>> {
+    let farthest = |from: &Seat| row.iter().map(|place| place.seat).max_by_key(|seat| distance_squared(from, seat));
+    let Some(mut start) = row.first().and_then(|first| farthest(first.seat)) else { return Vec::new() };
+    let mut end = farthest(start).unwrap_or(start);
+    if (end.x, end.y) < (start.x, start.y) {
+        std::mem::swap(&mut start, &mut end);
+    }
+    let axis_x = i64::from(end.x - start.x);
+    let axis_y = i64::from(end.y - start.y);
+    row.sort_by_key(|place| i64::from(place.seat.x) * axis_x + i64::from(place.seat.y) * axis_y);
+
+    let mut gaps: Vec<i64> = row.windows(2).map(|pair| distance_squared(pair[0].seat, pair[1].seat)).collect();
     gaps.sort_unstable();
-    let usual = gaps.get(gaps.len().saturating_sub(1) / 2).copied().unwrap_or_default();
-    let runs = row.chunk_by(|a, b| 4 * distance_squared(a.1, b.1) <= 9 * usual);
-    runs.map(|run| run.iter().map(|(number, _)| *number).collect()).collect()
+    let median_gap = gaps.get(gaps.len().saturating_sub(1) / 2).copied().unwrap_or_default();
+
+    // The distances are squared, so one and a half becomes nine quarters.
+    let runs = row.chunk_by(|a, b| 4 * distance_squared(a.seat, b.seat) <= 9 * median_gap);
+    runs.map(|run| run.iter().map(|place| place.number).collect()).collect()
 }

@@ -33,6 +33,11 @@ impl Session {
     pub fn is_on_sale(&self, now: VenueTime) -> bool {
         !self.is_cancelled && now.naive_local() < self.ends
     }
+
+    /// Returns whether this session needs the hall at any moment between the two times.
+    pub(crate) fn occupies(&self, hall: HallId, from: NaiveDateTime, until: NaiveDateTime) -> bool {
+        !self.is_cancelled && self.hall == hall && self.starts < until && from < self.ends
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,7 +60,8 @@ pub struct Programme {
 impl Programme {
     pub fn on_sale(&self, id: SessionId, now: VenueTime) -> Result<&Session, TicketError> {
         let session = self.sessions.get(&id).ok_or(TicketError::NoSession)?;
-        ensure(session.is_on_sale(now), TicketError::NotOnSale).map(|()| session)
+        ensure(session.is_on_sale(now), TicketError::NotOnSale)?;
+        Ok(session)
     }
 
     /// The sessions that are on sale, the earliest first.

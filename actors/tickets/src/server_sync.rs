@@ -23,34 +23,48 @@ pub(crate) struct ServerSync {
     pub(crate) task: Option<AbortHandle>,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum SyncPhase {
+    Running,
+    /// A gate reports that it closes, and no more plans are fetched.
+    Stopping,
+}
+
 impl BoxOfficeHandle {
     /// Returns whether to go on at once.
-    async fn sync(&self, is_stopping: bool) -> Result<bool, TicketError> {
-        let is_gate = !is_stopping && self.views.borrow().gate(self.till).is_some();
+    async fn sync(&self, phase: SyncPhase) -> Result<bool, TicketError> {
+        let is_gate = phase == SyncPhase::Running && self.views.borrow().gate(self.till).is_some();
         let report = self.counter.run(move |counter, _| {
             counter.open_gate(is_gate);
             Ok(counter.report())
         });
         let report = report.await?;
         let reported = report.facts.len();
-        let news: TicketSyncResponse = self.ask(&TicketRequest::Sync(Box::new(report))).await?;
-        let heard = self
-            .counter
-            .run(move |counter, now| Ok((counter.on_sync_response(reported, news, now), counter.lacks_plan())));
-        let (has_more, hall) = heard.await?;
-        let Some(hall) = hall.filter(|_| !is_stopping) else { return Ok(has_more) };
-        self.fetch_plan(hall).await.map(|()| true)
+        let response: TicketSyncResponse = self.ask(&TicketRequest::Sync(Box::new(report))).await?;
+
+        let applied = self.counter.run(move |counter, now| {
+            let has_more = counter.on_sync_response(reported, response, now);
+            Ok((has_more, counter.lacks_plan()))
+        });
+        let (has_more, outdated_hall) = applied.await?;
+        if phase == SyncPhase::Running
+            && let Some(hall) = outdated_hall
+        {
+            self.fetch_plan(hall).await?;
+            return Ok(true);
+        }
+        Ok(has_more)
     }
 
     async fn fetch_plan(&self, hall: HallId) -> Result<(), TicketError> {
-        let part = async |from: usize| {
+        let fetch_part = async |from: usize| {
             self.ask::<(u64, usize, SeatingPlan)>(&TicketRequest::Plan { hall, from: from as u32 }).await
         };
-        let (version, seats, mut plan) = part(0).await?;
-        while plan.seats.len() < seats {
-            let (of, _, more) = part(plan.seats.len()).await?;
-            ensure(of == version && !more.seats.is_empty(), TicketError::NoAnswer)?;
-            plan.seats.extend(more.seats);
+        let (version, seat_count, mut plan) = fetch_part(0).await?;
+        while plan.seats.len() < seat_count {
+            let (part_version, _, part) = fetch_part(plan.seats.len()).await?;
+            ensure(part_version == version && !part.seats.is_empty(), TicketError::NoAnswer)?;
+            plan.seats.extend(part.seats);
         }
         self.step(move |counter| counter.put_plan(hall, version, plan)).await
     }
@@ -61,18 +75,20 @@ impl Actor for ServerSync {
 
     async fn started(&mut self, scope: &Scope<ServerSync>) -> Result<(), StartError> {
         let office = self.office.clone();
-        let mut bell = self.office.notifier.listen();
+        let mut listener = self.office.notifier.listen();
         let (task, registration) = AbortHandle::new_pair();
         self.task = Some(task);
+
         let keep_in_step = async move {
             loop {
-                let has_more = office.sync(false).await;
+                let has_more = office.sync(SyncPhase::Running).await;
                 if has_more.is_err() {
                     office.step(|counter| counter.lost_line()).await.ok();
                 }
                 if has_more != Ok(true) {
                     let is_gate = office.views.borrow().gate(office.till).is_some();
-                    timeout(if is_gate { GATE_INTERVAL } else { TILL_INTERVAL }, bell.notified()).await.ok();
+                    let interval = if is_gate { GATE_INTERVAL } else { TILL_INTERVAL };
+                    timeout(interval, listener.notified()).await.ok();
                 }
             }
         };
@@ -81,8 +97,11 @@ impl Actor for ServerSync {
     }
 
     async fn stopping(&mut self) {
-        self.task.take().inspect(AbortHandle::abort);
-        timeout(CLOSE_TIMEOUT, async { while self.office.sync(true).await == Ok(true) {} }).await.ok();
+        if let Some(task) = self.task.take() {
+            task.abort();
+        }
+        let report_the_rest = async { while self.office.sync(SyncPhase::Stopping).await == Ok(true) {} };
+        timeout(CLOSE_TIMEOUT, report_the_rest).await.ok();
     }
 
     fn observe(&self) {}

@@ -41,7 +41,7 @@ pub struct Show {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TicketPrice {
     pub scale: String,
-    /// Empty: every zone that has no price of its own in this scale.
+    /// If this is empty, the price is for every zone that has no price of its own in this scale.
     #[serde(default)]
     pub zone: String,
     pub tariff: String,
@@ -65,18 +65,34 @@ pub struct Season {
     pub price: Money,
     /// How many sessions of each series, as "3 Opera".
     pub sessions: Vec<String>,
-    /// Empty: any.
+    /// If this is empty, the seat may be in any zone.
     #[serde(default)]
     pub zone: String,
 }
 
 impl Season {
-    /// Series with their counts. What cannot be read is left out, and refused by [`VenueSetup::check`].
+    /// Returns the series with their counts. What cannot be read is left out, and refused by [`VenueSetup::check`].
     pub fn groups(&self) -> Vec<(&str, u32)> {
-        let groups = self.sessions.iter().filter_map(|text| text.split_once(' '));
+        let mut groups = Vec::new();
+        for text in &self.sessions {
+            if let Some((count, series)) = text.split_once(' ')
+                && let Ok(count) = count.parse::<u32>()
+                && count > 0
+            {
+                groups.push((series.trim(), count));
+            }
+        }
         groups
-            .filter_map(|(count, series)| Some((series.trim(), count.parse().ok().filter(|count| *count > 0)?)))
-            .collect()
+    }
+
+    fn check(&self) -> Result<(), ValidationError> {
+        let groups = self.groups();
+        require!(!groups.is_empty() && groups.len() == self.sessions.len(), "", "bad-season", name = self.name);
+        check_distinct(groups.iter().map(|(series, _)| (*series).to_owned()))?;
+        check_name(&self.name)?;
+        check_price(&self.name, self.price)?;
+        let session_count = groups.iter().map(|(_, count)| *count).fold(0, u32::saturating_add);
+        check_range(&self.name, session_count, 1, 100)
     }
 }
 
@@ -118,7 +134,7 @@ impl Gate {
 /// An event in pretix whose signed tickets the gates accept.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PretixEvent {
-    /// As pretix's interface gives it.
+    /// This is the event's public key, as pretix's interface gives it.
     pub key: String,
     /// Ids of the products that admit.
     pub products: Vec<String>,
@@ -206,18 +222,27 @@ impl VenueSetup {
         self.passes.iter().find(|pass| pass.name == name)
     }
 
-    /// The tariffs of a zone, the usual one first.
+    pub(crate) fn has_scale(&self, scale: &str) -> bool {
+        self.prices.iter().any(|price| price.scale == scale)
+    }
+
+    /// Returns the tariffs of a zone, the usual one first.
     pub fn tariffs(&self, scale: &str, zone: &str) -> Vec<&TicketPrice> {
-        let of = |zone: &str| {
+        let prices_of = |zone: &str| {
             self.prices.iter().filter(|price| price.scale == scale && price.zone == zone).collect::<Vec<_>>()
         };
-        Some(of(zone)).filter(|own| !own.is_empty()).unwrap_or_else(|| of(""))
+        let own_prices = prices_of(zone);
+        if own_prices.is_empty() { prices_of("") } else { own_prices }
     }
 
     /// Returns the refund in per cent, `days` calendar days before the session's day.
     pub fn refund(&self, show: &Show, days: i64) -> u32 {
         let rules = self.refunds.iter().filter(|rule| rule.rules == show.rules && i64::from(rule.days) <= days);
-        rules.max_by_key(|rule| rule.days).map_or(if show.rules.is_empty() { 100 } else { 0 }, |rule| rule.percent)
+        match rules.max_by_key(|rule| rule.days) {
+            Some(rule) => rule.percent,
+            None if show.rules.is_empty() => 100,
+            None => 0,
+        }
     }
 
     /// When the session's reservations and quotas end.
@@ -236,29 +261,9 @@ impl VenueSetup {
     }
 
     pub(crate) fn check(&self) -> Result<(), ValidationError> {
-        check_distinct(self.shows.iter().map(|show| show.name.clone()))?;
-        check_distinct(self.prices.iter().map(|price| format!("{}, {}, {}", price.scale, price.zone, price.tariff)))?;
-        check_distinct(self.refunds.iter().map(|rule| format!("{}, {}", rule.rules, rule.days)))?;
-        check_distinct(
-            self.seasons
-                .iter()
-                .map(|season| season.name.clone())
-                .chain(self.passes.iter().map(|pass| pass.name.clone())),
-        )?;
-        check_distinct(self.gates.iter().map(|gate| gate.name.clone()))?;
-        check_distinct(self.gates.iter().filter_map(|gate| gate.till.map(|till| till.to_string())))?;
-        for Show { name, minutes, rules, certificate, .. } in &self.shows {
-            check_name(name)?;
-            check_range(name, *minutes, 1, MINUTES_MAX)?;
-            if !certificate.is_empty() {
-                check_name(certificate)?;
-            }
-            require!(
-                rules.is_empty() || self.refunds.iter().any(|rule| rule.rules == *rules),
-                "",
-                "bad-unknown",
-                name = rules
-            );
+        self.check_no_duplicates()?;
+        for show in &self.shows {
+            self.check_show(show)?;
         }
         for TicketPrice { scale, tariff, price, least, .. } in &self.prices {
             check_name(scale)?;
@@ -270,13 +275,8 @@ impl VenueSetup {
             check_name(rules)?;
             check_range(rules, *percent, 0, 100)?;
         }
-        for season @ Season { name, price, sessions, .. } in &self.seasons {
-            let groups = season.groups();
-            require!(!groups.is_empty() && groups.len() == sessions.len(), "", "bad-season", name = name);
-            check_distinct(groups.iter().map(|(series, _)| (*series).to_owned()))?;
-            check_name(name)?;
-            check_price(name, *price)?;
-            check_range(name, groups.iter().fold(0, |sum, (_, count)| count.saturating_add(sum)), 1, 100)?;
+        for season in &self.seasons {
+            season.check()?;
         }
         for Pass { name, price, visits, days, .. } in &self.passes {
             check_name(name)?;
@@ -284,10 +284,41 @@ impl VenueSetup {
             check_range(name, (*visits).into(), 1, 100)?;
             check_range(name, *days, 1, 3_660)?;
         }
-        self.gates.iter().try_for_each(|gate| check_name(&gate.name))?;
+        for gate in &self.gates {
+            check_name(&gate.name)?;
+        }
         require!(self.pretix.iter().all(|event| crate::code::pretix::key(&event.key).is_some()), "", "bad-key");
-        let minutes = [(self.hold_minutes, 1), (self.release_minutes, 0), (self.doors_minutes, 0)];
-        minutes.into_iter().try_for_each(|(minutes, least)| check_range("min", minutes, least, MINUTES_MAX))?;
+        self.check_limits()
+    }
+
+    fn check_no_duplicates(&self) -> Result<(), ValidationError> {
+        check_distinct(self.shows.iter().map(|show| show.name.clone()))?;
+        check_distinct(self.prices.iter().map(|price| format!("{}, {}, {}", price.scale, price.zone, price.tariff)))?;
+        check_distinct(self.refunds.iter().map(|rule| format!("{}, {}", rule.rules, rule.days)))?;
+
+        let season_names = self.seasons.iter().map(|season| season.name.clone());
+        let pass_names = self.passes.iter().map(|pass| pass.name.clone());
+        check_distinct(season_names.chain(pass_names))?;
+
+        check_distinct(self.gates.iter().map(|gate| gate.name.clone()))?;
+        check_distinct(self.gates.iter().filter_map(|gate| gate.till.map(|till| till.to_string())))
+    }
+
+    fn check_show(&self, show: &Show) -> Result<(), ValidationError> {
+        check_name(&show.name)?;
+        check_range(&show.name, show.minutes, 1, MINUTES_MAX)?;
+        if !show.certificate.is_empty() {
+            check_name(&show.certificate)?;
+        }
+        let has_known_rules = show.rules.is_empty() || self.refunds.iter().any(|rule| rule.rules == show.rules);
+        require!(has_known_rules, "", "bad-unknown", name = show.rules);
+        Ok(())
+    }
+
+    fn check_limits(&self) -> Result<(), ValidationError> {
+        check_range("min", self.hold_minutes, 1, MINUTES_MAX)?;
+        check_range("min", self.release_minutes, 0, MINUTES_MAX)?;
+        check_range("min", self.doors_minutes, 0, MINUTES_MAX)?;
         check_range("h", self.collect_hours, 0, 366 * 24)?;
         check_range("%", self.public_percent, 0, 100)
     }

@@ -9,7 +9,7 @@ use serde::de::DeserializeOwned;
 
 /// What a [`StateWriter`](crate::writer::StateWriter) stores. Keys and rows are MessagePack.
 pub trait StoredTable {
-    /// The rows that changed since the last call; `None` for one that was removed.
+    /// Returns the keys and rows that changed since the last call, with `None` for one that was removed.
     fn changes(&mut self) -> Vec<(Vec<u8>, Option<Vec<u8>>)>;
     fn load(&mut self, key: &[u8], row: &[u8]) -> Result<(), DecodeError>;
 }
@@ -40,11 +40,15 @@ impl<K: Ord + Copy, V> RecordTable<K, V> {
     }
 
     pub(crate) fn remove(&mut self, key: K) -> Option<V> {
-        self.rows.remove(&key).inspect(|_| self.changed.extend([key]))
+        let row = self.rows.remove(&key)?;
+        self.changed.insert(key);
+        Some(row)
     }
 
     pub(crate) fn get_mut(&mut self, key: K) -> Option<&mut V> {
-        self.rows.get_mut(&key).inspect(|_| self.changed.extend([key]))
+        let row = self.rows.get_mut(&key)?;
+        self.changed.insert(key);
+        Some(row)
     }
 
     pub(crate) fn or_insert(&mut self, key: K, new: impl FnOnce() -> V) -> &mut V {
@@ -93,10 +97,15 @@ impl<V> DerefMut for SingleRecord<V> {
 
 impl<V: Serialize + DeserializeOwned> StoredTable for SingleRecord<V> {
     fn changes(&mut self) -> Vec<(Vec<u8>, Option<Vec<u8>>)> {
-        Vec::from_iter(std::mem::take(&mut self.is_changed).then(|| (to_body(&()), Some(to_body(&self.row)))))
+        if !self.is_changed {
+            return Vec::new();
+        }
+        self.is_changed = false;
+        vec![(to_body(&()), Some(to_body(&self.row)))]
     }
 
     fn load(&mut self, _: &[u8], row: &[u8]) -> Result<(), DecodeError> {
-        decode(row).map(|row| self.row = row)
+        self.row = decode(row)?;
+        Ok(())
     }
 }

@@ -18,7 +18,7 @@ use crate::programme::{Programme, SessionId};
 use crate::seats::{BookingNo, SeatRef};
 use crate::ticket_error::{TicketError, ensure};
 
-/// Random, and never printed: people use the number.
+/// An id is random and never printed: people use the number.
 pub type TicketId = u64;
 
 /// One receipt or reservation has at most this many tickets.
@@ -61,7 +61,7 @@ pub struct TicketIssue {
     pub number: u64,
     pub receipt: ReceiptId,
     pub at: NaiveDateTime,
-    /// After discounts and points.
+    /// This is the price after discounts and points.
     pub paid: Money,
     pub code: String,
 }
@@ -106,17 +106,17 @@ impl Ticket {
         (self.grant.session > 0).then_some((self.grant.session, self.grant.seat))
     }
 
-    /// "C-12 Adult, 2027-01-31 19:00, Hamlet", for pages and screens.
+    /// Returns a name such as "C-12 Adult, 2027-01-31 19:00, Hamlet", for pages and screens.
     pub fn name(&self, l10n: &Localizer) -> String {
         self.name_starting(&l10n.moment(self.starts))
     }
 
-    /// The same in English, in which incidents are stored.
+    /// Returns the name in English, in which incidents are stored.
     pub fn logged_name(&self) -> String {
         self.name(&crate::localizer(Language::En))
     }
 
-    /// The same without the year, for a line of a receipt.
+    /// Returns the name without the year, for a line of a receipt.
     pub fn line_name(&self, formats: Option<&LocalFormats>) -> String {
         self.name_starting(&day_and_time(formats, self.starts))
     }
@@ -129,20 +129,29 @@ impl Ticket {
         }
     }
 
-    /// What is printed, and shown to cashiers and ushers.
+    /// Returns the rows that are printed, and shown to cashiers and ushers.
     pub fn rows(&self, l10n: &Localizer) -> Vec<(String, String)> {
         let age = self.age.map(|age| format!("{age}+")).unwrap_or_default();
         let when = match self.place() {
             Some(_) => (l10n.moment(self.starts), String::new()),
             None => (l10n.tr("ticket-until"), l10n.day((self.grant.until - TimeDelta::minutes(1)).date())),
         };
-        let visits =
-            Some(self.grant.visits).filter(|count| *count > 0).map(|count| count.to_string()).unwrap_or_default();
-        let facts = [("row", &self.row), ("seat", &self.seat), ("visits", &visits), ("gate", &self.gate)];
-        let facts = facts.into_iter().filter(|(_, value)| !value.is_empty());
-        let hall = [self.hall.as_str(), &self.section].into_iter().filter(|name| !name.is_empty()).collect::<Vec<_>>();
-        let head = [(self.title.clone(), age), when, (hall.join(", "), String::new())];
-        head.into_iter().chain(facts.map(|(key, value)| (l10n.tr(&format!("ticket-{key}")), value.clone()))).collect()
+        let hall: Vec<&str> = [self.hall.as_str(), &self.section].into_iter().filter(|name| !name.is_empty()).collect();
+        let mut rows = vec![(self.title.clone(), age), when, (hall.join(", "), String::new())];
+
+        let visits = if self.grant.visits > 0 { self.grant.visits.to_string() } else { String::new() };
+        let facts = [
+            ("ticket-row", &self.row),
+            ("ticket-seat", &self.seat),
+            ("ticket-visits", &visits),
+            ("ticket-gate", &self.gate),
+        ];
+        for (label, value) in facts {
+            if !value.is_empty() {
+                rows.push((l10n.tr(label), value.clone()));
+            }
+        }
+        rows
     }
 
     pub fn slip(&self, issue: &TicketIssue, is_copy: bool, l10n: &Localizer) -> Slip {
@@ -154,10 +163,10 @@ impl Ticket {
     }
 
     /// Gives it an id, and one of the terminals that admit it as its home.
-    fn homed(mut self, programme: &Programme, among: u64) -> Ticket {
+    fn with_id_and_gate(mut self, programme: &Programme, party: u64) -> Ticket {
         let zone = programme.zone_name(self.grant.hall, self.grant.zone);
         let gates = programme.setup.gates.iter().filter(|gate| gate.till.is_some() && gate.admits(&self.hall, zone));
-        let gate = gates.clone().nth(among as usize % gates.count().max(1));
+        let gate = gates.clone().nth(party as usize % gates.count().max(1));
         self.grant.id = rand::random();
         self.grant.home = gate.and_then(|gate| gate.till());
         Ticket { gate: gate.map(|gate| gate.name.clone()).unwrap_or_default(), ..self }
@@ -176,12 +185,18 @@ impl SeatPricing<'_> {
     pub(crate) fn seat(&self, (id, number): SeatRef, tariff: &str) -> Result<Ticket, TicketError> {
         let setup = &self.programme.setup;
         let session = self.programme.on_sale(id, self.now)?;
-        let (show, plan) = setup.show(&session.show).zip((self.plan)(id)).ok_or(TicketError::NoSession)?;
+        let show = setup.show(&session.show).ok_or(TicketError::NoSession)?;
+        let plan = (self.plan)(id).ok_or(TicketError::NoSession)?;
         let seat = plan.seat(number).ok_or(TicketError::NoSeat)?;
         let zone = &plan.zone_of(seat).name;
         let price =
             setup.tariffs(&session.scale, zone).into_iter().find(|price| tariff.is_empty() || price.tariff == tariff);
         let price = price.ok_or_else(|| TicketError::NoPrice(format!("{zone} {tariff}").trim_end().to_owned()))?;
+
+        let section = match plan.section_of(seat) {
+            "" => zone.as_str(),
+            section => section,
+        };
         let from = session.starts - TimeDelta::minutes(setup.doors_minutes.into());
         let until = session.ends;
         let ticket = Ticket {
@@ -198,7 +213,7 @@ impl SeatPricing<'_> {
             age: show.age,
             hall: self.programme.hall_name(session.hall).to_owned(),
             starts: session.starts,
-            section: Some(plan.section_of(seat)).filter(|name| !name.is_empty()).unwrap_or(zone).to_owned(),
+            section: section.to_owned(),
             row: seat.row.clone(),
             seat: seat.number.clone(),
             tariff: price.tariff.clone(),
@@ -208,37 +223,42 @@ impl SeatPricing<'_> {
             gate: String::new(),
             bundle: price.least.map(|least| (crate::digest(&(id, &price.tariff)), least)),
         };
-        Ok(ticket.homed(self.programme, self.party))
+        Ok(ticket.with_id_and_gate(self.programme, self.party))
     }
 
-    /// A ticket for each session, with an equal share of the price.
+    /// Returns a ticket for each session, with an equal share of the price.
     pub(crate) fn season(&self, name: &str, sessions: &[SessionId], seat: SeatNo) -> Result<Vec<Ticket>, TicketError> {
         let season = self.programme.setup.season(name);
         let season = season.ok_or_else(|| TicketError::NoPrice(name.to_owned()))?;
         let chosen: Vec<_> =
             sessions.iter().map(|id| self.programme.on_sale(*id, self.now)).collect::<Result<_, _>>()?;
+
         let groups = season.groups();
         for (series, count) in &groups {
-            let has =
+            let in_series =
                 chosen.iter().filter(|session| session.series == *series && session.hall == chosen[0].hall).count();
-            ensure(has == *count as usize, TicketError::SeasonNeeds((*series).to_owned(), *count))?;
+            ensure(in_series == *count as usize, TicketError::SeasonNeeds((*series).to_owned(), *count))?;
         }
-        ensure(groups.iter().map(|(_, count)| *count as usize).sum::<usize>() == chosen.len(), TicketError::NoSession)?;
+        let session_count: usize = groups.iter().map(|(_, count)| *count as usize).sum();
+        ensure(session_count == chosen.len(), TicketError::NoSession)?;
+
         let shares = spread(season.price, &vec![Money::from_minor(1); sessions.len()]);
         let bundle = Some((rand::random(), sessions.len() as u32));
-        let ticket = |(session, price): (&SessionId, Money)| {
+        let mut tickets = Vec::with_capacity(sessions.len());
+        for (session, price) in sessions.iter().zip(shares) {
             let ticket = self.seat((*session, seat), "")?;
             let zone = self.programme.zone_name(ticket.grant.hall, ticket.grant.zone);
             ensure(season.zone.is_empty() || season.zone == zone, TicketError::NoPrice(format!("{zone} {name}")))?;
-            Ok(Ticket { tariff: name.to_owned(), price, bundle, ..ticket })
-        };
-        sessions.iter().zip(shares).map(ticket).collect()
+            tickets.push(Ticket { tariff: name.to_owned(), price, bundle, ..ticket });
+        }
+        Ok(tickets)
     }
 
     pub(crate) fn pass(&self, name: &str) -> Result<Ticket, TicketError> {
-        let pass = self.programme.setup.pass(name);
-        let found = pass.and_then(|pass| Some((pass, self.programme.hall_named(&pass.hall)?)));
-        let (pass, hall) = found.ok_or_else(|| TicketError::NoPrice(name.to_owned()))?;
+        let no_price = || TicketError::NoPrice(name.to_owned());
+        let pass = self.programme.setup.pass(name).ok_or_else(no_price)?;
+        let hall = self.programme.hall_named(&pass.hall).ok_or_else(no_price)?;
+
         let from = self.now.date_naive().and_time(NaiveTime::MIN);
         let until = from + TimeDelta::days(pass.days.into());
         let ticket = Ticket {
@@ -257,15 +277,16 @@ impl SeatPricing<'_> {
             gate: String::new(),
             bundle: None,
         };
-        Ok(ticket.homed(self.programme, self.party))
+        Ok(ticket.with_id_and_gate(self.programme, self.party))
     }
 }
 
 /// Refuses a part of a season, and a group that is too small for its tariff.
 pub(crate) fn check_bundles(tickets: &[Ticket]) -> Result<(), TicketError> {
-    tickets.iter().try_for_each(|ticket| {
-        let Some((_, least)) = ticket.bundle else { return Ok(()) };
+    for ticket in tickets {
+        let Some((_, least)) = ticket.bundle else { continue };
         let count = tickets.iter().filter(|other| other.bundle == ticket.bundle).count();
-        ensure(count >= least as usize, TicketError::TooFew(ticket.tariff.clone(), least))
-    })
+        ensure(count >= least as usize, TicketError::TooFew(ticket.tariff.clone(), least))?;
+    }
+    Ok(())
 }

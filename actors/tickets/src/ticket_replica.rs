@@ -26,9 +26,9 @@ pub use gate::GateDecision;
 use holds::SeatHold;
 pub use holds::{ReceiptEnding, ReceiptTickets};
 
-/// Months of a busy gate's scans.
+/// This is enough for months of a busy gate's scans.
 const FACTS_MAX: usize = 500_000;
-/// Unprinted tickets: four of the largest receipts.
+/// The tickets of four of the largest receipts may wait for the printer.
 const PAPERS_MAX: usize = 2_000;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -61,7 +61,7 @@ pub struct TicketReplica {
     programme: SingleRecord<Arc<Programme>>,
     /// Each plan comes with its version.
     plans: RecordTable<HallId, (u64, Arc<SeatingPlan>)>,
-    /// Not sold yet.
+    /// These seats are allotted to this till and not sold yet.
     allotted: SingleRecord<SeatAllotment>,
     holds: RecordTable<ReceiptId, SeatHold>,
     facts: RecordTable<u64, TicketFact>,
@@ -74,7 +74,7 @@ pub struct TicketReplica {
     usages: RecordTable<TicketId, TicketUsage>,
     // The rest is not stored.
     is_online: bool,
-    has_heard: bool,
+    has_synced: bool,
     watching: Option<SessionId>,
     map: Option<(SessionId, SeatMap)>,
     taken: BTreeMap<SessionId, u32>,
@@ -87,7 +87,7 @@ pub struct ReplicaView {
     pub plans: BTreeMap<HallId, Arc<SeatingPlan>>,
     pub is_online: bool,
     /// The server has answered a report since the start.
-    pub(crate) has_heard: bool,
+    pub(crate) has_synced: bool,
     /// This till's seats that are in no receipt.
     pub allotted: SeatAllotment,
     /// The map shows the session that a screen has asked for.
@@ -110,7 +110,7 @@ impl ReplicaView {
         if self.allotted.get(&session).is_some_and(|seats| seats.contains(&seat)) {
             return Some(SeatState::Free);
         }
-        let (_, map) = self.map.as_ref().filter(|(shown, _)| *shown == session)?;
+        let (_, map) = self.map.as_ref().filter(|(watched, _)| *watched == session)?;
         map.state(seat)
     }
 
@@ -174,7 +174,7 @@ impl TicketReplica {
             programme: self.programme.clone(),
             plans: self.plans.iter().map(|(id, (_, plan))| (*id, plan.clone())).collect(),
             is_online: self.is_online,
-            has_heard: self.has_heard,
+            has_synced: self.has_synced,
             allotted,
             map: self.map.clone(),
             taken: self.taken.clone(),
@@ -202,7 +202,10 @@ impl TicketReplica {
     pub fn reprint(&mut self, paper: Option<PendingPrint>) -> usize {
         let mut papers = paper.map_or_else(|| self.last.clone(), |paper| vec![paper]);
         papers.truncate(PAPERS_MAX.saturating_sub(self.papers.len()));
-        papers.iter().for_each(|paper| push(&mut self.papers, PendingPrint { is_copy: true, ..paper.clone() }));
-        papers.len()
+        let count = papers.len();
+        for paper in papers {
+            push(&mut self.papers, PendingPrint { is_copy: true, ..paper });
+        }
+        count
     }
 }

@@ -55,7 +55,7 @@ pub struct TicketServer {
     pub clock: Clock,
     /// The store server's database, which has the till settings.
     pub(crate) settings: Database,
-    /// The hashes of their tokens, by name.
+    /// This has the hash of each agent's token, by the agent's name.
     pub(crate) agents: Arc<BTreeMap<String, blake3::Hash>>,
 }
 
@@ -66,44 +66,49 @@ pub fn register(context: &mut NodeContext, database: Database) -> Result<TicketS
         return Err(ShortAgentToken { agent: name.clone() });
     }
     let agents = Arc::new(agents.into_iter().map(|(name, token)| (name, blake3::hash(token.as_bytes()))).collect());
+
     let tree = context.tree.group("tickets", Strategy::OneForOne);
     let clock = context.clock.clone();
     let (publish, awaited) = watch::channel(Vec::new());
     let publish = move |venue: &Venue| drop(publish.send_replace(venue.awaited()));
     let venue: WriterHandle<Venue> = WriterHandle::register(
         tree,
-        ["tickets/server", "ticket_server"],
+        "tickets/server",
+        "ticket_server",
         database.clone(),
         clock.clone(),
         Some(context.trail.clone()),
         publish,
     );
-    let ticked = venue.clone();
+
+    let handle = venue.clone();
     tree.child(PeriodicTask::spec("tickets/expiry", TICK_INTERVAL, TICK_INTERVAL, async move || {
-        let tick = ticked.run(|venue, now| {
+        let tick = handle.run(|venue, now| {
             venue.tick(now);
             Ok(())
         });
         tick.await.map_err(|refusal: TicketError| refusal.code())
     }));
+
     take_part_in_restores(context, &venue);
     context.requests.route::<TicketsRpc>(TicketRequestHandler { venue: venue.clone() });
     Ok(TicketServer { settings: context.database.clone(), venue, database, awaited, clock, agents })
 }
 
 fn take_part_in_restores(context: &NodeContext, venue: &WriterHandle<Venue>) {
-    let failed = |refusal: TicketError| std::io::Error::other(refusal.code());
+    let to_io_error = |refusal: TicketError| std::io::Error::other(refusal.code());
     let handle = venue.clone();
     context.restore_steps.prepare(recovery::REDO, async move || {
         let prepared = handle.run(|venue, _| {
             venue.restored(Clock::system().now_ms().unsigned_abs());
             Ok(())
         });
-        Ok(prepared.await.map_err(failed)?)
+        Ok(prepared.await.map_err(to_io_error)?)
     });
     let handle = venue.clone();
     context.restore_steps.redo(recovery::REDO, async move |change| {
-        Ok(RedoOutcome::done_if(handle.run(|venue, now| Ok(venue.redo(change, now))).await.map_err(failed)?))
+        let is_done = handle.run(|venue, now| Ok(venue.redo(change, now))).await.map_err(to_io_error)?;
+        Ok(RedoOutcome::done_if(is_done))
     });
 }
 
@@ -115,9 +120,10 @@ struct TicketRequestHandler {
 impl Responder<TicketsRpc> for TicketRequestHandler {
     async fn respond(&self, from: &Peer, request: TicketRequest) -> Result<EncodedBody, RequestRefusal> {
         let till = from.name.rsplit('/').next().and_then(|number| number.parse().ok()).map(TillId);
-        let till = till
-            .filter(|_| from.role == PeerRole::Till)
-            .ok_or_else(|| RequestRefusal::other("only a till sells tickets"))?;
+        let till = match till {
+            Some(till) if from.role == PeerRole::Till => till,
+            _ => return Err(RequestRefusal::other("only a till sells tickets")),
+        };
         let answer = self.venue.run(move |venue, now| Ok(venue.handle_request(till, request, now))).await;
         answer.map(EncodedBody).map_err(|refusal| RequestRefusal::other(refusal.code()))
     }
@@ -133,19 +139,19 @@ pub fn register_office(
 ) -> BoxOfficeHandle {
     let tree = tree.group("tickets", Strategy::OneForOne);
     let (publish, views) = watch::channel(Arc::default());
-    let counter = WriterHandle::register(
-        tree,
-        ["tickets/counter", "ticket_counter"],
-        database,
-        clock.clone(),
-        None,
-        move |counter: &TicketReplica| {
-            let view = Arc::new(counter.view());
-            publish.send_if_modified(|shown| std::mem::replace(shown, view) != *shown);
-        },
-    );
+    let publish = move |counter: &TicketReplica| {
+        let view = Arc::new(counter.view());
+        publish.send_if_modified(|current| {
+            let is_changed = *current != view;
+            *current = view;
+            is_changed
+        });
+    };
+    let counter =
+        WriterHandle::register(tree, "tickets/counter", "ticket_counter", database, clock.clone(), None, publish);
+
     let office = BoxOfficeHandle { till, counter, views, clock: clock.clone(), server, notifier: Notifier::new() };
-    let own = office.clone();
-    tree.child(ChildSpec::of("tickets/line", "ticket_line", move || ServerSync { office: own.clone(), task: None }));
+    let handle = office.clone();
+    tree.child(ChildSpec::of("tickets/line", "ticket_line", move || ServerSync { office: handle.clone(), task: None }));
     office
 }

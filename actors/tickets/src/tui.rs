@@ -4,6 +4,7 @@
 //! Pure, like the cashier's: [`BoxOffice::press`] and [`BoxOffice::on_job_done`] take the current view and ask for at most one
 //! [`BoxOfficeEffect`]. It knows only what is selected and half typed.
 
+mod gate;
 mod hall;
 mod model;
 mod session;
@@ -21,6 +22,7 @@ use web::texts::{Language, Localizer, Texts};
 use crate::VenueTime;
 use crate::admission::{GateLight, GateVerdict};
 use crate::programme::SessionId;
+use crate::setup::Season;
 use crate::ticket::{TicketId, TicketOrder};
 use crate::ticket_error::TicketError;
 use crate::ticket_replica::{PendingPrint, ReplicaView};
@@ -30,9 +32,14 @@ use hall::{HallView, SeasonChoice};
 
 pub use session::{PrintTrigger, plugin};
 
+// A ticket's dialog lists its choices in this order.
+const REFUND_CHOICE: usize = 0;
+const REPRINT_CHOICE: usize = 1;
+const EXCUSE_CHOICE: usize = 2;
+
 static TEXTS: LazyLock<Texts> = web::locales!("box_office.ftl");
 
-/// Work for the till's [`SiteLocation`](crate::office::SiteLocation). Its result goes to [`BoxOffice::on_job_done`].
+/// Work for the till's [handle](crate::office::BoxOfficeHandle). Its result goes to [`BoxOffice::on_job_done`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum BoxOfficeJob {
     Watch(Option<SessionId>),
@@ -63,7 +70,7 @@ pub enum JobOutcome {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum BoxOfficeEffect {
-    /// Into the receipt.
+    /// The order goes into the receipt.
     Add(TicketOrder),
     Run(BoxOfficeJob),
     /// Open the cashier's return of this ticket's sale.
@@ -110,10 +117,16 @@ pub struct BoxOffice {
     selected: Option<Offer>,
     dialog: Option<BoxOfficeDialog>,
     message: Option<ScreenMessage>,
-    /// At a gate.
+    /// A gate lets guests out instead of in.
     is_exit: bool,
-    /// The last code, its answer, and when that came.
-    verdict: Option<(String, GateVerdict, VenueTime)>,
+    last_scan: Option<JudgedScan>,
+}
+
+#[derive(Clone, Debug)]
+struct JudgedScan {
+    code: String,
+    verdict: GateVerdict,
+    judged_at: VenueTime,
 }
 
 impl BoxOffice {
@@ -129,7 +142,7 @@ impl BoxOffice {
             dialog: None,
             message: None,
             is_exit: false,
-            verdict: None,
+            last_scan: None,
         }
     }
 
@@ -142,11 +155,11 @@ impl BoxOffice {
         Some(BoxOfficeEffect::Bell)
     }
 
-    fn refused(&mut self, refusal: &TicketError) -> Option<BoxOfficeEffect> {
+    fn show_error(&mut self, refusal: &TicketError) -> Option<BoxOfficeEffect> {
         self.refuse(refusal.message(&crate::localizer(self.language)))
     }
 
-    fn tell(&mut self, text: String) -> Option<BoxOfficeEffect> {
+    fn show_notice(&mut self, text: String) -> Option<BoxOfficeEffect> {
         self.message = Some(ScreenMessage { kind: MessageKind::Notice, text, way_out: String::new() });
         None
     }
@@ -163,43 +176,43 @@ impl BoxOffice {
         Some(BoxOfficeEffect::Run(BoxOfficeJob::Watch(None)))
     }
 
-    /// What is on sale and fits the typed words.
+    /// Returns what is on sale and fits the typed words.
     fn offers(&self, view: &ReplicaView, now: VenueTime) -> Vec<Offer> {
         let programme = &view.programme;
         let typed = self.entry.as_str().to_lowercase();
         let fits = |text: String| typed.split_whitespace().all(|word| text.to_lowercase().contains(word));
-        let sessions = programme.coming(now).into_iter().filter(|(_, session)| match &self.page {
-            BoxOfficePage::Season(name, _) => {
-                let seasons = programme.setup.seasons.iter().filter(|season| season.name == *name);
-                seasons.flat_map(|season| season.groups()).any(|(series, _)| series == session.series)
+
+        let mut offers = Vec::new();
+        for (id, session) in programme.coming(now) {
+            let is_offered = if let BoxOfficePage::Season(name, _) = &self.page {
+                let groups = programme.setup.season(name).map(Season::groups).unwrap_or_default();
+                groups.iter().any(|(series, _)| *series == session.series)
+            } else {
+                let starts = self.figures.day_and_time(session.starts);
+                fits(format!("{starts} {} {}", session.show, programme.hall_name(session.hall)))
+            };
+            if is_offered {
+                offers.push(Offer::Session(id));
             }
-            _ => fits(format!(
-                "{} {} {}",
-                self.figures.day_and_time(session.starts),
-                session.show,
-                programme.hall_name(session.hall)
-            )),
-        });
-        let mut offers: Vec<Offer> = sessions.map(|(id, _)| Offer::Session(id)).collect();
+        }
+
         if matches!(self.page, BoxOfficePage::Offers) {
-            let seasons = programme
-                .setup
-                .seasons
-                .iter()
-                .filter(|season| fits(format!("{} {}", self.localizer().tr("season"), season.name)));
-            offers.extend(seasons.map(|season| Offer::Season(season.name.clone())));
-            let passes = programme
-                .setup
-                .passes
-                .iter()
-                .filter(|pass| fits(format!("{} {}", self.localizer().tr("pass"), pass.name)));
-            offers.extend(passes.map(|pass| Offer::Pass(pass.name.clone())));
+            for season in &programme.setup.seasons {
+                if fits(format!("{} {}", self.localizer().tr("season"), season.name)) {
+                    offers.push(Offer::Season(season.name.clone()));
+                }
+            }
+            for pass in &programme.setup.passes {
+                if fits(format!("{} {}", self.localizer().tr("pass"), pass.name)) {
+                    offers.push(Offer::Pass(pass.name.clone()));
+                }
+            }
         }
         offers
     }
 
-    /// Without a selection: the first session that has not begun.
-    fn at(&self, offers: &[Offer], view: &ReplicaView, now: VenueTime) -> usize {
+    /// Without a selection, the cursor is on the first session that has not begun.
+    fn selected_index(&self, offers: &[Offer], view: &ReplicaView, now: VenueTime) -> usize {
         let is_next = |offer: &Offer| match offer {
             Offer::Session(id) => view.programme.sessions[id].starts > now.naive_local(),
             Offer::Season(_) | Offer::Pass(_) => false,
@@ -219,6 +232,7 @@ impl BoxOffice {
         if key.is_control || key.code == KeyCode::F(9) {
             return Some(BoxOfficeEffect::Pass(key));
         }
+
         match (self.dialog.take(), key.code) {
             (Some(dialog), code) => return self.key_in_dialog(dialog, code),
             (None, KeyCode::F(1)) => self.dialog = Some(BoxOfficeDialog::Help),
@@ -241,39 +255,28 @@ impl BoxOffice {
 
     fn key_in_list(&mut self, view: &ReplicaView, now: VenueTime, code: KeyCode) -> Option<BoxOfficeEffect> {
         let offers = self.offers(view, now);
-        let typed = self.entry.as_str().trim().to_owned();
-        let at = self.at(&offers, view, now);
-        let is_number = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
-        match (code, &mut self.page, offers.get(at)) {
-            (KeyCode::Char(' '), BoxOfficePage::Season(_, chosen), Some(Offer::Session(id))) => {
-                if !chosen.remove(id) {
+        let at = self.selected_index(&offers, view, now);
+
+        match (code, &mut self.page) {
+            (KeyCode::Char(' '), BoxOfficePage::Season(_, chosen)) => {
+                if let Some(Offer::Session(id)) = offers.get(at)
+                    && !chosen.remove(id)
+                {
                     chosen.insert(*id);
                 }
                 None
             }
-            (KeyCode::Enter, BoxOfficePage::Season(name, chosen), _) => {
+            (KeyCode::Enter, BoxOfficePage::Season(name, chosen)) => {
                 let first = *chosen.first()?;
                 let season = SeasonChoice { name: name.clone(), sessions: chosen.iter().copied().collect() };
                 self.open_hall(view, first, Some(season))
             }
-            (KeyCode::F(7), ..) => Some(BoxOfficeEffect::Run(BoxOfficeJob::Reprint(None))),
-            (KeyCode::F(6), ..) => {
+            (KeyCode::Enter, _) => self.submit_entry(view, now, offers.get(at)),
+            (KeyCode::F(7), _) => Some(BoxOfficeEffect::Run(BoxOfficeJob::Reprint(None))),
+            (KeyCode::F(6), _) => {
                 Some(BoxOfficeEffect::Run(BoxOfficeJob::Bookings(self.entry.take().trim().to_owned())))
             }
-            (KeyCode::Enter, _, None) if is_number(&typed) => {
-                Some(BoxOfficeEffect::Run(BoxOfficeJob::Bookings(self.entry.take())))
-            }
-            (KeyCode::Enter, ..)
-                if typed.split_once('-').is_some_and(|(till, number)| is_number(till) && is_number(number)) =>
-            {
-                Some(BoxOfficeEffect::Run(BoxOfficeJob::Find(self.entry.take())))
-            }
-            (KeyCode::Enter, _, Some(offer)) => {
-                self.entry.clear();
-                self.selected = Some(offer.clone());
-                self.choose(view, now, offer)
-            }
-            (code, page, _) => match moved(at, offers.len(), code) {
+            (code, page) => match moved(at, offers.len(), code) {
                 Some(to) => {
                     self.selected = offers.get(to).cloned();
                     None
@@ -284,6 +287,27 @@ impl BoxOffice {
         }
     }
 
+    /// Looks up the typed number of a booking or a ticket, or else opens the selected offer.
+    fn submit_entry(
+        &mut self,
+        view: &ReplicaView,
+        now: VenueTime,
+        selected: Option<&Offer>,
+    ) -> Option<BoxOfficeEffect> {
+        let typed = self.entry.as_str().trim();
+        if selected.is_none() && is_number(typed) {
+            return Some(BoxOfficeEffect::Run(BoxOfficeJob::Bookings(self.entry.take())));
+        }
+        if is_ticket_number(typed) {
+            return Some(BoxOfficeEffect::Run(BoxOfficeJob::Find(self.entry.take())));
+        }
+
+        let offer = selected?;
+        self.entry.clear();
+        self.selected = Some(offer.clone());
+        self.choose(view, now, offer)
+    }
+
     fn choose(&mut self, view: &ReplicaView, now: VenueTime, offer: &Offer) -> Option<BoxOfficeEffect> {
         match offer {
             Offer::Session(id) => self.open_hall(view, *id, None),
@@ -292,15 +316,12 @@ impl BoxOffice {
                 // The first sessions of each series are proposed.
                 let season = view.programme.setup.season(name)?;
                 let coming = view.programme.coming(now);
-                let first = |(series, count): (&'_ str, u32)| {
-                    coming
-                        .iter()
-                        .filter(|(_, session)| session.series == series)
-                        .map(|(id, _)| *id)
-                        .take(count as usize)
-                        .collect::<Vec<_>>()
-                };
-                self.page = BoxOfficePage::Season(name.clone(), season.groups().into_iter().flat_map(first).collect());
+                let mut proposed = BTreeSet::new();
+                for (series, count) in season.groups() {
+                    let in_series = coming.iter().filter(|(_, session)| session.series == series);
+                    proposed.extend(in_series.take(count as usize).map(|(id, _)| *id));
+                }
+                self.page = BoxOfficePage::Season(name.clone(), proposed);
                 None
             }
         }
@@ -312,19 +333,19 @@ impl BoxOffice {
         session: SessionId,
         season: Option<SeasonChoice>,
     ) -> Option<BoxOfficeEffect> {
-        let Some(plan) = view.plan(session) else { return self.refused(&TicketError::NeedsServer) };
+        let Some(plan) = view.plan(session) else { return self.show_error(&TicketError::NeedsServer) };
         self.page = BoxOfficePage::Hall(Box::new(HallView::new(session, plan.clone(), season)));
         Some(BoxOfficeEffect::Run(BoxOfficeJob::Watch(Some(session))))
     }
 
     fn key_in_hall(&mut self, view: &ReplicaView, code: KeyCode) -> Option<BoxOfficeEffect> {
         let BoxOfficePage::Hall(hall) = &mut self.page else { return None };
-        let done = match code {
+        let outcome = match code {
             KeyCode::Char(c) if c.is_ascii_digit() => return self.edit(code),
             KeyCode::Backspace => return self.edit(code),
             KeyCode::Enter if !self.entry.is_empty() => {
                 match hall.take_best(view, self.entry.take().parse().unwrap_or(0)) {
-                    Ok(true) => return self.tell(self.localizer().tr("leaves-one")),
+                    Ok(true) => return self.show_notice(self.localizer().tr("leaves-one")),
                     taken => taken.map(drop),
                 }
             }
@@ -337,7 +358,10 @@ impl BoxOffice {
             }
             code => hall.press(view, code),
         };
-        self.refused(&done.err()?)
+        match outcome {
+            Ok(()) => None,
+            Err(error) => self.show_error(&error),
+        }
     }
 
     fn key_in_dialog(&mut self, dialog: BoxOfficeDialog, code: KeyCode) -> Option<BoxOfficeEffect> {
@@ -346,12 +370,12 @@ impl BoxOffice {
                 self.entry.clear();
                 None
             }
-            (BoxOfficeDialog::Ticket(found), Some(0), _) => Some(BoxOfficeEffect::Refund(found)),
-            (BoxOfficeDialog::Ticket(found), Some(1), _) => {
+            (BoxOfficeDialog::Ticket(found), Some(REFUND_CHOICE), _) => Some(BoxOfficeEffect::Refund(found)),
+            (BoxOfficeDialog::Ticket(found), Some(REPRINT_CHOICE), _) => {
                 let paper = PendingPrint { ticket: found.sold.ticket, issue: found.sold.issue, is_copy: true };
                 Some(BoxOfficeEffect::Run(BoxOfficeJob::Reprint(Some(Box::new(paper)))))
             }
-            (BoxOfficeDialog::Ticket(found), Some(2), _) => {
+            (BoxOfficeDialog::Ticket(found), Some(EXCUSE_CHOICE), _) => {
                 Some(BoxOfficeEffect::Run(BoxOfficeJob::Excuse(found.sold.ticket.grant.id, found.sold.issue.code)))
             }
             (BoxOfficeDialog::Bookings(found), Some(at), _) if at < found.len() => {
@@ -360,80 +384,70 @@ impl BoxOffice {
             (BoxOfficeDialog::Bookings(found), _, KeyCode::Enter) if found.len() == 1 => {
                 Some(BoxOfficeEffect::Add(TicketOrder::Booking(found[0].number)))
             }
-            (BoxOfficeDialog::Name, _, KeyCode::Enter) => {
-                let BoxOfficePage::Hall(hall) = &self.page else { return None };
-                let id = uuid::Uuid::from_u128(rand::random());
-                let name = self.entry.take().trim().to_owned();
-                Some(BoxOfficeEffect::Run(BoxOfficeJob::Book(BookingRequest {
-                    visitor: None,
-                    id,
-                    session: hall.session,
-                    seats: hall.chosen.clone(),
-                    name,
-                    ..BookingRequest::default()
-                })))
+            (BoxOfficeDialog::Name, _, KeyCode::Enter) => self.book_chosen_seats(),
+            (BoxOfficeDialog::Name, ..) => {
+                self.dialog = Some(BoxOfficeDialog::Name);
+                self.edit(code)
             }
             (dialog, ..) => {
-                let is_typed = matches!(dialog, BoxOfficeDialog::Name);
                 self.dialog = Some(dialog);
-                if is_typed { self.edit(code) } else { None }
+                None
             }
         }
     }
 
-    pub fn scan_at_gate(&mut self, code: String) -> Option<BoxOfficeEffect> {
-        self.entry.clear();
-        self.verdict = None;
-        Some(BoxOfficeEffect::Run(BoxOfficeJob::Scan { code, is_exit: self.is_exit, is_waved: false }))
-    }
-
-    pub fn press_at_gate(&mut self, key: KeyEvent) -> Option<BoxOfficeEffect> {
-        match key.code {
-            _ if key.kind != KeyEventKind::Press => {}
-            _ if key.is_control => return Some(BoxOfficeEffect::Pass(key)),
-            KeyCode::Enter if !self.entry.is_empty() => {
-                let code = self.entry.take();
-                return self.scan_at_gate(code);
-            }
-            // Not Enter, which scanners send.
-            KeyCode::F(2) => {
-                let (code, ..) = self.verdict.take_if(|(_, verdict, _)| verdict.light() == GateLight::Amber)?;
-                return Some(BoxOfficeEffect::Run(BoxOfficeJob::Scan { code, is_exit: self.is_exit, is_waved: true }));
-            }
-            KeyCode::F(4) => (self.is_exit, self.verdict) = (!self.is_exit, None),
-            KeyCode::Esc => (self.entry, self.verdict) = (InputLine::default(), None),
-            code => return self.edit(code),
-        }
-        None
+    fn book_chosen_seats(&mut self) -> Option<BoxOfficeEffect> {
+        let BoxOfficePage::Hall(hall) = &self.page else { return None };
+        let request = BookingRequest {
+            id: uuid::Uuid::from_u128(rand::random()),
+            session: hall.session,
+            seats: hall.chosen.clone(),
+            name: self.entry.take().trim().to_owned(),
+            ..BookingRequest::default()
+        };
+        Some(BoxOfficeEffect::Run(BoxOfficeJob::Book(request)))
     }
 
     pub fn on_job_done(
         &mut self,
         now: VenueTime,
         job: BoxOfficeJob,
-        done: Result<JobOutcome, TicketError>,
+        outcome: Result<JobOutcome, TicketError>,
     ) -> Option<BoxOfficeEffect> {
-        match (job, done) {
-            (_, Err(refusal)) => return self.refused(&refusal),
+        match (job, outcome) {
+            (_, Err(refusal)) => return self.show_error(&refusal),
             (BoxOfficeJob::Scan { code, .. }, Ok(JobOutcome::Judged(verdict))) => {
                 let is_green = verdict.light() == GateLight::Green;
-                self.verdict = Some((code, verdict, now));
+                self.last_scan = Some(JudgedScan { code, verdict, judged_at: now });
                 return (!is_green).then_some(BoxOfficeEffect::Bell);
             }
             (_, Ok(JobOutcome::Found(found))) => self.dialog = Some(BoxOfficeDialog::Ticket(found)),
-            (_, Ok(JobOutcome::Bookings(found))) if found.is_empty() => return self.refused(&TicketError::NoBooking),
+            (_, Ok(JobOutcome::Bookings(found))) if found.is_empty() => {
+                return self.show_error(&TicketError::NoBooking);
+            }
             (_, Ok(JobOutcome::Bookings(found))) => self.dialog = Some(BoxOfficeDialog::Bookings(found)),
             (_, Ok(JobOutcome::Booked(booking))) => {
                 let number = booking.number.to_string();
                 let time = self.figures.day_and_time(booking.until);
-                self.tell(self.localizer().tr_with("booked", [("number", number.into()), ("time", time.into())]));
+                self.show_notice(
+                    self.localizer().tr_with("booked", [("number", number.into()), ("time", time.into())]),
+                );
                 return self.added();
             }
             (_, Ok(JobOutcome::Reprinted(count))) => {
-                return self.tell(self.localizer().tr_with("reprinted", [("count", count.into())]));
+                return self.show_notice(self.localizer().tr_with("reprinted", [("count", count.into())]));
             }
             (_, Ok(JobOutcome::Nothing | JobOutcome::Judged(_))) => {}
         }
         None
     }
+}
+
+fn is_number(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+/// A ticket's number looks like "2-117".
+fn is_ticket_number(text: &str) -> bool {
+    text.split_once('-').is_some_and(|(till, number)| is_number(till) && is_number(number))
 }

@@ -149,7 +149,7 @@ impl WriterState for Venue {
 
     fn loaded(&mut self, now: VenueTime) {
         self.run = rand::random();
-        self.index();
+        self.rebuild_indexes();
         self.publish(now);
     }
 
@@ -172,11 +172,17 @@ impl WriterState for Venue {
 }
 
 impl Venue {
-    fn index(&mut self) {
+    fn rebuild_indexes(&mut self) {
         self.taken.clear();
-        self.seats.keys().for_each(|(session, _)| *self.taken.entry(*session).or_default() += 1);
-        let homed = self.usages.values().filter_map(|usage| Some(((usage.grant.home?, usage.version), usage.grant.id)));
-        self.changes = homed.collect();
+        for (session, _) in self.seats.keys() {
+            *self.taken.entry(*session).or_default() += 1;
+        }
+
+        let changes = self.usages.values().filter_map(|usage| {
+            let key = (usage.grant.home?, usage.version);
+            Some((key, usage.grant.id))
+        });
+        self.changes = changes.collect();
     }
 
     fn programme_of(&self, setup: &Arc<VenueSetup>, now: VenueTime) -> Programme {
@@ -185,7 +191,7 @@ impl Venue {
             version: *version,
             zones: plan.zones.iter().map(|zone| zone.name.clone()).collect(),
         };
-        // By days, so that the tills do not fetch it again after every session.
+        // Sessions drop out by whole days, so that the tills do not fetch the programme after every session.
         let sessions = self.sessions.iter().filter(|(_, session)| session.ends.date() >= now.date_naive());
         let programme = Programme {
             version: 0,
@@ -205,6 +211,11 @@ impl Venue {
     fn next_version(&mut self) -> u64 {
         self.counters.version += 1;
         self.counters.version
+    }
+
+    /// Adds the machine if it is new.
+    fn machine_mut(&mut self, till: TillId) -> &mut VenueMachine {
+        self.machines.or_insert(till, VenueMachine::default)
     }
 
     pub fn programme(&self) -> Arc<Programme> {
@@ -270,10 +281,12 @@ impl Venue {
     }
 
     /// Every change of a seat goes through here, and into its history.
-    fn put(&mut self, seat: SeatRef, slot: SeatSlot, who: &str, now: VenueTime) {
+    fn put_slot(&mut self, seat: SeatRef, slot: SeatSlot, who: &str, now: VenueTime) {
         self.log.seat(now, seat, self.state_of(&slot), who);
         let is_taken = slot != SeatSlot::default();
-        let was_taken = if is_taken { self.seats.insert(seat, slot) } else { self.seats.remove(seat) }.is_some();
+        let previous = if is_taken { self.seats.insert(seat, slot) } else { self.seats.remove(seat) };
+        let was_taken = previous.is_some();
+
         let (session, _) = seat;
         let taken = self.taken.entry(session).or_default();
         *taken = *taken + u32::from(is_taken) - u32::from(was_taken);
@@ -286,35 +299,37 @@ impl Venue {
             return;
         }
         self.expire_bookings(now);
-        if self.swept.replace(now).is_none_or(|swept| swept.date_naive() != now.date_naive()) {
+
+        let is_new_day = self.swept.is_none_or(|swept| swept.date_naive() != now.date_naive());
+        self.swept = Some(now);
+        if is_new_day {
             self.forget_old(now);
         }
     }
 
     fn forget_old(&mut self, now: VenueTime) {
         let oldest = now.naive_local() - KEPT;
-        self.sessions
-            .iter()
-            .filter(|(_, session)| session.ends <= oldest)
-            .for_each(|(id, _)| self.log.forget_history(*id));
+        for (id, session) in self.sessions.iter() {
+            if session.ends <= oldest {
+                self.log.forget_history(*id);
+            }
+        }
         self.sessions.retain(|_, session| session.ends > oldest);
+
         let live: BTreeSet<SessionId> = self.sessions.keys().copied().collect();
         self.seats.retain(|(session, _), _| live.contains(&session));
         self.tickets.retain(|_, sold| sold.ticket.grant.until > oldest);
         self.usages.retain(|_, usage| usage.grant.until > oldest);
         self.ended.retain(|_, at_ms| *at_ms > (now - TimeDelta::days(1)).timestamp_millis());
         for till in Vec::from_iter(self.machines.keys().copied()) {
-            self.machines
-                .or_insert(till, VenueMachine::default)
-                .recalled
-                .retain(|(session, _), _| live.contains(session));
+            self.machine_mut(till).recalled.retain(|(session, _), _| live.contains(session));
         }
-        self.index();
+        self.rebuild_indexes();
         self.publish(now);
     }
 }
 
-/// A till in a seat's history.
-fn who(till: TillId) -> String {
+/// Names a till in a seat's history.
+fn till_label(till: TillId) -> String {
     format!("#{till}")
 }

@@ -61,7 +61,7 @@ pub struct ReceiptNeeds {
     pub claim: Uuid,
     pub epoch: u32,
     pub seats: BTreeSet<SeatRef>,
-    /// Whose reserved seats it may take.
+    /// The receipt may take the reserved seats of these bookings.
     pub bookings: BTreeSet<BookingNo>,
     pub refunds: BTreeSet<TicketId>,
     pub is_paying: bool,
@@ -108,7 +108,7 @@ pub struct TicketSyncRequest {
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TicketSyncResponse {
-    /// If it has changed. It then travels alone.
+    /// The programme is sent only if it has changed. It then travels alone.
     pub programme: Option<Arc<Programme>>,
     /// Differs after each start of the server, which may have been restored from a backup.
     pub run: u64,
@@ -126,13 +126,16 @@ pub struct TicketSyncResponse {
     pub taken: BTreeMap<SessionId, u32>,
 }
 
-/// The first of `things` that fit one list.
-pub(crate) fn fitting<'a, T: Serialize + Clone + 'a>(things: impl IntoIterator<Item = &'a T>) -> Vec<T> {
+/// Returns as many of the first `items` as fit one list, and at least one if there is any.
+pub(crate) fn fitting<'a, T: Serialize + Clone + 'a>(items: impl IntoIterator<Item = &'a T>) -> Vec<T> {
+    let mut list = Vec::new();
     let mut bytes = 0;
-    let fits = |thing: &&T| {
-        let is_first = bytes == 0;
-        bytes += messages::codec::to_body(thing).len();
-        is_first || bytes <= LIST_BYTES_MAX
-    };
-    things.into_iter().take_while(fits).cloned().collect()
+    for item in items {
+        bytes += messages::codec::to_body(item).len();
+        if bytes > LIST_BYTES_MAX && !list.is_empty() {
+            break;
+        }
+        list.push(item.clone());
+    }
+    list
 }

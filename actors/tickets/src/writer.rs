@@ -24,13 +24,13 @@ use crate::VenueTime;
 use crate::tables::StoredTable;
 use crate::ticket_error::TicketError;
 
-/// Several requests from each of a few hundred tills and gates.
+/// The mailbox has room for several requests from each of a few hundred tills and gates.
 const MAILBOX: usize = 2_048;
-/// Rows of one statement; SQLite takes 32,766 values.
+/// One statement has at most this many rows, because SQLite takes 32,766 values.
 const ROWS_AT_ONCE_MAX: usize = 500;
 
 pub trait WriterState: Default + Unpin + 'static {
-    /// Each with its kind in the database.
+    /// Returns each table with its kind in the database.
     fn tables(&mut self) -> Vec<(&'static str, &mut dyn StoredTable)>;
     /// The tables have been read: build what follows from them.
     fn loaded(&mut self, now: VenueTime);
@@ -84,7 +84,8 @@ impl<S: WriterState> WriterHandle<S> {
     /// `publish` gets the state after each commit, before anybody is answered.
     pub(crate) fn register(
         tree: &mut Tree,
-        [path, kind]: [&'static str; 2],
+        path: &'static str,
+        kind: &'static str,
         database: Database,
         clock: Clock,
         trail: Option<TrailWriter>,
@@ -116,12 +117,14 @@ impl<S: WriterState> WriterHandle<S> {
             Box::new(move || drop(reply.send(result)))
         }));
         self.0.tell(step).map_err(|_| TicketError::NoAnswer)?;
-        let replied = tokio::time::timeout(runtime::reference::ASK_DEADLINE, replied).await;
-        replied.ok().and_then(Result::ok).unwrap_or(Err(TicketError::NoAnswer))
+        match tokio::time::timeout(runtime::reference::ASK_DEADLINE, replied).await {
+            Ok(Ok(result)) => result,
+            _ => Err(TicketError::NoAnswer),
+        }
     }
 }
 
-/// `head` followed by the rows as VALUES, in as few statements as possible.
+/// Returns `head` followed by the rows as VALUES, in as few statements as possible.
 pub(crate) fn inserts<const N: usize>(head: &str, rows: Vec<[Value; N]>) -> Vec<RawSql> {
     let row = format!("({})", ["?"; N].join(","));
     let insert = |rows: &[[Value; N]]| {
@@ -171,6 +174,7 @@ impl<S: WriterState> StateWriter<S> {
         if statements.is_empty() {
             return Ok(());
         }
+
         let transaction = self.database.begin().await?;
         for statement in statements {
             statement.execute(&transaction).await?;
@@ -184,11 +188,16 @@ impl<S: WriterState> StateWriter<S> {
             self.replies.clear();
             self.state = load(&self.database, self.clock.now()).await.expect("the state is what the database holds");
         }
+
         if let Some(trail) = &self.trail {
-            self.state.actions().into_iter().for_each(|action| trail.note(action));
+            for action in self.state.actions() {
+                trail.note(action);
+            }
         }
         (self.publish)(&self.state);
-        self.replies.drain(..).for_each(|reply| reply());
+        for reply in self.replies.drain(..) {
+            reply();
+        }
     }
 }
 

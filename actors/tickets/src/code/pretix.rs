@@ -35,30 +35,46 @@ pub(crate) fn key(text: &str) -> Option<TicketPublicKey> {
     if let Ok(pem) = std::str::from_utf8(&bytes) {
         bytes = BASE64.decode(pem.lines().find(|line| !line.starts_with('-'))?.as_bytes()).ok()?;
     }
-    bytes.last_chunk().filter(|_| bytes.len() == KEY_INFO_BYTES).copied()
+    if bytes.len() != KEY_INFO_BYTES {
+        return None;
+    }
+    bytes.last_chunk().copied()
 }
 
-fn parts(code: &str) -> Option<(Vec<u8>, Vec<u8>)> {
+struct SignedPayload {
+    payload: Vec<u8>,
+    signature: Vec<u8>,
+}
+
+fn decode(code: &str) -> Option<SignedPayload> {
     let bytes = BASE64.decode(&code.trim().bytes().rev().collect::<Vec<u8>>()).ok()?;
     let [1, high, low, 0, 64, rest @ ..] = &bytes[..] else { return None };
     let (payload, signature) = rest.split_at_checked(usize::from(u16::from_be_bytes([*high, *low])))?;
-    Some((payload.to_vec(), signature.to_vec()))
+    Some(SignedPayload { payload: payload.to_vec(), signature: signature.to_vec() })
 }
 
 /// Such a ticket has no home gate: only the server admits it.
 pub(crate) fn read(code: &str, programme: &Programme, now: VenueTime) -> Result<TicketGrant, GateVerdict> {
-    let (payload, signature) = parts(code).ok_or(GateVerdict::NoTicket)?;
+    let SignedPayload { payload, signature } = decode(code).ok_or(GateVerdict::NoTicket)?;
     let has_signed = |key: TicketPublicKey| UnparsedPublicKey::new(&ED25519, key).verify(&payload, &signature).is_ok();
     let events: Vec<_> =
         programme.setup.pretix.iter().filter(|event| key(&event.key).is_some_and(has_signed)).collect();
-    let read = Payload::decode(&payload[..]).ok().filter(|_| !events.is_empty()).ok_or(GateVerdict::Forged)?;
-    let event = events.iter().find(|event| event.products.contains(&read.product.to_string()));
+    if events.is_empty() {
+        return Err(GateVerdict::Forged);
+    }
+
+    let ticket = Payload::decode(&payload[..]).map_err(|_| GateVerdict::Forged)?;
+    let event = events.iter().find(|event| event.products.contains(&ticket.product.to_string()));
     let hall = event.and_then(|event| programme.hall_named(&event.hall)).ok_or(GateVerdict::WrongProduct)?;
-    let local = |seconds: i64, or: VenueTime| {
-        let at = DateTime::from_timestamp(seconds, 0).filter(|_| seconds > 0);
-        at.map_or(or, |at| at.with_timezone(now.offset())).naive_local()
-    };
-    let from = local(read.from, now);
-    let until = local(read.until, now + REMEMBERED);
+
+    let from = venue_time(ticket.from, now).unwrap_or(now).naive_local();
+    let until = venue_time(ticket.until, now).unwrap_or(now + REMEMBERED).naive_local();
     Ok(TicketGrant { id: crate::digest(&payload), hall, zone: u8::MAX, from, until, ..TicketGrant::default() })
+}
+
+fn venue_time(unix_seconds: i64, now: VenueTime) -> Option<VenueTime> {
+    if unix_seconds <= 0 {
+        return None;
+    }
+    Some(DateTime::from_timestamp(unix_seconds, 0)?.with_timezone(now.offset()))
 }

@@ -51,21 +51,23 @@ async fn answer<T: Serialize + Send + 'static>(
     request: &HttpRequest,
     step: impl FnOnce(&mut Venue, BookingChannel, VenueTime) -> Result<T, TicketError> + Send + 'static,
 ) -> JsonResult<T> {
-    let channel = match request.headers().get(AUTHORIZATION) {
-        None => Some(BookingChannel::Public),
-        Some(shown) => {
-            let hash = blake3::hash(shown.as_bytes().strip_prefix(b"Bearer ").unwrap_or_default());
-            server.agents.iter().find(|(_, known)| **known == hash).map(|(name, _)| BookingChannel::Agent(name.clone()))
-        }
-    };
+    let channel = booking_channel(server, request);
     let l10n = crate::localizer(Language::En);
-    let done = server.run(&l10n, move |venue, now| {
-        let channel =
-            channel.filter(|channel| *channel != BookingChannel::Public || venue.programme().setup.public_percent > 0);
-        channel.map(|channel| step(venue, channel, now)).transpose()
+    let response = server.run(&l10n, move |venue, now| match channel {
+        None => Ok(None),
+        Some(BookingChannel::Public) if venue.programme().setup.public_percent == 0 => Ok(None),
+        Some(channel) => step(venue, channel, now).map(Some),
     });
-    let done = done.await.and_then(|done| done.ok_or_else(|| HttpError::sign_in_needed(request)));
-    Ok(JsonResponse::ok(&done?))
+    let response = response.await?.ok_or_else(|| HttpError::sign_in_needed(request))?;
+    Ok(JsonResponse::ok(&response))
+}
+
+/// Returns `None` for a token that no agent has.
+fn booking_channel(server: &TicketServer, request: &HttpRequest) -> Option<BookingChannel> {
+    let Some(header) = request.headers().get(AUTHORIZATION) else { return Some(BookingChannel::Public) };
+    let hash = blake3::hash(header.as_bytes().strip_prefix(b"Bearer ").unwrap_or_default());
+    let (name, _) = server.agents.iter().find(|(_, known)| **known == hash)?;
+    Some(BookingChannel::Agent(name.clone()))
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -91,7 +93,7 @@ struct BookedSeat {
     price: Money,
 }
 
-fn of_booking(Booking { id, number, name, until, tickets, .. }: Booking) -> BookingResponse {
+fn booking_response(Booking { id, number, name, until, tickets, .. }: Booking) -> BookingResponse {
     let seat = |Ticket { grant, section, row, seat, tariff, price, .. }| BookedSeat {
         seat: grant.seat,
         section,
@@ -161,50 +163,66 @@ struct FreeSeat {
 }
 
 async fn seats(server: Data<TicketServer>, request: HttpRequest, id: Path<SessionId>) -> JsonResult<SeatsOnSale> {
-    answer(&server, &request, move |venue, channel, now| {
-        let programme = venue.programme();
-        let plan = venue.plan_of(*id)?;
-        let scale = &programme.on_sale(*id, now)?.scale;
-        let tariffs: Vec<_> = plan.zones.iter().map(|zone| programme.setup.tariffs(scale, &zone.name)).collect();
-        let open = venue.open_to(*id, &channel)?.into_iter().map(|number| (number, &plan.seats[number as usize]));
-        let seats =
-            open.filter(|(_, seat)| !tariffs[usize::from(seat.zone)].is_empty()).map(|(number, seat)| FreeSeat {
-                seat: number,
-                section: plan.section_of(seat).to_owned(),
-                row: seat.row.clone(),
-                number: seat.number.clone(),
-                zone: plan.zone_of(seat).name.clone(),
-                x: seat.x,
-                y: seat.y,
-            });
-        let prices = plan.zones.iter().zip(&tariffs).flat_map(|(zone, tariffs)| {
-            tariffs.iter().map(|listed| ZonePrice {
+    answer(&server, &request, move |venue, channel, now| seats_on_sale(venue, *id, &channel, now)).await
+}
+
+fn seats_on_sale(
+    venue: &Venue,
+    id: SessionId,
+    channel: &BookingChannel,
+    now: VenueTime,
+) -> Result<SeatsOnSale, TicketError> {
+    let programme = venue.programme();
+    let plan = venue.plan_of(id)?;
+    let scale = &programme.on_sale(id, now)?.scale;
+    let tariffs_by_zone: Vec<_> = plan.zones.iter().map(|zone| programme.setup.tariffs(scale, &zone.name)).collect();
+
+    let mut seats = Vec::new();
+    for number in venue.open_to(id, channel)? {
+        let seat = &plan.seats[number as usize];
+        if tariffs_by_zone[usize::from(seat.zone)].is_empty() {
+            continue;
+        }
+        seats.push(FreeSeat {
+            seat: number,
+            section: plan.section_of(seat).to_owned(),
+            row: seat.row.clone(),
+            number: seat.number.clone(),
+            zone: plan.zone_of(seat).name.clone(),
+            x: seat.x,
+            y: seat.y,
+        });
+    }
+
+    let mut prices = Vec::new();
+    for (zone, tariffs) in plan.zones.iter().zip(&tariffs_by_zone) {
+        for listed in tariffs {
+            prices.push(ZonePrice {
                 zone: zone.name.clone(),
                 tariff: listed.tariff.clone(),
                 price: listed.price,
                 least: listed.least,
-            })
-        });
-        Ok(SeatsOnSale { prices: prices.collect(), seats: seats.collect() })
-    })
-    .await
+            });
+        }
+    }
+    Ok(SeatsOnSale { prices, seats })
 }
 
 async fn book(
     server: Data<TicketServer>,
     request: HttpRequest,
-    Json(wish): Json<BookingRequest>,
+    Json(booking): Json<BookingRequest>,
 ) -> JsonResult<BookingResponse> {
-    let wish = BookingRequest { visitor: Some(web::client::address(&request)), ..wish };
+    let booking = BookingRequest { visitor: Some(web::client::address(&request)), ..booking };
     answer(&server, &request, move |venue, channel, now| {
-        ensure(!wish.id.is_nil(), TicketError::NoBooking)?;
-        venue.book(wish, channel, now).map(of_booking)
+        ensure(!booking.id.is_nil(), TicketError::NoBooking)?;
+        venue.book(booking, channel, now).map(booking_response)
     })
     .await
 }
 
 async fn booking(server: Data<TicketServer>, request: HttpRequest, id: Path<Uuid>) -> JsonResult<BookingResponse> {
-    answer(&server, &request, move |venue, _, _| venue.booking(*id).map(of_booking)).await
+    answer(&server, &request, move |venue, _, _| venue.booking(*id).map(booking_response)).await
 }
 
 async fn cancel(server: Data<TicketServer>, request: HttpRequest, id: Path<Uuid>) -> JsonResult<EmptyObject> {

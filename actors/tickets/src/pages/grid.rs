@@ -46,12 +46,15 @@ pub(super) fn grid_field(l10n: &Localizer, InputGrid { name, columns }: InputGri
     Field::new(name, &title, FieldKind::Rows(columns)).heading(title).help(l10n.tr(&format!("grid-{name}-help")))
 }
 
-/// Rows as a form shows them.
+/// Returns the rows as a form shows them, with each list in one text.
 pub(super) fn grid_values(rows: &Value) -> Value {
     let mut rows = rows.clone();
     let cells = rows.as_array_mut().into_iter().flatten().filter_map(Value::as_object_mut).flat_map(Map::values_mut);
-    for cell in cells.filter(|cell| cell.is_array()) {
-        *cell = cell.as_array().into_iter().flatten().filter_map(Value::as_str).collect::<Vec<_>>().join(", ").into();
+    for cell in cells {
+        if let Some(members) = cell.as_array() {
+            let members: Vec<&str> = members.iter().filter_map(Value::as_str).collect();
+            *cell = members.join(", ").into();
+        }
     }
     rows
 }

@@ -23,7 +23,7 @@ use crate::plan::{HallDesign, HallId, SEATS_MAX, drawn};
 use crate::venue::Hall;
 
 pub(super) const PATH: &str = "/halls";
-/// In an address, a hall that does not exist yet.
+/// In an address, this stands for a hall that does not exist yet.
 const NEW: HallId = 0;
 
 const DRAWING: InputGrid = InputGrid {
@@ -52,7 +52,7 @@ struct UploadTemplate<'a> {
     hall: HallId,
 }
 
-fn upload(l10n: &Localizer, hall: HallId) -> Result<Section, HttpError> {
+fn upload_section(l10n: &Localizer, hall: HallId) -> Result<Section, HttpError> {
     let mut section = Section::new(l10n.tr("halls-import")).note(l10n.tr("halls-import-help"));
     section.html = UploadTemplate { l10n, hall }.render().map_err(HttpError::internal)?;
     Ok(section)
@@ -70,13 +70,17 @@ pub(super) async fn list(page: ManagerPage) -> HttpResult {
     page.render_sheet(
         &l10n.tr("halls-title"),
         PATH,
-        &PageLayout { sections: vec![list, upload(l10n, NEW)?], ..PageLayout::default() },
+        &PageLayout { sections: vec![list, upload_section(l10n, NEW)?], ..PageLayout::default() },
     )
 }
 
-async fn hall(page: &ManagerPage, id: HallId) -> Result<Arc<Hall>, HttpError> {
+async fn find_hall(page: &ManagerPage, id: HallId) -> Result<Arc<Hall>, HttpError> {
     let found = page.run(&page.l10n, move |venue, _| Ok(venue.halls().remove(&id))).await?;
-    found.or((id == NEW).then(Arc::default)).ok_or_else(HttpError::no_such_page)
+    match found {
+        Some(hall) => Ok(hall),
+        None if id == NEW => Ok(Arc::default()),
+        None => Err(HttpError::no_such_page()),
+    }
 }
 
 fn is_imported(design: &HallDesign) -> bool {
@@ -89,8 +93,11 @@ fn fields(l10n: &Localizer, design: &HallDesign) -> Vec<Field> {
 }
 
 fn form(l10n: &Localizer, id: HallId, Hall { design, .. }: &Hall) -> Form {
-    let name = |zone: &crate::plan::PriceZone| json!({ "key": zone.key, "name": design.names.get(&zone.key).unwrap_or(&zone.name) });
-    let names: Vec<_> = design.draft.zones.iter().map(name).collect();
+    let mut names = Vec::new();
+    for zone in &design.draft.zones {
+        let name = design.names.get(&zone.key).unwrap_or(&zone.name);
+        names.push(json!({ "key": zone.key, "name": name }));
+    }
     let values = json!({ "name": design.name, "drawing": design.drawing, "standing": design.standing, "names": names });
     let form = Form::post("", format!("{PATH}/{id}"), vec![button("save", l10n.tr("save"))]);
     form.fields(fields(l10n, design)).editing(&values)
@@ -101,16 +108,18 @@ fn render(page: &ManagerPage, id: HallId, hall: &Hall, flash: Flash) -> HttpResu
     let plan = &*hall.plan;
     let mut sections = Vec::new();
     if id != NEW {
-        let mut shown = Section::new(l10n.tr_with("halls-places", [("count", plan.capacity().into())]));
-        shown.html =
+        let mut preview = Section::new(l10n.tr_with("halls-places", [("count", plan.capacity().into())]));
+        preview.html =
             PlanTemplate { l10n, plan, live: None, states: &[], is_for_manager: true, prices: None, chosen: "" }
                 .html()?;
-        shown.facts = hall.design.draft.warnings.iter().map(|(key, names)| (l10n.tr(key), names.join(", "))).collect();
-        sections.push(shown);
+        preview.facts =
+            hall.design.draft.warnings.iter().map(|(key, names)| (l10n.tr(key), names.join(", "))).collect();
+        sections.push(preview);
     }
+
     let mut edit = Section::new(l10n.tr("halls-edit"));
     edit.forms.push(form(l10n, id, hall));
-    sections.extend([edit, upload(l10n, id)?]);
+    sections.extend([edit, upload_section(l10n, id)?]);
     let title = if id == NEW { l10n.tr("halls-draw") } else { hall.design.name.clone() };
     page.render_sheet(&title, PATH, &PageLayout { flash, sections, ..PageLayout::default() })
 }
@@ -121,7 +130,7 @@ pub(super) struct HallQuery {
 }
 
 pub(super) async fn page(page: ManagerPage, id: Path<HallId>, query: Query<Lenient<HallQuery>>) -> HttpResult {
-    let hall = hall(&page, *id).await?;
+    let hall = find_hall(&page, *id).await?;
     let done = (query.done == "save").then(|| page.tr("saved"));
     render(&page, *id, &hall, Flash::done(done))
 }
@@ -145,10 +154,11 @@ fn read_design(l10n: &Localizer, before: &HallDesign, sent: &FormData) -> Result
 pub(super) async fn save(page: ManagerPage, id: Path<HallId>, FormBody(sent): FormBody<FormData>) -> HttpResult {
     let id = *id;
     let l10n = &page.l10n;
-    let hall = hall(&page, id).await?;
+    let hall = find_hall(&page, id).await?;
     if let Some(stale) = form(l10n, id, &hall).stale(l10n, &sent) {
         return render(&page, id, &hall, stale);
     }
+
     let saved = async {
         let design = read_design(l10n, &hall.design, &sent)?;
         page.change(l10n, move |venue, now| venue.put_hall(Some(id), design, now)).await
@@ -161,29 +171,43 @@ pub(super) async fn save(page: ManagerPage, id: Path<HallId>, FormBody(sent): Fo
 
 /// The body is the file. A new hall gets the plan's own name; a hall of that name gets the plan.
 pub(super) async fn import(page: ManagerPage, id: Path<HallId>, request: HttpRequest, payload: Payload) -> HttpResult {
+    let id = import_plan(&page, *id, &request, payload).await.map_err(HttpError::as_json)?;
+    Ok(HttpResponse::Ok().json(json!({ "page": format!("{PATH}/{id}?done=save") })))
+}
+
+async fn import_plan(
+    page: &ManagerPage,
+    id: HallId,
+    request: &HttpRequest,
+    payload: Payload,
+) -> Result<HallId, HttpError> {
     /// Each seat is an object with a position and a handful of fields.
     const LIMITS: JsonLimits = JsonLimits { containers: 3 * SEATS_MAX, values: 16 * SEATS_MAX };
-    let id = *id;
+
     let l10n = &page.l10n;
-    let imported = async {
-        let too_large =
-            || HttpError::too_large(l10n.tr_with("bad-plan-size", [("max", (FILE_BYTES_MAX >> 20).into())]));
-        let bytes = body::read(&request, payload.into_inner(), FILE_BYTES_MAX, BodyFormat::Json(LIMITS)).await;
-        let bytes = bytes.map_err(|error| {
-            if matches!(error, RequestBodyError::TooManyBytes(_)) { too_large() } else { error.refusal() }
-        })?;
-        let read = actix_web::web::block(move || pretix::read(&bytes)).await.map_err(HttpError::internal)?;
-        let (name, draft) = read.map_err(|invalid| validation_refusal(l10n, &invalid))?;
-        let name =
-            Some(name.trim().to_owned()).filter(|name| !name.is_empty()).unwrap_or_else(|| l10n.tr("column-hall"));
-        let put = page.change(l10n, move |venue, now| {
-            let id = Some(id).filter(|id| *id != NEW).or_else(|| venue.programme().hall_named(&name));
-            let before = id.and_then(|id| venue.halls().remove(&id)).map(|hall| hall.design.clone());
-            let before = before.unwrap_or(HallDesign { name, ..HallDesign::default() });
-            venue.put_hall(id, HallDesign { draft, drawing: Vec::new(), ..before }, now)
-        });
-        put.await
+    let bytes = match body::read(request, payload.into_inner(), FILE_BYTES_MAX, BodyFormat::Json(LIMITS)).await {
+        Ok(bytes) => bytes,
+        Err(RequestBodyError::TooManyBytes(_)) => {
+            let megabytes = FILE_BYTES_MAX >> 20;
+            return Err(HttpError::too_large(l10n.tr_with("bad-plan-size", [("max", megabytes.into())])));
+        }
+        Err(error) => return Err(error.refusal()),
     };
-    let id = imported.await.map_err(HttpError::as_json)?;
-    Ok(HttpResponse::Ok().json(json!({ "page": format!("{PATH}/{id}?done=save") })))
+
+    let parsed = actix_web::web::block(move || pretix::read(&bytes)).await.map_err(HttpError::internal)?;
+    let (name, draft) = parsed.map_err(|invalid| validation_refusal(l10n, &invalid))?;
+    let name = match name.trim() {
+        "" => l10n.tr("column-hall"),
+        name => name.to_owned(),
+    };
+
+    page.change(l10n, move |venue, now| {
+        let id = if id == NEW { venue.programme().hall_named(&name) } else { Some(id) };
+        let before = match id.and_then(|id| venue.halls().remove(&id)) {
+            Some(hall) => hall.design.clone(),
+            None => HallDesign { name, ..HallDesign::default() },
+        };
+        venue.put_hall(id, HallDesign { draft, drawing: Vec::new(), ..before }, now)
+    })
+    .await
 }

@@ -8,7 +8,7 @@ use web::texts::Localizer;
 
 use crate::plan::{Caption, Seat, SeatNo, SeatingPlan};
 use crate::seats::{SeatMap, SeatState};
-use crate::setup::VenueSetup;
+use crate::setup::{TicketPrice, VenueSetup};
 
 /// The hidden input that has the chosen seats.
 pub(super) const SEATS: &str = "seats";
@@ -23,14 +23,25 @@ pub(super) struct PlanTemplate<'a> {
     pub(super) plan: &'a SeatingPlan,
     /// Where the states come from, and what they are now. Without it seats cannot be chosen.
     pub(super) live: Option<(String, SeatMap)>,
-    /// Those in the legend.
+    /// The legend explains these states.
     pub(super) states: &'a [SeatState],
     /// Whether seats that are not free can be chosen too.
     pub(super) is_for_manager: bool,
     /// The text names the scale whose prices are shown.
     pub(super) prices: Option<(&'a VenueSetup, &'a str)>,
-    /// What a refused form had chosen.
+    /// A refused form had chosen these seats.
     pub(super) chosen: &'a str,
+}
+
+struct RowLabel<'a> {
+    x: i32,
+    y: i32,
+    row: &'a str,
+}
+
+struct ZoneLegend<'a> {
+    colour: &'a str,
+    text: String,
 }
 
 struct PlanFrame {
@@ -65,14 +76,22 @@ impl PlanTemplate<'_> {
         PlanFrame { left, top, width: right - left, height: bottom - top }
     }
 
-    fn row_labels(&self) -> Vec<(i32, i32, &str)> {
+    /// Returns the position and the text of each label that no seat is in the way of.
+    fn row_labels(&self) -> Vec<RowLabel<'_>> {
         let cell = |x: i32, y: i32| (x.div_euclid(LABEL_OFFSET / 2), y.div_euclid(LABEL_OFFSET / 2));
         let taken: BTreeSet<_> = self.seats().map(|(_, seat)| cell(seat.x, seat.y)).collect();
         let is_clear = |(x, y)| (-1..=1).all(|down| (-1..=0).all(|right| !taken.contains(&(x + right, y + down))));
-        let firsts: Vec<&Seat> = self.plan.runs.iter().map(|run| &self.plan.seats[run[0] as usize]).collect();
-        let firsts = firsts.chunk_by(|a, b| (&a.row, a.y) == (&b.row, b.y)).map(|row| row[0]);
-        let labels = firsts.map(|seat| (seat.x - LABEL_OFFSET, seat.y, seat.row.as_str()));
-        labels.filter(|(x, y, _)| is_clear(cell(*x, *y))).collect()
+
+        let run_starts: Vec<&Seat> = self.plan.runs.iter().map(|run| &self.plan.seats[run[0] as usize]).collect();
+        let mut labels = Vec::new();
+        for row in run_starts.chunk_by(|a, b| a.row == b.row && a.y == b.y) {
+            let first_seat = row[0];
+            let x = first_seat.x - LABEL_OFFSET;
+            if is_clear(cell(x, first_seat.y)) {
+                labels.push(RowLabel { x, y: first_seat.y, row: &first_seat.row });
+            }
+        }
+        labels
     }
 
     fn label(&self, seat: &Seat) -> String {
@@ -81,21 +100,30 @@ impl PlanTemplate<'_> {
         format!("{} {place}, {}", self.plan.section_of(seat), self.plan.zone_of(seat).name).trim_start().to_owned()
     }
 
-    /// The colour of each zone that has seats, and its name with its size and prices.
-    fn zones(&self) -> Vec<(&str, String)> {
-        let zone = |(at, zone): (usize, &'_ crate::plan::PriceZone)| {
-            let count = self.plan.seats.iter().filter(|seat| !seat.is_removed && usize::from(seat.zone) == at).count();
-            let tariffs = self.prices.map(|(setup, scale)| setup.tariffs(scale, &zone.name));
-            let prices =
-                tariffs.iter().flatten().map(|price| format!("{} {}", price.tariff, self.l10n.money(price.price)));
-            let prices = match prices.collect::<Vec<_>>().join(", ") {
-                _ if tariffs.is_none() => self.l10n.count(count),
-                prices if prices.is_empty() => self.l10n.tr("not-for-sale"),
-                prices => prices,
+    /// Returns the colour of each zone that has seats, and its name with its size or its prices.
+    fn zones(&self) -> Vec<ZoneLegend<'_>> {
+        let mut legend = Vec::new();
+        for (index, zone) in self.plan.zones.iter().enumerate() {
+            let is_in_zone = |seat: &&Seat| !seat.is_removed && usize::from(seat.zone) == index;
+            let seat_count = self.plan.seats.iter().filter(is_in_zone).count();
+            if seat_count == 0 {
+                continue;
+            }
+            let details = match self.prices {
+                Some((setup, scale)) => self.price_list(&setup.tariffs(scale, &zone.name)),
+                None => self.l10n.count(seat_count),
             };
-            (count > 0).then(|| (self.plan.zones[at].colour.as_str(), format!("{}: {prices}", zone.name)))
-        };
-        self.plan.zones.iter().enumerate().filter_map(zone).collect()
+            legend.push(ZoneLegend { colour: &zone.colour, text: format!("{}: {details}", zone.name) });
+        }
+        legend
+    }
+
+    fn price_list(&self, tariffs: &[&TicketPrice]) -> String {
+        if tariffs.is_empty() {
+            return self.l10n.tr("not-for-sale");
+        }
+        let prices = tariffs.iter().map(|price| format!("{} {}", price.tariff, self.l10n.money(price.price)));
+        prices.collect::<Vec<_>>().join(", ")
     }
 }
 

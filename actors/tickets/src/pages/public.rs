@@ -17,8 +17,10 @@ use web::texts::{Language, Localizer};
 
 use super::picture::{self, PlanTemplate, SEATS};
 use super::{choices, schedule};
+use crate::plan::{Seat, SeatingPlan};
 use crate::programme::SessionId;
 use crate::seats::{SeatMap, SeatState};
+use crate::setup::VenueSetup;
 use crate::ticket_error::TicketError;
 use crate::tree::TicketServer;
 use crate::venue::Venue;
@@ -33,7 +35,7 @@ struct PublicTemplate<'a> {
     l10n: &'a Localizer,
     title: &'a str,
     refusal: Option<&'a HttpError>,
-    /// HTML.
+    /// Each part is HTML.
     parts: &'a [String],
 }
 
@@ -43,7 +45,8 @@ fn render(l10n: &Localizer, title: &str, refusal: Option<&HttpError>, parts: &[S
     Ok(answer.insert_header(ContentType::html()).insert_header((header::CACHE_CONTROL, "no-store")).body(page))
 }
 
-async fn open(server: &TicketServer, request: &HttpRequest) -> Result<Localizer, HttpError> {
+/// Refuses unless the set-up allows public booking. Returns the texts in the visitor's language.
+async fn require_open(server: &TicketServer, request: &HttpRequest) -> Result<Localizer, HttpError> {
     let l10n = crate::localizer(Language::of(request));
     let is_open = server.run(&l10n, |venue, _| Ok(venue.programme().setup.public_percent > 0)).await?;
     if is_open { Ok(l10n) } else { Err(HttpError::no_such_page()) }
@@ -56,7 +59,7 @@ fn public_map(venue: &Venue, id: SessionId) -> Result<SeatMap, TicketError> {
     let setup = venue.programme().setup.clone();
     let is_priced: Vec<bool> =
         plan.zones.iter().map(|zone| !setup.tariffs(&session.scale, &zone.name).is_empty()).collect();
-    let letter = |(seat, letter): (&crate::plan::Seat, char)| match letter {
+    let letter = |(seat, letter): (&Seat, char)| match letter {
         'f' if is_priced[usize::from(seat.zone)] => letter,
         '-' => letter,
         _ => SeatState::Sold.letter(),
@@ -65,7 +68,7 @@ fn public_map(venue: &Venue, id: SessionId) -> Result<SeatMap, TicketError> {
 }
 
 pub(super) async fn list(server: Data<TicketServer>, request: HttpRequest) -> HttpResult {
-    let l10n = open(&server, &request).await?;
+    let l10n = require_open(&server, &request).await?;
     let (programme, now) = server.run(&l10n, |venue, now| Ok((venue.programme(), now))).await?;
     let sessions =
         programme.coming(now).into_iter().filter(|(_, session)| now.naive_local() < programme.setup.released(session));
@@ -89,6 +92,7 @@ async fn render_session(
         Ok((programme.on_sale(id, now)?.clone(), plan, public_map(venue, id)?, programme))
     });
     let (session, plan, map, programme) = found.await?;
+
     let here = format!("{PATH}/{id}");
     let setup = &*programme.setup;
     let live = Some((format!("{here}/seats"), map));
@@ -102,47 +106,48 @@ async fn render_session(
         prices,
         chosen: text(sent, SEATS),
     };
-    let tariffs = setup
-        .prices
-        .iter()
-        .filter(|price| price.scale == session.scale && price.least.is_none())
-        .map(|price| &price.tariff);
-    let zones =
-        plan.zones_in_use().map(|(_, zone)| zone).filter(|zone| !setup.tariffs(&session.scale, &zone.name).is_empty());
-    let zones =
-        std::iter::once(choice("", l10n.tr("book-any-zone"))).chain(zones.map(|zone| choice(&zone.name, &zone.name)));
-    let fields = [
-        Field::new("count", l10n.tr("book-count"), FieldKind::Whole).optional(),
-        Field::new("zone", l10n.tr("column-zone"), FieldKind::Choice(zones.collect())),
-        Field::new("tariff", l10n.tr("column-tariff"), choices(tariffs)),
-        Field::new("name", l10n.tr("book-name"), FieldKind::Text),
-    ];
-    let fields = fields.map(|field| {
-        let typed = text(sent, &field.name);
-        field.with(typed)
-    });
+
+    let collected_by = l10n.moment(setup.collected_by(&session, server.clock.now()));
     let form = Form::post("", here, vec![button("book", l10n.tr("book-do"))])
         .hidden(SEATS, "")
-        .hidden("id", Uuid::from_u128(rand::random()).to_string());
-    let form = form
-        .note(
-            l10n.tr_with("book-help", [("time", l10n.moment(setup.collected_by(&session, server.clock.now())).into())]),
-        )
-        .fields(fields.into());
-    render(
-        l10n,
-        &schedule::title(l10n, &session),
-        refusal,
-        &[picture.html()?, form.html(l10n).map_err(HttpError::internal)?],
-    )
+        .hidden("id", Uuid::from_u128(rand::random()).to_string())
+        .note(l10n.tr_with("book-help", [("time", collected_by.into())]))
+        .fields(booking_fields(l10n, setup, &session.scale, &plan, sent));
+    let parts = [picture.html()?, form.html(l10n).map_err(HttpError::internal)?];
+    render(l10n, &schedule::title(l10n, &session), refusal, &parts)
+}
+
+fn booking_fields(
+    l10n: &Localizer,
+    setup: &VenueSetup,
+    scale: &str,
+    plan: &SeatingPlan,
+    sent: &FormData,
+) -> Vec<Field> {
+    let single_prices = setup.prices.iter().filter(|price| price.scale == scale && price.least.is_none());
+    let tariffs = single_prices.map(|price| &price.tariff);
+
+    let mut zones = vec![choice("", l10n.tr("book-any-zone"))];
+    for (_, zone) in plan.zones_in_use() {
+        if !setup.tariffs(scale, &zone.name).is_empty() {
+            zones.push(choice(&zone.name, &zone.name));
+        }
+    }
+
+    vec![
+        Field::new("count", l10n.tr("book-count"), FieldKind::Whole).optional().with(text(sent, "count")),
+        Field::new("zone", l10n.tr("column-zone"), FieldKind::Choice(zones)).with(text(sent, "zone")),
+        Field::new("tariff", l10n.tr("column-tariff"), choices(tariffs)).with(text(sent, "tariff")),
+        Field::new("name", l10n.tr("book-name"), FieldKind::Text).with(text(sent, "name")),
+    ]
 }
 
 pub(super) async fn page(server: Data<TicketServer>, request: HttpRequest, id: Path<SessionId>) -> HttpResult {
-    render_session(&server, &open(&server, &request).await?, *id, &FormData::new(), None).await
+    render_session(&server, &require_open(&server, &request).await?, *id, &FormData::new(), None).await
 }
 
 pub(super) async fn seats(server: Data<TicketServer>, request: HttpRequest, id: Path<SessionId>) -> HttpResult {
-    let l10n = open(&server, &request).await?;
+    let l10n = require_open(&server, &request).await?;
     Ok(HttpResponse::Ok().json(server.run(&l10n, move |venue, _| public_map(venue, *id)).await?))
 }
 
@@ -165,7 +170,7 @@ pub(super) async fn book(
     id: Path<SessionId>,
     FormBody(form): FormBody<Lenient<BookingForm>>,
 ) -> HttpResult {
-    let l10n = open(&server, &request).await?;
+    let l10n = require_open(&server, &request).await?;
     let booking = BookingRequest {
         id: form.id.ok_or_else(HttpError::no_such_page)?,
         session: *id,
@@ -183,30 +188,29 @@ pub(super) async fn book(
 }
 
 pub(super) async fn booking(server: Data<TicketServer>, request: HttpRequest, id: Path<Uuid>) -> HttpResult {
-    let l10n = open(&server, &request).await?;
+    let l10n = require_open(&server, &request).await?;
     let id = *id;
     let booking = match server.run(&l10n, move |venue, _| venue.booking(id)).await {
         Ok(booking) => booking,
         Err(refusal) => return render(&l10n, &l10n.tr("book-title"), Some(&refusal), &[]),
     };
+
     let mut table = TableOf::new(l10n.tr("column-seats"), &booking.tickets)
         .text(l10n.tr("ticket"), |ticket| Cell::text(ticket.name(&l10n)).tone("wide"))
         .number(l10n.tr("column-price"), |ticket| l10n.money(ticket.price))
         .or(String::new());
     table.totals = vec![l10n.tr("total"), l10n.money(booking.tickets.iter().map(|ticket| ticket.price).sum::<Money>())];
+
     let cancel = button("cancel", l10n.tr("book-cancel")).asks(l10n.tr("book-cancel-sure"));
     let note = l10n.tr_with("book-done", [("name", booking.name.into()), ("time", l10n.moment(booking.until).into())]);
     let form =
         Form::post("", format!("/booking/{id}"), vec![cancel]).note(note).html(&l10n).map_err(HttpError::internal)?;
-    render(
-        &l10n,
-        &l10n.tr_with("booking", [("number", booking.number.to_string().into())]),
-        None,
-        &[table.to_string(), form],
-    )
+    let title = l10n.tr_with("booking", [("number", booking.number.to_string().into())]);
+    render(&l10n, &title, None, &[table.to_string(), form])
 }
 
 pub(super) async fn cancel(server: Data<TicketServer>, request: HttpRequest, id: Path<Uuid>) -> HttpResult {
-    let l10n = open(&server, &request).await?;
-    server.run(&l10n, move |venue, now| Ok(venue.cancel_booking(*id, "web", now).ok())).await.map(|_| redirect(PATH))
+    let l10n = require_open(&server, &request).await?;
+    server.run(&l10n, move |venue, now| Ok(venue.cancel_booking(*id, "web", now).ok())).await?;
+    Ok(redirect(PATH))
 }

@@ -12,6 +12,7 @@ use web::page::Page;
 use web::page_layout::{PageLayout, Section, redirect};
 use web::report::{ReportArguments, ReportError, ReportSpec, export};
 use web::rights::ViewSales;
+use web::texts::Localizer;
 
 use super::ManagerPage;
 use crate::admission::BarReason;
@@ -39,16 +40,17 @@ fn short_name(spec: &ReportSpec) -> &'static str {
     spec.name.trim_start_matches(NAME_PREFIX)
 }
 
-async fn ticket(page: &Page<ViewSales, TicketServer>, number: &str) -> Section {
+async fn ticket_section(page: &Page<ViewSales, TicketServer>, number: &str) -> Section {
     let l10n = &page.l10n;
-    let asked = number.to_owned();
+    let search_text = number.to_owned();
     let mut section = Section::new(l10n.tr("ticket"));
     let field = Field::new("ticket", l10n.tr("sales-ticket-number"), FieldKind::Search).with(number);
     section.filter = Some(Form::get(PATH, vec![field], l10n.tr("search")));
     if number.is_empty() {
         return section;
     }
-    match page.run(l10n, move |venue, now| venue.find(&asked, now)).await {
+
+    match page.run(l10n, move |venue, now| venue.find(&search_text, now)).await {
         Err(refusal) => section.note = refusal.message(l10n),
         Ok(found) => {
             section.facts = found.rows(l10n);
@@ -62,16 +64,16 @@ async fn ticket(page: &Page<ViewSales, TicketServer>, number: &str) -> Section {
 
 pub(super) async fn page(page: Page<ViewSales, TicketServer>, query: Query<Lenient<VenueSalesQuery>>) -> HttpResult {
     let l10n = &page.l10n;
-    let unknown = |key: &str, given: &str| HttpError::bad_request(l10n.tr_with(key, [("given", given.into())]));
+    let unknown = |key: &str, typed: &str| HttpError::bad_request(l10n.tr_with(key, [("given", typed.into())]));
     let day = |typed: &str| match typed {
         "" => Ok(page.clock.now().date_naive()),
-        given => given.parse::<NaiveDate>().map_err(|_| unknown("form-not-day", given)),
+        typed => typed.parse::<NaiveDate>().map_err(|_| unknown("form-not-day", typed)),
     };
     let from = day(&query.from)?;
     let to = day(&query.to)?;
     let report = match query.by.as_str() {
         "" => REPORTS.reports[0],
-        given => REPORTS.find(&format!("{NAME_PREFIX}{given}")).map_err(|_| unknown("form-not-choice", given))?,
+        typed => REPORTS.find(&format!("{NAME_PREFIX}{typed}")).map_err(|_| unknown("form-not-choice", typed))?,
     };
 
     let table = report.table(&page.database.reader, &ReportArguments::between(from, to)).await;
@@ -86,19 +88,25 @@ pub(super) async fn page(page: Page<ViewSales, TicketServer>, query: Query<Lenie
     }
 
     let name = short_name(&report.spec());
+
+    let section = Section::new(report.spec().title(l10n)).table(l10n, &table, &l10n.tr("sales-none"), |_| None);
+    let mut section = section.totals(l10n, &table).files(&format!("{PATH}?by={name}&from={from}&to={to}"));
+    section.filter = Some(filter_form(l10n, name, from, to));
+
+    let ticket = ticket_section(&page, &query.ticket).await;
+    let sections = if query.ticket.is_empty() { vec![section, ticket] } else { vec![ticket, section] };
+    page.render_sheet(&l10n.tr("sales-title"), PATH, &PageLayout { sections, ..PageLayout::default() })
+}
+
+fn filter_form(l10n: &Localizer, report_name: &str, from: NaiveDate, to: NaiveDate) -> Form {
     let specs = REPORTS.reports.iter().map(|report| report.spec());
     let reports = specs.map(|spec| choice(short_name(&spec), spec.title(l10n))).collect();
-    let filter = vec![
-        Field::new("by", l10n.tr("sales-report"), FieldKind::Choice(reports)).with(name),
+    let fields = vec![
+        Field::new("by", l10n.tr("sales-report"), FieldKind::Choice(reports)).with(report_name),
         Field::new("from", l10n.tr("period-from"), FieldKind::Day).with(from.to_string()),
         Field::new("to", l10n.tr("period-to"), FieldKind::Day).with(to.to_string()),
     ];
-    let section = Section::new(report.spec().title(l10n)).table(l10n, &table, &l10n.tr("sales-none"), |_| None);
-    let mut section = section.totals(l10n, &table).files(&format!("{PATH}?by={name}&from={from}&to={to}"));
-    section.filter = Some(Form::get(PATH, filter, l10n.tr("show")));
-    let ticket = ticket(&page, &query.ticket).await;
-    let sections = if query.ticket.is_empty() { vec![section, ticket] } else { vec![ticket, section] };
-    page.render_sheet(&l10n.tr("sales-title"), PATH, &PageLayout { sections, ..PageLayout::default() })
+    Form::get(PATH, fields, l10n.tr("show"))
 }
 
 #[derive(Deserialize)]
@@ -123,5 +131,6 @@ pub(super) async fn block(page: ManagerPage, FormBody(form): FormBody<Lenient<Bl
     let blocked = page.run(&page.l10n, move |venue, now| {
         venue.block_ticket(venue.find(&number, now)?.sold.ticket.grant.id, is_blocked)
     });
-    blocked.await.map(|()| redirect(&address))
+    blocked.await?;
+    Ok(redirect(&address))
 }

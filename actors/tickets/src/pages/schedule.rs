@@ -22,7 +22,7 @@ use crate::venue::planning::SessionSeries;
 
 pub(super) const PATH: &str = "/sessions";
 const DAYS_MAX: usize = 366;
-/// A museum's quarters of an hour.
+/// A museum may admit at every quarter of an hour.
 const TIMES_MAX: usize = 96;
 
 fn fields(l10n: &Localizer, programme: &Programme, today: NaiveDate) -> Vec<Field> {
@@ -76,16 +76,14 @@ async fn render(page: &ManagerPage, from: Option<NaiveDate>, flash: Flash) -> Ht
         Ok((rows.collect::<Vec<_>>(), venue.programme(), venue.halls()))
     });
     let (mut sessions, programme, halls) = found.await?;
+
     sessions.sort_by_key(|row| (row.session.starts, row.session.hall));
     let days = sessions.chunk_by(|a, b| a.session.starts.date() == b.session.starts.date());
     let mut sections: Vec<Section> = days.map(|day| day_section(l10n, day, &programme, &halls)).collect();
 
     let mut head = Section::new(l10n.tr_with("schedule-week", [("day", l10n.day(from).into())]));
-    head.filter = Some(Form::get(
-        PATH,
-        vec![Field::new("from", l10n.tr("period-from"), FieldKind::Day).with(from.to_string())],
-        l10n.tr("show"),
-    ));
+    let first_day = Field::new("from", l10n.tr("period-from"), FieldKind::Day).with(from.to_string());
+    head.filter = Some(Form::get(PATH, vec![first_day], l10n.tr("show")));
     head.links.push((l10n.tr("schedule-next"), format!("{PATH}?from={to}")));
     if programme.halls.is_empty() || programme.setup.shows.is_empty() || programme.setup.prices.is_empty() {
         head.note = l10n.tr("schedule-first");
@@ -120,8 +118,8 @@ struct SeriesForm {
 fn read_series(l10n: &Localizer, programme: &Programme, sent: &FormData) -> Result<SeriesForm, HttpError> {
     let values = read(l10n, &fields(l10n, programme, NaiveDate::MIN), sent)?;
     let field = |name| cell(&values, name).unwrap_or_default();
-    let refused = |key: &str, given: &str| {
-        HttpError::against_rules(l10n.tr_with(key, [("name", given.into()), ("max", DAYS_MAX.into())]))
+    let refused = |key: &str, typed: &str| {
+        HttpError::against_rules(l10n.tr_with(key, [("name", typed.into()), ("max", DAYS_MAX.into())]))
     };
 
     let mut times = Vec::new();
@@ -167,7 +165,7 @@ pub(super) async fn plan(page: ManagerPage, FormBody(sent): FormBody<FormData>) 
     }
 }
 
-/// "Hamlet, 2026-01-31 19:00".
+/// Returns a title such as "Hamlet, 2026-01-31 19:00".
 pub(super) fn title(l10n: &Localizer, session: &Session) -> String {
     mark_if_cancelled(l10n, session, format!("{}, {}", session.show, l10n.moment(session.starts)))
 }

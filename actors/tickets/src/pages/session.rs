@@ -1,6 +1,7 @@
 //! One session: its sales live on the plan, blocks, quotas and allotments, its reservations, and a seat's history.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use actix_web::HttpResponse;
 use actix_web::web::{Path, Query};
@@ -20,28 +21,27 @@ use super::{ManagerPage, choices, schedule};
 use crate::plan::{SeatNo, SeatingPlan};
 use crate::programme::{Programme, Session, SessionId};
 use crate::reports;
-use crate::seats::{SeatMark, SeatState};
+use crate::seats::{SeatMap, SeatMark, SeatState};
 use crate::ticket_error::{TicketError, ensure};
 use crate::venue::bookings::{Booking, BookingChannel};
 use crate::venue::{Holdings, Venue};
 
 fn seats_form(page: &ManagerPage, here: &str, plan: &SeatingPlan, tills: &BTreeMap<TillId, Holdings>) -> Form {
     let l10n = &page.l10n;
-    let named = |key: &str, name: String| {
+    let holder_choice = |key: &str, name: String| {
         choice(format!("{key}:{name}"), l10n.tr_with(&format!("session-for-{key}"), [("name", name.into())]))
     };
-    let tills = tills.keys().map(|till| named("till", till.to_string()));
-    let agents = page.agents.keys().map(|agent| named("agent", agent.clone()));
-    let zones = std::iter::once(choice("", l10n.tr("session-chosen")))
-        .chain(plan.zones_in_use().map(|(_, zone)| choice(&zone.name, &zone.name)));
+    let mut holders = vec![holder_choice("nobody", String::new())];
+    holders.extend(tills.keys().map(|till| holder_choice("till", till.to_string())));
+    holders.extend(page.agents.keys().map(|agent| holder_choice("agent", agent.clone())));
+
+    let mut zones = vec![choice("", l10n.tr("session-chosen"))];
+    zones.extend(plan.zones_in_use().map(|(_, zone)| choice(&zone.name, &zone.name)));
+
     let fields = vec![
-        Field::new("zone", l10n.tr("session-which"), FieldKind::Choice(zones.collect())),
+        Field::new("zone", l10n.tr("session-which"), FieldKind::Choice(zones)),
         Field::new("count", l10n.tr("session-count"), FieldKind::Whole).optional(),
-        Field::new(
-            "for",
-            l10n.tr("session-for"),
-            FieldKind::Choice([named("nobody", String::new())].into_iter().chain(tills).chain(agents).collect()),
-        ),
+        Field::new("for", l10n.tr("session-for"), FieldKind::Choice(holders)),
     ];
     let buttons = ["keep", "release", "history"].map(|name| button(name, l10n.tr(&format!("session-{name}"))));
     Form::post("", here, buttons.into()).hidden(SEATS, "").fields(fields)
@@ -74,24 +74,42 @@ fn bookings_section(l10n: &Localizer, here: &str, plan: &SeatingPlan, bookings: 
 
 fn changes_section(l10n: &Localizer, here: &str, session: &Session, programme: &Programme) -> Section {
     let mut changes = Section::new(l10n.tr("session-changes"));
-    let scale =
-        Field::new("scale", l10n.tr("column-scale"), choices(programme.setup.prices.iter().map(|price| &price.scale)));
-    changes
-        .forms
-        .push(Form::post("", here, vec![button("scale", l10n.tr("save"))]).fields(vec![scale.with(&session.scale)]));
+    let scales = choices(programme.setup.prices.iter().map(|price| &price.scale));
+    let scale = Field::new("scale", l10n.tr("column-scale"), scales).with(&session.scale);
+    changes.forms.push(Form::post("", here, vec![button("scale", l10n.tr("save"))]).fields(vec![scale]));
+
     let cancel = button("cancel", l10n.tr("session-cancel")).asks(l10n.tr("session-cancel-sure"));
     changes.forms.push(Form::post("", here, vec![cancel]));
     changes
 }
 
+struct SessionOverview {
+    session: Session,
+    plan: Arc<SeatingPlan>,
+    map: SeatMap,
+    bookings: Vec<Booking>,
+    programme: Arc<Programme>,
+    tills: BTreeMap<TillId, Holdings>,
+}
+
+fn read_overview(venue: &Venue, id: SessionId) -> Result<SessionOverview, TicketError> {
+    let (session, plan) = venue.session(id)?;
+    Ok(SessionOverview {
+        session: session.clone(),
+        plan: plan.clone(),
+        map: venue.map(id)?,
+        bookings: venue.bookings_of(id),
+        programme: venue.programme(),
+        tills: venue.holdings(),
+    })
+}
+
 async fn render(page: &ManagerPage, id: SessionId, seat: Option<SeatNo>, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
     let here = format!("{}/{id}", schedule::PATH);
-    let found = page.run(l10n, move |venue, _| {
-        let (session, plan) = venue.session(id)?;
-        Ok((session.clone(), plan.clone(), venue.map(id)?, venue.bookings_of(id), venue.programme(), venue.holdings()))
-    });
-    let (session, plan, map, bookings, programme, tills) = found.await?;
+    let SessionOverview { session, plan, map, bookings, programme, tills } =
+        page.run(l10n, move |venue, _| read_overview(venue, id)).await?;
+
     let mut sections = Vec::new();
     if let Some(seat) = seat {
         let history = reports::history(&page.database.reader, (id, seat)).await.map_err(HttpError::internal)?;
@@ -183,7 +201,7 @@ impl SessionForm {
     }
 
     /// Returns the chosen seats, or else those of the zone that the action can change. There is at least one.
-    fn meant_seats(&self, venue: &Venue, id: SessionId) -> Result<BTreeSet<SeatNo>, TicketError> {
+    fn target_seats(&self, venue: &Venue, id: SessionId) -> Result<BTreeSet<SeatNo>, TicketError> {
         let chosen = picture::chosen(&self.seats);
         if !chosen.is_empty() {
             return Ok(chosen);
@@ -216,14 +234,14 @@ pub(super) async fn act(
         // An unknown session is refused first, whatever the action.
         venue.session(id)?;
         match form.action {
-            SessionAction::Keep => venue.mark(id, &form.meant_seats(venue, id)?, &mark, &by, now)?,
-            SessionAction::Release => venue.unmark(id, &form.meant_seats(venue, id)?, &by, now),
+            SessionAction::Keep => venue.mark(id, &form.target_seats(venue, id)?, &mark, &by, now)?,
+            SessionAction::Release => venue.unmark(id, &form.target_seats(venue, id)?, &by, now),
             SessionAction::Scale => venue.set_scale(id, form.scale, now)?,
             SessionAction::CancelPublic => venue.cancel_public_bookings(Some(id), &by, now)?,
             SessionAction::CancelAllPublic => venue.cancel_public_bookings(None, &by, now)?,
             SessionAction::Cancel => venue.cancel_session(id, &by, now)?,
             SessionAction::History => {
-                let seats = form.meant_seats(venue, id)?;
+                let seats = form.target_seats(venue, id)?;
                 return Ok(format!("seat={}", seats.first().unwrap_or(&0)));
             }
         }

@@ -109,22 +109,27 @@ impl Tab {
     }
 
     fn fields(&self, l10n: &Localizer) -> Vec<Field> {
-        let number = |(at, name): (usize, &&str)| {
-            let field = Field::new(*name, l10n.tr(&format!("setup-{}", name.replace('_', "-"))), FieldKind::Whole);
+        let mut fields: Vec<Field> = self.grids.iter().map(|grid| grid_field(l10n, *grid)).collect();
+        for (index, name) in self.numbers.iter().enumerate() {
+            let label = l10n.tr(&format!("setup-{}", name.replace('_', "-")));
+            let mut field = Field::new(*name, label, FieldKind::Whole);
             // The forms of earlier releases lack these, which then stay as they are.
-            let field = if ["visitor_seats", "collect_hours"].contains(name) { field.optional() } else { field };
-            if at == 0 { field.heading(l10n.tr("setup-limits")) } else { field }
-        };
-        self.grids
-            .iter()
-            .map(|grid| grid_field(l10n, *grid))
-            .chain(self.numbers.iter().enumerate().map(number))
-            .collect()
+            if ["visitor_seats", "collect_hours"].contains(name) {
+                field = field.optional();
+            }
+            if index == 0 {
+                field = field.heading(l10n.tr("setup-limits"));
+            }
+            fields.push(field);
+        }
+        fields
     }
 
     fn form(&self, l10n: &Localizer, setup: &VenueSetup, tax: &TaxRules) -> Form {
         let mut values = json!(setup);
-        TAXED_GRIDS.iter().for_each(|name| taxes::show_classes(tax, &mut values[name]));
+        for name in TAXED_GRIDS {
+            taxes::show_classes(tax, &mut values[name]);
+        }
         for grid in self.grids {
             values[grid.name] = grid_values(&values[grid.name]);
         }
@@ -132,7 +137,7 @@ impl Tab {
         form.fields(self.fields(l10n)).editing(&values)
     }
 
-    /// The fields of the set-up that this page changes.
+    /// Reads the fields of the set-up that this page changes.
     fn read(&self, l10n: &Localizer, sent: &FormData, tax: &TaxRules) -> Result<Value, HttpError> {
         let mut values = read(l10n, &self.fields(l10n), sent)?;
         for grid in self.grids {
@@ -172,13 +177,9 @@ fn render(page: &ManagerPage, tab: &Tab, setup: &VenueSetup, tax: &TaxRules, fla
 
 pub(super) async fn page(page: ManagerPage, query: Query<Lenient<VenueSetupQuery>>) -> HttpResult {
     let programme = page.run(&page.l10n, |venue, _| Ok(venue.programme())).await?;
-    render(
-        &page,
-        Tab::named(&query.tab),
-        &programme.setup,
-        &tax_rules(&page).await?,
-        Flash::done((query.done == "save").then(|| page.tr("saved"))),
-    )
+    let tax = tax_rules(&page).await?;
+    let done = (query.done == "save").then(|| page.tr("saved"));
+    render(&page, Tab::named(&query.tab), &programme.setup, &tax, Flash::done(done))
 }
 
 pub(super) async fn save(page: ManagerPage, FormBody(form): FormBody<Lenient<VenueSetupForm>>) -> HttpResult {
@@ -190,21 +191,24 @@ pub(super) async fn save(page: ManagerPage, FormBody(form): FormBody<Lenient<Ven
     if let Some(stale) = tab.form(l10n, setup, tax).stale(l10n, &sent) {
         return render(&page, tab, setup, tax, stale);
     }
+
     let saved = async {
         let changed = tab.read(l10n, &sent, tax)?;
-        let put = page.change(l10n, move |venue, now| {
-            let mut all = json!(venue.programme().setup);
-            for (name, value) in changed.as_object().into_iter().flatten() {
-                if !value.is_null() {
-                    all[name] = value.clone();
-                }
-            }
-            venue.put_setup(serde_json::from_value(all).expect("each part has been read as its type"), now)
-        });
-        put.await
+        page.change(l10n, move |venue, now| venue.put_setup(merge(&venue.programme().setup, &changed), now)).await
     };
     match saved.await {
         Ok(()) => Ok(redirect(&format!("{PATH}?tab={}&done=save", tab.name))),
         Err(refusal) => render(&page, tab, setup, tax, Flash::refused(refusal, sent)),
     }
+}
+
+/// Replaces the fields of the set-up for which `changed` has a value.
+fn merge(setup: &VenueSetup, changed: &Value) -> VenueSetup {
+    let mut merged = json!(setup);
+    for (name, value) in changed.as_object().into_iter().flatten() {
+        if !value.is_null() {
+            merged[name] = value.clone();
+        }
+    }
+    serde_json::from_value(merged).expect("each part has been read as its type")
 }

@@ -24,8 +24,12 @@ pub(super) fn read_classes(
     rules: &TaxRules,
     rows: &mut Value,
 ) -> Result<Vec<Option<TaxClassId>>, HttpError> {
+    if rules.classes.is_empty() {
+        return Ok(Vec::new());
+    }
+
     let mut classes = Vec::new();
-    for row in rows.as_array_mut().into_iter().flatten().filter(|_| !rules.classes.is_empty()) {
+    for row in rows.as_array_mut().into_iter().flatten() {
         let typed = cell(row, "vat").unwrap_or_default();
         let choice = rules.choose(&typed).ok_or_else(|| {
             let names: Vec<&str> = rules.classes.iter().map(|class| class.name.as_str()).collect();

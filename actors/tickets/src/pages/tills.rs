@@ -1,6 +1,8 @@
 //! What each till and gate holds, and writing off one that is lost. A manager asks for that; anybody else who can sign
 //! in, such as a cashier with number and PIN, confirms it.
 
+use std::collections::BTreeMap;
+
 use domain::ids::TillId;
 use serde::Deserialize;
 use web::body::FormBody;
@@ -10,10 +12,12 @@ use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::ReportBuilder;
+use web::texts::Localizer;
 
 use super::choices;
 use crate::rights::{AdmitGuests, ManageTickets};
 use crate::tree::TicketServer;
+use crate::venue::Holdings;
 
 pub(super) const PATH: &str = "/tickets/tills";
 
@@ -24,37 +28,50 @@ async fn render(page: &AdmissionPage, flash: Flash) -> HttpResult {
     let (tills, programme) = page.run(l10n, |venue, _| Ok((venue.holdings(), venue.programme()))).await?;
     let table = ReportBuilder::new(&tills)
         .text("till", |(till, _)| **till)
-        .count("allotted", |(_, held)| held.allotted)
-        .count("recalled", |(_, held)| held.recalled)
-        .count("paying", |(_, held)| held.paying)
-        .text("gate", |(till, held)| {
-            let gate = programme.setup.gate_at(**till).filter(|_| held.is_open_gate);
+        .count("allotted", |(_, holdings)| holdings.allotted)
+        .count("recalled", |(_, holdings)| holdings.recalled)
+        .count("paying", |(_, holdings)| holdings.paying)
+        .text("gate", |(till, holdings)| {
+            let gate = programme.setup.gate_at(**till).filter(|_| holdings.is_open_gate);
             gate.map(|gate| gate.name.clone()).unwrap_or_default()
         });
     let mut section = Section::new(l10n.tr("tills-held")).table(l10n, &table.table(), &l10n.tr("none"), |_| None);
-    for till in page.awaited.borrow().iter().filter(|_| page.may(ManageTickets)) {
-        let go_on = button("go_on", l10n.tr("tills-go-on")).asks(l10n.tr("tills-go-on-sure"));
-        let note = l10n.tr_with("tills-awaited", [("name", till.to_string().into())]);
-        section.forms.push(Form::post("", PATH, vec![go_on]).note(note).hidden("till", till.to_string()));
+
+    if page.may(ManageTickets) {
+        section.forms.extend(page.awaited.borrow().iter().map(|till| go_on_form(l10n, *till)));
+        if !tills.is_empty() {
+            section.forms.push(request_form(l10n, &tills));
+        }
     }
-    if page.may(ManageTickets) && !tills.is_empty() {
-        let till = Field::new("till", l10n.tr("column-till"), choices(tills.keys().map(TillId::to_string)));
-        let form = Form::post(l10n.tr("tills-write-off"), PATH, vec![button("ask", l10n.tr("tills-ask"))]);
-        section.forms.push(form.note(l10n.tr("tills-help")).fields(vec![till]));
+    for (till, holdings) in &tills {
+        if let Some(requested_by) = &holdings.write_off {
+            section.forms.push(confirmation_form(l10n, *till, requested_by));
+        }
     }
-    for (till, name) in tills.iter().filter_map(|(till, held)| Some((till, held.write_off.as_deref()?))) {
-        let asked = l10n.tr_with("tills-asked", [("name", name.into()), ("till", till.to_string().into())]);
-        let buttons = vec![
-            button("confirm", l10n.tr("tills-confirm")).asks(l10n.tr("tills-help")),
-            button("withdraw", l10n.tr("tills-withdraw")),
-        ];
-        section.forms.push(Form::post("", PATH, buttons).note(asked).hidden("till", till.to_string()));
-    }
-    page.render_sheet(
-        &l10n.tr("tills-title"),
-        PATH,
-        &PageLayout { flash, sections: vec![section], ..PageLayout::default() },
-    )
+
+    let layout = PageLayout { flash, sections: vec![section], ..PageLayout::default() };
+    page.render_sheet(&l10n.tr("tills-title"), PATH, &layout)
+}
+
+fn go_on_form(l10n: &Localizer, till: TillId) -> Form {
+    let go_on = button("go_on", l10n.tr("tills-go-on")).asks(l10n.tr("tills-go-on-sure"));
+    let note = l10n.tr_with("tills-awaited", [("name", till.to_string().into())]);
+    Form::post("", PATH, vec![go_on]).note(note).hidden("till", till.to_string())
+}
+
+fn request_form(l10n: &Localizer, tills: &BTreeMap<TillId, Holdings>) -> Form {
+    let till = Field::new("till", l10n.tr("column-till"), choices(tills.keys().map(TillId::to_string)));
+    let form = Form::post(l10n.tr("tills-write-off"), PATH, vec![button("ask", l10n.tr("tills-ask"))]);
+    form.note(l10n.tr("tills-help")).fields(vec![till])
+}
+
+fn confirmation_form(l10n: &Localizer, till: TillId, requested_by: &str) -> Form {
+    let note = l10n.tr_with("tills-asked", [("name", requested_by.into()), ("till", till.to_string().into())]);
+    let buttons = vec![
+        button("confirm", l10n.tr("tills-confirm")).asks(l10n.tr("tills-help")),
+        button("withdraw", l10n.tr("tills-withdraw")),
+    ];
+    Form::post("", PATH, buttons).note(note).hidden("till", till.to_string())
 }
 
 pub(super) async fn page(page: AdmissionPage) -> HttpResult {
@@ -87,6 +104,7 @@ pub(super) async fn act(page: AdmissionPage, FormBody(form): FormBody<Lenient<Wr
     if matches!(action, WriteOffAction::Ask | WriteOffAction::GoOn) && !page.may(ManageTickets) {
         return Err(HttpError::right_missing(&page.principal, ManageTickets));
     }
+
     let done = page.run(&page.l10n, move |venue, now| {
         match action {
             WriteOffAction::GoOn => venue.stop_awaiting(till),

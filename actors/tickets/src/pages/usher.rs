@@ -17,6 +17,7 @@ use crate::admission::{GateScan, GateVerdict};
 use crate::office::{ASK_AGAIN_AFTER, RECALLED_TIMEOUT};
 use crate::plan::NAME_CHARS_MAX;
 use crate::rights::AdmitGuests;
+use crate::ticket::Ticket;
 use crate::tree::TicketServer;
 
 pub(super) const PATH: &str = "/gate";
@@ -60,8 +61,10 @@ pub(super) async fn scan(
     page: UsherPage,
     Json(ScanForm { code, gate, is_exit, is_waved }): Json<ScanForm>,
 ) -> HttpResult {
-    let gate = if gate.is_empty() { &page.principal.name } else { &gate }.chars().take(NAME_CHARS_MAX).collect();
+    let gate = if gate.is_empty() { &page.principal.name } else { &gate };
+    let gate = gate.chars().take(NAME_CHARS_MAX).collect();
     let scan = GateScan { nonce: Uuid::now_v7(), at: page.clock.now().naive_local(), gate, is_exit };
+
     let began = Instant::now();
     let (verdict, found) = loop {
         let code = code.clone();
@@ -76,12 +79,19 @@ pub(super) async fn scan(
             judged => break judged,
         }
     };
+
     let [answer, reason] = verdict.message(&page.l10n);
-    let ticket = found
-        .map(|found| found.sold.ticket)
-        .map(|ticket| ticket.name(&page.l10n) + &ticket.age.map(|age| format!(", {age}+")).unwrap_or_default());
-    Ok(HttpResponse::Ok()
-        .json(json!({ "light": verdict.light(), "answer": answer, "reason": reason, "ticket": ticket })))
+    let ticket = found.map(|found| name_with_age_limit(&page.l10n, &found.sold.ticket));
+    let body = json!({ "light": verdict.light(), "answer": answer, "reason": reason, "ticket": ticket });
+    Ok(HttpResponse::Ok().json(body))
+}
+
+fn name_with_age_limit(l10n: &Localizer, ticket: &Ticket) -> String {
+    let mut name = ticket.name(l10n);
+    if let Some(age) = ticket.age {
+        name.push_str(&format!(", {age}+"));
+    }
+    name
 }
 
 #[derive(Deserialize)]
@@ -91,13 +101,16 @@ pub(super) struct FrameQuery {
 
 /// Finds the QR code in a picture. It is done here because most browsers cannot.
 pub(super) async fn frame(_: UsherPage, Query(FrameQuery { side }): Query<FrameQuery>, body: Payload) -> HttpResult {
-    let pixels = body.to_bytes_limited(FRAME_SIDE_MAX * FRAME_SIDE_MAX).await.ok().and_then(Result::ok);
-    let pixels = pixels.filter(|pixels| side > 0 && side.checked_mul(side) == Some(pixels.len()));
-    let pixels = pixels
-        .ok_or_else(|| HttpError::bad_request(format!("A picture is a square of up to {FRAME_SIDE_MAX} pixels.")))?;
-    let code = actix_web::web::block(move || {
-        let mut picture = rqrr::PreparedImage::prepare_from_greyscale(side, side, |x, y| pixels[y * side + x]);
-        picture.detect_grids().iter().find_map(|grid| Some(grid.decode().ok()?.1))
-    });
-    Ok(HttpResponse::Ok().json(code.await.ok().flatten()))
+    let pixels = match body.to_bytes_limited(FRAME_SIDE_MAX * FRAME_SIDE_MAX).await {
+        Ok(Ok(pixels)) if side > 0 && side.checked_mul(side) == Some(pixels.len()) => pixels,
+        _ => return Err(HttpError::bad_request(format!("A picture is a square of up to {FRAME_SIDE_MAX} pixels."))),
+    };
+    let code = actix_web::web::block(move || find_qr_code(&pixels, side)).await.unwrap_or_default();
+    Ok(HttpResponse::Ok().json(code))
+}
+
+fn find_qr_code(pixels: &[u8], side: usize) -> Option<String> {
+    let mut picture = rqrr::PreparedImage::prepare_from_greyscale(side, side, |x, y| pixels[y * side + x]);
+    let (_, text) = picture.detect_grids().iter().find_map(|grid| grid.decode().ok())?;
+    Some(text)
 }

@@ -9,12 +9,12 @@ use domain::validation::{ValidationError, is_plain};
 use domain::{require, validation_error};
 use serde::Deserialize;
 
-use super::{Caption, EXTENT_MAX, NAME_CHARS_MAX, PlanDraft, PriceZone, Seat, ZONES_MAX, place_in};
+use super::{Caption, EXTENT_MAX, NAME_CHARS_MAX, PlanDraft, PriceZone, Seat, ZONES_MAX, section_index};
 
 /// The editor writes about 400 bytes for a seat.
 pub const FILE_BYTES_MAX: usize = 32 << 20;
 const CAPTIONS_MAX: usize = 200;
-/// Seats named in one warning.
+/// One warning names at most this many seats.
 const NAMED_MAX: usize = 100;
 /// Seats within one square of this size are drawn over each other.
 const OVERLAP: i32 = 8;
@@ -63,11 +63,10 @@ struct PretixSeat {
 }
 
 fn pixels(offsets: [Option<Position>; 3]) -> (i32, i32) {
-    let sum = |of: fn(&Position) -> f64| offsets.iter().flatten().map(of).sum::<f64>().round() as i32;
-    (
-        sum(|position| position.x).clamp(-EXTENT_MAX, EXTENT_MAX),
-        sum(|position| position.y).clamp(-EXTENT_MAX, EXTENT_MAX),
-    )
+    let x: f64 = offsets.iter().flatten().map(|offset| offset.x).sum();
+    let y: f64 = offsets.iter().flatten().map(|offset| offset.y).sum();
+    let round = |coordinate: f64| (coordinate.round() as i32).clamp(-EXTENT_MAX, EXTENT_MAX);
+    (round(x), round(y))
 }
 
 fn zone(number: usize, Category { name, color }: &Category) -> PriceZone {
@@ -83,8 +82,8 @@ fn zone(number: usize, Category { name, color }: &Category) -> PriceZone {
 }
 
 /// Names are printed on tickets, so they must be one short line.
-fn plain_name(given: Option<&str>) -> String {
-    let line = given.unwrap_or_default().replace(char::is_control, " ");
+fn plain_name(name: Option<&str>) -> String {
+    let line = name.unwrap_or_default().replace(char::is_control, " ");
     let short: String = line.trim_start().chars().take(NAME_CHARS_MAX).collect();
     short.trim_end().to_owned()
 }
@@ -102,57 +101,112 @@ pub fn read(bytes: &[u8]) -> Result<(String, PlanDraft), ValidationError> {
     let file: PretixPlan =
         serde_json::from_slice(bytes).map_err(|error| validation_error!("", "bad-plan-file", name = error))?;
     require!(file.categories.len().max(file.zones.len()) <= ZONES_MAX, "", "bad-many-zones", max = ZONES_MAX);
+
     let zones = (1..).zip(&file.categories).map(|(number, category)| zone(number, category)).collect();
     let mut draft = PlanDraft { zones, ..PlanDraft::default() };
-    let mut guids: HashMap<&str, u32> = HashMap::new();
-    for place in file.zones.iter().flat_map(|section| &section.rows).flat_map(|row| &row.seats) {
-        *guids.entry(&place.seat_guid).or_default() += 1;
-    }
-    let mut ids = HashSet::with_capacity(guids.len());
-    let mut labels = HashSet::with_capacity(guids.len());
-    let mut spots = HashSet::with_capacity(guids.len());
-    let mut warnings: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    let mut reader = SeatReader::new(&file);
     for section in &file.zones {
-        let name = plain_name(section.name.as_deref());
-        let at = place_in(&mut draft.sections, |known| *known == name, || name.clone()) as u16;
+        let index = section_index(&mut draft.sections, &plain_name(section.name.as_deref())) as u16;
         draft.captions.extend(section.areas.iter().flatten().filter_map(|area| caption(section, area)));
         for row in &section.rows {
-            let mut seats = Vec::new();
-            for PretixSeat { seat_guid: guid, seat_number, position, category } in &row.seats {
-                let label = row.row_number.trim().to_owned();
-                let number = seat_number.trim().to_owned();
-                let (x, y) = pixels([section.position, row.position, Some(*position)]);
-                let named = format!("{label}-{number}");
-                let zone = file.categories.iter().position(|known| known.name == *category);
-                let zone =
-                    zone.ok_or_else(|| validation_error!("", "bad-category", name = named, given = category))? as u8;
-                require!(!number.is_empty(), "", "bad-no-number", name = label);
-                let is_repeated = guids[guid.as_str()] > 1;
-                let id = crate::digest(&(guid, is_repeated.then_some((x, y))));
-                let is_copy = !ids.insert(id);
-                let findings = [
-                    ("warn-copy", is_copy),
-                    ("warn-guid", is_repeated),
-                    ("warn-label", !is_copy && !labels.insert((at, named.clone()))),
-                    ("warn-overlap", !is_copy && !spots.insert((x.div_euclid(OVERLAP), y.div_euclid(OVERLAP)))),
-                ];
-                for (key, _) in findings.into_iter().filter(|(_, is_found)| *is_found) {
-                    warnings.entry(key).or_default().push(named.clone());
-                }
-                let seat = Seat { id, section: at, row: label, number, zone, x, y, is_removed: false };
-                seats.extend((!is_copy).then_some(seat));
-            }
-            draft.rows.push(seats);
+            draft.rows.push(reader.read_row(section, index, row)?);
         }
-    }
-    let unnamed = draft.zones.iter().filter(|zone| zone.name != zone.key).map(|zone| zone.name.clone());
-    warnings.insert("warn-zones", unnamed.collect());
-    for (key, mut names) in warnings.into_iter().filter(|(_, names)| !names.is_empty()) {
-        if names.len() > NAMED_MAX {
-            names.splice(NAMED_MAX.., [format!("… (+{})", names.len() - NAMED_MAX)]);
-        }
-        draft.warnings.push((key.to_owned(), names));
     }
     draft.captions.truncate(CAPTIONS_MAX);
+
+    for zone in draft.zones.iter().filter(|zone| zone.name != zone.key) {
+        reader.warn("warn-zones", &zone.name);
+    }
+    draft.warnings = reader.warnings.into_iter().map(|(key, names)| (key.to_owned(), shorten(names))).collect();
     Ok((plain_name(file.name.as_deref()), draft))
+}
+
+fn shorten(mut names: Vec<String>) -> Vec<String> {
+    if names.len() > NAMED_MAX {
+        let omitted = names.len() - NAMED_MAX;
+        names.truncate(NAMED_MAX);
+        names.push(format!("… (+{omitted})"));
+    }
+    names
+}
+
+/// Remembers the seats that it has read, in order to warn of those that clash.
+struct SeatReader<'a> {
+    categories: &'a [Category],
+    guid_counts: HashMap<&'a str, u32>,
+    ids: HashSet<u64>,
+    /// A name must be unique only within its section.
+    names: HashSet<(u16, String)>,
+    squares: HashSet<(i32, i32)>,
+    warnings: BTreeMap<&'static str, Vec<String>>,
+}
+
+impl SeatReader<'_> {
+    fn new(file: &PretixPlan) -> SeatReader<'_> {
+        let mut guid_counts: HashMap<&str, u32> = HashMap::new();
+        for seat in file.zones.iter().flat_map(|section| &section.rows).flat_map(|row| &row.seats) {
+            *guid_counts.entry(&seat.seat_guid).or_default() += 1;
+        }
+        let capacity = guid_counts.len();
+        SeatReader {
+            categories: &file.categories,
+            guid_counts,
+            ids: HashSet::with_capacity(capacity),
+            names: HashSet::with_capacity(capacity),
+            squares: HashSet::with_capacity(capacity),
+            warnings: BTreeMap::new(),
+        }
+    }
+
+    fn read_row(
+        &mut self,
+        section: &PretixSection,
+        section_index: u16,
+        row: &PretixRow,
+    ) -> Result<Vec<Seat>, ValidationError> {
+        let mut seats = Vec::new();
+        for PretixSeat { seat_guid, seat_number, position, category } in &row.seats {
+            let label = row.row_number.trim().to_owned();
+            let number = seat_number.trim().to_owned();
+            let name = format!("{label}-{number}");
+            let Some(zone) = self.categories.iter().position(|known| known.name == *category) else {
+                return Err(validation_error!("", "bad-category", name = name, given = category));
+            };
+            require!(!number.is_empty(), "", "bad-no-number", name = label);
+
+            // Seats that share a guid are told apart by their positions.
+            let (x, y) = pixels([section.position, row.position, Some(*position)]);
+            let shares_guid = self.guid_counts[seat_guid.as_str()] > 1;
+            let id = crate::digest(&(seat_guid, shares_guid.then_some((x, y))));
+
+            if shares_guid {
+                self.warn("warn-guid", &name);
+            }
+            if !self.ids.insert(id) {
+                self.warn("warn-copy", &name);
+                continue;
+            }
+            if !self.names.insert((section_index, name.clone())) {
+                self.warn("warn-label", &name);
+            }
+            if !self.squares.insert((x.div_euclid(OVERLAP), y.div_euclid(OVERLAP))) {
+                self.warn("warn-overlap", &name);
+            }
+            seats.push(Seat {
+                id,
+                section: section_index,
+                row: label,
+                number,
+                zone: zone as u8,
+                x,
+                y,
+                is_removed: false,
+            });
+        }
+        Ok(seats)
+    }
+
+    fn warn(&mut self, key: &'static str, name: &str) {
+        self.warnings.entry(key).or_default().push(name.to_owned());
+    }
 }

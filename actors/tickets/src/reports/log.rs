@@ -16,7 +16,7 @@ use crate::writer::inserts;
 #[strum(serialize_all = "snake_case")]
 pub(crate) enum TicketIncident {
     WrittenOff,
-    /// By a till that was written off, or after the backup that the server was restored from. The seat was still free.
+    /// A seat that was still free was sold by a written-off till, or after the backup that the server came from.
     SoldLate,
     SoldTwice,
     AdmittedTwice,
@@ -27,8 +27,8 @@ pub(crate) enum TicketIncident {
 /// Rows for the next commit.
 #[derive(Debug, Default)]
 pub(crate) struct ReportLog {
-    /// In order and before the rest, because a seat may be refunded and sold within one commit.
-    first: Vec<RawSql>,
+    /// These run in order and before the rest, because a seat may be refunded and sold within one commit.
+    ordered: Vec<RawSql>,
     sales: Vec<[Value; 18]>,
     history: Vec<[Value; 5]>,
     incidents: Vec<[Value; 4]>,
@@ -98,9 +98,9 @@ impl ReportLog {
         let event = SaleEvent { at: at.naive_local(), count: -1, has_seat: false, till, amount };
         self.sales.push(sale_row(ticket, issue, certificate, event));
         if let Some((session, seat)) = freed {
-            self.first.extend(inserts("INSERT INTO sale", std::mem::take(&mut self.sales)));
+            self.ordered.extend(inserts("INSERT INTO sale", std::mem::take(&mut self.sales)));
             let vacate = "UPDATE sale SET has_seat = 0 WHERE session = $1 AND seat = $2 AND has_seat = 1";
-            self.first.push(db::sql(vacate, [session.into(), seat.into()]));
+            self.ordered.push(db::sql(vacate, [session.into(), seat.into()]));
         }
     }
 
@@ -110,7 +110,7 @@ impl ReportLog {
     }
 
     pub(crate) fn forget_history(&mut self, session: SessionId) {
-        self.first.push(db::sql("DELETE FROM history WHERE session = $1", [session.into()]));
+        self.ordered.push(db::sql("DELETE FROM history WHERE session = $1", [session.into()]));
     }
 
     pub(crate) fn incident(&mut self, now: VenueTime, what: TicketIncident, who: &str, about: String) {
@@ -121,6 +121,6 @@ impl ReportLog {
     pub(crate) fn statements(self) -> Vec<RawSql> {
         let sales = inserts("INSERT INTO sale", self.sales);
         let history = inserts("INSERT INTO history", self.history);
-        [self.first, sales, history, inserts("INSERT INTO incident", self.incidents)].concat()
+        [self.ordered, sales, history, inserts("INSERT INTO incident", self.incidents)].concat()
     }
 }

@@ -22,16 +22,20 @@ impl TicketReplica {
             Err(verdict) => return GateDecision::Elsewhere(verdict),
         };
         let usage = self.usages.get(&grant.id).cloned().unwrap_or_else(|| TicketUsage::new(grant));
-        let is_mine = grant.home == Some(till) && self.own.is_open && usage.recalled.is_none();
+        let may_decide_alone = grant.home == Some(till) && self.own.is_open && usage.recalled.is_none();
         let gate = self.programme.setup.gate_at(till).cloned().unwrap_or_default();
-        let verdict =
-            admission::check(&usage, &self.programme, &gate, scan).err().unwrap_or_else(|| usage.allows(scan));
-        if is_mine && self.facts.len() < FACTS_MAX {
+        let verdict = match admission::check(&usage, &self.programme, &gate, scan) {
+            Ok(()) => usage.allows(scan),
+            Err(refusal) => refusal,
+        };
+
+        if may_decide_alone && self.facts.len() < FACTS_MAX {
             if verdict.light() == GateLight::Green {
-                self.pass(grant, scan.clone());
+                self.record_passage(grant, scan.clone());
             }
             return GateDecision::Here(verdict);
         }
+
         let home = grant.home.filter(|home| *home != till).and_then(|home| self.programme.setup.gate_at(home));
         GateDecision::Elsewhere(match verdict {
             GateVerdict::Admitted(_) | GateVerdict::Left | GateVerdict::NotInside => {
@@ -44,9 +48,10 @@ impl TicketReplica {
     /// The usher lets a guest pass on amber.
     pub fn wave_through(&mut self, code: &str, scan: GateScan, now: VenueTime) -> GateVerdict {
         let verdict = if scan.is_exit { GateVerdict::Left } else { GateVerdict::Admitted(None) };
-        match admission::read(code, &self.programme, CodeReader::Gate, now) {
-            Ok(grant) if self.facts.len() < FACTS_MAX => self.pass(grant, scan),
-            _ => {}
+        if let Ok(grant) = admission::read(code, &self.programme, CodeReader::Gate, now)
+            && self.facts.len() < FACTS_MAX
+        {
+            self.record_passage(grant, scan);
         }
         verdict
     }
@@ -60,7 +65,7 @@ impl TicketReplica {
         }
     }
 
-    fn pass(&mut self, grant: TicketGrant, scan: GateScan) {
+    fn record_passage(&mut self, grant: TicketGrant, scan: GateScan) {
         self.usages.or_insert(grant.id, || TicketUsage::new(grant)).add(scan.clone());
         push(&mut self.facts, TicketFact::Scanned(grant, scan));
     }

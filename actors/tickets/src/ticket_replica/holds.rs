@@ -26,13 +26,30 @@ pub(super) struct SeatHold {
     is_granted: bool,
 }
 
+impl SeatHold {
+    fn with_new_claim() -> SeatHold {
+        let declared = ReceiptNeeds { claim: Uuid::now_v7(), ..ReceiptNeeds::default() };
+        SeatHold { declared, ..SeatHold::default() }
+    }
+
+    /// Returns whether the receipt can go on without asking the server again.
+    fn covers(&self, needs: &ReceiptNeeds) -> bool {
+        if needs.seats != self.declared.seats || needs.refunds != self.declared.refunds {
+            return false;
+        }
+        let needs_nothing = needs.seats.is_empty() && needs.refunds.is_empty();
+        let begins_payment = needs.is_paying && !self.declared.is_paying;
+        needs_nothing || (self.is_granted && !begins_payment)
+    }
+}
+
 /// What an open receipt has, or is about to have.
 #[derive(Clone, Debug, Default)]
 pub struct ReceiptTickets {
     /// The tickets on its lines.
     pub kept: BTreeSet<TicketId>,
     pub added: Vec<Ticket>,
-    /// The one that `added` are from.
+    /// The added tickets are from this booking.
     pub booking: Option<BookingNo>,
     pub refunds: BTreeMap<TicketId, Money>,
     pub is_paying: bool,
@@ -54,22 +71,21 @@ impl TicketReplica {
         self.holds.values().flat_map(|hold| hold.own.iter().copied()).collect()
     }
 
-    /// The tickets that an order comes to. Those of a booking come from the server instead.
+    /// Returns the tickets that an order comes to. Those of a booking come from the server instead.
     pub fn price(&self, receipt: ReceiptId, order: &TicketOrder, now: VenueTime) -> Result<Vec<Ticket>, TicketError> {
         let plan = |session| {
             let hall = self.programme.sessions.get(&session)?.hall;
             self.plans.get(&hall).map(|(_, plan)| plan.as_ref())
         };
         let pricing = SeatPricing { programme: &self.programme, plan: &plan, party: crate::digest(&receipt), now };
-        let sized =
-            |count: usize| ensure((1..=TICKETS_MAX).contains(&count), TicketError::SeatCount(TICKETS_MAX as u32));
+
         match order {
             TicketOrder::Seats { session, seats } => {
-                sized(seats.len())?;
+                check_ticket_count(seats.len())?;
                 seats.iter().map(|(seat, tariff)| pricing.seat((*session, *seat), tariff)).collect()
             }
             TicketOrder::Season { name, sessions, seats } => {
-                sized(seats.len() * sessions.len().max(1))?;
+                check_ticket_count(seats.len() * sessions.len().max(1))?;
                 let seasons = seats.iter().map(|seat| pricing.season(name, sessions, *seat));
                 Ok(seasons.collect::<Result<Vec<_>, _>>()?.concat())
             }
@@ -80,34 +96,15 @@ impl TicketReplica {
 
     /// Returns what the server must grant, if it has not yet.
     pub fn want(&mut self, receipt: ReceiptId, wanted: ReceiptTickets) -> Result<Option<ReceiptNeeds>, TicketError> {
-        let new = || SeatHold {
-            declared: ReceiptNeeds { claim: Uuid::now_v7(), ..ReceiptNeeds::default() },
-            ..SeatHold::default()
-        };
-        let mut hold = self.holds.get(&receipt).cloned().unwrap_or_else(new);
+        let mut hold = self.holds.get(&receipt).cloned().unwrap_or_else(SeatHold::with_new_claim);
         hold.tickets.retain(|ticket| wanted.kept.contains(&ticket.grant.id));
         // Otherwise a line would be paid for, and no ticket would follow.
         ensure(hold.tickets.len() == wanted.kept.len(), TicketError::ClaimLost)?;
-        let mut seats: BTreeSet<SeatRef> = hold.tickets.iter().filter_map(Ticket::place).collect();
-        hold.own.retain(|seat| seats.contains(seat));
-        let others = self.holds.iter().filter(|(id, _)| **id != receipt).flat_map(|(_, hold)| &hold.own);
-        let others: BTreeSet<&SeatRef> = others.collect();
-        for ticket in wanted.added {
-            ensure(self.facts.len() < FACTS_MAX && self.papers.len() < PAPERS_MAX, TicketError::Backlog)?;
-            ensure(hold.tickets.len() < TICKETS_MAX, TicketError::SeatCount(TICKETS_MAX as u32))?;
-            if let Some(seat) = ticket.place() {
-                let taken = TicketError::SeatTaken(format!("{}-{}", ticket.row, ticket.seat));
-                ensure(seats.insert(seat) && !others.contains(&seat), taken)?;
-                let (session, number) = seat;
-                if self.allotted.get(&session).is_some_and(|own| own.contains(&number)) {
-                    hold.own.insert(seat);
-                }
-            }
-            hold.tickets.push(ticket);
-        }
+        let seats = self.add_tickets(receipt, &mut hold, wanted.added)?;
         if wanted.is_paying {
             check_bundles(&hold.tickets)?;
         }
+
         let before = &hold.declared;
         let mut declared = ReceiptNeeds {
             seats: &seats - &hold.own,
@@ -116,19 +113,47 @@ impl TicketReplica {
             is_paying: wanted.is_paying,
             ..before.clone()
         };
-        let is_same = (&declared.seats, &declared.refunds) == (&before.seats, &before.refunds);
-        let is_empty = declared.seats.is_empty() && declared.refunds.is_empty();
-        let is_settled = is_same && (is_empty || (hold.is_granted && (before.is_paying || !wanted.is_paying)));
+        let is_settled = hold.covers(&declared);
         hold.refunds = wanted.refunds;
         if !is_settled {
             declared.epoch += 1;
             hold.declared = declared.clone();
             hold.is_granted = false;
         }
+
         if self.holds.get(&receipt) != Some(&hold) {
             self.holds.insert(receipt, hold);
         }
         Ok((!is_settled).then_some(declared))
+    }
+
+    /// Returns all the seats that the hold has afterwards.
+    fn add_tickets(
+        &self,
+        receipt: ReceiptId,
+        hold: &mut SeatHold,
+        added: Vec<Ticket>,
+    ) -> Result<BTreeSet<SeatRef>, TicketError> {
+        let mut seats: BTreeSet<SeatRef> = hold.tickets.iter().filter_map(Ticket::place).collect();
+        hold.own.retain(|seat| seats.contains(seat));
+        let other_holds = self.holds.iter().filter(|(id, _)| **id != receipt);
+        let in_other_receipts: BTreeSet<&SeatRef> = other_holds.flat_map(|(_, hold)| &hold.own).collect();
+
+        for ticket in added {
+            ensure(self.facts.len() < FACTS_MAX && self.papers.len() < PAPERS_MAX, TicketError::Backlog)?;
+            check_ticket_count(hold.tickets.len() + 1)?;
+            if let Some(seat) = ticket.place() {
+                if !seats.insert(seat) || in_other_receipts.contains(&seat) {
+                    return Err(TicketError::SeatTaken(format!("{}-{}", ticket.row, ticket.seat)));
+                }
+                let (session, number) = seat;
+                if self.allotted.get(&session).is_some_and(|own| own.contains(&number)) {
+                    hold.own.insert(seat);
+                }
+            }
+            hold.tickets.push(ticket);
+        }
+        Ok(seats)
     }
 
     pub fn granted(&mut self, receipt: ReceiptId, epoch: u32) {
@@ -148,6 +173,7 @@ impl TicketReplica {
             ReceiptEnding::Unknown if declared.is_paying => return,
             ReceiptEnding::Cancelled | ReceiptEnding::Unknown => Default::default(),
         };
+
         let signer = Signer::new(&self.own.seed);
         let mut sold = Vec::new();
         for ticket in tickets {
@@ -161,16 +187,21 @@ impl TicketReplica {
             let code = signer.code(&ticket.grant);
             sold.push((ticket, TicketIssue { till, number, receipt, at, paid, code }));
         }
+
         if !sold.is_empty() {
             *self.last =
                 sold.iter().cloned().map(|(ticket, issue)| PendingPrint { ticket, issue, is_copy: false }).collect();
-            self.last.iter().for_each(|paper| push(&mut self.papers, paper.clone()));
+            for paper in self.last.iter() {
+                push(&mut self.papers, paper.clone());
+            }
         }
         if declared.epoch > 0 || !sold.is_empty() {
-            push(
-                &mut self.facts,
-                TicketFact::Ended { claim: declared.claim, sold, refunded: refunded.into_iter().collect() },
-            );
+            let refunded = refunded.into_iter().collect();
+            push(&mut self.facts, TicketFact::Ended { claim: declared.claim, sold, refunded });
         }
     }
+}
+
+fn check_ticket_count(count: usize) -> Result<(), TicketError> {
+    ensure((1..=TICKETS_MAX).contains(&count), TicketError::SeatCount(TICKETS_MAX as u32))
 }

@@ -9,10 +9,11 @@ use crate::VenueTime;
 use crate::admission::TicketUsage;
 use crate::code::Signer;
 use crate::plan::{HallId, SeatingPlan};
+use crate::programme::Programme;
 use crate::wire::{SeatAllotment, TicketFact, TicketSyncRequest, TicketSyncResponse, fitting};
 
-/// As long as a link keeps documents for a node that has lost its database.
-const REPORTED_KEPT: TimeDelta = TimeDelta::days(35);
+/// Reported facts stay as long as a link keeps documents for a node that has lost its database.
+const REPORTED_RETENTION: TimeDelta = TimeDelta::days(35);
 
 impl TicketReplica {
     pub fn report(&self) -> TicketSyncRequest {
@@ -38,54 +39,67 @@ impl TicketReplica {
     }
 
     /// The server has taken the first `reported` facts. Returns whether to report again at once.
-    pub fn on_sync_response(&mut self, reported: usize, news: TicketSyncResponse, now: VenueTime) -> bool {
+    pub fn on_sync_response(&mut self, reported: usize, response: TicketSyncResponse, now: VenueTime) -> bool {
         for key in Vec::from_iter(self.facts.keys().take(reported).copied()) {
             if let Some(fact) = self.facts.remove(key) {
                 self.keep_reported(fact, now);
             }
         }
-        if let Some(programme) = news.programme {
-            self.allotted.retain(|session, _| programme.sessions.contains_key(session));
-            self.usages.retain(|_, usage| usage.grant.until.date() >= now.date_naive());
-            self.reported.retain(|_, (until, _)| *until > now.naive_local());
-            *self.programme = programme;
+        if let Some(programme) = response.programme {
+            self.replace_programme(programme, now);
             return true;
         }
+
         let mut own = self.own.clone();
-        if std::mem::replace(&mut own.run, news.run) != news.run {
+        if own.run != response.run {
+            own.run = response.run;
             self.report_again(now);
         }
-        let is_urgent = news.allotment.is_some() || !news.usages.is_empty() || !self.facts.is_empty();
-        if let Some((version, seats)) = news.allotment {
+
+        let is_urgent = response.allotment.is_some() || !response.usages.is_empty() || !self.facts.is_empty();
+        if let Some((version, seats)) = response.allotment {
             own.allotment = version;
             self.replace_allotment(seats);
         }
-        for usage in news.usages {
+        for usage in response.usages {
             self.merge_usage(usage);
         }
-        own.usages = news.usages_to;
-        if news.last_number > own.last_number {
+        own.usages = response.usages_to;
+
+        if response.last_number > own.last_number {
             // This database is new or restored. By its new key the server knows not to trust it with its old seats.
-            own.last_number = news.last_number;
+            own.last_number = response.last_number;
             own.seed = rand::random();
             self.allotted.clear();
         }
-        let (server_epoch, _) = news.gate;
+
+        let (server_epoch, _) = response.gate;
         let (own_epoch, wants_open) = own.gate;
-        if server_epoch >= own_epoch && news.gate != own.gate {
+        if server_epoch >= own_epoch && response.gate != own.gate {
             // It was written off, or has lost its database.
             own.gate = (server_epoch + 1, wants_open);
             own.is_open = false;
         }
-        own.is_open |= wants_open && news.gate == own.gate && !news.has_more;
+        if wants_open && response.gate == own.gate && !response.has_more {
+            own.is_open = true;
+        }
+
         if own != *self.own {
             *self.own = own;
         }
         self.is_online = true;
-        self.map = news.map;
-        self.taken = news.taken;
-        self.has_heard = true;
+        self.map = response.map;
+        self.taken = response.taken;
+        self.has_synced = true;
         is_urgent
+    }
+
+    /// Forgets what is over, too.
+    fn replace_programme(&mut self, programme: Arc<Programme>, now: VenueTime) {
+        self.allotted.retain(|session, _| programme.sessions.contains_key(session));
+        self.usages.retain(|_, usage| usage.grant.until.date() >= now.date_naive());
+        self.reported.retain(|_, (until, _)| *until > now.naive_local());
+        *self.programme = programme;
     }
 
     /// Leaves out the seats of sales that the server does not know yet.
@@ -111,28 +125,32 @@ impl TicketReplica {
 
     fn keep_reported(&mut self, fact: TicketFact, now: VenueTime) {
         let TicketFact::Ended { sold, refunded, .. } = &fact else { return };
-        let latest = now.naive_local() + REPORTED_KEPT;
+        let latest = now.naive_local() + REPORTED_RETENTION;
         let ends = sold.iter().map(|(ticket, _)| ticket.grant.until).chain(refunded.iter().map(|_| latest));
         if let Some(until) = ends.max() {
             push(&mut self.reported, (until.min(latest), fact));
         }
     }
 
-    /// Before anything newer: a seat may have been refunded and sold again since.
+    /// Queues the old facts before any newer ones, because a seat may have been refunded and sold again since.
     fn report_again(&mut self, now: VenueTime) {
         let old = self.reported.values().filter(|(until, _)| *until > now.naive_local()).map(|(_, fact)| fact);
         let facts: Vec<TicketFact> = old.chain(self.facts.values()).cloned().collect();
         self.reported.retain(|_, _| false);
         self.facts.retain(|_, _| false);
-        facts.into_iter().for_each(|fact| push(&mut self.facts, fact));
+        for fact in facts {
+            push(&mut self.facts, fact);
+        }
     }
 
-    /// A hall whose plan is missing or out of date.
+    /// Returns a hall whose plan is missing or out of date.
     pub fn lacks_plan(&self) -> Option<HallId> {
-        let mut halls = self.programme.halls.iter();
-        halls
-            .find(|(id, head)| self.plans.get(id).is_none_or(|(version, _)| *version != head.version))
-            .map(|(id, _)| *id)
+        for (id, head) in &self.programme.halls {
+            if self.plans.get(id).is_none_or(|(version, _)| *version != head.version) {
+                return Some(*id);
+            }
+        }
+        None
     }
 
     pub fn put_plan(&mut self, hall: HallId, version: u64, plan: SeatingPlan) {

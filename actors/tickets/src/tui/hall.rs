@@ -6,7 +6,7 @@ use std::sync::Arc;
 use tui::key::KeyCode;
 
 use crate::best::best;
-use crate::plan::{Seat, SeatNo, SeatingPlan};
+use crate::plan::{SeatNo, SeatingPlan, distance_squared};
 use crate::programme::SessionId;
 use crate::seats::SeatState;
 use crate::setup::TicketPrice;
@@ -14,8 +14,25 @@ use crate::ticket::{TICKETS_MAX, TicketOrder};
 use crate::ticket_error::TicketError;
 use crate::ticket_replica::ReplicaView;
 
-/// Seats with their columns, from left to right.
-pub(super) type SeatRow = Vec<(usize, SeatNo)>;
+/// A court or a stage in the middle takes no more columns than a wide aisle.
+const COLUMN_STEP_MAX: usize = 3;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct SeatCell {
+    pub(super) column: usize,
+    pub(super) seat: SeatNo,
+}
+
+/// The seats go from left to right.
+pub(super) type SeatRow = Vec<SeatCell>;
+
+/// Runs are sorted from the top left, so the order of the fields matters.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct StraightRun<'a> {
+    y: i64,
+    column: i64,
+    seats: &'a [SeatNo],
+}
 
 #[derive(Clone, Debug)]
 pub(super) struct SeasonChoice {
@@ -45,70 +62,106 @@ pub(super) struct HallView {
 }
 
 /// Curved and slanted rows are straightened: neighbours must stay side by side.
-fn lines(plan: &SeatingPlan) -> Vec<SeatRow> {
-    let seat = |number: &SeatNo| &plan.seats[*number as usize];
-    let pairs = plan.runs.iter().flat_map(|run| run.windows(2)).map(|pair| (seat(&pair[0]), seat(&pair[1])));
-    let mut gaps: Vec<i64> =
-        pairs.map(|(a, b)| (i64::from(a.x - b.x).pow(2) + i64::from(a.y - b.y).pow(2)).isqrt()).collect();
-    gaps.sort_unstable();
-    let pitch = gaps.get(gaps.len() / 2).map_or(26, |gap| *gap.max(&8));
-    let placed = plan.runs.iter().map(|run| {
-        let count = run.len() as i64;
-        let sum = |of: fn(&Seat) -> i32| run.iter().map(|number| i64::from(of(seat(number)))).sum::<i64>();
-        let left = sum(|seat| seat.x) / count - (count - 1) * pitch / 2;
-        (sum(|seat| seat.y) / count, (left + pitch / 4).div_euclid(pitch), run)
-    });
-    let mut placed: Vec<_> = placed.collect();
-    placed.sort();
-    let first_column = placed.iter().map(|(_, column, _)| *column).min().unwrap_or(0);
+fn lay_out(plan: &SeatingPlan) -> Vec<SeatRow> {
+    let pitch = seat_pitch(plan);
+    let mut runs: Vec<StraightRun> = plan.runs.iter().map(|run| straighten(plan, run, pitch)).collect();
+    runs.sort();
+    let first_column = runs.iter().map(|run| run.column).min().unwrap_or(0);
+
     let mut lines = Vec::<SeatRow>::new();
-    let mut line_y = None::<i64>;
-    for (y, column, run) in placed {
-        let from = (column - first_column) as usize;
-        let is_clear = |line: &SeatRow| line.iter().all(|(column, _)| !(from..from + run.len()).contains(column));
-        if line_y.is_none_or(|line_y| y - line_y > pitch * 3 / 4) || !lines.last().is_some_and(is_clear) {
-            // A passage stays a blank line.
-            lines.extend(line_y.replace(y).filter(|line_y| y - line_y > 2 * pitch).map(|_| SeatRow::new()));
+    let mut line_y = runs.first().map_or(0, |run| run.y);
+    for run in runs {
+        let start = (run.column - first_column) as usize;
+        let columns = start..start + run.seats.len();
+        let has_room = |line: &SeatRow| line.iter().all(|cell| !columns.contains(&cell.column));
+        let distance = run.y - line_y;
+        if distance > pitch * 3 / 4 || !lines.last().is_some_and(has_room) {
+            if distance > 2 * pitch {
+                // A passage stays a blank line.
+                lines.push(SeatRow::new());
+            }
             lines.push(SeatRow::new());
+            line_y = run.y;
         }
         if let Some(line) = lines.last_mut() {
-            line.extend((from..).zip(run.iter().copied()));
+            line.extend(columns.zip(run.seats).map(|(column, &seat)| SeatCell { column, seat }));
         }
     }
-    // A court or a stage in the middle takes no more room than a wide aisle.
-    let used: BTreeSet<usize> = lines.iter().flatten().map(|(column, _)| *column).collect();
+
+    narrow_gaps(&mut lines);
+    for line in &mut lines {
+        line.sort_unstable();
+    }
+    lines
+}
+
+/// Returns the median distance between neighbours, in pixels.
+fn seat_pitch(plan: &SeatingPlan) -> i64 {
+    let seat = |number: SeatNo| &plan.seats[number as usize];
+    let pairs = plan.runs.iter().flat_map(|run| run.windows(2));
+    let mut gaps: Vec<i64> = pairs.map(|pair| distance_squared(seat(pair[0]), seat(pair[1])).isqrt()).collect();
+    gaps.sort_unstable();
+    gaps.get(gaps.len() / 2).map_or(26, |gap| *gap.max(&8))
+}
+
+fn straighten<'a>(plan: &SeatingPlan, run: &'a [SeatNo], pitch: i64) -> StraightRun<'a> {
+    let count = run.len() as i64;
+    let seats = || run.iter().map(|number| &plan.seats[*number as usize]);
+    let middle_x = seats().map(|seat| i64::from(seat.x)).sum::<i64>() / count;
+    let middle_y = seats().map(|seat| i64::from(seat.y)).sum::<i64>() / count;
+    let left = middle_x - (count - 1) * pitch / 2;
+    StraightRun { y: middle_y, column: (left + pitch / 4).div_euclid(pitch), seats: run }
+}
+
+fn narrow_gaps(lines: &mut [SeatRow]) {
+    let used: BTreeSet<usize> = lines.iter().flatten().map(|cell| cell.column).collect();
     let mut previous = 0;
     let mut narrowed = 0;
     let mut moved_to = BTreeMap::new();
     for column in used {
-        narrowed += (column - previous).min(3);
+        narrowed += (column - previous).min(COLUMN_STEP_MAX);
         moved_to.insert(column, narrowed);
         previous = column;
     }
-    lines.iter_mut().flatten().for_each(|(column, _)| *column = moved_to[column]);
-    lines.iter_mut().for_each(|line| line.sort_unstable());
-    lines
+    for cell in lines.iter_mut().flatten() {
+        cell.column = moved_to[&cell.column];
+    }
 }
 
 impl HallView {
     pub(super) fn new(session: SessionId, plan: Arc<SeatingPlan>, season: Option<SeasonChoice>) -> HallView {
-        let lines = lines(&plan);
+        let lines = lay_out(&plan);
         let line = (lines.len() / 2..lines.len()).find(|at| !lines[*at].is_empty()).unwrap_or(0);
         let cursor = HallCursor { line, place: lines.get(line).map_or(0, |line| line.len() / 2) };
         HallView { session, season, plan, lines, cursor, chosen: Vec::new(), zone: None }
     }
 
-    pub(super) fn under_cursor(&self) -> Option<(usize, SeatNo)> {
+    pub(super) fn under_cursor(&self) -> Option<SeatCell> {
         self.lines.get(self.cursor.line)?.get(self.cursor.place).copied()
     }
 
     pub(super) fn tariffs<'a>(&self, view: &'a ReplicaView, zone: u8) -> Vec<&'a TicketPrice> {
         let scale = view.programme.sessions.get(&self.session).map_or("", |session| &session.scale);
-        view.programme.setup.tariffs(scale, &self.plan.zones[usize::from(zone)].name)
+        view.programme.setup.tariffs(scale, self.zone_name(zone))
+    }
+
+    /// Without a tariff, this returns the zone's usual price.
+    pub(super) fn price<'a>(
+        &self,
+        view: &'a ReplicaView,
+        seat: SeatNo,
+        tariff: Option<&str>,
+    ) -> Option<&'a TicketPrice> {
+        let prices = self.tariffs(view, self.zone_of(seat));
+        prices.into_iter().find(|price| tariff.is_none_or(|tariff| price.tariff == tariff))
     }
 
     pub(super) fn zone_of(&self, seat: SeatNo) -> u8 {
         self.plan.seats[seat as usize].zone
+    }
+
+    pub(super) fn zone_name(&self, zone: u8) -> &str {
+        &self.plan.zones[usize::from(zone)].name
     }
 
     pub(super) fn order(&self) -> TicketOrder {
@@ -122,9 +175,9 @@ impl HallView {
 
     fn take(&mut self, view: &ReplicaView, seat: SeatNo) -> Result<(), TicketError> {
         let zone = self.zone_of(seat);
-        let tariff = self.tariffs(view, zone).first().map(|price| price.tariff.clone());
-        self.chosen
-            .push((seat, tariff.ok_or_else(|| TicketError::NoPrice(self.plan.zones[usize::from(zone)].name.clone()))?));
+        let tariffs = self.tariffs(view, zone);
+        let usual = tariffs.first().ok_or_else(|| TicketError::NoPrice(self.zone_name(zone).to_owned()))?;
+        self.chosen.push((seat, usual.tariff.clone()));
         Ok(())
     }
 
@@ -133,22 +186,25 @@ impl HallView {
         if !(1..=TICKETS_MAX).contains(&count) {
             return Err(TicketError::SeatCount(TICKETS_MAX as u32));
         }
+
         let season = self.season.as_ref().and_then(|choice| view.programme.setup.season(&choice.name));
         let is_wanted = |zone: u8| {
-            let is_of_season = season
-                .is_none_or(|season| season.zone.is_empty() || season.zone == self.plan.zones[usize::from(zone)].name);
+            let is_of_season =
+                season.is_none_or(|season| season.zone.is_empty() || season.zone == self.zone_name(zone));
             is_of_season && self.zone.is_none_or(|wanted| wanted == zone) && !self.tariffs(view, zone).is_empty()
         };
         let wanted: Vec<bool> = (0..self.plan.zones.len() as u8).map(is_wanted).collect();
         let is_free = |seat| view.state(self.session, seat) == Some(SeatState::Free);
-        let found = best(&self.plan, count, is_free, |seat| wanted[usize::from(seat.zone)]);
-        let found = found.ok_or(if view.is_online {
-            TicketError::NoneTogether(count as u32)
-        } else {
-            TicketError::NeedsServer
-        })?;
+        let found = match best(&self.plan, count, is_free, |seat| wanted[usize::from(seat.zone)]) {
+            Some(found) => found,
+            None if view.is_online => return Err(TicketError::NoneTogether(count as u32)),
+            None => return Err(TicketError::NeedsServer),
+        };
+
         self.chosen.clear();
-        found.seats.iter().try_for_each(|seat| self.take(view, *seat))?;
+        for seat in &found.seats {
+            self.take(view, *seat)?;
+        }
         self.move_to_seat(found.seats[0]);
         Ok(found.leaves_one)
     }
@@ -156,21 +212,24 @@ impl HallView {
     /// The cursor stays where it is for a standing place.
     fn move_to_seat(&mut self, wanted: SeatNo) {
         for (line, seats) in self.lines.iter().enumerate() {
-            if let Some(place) = seats.iter().position(|(_, seat)| *seat == wanted) {
+            if let Some(place) = seats.iter().position(|cell| cell.seat == wanted) {
                 self.cursor = HallCursor { line, place };
                 return;
             }
         }
     }
 
-    fn move_to_line(&mut self, line: usize, near_column: usize) {
+    /// The cursor stays as near to its column as it can.
+    fn move_to_line(&mut self, line: Option<usize>) {
+        let Some(line) = line else { return };
+        let Some(SeatCell { column: near_column, .. }) = self.under_cursor() else { return };
         let places = self.lines[line].iter().enumerate();
-        if let Some((place, _)) = places.min_by_key(|(_, (column, _))| column.abs_diff(near_column)) {
+        if let Some((place, _)) = places.min_by_key(|(_, cell)| cell.column.abs_diff(near_column)) {
             self.cursor = HallCursor { line, place };
         }
     }
 
-    /// The tariff after that of the chosen seat `at`.
+    /// Returns the tariff after that of the chosen seat `at`.
     fn next_tariff(&self, view: &ReplicaView, at: usize) -> Option<String> {
         let (seat, tariff) = self.chosen.get(at)?;
         let tariffs = self.tariffs(view, self.zone_of(*seat));
@@ -180,50 +239,67 @@ impl HallView {
 
     pub(super) fn press(&mut self, view: &ReplicaView, code: KeyCode) -> Result<(), TicketError> {
         let HallCursor { line, place } = self.cursor;
-        let (column, seat) = self.under_cursor().unzip();
-        let chosen = self.chosen.iter().position(|(chosen, _)| Some(*chosen) == seat);
-        let last = self.lines.get(line).map_or(0, |line| line.len().saturating_sub(1));
-        match (code, seat, chosen) {
-            (KeyCode::Char(' '), _, Some(at)) => drop(self.chosen.remove(at)),
-            (KeyCode::Char(' '), Some(seat), None) => match view.state(self.session, seat) {
-                Some(SeatState::Free) => self.take(view, seat)?,
-                None if !view.is_online => return Err(TicketError::NeedsServer),
-                _ => return Err(TicketError::SeatTaken(self.plan.name_of(seat))),
-            },
-            (KeyCode::Char('-') | KeyCode::Delete, ..) => self.chosen.clear(),
-            (KeyCode::Tab, _, at) => {
-                // Standing places have no cursor: one more of them gets the next tariff.
-                let first = self.chosen.first().map(|(_, tariff)| tariff);
-                let at = at
-                    .or(self.chosen.iter().rposition(|(_, tariff)| Some(tariff) == first))
-                    .ok_or(TicketError::NoSeat)?;
-                self.chosen[at].1 = self.next_tariff(view, at).unwrap_or_default();
-            }
-            (KeyCode::F(4), ..) => {
-                let tariff = self.next_tariff(view, 0).ok_or(TicketError::NoSeat)?;
-                self.chosen.iter_mut().for_each(|(_, old)| old.clone_from(&tariff));
-            }
-            (KeyCode::F(5), ..) => {
-                let mut zones = self.plan.zones_in_use().map(|(zone, _)| zone);
-                self.zone = zones.find(|zone| Some(*zone) > self.zone && !self.tariffs(view, *zone).is_empty());
-            }
-            (KeyCode::Left, ..) => self.cursor.place = place.saturating_sub(1),
-            (KeyCode::Right, ..) => self.cursor.place = last.min(place + 1),
-            (KeyCode::Home, ..) => self.cursor.place = 0,
-            (KeyCode::End, ..) => self.cursor.place = last,
-            (KeyCode::Up | KeyCode::Down, Some(_), _) => {
-                let has_seats = |at: &usize| !self.lines[*at].is_empty();
-                let to = if code == KeyCode::Up {
-                    (0..line).rfind(has_seats)
-                } else {
-                    (line + 1..self.lines.len()).find(has_seats)
-                };
-                if let Some(to) = to {
-                    self.move_to_line(to, column.unwrap_or(0));
-                }
-            }
+        let last_place = self.lines.get(line).map_or(0, |line| line.len().saturating_sub(1));
+        let has_seats = |line: &usize| !self.lines[*line].is_empty();
+        match code {
+            KeyCode::Char(' ') => self.toggle_seat(view)?,
+            KeyCode::Char('-') | KeyCode::Delete => self.chosen.clear(),
+            KeyCode::Tab => self.cycle_one_tariff(view)?,
+            KeyCode::F(4) => self.cycle_all_tariffs(view)?,
+            KeyCode::F(5) => self.cycle_zone(view),
+            KeyCode::Left => self.cursor.place = place.saturating_sub(1),
+            KeyCode::Right => self.cursor.place = last_place.min(place + 1),
+            KeyCode::Home => self.cursor.place = 0,
+            KeyCode::End => self.cursor.place = last_place,
+            KeyCode::Up => self.move_to_line((0..line).rfind(has_seats)),
+            KeyCode::Down => self.move_to_line((line + 1..self.lines.len()).find(has_seats)),
             _ => {}
         }
         Ok(())
+    }
+
+    /// Returns the index in `chosen` of the seat under the cursor.
+    fn chosen_under_cursor(&self) -> Option<usize> {
+        let cell = self.under_cursor()?;
+        self.chosen.iter().position(|(seat, _)| *seat == cell.seat)
+    }
+
+    fn toggle_seat(&mut self, view: &ReplicaView) -> Result<(), TicketError> {
+        if let Some(index) = self.chosen_under_cursor() {
+            self.chosen.remove(index);
+            return Ok(());
+        }
+        let Some(SeatCell { seat, .. }) = self.under_cursor() else { return Ok(()) };
+        match view.state(self.session, seat) {
+            Some(SeatState::Free) => self.take(view, seat),
+            None if !view.is_online => Err(TicketError::NeedsServer),
+            _ => Err(TicketError::SeatTaken(self.plan.name_of(seat))),
+        }
+    }
+
+    fn cycle_one_tariff(&mut self, view: &ReplicaView) -> Result<(), TicketError> {
+        // Standing places have no cursor: one more of them gets the next tariff.
+        let first_tariff = self.chosen.first().map(|(_, tariff)| tariff);
+        let last_alike = self.chosen.iter().rposition(|(_, tariff)| Some(tariff) == first_tariff);
+        let index = self.chosen_under_cursor().or(last_alike).ok_or(TicketError::NoSeat)?;
+
+        let next = self.next_tariff(view, index).unwrap_or_default();
+        let (_, tariff) = &mut self.chosen[index];
+        *tariff = next;
+        Ok(())
+    }
+
+    fn cycle_all_tariffs(&mut self, view: &ReplicaView) -> Result<(), TicketError> {
+        let next = self.next_tariff(view, 0).ok_or(TicketError::NoSeat)?;
+        for (_, tariff) in &mut self.chosen {
+            tariff.clone_from(&next);
+        }
+        Ok(())
+    }
+
+    /// After the last zone that has prices, no zone is preferred.
+    fn cycle_zone(&mut self, view: &ReplicaView) {
+        let mut zones = self.plan.zones_in_use().map(|(zone, _)| zone);
+        self.zone = zones.find(|zone| Some(*zone) > self.zone && !self.tariffs(view, *zone).is_empty());
     }
 }

@@ -34,9 +34,9 @@ struct BoxOfficeSession {
     running: Option<LocalBoxFuture<'static, FinishedJob>>,
     /// Its result waits here between `changed` and `on_changed`.
     finished: Option<FinishedJob>,
-    /// Waits for a supervisor.
+    /// This job waits for a supervisor.
     unapproved: Option<BoxOfficeJob>,
-    /// Its sale is being looked up for a return.
+    /// The sale of this ticket is being looked up for a return.
     refunding: Option<TicketId>,
     /// The other screen was asked for: the box office during a receipt, or the cashier's without one.
     is_switched: bool,
@@ -58,7 +58,7 @@ pub fn plugin(office: BoxOfficeHandle, print: PrintTrigger) -> PluginFactory {
     })
 }
 
-async fn work(
+async fn run_job(
     office: BoxOfficeHandle,
     print: PrintTrigger,
     by: String,
@@ -69,7 +69,7 @@ async fn work(
         BoxOfficeJob::Watch(session) => office.watch(session).await.map(|()| JobOutcome::Nothing),
         BoxOfficeJob::Find(text) => find(text).await,
         BoxOfficeJob::Bookings(text) => office.ask(&TicketRequest::Bookings(text)).await.map(JobOutcome::Bookings),
-        BoxOfficeJob::Book(wish) => office.ask(&TicketRequest::Book(wish)).await.map(JobOutcome::Booked),
+        BoxOfficeJob::Book(request) => office.ask(&TicketRequest::Book(request)).await.map(JobOutcome::Booked),
         BoxOfficeJob::Reprint(paper) => {
             let count = office.step(|counter| counter.reprint(paper.map(|paper| *paper))).await?;
             print();
@@ -89,7 +89,7 @@ async fn work(
 }
 
 /// Chooses a ticket's line for a return. False if the sale has none that is left.
-fn pick(host: &mut dyn ScreenHost, ticket: TicketId) -> bool {
+fn pick_ticket_line(host: &mut dyn ScreenHost, ticket: TicketId) -> bool {
     let Some(sale) = host.returned_sale() else { return false };
     let sold = sale.lines.iter().filter(|line| line.ticket == Some(ticket::key(ticket)));
     let lines: Vec<_> = sold.map(|line| ReturnLine { line: line.line, quantity: Quantity::ONE }).collect();
@@ -111,9 +111,9 @@ impl BoxOfficeSession {
         self.office.views.borrow().clone()
     }
 
-    fn run(&mut self, till: &TillView, job: BoxOfficeJob) {
+    fn start_job(&mut self, till: &TillView, job: BoxOfficeJob) {
         let by = format!("{} (#{})", till.operator.as_deref().unwrap_or_default(), till.till);
-        let work = work(self.office.clone(), self.print.clone(), by, job.clone());
+        let work = run_job(self.office.clone(), self.print.clone(), by, job.clone());
         self.running = Some(work.map(|done| (job, done)).boxed_local());
     }
 
@@ -122,11 +122,12 @@ impl BoxOfficeSession {
             return if self.is_switched { ActiveScreen::Receipt } else { ActiveScreen::Gate };
         }
         let is_sale = host.takes_items(till) && till.kind == domain::receipt::ReceiptKind::Sale;
-        match (till.lines.is_empty() != self.is_switched, is_sale && !till.training) {
-            (_, false) => ActiveScreen::Till,
-            (true, true) => ActiveScreen::BoxOffice,
-            (false, true) => ActiveScreen::Receipt,
+        if !is_sale || till.training {
+            return ActiveScreen::Till;
         }
+        let has_receipt = !till.lines.is_empty();
+        let shows_box_office = if has_receipt { self.is_switched } else { !self.is_switched };
+        if shows_box_office { ActiveScreen::BoxOffice } else { ActiveScreen::Receipt }
     }
 
     fn carry_out(&mut self, till: &TillView, effect: BoxOfficeEffect) -> Option<PluginEffect> {
@@ -140,16 +141,16 @@ impl BoxOfficeSession {
                 TillCommand::FindSale { text: found.sold.issue.receipt.to_string() }
             }
             BoxOfficeEffect::Run(job @ (BoxOfficeJob::Reprint(_) | BoxOfficeJob::Excuse(..))) => {
-                let asked = if matches!(job, BoxOfficeJob::Reprint(_)) {
+                let request = if matches!(job, BoxOfficeJob::Reprint(_)) {
                     RightRequest::Right(TillRight::Reprint)
                 } else {
                     RightRequest::FullRefund
                 };
                 self.unapproved = Some(job);
-                TillCommand::Permit(asked)
+                TillCommand::Permit(request)
             }
             BoxOfficeEffect::Run(job) => {
-                self.run(till, job);
+                self.start_job(till, job);
                 return None;
             }
         };
@@ -185,7 +186,7 @@ impl ScreenPlugin for BoxOfficeSession {
     fn on_input(&mut self, host: &mut dyn ScreenHost, till: &TillView, input: ScreenInput) -> Option<PluginEffect> {
         if let ScreenInput::Scan(data) = &input
             && host.returned_sale().is_some()
-            && code::read(data, &self.view().programme.keys).is_ok_and(|grant| pick(host, grant.id))
+            && code::read(data, &self.view().programme.keys).is_ok_and(|grant| pick_ticket_line(host, grant.id))
         {
             return None;
         }
@@ -193,6 +194,7 @@ impl ScreenPlugin for BoxOfficeSession {
         if front == ActiveScreen::Till {
             return Some(PluginEffect::Pass(input));
         }
+
         let view = self.view();
         let now = self.office.clock.now();
         let screen = &mut self.screen;
@@ -241,22 +243,35 @@ impl ScreenPlugin for BoxOfficeSession {
         answer: Result<TillReply, CommandFailure>,
     ) -> Option<ScreenEffect> {
         let is_order = matches!(command, TillCommand::Scan { data, .. } if TicketOrder::read(data).is_some());
-        if let (Err(CommandFailure::Till(TillError::Refused { code, text, facts })), true) = (&answer, is_order) {
+        if is_order && let Err(CommandFailure::Till(TillError::Refused { code, text, facts })) = &answer {
             let refusal = host.refusal_text(self.screen.language, code, text, facts);
             return self.screen.refuse(refusal).map(|_| ScreenEffect::Bell);
         }
+
         let is_allowed = answer.is_ok() && matches!(command, TillCommand::Permit(_) | TillCommand::Approve { .. });
         let is_asking = till.asks.is_some() || matches!(answer, Err(CommandFailure::Till(TillError::Asks(_))));
-        let approved = self.unapproved.take_if(|_| is_allowed || !is_asking).filter(|_| is_allowed);
-        let added = (is_order && answer.is_ok()).then(|| self.screen.added()).flatten();
-        if let Some(BoxOfficeEffect::Run(job)) = added.or(approved.map(BoxOfficeEffect::Run)) {
-            self.run(till, job);
+        if is_allowed {
+            if let Some(job) = self.unapproved.take() {
+                self.start_job(till, job);
+            }
+        } else if !is_asking {
+            self.unapproved = None;
         }
-        let is_ended = answer.as_ref().is_ok_and(|reply| reply.receipt.is_some() || reply.line.is_some());
-        self.is_switched &= !is_ended || self.view().gate(till.till).is_some();
+        if is_order
+            && answer.is_ok()
+            && let Some(BoxOfficeEffect::Run(job)) = self.screen.added()
+        {
+            self.start_job(till, job);
+        }
+
+        let has_changed_receipt = answer.as_ref().is_ok_and(|reply| reply.receipt.is_some() || reply.line.is_some());
+        if has_changed_receipt && self.view().gate(till.till).is_none() {
+            self.is_switched = false;
+        }
+
         let action = host.on_answer(till, command, answer);
         if let Some(id) = self.refunding.take() {
-            pick(host, id);
+            pick_ticket_line(host, id);
         }
         action
     }
@@ -268,6 +283,7 @@ impl ScreenPlugin for BoxOfficeSession {
         let now = office.clock.now();
         let gate = view.gate(till.till);
         screen.add_banner(&view, gate.is_some(), model);
+
         match self.front(host, till) {
             ActiveScreen::Gate => screen.cover_gate(&view, gate.unwrap_or_default(), now, model),
             ActiveScreen::BoxOffice if !host.shows_change() => screen.cover(&view, now, model),

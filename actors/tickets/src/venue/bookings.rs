@@ -23,7 +23,7 @@ use crate::ticket_error::{TicketError, ensure};
 /// One order of the public page has at most this many seats.
 pub const PUBLIC_SEATS_MAX: usize = 10;
 const FOUND_MAX: usize = 9;
-/// So that the first ones are not taken for a count of seats or a row.
+/// Numbers start here, so that the first ones are not taken for a count of seats or a row.
 pub(super) const NUMBERS_FROM: BookingNo = 1_000;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -62,7 +62,7 @@ pub struct Booking {
     pub name: String,
     pub channel: BookingChannel,
     pub until: NaiveDateTime,
-    /// Those that are not sold yet.
+    /// These tickets are not sold yet.
     pub tickets: Vec<Ticket>,
     /// A digest of [`BookingRequest::visitor`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -84,14 +84,15 @@ impl Venue {
         let session = self.programme.on_sale(request.session, now)?;
         let plan = self.plan_of(request.session)?;
         self.require_reports()?;
+
         let visitor = request.visitor.as_ref().filter(|_| channel == BookingChannel::Public).map(crate::digest);
         let until =
             if visitor.is_some() { self.setup.collected_by(session, now) } else { self.setup.released(session) };
         ensure(now.naive_local() < until, TicketError::NotOnSale)?;
 
         let count = if request.seats.is_empty() { request.count } else { request.seats.len() };
-        let most = if channel == BookingChannel::Public { PUBLIC_SEATS_MAX } else { TICKETS_MAX };
-        ensure((1..=most).contains(&count), TicketError::SeatCount(most as u32))?;
+        let seats_max = if channel == BookingChannel::Public { PUBLIC_SEATS_MAX } else { TICKETS_MAX };
+        ensure((1..=seats_max).contains(&count), TicketError::SeatCount(seats_max as u32))?;
         if channel == BookingChannel::Public {
             self.check_public_share(request.session, plan, count)?;
             self.check_visitor_limit(visitor, count)?;
@@ -104,6 +105,7 @@ impl Venue {
         } else {
             request.seats
         };
+
         let pricing =
             SeatPricing { programme: &self.programme, plan: &|_| Some(plan), party: crate::digest(&request.id), now };
         let mut tickets = Vec::new();
@@ -167,26 +169,22 @@ impl Venue {
 
     pub(super) fn put_booking(&mut self, booking: Booking, now: VenueTime) {
         for seat in booking.tickets.iter().filter_map(Ticket::place) {
-            self.put(
-                seat,
-                SeatSlot { mark: Some(SeatMark::Reserved(booking.number)), ..self.slot(seat) },
-                &booking.number.to_string(),
-                now,
-            );
+            let slot = SeatSlot { mark: Some(SeatMark::Reserved(booking.number)), ..self.slot(seat) };
+            self.put_slot(seat, slot, &booking.number.to_string(), now);
         }
-        self.note(VenueChange::Booked(booking.clone()));
+        self.add_to_trail(VenueChange::Booked(booking.clone()));
         self.bookings.insert(booking.number, booking);
     }
 
     /// The reservations from the public page, of one session or of all.
     fn public_bookings(&self, session: Option<SessionId>) -> Vec<Uuid> {
-        let is_meant = |booking: &&Booking| {
+        let is_in_session = |booking: &&Booking| {
             booking.tickets.iter().any(|ticket| session.is_none_or(|id| ticket.grant.session == id))
         };
         self.bookings
             .values()
             .filter(|booking| booking.channel == BookingChannel::Public)
-            .filter(is_meant)
+            .filter(is_in_session)
             .map(|booking| booking.id)
             .collect()
     }
@@ -197,7 +195,10 @@ impl Venue {
         by: &str,
         now: VenueTime,
     ) -> Result<(), TicketError> {
-        self.public_bookings(session).into_iter().try_for_each(|id| self.cancel_booking(id, by, now))
+        for id in self.public_bookings(session) {
+            self.cancel_booking(id, by, now)?;
+        }
+        Ok(())
     }
 
     pub fn booking(&self, id: Uuid) -> Result<Booking, TicketError> {
@@ -205,8 +206,8 @@ impl Venue {
     }
 
     pub fn bookings_of(&self, session: SessionId) -> Vec<Booking> {
-        let is_of = |booking: &&Booking| booking.tickets.iter().any(|ticket| ticket.grant.session == session);
-        self.bookings.values().filter(is_of).cloned().collect()
+        let is_in_session = |booking: &&Booking| booking.tickets.iter().any(|ticket| ticket.grant.session == session);
+        self.bookings.values().filter(is_in_session).cloned().collect()
     }
 
     /// Searches by number, or by a part of the name.
@@ -215,20 +216,19 @@ impl Venue {
             return vec![booking.clone()];
         }
         let text = search_form(text);
-        crate::wire::fitting(
-            self.bookings.values().filter(|booking| search_form(&booking.name).contains(&text)).take(FOUND_MAX),
-        )
+        let matching = self.bookings.values().filter(|booking| search_form(&booking.name).contains(&text));
+        crate::wire::fitting(matching.take(FOUND_MAX))
     }
 
     /// An agent's seats go back to its quota.
     pub fn cancel_booking(&mut self, id: Uuid, by: &str, now: VenueTime) -> Result<(), TicketError> {
         let Booking { number, channel, tickets, until, .. } = self.booking(id)?;
         for seat in tickets.iter().filter_map(Ticket::place) {
-            let mark = quota_of(&channel).filter(|_| now.naive_local() < until);
-            self.put(seat, SeatSlot { mark, ..self.slot(seat) }, by, now);
+            let mark = if now.naive_local() < until { quota_of(&channel) } else { None };
+            self.put_slot(seat, SeatSlot { mark, ..self.slot(seat) }, by, now);
         }
         self.bookings.remove(number);
-        self.note(VenueChange::BookingCancelled(id));
+        self.add_to_trail(VenueChange::BookingCancelled(id));
         self.ended.insert(id, now.timestamp_millis());
         Ok(())
     }
@@ -247,17 +247,18 @@ impl Venue {
 
     /// Ends reservations and quotas whose sessions are about to start.
     pub(super) fn expire_bookings(&mut self, now: VenueTime) {
-        let over = self.bookings.values().filter(|booking| booking.until <= now.naive_local());
-        for id in Vec::from_iter(over.map(|booking| booking.id)) {
+        let expired = self.bookings.values().filter(|booking| booking.until <= now.naive_local());
+        for id in Vec::from_iter(expired.map(|booking| booking.id)) {
             self.cancel_booking(id, "", now).ok();
         }
+
         let sessions =
             self.programme.sessions.iter().filter(|(_, session)| self.setup.released(session) <= now.naive_local());
         let quotas = sessions
             .flat_map(|(id, _)| self.slots(*id))
             .filter(|(_, slot)| matches!(slot.mark, Some(SeatMark::Quota(_))));
         for (seat, taker) in Vec::from_iter(quotas.map(|(seat, slot)| (*seat, slot.taker))) {
-            self.put(seat, SeatSlot { mark: None, taker }, "", now);
+            self.put_slot(seat, SeatSlot { mark: None, taker }, "", now);
         }
     }
 

@@ -5,7 +5,7 @@ use domain::ids::TillId;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use super::{Venue, who};
+use super::{Venue, till_label};
 use crate::VenueTime;
 use crate::seats::{SeatHolder, SeatMark, SeatSlot};
 use crate::ticket::TICKETS_MAX;
@@ -23,39 +23,56 @@ pub(super) struct SeatClaim {
 impl Venue {
     /// Grants all of it or nothing. Returns `false` while a refund waits for a gate.
     pub fn claim(&mut self, till: TillId, declared: ReceiptNeeds, now: VenueTime) -> Result<bool, TicketError> {
-        let id = declared.claim;
-        let mine = Some(SeatHolder::Claim(declared.claim));
-        let before = self.claims.get(&id).map(|claim| (claim.till, claim.declared.clone()));
-        let is_stale = before.as_ref().is_some_and(|(owner, known)| *owner != till || known.epoch > declared.epoch);
-        ensure(!is_stale && !self.ended.contains_key(&id), TicketError::ClaimLost)?;
-        let most = declared.seats.len().max(declared.refunds.len());
-        ensure(most <= TICKETS_MAX, TicketError::SeatCount(TICKETS_MAX as u32))?;
-        for seat in declared.seats.iter().filter(|seat| self.slot(**seat).taker != mine) {
-            self.require_reports()?;
-            let (session, _) = *seat;
-            self.programme.on_sale(session, now)?;
-            self.check_seat(*seat, |SeatSlot { mark, taker }| match mark {
-                Some(SeatMark::Reserved(booking)) => taker.is_none() && declared.bookings.contains(&booking),
-                mark => taker.is_none() && mark.is_none(),
-            })?;
-        }
-        declared.refunds.iter().try_for_each(|ticket| self.check_refund(*ticket, till, id))?;
+        self.check_claim(till, &declared, now)?;
 
-        let before = before.map(|(_, declared)| declared).unwrap_or_default();
+        let id = declared.claim;
+        let before = self.claims.get(&id).map(|claim| claim.declared.clone()).unwrap_or_default();
         let until_ms = (now + TimeDelta::minutes(self.setup.hold_minutes.into())).timestamp_millis();
         self.claims.insert(id, SeatClaim { till, declared: declared.clone(), until_ms });
         self.release(till, &before, &declared, now);
+
+        let this_claim = Some(SeatHolder::Claim(id));
         for seat in &declared.seats {
             let slot = self.slot(*seat);
-            if slot.taker != mine || before.is_paying != declared.is_paying {
-                self.put(*seat, SeatSlot { taker: mine, ..slot }, &who(till), now);
+            if slot.taker != this_claim || before.is_paying != declared.is_paying {
+                self.put_slot(*seat, SeatSlot { taker: this_claim, ..slot }, &till_label(till), now);
             }
         }
+
         let is_ready = self.revoke(&declared, now);
         if is_ready.is_err() {
-            declared.refunds.iter().for_each(|ticket| self.reinstate(*ticket, id));
+            for ticket in &declared.refunds {
+                self.reinstate(*ticket, id);
+            }
         }
         is_ready
+    }
+
+    fn check_claim(&self, till: TillId, declared: &ReceiptNeeds, now: VenueTime) -> Result<(), TicketError> {
+        let id = declared.claim;
+        let is_stale =
+            self.claims.get(&id).is_some_and(|known| known.till != till || known.declared.epoch > declared.epoch);
+        ensure(!is_stale && !self.ended.contains_key(&id), TicketError::ClaimLost)?;
+        let ticket_count = declared.seats.len().max(declared.refunds.len());
+        ensure(ticket_count <= TICKETS_MAX, TicketError::SeatCount(TICKETS_MAX as u32))?;
+
+        for &seat in &declared.seats {
+            if self.slot(seat).taker == Some(SeatHolder::Claim(id)) {
+                continue;
+            }
+            self.require_reports()?;
+            let (session, _) = seat;
+            self.programme.on_sale(session, now)?;
+            self.check_seat(seat, |SeatSlot { mark, taker }| match mark {
+                Some(SeatMark::Reserved(booking)) => taker.is_none() && declared.bookings.contains(&booking),
+                Some(_) => false,
+                None => taker.is_none(),
+            })?;
+        }
+        for ticket in &declared.refunds {
+            self.check_refund(*ticket, till, id)?;
+        }
+        Ok(())
     }
 
     /// Frees what `before` holds and `after` does not.
@@ -63,10 +80,12 @@ impl Venue {
         for seat in before.seats.difference(&after.seats) {
             let slot = self.slot(*seat);
             if slot.taker == Some(SeatHolder::Claim(before.claim)) {
-                self.put(*seat, SeatSlot { taker: None, ..slot }, &who(till), now);
+                self.put_slot(*seat, SeatSlot { taker: None, ..slot }, &till_label(till), now);
             }
         }
-        before.refunds.difference(&after.refunds).for_each(|ticket| self.reinstate(*ticket, before.claim));
+        for ticket in before.refunds.difference(&after.refunds) {
+            self.reinstate(*ticket, before.claim);
+        }
     }
 
     /// Frees what it still holds. A receipt that is open at its till may claim again.
@@ -77,8 +96,10 @@ impl Venue {
     }
 
     pub(super) fn expire_claims(&mut self, now: VenueTime) {
-        let is_over = |claim: &SeatClaim| !claim.declared.is_paying && claim.until_ms <= now.timestamp_millis();
-        let over: Vec<Uuid> = self.claims.iter().filter(|(_, claim)| is_over(claim)).map(|(id, _)| *id).collect();
-        over.into_iter().for_each(|id| self.drop_claim(id, now));
+        let is_expired = |claim: &SeatClaim| !claim.declared.is_paying && claim.until_ms <= now.timestamp_millis();
+        let expired: Vec<Uuid> = self.claims.iter().filter(|(_, claim)| is_expired(claim)).map(|(id, _)| *id).collect();
+        for id in expired {
+            self.drop_claim(id, now);
+        }
     }
 }

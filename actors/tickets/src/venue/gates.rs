@@ -19,7 +19,10 @@ impl Venue {
         let version = self.next_version();
         let usage = self.usages.or_insert(grant.id, || TicketUsage::new(grant));
         change(usage);
-        usage.recalled = usage.recalled.or(is_recalled.then_some(version));
+        if is_recalled && usage.recalled.is_none() {
+            usage.recalled = Some(version);
+        }
+
         let before = std::mem::replace(&mut usage.version, version);
         if let Some(home) = grant.home {
             self.changes.remove(&(home, before));
@@ -27,14 +30,16 @@ impl Venue {
         }
     }
 
-    /// Whether its home gate may still admit it, or may have without saying so yet.
+    /// Returns whether the ticket's home gate may still admit it, or may have without saying so yet.
     pub(super) fn is_at_home_gate(&self, grant: &TicketGrant) -> bool {
-        let recalled = self.usages.get(&grant.id).and_then(|usage| usage.recalled);
-        grant.home.is_some_and(|home| {
-            let has_given_up =
-                recalled.zip(self.acknowledged.get(&home)).is_some_and(|(asked, stored)| *stored >= asked);
-            self.machines.get(&home).is_some_and(VenueMachine::is_open_gate) && !has_given_up
-        })
+        let Some(home) = grant.home else { return false };
+        if let Some(recalled) = self.usages.get(&grant.id).and_then(|usage| usage.recalled)
+            && self.acknowledged.get(&home).is_some_and(|stored| *stored >= recalled)
+        {
+            // The gate has given the ticket up.
+            return false;
+        }
+        self.machines.get(&home).is_some_and(VenueMachine::is_open_gate)
     }
 
     /// A gate that is not in the set-up admits to every hall.
@@ -44,27 +49,28 @@ impl Venue {
             Err(verdict) => return verdict,
         };
         let scan = GateScan { at: now.naive_local(), ..scan };
-        let any = Gate::default();
-        let gate = self.setup.gates.iter().find(|gate| gate.name == scan.gate).unwrap_or(&any);
+        let unlisted_gate = Gate::default();
+        let gate = self.setup.gates.iter().find(|gate| gate.name == scan.gate).unwrap_or(&unlisted_gate);
         let usage = self.usages.get(&grant.id).cloned().unwrap_or_else(|| TicketUsage::new(grant));
         if let Err(verdict) = admission::check(&usage, &self.programme, gate, &scan) {
             return verdict;
         }
+
         let verdict = usage.allows(&scan);
         if self.is_at_home_gate(&grant) {
             if usage.recalled.is_none() {
                 self.change_usage(grant, true, |_| {});
             }
-            let home = grant.home.and_then(|till| self.setup.gate_at(till)).map(|gate| gate.name.clone());
             // The home gate may have let the guest out since, but red is the safer answer.
-            return if matches!(verdict, GateVerdict::Used(..)) {
-                verdict
-            } else {
-                GateVerdict::HomeAway(home.unwrap_or_default())
-            };
+            if matches!(verdict, GateVerdict::Used(..)) {
+                return verdict;
+            }
+            let home = grant.home.and_then(|till| self.setup.gate_at(till));
+            return GateVerdict::HomeAway(home.map(|gate| gate.name.clone()).unwrap_or_default());
         }
+
         if verdict.light() == GateLight::Green && !usage.has(&scan) {
-            self.note(VenueChange::Scanned { grant, scan: scan.clone(), is_recalled: true });
+            self.add_to_trail(VenueChange::Scanned { grant, scan: scan.clone(), is_recalled: true });
             self.change_usage(grant, true, |usage| usage.add(scan));
         }
         verdict
@@ -72,42 +78,41 @@ impl Venue {
 
     /// An usher has let a guest in on amber.
     pub fn wave_through(&mut self, code: &str, scan: GateScan, now: VenueTime) -> GateVerdict {
-        match (self.scan(code, scan.clone(), now), admission::read(code, &self.programme, CodeReader::Server, now)) {
-            (GateVerdict::HomeAway(_), Ok(grant)) => {
-                let verdict = if scan.is_exit { GateVerdict::Left } else { GateVerdict::Admitted(None) };
-                self.scanned(grant, GateScan { at: now.naive_local(), ..scan }, now);
-                verdict
-            }
-            (verdict, _) => verdict,
+        let verdict = self.scan(code, scan.clone(), now);
+        if !matches!(verdict, GateVerdict::HomeAway(_)) {
+            return verdict;
         }
+        let Ok(grant) = admission::read(code, &self.programme, CodeReader::Server, now) else { return verdict };
+
+        let is_exit = scan.is_exit;
+        self.record_passage(grant, GateScan { at: now.naive_local(), ..scan }, now);
+        if is_exit { GateVerdict::Left } else { GateVerdict::Admitted(None) }
     }
 
     /// A guest has passed already. If that should not have been, it is an incident.
-    pub(super) fn scanned(&mut self, grant: TicketGrant, scan: GateScan, now: VenueTime) {
+    pub(super) fn record_passage(&mut self, grant: TicketGrant, scan: GateScan, now: VenueTime) {
         let usage = self.usages.get(&grant.id);
         if usage.is_some_and(|usage| usage.has(&scan)) {
             return;
         }
+
         // A refund that is only under way will now be refused.
         let sold = self.tickets.get(&grant.id);
-        let incident = match usage {
-            _ if scan.is_exit => None,
-            _ if sold.is_some_and(|sold| sold.refunded_by.is_some() || sold.bar.is_some()) => {
-                Some(TicketIncident::AdmittedRevoked)
-            }
-            usage => usage
-                .filter(|usage| usage.allows(&scan).light() == GateLight::Red)
-                .map(|_| TicketIncident::AdmittedTwice),
+        let incident = if scan.is_exit {
+            None
+        } else if sold.is_some_and(|sold| sold.refunded_by.is_some() || sold.bar.is_some()) {
+            Some(TicketIncident::AdmittedRevoked)
+        } else if usage.is_some_and(|usage| usage.allows(&scan).light() == GateLight::Red) {
+            Some(TicketIncident::AdmittedTwice)
+        } else {
+            None
         };
         if let Some(incident) = incident {
-            self.log.incident(
-                now,
-                incident,
-                &scan.gate,
-                sold.map(|sold| sold.ticket.logged_name()).unwrap_or_default(),
-            );
+            let ticket_name = sold.map(|sold| sold.ticket.logged_name()).unwrap_or_default();
+            self.log.incident(now, incident, &scan.gate, ticket_name);
         }
-        self.note(VenueChange::Scanned { grant, scan: scan.clone(), is_recalled: false });
+
+        self.add_to_trail(VenueChange::Scanned { grant, scan: scan.clone(), is_recalled: false });
         self.change_usage(grant, false, |usage| usage.add(scan));
     }
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use domain::ids::TillId;
 
 use super::recovery::VenueChange;
-use super::{Venue, VenueMachine, who};
+use super::{Venue, VenueMachine, till_label};
 use crate::VenueTime;
 use crate::plan::{SEATS_MAX, SeatNo};
 use crate::programme::SessionId;
@@ -40,36 +40,40 @@ impl Venue {
         now: VenueTime,
     ) -> Result<(), TicketError> {
         self.programme.on_sale(session, now)?;
-        seats.iter().try_for_each(|seat| self.check_seat((session, *seat), |slot| slot == SeatSlot::default()))?;
+        for seat in seats {
+            self.check_seat((session, *seat), |slot| slot == SeatSlot::default())?;
+        }
+
         if let SeatMark::Allotted(till) = mark {
             if !self.is_redoing {
                 self.require_reports()?;
             }
             ensure(self.allotted(*till).count() + seats.len() <= SEATS_MAX, TicketError::SeatCount(SEATS_MAX as u32))?;
             let version = self.next_version();
-            self.machines.or_insert(*till, VenueMachine::default).allotment = version;
+            self.machine_mut(*till).allotment = version;
         }
-        seats
-            .iter()
-            .for_each(|seat| self.put((session, *seat), SeatSlot { mark: Some(mark.clone()), taker: None }, by, now));
-        self.note(VenueChange::Marked { session, seats: seats.clone(), mark: Some(mark.clone()) });
+
+        for seat in seats {
+            self.put_slot((session, *seat), SeatSlot { mark: Some(mark.clone()), taker: None }, by, now);
+        }
+        self.add_to_trail(VenueChange::Marked { session, seats: seats.clone(), mark: Some(mark.clone()) });
         Ok(())
     }
 
-    /// Frees those that are kept for somebody. An allotted one is free once its till has given it back (I-T2).
+    /// Frees the seats that are kept for somebody. An allotted one is free once its till has given it back (I-T2).
     pub fn unmark(&mut self, session: SessionId, seats: &BTreeSet<SeatNo>, by: &str, now: VenueTime) {
         let version = self.next_version();
-        self.note(VenueChange::Marked { session, seats: seats.clone(), mark: None });
+        self.add_to_trail(VenueChange::Marked { session, seats: seats.clone(), mark: None });
         for seat in seats.iter().map(|seat| (session, *seat)) {
             let slot = self.slot(seat);
             match &slot.mark {
                 Some(SeatMark::Allotted(till)) => {
-                    let machine = self.machines.or_insert(*till, VenueMachine::default);
+                    let machine = self.machine_mut(*till);
                     machine.recalled.entry(seat).or_insert(version);
                     machine.allotment = version;
                 }
                 Some(mark) => {
-                    self.put(seat, SeatSlot { mark: None, taker: slot.taker }, by, now);
+                    self.put_slot(seat, SeatSlot { mark: None, taker: slot.taker }, by, now);
                     self.prune_booking(mark, now);
                 }
                 None => {}
@@ -80,17 +84,18 @@ impl Venue {
     /// The till has stored the allotment `version`, and has reported all its sales.
     pub(super) fn take_back(&mut self, till: TillId, version: u64, busy: &BTreeSet<SeatRef>, now: VenueTime) {
         let recalled = self.machines.get(&till).into_iter().flat_map(|machine| &machine.recalled);
-        let back = recalled.filter(|(seat, since)| **since <= version && !busy.contains(seat));
-        for seat in Vec::from_iter(back.map(|(seat, _)| *seat)) {
-            self.machines.or_insert(till, VenueMachine::default).recalled.remove(&seat);
+        let returned = recalled.filter(|(seat, since)| **since <= version && !busy.contains(seat));
+        for seat in Vec::from_iter(returned.map(|(seat, _)| *seat)) {
+            self.machine_mut(till).recalled.remove(&seat);
             if self.slot(seat).mark == Some(SeatMark::Allotted(till)) {
-                self.put(seat, SeatSlot::default(), &who(till), now);
+                self.put_slot(seat, SeatSlot::default(), &till_label(till), now);
             }
         }
     }
 
     pub fn holdings(&self) -> BTreeMap<TillId, Holdings> {
-        let of = |(till, machine): (&TillId, &VenueMachine)| {
+        let mut by_till = BTreeMap::new();
+        for (till, machine) in self.machines.iter() {
             let paying = self.claims.values().filter(|claim| claim.till == *till && claim.declared.is_paying);
             let holdings = Holdings {
                 allotted: self.allotted(*till).count(),
@@ -99,37 +104,46 @@ impl Venue {
                 is_open_gate: machine.is_open_gate(),
                 write_off: machine.write_off.clone(),
             };
-            (*till, holdings)
-        };
-        self.machines.iter().map(of).collect()
+            by_till.insert(*till, holdings);
+        }
+        by_till
     }
 
-    /// The first of two people who take from a lost till all that it holds. `None` withdraws the request.
+    /// The first of two people asks to take from a lost till all that it holds. `None` withdraws the request.
     pub fn ask_write_off(&mut self, till: TillId, by: Option<String>) {
         if let Some(machine) = self.machines.get_mut(till) {
             machine.write_off = by;
         }
     }
 
-    /// The second. Whatever that till has sold and not reported may now be sold again.
+    /// The second person confirms. Whatever that till has sold and not reported may now be sold again.
     pub fn write_off(&mut self, till: TillId, by: &str, now: VenueTime) -> Result<(), TicketError> {
-        let first = self.machines.get(&till).and_then(|machine| machine.write_off.clone());
-        let both = format!("{}, {by}", first.filter(|first| first != by).ok_or(TicketError::NeedsOther)?);
+        let both_names = match self.machines.get(&till).and_then(|machine| machine.write_off.as_deref()) {
+            Some(requested_by) if requested_by != by => format!("{requested_by}, {by}"),
+            _ => return Err(TicketError::NeedsOther),
+        };
+
         let seats: Vec<SeatRef> = self.allotted(till).collect();
-        seats.iter().for_each(|seat| self.put(*seat, SeatSlot::default(), &both, now));
-        let claims = self.claims.iter().filter(|(_, claim)| claim.till == till);
-        let claims: Vec<_> = claims.map(|(id, claim)| (*id, claim.declared.seats.len())).collect();
-        claims.iter().for_each(|(id, _)| self.drop_claim(*id, now));
+        let mut freed = seats.len();
+        for seat in seats {
+            self.put_slot(seat, SeatSlot::default(), &both_names, now);
+        }
+        let claims: Vec<_> = self.claims.iter().filter(|(_, claim)| claim.till == till).map(|(id, _)| *id).collect();
+        for id in claims {
+            freed += self.claims[&id].declared.seats.len();
+            self.drop_claim(id, now);
+        }
+
         let allotment = self.next_version();
-        let machine = self.machines.or_insert(till, VenueMachine::default);
+        let machine = self.machine_mut(till);
         *machine = VenueMachine {
             keys: machine.keys.clone(),
             allotment,
             gate: (machine.gate_epoch() + 1, false),
             ..VenueMachine::default()
         };
-        let freed = seats.len() + claims.iter().map(|(_, seats)| seats).sum::<usize>();
-        self.log.incident(now, TicketIncident::WrittenOff, &both, format!("{}: {freed}", who(till)));
+
+        self.log.incident(now, TicketIncident::WrittenOff, &both_names, format!("{}: {freed}", till_label(till)));
         Ok(())
     }
 }

@@ -1,5 +1,6 @@
 //! What the manager changes: the set-up, halls and the schedule.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use chrono::{Datelike, NaiveDateTime, TimeDelta};
@@ -10,18 +11,18 @@ use runtime::clock::Clock;
 use super::recovery::VenueChange;
 use super::{Hall, Venue};
 use crate::VenueTime;
-use crate::plan::{HallDesign, HallId, SeatNo};
+use crate::plan::{HallDesign, HallId, SeatingPlan};
 use crate::programme::{Programme, Session, SessionId};
 use crate::seats::{SeatMark, SeatSlot};
 use crate::setup::{VenueSetup, check_name};
-use crate::ticket_error::TicketError;
+use crate::ticket_error::{TicketError, ensure};
 
-/// It travels to the tills in one answer. That is about 6,000 coming sessions.
+/// The programme travels to the tills in one answer. That is about 6,000 coming sessions.
 const PROGRAMME_BYTES_MAX: usize = 900 * 1024;
 const HALLS_MAX: usize = 100;
 /// A later session is a mistyped year.
 const YEARS_AHEAD_MAX: i32 = 5;
-/// Seats named in a refusal.
+/// A refusal names at most this many seats.
 const NAMED_MAX: usize = 10;
 
 /// Sessions of one show in one hall.
@@ -39,6 +40,18 @@ fn check_size(programme: &Programme) -> Result<(), ValidationError> {
     Ok(())
 }
 
+#[derive(Clone, Copy)]
+struct Renaming<'a> {
+    old: &'a str,
+    new: &'a str,
+}
+
+fn rename(name: &mut String, renamings: &[Renaming]) {
+    if let Some(renaming) = renamings.iter().find(|renaming| renaming.old == name) {
+        renaming.new.clone_into(name);
+    }
+}
+
 /// The first wall time that is not before `end`. Tickets carry wall times, and one that the autumn change repeats means
 /// its first pass, so a session that ends in the second pass lasts until the repeated hour is over.
 fn wall_time_after(end: VenueTime, clock: &Clock) -> NaiveDateTime {
@@ -53,19 +66,15 @@ impl Venue {
         setup.check()?;
         for session in self.sessions.values().filter(|session| session.is_on_sale(now) && !session.scale.is_empty()) {
             require!(setup.show(&session.show).is_some(), "", "bad-in-use", name = session.show);
-            require!(
-                setup.prices.iter().any(|price| price.scale == session.scale),
-                "",
-                "bad-in-use",
-                name = session.scale
-            );
+            require!(setup.has_scale(&session.scale), "", "bad-in-use", name = session.scale);
         }
         if let Some(name) = self.unknown_place(&setup) {
             return Err(validation_error!("", "bad-unknown", name = name));
         }
+
         let setup = Arc::new(setup);
         check_size(&self.programme_of(&setup, now))?;
-        self.note(VenueChange::Setup(Box::new(VenueSetup::clone(&setup))));
+        self.add_to_trail(VenueChange::Setup(Box::new(VenueSetup::clone(&setup))));
         *self.setup = setup;
         self.publish(now);
         Ok(())
@@ -95,24 +104,14 @@ impl Venue {
         check_name(&design.name)?;
         let id = id.filter(|id| self.halls.contains_key(id)).unwrap_or(self.halls.len() as HallId + 1);
         require!(usize::from(id) <= HALLS_MAX, "", "bad-many-rows", max = HALLS_MAX);
-        require!(
-            self.programme.hall_named(&design.name).is_none_or(|named| named == id),
-            "",
-            "bad-twice",
-            name = design.name
-        );
+        let is_name_free = self.programme.hall_named(&design.name).is_none_or(|named| named == id);
+        require!(is_name_free, "", "bad-twice", name = design.name);
+
         let before = self.halls.get(&id).cloned().unwrap_or_default();
         let plan = before.plan.redesigned(&design)?;
-        let sessions = self.sessions.iter().filter(|(_, session)| session.hall == id && session.is_on_sale(now));
-        let dropped = sessions.flat_map(|(id, _)| self.slots(*id)).filter(|((_, seat), _)| plan.seat(*seat).is_none());
-        let (blocked, needed): (Vec<_>, Vec<_>) = dropped.partition(|(_, slot)| slot.mark == Some(SeatMark::Blocked));
-        let needed: std::collections::BTreeSet<SeatNo> = needed.iter().map(|((_, seat), _)| *seat).collect();
-        let names: Vec<String> = needed.iter().take(NAMED_MAX).map(|seat| before.plan.name_of(*seat)).collect();
-        require!(needed.is_empty(), "", "bad-seat-needed", name = names.join(", "), count = needed.len());
-        for seat in Vec::from_iter(blocked.into_iter().map(|(seat, _)| *seat)) {
-            self.put(seat, SeatSlot::default(), "", now);
-        }
-        self.note(VenueChange::Hall { id, design: Box::new(design.clone()) });
+        self.release_dropped_seats(id, &before.plan, &plan, now)?;
+
+        self.add_to_trail(VenueChange::Hall { id, design: Box::new(design.clone()) });
         let hall = Hall { design, version: crate::digest(&plan), plan: Arc::new(plan) };
         self.follow_names(&before, &hall);
         self.halls.insert(id, Arc::new(hall));
@@ -120,26 +119,64 @@ impl Venue {
         Ok(id)
     }
 
+    /// Unblocks the seats that the new plan lacks. Refuses if one of them is taken in any other way.
+    fn release_dropped_seats(
+        &mut self,
+        hall: HallId,
+        old_plan: &SeatingPlan,
+        new_plan: &SeatingPlan,
+        now: VenueTime,
+    ) -> Result<(), ValidationError> {
+        let mut blocked = Vec::new();
+        let mut needed = BTreeSet::new();
+        let sessions = self.sessions.iter().filter(|(_, session)| session.hall == hall && session.is_on_sale(now));
+        for (&(session, seat), slot) in sessions.flat_map(|(id, _)| self.slots(*id)) {
+            if new_plan.seat(seat).is_some() {
+                continue;
+            }
+            if slot.mark == Some(SeatMark::Blocked) {
+                blocked.push((session, seat));
+            } else {
+                needed.insert(seat);
+            }
+        }
+
+        let names: Vec<String> = needed.iter().take(NAMED_MAX).map(|seat| old_plan.name_of(*seat)).collect();
+        require!(needed.is_empty(), "", "bad-seat-needed", name = names.join(", "), count = needed.len());
+        for seat in blocked {
+            self.put_slot(seat, SeatSlot::default(), "", now);
+        }
+        Ok(())
+    }
+
     /// Prices, passes and gates follow a hall or a zone that is renamed, unless another hall still has the old name.
     fn follow_names(&mut self, before: &Hall, after: &Hall) {
-        let zones = before.plan.zones.iter().zip(&after.plan.zones).map(|(old, new)| (&old.name, &new.name));
-        let is_shared =
-            |name: &String| self.programme.halls.values().filter(|head| head.zones.contains(name)).count() > 1;
-        let zones: Vec<_> = zones.filter(|(old, _)| !is_shared(old)).collect();
-        let hall = [(&before.design.name, &after.design.name)];
-        let follow = |name: &mut String, renamed: &[(&String, &String)]| {
-            if let Some((_, new)) = renamed.iter().find(|(old, _)| *old == name) {
-                name.clone_from(new);
+        let hall = [Renaming { old: &before.design.name, new: &after.design.name }];
+        let mut zones = Vec::new();
+        for (old, new) in before.plan.zones.iter().zip(&after.plan.zones) {
+            let is_shared = self.programme.halls.values().filter(|head| head.zones.contains(&old.name)).count() > 1;
+            if !is_shared {
+                zones.push(Renaming { old: &old.name, new: &new.name });
             }
-        };
-        let VenueSetup { prices, seasons, passes, pretix, gates, .. } = Arc::make_mut(&mut self.setup);
-        let of_zones =
-            prices.iter_mut().map(|price| &mut price.zone).chain(seasons.iter_mut().map(|season| &mut season.zone));
-        of_zones.for_each(|name| follow(name, &zones));
-        let of_halls =
-            passes.iter_mut().map(|pass| &mut pass.hall).chain(pretix.iter_mut().map(|event| &mut event.hall));
-        of_halls.for_each(|name| follow(name, &hall));
-        gates.iter_mut().flat_map(|gate| &mut gate.admits).for_each(|name| follow(name, &[&hall[..], &zones].concat()));
+        }
+        let hall_and_zones = [&hall[..], &zones].concat();
+
+        let setup = Arc::make_mut(&mut self.setup);
+        for price in &mut setup.prices {
+            rename(&mut price.zone, &zones);
+        }
+        for season in &mut setup.seasons {
+            rename(&mut season.zone, &zones);
+        }
+        for pass in &mut setup.passes {
+            rename(&mut pass.hall, &hall);
+        }
+        for event in &mut setup.pretix {
+            rename(&mut event.hall, &hall);
+        }
+        for name in setup.gates.iter_mut().flat_map(|gate| &mut gate.admits) {
+            rename(name, &hall_and_zones);
+        }
     }
 
     /// Adds all of the sessions or none. Those of a hall must not overlap. `clock` knows when the clocks change.
@@ -151,11 +188,12 @@ impl Venue {
     ) -> Result<Vec<SessionId>, ValidationError> {
         let minutes = self.setup.show(&show).ok_or_else(|| validation_error!("", "bad-unknown", name = show))?.minutes;
         require!(self.halls.contains_key(&hall), "", "bad-unknown", name = hall);
-        require!(self.setup.prices.iter().any(|price| price.scale == scale), "", "bad-unknown", name = scale);
+        require!(self.setup.has_scale(&scale), "", "bad-unknown", name = scale);
         require!(!starts.is_empty(), "", "bad-no-sessions");
         if !series.is_empty() {
             check_name(&series)?;
         }
+
         let mut programme = Programme::clone(&self.programme);
         let first = self.counters.session + 1;
         require!(starts.len() * 100 <= PROGRAMME_BYTES_MAX, "", "bad-programme-full");
@@ -165,23 +203,23 @@ impl Venue {
             let ends = wall_time_after(beginning + TimeDelta::minutes(minutes.into()), clock);
             let time = starts.format("%Y-%m-%d %H:%M");
             require!(ends > now.naive_local(), "", "bad-past", name = time);
-            let mut others =
-                programme.sessions.values().filter(|session| session.hall == hall && !session.is_cancelled);
-            if let Some(other) = others.find(|session| session.starts < ends && starts < session.ends) {
+            if let Some(other) = programme.sessions.values().find(|other| other.occupies(hall, starts, ends)) {
                 return Err(validation_error!("", "bad-overlap", name = time, given = other.show));
             }
+
             let show = show.clone();
             let scale = scale.clone();
             let series = series.clone();
             programme.sessions.insert(id, Session { show, hall, starts, ends, scale, series, is_cancelled: false });
         }
         check_size(&programme)?;
+
         let planned = programme.sessions.split_off(&first);
         let ids = planned.keys().copied().collect();
         for (id, session) in planned {
             self.counters.session = id;
             self.sessions.insert(id, session);
-            self.note_session(id);
+            self.add_session_to_trail(id);
         }
         self.seat_sold_tickets(first..=self.counters.session, now);
         self.publish(now);
@@ -190,10 +228,9 @@ impl Venue {
 
     /// The scale applies to seats that are sold from now on.
     pub fn set_scale(&mut self, id: SessionId, scale: String, now: VenueTime) -> Result<(), TicketError> {
-        let is_known = self.setup.prices.iter().any(|price| price.scale == scale);
-        crate::ticket_error::ensure(is_known, TicketError::NoPrice(scale.clone()))?;
+        ensure(self.setup.has_scale(&scale), TicketError::NoPrice(scale.clone()))?;
         self.sessions.get_mut(id).ok_or(TicketError::NoSession)?.scale = scale;
-        self.note_session(id);
+        self.add_session_to_trail(id);
         self.publish(now);
         Ok(())
     }
@@ -201,8 +238,11 @@ impl Venue {
     /// Its tickets admit nobody and are refunded in full.
     pub fn cancel_session(&mut self, id: SessionId, by: &str, now: VenueTime) -> Result<(), TicketError> {
         self.sessions.get_mut(id).ok_or(TicketError::NoSession)?.is_cancelled = true;
-        self.note_session(id);
+        self.add_session_to_trail(id);
         self.publish(now);
-        self.bookings_of(id).iter().try_for_each(|booking| self.cancel_booking(booking.id, by, now))
+        for booking in self.bookings_of(id) {
+            self.cancel_booking(booking.id, by, now)?;
+        }
+        Ok(())
     }
 }

@@ -9,8 +9,8 @@ use domain::ids::TillId;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
+use super::Venue;
 use super::bookings::{Booking, NUMBERS_FROM};
-use super::{Venue, VenueMachine};
 use crate::VenueTime;
 use crate::admission::GateScan;
 use crate::code::{TicketGrant, TicketPublicKey};
@@ -69,7 +69,7 @@ pub(crate) enum VenueChange {
 }
 
 impl VenueChange {
-    /// The record whose whole state it has, if any.
+    /// Names the record whose whole state the change carries, if any.
     fn key(&self) -> Option<String> {
         match self {
             VenueChange::Setup(_) => Some("setup".to_owned()),
@@ -83,29 +83,28 @@ impl VenueChange {
 }
 
 impl Venue {
-    /// Notes a change for the trail.
-    pub(super) fn note(&mut self, change: VenueChange) {
+    /// The trail gets the change after the next commit, unless it is being redone from there.
+    pub(super) fn add_to_trail(&mut self, change: VenueChange) {
         if !self.is_redoing {
             let redo = Redo { key: change.key(), ..Redo::step(REDO, &change) };
-            self.actions.push(self.described(&change).redone_by(redo));
+            self.actions.push(self.trail_action(&change).redone_by(redo));
         }
     }
 
-    pub(super) fn note_session(&mut self, id: SessionId) {
+    pub(super) fn add_session_to_trail(&mut self, id: SessionId) {
         if let Some(session) = self.sessions.get(&id).cloned() {
-            self.note(VenueChange::Session { id, session });
+            self.add_to_trail(VenueChange::Session { id, session });
         }
     }
 
-    fn described(&self, change: &VenueChange) -> TrailAction {
+    fn trail_action(&self, change: &VenueChange) -> TrailAction {
         let action = |verb: &str, subject: &str| TrailAction::new(crate::RECOVERY.area, verb, subject);
-        let title = |id: &SessionId| {
-            self.sessions
-                .get(id)
-                .map(|session| format!("{} {}", session.show, session.starts.format("%Y-%m-%d %H:%M")))
-                .unwrap_or_default()
+        let title = |id: &SessionId| match self.sessions.get(id) {
+            Some(session) => format!("{} {}", session.show, session.starts.format("%Y-%m-%d %H:%M")),
+            None => String::new(),
         };
         let ticket = |id| self.tickets.get(id).map(|sold| sold.ticket.logged_name()).unwrap_or_default();
+
         match change {
             VenueChange::Setup(_) => action("saved", "/tickets/setup"),
             VenueChange::Hall { design, .. } => action("saved", &design.name),
@@ -139,9 +138,10 @@ impl Venue {
         self.counters.version = self.counters.version.max(now_ms);
         self.run = self.run.wrapping_add(1);
         self.informed.clear();
+
         for till in Vec::from_iter(self.machines.keys().copied()) {
             let version = self.next_version();
-            let machine = self.machines.or_insert(till, VenueMachine::default);
+            let machine = self.machine_mut(till);
             machine.allotment = version;
             machine.is_awaited = true;
         }
@@ -159,7 +159,7 @@ impl Venue {
     /// The till has reported, or a manager says that it has sold nothing since the backup.
     pub fn stop_awaiting(&mut self, till: TillId) {
         if self.machines.get(&till).is_some_and(|machine| machine.is_awaited) {
-            self.machines.or_insert(till, VenueMachine::default).is_awaited = false;
+            self.machine_mut(till).is_awaited = false;
         }
     }
 
@@ -186,7 +186,7 @@ impl Venue {
             VenueChange::TicketExcused { id, by } => self.excuse(id, &by, now).is_ok(),
             VenueChange::MachineRecognised { till, key } => {
                 self.recognise(till, key, now);
-                self.machines.or_insert(till, VenueMachine::default).is_awaited = true;
+                self.machine_mut(till).is_awaited = true;
                 true
             }
             VenueChange::Scanned { grant, scan, is_recalled } => {
@@ -204,12 +204,7 @@ impl Venue {
 
     fn put_session_back(&mut self, id: SessionId, session: Session, now: VenueTime) -> bool {
         self.counters.session = self.counters.session.max(id);
-        let overlaps = |other: &Session| {
-            !other.is_cancelled
-                && other.hall == session.hall
-                && other.starts < session.ends
-                && session.starts < other.ends
-        };
+        let overlaps = |other: &Session| other.occupies(session.hall, session.starts, session.ends);
         let is_new = !self.sessions.contains_key(&id);
         if is_new && (!self.halls.contains_key(&session.hall) || self.sessions.values().any(overlaps)) {
             return false;
@@ -227,6 +222,7 @@ impl Venue {
         if self.booking(booking.id).is_ok() {
             return true;
         }
+
         let count = booking.tickets.len();
         let is_free = |slot: SeatSlot| {
             !matches!(slot.taker, Some(SeatHolder::Ticket(_))) && matches!(slot.mark, None | Some(SeatMark::Quota(_)))
@@ -235,6 +231,7 @@ impl Venue {
         if booking.tickets.is_empty() || self.bookings.contains_key(&booking.number) {
             return false;
         }
+
         let is_whole = booking.tickets.len() == count;
         self.put_booking(booking, now);
         is_whole
@@ -262,18 +259,29 @@ impl Venue {
     pub(super) fn known_seat_of(&self, ticket: &Ticket) -> Option<SeatRef> {
         let (id, seat) = ticket.place()?;
         let is_same = |session: &Session| session.hall == ticket.grant.hall && session.starts == ticket.starts;
-        let planned_again =
-            || self.sessions.iter().find(|(_, session)| is_same(session) && !session.is_cancelled).map(|(id, _)| *id);
-        let id = Some(id).filter(|id| self.sessions.get(id).is_some_and(is_same)).or_else(planned_again)?;
-        self.plan_of(id).ok()?.seat(seat).map(|_| (id, seat))
+        let id = if self.sessions.get(&id).is_some_and(is_same) {
+            id
+        } else {
+            let (planned_again, _) =
+                self.sessions.iter().find(|(_, session)| is_same(session) && !session.is_cancelled)?;
+            *planned_again
+        };
+        let has_seat = self.plan_of(id).ok()?.seat(seat).is_some();
+        has_seat.then_some((id, seat))
     }
 
     /// Gives these new sessions the tickets that were reported while their hall was missing.
     pub(super) fn seat_sold_tickets(&mut self, sessions: std::ops::RangeInclusive<SessionId>, now: VenueTime) {
-        let live = self.tickets.values().filter(|sold| sold.refunded_by.is_none());
-        let seats = live.filter_map(|sold| Some((self.known_seat_of(&sold.ticket)?, sold.ticket.grant.id)));
-        for (seat, id) in Vec::from_iter(seats.filter(|((session, _), _)| sessions.contains(session))) {
-            self.put(seat, SeatSlot { mark: None, taker: Some(SeatHolder::Ticket(id)) }, "", now);
+        let mut seats = Vec::new();
+        for sold in self.tickets.values().filter(|sold| sold.refunded_by.is_none()) {
+            if let Some((session, seat)) = self.known_seat_of(&sold.ticket)
+                && sessions.contains(&session)
+            {
+                seats.push(((session, seat), sold.ticket.grant.id));
+            }
+        }
+        for (seat, id) in seats {
+            self.put_slot(seat, SeatSlot { mark: None, taker: Some(SeatHolder::Ticket(id)) }, "", now);
         }
     }
 }

@@ -8,7 +8,7 @@ use uuid::Uuid;
 use web::texts::Localizer;
 
 use super::recovery::VenueChange;
-use super::{Venue, who};
+use super::{Venue, till_label};
 use crate::admission::{BarReason, GateScan};
 use crate::reports::{RefundPayout, TicketIncident};
 use crate::seats::{SeatHolder, SeatMark, SeatSlot};
@@ -42,7 +42,7 @@ pub struct FoundTicket {
 }
 
 impl FoundTicket {
-    /// Facts with their labels. `l10n` must come from [`crate::localizer`].
+    /// Returns the facts with their labels. `l10n` must come from [`crate::localizer`].
     pub fn rows(&self, l10n: &Localizer) -> Vec<(String, String)> {
         let SoldTicket { ticket, issue, bar, .. } = &self.sold;
         let sold = format!("{}, {}", l10n.money(issue.paid), l10n.moment(issue.at));
@@ -52,9 +52,13 @@ impl FoundTicket {
             let what = if scan.is_exit { l10n.tr("found-left") } else { l10n.tr("found-entered") };
             rows.push((what, format!("{}, {}", l10n.moment(scan.at), scan.gate)));
         }
-        let refund =
-            self.refund.as_ref().map_or_else(|refusal| refusal.message(l10n), |percent| format!("{percent} %"));
-        rows.into_iter().chain([(l10n.word("refund"), refund)]).collect()
+
+        let refund = match &self.refund {
+            Ok(percent) => format!("{percent} %"),
+            Err(refusal) => refusal.message(l10n),
+        };
+        rows.push((l10n.word("refund"), refund));
+        rows
     }
 }
 
@@ -69,20 +73,20 @@ impl Venue {
         now: VenueTime,
     ) {
         let has_new_sale = sold.iter().any(|(ticket, _)| !self.tickets.contains_key(&ticket.grant.id));
-        if has_new_sale
-            || refunded.iter().any(|(id, _)| self.tickets.get(id).is_some_and(|ticket| ticket.refunded_by.is_none()))
-        {
-            self.note(VenueChange::Reported {
-                till,
-                fact: TicketFact::Ended { claim, sold: sold.clone(), refunded: refunded.clone() },
-            });
+        let is_unrefunded = |id| self.tickets.get(id).is_some_and(|ticket| ticket.refunded_by.is_none());
+        if has_new_sale || refunded.iter().any(|(id, _)| is_unrefunded(id)) {
+            let fact = TicketFact::Ended { claim, sold: sold.clone(), refunded: refunded.clone() };
+            self.add_to_trail(VenueChange::Reported { till, fact });
         }
+
         for (ticket, issue) in sold {
             if !self.tickets.contains_key(&ticket.grant.id) {
                 self.sell(till, claim, ticket, issue, now);
             }
         }
-        refunded.into_iter().for_each(|(id, amount)| self.refund(till, id, amount, now));
+        for (id, amount) in refunded {
+            self.refund(till, id, amount, now);
+        }
         self.drop_claim(claim, now);
         self.ended.insert(claim, now.timestamp_millis());
     }
@@ -93,35 +97,46 @@ impl Venue {
         let place = self.seat_of(&ticket, now);
         if let Some(seat) = place {
             let slot = self.slot(seat);
-            let is_its_own =
-                slot.taker == Some(SeatHolder::Claim(claim)) || slot.mark == Some(SeatMark::Allotted(till));
-            // A restore has lost the claim, and may have brought back the reservation that this sale has ended.
-            let is_repeated = self.is_redoing || self.machines.get(&till).is_some_and(|machine| machine.is_awaited);
-            let is_expected = is_repeated && !matches!(slot.taker, Some(SeatHolder::Ticket(_)));
-            if !is_its_own && !is_expected {
-                bar = (slot != SeatSlot::default()).then_some(BarReason::Conflict);
-                let incident = if bar.is_some() { TicketIncident::SoldTwice } else { TicketIncident::SoldLate };
-                self.log.incident(
-                    now,
-                    incident,
-                    &who(till),
-                    format!("{till}-{}: {}", issue.number, ticket.logged_name()),
-                );
+            if !self.expects_sale(till, claim, &slot) {
+                let incident = if slot == SeatSlot::default() {
+                    TicketIncident::SoldLate
+                } else {
+                    bar = Some(BarReason::Conflict);
+                    TicketIncident::SoldTwice
+                };
+                let about = format!("{till}-{}: {}", issue.number, ticket.logged_name());
+                self.log.incident(now, incident, &till_label(till), about);
             }
             if bar.is_none() {
-                self.put(seat, SeatSlot { mark: None, taker: Some(SeatHolder::Ticket(id)) }, &who(till), now);
+                self.put_slot(
+                    seat,
+                    SeatSlot { mark: None, taker: Some(SeatHolder::Ticket(id)) },
+                    &till_label(till),
+                    now,
+                );
                 if let Some(mark) = &slot.mark {
                     self.prune_booking(mark, now);
                 }
             }
         }
-        let last = self.counters.numbers.entry(till).or_default();
-        *last = issue.number.max(*last);
+
+        let last_number = self.counters.numbers.entry(till).or_default();
+        *last_number = issue.number.max(*last_number);
         let certificate = self.setup.show(&ticket.title).map_or("", |show| &show.certificate);
         self.log.sale(&ticket, &issue, certificate, place.is_some() && bar.is_none());
         self.tickets
             .insert(id, SoldTicket { ticket, issue, refunded_by: None, refunding: None, bar, excused_by: None });
-        self.tell_gates(id);
+        self.update_gates(id);
+    }
+
+    /// Returns whether the till had the right to sell the seat with this slot.
+    fn expects_sale(&self, till: TillId, claim: Uuid, slot: &SeatSlot) -> bool {
+        if slot.taker == Some(SeatHolder::Claim(claim)) || slot.mark == Some(SeatMark::Allotted(till)) {
+            return true;
+        }
+        // A restore has lost the claim, and may have brought back the reservation that this sale has ended.
+        let is_repeated = self.is_redoing || self.machines.get(&till).is_some_and(|machine| machine.is_awaited);
+        is_repeated && !matches!(slot.taker, Some(SeatHolder::Ticket(_)))
     }
 
     fn refund(&mut self, till: TillId, id: TicketId, amount: Money, now: VenueTime) {
@@ -129,22 +144,27 @@ impl Venue {
         sold.refunded_by = Some(till);
         sold.refunding = None;
         let SoldTicket { ticket, issue, .. } = sold.clone();
-        if let Some(scan) = self.scans(id).first().filter(|_| !self.is_owed(&self.tickets[&id])).cloned() {
+
+        if !self.is_owed(&self.tickets[&id])
+            && let Some(scan) = self.scans(id).first().cloned()
+        {
             self.log.incident(now, TicketIncident::AdmittedRevoked, &scan.gate, ticket.logged_name());
         }
+
         let seat = self.known_seat_of(&ticket).filter(|seat| self.slot(*seat).taker == Some(SeatHolder::Ticket(id)));
         if let Some(seat) = seat {
-            self.put(seat, SeatSlot::default(), &who(till), now);
+            self.put_slot(seat, SeatSlot::default(), &till_label(till), now);
         }
         let certificate = self.setup.show(&ticket.title).map_or("", |show| &show.certificate);
         self.log.refund(&ticket, &issue, certificate, RefundPayout { till, amount, at: now }, seat);
-        self.tell_gates(id);
+        self.update_gates(id);
     }
 
     /// Brings what gates know of a ticket in line with its state.
-    fn tell_gates(&mut self, id: TicketId) {
+    fn update_gates(&mut self, id: TicketId) {
         let Some(sold) = self.tickets.get(&id) else { return };
-        let bar = (sold.refunded_by.is_some() || sold.refunding.is_some()).then_some(BarReason::Refunded).or(sold.bar);
+        let is_refunded = sold.refunded_by.is_some() || sold.refunding.is_some();
+        let bar = if is_refunded { Some(BarReason::Refunded) } else { sold.bar };
         let grant = sold.ticket.grant;
         if self.usages.get(&id).and_then(|usage| usage.bar) != bar {
             self.change_usage(grant, true, |usage| usage.bar = bar);
@@ -155,13 +175,13 @@ impl Venue {
         self.usages.get(&id).map_or(&[], |usage| &usage.scans)
     }
 
-    /// Through no fault of the visitor, so that neither the day nor an admission matters.
+    /// A refund is owed if the visitor is not at fault. Then neither the day nor an admission matters.
     fn is_owed(&self, sold: &SoldTicket) -> bool {
         let is_cancelled = self.sessions.get(&sold.ticket.grant.session).is_some_and(|session| session.is_cancelled);
         is_cancelled || sold.bar == Some(BarReason::Conflict) || sold.excused_by.is_some()
     }
 
-    /// What is refunded of a ticket today, in per cent.
+    /// Returns what is refunded of a ticket today, in per cent.
     pub fn quote(&self, id: TicketId, now: VenueTime) -> Result<u32, TicketError> {
         let sold = self.tickets.get(&id).ok_or(TicketError::NoTicket)?;
         let ticket = &sold.ticket;
@@ -171,50 +191,57 @@ impl Venue {
             return Ok(100);
         }
         ensure(self.scans(id).is_empty(), TicketError::Used)?;
-        let percent = match self.setup.show(&ticket.title).filter(|_| ticket.place().is_some()) {
+
+        let show = if ticket.place().is_some() { self.setup.show(&ticket.title) } else { None };
+        let percent = match show {
             Some(_) if local >= ticket.starts => 0,
             Some(show) => self.setup.refund(show, (ticket.starts.date() - local.date()).num_days()),
-            None => 100 * u32::from(local < ticket.grant.until),
+            None if local < ticket.grant.until => 100,
+            None => 0,
         };
-        ensure(percent > 0, TicketError::TooLateToRefund).map(|()| percent)
+        ensure(percent > 0, TicketError::TooLateToRefund)?;
+        Ok(percent)
     }
 
     pub(super) fn check_refund(&self, id: TicketId, till: TillId, claim: Uuid) -> Result<(), TicketError> {
         let sold = self.tickets.get(&id).ok_or(TicketError::NoTicket)?;
         // A till knows its own returns. It may be ending an exchange, or trying a cancelled return again.
-        let is_other =
+        let is_other_tills_claim =
             |holder: Uuid| holder != claim && self.claims.get(&holder).is_some_and(|claim| claim.till != till);
-        ensure(
-            sold.refunded_by.is_none_or(|by| by == till) && !sold.refunding.is_some_and(is_other),
-            TicketError::Refunded,
-        )
+        let is_refunded_elsewhere =
+            sold.refunded_by.is_some_and(|by| by != till) || sold.refunding.is_some_and(is_other_tills_claim);
+        ensure(!is_refunded_elsewhere, TicketError::Refunded)
     }
 
     /// Closes the gates to the tickets that a claim refunds. Returns whether every gate knows (I-T9).
     pub(super) fn revoke(&mut self, declared: &ReceiptNeeds, now: VenueTime) -> Result<bool, TicketError> {
-        let mut is_known = true;
+        let mut all_gates_know = true;
         for id in &declared.refunds {
             let Some(sold) = self.tickets.get_mut(*id).filter(|sold| sold.refunded_by.is_none()) else { continue };
             sold.refunding = Some(declared.claim);
-            self.tell_gates(*id);
+            self.update_gates(*id);
+
             let sold = &self.tickets[id];
             let grant = sold.ticket.grant;
             let is_owed = self.is_owed(sold);
             ensure(is_owed || self.scans(*id).is_empty(), TicketError::Used)?;
             if self.is_at_home_gate(&grant) {
                 let may_be_used = !is_owed && now.naive_local() >= grant.from;
-                ensure(!(declared.is_last_try && may_be_used), TicketError::GateAway(sold.ticket.gate.clone()))?;
-                is_known &= declared.is_last_try;
+                if !declared.is_last_try {
+                    all_gates_know = false;
+                } else if may_be_used {
+                    return Err(TicketError::GateAway(sold.ticket.gate.clone()));
+                }
             }
         }
-        Ok(is_known)
+        Ok(all_gates_know)
     }
 
     /// Its refund was not paid after all.
     pub(super) fn reinstate(&mut self, id: TicketId, claim: Uuid) {
         if let Some(sold) = self.tickets.get_mut(id) {
             sold.refunding.take_if(|by| *by == claim);
-            self.tell_gates(id);
+            self.update_gates(id);
         }
     }
 
@@ -222,7 +249,7 @@ impl Venue {
         let sold = self.tickets.get_mut(id).ok_or(TicketError::NoTicket)?;
         if sold.excused_by.replace(by.to_owned()).is_none() {
             self.log.incident(now, TicketIncident::Excused, by, sold.ticket.logged_name());
-            self.note(VenueChange::TicketExcused { id, by: by.to_owned() });
+            self.add_to_trail(VenueChange::TicketExcused { id, by: by.to_owned() });
         }
         Ok(())
     }
@@ -230,19 +257,18 @@ impl Venue {
     /// Blocks a ticket that was lost or stolen, or unblocks it. It keeps its seat.
     pub fn block_ticket(&mut self, id: TicketId, is_blocked: bool) -> Result<(), TicketError> {
         let sold = self.tickets.get_mut(id).ok_or(TicketError::NoTicket)?;
-        sold.bar = sold.bar.filter(|bar| *bar != BarReason::Blocked).or(is_blocked.then_some(BarReason::Blocked));
-        self.note(VenueChange::TicketBlocked { id, is_blocked });
-        self.tell_gates(id);
+        // Any other reason to refuse the ticket stays.
+        if matches!(sold.bar, None | Some(BarReason::Blocked)) {
+            sold.bar = is_blocked.then_some(BarReason::Blocked);
+        }
+        self.add_to_trail(VenueChange::TicketBlocked { id, is_blocked });
+        self.update_gates(id);
         Ok(())
     }
 
     /// Finds a ticket by its code, or by its number such as "2-117".
     pub fn find(&self, text: &str, now: VenueTime) -> Result<FoundTicket, TicketError> {
-        let number = text
-            .trim()
-            .split_once('-')
-            .and_then(|(till, number)| Some((TillId(till.parse().ok()?), number.parse().ok()?)));
-        let sold = match number {
+        let sold = match parse_ticket_number(text) {
             Some(number) => self.tickets.values().find(|ticket| (ticket.issue.till, ticket.issue.number) == number),
             None => code::read(text, &self.programme.keys).ok().and_then(|grant| self.tickets.get(&grant.id)),
         };
@@ -254,4 +280,9 @@ impl Venue {
     pub fn tickets(&self) -> impl Iterator<Item = &SoldTicket> {
         self.tickets.values()
     }
+}
+
+fn parse_ticket_number(text: &str) -> Option<(TillId, u64)> {
+    let (till, number) = text.trim().split_once('-')?;
+    Some((TillId(till.parse().ok()?), number.parse().ok()?))
 }

@@ -1,5 +1,7 @@
 //! Answers the requests of tills and gates.
 
+use std::collections::BTreeMap;
+
 use domain::ids::TillId;
 use messages::codec::to_body;
 
@@ -9,6 +11,7 @@ use super::{Venue, VenueMachine};
 use crate::VenueTime;
 use crate::code::TicketPublicKey;
 use crate::plan::{HallId, SeatNo, SeatingPlan};
+use crate::programme::SessionId;
 use crate::ticket_error::TicketError;
 use crate::wire::{SeatAllotment, TicketFact, TicketRequest, TicketSyncRequest, TicketSyncResponse, fitting};
 
@@ -30,7 +33,7 @@ impl Venue {
             TicketRequest::Scan { code, scan } => to_body(&Ok::<_, TicketError>(self.scan(&code, scan, now))),
             TicketRequest::Find(text) => to_body(&self.find(&text, now)),
             TicketRequest::Excuse { ticket, by } => to_body(&self.excuse(ticket, &by, now)),
-            TicketRequest::Book(wish) => to_body(&self.book(wish, BookingChannel::Till, now)),
+            TicketRequest::Book(request) => to_body(&self.book(request, BookingChannel::Till, now)),
             TicketRequest::Bookings(text) => to_body(&Ok::<_, TicketError>(self.find_bookings(&text))),
         }
     }
@@ -52,23 +55,27 @@ impl Venue {
         if keys.last() == Some(&key) {
             return;
         }
-        let lost: Vec<_> = self.allotted(till).filter(|_| !keys.is_empty()).map(|seat| (seat, NEVER)).collect();
+
+        let has_lost_database = !keys.is_empty();
+        let lost: Vec<_> =
+            if has_lost_database { self.allotted(till).map(|seat| (seat, NEVER)).collect() } else { Vec::new() };
         let version = self.next_version();
-        let machine = self.machines.or_insert(till, VenueMachine::default);
+        let machine = self.machine_mut(till);
         machine.keys.retain(|known| *known != key);
         machine.keys.drain(..machine.keys.len().saturating_sub(KEYS_MAX - 1));
         machine.keys.push(key);
         machine.recalled.extend(lost);
         machine.allotment = version;
+
         self.acknowledged.remove(&till);
-        self.note(VenueChange::MachineRecognised { till, key });
+        self.add_to_trail(VenueChange::MachineRecognised { till, key });
         self.publish(now);
     }
 
     pub(super) fn take_fact(&mut self, till: TillId, fact: TicketFact, now: VenueTime) {
         match fact {
             TicketFact::Ended { claim, sold, refunded } => self.end(till, claim, sold, refunded, now),
-            TicketFact::Scanned(grant, scan) => self.scanned(grant, scan, now),
+            TicketFact::Scanned(grant, scan) => self.record_passage(grant, scan, now),
         }
     }
 
@@ -82,6 +89,7 @@ impl Venue {
         for fact in report.facts {
             self.take_fact(till, fact, now);
         }
+
         // A version from the future is that of a database which has since been replaced by a backup.
         let known = |version: u64| if version > self.counters.version { 0 } else { version };
         let usages_from = known(report.usages);
@@ -96,39 +104,45 @@ impl Venue {
             self.take_back(till, allotment, &report.busy, now);
             let (reported_epoch, _) = report.gate;
             if reported_epoch > self.machines[&till].gate_epoch() {
-                self.machines.or_insert(till, VenueMachine::default).gate = report.gate;
+                self.machine_mut(till).gate = report.gate;
             }
         }
+
         let programme = if report.has_named_taxes { &self.programme } else { &self.earlier_programme };
         if report.programme != programme.version {
             return Ok(TicketSyncResponse { programme: Some(programme.clone()), ..TicketSyncResponse::default() });
         }
+
         self.informed.insert(till);
         let machine = &self.machines[&till];
         let changes = self.changes.range((till, usages_from + 1)..=(till, u64::MAX));
         let usages = fitting(changes.clone().map(|(_, id)| &self.usages[id]));
-        let seats = || {
-            let mut seats = SeatAllotment::new();
-            let kept = self.allotted(till).filter(|seat| !machine.recalled.contains_key(seat));
-            kept.for_each(|(session, seat)| seats.entry(session).or_default().extend([seat]));
-            (machine.allotment, seats)
-        };
+        let is_allotment_stale = report.allotment != machine.allotment;
         Ok(TicketSyncResponse {
             programme: None,
             run: self.run,
-            allotment: (report.allotment != machine.allotment).then(seats),
+            allotment: is_allotment_stale.then(|| (machine.allotment, self.current_allotment(till, machine))),
             has_more: changes.clone().nth(usages.len()).is_some(),
             usages_to: usages.last().map_or(usages_from, |usage| usage.version),
             usages,
             gate: machine.gate,
             last_number: self.counters.numbers.get(&till).copied().unwrap_or(0),
             map: report.watching.and_then(|session| Some((session, self.map(session).ok()?))),
-            taken: self
-                .taken
-                .iter()
-                .filter(|(id, _)| self.programme.sessions.contains_key(id))
-                .map(|(id, count)| (*id, *count))
-                .collect(),
+            taken: self.taken_in_programme(),
         })
+    }
+
+    /// Leaves out the seats that the till must give back.
+    fn current_allotment(&self, till: TillId, machine: &VenueMachine) -> SeatAllotment {
+        let mut seats = SeatAllotment::new();
+        for (session, seat) in self.allotted(till).filter(|seat| !machine.recalled.contains_key(seat)) {
+            seats.entry(session).or_default().insert(seat);
+        }
+        seats
+    }
+
+    fn taken_in_programme(&self) -> BTreeMap<SessionId, u32> {
+        let listed = self.taken.iter().filter(|(id, _)| self.programme.sessions.contains_key(id));
+        listed.map(|(id, count)| (*id, *count)).collect()
     }
 }
