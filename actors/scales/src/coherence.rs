@@ -12,11 +12,13 @@ pub struct CorrectShare {
 }
 
 impl CorrectShare {
-    fn of(right: impl Iterator<Item = bool>) -> CorrectShare {
-        right.fold(CorrectShare::default(), |share, is_right| CorrectShare {
-            right: share.right + u64::from(is_right),
-            of: share.of + 1,
-        })
+    fn count(checks: impl Iterator<Item = bool>) -> CorrectShare {
+        let mut share = CorrectShare::default();
+        for is_right in checks {
+            share.right += u64::from(is_right);
+            share.of += 1;
+        }
+        share
     }
 
     pub fn is_whole(self) -> bool {
@@ -43,23 +45,22 @@ impl Coherence {
         scales: impl Iterator<Item = &'a ScaleView>,
         labels: CorrectShare,
     ) -> Coherence {
-        let is_counted = |scale: &ScaleView| {
-            !matches!(scale.phase, ScalePhase::NoPlan | ScalePhase::Paused | ScalePhase::Outdated | ScalePhase::Unknown)
-        };
-        Coherence {
-            version,
-            tills: CorrectShare::of(tills.map(|has| has >= version)),
-            // Skip an empty scale: it cannot sell at an old price.
-            scales: CorrectShare::of(
-                scales
-                    .filter(|scale| scale.sells || !matches!(scale.phase, ScalePhase::NoPlan | ScalePhase::Paused))
-                    .map(|scale| scale.version >= version && is_counted(scale)),
-            ),
-            labels,
-        }
+        let tills = CorrectShare::count(tills.map(|till_version| till_version >= version));
+        let selling = scales.filter(|scale| !stays_empty(scale));
+        let scales = CorrectShare::count(selling.map(|scale| scale.version >= version && follows_catalogue(scale)));
+        Coherence { version, tills, scales, labels }
     }
 
     pub fn is_whole(&self) -> bool {
         self.version > 0 && [self.tills, self.scales, self.labels].into_iter().all(CorrectShare::is_whole)
     }
+}
+
+/// Such a scale is not counted, because it cannot sell at an old price.
+fn stays_empty(scale: &ScaleView) -> bool {
+    !scale.sells && matches!(scale.phase, ScalePhase::NoPlan | ScalePhase::Paused)
+}
+
+fn follows_catalogue(scale: &ScaleView) -> bool {
+    !matches!(scale.phase, ScalePhase::NoPlan | ScalePhase::Paused | ScalePhase::Outdated | ScalePhase::Unknown)
 }

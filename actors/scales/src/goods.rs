@@ -5,10 +5,12 @@ use std::sync::Arc;
 
 use domain::barcode::in_store::InStoreRules;
 use domain::ids::ItemCode;
-use messages::v1::catalogue::Item;
+use messages::v1::catalogue::{BARCODE_RULES, ITEMS, Item};
 use messages::v1::scales::{ScaleDepartment, Scales};
+use messages::v1::settings::TILL_SETTINGS;
 
-use crate::planner::DATASETS;
+/// These datasets concern scales. The items must come last.
+pub(crate) const DATASETS: [&str; 3] = [TILL_SETTINGS, BARCODE_RULES, ITEMS];
 
 #[derive(Clone, Debug, Default)]
 pub struct ScaleGoods {
@@ -33,9 +35,11 @@ impl ScaleGoods {
         self.shared_numbers = numbers.filter(|number| !seen.insert(*number)).collect();
     }
 
-    /// The plan for this department's scales. `None`: leave them as they are.
+    /// Returns the plan for this department's scales. Without one they stay as they are.
     pub fn department(&self, name: &str) -> Option<ScaleDepartment> {
-        let planned = self.plan.departments.iter().find(|department| department.name == name).cloned();
-        planned.or_else(|| (name.is_empty() && self.plan.departments.is_empty()).then(ScaleDepartment::default))
+        if name.is_empty() && self.plan.departments.is_empty() {
+            return Some(ScaleDepartment::default());
+        }
+        self.plan.departments.iter().find(|department| department.name == name).cloned()
     }
 }

@@ -28,15 +28,15 @@ use crate::records::ScaleRecords;
 use crate::requests::{Do, ReadBack, ScaleAssortment, ScaleCommand, ScaleCommandError, ShowShelf, TOTALS_MAX, Totals};
 use crate::view::{ScaleBoard, ScalePhase, ScaleView};
 
-/// Articles in the first batch; later batches are as large as fits into a second.
+/// The first batch has this many articles; later batches are as large as fits into a second.
 const BATCH_FIRST: usize = 16;
 const BATCH_MAX: usize = 512;
 /// The batch size is halved if a batch takes longer than this, and doubled if it takes less than half.
-const BATCH_LIFETIME: Duration = Duration::from_secs(1);
+const BATCH_DURATION_MAX: Duration = Duration::from_secs(1);
 /// A clock that is further off prints wrong dates around midnight.
 const CLOCK_OFF_MAX: TimeDelta = TimeDelta::seconds(60);
-/// Timeout of a step. Clearing a scale takes about a minute.
-const TURN_LASTS_MAX: Duration = Duration::from_secs(3600);
+/// A step may take this long. Clearing a scale takes about a minute.
+const TURN_TIMEOUT: Duration = Duration::from_secs(3600);
 /// Pause after the records could not be written.
 const RECORDS_RETRY: Duration = Duration::from_secs(5);
 
@@ -48,7 +48,7 @@ pub struct ScaleSettings {
     /// Its department in the plan; may be empty.
     pub department: String,
     pub protocol: &'static LabelScaleProtocol,
-    /// For display, and to detect that the device was changed.
+    /// The address is displayed, and serves to detect that the device was changed.
     pub address: String,
     pub connector: Connector,
     pub password: Option<[u8; 4]>,
@@ -75,11 +75,11 @@ pub struct ScaleKeeper {
     /// The driver's current configuration.
     setup: LabelScaleSetup,
     abilities: ScaleCapabilities,
-    batch: usize,
+    batch_size: usize,
     started: Instant,
-    poke: Arc<Notify>,
+    wake_up: Arc<Notify>,
     view: ScaleView,
-    /// Notes whose write failed. They are retried before anything else.
+    /// These changes could not be written. They are retried before anything else.
     unsaved: Vec<ContentsChange>,
 }
 
@@ -92,7 +92,8 @@ impl ScaleKeeper {
     pub async fn new(settings: ScaleSettings, ports: KeeperPorts) -> Result<ScaleKeeper, StartError> {
         let device = format!("{} {}", settings.protocol.name, settings.address);
         let opened = ScaleRecords::open(ports.database.clone(), &settings.name, &device).await;
-        let (records, known): (ScaleRecords, ScaleContents) = opened.map_err(StartError::new)?;
+        let (records, contents): (ScaleRecords, ScaleContents) = opened.map_err(StartError::new)?;
+
         let setup =
             LabelScaleSetup { password: settings.password, timing: settings.timing, ..LabelScaleSetup::default() };
         let driver = (settings.protocol.driver)(settings.connector.clone(), setup);
@@ -105,10 +106,10 @@ impl ScaleKeeper {
         Ok(ScaleKeeper {
             abilities: driver.abilities(),
             setup,
-            reconciler: Reconciler::new(known),
-            batch: BATCH_FIRST,
+            reconciler: Reconciler::new(contents),
+            batch_size: BATCH_FIRST,
             started: Instant::now(),
-            poke: Arc::default(),
+            wake_up: Arc::default(),
             settings,
             ports,
             records,
@@ -119,52 +120,70 @@ impl ScaleKeeper {
     }
 
     /// Recompute what should be on the scale.
-    fn plan(&mut self) {
+    fn replan(&mut self) {
         let goods = self.ports.goods.borrow_and_update().clone();
         // Version 0 means that the datasets have not been read yet, not that the scale should be empty.
-        let department = goods.department(&self.settings.department).filter(|_| goods.version > 0);
-        let wanted = department.map(|department| {
-            let setup = LabelScaleSetup {
-                weight_prefix: department.weight_prefix,
-                piece_prefix: department.piece_prefix,
-                barcode_value: plan::value(&department),
-                ..self.setup
-            };
-            if setup != self.setup {
-                self.setup = setup;
-                self.reconciler.lose_contact();
-            }
-            Arc::new(plan::plan_for(&goods, &department, &self.abilities))
-        });
-        self.reconciler.want(wanted, &self.abilities);
+        let department = match goods.department(&self.settings.department) {
+            Some(department) if goods.version > 0 => department,
+            _ => return self.reconciler.want(None, &self.abilities),
+        };
+
+        let setup = LabelScaleSetup {
+            weight_prefix: department.weight_prefix,
+            piece_prefix: department.piece_prefix,
+            barcode_value: plan::barcode_value(&department),
+            ..self.setup
+        };
+        if setup != self.setup {
+            self.setup = setup;
+            self.reconciler.lose_contact();
+        }
+        let wanted = Arc::new(plan::plan_for(&goods, &department, &self.abilities));
+        self.reconciler.want(Some(wanted), &self.abilities);
     }
 
     async fn turn(&mut self) -> Result<Duration, DbErr> {
-        self.note(Vec::new()).await?;
+        self.record(Vec::new()).await?;
         if self.ports.goods.has_changed().unwrap_or(false) {
-            self.plan();
+            self.replan();
         }
         let clock_ms = self.ports.clock.now_ms();
-        let notes = self.reconciler.check_if_due(clock_ms);
-        self.note(notes).await?;
-        let step = self.reconciler.next(self.batch, self.started.elapsed(), clock_ms);
+        let changes = self.reconciler.check_if_due(clock_ms);
+        self.record(changes).await?;
+
+        let step = self.reconciler.next(self.batch_size, self.started.elapsed(), clock_ms);
         if let SyncStep::Rest(rest) = step {
-            self.show();
+            self.publish_view();
             return Ok(rest);
         }
-        let notes = self.reconciler.before(&step);
-        self.note(notes).await?;
+
+        let changes = self.reconciler.before(&step);
+        self.record(changes).await?;
         if !self.reconciler.has_contact() {
             // Use a fresh driver: the device may have been swapped while contact was lost.
             self.driver = (self.settings.protocol.driver)(self.settings.connector.clone(), self.setup);
         }
         let began = Instant::now();
-        let outcome = self.act(&step).await;
+        let outcome = self.perform(&step).await;
         let took = began.elapsed();
+        self.record_outcome(&step, outcome).await?;
+
+        let abilities = self.driver.abilities();
+        // Until it has reached its scale, a driver reports only default capacities.
+        if abilities != self.abilities && self.reconciler.has_contact() {
+            self.abilities = abilities;
+            self.replan();
+        }
+        let pause = self.pace(&step, took);
+        self.publish_view();
+        Ok(pause)
+    }
+
+    async fn record_outcome(&mut self, step: &SyncStep, outcome: StepOutcome) -> Result<(), DbErr> {
         if let StepOutcome::Greeted { status, .. } = &outcome {
             self.view.model.clone_from(&status.model);
         }
-        let notes = self.reconciler.after(&step, outcome, self.started.elapsed());
+        let changes = self.reconciler.after(step, outcome, self.started.elapsed());
         match self.reconciler.failure() {
             None => self.view.heard_ms = Some(self.ports.clock.now_ms()),
             Some(failure) => {
@@ -172,48 +191,38 @@ impl ScaleKeeper {
                 self.view.failed_ms = Some(self.ports.clock.now_ms());
             }
         }
-        self.note(notes).await?;
-        let abilities = self.driver.abilities();
-        // Until it has reached its scale, a driver reports only default capacities.
-        if abilities != self.abilities && self.reconciler.has_contact() {
-            self.abilities = abilities;
-            self.plan();
-        }
-        let pause = self.pace(&step, took);
-        self.show();
-        Ok(pause)
+        self.record(changes).await
     }
 
-    /// Persist notes, then apply them (SC-1). If the write fails, they are kept for the next attempt.
-    async fn note(&mut self, notes: Vec<ContentsChange>) -> Result<(), DbErr> {
-        self.unsaved.extend(notes);
+    /// Persist changes, then apply them (SC-1). If the write fails, they are kept for the next attempt.
+    async fn record(&mut self, changes: Vec<ContentsChange>) -> Result<(), DbErr> {
+        self.unsaved.extend(changes);
         self.records.save(&self.unsaved).await?;
-        for note in self.unsaved.drain(..) {
-            if let ContentsChange::There(items) = &note {
+        for change in self.unsaved.drain(..) {
+            if let ContentsChange::Written(items) = &change {
                 self.view.written += items.len() as u64;
             }
-            self.reconciler.apply(&note);
+            self.reconciler.apply(&change);
         }
         Ok(())
     }
 
-    async fn act(&mut self, step: &SyncStep) -> StepOutcome {
-        let done = |done: Result<(), LabelScaleError>| done.map_or_else(StepOutcome::Failed, |()| StepOutcome::Done);
+    async fn perform(&mut self, step: &SyncStep) -> StepOutcome {
         match step {
             SyncStep::Greet => match self.driver.status().await {
                 Ok(status) => StepOutcome::Greeted { clock_is_off: self.clock_is_off(&status), status },
                 Err(error) => StepOutcome::Failed(error),
             },
-            SyncStep::SetTime => done(self.driver.set_time(self.ports.clock.now().naive_local()).await),
-            SyncStep::Clear => done(self.driver.clear().await),
-            SyncStep::Keys(keys) => done(self.driver.set_hot_keys(keys).await),
+            SyncStep::SetTime => outcome_of(self.driver.set_time(self.ports.clock.now().naive_local()).await),
+            SyncStep::Clear => outcome_of(self.driver.clear().await),
+            SyncStep::Keys(keys) => outcome_of(self.driver.set_hot_keys(keys).await),
             SyncStep::Erase(plus) => {
                 let erased = self.driver.delete(plus).await;
-                self.of_list(erased)
+                self.batch_outcome(erased)
             }
             SyncStep::Write(items) => {
                 let written = self.driver.upload(items).await;
-                self.of_list(written)
+                self.batch_outcome(written)
             }
             SyncStep::ReadBack(items) => self.read_back(items).await,
             SyncStep::Rest(_) => StepOutcome::Done,
@@ -222,16 +231,18 @@ impl ScaleKeeper {
 
     fn clock_is_off(&self, status: &LabelScaleStatus) -> bool {
         let now = self.ports.clock.now().naive_local();
-        self.abilities.time
-            && match status.clock {
-                Some(shown) => (shown - now).abs() > CLOCK_OFF_MAX,
-                // Its clock cannot be read, so set it on first contact.
-                None => self.view.heard_ms.is_none(),
-            }
+        if !self.abilities.time {
+            return false;
+        }
+        match status.clock {
+            Some(scale_time) => (scale_time - now).abs() > CLOCK_OFF_MAX,
+            // Its clock cannot be read, so set it on first contact.
+            None => self.view.heard_ms.is_none(),
+        }
     }
 
-    fn of_list(&self, done: Result<usize, PartialFailure>) -> StepOutcome {
-        match done {
+    fn batch_outcome(&self, result: Result<usize, PartialFailure>) -> StepOutcome {
+        match result {
             Ok(_) => StepOutcome::Done,
             Err(halted) => StepOutcome::Halted { halted, batch_items: self.driver.batch_items() },
         }
@@ -261,21 +272,22 @@ impl ScaleKeeper {
             SyncStep::Erase(plus) => plus.len(),
             _ => return Duration::ZERO,
         };
-        if took > BATCH_LIFETIME {
-            self.batch = (self.batch / 2).max(1);
-        } else if took < BATCH_LIFETIME / 2 && count >= self.batch {
-            self.batch = (self.batch * 2).min(BATCH_MAX);
+        if took > BATCH_DURATION_MAX {
+            self.batch_size = (self.batch_size / 2).max(1);
+        } else if took < BATCH_DURATION_MAX / 2 && count >= self.batch_size {
+            self.batch_size = (self.batch_size * 2).min(BATCH_MAX);
         }
+
         let Some(limit) = self.settings.articles_per_second_max.filter(|limit| *limit > 0) else {
             return Duration::ZERO;
         };
-        self.batch = self.batch.min(limit as usize).max(1);
+        self.batch_size = self.batch_size.min(limit as usize).max(1);
         Duration::from_secs_f64(count as f64 / f64::from(limit)).saturating_sub(took)
     }
 
-    fn show(&mut self) {
+    fn publish_view(&mut self) {
         let reconciler = &self.reconciler;
-        let known = reconciler.contents();
+        let contents = reconciler.contents();
         let wanted_version = reconciler.plan().map_or(0, |wanted| wanted.version);
         let has_all = reconciler.is_equal() && reconciler.set_aside_count() == 0;
         let view = ScaleView {
@@ -286,10 +298,10 @@ impl ScaleKeeper {
             left_out: reconciler.plan().map_or(0, |wanted| wanted.left_out.len()),
             set_aside: reconciler.set_aside_count(),
             version: if has_all { wanted_version } else { self.view.version.min(wanted_version.saturating_sub(1)) },
-            sells: !known.begun || !known.items.is_empty(),
+            sells: !contents.begun || !contents.items.is_empty(),
             failure: reconciler.failure().map(str::to_owned),
             differences: reconciler.differences().to_vec(),
-            checked_ms: known.checked_ms,
+            checked_ms: contents.checked_ms,
             ..std::mem::take(&mut self.view)
         };
         self.ports.board.put(&self.settings.name, view.clone());
@@ -298,16 +310,30 @@ impl ScaleKeeper {
 
     fn phase(&self) -> ScalePhase {
         let reconciler = &self.reconciler;
-        match () {
-            () if reconciler.failure().is_some() => ScalePhase::Failing,
-            () if reconciler.contents().paused => ScalePhase::Paused,
-            () if reconciler.plan().is_none() => ScalePhase::NoPlan,
-            () if reconciler.is_held() => ScalePhase::Held,
-            () if !reconciler.is_equal() => ScalePhase::Writing,
-            () if self.view.heard_ms.is_none() => ScalePhase::Waiting,
-            () if reconciler.reading() > 0 => ScalePhase::Checking,
-            () => ScalePhase::Equal,
+        if reconciler.failure().is_some() {
+            ScalePhase::Failing
+        } else if reconciler.contents().paused {
+            ScalePhase::Paused
+        } else if reconciler.plan().is_none() {
+            ScalePhase::NoPlan
+        } else if reconciler.is_held() {
+            ScalePhase::Held
+        } else if !reconciler.is_equal() {
+            ScalePhase::Writing
+        } else if self.view.heard_ms.is_none() {
+            ScalePhase::Waiting
+        } else if reconciler.reading() > 0 {
+            ScalePhase::Checking
+        } else {
+            ScalePhase::Equal
         }
+    }
+}
+
+fn outcome_of(result: Result<(), LabelScaleError>) -> StepOutcome {
+    match result {
+        Ok(()) => StepOutcome::Done,
+        Err(error) => StepOutcome::Failed(error),
     }
 }
 
@@ -315,22 +341,23 @@ impl Actor for ScaleKeeper {
     type State = ScaleView;
 
     async fn started(&mut self, scope: &Scope<ScaleKeeper>) -> Result<(), StartError> {
-        self.plan();
-        self.show();
+        self.replan();
+        self.publish_view();
+
         let me = scope.me::<Turn>();
-        let poke = self.poke.clone();
+        let wake_up = self.wake_up.clone();
         let mut goods = self.ports.goods.clone();
         goods.mark_unchanged();
         scope.spawn(async move {
             loop {
-                let pause = me.ask_within(TURN_LASTS_MAX, Turn).await.unwrap_or(RECORDS_RETRY);
+                let pause = me.ask_within(TURN_TIMEOUT, Turn).await.unwrap_or(RECORDS_RETRY);
                 if pause.is_zero() {
                     // Other actors share this thread.
                     tokio::task::yield_now().await;
                     continue;
                 }
                 tokio::select! {
-                    () = poke.notified() => {}
+                    () = wake_up.notified() => {}
                     changed = goods.changed() => if changed.is_err() { return },
                     () = tokio::time::sleep(pause) => {}
                 }
@@ -354,7 +381,7 @@ impl Handle<Turn> for ScaleKeeper {
             tracing::error!(scale = %self.settings.name, %error, "the records of what is on the scale cannot be saved");
             self.view.last_failure = Some(format!("the records of what is on the scale cannot be saved: {error}"));
             self.view.failed_ms = Some(self.ports.clock.now_ms());
-            self.show();
+            self.publish_view();
             RECORDS_RETRY
         })
     }
@@ -363,7 +390,7 @@ impl Handle<Turn> for ScaleKeeper {
 impl Handle<Do> for ScaleKeeper {
     async fn handle(&mut self, message: Do, _: &Scope<ScaleKeeper>) -> Result<(), ScaleCommandError> {
         tracing::info!(scale = %self.settings.name, command = ?message.command, "scale command received");
-        let notes = match message.command {
+        let changes = match message.command {
             ScaleCommand::Load => self.reconciler.load(),
             ScaleCommand::WriteAll => self.reconciler.write_all(),
             ScaleCommand::Check => self.reconciler.check(self.ports.clock.now_ms()),
@@ -374,9 +401,9 @@ impl Handle<Do> for ScaleKeeper {
                 Vec::new()
             }
         };
-        self.note(notes).await.map_err(ScaleCommandError::NotSaved)?;
-        self.show();
-        self.poke.notify_one();
+        self.record(changes).await.map_err(ScaleCommandError::NotSaved)?;
+        self.publish_view();
+        self.wake_up.notify_one();
         Ok(())
     }
 }
@@ -387,8 +414,8 @@ impl Handle<ReadBack> for ScaleKeeper {
         self.driver.status().await?;
         let found = self.driver.read_back(message.plu).await?;
         let wanted = self.reconciler.plan().and_then(|wanted| wanted.items.get(&message.plu));
-        let kept = wanted.map(|article| self.driver.as_stored(&article.item)).unwrap_or_default();
-        Ok(ReadBackResult { kept, found })
+        let expected = wanted.map(|article| self.driver.as_stored(&article.item)).unwrap_or_default();
+        Ok(ReadBackResult { kept: expected, found })
     }
 }
 
@@ -402,15 +429,15 @@ impl Handle<Totals> for ScaleKeeper {
 impl Handle<ShowShelf> for ScaleKeeper {
     async fn handle(&mut self, _: ShowShelf, _: &Scope<ScaleKeeper>) -> ScaleAssortment {
         let Some(wanted) = self.reconciler.plan().cloned() else { return ScaleAssortment::default() };
-        let mut shelf = ScaleAssortment::default();
+        let mut assortment = ScaleAssortment::default();
         for (plu, article) in &wanted.items {
             if let Some(why) = self.reconciler.why_set_aside(*plu) {
-                shelf.set_aside.push((*plu, article.code.clone(), why.to_owned()));
+                assortment.set_aside.push((*plu, article.code.clone(), why.to_owned()));
             } else if self.reconciler.contents().items.get(plu) != Some(&Some(article.digest)) {
-                shelf.waiting.push(*plu);
+                assortment.waiting.push(*plu);
             }
         }
-        shelf.wanted = Some(wanted);
-        shelf
+        assortment.wanted = Some(wanted);
+        assortment
     }
 }

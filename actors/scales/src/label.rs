@@ -7,8 +7,8 @@ use domain::quantity::Quantity;
 use domain::rounding::line_amount;
 
 /// Test quantities in grams or pieces: the smallest, one with five different digits, and the largest.
-const TRIED: [i64; 3] = [1, 12_345, 99_999];
-const WHOLE: i64 = 1_000;
+const SAMPLE_QUANTITIES: [i64; 3] = [1, 12_345, 99_999];
+const THOUSANDTHS_IN_PIECE: i64 = 1_000;
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum UnreadableLabel {
@@ -26,38 +26,48 @@ pub enum UnreadableLabel {
 
 /// Generate test labels for this article and parse them with the tills' rules.
 pub(crate) fn check(item: &ScaleItem, value: BarcodeValue, rules: &InStoreRules) -> Result<(), UnreadableLabel> {
-    let prefix = item.barcode_prefix;
     let mut has_label = false;
-    for tried in TRIED {
+    for sample in SAMPLE_QUANTITIES {
         let quantity = match item.unit {
-            ItemUnit::Weight => Quantity::from_thousandths(tried),
-            ItemUnit::Piece => Quantity::from_thousandths(tried * WHOLE),
+            ItemUnit::Weight => Quantity::from_thousandths(sample),
+            ItemUnit::Piece => Quantity::from_thousandths(sample * THOUSANDTHS_IN_PIECE),
         };
         // The scale itself refuses a sum that does not fit the barcode.
         let Some(label) = barcode(item, quantity, value) else { continue };
+        check_label(label, item, quantity, value, rules)?;
         has_label = true;
-        let read = match rules.read(&label) {
-            Some(Ok(read)) => read,
-            Some(Err(_)) | None => return Err(UnreadableLabel::NoRule { prefix }),
-        };
-        let (code, is_right) = match (&read, value, item.unit) {
-            (InStoreLabel::Weight { item, quantity: read }, BarcodeValue::Amount, ItemUnit::Weight)
-            | (InStoreLabel::Pieces { item, quantity: read }, BarcodeValue::Amount, ItemUnit::Piece) => {
-                (item, *read == quantity)
-            }
-            (InStoreLabel::Price { item: code, amount }, BarcodeValue::Sum, _) => {
-                (code, *amount == line_amount(item.price, quantity))
-            }
-            _ => return Err(UnreadableLabel::OtherKind { prefix, kind: kind(&read) }),
-        };
-        if code.parse() != Ok(item.code) {
-            return Err(UnreadableLabel::OtherItem { read: code.clone(), printed: item.code });
-        }
-        if !is_right {
-            return Err(UnreadableLabel::OtherValue { label, read: value_of(&read) });
-        }
     }
     if has_label { Ok(()) } else { Err(UnreadableLabel::TooMuch) }
+}
+
+/// Checks that the tills read from the label what the scale has put into it.
+fn check_label(
+    label: String,
+    item: &ScaleItem,
+    quantity: Quantity,
+    value: BarcodeValue,
+    rules: &InStoreRules,
+) -> Result<(), UnreadableLabel> {
+    let prefix = item.barcode_prefix;
+    let Some(Ok(parsed)) = rules.read(&label) else { return Err(UnreadableLabel::NoRule { prefix }) };
+    let (code, has_right_value) = match (&parsed, value, item.unit) {
+        (InStoreLabel::Weight { item: code, quantity: read }, BarcodeValue::Amount, ItemUnit::Weight)
+        | (InStoreLabel::Pieces { item: code, quantity: read }, BarcodeValue::Amount, ItemUnit::Piece) => {
+            (code, *read == quantity)
+        }
+        (InStoreLabel::Price { item: code, amount }, BarcodeValue::Sum, _) => {
+            (code, *amount == line_amount(item.price, quantity))
+        }
+        _ => return Err(UnreadableLabel::OtherKind { prefix, kind: kind(&parsed) }),
+    };
+
+    if code.parse() != Ok(item.code) {
+        return Err(UnreadableLabel::OtherItem { read: code.clone(), printed: item.code });
+    }
+    if !has_right_value {
+        return Err(UnreadableLabel::OtherValue { label, read: value_of(&parsed) });
+    }
+    Ok(())
 }
 
 fn value_of(label: &InStoreLabel) -> String {

@@ -24,7 +24,7 @@ use crate::StoreScales;
 use crate::rights::OperateScales;
 use crate::shop::ShopNow;
 
-/// For the whole store server: nothing there takes JSON, and the largest form holds a restaurant's modifiers.
+/// These hold for the whole store server: nothing there takes JSON, and its largest form has a restaurant's modifiers.
 pub const LIMITS: BodyLimits = BodyLimits { json_bytes_max: 16 * 1024, form_bytes_max: 1024 * 1024 };
 
 /// What the pages are drawn from.
@@ -48,8 +48,8 @@ impl AppState for ScalesState {
     }
 }
 
-pub fn pages(shelves: ScalesState) -> Pages {
-    Pages::new(&MENU, routes, shelves)
+pub fn pages(state: ScalesState) -> Pages {
+    Pages::new(&MENU, routes, state)
 }
 
 const MENU: [MenuItem; 3] = [
@@ -84,10 +84,10 @@ fn busy(l10n: &Localizer) -> impl Fn(SendError) -> HttpError {
     move |error| HttpError::busy(l10n.tr(if error == SendError::Stopped { "stopped" } else { "busy" }))
 }
 
-/// A part of a page: a table under its caption, and where to go from it.
-fn part(table: Table, links: Vec<(String, String)>) -> Section {
-    let mut part = Section::new(table.caption.clone());
-    part.table = Some(table);
-    part.links = links;
-    part
+/// Puts a table under its caption, with the links that lead on from it.
+fn table_section(table: Table, links: Vec<(String, String)>) -> Section {
+    let mut section = Section::new(table.caption.clone());
+    section.table = Some(table);
+    section.links = links;
+    section
 }

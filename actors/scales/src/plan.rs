@@ -33,6 +33,17 @@ pub struct ScalePlan {
     pub left_out: Vec<LeftOut>,
 }
 
+impl ScalePlan {
+    fn add(&mut self, article: Article) -> Result<(), WhyNot> {
+        let plu = article.item.plu;
+        if let Some(other) = self.items.get(&plu) {
+            return Err(WhyNot::SameNumber { plu, other: other.code.clone() });
+        }
+        self.items.insert(plu, article);
+        Ok(())
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Article {
     /// Its code in the catalogue.
@@ -81,37 +92,30 @@ pub enum WhyNot {
     NoRoom { items_max: usize },
 }
 
-/// What should be on a scale of this department with these abilities.
+/// Computes what should be on a scale of this department with these abilities.
 pub fn plan_for(goods: &ScaleGoods, department: &ScaleDepartment, abilities: &ScaleCapabilities) -> ScalePlan {
-    let mut wanted = ScalePlan {
+    let mut plan = ScalePlan {
         version: goods.version,
-        value: value(department),
+        value: barcode_value(department),
         weight_unit: department.weight_unit,
         items_max: abilities.items_max,
         ..ScalePlan::default()
     };
     let members = DepartmentIndex::of(department);
     for item in goods.items.values().filter(|item| members.include(item)) {
-        let leave = |why| LeftOut { code: item.code.clone(), name: item.name.clone(), why };
-        match article(item, department, &members, abilities, goods) {
-            Err(why) => wanted.left_out.push(leave(why)),
-            Ok(article) => {
-                let plu = article.item.plu;
-                if let Some(other) = wanted.items.get(&plu) {
-                    wanted.left_out.push(leave(WhyNot::SameNumber { plu, other: other.code.clone() }));
-                } else {
-                    wanted.items.insert(plu, article);
-                }
-            }
+        let added = article(item, department, &members, abilities, goods).and_then(|article| plan.add(article));
+        if let Err(why) = added {
+            plan.left_out.push(LeftOut { code: item.code.clone(), name: item.name.clone(), why });
         }
     }
-    while wanted.items.len() > abilities.items_max {
-        let Some((_, Article { code, item, .. })) = wanted.items.pop_last() else { break };
+
+    while plan.items.len() > abilities.items_max {
+        let Some((_, Article { code, item, .. })) = plan.items.pop_last() else { break };
         let why = WhyNot::NoRoom { items_max: abilities.items_max };
-        wanted.left_out.push(LeftOut { code, name: item.name, why });
+        plan.left_out.push(LeftOut { code, name: item.name, why });
     }
-    wanted.hot_keys = hot_keys(&wanted, department, abilities);
-    wanted
+    plan.hot_keys = hot_keys(&plan, department, abilities);
+    plan
 }
 
 /// A department's lists, indexed for lookup.
@@ -144,17 +148,12 @@ fn article(
     abilities: &ScaleCapabilities,
     goods: &ScaleGoods,
 ) -> Result<Article, WhyNot> {
-    match item {
-        Item { open_price: Some(_), .. } => return Err(WhyNot::OpenPrice),
-        Item { gift_card: true, .. } => return Err(WhyNot::GiftCard),
-        Item { marked: true, .. } => return Err(WhyNot::Marked),
-        Item { price, .. } if price.is_zero() => return Err(WhyNot::NoPrice),
-        _ => {}
-    }
+    check_sellable_by_label(item)?;
     let number = item.plu.unwrap_or_default();
     if goods.shared_numbers.contains(&number) {
         return Err(WhyNot::SharedNumber { number });
     }
+
     let own = members.numbers.get(&item.code).copied();
     let scale_unit = department.weight_unit.unit();
     let (unit, prefix) = match item.unit {
@@ -166,6 +165,7 @@ fn article(
     if item.unit.on_labels() == Unit::Pound {
         check_pounds(item, abilities)?;
     }
+
     let tare = item.tare.and_then(|tare| Measure::new(tare, item.unit).in_unit(Unit::Kilogram));
     let article = ScaleItem {
         plu: own.unwrap_or(number),
@@ -180,14 +180,29 @@ fn article(
         label: if abilities.labels_max == 0 { 0 } else { department.label },
         barcode_prefix: prefix,
     };
+
     abilities.fits(&article)?;
-    let value = value(department);
+    let value = barcode_value(department);
     if value == BarcodeValue::Sum && !abilities.sums {
         return Err(WhyNot::NoSums);
     }
     label::check(&article, value, &goods.rules)?;
     // The barcode format is sent with the articles, so it is part of the digest.
     Ok(Article { code: item.code.clone(), digest: digest(&(&article, department.value)), item: article })
+}
+
+fn check_sellable_by_label(item: &Item) -> Result<(), WhyNot> {
+    if item.open_price.is_some() {
+        Err(WhyNot::OpenPrice)
+    } else if item.gift_card {
+        Err(WhyNot::GiftCard)
+    } else if item.marked {
+        Err(WhyNot::Marked)
+    } else if item.price.is_zero() {
+        Err(WhyNot::NoPrice)
+    } else {
+        Ok(())
+    }
 }
 
 fn check_pounds(item: &Item, abilities: &ScaleCapabilities) -> Result<(), WhyNot> {
@@ -217,7 +232,7 @@ fn price_at_scale(item: &Item) -> Result<Money, WhyNot> {
 }
 
 /// The department's barcode format as the driver's type.
-pub(crate) fn value(department: &ScaleDepartment) -> BarcodeValue {
+pub(crate) fn barcode_value(department: &ScaleDepartment) -> BarcodeValue {
     match department.value {
         LabelValue::Amount => BarcodeValue::Amount,
         LabelValue::Sum => BarcodeValue::Sum,
@@ -230,13 +245,13 @@ fn shortened(name: &str, chars_max: usize) -> String {
     short.trim_end().to_owned()
 }
 
-fn hot_keys(wanted: &ScalePlan, department: &ScaleDepartment, abilities: &ScaleCapabilities) -> Vec<(u16, u32)> {
-    let plus: BTreeMap<&ItemCode, u32> = wanted.items.iter().map(|(plu, article)| (&article.code, *plu)).collect();
-    let there = department.hot_keys.iter().filter(|key| key.key <= abilities.hot_keys_max);
-    there.filter_map(|key| Some((key.key, *plus.get(&key.item)?))).collect()
+fn hot_keys(plan: &ScalePlan, department: &ScaleDepartment, abilities: &ScaleCapabilities) -> Vec<(u16, u32)> {
+    let plu_by_code: BTreeMap<&ItemCode, u32> = plan.items.iter().map(|(plu, article)| (&article.code, *plu)).collect();
+    let existing_keys = department.hot_keys.iter().filter(|key| key.key <= abilities.hot_keys_max);
+    existing_keys.filter_map(|key| Some((key.key, *plu_by_code.get(&key.item)?))).collect()
 }
 
-/// Stable across processes of the same program version.
+/// The digest is stable across processes of the same program version.
 pub fn digest(item: &impl serde::Serialize) -> ArticleDigest {
     let bytes = serde_json::to_vec(item).unwrap_or_default();
     let hash = Sha256::digest(&bytes);

@@ -16,7 +16,7 @@ use link::notifier::{Notifier, POLL_INTERVAL};
 use messages::codec::{BodyError, from_body};
 use messages::v1::catalogue::{BARCODE_RULES, BarcodeRule, ITEMS, Item};
 use messages::v1::scales::Scales;
-use messages::v1::settings::{SettingsSection, TILL_SETTINGS};
+use messages::v1::settings::SettingsSection;
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::spec::StartError;
 use sea_orm::DbErr;
@@ -26,33 +26,32 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 use crate::coherence::CorrectShare;
-use crate::goods::ScaleGoods;
+use crate::goods::{DATASETS, ScaleGoods};
 use crate::requests::{CloseChange, HangLabels, LabelsChangedSince, OutdatedLabels};
 use crate::shelf_labels::ShelfLabels;
 
-/// Rows read at once: a few milliseconds of the node's thread.
+/// This many rows are read at once, which takes a few milliseconds of the node's thread.
 const ROWS_MAX: u64 = 2_000;
 /// Debounce delay, so that changes that arrive together are published together.
-const GATHER: Duration = Duration::from_millis(100);
+const DEBOUNCE: Duration = Duration::from_millis(100);
 /// A new store's initial catalogue counts as complete after this long without changes.
 const FIRST_GOODS_QUIET: Duration = Duration::from_secs(3);
-/// The datasets that concern scales.
-pub(crate) const DATASETS: [&str; 3] = [TILL_SETTINGS, BARCODE_RULES, ITEMS];
 
 pub struct Planner {
     ports: PlannerPorts,
     generation: u64,
     /// Up to which version each dataset was read.
-    read: [u64; DATASETS.len()],
+    read_versions: [u64; DATASETS.len()],
     goods: ScaleGoods,
-    /// The section of the chain and that of the store.
-    plans: [Option<Scales>; 2],
+    chain_plan: Option<Scales>,
+    /// The store's own plan replaces that of the chain.
+    store_plan: Option<Scales>,
     rules: BTreeMap<String, BarcodeRule>,
     labels: ShelfLabels,
     /// There are changes that are not published yet.
-    is_new: bool,
+    has_unpublished: bool,
     /// When something was last read.
-    changed: Instant,
+    changed_at: Instant,
 }
 
 #[derive(Clone)]
@@ -61,7 +60,7 @@ pub struct PlannerPorts {
     /// The scales server's database.
     pub database: Database,
     pub source: Arc<dyn DatasetSource>,
-    /// Rung when a dataset changes.
+    /// This is notified when a dataset changes.
     pub notifier: Notifier,
     pub goods: watch::Sender<Arc<ScaleGoods>>,
     pub labels: watch::Sender<CorrectShare>,
@@ -86,56 +85,71 @@ impl Planner {
     pub async fn new(ports: PlannerPorts) -> Result<Planner, StartError> {
         Ok(Planner {
             generation: ports.source.generation(),
-            read: [0; DATASETS.len()],
+            read_versions: [0; DATASETS.len()],
             goods: ScaleGoods::default(),
-            plans: [None, None],
+            chain_plan: None,
+            store_plan: None,
             rules: BTreeMap::new(),
             labels: ShelfLabels::open(ports.database.clone()).await.map_err(StartError::new)?,
             ports,
-            is_new: true,
-            changed: Instant::now(),
+            has_unpublished: true,
+            changed_at: Instant::now(),
         })
     }
 
     /// Read new changes and publish them.
-    async fn look(&mut self) -> Result<(), DbErr> {
+    async fn refresh(&mut self) -> Result<(), DbErr> {
         let generation = self.ports.source.generation();
-        if std::mem::replace(&mut self.generation, generation) != generation {
+        if self.generation != generation {
+            self.generation = generation;
             // Rows were repaired without a new version, so read everything again.
-            self.read = [0; DATASETS.len()];
-            DATASETS.into_iter().for_each(|dataset| self.forget(dataset));
-        }
-        for (index, dataset) in DATASETS.into_iter().enumerate() {
-            let head = self.ports.source.head(dataset).await?;
-            if head < self.read[index] {
-                // The database was replaced by an older one.
-                tracing::warn!(dataset, head, "dataset version went backwards: reading it again");
-                self.read[index] = 0;
+            self.read_versions = [0; DATASETS.len()];
+            for dataset in DATASETS {
                 self.forget(dataset);
             }
-            while self.read[index] < head {
-                let changes = self.ports.source.changes(dataset, self.read[index], ROWS_MAX).await?;
-                let Some(last) = changes.last().map(|change| change.version) else {
-                    self.read[index] = head;
-                    break;
-                };
-                self.read[index] = last;
-                changes.into_iter().for_each(|change| self.take(dataset, change));
-                self.is_new = true;
-                self.changed = Instant::now();
-            }
         }
-        let version = self.read[DATASETS.len() - 1];
-        if self.is_new || self.goods.read != self.read {
+        for (index, dataset) in DATASETS.into_iter().enumerate() {
+            self.read_dataset(index, dataset).await?;
+        }
+
+        let version = self.read_versions[DATASETS.len() - 1];
+        if self.has_unpublished || self.goods.read != self.read_versions {
             self.goods.version = version;
-            self.goods.read = self.read;
-            self.show();
-            self.is_new = false;
+            self.goods.read = self.read_versions;
+            self.publish_goods();
+            self.has_unpublished = false;
         }
+
         // A store's initial catalogue arrives in parts, and all of it is assumed to be labelled already.
-        if version > 0 && (self.labels.has_begun() || self.changed.elapsed() > FIRST_GOODS_QUIET) {
+        if version > 0 && (self.labels.has_begun() || self.changed_at.elapsed() > FIRST_GOODS_QUIET) {
             self.labels.save(version).await?;
-            self.count_labels().await?;
+            self.publish_label_count().await?;
+        }
+        Ok(())
+    }
+
+    /// `index` is the dataset's place in [`DATASETS`].
+    async fn read_dataset(&mut self, index: usize, dataset: &'static str) -> Result<(), DbErr> {
+        let head = self.ports.source.head(dataset).await?;
+        if head < self.read_versions[index] {
+            // The database was replaced by an older one.
+            tracing::warn!(dataset, head, "dataset version went backwards: reading it again");
+            self.read_versions[index] = 0;
+            self.forget(dataset);
+        }
+
+        while self.read_versions[index] < head {
+            let changes = self.ports.source.changes(dataset, self.read_versions[index], ROWS_MAX).await?;
+            let Some(last) = changes.last() else {
+                self.read_versions[index] = head;
+                break;
+            };
+            self.read_versions[index] = last.version;
+            for change in changes {
+                self.apply_row(dataset, change);
+            }
+            self.has_unpublished = true;
+            self.changed_at = Instant::now();
         }
         Ok(())
     }
@@ -144,34 +158,22 @@ impl Planner {
         match dataset {
             ITEMS => self.goods.items.clear(),
             BARCODE_RULES => self.rules.clear(),
-            _ => self.plans = [None, None],
+            _ => {
+                self.chain_plan = None;
+                self.store_plan = None;
+            }
         }
     }
 
     /// A row that cannot be read changes nothing: its last value is closer to the truth than no row at all.
-    fn take(&mut self, dataset: &str, change: DatasetRow) {
+    fn apply_row(&mut self, dataset: &str, change: DatasetRow) {
         let key = change.key.clone();
-        let taken = match dataset {
-            ITEMS => read::<Item>(&change).map(|item| {
-                self.labels.see(&change.key, change.version, item.as_ref());
-                match item.filter(|item| item.plu.is_some()) {
-                    Some(item) => self.goods.items.insert(item.code.clone(), Arc::new(item)),
-                    None => self.goods.items.remove(&ItemCode(change.key)),
-                };
-            }),
-            BARCODE_RULES => read::<BarcodeRule>(&change).map(|rule| {
-                match rule {
-                    Some(rule) => self.rules.insert(change.key, rule),
-                    None => self.rules.remove(&change.key),
-                };
-            }),
-            _ if change.key == Scales::NAME => read(&change).map(|plan| self.plans[0] = plan),
-            _ if change.key == format!("{}/{}", Scales::NAME, self.ports.store) => {
-                read(&change).map(|plan| self.plans[1] = plan)
-            }
-            _ => Ok(()),
+        let applied = match dataset {
+            ITEMS => self.apply_item(change),
+            BARCODE_RULES => self.apply_barcode_rule(change),
+            _ => self.apply_setting(&change),
         };
-        if let Err(error) = taken {
+        if let Err(error) = applied {
             tracing::error!(
                 dataset,
                 key,
@@ -181,24 +183,50 @@ impl Planner {
         }
     }
 
-    async fn count_labels(&self) -> Result<(), DbErr> {
-        let count = self.labels.count().await?;
-        self.ports.labels.send_if_modified(|shown| std::mem::replace(shown, count) != count);
+    fn apply_item(&mut self, change: DatasetRow) -> Result<(), BodyError> {
+        let item = decode::<Item>(&change)?;
+        self.labels.track_change(&change.key, change.version, item.as_ref());
+        match item {
+            Some(item) if item.plu.is_some() => self.goods.items.insert(item.code.clone(), Arc::new(item)),
+            _ => self.goods.items.remove(&ItemCode(change.key)),
+        };
         Ok(())
     }
 
-    fn show(&mut self) {
+    fn apply_barcode_rule(&mut self, change: DatasetRow) -> Result<(), BodyError> {
+        match decode(&change)? {
+            Some(rule) => self.rules.insert(change.key, rule),
+            None => self.rules.remove(&change.key),
+        };
+        Ok(())
+    }
+
+    fn apply_setting(&mut self, change: &DatasetRow) -> Result<(), BodyError> {
+        if change.key == Scales::NAME {
+            self.chain_plan = decode(change)?;
+        } else if change.key == format!("{}/{}", Scales::NAME, self.ports.store) {
+            self.store_plan = decode(change)?;
+        }
+        Ok(())
+    }
+
+    async fn publish_label_count(&self) -> Result<(), DbErr> {
+        let count = self.labels.count().await?;
+        self.ports.labels.send_if_modified(|published| std::mem::replace(published, count) != count);
+        Ok(())
+    }
+
+    fn publish_goods(&mut self) {
         let rules = self.rules.values().filter_map(|rule| rule.checked().ok());
         self.goods.rules = InStoreRules::new(rules.collect());
-        let [chain, own] = &self.plans;
-        self.goods.plan = own.clone().or_else(|| chain.clone()).unwrap_or_default();
+        self.goods.plan = self.store_plan.as_ref().or(self.chain_plan.as_ref()).cloned().unwrap_or_default();
         self.goods.find_shared_numbers();
         self.ports.goods.send_replace(Arc::new(self.goods.clone()));
     }
 }
 
-/// `None` if the row was deleted.
-fn read<T: DeserializeOwned>(change: &DatasetRow) -> Result<Option<T>, BodyError> {
+/// Returns `None` if the row was deleted.
+fn decode<T: DeserializeOwned>(change: &DatasetRow) -> Result<Option<T>, BodyError> {
     if change.deleted {
         return Ok(None);
     }
@@ -210,12 +238,12 @@ impl Actor for Planner {
 
     async fn started(&mut self, scope: &Scope<Planner>) -> Result<(), StartError> {
         let mut listener = self.ports.notifier.listen();
-        self.look().await.map_err(StartError::new)?;
+        self.refresh().await.map_err(StartError::new)?;
         let me = scope.me::<Look>();
         scope.spawn(async move {
             loop {
                 tokio::time::timeout(POLL_INTERVAL, listener.notified()).await.ok();
-                tokio::time::sleep(GATHER).await;
+                tokio::time::sleep(DEBOUNCE).await;
                 me.ask(Look).await.ok();
             }
         });
@@ -234,7 +262,7 @@ impl Actor for Planner {
 
 impl Handle<Look> for Planner {
     async fn handle(&mut self, _: Look, _: &Scope<Planner>) {
-        if let Err(error) = self.look().await {
+        if let Err(error) = self.refresh().await {
             tracing::error!(%error, "the goods for the scales cannot be read");
         }
     }
@@ -249,14 +277,14 @@ impl Handle<OutdatedLabels> for Planner {
 impl Handle<HangLabels> for Planner {
     async fn handle(&mut self, message: HangLabels, _: &Scope<Planner>) -> Result<(), DbErr> {
         self.labels.hang(&message.items, message.version).await?;
-        self.count_labels().await
+        self.publish_label_count().await
     }
 }
 
 impl Handle<CloseChange> for Planner {
     async fn handle(&mut self, message: CloseChange, _: &Scope<Planner>) -> Result<(), DbErr> {
         self.labels.close(message.version).await?;
-        self.count_labels().await
+        self.publish_label_count().await
     }
 }
 

@@ -1,7 +1,7 @@
 //! A pure state machine that decides the next step for one scale, from its desired and its confirmed contents.
 //!
-//! It proposes one step at a time, takes the outcome, and returns notes to persist. [`ScaleContents`] is the persisted state;
-//! everything else may be lost in a crash and is rediscovered.
+//! It proposes one step at a time, takes the outcome, and returns changes to persist. [`ScaleContents`] is the
+//! persisted state; everything else may be lost in a crash and is rediscovered.
 
 mod known;
 mod outcome;
@@ -26,12 +26,12 @@ const RETRY: Backoff =
 /// A scale is checked once a day, article by article.
 const CHECK_EVERY_MS: i64 = 24 * 3600 * 1000;
 /// An article that reads back differently this many times is set aside: writing it again will not help.
-const DOUBTS_MAX: u8 = 3;
+const MISMATCHES_MAX: u8 = 3;
 /// After this many refusals in a row we assume that the scale refuses everything, for example because of a wrong
 /// password.
 const REFUSALS_MAX: u32 = 5;
 /// A refused article is retried after this long, in case memory has been freed.
-const ASIDE_FOR: Duration = Duration::from_secs(15 * 60);
+const SET_ASIDE_FOR: Duration = Duration::from_secs(15 * 60);
 /// How many articles are read back after reconnecting, in case the device was swapped.
 const PROBES: usize = 3;
 /// How many differences are kept for display.
@@ -66,22 +66,22 @@ pub struct Reconciler {
     known: ScaleContents,
     wanted: Option<Arc<ScalePlan>>,
     set_aside: BTreeMap<u32, SetAside>,
-    /// To be compared with what the scale has.
+    /// These articles are to be compared with what the scale has.
     to_read: BTreeSet<u32>,
-    doubts: BTreeMap<u32, u8>,
+    mismatches: BTreeMap<u32, u8>,
     /// What differed when it was last read back, as "PLU 12: price 10.00, should be 12.00".
     differences: Vec<String>,
     /// The time of the last contact; `None` if the connection has been lost since.
-    greeted: Option<Duration>,
+    last_contact: Option<Duration>,
     clock_is_off: bool,
     failures: u32,
     retry_at: Option<Duration>,
     failure: Option<String>,
     /// This many articles are sent one by one, because one of them was refused in a batch.
-    careful: usize,
+    single_writes_left: usize,
     refusals_in_row: u32,
     /// Writing continues after this number, so that one article that fails does not hold up the others.
-    behind: u32,
+    resume_from: u32,
     reads_back: bool,
 }
 
@@ -106,53 +106,71 @@ impl Reconciler {
         if let Some(at) = self.retry_at.filter(|at| *at > now) {
             return SyncStep::Rest(at - now);
         }
-        let Some(greeted) = self.greeted.filter(|greeted| now < *greeted + POLL_INTERVAL) else {
+        let Some(last_contact) = self.last_contact.filter(|last_contact| now < *last_contact + POLL_INTERVAL) else {
             return SyncStep::Greet;
         };
         self.set_aside.retain(|_, aside| aside.until > now);
-        let look = greeted + POLL_INTERVAL - now;
+
+        let until_poll = last_contact + POLL_INTERVAL - now;
         if !self.known.begun && (self.known.paused || self.wanted.is_some()) && !self.is_held() {
             return SyncStep::Clear;
         }
-        let Some(wanted) = self.wanted.clone().filter(|_| !self.known.paused && self.known.begun) else {
-            self.is_well();
-            return if self.clock_is_off { SyncStep::SetTime } else { SyncStep::Rest(look) };
+        let wanted = match &self.wanted {
+            Some(wanted) if self.known.begun && !self.known.paused => wanted,
+            _ => {
+                self.clear_failure();
+                return if self.clock_is_off { SyncStep::SetTime } else { SyncStep::Rest(until_poll) };
+            }
         };
-        let room = articles_max.max(1);
-        let surplus: Vec<u32> = if self.is_held() { Vec::new() } else { self.surplus(&wanted).take(room).collect() };
-        let write_max = if self.careful > 0 { 1 } else { room };
-        let write: Vec<ScaleItem> = self.missing(&wanted).take(write_max).cloned().collect();
+        if let Some(step) = self.pending_work(wanted, articles_max.max(1)) {
+            return step;
+        }
+
+        self.to_read.clear();
+        self.clear_failure();
+        SyncStep::Rest(until_poll.min(self.until_check(clock_ms)))
+    }
+
+    /// Returns the most urgent step that is left to do, with at most `articles_max` articles.
+    fn pending_work(&self, wanted: &ScalePlan, articles_max: usize) -> Option<SyncStep> {
+        let surplus: Vec<u32> =
+            if self.is_held() { Vec::new() } else { self.surplus(wanted).take(articles_max).collect() };
+        let write_max = if self.single_writes_left > 0 { 1 } else { articles_max };
+        let write: Vec<ScaleItem> = self.missing(wanted).take(write_max).cloned().collect();
         // New prices come before removing what is no longer sold, unless there is no room for them.
         let is_full = self.known.items.len() + write.len() > wanted.items_max;
         if !surplus.is_empty() && (write.is_empty() || is_full) {
-            return SyncStep::Erase(surplus);
+            return Some(SyncStep::Erase(surplus));
         }
         if !write.is_empty() {
-            return SyncStep::Write(write);
+            return Some(SyncStep::Write(write));
         }
-        if self.known.keys != Some(digest(&wanted.hot_keys))
-            && !(wanted.hot_keys.is_empty() && self.known.keys.is_none())
-        {
-            return SyncStep::Keys(wanted.hot_keys.clone());
+
+        let are_keys_current = match self.known.keys {
+            Some(known) => known == digest(&wanted.hot_keys),
+            None => wanted.hot_keys.is_empty(),
+        };
+        if !are_keys_current {
+            return Some(SyncStep::Keys(wanted.hot_keys.clone()));
         }
         if self.clock_is_off {
-            return SyncStep::SetTime;
+            return Some(SyncStep::SetTime);
         }
+
         let read: Vec<ScaleItem> = self
             .to_read
             .iter()
             .filter_map(|plu| Some(wanted.items.get(plu)?.item.clone()))
             .filter(|item| self.known.items.contains_key(&item.plu))
-            .take(room)
+            .take(articles_max)
             .collect();
-        if !read.is_empty() {
-            return SyncStep::ReadBack(read);
-        }
-        self.to_read.clear();
-        self.is_well();
-        let until_check =
-            self.known.checked_ms.map_or(0, |at| (at + CHECK_EVERY_MS - clock_ms).clamp(0, CHECK_EVERY_MS));
-        SyncStep::Rest(look.min(Duration::from_millis(until_check.unsigned_abs()).max(Duration::from_secs(1))))
+        if read.is_empty() { None } else { Some(SyncStep::ReadBack(read)) }
+    }
+
+    /// Returns the time until the daily check, but at least a second.
+    fn until_check(&self, clock_ms: i64) -> Duration {
+        let left_ms = self.known.checked_ms.map_or(0, |at| (at + CHECK_EVERY_MS - clock_ms).clamp(0, CHECK_EVERY_MS));
+        Duration::from_millis(left_ms.unsigned_abs()).max(Duration::from_secs(1))
     }
 
     /// No planned item fits. That points to a mistake in the plan or the barcode rules, so the scale is not emptied.
@@ -161,17 +179,16 @@ impl Reconciler {
             && !self.known.paused
     }
 
-    /// All work is done: clear the failure state.
-    fn is_well(&mut self) {
+    fn clear_failure(&mut self) {
         self.failures = 0;
         self.failure = None;
     }
 
     /// Unconfirmed articles that are not set aside, in PLU order, starting after the last failure.
     fn missing<'a>(&'a self, wanted: &'a ScalePlan) -> impl Iterator<Item = &'a ScaleItem> {
-        let behind = wanted.items.range(self.behind..);
-        let before = wanted.items.range(..self.behind);
-        behind.chain(before).filter_map(|(plu, article)| {
+        let after = wanted.items.range(self.resume_from..);
+        let before = wanted.items.range(..self.resume_from);
+        after.chain(before).filter_map(|(plu, article)| {
             let is_there = self.known.items.get(plu) == Some(&Some(article.digest));
             (!is_there && !self.set_aside.contains_key(plu)).then_some(&article.item)
         })
@@ -183,28 +200,30 @@ impl Reconciler {
         self.known.items.keys().copied().filter(move |plu| !is_wanted(plu))
     }
 
-    /// The notes to persist before a step (SC-1). All pending articles are noted at once, so that a long upload costs
-    /// one note instead of one per batch.
+    /// Returns the changes to persist before a step (SC-1). All pending articles are recorded at once, so that a
+    /// long upload costs one change instead of one per batch.
     pub fn before(&self, step: &SyncStep) -> Vec<ContentsChange> {
-        let doubtful: Vec<u32> = match (step, &self.wanted) {
+        let pending: Vec<u32> = match (step, &self.wanted) {
             (SyncStep::Write(_), Some(wanted)) => self.missing(wanted).map(|item| item.plu).collect(),
             (SyncStep::Erase(_), Some(wanted)) => self.surplus(wanted).collect(),
             _ => Vec::new(),
         };
-        let news: Vec<u32> = doubtful.into_iter().filter(|plu| self.known.items.get(plu) != Some(&None)).collect();
-        if news.is_empty() { Vec::new() } else { vec![ContentsChange::Unknown(news)] }
+        let unrecorded: Vec<u32> = pending.into_iter().filter(|plu| self.known.items.get(plu) != Some(&None)).collect();
+        if unrecorded.is_empty() { Vec::new() } else { vec![ContentsChange::Unknown(unrecorded)] }
     }
 
-    /// Apply a note after it has been persisted.
-    pub fn apply(&mut self, note: &ContentsChange) {
-        self.known.apply(note);
+    /// Apply a change after it has been persisted.
+    pub fn apply(&mut self, change: &ContentsChange) {
+        self.known.apply(change);
     }
 
-    /// Start the daily check of an up-to-date scale, and return the notes to persist. A freshly loaded scale was just
+    /// Start the daily check of an up-to-date scale, and return the changes to persist. A freshly loaded scale was just
     /// read back, so it counts as checked.
     pub fn check_if_due(&mut self, clock_ms: i64) -> Vec<ContentsChange> {
+        if !self.is_equal() || self.last_contact.is_none() || self.reading() > 0 {
+            return Vec::new();
+        }
         match self.known.checked_ms {
-            _ if !self.is_equal() || self.greeted.is_none() || self.reading() > 0 => Vec::new(),
             None => vec![ContentsChange::Checked(clock_ms)],
             // A clock that was once ahead must not stop the checks for good.
             Some(at) if clock_ms >= at + CHECK_EVERY_MS || clock_ms < at => self.check(clock_ms),
@@ -215,18 +234,18 @@ impl Reconciler {
     /// Check the whole scale: read every article back, or rewrite them all if the scale cannot be read.
     pub fn check(&mut self, clock_ms: i64) -> Vec<ContentsChange> {
         self.differences.clear();
-        self.doubts.clear();
+        self.mismatches.clear();
         self.set_aside.clear();
         // Refresh the driver's cache, and set the clock in case it cannot be read.
-        self.greeted = None;
+        self.last_contact = None;
         self.clock_is_off = true;
-        let mut notes = vec![ContentsChange::Checked(clock_ms)];
+        let mut changes = vec![ContentsChange::Checked(clock_ms)];
         if self.reads_back {
             self.to_read = self.known.items.keys().copied().collect();
         } else {
-            notes.extend(self.write_all());
+            changes.extend(self.write_all());
         }
-        notes
+        changes
     }
 
     /// Write everything again.
@@ -240,7 +259,7 @@ impl Reconciler {
     /// Remove everything, and leave the scale empty until it is loaded again.
     pub fn clear(&mut self) -> Vec<ContentsChange> {
         self.try_again();
-        vec![ContentsChange::Strange, ContentsChange::Paused(true)]
+        vec![ContentsChange::AllUnknown, ContentsChange::Paused(true)]
     }
 
     /// Resume loading at once.
@@ -273,11 +292,11 @@ impl Reconciler {
 
     /// The driver must be replaced: do nothing until the new one has reached the scale.
     pub fn lose_contact(&mut self) {
-        self.greeted = None;
+        self.last_contact = None;
     }
 
     pub fn has_contact(&self) -> bool {
-        self.greeted.is_some()
+        self.last_contact.is_some()
     }
 
     pub fn contents(&self) -> &ScaleContents {

@@ -29,25 +29,26 @@ impl ScaleRecords {
         let records = ScaleRecords { database, scale: scale.to_owned() };
         let row = scale::Entity::find_by_id(scale).fetch_optional(&records.database.reader).await?;
         let Some(row) = row.filter(|row| row.device == device) else {
-            records.start(device).await?;
+            records.reset(device).await?;
             return Ok((records, ScaleContents::default()));
         };
+
         let articles = scale_article::Entity::find()
             .filter(scale_article::Column::Scale.eq(scale))
             .fetch_all(&records.database.reader)
             .await?;
         let items = articles.into_iter().filter_map(|article| Some((article.plu.try_into().ok()?, article.digest)));
-        let known = ScaleContents {
+        let contents = ScaleContents {
             begun: row.begun,
             items: items.collect(),
             keys: row.keys_digest,
             checked_ms: row.checked_ms,
             paused: row.paused,
         };
-        Ok((records, known))
+        Ok((records, contents))
     }
 
-    async fn start(&self, device: &str) -> Result<(), DbErr> {
+    async fn reset(&self, device: &str) -> Result<(), DbErr> {
         let transaction = self.database.begin().await?;
         self.forget_articles(&transaction).await?;
         scale::Entity::delete_many().filter(scale::Column::Name.eq(&self.scale)).execute(&transaction).await?;
@@ -63,21 +64,21 @@ impl ScaleRecords {
         transaction.commit().await
     }
 
-    /// Persist the notes in one transaction.
-    pub(crate) async fn save(&self, notes: &[ContentsChange]) -> Result<(), DbErr> {
-        if notes.is_empty() {
+    /// Persist the changes in one transaction.
+    pub(crate) async fn save(&self, changes: &[ContentsChange]) -> Result<(), DbErr> {
+        if changes.is_empty() {
             return Ok(());
         }
         let transaction = self.database.begin().await?;
-        for note in notes {
-            self.save_change(&transaction, note).await?;
+        for change in changes {
+            self.save_change(&transaction, change).await?;
         }
         transaction.commit().await
     }
 
-    async fn save_change(&self, transaction: &DatabaseTransaction, note: &ContentsChange) -> Result<(), DbErr> {
-        let row = match note {
-            ContentsChange::Strange => {
+    async fn save_change(&self, transaction: &DatabaseTransaction, change: &ContentsChange) -> Result<(), DbErr> {
+        let row = match change {
+            ContentsChange::AllUnknown => {
                 scale_article::Entity::update_many()
                     .col_expr(scale_article::Column::Digest, Expr::value(None::<i64>))
                     .filter(scale_article::Column::Scale.eq(&self.scale))
@@ -89,19 +90,15 @@ impl ScaleRecords {
                 self.forget_articles(transaction).await?;
                 scale::ActiveModel { begun: Set(true), keys_digest: Set(None), ..Default::default() }
             }
-            ContentsChange::Unknown(plus) => return self.put(transaction, plus.iter().map(|plu| (*plu, None))).await,
-            ContentsChange::There(items) => {
-                return self.put(transaction, items.iter().map(|(plu, digest)| (*plu, Some(*digest)))).await;
+            ContentsChange::Unknown(plus) => {
+                return self.upsert_articles(transaction, plus.iter().map(|plu| (*plu, None))).await;
             }
-            ContentsChange::Gone(plus) => {
-                for plus in plus.chunks(ROWS_MAX) {
-                    scale_article::Entity::delete_many()
-                        .filter(scale_article::Column::Scale.eq(&self.scale))
-                        .filter(scale_article::Column::Plu.is_in(plus.iter().map(|plu| i64::from(*plu))))
-                        .execute(transaction)
-                        .await?;
-                }
-                return Ok(());
+            ContentsChange::Written(items) => {
+                let articles = items.iter().map(|(plu, digest)| (*plu, Some(*digest)));
+                return self.upsert_articles(transaction, articles).await;
+            }
+            ContentsChange::Erased(plus) => {
+                return self.delete_articles(transaction, plus).await;
             }
             ContentsChange::Keys(digest) => {
                 scale::ActiveModel { keys_digest: Set(Some(*digest)), ..Default::default() }
@@ -115,7 +112,7 @@ impl ScaleRecords {
         Ok(())
     }
 
-    async fn put(
+    async fn upsert_articles(
         &self,
         transaction: &DatabaseTransaction,
         items: impl Iterator<Item = (u32, Option<ArticleDigest>)>,
@@ -128,6 +125,17 @@ impl ScaleRecords {
             .update_column(scale_article::Column::Digest)
             .to_owned();
         db::insert_all(transaction, rows, Some(replace)).await?;
+        Ok(())
+    }
+
+    async fn delete_articles(&self, transaction: &DatabaseTransaction, plus: &[u32]) -> Result<(), DbErr> {
+        for chunk in plus.chunks(ROWS_MAX) {
+            scale_article::Entity::delete_many()
+                .filter(scale_article::Column::Scale.eq(&self.scale))
+                .filter(scale_article::Column::Plu.is_in(chunk.iter().map(|plu| i64::from(*plu))))
+                .execute(transaction)
+                .await?;
+        }
         Ok(())
     }
 

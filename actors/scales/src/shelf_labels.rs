@@ -27,58 +27,61 @@ pub(crate) struct ShelfLabels {
     label_hashes: HashMap<u64, u64>,
     hasher: RandomState,
     /// The catalogue version recorded so far; `None` in a new store.
-    noted: Option<u64>,
+    saved_version: Option<u64>,
     changed: Vec<(String, u64)>,
-    gone: Vec<String>,
+    removed: Vec<String>,
 }
 
 impl ShelfLabels {
     pub(crate) async fn open(database: Database) -> Result<ShelfLabels, DbErr> {
         let head = shelf_label_head::Entity::find_by_id(ITEMS).fetch_optional(&database.reader).await?;
         Ok(ShelfLabels {
-            noted: head.and_then(|head| head.version.try_into().ok()),
+            saved_version: head.and_then(|head| head.version.try_into().ok()),
             database,
             label_hashes: HashMap::new(),
             hasher: RandomState::new(),
             changed: Vec::new(),
-            gone: Vec::new(),
+            removed: Vec::new(),
         })
     }
 
     /// Whether the initial labels have been recorded.
     pub(crate) fn has_begun(&self) -> bool {
-        self.noted.is_some()
+        self.saved_version.is_some()
     }
 
     /// Note that an item was changed or removed in this version.
-    pub(crate) fn see(&mut self, code: &str, version: u64, item: Option<&Item>) {
+    pub(crate) fn track_change(&mut self, code: &str, version: u64, item: Option<&Item>) {
         let key = self.hasher.hash_one(code);
         let Some(item) = item else {
             self.label_hashes.remove(&key);
-            self.gone.push(code.to_owned());
+            self.removed.push(code.to_owned());
             return;
         };
+
         let label_hash = self.hasher.hash_one((&item.name, item.price, item.unit, &item.barcodes));
         let before = self.label_hashes.insert(key, label_hash);
         // A price document changes the label without a new version of the item.
-        let is_news = self.noted.is_some_and(|noted| version > noted || before.is_some());
-        if is_news && before != Some(label_hash) {
+        let is_unrecorded = self.saved_version.is_some_and(|saved_version| version > saved_version || before.is_some());
+        if is_unrecorded && before != Some(label_hash) {
             self.changed.push((code.to_owned(), version));
         }
     }
 
     /// Persist the changes seen up to this catalogue version.
     pub(crate) async fn save(&mut self, version: u64) -> Result<(), DbErr> {
-        if self.noted == Some(version) && self.changed.is_empty() {
+        if self.saved_version == Some(version) && self.changed.is_empty() {
             return Ok(());
         }
+
         let transaction = self.database.begin().await?;
-        for gone in self.gone.chunks(ROWS_MAX) {
+        for removed in self.removed.chunks(ROWS_MAX) {
             shelf_label::Entity::delete_many()
-                .filter(shelf_label::Column::Item.is_in(gone))
+                .filter(shelf_label::Column::Item.is_in(removed))
                 .execute(&transaction)
                 .await?;
         }
+
         let rows = self.changed.iter().map(|(item, version)| shelf_label::ActiveModel {
             item: Set(item.clone()),
             version: Set(signed(*version)),
@@ -88,15 +91,17 @@ impl ShelfLabels {
             .update_columns([shelf_label::Column::Version, shelf_label::Column::Hung])
             .to_owned();
         db::insert_all(&transaction, rows.collect(), Some(replaced)).await?;
+
         let head = shelf_label_head::ActiveModel { dataset: Set(ITEMS.to_owned()), version: Set(signed(version)) };
         let replaced = OnConflict::column(shelf_label_head::Column::Dataset)
             .update_column(shelf_label_head::Column::Version)
             .to_owned();
         shelf_label_head::Entity::insert(head).on_conflict(replaced).execute(&transaction).await?;
         transaction.commit().await?;
-        self.noted = Some(version);
+
+        self.saved_version = Some(version);
         self.changed.clear();
-        self.gone.clear();
+        self.removed.clear();
         Ok(())
     }
 
@@ -142,8 +147,8 @@ impl ShelfLabels {
 
     /// The change is complete: replaced labels no longer count as changed.
     pub(crate) async fn close(&self, version: u64) -> Result<(), DbErr> {
-        let everywhere = shelf_label::Column::Hung.eq(true).and(shelf_label::Column::Version.lte(signed(version)));
-        shelf_label::Entity::delete_many().filter(everywhere).execute(&self.database.writer).await?;
+        let is_replaced = shelf_label::Column::Hung.eq(true).and(shelf_label::Column::Version.lte(signed(version)));
+        shelf_label::Entity::delete_many().filter(is_replaced).execute(&self.database.writer).await?;
         Ok(())
     }
 }

@@ -20,8 +20,7 @@ use serde::Serialize;
 use tokio::sync::watch;
 
 use crate::coherence::{Coherence, CorrectShare};
-use crate::goods::ScaleGoods;
-use crate::planner::DATASETS;
+use crate::goods::{DATASETS, ScaleGoods};
 use crate::requests::CloseChange;
 use crate::view::{ScaleBoard, ScaleView};
 
@@ -100,7 +99,7 @@ impl ShopWatch {
     }
 
     /// Publishes nothing if a part of the state cannot be read, so that the last snapshot expires.
-    async fn look(&mut self) {
+    async fn refresh(&mut self) {
         if !refresh_peers(&self.ports.links, &mut self.tills).await {
             return;
         }
@@ -108,20 +107,24 @@ impl ShopWatch {
             Ok(catalogue) => catalogue,
             Err(error) => return tracing::warn!(%error, "the catalogue version cannot be read"),
         };
+
         let check = |scale: &ScaleView| scale.checked(is_planned.then_some(version), self.ports.clock.now_ms());
         let scales: BTreeMap<_, _> =
             self.ports.board.now().iter().map(|(name, scale)| (name.clone(), check(scale))).collect();
         let labels = *self.ports.labels.borrow();
+
         let tills: Vec<PeerStatus> = self.tills.iter().filter(|peer| peer.till().is_some()).cloned().collect();
-        let has = |till: &PeerStatus| till.datasets.get(ITEMS).copied().unwrap_or(0);
+        let version_of = |till: &PeerStatus| till.datasets.get(ITEMS).copied().unwrap_or(0);
         let mut absent = self.ports.tills.clone();
         absent.retain(|name| tills.iter().all(|till| till.name != *name));
-        let versions = tills.iter().map(has).chain(absent.iter().map(|_| 0));
+        let versions = tills.iter().map(version_of).chain(absent.iter().map(|_| 0));
         let coherence = Coherence::new(version, versions, scales.values(), labels);
+
         if is_planned && labels.is_whole() && labels.of > 0 {
             // If this fails, the next refresh tries again.
             self.ports.close.ask_within(ASK_TIMEOUT, CloseChange { version }).await.ok();
         }
+
         let scales = Arc::new(scales);
         let at_ms = Utc::now().timestamp_millis();
         let now = ShopNow { tills, scales, coherence, absent, is_planned, at_ms, valid_until_ms: at_ms + VALID_MS };
@@ -133,7 +136,7 @@ impl Actor for ShopWatch {
     type State = ShopNow;
 
     async fn started(&mut self, scope: &Scope<ShopWatch>) -> Result<(), StartError> {
-        self.look().await;
+        self.refresh().await;
         scope.every(POLL_INTERVAL, || Look);
         Ok(())
     }
@@ -149,6 +152,6 @@ impl Actor for ShopWatch {
 
 impl Handle<Look> for ShopWatch {
     async fn handle(&mut self, _: Look, _: &Scope<ShopWatch>) {
-        self.look().await;
+        self.refresh().await;
     }
 }

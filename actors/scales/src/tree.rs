@@ -27,14 +27,14 @@ use crate::view::{ScaleBoard, ScaleView};
 /// A scale may take this long to finish the articles in progress.
 const SCALE_SHUTDOWN: Duration = Duration::from_secs(10);
 
-/// What the children are grown from.
+/// The store server gives these to the children.
 pub struct ScalesGround {
     pub store: StoreId,
-    /// What is known of scales and labels on shelves.
+    /// This holds the records of the scales and the shelf labels.
     pub database: Database,
     /// The datasets of the store.
     pub source: Arc<dyn DatasetSource>,
-    /// Rung when one of them changes.
+    /// This is notified when one of them changes.
     pub notifier: Notifier,
     pub clock: Clock,
     pub scales: Vec<ScaleSettings>,
@@ -59,36 +59,38 @@ pub struct StoreScales {
 /// Add the children to a store's tree.
 pub fn register(tree: &mut Tree, ground: ScalesGround) -> StoreScales {
     let ScalesGround { store, database, source, notifier, clock, scales, links, tills, view } = ground;
-    let (show_goods, goods) = watch::channel(Arc::default());
-    let (show_labels, labels) = watch::channel(CorrectShare::default());
-    let planning = PlannerPorts {
+    let (goods_sender, goods) = watch::channel(Arc::default());
+    let (labels_sender, labels) = watch::channel(CorrectShare::default());
+    let planner_ports = PlannerPorts {
         store,
         database: database.clone(),
         source: source.clone(),
         notifier,
-        goods: show_goods,
-        labels: show_labels,
+        goods: goods_sender,
+        labels: labels_sender,
     };
-    let keeping = KeeperPorts { database, goods: goods.clone(), board: ScaleBoard::default(), clock };
+    let keeper_ports = KeeperPorts { database, goods: goods.clone(), board: ScaleBoard::default(), clock };
 
     tree.group("scales", Strategy::OneForOne);
-    let planner = tree.child(ChildSpec::new("scales/planner", "planner", move || Planner::new(planning.clone())));
-    let keepers =
-        scales.into_iter().map(|settings| (settings.name.clone(), keeper(tree, settings, &keeping))).collect();
+    let planner = tree.child(ChildSpec::new("scales/planner", "planner", move || Planner::new(planner_ports.clone())));
+    let keepers = scales
+        .into_iter()
+        .map(|settings| (settings.name.clone(), register_keeper(tree, settings, &keeper_ports)))
+        .collect();
 
-    let watching = ShopPorts {
+    let shop_ports = ShopPorts {
         links,
         tills,
         source,
-        clock: keeping.clock,
-        board: keeping.board,
+        clock: keeper_ports.clock,
+        board: keeper_ports.board,
         goods: goods.clone(),
         labels,
         close: planner.reference(),
         view,
     };
     tree.group("shop", Strategy::OneForOne);
-    tree.child(ChildSpec::of("shop/watch", "shop_watch", move || ShopWatch::new(watching.clone())));
+    tree.child(ChildSpec::of("shop/watch", "shop_watch", move || ShopWatch::new(shop_ports.clone())));
     StoreScales {
         keepers: Arc::new(keepers),
         goods,
@@ -98,19 +100,15 @@ pub fn register(tree: &mut Tree, ground: ScalesGround) -> StoreScales {
     }
 }
 
-fn keeper(tree: &mut Tree, settings: ScaleSettings, keeping: &KeeperPorts) -> ChildRef<ScaleKeeper> {
+fn register_keeper(tree: &mut Tree, settings: ScaleSettings, keeper_ports: &KeeperPorts) -> ChildRef<ScaleKeeper> {
     let name = settings.name.clone();
-    let keeping = keeping.clone();
+    let keeper_ports = keeper_ports.clone();
     // A scale whose keeper cannot start counts as behind, not as absent.
-    keeping
-        .board
-        .put(&name, ScaleView { department: settings.department.clone(), sells: true, ..ScaleView::default() });
+    let initial_view = ScaleView { department: settings.department.clone(), sells: true, ..ScaleView::default() };
+    keeper_ports.board.put(&name, initial_view);
+
     // A scale that fails again and again takes no other down with it.
     tree.group(format!("scale-{name}"), Strategy::OneForOne);
-    tree.child(
-        ChildSpec::new(format!("scale-{name}/keeper"), "scale_keeper", move || {
-            ScaleKeeper::new(settings.clone(), keeping.clone())
-        })
-        .shutdown_timeout(SCALE_SHUTDOWN),
-    )
+    let start = move || ScaleKeeper::new(settings.clone(), keeper_ports.clone());
+    tree.child(ChildSpec::new(format!("scale-{name}/keeper"), "scale_keeper", start).shutdown_timeout(SCALE_SHUTDOWN))
 }

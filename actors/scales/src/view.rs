@@ -8,7 +8,7 @@ use tokio::sync::watch;
 
 use crate::reconciler::POLL_INTERVAL;
 
-/// Three missed status requests.
+/// A scale counts as silent after three missed status requests.
 const SILENT_MS: i64 = 3 * POLL_INTERVAL.as_secs().cast_signed() * 1_000;
 
 /// What a scale is doing.

@@ -20,29 +20,31 @@ use web::page_layout::{Flash, PageLayout, redirect};
 use web::table::{Cell, TableOf};
 use web::texts::Localizer;
 
-use super::{ScalesState, busy, part};
+use super::{ScalesState, busy, table_section};
 use crate::requests::{HangLabels, LabelsChangedSince, OutdatedLabels};
 use crate::rights::OperateScales;
 
 pub const PATH: &str = "/labels";
 pub const TITLE: &str = "labels-menu";
 
-/// Three columns by eight rows.
+/// A sheet has three columns by eight rows.
 const SHEET_LABELS: usize = 24;
-/// Most outdated labels that the first page lists.
+/// The first page lists at most this many outdated labels.
 const ROWS_MAX: usize = 200;
 
 type LabelsPage = Page<OperateScales, ScalesState>;
 
 /// The items with these codes, skipping any that are not in the store's catalogue.
-async fn items(page: &LabelsPage, codes: &[ItemCode]) -> Result<Vec<Item>, HttpError> {
+async fn load_items(page: &LabelsPage, codes: &[ItemCode]) -> Result<Vec<Item>, HttpError> {
     let mut items = Vec::with_capacity(codes.len());
     for ItemCode(code) in codes {
         if let Some(row) = encoded::row(&page.reader, ITEMS, code).await.map_err(HttpError::internal)? {
             items.push(from_body(&row.body).map_err(HttpError::internal)?);
         }
     }
-    items.iter_mut().for_each(|item| (page.put_price_on)(item));
+    for item in &mut items {
+        (page.put_price_on)(item);
+    }
     Ok(items)
 }
 
@@ -53,11 +55,12 @@ struct OutdatedItems {
 }
 
 /// Returns the next items that need a new label.
-async fn outdated(page: &LabelsPage, limit: usize) -> Result<OutdatedItems, HttpError> {
+async fn outdated_items(page: &LabelsPage, limit: usize) -> Result<OutdatedItems, HttpError> {
     let version = page.scales.goods.borrow().version;
-    let asked = OutdatedLabels { after: String::new(), limit: limit as u64 };
-    let codes = page.scales.outdated_labels.ask(asked).await.map_err(busy(&page.l10n))?.map_err(HttpError::internal)?;
-    Ok(OutdatedItems { items: items(page, &codes).await?, version })
+    let request = OutdatedLabels { after: String::new(), limit: limit as u64 };
+    let codes =
+        page.scales.outdated_labels.ask(request).await.map_err(busy(&page.l10n))?.map_err(HttpError::internal)?;
+    Ok(OutdatedItems { items: load_items(page, &codes).await?, version })
 }
 
 #[derive(Debug, Default, Deserialize)]
@@ -71,16 +74,17 @@ pub async fn page(page: LabelsPage, query: Query<LabelsQuery>) -> HttpResult {
 }
 
 async fn render(page: &LabelsPage, flash: Flash) -> HttpResult {
-    let OutdatedItems { items, .. } = outdated(page, ROWS_MAX).await?;
+    let OutdatedItems { items, .. } = outdated_items(page, ROWS_MAX).await?;
     let l10n = &page.l10n;
     let labels = page.shop.borrow().coherence.labels;
-    let before = |item: &Item| item.past_prices.first().map(|past| l10n.money(past.price));
+    let previous_price = |item: &Item| item.past_prices.first().map(|past| l10n.money(past.price));
     let table = TableOf::new(l10n.tr("labels-caption"), &items)
         .text(l10n.tr("column-item"), |item| item.code.0.clone())
         .text(l10n.tr("column-name"), |item| Cell::text(item.name.as_str()).tone("wide"))
-        .number(l10n.tr("column-price-before"), |item| before(item).unwrap_or_default())
+        .number(l10n.tr("column-price-before"), |item| previous_price(item).unwrap_or_default())
         .number(l10n.tr("column-price-now"), |item| l10n.money(item.price))
         .or(l10n.tr("labels-none"));
+
     // The shop's count may be a second old, so it is used only when the list is cut.
     let left =
         if items.len() < ROWS_MAX { items.len() as u64 } else { (labels.of - labels.right).max(ROWS_MAX as u64) };
@@ -88,12 +92,10 @@ async fn render(page: &LabelsPage, flash: Flash) -> HttpResult {
     if items.len() == ROWS_MAX {
         note = format!("{note} {}", l10n.tr("labels-more"));
     }
+
     let next = vec![(l10n.tr("labels-next"), format!("{PATH}/next"))];
-    page.render_sheet(
-        &page.tr(TITLE),
-        PATH,
-        &PageLayout { flash, sections: vec![part(table, next).note(note)], ..PageLayout::default() },
-    )
+    let sections = vec![table_section(table, next).note(note)];
+    page.render_sheet(&page.tr(TITLE), PATH, &PageLayout { flash, sections, ..PageLayout::default() })
 }
 
 /// The items and catalogue version of a sheet. They are in the URL, so a reload shows the same sheet, and a label that
@@ -121,41 +123,41 @@ impl LabelSheet {
 #[template(path = "label_sheet.html")]
 struct LabelsTemplate<'a> {
     l10n: &'a Localizer,
-    drawn: LabelSheet,
+    sheet: LabelSheet,
     refusal: Option<String>,
 }
 
 impl LabelsTemplate<'_> {
     /// The URL of the SVG.
     fn address(&self) -> String {
-        format!("{PATH}/sheet.svg{}", self.drawn.address())
+        format!("{PATH}/sheet.svg{}", self.sheet.address())
     }
 
     fn picture(&self) -> String {
-        self.l10n.tr_with("sheet-picture", [("n", self.drawn.codes.len().into())])
+        self.l10n.tr_with("sheet-picture", [("n", self.sheet.codes.len().into())])
     }
 }
 
 /// The next sheet of labels, to be printed by the browser.
 pub async fn next_sheet(page: LabelsPage) -> HttpResult {
-    let OutdatedItems { items, version } = outdated(&page, SHEET_LABELS).await?;
-    let drawn = LabelSheet { version, codes: items.into_iter().map(|item| item.code).collect() };
-    Ok(redirect(&format!("{PATH}/sheet{}", drawn.address())))
+    let OutdatedItems { items, version } = outdated_items(&page, SHEET_LABELS).await?;
+    let sheet = LabelSheet { version, codes: items.into_iter().map(|item| item.code).collect() };
+    Ok(redirect(&format!("{PATH}/sheet{}", sheet.address())))
 }
 
 pub async fn sheet(page: LabelsPage, query: Query<FormData>) -> HttpResult {
-    let drawn = LabelSheet::read(&page.l10n, &query)?;
-    page.render(&page.tr("sheet-title"), PATH, &LabelsTemplate { l10n: &page.l10n, drawn, refusal: None })
+    let sheet = LabelSheet::read(&page.l10n, &query)?;
+    page.render(&page.tr("sheet-title"), PATH, &LabelsTemplate { l10n: &page.l10n, sheet, refusal: None })
 }
 
 pub async fn sheet_picture(page: LabelsPage, query: Query<FormData>) -> HttpResult {
     let l10n = &page.l10n;
-    let drawn = LabelSheet::read(l10n, &query)?;
-    let items = items(&page, &drawn.codes).await?;
-    let asked = LabelsChangedSince { items: drawn.codes, version: drawn.version };
-    if page.scales.changed_labels.ask(asked).await.map_err(busy(l10n))?.map_err(HttpError::internal)? {
+    let sheet = LabelSheet::read(l10n, &query)?;
+    let items = load_items(&page, &sheet.codes).await?;
+    if has_changed(&page, sheet.codes, sheet.version).await? {
         return Err(HttpError::against_rules(l10n.tr("sheet-changed")));
     }
+
     let picture = sheet_svg::render(&page.site.directory().profile(&page.store), &items, page.clock.now().date_naive());
     Ok(HttpResponse::Ok().insert_header((header::CONTENT_TYPE, "image/svg+xml")).body(picture))
 }
@@ -163,25 +165,30 @@ pub async fn sheet_picture(page: LabelsPage, query: Query<FormData>) -> HttpResu
 /// Confirm that these labels are on the shelves.
 pub async fn hang(page: LabelsPage, form: FormBody<FormData>) -> HttpResult {
     let l10n = &page.l10n;
-    let drawn = LabelSheet::read(&page.l10n, &form)?;
-    match mark_replaced(&page, &drawn).await {
+    let sheet = LabelSheet::read(&page.l10n, &form)?;
+    match mark_replaced(&page, &sheet).await {
         Ok(false) => Ok(redirect(&format!("{PATH}?hung=true"))),
         Ok(true) => {
             render(&page, Flash::refused(HttpError::conflict(l10n.tr("labels-changed")), FormData::new())).await
         }
         Err(refusal) => {
-            let body = LabelsTemplate { l10n, drawn, refusal: Some(refusal.message(l10n)) };
+            let body = LabelsTemplate { l10n, sheet, refusal: Some(refusal.message(l10n)) };
             page.render_refused(&page.tr("sheet-title"), PATH, &body, &refusal)
         }
     }
 }
 
 /// Returns whether some labels have changed since the sheet was drawn; those stay outdated.
-async fn mark_replaced(page: &LabelsPage, drawn: &LabelSheet) -> Result<bool, HttpError> {
-    let items = drawn.codes.clone();
-    let version = drawn.version;
+async fn mark_replaced(page: &LabelsPage, sheet: &LabelSheet) -> Result<bool, HttpError> {
+    let items = sheet.codes.clone();
+    let version = sheet.version;
     let hung = page.scales.hang_labels.ask(HangLabels { items: items.clone(), version }).await;
     hung.map_err(busy(&page.l10n))?.map_err(HttpError::internal)?;
+    has_changed(page, items, version).await
+}
+
+/// Returns whether the label of one of the items has changed after this version of the catalogue.
+async fn has_changed(page: &LabelsPage, items: Vec<ItemCode>, version: u64) -> Result<bool, HttpError> {
     let changed = page.scales.changed_labels.ask(LabelsChangedSince { items, version }).await;
     changed.map_err(busy(&page.l10n))?.map_err(HttpError::internal)
 }

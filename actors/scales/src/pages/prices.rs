@@ -55,10 +55,8 @@ impl FiguresTemplate<'_> {
         let Coherence { tills, scales, labels, .. } = now.coherence;
         let shares = [("tills", tills), ("scales", scales), ("labels", labels)];
         let shares = shares.map(|(name, share)| (name, share.to_string().into()));
-        let tills = now.tills.iter().filter(|till| !till.connected).map(|till| till.name.as_str());
-        let scales =
-            now.scales.iter().filter(|(_, scale)| matches!(scale.phase, ScalePhase::Failing | ScalePhase::Waiting));
-        let silent: Vec<&str> = tills.chain(scales.map(|(name, _)| name.as_str())).collect();
+        let silent = silent_devices(now);
+
         let warning = if !now.is_current() {
             l10n.tr_with("prices-stale", [("age", age(l10n, now.at_ms).into())])
         } else if !now.is_planned {
@@ -74,26 +72,39 @@ impl FiguresTemplate<'_> {
     }
 
     fn shares(&self) -> [ShareFigure; 3] {
-        let l10n = self.l10n;
         let coherence = self.now.coherence;
-        let figure = |title, link, share: CorrectShare, is_known: bool| {
-            let title = l10n.tr(title);
-            if !is_known || !self.now.is_current() {
-                return ShareFigure { title, link, value: l10n.tr("state-unknown"), note: String::new() };
-            }
-            let note = match share.of - share.right {
-                0 if share.of == 0 => String::new(),
-                0 => l10n.tr("share-whole"),
-                left => l10n.tr_with("share-left", [("left", l10n.count(left).into())]),
-            };
-            ShareFigure { title, link, value: share.to_string(), note }
-        };
         [
-            figure("prices-tills", "#tills", coherence.tills, true),
-            figure("prices-scales", scales::PATH, coherence.scales, true),
-            figure("prices-labels", labels::PATH, coherence.labels, self.now.is_planned),
+            self.figure("prices-tills", "#tills", Some(coherence.tills)),
+            self.figure("prices-scales", scales::PATH, Some(coherence.scales)),
+            self.figure("prices-labels", labels::PATH, self.now.is_planned.then_some(coherence.labels)),
         ]
     }
+
+    fn figure(&self, title: &str, link: &'static str, share: Option<CorrectShare>) -> ShareFigure {
+        let l10n = self.l10n;
+        let title = l10n.tr(title);
+        let share = match share {
+            Some(share) if self.now.is_current() => share,
+            _ => return ShareFigure { title, link, value: l10n.tr("state-unknown"), note: String::new() },
+        };
+        let note = match share.of - share.right {
+            0 if share.of == 0 => String::new(),
+            0 => l10n.tr("share-whole"),
+            left => l10n.tr_with("share-left", [("left", l10n.count(left).into())]),
+        };
+        ShareFigure { title, link, value: share.to_string(), note }
+    }
+}
+
+/// Names the tills and scales that do not answer, and so cannot confirm their prices.
+fn silent_devices(now: &ShopNow) -> Vec<&str> {
+    let mut names: Vec<&str> = now.tills.iter().filter(|till| !till.connected).map(|till| till.name.as_str()).collect();
+    for (name, scale) in now.scales.iter() {
+        if matches!(scale.phase, ScalePhase::Failing | ScalePhase::Waiting) {
+            names.push(name);
+        }
+    }
+    names
 }
 
 fn age(l10n: &Localizer, at_ms: i64) -> String {
@@ -104,31 +115,44 @@ fn figures(l10n: &Localizer, now: &ShopNow) -> String {
     FiguresTemplate { l10n, now }.render().unwrap_or_default()
 }
 
-fn tills(l10n: &Localizer, now: &ShopNow, clock: &Clock) -> String {
-    let unknown = || Cell::text(l10n.tr("state-unknown")).tone("quiet");
-    let line = |till: Option<&PeerStatus>| match till {
-        _ if !now.is_current() => unknown(),
+fn unknown_cell(l10n: &Localizer) -> Cell {
+    Cell::text(l10n.tr("state-unknown")).tone("quiet")
+}
+
+/// A till has no status until it has connected once.
+fn line_cell(l10n: &Localizer, now: &ShopNow, till: Option<&PeerStatus>) -> Cell {
+    if !now.is_current() {
+        return unknown_cell(l10n);
+    }
+    match till {
         Some(till) if till.connected => Cell::text(l10n.tr("till-online")).tone("good"),
         Some(till) => Cell::text(format!("{}, {}", l10n.tr("till-offline"), age(l10n, till.since_ms))).tone("bad"),
         None => Cell::text(l10n.tr("till-offline")).tone("bad"),
+    }
+}
+
+fn prices_cell(l10n: &Localizer, now: &ShopNow, till: Option<&PeerStatus>) -> Cell {
+    let Some(till) = till else { return unknown_cell(l10n) };
+    let behind = match till.datasets.get(ITEMS) {
+        Some(version) if now.is_current() => now.coherence.version.saturating_sub(*version),
+        _ => return unknown_cell(l10n),
     };
-    let prices = |till: &PeerStatus| {
-        let has = till.datasets.get(ITEMS).filter(|_| now.is_current())?;
-        Some(match now.coherence.version.saturating_sub(*has) {
-            0 => Cell::text(l10n.tr("till-newest")).tone(if till.connected { "good" } else { "quiet" }),
-            behind => {
-                let changes = [("n", behind.into()), ("changes", l10n.count(behind).into())];
-                Cell::text(l10n.tr_with("till-behind", changes)).tone("bad")
-            }
-        })
-    };
+    if behind == 0 {
+        return Cell::text(l10n.tr("till-newest")).tone(if till.connected { "good" } else { "quiet" });
+    }
+    let changes = [("n", behind.into()), ("changes", l10n.count(behind).into())];
+    Cell::text(l10n.tr_with("till-behind", changes)).tone("bad")
+}
+
+fn tills(l10n: &Localizer, now: &ShopNow, clock: &Clock) -> String {
     let directory = clock.directory();
     let seen = now.tills.iter().map(|till| (till.name.as_str(), Some(till)));
-    TableOf::new(l10n.tr("tills-caption"), seen.chain(now.absent.iter().map(|name| (name.as_str(), None))))
+    let absent = now.absent.iter().map(|name| (name.as_str(), None));
+    TableOf::new(l10n.tr("tills-caption"), seen.chain(absent))
         .text(l10n.tr("column-till"), |(name, _)| Cell::text(directory.node_name(name)))
-        .text(l10n.tr("column-line"), |(_, till)| line(*till))
+        .text(l10n.tr("column-line"), |(_, till)| line_cell(l10n, now, *till))
         .text(l10n.tr("column-since"), |(_, till)| l10n.time(till.map_or(0, |till| till.since_ms), clock))
-        .text(l10n.tr("column-prices"), |(_, till)| till.and_then(prices).unwrap_or_else(unknown))
+        .text(l10n.tr("column-prices"), |(_, till)| prices_cell(l10n, now, *till))
         .or(l10n.tr("tills-none"))
         .render()
         .unwrap_or_default()

@@ -27,29 +27,30 @@ struct ScalesTemplate<'a> {
     table: String,
 }
 
-/// What a scale is doing, in a few words.
+/// Says what a scale is doing, in a few words.
 fn state(l10n: &Localizer, now: &ShopNow, scale: &ScaleView) -> Cell {
-    let say = |key| Cell::text(l10n.tr(key));
+    let label = |key| Cell::text(l10n.tr(key));
     let count = |key, count: usize| Cell::text(l10n.tr_with(key, [("left", l10n.count(count).into())]));
-    match if now.is_current() { scale.phase } else { ScalePhase::Unknown } {
-        ScalePhase::Unknown => say("scale-unwatched").tone("bad"),
-        ScalePhase::Outdated => say("scale-outdated").tone("bad"),
-        ScalePhase::Waiting => say("scale-waiting").tone("quiet"),
-        ScalePhase::NoPlan => say("scale-no-plan").tone("bad"),
-        ScalePhase::Held => say("scale-held").tone("bad"),
+    let phase = if now.is_current() { scale.phase } else { ScalePhase::Unknown };
+    match phase {
+        ScalePhase::Unknown => label("scale-unwatched").tone("bad"),
+        ScalePhase::Outdated => label("scale-outdated").tone("bad"),
+        ScalePhase::Waiting => label("scale-waiting").tone("quiet"),
+        ScalePhase::NoPlan => label("scale-no-plan").tone("bad"),
+        ScalePhase::Held => label("scale-held").tone("bad"),
         ScalePhase::Writing => count("scale-writing", scale.waiting),
         ScalePhase::Checking => count("scale-checking", scale.reading),
         ScalePhase::Equal if scale.set_aside > 0 => count("scale-equal-but", scale.set_aside).tone("bad"),
-        ScalePhase::Equal => say("scale-equal").tone("good"),
-        ScalePhase::Paused => say("scale-paused").tone("quiet"),
+        ScalePhase::Equal => label("scale-equal").tone("good"),
+        ScalePhase::Paused => label("scale-paused").tone("quiet"),
         ScalePhase::Failing => match &scale.failure {
             Some(failure) => Cell::text(failure.clone()).tone("bad"),
-            None => say("scale-failing").tone("bad"),
+            None => label("scale-failing").tone("bad"),
         },
     }
 }
 
-/// When it last answered, and how long ago that was.
+/// Says when the scale last answered, and how long ago that was.
 fn last_contact(l10n: &Localizer, scale: &ScaleView, clock: &Clock) -> Cell {
     let Some(heard_ms) = scale.heard_ms else { return Cell::text(NOTHING) };
     let time = l10n.time(heard_ms, clock);
@@ -57,7 +58,7 @@ fn last_contact(l10n: &Localizer, scale: &ScaleView, clock: &Clock) -> Cell {
     Cell::text(l10n.tr_with("scale-heard", [("time", time.into()), ("age", age.into())]))
 }
 
-/// Its last failure, and when.
+/// Shows the scale's last failure with its time.
 fn last_failure(l10n: &Localizer, scale: &ScaleView, clock: &Clock) -> Cell {
     let failure = scale.last_failure.as_deref().map(|failure| {
         let at = l10n.time(scale.failed_ms.unwrap_or(0), clock);

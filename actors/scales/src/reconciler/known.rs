@@ -22,23 +22,25 @@ pub struct ScaleContents {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ContentsChange {
     /// The contents are unknown, even at PLUs that we never wrote.
-    Strange,
+    AllUnknown,
     Emptied,
     /// The contents of these PLUs are unknown.
     Unknown(Vec<u32>),
-    There(Vec<(u32, ArticleDigest)>),
-    Gone(Vec<u32>),
+    Written(Vec<(u32, ArticleDigest)>),
+    Erased(Vec<u32>),
     Keys(ArticleDigest),
     Checked(i64),
     Paused(bool),
 }
 
 impl ScaleContents {
-    pub fn apply(&mut self, note: &ContentsChange) {
-        match note {
-            ContentsChange::Strange => {
+    pub fn apply(&mut self, change: &ContentsChange) {
+        match change {
+            ContentsChange::AllUnknown => {
                 self.begun = false;
-                self.items.values_mut().for_each(|digest| *digest = None);
+                for digest in self.items.values_mut() {
+                    *digest = None;
+                }
             }
             ContentsChange::Emptied => {
                 self.begun = true;
@@ -46,8 +48,10 @@ impl ScaleContents {
                 self.keys = None;
             }
             ContentsChange::Unknown(plus) => self.items.extend(plus.iter().map(|plu| (*plu, None))),
-            ContentsChange::There(items) => self.items.extend(items.iter().map(|(plu, digest)| (*plu, Some(*digest)))),
-            ContentsChange::Gone(plus) => self.items.retain(|plu, _| plus.binary_search(plu).is_err()),
+            ContentsChange::Written(items) => {
+                self.items.extend(items.iter().map(|(plu, digest)| (*plu, Some(*digest))))
+            }
+            ContentsChange::Erased(plus) => self.items.retain(|plu, _| plus.binary_search(plu).is_err()),
             ContentsChange::Keys(digest) => self.keys = Some(*digest),
             ContentsChange::Checked(at_ms) => self.checked_ms = Some(*at_ms),
             ContentsChange::Paused(is_paused) => self.paused = *is_paused,

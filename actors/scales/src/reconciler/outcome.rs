@@ -5,7 +5,8 @@ use std::time::Duration;
 use devices::label_scale::{LabelScaleError, LabelScaleStatus, PartialFailure, ScaleItem};
 
 use super::{
-    ASIDE_FOR, ContentsChange, DIFFERENCES_MAX, DOUBTS_MAX, PROBES, REFUSALS_MAX, RETRY, Reconciler, SetAside, SyncStep,
+    ContentsChange, DIFFERENCES_MAX, MISMATCHES_MAX, PROBES, REFUSALS_MAX, RETRY, Reconciler, SET_ASIDE_FOR, SetAside,
+    SyncStep,
 };
 use crate::plan::{ArticleDigest, digest};
 
@@ -22,7 +23,7 @@ pub enum StepOutcome {
         halted: PartialFailure,
         batch_items: usize,
     },
-    /// In request order; `kept` is the expected value.
+    /// The results are in request order; `kept` is the expected value.
     Read(Vec<ReadBackResult>),
     Failed(LabelScaleError),
 }
@@ -33,131 +34,157 @@ pub struct ReadBackResult {
     pub found: Option<ScaleItem>,
 }
 
+/// A step that fails may still have changed a part of the scale's contents.
+#[derive(Default)]
+struct StepEffect {
+    changes: Vec<ContentsChange>,
+    failure: Option<LabelScaleError>,
+}
+
+impl StepEffect {
+    fn success(changes: Vec<ContentsChange>) -> StepEffect {
+        StepEffect { changes, failure: None }
+    }
+}
+
 impl Reconciler {
-    /// The notes to persist after a step.
+    /// Returns the changes to persist after a step.
     pub fn after(&mut self, step: &SyncStep, outcome: StepOutcome, now: Duration) -> Vec<ContentsChange> {
-        let (notes, failure) = match (step, outcome) {
-            (_, StepOutcome::Greeted { status, clock_is_off }) => return self.greeted(&status, clock_is_off, now),
+        if let StepOutcome::Greeted { status, clock_is_off } = outcome {
+            self.clock_is_off |= clock_is_off;
+            return self.on_contact(&status, now);
+        }
+
+        let StepEffect { mut changes, failure } = self.apply_outcome(step, outcome, now);
+        match failure {
+            Some(LabelScaleError::GoodsLost) => changes.push(ContentsChange::AllUnknown),
+            Some(error) => self.on_failure(&error, now),
+            None => {
+                self.clear_failure();
+                self.retry_at = None;
+                if self.has_contact() {
+                    self.last_contact = Some(now);
+                }
+            }
+        }
+        changes
+    }
+
+    fn apply_outcome(&mut self, step: &SyncStep, outcome: StepOutcome, now: Duration) -> StepEffect {
+        match (step, outcome) {
             // A scale whose clock cannot be set still sells.
             (SyncStep::SetTime, outcome) => {
                 self.clock_is_off = false;
-                (Vec::new(), lost_line(outcome))
+                StepEffect { changes: Vec::new(), failure: lost_line(outcome) }
             }
             // A scale that cannot be cleared is overwritten instead.
             (SyncStep::Clear, StepOutcome::Done | StepOutcome::Failed(LabelScaleError::NotSupported)) => {
                 self.to_read.clear();
                 self.set_aside.clear();
-                (vec![ContentsChange::Emptied], None)
+                StepEffect::success(vec![ContentsChange::Emptied])
             }
-            (SyncStep::Erase(plus), StepOutcome::Done) => (vec![ContentsChange::Gone(plus.clone())], None),
+            (SyncStep::Erase(plus), StepOutcome::Done) => {
+                StepEffect::success(vec![ContentsChange::Erased(plus.clone())])
+            }
             (SyncStep::Erase(plus), StepOutcome::Halted { halted, .. }) => {
-                (vec![ContentsChange::Gone(plus[..halted.done.min(plus.len())].to_vec())], Some(halted.cause))
+                let erased = plus[..halted.done.min(plus.len())].to_vec();
+                StepEffect { changes: vec![ContentsChange::Erased(erased)], failure: Some(halted.cause) }
             }
-            (SyncStep::Write(items), StepOutcome::Done) => (self.written(items), None),
+            (SyncStep::Write(items), StepOutcome::Done) => StepEffect::success(self.on_written(items)),
             (SyncStep::Write(items), StepOutcome::Halted { halted, batch_items }) => {
-                self.halted(items, halted, batch_items, now)
+                let (confirmed, unwritten) = items.split_at(halted.done.min(items.len()));
+                let changes = if confirmed.is_empty() { Vec::new() } else { self.on_written(confirmed) };
+                let failure = self.recover_from_halt(unwritten, halted.cause, batch_items, now).err();
+                StepEffect { changes, failure }
             }
-            (SyncStep::Keys(keys), StepOutcome::Done) => (vec![ContentsChange::Keys(digest(keys))], None),
+            (SyncStep::Keys(keys), StepOutcome::Done) => StepEffect::success(vec![ContentsChange::Keys(digest(keys))]),
             // Keys are a convenience: a scale that does not take them still sells.
             (
                 SyncStep::Keys(keys),
                 StepOutcome::Failed(error @ (LabelScaleError::NotSupported | LabelScaleError::Refused { .. })),
             ) => {
-                self.differs(format!("keys: {error}"));
-                (vec![ContentsChange::Keys(digest(keys))], None)
+                self.record_difference(format!("keys: {error}"));
+                StepEffect::success(vec![ContentsChange::Keys(digest(keys))])
             }
-            (SyncStep::ReadBack(_), StepOutcome::Read(found)) => (self.compared(found, now), None),
-            (_, StepOutcome::Failed(error)) => (Vec::new(), Some(error)),
-            (_, _) => (Vec::new(), None),
-        };
-        match failure {
-            Some(LabelScaleError::GoodsLost) => return [notes, vec![ContentsChange::Strange]].concat(),
-            Some(error) => self.failed(&error, now),
-            None => {
-                self.failures = 0;
-                self.retry_at = None;
-                self.failure = None;
-                self.greeted = self.greeted.map(|_| now);
-            }
+            (SyncStep::ReadBack(_), StepOutcome::Read(found)) => StepEffect::success(self.on_read_back(found, now)),
+            (_, StepOutcome::Failed(error)) => StepEffect { changes: Vec::new(), failure: Some(error) },
+            _ => StepEffect::default(),
         }
-        notes
     }
 
     /// The scale answered. That alone does not clear a failure: the failed step still has to succeed.
-    fn greeted(&mut self, status: &LabelScaleStatus, clock_is_off: bool, now: Duration) -> Vec<ContentsChange> {
-        let is_met_again = self.greeted.replace(now).is_none();
-        self.clock_is_off |= clock_is_off;
+    fn on_contact(&mut self, status: &LabelScaleStatus, now: Duration) -> Vec<ContentsChange> {
+        let has_reconnected = !self.has_contact();
+        self.last_contact = Some(now);
+
         let known = &self.known;
-        let certain = || known.items.iter().filter(|(_, digest)| digest.is_some()).map(|(plu, _)| *plu);
-        match status.items {
+        let confirmed_plus = || known.items.iter().filter(|(_, digest)| digest.is_some()).map(|(plu, _)| *plu);
+        if let Some(count) = status.items
+            && known.begun
+            && (count < confirmed_plus().count() || count > known.items.len())
+        {
             // It was emptied or swapped. Clear it, because its contents are not ours.
-            Some(count) if known.begun && (count < certain().count() || count > known.items.len()) => {
-                return vec![ContentsChange::Strange];
-            }
-            _ => {}
+            return vec![ContentsChange::AllUnknown];
         }
-        if is_met_again && self.reads_back {
-            let step = (certain().count() / PROBES).max(1);
-            let probes: Vec<u32> = certain().step_by(step).take(PROBES).collect();
+
+        if has_reconnected && self.reads_back {
+            let step = (confirmed_plus().count() / PROBES).max(1);
+            let probes: Vec<u32> = confirmed_plus().step_by(step).take(PROBES).collect();
             self.to_read.extend(probes);
         }
         Vec::new()
     }
 
-    fn differs(&mut self, difference: String) {
+    fn record_difference(&mut self, difference: String) {
         if self.differences.len() < DIFFERENCES_MAX {
             self.differences.push(difference);
         }
     }
 
-    fn written(&mut self, items: &[ScaleItem]) -> Vec<ContentsChange> {
-        self.careful = self.careful.saturating_sub(items.len());
+    fn on_written(&mut self, items: &[ScaleItem]) -> Vec<ContentsChange> {
+        self.single_writes_left = self.single_writes_left.saturating_sub(items.len());
         self.refusals_in_row = 0;
         if self.reads_back {
             self.to_read.extend(items.iter().map(|item| item.plu));
         }
-        vec![ContentsChange::There(
-            items.iter().filter_map(|item| Some((item.plu, self.digest_of(item.plu)?))).collect(),
-        )]
+        let digests = items.iter().filter_map(|item| Some((item.plu, self.digest_of(item.plu)?)));
+        vec![ContentsChange::Written(digests.collect())]
     }
 
-    fn halted(
+    /// Sets a refused article aside, or prepares to find it in its batch. Returns the error if no article is to blame.
+    fn recover_from_halt(
         &mut self,
-        items: &[ScaleItem],
-        halted: PartialFailure,
+        unwritten: &[ScaleItem],
+        cause: LabelScaleError,
         batch_items: usize,
         now: Duration,
-    ) -> (Vec<ContentsChange>, Option<LabelScaleError>) {
-        let done = halted.done.min(items.len());
-        let notes = if done > 0 { self.written(&items[..done]) } else { Vec::new() };
-        let left = &items[done..];
-        let Some(first) = left.first() else { return (notes, None) };
-        let culprit = match &halted.cause {
-            LabelScaleError::Unfit { plu, .. } => left.iter().find(|item| item.plu == *plu),
-            _ => (batch_items == 1 || left.len() == 1).then_some(first),
+    ) -> Result<(), LabelScaleError> {
+        use LabelScaleError::{MemoryFull, Refused, Unfit};
+
+        let Some(first) = unwritten.first() else { return Ok(()) };
+        let culprit = match &cause {
+            Unfit { plu, .. } => unwritten.iter().find(|item| item.plu == *plu),
+            Refused { .. } | MemoryFull if batch_items == 1 || unwritten.len() == 1 => Some(first),
+            Refused { .. } | MemoryFull => {
+                self.single_writes_left = unwritten.len().min(batch_items);
+                return Ok(());
+            }
+            _ => None,
         };
-        match (&halted.cause, culprit) {
-            (
-                LabelScaleError::Refused { .. } | LabelScaleError::Unfit { .. } | LabelScaleError::MemoryFull,
-                Some(item),
-            ) => {
-                self.refusals_in_row += u32::from(!matches!(halted.cause, LabelScaleError::MemoryFull));
-                if self.refusals_in_row > REFUSALS_MAX {
-                    self.set_aside.clear();
-                    return (notes, Some(halted.cause));
-                }
-                self.refused(item, halted.cause.to_string(), now);
-                (notes, None)
-            }
-            (LabelScaleError::Refused { .. } | LabelScaleError::MemoryFull, None) => {
-                self.careful = left.len().min(batch_items);
-                (notes, None)
-            }
-            _ => {
-                self.behind = first.plu.saturating_add(1);
-                (notes, Some(halted.cause))
-            }
+        let Some(culprit) = culprit else {
+            self.resume_from = first.plu.saturating_add(1);
+            return Err(cause);
+        };
+
+        if !matches!(cause, MemoryFull) {
+            self.refusals_in_row += 1;
         }
+        if self.refusals_in_row > REFUSALS_MAX {
+            self.set_aside.clear();
+            return Err(cause);
+        }
+        self.put_aside(culprit, cause.to_string(), now);
+        Ok(())
     }
 
     /// The digest of the desired article at this PLU.
@@ -165,31 +192,33 @@ impl Reconciler {
         self.wanted.as_ref().and_then(|wanted| wanted.items.get(&plu)).map(|article| article.digest)
     }
 
-    fn refused(&mut self, item: &ScaleItem, why: String, now: Duration) {
-        self.careful = self.careful.saturating_sub(1);
+    fn put_aside(&mut self, item: &ScaleItem, why: String, now: Duration) {
+        self.single_writes_left = self.single_writes_left.saturating_sub(1);
         if let Some(digest) = self.digest_of(item.plu) {
-            self.set_aside.insert(item.plu, SetAside { digest, why, until: now + ASIDE_FOR });
+            self.set_aside.insert(item.plu, SetAside { digest, why, until: now + SET_ASIDE_FOR });
         }
     }
 
-    fn compared(&mut self, read: Vec<ReadBackResult>, now: Duration) -> Vec<ContentsChange> {
+    fn on_read_back(&mut self, read: Vec<ReadBackResult>, now: Duration) -> Vec<ContentsChange> {
         let mut unknown = Vec::new();
-        for ReadBackResult { kept, found } in read {
-            self.to_read.remove(&kept.plu);
-            if found.as_ref() == Some(&kept) {
-                self.doubts.remove(&kept.plu);
+        for ReadBackResult { kept: expected, found } in read {
+            self.to_read.remove(&expected.plu);
+            if found.as_ref() == Some(&expected) {
+                self.mismatches.remove(&expected.plu);
                 continue;
             }
-            let difference = difference(&kept, found.as_ref());
-            let doubts = self.doubts.entry(kept.plu).or_insert(0);
-            *doubts += 1;
-            if *doubts >= DOUBTS_MAX {
+
+            let difference = difference(&expected, found.as_ref());
+            let mismatches = self.mismatches.entry(expected.plu).or_insert(0);
+            *mismatches += 1;
+            if *mismatches >= MISMATCHES_MAX {
                 let why = format!("it reads back differently each time: {difference}");
-                self.refused(&kept, why, now);
+                self.put_aside(&expected, why, now);
             }
-            unknown.push(kept.plu);
-            self.differs(difference);
+            unknown.push(expected.plu);
+            self.record_difference(difference);
         }
+
         if unknown.is_empty() {
             return Vec::new();
         }
@@ -198,12 +227,12 @@ impl Reconciler {
         vec![ContentsChange::Unknown(unknown)]
     }
 
-    fn failed(&mut self, error: &LabelScaleError, now: Duration) {
+    fn on_failure(&mut self, error: &LabelScaleError, now: Duration) {
         self.retry_at = Some(now + RETRY.delay(self.failures));
         self.failures = self.failures.saturating_add(1);
         self.failure = Some(error.to_string());
         if matches!(error, LabelScaleError::Offline { .. } | LabelScaleError::NoAnswer) {
-            self.greeted = None;
+            self.last_contact = None;
         }
     }
 }
@@ -217,19 +246,19 @@ fn lost_line(outcome: StepOutcome) -> Option<LabelScaleError> {
 }
 
 /// Describe the first field that differs.
-fn difference(kept: &ScaleItem, found: Option<&ScaleItem>) -> String {
-    let plu = kept.plu;
+fn difference(expected: &ScaleItem, found: Option<&ScaleItem>) -> String {
+    let plu = expected.plu;
     let Some(found) = found else { return format!("PLU {plu}: it is not there") };
     let fields = [
-        ("name", kept.name.clone(), found.name.clone()),
-        ("price", kept.price.to_string(), found.price.to_string()),
-        ("code", kept.code.to_string(), found.code.to_string()),
-        ("tare", kept.tare.to_string(), found.tare.to_string()),
-        ("shelf life", kept.shelf_life_days.to_string(), found.shelf_life_days.to_string()),
-        ("text", kept.text.clone(), found.text.clone()),
+        ("name", expected.name.clone(), found.name.clone()),
+        ("price", expected.price.to_string(), found.price.to_string()),
+        ("code", expected.code.to_string(), found.code.to_string()),
+        ("tare", expected.tare.to_string(), found.tare.to_string()),
+        ("shelf life", expected.shelf_life_days.to_string(), found.shelf_life_days.to_string()),
+        ("text", expected.text.clone(), found.text.clone()),
     ];
-    match fields.into_iter().find(|(_, kept, found)| kept != found) {
-        Some((field, kept, found)) => format!("PLU {plu}: {field} {found}, should be {kept}"),
-        None => format!("PLU {plu}: {found:?}, should be {kept:?}"),
+    match fields.into_iter().find(|(_, expected, found)| expected != found) {
+        Some((field, expected, found)) => format!("PLU {plu}: {field} {found}, should be {expected}"),
+        None => format!("PLU {plu}: {found:?}, should be {expected:?}"),
     }
 }

@@ -8,14 +8,15 @@ use web::texts::{Language, Localizer};
 
 use crate::pages::TEXTS;
 
-const PAGE_MM: (f64, f64) = (210.0, 297.0);
+const PAGE_WIDTH_MM: f64 = 210.0;
+const PAGE_HEIGHT_MM: f64 = 297.0;
 const COLUMNS: usize = 3;
 const ROWS: usize = 8;
 const MARGIN_MM: f64 = 8.0;
-const LABEL_WIDTH_MM: f64 = (PAGE_MM.0 - 2.0 * MARGIN_MM) / COLUMNS as f64;
-const LABEL_HEIGHT_MM: f64 = (PAGE_MM.1 - 2.0 * MARGIN_MM) / ROWS as f64;
-const INSIDE_MM: f64 = 2.5;
-/// Characters in a line of the name, and lines.
+const LABEL_WIDTH_MM: f64 = (PAGE_WIDTH_MM - 2.0 * MARGIN_MM) / COLUMNS as f64;
+const LABEL_HEIGHT_MM: f64 = (PAGE_HEIGHT_MM - 2.0 * MARGIN_MM) / ROWS as f64;
+const PADDING_MM: f64 = 2.5;
+/// A line of the name has this many characters.
 const NAME_COLUMNS: usize = 34;
 const NAME_LINES_MAX: usize = 2;
 
@@ -27,7 +28,8 @@ pub(super) fn render(store: &StoreProfile, items: &[Item], printed_on: NaiveDate
         .enumerate()
         .map(|(index, item)| label(store, index, item, printed_on))
         .collect();
-    let (width, height) = PAGE_MM;
+    let width = PAGE_WIDTH_MM;
+    let height = PAGE_HEIGHT_MM;
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}mm\" height=\"{height}mm\" \
          viewBox=\"0 0 {width} {height}\" font-family=\"DejaVu Sans, Liberation Sans, sans-serif\">\n\
@@ -38,14 +40,16 @@ pub(super) fn render(store: &StoreProfile, items: &[Item], printed_on: NaiveDate
 fn label(store: &StoreProfile, index: usize, item: &Item, printed_on: NaiveDate) -> String {
     let x = MARGIN_MM + (index % COLUMNS) as f64 * LABEL_WIDTH_MM;
     let y = MARGIN_MM + (index / COLUMNS) as f64 * LABEL_HEIGHT_MM;
-    let mut out = format!(
+    let mut svg = format!(
         "<g transform=\"translate({x:.2} {y:.2})\">\n<rect width=\"{LABEL_WIDTH_MM:.2}\" height=\"{LABEL_HEIGHT_MM:.2}\" \
          fill=\"none\" stroke=\"#999\" stroke-width=\"0.1\" stroke-dasharray=\"1 1\"/>\n"
     );
+
     for (line, text) in picture::wrap(&item.name, NAME_COLUMNS, NAME_LINES_MAX).iter().enumerate() {
-        let y = INSIDE_MM + 3.0 + line as f64 * 3.8;
-        out += &text_at(INSIDE_MM, y, 3.2, "start", text);
+        let y = PADDING_MM + 3.0 + line as f64 * 3.8;
+        svg += &text_at(PADDING_MM, y, 3.2, "start", text);
     }
+
     // Labels are in the store's language, whoever prints them. Until the business is set up, that is Russian.
     let language = store.language.as_deref().and_then(Language::with_code).unwrap_or(Language::Ru);
     let l10n = Localizer::new(&TEXTS, language).with_formats(store.formats());
@@ -58,15 +62,16 @@ fn label(store: &StoreProfile, index: usize, item: &Item, printed_on: NaiveDate)
     } else {
         l10n.tr_with("label-per-unit", [("unit", l10n.word(item.unit.symbol()).into())])
     };
-    out += &text_at(LABEL_WIDTH_MM - INSIDE_MM, 17.3, 8.0, "end", &price);
-    out += &text_at(LABEL_WIDTH_MM - INSIDE_MM, 21.5, 2.8, "end", &unit);
+    svg += &text_at(LABEL_WIDTH_MM - PADDING_MM, 17.3, 8.0, "end", &price);
+    svg += &text_at(LABEL_WIDTH_MM - PADDING_MM, 21.5, 2.8, "end", &unit);
+
     let bars = item.barcodes.iter().find_map(|barcode| picture::bars(barcode));
     if let Some(bars) = bars {
-        out += &format!("<g transform=\"translate({INSIDE_MM} 18.5) scale(0.8)\">{bars}</g>\n");
+        svg += &format!("<g transform=\"translate({PADDING_MM} 18.5) scale(0.8)\">{bars}</g>\n");
     }
     let foot = format!("{}  {}", item.code, l10n.day(printed_on));
-    out += &text_at(LABEL_WIDTH_MM - INSIDE_MM, LABEL_HEIGHT_MM - 1.8, 2.2, "end", &foot);
-    out + "</g>\n"
+    svg += &text_at(LABEL_WIDTH_MM - PADDING_MM, LABEL_HEIGHT_MM - 1.8, 2.2, "end", &foot);
+    svg + "</g>\n"
 }
 
 fn text_at(x: f64, y: f64, size: f64, anchor: &str, text: &str) -> String {

@@ -17,15 +17,15 @@ use web::table::{Cell, Table, TableOf};
 use web::texts::Localizer;
 
 use super::PATH;
-use super::one::{keeper, shelf};
+use super::one::{assortment, keeper};
 use crate::pages::{ScalesState, busy};
-use crate::plan::{Article, ScalePlan};
+use crate::plan::ScalePlan;
 use crate::reconciler::ReadBackResult;
 use crate::requests::ReadBack;
 use crate::rights::OperateScales;
 
 /// The weight in the label preview.
-const SHOWN_WEIGHT: Quantity = Quantity::from_thousandths(500);
+const PREVIEW_WEIGHT: Quantity = Quantity::from_thousandths(500);
 
 #[derive(Template)]
 #[template(path = "scale_article.html")]
@@ -37,7 +37,7 @@ struct ArticleTemplate<'a> {
     table: String,
     /// Why the article could not be read from the scale.
     failure: Option<String>,
-    asked: bool,
+    is_read_back: bool,
 }
 
 #[derive(Debug, Default, Deserialize)]
@@ -47,17 +47,19 @@ pub struct ArticleQuery {
     read: bool,
 }
 
-async fn wanted(
-    page: &Page<ViewStores, ScalesState>,
-    name: &str,
-    plu: u32,
-) -> Result<(Article, Arc<ScalePlan>), HttpError> {
-    let shelf = shelf(page, name).await?;
-    let wanted = shelf.wanted.as_ref();
-    let article = wanted.and_then(|wanted| Some((wanted.items.get(&plu)?.clone(), wanted.clone())));
-    article.ok_or_else(|| {
-        HttpError::not_found(page.l10n.tr_with("article-unknown", [("plu", plu.into()), ("name", name.into())]))
-    })
+struct PlannedArticle {
+    item: ScaleItem,
+    plan: Arc<ScalePlan>,
+}
+
+async fn find_article(page: &Page<ViewStores, ScalesState>, name: &str, plu: u32) -> Result<PlannedArticle, HttpError> {
+    let assortment = assortment(page, name).await?;
+    if let Some(plan) = &assortment.wanted
+        && let Some(article) = plan.items.get(&plu)
+    {
+        return Ok(PlannedArticle { item: article.item.clone(), plan: plan.clone() });
+    }
+    Err(HttpError::not_found(page.l10n.tr_with("article-unknown", [("plu", plu.into()), ("name", name.into())])))
 }
 
 pub async fn page(
@@ -70,21 +72,24 @@ pub async fn page(
         return Err(HttpError::right_missing(&page.principal, OperateScales));
     }
     let l10n = &page.l10n;
-    let (article, _) = wanted(&page, &name, plu).await?;
-    let (found, failure) = match query.read {
-        false => (None, None),
-        true => match keeper(&page, &name)?.reference().ask(ReadBack { plu }).await.map_err(busy(l10n))? {
-            Ok(compared) => (Some(compared), None),
-            Err(error) => (None, Some(l10n.tr_with("article-unread", [("failure", error.to_string().into())]))),
-        },
-    };
+    let article = find_article(&page, &name, plu).await?;
+
+    let mut found = None;
+    let mut failure = None;
+    if query.read {
+        match keeper(&page, &name)?.reference().ask(ReadBack { plu }).await.map_err(busy(l10n))? {
+            Ok(compared) => found = Some(compared),
+            Err(error) => failure = Some(l10n.tr_with("article-unread", [("failure", error.to_string().into())])),
+        }
+    }
+
     let body = ArticleTemplate {
         l10n,
         address: format!("{PATH}/{name}"),
         plu,
         table: facts(l10n, &article.item, found.as_ref()).render().unwrap_or_default(),
         failure,
-        asked: query.read,
+        is_read_back: query.read,
     };
     page.render(&article.item.name, PATH, &body)
 }
@@ -108,24 +113,28 @@ const FACTS: [ArticleField; 8] = [
 fn facts(l10n: &Localizer, item: &ScaleItem, compared: Option<&ReadBackResult>) -> Table {
     let mut facts = TableOf::new(l10n.tr("article-caption"), FACTS)
         .text(l10n.tr("column-fact"), |(fact, _)| l10n.tr(fact))
-        .text(l10n.tr("column-wanted"), |(_, of)| Cell::text(of(l10n, item)).tone("wide"));
+        .text(l10n.tr("column-wanted"), |(_, value_of)| Cell::text(value_of(l10n, item)).tone("wide"));
     if let Some(ReadBackResult { kept, found }) = compared {
-        facts = facts.text(l10n.tr("column-found"), |(_, of)| match found {
-            None => Cell::text(l10n.tr("article-missing")).tone("bad"),
-            Some(_) if of(l10n, kept) != of(l10n, item) => Cell::text(l10n.tr("article-unsaid")).tone("quiet"),
-            Some(found) if of(l10n, found) != of(l10n, kept) => Cell::text(of(l10n, found)).tone("bad"),
-            Some(found) => Cell::text(of(l10n, found)).tone("good"),
+        facts = facts.text(l10n.tr("column-found"), |(_, value_of)| {
+            let Some(found) = found else { return Cell::text(l10n.tr("article-missing")).tone("bad") };
+            let expected = value_of(l10n, kept);
+            if expected != value_of(l10n, item) {
+                return Cell::text(l10n.tr("article-unsaid")).tone("quiet");
+            }
+            let actual = value_of(l10n, found);
+            let tone = if actual == expected { "good" } else { "bad" };
+            Cell::text(actual).tone(tone)
         });
     }
     facts.or(String::new())
 }
 
-/// The label of half a kilogram or pound, or of one piece, packed today.
+/// Draws the label of half a kilogram or pound, or of one piece, packed today.
 pub async fn label(page: Page<ViewStores, ScalesState>, path: Path<(String, u32)>) -> HttpResult {
     let (name, plu) = path.into_inner();
-    let (Article { item, .. }, contents) = wanted(&page, &name, plu).await?;
-    let quantity = if item.unit == ItemUnit::Weight { SHOWN_WEIGHT } else { Quantity::ONE };
-    let barcode = picture::barcode(&item, quantity, contents.value).unwrap_or_default();
+    let PlannedArticle { item, plan } = find_article(&page, &name, plu).await?;
+    let quantity = if item.unit == ItemUnit::Weight { PREVIEW_WEIGHT } else { Quantity::ONE };
+    let barcode = picture::barcode(&item, quantity, plan.value).unwrap_or_default();
     let directory = page.site.directory();
     let label = PrintedLabel {
         item: &item,
@@ -133,7 +142,7 @@ pub async fn label(page: Page<ViewStores, ScalesState>, path: Path<(String, u32)
         packed_on: page.clock.now().date_naive(),
         barcode: &barcode,
         shop: directory.store_name(page.store.as_str()),
-        wording: if contents.weight_unit.is_metric() { &picture::METRIC_WORDING } else { &picture::POUND_WORDING },
+        wording: if plan.weight_unit.is_metric() { &picture::METRIC_WORDING } else { &picture::POUND_WORDING },
     };
     Ok(HttpResponse::Ok().insert_header((header::CONTENT_TYPE, "image/svg+xml")).body(picture::svg(&label)))
 }

@@ -15,12 +15,12 @@ use web::texts::Localizer;
 
 use super::{PATH, last_contact, last_failure, reasons, state};
 use crate::keeper::ScaleKeeper;
-use crate::pages::{ScalesState, busy, part};
+use crate::pages::{ScalesState, busy, table_section};
 use crate::requests::{Do, ScaleAssortment, ScaleCommand, ScaleCommandError, ShowShelf, Totals};
 use crate::rights::OperateScales;
 use crate::view::ScaleView;
 
-/// Most articles on one page of goods.
+/// One page of goods has at most this many articles.
 const ROWS_MAX: usize = 500;
 
 pub(super) fn keeper<'a, R>(
@@ -31,7 +31,7 @@ pub(super) fn keeper<'a, R>(
     known.ok_or_else(|| HttpError::not_found(page.l10n.tr_with("scale-unknown", [("name", name.into())])))
 }
 
-pub(super) async fn shelf<R>(page: &Page<R, ScalesState>, name: &str) -> Result<ScaleAssortment, HttpError> {
+pub(super) async fn assortment<R>(page: &Page<R, ScalesState>, name: &str) -> Result<ScaleAssortment, HttpError> {
     keeper(page, name)?.reference().ask(ShowShelf).await.map_err(busy(&page.l10n))
 }
 
@@ -51,6 +51,7 @@ fn facts<R>(page: &Page<R, ScalesState>, scale: &ScaleView) -> Table {
         ("column-failure", last_failure(l10n, scale, clock)),
         ("scale-differed", Cell::text(scale.differences.join("; "))),
     ];
+
     // Long texts break instead of widening the page.
     let wide = |cell: &Cell| if cell.tone.is_empty() { cell.clone().tone("wide") } else { cell.clone() };
     TableOf::new(l10n.tr("scale-facts"), rows)
@@ -74,25 +75,27 @@ fn commands(l10n: &Localizer, address: String) -> Section {
 
 async fn render<R>(page: &Page<R, ScalesState>, name: &str, flash: Flash) -> HttpResult {
     // The state of the scale matters most when its keeper does not answer.
-    let shelf = keeper(page, name)?.reference().ask(ShowShelf).await.ok();
+    let assortment = keeper(page, name)?.reference().ask(ShowShelf).await.ok();
     let scale = page.shop.borrow().scales.get(name).cloned().unwrap_or_default();
     let l10n = &page.l10n;
     let address = format!("{PATH}/{name}");
     let may_act = page.may(OperateScales);
+
     let mut links = vec![(l10n.tr("scale-goods"), format!("{address}/goods"))];
     if may_act {
         links.push((l10n.tr("scale-totals"), format!("{address}/totals")));
     }
     links.push((l10n.tr("scales-all"), PATH.to_owned()));
-    let mut sections = vec![part(facts(page, &scale), links)];
+
+    let mut sections = vec![table_section(facts(page, &scale), links)];
     if may_act {
         sections.push(commands(l10n, address));
     }
-    if let Some(shelf) = shelf {
+    if let Some(assortment) = assortment {
         if scale.set_aside > 0 {
-            sections.push(part(set_aside(l10n, &shelf), Vec::new()));
+            sections.push(table_section(set_aside(l10n, &assortment), Vec::new()));
         }
-        sections.push(part(left_out(l10n, &shelf), Vec::new()).note(l10n.tr("left-out-note")));
+        sections.push(table_section(left_out(l10n, &assortment), Vec::new()).note(l10n.tr("left-out-note")));
     }
     page.render_sheet(&title(l10n, "scale-title", name), PATH, &PageLayout { flash, sections, ..PageLayout::default() })
 }
@@ -101,8 +104,8 @@ fn title(l10n: &Localizer, key: &str, name: &str) -> String {
     l10n.tr_with(key, [("name", name.into())])
 }
 
-fn left_out(l10n: &Localizer, shelf: &ScaleAssortment) -> Table {
-    let left_out = shelf.wanted.iter().flat_map(|wanted| &wanted.left_out);
+fn left_out(l10n: &Localizer, assortment: &ScaleAssortment) -> Table {
+    let left_out = assortment.wanted.iter().flat_map(|wanted| &wanted.left_out);
     TableOf::new(l10n.tr("column-left-out"), left_out.take(ROWS_MAX))
         .text(l10n.tr("column-item"), |left| left.code.0.clone())
         .text(l10n.tr("column-name"), |left| left.name.clone())
@@ -110,8 +113,8 @@ fn left_out(l10n: &Localizer, shelf: &ScaleAssortment) -> Table {
         .or(l10n.tr("left-out-none"))
 }
 
-fn set_aside(l10n: &Localizer, shelf: &ScaleAssortment) -> Table {
-    TableOf::new(l10n.tr("set-aside-title"), shelf.set_aside.iter().take(ROWS_MAX))
+fn set_aside(l10n: &Localizer, assortment: &ScaleAssortment) -> Table {
+    TableOf::new(l10n.tr("set-aside-title"), assortment.set_aside.iter().take(ROWS_MAX))
         .text(l10n.tr("column-plu"), |(plu, ..)| plu.to_string())
         .text(l10n.tr("column-item"), |(_, code, _)| code.0.clone())
         .text(l10n.tr("column-why"), |(.., why)| Cell::text(why.as_str()).tone("wide"))
@@ -140,11 +143,11 @@ pub async fn act(
     name: Path<String>,
     form: FormBody<Lenient<ScaleCommandForm>>,
 ) -> HttpResult {
-    let given = form.command.as_str();
-    let refusal = match ScaleCommand::named(given) {
-        None => HttpError::bad_request(page.l10n.tr_with("do-unknown", [("given", given.into())])),
+    let command_name = form.command.as_str();
+    let refusal = match ScaleCommand::named(command_name) {
+        None => HttpError::bad_request(page.l10n.tr_with("do-unknown", [("given", command_name.into())])),
         Some(command) => match keeper(&page, &name)?.reference().ask(Do { command }).await {
-            Ok(Ok(())) => return Ok(redirect(&format!("{PATH}/{name}?done={given}"))),
+            Ok(Ok(())) => return Ok(redirect(&format!("{PATH}/{name}?done={command_name}"))),
             Ok(Err(ScaleCommandError::NoClock)) => HttpError::against_rules(page.tr("scale-no-clock")),
             Ok(Err(ScaleCommandError::NotSaved(error))) => HttpError::internal(error),
             Err(error) => busy(&page.l10n)(error),
@@ -159,30 +162,35 @@ pub struct ArticlePaging {
     after: u32,
 }
 
-/// What should be on the scale, in the order of numbers.
+/// Lists what should be on the scale, in the order of numbers.
 pub async fn goods(page: Page<ViewStores, ScalesState>, name: Path<String>, query: Query<ArticlePaging>) -> HttpResult {
-    let shelf = shelf(&page, &name).await?;
+    let assortment = assortment(&page, &name).await?;
     let l10n = &page.l10n;
     let address = format!("{PATH}/{name}");
-    let wanted = shelf.wanted.clone().unwrap_or_default();
+    let wanted = assortment.wanted.clone().unwrap_or_default();
+
     let mut links = vec![(l10n.tr("scale-facts"), address.clone())];
     let articles = wanted.items.range(query.after.saturating_add(1)..);
     if let Some((plu, _)) = articles.clone().nth(ROWS_MAX) {
         links.insert(0, (l10n.tr("next-page"), format!("{address}/goods?after={}", plu - 1)));
     }
+
     let shop = page.shop.borrow().clone();
     let is_confirmed = shop.is_current()
         && shop.is_planned
         && shop.scales.get(name.as_str()).is_some_and(|scale| scale.failure.is_none());
     let state = |plu: &u32| {
-        let refused = shelf.set_aside.iter().any(|(aside, ..)| aside == plu);
-        match (refused, shelf.waiting.binary_search(plu)) {
-            (true, _) => Cell::text(l10n.tr("goods-refused")).tone("bad"),
-            (false, Ok(_)) => Cell::text(l10n.tr("goods-waiting")),
-            (false, Err(_)) if !is_confirmed => Cell::text(l10n.tr("goods-unconfirmed")).tone("quiet"),
-            (false, Err(_)) => Cell::text(l10n.tr("goods-there")).tone("good"),
+        if assortment.set_aside.iter().any(|(aside, ..)| aside == plu) {
+            Cell::text(l10n.tr("goods-refused")).tone("bad")
+        } else if assortment.waiting.binary_search(plu).is_ok() {
+            Cell::text(l10n.tr("goods-waiting"))
+        } else if is_confirmed {
+            Cell::text(l10n.tr("goods-there")).tone("good")
+        } else {
+            Cell::text(l10n.tr("goods-unconfirmed")).tone("quiet")
         }
     };
+
     let table = TableOf::new(l10n.tr("goods-caption"), articles.take(ROWS_MAX))
         .number(l10n.tr("column-plu"), |(plu, _)| Cell::link(plu.to_string(), format!("{address}/articles/{plu}")))
         .text(l10n.tr("column-item"), |(_, article)| article.code.0.clone())
@@ -190,7 +198,7 @@ pub async fn goods(page: Page<ViewStores, ScalesState>, name: Path<String>, quer
         .number(l10n.tr("column-price"), |(_, article)| l10n.money(article.item.price))
         .text(l10n.tr("column-state"), |(plu, _)| state(plu))
         .or(l10n.tr("goods-none"));
-    let layout = PageLayout { sections: vec![part(table, links)], ..PageLayout::default() };
+    let layout = PageLayout { sections: vec![table_section(table, links)], ..PageLayout::default() };
     page.render_sheet(&title(l10n, "goods-title", &name), PATH, &layout)
 }
 
@@ -198,16 +206,16 @@ pub async fn goods(page: Page<ViewStores, ScalesState>, name: Path<String>, quer
 pub async fn totals(page: Page<OperateScales, ScalesState>, name: Path<String>) -> HttpResult {
     let l10n = &page.l10n;
     let totals = keeper(&page, &name)?.reference().ask(Totals).await.map_err(busy(l10n))?;
-    let unread = |error: devices::label_scale::LabelScaleError| {
+    let read_failure = |error: devices::label_scale::LabelScaleError| {
         HttpError::busy(l10n.tr_with("totals-unread", [("failure", error.to_string().into())]))
     };
-    let table = TableOf::new(l10n.tr("totals-caption"), totals.map_err(unread)?)
+    let table = TableOf::new(l10n.tr("totals-caption"), totals.map_err(read_failure)?)
         .number(l10n.tr("column-plu"), |total| total.plu.to_string())
         .number(l10n.tr("column-quantity"), |total| l10n.number(&total.quantity.to_string()))
         .number(l10n.tr("column-sum"), |total| total.sum.map(|sum| l10n.money(sum)).unwrap_or_default())
         .number(l10n.tr("column-labels"), |total| l10n.count(total.labels))
         .or(l10n.tr("totals-none"));
     let back = vec![(l10n.tr("scale-facts"), format!("{PATH}/{name}"))];
-    let layout = PageLayout { sections: vec![part(table, back)], ..PageLayout::default() };
+    let layout = PageLayout { sections: vec![table_section(table, back)], ..PageLayout::default() };
     page.render_sheet(&title(l10n, "totals-title", &name), PATH, &layout)
 }
