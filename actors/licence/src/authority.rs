@@ -29,16 +29,19 @@ pub fn register(context: &mut NodeContext, modules: Option<Vec<String>>) -> Regi
         registry,
         directory: context.directory.clone(),
         modules,
-        trouble: watch::Sender::default(),
+        fault: watch::Sender::default(),
         started: Arc::default(),
     };
-    let room = Semaphore::new(CHECK_INS_MAX);
-    context.requests.route::<CheckInRpc>(CheckIns { authority: authority.clone(), room });
+
+    let permits = Semaphore::new(CHECK_INS_MAX);
+    context.requests.route::<CheckInRpc>(CheckIns { authority: authority.clone(), permits });
     let pages = crate::pages::pages(authority.clone());
+
     let for_restores = authority.clone();
     context.restore_steps.redo(crate::registry::REDO, async move |licence| {
         Ok(for_restores.registry().await?.install_again(&licence).await?)
     });
+
     let for_closed = authority.clone();
     let drop_closed = async move || for_closed.drop_closed_stores().await;
     let refresh = async move || authority.refresh().await;
@@ -55,7 +58,7 @@ pub(crate) struct LicenceAuthority {
     registry: Registry,
     directory: DirectoryCache,
     modules: Option<Vec<String>>,
-    pub(crate) trouble: watch::Sender<Option<LicenceFault>>,
+    pub(crate) fault: watch::Sender<Option<LicenceFault>>,
     started: Arc<OnceCell<()>>,
 }
 
@@ -86,9 +89,10 @@ impl LicenceAuthority {
 
     pub(crate) async fn refresh(&self) -> Result<SeatPool, RegistryError> {
         let pool = self.registry().await?.keep_alive().await?;
-        let trouble = pool.fault();
-        if self.trouble.send_replace(trouble) != trouble
-            && let Some(LicenceFault { reason, days_left, .. }) = trouble
+        let fault = pool.fault();
+        let previous = self.fault.send_replace(fault);
+        if previous != fault
+            && let Some(LicenceFault { reason, days_left, .. }) = fault
         {
             tracing::warn!(%reason, days_left, "the licence needs attention");
         }
@@ -98,12 +102,12 @@ impl LicenceAuthority {
 
 struct CheckIns {
     authority: LicenceAuthority,
-    room: Semaphore,
+    permits: Semaphore,
 }
 
 impl CheckIns {
-    fn take_place(&self) -> Result<SemaphorePermit<'_>, RequestRefusal> {
-        self.room.try_acquire().map_err(|_| RequestRefusal::other("too many stores are checking in: try again"))
+    fn acquire_permit(&self) -> Result<SemaphorePermit<'_>, RequestRefusal> {
+        self.permits.try_acquire().map_err(|_| RequestRefusal::other("too many stores are checking in: try again"))
     }
 }
 
@@ -114,11 +118,11 @@ impl Responder<CheckInRpc> for CheckIns {
             return Err(RequestRefusal::other("the store was closed"));
         }
         // A check-in that finds no room is not worth decoding.
-        self.take_place().map(drop)
+        self.acquire_permit().map(drop)
     }
 
     async fn respond(&self, from: &Peer, report: CheckIn) -> Result<CheckInGrant, RequestRefusal> {
-        let _place = self.take_place()?;
+        let _permit = self.acquire_permit()?;
         let store = from.name.parse().map_err(RequestRefusal::other)?;
         if !report.is_within_limits() {
             return Err(RequestRefusal::other("the check-in lists too many seats or machines"));

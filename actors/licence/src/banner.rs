@@ -8,24 +8,20 @@ use crate::grace::{GraceStage, LicenceFault};
 use crate::reason::LicenceReason;
 
 /// The banner says what is wrong and what follows from it.
-pub(crate) fn banner(l10n: &Localizer, trouble: LicenceFault) -> Banner {
-    let consequence = match (trouble.reason, trouble.stage, trouble.days_left) {
+pub(crate) fn banner(l10n: &Localizer, fault: LicenceFault) -> Banner {
+    let consequence = match (fault.reason, fault.stage, fault.days_left) {
         (LicenceReason::Expiring, _, Some(days)) => l10n.tr_with("licence-days-left", [("days", days.into())]),
         (_, _, Some(days)) => l10n.tr_with("licence-grace-left", [("days", days.into())]),
         (_, GraceStage::Marked, _) => l10n.tr("licence-tills-marked"),
         (_, GraceStage::Refused, _) => l10n.tr("licence-shifts-refused"),
         _ => String::new(),
     };
-    let text = format!("{} {consequence}", headline(l10n, trouble.reason)).trim_end().to_owned();
-    Banner {
-        text,
-        href: crate::pages::STATUS,
-        is_urgent: matches!(trouble.stage, GraceStage::Supervisor | GraceStage::Refused),
-    }
+    let text = format!("{} {consequence}", headline(l10n, fault.reason)).trim_end().to_owned();
+    Banner { text, href: crate::pages::STATUS, is_urgent: fault.is_severe() }
 }
 
-pub(crate) fn advice(l10n: &Localizer, trouble: LicenceFault) -> Section {
-    Section::new(l10n.tr("licence-what-to-do")).note(remedy(l10n, trouble.reason))
+pub(crate) fn advice(l10n: &Localizer, fault: LicenceFault) -> Section {
+    Section::new(l10n.tr("licence-what-to-do")).note(remedy(l10n, fault.reason))
 }
 
 /// Why a licence file was refused, and what to do.

@@ -8,7 +8,7 @@ use crate::documents::{Allotment, Licence, SeatRelease, Seats};
 use crate::keys::LicencePublicKey;
 use crate::signed::Signed;
 
-/// Per store.
+/// One store has at most this many machines.
 pub const MACHINES_MAX: usize = 1_000;
 const PRODUCTS_MAX: usize = 16;
 const MODULES_MAX: usize = 16;
@@ -24,7 +24,7 @@ impl LinkRequest for CheckInRpc {
     type Response = CheckInGrant;
 }
 
-/// Sent every minute. Safe to repeat.
+/// A store sends this every minute. It is safe to repeat.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CheckIn {
     pub store_key: LicencePublicKey,
@@ -62,9 +62,9 @@ pub(crate) fn is_plausible(seats: &Seats) -> bool {
 pub struct LicensedMachine {
     pub till: TillId,
     pub product: String,
-    /// Helps people recognise the computer.
+    /// The name helps people recognise the computer.
     pub name: String,
-    /// Its last heartbeat.
+    /// This is the time of its last heartbeat.
     pub seen_ms: i64,
     pub has_seat: bool,
 }
@@ -72,7 +72,7 @@ pub struct LicensedMachine {
 /// The answer to a [`CheckIn`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CheckInGrant {
-    /// Signs allotments.
+    /// This key signs allotments.
     pub authority: LicencePublicKey,
     /// The newest licence ever installed, even if it was removed since.
     pub licence: Option<Signed<Licence>>,

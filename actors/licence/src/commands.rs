@@ -60,8 +60,8 @@ pub enum LicenceAction {
     },
     /// Free the seat of a dead machine, or all seats of a store that is gone.
     Drop {
-        #[arg(value_name = "STORE[/TILL]", value_parser = place)]
-        place: (StoreId, Option<TillId>),
+        #[arg(value_name = "STORE[/TILL]", value_parser = parse_seat_owner)]
+        place: SeatOwner,
         #[command(flatten)]
         at: HqLocation,
     },
@@ -73,11 +73,32 @@ pub enum LicenceAction {
     Issue(vendor::IssueArgs),
 }
 
-fn place(text: &str) -> anyhow::Result<(StoreId, Option<TillId>)> {
-    Ok(match text.split_once('/') {
-        Some((store, till)) => (store.parse()?, Some(TillId(till.parse().context("the till must be a number")?))),
-        None => (text.parse()?, None),
-    })
+/// Without a till, the whole store is meant.
+#[derive(Clone, Debug)]
+pub struct SeatOwner {
+    store: StoreId,
+    till: Option<TillId>,
+}
+
+fn parse_seat_owner(text: &str) -> anyhow::Result<SeatOwner> {
+    let Some((store, till)) = text.split_once('/') else { return Ok(SeatOwner { store: text.parse()?, till: None }) };
+    let store = store.parse()?;
+    let till = till.parse().context("the till must be a number")?;
+    Ok(SeatOwner { store, till: Some(TillId(till)) })
+}
+
+impl LicenceAction {
+    /// Commands that show times use the head office's clock.
+    async fn clock(&self) -> anyhow::Result<Clock> {
+        match self {
+            Self::Status { at, .. }
+            | Self::Install { at, .. }
+            | Self::Machines { at, .. }
+            | Self::Stores(at)
+            | Self::Remove(at) => Ok(at.clock().await?),
+            Self::Drop { .. } | Self::Inspect { .. } | Self::Keygen(_) | Self::Issue(_) => Ok(Clock::system()),
+        }
+    }
 }
 
 impl RunCommand for LicenceCommand {
@@ -85,17 +106,9 @@ impl RunCommand for LicenceCommand {
         let LicenceCommand::Licence(action) = self;
         let l10n = english();
         let mut exit = ExitCode::SUCCESS;
-        let clock = match &action {
-            LicenceAction::Status { at, .. }
-            | LicenceAction::Install { at, .. }
-            | LicenceAction::Machines { at, .. } => at.clock().await?,
-            LicenceAction::Stores(at) | LicenceAction::Remove(at) => at.clock().await?,
-            LicenceAction::Drop { .. }
-            | LicenceAction::Inspect { .. }
-            | LicenceAction::Keygen(_)
-            | LicenceAction::Issue(_) => Clock::system(),
-        };
+        let clock = action.clock().await?;
         let open = async |at: HqLocation| anyhow::Ok(Registry::new(at.existing().await?, clock.clone()));
+
         let output = match action {
             LicenceAction::Status { check, at } => {
                 let pool = open(at).await?.pool().await?;
@@ -104,29 +117,15 @@ impl RunCommand for LicenceCommand {
                 }
                 status(&pool, &clock)
             }
-            LicenceAction::Inspect { file } => {
-                let (_, terms) = read_licence(&file)?;
-                std::io::stdout().write_all(lines(&tables::terms(&l10n, &terms)).as_bytes())?;
-                return if terms.has_expired(clock.now_ms()) {
-                    Err(refusal(&file, LicenceReason::Expired))
-                } else {
-                    Ok(exit)
-                };
-            }
-            LicenceAction::Install { file, at } => {
-                let (licence, _) = read_licence(&file)?;
-                match Registry::new(at.open().await?, clock.clone()).install(&licence).await {
-                    Err(RegistryError::Refused(PoolError::Licence(reason))) => return Err(refusal(&file, reason)),
-                    pool => format!("{}\n{}", l10n.tr("pool-installed"), status(&pool?, &clock)),
-                }
-            }
+            LicenceAction::Inspect { file } => return inspect(&file, &clock),
+            LicenceAction::Install { file, at } => install(&file, at, &clock).await?,
             LicenceAction::Stores(at) => render::text(&tables::stores(&l10n, &open(at).await?.stores().await?, &clock)),
             LicenceAction::Machines { store, at } => {
                 let shares = open(at).await?.find_stores(store.as_ref().map(StoreId::as_str), None).await?;
                 anyhow::ensure!(store.is_none() || !shares.is_empty(), PoolError::NotFound);
                 render::text(&tables::machines(&l10n, &shares, &clock))
             }
-            LicenceAction::Drop { place: (store, till), at } => {
+            LicenceAction::Drop { place: SeatOwner { store, till }, at } => {
                 match till {
                     Some(till) => open(at).await?.drop_machine(&store, till).await?,
                     None => open(at).await?.drop_store(&store).await?,
@@ -139,6 +138,26 @@ impl RunCommand for LicenceCommand {
         };
         std::io::stdout().write_all(output.as_bytes())?;
         Ok(exit)
+    }
+}
+
+/// The terms of an expired licence are printed too, before it is refused.
+fn inspect(file: &Path, clock: &Clock) -> anyhow::Result<ExitCode> {
+    let (_, terms) = read_licence(file)?;
+    std::io::stdout().write_all(lines(&tables::terms(&english(), &terms)).as_bytes())?;
+    if terms.has_expired(clock.now_ms()) {
+        return Err(refusal(file, LicenceReason::Expired));
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+async fn install(file: &Path, at: HqLocation, clock: &Clock) -> anyhow::Result<String> {
+    let (licence, _) = read_licence(file)?;
+    let registry = Registry::new(at.open().await?, clock.clone());
+    match registry.install(&licence).await {
+        Ok(pool) => Ok(format!("{}\n{}", english().tr("pool-installed"), status(&pool, clock))),
+        Err(RegistryError::Refused(PoolError::Licence(reason))) => Err(refusal(file, reason)),
+        Err(error) => Err(error.into()),
     }
 }
 
@@ -168,12 +187,13 @@ fn refusal(file: &Path, reason: LicenceReason) -> anyhow::Error {
 fn status(pool: &SeatPool, clock: &Clock) -> String {
     let l10n = english();
     let state = match (pool.fault(), pool.terms()) {
-        (Some(trouble), _) => {
-            format!("{}\n{}", banner::banner(&l10n, trouble).text, banner::remedy(&l10n, trouble.reason))
+        (Some(fault), _) => {
+            format!("{}\n{}", banner::banner(&l10n, fault).text, banner::remedy(&l10n, fault.reason))
         }
         (None, Some(_)) => l10n.tr("pool-valid"),
         (None, None) => l10n.tr("pool-no-licence"),
     };
+
     let mut parts = vec![state + "\n", lines(&tables::chain(&l10n, pool, clock))];
     if let Some(terms) = pool.terms() {
         parts.extend([lines(&tables::terms(&l10n, terms)), render::text(&tables::seats(pool))]);

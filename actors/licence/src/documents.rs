@@ -63,7 +63,7 @@ pub enum AfterGrace {
 pub struct Entitlement {
     pub seats: u32,
     pub overage_percent: u16,
-    /// `None`: all of them.
+    /// Without a list, all modules are included.
     pub modules: Option<BTreeSet<String>>,
 }
 
@@ -96,12 +96,14 @@ impl Licence {
 
     /// Whether it may replace `current` in the chain whose head office has the key `authority`. The same licence may.
     pub fn may_replace(&self, current: Option<&Licence>, authority: &LicencePublicKey) -> Result<(), LicenceReason> {
-        let ours = match &self.chain {
+        let is_for_this_chain = match &self.chain {
             Some(chain) => *chain == authority.chain_id(),
             None => current.is_none_or(|current| current.customer == self.customer),
         };
+        if !is_for_this_chain {
+            return Err(LicenceReason::Foreign);
+        }
         match current {
-            _ if !ours => Err(LicenceReason::Foreign),
             Some(current) if self.serial <= current.serial && self != current => Err(LicenceReason::Older),
             _ => Ok(()),
         }
@@ -112,9 +114,9 @@ impl Licence {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Allotment {
     pub store: StoreId,
-    /// Signs the store's leases and releases.
+    /// This key signs the store's leases and releases.
     pub store_key: LicencePublicKey,
-    /// Never decreases under one authority key, even across a restore. Stays the same while the share does.
+    /// It never decreases under one authority key, even across a restore, and stays the same while the share does.
     pub serial: u64,
     /// `None`: the chain never had a licence, and `seats` sets no limit.
     pub licence_serial: Option<u64>,

@@ -24,7 +24,7 @@ impl Computer {
         Computer::read(Path::new("/"))
     }
 
-    /// The Linux system mounted at `root`.
+    /// Reads the Linux system mounted at `root`.
     pub fn read(root: &Path) -> Computer {
         let ids = [
             first_text(root, &["sys/class/dmi/id/product_uuid", "proc/device-tree/serial-number"]),
@@ -39,8 +39,18 @@ impl Computer {
 
     /// Whether two of the four `parts` are this computer's. Where fewer can be compared, those must match.
     pub fn matches(&self, parts: &[String]) -> bool {
-        let known = self.parts.iter().zip(parts).filter(|(ours, theirs)| !ours.is_empty() && !theirs.is_empty());
-        known.clone().filter(|(ours, theirs)| ours == theirs).count() >= known.count().min(MATCHES_MIN)
+        let mut compared = 0;
+        let mut equal = 0;
+        for (ours, theirs) in self.parts.iter().zip(parts) {
+            if ours.is_empty() || theirs.is_empty() {
+                continue;
+            }
+            compared += 1;
+            if ours == theirs {
+                equal += 1;
+            }
+        }
+        equal >= MATCHES_MIN.min(compared)
     }
 }
 

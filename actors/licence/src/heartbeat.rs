@@ -18,9 +18,9 @@ use crate::time::MINUTE_MS;
 pub const LEASE_MS: i64 = 10 * MINUTE_MS;
 /// The pause between heartbeats of a till, and between check-ins of a store.
 pub(crate) const PAUSE: Duration = Duration::from_secs(60);
-/// The same while a seat or an answer is missing.
+/// This is the pause while a seat or an answer is missing.
 pub(crate) const SHORT_PAUSE: Duration = Duration::from_secs(5);
-/// The same while the line is down, when trying sends nothing.
+/// This is the pause while the line is down, when trying sends nothing.
 pub(crate) const OFFLINE_PAUSE: Duration = Duration::from_secs(1);
 
 /// A till takes, renews or gives back its seat at its store.
@@ -97,11 +97,14 @@ impl From<VerifiedGrant> for CheckInGrant {
 impl VerifiedGrant {
     /// Refuses to go back to an older licence, to an older allotment, or to no licence at all.
     pub(crate) fn may_replace(&self, current: Option<&VerifiedGrant>) -> Result<(), LicenceReason> {
-        let held = current.and_then(|current| current.licence.as_ref());
-        let Some(licence) = &self.licence else { return held.map_or(Ok(()), |_| Err(LicenceReason::Removed)) };
+        let Some(licence) = &self.licence else {
+            let had_licence = current.is_some_and(|current| current.licence.is_some());
+            return if had_licence { Err(LicenceReason::Removed) } else { Ok(()) };
+        };
+
         // A head office that was set up anew is another chain to the vendor, whose serials may start again.
         let current = current.filter(|current| current.grant.authority == self.grant.authority);
-        licence.may_replace(current.and(held), &self.grant.authority)?;
+        licence.may_replace(current.and_then(|current| current.licence.as_ref()), &self.grant.authority)?;
         match current {
             Some(current) if self.allotment.serial < current.allotment.serial => Err(LicenceReason::Older),
             _ => Ok(()),
@@ -111,20 +114,21 @@ impl VerifiedGrant {
     /// Returns the fault that concerns all the store's tills at the trusted time `now_ms`.
     pub(crate) fn fault(&self, now_ms: i64) -> Option<LicenceFault> {
         let Allotment { removed_ms, module_grace_ms, issued_ms, remark, .. } = self.allotment;
-        match &self.licence {
-            Some(licence) => {
-                let ladder = grace::fault(licence, removed_ms, issued_ms, now_ms);
-                LicenceFault::worst(ladder.into_iter().chain(grace::of_module(licence, module_grace_ms, now_ms)))
-            }
-            None => (remark == Some(LicenceReason::Unlicensed))
-                .then(|| LicenceFault::new(LicenceReason::Unlicensed, GraceStage::Marked)),
-        }
+        let Some(licence) = &self.licence else {
+            let is_unlicensed = remark == Some(LicenceReason::Unlicensed);
+            return is_unlicensed.then(|| LicenceFault::new(LicenceReason::Unlicensed, GraceStage::Marked));
+        };
+        let licence_fault = grace::fault(licence, removed_ms, issued_ms, now_ms);
+        let module_fault = grace::module_fault(licence, module_grace_ms, now_ms);
+        LicenceFault::worst([licence_fault, module_fault].into_iter().flatten())
     }
 
     /// Why a till that finds no free seat is refused. It is not refused while seats cannot be counted.
     pub(crate) fn shortage(&self, now_ms: i64) -> Option<LicenceReason> {
+        if self.licence.is_none() || now_ms >= self.allotment.until_ms {
+            return None;
+        }
         match self.allotment.remark {
-            _ if self.licence.is_none() || now_ms >= self.allotment.until_ms => None,
             Some(LicenceReason::Recounting) => None,
             Some(LicenceReason::TooManyStores) => Some(LicenceReason::TooManyStores),
             _ => Some(LicenceReason::NoSeat),

@@ -39,8 +39,8 @@ impl AppState for LicenceAuthority {
 }
 
 pub(crate) fn pages(authority: LicenceAuthority) -> Pages {
-    let trouble = authority.trouble.subscribe();
-    Pages::new(&MENU, routes, authority).banner(move |l10n, _| Some(banner::banner(l10n, (*trouble.borrow())?)))
+    let fault = authority.fault.subscribe();
+    Pages::new(&MENU, routes, authority).banner(move |l10n, _| Some(banner::banner(l10n, (*fault.borrow())?)))
 }
 
 fn routes() -> Vec<GuardedRoute> {
@@ -73,45 +73,57 @@ struct LicenceForm {
     till: Option<u32>,
 }
 
-async fn show(tab: &'static str, page: ViewerPage, options: Query<LicenceQuery>) -> HttpResult {
-    let done = options.done.then(|| page.tr(if tab == STATUS { "pool-installed" } else { "pool-dropped" }));
-    render(tab, &page, &options, Flash::done(done)).await
+async fn show(tab: &'static str, page: ViewerPage, query: Query<LicenceQuery>) -> HttpResult {
+    let done = query.done.then(|| page.tr(if tab == STATUS { "pool-installed" } else { "pool-dropped" }));
+    render(tab, &page, &query, Flash::done(done)).await
 }
 
 async fn render<R>(
     tab: &'static str,
     page: &Page<R, LicenceAuthority>,
-    options: &LicenceQuery,
+    query: &LicenceQuery,
     flash: Flash,
 ) -> HttpResult {
-    let sections = if tab == STATUS {
-        status(page).await?
-    } else {
-        let only = match options.store.trim() {
-            "" => None,
-            typed => Some(store_called(page, typed).ok_or_else(|| HttpError::not_found(page.tr("pool-not-found")))?),
-        };
-        let limit = options.format.is_none().then_some(ROWS_SHOWN as u64 + 1);
-        let registry = page.registry().await.map_err(HttpError::internal)?;
-        let shares =
-            registry.find_stores(only.as_ref().map(StoreId::as_str), limit).await.map_err(HttpError::internal)?;
-        let clock = &page.site.clock;
-        let (name, title, table) = match tab {
-            STORES => ("licence-stores", "pool-stores", tables::stores(&page.l10n, &shares, clock)),
-            _ => ("licence-machines", "pool-machines", tables::machines(&page.l10n, &shares, clock)),
-        };
-        if let Some(format) = &options.format {
-            return export::respond(name, format, &table);
-        }
-        let list = Section::new(page.tr(title)).note(page.tr("pool-seen-note"));
-        let mut list = list
-            .table(&page.l10n, &table.with_names(&page.site.directory()), &page.tr("pool-empty"), |_| None)
-            .files(tab);
-        let filter = Field::new("store", page.tr("column-store"), FieldKind::Search).optional().with(&options.store);
-        list.filter = Some(Form::get(tab, vec![filter], page.tr("pool-show")));
-        list.forms.extend(page.may(ManageLicence).then(|| drop_form(tab, page)));
-        vec![list]
+    if tab == STATUS {
+        return render_tab(tab, page, status_sections(page).await?, flash);
+    }
+
+    let store = match query.store.trim() {
+        "" => None,
+        typed => Some(find_store(page, typed).ok_or_else(|| HttpError::not_found(page.tr("pool-not-found")))?),
     };
+    let limit = query.format.is_none().then_some(ROWS_SHOWN as u64 + 1);
+    let registry = page.registry().await.map_err(HttpError::internal)?;
+    let shares = registry.find_stores(store.as_ref().map(StoreId::as_str), limit).await.map_err(HttpError::internal)?;
+
+    let clock = &page.site.clock;
+    let (name, title, table) = match tab {
+        STORES => ("licence-stores", "pool-stores", tables::stores(&page.l10n, &shares, clock)),
+        _ => ("licence-machines", "pool-machines", tables::machines(&page.l10n, &shares, clock)),
+    };
+    if let Some(format) = &query.format {
+        return export::respond(name, format, &table);
+    }
+
+    let table = table.with_names(&page.site.directory());
+    let mut list = Section::new(page.tr(title))
+        .note(page.tr("pool-seen-note"))
+        .table(&page.l10n, &table, &page.tr("pool-empty"), |_| None)
+        .files(tab);
+    let filter = Field::new("store", page.tr("column-store"), FieldKind::Search).optional().with(&query.store);
+    list.filter = Some(Form::get(tab, vec![filter], page.tr("pool-show")));
+    if page.may(ManageLicence) {
+        list.forms.push(drop_form(tab, page));
+    }
+    render_tab(tab, page, vec![list], flash)
+}
+
+fn render_tab<R>(
+    tab: &'static str,
+    page: &Page<R, LicenceAuthority>,
+    sections: Vec<Section>,
+    flash: Flash,
+) -> HttpResult {
     let tabs = TABS.map(|(href, label)| (href, page.tr(label))).into();
     page.render_sheet(
         &page.tr("licence-title"),
@@ -121,11 +133,11 @@ async fn render<R>(
 }
 
 /// The tables show names, so a form takes a store's name as well as its code.
-fn store_called<R>(page: &Page<R, LicenceAuthority>, typed: &str) -> Option<StoreId> {
+fn find_store<R>(page: &Page<R, LicenceAuthority>, typed: &str) -> Option<StoreId> {
     page.site.directory().code_of(typed).parse().ok()
 }
 
-async fn status<R>(page: &Page<R, LicenceAuthority>) -> Result<Vec<Section>, HttpError> {
+async fn status_sections<R>(page: &Page<R, LicenceAuthority>) -> Result<Vec<Section>, HttpError> {
     let pool = page.refresh().await.map_err(HttpError::internal)?;
     let l10n = &page.l10n;
     let mut chain = Section::new(page.tr("pool-chain"));
@@ -143,7 +155,11 @@ async fn status<R>(page: &Page<R, LicenceAuthority>) -> Result<Vec<Section>, Htt
         let install = vec![button("install", page.tr("pool-install"))];
         terms.forms.push(Form::post(page.tr("pool-install"), STATUS, install).fields(vec![file]));
     }
-    Ok(pool.fault().map(|trouble| banner::advice(l10n, trouble)).into_iter().chain([chain, terms]).collect())
+
+    match pool.fault() {
+        Some(fault) => Ok(vec![banner::advice(l10n, fault), chain, terms]),
+        None => Ok(vec![chain, terms]),
+    }
 }
 
 fn drop_form<R>(tab: &'static str, page: &Page<R, LicenceAuthority>) -> Form {
@@ -172,7 +188,7 @@ async fn submit(tab: &'static str, page: AdminPage, FormBody(form): FormBody<Len
 async fn apply(tab: &str, page: &AdminPage, form: &LicenceForm) -> Result<(), RegistryError> {
     let registry = page.registry().await?;
     let by = &page.principal.name;
-    let store = || store_called(page, &form.store).ok_or(PoolError::NotFound);
+    let store = || find_store(page, &form.store).ok_or(PoolError::NotFound);
     match tab {
         STATUS => {
             registry.install(&Signed::from_file(form.licence.as_bytes()).map_err(PoolError::from)?).await?;

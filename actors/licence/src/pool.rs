@@ -8,7 +8,7 @@ use domain::ids::TillId;
 use serde::{Deserialize, Serialize};
 
 use crate::check_in::{CheckIn, CheckInGrant, is_plausible};
-use crate::documents::{Allotment, Checkpoint, FREE_TILLS, Licence, OFFLINE_DAYS_MIN, seats_of};
+use crate::documents::{Allotment, Checkpoint, FREE_TILLS, Licence, OFFLINE_DAYS_MIN, Seats, seats_of};
 use crate::grace::{self, GraceStage, LicenceFault};
 use crate::keys::{SecretKey, vendor_keys};
 use crate::reason::LicenceReason;
@@ -57,18 +57,17 @@ pub struct SeatPool {
 
 impl SeatPool {
     pub fn new(key: SecretKey) -> SeatPool {
-        let (time, checkpoint, totals, modules, recount, store_drops_ms) = Default::default();
         SeatPool {
             key,
             licence: None,
             terms: None,
             removed_ms: None,
-            time,
-            checkpoint,
-            totals,
-            modules,
-            recount,
-            store_drops_ms,
+            time: TrustedTime::default(),
+            checkpoint: Checkpoint::default(),
+            totals: PoolTotals::default(),
+            modules: modules::Modules::default(),
+            recount: recount::Recount::default(),
+            store_drops_ms: Vec::new(),
         }
     }
 
@@ -118,17 +117,23 @@ impl SeatPool {
         let Some(terms) = self.terms() else {
             return self.needs_licence().then_some(LicenceFault::new(LicenceReason::Unlicensed, GraceStage::Marked));
         };
-        let short = self.totals.products.iter().filter(|(product, usage)| usage.waiting > self.free(product));
-        let lacks_sites = self.totals.uncovered > 0 || terms.sites.is_some_and(|sites| self.totals.stores > sites);
-        let reasons = short
-            .map(|(product, _)| terms.covers(product, &[]).err().unwrap_or(LicenceReason::NoSeat))
-            .chain(lacks_sites.then_some(LicenceReason::TooManyStores))
-            .chain(self.recount.expected.map(|_| LicenceReason::Recounting));
-        let ladder = grace::fault(terms, self.removed_ms, self.now_ms(), self.now_ms());
-        let module = grace::of_module(terms, self.modules.grace_ms, self.now_ms());
-        LicenceFault::worst(
-            reasons.map(|reason| LicenceFault::new(reason, GraceStage::Administrator)).chain(ladder).chain(module),
-        )
+
+        let notice = |reason| LicenceFault::new(reason, GraceStage::Administrator);
+        let mut faults = Vec::new();
+        for (product, usage) in &self.totals.products {
+            if usage.waiting > self.free(product) {
+                faults.push(notice(terms.covers(product, &[]).err().unwrap_or(LicenceReason::NoSeat)));
+            }
+        }
+        if self.totals.uncovered > 0 || terms.sites.is_some_and(|sites| self.totals.stores > sites) {
+            faults.push(notice(LicenceReason::TooManyStores));
+        }
+        if self.recount.expected.is_some() {
+            faults.push(notice(LicenceReason::Recounting));
+        }
+        faults.extend(grace::fault(terms, self.removed_ms, self.now_ms(), self.now_ms()));
+        faults.extend(grace::module_fault(terms, self.modules.grace_ms, self.now_ms()));
+        LicenceFault::worst(faults)
     }
 
     fn needs_licence(&self) -> bool {
@@ -145,8 +150,12 @@ impl SeatPool {
         if terms.has_expired(time.now_ms()) {
             return Err(LicenceReason::Expired);
         }
+
         self.recount.shift(time.now_ms() - self.now_ms());
-        (self.licence, self.terms, self.removed_ms, self.time) = (Some(licence.clone()), Some(terms), None, time);
+        self.time = time;
+        self.licence = Some(licence.clone());
+        self.terms = Some(terms);
+        self.removed_ms = None;
         self.review_modules();
         Ok(())
     }
@@ -159,8 +168,12 @@ impl SeatPool {
 
     /// Starts the licence's grace. Its terms stay in force.
     pub fn remove(&mut self) -> Result<(), PoolError> {
-        self.terms().ok_or(PoolError::NoLicence)?;
-        self.removed_ms = self.removed_ms.or(Some(self.now_ms()));
+        if self.terms.is_none() {
+            return Err(PoolError::NoLicence);
+        }
+        if self.removed_ms.is_none() {
+            self.removed_ms = Some(self.now_ms());
+        }
         Ok(())
     }
 
@@ -169,53 +182,67 @@ impl SeatPool {
         let before = share.clone();
         let authority = self.key.public();
         // An allotment of another key or store is no error: the store was moved or cloned, and gets a new one.
-        let shown = report.allotment.as_ref().and_then(|shown| shown.verify(&[authority]).ok());
-        let shown = shown.filter(|shown| shown.store == share.store);
-        if let Some(licence) = report.licence.as_ref().filter(|_| report.licence != self.licence)
-            && let Ok(terms) = self.check(licence)
-        {
-            (self.licence, self.terms) = (Some(licence.clone()), Some(terms));
-            self.removed_ms = shown.as_ref().and_then(|shown| shown.removed_ms);
-        }
-        if let Some(shown) = &shown {
-            self.detect_restore(share, shown);
+        let presented = report.allotment.as_ref().and_then(|presented| presented.verify(&[authority]).ok());
+        let presented = presented.filter(|presented| presented.store == share.store);
+        self.recover_licence(report, presented.as_ref());
+        if let Some(presented) = &presented {
+            self.detect_restore(share, presented);
         }
 
-        self.count(share, u32::saturating_sub);
-        if let Some(shown) = &shown {
-            self.settle(share, shown, report);
+        self.subtract_from_totals(share);
+        if let Some(presented) = &presented {
+            self.settle(share, presented, report);
         }
         if before.until_ms.is_none() {
             self.checkpoint.joined += 1;
             self.recount.newcomers += u32::from(share.until_ms.is_none());
         }
         self.end_recount_if_done();
+
         self.allot(share, report);
         share.key = Some(report.store_key);
         share.modules.clone_from(&report.modules);
+
         let dropped = std::mem::take(&mut share.dropped);
-        let machines: Vec<_> = report.machines.iter().filter(|each| !dropped.contains(&each.till)).cloned().collect();
-        let is_due = share.until_ms.is_none_or(|until_ms| until_ms <= self.allotment_end_ms() - RENEW_EVERY_MS)
-            || (self.now_ms() - share.renewed_ms).abs() >= RENEW_EVERY_MS;
-        if is_due || *share != before || share.differs_from(&machines) || self.is_absent(share) {
+        let machines: Vec<_> =
+            report.machines.iter().filter(|machine| !dropped.contains(&machine.till)).cloned().collect();
+        if self.is_renewal_due(share) || *share != before || share.differs_from(&machines) || self.is_absent(share) {
             share.machines = machines;
             self.renew(share);
         }
-        self.count(share, u32::saturating_add);
+        self.add_to_totals(share);
         self.review_modules();
 
         let allotment = Signed::new(&self.allotment(share, report), &self.key);
         CheckInGrant { authority, licence: self.licence.clone(), allotment, dropped }
     }
 
+    /// Takes a store's licence if it is newer than the pool's, as after a restore.
+    fn recover_licence(&mut self, report: &CheckIn, presented: Option<&Allotment>) {
+        if report.licence != self.licence
+            && let Some(licence) = &report.licence
+            && let Ok(terms) = self.check(licence)
+        {
+            self.licence = Some(licence.clone());
+            self.terms = Some(terms);
+            self.removed_ms = presented.and_then(|allotment| allotment.removed_ms);
+        }
+    }
+
+    fn is_renewal_due(&self, share: &StoreShare) -> bool {
+        let can_be_extended =
+            share.until_ms.is_none_or(|until_ms| until_ms <= self.allotment_end_ms() - RENEW_EVERY_MS);
+        can_be_extended || (self.now_ms() - share.renewed_ms).abs() >= RENEW_EVERY_MS
+    }
+
     /// Brings `held` in line with what the store has proved it holds.
-    fn settle(&self, share: &mut StoreShare, shown: &Allotment, report: &CheckIn) {
-        let release = report.release.as_ref().and_then(|release| release.verify(&[shown.store_key]).ok());
+    fn settle(&self, share: &mut StoreShare, presented: &Allotment, report: &CheckIn) {
+        let release = report.release.as_ref().and_then(|release| release.verify(&[presented.store_key]).ok());
         let release = release.filter(|release| {
-            release.store == shown.store && release.serial == shown.serial && is_plausible(&release.keeps)
+            release.store == presented.store && release.serial == presented.serial && is_plausible(&release.keeps)
         });
-        if shown.serial > share.serial && self.now_ms() <= shown.until_ms + SKEW_MS {
-            share.adopt(shown, release.as_ref());
+        if presented.serial > share.serial && self.now_ms() <= presented.until_ms + SKEW_MS {
+            share.adopt(presented, release.as_ref());
         } else if let Some(release) = release.filter(|release| release.serial == share.serial) {
             for (product, usage) in &mut share.products {
                 usage.held = seats_of(&release.keeps, product).min(usage.held).max(usage.allotted);
@@ -230,12 +257,13 @@ impl SeatPool {
             let covered = self.totals.stores.saturating_sub(self.totals.uncovered);
             share.is_uncovered = self.terms().and_then(|terms| terms.sites).is_some_and(|sites| covered >= sites);
         }
+
         for product in report.needed.keys().chain(report.wanted.keys()) {
             share.products.entry(product.clone()).or_default();
         }
         for (product, usage) in &mut share.products {
-            let [needed, wanted] = [&report.needed, &report.wanted]
-                .map(|seats| if share.is_uncovered { 0 } else { seats_of(seats, product) });
+            let needed = if share.is_uncovered { 0 } else { seats_of(&report.needed, product) };
+            let wanted = if share.is_uncovered { 0 } else { seats_of(&report.wanted, product) };
             if !is_frozen {
                 usage.allotted = usage.fair_share(self.totals.usage(product), self.ceiling(product), needed, wanted);
             }
@@ -269,7 +297,7 @@ impl SeatPool {
             Some(_) if share.is_uncovered => Some(LicenceReason::TooManyStores),
             Some(_) => (self.is_recounting() && is_withheld).then_some(LicenceReason::Recounting),
         };
-        let bought = self.terms().filter(|_| !share.is_uncovered).into_iter().flat_map(|terms| terms.products.keys());
+
         Allotment {
             store: share.store.clone(),
             store_key: report.store_key,
@@ -280,10 +308,15 @@ impl SeatPool {
             issued_ms: self.now_ms(),
             until_ms: share.until_ms.unwrap_or_default(),
             seats: share.products.iter().map(|(product, usage)| (product.clone(), usage.allotted)).collect(),
-            spare: bought.map(|product| (product.clone(), self.free(product))).collect(),
+            spare: if share.is_uncovered { Seats::new() } else { self.spare_seats() },
             remark,
             pool: self.checkpoint,
         }
+    }
+
+    fn spare_seats(&self) -> Seats {
+        let Some(terms) = self.terms() else { return Seats::new() };
+        terms.products.keys().map(|product| (product.clone(), self.free(product))).collect()
     }
 
     /// Allotments that ended before this can be swept. None can during a recount: they may have been extended.
@@ -300,7 +333,9 @@ impl SeatPool {
 
     /// Frees the seats of a store that is gone. If it does check in again, it starts as a new one.
     pub fn drop_store(&mut self, share: &mut StoreShare) -> Result<(), PoolError> {
-        share.until_ms.ok_or(PoolError::NotFound)?;
+        if share.until_ms.is_none() {
+            return Err(PoolError::NotFound);
+        }
         if share.products.values().any(|usage| usage.held > 0) {
             let now_ms = self.now_ms();
             self.store_drops_ms.retain(|at_ms| (now_ms - at_ms).abs() < STORE_DROPS_PERIOD_MS);
@@ -315,16 +350,18 @@ impl SeatPool {
 
     /// The store is told at its next check-in, and frees the seat.
     pub fn drop_machine(&mut self, share: &mut StoreShare, till: TillId) -> Result<(), PoolError> {
-        share.machines.iter().find(|machine| machine.till == till).ok_or(PoolError::NotFound)?;
-        self.count(share, u32::saturating_sub);
+        if !share.machines.iter().any(|machine| machine.till == till) {
+            return Err(PoolError::NotFound);
+        }
+        self.subtract_from_totals(share);
         share.machines.retain(|machine| machine.till != till);
         share.dropped.push(till);
-        self.count(share, u32::saturating_add);
+        self.add_to_totals(share);
         Ok(())
     }
 
     fn evict(&mut self, share: &mut StoreShare) {
-        self.count(share, u32::saturating_sub);
+        self.subtract_from_totals(share);
         // The serial keeps the store's last allotment from looking like a forgotten one.
         *share = StoreShare { serial: self.next_revision(), ..StoreShare::new(share.store.clone()) };
         self.review_modules();
@@ -340,8 +377,11 @@ impl SeatPool {
         share.serial <= self.recount.skipped.end
     }
 
-    fn count(&mut self, share: &StoreShare, combine: fn(u32, u32) -> u32) {
-        let is_absent = self.is_absent(share);
-        self.totals.count(share, is_absent, combine);
+    fn add_to_totals(&mut self, share: &StoreShare) {
+        self.totals.count(share, self.is_absent(share), u32::saturating_add);
+    }
+
+    fn subtract_from_totals(&mut self, share: &StoreShare) {
+        self.totals.count(share, self.is_absent(share), u32::saturating_sub);
     }
 }

@@ -20,7 +20,7 @@ use strum::{EnumIter, IntoStaticStr};
 )]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "kebab-case")]
-#[error("{}: {}", self.code(), self.entry().1)]
+#[error("{}: {}", self.code(), self.description())]
 pub enum LicenceReason {
     Unreadable,
     WrongKind,
@@ -43,7 +43,13 @@ pub enum LicenceReason {
 impl LicenceReason {
     /// Names the reason's page in `docs/reference/errors`.
     pub fn code(self) -> &'static str {
-        self.entry().0
+        let (code, _) = self.entry();
+        code
+    }
+
+    fn description(self) -> &'static str {
+        let (_, description) = self.entry();
+        description
     }
 
     /// For example `no-seat`.

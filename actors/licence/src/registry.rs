@@ -26,7 +26,7 @@ const POOL: &str = "pool";
 const AREA: &str = crate::RECOVERY.area;
 /// The kind of [`Redo`] whose state is a licence.
 pub(crate) const REDO: &str = "licence";
-/// Per transaction.
+/// One transaction sweeps at most this many stores.
 const SWEPT_MAX: u64 = 100;
 
 #[derive(Debug, thiserror::Error)]
@@ -49,12 +49,12 @@ pub struct Registry {
     database: Database,
     clock: Clock,
     /// Writers queue here instead of each holding a connection that receipts need.
-    turn: Arc<Mutex<()>>,
+    write_lock: Arc<Mutex<()>>,
 }
 
 impl Registry {
     pub fn new(database: Database, clock: Clock) -> Registry {
-        Registry { database, clock, turn: Arc::default() }
+        Registry { database, clock, write_lock: Arc::default() }
     }
 
     /// The pool as of now. The first call creates it, and with it the chain's id.
@@ -67,7 +67,7 @@ impl Registry {
         self.find_stores(None, None).await
     }
 
-    /// The same without reading their shares.
+    /// Returns the codes of the stores in the pool, without reading their shares.
     pub(crate) async fn store_codes(&self) -> RegistryResult<Vec<String>> {
         let in_pool = Entity::find().filter(Column::UntilMs.is_not_null());
         Ok(in_pool.select_only().column(Column::Store).fetch_column(&self.database.reader).await?)
@@ -75,7 +75,7 @@ impl Registry {
 
     pub(crate) async fn find_stores(&self, code: Option<&str>, limit: Option<u64>) -> RegistryResult<Vec<StoreShare>> {
         let found = code.map_or_else(Entity::find, Entity::find_by_id).filter(Column::UntilMs.is_not_null());
-        Ok(shares(&self.database.reader, found.order_by_asc(Column::Store).limit(limit)).await?)
+        Ok(load_shares(&self.database.reader, found.order_by_asc(Column::Store).limit(limit)).await?)
     }
 
     /// `modules` are the head office's own, or `None` from a process that does not run them.
@@ -100,7 +100,7 @@ impl Registry {
 
     pub async fn install(&self, licence: &Signed<Licence>) -> RegistryResult<SeatPool> {
         let pool = self.change_pool(|pool| Ok(pool.install(licence, self.clock.now_ms())?)).await?;
-        self.note(TrailAction::new(AREA, "added", licensee(&pool)).redone_by(Redo::step(REDO, licence))).await?;
+        self.write_trail(TrailAction::new(AREA, "added", licensee(&pool)).redone_by(Redo::step(REDO, licence))).await?;
         Ok(pool)
     }
 
@@ -113,13 +113,13 @@ impl Registry {
         }
     }
 
-    async fn note(&self, action: TrailAction) -> RegistryResult<()> {
+    async fn write_trail(&self, action: TrailAction) -> RegistryResult<()> {
         Ok(trail::write(&self.database.writer, &action).await.map(drop)?)
     }
 
     pub async fn remove(&self) -> RegistryResult<SeatPool> {
         let pool = self.change_pool(SeatPool::remove).await?;
-        self.note(TrailAction::new(AREA, "removed", licensee(&pool))).await?;
+        self.write_trail(TrailAction::new(AREA, "removed", licensee(&pool))).await?;
         Ok(pool)
     }
 
@@ -130,12 +130,12 @@ impl Registry {
 
     pub async fn drop_store(&self, store: &StoreId) -> RegistryResult<()> {
         self.change_share(store, SeatPool::drop_store).await?;
-        self.note(TrailAction::new(AREA, "removed", store.as_str())).await
+        self.write_trail(TrailAction::new(AREA, "removed", store.as_str())).await
     }
 
     pub async fn drop_machine(&self, store: &StoreId, till: TillId) -> RegistryResult<()> {
         self.change_share(store, |pool, share| pool.drop_machine(share, till)).await?;
-        self.note(TrailAction::new(AREA, "removed", &format!("{store}/{till}"))).await
+        self.write_trail(TrailAction::new(AREA, "removed", &format!("{store}/{till}"))).await
     }
 
     async fn change_pool(&self, rule: impl Fn(&mut SeatPool) -> Result<(), PoolError>) -> RegistryResult<SeatPool> {
@@ -162,34 +162,39 @@ impl Registry {
         let saved = state::load::<SeatPool>(reader, POOL).await?.filter(|pool| !pool.is_stale(clock_ms));
         if let Some(mut pool) = saved.map(SeatPool::verified) {
             pool.tick(clock_ms);
-            let before = (pool, share(reader, store).await?);
-            let mut after = before.clone();
-            let answer = rule(&mut after.0, &mut after.1)?;
-            if after == before {
+            let share = load_share(reader, store).await?;
+            let mut new_pool = pool.clone();
+            let mut new_share = share.clone();
+            let answer = rule(&mut new_pool, &mut new_share)?;
+            if new_pool == pool && new_share == share {
                 return Ok(answer);
             }
         }
 
-        let _turn = self.turn.lock().await;
+        let _guard = self.write_lock.lock().await;
         let transaction = self.database.begin().await?;
-        let initial = SeatPool::new(SecretKey::generate());
-        state::lock(&transaction, POOL, &initial).await?;
-        let mut pool = state::load(&transaction, POOL).await?.map_or(initial, SeatPool::verified);
-        pool.tick(self.clock.now_ms());
-        // Without the order, PostgreSQL may scan every store instead of using the index.
-        let lapsed = Entity::find().filter(Column::UntilMs.lt(pool.lapsed_before_ms())).order_by_asc(Column::UntilMs);
-        for mut share in shares(&transaction, lapsed.limit(SWEPT_MAX)).await? {
-            pool.sweep(&mut share);
-            save(&transaction, &share).await?;
-        }
-        let mut share = share(&transaction, store).await?;
+        let mut pool = self.lock_pool(&transaction).await?;
+        sweep_lapsed(&transaction, &mut pool).await?;
+
+        let mut share = load_share(&transaction, store).await?;
         let answer = rule(&mut pool, &mut share);
-        if let Some(share) = share.filter(|_| answer.is_ok()) {
-            save(&transaction, &share).await?;
+        if answer.is_ok()
+            && let Some(share) = share
+        {
+            save_share(&transaction, &share).await?;
         }
         state::save(&transaction, POOL, &pool).await?;
         transaction.commit().await?;
         Ok(answer?)
+    }
+
+    /// Returns the pool as of now, and keeps other writers out until the transaction ends.
+    async fn lock_pool(&self, transaction: &dyn Executor) -> Result<SeatPool, DbErr> {
+        let initial = SeatPool::new(SecretKey::generate());
+        state::lock(transaction, POOL, &initial).await?;
+        let mut pool = state::load(transaction, POOL).await?.map_or(initial, SeatPool::verified);
+        pool.tick(self.clock.now_ms());
+        Ok(pool)
     }
 }
 
@@ -197,16 +202,26 @@ fn licensee(pool: &SeatPool) -> &str {
     pool.terms().map_or("", |terms| &terms.customer)
 }
 
-async fn shares(db: &dyn Executor, query: Select<Entity>) -> Result<Vec<StoreShare>, DbErr> {
+async fn sweep_lapsed(db: &dyn Executor, pool: &mut SeatPool) -> Result<(), DbErr> {
+    // Without the order, PostgreSQL may scan every store instead of using the index.
+    let lapsed = Entity::find().filter(Column::UntilMs.lt(pool.lapsed_before_ms())).order_by_asc(Column::UntilMs);
+    for mut share in load_shares(db, lapsed.limit(SWEPT_MAX)).await? {
+        pool.sweep(&mut share);
+        save_share(db, &share).await?;
+    }
+    Ok(())
+}
+
+async fn load_shares(db: &dyn Executor, query: Select<Entity>) -> Result<Vec<StoreShare>, DbErr> {
     query.fetch_all(db).await?.iter().map(|row| from_json(&row.body)).collect()
 }
 
-async fn share(db: &dyn Executor, store: Option<&StoreId>) -> Result<Option<StoreShare>, DbErr> {
+async fn load_share(db: &dyn Executor, store: Option<&StoreId>) -> Result<Option<StoreShare>, DbErr> {
     let Some(store) = store else { return Ok(None) };
-    Ok(shares(db, Entity::find_by_id(store.as_str())).await?.pop())
+    Ok(load_shares(db, Entity::find_by_id(store.as_str())).await?.pop())
 }
 
-async fn save(db: &dyn Executor, share: &StoreShare) -> Result<(), DbErr> {
+async fn save_share(db: &dyn Executor, share: &StoreShare) -> Result<(), DbErr> {
     let row = Model { store: share.store.to_string(), until_ms: share.until_ms, body: to_json(share)? };
     let replace = OnConflict::column(Column::Store).update_columns([Column::UntilMs, Column::Body]).to_owned();
     Entity::insert(row.into_active_model()).on_conflict(replace).execute(db).await.map(drop)

@@ -38,13 +38,14 @@ impl<D: Signable> Signed<D> {
         Signed { base64: BASE64_NOPAD.encode(&key.sign(&text)), kind: PhantomData }
     }
 
-    /// The document, if one of the `trusted` keys signed it. Fails with one of the first four reasons.
+    /// Returns the document, if one of the `trusted` keys signed it. Fails with one of the first four reasons.
     pub fn verify(&self, trusted: &[LicencePublicKey]) -> Result<D, LicenceReason> {
         let bytes = BASE64_NOPAD.decode(self.base64.as_bytes()).map_err(|_| LicenceReason::Unreadable)?;
         let (key, rest) = bytes.split_first_chunk::<32>().ok_or(LicenceReason::Unreadable)?;
         let (signature, text) = rest.split_first_chunk::<64>().ok_or(LicenceReason::Unreadable)?;
         let named = text.strip_prefix(FORMAT.as_bytes()).ok_or(LicenceReason::Unreadable)?;
         let json = named.strip_prefix(format!("{}/", D::KIND).as_bytes()).ok_or(LicenceReason::WrongKind)?;
+
         let key = trusted.iter().find(|trusted| trusted.0 == *key).ok_or(LicenceReason::UnknownKey)?;
         if !key.has_signed(text, signature) {
             return Err(LicenceReason::Forged);
@@ -65,7 +66,9 @@ impl<D: Signable> Signed<D> {
         if file.len() > FILE_BYTES_MAX {
             return Err(LicenceReason::Unreadable);
         }
-        let mut text = encoding_rs::UTF_8.decode(file).0.into_owned();
+
+        let (text, ..) = encoding_rs::UTF_8.decode(file);
+        let mut text = text.into_owned();
         text.retain(|sign| sign.is_ascii_alphanumeric() || "+/-–—".contains(sign));
         let (_, rest) = text.split_once("BEGINOPENSTORE").ok_or(LicenceReason::Unreadable)?;
         let (inside, _) = rest.split_once("ENDOPENSTORE").ok_or(LicenceReason::Unreadable)?;

@@ -12,7 +12,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 const NAME: &str = "licence.json";
-/// Several times what a store with the most machines needs.
+/// This is several times what a store with the most machines needs.
 const BYTES_MAX: u64 = 4 << 20;
 /// A store's file holds its signing key.
 const OWNER_ONLY: u32 = 0o600;
@@ -28,8 +28,7 @@ pub(crate) struct StateFile<T> {
 impl<T: Default + Serialize + DeserializeOwned + Send + 'static> StateFile<T> {
     pub(crate) fn open(folder: &Path) -> Arc<StateFile<T>> {
         let path = folder.join(NAME);
-        let text = File::open(&path).and_then(|file| io::read_to_string(file.take(BYTES_MAX)));
-        let state = text.and_then(|text| Ok(serde_json::from_str::<T>(&text)?)).unwrap_or_else(|error| {
+        let state = Self::read(&path).unwrap_or_else(|error| {
             if error.kind() != io::ErrorKind::NotFound {
                 tracing::warn!(file = %path.display(), %error, "cannot read the licence state");
             }
@@ -41,6 +40,11 @@ impl<T: Default + Serialize + DeserializeOwned + Send + 'static> StateFile<T> {
             written: Mutex::default(),
             is_saved: AtomicBool::new(true),
         })
+    }
+
+    fn read(path: &Path) -> io::Result<T> {
+        let text = io::read_to_string(File::open(path)?.take(BYTES_MAX))?;
+        Ok(serde_json::from_str(&text)?)
     }
 
     pub(crate) fn lock(&self) -> MutexGuard<'_, T> {
@@ -55,20 +59,22 @@ impl<T: Default + Serialize + DeserializeOwned + Send + 'static> StateFile<T> {
     /// Callers that wait at the same time share one write.
     pub(crate) async fn save(self: &Arc<Self>) {
         let this = self.clone();
-        let done = tokio::task::spawn_blocking(move || this.write()).await.unwrap_or_else(|error| Err(error.into()));
-        let is_saved = done.inspect_err(|error| tracing::warn!(%error, "cannot save the licence state")).is_ok();
-        self.is_saved.store(is_saved, Ordering::Release);
+        let result = tokio::task::spawn_blocking(move || this.write()).await.unwrap_or_else(|error| Err(error.into()));
+        if let Err(error) = &result {
+            tracing::warn!(%error, "cannot save the licence state");
+        }
+        self.is_saved.store(result.is_ok(), Ordering::Release);
     }
 
     fn write(&self) -> io::Result<()> {
         let mut written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
         let bytes = serde_json::to_vec(&*self.lock())?;
         if bytes != *written || !self.path.exists() {
-            let fresh = self.path.with_extension("new");
-            let mut file = File::options().write(true).create(true).truncate(true).mode(OWNER_ONLY).open(&fresh)?;
+            let temporary = self.path.with_extension("new");
+            let mut file = File::options().write(true).create(true).truncate(true).mode(OWNER_ONLY).open(&temporary)?;
             file.write_all(&bytes)?;
             file.sync_all()?;
-            fs::rename(fresh, &self.path)?;
+            fs::rename(temporary, &self.path)?;
             File::open(self.path.with_file_name("."))?.sync_all()?;
             *written = bytes;
         }

@@ -26,7 +26,7 @@ use tokio::time::{Instant, sleep, timeout};
 
 use crate::check_in::CheckInRpc;
 use crate::documents::Seats;
-use crate::grace::{GraceStage, LicenceFault};
+use crate::grace::LicenceFault;
 use crate::heartbeat::{Heartbeat, HeartbeatReason, HeartbeatReply, HeartbeatRpc, OFFLINE_PAUSE, PAUSE, SHORT_PAUSE};
 use crate::reason::LicenceReason;
 use crate::state_file::StateFile;
@@ -45,15 +45,16 @@ pub fn register(
 ) -> Registration {
     let agent = StoreAgent {
         store: store.clone(),
-        expected: Arc::new(numbers(tills)),
+        expected: Arc::new(till_numbers(tills)),
         product: context.sections.get().copied().unwrap_or_default(),
         modules,
         clock: context.clock.clone(),
         directory: context.directory.clone(),
         upstream,
         leases: StateFile::open(&context.folder),
-        last: Arc::default(),
+        last_attempt: Arc::default(),
     };
+
     context.requests.route::<HeartbeatRpc>(agent.clone());
     let pages = page::pages(agent.clone());
     context.tree.group("licence", Strategy::OneForOne);
@@ -64,7 +65,7 @@ pub fn register(
 /// Refuses a new till that the licence has no room for. Goes by what the store server last saved in `folder`, so it
 /// works beside a running server and without the head office.
 pub fn may_add_till(folder: &Path, existing: &[String], till: TillId, clock: &Clock) -> anyhow::Result<()> {
-    let allowed = StateFile::<Leases>::open(folder).lock().may_add(&numbers(existing), till, clock.now_ms());
+    let allowed = StateFile::<Leases>::open(folder).lock().may_add(&till_numbers(existing), till, clock.now_ms());
     allowed.map_err(|reason| {
         let advice = match reason {
             LicenceReason::NoSeat => "Revoke a till that is no longer used, or install a licence with more seats",
@@ -75,12 +76,12 @@ pub fn may_add_till(folder: &Path, existing: &[String], till: TillId, clock: &Cl
 }
 
 /// Reads the till's number from `S1/3` or `3`.
-fn number(name: &str) -> Option<TillId> {
+fn till_number(name: &str) -> Option<TillId> {
     name.rsplit('/').next()?.parse().ok().map(TillId)
 }
 
-fn numbers(names: &[String]) -> BTreeSet<TillId> {
-    names.iter().filter_map(|name| number(name)).collect()
+fn till_numbers(names: &[String]) -> BTreeSet<TillId> {
+    names.iter().filter_map(|name| till_number(name)).collect()
 }
 
 /// Clones share one state.
@@ -95,12 +96,18 @@ pub struct StoreAgent {
     upstream: ActorRef<Question>,
     leases: Arc<StateFile<Leases>>,
     /// Locked during a check-in, so that answers are applied in order.
-    last: Arc<Mutex<Option<CheckInAttempt>>>,
+    last_attempt: Arc<Mutex<Option<CheckInAttempt>>>,
+}
+
+#[derive(PartialEq)]
+struct SeatDemand {
+    needed: Seats,
+    keeps: Seats,
 }
 
 struct CheckInAttempt {
     began: Instant,
-    demand: [Seats; 2],
+    demand: SeatDemand,
     outcome: Result<(), RequestError>,
 }
 
@@ -112,28 +119,33 @@ impl StoreAgent {
     /// Checks in now. Callers that wait at the same time share one request. After an error the old allotment stays.
     pub async fn check_in(&self) -> Result<(), RequestError> {
         let called = Instant::now();
-        let mut last = self.last.lock().await;
-        if let Some(attempt) = last.as_ref().filter(|attempt| attempt.began > called) {
+        let mut last_attempt = self.last_attempt.lock().await;
+        if let Some(attempt) = last_attempt.as_ref().filter(|attempt| attempt.began > called) {
             return attempt.outcome.clone();
         }
+
         let began = Instant::now();
         let demand = self.demand();
         let outcome = self.ask_head_office().await;
         self.leases.lock().is_cut_off = outcome.is_err();
-        last.insert(CheckInAttempt { began, demand, outcome }).outcome.clone()
+        *last_attempt = Some(CheckInAttempt { began, demand, outcome: outcome.clone() });
+        outcome
     }
 
     async fn ask_head_office(&self) -> Result<(), RequestError> {
         let expected = &*self.expected - &self.closed_tills();
         let mut check_in = self.leases.lock().check_in(&expected, self.product, &self.modules, self.clock.now_ms());
         // A restart must not bring back seats that were released.
-        check_in.release.take_if(|_| !self.leases.is_saved());
-        let grant = match requests::ask::<CheckInRpc>(&self.upstream, &check_in, ASK_TIMEOUT).await {
+        if !self.leases.is_saved() {
+            check_in.release = None;
+        }
+
+        let accepted = match requests::ask::<CheckInRpc>(&self.upstream, &check_in, ASK_TIMEOUT).await {
+            Ok(grant) => self.leases.lock().accept(&self.store, grant, self.clock.now_ms()),
             Err(RequestError::Undecodable(_)) => Err(LicenceReason::Unreadable),
-            answer => Ok(answer?),
+            Err(error) => return Err(error),
         };
-        if let Err(reason) = grant.and_then(|grant| self.leases.lock().accept(&self.store, grant, self.clock.now_ms()))
-        {
+        if let Err(reason) = accepted {
             tracing::warn!(%reason, "refused an allotment from the head office");
             return Err(RequestError::Refused(RequestRefusal::other(reason)));
         }
@@ -146,18 +158,18 @@ impl StoreAgent {
     }
 
     /// The head office is told at once when this changes. A closed till needs no seat.
-    fn demand(&self) -> [Seats; 2] {
+    fn demand(&self) -> SeatDemand {
         let mut leases = self.leases.lock();
         for till in self.closed_tills() {
             leases.drop_till(till);
         }
         leases.sweep(self.clock.now_ms());
-        [leases.needed(), leases.keeps()]
+        SeatDemand { needed: leases.needed(), keeps: leases.keeps() }
     }
 
     async fn is_due(&self) -> bool {
-        let last = self.last.lock().await;
-        let Some(CheckInAttempt { began, demand, outcome }) = &*last else { return true };
+        let last_attempt = self.last_attempt.lock().await;
+        let Some(CheckInAttempt { began, demand, outcome }) = &*last_attempt else { return true };
         let pause = match outcome {
             Err(RequestError::NoLine) => OFFLINE_PAUSE,
             Ok(()) if *demand != self.demand() => Duration::ZERO,
@@ -171,14 +183,15 @@ impl StoreAgent {
         let is_urgent = beat.occasion == HeartbeatReason::OpeningShift || !self.leases.lock().knows(till);
         let decide = || self.leases.lock().heartbeat(till, beat, self.clock.now_ms());
         let mut reply = decide();
-        let is_severe =
-            || self.fault().is_some_and(|fault| matches!(fault.stage, GraceStage::Supervisor | GraceStage::Refused));
-        if is_urgent && (reply.as_ref().is_none_or(|reply| reply.refusal.is_some()) || is_severe()) {
+
+        let is_refused = reply.as_ref().is_none_or(|reply| reply.refusal.is_some());
+        if is_urgent && (is_refused || self.fault().is_some_and(LicenceFault::is_severe)) {
             // Spawned, so that a late answer is still saved.
             let agent = self.clone();
             timeout(APPEAL_TIMEOUT, tokio::spawn(async move { agent.check_in().await })).await.ok();
             reply = decide();
         }
+
         // A refusal promises nothing, and is repeated every few seconds.
         if reply.as_ref().is_some_and(|reply| reply.refusal.is_none()) {
             self.leases.save().await;
@@ -188,7 +201,7 @@ impl StoreAgent {
 }
 
 fn till_of(peer: &Peer) -> Result<TillId, RequestRefusal> {
-    number(&peer.name).ok_or_else(|| RequestRefusal::other("only a till can lease a seat"))
+    till_number(&peer.name).ok_or_else(|| RequestRefusal::other("only a till can lease a seat"))
 }
 
 impl Responder<HeartbeatRpc> for StoreAgent {
@@ -224,7 +237,7 @@ impl Actor for StoreAgent {
     }
 
     fn observe(&self) -> Value {
-        let trouble = self.fault();
-        json!({ "seats_in_use": self.leases.lock().in_use(), "trouble": trouble })
+        let fault = self.fault();
+        json!({ "seats_in_use": self.leases.lock().in_use(), "trouble": fault })
     }
 }

@@ -28,6 +28,7 @@ pub(crate) fn terms(l10n: &Localizer, licence: &Licence) -> LabelledValues {
         ("terms-sites", licence.sites.map_or_else(|| l10n.tr("no-limit"), |sites| l10n.count(sites))),
     ];
     let mut facts: LabelledValues = facts.map(|(key, value)| (l10n.tr(key), value)).into();
+
     for (product, bought) in &licence.products {
         let label = |key| l10n.tr_with(key, [("product", product.as_str().into())]);
         let seats = match bought.overage_percent {

@@ -1,4 +1,4 @@
-//! Licensing at a till. Its keeper renews the lease in the background, and tells the till whether a shift may open.
+//! Licensing at a till. Its client renews the lease in the background, and tells the till whether a shift may open.
 
 pub mod seat;
 
@@ -33,7 +33,7 @@ pub struct LeaseClient {
     store: ActorRef<Question>,
     seat: Arc<StateFile<TillSeat>>,
     /// Whether a heartbeat has gone out since the start. The seat may have been taken while the till was off.
-    has_asked: Arc<AtomicBool>,
+    has_sent_heartbeat: Arc<AtomicBool>,
 }
 
 impl LeaseClient {
@@ -51,16 +51,22 @@ impl LeaseClient {
             computer,
             occasion: HeartbeatReason::Routine,
         };
-        LeaseClient { beat: Arc::new(beat), clock, store, seat: StateFile::open(folder), has_asked: Arc::default() }
+        LeaseClient {
+            beat: Arc::new(beat),
+            clock,
+            store,
+            seat: StateFile::open(folder),
+            has_sent_heartbeat: Arc::default(),
+        }
     }
 
-    fn trouble(&self) -> Option<LicenceFault> {
+    fn fault(&self) -> Option<LicenceFault> {
         self.seat.lock().fault(&self.beat.computer, self.clock.now_ms())
     }
 
     /// Returns the notice for the cashier. It only reads memory.
     pub fn notice(&self) -> Option<LicenceNotice> {
-        let LicenceFault { reason, stage, days_left } = self.trouble()?;
+        let LicenceFault { reason, stage, days_left } = self.fault()?;
         let next_shift = match stage {
             GraceStage::Administrator => return None,
             GraceStage::Cashier => NextShift::Opens,
@@ -93,7 +99,7 @@ impl LeaseClient {
             }
         };
         // A till that starts makes its store check in, so there may be news soon.
-        if self.has_asked.swap(true, Ordering::AcqRel) { pause } else { SHORT_PAUSE }
+        if self.has_sent_heartbeat.swap(true, Ordering::AcqRel) { pause } else { SHORT_PAUSE }
     }
 }
 
@@ -101,10 +107,11 @@ impl Actor for LeaseClient {
     type State = Value;
 
     async fn started(&mut self, scope: &Scope<LeaseClient>) -> Result<(), StartError> {
-        let keeper = self.clone();
+        let client = self.clone();
         scope.spawn(async move {
             loop {
-                tokio::time::sleep(keeper.renew(HeartbeatReason::Routine).await).await;
+                let pause = client.renew(HeartbeatReason::Routine).await;
+                tokio::time::sleep(pause).await;
             }
         });
         Ok(())
@@ -116,19 +123,18 @@ impl Actor for LeaseClient {
     }
 
     fn observe(&self) -> Value {
-        json!({ "trouble": self.trouble() })
+        json!({ "trouble": self.fault() })
     }
 }
 
 impl Handle<CheckLicence> for LeaseClient {
     async fn handle(&mut self, check: CheckLicence, _: &Scope<LeaseClient>) -> Option<LicenceNotice> {
         self.seat.lock().witness(check.journal_ms.unwrap_or_default(), self.clock.now_ms());
-        let is_severe =
-            self.trouble().is_some_and(|fault| matches!(fault.stage, GraceStage::Supervisor | GraceStage::Refused));
-        if is_severe || !self.has_asked.load(Ordering::Acquire) {
+        let is_severe = self.fault().is_some_and(LicenceFault::is_severe);
+        if is_severe || !self.has_sent_heartbeat.load(Ordering::Acquire) {
             self.renew(HeartbeatReason::OpeningShift).await;
         }
-        // Offline too, so that the time that has passed survives a restart.
+        // The state is saved offline too, so that the time that has passed survives a restart.
         self.seat.save().await;
         self.notice()
     }

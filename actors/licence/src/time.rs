@@ -44,6 +44,7 @@ impl TrustedTime {
         if !(0..=DAY_MS).contains(&self.peak_ms.saturating_sub(clock_ms)) {
             self.peak_ms = clock_ms;
         }
+
         let behind_ms = self.now_ms.saturating_sub(clock_ms);
         if behind_ms > SKEW_MS {
             // A step that nearly closes the gap is someone correcting the clock.

@@ -49,10 +49,10 @@ pub struct IssueArgs {
     #[arg(long)]
     serial: u64,
     /// Seats of a product: store, service or show. Repeat for each product.
-    #[arg(long, value_name = "PRODUCT=SEATS", required = true, value_parser = of_product)]
+    #[arg(long, value_name = "PRODUCT=SEATS", required = true, value_parser = product_and_value)]
     seats: Vec<(String, String)>,
     /// Limit a product to the modules named; all by default. For store: scales, exchange or none. Repeat for each.
-    #[arg(long, value_name = "PRODUCT=MODULE", value_parser = of_product)]
+    #[arg(long, value_name = "PRODUCT=MODULE", value_parser = product_and_value)]
     module: Vec<(String, String)>,
     /// Extra seats that may be used, rounded down.
     #[arg(long, value_name = "PERCENT", default_value_t = 0, value_parser = value_parser!(u16).range(..=1_000))]
@@ -76,25 +76,18 @@ pub struct IssueArgs {
 
 impl IssueArgs {
     pub(super) fn run(self, clock: &Clock) -> anyhow::Result<String> {
-        let key = SecretKey::try_from(encoding_rs::UTF_8.decode(&super::read(&self.key)?).0.into_owned())
-            .with_context(|| format!("{} is not a key file", self.key.display()))?;
+        let key = read_key(&self.key)?;
         let customer = self.customer.trim().to_owned();
         ensure!(!customer.is_empty() && !customer.contains(char::is_control), "--customer needs a name on one line");
         let products = self.products()?;
+
         let IssueArgs { chain, serial, sites, expires, grace_days, after_grace, out, .. } = self;
         let issued = clock.now().to_utc().date_naive();
         let licence = Licence { customer, chain, serial, issued, expires, grace_days, after_grace, sites, products };
         let text = Signed::new(&licence, &key).to_file();
         ensure!(text.len() <= FILE_BYTES_MAX / 8, "the licence is too long: shorten the name or list fewer modules");
-        if !vendor_keys().contains(&key.public()) {
-            writeln!(std::io::stderr(), "warning: this build does not trust the key, and will refuse the licence")?;
-        }
-        if licence.chain.is_none() {
-            writeln!(std::io::stderr(), "warning: without --chain, any number of head offices can use the licence")?;
-        }
-        if licence.has_expired(clock.now_ms()) {
-            writeln!(std::io::stderr(), "warning: the licence has already expired")?;
-        }
+        print_warnings(&licence, &key, clock)?;
+
         let Some(out) = out else { return Ok(text) };
         create(&out, &text, 0o644)?;
         Ok(super::lines(&crate::tables::terms(&super::english(), &licence)))
@@ -108,6 +101,7 @@ impl IssueArgs {
             let bought = Entitlement { seats, overage_percent: self.overage, ..Entitlement::default() };
             ensure!(products.insert(product.clone(), bought).is_none(), "--seats names {product} twice");
         }
+
         for (product, module) in &self.module {
             let bought = products.get_mut(product).with_context(|| format!("{module} needs --seats for {product}"))?;
             let listed = bought.modules.get_or_insert_default();
@@ -121,7 +115,27 @@ impl IssueArgs {
     }
 }
 
-fn of_product(text: &str) -> anyhow::Result<(String, String)> {
+fn read_key(file: &Path) -> anyhow::Result<SecretKey> {
+    let bytes = super::read(file)?;
+    let (text, ..) = encoding_rs::UTF_8.decode(&bytes);
+    SecretKey::try_from(text.into_owned()).with_context(|| format!("{} is not a key file", file.display()))
+}
+
+fn print_warnings(licence: &Licence, key: &SecretKey, clock: &Clock) -> std::io::Result<()> {
+    let mut stderr = std::io::stderr();
+    if !vendor_keys().contains(&key.public()) {
+        writeln!(stderr, "warning: this build does not trust the key, and will refuse the licence")?;
+    }
+    if licence.chain.is_none() {
+        writeln!(stderr, "warning: without --chain, any number of head offices can use the licence")?;
+    }
+    if licence.has_expired(clock.now_ms()) {
+        writeln!(stderr, "warning: the licence has already expired")?;
+    }
+    Ok(())
+}
+
+fn product_and_value(text: &str) -> anyhow::Result<(String, String)> {
     let (product, value) = text.split_once('=').context("name the product first, as in store=40")?;
     ensure!(PRODUCTS.contains(&product), "the products are {}", PRODUCTS.join(", "));
     ensure!((1..=NAME_BYTES_MAX).contains(&value.len()), "1 to {NAME_BYTES_MAX} bytes must follow the =");
@@ -130,7 +144,8 @@ fn of_product(text: &str) -> anyhow::Result<(String, String)> {
 
 fn chain_id(text: &str) -> anyhow::Result<String> {
     let is_group = |group: &str| group.len() == 4 && group.bytes().all(|byte| byte.is_ascii_hexdigit());
-    ensure!(text.trim().split('-').map(is_group).eq([true; 5]), "a chain id looks like 3F2A-91C0-77DE-0B45-A6E1");
+    let groups: Vec<&str> = text.trim().split('-').collect();
+    ensure!(groups.len() == 5 && groups.into_iter().all(is_group), "a chain id looks like 3F2A-91C0-77DE-0B45-A6E1");
     Ok(text.trim().to_uppercase())
 }
 
@@ -141,8 +156,8 @@ fn day(text: &str) -> anyhow::Result<NaiveDate> {
 
 /// Never overwrites: a slip in `--out` could destroy the vendor's key.
 fn create(file: &Path, text: &str, mode: u32) -> anyhow::Result<()> {
-    let created = OpenOptions::new().write(true).create_new(true).mode(mode).open(file);
-    created
-        .and_then(|mut created| created.write_all(text.as_bytes()).and_then(|()| created.sync_all()))
-        .with_context(|| format!("{} cannot be created", file.display()))
+    let failure = || format!("{} cannot be created", file.display());
+    let mut created = OpenOptions::new().write(true).create_new(true).mode(mode).open(file).with_context(failure)?;
+    created.write_all(text.as_bytes()).with_context(failure)?;
+    created.sync_all().with_context(failure)
 }

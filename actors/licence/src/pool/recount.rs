@@ -54,9 +54,11 @@ impl SeatPool {
         // Revisions grow more slowly than milliseconds, so this is also past the starts that were forgotten.
         recount.skipped.end = (revision + SKIPPED_REVISIONS_MIN).max(now_ms.unsigned_abs());
         self.checkpoint.revision = recount.skipped.end;
+
         self.totals.absent = self.totals.stores;
         let newcomers = std::mem::take(&mut recount.newcomers);
         recount.expected = recount.expected.map(|joined| joined + newcomers);
+
         if self.terms.is_some() {
             recount.latest_end_ms = recount.latest_end_ms.max(now_ms + RECOUNT_MS);
             if recount.alive_ms.is_some_and(|alive_ms| now_ms - alive_ms > SHORT_STOP_MS) {
@@ -76,50 +78,54 @@ impl SeatPool {
         let Recount { earliest_end_ms, latest_end_ms, expected, newcomers, .. } = self.recount;
         let is_incomplete =
             self.totals.absent > 0 || expected.is_some_and(|joined| self.checkpoint.joined < joined + newcomers);
-        self.now_ms() < if is_incomplete { latest_end_ms } else { earliest_end_ms }
+        let end_ms = if is_incomplete { latest_end_ms } else { earliest_end_ms };
+        self.now_ms() < end_ms
     }
 
     pub(super) fn end_recount_if_done(&mut self) {
         if !self.is_recounting() {
-            (self.recount.latest_end_ms, self.recount.expected, self.recount.newcomers) = (0, None, 0);
+            self.recount.latest_end_ms = 0;
+            self.recount.expected = None;
+            self.recount.newcomers = 0;
         }
     }
 
     /// Compares an allotment that this pool once signed with what it remembers.
-    pub(super) fn detect_restore(&mut self, share: &StoreShare, shown: &Allotment) {
+    pub(super) fn detect_restore(&mut self, share: &StoreShare, allotment: &Allotment) {
         // Times signed under an earlier licence may come from a wrong clock, which the new licence has corrected.
-        if shown.licence_serial == self.terms.as_ref().map(|terms| terms.serial) {
-            self.time.witness(shown.issued_ms);
+        if allotment.licence_serial == self.terms.as_ref().map(|terms| terms.serial) {
+            self.time.witness(allotment.issued_ms);
         }
-        let is_ahead = shown.pool.revision > self.checkpoint.revision;
+
+        let is_ahead = allotment.pool.revision > self.checkpoint.revision;
         if is_ahead {
-            self.checkpoint.revision = shown.pool.revision;
+            self.checkpoint.revision = allotment.pool.revision;
             self.start();
         }
+
         let is_forgotten =
-            is_ahead || shown.serial > share.serial || self.recount.skipped.contains(&shown.pool.revision);
+            is_ahead || allotment.serial > share.serial || self.recount.skipped.contains(&allotment.pool.revision);
         if is_forgotten && self.terms.is_some() {
             if self.recount.expected.is_none() {
                 self.recount.latest_end_ms = self.allotment_end_ms() + SKEW_MS;
             }
-            self.recount.expected = self.recount.expected.max(Some(shown.pool.joined));
+            self.recount.expected = self.recount.expected.max(Some(allotment.pool.joined));
         }
     }
 }
 
 impl StoreShare {
     /// Takes over a forgotten allotment.
-    pub(super) fn adopt(&mut self, shown: &Allotment, release: Option<&SeatRelease>) {
-        let keeps = release.map_or(&shown.seats, |release| &release.keeps);
-        let usage = |product: &String| {
-            let allotted = seats_of(&shown.seats, product);
-            (
-                product.clone(),
-                SeatUsage { allotted, held: allotted.max(seats_of(keeps, product)), ..SeatUsage::default() },
-            )
-        };
-        self.products = shown.seats.keys().chain(keeps.keys()).map(usage).collect();
-        (self.serial, self.until_ms) = (shown.serial, Some(shown.until_ms));
-        self.is_uncovered = shown.remark == Some(LicenceReason::TooManyStores);
+    pub(super) fn adopt(&mut self, allotment: &Allotment, release: Option<&SeatRelease>) {
+        let keeps = release.map_or(&allotment.seats, |release| &release.keeps);
+        self.products.clear();
+        for product in allotment.seats.keys().chain(keeps.keys()) {
+            let allotted = seats_of(&allotment.seats, product);
+            let held = allotted.max(seats_of(keeps, product));
+            self.products.insert(product.clone(), SeatUsage { allotted, held, ..SeatUsage::default() });
+        }
+        self.serial = allotment.serial;
+        self.until_ms = Some(allotment.until_ms);
+        self.is_uncovered = allotment.remark == Some(LicenceReason::TooManyStores);
     }
 }

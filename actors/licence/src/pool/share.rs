@@ -30,6 +30,7 @@ impl SeatUsage {
             let part = u64::from(in_use) * u64::from(ceiling) / u64::from(all_in_use);
             return ceiling.saturating_sub(others.in_use).max(u32::try_from(part).unwrap_or(in_use));
         }
+
         let unclaimed = ceiling.saturating_sub(others.allotted + others.waiting);
         let available = ceiling.saturating_sub(others.held).max(self.allotted);
         needed.max(wanted.min(unclaimed)).min(available)
@@ -56,18 +57,17 @@ pub struct StoreShare {
 
 impl StoreShare {
     pub fn new(store: StoreId) -> StoreShare {
-        let (products, machines, dropped) = Default::default();
         StoreShare {
             store,
             until_ms: None,
             renewed_ms: 0,
             is_uncovered: false,
-            products,
-            machines,
+            products: BTreeMap::new(),
+            machines: Vec::new(),
             modules: Vec::new(),
             key: None,
             serial: 0,
-            dropped,
+            dropped: Vec::new(),
         }
     }
 
@@ -78,7 +78,7 @@ impl StoreShare {
     }
 }
 
-/// Kept up to date with every change, so that a check-in costs the same in a chain of any size.
+/// These are kept up to date with every change, so that a check-in costs the same in a chain of any size.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PoolTotals {
     pub stores: u32,
@@ -105,6 +105,7 @@ impl PoolTotals {
         self.uncovered = combine(self.uncovered, share.is_uncovered.into());
         self.absent = combine(self.absent, is_absent.into());
         self.tills = combine(self.tills, u32::try_from(share.machines.len()).unwrap_or(u32::MAX));
+
         for (product, usage) in &share.products {
             let total = self.products.entry(product.clone()).or_default();
             total.allotted = combine(total.allotted, usage.allotted);
@@ -113,6 +114,7 @@ impl PoolTotals {
             total.waiting = combine(total.waiting, usage.waiting);
         }
         self.products.retain(|_, total| *total != SeatUsage::default());
+
         for module in &share.modules {
             let stores = self.modules.entry(module.clone()).or_default();
             *stores = combine(*stores, 1);

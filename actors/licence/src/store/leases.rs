@@ -7,7 +7,7 @@ use messages::v1::licence::Product;
 use serde::{Deserialize, Serialize};
 
 use crate::check_in::{CheckIn, CheckInGrant, LicensedMachine, MACHINES_MAX};
-use crate::documents::{SeatLease, SeatRelease, Seats, seats_of};
+use crate::documents::{Allotment, SeatLease, SeatRelease, Seats, seats_of};
 use crate::fingerprint::Computer;
 use crate::grace::{GraceStage, LicenceFault};
 use crate::heartbeat::{Heartbeat, HeartbeatReason, HeartbeatReply, LEASE_MS, VerifiedGrant};
@@ -23,7 +23,7 @@ const FORGET_AFTER_MS: i64 = 90 * DAY_MS;
 pub struct Leases {
     key: SecretKey,
     time: TrustedTime,
-    /// Taken off `time`, so that a wrong date on this server does not reach its tills.
+    /// This is taken off `time`, so that a wrong date on this server does not reach its tills.
     lead_ms: i64,
     /// The last check-in failed.
     #[serde(skip)]
@@ -49,7 +49,7 @@ pub(super) enum LeaseState {
     Seated,
     /// The till has no seat, but is not refused: there is no licence, or seats cannot be counted now.
     Running,
-    /// Counts on a seat that was spare when the head office last answered.
+    /// The till counts on a seat that was spare when the head office last answered.
     Provisional,
     Refused(LicenceReason),
     Off,
@@ -84,9 +84,10 @@ impl Leases {
         self.dropped.remove(&till);
         // Another computer under the same number keeps its seat until its lease ends.
         self.machines.retain(|other| {
-            (other.till, &other.product) != (till, &beat.product)
-                || (other.state == LeaseState::Seated && !beat.computer.matches(&other.computer.parts))
+            let is_same_till = other.till == till && other.product == beat.product;
+            !is_same_till || (other.state == LeaseState::Seated && !beat.computer.matches(&other.computer.parts))
         });
+
         let state = self.decide(beat, now_ms);
         let product = beat.product.clone();
         let computer = beat.computer.clone();
@@ -94,6 +95,7 @@ impl Leases {
             self.machines.push(LeaseEntry { till, product, computer, seen_ms: now_ms, state });
             self.machines.sort_by_key(|machine| machine.till);
         }
+
         let VerifiedGrant { grant, allotment, .. } = self.terms.as_ref()?;
         let lease = SeatLease {
             store: allotment.store.clone(),
@@ -114,20 +116,21 @@ impl Leases {
         let Some(terms @ VerifiedGrant { licence: Some(licence), allotment, .. }) = &self.terms else {
             return LeaseState::Running;
         };
-        let of_product = |seats: &Seats| seats_of(seats, &beat.product);
-        let is_free = of_product(&self.in_use()) < of_product(&allotment.seats);
-        let was_spare =
-            of_product(&self.count(|state| state == LeaseState::Provisional)) < of_product(&allotment.spare);
-        match licence.covers(&beat.product, &beat.modules) {
-            Err(reason) => LeaseState::Refused(reason),
-            Ok(()) if is_free && now_ms < allotment.until_ms && self.machines.len() < MACHINES_MAX => {
-                LeaseState::Seated
-            }
-            Ok(()) => match terms.shortage(now_ms) {
-                Some(LicenceReason::NoSeat) if self.is_cut_off && was_spare => LeaseState::Provisional,
-                Some(reason) => LeaseState::Refused(reason),
-                None => LeaseState::Running,
-            },
+        if let Err(reason) = licence.covers(&beat.product, &beat.modules) {
+            return LeaseState::Refused(reason);
+        }
+
+        let has_free_seat = seats_of(&self.in_use(), &beat.product) < seats_of(&allotment.seats, &beat.product);
+        if has_free_seat && now_ms < allotment.until_ms && self.machines.len() < MACHINES_MAX {
+            return LeaseState::Seated;
+        }
+
+        let provisional = self.count(|state| state == LeaseState::Provisional);
+        let was_spare = seats_of(&provisional, &beat.product) < seats_of(&allotment.spare, &beat.product);
+        match terms.shortage(now_ms) {
+            Some(LicenceReason::NoSeat) if self.is_cut_off && was_spare => LeaseState::Provisional,
+            Some(reason) => LeaseState::Refused(reason),
+            None => LeaseState::Running,
         }
     }
 
@@ -167,8 +170,8 @@ impl Leases {
     pub(super) fn keeps(&self) -> Seats {
         let mut keeps = self.in_use();
         for (product, allotted) in self.terms.iter().flat_map(|terms| &terms.allotment.seats) {
-            let kept = keeps.entry(product.clone()).or_default();
-            *kept = (*kept).max(*allotted);
+            let seats = keeps.entry(product.clone()).or_default();
+            *seats = (*seats).max(*allotted);
         }
         keeps
     }
@@ -188,33 +191,28 @@ impl Leases {
     ) -> CheckIn {
         self.sweep(clock_ms);
         let mut wanted = self.count(|_| true);
-        // Dropped ones too: their replacements will need the seats.
+        // Dropped tills count too: their replacements will need the seats.
         let unseen = expected.iter().filter(|till| !self.knows(**till));
         for _ in unseen.take(MACHINES_MAX.saturating_sub(self.machines.len())) {
             *wanted.entry(product.name().to_owned()).or_default() += 1;
         }
-        let release = |VerifiedGrant { allotment, .. }: &VerifiedGrant| {
-            let release = SeatRelease { store: allotment.store.clone(), serial: allotment.serial, keeps: self.keeps() };
-            Signed::new(&release, &self.key)
-        };
-        let machine = |entry: &LeaseEntry| LicensedMachine {
-            till: entry.till,
-            product: entry.product.clone(),
-            name: entry.computer.name.clone(),
-            seen_ms: entry.seen_ms,
-            has_seat: entry.state == LeaseState::Seated,
-        };
+
         let terms = self.terms.as_ref();
         CheckIn {
             store_key: self.key.public(),
             licence: terms.and_then(|terms| terms.grant.licence.clone()),
             allotment: terms.map(|terms| terms.grant.allotment.clone()),
-            release: terms.map(release),
+            release: terms.map(|terms| self.sign_release(&terms.allotment)),
             needed: self.needed(),
             wanted,
-            machines: self.machines.iter().map(machine).collect(),
+            machines: self.machines.iter().map(LeaseEntry::for_check_in).collect(),
             modules: modules.to_vec(),
         }
+    }
+
+    fn sign_release(&self, allotment: &Allotment) -> Signed<SeatRelease> {
+        let release = SeatRelease { store: allotment.store.clone(), serial: allotment.serial, keeps: self.keeps() };
+        Signed::new(&release, &self.key)
     }
 
     /// Takes the answer to the latest check-in. A refused answer changes nothing.
@@ -225,6 +223,7 @@ impl Leases {
             return Err(LicenceReason::Foreign);
         }
         terms.may_replace(self.terms.as_ref())?;
+
         self.time.confirm(terms.allotment.issued_ms, clock_ms, DAY_MS);
         self.lead_ms = self.time.lead_ms(terms.allotment.issued_ms);
         self.terms = Some(terms);
@@ -245,18 +244,36 @@ impl Leases {
     /// Whether the licence has room for `till` beside the `existing` ones. Replacing a till's computer needs none.
     pub fn may_add(&mut self, existing: &BTreeSet<TillId>, till: TillId, clock_ms: i64) -> Result<(), LicenceReason> {
         let now_ms = self.sweep(clock_ms);
-        let terms = self.terms.as_ref().filter(|_| !existing.contains(&till));
-        let Some(terms @ VerifiedGrant { licence: Some(licence), allotment, .. }) = terms else { return Ok(()) };
+        if existing.contains(&till) {
+            return Ok(());
+        }
+        let Some(terms @ VerifiedGrant { licence: Some(licence), allotment, .. }) = &self.terms else { return Ok(()) };
         if let Some(LicenceFault { reason, stage: GraceStage::Refused, .. }) = terms.fault(now_ms) {
             return Err(reason);
         }
+
         // Which product the new till will run is not known yet.
-        let of_product = |product: &String| {
-            seats_of(&allotment.seats, product) as usize + seats_of(&allotment.spare, product) as usize
-        };
-        let has_room =
-            existing.difference(&self.dropped).count() < licence.products.keys().map(of_product).sum::<usize>();
-        terms.shortage(now_ms).filter(|reason| !has_room || *reason == LicenceReason::TooManyStores).map_or(Ok(()), Err)
+        let mut seats = 0;
+        for product in licence.products.keys() {
+            seats += seats_of(&allotment.seats, product) as usize + seats_of(&allotment.spare, product) as usize;
+        }
+        let has_room = existing.difference(&self.dropped).count() < seats;
+        match terms.shortage(now_ms) {
+            Some(reason) if !has_room || reason == LicenceReason::TooManyStores => Err(reason),
+            _ => Ok(()),
+        }
+    }
+}
+
+impl LeaseEntry {
+    fn for_check_in(&self) -> LicensedMachine {
+        LicensedMachine {
+            till: self.till,
+            product: self.product.clone(),
+            name: self.computer.name.clone(),
+            seen_ms: self.seen_ms,
+            has_seat: self.state == LeaseState::Seated,
+        }
     }
 }
 

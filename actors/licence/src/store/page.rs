@@ -66,26 +66,38 @@ async fn show(page: Page<ViewStores, StoreAgent>, query: Query<Lenient<SeatsQuer
 }
 
 async fn change(page: Page<FreeSeats, StoreAgent>, FormBody(form): FormBody<Lenient<SeatsForm>>) -> HttpResult {
-    let refusal = if form.button == SeatsButton::Drop {
-        if form.till.is_some_and(|till| page.leases.lock().drop_till(TillId(till))) {
-            page.leases.save().await;
-            return Ok(redirect(&format!("{PATH}?done=drop")));
-        }
-        HttpError::not_found(page.tr("seats-no-machine"))
-    } else if page.check_in().await.is_ok() {
-        return Ok(redirect(&format!("{PATH}?done=check")));
-    } else {
-        HttpError::busy(page.tr("seats-no-answer"))
+    let outcome = match form.button {
+        SeatsButton::Drop => drop_till(&page, form.till).await,
+        SeatsButton::Check => check_in(&page).await,
     };
-    render(&page, Flash::refused(refusal, form.pairs))
+    outcome.or_else(|refusal| render(&page, Flash::refused(refusal, form.pairs)))
+}
+
+async fn drop_till(page: &Page<FreeSeats, StoreAgent>, till: Option<u32>) -> HttpResult {
+    let is_dropped = till.is_some_and(|till| page.leases.lock().drop_till(TillId(till)));
+    if !is_dropped {
+        return Err(HttpError::not_found(page.tr("seats-no-machine")));
+    }
+    page.leases.save().await;
+    Ok(redirect(&format!("{PATH}?done=drop")))
+}
+
+async fn check_in(page: &Page<FreeSeats, StoreAgent>) -> HttpResult {
+    page.check_in().await.map_err(|_| HttpError::busy(page.tr("seats-no-answer")))?;
+    Ok(redirect(&format!("{PATH}?done=check")))
 }
 
 fn render<R>(page: &Page<R, StoreAgent>, flash: Flash) -> HttpResult {
     let mut leases = page.leases.lock().clone();
-    let mut sections = Vec::from_iter(leases.fault(page.clock.now_ms()).map(|trouble| advice(&page.l10n, trouble)));
+    let mut sections = Vec::new();
+    if let Some(fault) = leases.fault(page.clock.now_ms()) {
+        sections.push(advice(&page.l10n, fault));
+    }
     sections.extend([terms(page, &leases), machines(page, &leases)]);
     if !page.may(FreeSeats) {
-        sections.iter_mut().for_each(|section| section.forms.clear());
+        for section in &mut sections {
+            section.forms.clear();
+        }
     }
     page.render_sheet(&page.tr("licence-title"), PATH, &PageLayout { flash, sections, ..PageLayout::default() })
 }
@@ -96,15 +108,16 @@ fn terms<R>(page: &Page<R, StoreAgent>, leases: &Leases) -> Section {
     let Some(VerifiedGrant { licence: Some(licence), allotment, .. }) = &leases.terms else {
         return section.note(page.tr("seats-no-licence"));
     };
+
     section.facts = crate::tables::terms(&page.l10n, licence);
     let confirmed = page.l10n.time(allotment.issued_ms, &page.clock);
     section.facts.push((page.tr("seats-confirmed"), confirmed));
-    section.facts.extend(licence.products.keys().map(|product| {
+    for product in licence.products.keys() {
         let used = seats_of(&leases.in_use(), product);
-        let all = seats_of(&allotment.seats, product);
+        let allotted = seats_of(&allotment.seats, product);
         let label = page.l10n.tr_with("seats-in-use", [("product", product.as_str().into())]);
-        (label, format!("{used} / {all}"))
-    }));
+        section.facts.push((label, format!("{used} / {allotted}")));
+    }
     section
 }
 
@@ -123,6 +136,7 @@ fn machines<R>(page: &Page<R, StoreAgent>, leases: &Leases) -> Section {
         .table();
     let mut section =
         Section::new(page.tr("seats-machines")).table(&page.l10n, &table, &page.tr("seats-none"), |_| None);
+
     let mut tills: Vec<_> = leases.machines.iter().map(|machine| machine.till.to_string()).collect();
     tills.dedup();
     if !tills.is_empty() {

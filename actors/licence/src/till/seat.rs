@@ -40,22 +40,24 @@ impl TryFrom<HeartbeatReply> for VerifiedReply {
 }
 
 impl From<VerifiedReply> for HeartbeatReply {
-    fn from(heard: VerifiedReply) -> HeartbeatReply {
-        heard.reply
+    fn from(verified: VerifiedReply) -> HeartbeatReply {
+        verified.reply
     }
 }
 
 impl TillSeat {
     /// Takes the answer to the latest heartbeat. A refused answer changes nothing.
     pub fn accept(&mut self, reply: HeartbeatReply, clock_ms: i64) -> Result<(), LicenceReason> {
-        let heard = VerifiedReply::try_from(reply)?;
-        heard.terms.may_replace(self.heard.as_ref().map(|before| &before.terms))?;
-        self.time.confirm(heard.lease.issued_ms, clock_ms, DAY_MS);
+        let verified = VerifiedReply::try_from(reply)?;
+        verified.terms.may_replace(self.heard.as_ref().map(|before| &before.terms))?;
+
+        self.time.confirm(verified.lease.issued_ms, clock_ms, DAY_MS);
         if self.local.tick(clock_ms) > self.time.now_ms() {
             self.local = self.time;
         }
-        self.lead_ms = self.time.lead_ms(heard.lease.issued_ms);
-        (self.heard, self.heard_ms) = (Some(heard), self.time.now_ms());
+        self.lead_ms = self.time.lead_ms(verified.lease.issued_ms);
+        self.heard = Some(verified);
+        self.heard_ms = self.time.now_ms();
         Ok(())
     }
 
@@ -71,27 +73,40 @@ impl TillSeat {
     pub fn fault(&mut self, computer: &Computer, clock_ms: i64) -> Option<LicenceFault> {
         let now_ms = self.time.tick(clock_ms);
         self.local.tick(clock_ms);
-        let VerifiedReply { reply, terms, lease } = self.heard.as_ref()?;
-        let is_copied = terms.licence.is_some() && !computer.matches(&lease.machine);
-        let own = match reply.refusal {
-            // The store is silent and a seat may be free by now, so a person decides.
-            Some(LicenceReason::NoSeat) if now_ms - self.heard_ms >= LEASE_MS => {
-                Some((LicenceReason::NoSeat, GraceStage::Supervisor))
-            }
-            Some(LicenceReason::Overdue) => Some((LicenceReason::Overdue, GraceStage::Supervisor)),
-            Some(reason) => Some((reason, GraceStage::Refused)),
-            None => is_copied.then_some((LicenceReason::NoSeat, GraceStage::Supervisor)),
+        let last_reply = self.heard.as_ref()?;
+        let seat_fault = self.seat_fault(last_reply, computer, now_ms);
+        let licence_fault = self.licence_fault(&last_reply.terms, now_ms, clock_ms);
+        LicenceFault::worst([seat_fault, licence_fault].into_iter().flatten())
+    }
+
+    /// Returns the fault that concerns this till alone.
+    fn seat_fault(&self, last_reply: &VerifiedReply, computer: &Computer, now_ms: i64) -> Option<LicenceFault> {
+        let VerifiedReply { reply, terms, lease } = last_reply;
+        let Some(reason) = reply.refusal else {
+            let is_copied = terms.licence.is_some() && !computer.matches(&lease.machine);
+            return is_copied.then_some(LicenceFault::new(LicenceReason::NoSeat, GraceStage::Supervisor));
         };
+        let stage = match reason {
+            // The store is silent and a seat may be free by now, so a person decides.
+            LicenceReason::NoSeat if now_ms - self.heard_ms >= LEASE_MS => GraceStage::Supervisor,
+            LicenceReason::Overdue => GraceStage::Supervisor,
+            _ => GraceStage::Refused,
+        };
+        Some(LicenceFault::new(reason, stage))
+    }
+
+    fn licence_fault(&self, terms: &VerifiedGrant, now_ms: i64, clock_ms: i64) -> Option<LicenceFault> {
         // The date on the till's receipts counts against the licence's last day, but is no sign of a lost line.
         let expiry = terms.licence.as_ref().and_then(|licence| grace::fault(licence, None, now_ms, now_ms));
-        let mut ladder = LicenceFault::worst(expiry.into_iter().chain(terms.fault(now_ms - self.lead_ms)));
-        if let Some(LicenceFault { reason: LicenceReason::Expired, stage: stage @ GraceStage::Refused, .. }) =
-            &mut ladder
-            && terms.licence.as_ref().is_some_and(|licence| self.doubts_expiry(licence, clock_ms))
+        let store_fault = terms.fault(now_ms - self.lead_ms);
+        let mut fault = LicenceFault::worst([expiry, store_fault].into_iter().flatten())?;
+
+        let is_refused_as_expired = fault.reason == LicenceReason::Expired && fault.stage == GraceStage::Refused;
+        if is_refused_as_expired && terms.licence.as_ref().is_some_and(|licence| self.doubts_expiry(licence, clock_ms))
         {
-            *stage = GraceStage::Supervisor;
+            fault.stage = GraceStage::Supervisor;
         }
-        LicenceFault::worst(own.map(|(reason, stage)| LicenceFault::new(reason, stage)).into_iter().chain(ladder))
+        Some(fault)
     }
 
     /// One wrong date at the head office must not close every store. A clock that was set back has no say.
