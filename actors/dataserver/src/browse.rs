@@ -42,39 +42,40 @@ pub async fn items(
     limit: usize,
 ) -> Result<ItemPage, DbErr> {
     let limit = limit.clamp(1, PAGE_ROWS_MAX);
-    let wanted = search_form(name_part);
-    let typed = name_part.split_whitespace().collect::<String>();
-    if after.is_none() && typed.bytes().filter(u8::is_ascii_digit).count() >= BARCODE_DIGITS_MIN {
-        let mut items = with_barcode(db, &typed).await?;
+    let search_text = search_form(name_part);
+    let as_barcode = name_part.split_whitespace().collect::<String>();
+    if after.is_none() && as_barcode.bytes().filter(u8::is_ascii_digit).count() >= BARCODE_DIGITS_MIN {
+        let mut items = with_barcode(db, &as_barcode).await?;
         items.retain(|item| item.code.0.starts_with(code_prefix));
         if !items.is_empty() {
             return Ok(ItemPage { items, ..ItemPage::default() });
         }
     }
+
     let mut page = ItemPage::default();
-    let mut last = after.map(str::to_owned);
+    let mut last_code = after.map(str::to_owned);
     let mut searched = 0;
-    let step = if wanted.is_empty() { limit as u64 + 1 } else { SEARCH_STEP_ROWS };
+    let step = if search_text.is_empty() { limit as u64 + 1 } else { SEARCH_STEP_ROWS };
     loop {
-        let rows = encoded::page(db, ITEMS, code_prefix, last.as_deref(), step).await?;
+        let rows = encoded::page(db, ITEMS, code_prefix, last_code.as_deref(), step).await?;
         let at_end = (rows.len() as u64) < step;
         searched += rows.len() as u64;
         for row in rows {
             let item: Item = decode(ITEMS, &row)?;
-            if wanted.is_empty() || search_form(&item.name).contains(&wanted) {
+            if search_text.is_empty() || search_form(&item.name).contains(&search_text) {
                 if page.items.len() == limit {
-                    page.next_after = last;
+                    page.next_after = last_code;
                     return Ok(page);
                 }
                 page.items.push(item);
             }
-            last = Some(row.key);
+            last_code = Some(row.key);
         }
         if at_end {
             return Ok(page);
         }
         if searched >= SEARCHED_ROWS_MAX {
-            page.next_after = last;
+            page.next_after = last_code;
             page.cut_short = true;
             return Ok(page);
         }
@@ -92,6 +93,7 @@ pub async fn with_barcode(db: &DatabaseConnection, wanted: &str) -> Result<Vec<I
             spellings.iter().filter(|form| !spellings.iter().any(|rest| form.strip_prefix('0') == Some(rest)));
         shortest.map(|form| form.as_bytes().to_vec()).collect()
     };
+
     let rows = encoded::containing(db, ITEMS, patterns, SEARCHED_ROWS_MAX).await?;
     let mut items = rows.iter().map(|row| decode(ITEMS, row)).collect::<Result<Vec<Item>, DbErr>>()?;
     items.retain(|item| item.barcodes.iter().any(|barcode| spellings.contains(barcode)));
@@ -121,7 +123,7 @@ impl CatalogueScan {
         rows.iter().filter(|row| wanted(&row.key)).map(|row| decode(ITEMS, row)).collect::<Result<_, _>>().map(Some)
     }
 
-    /// The same for the live rows of any dataset, not decoded.
+    /// Returns the next live rows of any dataset without decoding them.
     pub(crate) async fn next_rows(
         &mut self,
         db: &DatabaseConnection,

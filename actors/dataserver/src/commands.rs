@@ -58,8 +58,8 @@ async fn publish<T>(
     let clock = recorded_clock(&database.reader).await?;
     let (publisher, imports) = tree::publisher(&mut tree, &database, &clock, Arc::new(|| ()));
     let node = tree.start().await;
-    let done = work(PublisherHandle::of(&publisher), imports).await;
+    let result = work(PublisherHandle::of(&publisher), imports).await;
     node.shutdown().await;
     database.close().await?;
-    done
+    result
 }

@@ -47,22 +47,26 @@ fn write(writer: &mut SheetWriter<BufWriter<File>>, item: &Item) -> io::Result<(
         let kind = field.kind;
         let value = &values[field.name];
         match kind {
-            ItemFieldKind::Amounts(_) => cells.extend([0, 1].map(|end| (kind, plain(&value[end])))),
+            ItemFieldKind::Amounts(_) => {
+                cells.push((kind, plain(&value[0])));
+                cells.push((kind, plain(&value[1])));
+            }
             ItemFieldKind::Flag => cells.push((kind, plain(&json!(value == true)))),
             // A bare 0.2 could mean 20 %.
             ItemFieldKind::Vat if plain(value).starts_with("0.") => cells.push((kind, plain(value) + "%")),
             _ => cells.push((kind, plain(value))),
         }
     }
-    writer.row(cells.iter().map(|(kind, text)| {
-        let number = || text.parse().ok().map(CellValue::Number);
-        let typed = match kind {
-            ItemFieldKind::Amount | ItemFieldKind::Amounts(_) => {
-                text.parse().ok().map(CellValue::Money).or_else(number)
-            }
-            ItemFieldKind::Weight | ItemFieldKind::Whole(_) => number(),
-            _ => None,
-        };
-        typed.unwrap_or(CellValue::Text(text))
-    }))
+    writer.row(cells.iter().map(|(kind, text)| typed_cell(*kind, text)))
+}
+
+/// Amounts and numbers keep their type, so that a spreadsheet can calculate with them.
+fn typed_cell(kind: ItemFieldKind, text: &str) -> CellValue<'_> {
+    let number = || text.parse().ok().map(CellValue::Number);
+    let typed = match kind {
+        ItemFieldKind::Amount | ItemFieldKind::Amounts(_) => text.parse().ok().map(CellValue::Money).or_else(number),
+        ItemFieldKind::Weight | ItemFieldKind::Whole(_) => number(),
+        _ => None,
+    };
+    typed.unwrap_or(CellValue::Text(text))
 }

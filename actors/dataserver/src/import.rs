@@ -45,10 +45,10 @@ pub(crate) fn in_background<T: Send + 'static>(
     async { task.await.map_err(std::io::Error::other)? }
 }
 
-/// Parse the text of a form field into JSON.
-pub(crate) fn read(kind: ItemFieldKind, text: &str, decimal_comma: bool) -> Result<Value, ValidationError> {
+/// Parses the text of a form field into JSON. A number may have a decimal comma.
+pub(crate) fn read(kind: ItemFieldKind, text: &str) -> Result<Value, ValidationError> {
     let is_decimal = matches!(kind, ItemFieldKind::Amount | ItemFieldKind::Amounts(_) | ItemFieldKind::Weight);
-    let text = if is_decimal && decimal_comma { text.replace(',', ".") } else { text.to_owned() };
+    let text = if is_decimal { text.replace(',', ".") } else { text.to_owned() };
     match kind {
         ItemFieldKind::Text | ItemFieldKind::TaxClass => (),
         ItemFieldKind::Amount => require!(text.parse::<Price>().is_ok(), "", "bad-amount", given = text),

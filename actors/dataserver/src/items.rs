@@ -24,13 +24,13 @@ impl NewRow for PutItem {
     fn body(&self, old: Option<&[u8]>) -> Vec<u8> {
         let mut item = self.item.clone();
         item.past_prices.clear();
-        let Some((bytes, mut old)) = old.and_then(|bytes| Some((bytes, from_body::<Item>(bytes).ok()?))) else {
-            return to_body(&item);
-        };
+        let Some(bytes) = old else { return to_body(&item) };
+        let Ok(mut old) = from_body::<Item>(bytes) else { return to_body(&item) };
         let mut past = std::mem::take(&mut old.past_prices);
         if item == old {
             return bytes.to_vec();
         }
+
         if item.price != old.price {
             past.insert(0, PastPrice { price: old.price, until: self.now });
         }

@@ -47,7 +47,7 @@ impl CatalogueOwner {
     }
 }
 
-/// Where a store server keeps the datasets of the head office.
+/// A store server keeps the datasets of the head office here.
 #[derive(Debug)]
 pub struct StoreDatasets {
     database: Database,
@@ -145,13 +145,13 @@ impl DatasetSink for StoreDatasets {
         upto: u64,
     ) -> BoxFuture<'a, Result<(), DbErr>> {
         Box::pin(async move {
-            let _alone = self.copying.lock().await;
+            let _guard = self.copying.lock().await;
             // The mirror comes last: until its version moves, the head office sends these changes again.
             if self.copies(dataset) {
                 let newest = datasets::newest_of_each_key(changes.clone());
-                let (gone, live): (Vec<_>, Vec<_>) = newest.into_iter().partition(|row| row.deleted);
+                let (deleted, live): (Vec<_>, Vec<_>) = newest.into_iter().partition(|row| row.deleted);
                 let put = live.into_iter().map(|row| (row.key, row.body)).collect();
-                self.write(put, gone.into_iter().map(|row| row.key).collect()).await?;
+                self.write(put, deleted.into_iter().map(|row| row.key).collect()).await?;
             }
             self.tables.save(self.stored_as(dataset), changes, upto).await
         })
@@ -161,7 +161,7 @@ impl DatasetSink for StoreDatasets {
         Box::pin(async move {
             // A digest is asked for every night and after each repair, so repairs of the mirror reach the tills too.
             if self.copies(dataset) {
-                let _alone = self.copying.lock().await;
+                let _guard = self.copying.lock().await;
                 self.copy_all().await?;
             }
             self.tables.own_digest(self.stored_as(dataset)).await

@@ -55,7 +55,7 @@ pub struct CataloguePublisher {
     datasets: BTreeMap<&'static str, DatasetState>,
     preview: imports::PendingPreview,
     /// The current request was made in this person's name.
-    who: String,
+    author: String,
 }
 
 #[derive(Clone, Copy, Debug, Default, Serialize)]
@@ -77,7 +77,7 @@ impl CataloguePublisher {
             ports,
             datasets: BTreeMap::new(),
             preview: imports::PendingPreview::default(),
-            who: String::new(),
+            author: String::new(),
         }
     }
 }
@@ -91,6 +91,7 @@ impl Actor for CataloguePublisher {
             let rows = datasets::read::count(&self.ports.database.reader, dataset).await.map_err(StartError::new)?;
             self.datasets.insert(dataset, DatasetState { version, rows });
         }
+
         let phase = self.ports.imports.borrow().phase;
         if phase.is_running() || phase == ImportPhase::Previewed {
             self.ports.imports.send_modify(|view| {
@@ -103,17 +104,17 @@ impl Actor for CataloguePublisher {
     }
 
     fn observe(&self) -> PublisherState {
-        // Who watches actors may have no right to see prices or cashiers.
-        let (columns, changes, notes) = Default::default();
-        let import = ImportView { columns, changes, notes, ..self.ports.imports.borrow().clone() };
+        // Somebody who watches actors may have no right to see prices or cashiers.
+        let import = self.ports.imports.borrow().clone();
+        let import = ImportView { columns: Vec::new(), changes: Vec::new(), notes: Vec::new(), ..import };
         PublisherState { datasets: self.datasets.clone(), import }
     }
 }
 
 impl Handle<PutItems> for CataloguePublisher {
     async fn handle(&mut self, mut message: PutItems, _: &Scope<Self>) -> Result<PublishSummary, PublishError> {
-        limit(message.items.len(), ROWS_MAX)?;
-        message.items.iter().try_for_each(rules::refuse_item)?;
+        require_at_most(message.items.len(), ROWS_MAX)?;
+        message.items.iter().try_for_each(rules::check_item)?;
         let classes = TaxClasses::read(&self.ports.database.reader).await.map_err(not_stored)?;
         for item in &mut message.items {
             classes.complete(item).map_err(|invalid| InvalidRecord::Item(item.code.clone(), invalid))?;
@@ -124,15 +125,15 @@ impl Handle<PutItems> for CataloguePublisher {
 
 impl Handle<RemoveItems> for CataloguePublisher {
     async fn handle(&mut self, message: RemoveItems, _: &Scope<Self>) -> Result<PublishSummary, PublishError> {
-        limit(message.codes.len(), ROWS_MAX)?;
+        require_at_most(message.codes.len(), ROWS_MAX)?;
         self.publish(ITEMS, DatasetChange::Remove(message.codes.into_iter().map(|code| code.0).collect())).await
     }
 }
 
 impl Handle<PutBarcodeRules> for CataloguePublisher {
     async fn handle(&mut self, message: PutBarcodeRules, _: &Scope<Self>) -> Result<PublishSummary, PublishError> {
-        limit(message.rules.len(), ROWS_MAX)?;
-        message.rules.iter().try_for_each(rules::refuse_rule)?;
+        require_at_most(message.rules.len(), ROWS_MAX)?;
+        message.rules.iter().try_for_each(rules::check_rule)?;
         let rows =
             message.rules.iter().map(|rule| (rules::rule_key(&rule.prefix, rule.length), to_body(rule))).collect();
         self.publish(BARCODE_RULES, DatasetChange::Put(rows)).await
@@ -184,14 +185,16 @@ impl CataloguePublisher {
     ) -> Result<WriteSummary, DbErr> {
         let count = items.len() as u64;
         // If a code comes twice, the last item counts.
-        let last: HashMap<_, _> = items.iter().enumerate().map(|(nth, item)| (item.code.clone(), nth)).collect();
+        let last_index: HashMap<_, _> =
+            items.iter().enumerate().map(|(index, item)| (item.code.clone(), index)).collect();
         let mut rest = items
             .into_iter()
             .enumerate()
-            .filter(|(nth, item)| last[&item.code] == *nth)
+            .filter(|(index, item)| last_index[&item.code] == *index)
             .map(|(_, item)| item)
             .peekable();
-        let mut all = WriteSummary {
+
+        let mut total = WriteSummary {
             published: PublishSummary { version: 0, changed: 0, unchanged: count },
             added: 0,
             removed: 0,
@@ -199,12 +202,12 @@ impl CataloguePublisher {
         while rest.peek().is_some() {
             let part = DatasetChange::PutItems(rest.by_ref().take(ITEMS_AT_ONCE).collect());
             let WriteSummary { published, added, .. } = self.write_logged(transaction, ITEMS, part).await?;
-            all.published.version = published.version;
-            all.published.changed += published.changed;
-            all.published.unchanged -= published.changed;
-            all.added += added;
+            total.published.version = published.version;
+            total.published.changed += published.changed;
+            total.published.unchanged -= published.changed;
+            total.added += added;
         }
-        Ok(all)
+        Ok(total)
     }
 
     async fn write_logged(
@@ -218,6 +221,7 @@ impl CataloguePublisher {
             DatasetChange::Put(rows) => rows.iter().map(|(key, _)| key.clone()).collect(),
             DatasetChange::Remove(keys) => keys.clone(),
         };
+
         let before = log::PreviousRows::read(transaction, dataset, keys).await?;
         let written = match change {
             DatasetChange::PutItems(items) => {
@@ -228,12 +232,12 @@ impl CataloguePublisher {
             DatasetChange::Put(rows) => rows::put(transaction, dataset, rows).await?,
             DatasetChange::Remove(keys) => rows::remove(transaction, dataset, keys).await?,
         };
-        before.log(transaction, &self.who, self.ports.clock.now_ms()).await?;
+        before.log(transaction, &self.author, self.ports.clock.now_ms()).await?;
         Ok(written)
     }
 }
 
-fn limit(count: usize, count_max: usize) -> Result<(), PublishError> {
+fn require_at_most(count: usize, count_max: usize) -> Result<(), PublishError> {
     if count > count_max { Err(PublishError::TooMany { count, count_max }) } else { Ok(()) }
 }
 

@@ -41,23 +41,25 @@ pub(crate) async fn put<R: NewRow>(
     rows: Vec<R>,
 ) -> Result<WriteSummary, DbErr> {
     datasets::lock(transaction, dataset).await?;
-    let olds = encoded::bodies(transaction, dataset, rows.iter().map(NewRow::key)).await?;
-    let all = rows.len() as u64;
+    let old_bodies = encoded::bodies(transaction, dataset, rows.iter().map(NewRow::key)).await?;
+    let total = rows.len() as u64;
+
     // If a key comes twice, the last row counts.
     let newest: HashMap<&str, &R> = rows.iter().map(|row| (row.key(), row)).collect();
     let mut different = Vec::new();
     let mut seen = HashSet::with_capacity(newest.len());
     for key in rows.iter().map(NewRow::key).filter(|key| seen.insert(*key)) {
-        let old = olds.get(key).map(Vec::as_slice);
+        let old = old_bodies.get(key).map(Vec::as_slice);
         let body = newest[key].body(old);
         if old != Some(&body) {
             different.push((key.to_owned(), body));
         }
     }
+
     let changed = different.len() as u64;
-    let added = different.iter().filter(|(key, _)| !olds.contains_key(key)).count() as u64;
+    let added = different.iter().filter(|(key, _)| !old_bodies.contains_key(key)).count() as u64;
     let version = datasets::put(transaction, dataset, different).await?;
-    Ok(WriteSummary { published: PublishSummary { version, changed, unchanged: all - changed }, added, removed: 0 })
+    Ok(WriteSummary { published: PublishSummary { version, changed, unchanged: total - changed }, added, removed: 0 })
 }
 
 /// Unknown keys are skipped.
@@ -66,14 +68,14 @@ pub(crate) async fn remove(
     dataset: &'static str,
     keys: Vec<String>,
 ) -> Result<WriteSummary, DbErr> {
-    let all = keys.len() as u64;
+    let total = keys.len() as u64;
     datasets::lock(transaction, dataset).await?;
-    let there = encoded::bodies(transaction, dataset, keys.iter().map(String::as_str)).await?;
-    let gone: Vec<String> = there.into_keys().collect();
-    let changed = gone.len() as u64;
-    let version = datasets::remove(transaction, dataset, gone).await?;
+    let existing = encoded::bodies(transaction, dataset, keys.iter().map(String::as_str)).await?;
+    let existing_keys: Vec<String> = existing.into_keys().collect();
+    let changed = existing_keys.len() as u64;
+    let version = datasets::remove(transaction, dataset, existing_keys).await?;
     Ok(WriteSummary {
-        published: PublishSummary { version, changed, unchanged: all - changed },
+        published: PublishSummary { version, changed, unchanged: total - changed },
         added: 0,
         removed: changed,
     })

@@ -1,6 +1,6 @@
 //! Validates items, barcode rules and operators before they are published.
 
-use domain::item::{self};
+use domain::item;
 use domain::money::Price;
 use domain::validation::is_plain;
 use domain::validation_error;
@@ -15,7 +15,7 @@ const PIN_CHARS_MAX: usize = 32;
 /// The longest track of a magnetic stripe has 107 characters.
 const CARD_CHARS_MAX: usize = 200;
 
-pub(crate) fn refuse_item(item: &Item) -> Result<(), InvalidRecord> {
+pub(crate) fn check_item(item: &Item) -> Result<(), InvalidRecord> {
     item::check(item).map_err(|invalid| InvalidRecord::Item(item.code.clone(), invalid))
 }
 
@@ -26,7 +26,7 @@ pub(crate) fn price_jumps(old: Price, new: Price) -> bool {
     !old.is_zero() && high >= low.saturating_mul(2)
 }
 
-pub(crate) fn refuse_rule(rule: &BarcodeRule) -> Result<(), PublishError> {
+pub(crate) fn check_rule(rule: &BarcodeRule) -> Result<(), PublishError> {
     rule.checked()
         .map(|_| ())
         .map_err(|bad| PublishError::Refused(format!("barcode rule {}: {bad}", rule_key(&rule.prefix, rule.length))))
@@ -37,7 +37,7 @@ pub(crate) fn rule_key(prefix: &str, length: usize) -> String {
     format!("{prefix}/{length}")
 }
 
-pub(crate) fn refuse_operator(operator: &NewOperator) -> Result<(), InvalidRecord> {
+pub(crate) fn check_operator(operator: &NewOperator) -> Result<(), InvalidRecord> {
     for (field, text, max) in [
         ("number", Some(&operator.number.0), OPERATOR_NUMBER_CHARS_MAX),
         ("name", Some(&operator.name), OPERATOR_NAME_CHARS_MAX),

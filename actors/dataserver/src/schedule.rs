@@ -56,7 +56,8 @@ impl PriceSchedule {
     pub(crate) fn catch_up(&mut self, published: Price, now: NaiveDateTime) {
         let due = self.due;
         if published != self.price {
-            (self.regular, self.price) = (published, published);
+            self.regular = published;
+            self.price = published;
             self.cancel(|entry| entry.from < due);
         }
         if due.is_some_and(|due| due <= now) {
@@ -72,7 +73,8 @@ impl PriceSchedule {
 
     /// Leave no price until the next one starts.
     fn withdraw(&mut self, now: NaiveDateTime) {
-        (self.regular, self.price) = (Price::ZERO, Price::ZERO);
+        self.regular = Price::ZERO;
+        self.price = Price::ZERO;
         self.cancel(|entry| entry.from <= Some(now));
     }
 
@@ -81,55 +83,78 @@ impl PriceSchedule {
         self.cancel(|entry| entry.from > Some(now) && (start.is_none() || entry.from == start));
     }
 
-    fn cancel(&mut self, is_meant: impl Fn(&ScheduledPrice) -> bool) -> bool {
-        self.entries.iter_mut().filter(|entry| is_meant(entry)).for_each(|entry| entry.price = None);
-        self.entries.iter().any(is_meant)
+    /// Cancels the matching prices, and returns whether there were any.
+    fn cancel(&mut self, matches: impl Fn(&ScheduledPrice) -> bool) -> bool {
+        let mut found = false;
+        for entry in self.entries.iter_mut().filter(|entry| matches(entry)) {
+            entry.price = None;
+            found = true;
+        }
+        found
     }
 
     pub(crate) fn change(&mut self, change: PriceChange, now: NaiveDateTime) -> Result<(), PriceChangeError> {
-        let end = |until: Option<NaiveDateTime>, from: Option<NaiveDateTime>| match (until, from.unwrap_or(now)) {
-            (Some(until), _) if until <= now => Err(PriceChangeError::Ended(until.date())),
-            (Some(until), from) if until <= from => Err(PriceChangeError::EndsBeforeStart),
-            (until, from) => Ok(until.filter(|until| *until - from.max(now) < LONGEST_TERM)),
-        };
         match change {
             PriceChange::Set { price, from, until } => {
-                let until = end(until, from)?;
-                self.entries.retain(|entry| (entry.from, entry.until.is_some()) != (from, until.is_some()));
-                if self.entries.len() >= ENTRIES_MAX {
-                    let oldest = self.entries.iter().position(|entry| entry.price.is_none() || entry.from <= Some(now));
-                    self.entries.remove(oldest.ok_or(PriceChangeError::TooMany)?);
-                }
-                self.entries.push(ScheduledPrice { price: Some(price), from, until });
-                self.entries.sort_by_key(|entry| entry.from);
+                let until = effective_end(from, until, now)?;
+                self.insert(ScheduledPrice { price: Some(price), from, until }, now)?;
             }
-            PriceChange::Delete { from, until } => {
-                let has_end = end(until, from)?.is_some();
-                let is_future = from > Some(now);
-                match self.cancel(|entry| entry.from == from && (entry.until.is_some() || is_future && !has_end)) {
-                    true => self.price = self.regular,
-                    false if is_future => return Err(PriceChangeError::UnknownPrice),
-                    false => self.withdraw(now),
-                }
-            }
+            PriceChange::Delete { from, until } => self.delete(from, until, now)?,
             PriceChange::Cancel { from } => self.cancel_future(from, now),
         }
         Ok(())
     }
 
+    /// The new price replaces one with the same start, provided that both have an end or neither has.
+    fn insert(&mut self, new: ScheduledPrice, now: NaiveDateTime) -> Result<(), PriceChangeError> {
+        self.entries.retain(|entry| entry.from != new.from || entry.until.is_some() != new.until.is_some());
+        if self.entries.len() >= ENTRIES_MAX {
+            let oldest = self.entries.iter().position(|entry| entry.price.is_none() || entry.from <= Some(now));
+            self.entries.remove(oldest.ok_or(PriceChangeError::TooMany)?);
+        }
+        self.entries.push(new);
+        self.entries.sort_by_key(|entry| entry.from);
+        Ok(())
+    }
+
+    fn delete(
+        &mut self,
+        from: Option<NaiveDateTime>,
+        until: Option<NaiveDateTime>,
+        now: NaiveDateTime,
+    ) -> Result<(), PriceChangeError> {
+        let has_end = effective_end(from, until, now)?.is_some();
+        let is_future = from > Some(now);
+        let was_scheduled =
+            self.cancel(|entry| entry.from == from && (entry.until.is_some() || (is_future && !has_end)));
+        if was_scheduled {
+            self.price = self.regular;
+        } else if is_future {
+            return Err(PriceChangeError::UnknownPrice);
+        } else {
+            self.withdraw(now);
+        }
+        Ok(())
+    }
+
+    /// Returns the prices that have started and are not cancelled, the latest first.
+    fn started(&self, now: NaiveDateTime) -> impl Iterator<Item = ScheduledPrice> {
+        self.entries.iter().rev().copied().filter(move |entry| entry.price.is_some() && entry.from <= Some(now))
+    }
+
     /// Work out the price in force.
     pub(crate) fn resolve(&mut self, now: NaiveDateTime) {
         self.entries.retain(|entry| entry.until.is_none_or(|until| until > now));
-        let latest = |entries: &[ScheduledPrice], has_end: bool| {
-            let started = entries.iter().filter(|entry| entry.from <= Some(now) && entry.until.is_some() == has_end);
-            started.rev().find_map(|entry| Some((entry.price?, entry.from)))
-        };
-        if let Some((price, from)) = latest(&self.entries, false) {
+
+        let regular = self.started(now).find(|entry| entry.until.is_none());
+        if let Some(ScheduledPrice { price: Some(price), from, .. }) = regular {
             self.regular = price;
             self.cancel(|entry| entry.from.is_some() && entry.from < from);
         }
+
+        let temporary = self.started(now).find(|entry| entry.until.is_some());
         let otherwise = if self.regular.is_zero() { self.price } else { self.regular };
-        self.price = latest(&self.entries, true).map_or(otherwise, |(price, _)| price);
+        self.price = temporary.and_then(|entry| entry.price).unwrap_or(otherwise);
     }
 
     /// At the end of a file: forget when the regular price started, so that the next file's replaces it.
@@ -139,4 +164,21 @@ impl PriceSchedule {
         let times = self.entries.iter().flat_map(|entry| [entry.from, entry.until]).flatten();
         self.due = times.filter(|time| *time > now).min();
     }
+}
+
+/// Checks the end of a price. One that is too distant means that there is none.
+fn effective_end(
+    from: Option<NaiveDateTime>,
+    until: Option<NaiveDateTime>,
+    now: NaiveDateTime,
+) -> Result<Option<NaiveDateTime>, PriceChangeError> {
+    let Some(until) = until else { return Ok(None) };
+    let from = from.unwrap_or(now);
+    if until <= now {
+        return Err(PriceChangeError::Ended(until.date()));
+    }
+    if until <= from {
+        return Err(PriceChangeError::EndsBeforeStart);
+    }
+    Ok((until - from.max(now) < LONGEST_TERM).then_some(until))
 }

@@ -63,7 +63,7 @@ impl SectionKind {
 }
 
 const fn kind<S: SettingsSection + SectionCheck>() -> SectionKind {
-    SectionKind { name: S::NAME, body: body::<S>, json: json::<S>, defaults: || written(&S::default()) }
+    SectionKind { name: S::NAME, body: body::<S>, json: json::<S>, defaults: || to_json(&S::default()) }
 }
 
 fn body<S: SettingsSection + SectionCheck>(json: &str) -> Result<Vec<u8>, ValidationError> {
@@ -72,6 +72,7 @@ fn body<S: SettingsSection + SectionCheck>(json: &str) -> Result<Vec<u8>, Valida
     let json = json.trim_start_matches('\u{feff}');
     // Serde would read a list as the fields in their order.
     require!(!json.trim_start().starts_with('['), "", "bad-not-object");
+
     let mut reader = serde_json::Deserializer::from_str(json);
     let mut unknown = None;
     let read = serde_ignored::deserialize(&mut reader, |path| {
@@ -82,6 +83,7 @@ fn body<S: SettingsSection + SectionCheck>(json: &str) -> Result<Vec<u8>, Valida
     if let Some(field) = unknown {
         return Err(validation_error!("", "bad-field", given = field));
     }
+
     let section: S = read.map_err(unreadable)?;
     reader.end().map_err(unreadable)?;
     section.check()?;
@@ -89,9 +91,9 @@ fn body<S: SettingsSection + SectionCheck>(json: &str) -> Result<Vec<u8>, Valida
 }
 
 fn json<S: SettingsSection>(body: &[u8]) -> Result<Value, BodyError> {
-    from_body::<S>(body).map(|section| written(&section))
+    from_body::<S>(body).map(|section| to_json(&section))
 }
 
-fn written<S: SettingsSection>(section: &S) -> Value {
+fn to_json<S: SettingsSection>(section: &S) -> Value {
     serde_json::to_value(section).unwrap_or_default()
 }

@@ -34,15 +34,15 @@ impl TaxClasses {
     /// The class with this id, or else with this name in any case.
     pub(crate) fn named(&self, text: &str) -> Result<&TaxClass, ValidationError> {
         let by_name = || self.classes.iter().find(|class| search_form(&class.name) == search_form(text));
-        self.classes.iter().find(|class| class.id.0 == text).or_else(by_name).ok_or_else(|| {
-            let names: Vec<&str> = self.classes.iter().map(|class| class.name.as_str()).collect();
-            match names.is_empty() {
-                true => validation_error!("", "bad-tax-no-classes", given = sheets::excerpt(text)),
-                false => {
-                    validation_error!("", "bad-tax-class", given = sheets::excerpt(text), known = names.join(", "))
-                }
-            }
-        })
+        self.classes.iter().find(|class| class.id.0 == text).or_else(by_name).ok_or_else(|| self.unknown_class(text))
+    }
+
+    fn unknown_class(&self, text: &str) -> ValidationError {
+        if self.classes.is_empty() {
+            return validation_error!("", "bad-tax-no-classes", given = sheets::excerpt(text));
+        }
+        let names: Vec<&str> = self.classes.iter().map(|class| class.name.as_str()).collect();
+        validation_error!("", "bad-tax-class", given = sheets::excerpt(text), known = names.join(", "))
     }
 
     /// The first class whose rates add up to `rate`. Goods at 0 % are untaxed goods if no class has that rate.

@@ -47,7 +47,7 @@ pub fn publisher(
     (publisher, ports.imports.subscribe())
 }
 
-/// Add the publisher for partners' files, and the chore that publishes their prices when they are due.
+/// Add the publisher for partners' files, and the task that publishes their prices when they are due.
 pub fn importer(
     tree: &mut Tree,
     database: &Database,
@@ -55,9 +55,9 @@ pub fn importer(
     bell: Arc<dyn Fn() + Send + Sync>,
 ) -> RecordImporter {
     let importer = add_publisher(tree, database, clock, bell);
-    let own = importer.clone();
-    let idle = Cell::default();
-    let publish = async move || due::publish(&own, &idle).await;
+    let task_importer = importer.clone();
+    let next_due = Cell::default();
+    let publish = async move || due::publish(&task_importer, &next_due).await;
     tree.child(PeriodicTask::spec("catalogue/prices", Duration::ZERO, PRICES_INTERVAL, publish));
     importer
 }
@@ -70,8 +70,8 @@ fn add_publisher(
 ) -> RecordImporter {
     let imports = watch::Sender::default();
     let ports = PublisherPorts { database: database.clone(), clock: clock.clone(), bell, imports };
-    let own = ports.clone();
-    let spec = ChildSpec::of("catalogue/publisher", "publisher", move || CataloguePublisher::new(own.clone()));
+    let actor_ports = ports.clone();
+    let spec = ChildSpec::of("catalogue/publisher", "publisher", move || CataloguePublisher::new(actor_ports.clone()));
     let publisher = tree.group("catalogue", Strategy::OneForOne).child(spec.mailbox(MAILBOX, Overflow::Refuse));
     RecordImporter { ports, publisher, _node: None }
 }

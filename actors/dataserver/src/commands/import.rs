@@ -10,7 +10,7 @@ use domain::word::word_of;
 use program::hq_location::HqLocation;
 
 use super::publish;
-use crate::import::view::FieldChange;
+use crate::import::view::{FieldChange, RowChange};
 use crate::invalid::{InvalidRecord, english};
 use crate::requests::{Import, ImportOptions, ImportPhase, ImportStep, ImportSubject, ImportView, PublishError};
 
@@ -39,29 +39,46 @@ pub struct ImportFileArgs {
     at: HqLocation,
 }
 
-pub(super) async fn run(what: ImportCommand) -> anyhow::Result<()> {
-    let (subject, at, source) = match what {
-        ImportCommand::Items(ImportFileArgs { file, options, at }) => (ImportSubject::Items, at, Some((file, options))),
-        ImportCommand::Cashiers(ImportFileArgs { file, options, at }) => {
-            (ImportSubject::Cashiers, at, Some((file, options)))
-        }
-        ImportCommand::Undo { subject, at } => (subject, at, None),
+pub(super) async fn run(command: ImportCommand) -> anyhow::Result<()> {
+    let view = match command {
+        ImportCommand::Items(args) => import_file(ImportSubject::Items, args).await?,
+        ImportCommand::Cashiers(args) => import_file(ImportSubject::Cashiers, args).await?,
+        ImportCommand::Undo { subject, at } => run_step(&at, subject, None).await?,
     };
-    let view = publish(&at, async |change, _| {
+    report(&view)
+}
+
+struct SourceFile {
+    file: PathBuf,
+    options: ImportOptions,
+}
+
+async fn import_file(subject: ImportSubject, args: ImportFileArgs) -> anyhow::Result<ImportView> {
+    let ImportFileArgs { file, options, at } = args;
+    run_step(&at, subject, Some(SourceFile { file, options })).await
+}
+
+/// Imports the file, or undoes the last import if there is no file.
+async fn run_step(at: &HqLocation, subject: ImportSubject, source: Option<SourceFile>) -> anyhow::Result<ImportView> {
+    publish(at, async |publisher, _| {
         // With PostgreSQL there may be no data folder on this machine.
-        let scratch = Some(at.folder()?).filter(|folder| folder.is_dir()).unwrap_or_else(std::env::temp_dir);
-        let step = source.map_or(ImportStep::Undo, |(file, options)| {
-            let name = file.file_name().unwrap_or(file.as_os_str()).to_string_lossy().into_owned();
-            ImportStep::Begin { file, name, scratch, options }
-        });
-        let outcome = change.import.ask_within(Import::DEADLINE, Import { subject, id: None, step }).await?;
+        let folder = at.folder()?;
+        let scratch = if folder.is_dir() { folder } else { std::env::temp_dir() };
+        let step = match source {
+            Some(SourceFile { file, options }) => {
+                let name = file.file_name().unwrap_or(file.as_os_str()).to_string_lossy().into_owned();
+                ImportStep::Begin { file, name, scratch, options }
+            }
+            None => ImportStep::Undo,
+        };
+
+        let outcome = publisher.import.ask_within(Import::DEADLINE, Import { subject, id: None, step }).await?;
         if let Err(PublishError::Invalid(failure)) = &outcome {
             suggest_map(failure);
         }
         outcome?.await.context("the import was interrupted")
     })
-    .await?;
-    report(&view)
+    .await
 }
 
 /// The texts of mistakes serve the pages too, so they name no flags.
@@ -74,36 +91,16 @@ fn suggest_map(failure: &InvalidRecord) {
 
 /// The outcome goes to standard output; how the file was read, warnings and bad rows go to standard error.
 fn report(view: &ImportView) -> anyhow::Result<()> {
+    print_diagnostics(view);
+
     let ImportView { name, new, updated, changed, unchanged, bad_rows, .. } = view;
-    let l10n = english();
     let things = word_of(&view.subject);
-    // A nightly job with a plain file has nothing on standard error.
-    let is_plain = view.source.contains("UTF-8") && view.columns.iter().all(|at| at.field == Some(at.name.as_str()));
-    for (label, value) in view.facts(&l10n).into_iter().filter(|_| !is_plain) {
-        eprintln!("{label}: {value}");
-    }
-    for note in &view.notes {
-        let more = if note.count > note.examples.len() as u64 { "; …" } else { "" };
-        eprintln!("{}: {}{more}", note.message(&l10n), note.examples.join("; "));
-    }
-    for row in &view.bad {
-        eprintln!("{row}");
-    }
-    if *bad_rows > view.bad.len() as u64 {
-        eprintln!("and {} more bad rows", bad_rows - view.bad.len() as u64);
-    }
     match (view.phase, &view.failure) {
         (ImportPhase::Done, _) => println!("{name}: {changed} {things} changed, {unchanged} unchanged"),
         (ImportPhase::Undone, _) => println!("{name} was undone: {changed} {things} restored or removed"),
         (ImportPhase::Previewed, _) => {
             for row in &view.changes {
-                let fields = row.fields.iter().map(|FieldChange { field, old, new }| match (&**old, &**new) {
-                    ("", _) => format!("{field} {new}"),
-                    (_, "") => format!("{field} {old} → (cleared)"),
-                    _ => format!("{field} {old} → {new}"),
-                });
-                let kind = if row.is_new { "new" } else { "changed" };
-                println!("{kind} {} {}: {}", row.code, row.name, fields.collect::<Vec<_>>().join("; "));
+                print_change(row);
             }
             println!(
                 "{name}: {new} new, {updated} changed, {unchanged} unchanged; this is a preview, nothing was saved"
@@ -122,4 +119,44 @@ fn report(view: &ImportView) -> anyhow::Result<()> {
         }
     }
     Ok(())
+}
+
+fn print_diagnostics(view: &ImportView) {
+    let l10n = english();
+    // A nightly job with a plain file has nothing on standard error.
+    let is_plain =
+        view.source.contains("UTF-8") && view.columns.iter().all(|column| column.field == Some(column.name.as_str()));
+    if !is_plain {
+        for (label, value) in view.facts(&l10n) {
+            eprintln!("{label}: {value}");
+        }
+    }
+    for note in &view.notes {
+        let more = if note.count > note.examples.len() as u64 { "; …" } else { "" };
+        eprintln!("{}: {}{more}", note.message(&l10n), note.examples.join("; "));
+    }
+
+    for row in &view.bad {
+        eprintln!("{row}");
+    }
+    let listed = view.bad.len() as u64;
+    if view.bad_rows > listed {
+        eprintln!("and {} more bad rows", view.bad_rows - listed);
+    }
+}
+
+fn print_change(row: &RowChange) {
+    let kind = if row.is_new { "new" } else { "changed" };
+    let fields: Vec<String> = row.fields.iter().map(describe_field).collect();
+    println!("{kind} {} {}: {}", row.code, row.name, fields.join("; "));
+}
+
+fn describe_field(FieldChange { field, old, new }: &FieldChange) -> String {
+    if old.is_empty() {
+        format!("{field} {new}")
+    } else if new.is_empty() {
+        format!("{field} {old} → (cleared)")
+    } else {
+        format!("{field} {old} → {new}")
+    }
 }

@@ -51,31 +51,32 @@ pub enum OperatorCommand {
     },
 }
 
-pub(super) async fn run(what: OperatorCommand) -> anyhow::Result<()> {
-    match what {
+pub(super) async fn run(command: OperatorCommand) -> anyhow::Result<()> {
+    match command {
         OperatorCommand::Put { number, name, role, pin, card, stores, all_stores, at } => {
-            let told = format!("{name} signs on as {number} ({})", word_of(&role));
+            let confirmation = format!("{name} signs on as {number} ({})", word_of(&role));
             let stores = (all_stores || !stores.is_empty()).then_some(stores);
             let operator = NewOperator { number: OperatorNumber(number), name, pin, role, card, stores };
             let is_stored = is_stored(&at, &operator.number).await;
             pin::check(&operator, is_stored)
                 .map_err(|invalid| InvalidRecord::Operator(operator.number.clone(), invalid))?;
+
             let put = PutOperators { operators: vec![operator] };
-            publish(&at, async |change, _| Ok(change.put_operators.ask(put).await??)).await?;
-            println!("{told}");
+            publish(&at, async |publisher, _| Ok(publisher.put_operators.ask(put).await??)).await?;
+            println!("{confirmation}");
             Ok(())
         }
         OperatorCommand::Remove { number, at } => {
             let remove = RemoveOperators { numbers: vec![OperatorNumber(number.clone())] };
-            let done = publish(&at, async |change, _| Ok(change.remove_operators.ask(remove).await??)).await?;
-            println!("{number}: {}", if done.changed > 0 { "removed" } else { "was not there" });
+            let summary = publish(&at, async |publisher, _| Ok(publisher.remove_operators.ask(remove).await??)).await?;
+            println!("{number}: {}", if summary.changed > 0 { "removed" } else { "was not there" });
             Ok(())
         }
         OperatorCommand::List { at } => list(&at).await,
     }
 }
 
-/// False if there is no database yet. One that cannot be read is reported when the operator is published.
+/// Returns false if there is no database yet. One that cannot be read is reported when the operator is published.
 async fn is_stored(at: &HqLocation, number: &OperatorNumber) -> bool {
     let Ok(reader) = at.read_only().await else { return false };
     let found = browse::operator(&reader, &number.0).await;

@@ -48,21 +48,22 @@ pub enum TillSettingsCommand {
     },
 }
 
-pub(super) async fn run(what: TillSettingsCommand) -> anyhow::Result<()> {
-    match what {
+pub(super) async fn run(command: TillSettingsCommand) -> anyhow::Result<()> {
+    match command {
         TillSettingsCommand::Put { section, file, store, at } => {
             let json = sheets::text::read(&file).with_context(|| format!("{} cannot be read", file.display()))?;
             let key = SettingsKey { section, store };
             let put = PutTillSettings { key: key.clone(), json };
-            let done = publish(&at, async |change, _| Ok(change.put_till_settings.ask(put).await??)).await?;
-            println!("{key}: {}", if done.changed > 0 { "changed" } else { "unchanged" });
+            let summary = publish(&at, async |publisher, _| Ok(publisher.put_till_settings.ask(put).await??)).await?;
+            println!("{key}: {}", if summary.changed > 0 { "changed" } else { "unchanged" });
             Ok(())
         }
         TillSettingsCommand::Remove { section, store, at } => {
             let key = SettingsKey { section, store };
             let remove = RemoveTillSettings { key: key.clone() };
-            let done = publish(&at, async |change, _| Ok(change.remove_till_settings.ask(remove).await??)).await?;
-            println!("{key}: {}", if done.changed > 0 { "removed" } else { "was not there" });
+            let summary =
+                publish(&at, async |publisher, _| Ok(publisher.remove_till_settings.ask(remove).await??)).await?;
+            println!("{key}: {}", if summary.changed > 0 { "removed" } else { "was not there" });
             Ok(())
         }
         TillSettingsCommand::List { at } => list(&at).await,

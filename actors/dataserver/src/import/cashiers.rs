@@ -14,6 +14,7 @@ use sheets::{Row, Sheet, cell};
 use super::items::FileCheck;
 use super::layout::ImportLayout;
 use super::plan::PlannedEdit;
+use super::view::ImportView;
 use super::{BLOCK_ROWS, in_background};
 use crate::invalid::InvalidRecord;
 use crate::publisher::operators::hashed;
@@ -30,23 +31,28 @@ const ROLES: [(OperatorRole, &str); 3] = [
     ),
 ];
 
-/// Fill the plan and the report. A file is one block, so that two people can swap cards in one transaction.
+/// The key is the operator's number.
+type StaffByNumber = HashMap<String, Operator>;
+
+struct ChangedOperator {
+    line: u64,
+    old: Option<Operator>,
+    new: Operator,
+}
+
+/// Fills the plan and the report. A file is one block, so that two people can swap cards in one transaction.
 pub(crate) async fn check(check: FileCheck<'_>, mut sheet: Sheet) -> Result<(), PublishError> {
     let FileCheck { db, layout, view, progress, plan, .. } = check;
-    let mut all = HashMap::new();
+    let mut staff = HashMap::new();
     for LiveDatasetRow { body, .. } in encoded::all(db, OPERATORS).await? {
         let operator: Operator = from_body(&body)?;
-        all.insert(operator.number.0.clone(), operator);
+        staff.insert(operator.number.0.clone(), operator);
     }
+    // The rows are counted first, since hashing the PINs of a full file takes minutes.
+    check_row_count(&mut sheet)?;
+
     let mut row = Row::default();
-    let mut count = 0;
-    // Count first, since hashing the PINs of a full file takes minutes.
-    while sheet.next_row(&mut row)? {
-        count += 1;
-        check_count("row", count, BLOCK_ROWS)?;
-    }
-    sheet.rewind()?;
-    let mut lines = HashMap::new();
+    let mut lines_by_number = HashMap::new();
     let mut changed = Vec::new();
     while sheet.next_row(&mut row)? {
         let line = row.number();
@@ -54,27 +60,54 @@ pub(crate) async fn check(check: FileCheck<'_>, mut sheet: Sheet) -> Result<(), 
             view.note("skipped", "", line);
             continue;
         }
-        (view.rows, view.bytes_done) = (view.rows + 1, sheet.bytes_done());
-        progress.send_modify(|shown| (shown.rows, shown.bytes_done) = (view.rows, view.bytes_done));
-        let given = read(layout, &row, &all).and_then(|new| match lines.insert(new.number.0.clone(), line) {
-            Some(first) => Err(validation_error!("number", "bad-code-twice", given = new.number, line = first)),
-            None => Ok(new),
-        });
-        let Ok(new) = given.map_err(|invalid| view.refuse(line, invalid)) else { continue };
-        let old = all.get(&new.number.0).cloned();
+        view.rows += 1;
+        view.bytes_done = sheet.bytes_done();
+        view.send_progress(progress);
+
+        let new = match read_operator(layout, &row, &staff) {
+            Ok(new) => new,
+            Err(invalid) => {
+                view.refuse(line, invalid);
+                continue;
+            }
+        };
+        if let Some(first) = lines_by_number.insert(new.number.0.clone(), line) {
+            view.refuse(line, validation_error!("number", "bad-code-twice", given = new.number, line = first));
+            continue;
+        }
+
+        let old = staff.get(&new.number.0).cloned();
         let operator = in_background(move || hashed(new, old)).await?;
-        match all.insert(operator.number.0.clone(), operator.clone()) {
+        match staff.insert(operator.number.0.clone(), operator.clone()) {
             Some(old) if old == operator => view.unchanged += 1,
-            old => changed.push((line, old, operator)),
+            old => changed.push(ChangedOperator { line, old, new: operator }),
         }
     }
+
+    let edits = plan_edits(changed, &staff, view);
+    Ok(plan.push(&edits)?)
+}
+
+fn check_row_count(sheet: &mut Sheet) -> Result<(), PublishError> {
+    let mut row = Row::default();
+    let mut count = 0;
+    while sheet.next_row(&mut row)? {
+        count += 1;
+        check_count("row", count, BLOCK_ROWS)?;
+    }
+    Ok(sheet.rewind()?)
+}
+
+/// Checks each change against the staff as the whole file leaves it.
+fn plan_edits(changed: Vec<ChangedOperator>, staff: &StaffByNumber, view: &mut ImportView) -> Vec<PlannedEdit> {
     let mut edits = Vec::new();
-    for (line, old, new) in changed {
-        let others = || all.values().filter(|other| other.number != new.number);
+    for ChangedOperator { line, old, new } in changed {
+        let others = || staff.values().filter(|other| other.number != new.number);
         if let Some(holder) = others().find(|other| new.card_hash.is_some() && other.card_hash == new.card_hash) {
             view.refuse(line, validation_error!("card", "bad-card-taken", other = holder.number));
             continue;
         }
+
         let number = new.number.0.clone();
         let is_similar = |other: &&Operator| other.number.0.trim_start_matches('0') == number.trim_start_matches('0');
         if let Some(other) = others().find(is_similar) {
@@ -86,6 +119,7 @@ pub(crate) async fn check(check: FileCheck<'_>, mut sheet: Sheet) -> Result<(), 
         if old.as_ref().is_some_and(|old| !old.stores.is_empty()) && new.stores.is_empty() {
             view.note("cleared", "stores", &number);
         }
+
         view.change(line, &number, old.as_ref(), &new);
         edits.push(PlannedEdit {
             is_schedule: false,
@@ -94,14 +128,14 @@ pub(crate) async fn check(check: FileCheck<'_>, mut sheet: Sheet) -> Result<(), 
             after: Some(to_body(&new).into()),
         });
     }
-    Ok(plan.push(&edits)?)
+    edits
 }
 
-fn read(layout: &ImportLayout, row: &Row, all: &HashMap<String, Operator>) -> Result<NewOperator, ValidationError> {
+fn read_operator(layout: &ImportLayout, row: &Row, staff: &StaffByNumber) -> Result<NewOperator, ValidationError> {
     row.check_width()?;
     let cell = |field| layout.cell(row, field);
     let number = cell::code(cell("number").unwrap_or_default()).map_err(|bad| bad.within("number", ""))?;
-    let old = all.get(number.as_ref());
+    let old = staff.get(number.as_ref());
     let names: Vec<&str> = ["name", "last_name"].into_iter().filter_map(cell).collect();
     let name = match old {
         Some(old) if names.is_empty() => old.name.clone(),
@@ -110,21 +144,18 @@ fn read(layout: &ImportLayout, row: &Row, all: &HashMap<String, Operator>) -> Re
     let role = match cell("role") {
         None => old.map_or(OperatorRole::Cashier, |old| old.role),
         Some("") => OperatorRole::Cashier,
-        Some(given) => {
-            let named =
-                ROLES.iter().find(|(_, names)| names.split('|').any(|name| sheets::key(name) == sheets::key(given)));
-            named.ok_or_else(|| validation_error!("role", "bad-cashier-role", given = sheets::excerpt(given)))?.0
-        }
+        Some(text) => parse_role(text)?,
     };
     let secret = |field| {
         let text = cell(field).map(|text| cell::code(text).map(String::from));
         text.transpose().map_err(|_| validation_error!(field, "bad-secret"))
     };
-    let stores = cell("stores").map(stores).transpose()?;
+    let stores = cell("stores").map(parse_stores).transpose()?;
     let pin = secret("pin")?.filter(|pin| !pin.is_empty());
     let card = secret("card")?;
+
     let new = NewOperator { number: OperatorNumber(number.into_owned()), name, pin, role, card, stores };
-    if let Err(InvalidRecord::Operator(_, invalid)) = rules::refuse_operator(&new) {
+    if let Err(InvalidRecord::Operator(_, invalid)) = rules::check_operator(&new) {
         return Err(invalid);
     }
     require!(old.is_some() || new.pin.is_some(), "pin", "bad-no-pin", given = new.number);
@@ -132,7 +163,17 @@ fn read(layout: &ImportLayout, row: &Row, all: &HashMap<String, Operator>) -> Re
     Ok(new)
 }
 
-fn stores(text: &str) -> Result<Vec<StoreId>, ValidationError> {
+fn parse_role(text: &str) -> Result<OperatorRole, ValidationError> {
+    let key = sheets::key(text);
+    for (role, names) in ROLES {
+        if names.split('|').any(|name| sheets::key(name) == key) {
+            return Ok(role);
+        }
+    }
+    Err(validation_error!("role", "bad-cashier-role", given = sheets::excerpt(text)))
+}
+
+fn parse_stores(text: &str) -> Result<Vec<StoreId>, ValidationError> {
     let refused = |code| validation_error!("stores", "bad-cashier-store", given = sheets::excerpt(code));
     let codes = text.split(['|', ',', ';']).map(str::trim).filter(|code| !code.is_empty());
     codes.map(|code| code.parse().map_err(|_| refused(code))).collect()

@@ -9,7 +9,7 @@ use rust_decimal::Decimal;
 use sheets::{Row, Sheet, cell};
 
 use super::BLOCK_ROWS;
-use super::layout::{ImportLayout, SHOPIFY, WOOCOMMERCE, digest};
+use super::layout::{ImportLayout, SHOPIFY, WOOCOMMERCE, digest, tax_of_column};
 
 /// No field takes a longer cell: the longest is a full list of barcodes.
 const CELL_BYTES_MAX: usize = 16 * 1024;
@@ -27,13 +27,13 @@ pub(super) const BY_WEIGHT: &str = "by weight";
 #[derive(Debug, Default)]
 pub(super) struct ItemDraft {
     pub(super) line: u64,
-    /// May be empty.
+    /// It is empty if the row has no code.
     pub(super) code: String,
     /// The other program's own key of the row, for an item without a code.
     pub(super) spare_code: String,
     /// Columns of the item's fields, and their cells.
     pub(super) cells: Vec<(&'static str, String)>,
-    /// The same, but only inferred: used for a new item where `cells` says nothing.
+    /// These cells are only inferred. They are used for a new item where `cells` says nothing.
     pub(super) guesses: Vec<(&'static str, String)>,
     pub(super) invalid: Option<ValidationError>,
 }
@@ -49,15 +49,23 @@ impl ItemDraft {
 
     /// 1C lists an item once for each of its barcodes. Returns whether `next` is such a row and was taken in.
     fn absorb(&mut self, next: &ItemDraft) -> bool {
-        let is_same = !self.code.is_empty()
-            && (&self.code, &None) == (&next.code, &next.invalid)
-            && self.cells.iter().zip(&next.cells).all(|(a, b)| a == b || a.0 == "barcodes");
-        let Some((own, more)) = self.cell_mut("barcodes").zip(next.cell("barcodes")) else { return false };
-        let is_more = is_same && own.len() < CELL_BYTES_MAX && own != more;
-        if is_more {
-            own.extend(["|", more]);
+        if self.code.is_empty() || self.code != next.code || next.invalid.is_some() {
+            return false;
         }
-        is_more
+        let other_fields = self.cells.iter().zip(&next.cells).filter(|((column, _), _)| *column != "barcodes");
+        for (own, other) in other_fields {
+            if own != other {
+                return false;
+            }
+        }
+
+        let Some(more) = next.cell("barcodes") else { return false };
+        let Some(own) = self.cell_mut("barcodes") else { return false };
+        if own.len() >= CELL_BYTES_MAX || own == more {
+            return false;
+        }
+        own.extend(["|", more]);
+        true
     }
 }
 
@@ -77,6 +85,13 @@ struct ParentProduct {
     tax_class: String,
 }
 
+/// The rows with the same handle are variants of this product.
+#[derive(Default)]
+struct CurrentProduct {
+    handle: String,
+    shared_cells: Vec<(&'static str, String)>,
+}
+
 pub(super) struct DraftReader {
     sheet: Sheet,
     layout: ImportLayout,
@@ -84,33 +99,16 @@ pub(super) struct DraftReader {
     columns: Vec<(&'static str, usize)>,
     /// Yes/no columns of taxes, with their rates in per cent.
     taxes: Vec<(usize, Decimal)>,
-    /// The chain's, once the business is set up. A row in another one is refused.
+    /// The chain has a currency once the business is set up. A row in another one is refused.
     currency: Option<&'static str>,
     /// The header says so, as in "Tare, kg". Otherwise a tare is in the item's unit.
     has_tare_in_kilograms: bool,
     /// The last heading of a price list.
     heading: Option<String>,
-    /// The handle and the cells of the product whose variants follow.
-    product: (String, Vec<(&'static str, String)>),
+    product: CurrentProduct,
     parents: HashMap<String, ParentProduct>,
-    /// Held back, since the next row may continue it.
+    /// This draft is held back, since the next row may continue it.
     last: Option<ItemDraft>,
-}
-
-/// The number before the only per cent sign of a text such as "Tax 15% S".
-pub(super) fn percent_in(text: &str) -> Option<Decimal> {
-    let (before, _) = text.split_once('%').filter(|(_, after)| !after.contains('%'))?;
-    let number = before.trim_end().rsplit(|c: char| !c.is_ascii_digit() && !".,-".contains(c)).next()?;
-    number.replace(',', ".").parse().ok().filter(|rate| (Decimal::ZERO..=Decimal::ONE_HUNDRED).contains(rate))
-}
-
-/// The rate of a column such as `Tax - "GST" (8%)` of Square and Loyverse. A service charge is no tax on goods.
-pub(super) fn tax_of_column(name: &str) -> Option<Decimal> {
-    let name = name.to_lowercase();
-    let is_tax = ["tax -", "налог -", "податок -", "impuesto -", "steuer -", "taxe -"]
-        .iter()
-        .any(|start| name.starts_with(start));
-    percent_in(name.rsplit_once('(')?.1).filter(|_| is_tax && !name.contains("service charge"))
 }
 
 /// A code from a text of any length; the same text always gives the same code.
@@ -123,6 +121,15 @@ fn is_yes(text: &str) -> bool {
     !text.is_empty() && cell::flag(text) == Ok(true)
 }
 
+/// Such a row is a ruled line, or has the signs of units under the header.
+fn is_filler(row: &Row) -> bool {
+    row.cells().flat_map(str::chars).all(|sign| "-–—_= %$€£₽₴".contains(sign))
+}
+
+fn group_name(text: &str) -> String {
+    format!("{text:.GROUP_CHARS_MAX$}")
+}
+
 impl DraftReader {
     pub(super) fn new(sheet: Sheet, layout: ImportLayout, currency: Option<&'static str>) -> DraftReader {
         let names = FIELDS.iter().flat_map(|field| field.columns()).filter(|name| **name != "code");
@@ -132,7 +139,7 @@ impl DraftReader {
         let tare = layout.places.iter().find(|(field, _)| *field == "tare");
         let tare_header = tare.map(|(_, at)| sheet.header()[*at].to_lowercase()).unwrap_or_default();
         let has_tare_in_kilograms = tare_header.contains("kg") || tare_header.contains("кг");
-        let (product, parents) = Default::default();
+
         DraftReader {
             sheet,
             layout,
@@ -141,8 +148,8 @@ impl DraftReader {
             currency,
             has_tare_in_kilograms,
             heading: None,
-            product,
-            parents,
+            product: CurrentProduct::default(),
+            parents: HashMap::new(),
             last: None,
         }
     }
@@ -167,6 +174,7 @@ impl DraftReader {
                 batch.skipped.push(("only-code", line));
                 continue;
             }
+
             bytes += self.layout.places.iter().map(|(_, at)| row.cell(*at).len()).sum::<usize>();
             let draft =
                 self.draft(&row).unwrap_or_else(|bad| ItemDraft { line, invalid: Some(bad), ..ItemDraft::default() });
@@ -191,48 +199,88 @@ impl DraftReader {
 
     /// Whether to skip the row. A heading or parent product is remembered for the items below it.
     fn skips(&mut self, row: &Row) -> bool {
+        let row_type = self.layout.text(row, "row_type");
+        if row_type.starts_with("variable") || row_type.starts_with("grouped") {
+            self.remember_parent(row);
+            return true;
+        }
+        if is_filler(row) || row.is_total() {
+            return true;
+        }
+        if let Some(heading) = self.heading_in(row) {
+            if self.has_headings() && !self.layout.has("group") {
+                self.heading = Some(group_name(heading));
+            }
+            return true;
+        }
+        self.is_continuation(row)
+    }
+
+    fn remember_parent(&mut self, row: &Row) {
+        if self.parents.len() >= PARENTS_MAX {
+            return;
+        }
+        let cell = |field| self.layout.text(row, field);
+        let parent = ParentProduct { group: group_name(cell("group")), tax_class: group_name(cell("tax_class")) };
+        self.parents.insert(code_from(cell("code")), parent.clone());
+        self.parents.insert(code_from(&format!("id:{}", cell("spare_code"))), parent);
+    }
+
+    fn parent_of(&self, row: &Row) -> Option<&ParentProduct> {
+        self.parents.get(&code_from(self.layout.text(row, "parent")))
+    }
+
+    /// Price lists and exports of 1C group their items under headings.
+    fn has_headings(&self) -> bool {
+        !self.layout.is_native && self.layout.system.is_none_or(|name| name == "1C")
+    }
+
+    /// Returns the text of the row if it is a heading or a folder.
+    fn heading_in<'r>(&self, row: &'r Row) -> Option<&'r str> {
         let layout = &self.layout;
-        let cell = |field| layout.cell(row, field).unwrap_or_default();
-        let all_empty = |fields: &[&'static str]| fields.iter().all(|field| cell(field).is_empty());
-        let group = |text: &str| format!("{text:.GROUP_CHARS_MAX$}");
-        if ["variable", "grouped"].iter().any(|kind| cell("row_type").starts_with(kind)) {
-            if self.parents.len() < PARENTS_MAX {
-                let keys = [cell("code"), &format!("id:{}", cell("spare_code"))].map(code_from);
-                let parent = ParentProduct { group: group(cell("group")), tax_class: group(cell("tax_class")) };
-                self.parents.extend(keys.map(|key| (key, parent.clone())));
-            }
-            return true;
-        }
-        // A ruled line, or the signs of units under the header.
-        let is_filler = row.cells().flat_map(str::chars).all(|sign| "-–—_= %$€£₽₴".contains(sign));
-        if is_filler || row.is_total() {
-            return true;
-        }
+        let cell = |field| layout.text(row, field);
         let is_folder = is_yes(cell("skip_row"));
-        if is_folder || layout.has("price") && cell("price").is_empty() {
-            let text = [cell("name")].into_iter().chain(row.cells()).find(|text| !text.is_empty()).unwrap_or_default();
-            // A lone code is more likely a row that was cut off.
-            let is_code =
-                text == cell("code") && !text.contains(' ') && (layout.is_native || text.contains(char::is_numeric));
-            let is_lone = row.filled_cells() == 1 && !is_code && text.chars().any(char::is_alphabetic);
-            let has_headings = !layout.is_native && layout.system.is_none_or(|name| name == "1C");
-            let lacks_unit = layout.cell(row, "unit") == Some("");
-            if is_folder || is_lone || has_headings && lacks_unit && row.filled_cells() == 2 {
-                if has_headings && !layout.has("group") {
-                    self.heading = Some(group(text));
-                }
-                return true;
-            }
+        if !is_folder && layout.cell(row, "price") != Some("") {
+            return None;
         }
-        // Further images, components or taxes of the product above, or a remark under the header of prices.
+
+        let text = [cell("name")].into_iter().chain(row.cells()).find(|text| !text.is_empty()).unwrap_or_default();
+        // A lone code is more likely a row that was cut off.
+        let is_code =
+            text == cell("code") && !text.contains(' ') && (layout.is_native || text.contains(char::is_numeric));
+        let is_lone = row.filled_cells() == 1 && !is_code && text.chars().any(char::is_alphabetic);
+        let lacks_unit = layout.cell(row, "unit") == Some("");
+        let is_heading = is_folder || is_lone || (self.has_headings() && lacks_unit && row.filled_cells() == 2);
+        is_heading.then_some(text)
+    }
+
+    /// Such a row has further images, components or taxes of the product above, or a remark under the header of prices.
+    fn is_continuation(&self, row: &Row) -> bool {
+        let layout = &self.layout;
         let has_price = layout.has("price") || layout.has("handle");
         !layout.is_native
             && has_price
-            && !cell("price").contains(char::is_numeric)
-            && all_empty(&["code", "spare_code", "name", "barcodes", "option"])
+            && !layout.text(row, "price").contains(char::is_numeric)
+            && ["code", "spare_code", "name", "barcodes", "option"]
+                .iter()
+                .all(|field| layout.text(row, field).is_empty())
     }
 
     fn draft(&mut self, row: &Row) -> Result<ItemDraft, ValidationError> {
+        self.check_row(row)?;
+        let code = self.layout.text(row, "code").to_owned();
+        let cells = self.columns.iter().map(|(column, at)| (*column, row.cell(*at).to_owned())).collect();
+        let mut draft = ItemDraft { line: row.number(), code, cells, ..ItemDraft::default() };
+
+        self.read_units(row, &mut draft)?;
+        self.read_taxes(row, &mut draft)?;
+        self.read_spare_name(row, &mut draft);
+        self.read_group(row, &mut draft);
+        self.join_variant(row, &mut draft);
+        Ok(draft)
+    }
+
+    fn check_row(&self, row: &Row) -> Result<(), ValidationError> {
         let layout = &self.layout;
         // WooCommerce exports page by page, and earlier rows lack the columns that later pages add on the right.
         let is_narrower = |width| width < self.sheet.header().len() && layout.places.iter().all(|(_, at)| *at < width);
@@ -242,14 +290,16 @@ impl DraftReader {
         for (field, at) in &layout.places {
             require!(row.cell(*at).len() <= CELL_BYTES_MAX, field, "bad-length", max = CELL_BYTES_MAX / 4);
         }
-        let cell = |field| layout.cell(row, field).unwrap_or_default();
-        let cells = self.columns.iter().map(|(column, at)| (*column, row.cell(*at).to_owned())).collect();
-        let mut draft = ItemDraft { line: row.number(), code: cell("code").to_owned(), cells, ..ItemDraft::default() };
         for column in MONEY_COLUMNS {
-            cell::require_currency(cell(column), self.currency).map_err(|bad| bad.within(column, ""))?;
+            cell::require_currency(layout.text(row, column), self.currency).map_err(|bad| bad.within(column, ""))?;
         }
-        if !cell("by_weight").is_empty() {
-            let by_weight = cell::flag(cell("by_weight")).map_err(|bad| bad.within("by_weight", ""))?;
+        Ok(())
+    }
+
+    fn read_units(&self, row: &Row, draft: &mut ItemDraft) -> Result<(), ValidationError> {
+        let by_weight = self.layout.text(row, "by_weight");
+        if !by_weight.is_empty() {
+            let by_weight = cell::flag(by_weight).map_err(|bad| bad.within("by_weight", ""))?;
             match draft.cell_mut("unit") {
                 Some(unit) if by_weight && cell::unit(unit).unwrap_or_default().is_piece() => {
                     BY_WEIGHT.clone_into(unit)
@@ -263,6 +313,11 @@ impl DraftReader {
         {
             tare.push_str(" kg");
         }
+        Ok(())
+    }
+
+    fn read_taxes(&self, row: &Row, draft: &mut ItemDraft) -> Result<(), ValidationError> {
+        let layout = &self.layout;
         if self.taxes.iter().any(|(at, _)| !row.cell(*at).is_empty()) {
             for (at, _) in self.taxes.iter().filter(|(at, _)| !row.cell(*at).is_empty()) {
                 cell::flag(row.cell(*at)).map_err(|bad| bad.within(&layout.columns[*at].name, ""))?;
@@ -273,70 +328,80 @@ impl DraftReader {
             draft.cells.push(("vat", sum.unwrap_or_else(|| "none".to_owned())));
             draft.cells.push(("tax", rates.iter().map(Decimal::to_string).collect::<Vec<_>>().join("|")));
         }
-        let taxable = cell("taxable");
+
+        let taxable = layout.text(row, "taxable");
         let says_no = !taxable.is_empty() && cell::flag(taxable) == Ok(false);
         if says_no || ["none", "shipping"].iter().any(|word| taxable.eq_ignore_ascii_case(word)) {
             draft.guesses.push(("vat", "none".to_owned()));
         }
         if let Some(class) = draft.cell_mut("tax_class").filter(|class| *class == "parent") {
-            *class = self
-                .parents
-                .get(&code_from(cell("parent")))
-                .map(|product| product.tax_class.clone())
-                .unwrap_or_default();
+            *class = self.parent_of(row).map(|product| product.tax_class.clone()).unwrap_or_default();
         }
-        match (layout.cell(row, "spare_name"), draft.cell_mut("name")) {
+        Ok(())
+    }
+
+    fn read_spare_name(&self, row: &Row, draft: &mut ItemDraft) {
+        match (self.layout.cell(row, "spare_name"), draft.cell_mut("name")) {
             (Some(spare), Some(name)) if name.is_empty() => name.push_str(spare),
             (Some(spare), None) => draft.guesses.push(("name", spare.to_owned())),
             _ => (),
         }
-        draft.guesses.extend(self.heading.clone().map(|heading| ("group", heading)));
+    }
+
+    fn read_group(&self, row: &Row, draft: &mut ItemDraft) {
+        let layout = &self.layout;
+        if let Some(heading) = &self.heading {
+            draft.guesses.push(("group", heading.clone()));
+        }
         if let Some(group) = draft.cell_mut("group") {
-            if group.is_empty() && !cell("parent").is_empty() {
-                *group = self
-                    .parents
-                    .get(&code_from(cell("parent")))
-                    .map(|product| product.group.clone())
-                    .unwrap_or_default();
+            if group.is_empty() && !layout.text(row, "parent").is_empty() {
+                *group = self.parent_of(row).map(|product| product.group.clone()).unwrap_or_default();
             }
             if layout.system == Some(WOOCOMMERCE) {
-                // Several categories; a comma within one is escaped.
+                // The cell lists several categories; a comma within one is escaped.
                 *group = group.replace("\\,", "\n").split(',').next().unwrap_or_default().replace('\n', ",");
             } else if layout.system == Some(SHOPIFY) {
                 *group = group.rsplit(" > ").next().unwrap_or_default().to_owned();
             }
         }
-        self.join_variant(row, &mut draft);
-        Ok(draft)
     }
 
     /// A variant takes what its product's first row says, and adds its options to the name.
     fn join_variant(&mut self, row: &Row, draft: &mut ItemDraft) {
-        let cell = |field| self.layout.cell(row, field).unwrap_or_default();
-        let handle = cell("handle");
-        if !handle.is_empty() && handle != self.product.0 {
-            let is_shared =
-                |column: &str| ["name", "group", "unit", "vat", "tax", "tax_class", "gift_card"].contains(&column);
-            self.product = (handle.to_owned(), draft.cells.iter().filter(|cell| is_shared(cell.0)).cloned().collect());
+        let handle = self.layout.text(row, "handle");
+        if !handle.is_empty() {
+            self.share_product_cells(handle, draft);
         }
-        for (column, shared) in self.product.1.iter().filter(|_| !handle.is_empty()) {
-            match draft.cell_mut(column) {
-                Some(own) if own.is_empty() => own.clone_from(shared),
-                Some(_) => (),
-                None => draft.cells.push((column, shared.clone())),
-            }
-        }
+
+        let cell = |field| self.layout.text(row, field);
         let options = self.layout.places.iter().filter(|(field, _)| ["option", "variant"].contains(field));
         let is_real = |option: &&str| !["", "Default Title", "Default", "Regular"].contains(option);
         let options = options.map(|(_, at)| row.cell(*at)).filter(is_real).collect::<Vec<_>>().join(" / ");
         if let Some(name) = draft.cell_mut("name").filter(|name| !name.is_empty() && !options.is_empty()) {
             name.extend([", ", &options]);
         }
+
         // In 1C all variants of a product have its code.
         if !cell("variant").is_empty() && !draft.code.is_empty() {
             draft.code = code_from(&format!("{} {options}", draft.code));
         }
         draft.spare_code =
             if handle.is_empty() { code_from(cell("spare_code")) } else { code_from(&format!("{handle} {options}")) };
+    }
+
+    fn share_product_cells(&mut self, handle: &str, draft: &mut ItemDraft) {
+        const SHARED_COLUMNS: [&str; 7] = ["name", "group", "unit", "vat", "tax", "tax_class", "gift_card"];
+        if handle != self.product.handle {
+            let shared_cells =
+                draft.cells.iter().filter(|(column, _)| SHARED_COLUMNS.contains(column)).cloned().collect();
+            self.product = CurrentProduct { handle: handle.to_owned(), shared_cells };
+        }
+        for (column, shared) in &self.product.shared_cells {
+            match draft.cell_mut(column) {
+                Some(own) if own.is_empty() => own.clone_from(shared),
+                Some(_) => (),
+                None => draft.cells.push((column, shared.clone())),
+            }
+        }
     }
 }

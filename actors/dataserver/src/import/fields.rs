@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use domain::hours::Hours;
 use domain::ids::ItemCode;
 use domain::item::{self, Item};
 use domain::money::{Money, Price};
@@ -22,10 +23,30 @@ const NO_PRICE: &str = "variable|переменная|змінна|call|call for
 /// With an ellipsis after them, this many characters make the longest valid name.
 pub(super) const CUT_NAME_CHARS: usize = 255;
 
-/// The kind of a note, what it is about, and the cell that caused it.
-pub(super) type CellRemark = (&'static str, &'static str, String);
+/// Something was assumed or cleared while an item was read. It becomes a note of the report.
+pub(super) struct CellRemark {
+    pub(super) kind: &'static str,
+    /// The note names this field, if any.
+    pub(super) about: &'static str,
+    /// The note quotes this text, if any.
+    pub(super) cell: String,
+}
 
-/// How the cells of one file are read.
+impl CellRemark {
+    fn new(kind: &'static str) -> CellRemark {
+        CellRemark::quoting(kind, String::new())
+    }
+
+    fn quoting(kind: &'static str, cell: String) -> CellRemark {
+        CellRemark { kind, about: "", cell }
+    }
+
+    fn cleared(field: &'static str) -> CellRemark {
+        CellRemark { kind: "cleared", about: field, cell: String::new() }
+    }
+}
+
+/// Reads cells by the conventions of one file.
 #[derive(Clone, Copy)]
 pub(super) struct CellReader {
     pub(super) decimals: DecimalMark,
@@ -54,6 +75,11 @@ fn whole<T: TryFrom<u32> + Into<u32>>(text: &str, max: T) -> Result<Option<T>, V
     Ok(optional(text, |text| cell::whole(text, max.into()))?.and_then(|number| number.try_into().ok()))
 }
 
+fn parse_hours(text: &str) -> Result<Hours, ValidationError> {
+    let plain = text.replace(['–', '—'], "-").replace(char::is_whitespace, "");
+    plain.parse().map_err(|_| validation_error!("", "bad-times", given = sheets::excerpt(text)))
+}
+
 /// A stored text is not tidied when it comes back from an export.
 fn tidied(text: &str, stored: Option<&str>) -> Result<Option<String>, ValidationError> {
     optional(text, |text| if stored == Some(text) { Ok(text.into()) } else { cell::text(text).map(Cow::into_owned) })
@@ -75,49 +101,54 @@ impl CellReader {
         let blank = || Item::new(ItemCode(draft.code.clone()), String::new(), Money::ZERO, VatRate::None);
         let mut item = old.cloned().unwrap_or_else(blank);
         let mut remarks = Vec::new();
-        let is_open = |guess: &&(&str, String)| old.is_none() && draft.cell(guess.0).is_none_or(str::is_empty);
-        let cells = || draft.cells.iter().chain(draft.guesses.iter().filter(is_open));
+        let needs_guess = |column: &str| old.is_none() && draft.cell(column).is_none_or(str::is_empty);
+        let cells = || draft.cells.iter().chain(draft.guesses.iter().filter(|(column, _)| needs_guess(column)));
         require!(
-            old.is_some() || cells().any(|cell| cell.0 == "name"),
+            old.is_some() || cells().any(|(column, _)| *column == "name"),
             "code",
             "bad-no-item",
             given = sheets::excerpt(&draft.code)
         );
+
         let mut has_price = false;
         // The price comes last, since another column may allow its third decimal.
-        for (column, text) in cells().filter(|cell| cell.0 != "price").chain(cells().filter(|cell| cell.0 == "price")) {
+        let other_cells = cells().filter(|(column, _)| *column != "price");
+        let price_cells = cells().filter(|(column, _)| *column == "price");
+        for (column, text) in other_cells.chain(price_cells) {
             let is_gap = *column == "price" && is_no_price(text);
             if is_gap && !self.is_native {
-                remarks.extend(old.map(|_| ("gap", "", String::new())));
+                if old.is_some() {
+                    remarks.push(CellRemark::new("gap"));
+                }
                 continue;
             }
             require!(!text.is_empty() || !["name", "price"].contains(column), column, "bad-empty");
             has_price |= *column == "price";
             let differs = self.set(&mut item, column, text, &mut remarks).map_err(|bad| bad.within(column, ""))?;
             if differs && text.is_empty() {
-                remarks.push(("cleared", *column, String::new()));
+                remarks.push(CellRemark::cleared(column));
             }
         }
+
         self.set_open_price(&mut item, draft, &mut remarks)?;
         match old {
             None if !has_price && item.open_price.is_none() => {
                 item.open_price = Some(UNPRICED);
-                remarks.push(("no-price", "", String::new()));
+                remarks.push(CellRemark::new("no-price"));
             }
-            None if item.price.is_zero() && item.open_price.is_none() => {
-                remarks.push(("zero-price", "", String::new()))
-            }
+            None if item.price.is_zero() && item.open_price.is_none() => remarks.push(CellRemark::new("zero-price")),
             Some(old) if old.price.is_zero() && !item.price.is_zero() && item.open_price == Some(UNPRICED) => {
                 item.open_price = None;
             }
             _ => (),
         }
+
         // A header that is merged over two columns stands above the first, which may hold the codes.
         if old.is_none_or(|old| old.name != item.name) && !item.name.contains(char::is_alphabetic) {
-            remarks.push(("numeric-name", "", item.name.clone()));
+            remarks.push(CellRemark::quoting("numeric-name", item.name.clone()));
         }
         if old.is_none() && item.group.is_some() && draft.cell("group").is_none() {
-            remarks.push(("heading", "", item.group.clone().unwrap_or_default()));
+            remarks.push(CellRemark::quoting("heading", item.group.clone().unwrap_or_default()));
         }
         item::check(&item)?;
         Ok((item, remarks))
@@ -144,7 +175,7 @@ impl CellReader {
                 // Suppliers put whole descriptions there.
                 if !self.is_native && name.chars().count() > CUT_NAME_CHARS + 1 {
                     name = format!("{name:.CUT_NAME_CHARS$}…");
-                    remarks.push(("name-cut", "", String::new()));
+                    remarks.push(CellRemark::new("name-cut"));
                 }
                 Ok(put(&mut item.name, name))
             }
@@ -165,13 +196,7 @@ impl CellReader {
             "marked" => Ok(put(&mut item.marked, flag(false)?)),
             "min_age" => Ok(put(&mut item.min_age, whole(text, u8::MAX)?)),
             "discountable" => Ok(put(&mut item.discountable, flag(true)?)),
-            "no_sale" => {
-                let hours = optional(text, |text| {
-                    let plain = text.replace(['–', '—'], "-").replace(char::is_whitespace, "");
-                    plain.parse().map_err(|_| validation_error!("", "bad-times", given = sheets::excerpt(text)))
-                });
-                Ok(put(&mut item.no_sale, hours?))
-            }
+            "no_sale" => Ok(put(&mut item.no_sale, optional(text, parse_hours)?)),
             "deposit" if item.deposit.as_ref().is_none_or(|code| code.0 != text) => {
                 Ok(put(&mut item.deposit, optional(text, |text| Ok(ItemCode(cell::code(text)?.into_owned())))?))
             }
@@ -187,9 +212,11 @@ impl CellReader {
             "three_decimals" => Ok(put(&mut item.three_decimals, flag(false)?)),
             _ => Ok(false),
         };
+
         // Other programs have more units, and put a date under "shelf life" or a kind of box under "tare".
         if changed.is_err() && !self.is_native && ["unit", "tare", "shelf_life_days"].contains(&column) {
-            remarks.push((if column == "unit" { "other-unit" } else { "left-out" }, "", text.to_owned()));
+            let kind = if column == "unit" { "other-unit" } else { "left-out" };
+            remarks.push(CellRemark::quoting(kind, text.to_owned()));
             return Ok(false);
         }
         changed
@@ -200,34 +227,38 @@ impl CellReader {
             return Ok(());
         }
         let mut barcodes: Vec<String> = Vec::new();
-        let read = optional(text, cell::barcodes);
+        let parsed = optional(text, cell::barcodes);
         // Web shops keep the damage of an earlier upload from a spreadsheet, such as 8.5E+11.
-        if read.is_err() && self.is_export {
-            remarks.push(("left-out", "", text.escape_debug().to_string()));
+        if parsed.is_err() && self.is_export {
+            remarks.push(CellRemark::quoting("left-out", text.escape_debug().to_string()));
             return Ok(());
         }
-        for mut given in read?.unwrap_or_default() {
-            let is_wrong = || barcode::expected_check_digit(&given).is_some() && !barcode::has_check_digit(&given);
-            if self.is_export && (given.len() == 13 && is_wrong() || given.contains(char::is_control)) {
-                remarks.push(("left-out", "", given.escape_debug().to_string()));
+
+        for mut entry in parsed?.unwrap_or_default() {
+            let is_wrong = || barcode::expected_check_digit(&entry).is_some() && !barcode::has_check_digit(&entry);
+            if self.is_export && ((entry.len() == 13 && is_wrong()) || entry.contains(char::is_control)) {
+                remarks.push(CellRemark::quoting("left-out", entry.escape_debug().to_string()));
                 continue;
             }
-            let padded = item.barcodes.iter().find(|stored| stored.trim_start_matches('0') == given);
-            if let Some(stored) = padded.filter(|_| !item.barcodes.contains(&given)) {
-                remarks.push(("lost-zeros", "", format!("{given} → {stored}")));
-                given.clone_from(stored);
+            let padded = item.barcodes.iter().find(|stored| stored.trim_start_matches('0') == entry);
+            if let Some(stored) = padded
+                && !item.barcodes.contains(&entry)
+            {
+                remarks.push(CellRemark::quoting("lost-zeros", format!("{entry} → {stored}")));
+                entry.clone_from(stored);
             }
-            if !barcodes.contains(&given) {
-                barcodes.push(given);
+            if !barcodes.contains(&entry) {
+                barcodes.push(entry);
             }
         }
         if barcodes.is_empty() && !text.is_empty() && self.is_export {
             return Ok(());
         }
+
         let mut lost = std::mem::replace(&mut item.barcodes, barcodes);
         lost.retain(|stored| !item.barcodes.contains(stored));
         if !lost.is_empty() {
-            remarks.push(("cleared", "barcodes", lost.join("|")));
+            remarks.push(CellRemark { cell: lost.join("|"), ..CellRemark::cleared("barcodes") });
         }
         Ok(())
     }
@@ -238,18 +269,23 @@ impl CellReader {
         draft: &ItemDraft,
         remarks: &mut Vec<CellRemark>,
     ) -> Result<(), ValidationError> {
-        let columns @ [from, to] = ["open_price_from", "open_price_to"];
-        let end = |at: usize| match draft.cell(columns[at]) {
-            Some(text) => optional(text, |text| self.money(text)).map_err(|bad| bad.within(columns[at], "")),
-            None => Ok(item.open_price.map(|range| range[at])),
+        const FROM: &str = "open_price_from";
+        const TO: &str = "open_price_to";
+        let read_bound = |column: &str, stored: Option<Money>| match draft.cell(column) {
+            Some(text) => optional(text, |text| self.money(text)).map_err(|bad| bad.within(column, "")),
+            None => Ok(stored),
         };
-        let range = match (end(0)?, end(1)?) {
-            (Some(_), None) => return Err(validation_error!(to, "bad-half-range", other = from)),
-            (None, Some(_)) => return Err(validation_error!(from, "bad-half-range", other = to)),
-            (low, high) => low.zip(high).map(<[Money; 2]>::from),
+        let low = read_bound(FROM, item.open_price.map(|[low, _]| low))?;
+        let high = read_bound(TO, item.open_price.map(|[_, high]| high))?;
+
+        let range = match (low, high) {
+            (Some(low), Some(high)) => Some([low, high]),
+            (None, None) => None,
+            (Some(_), None) => return Err(validation_error!(TO, "bad-half-range", other = FROM)),
+            (None, Some(_)) => return Err(validation_error!(FROM, "bad-half-range", other = TO)),
         };
         if put(&mut item.open_price, range) && range.is_none() {
-            remarks.push(("cleared", "open_price", String::new()));
+            remarks.push(CellRemark::cleared("open_price"));
         }
         Ok(())
     }

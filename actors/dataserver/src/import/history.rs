@@ -116,10 +116,11 @@ pub(crate) async fn remember(
         .update_columns([Column::ImportId, Column::Mapping])
         .to_owned();
     Entity::insert(row).on_conflict(replace).execute(db).await?;
-    let kept = newest_mappings(dataset).select_only().column(Column::ImportId).limit(MAPPINGS_MAX).into_query();
+
+    let newest_ids = newest_mappings(dataset).select_only().column(Column::ImportId).limit(MAPPINGS_MAX).into_query();
     Entity::delete_many()
         .filter(Column::Dataset.eq(dataset))
-        .filter(Column::ImportId.not_in_subquery(kept))
+        .filter(Column::ImportId.not_in_subquery(newest_ids))
         .execute(db)
         .await
         .map(drop)

@@ -17,29 +17,39 @@ const SHARDS: u64 = 64;
 /// How many of the texts with one key are read.
 const TEXTS_MAX: usize = 5;
 
-/// The hash of a key, and the offset of its text in the file.
-type IndexEntry = (u64, u64);
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct IndexEntry {
+    key_hash: u64,
+    /// The text begins here in the file.
+    offset: u64,
+}
+
+#[derive(Clone, Default)]
+struct Shard {
+    entries: Vec<IndexEntry>,
+    /// Only this many entries at the start are sorted and can be found.
+    sorted_count: usize,
+}
 
 pub(super) struct KeyIndex {
     texts: BufWriter<File>,
     bytes: u64,
     count: usize,
-    /// Entries, and how many of them are sorted.
-    shards: Vec<(Vec<IndexEntry>, usize)>,
+    shards: Vec<Shard>,
 }
 
 impl KeyIndex {
     pub(super) fn new(scratch: &Path) -> io::Result<KeyIndex> {
         let texts = BufWriter::new(tempfile::tempfile_in(scratch)?);
-        Ok(KeyIndex { texts, bytes: 0, count: 0, shards: vec![(Vec::new(), 0); SHARDS as usize] })
+        Ok(KeyIndex { texts, bytes: 0, count: 0, shards: vec![Shard::default(); SHARDS as usize] })
     }
 
     /// Add a text of one line, given in parts. It is found after the next `sort`. No entry may follow a `find`.
     pub(super) fn add(&mut self, key: &str, text: &[&str]) -> Result<(), PublishError> {
         self.count += 1;
         check_count("barcodes", self.count, ENTRIES_MAX)?;
-        let key = hash(key);
-        self.shards[(key % SHARDS) as usize].0.push((key, self.bytes));
+        let key_hash = hash(key);
+        self.shards[(key_hash % SHARDS) as usize].entries.push(IndexEntry { key_hash, offset: self.bytes });
         for part in text.iter().chain(&["\n"]) {
             self.texts.write_all(part.as_bytes())?;
             self.bytes += part.len() as u64;
@@ -48,18 +58,20 @@ impl KeyIndex {
     }
 
     pub(super) fn sort(&mut self) -> io::Result<()> {
-        for (entries, sorted) in &mut self.shards {
-            entries.sort_unstable();
-            *sorted = entries.len();
+        for shard in &mut self.shards {
+            shard.entries.sort_unstable();
+            shard.sorted_count = shard.entries.len();
         }
         self.texts.flush()
     }
 
     fn entries(&self, key: &str) -> &[IndexEntry] {
-        let key = hash(key);
-        let (entries, sorted) = &self.shards[(key % SHARDS) as usize];
-        let from = &entries[entries[..*sorted].partition_point(|entry| entry.0 < key)..*sorted];
-        &from[..from.iter().take(TEXTS_MAX).take_while(|entry| entry.0 == key).count()]
+        let key_hash = hash(key);
+        let shard = &self.shards[(key_hash % SHARDS) as usize];
+        let sorted = &shard.entries[..shard.sorted_count];
+        let start = sorted.partition_point(|entry| entry.key_hash < key_hash);
+        let count = sorted[start..].iter().take(TEXTS_MAX).take_while(|entry| entry.key_hash == key_hash).count();
+        &sorted[start..start + count]
     }
 
     pub(super) fn has(&self, key: &str) -> bool {
@@ -71,20 +83,21 @@ impl KeyIndex {
     }
 
     fn read(&self, entries: &[IndexEntry]) -> io::Result<Vec<String>> {
-        let text = |(_, offset): &IndexEntry| {
-            let mut reader = BufReader::with_capacity(128, self.texts.get_ref());
-            reader.seek(SeekFrom::Start(*offset))?;
-            reader.lines().next().unwrap_or_else(|| Err(io::ErrorKind::UnexpectedEof.into()))
-        };
-        entries.iter().take(TEXTS_MAX).map(text).collect()
+        entries.iter().take(TEXTS_MAX).map(|entry| self.text_at(entry.offset)).collect()
+    }
+
+    fn text_at(&self, offset: u64) -> io::Result<String> {
+        let mut reader = BufReader::with_capacity(128, self.texts.get_ref());
+        reader.seek(SeekFrom::Start(offset))?;
+        reader.lines().next().unwrap_or_else(|| Err(io::ErrorKind::UnexpectedEof.into()))
     }
 
     /// Note every key that has several texts, in the order in which they were added.
     pub(super) fn report(mut self, kind: &'static str, view: &mut ImportView) -> io::Result<()> {
         self.sort()?;
-        let groups = self.shards.iter().flat_map(|(entries, _)| entries.chunk_by(|a, b| a.0 == b.0));
+        let groups = self.shards.iter().flat_map(|shard| shard.entries.chunk_by(|a, b| a.key_hash == b.key_hash));
         let mut shared: Vec<&[IndexEntry]> = groups.filter(|group| group.len() > 1).collect();
-        shared.sort_unstable_by_key(|group| group[0].1);
+        shared.sort_unstable_by_key(|group| group[0].offset);
         for (place, group) in shared.into_iter().enumerate() {
             let texts = if place < LISTED_MAX { self.read(group)? } else { Vec::new() };
             view.note(kind, "", texts.join(", "));

@@ -17,7 +17,7 @@ use sheets::{Sheet, SheetSource, cell};
 use tokio::sync::watch;
 
 use super::drafts::{DraftBatch, DraftReader, ItemDraft, MONEY_COLUMNS, code_from};
-use super::fields::CellReader;
+use super::fields::{CellReader, CellRemark};
 use super::index::KeyIndex;
 use super::layout::{ImportLayout, ODOO};
 use super::plan::{ImportPlan, PlannedEdit};
@@ -44,12 +44,19 @@ pub(crate) struct FileCheck<'a> {
     pub(crate) plan: &'a mut ImportPlan,
 }
 
+/// The first row of the file that has a certain code.
+struct FirstRow {
+    line: u32,
+    cells_hash: u32,
+}
+
 struct Comparison<'a> {
     check: FileCheck<'a>,
     reading: CellReader,
     taxes: TaxReading,
-    /// The line and a hash of the cells of each code so far, by the code's hash.
-    seen: HashMap<u64, (u32, u32)>,
+    catalogue_is_empty: bool,
+    /// The key is the hash of the code.
+    seen: HashMap<u64, FirstRow>,
     /// The catalogue's codes by barcode and by name, read when a row without a code first needs them.
     finders: HashMap<&'static str, KeyIndex>,
     barcodes: KeyIndex,
@@ -63,8 +70,9 @@ pub(crate) async fn check(check: FileCheck<'_>, sheet: Sheet, vat: Option<&str>)
     let db = check.db;
     let layout = check.layout;
     let sample = CatalogueScan::default().next(db).await?.unwrap_or_default();
-    let is_empty = sample.is_empty();
+    let catalogue_is_empty = sample.is_empty();
     let taxes = TaxReading::new(TaxClasses::read(db).await?, layout, vat, commonest_vat(sample))?;
+
     let is_plain_csv = layout.is_native && matches!(sheet.source(), SheetSource::Csv { separator: ',', .. });
     let business = read_business(db).await?;
     let currency = business.currency().map(|currency| currency.code.as_str());
@@ -78,22 +86,34 @@ pub(crate) async fn check(check: FileCheck<'_>, sheet: Sheet, vat: Option<&str>)
         is_native: layout.is_native,
         is_export: layout.system.is_some(),
     };
+
     let barcodes = KeyIndex::new(check.scratch)?;
     let codes = KeyIndex::new(check.scratch)?;
-    let (seen, finders) = Default::default();
-    let mut comparison = Comparison { check, reading, taxes, seen, finders, barcodes, codes, has_new_keys: false };
+    let mut comparison = Comparison {
+        check,
+        reading,
+        taxes,
+        catalogue_is_empty,
+        seen: HashMap::new(),
+        finders: HashMap::new(),
+        barcodes,
+        codes,
+        has_new_keys: false,
+    };
     for column in layout.columns.iter().filter(|column| column.field == Some("tax")) {
         comparison.check.view.note("taxes", "", &column.name);
     }
     for name in sheet.other_worksheets() {
         comparison.check.view.note("other-sheets", "", name);
     }
+
+    // The next batch is read from the file while this one is compared.
     let read = |mut drafts: DraftReader| in_background(move || Ok((drafts.next_batch()?, drafts)));
     let mut next = Some(read(DraftReader::new(sheet, layout.clone(), currency)));
     while let Some(reading) = next.take() {
         let (batch, drafts) = reading.await?;
         next = (!batch.is_last).then(|| read(drafts));
-        comparison.batch(batch, is_empty).await?;
+        comparison.batch(batch).await?;
         tokio::task::yield_now().await;
     }
     comparison.finish().await
@@ -105,32 +125,48 @@ pub(super) fn commonest_vat(items: Vec<Item>) -> VatRate {
     rates.chunk_by(PartialEq::eq).max_by_key(|same| same.len()).map_or(VatRate::None, |same| same[0])
 }
 
-/// The same for codes that differ only in leading zeros, case, punctuation, or Cyrillic letters that look Latin.
-fn look_of(code: &str) -> String {
-    let twin = |c: char| "авекмнорстухі".chars().zip("abekmhopctyxi".chars()).find(|pair| pair.0 == c);
-    let letters = code.chars().filter(|c| c.is_alphanumeric()).skip_while(|c| *c == '0').flat_map(char::to_lowercase);
-    letters.map(|c| if c.is_ascii() { c } else { twin(c).map_or(c, |pair| pair.1) }).collect()
+/// The key is the same for codes that differ only in leading zeros, case, punctuation, or Cyrillic letters that look
+/// Latin.
+fn similarity_key(code: &str) -> String {
+    let significant = code.chars().filter(|sign| sign.is_alphanumeric()).skip_while(|sign| *sign == '0');
+    significant.flat_map(char::to_lowercase).map(latin_lookalike).collect()
 }
 
-/// The numbers by which a till finds the item: each as a key, and as written.
-fn numbers_of(item: &Item) -> Vec<(String, String)> {
+fn latin_lookalike(letter: char) -> char {
+    if letter.is_ascii() {
+        return letter;
+    }
+    let mut pairs = "авекмнорстухі".chars().zip("abekmhopctyxi".chars());
+    pairs.find(|(cyrillic, _)| *cyrillic == letter).map_or(letter, |(_, latin)| latin)
+}
+
+/// A till finds an item by this barcode, numeric code or PLU.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct LookupNumber {
+    key: String,
+    text: String,
+}
+
+fn numbers_of(item: &Item) -> Vec<LookupNumber> {
     let code = Some(&item.code.0).filter(|code| code.bytes().all(|byte| byte.is_ascii_digit()));
     let texts = item.barcodes.iter().chain(code).cloned().chain(item.plu.map(|plu| plu.to_string()));
-    let mut numbers: Vec<_> = texts.map(|text| (barcode::key(&text), text)).collect();
+    let mut numbers: Vec<_> = texts.map(|text| LookupNumber { key: barcode::key(&text), text }).collect();
     numbers.sort_unstable();
-    numbers.dedup_by(|a, b| a.0 == b.0);
+    numbers.dedup_by(|a, b| a.key == b.key);
     numbers
 }
 
 impl Comparison<'_> {
-    async fn batch(&mut self, batch: DraftBatch, catalogue_is_empty: bool) -> Result<(), PublishError> {
+    async fn batch(&mut self, batch: DraftBatch) -> Result<(), PublishError> {
         for (kind, line) in batch.skipped {
             self.check.view.note(kind, "", line);
         }
+
         // A stored code is taken as it is, even if it looks like a spreadsheet's damage.
         let codes = batch.drafts.iter().map(|draft| draft.code.as_str());
-        let odd = codes.filter(|code| !code.contains('\0') && !cell::code(code).is_ok_and(|clean| clean == *code));
-        let stored = encoded::bodies(self.check.db, ITEMS, odd).await?;
+        let suspect_codes =
+            codes.filter(|code| !code.contains('\0') && !cell::code(code).is_ok_and(|clean| clean == *code));
+        let stored = encoded::bodies(self.check.db, ITEMS, suspect_codes).await?;
         let mut drafts = Vec::with_capacity(batch.drafts.len());
         for mut draft in batch.drafts {
             if draft.invalid.is_none() && !stored.contains_key(&draft.code) {
@@ -141,19 +177,21 @@ impl Comparison<'_> {
             }
         }
         check_count("row", self.seen.len(), ITEMS_MAX)?;
-        let wanted = drafts.iter().filter(|draft| !catalogue_is_empty && draft.invalid.is_none());
+
+        let wanted = drafts.iter().filter(|draft| !self.catalogue_is_empty && draft.invalid.is_none());
         let codes = wanted.map(|draft| draft.code.as_str()).filter(|code| !code.contains('\0'));
-        let mut olds = encoded::bodies(self.check.db, ITEMS, codes).await?;
+        let mut old_bodies = encoded::bodies(self.check.db, ITEMS, codes).await?;
         let mut edits = Vec::new();
         for draft in drafts {
             self.check.view.rows += 1;
             match draft.invalid {
                 Some(invalid) => self.check.view.refuse(draft.line, invalid),
-                None => edits.extend(self.compare(olds.remove(&draft.code), draft)?),
+                None => edits.extend(self.compare(old_bodies.remove(&draft.code), draft)?),
             }
         }
+
         self.check.view.bytes_done = batch.bytes_done;
-        self.check.progress.send_modify(|view| (view.rows, view.bytes_done) = (self.check.view.rows, batch.bytes_done));
+        self.check.view.send_progress(self.check.progress);
         Ok(self.check.plan.push(&edits)?)
     }
 
@@ -163,8 +201,9 @@ impl Comparison<'_> {
             let clean = cell::code(&draft.code).map(|code| code.into_owned());
             return Ok(clean.map(|code| draft.code = code).map_err(|bad| bad.within("code", "")));
         }
-        let mut made = std::mem::take(&mut draft.spare_code);
-        if made.is_empty() && !self.reading.is_native {
+
+        let mut new_code = std::mem::take(&mut draft.spare_code);
+        if new_code.is_empty() && !self.reading.is_native {
             let (field, texts) = match draft.cell("barcodes").filter(|text| !text.is_empty()) {
                 Some(text) => ("barcodes", cell::barcodes(text)),
                 None => ("name", cell::text(draft.cell("name").unwrap_or_default()).map(|name| vec![name.into()])),
@@ -173,11 +212,12 @@ impl Comparison<'_> {
                 Ok(texts) => texts,
                 Err(bad) => return Ok(Err(bad.within(field, ""))),
             };
+
             let mut codes = self.find(field, &texts).await?;
-            made = texts.first().map(|text| code_from(text)).unwrap_or_default();
+            new_code = texts.first().map(|text| code_from(text)).unwrap_or_default();
             // Among namesakes, the export means the item that it has made before.
-            if self.reading.is_export && codes.contains(&made) {
-                codes.retain(|code| *code == made);
+            if self.reading.is_export && codes.contains(&new_code) {
+                codes.retain(|code| *code == new_code);
             }
             if codes.len() > 1 {
                 return Ok(Err(validation_error!(
@@ -194,13 +234,14 @@ impl Comparison<'_> {
                 return Ok(Ok(()));
             }
         }
-        if made.is_empty() {
+
+        if new_code.is_empty() {
             return Ok(Err(validation_error!("code", "bad-empty")));
         }
         if self.check.layout.has("name") || self.check.layout.has("spare_name") {
-            self.check.view.note("no-code", "", &made);
+            self.check.view.note("no-code", "", &new_code);
         }
-        draft.code = made;
+        draft.code = new_code;
         Ok(Ok(()))
     }
 
@@ -219,6 +260,7 @@ impl Comparison<'_> {
             index.sort()?;
             self.finders.insert(field, index);
         }
+
         let mut codes = Vec::new();
         for text in texts {
             codes.extend(self.finders[field].find(&key(text))?);
@@ -230,16 +272,19 @@ impl Comparison<'_> {
 
     /// Whether an earlier row says exactly the same. One that says something else about the code is a mistake.
     fn is_repeated(&mut self, draft: &mut ItemDraft) -> bool {
-        let cells = hash(&draft.cells) as u32;
-        let is_free = |code: &String| self.seen.get(&hash(code)).is_none_or(|first| first.1 == cells);
+        let cells_hash = hash(&draft.cells) as u32;
+        let is_free = |code: &String| self.seen.get(&hash(code)).is_none_or(|first| first.cells_hash == cells_hash);
         // Odoo lets products share a reference or a name, and exports no ID unless asked to.
         if self.check.layout.system == Some(ODOO) && draft.spare_code.is_empty() && !is_free(&draft.code) {
             let mut numbered = (2..=NAMESAKES_MAX).map(|number| code_from(&format!("{} #{number}", draft.code)));
             draft.spare_code = numbered.find(is_free).unwrap_or_default();
         }
+
         match self.seen.entry(hash(&draft.code)) {
-            Entry::Vacant(free) => drop(free.insert((draft.line as u32, cells))),
-            Entry::Occupied(first) if first.get().1 == cells => {
+            Entry::Vacant(free) => {
+                free.insert(FirstRow { line: draft.line as u32, cells_hash });
+            }
+            Entry::Occupied(first) if first.get().cells_hash == cells_hash => {
                 self.check.view.note("repeated", "", draft.line);
                 return true;
             }
@@ -251,7 +296,7 @@ impl Comparison<'_> {
             }
             Entry::Occupied(first) => {
                 draft.invalid =
-                    Some(validation_error!("code", "bad-code-twice", given = draft.code, line = first.get().0));
+                    Some(validation_error!("code", "bad-code-twice", given = draft.code, line = first.get().line));
             }
         }
         false
@@ -261,51 +306,63 @@ impl Comparison<'_> {
         let view = &mut *self.check.view;
         let code = draft.code.as_str();
         let old: Option<Item> = before.as_deref().map(from_body).transpose()?;
-        let read = self.reading.item(&draft, old.as_ref()).and_then(|(mut item, remarks)| {
-            let tax_note = self.taxes.set(&mut item, &draft, old.is_none())?;
-            Ok((item, remarks, tax_note))
-        });
-        let (item, remarks, tax_note) = match read {
-            Ok(made) => made,
+        let (mut item, remarks) = match self.reading.item(&draft, old.as_ref()) {
+            Ok(read) => read,
             Err(invalid) => {
                 view.refuse(draft.line, invalid);
                 return Ok(None);
             }
         };
-        for (kind, about, cell) in remarks {
-            view.note(kind, about, format_args!("{code}{}{cell}", if cell.is_empty() { "" } else { ": " }));
+        let tax_note = match self.taxes.set(&mut item, &draft, old.is_none()) {
+            Ok(note) => note,
+            Err(invalid) => {
+                view.refuse(draft.line, invalid);
+                return Ok(None);
+            }
+        };
+
+        for CellRemark { kind, about, cell } in remarks {
+            let separator = if cell.is_empty() { "" } else { ": " };
+            view.note(kind, about, format_args!("{code}{separator}{cell}"));
         }
         if let Some(note) = tax_note {
             view.note(note.kind, &note.about, code);
         }
+
         self.index(&item, |_, _| true)?;
-        let view = &mut *self.check.view;
         if old.as_ref() == Some(&item) {
-            view.unchanged += 1;
+            self.check.view.unchanged += 1;
             return Ok(None);
         }
-        if let Some(old) = old.as_ref().filter(|old| rules::price_jumps(old.price, item.price)) {
-            view.note("price-jump", "", format_args!("{code} {:.60}: {} → {}", item.name, old.price, item.price));
-        }
-        self.has_new_keys |= old.as_ref().is_none_or(|old| (&old.barcodes, old.plu) != (&item.barcodes, item.plu));
-        view.change(draft.line, code, old.as_ref(), &item);
-        if let Some(listed) = view.changes.last_mut().filter(|listed| listed.code == code) {
-            self.taxes.name_classes(listed);
-        }
+        self.has_new_keys |= old.as_ref().is_none_or(|old| old.barcodes != item.barcodes || old.plu != item.plu);
+        self.report_change(&draft, old.as_ref(), &item);
+
         let before = before.map(Into::into);
         let after = Some(to_body(&item).into());
         Ok(Some(PlannedEdit { key: draft.code, before, after, is_schedule: false }))
     }
 
+    fn report_change(&mut self, draft: &ItemDraft, old: Option<&Item>, item: &Item) {
+        let view = &mut *self.check.view;
+        let code = draft.code.as_str();
+        if let Some(old) = old.filter(|old| rules::price_jumps(old.price, item.price)) {
+            view.note("price-jump", "", format_args!("{code} {:.60}: {} → {}", item.name, old.price, item.price));
+        }
+        view.change(draft.line, code, old, item);
+        if let Some(listed) = view.changes.last_mut().filter(|listed| listed.code == code) {
+            self.taxes.name_classes(listed);
+        }
+    }
+
     fn index(&mut self, item: &Item, wanted: impl Fn(&KeyIndex, &str) -> bool) -> Result<(), PublishError> {
         let code = &item.code.0;
-        let look = look_of(&item.code.0);
-        if wanted(&self.codes, &look) {
-            self.codes.add(&look, &[code])?;
+        let code_key = similarity_key(&item.code.0);
+        if wanted(&self.codes, &code_key) {
+            self.codes.add(&code_key, &[code])?;
         }
-        for (key, number) in numbers_of(item) {
+        for LookupNumber { key, text } in numbers_of(item) {
             if wanted(&self.barcodes, &key) {
-                self.barcodes.add(&key, &[code, " (", &number, ")"])?;
+                self.barcodes.add(&key, &[code, " (", &text, ")"])?;
             }
         }
         Ok(())

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 use domain::validation::ValidationError;
 use domain::{require, validation_error};
+use rust_decimal::Decimal;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use sheets::{Row, key, stem};
@@ -65,18 +66,18 @@ const SYSTEMS: [ForeignSystem; 6] = [
 
 /// Whether the remark after a known name, as a key, gives it another meaning or unit: "Price (cost)", "Tare, g".
 fn changes_meaning(field: &str, remark: &str) -> bool {
-    let says = |words: &str| words.split('|').any(|word| remark.contains(word));
+    let contains_any = |words: &str| words.split('|').any(|word| remark.contains(word));
     match field {
         // Shopify's free attributes, such as the age for which a toy is made.
-        _ if says("metafields") => true,
+        _ if contains_any("metafields") => true,
         "price" => {
             ["net", "old"].contains(&remark)
-                || says("cost|purchase|wholesale|excl|exvat|cents|per100")
-                || says("за100|гурт|закуп|опт|безндс|безпдв|стара|себестоим|собіварт|коп|тыс|тис")
+                || contains_any("cost|purchase|wholesale|excl|exvat|cents|per100")
+                || contains_any("за100|гурт|закуп|опт|безндс|безпдв|стара|себестоим|собіварт|коп|тыс|тис")
         }
-        "vat" => !says("rate|percent|sale|verkauf|ставка"),
-        "tare" => !says("kg|кг"),
-        "shelf_life_days" => !says("day|дн|сут|діб"),
+        "vat" => !contains_any("rate|percent|sale|verkauf|ставка"),
+        "tare" => !contains_any("kg|кг"),
+        "shelf_life_days" => !contains_any("day|дн|сут|діб"),
         _ => false,
     }
 }
@@ -90,8 +91,10 @@ fn is_price_detail(rest: &str) -> bool {
 
 /// Whether a key is that of "Option 1 value", in one of the languages of Loyverse.
 fn is_option_value(key: &str) -> bool {
-    let says = |words: &str| words.split('|').any(|word| key.contains(word));
-    says("option|opción|опци|опці|параметр") && says("1|2|3") && says("value|valor|valeur|wert|значен")
+    let contains_any = |words: &str| words.split('|').any(|word| key.contains(word));
+    contains_any("option|opción|опци|опці|параметр")
+        && contains_any("1|2|3")
+        && contains_any("value|valor|valeur|wert|значен")
 }
 
 /// A user's choice of columns.
@@ -150,11 +153,12 @@ pub(crate) fn recogniser(
     map: &[String],
     remembered: &[ColumnMapping],
 ) -> impl Fn(&str) -> bool + use<> {
-    let chosen = map.iter().filter_map(|pair| Some(pair.rsplit_once('=')?.0));
+    let chosen = map.iter().filter_map(|pair| pair.rsplit_once('=')).map(|(column, _)| column);
     let own = chosen.chain(remembered.iter().flat_map(|mapping| mapping.fields.keys().map(String::as_str)));
     let own = own.filter(|name| !name.starts_with('#')).map(key).filter(|name| !name.is_empty());
     let known: HashSet<String> = names(list_of(subject)).map(|(_, name)| name).chain(own).collect();
-    let prices: Vec<String> = names(list_of(subject)).filter(|pair| pair.0 == "price").map(|pair| pair.1).collect();
+    let prices: Vec<String> =
+        names(list_of(subject)).filter(|(field, _)| *field == "price").map(|(_, name)| name).collect();
     move |cell| {
         let key = key(cell);
         let is_price = |name: &String| key.strip_prefix(name).is_some_and(is_price_detail);
@@ -167,6 +171,21 @@ pub(super) fn digest(text: &str) -> String {
     Sha256::digest(text).iter().take(8).map(|byte| format!("{byte:02x}")).collect()
 }
 
+/// A column whose name is empty or repeated is told apart by its number.
+fn name_columns(header: &[String]) -> Vec<ColumnView> {
+    let mut seen = HashSet::new();
+    let mut columns = Vec::with_capacity(header.len());
+    for (at, name) in header.iter().enumerate() {
+        let mut name = format!("{:.80}", sheets::cell::single_spaced(name));
+        let is_unique = !name.is_empty() && seen.insert(name.to_lowercase());
+        if !is_unique {
+            name = format!("#{} {name}", at + 1);
+        }
+        columns.push(ColumnView { name: name.trim().into(), field: None });
+    }
+    columns
+}
+
 impl ImportLayout {
     /// `map` holds the user's pairs "COLUMN=FIELD". The columns are listed in `view` even if they cannot be used.
     pub(crate) fn of(
@@ -175,27 +194,24 @@ impl ImportLayout {
         remembered: &[ColumnMapping],
         view: &mut ImportView,
     ) -> Result<ImportLayout, ValidationError> {
-        let mut seen = HashSet::new();
-        let column = |(at, name): (usize, &String)| {
-            let name = format!("{:.80}", sheets::cell::single_spaced(name));
-            let is_own = !name.is_empty() && seen.insert(name.to_lowercase());
-            ColumnView { name: if is_own { name } else { format!("#{} {name}", at + 1) }.trim().into(), field: None }
-        };
-        let columns = header.iter().enumerate().map(column).collect();
+        let columns = name_columns(header);
         let named = header.iter().filter(|name| !name.is_empty()).map(|name| digest(&key(name)));
         let mapping = ColumnMapping { header: named.collect(), fields: BTreeMap::new() };
         let mut layout = ImportLayout { columns, places: Vec::new(), system: None, is_native: false, mapping };
+
         let found = layout.choose(map, remembered, view).and_then(|()| layout.recognise(header, view));
         let last = layout.columns.iter().zip(header).rposition(|(at, name)| at.field.is_some() || !name.is_empty());
         view.columns = layout.columns[..last.map_or(0, |last| last + 1)].to_vec();
         view.system = layout.system;
         found?;
+
         let keys: &[&str] = match view.subject {
             ImportSubject::Items => &["code", "barcodes", "name", "handle", "spare_code"],
             ImportSubject::Cashiers => &["number"],
         };
         require!(keys.iter().any(|field| layout.has(field)), keys[0], "bad-no-key-column");
-        require!(layout.places.len() > 1, layout.places[0].0, "bad-only-column");
+        let (first_field, _) = layout.places[0];
+        require!(layout.places.len() > 1, first_field, "bad-only-column");
         layout.is_native =
             layout.has("code") && layout.places.iter().all(|(field, at)| key(field) == key(&header[*at]));
         Ok(layout)
@@ -208,6 +224,11 @@ impl ImportLayout {
     /// The field's cell; `None` if the file has no such column.
     pub(super) fn cell<'r>(&self, row: &'r Row, field: &str) -> Option<&'r str> {
         self.places.iter().find(|(known, _)| *known == field).map(|(_, at)| row.cell(*at))
+    }
+
+    /// Returns the field's cell, which is empty if the file has no such column.
+    pub(super) fn text<'r>(&self, row: &'r Row, field: &str) -> &'r str {
+        self.cell(row, field).unwrap_or_default()
     }
 
     fn assign(&mut self, field: &'static str, at: usize) {
@@ -239,26 +260,34 @@ impl ImportLayout {
             let at = self.place(name.trim()).ok_or_else(|| validation_error!(name, "bad-column-missing"))?;
             require!(self.is_free(at), name, "bad-column-twice");
             if !wanted.trim().is_empty() {
-                let field = names(list_of(view.subject)).find(|(_, name)| *name == key(wanted)).ok_or_else(refused)?.0;
+                let (field, _) =
+                    names(list_of(view.subject)).find(|(_, name)| *name == key(wanted)).ok_or_else(refused)?;
                 require!(!self.has(field), field, "bad-column-twice");
                 self.assign(field, at);
             }
-            self.keep_choice(at);
+            self.remember_choice(at);
         }
+        self.recall_nearest(remembered, view);
+        Ok(())
+    }
+
+    fn recall_nearest(&mut self, remembered: &[ColumnMapping], view: &mut ImportView) {
         let header = &self.mapping.header;
         let distance = |other: &&ColumnMapping| other.header.symmetric_difference(header).count();
         // The same sender may add or drop a column, but then a column's number means nothing.
         let is_near = |other: &&ColumnMapping| {
             let has_all = other.fields.keys().all(|name| !name.starts_with('#') && self.place(name).is_some());
-            distance(other) <= if has_all { header.len() / 3 } else { 0 }
+            let distance_max = if has_all { header.len() / 3 } else { 0 };
+            distance(other) <= distance_max
         };
-        if let Some(same) = remembered.iter().filter(is_near).min_by_key(distance) {
-            same.fields.iter().for_each(|(name, field)| self.recall(name, field, view));
+        if let Some(nearest) = remembered.iter().filter(is_near).min_by_key(distance) {
+            for (name, field) in &nearest.fields {
+                self.recall(name, field, view);
+            }
         }
-        Ok(())
     }
 
-    fn keep_choice(&mut self, at: usize) {
+    fn remember_choice(&mut self, at: usize) {
         let ColumnView { name, field } = &self.columns[at];
         self.mapping.fields.insert(name.to_lowercase(), field.unwrap_or_default().to_owned());
     }
@@ -268,7 +297,7 @@ impl ImportLayout {
         if let Some(field) = fields(view.subject).into_iter().find(|known| *known == field) {
             self.assign(field, at);
         }
-        self.keep_choice(at);
+        self.remember_choice(at);
         view.note("remembered", "", &self.columns[at].name);
     }
 
@@ -279,6 +308,7 @@ impl ImportLayout {
         let has_any = |names: &&str| names.split('|').any(|name| keys.contains(&key(name)));
         let system = SYSTEMS.iter().find(|system| is_items && system.signs.iter().all(has_any));
         self.system = system.map(|system| system.name);
+
         let lists = [system.map_or("", |system| system.columns), list_of(view.subject)];
         for (field, name) in lists.into_iter().flat_map(names) {
             let is_other = |at: usize| changes_meaning(field, keys[at].trim_start_matches(&name));
@@ -288,22 +318,47 @@ impl ImportLayout {
             let is_retail = |at: usize| ["retail", "розн", "роздр"].iter().any(|word| keys[at].contains(word));
             fitting.sort_by_key(|at| (keys[*at] != name, !is_retail(*at)));
             for at in fitting {
-                let Some(&(_, first)) = self.places.iter().find(|(known, _)| *known == field) else {
-                    self.assign(field, at);
-                    continue;
-                };
-                let taken = &self.columns[first].name;
-                if !self.mapping.fields.contains_key(&taken.to_lowercase()) {
-                    let differs = header[first].to_lowercase() != header[at].to_lowercase();
-                    require!(differs, field, "bad-same-columns", first = first + 1, second = at + 1);
-                    let rival = &self.columns[at].name;
-                    if !view.notes.iter().any(|note| note.examples.contains(rival)) {
-                        view.note("rival-columns", taken, rival);
-                    }
-                }
+                self.assign_unless_taken(field, at, header, view)?;
             }
         }
-        for (at, key) in keys.iter().enumerate().filter(|_| is_items) {
+
+        if is_items {
+            self.recognise_by_context(header, &keys);
+        }
+        Ok(())
+    }
+
+    /// A second column for a field is noted as a rival, or refused if it has the same name, unless the user chose the
+    /// first.
+    fn assign_unless_taken(
+        &mut self,
+        field: &'static str,
+        at: usize,
+        header: &[String],
+        view: &mut ImportView,
+    ) -> Result<(), ValidationError> {
+        let Some(&(_, first)) = self.places.iter().find(|(known, _)| *known == field) else {
+            self.assign(field, at);
+            return Ok(());
+        };
+        let taken = &self.columns[first].name;
+        if self.mapping.fields.contains_key(&taken.to_lowercase()) {
+            return Ok(());
+        }
+
+        let differs = header[first].to_lowercase() != header[at].to_lowercase();
+        require!(differs, field, "bad-same-columns", first = first + 1, second = at + 1);
+        let rival = &self.columns[at].name;
+        if !view.notes.iter().any(|note| note.examples.contains(rival)) {
+            view.note("rival-columns", taken, rival);
+        }
+        Ok(())
+    }
+
+    /// Assigns the columns of items whose meaning depends on which other columns the file has.
+    fn recognise_by_context(&mut self, header: &[String], keys: &[String]) {
+        let system = self.system;
+        for (at, key) in keys.iter().enumerate() {
             let field = match key.as_str() {
                 _ if !self.is_free(at) => continue,
                 _ if self.has("handle") && is_option_value(key) => "option",
@@ -312,11 +367,30 @@ impl ImportLayout {
                 "наименованиеполное" | "полноенаименование" | "повненайменування" => {
                     "spare_name"
                 }
-                _ if !self.has("vat") && super::drafts::tax_of_column(&header[at]).is_some() => "tax",
+                _ if !self.has("vat") && tax_of_column(&header[at]).is_some() => "tax",
                 _ => continue,
             };
             self.assign(field, at);
         }
-        Ok(())
     }
+}
+
+/// The number before the only per cent sign of a text such as "Tax 15% S".
+pub(super) fn percent_in(text: &str) -> Option<Decimal> {
+    let (before, _) = text.split_once('%').filter(|(_, after)| !after.contains('%'))?;
+    let number = before.trim_end().rsplit(|c: char| !c.is_ascii_digit() && !".,-".contains(c)).next()?;
+    number.replace(',', ".").parse().ok().filter(|rate| (Decimal::ZERO..=Decimal::ONE_HUNDRED).contains(rate))
+}
+
+/// The rate of a column such as `Tax - "GST" (8%)` of Square and Loyverse. A service charge is no tax on goods.
+pub(super) fn tax_of_column(name: &str) -> Option<Decimal> {
+    let name = name.to_lowercase();
+    let is_tax = ["tax -", "налог -", "податок -", "impuesto -", "steuer -", "taxe -"]
+        .iter()
+        .any(|start| name.starts_with(start));
+    if !is_tax || name.contains("service charge") {
+        return None;
+    }
+    let (_, remark) = name.rsplit_once('(')?;
+    percent_in(remark)
 }

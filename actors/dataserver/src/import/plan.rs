@@ -27,8 +27,14 @@ pub(crate) struct ImportPlan {
     /// The dataset's version before the comparison. While it holds, the edits need no merge.
     pub(crate) version: u64,
     file: File,
-    /// Offset and length of each block, in bytes.
-    blocks: VecDeque<(u64, usize)>,
+    blocks: VecDeque<BlockExtent>,
+}
+
+/// The bytes that a block takes in the file.
+#[derive(Debug)]
+struct BlockExtent {
+    offset: u64,
+    length: usize,
 }
 
 impl ImportPlan {
@@ -41,13 +47,14 @@ impl ImportPlan {
             return Ok(());
         }
         let packed = pack(edits)?;
-        self.blocks.push_back((self.file.seek(SeekFrom::End(0))?, packed.len()));
+        let offset = self.file.seek(SeekFrom::End(0))?;
+        self.blocks.push_back(BlockExtent { offset, length: packed.len() });
         self.file.write_all(&packed)
     }
 
     /// The oldest block, still packed.
     pub(crate) fn pop(&mut self) -> io::Result<Option<Vec<u8>>> {
-        let Some((offset, length)) = self.blocks.pop_front() else { return Ok(None) };
+        let Some(BlockExtent { offset, length }) = self.blocks.pop_front() else { return Ok(None) };
         let mut packed = vec![0; length];
         self.file.seek(SeekFrom::Start(offset))?;
         self.file.read_exact(&mut packed)?;
@@ -72,7 +79,7 @@ pub(super) fn field_names(objects: [&Value; 2]) -> BTreeSet<&str> {
 pub(crate) struct MergedRow {
     pub(crate) body: Option<Vec<u8>>,
     /// A later change was kept in place of the edit's (DS-6).
-    pub(crate) is_kept: bool,
+    pub(crate) has_conflict: bool,
 }
 
 impl PlannedEdit {
@@ -86,28 +93,31 @@ impl PlannedEdit {
     ) -> Result<MergedRow, BodyError> {
         let decode = |body: Option<&[u8]>| body.map(|body| from_body(body).map(&comparable)).transpose();
         if current == self.before.as_deref() || decode(current)? == decode(self.before.as_deref())? {
-            return Ok(MergedRow { body: self.after.as_deref().map(Vec::from), is_kept: false });
+            return Ok(MergedRow { body: self.after.as_deref().map(Vec::from), has_conflict: false });
         }
+
         let before = json!(decode(self.before.as_deref())?);
         let after = json!(decode(self.after.as_deref())?);
         let mut merged = json!(decode(current)?);
         if [&before, &after, &merged].iter().any(|row| row.is_null()) {
-            return Ok(MergedRow { body: current.map(Vec::from), is_kept: merged != after });
+            return Ok(MergedRow { body: current.map(Vec::from), has_conflict: merged != after });
         }
-        let mut is_kept = false;
+
+        let mut has_conflict = false;
         for name in field_names([&before, &after]).into_iter().filter(|name| before[name] != after[name]) {
             if merged[name] == before[name] {
                 merged[name] = after[name].clone();
             }
-            is_kept |= merged[name] != after[name];
+            has_conflict |= merged[name] != after[name];
         }
+
         // A field that is left out at its default has become null.
         if let Some(fields) = merged.as_object_mut() {
             fields.retain(|_, value| !value.is_null());
         }
         Ok(match serde_json::from_value::<T>(merged).ok().filter(valid) {
-            Some(merged) => MergedRow { body: Some(to_body(&merged)), is_kept },
-            None => MergedRow { body: current.map(Vec::from), is_kept: true },
+            Some(merged) => MergedRow { body: Some(to_body(&merged)), has_conflict },
+            None => MergedRow { body: current.map(Vec::from), has_conflict: true },
         })
     }
 }

@@ -46,7 +46,7 @@ pub struct RecordImporter {
 }
 
 impl RecordImporter {
-    /// The other requests to the same publisher.
+    /// Returns a handle for other requests to the same publisher.
     pub fn changes(&self) -> crate::pages::PublisherHandle {
         crate::pages::PublisherHandle::of(&self.publisher)
     }
@@ -58,8 +58,8 @@ impl RecordImporter {
         feed: &mut dyn RecordFeed,
         options: &RecordOptions,
     ) -> Result<ImportCounts, IntakeError> {
-        let done = self.import(subject, feed, options).await;
-        done.map_err(|error| error.downcast().unwrap_or_else(IntakeError::unavailable))
+        let result = self.import(subject, feed, options).await;
+        result.map_err(|error| error.downcast().unwrap_or_else(IntakeError::unavailable))
     }
 
     async fn import(
@@ -69,10 +69,11 @@ impl RecordImporter {
         options: &RecordOptions,
     ) -> anyhow::Result<ImportCounts> {
         let database = &self.ports.database;
-        let shown = self.ports.imports.borrow().clone();
-        anyhow::ensure!(options.preview || !shown.phase.is_running(), PublishError::Busy(shown.name));
-        let mut plan =
-            ImportPlan::new(&options.scratch, datasets::version(&database.reader, subject.dataset()).await?)?;
+        let current = self.ports.imports.borrow().clone();
+        anyhow::ensure!(options.preview || !current.phase.is_running(), PublishError::Busy(current.name));
+
+        let version = datasets::version(&database.reader, subject.dataset()).await?;
+        let mut plan = ImportPlan::new(&options.scratch, version)?;
         let counts = match subject {
             ImportSubject::Items => goods::plan(&self.ports, feed, options, &mut plan).await?,
             ImportSubject::Cashiers => cashiers::plan(&database.reader, feed, &mut plan).await?,
@@ -80,18 +81,22 @@ impl RecordImporter {
         if options.preview {
             return Ok(counts);
         }
+
         let id = Uuid::now_v7().to_string();
         let view = ImportView { id, subject, name: options.name.clone(), ..ImportView::default() };
         let (imports, mut progress) = watch::channel(view);
         let applying = apply_plan(PublisherPorts { imports, ..self.ports.clone() }, &self.publisher, plan);
-        let showing = async {
-            let mut shown = 0;
+        let reporting = async {
+            let mut reported = 0;
             while progress.changed().await.is_ok() {
                 let written = progress.borrow().changed;
-                feed.advance(written - std::mem::replace(&mut shown, written));
+                feed.advance(written - reported);
+                reported = written;
             }
         };
-        for note in tokio::join!(applying, showing).0?.notes {
+        let (applied, ()) = tokio::join!(applying, reporting);
+
+        for note in applied?.notes {
             feed.oddity(0, format!("{}: {}", note.message(&crate::invalid::english()), note.examples.join(", ")));
         }
         if subject == ImportSubject::Items && counts.new > 0 {

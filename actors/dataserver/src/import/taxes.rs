@@ -9,8 +9,8 @@ use domain::vat::VatRate;
 use domain::{require, validation_error};
 use sheets::cell;
 
-use super::drafts::{ItemDraft, percent_in};
-use super::layout::ImportLayout;
+use super::drafts::ItemDraft;
+use super::layout::{ImportLayout, percent_in};
 use super::view::RowChange;
 use crate::tax_classes::{TaxClasses, assign};
 
@@ -32,7 +32,20 @@ enum FallbackTax {
     Rate(VatRate),
 }
 
-/// How the taxes of one file are read.
+impl FallbackTax {
+    /// Reads a rate or else the name of a class.
+    fn parse(text: &str, classes: &TaxClasses) -> Result<FallbackTax, ValidationError> {
+        match cell::vat(text) {
+            Ok(rate) => Ok(classes.by_rate(rate).cloned().map_or(FallbackTax::Rate(rate), FallbackTax::Class)),
+            Err(not_a_rate) => {
+                let class = classes.named(text).map_err(|_| not_a_rate.within("vat", ""))?;
+                Ok(FallbackTax::Class(class.clone()))
+            }
+        }
+    }
+}
+
+/// Reads taxes by the conventions of one file.
 pub(super) struct TaxReading {
     classes: TaxClasses,
     fallback: FallbackTax,
@@ -50,11 +63,9 @@ impl TaxReading {
         chosen: Option<&str>,
         commonest: VatRate,
     ) -> Result<TaxReading, ValidationError> {
-        let fallback = match chosen.map(|text| (cell::vat(text), classes.named(text))) {
+        let fallback = match chosen {
+            Some(text) => FallbackTax::parse(text, &classes)?,
             None => classes.all().first().cloned().map_or(FallbackTax::Rate(commonest), FallbackTax::Class),
-            Some((Ok(rate), _)) => classes.by_rate(rate).cloned().map_or(FallbackTax::Rate(rate), FallbackTax::Class),
-            Some((Err(_), Ok(class))) => FallbackTax::Class(class.clone()),
-            Some((Err(invalid), Err(_))) => return Err(invalid.within("vat", "")),
         };
         Ok(TaxReading { classes, fallback, is_native: layout.is_native, is_export: layout.system.is_some() })
     }
@@ -62,9 +73,9 @@ impl TaxReading {
     /// Puts the names of classes in place of their ids, which people never see.
     pub(super) fn name_classes(&self, change: &mut RowChange) {
         let fields = change.fields.iter_mut().filter(|field| field.field == "tax_class");
-        for shown in fields.flat_map(|field| [&mut field.old, &mut field.new]) {
-            if let Some(class) = self.classes.all().iter().find(|class| class.id.0 == *shown) {
-                shown.clone_from(&class.name);
+        for text in fields.flat_map(|field| [&mut field.old, &mut field.new]) {
+            if let Some(class) = self.classes.all().iter().find(|class| class.id.0 == *text) {
+                text.clone_from(&class.name);
             }
         }
     }
@@ -80,9 +91,13 @@ impl TaxReading {
         let guessed =
             draft.guesses.iter().find(|(column, _)| is_new && *column == "vat").map(|(_, text)| text.as_str());
         let has_classes = !self.classes.all().is_empty();
-        if let Some(name) = filled("tax_class").filter(|_| has_classes && guessed.is_none()) {
+        if let Some(name) = filled("tax_class")
+            && has_classes
+            && guessed.is_none()
+        {
             return self.set_class(item, name, filled("vat")).map_err(|bad| bad.within("tax_class", ""));
         }
+
         let Some(text) = filled("vat").or(guessed) else {
             require!(!self.is_native || draft.cell("vat").is_none(), "vat", "bad-empty");
             if is_new {
@@ -111,9 +126,10 @@ impl TaxReading {
         if item.tax_class.as_ref() == Some(&class.id) && rate == Some(item.vat) {
             return Ok(None);
         }
+
         let is_overruled = rate.is_some_and(|rate| rate != class.rate() && rate != item.vat);
         assign(item, class);
-        Ok(TaxNote::new("tax-class-wins", &class.name).filter(|_| is_overruled))
+        Ok(if is_overruled { TaxNote::new("tax-class-wins", &class.name) } else { None })
     }
 
     fn set_fallback(&self, item: &mut Item) -> Option<TaxNote> {
@@ -123,7 +139,8 @@ impl TaxReading {
                 TaxNote::new("no-tax", &class.name)
             }
             FallbackTax::Rate(rate) => {
-                (item.vat, item.tax_class) = (*rate, None);
+                item.vat = *rate;
+                item.tax_class = None;
                 TaxNote::new("no-vat", rate)
             }
         }
@@ -163,6 +180,7 @@ impl TaxReading {
                 Ok(self.set_rate(item, VatRate::None, is_new))
             };
         }
+
         let in_name = percent_in(text).filter(|_| self.is_export).and_then(|rate| cell::vat(&format!("{rate}%")).ok());
         match in_name {
             Some(rate) => Ok(self.set_rate(item, rate, is_new)),
@@ -177,7 +195,8 @@ impl TaxReading {
         }
         match self.classes.assign_rate(item, rate) {
             Some(class) => TaxNote::new("tax-class", &class.name),
-            None => TaxNote::new("no-tax-class", rate).filter(|_| !self.classes.all().is_empty()),
+            None if self.classes.all().is_empty() => None,
+            None => TaxNote::new("no-tax-class", rate),
         }
     }
 

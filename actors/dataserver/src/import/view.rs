@@ -6,8 +6,10 @@ use domain::validation::ValidationError;
 use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
+use tokio::sync::watch;
 use web::texts::Localizer;
 
+use super::plan::field_names;
 use crate::invalid::{InvalidRecord, english};
 use crate::requests::{ImportOptions, ImportSubject};
 
@@ -120,6 +122,25 @@ pub struct FieldChange {
     pub new: String,
 }
 
+impl FieldChange {
+    /// Returns `None` if both values read the same. The hash of a PIN or a card is masked.
+    fn between(field: &str, old: &Value, new: &Value) -> Option<FieldChange> {
+        let old = plain(old);
+        let new = plain(new);
+        if old == new {
+            return None;
+        }
+        Some(match field.strip_suffix("_hash") {
+            Some(secret) => FieldChange { field: secret.to_owned(), old: masked(old), new: masked(new) },
+            None => FieldChange { field: field.to_owned(), old, new },
+        })
+    }
+}
+
+fn masked(secret: String) -> String {
+    if secret.is_empty() { secret } else { "••••".to_owned() }
+}
+
 /// A warning or an assumption, explained by the text `import-note-KIND`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ImportNote {
@@ -165,7 +186,8 @@ pub(crate) fn label(l10n: &Localizer, field: &str) -> String {
 pub(crate) fn plain(value: &Value) -> String {
     match value {
         Value::Null => String::new(),
-        Value::Bool(is_so) => if *is_so { "yes" } else { "no" }.to_owned(),
+        Value::Bool(true) => "yes".to_owned(),
+        Value::Bool(false) => "no".to_owned(),
         Value::String(text) => text.clone(),
         Value::Array(values) => values.iter().map(plain).collect::<Vec<_>>().join("|"),
         other => other.to_string(),
@@ -181,7 +203,8 @@ impl ImportView {
         });
         let note = &mut self.notes[at];
         note.count += 1;
-        if note.examples.len() < if note.is_warning() { LISTED_MAX } else { EXAMPLES_MAX } {
+        let examples_max = if note.is_warning() { LISTED_MAX } else { EXAMPLES_MAX };
+        if note.examples.len() < examples_max {
             note.examples.push(format!("{:.200}", example.to_string()));
         }
     }
@@ -193,6 +216,14 @@ impl ImportView {
         }
     }
 
+    /// Tells those who watch the import how much of the file has been read.
+    pub(super) fn send_progress(&self, progress: &watch::Sender<ImportView>) {
+        progress.send_modify(|watched| {
+            watched.rows = self.rows;
+            watched.bytes_done = self.bytes_done;
+        });
+    }
+
     /// Count a new or updated row, and list its fields if it is among the first.
     pub(super) fn change<T: Serialize>(&mut self, line: u64, code: &str, old: Option<&T>, new: &T) {
         let is_new = old.is_none();
@@ -201,6 +232,7 @@ impl ImportView {
         if *count > LISTED_MAX as u64 {
             return;
         }
+
         let old = json!(old);
         let new = json!(new);
         let is_shown = |name: &&str| match *name {
@@ -208,13 +240,8 @@ impl ImportView {
             "discountable" if is_new => new[name] == false,
             _ => !is_new || new[name] != false,
         };
-        let fields = super::plan::field_names([&old, &new]).into_iter().filter(is_shown).filter_map(|name| {
-            let texts = [&old[name], &new[name]].map(plain);
-            let differs = texts[0] != texts[1];
-            let secret = name.strip_suffix("_hash");
-            let [old, new] = texts.map(|text| if secret.is_some() && !text.is_empty() { "••••".into() } else { text });
-            differs.then(|| FieldChange { field: secret.unwrap_or(name).to_owned(), old, new })
-        });
+        let names = field_names([&old, &new]).into_iter().filter(is_shown);
+        let fields = names.filter_map(|name| FieldChange::between(name, &old[name], &new[name]));
         let name = plain(&new["name"]);
         self.changes.push(RowChange { line, code: code.to_owned(), name, is_new, fields: fields.collect() });
     }

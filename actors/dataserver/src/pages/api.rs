@@ -93,21 +93,24 @@ async fn published<R>(page: &Page<R, CatalogueState>, edit: RowEdit) -> JsonResu
     Ok(JsonResponse::ok(&page.change.edit(&english(), &page.principal, None, edit).await?))
 }
 
-async fn items(page: Page<ViewCatalogue, CatalogueState>, asked: Query<ItemSearchQuery>) -> JsonResult<ItemList> {
-    let is_filtered = [&asked.code, &asked.name, &asked.after].iter().any(|text| !text.is_empty());
-    let is_export = !["", "json"].contains(&asked.format.as_str());
-    if [is_filtered, is_export, !asked.barcode.is_empty()].into_iter().filter(|is_so| *is_so).count() > 1 {
+async fn items(page: Page<ViewCatalogue, CatalogueState>, query: Query<ItemSearchQuery>) -> JsonResult<ItemList> {
+    let is_filtered = [&query.code, &query.name, &query.after].iter().any(|text| !text.is_empty());
+    let is_export = !["", "json"].contains(&query.format.as_str());
+    let has_barcode = !query.barcode.is_empty();
+    if (is_export && has_barcode) || (is_filtered && (is_export || has_barcode)) {
         return Err(HttpError::bad_request("`format` and `barcode` cannot be combined with other parameters.").into());
     }
+
     if is_export {
-        return Ok(JsonResponse::unchecked(exports::download(&page, &english(), &asked.format).await?));
+        return Ok(JsonResponse::unchecked(exports::download(&page, &english(), &query.format).await?));
     }
-    if !asked.barcode.is_empty() {
-        let items = browse::with_barcode(&page.reader, asked.barcode.trim()).await.map_err(failed)?;
+    if has_barcode {
+        let items = browse::with_barcode(&page.reader, query.barcode.trim()).await.map_err(failed)?;
         return Ok(JsonResponse::ok(&ItemList { items, next_after: None }));
     }
-    let after = Some(asked.after.as_str()).filter(|after| !after.is_empty());
-    let found = browse::items(&page.reader, &asked.code, &asked.name, after, browse::PAGE_ROWS_MAX).await;
+
+    let after = Some(query.after.as_str()).filter(|after| !after.is_empty());
+    let found = browse::items(&page.reader, &query.code, &query.name, after, browse::PAGE_ROWS_MAX).await;
     let found = found.map_err(failed)?;
     Ok(JsonResponse::ok(&ItemList { items: found.items, next_after: found.next_after }))
 }
@@ -133,6 +136,7 @@ async fn put_item(
         return Err(refuse("The code in the body is not the code in the address.".to_owned()));
     }
     fields.insert("code".to_owned(), code.into());
+
     let item = read_item(body)?;
     published(&page, RowEdit::PutItem(Box::new(item))).await
 }
@@ -161,7 +165,7 @@ async fn put_barcode_rules(
     body: Json<Vec<Value>>,
 ) -> JsonResult<PublishSummary> {
     let fields = ["prefix", "length", "item", "value", "decimals", "kind"];
-    let rules = body.into_inner().into_iter().map(|rule| strictly::<BarcodeRule>("rule", rule, &fields));
+    let rules = body.into_inner().into_iter().map(|rule| parse_strictly::<BarcodeRule>("rule", rule, &fields));
     published(&page, RowEdit::PutBarcodeRules(rules.collect::<Result<_, _>>()?)).await
 }
 
@@ -185,18 +189,18 @@ fn read_items(body: Vec<u8>) -> Result<Vec<Item>, HttpError> {
 
 fn read_item(mut body: Value) -> Result<Item, HttpError> {
     // The publisher gives an item the rate of its class.
-    if let Some(given) = body.as_object_mut().filter(|given| given.get("tax_class").is_some_and(Value::is_string)) {
-        given.entry("vat").or_insert("none".into());
+    if let Some(object) = body.as_object_mut().filter(|object| object.get("tax_class").is_some_and(Value::is_string)) {
+        object.entry("vat").or_insert("none".into());
     }
     let fields: Vec<&str> = FIELDS.iter().map(|field| field.name).chain(["past_prices"]).collect();
-    strictly("item", body, &fields)
+    parse_strictly("item", body, &fields)
 }
 
 /// Refuse unknown fields by name. The types themselves must take them, so that a till reads a newer head office's rows.
-fn strictly<T: DeserializeOwned>(what: &str, body: Value, fields: &[&str]) -> Result<T, HttpError> {
+fn parse_strictly<T: DeserializeOwned>(what: &str, body: Value, fields: &[&str]) -> Result<T, HttpError> {
     let refuse = |why: String| HttpError::bad_request(format!("The {what} cannot be used: {why}."));
-    let mut given = body.as_object().into_iter().flat_map(|object| object.keys());
-    if let Some(unknown) = given.find(|name| !fields.contains(&name.as_str())) {
+    let mut names = body.as_object().into_iter().flat_map(|object| object.keys());
+    if let Some(unknown) = names.find(|name| !fields.contains(&name.as_str())) {
         return Err(refuse(format!("unknown field `{unknown:.80}`, expected one of {}", fields.join(", "))));
     }
     serde_json::from_value(body).map_err(|error| refuse(error.to_string()))

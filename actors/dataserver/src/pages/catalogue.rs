@@ -39,6 +39,7 @@ pub async fn page(page: Page<ViewCatalogue, CatalogueState>, query: Query<Catalo
     let after = Some(after.as_str()).filter(|after| !after.is_empty());
     let found = browse::items(&page.reader, code.trim(), &name, after, ROWS_SHOWN).await.map_err(failed)?;
     let version = link::datasets::version(&page.reader, ITEMS).await.map_err(failed)?;
+    let classes = TaxClasses::read(&page.reader).await.map_err(failed)?;
 
     let mut listed = Section::new(l10n.tr("catalogue-items"));
     listed.note = l10n.tr_with("catalogue-version", [("version", version.into())]);
@@ -52,23 +53,25 @@ pub async fn page(page: Page<ViewCatalogue, CatalogueState>, query: Query<Catalo
     for (label, format) in [("export-csv", "csv"), ("export-xlsx", "xlsx")] {
         listed.links.push((l10n.tr(label), format!("{PATH}/export?format={format}")));
     }
-    listed.table = Some(table(l10n, &found.items, &TaxClasses::read(&page.reader).await.map_err(failed)?));
+    listed.table = Some(table(l10n, &found.items, &classes));
 
-    let mut search = Section::new(l10n.tr("catalogue-search"));
+    let sections = vec![search_section(&page, code, name), listed];
+    page.render_sheet(&l10n.tr("catalogue-menu"), PATH, &PageLayout { sections, ..PageLayout::default() })
+}
+
+fn search_section(page: &Page<ViewCatalogue, CatalogueState>, code: String, name: String) -> Section {
+    let l10n = &page.l10n;
     let fields = vec![
         Field::new("code", l10n.tr("catalogue-code"), forms::FieldKind::Text).optional().with(code),
         Field::new("name", l10n.tr("catalogue-name"), forms::FieldKind::Search).optional().with(name),
     ];
-    search.filter = Some(Form::get(PATH, fields, l10n.tr("search")));
+    let mut section = Section::new(l10n.tr("catalogue-search"));
+    section.filter = Some(Form::get(PATH, fields, l10n.tr("search")));
     if page.may(ChangeCatalogue) {
-        search.links =
-            vec![(l10n.tr("import-file"), imports::PATH.to_owned()), (l10n.tr("item-add"), items::PATH.to_owned())];
+        section.links.push((l10n.tr("import-file"), imports::PATH.to_owned()));
+        section.links.push((l10n.tr("item-add"), items::PATH.to_owned()));
     }
-    page.render_sheet(
-        &l10n.tr("catalogue-menu"),
-        PATH,
-        &PageLayout { sections: vec![search, listed], ..PageLayout::default() },
-    )
+    section
 }
 
 fn table(l10n: &Localizer, items: &[Item], classes: &TaxClasses) -> Table {
@@ -94,7 +97,7 @@ fn vat(l10n: &Localizer, rate: VatRate) -> String {
     }
 }
 
-/// "Taxable (State 4 %, City 4.5 %)".
+/// Returns a text such as "Taxable (State 4 %, City 4.5 %)".
 pub(super) fn class_text(l10n: &Localizer, class: &TaxClass) -> String {
     let taxes: Vec<String> = class.taxes.iter().map(|tax| format!("{} {} %", tax.name, vat(l10n, tax.rate))).collect();
     if taxes.is_empty() { class.name.clone() } else { format!("{} ({})", class.name, taxes.join(", ")) }
@@ -107,9 +110,11 @@ pub(super) fn removed_class_text(l10n: &Localizer, id: &TaxClassId) -> String {
 pub async fn item(page: Page<ViewCatalogue, CatalogueState>, code: Path<String>) -> HttpResult {
     let found = browse::item(&page.reader, &code).await.map_err(failed)?;
     let item = found.ok_or_else(|| HttpError::not_found(page.tr("item-unknown")))?;
+    let classes = TaxClasses::read(&page.reader).await.map_err(failed)?;
+
     let l10n = &page.l10n;
     let mut section = Section::new(l10n.tr("item-facts"));
-    section.facts = facts(l10n, &item, &TaxClasses::read(&page.reader).await.map_err(failed)?);
+    section.facts = facts(l10n, &item, &classes);
     if page.may(ChangeCatalogue) {
         section.links.push((l10n.tr("item-change"), format!("{}?code={}", items::PATH, escaped(&item.code.0))));
     }
@@ -128,19 +133,30 @@ fn facts(l10n: &Localizer, item: &Item, classes: &TaxClasses) -> Vec<(String, St
     let unused = if item.tax_class.is_some() { "vat" } else { "tax_class" };
     let price = [("price", l10n.money(item.price).into()), ("unit", l10n.word(word_of(&item.unit)).into())];
     let price = l10n.tr_with("fact-price-per-unit", price);
-    let fields = FIELDS.iter().filter(|field| !["name", "unit", unused].contains(&field.name)).map(|field| {
+
+    let mut facts = Vec::new();
+    for field in FIELDS.iter().filter(|field| !["name", "unit", unused].contains(&field.name)) {
         let name = field.name.replace('_', "-");
         let label = l10n.find(&format!("fact-{name}")).unwrap_or_else(|| l10n.tr(&format!("item-{name}")));
-        let is_price = field.name == "price";
-        (label, if is_price { price.clone() } else { fact(l10n, item, &name, field.kind, &values[field.name]) })
-    });
-    let past_prices = item.past_prices.iter().map(|past| {
+        let text = match field.name {
+            "price" => price.clone(),
+            _ => fact(l10n, item, &name, field.kind, &values[field.name]),
+        };
+        facts.push((label, text));
+    }
+    facts.push((l10n.tr("fact-past-prices"), past_prices_text(l10n, item)));
+    facts
+}
+
+fn past_prices_text(l10n: &Localizer, item: &Item) -> String {
+    if item.past_prices.is_empty() {
+        return l10n.tr("fact-past-prices-none");
+    }
+    let texts = item.past_prices.iter().map(|past| {
         let until = l10n.time(past.until.timestamp_millis(), *past.until.offset());
         l10n.tr_with("fact-past-price", [("price", l10n.money(past.price).into()), ("until", until.into())])
     });
-    let past_prices = Some(past_prices.collect::<Vec<_>>().join(", ")).filter(|prices| !prices.is_empty());
-    let past_prices = past_prices.unwrap_or_else(|| l10n.tr("fact-past-prices-none"));
-    fields.chain([(l10n.tr("fact-past-prices"), past_prices)]).collect()
+    texts.collect::<Vec<_>>().join(", ")
 }
 
 /// A field's value as text. A specific text such as "fact-NAME-none" overrides the kit's "none".
@@ -149,13 +165,15 @@ fn fact(l10n: &Localizer, item: &Item, name: &str, kind: ItemFieldKind, value: &
     match (kind, value) {
         (ItemFieldKind::Flag, Value::Null) => word("no"),
         (_, Value::Null) => word("none"),
-        (_, Value::Bool(is_so)) => word(if *is_so { "yes" } else { "no" }),
+        (_, Value::Bool(true)) => word("yes"),
+        (_, Value::Bool(false)) => word("no"),
         (_, Value::Number(number)) => {
             let n = number.as_u64().unwrap_or_default().into();
             l10n.find_with(&format!("fact-{name}-some"), [("n", n)]).unwrap_or_else(|| number.to_string())
         }
         (ItemFieldKind::Amounts(_), Value::Array(ends)) => {
-            let [from, to] = [0, 1].map(|end| l10n.number(ends[end].as_str().unwrap_or_default()).into());
+            let from = l10n.number(ends[0].as_str().unwrap_or_default()).into();
+            let to = l10n.number(ends[1].as_str().unwrap_or_default()).into();
             l10n.tr_with(&format!("fact-{name}-range"), [("from", from), ("to", to)])
         }
         (_, Value::Array(texts)) if texts.is_empty() => word("none"),

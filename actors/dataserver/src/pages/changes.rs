@@ -49,17 +49,18 @@ impl PublisherHandle {
     pub async fn edit(
         &self,
         l10n: &Localizer,
-        who: &Principal,
+        principal: &Principal,
         expected: Option<RowVersion>,
         edit: RowEdit,
     ) -> Result<PublishSummary, HttpError> {
-        let done = answered(l10n, self.edit_row.ask(OnBehalfOf(who.name.clone(), EditRow { expected, edit })).await)?;
-        done.ok_or_else(|| HttpError::conflict(l10n.tr("edit-collided")))
+        let answer =
+            self.edit_row.ask(OnBehalfOf { author: principal.name.clone(), message: EditRow { expected, edit } }).await;
+        http_result(l10n, answer)?.ok_or_else(|| HttpError::conflict(l10n.tr("edit-collided")))
     }
 }
 
 /// Turn the publisher's errors into refusals.
-pub(super) fn answered<T>(
+pub(super) fn http_result<T>(
     l10n: &Localizer,
     answer: Result<Result<T, PublishError>, SendError>,
 ) -> Result<T, HttpError> {

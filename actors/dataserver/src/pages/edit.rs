@@ -18,14 +18,27 @@ pub(super) struct EditForm<'a> {
     pub(super) to_confirm: Option<String>,
     pub(super) note: String,
     pub(super) action: String,
-    pub(super) hidden: (&'static str, String),
+    pub(super) hidden: HiddenInput,
     /// They are already rendered as HTML.
     pub(super) fields: String,
     pub(super) may_change: bool,
-    /// The remove button's label and confirmation text.
-    pub(super) remove: Option<(String, String)>,
-    /// Label and URL of the parent page.
-    pub(super) back: (String, &'static str),
+    pub(super) remove: Option<RemoveButton>,
+    pub(super) back: ParentPageLink,
+}
+
+pub(super) struct HiddenInput {
+    pub(super) name: &'static str,
+    pub(super) value: String,
+}
+
+pub(super) struct RemoveButton {
+    pub(super) label: String,
+    pub(super) confirmation: String,
+}
+
+pub(super) struct ParentPageLink {
+    pub(super) label: String,
+    pub(super) href: &'static str,
 }
 
 impl EditForm<'_> {
@@ -38,42 +51,44 @@ impl EditForm<'_> {
 pub(super) fn respond<R>(
     page: &Page<R, CatalogueState>,
     title: &str,
-    here: &str,
+    menu_path: &str,
     body: &impl Template,
     refusal: Option<&HttpError>,
 ) -> HttpResult {
     match refusal {
-        Some(refusal) => page.render_refused(title, here, body, refusal),
-        None => page.render(title, here, body),
+        Some(refusal) => page.render_refused(title, menu_path, body, refusal),
+        None => page.render(title, menu_path, body),
     }
 }
 
 /// Whether the form adds a record.
-pub(super) fn is_new(sent: &FormData) -> bool {
-    forms::text(sent, "is_new") == "true"
+pub(super) fn is_new(form_data: &FormData) -> bool {
+    forms::text(form_data, "is_new") == "true"
 }
 
-pub(super) fn removes(sent: &FormData) -> bool {
-    forms::text(sent, ACTION) == "remove"
+pub(super) fn is_removal(form_data: &FormData) -> bool {
+    forms::text(form_data, ACTION) == "remove"
 }
 
-/// Refuses a form that is older than its record, and brings `sent` up to date for another try. `current` is `None` if
-/// the record is gone; the form then becomes one that adds it.
+/// Refuses a form that is older than its record, and brings `form_data` up to date for another try. `current` is
+/// `None` if the record is gone; the form then becomes one that adds it.
 pub(super) fn require_fresh(
     l10n: &Localizer,
     fields: &[Field],
     current: Option<&serde_json::Value>,
-    sent: &mut FormData,
+    form_data: &mut FormData,
 ) -> Result<(), HttpError> {
     match current {
         Some(current) => {
-            let Some(flash) = stale::check(l10n, fields, &forms::fill(fields, current), sent) else { return Ok(()) };
-            *sent = flash.form_data;
+            let Some(flash) = stale::check(l10n, fields, &forms::fill(fields, current), form_data) else {
+                return Ok(());
+            };
+            *form_data = flash.form_data;
             flash.refusal.map_or(Ok(()), Err)
         }
-        None if stale::is_stamped(sent) && !removes(sent) => {
-            sent.retain(|(name, _)| name != stale::SEEN && name != "is_new");
-            sent.push(("is_new".to_owned(), "true".to_owned()));
+        None if stale::is_stamped(form_data) && !is_removal(form_data) => {
+            form_data.retain(|(name, _)| name != stale::SEEN && name != "is_new");
+            form_data.push(("is_new".to_owned(), "true".to_owned()));
             Err(HttpError::conflict(l10n.tr("edit-removed")))
         }
         None => Ok(()),
@@ -81,13 +96,13 @@ pub(super) fn require_fresh(
 }
 
 /// The form of a stored record, as it is first shown.
-pub(super) fn opened(fields: &[Field], record: &serde_json::Value) -> FormData {
+pub(super) fn initial_form_data(fields: &[Field], record: &serde_json::Value) -> FormData {
     stale::stamped(fields, forms::fill(fields, record))
 }
 
-/// A field whose label is the text "OF-NAME", and whose help is "OF-NAME-help", if there is one.
-pub(super) fn field(l10n: &Localizer, of: &str, name: &str, kind: FieldKind) -> Field {
-    let key = format!("{of}-{name}").replace('_', "-");
+/// A field whose label is the text "FORM-NAME", and whose help is "FORM-NAME-help", if there is one.
+pub(super) fn field(l10n: &Localizer, form: &str, name: &str, kind: FieldKind) -> Field {
+    let key = format!("{form}-{name}").replace('_', "-");
     let field = Field::new(name, l10n.tr(&key), kind);
     match l10n.find(&format!("{key}-help")) {
         Some(help) => field.help(help),

@@ -16,7 +16,7 @@ use web::rights::ViewCatalogue;
 use web::texts::Localizer;
 
 use super::CatalogueState;
-use super::changes::answered;
+use super::changes::http_result;
 use crate::export;
 
 /// Each export holds a copy of the catalogue on disk until it is downloaded.
@@ -37,13 +37,17 @@ pub(super) async fn download(catalogue: &CatalogueState, l10n: &Localizer, exten
     let format =
         SheetFormat::of_extension(extension).ok_or_else(|| HttpError::bad_request(l10n.tr("export-formats")))?;
     let permit = EXPORTS.try_acquire().map_err(|_| HttpError::busy(l10n.tr("export-busy")))?;
+
     let file = tempfile::tempfile_in(&*catalogue.data).map_err(HttpError::internal)?;
-    let mut file = answered(l10n, Ok(export::items(&catalogue.reader, format, file).await))?.file;
+    let mut file = http_result(l10n, Ok(export::items(&catalogue.reader, format, file).await))?.file;
     file.rewind().map_err(HttpError::internal)?;
-    let chunks = futures_util::stream::try_unfold((tokio::fs::File::from_std(file), permit), async |mut open| {
+
+    // The stream holds the permit until the download ends.
+    let file = tokio::fs::File::from_std(file);
+    let chunks = futures_util::stream::try_unfold((file, permit), async |(mut file, permit)| {
         let mut chunk = BytesMut::with_capacity(CHUNK_BYTES);
-        let bytes = open.0.read_buf(&mut chunk).await?;
-        std::io::Result::Ok((bytes > 0).then(|| (chunk.freeze(), open)))
+        let bytes = file.read_buf(&mut chunk).await?;
+        std::io::Result::Ok((bytes > 0).then(|| (chunk.freeze(), (file, permit))))
     });
     let name = attachment(&format!("items.{extension}"));
     Ok(HttpResponse::Ok().content_type(format.content_type()).insert_header(name).streaming(chunks))

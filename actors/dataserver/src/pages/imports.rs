@@ -10,7 +10,7 @@ use actix_web::{HttpRequest, HttpResponse};
 use askama::Template;
 use futures_util::StreamExt;
 use sheets::FILE_BYTES_MAX;
-use tempfile::NamedTempFile;
+use tempfile::{NamedTempFile, TempPath};
 use tokio::io::AsyncWriteExt;
 use tokio::sync::oneshot;
 use web::body::FormBody;
@@ -24,7 +24,7 @@ use web::routes::announces_more_than;
 use web::routes::{GuardedRoute, get, post};
 use web::texts::Localizer;
 
-use super::changes::answered;
+use super::changes::http_result;
 use super::{CatalogueState, catalogue, failed, people};
 use crate::import::history::BlockId;
 use crate::import::layout;
@@ -90,7 +90,7 @@ fn visible_report<R: ImportRight>(view: &ImportView) -> ImportView {
     if view.subject == R::SUBJECT { view.clone() } else { ImportView { subject: R::SUBJECT, ..ImportView::default() } }
 }
 
-fn options<'a>(
+fn parse_options<'a>(
     l10n: &Localizer,
     pairs: impl Iterator<Item = &'a (String, String)>,
 ) -> Result<ImportOptions, HttpError> {
@@ -120,25 +120,42 @@ async fn start_step<R: ImportRight>(
     id: Option<String>,
     step: ImportStep,
 ) -> Result<oneshot::Receiver<ImportView>, HttpError> {
-    let import = OnBehalfOf(page.principal.name.clone(), Import { subject: R::SUBJECT, id, step });
-    answered(l10n, page.change.import_by.ask_within(Import::DEADLINE, import).await)
+    let import = OnBehalfOf { author: page.principal.name.clone(), message: Import { subject: R::SUBJECT, id, step } };
+    http_result(l10n, page.change.import_by.ask_within(Import::DEADLINE, import).await)
 }
 
 /// Saves the upload and starts importing it. The temporary file is unlinked on return; the import has it open by then.
 async fn start_import<R: ImportRight>(
     page: &Page<R, CatalogueState>,
     l10n: &Localizer,
-    (request, query, mut body): (HttpRequest, Query<FormData>, Payload),
+    request: HttpRequest,
+    query: Query<FormData>,
+    body: Payload,
 ) -> Result<oneshot::Receiver<ImportView>, HttpError> {
-    let options = options(l10n, query.iter())?;
+    let options = parse_options(l10n, query.iter())?;
+    let path = save_upload(page, l10n, &request, body).await?;
+
+    let name: String = forms::text(&query, "name").chars().filter(|c| !c.is_control()).take(NAME_CHARS_MAX).collect();
+    let name = if name.is_empty() { format!("{}.csv", R::SUBJECT.dataset()) } else { name };
+    let step = ImportStep::Begin { file: path.to_path_buf(), name, scratch: page.data.to_path_buf(), options };
+    start_step(page, l10n, None, step).await
+}
+
+async fn save_upload(
+    catalogue: &CatalogueState,
+    l10n: &Localizer,
+    request: &HttpRequest,
+    mut body: Payload,
+) -> Result<TempPath, HttpError> {
     let too_large =
         || HttpError::too_large(l10n.tr_with("import-too-large", [("limit", (FILE_BYTES_MAX >> 20).into())]));
-    if announces_more_than(&request, FILE_BYTES_MAX) {
+    if announces_more_than(request, FILE_BYTES_MAX) {
         return Err(too_large());
     }
+
     let failed = |error: std::io::Error| HttpError::internal(format!("upload not stored: {error}"));
     let broken_off = |why: String| HttpError::bad_request(l10n.tr_with("import-broken-off", [("why", why.into())]));
-    let (file, path) = NamedTempFile::with_prefix_in("import-", &*page.data).map_err(failed)?.into_parts();
+    let (file, path) = NamedTempFile::with_prefix_in("import-", &*catalogue.data).map_err(failed)?.into_parts();
     let mut file = tokio::fs::File::from_std(file);
     let mut bytes = 0;
     while let Some(chunk) =
@@ -155,15 +172,7 @@ async fn start_import<R: ImportRight>(
     if bytes == 0 {
         return Err(HttpError::bad_request(l10n.tr("import-empty")));
     }
-    let name: String = forms::text(&query, "name").chars().filter(|c| !c.is_control()).take(NAME_CHARS_MAX).collect();
-    let name = if name.is_empty() { format!("{}.csv", R::SUBJECT.dataset()) } else { name };
-    start_step(
-        page,
-        l10n,
-        None,
-        ImportStep::Begin { file: path.to_path_buf(), name, scratch: page.data.to_path_buf(), options },
-    )
-    .await
+    Ok(path)
 }
 
 #[derive(Template)]
@@ -205,10 +214,12 @@ async fn page<R: ImportRight>(page: Page<R, CatalogueState>) -> HttpResult {
 
 async fn upload<R: ImportRight>(
     page: Page<R, CatalogueState>,
-    sent: (HttpRequest, Query<FormData>, Payload),
+    request: HttpRequest,
+    query: Query<FormData>,
+    body: Payload,
 ) -> HttpResult {
     // The page's script sends the file and shows the sentence.
-    start_import(&page, &page.l10n, sent).await.map_err(HttpError::as_json)?;
+    start_import(&page, &page.l10n, request, query, body).await.map_err(HttpError::as_json)?;
     Ok(HttpResponse::Accepted().finish())
 }
 
@@ -221,16 +232,17 @@ fn step_named(name: &str) -> Option<ImportStep> {
     }
 }
 
-async fn step<R: ImportRight>(page: Page<R, CatalogueState>, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    let step = match step_named(forms::text(&sent, forms::ACTION)) {
+async fn step<R: ImportRight>(page: Page<R, CatalogueState>, FormBody(form_data): FormBody<FormData>) -> HttpResult {
+    let step = match step_named(forms::text(&form_data, forms::ACTION)) {
         Some(step) => step,
         None => {
-            let own = sent.iter().filter(|(name, _)| ["skip_bad", "vat", "encoding", "sheet"].contains(&name.as_str()));
-            let options = ImportOptions { preview: true, ..options(&page.l10n, own)? };
-            ImportStep::Recheck(report::with_chosen_columns(options, &page.imports.borrow(), &sent))
+            let option_fields =
+                form_data.iter().filter(|(name, _)| ["skip_bad", "vat", "encoding", "sheet"].contains(&name.as_str()));
+            let options = ImportOptions { preview: true, ..parse_options(&page.l10n, option_fields)? };
+            ImportStep::Recheck(report::with_chosen_columns(options, &page.imports.borrow(), &form_data))
         }
     };
-    match start_step(&page, &page.l10n, Some(forms::text(&sent, "id").to_owned()), step).await {
+    match start_step(&page, &page.l10n, Some(forms::text(&form_data, "id").to_owned()), step).await {
         Ok(outcome) => {
             tokio::time::timeout(PAGE_TIMEOUT, outcome).await.ok();
             Ok(redirect(R::PAGE))

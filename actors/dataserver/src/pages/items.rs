@@ -2,7 +2,7 @@
 
 use actix_web::web::Query;
 use domain::ids::ItemCode;
-use domain::item::{self, FIELDS, Item};
+use domain::item::{FIELDS, Item, ItemField, ItemFieldKind};
 use domain::quantity::Unit;
 use messages::v1::catalogue::ITEMS;
 use serde::Deserialize;
@@ -16,7 +16,7 @@ use web::page_layout::redirect;
 use web::rights::ChangeCatalogue;
 use web::texts::Localizer;
 
-use super::edit::{self, EditForm};
+use super::edit::{self, EditForm, HiddenInput, ParentPageLink, RemoveButton};
 use super::{CatalogueState, catalogue, failed};
 use crate::publisher::edits::{RowEdit, RowVersion};
 use crate::tax_classes::TaxClasses;
@@ -36,30 +36,39 @@ fn class_choices(l10n: &Localizer, classes: &TaxClasses, stored: Option<&Item>) 
 /// The class stands before the rate that it replaces. A shop without classes is not asked for one.
 fn fields(l10n: &Localizer, is_new: bool, classes: &TaxClasses, stored: Option<&Item>) -> Vec<Field> {
     let has_classes = !classes.all().is_empty() || stored.is_some_and(|item| item.tax_class.is_some());
-    let input = |field: &item::ItemField, name: &str| {
-        let kind = match field.kind {
-            item::ItemFieldKind::Text
-            | item::ItemFieldKind::Vat
-            | item::ItemFieldKind::Hours
-            | item::ItemFieldKind::Weight => FieldKind::Text,
-            item::ItemFieldKind::Texts => FieldKind::Texts,
-            item::ItemFieldKind::Amount => FieldKind::Price,
-            item::ItemFieldKind::Amounts(_) => FieldKind::Amount,
-            item::ItemFieldKind::Whole(_) => FieldKind::Whole,
-            item::ItemFieldKind::Flag => FieldKind::Flag,
-            item::ItemFieldKind::TaxClass => class_choices(l10n, classes, stored),
-            item::ItemFieldKind::Unit => FieldKind::Choice(
-                Unit::ALL.map(|unit| choice(unit.symbol(), l10n.tr(&format!("item-unit-{unit}")))).into(),
-            ),
-        };
-        let input = edit::field(l10n, "item", name, kind).fixed(name == "code" && !is_new);
-        if field.needed && !(has_classes && field.kind == item::ItemFieldKind::Vat) { input } else { input.optional() }
-    };
-    let class = FIELDS.iter().find(|field| field.kind == item::ItemFieldKind::TaxClass).filter(|_| has_classes);
-    let others = FIELDS.iter().filter(|field| field.kind != item::ItemFieldKind::TaxClass);
-    let shown =
-        others.flat_map(|field| class.filter(|_| field.kind == item::ItemFieldKind::Vat).into_iter().chain([field]));
-    shown.flat_map(|field| field.columns().iter().map(|name| input(field, name))).collect()
+    let mut ordered: Vec<&ItemField> = Vec::new();
+    for field in FIELDS.iter().filter(|field| field.kind != ItemFieldKind::TaxClass) {
+        if has_classes && field.kind == ItemFieldKind::Vat {
+            ordered.extend(FIELDS.iter().find(|class| class.kind == ItemFieldKind::TaxClass));
+        }
+        ordered.push(field);
+    }
+
+    let mut inputs = Vec::new();
+    for field in ordered {
+        let is_required = field.needed && !(has_classes && field.kind == ItemFieldKind::Vat);
+        for &name in field.columns() {
+            let kind = input_kind(l10n, field.kind, classes, stored);
+            let input = edit::field(l10n, "item", name, kind).fixed(name == "code" && !is_new);
+            inputs.push(if is_required { input } else { input.optional() });
+        }
+    }
+    inputs
+}
+
+fn input_kind(l10n: &Localizer, kind: ItemFieldKind, classes: &TaxClasses, stored: Option<&Item>) -> FieldKind {
+    match kind {
+        ItemFieldKind::Text | ItemFieldKind::Vat | ItemFieldKind::Hours | ItemFieldKind::Weight => FieldKind::Text,
+        ItemFieldKind::Texts => FieldKind::Texts,
+        ItemFieldKind::Amount => FieldKind::Price,
+        ItemFieldKind::Amounts(_) => FieldKind::Amount,
+        ItemFieldKind::Whole(_) => FieldKind::Whole,
+        ItemFieldKind::Flag => FieldKind::Flag,
+        ItemFieldKind::TaxClass => class_choices(l10n, classes, stored),
+        ItemFieldKind::Unit => {
+            FieldKind::Choice(Unit::ALL.map(|unit| choice(unit.symbol(), l10n.tr(&format!("item-unit-{unit}")))).into())
+        }
+    }
 }
 
 fn to_form(item: &Item) -> Value {
@@ -68,10 +77,12 @@ fn to_form(item: &Item) -> Value {
         form["vat"] = Value::Null;
     }
     for field in FIELDS {
-        if let item::ItemFieldKind::Amounts(names) = field.kind
+        if let ItemFieldKind::Amounts(names) = field.kind
             && let Value::Array(ends) = form[field.name].take()
         {
-            names.into_iter().zip(ends).for_each(|(name, end)| form[name] = end);
+            for (name, end) in names.into_iter().zip(ends) {
+                form[name] = end;
+            }
         }
     }
     form
@@ -84,13 +95,16 @@ fn from_form(l10n: &Localizer, mut form: Map<String, Value>) -> Result<Item, Htt
     });
     match (form.contains_key("tax_class"), form.contains_key("vat")) {
         // The publisher gives an item the rate of its class.
-        (true, false) => drop(form.insert("vat".to_owned(), "none".into())),
+        (true, false) => {
+            form.insert("vat".to_owned(), "none".into());
+        }
         (false, true) => (),
         (true, true) | (false, false) => return Err(HttpError::against_rules(l10n.tr("item-tax-class-or-rate"))),
     }
+
     for field in FIELDS {
         match field.kind {
-            item::ItemFieldKind::Amounts(names) => {
+            ItemFieldKind::Amounts(names) => {
                 let ends = names.map(|name| form.remove(name).unwrap_or_default());
                 let value = match ends.iter().filter(|end| !end.is_null()).count() {
                     0 => Value::Null,
@@ -99,9 +113,9 @@ fn from_form(l10n: &Localizer, mut form: Map<String, Value>) -> Result<Item, Htt
                 };
                 form.insert(field.name.to_owned(), value);
             }
-            item::ItemFieldKind::Weight | item::ItemFieldKind::Vat | item::ItemFieldKind::Hours => {
+            ItemFieldKind::Weight | ItemFieldKind::Vat | ItemFieldKind::Hours => {
                 if let Some(Value::String(text)) = form.get(field.name) {
-                    let value = import::read(field.kind, text, true);
+                    let value = import::read(field.kind, text);
                     form[field.name] = value.map_err(|invalid| unusable(forms::explain(l10n, &invalid)))?;
                 }
             }
@@ -131,17 +145,19 @@ async fn render(
         if is_new { None } else { browse::item(&page.reader, forms::text(form_data, "code")).await.map_err(failed)? };
     let l10n = &page.l10n;
     let title = if is_new { l10n.tr("item-new") } else { forms::text(form_data, "name").to_owned() };
+
     let body = EditForm {
         l10n,
         refusal,
         to_confirm,
         note: String::new(),
         action: PATH.to_owned(),
-        hidden: ("is_new", is_new.to_string()),
+        hidden: HiddenInput { name: "is_new", value: is_new.to_string() },
         fields: forms::render(l10n, "item", &fields(l10n, is_new, &classes, stored.as_ref()), form_data)?,
         may_change: true,
-        remove: (!is_new).then(|| (l10n.tr("item-remove"), l10n.tr("item-remove-sure"))),
-        back: (l10n.tr("catalogue-back"), catalogue::PATH),
+        remove: (!is_new)
+            .then(|| RemoveButton { label: l10n.tr("item-remove"), confirmation: l10n.tr("item-remove-sure") }),
+        back: ParentPageLink { label: l10n.tr("catalogue-back"), href: catalogue::PATH },
     };
     edit::respond(page, &title, catalogue::PATH, &body, refusal)
 }
@@ -158,7 +174,7 @@ pub async fn page(page: ItemPage, query: Query<ItemQuery>) -> HttpResult {
     } else {
         let found = browse::item(&page.reader, &query.code).await.map_err(failed)?;
         let item = found.ok_or_else(|| HttpError::not_found(page.tr("item-unknown")))?;
-        edit::opened(&fields(&page.l10n, is_new, &classes, Some(&item)), &to_form(&item))
+        edit::initial_form_data(&fields(&page.l10n, is_new, &classes, Some(&item)), &to_form(&item))
     };
     render(&page, is_new, &form_data, None, None).await
 }
@@ -175,39 +191,42 @@ fn price_question(l10n: &Localizer, old: Option<&Item>, new: &Item) -> Option<St
     Some(l10n.tr_with("edit-price-jump", [("old", l10n.money(old.price).into()), price]))
 }
 
-async fn change(page: &ItemPage, sent: &mut FormData) -> HttpResult {
+async fn change(page: &ItemPage, form_data: &mut FormData) -> HttpResult {
     let l10n = &page.l10n;
-    let is_new = edit::is_new(sent);
-    let code = ItemCode(forms::text(sent, "code").to_owned());
+    let is_new = edit::is_new(form_data);
+    let code = ItemCode(forms::text(form_data, "code").to_owned());
     let version = RowVersion::read(&page.reader, ITEMS, &code.0).await.map_err(failed)?;
     let stored = browse::item(&page.reader, &code.0).await.map_err(failed)?;
     let classes = TaxClasses::read(&page.reader).await.map_err(failed)?;
+
     let fields = fields(l10n, is_new, &classes, stored.as_ref());
     if is_new && stored.is_some() {
         return Err(HttpError::against_rules(l10n.tr_with("item-there-already", [("code", code.0.into())])));
     }
-    edit::require_fresh(l10n, &fields, stored.as_ref().map(to_form).as_ref(), sent)?;
-    if edit::removes(sent) {
+    edit::require_fresh(l10n, &fields, stored.as_ref().map(to_form).as_ref(), form_data)?;
+    if edit::is_removal(form_data) {
         page.change.edit(l10n, &page.principal, Some(version), RowEdit::RemoveItem(code)).await?;
         return Ok(redirect(catalogue::PATH));
     }
-    let form = forms::read(l10n, &fields, sent).map_err(HttpError::against_rules)?;
+
+    let form = forms::read(l10n, &fields, form_data).map_err(HttpError::against_rules)?;
     let item = from_form(l10n, form)?;
     // Nobody is asked to confirm what would then be refused.
-    rules::refuse_item(&item).map_err(|invalid| HttpError::against_rules(invalid.message(l10n)))?;
+    rules::check_item(&item).map_err(|invalid| HttpError::against_rules(invalid.message(l10n)))?;
     let price = item.price.to_string();
-    if forms::text(sent, "confirmed_price") != price
+    if forms::text(form_data, "confirmed_price") != price
         && let Some(question) = price_question(l10n, stored.as_ref(), &item)
     {
-        return render(page, is_new, sent, Some(&HttpError::conflict(question)), Some(price)).await;
+        return render(page, is_new, form_data, Some(&HttpError::conflict(question)), Some(price)).await;
     }
+
     page.change.edit(l10n, &page.principal, Some(version), RowEdit::PutItem(Box::new(item))).await?;
     Ok(redirect(&format!("{}/items/{}", catalogue::PATH, escaped(&code.0))))
 }
 
-pub async fn save(page: ItemPage, FormBody(mut sent): FormBody<FormData>) -> HttpResult {
-    match change(&page, &mut sent).await {
+pub async fn save(page: ItemPage, FormBody(mut form_data): FormBody<FormData>) -> HttpResult {
+    match change(&page, &mut form_data).await {
         Ok(answer) => Ok(answer),
-        Err(refusal) => render(&page, edit::is_new(&sent), &sent, Some(&refusal), None).await,
+        Err(refusal) => render(&page, edit::is_new(&form_data), &form_data, Some(&refusal), None).await,
     }
 }

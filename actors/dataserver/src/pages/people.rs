@@ -17,8 +17,8 @@ use web::places::{store_choices, store_names};
 use web::table::{Cell, Table, TableOf};
 use web::texts::Localizer;
 
-use super::edit::{self, EditForm};
-use super::staff::{self, OperatorPage, StaffPage};
+use super::edit::{self, EditForm, HiddenInput, ParentPageLink, RemoveButton};
+use super::staff::{self, OperatorLookup, OperatorPage, StaffPage};
 use super::till_settings::sections::ROLES;
 use super::{failed, imports};
 use crate::browse;
@@ -40,6 +40,7 @@ pub struct PeopleQuery {
 pub async fn page(page: StaffPage, query: Query<PeopleQuery>) -> HttpResult {
     let l10n = &page.l10n;
     let OperatorPage { operators: people, next } = staff::list(&page, &query.after, ROWS_SHOWN).await?;
+
     let mut section = Section::new(l10n.tr("people-title"));
     section.table = Some(table(l10n, &page.site.directory(), &people));
     section.links.push((l10n.tr("person-add"), PERSON.to_owned()));
@@ -50,6 +51,7 @@ pub async fn page(page: StaffPage, query: Query<PeopleQuery>) -> HttpResult {
         section.links.push((l10n.tr("next-page"), format!("{PATH}?after={}", escaped(&last))));
     }
     section.links.push((l10n.tr("people-roles"), "/tills/settings/roles".to_owned()));
+
     let flash = Flash::done(query.saved.then(|| l10n.tr("saved")));
     page.render_sheet(
         &l10n.tr("people-menu"),
@@ -77,20 +79,23 @@ fn table(l10n: &Localizer, directory: &Directory, people: &[Operator]) -> Table 
 
 fn fields(page: &StaffPage, is_new: bool, form_data: &FormData) -> Vec<Field> {
     let l10n = &page.l10n;
-    let own = &page.principal.stores;
+    let own_stores = &page.principal.stores;
     let field = |name, kind| edit::field(l10n, "person", name, kind);
     let roles = edit::choices(l10n, ROLES.map(|(_, name)| name));
+
     // A store that has no record yet is offered too, if the operator or the visitor has it.
     let checked: Vec<&str> = forms::texts(form_data, "stores").collect();
     let directory = page.site.directory();
-    let codes = directory.store_codes().chain(checked.iter().copied()).chain(own.0.iter().map(StoreId::as_str));
-    let stores =
-        field("stores", FieldKind::Words(store_choices(&directory, codes.filter(|code| own.has(code)), &checked)));
+    let codes = directory.store_codes().chain(checked.iter().copied()).chain(own_stores.0.iter().map(StoreId::as_str));
+    let stores = field(
+        "stores",
+        FieldKind::Words(store_choices(&directory, codes.filter(|code| own_stores.has(code)), &checked)),
+    );
     vec![
         field("number", FieldKind::Text).fixed(!is_new),
         field("name", FieldKind::Text),
         field("role", FieldKind::Choice(roles)),
-        if own.is_all() { stores.help(l10n.tr("person-stores-none-is-all")) } else { stores },
+        if own_stores.is_all() { stores.help(l10n.tr("person-stores-none-is-all")) } else { stores },
     ]
 }
 
@@ -111,14 +116,17 @@ struct OperatorTemplate<'a> {
     had_secrets: bool,
 }
 
-fn render(
-    page: &StaffPage,
-    is_new: bool,
-    has_card: bool,
-    form_data: &FormData,
-    refusal: Option<&HttpError>,
-) -> HttpResult {
+/// Says whom the form is about.
+#[derive(Clone, Copy, PartialEq)]
+enum FormSubject {
+    NewOperator,
+    Stored { has_card: bool },
+}
+
+fn render(page: &StaffPage, subject: FormSubject, form_data: &FormData, refusal: Option<&HttpError>) -> HttpResult {
     let l10n = &page.l10n;
+    let is_new = subject == FormSubject::NewOperator;
+    let has_card = subject == FormSubject::Stored { has_card: true };
     let title = if is_new { l10n.tr("person-new") } else { forms::text(form_data, "name").to_owned() };
     let fields = forms::render(l10n, "person", &fields(page, is_new, form_data), form_data)?;
     let has = |name| !forms::text(form_data, name).is_empty();
@@ -131,17 +139,19 @@ fn render(
         had_secrets: has("pin") || has("card"),
     }
     .render();
+
     let body = EditForm {
         l10n,
         refusal,
         to_confirm: None,
         note: String::new(),
         action: PERSON.to_owned(),
-        hidden: ("is_new", is_new.to_string()),
+        hidden: HiddenInput { name: "is_new", value: is_new.to_string() },
         fields: fields.map_err(|error| HttpError::internal(error.to_string()))?,
         may_change: true,
-        remove: (!is_new).then(|| (l10n.tr("person-remove"), l10n.tr("person-remove-sure"))),
-        back: (l10n.tr("people-all"), PATH),
+        remove: (!is_new)
+            .then(|| RemoveButton { label: l10n.tr("person-remove"), confirmation: l10n.tr("person-remove-sure") }),
+        back: ParentPageLink { label: l10n.tr("people-all"), href: PATH },
     };
     edit::respond(page, &title, PATH, &body, refusal)
 }
@@ -149,11 +159,14 @@ fn render(
 pub async fn person(page: StaffPage, query: Query<PeopleQuery>) -> HttpResult {
     let fields = fields(&page, query.number.is_empty(), &FormData::new());
     if query.number.is_empty() {
-        return render(&page, true, false, &forms::fill(&fields, &json!({ "stores": page.principal.stores.0 })), None);
+        let form_data = forms::fill(&fields, &json!({ "stores": page.principal.stores.0 }));
+        return render(&page, FormSubject::NewOperator, &form_data, None);
     }
+
     let found = staff::find(&page, &query.number).await?.stored;
     let found = found.ok_or_else(|| HttpError::not_found(page.tr("person-unknown")))?;
-    render(&page, false, found.card_hash.is_some(), &edit::opened(&fields, &to_form(&found)), None)
+    let subject = FormSubject::Stored { has_card: found.card_hash.is_some() };
+    render(&page, subject, &edit::initial_form_data(&fields, &to_form(&found)), None)
 }
 
 /// The part of the form that may be shown again.
@@ -165,16 +178,17 @@ struct PublicFields {
     stores: Vec<StoreId>,
 }
 
-fn from_form(l10n: &Localizer, fields: &[Field], sent: &FormData) -> Result<NewOperator, HttpError> {
-    let shown = forms::read(l10n, fields, sent).map_err(HttpError::against_rules)?;
-    let shown = serde_json::from_value(Value::Object(shown));
+fn from_form(l10n: &Localizer, fields: &[Field], form_data: &FormData) -> Result<NewOperator, HttpError> {
+    let values = forms::read(l10n, fields, form_data).map_err(HttpError::against_rules)?;
+    let values = serde_json::from_value(Value::Object(values));
     let PublicFields { number, name, role, stores } =
-        shown.map_err(|error| HttpError::bad_request(error.to_string()))?;
+        values.map_err(|error| HttpError::bad_request(error.to_string()))?;
+
     // No checked store means all of them only in a form that showed the operator's stores.
-    let stores = (!stores.is_empty() || stale::is_stamped(sent)).then_some(stores);
-    let given = |name| Some(forms::text(sent, name).to_owned()).filter(|text| !text.is_empty());
-    let card = if forms::text(sent, "no_card") == "true" { Some(String::new()) } else { given("card") };
-    Ok(NewOperator { number, name, pin: given("pin"), role, card, stores })
+    let stores = (!stores.is_empty() || stale::is_stamped(form_data)).then_some(stores);
+    let secret = |name| Some(forms::text(form_data, name).to_owned()).filter(|text| !text.is_empty());
+    let card = if forms::text(form_data, "no_card") == "true" { Some(String::new()) } else { secret("card") };
+    Ok(NewOperator { number, name, pin: secret("pin"), role, card, stores })
 }
 
 /// Refuses a number that is taken. Its holder is named only to those who manage them.
@@ -187,26 +201,42 @@ async fn require_free(page: &StaffPage, number: &str) -> Result<(), HttpError> {
     }))
 }
 
-pub async fn change(page: StaffPage, FormBody(mut sent): FormBody<FormData>) -> HttpResult {
-    let l10n = &page.l10n;
-    let number = forms::text(&sent, "number").to_owned();
-    let found = staff::find(&page, &number).await;
-    let operator = found.as_ref().ok().and_then(|found| found.stored.as_ref());
-    let has_card = !edit::is_new(&sent) && operator.is_some_and(|operator| operator.card_hash.is_some());
-    let saved = async {
-        if edit::is_new(&sent) {
-            require_free(&page, &number).await?;
+pub async fn change(page: StaffPage, FormBody(mut form_data): FormBody<FormData>) -> HttpResult {
+    let lookup = staff::find(&page, forms::text(&form_data, "number")).await;
+    let stored = lookup.as_ref().ok().and_then(|lookup| lookup.stored.as_ref());
+    let has_card = stored.is_some_and(|operator| operator.card_hash.is_some());
+
+    match save(&page, lookup, &mut form_data).await {
+        Ok(()) => Ok(redirect(&format!("{PATH}?saved=true"))),
+        Err(refusal) => {
+            let subject =
+                if edit::is_new(&form_data) { FormSubject::NewOperator } else { FormSubject::Stored { has_card } };
+            render(&page, subject, &form_data, Some(&refusal))
         }
-        let staff::OperatorLookup { stored, version } = found?;
-        let fields = fields(&page, edit::is_new(&sent), &sent);
-        edit::require_fresh(l10n, &fields, stored.as_ref().map(to_form).as_ref(), &mut sent)?;
-        let edit = if edit::removes(&sent) {
-            RowEdit::RemoveOperator(OperatorNumber(number))
-        } else {
-            staff::put(&page, l10n, from_form(l10n, &fields, &sent)?, stored.as_ref())?
-        };
-        page.change.edit(l10n, &page.principal, Some(version), edit).await
+    }
+}
+
+/// A taken number is reported before a refused `lookup`, since its holder may work in somebody else's store.
+async fn save(
+    page: &StaffPage,
+    lookup: Result<OperatorLookup, HttpError>,
+    form_data: &mut FormData,
+) -> Result<(), HttpError> {
+    let l10n = &page.l10n;
+    let number = forms::text(form_data, "number").to_owned();
+    let is_new = edit::is_new(form_data);
+    if is_new {
+        require_free(page, &number).await?;
+    }
+    let OperatorLookup { stored, version } = lookup?;
+    let fields = fields(page, is_new, form_data);
+    edit::require_fresh(l10n, &fields, stored.as_ref().map(to_form).as_ref(), form_data)?;
+
+    let edit = if edit::is_removal(form_data) {
+        RowEdit::RemoveOperator(OperatorNumber(number))
+    } else {
+        staff::put(page, l10n, from_form(l10n, &fields, form_data)?, stored.as_ref())?
     };
-    let Err(refusal) = saved.await else { return Ok(redirect(&format!("{PATH}?saved=true"))) };
-    render(&page, edit::is_new(&sent), has_card, &sent, Some(&refusal))
+    page.change.edit(l10n, &page.principal, Some(version), edit).await?;
+    Ok(())
 }

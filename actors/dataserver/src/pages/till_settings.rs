@@ -22,7 +22,7 @@ use web::rights::{ChangeCatalogue, StoreScope, ViewCatalogue};
 use web::table::{Cell, Table, TableOf};
 use web::texts::Localizer;
 
-use super::edit::{self, EditForm};
+use super::edit::{self, EditForm, HiddenInput, ParentPageLink, RemoveButton};
 use super::{CatalogueState, failed};
 use crate::browse;
 use crate::publisher::edits::{RowEdit, RowVersion};
@@ -46,6 +46,7 @@ pub async fn index(page: Page<ViewCatalogue, CatalogueState>) -> HttpResult {
         }
     };
     keys.retain(|key| is_visible(&page.principal.stores, key));
+
     let mut section = Section::new(l10n.tr("settings-sections"));
     section.note = l10n.tr("settings-note");
     if cut_short {
@@ -66,9 +67,12 @@ fn table(l10n: &Localizer, directory: &Directory, keys: &[String]) -> Table {
     TableOf::new(l10n.tr("settings-sections"), SECTIONS.map(|kind| kind.name))
         .text(l10n.tr("settings-section"), |name| Cell::link(sections::title(l10n, name), format!("{PATH}/{name}")))
         .text(l10n.tr("settings-about"), |name| Cell::text(sections::description(l10n, name)).tone("wide"))
-        .text(l10n.tr("settings-all-stores"), |name| match keys.iter().any(|key| key == name) {
-            true => Cell::text(l10n.tr("settings-changed")),
-            false => Cell::text(l10n.tr("settings-built-in")).tone("quiet"),
+        .text(l10n.tr("settings-all-stores"), |name| {
+            if keys.iter().any(|key| key == name) {
+                Cell::text(l10n.tr("settings-changed"))
+            } else {
+                Cell::text(l10n.tr("settings-built-in")).tone("quiet")
+            }
         })
         .text(l10n.tr("settings-own-stores"), |name| Cell::text(own(name)).tone("wide"))
         .or(String::new())
@@ -142,8 +146,8 @@ pub async fn for_programs(
     store: Option<&StoreId>,
 ) -> Result<Value, DbErr> {
     let mut value = in_force(reader, kind, store).await?.value;
-    if let Some(fields) =
-        value.as_object_mut().filter(|_| kind.name == <ReceiptText as settings::SettingsSection>::NAME)
+    if kind.name == <ReceiptText as settings::SettingsSection>::NAME
+        && let Some(fields) = value.as_object_mut()
     {
         let is_set_up = read_business(reader).await?.business.is_some();
         fields.entry("language").or_insert(if is_set_up { "" } else { ReceiptText::UNRECORDED_LANGUAGE }.into());
@@ -151,49 +155,69 @@ pub async fn for_programs(
     Ok(value)
 }
 
-/// Draw the page. A refused form keeps what was typed.
-async fn render<R>(
-    page: &Page<R, CatalogueState>,
-    kind: SectionKind,
-    store: Option<&StoreId>,
-    saved: bool,
-    refused: Option<(&FormData, &HttpError)>,
-) -> HttpResult {
-    let l10n = &page.l10n;
-    store.map_or(Ok(()), |store| page.principal.require_store(store.as_str()))?;
-    let EffectiveSettings { value, origin } = in_force(&page.reader, kind, store).await.map_err(failed)?;
-    let fields = sections::fields(l10n, kind.name);
-    let form_data = match refused {
-        Some((form_data, _)) => form_data.clone(),
-        None => edit::opened(&fields, &sections::to_form(kind.name, &value)),
-    };
-    let code = store.map_or("", StoreId::as_str);
-    let directory = page.site.directory();
-    let codes = directory.store_codes().filter(|code| page.principal.stores.has(code));
-    let stores = store_choices(&directory, codes.chain(store.map(StoreId::as_str)), &[code]);
-    let note = match (origin, store) {
+#[derive(Clone, Copy)]
+enum FormState<'a> {
+    Opened,
+    Saved,
+    /// The form keeps what was typed.
+    Refused {
+        form_data: &'a FormData,
+        refusal: &'a HttpError,
+    },
+}
+
+/// Returns the key of the text that says where the settings come from.
+fn origin_note(origin: SettingsOrigin, store: Option<&StoreId>) -> &'static str {
+    match (origin, store) {
         (SettingsOrigin::Own, Some(_)) => "section-store-own",
         (SettingsOrigin::Chain, _) => "section-store-of-chain",
         (SettingsOrigin::BuiltIn, Some(_)) => "section-store-built-in",
         (SettingsOrigin::Own, None) => "section-chain-changed",
         (SettingsOrigin::BuiltIn, None) => "section-chain-built-in",
+    }
+}
+
+async fn render<R>(
+    page: &Page<R, CatalogueState>,
+    kind: SectionKind,
+    store: Option<&StoreId>,
+    state: FormState<'_>,
+) -> HttpResult {
+    let l10n = &page.l10n;
+    if let Some(store) = store {
+        page.principal.require_store(store.as_str())?;
+    }
+
+    let EffectiveSettings { value, origin } = in_force(&page.reader, kind, store).await.map_err(failed)?;
+    let fields = sections::fields(l10n, kind.name);
+    let form_data = match state {
+        FormState::Refused { form_data, .. } => form_data.clone(),
+        FormState::Opened | FormState::Saved => edit::initial_form_data(&fields, &sections::to_form(kind.name, &value)),
     };
+
+    let code = store.map_or("", StoreId::as_str);
+    let directory = page.site.directory();
+    let codes = directory.store_codes().filter(|code| page.principal.stores.has(code));
+    let stores = store_choices(&directory, codes.chain(store.map(StoreId::as_str)), &[code]);
+
     let back_to = if store.is_some() { "section-use-chain" } else { "section-use-built-in" };
     let title = sections::title(l10n, kind.name);
     let about = sections::description(l10n, kind.name);
     let address = format!("{PATH}/{}", kind.name);
-    let refusal = refused.map(|(_, refusal)| refusal);
+    let refusal = if let FormState::Refused { refusal, .. } = state { Some(refusal) } else { None };
+    let saved = matches!(state, FormState::Saved);
     let edit = EditForm {
         l10n,
         refusal,
         to_confirm: None,
-        note: l10n.tr(note),
+        note: l10n.tr(origin_note(origin, store)),
         action: address.clone(),
-        hidden: ("store", code.to_owned()),
+        hidden: HiddenInput { name: "store", value: code.to_owned() },
         fields: forms::render(l10n, "section", &fields, &form_data)?,
         may_change: page.may(ChangeCatalogue),
-        remove: (origin == SettingsOrigin::Own).then(|| (l10n.tr(back_to), l10n.tr("section-remove-sure"))),
-        back: (l10n.tr("section-all"), PATH),
+        remove: (origin == SettingsOrigin::Own)
+            .then(|| RemoveButton { label: l10n.tr(back_to), confirmation: l10n.tr("section-remove-sure") }),
+        back: ParentPageLink { label: l10n.tr("section-all"), href: PATH },
     };
     let body = SettingsTemplate { l10n, about, address: &address, store: code, stores, saved, edit };
     edit::respond(page, &title, PATH, &body, refusal)
@@ -204,7 +228,10 @@ pub async fn page(
     section: Path<String>,
     query: Query<SettingsQuery>,
 ) -> HttpResult {
-    render(&page, find_section(&page.l10n, &section)?, parse_store(&query.store)?.as_ref(), query.saved, None).await
+    let kind = find_section(&page.l10n, &section)?;
+    let store = parse_store(&query.store)?;
+    let state = if query.saved { FormState::Saved } else { FormState::Opened };
+    render(&page, kind, store.as_ref(), state).await
 }
 
 type SettingsPage = Page<ChangeCatalogue, CatalogueState>;
@@ -213,22 +240,25 @@ async fn change(
     page: &SettingsPage,
     kind: SectionKind,
     store: Option<&StoreId>,
-    sent: &mut FormData,
+    form_data: &mut FormData,
 ) -> Result<(), HttpError> {
     let l10n = &page.l10n;
     let fields = sections::fields(&page.l10n, kind.name);
     let key = SettingsKey { section: kind.name.to_owned(), store: store.cloned() };
     let version = RowVersion::read(&page.reader, TILL_SETTINGS, &key.to_string()).await.map_err(failed)?;
     let EffectiveSettings { value: current, origin } = in_force(&page.reader, kind, store).await.map_err(failed)?;
-    edit::require_fresh(l10n, &fields, Some(&sections::to_form(kind.name, &current)), sent)?;
-    let edit = if edit::removes(sent) {
+    edit::require_fresh(l10n, &fields, Some(&sections::to_form(kind.name, &current)), form_data)?;
+
+    let edit = if edit::is_removal(form_data) {
         RowEdit::RemoveSettings(key)
     } else {
-        let form = forms::read(l10n, &fields, sent).map_err(HttpError::against_rules)?;
+        let form = forms::read(l10n, &fields, form_data).map_err(HttpError::against_rules)?;
         let mut value = sections::from_form(l10n, kind.name, form)?;
         sections::keep_receipt_design(kind.name, &current, &mut value);
         // Tax classes have a page of their own. A store that has none of its own goes on following the chain's.
-        if let Some(classes) = current.get("classes").filter(|_| origin == SettingsOrigin::Own) {
+        if let Some(classes) = current.get("classes")
+            && origin == SettingsOrigin::Own
+        {
             value["classes"] = classes.clone();
         }
         RowEdit::PutSettings(PutTillSettings { key, json: value.to_string() })
@@ -236,14 +266,20 @@ async fn change(
     page.change.edit(l10n, &page.principal, Some(version), edit).await.map(|_| ())
 }
 
-pub async fn save(page: SettingsPage, section: Path<String>, FormBody(mut sent): FormBody<FormData>) -> HttpResult {
+pub async fn save(
+    page: SettingsPage,
+    section: Path<String>,
+    FormBody(mut form_data): FormBody<FormData>,
+) -> HttpResult {
     let kind = find_section(&page.l10n, &section)?;
-    let store = parse_store(forms::text(&sent, "store"))?;
-    match change(&page, kind, store.as_ref(), &mut sent).await {
+    let store = parse_store(forms::text(&form_data, "store"))?;
+    match change(&page, kind, store.as_ref(), &mut form_data).await {
         Ok(()) => {
             let store = store.map(|store| escaped(store.as_str())).unwrap_or_default();
             Ok(redirect(&format!("{PATH}/{}?store={store}&saved=true", kind.name)))
         }
-        Err(refusal) => render(&page, kind, store.as_ref(), false, Some((&sent, &refusal))).await,
+        Err(refusal) => {
+            render(&page, kind, store.as_ref(), FormState::Refused { form_data: &form_data, refusal: &refusal }).await
+        }
     }
 }

@@ -6,7 +6,7 @@ use domain::ids::{ItemCode, OperatorNumber, StoreId};
 use messages::v1::catalogue::{ITEMS, OPERATORS, Operator};
 use messages::v1::settings::TILL_SETTINGS;
 use serde::Deserialize;
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 use web::address::with_query;
 use web::body::FormBody;
 use web::forms::lenient::Lenient;
@@ -91,27 +91,31 @@ async fn undo_settings(catalogue: &CatalogueState, entry: &StoredChange) -> Resu
 /// The log has no PINs and cards, so a change of those stays, and a removed cashier must be added anew.
 pub(super) async fn cashier(page: staff::StaffPage, FormBody(form): FormBody<Lenient<UndoChangeForm>>) -> HttpResult {
     let entry = find_entry(&page, &form.id, &[OPERATORS]).await?;
-    let StoredChange { subject: number, action, fields, .. } = &entry;
-    let staff::OperatorLookup { stored, version } = staff::find(&page, number).await?;
-    let open: Map<_, _> = fields
-        .clone()
-        .into_iter()
-        .filter(|(name, _)| action != "added" || !["pin", "card"].contains(&name.as_str()))
-        .collect();
-    let edit = match stored.as_ref().and_then(|stored| undone(&json!(stored), &open)) {
-        Some(_) if action == "added" => Some(RowEdit::RemoveOperator(OperatorNumber(number.clone()))),
-        earlier => {
-            let earlier = earlier.and_then(|value| serde_json::from_value::<Operator>(value).ok());
-            let new = earlier.map(|operator| NewOperator {
-                number: operator.number,
-                name: operator.name,
-                pin: None,
-                role: operator.role,
-                card: None,
-                stores: Some(operator.stores),
-            });
-            new.map(|new| staff::put(&page, &page.l10n, new, stored.as_ref())).transpose()?
-        }
+    let staff::OperatorLookup { stored, version } = staff::find(&page, &entry.subject).await?;
+    let edit = match &stored {
+        Some(stored) => undo_cashier(&page, &entry, stored)?,
+        None => None,
     };
     publish(&page, &entry, version, edit).await
+}
+
+/// Returns `None` if the change can no longer be taken back.
+fn undo_cashier(
+    page: &staff::StaffPage,
+    entry: &StoredChange,
+    stored: &Operator,
+) -> Result<Option<RowEdit>, HttpError> {
+    let was_added = entry.action == "added";
+    let mut fields = entry.fields.clone();
+    if was_added {
+        fields.retain(|name, _| name != "pin" && name != "card");
+    }
+    let Some(earlier) = undone(&json!(stored), &fields) else { return Ok(None) };
+    if was_added {
+        return Ok(Some(RowEdit::RemoveOperator(OperatorNumber(entry.subject.clone()))));
+    }
+
+    let Ok(Operator { number, name, role, stores, .. }) = serde_json::from_value(earlier) else { return Ok(None) };
+    let operator = NewOperator { number, name, pin: None, role, card: None, stores: Some(stores) };
+    staff::put(page, &page.l10n, operator, Some(stored)).map(Some)
 }

@@ -38,14 +38,14 @@ pub(super) struct EditBlock {
     edits: Vec<PlannedEdit>,
     schedules: Vec<PlannedEdit>,
     direction: EditDirection,
-    who: String,
+    author: String,
 }
 
 impl EditBlock {
-    pub(super) fn new(id: &BlockId, edits: Vec<PlannedEdit>, direction: EditDirection, who: &str) -> EditBlock {
+    pub(super) fn new(id: &BlockId, edits: Vec<PlannedEdit>, direction: EditDirection, author: &str) -> EditBlock {
         let (schedules, edits) = edits.into_iter().partition(|edit| edit.is_schedule);
-        let who = if who.is_empty() { id.file.clone() } else { format!("{who} ({})", id.file) };
-        EditBlock { id: id.clone(), edits, schedules, direction, who }
+        let author = if author.is_empty() { id.file.clone() } else { format!("{author} ({})", id.file) };
+        EditBlock { id: id.clone(), edits, schedules, direction, author }
     }
 }
 
@@ -59,7 +59,7 @@ pub(super) struct WriteBlock(pub(super) Arc<EditBlock>);
 pub(super) struct BlockOutcome {
     pub(super) published: PublishSummary,
     /// The keys of the rows in which a later change was kept.
-    pub(super) kept: Vec<String>,
+    pub(super) conflicts: Vec<String>,
 }
 
 /// The item `new` with the price history that follows from `old` (DS-5).
@@ -69,14 +69,15 @@ pub(super) fn with_history(new: &[u8], old: &[u8], now: DateTime<FixedOffset>) -
 
 impl Handle<WriteBlock> for CataloguePublisher {
     async fn handle(&mut self, block: WriteBlock, _: &Scope<Self>) -> Result<BlockOutcome, PublishError> {
-        let EditBlock { id, edits, schedules, direction, who } = &*block.0;
+        let EditBlock { id, edits, schedules, direction, author } = &*block.0;
         let transaction = self.ports.database.begin().await?;
         datasets::lock(&transaction, id.dataset).await?;
         let current = datasets::version(&transaction, id.dataset).await?;
-        let mut kept = write_schedules(&transaction, schedules).await?;
-        if !kept.is_empty() && !matches!(direction, EditDirection::Undo) {
+        let mut conflicts = write_schedules(&transaction, schedules).await?;
+        if !conflicts.is_empty() && !matches!(direction, EditDirection::Undo) {
             return Err(super::not_stored("scheduled prices changed meanwhile; import the file again"));
         }
+
         let merged;
         let edits = match direction {
             EditDirection::Apply { packed, version } if *version == current => {
@@ -84,35 +85,48 @@ impl Handle<WriteBlock> for CataloguePublisher {
                 edits
             }
             EditDirection::Apply { .. } => {
-                merged = self.merge(&transaction, id.dataset, edits, &mut kept).await?;
+                merged = self.merge(&transaction, id.dataset, edits, &mut conflicts).await?;
                 id.store(&transaction, &plan::pack(&[&merged[..], schedules].concat())?).await?;
                 &merged
             }
             EditDirection::Undo => {
-                merged = self.merge(&transaction, id.dataset, edits, &mut kept).await?;
+                merged = self.merge(&transaction, id.dataset, edits, &mut conflicts).await?;
                 id.delete(&transaction).await?;
                 &merged
             }
         };
-        let put = edits.iter().filter_map(|edit| Some((edit.key.clone(), edit.after.as_ref()?.to_vec())));
-        datasets::put(&transaction, id.dataset, put.collect()).await?;
-        let gone: Vec<String> = edits.iter().filter(|edit| edit.after.is_none()).map(|edit| edit.key.clone()).collect();
-        let added = edits.iter().filter(|edit| edit.before.is_none()).count() as u64;
-        let removed = gone.len() as u64;
-        let version = datasets::remove(&transaction, id.dataset, gone).await?;
+
+        let written = write_edits(&transaction, id.dataset, edits).await?;
         if id.dataset == OPERATORS {
-            require_own_cards(&transaction).await?;
-        }
-        if id.dataset != OPERATORS && edits.iter().any(|edit| edit.before.is_some()) {
+            require_unique_cards(&transaction).await?;
+        } else if edits.iter().any(|edit| edit.before.is_some()) {
             // The trail lists only the first changes of a block, so people need the name of the file.
-            trail::write(&transaction, &TrailAction::new(id.dataset, "imported", &id.file).by(who)).await?;
+            trail::write(&transaction, &TrailAction::new(id.dataset, "imported", &id.file).by(author)).await?;
         }
-        changes::write(&transaction, who, self.ports.clock.now_ms(), log::of_import(id.dataset, &id.file, edits))
-            .await?;
+        let now_ms = self.ports.clock.now_ms();
+        changes::write(&transaction, author, now_ms, log::of_import(id.dataset, &id.file, edits)).await?;
         transaction.commit().await?;
-        let published = PublishSummary { version, changed: edits.len() as u64, unchanged: 0 };
-        Ok(BlockOutcome { published: self.committed(id.dataset, WriteSummary { published, added, removed }), kept })
+
+        Ok(BlockOutcome { published: self.committed(id.dataset, written), conflicts })
     }
+}
+
+async fn write_edits(
+    transaction: &DatabaseTransaction,
+    dataset: &'static str,
+    edits: &[PlannedEdit],
+) -> Result<WriteSummary, PublishError> {
+    let put = edits.iter().filter_map(|edit| Some((edit.key.clone(), edit.after.as_ref()?.to_vec())));
+    datasets::put(transaction, dataset, put.collect()).await?;
+    let added = edits.iter().filter(|edit| edit.before.is_none()).count() as u64;
+
+    let removed_keys: Vec<String> =
+        edits.iter().filter(|edit| edit.after.is_none()).map(|edit| edit.key.clone()).collect();
+    let removed = removed_keys.len() as u64;
+    let version = datasets::remove(transaction, dataset, removed_keys).await?;
+
+    let published = PublishSummary { version, changed: edits.len() as u64, unchanged: 0 };
+    Ok(WriteSummary { published, added, removed })
 }
 
 impl CataloguePublisher {
@@ -122,14 +136,14 @@ impl CataloguePublisher {
         transaction: &DatabaseTransaction,
         dataset: &str,
         edits: &[PlannedEdit],
-        kept: &mut Vec<String>,
+        conflicts: &mut Vec<String>,
     ) -> Result<Vec<PlannedEdit>, PublishError> {
         let mut stored = encoded::bodies(transaction, dataset, edits.iter().map(|edit| edit.key.as_str())).await?;
         let mut merged = Vec::new();
         let now = self.ports.clock.now();
         for edit in edits {
             let before = stored.remove(&edit.key);
-            let MergedRow { body: mut after, is_kept } = if dataset == ITEMS {
+            let MergedRow { body: mut after, has_conflict } = if dataset == ITEMS {
                 let comparable = |item| Item { past_prices: Vec::new(), ..item };
                 edit.merge(before.as_deref(), comparable, |item| item::check(item).is_ok())?
             } else {
@@ -138,7 +152,9 @@ impl CataloguePublisher {
             if let (ITEMS, Some(new), Some(old)) = (dataset, &mut after, &before) {
                 *new = with_history(new, old, now)?;
             }
-            kept.extend(is_kept.then(|| edit.key.clone()));
+            if has_conflict {
+                conflicts.push(edit.key.clone());
+            }
             if after != before {
                 let before = before.map(Into::into);
                 let after = after.map(Into::into);
@@ -156,22 +172,22 @@ async fn write_schedules(
 ) -> Result<Vec<String>, PublishError> {
     let stored = encoded::bodies(transaction, SCHEDULES, edits.iter().map(|edit| edit.key.as_str())).await?;
     let mut put = Vec::new();
-    let mut gone = Vec::new();
-    let mut kept = Vec::new();
+    let mut removed_keys = Vec::new();
+    let mut conflicts = Vec::new();
     for PlannedEdit { key, before, after, .. } in edits.iter().cloned() {
         match after {
-            _ if stored.get(&key).map(Vec::as_slice) != before.as_deref() => kept.push(key),
+            _ if stored.get(&key).map(Vec::as_slice) != before.as_deref() => conflicts.push(key),
             Some(body) => put.push((key, body.into())),
-            None => gone.push(key),
+            None => removed_keys.push(key),
         }
     }
     datasets::put(transaction, SCHEDULES, put).await?;
-    local::delete_rows(transaction, SCHEDULES, gone).await?;
-    Ok(kept)
+    local::delete_rows(transaction, SCHEDULES, removed_keys).await?;
+    Ok(conflicts)
 }
 
 /// A card may have gone to somebody else since the preview or the import.
-async fn require_own_cards(transaction: &DatabaseTransaction) -> Result<(), PublishError> {
+async fn require_unique_cards(transaction: &DatabaseTransaction) -> Result<(), PublishError> {
     let mut holders = HashMap::new();
     for LiveDatasetRow { body, .. } in encoded::all(transaction, OPERATORS).await? {
         let Operator { number, card_hash, .. } = from_body(&body)?;

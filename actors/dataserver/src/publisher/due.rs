@@ -24,14 +24,21 @@ use crate::schedule::{PriceSchedule, SCHEDULES};
 #[rtype(result = "Result<(), PublishError>")]
 struct PublishDue(Vec<String>);
 
-/// `idle` holds a version of the schedules, and the time before which none of them is due.
-pub(crate) async fn publish(importer: &RecordImporter, idle: &Cell<(u64, NaiveDateTime)>) -> anyhow::Result<()> {
+/// While the schedules have this version, none of them is due before this time.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct NextDuePrice {
+    version: u64,
+    at: NaiveDateTime,
+}
+
+pub(crate) async fn publish(importer: &RecordImporter, next_due: &Cell<NextDuePrice>) -> anyhow::Result<()> {
     let db = &importer.ports.database.reader;
     let now = importer.ports.clock.now().naive_local();
     let version = datasets::version(db, SCHEDULES).await?;
-    if version == idle.get().0 && now < idle.get().1 {
+    if version == next_due.get().version && now < next_due.get().at {
         return Ok(());
     }
+
     let mut scan = CatalogueScan::default();
     let mut next = NaiveDateTime::MAX;
     while let Some(page) = scan.next_rows(db, SCHEDULES).await? {
@@ -39,13 +46,15 @@ pub(crate) async fn publish(importer: &RecordImporter, idle: &Cell<(u64, NaiveDa
         for row in page {
             let due = from_body::<PriceSchedule>(&row.body)?.due.unwrap_or(now);
             next = next.min(due);
-            codes.extend((due <= now).then_some(row.key));
+            if due <= now {
+                codes.push(row.key);
+            }
         }
         if !codes.is_empty() {
             importer.publisher.reference().ask(PublishDue(codes)).await??;
         }
     }
-    idle.set((version, next));
+    next_due.set(NextDuePrice { version, at: next });
     Ok(())
 }
 
@@ -57,6 +66,7 @@ impl Handle<PublishDue> for CataloguePublisher {
         let read = |dataset| encoded::bodies(&transaction, dataset, codes.iter().map(String::as_str));
         let on_sale = read(ITEMS).await?;
         let off_sale = read(WAITING).await?;
+
         let mut items = Vec::new();
         let mut waiting = Vec::new();
         let mut schedules = Vec::new();
@@ -68,7 +78,9 @@ impl Handle<PublishDue> for CataloguePublisher {
             };
             let mut schedule: PriceSchedule = from_body(&body)?;
             schedule.catch_up(item.price, now.naive_local());
-            schedules.extend(schedule.due.map(|_| (code.clone(), to_body(&schedule))));
+            if schedule.due.is_some() {
+                schedules.push((code.clone(), to_body(&schedule)));
+            }
             change::reprice(&mut item, schedule.price);
             match item::check(&item) {
                 Err(invalid) => tracing::error!(code, ?invalid, "a scheduled price no longer fits its item"),
@@ -76,15 +88,18 @@ impl Handle<PublishDue> for CataloguePublisher {
                 Ok(()) => waiting.push((code, to_body(&(item, awaits_vat)))),
             }
         }
+
         local::delete_rows(&transaction, WAITING, items.iter().map(|put| put.item.code.0.clone()).collect()).await?;
         local::delete_rows(&transaction, SCHEDULES, codes).await?;
         datasets::put(&transaction, WAITING, waiting).await?;
         datasets::put(&transaction, SCHEDULES, schedules).await?;
+
         let before =
             PreviousRows::read(&transaction, ITEMS, items.iter().map(|put| put.item.code.0.clone()).collect()).await?;
         let written = rows::put(&transaction, ITEMS, items).await?;
         before.log(&transaction, "", now.timestamp_millis()).await?;
         transaction.commit().await?;
+
         let changed = self.committed(ITEMS, written).changed;
         tracing::info!(changed, "scheduled prices published");
         Ok(())

@@ -7,6 +7,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
+use chrono::{DateTime, FixedOffset};
 use domain::validation_error;
 use link::datasets;
 use runtime::actor::{Handle, Scope};
@@ -40,7 +41,7 @@ pub(super) type PendingPreview = Rc<RefCell<Option<Preview>>>;
 pub(super) struct Preview {
     upload: Upload,
     /// `None` if the file was refused.
-    checked: Option<(ImportPlan, ColumnMapping)>,
+    checked: Option<CheckedFile>,
     /// Dropping it ends the task that waits for the preview to expire.
     _alive: oneshot::Sender<()>,
 }
@@ -52,9 +53,22 @@ struct Upload {
     options: ImportOptions,
 }
 
+/// The header of this file has been read.
+struct OpenedFile {
+    sheet: Sheet,
+    layout: ImportLayout,
+}
+
+/// All rows of this file have been compared, and its plan can be applied.
+#[derive(Debug)]
+struct CheckedFile {
+    plan: ImportPlan,
+    mapping: ColumnMapping,
+}
+
 enum ImportWork {
-    Check(Upload, Box<Result<(Sheet, ImportLayout), PublishError>>),
-    Apply(ImportPlan, ColumnMapping),
+    Check(Upload, Box<Result<OpenedFile, PublishError>>),
+    Apply(CheckedFile),
     Undo(BlockId),
     Nothing,
 }
@@ -63,7 +77,7 @@ struct ImportJob {
     ports: PublisherPorts,
     publisher: ActorRef<WriteBlock>,
     view: ImportView,
-    who: String,
+    author: String,
 }
 
 impl Handle<Import> for CataloguePublisher {
@@ -72,14 +86,15 @@ impl Handle<Import> for CataloguePublisher {
         Import { subject, id, step }: Import,
         scope: &Scope<Self>,
     ) -> Result<oneshot::Receiver<ImportView>, PublishError> {
-        let shown = self.ports.imports.borrow().clone();
-        if shown.phase.is_running() {
-            return Err(PublishError::Busy(shown.name));
+        let current = self.ports.imports.borrow().clone();
+        if current.phase.is_running() {
+            return Err(PublishError::Busy(current.name));
         }
-        let is_meant = |other: &str| id.as_ref().is_none_or(|id| id == other);
+
+        let is_requested = |other: &str| id.as_ref().is_none_or(|id| id == other);
         let view = ImportView { id: Uuid::now_v7().to_string(), subject, ..ImportView::default() };
-        let mut job = ImportJob { ports: self.ports.clone(), publisher: scope.me(), view, who: self.who.clone() };
-        let gone = || validation_error!("", "bad-no-preview");
+        let mut job = ImportJob { ports: self.ports.clone(), publisher: scope.me(), view, author: self.author.clone() };
+        let no_preview = || validation_error!("", "bad-no-preview");
         let work = match step {
             ImportStep::Begin { file, name, scratch, options } => {
                 let unreadable = |error| PublishError::Refused(format!("{name} cannot be read: {error}"));
@@ -88,27 +103,30 @@ impl Handle<Import> for CataloguePublisher {
             }
             ImportStep::Undo => {
                 let last = BlockId::last(&self.ports.database.reader, subject.dataset()).await?;
-                let last =
-                    last.filter(|last| is_meant(&last.import)).ok_or_else(|| validation_error!("", "bad-no-undo"))?;
-                (job.view.id, job.view.name) = (last.import.clone(), last.file.clone());
+                let last = last
+                    .filter(|last| is_requested(&last.import))
+                    .ok_or_else(|| validation_error!("", "bad-no-undo"))?;
+                job.view.id = last.import.clone();
+                job.view.name = last.file.clone();
                 job.view.phase = ImportPhase::Undoing;
                 ImportWork::Undo(last)
             }
-            _ if shown.subject != subject || !is_meant(&shown.id) => return Err(gone().into()),
+            _ if current.subject != subject || !is_requested(&current.id) => return Err(no_preview().into()),
             ImportStep::Recheck(options) => {
-                let upload = self.preview.borrow().as_ref().ok_or_else(gone)?.upload.clone();
-                job.begin(shown.name, Upload { options, ..upload }).await?
+                let upload = self.preview.borrow().as_ref().ok_or_else(no_preview)?.upload.clone();
+                job.begin(current.name, Upload { options, ..upload }).await?
             }
             ImportStep::Apply => {
                 let checked = self.preview.borrow_mut().as_mut().and_then(|preview| preview.checked.take());
-                let (plan, mapping) = checked.ok_or_else(gone)?;
-                job.view = ImportView { phase: ImportPhase::Applying, options: None, ..shown };
-                ImportWork::Apply(plan, mapping)
+                let checked = checked.ok_or_else(no_preview)?;
+                job.view = ImportView { phase: ImportPhase::Applying, options: None, ..current };
+                ImportWork::Apply(checked)
             }
             ImportStep::Discard => ImportWork::Nothing,
         };
+
         self.preview.take();
-        job.show();
+        job.send_view();
         let (done, outcome) = oneshot::channel();
         scope.spawn(job.run(work, self.preview.clone(), done));
         Ok(outcome)
@@ -122,13 +140,13 @@ pub(crate) async fn apply_plan(
     plan: ImportPlan,
 ) -> Result<ImportView, PublishError> {
     let view = ports.imports.borrow().clone();
-    let mut job = ImportJob { ports, publisher: publisher.reference(), view, who: String::new() };
-    job.apply(plan, ColumnMapping::default()).await?;
+    let mut job = ImportJob { ports, publisher: publisher.reference(), view, author: String::new() };
+    job.apply(CheckedFile { plan, mapping: ColumnMapping::default() }).await?;
     Ok(job.view)
 }
 
 impl ImportJob {
-    fn show(&self) {
+    fn send_view(&self) {
         self.ports.imports.send_replace(self.view.clone());
     }
 
@@ -138,18 +156,21 @@ impl ImportJob {
         let options = &upload.options;
         let remembered = history::mappings(&self.ports.database.reader, view.subject.dataset()).await?;
         let known = layout::recogniser(view.subject, &options.map, &remembered);
-        let how = sheets::SheetOptions { encoding: options.encoding.clone(), sheet: options.sheet.clone() };
+        let sheet_options = sheets::SheetOptions { encoding: options.encoding.clone(), sheet: options.sheet.clone() };
         let file = upload.file.try_clone()?;
-        let sheet = in_background(move || Ok(Sheet::read(file, &how, &known))).await?;
+        let sheet = in_background(move || Ok(Sheet::read(file, &sheet_options, &known))).await?;
         let sheet = sheet.map_err(|invalid| invalid.within(&name, " "))?;
-        (view.name, view.phase) = (name.clone(), ImportPhase::Checking);
-        (view.source, view.bytes_total) = (sheet.source().to_string(), sheet.bytes_total());
+
+        view.name = name.clone();
+        view.phase = ImportPhase::Checking;
+        view.source = sheet.source().to_string();
+        view.bytes_total = sheet.bytes_total();
         let layout = ImportLayout::of(sheet.header(), &options.map, &remembered, view)
             .map_err(|invalid| InvalidRecord::Row { file: name, line: sheet.header_row(), invalid }.into());
         tracing::info!(file = %view.name, bytes = view.bytes_total, "import started");
         match layout {
             Err(error) if !options.preview => Err(error),
-            layout => Ok(ImportWork::Check(upload, Box::new(layout.map(|layout| (sheet, layout))))),
+            layout => Ok(ImportWork::Check(upload, Box::new(layout.map(|layout| OpenedFile { sheet, layout })))),
         }
     }
 
@@ -163,29 +184,28 @@ impl ImportJob {
                     waiting.replace(Some(Preview { upload, checked, _alive }));
                     outcome.map(drop)
                 }
-                Ok(Some((plan, mapping))) => self.apply(plan, mapping).await,
+                Ok(Some(checked)) => self.apply(checked).await,
                 outcome => outcome.map(drop),
             },
-            ImportWork::Apply(plan, mapping) => self.apply(plan, mapping).await,
+            ImportWork::Apply(checked) => self.apply(checked).await,
             ImportWork::Undo(last) => self.undo(last).await,
-            ImportWork::Nothing => return drop(done.send(self.view)),
+            ImportWork::Nothing => {
+                done.send(self.view).ok();
+                return;
+            }
         };
+
         if let Err(error) = outcome {
             self.view.phase = ImportPhase::Failed;
-            self.view.failure = Some(match error {
-                PublishError::Invalid(invalid) => invalid,
-                PublishError::NotStored(why) => {
-                    InvalidRecord::Other(validation_error!("", "bad-import-stopped", why = why))
-                }
-                other => InvalidRecord::Other(validation_error!("", "bad-import-stopped", why = other)),
-            });
+            self.view.failure = Some(failure_of(error));
         }
-        self.show();
+        self.send_view();
         let view = self.view;
         tracing::info!(
             file = %view.name, phase = ?view.phase, rows = view.rows, changed = view.changed, bad_rows = view.bad_rows,
             failure = view.failure.as_ref().map(ToString::to_string), "import finished"
         );
+
         let is_waiting = view.options.is_some();
         done.send(view).ok();
         if is_waiting && tokio::time::timeout(PREVIEW_KEPT, replaced).await.is_err() {
@@ -198,9 +218,9 @@ impl ImportJob {
     async fn check(
         &mut self,
         upload: &Upload,
-        opened: Result<(Sheet, ImportLayout), PublishError>,
-    ) -> Result<Option<(ImportPlan, ColumnMapping)>, PublishError> {
-        let (sheet, layout) = opened?;
+        opened: Result<OpenedFile, PublishError>,
+    ) -> Result<Option<CheckedFile>, PublishError> {
+        let OpenedFile { sheet, layout } = opened?;
         let db = &self.ports.database.reader;
         let scratch = &upload.scratch;
         let dataset = self.view.subject.dataset();
@@ -217,40 +237,31 @@ impl ImportJob {
             ITEMS => items::check(check, sheet, upload.options.vat.as_deref()).await?,
             _ => cashiers::check(check, sheet).await?,
         }
+
         let is_good = self.view.bad_rows == 0 || upload.options.skip_bad;
         self.view.phase = if is_good { ImportPhase::Previewed } else { ImportPhase::Refused };
-        Ok(is_good.then_some((plan, layout.mapping)))
+        Ok(is_good.then_some(CheckedFile { plan, mapping: layout.mapping }))
     }
 
-    async fn apply(&mut self, plan: ImportPlan, mapping: ColumnMapping) -> Result<(), PublishError> {
+    async fn apply(&mut self, CheckedFile { plan, mapping }: CheckedFile) -> Result<(), PublishError> {
         self.view.phase = ImportPhase::Applying;
-        self.show();
+        self.send_view();
         let dataset = self.view.subject.dataset();
         let now = self.ports.clock.now();
         let first_version = plan.version;
         if !mapping.fields.is_empty() {
             history::remember(&self.ports.database.writer, dataset, &self.view.id, &mapping).await?;
         }
+
         // The next block is prepared while this one is written.
-        let prepare = |mut plan: ImportPlan| {
-            in_background(move || {
-                let Some(packed) = plan.pop()? else { return Ok(None) };
-                let mut edits = plan::unpack(&packed)?;
-                for edit in edits.iter_mut().filter(|edit| dataset == ITEMS && !edit.is_schedule) {
-                    if let (Some(new), Some(old)) = (&mut edit.after, &edit.before) {
-                        *new = with_history(new, old, now)?.into();
-                    }
-                }
-                Ok(Some((plan, packed, edits)))
-            })
-        };
+        let prepare = |plan| in_background(move || prepare_block(plan, dataset, now));
         let mut id = BlockId { dataset, import: self.view.id.clone(), number: 0, file: self.view.name.clone() };
         let mut next = prepare(plan);
-        while let Some((plan, packed, edits)) = next.await? {
-            next = prepare(plan);
+        while let Some(PreparedBlock { packed, edits, remaining }) = next.await? {
+            next = prepare(remaining);
             // Each row takes one version, so any other version means that somebody else has written too.
             let direction = EditDirection::Apply { packed, version: first_version + self.view.changed };
-            self.write(EditBlock::new(&id, edits, direction, &self.who)).await?;
+            self.write(EditBlock::new(&id, edits, direction, &self.author)).await?;
             id.number += 1;
         }
         self.view.phase = ImportPhase::Done;
@@ -261,7 +272,7 @@ impl ImportJob {
         while let Some(packed) = id.load(&self.ports.database.reader).await? {
             let reversed = |edit: PlannedEdit| PlannedEdit { before: edit.after, after: edit.before, ..edit };
             let edits = plan::unpack(&packed)?.into_iter().map(reversed).collect();
-            self.write(EditBlock::new(&id, edits, EditDirection::Undo, &self.who)).await?;
+            self.write(EditBlock::new(&id, edits, EditDirection::Undo, &self.author)).await?;
             id.number -= 1;
         }
         self.view.phase = ImportPhase::Undone;
@@ -271,15 +282,48 @@ impl ImportJob {
     async fn write(&mut self, block: EditBlock) -> Result<(), PublishError> {
         let message = WriteBlock(Arc::new(block));
         let deadline = tokio::time::Instant::now() + BLOCK_DEADLINE;
-        let BlockOutcome { published, kept } = loop {
+        let BlockOutcome { published, conflicts } = loop {
             match self.publisher.ask_within(BLOCK_DEADLINE, message.clone()).await {
                 Err(SendError::Full) if tokio::time::Instant::now() < deadline => tokio::time::sleep(BLOCK_RETRY).await,
                 answer => break answer.map_err(super::not_stored)??,
             }
         };
-        kept.iter().for_each(|key| self.view.note("kept", "", key));
+
+        for key in &conflicts {
+            self.view.note("kept", "", key);
+        }
         self.view.changed += published.changed;
-        self.ports.imports.send_modify(|shown| shown.changed = self.view.changed);
+        self.ports.imports.send_modify(|current| current.changed = self.view.changed);
         Ok(())
+    }
+}
+
+struct PreparedBlock {
+    packed: Vec<u8>,
+    edits: Vec<PlannedEdit>,
+    remaining: ImportPlan,
+}
+
+/// Takes the next block from the plan, and gives its changed items their price history.
+fn prepare_block(
+    mut plan: ImportPlan,
+    dataset: &str,
+    now: DateTime<FixedOffset>,
+) -> Result<Option<PreparedBlock>, PublishError> {
+    let Some(packed) = plan.pop()? else { return Ok(None) };
+    let mut edits = plan::unpack(&packed)?;
+    for edit in edits.iter_mut().filter(|edit| dataset == ITEMS && !edit.is_schedule) {
+        if let (Some(new), Some(old)) = (&mut edit.after, &edit.before) {
+            *new = with_history(new, old, now)?.into();
+        }
+    }
+    Ok(Some(PreparedBlock { packed, edits, remaining: plan }))
+}
+
+fn failure_of(error: PublishError) -> InvalidRecord {
+    match error {
+        PublishError::Invalid(invalid) => invalid,
+        PublishError::NotStored(why) => InvalidRecord::Other(validation_error!("", "bad-import-stopped", why = why)),
+        other => InvalidRecord::Other(validation_error!("", "bad-import-stopped", why = other)),
     }
 }

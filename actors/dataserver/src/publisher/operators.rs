@@ -10,7 +10,7 @@ use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::{OPERATORS, Operator};
 use runtime::actor::{Handle, Scope};
 
-use super::{CataloguePublisher, DatasetChange, limit, not_stored};
+use super::{CataloguePublisher, DatasetChange, not_stored, require_at_most};
 use crate::invalid::InvalidRecord;
 use crate::requests::{
     NewOperator, OPERATORS_MAX, PublishError, PublishSummary, PutOperators, ROWS_MAX, RemoveOperators,
@@ -19,22 +19,18 @@ use crate::{pin, rules};
 
 impl Handle<PutOperators> for CataloguePublisher {
     async fn handle(&mut self, message: PutOperators, _: &Scope<Self>) -> Result<PublishSummary, PublishError> {
-        limit(message.operators.len(), OPERATORS_MAX)?;
-        message.operators.iter().try_for_each(rules::refuse_operator)?;
+        require_at_most(message.operators.len(), OPERATORS_MAX)?;
+        message.operators.iter().try_for_each(rules::check_operator)?;
+
         let numbers = message.operators.iter().map(|operator| operator.number.0.as_str());
-        let olds = encoded::bodies(&self.ports.database.reader, OPERATORS, numbers).await.map_err(not_stored)?;
+        let old_bodies = encoded::bodies(&self.ports.database.reader, OPERATORS, numbers).await.map_err(not_stored)?;
         let sets_card = message.operators.iter().any(|new| new.card.as_ref().is_some_and(|card| !card.is_empty()));
-        let work = message.operators.into_iter().map(|new| {
-            let old = olds.get(&new.number.0).and_then(|body| from_body(body).ok());
-            (new, old)
-        });
-        let work: Vec<(NewOperator, Option<Operator>)> = work.collect();
-        let hashed = tokio::task::spawn_blocking(|| work.into_iter().map(|(new, old)| hashed(new, old)).collect());
-        let operators: Result<Vec<Operator>, PublishError> = hashed.await.map_err(not_stored)?;
-        let operators = operators?;
+        let hashing = tokio::task::spawn_blocking(move || hash_all(message.operators, &old_bodies));
+        let operators = hashing.await.map_err(not_stored)??;
         if sets_card {
             self.refuse_shared_cards(&operators).await?;
         }
+
         let rows = operators.iter().map(|operator| (operator.number.0.clone(), to_body(operator))).collect();
         self.publish(OPERATORS, DatasetChange::Put(rows)).await
     }
@@ -42,15 +38,15 @@ impl Handle<PutOperators> for CataloguePublisher {
 
 impl Handle<RemoveOperators> for CataloguePublisher {
     async fn handle(&mut self, message: RemoveOperators, _: &Scope<Self>) -> Result<PublishSummary, PublishError> {
-        limit(message.numbers.len(), ROWS_MAX)?;
+        require_at_most(message.numbers.len(), ROWS_MAX)?;
         self.publish(OPERATORS, DatasetChange::Remove(message.numbers.into_iter().map(|number| number.0).collect()))
             .await
     }
 }
 
 impl CataloguePublisher {
-    /// Refuse `news` if it would give two operators the same card.
-    async fn refuse_shared_cards(&self, news: &[Operator]) -> Result<(), PublishError> {
+    /// Refuse `incoming` if it would give two operators the same card.
+    async fn refuse_shared_cards(&self, incoming: &[Operator]) -> Result<(), PublishError> {
         let mut all: BTreeMap<OperatorNumber, Operator> = BTreeMap::new();
         for LiveDatasetRow { body, .. } in
             encoded::all(&self.ports.database.reader, OPERATORS).await.map_err(not_stored)?
@@ -58,12 +54,13 @@ impl CataloguePublisher {
             let operator: Operator = from_body(&body).map_err(not_stored)?;
             all.insert(operator.number.clone(), operator);
         }
-        all.extend(news.iter().map(|new| (new.number.clone(), new.clone())));
+        all.extend(incoming.iter().map(|new| (new.number.clone(), new.clone())));
+
         let mut holders: HashMap<&str, &OperatorNumber> = HashMap::new();
         for (number, operator) in &all {
             let Some(card) = &operator.card_hash else { continue };
             if let Some(holder) = holders.insert(card, number) {
-                let is_new = |number: &OperatorNumber| news.iter().any(|new| new.number == *number);
+                let is_new = |number: &OperatorNumber| incoming.iter().any(|new| new.number == *number);
                 let (refused, holder) = if is_new(number) { (number, holder) } else { (holder, number) };
                 let taken = validation_error!("card", "bad-card-taken", other = holder);
                 return Err(InvalidRecord::Operator(refused.clone(), taken).into());
@@ -73,11 +70,20 @@ impl CataloguePublisher {
     }
 }
 
+fn hash_all(operators: Vec<NewOperator>, old_bodies: &HashMap<String, Vec<u8>>) -> Result<Vec<Operator>, PublishError> {
+    let hash = |new: NewOperator| {
+        let old = old_bodies.get(&new.number.0).and_then(|body| from_body(body).ok());
+        hashed(new, old)
+    };
+    operators.into_iter().map(hash).collect()
+}
+
 /// Replace the PIN and card by hashes. An unchanged PIN keeps its old hash, so the row is not published again.
 pub(crate) fn hashed(new: NewOperator, old: Option<Operator>) -> Result<Operator, PublishError> {
     let mut stores = new.stores.or_else(|| old.as_ref().map(|old| old.stores.clone())).unwrap_or_default();
     stores.sort();
     stores.dedup();
+
     let (old_hash, old_card) = old.map(|old| (old.pin_hash, old.card_hash)).unzip();
     let pin_hash = match (new.pin, old_hash) {
         (Some(pin), Some(old_hash)) if pin::verify(&pin, &old_hash) => old_hash,

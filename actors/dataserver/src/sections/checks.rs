@@ -47,11 +47,11 @@ pub(super) trait SectionCheck {
 impl SectionCheck for Roles {
     fn check(&self) -> Result<(), ValidationError> {
         for (role, permissions) in &self.roles {
-            let of = |field| format!("{}.{field}", word_of(role));
+            let path = |field| format!("{}.{field}", word_of(role));
             let hundredths = permissions.discount_hundredths_max;
-            require!(hundredths <= HUNDREDTHS_MAX, of("discount_hundredths_max"), "bad-percent", given = hundredths);
-            check_amount(&of("voids_max"), permissions.voids_max, AMOUNT_MAX)?;
-            check_amount(&of("returns_without_receipt_max"), permissions.returns_without_receipt_max, AMOUNT_MAX)?;
+            require!(hundredths <= HUNDREDTHS_MAX, path("discount_hundredths_max"), "bad-percent", given = hundredths);
+            check_amount(&path("voids_max"), permissions.voids_max, AMOUNT_MAX)?;
+            check_amount(&path("returns_without_receipt_max"), permissions.returns_without_receipt_max, AMOUNT_MAX)?;
         }
         Ok(())
     }
@@ -123,13 +123,12 @@ impl SectionCheck for ReceiptText {
         check_receipt_note("header", &self.header)?;
         check_receipt_note("footer", &self.footer)?;
         self.logo.as_ref().map_or(Ok(()), check_logo)?;
+
         let Some(template) = &self.template else { return Ok(()) };
         require!(!template.trim().is_empty(), "template", "bad-template-empty");
         let bytes = template.len();
         require!(bytes <= TEMPLATE_BYTES_MAX, "template", "bad-bytes", given = bytes, max = TEMPLATE_BYTES_MAX);
-        // A printer would execute control characters as commands.
-        let has_control = template.chars().any(|c| c.is_control() && !matches!(c, '\n' | '\r' | '\t'));
-        require!(!has_control, "template", "bad-template-control");
+        require!(!has_control_characters(template), "template", "bad-template-control");
         Ok(())
     }
 }
@@ -141,9 +140,13 @@ fn check_receipt_note(field: &str, text: &str) -> Result<(), ValidationError> {
     let chars = text.chars().count();
     let chars_max = ReceiptText::NOTE_CHARS_MAX;
     require!(chars <= chars_max, field, "bad-note-length", given = chars, max = chars_max);
-    let has_control = text.chars().any(|letter| letter.is_control() && !matches!(letter, '\n' | '\r' | '\t'));
-    require!(!has_control, field, "bad-template-control");
+    require!(!has_control_characters(text), field, "bad-template-control");
     Ok(())
+}
+
+/// A printer would execute control characters as commands.
+fn has_control_characters(text: &str) -> bool {
+    text.chars().any(|letter| letter.is_control() && !matches!(letter, '\n' | '\r' | '\t'))
 }
 
 fn check_logo(logo: &Logo) -> Result<(), ValidationError> {
@@ -174,13 +177,14 @@ impl SectionCheck for Loyalty {
         require!(bytes <= LOYALTY_BYTES_MAX, "programmes", "bad-loyalty-size", given = bytes, max = LOYALTY_BYTES_MAX);
         loyalty::check_all(&self.programmes).map_err(|invalid| invalid.within("programmes", ": "))?;
         self.gift.check().map_err(|invalid| invalid.within("gift", "."))?;
+
         let limits = &self.cashier;
-        for (field, most) in [
+        for (field, limit) in [
             ("cashier.by_hand_day_max", limits.by_hand_day_max),
             ("cashier.put_back_day_max", limits.put_back_day_max),
             ("cashier.gift_load_day_max", limits.gift_load_day_max),
         ] {
-            check_amount(field, most.unwrap_or(Money::ZERO), AMOUNT_MAX)?;
+            check_amount(field, limit.unwrap_or(Money::ZERO), AMOUNT_MAX)?;
         }
         Ok(())
     }

@@ -42,6 +42,7 @@ impl SectionCheck for ScaleDepartment {
         }
         check_count("items", self.items.len(), ROWS_MAX)?;
         self.items.iter().try_for_each(|item| check_code("items", item))?;
+
         for (field, prefix) in [("weight_prefix", self.weight_prefix), ("piece_prefix", self.piece_prefix)] {
             require!(prefix <= PREFIX_MAX, field, "bad-scale-prefix", given = prefix);
         }
@@ -49,6 +50,7 @@ impl SectionCheck for ScaleDepartment {
         require!(prefix != self.weight_prefix, "piece_prefix", "bad-same-prefix", given = format!("{prefix:02}"));
         // Scales count pounds in hundredths or thousandths, and a barcode does not say which.
         require!(self.weight_unit.is_metric() || self.value == LabelValue::Sum, "value", "bad-pounds-in-barcode");
+
         check_count("numbers", self.numbers.len(), ROWS_MAX)?;
         let mut plus = BTreeSet::new();
         let mut items = BTreeSet::new();
@@ -58,6 +60,7 @@ impl SectionCheck for ScaleDepartment {
             require!(plus.insert(number.plu), "numbers", "bad-number-twice", given = number.plu);
             require!(items.insert(&number.item), "numbers", "bad-item-twice", given = number.item);
         }
+
         check_count("hot_keys", self.hot_keys.len(), KEYS_MAX)?;
         let mut keys = BTreeSet::new();
         for key in &self.hot_keys {

@@ -31,32 +31,48 @@ pub(super) async fn plan(
         let operator: Operator = from_body(&body)?;
         staff.insert(operator.number.clone(), operator);
     }
+
     let mut counts = ImportCounts::default();
-    let mut olds = BTreeMap::new();
-    let mut read = 0;
+    let mut originals = BTreeMap::new();
+    let mut record_count = 0;
     while let Some(records) = feed.next(1)? {
         for (line, record) in records {
-            read += 1;
-            let done = match record {
-                _ if read > BLOCK_ROWS => Err(PublishError::Refused(format!("more than {BLOCK_ROWS} cashiers"))),
-                ImportRecord::RemoveCashier { number } => Ok((number.clone(), staff.remove(&number))),
-                ImportRecord::Cashier(change) => {
-                    let new = changed(&staff, *change).await;
-                    new.map(|new| (new.number.clone(), staff.insert(new.number.clone(), new)))
+            record_count += 1;
+            let result = match record {
+                _ if record_count > BLOCK_ROWS => {
+                    Err(PublishError::Refused(format!("more than {BLOCK_ROWS} cashiers")))
                 }
+                ImportRecord::RemoveCashier { number } => {
+                    let old = staff.remove(&number);
+                    originals.entry(number).or_insert(old);
+                    Ok(())
+                }
+                ImportRecord::Cashier(change) => changed_operator(&staff, *change).await.map(|new| {
+                    let number = new.number.clone();
+                    let old = staff.insert(number.clone(), new);
+                    originals.entry(number).or_insert(old);
+                }),
                 _ => continue,
             };
-            match done {
-                Ok((number, old)) => _ = olds.entry(number).or_insert(old),
-                Err(why) => {
-                    counts.skipped += 1;
-                    feed.oddity(line, format!("{why}; skipped"));
-                }
+            if let Err(error) = result {
+                counts.skipped += 1;
+                feed.oddity(line, format!("{error}; skipped"));
             }
         }
     }
+
+    plan.push(&plan_edits(originals, staff, &mut counts))?;
+    Ok(counts)
+}
+
+/// Compares each cashier whom the file names, as they were before it, with `staff` as the file leaves it.
+fn plan_edits(
+    originals: BTreeMap<OperatorNumber, Option<Operator>>,
+    mut staff: Staff,
+    counts: &mut ImportCounts,
+) -> Vec<PlannedEdit> {
     let mut edits = Vec::new();
-    for (number, old) in olds {
+    for (number, old) in originals {
         let new = staff.remove(&number);
         match (&old, &new) {
             _ if old == new => counts.unchanged += 1,
@@ -64,14 +80,16 @@ pub(super) async fn plan(
             (_, None) => counts.removed += 1,
             _ => counts.changed += 1,
         }
-        let [before, after] = [old, new].map(|operator| operator.map(|operator| to_body(&operator).into()));
-        edits.extend((before != after).then_some(PlannedEdit { key: number.0, before, after, is_schedule: false }));
+        let before = old.map(|operator| to_body(&operator).into());
+        let after = new.map(|operator| to_body(&operator).into());
+        if before != after {
+            edits.push(PlannedEdit { key: number.0, before, after, is_schedule: false });
+        }
     }
-    plan.push(&edits)?;
-    Ok(counts)
+    edits
 }
 
-async fn changed(staff: &Staff, change: CashierChange) -> Result<Operator, PublishError> {
+async fn changed_operator(staff: &Staff, change: CashierChange) -> Result<Operator, PublishError> {
     let CashierChange { number, name, role, pin, card } = change;
     let number = OperatorNumber(number.trim().to_owned());
     let old = staff.get(&number).cloned();
@@ -79,9 +97,11 @@ async fn changed(staff: &Staff, change: CashierChange) -> Result<Operator, Publi
     let role = role.or(old.as_ref().map(|old| old.role)).unwrap_or(OperatorRole::Cashier);
     let pin = pin.filter(|pin| !pin.is_empty());
     let new = NewOperator { number: number.clone(), name, role, pin, card, stores: None };
-    rules::refuse_operator(&new)?;
+
+    rules::check_operator(&new)?;
     pin::check(&new, old.is_some()).map_err(|invalid| InvalidRecord::Operator(number.clone(), invalid))?;
     let new = in_background(move || hashed(new, old)).await?;
+
     let has_card = |other: &&Operator| new.card_hash.is_some() && other.card_hash == new.card_hash;
     match staff.values().filter(has_card).find(|other| other.number != number) {
         Some(other) => {

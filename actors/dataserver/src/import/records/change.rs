@@ -43,20 +43,20 @@ pub(super) fn with_vat(net: Price, rate: VatRate) -> Price {
     rounding::to_money(net.to_decimal() * (Decimal::ONE + rate.fraction())).into()
 }
 
-/// An item that stays valid, and where to say what was left out.
+/// Changes an item field by field. A value that would make it invalid is left out with a warning.
 struct ItemEditor<'a> {
     item: &'a mut Item,
-    odd: &'a dyn Fn(String),
+    warn: &'a dyn Fn(String),
 }
 
 /// The record's price must be the shelf price. Returns the barcodes that the record gives, as the item spells them.
-pub(super) fn apply(item: &mut Item, change: ItemChange, odd: &dyn Fn(String)) -> Vec<String> {
-    let mut editor = ItemEditor { item, odd };
+pub(super) fn apply(item: &mut Item, change: ItemChange, warn: &dyn Fn(String)) -> Vec<String> {
+    let mut editor = ItemEditor { item, warn };
     let text = |text: String| Some(single_spaced(&text)).filter(|text| !text.is_empty());
     let mut name = change.name.and_then(text);
     if let Some(name) = name.as_mut().filter(|name| name.chars().count() > CUT_NAME_CHARS + 1) {
         *name = format!("{name:.CUT_NAME_CHARS$}…");
-        odd(format!("item {}: the name is too long and was shortened", change.code));
+        warn(format!("item {}: the name is too long and was shortened", change.code));
     }
     editor.set(|item| &mut item.name, name);
     editor.set(|item| &mut item.vat, change.vat);
@@ -66,13 +66,14 @@ pub(super) fn apply(item: &mut Item, change: ItemChange, odd: &dyn Fn(String)) -
     editor.set(|item| &mut item.marked, change.marked);
     editor.set(|item| &mut item.min_age, change.min_age.map(|years| (years > 0).then_some(years)));
     editor.set(|item| &mut item.discountable, change.discountable);
+
     let own_unit = editor.item.tare_unit();
     let stated_unit = change.tare_unit.unwrap_or(own_unit);
     let tare = change.tare.and_then(|tare| Measure { amount: tare.to_decimal(), unit: stated_unit }.in_unit(own_unit));
     editor.set(|item| &mut item.tare, tare.map(|tare| (tare != Quantity::ZERO).then_some(tare)));
     editor.set(|item| &mut item.shelf_life_days, change.shelf_life_days.map(|days| (days > 0).then_some(days)));
     editor.set(|item| &mut item.ingredients, change.ingredients.map(text));
-    editor.price(change.price, change.open_price);
+    editor.set_price(change.price, change.open_price);
 
     if change.barcodes.is_some() {
         editor.item.barcodes.clear();
@@ -80,8 +81,8 @@ pub(super) fn apply(item: &mut Item, change: ItemChange, odd: &dyn Fn(String)) -
     for key in change.remove_barcodes.iter().map(|text| barcode::key(text.trim())) {
         editor.item.barcodes.retain(|own| barcode::key(own) != key);
     }
-    let given = change.barcodes.iter().flatten().chain(&change.add_barcodes).map(|text| text.trim());
-    given.filter(|text| !text.is_empty()).filter_map(|text| editor.barcode(text)).collect()
+    let added = change.barcodes.iter().flatten().chain(&change.add_barcodes).map(|text| text.trim());
+    added.filter(|text| !text.is_empty()).filter_map(|text| editor.add_barcode(text)).collect()
 }
 
 /// [`apply`] for an item or a record that has dated prices.
@@ -90,43 +91,56 @@ pub(super) fn apply_dated(
     schedule: &mut PriceSchedule,
     mut change: ItemChange,
     now: NaiveDateTime,
-    odd: &dyn Fn(String),
+    warn: &dyn Fn(String),
 ) -> Vec<String> {
     schedule.catch_up(item.price, now);
     let dated = std::mem::take(&mut change.dated_prices);
     let has_price = change.price.is_some();
     item.price = schedule.regular;
-    let barcodes = apply(item, change, odd);
+    let barcodes = apply(item, change, warn);
     if has_price {
         schedule.set_regular(item.price, now);
     }
-    let is_deleted =
+
+    let deletes_current_price =
         dated.iter().any(|change| matches!(change, PriceChange::Delete { from, .. } if *from <= Some(now)));
     for change in dated {
-        if let PriceChange::Set { price, .. } = change {
-            let mut trial = item.clone();
-            ItemEditor { item: &mut trial, odd }.price(Some(price), None);
-            if price.is_zero() || trial.price != price {
-                continue;
-            }
+        if let PriceChange::Set { price, .. } = change
+            && !accepts_price(item, price, warn)
+        {
+            continue;
         }
-        schedule.change(change, now).unwrap_or_else(|why| odd(format!("item {}: {why}; skipped", item.code)));
+        if let Err(error) = schedule.change(change, now) {
+            warn(format!("item {}: {error}; skipped", item.code));
+        }
     }
+
     schedule.resolve(now);
-    item.open_price.take_if(|_| is_deleted && schedule.price.is_zero());
+    if deletes_current_price && schedule.price.is_zero() {
+        item.open_price = None;
+    }
     reprice(item, schedule.price);
     barcodes
 }
 
+/// Tries a dated price on a copy of the item, and warns if it cannot be used.
+fn accepts_price(item: &Item, price: Price, warn: &dyn Fn(String)) -> bool {
+    let mut trial = item.clone();
+    ItemEditor { item: &mut trial, warn }.set_price(Some(price), None);
+    !price.is_zero() && trial.price == price
+}
+
 /// With its first price, an item no longer asks the cashier for one.
 pub(crate) fn reprice(item: &mut Item, price: Price) {
-    item.open_price.take_if(|range| *range == UNPRICED && item.price.is_zero() && !price.is_zero());
+    if item.open_price == Some(UNPRICED) && item.price.is_zero() && !price.is_zero() {
+        item.open_price = None;
+    }
     item.price = price;
 }
 
 impl ItemEditor<'_> {
-    fn left_out(&self, invalid: ValidationError) {
-        (self.odd)(format!("{}; the value was left out", InvalidRecord::Item(self.item.code.clone(), invalid)));
+    fn warn_left_out(&self, invalid: ValidationError) {
+        (self.warn)(format!("{}; the value was left out", InvalidRecord::Item(self.item.code.clone(), invalid)));
     }
 
     fn set<T: PartialEq>(&mut self, field: fn(&mut Item) -> &mut T, value: Option<T>) {
@@ -134,11 +148,11 @@ impl ItemEditor<'_> {
         let old = std::mem::replace(field(self.item), value);
         if let Err(invalid) = item::check(self.item) {
             *field(self.item) = old;
-            self.left_out(invalid);
+            self.warn_left_out(invalid);
         }
     }
 
-    fn price(&mut self, price: Option<Price>, is_open: Option<bool>) {
+    fn set_price(&mut self, price: Option<Price>, is_open: Option<bool>) {
         let Item { price: old, open_price: range, .. } = *self.item;
         let was_unpriced = old.is_zero() && range == Some(UNPRICED);
         self.set(|item| &mut item.price, price.filter(|price| !price.is_zero()));
@@ -149,11 +163,12 @@ impl ItemEditor<'_> {
         }
         if price == Some(Price::ZERO) && self.item.open_price.is_none() {
             let outcome = if old.is_zero() { "it waits for a price".to_owned() } else { format!("{old} is kept") };
-            (self.odd)(format!("item {}: the price is zero; {outcome}", self.item.code));
+            (self.warn)(format!("item {}: the price is zero; {outcome}", self.item.code));
         }
     }
 
-    fn barcode(&mut self, text: &str) -> Option<String> {
+    /// Returns the barcode as the item spells it, or `None` if it is invalid.
+    fn add_barcode(&mut self, text: &str) -> Option<String> {
         let key = barcode::key(text);
         if let Some(own) = self.item.barcodes.iter().find(|own| barcode::key(own) == key) {
             return Some(own.clone());
@@ -161,7 +176,7 @@ impl ItemEditor<'_> {
         self.item.barcodes.push(text.to_owned());
         let Err(invalid) = item::check(self.item) else { return Some(text.to_owned()) };
         self.item.barcodes.pop();
-        self.left_out(invalid);
+        self.warn_left_out(invalid);
         None
     }
 }

@@ -36,6 +36,19 @@ const GROUPS_MAX: usize = 100_000;
 /// The first so many new barcodes of a file are checked for clashes with other items.
 const WATCHED_BARCODES_MAX: usize = 200_000;
 
+/// Counts the items that got the default rate.
+#[derive(Clone, Copy)]
+struct AssumedVat {
+    first_line: u64,
+    count: u64,
+}
+
+/// The file gives this barcode to an item that did not have it.
+struct NewBarcode {
+    line: u64,
+    code_hash: u64,
+}
+
 struct GoodsImport<'a> {
     database: &'a Database,
     feed: &'a mut dyn RecordFeed,
@@ -46,8 +59,7 @@ struct GoodsImport<'a> {
     /// New items without a rate get this one.
     vat: VatRate,
     classes: TaxClasses,
-    /// The first line and the count of the items that got `vat`.
-    assumed_vat: Option<(u64, u64)>,
+    assumed_vat: Option<AssumedVat>,
     groups: HashMap<String, String>,
     removals: Removals,
     /// This is the position of the current record, as in [`StagedItem`].
@@ -55,8 +67,8 @@ struct GoodsImport<'a> {
     /// These are the positions of the last records that left an item on sale, and that gave a barcode.
     sold_at: u64,
     barcode_at: u64,
-    /// The line and the hash of the item's code, by the hash of a barcode that is new to the item.
-    new_barcodes: HashMap<u64, (u64, u64)>,
+    /// The key is the hash of the barcode.
+    new_barcodes: HashMap<u64, NewBarcode>,
     counts: ImportCounts,
 }
 
@@ -87,6 +99,7 @@ pub(super) async fn plan(
         new_barcodes: HashMap::new(),
         counts: ImportCounts::default(),
     };
+
     while let Some(records) = goods.feed.next(BLOCK_ROWS)? {
         goods.merge(records).await?;
     }
@@ -105,7 +118,7 @@ pub(super) async fn forget_published(database: &Database) -> Result<(), DbErr> {
     Ok(())
 }
 
-fn stored(dataset: &str, body: Vec<u8>) -> anyhow::Result<StagedItem> {
+fn stage_stored_row(dataset: &str, body: Vec<u8>) -> anyhow::Result<StagedItem> {
     if dataset == WAITING {
         let (item, awaits_vat) = from_body(&body)?;
         return Ok(StagedItem { item: Some(item), awaits_vat, was_waiting: true, ..StagedItem::default() });
@@ -114,23 +127,24 @@ fn stored(dataset: &str, body: Vec<u8>) -> anyhow::Result<StagedItem> {
 }
 
 /// Bring the codes and ids of a record into the form in which they are stored. False if one cannot be stored.
-fn tidy(record: &mut ImportRecord) -> bool {
-    let tidy = |code: &mut String| {
-        let is_valid = |code: &String| check_code("", &ItemCode(code.clone())).is_ok();
-        if !is_valid(code) {
-            *code = code_from(code);
-        }
-        is_valid(code)
-    };
+fn normalise_record(record: &mut ImportRecord) -> bool {
     match record {
         ImportRecord::Item(change) => {
-            change.variant_of.take_if(|code| !tidy(code));
-            change.group_id.take_if(|id| !tidy(id));
-            tidy(&mut change.code)
+            change.variant_of.take_if(|code| !normalise_code(code));
+            change.group_id.take_if(|id| !normalise_code(id));
+            normalise_code(&mut change.code)
         }
-        ImportRecord::RemoveItem { code } | ImportRecord::Group { id: code, .. } => tidy(code),
+        ImportRecord::RemoveItem { code } | ImportRecord::Group { id: code, .. } => normalise_code(code),
         _ => true,
     }
+}
+
+fn normalise_code(code: &mut String) -> bool {
+    let is_valid = |code: &String| check_code("", &ItemCode(code.clone())).is_ok();
+    if !is_valid(code) {
+        *code = code_from(code);
+    }
+    is_valid(code)
 }
 
 impl GoodsImport<'_> {
@@ -156,17 +170,19 @@ impl GoodsImport<'_> {
         for (id, name) in encoded::bodies(db, GROUPS, groups.into_iter()).await? {
             self.groups.insert(id, String::from_utf8(name)?);
         }
+
         let mut page = self.stage.get(&codes).await?;
-        // Before the items: if a price comes due in between, the publisher notices the outdated schedule.
+        // Schedules are read before the items: if a price comes due in between, the publisher notices the outdated one.
         let mut schedules = self.schedules(&codes).await?;
         for dataset in [ITEMS, WAITING] {
             codes.retain(|code| !page.contains_key(*code));
             for (code, body) in encoded::bodies(db, dataset, codes.iter().copied()).await? {
                 let schedule = schedules.remove(&code);
-                page.insert(code, stored(dataset, body)?.with_schedule(schedule)?);
+                page.insert(code, stage_stored_row(dataset, body)?.with_schedule(schedule)?);
             }
         }
-        // Of items that somebody has removed.
+
+        // The remaining schedules belong to items that somebody has removed.
         for (code, body) in schedules {
             page.entry(code)
                 .or_insert_with(|| StagedItem { schedule_before: Some(body.into()), ..StagedItem::default() });
@@ -175,10 +191,11 @@ impl GoodsImport<'_> {
     }
 
     async fn merge(&mut self, mut records: Vec<(u64, ImportRecord)>) -> anyhow::Result<()> {
-        for (line, _) in records.extract_if(.., |(_, record)| !tidy(record)) {
+        for (line, _) in records.extract_if(.., |(_, record)| !normalise_record(record)) {
             self.feed.oddity(line, "the code is empty or has control characters; skipped".to_owned());
             self.counts.skipped += 1;
         }
+
         let mut page = self.load(&records).await?;
         for (line, record) in records {
             self.position += 1;
@@ -190,7 +207,9 @@ impl GoodsImport<'_> {
                 ImportRecord::CancelFuturePrices => self.removals.future_prices = self.position,
                 ImportRecord::ReplaceItems => self.removals.all_items = self.position,
                 ImportRecord::ReplaceBarcodes => self.removals.all_barcodes = self.position,
-                ImportRecord::Group { id, name } => drop(self.groups.insert(id, format!("{name:.GROUP_CHARS_MAX$}"))),
+                ImportRecord::Group { id, name } => {
+                    self.groups.insert(id, format!("{name:.GROUP_CHARS_MAX$}"));
+                }
                 _ => {}
             }
             if self.groups.len() > GROUPS_MAX || self.removals.count() > REMOVALS_MAX {
@@ -203,15 +222,15 @@ impl GoodsImport<'_> {
 
     fn change(&mut self, page: &mut StagedItems, line: u64, mut change: ItemChange) {
         let code = change.code.clone();
-        let odd = |reason| self.feed.oddity(line, reason);
-        let product = change.variant_of.as_ref().and_then(|code| page.get_mut(code)).and_then(|product| {
-            product.named_at = self.position;
-            product.item.clone().filter(|_| !product.awaits_vat)
-        });
+        let product = self.product_of(page, &change);
         let staged = page.entry(code.clone()).or_default();
-        staged.schedule.take_if(|_| staged.item.is_none());
+        if staged.item.is_none() {
+            staged.schedule = None;
+        }
         self.removals.cancel_prices(staged, self.now);
-        (staged.line, staged.named_at) = (line, self.position);
+        staged.line = line;
+        staged.named_at = self.position;
+
         if !staged.item.as_ref().is_some_and(change::has_name) {
             change.name = change.name.or(change.default_name.take());
         }
@@ -220,12 +239,8 @@ impl GoodsImport<'_> {
         if staged.item.is_none() && adds_nothing() {
             return;
         }
-        if let (None, Some(id)) = (&change.group, &change.group_id) {
-            change.group = self.groups.get(id).cloned();
-            if change.group.is_none() {
-                odd(format!("item {code}: the group {id} is unknown; the value was left out"));
-            }
-        }
+
+        self.resolve_group(&mut change, line);
         if let Some(product) = product.as_ref().filter(|product| change::has_name(product)) {
             change.vat.get_or_insert(product.vat);
             change.unit.get_or_insert(product.unit);
@@ -234,33 +249,31 @@ impl GoodsImport<'_> {
         // Where tax is added at the till, a price without it is the shelf price.
         change.price_excludes_vat &= self.classes.prices == PriceVat::Included;
         if staged.item.is_none() || staged.awaits_vat {
-            change.vat = change.vat.or(change.guessed_vat).or(self.options.default_vat);
-            // A guessed rate must not become part of a price.
-            staged.awaits_vat = change.vat.is_none() && (change.price_excludes_vat || change.name.is_none());
-            if staged.awaits_vat && change.price_excludes_vat && change.price.take().is_some() {
-                odd(format!("item {code}: the price excludes VAT and the rate is unknown; set default_vat"));
-            } else if change.vat.is_none() && !staged.awaits_vat {
-                self.assumed_vat.get_or_insert((line, 0)).1 += 1;
-            }
+            self.resolve_vat(staged, &mut change, line);
         }
+
         let is_new = staged.item.is_none() && product.is_none();
         let item = staged.item.get_or_insert_with(|| change::blank(&code, self.vat, product));
         // Tills go by the class, so it must follow a new rate.
-        if let Some(rate) = change.vat.take().or(is_new.then_some(self.vat)).filter(|rate| is_new || *rate != item.vat)
+        let rate = change.vat.take().or(is_new.then_some(self.vat));
+        if let Some(rate) = rate
+            && (is_new || rate != item.vat)
         {
             self.classes.assign_rate(item, rate);
         }
         if change.price_excludes_vat {
             change.price = change.price.map(|net| change::with_vat(net, item.rate_among(self.classes.all())));
         }
-        let had = item.barcodes.clone();
+
+        let warn = |reason| self.feed.oddity(line, reason);
+        let old_barcodes = item.barcodes.clone();
         let barcodes = match &mut staged.schedule {
-            None if change.dated_prices.is_empty() => change::apply(item, change, &odd),
-            schedule => change::apply_dated(item, schedule.get_or_insert_default(), change, self.now, &odd),
+            None if change.dated_prices.is_empty() => change::apply(item, change, &warn),
+            schedule => change::apply_dated(item, schedule.get_or_insert_default(), change, self.now, &warn),
         };
         for text in barcodes {
-            if !had.contains(&text) && self.new_barcodes.len() < WATCHED_BARCODES_MAX {
-                self.new_barcodes.insert(hash(barcode::key(&text)), (line, hash(&code)));
+            if !old_barcodes.contains(&text) && self.new_barcodes.len() < WATCHED_BARCODES_MAX {
+                self.new_barcodes.insert(hash(barcode::key(&text)), NewBarcode { line, code_hash: hash(&code) });
             }
             staged.given_at.insert(text, self.position);
             self.barcode_at = self.position;
@@ -271,12 +284,43 @@ impl GoodsImport<'_> {
         }
     }
 
+    /// Returns the product that a variant inherits from. It counts as named by the file, which spares it from removal.
+    fn product_of(&self, page: &mut StagedItems, change: &ItemChange) -> Option<Item> {
+        let product = page.get_mut(change.variant_of.as_ref()?)?;
+        product.named_at = self.position;
+        if product.awaits_vat { None } else { product.item.clone() }
+    }
+
+    fn resolve_group(&self, change: &mut ItemChange, line: u64) {
+        let (None, Some(id)) = (&change.group, &change.group_id) else { return };
+        change.group = self.groups.get(id).cloned();
+        if change.group.is_none() {
+            self.feed.oddity(line, format!("item {}: the group {id} is unknown; the value was left out", change.code));
+        }
+    }
+
+    /// Chooses the rate of an item that has none yet, or lets the item wait for one.
+    fn resolve_vat(&mut self, staged: &mut StagedItem, change: &mut ItemChange, line: u64) {
+        change.vat = change.vat.or(change.guessed_vat).or(self.options.default_vat);
+        // A guessed rate must not become part of a price.
+        staged.awaits_vat = change.vat.is_none() && (change.price_excludes_vat || change.name.is_none());
+        if staged.awaits_vat && change.price_excludes_vat && change.price.is_some() {
+            change.price = None;
+            let code = &change.code;
+            let warning = format!("item {code}: the price excludes VAT and the rate is unknown; set default_vat");
+            self.feed.oddity(line, warning);
+        } else if change.vat.is_none() && !staged.awaits_vat {
+            self.assumed_vat.get_or_insert(AssumedVat { first_line: line, count: 0 }).count += 1;
+        }
+    }
+
     /// Report what only the whole file shows, and call off a replacement by nothing.
     fn review(&mut self) {
-        if let Some((line, count)) = self.assumed_vat {
+        if let Some(AssumedVat { first_line: line, count }) = self.assumed_vat {
             let rate = self.vat;
             self.feed.oddity(line, format!("new items without a VAT rate ({count}) get VAT {rate}: see default_vat"));
         }
+
         let Removals { all_items, all_barcodes, .. } = &mut self.removals;
         let replacements = [(all_items, self.sold_at, "items"), (all_barcodes, self.barcode_at, "barcodes")];
         for (removed_at, given_at, what) in replacements {
@@ -295,31 +339,53 @@ impl GoodsImport<'_> {
             self.compare(page, plan).await?;
             page = self.stage.after(&last).await?;
         }
+
         let affects_others = self.removals.count() > 0 || !self.new_barcodes.is_empty();
-        for dataset in [ITEMS, WAITING].into_iter().filter(|_| affects_others) {
-            let mut scan = CatalogueScan::default();
-            while let Some(rows) = scan.next_rows(&self.database.reader, dataset).await? {
-                let codes: Vec<_> = rows.iter().map(|row| row.key.as_str()).collect();
-                let named = self.stage.get(&codes).await?;
-                let mut schedules = self.schedules(&codes).await?;
-                let page = rows.into_iter().filter(|row| !named.contains_key(&row.key)).map(|row| {
-                    let staged = stored(dataset, row.body)?.with_schedule(schedules.remove(&row.key))?;
-                    Ok((row.key, staged))
-                });
-                self.compare(page.collect::<anyhow::Result<_>>()?, plan).await?;
+        if affects_others {
+            for dataset in [ITEMS, WAITING] {
+                self.compare_others(dataset, plan).await?;
             }
         }
+
         let groups = self.groups.drain().map(|(id, name)| (id, name.into_bytes())).collect::<Vec<_>>();
-        for some in groups.chunks(BLOCK_ROWS) {
-            self.store(GROUPS, some.to_vec(), Vec::new()).await?;
+        for block in groups.chunks(BLOCK_ROWS) {
+            self.store(GROUPS, block.to_vec(), Vec::new()).await?;
         }
         Ok(())
+    }
+
+    /// Compares the stored items that the file does not name.
+    async fn compare_others(&mut self, dataset: &'static str, plan: &mut ImportPlan) -> anyhow::Result<()> {
+        let mut scan = CatalogueScan::default();
+        while let Some(rows) = scan.next_rows(&self.database.reader, dataset).await? {
+            let codes: Vec<_> = rows.iter().map(|row| row.key.as_str()).collect();
+            let named = self.stage.get(&codes).await?;
+            let mut schedules = self.schedules(&codes).await?;
+            let page = rows.into_iter().filter(|row| !named.contains_key(&row.key)).map(|row| {
+                let staged = stage_stored_row(dataset, row.body)?.with_schedule(schedules.remove(&row.key))?;
+                Ok((row.key, staged))
+            });
+            self.compare(page.collect::<anyhow::Result<_>>()?, plan).await?;
+        }
+        Ok(())
+    }
+
+    fn warn_of_shared_barcodes(&self, code: &str, item: &Item) {
+        for text in &item.barcodes {
+            if let Some(new) = self.new_barcodes.get(&hash(barcode::key(text)))
+                && new.code_hash != hash(code)
+            {
+                self.feed.oddity(new.line, format!("item {code} has the barcode {text} too; both keep it"));
+            }
+        }
     }
 
     fn compare_schedule(&mut self, code: &str, staged: &mut StagedItem) -> Option<PlannedEdit> {
         self.removals.cancel_prices(staged, self.now);
         let mut schedule = staged.schedule.take().filter(|_| staged.item.is_some());
-        if let Some(schedule) = schedule.as_mut().filter(|_| staged.line > 0) {
+        if let Some(schedule) = schedule.as_mut()
+            && staged.line > 0
+        {
             schedule.finish(self.now);
             self.counts.scheduled += u64::from(schedule.has_prices());
             if schedule.regular.is_zero() && !schedule.price.is_zero() {
@@ -341,12 +407,10 @@ impl GoodsImport<'_> {
             let is_rescheduled = schedule.is_some();
             edits.extend(schedule);
             let StagedItem { before, item, line, was_waiting, awaits_vat, .. } = staged;
-            for text in item.iter().flat_map(|item| &item.barcodes) {
-                let given = self.new_barcodes.get(&hash(barcode::key(text)));
-                if let Some((line, _)) = given.filter(|(_, holder)| *holder != hash(&code)) {
-                    self.feed.oddity(*line, format!("item {code} has the barcode {text} too; both keep it"));
-                }
+            if let Some(item) = &item {
+                self.warn_of_shared_barcodes(&code, item);
             }
+
             let old: Option<Item> = before.as_deref().map(from_body).transpose()?;
             let was_free = old.as_ref().is_some_and(|old| !change::can_be_sold(old));
             let after = match item {
@@ -356,7 +420,7 @@ impl GoodsImport<'_> {
                     continue;
                 }
                 // An item that somebody published as free of charge stays on sale.
-                Some(item) if change::can_be_sold(&item) || was_free && change::has_name(&item) => {
+                Some(item) if change::can_be_sold(&item) || (was_free && change::has_name(&item)) => {
                     Some(to_body(&item).into())
                 }
                 Some(item) => {
@@ -368,10 +432,13 @@ impl GoodsImport<'_> {
                     None
                 }
                 None => {
-                    dropped.extend(was_waiting.then(|| code.clone()));
+                    if was_waiting {
+                        dropped.push(code.clone());
+                    }
                     None
                 }
             };
+
             match (&before, &after) {
                 (None, None) => continue,
                 (None, Some(_)) => self.counts.new += 1,
@@ -384,13 +451,18 @@ impl GoodsImport<'_> {
         Ok(self.store(WAITING, waiting, dropped).await?)
     }
 
-    async fn store(&self, dataset: &'static str, put: Vec<(String, Vec<u8>)>, gone: Vec<String>) -> Result<(), DbErr> {
-        if self.options.preview || put.len() + gone.len() == 0 {
+    async fn store(
+        &self,
+        dataset: &'static str,
+        put: Vec<(String, Vec<u8>)>,
+        remove: Vec<String>,
+    ) -> Result<(), DbErr> {
+        if self.options.preview || put.len() + remove.len() == 0 {
             return Ok(());
         }
         let transaction = self.database.begin().await?;
         rows::put(&transaction, dataset, put).await?;
-        local::delete_rows(&transaction, dataset, gone).await?;
+        local::delete_rows(&transaction, dataset, remove).await?;
         transaction.commit().await
     }
 }

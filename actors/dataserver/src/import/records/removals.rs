@@ -1,4 +1,4 @@
-//! What a file removes without naming the items. A removal spares whatever a later record gives.
+//! Tracks what a file removes without naming the items. A removal spares whatever a later record gives.
 
 use std::collections::{HashMap, HashSet};
 
@@ -39,7 +39,9 @@ impl Removals {
     }
 
     pub(super) fn cancel_prices(&self, staged: &mut StagedItem, now: NaiveDateTime) {
-        if let Some(schedule) = staged.schedule.as_mut().filter(|_| self.future_prices > staged.named_at) {
+        if let Some(schedule) = &mut staged.schedule
+            && self.future_prices > staged.named_at
+        {
             schedule.cancel_future(None, now);
         }
     }
@@ -52,18 +54,28 @@ impl Removals {
         // No format can describe these, so their absence from a file says nothing.
         let is_local = |item: &Item| item.gift_card || item.buy_back || self.deposits.contains(&hash(code));
         let is_spared = staged.named_at == 0 && staged.item.as_ref().is_some_and(is_local);
-        let (all_items, all_barcodes) = if is_spared { (0, 0) } else { (self.all_items, self.all_barcodes) };
-        let prefixes = (1..=code.len()).filter(|_| !self.prefixes.is_empty()).filter_map(|end| code.get(..end));
-        let removals = prefixes.filter_map(|prefix| self.prefixes.get(&hash(prefix)));
-        if removals.chain([&all_items]).any(|at| *at > staged.named_at) {
+        let all_items = if is_spared { 0 } else { self.all_items };
+        let all_barcodes = if is_spared { 0 } else { self.all_barcodes };
+
+        if all_items > staged.named_at || self.removes_prefix_after(code, staged.named_at) {
             staged.item = None;
         }
         if let Some(item) = &mut staged.item {
             self.deposits.extend(item.deposit.as_ref().map(|deposit| hash(&deposit.0)));
             item.barcodes.retain(|text| {
                 let removed_at = self.barcodes.get(&hash(barcode::key(text))).copied().unwrap_or(0);
-                staged.given_at.get(text).copied().unwrap_or(0) >= removed_at.max(all_barcodes)
+                let added_at = staged.given_at.get(text).copied().unwrap_or(0);
+                added_at >= removed_at.max(all_barcodes)
             });
         }
+    }
+
+    /// Returns whether a record after `position` removes all items whose codes begin as this one does.
+    fn removes_prefix_after(&self, code: &str, position: u64) -> bool {
+        if self.prefixes.is_empty() {
+            return false;
+        }
+        let prefixes = (1..=code.len()).filter_map(|end| code.get(..end));
+        prefixes.filter_map(|prefix| self.prefixes.get(&hash(prefix))).any(|removed_at| *removed_at > position)
     }
 }

@@ -49,20 +49,20 @@ struct ShownOperator {
     stores: Vec<StoreId>,
 }
 
-fn shown(Operator { number, name, role, card_hash, stores, .. }: Operator) -> ShownOperator {
+fn without_secrets(Operator { number, name, role, card_hash, stores, .. }: Operator) -> ShownOperator {
     ShownOperator { number, name, role, has_card: card_hash.is_some(), stores }
 }
 
 async fn list(page: StaffPage, query: Query<PagingQuery>) -> JsonResult<OperatorList> {
     let OperatorPage { operators: found, next } = staff::list(&page, &query.after, browse::PAGE_ROWS_MAX).await?;
-    let operators = found.into_iter().map(shown).collect();
+    let operators = found.into_iter().map(without_secrets).collect();
     Ok(JsonResponse::ok(&OperatorList { operators, next_after: next }))
 }
 
 async fn show(page: StaffPage, number: Path<String>) -> JsonResult<ShownOperator> {
     let found = staff::find(&page, &number).await?.stored;
     let operator = found.ok_or_else(|| HttpError::not_found(english().tr("person-unknown")))?;
-    Ok(JsonResponse::ok(&shown(operator)))
+    Ok(JsonResponse::ok(&without_secrets(operator)))
 }
 
 #[derive(Deserialize, JsonSchema)]
@@ -87,8 +87,8 @@ struct OperatorBody {
 async fn publish(page: &StaffPage, version: RowVersion, edit: RowEdit) -> JsonResult<PublishSummary> {
     // Only a store-bound caller's permission depends on the row that was read.
     let expected = (!page.principal.stores.is_all()).then_some(version);
-    let done = page.change.edit(&english(), &page.principal, expected, edit).await?;
-    Ok(JsonResponse::ok(&done))
+    let summary = page.change.edit(&english(), &page.principal, expected, edit).await?;
+    Ok(JsonResponse::ok(&summary))
 }
 
 async fn save(

@@ -63,14 +63,19 @@ struct SectionPath {
     store: Option<String>,
 }
 
-fn parsed(place: &SectionPath) -> Result<(SectionKind, Option<StoreId>), HttpError> {
-    let kind = find(&place.section).map_err(|error| HttpError::not_found(format!("{error}.")))?;
-    let store = place.store.as_deref().map(StoreId::new).transpose();
-    Ok((kind, store.map_err(|error| HttpError::bad_request(format!("{error}.")))?))
-}
+impl SectionPath {
+    fn kind(&self) -> Result<SectionKind, HttpError> {
+        find(&self.section).map_err(|error| HttpError::not_found(format!("{error}.")))
+    }
 
-fn key(place: &SectionPath) -> Result<SettingsKey, HttpError> {
-    parsed(place).map(|(kind, store)| SettingsKey { section: kind.name.to_owned(), store })
+    fn store(&self) -> Result<Option<StoreId>, HttpError> {
+        let store = self.store.as_deref().map(StoreId::new).transpose();
+        store.map_err(|error| HttpError::bad_request(format!("{error}.")))
+    }
+
+    fn key(&self) -> Result<SettingsKey, HttpError> {
+        Ok(SettingsKey { section: self.kind()?.name.to_owned(), store: self.store()? })
+    }
 }
 
 /// The keys of published sections.
@@ -83,8 +88,9 @@ async fn list(page: Page<ViewCatalogue, CatalogueState>, query: Query<PagingQuer
 }
 
 /// The effective section: the store's, else the chain's, else the built-in one. It can be PUT back unchanged.
-async fn show(page: Page<ViewCatalogue, CatalogueState>, place: Path<SectionPath>) -> JsonResult<SectionContent> {
-    let (kind, store) = parsed(&place)?;
+async fn show(page: Page<ViewCatalogue, CatalogueState>, path: Path<SectionPath>) -> JsonResult<SectionContent> {
+    let kind = path.kind()?;
+    let store = path.store()?;
     if let Some(store) = &store {
         page.principal.require_store(store.as_str())?;
     }
@@ -94,7 +100,7 @@ async fn show(page: Page<ViewCatalogue, CatalogueState>, place: Path<SectionPath
 
 async fn publish(
     page: Page<ChangeCatalogue, CatalogueState>,
-    place: Path<SectionPath>,
+    path: Path<SectionPath>,
     request: HttpRequest,
     payload: Payload,
     _: NoQuery,
@@ -103,14 +109,14 @@ async fn publish(
     let body = body::read(&request, payload.into_inner(), BYTES_MAX, BodyFormat::Json(JsonLimits::USUAL)).await;
     let body = body.map_err(|error| HttpError::too_large(error.refusal().text()))?;
     let json = sheets::text::decode(&body[..]).map_err(|error| HttpError::bad_request(format!("{error}.")))?;
-    let put = PutTillSettings { key: key(&place)?, json };
+    let put = PutTillSettings { key: path.key()?, json };
     published(&page, RowEdit::PutSettings(put)).await
 }
 
 async fn remove(
     page: Page<ChangeCatalogue, CatalogueState>,
-    place: Path<SectionPath>,
+    path: Path<SectionPath>,
     _: NoQuery,
 ) -> JsonResult<PublishSummary> {
-    published(&page, RowEdit::RemoveSettings(key(&place)?)).await
+    published(&page, RowEdit::RemoveSettings(path.key()?)).await
 }

@@ -18,11 +18,11 @@ struct ImportReportTemplate<'a> {
     /// The CSS class of the sentence.
     tone: &'static str,
     sentence: String,
-    /// Set while the import runs.
+    /// It is set while the import runs.
     percent: Option<u64>,
     notes: Vec<&'a ImportNote>,
     forms: Vec<Form>,
-    /// Each with the number of rows that it stands for.
+    /// Each table comes with the number of rows that it stands for.
     tables: Vec<(Table, u64)>,
 }
 
@@ -36,34 +36,12 @@ impl ImportReportTemplate<'_> {
 
 /// `last` is the import that could be undone when the page was opened; forms are sent to `action`.
 pub(super) fn html(l10n: &Localizer, view: &ImportView, last: Option<&BlockId>, action: &str) -> String {
-    let count = |name, count: u64| (name, l10n.count(count).into());
-    let say = |key: &str| {
-        let args = [
-            ("name", view.name.as_str().into()),
-            count("rows", view.rows),
-            count("bad", view.bad_rows),
-            count("new", view.new),
-            count("updated", view.updated),
-            count("changed", view.changed),
-            count("unchanged", view.unchanged),
-        ];
-        l10n.tr_with(key, args)
+    let tone = match view.phase {
+        ImportPhase::None => "quiet",
+        ImportPhase::Checking | ImportPhase::Previewed | ImportPhase::Applying | ImportPhase::Undoing => "",
+        ImportPhase::Refused | ImportPhase::Failed => "refusal",
+        ImportPhase::Done | ImportPhase::Undone => "done",
     };
-    let (tone, key) = match view.phase {
-        ImportPhase::None => ("quiet", "import-none"),
-        ImportPhase::Checking => ("", "import-checking"),
-        ImportPhase::Applying | ImportPhase::Undoing => ("", "import-saving"),
-        ImportPhase::Previewed => ("", "import-previewed"),
-        ImportPhase::Refused => ("refusal", "import-refused"),
-        ImportPhase::Failed if view.changed > 0 => ("refusal", "import-stopped"),
-        ImportPhase::Failed => ("refusal", "import-failed"),
-        ImportPhase::Done => ("done", "import-done"),
-        ImportPhase::Undone => ("done", "import-undone"),
-    };
-    let is_taken = matches!(view.phase, ImportPhase::Previewed | ImportPhase::Done);
-    let mut sentences = vec![say(key)];
-    sentences.extend(view.failure.as_ref().map(|failure| failure.message(l10n)));
-    sentences.extend((is_taken && view.bad_rows > 0).then(|| say("import-left-out")));
     let percent = match view.phase {
         ImportPhase::Checking => (view.bytes_done * 100).checked_div(view.bytes_total),
         ImportPhase::Applying => (view.changed * 100).checked_div(view.new + view.updated),
@@ -71,34 +49,89 @@ pub(super) fn html(l10n: &Localizer, view: &ImportView, last: Option<&BlockId>, 
     };
     let mut notes: Vec<&ImportNote> = view.notes.iter().collect();
     notes.sort_by_key(|note| !note.is_warning());
-    let tables = [(false, view.updated), (true, view.new)].into_iter().filter(|(_, count)| is_taken && *count > 0);
-    let tables = tables.map(|(is_new, count)| (table(l10n, view, is_new), count)).collect();
-    let forms = forms(l10n, view, last, action);
-    let report =
-        ImportReportTemplate { l10n, view, tone, sentence: sentences.join(" "), percent, notes, forms, tables };
-    report.render().unwrap_or_default()
+
+    let mut tables = Vec::new();
+    for (rows, count) in [(ListedRows::Updated, view.updated), (ListedRows::New, view.new)] {
+        if is_accepted(view) && count > 0 {
+            tables.push((table(l10n, view, rows), count));
+        }
+    }
+    let forms = match &view.options {
+        Some(options) => preview_forms(l10n, view, options, action),
+        None => undo_form(l10n, view, last, action).into_iter().collect(),
+    };
+
+    let sentence = summary(l10n, view);
+    ImportReportTemplate { l10n, view, tone, sentence, percent, notes, forms, tables }.render().unwrap_or_default()
 }
 
-fn forms(l10n: &Localizer, view: &ImportView, last: Option<&BlockId>, action: &str) -> Vec<Form> {
-    if let Some(options) = &view.options {
+fn is_accepted(view: &ImportView) -> bool {
+    matches!(view.phase, ImportPhase::Previewed | ImportPhase::Done)
+}
+
+fn summary(l10n: &Localizer, view: &ImportView) -> String {
+    let key = match view.phase {
+        ImportPhase::None => "import-none",
+        ImportPhase::Checking => "import-checking",
+        ImportPhase::Applying | ImportPhase::Undoing => "import-saving",
+        ImportPhase::Previewed => "import-previewed",
+        ImportPhase::Refused => "import-refused",
+        ImportPhase::Failed if view.changed > 0 => "import-stopped",
+        ImportPhase::Failed => "import-failed",
+        ImportPhase::Done => "import-done",
+        ImportPhase::Undone => "import-undone",
+    };
+    let mut sentences = vec![text_with_counts(l10n, key, view)];
+    if let Some(failure) = &view.failure {
+        sentences.push(failure.message(l10n));
+    }
+    if is_accepted(view) && view.bad_rows > 0 {
+        sentences.push(text_with_counts(l10n, "import-left-out", view));
+    }
+    sentences.join(" ")
+}
+
+fn text_with_counts(l10n: &Localizer, key: &str, view: &ImportView) -> String {
+    let count = |name, count: u64| (name, l10n.count(count).into());
+    let args = [
+        ("name", view.name.as_str().into()),
+        count("rows", view.rows),
+        count("bad", view.bad_rows),
+        count("new", view.new),
+        count("updated", view.updated),
+        count("changed", view.changed),
+        count("unchanged", view.unchanged),
+    ];
+    l10n.tr_with(key, args)
+}
+
+fn preview_forms(l10n: &Localizer, view: &ImportView, options: &ImportOptions, action: &str) -> Vec<Form> {
+    let mut buttons = Vec::new();
+    if view.phase == ImportPhase::Previewed {
         let mut apply = button("apply", l10n.tr("import-apply"));
         if view.notes.iter().any(ImportNote::is_warning) {
             apply = apply.asks(l10n.tr("import-apply-sure"));
         }
-        let apply = (view.phase == ImportPhase::Previewed).then_some(apply);
-        let buttons = apply.into_iter().chain([button("discard", l10n.tr("import-discard"))]).collect();
-        let recheck = Form::post(l10n.tr("import-options"), action, vec![button("check", l10n.tr("import-recheck"))]);
-        let recheck = recheck.note(l10n.tr("import-options-note")).fields(option_fields(l10n, view, options));
-        return [Form::post("", action, buttons), recheck].map(|form| form.hidden("id", &view.id)).into();
+        buttons.push(apply);
     }
-    let (id, name) = match last {
-        _ if view.phase == ImportPhase::Undone || view.phase.is_running() => return Vec::new(),
-        _ if view.changed > 0 => (&view.id, &view.name),
-        Some(last) => (&last.import, &last.file),
-        None => return Vec::new(),
-    };
+    buttons.push(button("discard", l10n.tr("import-discard")));
+    let decide = Form::post("", action, buttons).hidden("id", &view.id);
+
+    let recheck = Form::post(l10n.tr("import-options"), action, vec![button("check", l10n.tr("import-recheck"))])
+        .note(l10n.tr("import-options-note"))
+        .fields(option_fields(l10n, view, options))
+        .hidden("id", &view.id);
+    vec![decide, recheck]
+}
+
+fn undo_form(l10n: &Localizer, view: &ImportView, last: Option<&BlockId>, action: &str) -> Option<Form> {
+    if view.phase == ImportPhase::Undone || view.phase.is_running() {
+        return None;
+    }
+    let id = if view.changed > 0 { &view.id } else { &last?.import };
+    let name = if view.changed > 0 { &view.name } else { &last?.file };
     let undo = button("undo", l10n.tr_with("import-undo", [("name", name.as_str().into())]));
-    vec![Form::post("", action, vec![undo.asks(l10n.tr("import-undo-sure"))]).hidden("id", id)]
+    Some(Form::post("", action, vec![undo.asks(l10n.tr("import-undo-sure"))]).hidden("id", id))
 }
 
 fn option_fields(l10n: &Localizer, view: &ImportView, options: &ImportOptions) -> Vec<Field> {
@@ -110,7 +143,10 @@ fn option_fields(l10n: &Localizer, view: &ImportView, options: &ImportOptions) -
         text("encoding", l10n.tr("import-encoding"), &options.encoding),
         text("sheet", l10n.tr("import-sheet"), &options.sheet),
     ];
-    fields.extend((view.subject == ImportSubject::Items).then(|| text("vat", l10n.tr("import-vat"), &options.vat)));
+    if view.subject == ImportSubject::Items {
+        fields.push(text("vat", l10n.tr("import-vat"), &options.vat));
+    }
+
     let known = layout::fields(view.subject);
     for (at, column) in view.columns.iter().enumerate() {
         let offered = known.iter().copied().chain(column.field.filter(|field| !known.contains(field)));
@@ -122,11 +158,16 @@ fn option_fields(l10n: &Localizer, view: &ImportView, options: &ImportOptions) -
     fields
 }
 
-/// Add the columns that the user has chosen in this form or an earlier one. Another sheet or encoding has other columns.
-pub(super) fn with_chosen_columns(mut options: ImportOptions, view: &ImportView, sent: &FormData) -> ImportOptions {
-    let same = view.options.as_ref().filter(|old| (&old.sheet, &old.encoding) == (&options.sheet, &options.encoding));
+/// Adds the columns that the user has chosen in this form or an earlier one. They are dropped when the sheet or the
+/// encoding changes, since the file then has other columns.
+pub(super) fn with_chosen_columns(
+    mut options: ImportOptions,
+    view: &ImportView,
+    form_data: &FormData,
+) -> ImportOptions {
+    let same = view.options.as_ref().filter(|old| old.sheet == options.sheet && old.encoding == options.encoding);
     let Some(earlier) = same else { return options };
-    for (name, field) in sent {
+    for (name, field) in form_data {
         let column = name.strip_prefix("column-").and_then(|at| view.columns.get(at.parse::<usize>().ok()?));
         let Some(column) = column else { continue };
         let pair = format!("{}={field}", column.name);
@@ -137,30 +178,44 @@ pub(super) fn with_chosen_columns(mut options: ImportOptions, view: &ImportView,
     options
 }
 
-fn table(l10n: &Localizer, view: &ImportView, is_new: bool) -> Table {
-    let shown = |field: &str, value: &str| match (field, value) {
+fn value_text(l10n: &Localizer, field: &str, value: &str) -> String {
+    match (field, value) {
         (_, "") => NOTHING.to_owned(),
         ("name" | "group" | "ingredients", _) => value.to_owned(),
         ("unit" | "role", _) => l10n.word(value),
         (_, "yes" | "no" | "none") => l10n.tr(value),
         ("open_price", _) => value.replace('|', " … "),
         _ => value.replace('|', ", "),
-    };
-    let others = |row: &&RowChange| {
-        let fields =
-            row.fields.iter().filter(|change| change.field != "price").map(|FieldChange { field, old, new }| {
-                let old = if is_new { String::new() } else { shown(field, old) + " → " };
-                format!("{}: {old}{}", label(l10n, field), shown(field, new))
-            });
-        Cell::text(fields.collect::<Vec<_>>().join("; ")).tone("wide")
-    };
+    }
+}
+
+/// Lists every change but that of the price, which has columns of its own.
+fn other_changes(l10n: &Localizer, row: &RowChange) -> Cell {
+    let mut texts = Vec::new();
+    for FieldChange { field, old, new } in row.fields.iter().filter(|change| change.field != "price") {
+        let old = if row.is_new { String::new() } else { value_text(l10n, field, old) + " → " };
+        texts.push(format!("{}: {old}{}", label(l10n, field), value_text(l10n, field, new)));
+    }
+    Cell::text(texts.join("; ")).tone("wide")
+}
+
+#[derive(PartialEq)]
+enum ListedRows {
+    New,
+    Updated,
+}
+
+fn table(l10n: &Localizer, view: &ImportView, rows: ListedRows) -> Table {
+    let is_new = rows == ListedRows::New;
     let price = |row: &RowChange, side: fn(&FieldChange) -> &str| {
         let change = row.fields.iter().find(|change| change.field == "price");
         change.map(|change| l10n.number(side(change))).unwrap_or_default()
     };
     let is_items = view.subject == ImportSubject::Items;
-    let [code, name] = if is_items { ["item-code", "item-name"] } else { ["person-number", "person-name"] };
+    let code = if is_items { "item-code" } else { "person-number" };
+    let name = if is_items { "item-name" } else { "person-name" };
     let caption = l10n.tr(if is_new { "import-new" } else { "import-updated" });
+
     let mut table = TableOf::new(caption, view.changes.iter().filter(|row| row.is_new == is_new))
         .text(l10n.tr(code), |row| row.code.clone())
         .text(l10n.tr(name), |row| Cell::text(&row.name).tone("wide"));
@@ -170,5 +225,5 @@ fn table(l10n: &Localizer, view: &ImportView, is_new: bool) -> Table {
     if is_items {
         table = table.number(l10n.tr("import-new-price"), |row| price(row, |change| &change.new));
     }
-    table.text(l10n.tr("import-other-fields"), others).or(String::new())
+    table.text(l10n.tr("import-other-fields"), |row| other_changes(l10n, row)).or(String::new())
 }

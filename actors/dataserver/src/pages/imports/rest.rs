@@ -68,9 +68,11 @@ struct ImportSelector {
 
 async fn upload<R: ImportRight>(
     page: Page<R, CatalogueState>,
-    sent: (HttpRequest, Query<FormData>, Payload),
+    request: HttpRequest,
+    query: Query<FormData>,
+    body: Payload,
 ) -> JsonResult<ImportView> {
-    let outcome = start_import(&page, &english(), sent).await?;
+    let outcome = start_import(&page, &english(), request, query, body).await?;
     await_report(&page, outcome).await
 }
 

@@ -80,13 +80,13 @@ fn receipt_languages(l10n: &Localizer) -> Vec<web::forms::Choice> {
 }
 
 /// Copies the parts of a receipt that are edited on another page into what this form has sent.
-pub fn keep_receipt_design(section: &str, current: &Value, sent: &mut Value) {
+pub fn keep_receipt_design(section: &str, current: &Value, submitted: &mut Value) {
     if section != "receipt_text" {
         return;
     }
     for name in ["header", "footer", "logo"] {
         if let Some(value) = current.get(name) {
-            sent[name] = value.clone();
+            submitted[name] = value.clone();
         }
     }
 }
@@ -109,17 +109,7 @@ fn role(l10n: &Localizer, role: &str) -> Vec<Field> {
 /// Convert a section's JSON to form values.
 pub fn to_form(section: &str, value: &Value) -> Value {
     match section {
-        "roles" => {
-            let roles: Roles = serde_json::from_value(value.clone()).unwrap_or_default();
-            let mut form = Map::new();
-            for (role, name) in ROLES {
-                let permissions = serde_json::to_value(roles.permissions(role)).unwrap_or_default();
-                for (field, value) in permissions.as_object().into_iter().flatten() {
-                    form.insert(format!("{name}.{field}"), value.clone());
-                }
-            }
-            Value::Object(form)
-        }
+        "roles" => roles_to_form(value),
         "bindings" => {
             let bindings = value["bindings"].as_object().into_iter().flatten();
             let rows: Vec<Value> = bindings.map(|(key, action)| json!({ "key": key, "action": action })).collect();
@@ -133,34 +123,8 @@ pub fn to_form(section: &str, value: &Value) -> Value {
 /// Convert form values to the section's JSON.
 pub fn from_form(l10n: &Localizer, section: &str, mut form: Map<String, Value>) -> Result<Value, HttpError> {
     match section {
-        // A role equal to its built-in default is not stored, so it gains the rights that later versions add.
-        "roles" => {
-            let mut roles = Map::new();
-            for (role, name) in ROLES {
-                let prefix = format!("{name}.");
-                let fields = form.iter().filter_map(|(field, value)| {
-                    field.strip_prefix(&prefix).map(|field| (field.to_owned(), value.clone()))
-                });
-                let permissions: Value = fields.collect();
-                let built_in = Roles::default().permissions(role);
-                if serde_json::from_value(permissions.clone()).ok() != Some(built_in) {
-                    roles.insert(name.to_owned(), permissions);
-                }
-            }
-            Ok(json!({ "roles": roles }))
-        }
-        "bindings" => {
-            let mut bindings = Map::new();
-            let rows = form.get("bindings").and_then(Value::as_array).into_iter().flatten();
-            for row in rows {
-                let key = row["key"].as_str().unwrap_or_default();
-                let action = row["action"].clone();
-                if bindings.insert(key.to_owned(), action).is_some() {
-                    return Err(HttpError::against_rules(l10n.tr_with("bindings-twice", [("key", key.into())])));
-                }
-            }
-            Ok(json!({ "bindings": bindings }))
-        }
+        "roles" => Ok(roles_from_form(&form)),
+        "bindings" => bindings_from_form(l10n, &form),
         "loyalty" | "scales" => {
             let text = form.get("json").and_then(Value::as_str).unwrap_or_default();
             serde_json::from_str(text).map_err(|error| {
@@ -186,12 +150,50 @@ pub fn from_form(l10n: &Localizer, section: &str, mut form: Map<String, Value>) 
     }
 }
 
+fn roles_to_form(value: &Value) -> Value {
+    let roles: Roles = serde_json::from_value(value.clone()).unwrap_or_default();
+    let mut form = Map::new();
+    for (role, name) in ROLES {
+        let permissions = serde_json::to_value(roles.permissions(role)).unwrap_or_default();
+        for (field, value) in permissions.as_object().into_iter().flatten() {
+            form.insert(format!("{name}.{field}"), value.clone());
+        }
+    }
+    Value::Object(form)
+}
+
+/// A role equal to its built-in default is not stored, so it gains the rights that later versions add.
+fn roles_from_form(form: &Map<String, Value>) -> Value {
+    let mut roles = Map::new();
+    for (role, name) in ROLES {
+        let prefix = format!("{name}.");
+        let fields = form.iter().filter_map(|(field, value)| Some((field.strip_prefix(&prefix)?, value.clone())));
+        let permissions: Value = fields.collect();
+        let built_in = Roles::default().permissions(role);
+        if serde_json::from_value(permissions.clone()).ok() != Some(built_in) {
+            roles.insert(name.to_owned(), permissions);
+        }
+    }
+    json!({ "roles": roles })
+}
+
+fn bindings_from_form(l10n: &Localizer, form: &Map<String, Value>) -> Result<Value, HttpError> {
+    let mut bindings = Map::new();
+    let rows = form.get("bindings").and_then(Value::as_array).into_iter().flatten();
+    for row in rows {
+        let key = row["key"].as_str().unwrap_or_default();
+        if bindings.insert(key.to_owned(), row["action"].clone()).is_some() {
+            return Err(HttpError::against_rules(l10n.tr_with("bindings-twice", [("key", key.into())])));
+        }
+    }
+    Ok(json!({ "bindings": bindings }))
+}
+
 /// Rewrites a typed rate or weight ("5,5") as the section's JSON has it.
 fn normalise(l10n: &Localizer, kind: item::ItemFieldKind, value: &mut Value) -> Result<(), HttpError> {
     match value {
         Value::String(text) => {
-            *value =
-                import::read(kind, text, true).map_err(|invalid| HttpError::against_rules(explain(l10n, &invalid)))?
+            *value = import::read(kind, text).map_err(|invalid| HttpError::against_rules(explain(l10n, &invalid)))?
         }
         Value::Array(values) => values.iter_mut().try_for_each(|value| normalise(l10n, kind, value))?,
         _ => {}
