@@ -3,8 +3,11 @@
 use std::time::Duration;
 
 use db::QueryExt;
+use db::database::Database;
 use db::incidents;
+use messages::v1::business::Directory;
 use program::feature::NodeContext;
+use runtime::clock::Clock;
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
 use sea_orm::{DbErr, FromQueryResult};
@@ -36,38 +39,42 @@ pub fn watch(context: &NodeContext) -> ChildSpec<PeriodicTask> {
     let directory = context.directory.clone();
     let clock = context.clock.clone();
     PeriodicTask::spec("trade/shifts", CHECK_INTERVAL, CHECK_INTERVAL, async move || {
-        let directory = directory.current();
-        let mut found = Vec::new();
-        let unclosed = db::sql(UNCLOSED, []).fetch_rows(&database.reader).await?;
-        for UnclosedShift { store, till, shift, opened_ms, latest } in unclosed {
-            let name = format!("{store}/{till}");
-            let why = if shift < latest {
-                "its till has opened another"
-            } else if directory.revoked_ms(&name).is_some_and(|revoked_ms| revoked_ms > opened_ms) {
-                "its till was revoked"
-            // A script moves its clock by days while its shifts stay open.
-            } else if clock.is_system() && clock.now_ms() - opened_ms > OPEN_MAX_MS {
-                "four days have passed"
-            } else {
-                continue;
-            };
-            let text = format!(
-                "Shift {shift} of till {till} was not closed, and {why}. Count its drawer against the report of shifts."
-            );
-            found.extend(incidents::row(
-                KIND,
-                Uuid::nil(),
-                (store, till),
-                clock.now_ms(),
-                &format!("{name}/{shift}"),
-                text,
-            ));
-        }
-        if !found.is_empty() {
-            let transaction = database.begin().await?;
-            incidents::write(&transaction, found).await?;
-            transaction.commit().await?;
-        }
-        Ok::<(), DbErr>(())
+        report_abandoned(&database, &directory.current(), &clock).await
     })
+}
+
+async fn report_abandoned(database: &Database, directory: &Directory, clock: &Clock) -> Result<(), DbErr> {
+    let mut rows = Vec::new();
+    for unclosed in db::sql(UNCLOSED, []).fetch_rows::<UnclosedShift>(&database.reader).await? {
+        let Some(why) = why_abandoned(&unclosed, directory, clock) else { continue };
+        let UnclosedShift { store, till, shift, .. } = unclosed;
+        let about = format!("{store}/{till}/{shift}");
+        let text = format!(
+            "Shift {shift} of till {till} was not closed, and {why}. Count its drawer against the report of shifts."
+        );
+        rows.extend(incidents::row(KIND, Uuid::nil(), (store, till), clock.now_ms(), &about, text));
+    }
+    if rows.is_empty() {
+        return Ok(());
+    }
+
+    let transaction = database.begin().await?;
+    incidents::write(&transaction, rows).await?;
+    transaction.commit().await
+}
+
+/// Returns `None` while somebody may still close the shift.
+fn why_abandoned(unclosed: &UnclosedShift, directory: &Directory, clock: &Clock) -> Option<&'static str> {
+    if unclosed.shift < unclosed.latest {
+        return Some("its till has opened another");
+    }
+    let revoked_ms = directory.revoked_ms(&format!("{}/{}", unclosed.store, unclosed.till));
+    if revoked_ms.is_some_and(|revoked_ms| revoked_ms > unclosed.opened_ms) {
+        return Some("its till was revoked");
+    }
+    // A script moves its clock by days while its shifts stay open.
+    if clock.is_system() && clock.now_ms() - unclosed.opened_ms > OPEN_MAX_MS {
+        return Some("four days have passed");
+    }
+    None
 }

@@ -68,12 +68,12 @@ enum AnswerError {
     Body(#[from] BodyError),
 
     #[error("\"{0}\" is no till and no store")]
-    Asker(String),
+    UnknownRequester(String),
     #[error(transparent)]
     Find(#[from] FindError),
     /// The parent node refused, or could not be reached.
     #[error("{0}")]
-    Above(RequestRefusal),
+    Upstream(RequestRefusal),
     #[error("the database did not answer: {0}")]
     Database(#[from] DbErr),
 }
@@ -81,7 +81,7 @@ enum AnswerError {
 impl From<AnswerError> for RequestRefusal {
     fn from(error: AnswerError) -> RequestRefusal {
         match error {
-            AnswerError::Above(refusal) => refusal,
+            AnswerError::Upstream(refusal) => refusal,
             AnswerError::Find(FindError::Unknown { what }) => not_found(&what),
             other => RequestRefusal::other(other),
         }
@@ -98,19 +98,19 @@ struct Requester<'a> {
 impl<'a> Requester<'a> {
     fn of(peer: &'a Peer) -> Result<Requester<'a>, AnswerError> {
         let name = peer.name.as_str();
-        let nobody = || AnswerError::Asker(name.to_owned());
+        let unknown = || AnswerError::UnknownRequester(name.to_owned());
         match peer.role {
             PeerRole::Till => {
-                let (store, till) = name.rsplit_once('/').ok_or_else(nobody)?;
-                Ok(Requester { name, store, till: Some(till.parse().map_err(|_| nobody())?) })
+                let (store, till) = name.rsplit_once('/').ok_or_else(unknown)?;
+                Ok(Requester { name, store, till: Some(till.parse().map_err(|_| unknown())?) })
             }
             PeerRole::Store => Ok(Requester { name, store: name, till: None }),
-            PeerRole::Hq => Err(nobody()),
+            PeerRole::Hq => Err(unknown()),
         }
     }
 
     fn till(&self) -> Result<i64, AnswerError> {
-        self.till.ok_or_else(|| AnswerError::Asker(self.name.to_owned()))
+        self.till.ok_or_else(|| AnswerError::UnknownRequester(self.name.to_owned()))
     }
 }
 
@@ -123,12 +123,12 @@ pub struct TradeAnswers {
 }
 
 impl TradeAnswers {
-    /// For a head office, which has no parent node.
+    /// This is enough for a head office, which has no parent node.
     pub fn new(database: Database, clock: Clock) -> TradeAnswers {
         TradeAnswers { database, clock, upstream: None }
     }
 
-    /// For a store: forward requests to this parent node.
+    /// Makes a store forward requests to this parent node.
     pub fn asks(mut self, upstream: Arc<dyn Upstream>) -> TradeAnswers {
         self.upstream = Some(upstream);
         self

@@ -23,12 +23,12 @@ use sea_orm::{
 pub struct TillNow {
     pub till: i64,
     /// It is online, so its shift can be closed.
-    pub linked: bool,
+    pub is_online: bool,
     /// It is online and all its documents have arrived.
-    pub all_here: bool,
+    pub is_synced: bool,
 }
 
-/// What a till sold on a day.
+/// The sales of one till on one day. Amounts are in minor units.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, FromQueryResult)]
 pub struct TillDaySales {
     pub receipts: i64,
@@ -37,7 +37,6 @@ pub struct TillDaySales {
 }
 
 impl TillDaySales {
-    /// In minor units.
     pub fn net(self) -> i64 {
         self.sales - self.returns
     }
@@ -60,8 +59,8 @@ impl Sum for TillDaySales {
     }
 }
 
-/// Sums the hourly totals that match `of`. A row has the two columns of `by` and those of [`TillDaySales`].
-pub(crate) fn select_sales(by: [sales_hour::Column; 2], of: Expr) -> Select<sales_hour::Entity> {
+/// Sums the hourly totals that match `condition`. A row has the two columns of `by` and those of [`TillDaySales`].
+pub(crate) fn select_sales(by: [sales_hour::Column; 2], condition: Expr) -> Select<sales_hour::Entity> {
     use sales_hour::Column;
     sales_hour::Entity::find()
         .select_only()
@@ -69,7 +68,7 @@ pub(crate) fn select_sales(by: [sales_hour::Column; 2], of: Expr) -> Select<sale
         .column_as(Column::Receipts.sum().cast_as("BIGINT"), "receipts")
         .column_as(Column::Sales.sum().cast_as("BIGINT"), "sales")
         .column_as(Column::Returns.sum().cast_as("BIGINT"), "returns")
-        .filter(of)
+        .filter(condition)
         .group_by(by[0])
         .group_by(by[1])
 }
@@ -128,31 +127,51 @@ pub async fn close(
     if closed_day::Entity::find_by_id(key).fetch_optional(&transaction).await?.is_some() {
         return Err(CloseError::Closed(day));
     }
-    let shifts = shifts_of(&transaction, store, day).await?;
-    let sold = sold(&transaction, store, day, day).await?;
+
+    let tills = closing_figures(&transaction, store, day, tills).await?;
+    let closed = ClosedDay { day, closed_ms: at_ms, closed_by: by.to_owned(), tills };
+    insert_closed_day(&transaction, store, &closed).await?;
+    transaction.commit().await?;
+    Ok(closed)
+}
+
+/// Returns what each till has sold, unless one that is online has not finished the day.
+async fn closing_figures(
+    db: &dyn Executor,
+    store: &StoreId,
+    day: NaiveDate,
+    tills: &[TillNow],
+) -> Result<Vec<TillOfDay>, CloseError> {
+    let shifts = shifts_of(db, store, day).await?;
+    let sold = sales_by_day_and_till(db, store, day, day).await?;
+
     let mut rows = Vec::new();
-    for now in known(&transaction, store, tills).await? {
-        let till = now.till;
+    for TillNow { till, is_online, is_synced } in all_tills(db, store, tills).await? {
         let TillShifts { has_open, has_closed } = shifts.get(&till).copied().unwrap_or_default();
-        if has_open && now.linked {
+        if has_open && is_online {
             return Err(CloseError::ShiftOpen { till, day });
         }
-        if now.linked && !now.all_here {
+        if is_online && !is_synced {
             return Err(CloseError::Sending { till });
         }
         let at_closing = sold.get(&(day, till)).copied().unwrap_or_default();
-        let reported = !has_open && (now.all_here || has_closed);
+        let reported = !has_open && (is_synced || has_closed);
         rows.push(TillOfDay { till, reported, at_closing, now: at_closing });
     }
-    let head = closed_day::Model { store: store.to_string(), day, closed_ms: at_ms, closed_by: by.to_owned() };
-    closed_day::Entity::insert(head.into_active_model()).execute(&transaction).await?;
-    for TillOfDay { till, reported, at_closing: TillDaySales { receipts, sales, returns }, .. } in rows.iter().cloned()
-    {
+    Ok(rows)
+}
+
+async fn insert_closed_day(db: &dyn Executor, store: &StoreId, closed: &ClosedDay) -> Result<(), DbErr> {
+    let ClosedDay { day, closed_ms, .. } = *closed;
+    let head = closed_day::Model { store: store.to_string(), day, closed_ms, closed_by: closed.closed_by.clone() };
+    closed_day::Entity::insert(head.into_active_model()).execute(db).await?;
+
+    for &TillOfDay { till, reported, at_closing, .. } in &closed.tills {
+        let TillDaySales { receipts, sales, returns } = at_closing;
         let row = closed_day_till::Model { store: store.to_string(), day, till, reported, receipts, sales, returns };
-        closed_day_till::Entity::insert(row.into_active_model()).execute(&transaction).await?;
+        closed_day_till::Entity::insert(row.into_active_model()).execute(db).await?;
     }
-    transaction.commit().await?;
-    Ok(ClosedDay { day, closed_ms: at_ms, closed_by: by.to_owned(), tills: rows })
+    Ok(())
 }
 
 /// Closed days, newest first, with any changes since closing.
@@ -164,20 +183,24 @@ pub async fn newest(database: &DatabaseConnection, store: &StoreId, limit: u64) 
         .fetch_all(database)
         .await?;
     let (Some(last), Some(first)) = (days.first(), days.last()) else { return Ok(Vec::new()) };
-    let sold = sold(database, store, first.day, last.day).await?;
+    let sold = sales_by_day_and_till(database, store, first.day, last.day).await?;
     let rows = closed_day_till::Entity::find()
         .filter(closed_day_till::Column::Store.eq(store.as_str()))
         .filter(closed_day_till::Column::Day.between(first.day, last.day))
         .fetch_all(database)
         .await?;
+
     // A till that was unknown at closing counts as not reported.
-    let unknown =
-        |(day, till), now| ((day, till), TillOfDay { till, reported: false, at_closing: TillDaySales::default(), now });
-    let mut tills: BTreeMap<_, _> = sold.into_iter().map(|(key, now)| unknown(key, now)).collect();
-    for closed_day_till::Model { day, till, reported, receipts, sales, returns, .. } in rows {
-        let of_day = tills.entry((day, till)).or_insert_with(|| unknown((day, till), TillDaySales::default()).1);
-        (of_day.reported, of_day.at_closing) = (reported, TillDaySales { receipts, sales, returns });
+    let mut tills = BTreeMap::new();
+    for (&(day, till), &now) in &sold {
+        tills.insert((day, till), TillOfDay { till, reported: false, at_closing: TillDaySales::default(), now });
     }
+    for closed_day_till::Model { day, till, reported, receipts, sales, returns, .. } in rows {
+        let at_closing = TillDaySales { receipts, sales, returns };
+        let now = sold.get(&(day, till)).copied().unwrap_or_default();
+        tills.insert((day, till), TillOfDay { till, reported, at_closing, now });
+    }
+
     let closed = days.into_iter().map(|closed_day::Model { day, closed_ms, closed_by, .. }| {
         let of_day = tills.range((day, i64::MIN)..=(day, i64::MAX));
         ClosedDay { day, closed_ms, closed_by, tills: of_day.map(|(_, till)| till.clone()).collect() }
@@ -195,29 +218,30 @@ pub async fn first_open(database: &DatabaseConnection, store: &StoreId) -> Resul
         .limit(1)
         .fetch_value(database)
         .await?;
-    let worked = shift::Entity::find()
+
+    let first_shift = shift::Entity::find()
         .select_only()
         .column(shift::Column::BusinessDay)
         .filter(shift::Column::Store.eq(store.as_str()))
         .order_by_asc(shift::Column::BusinessDay)
         .limit(1);
-    let worked = match last {
-        Some(last) => worked.filter(shift::Column::BusinessDay.gt(last)),
-        None => worked,
+    let first_shift = match last {
+        Some(last) => first_shift.filter(shift::Column::BusinessDay.gt(last)),
+        None => first_shift,
     };
-    worked.fetch_value(database).await
+    first_shift.fetch_value(database).await
 }
 
 /// The tills in `seen`, plus any that ever sold in this store.
-async fn known(db: &dyn Executor, store: &StoreId, seen: &[TillNow]) -> Result<Vec<TillNow>, DbErr> {
+async fn all_tills(db: &dyn Executor, store: &StoreId, seen: &[TillNow]) -> Result<Vec<TillNow>, DbErr> {
     let sold: Vec<i64> = till_state::Entity::find()
         .select_only()
         .column(till_state::Column::Till)
         .filter(till_state::Column::Store.eq(store.as_str()))
         .fetch_column(db)
         .await?;
-    let away = sold.into_iter().map(|till| (till, TillNow { till, linked: false, all_here: false }));
-    let all: BTreeMap<i64, TillNow> = away.chain(seen.iter().map(|now| (now.till, *now))).collect();
+    let offline = sold.into_iter().map(|till| (till, TillNow { till, is_online: false, is_synced: false }));
+    let all: BTreeMap<i64, TillNow> = offline.chain(seen.iter().map(|now| (now.till, *now))).collect();
     Ok(all.into_values().collect())
 }
 
@@ -242,6 +266,7 @@ async fn shifts_of(db: &dyn Executor, store: &StoreId, day: NaiveDate) -> Result
         .filter(shift::Column::BusinessDay.eq(day))
         .fetch_rows(db)
         .await?;
+
     let mut shifts: BTreeMap<i64, TillShifts> = BTreeMap::new();
     for ShiftClosing { till, closed_ms } in rows {
         let of_till = shifts.entry(till).or_default();
@@ -261,14 +286,14 @@ struct TillDayRow {
     sold: TillDaySales,
 }
 
-async fn sold(
+async fn sales_by_day_and_till(
     db: &dyn Executor,
     store: &StoreId,
     from: NaiveDate,
     to: NaiveDate,
 ) -> Result<BTreeMap<(NaiveDate, i64), TillDaySales>, DbErr> {
     use sales_hour::Column;
-    let of = Column::Store.eq(store.as_str()).and(Column::BusinessDay.between(from, to));
-    let rows: Vec<TillDayRow> = select_sales([Column::BusinessDay, Column::Till], of).fetch_rows(db).await?;
+    let condition = Column::Store.eq(store.as_str()).and(Column::BusinessDay.between(from, to));
+    let rows: Vec<TillDayRow> = select_sales([Column::BusinessDay, Column::Till], condition).fetch_rows(db).await?;
     Ok(rows.into_iter().map(|row| ((row.business_day, row.till), row.sold)).collect())
 }

@@ -58,7 +58,7 @@ pub(crate) fn is_closed(kind: &str) -> bool {
 
 pub async fn find(database: &DatabaseConnection, uid: Uuid) -> Result<FoundReceipt, FindError> {
     let row = by_uids(database, &[uid]).await?.pop();
-    found(database, row.ok_or_else(|| FindError::Unknown { what: format!("receipt {uid}") })?).await
+    with_returns(database, row.ok_or_else(|| FindError::Unknown { what: format!("receipt {uid}") })?).await
 }
 
 /// Search margin. A shift lasts a day at most, and a till's clock is close to its store's.
@@ -73,6 +73,7 @@ pub(crate) async fn by_uids(database: &dyn Executor, uids: &[Uuid]) -> Result<Ve
             months.entry((day.year(), day.month())).or_default().push(*uid);
         }
     }
+
     let mut found: Vec<Model> = Vec::new();
     // The date range takes two bound values.
     for uids in months.values().flat_map(|uids| uids.chunks(VARIABLES_MAX - 2)) {
@@ -81,6 +82,7 @@ pub(crate) async fn by_uids(database: &dyn Executor, uids: &[Uuid]) -> Result<Ve
         let near = Column::BusinessDay.between(first - DAYS_AROUND, last + DAYS_AROUND);
         found.extend(Entity::find().filter(Column::Uid.is_in(uids.to_vec())).filter(near).fetch_all(database).await?);
     }
+
     let known: HashSet<Uuid> = found.iter().map(|row| row.uid).collect();
     let rest: Vec<Uuid> = uids.iter().copied().filter(|uid| !known.contains(uid)).collect();
     if !rest.is_empty() {
@@ -112,23 +114,25 @@ pub(crate) async fn by_fiscal(database: &dyn Executor, code: &FiscalCode) -> Res
     query.fetch_optional(database).await
 }
 
-/// `own`: the caller's store, for a number without a store.
-pub async fn find_sale(database: &DatabaseConnection, by: &SaleBy, own: &str) -> Result<FoundReceipt, FindError> {
-    let (row, what) = match by {
+/// A number without a store is looked for in `own_store`, which is the caller's.
+pub async fn find_sale(database: &DatabaseConnection, by: &SaleBy, own_store: &str) -> Result<FoundReceipt, FindError> {
+    let row = match by {
         SaleBy::Uid(uid) => return find(database, uid.0).await,
         SaleBy::Number { store, till, sequence } => {
-            let store = store.as_deref().unwrap_or(own);
+            let store = store.as_deref().unwrap_or(own_store);
             let query = Entity::find_by_number(store, till.0, i64::try_from(*sequence).unwrap_or(i64::MAX));
-            (query.fetch_optional(database).await?, format!("receipt {sequence} of {store}/{till}"))
+            let what = format!("receipt {sequence} of {store}/{till}");
+            query.fetch_optional(database).await?.ok_or(FindError::Unknown { what })?
         }
         SaleBy::Fiscal(code) => {
-            (by_fiscal(database, code).await?, format!("fiscal document {} of {}", code.number, code.device))
+            let what = format!("fiscal document {} of {}", code.number, code.device);
+            by_fiscal(database, code).await?.ok_or(FindError::Unknown { what })?
         }
     };
-    found(database, row.ok_or(FindError::Unknown { what })?).await
+    with_returns(database, row).await
 }
 
-async fn found(database: &DatabaseConnection, row: Model) -> Result<FoundReceipt, FindError> {
+async fn with_returns(database: &DatabaseConnection, row: Model) -> Result<FoundReceipt, FindError> {
     let uid = row.uid;
     match row.kind.as_str() {
         "cancelled" => return Err(FindError::Cancelled { uid }),

@@ -4,12 +4,12 @@
 //! till states. All of it is in the caller's transaction, which also advances the link's cursor (BO-2).
 
 mod audit;
+mod batch;
 pub(crate) mod check;
 pub mod foreign;
 mod incident;
 mod known;
 mod marks;
-mod page;
 mod parked;
 mod returned;
 mod shifts;
@@ -20,14 +20,16 @@ use std::collections::HashSet;
 use chrono::FixedOffset;
 use futures_util::future::BoxFuture;
 use link::apply::{Apply, ApplyOutcome, Peer};
-use link::document::ReceivedDocument;
+use link::document::{Origin, ReceivedDocument};
 use messages::v1::document::{Document, DocumentError};
+use messages::v1::receipt::Receipt;
 use sea_orm::{DatabaseTransaction, DbErr};
 use tokio::sync::watch;
 
 use crate::today;
-use known::KnownReceipts;
-use page::LedgerBatch;
+use batch::LedgerBatch;
+use check::InvalidDocument;
+use known::{KnownReceipts, ReceiptArrival};
 use tills::TillStates;
 
 /// Applies documents. At a store it also relays them to the parent node.
@@ -48,41 +50,43 @@ impl TradeLedger {
         TradeLedger { last_zone, ..self }
     }
 
-    async fn work(
+    async fn apply_all(
         &self,
         transaction: &DatabaseTransaction,
-        batch: &[ReceivedDocument],
+        documents: &[ReceivedDocument],
     ) -> Result<Vec<ApplyOutcome>, DbErr> {
         let decoded: Vec<_> =
-            batch.iter().map(|received| Document::from_body(received.type_id, &received.body)).collect();
-        let stores = batch.iter().map(|received| received.origin.store.as_str()).collect();
+            documents.iter().map(|received| Document::from_body(received.type_id, &received.body)).collect();
+        let stores = documents.iter().map(|received| received.origin.store.as_str()).collect();
         let mut tills = TillStates::load(transaction, stores).await?;
         let mut known = KnownReceipts::load(transaction, &decoded, &tills).await?;
-        let mut page = LedgerBatch::default();
-        let mut held = HashSet::new();
-        let mut outcomes = Vec::with_capacity(batch.len());
-        for (received, document) in batch.iter().zip(decoded) {
+
+        let mut batch = LedgerBatch::default();
+        let mut parked_tills = HashSet::new();
+        let mut outcomes = Vec::with_capacity(documents.len());
+        for (received, document) in documents.iter().zip(decoded) {
             let till = (&received.origin.store, received.origin.till);
             let outcome = match document {
-                _ if held.contains(&till) => {
+                _ if parked_tills.contains(&till) => {
                     ApplyOutcome::Park { reason: "an earlier document of the same till is parked".to_owned() }
                 }
                 Err(DocumentError::UnknownType(_)) => ApplyOutcome::Unsupported,
                 Err(error) => ApplyOutcome::Park { reason: error.to_string() },
                 Ok(document) => {
-                    self.apply_document(transaction, received, document, &mut known, &mut tills, &mut page).await?
+                    self.apply_document(transaction, received, document, &mut known, &mut tills, &mut batch).await?
                 }
             };
             if let ApplyOutcome::Park { reason } = &outcome {
                 tracing::warn!(store = %received.origin.store, till = %received.origin.till,
                     sequence = received.origin.sequence, reason = %reason, "document parked");
-                held.insert(till);
+                parked_tills.insert(till);
             }
             outcomes.push(outcome);
         }
-        page.write(transaction, tills).await?;
+
+        batch.write(transaction, tills).await?;
         if self.relay {
-            let applied = batch.iter().zip(&outcomes).filter(|(_, outcome)| **outcome == ApplyOutcome::Applied);
+            let applied = documents.iter().zip(&outcomes).filter(|(_, outcome)| **outcome == ApplyOutcome::Applied);
             let applied: Vec<&ReceivedDocument> = applied.map(|(received, _)| received).collect();
             link::outbox::relay(transaction, &applied).await?;
         }
@@ -96,33 +100,31 @@ impl TradeLedger {
         document: Document,
         known: &mut KnownReceipts,
         tills: &mut TillStates,
-        page: &mut LedgerBatch,
+        batch: &mut LedgerBatch,
     ) -> Result<ApplyOutcome, DbErr> {
-        let (store, till) = place_of(&document);
-        if let Err(wrong) = check::place(store, till, &received.origin) {
-            return Ok(ApplyOutcome::Park { reason: wrong.to_string() });
+        if let Err(invalid) = check_origin(&document, &received.origin) {
+            return Ok(ApplyOutcome::Park { reason: invalid.to_string() });
         }
         if let Some(receipt) = known::receipt_of(&document) {
-            let is_closed = matches!(document, Document::ReceiptClosed(_));
-            let sums = || if is_closed { check::sums(receipt) } else { Ok(()) };
-            match check::bounds(receipt).and_then(|()| sums()).and_then(|()| known.take(receipt)) {
-                Err(wrong) => return Ok(ApplyOutcome::Park { reason: wrong.to_string() }),
-                Ok(false) => return Ok(ApplyOutcome::Duplicate),
-                Ok(true) => {}
+            match check_receipt(&document, receipt).and_then(|()| known.register(receipt)) {
+                Err(invalid) => return Ok(ApplyOutcome::Park { reason: invalid.to_string() }),
+                Ok(ReceiptArrival::Duplicate) => return Ok(ApplyOutcome::Duplicate),
+                Ok(ReceiptArrival::First) => {}
             }
         }
+
         match document {
             Document::ReceiptClosed(receipt) => {
-                tills.receipt(&receipt);
-                page.closed(*receipt, &received.body);
+                tills.receipt_closed(&receipt);
+                batch.closed(*receipt, &received.body);
             }
             Document::ReceiptCancelled(cancelled) => {
-                tills.number(&cancelled.receipt);
-                page.cancelled(&cancelled.receipt);
+                tills.number_used(&cancelled.receipt);
+                batch.cancelled(&cancelled.receipt);
             }
             Document::ReceiptParked(parked) => {
-                tills.number(&parked.receipt);
-                page.parked(&parked);
+                tills.number_used(&parked.receipt);
+                batch.parked(&parked);
             }
             Document::ParkedRecalled(recalled) => return parked::recalled(transaction, recalled).await,
             Document::ShiftOpened(opened) => {
@@ -141,8 +143,17 @@ impl TradeLedger {
     }
 }
 
-/// The store and till that a document claims to come from.
-fn place_of(document: &Document) -> (&str, u32) {
+/// Only a closed receipt has to add up.
+fn check_receipt(document: &Document, receipt: &Receipt) -> Result<(), InvalidDocument> {
+    check::bounds(receipt)?;
+    if matches!(document, Document::ReceiptClosed(_)) {
+        check::sums(receipt)?;
+    }
+    Ok(())
+}
+
+/// Checks that a document came from the store and till that it names.
+fn check_origin(document: &Document, origin: &Origin) -> Result<(), InvalidDocument> {
     let (store, till) = match document {
         Document::ReceiptClosed(receipt) => (&receipt.store, receipt.till),
         Document::ReceiptCancelled(cancelled) => (&cancelled.receipt.store, cancelled.receipt.till),
@@ -153,7 +164,12 @@ fn place_of(document: &Document) -> (&str, u32) {
         Document::CashMoved(moved) => (&moved.store, moved.till),
         Document::AuditNoted(noted) => (&noted.store, noted.till),
     };
-    (store.as_str(), till.0)
+    check::place(store.as_str(), till.0, origin)
+}
+
+/// Converts a receipt's number for the database. Real numbers always fit.
+fn stored_sequence(sequence: u64) -> i64 {
+    i64::try_from(sequence).unwrap_or(i64::MAX)
 }
 
 impl Apply for TradeLedger {
@@ -161,8 +177,8 @@ impl Apply for TradeLedger {
         &'a self,
         transaction: &'a DatabaseTransaction,
         _from: &'a Peer,
-        batch: &'a [ReceivedDocument],
+        documents: &'a [ReceivedDocument],
     ) -> BoxFuture<'a, Result<Vec<ApplyOutcome>, DbErr>> {
-        Box::pin(self.work(transaction, batch))
+        Box::pin(self.apply_all(transaction, documents))
     }
 }

@@ -34,11 +34,11 @@ use crate::today::TodayByStore;
 /// Refresh interval when nothing is committed, so that a store going offline is noticed.
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// Minimum pause between refreshes: a replay commits hundreds of times a second.
-const GATHER: Duration = Duration::from_millis(500);
+const PAUSE_MIN: Duration = Duration::from_millis(500);
 /// Limits refreshing to a twentieth of the time, so a chain of thousands of stores is shown a few seconds late.
-const PAUSE_TIMES: u32 = 20;
+const PAUSE_FACTOR: u32 = 20;
 /// All totals are reloaded once in this many refreshes, because a rebuild changes them without any till activity.
-const ALL_AGAIN: u64 = 100;
+const FULL_RELOAD_EVERY: u64 = 100;
 /// A snapshot is out of date when the next one is this late.
 const GRACE: Duration = Duration::from_secs(15);
 
@@ -53,7 +53,7 @@ pub struct StoreNow {
     pub tills: Vec<TillState>,
     /// The store's current business day.
     pub day: NaiveDate,
-    /// Keyed by the store's local hour.
+    /// The key is the store's local hour.
     pub by_hour: BTreeMap<i64, TillDaySales>,
 }
 
@@ -74,12 +74,20 @@ impl StoreNow {
     fn presence(&self) -> Option<&Presence> {
         self.link.as_ref()?.presence.as_ref()
     }
+
+    /// A store that moved to another gateway is reported by both.
+    fn keep_newest_link(&mut self, link: PeerStatus) {
+        let rank = |link: &PeerStatus| (link.connected, link.since_ms);
+        if self.link.as_ref().is_none_or(|known| rank(known) < rank(&link)) {
+            self.link = Some(link);
+        }
+    }
 }
 
 /// A snapshot of the whole chain.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TradeNow {
-    /// When it was taken.
+    /// The snapshot was taken at this moment.
     pub at_ms: i64,
     /// After this moment it says nothing about who is online.
     pub valid_until_ms: i64,
@@ -87,7 +95,7 @@ pub struct TradeNow {
     pub stores: Vec<StoreNow>,
     /// The records as they were then.
     pub directory: Arc<Directory>,
-    /// Counts by store.
+    /// Both maps hold counts by store.
     incidents: BTreeMap<String, i64>,
     parked: BTreeMap<String, i64>,
 }
@@ -112,7 +120,7 @@ pub struct TradeWatch {
     today: TodayByStore,
     /// The links of this process.
     links: Vec<PeerStatus>,
-    looks: u64,
+    refreshes: u64,
     last_error: Option<String>,
 }
 
@@ -133,7 +141,7 @@ struct Look;
 
 impl TradeWatch {
     pub fn new(ports: TradePorts) -> TradeWatch {
-        TradeWatch { ports, today: TodayByStore::default(), links: Vec::new(), looks: 0, last_error: None }
+        TradeWatch { ports, today: TodayByStore::default(), links: Vec::new(), refreshes: 0, last_error: None }
     }
 }
 
@@ -147,7 +155,7 @@ impl Actor for TradeWatch {
             loop {
                 let began = Instant::now();
                 me.ask(Look).await.ok();
-                tokio::time::sleep((began.elapsed() * PAUSE_TIMES).max(GATHER)).await;
+                tokio::time::sleep((began.elapsed() * PAUSE_FACTOR).max(PAUSE_MIN)).await;
                 tokio::time::timeout(POLL_INTERVAL, listener.notified()).await.ok();
             }
         });
@@ -161,7 +169,7 @@ impl Actor for TradeWatch {
     fn observe(&self) -> TradeWatchState {
         let now = self.ports.view.borrow().clone();
         TradeWatchState {
-            looks: self.looks,
+            looks: self.refreshes,
             viewers: self.ports.view.receiver_count(),
             stores: now.stores.len(),
             online: now.stores.iter().filter(|store| store.is_online()).count(),
@@ -174,20 +182,21 @@ impl Actor for TradeWatch {
 impl Handle<Look> for TradeWatch {
     async fn handle(&mut self, _: Look, _: &Scope<TradeWatch>) {
         let began = Instant::now();
-        self.looks += 1;
-        if self.looks.is_multiple_of(ALL_AGAIN) {
+        self.refreshes += 1;
+        if self.refreshes.is_multiple_of(FULL_RELOAD_EVERY) {
             self.today = TodayByStore::default();
         }
         if !refresh_peers(&self.ports.links, &mut self.links).await {
             self.last_error = Some("the link actor does not answer".to_owned());
             return;
         }
+
         let links = self.links.iter().cloned().chain((self.ports.elsewhere)()).collect();
-        match look(&self.ports, &mut self.today, links).await {
+        match read_snapshot(&self.ports, &mut self.today, links).await {
             Ok(now) => {
                 self.last_error = None;
                 let valid_until_ms =
-                    (self.ports.clock.now() + began.elapsed() * PAUSE_TIMES + GRACE).timestamp_millis();
+                    (self.ports.clock.now() + began.elapsed() * PAUSE_FACTOR + GRACE).timestamp_millis();
                 self.ports.view.send_replace(Arc::new(TradeNow { valid_until_ms, ..now }));
             }
             Err(error) => {
@@ -198,24 +207,24 @@ impl Handle<Look> for TradeWatch {
     }
 }
 
-async fn look(ports: &TradePorts, today: &mut TodayByStore, links: Vec<PeerStatus>) -> Result<TradeNow, DbErr> {
+async fn read_snapshot(
+    ports: &TradePorts,
+    today: &mut TodayByStore,
+    links: Vec<PeerStatus>,
+) -> Result<TradeNow, DbErr> {
     let TradePorts { database: Database { reader, .. }, clock, .. } = ports;
     let directory = ports.directory.current();
     let now = clock.now();
     let mut stores: BTreeMap<String, StoreNow> =
         directory.store_codes().map(|code| (code.to_owned(), StoreNow::default())).collect();
+
     let tills = tills::states(reader).await?;
     today.refresh(reader, clock, &tills).await?;
     for state in tills {
         stores.entry(state.store.clone()).or_default().tills.push(state);
     }
     for link in links {
-        let store = stores.entry(link.name.clone()).or_default();
-        // A store that moved to another gateway is reported by both.
-        let newest = |link: &PeerStatus| (link.connected, link.since_ms);
-        if store.link.as_ref().is_none_or(|known| newest(known) < newest(&link)) {
-            store.link = Some(link);
-        }
+        stores.entry(link.name.clone()).or_default().keep_newest_link(link);
     }
     for (code, store) in &mut stores {
         store.day = clock.of_store(code).now().date_naive();
@@ -227,8 +236,10 @@ async fn look(ports: &TradePorts, today: &mut TodayByStore, links: Vec<PeerStatu
     }
     for (code, running) in today.stores() {
         let store = stores.entry(code.to_owned()).or_default();
-        (store.day, store.by_hour) = (running.day, running.by_hour.clone());
+        store.day = running.day;
+        store.by_hour = running.by_hour.clone();
     }
+
     // On its last day a closed store still belongs to the figures of the day.
     stores.retain(|code, store| !directory.is_closed(code) || store.sold().receipts > 0);
     Ok(TradeNow {

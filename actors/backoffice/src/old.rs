@@ -20,9 +20,9 @@ const PURGE_INTERVAL: Duration = Duration::from_secs(6 * 3_600);
 /// More than a till sells in a day; the rest is left for the next run.
 const RECEIPTS_AT_ONCE: u64 = 2_000;
 
-/// A child that deletes receipts older than `kept`.
-pub fn retention(database: Database, clock: Clock, kept: Months) -> ChildSpec<PeriodicTask> {
-    let purge = async move || let_go(&database, clock.now().date_naive() - kept).await;
+/// A child that deletes receipts older than `period`.
+pub fn retention(database: Database, clock: Clock, period: Months) -> ChildSpec<PeriodicTask> {
+    let purge = async move || purge_oldest_day(&database, clock.now().date_naive() - period).await;
     PeriodicTask::spec("database/retention", PURGE_INTERVAL, PURGE_INTERVAL, purge)
 }
 
@@ -33,8 +33,8 @@ struct OldReceipt {
 }
 
 /// Delete the oldest business day of each till, if it is before `before`. Return how many receipts it had.
-pub async fn let_go(database: &Database, before: NaiveDate) -> Result<u64, DbErr> {
-    let mut gone = 0;
+pub async fn purge_oldest_day(database: &Database, before: NaiveDate) -> Result<u64, DbErr> {
+    let mut deleted = 0;
     for till in tills::states(&database.reader).await? {
         let oldest: Vec<OldReceipt> = Entity::find()
             .select_only()
@@ -45,10 +45,11 @@ pub async fn let_go(database: &Database, before: NaiveDate) -> Result<u64, DbErr
             .limit(RECEIPTS_AT_ONCE)
             .fetch_rows(&database.reader)
             .await?;
+
         let Some(day) = oldest.first().map(|row| row.business_day).filter(|day| *day < before) else { continue };
         let uids = oldest.iter().take_while(|row| row.business_day == day).map(|row| row.uid);
         let day = Column::BusinessDay.eq(day);
-        gone += Entity::delete_many().filter(Column::Uid.is_in(uids)).filter(day).execute(&database.writer).await?;
+        deleted += Entity::delete_many().filter(Column::Uid.is_in(uids)).filter(day).execute(&database.writer).await?;
     }
-    Ok(gone)
+    Ok(deleted)
 }

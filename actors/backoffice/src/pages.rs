@@ -7,6 +7,7 @@ mod drill;
 pub mod incidents;
 pub mod overview;
 pub mod query;
+pub mod report_view;
 pub mod reports;
 pub mod sales;
 pub mod stores;
@@ -30,13 +31,13 @@ use crate::now::TradeNow;
 use crate::reports::REPORTS;
 use crate::rights::ViewOverview;
 
-/// What the pages of the head office are drawn from.
+/// The pages of sales, reports and stores share this state.
 #[derive(Clone)]
 pub struct TradeState {
     pub reader: DatabaseConnection,
     pub clock: Clock,
     pub now: watch::Receiver<Arc<TradeNow>>,
-    /// Compares the datasets of all stores; none: there are no links.
+    /// It compares the datasets of all stores, and is `None` on a node without links to stores.
     pub compare: Option<ActorRef<CompareDatasets>>,
 }
 

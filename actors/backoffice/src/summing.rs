@@ -16,13 +16,13 @@ use runtime::spec::ChildSpec;
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{DbErr, EntityTrait, FromQueryResult, Set, Value};
 
-use crate::reports::sums::{GROUPINGS, LARGE_DAY_RECEIPTS, SalesSumsRow};
+use crate::reports::sums::{GROUPINGS, LARGE_DAY_RECEIPTS, NameColumn, SalesSumsRow};
 use crate::totals::{DayTotals, Sums, write_cashiers};
 
 /// Leaves most of the time to new receipts.
 const PAUSE: Duration = Duration::from_millis(20);
 /// A day that got no receipt for this long is summed.
-const QUIET: Duration = Duration::from_secs(180);
+const QUIET_PERIOD: Duration = Duration::from_secs(180);
 const RETRY: Duration = Duration::from_secs(600);
 /// Receipts that are decoded before other actors get the thread.
 const DECODED_AT_ONCE: usize = 200;
@@ -37,7 +37,7 @@ struct UnsplitDay {
     store: String,
 }
 
-/// Newest day first. Safe to interrupt and to run twice.
+/// Splits the sums of older days by cashier, the newest day first. It is safe to interrupt and to run twice.
 pub async fn split_days(database: &Database) -> Result<(), DbErr> {
     let next = "SELECT business_day, store FROM sales_store WHERE unsplit = 1 ORDER BY business_day DESC LIMIT 1";
     while let Some(UnsplitDay { business_day, store }) = db::sql(next, []).fetch_row(&database.reader).await? {
@@ -53,12 +53,16 @@ async fn split(database: &Database, day: NaiveDate, store: String) -> Result<(),
     let lock = "UPDATE sales_store SET unsplit = 0 WHERE business_day = $1 AND store = $2 RETURNING receipts, sales, returns, vat";
     let Sums { receipts, sales, returns, vat } =
         db::sql(lock, key()).fetch_rows(&transaction).await?.pop().unwrap_or_default();
+
     let select = "SELECT body FROM receipt WHERE business_day = $1 AND store = $2 AND kind IN ('sale', 'return')";
     let mut totals = DayTotals::default();
     for bodies in db::sql(select, key()).fetch_column::<Vec<u8>>(&transaction).await?.chunks(DECODED_AT_ONCE) {
-        bodies.iter().filter_map(|body| Receipt::from_stored(body).ok()).for_each(|receipt| totals.add(&receipt));
+        for receipt in bodies.iter().filter_map(|body| Receipt::from_stored(body).ok()) {
+            totals.add(&receipt);
+        }
         tokio::task::yield_now().await;
     }
+
     // Receipts that were archived or deleted go to a cashier without a number, so that the day still adds up.
     let found = totals.stores.into_values().next().unwrap_or_default();
     if found.receipts < receipts {
@@ -69,6 +73,7 @@ async fn split(database: &Database, day: NaiveDate, store: String) -> Result<(),
             vat: vat - found.vat,
         };
     }
+
     db::sql("DELETE FROM sales_cashier WHERE business_day = $1 AND store = $2", key()).execute(&transaction).await?;
     let mut writes = Writes::new(&transaction);
     write_cashiers(&mut writes, totals.cashiers).await?;
@@ -80,21 +85,21 @@ async fn split(database: &Database, day: NaiveDate, store: String) -> Result<(),
 pub type DailyReceiptCounts = BTreeMap<NaiveDate, i64>;
 
 pub fn chain(database: Database) -> ChildSpec<PeriodicTask> {
-    let seen = RefCell::default();
-    let look = async move || sum_chain(&database, &seen.take()).await.map(|counts| seen.replace(counts));
-    PeriodicTask::spec("trade/chain-sums", QUIET, QUIET, look)
+    let previous = RefCell::default();
+    let task = async move || sum_chain(&database, &previous.take()).await.map(|counts| previous.replace(counts));
+    PeriodicTask::spec("trade/chain-sums", QUIET_PERIOD, QUIET_PERIOD, task)
 }
 
-/// Sums the days whose counts are as `seen`, and large days that still change. Returns the counts for the next call.
+/// Sums the days whose counts equal `previous`, and large days that still change. Returns the counts for the next call.
 ///
 /// A day's sums are stamped with its count of receipts. Counts only grow, so a late receipt outdates the stamp.
-pub async fn sum_chain(database: &Database, seen: &DailyReceiptCounts) -> Result<DailyReceiptCounts, DbErr> {
+pub async fn sum_chain(database: &Database, previous: &DailyReceiptCounts) -> Result<DailyReceiptCounts, DbErr> {
     let counted =
         "SELECT business_day, CAST(SUM(receipts) AS BIGINT) AS receipts FROM sales_store GROUP BY business_day";
     let counts = counts_by_day(db::sql(counted, []).fetch_rows(&database.reader).await?);
     let stamps = counts_by_day(sales_chain_day::Entity::find().fetch_all(&database.reader).await?);
     for (day, count) in counts.iter().rev() {
-        if stamps.get(day) != Some(count) && (seen.get(day) == Some(count) || *count >= LARGE_DAY_RECEIPTS) {
+        if stamps.get(day) != Some(count) && (previous.get(day) == Some(count) || *count >= LARGE_DAY_RECEIPTS) {
             sum_day(database, *day, *count).await?;
             tokio::time::sleep(PAUSE).await;
         }
@@ -113,7 +118,7 @@ async fn sum_day(database: &Database, day: NaiveDate, count: i64) -> Result<(), 
     for grouping in groupings.clone() {
         let select = format!(
             "SELECT {} FROM {} WHERE business_day = $1 GROUP BY {}",
-            grouping.columns(true),
+            grouping.columns(NameColumn::Filled),
             grouping.table,
             grouping.group
         );
@@ -122,6 +127,7 @@ async fn sum_day(database: &Database, day: NaiveDate, count: i64) -> Result<(), 
             values.extend([sums.counted, sums.sales, sums.returns, sums.vat].map(Value::from));
         }
     }
+
     let transaction = database.begin().await?;
     let stamp = sales_chain_day::ActiveModel { business_day: Set(day), receipts: Set(count) };
     let replace = OnConflict::column(sales_chain_day::Column::BusinessDay)

@@ -11,7 +11,7 @@ use crate::days::TillDaySales;
 
 pub use migrations::trade::till_state::Model as TillState;
 
-/// By store and till.
+/// Reads all states in the order of store and till.
 pub async fn states(database: &DatabaseConnection) -> Result<Vec<TillState>, DbErr> {
     Entity::find().order_by_asc(Column::Store).order_by_asc(Column::Till).fetch_all(database).await
 }

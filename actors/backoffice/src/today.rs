@@ -18,7 +18,7 @@ use crate::days::{self, TillDaySales};
 use crate::tills::TillState;
 
 /// Stores or shifts per query.
-const AT_ONCE: usize = 200;
+const KEYS_PER_QUERY: usize = 200;
 
 /// A store's business day, with its sums by the hour.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -78,17 +78,20 @@ impl TodayByStore {
             by_store.entry(&till.store).or_default().push(till.clone());
         }
         self.stores.retain(|store, _| by_store.contains_key(store.as_str()));
-        let sent = |store: &str, tills: &[TillState]| self.stores.get(store).is_none_or(|known| known.tills != tills);
-        let senders: Vec<&TillState> =
-            by_store.iter().filter(|(store, tills)| sent(store, tills)).flat_map(|(_, tills)| tills).collect();
-        let mut clocks = clocks(database, &senders, now.timezone()).await?;
+
+        let has_changed =
+            |store: &str, tills: &[TillState]| self.stores.get(store).is_none_or(|cached| cached.tills != tills);
+        let changed_tills: Vec<&TillState> =
+            by_store.iter().filter(|(store, tills)| has_changed(store, tills)).flat_map(|(_, tills)| tills).collect();
+        let mut clocks = clocks(database, &changed_tills, now.timezone()).await?;
 
         // A new day may have begun in a store that sent nothing.
-        for (store, known) in &self.stores {
-            if day_of(store, known.clock) != known.today.day {
-                clocks.entry(store.clone()).or_insert(known.clock);
+        for (store, cached) in &self.stores {
+            if day_of(store, cached.clock) != cached.today.day {
+                clocks.entry(store.clone()).or_insert(cached.clock);
             }
         }
+
         let mut due: BTreeMap<NaiveDate, Vec<&str>> = BTreeMap::new();
         for (store, clock) in &clocks {
             due.entry(day_of(store, *clock)).or_default().push(store);
@@ -105,27 +108,28 @@ impl TodayByStore {
     }
 
     pub fn stores(&self) -> impl Iterator<Item = (&str, &StoreDay)> {
-        self.stores.iter().map(|(store, known)| (store.as_str(), &known.today))
+        self.stores.iter().map(|(store, cached)| (store.as_str(), &cached.today))
     }
 }
 
-/// The clocks of the stores of these tills. `here`: the zone of a store that has had no shift.
+/// Reads the clocks of the stores of these tills. A store that has had no shift gets `default_offset`.
 async fn clocks(
     database: &DatabaseConnection,
     tills: &[&TillState],
-    here: FixedOffset,
+    default_offset: FixedOffset,
 ) -> Result<BTreeMap<String, StoreClock>, DbErr> {
     use shift::Column;
     let mut clocks: BTreeMap<String, StoreClock> =
-        tills.iter().map(|till| (till.store.clone(), StoreClock { offset: here, open: None })).collect();
-    for part in tills.chunks(AT_ONCE) {
-        let last = part.iter().fold(Condition::any(), |any, till| {
+        tills.iter().map(|till| (till.store.clone(), StoreClock { offset: default_offset, open: None })).collect();
+    for chunk in tills.chunks(KEYS_PER_QUERY) {
+        let mut latest_shifts = Condition::any();
+        for till in chunk {
             let of_till = Column::Store.eq(till.store.as_str()).and(Column::Till.eq(till.till));
-            any.add(of_till.and(Column::Shift.eq(till.shift)))
-        });
-        for row in shift::Entity::find().filter(last).fetch_all(database).await? {
+            latest_shifts = latest_shifts.add(of_till.and(Column::Shift.eq(till.shift)));
+        }
+        for row in shift::Entity::find().filter(latest_shifts).fetch_all(database).await? {
             let Some(clock) = clocks.get_mut(&row.store) else { continue };
-            clock.offset = i32::try_from(row.offset_s).ok().and_then(FixedOffset::east_opt).unwrap_or(here);
+            clock.offset = i32::try_from(row.offset_s).ok().and_then(FixedOffset::east_opt).unwrap_or(default_offset);
             if row.closed_ms.is_none() {
                 clock.open = Ord::max(clock.open, Some(row.business_day));
             }
@@ -149,9 +153,9 @@ async fn sums(
 ) -> Result<BTreeMap<String, BTreeMap<i64, TillDaySales>>, DbErr> {
     use sales_hour::Column;
     let mut sums: BTreeMap<String, BTreeMap<i64, TillDaySales>> = BTreeMap::new();
-    for part in stores.chunks(AT_ONCE) {
-        let of = Column::BusinessDay.eq(day).and(Column::Store.is_in(part.iter().copied()));
-        let rows = days::select_sales([Column::Store, Column::Hour], of).fetch_rows(database).await?;
+    for chunk in stores.chunks(KEYS_PER_QUERY) {
+        let condition = Column::BusinessDay.eq(day).and(Column::Store.is_in(chunk.iter().copied()));
+        let rows = days::select_sales([Column::Store, Column::Hour], condition).fetch_rows(database).await?;
         for StoreHourSales { store, hour, sold } in rows {
             let hours: &mut BTreeMap<i64, TillDaySales> = sums.entry(store).or_default();
             hours.insert(hour, sold);

@@ -62,6 +62,13 @@ pub(crate) struct CashierSums {
     pub(crate) without_receipt: i64,
 }
 
+#[derive(Default)]
+struct RateTurnover {
+    amount: i64,
+    vat: i64,
+}
+
+/// Names a business day of a store. The keys of [`DayTotals`] are tuples because `hq-node rebuild` prints them so.
 pub(crate) type DayKey = (NaiveDate, String);
 
 #[derive(Debug, Default)]
@@ -80,7 +87,7 @@ pub(crate) struct DayTotals {
 /// The asset number for money; all others are programmes.
 pub const MONEY: i64 = 0;
 
-fn by_hand(line: &ReceiptLine) -> i64 {
+fn manual_discounts(line: &ReceiptLine) -> i64 {
     let parts = line.discount_parts();
     parts.iter().filter(|part| part.by == OffBy::Hand).map(|part| part.amount.minor()).sum()
 }
@@ -89,6 +96,15 @@ impl DayTotals {
     /// Add a closed receipt whose sums have been checked.
     pub(crate) fn add(&mut self, receipt: &Receipt) {
         let day: DayKey = (receipt.business_day, receipt.store.as_str().to_owned());
+        self.add_total(&day, receipt);
+        self.add_lines(&day, receipt);
+        taxes::add(&mut self.taxes, &day, receipt);
+        self.add_customers(&day, receipt);
+        self.add_tenders(day, receipt);
+    }
+
+    /// Adds the receipt as a whole to its hour, its cashier and its store.
+    fn add_total(&mut self, day: &DayKey, receipt: &Receipt) {
         let kind = receipt.kind;
         let total = receipt.total.minor();
         let vat = receipt.vat.iter().map(|sum| sum.amount.minor()).sum();
@@ -99,18 +115,23 @@ impl DayTotals {
             sums.receipts += 1;
             sums.add(kind, total, vat);
         }
+
         match kind {
             ReceiptKind::Sale => {
-                cashier.discounts += receipt.lines.iter().filter(|line| !line.voided).map(by_hand).sum::<i64>()
+                cashier.discounts += receipt.lines.iter().filter(|line| !line.voided).map(manual_discounts).sum::<i64>()
             }
             ReceiptKind::Return if receipt.of.is_none() && receipt.of_fiscal.is_none() => {
                 cashier.without_receipt += total
             }
             ReceiptKind::Return => {}
         }
+    }
 
+    /// Adds the lines to their items and their VAT rates.
+    fn add_lines(&mut self, day: &DayKey, receipt: &Receipt) {
+        let kind = receipt.kind;
         let items = self.items.entry(day.clone()).or_default();
-        let mut turnover: BTreeMap<i64, (i64, i64)> = BTreeMap::new();
+        let mut turnover: BTreeMap<i64, RateTurnover> = BTreeMap::new();
         for line in receipt.lines.iter().filter(|line| !line.voided) {
             let item = items.entry(line.code.0.clone()).or_default();
             item.name.clone_from(&line.name);
@@ -120,22 +141,20 @@ impl DayTotals {
             };
             item.sums.receipts += 1;
             item.sums.add(kind, line.amount.minor(), line.vat.minor());
-            turnover.entry(line.vat_rate.number()).or_default().0 += line.amount.minor();
+            turnover.entry(line.vat_rate.number()).or_default().amount += line.amount.minor();
         }
         for sum in &receipt.vat {
-            turnover.entry(sum.rate.number()).or_default().1 += sum.amount.minor();
+            turnover.entry(sum.rate.number()).or_default().vat += sum.amount.minor();
         }
-        for (rate, (amount, vat)) in turnover {
+
+        for (rate, RateTurnover { amount, vat }) in turnover {
             let sums = self.rates.entry((day.clone(), rate)).or_default();
             sums.receipts += 1;
             sums.add(kind, amount, vat);
         }
-        taxes::add(&mut self.taxes, &day, receipt);
-        self.add_customers(&day, receipt);
-        self.add_tenders(day, receipt);
     }
 
-    /// What a customer paid for goods, and points earned and taken back.
+    /// Adds what a customer paid for goods, and points earned and taken back.
     fn add_customers(&mut self, day: &DayKey, receipt: &Receipt) {
         if let Some(number) = &receipt.customer {
             let goods = receipt.lines.iter().filter(|line| !line.voided && !line.load && line.deposit_of.is_none());
@@ -174,7 +193,7 @@ impl DayTotals {
 
     /// Add these sums to the tables.
     pub(crate) async fn write(self, writes: &mut Writes<'_>) -> Result<(), DbErr> {
-        // First, because a store's row is the lock of its sums by cashier.
+        // These come first, because a store's row is the lock of its sums by cashier.
         let mut rows: Vec<Value> = Vec::new();
         for ((day, store), sums) in self.stores {
             rows.extend([day.into(), store.into()]);

@@ -14,7 +14,7 @@ const CLOCKS_DIFFER_MAX: chrono::TimeDelta = chrono::TimeDelta::minutes(10);
 impl TradeAnswers {
     pub(super) async fn business_day(
         &self,
-        asker: &Requester<'_>,
+        requester: &Requester<'_>,
         question: AskBusinessDay,
     ) -> Result<BusinessDay, AnswerError> {
         // Only the zone is taken from the till, for a store that has none on record.
@@ -27,7 +27,7 @@ impl TradeAnswers {
         let open = Entity::find()
             .select_only()
             .column(Column::BusinessDay)
-            .filter(Column::Store.eq(asker.store))
+            .filter(Column::Store.eq(requester.store))
             .filter(Column::ClosedMs.is_null())
             .filter(Column::OpenedMs.gt(oldest.timestamp_millis()))
             // A till with a wrong clock may have opened a shift while it was cut off.

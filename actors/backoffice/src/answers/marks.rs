@@ -19,6 +19,14 @@ use crate::marks::{RETURNED, SOLD};
 /// A claim expires after this long. A till whose receipt is still open claims again before payment.
 pub const CLAIM_LAPSES: TimeDelta = TimeDelta::minutes(30);
 
+/// Says whether a closed receipt that is stored here stands against a claim.
+#[derive(Clone, Copy, PartialEq)]
+enum ClosedReceipts {
+    Count,
+    /// The parent node says that the unit is available.
+    Overruled,
+}
+
 enum LocalClaim {
     Yes,
     /// Claimed by another open receipt.
@@ -28,34 +36,48 @@ enum LocalClaim {
 }
 
 impl TradeAnswers {
-    pub(super) async fn claim_mark(&self, asker: &Requester<'_>, claim: ClaimMark) -> Result<MarkClaimed, AnswerError> {
-        match self.claim_here(asker, &claim, false).await? {
+    pub(super) async fn claim_mark(
+        &self,
+        requester: &Requester<'_>,
+        claim: ClaimMark,
+    ) -> Result<MarkClaimed, AnswerError> {
+        match self.claim_locally(requester, &claim, ClosedReceipts::Count).await? {
             LocalClaim::Held(receipt) => Ok(MarkClaimed::Taken { receipt }),
-            LocalClaim::Yes => match self.claim_above(&claim).await {
+            LocalClaim::Yes => match self.claim_upstream(&claim).await {
                 Some(MarkClaimed::Taken { receipt }) => {
                     self.release(&claim).await?;
                     Ok(MarkClaimed::Taken { receipt })
                 }
                 Some(MarkClaimed::Yes) | None => Ok(MarkClaimed::Yes),
             },
-            LocalClaim::Settled(receipt) => {
-                let all_is_above = link::outbox::unsent(&self.database.reader).await?.count == 0;
-                let above = if all_is_above { self.claim_above(&claim).await } else { None };
-                match above {
-                    Some(MarkClaimed::Yes) => {}
-                    Some(taken) => return Ok(taken),
-                    None => return Ok(MarkClaimed::Taken { receipt }),
-                }
-                match self.claim_here(asker, &claim, true).await? {
-                    LocalClaim::Yes => Ok(MarkClaimed::Yes),
-                    LocalClaim::Held(receipt) | LocalClaim::Settled(receipt) => Ok(MarkClaimed::Taken { receipt }),
-                }
-            }
+            LocalClaim::Settled(receipt) => self.claim_settled(requester, &claim, receipt).await,
         }
     }
 
-    /// `None` if there is no parent node or it does not answer.
-    async fn claim_above(&self, claim: &ClaimMark) -> Option<MarkClaimed> {
+    /// The unit is on the closed `receipt` here, but may have come back or been sold in another store since.
+    async fn claim_settled(
+        &self,
+        requester: &Requester<'_>,
+        claim: &ClaimMark,
+        receipt: ReceiptId,
+    ) -> Result<MarkClaimed, AnswerError> {
+        if link::outbox::unsent(&self.database.reader).await?.count != 0 {
+            return Ok(MarkClaimed::Taken { receipt });
+        }
+        match self.claim_upstream(claim).await {
+            Some(MarkClaimed::Yes) => {}
+            Some(taken) => return Ok(taken),
+            None => return Ok(MarkClaimed::Taken { receipt }),
+        }
+
+        match self.claim_locally(requester, claim, ClosedReceipts::Overruled).await? {
+            LocalClaim::Yes => Ok(MarkClaimed::Yes),
+            LocalClaim::Held(receipt) | LocalClaim::Settled(receipt) => Ok(MarkClaimed::Taken { receipt }),
+        }
+    }
+
+    /// Returns `None` if there is no parent node or it does not answer.
+    async fn claim_upstream(&self, claim: &ClaimMark) -> Option<MarkClaimed> {
         match self.upstream.as_ref()?.call::<ClaimMarkRpc>(claim).await {
             Ok(claimed) => Some(claimed),
             Err(RequestError::Undecodable(error)) => {
@@ -69,17 +91,16 @@ impl TradeAnswers {
         }
     }
 
-    /// `settled_above`: the parent node says the unit is available, which overrides closed receipts stored here.
-    async fn claim_here(
+    async fn claim_locally(
         &self,
-        asker: &Requester<'_>,
+        requester: &Requester<'_>,
         claim: &ClaimMark,
-        settled_above: bool,
+        closed: ClosedReceipts,
     ) -> Result<LocalClaim, AnswerError> {
         let transaction = self.database.begin().await?;
-        let here = hold(&transaction, asker, claim, settled_above, self.clock.now_ms()).await?;
+        let outcome = hold(&transaction, requester, claim, closed, self.clock.now_ms()).await?;
         transaction.commit().await?;
-        Ok(here)
+        Ok(outcome)
     }
 
     async fn release(&self, claim: &ClaimMark) -> Result<(), DbErr> {
@@ -91,32 +112,34 @@ impl TradeAnswers {
 
 async fn hold(
     transaction: &DatabaseTransaction,
-    asker: &Requester<'_>,
+    requester: &Requester<'_>,
     claim: &ClaimMark,
-    settled_above: bool,
+    closed: ClosedReceipts,
     now_ms: i64,
 ) -> Result<LocalClaim, DbErr> {
-    let done = if claim.returns { RETURNED } else { SOLD };
+    let settled_state = if claim.returns { RETURNED } else { SOLD };
     let mark = mark::Entity::find_by_id(claim.identity.clone()).fetch_optional(transaction).await?;
-    match mark.filter(|mark| mark.state == done) {
+    match mark.filter(|mark| mark.state == settled_state) {
         // The closed receipt arrived before this repeated request.
         Some(mark) if mark.receipt == claim.receipt.0 => return Ok(LocalClaim::Yes),
-        Some(mark) if !settled_above => return Ok(LocalClaim::Settled(ReceiptId(mark.receipt))),
+        Some(mark) if closed == ClosedReceipts::Count => return Ok(LocalClaim::Settled(ReceiptId(mark.receipt))),
         _ => {}
     }
+
     let row = ActiveModel {
         identity: Set(claim.identity.clone()),
         receipt: Set(claim.receipt.0),
-        by_peer: Set(asker.name.to_owned()),
+        by_peer: Set(requester.name.to_owned()),
         claimed_ms: Set(now_ms),
     };
     let is_own = Expr::col((Entity, Column::Receipt)).eq(claim.receipt.0);
     let lapsed = Expr::col((Entity, Column::ClaimedMs)).lte(now_ms - CLAIM_LAPSES.num_milliseconds());
-    let mut or_else = OnConflict::column(Column::Identity);
-    or_else.update_columns([Column::Receipt, Column::ByPeer, Column::ClaimedMs]).action_and_where(is_own.or(lapsed));
-    if Entity::insert(row).on_conflict(or_else).execute(transaction).await? > 0 {
+    let mut take_over = OnConflict::column(Column::Identity);
+    take_over.update_columns([Column::Receipt, Column::ByPeer, Column::ClaimedMs]).action_and_where(is_own.or(lapsed));
+    if Entity::insert(row).on_conflict(take_over).execute(transaction).await? > 0 {
         return Ok(LocalClaim::Yes);
     }
+
     let holder = Entity::find_by_id(claim.identity.clone()).fetch_optional(transaction).await?;
     Ok(holder.map_or(LocalClaim::Yes, |holder| LocalClaim::Held(ReceiptId(holder.receipt))))
 }

@@ -28,20 +28,22 @@ impl TradeAnswers {
     /// Newest first: cashiers usually want the one just parked.
     pub(super) async fn list_parked(
         &self,
-        asker: &Requester<'_>,
-        asked: ListParked,
+        requester: &Requester<'_>,
+        question: ListParked,
     ) -> Result<ParkedList, AnswerError> {
         let rows = Entity::find()
-            .filter(Column::Store.eq(asker.store))
+            .filter(Column::Store.eq(requester.store))
             .filter(self.is_free())
             .order_by_desc(Column::AtMs)
             .limit(LISTED_MAX)
             .fetch_all(&self.database.reader)
             .await?;
-        let parked = rows.iter().map(|row| Ok(shown(row, &receipt_of(row)?))).collect::<Result<_, AnswerError>>()?;
-        let own = asked.own.iter().take(OWN_MAX).map(|uid| uid.0);
+        let parked =
+            rows.iter().map(|row| Ok(list_entry(row, &receipt_of(row)?))).collect::<Result<_, AnswerError>>()?;
+
+        let own = question.own.iter().take(OWN_MAX).map(|uid| uid.0);
         let gone = Entity::find()
-            .filter(Column::Store.eq(asker.store))
+            .filter(Column::Store.eq(requester.store))
             .filter(Column::Uid.is_in(own))
             .filter(Column::State.eq(RECALLED))
             .fetch_all(&self.database.reader)
@@ -49,7 +51,7 @@ impl TradeAnswers {
         Ok(ParkedList { parked, gone: gone.into_iter().map(|row| ReceiptId(row.uid)).collect() })
     }
 
-    /// Not taken, or taken so long ago that the claim has expired.
+    /// A receipt is free if it is not taken, or was taken so long ago that the claim has expired.
     fn is_free(&self) -> Condition {
         let lapsed = self.clock.now_ms() - TAKE_LAPSES.num_milliseconds();
         Condition::any()
@@ -60,25 +62,26 @@ impl TradeAnswers {
     /// A single UPDATE decides which of two competing tills wins.
     pub(super) async fn take_parked(
         &self,
-        asker: &Requester<'_>,
+        requester: &Requester<'_>,
         question: TakeParked,
     ) -> Result<RecallOutcome, AnswerError> {
-        let till = asker.till()?;
+        let till = requester.till()?;
         let uid = question.uid.0;
         let own = Condition::all().add(Column::State.eq(TAKEN)).add(Column::TakenBy.eq(till));
         // Check first, or a receipt that arrives just after the UPDATE would be reported as taken by another till.
         let find =
-            || Entity::find_by_id(uid).filter(Column::Store.eq(asker.store)).fetch_optional(&self.database.writer);
+            || Entity::find_by_id(uid).filter(Column::Store.eq(requester.store)).fetch_optional(&self.database.writer);
         let Some(row) = find().await? else { return Ok(RecallOutcome::Unknown) };
         if !question.has_named_taxes && !suits_earlier_tills(&receipt_of(&row)?) {
             return Ok(RecallOutcome::Unknown);
         }
+
         let taken = Entity::update_many()
             .col_expr(Column::State, Expr::value(TAKEN))
             .col_expr(Column::TakenBy, Expr::value(till))
             .col_expr(Column::TakenMs, Expr::value(self.clock.now_ms()))
             .filter(Column::Uid.eq(uid))
-            .filter(Column::Store.eq(asker.store))
+            .filter(Column::Store.eq(requester.store))
             .filter(self.is_free().add(own))
             .execute(&self.database.writer)
             .await?;
@@ -86,11 +89,12 @@ impl TradeAnswers {
         if taken > 0 {
             return Ok(RecallOutcome::Yes(Box::new(receipt_of(&row)?)));
         }
+
         let holder = match row.state.as_str() {
             RECALLED => self.recalled_by(&row).await?,
             _ => row.taken_by,
         };
-        Ok(RecallOutcome::Gone { till: TillId(narrow(holder.unwrap_or(row.till))) })
+        Ok(RecallOutcome::Gone { till: TillId(to_u32(holder.unwrap_or(row.till))) })
     }
 
     async fn recalled_by(&self, row: &Model) -> Result<Option<i64>, DbErr> {
@@ -112,19 +116,19 @@ fn receipt_of(row: &Model) -> Result<Receipt, AnswerError> {
     Ok(from_body(&row.body)?)
 }
 
-fn shown(row: &Model, receipt: &Receipt) -> ParkedReceipt {
+fn list_entry(row: &Model, receipt: &Receipt) -> ParkedReceipt {
     ParkedReceipt {
         uid: ReceiptId(row.uid),
-        till: TillId(narrow(row.till)),
+        till: TillId(to_u32(row.till)),
         sequence: receipt.sequence,
         name: row.name.clone(),
         at: receipt.at,
         total: Money::from_minor(row.total),
-        lines: narrow(row.lines),
+        lines: to_u32(row.lines),
     }
 }
 
 /// The columns are 64 bits wide, but their values came from `u32`.
-fn narrow(number: i64) -> u32 {
+fn to_u32(number: i64) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
 }

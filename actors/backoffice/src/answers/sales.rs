@@ -15,80 +15,86 @@ enum UpstreamResponse {
     Found(Box<FoundReceipt>),
     NotKnown,
     /// It is unreachable, or there is none.
-    Nothing,
+    Unavailable,
     Refused(RequestRefusal),
 }
 
 impl TradeAnswers {
     /// The legacy request, whose body is the uid as text.
-    pub(super) async fn receipt(&self, asker: &Requester<'_>, text: PlainText) -> Result<FoundReceipt, AnswerError> {
-        let uid = Uuid::parse_str(text.0.trim()).map_err(|_| FindError::NotUid { text: text.0.clone() })?;
-        self.found(asker, &SaleBy::Uid(ReceiptId(uid)), Box::pin(self.hear::<FindReceiptRpc>(&text))).await
-    }
-
-    pub(super) async fn sale(&self, asker: &Requester<'_>, mut by: SaleBy) -> Result<FoundReceipt, AnswerError> {
-        if let SaleBy::Number { store, .. } = &mut by {
-            store.get_or_insert_with(|| asker.store.to_owned());
-        }
-        self.found(asker, &by, Box::pin(self.hear::<FindSaleRpc>(&by))).await
-    }
-
-    async fn found(
+    pub(super) async fn receipt(
         &self,
-        asker: &Requester<'_>,
+        requester: &Requester<'_>,
+        text: PlainText,
+    ) -> Result<FoundReceipt, AnswerError> {
+        let uid = Uuid::parse_str(text.0.trim()).map_err(|_| FindError::NotUid { text: text.0.clone() })?;
+        let by = SaleBy::Uid(ReceiptId(uid));
+        self.find_everywhere(requester, &by, Box::pin(self.call_upstream::<FindReceiptRpc>(&text))).await
+    }
+
+    pub(super) async fn sale(&self, requester: &Requester<'_>, mut by: SaleBy) -> Result<FoundReceipt, AnswerError> {
+        if let SaleBy::Number { store, .. } = &mut by {
+            store.get_or_insert_with(|| requester.store.to_owned());
+        }
+        self.find_everywhere(requester, &by, Box::pin(self.call_upstream::<FindSaleRpc>(&by))).await
+    }
+
+    async fn find_everywhere(
+        &self,
+        requester: &Requester<'_>,
         by: &SaleBy,
         ask_upstream: BoxFuture<'_, UpstreamResponse>,
     ) -> Result<FoundReceipt, AnswerError> {
-        let own = find_sale(&self.database.reader, by, asker.store).await;
-        let what = match own {
+        let local = find_sale(&self.database.reader, by, requester.store).await;
+        let what = match local {
             // Ask anyway: goods sold here may have been returned at another store.
-            Ok(mut own) => {
-                if let UpstreamResponse::Found(above) = ask_upstream.await {
-                    merge(&mut own.returned, above.returned);
+            Ok(mut local) => {
+                if let UpstreamResponse::Found(remote) = ask_upstream.await {
+                    merge(&mut local.returned, remote.returned);
                 }
-                return Ok(own);
+                return Ok(local);
             }
             Err(FindError::Unknown { what }) => what,
             Err(other) => return Err(other.into()),
         };
+
         match ask_upstream.await {
-            UpstreamResponse::Found(mut above) => {
+            UpstreamResponse::Found(mut remote) => {
                 // Add local returns that have not reached the parent yet.
-                let own = returned_of(&self.database.reader, above.receipt.uid.0).await?;
-                merge(&mut above.returned, own);
-                Ok(*above)
+                let local = returned_of(&self.database.reader, remote.receipt.uid.0).await?;
+                merge(&mut remote.returned, local);
+                Ok(*remote)
             }
-            UpstreamResponse::Nothing if self.upstream.is_some() => {
-                Err(AnswerError::Above(RequestRefusal::unreachable(format_args!(
+            UpstreamResponse::Unavailable if self.upstream.is_some() => {
+                Err(AnswerError::Upstream(RequestRefusal::unreachable(format_args!(
                     "there is no {what} here, and the head office cannot be asked now"
                 ))))
             }
-            UpstreamResponse::NotKnown | UpstreamResponse::Nothing => Err(FindError::Unknown { what }.into()),
-            UpstreamResponse::Refused(refusal) => Err(AnswerError::Above(refusal)),
+            UpstreamResponse::NotKnown | UpstreamResponse::Unavailable => Err(FindError::Unknown { what }.into()),
+            UpstreamResponse::Refused(refusal) => Err(AnswerError::Upstream(refusal)),
         }
     }
 
-    async fn hear<R: LinkRequest<Response = FoundReceipt>>(&self, params: &R::Params) -> UpstreamResponse {
-        let Some(upstream) = &self.upstream else { return UpstreamResponse::Nothing };
+    async fn call_upstream<R: LinkRequest<Response = FoundReceipt>>(&self, params: &R::Params) -> UpstreamResponse {
+        let Some(upstream) = &self.upstream else { return UpstreamResponse::Unavailable };
         match upstream.call::<R>(params).await {
             Ok(found) => UpstreamResponse::Found(Box::new(found)),
             Err(RequestError::Undecodable(error)) => {
                 tracing::error!(error = %error, "the answer about a sale cannot be read");
-                UpstreamResponse::Nothing
+                UpstreamResponse::Unavailable
             }
             Err(error) if error.is_not_known() => UpstreamResponse::NotKnown,
-            Err(error) if error.is_unreachable() => UpstreamResponse::Nothing,
+            Err(error) if error.is_unreachable() => UpstreamResponse::Unavailable,
             Err(RequestError::Refused(refusal)) => UpstreamResponse::Refused(refusal),
-            Err(_) => UpstreamResponse::Nothing,
+            Err(_) => UpstreamResponse::Unavailable,
         }
     }
 }
 
 /// A return known to both nodes counts once.
-fn merge(own: &mut Vec<ReturnedLine>, others: Vec<ReturnedLine>) {
+fn merge(local: &mut Vec<ReturnedLine>, others: Vec<ReturnedLine>) {
     for other in others {
-        if !own.iter().any(|known| known.by == other.by && known.line == other.line) {
-            own.push(other);
+        if !local.iter().any(|known| known.by == other.by && known.line == other.line) {
+            local.push(other);
         }
     }
 }

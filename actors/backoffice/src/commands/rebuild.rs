@@ -21,19 +21,20 @@ pub struct RebuildArgs {
 pub(super) async fn run(command: RebuildArgs) -> anyhow::Result<()> {
     let database = command.at.existing().await?;
     let scope = if command.also_without_receipts { RebuildScope::Everything } else { RebuildScope::MonthsWithReceipts };
-    let rebuilt = rebuild(&database, !command.check, scope).await?;
+    let summary = rebuild(&database, !command.check, scope).await?;
     database.close().await?;
-    if !rebuilt.put_away.is_empty() {
-        println!("left unchanged, because their receipts are not here: {}", rebuilt.put_away.join(", "));
+
+    if !summary.archived_months.is_empty() {
+        println!("left unchanged, because their receipts are not here: {}", summary.archived_months.join(", "));
     }
-    for sentence in &rebuilt.told {
+    for sentence in &summary.told {
         println!("{sentence}");
     }
-    let looked = format!("{} receipts of {} stores", rebuilt.receipts, rebuilt.stores);
-    match (rebuilt.differences, command.check) {
-        (0, _) => println!("{looked}: every sum matches its receipts"),
-        (count, false) => println!("{looked}: {count} sums differed and were corrected"),
-        (count, true) => bail!("{looked}: {count} sums differ; run it without --check to correct them"),
+    let checked = format!("{} receipts of {} stores", summary.receipts, summary.stores);
+    match (summary.differences, command.check) {
+        (0, _) => println!("{checked}: every sum matches its receipts"),
+        (count, false) => println!("{checked}: {count} sums differed and were corrected"),
+        (count, true) => bail!("{checked}: {count} sums differ; run it without --check to correct them"),
     }
     Ok(())
 }

@@ -18,35 +18,13 @@ pub(super) async fn noted(
     if audit::Entity::find_by_id(document).fetch_optional(transaction).await?.is_some() {
         return Ok(ApplyOutcome::Duplicate);
     }
+
     let store = noted.store.to_string();
     let till = i64::from(noted.till.0);
     let number = i64::from(noted.shift);
     let shift = shift::Entity::find_by_id((store.clone(), till, number)).fetch_optional(transaction).await?;
-    let subject = &noted.subject;
-    let reason = &noted.reason;
-    let alarm = match noted.kind {
-        AuditKind::VatRateMissing => Some((
-            VAT_RATE_MISSING,
-            format!("Till {till} cannot sell item {subject}: its fiscal device has no VAT rate {reason}"),
-        )),
-        AuditKind::ClockWrong => Some((
-            CLOCK_WRONG,
-            format!(
-                "The clock of till {till} is off by {subject} min. Prices and promotions follow the store's: set it right."
-            ),
-        )),
-        AuditKind::JournalBroken => Some((JOURNAL_BROKEN, format!("Till {till}, shift {number}: {reason}."))),
-        _ => None,
-    };
-    if let Some((kind, text)) = alarm {
-        let about = format!("{store}/{till}/{number} {subject} {reason}");
-        let at_ms = noted.at.timestamp_millis();
-        incident::write(
-            transaction,
-            incident::row(kind, Uuid::nil(), (store.clone(), till), at_ms, &about, text).into(),
-        )
-        .await?;
-    }
+    raise_incident(transaction, &noted).await?;
+
     let row = audit::ActiveModel {
         document: Set(document),
         store: Set(store),
@@ -66,4 +44,28 @@ pub(super) async fn noted(
     };
     audit::Entity::insert(row).execute(transaction).await?;
     Ok(ApplyOutcome::Applied)
+}
+
+/// Most events are only recorded, but some need somebody's attention.
+async fn raise_incident(transaction: &DatabaseTransaction, noted: &AuditNoted) -> Result<(), DbErr> {
+    let AuditNoted { store, shift, subject, reason, .. } = noted;
+    let till = i64::from(noted.till.0);
+    let (kind, text) = match noted.kind {
+        AuditKind::VatRateMissing => (
+            VAT_RATE_MISSING,
+            format!("Till {till} cannot sell item {subject}: its fiscal device has no VAT rate {reason}"),
+        ),
+        AuditKind::ClockWrong => (
+            CLOCK_WRONG,
+            format!(
+                "The clock of till {till} is off by {subject} min. Prices and promotions follow the store's: set it right."
+            ),
+        ),
+        AuditKind::JournalBroken => (JOURNAL_BROKEN, format!("Till {till}, shift {shift}: {reason}.")),
+        _ => return Ok(()),
+    };
+
+    let about = format!("{store}/{till}/{shift} {subject} {reason}");
+    let row = incident::row(kind, Uuid::nil(), (store.to_string(), till), noted.at.timestamp_millis(), &about, text);
+    incident::write(transaction, row.into()).await
 }

@@ -3,9 +3,9 @@
 //! Only sums are checked. Prices, discounts and tax are the till's responsibility, and a newer till may apply rules
 //! that this node does not know.
 
-use domain::limits::LINES_MAX;
 use std::collections::BTreeMap;
 
+use domain::limits::LINES_MAX;
 use domain::money::Money;
 use domain::tax::{self, LineTax, TAXES_MAX};
 use domain::validation::is_plain;
@@ -21,8 +21,8 @@ const QUANTITY_THOUSANDTHS_MAX: i64 = 1_000_000_000_000;
 
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum InvalidDocument {
-    #[error("it says it was made at {says}, but it came from {came}")]
-    Place { says: String, came: String },
+    #[error("it says it was made at {claimed}, but it came from {actual}")]
+    Place { claimed: String, actual: String },
     #[error("it has {lines} lines, more than the {LINES_MAX} that a receipt may have")]
     TooLong { lines: usize },
     #[error("{what} is {amount}, which is below zero or larger than any sale")]
@@ -47,7 +47,10 @@ pub(crate) fn place(store: &str, till: u32, origin: &Origin) -> Result<(), Inval
     if store == origin.store.as_str() && till == origin.till.0 {
         return Ok(());
     }
-    Err(InvalidDocument::Place { says: format!("{store}/{till}"), came: format!("{}/{}", origin.store, origin.till) })
+    Err(InvalidDocument::Place {
+        claimed: format!("{store}/{till}"),
+        actual: format!("{}/{}", origin.store, origin.till),
+    })
 }
 
 fn in_range(what: impl Fn() -> String, amount: Money) -> Result<i64, InvalidDocument> {
@@ -74,8 +77,8 @@ pub(crate) fn bounds(receipt: &Receipt) -> Result<(), InvalidDocument> {
             });
         }
     }
-    for less in &receipt.reductions {
-        in_range(|| format!("the voided part of line {}", less.line), less.amount)?;
+    for reduction in &receipt.reductions {
+        in_range(|| format!("the voided part of line {}", reduction.line), reduction.amount)?;
     }
     for tender in &receipt.tenders {
         in_range(|| "a tender".to_owned(), tender.amount)?;
@@ -108,35 +111,48 @@ fn tax_bounds(line: &ReceiptLine) -> Result<(), InvalidDocument> {
 
 /// Check that a closed receipt adds up. It must have passed [`bounds`].
 pub(crate) fn sums(receipt: &Receipt) -> Result<(), InvalidDocument> {
-    let kept = || receipt.lines.iter().filter(|line| !line.voided);
     let total = receipt.total;
-    let lines: Money = kept().map(|line| line.amount).sum();
+    let lines: Money = receipt.lines.iter().filter(|line| !line.voided).map(|line| line.amount).sum();
     // Rounding is already included in the lines.
     if lines != total {
         return Err(InvalidDocument::Total { lines, total });
     }
-    let given: Money = receipt.tenders.iter().map(|tender| tender.amount).sum();
-    let tenders = given - receipt.change;
+
+    let tendered: Money = receipt.tenders.iter().map(|tender| tender.amount).sum();
+    let tenders = tendered - receipt.change;
     if tenders != total {
         return Err(InvalidDocument::Tenders { tenders, total });
     }
-    let mut rates: BTreeMap<VatRate, (Money, Money, i64)> = BTreeMap::new();
-    for line in kept() {
+    vat_sums(receipt)
+}
+
+/// The VAT at one rate, as the lines add up and as the receipt states it.
+#[derive(Default)]
+struct VatAtRate {
+    of_lines: Money,
+    stated: Money,
+    line_count: i64,
+}
+
+fn vat_sums(receipt: &Receipt) -> Result<(), InvalidDocument> {
+    let mut rates: BTreeMap<VatRate, VatAtRate> = BTreeMap::new();
+    for line in receipt.lines.iter().filter(|line| !line.voided) {
         let taxes: Money = line.taxes.iter().map(|tax| tax.amount).sum();
         if !line.taxes.is_empty() && taxes != line.vat {
             return Err(InvalidDocument::Taxes { line: line.line, taxes, vat: line.vat });
         }
         let rate = rates.entry(line.vat_rate).or_default();
-        rate.0 += line.vat;
-        rate.2 += 1;
+        rate.of_lines += line.vat;
+        rate.line_count += 1;
     }
     for sum in &receipt.vat {
-        rates.entry(sum.rate).or_default().1 += sum.amount;
+        rates.entry(sum.rate).or_default().stated += sum.amount;
     }
-    for (rate, (lines, vat, count)) in rates {
+
+    for (rate, VatAtRate { of_lines, stated, line_count }) in rates {
         // VAT may be rounded per rate instead of per line, which differs by at most half a minor unit per line.
-        if (lines - vat).abs().minor() > (count + 1) / 2 {
-            return Err(InvalidDocument::Vat { rate, lines, vat });
+        if (of_lines - stated).abs().minor() > (line_count + 1) / 2 {
+            return Err(InvalidDocument::Vat { rate, lines: of_lines, vat: stated });
         }
     }
     Ok(())

@@ -17,8 +17,8 @@ use migrations::trade::receipt::{Column, Entity};
 use sea_orm::{ColumnTrait, DbBackend, DbErr, EntityTrait, FromQueryResult, QueryFilter, QuerySelect};
 use uuid::{Uuid, Version};
 
+use super::batch::LedgerBatch;
 use super::check::{self, InvalidDocument};
-use super::page::LedgerBatch;
 use super::tills::TillStates;
 
 /// One transaction books this many receipts.
@@ -61,8 +61,13 @@ pub async fn take(database: &Database, feed: &mut dyn RecordFeed, preview: bool)
 /// Till 7 becomes 1000007; one with a name gets a number from 2000000 up.
 fn till_of(workstation: &str) -> TillId {
     let first = FIRST_FOREIGN_TILL.0;
-    let by_name = || first + Uuid::new_v5(&Uuid::nil(), workstation.as_bytes()).as_fields().0 % first;
-    TillId(first + workstation.parse().ok().filter(|number| *number < first).unwrap_or_else(by_name))
+    if let Ok(number) = workstation.parse::<u32>()
+        && number < first
+    {
+        return TillId(first + number);
+    }
+    let (name_hash, ..) = Uuid::new_v5(&Uuid::nil(), workstation.as_bytes()).as_fields();
+    TillId(2 * first + name_hash % first)
 }
 
 #[derive(FromQueryResult)]
@@ -82,13 +87,15 @@ async fn book(
     if transaction.backend() == DbBackend::Postgres {
         db::sql(LOCK, []).execute(&transaction).await?;
     }
+
     let all = || receipts.iter().map(|(_, foreign)| &foreign.receipt);
     let mut tills = TillStates::load(&transaction, all().map(|receipt| receipt.store.as_str()).collect()).await?;
     let stored = Entity::find().filter(Column::Uid.is_in(all().map(|receipt| receipt.uid.0)));
     let totals: Vec<BookedTotal> =
         stored.select_only().columns([Column::Uid, Column::Total]).fetch_rows(&transaction).await?;
     let mut known: HashMap<Uuid, i64> = totals.into_iter().map(|row| (row.uid, row.total)).collect();
-    let mut page = LedgerBatch::default();
+
+    let mut batch = LedgerBatch::default();
     for (line, mut foreign) in receipts {
         let uid = foreign.receipt.uid.0;
         let total = foreign.receipt.total.minor();
@@ -105,22 +112,24 @@ async fn book(
             feed.oddity(line, format!("the receipt was skipped: {why}"));
             continue;
         }
+
         counts.new += 1;
         known.insert(uid, total);
         let receipt = foreign.receipt;
         if foreign.cancelled {
-            tills.number(&receipt);
-            page.cancelled(&receipt);
+            tills.number_used(&receipt);
+            batch.cancelled(&receipt);
         } else {
-            tills.receipt(&receipt);
+            tills.receipt_closed(&receipt);
             let body = to_body(&receipt);
-            page.closed(receipt, &body);
+            batch.closed(receipt, &body);
         }
     }
+
     if preview {
         return transaction.rollback().await;
     }
-    page.write(&transaction, tills).await?;
+    batch.write(&transaction, tills).await?;
     transaction.commit().await
 }
 
@@ -130,9 +139,10 @@ fn number_and_validate<'a>(foreign: &'a mut ForeignReceipt, tills: &TillStates) 
     let till = till_of(workstation);
     // A store's export can overtake its link, which would then find the id taken and hold back the till's documents.
     let has_our_id = receipt.uid.0.get_version() == Some(Version::SortRand);
-    if has_our_id && workstation.parse().is_ok_and(|own| tills.is_own(store, own)) || tills.is_own(store, till.0) {
+    if (has_our_id && workstation.parse().is_ok_and(|own| tills.is_own(store, own))) || tills.is_own(store, till.0) {
         return Err(SkipReason::OwnTill { workstation, store: receipt.store.as_str() });
     }
+
     receipt.sequence = tills.last_sequence(store, till.0.into()).unsigned_abs() + 1;
     receipt.till = till;
     validate(receipt)?;

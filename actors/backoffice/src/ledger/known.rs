@@ -11,14 +11,24 @@ use sea_orm::{ColumnTrait, Condition, DatabaseTransaction, DbBackend, DbErr, Que
 use uuid::Uuid;
 
 use super::check::InvalidDocument;
-use super::page::whole;
+use super::stored_sequence;
 use super::tills::TillStates;
 use crate::find_receipt::{ReceiptNumberRow, select_numbers};
 
 /// Leaves half of the bound values for days: a batch has at most one day per receipt.
 const UIDS_MAX: usize = VARIABLES_MAX / 2;
 
-type ReceiptKey = (String, i64, i64);
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct ReceiptKey {
+    store: String,
+    till: i64,
+    sequence: i64,
+}
+
+pub(super) enum ReceiptArrival {
+    First,
+    Duplicate,
+}
 
 #[derive(Default)]
 pub(super) struct KnownReceipts {
@@ -26,8 +36,12 @@ pub(super) struct KnownReceipts {
     numbers: HashMap<ReceiptKey, Uuid>,
 }
 
-fn number(receipt: &Receipt) -> ReceiptKey {
-    (receipt.store.as_str().to_owned(), i64::from(receipt.till.0), whole(receipt.sequence))
+fn key_of(receipt: &Receipt) -> ReceiptKey {
+    ReceiptKey {
+        store: receipt.store.as_str().to_owned(),
+        till: i64::from(receipt.till.0),
+        sequence: stored_sequence(receipt.sequence),
+    }
 }
 
 pub(super) fn receipt_of(document: &Document) -> Option<&Receipt> {
@@ -50,7 +64,7 @@ impl KnownReceipts {
         let mut days = BTreeSet::new();
         let mut sequences: BTreeMap<(String, i64), Vec<i64>> = BTreeMap::new();
         for receipt in batch.iter().flatten().filter_map(receipt_of) {
-            let (store, till, sequence) = number(receipt);
+            let ReceiptKey { store, till, sequence } = key_of(receipt);
             uids.push(receipt.uid.0);
             days.insert(receipt.business_day);
             // Skip numbers above the highest known one: on a large table these lookups would dominate the batch.
@@ -58,40 +72,43 @@ impl KnownReceipts {
                 sequences.entry((store, till)).or_default().push(sequence);
             }
         }
+
         // A redelivered receipt has the same day, so only those days' monthly partitions need searching.
-        let is_in_months = transaction.backend() == DbBackend::Postgres;
-        let theirs = Condition::all().add_option(is_in_months.then(|| Column::BusinessDay.is_in(days)));
-        for some in uids.chunks(UIDS_MAX) {
-            let by_uid = Column::Uid.is_in(some.to_vec());
-            let found = select_numbers().filter(by_uid).filter(theirs.clone());
-            known.learn(found.fetch_rows(transaction).await?);
+        let is_partitioned = transaction.backend() == DbBackend::Postgres;
+        let on_their_days = Condition::all().add_option(is_partitioned.then(|| Column::BusinessDay.is_in(days)));
+        for chunk in uids.chunks(UIDS_MAX) {
+            let by_uid = Column::Uid.is_in(chunk.to_vec());
+            let found = select_numbers().filter(by_uid).filter(on_their_days.clone());
+            known.add_stored(found.fetch_rows(transaction).await?);
         }
+
         for ((store, till), sequences) in sequences {
             // The store and the till take two variables.
-            for some in sequences.chunks(VARIABLES_MAX - 2) {
+            for chunk in sequences.chunks(VARIABLES_MAX - 2) {
                 let found = select_numbers()
                     .filter(Column::Store.eq(&store))
                     .filter(Column::Till.eq(till))
-                    .filter(Column::Sequence.is_in(some.to_vec()));
-                known.learn(found.fetch_rows(transaction).await?);
+                    .filter(Column::Sequence.is_in(chunk.to_vec()));
+                known.add_stored(found.fetch_rows(transaction).await?);
             }
         }
         Ok(known)
     }
 
-    fn learn(&mut self, rows: Vec<ReceiptNumberRow>) {
+    fn add_stored(&mut self, rows: Vec<ReceiptNumberRow>) {
         for ReceiptNumberRow { uid, store, till, sequence } in rows {
-            self.numbers.insert((store.clone(), till, sequence), uid);
-            self.uids.insert(uid, (store, till, sequence));
+            let key = ReceiptKey { store, till, sequence };
+            self.numbers.insert(key.clone(), uid);
+            self.uids.insert(uid, key);
         }
     }
 
-    /// Remember the receipt. Returns false for a duplicate.
-    pub(super) fn take(&mut self, receipt: &Receipt) -> Result<bool, InvalidDocument> {
-        let number = number(receipt);
+    /// Remembers the receipt, unless its uid or its number is known already.
+    pub(super) fn register(&mut self, receipt: &Receipt) -> Result<ReceiptArrival, InvalidDocument> {
+        let number = key_of(receipt);
         if let Some(before) = self.uids.get(&receipt.uid.0) {
             return if *before == number {
-                Ok(false)
+                Ok(ReceiptArrival::Duplicate)
             } else {
                 Err(InvalidDocument::NumberChanged { uid: receipt.uid.to_string() })
             };
@@ -105,6 +122,6 @@ impl KnownReceipts {
         }
         self.uids.insert(receipt.uid.0, number.clone());
         self.numbers.insert(number, receipt.uid.0);
-        Ok(true)
+        Ok(ReceiptArrival::First)
     }
 }

@@ -16,7 +16,7 @@ use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter,
 use uuid::Uuid;
 
 use super::incident::{self, MARK_SOLD_TWICE};
-use super::page::whole;
+use super::stored_sequence;
 use crate::marks::{RETURNED, SOLD};
 
 const CLAIM_IDS_MIN: usize = 16;
@@ -39,23 +39,23 @@ impl MarkChanges {
             ReceiptKind::Sale => SOLD,
             ReceiptKind::Return => RETURNED,
         };
-        let kept = receipt.lines.iter().filter(|line| !line.voided);
-        self.events.extend(kept.filter_map(|line| line.mark.clone()).map(|identity| Model {
+        let lines = receipt.lines.iter().filter(|line| !line.voided);
+        self.events.extend(lines.filter_map(|line| line.mark.clone()).map(|identity| Model {
             identity,
             state: state.to_owned(),
             receipt: receipt.uid.0,
             store: receipt.store.to_string(),
             till: i64::from(receipt.till.0),
-            sequence: whole(receipt.sequence),
+            sequence: stored_sequence(receipt.sequence),
             at_ms: receipt.at.timestamp_millis(),
         }));
     }
 
     /// The units that these receipts had claimed are sold or free now.
     pub(super) async fn release_claims(&self, writes: &mut Writes<'_>) -> Result<(), DbErr> {
-        for some in self.ended.chunks(VARIABLES_MAX / 2) {
+        for chunk in self.ended.chunks(VARIABLES_MAX / 2) {
             // A few lengths give a few texts, which stay compiled. A repeated id changes nothing.
-            let padded = some.iter().copied().cycle().take(some.len().next_power_of_two().max(CLAIM_IDS_MIN));
+            let padded = chunk.iter().copied().cycle().take(chunk.len().next_power_of_two().max(CLAIM_IDS_MIN));
             let held = mark_claim::Column::Receipt.is_in(padded);
             writes.add(mark_claim::Entity::delete_many().filter(held)).await?;
         }
@@ -66,19 +66,21 @@ impl MarkChanges {
         if self.events.is_empty() {
             return Ok(());
         }
+
         let mut known = load(transaction, &self.events).await?;
         let mut changed = BTreeSet::new();
         let mut incidents: Vec<Value> = Vec::new();
         for event in self.events {
             let before = known.get(&event.identity);
-            if let Some(before) = before.filter(|before| is_twice(before, &event)) {
-                incidents.extend(twice(before, &event));
+            if let Some(before) = before.filter(|before| is_sold_twice(before, &event)) {
+                incidents.extend(sold_twice_incident(before, &event));
             }
             if before.is_none_or(|before| event.at_ms >= before.at_ms) {
                 changed.insert(event.identity.clone());
                 known.insert(event.identity.clone(), event);
             }
         }
+
         let mut rows: Vec<Value> = Vec::new();
         for Model { identity, state, receipt, store, till, sequence, at_ms } in
             changed.iter().filter_map(|identity| known.remove(identity))
@@ -94,18 +96,18 @@ impl MarkChanges {
 async fn load(transaction: &DatabaseTransaction, events: &[Model]) -> Result<BTreeMap<String, Model>, DbErr> {
     let identities: Vec<&str> = events.iter().map(|event| event.identity.as_str()).collect();
     let mut known = BTreeMap::new();
-    for some in identities.chunks(VARIABLES_MAX) {
-        let found = Entity::find().filter(Column::Identity.is_in(some.to_vec())).fetch_all(transaction).await?;
+    for chunk in identities.chunks(VARIABLES_MAX) {
+        let found = Entity::find().filter(Column::Identity.is_in(chunk.to_vec())).fetch_all(transaction).await?;
         known.extend(found.into_iter().map(|row| (row.identity.clone(), row)));
     }
     Ok(known)
 }
 
-fn is_twice(before: &Model, event: &Model) -> bool {
+fn is_sold_twice(before: &Model, event: &Model) -> bool {
     before.state == SOLD && event.state == SOLD && before.receipt != event.receipt
 }
 
-fn twice(before: &Model, event: &Model) -> [Value; 6] {
+fn sold_twice_incident(before: &Model, event: &Model) -> [Value; 6] {
     let text = format!(
         "The marked unit {} was sold twice: by receipt {} of {}/{} and by receipt {} of {}/{}. Both are kept: see which \
          code was scanned wrongly.",

@@ -10,7 +10,7 @@ use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter,
 use uuid::Uuid;
 
 use super::incident::{self, PARKED_RECALLED_TWICE};
-use super::page::whole;
+use super::stored_sequence;
 use crate::parked::{PARKED, RECALLED};
 
 #[derive(Default)]
@@ -28,7 +28,7 @@ impl ParkedChanges {
             Value::from(receipt.uid.0),
             receipt.store.as_str().into(),
             i64::from(receipt.till.0).into(),
-            whole(receipt.sequence).into(),
+            stored_sequence(receipt.sequence).into(),
             parked.name.as_str().into(),
             receipt.at.timestamp_millis().into(),
             receipt.total.minor().into(),
@@ -40,20 +40,20 @@ impl ParkedChanges {
 
     pub(super) async fn write(self, transaction: &DatabaseTransaction) -> Result<(), DbErr> {
         bulk::write(transaction, &PARKED_RECEIPT, self.rows).await?;
-        for some in self.uids.chunks(VARIABLES_MAX) {
+        for chunk in self.uids.chunks(VARIABLES_MAX) {
             let recalled = parked_recall::Entity::find()
-                .filter(parked_recall::Column::Parked.is_in(some.to_vec()))
+                .filter(parked_recall::Column::Parked.is_in(chunk.to_vec()))
                 .fetch_all(transaction)
                 .await?;
             for recall in recalled {
-                settle(transaction, recall.parked).await?;
+                mark_recalled(transaction, recall.parked).await?;
             }
         }
         Ok(())
     }
 }
 
-async fn settle(transaction: &DatabaseTransaction, parked: Uuid) -> Result<(), DbErr> {
+async fn mark_recalled(transaction: &DatabaseTransaction, parked: Uuid) -> Result<(), DbErr> {
     use parked_receipt::Column;
     parked_receipt::Entity::update_many()
         .col_expr(Column::State, Expr::value(RECALLED))
@@ -69,32 +69,33 @@ pub(super) async fn recalled(
     recalled: ParkedRecalled,
 ) -> Result<ApplyOutcome, DbErr> {
     use parked_recall::Column;
-    let before = parked_recall::Entity::find()
+    let earlier_recalls = parked_recall::Entity::find()
         .filter(Column::Parked.eq(recalled.parked.0))
         .order_by_asc(Column::AtMs)
         .order_by_asc(Column::ByReceipt)
         .fetch_all(transaction)
         .await?;
-    if before.iter().any(|known| known.by_receipt == recalled.by.0) {
+    if earlier_recalls.iter().any(|known| known.by_receipt == recalled.by.0) {
         return Ok(ApplyOutcome::Duplicate);
     }
+
     let row = parked_recall::ActiveModel {
         parked: Set(recalled.parked.0),
         by_receipt: Set(recalled.by.0),
         store: Set(recalled.store.to_string()),
         till: Set(i64::from(recalled.till.0)),
-        sequence: Set(whole(recalled.by_sequence)),
+        sequence: Set(stored_sequence(recalled.by_sequence)),
         at_ms: Set(recalled.at.timestamp_millis()),
     };
     parked_recall::Entity::insert(row).execute(transaction).await?;
-    settle(transaction, recalled.parked.0).await?;
-    if let Some(first) = before.first() {
-        twice(transaction, &recalled, first).await?;
+    mark_recalled(transaction, recalled.parked.0).await?;
+    if let Some(first) = earlier_recalls.first() {
+        report_recalled_twice(transaction, &recalled, first).await?;
     }
     Ok(ApplyOutcome::Applied)
 }
 
-async fn twice(
+async fn report_recalled_twice(
     transaction: &DatabaseTransaction,
     recalled: &ParkedRecalled,
     first: &parked_recall::Model,
@@ -109,6 +110,7 @@ async fn twice(
          goods they are.",
         first.sequence, first.store, first.till, recalled.by_sequence, recalled.store, recalled.till,
     );
+
     let place = (recalled.store.to_string(), i64::from(recalled.till.0));
     let at_ms = recalled.at.timestamp_millis();
     let about = recalled.parked.to_string();

@@ -31,14 +31,21 @@ impl std::ops::AddAssign for ReturnedTotal {
     }
 }
 
+/// Names what one return takes back of one line of a sale.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct ReturnKey {
+    sale: Uuid,
+    line: i64,
+    by_receipt: Uuid,
+}
+
 #[derive(Default)]
 pub(super) struct ReturnChanges {
     /// The sales in this batch, and those that its returns refer to.
     sales: HashMap<Uuid, Receipt>,
-    /// Keyed by sale, line and return.
-    back: BTreeMap<(Uuid, i64, Uuid), ReturnedTotal>,
+    lines: BTreeMap<ReturnKey, ReturnedTotal>,
     /// The latest return of each sale.
-    brought_by: HashMap<Uuid, Receipt>,
+    latest_returns: HashMap<Uuid, Receipt>,
     /// Returns that name their sale by its fiscal document.
     by_fiscal: Vec<Receipt>,
 }
@@ -51,38 +58,40 @@ impl ReturnChanges {
             }
             (ReceiptKind::Return, None) if receipt.of_fiscal.is_some() => self.by_fiscal.push(receipt),
             (ReceiptKind::Return, None) => {}
-            (ReceiptKind::Return, Some(of)) => {
-                let mut rounding = receipt.rounding;
-                for line in receipt.lines.iter().filter(|line| !line.voided) {
-                    let Some(of_line) = line.of_line else { continue };
-                    // The first line with an amount has the rounding of the refund, which is not for its goods.
-                    let amount = if line.amount.is_positive() {
-                        line.amount - std::mem::take(&mut rounding)
-                    } else {
-                        line.amount
-                    };
-                    let back = ReturnedTotal { quantity: line.quantity.thousandths(), amount: amount.minor() };
-                    *self.back.entry((of.0, i64::from(of_line), receipt.uid.0)).or_default() += back;
-                }
-                self.brought_by.insert(of.0, receipt);
-            }
+            (ReceiptKind::Return, Some(sale)) => self.add_return(sale.0, receipt),
         }
+    }
+
+    fn add_return(&mut self, sale: Uuid, receipt: Receipt) {
+        let mut rounding = receipt.rounding;
+        for line in receipt.lines.iter().filter(|line| !line.voided) {
+            let Some(of_line) = line.of_line else { continue };
+            // The first line with an amount has the rounding of the refund, which is not for its goods.
+            let amount =
+                if line.amount.is_positive() { line.amount - std::mem::take(&mut rounding) } else { line.amount };
+            let returned = ReturnedTotal { quantity: line.quantity.thousandths(), amount: amount.minor() };
+            let key = ReturnKey { sale, line: i64::from(of_line), by_receipt: receipt.uid.0 };
+            *self.lines.entry(key).or_default() += returned;
+        }
+        self.latest_returns.insert(sale, receipt);
     }
 
     /// Call after the batch's receipts have been written.
     pub(super) async fn write(mut self, transaction: &DatabaseTransaction) -> Result<(), DbErr> {
         let arrived: HashSet<Uuid> = self.sales.keys().copied().collect();
         let pairs = fiscal::pairs(transaction, &self.sales, &self.by_fiscal).await?;
-        let wanted = self.brought_by.keys().copied().chain(pairs.keys().map(|(sale, _)| *sale));
+        let wanted = self.latest_returns.keys().copied().chain(pairs.keys().map(|(sale, _)| *sale));
         let missing: BTreeSet<Uuid> = wanted.filter(|uid| !self.sales.contains_key(uid)).collect();
         self.sales.extend(load(transaction, missing.into_iter().collect()).await?);
         self.allocate_to_lines(transaction, pairs).await?;
+
         let mut rows: Vec<Value> = Vec::new();
-        for ((uid, line, by), back) in &self.back {
-            rows.extend([Value::from(*uid), (*line).into(), (*by).into(), back.quantity.into(), back.amount.into()]);
+        for (key, returned) in &self.lines {
+            rows.extend([Value::from(key.sale), key.line.into(), key.by_receipt.into()]);
+            rows.extend([returned.quantity, returned.amount].map(Value::from));
         }
         bulk::write(transaction, &RETURNED_LINE, rows).await?;
-        self.look_for_too_much(transaction, &arrived).await
+        self.report_excess(transaction, &arrived).await
     }
 
     /// Allocate returns by fiscal document to the lines of their sales.
@@ -94,40 +103,44 @@ impl ReturnChanges {
         if pairs.is_empty() {
             return Ok(());
         }
+
         let sales: BTreeSet<Uuid> = pairs.keys().map(|(sale, _)| *sale).collect();
-        let mut already: BTreeMap<(Uuid, i64), ReturnedTotal> = BTreeMap::new();
+        let mut returned_so_far: BTreeMap<(Uuid, i64), ReturnedTotal> = BTreeMap::new();
         for row in rows_of(transaction, sales.into_iter().collect()).await? {
-            *already.entry((row.receipt, row.line)).or_default() +=
+            *returned_so_far.entry((row.receipt, row.line)).or_default() +=
                 ReturnedTotal { quantity: row.quantity, amount: row.amount };
         }
-        for ((sale, line, _), back) in &self.back {
-            *already.entry((*sale, *line)).or_default() += *back;
+        for (key, returned) in &self.lines {
+            *returned_so_far.entry((key.sale, key.line)).or_default() += *returned;
         }
+
         for ((uid, by), receipt) in pairs {
             let Some(sale) = self.sales.get(&uid) else { continue };
-            for (line, back) in fiscal::spread(sale, &receipt, |line| already.get(&(uid, line)).copied()) {
-                *already.entry((uid, line)).or_default() += back;
-                *self.back.entry((uid, line, by)).or_default() += back;
+            let parts = fiscal::allocate(sale, &receipt, |line| returned_so_far.get(&(uid, line)).copied());
+            for (line, returned) in parts {
+                *returned_so_far.entry((uid, line)).or_default() += returned;
+                *self.lines.entry(ReturnKey { sale: uid, line, by_receipt: by }).or_default() += returned;
             }
-            self.brought_by.insert(uid, receipt);
+            self.latest_returns.insert(uid, receipt);
         }
         Ok(())
     }
 
-    async fn look_for_too_much(&self, transaction: &DatabaseTransaction, arrived: &HashSet<Uuid>) -> Result<(), DbErr> {
-        let touched: HashSet<(Uuid, i64)> = self.back.keys().map(|(sale, line, _)| (*sale, *line)).collect();
-        let mut all: BTreeMap<(Uuid, i64), Vec<returned_line::Model>> = BTreeMap::new();
+    async fn report_excess(&self, transaction: &DatabaseTransaction, arrived: &HashSet<Uuid>) -> Result<(), DbErr> {
+        let touched: HashSet<(Uuid, i64)> = self.lines.keys().map(|key| (key.sale, key.line)).collect();
+        let mut rows_by_line: BTreeMap<(Uuid, i64), Vec<returned_line::Model>> = BTreeMap::new();
         for row in rows_of(transaction, self.sales.keys().copied().collect()).await? {
             if arrived.contains(&row.receipt) || touched.contains(&(row.receipt, row.line)) {
-                all.entry((row.receipt, row.line)).or_default().push(row);
+                rows_by_line.entry((row.receipt, row.line)).or_default().push(row);
             }
         }
+
         let mut incidents: Vec<Value> = Vec::new();
-        for ((uid, line), back) in all {
+        for ((uid, line), returned) in rows_by_line {
             let Some(sale) = self.sales.get(&uid) else { continue };
             // Attribute it to the return that exceeded the sale, or to the sale if that arrived last.
-            let cause = self.brought_by.get(&uid).unwrap_or(sale);
-            if let Some(row) = excess::incident(transaction, sale, line, &back, cause).await? {
+            let cause = self.latest_returns.get(&uid).unwrap_or(sale);
+            if let Some(row) = excess::incident(transaction, sale, line, &returned, cause).await? {
                 incidents.extend(row);
             }
         }
@@ -138,9 +151,9 @@ impl ReturnChanges {
 /// All returned lines of these sales so far.
 async fn rows_of(transaction: &DatabaseTransaction, sales: Vec<Uuid>) -> Result<Vec<returned_line::Model>, DbErr> {
     let mut rows = Vec::new();
-    for some in sales.chunks(VARIABLES_MAX) {
-        let of = returned_line::Column::Receipt.is_in(some.to_vec());
-        rows.extend(returned_line::Entity::find().filter(of).fetch_all(transaction).await?);
+    for chunk in sales.chunks(VARIABLES_MAX) {
+        let of_sales = returned_line::Column::Receipt.is_in(chunk.to_vec());
+        rows.extend(returned_line::Entity::find().filter(of_sales).fetch_all(transaction).await?);
     }
     Ok(rows)
 }
@@ -148,8 +161,8 @@ async fn rows_of(transaction: &DatabaseTransaction, sales: Vec<Uuid>) -> Result<
 /// Load the closed receipts among `uids`.
 async fn load(transaction: &DatabaseTransaction, uids: Vec<Uuid>) -> Result<HashMap<Uuid, Receipt>, DbErr> {
     let mut receipts = HashMap::new();
-    for some in uids.chunks(VARIABLES_MAX) {
-        let found = crate::find_receipt::by_uids(transaction, some).await?;
+    for chunk in uids.chunks(VARIABLES_MAX) {
+        let found = crate::find_receipt::by_uids(transaction, chunk).await?;
         for row in found.into_iter().filter(|row| crate::find_receipt::is_closed(&row.kind)) {
             match Receipt::from_stored(&row.body) {
                 Ok(receipt) => {

@@ -10,16 +10,14 @@ use migrations::trade::{cash_movement, shift};
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, NotSet, QueryFilter, Set};
 use uuid::Uuid;
 
-fn key(store: &str, till: u32, shift: u32) -> (String, i64, i64) {
-    (store.to_owned(), i64::from(till), i64::from(shift))
-}
-
 fn offset(at: DateTime<FixedOffset>) -> i64 {
     i64::from(at.offset().local_minus_utc())
 }
 
 pub(super) async fn opened(transaction: &DatabaseTransaction, opened: ShiftOpened) -> Result<ApplyOutcome, DbErr> {
-    let (store, till, number) = key(opened.store.as_str(), opened.till.0, opened.shift);
+    let store = opened.store.as_str().to_owned();
+    let till = i64::from(opened.till.0);
+    let number = i64::from(opened.shift);
     let found = shift::Entity::find_by_id((store.clone(), till, number)).fetch_optional(transaction).await?;
     if found.as_ref().is_some_and(|row| row.opened_ms.is_some()) {
         return Ok(ApplyOutcome::Duplicate);
@@ -34,6 +32,7 @@ pub(super) async fn opened(transaction: &DatabaseTransaction, opened: ShiftOpene
         update_shift(transaction, &stored, opening).await?;
         return Ok(ApplyOutcome::Applied);
     }
+
     let row = shift::ActiveModel {
         store: Set(store),
         till: Set(till),
@@ -57,11 +56,14 @@ pub(super) async fn opened(transaction: &DatabaseTransaction, opened: ShiftOpene
 
 pub(super) async fn closed(transaction: &DatabaseTransaction, closed: ShiftClosed) -> Result<ApplyOutcome, DbErr> {
     let totals = &closed.totals;
-    let (store, till, number) = key(closed.store.as_str(), closed.till.0, totals.shift);
+    let store = closed.store.as_str().to_owned();
+    let till = i64::from(closed.till.0);
+    let number = i64::from(totals.shift);
     let found = shift::Entity::find_by_id((store.clone(), till, number)).fetch_optional(transaction).await?;
     if found.as_ref().is_some_and(|row| row.closed_ms.is_some()) {
         return Ok(ApplyOutcome::Duplicate);
     }
+
     let row = shift::ActiveModel {
         store: Set(store),
         till: Set(till),
@@ -112,12 +114,12 @@ pub(super) async fn cash_moved(
     if cash_movement::Entity::find_by_id(document).fetch_optional(transaction).await?.is_some() {
         return Ok(ApplyOutcome::Duplicate);
     }
-    let (store, till, number) = key(moved.store.as_str(), moved.till.0, moved.shift);
+
     let row = cash_movement::ActiveModel {
         document: Set(document),
-        store: Set(store),
-        till: Set(till),
-        shift: Set(number),
+        store: Set(moved.store.as_str().to_owned()),
+        till: Set(i64::from(moved.till.0)),
+        shift: Set(i64::from(moved.shift)),
         at_ms: Set(moved.at.timestamp_millis()),
         operator: Set(moved.operator.0),
         amount: Set(moved.amount.minor()),

@@ -12,7 +12,7 @@ use messages::v1::receipt::Receipt;
 use migrations::trade::till_state::{Column, Entity, Model};
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, Value};
 
-use super::page::whole;
+use super::stored_sequence;
 
 pub(super) struct TillStates {
     states: BTreeMap<(String, i64), Model>,
@@ -40,7 +40,7 @@ impl TillStates {
         self.states.get(&(store.to_owned(), till.into())).is_some_and(|state| state.shift > 0)
     }
 
-    fn of(&mut self, store: &str, till: u32) -> &mut Model {
+    fn state_mut(&mut self, store: &str, till: u32) -> &mut Model {
         let key = (store.to_owned(), i64::from(till));
         self.changed.insert(key.clone());
         self.states.entry(key).or_insert_with(|| Model {
@@ -56,14 +56,14 @@ impl TillStates {
     }
 
     /// A cancelled or parked receipt used up a number.
-    pub(super) fn number(&mut self, receipt: &Receipt) {
-        let state = self.of(receipt.store.as_str(), receipt.till.0);
-        state.last_sequence = state.last_sequence.max(whole(receipt.sequence));
+    pub(super) fn number_used(&mut self, receipt: &Receipt) {
+        let state = self.state_mut(receipt.store.as_str(), receipt.till.0);
+        state.last_sequence = state.last_sequence.max(stored_sequence(receipt.sequence));
     }
 
-    pub(super) fn receipt(&mut self, receipt: &Receipt) {
-        let sequence = whole(receipt.sequence);
-        let state = self.of(receipt.store.as_str(), receipt.till.0);
+    pub(super) fn receipt_closed(&mut self, receipt: &Receipt) {
+        let sequence = stored_sequence(receipt.sequence);
+        let state = self.state_mut(receipt.store.as_str(), receipt.till.0);
         if sequence > state.last_sequence {
             state.last_sequence = sequence;
             state.last_receipt_ms = receipt.at.timestamp_millis();
@@ -73,7 +73,7 @@ impl TillStates {
     }
 
     pub(super) fn shift_opened(&mut self, opened: &ShiftOpened) {
-        let state = self.of(opened.store.as_str(), opened.till.0);
+        let state = self.state_mut(opened.store.as_str(), opened.till.0);
         if i64::from(opened.shift) > state.shift {
             state.shift = i64::from(opened.shift);
             state.shift_open = true;
@@ -83,7 +83,7 @@ impl TillStates {
 
     pub(super) fn shift_closed(&mut self, closed: &ShiftClosed) {
         let shift = i64::from(closed.totals.shift);
-        let state = self.of(closed.store.as_str(), closed.till.0);
+        let state = self.state_mut(closed.store.as_str(), closed.till.0);
         if shift >= state.shift {
             state.shift = shift;
             state.shift_open = false;

@@ -1,4 +1,4 @@
-//! What a snapshot of the chain tells one visitor at one moment: only their stores, and "unknown" where data is old.
+//! Shows a snapshot of the chain to one visitor at one moment: only their stores, and "unknown" where data is old.
 
 use std::collections::BTreeMap;
 
@@ -15,6 +15,12 @@ pub enum ContactStatus {
     Unknown,
     /// The store was closed today, and has delivered everything.
     Closed,
+}
+
+impl ContactStatus {
+    fn from_connected(is_connected: bool) -> ContactStatus {
+        if is_connected { ContactStatus::Online } else { ContactStatus::Offline }
+    }
 }
 
 #[derive(Debug)]
@@ -68,7 +74,7 @@ impl TradeNow {
         ChainView {
             now_ms,
             stale_ms,
-            stores: stores.map(|store| self.store_view(store, stale_ms.is_some())).collect(),
+            stores: stores.map(|store| self.store_view(store, stale_ms)).collect(),
             incidents: sum(&self.incidents),
             parked: sum(&self.parked),
         }
@@ -78,36 +84,54 @@ impl TradeNow {
         self.directory.is_closed(&store.code) && store.unsent() == 0 && store.tills.iter().all(|till| !till.shift_open)
     }
 
-    fn store_view<'a>(&'a self, now: &'a StoreNow, is_stale: bool) -> StoreView<'a> {
-        let known = |is_online| if is_online { ContactStatus::Online } else { ContactStatus::Offline };
-        let (contact, since_ms) = match is_stale {
-            true => (ContactStatus::Unknown, Some(self.at_ms)),
-            false if self.is_wound_up(now) => (ContactStatus::Closed, None),
-            false => (known(now.is_online()), now.link.as_ref().map(|link| link.since_ms)),
+    fn store_view<'a>(&'a self, store: &'a StoreNow, stale_ms: Option<i64>) -> StoreView<'a> {
+        let contact = if stale_ms.is_some() {
+            ContactStatus::Unknown
+        } else if self.is_wound_up(store) {
+            ContactStatus::Closed
+        } else {
+            ContactStatus::from_connected(store.is_online())
         };
-        let report = now.presence();
-        let is_reported = contact == ContactStatus::Online && report.is_some_and(|report| report.is_valid(self.at_ms));
-        let links = report.map_or(&[][..], |report| &report.tills);
+        let since_ms = match contact {
+            ContactStatus::Unknown => stale_ms,
+            ContactStatus::Closed => None,
+            ContactStatus::Online | ContactStatus::Offline => store.link.as_ref().map(|link| link.since_ms),
+        };
+
+        let tills = self.till_numbers(store).into_iter().map(|number| self.till_view(store, contact, number)).collect();
+        StoreView { now: store, name: self.directory.store_name(&store.code), contact, since_ms, tills }
+    }
+
+    /// Lists the tills that have sent documents or that the store reports, except for closed ones.
+    fn till_numbers(&self, store: &StoreNow) -> Vec<i64> {
         // Tills of other systems have no link, so they are never offline.
-        let own = now.tills.iter().filter(|till| till.till < i64::from(FIRST_FOREIGN_TILL.0));
-        let numbers = own.map(|till| till.till).chain(links.iter().map(|link| i64::from(link.till)));
-        let mut numbers: Vec<i64> = numbers.collect();
+        let own = store.tills.iter().map(|till| till.till).filter(|number| *number < i64::from(FIRST_FOREIGN_TILL.0));
+        let links = store.presence().map(|report| report.tills.as_slice()).unwrap_or_default();
+        let mut numbers: Vec<i64> = own.chain(links.iter().map(|link| i64::from(link.till))).collect();
         numbers.sort_unstable();
         numbers.dedup();
-        if let Some(store) = self.directory.stores.get(now.code.as_str()) {
-            let closed = self.directory.tills_of(&store.code).filter(|till| till.is_closed);
+
+        if let Some(record) = self.directory.stores.get(store.code.as_str()) {
+            let closed = self.directory.tills_of(&record.code).filter(|till| till.is_closed);
             let closed: Vec<i64> = closed.map(|till| i64::from(till.number.0)).collect();
-            numbers.retain(|number| !store.is_closed && !closed.contains(number));
+            numbers.retain(|number| !record.is_closed && !closed.contains(number));
         }
-        let till = |number: i64| {
-            let link = links.iter().find(|link| i64::from(link.till) == number);
-            let (contact, since_ms) = match is_reported {
-                true => (known(link.is_some_and(|link| link.connected)), link.map(|link| link.since_ms)),
-                false => (ContactStatus::Unknown, report.map(|report| report.at_ms)),
-            };
-            TillOverview { number, state: now.tills.iter().find(|till| till.till == number), contact, since_ms }
-        };
-        let tills = numbers.into_iter().map(till).collect();
-        StoreView { now, name: self.directory.store_name(&now.code), contact, since_ms, tills }
+        numbers
+    }
+
+    /// Only a current report of a store that is online says whether its tills are.
+    fn till_view<'a>(&self, store: &'a StoreNow, store_contact: ContactStatus, number: i64) -> TillOverview<'a> {
+        let state = store.tills.iter().find(|till| till.till == number);
+        match store.presence() {
+            Some(report) if store_contact == ContactStatus::Online && report.is_valid(self.at_ms) => {
+                let link = report.tills.iter().find(|link| i64::from(link.till) == number);
+                let contact = ContactStatus::from_connected(link.is_some_and(|link| link.connected));
+                TillOverview { number, state, contact, since_ms: link.map(|link| link.since_ms) }
+            }
+            outdated => {
+                let since_ms = outdated.map(|report| report.at_ms);
+                TillOverview { number, state, contact: ContactStatus::Unknown, since_ms }
+            }
+        }
     }
 }

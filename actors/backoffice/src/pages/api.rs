@@ -34,7 +34,7 @@ async fn report(
     name: Path<String>,
     query: Query<ReportQuery>,
 ) -> JsonResult<Vec<BTreeMap<String, CellValue>>> {
-    Ok(JsonResponse::unchecked(query.into_inner().export(&page, &name, true).await?))
+    Ok(JsonResponse::unchecked(query.into_inner().export_to_api(&page, &name).await?))
 }
 
 #[derive(Default)]
@@ -46,6 +46,7 @@ struct ParameterUse {
 fn describe_reports(operation: &mut OperationDoc<'_>) {
     operation.note("A report refuses parameters that it does not take, and may need a further right.");
     operation.table_files();
+
     let mut names = Vec::new();
     let mut parameters = BTreeMap::<&str, ParameterUse>::new();
     for spec in operation.reports.all().iter().map(|report| report.spec) {
@@ -57,6 +58,7 @@ fn describe_reports(operation: &mut OperationDoc<'_>) {
             used.values.extend(parameter.values);
         }
     }
+
     operation.path_parameter("name", json!({ "type": "string", "enum": names }));
     for (name, ParameterUse { reports, values }) in parameters {
         let mut schema = match name {

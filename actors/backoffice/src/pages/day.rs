@@ -4,6 +4,7 @@ use actix_web::web::Query;
 use chrono::{Days, NaiveDate};
 use domain::money::Money;
 use futures_util::try_join;
+use messages::v1::business::Directory;
 use serde::Deserialize;
 use web::address::with_query;
 use web::forms::lenient::Lenient;
@@ -18,7 +19,7 @@ use web::site::Figure;
 use web::texts::{Localizer, NOTHING};
 
 use super::query::{link, refused_in};
-use super::{TradeState, drill, reports, sales};
+use super::{TradeState, drill, report_view, reports, sales};
 use crate::reports::cashiers::CashiersReport;
 use crate::reports::compare::{CompareReport, average};
 
@@ -30,31 +31,40 @@ pub(super) fn address(store: &str, day: Option<NaiveDate>) -> String {
 
 /// The sum of a column in the first `rows` rows.
 fn sum(hours: &ReportTable, column: &str, rows: usize) -> i64 {
-    let cells = hours.column(column).into_iter().flat_map(|at| hours.rows.iter().take(rows).map(move |row| &row[at]));
+    let Some(column) = hours.column(column) else { return 0 };
     let number = |cell: &ReportCell| match cell {
         ReportCell::Money(amount) => amount.minor(),
         _ => cell.to_string().parse().unwrap_or(0),
     };
-    cells.map(number).sum()
+    hours.rows.iter().take(rows).map(|row| number(&row[column])).sum()
 }
 
 /// A day that is not over is compared up to its last hour with a receipt.
 fn figures(l10n: &Localizer, hours: &ReportTable, is_today: bool) -> Vec<Figure> {
-    let sold =
-        hours.column("receipts").and_then(|at| hours.rows.iter().rposition(|row| row[at] != ReportCell::Count(0)));
-    let rows = sold.filter(|_| is_today).map_or(usize::MAX, |last| last + 1);
-    let [net, receipts] =
-        ["net", "receipts"].map(|name| [sum(hours, name, rows), sum(hours, &format!("{name}_before"), rows)]);
-    let money = |minor: Option<i64>| minor.map_or(NOTHING.to_owned(), |minor| l10n.money(Money::from_minor(minor)));
-    let figure = |name: &str, [now, before]: [String; 2]| {
-        let note = if rows < hours.rows.len() { "day-before-so-far" } else { "day-before" };
-        (l10n.tr(name), now, l10n.tr_with(note, [("value", before.into())]))
+    let rows = match last_hour_with_receipts(hours) {
+        Some(last) if is_today => last + 1,
+        _ => hours.rows.len(),
     };
+    let net = sum(hours, "net", rows);
+    let net_before = sum(hours, "net_before", rows);
+    let receipts = sum(hours, "receipts", rows);
+    let receipts_before = sum(hours, "receipts_before", rows);
+
+    let note = if rows < hours.rows.len() { "day-before-so-far" } else { "day-before" };
+    let figure = |name, now, before: String| (l10n.tr(name), now, l10n.tr_with(note, [("value", before.into())]));
+    let money = |minor| l10n.money(Money::from_minor(minor));
+    let basket = |net, receipts| average(net, receipts).map_or(NOTHING.to_owned(), money);
     vec![
-        figure("column-net", net.map(|net| money(Some(net)))),
-        figure("column-receipts", receipts.map(|count| l10n.count(count))),
-        figure("column-basket", [0, 1].map(|nth| money(average(net[nth], receipts[nth])))),
+        figure("column-net", money(net), money(net_before)),
+        figure("column-receipts", l10n.count(receipts), l10n.count(receipts_before)),
+        figure("column-basket", basket(net, receipts), basket(net_before, receipts_before)),
     ]
+}
+
+/// Returns the index of its row.
+fn last_hour_with_receipts(hours: &ReportTable) -> Option<usize> {
+    let receipts = hours.column("receipts")?;
+    hours.rows.iter().rposition(|row| row[receipts] != ReportCell::Count(0))
 }
 
 fn filter(page: &Page<ViewSales, TradeState>, store: &str, day: NaiveDate, today: NaiveDate) -> Section {
@@ -64,9 +74,10 @@ fn filter(page: &Page<ViewSales, TradeState>, store: &str, day: NaiveDate, today
     let stores = store_choices(&now.directory, codes.chain(Some(store).filter(|code| !code.is_empty())), &[store]);
     let stores = Vec::from_iter([choice("", l10n.tr("report-all-stores"))].into_iter().chain(stores));
     let mut fields = vec![Field::new("day", l10n.tr("column-day"), FieldKind::Day).with(day.to_string())];
-    fields.extend(
-        (stores.len() > 2).then(|| Field::new("store", l10n.tr("column-store"), FieldKind::Choice(stores)).with(store)),
-    );
+    if stores.len() > 2 {
+        fields.push(Field::new("store", l10n.tr("column-store"), FieldKind::Choice(stores)).with(store));
+    }
+
     let before = day.checked_sub_days(Days::new(7)).unwrap_or(day);
     let mut section =
         Section::new(l10n.tr_with("day-title", [("day", l10n.day(day).into()), ("before", l10n.day(before).into())]));
@@ -87,75 +98,106 @@ pub struct DayQuery {
 pub async fn page(page: Page<ViewSales, TradeState>, query: Query<Lenient<DayQuery>>) -> HttpResult {
     let l10n = &page.l10n;
     let store = query.store.as_str();
-    let typed = query.day.as_str();
-    let refused = |error| refused_in(l10n, error);
-    let stores = match store {
-        "" => page.principal.stores.clone(),
-        code => {
-            page.principal.require_store(code)?;
-            let id = code.parse().map_err(|_| HttpError::no_such_page())?;
-            StoreScope(vec![id])
-        }
-    };
+    let stores = chosen_stores(&page, store)?;
     let today = page.now.borrow().stores.iter().filter(|store| stores.has(&store.code)).map(|store| store.day).max();
     let today = today.unwrap_or_else(|| page.clock.now().date_naive());
-    let day = if typed.is_empty() {
-        today
-    } else {
-        typed.parse().map_err(|_| refused(ReportError::NotADay(typed.to_owned())))?
+    let day = match query.day.as_str() {
+        "" => today,
+        text => text.parse().map_err(|_| refused_in(l10n, ReportError::NotADay(text.to_owned())))?,
     };
-    let chosen = Some(store.to_owned()).filter(|store| !store.is_empty());
-    let of_day = ReportArguments {
+
+    let arguments = ReportArguments {
         from: Some(day),
         to: Some(day),
-        store: chosen,
+        store: (!store.is_empty()).then(|| store.to_owned()),
         allowed: stores.clone(),
         ..ReportArguments::default()
     };
     let directory = page.site.directory();
-    let section = |title: String, report: &str, made: &ReportTable, arguments: &ReportArguments| {
-        let mut table = reports::table(l10n, title, l10n.tr("sales-empty"), &made.with_names(&directory), |_| None);
-        drill::link_rows(&mut table, report, made, arguments);
-        let mut section = Section::of(table);
-        section
-            .links
-            .push((l10n.tr("day-other-periods"), link(&format!("{}/{report}", reports::PATH), arguments, None)));
-        section
-    };
-    let compared = async |by: &str| {
-        let arguments = ReportArguments { by: Some(by.to_owned()), ..of_day.clone() };
-        let made = CompareReport.run(&page.reader, &arguments).await.map_err(refused)?;
-        let title = l10n.tr_with("sales-by-what", [("by", l10n.tr(&format!("by-{by}")).into())]);
-        Ok::<_, HttpError>((section(title, CompareReport.spec().name, &made, &arguments), made))
-    };
+    let reports = DayReports { page: &page, directory: &directory, arguments };
+    let (mut by_hour, by_store) = try_join!(reports.compare("hour"), reports.compare("store"))?;
+    if let Some(chart) = sales::chart(l10n, "hour", &by_hour.data, &Default::default()) {
+        by_hour.section.html = format!(r#"<div class="chart" aria-hidden="true">{}</div>"#, chart.svg);
+    }
 
-    let ((mut hours, by_hour), (mut of_stores, by_store)) = try_join!(compared("hour"), compared("store"))?;
-    let chart = sales::chart(l10n, "hour", &by_hour, &Default::default());
-    hours.html = chart
-        .map(|(picture, _)| format!(r#"<div class="chart" aria-hidden="true">{picture}</div>"#))
-        .unwrap_or_default();
-    let mut sections = vec![filter(&page, store, day, today), hours];
-    if by_store.rows.len() > 1 {
-        for (drawn, row) in of_stores.table.iter_mut().flat_map(|table| &mut table.rows).zip(&by_store.rows) {
-            drawn[0].link = Some(address(&row[0].to_string(), Some(day)));
-        }
-        sections.push(of_stores.note(l10n.tr("day-choose-store")));
+    let mut sections = vec![filter(&page, store, day, today), by_hour.section];
+    if by_store.data.rows.len() > 1 {
+        sections.push(link_to_stores(by_store, day).note(l10n.tr("day-choose-store")));
     } else {
         for by in ["till", "group", "cashier"] {
-            sections.push(compared(by).await?.0);
+            sections.push(reports.compare(by).await?.section);
         }
-        let made = CashiersReport.run(&page.reader, &of_day).await.map_err(refused)?;
-        sections.push(section(CashiersReport.spec().title(l10n), CashiersReport.spec().name, &made, &of_day));
+        sections.push(reports.cashiers().await?);
     }
-    let mut figures = figures(l10n, &by_hour, day == today);
+
+    let mut figures = figures(l10n, &by_hour.data, day == today);
     if day == today {
         figures.extend(page.site.figures(l10n.language(), &stores));
     }
-    let called = if day == today { l10n.tr("day-menu") } else { l10n.day(day) };
-    let title = [directory.store_name(store), &called]
-        .into_iter()
-        .filter(|part| !part.is_empty())
-        .collect::<Vec<_>>()
-        .join(": ");
+    let day_name = if day == today { l10n.tr("day-menu") } else { l10n.day(day) };
+    let title = match directory.store_name(store) {
+        "" => day_name,
+        store_name => format!("{store_name}: {day_name}"),
+    };
     page.render_sheet(&title, PATH, &PageLayout { figures, sections, ..PageLayout::default() })
+}
+
+fn chosen_stores(page: &Page<ViewSales, TradeState>, code: &str) -> Result<StoreScope, HttpError> {
+    if code.is_empty() {
+        return Ok(page.principal.stores.clone());
+    }
+    page.principal.require_store(code)?;
+    let id = code.parse().map_err(|_| HttpError::no_such_page())?;
+    Ok(StoreScope(vec![id]))
+}
+
+fn link_to_stores(Comparison { mut section, data }: Comparison, day: NaiveDate) -> Section {
+    if let Some(table) = &mut section.table {
+        for (cells, row) in table.rows.iter_mut().zip(&data.rows) {
+            cells[0].link = Some(address(&row[0].to_string(), Some(day)));
+        }
+    }
+    section
+}
+
+/// Runs the reports of one day and turns them into sections of the page.
+struct DayReports<'a> {
+    page: &'a Page<ViewSales, TradeState>,
+    directory: &'a Directory,
+    arguments: ReportArguments,
+}
+
+struct Comparison {
+    section: Section,
+    data: ReportTable,
+}
+
+impl DayReports<'_> {
+    async fn compare(&self, by: &str) -> Result<Comparison, HttpError> {
+        let l10n = &self.page.l10n;
+        let arguments = ReportArguments { by: Some(by.to_owned()), ..self.arguments.clone() };
+        let data = CompareReport.run(&self.page.reader, &arguments).await.map_err(|error| refused_in(l10n, error))?;
+        let title = l10n.tr_with("sales-by-what", [("by", l10n.tr(&format!("by-{by}")).into())]);
+        Ok(Comparison { section: self.section(title, CompareReport.spec().name, &data, &arguments), data })
+    }
+
+    async fn cashiers(&self) -> Result<Section, HttpError> {
+        let l10n = &self.page.l10n;
+        let spec = CashiersReport.spec();
+        let data =
+            CashiersReport.run(&self.page.reader, &self.arguments).await.map_err(|error| refused_in(l10n, error))?;
+        Ok(self.section(spec.title(l10n), spec.name, &data, &self.arguments))
+    }
+
+    fn section(&self, title: String, report: &str, data: &ReportTable, arguments: &ReportArguments) -> Section {
+        let l10n = &self.page.l10n;
+        let mut table =
+            report_view::table(l10n, title, l10n.tr("sales-empty"), &data.with_names(self.directory), |_| None);
+        drill::link_rows(&mut table, report, data, arguments);
+
+        let mut section = Section::of(table);
+        let report_address = link(&format!("{}/{report}", reports::PATH), arguments, None);
+        section.links.push((l10n.tr("day-other-periods"), report_address));
+        section
+    }
 }

@@ -21,7 +21,7 @@ use web::table::{Cell, Table, TableOf};
 use web::texts::{Localizer, Texts};
 
 use super::TEXTS;
-use crate::days::{self, CloseError, ClosedDay, TillDaySales, TillNow, TillOfDay};
+use crate::days::{self, CloseError, ClosedDay, TillNow, TillOfDay};
 use crate::rights::CloseDays;
 
 const PATH: &str = "/days";
@@ -30,7 +30,7 @@ const DAYS_MAX: u64 = 40;
 /// An older day has a mistyped year.
 const CLOSED_YEARS_MAX: u32 = 20;
 
-/// What the page of a store is drawn from.
+/// The page of a store's business days works with this state.
 #[derive(Clone)]
 pub struct BusinessDaysState {
     pub store: StoreId,
@@ -63,7 +63,7 @@ struct DaysTemplate<'a> {
     /// The day in the form: the next one to close, or the one that was refused.
     next: Option<String>,
     refusal: Option<String>,
-    /// What was done.
+    /// This sentence confirms that a day was closed.
     done: Option<String>,
     days: Table,
     corrections: Table,
@@ -116,11 +116,13 @@ async fn close_day(page: &Page<CloseDays, BusinessDaysState>, typed: &str) -> Re
     if page.clock.now().date_naive().years_since(day) > Some(CLOSED_YEARS_MAX) {
         return Err(HttpError::against_rules(page.l10n.tr_with("days-long-ago", [("given", typed.into())])));
     }
+
     let mut peers = Vec::new();
     if !refresh_peers(&page.links, &mut peers).await {
         return Err(HttpError::busy(page.tr("days-tills-unknown")));
     }
     let tills: Vec<TillNow> = peers.iter().filter_map(till_now).collect();
+
     let now = page.clock.now();
     let at_ms = now.timestamp_millis();
     let by = page.principal.name.as_str();
@@ -153,29 +155,31 @@ fn refused<R>(page: &Page<R, BusinessDaysState>, error: CloseError) -> HttpError
 
 fn till_now(peer: &PeerStatus) -> Option<TillNow> {
     let till = i64::from(peer.till()?);
-    Some(TillNow { till, linked: peer.connected, all_here: peer.connected && peer.lag == 0 && peer.pending == 0 })
+    Some(TillNow { till, is_online: peer.connected, is_synced: peer.connected && peer.lag == 0 && peer.pending == 0 })
 }
 
 fn days_table<R>(page: &Page<R, BusinessDaysState>, days: &[ClosedDay]) -> Table {
     let l10n = &page.l10n;
-    let tills = |day: &ClosedDay| {
-        let away = day.tills.iter().filter(|till| !till.reported).map(|till| till_name(page, till.till));
-        match away.collect::<Vec<_>>().join(", ") {
-            none if none.is_empty() => Cell::text(l10n.tr("days-all-tills")).tone("good"),
-            away => Cell::text(l10n.tr_with("days-without-tills", [("tills", away.into())])).tone("bad"),
-        }
-    };
-    let net =
-        |day: &ClosedDay, of: fn(&TillOfDay) -> TillDaySales| day.tills.iter().map(|till| of(till).net()).sum::<i64>();
-    let then = |day: &ClosedDay| net(day, |till| till.at_closing);
+    let net_at_closing = |day: &ClosedDay| day.tills.iter().map(|till| till.at_closing.net()).sum::<i64>();
+    let net_now = |day: &ClosedDay| day.tills.iter().map(|till| till.now.net()).sum::<i64>();
     TableOf::new(l10n.tr("days-caption"), days)
         .text(l10n.tr("column-day"), |day| l10n.day(day.day))
         .text(l10n.tr("days-closed"), |day| l10n.time(day.closed_ms, &page.clock))
         .text(l10n.tr("days-closed-by"), |day| day.closed_by.clone())
-        .text(l10n.tr("days-tills-reported"), |day| tills(day))
-        .number(l10n.tr("days-net"), |day| money(l10n, then(day)))
-        .number(l10n.tr("days-corrected-by"), |day| money(l10n, net(day, |till| till.now) - then(day)))
+        .text(l10n.tr("days-tills-reported"), |day| reported_tills(page, day))
+        .number(l10n.tr("days-net"), |day| money(l10n, net_at_closing(day)))
+        .number(l10n.tr("days-corrected-by"), |day| money(l10n, net_now(day) - net_at_closing(day)))
         .or(l10n.tr("days-empty"))
+}
+
+fn reported_tills<R>(page: &Page<R, BusinessDaysState>, day: &ClosedDay) -> Cell {
+    let missing = day.tills.iter().filter(|till| !till.reported).map(|till| till_name(page, till.till));
+    let missing = missing.collect::<Vec<_>>().join(", ");
+    if missing.is_empty() {
+        Cell::text(page.l10n.tr("days-all-tills")).tone("good")
+    } else {
+        Cell::text(page.l10n.tr_with("days-without-tills", [("tills", missing.into())])).tone("bad")
+    }
 }
 
 /// One row for each till of each day to which something came after it was closed.

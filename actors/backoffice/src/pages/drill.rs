@@ -1,7 +1,7 @@
 //! Links from the rows of a report to the receipts that they sum up.
 
 use web::address::{escaped, with_query};
-use web::report::{ReportArguments, ReportTable};
+use web::report::{ReportArguments, ReportCell, ReportTable};
 use web::table::Table;
 
 const RECEIPTS: &str = "/receipts";
@@ -22,13 +22,19 @@ const KEYS: [(&str, &str); 11] = [
 /// The first of these columns that a report has carries the link.
 const LINKED: [&str; 7] = ["number", "receipt", "receipts", "lines", "net", "shift", "hour"];
 
-/// The receipts of the report's days and store. Of two values of a name the first counts.
+/// Returns the address of a search for receipts. The report's days and store apply unless `pairs` name others.
 pub(super) fn receipts(arguments: &ReportArguments, mut pairs: Vec<(&str, String)>) -> String {
-    let period =
-        [("from", arguments.from), ("to", arguments.to)].map(|(name, day)| (name, day.map(|day| day.to_string())));
-    for (name, value) in period.into_iter().chain([("store", arguments.store.clone())]) {
-        let is_open = pairs.iter().all(|(known, _)| *known != name);
-        pairs.extend(value.filter(|_| is_open).map(|value| (name, value)));
+    let defaults = [
+        ("from", arguments.from.map(|day| day.to_string())),
+        ("to", arguments.to.map(|day| day.to_string())),
+        ("store", arguments.store.clone()),
+    ];
+    for (name, value) in defaults {
+        if let Some(value) = value
+            && pairs.iter().all(|(known, _)| *known != name)
+        {
+            pairs.push((name, value));
+        }
     }
     with_query(RECEIPTS, pairs.iter().map(|(name, value)| (*name, value.as_str())))
 }
@@ -46,42 +52,67 @@ const KINDS: [(&str, &str); 3] = [
     ("voided_lines", "with_voids"),
 ];
 
-pub(super) fn link_rows(table: &mut Table, report: &str, made: &ReportTable, arguments: &ReportArguments) {
-    for (column, kind) in KINDS.into_iter().filter_map(|(name, kind)| Some((made.column(name)?, kind))) {
-        for (drawn, row) in table.rows.iter_mut().zip(&made.rows) {
-            drawn[column].link =
-                Some(receipts(arguments, vec![("cashier", row[0].to_string()), ("kind", kind.to_owned())]));
-        }
-    }
-    let Some((name, linked)) = LINKED.into_iter().find_map(|name| Some((name, made.column(name)?))) else { return };
-    for (drawn, row) in table.rows.iter_mut().zip(&made.rows) {
-        let cell = |name: &str| made.column(name).map(|column| row[column].to_string());
+pub(super) fn link_rows(table: &mut Table, report: &str, data: &ReportTable, arguments: &ReportArguments) {
+    link_cashier_columns(table, data, arguments);
 
-        drawn[linked].link = match name {
-            "number" => match ["store", "till", "number"].map(cell) {
-                [Some(store), Some(till), Some(number)] => {
-                    let parts = [store.as_str(), &till, &number];
-                    (!parts.contains(&"")).then(|| receipt_address(parts.into_iter()))
-                }
-                _ => None,
-            },
-            "receipt" => cell(name).filter(|key| key.contains('/')).map(|key| receipt_address(key.split('/'))),
-            _ => {
-                let mut pairs: Vec<_> =
-                    KEYS.into_iter().filter_map(|(column, name)| Some((name, cell(column)?))).collect();
-                // The operator in a shift's row is only one of those who sold in it.
-                if made.column("shift").is_some() {
-                    pairs.retain(|(name, _)| *name != "cashier");
-                }
-                // Grouped by till, the key is "S1/2".
-                if let Some((store, till)) = cell("till").as_ref().and_then(|key| key.split_once('/')) {
-                    pairs = vec![("store", store.to_owned()), ("till", till.to_owned())];
-                }
-                pairs.extend(cell("vat").filter(|_| made.column("vat") == Some(0)).map(|rate| ("vat", rate)));
-                pairs.push(("kind", if report.starts_with("voids") { "with_voids" } else { "closed" }.to_owned()));
-                // Items without a group, and receipts that are no longer kept, cannot be searched for.
-                pairs.iter().all(|(_, value)| !value.is_empty()).then(|| receipts(arguments, pairs))
-            }
+    let Some((name, column)) = LINKED.into_iter().find_map(|name| Some((name, data.column(name)?))) else { return };
+    for (cells, values) in table.rows.iter_mut().zip(&data.rows) {
+        let row = NamedRow { data, values };
+        cells[column].link = match name {
+            "number" => numbered_receipt(&row),
+            "receipt" => row.text(name).filter(|key| key.contains('/')).map(|key| receipt_address(key.split('/'))),
+            _ => summed_receipts(&row, report, arguments),
         };
     }
+}
+
+fn link_cashier_columns(table: &mut Table, data: &ReportTable, arguments: &ReportArguments) {
+    for (name, kind) in KINDS {
+        let Some(column) = data.column(name) else { continue };
+        for (cells, values) in table.rows.iter_mut().zip(&data.rows) {
+            let pairs = vec![("cashier", values[0].to_string()), ("kind", kind.to_owned())];
+            cells[column].link = Some(receipts(arguments, pairs));
+        }
+    }
+}
+
+/// Finds the values of a report's row by the names of their columns.
+struct NamedRow<'a> {
+    data: &'a ReportTable,
+    values: &'a [ReportCell],
+}
+
+impl NamedRow<'_> {
+    fn text(&self, column: &str) -> Option<String> {
+        Some(self.values[self.data.column(column)?].to_string())
+    }
+}
+
+fn numbered_receipt(row: &NamedRow<'_>) -> Option<String> {
+    let parts = [row.text("store")?, row.text("till")?, row.text("number")?];
+    if parts.iter().any(String::is_empty) {
+        return None;
+    }
+    Some(receipt_address(parts.iter().map(String::as_str)))
+}
+
+fn summed_receipts(row: &NamedRow<'_>, report: &str, arguments: &ReportArguments) -> Option<String> {
+    let mut pairs: Vec<_> = KEYS.into_iter().filter_map(|(column, name)| Some((name, row.text(column)?))).collect();
+    // The operator in a shift's row is only one of those who sold in it.
+    if row.data.column("shift").is_some() {
+        pairs.retain(|(name, _)| *name != "cashier");
+    }
+    // Grouped by till, the key is "S1/2".
+    if let Some((store, till)) = row.text("till").as_ref().and_then(|key| key.split_once('/')) {
+        pairs = vec![("store", store.to_owned()), ("till", till.to_owned())];
+    }
+    // Only the first column holds a rate; a later one of this name holds an amount.
+    if row.data.column("vat") == Some(0) {
+        pairs.push(("vat", row.values[0].to_string()));
+    }
+    let kind = if report.starts_with("voids") { "with_voids" } else { "closed" };
+    pairs.push(("kind", kind.to_owned()));
+
+    // Items without a group, and receipts that are no longer kept, cannot be searched for.
+    pairs.iter().all(|(_, value)| !value.is_empty()).then(|| receipts(arguments, pairs))
 }

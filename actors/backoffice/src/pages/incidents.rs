@@ -30,6 +30,7 @@ pub async fn page(page: Page<ViewStores, TradeState>) -> HttpResult {
     let directory = page.site.directory();
     let found = incidents::newest(&page.reader, stores.only(), SHOWN_MAX).await.map_err(HttpError::internal)?;
     let waiting = parked::list(&page.reader, stores.only(), SHOWN_MAX).await.map_err(HttpError::internal)?;
+
     let incidents = TableOf::new(l10n.tr("incidents-title"), found)
         .text(l10n.tr("incidents-when"), |incident| l10n.time(incident.at_ms, &clock.of_store(&incident.store)))
         .text(l10n.tr("column-till"), |incident| match incident.till {
@@ -39,6 +40,7 @@ pub async fn page(page: Page<ViewStores, TradeState>) -> HttpResult {
         .text(l10n.tr("incidents-what"), |incident| l10n.word(&incident.kind))
         .text(l10n.tr("incidents-details"), |incident| Cell::text(incident.text.as_str()).tone("wide"))
         .or(l10n.tr("incidents-none"));
+
     let parked = TableOf::new(l10n.tr("parked-title"), waiting)
         .text(l10n.tr("column-till"), |document| directory.node_name(&document.origin.to_string()))
         .number(l10n.tr("parked-document"), |document| document.sequence.to_string())
@@ -48,5 +50,6 @@ pub async fn page(page: Page<ViewStores, TradeState>) -> HttpResult {
         .number(l10n.tr("parked-tries"), |document| document.tries.to_string())
         .text(l10n.tr("parked-why"), |document| Cell::text(document.reason.as_str()).tone("wide"))
         .or(l10n.tr("parked-none"));
+
     page.render(&page.tr("incidents-menu"), PATH, &IncidentsTemplate { l10n, incidents, parked })
 }

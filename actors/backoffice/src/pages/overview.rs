@@ -59,17 +59,26 @@ struct HoursTemplate<'a> {
     table: Table,
 }
 
-fn fragments(l10n: &Localizer, now: &TradeNow, site: &Site, principal: &Principal) -> [Fragment; 4] {
+/// These parts of the page are replaced live.
+struct OverviewFragments {
+    warning: Fragment,
+    figures: Fragment,
+    hours: Fragment,
+    stores: Fragment,
+}
+
+fn fragments(l10n: &Localizer, now: &TradeNow, site: &Site, principal: &Principal) -> OverviewFragments {
     let now = &now.view(&principal.stores, site.clock.now_ms());
     let others = site.figures(l10n.language(), &principal.stores).into_iter();
     let others = others.map(|(name, value, note)| OverviewFigure { name, value, link: None, note });
-    let drawn = |name, html: askama::Result<String>| Fragment { name, html: html.unwrap_or_default() };
-    [
-        warning(l10n, &site.clock, now),
-        drawn("figures", FiguresTemplate { figures: figures(l10n, now).into_iter().chain(others).collect() }.render()),
-        drawn("hours", hours(l10n, now).render()),
-        drawn("stores", stores(l10n, now, principal.may(ViewSales)).render()),
-    ]
+    let fragment = |name, html: askama::Result<String>| Fragment { name, html: html.unwrap_or_default() };
+    let figures = figures(l10n, now).into_iter().chain(others).collect();
+    OverviewFragments {
+        warning: warning(l10n, &site.clock, now),
+        figures: fragment("figures", FiguresTemplate { figures }.render()),
+        hours: fragment("hours", hours(l10n, now).render()),
+        stores: fragment("stores", stores(l10n, now, principal.may(ViewSales)).render()),
+    }
 }
 
 fn figures(l10n: &Localizer, now: &ChainView<'_>) -> [OverviewFigure; 5] {
@@ -78,27 +87,24 @@ fn figures(l10n: &Localizer, now: &ChainView<'_>) -> [OverviewFigure; 5] {
     let online = now.stores.iter().filter(|store| store.contact == ContactStatus::Online).count();
     let stores = now.stores.iter().filter(|store| store.contact != ContactStatus::Closed).count();
     let is_current = now.stale_ms.is_none();
-    let known = |is_known, value| if is_known { value } else { l10n.tr("state-unknown") };
+    let or_unknown = |is_known, value| if is_known { value } else { l10n.tr("state-unknown") };
+
     let has_sales = sold.receipts > 0 || (is_current && online == stores);
     let returned = l10n.tr_with("overview-returned", [("amount", l10n.money(Money::from_minor(sold.returns)).into())]);
-    let linked = l10n.tr_with("overview-online-of", [("online", online.into()), ("stores", stores.into())]);
-    let tills = now.stores.iter().flat_map(|store| &store.tills);
-    let away = match (stores - online, tills.filter(|till| till.contact == ContactStatus::Offline).count()) {
-        _ if !is_current => String::new(),
-        (0, 0) => l10n.tr("overview-all-linked"),
-        (0, tills) => l10n.tr_with("overview-tills-offline", [("n", tills.into())]),
-        (away, _) => l10n.tr_with("overview-offline", [("n", away.into())]),
-    };
+    let online_text = l10n.tr_with("overview-online-of", [("online", online.into()), ("stores", stores.into())]);
+    let offline = if is_current { offline_note(l10n, now, stores - online) } else { String::new() };
+
     let is_complete = is_current && now.stores.iter().all(StoreView::is_complete);
     let waiting = unsent(l10n, now.stores.iter().map(|store| store.now.unsent()).sum(), is_complete);
     let parked = match now.parked {
         0 => l10n.tr("overview-none-parked"),
         parked => l10n.tr_with("overview-parked", [("n", parked.into())]),
     };
+
     [
-        figure("overview-net", known(has_sales, l10n.money(Money::from_minor(sold.net()))), days(l10n, now)),
-        figure("column-receipts", known(has_sales, l10n.count(sold.receipts)), returned),
-        figure("overview-online", known(is_current, linked), away),
+        figure("overview-net", or_unknown(has_sales, l10n.money(Money::from_minor(sold.net()))), days(l10n, now)),
+        figure("column-receipts", or_unknown(has_sales, l10n.count(sold.receipts)), returned),
+        figure("overview-online", or_unknown(is_current, online_text), offline),
         figure(
             "overview-unsent",
             waiting.text,
@@ -106,9 +112,21 @@ fn figures(l10n: &Localizer, now: &ChainView<'_>) -> [OverviewFigure; 5] {
         ),
         OverviewFigure {
             link: Some(incidents::PATH),
-            ..figure("incidents-menu", known(is_current, l10n.count(now.incidents)), parked)
+            ..figure("incidents-menu", or_unknown(is_current, l10n.count(now.incidents)), parked)
         },
     ]
+}
+
+/// Offline tills are mentioned only while all stores are online.
+fn offline_note(l10n: &Localizer, now: &ChainView<'_>, offline_stores: usize) -> String {
+    if offline_stores > 0 {
+        return l10n.tr_with("overview-offline", [("n", offline_stores.into())]);
+    }
+    let tills = now.stores.iter().flat_map(|store| &store.tills);
+    match tills.filter(|till| till.contact == ContactStatus::Offline).count() {
+        0 => l10n.tr("overview-all-linked"),
+        offline => l10n.tr_with("overview-tills-offline", [("n", offline.into())]),
+    }
 }
 
 /// The current business days of the stores that have tills.
@@ -128,11 +146,15 @@ fn hours<'a>(l10n: &'a Localizer, now: &ChainView<'_>) -> HoursTemplate<'a> {
     for (hour, sold) in now.stores.iter().flat_map(|store| &store.now.by_hour) {
         *sums.entry(*hour).or_default() += *sold;
     }
+
     // Include hours without sales, so that they show as gaps.
-    let hours = sums.first_key_value().zip(sums.last_key_value());
-    let hours = hours.map_or(0..0, |((first, _), (last, _))| *first..last + 1);
+    let hours = match (sums.keys().next(), sums.keys().next_back()) {
+        (Some(&first), Some(&last)) => first..last + 1,
+        _ => 0..0,
+    };
     let by_hour: Vec<(i64, TillDaySales)> =
         hours.map(|hour| (hour, sums.get(&hour).copied().unwrap_or_default())).collect();
+
     let net = |sold: &TillDaySales| Money::from_minor(sold.net());
     let labels = by_hour.iter().map(|(hour, _)| format!("{hour:02}")).collect();
     let amounts: Vec<Money> = by_hour.iter().map(|(_, sold)| net(sold)).collect();
@@ -163,13 +185,23 @@ fn stores(l10n: &Localizer, now: &ChainView<'_>, sees_sales: bool) -> Table {
 pub async fn page(page: Page<ViewOverview, TradeState>) -> HttpResult {
     let l10n = &page.l10n;
     let now = page.now.borrow().clone();
-    let [warning, figures, hours, stores] = fragments(l10n, &now, &page.site, &page.principal).map(|part| part.html);
-    let body = OverviewTemplate { l10n, warning, figures, hours, stores, sees_sales: page.may(ViewSales) };
+    let parts = fragments(l10n, &now, &page.site, &page.principal);
+    let body = OverviewTemplate {
+        l10n,
+        warning: parts.warning.html,
+        figures: parts.figures.html,
+        hours: parts.hours.html,
+        stores: parts.stores.html,
+        sees_sales: page.may(ViewSales),
+    };
     page.render_live(&page.tr("overview-menu"), PATH, LIVE, &body)
 }
 
 pub async fn live(page: Page<ViewOverview, TradeState>) -> HttpResult {
     let site = page.site.clone();
     let principal = page.principal.clone();
-    page.stream(page.now.clone(), move |l10n, now| fragments(l10n, now, &site, &principal).into())
+    page.stream(page.now.clone(), move |l10n, now| {
+        let parts = fragments(l10n, now, &site, &principal);
+        vec![parts.warning, parts.figures, parts.hours, parts.stores]
+    })
 }

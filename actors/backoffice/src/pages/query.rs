@@ -45,23 +45,34 @@ pub struct ReportQuery {
     more: BTreeMap<String, String>,
 }
 
-fn given(text: &str) -> Option<&str> {
+fn non_empty(text: &str) -> Option<&str> {
     Some(text.trim()).filter(|text| !text.is_empty())
 }
 
-fn day(text: &str) -> Result<Option<NaiveDate>, ReportError> {
-    given(text).map(|text| text.parse().map_err(|_| ReportError::NotADay(text.to_owned()))).transpose()
+fn parse_day(text: &str) -> Result<Option<NaiveDate>, ReportError> {
+    non_empty(text).map(|text| text.parse().map_err(|_| ReportError::NotADay(text.to_owned()))).transpose()
+}
+
+/// If the report is refused, `data` is empty, so that the page can still show its filter.
+pub struct ReportForPage {
+    pub data: ReportTable,
+    pub refusal: Option<HttpError>,
 }
 
 impl ReportQuery {
-    /// The arguments, limited to the visitor's stores. What cannot be used is left out, and [`ReportQuery::check`] names it.
+    /// Returns the arguments, limited to the visitor's stores. A value that cannot be used is left out, and
+    /// [`ReportQuery::check`] names it.
     pub fn arguments(&self, principal: &Principal) -> ReportArguments {
         ReportArguments {
-            by: given(&self.by).map(str::to_owned),
-            from: day(&self.from).unwrap_or_default(),
-            to: day(&self.to).unwrap_or_default(),
-            store: given(&self.store).map(str::to_owned),
-            more: self.more.iter().filter_map(|(name, value)| Some((name.clone(), given(value)?.to_owned()))).collect(),
+            by: non_empty(&self.by).map(str::to_owned),
+            from: parse_day(&self.from).unwrap_or_default(),
+            to: parse_day(&self.to).unwrap_or_default(),
+            store: non_empty(&self.store).map(str::to_owned),
+            more: self
+                .more
+                .iter()
+                .filter_map(|(name, value)| Some((name.clone(), non_empty(value)?.to_owned())))
+                .collect(),
             allowed: principal.stores.clone(),
             ..ReportArguments::default()
         }
@@ -69,8 +80,8 @@ impl ReportQuery {
 
     /// Refuses a malformed day, in the words of `refused`, and a store that is not the visitor's.
     pub fn check(&self, principal: &Principal, refused: impl Fn(ReportError) -> HttpError) -> Result<(), HttpError> {
-        day(&self.from).and(day(&self.to)).map_err(refused)?;
-        given(&self.store).map_or(Ok(()), |store| principal.require_store(store))
+        parse_day(&self.from).and(parse_day(&self.to)).map_err(refused)?;
+        non_empty(&self.store).map_or(Ok(()), |store| principal.require_store(store))
     }
 
     /// The arguments of the page that is asked for, of a report that may have several.
@@ -90,30 +101,35 @@ impl ReportQuery {
         paging::narrow(&page.reader, report.spec.name, arguments.clone(), after).await.map_err(HttpError::internal)
     }
 
-    /// The report for a page. If it is refused, the table is empty, so that the page can still show its filter.
-    pub async fn run(
-        &self,
-        page: &SalesPage,
-        report: &BoundReport,
-        arguments: &ReportArguments,
-    ) -> (ReportTable, Option<HttpError>) {
+    /// Runs the report for a page, which may leave out the latest receipts.
+    pub async fn run(&self, page: &SalesPage, report: &BoundReport, arguments: &ReportArguments) -> ReportForPage {
         let refused = |error| refused_in(&page.l10n, error);
-        let made = async {
-            self.check(&page.principal, refused)?;
-            report.run(&ReportArguments { may_lag: true, ..arguments.clone() }).await.map_err(refused)
+        let result = match self.check(&page.principal, refused) {
+            Ok(()) => report.run(&ReportArguments { may_lag: true, ..arguments.clone() }).await.map_err(refused),
+            Err(refusal) => Err(refusal),
         };
-        made.await.map_or_else(|refusal| (ReportTable::default(), Some(refusal)), |made| (made, None))
+        match result {
+            Ok(data) => ReportForPage { data, refusal: None },
+            Err(refusal) => ReportForPage { data: ReportTable::default(), refusal: Some(refusal) },
+        }
     }
 
-    /// The report as a file, or as data for a program.
-    pub async fn export(self, page: &SalesPage, name: &str, is_for_program: bool) -> HttpResult {
+    /// Responds with the report as a file.
+    pub async fn export(self, page: &SalesPage, name: &str) -> HttpResult {
         let report = find_for(&page.site.reports, &page.principal, name, &refused)?;
-        self.check(&page.principal, refused)?;
-        let made = report.run(&self.arguments(&page.principal)).await.map_err(refused)?;
-        if is_for_program {
-            return export::respond_to_api(report.spec.name, self.format, made).await;
-        }
-        export::respond_off_thread(report.spec.name, self.format, made).await
+        let data = self.run_in_full(&page.principal, report).await?;
+        export::respond_off_thread(report.spec.name, self.format, data).await
+    }
+
+    pub async fn export_to_api(self, page: &SalesPage, name: &str) -> HttpResult {
+        let report = find_for(&page.site.reports, &page.principal, name, &refused)?;
+        let data = self.run_in_full(&page.principal, report).await?;
+        export::respond_to_api(report.spec.name, self.format, data).await
+    }
+
+    async fn run_in_full(&self, principal: &Principal, report: &BoundReport) -> Result<ReportTable, HttpError> {
+        self.check(principal, refused)?;
+        report.run(&self.arguments(principal)).await.map_err(refused)
     }
 }
 
@@ -145,7 +161,7 @@ pub async fn run_for(
     Ok((report.full_title(principal.language), table))
 }
 
-/// The page's `note`, after a sentence on the receipts that it leaves out, if it does.
+/// Puts a sentence before `note` if the page leaves out the latest receipts.
 pub async fn with_lag(page: &SalesPage, arguments: &ReportArguments, note: String) -> Result<String, HttpError> {
     let Some(by @ ("product" | "group")) = arguments.by.as_deref() else { return Ok(note) };
     if reports::compare::is_like_for_like(arguments) {
@@ -158,7 +174,7 @@ pub async fn with_lag(page: &SalesPage, arguments: &ReportArguments, note: Strin
     })
 }
 
-/// This many days up to `to`.
+/// Sets the period to this many days up to `to`.
 pub fn last_days(arguments: ReportArguments, days: i64, to: NaiveDate) -> ReportArguments {
     ReportArguments { from: Some(to - TimeDelta::days(days - 1)), to: Some(to), ..arguments }
 }
@@ -205,15 +221,17 @@ pub fn refused_in(l10n: &Localizer, error: ReportError) -> HttpError {
     })
 }
 
-/// The address of a page or a file with these arguments.
+/// Returns the address of a page or a file with these arguments. Empty values are left out.
 pub fn link(path: &str, arguments: &ReportArguments, format: Option<&str>) -> String {
-    let ReportArguments { by, from, to, store, more, .. } = arguments;
-    let days =
-        [("from", from), ("to", to)].into_iter().filter_map(|(name, day)| Some((name, day.as_ref()?.to_string())));
-    let query = by.iter().map(|by| ("by", by.clone())).chain(days);
-    let query = query.chain(store.iter().map(|store| ("store", store.clone())));
-    let query = query.chain(more.iter().map(|(name, value)| (name.as_str(), value.clone())));
-    let query = query.chain(format.map(|format| ("format", format.to_owned())));
-    let pairs = Vec::from_iter(query);
-    with_query(path, pairs.iter().map(|(name, value)| (*name, value.as_str())))
+    let from = arguments.from.map(|day| day.to_string()).unwrap_or_default();
+    let to = arguments.to.map(|day| day.to_string()).unwrap_or_default();
+    let mut pairs = vec![
+        ("by", arguments.by.as_deref().unwrap_or_default()),
+        ("from", &from),
+        ("to", &to),
+        ("store", arguments.store.as_deref().unwrap_or_default()),
+    ];
+    pairs.extend(arguments.more.iter().map(|(name, value)| (name.as_str(), value.as_str())));
+    pairs.push(("format", format.unwrap_or_default()));
+    with_query(path, pairs)
 }

@@ -15,8 +15,8 @@ use web::rights::ViewSales;
 use web::table::Cell;
 use web::texts::{Language, Localizer};
 
-use super::query::{self, last_days, link, refused_in};
-use super::reports::{ROWS_SHOWN, ReportTemplate, SwitchLink, table};
+use super::query::{self, ReportForPage, last_days, link, refused_in};
+use super::report_view::{ROWS_SHOWN, ReportChart, ReportTemplate, SwitchLink, table};
 use super::{TradeState, drill};
 use crate::reports::gaps::with_gaps;
 use crate::reports::sales::{ItemNames, SALES, names, newest_day};
@@ -39,11 +39,11 @@ pub async fn page(page: Page<ViewSales, TradeState>, query: Query<query::ReportQ
         let last = newest.unwrap_or_else(|| page.today(&arguments));
         arguments = last_days(arguments, DAYS_SHOWN, last);
     }
-    let (made, refusal) = query.run(&page, report, &arguments).await;
+    let ReportForPage { data, refusal } = query.run(&page, report, &arguments).await;
     // The filter would send a refused grouping again.
     arguments.by.take_if(|by| !report.spec.by.contains(&by.as_str()));
     let by = arguments.by.get_or_insert_with(|| report.spec.by[0].to_owned()).clone();
-    let names = item_names(&page, &arguments, &made).await?;
+    let names = item_names(&page, &arguments, &data).await?;
     let title_of = |by: &str| l10n.tr(&format!("by-{by}"));
 
     let key = |cell: &ReportCell| match (by.as_str(), cell) {
@@ -56,16 +56,17 @@ pub async fn page(page: Page<ViewSales, TradeState>, query: Query<query::ReportQ
         href: link(PATH, &ReportArguments { by: Some((*each).to_owned()), ..arguments.clone() }, None),
         here: **each == by,
     };
-    let named = made.with_names(&page.site.directory());
+    let named = data.with_names(&page.site.directory());
     let mut table = table(l10n, caption, l10n.tr("sales-empty"), &named, key);
-    drill::link_rows(&mut table, SALES.name, &made, &arguments);
+    drill::link_rows(&mut table, SALES.name, &data, &arguments);
+
     let body = ReportTemplate {
         switch_of: l10n.tr("sales-by"),
         switch: report.spec.by.iter().map(choice).collect(),
         chart: chart(l10n, &by, &with_gaps(&named, &arguments, page.today(&arguments)), &names.by_code),
         note: query::with_lag(&page, &arguments, l10n.tr("sales-note")).await?,
         refusal,
-        ..ReportTemplate::new(&page, PATH, &arguments, &made, table)
+        ..ReportTemplate::new(&page, PATH, &arguments, &data, table)
     };
     body.respond(&page, &l10n.tr("sales-menu"), PATH)
 }
@@ -74,13 +75,14 @@ pub async fn page(page: Page<ViewSales, TradeState>, query: Query<query::ReportQ
 pub(super) async fn item_names(
     page: &Page<ViewSales, TradeState>,
     arguments: &ReportArguments,
-    made: &ReportTable,
+    data: &ReportTable,
 ) -> Result<ItemNames, HttpError> {
-    let lacks_names = made.column("product") == Some(0) && made.column("item_name").is_none();
+    let lacks_names = data.column("product") == Some(0) && data.column("item_name").is_none();
     if !lacks_names {
         return Ok(ItemNames::default());
     }
-    let mut names = names(&page.reader, arguments, shown(made)).await.map_err(|error| refused_in(&page.l10n, error))?;
+    let mut names =
+        names(&page.reader, arguments, visible_keys(data)).await.map_err(|error| refused_in(&page.l10n, error))?;
     if !page.site.leads_to("/catalogue", &page.principal) {
         names.with_page.clear();
     }
@@ -96,11 +98,11 @@ pub(super) fn item_cell(names: &ItemNames, key: &ReportCell) -> Option<Cell> {
 }
 
 /// The keys that the table or the chart shows.
-fn shown(made: &ReportTable) -> Vec<String> {
-    let mut largest = Vec::from_iter(&made.rows);
-    let net = made.column("net").unwrap_or_default();
+fn visible_keys(data: &ReportTable) -> Vec<String> {
+    let mut largest = Vec::from_iter(&data.rows);
+    let net = data.column("net").unwrap_or_default();
     largest.sort_by_key(|row| Reverse(if let ReportCell::Money(net) = row[net] { net } else { Money::ZERO }));
-    made.rows
+    data.rows
         .iter()
         .take(ROWS_SHOWN)
         .chain(largest.into_iter().take(LARGEST_SHOWN))
@@ -108,15 +110,15 @@ fn shown(made: &ReportTable) -> Vec<String> {
         .collect()
 }
 
-/// The SVG, and a note if bars were left out.
+/// Draws net sales as bars: all days or hours in order, or else the largest.
 pub(super) fn chart(
     l10n: &Localizer,
     by: &str,
-    made: &ReportTable,
+    data: &ReportTable,
     names: &BTreeMap<String, String>,
-) -> Option<(String, Option<String>)> {
-    let net = made.column("net")?;
-    let mut bars: Vec<(&ReportCell, Money)> = made
+) -> Option<ReportChart> {
+    let net = data.column("net")?;
+    let mut bars: Vec<(&ReportCell, Money)> = data
         .rows
         .iter()
         .filter_map(|row| match &row[net] {
@@ -124,19 +126,21 @@ pub(super) fn chart(
             _ => None,
         })
         .collect();
+
     let all = bars.len();
-    let in_time = matches!(by, "day" | "hour");
-    if !in_time {
+    let is_time_series = matches!(by, "day" | "hour");
+    if !is_time_series {
         bars.sort_by_key(|(_, amount)| Reverse(*amount));
         bars.truncate(LARGEST_SHOWN);
     }
     let note = match bars.len() {
-        shown if !in_time && shown < all => {
+        shown if !is_time_series && shown < all => {
             Some(l10n.tr_with("chart-largest", [("shown", shown.into()), ("all", all.into())]))
         }
         shown if shown > charts::BARS_MAX => Some(l10n.tr_with("chart-last", [("days", charts::BARS_MAX.into())])),
         _ => None,
     };
+
     let label = |key: &ReportCell| match (by, key) {
         ("day", ReportCell::Text(day)) => short_day(l10n, day),
         (_, ReportCell::Text(key)) if names.contains_key(key) => names[key].chars().take(LABEL_CHARS_MAX).collect(),
@@ -144,12 +148,12 @@ pub(super) fn chart(
     };
     let labels = bars.iter().map(|(key, _)| label(key)).collect();
     let amounts: Vec<Money> = bars.iter().map(|(_, amount)| *amount).collect();
-    let drawn = if in_time {
+    let svg = if is_time_series {
         charts::vertical_bars(l10n, labels, &amounts, 1_160, 280)
     } else {
         charts::horizontal_bars(l10n, labels, &amounts, 1_160)
     };
-    Some((drawn?, note))
+    Some(ReportChart { svg: svg?, note })
 }
 
 /// The date without the year, for a bar's label.
@@ -159,5 +163,5 @@ fn short_day(l10n: &Localizer, day: &str) -> String {
 }
 
 pub async fn export(page: Page<ViewSales, TradeState>, query: Query<query::ReportQuery>) -> HttpResult {
-    query.into_inner().export(&page, SALES.name, false).await
+    query.into_inner().export(&page, SALES.name).await
 }

@@ -29,7 +29,7 @@ struct StoresTemplate<'a> {
     warning: String,
     stores: String,
     tills: String,
-    operates: bool,
+    may_operate: bool,
     is_cut: bool,
 }
 
@@ -100,42 +100,53 @@ fn tills_online(store: &StoreView<'_>) -> Cell {
     if store.contact != ContactStatus::Online || store.tills.iter().any(|till| till.contact == ContactStatus::Unknown) {
         return Cell::text(format!("?/{}", store.tills.len())).tone("quiet");
     }
-    Cell::text(format!("{}/{}", store.tills_online(), store.tills.len())).tone(if store.is_complete() {
-        ""
-    } else {
-        "bad"
-    })
+    let tone = if store.is_complete() { "" } else { "bad" };
+    Cell::text(format!("{}/{}", store.tills_online(), store.tills.len())).tone(tone)
 }
 
-/// All that fit on the page, or else those with a trouble first.
-fn first<T>(mut all: Vec<T>, is_well: impl Fn(&T) -> bool) -> Vec<T> {
+/// If the rows do not fit on the page, those with a problem come first.
+fn limit_rows<T>(mut all: Vec<T>, is_healthy: impl Fn(&T) -> bool) -> Vec<T> {
     if all.len() > ROWS_SHOWN {
-        all.sort_by_cached_key(is_well);
+        all.sort_by_cached_key(is_healthy);
         all.truncate(ROWS_SHOWN);
     }
     all
 }
 
 fn stores(l10n: &Localizer, clock: &Clock, chain: &ChainView<'_>) -> Table {
-    let mended = |link: &PeerStatus| Cell::text(l10n.count(link.mended)).tone(if link.mended > 0 { "bad" } else { "" });
     let time =
         |store: &StoreView<'_>, at_ms: Option<i64>| l10n.time(at_ms.unwrap_or(0), &clock.of_store(&store.now.code));
-    let catalogue = |link: &PeerStatus| link.datasets.get(ITEMS).map(|version| l10n.count(*version));
-    let stores = first(chain.stores.iter().collect(), |store| store.is_complete());
-    let stores = stores.into_iter().map(|store| (store, store.now.link.as_ref(), store.now.received.as_ref()));
+    let stores = limit_rows(chain.stores.iter().collect(), |store| store.is_complete());
+
     TableOf::new(l10n.tr("stores-caption"), stores)
-        .text(l10n.tr("column-store"), |(store, ..)| store.name.to_owned())
-        .text(l10n.tr("column-link"), |(store, ..)| link(l10n, store, chain.now_ms))
-        .text(l10n.tr("column-since"), |(store, ..)| time(store, store.since_ms))
-        .number(l10n.tr("column-tills"), |(store, ..)| tills_online(store))
-        .number(l10n.tr("column-unsent"), |(store, ..)| unsent(l10n, store.now.unsent(), store.is_complete()))
-        .number(l10n.tr("column-documents"), |(.., cursor)| l10n.count(cursor.map_or(0, |cursor| cursor.applied_seq)))
-        .text(l10n.tr("column-received"), |(store, _, cursor)| time(store, cursor.map(|cursor| cursor.updated_ms)))
-        .number(l10n.tr("column-catalogue"), |(_, link, _)| link.and_then(catalogue).unwrap_or(NOTHING.to_owned()))
-        .text(l10n.tr("column-compared"), |(store, link, _)| time(store, link.and_then(|link| link.compared_ms)))
-        .number(l10n.tr("column-mended"), |(_, link, _)| link.map_or_else(|| Cell::text(NOTHING), mended))
-        .number(l10n.tr("column-net-today"), |(store, ..)| net_today(l10n, store))
+        .text(l10n.tr("column-store"), |store| store.name.to_owned())
+        .text(l10n.tr("column-link"), |store| link(l10n, store, chain.now_ms))
+        .text(l10n.tr("column-since"), |store| time(store, store.since_ms))
+        .number(l10n.tr("column-tills"), |store| tills_online(store))
+        .number(l10n.tr("column-unsent"), |store| unsent(l10n, store.now.unsent(), store.is_complete()))
+        .number(l10n.tr("column-documents"), |store| {
+            l10n.count(store.now.received.as_ref().map_or(0, |cursor| cursor.applied_seq))
+        })
+        .text(l10n.tr("column-received"), |store| {
+            time(store, store.now.received.as_ref().map(|cursor| cursor.updated_ms))
+        })
+        .number(l10n.tr("column-catalogue"), |store| catalogue_version(l10n, store))
+        .text(l10n.tr("column-compared"), |store| {
+            time(store, store.now.link.as_ref().and_then(|link| link.compared_ms))
+        })
+        .number(l10n.tr("column-mended"), |store| repaired_rows(l10n, store))
+        .number(l10n.tr("column-net-today"), |store| net_today(l10n, store))
         .or(l10n.tr("stores-empty"))
+}
+
+fn catalogue_version(l10n: &Localizer, store: &StoreView<'_>) -> String {
+    let version = store.now.link.as_ref().and_then(|link| link.datasets.get(ITEMS));
+    version.map_or_else(|| NOTHING.to_owned(), |version| l10n.count(*version))
+}
+
+fn repaired_rows(l10n: &Localizer, store: &StoreView<'_>) -> Cell {
+    let Some(link) = &store.now.link else { return Cell::text(NOTHING) };
+    Cell::text(l10n.count(link.mended)).tone(if link.mended > 0 { "bad" } else { "" })
 }
 
 fn tills(l10n: &Localizer, clock: &Clock, directory: &Directory, chain: &ChainView<'_>) -> Table {
@@ -145,11 +156,11 @@ fn tills(l10n: &Localizer, clock: &Clock, directory: &Directory, chain: &ChainVi
         }
         None => l10n.tr("shift-none"),
     };
-    let last = |till: &TillOverview<'_>, text: &dyn Fn(&TillState) -> String| {
+    let of_last_receipt = |till: &TillOverview<'_>, text: &dyn Fn(&TillState) -> String| {
         till.state.filter(|state| state.last_receipt_ms > 0).map_or_else(|| NOTHING.to_owned(), text)
     };
     let tills = chain.stores.iter().flat_map(|store| store.tills.iter().map(|till| (&store.now.code, till)));
-    TableOf::new(l10n.tr("tills-title"), first(tills.collect(), |(_, till)| till.contact == ContactStatus::Online))
+    TableOf::new(l10n.tr("tills-title"), limit_rows(tills.collect(), |(_, till)| till.contact == ContactStatus::Online))
         .text(l10n.tr("column-till"), |(store, till)| directory.node_name(&format!("{store}/{}", till.number)))
         .text(l10n.tr("column-link"), |(_, till)| contact(l10n, till.contact, till.since_ms, chain.now_ms))
         .text(l10n.tr("column-since"), |(store, till)| l10n.time(till.since_ms.unwrap_or(0), &clock.of_store(store)))
@@ -157,39 +168,48 @@ fn tills(l10n: &Localizer, clock: &Clock, directory: &Directory, chain: &ChainVi
         .text(l10n.tr("column-operator"), |(_, till)| {
             till.state.and_then(|state| state.operator.as_deref()).unwrap_or(NOTHING).to_owned()
         })
-        .number(l10n.tr("column-last-receipt"), |(_, till)| last(till, &|state| l10n.count(state.last_sequence)))
+        .number(l10n.tr("column-last-receipt"), |(_, till)| {
+            of_last_receipt(till, &|state| l10n.count(state.last_sequence))
+        })
         .text(l10n.tr("column-at"), |(store, till)| {
-            last(till, &|state| l10n.time(state.last_receipt_ms, &clock.of_store(store)))
+            of_last_receipt(till, &|state| l10n.time(state.last_receipt_ms, &clock.of_store(store)))
         })
         .number(l10n.tr("column-total"), |(_, till)| {
-            last(till, &|state| l10n.money(Money::from_minor(state.last_total)))
+            of_last_receipt(till, &|state| l10n.money(Money::from_minor(state.last_total)))
         })
         .or(l10n.tr("tills-empty"))
 }
 
-fn fragments(l10n: &Localizer, now: &TradeNow, allowed: &StoreScope, clock: &Clock) -> [Fragment; 3] {
+/// These parts of the page are replaced live.
+struct StoresFragments {
+    warning: Fragment,
+    stores: Fragment,
+    tills: Fragment,
+}
+
+fn fragments(l10n: &Localizer, now: &TradeNow, allowed: &StoreScope, clock: &Clock) -> StoresFragments {
     let chain = now.view(allowed, clock.now_ms());
-    let drawn = |name, table: Table| Fragment { name, html: table.render().unwrap_or_default() };
-    [
-        warning(l10n, clock, &chain),
-        drawn("stores", stores(l10n, clock, &chain)),
-        drawn("tills", tills(l10n, clock, &now.directory, &chain)),
-    ]
+    let fragment = |name, table: Table| Fragment { name, html: table.render().unwrap_or_default() };
+    StoresFragments {
+        warning: warning(l10n, clock, &chain),
+        stores: fragment("stores", stores(l10n, clock, &chain)),
+        tills: fragment("tills", tills(l10n, clock, &now.directory, &chain)),
+    }
 }
 
 pub async fn page(page: Page<ViewStores, TradeState>) -> HttpResult {
     let l10n = &page.l10n;
     let now = page.now.borrow().clone();
-    let [warning, stores, tills] = fragments(l10n, &now, &page.principal.stores, &page.clock).map(|part| part.html);
+    let parts = fragments(l10n, &now, &page.principal.stores, &page.clock);
     let own = now.stores.iter().filter(|store| page.principal.stores.has(&store.code));
     let is_cut = own.map(|store| store.tills.len().max(1)).sum::<usize>() > ROWS_SHOWN;
     let body = StoresTemplate {
         is_cut,
         l10n,
-        warning,
-        stores,
-        tills,
-        operates: page.may(OperateNode) && page.principal.stores.is_all(),
+        warning: parts.warning.html,
+        stores: parts.stores.html,
+        tills: parts.tills.html,
+        may_operate: page.may(OperateNode) && page.principal.stores.is_all(),
     };
     page.render_live(&page.tr("stores-menu"), PATH, LIVE, &body)
 }
@@ -205,5 +225,8 @@ pub async fn compare(page: Page<OperateNode, TradeState>) -> HttpResult {
 pub async fn live(page: Page<ViewStores, TradeState>) -> HttpResult {
     let allowed = page.principal.stores.clone();
     let clock = page.clock.clone();
-    page.stream(page.now.clone(), move |l10n, now| fragments(l10n, now, &allowed, &clock).into())
+    page.stream(page.now.clone(), move |l10n, now| {
+        let parts = fragments(l10n, now, &allowed, &clock);
+        vec![parts.warning, parts.stores, parts.tills]
+    })
 }

@@ -58,13 +58,12 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
         .await?;
     let mut rows = not_too_many(rows, DOCUMENTS_MAX)?;
     rows.sort_by_cached_key(|row| (row.at_ms, row.store.clone(), row.till, row.document));
+
     let receipts = numbers(database, rows.iter().filter_map(|row| row.receipt).collect()).await?;
     let receipt = |uid: Uuid| receipts.get(&uid).cloned().unwrap_or_else(|| uid.to_string());
-    let subject = |kind: &str, subject: &str| match SUBJECT_IS_WORD.contains(&kind) {
-        true => word(subject),
-        false => text(subject),
-    };
-    let made = ReportBuilder::new(rows)
+    let subject =
+        |kind: &str, subject: &str| if SUBJECT_IS_WORD.contains(&kind) { word(subject) } else { text(subject) };
+    let report = ReportBuilder::new(rows)
         .text("day", |row| row.business_day)
         .text("store", |row| row.store.clone())
         .text("till", |row| row.till)
@@ -77,5 +76,5 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
         .text("approver", |row| row.approver.clone().unwrap_or_default())
         .money("amount", |row| row.amount)
         .text("receipt", |row| row.receipt.map(receipt).unwrap_or_default());
-    Ok(made.table())
+    Ok(report.table())
 }

@@ -40,6 +40,7 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
             rows.push(CashRow { shift, at, kind: kind.to_owned(), operator: operator.to_owned(), amount, note });
         };
         add_row(opening_time(shift), "float", "", shift.drawer_float, String::new());
+
         let movements = Movement::find()
             .filter(MovementColumn::Store.eq(shift.store.as_str()))
             .filter(MovementColumn::Till.eq(shift.till))
@@ -52,6 +53,7 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
             let at = local_ms(moved.at_ms, moved.offset_s);
             add_row(at, &moved.kind, &moved.operator, moved.amount, moved.reason);
         }
+
         if let Some(body) = &shift.closing {
             let closed: ShiftClosed = read_of(shift, body)?;
             let operator = closed.operator.0.as_str();
@@ -64,17 +66,18 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
             add_row(local(closed.at), "over_short", operator, closed.over_short.minor(), allowed);
         }
     }
-    let made = of_shifts(rows, |row| row.shift)
+
+    let report = of_shifts(rows, |row| row.shift)
         .column(ReportColumn::text("at"), |row| row.at.clone())
         .word("kind", |row| row.kind.clone())
         .text("operator", |row| row.operator.clone())
         // Not summed: the rows are of different kinds.
         .money("amount", |row| row.amount)
         .text("note", |row| row.note.clone());
-    Ok(made.table())
+    Ok(report.table())
 }
 
-/// "2 x 5000.00, 3 x 100.00"
+/// Returns a text such as "2 x 5000.00, 3 x 100.00".
 fn pieces(pieces: &[DenominationCount]) -> String {
     let parts: Vec<String> = pieces.iter().map(|part| format!("{} x {}", part.count, part.worth)).collect();
     parts.join(", ")

@@ -1,4 +1,4 @@
-//! What each cashier did that may hide a loss, beside what they sold. The largest voids come first.
+//! Shows what each cashier did that may hide a loss, beside what they sold. The largest voids come first.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -77,17 +77,18 @@ async fn read_figures(
         select_by_operator(arguments, "voided_line", VOID_SUMS).fetch_rows::<VoidsRow>(database),
         openings.fetch_rows::<DrawerRow>(database),
     )?;
-    let mut all = BTreeMap::<String, CashierFigures>::new();
+
+    let mut by_cashier = BTreeMap::<String, CashierFigures>::new();
     for row in not_too_many(sales, DOCUMENTS_MAX)? {
-        all.entry(row.operator).or_default().sales = row.sums;
+        by_cashier.entry(row.operator).or_default().sales = row.sums;
     }
     for row in not_too_many(voids, DOCUMENTS_MAX)? {
-        all.entry(row.operator).or_default().voids = row.sums;
+        by_cashier.entry(row.operator).or_default().voids = row.sums;
     }
     for row in not_too_many(drawers, DOCUMENTS_MAX)? {
-        all.entry(row.operator).or_default().drawer_openings = row.openings;
+        by_cashier.entry(row.operator).or_default().drawer_openings = row.openings;
     }
-    Ok(all)
+    Ok(by_cashier)
 }
 
 pub struct CashiersReport;
@@ -103,11 +104,12 @@ impl Report<DatabaseConnection> for CashiersReport {
 }
 
 async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
-    let all = read_figures(database, arguments).await?;
-    let names = operator_names(database, all.keys().map(String::as_str).collect()).await?;
-    let mut all = Vec::from_iter(all);
-    all.sort_by_key(|(_, sums)| Reverse(sums.voids.amount));
-    let rows = ReportBuilder::new(all)
+    let by_cashier = read_figures(database, arguments).await?;
+    let names = operator_names(database, by_cashier.keys().map(String::as_str).collect()).await?;
+    let mut by_cashier = Vec::from_iter(by_cashier);
+    by_cashier.sort_by_key(|(_, sums)| Reverse(sums.voids.amount));
+
+    let rows = ReportBuilder::new(by_cashier)
         .text("operator", |(operator, _)| operator.clone())
         .text("operator_name", |(operator, _)| names.get(operator).cloned().unwrap_or_default())
         .count("receipts", |(_, sums)| sums.sales.receipts)

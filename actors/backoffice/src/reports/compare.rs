@@ -17,19 +17,19 @@ use web::rights::StoreScope;
 
 use super::rows::operator_names;
 use super::sales::newest_day;
-use super::sums::{SalesSums, summed, summed_without};
+use super::sums::{NameColumn, SalesSums, summed, summed_without};
 use super::trade_spec;
 
-/// Without it, the same weekdays in the weeks just before.
+/// By default the period is compared with the same weekdays in the weeks just before.
 const WITH: ReportParameter = ReportParameter { name: "with", values: &["days_before", "year_before"] };
-/// Only stores that sold in both periods.
+/// It counts only stores that sold in both periods.
 const LIKE_FOR_LIKE: ReportParameter = ReportParameter { name: "like_for_like", values: &["yes"] };
-/// Without it, the largest gains.
+/// By default the largest gains come first.
 const FIRST: ReportParameter = ReportParameter { name: "first", values: &["losses"] };
-/// Whole weeks, so that weekdays match.
+/// A year is taken as whole weeks, so that weekdays match.
 const YEAR: TimeDelta = TimeDelta::weeks(52);
 
-/// How long ago the other period was.
+/// Returns how long ago the other period was.
 pub fn distance(arguments: &ReportArguments) -> Option<TimeDelta> {
     let days = (arguments.to? - arguments.from?).num_days() + 1;
     Some(match arguments.chosen(WITH.name) {
@@ -43,25 +43,31 @@ pub fn is_like_for_like(arguments: &ReportArguments) -> bool {
     arguments.chosen(LIKE_FOR_LIKE.name).is_some()
 }
 
+fn names_for(by: &str) -> NameColumn {
+    if by == "product" { NameColumn::Filled } else { NameColumn::Empty }
+}
+
 async fn stores_of(database: &DatabaseConnection, period: &ReportArguments) -> Result<BTreeSet<StoreId>, ReportError> {
-    Ok(summed(database, period, "store", false).await?.keys().filter_map(|code| code.parse().ok()).collect())
+    let by_store = summed(database, period, "store", NameColumn::Empty).await?;
+    Ok(by_store.keys().filter_map(|code| code.parse().ok()).collect())
 }
 
 /// The sums of the stores that sold in this period and in the other.
-async fn in_both(
+async fn like_for_like_sums(
     database: &DatabaseConnection,
     period: &ReportArguments,
     own: &BTreeSet<StoreId>,
     others: &BTreeSet<StoreId>,
     by: &str,
 ) -> Result<BTreeMap<String, SalesSums>, ReportError> {
+    let names = names_for(by);
     let (both, rest): (Vec<_>, Vec<_>) = own.iter().cloned().partition(|store| others.contains(store));
     if both.is_empty() {
         Ok(BTreeMap::new())
     } else if period.is_whole_chain() && rest.len() <= both.len() {
-        summed_without(database, period, StoreScope(rest), by, by == "product").await
+        summed_without(database, period, StoreScope(rest), by, names).await
     } else {
-        summed(database, &ReportArguments { allowed: StoreScope(both), ..period.clone() }, by, by == "product").await
+        summed(database, &ReportArguments { allowed: StoreScope(both), ..period.clone() }, by, names).await
     }
 }
 
@@ -120,11 +126,16 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
     let distance = distance(&now).unwrap_or(YEAR);
     let earlier = |day: Option<NaiveDate>| day.map(|day| day.checked_sub_signed(distance).unwrap_or(day));
     let before = ReportArguments { from: earlier(now.from), to: earlier(now.to), ..now.clone() };
+
+    let names = names_for(by);
     let (sums_now, sums_before) = if is_like_for_like(arguments) {
-        let (these, those) = try_join!(stores_of(database, &now), stores_of(database, &before))?;
-        try_join!(in_both(database, &now, &these, &those, by), in_both(database, &before, &those, &these, by))?
+        let (stores_now, stores_before) = try_join!(stores_of(database, &now), stores_of(database, &before))?;
+        try_join!(
+            like_for_like_sums(database, &now, &stores_now, &stores_before, by),
+            like_for_like_sums(database, &before, &stores_before, &stores_now, by)
+        )?
     } else {
-        try_join!(summed(database, &now, by, by == "product"), summed(database, &before, by, by == "product"))?
+        try_join!(summed(database, &now, by, names), summed(database, &before, by, names))?
     };
 
     let mut rows = side_by_side(sums_now, sums_before, (by == "day").then_some(distance));

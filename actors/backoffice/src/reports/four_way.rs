@@ -15,11 +15,12 @@ use migrations::trade::shift;
 use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, FromQueryResult};
 use web::report::{
-    Report, ReportArguments, ReportError, ReportFuture, ReportParameter, ReportResult, ReportSpec, not_too_many,
+    Report, ReportArguments, ReportError, ReportFuture, ReportParameter, ReportResult, ReportSpec, ReportTable,
+    not_too_many,
 };
 
 use super::reconcile;
-use super::rows::{DOCUMENTS_MAX, of_shifts, read_of, shifts, within};
+use super::rows::{DOCUMENTS_MAX, StoredShiftKey, of_shifts, read_of, shifts, within};
 use super::trade_spec;
 use crate::find_receipt::is_closed;
 
@@ -28,8 +29,22 @@ const ONLY: ReportParameter = ReportParameter { name: "only", values: &["differe
 /// Documents that are named for one difference.
 const NAMED_MAX: usize = 10;
 
-/// A word for what differs, and the documents: receipts by their numbers, fiscal ones after "#".
-type Finding = (&'static str, Vec<String>);
+struct Finding {
+    /// This word says what differs.
+    result: &'static str,
+    /// Receipts are named by their numbers, and fiscal documents by theirs after "#".
+    documents: Vec<String>,
+}
+
+struct CheckedShift {
+    counts: ShiftCounts,
+    findings: Vec<Finding>,
+}
+
+struct FindingRow<'a> {
+    counts: &'a ShiftCounts,
+    finding: &'a Finding,
+}
 
 /// The count and net sum of the stored sales and returns.
 #[derive(Default, FromQueryResult)]
@@ -101,22 +116,19 @@ impl ShiftCounts {
         let mut findings = Vec::new();
         let journal_receipts = (self.totals.sales_count + self.totals.returns_count).cast_signed();
         if self.stored.receipts != journal_receipts || self.stored.net != self.journal().minor() {
-            findings.push(("office_differs", reconcile::suspects(database, &self.shift).await?));
+            let documents = reconcile::suspects(database, &self.shift).await?;
+            findings.push(Finding { result: "office_differs", documents });
         }
-        if let Some(devices) =
-            self.devices.as_ref().filter(|devices| devices.fiscal.is_some_and(|sum| sum != self.journal()))
+        if let Some(devices) = &self.devices
+            && devices.fiscal.is_some_and(|sum| sum != self.journal())
         {
-            let receipts = self.receipts(database).await?;
-            let unknown = receipts.iter().filter(|row| row.is_closed && row.receipt.fiscal.is_none());
-            let strays = devices.strays.iter().map(|(number, total)| format!("#{number} ({total})"));
-            findings
-                .push(("fiscal_differs", strays.chain(unknown.map(|row| row.receipt.sequence.to_string())).collect()));
+            findings.push(self.fiscal_difference(database, devices).await?);
         }
         for (kind, reading) in self.terminals() {
             match reading {
-                None => findings.push(("terminal_silent", Vec::new())),
+                None => findings.push(Finding { result: "terminal_silent", documents: Vec::new() }),
                 Some(reading) if reading == self.paid_by(kind) => {}
-                Some(reading) => findings.push(self.at_terminal(database, kind, reading).await?),
+                Some(reading) => findings.push(self.terminal_difference(database, kind, reading).await?),
             }
         }
         Ok(findings)
@@ -128,42 +140,55 @@ impl ShiftCounts {
         if self.terminals().all(|(kind, reading)| reading.is_none_or(|amount| amount == self.paid_by(kind))) {
             return Ok(());
         }
-        let before = shift::Entity::find_by_id((self.shift.store.clone(), self.shift.till, self.shift.shift - 1));
-        let before =
-            before.fetch_optional(database).await?.as_ref().map(devices_of).transpose()?.flatten().unwrap_or_default();
-        let own = |(kind, reading): (TenderKind, Option<Money>)| {
-            let before =
-                before.terminals.iter().find(|(other, _)| *other == kind).and_then(|(_, sum)| *sum).unwrap_or_default();
-            (
-                kind,
-                reading.map(|amount| {
-                    std::cmp::min_by_key(amount, amount - before, |way| (*way - self.paid_by(kind)).abs())
-                }),
-            )
+
+        let key = (self.shift.store.clone(), self.shift.till, self.shift.shift - 1);
+        let previous = match shift::Entity::find_by_id(key).fetch_optional(database).await? {
+            Some(shift) => devices_of(&shift)?.unwrap_or_default(),
+            None => DeviceTotals::default(),
         };
-        let terminals = self.terminals().map(own).collect();
+
+        let mut terminals: Vec<_> = self.terminals().collect();
+        for (kind, reading) in &mut terminals {
+            let Some(amount) = reading else { continue };
+            let earlier = previous.terminals.iter().find(|(other, _)| other == kind).and_then(|(_, sum)| *sum);
+            let without_earlier = *amount - earlier.unwrap_or_default();
+            let journal = self.paid_by(*kind);
+            if (without_earlier - journal).abs() < (*amount - journal).abs() {
+                *amount = without_earlier;
+            }
+        }
         self.devices.get_or_insert_default().terminals = terminals;
         Ok(())
     }
 
-    async fn at_terminal(
+    async fn fiscal_difference(
+        &self,
+        database: &DatabaseConnection,
+        devices: &DeviceTotals,
+    ) -> Result<Finding, ReportError> {
+        let receipts = self.receipts(database).await?;
+        let strays = devices.strays.iter().map(|(number, total)| format!("#{number} ({total})"));
+        let unregistered = receipts.iter().filter(|row| row.is_closed && row.receipt.fiscal.is_none());
+        let documents = strays.chain(unregistered.map(|row| row.receipt.sequence.to_string())).collect();
+        Ok(Finding { result: "fiscal_differs", documents })
+    }
+
+    async fn terminal_difference(
         &self,
         database: &DatabaseConnection,
         kind: TenderKind,
         reading: Money,
     ) -> Result<Finding, ReportError> {
         let gap = (reading - self.paid_by(kind)).abs();
-        // A payment without the terminal's proof, or any receipt with just the sum that is missing.
+        // A payment without the terminal's proof is suspect, and so is any receipt with just the sum that is missing.
         let is_suspect = |ShiftReceipt { is_closed, receipt }: &&ShiftReceipt| {
             let mut paid = receipt.tenders.iter().filter(|tender| tender.tender == kind);
             paid.any(|tender| tender.proof.is_none() || tender.amount == gap)
                 || (!is_closed && receipt.kind == ReceiptKind::Sale && receipt.total == gap)
         };
         let receipts = self.receipts(database).await?;
-        Ok((
-            "terminal_differs",
-            receipts.iter().filter(is_suspect).map(|row| row.receipt.sequence.to_string()).collect(),
-        ))
+        let documents = receipts.iter().filter(is_suspect).map(|row| row.receipt.sequence.to_string()).collect();
+        Ok(Finding { result: "terminal_differs", documents })
     }
 }
 
@@ -181,45 +206,66 @@ impl Report<DatabaseConnection> for FourWayReport {
 
 async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
     let closed = shifts(database, arguments, Condition::all().add(shift::Column::ClosedMs.is_not_null())).await?;
+    let mut stored = stored_sums(database, arguments).await?;
+
+    let mut checked = Vec::new();
+    for shift in closed {
+        let totals = read_of(&shift, shift.totals.as_deref().unwrap_or_default())?;
+        let devices = devices_of(&shift)?;
+        let stored = stored.remove(&StoredShiftKey::of(&shift)).unwrap_or_default();
+        let mut counts = ShiftCounts { shift, totals, stored, devices };
+        counts.leave_out_earlier_payments(database).await?;
+
+        let mut findings = counts.findings(database).await?;
+        if findings.is_empty() && arguments.chosen(ONLY.name).is_none() {
+            findings.push(Finding { result: "ok", documents: Vec::new() });
+        }
+        checked.push(CheckedShift { counts, findings });
+    }
+    Ok(table_of(&checked))
+}
+
+async fn stored_sums(
+    database: &DatabaseConnection,
+    arguments: &ReportArguments,
+) -> Result<HashMap<StoredShiftKey, StoredSums>, ReportError> {
     let sums = "COUNT(*) AS receipts, CAST(SUM(CASE WHEN kind = 'sale' THEN total ELSE -total END) AS BIGINT) AS net";
     let mut select = Query::select();
     select.columns(["store", "till", "shift"]).expr(Expr::cust(sums)).from("receipt");
     select.cond_where(within(arguments).add(Expr::cust("kind IN ('sale', 'return')")));
-    let mut stored = HashMap::new();
-    // By day too, so that SQLite stays on the index of days.
+    // Grouping by day too makes sure that SQLite stays on the index of days.
     select.add_group_by([Expr::cust("business_day, store, till, shift")]);
+
+    let mut stored = HashMap::new();
     for row in select.fetch_rows::<ShiftSumsRow>(database).await? {
-        let sums: &mut StoredSums = stored.entry((row.store, row.till, row.shift)).or_default();
+        let key = StoredShiftKey { store: row.store, till: row.till, shift: row.shift };
+        let sums: &mut StoredSums = stored.entry(key).or_default();
         sums.receipts += row.sums.receipts;
         sums.net += row.sums.net;
     }
-    let mut all = Vec::new();
-    for shift in closed {
-        let totals = read_of(&shift, shift.totals.as_deref().unwrap_or_default())?;
-        let devices = devices_of(&shift)?;
-        let stored = stored.remove(&(shift.store.clone(), shift.till, shift.shift)).unwrap_or_default();
-        let mut counted = ShiftCounts { shift, totals, stored, devices };
-        counted.leave_out_earlier_payments(database).await?;
-        let mut findings = counted.findings(database).await?;
-        if findings.is_empty() && arguments.chosen(ONLY.name).is_none() {
-            findings.push(("ok", Vec::new()));
-        }
-        all.push((counted, findings));
+    Ok(stored)
+}
+
+fn table_of(shifts: &[CheckedShift]) -> ReportTable {
+    let mut rows = Vec::new();
+    for CheckedShift { counts, findings } in shifts {
+        rows.extend(findings.iter().map(|finding| FindingRow { counts, finding }));
     }
-    let rows = all.iter().flat_map(|(counted, findings)| findings.iter().map(move |finding| (counted, finding)));
-    let sum = |amounts: Vec<Money>| (!amounts.is_empty()).then(|| amounts.into_iter().sum::<Money>().minor());
-    let mut made = of_shifts(rows.collect(), |(counted, _)| &counted.shift)
-        .money("journal", |(counted, _)| counted.journal().minor())
-        .money("office", |(counted, _)| counted.stored.net);
-    if all.is_empty() || !all.iter().all(|(counted, _)| counted.had_no_fiscal_device()) {
-        made = made.money("fiscal", |(counted, _)| {
-            counted.devices.as_ref().and_then(|devices| devices.fiscal).map(Money::minor)
-        });
+
+    let mut report = of_shifts(rows, |row| &row.counts.shift)
+        .money("journal", |row| row.counts.journal().minor())
+        .money("office", |row| row.counts.stored.net);
+    if shifts.is_empty() || !shifts.iter().all(|shift| shift.counts.had_no_fiscal_device()) {
+        report = report.money("fiscal", |row| row.counts.devices.as_ref()?.fiscal.map(Money::minor));
     }
-    let made = made
-        .money("cashless", |(counted, _)| sum(counted.terminals().map(|(kind, _)| counted.paid_by(kind)).collect()))
-        .money("terminal", |(counted, _)| sum(counted.terminals().filter_map(|(_, reading)| reading).collect()))
-        .word("result", |(_, (result, _))| *result)
-        .text("document", |(_, (_, named))| named[..named.len().min(NAMED_MAX)].join(", "));
-    Ok(made.table())
+    report
+        .money("cashless", |row| sum_if_any(row.counts.terminals().map(|(kind, _)| row.counts.paid_by(kind))))
+        .money("terminal", |row| sum_if_any(row.counts.terminals().filter_map(|(_, reading)| reading)))
+        .word("result", |row| row.finding.result)
+        .text("document", |row| row.finding.documents[..row.finding.documents.len().min(NAMED_MAX)].join(", "))
+        .table()
+}
+
+fn sum_if_any(amounts: impl Iterator<Item = Money>) -> Option<i64> {
+    amounts.reduce(|sum, amount| sum + amount).map(Money::minor)
 }

@@ -7,30 +7,34 @@ use domain::money::Money;
 use web::charts::BARS_MAX;
 use web::report::{ColumnKind, ReportArguments, ReportCell, ReportTable};
 
-/// `made` with a row for each day of the period up to `today`, or for each hour from the first sale to the last. A long
-/// period is cut to one day more than a chart shows. Other groupings are returned as they are.
+/// Gives `data` a row for each day of the period up to `today`, or for each hour from the first sale to the last. A
+/// long period is cut to one day more than a chart shows. Other groupings are returned as they are.
 pub(crate) fn with_gaps<'a>(
-    made: &'a ReportTable,
+    data: &'a ReportTable,
     arguments: &ReportArguments,
     today: NaiveDate,
 ) -> Cow<'a, ReportTable> {
-    let Some(keys) = axis(made, arguments, today) else { return Cow::Borrowed(made) };
+    let Some(keys) = axis(data, arguments, today) else { return Cow::Borrowed(data) };
     let zero = |kind| if kind == ColumnKind::Money { ReportCell::Money(Money::ZERO) } else { ReportCell::Count(0) };
-    let row = |key: ReportCell| match made.rows.iter().find(|row| row[0] == key) {
+    let row = |key: ReportCell| match data.rows.iter().find(|row| row[0] == key) {
         Some(row) => row.clone(),
-        None => std::iter::once(key).chain(made.columns[1..].iter().map(|column| zero(column.kind))).collect(),
+        None => std::iter::once(key).chain(data.columns[1..].iter().map(|column| zero(column.kind))).collect(),
     };
     Cow::Owned(ReportTable {
-        columns: made.columns.clone(),
+        columns: data.columns.clone(),
         rows: keys.into_iter().map(ReportCell::Text).map(row).collect(),
     })
 }
 
-fn axis(made: &ReportTable, arguments: &ReportArguments, today: NaiveDate) -> Option<Vec<String>> {
-    let first = made.rows.first()?[0].to_string();
-    let last = made.rows.last()?[0].to_string();
-    match made.columns.first()?.name {
-        "hour" => Some((first.parse::<u8>().ok()?..=last.parse().ok()?).map(|hour| format!("{hour:02}")).collect()),
+fn axis(data: &ReportTable, arguments: &ReportArguments, today: NaiveDate) -> Option<Vec<String>> {
+    let first = data.rows.first()?[0].to_string();
+    let last = data.rows.last()?[0].to_string();
+    match data.columns.first()?.name {
+        "hour" => {
+            let first: u8 = first.parse().ok()?;
+            let last: u8 = last.parse().ok()?;
+            Some((first..=last).map(|hour| format!("{hour:02}")).collect())
+        }
         "day" => {
             let from = arguments.from.or(first.parse().ok())?;
             let to = arguments.to.map_or(today, |to| to.min(today)).max(last.parse().ok()?);

@@ -5,35 +5,34 @@
 use chrono::NaiveDate;
 use db::QueryExt;
 use sea_orm::sea_query::{Expr, Order, Query};
-use sea_orm::{Condition, DatabaseConnection, DbErr, ExprTrait, FromQueryResult};
-use web::report::{PagingKey, ReportArguments, ReportRange};
+use sea_orm::{DatabaseConnection, DbErr, FromQueryResult};
+use web::report::{PagingKey, ReportArguments};
 
 use super::rows::within;
-
-/// The days themselves are narrowed by [`narrow`], so that any index of days serves.
-pub(super) fn condition(range: &ReportRange) -> Condition {
-    let day = || Expr::col("business_day");
-    let store = || Expr::col("store");
-    Condition::all()
-        .add_option(range.after.as_ref().map(|key| day().gt(key.day).or(store().gt(&key.store))))
-        .add_option(range.last.as_ref().map(|key| day().lt(key.day).or(store().lte(&key.store))))
-}
 
 /// The work of a page, in the units of [`COSTS`].
 const BUDGET: i64 = 500;
 
-/// Each report with a table that has what it reads, the rows that count, and the work that one of them is. A unit is
-/// about a line of the page.
-const COSTS: [(&str, &str, &str, &str); 8] = [
+/// Estimates the work of a report from a table that has what it reads.
+struct ReportCost {
+    report: &'static str,
+    table: &'static str,
+    /// This SQL condition selects the rows that count.
+    filter: &'static str,
+    /// This SQL expression gives the work for one row. A unit is about a line of the page.
+    cost: &'static str,
+}
+
+const COSTS: [ReportCost; 8] = [
     // "kind <> 'sale'" is the condition of their index.
-    ("returns", "receipt", "kind = 'return' AND kind <> 'sale'", "1"),
-    ("cancelled", "receipt", "kind = 'cancelled' AND kind <> 'sale'", "1"),
-    ("voids", "voided_line", "TRUE", "1"),
-    ("audit", "audit", "TRUE", "1"),
-    ("shifts", "shift", "TRUE", "CASE WHEN totals IS NULL THEN 3 ELSE 1 END"),
-    ("cash", "shift", "TRUE", "5"),
-    ("reconcile", "sales_store", "TRUE", "10 + receipts / 3"),
-    ("four_way", "sales_store", "TRUE", "5 + receipts / 20"),
+    ReportCost { report: "returns", table: "receipt", filter: "kind = 'return' AND kind <> 'sale'", cost: "1" },
+    ReportCost { report: "cancelled", table: "receipt", filter: "kind = 'cancelled' AND kind <> 'sale'", cost: "1" },
+    ReportCost { report: "voids", table: "voided_line", filter: "TRUE", cost: "1" },
+    ReportCost { report: "audit", table: "audit", filter: "TRUE", cost: "1" },
+    ReportCost { report: "shifts", table: "shift", filter: "TRUE", cost: "CASE WHEN totals IS NULL THEN 3 ELSE 1 END" },
+    ReportCost { report: "cash", table: "shift", filter: "TRUE", cost: "5" },
+    ReportCost { report: "reconcile", table: "sales_store", filter: "TRUE", cost: "10 + receipts / 3" },
+    ReportCost { report: "four_way", table: "sales_store", filter: "TRUE", cost: "5 + receipts / 20" },
 ];
 
 #[derive(FromQueryResult)]
@@ -50,7 +49,7 @@ pub async fn narrow(
     mut arguments: ReportArguments,
     after: Option<PagingKey>,
 ) -> Result<ReportArguments, DbErr> {
-    let Some((_, table, counted, cost)) = COSTS.into_iter().find(|(name, ..)| *name == report) else {
+    let Some(ReportCost { table, filter, cost, .. }) = COSTS.into_iter().find(|entry| entry.report == report) else {
         return Ok(arguments);
     };
     let is_within = |key: &PagingKey| {
@@ -58,10 +57,12 @@ pub async fn narrow(
     };
     arguments.part.after = after.filter(is_within);
     arguments.from = arguments.part.after.as_ref().map(|key| key.day).or(arguments.from);
+
     let mut select = Query::select();
     select.columns(["business_day", "store"]).expr(Expr::cust(format!("CAST({cost} AS BIGINT) AS cost"))).from(table);
-    select.cond_where(within(&arguments).add(Expr::cust(counted))).limit(BUDGET.cast_unsigned() + 1);
+    select.cond_where(within(&arguments).add(Expr::cust(filter))).limit(BUDGET.cast_unsigned() + 1);
     select.order_by("business_day", Order::Asc).order_by("store", Order::Asc);
+
     arguments.part.last = last_key(&select.fetch_rows(database).await?);
     arguments.to = arguments.part.last.as_ref().map(|key| key.day).or(arguments.to);
     Ok(arguments)
@@ -74,9 +75,15 @@ fn last_key(rows: &[RowCost]) -> Option<PagingKey> {
         spent += row.cost;
         spent > BUDGET
     })?;
+
     let has_other_key = |row: &RowCost| row.business_day != over.business_day || row.store != over.store;
     let fitting = rows.iter().take_while(|row| has_other_key(row)).last();
     // The first key is taken even if it is over the budget by itself.
     let may_have_more = rows.len() > BUDGET as usize || rows.iter().any(has_other_key);
-    fitting.or(may_have_more.then_some(over)).map(|row| PagingKey { day: row.business_day, store: row.store.clone() })
+    let last = match fitting {
+        Some(row) => row,
+        None if may_have_more => over,
+        None => return None,
+    };
+    Some(PagingKey { day: last.business_day, store: last.store.clone() })
 }

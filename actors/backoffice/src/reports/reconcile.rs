@@ -10,7 +10,7 @@ use messages::v1::document::ShiftTotals;
 use messages::v1::receipt::Receipt;
 use migrations::trade::receipt::{Column as ReceiptColumn, Entity, Model};
 use migrations::trade::shift;
-use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
+use sea_orm::{ColumnTrait, Condition, DatabaseConnection, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use web::report::{Report, ReportArguments, ReportColumn, ReportError, ReportFuture, ReportResult, ReportSpec};
 
 use super::rows::{of_shifts, read_of, shifts, text, word};
@@ -33,6 +33,12 @@ struct Finding {
     text: String,
 }
 
+struct FindingRow {
+    shift: shift::Model,
+    receipts: i64,
+    finding: Finding,
+}
+
 pub struct ReconcileReport;
 
 impl Report<DatabaseConnection> for ReconcileReport {
@@ -53,14 +59,15 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
             findings.push(Finding { number: String::new(), text: OK.to_owned() });
         }
         findings.truncate(FINDINGS_MAX);
-        rows.extend(findings.into_iter().map(|finding| (shift.clone(), receipts, finding)));
+        rows.extend(findings.into_iter().map(|finding| FindingRow { shift: shift.clone(), receipts, finding }));
     }
+
     let result = |found: &str| if [OK, MISSING].contains(&found) { word(found) } else { text(found) };
-    let made = of_shifts(rows, |(shift, ..)| shift)
-        .count("receipts", |(_, receipts, _)| *receipts)
-        .text("number", |(.., finding)| finding.number.clone())
-        .column(ReportColumn::text("result"), |(.., finding)| result(&finding.text));
-    Ok(made.table())
+    let report = of_shifts(rows, |row| &row.shift)
+        .count("receipts", |row| row.receipts)
+        .text("number", |row| row.finding.number.clone())
+        .column(ReportColumn::text("result"), |row| result(&row.finding.text));
+    Ok(report.table())
 }
 
 /// The numbers of the shift's receipts that are missing or wrong. Without any, the ones that are missing are its last.
@@ -71,6 +78,7 @@ pub(super) async fn suspects(database: &DatabaseConnection, shift: &shift::Model
     if !numbers.is_empty() {
         return Ok(numbers);
     }
+
     let select =
         "SELECT sequence FROM receipt WHERE store = $1 AND till = $2 AND shift <= $3 ORDER BY sequence DESC LIMIT 1";
     let last: Option<i64> =
@@ -89,15 +97,7 @@ async fn check_shift(database: &DatabaseConnection, shift: &shift::Model) -> Res
     let mut receipts = 0;
     let mut last: Option<i64> = None;
     loop {
-        let page = Entity::find()
-            .filter(ReceiptColumn::Store.eq(shift.store.as_str()))
-            .filter(ReceiptColumn::Till.eq(shift.till))
-            .filter(ReceiptColumn::Shift.eq(shift.shift))
-            .filter(ReceiptColumn::Sequence.gt(last.unwrap_or(i64::MIN)))
-            .order_by_asc(ReceiptColumn::Sequence)
-            .limit(PAGE_ROWS)
-            .fetch_all(database)
-            .await?;
+        let page = receipts_after(database, shift, last.unwrap_or(i64::MIN)).await?;
         let is_last = (page.len() as u64) < PAGE_ROWS;
         for row in page {
             let before = match last {
@@ -107,25 +107,43 @@ async fn check_shift(database: &DatabaseConnection, shift: &shift::Model) -> Res
             findings.extend(missing(before, row.sequence));
             last = Some(row.sequence);
             receipts += 1;
-            let mut wrong = |text| findings.push(Finding { number: row.sequence.to_string(), text });
+
+            let mut add_finding = |text| findings.push(Finding { number: row.sequence.to_string(), text });
             match Receipt::from_stored(&row.body) {
                 Ok(receipt) => {
                     sums.add(&row.kind, &receipt);
                     if let Err(error) = check_receipt(&row, &receipt) {
-                        wrong(error.to_string());
+                        add_finding(error.to_string());
                     }
                 }
-                Err(error) => wrong(error.to_string()),
+                Err(error) => add_finding(error.to_string()),
             }
         }
         if is_last {
             break;
         }
     }
+
     let totals: ShiftTotals = read_of(shift, shift.totals.as_deref().unwrap_or_default())?;
     let differing = sums.differences(&totals).into_iter();
     findings.extend(differing.map(|text| Finding { number: String::new(), text }));
     Ok(CheckedShift { receipts, findings })
+}
+
+async fn receipts_after(
+    database: &DatabaseConnection,
+    shift: &shift::Model,
+    sequence: i64,
+) -> Result<Vec<Model>, DbErr> {
+    Entity::find()
+        .filter(ReceiptColumn::Store.eq(shift.store.as_str()))
+        .filter(ReceiptColumn::Till.eq(shift.till))
+        .filter(ReceiptColumn::Shift.eq(shift.shift))
+        .filter(ReceiptColumn::Sequence.gt(sequence))
+        .order_by_asc(ReceiptColumn::Sequence)
+        .limit(PAGE_ROWS)
+        .fetch_all(database)
+        .await
 }
 
 /// The till's previous receipt number in any shift; zero if none is stored.

@@ -14,16 +14,15 @@ use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, ExprTrait, QueryFilter, QuerySelect};
 use serde::de::DeserializeOwned;
 use uuid::Uuid;
-use web::report::{ReportArguments, ReportBuilder, ReportCell, ReportError, not_too_many};
+use web::report::{ReportArguments, ReportBuilder, ReportCell, ReportError, ReportRange, not_too_many};
 
-use super::paging;
 use crate::find_receipt::{ReceiptNumberRow, select_numbers};
 
-/// Limit per report: each document is decoded in full, and nobody reads a longer list.
+/// A report lists no more documents: each is decoded in full, and nobody reads a longer list.
 pub(super) const DOCUMENTS_MAX: usize = 20_000;
-/// Limit per report.
+/// A report lists no more shifts.
 pub(super) const SHIFTS_MAX: usize = 5_000;
-/// Limit per query.
+/// One query asks for this many receipts.
 const UIDS_MAX: usize = 1_000;
 const DAYS_LISTED_MAX: i64 = 400;
 
@@ -41,7 +40,7 @@ pub(super) fn local(at: DateTime<FixedOffset>) -> ReportCell {
     text(at.naive_local().trunc_subsecs(0).to_string())
 }
 
-/// When a shift opened. The row of a closed one has the offset of its closing, which differs after a clock change.
+/// Shows when a shift opened. A closed one's row has the offset of its closing, which differs after a clock change.
 pub(super) fn opening_time(shift: &shift::Model) -> ReportCell {
     #[derive(serde::Deserialize)]
     struct Opening {
@@ -66,17 +65,30 @@ pub(super) fn local_ms(at_ms: impl Into<Option<i64>>, offset_s: i64) -> ReportCe
 /// Filter by period and store. All document and total tables use these column names.
 pub(super) fn within(arguments: &ReportArguments) -> Condition {
     let day = || Expr::col("business_day");
-    let store = Expr::col("store");
-    // Keys begin with the day. Given a list of days, a database goes straight to the store's rows of each.
-    let period = arguments.from.zip(arguments.to).filter(|(from, to)| (*to - *from).num_days() < DAYS_LISTED_MAX);
-    let period = period.filter(|_| !arguments.is_whole_chain());
-    Condition::all()
-        .add_option(period.map(|(from, to)| day().is_in(from.iter_days().take_while(|day| *day <= to))))
-        .add_option(arguments.from.filter(|_| period.is_none()).map(|from| day().gte(from)))
-        .add_option(arguments.to.filter(|_| period.is_none()).map(|to| day().lte(to)))
-        .add_option(arguments.store.as_deref().map(|code| store.eq(code)))
+    let mut condition = Condition::all();
+    if let (Some(from), Some(to)) = (arguments.from, arguments.to)
+        && (to - from).num_days() < DAYS_LISTED_MAX
+        && !arguments.is_whole_chain()
+    {
+        // Keys begin with the day. Given a list of days, a database goes straight to the store's rows of each.
+        condition = condition.add(day().is_in(from.iter_days().take_while(|day| *day <= to)));
+    } else {
+        condition = condition.add_option(arguments.from.map(|from| day().gte(from)));
+        condition = condition.add_option(arguments.to.map(|to| day().lte(to)));
+    }
+    condition
+        .add_option(arguments.store.as_deref().map(|code| Expr::col("store").eq(code)))
         .add_option(arguments.allowed.only().map(|codes| Expr::col("store").is_in(codes)))
-        .add(paging::condition(&arguments.part))
+        .add(within_page(&arguments.part))
+}
+
+/// The days themselves are narrowed by [`super::paging::narrow`], so that any index of days serves.
+fn within_page(range: &ReportRange) -> Condition {
+    let day = || Expr::col("business_day");
+    let store = || Expr::col("store");
+    Condition::all()
+        .add_option(range.after.as_ref().map(|key| day().gt(key.day).or(store().gt(&key.store))))
+        .add_option(range.last.as_ref().map(|key| day().lt(key.day).or(store().lte(&key.store))))
 }
 
 pub(super) fn read<T: DeserializeOwned>(what: impl FnOnce() -> String, body: &[u8]) -> Result<T, ReportError> {
@@ -94,15 +106,28 @@ pub(super) async fn numbers(
     uids: Vec<Uuid>,
 ) -> Result<HashMap<Uuid, String>, ReportError> {
     let mut numbers = HashMap::new();
-    for some in uids.chunks(UIDS_MAX) {
+    for chunk in uids.chunks(UIDS_MAX) {
         let found: Vec<ReceiptNumberRow> =
-            select_numbers().filter(ReceiptColumn::Uid.is_in(some.to_vec())).fetch_rows(database).await?;
+            select_numbers().filter(ReceiptColumn::Uid.is_in(chunk.to_vec())).fetch_rows(database).await?;
         numbers.extend(found.into_iter().map(|row| (row.uid, format!("{}/{}/{}", row.store, row.till, row.sequence))));
     }
     Ok(numbers)
 }
 
-/// Shifts by day, store, till and number.
+#[derive(PartialEq, Eq, Hash)]
+pub(super) struct StoredShiftKey {
+    pub(super) store: String,
+    pub(super) till: i64,
+    pub(super) shift: i64,
+}
+
+impl StoredShiftKey {
+    pub(super) fn of(row: &shift::Model) -> StoredShiftKey {
+        StoredShiftKey { store: row.store.clone(), till: row.till, shift: row.shift }
+    }
+}
+
+/// Reads shifts by day, store, till and number.
 pub(super) async fn shifts(
     database: &DatabaseConnection,
     arguments: &ReportArguments,

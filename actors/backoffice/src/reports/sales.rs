@@ -20,7 +20,7 @@ use web::report::{
 };
 
 use super::rows::{operator_names, within};
-use super::sums::summed;
+use super::sums::{NameColumn, summed};
 use super::trade_spec;
 
 const BY: [&str; 9] = ["day", "store", "till", "product", "hour", "tender", "vat", "group", "cashier"];
@@ -45,32 +45,42 @@ impl Report<DatabaseConnection> for SalesReport {
 
 async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
     let by = SALES.spec().grouping(arguments);
-    let mut rows = Vec::from_iter(summed(database, arguments, by, false).await?);
-    let rate = |key: &str| VatRate::from_number(key.parse().unwrap_or_default());
+    let mut rows = Vec::from_iter(summed(database, arguments, by, NameColumn::Empty).await?);
     if by == "vat" {
-        rows.sort_by_key(|(key, _)| rate(key));
+        rows.sort_by_key(|(key, _)| rate_of(key));
     }
-    let key = |key: &str| match by {
-        "tender" => ReportCell::Word(key.to_owned()),
-        "vat" if rate(key) == VatRate::None => ReportCell::Word(rate(key).to_string()),
-        "vat" => ReportCell::Text(rate(key).to_string()),
-        _ => ReportCell::Text(key.to_owned()),
-    };
-    let mut made = ReportBuilder::new(&rows).column(ReportColumn::text(by), |(label, _)| key(label));
+
+    let mut report = ReportBuilder::new(&rows).column(ReportColumn::text(by), |(key, _)| key_cell(by, key));
     if by == "cashier" {
         let names = operator_names(database, rows.iter().map(|(number, _)| number.as_str()).collect()).await?;
-        made = made.text("operator_name", |(number, _)| names.get(number).cloned().unwrap_or_default());
+        report = report.text("operator_name", |(number, _)| names.get(number).cloned().unwrap_or_default());
     }
     // Receipt counts by tender or rate cannot be summed: a receipt may have several of each.
     let counted = ReportColumn::count(if matches!(by, "product" | "group") { "lines" } else { "receipts" });
-    let made = made.column(ReportColumn { summed: !matches!(by, "tender" | "vat"), ..counted }, |(_, sums)| {
-        ReportCell::Count(sums.counted)
-    });
-    let made = made.money("sales", |(_, sums)| sums.sales).summed().money("returns", |(_, sums)| sums.returns).summed();
-    let made = made.money("net", |(_, sums)| sums.sales - sums.returns).summed();
-    // When grouping by rate the key column is named "vat", so the amount needs another name.
-    let vat = if by == "vat" { "vat_amount" } else { "vat" };
-    Ok(if by == "tender" { made.table() } else { made.money(vat, |(_, sums)| sums.vat).summed().table() })
+    let counted = ReportColumn { summed: !matches!(by, "tender" | "vat"), ..counted };
+    report = report.column(counted, |(_, sums)| ReportCell::Count(sums.counted));
+    report = report.money("sales", |(_, sums)| sums.sales).summed();
+    report = report.money("returns", |(_, sums)| sums.returns).summed();
+    report = report.money("net", |(_, sums)| sums.sales - sums.returns).summed();
+    if by != "tender" {
+        // When grouping by rate the key column is named "vat", so the amount needs another name.
+        let name = if by == "vat" { "vat_amount" } else { "vat" };
+        report = report.money(name, |(_, sums)| sums.vat).summed();
+    }
+    Ok(report.table())
+}
+
+fn rate_of(key: &str) -> VatRate {
+    VatRate::from_number(key.parse().unwrap_or_default())
+}
+
+fn key_cell(by: &str, key: &str) -> ReportCell {
+    match by {
+        "tender" => ReportCell::Word(key.to_owned()),
+        "vat" if rate_of(key) == VatRate::None => ReportCell::Word(VatRate::None.to_string()),
+        "vat" => ReportCell::Text(rate_of(key).to_string()),
+        _ => ReportCell::Text(key.to_owned()),
+    }
 }
 
 /// The names of sold items.
@@ -91,7 +101,8 @@ pub async fn names(
         by_keys(database, ITEMS, Vec::from_iter(codes.iter().map(String::as_str))).await?;
     let mut names = BTreeMap::new();
     if codes.iter().any(|code| !known.contains_key(code)) {
-        let sold = summed(database, &ReportArguments { may_lag: true, ..arguments.clone() }, "product", true).await?;
+        let arguments = ReportArguments { may_lag: true, ..arguments.clone() };
+        let sold = summed(database, &arguments, "product", NameColumn::Filled).await?;
         names.extend(sold.into_iter().map(|(code, sold)| (code, sold.name)));
     }
     let with_page = known.keys().cloned().collect();

@@ -4,11 +4,12 @@ use std::collections::HashMap;
 
 use db::QueryExt;
 use messages::v1::document::ShiftTotals;
+use migrations::trade::shift;
 use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{Condition, DatabaseConnection, ExprTrait, FromQueryResult};
 use web::report::{Report, ReportArguments, ReportColumn, ReportError, ReportFuture, ReportResult, ReportSpec};
 
-use super::rows::{local_ms, of_shifts, opening_time, read_of, shifts, within};
+use super::rows::{StoredShiftKey, local_ms, of_shifts, opening_time, read_of, shifts, within};
 use super::trade_spec;
 
 pub struct ShiftsReport;
@@ -29,34 +30,40 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
     let mut open = running_totals(database, arguments).await?;
     for shift in shifts {
         let figures = match &shift.totals {
-            Some(body) => closed(&read_of(&shift, body)?),
-            None => open.remove(&(shift.store.clone(), shift.till, shift.shift)).unwrap_or_default(),
+            Some(body) => closing_figures(&read_of(&shift, body)?),
+            None => open.remove(&StoredShiftKey::of(&shift)).unwrap_or_default(),
         };
-        rows.push((shift, figures));
+        rows.push(ShiftRow { shift, figures });
     }
-    let made = of_shifts(rows, |(shift, _)| shift)
-        .column(ReportColumn::text("opened"), |(shift, _)| opening_time(shift))
-        .column(ReportColumn::text("closed"), |(shift, _)| local_ms(shift.closed_ms, shift.offset_s))
-        .text("operator", |(shift, _)| shift.operator.clone())
-        .count("receipts", |(_, made)| made.receipts)
+
+    let report = of_shifts(rows, |row| &row.shift)
+        .column(ReportColumn::text("opened"), |row| opening_time(&row.shift))
+        .column(ReportColumn::text("closed"), |row| local_ms(row.shift.closed_ms, row.shift.offset_s))
+        .text("operator", |row| row.shift.operator.clone())
+        .count("receipts", |row| row.figures.receipts)
         .summed()
-        .money("sales", |(_, made)| made.sales)
+        .money("sales", |row| row.figures.sales)
         .summed()
-        .money("returns", |(_, made)| made.returns)
+        .money("returns", |row| row.figures.returns)
         .summed()
-        .money("net", |(_, made)| made.sales - made.returns)
+        .money("net", |row| row.figures.sales - row.figures.returns)
         .summed()
-        .count("cancelled", |(_, made)| made.cancelled)
+        .count("cancelled", |row| row.figures.cancelled)
         .summed()
-        .money("cancelled_total", |(_, made)| made.cancelled_total)
+        .money("cancelled_total", |row| row.figures.cancelled_total)
         .summed()
-        .money("expected", |(_, made)| made.expected)
+        .money("expected", |row| row.figures.expected)
         .summed()
-        .money("counted", |(shift, _)| shift.counted)
+        .money("counted", |row| row.shift.counted)
         .summed()
-        .money("over_short", |(shift, _)| shift.over_short)
+        .money("over_short", |row| row.shift.over_short)
         .summed();
-    Ok(made.table())
+    Ok(report.table())
+}
+
+struct ShiftRow {
+    shift: shift::Model,
+    figures: ShiftFigures,
 }
 
 #[derive(Default)]
@@ -69,7 +76,7 @@ struct ShiftFigures {
     expected: Option<i64>,
 }
 
-fn closed(totals: &ShiftTotals) -> ShiftFigures {
+fn closing_figures(totals: &ShiftTotals) -> ShiftFigures {
     let count = |count: u64| i64::try_from(count).unwrap_or(i64::MAX);
     ShiftFigures {
         receipts: count(totals.sales_count.saturating_add(totals.returns_count)),
@@ -95,7 +102,7 @@ struct KindTotal {
 async fn running_totals(
     database: &DatabaseConnection,
     arguments: &ReportArguments,
-) -> Result<HashMap<(String, i64, i64), ShiftFigures>, ReportError> {
+) -> Result<HashMap<StoredShiftKey, ShiftFigures>, ReportError> {
     let mut open = Query::select();
     open.columns(["store", "till", "shift"])
         .from("shift")
@@ -108,13 +115,23 @@ async fn running_totals(
     select
         .and_where(Expr::tuple(["store", "till", "shift"].map(Expr::col)).in_subquery(open))
         .group_by_columns(["store", "till", "shift", "kind"]);
+
     let mut all = HashMap::new();
     for KindTotal { store, till, shift, kind, receipts, total } in select.fetch_rows(database).await? {
-        let figures: &mut ShiftFigures = all.entry((store, till, shift)).or_default();
+        let figures: &mut ShiftFigures = all.entry(StoredShiftKey { store, till, shift }).or_default();
         match kind.as_str() {
-            "sale" => (figures.receipts, figures.sales) = (figures.receipts + receipts, total),
-            "return" => (figures.receipts, figures.returns) = (figures.receipts + receipts, total),
-            "cancelled" => (figures.cancelled, figures.cancelled_total) = (receipts, total),
+            "sale" => {
+                figures.receipts += receipts;
+                figures.sales = total;
+            }
+            "return" => {
+                figures.receipts += receipts;
+                figures.returns = total;
+            }
+            "cancelled" => {
+                figures.cancelled = receipts;
+                figures.cancelled_total = total;
+            }
             _ => {}
         }
     }

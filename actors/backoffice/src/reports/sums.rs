@@ -7,7 +7,7 @@ use db::{Executor, QueryExt};
 use futures_util::future::try_join_all;
 use link::datasets::read::by_keys;
 use messages::v1::catalogue::ITEMS;
-use sea_orm::sea_query::{Expr, Query};
+use sea_orm::sea_query::{Expr, Query, SelectStatement};
 use sea_orm::{Condition, DatabaseConnection, DbErr, ExprTrait, FromQueryResult};
 use serde::Deserialize;
 use web::report::{ReportArguments, ReportError, not_too_many};
@@ -51,8 +51,19 @@ pub(crate) const GROUPINGS: [Grouping; 9] = [
     Grouping { by: "cashier", table: "sales_cashier", group: "operator", is_chained: false },
 ];
 
+/// Says whether sums by item come with the items' names.
+#[derive(Clone, Copy)]
+pub(crate) enum NameColumn {
+    Filled,
+    Empty,
+}
+
 /// The columns of a [`SalesSumsRow`]. The arguments are the expressions that differ between tables.
-fn sums_columns(key: &str, name: &str, counted: &str, vat: &str) -> String {
+fn sums_columns(key: &str, names: NameColumn, counted: &str, vat: &str) -> String {
+    let name = match names {
+        NameColumn::Filled => "MAX(name)",
+        NameColumn::Empty => "''",
+    };
     format!(
         "{key} AS key, {name} AS name, CAST(SUM({counted}) AS BIGINT) AS counted, CAST(SUM(sales) AS BIGINT) AS sales, \
          CAST(SUM(returns) AS BIGINT) AS returns, CAST(SUM({vat}) AS BIGINT) AS vat"
@@ -60,14 +71,25 @@ fn sums_columns(key: &str, name: &str, counted: &str, vat: &str) -> String {
 }
 
 impl Grouping {
+    /// Groups of items have no sums of their own, and are added up from those by product.
+    fn find(by: &str, arguments: &ReportArguments) -> Grouping {
+        let by = if by == "group" { "product" } else { by };
+        let grouping = *GROUPINGS.iter().find(|grouping| grouping.by == by).unwrap_or(&GROUPINGS[0]);
+        if !arguments.is_before_upgrade {
+            return grouping;
+        }
+        let table = if grouping.table == "sales_store" { "sales_hour" } else { grouping.table };
+        Grouping { table, is_chained: false, ..grouping }
+    }
+
     /// The key as text, a name, and the four sums of [`SalesSums`].
-    pub(crate) fn columns(&self, is_named: bool) -> String {
+    pub(crate) fn columns(&self, names: NameColumn) -> String {
         let key =
             Vec::from_iter(self.group.split(", ").map(|column| format!("CAST({column} AS TEXT)"))).join(" || '/' || ");
         let is_items = self.table == "sales_item";
         let counted = if is_items { "lines" } else { "receipts" };
         let vat = if self.by == "tender" { "0" } else { "vat" };
-        let name = if is_items && is_named { "MAX(name)" } else { "''" };
+        let name = if is_items { names } else { NameColumn::Empty };
         sums_columns(&key, name, counted, vat)
     }
 }
@@ -91,43 +113,25 @@ impl SalesSums {
         self.returns += other.returns;
         self.vat += other.vat;
     }
+
+    fn subtract(&mut self, other: &SalesSums) {
+        self.counted -= other.counted;
+        self.sales -= other.sales;
+        self.returns -= other.returns;
+        self.vat -= other.vat;
+    }
 }
 
-/// Hours are two digits, and rates are the numbers that they are stored as. Without `is_named`, names are empty.
+/// Hours are two digits, and rates are the numbers that they are stored as.
 pub(crate) async fn summed(
     database: &dyn Executor,
     arguments: &ReportArguments,
     by: &str,
-    is_named: bool,
+    names: NameColumn,
 ) -> Result<BTreeMap<String, SalesSums>, ReportError> {
-    let of = if by == "group" { "product" } else { by };
-    let mut grouping = *GROUPINGS.iter().find(|grouping| grouping.by == of).unwrap_or(&GROUPINGS[0]);
-    if arguments.is_before_upgrade {
-        grouping = Grouping {
-            table: if grouping.table == "sales_store" { "sales_hour" } else { grouping.table },
-            is_chained: false,
-            ..grouping
-        };
-    }
-    let mut parts = vec![(grouping.table, grouping.columns(is_named), grouping.group, within(arguments))];
-    if grouping.is_chained {
-        let DaySources { chained, others, .. } = days(database, arguments, by).await?;
-        let on = |days| Condition::all().add(Expr::col("business_day").is_in(days));
-        if !chained.is_empty() {
-            let columns = sums_columns("key", if is_named { "MAX(name)" } else { "''" }, "counted", "vat");
-            parts.clear();
-            parts.extend(
-                (!others.is_empty()).then(|| (grouping.table, grouping.columns(is_named), grouping.group, on(others))),
-            );
-            parts.push(("sales_chain", columns, "key", on(chained).add(Expr::col("summed_by").eq(of))));
-        }
-    }
-    let mut selects = Vec::new();
-    for (table, columns, group, condition) in parts {
-        let mut select = Query::select();
-        select.expr(Expr::cust(columns)).from(table).cond_where(condition).add_group_by([Expr::cust(group)]);
-        selects.push(select.limit(ROWS_MAX as u64 + 1).take().fetch_rows(database));
-    }
+    let selects = sums_queries(database, arguments, by, names).await?;
+    let selects = selects.into_iter().map(|select| select.fetch_rows(database));
+
     let mut all = BTreeMap::<String, SalesSums>::new();
     for rows in try_join_all(selects).await? {
         let entry = |SalesSumsRow { key, sums }| (if by == "hour" { format!("{key:0>2}") } else { key }, sums);
@@ -136,10 +140,42 @@ pub(crate) async fn summed(
             // The keys of one query are distinct, and a map is built much faster than it is filled.
             all = entries.collect();
         } else {
-            entries.for_each(|(key, sums)| all.entry(key).or_default().add(sums));
+            for (key, sums) in entries {
+                all.entry(key).or_default().add(sums);
+            }
         }
     }
     Ok(if by == "group" { grouped(database, all).await? } else { all })
+}
+
+/// Returns a query on the stores' sums, one on the chain's, or one for some days of each.
+async fn sums_queries(
+    database: &dyn Executor,
+    arguments: &ReportArguments,
+    by: &str,
+    names: NameColumn,
+) -> Result<Vec<SelectStatement>, DbErr> {
+    let grouping = Grouping::find(by, arguments);
+    let of_stores = |condition| select_sums(grouping.table, grouping.columns(names), grouping.group, condition);
+    let sources = if grouping.is_chained { days(database, arguments, by).await? } else { DaySources::default() };
+    if sources.chained.is_empty() {
+        return Ok(vec![of_stores(within(arguments))]);
+    }
+
+    let on_days = |days| Condition::all().add(Expr::col("business_day").is_in(days));
+    let mut selects = Vec::new();
+    if !sources.others.is_empty() {
+        selects.push(of_stores(on_days(sources.others)));
+    }
+    let condition = on_days(sources.chained).add(Expr::col("summed_by").eq(grouping.by));
+    selects.push(select_sums("sales_chain", sums_columns("key", names, "counted", "vat"), "key", condition));
+    Ok(selects)
+}
+
+fn select_sums(table: &'static str, columns: String, group: &'static str, condition: Condition) -> SelectStatement {
+    let mut select = Query::select();
+    select.expr(Expr::cust(columns)).from(table).cond_where(condition).add_group_by([Expr::cust(group)]);
+    select.limit(ROWS_MAX as u64 + 1).take()
 }
 
 /// Like [`summed`] for the whole chain without these stores, which is much quicker than adding up all the others.
@@ -148,33 +184,26 @@ pub(crate) async fn summed_without(
     arguments: &ReportArguments,
     stores: StoreScope,
     by: &str,
-    is_named: bool,
+    names: NameColumn,
 ) -> Result<BTreeMap<String, SalesSums>, ReportError> {
     // Both sums must be of one moment.
     let snapshot = db::database::snapshot(database).await?;
     let exact = ReportArguments { may_lag: false, ..arguments.clone() };
-    let mut all = summed(&snapshot, &exact, by, is_named).await?;
+    let mut all = summed(&snapshot, &exact, by, names).await?;
     if !stores.0.is_empty() {
-        for (key, SalesSums { counted, sales, returns, vat, .. }) in
-            summed(&snapshot, &ReportArguments { allowed: stores, ..exact }, by, false).await?
-        {
-            all.entry(key).or_default().add(SalesSums {
-                name: String::new(),
-                counted: -counted,
-                sales: -sales,
-                returns: -returns,
-                vat: -vat,
-            });
+        let excluded = ReportArguments { allowed: stores, ..exact };
+        for (key, sums) in summed(&snapshot, &excluded, by, NameColumn::Empty).await? {
+            all.entry(key).or_default().subtract(&sums);
         }
     }
     snapshot.commit().await?;
-    all.retain(|_, sums| [sums.counted, sums.sales, sums.returns] != [0; 3]);
+    all.retain(|_, sums| sums.counted != 0 || sums.sales != 0 || sums.returns != 0);
     Ok(all)
 }
 
 #[derive(Default)]
 pub(crate) struct DaySources {
-    /// Those that are read from the chain's sums.
+    /// These days are read from the chain's sums.
     chained: Vec<NaiveDate>,
     others: Vec<NaiveDate>,
     /// Receipts that have arrived since these sums were made.
@@ -189,18 +218,20 @@ struct DayCount {
     stamp: Option<i64>,
 }
 
-/// Empty unless the report is of the whole chain.
+/// Finds where the sums of each day are. The result is empty unless the report is of the whole chain.
 pub(crate) async fn days(database: &dyn Executor, arguments: &ReportArguments, by: &str) -> Result<DaySources, DbErr> {
     let mut days = DaySources::default();
     if !arguments.is_whole_chain() {
         return Ok(days);
     }
+
     let counts = "CAST(SUM(receipts) AS BIGINT) AS counted, \
                   (SELECT receipts FROM sales_chain_day c WHERE c.business_day = sales_store.business_day) AS stamp";
     let mut select = Query::select();
     select.column("business_day").expr(Expr::cust(counts)).from("sales_store").cond_where(within(arguments));
     let may_lag = arguments.may_lag && matches!(by, "product" | "group");
     select.group_by_col("business_day");
+
     for DayCount { business_day, counted, stamp } in select.fetch_rows(database).await? {
         match stamp.filter(|stamp| *stamp == counted || (may_lag && *stamp >= LARGE_DAY_RECEIPTS)) {
             Some(stamp) => {
@@ -213,7 +244,7 @@ pub(crate) async fn days(database: &dyn Executor, arguments: &ReportArguments, b
     Ok(days)
 }
 
-/// By the group that each item has in the catalogue now; the key is empty for an item without one.
+/// Adds up items by the group that each has in the catalogue now; the key is empty for an item without one.
 async fn grouped(
     database: &dyn Executor,
     items: BTreeMap<String, SalesSums>,

@@ -33,6 +33,19 @@ impl TaxRow {
     }
 }
 
+struct TaxSource {
+    table: &'static str,
+    /// This column holds the name of the tax.
+    name: Option<&'static str>,
+    /// These expressions give the receipts, the base, the exempt sales and the tax.
+    sums: [&'static str; 4],
+}
+
+const BY_NAME_AND_RATE: TaxSource =
+    TaxSource { table: "sales_tax", name: Some("name"), sums: ["receipts", "base", "exempt", "tax"] };
+const BY_RATE_ONLY: TaxSource =
+    TaxSource { table: "sales_vat", name: None, sums: ["receipts", "sales - returns - vat", "0", "vat"] };
+
 pub struct TaxesReport;
 
 impl Report<DatabaseConnection> for TaxesReport {
@@ -49,6 +62,7 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
     let by = Some(TaxesReport.spec().grouping(arguments)).filter(|by| *by != "tax");
     let mut found = read(database, arguments, by).await?;
     found.sort_by_key(|row| (row.key.clone(), row.rate() == VatRate::None, row.tax_name.clone(), row.rate()));
+
     let mut rows = ReportBuilder::new(&found);
     if let Some(by) = by {
         rows = rows.text(by, |row| row.key.clone());
@@ -70,10 +84,8 @@ async fn read(
     by: Option<&str>,
 ) -> Result<Vec<TaxRow>, ReportError> {
     let column = by.map(|by| if by == "day" { "business_day" } else { "store" });
-    let (table, name, sums) = match arguments.is_before_upgrade {
-        false => ("sales_tax", Some("name"), ["receipts", "base", "exempt", "tax"]),
-        true => ("sales_vat", None, ["receipts", "sales - returns - vat", "0", "vat"]),
-    };
+    let TaxSource { table, name, sums } = if arguments.is_before_upgrade { BY_RATE_ONLY } else { BY_NAME_AND_RATE };
+
     let text = |column: Option<&str>| Expr::cust(format!("CAST({} AS TEXT)", column.unwrap_or("''")));
     let mut select = Query::select();
     select.expr_as(text(column), "key").expr_as(text(name), "tax_name").expr_as(Expr::cust("rate"), "rate_number");

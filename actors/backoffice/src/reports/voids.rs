@@ -32,9 +32,10 @@ async fn lines(database: &DatabaseConnection, arguments: &ReportArguments) -> Re
     rows.sort_by_cached_key(|row| {
         (row.business_day, row.store.clone(), row.till, row.sequence, row.line, !row.partial)
     });
+
     let names = operator_names(database, rows.iter().map(|row| row.operator.as_str()).collect()).await?;
     let quantity = ReportColumn { name: "quantity", kind: ColumnKind::Quantity, summed: false };
-    let made = ReportBuilder::new(rows)
+    let report = ReportBuilder::new(rows)
         .text("day", |row| row.business_day)
         .text("store", |row| row.store.clone())
         .text("till", |row| row.till)
@@ -49,7 +50,7 @@ async fn lines(database: &DatabaseConnection, arguments: &ReportArguments) -> Re
         .money("amount", |row| row.amount)
         .summed()
         .text("approver", |row| row.approver.clone());
-    Ok(made.table())
+    Ok(report.table())
 }
 
 #[derive(FromQueryResult)]
@@ -84,13 +85,14 @@ async fn by_cashier(database: &DatabaseConnection, arguments: &ReportArguments) 
         .await?;
     let mut rows = not_too_many(rows, DOCUMENTS_MAX)?;
     rows.sort_by_cached_key(|row| (Reverse(row.amount), row.operator.clone()));
+
     let names = operator_names(database, rows.iter().map(|row| row.operator.as_str()).collect()).await?;
-    let made = ReportBuilder::new(rows)
+    let report = ReportBuilder::new(rows)
         .text("operator", |row| row.operator.clone())
         .text("operator_name", |row| names.get(&row.operator).cloned().unwrap_or_default())
         .count("lines", |row| row.lines)
         .summed()
         .money("amount", |row| row.amount)
         .summed();
-    Ok(made.table())
+    Ok(report.table())
 }

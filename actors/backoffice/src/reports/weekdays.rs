@@ -7,7 +7,7 @@ use sea_orm::DatabaseConnection;
 use web::report::{Report, ReportArguments, ReportBuilder, ReportFuture, ReportResult, ReportSpec};
 
 use super::compare::average;
-use super::sums::summed;
+use super::sums::{NameColumn, summed};
 use super::trade_spec;
 
 const DAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
@@ -25,17 +25,17 @@ impl Report<DatabaseConnection> for WeekdaysReport {
 }
 
 async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
-    let found = summed(database, arguments, "day_hour", false).await?.into_iter().filter_map(|(key, sold)| {
-        let (day, hour) = key.split_once('/')?;
-        Some((day.parse::<NaiveDate>().ok()?, hour.parse::<i64>().ok()?, sold.sales - sold.returns))
-    });
     let mut hours = BTreeMap::<i64, [i64; 7]>::new();
     let mut days = <[BTreeSet<NaiveDate>; 7]>::default();
-    for (day, hour, net) in found {
+    for (key, sold) in summed(database, arguments, "day_hour", NameColumn::Empty).await? {
+        let Some((day, hour)) = key.split_once('/') else { continue };
+        let Ok(day) = day.parse::<NaiveDate>() else { continue };
+        let Ok(hour) = hour.parse::<i64>() else { continue };
         let weekday = day.weekday().num_days_from_monday() as usize;
-        hours.entry(hour).or_default()[weekday] += net;
+        hours.entry(hour).or_default()[weekday] += sold.sales - sold.returns;
         days[weekday].insert(day);
     }
+
     let mut rows = ReportBuilder::new(hours).text("hour", |(hour, _)| format!("{hour:02}"));
     for (weekday, name) in DAYS.into_iter().enumerate() {
         let count = i64::try_from(days[weekday].len()).unwrap_or(i64::MAX);

@@ -50,23 +50,34 @@ pub(super) fn add(totals: &mut BTreeMap<TaxKey, TaxSums>, day: &DayKey, receipt:
 /// The taxes of the receipt, and its goods without tax.
 fn each_tax(receipt: &Receipt) -> Vec<TaxSum> {
     let lines = || receipt.lines.iter().filter(|line| !line.voided);
-    let unnamed = |rate, base| TaxSum { name: String::new(), rate, base, amount: Money::ZERO, exempt: Money::ZERO };
     if receipt.tax.is_none() && lines().all(|line| line.taxes.is_empty()) {
-        // Such receipts were once summed by rate alone, with the VAT that they state, and must give the same sums now.
-        let mut rates: BTreeMap<VatRate, TaxSum> = BTreeMap::new();
-        for line in lines() {
-            rates.entry(line.vat_rate).or_insert_with(|| unnamed(line.vat_rate, Money::ZERO)).base += line.amount;
-        }
-        for stated in &receipt.vat {
-            let sum = rates.entry(stated.rate).or_insert_with(|| unnamed(stated.rate, Money::ZERO));
-            sum.base -= stated.amount;
-            sum.amount += stated.amount;
-        }
-        return rates.into_values().collect();
+        return by_rate_alone(receipt);
     }
-    let summary = TaxSummary::of(receipt.price_vat(), lines().map(ReceiptLine::taxed));
-    let has_untaxed = lines().any(|line| line.vat_rate == VatRate::None && line.taxes.is_empty());
-    summary.taxes.into_iter().chain(has_untaxed.then(|| unnamed(VatRate::None, summary.untaxed))).collect()
+
+    let mut summary = TaxSummary::of(receipt.price_vat(), lines().map(ReceiptLine::taxed));
+    if lines().any(|line| line.vat_rate == VatRate::None && line.taxes.is_empty()) {
+        summary.taxes.push(TaxSum { base: summary.untaxed, ..unnamed(VatRate::None) });
+    }
+    summary.taxes
+}
+
+/// Receipts without named taxes were once summed by rate alone, with the VAT that they state, and must give the same
+/// sums now.
+fn by_rate_alone(receipt: &Receipt) -> Vec<TaxSum> {
+    let mut rates: BTreeMap<VatRate, TaxSum> = BTreeMap::new();
+    for line in receipt.lines.iter().filter(|line| !line.voided) {
+        rates.entry(line.vat_rate).or_insert_with(|| unnamed(line.vat_rate)).base += line.amount;
+    }
+    for stated in &receipt.vat {
+        let sum = rates.entry(stated.rate).or_insert_with(|| unnamed(stated.rate));
+        sum.base -= stated.amount;
+        sum.amount += stated.amount;
+    }
+    rates.into_values().collect()
+}
+
+fn unnamed(rate: VatRate) -> TaxSum {
+    TaxSum { name: String::new(), rate, base: Money::ZERO, amount: Money::ZERO, exempt: Money::ZERO }
 }
 
 pub(super) async fn write(writes: &mut Writes<'_>, totals: BTreeMap<TaxKey, TaxSums>) -> Result<(), DbErr> {

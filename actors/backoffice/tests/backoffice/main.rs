@@ -320,9 +320,9 @@ async fn sums_of_a_month_whose_receipts_were_put_away_stay() {
     shop.receipts(&trade()).await;
     shop.database.writer.execute_unprepared("DELETE FROM receipt").await.unwrap();
     let rebuilt = rebuild::rebuild(&shop.database, true, rebuild::RebuildScope::MonthsWithReceipts).await.unwrap();
-    assert_eq!((rebuilt.differences, rebuilt.put_away), (0, vec!["2026-11".to_owned()]));
+    assert_eq!((rebuilt.differences, rebuilt.archived_months), (0, vec!["2026-11".to_owned()]));
     let all = rebuild::rebuild(&shop.database, false, rebuild::RebuildScope::Everything).await.unwrap();
-    assert!(all.differences > 0 && all.put_away.is_empty());
+    assert!(all.differences > 0 && all.archived_months.is_empty());
 }
 
 #[tokio::test]

@@ -168,7 +168,7 @@ async fn receipts_that_a_store_keeps_no_longer_leave_their_sums() {
     let third = at("2026-11-27T00:00:00+03:00").date_naive();
     // Of each till the oldest day: three receipts of S1, one of S2.
     for (day, gone) in [(first, 0), (third, 4), (third, 0)] {
-        assert_eq!(old::let_go(&shop.database, day).await.unwrap(), gone);
+        assert_eq!(old::purge_oldest_day(&shop.database, day).await.unwrap(), gone);
     }
     assert_eq!(shop.csv("sales", &[]).await, before);
 }

@@ -23,18 +23,19 @@ pub(super) async fn incident(
     rows: &[returned_line::Model],
     cause: &Receipt,
 ) -> Result<Option<[Value; 6]>, DbErr> {
-    let kept = sale.lines.iter().find(|sold| i64::from(sold.line) == line && !sold.voided);
-    let sold = kept.map_or(ReturnedTotal::default(), |sold| ReturnedTotal {
+    let sold_line = sale.lines.iter().find(|sold| i64::from(sold.line) == line && !sold.voided);
+    let sold = sold_line.map_or(ReturnedTotal::default(), |sold| ReturnedTotal {
         quantity: sold.quantity.thousandths(),
         amount: sold.amount.minor(),
     });
-    let mut back = ReturnedTotal::default();
+    let mut returned = ReturnedTotal::default();
     for row in rows {
-        back += ReturnedTotal { quantity: row.quantity, amount: row.amount };
+        returned += ReturnedTotal { quantity: row.quantity, amount: row.amount };
     }
-    if back.quantity <= sold.quantity && back.amount <= sold.amount {
+    if returned.quantity <= sold.quantity && returned.amount <= sold.amount {
         return Ok(None);
     }
+
     let place = format!("receipt {} of {}/{}", sale.sequence, sale.store, sale.till);
     let subject = if line == NO_LINE {
         format!("Of goods that {place} does not have,")
@@ -45,10 +46,11 @@ pub(super) async fn incident(
     };
     let text = format!(
         "{subject} {} for {} came back: {}. All of it is kept: see who allowed it.",
-        Quantity::from_thousandths(back.quantity),
-        Money::from_minor(back.amount),
+        Quantity::from_thousandths(returned.quantity),
+        Money::from_minor(returned.amount),
         describe_returns(transaction, rows).await?,
     );
+
     let place = (cause.store.to_string(), i64::from(cause.till.0));
     let at_ms = cause.at.timestamp_millis();
     let about = format!("{} {line}", sale.uid);
@@ -64,26 +66,24 @@ struct ReturnReceipt {
     sequence: i64,
 }
 
-/// "2 by receipt 2 of S1/1, 2 by receipt 1 of S2/1", in the order in which they were made.
+/// Lists the returns in the order in which they were made: "2 by receipt 2 of S1/1, 2 by receipt 1 of S2/1".
 async fn describe_returns(transaction: &DatabaseTransaction, rows: &[returned_line::Model]) -> Result<String, DbErr> {
     use receipt::Column;
     let uids: Vec<Uuid> = rows.iter().take(NAMED_MAX).map(|row| row.by_receipt).collect();
-    let found: Vec<ReturnReceipt> = receipt::Entity::find()
+    let mut found: Vec<ReturnReceipt> = receipt::Entity::find()
         .select_only()
         .columns([Column::AtMs, Column::Uid, Column::Store, Column::Till, Column::Sequence])
         .filter(Column::Uid.is_in(uids))
         .fetch_rows(transaction)
         .await?;
-    let mut named: Vec<_> = found
-        .into_iter()
-        .filter_map(|ReturnReceipt { at_ms, uid, store, till, sequence }| {
-            let row = rows.iter().find(|row| row.by_receipt == uid)?;
-            let quantity = Quantity::from_thousandths(row.quantity);
-            Some((at_ms, uid, format!("{quantity} by receipt {sequence} of {store}/{till}")))
-        })
-        .collect();
-    named.sort_unstable();
-    let mut parts: Vec<String> = named.into_iter().map(|(_, _, name)| name).collect();
+    found.sort_unstable_by_key(|receipt| (receipt.at_ms, receipt.uid));
+
+    let mut parts = Vec::new();
+    for ReturnReceipt { uid, store, till, sequence, .. } in found {
+        let Some(row) = rows.iter().find(|row| row.by_receipt == uid) else { continue };
+        let quantity = Quantity::from_thousandths(row.quantity);
+        parts.push(format!("{quantity} by receipt {sequence} of {store}/{till}"));
+    }
     if rows.len() > NAMED_MAX {
         parts.push(format!("the rest by {} more", rows.len() - NAMED_MAX));
     }

@@ -35,13 +35,14 @@ pub(super) async fn pairs(
             pairs.insert((sale.uid, receipt.uid.0), receipt.clone());
         }
     }
+
     bulk::write(transaction, &RETURNED_FISCAL, rows).await?;
-    waiting(transaction, arrived, &mut pairs).await?;
+    add_earlier_returns(transaction, arrived, &mut pairs).await?;
     Ok(pairs)
 }
 
 /// Add the returns that arrived before their sale in this batch.
-async fn waiting(
+async fn add_earlier_returns(
     transaction: &DatabaseTransaction,
     arrived: &HashMap<Uuid, Receipt>,
     pairs: &mut BTreeMap<(Uuid, Uuid), Receipt>,
@@ -52,19 +53,21 @@ async fn waiting(
             numbers.entry(&fiscal.device).or_default().insert(i64::from(fiscal.number), *uid);
         }
     }
+
     let mut found: BTreeMap<Uuid, Uuid> = BTreeMap::new();
     for (device, sales) in numbers {
         let all: Vec<i64> = sales.keys().copied().collect();
         // One variable is taken by the device.
-        for some in all.chunks(VARIABLES_MAX - 1) {
+        for chunk in all.chunks(VARIABLES_MAX - 1) {
             let rows = returned_fiscal::Entity::find()
                 .filter(returned_fiscal::Column::Device.eq(device))
-                .filter(returned_fiscal::Column::Number.is_in(some.to_vec()))
+                .filter(returned_fiscal::Column::Number.is_in(chunk.to_vec()))
                 .fetch_all(transaction)
                 .await?;
             found.extend(rows.iter().filter_map(|row| Some((row.by_receipt, *sales.get(&row.number)?))));
         }
     }
+
     for (by, receipt) in load(transaction, found.keys().copied().collect()).await? {
         if let Some(sale) = found.get(&by) {
             pairs.entry((*sale, by)).or_insert(receipt);
@@ -73,34 +76,35 @@ async fn waiting(
     Ok(())
 }
 
-/// Allocate the return `receipt` to the lines of `sale`. `already` gives each line's earlier returns.
-pub(super) fn spread(
+/// Allocate the return `receipt` to the lines of `sale`. `returned_so_far` gives each line's earlier returns.
+pub(super) fn allocate(
     sale: &Receipt,
     receipt: &Receipt,
-    already: impl Fn(i64) -> Option<ReturnedTotal>,
+    returned_so_far: impl Fn(i64) -> Option<ReturnedTotal>,
 ) -> Vec<(i64, ReturnedTotal)> {
-    let mut spread: BTreeMap<i64, ReturnedTotal> = BTreeMap::new();
+    let mut allocated: BTreeMap<i64, ReturnedTotal> = BTreeMap::new();
     for line in receipt.lines.iter().filter(|line| !line.voided) {
-        let same: Vec<&ReceiptLine> = sale.lines.iter().filter(|sold| !sold.voided && sold.code == line.code).collect();
+        let same_item: Vec<&ReceiptLine> =
+            sale.lines.iter().filter(|sold| !sold.voided && sold.code == line.code).collect();
         let mut rest = ReturnedTotal { quantity: line.quantity.thousandths(), amount: line.amount.minor() };
-        for sold in &same {
+        for sold in &same_item {
             let number = i64::from(sold.line);
-            let before =
-                already(number).map_or(0, |back| back.quantity) + spread.get(&number).map_or(0, |back| back.quantity);
+            let before = returned_so_far(number).map_or(0, |total| total.quantity)
+                + allocated.get(&number).map_or(0, |total| total.quantity);
             let quantity = (sold.quantity.thousandths() - before).max(0).min(rest.quantity);
             if quantity > 0 {
                 let part = ReturnedTotal { quantity, amount: share(rest, quantity) };
                 rest.quantity -= part.quantity;
                 rest.amount -= part.amount;
-                *spread.entry(number).or_default() += part;
+                *allocated.entry(number).or_default() += part;
             }
         }
         if rest.quantity > 0 {
-            let last = same.last().map_or(NO_LINE, |sold| i64::from(sold.line));
-            *spread.entry(last).or_default() += rest;
+            let last = same_item.last().map_or(NO_LINE, |sold| i64::from(sold.line));
+            *allocated.entry(last).or_default() += rest;
         }
     }
-    spread.into_iter().collect()
+    allocated.into_iter().collect()
 }
 
 /// The pro rata amount for `quantity` out of `rest`.

@@ -12,12 +12,12 @@ use messages::v1::receipt::Receipt;
 
 #[derive(Clone, Copy, Default, PartialEq, Eq, derive_more::Display)]
 #[display("{sales} sold and {returns} returned")]
-struct BothWays {
+struct SalesAndReturns {
     sales: Money,
     returns: Money,
 }
 
-impl BothWays {
+impl SalesAndReturns {
     fn add(&mut self, kind: ReceiptKind, amount: Money) {
         match kind {
             ReceiptKind::Sale => self.sales += amount,
@@ -40,14 +40,26 @@ impl CountAndTotal {
     }
 }
 
+#[derive(Clone, Copy, Default)]
+struct RateSums {
+    turnover: SalesAndReturns,
+    vat: SalesAndReturns,
+}
+
+/// Holds a figure as the shift reported it, and as its receipts add up.
+#[derive(Default)]
+struct Compared<T> {
+    reported: T,
+    computed: T,
+}
+
 #[derive(Default)]
 pub(super) struct ShiftSums {
     sales: CountAndTotal,
     returns: CountAndTotal,
     cancelled: CountAndTotal,
-    tenders: BTreeMap<TenderKind, BothWays>,
-    /// Turnover and VAT.
-    rates: BTreeMap<VatRate, (BothWays, BothWays)>,
+    tenders: BTreeMap<TenderKind, SalesAndReturns>,
+    rates: BTreeMap<VatRate, RateSums>,
 }
 
 impl ShiftSums {
@@ -67,51 +79,52 @@ impl ShiftSums {
             self.tenders.entry(TenderKind::Cash).or_default().add(receipt.kind, -receipt.change);
         }
         for line in receipt.lines.iter().filter(|line| !line.voided) {
-            self.rates.entry(line.vat_rate).or_default().0.add(receipt.kind, line.amount);
+            self.rates.entry(line.vat_rate).or_default().turnover.add(receipt.kind, line.amount);
         }
         for sum in &receipt.vat {
-            self.rates.entry(sum.rate).or_default().1.add(receipt.kind, sum.amount);
+            self.rates.entry(sum.rate).or_default().vat.add(receipt.kind, sum.amount);
         }
     }
 
     pub(super) fn differences(&self, totals: &ShiftTotals) -> Vec<String> {
         let mut differences = Vec::new();
         let counted = |count, total| CountAndTotal { count, total };
-        differ("sales", counted(totals.sales_count, totals.sales), self.sales, &mut differences);
-        differ("returns", counted(totals.returns_count, totals.returns), self.returns, &mut differences);
-        differ("cancelled", counted(totals.cancelled_count, totals.cancelled), self.cancelled, &mut differences);
+        compare("sales", counted(totals.sales_count, totals.sales), self.sales, &mut differences);
+        compare("returns", counted(totals.returns_count, totals.returns), self.returns, &mut differences);
+        compare("cancelled", counted(totals.cancelled_count, totals.cancelled), self.cancelled, &mut differences);
 
-        let mut tenders: BTreeMap<TenderKind, (BothWays, BothWays)> = BTreeMap::new();
-        for said in &totals.tenders {
-            tenders.entry(said.tender).or_default().0 = BothWays { sales: said.sales, returns: said.returns };
+        let mut tenders: BTreeMap<TenderKind, Compared<SalesAndReturns>> = BTreeMap::new();
+        for reported in &totals.tenders {
+            tenders.entry(reported.tender).or_default().reported =
+                SalesAndReturns { sales: reported.sales, returns: reported.returns };
         }
-        for (tender, made) in &self.tenders {
-            tenders.entry(*tender).or_default().1 = *made;
+        for (tender, computed) in &self.tenders {
+            tenders.entry(*tender).or_default().computed = *computed;
         }
-        for (tender, (said, made)) in tenders {
-            differ(word_of(&tender), said, made, &mut differences);
+        for (tender, Compared { reported, computed }) in tenders {
+            compare(word_of(&tender), reported, computed, &mut differences);
         }
 
-        let mut rates: BTreeMap<VatRate, [(BothWays, BothWays); 2]> = BTreeMap::new();
-        for said in &totals.vat {
-            rates.entry(said.rate).or_default()[0] = (
-                BothWays { sales: said.sales, returns: said.returns },
-                BothWays { sales: said.sales_vat, returns: said.returns_vat },
-            );
+        let mut rates: BTreeMap<VatRate, Compared<RateSums>> = BTreeMap::new();
+        for reported in &totals.vat {
+            rates.entry(reported.rate).or_default().reported = RateSums {
+                turnover: SalesAndReturns { sales: reported.sales, returns: reported.returns },
+                vat: SalesAndReturns { sales: reported.sales_vat, returns: reported.returns_vat },
+            };
         }
-        for (rate, made) in &self.rates {
-            rates.entry(*rate).or_default()[1] = *made;
+        for (rate, computed) in &self.rates {
+            rates.entry(*rate).or_default().computed = *computed;
         }
-        for (rate, [said, made]) in rates {
-            differ(&format!("turnover at VAT {rate}"), said.0, made.0, &mut differences);
-            differ(&format!("VAT {rate}"), said.1, made.1, &mut differences);
+        for (rate, Compared { reported, computed }) in rates {
+            compare(&format!("turnover at VAT {rate}"), reported.turnover, computed.turnover, &mut differences);
+            compare(&format!("VAT {rate}"), reported.vat, computed.vat, &mut differences);
         }
         differences
     }
 }
 
-fn differ<T: PartialEq + std::fmt::Display>(what: &str, said: T, made: T, differences: &mut Vec<String>) {
-    if said != made {
-        differences.push(format!("{what}: the shift says {said}, its receipts make {made}"));
+fn compare<T: PartialEq + std::fmt::Display>(what: &str, reported: T, computed: T, differences: &mut Vec<String>) {
+    if reported != computed {
+        differences.push(format!("{what}: the shift says {reported}, its receipts make {computed}"));
     }
 }

@@ -13,6 +13,7 @@ use sea_orm::{DatabaseTransaction, DbErr, Value};
 use super::marks::MarkChanges;
 use super::parked::ParkedChanges;
 use super::returned::ReturnChanges;
+use super::stored_sequence;
 use super::tills::TillStates;
 use crate::totals::DayTotals;
 use crate::voids::{self, VOIDED_LINE};
@@ -33,32 +34,32 @@ pub(super) struct LedgerBatch {
 
 impl LedgerBatch {
     pub(super) fn closed(&mut self, receipt: Receipt, body: &[u8]) {
-        self.row(&receipt, word_of(&receipt.kind), body);
+        self.add_row(&receipt, word_of(&receipt.kind), body);
         self.totals.add(&receipt);
         self.marks.closed(&receipt);
         self.returned.add(receipt);
     }
 
     pub(super) fn cancelled(&mut self, receipt: &Receipt) {
-        self.row(receipt, "cancelled", &to_body(receipt));
+        self.add_row(receipt, "cancelled", &to_body(receipt));
         self.marks.ended(receipt);
     }
 
     pub(super) fn parked(&mut self, parked: &ReceiptParked) {
         let body = to_body(&parked.receipt);
-        self.row(&parked.receipt, "parked", &body);
+        self.add_row(&parked.receipt, "parked", &body);
         self.marks.ended(&parked.receipt);
         self.parked.add(parked, body);
     }
 
-    fn row(&mut self, receipt: &Receipt, kind: &str, body: &[u8]) {
+    fn add_row(&mut self, receipt: &Receipt, kind: &str, body: &[u8]) {
         voids::add_rows(&mut self.voids, receipt, kind);
         let fiscal = receipt.fiscal.as_ref();
         self.rows.extend([
             Value::from(receipt.uid.0),
             receipt.store.as_str().into(),
             i64::from(receipt.till.0).into(),
-            whole(receipt.sequence).into(),
+            stored_sequence(receipt.sequence).into(),
             receipt.business_day.into(),
             i64::from(receipt.at.hour()).into(),
             kind.into(),
@@ -79,6 +80,7 @@ impl LedgerBatch {
         self.marks.release_claims(&mut writes).await?;
         tills.write(&mut writes).await?;
         writes.flush().await?;
+
         self.returned.write(transaction).await?;
         self.marks.write(transaction).await?;
         self.parked.write(transaction).await
@@ -100,11 +102,6 @@ async fn with_compressed_bodies(mut rows: Vec<Value>) -> Result<Vec<Value>, DbEr
         return Ok(compress_all());
     }
     tokio::task::spawn_blocking(compress_all).await.map_err(|error| DbErr::Custom(error.to_string()))
-}
-
-/// A receipt number as the database stores it. Real numbers always fit.
-pub(super) fn whole(sequence: u64) -> i64 {
-    i64::try_from(sequence).unwrap_or(i64::MAX)
 }
 
 const RECEIPT: UpsertSpec = UpsertSpec::new(
