@@ -40,7 +40,7 @@ const STREAM_BYTES_MAX: i64 = 256 * 1024 * 1024;
 /// By then a gateway has offered the same batch again many times.
 const STREAM_AGE_MAX: Duration = Duration::from_secs(600);
 /// Wait before renewing a subscription that ended.
-const AGAIN: Duration = Duration::from_secs(1);
+const RETRY_DELAY: Duration = Duration::from_secs(1);
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// JetStream answers within milliseconds, or is unavailable.
 const BROKER_TIMEOUT: Duration = Duration::from_secs(3);
@@ -73,7 +73,6 @@ impl Cluster {
     /// Connect to NATS at `address`. It need not be available: the connection is retried for ever.
     pub async fn connect(address: &str, listen: &str) -> Result<Cluster, ClusterError> {
         let id = format!("process {} at {listen} ({:08x})", std::process::id(), rand::random::<u32>());
-        let failed = |reason: String| ClusterError::Connect { address: redacted_address(address), reason };
         let client = ConnectOptions::new()
             .name(&id)
             .connection_timeout(CONNECT_TIMEOUT)
@@ -81,7 +80,7 @@ impl Cluster {
             .retry_on_initial_connect()
             .connect(address)
             .await
-            .map_err(|error| failed(error.to_string()))?;
+            .map_err(|error| ClusterError::Connect { address: redacted_address(address), reason: error.to_string() })?;
         Ok(Cluster { id: id.into(), client, owned: watch::Sender::default(), links: links::RemoteLinks::default() })
     }
 
@@ -91,40 +90,41 @@ impl Cluster {
     }
 
     /// A subject on which only `process` listens. Hashed, since an id has spaces and a subject must not.
-    fn subject_of(process: &str, what: &str) -> String {
-        format!("os1.{what}.{}", blake3::hash(process.as_bytes()).to_hex())
+    fn subject_of(process: &str, topic: &str) -> String {
+        format!("os1.{topic}.{}", blake3::hash(process.as_bytes()).to_hex())
     }
 
-    /// Answer requests of other processes on `subject`, as many at once as there are `turns`. `answer` returns `None`
+    /// Answer requests of other processes on `subject`, as many at once as there are `permits`. `answer` returns `None`
     /// for requests that another process must answer.
-    async fn serve<F>(&self, subject: String, turns: Arc<Semaphore>, answer: impl Fn(Message) -> Option<F>)
+    async fn serve<F>(&self, subject: String, permits: Arc<Semaphore>, answer: impl Fn(Message) -> Option<F>)
     where
         F: Future<Output = Vec<u8>> + 'static,
     {
-        let hear = |mut question: Message| {
-            // A request that finds no free turn is dropped; the sender asks again.
-            let (Some(to), Ok(turn)) = (question.reply.take(), turns.clone().try_acquire_owned()) else { return };
-            let Some(answering) = answer(question) else { return };
+        let on_message = |mut request: Message| {
+            let Some(to) = request.reply.take() else { return };
+            // A request that finds no free permit is dropped; the sender asks again.
+            let Ok(permit) = permits.clone().try_acquire_owned() else { return };
+            let Some(answering) = answer(request) else { return };
             let client = self.client.clone();
             tokio::task::spawn_local(async move {
                 if let Err(error) = client.publish(to, answering.await.into()).await {
                     tracing::warn!(%error, "an answer to another process was not sent");
                 }
-                drop(turn);
+                drop(permit);
             });
         };
-        self.listen(subject, hear).await;
+        self.listen(subject, on_message).await;
     }
 
     /// Hand on what other processes say on `subject`. The subscription is renewed whenever it ends.
-    async fn listen(&self, subject: String, mut hear: impl FnMut(Message)) {
+    async fn listen(&self, subject: String, mut on_message: impl FnMut(Message)) {
         loop {
             if let Ok(mut messages) = self.client.subscribe(subject.clone()).await {
                 while let Some(message) = messages.next().await {
-                    hear(message);
+                    on_message(message);
                 }
             }
-            tokio::time::sleep(AGAIN).await;
+            tokio::time::sleep(RETRY_DELAY).await;
         }
     }
 
@@ -158,8 +158,8 @@ impl Cluster {
             max_age: STREAM_AGE_MAX,
             ..stream::Config::default()
         };
-        let made = self.jetstream().get_or_create_stream(config).await;
-        made.map_err(|error| ClusterError::Stream(error.to_string()))
+        let stream = self.jetstream().get_or_create_stream(config).await;
+        stream.map_err(|error| ClusterError::Stream(error.to_string()))
     }
 }
 
@@ -177,7 +177,7 @@ pub fn redacted_address(address: &str) -> String {
 /// Prefix of the subjects for documents, one for each partition.
 const UP: &str = "os1.up";
 
-fn up(partition: u8) -> String {
+fn partition_subject(partition: u8) -> String {
     format!("{UP}.{partition:02}")
 }
 

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use backoffice::now::TradeNow;
+use backoffice::tills::TillState;
 use business::admission::{self, OpenShifts};
 use business::devices::{DeviceKind, DevicePorts, OrderRefused};
 use business::records::BusinessRecords;
@@ -17,6 +18,7 @@ use devices::port::PortAddress;
 use domain::ids::{StoreId, TillAddress, TillId};
 use domain::money::Money;
 use fleet::Fleet;
+use fleet::view::NodeContact;
 use fleet::wire::{NodeAction, NodeReport, OrderRejection};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
@@ -26,7 +28,7 @@ use messages::v1::business::TillRecord;
 use messages::v1::machines::{ListenAddress, TillInvitation};
 use messages::v1::view::TillMode;
 use program::feature::{DownlinksHandle, NodeContext, Registration};
-use sea_orm::DbErr;
+use sea_orm::{DatabaseConnection, DbErr};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
@@ -56,7 +58,7 @@ pub(crate) fn register(context: &mut NodeContext, deps: &HqDeps, links: &Downlin
     })))
 }
 
-/// For a feature that grows after the links, when the fleet listens.
+/// Only a feature that registers after the links may call this, because the fleet must listen.
 pub fn device_ports(deps: &HqDeps) -> anyhow::Result<Arc<dyn DevicePorts>> {
     Ok(Arc::new(Drivers { fleet: listening_fleet(deps)? }))
 }
@@ -75,17 +77,16 @@ pub fn listener(listen: &str, is_encrypted: bool) -> ListenAddress {
 /// It serves a store's database as well as the head office's.
 pub fn open_shifts(database: &Database) -> OpenShifts {
     let reader = database.reader.clone();
-    Arc::new(move || {
-        let reader = reader.clone();
-        let address = |state: backoffice::tills::TillState| {
-            Some(TillAddress { store: StoreId::new(&state.store).ok()?, till: till_number(state.till)? })
-        };
-        async move {
-            let states = backoffice::tills::states(&reader).await?;
-            Ok(states.into_iter().filter(|state| state.shift_open).filter_map(address).collect())
-        }
-        .boxed()
-    })
+    Arc::new(move || tills_with_open_shifts(reader.clone()).boxed())
+}
+
+async fn tills_with_open_shifts(reader: DatabaseConnection) -> Result<Vec<TillAddress>, DbErr> {
+    let states = backoffice::tills::states(&reader).await?;
+    Ok(states.iter().filter(|state| state.shift_open).filter_map(till_address).collect())
+}
+
+fn till_address(state: &TillState) -> Option<TillAddress> {
+    Some(TillAddress { store: StoreId::new(&state.store).ok()?, till: till_number(state.till)? })
 }
 
 fn till_number(stored: i64) -> Option<TillId> {
@@ -103,7 +104,7 @@ struct ChainMachines {
     registry: Registry,
 }
 
-fn till_state(report: &NodeReport) -> Option<TillActivity> {
+fn till_activity(report: &NodeReport) -> Option<TillActivity> {
     let facts = report.till.as_ref()?;
     let has_lost_terminal = facts.mode == TillMode::WaitingForTerminal && facts.device_fault.is_some();
     Some(TillActivity {
@@ -123,13 +124,13 @@ impl ChainPorts for ChainMachines {
         let report = node.report.as_deref();
         Some(MachineStatus {
             contact: match node.contact {
-                fleet::view::NodeContact::Online => MachineContact::Online,
-                fleet::view::NodeContact::Offline => MachineContact::Offline,
-                fleet::view::NodeContact::Unknown => MachineContact::Unknown,
+                NodeContact::Online => MachineContact::Online,
+                NodeContact::Offline => MachineContact::Offline,
+                NodeContact::Unknown => MachineContact::Unknown,
             },
             silent_since_ms: node.silent_since_ms,
             unsent: report.map_or(0, |report| report.unsent),
-            till: report.and_then(till_state),
+            till: report.and_then(till_activity),
             server: report.and_then(|report| report.server_setup.clone()),
         })
     }
@@ -142,16 +143,19 @@ impl ChainPorts for ChainMachines {
             };
             let store = &now.stores[index];
             let sold = backoffice::tills::sold_on(&self.database.reader, &store.code, store.day).await?;
-            let trade = |state: &backoffice::tills::TillState| {
+
+            let mut trade_by_till = BTreeMap::new();
+            for state in &store.tills {
+                let Some(number) = till_number(state.till) else { continue };
                 let sold = sold.get(&state.till).copied().unwrap_or_default();
                 let trade = TillTrade {
                     receipts: sold.receipts,
                     net_sales: Money::from_minor(sold.net()),
                     last_receipt_ms: Some(state.last_receipt_ms).filter(|at_ms| *at_ms > 0),
                 };
-                Some((till_number(state.till)?, trade))
-            };
-            Ok(store.tills.iter().filter_map(trade).collect())
+                trade_by_till.insert(number, trade);
+            }
+            Ok(trade_by_till)
         })
     }
 
@@ -190,8 +194,8 @@ impl Drivers {
         loop {
             let seen = self.fleet.now().node(node).map(|node| (node.contact, node.report.clone()));
             let is_known_offline = match seen {
-                Some((fleet::view::NodeContact::Online, Some(report))) => return Ok(report),
-                Some((contact, _)) => contact == fleet::view::NodeContact::Offline,
+                Some((NodeContact::Online, Some(report))) => return Ok(report),
+                Some((contact, _)) => contact == NodeContact::Offline,
                 None => false,
             };
             if is_known_offline || Instant::now() >= deadline {

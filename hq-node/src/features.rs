@@ -76,10 +76,8 @@ fn backups(context: &mut NodeContext, deps: &HqDeps) -> Registration {
     let accounts = deps.accounts.clone();
     let is_alone = deps.cluster.is_none();
     let is_in_charge = Arc::new(move || is_alone || accounts.is_open());
-    backups::register(
-        context,
-        backups::BackupPorts { name: backups::machine::HEAD_OFFICE.to_owned(), upstream: None, is_in_charge },
-    )
+    let name = backups::machine::HEAD_OFFICE.to_owned();
+    backups::register(context, backups::BackupPorts { name, upstream: None, is_in_charge })
 }
 
 /// `trade/watch` reads the trade for the pages. While it is down they say that their data is out of date.
@@ -102,6 +100,7 @@ fn trade(context: &mut NodeContext, deps: &HqDeps, links: &DownlinksHandle) -> R
         context.tree.child(backoffice::summing::chain(context.database.clone()));
         context.tree.child(backoffice::abandoned_shifts::watch(context));
     }
+
     let reader = context.database.reader.clone();
     let clock = context.clock.clone();
     let now = deps.trade.subscribe();
@@ -141,7 +140,7 @@ fn partners(context: &mut NodeContext, deps: &HqDeps) -> Registration {
 
 fn licensing(context: &mut NodeContext, deps: &HqDeps) -> Registration {
     let has_partners = context.sections.get::<ExchangeSettings>().is_some_and(|partners| !partners.0.is_empty());
-    let modules = Vec::from_iter(has_partners.then(|| licence::documents::EXCHANGE.to_owned()));
+    let modules = if has_partners { vec![licence::documents::EXCHANGE.to_owned()] } else { Vec::new() };
     licence::authority::register(context, deps.settings.does(ProcessRole::Root).then_some(modules))
 }
 
@@ -167,13 +166,12 @@ impl exchange::commands::NodeSelector for AtOffice {
         Ok(OpenedNode { database, folder: self.at.folder()?, settings, clock: Clock::system() })
     }
 
-    async fn intake(
-        &self,
-        OpenedNode { database, folder, clock, .. }: &OpenedNode,
-    ) -> anyhow::Result<Arc<dyn FileIntake>> {
+    async fn intake(&self, opened: &OpenedNode) -> anyhow::Result<Arc<dyn FileIntake>> {
+        let OpenedNode { database, folder, clock, .. } = opened;
         let customers = CustomerIntake::Stopped(self.at.clone());
         let chain = ChainWriters { customers, ledger: database.clone(), committed: Notifier::new() };
-        Ok(Arc::new(ImportWriters::of_office(folder, dataserver::tree::start_importer(database, clock).await, chain)))
+        let importer = dataserver::tree::start_importer(database, clock).await;
+        Ok(Arc::new(ImportWriters::of_office(folder, importer, chain)))
     }
 }
 
@@ -182,6 +180,7 @@ fn accounts(context: &mut NodeContext, deps: &HqDeps) -> Registration {
         accounts_root(context, deps)?;
         processing::recovery::take_part(context, &deps.accounts);
     }
+
     let root = deps.accounts.clone();
     let clock = context.clock.clone();
     context.requests.merge(root_router(root.clone()));
@@ -212,6 +211,7 @@ fn accounts_root(context: &mut NodeContext, deps: &HqDeps) -> anyhow::Result<()>
             LedgerFactory::in_turn(LeaseCandidate { url, holder }, empty, Root::restored)
         }
     };
+
     let tiers = TierPorts {
         database: context.database.clone(),
         clock: context.clock.clone(),
@@ -219,19 +219,21 @@ fn accounts_root(context: &mut NodeContext, deps: &HqDeps) -> anyhow::Result<()>
         committed: context.committed.clone(),
         last_zone: deps.last_zone.clone(),
     };
+
     let tree = context.tree.group("accounts", Strategy::OneForOne);
     // Nothing that a customer has expires before the day has ended in all stores.
     let ports = tiers.clone();
-    let time = tiers.clock.with_offset(tiers.last_zone.subscribe());
+    let clock = tiers.clock.with_offset(tiers.last_zone.subscribe());
     tree.child(ChildSpec::new("accounts/book", "keeper", move || {
         let ports = ports.clone();
         let factory = factory.clone();
-        let time = time.clone();
+        let clock = clock.clone();
         async move {
-            ports.see_last_zone().await.map_err(StartError::new)?;
-            Ok(LedgerWriter::new(factory, ports.accounts, time))
+            ports.refresh_last_zone().await.map_err(StartError::new)?;
+            Ok(LedgerWriter::new(factory, ports.accounts, clock))
         }
     }));
+
     let handle = deps.accounts.clone();
     tree.child(ChildSpec::of("accounts/ticks", "root_ticks", move || RootTicks::new(handle.clone())));
     if let Some(port) = context.sections.get::<AccountsPort>() {
@@ -239,6 +241,7 @@ fn accounts_root(context: &mut NodeContext, deps: &HqDeps) -> anyhow::Result<()>
         let server = PortServer { port, handle: deps.accounts.clone() };
         tree.child(ChildSpec::of("accounts/port", "port_server", move || server.clone()));
     }
+
     tree.child(ChildSpec::of("accounts/tiers", "tier_watch", move || TierWatch::new(tiers.clone())));
     Ok(())
 }

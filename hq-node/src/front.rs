@@ -39,7 +39,7 @@ impl HttpFront {
     pub(crate) fn routes(self) -> impl Fn(&mut ServiceConfig) + Send + Sync + 'static {
         let machines = self.settings.machines.iter();
         let tokens = machines
-            .map(|known| ApiToken::new(&known.machine, &known.token, known.role).bound_to(known.stores.clone()));
+            .map(|client| ApiToken::new(&client.machine, &client.token, client.role).bound_to(client.stores.clone()));
         let authenticator = Authenticator::new(self.people.clone(), tokens.collect(), COOKIE, self.is_https())
             .reporting_to(&self.concerns);
         move |config| {

@@ -18,23 +18,23 @@ use messages::v1::exchange::{
 use processing::intake::CustomerIntake;
 use tokio::sync::Mutex;
 
-use spool::{Spool, SpoolKind};
+use spool::{Spool, SpoolKind, SpoolPart};
 
 /// The writers of a node.
 pub struct ImportWriters {
-    /// For temporary files.
+    /// Temporary files go here.
     folder: PathBuf,
     catalogue: Option<RecordImporter>,
     chain: Option<ChainWriters>,
-    /// One file at a time, so that each is compared with what the one before has left.
+    /// Files are taken one at a time, so that each is compared with what the one before has left.
     turn: Mutex<()>,
 }
 
-/// What only a head office writes.
+/// Only a head office has these writers.
 pub struct ChainWriters {
     pub customers: CustomerIntake,
     pub ledger: Database,
-    /// Rung when receipts were booked.
+    /// This is notified when receipts were booked.
     pub committed: Notifier,
 }
 
@@ -53,49 +53,77 @@ impl ImportWriters {
         // A command for a database server may have no data folder.
         let scratch = if self.folder.is_dir() { self.folder.clone() } else { std::env::temp_dir() };
         let folder = scratch.clone();
-        let hears = observer.clone();
-        let reading = tokio::task::spawn_blocking(move || Spool::read(source, folder, hears));
+        let reading_observer = observer.clone();
+        let reading = tokio::task::spawn_blocking(move || Spool::read(source, folder, reading_observer));
         let unreadable =
             |error| IntakeError::Refused(ImportWarning::new(0, format!("the file cannot be read: {error}")));
         let mut spool = reading.await.map_err(unreadable)??;
+
         let options = RecordOptions { name, scratch, preview, default_vat };
         let _turn = self.turn.lock().await;
         let mut outcome = ImportOutcome::default();
         let mut refusals = Vec::new();
         let mut has_taken = false;
         while let Some(mut part) = spool.next_part()? {
-            let kind = part.kind;
-            let count = part.count;
-            let line = part.first_line;
-            let taken = match (kind, &self.catalogue, &self.chain) {
-                (SpoolKind::Customers, _, Some(chain)) => Some(chain.customers.take(&mut part, preview).await?),
-                (SpoolKind::Items, Some(to), _) => Some(to.take(ImportSubject::Items, &mut part, &options).await?),
-                (SpoolKind::Cashiers, Some(to), Some(_)) => {
-                    Some(to.take(ImportSubject::Cashiers, &mut part, &options).await?)
+            let counts = match self.write_part(&mut part, &options).await? {
+                Some(counts) => {
+                    has_taken = true;
+                    counts
                 }
-                (SpoolKind::Receipts, _, Some(chain)) => {
-                    let booked = foreign::take(&chain.ledger, &mut part, preview).await;
-                    chain.committed.notify();
-                    Some(booked?)
+                None => {
+                    refusals.push(ImportWarning::new(part.first_line, refusal_reason(part.kind)));
+                    ImportCounts { skipped: part.count, ..ImportCounts::default() }
                 }
-                _ => None,
             };
-            let (counts, why_not) = match kind {
-                SpoolKind::Items => {
-                    (&mut outcome.items, "a store takes in items only with [catalogue] owner = \"store\"")
-                }
-                SpoolKind::Customers => (&mut outcome.customers, "only the head office takes in customers and cards"),
-                SpoolKind::Cashiers => (&mut outcome.cashiers, "only the head office takes in cashiers"),
-                SpoolKind::Receipts => (&mut outcome.receipts, "only the head office takes in receipts"),
-            };
-            *counts = taken.unwrap_or(ImportCounts { skipped: count, ..ImportCounts::default() });
-            refusals.extend(taken.is_none().then(|| ImportWarning::new(line, why_not)));
-            has_taken |= taken.is_some();
-            outcome.records += count;
+            match part.kind {
+                SpoolKind::Items => outcome.items = counts,
+                SpoolKind::Customers => outcome.customers = counts,
+                SpoolKind::Cashiers => outcome.cashiers = counts,
+                SpoolKind::Receipts => outcome.receipts = counts,
+            }
+            outcome.records += part.count;
         }
-        let refusal = refusals.pop_if(|_| !has_taken);
-        refusals.into_iter().for_each(|warning| observer.oddity(warning));
-        refusal.map_or(Ok(outcome), |refusal| Err(IntakeError::Refused(refusal)))
+
+        // A file of which nothing was taken is refused for the last reason. The others are warnings.
+        let refusal = if has_taken { None } else { refusals.pop() };
+        for warning in refusals {
+            observer.oddity(warning);
+        }
+        match refusal {
+            Some(refusal) => Err(IntakeError::Refused(refusal)),
+            None => Ok(outcome),
+        }
+    }
+
+    /// Returns `None` if this node has no writer for such records.
+    async fn write_part(
+        &self,
+        part: &mut SpoolPart<'_>,
+        options: &RecordOptions,
+    ) -> Result<Option<ImportCounts>, IntakeError> {
+        let counts = match (part.kind, &self.catalogue, &self.chain) {
+            (SpoolKind::Customers, _, Some(chain)) => chain.customers.take(part, options.preview).await?,
+            (SpoolKind::Items, Some(catalogue), _) => catalogue.take(ImportSubject::Items, part, options).await?,
+            (SpoolKind::Cashiers, Some(catalogue), Some(_)) => {
+                catalogue.take(ImportSubject::Cashiers, part, options).await?
+            }
+            (SpoolKind::Receipts, _, Some(chain)) => {
+                let booked = foreign::take(&chain.ledger, part, options.preview).await;
+                chain.committed.notify();
+                booked?
+            }
+            _ => return Ok(None),
+        };
+        Ok(Some(counts))
+    }
+}
+
+fn refusal_reason(kind: SpoolKind) -> &'static str {
+    match kind {
+        SpoolKind::Items => "a store takes in items only with [catalogue] owner = \"store\"",
+        SpoolKind::Customers => "only the head office takes in customers and cards",
+        SpoolKind::Cashiers => "only the head office takes in cashiers",
+        SpoolKind::Receipts => "only the head office takes in receipts",
     }
 }
 
@@ -105,6 +133,9 @@ impl FileIntake for ImportWriters {
     }
 
     fn is_ready(&self) -> bool {
-        !matches!(&self.chain, Some(ChainWriters { customers: CustomerIntake::Running(handle), .. }) if !handle.is_open())
+        match &self.chain {
+            Some(ChainWriters { customers: CustomerIntake::Running(handle), .. }) => handle.is_open(),
+            _ => true,
+        }
     }
 }

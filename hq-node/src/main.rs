@@ -10,7 +10,7 @@ use program::commands::Commands;
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    let of_features = hq_node::features::all().into_iter().filter_map(|feature| feature.commands);
-    let commands: Vec<_> = [Commands::of::<OfficeCommand>()].into_iter().chain(of_features).collect();
+    let mut commands = vec![Commands::of::<OfficeCommand>()];
+    commands.extend(hq_node::features::all().into_iter().filter_map(|feature| feature.commands));
     program::commands::main("hq-node", "The head office of a chain of shops", &commands, std::env::args_os())
 }

@@ -21,13 +21,15 @@ use crate::tree::HqDeps;
 
 pub(crate) fn receipts(context: &mut NodeContext, _: &HqDeps) -> Registration {
     let outbox = DeliveryQueue::of(context);
-    let mail = outbox.sends_mail().then(|| -> receipts::MailSender {
-        Arc::new(move |language, to, subject, text| {
-            let outbox = outbox.clone();
-            async move { outbox.send_mail(language, &to, &subject, text).await }.boxed()
-        })
-    });
+    let mail = outbox.sends_mail().then(|| mail_sender(outbox));
     receipts::register(context, till::receipt_text::plain, mail)
+}
+
+fn mail_sender(outbox: DeliveryQueue) -> receipts::MailSender {
+    Arc::new(move |language, to, subject, text| {
+        let outbox = outbox.clone();
+        async move { outbox.send_mail(language, &to, &subject, text).await }.boxed()
+    })
 }
 
 struct SiteReports {
@@ -56,19 +58,26 @@ pub(crate) fn dispatch(context: &mut NodeContext, deps: &HqDeps) -> Registration
     dispatch::register(context, Arc::new(source), deps.settings.does(ProcessRole::Web))
 }
 
+fn alarm(notice: AlarmNotice) -> AlarmNotification {
+    let AlarmNotice { event, store, lines, data } = notice;
+    AlarmNotification { event, store, lines, data }
+}
+
+fn process_name(deps: &HqDeps) -> String {
+    if deps.cluster.is_none() {
+        return OFFICE.to_owned();
+    }
+    // Processes on different machines may have the same address in `listen`.
+    let machine = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
+    format!("{OFFICE} {} {}", machine.trim(), deps.settings.listen)
+}
+
 pub(crate) fn listen(context: &mut NodeContext, deps: &HqDeps) -> Registration {
     let outbox = DeliveryQueue::of(context);
     let cluster = deps.cluster.clone();
-    let alarm = |AlarmNotice { event, store, lines, data }| AlarmNotification { event, store, lines, data };
-    // Processes on different machines may have the same address in `listen`.
-    let machine = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
     let direct = outbox.clone();
     let ports = fleet::FleetPorts {
-        name: if cluster.is_some() {
-            format!("{OFFICE} {} {}", machine.trim(), deps.settings.listen)
-        } else {
-            OFFICE.to_owned()
-        },
+        name: process_name(deps),
         elsewhere: cluster.map(|cluster| Arc::new(move || cluster.links.peers()) as _),
         announce: Some(Arc::new(move |notices| outbox.alarms(&Vec::from_iter(notices.into_iter().map(alarm))))),
         announce_at_once: Some(Arc::new(move |notice| direct.clone().send_at_once(alarm(notice)).boxed())),

@@ -42,12 +42,41 @@ pub struct HqNode {
     node: Node,
     address: SocketAddr,
     database: Database,
-    parts: HqHandles,
+    handles: HqHandles,
     first_password: Option<String>,
     front: Arc<HttpFront>,
     routes: Routes,
     /// `None` without TLS.
     browsers: Option<Arc<BrowserCertificate>>,
+}
+
+async fn open_database(settings: &HqSettings) -> anyhow::Result<Database> {
+    let data = &settings.data;
+    std::fs::create_dir_all(data).with_context(|| format!("the data folder {} cannot be created", data.display()))?;
+    let location = settings.location()?;
+    let database = server_database::open_for_node(&location, data).await?;
+    if settings.does(ProcessRole::Web) && settings.admin_password.is_some() {
+        sign_in::first(&database, Role::HqAdmin, settings.admin_password.as_deref()).await?;
+    }
+    Ok(database)
+}
+
+async fn admit_configured_stores(settings: &HqSettings, database: &Database) -> anyhow::Result<TokenTable> {
+    let tokens = TokenTable::new(database.clone());
+    for store in &settings.stores {
+        let peer = Peer { name: store.store.as_str().to_owned(), role: PeerRole::Store };
+        tokens.add(&peer, &store.token).await?;
+    }
+    Ok(tokens)
+}
+
+fn ops_state(settings: &HqSettings, node: &Node, handles: &HqHandles) -> anyhow::Result<OpsState> {
+    let token = match &settings.ops_token {
+        Some(token) => OpsToken::new(token).context("\"ops_token\" in the settings")?,
+        None => OpsToken::random(),
+    };
+    let ops = OpsState::new(node.clone(), token, |registry| fleet::register_metrics(&handles.site, registry));
+    Ok(ops.needing(handles.storage.need()))
 }
 
 impl HqNode {
@@ -68,50 +97,40 @@ impl HqNode {
         features: &[Feature<HqDeps>],
     ) -> anyhow::Result<HqNode> {
         let data = &settings.data;
-        std::fs::create_dir_all(data)
-            .with_context(|| format!("the data folder {} cannot be created", data.display()))?;
-        let at = settings.location()?;
-        let database = server_database::open_for_node(&at, data).await?;
-        if settings.does(ProcessRole::Web) && settings.admin_password.is_some() {
-            sign_in::first(&database, Role::HqAdmin, settings.admin_password.as_deref()).await?;
-        }
-        let tokens = TokenTable::new(database.clone());
-        for store in &settings.stores {
-            let peer = Peer { name: store.store.as_str().to_owned(), role: PeerRole::Store };
-            tokens.add(&peer, &store.token).await?;
-        }
+        let database = open_database(&settings).await?;
+        let tokens = admit_configured_stores(&settings, &database).await?;
 
         let authority = CertificateAuthority::open_or_make(&data.join(trust::FOLDER))?;
         let gate = LinkGate::new(database.clone(), authority, tree::me())?;
         let tls = settings.link.listener(&settings.listen, &gate)?;
         let admit = Arc::new(KeysAndTokens { gate: gate.clone(), tokens: settings.link.admitting(tokens) });
-        let (tree, parts) = tree::tree(&settings, features, &database, clock, admit).await?;
+
+        let (tree, handles) = tree::tree(&settings, features, &database, clock, admit).await?;
         let node = tree.start().await;
         if settings.does(ProcessRole::Root) {
-            // They are loaded in the background, or another process keeps them.
-            parts.accounts.opens_within(ACCOUNTS_TIMEOUT).await;
+            // The accounts are loaded in the background, or another process keeps them.
+            handles.accounts.opens_within(ACCOUNTS_TIMEOUT).await;
         }
-        let ops_token = match &settings.ops_token {
-            Some(token) => OpsToken::new(token).context("\"ops_token\" in the settings")?,
-            None => OpsToken::random(),
-        };
-        let ops = OpsState::new(node.clone(), ops_token, |registry| fleet::register_metrics(&parts.site, registry));
-        let ops = ops.needing(parts.storage.need());
+
+        let ops = ops_state(&settings, &node, &handles)?;
+
         let browsers = tls.as_ref().map(|tls| tls.browsers.clone());
         let site = match browsers.clone() {
-            Some(browsers) => parts.site.with_pages(access::trust_pages(browsers, node.concerns())),
-            None => parts.site.clone(),
+            Some(browsers) => handles.site.with_pages(access::trust_pages(browsers, node.concerns())),
+            None => handles.site.clone(),
         };
+
         let people = PeopleTable::new(database.clone());
         let front = HttpFront {
             settings: settings.clone(),
             ops,
             gate,
-            acceptor: parts.acceptor.clone(),
+            acceptor: handles.acceptor.clone(),
             site,
             people,
             concerns: node.concerns().clone(),
         };
+
         let routes = Routes::new(front.clone().routes());
         let serve = Serve {
             address: settings.listen.clone(),
@@ -122,14 +141,14 @@ impl HqNode {
             threads: HTTP_THREADS,
             routes: routes.clone(),
         };
-        let pages = settings.does(ProcessRole::Web);
-        let serving = parts.http.ask(serve).await?;
+        let serving = handles.http.ask(serve).await?;
         let address = serving.with_context(|| format!("the address {} cannot be listened on", settings.listen))?;
-        // Last, because a password that a failed start generated would never be shown.
-        let makes_admin = pages && settings.first_run.is_none();
+
+        // This comes last, because a password that a failed start generated would never be shown.
+        let makes_admin = settings.does(ProcessRole::Web) && settings.first_run.is_none();
         let first_password = if makes_admin { sign_in::first(&database, Role::HqAdmin, None).await? } else { None };
         tracing::info!(address = %address, data = %data.display(), "head office is up");
-        Ok(HqNode { node, address, database, parts, first_password, front: Arc::new(front), routes, browsers })
+        Ok(HqNode { node, address, database, handles, first_password, front: Arc::new(front), routes, browsers })
     }
 
     /// The address on which it listens.
@@ -143,7 +162,7 @@ impl HqNode {
         format!("{scheme}://{}", self.address)
     }
 
-    /// What it shows to browsers, if it has TLS.
+    /// Returns the certificate that browsers see, if the head office has TLS.
     pub fn browser_certificate(&self) -> Option<Arc<BrowserCertificate>> {
         self.browsers.clone()
     }
@@ -152,14 +171,14 @@ impl HqNode {
     /// with their numbers and PINs. Sessions and connections go on.
     pub fn serve_store_pages(&self, store: &StoreSite<'_>, admits_staff: bool) {
         let site = self.front.site.with_store(store);
-        self.parts.reports.send_replace(site.reports.clone());
+        self.handles.reports.send_replace(site.reports.clone());
         let people = self.front.people.clone().with_waiters(admits_staff.then(|| store.store.clone()));
         self.routes.replace(HttpFront { site, people, ..HttpFront::clone(&self.front) }.routes());
     }
 
     /// The actor that accepts the links of stores in this process.
     pub fn acceptor(&self) -> Acceptor {
-        self.parts.acceptor.clone()
+        self.handles.acceptor.clone()
     }
 
     /// The password that was generated for "admin", if this was the first start.
@@ -169,7 +188,7 @@ impl HqNode {
 
     /// Its pages.
     pub fn site(&self) -> &Site {
-        &self.parts.site
+        &self.handles.site
     }
 
     pub fn node(&self) -> &Node {
@@ -182,7 +201,7 @@ impl HqNode {
 
     /// The root of customer accounts.
     pub fn accounts(&self) -> &LedgerHandle<Root> {
-        &self.parts.accounts
+        &self.handles.accounts
     }
 
     /// Changes what it publishes to the tills.
@@ -209,14 +228,14 @@ impl HqNode {
 
     /// The records of the business, its stores and their tills.
     pub fn records(&self) -> &business::records::BusinessRecords {
-        &self.parts.records
+        &self.handles.records
     }
 
     /// Stop in order: first the actors, which tell the stores when to reconnect, then their lines, then the database.
     pub async fn shutdown(self) {
-        let cut = self.node.shutdown().await;
-        if !cut.is_empty() {
-            tracing::warn!(actors = ?cut, "actors did not stop in time");
+        let late_actors = self.node.shutdown().await;
+        if !late_actors.is_empty() {
+            tracing::warn!(actors = ?late_actors, "actors did not stop in time");
         }
         if let Err(error) = self.database.close().await {
             tracing::warn!(error = %error, "the database was not closed in order");

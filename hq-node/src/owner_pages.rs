@@ -57,13 +57,20 @@ async fn add_owner(database: Database, owner: OwnerCredentials) -> Result<bool, 
     if access::people::count(&database.reader).await.map_err(HttpError::internal)? > 0 {
         return Ok(false);
     }
-    let added = access::sign_in::put(&database, &owner.name, web::rights::Role::HqAdmin, &owner.password).await;
-    added.map(|()| true).map_err(HttpError::internal)
+    access::sign_in::put(&database, &owner.name, web::rights::Role::HqAdmin, &owner.password)
+        .await
+        .map_err(HttpError::internal)?;
+    Ok(true)
 }
 
 fn draw_example(example: &ExampleReceipt) -> Vec<PaperLine> {
     let columns = example.text.columns as usize;
-    let on_paper = |line: PrintLine| match line {
+    let lines = till::receipt_text::example(&example.profile, &example.text, &example.taxes, example.now);
+    lines.into_iter().filter_map(|line| paper_line(line, columns)).collect()
+}
+
+fn paper_line(line: PrintLine, columns: usize) -> Option<PaperLine> {
+    match line {
         PrintLine::Text { text, align, bold, double } => {
             let width = if double { columns / 2 } else { columns };
             let text = match align {
@@ -75,12 +82,10 @@ fn draw_example(example: &ExampleReceipt) -> Vec<PaperLine> {
         }
         PrintLine::Barcode(digits) => Some(PaperLine::Barcode(digits)),
         PrintLine::Picture(_) | PrintLine::Qr(_) | PrintLine::Cut => None,
-    };
-    let lines = till::receipt_text::example(&example.profile, &example.text, &example.taxes, example.now);
-    lines.into_iter().filter_map(on_paper).collect()
+    }
 }
 
-/// What the catalogue's publisher has published.
+/// Reads what the catalogue's publisher has published, and changes it through that publisher.
 struct PublishedCatalogue {
     database: Database,
     changes: PublisherHandle,

@@ -81,8 +81,8 @@ fn roles<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<ProcessRole>,
         Roles::Text(text) => text.split(',').map(|name| name.trim().to_owned()).collect(),
         Roles::List(list) => list,
     };
-    let known = |name: String| ProcessRole::deserialize(name.as_str().into_deserializer());
-    names.into_iter().map(known).collect::<Result<_, serde::de::value::Error>>().map_err(D::Error::custom)
+    let parse_role = |name: String| ProcessRole::deserialize(name.as_str().into_deserializer());
+    names.into_iter().map(parse_role).collect::<Result<_, serde::de::value::Error>>().map_err(D::Error::custom)
 }
 
 fn all_roles() -> Vec<ProcessRole> {
@@ -113,7 +113,8 @@ impl HqSettings {
         let sections: Vec<_> = features.iter().filter_map(|feature| feature.section).collect();
         let (own, sections) = settings::read(file, PREFIX, &sections)?;
         let settings = HqSettings { sections, ..own };
-        let machines = settings.machines.iter().map(|known| (known.machine.as_str(), &known.token));
+
+        let machines = settings.machines.iter().map(|client| (client.machine.as_str(), &client.token));
         let port = settings.sections.get::<AccountsPort>().map(|port| ("accounts_port", &port.token));
         if let Some((machine, _)) = machines.chain(port).find(|(_, token)| token.chars().count() < TOKEN_CHARS_MIN) {
             let reason = format!(
@@ -121,8 +122,9 @@ impl HqSettings {
             );
             return Err(SettingsError::new(file, reason));
         }
+
         settings.location().map_err(|source| SettingsError::new(file, source))?;
-        settings.processes().map_err(|reason| SettingsError::new(file, reason))?;
+        settings.check_processes().map_err(|reason| SettingsError::new(file, reason))?;
         Ok(settings)
     }
 
@@ -135,7 +137,7 @@ impl HqSettings {
     }
 
     /// Checks that the processes can reach each other.
-    fn processes(&self) -> Result<(), &'static str> {
+    fn check_processes(&self) -> Result<(), &'static str> {
         if self.roles.is_empty() {
             return Err("\"roles\" is empty: this process would do nothing");
         }

@@ -55,14 +55,14 @@ pub struct TierPorts {
 impl TierPorts {
     /// The ledger reports shifts that open in this process; this finds shifts of other processes, and stores that went
     /// away.
-    pub async fn see_last_zone(&self) -> Result<(), DbErr> {
-        let told = self.last_zone.subscribe();
-        let of_shifts = today::last_zone(&self.database.reader).await?;
+    pub async fn refresh_last_zone(&self) -> Result<(), DbErr> {
+        let zone_updates = self.last_zone.subscribe();
+        let shift_offset = today::last_zone(&self.database.reader).await?;
         // A shift keeps the offset of its own day, which is an hour out of date after the clocks went back.
         let recorded = self.clock.of_every_zone().into_iter().filter_map(|clock| clock.zone());
-        let of_records = recorded.map(|zone| zone.offset_at(&self.clock.now()));
-        let found = of_records.chain(of_shifts).min_by_key(FixedOffset::local_minus_utc);
-        if found.is_some() && !told.has_changed().unwrap_or(false) {
+        let recorded_offsets = recorded.map(|zone| zone.offset_at(&self.clock.now()));
+        let found = recorded_offsets.chain(shift_offset).min_by_key(FixedOffset::local_minus_utc);
+        if found.is_some() && !zone_updates.has_changed().unwrap_or(false) {
             self.last_zone.send_replace(found);
         }
         Ok(())
@@ -157,19 +157,22 @@ impl TierWatch {
             self.done = None;
             return Ok(());
         }
+
         let now = self.ports.clock.now();
         let day = now.date_naive();
         let hour = now.timestamp() / 3600;
         if self.zone_checked_hour != Some(hour) {
-            self.ports.see_last_zone().await?;
+            self.ports.refresh_last_zone().await?;
             self.zone_checked_hour = Some(hour);
         }
+
         let loyalty = published(&self.ports.database.reader).await?;
         let today = loyalty.as_ref().and_then(|loyalty| TiersToday::find(&loyalty.programmes, day));
         self.ports
             .accounts
             .ask(Vec::new(), move |root, _| campaigns::sync_to_root(root, loyalty.as_ref(), day))
             .await?;
+
         let Some(today) = today else { return Ok(()) };
         if self.done.as_ref() != Some(&today) {
             self.check_all(&today).await?;
@@ -185,9 +188,9 @@ impl TierWatch {
         let mut next = Some(0);
         while let Some(from) = next {
             let part = move |root: &mut Root, _| root.in_order(from, SCAN_MAX, BATCH_SIZE);
-            let (customers, then) = self.ports.accounts.ask(Vec::new(), part).await?;
+            let (customers, next_from) = self.ports.accounts.ask(Vec::new(), part).await?;
             self.update_tiers(today, customers).await?;
-            next = then;
+            next = next_from;
         }
         Ok(())
     }

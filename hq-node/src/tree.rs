@@ -80,13 +80,13 @@ pub struct HqDeps {
     pub settings: HqSettings,
     /// The other processes of this head office, if it has several.
     pub cluster: Option<Cluster>,
-    /// Rung when this process has published a dataset.
+    /// This is notified when this process has published a dataset.
     pub published: Notifier,
     pub trade: watch::Sender<Arc<TradeNow>>,
     /// The time zone in which the chain's day ends last.
     pub last_zone: watch::Sender<Option<FixedOffset>>,
     pub accounts: LedgerHandle<Root>,
-    /// Set by the catalogue, for the features after it.
+    /// The catalogue sets this for the features after it.
     pub importer: OnceLock<RecordImporter>,
     pub fleet: fleet::PendingFleet,
     /// These reports can be saved. They are known only when all features have registered.
@@ -118,18 +118,18 @@ pub async fn tree(
         Some(nats) => Some(Cluster::connect(nats, &settings.listen).await?),
         None => None,
     };
-    let (trade, last_zone, accounts, importer, fleet) = Default::default();
     let deps = HqDeps {
         settings: settings.clone(),
         cluster,
         published: Notifier::new(),
-        trade,
-        last_zone,
-        accounts,
-        importer,
-        fleet,
+        trade: watch::Sender::default(),
+        last_zone: watch::Sender::default(),
+        accounts: LedgerHandle::default(),
+        importer: OnceLock::new(),
+        fleet: fleet::PendingFleet::new(),
         reports: watch::Sender::default(),
     };
+
     let datasets = Arc::new(TableDatasets::new(database.clone()));
     let directory = DirectoryCache::open(datasets.clone()).await?;
     let clock = clock.following(directory.subscribe());
@@ -149,12 +149,14 @@ pub async fn tree(
         requests: TradeAnswers::new(database.clone(), clock.clone()).into_router(),
         clock,
     };
+
     let http = web::server::register(&mut context.tree);
     recovery::datasets::take_part(&context, &DATASETS, deps.published.clone());
     let storage = housekeeping(&mut context.tree, &settings.data, database);
     context.tree.child(context.directory.follower(&context.datasets_changed));
     let (links, site) = context.register(&settings.name, features, &deps, |context| links(context, &deps, admit))?;
     deps.reports.send_replace(site.reports.clone());
+
     let records = BusinessRecords::new(&context, deps.published.clone());
     // The first page after an upgrade already has the whole list of stores.
     register_nodes(&records, &known_nodes(database.clone(), Arc::default()).await?).await?;
@@ -167,6 +169,7 @@ fn links(context: &mut NodeContext, deps: &HqDeps, admit: Arc<dyn Admit>) -> Chi
         Some(cluster) => Arc::new(processes(context, deps, cluster)),
         None => Arc::new(LocalIntake { database: context.database.clone(), apply: context.apply.clone() }),
     };
+
     let build = context.downlinks(DownlinkSettings::new(me()).datasets(&DATASETS), admit);
     let cluster = deps.cluster.clone();
     let downlinks = ChildSpec::of("link/down", "downlinks", move || {
@@ -176,6 +179,7 @@ fn links(context: &mut NodeContext, deps: &HqDeps, admit: Arc<dyn Admit>) -> Chi
             None => downlinks,
         }
     });
+
     let tree = context.tree.group("link", Strategy::OneForOne);
     let downlinks = tree.child(downlinks.mailbox(LINK_MAILBOX, Overflow::Refuse).shutdown_timeout(LINK_STOP_TIMEOUT));
     if let Some(cluster) = deps.cluster.clone() {
@@ -189,19 +193,21 @@ fn links(context: &mut NodeContext, deps: &HqDeps, admit: Arc<dyn Admit>) -> Chi
 fn processes(context: &mut NodeContext, deps: &HqDeps, cluster: &Cluster) -> Courier {
     let NodeContext { tree, database, committed, datasets_changed, apply, requests, .. } = context;
     tree.group("processes", Strategy::OneForOne);
-    let bells = NotificationRelay {
+    let relay = NotificationRelay {
         cluster: cluster.clone(),
         published: deps.published.clone(),
         changed: datasets_changed.clone(),
     };
-    tree.child(ChildSpec::of("processes/bells", "bells", move || bells.clone()));
+    tree.child(ChildSpec::of("processes/bells", "bells", move || relay.clone()));
+
     if deps.settings.does(ProcessRole::Root) {
         let cluster = cluster.clone();
         let handle = deps.accounts.clone();
-        let answer = Arc::new(requests.clone());
-        let service = move || RootService::new(cluster.clone(), handle.clone(), answer.clone());
+        let handler = Arc::new(requests.clone());
+        let service = move || RootService::new(cluster.clone(), handle.clone(), handler.clone());
         tree.child(ChildSpec::of("processes/root", "root_service", service));
     }
+
     if deps.settings.does(ProcessRole::Ingest) {
         let cluster = cluster.clone();
         let database = database.clone();
@@ -210,9 +216,10 @@ fn processes(context: &mut NodeContext, deps: &HqDeps, cluster: &Cluster) -> Cou
         let ports = IngestPorts { cluster, database, apply: apply.clone(), committed: committed.clone() };
         tree.child(ChildSpec::of("processes/ingest", "ingest", move || Ingest::new(ports.clone())));
     }
+
     let courier = Courier::new(cluster.clone(), database.clone(), apply.clone());
     let answers = ResponseRouter(courier.clone());
     tree.child(ChildSpec::of("processes/answers", "gateway_answers", move || answers.clone()));
-    requests.wrap(AccountsSyncRpc::ID, |here| AnyRoot::new(cluster.clone(), deps.accounts.clone(), here));
+    requests.wrap(AccountsSyncRpc::ID, |local| AnyRoot::new(cluster.clone(), deps.accounts.clone(), local));
     courier
 }

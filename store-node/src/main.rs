@@ -13,8 +13,9 @@ use commands::MachineCommand;
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    let of_features = machine::features::all().into_iter().filter_map(|feature| feature.commands);
-    let commands: Vec<_> = [Commands::of::<MachineCommand>()].into_iter().chain(of_features).collect();
+    let mut commands = vec![Commands::of::<MachineCommand>()];
+    commands.extend(machine::features::all().into_iter().filter_map(|feature| feature.commands));
+
     let mut arguments: Vec<_> = std::env::args_os().collect();
     // The aliases `cargo demo` and `cargo till` already contain the `--` that people type out of habit.
     if matches!(&arguments[..], [_, alias, dashes, ..] if (alias == "demo" || alias == "till") && dashes == "--") {

@@ -273,7 +273,7 @@ fn a_sandwich_costs_its_bread_and_cheese_and_margin_rules_reach_the_till() {
         assert_eq!(rows(&admin, "/stock/margins?").await, ["BREAD,Bread,40.00,45.50,3.3,55.90,21.3"]);
         admin.post("/stock/margins", &[("do", "draft")]).await.expect("a draft");
         let draft = shop.chain().hq().expect("it runs").promotions();
-        let (prices, _) = draft.get::<domain::prices::PriceDocument>(1).await.expect("it is in the book");
+        let prices = draft.get::<domain::prices::PriceDocument>(1).await.expect("it is in the book").record;
         draft.put("test", prices, promotions::book::PublishState::Published).await.expect("published");
         shop.run("{\"do\":\"settle\"}\n{\"do\":\"sell\",\"code\":\"BREAD\",\"expect\":{\"due\":\"55.90\"}}").await;
         assert_eq!(rows(&admin, "/stock/margins?").await, [""; 0]);

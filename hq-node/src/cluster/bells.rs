@@ -6,21 +6,21 @@ use runtime::actor::{Actor, Scope};
 use runtime::spec::StartError;
 use serde::Serialize;
 
-use super::{AGAIN, Cluster};
+use super::{Cluster, RETRY_DELAY};
 
 const SUBJECT: &str = "os1.datasets";
 
-/// The supervised actor.
+/// This actor carries the signal between the notifiers of this process and NATS.
 #[derive(Clone)]
 pub struct NotificationRelay {
     pub cluster: Cluster,
-    /// Rung by the publisher of this process.
+    /// The publisher of this process notifies this.
     pub published: Notifier,
-    /// Heard by the sessions of this process.
+    /// The sessions of this process listen to this.
     pub changed: Notifier,
 }
 
-/// What an operator sees of it.
+/// Operators see this state of the relay.
 #[derive(Clone, Debug, Serialize)]
 pub struct BellsState {
     pub nats: bool,
@@ -36,7 +36,7 @@ impl Actor for NotificationRelay {
             loop {
                 listener.notified().await;
                 if client.publish(SUBJECT, bytes::Bytes::new()).await.is_err() {
-                    tokio::time::sleep(AGAIN).await;
+                    tokio::time::sleep(RETRY_DELAY).await;
                 }
             }
         });

@@ -25,7 +25,7 @@ use serde::Serialize;
 use tokio::sync::oneshot;
 
 use super::wire::{BatchHeaders, BatchOutcome, OfferResponse};
-use super::{Cluster, partition_of, up};
+use super::{Cluster, partition_of, partition_subject};
 
 /// Without an answer to a batch by then, the cursor is checked.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
@@ -55,19 +55,18 @@ struct GatewayCounts {
 
 impl Courier {
     pub fn new(cluster: Cluster, database: Database, apply: Arc<dyn Apply>) -> Courier {
-        let (waiting, numbers, counts) = Default::default();
-        Courier { cluster, database, apply, waiting, numbers, counts }
+        Courier { cluster, database, apply, waiting: Arc::default(), numbers: Arc::default(), counts: Arc::default() }
     }
 
     fn subject(&self) -> String {
         Cluster::subject_of(self.cluster.id(), "ack")
     }
 
-    fn forget(&self, number: u64) -> Option<oneshot::Sender<BatchOutcome>> {
+    fn remove_pending(&self, number: u64) -> Option<oneshot::Sender<BatchOutcome>> {
         self.waiting.lock().expect("nothing panics while it holds the waiting").remove(&number)
     }
 
-    async fn bring(
+    async fn deliver(
         &self,
         peer: &Peer,
         before: ChainPosition,
@@ -78,25 +77,26 @@ impl Courier {
             let apply = self.apply.as_ref();
             return match inbox::take_under(&self.database, Some(&fence), apply, peer, before, batch).await {
                 // It may have been offered before, and committed by the previous owner.
-                Err(TakeError::Overtaken) => self.look(peer, before, batch, TakeError::Overtaken).await,
+                Err(TakeError::Overtaken) => self.check_cursor(peer, before, batch, TakeError::Overtaken).await,
                 result => result,
             };
         }
-        let mut all = CommittedBatch { place: before, ..CommittedBatch::default() };
+
+        let mut total = CommittedBatch { place: before, ..CommittedBatch::default() };
         for part in parts(batch) {
-            let taken = self.offer(peer, all.place, part).await;
+            let taken = self.offer(peer, total.place, part).await;
             let CommittedBatch { place, applied, duplicate, parked } = match taken {
                 // The batch cannot be offered again as a whole once part of it is committed: the store resumes at the
                 // cursor.
-                Err(TakeError::Nobody(_)) if all.place != before => return Err(TakeError::Overtaken),
+                Err(TakeError::Nobody(_)) if total.place != before => return Err(TakeError::Overtaken),
                 other => other?,
             };
-            all.place = place;
-            all.applied += applied;
-            all.duplicate += duplicate;
-            all.parked += parked;
+            total.place = place;
+            total.applied += applied;
+            total.duplicate += duplicate;
+            total.parked += parked;
         }
-        Ok(all)
+        Ok(total)
     }
 
     async fn offer(
@@ -109,38 +109,41 @@ impl Courier {
             self.counts.not_taken.fetch_add(1, Ordering::Relaxed);
             return Err(TakeError::Nobody("NATS is unavailable".to_owned()));
         }
+
         let data = Data { channel: DOCUMENTS, documents: part.to_vec() };
         let frame = Frame::Data(data).encode().map_err(|error| TakeError::Nobody(error.to_string()))?;
         let number = self.numbers.fetch_add(1, Ordering::Relaxed);
-        let (tell, told) = oneshot::channel();
-        let _place = PendingOffer::new(&self.waiting, number, tell);
-        let label = BatchHeaders { peer: peer.clone(), gateway: self.subject(), number };
-        let subject = up(partition_of(&peer.name));
-        let sent = self.cluster.jetstream().publish_with_headers(subject, label.headers(), frame.into()).await;
-        let kept = match sent {
-            Ok(kept) => kept.await.map(|_| ()).map_err(|error| error.to_string()),
+        let (sender, receiver) = oneshot::channel();
+        let _pending = PendingOffer::new(&self.waiting, number, sender);
+
+        let headers = BatchHeaders { peer: peer.clone(), gateway: self.subject(), number };
+        let subject = partition_subject(partition_of(&peer.name));
+        let sent = self.cluster.jetstream().publish_with_headers(subject, headers.to_map(), frame.into()).await;
+        let stored = match sent {
+            Ok(ack) => ack.await.map(|_| ()).map_err(|error| error.to_string()),
             Err(error) => Err(error.to_string()),
         };
-        if let Err(reason) = kept {
+        if let Err(reason) = stored {
             self.counts.not_taken.fetch_add(1, Ordering::Relaxed);
             // The folder of NATS may be gone, and the stream with it.
             self.cluster.stream().await.map_err(|error| TakeError::Nobody(error.to_string()))?;
             return Err(TakeError::Nobody(format!("NATS did not keep them: {reason}")));
         }
+
         self.counts.offered.fetch_add(1, Ordering::Relaxed);
-        match tokio::time::timeout(ANSWER_TIMEOUT, told).await {
+        match tokio::time::timeout(ANSWER_TIMEOUT, receiver).await {
             Ok(Ok(outcome)) => outcome.into_result(),
             _ => {
                 self.counts.unanswered.fetch_add(1, Ordering::Relaxed);
                 let seconds = ANSWER_TIMEOUT.as_secs();
                 let nobody = TakeError::Nobody(format!("no process took them within {seconds} seconds"));
-                self.look(peer, before, part, nobody).await
+                self.check_cursor(peer, before, part, nobody).await
             }
         }
     }
 
     /// Look up in the database whether `batch` was committed; `otherwise` is the error if it was not.
-    async fn look(
+    async fn check_cursor(
         &self,
         peer: &Peer,
         before: ChainPosition,
@@ -179,8 +182,8 @@ struct PendingOffer<'a> {
 }
 
 impl<'a> PendingOffer<'a> {
-    fn new(waiting: &'a PendingOffers, number: u64, tell: oneshot::Sender<BatchOutcome>) -> PendingOffer<'a> {
-        waiting.lock().expect("nothing panics while it holds the waiting").insert(number, tell);
+    fn new(waiting: &'a PendingOffers, number: u64, sender: oneshot::Sender<BatchOutcome>) -> PendingOffer<'a> {
+        waiting.lock().expect("nothing panics while it holds the waiting").insert(number, sender);
         PendingOffer { waiting, number }
     }
 }
@@ -198,7 +201,7 @@ impl DocumentIntake for Courier {
         before: ChainPosition,
         batch: &'a [NumberedDocument],
     ) -> BoxFuture<'a, Result<CommittedBatch, TakeError>> {
-        self.bring(peer, before, batch).boxed()
+        self.deliver(peer, before, batch).boxed()
     }
 }
 
@@ -206,7 +209,7 @@ impl DocumentIntake for Courier {
 #[derive(Clone)]
 pub struct ResponseRouter(pub Courier);
 
-/// What an operator sees of a gateway.
+/// Operators see this state of a gateway.
 #[derive(Clone, Debug, Serialize)]
 pub struct GatewayState {
     pub nats: bool,
@@ -225,28 +228,29 @@ impl Actor for ResponseRouter {
     async fn started(&mut self, scope: &Scope<ResponseRouter>) -> Result<(), StartError> {
         let courier = self.0.clone();
         scope.spawn(async move {
-            let hear = |message: Message| {
+            let on_response = |message: Message| {
                 let Ok(OfferResponse { number, outcome }) = from_body(&message.payload) else { return };
                 // The offer may have given up and checked the cursor meanwhile.
-                if let Some(tell) = courier.forget(number) {
-                    tell.send(outcome).ok();
+                if let Some(sender) = courier.remove_pending(number) {
+                    sender.send(outcome).ok();
                 }
             };
-            courier.cluster.listen(courier.subject(), hear).await;
+            courier.cluster.listen(courier.subject(), on_response).await;
         });
         Ok(())
     }
 
     fn observe(&self) -> GatewayState {
-        let GatewayCounts { own, offered, unanswered, not_taken } = self.0.counts.as_ref();
-        let now = |count: &AtomicU64| count.load(Ordering::Relaxed);
+        let ResponseRouter(courier) = self;
+        let GatewayCounts { own, offered, unanswered, not_taken } = courier.counts.as_ref();
+        let load = |count: &AtomicU64| count.load(Ordering::Relaxed);
         GatewayState {
-            nats: self.0.cluster.is_connected(),
-            waiting: self.0.waiting.lock().expect("nothing panics while it holds the waiting").len(),
-            own: now(own),
-            offered: now(offered),
-            unanswered: now(unanswered),
-            not_taken: now(not_taken),
+            nats: courier.cluster.is_connected(),
+            waiting: courier.waiting.lock().expect("nothing panics while it holds the waiting").len(),
+            own: load(own),
+            offered: load(offered),
+            unanswered: load(unanswered),
+            not_taken: load(not_taken),
         }
     }
 }

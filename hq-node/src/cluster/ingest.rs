@@ -11,6 +11,7 @@ use db::database::Database;
 use db::lease::Fence;
 use futures_util::StreamExt;
 use link::apply::{Apply, Peer};
+use link::chain::ChainPosition;
 use link::document::NumberedDocument;
 use link::frame::Frame;
 use link::inbox::{self, CommittedBatch, TakeError};
@@ -20,26 +21,26 @@ use messages::codec::to_body;
 use runtime::actor::{Actor, Scope};
 use runtime::spec::StartError;
 use serde::Serialize;
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, watch};
 use tokio_util::sync::{CancellationToken, DropGuard};
 
 use super::wire::{BatchHeaders, BatchOutcome, OfferResponse};
-use super::{Cluster, ClusterError, up};
+use super::{Cluster, ClusterError, OwnedPartitions, partition_subject};
 
 /// Concurrent batches, each of a different store. They use half of the connections; the others answer requests.
-const AT_ONCE: usize = 8;
+const CONCURRENT_BATCHES: usize = 8;
 /// Messages per pull. They are held in memory: at most 8 MiB for each busy partition.
 const PULL_MESSAGES: usize = 8;
 const PULL_TIMEOUT: Duration = Duration::from_secs(2);
 /// After this many empty pulls the stream is looked up again: its folder may be gone.
-const PULLS_FOR_NOTHING: u32 = 3;
+const EMPTY_PULLS_MAX: u32 = 3;
 /// A message that was pulled but not answered is redelivered after this time, here or to the next owner.
-const UNANSWERED: Duration = Duration::from_secs(30);
-const AGAIN: Duration = Duration::from_secs(1);
-/// Another offer of the same batch may be committed between a look at the cursor and the transaction.
-const LOOKS_MAX: u32 = 3;
+const ACK_TIMEOUT: Duration = Duration::from_secs(30);
+const RETRY_DELAY: Duration = Duration::from_secs(1);
+/// Another offer of the same batch may be committed between reading the cursor and the transaction.
+const ATTEMPTS_MAX: u32 = 3;
 
-/// What every partition needs.
+/// The tasks of all partitions share these.
 #[derive(Clone)]
 pub struct IngestPorts {
     pub cluster: Cluster,
@@ -48,15 +49,15 @@ pub struct IngestPorts {
     pub committed: Notifier,
 }
 
-/// The supervised actor.
+/// This actor runs one task for each partition that the process owns.
 pub struct Ingest {
-    pulling: PullLoop,
+    pull_loop: PullLoop,
     /// Ends the tasks of this object whenever it is dropped.
-    all: CancellationToken,
-    _all: DropGuard,
+    cancel: CancellationToken,
+    _cancel_on_drop: DropGuard,
 }
 
-/// What an operator sees of it.
+/// Operators see this state of the ingest.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct IngestState {
     pub batches: u64,
@@ -69,9 +70,9 @@ pub struct IngestState {
 
 impl Ingest {
     pub fn new(ports: IngestPorts) -> Ingest {
-        let all = CancellationToken::new();
-        let pulling = PullLoop { ports, state: Rc::default(), turns: Arc::new(Semaphore::new(AT_ONCE)) };
-        Ingest { pulling, _all: all.clone().drop_guard(), all }
+        let cancel = CancellationToken::new();
+        let pull_loop = PullLoop { ports, state: Rc::default(), permits: Arc::new(Semaphore::new(CONCURRENT_BATCHES)) };
+        Ingest { pull_loop, _cancel_on_drop: cancel.clone().drop_guard(), cancel }
     }
 }
 
@@ -79,41 +80,14 @@ impl Actor for Ingest {
     type State = IngestState;
 
     async fn started(&mut self, scope: &Scope<Ingest>) -> Result<(), StartError> {
-        let mut owned = self.pulling.ports.cluster.owned.subscribe();
+        let mut owned = self.pull_loop.ports.cluster.owned.subscribe();
         owned.mark_changed();
-        let pulling = self.pulling.clone();
-        let all = self.all.clone();
-        scope.spawn(async move {
-            let mut running: BTreeMap<u8, (Fence, CancellationToken)> = BTreeMap::new();
-            while owned.changed().await.is_ok() {
-                let now = owned.borrow_and_update().clone();
-                running.retain(|partition, (fence, stop)| {
-                    let stays = now.get(partition) == Some(fence);
-                    if !stays {
-                        stop.cancel();
-                    }
-                    stays
-                });
-                for (partition, fence) in now.iter() {
-                    if running.contains_key(partition) {
-                        continue;
-                    }
-                    let stop = all.child_token();
-                    running.insert(*partition, (fence.clone(), stop.clone()));
-                    let pulling = pulling.clone();
-                    let partition = *partition;
-                    let fence = fence.clone();
-                    tokio::task::spawn_local(async move {
-                        stop.run_until_cancelled(pulling.partition(partition, fence)).await;
-                    });
-                }
-            }
-        });
+        scope.spawn(self.pull_loop.clone().follow_ownership(owned, self.cancel.clone()));
         Ok(())
     }
 
     fn observe(&self) -> IngestState {
-        self.pulling.state.borrow().clone()
+        self.pull_loop.state.borrow().clone()
     }
 }
 
@@ -121,15 +95,52 @@ impl Actor for Ingest {
 struct PullLoop {
     ports: IngestPorts,
     state: Rc<RefCell<IngestState>>,
-    turns: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
+}
+
+struct PartitionTask {
+    fence: Fence,
+    stop: CancellationToken,
+}
+
+struct IngestedBatch {
+    batch: CommittedBatch,
+    /// An earlier offer had already committed everything.
+    is_repeat: bool,
 }
 
 impl PullLoop {
-    async fn partition(self, partition: u8, fence: Fence) {
+    /// Starts and stops the tasks of partitions as their leases come and go.
+    async fn follow_ownership(self, mut owned: watch::Receiver<OwnedPartitions>, cancel: CancellationToken) {
+        let mut running: BTreeMap<u8, PartitionTask> = BTreeMap::new();
+        while owned.changed().await.is_ok() {
+            let fences = owned.borrow_and_update().clone();
+            running.retain(|partition, task| {
+                let is_owned = fences.get(partition) == Some(&task.fence);
+                if !is_owned {
+                    task.stop.cancel();
+                }
+                is_owned
+            });
+            for (partition, fence) in fences.iter() {
+                if running.contains_key(partition) {
+                    continue;
+                }
+                let stop = cancel.child_token();
+                running.insert(*partition, PartitionTask { fence: fence.clone(), stop: stop.clone() });
+                let pulling = self.clone().keep_pulling(*partition, fence.clone());
+                tokio::task::spawn_local(async move {
+                    stop.run_until_cancelled(pulling).await;
+                });
+            }
+        }
+    }
+
+    async fn keep_pulling(self, partition: u8, fence: Fence) {
         loop {
             if let Err(error) = self.pull(partition, &fence).await {
                 self.state.borrow_mut().last_error = Some(error.to_string());
-                tokio::time::sleep(AGAIN).await;
+                tokio::time::sleep(RETRY_DELAY).await;
             }
         }
     }
@@ -142,53 +153,44 @@ impl PullLoop {
         let name = format!("p{partition:02}");
         let config = consumer::pull::Config {
             durable_name: Some(name.clone()),
-            filter_subject: up(partition),
-            ack_wait: UNANSWERED,
+            filter_subject: partition_subject(partition),
+            ack_wait: ACK_TIMEOUT,
             ..consumer::pull::Config::default()
         };
         let stream = self.ports.cluster.stream().await?;
         let consumer = stream.get_or_create_consumer(&name, config).await.map_err(failed)?;
-        let mut for_nothing = 0;
-        while for_nothing < PULLS_FOR_NOTHING {
+
+        let mut empty_pulls = 0;
+        while empty_pulls < EMPTY_PULLS_MAX {
             let pull = consumer.batch().max_messages(PULL_MESSAGES).expires(PULL_TIMEOUT).messages();
             let mut messages = pull.await.map_err(failed)?;
-            for_nothing += 1;
+            empty_pulls += 1;
             while let Some(message) = messages.next().await {
-                self.message(message.map_err(failed)?, fence).await;
-                for_nothing = 0;
+                self.handle_offer(message.map_err(failed)?, fence).await;
+                empty_pulls = 0;
             }
         }
         Ok(())
     }
 
-    async fn message(&self, message: jetstream::Message, fence: &Fence) {
+    async fn handle_offer(&self, message: jetstream::Message, fence: &Fence) {
         let read = BatchHeaders::read(message.headers.as_ref()).zip(Frame::decode(&message.payload).ok());
-        let Some((label, Frame::Data(data))) = read else {
+        let Some((headers, Frame::Data(data))) = read else {
             tracing::error!(subject = %message.subject, "a batch from a gateway cannot be read and is dropped");
             message.ack().await.ok();
             return;
         };
-        let Ok(_turn) = self.turns.acquire().await else { return };
+
+        let Ok(_permit) = self.permits.acquire().await else { return };
         let count = data.documents.len() as u64;
-        let result = self.take(&label.peer, data.documents, fence).await;
-        {
-            let mut state = self.state.borrow_mut();
-            match &result {
-                Ok((_, true)) => state.again += 1,
-                Ok((_, false)) => {
-                    state.batches += 1;
-                    state.documents += count;
-                    self.ports.committed.notify();
-                }
-                Err(TakeError::Fenced(_)) => state.fenced += 1,
-                Err(error) => state.last_error = Some(error.to_string()),
-            }
-        }
-        match BatchOutcome::of(result.map(|(taken, _)| taken)) {
+        let result = self.take(&headers.peer, data.documents, fence).await;
+        self.record_result(&result, count);
+
+        match BatchOutcome::of(result.map(|ingested| ingested.batch)) {
             Some(outcome) => {
-                let answered = OfferResponse { number: label.number, outcome };
+                let response = OfferResponse { number: headers.number, outcome };
                 // A gateway that misses this checks the cursor.
-                self.ports.cluster.client.publish(label.gateway, to_body(&answered).into()).await.ok();
+                self.ports.cluster.client.publish(headers.gateway, to_body(&response).into()).await.ok();
                 message.ack().await.ok();
             }
             None => {
@@ -197,46 +199,65 @@ impl PullLoop {
         }
     }
 
-    /// The flag is true if everything was already committed.
+    fn record_result(&self, result: &Result<IngestedBatch, TakeError>, document_count: u64) {
+        let mut state = self.state.borrow_mut();
+        match result {
+            Ok(ingested) if ingested.is_repeat => state.again += 1,
+            Ok(_) => {
+                state.batches += 1;
+                state.documents += document_count;
+                self.ports.committed.notify();
+            }
+            Err(TakeError::Fenced(_)) => state.fenced += 1,
+            Err(error) => state.last_error = Some(error.to_string()),
+        }
+    }
+
     async fn take(
         &self,
         peer: &Peer,
         documents: Vec<NumberedDocument>,
         fence: &Fence,
-    ) -> Result<(CommittedBatch, bool), TakeError> {
+    ) -> Result<IngestedBatch, TakeError> {
         let IngestPorts { database, apply, .. } = &self.ports;
         let last = documents.last().map(|last| last.place).unwrap_or_default();
-        let mut looks = 0;
+        let mut attempts = 0;
         loop {
-            looks += 1;
+            attempts += 1;
             let cursor = inbox::cursor(&database.writer, &peer.name).await?;
             if cursor == last {
-                return Ok((CommittedBatch { place: last, ..CommittedBatch::default() }, true));
+                let batch = CommittedBatch { place: last, ..CommittedBatch::default() };
+                return Ok(IngestedBatch { batch, is_repeat: true });
             }
+
             let rest = documents.iter().filter(|numbered| numbered.place.sequence > cursor.sequence);
             let rest: Vec<NumberedDocument> = rest.cloned().collect();
-            let mut place = cursor;
-            for NumberedDocument { place: theirs, document } in &rest {
-                if theirs.sequence != place.sequence + 1 {
-                    // An earlier part was lost: the store resumes at the cursor.
-                    return Err(TakeError::Overtaken);
-                }
-                place = place.next(document.id, &document.body);
-                if place.chain != theirs.chain {
-                    let whose = peer.name.clone();
-                    let sequence = place.sequence;
-                    let ours = place.chain;
-                    let theirs = theirs.chain;
-                    return Err(LinkIncident::Fork { whose, sequence, ours, theirs }.into());
-                }
-            }
+            check_chain(peer, cursor, &rest)?;
             if rest.is_empty() {
                 return Err(TakeError::Overtaken);
             }
             match inbox::take_under(database, Some(fence), apply.as_ref(), peer, cursor, &rest).await {
-                Err(TakeError::Overtaken) if looks < LOOKS_MAX => {}
-                result => return result.map(|taken| (taken, false)),
+                Err(TakeError::Overtaken) if attempts < ATTEMPTS_MAX => {}
+                result => return result.map(|batch| IngestedBatch { batch, is_repeat: false }),
             }
         }
     }
+}
+
+/// Checks that `documents` continue the peer's chain at `cursor`.
+fn check_chain(peer: &Peer, cursor: ChainPosition, documents: &[NumberedDocument]) -> Result<(), TakeError> {
+    let mut place = cursor;
+    for NumberedDocument { place: theirs, document } in documents {
+        if theirs.sequence != place.sequence + 1 {
+            // An earlier part was lost: the store resumes at the cursor.
+            return Err(TakeError::Overtaken);
+        }
+        place = place.next(document.id, &document.body);
+        if place.chain != theirs.chain {
+            let whose = peer.name.clone();
+            let fork = LinkIncident::Fork { whose, sequence: place.sequence, ours: place.chain, theirs: theirs.chain };
+            return Err(fork.into());
+        }
+    }
+    Ok(())
 }

@@ -33,8 +33,8 @@ const PARTS_MAX: usize = 256;
 /// Longer than the two seconds for which the other gateway waits for the node.
 const LIVENESS_TIMEOUT: Duration = Duration::from_secs(3);
 /// Concurrent requests of other gateways: after an outage, many stores may dial a different gateway at once.
-const QUESTIONS_MAX: usize = 1_024;
-const LIVES: &[u8] = b"1";
+const REQUESTS_MAX: usize = 1_024;
+const IS_ALIVE: &[u8] = b"1";
 const IS_GONE: &[u8] = b"0";
 
 #[derive(Serialize, Deserialize)]
@@ -44,38 +44,51 @@ struct GatewayReport {
     peers: Vec<PeerStatus>,
 }
 
-type ReportParts = BTreeMap<(String, usize), (Instant, Vec<PeerStatus>)>;
+#[derive(Debug)]
+struct ReportPart {
+    received: Instant,
+    peers: Vec<PeerStatus>,
+}
 
-/// What other gateways reported. Cheap to clone.
+impl ReportPart {
+    fn is_fresh(&self, now: Instant) -> bool {
+        now.duration_since(self.received) < FORGOTTEN_AFTER
+    }
+}
+
+/// The key is the gateway and the number of the part.
+type ReportParts = BTreeMap<(String, usize), ReportPart>;
+
+/// Holds the reports of other gateways. It is cheap to clone.
 #[derive(Clone, Debug, Default)]
 pub struct RemoteLinks(Arc<Mutex<ReportParts>>);
 
 impl RemoteLinks {
-    fn keep(&self, told: GatewayReport) {
+    fn insert_report(&self, report: GatewayReport) {
         let mut parts = self.0.lock().expect("nothing panics while it holds the links");
         let now = Instant::now();
-        parts.retain(|_, (heard, _)| now.duration_since(*heard) < FORGOTTEN_AFTER);
+        parts.retain(|_, part| part.is_fresh(now));
         if parts.len() < PARTS_MAX {
-            parts.insert((told.gateway, told.part), (now, told.peers));
+            parts.insert((report.gateway, report.part), ReportPart { received: now, peers: report.peers });
         }
     }
 
     pub fn peers(&self) -> Vec<PeerStatus> {
-        self.fresh(|_, peers| peers.to_vec()).into_iter().flatten().collect()
+        self.map_fresh(|_, peers| peers.to_vec()).into_iter().flatten().collect()
     }
 
     /// Gateways that recently reported a link to `peer`.
     fn holders(&self, peer: &str) -> Vec<String> {
         let has = |peers: &[PeerStatus]| peers.iter().any(|known| known.connected && known.name == peer);
-        self.fresh(|gateway, peers| has(peers).then(|| gateway.to_owned())).into_iter().flatten().collect()
+        self.map_fresh(|gateway, peers| has(peers).then(|| gateway.to_owned())).into_iter().flatten().collect()
     }
 
-    /// `of` applied to each part that is not forgotten yet.
-    fn fresh<T>(&self, of: impl Fn(&str, &[PeerStatus]) -> T) -> Vec<T> {
+    /// Applies `read` to each part that is not forgotten yet.
+    fn map_fresh<T>(&self, read: impl Fn(&str, &[PeerStatus]) -> T) -> Vec<T> {
         let parts = self.0.lock().expect("nothing panics while it holds the links");
         let now = Instant::now();
-        let fresh = parts.iter().filter(|(_, (heard, _))| now.duration_since(*heard) < FORGOTTEN_AFTER);
-        fresh.map(|((gateway, _), (_, peers))| of(gateway, peers)).collect()
+        let fresh = parts.iter().filter(|(_, part)| part.is_fresh(now));
+        fresh.map(|((gateway, _), part)| read(gateway, &part.peers)).collect()
     }
 }
 
@@ -90,7 +103,7 @@ impl link::downlinks::RemoteSessions for GatewayProbe {
                 let request = Request::new().payload(peer.to_owned().into()).timeout(Some(LIVENESS_TIMEOUT));
                 // A gateway that is gone has no listener, and one that is stuck has lost the node.
                 let answer = self.0.client.send_request(subject, request).await;
-                if answer.is_ok_and(|answer| *answer.payload == *LIVES) {
+                if answer.is_ok_and(|answer| *answer.payload == *IS_ALIVE) {
                     return true;
                 }
             }
@@ -100,7 +113,7 @@ impl link::downlinks::RemoteSessions for GatewayProbe {
     }
 }
 
-/// The supervised actor.
+/// This actor reports the links of this gateway, and collects those of the others.
 #[derive(Clone)]
 pub struct LinkSharing {
     pub cluster: Cluster,
@@ -108,7 +121,7 @@ pub struct LinkSharing {
     pub lives: ActorRef<Lives>,
 }
 
-/// What an operator sees of it.
+/// Operators see this state of the sharing.
 #[derive(Clone, Debug, Serialize)]
 pub struct LinksState {
     pub elsewhere: usize,
@@ -118,34 +131,10 @@ impl Actor for LinkSharing {
     type State = LinksState;
 
     async fn started(&mut self, scope: &Scope<LinkSharing>) -> Result<(), StartError> {
-        let cluster = self.cluster.clone();
-        let own = self.own.clone();
-        scope.spawn(async move {
-            loop {
-                tokio::time::sleep(REPORT_INTERVAL).await;
-                let Ok(status) = own.ask(Status).await else { continue };
-                for (part, peers) in parts(&status.peers).enumerate() {
-                    let told = GatewayReport { gateway: cluster.id().to_owned(), part, peers: peers.to_vec() };
-                    // If it is lost, the next report repeats it.
-                    cluster.client.publish(SUBJECT, to_body(&told).into()).await.ok();
-                }
-            }
-        });
-        let cluster = self.cluster.clone();
-        scope.spawn(async move {
-            let hear = |message: Message| match from_body::<GatewayReport>(&message.payload) {
-                Ok(told) if told.gateway != cluster.id() => cluster.links.keep(told),
-                _ => {}
-            };
-            cluster.listen(SUBJECT.to_owned(), hear).await;
-        });
-        let cluster = self.cluster.clone();
-        let lives = self.lives.clone();
-        scope.spawn(async move {
-            let subject = Cluster::subject_of(cluster.id(), "lives");
-            let turns = Arc::new(Semaphore::new(QUESTIONS_MAX));
-            cluster.serve(subject, turns, |question| Some(answer(lives.clone(), question))).await;
-        });
+        scope.spawn(send_reports(self.cluster.clone(), self.own.clone()));
+        scope.spawn(collect_reports(self.cluster.clone()));
+        scope.spawn(answer_probes(self.cluster.clone(), self.lives.clone()));
+
         Ok(())
     }
 
@@ -154,11 +143,37 @@ impl Actor for LinkSharing {
     }
 }
 
+async fn send_reports(cluster: Cluster, downlinks: ActorRef<Status>) {
+    loop {
+        tokio::time::sleep(REPORT_INTERVAL).await;
+        let Ok(status) = downlinks.ask(Status).await else { continue };
+        for (part, peers) in parts(&status.peers).enumerate() {
+            let report = GatewayReport { gateway: cluster.id().to_owned(), part, peers: peers.to_vec() };
+            // If it is lost, the next report repeats it.
+            cluster.client.publish(SUBJECT, to_body(&report).into()).await.ok();
+        }
+    }
+}
+
+async fn collect_reports(cluster: Cluster) {
+    let on_report = |message: Message| match from_body::<GatewayReport>(&message.payload) {
+        Ok(report) if report.gateway != cluster.id() => cluster.links.insert_report(report),
+        _ => {}
+    };
+    cluster.listen(SUBJECT.to_owned(), on_report).await;
+}
+
+async fn answer_probes(cluster: Cluster, lives: ActorRef<Lives>) {
+    let subject = Cluster::subject_of(cluster.id(), "lives");
+    let permits = Arc::new(Semaphore::new(REQUESTS_MAX));
+    cluster.serve(subject, permits, |request| Some(answer(lives.clone(), request))).await;
+}
+
 /// Split `peers` so that each part fits into one message.
 fn parts(peers: &[PeerStatus]) -> impl Iterator<Item = &[PeerStatus]> {
-    peers.chunks(LINKS_MAX).flat_map(|some| {
+    peers.chunks(LINKS_MAX).flat_map(|chunk| {
         let mut tills = 0;
-        some.split_inclusive(move |peer| {
+        chunk.split_inclusive(move |peer| {
             tills = tills % TILLS_MAX + peer.presence.as_ref().map_or(0, |presence| presence.tills.len());
             tills >= TILLS_MAX
         })
@@ -166,11 +181,11 @@ fn parts(peers: &[PeerStatus]) -> impl Iterator<Item = &[PeerStatus]> {
 }
 
 /// Answers another gateway that asks about a node that was recently linked here.
-async fn answer(lives: ActorRef<Lives>, question: Message) -> Vec<u8> {
-    let peer = String::from_utf8_lossy(&question.payload).into_owned();
-    let lives = match lives.ask(Lives(peer)).await {
-        Ok(looking) => looking.0.await.unwrap_or(false),
+async fn answer(lives: ActorRef<Lives>, request: Message) -> Vec<u8> {
+    let peer = String::from_utf8_lossy(&request.payload).into_owned();
+    let is_alive = match lives.ask(Lives(peer)).await {
+        Ok(probe) => probe.0.await.unwrap_or(false),
         Err(_) => false,
     };
-    if lives { LIVES.to_vec() } else { IS_GONE.to_vec() }
+    if is_alive { IS_ALIVE.to_vec() } else { IS_GONE.to_vec() }
 }

@@ -31,14 +31,14 @@ fn partition(fence: &Fence) -> Option<u8> {
     fence.role.strip_prefix(PARTITION)?.parse().ok()
 }
 
-/// The supervised actor.
+/// This actor holds the leases of the process.
 #[derive(Clone)]
 pub struct Partitions {
     pub database: Database,
     pub cluster: Cluster,
 }
 
-/// What an operator sees of it.
+/// Operators see this state of the partitions.
 #[derive(Clone, Debug, Serialize)]
 pub struct PartitionsState {
     pub process: String,
@@ -54,35 +54,7 @@ impl Actor for Partitions {
         lease::forget(writer, MEMBER, FORGOTTEN_AFTER).await.map_err(StartError::new)?;
         let roles: Vec<String> = (0..PARTITIONS).map(role).collect();
         lease::offer(writer, &roles).await.map_err(StartError::new)?;
-        let database = self.database.clone();
-        let cluster = self.cluster.clone();
-        scope.spawn(async move {
-            let mut held_until = Instant::now();
-            loop {
-                let asked = Instant::now();
-                match look(&database, cluster.id()).await {
-                    Ok(owned) => {
-                        held_until = asked + LEASE_LIFETIME;
-                        cluster.owned.send_if_modified(|before| {
-                            let is_new = **before != *owned;
-                            if is_new {
-                                tracing::info!(partitions = owned.len(), "the partitions of this process have changed");
-                                *before = owned;
-                            }
-                            is_new
-                        });
-                    }
-                    Err(error) => {
-                        tracing::warn!(%error, "the leases of partitions could not be renewed");
-                        // Another process may have taken them by now.
-                        if Instant::now() >= held_until {
-                            cluster.owned.send_replace(OwnedPartitions::default());
-                        }
-                    }
-                }
-                tokio::time::sleep(RENEW_INTERVAL).await;
-            }
-        });
+        scope.spawn(keep_leases(self.database.clone(), self.cluster.clone()));
         Ok(())
     }
 
@@ -103,24 +75,58 @@ impl Actor for Partitions {
     }
 }
 
+async fn keep_leases(database: Database, cluster: Cluster) {
+    let mut held_until = Instant::now();
+    loop {
+        let started = Instant::now();
+        match rebalance(&database, cluster.id()).await {
+            Ok(owned) => {
+                held_until = started + LEASE_LIFETIME;
+                publish_if_changed(&cluster, owned);
+            }
+            Err(error) => {
+                tracing::warn!(%error, "the leases of partitions could not be renewed");
+                // Another process may have taken them by now.
+                if Instant::now() >= held_until {
+                    cluster.owned.send_replace(OwnedPartitions::default());
+                }
+            }
+        }
+        tokio::time::sleep(RENEW_INTERVAL).await;
+    }
+}
+
+fn publish_if_changed(cluster: &Cluster, owned: OwnedPartitions) {
+    cluster.owned.send_if_modified(|before| {
+        let is_new = **before != *owned;
+        if is_new {
+            tracing::info!(partitions = owned.len(), "the partitions of this process have changed");
+            *before = owned;
+        }
+        is_new
+    });
+}
+
 /// Renew what this process holds, release what exceeds its share, take what is missing.
-async fn look(database: &Database, id: &str) -> Result<OwnedPartitions, DbErr> {
+async fn rebalance(database: &Database, id: &str) -> Result<OwnedPartitions, DbErr> {
     let writer = &database.writer;
     let mut held: Vec<Fence> = lease::renew(writer, id, LEASE_LIFETIME).await?;
-    // Not only at the start: another process may forget this one before its lease is taken, or after a long outage.
-    let me = format!("{MEMBER}{id}");
-    if held.iter().all(|fence| fence.role != me) {
-        lease::offer(writer, std::slice::from_ref(&me)).await?;
-        lease::take(writer, &me, id, LEASE_LIFETIME, 1).await?;
+    // Every round checks this: another process may forget this one before its lease is taken, or after a long outage.
+    let membership = format!("{MEMBER}{id}");
+    if held.iter().all(|fence| fence.role != membership) {
+        lease::offer(writer, std::slice::from_ref(&membership)).await?;
+        lease::take(writer, &membership, id, LEASE_LIFETIME, 1).await?;
     }
+
     held.retain(|fence| partition(fence).is_some());
     held.sort();
+
     let all = lease::all(writer).await?;
     let members = all.iter().filter(|lease| lease.role.starts_with(MEMBER) && lease.left_ms > 0).count();
     let share = usize::from(PARTITIONS).div_ceil(members.max(1));
     if held.len() > share {
-        let above = held.split_off(share);
-        lease::release(writer, &above).await?;
+        let surplus = held.split_off(share);
+        lease::release(writer, &surplus).await?;
     } else if held.len() < share {
         let wanted = (share - held.len()) as u64;
         held.extend(lease::take(writer, PARTITION, id, LEASE_LIFETIME, wanted).await?);

@@ -16,13 +16,13 @@ use serde::Serialize;
 use tokio::sync::Semaphore;
 
 use super::Cluster;
-use super::wire::{asked, question};
+use super::wire::{read_request_headers, request_headers};
 
 const SUBJECT: &str = "os1.root";
 /// Longer than any caller waits.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(60);
 /// Concurrent requests: each store uses one of them to wait for news.
-const QUESTIONS_MAX: usize = 4_096;
+const REQUESTS_MAX: usize = 4_096;
 /// First byte of an answer.
 const ANSWERED: u8 = 0;
 const REFUSED: u8 = 1;
@@ -31,17 +31,17 @@ const REFUSED: u8 = 1;
 pub struct AnyRoot {
     cluster: Cluster,
     handle: LedgerHandle<Root>,
-    here: Arc<dyn RequestHandler>,
+    local: Arc<dyn RequestHandler>,
 }
 
 impl AnyRoot {
-    pub fn new(cluster: Cluster, handle: LedgerHandle<Root>, here: Arc<dyn RequestHandler>) -> AnyRoot {
-        AnyRoot { cluster, handle, here }
+    pub fn new(cluster: Cluster, handle: LedgerHandle<Root>, local: Arc<dyn RequestHandler>) -> AnyRoot {
+        AnyRoot { cluster, handle, local }
     }
 
-    async fn there(&self, from: &Peer, type_id: u32, body: Vec<u8>) -> Result<Vec<u8>, RequestRefusal> {
+    async fn forward(&self, from: &Peer, type_id: u32, body: Vec<u8>) -> Result<Vec<u8>, RequestRefusal> {
         let request =
-            Request::new().headers(question(from, type_id)).payload(body.into()).timeout(Some(ANSWER_TIMEOUT));
+            Request::new().headers(request_headers(from, type_id)).payload(body.into()).timeout(Some(ANSWER_TIMEOUT));
         let reply = self.cluster.client.send_request(SUBJECT, request).await.map_err(|error| match error.kind() {
             RequestErrorKind::NoResponders => RequestRefusal::unreachable("no process keeps the accounts just now"),
             _ => {
@@ -50,9 +50,7 @@ impl AnyRoot {
         })?;
         match reply.payload.split_first() {
             Some((&ANSWERED, body)) => Ok(body.to_vec()),
-            Some((&REFUSED, sentence)) => {
-                Err(RequestRefusal::from_text(String::from_utf8_lossy(sentence).into_owned()))
-            }
+            Some((&REFUSED, reason)) => Err(RequestRefusal::from_text(String::from_utf8_lossy(reason).into_owned())),
             _ => Err(RequestRefusal::unreachable("the answer of the process that keeps the accounts cannot be read")),
         }
     }
@@ -60,10 +58,10 @@ impl AnyRoot {
 
 impl RequestHandler for AnyRoot {
     fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
-        if !self.handle.is_open() {
-            Box::pin(self.there(from, type_id, body).map_err(RequestRefusal::into_text))
+        if self.handle.is_open() {
+            self.local.handle(from, type_id, body)
         } else {
-            self.here.handle(from, type_id, body)
+            Box::pin(self.forward(from, type_id, body).map_err(RequestRefusal::into_text))
         }
     }
 }
@@ -73,11 +71,11 @@ impl RequestHandler for AnyRoot {
 pub struct RootService {
     cluster: Cluster,
     handle: LedgerHandle<Root>,
-    answer: Arc<dyn RequestHandler>,
-    turns: Arc<Semaphore>,
+    handler: Arc<dyn RequestHandler>,
+    permits: Arc<Semaphore>,
 }
 
-/// What an operator sees of it.
+/// Operators see this state of the service.
 #[derive(Clone, Debug, Serialize)]
 pub struct RootServiceState {
     pub keeps: bool,
@@ -85,8 +83,8 @@ pub struct RootServiceState {
 }
 
 impl RootService {
-    pub fn new(cluster: Cluster, handle: LedgerHandle<Root>, answer: Arc<dyn RequestHandler>) -> RootService {
-        RootService { cluster, handle, answer, turns: Arc::new(Semaphore::new(QUESTIONS_MAX)) }
+    pub fn new(cluster: Cluster, handle: LedgerHandle<Root>, handler: Arc<dyn RequestHandler>) -> RootService {
+        RootService { cluster, handle, handler, permits: Arc::new(Semaphore::new(REQUESTS_MAX)) }
     }
 }
 
@@ -96,27 +94,27 @@ impl Actor for RootService {
     async fn started(&mut self, scope: &Scope<RootService>) -> Result<(), StartError> {
         let cluster = self.cluster.clone();
         let handle = self.handle.clone();
-        let answer = self.answer.clone();
-        let turns = self.turns.clone();
+        let handler = self.handler.clone();
+        let permits = self.permits.clone();
         scope.spawn(async move {
-            let asked = |question| handle.is_open().then(|| reply(answer.clone(), question));
-            cluster.serve(SUBJECT.to_owned(), turns, asked).await;
+            let on_request = |request| handle.is_open().then(|| reply(handler.clone(), request));
+            cluster.serve(SUBJECT.to_owned(), permits, on_request).await;
         });
         Ok(())
     }
 
     fn observe(&self) -> RootServiceState {
-        RootServiceState { keeps: self.handle.is_open(), questions: QUESTIONS_MAX - self.turns.available_permits() }
+        RootServiceState { keeps: self.handle.is_open(), questions: REQUESTS_MAX - self.permits.available_permits() }
     }
 }
 
-async fn reply(answer: Arc<dyn RequestHandler>, question: Message) -> Vec<u8> {
-    let answered = match asked(question.headers.as_ref()) {
-        Some((from, type_id)) => answer.handle(&from, type_id, question.payload.to_vec()).await,
+async fn reply(handler: Arc<dyn RequestHandler>, request: Message) -> Vec<u8> {
+    let answered = match read_request_headers(request.headers.as_ref()) {
+        Some((from, type_id)) => handler.handle(&from, type_id, request.payload.to_vec()).await,
         None => Err("the question of another process cannot be read".to_owned()),
     };
     match answered {
         Ok(body) => [&[ANSWERED][..], &body].concat(),
-        Err(sentence) => [&[REFUSED][..], sentence.as_bytes()].concat(),
+        Err(reason) => [&[REFUSED][..], reason.as_bytes()].concat(),
     }
 }

@@ -25,8 +25,8 @@ pub(super) struct BatchHeaders {
 }
 
 impl BatchHeaders {
-    pub(super) fn headers(&self) -> HeaderMap {
-        let mut headers = of_peer(&self.peer);
+    pub(super) fn to_map(&self) -> HeaderMap {
+        let mut headers = peer_headers(&self.peer);
         headers.insert(GATEWAY, self.gateway.as_str());
         headers.insert(NUMBER, self.number.to_string().as_str());
         headers
@@ -40,7 +40,7 @@ impl BatchHeaders {
     }
 }
 
-fn of_peer(peer: &Peer) -> HeaderMap {
+fn peer_headers(peer: &Peer) -> HeaderMap {
     let mut headers = HeaderMap::new();
     headers.insert(PEER, peer.name.as_str());
     headers.insert(ROLE, peer.role.as_str());
@@ -53,13 +53,13 @@ fn peer(headers: &HeaderMap) -> Option<Peer> {
 }
 
 /// Headers of a request: who asks, and the type of the request.
-pub(super) fn question(from: &Peer, type_id: u32) -> HeaderMap {
-    let mut headers = of_peer(from);
+pub(super) fn request_headers(from: &Peer, type_id: u32) -> HeaderMap {
+    let mut headers = peer_headers(from);
     headers.insert(TYPE, type_id.to_string().as_str());
     headers
 }
 
-pub(super) fn asked(headers: Option<&HeaderMap>) -> Option<(Peer, u32)> {
+pub(super) fn read_request_headers(headers: Option<&HeaderMap>) -> Option<(Peer, u32)> {
     let headers = headers?;
     Some((peer(headers)?, headers.get(TYPE)?.as_str().parse().ok()?))
 }
@@ -81,7 +81,7 @@ pub(super) struct OfferResponse {
 }
 
 impl BatchOutcome {
-    /// None: it could not be taken here, but another process may take it.
+    /// Returns `None` if the batch could not be taken here, but another process may take it.
     pub(super) fn of(result: Result<CommittedBatch, TakeError>) -> Option<BatchOutcome> {
         Some(match result {
             Ok(CommittedBatch { place: ChainPosition { sequence, chain }, applied, duplicate, parked }) => {

@@ -27,13 +27,15 @@ pub struct HqRestoreArgs {
 }
 
 pub(super) async fn back_up(HqBackupArgs { backup, at }: HqBackupArgs) -> anyhow::Result<()> {
-    print!("{}", backup.run(|| Ok(BackupMachine::head_office(at.folder()?, at.location()?))).await?);
+    let machine = || Ok(BackupMachine::head_office(at.folder()?, at.location()?));
+    let report = backup.run(machine).await?;
+    print!("{report}");
     Ok(())
 }
 
 pub(super) async fn restore(HqRestoreArgs { from, at }: HqRestoreArgs) -> anyhow::Result<()> {
     let data = at.folder()?;
-    let _claim = NodeLock::take(&data.join(DATABASE_FILE))?;
+    let _lock = NodeLock::take(&data.join(DATABASE_FILE))?;
     let machine = BackupMachine::head_office(data.clone(), at.location()?);
     let report = commands::run_restore(&machine, &from, WholeTill::Spared, &crate::rights::all()).await?;
     // Stores report what it has given since the backup.

@@ -45,9 +45,9 @@ pub(super) async fn run(HqNodeArgs { what, at }: HqNodeArgs) -> anyhow::Result<(
     match what {
         HqNodeCommand::Add { store, .. } => {
             let peer = Peer { name: store.as_str().to_owned(), role: PeerRole::Store };
-            let (token, how) = below::invite(&database, &at.folder()?.join(trust::FOLDER), &peer).await?;
+            let (token, instructions) = below::invite(&database, &at.folder()?.join(trust::FOLDER), &peer).await?;
             println!("{token}");
-            eprint!("{how}");
+            eprint!("{instructions}");
         }
         HqNodeCommand::List => print!("{}", below::list(&database).await?),
         HqNodeCommand::Revoke { name } if name.contains('/') => anyhow::bail!(
@@ -58,7 +58,7 @@ pub(super) async fn run(HqNodeArgs { what, at }: HqNodeArgs) -> anyhow::Result<(
         HqNodeCommand::Trust { name } => print!("{}", below::trust(&database, &name).await?),
         HqNodeCommand::Refused => print!("{}", below::refused(&database).await?),
         HqNodeCommand::ChangeAuthority { forget_old } => {
-            let _claim = at.claim()?;
+            let _lock = at.claim()?;
             let authority = CertificateAuthority::change(&at.folder()?.join(trust::FOLDER), forget_old)?;
             println!("The authority is now {authority:?}");
         }

@@ -29,15 +29,18 @@ pub(super) async fn run(command: ServeArgs) -> anyhow::Result<()> {
     let mut machine = BackupMachine::head_office(settings.data.clone(), settings.location()?);
     machine.schedule = settings.sections.get().cloned();
     settings.sections = settings.sections.with(machine);
+
     logging::start(LOG_FILTER, LogForm::Text, &LogTo::Stderr)?;
     runtime::files::allow_all();
-    // Needed even if the database is elsewhere: imports are kept in the folder.
-    let _claim = NodeLock::take(&settings.data.join(DATABASE_FILE))?;
+
+    // The lock is needed even if the database is elsewhere: imports are kept in the folder.
+    let _lock = NodeLock::take(&settings.data.join(DATABASE_FILE))?;
     let node = HqNode::start(settings).await?;
     println!("The head office is at {}", node.pages_url());
     if let Some(password) = node.first_password() {
         println!("First start: sign in as \"{FIRST_NAME}\" with the password {password} (shown only this once)");
     }
+
     let signal = shutdown::stop_signal().await.context("cannot listen for signals")?;
     tracing::info!(signal, "asked to stop");
     node.shutdown().await;

@@ -13,7 +13,7 @@ use messages::v1::exchange::{
 /// A batch of long records ends early.
 const BATCH_BYTES_MAX: usize = 4 << 20;
 
-/// In the order in which they are applied. Customers come first: their writer is the likeliest to be unavailable.
+/// Records are applied in this order. Customers come first: their writer is the likeliest to be unavailable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum SpoolKind {
     Customers,
@@ -77,7 +77,10 @@ impl Spool {
     ) -> Result<Spool, IntakeError> {
         let mut spool = Spool { folder, observer, parts: BTreeMap::new(), failure: None, steps: 0, steps_done: 0 };
         source(&mut spool).map_err(IntakeError::Refused)?;
-        spool.failure.take().map_or(Ok(spool), |error| Err(failed(error)))
+        match spool.failure.take() {
+            Some(error) => Err(failed(error)),
+            None => Ok(spool),
+        }
     }
 
     fn write(&mut self, line: u64, record: &ImportRecord) -> io::Result<()> {
@@ -89,6 +92,7 @@ impl Spool {
                 place.insert(SpoolFile { file, count: 0, first_line: line })
             }
         };
+
         part.count += 1;
         // An item is merged, compared and written.
         self.steps += if kind == SpoolKind::Items { 3 } else { 1 };

@@ -29,23 +29,29 @@ struct AccountSums {
 }
 
 impl AccountSums {
-    fn add(&mut self, what: &AccountOperation) {
-        match (what.kind, what.wallet) {
-            (MovementKind::Earn, _) => self.earned += what.amount,
-            (MovementKind::TakeBack, _) => self.earned -= what.amount,
-            (MovementKind::Spend, Wallet::Points) => self.burned += what.amount,
-            (MovementKind::PutBack, Wallet::Points) => self.burned -= what.amount,
-            (MovementKind::Load, _) => self.loaded += what.amount,
-            (MovementKind::Spend, _) => self.paid += what.amount,
-            (MovementKind::PutBack, _) => self.paid -= what.amount,
+    fn add(&mut self, operation: &AccountOperation) {
+        match (operation.kind, operation.wallet) {
+            (MovementKind::Earn, _) => self.earned += operation.amount,
+            (MovementKind::TakeBack, _) => self.earned -= operation.amount,
+            (MovementKind::Spend, Wallet::Points) => self.burned += operation.amount,
+            (MovementKind::PutBack, Wallet::Points) => self.burned -= operation.amount,
+            (MovementKind::Load, _) => self.loaded += operation.amount,
+            (MovementKind::Spend, _) => self.paid += operation.amount,
+            (MovementKind::PutBack, _) => self.paid -= operation.amount,
         }
     }
 }
 
+struct ReceiptTotals {
+    sums: AccountSums,
+    with_card: u64,
+}
+
 /// Lines for the summary, and whether the receipts and the book agree.
 pub(super) async fn reconcile(chain: &Chain) -> anyhow::Result<ClosingCheck> {
-    let (sums, with_card) = receipts(chain).await?;
+    let ReceiptTotals { sums, with_card } = receipts(chain).await?;
     let book = chain.hq()?.accounts().ask(Vec::new(), |root, _| booked(root)).await?;
+
     let mut text = format!("\n{:<22}{:>16}{:>16}\n", "customers' accounts", "receipts", "book");
     let rows = [
         ("points earned", sums.earned, book.earned),
@@ -66,7 +72,7 @@ pub(super) async fn reconcile(chain: &Chain) -> anyhow::Result<ClosingCheck> {
 }
 
 /// Sums of all receipts at the head office, including those of tills in other processes, and how many had a customer.
-async fn receipts(chain: &Chain) -> anyhow::Result<(AccountSums, u64)> {
+async fn receipts(chain: &Chain) -> anyhow::Result<ReceiptTotals> {
     let database = chain.hq()?.database();
     let mut sums = AccountSums::default();
     let mut with_card = 0;
@@ -78,12 +84,14 @@ async fn receipts(chain: &Chain) -> anyhow::Result<(AccountSums, u64)> {
                 let receipt = stored.decode()?;
                 with_card += u64::from(receipt.customer.is_some());
                 if stored.kind.is_closed() {
-                    receipt.accounts.iter().for_each(|operation| sums.add(operation));
+                    for operation in &receipt.accounts {
+                        sums.add(operation);
+                    }
                 }
             }
         }
     }
-    Ok((sums, with_card))
+    Ok(ReceiptTotals { sums, with_card })
 }
 
 fn booked(root: &mut Root) -> AccountSums {

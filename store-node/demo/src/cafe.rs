@@ -33,19 +33,25 @@ const SCREEN: &str = "Kitchen";
 const PRINTERS: [(&str, &str, Option<&str>); 3] =
     [("Grill", "escpos-epson", Some("Pass")), ("Bar", "escpos", Some("Pass")), ("Pass", "escpos-epson", None)];
 const PAPER_LIFETIME: Duration = Duration::from_secs(20);
-/// Long enough for the backup to take over.
-const ROLL_TAKES: Duration = Duration::from_secs(9);
+/// This is long enough for the backup to take over.
+const ROLL_CHANGE_TIME: Duration = Duration::from_secs(9);
 const COOKS_FOR_MS: i64 = 30_000;
-/// For the last tickets to come out.
-const CLOSING: Duration = Duration::from_secs(3);
+/// The last tickets come out within this time.
+const CLOSING_DELAY: Duration = Duration::from_secs(3);
 const COUNTED_MAX: u32 = 10_000;
+
+struct EmulatedPrinter {
+    device: PrinterHandle,
+    /// The port closes when this is dropped.
+    _listener: DeviceListener,
+}
 
 pub(super) struct Cafe {
     print: PrintServer,
-    printers: Vec<(PrinterHandle, DeviceListener)>,
+    printers: Vec<EmulatedPrinter>,
     cook: JoinHandle<()>,
     /// The tasks of the waiters, and the one that empties the paper rolls.
-    busy: Vec<JoinHandle<()>>,
+    tasks: Vec<JoinHandle<()>>,
 }
 
 /// The lines of the welcome that say where to look.
@@ -60,12 +66,13 @@ pub(super) fn pages(door: &str) -> String {
 impl Cafe {
     pub(super) async fn open(chain: &Chain, store: &StoreId, pace: DemoPace) -> anyhow::Result<Cafe> {
         let site = &chain.store(store)?.site;
-        let (restaurant, print) =
-            site.app_state::<RestaurantHandle>().zip(site.app_state::<PrintServer>()).context("no restaurant runs")?;
+        let restaurant = site.app_state::<RestaurantHandle>().context("no restaurant runs")?;
+        let print = site.app_state::<PrintServer>().context("no restaurant runs")?;
         // What a visitor has changed in an earlier run stays.
         if restaurant.menu.borrow().setup.entries.is_empty() {
             restaurant.put_setup.ask(PutSetup(setup())).await?.map_err(anyhow::Error::msg)?;
         }
+
         let mut printers = Vec::new();
         let mut outlets = vec![Outlet { name: SCREEN.to_owned(), printer: None, backup: Some("Pass".to_owned()) }];
         for (name, protocol, backup) in PRINTERS {
@@ -77,33 +84,34 @@ impl Cafe {
                 columns: 42,
             });
             outlets.push(Outlet { name: name.to_owned(), printer, backup: backup.map(str::to_owned) });
-            printers.push((device, port));
+            printers.push(EmulatedPrinter { device, _listener: port });
         }
-        let route = |(station, outlet): (Option<&str>, &str)| Route {
-            station: station.map(str::to_owned),
-            kind: None,
-            hours: None,
-            outlet: outlet.to_owned(),
-            stale_minutes: None,
-        };
-        let routes =
-            [(Some("grill"), "Grill"), (Some("bar"), "Bar"), (Some("kitchen"), SCREEN), (None, "Pass")].map(route);
-        let routing = Routing { outlets, routes: routes.into(), language: "en".to_owned() };
+        let routes = vec![
+            route(Some("grill"), "Grill"),
+            route(Some("bar"), "Bar"),
+            route(Some("kitchen"), SCREEN),
+            route(None, "Pass"),
+        ];
+        let routing = Routing { outlets, routes, language: "en".to_owned() };
         print.spooler.reference().ask(SetRouting(routing)).await?.map_err(anyhow::Error::msg)?;
 
-        let mut busy = vec![actix::spawn(use_up_paper([0, 1].map(|index| printers[index].0.clone())))];
+        let grill_and_bar = [printers[0].device.clone(), printers[1].device.clone()];
+        let mut tasks = vec![actix::spawn(use_up_paper(grill_and_bar))];
         for (store, till) in chain.tills() {
-            busy.push(actix::spawn(waiter::work(chain.till(&store, till)?.clone(), till, pace)));
+            tasks.push(actix::spawn(waiter::work(chain.till(&store, till)?.clone(), till, pace)));
         }
-        Ok(Cafe { cook: actix::spawn(cook(print.clone())), print: print.clone(), printers, busy })
+        Ok(Cafe { cook: actix::spawn(cook(print.clone())), print: print.clone(), printers, tasks })
     }
 
     /// Sends the waiters home. Returns what became of the tickets, and whether the kitchen has them all.
     pub(super) async fn close(&self) -> anyhow::Result<ClosingCheck> {
-        self.busy.iter().for_each(JoinHandle::abort);
-        self.printers.iter().for_each(|(device, _)| device.set_fault(InjectedFault::None));
-        sleep(CLOSING).await;
+        self.tasks.iter().for_each(JoinHandle::abort);
+        for printer in &self.printers {
+            printer.device.set_fault(InjectedFault::None);
+        }
+        sleep(CLOSING_DELAY).await;
         self.cook.abort();
+
         let jobs = self.print.spooler.reference().ask(ListJobs(COUNTED_MAX)).await?.map_err(anyhow::Error::msg)?;
         let rerouted = jobs.iter().filter(|(job, _)| job.is_rerouted).count();
         let waiting = jobs.iter().filter(|(_, state)| *state >= TicketState::Sending).count();
@@ -115,11 +123,21 @@ impl Cafe {
     }
 }
 
+fn route(station: Option<&str>, outlet: &str) -> Route {
+    Route {
+        station: station.map(str::to_owned),
+        kind: None,
+        hours: None,
+        outlet: outlet.to_owned(),
+        stale_minutes: None,
+    }
+}
+
 async fn use_up_paper(printers: [PrinterHandle; 2]) {
     for printer in printers.iter().cycle() {
         sleep(PAPER_LIFETIME).await;
         printer.set_fault(InjectedFault::PaperOut);
-        sleep(ROLL_TAKES).await;
+        sleep(ROLL_CHANGE_TIME).await;
         printer.set_fault(InjectedFault::None);
     }
 }
@@ -129,14 +147,15 @@ async fn cook(print: PrintServer) {
     let mut touches = Vec::new();
     loop {
         let jobs = print.spooler.reference().ask(Watch { screen: SCREEN.to_owned(), touches }).await;
-        let touch = |job: print::queue::PrintJob| match job.stage {
-            TicketState::Sending => Some((job.ticket.id, ScreenAction::Seen)),
-            TicketState::Shown if print.clock.now_ms() - job.fresh_ms > COOKS_FOR_MS => {
-                Some((job.ticket.id, ScreenAction::Bump))
-            }
-            _ => None,
-        };
-        touches = jobs.ok().and_then(Result::ok).unwrap_or_default().into_iter().filter_map(touch).collect();
+        touches = Vec::new();
+        for job in jobs.ok().and_then(Result::ok).unwrap_or_default() {
+            let action = match job.stage {
+                TicketState::Sending => ScreenAction::Seen,
+                TicketState::Shown if print.clock.now_ms() - job.fresh_ms > COOKS_FOR_MS => ScreenAction::Bump,
+                _ => continue,
+            };
+            touches.push((job.ticket.id, action));
+        }
         sleep(Duration::from_secs(1)).await;
     }
 }

@@ -7,12 +7,11 @@
 pub mod accounts;
 pub mod emulated_devices;
 pub mod hq;
-pub mod look;
+mod inspection;
 mod options;
 mod refusal;
 
 use std::collections::BTreeMap;
-use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
@@ -59,8 +58,8 @@ struct OneToken(String);
 
 impl Admit for OneToken {
     fn admit<'a>(&'a self, peer: &'a Peer, token: &'a str) -> BoxFuture<'a, Result<(), TokenRefusal>> {
-        let right = token == self.0;
-        let answer = if right { Ok(()) } else { Err(TokenRefusal::WrongSharedToken { name: peer.name.clone() }) };
+        let is_valid = token == self.0;
+        let answer = if is_valid { Ok(()) } else { Err(TokenRefusal::WrongSharedToken { name: peer.name.clone() }) };
         std::future::ready(answer).boxed()
     }
 }
@@ -72,7 +71,7 @@ struct TillPlace {
     /// None only while it is being restarted.
     thread: Option<NodeThread<TillNode>>,
     emulator: EmulatorHandle,
-    desk: EmulatedDevices,
+    devices: EmulatedDevices,
     dies_at: DeathStep,
     line_up: bool,
 }
@@ -80,7 +79,7 @@ struct TillPlace {
 struct StorePlace {
     thread: Option<NodeThread<ServerNode>>,
     /// The link address of its server, if that runs in another process.
-    elsewhere: Option<String>,
+    remote_url: Option<String>,
     tills: BTreeMap<TillId, TillPlace>,
     /// Lines that were cut on purpose stay cut after a restart.
     line_up: bool,
@@ -139,11 +138,11 @@ impl Chain {
         if place.tills.contains_key(&till) {
             return Ok(false);
         }
-        let emulator = device(&self.options.data, store, till, self.options.devices_remember)?;
+        let emulator = fiscal_emulator(&self.options, store, till)?;
         let place = TillPlace {
             thread: None,
             emulator,
-            desk: EmulatedDevices::new(),
+            devices: EmulatedDevices::new(),
             dies_at: DeathStep::default(),
             line_up: true,
         };
@@ -154,7 +153,7 @@ impl Chain {
 
     pub async fn ensure_store(&mut self, store: &StoreId) -> anyhow::Result<()> {
         if !self.stores.contains_key(store) {
-            let place = StorePlace { thread: None, elsewhere: None, tills: BTreeMap::new(), line_up: true };
+            let place = StorePlace { thread: None, remote_url: None, tills: BTreeMap::new(), line_up: true };
             self.stores.insert(store.clone(), place);
             self.admit(store).await?;
             self.start_store(store).await?;
@@ -186,6 +185,7 @@ impl Chain {
             licensing: false,
             sections: self.options.sections.get(store.as_str()).cloned().unwrap_or_default().with(self.options.product),
         };
+
         let features = self.options.features;
         let thread =
             NodeThread::start(&format!("store {store}"), move |_| ServerNode::start(parts, features())).await?;
@@ -207,15 +207,16 @@ impl Chain {
             data: self.options.data.clone(),
             clock: self.options.till_clocks.get(&till).cloned().unwrap_or_else(|| self.clock_of(store)),
             disk: Disk::default(),
-            device: match self.options.has_fiscal_devices {
-                true => Arc::new(move || Box::new(Shtrih::new(emulator.connector()))),
-                false => Arc::new(|| Box::new(NoFiscalDevice)),
+            device: if self.options.has_fiscal_devices {
+                Arc::new(move || Box::new(Shtrih::new(emulator.connector())))
+            } else {
+                Arc::new(|| Box::new(NoFiscalDevice))
             },
-            counter: place.desk.counter(),
-            display: Some(place.desk.display()),
+            counter: place.devices.counter(),
+            display: Some(place.devices.display()),
             scanner: None,
             outfitter: None,
-            dial: match &self.place(store)?.elsewhere {
+            dial: match &self.place(store)?.remote_url {
                 Some(url) => Arc::new(WebSocketDial::new(url)),
                 None => Arc::new(self.hub.way_to(store.as_str())),
             },
@@ -228,8 +229,9 @@ impl Chain {
             product: self.options.product,
         };
         parts.settings.unknown_operators = self.options.unknown_operators;
+
         let thread = NodeThread::start(&format!("till {store}/{till}"), move |kill| {
-            parts.settings.on_step = Some(dies(kill, dies_at));
+            parts.settings.on_step = Some(crash_hook(kill, dies_at));
             TillNode::start(parts)
         })
         .await?;
@@ -251,10 +253,15 @@ impl Chain {
             // When SQLite closes a file it deletes the log next to it, even if that log already belongs to a new file.
             database.close().await?;
             catalogue.close().await?;
-            for database in catering.into_iter().flat_map(|catering| [catering.orders, catering.queue]).chain(tickets) {
-                database.close().await?;
+            if let Some(catering) = catering {
+                catering.orders.close().await?;
+                catering.queue.close().await?;
+            }
+            if let Some(tickets) = tickets {
+                tickets.close().await?;
             }
         }
+
         for entry in std::fs::read_dir(till_folder(&self.options.data, store, till))? {
             let file = entry?.path();
             if file.file_name() != Some("fiscal-device.jsonl".as_ref()) {
@@ -274,12 +281,12 @@ impl Chain {
     ) -> anyhow::Result<Result<TillReply, TillError>> {
         let thread = self.till_thread(store, till)?;
         let killed = thread.killed();
-        let asked = thread.handle().commands.ask_within(deadline, command);
+        let request = thread.handle().commands.ask_within(deadline, command);
         let died = || Ok(Err(TillError::NotStored { reason: "the till died".to_owned() }));
         tokio::select! {
             biased;
             () = killed.cancelled() => died(),
-            answer = asked => match answer {
+            answer = request => match answer {
                 Ok(answer) => Ok(answer),
                 Err(SendError::Interrupted) if killed.is_cancelled() => died(),
                 Err(error) => Err(anyhow::anyhow!("till {store}/{till}: {error}")),
@@ -328,7 +335,7 @@ impl Chain {
 
     /// Kill a store server, so that another process can run it on its files. Tills that start later link to `url`.
     pub async fn move_store(&mut self, store: &StoreId, url: String) -> anyhow::Result<()> {
-        self.place_mut(store)?.elsewhere = Some(url);
+        self.place_mut(store)?.remote_url = Some(url);
         self.kill_store(store).await
     }
 
@@ -363,11 +370,11 @@ impl Chain {
 
     /// All tills.
     pub fn tills(&self) -> Vec<(StoreId, TillId)> {
-        let of = |(store, place): (&StoreId, &StorePlace)| {
-            let store = store.clone();
-            place.tills.keys().map(move |till| (store.clone(), *till)).collect::<Vec<_>>()
-        };
-        self.stores.iter().flat_map(of).collect()
+        let mut tills = Vec::new();
+        for (store, place) in &self.stores {
+            tills.extend(place.tills.keys().map(|till| (store.clone(), *till)));
+        }
+        tills
     }
 
     /// A reference for sending commands to a till, valid until the till is restarted.
@@ -421,7 +428,7 @@ impl Chain {
 }
 
 /// Kill this thread's node once, when it reaches the step. The panic ends the step: the node dies without answering.
-fn dies(kill: CancellationToken, dies_at: DeathStep) -> StepHook {
+fn crash_hook(kill: CancellationToken, dies_at: DeathStep) -> StepHook {
     Arc::new(move |step| {
         let mut at = dies_at.lock().unwrap_or_else(PoisonError::into_inner);
         if *at == Some(step) {
@@ -434,10 +441,10 @@ fn dies(kill: CancellationToken, dies_at: DeathStep) -> StepHook {
 }
 
 /// The emulated fiscal device on a till's counter.
-fn device(data: &Path, store: &StoreId, till: TillId, remembers: bool) -> anyhow::Result<EmulatorHandle> {
-    if !remembers {
+fn fiscal_emulator(options: &ChainOptions, store: &StoreId, till: TillId) -> anyhow::Result<EmulatorHandle> {
+    if !options.devices_remember {
         return Ok(EmulatorHandle::new(device_settings(store, till)));
     }
-    let (settings, memory) = remembering_device(data, store, till)?;
+    let (settings, memory) = remembering_device(&options.data, store, till)?;
     Ok(EmulatorHandle::with_memory(settings, &memory)?)
 }

@@ -54,14 +54,15 @@ pub(super) async fn open(chain: &Chain) -> anyhow::Result<()> {
     };
     chain.put_items(vec![gift]).await?;
     chain.put_till_settings("loyalty".to_owned(), None, LOYALTY.to_owned()).await?;
-    for (n, number) in (0..).zip(1..=CUSTOMERS) {
+
+    for (index, number) in (0..).zip(1..=CUSTOMERS) {
         let card = card(number);
         if chain.customer_accounts(&card).await?.is_ok() {
             continue;
         }
         let new = ScriptCustomer {
             card,
-            name: format!("{} {}.", NAMES[n % NAMES.len()], INITIALS[n / NAMES.len() % INITIALS.len()]),
+            name: format!("{} {}.", NAMES[index % NAMES.len()], INITIALS[index / NAMES.len() % INITIALS.len()]),
             points: Some(Money::from_minor(POINTS_STEP * i64::from(1 + number % 10))),
             prepaid: number.is_multiple_of(3).then_some(PREPAID),
             ..ScriptCustomer::default()

@@ -1,7 +1,7 @@
 //! The goods and people of the demonstration: a small grocery.
 
 use domain::barcode::expected_check_digit;
-use domain::ids::{ItemCode, OperatorNumber};
+use domain::ids::{ItemCode, OperatorNumber, TillId};
 use domain::money::Money;
 use domain::vat::VatRate;
 use messages::v1::catalogue::{BarcodeKind, BarcodeRule, Item, OperatorRole, Unit};
@@ -64,21 +64,17 @@ const BARCODE_BASE: u64 = 460_000_000_000;
 const WEIGHT_PREFIX: &str = "22";
 
 pub(super) fn items() -> Vec<Item> {
-    let make = |(index, &(name, price, vat, weighed)): (usize, &(&str, i64, u32, bool))| {
-        let number = index as u64 + 1;
-        Item {
-            unit: if weighed { Unit::Kilogram } else { Unit::Piece },
-            barcodes: if weighed { Vec::new() } else { vec![ean13(BARCODE_BASE + number)] },
-            plu: weighed.then_some(number as u32),
-            ..Item::new(
-                ItemCode(format!("{number:04}")),
-                name.to_owned(),
-                Money::from_minor(price),
-                VatRate::percent(vat),
-            )
-        }
-    };
-    GOODS.iter().enumerate().map(make).collect()
+    let mut items = Vec::with_capacity(GOODS.len());
+    for (number, (name, price, vat, is_weighed)) in (1_u32..).zip(GOODS) {
+        let code = ItemCode(format!("{number:04}"));
+        items.push(Item {
+            unit: if is_weighed { Unit::Kilogram } else { Unit::Piece },
+            barcodes: if is_weighed { Vec::new() } else { vec![ean13(BARCODE_BASE + u64::from(number))] },
+            plu: is_weighed.then_some(number),
+            ..Item::new(code, name.to_owned(), Money::from_minor(price), VatRate::percent(vat))
+        });
+    }
+    items
 }
 
 /// Goods that make the till ask the cashier something; the simulated shoppers do not buy them.
@@ -130,6 +126,11 @@ pub(super) fn operators() -> Vec<DemoOperator> {
     .into_iter()
     .map(|(number, name, pin, role)| DemoOperator { number: OperatorNumber(number.to_owned()), name, pin, role })
     .collect()
+}
+
+/// The first operator works at till 1, the second at till 2.
+pub(super) fn operator_of(till: TillId) -> Option<DemoOperator> {
+    operators().into_iter().nth(till.0 as usize - 1)
 }
 
 /// What the scanner reads from `item`: its barcode, or a label with `grams` from the scales.

@@ -21,7 +21,8 @@ mod summary;
 mod third_party;
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
 
@@ -29,9 +30,10 @@ use anyhow::Context;
 use db::database::Database;
 use domain::ids::{StoreId, TillId};
 use link::settings::LinkSettings;
-use machine::nodes;
+use machine::nodes::{self, ServerNode};
 use machine::settings::StoreSettings;
 use messages::v1::business::StoreRecord;
+use messages::v1::catalogue::Item;
 use messages::v1::licence::Product;
 use runtime::clock::Clock;
 use runtime::logging::{self, LogForm, LogTo};
@@ -40,6 +42,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use till::UnknownOperators;
 use till::records::{self, EndedReceipt};
+use tokio::task::JoinHandle;
 use web::ops::OpsToken;
 
 use crate::chain::{Chain, ChainOptions, HQ};
@@ -80,14 +83,8 @@ pub enum Scheme {
 }
 
 impl Scheme {
-    /// Its stores, and its nodes in words.
-    fn size(self) -> (&'static [&'static str], &'static str) {
-        match self {
-            Scheme::General | Scheme::GeneralThirdParty => (&STORES[..1], "a single shop with two tills"),
-            Scheme::Distributed | Scheme::DistributedThirdParty => {
-                (&STORES, "a head office, two stores and four tills")
-            }
-        }
+    fn is_single_shop(self) -> bool {
+        matches!(self, Scheme::General | Scheme::GeneralThirdParty)
     }
 
     fn has_third_party(self) -> bool {
@@ -104,7 +101,62 @@ impl Scheme {
     }
 }
 
-/// What a till in another process needs to join the running demo; written while it runs.
+struct DemoPlan {
+    /// The folder is kept between demos, so that a till that went on selling finds its store again.
+    folder: &'static str,
+    stores: &'static [&'static str],
+    /// Describes the nodes in words.
+    size: &'static str,
+    items: Vec<Item>,
+}
+
+impl DemoPlan {
+    fn of(product: Product, scheme: Scheme) -> DemoPlan {
+        let stores = &STORES[..1];
+        match product {
+            Product::Store if scheme.is_single_shop() => DemoPlan {
+                folder: scheme.folder(),
+                stores,
+                size: "a single shop with two tills",
+                items: goods::items(),
+            },
+            Product::Store => DemoPlan {
+                folder: scheme.folder(),
+                stores: &STORES,
+                size: "a head office, two stores and four tills",
+                items: goods::items(),
+            },
+            Product::Service => DemoPlan { folder: cafe::FOLDER, stores, size: cafe::SIZE, items: cafe::items() },
+            Product::Show => DemoPlan { folder: cinema::FOLDER, stores, size: cinema::SIZE, items: cinema::items() },
+        }
+    }
+}
+
+enum Simulation {
+    Shop,
+    Cafe(cafe::Cafe),
+    Cinema(cinema::Cinema),
+}
+
+impl Simulation {
+    async fn open(product: Product, chain: &mut Chain, store: &StoreId) -> anyhow::Result<Simulation> {
+        Ok(match product {
+            Product::Store => Simulation::Shop,
+            Product::Service => Simulation::Cafe(cafe::Cafe::open(chain, store, PACE).await?),
+            Product::Show => Simulation::Cinema(cinema::Cinema::open(chain, store, PACE).await?),
+        })
+    }
+
+    async fn close(&self) -> anyhow::Result<ClosingCheck> {
+        match self {
+            Simulation::Shop => Ok(ClosingCheck { text: String::new(), passed: true }),
+            Simulation::Cafe(cafe) => cafe.close().await,
+            Simulation::Cinema(cinema) => cinema.close().await,
+        }
+    }
+}
+
+/// A till in another process joins the running demo with this. It is written while the demo runs.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Invitation {
     store: StoreId,
@@ -165,45 +217,92 @@ pub async fn run(
     listen: &str,
 ) -> anyhow::Result<ExitCode> {
     logging::start(LOG_FILTER, LogForm::Text, &LogTo::Stderr)?;
-    // Kept between demos, so that a till that went on selling finds its store again.
-    let (folder, (stores, size), items) = match product {
-        Product::Store => (scheme.folder(), scheme.size(), goods::items()),
-        Product::Service => (cafe::FOLDER, (&STORES[..1], cafe::SIZE), cafe::items()),
-        Product::Show => (cinema::FOLDER, (&STORES[..1], cinema::SIZE), cinema::items()),
-    };
+    let DemoPlan { folder, stores, size, items } = DemoPlan::of(product, scheme);
     let data = data.unwrap_or_else(|| std::env::temp_dir().join(folder));
-    let is_retail = product == Product::Store;
     let ops_token = OpsToken::random();
-    let _claim = NodeLock::take(&data.join("demo"))?;
+    let _lock = NodeLock::take(&data.join("demo"))?;
     println!("OpenStore is starting: {size}, with databases in {}", data.display());
-    let mut options = ChainOptions::new(data.clone(), Clock::system());
-    options.hq_listen = listen.to_owned();
-    options.ops_token = Some(ops_token.reveal().to_owned());
-    options.admin_password = Some(PASSWORD.to_owned());
-    options.unknown_operators = UnknownOperators::Refuse;
-    options.devices_remember = true;
-    options.product = product;
-    if is_retail {
-        options.scales = BTreeMap::from([(StoreId::new(STORES[0])?, scales::of_store())]);
-    }
+
+    let mut options = chain_options(product, &data, listen, &ops_token)?;
     let third_party = scheme.has_third_party().then(|| ThirdParty::open(&data)).transpose()?;
     if let Some(third_party) = &third_party {
         options.sections.insert(HQ.to_owned(), third_party.exchange_settings()?);
     }
     let token = options.token.clone();
     let mut chain = Chain::start(options).await?;
+
     name_stores(&chain, stores).await?;
     match &third_party {
         Some(third_party) => third_party.send_goods(&items, SETTLE_DEADLINE).await?,
         None => chain.put_items(items).await?,
     }
-    let taking = third_party.clone().map(|third_party| actix::spawn(third_party.work()));
-    fill(&chain).await?;
+    let third_party_task = third_party.clone().map(|third_party| actix::spawn(third_party.work()));
+    publish_basics(&chain).await?;
     offers::publish(&chain).await?;
-    if is_retail && third_party.is_none() {
+    if product == Product::Store && third_party.is_none() {
         deliveries::enter(&chain, stores).await?;
     }
 
+    let shoppers = start_tills(&mut chain, stores, product).await?;
+    let store = StoreId::new(STORES[0])?;
+    let server = chain.store(&store)?.clone();
+    let simulation = Simulation::open(product, &mut chain, &store).await?;
+    let address = serve_store(&server, &ops_token).await?;
+
+    let invitation = Invitation {
+        store,
+        product,
+        till: GUEST_TILL,
+        server: format!("ws://{address}/link"),
+        token,
+        ops_token: ops_token.reveal().to_owned(),
+        data: data.clone(),
+    };
+    invite(&invitation)?;
+    welcome(&chain, &invitation, size, third_party.as_ref(), runs_for)?;
+    let first_till = chain.till(&invitation.store, TillId(TILLS[0]))?;
+    let announcer = actix::spawn(announce_first_receipt(first_till.database.clone()));
+
+    wait_for_stop(runs_for).await?;
+    announcer.abort();
+    if let Some(task) = third_party_task {
+        task.abort();
+    }
+    for shopper in shoppers {
+        shopper.abort();
+    }
+    // Remove the invitation at the end, unless a newer demo has replaced it.
+    if Invitation::find().is_ok_and(|found| found.ops_token == invitation.ops_token) {
+        std::fs::remove_file(Invitation::file()).ok();
+    }
+
+    let closing = simulation.close().await?;
+    let sales = summary::reconcile(&chain, third_party.as_ref(), SETTLE_DEADLINE).await?;
+    print!("{}{}", closing.text, sales.text);
+    chain.stop().await;
+    Ok(if sales.passed && closing.passed { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+}
+
+fn chain_options(product: Product, data: &Path, listen: &str, ops_token: &OpsToken) -> anyhow::Result<ChainOptions> {
+    let mut options = ChainOptions::new(data.to_owned(), Clock::system());
+    options.hq_listen = listen.to_owned();
+    options.ops_token = Some(ops_token.reveal().to_owned());
+    options.admin_password = Some(PASSWORD.to_owned());
+    options.unknown_operators = UnknownOperators::Refuse;
+    options.devices_remember = true;
+    options.product = product;
+    if product == Product::Store {
+        options.scales = BTreeMap::from([(StoreId::new(STORES[0])?, scales::of_store())]);
+    }
+    Ok(options)
+}
+
+/// Returns the tasks of the shoppers, which only shops have.
+async fn start_tills(
+    chain: &mut Chain,
+    stores: &[&str],
+    product: Product,
+) -> anyhow::Result<Vec<JoinHandle<anyhow::Error>>> {
     let mut shoppers = Vec::new();
     let mut seed = 1;
     for &store in stores {
@@ -212,68 +311,39 @@ pub async fn run(
             chain.ensure_till(&store, till).await?;
             chain.settle_catalogue(&store, till, SETTLE_DEADLINE).await?;
             let commands = chain.commands(&store, till)?;
-            shoppers.extend(is_retail.then(|| actix::spawn(shopper::work(commands, seed, PACE))));
+            if product == Product::Store {
+                shoppers.push(actix::spawn(shopper::work(commands, seed, PACE)));
+            }
             seed += 1;
         }
     }
-    let store = StoreId::new(STORES[0])?;
-    let own = chain.store(&store)?.clone();
-    let (cafe, cinema) = match product {
-        Product::Store => (None, None),
-        Product::Service => (Some(cafe::Cafe::open(&chain, &store, PACE).await?), None),
-        Product::Show => (None, Some(cinema::Cinema::open(&mut chain, &store, PACE).await?)),
-    };
-    access::sign_in::first(&own.database, web::rights::Role::StoreAdmin, Some(PASSWORD)).await?;
-    let link = LinkSettings::default();
-    let door = match nodes::serve_store(STORE_LISTEN, &link, &own, ops_token.clone(), false).await {
-        Ok(door) => door,
-        Err(_) => nodes::serve_store(ANY_PORT, &link, &own, ops_token.clone(), false).await?,
-    };
-    let invitation = Invitation {
-        store,
-        product,
-        till: GUEST_TILL,
-        server: format!("ws://{door}/link"),
-        token,
-        ops_token: ops_token.reveal().to_owned(),
-        data: data.clone(),
-    };
-    invite(&invitation)?;
-    welcome(&chain, &invitation, size, third_party.as_ref(), runs_for)?;
-    let sold = actix::spawn(tell_first_receipt(chain.till(&invitation.store, TillId(TILLS[0]))?.database.clone()));
+    Ok(shoppers)
+}
 
-    let stop = async {
+async fn serve_store(server: &ServerNode, ops_token: &OpsToken) -> anyhow::Result<SocketAddr> {
+    access::sign_in::first(&server.database, web::rights::Role::StoreAdmin, Some(PASSWORD)).await?;
+    let link = LinkSettings::default();
+    match nodes::serve_store(STORE_LISTEN, &link, server, ops_token.clone(), false).await {
+        Ok(address) => Ok(address),
+        Err(_) => nodes::serve_store(ANY_PORT, &link, server, ops_token.clone(), false).await,
+    }
+}
+
+async fn wait_for_stop(runs_for: Option<Duration>) -> std::io::Result<()> {
+    let time_is_up = async {
         match runs_for {
             Some(runs_for) => tokio::time::sleep(runs_for).await,
             None => std::future::pending().await,
         }
     };
     tokio::select! {
-        () = stop => {}
-        asked = runtime::shutdown::stop_signal() => { asked?; }
+        () = time_is_up => Ok(()),
+        signal = runtime::shutdown::stop_signal() => signal.map(drop),
     }
-    sold.abort();
-    taking.inspect(|taking| taking.abort());
-    for shopper in shoppers {
-        shopper.abort();
-    }
-    // Remove the invitation at the end, unless a newer demo has replaced it.
-    if Invitation::find().is_ok_and(|found| found.ops_token == invitation.ops_token) {
-        std::fs::remove_file(Invitation::file()).ok();
-    }
-    let product = match (&cafe, &cinema) {
-        (Some(cafe), _) => cafe.close().await?,
-        (_, Some(cinema)) => cinema.close().await?,
-        _ => ClosingCheck { text: String::new(), passed: true },
-    };
-    let sales = summary::reconcile(&chain, third_party.as_ref(), SETTLE_DEADLINE).await?;
-    print!("{}{}", product.text, sales.text);
-    chain.stop().await;
-    Ok(if sales.passed && product.passed { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
 /// Announces the first receipt: from then on the pages have something to show.
-async fn tell_first_receipt(till: Database) {
+async fn announce_first_receipt(till: Database) {
     let newest = async || records::last_receipt(&till).await.ok().flatten().filter(EndedReceipt::is_closed);
     let before = newest().await.map_or(0, |ended| ended.receipt.sequence);
     loop {
@@ -286,7 +356,7 @@ async fn tell_first_receipt(till: Database) {
     }
 }
 
-async fn fill(chain: &Chain) -> anyhow::Result<()> {
+async fn publish_basics(chain: &Chain) -> anyhow::Result<()> {
     chain.put_items(goods::particular_items()).await?;
     for rule in goods::barcode_rules() {
         chain.put_barcode_rule(rule).await?;

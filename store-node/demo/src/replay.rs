@@ -75,23 +75,28 @@ async fn run_operations(
         Some(file) => Box::new(BufWriter::new(File::create(file)?)),
         None => Box::new(std::io::stdout().lock()),
     };
-    let temporary = arguments.data.is_none().then(tempfile::tempdir).transpose()?;
-    let data = match (&arguments.data, &temporary) {
-        (Some(data), _) => data.clone(),
-        (None, Some(temporary)) => temporary.path().to_owned(),
-        (None, None) => anyhow::bail!("no folder for the databases"),
+    // A temporary folder is removed when this variable is dropped, at the end of the run.
+    let temporary;
+    let data = match &arguments.data {
+        Some(data) => data.clone(),
+        None => {
+            temporary = tempfile::tempdir()?;
+            temporary.path().to_owned()
+        }
     };
+
     let start = operations.first().map(|operation| operation.at).unwrap_or_default();
     let mut options = ChainOptions::new(data, Clock::by_hand(start));
     options.hq = arguments.hq.clone().map(|url| (url, arguments.token.clone()));
     options.has_fiscal_devices = !arguments.no_fiscal_device;
     let chain = Chain::start(options).await?;
+
     let bar = progress(operations.len());
     let mut runner = Runner::new(chain, arguments.realtime);
-    let ran = runner.run(&operations, &mut out, |done| bar.set_position(done as u64)).await;
+    let summary = runner.run(&operations, &mut out, |done| bar.set_position(done as u64)).await;
     bar.finish_and_clear();
     runner.into_chain().stop().await;
-    Ok(ran?)
+    Ok(summary?)
 }
 
 fn progress(operations: usize) -> ProgressBar {

@@ -11,18 +11,20 @@ const SCALES: [(&str, &str, LabelScaleKind, ScaleTransport); 2] = [
 
 /// The scales of one store. The devices live as long as the settings.
 pub(super) fn of_store() -> Vec<ScaleSettings> {
-    let scale = |(name, protocol, kind, wire): (&str, &str, _, _)| {
+    let mut scales = Vec::new();
+    for (name, protocol, kind, transport) in SCALES {
+        let Some(protocol) = label_scale::find(protocol) else { continue };
         let device = LabelScaleHandle::new(kind, LabelScaleSettings::default());
-        Some(ScaleSettings {
+        scales.push(ScaleSettings {
             name: name.to_owned(),
             department: String::new(),
-            protocol: label_scale::find(protocol)?,
+            protocol,
             address: "memory".to_owned(),
-            connector: device.connector(wire),
+            connector: device.connector(transport),
             password: None,
             articles_per_second_max: None,
             timing: LabelScaleTiming::default(),
-        })
-    };
-    SCALES.into_iter().filter_map(scale).collect()
+        });
+    }
+    scales
 }

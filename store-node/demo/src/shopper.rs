@@ -30,14 +30,14 @@ pub async fn work(till: ActorRef<TillCommand>, seed: u64, pace: DemoPace) -> any
     let mut shopper = Shopper { till, random, pace, goods: goods::items(), last: None, gift: None };
     loop {
         if let Err(error) = shopper.open_shift().await
-            && !error.passes()
+            && !error.is_transient()
         {
             return error.into();
         }
         match shopper.serve().await {
             Ok(()) => {}
             Err(ShopperError::Till(error)) if error.code() == "shift_expired" => shopper.close_expired_shift().await,
-            Err(error) if error.passes() => shopper.pause(2_000).await,
+            Err(error) if error.is_transient() => shopper.pause(2_000).await,
             Err(error) => return error.into(),
         }
     }
@@ -53,9 +53,14 @@ enum ShopperError {
 
 impl ShopperError {
     /// True for problems that pass or can be ignored: a restart, a store that is down, a rule that says no.
-    fn passes(&self) -> bool {
+    fn is_transient(&self) -> bool {
         !matches!(self, ShopperError::Send(SendError::Stopped))
     }
+}
+
+struct GiftCard {
+    number: String,
+    balance: Money,
 }
 
 struct Shopper {
@@ -64,8 +69,8 @@ struct Shopper {
     pace: DemoPace,
     goods: Vec<Item>,
     last: Option<Box<Receipt>>,
-    /// A gift card that somebody bought here, and its amount.
-    gift: Option<(String, Money)>,
+    /// The next shopper pays with the gift card that the last one bought.
+    gift: Option<GiftCard>,
 }
 
 impl Shopper {
@@ -103,8 +108,19 @@ impl Shopper {
             && sold.tenders.len() == 1
             && self.random.random_ratio(1, 25)
         {
-            return self.bring_back(sold.uid, &sold).await;
+            return self.return_line(sold.uid, &sold).await;
         }
+
+        let due = self.scan_basket().await?;
+        if due.is_zero() {
+            self.ask(TillCommand::Cancel).await?;
+            return Ok(());
+        }
+        self.check_out(due).await
+    }
+
+    /// Returns the amount that is due.
+    async fn scan_basket(&mut self) -> Result<Money, ShopperError> {
         let lines = self.random.random_range(1..=BASKET_LINES_MAX);
         let mut due = Money::ZERO;
         for _ in 0..lines {
@@ -122,15 +138,16 @@ impl Shopper {
             }
             self.pause(1_800).await;
         }
-        if due.is_zero() {
-            self.ask(TillCommand::Cancel).await?;
-            return Ok(());
-        }
+        Ok(due)
+    }
+
+    async fn check_out(&mut self, mut due: Money) -> Result<(), ShopperError> {
         let mut bought = None;
+
         if self.random.random_ratio(1, 20)
             && let Some((number, reply)) = self.buy_gift_card().await?
         {
-            bought = Some((number, customers::GIFT_PRICE));
+            bought = Some(GiftCard { number, balance: customers::GIFT_PRICE });
             due = reply.due.unwrap_or(due);
         }
         if self.random.random_ratio(1, 3)
@@ -139,9 +156,11 @@ impl Shopper {
             due = reply.due.unwrap_or(due);
         }
         self.pause(5_000).await;
-        if let Some((number, loaded)) = self.gift.take() {
-            let amount = loaded.min(due);
-            let paid = self.mind(TillCommand::Pay { tender: TenderKind::Gift, amount, number: Some(number) }).await?;
+
+        if let Some(GiftCard { number, balance }) = self.gift.take() {
+            let amount = balance.min(due);
+            let paid =
+                self.try_ask(TillCommand::Pay { tender: TenderKind::Gift, amount, number: Some(number) }).await?;
             if let Some(reply) = paid {
                 if reply.receipt.is_some() {
                     return Ok(());
@@ -160,7 +179,7 @@ impl Shopper {
     }
 
     /// If a rule refuses this, the shopper does not mind: the receipt continues without it.
-    async fn mind(&self, command: TillCommand) -> Result<Option<TillReply>, ShopperError> {
+    async fn try_ask(&self, command: TillCommand) -> Result<Option<TillReply>, ShopperError> {
         match self.ask(command).await {
             Ok(reply) => Ok(Some(reply)),
             Err(ShopperError::Till(TillError::Refused { .. })) => Ok(None),
@@ -176,28 +195,28 @@ impl Shopper {
             other => return other.map(|_| None),
         }
         let number = customers::gift_card(self.random.random());
-        let reply = self.mind(TillCommand::Answer(PromptAnswer::Gift(number.clone()))).await?;
+        let reply = self.try_ask(TillCommand::Answer(PromptAnswer::Gift(number.clone()))).await?;
         Ok(reply.map(|reply| (number, reply)))
     }
 
     /// A customer of the chain; some pay with points, too.
     async fn show_card(&mut self) -> Result<Option<TillReply>, ShopperError> {
         let number = customers::card(self.random.random_range(1..=customers::CUSTOMERS));
-        self.mind(TillCommand::Customer { number }).await?;
+        self.try_ask(TillCommand::Customer { number }).await?;
         self.pause(2_000).await;
         if self.random.random_ratio(1, 3) {
-            return self.mind(TillCommand::Burn { points: None }).await;
+            return self.try_ask(TillCommand::Burn { points: None }).await;
         }
         Ok(None)
     }
 
-    /// What a customer hands over: exact, or the next round sum.
+    /// A customer hands over the exact sum, or the next round one.
     fn notes_for(&mut self, due: Money) -> Money {
         let notes = [1, 5_000, 10_000, 50_000, 100_000][self.random.random_range(0..5)];
         Money::from_minor((due.minor() + notes - 1) / notes * notes)
     }
 
-    async fn bring_back(&mut self, of: ReceiptId, sold: &Receipt) -> Result<(), ShopperError> {
+    async fn return_line(&mut self, of: ReceiptId, sold: &Receipt) -> Result<(), ShopperError> {
         let Some(line) = sold.lines.iter().find(|line| !line.voided && !line.load && line.amount.is_positive()) else {
             return Ok(());
         };

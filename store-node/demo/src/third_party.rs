@@ -26,6 +26,12 @@ const EXPORT_EVERY_S: u64 = 3;
 const TAX_GROUP_10: &str = "2";
 const TAX_GROUP_22: &str = "11";
 
+#[derive(Clone, Copy, Default, PartialEq)]
+pub(super) struct DemoSales {
+    pub(super) receipts: u64,
+    pub(super) net: Money,
+}
+
 #[derive(Clone)]
 pub(super) struct ThirdParty {
     pub(super) folder: PathBuf,
@@ -34,7 +40,9 @@ pub(super) struct ThirdParty {
 impl ThirdParty {
     pub(super) fn open(data: &Path) -> anyhow::Result<ThirdParty> {
         let folder = data.join("erp");
-        [IN, OUT, BOOKED].iter().try_for_each(|inner| fs::create_dir_all(folder.join(inner)))?;
+        for inner in [IN, OUT, BOOKED] {
+            fs::create_dir_all(folder.join(inner))?;
+        }
         Ok(ThirdParty { folder })
     }
 
@@ -63,6 +71,7 @@ impl ThirdParty {
             let plu = item.plu.map(|plu| plu.to_string()).unwrap_or_default();
             write!(text, "{code};{barcodes};{name};;{price};;;{is_weighed};;;;;;;;;1;;;;;;{tax_group};;{plu};\r\n")?;
         }
+
         let flag = self.folder.join(IN).join(GOODS_FLAG);
         let deadline = Instant::now() + within;
         fs::write(flag.with_file_name("goods.txt"), text)?;
@@ -90,7 +99,7 @@ impl ThirdParty {
             if let Some(name) =
                 file.file_name().to_str().filter(|name| name.starts_with("sales") && name.ends_with(".txt"))
             {
-                // Under a new name: a file that is delivered twice must show in the totals.
+                // The file gets a new name, because one that is delivered twice must show in the totals.
                 fs::rename(file.path(), self.folder.join(BOOKED).join(format!("{}-{name}", uuid::Uuid::now_v7())))?;
             }
         }
@@ -103,19 +112,19 @@ impl ThirdParty {
         tills: &[String],
         receipts: u64,
         within: Duration,
-    ) -> anyhow::Result<(u64, Money)> {
+    ) -> anyhow::Result<DemoSales> {
         let deadline = Instant::now() + within;
         loop {
             self.take_sales()?;
             let totals = self.totals(tills)?;
-            if totals.0 >= receipts || Instant::now() >= deadline {
+            if totals.receipts >= receipts || Instant::now() >= deadline {
                 return Ok(totals);
             }
             sleep(POLL_INTERVAL).await;
         }
     }
 
-    fn totals(&self, tills: &[String]) -> anyhow::Result<(u64, Money)> {
+    fn totals(&self, tills: &[String]) -> anyhow::Result<DemoSales> {
         let mut receipts = 0;
         let mut net = Money::ZERO;
         for file in fs::read_dir(self.folder.join(BOOKED))? {
@@ -129,6 +138,6 @@ impl ThirdParty {
                 }
             }
         }
-        Ok((receipts, net))
+        Ok(DemoSales { receipts, net })
     }
 }

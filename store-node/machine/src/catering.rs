@@ -71,34 +71,41 @@ impl CateringDatabases {
     }
 }
 
-/// What lets a till take the payment of checks. `language` is that of its refusals and of the service charge's line.
+/// Lets a till take the payment of checks. `language` is that of its refusals and of the service charge's line.
 pub(crate) fn participant(desk: &TillDesk, language: Language) -> ParticipantFactory {
     let desk = desk.desk.clone();
     Arc::new(move || Box::new(checks::ChecksParticipant { desk: desk.clone(), language }))
 }
 
-/// Also grows the print server, unless that runs on another machine: it must start first and stop last.
+/// Also registers the print server, unless that runs on another machine: it must start first and stop last.
 pub(crate) fn restaurant(context: &mut NodeContext, deps: &StoreDeps) -> Registration {
     let Some(CateringDatabases { orders, queue, print_server }) = deps.catering.clone() else { return Ok(None) };
     let remote = context.sections.get::<remote::PrintSettings>().filter(|settings| settings.server.is_some()).cloned();
-    let line: PrintConnection = match remote {
-        Some(remote) => Arc::new(move |deliver| {
-            let remote = remote.clone();
-            async move { remote.deliver(deliver).await }.boxed()
-        }),
+    let connection = match remote {
+        Some(remote) => remote_connection(remote),
         None => {
-            let grow = || print::tree::register_at_store(context, queue);
-            let spooler: ActorRef<Deliver> = print_server.get_or_init(grow).spooler.reference();
-            Arc::new(move |deliver| {
-                let spooler = spooler.clone();
-                async move { spooler.ask(deliver).await.map_err(|error| error.to_string())? }.boxed()
-            })
+            let server = print_server.get_or_init(|| print::tree::register_at_store(context, queue));
+            local_connection(server.spooler.reference())
         }
     };
-    Ok(Some(restaurant::pages::pages(
-        restaurant::tree::register(context, deps.parts.store.clone(), orders, deps.items.clone(), line),
-        print_server.get().is_none(),
-    )))
+
+    let handle = restaurant::tree::register(context, deps.parts.store.clone(), orders, deps.items.clone(), connection);
+    let prints_remotely = print_server.get().is_none();
+    Ok(Some(restaurant::pages::pages(handle, prints_remotely)))
+}
+
+fn remote_connection(remote: remote::PrintSettings) -> PrintConnection {
+    Arc::new(move |deliver| {
+        let remote = remote.clone();
+        async move { remote.deliver(deliver).await }.boxed()
+    })
+}
+
+fn local_connection(spooler: ActorRef<Deliver>) -> PrintConnection {
+    Arc::new(move |deliver| {
+        let spooler = spooler.clone();
+        async move { spooler.ask(deliver).await.map_err(|error| error.to_string())? }.boxed()
+    })
 }
 
 pub(crate) fn printing(_: &mut NodeContext, deps: &StoreDeps) -> Registration {

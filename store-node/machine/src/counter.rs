@@ -19,35 +19,38 @@ use crate::settings::TillNodeSettings;
 
 /// Terminals, scale and printer of a till.
 pub fn counter(settings: &TillNodeSettings) -> Peripherals {
-    let scales = settings.scale_protocol.unwrap_or_default().0;
-    let printers = settings.printer_protocol.unwrap_or_default().0.driver;
-    let scale = at(settings.scale.as_ref(), || ScaleEmulator::speaking(scales, &Platform::new()).connector());
-    let printer = at(settings.printer.as_ref(), || PrinterHandle::new().connector());
+    let scale_protocol = settings.scale_protocol.unwrap_or_default().0;
+    let printer_driver = settings.printer_protocol.unwrap_or_default().0.driver;
+    let scale = connect_or_emulate(settings.scale.as_ref(), || {
+        ScaleEmulator::speaking(scale_protocol, &Platform::new()).connector()
+    });
+    let printer = connect_or_emulate(settings.printer.as_ref(), || PrinterHandle::new().connector());
     let currency = settings.terminal_currency.unwrap_or(terminal::ROUBLE);
     Peripherals {
         card_terminal: terminal(settings.card_terminal.as_ref(), currency),
         qr_terminal: terminal(settings.qr_terminal.as_ref(), currency),
-        scale: scale.map(|connector| Arc::new(move || (scales.driver)(connector.clone())) as till::ScaleFactory),
-        printer: printer.map(|connector| Arc::new(move || printers(connector.clone())) as till::PrinterFactory),
+        scale: scale
+            .map(|connector| Arc::new(move || (scale_protocol.driver)(connector.clone())) as till::ScaleFactory),
+        printer: printer.map(|connector| Arc::new(move || printer_driver(connector.clone())) as till::PrinterFactory),
         ..Peripherals::default()
     }
 }
 
 /// The display that the customer sees.
 pub fn display(settings: &TillNodeSettings) -> Option<DisplayFactory> {
-    let displays = display::all()[0].driver;
-    let connector = at(settings.display.as_ref(), || DisplayHandle::new().connector());
-    connector.map(|connector| Arc::new(move || displays(connector.clone())) as DisplayFactory)
+    let driver = display::all()[0].driver;
+    let connector = connect_or_emulate(settings.display.as_ref(), || DisplayHandle::new().connector());
+    connector.map(|connector| Arc::new(move || driver(connector.clone())) as DisplayFactory)
 }
 
 fn terminal(address: Option<&PortAddress>, currency: u16) -> Option<TerminalFactory> {
-    let terminals = terminal::all()[0].driver;
+    let driver = terminal::all()[0].driver;
     let emulated = TerminalSettings { currency, ..TerminalSettings::default() };
-    let connector = at(address, || TerminalHandle::new(emulated).connector());
-    connector.map(|connector| Arc::new(move || terminals(connector.clone(), currency)) as TerminalFactory)
+    let connector = connect_or_emulate(address, || TerminalHandle::new(emulated).connector());
+    connector.map(|connector| Arc::new(move || driver(connector.clone(), currency)) as TerminalFactory)
 }
 
-fn at(address: Option<&PortAddress>, emulated: impl FnOnce() -> Connector) -> Option<Connector> {
+fn connect_or_emulate(address: Option<&PortAddress>, emulated: impl FnOnce() -> Connector) -> Option<Connector> {
     Some(match address? {
         PortAddress::Memory => emulated(),
         address => connector(address.clone()),

@@ -61,10 +61,8 @@ pub fn all() -> Vec<Feature<StoreDeps>> {
 
 fn backups(context: &mut NodeContext, deps: &StoreDeps) -> Registration {
     let name = deps.parts.store.to_string();
-    backups::register(
-        context,
-        backups::BackupPorts { name, upstream: Some(deps.upstream.clone()), is_in_charge: Arc::new(|| true) },
-    )
+    let upstream = Some(deps.upstream.clone());
+    backups::register(context, backups::BackupPorts { name, upstream, is_in_charge: Arc::new(|| true) })
 }
 
 fn accounts(context: &mut NodeContext, deps: &StoreDeps) -> Registration {
@@ -75,7 +73,7 @@ fn scales(context: &mut NodeContext, deps: &StoreDeps, links: &DownlinksHandle) 
     let store = deps.parts.store.clone();
     let clock = context.clock.clone();
     let reader = context.database.reader.clone();
-    let own = ScalesGround {
+    let ground = ScalesGround {
         store: store.clone(),
         database: deps.scales_database.clone(),
         source: deps.items.clone(),
@@ -86,7 +84,8 @@ fn scales(context: &mut NodeContext, deps: &StoreDeps, links: &DownlinksHandle) 
         tills: deps.parts.tills.clone(),
         view: deps.shop.clone(),
     };
-    let scales = scales::register(&mut context.tree, own);
+    let scales = scales::register(&mut context.tree, ground);
+
     let items = deps.items.clone();
     let put_price_on = Arc::new(move |item: &mut _| items.put_price_on(item));
     Ok(Some(scales::pages::pages(ScalesState {
@@ -122,22 +121,25 @@ fn licensing(context: &mut NodeContext, deps: &StoreDeps) -> Registration {
         return Ok(None);
     }
     let has_partners = context.sections.get::<ExchangeSettings>().is_some_and(|partners| !partners.0.is_empty());
-    let modules = [(!deps.parts.scales.is_empty()).then_some(SCALES), has_partners.then_some(EXCHANGE)];
-    let modules = modules.into_iter().flatten().map(str::to_owned).collect();
+    let mut modules = Vec::new();
+    if !deps.parts.scales.is_empty() {
+        modules.push(SCALES.to_owned());
+    }
+    if has_partners {
+        modules.push(EXCHANGE.to_owned());
+    }
     licence::store::register(context, &deps.parts.store, &deps.parts.tills, modules, deps.upstream.clone())
 }
 
 /// `catalogue/publisher` writes the items of a store that owns them.
 fn partners(context: &mut NodeContext, _: &StoreDeps) -> Registration {
-    let changed = context.datasets_changed.clone();
-    let importer = (CatalogueOwner::of(&context.sections) == CatalogueOwner::Store).then(|| {
-        dataserver::tree::importer(
-            &mut context.tree,
-            &context.database,
-            &context.clock,
-            Arc::new(move || changed.notify()),
-        )
-    });
+    let importer = if CatalogueOwner::of(&context.sections) == CatalogueOwner::Store {
+        let changed = context.datasets_changed.clone();
+        let on_publish = Arc::new(move || changed.notify());
+        Some(dataserver::tree::importer(&mut context.tree, &context.database, &context.clock, on_publish))
+    } else {
+        None
+    };
     let writers = ImportWriters::of_store(&context.folder, importer);
     exchange::tree::register(context, Arc::new(writers), true)
 }
@@ -152,20 +154,19 @@ struct AtStore {
 impl exchange::commands::NodeSelector for AtStore {
     async fn open(&self, _create: bool) -> anyhow::Result<OpenedNode> {
         let store = settings::read(&self.config)?;
-        let at = store.server_location()?;
-        let is_missing = matches!(&at, Location::File(file) if !file.is_file());
-        anyhow::ensure!(!is_missing, "there is no {at}: start the store server first");
-        let folder = crate::nodes::store_folder(&store.data, &store.store);
-        let database = server_database::open_for_command(&at, &folder).await?;
+        let location = store.server_location()?;
+        let is_missing = matches!(&location, Location::File(file) if !file.is_file());
+        anyhow::ensure!(!is_missing, "there is no {location}: start the store server first");
+
+        let folder = nodes::store_folder(&store.data, &store.store);
+        let database = server_database::open_for_command(&location, &folder).await?;
         let settings = store.sections.get::<ExchangeSettings>().cloned().unwrap_or_default();
         let clock = recorded_clock(&database.reader).await?.of_store(store.store.as_str());
-        Ok(OpenedNode { database, folder: nodes::store_folder(&store.data, &store.store), settings, clock })
+        Ok(OpenedNode { database, folder, settings, clock })
     }
 
-    async fn intake(
-        &self,
-        OpenedNode { database, folder, clock, .. }: &OpenedNode,
-    ) -> anyhow::Result<Arc<dyn FileIntake>> {
+    async fn intake(&self, opened: &OpenedNode) -> anyhow::Result<Arc<dyn FileIntake>> {
+        let OpenedNode { database, folder, clock, .. } = opened;
         if CatalogueOwner::of(&settings::read(&self.config)?.sections) == CatalogueOwner::HeadOffice {
             return Ok(Arc::new(ImportWriters::of_store(folder, None)));
         }

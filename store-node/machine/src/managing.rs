@@ -16,6 +16,6 @@ const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
 async fn add_link(link: &ActorRef<Status>, report: &mut NodeReport) {
     let Ok(status) = link.ask_within(STATUS_TIMEOUT, Status).await else { return };
     let prices = status.datasets.iter().filter(|(name, _)| PRICE_DATASETS.contains(name));
-    (report.unsent, report.received) =
-        (status.lag, prices.map(|(name, version)| ((*name).to_owned(), *version)).collect());
+    report.unsent = status.lag;
+    report.received = prices.map(|(name, version)| ((*name).to_owned(), *version)).collect();
 }

@@ -24,23 +24,23 @@ impl<H: Send + 'static> NodeThread<H> {
         Built: Future<Output = anyhow::Result<H>> + 'static,
     {
         let kill = CancellationToken::new();
-        let (built, answer) = oneshot::channel();
+        let (sender, receiver) = oneshot::channel();
         let killed = kill.clone();
         let thread = std::thread::Builder::new().name(name.to_owned()).spawn(move || {
             runtime::system::run(async move {
                 match build(killed.clone()).await {
                     Ok(handle) => {
-                        if built.send(Ok(handle)).is_ok() {
+                        if sender.send(Ok(handle)).is_ok() {
                             killed.cancelled().await;
                         }
                     }
                     Err(error) => {
-                        built.send(Err(error)).ok();
+                        sender.send(Err(error)).ok();
                     }
                 }
             });
         })?;
-        let handle = answer.await.with_context(|| format!("the thread of {name} ended while starting"))??;
+        let handle = receiver.await.with_context(|| format!("the thread of {name} ended while starting"))??;
         Ok(NodeThread { handle, kill, thread: Some(thread) })
     }
 

@@ -71,7 +71,7 @@ const COOKIE: &str = "openstore_store";
 /// Most goods that a search shows: more than fit on a screen, but few enough to read.
 const FOUND_MAX: usize = 30;
 
-/// What is needed to start a till.
+/// A till is started from these.
 pub struct TillParts {
     pub settings: TillSettings,
     /// Folder of the store machine's databases.
@@ -112,7 +112,7 @@ pub struct ScreenParts {
 #[derive(Clone)]
 pub struct TillNode {
     pub node: Node,
-    /// Told what to serve, if anything.
+    /// The HTTP server serves nothing until it gets this message.
     pub http: ActorRef<Serve>,
     pub commands: ActorRef<TillCommand>,
     pub show: ActorRef<ShowTill>,
@@ -120,7 +120,7 @@ pub struct TillNode {
     pub link: ActorRef<uplink::Status>,
     /// Whether the store has checked the state of the till's database: until then the till does not sell.
     pub compared: watch::Receiver<bool>,
-    /// What its screens show.
+    /// Its screens show these views.
     pub views: watch::Receiver<Arc<TillView>>,
     pub database: Database,
     pub catalogue: Catalogue,
@@ -139,20 +139,24 @@ impl TillNode {
         let number = parts.settings.till;
         let folder = till_folder(&parts.data, store, number);
         std::fs::create_dir_all(&folder).with_context(|| format!("cannot make the folder {}", folder.display()))?;
+
         let file = till_file(&parts.data, store, number);
         let database = Database::open_sqlite::<TillMigrator>(&file)
             .await
             .map_err(|error| anyhow::anyhow!("{} ({})", till::records::error_message(&error), file.display()))?;
+
         let file = folder.join("catalogue.sqlite");
         let catalogue = Catalogue::open(&file).await.with_context(|| format!("cannot open {}", file.display()))?;
         catalogue.serve(TillAddress { store: store.clone(), till: number }).await?;
+
         parts.clock = parts.clock.following(catalogue.watch_directory()).of_store(store.as_str());
         let printer = parts.counter.printer.clone();
         parts.counter.training.get_or_insert_with(|| training::training_setup(&folder, printer));
         parts.screen = parts.screen.map(|screen| ScreenParts {
-            options: fitted(screen.options, store, &catalogue, &parts.clock, &parts.counter),
+            options: connect_screen(screen.options, store, &catalogue, &parts.clock, &parts.counter),
             ..screen
         });
+
         let catering = CateringDatabases::open(parts.product, &folder).await?;
         let tickets = crate::ticketing::open(parts.product, &folder).await?;
         Ok(tree::till(parts, database, catalogue, catering, tickets).await)
@@ -160,50 +164,53 @@ impl TillNode {
 }
 
 /// The screen's options, with access to this till's catalogue, settings and terminals.
-fn fitted(
+fn connect_screen(
     options: ScreenOptions,
     store: &StoreId,
     catalogue: &Catalogue,
     clock: &Clock,
     counter: &Peripherals,
 ) -> ScreenOptions {
-    fn section<S: SettingsSection>(store: &StoreId, catalogue: &Catalogue) -> SettingSource<S> {
-        let store = store.clone();
-        let catalogue = catalogue.clone();
-        Arc::new(move || S::clone(&catalogue.section(&store)))
-    }
-    let goods = catalogue.clone();
-    let own = store.clone();
-    let own_clock = clock.clone();
-    let finder: GoodsFinder = Arc::new(move |text: String| {
-        let goods = goods.priced_at(&own, own_clock.now(), goods.price_version());
-        async move {
-            let found = goods.search(&text, FOUND_MAX).await;
-            found.inspect_err(|error| tracing::error!(%error, "the catalogue cannot be searched")).unwrap_or_default()
-        }
-        .boxed()
-    });
-    let goods = catalogue.clone();
-    let look_up: GoodsFinder = Arc::new(move |code: String| {
-        let goods = goods.clone();
-        async move {
-            let found = goods.find(&code).await;
-            found.inspect_err(|error| tracing::error!(%error, "the catalogue cannot be read")).map_or(Vec::new(), items)
-        }
-        .boxed()
-    });
     ScreenOptions {
         clock: clock.clone(),
         promotion_texts: PROMOTION_TEXTS,
-        look_up: Some(look_up),
+        look_up: Some(code_finder(catalogue.clone())),
         limits: section(store, catalogue),
         cancel: counter.cancel.clone(),
-        finder: Some(finder),
+        finder: Some(text_finder(catalogue.clone(), store.clone(), clock.clone())),
         bindings: section(store, catalogue),
         quick_keys: section(store, catalogue),
         cash: section(store, catalogue),
         ..options
     }
+}
+
+fn section<S: SettingsSection>(store: &StoreId, catalogue: &Catalogue) -> SettingSource<S> {
+    let store = store.clone();
+    let catalogue = catalogue.clone();
+    Arc::new(move || S::clone(&catalogue.section(&store)))
+}
+
+fn text_finder(catalogue: Catalogue, store: StoreId, clock: Clock) -> GoodsFinder {
+    Arc::new(move |text: String| {
+        let priced = catalogue.priced_at(&store, clock.now(), catalogue.price_version());
+        async move {
+            let found = priced.search(&text, FOUND_MAX).await;
+            found.inspect_err(|error| tracing::error!(%error, "the catalogue cannot be searched")).unwrap_or_default()
+        }
+        .boxed()
+    })
+}
+
+fn code_finder(catalogue: Catalogue) -> GoodsFinder {
+    Arc::new(move |code: String| {
+        let catalogue = catalogue.clone();
+        async move {
+            let found = catalogue.find(&code).await;
+            found.inspect_err(|error| tracing::error!(%error, "the catalogue cannot be read")).map_or(Vec::new(), items)
+        }
+        .boxed()
+    })
 }
 
 /// The items that a code means.
@@ -214,7 +221,7 @@ fn items(found: LookupResult) -> Vec<Item> {
     }
 }
 
-/// What is needed to start a store server.
+/// A store server is started from these.
 pub struct ServerParts {
     pub store: StoreId,
     /// Folder of the store machine's databases.
@@ -244,7 +251,7 @@ pub struct ServerParts {
 #[derive(Clone)]
 pub struct ServerNode {
     pub node: Node,
-    /// Told what to serve, if anything.
+    /// The HTTP server serves nothing until it gets this message.
     pub http: ActorRef<Serve>,
     pub accept: ActorRef<Accept>,
     pub line: ActorRef<uplink::SetLine>,
@@ -262,8 +269,8 @@ impl ServerNode {
     pub async fn start(mut parts: ServerParts, features: Vec<Feature<tree::StoreDeps>>) -> anyhow::Result<ServerNode> {
         let folder = store_folder(&parts.data, &parts.store);
         std::fs::create_dir_all(&folder).with_context(|| format!("cannot make the folder {}", folder.display()))?;
-        let at = &parts.database;
-        let database = server_database::open_for_node(at, &folder).await?;
+        let database = server_database::open_for_node(&parts.database, &folder).await?;
+
         let authority = CertificateAuthority::open_or_make(&folder.join(trust::FOLDER))?;
         let me = Peer { name: parts.store.to_string(), role: PeerRole::Store };
         let gate = LinkGate::new(database.clone(), authority, me)?;
@@ -271,6 +278,7 @@ impl ServerNode {
         parts.tills.sort();
         parts.tills.dedup();
         parts.admit = Arc::new(KeysAndTokens { gate: gate.clone(), tokens: parts.admit });
+
         let file = folder.join("scales.sqlite");
         let scales = Database::open_sqlite::<ScalesMigrator>(&file).await;
         let scales = scales.with_context(|| format!("cannot open the database {}", file.display()))?;
@@ -291,16 +299,19 @@ pub async fn serve_store(
         Some(tls) => server.site.with_pages(access::trust_pages(tls.browsers.clone(), server.node.concerns())),
         None => server.site.clone(),
     };
-    let waiters_of = server.node.name().parse().ok().filter(|_| has_staff_pages(&site));
+
+    let waiters_of = if has_staff_pages(&site) { server.node.name().parse().ok() } else { None };
     let people = PeopleTable::new(server.database.clone());
     let people = people.with_waiters(waiters_of).with_office_users(access::office_users_of(&site));
     let authenticator = Authenticator::new(people, Vec::new(), COOKIE, https).reporting_to(server.node.concerns());
+
     let for_machines = machine_routes(server, token);
     let routes = Routes::new(move |config: &mut ServiceConfig| {
         config.app_data(Data::new(authenticator.clone()));
         for_machines(config);
         site.configure(config, scales::pages::LIMITS);
     });
+
     let tls = tls.map(|tls| tls.config);
     let plain_on_loopback = link.plain_on_loopback;
     let proxies = TrustedProxies::new(&link.trusted_proxies);
@@ -312,7 +323,7 @@ pub(crate) fn has_staff_pages(site: &Site) -> bool {
     site.app_state::<RestaurantHandle>().is_some() || site.app_state::<TicketServer>().is_some()
 }
 
-/// What a store's own port always serves: operations and health, and the enrolment and link of its tills.
+/// A store's own port always serves these: operations and health, and the enrolment and link of its tills.
 pub(crate) fn machine_routes(server: &ServerNode, token: OpsToken) -> impl Fn(&mut ServiceConfig) + use<> {
     let ops = OpsState::new(server.node.clone(), token, |registry| fleet::register_metrics(&server.site, registry));
     let ops = ops.needing(server.storage.need());

@@ -24,7 +24,7 @@ pub use fitter::{Equipment, EquipmentFactory, MakeFiscal};
 
 const FILE: &str = "outfit.json";
 
-/// What a till takes from the records of the business.
+/// A till takes these settings from the records of the business.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 struct RecordedSetup {
@@ -38,7 +38,7 @@ struct RecordedSetup {
 }
 
 impl RecordedSetup {
-    /// What was last in force in `folder`; the default before the first change.
+    /// Reads the setup that was last in force in `folder`, or the default before the first change.
     fn read(folder: &Path) -> anyhow::Result<RecordedSetup> {
         let file = folder.join(FILE);
         let read = match std::fs::read(&file) {
@@ -53,7 +53,7 @@ impl RecordedSetup {
         replace_file(&folder.join(FILE), &serde_json::to_vec_pretty(self)?)
     }
 
-    /// This with what `directory` says. What it lacks stays, because a catalogue may be in the middle of a reload.
+    /// Applies `directory` to this setup. What it lacks stays, because a catalogue may be in the middle of a reload.
     fn following(&self, directory: &Directory, address: &TillAddress) -> RecordedSetup {
         let profile = directory.profile(&address.store);
         let store_language = profile.language.as_deref().and_then(Language::with_code);
@@ -65,6 +65,7 @@ impl RecordedSetup {
         let needs_none = store.is_some() && profile.needs_no_fiscal_device();
         let own_language = till.map_or(self.language, |till| till.language.as_deref().and_then(Language::with_code));
         let is_store_closed = store.is_some_and(|store| store.is_closed);
+
         RecordedSetup {
             language: own_language.or(store_language),
             currency,
@@ -80,26 +81,38 @@ impl RecordedSetup {
         let mut settings = file.clone();
         settings.language = file.language.or(self.language);
         settings.terminal_currency = file.terminal_currency.or(self.currency);
-        if let Some(fiscal) = devices.fiscal.as_ref().filter(|_| file.fiscal.is_none()) {
+
+        if file.fiscal.is_none()
+            && let Some(fiscal) = &devices.fiscal
+        {
             settings.fiscal = Some(FiscalPort::At(address(fiscal)?));
             settings.fiscal_protocol = protocol(file.fiscal_protocol, fiscal)?;
         }
-        if let Some(printer) = devices.printer.as_ref().filter(|_| file.printer.is_none()) {
+        if file.printer.is_none()
+            && let Some(printer) = &devices.printer
+        {
             settings.printer = Some(address(printer)?);
             settings.printer_protocol = protocol(file.printer_protocol, printer)?;
         }
-        if let Some(scale) = devices.scale.as_ref().filter(|_| file.scale.is_none()) {
+        if file.scale.is_none()
+            && let Some(scale) = &devices.scale
+        {
             settings.scale = Some(address(scale)?);
             settings.scale_protocol = protocol(file.scale_protocol, scale)?;
         }
+
         let with_one_protocol = [
             (&mut settings.card_terminal, &devices.card_terminal),
             (&mut settings.qr_terminal, &devices.qr_terminal),
             (&mut settings.scanner, &devices.scanner),
             (&mut settings.display, &devices.display),
         ];
-        for (setting, record) in with_one_protocol.into_iter().filter(|(setting, _)| setting.is_none()) {
-            *setting = record.as_ref().map(address).transpose()?;
+        for (setting, record) in with_one_protocol {
+            if setting.is_none()
+                && let Some(record) = record
+            {
+                *setting = Some(address(record)?);
+            }
         }
         Ok(settings)
     }
@@ -155,5 +168,8 @@ pub(crate) fn replace_file(file: &Path, content: &[u8]) -> io::Result<()> {
     writing.write_all(content)?;
     writing.sync_all()?;
     std::fs::rename(fresh, file)?;
-    file.parent().map_or(Ok(()), |folder| std::fs::File::open(folder)?.sync_all())
+    if let Some(folder) = file.parent() {
+        std::fs::File::open(folder)?.sync_all()?;
+    }
+    Ok(())
 }

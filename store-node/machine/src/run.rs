@@ -20,6 +20,7 @@ use link::transport::memory::MemoryHub;
 use link::transport::websocket::WebSocketDial;
 use link::trust;
 use link::trust::credentials::Credentials;
+use print::remote::PrintSettings;
 use program::hq_location::DATABASE_FILE;
 use runtime::clock::Clock;
 use runtime::logging::{self, LogForm, LogTo};
@@ -31,11 +32,11 @@ use web::texts::Language;
 
 use crate::catering::print_node::{self, PrintNode};
 use crate::node_thread::NodeThread;
-use crate::nodes::{self, STORE_RECONNECT, ScreenParts, ServerNode, ServerParts};
-use crate::settings::{MachineRole, ServerSettings, StoreSettings};
+use crate::nodes::{self, STORE_RECONNECT, ScreenParts, ServerNode, ServerParts, TillNode};
+use crate::settings::{MachineRole, ServerSettings, StoreSettings, TillNodeSettings};
 use crate::tree::till_peer;
 
-/// What is logged if `RUST_LOG` is not set.
+/// This filter applies if `RUST_LOG` is not set.
 const LOG_FILTER: &str = "info,sea_orm_migration=warn,actix_server=warn";
 /// The names of the nodes in a [`LocalLinks`] network.
 const HQ: &str = "hq";
@@ -47,30 +48,89 @@ struct LocalLinks {
     token: String,
 }
 
-/// How a node reaches the one above: the line, its token, and its key if it was enrolled.
-type WayUp = (Arc<dyn Dial>, String, Option<Arc<Credentials>>);
+/// A node reaches the one above it by this route.
+struct UplinkRoute {
+    dial: Arc<dyn Dial>,
+    token: String,
+    /// Only a node that was enrolled has a key.
+    credentials: Option<Arc<Credentials>>,
+}
 
 impl LocalLinks {
     fn new() -> LocalLinks {
         LocalLinks { hub: MemoryHub::new(), token: OpsToken::random().reveal().to_owned() }
     }
 
-    fn way_to(&self, node: &str) -> WayUp {
-        (Arc::new(self.hub.way_to(node)), self.token.clone(), None)
+    fn route_to(&self, node: &str) -> UplinkRoute {
+        UplinkRoute { dial: Arc::new(self.hub.way_to(node)), token: self.token.clone(), credentials: None }
     }
 }
 
 /// `folder` is that of the node that dials.
-fn way_over_network(settings: &StoreSettings, url: &str, token: &str, folder: &Path) -> anyhow::Result<WayUp> {
+fn network_route(settings: &StoreSettings, url: &str, token: &str, folder: &Path) -> anyhow::Result<UplinkRoute> {
     let credentials = Credentials::open(&folder.join(trust::FOLDER))?.map(Arc::new);
     let dial = WebSocketDial::new(url).credentials(credentials.clone()).allow_plain(settings.link.allow_plain);
-    Ok((Arc::new(dial), token.to_owned(), credentials))
+    Ok(UplinkRoute { dial: Arc::new(dial), token: token.to_owned(), credentials })
 }
 
 /// Run the nodes of `settings` until SIGTERM, Ctrl+C or, `with_screen`, until the cashier leaves. Each has its own
 /// thread, so that a long report does not hold up the till.
 pub async fn machine(mut settings: StoreSettings, with_screen: bool) -> anyhow::Result<()> {
     let _claims = claims(&settings)?;
+    start_logging(&settings, with_screen)?;
+    runtime::files::allow_all();
+    let mut running = RunningNodes::new(ops_token(&settings)?, with_screen);
+    let backup = settings.machine()?;
+    let first_run = settings.guided_setup.then(|| FirstRun::new(settings.store.clone(), with_screen));
+
+    if let Some(own) = settings.head_office.clone() {
+        let own = HqSettings { first_run: first_run.clone(), sections: own.sections.with(backup.clone()), ..own };
+        if let Err(error) = running.add_head_office(&settings, own).await {
+            sell_despite(error, "the head office", with_screen)?;
+        }
+    }
+
+    let mut stop_signal = std::pin::pin!(runtime::shutdown::stop_signal());
+    if let (Some(first_run), Some(office)) = (&first_run, &running.hq) {
+        tokio::select! {
+            guided = first_run::guide(first_run, office.handle(), &settings) => guided?,
+            signal = &mut stop_signal => {
+                running.stop().await;
+                return Ok(signal.map(drop)?);
+            }
+        }
+        settings = first_run::with_chosen_product(&settings, office.handle())?;
+    }
+    settings.sections = settings.sections.with(backup);
+
+    if let Some(own) = settings.own_server()
+        && let Err(error) = running.add_server(&settings, own).await
+    {
+        sell_despite(error, "the store server", with_screen)?;
+    }
+    if let Some(own) = settings.own_print()
+        && let Err(error) = running.add_print_server(&settings, own.clone()).await
+    {
+        sell_despite(error, "the print server", with_screen)?;
+    }
+    let (quit, mut quits) = watch::channel(false);
+    if let Some(own) = settings.own_till() {
+        running.add_till(&settings, own, &quit).await?;
+    }
+    if let (Some(first_run), Some(server)) = (&first_run, &running.server) {
+        first_run::announce(first_run, server.handle(), settings.product);
+    }
+
+    let why = tokio::select! {
+        _ = quits.wait_for(|left| *left) => "the cashier left",
+        signal = stop_signal => signal?,
+    };
+    tracing::info!(why, "stopping");
+    running.stop().await;
+    Ok(())
+}
+
+fn start_logging(settings: &StoreSettings, with_screen: bool) -> anyhow::Result<()> {
     let log = match settings.own_till() {
         // The screen uses the terminal, so the log goes next to the database.
         Some(own) if with_screen => {
@@ -80,109 +140,113 @@ pub async fn machine(mut settings: StoreSettings, with_screen: bool) -> anyhow::
         _ => LogTo::Stderr,
     };
     logging::start(LOG_FILTER, LogForm::Text, &log)?;
-    runtime::files::allow_all();
-    let token = ops_token(&settings)?;
-    let local = LocalLinks::new();
-    let mut hq = None;
-    let mut server = None;
-    let mut till = None;
-    let machine = settings.machine()?;
-    let first_run = settings.guided_setup.then(|| FirstRun::new(settings.store.clone(), with_screen));
-    if let Some(own) = settings.head_office.clone() {
-        let own = HqSettings { first_run: first_run.clone(), sections: own.sections.with(machine.clone()), ..own };
-        let start = async {
-            let node = hq.insert(NodeThread::start(HQ, move |_| HqNode::start(own)).await?).handle();
-            if first_run.is_none() {
-                eprintln!("the head office serves its pages at {}/", node.pages_url());
-            }
-            show_first_password(node.first_password(), with_screen)?;
-            if settings.own_server().is_some_and(|own| own.hq.is_none()) {
-                node.admit_store(&settings.store, &local.token).await?;
-                local.hub.up(HQ, node.acceptor());
-            }
-            Ok(())
-        };
-        start.await.or_else(|error| sell_despite(error, "the head office", with_screen))?;
-    }
-    let mut asked_to_stop = std::pin::pin!(runtime::shutdown::stop_signal());
-    if let (Some(first_run), Some(office)) = (&first_run, &hq) {
-        tokio::select! {
-            guided = first_run::guide(first_run, office.handle(), &settings) => guided?,
-            signal = &mut asked_to_stop => {
-                stop_head_office(hq).await;
-                return Ok(signal.map(drop)?);
-            }
+    Ok(())
+}
+
+/// A node is stored here as soon as it runs, so it stays up even if a later step of its start fails.
+struct RunningNodes {
+    printing: Option<NodeThread<PrintNode>>,
+    till: Option<TillNode>,
+    server: Option<NodeThread<ServerNode>>,
+    hq: Option<NodeThread<HqNode>>,
+    links: LocalLinks,
+    ops_token: OpsToken,
+    with_screen: bool,
+}
+
+impl RunningNodes {
+    fn new(ops_token: OpsToken, with_screen: bool) -> RunningNodes {
+        RunningNodes {
+            printing: None,
+            till: None,
+            server: None,
+            hq: None,
+            links: LocalLinks::new(),
+            ops_token,
+            with_screen,
         }
-        settings = first_run::with_chosen_product(&settings, office.handle())?;
     }
-    settings.sections = settings.sections.with(machine);
-    if let Some(own) = settings.own_server() {
-        let start = async {
-            let node = server.insert(start_server(&settings, own, &local).await?).handle();
-            local.hub.up(SERVER, node.accept.clone());
-            let served = site::serve(&settings, own, node, hq.as_ref().map(NodeThread::handle), token.clone()).await?;
-            let announced = served.announcement.map(|announcement| eprintln!("{announcement}"));
-            show_first_password(served.first_password.as_deref(), with_screen)?;
-            announced
-        };
-        start.await.or_else(|error| sell_despite(error, "the store server", with_screen))?;
+
+    async fn add_head_office(&mut self, settings: &StoreSettings, own: HqSettings) -> anyhow::Result<()> {
+        let thread = NodeThread::start(HQ, move |_| HqNode::start(own)).await?;
+        let node = self.hq.insert(thread).handle();
+        if !settings.guided_setup {
+            eprintln!("the head office serves its pages at {}/", node.pages_url());
+        }
+        show_first_password(node.first_password(), self.with_screen)?;
+
+        if settings.own_server().is_some_and(|server| server.hq.is_none()) {
+            node.admit_store(&settings.store, &self.links.token).await?;
+            self.links.hub.up(HQ, node.acceptor());
+        }
+        Ok(())
     }
-    let mut printing = None;
-    if let Some(own) = settings.own_print().cloned() {
+
+    async fn add_server(&mut self, settings: &StoreSettings, own: &ServerSettings) -> anyhow::Result<()> {
+        let thread = start_server(settings, own, &self.links).await?;
+        let node = self.server.insert(thread).handle();
+        self.links.hub.up(SERVER, node.accept.clone());
+
+        let hq = self.hq.as_ref().map(NodeThread::handle);
+        let served = site::serve(settings, own, node, hq, self.ops_token.clone()).await?;
+        if let Ok(announcement) = &served.announcement {
+            eprintln!("{announcement}");
+        }
+        show_first_password(served.first_password.as_deref(), self.with_screen)?;
+        served.announcement.map(drop)
+    }
+
+    async fn add_print_server(&mut self, settings: &StoreSettings, own: PrintSettings) -> anyhow::Result<()> {
         let store = settings.store.clone();
         let listen = settings.listen.clone();
-        let token = token.clone();
+        let token = self.ops_token.clone();
         let file = print_node::file(&settings.data, &store);
         let build = move |_| async move { PrintNode::start(&file, &store, &listen, &own, token).await };
-        let start = async {
-            let node = printing.insert(NodeThread::start("print", build).await?).handle();
-            eprintln!("the print server serves its pages at http://{}/", node.address);
-            Ok(show_first_password(node.first_password.as_deref(), with_screen)?)
-        };
-        start.await.or_else(|error| sell_despite(error, "the print server", with_screen))?;
+        let thread = NodeThread::start("print", build).await?;
+
+        let node = self.printing.insert(thread).handle();
+        eprintln!("the print server serves its pages at http://{}/", node.address);
+        Ok(show_first_password(node.first_password.as_deref(), self.with_screen)?)
     }
-    let (quit, mut quits) = watch::channel(false);
-    if let Some(own) = settings.own_till() {
-        let options = ScreenOptions { has_server: server.is_some(), ..ScreenOptions::default() };
-        let screen = with_screen.then(|| ScreenParts { options, is_counter: own.counter, quit: quit.clone() });
-        let node = till.insert(till::start_till(&settings, own, &local, screen).await?);
+
+    async fn add_till(
+        &mut self,
+        settings: &StoreSettings,
+        own: &TillNodeSettings,
+        quit: &watch::Sender<bool>,
+    ) -> anyhow::Result<()> {
+        let options = ScreenOptions { has_server: self.server.is_some(), ..ScreenOptions::default() };
+        let screen = self.with_screen.then(|| ScreenParts { options, is_counter: own.counter, quit: quit.clone() });
+        let node = self.till.insert(till::start_till(settings, own, &self.links, screen).await?);
+
         // A till without a server serves its own pages; otherwise the server's pages cover the machine.
-        if settings.own_server().is_none() && printing.is_none() && !settings.listen.is_empty() {
-            let served = nodes::serve_till(&settings.listen, node, token).await;
-            if !with_screen {
+        if settings.own_server().is_none() && self.printing.is_none() && !settings.listen.is_empty() {
+            let served = nodes::serve_till(&settings.listen, node, self.ops_token.clone()).await;
+            if !self.with_screen {
                 eprintln!("till {}/{} serves its operations at http://{}/ops", settings.store, own.number, served?);
             } else if let Err(error) = served {
                 tracing::warn!(error = format!("{error:#}"), "the operations endpoints are not served");
             }
         }
+        Ok(())
     }
-    if let (Some(first_run), Some(server)) = (&first_run, &server) {
-        first_run::announce(first_run, server.handle(), settings.product);
-    }
-    let why = tokio::select! {
-        _ = quits.wait_for(|left| *left) => "the cashier left",
-        signal = asked_to_stop => signal?,
-    };
-    tracing::info!(why, "stopping");
-    if let Some(till) = till {
-        stop(&till.node).await;
-    }
-    if let Some(server) = server {
-        stop(&server.handle().node).await;
-        server.kill().await;
-    }
-    if let Some(printing) = printing {
-        stop(&printing.handle().node).await;
-        printing.kill().await;
-    }
-    stop_head_office(hq).await;
-    Ok(())
-}
 
-async fn stop_head_office(hq: Option<NodeThread<HqNode>>) {
-    if let Some(hq) = hq {
-        hq.handle().clone().shutdown().await;
-        hq.kill().await;
+    async fn stop(self) {
+        if let Some(till) = self.till {
+            stop(&till.node).await;
+        }
+        if let Some(server) = self.server {
+            stop(&server.handle().node).await;
+            server.kill().await;
+        }
+        if let Some(printing) = self.printing {
+            stop(&printing.handle().node).await;
+            printing.kill().await;
+        }
+        if let Some(hq) = self.hq {
+            hq.handle().clone().shutdown().await;
+            hq.kill().await;
+        }
     }
 }
 
@@ -242,20 +306,20 @@ async fn start_server(
     own: &ServerSettings,
     local: &LocalLinks,
 ) -> anyhow::Result<NodeThread<ServerNode>> {
-    let tills = own.tills.iter().map(|(number, token)| {
+    let mut tills = Vec::new();
+    for (number, token) in &own.tills {
         let number = number.parse().map(TillId).with_context(|| format!("\"{number}\" is not a till's number"))?;
-        anyhow::Ok((till_peer(&settings.store, number), token.clone()))
-    });
-    let mut tills = tills.collect::<Result<Vec<_>, _>>()?;
+        tills.push((till_peer(&settings.store, number), token.clone()));
+    }
     if let Some(till) = settings.own_till().filter(|till| till.server.is_none()) {
         tills.push((till_peer(&settings.store, till.number), local.token.clone()));
     }
-    let (dial, token, credentials) = match &own.hq {
-        Some(url) => {
-            way_over_network(settings, url, &own.token, &nodes::store_folder(&settings.data, &settings.store))?
-        }
-        None => local.way_to(HQ),
+
+    let UplinkRoute { dial, token, credentials } = match &own.hq {
+        Some(url) => network_route(settings, url, &own.token, &nodes::store_folder(&settings.data, &settings.store))?,
+        None => local.route_to(HQ),
     };
+
     let parts = ServerParts {
         store: settings.store.clone(),
         data: settings.data.clone(),

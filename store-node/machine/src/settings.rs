@@ -32,7 +32,7 @@ use crate::nodes;
 pub use joined::save_product;
 pub(crate) use joined::{Placement, note_product};
 
-/// What the first run and `join` write into their folder.
+/// The first run and `join` write these into their folder.
 pub const FILE_IN_FOLDER: &str = "store.toml";
 pub const HEAD_OFFICE_FILE: &str = "hq.toml";
 pub const DATA_FOLDER: &str = "data";
@@ -57,7 +57,7 @@ pub struct StoreSettings {
     /// The settings file for the role "hq", relative to this file. The commands of `hq-node` read the same one.
     #[serde(default = "default_hq_config")]
     pub hq_config: PathBuf,
-    /// What that file says, if this machine has the role.
+    /// The settings in that file, if this machine has the role.
     #[serde(skip)]
     pub head_office: Option<HqSettings>,
     /// With the roles "hq" and "server": the head office's address serves the store's pages too.
@@ -308,7 +308,6 @@ fn default_listen() -> String {
 
 /// Read `file`, then variables such as `OPENSTORE_STORE__TILL__LANGUAGE`.
 pub fn read(file: &Path) -> Result<StoreSettings, SettingsError> {
-    let wrong = |reason: String| SettingsError::new(file, reason);
     let sections: Vec<_> = crate::features::all().iter().filter_map(|feature| feature.section).collect();
     let (own, sections) = settings::read::<StoreSettings>(file, "OPENSTORE_STORE", &sections)?;
     let product = joined::product(file, &own)?;
@@ -318,10 +317,16 @@ pub fn read(file: &Path) -> Result<StoreSettings, SettingsError> {
         let beside = file.with_file_name(&settings.hq_config);
         settings.head_office = Some(HqSettings::read(&beside, &hq_node::features::all())?);
     }
+    validate(&settings, file)?;
+    Ok(settings)
+}
+
+fn validate(settings: &StoreSettings, file: &Path) -> Result<(), SettingsError> {
+    let invalid = |reason: String| SettingsError::new(file, reason);
     if settings.roles.is_empty() {
-        return Err(wrong("\"roles\" is empty: this machine would do nothing".to_owned()));
+        return Err(invalid("\"roles\" is empty: this machine would do nothing".to_owned()));
     }
-    let missing = |role| Err(wrong(format!("the role \"{role}\" needs a [{role}] section")));
+    let missing = |role| Err(invalid(format!("the role \"{role}\" needs a [{role}] section")));
     if settings.roles.contains(&MachineRole::Server) && settings.server.is_none() {
         return missing("server");
     }
@@ -331,19 +336,19 @@ pub fn read(file: &Path) -> Result<StoreSettings, SettingsError> {
     if settings.roles.contains(&MachineRole::Print) && settings.own_print().is_none() {
         return missing("print");
     }
-    settings
-        .sections
-        .get::<PrintSettings>()
-        .map_or(Ok(()), PrintSettings::check)
-        .map_err(|error| wrong(error.to_string()))?;
+
+    if let Some(print) = settings.sections.get::<PrintSettings>() {
+        print.check().map_err(|error| invalid(error.to_string()))?;
+    }
     settings.check_nodes().map_err(|reason| SettingsError::new(file, reason))?;
     settings.server_location().map_err(|source| SettingsError::new(file, source))?;
+
     let mut names = BTreeSet::new();
     for scale in settings.server.iter().flat_map(|server| &server.scales) {
-        scale.scale().map_err(|error| wrong(error.to_string()))?;
+        scale.scale().map_err(|error| invalid(error.to_string()))?;
         if !names.insert(scale.name.clone()) || !names.insert(scale.address.to_string()) {
-            return Err(wrong(format!("the scale \"{}\" has the name or the address of another one", scale.name)));
+            return Err(invalid(format!("the scale \"{}\" has the name or the address of another one", scale.name)));
         }
     }
-    Ok(settings)
+    Ok(())
 }

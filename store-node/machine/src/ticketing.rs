@@ -48,7 +48,8 @@ pub async fn open(product: Product, folder: &Path) -> anyhow::Result<Option<Data
 
 pub(crate) fn server(context: &mut NodeContext, deps: &StoreDeps) -> Registration {
     let Some(database) = deps.tickets.clone() else { return Ok(None) };
-    Ok(Some(tickets::pages::pages(tickets::tree::register(context, database).map_err(anyhow::Error::msg)?)))
+    let server = tickets::tree::register(context, database).map_err(anyhow::Error::msg)?;
+    Ok(Some(tickets::pages::pages(server)))
 }
 
 /// `language` is that of refusals and tickets.
@@ -94,7 +95,7 @@ fn line(ticket: &Ticket, formats: Option<&LocalFormats>) -> NewLine {
     }
 }
 
-fn id_of(key: &Option<String>) -> Option<TicketId> {
+fn ticket_id(key: &Option<String>) -> Option<TicketId> {
     ticket::read_key(key.as_ref()?)
 }
 
@@ -103,20 +104,31 @@ fn before_rounding(amount: Money, parts: &[off::Deduction]) -> Money {
     amount + parts.iter().filter(|part| part.by == off::OffBy::Rounding).map(|part| part.amount).sum::<Money>()
 }
 
-fn wanted(till_state: &TillState, is_paying: bool) -> ReceiptTickets {
+fn sold_tickets(till_state: &TillState) -> ReceiptTickets {
     let sale = till_state.receipt().filter(|receipt| receipt.opening().kind == ReceiptKind::Sale);
-    let kept = sale.iter().flat_map(|sale| sale.live_lines()).filter_map(|line| id_of(&line.traits.ticket)).collect();
-    let back = till_state.returned_lines().into_iter().filter(|_| is_paying);
-    let refunds =
-        back.filter_map(|line| Some((id_of(&line.traits.ticket)?, before_rounding(line.amount, line.off())))).collect();
-    ReceiptTickets { kept, refunds, is_paying, ..ReceiptTickets::default() }
+    let kept =
+        sale.iter().flat_map(|sale| sale.live_lines()).filter_map(|line| ticket_id(&line.traits.ticket)).collect();
+    ReceiptTickets { kept, ..ReceiptTickets::default() }
 }
 
-/// Keeps the rest of the money. The price falls with it, so that it does not count as a discount.
-fn lower(line: &mut NewLine, percent: u32) {
+/// Returned tickets count only once the receipt is being paid.
+fn tickets_in_payment(till_state: &TillState) -> ReceiptTickets {
+    let refunds = till_state
+        .returned_lines()
+        .into_iter()
+        .filter_map(|line| Some((ticket_id(&line.traits.ticket)?, before_rounding(line.amount, line.off()))))
+        .collect();
+    ReceiptTickets { refunds, is_paying: true, ..sold_tickets(till_state) }
+}
+
+/// Refunds only `percent` of the line. The price falls with it, so that the rest does not count as a discount.
+fn reduce_refund(line: &mut NewLine, percent: u32) {
     let share = |sum: Money| to_money(sum.to_decimal() * Decimal::new(percent.into(), 2));
-    (line.amount, line.vat) = (line.amount.map(share), line.vat.map(share));
-    line.taxes.iter_mut().for_each(|tax| tax.waived = share(tax.waived));
+    line.amount = line.amount.map(share);
+    line.vat = line.vat.map(share);
+    for tax in &mut line.taxes {
+        tax.waived = share(tax.waived);
+    }
     line.price = (line.amount.unwrap_or_default() + off::sum(&line.off)).into();
 }
 
@@ -137,7 +149,7 @@ impl SeatsParticipant {
         }
         // A receipt in payment takes no lines, and must keep its seats pinned.
         till_state.adding(Vec::new())?;
-        let added = self.office.add(till_state.uid(), wanted(till_state, false), order).await;
+        let added = self.office.add(till_state.uid(), sold_tickets(till_state), order).await;
         let tickets = added.map_err(|refusal| self.refused(refusal))?;
         let formats = self.formats();
         let lines =
@@ -145,25 +157,27 @@ impl SeatsParticipant {
         till_state.adding(lines.collect::<Result<_, _>>()?)
     }
 
-    async fn answer(&self, moment: ReceiptHook<'_>, till_state: &TillState) -> Result<Vec<JournalRecord>, TillError> {
-        let done = match moment {
+    async fn update_hold(&self, till_state: &TillState, wanted: ReceiptTickets) -> Result<(), TicketError> {
+        let has_hold = self.office.views.borrow().holds.contains(&till_state.uid());
+        let has_tickets = !wanted.refunds.is_empty() || !wanted.kept.is_empty();
+        if till_state.receipt().is_none() || (!has_hold && !has_tickets) {
+            return Ok(());
+        }
+        self.office.want(till_state.uid(), wanted).await
+    }
+
+    async fn answer(&self, hook: ReceiptHook<'_>, till_state: &TillState) -> Result<Vec<JournalRecord>, TillError> {
+        let done = match hook {
             ReceiptHook::Scanned(code) => match TicketOrder::read(code) {
                 Some(order) => return self.add(order, till_state).await,
                 None => Ok(()),
             },
-            ReceiptHook::Changed | ReceiptHook::Paying => {
-                let wanted = wanted(till_state, matches!(moment, ReceiptHook::Paying));
-                let has_hold = self.office.views.borrow().holds.contains(&till_state.uid());
-                if till_state.receipt().is_none() || (!has_hold && wanted.refunds.is_empty() && wanted.kept.is_empty())
-                {
-                    return Ok(Vec::new());
-                }
-                self.office.want(till_state.uid(), wanted).await
-            }
+            ReceiptHook::Changed => self.update_hold(till_state, sold_tickets(till_state)).await,
+            ReceiptHook::Paying => self.update_hold(till_state, tickets_in_payment(till_state)).await,
             ReceiptHook::Ended(ended) => {
                 let lines = ended.receipt.lines.iter().filter(|line| !line.voided);
                 let amounts: BTreeMap<_, _> = lines
-                    .filter_map(|line| Some((id_of(&line.ticket)?, before_rounding(line.amount, &line.off))))
+                    .filter_map(|line| Some((ticket_id(&line.ticket)?, before_rounding(line.amount, &line.off))))
                     .collect();
                 let ending = match ended.receipt.kind {
                     _ if !ended.is_closed() => ReceiptEnding::Cancelled,
@@ -179,27 +193,28 @@ impl SeatsParticipant {
     }
 
     async fn quote(&self, lines: &mut [NewLine]) -> Result<(), TicketError> {
-        let lines: Vec<_> = lines.iter_mut().filter_map(|line| Some((id_of(&line.traits.ticket)?, line))).collect();
+        let lines: Vec<_> = lines.iter_mut().filter_map(|line| Some((ticket_id(&line.traits.ticket)?, line))).collect();
         if lines.is_empty() {
             return Ok(());
         }
         if lines.iter().any(|(_, line)| line.quantity != Quantity::ONE) {
             return Err(TicketError::WholeTickets);
         }
-        let percents: Vec<u32> =
-            self.office.ask(&TicketRequest::Quote(lines.iter().map(|(id, _)| *id).collect())).await?;
-        lines
-            .into_iter()
-            .zip(percents)
-            .filter(|(_, percent)| *percent < 100)
-            .for_each(|((_, line), it)| lower(line, it));
+
+        let ids = lines.iter().map(|(id, _)| *id).collect();
+        let percents: Vec<u32> = self.office.ask(&TicketRequest::Quote(ids)).await?;
+        for ((_, line), percent) in lines.into_iter().zip(percents) {
+            if percent < 100 {
+                reduce_refund(line, percent);
+            }
+        }
         Ok(())
     }
 }
 
 impl Participant for SeatsParticipant {
-    fn at<'a>(&'a mut self, moment: ReceiptHook<'a>, till_state: &'a TillState) -> HookResult<'a> {
-        self.answer(moment, till_state).boxed_local()
+    fn at<'a>(&'a mut self, hook: ReceiptHook<'a>, till_state: &'a TillState) -> HookResult<'a> {
+        self.answer(hook, till_state).boxed_local()
     }
 
     fn holds(&mut self) -> LocalBoxFuture<'_, Vec<ReceiptId>> {

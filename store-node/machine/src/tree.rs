@@ -27,6 +27,7 @@ use link::notifier::Notifier;
 use link::requests::Question;
 use link::uplink::{Uplink, UplinkSettings};
 use messages::v1::catalogue::DATASETS;
+use messages::v1::view::TillView;
 use processing::ledger_writer::LedgerHandle;
 use processing::root_client::RootClient;
 use program::directory::DirectoryCache;
@@ -34,7 +35,7 @@ use program::feature::{Feature, NodeContext, housekeeping};
 use program::recovery::{self, RestoreSteps, TrailWriter};
 use promotions::store::PricedItems;
 use restaurant::tree::TillDesk;
-use runtime::node::Tree;
+use runtime::node::{ChildRef, Tree};
 use runtime::reference::ActorRef;
 use runtime::spec::{ChildSpec, Overflow, Strategy};
 use scales::shop::ShopNow;
@@ -65,37 +66,25 @@ pub async fn till(
     catering: Option<CateringDatabases>,
     tickets: Option<Database>,
 ) -> TillNode {
-    let TillParts { settings, data, clock, disk, device, counter, display, scanner, .. } = parts;
-    let TillParts { dial, token, credentials, reconnect, screen, product, outfitter, .. } = parts;
-    let store = settings.store.clone();
-    let number = settings.till;
-    let me = till_peer(&store, number);
+    let store = parts.settings.store.clone();
+    let number = parts.settings.till;
     let address = TillAddress { store: store.clone(), till: number };
-    let mut tree = Tree::new(me.name.clone());
-    let name = me.name.clone();
+    let name = address.to_string();
+    let folder = nodes::till_folder(&parts.data, &store, number);
+    let mut tree = Tree::new(name.clone());
     let http = web::server::register(&mut tree);
-    let outbox_bell = Notifier::new();
-    if let Some(kept) = parts.kept {
-        tree.group("database", Strategy::OneForOne).child(till::old::retention(database.clone(), clock.clone(), kept));
+    if let Some(months) = parts.kept {
+        let retention = till::old::retention(database.clone(), parts.clock.clone(), months);
+        tree.group("database", Strategy::OneForOne).child(retention);
     }
 
     // The line fails on its own: selling does not need it.
     tree.group("line", Strategy::OneForOne);
-    let line = UplinkSettings::new(me, token).datasets(&DATASETS).reconnect(reconnect.0, reconnect.1);
-    let line = line.credentials(credentials);
-    let folder = nodes::till_folder(&data, &store, number);
-    let note = folder.join(NOTE_FILE);
-    let back = Arc::new(TillRestore);
-    let kept = database.clone();
-    let notifier = outbox_bell.clone();
-    let sink = catalogue.sink();
-    let (tell, compared) = watch::channel(false);
-    let uplink = tree.child(ChildSpec::of("line/uplink", "uplink", move || {
-        let sink = Some(Arc::new(sink.clone()) as Arc<dyn DatasetSink>);
-        let uplink = Uplink::new(kept.clone(), dial.clone(), line.clone(), sink, notifier.clone(), Notifier::new());
-        uplink.restores(back.clone()).notes_in(note.clone()).tells(tell.clone())
-    }));
-    // It stops before the uplink, so that it can give its seat back.
+    let outbox_bell = Notifier::new();
+    let (compared_sender, compared) = watch::channel(false);
+    let uplink = tree.child(till_uplink(&parts, database.clone(), &catalogue, outbox_bell.clone(), compared_sender));
+    let TillParts { settings, clock, disk, device, counter, display, scanner, screen, product, outfitter, .. } = parts;
+    // The licence stops before the uplink, so that it can give its seat back.
     let licence =
         parts.computer.map(|computer| LeaseClient::new(product, &folder, computer, clock.clone(), uplink.reference()));
     let keeper =
@@ -111,7 +100,7 @@ pub async fn till(
 
     // A till that fails comes back with the same open receipt.
     tree.group("sales", Strategy::OneForOne);
-    let (views, raw) = till::views();
+    let (views, till_views) = till::views();
     let participants = participants(store.clone(), desk.clone(), office.clone());
     let is_turned_out = settings.is_turned_out.clone();
     let outfit = Equipment { settings, language, device: device.clone(), counter: counter.clone(), display, scanner };
@@ -129,10 +118,9 @@ pub async fn till(
         participants: participants(language),
         licence: keeper.map(|keeper| keeper.reference()),
     };
-    let has_display = outfit.display.is_some() || outfitter.is_some();
-    let has_scanner = outfit.scanner.is_some() || outfitter.is_some();
-    let fitted = watch::Sender::new(ActiveEquipment { outfit, ports });
-    let in_force = fitted.clone();
+
+    let active = watch::Sender::new(ActiveEquipment { outfit, ports });
+    let in_force = active.clone();
     let open_till = move || {
         let ActiveEquipment { outfit, ports } = in_force.borrow().clone();
         Till::open(outfit.settings, ports).boxed_local()
@@ -143,49 +131,50 @@ pub async fn till(
             .mailbox(TILL_MAILBOX, Overflow::Refuse)
             .shutdown_timeout(TILL_SHUTDOWN),
     );
-    // What people see: it stays up while the till cannot start, and says why.
+
+    // The screen stays up while the till cannot start, and says why.
     tree.group("screen", Strategy::RestForOne);
-    let (shown, seen) = watch::channel(Arc::new(TerminalWindow::blank(store, number)));
-    let show = till.reference();
-    let link = uplink.reference();
-    let (message, told) = watch::channel(None);
-    let window =
-        TerminalWindow { told, show, link, raw, shown, clock, licence: licence.clone(), line: None, is_turned_out };
+    let (screens, screen_views) = watch::channel(Arc::new(TerminalWindow::blank(store, number)));
+    let (message, messages) = watch::channel(None);
+    let window = TerminalWindow {
+        messages,
+        show: till.reference(),
+        link: uplink.reference(),
+        till_views,
+        screens,
+        clock,
+        licence: licence.clone(),
+        line: None,
+        is_turned_out,
+    };
     tree.child(ChildSpec::of("screen/window", "window", move || window.clone()));
-    // A broken display does not stop anybody.
-    if has_display {
-        let seen = seen.clone();
-        let fitted = fitted.subscribe();
-        let pole = move || PoleDisplay::new(Box::new(FittedDisplay::new(fitted.clone())), seen.clone(), money_in);
-        tree.child(ChildSpec::of("screen/display", "display", pole));
-    }
+    let sources =
+        ScreenSources { till: &till, views: &screen_views, active: &active, may_gain_devices: outfitter.is_some() };
+    sources.add_display(&mut tree);
     if let Some(ScreenParts { options, is_counter, quit }) = screen {
-        let codes = options.scanner.clone();
-        let waiter = desk.clone().map(|desk| restaurant::tui::plugin(desk, is_counter, catering::KITCHEN_TEXTS));
-        let plugin = waiter.or_else(|| office.clone().map(|office| ticketing::screen(office, till.reference())));
-        let in_force = fitted.subscribe();
-        let language_now: SettingSource<_> = Arc::new(move || in_force.borrow().outfit.language);
-        let language_now = Some(language_now);
-        let options = ScreenOptions { trouble: Some(troubles), plugin, language_now, ..options };
-        let screen = CashierScreen::spec("screen/cashier", till.reference(), seen.clone(), options, quit);
-        let cashier = tree.child(screen);
-        // Started after the screen, so that the screen does not restart with it.
-        if has_scanner {
-            let fitted = fitted.subscribe();
-            tree.child(ChildSpec::of("screen/scanner", "scanner", move || {
-                Scanner::new(FittedScanner(fitted.clone()), codes.clone(), cashier.reference())
-            }));
-        }
+        let plugin = match &desk {
+            Some(desk) => Some(restaurant::tui::plugin(desk.clone(), is_counter, catering::KITCHEN_TEXTS)),
+            None => office.clone().map(|office| ticketing::screen(office, till.reference())),
+        };
+        sources.add_cashier_screen(&mut tree, ScreenOptions { trouble: Some(troubles), plugin, ..options }, quit);
     }
+
     let link = uplink.reference();
     let orders = till.reference();
     let follower = outfitter.map(|outfitter| RecordFollower { outfitter, address, catalogue: catalogue.clone() });
     if let Some(follower) = follower.clone() {
-        let fitter = EquipmentSync { follower, till: till.reference(), views: seen.clone(), fitted, participants };
+        let fitter =
+            EquipmentSync { follower, till: till.reference(), views: screen_views.clone(), active, participants };
         tree.group("outfit", Strategy::OneForOne).child(fitter.spec("outfit/fitter"));
     }
-    let local =
-        managing::till::LocalTill { link, orders, views: seen.clone(), message, database: database.clone(), follower };
+    let local = managing::till::LocalTill {
+        link,
+        orders,
+        views: screen_views.clone(),
+        message,
+        database: database.clone(),
+        follower,
+    };
     fleet::register_at_till(&mut tree, name, Arc::new(local), uplink.reference());
 
     TillNode {
@@ -196,7 +185,7 @@ pub async fn till(
         line: uplink.reference(),
         link: uplink.reference(),
         compared,
-        views: seen,
+        views: screen_views,
         database,
         catalogue,
         licence,
@@ -204,6 +193,71 @@ pub async fn till(
         desk,
         tickets,
         office,
+    }
+}
+
+fn till_uplink(
+    parts: &TillParts,
+    database: Database,
+    catalogue: &Catalogue,
+    committed: Notifier,
+    compared: watch::Sender<bool>,
+) -> ChildSpec<Uplink> {
+    let store = &parts.settings.store;
+    let number = parts.settings.till;
+    let (pause_min, pause_max) = parts.reconnect;
+    let settings = UplinkSettings::new(till_peer(store, number), parts.token.clone())
+        .datasets(&DATASETS)
+        .reconnect(pause_min, pause_max)
+        .credentials(parts.credentials.clone());
+    let dial = parts.dial.clone();
+    let note = nodes::till_folder(&parts.data, store, number).join(NOTE_FILE);
+    let restore = Arc::new(TillRestore);
+    let sink = catalogue.sink();
+
+    ChildSpec::of("line/uplink", "uplink", move || {
+        let sink = Some(Arc::new(sink.clone()) as Arc<dyn DatasetSink>);
+        Uplink::new(database.clone(), dial.clone(), settings.clone(), sink, committed.clone(), Notifier::new())
+            .restores(restore.clone())
+            .notes_in(note.clone())
+            .tells(compared.clone())
+    })
+}
+
+/// The children of the group `screen` are built from these.
+struct ScreenSources<'a> {
+    till: &'a ChildRef<Till>,
+    views: &'a watch::Receiver<Arc<TillView>>,
+    active: &'a watch::Sender<ActiveEquipment>,
+    /// A till that follows its record may get a display or a scanner later.
+    may_gain_devices: bool,
+}
+
+impl ScreenSources<'_> {
+    /// A broken display does not stop anybody.
+    fn add_display(&self, tree: &mut Tree) {
+        if self.may_gain_devices || self.active.borrow().outfit.display.is_some() {
+            let views = self.views.clone();
+            let active = self.active.subscribe();
+            let pole = move || PoleDisplay::new(Box::new(FittedDisplay::new(active.clone())), views.clone(), money_in);
+            tree.child(ChildSpec::of("screen/display", "display", pole));
+        }
+    }
+
+    fn add_cashier_screen(&self, tree: &mut Tree, mut options: ScreenOptions, quit: watch::Sender<bool>) {
+        let codes = options.scanner.clone();
+        let active = self.active.subscribe();
+        let language_now: SettingSource<_> = Arc::new(move || active.borrow().outfit.language);
+        options.language_now = Some(language_now);
+        let screen = CashierScreen::spec("screen/cashier", self.till.reference(), self.views.clone(), options, quit);
+        let cashier = tree.child(screen);
+
+        // The scanner starts after the screen, so that the screen does not restart with it.
+        if self.may_gain_devices || self.active.borrow().outfit.scanner.is_some() {
+            let active = self.active.subscribe();
+            let scanner = move || Scanner::new(FittedScanner(active.clone()), codes.clone(), cashier.reference());
+            tree.child(ChildSpec::of("screen/scanner", "scanner", scanner));
+        }
     }
 }
 
@@ -215,7 +269,7 @@ fn participants(store: StoreId, desk: Option<TillDesk>, office: Option<BoxOffice
     })
 }
 
-/// What the features of a store server share.
+/// The features of a store server share these.
 pub struct StoreDeps {
     pub parts: ServerParts,
     pub scales_database: Database,
@@ -244,12 +298,12 @@ pub async fn server(
     gate: LinkGate,
 ) -> anyhow::Result<ServerNode> {
     let store = parts.store.clone();
-    let dial = parts.dial.clone();
     let folder = nodes::store_folder(&parts.data, &store);
     let me = Peer { name: store.to_string(), role: PeerRole::Store };
     let product = parts.sections.get().copied().unwrap_or_default();
     let catering = CateringDatabases::open(product, &folder).await?;
     let tickets = ticketing::open(product, &folder).await?;
+
     let mut tree = Tree::new(me.name.clone());
     let http = web::server::register(&mut tree);
     let committed = Notifier::new();
@@ -260,27 +314,22 @@ pub async fn server(
     let clock = parts.clock.clone();
     let storage = housekeeping(&mut tree, &folder, &database);
     tree.child(directory.follower(&datasets_changed));
-    if let Some(kept) = parts.kept {
-        tree.child(backoffice::old::retention(database.clone(), clock.clone(), kept));
+    if let Some(months) = parts.kept {
+        tree.child(backoffice::old::retention(database.clone(), clock.clone(), months));
     }
 
     tree.group("hq", Strategy::OneForOne);
-    let line = UplinkSettings::new(me.clone(), parts.token.clone()).datasets(&DATASETS);
-    let line = line.reconnect(parts.reconnect.0, parts.reconnect.1).credentials(parts.credentials.clone());
-    let note = folder.join(NOTE_FILE);
-    // What the head office gives back is already known there: it is applied, but not passed on.
-    let back = Arc::new(ApplyAgain { me: me.clone(), apply: Arc::new(TradeLedger::new(false)) });
     let sink = Arc::new(StoreDatasets::open(&database, datasets.clone(), CatalogueOwner::of(&parts.sections)).await?);
     let own_datasets = sink.own_datasets();
-    let kept = database.clone();
-    let up = committed.clone();
-    let down = datasets_changed.clone();
-    let (tell, compared) = watch::channel(false);
-    let uplink = tree.child(ChildSpec::of("hq/uplink", "uplink", move || {
-        let uplink =
-            Uplink::new(kept.clone(), dial.clone(), line.clone(), Some(sink.clone()), up.clone(), down.clone());
-        uplink.restores(back.clone()).notes_in(note.clone()).tells(tell.clone())
-    }));
+    let (compared_sender, compared) = watch::channel(false);
+    let uplink = tree.child(server_uplink(
+        &parts,
+        database.clone(),
+        sink,
+        committed.clone(),
+        datasets_changed.clone(),
+        compared_sender,
+    ));
 
     let upstream = Arc::new(uplink.reference::<Question>());
     let requests = TradeAnswers::new(database.clone(), clock.clone()).asks(upstream.clone()).into_router();
@@ -303,6 +352,7 @@ pub async fn server(
         requests,
     };
     recovery::datasets::take_part(&context, own_datasets, Notifier::new());
+
     let accounts = RootClient::new(LedgerHandle::default(), upstream);
     let deps = StoreDeps {
         parts,
@@ -316,6 +366,7 @@ pub async fn server(
         shop: watch::Sender::default(),
         items: PricedItems::new(&context, store.clone()),
     };
+
     let (links, site) = context.register(&format!("Store {store}"), features, &deps, |context| {
         let settings = DownlinkSettings { own_datasets, ..DownlinkSettings::new(me).datasets(&DATASETS) };
         let build = context.downlinks(settings, deps.parts.admit.clone());
@@ -326,6 +377,7 @@ pub async fn server(
         context.tree.child(link::presence::reporter(links.reference(), uplink.reference(), own_datasets));
         links
     })?;
+
     Ok(ServerNode {
         node: context.tree.start().await,
         http,
@@ -338,6 +390,34 @@ pub async fn server(
         gate,
         site: site.of_store(store.as_str()),
         shop: deps.shop.subscribe(),
+    })
+}
+
+fn server_uplink(
+    parts: &ServerParts,
+    database: Database,
+    sink: Arc<dyn DatasetSink>,
+    committed: Notifier,
+    datasets_changed: Notifier,
+    compared: watch::Sender<bool>,
+) -> ChildSpec<Uplink> {
+    let me = Peer { name: parts.store.to_string(), role: PeerRole::Store };
+    let (pause_min, pause_max) = parts.reconnect;
+    let settings = UplinkSettings::new(me.clone(), parts.token.clone())
+        .datasets(&DATASETS)
+        .reconnect(pause_min, pause_max)
+        .credentials(parts.credentials.clone());
+    let dial = parts.dial.clone();
+    let note = nodes::store_folder(&parts.data, &parts.store).join(NOTE_FILE);
+    // What the head office gives back is already known there: it is applied, but not passed on.
+    let restore = Arc::new(ApplyAgain { me, apply: Arc::new(TradeLedger::new(false)) });
+
+    ChildSpec::of("hq/uplink", "uplink", move || {
+        let sink = Some(sink.clone());
+        Uplink::new(database.clone(), dial.clone(), settings.clone(), sink, committed.clone(), datasets_changed.clone())
+            .restores(restore.clone())
+            .notes_in(note.clone())
+            .tells(compared.clone())
     })
 }
 

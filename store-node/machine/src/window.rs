@@ -24,10 +24,12 @@ use till::ShowTill;
 use tokio::sync::watch;
 use tokio::time::{Instant, MissedTickBehavior};
 
+use crate::managing::till::CashierMessage;
+
 /// How often the line is checked; the cashier sees its state in minutes.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// If the line does not report its state within this time, the last known state stays on the screen.
-const LOOK_TIMEOUT: Duration = Duration::from_secs(2);
+const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A factory that also reports to `trouble` why it failed, and when it no longer does.
 pub fn telling<A: 'static>(
@@ -53,9 +55,9 @@ pub type RawViews = watch::Receiver<Option<Arc<TillView>>>;
 pub struct TerminalWindow {
     pub show: ActorRef<ShowTill>,
     pub link: ActorRef<Status>,
-    pub raw: RawViews,
-    pub(crate) told: watch::Receiver<crate::managing::till::CashierMessage>,
-    pub shown: watch::Sender<Arc<TillView>>,
+    pub till_views: RawViews,
+    pub(crate) messages: watch::Receiver<Option<CashierMessage>>,
+    pub screens: watch::Sender<Arc<TillView>>,
     pub clock: Clock,
     pub licence: Option<LeaseClient>,
     /// None until the line has reported its state.
@@ -81,7 +83,7 @@ struct Line(Option<UplinkStatus>);
 struct Seen(Arc<TillView>);
 
 impl TerminalWindow {
-    /// What is shown before the till has shown anything.
+    /// Screens show this view until the till has one.
     pub fn blank(store: StoreId, till: TillId) -> TillView {
         let nothing_known = StatusLight { works: false, since: None, reason: None };
         TillView {
@@ -133,10 +135,13 @@ impl TerminalWindow {
         }
     }
 
-    fn lay_over(&self, view: &TillView) -> TillView {
+    fn with_status(&self, view: &TillView) -> TillView {
         let mut view = view.clone();
         view.licence = self.licence.as_ref().and_then(LeaseClient::notice).map(Box::new);
-        view.message = self.told.borrow().clone().filter(|(_, until)| Instant::now() < *until).map(|(text, _)| text);
+        view.message = match &*self.messages.borrow() {
+            Some(message) if Instant::now() < message.until => Some(message.text.clone()),
+            _ => None,
+        };
         if let Some(line) = &self.line {
             view.server = StatusLight {
                 works: line.connected,
@@ -149,15 +154,36 @@ impl TerminalWindow {
         view
     }
 
-    fn put_up(&self, view: &TillView) {
-        let view = self.lay_over(view);
-        self.shown.send_if_modified(|shown| {
-            let new = **shown != view;
-            if new {
-                *shown = Arc::new(view);
+    fn publish(&self, view: &TillView) {
+        let view = self.with_status(view);
+        self.screens.send_if_modified(|current| {
+            let is_new = **current != view;
+            if is_new {
+                *current = Arc::new(view);
             }
-            new
+            is_new
         });
+    }
+}
+
+/// This runs in its own task, so that a slow line never delays what the till shows.
+async fn poll_line(link: ActorRef<Status>, window: ActorRef<Line>) {
+    let mut ticks = tokio::time::interval(POLL_INTERVAL);
+    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    loop {
+        ticks.tick().await;
+        let line = link.ask_within(STATUS_TIMEOUT, Status).await.ok();
+        window.ask(Line(line)).await.ok();
+    }
+}
+
+async fn forward_views(mut till_views: RawViews, window: ActorRef<Seen>) {
+    while till_views.changed().await.is_ok() {
+        let latest = till_views.borrow_and_update().clone();
+        if let Some(view) = latest {
+            // A newer view may replace it in the queue: screens only need the latest one.
+            window.ask(Seen(view)).await.ok();
+        }
     }
 }
 
@@ -165,55 +191,36 @@ impl Actor for TerminalWindow {
     type State = WindowState;
 
     async fn started(&mut self, scope: &Scope<TerminalWindow>) -> Result<(), StartError> {
-        if let Ok(view) = self.show.ask_within(LOOK_TIMEOUT, ShowTill).await {
-            self.put_up(&view);
+        if let Ok(view) = self.show.ask_within(STATUS_TIMEOUT, ShowTill).await {
+            self.publish(&view);
         }
-        // In its own task, so that a slow line never delays what the till shows.
-        let link = self.link.clone();
-        let told = scope.me::<Line>();
-        scope.spawn(async move {
-            let mut ticks = tokio::time::interval(POLL_INTERVAL);
-            ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
-            loop {
-                ticks.tick().await;
-                let line = link.ask_within(LOOK_TIMEOUT, Status).await.ok();
-                told.ask(Line(line)).await.ok();
-            }
-        });
-        let me = scope.me::<Seen>();
-        let mut raw = self.raw.clone();
-        scope.spawn(async move {
-            while raw.changed().await.is_ok() {
-                let seen = raw.borrow_and_update().clone();
-                if let Some(view) = seen {
-                    // A newer view may replace it in the queue: screens only need the latest one.
-                    me.ask(Seen(view)).await.ok();
-                }
-            }
-        });
+        scope.spawn(poll_line(self.link.clone(), scope.me::<Line>()));
+        scope.spawn(forward_views(self.till_views.clone(), scope.me::<Seen>()));
         Ok(())
     }
 
     fn observe(&self) -> WindowState {
-        WindowState { version: self.shown.borrow().version, screens: self.shown.receiver_count() }
+        WindowState { version: self.screens.borrow().version, screens: self.screens.receiver_count() }
     }
 }
 
 impl Handle<Seen> for TerminalWindow {
     async fn handle(&mut self, Seen(view): Seen, _: &Scope<TerminalWindow>) {
-        self.put_up(&view);
+        self.publish(&view);
     }
 }
 
 impl Handle<Line> for TerminalWindow {
     async fn handle(&mut self, Line(line): Line, _: &Scope<TerminalWindow>) {
-        if let Some(line) = line.as_ref().filter(|line| line.connected || line.is_turned_out()) {
-            self.is_turned_out.store(!line.connected, Ordering::Relaxed);
+        if let Some(line) = line {
+            if line.connected || line.is_turned_out() {
+                self.is_turned_out.store(!line.connected, Ordering::Relaxed);
+            }
+            self.line = Some(line);
         }
-        self.line = line.or_else(|| self.line.take());
-        let seen = self.raw.borrow().clone();
-        if let Some(view) = seen {
-            self.put_up(&view);
+        let latest = self.till_views.borrow().clone();
+        if let Some(view) = latest {
+            self.publish(&view);
         }
     }
 }

@@ -39,24 +39,32 @@ pub(super) async fn back_up(StoreBackupArgs { backup, config }: StoreBackupArgs)
 /// On a new machine the settings come from the backup too. They are taken away again if the restore fails, because
 /// `run` would begin a new shop with them.
 pub(super) async fn restore(StoreRestoreArgs { from, replace_till, config }: StoreRestoreArgs) -> anyhow::Result<()> {
-    let mut brought_back = Vec::new();
-    if !config.exists() {
-        for (name, file) in
-            [(FILE_IN_FOLDER, config.clone()), (HEAD_OFFICE_FILE, config.with_file_name(HEAD_OFFICE_FILE))]
-        {
-            let copy = from.join(SETTINGS_FOLDER).join(name);
-            if copy.is_file() && !file.exists() {
-                fs::copy(&copy, &file).with_context(|| format!("cannot write {}", file.display()))?;
-                brought_back.push(file);
-            }
-        }
-    }
+    let restored_files = restore_settings(&from, &config)?;
     let whole_till = if replace_till { WholeTill::Replaced } else { WholeTill::Spared };
-    restore_data(&from, &config, whole_till).await.inspect_err(|_| {
-        for file in brought_back {
+    let result = restore_data(&from, &config, whole_till).await;
+    if result.is_err() {
+        for file in restored_files {
             fs::remove_file(file).ok();
         }
-    })
+    }
+    result
+}
+
+/// Returns the files that it has written.
+fn restore_settings(from: &Path, config: &Path) -> anyhow::Result<Vec<PathBuf>> {
+    if config.exists() {
+        return Ok(Vec::new());
+    }
+    let targets = [(FILE_IN_FOLDER, config.to_owned()), (HEAD_OFFICE_FILE, config.with_file_name(HEAD_OFFICE_FILE))];
+    let mut written = Vec::new();
+    for (name, file) in targets {
+        let copy = from.join(SETTINGS_FOLDER).join(name);
+        if copy.is_file() && !file.exists() {
+            fs::copy(&copy, &file).with_context(|| format!("cannot write {}", file.display()))?;
+            written.push(file);
+        }
+    }
+    Ok(written)
 }
 
 async fn restore_data(from: &Path, config: &Path, whole_till: WholeTill) -> anyhow::Result<()> {
@@ -65,6 +73,7 @@ async fn restore_data(from: &Path, config: &Path, whole_till: WholeTill) -> anyh
     let report = commands::run_restore(&settings.machine()?, from, whole_till, &machine::rights::all()).await?;
     // The claims are lock files next to the databases, and have moved with their folders.
     drop(claims);
+
     let accounts = nodes::store_folder(&settings.data, &settings.store).join(processing::FILE);
     if accounts.is_file() {
         HeadNote::beside(&accounts).declare_restored()?;

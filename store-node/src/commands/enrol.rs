@@ -34,8 +34,9 @@ pub(super) async fn run(EnrolArgs { url, token, config, till }: EnrolArgs) -> an
         let own = settings.till.as_ref().context("the settings have no [till] section")?;
         (till_peer(&settings.store, own.number), nodes::till_folder(&settings.data, &settings.store, own.number))
     };
-    let kept = enrol(&url, settings.link.allow_plain, &token, &me, &folder.join(trust::FOLDER)).await?;
-    let Peer { name, role } = kept.peer();
+
+    let credentials = enrol(&url, settings.link.allow_plain, &token, &me, &folder.join(trust::FOLDER)).await?;
+    let Peer { name, role } = credentials.peer();
     println!("{role} \"{name}\" is enrolled; its key is in {}", folder.join(trust::FOLDER).display());
     println!("It will link with this key after its next start.");
     Ok(())

@@ -28,7 +28,7 @@ pub(crate) struct JoinArgs {
     pub listen: Option<String>,
 }
 
-/// What the code makes of this machine. A store's machine runs its server and till 1.
+/// The code makes this of the machine. A store's machine runs its server and till 1.
 struct JoinedMachine {
     store: StoreId,
     /// `None` for a store's machine.
@@ -46,8 +46,10 @@ impl JoinedMachine {
             _ => return None,
         };
         // The code becomes the name of a folder.
-        let store = StoreId::new(store).ok().filter(|_| ![".", ".."].contains(&store))?;
-        Some(JoinedMachine { store, till })
+        if store == "." || store == ".." {
+            return None;
+        }
+        Some(JoinedMachine { store: StoreId::new(store).ok()?, till })
     }
 
     /// An empty `listen` means that a till serves nothing.
@@ -65,15 +67,19 @@ impl JoinedMachine {
             "data_beside_settings = true".to_owned(),
             format!("listen = {}", quoted(listen)),
         ];
+
         let is_plain_on_network = !server.is_encrypted && !server.is_loopback();
-        let link = [
-            self.till.is_none().then_some("tls = true\nplain_on_loopback = true"),
-            is_plain_on_network.then_some("allow_plain = true"),
-        ];
-        if link.iter().any(Option::is_some) {
+        let is_server = self.till.is_none();
+        if is_server || is_plain_on_network {
             lines.push("\n[link]".to_owned());
-            lines.extend(link.into_iter().flatten().map(str::to_owned));
         }
+        if is_server {
+            lines.push("tls = true\nplain_on_loopback = true".to_owned());
+        }
+        if is_plain_on_network {
+            lines.push("allow_plain = true".to_owned());
+        }
+
         let url = quoted(&server.url());
         lines.push(match self.till {
             Some(number) => format!("\n[till]\nnumber = {number}\nserver = {url}\n"),
@@ -91,10 +97,13 @@ pub(super) async fn run(JoinArgs { code, listen }: JoinArgs) -> anyhow::Result<(
             "this folder already has \"{name}\". Start its machine with `store-node run`, or join in an empty folder"
         );
     }
+
     let introduction = introduce(&code).await?;
     let Introduction { me, .. } = &introduction;
     let machine = JoinedMachine::of(me).with_context(|| format!("no machine can be the {} {:?}", me.role, me.name))?;
-    let listen = listen.unwrap_or_else(|| if machine.till.is_none() { SERVER_LISTEN } else { "" }.to_owned());
+    let default_listen = if machine.till.is_none() { SERVER_LISTEN } else { "" };
+    let listen = listen.unwrap_or_else(|| default_listen.to_owned());
+
     // Whatever may fail here fails before the code is used up.
     if !listen.is_empty() || machine.till.is_none() {
         TcpListener::bind(&listen)
@@ -102,11 +111,14 @@ pub(super) async fn run(JoinArgs { code, listen }: JoinArgs) -> anyhow::Result<(
     }
     let file = OpenOptions::new().write(true).create_new(true).open(FILE_IN_FOLDER);
     let file = file.with_context(|| format!("cannot write {FILE_IN_FOLDER} in this folder"))?;
-    if let Err(error) = settle(file, &machine.settings(&code.server, &listen), &machine, &code, &introduction).await {
+
+    let settings_text = machine.settings(&code.server, &listen);
+    if let Err(error) = save_and_enrol(file, &settings_text, &machine, &code, &introduction).await {
         fs::remove_file(FILE_IN_FOLDER).ok();
         fs::remove_dir_all(DATA_FOLDER).ok();
         return Err(error);
     }
+
     eprintln!(
         "this machine has joined as the {} \"{}\"; `store-node run` in this folder starts it again",
         me.role, me.name
@@ -115,7 +127,7 @@ pub(super) async fn run(JoinArgs { code, listen }: JoinArgs) -> anyhow::Result<(
 }
 
 /// Writes the settings, and then enrols.
-async fn settle(
+async fn save_and_enrol(
     mut file: fs::File,
     settings: &str,
     machine: &JoinedMachine,
@@ -124,10 +136,12 @@ async fn settle(
 ) -> anyhow::Result<()> {
     file.write_all(settings.as_bytes())?;
     file.sync_all()?;
+
     let data = Path::new(DATA_FOLDER);
     let store_folder = nodes::store_folder(data, &machine.store);
     fs::create_dir_all(&store_folder).with_context(|| format!("cannot make the folder {}", store_folder.display()))?;
     settings::save_product(&store_folder, code.product)?;
+
     let folder = machine.till.map_or(store_folder, |number| nodes::till_folder(data, &machine.store, number));
     let Introduction { me, token } = introduction;
     enrol(&code.server.url(), !code.server.is_encrypted, token, me, &folder.join(trust::FOLDER)).await?;

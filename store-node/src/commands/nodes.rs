@@ -43,8 +43,9 @@ pub(super) async fn run(StoreNodeArgs { what, config }: StoreNodeArgs) -> anyhow
     let store = &settings.store;
     let folder = machine::nodes::store_folder(data, store);
     std::fs::create_dir_all(&folder).with_context(|| format!("cannot make the folder {}", folder.display()))?;
-    let at = settings.server_location()?;
-    let database = server_database::open_for_command(&at, &folder).await?;
+    let location = settings.server_location()?;
+    let database = server_database::open_for_command(&location, &folder).await?;
+
     match what {
         NodeCommand::Add { number, .. } => {
             let configured = settings.server.iter().flat_map(|server| server.tills.keys().cloned());
@@ -52,9 +53,9 @@ pub(super) async fn run(StoreNodeArgs { what, config }: StoreNodeArgs) -> anyhow
             let tills: Vec<String> = configured.chain(local).chain(below::expected(&database).await?).collect();
             licence::store::may_add_till(&folder, &tills, TillId(number), &runtime::clock::Clock::system())?;
             let till = till_peer(store, TillId(number));
-            let (token, how) = below::invite(&database, &folder.join(trust::FOLDER), &till).await?;
+            let (token, instructions) = below::invite(&database, &folder.join(trust::FOLDER), &till).await?;
             println!("{token}");
-            eprint!("{how}");
+            eprint!("{instructions}");
         }
         NodeCommand::List => print!("{}", below::list(&database).await?),
         NodeCommand::Revoke { name } => print!("{}", below::revoke(&database, &name).await?),

@@ -33,16 +33,18 @@ pub(super) async fn run(command: RunMachine) -> anyhow::Result<()> {
         let entered = std::fs::create_dir_all(folder).and_then(|()| std::env::set_current_dir(folder));
         entered.with_context(|| format!("cannot work in the folder {}", folder.display()))?;
     }
+
     let is_named = command.config.is_some();
     let file = command.config.unwrap_or_else(settings::default_file);
-    let is_of_folder = !is_named && file == Path::new(FILE_IN_FOLDER);
-    if is_of_folder && !file.exists() {
+    let uses_folder_settings = !is_named && file == Path::new(FILE_IN_FOLDER);
+    if uses_folder_settings && !file.exists() {
         first_run::write(command.listen)?;
     } else if command.listen.is_some() {
         eprintln!("--listen is only for a new shop; this one listens where its settings files say");
     }
+
     let settings = settings::read(&file)?;
     let is_at_terminal = std::io::stdin().is_terminal() && std::io::stdout().is_terminal();
-    let shows_by_itself = is_of_folder && is_at_terminal && settings.own_till().is_some() && !command.no_screen;
+    let shows_by_itself = uses_folder_settings && is_at_terminal && settings.own_till().is_some() && !command.no_screen;
     machine::run::machine(settings, command.screen || shows_by_itself).await
 }

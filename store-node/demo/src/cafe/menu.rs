@@ -1,5 +1,7 @@
 //! What the café serves.
 
+use std::ops::RangeInclusive;
+
 use domain::ids::ItemCode;
 use domain::money::Money;
 use domain::vat::VatRate;
@@ -60,12 +62,13 @@ fn part(code: &str, price: i64, station: &str, groups: &[&str]) -> Modifier {
     Modifier { station, item, groups: names(groups), ..modifier(name, price) }
 }
 
-fn group(name: &str, [least, most, free]: [u32; 3], modifiers: Vec<Modifier>) -> ModifierGroup {
-    ModifierGroup { name: name.to_owned(), least, most, free, modifiers }
+fn group(name: &str, choices: RangeInclusive<u32>, modifiers: Vec<Modifier>) -> ModifierGroup {
+    ModifierGroup { name: name.to_owned(), least: *choices.start(), most: *choices.end(), free: 0, modifiers }
 }
 
 pub fn setup() -> RestaurantSetup {
-    let room = |name: &str, tables: std::ops::RangeInclusive<u32>| Room {
+    let toppings = vec![modifier("Cheese", 60), modifier("Bacon", 90), modifier("Jalapeno", 40)];
+    let room = |name: &str, tables: RangeInclusive<u32>| Room {
         name: name.to_owned(),
         tables: tables.map(|table| table.to_string()).collect(),
     };
@@ -83,12 +86,12 @@ pub fn setup() -> RestaurantSetup {
             entry("Combos", "", 1, &["Combo burger", "Combo drink"]),
         ],
         groups: vec![
-            group("Doneness", [1, 1, 0], ["Rare", "Medium", "Well done"].map(|name| modifier(name, 0)).into()),
-            group("Side", [0, 1, 0], vec![part("33", 150, "kitchen", &[]), modifier("Grilled vegetables", 200)]),
-            group("Toppings", [0, 3, 1], vec![modifier("Cheese", 60), modifier("Bacon", 90), modifier("Jalapeno", 40)]),
-            group("Milk", [0, 1, 0], vec![modifier("Oat milk", 50), modifier("Skimmed milk", 0)]),
-            group("Combo burger", [1, 1, 0], vec![part("22", 0, "grill", &["Toppings"])]),
-            group("Combo drink", [1, 1, 0], vec![part("54", 0, "bar", &[]), part("52", 0, "bar", &["Milk"])]),
+            group("Doneness", 1..=1, vec![modifier("Rare", 0), modifier("Medium", 0), modifier("Well done", 0)]),
+            group("Side", 0..=1, vec![part("33", 150, "kitchen", &[]), modifier("Grilled vegetables", 200)]),
+            ModifierGroup { free: 1, ..group("Toppings", 0..=3, toppings) },
+            group("Milk", 0..=1, vec![modifier("Oat milk", 50), modifier("Skimmed milk", 0)]),
+            group("Combo burger", 1..=1, vec![part("22", 0, "grill", &["Toppings"])]),
+            group("Combo drink", 1..=1, vec![part("54", 0, "bar", &[]), part("52", 0, "bar", &["Milk"])]),
         ],
         rooms: vec![room("Hall", 1..=12), room("Terrace", 21..=26)],
         service: Some(ServiceCharge { hundredths: 1_000, vat: VAT }),

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use domain::ids::{OperatorNumber, TillId};
+use domain::ids::TillId;
 use domain::money::Money;
 use domain::tender::TenderKind;
 use futures_util::future::join_all;
@@ -19,7 +19,7 @@ use restaurant::order::{Order, OrderId};
 use restaurant::tree::TillDesk;
 use tokio::sync::Mutex;
 
-use crate::goods;
+use crate::goods::{self, DemoOperator};
 use crate::shopper::DemoPace;
 
 const TABLES_EACH: u32 = 4;
@@ -30,7 +30,7 @@ const RECEIPTS_MAX: usize = 12;
 struct Waiter {
     till: TillNode,
     desk: TillDesk,
-    operator: (OperatorNumber, &'static str, &'static str),
+    operator: DemoOperator,
     pace: DemoPace,
     /// One receipt at a time.
     at_till: Mutex<()>,
@@ -38,21 +38,11 @@ struct Waiter {
 
 /// Serves until the task is dropped.
 pub async fn work(till: TillNode, number: TillId, pace: DemoPace) {
-    let (Some(desk), Some(goods::DemoOperator { number: operator, name, pin, .. })) =
-        (till.desk.clone(), goods::operators().into_iter().nth(number.0 as usize - 1))
-    else {
-        return;
-    };
-    let waiter = Waiter { till, desk, operator: (operator, name, pin), pace, at_till: Mutex::new(()) };
+    let Some(desk) = till.desk.clone() else { return };
+    let Some(operator) = goods::operator_of(number) else { return };
+    let waiter = Waiter { till, desk, operator, pace, at_till: Mutex::new(()) };
     let tables = (1..=TABLES_EACH).map(|table| (number.0 - 1) * TABLES_EACH + table);
-    join_all(tables.map(async |table| {
-        let mut random = StdRng::seed_from_u64(table.into());
-        loop {
-            waiter.pause(&mut random, 20_000).await;
-            waiter.serve(&mut random, table).await;
-        }
-    }))
-    .await;
+    join_all(tables.map(|table| waiter.keep_serving(table))).await;
 }
 
 /// Random modifiers that satisfy `groups`.
@@ -69,6 +59,14 @@ pub fn modifiers(menu: &Menu, groups: &[String], random: &mut StdRng) -> Vec<Cho
 }
 
 impl Waiter {
+    async fn keep_serving(&self, table: u32) {
+        let mut random = StdRng::seed_from_u64(table.into());
+        loop {
+            self.pause(&mut random, 20_000).await;
+            self.serve(&mut random, table).await;
+        }
+    }
+
     /// Waits `about_ms` of the café's time, give or take half.
     async fn pause(&self, random: &mut StdRng, about_ms: u64) {
         let ms = random.random_range(about_ms / 2..=about_ms * 3 / 2) / u64::from(self.pace.0);
@@ -76,11 +74,11 @@ impl Waiter {
     }
 
     /// A refusal is no matter: the visitor may have stopped a dish or paid the table.
-    async fn run(&self, command: OrderCommand) -> Option<OrderId> {
-        self.desk.desk.reference().ask(Request::new(self.operator.1, command)).await.ok()?.ok()?
+    async fn ask_desk(&self, command: OrderCommand) -> Option<OrderId> {
+        self.desk.desk.reference().ask(Request::new(self.operator.name, command)).await.ok()?.ok()?
     }
 
-    async fn key(&self, command: TillCommand) -> Option<TillReply> {
+    async fn ask_till(&self, command: TillCommand) -> Option<TillReply> {
         self.till.commands.ask(command).await.ok()?.ok()
     }
 
@@ -90,24 +88,28 @@ impl Waiter {
 
     async fn serve(&self, random: &mut StdRng, table: u32) -> Option<()> {
         let guests = random.random_range(1..=4);
-        let order =
-            self.run(OrderCommand::Open { kind: OrderKind::Table, table: Some(table.to_string()), guests }).await?;
+        let order = self
+            .ask_desk(OrderCommand::Open { kind: OrderKind::Table, table: Some(table.to_string()), guests })
+            .await?;
+
         let menu = self.desk.views.borrow().menu.clone();
         for seat in (1..=guests).flat_map(|seat| [seat; 3]) {
             let Some(dish) = menu.dishes.choose(random) else { break };
             let choice =
                 DishChoice { modifiers: modifiers(&menu, &dish.groups, random), ..DishChoice::plain(&dish.code.0) };
-            self.run(OrderCommand::Add { order, check: None, choice, count: 1, seat, course: None }).await;
+            self.ask_desk(OrderCommand::Add { order, check: None, choice, count: 1, seat, course: None }).await;
             self.pause(random, 2_000).await;
         }
-        self.run(OrderCommand::Send { order }).await;
+
+        self.ask_desk(OrderCommand::Send { order }).await;
         for _ in 0..2 {
             self.pause(random, 40_000).await;
-            self.run(OrderCommand::Fire { order }).await;
+            self.ask_desk(OrderCommand::Fire { order }).await;
         }
+
         let check = self.order(order)?.checks.swap_remove(0);
         let last = check.lines.last().map(|line| vec![(line.id, 1)]).unwrap_or_default();
-        self.run(match random.random_range(0..8) {
+        let command = match random.random_range(0..8) {
             0 => OrderCommand::Void { picks: last, reason: "It took too long".to_owned(), is_wasted: false },
             1 => {
                 OrderCommand::Service { check: check.id, is_charged: false, reason: "The guest refused it".to_owned() }
@@ -115,8 +117,8 @@ impl Waiter {
             2 | 3 => OrderCommand::SplitBySeat { check: check.id },
             4 => OrderCommand::PreBill { check: check.id, parts: guests, print: None },
             _ => OrderCommand::Tip { order: Some(order), amount: Money::from_minor(20_000), is_by_card: false },
-        })
-        .await;
+        };
+        self.ask_desk(command).await;
         self.pause(random, 30_000).await;
         self.take_payment(random, order).await
     }
@@ -124,21 +126,22 @@ impl Waiter {
     async fn take_payment(&self, random: &mut StdRng, order: OrderId) -> Option<()> {
         let _turn = self.at_till.lock().await;
         // The demonstration keeps its data, so it may find a receipt or a shift of another day.
-        self.key(TillCommand::Cancel).await;
+        self.ask_till(TillCommand::Cancel).await;
         if self.till.views.borrow().shift_expired {
-            self.key(TillCommand::CloseShift { counted: None }).await;
+            self.ask_till(TillCommand::CloseShift { counted: None }).await;
         }
         if self.till.show.ask(till::ShowTill).await.ok()?.shift.is_none() {
-            let operator = self.operator.0.clone();
-            let pin = self.operator.2.to_owned();
-            self.key(TillCommand::OpenShift { operator, pin, float: FLOAT }).await;
+            let operator = self.operator.number.clone();
+            let pin = self.operator.pin.to_owned();
+            self.ask_till(TillCommand::OpenShift { operator, pin, float: FLOAT }).await;
         }
+
         for _ in 0..RECEIPTS_MAX {
             let data = bill::code(self.order(order)?.checks[0].id);
-            if let Some(amount) = self.key(TillCommand::Scan { data, quantity: None }).await.and_then(|reply| reply.due)
-            {
+            let reply = self.ask_till(TillCommand::Scan { data, quantity: None }).await;
+            if let Some(amount) = reply.and_then(|reply| reply.due) {
                 let tender = if random.random_ratio(1, 3) { TenderKind::Cash } else { TenderKind::Card };
-                self.key(TillCommand::Pay { tender, amount, number: None }).await;
+                self.ask_till(TillCommand::Pay { tender, amount, number: None }).await;
             }
             self.pause(random, 4_000).await;
         }

@@ -45,22 +45,7 @@ impl Chain {
     /// A customer's wallets at the root, one row each.
     pub async fn customer_accounts(&self, card: &str) -> anyhow::Result<Result<Value, ChainRefusal>> {
         let card = card.to_owned();
-        let work = move |root: &mut Root, _| {
-            let customer = root.owner_of_number(&card).ok_or_else(|| ChainRefusal::UnknownCard(card.clone()))?.clone();
-            let rows = customer.wallets.iter().map(|held| {
-                let account = customer.account(held.wallet, held.asset);
-                let pending = AccountId::wallet(AccountKind::BonusPending, held.asset, customer.owner);
-                let is_points = held.wallet == Wallet::Points;
-                json!({
-                    "wallet": held.wallet,
-                    "balance": Money::from_minor(root.total(account)),
-                    "pending": Money::from_minor(if is_points { root.total(pending) } else { 0 }),
-                    "stores": Money::from_minor(root.holders(account).map(|(_, right)| right).sum()),
-                })
-            });
-            Ok(Value::Array(rows.collect()))
-        };
-        Ok(self.hq()?.accounts().ask(Vec::new(), work).await?)
+        Ok(self.hq()?.accounts().ask(Vec::new(), move |root, _| wallet_rows(root, &card)).await?)
     }
 
     /// Do one step of the root's time-dependent work on accounts. True: there is more to do.
@@ -85,6 +70,7 @@ impl Chain {
             // The root has never answered, so nothing can have been done here.
             return Ok(!line_up);
         }
+
         for head in trade::feed::heads(&node.database.reader, Some(store.as_str())).await? {
             let till = head.address.till.0;
             if node.accounts.ask(Vec::new(), move |store, _| store.fed(till)).await? < head.last_sequence {
@@ -94,18 +80,24 @@ impl Chain {
         if !line_up {
             return Ok(true);
         }
-        let standing = node.accounts.ask(Vec::new(), |store, _| store.sync_status()).await?;
-        if !standing.agreed || standing.unsent > 0 || standing.waiting > 0 {
+
+        let status = node.accounts.ask(Vec::new(), |store, _| store.sync_status()).await?;
+        if !status.agreed || status.unsent > 0 || status.waiting > 0 {
             return Ok(false);
         }
+
         let is_last = self.stores.iter().rfind(|(_, place)| place.line_up).is_some_and(|(last, _)| last == store);
-        let (Ok(hq), true) = (self.hq(), is_last) else { return Ok(true) };
+        if is_last { self.root_agrees_with_stores().await } else { Ok(true) }
+    }
+
+    /// The documents of the last store may have made the root recall a right from an earlier one, so all are checked.
+    async fn root_agrees_with_stores(&self) -> anyhow::Result<bool> {
+        let Ok(hq) = self.hq() else { return Ok(true) };
         let Ok(peers) = hq.accounts().ask(Vec::new(), |root, _| root.peers()).await else { return Ok(false) };
-        // With the last store, check all: its documents may have made the root recall a right from an earlier one.
         for (other, _) in self.stores.iter().filter(|(_, place)| place.line_up) {
-            let here = self.store(other)?.accounts.ask(Vec::new(), |store, _| store.sync_status()).await?;
-            let ends = (here.up_next, here.down_next);
-            if peers.iter().any(|peer| peer.store == here.node && (peer.up_next, peer.down_next) != ends) {
+            let status = self.store(other)?.accounts.ask(Vec::new(), |store, _| store.sync_status()).await?;
+            let ends = (status.up_next, status.down_next);
+            if peers.iter().any(|peer| peer.store == status.node && (peer.up_next, peer.down_next) != ends) {
                 return Ok(false);
             }
         }
@@ -113,21 +105,48 @@ impl Chain {
     }
 }
 
-fn open(root: &mut Root, new: &ScriptCustomer, now: processing::machine::InputTime) -> Result<(), ChainRefusal> {
+fn wallet_rows(root: &Root, card: &str) -> Result<Value, ChainRefusal> {
+    let customer = root.owner_of_number(card).ok_or_else(|| ChainRefusal::UnknownCard(card.to_owned()))?;
+    let mut rows = Vec::new();
+    for held in &customer.wallets {
+        let account = customer.account(held.wallet, held.asset);
+        let pending = AccountId::wallet(AccountKind::BonusPending, held.asset, customer.owner);
+        let is_points = held.wallet == Wallet::Points;
+        rows.push(json!({
+            "wallet": held.wallet,
+            "balance": Money::from_minor(root.total(account)),
+            "pending": Money::from_minor(if is_points { root.total(pending) } else { 0 }),
+            "stores": Money::from_minor(root.holders(account).map(|(_, right)| right).sum()),
+        }));
+    }
+    Ok(Value::Array(rows))
+}
+
+struct OpeningWallet {
+    wallet: Wallet,
+    asset: u32,
+    /// This is the limit of a credit wallet, and the first balance of any other.
+    sum: Money,
+}
+
+fn opening_wallets(new: &ScriptCustomer) -> Vec<OpeningWallet> {
     let wallets = [
         (Wallet::Points, POINTS, new.points),
         (Wallet::Gift, MONEY, new.gift),
         (Wallet::Prepaid, MONEY, new.prepaid),
         (Wallet::Credit, MONEY, new.credit),
     ];
-    let wallets = wallets.into_iter().filter_map(|(wallet, asset, opening)| Some((wallet, asset, opening?)));
-    let wallets: Vec<(Wallet, u32, Money)> = wallets.collect();
-    let limit = |wallet: Wallet, sum: Money| if wallet == Wallet::Credit { sum.minor() } else { 0 };
-    let held = wallets.iter().map(|(wallet, asset, sum)| CustomerWallet {
-        wallet: *wallet,
-        asset: *asset,
-        limit: limit(*wallet, *sum),
+    wallets.into_iter().filter_map(|(wallet, asset, sum)| Some(OpeningWallet { wallet, asset, sum: sum? })).collect()
+}
+
+fn open(root: &mut Root, new: &ScriptCustomer, now: processing::machine::InputTime) -> Result<(), ChainRefusal> {
+    let wallets = opening_wallets(new);
+    let held = wallets.iter().map(|opening| CustomerWallet {
+        wallet: opening.wallet,
+        asset: opening.asset,
+        limit: if opening.wallet == Wallet::Credit { opening.sum.minor() } else { 0 },
     });
+
     let pin = new.pin.as_ref().map(|pin| pin_of(&new.card, pin));
     let card = Card { number: new.card.clone(), state: CardState::Active, day_max: None, pin };
     let customer = Customer {
@@ -138,7 +157,8 @@ fn open(root: &mut Root, new: &ScriptCustomer, now: processing::machine::InputTi
         ..Customer::default()
     };
     let owner = root.open_customer(customer).map_err(ChainRefusal::BadCustomer)?;
-    for (wallet, asset, sum) in wallets {
+
+    for OpeningWallet { wallet, asset, sum } in wallets {
         if wallet == Wallet::Credit || !sum.is_positive() {
             continue;
         }

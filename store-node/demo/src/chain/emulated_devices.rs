@@ -77,16 +77,16 @@ impl Chain {
         let read = |known: &[&str]| InjectedFault::of(fault, known).map_err(ChainRefusal::UnknownFault);
         match device {
             "fiscal" => place.emulator.set_fault(read(shtrih::FAULTS)?),
-            "terminal" => place.desk.card_terminal.set_fault(read(zvt::FAULTS)?),
-            "qr" => place.desk.qr_terminal.set_fault(read(zvt::FAULTS)?),
-            "printer" => place.desk.printer.set_fault(read(escpos::FAULTS)?),
+            "terminal" => place.devices.card_terminal.set_fault(read(zvt::FAULTS)?),
+            "qr" => place.devices.qr_terminal.set_fault(read(zvt::FAULTS)?),
+            "printer" => place.devices.printer.set_fault(read(escpos::FAULTS)?),
             "scale" => match (fault, fault.strip_prefix("weight:")) {
                 (_, Some(weight)) => {
-                    place.desk.scale.put(weight.parse::<Quantity>().map_err(ChainRefusal::BadWeight)?);
+                    place.devices.scale.put(weight.parse::<Quantity>().map_err(ChainRefusal::BadWeight)?);
                 }
-                ("stable", _) => place.desk.scale.set_stable(true),
-                ("unstable", _) => place.desk.scale.set_stable(false),
-                _ => place.desk.scale.set_fault(read(scale::FAULTS)?),
+                ("stable", _) => place.devices.scale.set_stable(true),
+                ("unstable", _) => place.devices.scale.set_stable(false),
+                _ => place.devices.scale.set_fault(read(scale::FAULTS)?),
             },
             other => return Err(ChainRefusal::UnknownDevice(other.to_owned())),
         }
@@ -95,6 +95,6 @@ impl Chain {
 
     /// The emulated devices of a till besides the fiscal one.
     pub fn emulated_devices(&self, store: &StoreId, till: TillId) -> anyhow::Result<EmulatedDevices> {
-        Ok(self.till_place(store, till)?.desk.clone())
+        Ok(self.till_place(store, till)?.devices.clone())
     }
 }

@@ -1,6 +1,6 @@
 //! The venue's halls, shows, prices and schedule.
 
-use chrono::{Datelike, Days, NaiveTime, TimeDelta};
+use chrono::{Datelike, Days, NaiveDate, NaiveTime, TimeDelta};
 use domain::ids::{ItemCode, TillId};
 use domain::money::Money;
 use domain::validation::ValidationError;
@@ -17,85 +17,161 @@ use tickets::venue::planning::SessionSeries;
 
 /// The machine at the gate.
 pub const GATE: TillId = TillId(9);
-/// Name, minutes, age and hall. The last two are plays.
-const SHOWS: [(&str, u32, u8, u16); 5] = [
-    ("The Long Tide", 105, 12, 1),
-    ("Paper Foxes", 85, 6, 2),
-    ("Night Freight", 110, 16, 3),
-    ("The Seagull", 170, 12, 4),
-    ("Swan Lake", 150, 6, 4),
+const DAYS_PLANNED: u64 = 14;
+const FILM_DAYS_PLANNED: u64 = 2;
+
+struct DemoShow {
+    name: &'static str,
+    minutes: u32,
+    age: u8,
+    hall: u16,
+    schedule: ShowSchedule,
+}
+
+enum ShowSchedule {
+    /// A film starts every two hours. The cinema never closes, so that there are guests at any hour.
+    Film { first_minute: i64 },
+    /// The theatre's two plays take turns in the evenings.
+    Play { series: &'static str, on_even_days: bool },
+}
+
+const SHOWS: [DemoShow; 5] = [
+    DemoShow {
+        name: "The Long Tide",
+        minutes: 105,
+        age: 12,
+        hall: 1,
+        schedule: ShowSchedule::Film { first_minute: 0 },
+    },
+    DemoShow { name: "Paper Foxes", minutes: 85, age: 6, hall: 2, schedule: ShowSchedule::Film { first_minute: 40 } },
+    DemoShow {
+        name: "Night Freight",
+        minutes: 110,
+        age: 16,
+        hall: 3,
+        schedule: ShowSchedule::Film { first_minute: 80 },
+    },
+    DemoShow {
+        name: "The Seagull",
+        minutes: 170,
+        age: 12,
+        hall: 4,
+        schedule: ShowSchedule::Play { series: "Drama", on_even_days: true },
+    },
+    DemoShow {
+        name: "Swan Lake",
+        minutes: 150,
+        age: 6,
+        hall: 4,
+        schedule: ShowSchedule::Play { series: "Ballet", on_even_days: false },
+    },
 ];
+
+impl DemoShow {
+    fn is_film(&self) -> bool {
+        matches!(self.schedule, ShowSchedule::Film { .. })
+    }
+
+    fn to_show(&self) -> Show {
+        Show {
+            name: self.name.to_owned(),
+            minutes: self.minutes,
+            vat: VatRate::None,
+            tax_class: None,
+            age: Some(self.age),
+            certificate: if self.is_film() { format!("DEMO-{}", self.minutes) } else { String::new() },
+            rules: if self.is_film() { String::new() } else { "Theatre".to_owned() },
+        }
+    }
+
+    /// Returns `None` on the day of the other play.
+    fn sessions_on(&self, day: NaiveDate) -> Option<SessionSeries> {
+        let show = self.name.to_owned();
+        let hall = self.hall;
+        let midnight = day.and_time(NaiveTime::MIN);
+        match self.schedule {
+            ShowSchedule::Film { first_minute } => {
+                let starts = (0..12).map(|turn| midnight + TimeDelta::minutes(first_minute + turn * 120)).collect();
+                Some(SessionSeries { show, hall, scale: "Cinema".to_owned(), series: String::new(), starts })
+            }
+            ShowSchedule::Play { series, on_even_days } => {
+                let is_even_day = day.num_days_from_ce() % 2 == 0;
+                if is_even_day != on_even_days {
+                    return None;
+                }
+                let starts = vec![midnight + TimeDelta::hours(19)];
+                Some(SessionSeries { show, hall, scale: "Theatre".to_owned(), series: series.to_owned(), starts })
+            }
+        }
+    }
+}
 
 fn whole(units: i64) -> Money {
     Money::from_minor(units * 100)
 }
 
 pub fn items() -> Vec<Item> {
-    let item = |(code, name, price): (&str, &str, i64)| {
+    let item = |code: &str, name: &str, price: i64| {
         Item::new(ItemCode(code.to_owned()), name.to_owned(), whole(price), VatRate::percent(22))
     };
-    [("11", "Popcorn", 350), ("12", "Nachos", 320), ("13", "Lemonade", 180), ("14", "Programme", 100)].map(item).into()
+    vec![
+        item("11", "Popcorn", 350),
+        item("12", "Nachos", 320),
+        item("13", "Lemonade", 180),
+        item("14", "Programme", 100),
+    ]
+}
+
+fn rows(row: &str, seats: &str, zone: &str) -> DrawnRow {
+    DrawnRow { row: row.to_owned(), seats: seats.to_owned(), zone: zone.to_owned(), section: String::new() }
+}
+
+fn hall(name: &str, drawing: Vec<DrawnRow>) -> HallDesign {
+    let draft = drawn::draw(&drawing).expect("the rows are well formed");
+    HallDesign { name: name.to_owned(), draft, drawing, ..HallDesign::default() }
 }
 
 pub fn halls() -> Vec<HallDesign> {
-    let hall = |name: &str, rows: &[[&str; 4]]| {
-        let row = |[row, seats, zone, section]: [String; 4]| DrawnRow { row, seats, zone, section };
-        let drawing: Vec<DrawnRow> = rows.iter().map(|cells| row(cells.map(str::to_owned))).collect();
-        let draft = drawn::draw(&drawing).expect("the rows are well formed");
-        HallDesign { name: name.to_owned(), draft, drawing, ..HallDesign::default() }
-    };
-    let theatre = [
-        ["1-2", "1-20", "Comfort", "Stalls"],
-        ["3-9", "1-5 _ 6-21 _ 22-26", "Standard", ""],
-        ["1-3", "1-12 _ _ 13-24", "Standard", "Balcony"],
+    let aisle = rows("", "_", "");
+    let theatre = vec![
+        DrawnRow { section: "Stalls".to_owned(), ..rows("1-2", "1-20", "Comfort") },
+        rows("3-9", "1-5 _ 6-21 _ 22-26", "Standard"),
+        DrawnRow { section: "Balcony".to_owned(), ..rows("1-3", "1-12 _ _ 13-24", "Standard") },
     ];
+    let gallery = StandingZone { zone: "Gallery".to_owned(), places: 40 };
     vec![
-        hall(
-            "Red",
-            &[["1-7", "1-4 _ 5-16 _ 17-20", "Standard", ""], ["", "_", "", ""], ["8-10", "1-18", "Comfort", ""]],
-        ),
-        hall("Blue", &[["1-6", "1-14", "Standard", ""], ["7", "1-2 _ 3-4 _ 5-6 _ 7-8", "Comfort", ""]]),
-        hall("Studio", &[["1-5", "1-10", "Standard", ""]]),
-        HallDesign {
-            standing: vec![StandingZone { zone: "Gallery".to_owned(), places: 40 }],
-            ..hall("Theatre", &theatre)
-        },
+        hall("Red", vec![rows("1-7", "1-4 _ 5-16 _ 17-20", "Standard"), aisle, rows("8-10", "1-18", "Comfort")]),
+        hall("Blue", vec![rows("1-6", "1-14", "Standard"), rows("7", "1-2 _ 3-4 _ 5-6 _ 7-8", "Comfort")]),
+        hall("Studio", vec![rows("1-5", "1-10", "Standard")]),
+        HallDesign { standing: vec![gallery], ..hall("Theatre", theatre) },
     ]
 }
 
 pub fn setup() -> VenueSetup {
-    let show = |(name, minutes, age, hall): (&str, u32, u8, u16)| Show {
-        name: name.to_owned(),
-        minutes,
-        vat: VatRate::None,
-        tax_class: None,
-        age: Some(age),
-        certificate: if hall < 4 { format!("DEMO-{minutes}") } else { String::new() },
-        rules: if hall < 4 { "" } else { "Theatre" }.to_owned(),
-    };
-    let price = |(scale, zone, tariff, price): (&str, &str, &str, i64)| TicketPrice {
+    let price = |scale: &str, zone: &str, tariff: &str, price: i64| TicketPrice {
         scale: scale.to_owned(),
         zone: zone.to_owned(),
         tariff: tariff.to_owned(),
         price: whole(price),
         least: (tariff == "Group").then_some(10),
     };
-    let prices = [
-        ("Cinema", "", "Adult", 450),
-        ("Cinema", "", "Child", 250),
-        ("Cinema", "", "Group", 300),
-        ("Cinema", "Comfort", "Adult", 700),
-        ("Cinema", "Comfort", "Child", 500),
-        ("Theatre", "", "Adult", 1500),
-        ("Theatre", "Comfort", "Adult", 2500),
-        ("Theatre", "Gallery", "Adult", 400),
+    let prices = vec![
+        price("Cinema", "", "Adult", 450),
+        price("Cinema", "", "Child", 250),
+        price("Cinema", "", "Group", 300),
+        price("Cinema", "Comfort", "Adult", 700),
+        price("Cinema", "Comfort", "Child", 500),
+        price("Theatre", "", "Adult", 1500),
+        price("Theatre", "Comfort", "Adult", 2500),
+        price("Theatre", "Gallery", "Adult", 400),
     ];
-    let rule = |(days, percent)| RefundRule { rules: "Theatre".to_owned(), days, percent };
+
+    let rule = |days, percent| RefundRule { rules: "Theatre".to_owned(), days, percent };
     let sessions = vec!["3 Drama".to_owned(), "2 Ballet".to_owned()];
     VenueSetup {
-        shows: SHOWS.map(show).into(),
-        prices: prices.map(price).into(),
-        refunds: [(10, 100), (5, 50), (3, 30)].map(rule).into(),
+        shows: SHOWS.iter().map(DemoShow::to_show).collect(),
+        prices,
+        refunds: vec![rule(10, 100), rule(5, 50), rule(3, 30)],
         seasons: vec![Season { name: "Five evenings".to_owned(), price: whole(6_000), sessions, zone: String::new() }],
         passes: vec![Pass {
             name: "Studio club".to_owned(),
@@ -115,34 +191,31 @@ pub fn setup() -> VenueSetup {
 /// Plans two weeks. What a visitor has changed in an earlier run stays, and sessions that exist are not planned again.
 pub(super) fn fill(venue: &mut Venue, now: VenueTime) -> Result<(), ValidationError> {
     if venue.halls().is_empty() {
-        halls().into_iter().try_for_each(|design| venue.put_hall(None, design, now).map(drop))?;
+        for design in halls() {
+            venue.put_hall(None, design, now)?;
+        }
         // Doors open early, since the guests come to the gate straight from the till.
         venue.put_setup(VenueSetup { doors_minutes: 180, ..setup() }, now)?;
     }
-    for (day, (at, (show, _, _, hall))) in
-        (0..14).flat_map(|day| SHOWS.into_iter().enumerate().map(move |show| (day, show)))
-    {
-        let midnight = (now.date_naive() + Days::new(day)).and_time(NaiveTime::MIN);
-        // The cinema never closes, so that there are guests at any hour. The theatre's two plays take turns.
-        let (scale, series, minutes): (_, _, Vec<i64>) = match at {
-            0..3 => ("Cinema", "", (0..12).map(|turn| turn * 120 + 40 * at as i64).collect()),
-            _ if (midnight.num_days_from_ce() as usize + at).is_multiple_of(2) => continue,
-            3 => ("Theatre", "Drama", vec![19 * 60]),
-            _ => ("Theatre", "Ballet", vec![19 * 60]),
-        };
-        let is_new =
-            |starts: &_| venue.sessions().all(|(_, session, _)| session.hall != hall || session.starts != *starts);
-        let starts = minutes
-            .into_iter()
-            .map(|minute| midnight + TimeDelta::minutes(minute))
-            .filter(|start| *start > now.naive_local() && is_new(start));
-        let starts = starts.filter(|_| day < 2 || at >= 3).collect();
-        let run =
-            SessionSeries { show: show.to_owned(), hall, scale: scale.to_owned(), series: series.to_owned(), starts };
-        for session in venue.plan(run, now, &Clock::by_hand(now)).unwrap_or_default() {
-            // So that the visitor's till has something to sell when the demonstration stops.
-            venue.mark(session, &(0..4).collect(), &SeatMark::Allotted(crate::GUEST_TILL), "demo", now).ok();
+
+    for days_ahead in 0..DAYS_PLANNED {
+        for show in &SHOWS {
+            let Some(mut series) = show.sessions_on(now.date_naive() + Days::new(days_ahead)) else { continue };
+            if show.is_film() && days_ahead >= FILM_DAYS_PLANNED {
+                series.starts.clear();
+            }
+            plan_new_sessions(venue, series, now);
         }
     }
     Ok(())
+}
+
+fn plan_new_sessions(venue: &mut Venue, mut series: SessionSeries, now: VenueTime) {
+    let is_planned =
+        |start: &_| venue.sessions().any(|(_, session, _)| session.hall == series.hall && session.starts == *start);
+    series.starts.retain(|start| *start > now.naive_local() && !is_planned(start));
+    for session in venue.plan(series, now, &Clock::by_hand(now)).unwrap_or_default() {
+        // The visitor's till must have something to sell when the demonstration stops.
+        venue.mark(session, &(0..4).collect(), &SeatMark::Allotted(crate::GUEST_TILL), "demo", now).ok();
+    }
 }

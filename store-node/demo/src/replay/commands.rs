@@ -1,5 +1,6 @@
 //! Translates operations of a script into commands for a till.
 
+use domain::money::Money;
 use domain::receipt::ReceiptKind;
 use domain::vat::VatRate;
 use messages::v1::document::CashKind;
@@ -9,7 +10,7 @@ use messages::v1::till::{
 };
 
 use super::runner::{OperationError, Runner, refuse};
-use super::script::{ReturnLineAct, ScriptAction};
+use super::script::{ReceiptLineAct, ReturnLineAct, ScriptAction};
 
 impl Runner {
     pub(super) fn command(&self, act: &ScriptAction) -> Result<TillCommand, OperationError> {
@@ -35,17 +36,8 @@ impl Runner {
             }
             ScriptAction::Receipt { lines, tenders, operator, card, kind, of } => TillCommand::Whole(WholeReceipt {
                 kind: kind.unwrap_or(ReceiptKind::Sale),
-                lines: lines
-                    .iter()
-                    .map(|line| WholeLine {
-                        code: line.code.clone(),
-                        name: line.name.clone(),
-                        quantity: line.quantity,
-                        price: line.price,
-                        vat: line.vat,
-                    })
-                    .collect(),
-                tenders: tenders.iter().map(|given| ReceiptTender::new(given.tender, given.amount)).collect(),
+                lines: lines.iter().map(whole_line).collect(),
+                tenders: tenders.iter().map(|paid| ReceiptTender::new(paid.tender, paid.amount)).collect(),
                 of: of.as_deref().map(|of| self.receipt_of(of)).transpose()?,
                 operator: operator.clone(),
                 customer: card.clone(),
@@ -82,9 +74,9 @@ impl Runner {
                 reason: reason.clone(),
             },
             ScriptAction::XReport {} => TillCommand::ReportX,
-            ScriptAction::Count { counted } => TillCommand::Count { counted: sum(counted)? },
+            ScriptAction::Count { counted } => TillCommand::Count { counted: counted_cash(counted)? },
             ScriptAction::CloseShift { counted } => {
-                TillCommand::CloseShift { counted: counted.as_ref().map(sum).transpose()? }
+                TillCommand::CloseShift { counted: counted.as_ref().map(counted_cash).transpose()? }
             }
             ScriptAction::SignOn { operator, pin } => {
                 TillCommand::SignOn { operator: operator.clone(), pin: pin.clone() }
@@ -113,17 +105,7 @@ impl Runner {
             ScriptAction::Repeat {} => TillCommand::RepeatLast,
             ScriptAction::PriceCheck { data } => TillCommand::CheckPrice { data: data.clone() },
             ScriptAction::Discount { line, percent, amount, reason } => {
-                let by = match (percent, amount) {
-                    (Some(percent), None) => match VatRate::hundredths(*percent) {
-                        Some(hundredths) => DiscountBy::Percent { hundredths },
-                        None => {
-                            return Err(refuse("bad_discount", "a discount is a percentage with at most two decimals"));
-                        }
-                    },
-                    (None, Some(amount)) => DiscountBy::Amount(*amount),
-                    _ => return Err(refuse("bad_discount", "\"discount\" needs percent or amount")),
-                };
-                TillCommand::Discount { line: *line, by, reason: reason.clone() }
+                TillCommand::Discount { line: *line, by: discount_by(*percent, *amount)?, reason: reason.clone() }
             }
             ScriptAction::Price { line, price, reason } => {
                 TillCommand::ChangePrice { line: *line, price: *price, reason: reason.clone() }
@@ -150,10 +132,31 @@ impl Runner {
     }
 }
 
+fn whole_line(line: &ReceiptLineAct) -> WholeLine {
+    WholeLine {
+        code: line.code.clone(),
+        name: line.name.clone(),
+        quantity: line.quantity,
+        price: line.price,
+        vat: line.vat,
+    }
+}
+
+fn discount_by(percent: Option<VatRate>, amount: Option<Money>) -> Result<DiscountBy, OperationError> {
+    match (percent, amount) {
+        (Some(percent), None) => match percent.hundredths() {
+            Some(hundredths) => Ok(DiscountBy::Percent { hundredths }),
+            None => Err(refuse("bad_discount", "a discount is a percentage with at most two decimals")),
+        },
+        (None, Some(amount)) => Ok(DiscountBy::Amount(amount)),
+        _ => Err(refuse("bad_discount", "\"discount\" needs percent or amount")),
+    }
+}
+
 fn returned(lines: &[ReturnLineAct]) -> Vec<ReturnLine> {
     lines.iter().map(|line| ReturnLine { line: line.line, quantity: line.quantity }).collect()
 }
 
-fn sum(counted: &super::script::ScriptCount) -> Result<CountedCash, OperationError> {
+fn counted_cash(counted: &super::script::ScriptCount) -> Result<CountedCash, OperationError> {
     counted.counted().map_err(|error| refuse("bad_count", error.to_string()))
 }

@@ -4,17 +4,15 @@ use serde_json::{Map, Value};
 
 /// The expectations that `result` does not meet, each with the actual value. Keys are dotted paths.
 pub fn unmet(expect: &Map<String, Value>, result: &Value) -> Vec<String> {
-    let differs = |(path, wanted): (&String, &Value)| {
-        let found = find(result, path);
-        let same = match (wanted, found) {
-            (Value::Null, None) => true,
-            (wanted, Some(found)) => wanted == found,
-            (_, None) => false,
-        };
-        let shown = found.map_or_else(|| "nothing".to_owned(), Value::to_string);
-        (!same).then(|| format!("{path} is {shown}, expected {wanted}"))
-    };
-    expect.iter().filter_map(differs).collect()
+    let mut differences = Vec::new();
+    for (path, wanted) in expect {
+        match find(result, path) {
+            Some(found) if found != wanted => differences.push(format!("{path} is {found}, expected {wanted}")),
+            None if !wanted.is_null() => differences.push(format!("{path} is nothing, expected {wanted}")),
+            _ => {}
+        }
+    }
+    differences
 }
 
 fn find<'a>(value: &'a Value, path: &str) -> Option<&'a Value> {

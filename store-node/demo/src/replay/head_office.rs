@@ -29,18 +29,20 @@ impl TryFrom<Map<String, Value>> for ItemAct {
         let mut known: Vec<&str> = FIELDS.iter().map(|field| field.name).collect();
         // Keep its position in the error message stable.
         known.insert(11, "deleted");
-        if let Some(strange) = fields.keys().find(|name| !known.contains(&name.as_str())) {
+        if let Some(unknown) = fields.keys().find(|name| !known.contains(&name.as_str())) {
             let known = known.join("`, `");
-            return Err(serde_json::Error::custom(format!("unknown field `{strange}`, expected one of `{known}`")));
+            return Err(serde_json::Error::custom(format!("unknown field `{unknown}`, expected one of `{known}`")));
         }
+
         let deleted = fields.remove("deleted").map(serde_json::from_value).transpose()?.unwrap_or_default();
         let is_missing = |fields: &Map<String, Value>, name| fields.get(name).is_none_or(Value::is_null);
         let is_taxed = !is_missing(&fields, "vat") || !is_missing(&fields, "tax_class");
         let is_priced = is_taxed && !is_missing(&fields, "price");
+
         let code = fields.get("code").cloned().unwrap_or_else(|| "".into());
-        for (name, otherwise) in [("name", code), ("price", "0".into()), ("vat", "none".into())] {
+        for (name, default) in [("name", code), ("price", "0".into()), ("vat", "none".into())] {
             if is_missing(&fields, name) {
-                fields.insert(name.to_owned(), otherwise);
+                fields.insert(name.to_owned(), default);
             }
         }
         Ok(ItemAct { item: serde_json::from_value(Value::Object(fields))?, deleted, is_priced })
@@ -71,7 +73,7 @@ pub struct OpeningBalances {
 }
 
 impl Runner {
-    /// None: the operation is not for the head office.
+    /// Returns `None` if the operation is not for the head office.
     pub(super) async fn head_office(
         &mut self,
         act: &ScriptAction,

@@ -30,22 +30,21 @@ pub struct BadDenomination(NotMoney);
 impl ScriptCount {
     /// The total that was counted.
     pub fn counted(&self) -> Result<till::CountedCash, BadDenomination> {
-        match self {
-            ScriptCount::Amount(amount) => Ok(till::CountedCash::from(*amount)),
-            ScriptCount::Pieces(pieces) => {
-                let piece = |(worth, count): (&String, &u32)| {
-                    let worth: Money = worth.parse().map_err(BadDenomination)?;
-                    Ok(DenominationCount { worth, count: *count })
-                };
-                let pieces = pieces.iter().map(piece).collect::<Result<Vec<_>, BadDenomination>>()?;
-                let worth = |pieces: &DenominationCount| {
-                    let count = Quantity::from_thousandths(i64::from(pieces.count) * 1000);
-                    domain::rounding::line_amount(pieces.worth, count)
-                };
-                Ok(till::CountedCash { amount: pieces.iter().map(worth).sum(), pieces })
-            }
+        let counts = match self {
+            ScriptCount::Amount(amount) => return Ok(till::CountedCash::from(*amount)),
+            ScriptCount::Pieces(counts) => counts,
+        };
+        let mut pieces = Vec::new();
+        for (worth, count) in counts {
+            pieces.push(DenominationCount { worth: worth.parse().map_err(BadDenomination)?, count: *count });
         }
+        Ok(till::CountedCash { amount: pieces.iter().map(total_worth).sum(), pieces })
     }
+}
+
+fn total_worth(pieces: &DenominationCount) -> Money {
+    let count = Quantity::from_thousandths(i64::from(pieces.count) * 1000);
+    domain::rounding::line_amount(pieces.worth, count)
 }
 
 /// A node, as named in scripts.

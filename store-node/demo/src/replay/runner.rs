@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use cashier::keyboard::{KeyOutcome, Keyboard};
 use domain::ids::{OperatorNumber, ReceiptId, StoreId, TillId};
-use messages::v1::till::{TillCommand, TillError, TillReply};
+use messages::v1::till::{PromptAnswer, TillCommand, TillError, TillReply};
 use serde_json::{Map, Value, json};
 
 use super::expect::{expects_refusal, unmet};
@@ -121,13 +121,14 @@ impl Runner {
             let mut result = Value::Object(result);
             summary.operations += 1;
             if !operation.expect.is_empty() {
-                let differs = unmet(&operation.expect, &result);
-                result["met"] = json!(differs.is_empty());
-                if !differs.is_empty() {
+                let differences = unmet(&operation.expect, &result);
+                result["met"] = json!(differences.is_empty());
+                if !differences.is_empty() {
                     summary.unmet += 1;
-                    result["unmet"] = json!(differs);
+                    result["unmet"] = json!(differences);
                 }
             }
+
             if refused && !expects_refusal(&operation.expect) {
                 summary.refused += 1;
             }
@@ -135,6 +136,7 @@ impl Runner {
             out.write_all(b"\n").map_err(|error| failed(error.into()))?;
             done(usize::try_from(summary.operations).unwrap_or(usize::MAX));
         }
+
         let last = operations.last().map_or(0, |operation| operation.n);
         let settled = self.chain.settle(SETTLE_DEADLINE).await;
         settled.map_err(|error| NodeFailed { n: last, name: "settle".to_owned(), error })?;
@@ -148,6 +150,7 @@ impl Runner {
             self.chain.wait_until(operation.at).await;
         }
         self.chain.set_time(operation.store.as_ref(), operation.at);
+
         let mut result = Map::new();
         result.insert("n".to_owned(), json!(operation.n));
         if let Some(id) = &operation.id {
@@ -179,7 +182,7 @@ impl Runner {
                 self.crash(operation, *node, when.as_deref()).await.map(|()| Map::new())
             }
             ScriptAction::Device { device, fault } => {
-                let (store, till) = self.place(operation).await?;
+                let (store, till) = self.prepare_till(operation).await?;
                 self.chain
                     .set_fault(&store, till, device, fault)
                     .map_err(|error| refuse("bad_fault", error.to_string()))?;
@@ -195,40 +198,39 @@ impl Runner {
                 Ok(Map::from_iter([("rows".to_owned(), rows)]))
             }
             ScriptAction::Keys { text } => self.keys(operation, text).await,
-            _ => {
-                let (store, till) = self.place(operation).await?;
-                let command = match &operation.act {
-                    ScriptAction::Recall { name: Some(name) } => self.recall(&store, till, name).await?,
-                    act => self.command(act)?,
-                };
-                let identifies = matches!(command, TillCommand::Customer { .. });
-                let reply = match self.ask(&store, till, command).await {
-                    // A script states its times itself.
-                    Err(OperationError::Refused { code, .. }) if code == "asks_clock" => {
-                        self.ask(&store, till, TillCommand::Answer(messages::v1::till::PromptAnswer::ClockAccepted))
-                            .await?
-                    }
-                    Err(OperationError::Refused { code, .. })
-                        if code == ASKS_APPROVAL && operation.approver.is_some() =>
-                    {
-                        self.approve(&store, till, operation).await?
-                    }
-                    other => other?,
-                };
-                if identifies {
-                    self.customer_answered(&store, till).await?;
-                }
-                Ok(self.fields(operation, reply))
-            }
+            _ => self.till_operation(operation).await,
         }
     }
 
+    async fn till_operation(&mut self, operation: &ScriptOperation) -> Result<Map<String, Value>, OperationError> {
+        let (store, till) = self.prepare_till(operation).await?;
+        let command = match &operation.act {
+            ScriptAction::Recall { name: Some(name) } => self.recall(&store, till, name).await?,
+            act => self.command(act)?,
+        };
+        let identifies = matches!(command, TillCommand::Customer { .. });
+        let reply = match self.ask(&store, till, command).await {
+            // A script states its times itself.
+            Err(OperationError::Refused { code, .. }) if code == "asks_clock" => {
+                self.ask(&store, till, TillCommand::Answer(PromptAnswer::ClockAccepted)).await?
+            }
+            Err(OperationError::Refused { code, .. }) if code == ASKS_APPROVAL && operation.approver.is_some() => {
+                self.approve(&store, till, operation).await?
+            }
+            other => other?,
+        };
+        if identifies {
+            self.wait_for_customer(&store, till).await?;
+        }
+        Ok(self.fields(operation, reply))
+    }
+
     /// The till of an operation. It is started on first use and, if connected, has the current catalogue.
-    async fn place(&mut self, operation: &ScriptOperation) -> Result<(StoreId, TillId), OperationError> {
+    async fn prepare_till(&mut self, operation: &ScriptOperation) -> Result<(StoreId, TillId), OperationError> {
         let store = operation.store.clone().ok_or_else(|| refuse("no_store", "the operation names no store"))?;
         let till = operation.till.unwrap_or(TillId(1));
-        let new = self.chain.ensure_till(&store, till).await?;
-        if self.catalogue_changed || new {
+        let is_new = self.chain.ensure_till(&store, till).await?;
+        if self.catalogue_changed || is_new {
             self.chain.settle_catalogue(&store, till, SETTLE_DEADLINE).await?;
             self.catalogue_changed = false;
         }
@@ -241,7 +243,7 @@ impl Runner {
         between: [ScriptNode; 2],
         up: bool,
     ) -> Result<(), OperationError> {
-        let (store, till) = self.place(operation).await?;
+        let (store, till) = self.prepare_till(operation).await?;
         match between {
             [ScriptNode::Till, ScriptNode::Store] | [ScriptNode::Store, ScriptNode::Till] => {
                 self.chain.set_till_link(&store, till, up).await?
@@ -263,15 +265,15 @@ impl Runner {
         match (node, when) {
             (ScriptNode::Hq, None) => self.chain.crash_hq().await?,
             (ScriptNode::Store, None) => {
-                let (store, _) = self.place(operation).await?;
+                let (store, _) = self.prepare_till(operation).await?;
                 self.chain.crash_store(&store).await?;
             }
             (ScriptNode::Till, None) => {
-                let (store, till) = self.place(operation).await?;
+                let (store, till) = self.prepare_till(operation).await?;
                 self.chain.crash_till(&store, till).await?;
             }
             (ScriptNode::Till, Some(step)) => {
-                let (store, till) = self.place(operation).await?;
+                let (store, till) = self.prepare_till(operation).await?;
                 self.chain
                     .crash_till_at(&store, till, step)
                     .map_err(|error| refuse("no_such_step", error.to_string()))?;
@@ -284,19 +286,20 @@ impl Runner {
     }
 
     async fn keys(&mut self, operation: &ScriptOperation, text: &str) -> Result<Map<String, Value>, OperationError> {
-        let (store, till) = self.place(operation).await?;
+        let (store, till) = self.prepare_till(operation).await?;
         let keys = tui::key_names::parse(text).map_err(|error| refuse("bad_keys", error.to_string()))?;
         let mut keyboard = self.keyboards.remove(&(store.clone(), till)).unwrap_or_default();
         let view = self.chain.view(&store, till).await?;
+
         let chain = &self.chain;
         let failed = std::cell::RefCell::new(None);
         let outcomes = keyboard
             .press(view.clone(), keys, async |command| {
-                let asked = async {
+                let request = async {
                     let answer = chain.ask(&store, till, OPERATION_DEADLINE, command).await?;
                     anyhow::Ok((answer, chain.view(&store, till).await?))
                 };
-                asked.await.unwrap_or_else(|error| {
+                request.await.unwrap_or_else(|error| {
                     *failed.borrow_mut() = Some(error);
                     (Err(TillError::NotStored { reason: "the till does not answer".to_owned() }), view.clone())
                 })
@@ -306,6 +309,7 @@ impl Runner {
             return Err(error.into());
         }
         self.keyboards.insert((store, till), keyboard);
+
         let mut last = TillReply::default();
         for outcome in outcomes {
             match outcome {
@@ -319,7 +323,7 @@ impl Runner {
 
     /// A cashier who has scanned a card looks at the screen before continuing: wait until the store has identified the
     /// customer, or until it is clear that nobody answers.
-    async fn customer_answered(&self, store: &StoreId, till: TillId) -> Result<(), OperationError> {
+    async fn wait_for_customer(&self, store: &StoreId, till: TillId) -> Result<(), OperationError> {
         let begun = std::time::Instant::now();
         while begun.elapsed() < CUSTOMER_DEADLINE {
             let view = self.chain.view(store, till).await?;
@@ -373,6 +377,7 @@ impl Runner {
                 Err(error) if !self.chain.is_dead(store, till) => return Err(error.into()),
                 Err(_) => {}
             }
+
             self.chain.revive_till(store, till).await?;
             let closes = matches!(
                 command,
@@ -381,7 +386,8 @@ impl Runner {
                     | TillCommand::Return { .. }
                     | TillCommand::Recall { .. }
             );
-            if let Some(before) = before.filter(|_| closes)
+            if closes
+                && let Some(before) = before
                 && let Some(receipt) = self.chain.closed_receipt(store, till, before).await?
             {
                 let change = Some(receipt.change);
@@ -409,18 +415,19 @@ impl Runner {
         if let (Some(id), Some(receipt)) = (&operation.id, &reply.receipt) {
             self.closed_by_id.insert(id.clone(), receipt.uid);
         }
-        let documents = [("receipt", &reply.receipt), ("returned", &reply.returned)]
-            .map(|(name, receipt)| (name.to_owned(), receipt.as_deref().map_or(Value::Null, shown)));
+        let receipt = reply.receipt.as_deref().map_or(Value::Null, receipt_json);
+        let returned = reply.returned.as_deref().map_or(Value::Null, receipt_json);
         let rest = TillReply { receipt: None, returned: None, receipts: None, ..reply };
         let Value::Object(mut fields) = json!(rest) else { return Map::new() };
-        fields.extend(documents);
+        fields.insert("receipt".to_owned(), receipt);
+        fields.insert("returned".to_owned(), returned);
         fields.retain(|name, value| !value.is_null() && (name != "notes" || *value != json!([])));
         fields
     }
 }
 
 /// A receipt as shown in results: always with points, and with no more decimals than points have.
-fn shown(receipt: &messages::v1::receipt::Receipt) -> Value {
+fn receipt_json(receipt: &messages::v1::receipt::Receipt) -> Value {
     let mut value = json!(receipt);
     let points = receipt.points.as_deref().cloned().unwrap_or_default();
     let text = |points: domain::money::Money| {

@@ -349,6 +349,7 @@ impl<R: BufRead> ScriptReader<R> {
             Some(Value::String(name)) => name.clone(),
             _ => return Err(self.refuse("the field \"do\" is missing")),
         };
+
         if let Some(store) = self.field::<StoreId>(&mut fields, "store")? {
             if self.store.as_ref() != Some(&store) {
                 self.till = Some(TillId(1));
@@ -361,6 +362,7 @@ impl<R: BufRead> ScriptReader<R> {
         let at = self.field::<String>(&mut fields, "at")?;
         let at = self.time(at)?;
         self.at = Some(at);
+
         let is_numbered =
             fields.get("id").is_some_and(Value::is_number) && ["promotion", "prices"].contains(&name.as_str());
         let id = if is_numbered { None } else { self.field::<String>(&mut fields, "id")? };
@@ -373,6 +375,7 @@ impl<R: BufRead> ScriptReader<R> {
         if let ScriptAction::Count { counted } | ScriptAction::CloseShift { counted: Some(counted) } = &act {
             counted.counted().map_err(|error| self.refuse(error.to_string()))?;
         }
+
         let operation = ScriptOperation {
             n: self.n,
             id,
@@ -408,12 +411,13 @@ impl<R: BufRead> ScriptReader<R> {
             let first = DateTime::<FixedOffset>::default();
             return Ok(self.at.map_or(first, |before| before + Duration::seconds(1)));
         };
+        if let Ok(at) = text.parse() {
+            return Ok(at);
+        }
         let offset = self.at.map_or(FixedOffset::east_opt(0).expect("zero is an offset"), |before| *before.offset());
-        let at: Result<DateTime<FixedOffset>, ()> = text.parse().or_else(|_| {
-            let local = TIME_FORMS.iter().find_map(|form| NaiveDateTime::parse_from_str(&text, form).ok());
-            local.and_then(|local| local.and_local_timezone(offset).single()).ok_or(())
-        });
-        at.map_err(|()| self.refuse(format!("\"at\": \"{text}\" is not a time like 2026-01-31T09:05:00")))
+        let local = TIME_FORMS.iter().find_map(|form| NaiveDateTime::parse_from_str(&text, form).ok());
+        let at = local.and_then(|local| local.and_local_timezone(offset).single());
+        at.ok_or_else(|| self.refuse(format!("\"at\": \"{text}\" is not a time like 2026-01-31T09:05:00")))
     }
 }
 
@@ -432,7 +436,8 @@ impl ScriptOperation {
                 | ScriptAction::Settings { .. }
                 | ScriptAction::Settle {}
                 | ScriptAction::Report { .. }
-        ) && !matches!(self.act, ScriptAction::Crash { node: ScriptNode::Hq, .. })
+                | ScriptAction::Crash { node: ScriptNode::Hq, .. }
+        )
     }
 }
 
@@ -454,14 +459,12 @@ impl<R: BufRead> Iterator for ScriptReader<R> {
             }
             let Ok(text) = std::str::from_utf8(&line) else {
                 let encoding = sheets::text::likely_encoding(&line);
-                return Some(Err(
-                    self.refuse(format!("not UTF-8 (it looks like {encoding}): save the script as UTF-8"))
-                ));
+                let reason = format!("not UTF-8 (it looks like {encoding}): save the script as UTF-8");
+                return Some(Err(self.refuse(reason)));
             };
             let text = text.trim_start_matches('\u{feff}').trim();
             if !text.is_empty() {
-                let text = text.to_owned();
-                return Some(self.parse(&text));
+                return Some(self.parse(text));
             }
         }
     }
@@ -482,12 +485,13 @@ fn not_json(line: &str, error: &serde_json::Error) -> String {
 
 /// Read a whole script, so that nothing runs if it is malformed. A name ending in `.zst` is decompressed.
 pub fn read(file: &Path) -> Result<Vec<ScriptOperation>, ScriptError> {
-    let cannot = |error: std::io::Error| ScriptError { file: file.to_owned(), line: None, reason: error.to_string() };
-    let open = std::fs::File::open(file).map_err(cannot)?;
+    let unreadable =
+        |error: std::io::Error| ScriptError { file: file.to_owned(), line: None, reason: error.to_string() };
+    let input = std::fs::File::open(file).map_err(unreadable)?;
     if file.extension().is_some_and(|extension| extension == "zst") {
-        let unpacked = zstd::Decoder::new(open).map_err(cannot)?;
-        ScriptReader::new(file, sheets::text::stream(unpacked).map_err(cannot)?).collect()
+        let unpacked = zstd::Decoder::new(input).map_err(unreadable)?;
+        ScriptReader::new(file, sheets::text::stream(unpacked).map_err(unreadable)?).collect()
     } else {
-        ScriptReader::new(file, sheets::text::stream(open).map_err(cannot)?).collect()
+        ScriptReader::new(file, sheets::text::stream(input).map_err(unreadable)?).collect()
     }
 }

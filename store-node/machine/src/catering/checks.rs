@@ -19,7 +19,7 @@ use web::texts::Language;
 
 /// The till that opened the order stores a claim within a second, if it is there at all.
 const PIN_TRIES_MAX: u32 = 12;
-const PIN_AGAIN_AFTER: Duration = Duration::from_millis(250);
+const PIN_RETRY_DELAY: Duration = Duration::from_millis(250);
 /// A desk that waits for a silent server must not hold up a sale; the till asks again in a few seconds.
 const HOLDS_TIMEOUT: Duration = Duration::from_millis(250);
 
@@ -33,7 +33,7 @@ fn refused(code: &str, text: String) -> TillError {
 }
 
 impl ChecksParticipant {
-    fn told<T>(&self, answer: Result<Result<T, OrderError>, SendError>) -> Result<T, TillError> {
+    fn till_result<T>(&self, answer: Result<Result<T, OrderError>, SendError>) -> Result<T, TillError> {
         let answer = answer.unwrap_or(Err(OrderError::NoAnswer));
         answer.map_err(|refusal| refused(refusal.code(), refusal.message(&restaurant::localizer(self.language))))
     }
@@ -44,11 +44,13 @@ impl ChecksParticipant {
             let refusal = domain::sale_error::SaleError::ReceiptOpen;
             return Err(refused(refusal.code(), refusal.to_string()));
         }
-        let (check, part) =
-            self.told(self.desk.reference().ask(ClaimCheck { check, receipt: till_state.uid() }).await)?;
-        let rows =
-            bill::parts(&check, &restaurant::localizer(self.language), till_state.has_promotions()).swap_remove(part);
-        let menu = self.told(self.desk.reference().ask(CurrentMenu).await.map(Ok))?;
+
+        let claimed = self.desk.reference().ask(ClaimCheck { check, receipt: till_state.uid() }).await;
+        let (check, part) = self.till_result(claimed)?;
+        let l10n = restaurant::localizer(self.language);
+        let rows = bill::parts(&check, &l10n, till_state.has_promotions()).swap_remove(part);
+        let menu = self.till_result(self.desk.reference().ask(CurrentMenu).await.map(Ok))?;
+
         let lines = rows.iter().map(|row| till_state.with_taxes(row.line(), row.tax_class(&menu)));
         let mut records = till_state.adding(lines.collect::<Result<_, _>>()?)?;
         let claim = Claim { kind: ClaimKind::Check, key: check.id.to_string(), amount: Some(bill::total(&rows)) };
@@ -60,21 +62,21 @@ impl ChecksParticipant {
         let desk = self.desk.reference();
         for _ in 1..PIN_TRIES_MAX {
             match desk.ask(PinClaim(receipt)).await {
-                Ok(Err(OrderError::TillAway(_))) => tokio::time::sleep(PIN_AGAIN_AFTER).await,
-                answer => return self.told(answer),
+                Ok(Err(OrderError::TillAway(_))) => tokio::time::sleep(PIN_RETRY_DELAY).await,
+                answer => return self.till_result(answer),
             }
         }
-        self.told(desk.ask(PinClaim(receipt)).await)
+        self.till_result(desk.ask(PinClaim(receipt)).await)
     }
 
-    async fn answer(&self, moment: ReceiptHook<'_>, till_state: &TillState) -> Result<Vec<JournalRecord>, TillError> {
+    async fn answer(&self, hook: ReceiptHook<'_>, till_state: &TillState) -> Result<Vec<JournalRecord>, TillError> {
         let has_check = |receipt: &OpenReceipt| receipt.claims().all().any(|(claim, _)| claim.kind == ClaimKind::Check);
-        let end = match moment {
+        let end = match hook {
             ReceiptHook::Scanned(code) => match bill::read_code(code) {
                 Some(check) => return self.claim(check, till_state).await,
                 None => return Ok(Vec::new()),
             },
-            // Before the money, not at `Pinned`: a till that has lost its claim must still be able to refuse.
+            // `Pinned` comes after the money, too late: a till that has lost its claim must still be able to refuse.
             ReceiptHook::Paying if till_state.receipt().is_some_and(has_check) => {
                 return self.pin(till_state.uid()).await.map(|()| Vec::new());
             }
@@ -85,13 +87,13 @@ impl ChecksParticipant {
                 return Ok(Vec::new());
             }
         };
-        self.told(self.desk.reference().ask(end).await).map(|()| Vec::new())
+        self.till_result(self.desk.reference().ask(end).await).map(|()| Vec::new())
     }
 }
 
 impl Participant for ChecksParticipant {
-    fn at<'a>(&'a mut self, moment: ReceiptHook<'a>, till_state: &'a TillState) -> HookResult<'a> {
-        self.answer(moment, till_state).boxed_local()
+    fn at<'a>(&'a mut self, hook: ReceiptHook<'a>, till_state: &'a TillState) -> HookResult<'a> {
+        self.answer(hook, till_state).boxed_local()
     }
 
     fn holds(&mut self) -> LocalBoxFuture<'_, Vec<ReceiptId>> {

@@ -27,11 +27,11 @@ const LIMITS: BodyLimits = BodyLimits { json_bytes_max: BODY_BYTES_MAX, form_byt
 pub struct PrintNode {
     pub node: Node,
     pub address: SocketAddr,
-    /// Of "admin", if it was made up just now.
+    /// The password of "admin", if this start has made it.
     pub first_password: Option<String>,
 }
 
-/// Apart from the store server's own queue, should the two share a data folder.
+/// The file is apart from the store server's own queue, in case the two share a data folder.
 pub fn file(data: &Path, store: &StoreId) -> PathBuf {
     nodes::store_folder(data, store).join("print-server").join(print::FILE)
 }

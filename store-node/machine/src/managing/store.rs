@@ -29,13 +29,18 @@ const FIGURES_INTERVAL: Duration = Duration::from_secs(15);
 const RESTAURANT_SALES: [&dyn Report<DatabaseConnection>; 3] = [&DishesReport, &BY_WAITER, &BY_HOUR];
 const TICKET_SALES: [&dyn Report<DatabaseConnection>; 2] = [&BY_SESSION, &BY_TARIFF];
 
+struct CachedFigures {
+    read_at: Instant,
+    figures: Vec<NodeFigure>,
+}
+
 struct LocalStore {
     link: ActorRef<Status>,
     shop: watch::Receiver<Arc<ShopNow>>,
     clock: Clock,
     orders: Option<DatabaseConnection>,
     tickets: Option<DatabaseConnection>,
-    figures: Mutex<Option<(Instant, Vec<NodeFigure>)>>,
+    figures: Mutex<Option<CachedFigures>>,
     joining: Option<JoinSettings>,
 }
 
@@ -60,7 +65,7 @@ pub(crate) fn fleet(context: &mut NodeContext, deps: &StoreDeps, links: &Downlin
     fleet::register(context, deps.fleet.get().context("the fleet must listen before the links start")?, links)
 }
 
-/// In whole units.
+/// Returns the total of a column in whole units.
 fn total(table: &ReportTable, column: &str) -> i64 {
     match table.column(column).and_then(|at| table.totals().swap_remove(at)) {
         Some(ReportCell::Count(count)) => count,
@@ -86,18 +91,25 @@ impl LocalStore {
     }
 
     async fn figures(&self) -> Result<Vec<NodeFigure>, ReportError> {
-        let mut known = self.figures.lock().await;
-        if let Some((_, figures)) = known.as_ref().filter(|(at, _)| at.elapsed() < FIGURES_INTERVAL) {
-            return Ok(figures.clone());
+        let mut cache = self.figures.lock().await;
+        if let Some(cached) = cache.as_ref()
+            && cached.read_at.elapsed() < FIGURES_INTERVAL
+        {
+            return Ok(cached.figures.clone());
         }
+
         let day = self.clock.now().date_naive();
-        let both = self.counts(day).await?.into_iter().zip(self.counts(day - Days::new(7)).await?);
-        let figures =
-            both.map(|((name, today), (_, week_ago))| NodeFigure { name: name.to_owned(), day, today, week_ago });
-        Ok(known.insert((Instant::now(), figures.collect())).1.clone())
+        let counts_today = self.counts(day).await?;
+        let counts_week_ago = self.counts(day - Days::new(7)).await?;
+        let mut figures = Vec::new();
+        for ((name, today), (_, week_ago)) in counts_today.into_iter().zip(counts_week_ago) {
+            figures.push(NodeFigure { name: name.to_owned(), day, today, week_ago });
+        }
+        *cache = Some(CachedFigures { read_at: Instant::now(), figures: figures.clone() });
+        Ok(figures)
     }
 
-    async fn sales(&self, language: Language, [from, to]: [NaiveDate; 2]) -> Result<Vec<Grid>, ReportError> {
+    async fn sales(&self, language: Language, from: NaiveDate, to: NaiveDate) -> Result<Vec<Grid>, ReportError> {
         let period = ReportArguments::between(from, to);
         let mut grids = Vec::new();
         if let Some(orders) = &self.orders {
@@ -135,8 +147,8 @@ impl fleet::LocalNode for LocalStore {
     fn act<'a>(&'a self, act: &'a NodeAction, _: &'a str) -> BoxFuture<'a, Option<NodeOrderResult>> {
         Box::pin(async move {
             match act {
-                NodeAction::Sales { language, days } => {
-                    Some(self.sales(*language, *days).await.map_err(OrderRejection::failed))
+                NodeAction::Sales { language, days: [from, to] } => {
+                    Some(self.sales(*language, *from, *to).await.map_err(OrderRejection::failed))
                 }
                 NodeAction::InviteTill(invitation) => {
                     Some(self.joining.as_ref()?.invite(invitation).await.map(|()| Vec::new()))

@@ -15,6 +15,7 @@ use link::uplink::Status;
 use messages::v1::view::TillView;
 use runtime::reference::ActorRef;
 use sea_orm::DbErr;
+use serde_json::Value;
 use till::{JournalRecord, RemoteOrder, records};
 use tokio::sync::watch;
 use tokio::time::Instant;
@@ -29,53 +30,55 @@ const DEVICES_TIMEOUT: Duration = Duration::from_secs(10);
 const MESSAGE_SHOWN_FOR: Duration = Duration::from_secs(600);
 
 /// A message for the cashier, and until when it is shown.
-pub(crate) type CashierMessage = Option<(String, Instant)>;
+pub(crate) struct CashierMessage {
+    pub(crate) text: String,
+    pub(crate) until: Instant,
+}
 
 pub(crate) struct LocalTill {
     pub(crate) link: ActorRef<Status>,
     pub(crate) orders: ActorRef<RemoteOrder>,
     pub(crate) views: watch::Receiver<Arc<TillView>>,
-    pub(crate) message: watch::Sender<CashierMessage>,
+    pub(crate) message: watch::Sender<Option<CashierMessage>>,
     pub(crate) database: Database,
     pub(crate) follower: Option<RecordFollower>,
 }
 
 fn facts(view: &TillView) -> TillFacts {
     let reason = view.fiscal.reason.as_ref();
+    let has_open_receipt = !view.lines.is_empty() && view.closed.is_none();
     TillFacts {
         mode: view.mode,
         cashier: view.operator.clone(),
         shift: view.shift,
         is_shift_expired: view.shift_expired,
-        receipt: (!view.lines.is_empty() && view.closed.is_none()).then_some((
-            view.sequence,
-            view.lines.len(),
-            view.total,
-        )),
+        receipt: has_open_receipt.then_some((view.sequence, view.lines.len(), view.total)),
         device_fault: (!view.fiscal.works).then(|| reason.map(ToString::to_string).unwrap_or_default()),
         has_fiscal_device: reason.is_none_or(|reason| reason.kind != ReasonKind::NoneHere),
         message: view.message.clone(),
     }
 }
 
-fn listed(
+fn journal_grid(
     title: &str,
     entries: Result<Vec<JournalEntry>, DbErr>,
-    say: fn(&JournalRecord) -> String,
+    describe: fn(&JournalRecord) -> String,
 ) -> NodeOrderResult {
-    let row = |entry: JournalEntry| {
-        let record = records::record(&entry);
-        // The journal has this step also for a receipt that went to no fiscal device.
-        let has_no_document = matches!(record, Ok(JournalRecord::Receipt(ReceiptEvent::Fiscalised { sign: None })));
-        let step = if has_no_document { "receipt_completed".to_owned() } else { entry.kind.to_string() };
-        let mut details = record.map_or_else(|error| error.to_string(), |record| say(&record));
-        if details.len() > DETAILS_BYTES_MAX {
-            details.replace_range(details.floor_char_boundary(DETAILS_BYTES_MAX).., "…");
-        }
-        [entry.sequence.to_string(), entry.at_ms.to_string(), step, details]
-    };
+    let entries = entries.map_err(OrderRejection::failed)?;
     let columns = [("entry", Number), ("at", Time), ("step", Word), ("details", Text)];
-    Ok(vec![Grid::new(title, columns, entries.map_err(OrderRejection::failed)?.into_iter().map(row))])
+    Ok(vec![Grid::new(title, columns, entries.iter().map(|entry| journal_row(entry, describe)))])
+}
+
+fn journal_row(entry: &JournalEntry, describe: fn(&JournalRecord) -> String) -> [String; 4] {
+    let record = records::record(entry);
+    // The journal has this step also for a receipt that went to no fiscal device.
+    let has_no_document = matches!(record, Ok(JournalRecord::Receipt(ReceiptEvent::Fiscalised { sign: None })));
+    let step = if has_no_document { "receipt_completed".to_owned() } else { entry.kind.to_string() };
+    let mut details = record.map_or_else(|error| error.to_string(), |record| describe(&record));
+    if details.len() > DETAILS_BYTES_MAX {
+        details.replace_range(details.floor_char_boundary(DETAILS_BYTES_MAX).., "…");
+    }
+    [entry.sequence.to_string(), entry.at_ms.to_string(), step, details]
 }
 
 fn in_full(record: &JournalRecord) -> String {
@@ -86,7 +89,7 @@ fn in_full(record: &JournalRecord) -> String {
     }
 }
 
-/// What a manager wants to know of a receipt's step. It has no words, so it suits every language. "#2" is a line.
+/// Describes a receipt's step for a manager. The text has no words, so it suits every language. "#2" is a line.
 fn in_brief(record: &JournalRecord) -> String {
     let JournalRecord::Receipt(event) = record else { return String::new() };
     let added = |line: &Line| format!("#{} {} × {} = {}", line.number, line.name, line.quantity, line.amount);
@@ -97,12 +100,15 @@ fn in_brief(record: &JournalRecord) -> String {
             format!("#{line} × {quantity} = {amount}")
         }
         ReceiptEvent::LineVoided { line } => format!("#{line}"),
-        ReceiptEvent::Discounted(it) => it.line.map(|line| format!("#{line} ")).unwrap_or_default() + &it.reason,
+        ReceiptEvent::Discounted(discount) => match discount.line {
+            Some(line) => format!("#{line} {}", discount.reason),
+            None => discount.reason.clone(),
+        },
         ReceiptEvent::PriceChanged { line, price, reason, .. } => format!("#{line} {price} {reason}"),
-        ReceiptEvent::Approved(it) => format!("{} {}", it.approver, it.reason),
-        ReceiptEvent::TerminalAsked(it) => it.amount.to_string(),
-        ReceiptEvent::AccountAsked(it) => it.amount.to_string(),
-        ReceiptEvent::Tendered(it) => it.amount.to_string(),
+        ReceiptEvent::Approved(approval) => format!("{} {}", approval.approver, approval.reason),
+        ReceiptEvent::TerminalAsked(request) => request.amount.to_string(),
+        ReceiptEvent::AccountAsked(request) => request.amount.to_string(),
+        ReceiptEvent::Tendered(tender) => tender.amount.to_string(),
         ReceiptEvent::TenderReversed { amount, .. } => amount.to_string(),
         ReceiptEvent::TerminalRefused { reason } => reason.clone(),
         ReceiptEvent::Fiscalised { sign: Some(sign) } => sign.number.to_string(),
@@ -111,21 +117,13 @@ fn in_brief(record: &JournalRecord) -> String {
     brief.replace(char::is_control, " ")
 }
 
-/// "name: Milk, price: 89.90": the record's plain values, without those that say nothing.
-fn outline(value: &serde_json::Value) -> String {
-    use serde_json::Value;
-    let field = |(name, value): (&String, &Value)| match (outline(value), value) {
-        (inner, Value::Object(_) | Value::Array(_)) => inner,
-        (inner, _) if inner.is_empty() || name == "at" => String::new(),
-        (inner, Value::String(_)) if name == "number" && phone::may_be_phone(&inner) => {
-            format!("{name}: {}", phone::masked(&inner))
-        }
-        (inner, _) => format!("{name}: {inner}"),
-    };
+/// Lists a record's plain values, as in "name: Milk, price: 89.90", without those that say nothing.
+fn outline(value: &Value) -> String {
     let parts: Vec<String> = match value {
         Value::Object(fields) => {
             let others = fields.iter().filter(|(name, _)| *name != "name");
-            fields.get_key_value("name").into_iter().chain(others).map(field).collect()
+            let name_first = fields.get_key_value("name").into_iter().chain(others);
+            name_first.map(|(name, value)| outline_field(name, value)).collect()
         }
         Value::Array(values) => values.iter().map(outline).collect(),
         Value::Null | Value::Bool(false) => Vec::new(),
@@ -135,12 +133,74 @@ fn outline(value: &serde_json::Value) -> String {
     Vec::from_iter(parts.into_iter().filter(|part| !part.is_empty())).join(", ")
 }
 
+fn outline_field(name: &str, value: &Value) -> String {
+    let text = outline(value);
+    if value.is_object() || value.is_array() {
+        return text;
+    }
+    if text.is_empty() || name == "at" {
+        return String::new();
+    }
+    if value.is_string() && name == "number" && phone::may_be_phone(&text) {
+        return format!("{name}: {}", phone::masked(&text));
+    }
+    format!("{name}: {text}")
+}
+
+impl LocalTill {
+    /// Returns `None` for an action that this till cannot perform.
+    async fn perform(&self, action: &NodeAction, by: &str) -> Option<NodeOrderResult> {
+        let result = match action {
+            NodeAction::Message { text } => {
+                self.show_message(text);
+                Ok(Vec::new())
+            }
+            NodeAction::AwaitDevices(devices) => {
+                let follower = self.follower.as_ref()?;
+                match tokio::time::timeout(DEVICES_TIMEOUT, follower.prints_on(devices)).await {
+                    Ok(()) => Ok(Vec::new()),
+                    Err(_) => Err(OrderRejection::new("change_waits", "the till has its old devices")),
+                }
+            }
+            NodeAction::Lock => self.order(RemoteOrder::Lock { by: by.to_owned() }).await,
+            NodeAction::CloseShift { shift } => {
+                self.order(RemoteOrder::CloseShift { shift: *shift, by: by.to_owned() }).await
+            }
+            NodeAction::TestPrint => self.order(RemoteOrder::TestPrint).await,
+            NodeAction::Journal { before, limit } => {
+                let entries = records::journal_before(&self.database, *before, ENTRIES_MAX.min(*limit)).await;
+                journal_grid("journal", entries, in_full)
+            }
+            NodeAction::Steps { sequence } => {
+                let entries = records::steps(&self.database, *sequence, ENTRIES_MAX).await;
+                journal_grid("steps", entries, in_brief)
+            }
+            _ => return None,
+        };
+        Some(result)
+    }
+
+    /// An empty text takes the last message away.
+    fn show_message(&self, text: &str) {
+        let text = text.replace(char::is_control, " ");
+        let until = Instant::now() + MESSAGE_SHOWN_FOR;
+        self.message.send_replace((!text.is_empty()).then_some(CashierMessage { text, until }));
+    }
+
+    async fn order(&self, order: RemoteOrder) -> NodeOrderResult {
+        let result = self.orders.ask(order).await.map_err(OrderRejection::failed)?;
+        result.map_err(|error| OrderRejection::new(error.code(), &error))?;
+        Ok(Vec::new())
+    }
+}
+
 impl fleet::LocalNode for LocalTill {
     fn report<'a>(&'a self, report: &'a mut NodeReport) -> BoxFuture<'a, ()> {
         Box::pin(async move {
             super::add_link(&self.link, report).await;
             let view = self.views.borrow().clone();
-            (report.till, report.disk_percent) = (Some(facts(&view)), view.disk_percent);
+            report.till = Some(facts(&view));
+            report.disk_percent = view.disk_percent;
             report.till_setup = self.follower.as_ref().map(RecordFollower::setup);
             let failed_printer = view.printer.as_ref().filter(|printer| !printer.light.works);
             report.printer_fault = failed_printer.and_then(|printer| Some(printer.light.reason.as_ref()?.to_string()));
@@ -148,38 +208,7 @@ impl fleet::LocalNode for LocalTill {
         })
     }
 
-    fn act<'a>(&'a self, act: &'a NodeAction, by: &'a str) -> BoxFuture<'a, Option<NodeOrderResult>> {
-        let order = async |order| {
-            let done = self.orders.ask(order).await.map_err(OrderRejection::failed)?;
-            done.map(|()| Vec::new()).map_err(|error| OrderRejection::new(error.code(), &error))
-        };
-        Box::pin(async move {
-            Some(match *act {
-                NodeAction::Message { ref text } => {
-                    let text = Some(text.replace(char::is_control, " ")).filter(|text| !text.is_empty());
-                    self.message.send_replace(text.map(|text| (text, Instant::now() + MESSAGE_SHOWN_FOR)));
-                    Ok(Vec::new())
-                }
-                NodeAction::AwaitDevices(ref devices) => {
-                    let waited =
-                        tokio::time::timeout(DEVICES_TIMEOUT, self.follower.as_ref()?.prints_on(devices)).await;
-                    waited
-                        .map(|()| Vec::new())
-                        .map_err(|_| OrderRejection::new("change_waits", "the till has its old devices"))
-                }
-                NodeAction::Lock => order(RemoteOrder::Lock { by: by.to_owned() }).await,
-                NodeAction::CloseShift { shift } => order(RemoteOrder::CloseShift { shift, by: by.to_owned() }).await,
-                NodeAction::TestPrint => order(RemoteOrder::TestPrint).await,
-                NodeAction::Journal { before, limit } => listed(
-                    "journal",
-                    records::journal_before(&self.database, before, limit.min(ENTRIES_MAX)).await,
-                    in_full,
-                ),
-                NodeAction::Steps { sequence } => {
-                    listed("steps", records::steps(&self.database, sequence, ENTRIES_MAX).await, in_brief)
-                }
-                _ => return None,
-            })
-        })
+    fn act<'a>(&'a self, action: &'a NodeAction, by: &'a str) -> BoxFuture<'a, Option<NodeOrderResult>> {
+        Box::pin(self.perform(action, by))
     }
 }

@@ -10,21 +10,21 @@ use super::fitter::ActiveEquipment;
 
 /// The display of the outfit in force, if that has one.
 pub(crate) struct FittedDisplay {
-    fitted: watch::Receiver<ActiveEquipment>,
+    equipment: watch::Receiver<ActiveEquipment>,
     display: Option<Box<dyn CustomerDisplay>>,
 }
 
 impl FittedDisplay {
-    pub(crate) fn new(mut fitted: watch::Receiver<ActiveEquipment>) -> FittedDisplay {
-        fitted.mark_changed();
-        FittedDisplay { fitted, display: None }
+    pub(crate) fn new(mut equipment: watch::Receiver<ActiveEquipment>) -> FittedDisplay {
+        equipment.mark_changed();
+        FittedDisplay { equipment, display: None }
     }
 }
 
 impl CustomerDisplay for FittedDisplay {
     fn show<'a>(&'a mut self, lines: &'a [String; 2]) -> BoxFuture<'a, Result<(), DisplayError>> {
-        if self.fitted.has_changed().unwrap_or_default() {
-            self.display = self.fitted.borrow_and_update().outfit.display.as_ref().map(|make| make());
+        if self.equipment.has_changed().unwrap_or_default() {
+            self.display = self.equipment.borrow_and_update().outfit.display.as_ref().map(|make| make());
         }
         match &mut self.display {
             Some(display) => display.show(lines),

@@ -25,7 +25,7 @@ use crate::{counter, training};
 
 /// How often the record is compared with what is in force. That reads only memory.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
-/// After a failure, so that a record which cannot be used does not flood the log.
+/// This pause follows a failure, so that a record which cannot be used does not flood the log.
 const RETRY_AFTER: Duration = Duration::from_secs(10);
 
 /// Makes the fiscal device that the settings name, and notes its kind in the till's settings.
@@ -33,7 +33,7 @@ pub type MakeFiscal = Arc<dyn Fn(&TillNodeSettings, &mut TillSettings) -> anyhow
 /// Makes the participants in receipts, which speak this language.
 pub(crate) type MakeParticipants = Box<dyn Fn(Language) -> Vec<ParticipantFactory>>;
 
-/// What a till works with at one time.
+/// A till works with these settings and devices until its record changes.
 #[derive(Clone)]
 pub struct Equipment {
     pub settings: TillSettings,
@@ -75,19 +75,19 @@ impl EquipmentFactory {
         mut settings: TillSettings,
         same_device: Option<DeviceFactory>,
     ) -> anyhow::Result<Equipment> {
-        let own = recorded.complete(&self.file)?;
+        let effective = recorded.complete(&self.file)?;
         settings.shift_bar = recorded.shift_bar(&self.file);
         let device = match same_device {
             Some(device) => device,
-            None => (self.make_fiscal)(&own, &mut settings)?,
+            None => (self.make_fiscal)(&effective, &mut settings)?,
         };
         Ok(Equipment {
             settings,
-            language: own.language.unwrap_or_default(),
+            language: effective.language.unwrap_or_default(),
             device,
-            counter: counter::counter(&own),
-            display: counter::display(&own),
-            scanner: own.scanner.filter(|address| *address != PortAddress::Memory).map(connector),
+            counter: counter::counter(&effective),
+            display: counter::display(&effective),
+            scanner: effective.scanner.filter(|address| *address != PortAddress::Memory).map(connector),
         })
     }
 }
@@ -128,7 +128,7 @@ pub(crate) struct EquipmentSync {
     pub(crate) follower: RecordFollower,
     pub(crate) till: ActorRef<Refit>,
     pub(crate) views: watch::Receiver<Arc<TillView>>,
-    pub(crate) fitted: watch::Sender<ActiveEquipment>,
+    pub(crate) active: watch::Sender<ActiveEquipment>,
     pub(crate) participants: MakeParticipants,
 }
 
@@ -140,17 +140,14 @@ impl EquipmentSync {
 
     /// Ends only with an error.
     async fn follow(&self) -> anyhow::Result<()> {
-        let mut records = self.follower.catalogue.watch_directory();
+        let RecordFollower { outfitter, address, catalogue } = &self.follower;
+        let mut records = catalogue.watch_directory();
         records.mark_changed();
         loop {
-            let is_news = records.has_changed().unwrap_or_default();
+            let has_changed = records.has_changed().unwrap_or_default();
             let directory = records.borrow_and_update().clone();
-            if is_news {
-                settings::note_product(
-                    &self.follower.outfitter.store_folder,
-                    &directory,
-                    &self.follower.address.store,
-                )?;
+            if has_changed {
+                settings::note_product(&outfitter.store_folder, &directory, &address.store)?;
             }
             self.refit(&directory).await?;
             tokio::time::sleep(POLL_INTERVAL).await;
@@ -166,21 +163,24 @@ impl EquipmentSync {
         if follows_fiscal && view.shift.is_some() {
             wanted.devices.fiscal.clone_from(&in_force.devices.fiscal);
         }
+
         let is_waiting = matches!(view.mode, TillMode::WaitingForTerminal | TillMode::WaitingForFiscal);
         let has_receipt = !view.lines.is_empty() && view.closed.is_none();
         if wanted == in_force || is_waiting || has_receipt || view.training {
             return Ok(());
         }
+
         let changes_fiscal_device = follows_fiscal && wanted.devices.fiscal != in_force.devices.fiscal;
         let changes_printer = wanted.devices.printer != in_force.devices.printer;
         let next = self.fit(&wanted, changes_fiscal_device)?;
         let settings = next.outfit.settings.clone();
         let ports = next.ports.clone();
+
         let outfitter = self.follower.outfitter.clone();
-        let fitted = self.fitted.clone();
+        let active = self.active.clone();
         let commit = Box::new(move || {
             wanted.write(&outfitter.folder)?;
-            fitted.send_replace(next);
+            active.send_replace(next);
             outfitter.in_force.send_replace(wanted);
             Ok(())
         });
@@ -192,13 +192,14 @@ impl EquipmentSync {
     }
 
     fn fit(&self, wanted: &RecordedSetup, changes_fiscal_device: bool) -> anyhow::Result<ActiveEquipment> {
-        let ActiveEquipment { outfit: previous, mut ports } = self.fitted.borrow().clone();
+        let ActiveEquipment { outfit: previous, mut ports } = self.active.borrow().clone();
         let same_device = (!changes_fiscal_device).then_some(previous.device);
         let mut outfit = self.follower.outfitter.outfit(wanted, previous.settings, same_device)?;
         // The screen holds the other end of this signal.
         outfit.counter.cancel = ports.counter.cancel.clone();
         outfit.counter.training =
             Some(training::training_setup(&self.follower.outfitter.folder, outfit.counter.printer.clone()));
+
         ports.device = outfit.device.clone();
         ports.counter = outfit.counter.clone();
         ports.participants = (self.participants)(outfit.language);

@@ -21,11 +21,26 @@ pub(super) async fn guide(first_run: &FirstRun, head_office: &HqNode, settings: 
     let has_cashier = !dataserver::browse::operators(&head_office.database().reader, None, 1).await?.is_empty();
     let directory = head_office.site().directory();
     let can_sell = directory.business.as_ref().is_some_and(|business| has_cashier || !business.is_setup_pending);
-    eprintln!("{}", invitation(is_claimed, can_sell, &addresses(head_office, settings), &path));
+    let stage = if !is_claimed {
+        SetupStage::Unclaimed
+    } else if can_sell {
+        SetupStage::Selling
+    } else {
+        SetupStage::Unfinished
+    };
+
+    eprintln!("{}", invitation(stage, &addresses(head_office, settings), &path));
     if !can_sell {
         first_run.wait_until_store_needed().await;
     }
     Ok(())
+}
+
+enum SetupStage {
+    /// The head office has no user yet.
+    Unclaimed,
+    Unfinished,
+    Selling,
 }
 
 /// Where browsers reach the pages: from this machine, and from others if they can.
@@ -44,16 +59,17 @@ fn addresses(head_office: &HqNode, settings: &StoreSettings) -> Addresses {
         ip if ip.is_loopback() => format!("{local_scheme}://{listener}"),
         _ => format!("{scheme}://{listener}"),
     };
+
     let is_other = |ip: &IpAddr| listener.ip().is_unspecified() && !ip.is_loopback();
     let on_network = link::addresses::reachable(&listener.to_string()).into_iter().find(is_other);
     Addresses { here, elsewhere: on_network.map(|ip| format!("{scheme}://{}", SocketAddr::new(ip, listener.port()))) }
 }
 
-fn invitation(is_claimed: bool, can_sell: bool, addresses: &Addresses, path: &str) -> String {
-    let (heading, path) = match (is_claimed, can_sell) {
-        (false, _) => ("Open this link in a browser to set up your business. It works once:", path),
-        (true, false) => ("Sign in to go on setting up your business:", "/setup"),
-        (true, true) => ("Your business's pages are at:", path),
+fn invitation(stage: SetupStage, addresses: &Addresses, path: &str) -> String {
+    let (heading, path) = match stage {
+        SetupStage::Unclaimed => ("Open this link in a browser to set up your business. It works once:", path),
+        SetupStage::Unfinished => ("Sign in to go on setting up your business:", "/setup"),
+        SetupStage::Selling => ("Your business's pages are at:", path),
     };
     let mut text = format!("\n{heading}\n\n    {}{path}\n", addresses.here);
     if let Some(elsewhere) = &addresses.elsewhere {

@@ -18,11 +18,11 @@ use web::site::StoreSite;
 use crate::nodes::{self, ServerNode};
 use crate::settings::{ServerSettings, StoreSettings};
 
-/// How it went.
 pub(super) struct ServeOutcome {
     /// A sentence for the operator that says where the store is, or why it cannot listen.
     pub(super) announcement: anyhow::Result<String>,
-    /// Of "admin", if this start has made it. It must be shown even after an error: the next start no longer knows it.
+    /// The password of "admin", if this start has made it. It must be shown even after an error: the next start no
+    /// longer knows it.
     pub(super) first_password: Option<String>,
 }
 
@@ -36,13 +36,15 @@ pub(super) async fn serve(
 ) -> anyhow::Result<ServeOutcome> {
     let store = &settings.store;
     let is_encrypted = settings.link.is_encrypted();
-    let (http, ws) = if is_encrypted { ("https", "wss") } else { ("http", "ws") };
-    let rest = |address| format!("tills at {ws}://{address}/link and its operations at {http}://{address}/ops");
+    let http = if is_encrypted { "https" } else { "http" };
+    let ws = if is_encrypted { "wss" } else { "ws" };
+    let endpoints = |address| format!("tills at {ws}://{address}/link and its operations at {http}://{address}/ops");
     if settings.one_site {
         let address = share_site(settings, server, hq, token).await;
-        let announcement = address.map(|address| format!("store {store} serves {}", rest(address)));
+        let announcement = address.map(|address| format!("store {store} serves {}", endpoints(address)));
         return Ok(ServeOutcome { announcement, first_password: None });
     }
+
     let first_password = if own.own_admin || own.admin_password.is_some() {
         sign_in::first(&server.database, Role::StoreAdmin, own.admin_password.as_deref()).await?
     } else {
@@ -50,7 +52,7 @@ pub(super) async fn serve(
     };
     let address = nodes::serve_store(&settings.listen, &settings.link, server, token, own.https || is_encrypted).await;
     let announcement =
-        address.map(|address| format!("store {store} serves its pages at {http}://{address}/, {}", rest(address)));
+        address.map(|address| format!("store {store} serves its pages at {http}://{address}/, {}", endpoints(address)));
     Ok(ServeOutcome { announcement, first_password })
 }
 
@@ -63,16 +65,18 @@ async fn share_site(
 ) -> anyhow::Result<SocketAddr> {
     let office_link = settings.head_office.as_ref().map(|office| office.link.clone()).unwrap_or_default();
     let mut tls = settings.link.listener(&settings.listen, &server.gate)?.map(|tls| tls.config);
+
     // Without the head office there are no pages, but the tills must still be able to link.
     if let Some(hq) = hq {
         let site = StoreSite { site: &server.site, store: settings.store.clone(), limits: scales::pages::LIMITS };
         hq.serve_store_pages(&site, nodes::has_staff_pages(&server.site));
         // People install one authority, so both ports show a certificate of it.
         let shows_own_certificate = tls.is_some() && settings.link.tls_certificate.is_none();
-        if let Some(browsers) = hq.browser_certificate().filter(|_| shows_own_certificate) {
+        if shows_own_certificate && let Some(browsers) = hq.browser_certificate() {
             tls = Some(tls::server(&server.gate, browsers).context("the store's TLS cannot be set up")?);
         }
     }
+
     let office = hq.map(|hq| SiteLocation { address: hq.addr(), is_encrypted: office_link.is_encrypted() });
     let for_machines = nodes::machine_routes(server, token);
     let routes = Routes::new(move |config: &mut ServiceConfig| {
@@ -98,9 +102,11 @@ impl SiteLocation {
     fn redirect(self, request: &HttpRequest) -> HttpResponse {
         let is_https = self.is_encrypted && request.connection_info().scheme() == "https";
         let scheme = if is_https { "https" } else { "http" };
-        let host = match requested_host(request).filter(|_| self.address.ip().is_unspecified()) {
-            Some(asked) => format!("{}:{}", asked.host(), self.address.port()),
-            None => self.address.to_string(),
+        let host = match requested_host(request) {
+            Some(requested) if self.address.ip().is_unspecified() => {
+                format!("{}:{}", requested.host(), self.address.port())
+            }
+            _ => self.address.to_string(),
         };
         let path = request.uri().path_and_query().map_or("/", |path| path.as_str());
         HttpResponse::TemporaryRedirect().insert_header((header::LOCATION, format!("{scheme}://{host}{path}"))).finish()

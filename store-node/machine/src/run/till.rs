@@ -12,7 +12,7 @@ use runtime::clock::Clock;
 use runtime::disk::Disk;
 use till::{DeviceFactory, FiscalLight, SagaStep, StepHook, TillSettings, UnknownOperators};
 
-use super::{LocalLinks, SERVER, way_over_network};
+use super::{LocalLinks, SERVER, UplinkRoute, network_route};
 use crate::counter;
 use crate::nodes::{self, ScreenParts, TILL_RECONNECT, TillNode, TillParts};
 use crate::outfit::{EquipmentFactory, MakeFiscal};
@@ -28,16 +28,19 @@ pub(super) async fn start_till(
     if own.unknown_operators {
         till.unknown_operators = UnknownOperators::Allow;
     }
+
     let folder = nodes::till_folder(&settings.data, &settings.store, own.number);
     std::fs::create_dir_all(&folder).with_context(|| format!("cannot make the folder {}", folder.display()))?;
     let ballast_bytes = settings.ballast_mib.saturating_mul(1024 * 1024);
     let disk = Disk::of(&folder);
     let disk = if ballast_bytes > 0 { disk.with_ballast(folder.join("ballast"), ballast_bytes) } else { disk };
     till.on_step = own.kill_at.as_deref().map(kill_at).transpose()?;
-    let (dial, token, credentials) = match &own.server {
-        Some(url) => way_over_network(settings, url, &own.token, &folder)?,
-        None => local.way_to(SERVER),
+
+    let UplinkRoute { dial, token, credentials } = match &own.server {
+        Some(url) => network_route(settings, url, &own.token, &folder)?,
+        None => local.route_to(SERVER),
     };
+
     let machine = settings.clone();
     let make_fiscal: MakeFiscal = Arc::new(move |own, till| {
         till.fiscal_light = fiscal_light(own);
@@ -48,6 +51,7 @@ pub(super) async fn start_till(
     if let Some(screen) = &mut screen {
         screen.options.language = outfit.language;
     }
+
     TillNode::start(TillParts {
         settings: outfit.settings,
         data: settings.data.clone(),
@@ -84,17 +88,17 @@ fn fiscal_device(settings: &StoreSettings, own: &TillNodeSettings) -> anyhow::Re
         // For trying things out: an emulated registrar in this process, which keeps its documents next to the database.
         FiscalPort::At(PortAddress::Memory) => {
             let (device, memory) = counter::remembering_device(&settings.data, &settings.store, own.number)?;
-            (FiscalEmulator::speaking(protocol).in_process)(
-                EmulatorSettings { tax_system: own.fiscal_tax_system, ..device },
-                &memory,
-            )?
+            let device = EmulatorSettings { tax_system: own.fiscal_tax_system, ..device };
+            let start_emulator = FiscalEmulator::speaking(protocol).in_process;
+            start_emulator(device, &memory)?
         }
         FiscalPort::At(address) => connector(address),
     };
+
     let login = own.fiscal_user.clone().map(|user| Login { user, password: own.fiscal_password.clone() });
-    let told = FiscalSettings { tax_system: own.fiscal_tax_system, login };
-    let make = protocol.driver;
-    Ok(Arc::new(move || make(connector.clone(), told.clone())))
+    let fiscal_settings = FiscalSettings { tax_system: own.fiscal_tax_system, login };
+    let driver = protocol.driver;
+    Ok(Arc::new(move || driver(connector.clone(), fiscal_settings.clone())))
 }
 
 /// A hook that ends this process like a power cut, for recovery tests.

@@ -14,7 +14,9 @@ impl StoreSettings {
         let top = Path::new("");
         let mut all = Vec::new();
         if let Some(hq) = &self.head_office {
-            all.push(NodeData::head_office(absolute(&hq.data)?.strip_prefix(absolute(&self.data)?)?, hq.location()?));
+            let hq_folder = absolute(&hq.data)?;
+            let relative = hq_folder.strip_prefix(absolute(&self.data)?)?;
+            all.push(NodeData::head_office(relative, hq.location()?));
         }
         if self.own_server().is_some() {
             let kind = NodeKind::Server(self.server_location()?);
@@ -31,13 +33,16 @@ impl StoreSettings {
                 file: print_node::file(top, store),
             });
         }
+
         let mut machine = BackupMachine::new(self.data.clone(), all);
         machine.schedule = self.sections.get().or_else(|| self.head_office.as_ref()?.sections.get()).cloned();
         // The first run and `join` write the settings of their folder.
         if self.is_self_contained() {
-            let of_office = SettingsFile { name: HEAD_OFFICE_FILE, path: self.file.with_file_name(HEAD_OFFICE_FILE) };
             machine.settings_files.push(SettingsFile { name: FILE_IN_FOLDER, path: self.file.clone() });
-            machine.settings_files.extend(self.head_office.is_some().then_some(of_office));
+            if self.head_office.is_some() {
+                let path = self.file.with_file_name(HEAD_OFFICE_FILE);
+                machine.settings_files.push(SettingsFile { name: HEAD_OFFICE_FILE, path });
+            }
         }
         Ok(machine)
     }

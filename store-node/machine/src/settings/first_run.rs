@@ -4,7 +4,6 @@
 use std::fs::{self, OpenOptions};
 use std::io::Write;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, TcpListener};
-use std::path::Path;
 
 use anyhow::Context;
 
@@ -45,13 +44,13 @@ fn bind_from(first: SocketAddr) -> anyhow::Result<TcpListener> {
 }
 
 fn create(name: &str, text: &str) -> anyhow::Result<()> {
-    let write = |path: &Path| {
-        let mut file = OpenOptions::new().write(true).create_new(true).open(path)?;
-        file.write_all(text.as_bytes()).and_then(|()| file.sync_all()).inspect_err(|_| {
-            fs::remove_file(path).ok();
-        })
-    };
-    write(Path::new(name)).with_context(|| format!("cannot write {name} in this folder"))
+    let failed = || format!("cannot write {name} in this folder");
+    let mut file = OpenOptions::new().write(true).create_new(true).open(name).with_context(failed)?;
+    let written = file.write_all(text.as_bytes()).and_then(|()| file.sync_all());
+    if written.is_err() {
+        fs::remove_file(name).ok();
+    }
+    written.with_context(failed)
 }
 
 fn head_office_settings(listen: SocketAddr) -> String {

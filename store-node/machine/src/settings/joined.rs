@@ -13,7 +13,8 @@ use super::StoreSettings;
 use crate::nodes;
 use crate::outfit::replace_file;
 
-/// In the store's folder. The product decides which databases a node opens, so it must be known before any record is.
+/// The file is in the store's folder. The product decides which databases a node opens, so it must be known before any
+/// record is.
 const PRODUCT_FILE: &str = "product.json";
 
 #[derive(Deserialize)]
@@ -24,10 +25,10 @@ struct NamedProduct {
 /// The product that `file` names, or else the one that was kept for this start.
 pub(super) fn product(file: &Path, own: &StoreSettings) -> Result<Product, SettingsError> {
     let (named, _) = settings::read::<NamedProduct>(file, "OPENSTORE_STORE", &[])?;
-    Ok(named.product.or_else(|| kept_product(&nodes::store_folder(&own.data, &own.store))).unwrap_or_default())
+    Ok(named.product.or_else(|| saved_product(&nodes::store_folder(&own.data, &own.store))).unwrap_or_default())
 }
 
-fn kept_product(store_folder: &Path) -> Option<Product> {
+fn saved_product(store_folder: &Path) -> Option<Product> {
     serde_json::from_slice(&std::fs::read(store_folder.join(PRODUCT_FILE)).ok()?).ok()
 }
 
@@ -38,12 +39,12 @@ pub fn save_product(store_folder: &Path, product: Product) -> io::Result<()> {
 /// Keeps the product of the store's own record for the next start. The business's is only a default for new stores.
 pub(crate) fn note_product(store_folder: &Path, directory: &Directory, store: &StoreId) -> io::Result<()> {
     match directory.stores.get(store).and_then(|store| store.product) {
-        Some(product) if kept_product(store_folder) != Some(product) => save_product(store_folder, product),
+        Some(product) if saved_product(store_folder) != Some(product) => save_product(store_folder, product),
         _ => Ok(()),
     }
 }
 
-/// What a store's server tells the head office about its machine. It travels among the settings' sections.
+/// A store's server tells the head office this about its machine. It travels among the settings' sections.
 #[derive(Clone, Debug)]
 pub(crate) struct Placement {
     pub(crate) listen: String,

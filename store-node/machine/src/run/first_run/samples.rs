@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use business::setup::{SampleTariff, StoreSamples};
-use chrono::{Days, NaiveTime};
+use chrono::{Days, NaiveDateTime, NaiveTime};
 use domain::tax::TaxClass;
 use domain::validation::ValidationError;
 use domain::vat::VatRate;
@@ -111,10 +111,18 @@ impl SampleVenue {
         });
         venue.put_setup(setup, now)?;
 
-        let days = (0..DAYS_PLANNED).map(|day| now.date_naive() + Days::new(day));
-        let times = SESSION_HOURS.into_iter().filter_map(|hour| NaiveTime::from_hms_opt(hour, 0, 0));
-        let starts = days.flat_map(|day| times.clone().map(move |time| day.and_time(time)));
-        let starts = starts.filter(|start| *start > now.naive_local()).collect();
+        let starts = session_starts(now);
         venue.plan(SessionSeries { show: self.show, hall, scale, series: String::new(), starts }, now, clock).map(drop)
     }
+}
+
+fn session_starts(now: VenueTime) -> Vec<NaiveDateTime> {
+    let mut starts = Vec::new();
+    for days_ahead in 0..DAYS_PLANNED {
+        let day = now.date_naive() + Days::new(days_ahead);
+        let times = SESSION_HOURS.into_iter().filter_map(|hour| NaiveTime::from_hms_opt(hour, 0, 0));
+        starts.extend(times.map(|time| day.and_time(time)));
+    }
+    starts.retain(|start| *start > now.naive_local());
+    starts
 }

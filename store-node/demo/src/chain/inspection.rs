@@ -71,8 +71,8 @@ impl Chain {
 
     async fn is_settled(&self, store: &StoreId) -> anyhow::Result<bool> {
         let place = self.place(store)?;
-        for (till, at) in &place.tills {
-            if at.line_up && !self.till_agrees(store, *till, place.line_up).await? {
+        for (till, till_place) in &place.tills {
+            if till_place.line_up && !self.till_agrees(store, *till, place.line_up).await? {
                 return Ok(false);
             }
         }
@@ -92,17 +92,14 @@ impl Chain {
         if !self.place(store)?.line_up || !self.till_place(store, till)?.line_up {
             return Ok(());
         }
-        let has_it = async {
+        let arrived = async {
             let wanted = self.till_versions(store).await?;
-            loop {
-                let has = self.till_status(store, till).await?.datasets;
-                if wanted.iter().all(|(dataset, version)| has.get(dataset).is_some_and(|has| has >= version)) {
-                    return anyhow::Ok(());
-                }
+            while !has_versions(&self.till_status(store, till).await?, &wanted) {
                 tokio::time::sleep(POLL_INTERVAL).await;
             }
+            anyhow::Ok(())
         };
-        tokio::time::timeout(deadline, has_it).await.context("the catalogue did not reach the till in time")?
+        tokio::time::timeout(deadline, arrived).await.context("the catalogue did not reach the till in time")?
     }
 
     pub async fn till_status(&self, store: &StoreId, till: TillId) -> anyhow::Result<UplinkStatus> {
@@ -156,12 +153,14 @@ impl Chain {
             let rows: Vec<Value> = totals.iter().map(serde_json::to_value).collect::<Result<_, _>>()?;
             return Ok(Ok(Value::Array(rows)));
         }
+
         if name == "account" {
             let Some(card) = args.get("card").and_then(Value::as_str) else {
                 return Ok(Err(needs("a card")));
             };
             return self.customer_accounts(card).await;
         }
+
         let report = match reports::REPORTS.find(name) {
             Ok(report) => report,
             Err(error) => return Ok(Err(ChainRefusal::Report(error))),
@@ -175,6 +174,7 @@ impl Chain {
                 None => return Ok(Err(ChainRefusal::ReportElsewhere)),
             }
         };
+
         let arguments = match arguments(args) {
             Ok(arguments) => arguments,
             Err(refusal) => return Ok(Err(refusal)),
@@ -187,8 +187,11 @@ impl Chain {
 }
 
 fn agrees(line: &UplinkStatus, wanted: &BTreeMap<&'static str, u64>) -> bool {
-    line.lag == 0
-        && wanted.iter().all(|(dataset, version)| line.datasets.get(dataset).is_some_and(|has| has >= version))
+    line.lag == 0 && has_versions(line, wanted)
+}
+
+fn has_versions(line: &UplinkStatus, wanted: &BTreeMap<&'static str, u64>) -> bool {
+    wanted.iter().all(|(dataset, version)| line.datasets.get(dataset).is_some_and(|received| received >= version))
 }
 
 fn arguments(args: &BTreeMap<String, Value>) -> Result<ReportArguments, ChainRefusal> {
