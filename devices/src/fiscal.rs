@@ -151,7 +151,7 @@ pub enum FiscalError {
     Protocol { what: String },
 }
 
-/// For the cashier.
+/// The cashier sees this reason.
 impl From<FiscalError> for Reason {
     fn from(error: FiscalError) -> Reason {
         let kind = match error {
@@ -194,7 +194,7 @@ pub trait FiscalDevice: Send {
     /// Print plain text that is not part of a fiscal document.
     fn print_text<'a>(&'a mut self, lines: &'a [String]) -> BoxFuture<'a, Result<(), FiscalError>>;
 
-    /// Only [`NoFiscalDevice`] is not.
+    /// Every device is present except [`NoFiscalDevice`].
     fn is_present(&self) -> bool {
         true
     }
@@ -216,7 +216,7 @@ pub trait FiscalDevice: Send {
         _kind: FiscalKind,
         _code: &'a str,
     ) -> BoxFuture<'a, Result<MarkCheck, FiscalError>> {
-        cannot("check the codes of marked goods")
+        unsupported("check the codes of marked goods")
     }
 
     /// [`FiscalDevice::register`] with the codes of marked units, which were checked before.
@@ -225,7 +225,7 @@ pub trait FiscalDevice: Send {
         receipt: &'a FiscalReceipt,
         marks: &'a [LineMark],
     ) -> BoxFuture<'a, Result<FiscalSign, FiscalError>> {
-        if marks.is_empty() { self.register(receipt) } else { cannot("register the codes of marked goods") }
+        if marks.is_empty() { self.register(receipt) } else { unsupported("register the codes of marked goods") }
     }
 }
 
@@ -236,7 +236,7 @@ pub fn is_test_storage(device: &str) -> bool {
 }
 
 /// The error for an operation that a driver does not support.
-fn cannot<'a, T: Send + 'a>(what: &'static str) -> BoxFuture<'a, Result<T, FiscalError>> {
+fn unsupported<'a, T: Send + 'a>(what: &'static str) -> BoxFuture<'a, Result<T, FiscalError>> {
     Box::pin(async move { Err(FiscalError::Protocol { what: format!("its driver does not {what}") }) })
 }
 

@@ -35,7 +35,10 @@ impl<I> FrameDecoder<I> {
     /// The next item, or nothing until more bytes are fed.
     pub fn next_item(&mut self) -> Option<I> {
         loop {
-            let rest = Some(self.rest()).filter(|rest| !rest.is_empty())?;
+            let rest = self.rest();
+            if rest.is_empty() {
+                return None;
+            }
             match (self.step)(rest) {
                 DecodeStep::Skip(count) => {
                     self.at += count;
@@ -83,7 +86,7 @@ mod tests {
     use crate::terminal::zvt;
 
     /// The most that is kept of bytes that may still become a frame, after everything was taken out.
-    fn kept<I>(mut frames: FrameDecoder<I>, pieces: &[Vec<u8>]) -> usize {
+    fn most_buffered<I>(mut frames: FrameDecoder<I>, pieces: &[Vec<u8>]) -> usize {
         let mut most = 0;
         for piece in pieces {
             frames.feed(piece);
@@ -96,15 +99,15 @@ mod tests {
     proptest! {
         #[test]
         fn little_is_kept_of_any_bytes(mut pieces in prop::collection::vec(prop::collection::vec(any::<u8>(), 0..600), 0..8)) {
-            prop_assert!(kept(shtrih::codec::decoder(), &pieces) <= shtrih::codec::BODY_MAX + 2);
-            prop_assert!(kept(zvt::codec::decoder(), &pieces) <= zvt::codec::DATA_MAX + 5);
+            prop_assert!(most_buffered(shtrih::codec::decoder(), &pieces) <= shtrih::codec::BODY_MAX + 2);
+            prop_assert!(most_buffered(zvt::codec::decoder(), &pieces) <= zvt::codec::DATA_MAX + 5);
             // Beginnings of the longest frames, which are waited for the longest.
             pieces.push([&[0xF8, 0x55, 0xCE, 0x08, 0x04][..], &[0; 2000]].concat());
             pieces.push([&b"WL\0\0\0\0,\x00\x02:"[..], &[0; 2000]].concat());
             let longest = massak_vpm::codec::BODY_BYTES_MAX + 7;
-            prop_assert!(kept(massak_vpm::codec::decoder(), &pieces) < longest);
+            prop_assert!(most_buffered(massak_vpm::codec::decoder(), &pieces) < longest);
             let longest = cas_cl5000::codec::DATA_BYTES_MAX + 13;
-            prop_assert!(kept(cas_cl5000::codec::decoder(), &pieces) < longest);
+            prop_assert!(most_buffered(cas_cl5000::codec::decoder(), &pieces) < longest);
         }
     }
 }

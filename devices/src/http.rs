@@ -38,47 +38,47 @@ pub struct DeviceResponse<'a> {
 
 /// How the length of a body is given.
 enum BodyLength {
-    Named(usize),
-    Chunks,
-    ToTheEnd,
+    Fixed(usize),
+    Chunked,
+    UntilClosed,
 }
 
 /// Read a request. One without a length has no body.
 pub fn read_request(bytes: &[u8], body_bytes_max: usize) -> ParseProgress<DeviceRequest<'_>> {
     let mut headers = [httparse::EMPTY_HEADER; HEADERS_MAX];
     let mut head = httparse::Request::new(&mut headers);
-    let length = match head.parse(bytes) {
-        Ok(httparse::Status::Complete(length)) => length,
+    let head_length = match head.parse(bytes) {
+        Ok(httparse::Status::Complete(head_length)) => head_length,
         Ok(httparse::Status::Partial) if bytes.len() < HEAD_BYTES_MAX => return ParseProgress::Part,
         _ => return ParseProgress::Noise,
     };
     let (Some(method), Some(path)) = (head.method, head.path) else { return ParseProgress::Noise };
     let authorization = head.headers.iter().find(|header| header.name.eq_ignore_ascii_case("authorization"));
     let authorization = authorization.map_or(&b""[..], |header| header.value);
-    let body = match length_of_body(head.headers) {
-        Some(BodyLength::Named(body)) => body,
-        Some(BodyLength::ToTheEnd) => 0,
-        Some(BodyLength::Chunks) | None => return ParseProgress::Noise,
+
+    let body_length = match length_of_body(head.headers) {
+        Some(BodyLength::Fixed(length)) => length,
+        Some(BodyLength::UntilClosed) => 0,
+        Some(BodyLength::Chunked) | None => return ParseProgress::Noise,
     };
-    if body > body_bytes_max {
+    if body_length > body_bytes_max {
         return ParseProgress::Noise;
     }
-    match bytes.get(length..length + body) {
+    match bytes.get(head_length..head_length + body_length) {
         Some(body) => ParseProgress::Whole(DeviceRequest { method, path, authorization, body }),
         None => ParseProgress::Part,
     }
 }
 
 /// Read a response; `is_ended` when the other side has closed the connection.
-pub fn read_response(bytes: &[u8], is_ended: bool, body_bytes_max: usize) -> ParseProgress<DeviceResponse<'_>> {
-    let mut bytes = bytes;
-    let part = if is_ended { ParseProgress::Noise } else { ParseProgress::Part };
+pub fn read_response(mut bytes: &[u8], is_ended: bool, body_bytes_max: usize) -> ParseProgress<DeviceResponse<'_>> {
+    let incomplete = if is_ended { ParseProgress::Noise } else { ParseProgress::Part };
     loop {
         let mut headers = [httparse::EMPTY_HEADER; HEADERS_MAX];
         let mut head = httparse::Response::new(&mut headers);
         let length = match head.parse(bytes) {
             Ok(httparse::Status::Complete(length)) => length,
-            Ok(httparse::Status::Partial) if bytes.len() < HEAD_BYTES_MAX => return part,
+            Ok(httparse::Status::Partial) if bytes.len() < HEAD_BYTES_MAX => return incomplete,
             _ => return ParseProgress::Noise,
         };
         let Some(status) = head.code else { return ParseProgress::Noise };
@@ -88,36 +88,37 @@ pub fn read_response(bytes: &[u8], is_ended: bool, body_bytes_max: usize) -> Par
             bytes = rest;
             continue;
         }
+
         let body = match length_of_body(head.headers) {
             _ if matches!(status, 204 | 304) => Some(Cow::Borrowed(&rest[..0])),
-            Some(BodyLength::Named(length)) if length <= body_bytes_max => rest.get(..length).map(Cow::Borrowed),
-            Some(BodyLength::Chunks) => match read_chunks(rest, body_bytes_max) {
+            Some(BodyLength::Fixed(length)) if length <= body_bytes_max => rest.get(..length).map(Cow::Borrowed),
+            Some(BodyLength::Chunked) => match read_chunks(rest, body_bytes_max) {
                 ParseProgress::Whole(body) => Some(Cow::Owned(body)),
                 ParseProgress::Part => None,
                 ParseProgress::Noise => return ParseProgress::Noise,
             },
-            Some(BodyLength::ToTheEnd) if rest.len() <= body_bytes_max => is_ended.then_some(Cow::Borrowed(rest)),
+            Some(BodyLength::UntilClosed) if rest.len() <= body_bytes_max => is_ended.then_some(Cow::Borrowed(rest)),
             _ => return ParseProgress::Noise,
         };
         return match body {
             Some(body) => ParseProgress::Whole(DeviceResponse { status, body }),
             // Limit the raw size too: with tiny chunks, most of the input is chunk headers.
             None if rest.len() > body_bytes_max => ParseProgress::Noise,
-            None => part,
+            None => incomplete,
         };
     }
 }
 
 /// `None` for an unsupported transfer encoding or a malformed length.
 fn length_of_body(headers: &[httparse::Header<'_>]) -> Option<BodyLength> {
-    let mut length = BodyLength::ToTheEnd;
+    let mut length = BodyLength::UntilClosed;
     for header in headers {
         if header.name.eq_ignore_ascii_case("transfer-encoding") {
-            let is_chunks = header.value.trim_ascii().eq_ignore_ascii_case(b"chunked");
-            return is_chunks.then_some(BodyLength::Chunks);
+            let is_chunked = header.value.trim_ascii().eq_ignore_ascii_case(b"chunked");
+            return is_chunked.then_some(BodyLength::Chunked);
         }
         if header.name.eq_ignore_ascii_case("content-length") {
-            length = BodyLength::Named(std::str::from_utf8(header.value).ok()?.trim().parse().ok()?);
+            length = BodyLength::Fixed(std::str::from_utf8(header.value).ok()?.trim().parse().ok()?);
         }
     }
     Some(length)
@@ -135,6 +136,7 @@ fn read_chunks(bytes: &[u8], body_bytes_max: usize) -> ParseProgress<Vec<u8>> {
         if length == 0 {
             return ParseProgress::Whole(body);
         }
+
         let length = match usize::try_from(length) {
             Ok(length) if length <= body_bytes_max - body.len() => length,
             _ => return ParseProgress::Noise,
@@ -149,23 +151,23 @@ fn read_chunks(bytes: &[u8], body_bytes_max: usize) -> ParseProgress<Vec<u8>> {
     }
 }
 
-/// Append a request. `Host` is a placeholder, because the port may not be a network connection. `more` holds extra
-/// headers, each ending in CRLF.
-pub(crate) fn put_request(method: &str, path: &str, more: &str, body: &[u8], out: &mut Vec<u8>) {
+/// Append a request. `Host` is a placeholder, because the port may not be a network connection. Each of the
+/// `extra_headers` ends in CRLF.
+pub(crate) fn put_request(method: &str, path: &str, extra_headers: &str, body: &[u8], out: &mut Vec<u8>) {
     let head = format!(
         "{method} {path} HTTP/1.1\r\nHost: device\r\nContent-Type: application/json; charset=utf-8\r\n\
-         Content-Length: {}\r\n{more}Connection: close\r\n\r\n",
+         Content-Length: {}\r\n{extra_headers}Connection: close\r\n\r\n",
         body.len()
     );
     out.extend_from_slice(head.as_bytes());
     out.extend_from_slice(body);
 }
 
-/// Append a response. `more` holds extra headers, each ending in CRLF.
-pub fn put_response(status: &str, content_type: &str, more: &str, body: &[u8], out: &mut Vec<u8>) {
+/// Append a response. Each of the `extra_headers` ends in CRLF.
+pub fn put_response(status: &str, content_type: &str, extra_headers: &str, body: &[u8], out: &mut Vec<u8>) {
     let head = format!(
         "HTTP/1.1 {status}\r\nContent-Type: {content_type}\r\nContent-Length: {}\r\nCache-Control: no-store\r\n\
-         {more}Connection: close\r\n\r\n",
+         {extra_headers}Connection: close\r\n\r\n",
         body.len()
     );
     out.extend_from_slice(head.as_bytes());
@@ -176,7 +178,7 @@ pub fn put_response(status: &str, content_type: &str, more: &str, body: &[u8], o
 mod tests {
     use super::*;
 
-    fn told(bytes: &str, is_ended: bool) -> String {
+    fn describe(bytes: &str, is_ended: bool) -> String {
         match read_response(bytes.as_bytes(), is_ended, 16) {
             ParseProgress::Whole(DeviceResponse { status, body }) => {
                 format!("{status} {}", String::from_utf8_lossy(&body))
@@ -210,10 +212,10 @@ mod tests {
             ("\u{1}HTTP/1.1 200 OK\r\n\r\n", false, "noise"),
             ("SSH-2.0\r\n", false, "noise"),
         ] {
-            assert_eq!(told(bytes, is_ended), expected, "{bytes}");
+            assert_eq!(describe(bytes, is_ended), expected, "{bytes}");
         }
         let long = format!("HTTP/1.1 200 OK\r\nA: {}", "x".repeat(HEAD_BYTES_MAX));
-        assert_eq!(told(&long, false), "noise");
+        assert_eq!(describe(&long, false), "noise");
     }
 
     #[test]

@@ -26,7 +26,7 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 /// Bytes in flight in a memory port: more than the longest frame of any protocol, so a frame is never cut in two.
 const MEMORY_PORT_BYTES: usize = 4096;
 /// Unsolicited bytes are read and discarded in pieces of this size.
-const FORGOTTEN_BYTES: usize = 1024;
+const DISCARD_CHUNK_BYTES: usize = 1024;
 /// The speed of new fiscal devices, used when an address names none.
 const BAUD_DEFAULT: u32 = 115_200;
 /// Linux names serial lines by one of these and a number.
@@ -44,8 +44,8 @@ pub enum SerialFraming {
     SevenOdd,
 }
 
-/// As they are written in addresses.
-const FRAMES: [(SerialFraming, &str); 4] = [
+/// Addresses name the framings like this.
+const FRAMING_NAMES: [(SerialFraming, &str); 4] = [
     (SerialFraming::EightNone, "8n1"),
     (SerialFraming::EightEven, "8e1"),
     (SerialFraming::SevenEven, "7e1"),
@@ -142,7 +142,7 @@ pub async fn open(address: &PortAddress) -> Result<Box<dyn BytePort>, PortError>
 
 /// Discard pending input without waiting. False if there is no port, or if it turns out to be dead, which closes it.
 pub(crate) fn discard_input(port: &mut Option<Box<dyn BytePort>>) -> bool {
-    let mut bytes = [0; FORGOTTEN_BYTES];
+    let mut bytes = [0; DISCARD_CHUNK_BYTES];
     while let Some(open) = port {
         match open.read(&mut bytes).now_or_never() {
             None => return true,
@@ -181,8 +181,10 @@ impl fmt::Display for PortAddress {
             PortAddress::Udp { host, port } => write!(f, "udp://{host}:{port}"),
             PortAddress::Serial { path, baud, frame } => {
                 write!(f, "serial://{path}?baud={baud}")?;
-                let written = FRAMES.iter().find(|(known, _)| known == frame && *known != SerialFraming::default());
-                written.map_or(Ok(()), |(_, text)| write!(f, "&frame={text}"))
+                match FRAMING_NAMES.iter().find(|(known, _)| known == frame) {
+                    Some((_, name)) if *frame != SerialFraming::default() => write!(f, "&frame={name}"),
+                    _ => Ok(()),
+                }
             }
             PortAddress::UsbPrinter { number } => write!(f, "{}{number}", usb::PRINTERS),
             PortAddress::Memory => f.write_str("memory"),
@@ -193,35 +195,44 @@ impl fmt::Display for PortAddress {
 impl FromStr for PortAddress {
     type Err = PortError;
     fn from_str(text: &str) -> Result<PortAddress, PortError> {
-        let refuse = || PortError::NotAnAddress { text: text.to_owned() };
+        let invalid = || PortError::NotAnAddress { text: text.to_owned() };
         if text == "memory" {
             return Ok(PortAddress::Memory);
         }
         if let Some(address) = text.strip_prefix("tcp://") {
-            let (host, port) = host_and_port(address).ok_or_else(refuse)?;
+            let (host, port) = host_and_port(address).ok_or_else(invalid)?;
             return Ok(PortAddress::Tcp { host, port });
         }
         if let Some(address) = text.strip_prefix("udp://") {
-            let (host, port) = host_and_port(address).ok_or_else(refuse)?;
+            let (host, port) = host_and_port(address).ok_or_else(invalid)?;
             return Ok(PortAddress::Udp { host, port });
         }
         if let Some(number) = text.strip_prefix(usb::PRINTERS) {
-            return Ok(PortAddress::UsbPrinter { number: number.parse().map_err(|_| refuse())? });
+            return Ok(PortAddress::UsbPrinter { number: number.parse().map_err(|_| invalid())? });
         }
-        let line = text.strip_prefix("serial://").unwrap_or(text);
-        let (line, frame) = match line.split_once("&frame=") {
-            Some((line, text)) => (line, FRAMES.iter().find(|(_, known)| *known == text).ok_or_else(refuse)?.0),
-            None => (line, SerialFraming::default()),
-        };
-        let (path, baud) = match line.split_once("?baud=") {
-            Some((path, baud)) => (path, baud.parse().map_err(|_| refuse())?),
-            None => (line, BAUD_DEFAULT),
-        };
-        if !path.starts_with('/') || !serial::is_baud(baud) {
-            return Err(refuse());
-        }
-        Ok(PortAddress::Serial { path: path.to_owned(), baud, frame })
+        serial_address(text.strip_prefix("serial://").unwrap_or(text)).ok_or_else(invalid)
     }
+}
+
+/// Parses `/dev/ttyS0?baud=4800&frame=8e1`, in which the speed and the framing are optional.
+fn serial_address(text: &str) -> Option<PortAddress> {
+    let mut path = text;
+    let mut frame = SerialFraming::default();
+    if let Some((before, name)) = path.split_once("&frame=") {
+        let (framing, _) = FRAMING_NAMES.into_iter().find(|(_, known)| *known == name)?;
+        frame = framing;
+        path = before;
+    }
+    let mut baud = BAUD_DEFAULT;
+    if let Some((before, digits)) = path.split_once("?baud=") {
+        baud = digits.parse().ok()?;
+        path = before;
+    }
+
+    if !path.starts_with('/') || !serial::is_baud(baud) {
+        return None;
+    }
+    Some(PortAddress::Serial { path: path.to_owned(), baud, frame })
 }
 
 fn host_and_port(text: &str) -> Option<(String, u16)> {

@@ -100,7 +100,7 @@ pub enum PrinterError {
     NoAnswer,
 }
 
-/// For the cashier.
+/// The cashier sees this reason.
 impl From<PrinterError> for Reason {
     fn from(error: PrinterError) -> Reason {
         let kind = match error {
@@ -146,27 +146,28 @@ pub struct PrinterProtocol {
 pub fn all() -> &'static [PrinterProtocol] {
     &[
         // ESC/POS with code pages 866 and 1252.
-        PrinterProtocol { name: "escpos", driver: |connector| escpos(connector, CodePage::default(), false) },
+        PrinterProtocol { name: "escpos", driver: |connector| escpos(connector, CodePage::default()) },
         // Epson's ESC/POS, which confirms that a document is on paper.
-        PrinterProtocol { name: "escpos-epson", driver: |connector| escpos(connector, CodePage::default(), true) },
+        PrinterProtocol { name: "escpos-epson", driver: epson },
         // ESC/POS with code page 1251.
-        PrinterProtocol { name: "escpos-1251", driver: |connector| escpos(connector, CodePage::cp1251(46), false) },
+        PrinterProtocol { name: "escpos-1251", driver: |connector| escpos(connector, CodePage::cp1251(46)) },
         // ESC/POS of POS-5890 and NT-5890K, whose code page 866 has the number 59.
-        PrinterProtocol { name: "escpos-5890", driver: |connector| escpos(connector, CodePage::cp866(59), false) },
+        PrinterProtocol { name: "escpos-5890", driver: |connector| escpos(connector, CodePage::cp866(59)) },
         // ESC/POS of Rongta RP326 and RP332, whose code page 866 has the number 7.
-        PrinterProtocol { name: "escpos-rp326", driver: |connector| escpos(connector, CodePage::cp866(7), false) },
+        PrinterProtocol { name: "escpos-rp326", driver: |connector| escpos(connector, CodePage::cp866(7)) },
         // ESC/POS of POS-5890 with code page 1251, which has the number 73.
-        PrinterProtocol {
-            name: "escpos-5890-1251",
-            driver: |connector| escpos(connector, CodePage::cp1251(73), false),
-        },
+        PrinterProtocol { name: "escpos-5890-1251", driver: |connector| escpos(connector, CodePage::cp1251(73)) },
         // ESC/POS of Star, whose code page 866 has the number 10.
-        PrinterProtocol { name: "escpos-star", driver: |connector| escpos(connector, CodePage::cp866(10), false) },
+        PrinterProtocol { name: "escpos-star", driver: |connector| escpos(connector, CodePage::cp866(10)) },
     ]
 }
 
-fn escpos(connector: Connector, page: CodePage, proves: bool) -> Box<dyn ReceiptPrinter> {
-    Box::new(EscPos::with_settings(connector, EscPosSettings { page, proves, ..EscPosSettings::default() }))
+fn escpos(connector: Connector, page: CodePage) -> Box<dyn ReceiptPrinter> {
+    Box::new(EscPos::with_settings(connector, EscPosSettings { page, ..EscPosSettings::default() }))
+}
+
+fn epson(connector: Connector) -> Box<dyn ReceiptPrinter> {
+    Box::new(EscPos::with_settings(connector, EscPosSettings { proves: true, ..EscPosSettings::default() }))
 }
 
 pub type PrinterKind = ChosenProtocol<PrinterProtocol>;

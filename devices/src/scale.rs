@@ -38,7 +38,7 @@ pub enum ScaleError {
     Protocol { what: String },
 }
 
-/// For the cashier.
+/// The cashier sees this reason.
 impl From<ScaleError> for Reason {
     fn from(error: ScaleError) -> Reason {
         let kind = match error {

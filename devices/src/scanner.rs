@@ -70,8 +70,8 @@ impl Wedge {
     /// Take one key. `at_ms` is any clock that never goes back.
     pub fn press(&mut self, key: WedgeKey, at_ms: u64) {
         self.settle(at_ms);
-        let is_end = matches!(key, WedgeKey::Enter | WedgeKey::LineFeed | WedgeKey::Tab);
-        if is_end && self.swallow_until_ms.is_some_and(|until| at_ms <= until) {
+        let is_terminator = matches!(key, WedgeKey::Enter | WedgeKey::LineFeed | WedgeKey::Tab);
+        if is_terminator && self.swallow_until_ms.is_some_and(|until| at_ms <= until) {
             self.last_ms = at_ms;
             return;
         }
@@ -79,9 +79,9 @@ impl Wedge {
         self.last_ms = at_ms;
         match key {
             WedgeKey::Char(_) | WedgeKey::Control(_) if self.held.len() < BURST_KEYS_MAX => self.held.push(key),
-            _ if is_end => self.end(key, at_ms),
+            _ if is_terminator => self.end_burst(key, at_ms),
             _ => {
-                self.pass_held();
+                self.release_held();
                 self.ready.push_back(WedgeInput::Key(key));
             }
         }
@@ -90,7 +90,7 @@ impl Wedge {
     /// Release buffered keys as ordinary keystrokes once the gap is too long for a scan.
     pub fn settle(&mut self, now_ms: u64) {
         if self.waits_until_ms().is_some_and(|until| now_ms > until) {
-            self.pass_held();
+            self.release_held();
         }
     }
 
@@ -104,22 +104,22 @@ impl Wedge {
         self.ready.pop_front()
     }
 
-    fn end(&mut self, key: WedgeKey, at_ms: u64) {
-        match self.scanned() {
+    fn end_burst(&mut self, key: WedgeKey, at_ms: u64) {
+        match self.held_code() {
             Some(code) => {
                 self.held.clear();
                 self.ready.push_back(WedgeInput::Scan(code));
                 self.swallow_until_ms = Some(at_ms + SECOND_END_MAX_MS);
             }
             None => {
-                self.pass_held();
+                self.release_held();
                 self.ready.push_back(WedgeInput::Key(key));
             }
         }
     }
 
     /// The held keys as a code, without prefix and suffix.
-    fn scanned(&self) -> Option<String> {
+    fn held_code(&self) -> Option<String> {
         let typed: String = self.held.iter().filter_map(|key| latin(*key)).collect();
         let framed =
             typed.strip_prefix(&self.settings.prefix).and_then(|rest| rest.strip_suffix(&self.settings.suffix));
@@ -129,7 +129,7 @@ impl Wedge {
         is_scan.then(|| code.to_owned())
     }
 
-    fn pass_held(&mut self) {
+    fn release_held(&mut self) {
         self.ready.extend(self.held.drain(..).map(WedgeInput::Key));
     }
 }

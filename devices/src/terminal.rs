@@ -86,7 +86,7 @@ pub enum TerminalError {
     Protocol { what: String },
 }
 
-/// For the cashier.
+/// The cashier sees this reason.
 impl From<TerminalError> for Reason {
     fn from(error: TerminalError) -> Reason {
         let kind = match error {
@@ -128,16 +128,16 @@ pub trait PaymentTerminal: Send {
 /// Lets another task signal that the cashier wants to cancel. It wakes current waiters only and is not remembered.
 #[derive(Clone, Debug, Default)]
 pub struct CancelSignal {
-    wish: Arc<Notify>,
+    notify: Arc<Notify>,
 }
 
 impl CancelSignal {
     pub fn ask(&self) {
-        self.wish.notify_waiters();
+        self.notify.notify_waiters();
     }
 
     pub async fn requested(&self) {
-        self.wish.notified().await;
+        self.notify.notified().await;
     }
 }
 

@@ -27,11 +27,13 @@ pub fn put_padded(text: &str, width: usize, out: &mut Vec<u8>) {
 /// A printed text up to its padding.
 pub fn printed(bytes: &[u8]) -> String {
     let end = bytes.iter().position(|byte| *byte == 0).unwrap_or(bytes.len());
-    PRINTED.decode_without_bom_handling(&bytes[..end]).0.into_owned()
+    let (text, _has_errors) = PRINTED.decode_without_bom_handling(&bytes[..end]);
+    text.into_owned()
 }
 
 pub fn stored(bytes: &[u8]) -> String {
-    STORED.decode_without_bom_handling(bytes).0.into_owned()
+    let (text, _has_errors) = STORED.decode_without_bom_handling(bytes);
+    text.into_owned()
 }
 
 fn put(page: &'static Encoding, text: &str, max: usize, out: &mut Vec<u8>) {
@@ -41,10 +43,10 @@ fn put(page: &'static Encoding, text: &str, max: usize, out: &mut Vec<u8>) {
     let mut read = 0;
     let mut written = begin;
     while written < begin + max {
-        let (result, took, wrote) =
+        let (result, consumed, produced) =
             encoder.encode_from_utf8_without_replacement(&text[read..], &mut out[written..], true);
-        read += took;
-        written += wrote;
+        read += consumed;
+        written += produced;
         match result {
             EncoderResult::Unmappable(_) if written < begin + max => {
                 out[written] = b'?';

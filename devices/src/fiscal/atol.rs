@@ -41,7 +41,7 @@ pub mod tasks;
 /// Consecutive failed exchanges after which the server counts as unreachable.
 const FAILURES_MAX: u32 = 3;
 /// How many times one request is sent under its id; before each resend the server must say that it has never seen it.
-const SENT_MAX: u32 = 3;
+const SENDS_MAX: u32 = 3;
 /// How many request ids are tried for one document before giving up.
 const ATTEMPTS_MAX: u32 = 100;
 
@@ -84,9 +84,8 @@ pub struct Atol {
     /// A request that changes the device and whose outcome is unknown.
     doubtful: Option<TaskRequest>,
     /// A doubtful request that the server turned out never to have received.
-    unheard: Option<TaskRequest>,
-    /// The last document that was refused: its first id, and the attempts that it has used up.
-    refused: Option<(Uuid, u32)>,
+    undelivered: Option<TaskRequest>,
+    last_refused: Option<RefusedDocument>,
     tax_system: TaxSystem,
     /// Headers of every request.
     headers: String,
@@ -98,7 +97,13 @@ struct TaskRequest {
     id: Uuid,
     name: &'static str,
     tasks: Vec<Value>,
-    patience: Duration,
+    timeout: Duration,
+}
+
+/// The server runs an id only once, so another try of a refused document must start after the ids that are used up.
+struct RefusedDocument {
+    first_id: Uuid,
+    attempts_used: u32,
 }
 
 /// A finished request.
@@ -114,7 +119,7 @@ struct FinishedRequest {
 enum WaitOutcome {
     Finished(Vec<TaskResult>, Vec<u8>),
     /// The server never received the request.
-    Unheard,
+    NotReceived,
     NotKnown,
 }
 
@@ -131,13 +136,17 @@ impl Atol {
     }
 
     pub fn with_timing(connector: Connector, timing: AtolTiming, ids: RequestIds) -> Atol {
-        let tax_system = TaxSystem::default();
-        let headers = String::new();
-        let doubtful = None;
-        let unheard = None;
-        let refused = None;
-        let is_unprinted = false;
-        Atol { connector, timing, ids, doubtful, unheard, refused, tax_system, headers, is_unprinted }
+        Atol {
+            connector,
+            timing,
+            ids,
+            doubtful: None,
+            undelivered: None,
+            last_refused: None,
+            tax_system: TaxSystem::default(),
+            headers: String::new(),
+            is_unprinted: false,
+        }
     }
 
     pub fn with_settings(self, settings: FiscalSettings) -> Atol {
@@ -146,9 +155,9 @@ impl Atol {
     }
 
     /// Run read-only tasks.
-    async fn ask(&mut self, name: &'static str, tasks: Vec<Value>) -> Result<Vec<u8>, FiscalError> {
-        self.settle().await?;
-        let request = TaskRequest { id: (self.ids)(), name, tasks, patience: self.timing.result };
+    async fn query(&mut self, name: &'static str, tasks: Vec<Value>) -> Result<Vec<u8>, FiscalError> {
+        self.resolve_doubtful().await?;
+        let request = TaskRequest { id: (self.ids)(), name, tasks, timeout: self.timing.result };
         match self.run(&request).await {
             Ok(finished) => Ok(finished.body),
             Err(RequestFailure::NotDone(error)) => Err(error),
@@ -159,14 +168,14 @@ impl Atol {
     }
 
     /// Run a task that changes the device but makes no fiscal document.
-    async fn act(&mut self, name: &'static str, task: Value) -> Result<(), FiscalError> {
-        self.settle().await?;
-        let mut request = TaskRequest { id: (self.ids)(), name, tasks: vec![task], patience: self.timing.result };
-        if let Some(unheard) = self.unheard.take().filter(|unheard| unheard.tasks == request.tasks) {
+    async fn execute(&mut self, name: &'static str, task: Value) -> Result<(), FiscalError> {
+        self.resolve_doubtful().await?;
+        let mut request = TaskRequest { id: (self.ids)(), name, tasks: vec![task], timeout: self.timing.result };
+        if let Some(undelivered) = self.undelivered.take().filter(|undelivered| undelivered.tasks == request.tasks) {
             // The earlier request may still arrive, so reuse its id.
-            request.id = unheard.id;
+            request.id = undelivered.id;
         }
-        let finished = self.change(&request).await?;
+        let finished = self.run_change(&request).await?;
         match finished.results.first().and_then(answers::refusal) {
             Some(refusal) => Err(refusal),
             None => Ok(()),
@@ -174,38 +183,41 @@ impl Atol {
     }
 
     /// Make one document. Returns its fiscal sign, and its total if it has one.
-    async fn make(
+    async fn make_document(
         &mut self,
         name: &'static str,
         task: Value,
-        patience: Duration,
+        timeout: Duration,
     ) -> Result<(FiscalSign, Option<Money>), FiscalError> {
         let before = self.storage().await?;
         if name == SELL && before.shift.state == ShiftState::Closed {
             return Err(errors::refusal(errors::SHIFT_CLOSED.into(), ""));
         }
+
         let first_id = tasks::document_id(&before, 0, &task);
-        let used_up = self.refused.take_if(|(id, _)| *id == first_id).map_or(0, |(_, used_up)| used_up);
-        for attempt in used_up..used_up + ATTEMPTS_MAX {
+        let refused = self.last_refused.take_if(|refused| refused.first_id == first_id);
+        let first_attempt = refused.map_or(0, |refused| refused.attempts_used);
+        for attempt in first_attempt..first_attempt + ATTEMPTS_MAX {
             let id = tasks::document_id(&before, attempt, &task);
-            let request = TaskRequest { id, name, tasks: vec![task.clone()], patience };
-            let finished = self.change(&request).await?;
-            let made = answers::fiscal_sign(&finished.body);
+            let request = TaskRequest { id, name, tasks: vec![task.clone()], timeout };
+            let finished = self.run_change(&request).await?;
+            let document = answers::fiscal_sign(&finished.body);
             self.is_unprinted = answers::is_unprinted(&finished.body);
-            if made.is_ok() && !finished.was_known {
-                return made;
+            if document.is_ok() && !finished.was_known {
+                return document;
             }
+
             // A refused document may still have been made, and a known id may be older than a reset of the storage.
-            let has_moved = match self.storage().await {
+            let has_new_document = match self.storage().await {
                 Ok(after) => after.last_document != before.last_document || after.device != before.device,
                 Err(_) => return Err(FiscalError::NoAnswer { command: name }),
             };
-            match made {
-                Ok(made) if has_moved => return Ok(made),
-                Err(_) if has_moved => return Err(FiscalError::NoAnswer { command: name }),
-                _ => self.refused = Some((first_id, attempt + 1)),
+            if has_new_document {
+                return document.map_err(|_| FiscalError::NoAnswer { command: name });
             }
-            match made {
+
+            self.last_refused = Some(RefusedDocument { first_id, attempts_used: attempt + 1 });
+            match document {
                 Err(error @ FiscalError::Refused { .. }) if !finished.was_known => return Err(error),
                 Err(error) if !finished.was_known => {
                     tracing::error!(%error, "cannot parse the fiscal device's result for a document");
@@ -217,18 +229,18 @@ impl Atol {
         Err(FiscalError::Protocol { what: format!("\"{name}\" was refused too many times") })
     }
 
-    async fn turn_shift(&mut self, name: &'static str, task: Value) -> Result<FiscalSign, FiscalError> {
-        let (sign, _) = self.make(name, task, self.timing.shift).await?;
+    async fn make_shift_document(&mut self, name: &'static str, task: Value) -> Result<FiscalSign, FiscalError> {
+        let (sign, _) = self.make_document(name, task, self.timing.shift).await?;
         Ok(sign)
     }
 
     async fn storage(&mut self) -> Result<Storage, FiscalError> {
-        answers::storage(&self.ask("state of the storage", tasks::about_storage()).await?)
+        answers::storage(&self.query("state of the storage", tasks::about_storage()).await?)
     }
 
     /// Run a request that changes the device. It stays doubtful until its outcome is known, even if the call is
     /// cancelled.
-    async fn change(&mut self, request: &TaskRequest) -> Result<FinishedRequest, FiscalError> {
+    async fn run_change(&mut self, request: &TaskRequest) -> Result<FinishedRequest, FiscalError> {
         self.doubtful = Some(request.clone());
         let outcome = self.run(request).await;
         if !matches!(outcome, Err(RequestFailure::NotKnown)) {
@@ -245,11 +257,11 @@ impl Atol {
     }
 
     /// Find out what became of the doubtful request, if there is one.
-    async fn settle(&mut self) -> Result<(), FiscalError> {
+    async fn resolve_doubtful(&mut self) -> Result<(), FiscalError> {
         let Some(doubtful) = self.doubtful.clone() else { return Ok(()) };
-        match self.wait(&doubtful, Instant::now() + doubtful.patience, 0).await {
+        match self.poll_results(&doubtful, Instant::now() + doubtful.timeout, 0).await {
             WaitOutcome::Finished(..) => self.doubtful = None,
-            WaitOutcome::Unheard => self.unheard = self.doubtful.take(),
+            WaitOutcome::NotReceived => self.undelivered = self.doubtful.take(),
             WaitOutcome::NotKnown => {
                 let reason = format!("it does not say what became of \"{}\"", doubtful.name);
                 return Err(FiscalError::Offline { reason });
@@ -265,25 +277,21 @@ impl Atol {
             let what = format!("\"{}\" is longer than {BODY_BYTES_MAX} bytes", request.name);
             return Err(RequestFailure::NotDone(FiscalError::Protocol { what }));
         }
-        let deadline = Instant::now() + request.patience;
+
+        let deadline = Instant::now() + request.timeout;
         let mut was_sent = false;
         let mut was_known = false;
-        for _ in 0..SENT_MAX {
-            let mut was_taken = false;
+        for _ in 0..SENDS_MAX {
+            let mut was_accepted = false;
             let mut failures = 0;
             match self.exchange("POST", REQUESTS, &body).await {
-                Ok(AtolResponse { status: 200..=299, .. }) => was_taken = true,
+                Ok(AtolResponse { status: 200..=299, .. }) => was_accepted = true,
                 Ok(AtolResponse { status: 409, .. }) => {
-                    was_taken = true;
+                    was_accepted = true;
                     was_known = !was_sent;
                 }
-                Ok(AtolResponse { status: status @ 400..=499, body: told }) => {
-                    let what = match answers::reason(&told) {
-                        _ if status == 413 => "take this much at once: split the sale into two receipts".to_owned(),
-                        Some(reason) => format!("\"{}\": its web server says \"{reason}\"", request.name),
-                        None => format!("\"{}\": its web server answers with HTTP {status}", request.name),
-                    };
-                    return Err(RequestFailure::NotDone(FiscalError::Protocol { what }));
+                Ok(AtolResponse { status: status @ 400..=499, body }) => {
+                    return Err(RequestFailure::NotDone(rejection(request.name, status, &body)));
                 }
                 Ok(_) | Err(NoResponse::Unanswered) => failures = 1,
                 Err(NoResponse::Unreached(reason)) if !was_sent => {
@@ -291,10 +299,11 @@ impl Atol {
                 }
                 Err(NoResponse::Unreached(_)) => return Err(RequestFailure::NotKnown),
             }
+
             was_sent = true;
-            match self.wait(request, deadline, failures).await {
+            match self.poll_results(request, deadline, failures).await {
                 WaitOutcome::Finished(results, body) => return Ok(FinishedRequest { results, body, was_known }),
-                WaitOutcome::Unheard if !was_taken => {
+                WaitOutcome::NotReceived if !was_accepted => {
                     tracing::warn!(name = request.name, "the request never reached the server")
                 }
                 _ => return Err(RequestFailure::NotKnown),
@@ -304,17 +313,16 @@ impl Atol {
     }
 
     /// Poll for the result until every task is finished.
-    async fn wait(&mut self, request: &TaskRequest, deadline: Instant, failures: u32) -> WaitOutcome {
+    async fn poll_results(&mut self, request: &TaskRequest, deadline: Instant, mut failures: u32) -> WaitOutcome {
         let path = format!("{REQUESTS}/{}", request.id);
-        let mut failures = failures;
         let mut pause = self.timing.poll_first;
         loop {
             match self.exchange("GET", &path, b"").await {
-                Ok(AtolResponse { status: 404, .. }) => return WaitOutcome::Unheard,
+                Ok(AtolResponse { status: 404, .. }) => return WaitOutcome::NotReceived,
                 Ok(AtolResponse { status: 200, body }) => match answers::results(&body) {
                     Ok(results) if results.len() == request.tasks.len() => {
                         failures = 0;
-                        if !results.iter().any(|result| is_going_on(result.status)) {
+                        if !results.iter().any(|result| is_pending(result.status)) {
                             return WaitOutcome::Finished(results, body);
                         }
                     }
@@ -322,6 +330,7 @@ impl Atol {
                 },
                 _ => failures += 1,
             }
+
             if failures >= FAILURES_MAX || Instant::now() + pause > deadline {
                 return WaitOutcome::NotKnown;
             }
@@ -331,11 +340,23 @@ impl Atol {
     }
 
     async fn exchange(&self, method: &str, path: &str, body: &[u8]) -> Result<AtolResponse, NoResponse> {
-        exchange(&self.connector, self.timing.exchange, &self.headers, [method, path], body).await
+        exchange(&self.connector, self.timing.exchange, &self.headers, method, path, body).await
     }
 }
 
-fn is_going_on(status: TaskStatus) -> bool {
+/// Describes why the web server rejected the request called `name`.
+fn rejection(name: &str, status: u16, body: &[u8]) -> FiscalError {
+    let what = if status == 413 {
+        "take this much at once: split the sale into two receipts".to_owned()
+    } else if let Some(reason) = answers::reason(body) {
+        format!("\"{name}\": its web server says \"{reason}\"")
+    } else {
+        format!("\"{name}\": its web server answers with HTTP {status}")
+    };
+    FiscalError::Protocol { what }
+}
+
+fn is_pending(status: TaskStatus) -> bool {
     matches!(status, TaskStatus::Wait | TaskStatus::InProgress | TaskStatus::Blocked)
 }
 
@@ -345,11 +366,11 @@ impl FiscalDevice for Atol {
     }
 
     fn state(&mut self) -> BoxFuture<'_, Result<FiscalState, FiscalError>> {
-        async { answers::state(&self.ask("state of the device", tasks::about_state()).await?) }.boxed()
+        async { answers::state(&self.query("state of the device", tasks::about_state()).await?) }.boxed()
     }
 
     fn open_shift<'a>(&'a mut self, operator: &'a str) -> BoxFuture<'a, Result<FiscalSign, FiscalError>> {
-        self.turn_shift("open the shift", tasks::shift("openShift", operator)).boxed()
+        self.make_shift_document("open the shift", tasks::shift("openShift", operator)).boxed()
     }
 
     fn register<'a>(&'a mut self, receipt: &'a FiscalReceipt) -> BoxFuture<'a, Result<FiscalSign, FiscalError>> {
@@ -364,7 +385,7 @@ impl FiscalDevice for Atol {
     ) -> BoxFuture<'a, Result<FiscalSign, FiscalError>> {
         async {
             let task = tasks::receipt(receipt, marks, self.tax_system)?;
-            let (sign, total) = self.make(SELL, task, self.timing.result).await?;
+            let (sign, total) = self.make_document(SELL, task, self.timing.result).await?;
             match total {
                 Some(total) if total != receipt.total() => {
                     tracing::error!(%total, asked = %receipt.total(), "the fiscal document has a different total");
@@ -381,41 +402,41 @@ impl FiscalDevice for Atol {
     }
 
     fn find_document(&mut self, number: u32) -> BoxFuture<'_, Result<Option<FiscalDocument>, FiscalError>> {
-        async move { answers::found(number, &self.ask("find a document", tasks::about_document(number)).await?) }
+        async move { answers::found(number, &self.query("find a document", tasks::about_document(number)).await?) }
             .boxed()
     }
 
     /// A task is a whole document, so none is ever left unfinished.
     fn cancel_document(&mut self) -> BoxFuture<'_, Result<(), FiscalError>> {
-        self.settle().boxed()
+        self.resolve_doubtful().boxed()
     }
 
     fn close_shift<'a>(&'a mut self, operator: &'a str) -> BoxFuture<'a, Result<FiscalSign, FiscalError>> {
-        self.turn_shift("close the shift", tasks::shift("closeShift", operator)).boxed()
+        self.make_shift_document("close the shift", tasks::shift("closeShift", operator)).boxed()
     }
 
     fn report_x(&mut self) -> BoxFuture<'_, Result<(), FiscalError>> {
-        self.act("X report", tasks::simple("reportX")).boxed()
+        self.execute("X report", tasks::simple("reportX")).boxed()
     }
 
     fn cash_in(&mut self, amount: Money) -> BoxFuture<'_, Result<(), FiscalError>> {
-        async move { self.act("cash in", tasks::cash("cashIn", amount)?).await }.boxed()
+        async move { self.execute("cash in", tasks::cash("cashIn", amount)?).await }.boxed()
     }
 
     fn cash_out(&mut self, amount: Money) -> BoxFuture<'_, Result<(), FiscalError>> {
-        async move { self.act("cash out", tasks::cash("cashOut", amount)?).await }.boxed()
+        async move { self.execute("cash out", tasks::cash("cashOut", amount)?).await }.boxed()
     }
 
     fn totals(&mut self) -> BoxFuture<'_, Result<FiscalTotals, FiscalError>> {
-        async { answers::totals(&self.ask("totals of the shift", vec![tasks::simple("getShiftTotals")]).await?) }
+        async { answers::totals(&self.query("totals of the shift", vec![tasks::simple("getShiftTotals")]).await?) }
             .boxed()
     }
 
     fn open_drawer(&mut self) -> BoxFuture<'_, Result<(), FiscalError>> {
-        self.act("open the drawer", tasks::simple("openCashDrawer")).boxed()
+        self.execute("open the drawer", tasks::simple("openCashDrawer")).boxed()
     }
 
     fn print_text<'a>(&'a mut self, lines: &'a [String]) -> BoxFuture<'a, Result<(), FiscalError>> {
-        self.act("print text", tasks::text(lines)).boxed()
+        self.execute("print text", tasks::text(lines)).boxed()
     }
 }

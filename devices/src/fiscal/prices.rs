@@ -6,13 +6,13 @@ use domain::quantity::Quantity;
 use super::FiscalLine;
 
 /// How far the sum of a line may be from price x quantity, in minor units.
-const APART_MAX: i64 = 1;
+const TOLERANCE_MINOR: i64 = 1;
 
 /// What one unit costs after discounts: the shelf price, if it gives the amount.
 pub(super) fn paid_price(line: &FiscalLine) -> Money {
     let amount = i128::from(line.amount.minor()) * 1000;
     let quantity = i128::from(line.quantity.thousandths());
-    if quantity <= 0 || fits(line.price, line.quantity, line.amount) {
+    if quantity <= 0 || gives_amount(line.price, line.quantity, line.amount) {
         return line.price;
     }
     let minor = (amount + quantity / 2).div_euclid(quantity);
@@ -23,30 +23,37 @@ pub(super) fn paid_price(line: &FiscalLine) -> Money {
 /// lines whose prices are one kopeck apart: 7 for 10.03 are 5 at 1.43 and 2 at 1.44.
 pub(super) fn multiplied(line: &FiscalLine) -> Vec<FiscalLine> {
     let price = paid_price(line);
-    if fits(price, line.quantity, line.amount) {
+    if gives_amount(price, line.quantity, line.amount) {
         return vec![FiscalLine { price, ..line.clone() }];
     }
+
     let amount = line.amount.minor();
     let quantity = line.quantity.thousandths();
     let exact = i128::from(amount) * 1000;
-    let lower =
+    let lower_price =
         i64::try_from(exact / i128::from(quantity)).expect("a price exceeds its amount only for less than one unit");
-    let dearer = i64::try_from(exact - i128::from(lower) * i128::from(quantity)).expect("less than the quantity");
-    let cheaper = quantity - dearer;
-    let first = product(lower, cheaper);
+    // Each unit at the higher price makes up for one kopeck that the lower price leaves over.
+    let dearer_quantity =
+        i64::try_from(exact - i128::from(lower_price) * i128::from(quantity)).expect("less than the quantity");
+    let cheaper_quantity = quantity - dearer_quantity;
+    let cheaper_amount = product(lower_price, cheaper_quantity);
+
     let part = |price, thousandths, minor| FiscalLine {
         price: Money::from_minor(price),
         quantity: Quantity::from_thousandths(thousandths),
         amount: Money::from_minor(minor),
         ..line.clone()
     };
-    let parts = [part(lower, cheaper, first), part(lower + 1, dearer, amount - first)];
+    let parts = [
+        part(lower_price, cheaper_quantity, cheaper_amount),
+        part(lower_price + 1, dearer_quantity, amount - cheaper_amount),
+    ];
     // Units that cost nothing have no place on a fiscal receipt.
     parts.into_iter().filter(|part| part.amount.is_positive()).collect()
 }
 
-fn fits(price: Money, quantity: Quantity, amount: Money) -> bool {
-    price.is_positive() && (product(price.minor(), quantity.thousandths()) - amount.minor()).abs() <= APART_MAX
+fn gives_amount(price: Money, quantity: Quantity, amount: Money) -> bool {
+    price.is_positive() && (product(price.minor(), quantity.thousandths()) - amount.minor()).abs() <= TOLERANCE_MINOR
 }
 
 /// Price x quantity, rounded half up and capped on overflow.
@@ -110,7 +117,8 @@ mod tests {
             prop_assert!(!parts.is_empty() && parts.len() <= 2);
             prop_assert_eq!(parts.iter().map(|part| part.amount).sum::<Money>(), whole.amount);
             for part in &parts {
-                prop_assert!(part.amount.is_positive() && fits(part.price, part.quantity, part.amount), "{:?}", part);
+                prop_assert!(part.amount.is_positive(), "{:?}", part);
+                prop_assert!(gives_amount(part.price, part.quantity, part.amount), "{:?}", part);
                 prop_assert!(!whole.quantity.is_whole() || part.quantity.is_whole());
             }
             if amount > thousandths / 1000 {

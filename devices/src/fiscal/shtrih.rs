@@ -32,11 +32,15 @@ mod setup;
 /// Values of the mode byte's low nibble: a document is open; the shift is older than 24 hours.
 const MODE_DOCUMENT_OPEN: u8 = 8;
 const MODE_SHIFT_EXPIRED: u8 = 3;
-/// The paper ran out during printing and has been loaded since.
+const SUBMODE_NO_PAPER: u8 = 1;
+/// The paper ran out during printing.
 const SUBMODE_STOPPED: u8 = 2;
+/// The paper ran out during printing and has been loaded since.
 const SUBMODE_PAPER_LOADED: u8 = 3;
 /// The device sees receipt paper. Some models never set bit 1, which says that there is a roll.
 const FLAG_RECEIPT_SENSOR: u16 = 1 << 7;
+/// This flag sends a printed line to the receipt paper.
+const RECEIPT_TAPE: u8 = 1 << 1;
 /// Cash sales of the shift; the other kinds of operation, then the other payments, follow.
 const REGISTER_PAYMENTS: u16 = 0xC1;
 /// Payments 5 to 16 of the shift, on devices with two-byte register numbers.
@@ -54,9 +58,15 @@ pub struct Shtrih {
     link: ShtrihLink,
     body: Vec<u8>,
     /// Number of the fiscal storage, asked once after the port is opened.
-    storage: Option<(u64, String)>,
+    storage: Option<CachedStorage>,
     tax_system: TaxSystem,
     is_unprinted: bool,
+}
+
+struct CachedStorage {
+    /// The port had been opened this many times when the number was read.
+    times_opened: u64,
+    number: String,
 }
 
 /// A line as the device accepts it, and the code of its unit if the unit is marked.
@@ -65,12 +75,15 @@ struct DeviceLine<'a> {
     mark: Option<&'a LineMark>,
 }
 
-fn parts<'a>(receipt: &FiscalReceipt, marks: &'a [LineMark]) -> Vec<DeviceLine<'a>> {
-    let parts = receipt.lines.iter().enumerate().flat_map(|(place, line)| {
-        let mark = marks.iter().find(|mark| mark.line == place);
-        prices::multiplied(line).into_iter().map(move |line| DeviceLine { line, mark })
-    });
-    parts.collect()
+fn device_lines<'a>(receipt: &FiscalReceipt, marks: &'a [LineMark]) -> Vec<DeviceLine<'a>> {
+    let mut lines = Vec::new();
+    for (index, receipt_line) in receipt.lines.iter().enumerate() {
+        let mark = marks.iter().find(|mark| mark.line == index);
+        for line in prices::multiplied(receipt_line) {
+            lines.push(DeviceLine { line, mark });
+        }
+    }
+    lines
 }
 
 impl Shtrih {
@@ -79,16 +92,20 @@ impl Shtrih {
     }
 
     pub fn with_timing(connector: Connector, timing: ShtrihTiming) -> Shtrih {
-        let tax_system = TaxSystem::default();
-        let is_unprinted = false;
-        Shtrih { link: ShtrihLink::new(connector, timing), body: Vec::new(), storage: None, tax_system, is_unprinted }
+        Shtrih {
+            link: ShtrihLink::new(connector, timing),
+            body: Vec::new(),
+            storage: None,
+            tax_system: TaxSystem::default(),
+            is_unprinted: false,
+        }
     }
 
     pub fn with_settings(self, settings: FiscalSettings) -> Shtrih {
         Shtrih { tax_system: settings.tax_system, ..self }
     }
 
-    /// A command without parameters.
+    /// Sends a command without parameters.
     async fn ask(&mut self, command: &'static ShtrihCommand) -> Result<ResponseReader<'_>, FiscalError> {
         self.send(command, |_| {}).await
     }
@@ -103,8 +120,8 @@ impl Shtrih {
         self.link.ask(command, &self.body).await
     }
 
-    /// A command whose answer says only that it was done.
-    async fn act(
+    /// Sends a command whose answer says only that it was done.
+    async fn execute(
         &mut self,
         command: &'static ShtrihCommand,
         write: impl FnOnce(&mut Vec<u8>),
@@ -114,44 +131,44 @@ impl Shtrih {
 
     /// The number of the storage, asked again after each opening of the port: the device may have been replaced.
     async fn storage_number(&mut self) -> Result<String, FiscalError> {
-        if let Some((opened, number)) = &self.storage
-            && *opened == self.link.opened()
+        if let Some(cached) = &self.storage
+            && cached.times_opened == self.link.opened()
         {
-            return Ok(number.clone());
+            return Ok(cached.number.clone());
         }
         Ok(self.storage_status().await?.number)
     }
 
     async fn storage_status(&mut self) -> Result<StorageStatus, FiscalError> {
         let mut answer = self.ask(&commands::STORAGE_STATUS).await?;
-        answer.byte()?;
+        let _life_phase = answer.byte()?;
         let document = answer.byte()?;
-        answer.byte()?;
+        let _has_document_data = answer.byte()?;
         let shift_open = answer.byte()? != 0;
         let warnings = answer.byte()?;
-        answer.bytes(5)?;
+        let _date_and_time = answer.bytes(5)?;
         let number = String::from_utf8_lossy(answer.bytes(16)?).trim().to_owned();
         let last_document = answer.long()?;
-        self.storage = Some((self.link.opened(), number.clone()));
+        self.storage = Some(CachedStorage { times_opened: self.link.opened(), number: number.clone() });
         Ok(StorageStatus { document_open: document != 0, shift_open, warnings, number, last_document })
     }
 
     async fn short_status(&mut self) -> Result<DeviceStatus, FiscalError> {
         let mut answer = self.ask(&commands::SHORT_STATUS).await?;
-        answer.byte()?;
+        let _operator = answer.byte()?;
         let flags = answer.short()?;
         let mode = answer.byte()? & 0x0F;
         let submode = answer.byte()?;
-        let paper = flags & FLAG_RECEIPT_SENSOR != 0 && !matches!(submode, 1 | SUBMODE_STOPPED);
+        let paper = flags & FLAG_RECEIPT_SENSOR != 0 && !matches!(submode, SUBMODE_NO_PAPER | SUBMODE_STOPPED);
         Ok(DeviceStatus { mode, paper, waits_to_print: matches!(submode, SUBMODE_STOPPED | SUBMODE_PAPER_LOADED) })
     }
 
-    async fn give_cashier(&mut self, operator: &str) -> Result<(), FiscalError> {
-        self.act(&commands::SEND_TAG, |body| commands::put_cashier(operator, body)).await
+    async fn send_cashier(&mut self, operator: &str) -> Result<(), FiscalError> {
+        self.execute(&commands::SEND_TAG, |body| commands::put_cashier(operator, body)).await
     }
 
     /// Open or close the shift: begin, name the cashier, finish.
-    async fn turn_shift(
+    async fn make_shift_document(
         &mut self,
         begin: &'static ShtrihCommand,
         finish: &'static ShtrihCommand,
@@ -161,26 +178,27 @@ impl Shtrih {
         if !operator.is_empty() {
             let named = async {
                 self.ask(begin).await?;
-                self.give_cashier(operator).await
+                self.send_cashier(operator).await
             };
             if let Err(error) = named.await {
-                self.drop_begun().await;
+                self.cancel_after_error().await;
                 return Err(not_made(error));
             }
         }
+
         let mut answer = self.ask(finish).await?;
-        answer.short()?;
+        let _shift = answer.short()?;
         Ok(FiscalSign { device, number: answer.long()?, sign: answer.long()?.to_string() })
     }
 
     async fn open_receipt(&mut self, receipt: &FiscalReceipt) -> Result<(), FiscalError> {
-        self.act(&commands::OPEN_RECEIPT, |body| commands::put_kind(receipt.kind, body)).await
+        self.execute(&commands::OPEN_RECEIPT, |body| commands::put_kind(receipt.kind, body)).await
     }
 
-    /// Everything between opening and closing. It cannot make a document.
-    async fn fill(&mut self, receipt: &FiscalReceipt, parts: &[DeviceLine<'_>]) -> Result<(), FiscalError> {
+    /// Sends everything between opening and closing. This cannot make a document.
+    async fn register_lines(&mut self, receipt: &FiscalReceipt, parts: &[DeviceLine<'_>]) -> Result<(), FiscalError> {
         if !receipt.operator.is_empty() {
-            self.give_cashier(&receipt.operator).await?;
+            self.send_cashier(&receipt.operator).await?;
         }
         for DeviceLine { line, mark } in parts {
             commands::begin(&commands::OPERATION, &mut self.body);
@@ -189,11 +207,12 @@ impl Shtrih {
             match mark {
                 Some(mark) => self.bind(mark).await?,
                 None if line.unit.is_piece() => {}
-                None => self.measure(line.unit).await?,
+                None => self.send_measure(line.unit).await?,
             }
         }
+
         let mut answer = self.ask(&commands::SUBTOTAL).await?;
-        answer.byte()?;
+        let _operator = answer.byte()?;
         let subtotal = answer.money(5)?;
         let total = receipt.total();
         if subtotal == total {
@@ -206,7 +225,7 @@ impl Shtrih {
     }
 
     /// Send the unit of measure of the last line.
-    async fn measure(&mut self, unit: Unit) -> Result<(), FiscalError> {
+    async fn send_measure(&mut self, unit: Unit) -> Result<(), FiscalError> {
         match self.send(&commands::SEND_LINE_TAG, |body| commands::put_measure(unit, body)).await {
             Ok(_) => Ok(()),
             // A device that is registered for an older tax format does not know the tag and does not need it.
@@ -227,33 +246,36 @@ impl Shtrih {
         let lines = parts.iter().map(|part| &part.line);
         let command = commands::put_close(paid, lines, self.tax_system, &mut self.body)?;
         let mut answer = self.link.ask(command, &self.body).await?;
-        answer.money(5)?;
+        let _change = answer.money(5)?;
         Ok(FiscalSign { device, number: answer.long()?, sign: answer.long()?.to_string() })
     }
 
     async fn make_document(&mut self, receipt: &FiscalReceipt, marks: &[LineMark]) -> Result<FiscalSign, FiscalError> {
         commands::check(receipt)?;
         marks::check(receipt, marks)?;
-        let parts = parts(receipt, marks);
+        let parts = device_lines(receipt, marks);
         let device = self.storage_number().await.map_err(not_made)?;
+
         let mut opened = self.open_receipt(receipt).await;
         if is_refused(&opened, errors::RECEIPT_OPEN) {
             // Left by a till that stopped half-way; it can never be finished, because its lines are not known here.
             tracing::warn!(device, "cancelling a receipt that was left open");
-            self.cancel_begun().await.map_err(not_made)?;
+            self.cancel_open_document().await.map_err(not_made)?;
             opened = self.open_receipt(receipt).await;
         }
+
         let filled = match opened {
-            Ok(()) => self.fill(receipt, &parts).await,
+            Ok(()) => self.register_lines(receipt, &parts).await,
             Err(error) => Err(error),
         };
         if let Err(error) = filled {
-            self.drop_begun().await;
+            self.cancel_after_error().await;
             return Err(not_made(error));
         }
+
         let closed = self.close_receipt(receipt.payments, &parts, device).await;
         if let Err(FiscalError::Refused { .. } | FiscalError::Offline { .. }) = closed {
-            self.drop_begun().await;
+            self.cancel_after_error().await;
         }
         if closed.is_ok() {
             self.is_unprinted = self.short_status().await.is_ok_and(|status| status.waits_to_print);
@@ -261,7 +283,7 @@ impl Shtrih {
         closed
     }
 
-    async fn cancel_begun(&mut self) -> Result<(), FiscalError> {
+    async fn cancel_open_document(&mut self) -> Result<(), FiscalError> {
         if self.short_status().await?.mode == MODE_DOCUMENT_OPEN {
             self.ask(&commands::CANCEL_RECEIPT).await?;
         }
@@ -272,8 +294,8 @@ impl Shtrih {
     }
 
     /// Cancel after an error. The caller needs to know that error, so one that happens here is only logged.
-    async fn drop_begun(&mut self) {
-        if let Err(error) = self.cancel_begun().await {
+    async fn cancel_after_error(&mut self) {
+        if let Err(error) = self.cancel_open_document().await {
             tracing::warn!(%error, "cannot cancel the open document");
         }
     }
@@ -285,7 +307,7 @@ impl Shtrih {
                 Err(_) => body.extend_from_slice(&number.to_le_bytes()),
             })
             .await?;
-        answer.byte()?;
+        let _operator = answer.byte()?;
         answer.money(6)
     }
 
@@ -298,16 +320,16 @@ impl Shtrih {
         })
     }
 
-    async fn receipts(&mut self, operation: u16) -> Result<u32, FiscalError> {
+    async fn receipt_count(&mut self, operation: u16) -> Result<u32, FiscalError> {
         let number = COUNTER_RECEIPTS + u8::try_from(operation).expect("one of four operations");
         let mut answer = self.send(&commands::COUNTER, |body| body.push(number)).await?;
-        answer.byte()?;
+        let _operator = answer.byte()?;
         Ok(u32::from(answer.short()?))
     }
 
     async fn move_cash(&mut self, command: &'static ShtrihCommand, amount: Money) -> Result<(), FiscalError> {
         commands::check_money(amount)?;
-        self.act(command, |body| commands::put_money(amount, body)).await
+        self.execute(command, |body| commands::put_money(amount, body)).await
     }
 }
 
@@ -327,8 +349,8 @@ struct DeviceStatus {
     waits_to_print: bool,
 }
 
-fn is_refused<T>(result: &Result<T, FiscalError>, with: u8) -> bool {
-    matches!(result, Err(FiscalError::Refused { code, .. }) if *code == u16::from(with))
+fn is_refused<T>(result: &Result<T, FiscalError>, expected: u8) -> bool {
+    matches!(result, Err(FiscalError::Refused { code, .. }) if *code == u16::from(expected))
 }
 
 /// Turn `NoAnswer` into `Offline` for a command that makes no document, since its outcome is not in doubt.
@@ -351,7 +373,7 @@ impl FiscalDevice for Shtrih {
             let status = self.short_status().await?;
             let storage = self.storage_status().await?;
             let mut answer = self.ask(&commands::SHIFT_STATUS).await?;
-            answer.byte()?;
+            let _is_shift_open = answer.byte()?;
             Ok(FiscalState {
                 device: storage.number,
                 last_document: storage.last_document,
@@ -367,7 +389,7 @@ impl FiscalDevice for Shtrih {
     }
 
     fn open_shift<'a>(&'a mut self, operator: &'a str) -> BoxFuture<'a, Result<FiscalSign, FiscalError>> {
-        self.turn_shift(&commands::BEGIN_OPEN_SHIFT, &commands::OPEN_SHIFT, operator).boxed()
+        self.make_shift_document(&commands::BEGIN_OPEN_SHIFT, &commands::OPEN_SHIFT, operator).boxed()
     }
 
     fn register<'a>(&'a mut self, receipt: &'a FiscalReceipt) -> BoxFuture<'a, Result<FiscalSign, FiscalError>> {
@@ -387,15 +409,15 @@ impl FiscalDevice for Shtrih {
     }
 
     fn cancel_document(&mut self) -> BoxFuture<'_, Result<(), FiscalError>> {
-        self.cancel_begun().boxed()
+        self.cancel_open_document().boxed()
     }
 
     fn close_shift<'a>(&'a mut self, operator: &'a str) -> BoxFuture<'a, Result<FiscalSign, FiscalError>> {
-        self.turn_shift(&commands::BEGIN_CLOSE_SHIFT, &commands::CLOSE_SHIFT, operator).boxed()
+        self.make_shift_document(&commands::BEGIN_CLOSE_SHIFT, &commands::CLOSE_SHIFT, operator).boxed()
     }
 
     fn report_x(&mut self) -> BoxFuture<'_, Result<(), FiscalError>> {
-        self.act(&commands::REPORT_X, |_| {}).boxed()
+        self.execute(&commands::REPORT_X, |_| {}).boxed()
     }
 
     fn cash_in(&mut self, amount: Money) -> BoxFuture<'_, Result<(), FiscalError>> {
@@ -411,8 +433,8 @@ impl FiscalDevice for Shtrih {
             Ok(FiscalTotals {
                 sales: self.payments(SALE).await?,
                 returns: self.payments(SALE_RETURN).await?,
-                sales_count: self.receipts(SALE).await?,
-                returns_count: self.receipts(SALE_RETURN).await?,
+                sales_count: self.receipt_count(SALE).await?,
+                returns_count: self.receipt_count(SALE_RETURN).await?,
                 cash_in_drawer: self.money_register(REGISTER_CASH).await?,
                 cash_in: self.money_register(REGISTER_CASH_IN).await?,
                 cash_out: self.money_register(REGISTER_CASH_OUT).await?,
@@ -423,14 +445,14 @@ impl FiscalDevice for Shtrih {
     }
 
     fn open_drawer(&mut self) -> BoxFuture<'_, Result<(), FiscalError>> {
-        self.act(&commands::OPEN_DRAWER, |body| body.push(0)).boxed()
+        self.execute(&commands::OPEN_DRAWER, |body| body.push(0)).boxed()
     }
 
     fn print_text<'a>(&'a mut self, lines: &'a [String]) -> BoxFuture<'a, Result<(), FiscalError>> {
         async move {
             for line in lines {
                 self.send(&commands::PRINT_LINE, |body| {
-                    body.push(1 << 1);
+                    body.push(RECEIPT_TAPE);
                     crate::text::put_padded(line, commands::PRINT_WIDTH, body);
                 })
                 .await?;

@@ -43,14 +43,14 @@ impl CasCl5000 {
 
     /// Delete; "no such article" counts as success.
     async fn remove(&mut self, data: &[u8], number: u32) -> Result<(), LabelScaleError> {
-        match self.ask(data, number).await {
+        match self.send_record(data, number).await {
             Err(LabelScaleError::Refused { code, .. }) if code == u16::from(NO_DATA) => Ok(()),
-            done => done,
+            result => result,
         }
     }
 
     /// Write a record and wait for the scale to confirm this number.
-    async fn ask(&mut self, data: &[u8], number: u32) -> Result<(), LabelScaleError> {
+    async fn send_record(&mut self, data: &[u8], number: u32) -> Result<(), LabelScaleError> {
         let mut frame = Vec::new();
         codec::encode([codec::WRITE, ARTICLE], ANY_SCALE, data, &mut frame);
         let mut error = LabelScaleError::NoAnswer;
@@ -60,7 +60,7 @@ impl CasCl5000 {
                 Ok(MEMORY_FULL) => return Err(LabelScaleError::MemoryFull),
                 Ok(BAD_FRAME) => error = refused(BAD_FRAME),
                 Ok(code) => return Err(refused(code)),
-                Err(trouble) => error = self.link.failed(trouble).await?,
+                Err(failure) => error = self.link.failed(failure).await?,
             }
         }
         Err(error)
@@ -69,23 +69,14 @@ impl CasCl5000 {
     /// Returns the answer's error code, or zero.
     async fn try_once(&mut self, frame: &[u8], number: u32) -> Result<u8, AttemptError> {
         self.link.begin().await?;
-        let answer = self.link.ask_once(frame, |item| match item {
-            CasFrame::Frame { operation: [codec::GOOD, ARTICLE], data } if data == number.to_le_bytes() => Some(Ok(0)),
-            CasFrame::Frame { operation: [codec::BAD, ARTICLE], data } => {
-                let error = data.get(4).copied().filter(|error| *error != 0);
-                Some(error.ok_or_else(|| AttemptError::Unclear("it refuses without a reason".into())))
-            }
-            CasFrame::Frame { .. } => None,
-            CasFrame::BadFrame { .. } => Some(Err(AttemptError::Unclear("an answer has a wrong sum".into()))),
-        });
-        answer.await
+        self.link.ask_once(frame, |answer| error_code(answer, number)).await
     }
 
     /// A connection is all that can be checked, and only a new one proves that the scale is there.
     async fn connect(&mut self) -> Result<LabelScaleStatus, LabelScaleError> {
         self.link.close();
-        if let Err(trouble) = self.link.begin().await {
-            return Err(self.link.failed(trouble).await.unwrap_or_else(|error| error));
+        if let Err(failure) = self.link.begin().await {
+            return Err(self.link.failed(failure).await.unwrap_or_else(|error| error));
         }
         Ok(LabelScaleStatus { model: "CAS CL5000".into(), ..LabelScaleStatus::default() })
     }
@@ -137,7 +128,7 @@ impl LabelScale for CasCl5000 {
             for item in batch {
                 let mut data = Vec::new();
                 record::put_article(item, &mut data);
-                self.ask(&data, article_number(item.plu)).await?;
+                self.send_record(&data, article_number(item.plu)).await?;
             }
             Ok(())
         })
@@ -154,6 +145,19 @@ impl LabelScale for CasCl5000 {
 
     fn clear(&mut self) -> BoxFuture<'_, Result<(), LabelScaleError>> {
         Box::pin(self.remove(&ALL_ARTICLES, 0))
+    }
+}
+
+/// Reads the error code, or zero, from the answer about article `number`. Any other frame gives `None`.
+fn error_code(answer: CasFrame, number: u32) -> Option<Result<u8, AttemptError>> {
+    match answer {
+        CasFrame::Frame { operation: [codec::GOOD, ARTICLE], data } if data == number.to_le_bytes() => Some(Ok(0)),
+        CasFrame::Frame { operation: [codec::BAD, ARTICLE], data } => match data.get(4) {
+            None | Some(0) => Some(Err(AttemptError::Unclear("it refuses without a reason".into()))),
+            Some(code) => Some(Ok(*code)),
+        },
+        CasFrame::Frame { .. } => None,
+        CasFrame::BadFrame { .. } => Some(Err(AttemptError::Unclear("an answer has a wrong sum".into()))),
     }
 }
 

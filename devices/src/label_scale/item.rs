@@ -132,14 +132,15 @@ impl ScaleCapabilities {
     /// Check the article against the scale's limits, ignoring free memory.
     pub fn fits(&self, item: &ScaleItem) -> Result<(), ScaleItemRefusal> {
         let check = |good: bool, refusal| if good { Ok(()) } else { Err(refusal) };
-        let name = item.name.chars().count();
-        let text = item.text.chars().count();
+        let name_length = item.name.chars().count();
+        let text_length = item.text.chars().count();
+
         check((1..=self.plu_max).contains(&item.plu), ScaleItemRefusal::Plu { max: self.plu_max })?;
         check((1..=self.code_max).contains(&item.code), ScaleItemRefusal::Code { max: self.code_max })?;
         check(!item.name.trim().is_empty(), ScaleItemRefusal::NoName)?;
-        check(name <= self.name_bytes_max, ScaleItemRefusal::Name { max: self.name_bytes_max })?;
-        check(text <= self.text_bytes_max, ScaleItemRefusal::Text { max: self.text_bytes_max })?;
-        check(text == 0 || item.plu <= self.text_plu_max, ScaleItemRefusal::TextPlu { max: self.text_plu_max })?;
+        check(name_length <= self.name_bytes_max, ScaleItemRefusal::Name { max: self.name_bytes_max })?;
+        check(text_length <= self.text_bytes_max, ScaleItemRefusal::Text { max: self.text_bytes_max })?;
+        check(text_length == 0 || item.plu <= self.text_plu_max, ScaleItemRefusal::TextPlu { max: self.text_plu_max })?;
         check(
             !item.price.is_negative() && item.price <= self.price_max,
             ScaleItemRefusal::Price { max: self.price_max },
@@ -151,6 +152,7 @@ impl ScaleCapabilities {
             ScaleItemRefusal::ShelfLife { max: self.shelf_life_days_max },
         )?;
         check(item.label <= self.labels_max, ScaleItemRefusal::Label { max: self.labels_max })?;
+
         match (self.prefixes, item.unit) {
             (PrefixRule::OfItem, _) => check(item.barcode_prefix <= PREFIX_MAX, ScaleItemRefusal::PrefixDigits),
             (PrefixRule::OfUnit { weight: expected, .. }, ItemUnit::Weight)

@@ -63,12 +63,12 @@ pub(super) struct ScaleLink<I> {
     port: Option<Box<dyn BytePort>>,
     decoder: FrameDecoder<I>,
     /// A request is still unanswered.
-    owes: bool,
+    is_answer_pending: bool,
 }
 
 impl<I> ScaleLink<I> {
     pub(super) fn new(connector: Connector, timing: LabelScaleTiming, decoder: FrameDecoder<I>) -> ScaleLink<I> {
-        ScaleLink { connector, timing, port: None, decoder, owes: false }
+        ScaleLink { connector, timing, port: None, decoder, is_answer_pending: false }
     }
 
     pub(super) fn close(&mut self) {
@@ -78,12 +78,12 @@ impl<I> ScaleLink<I> {
     /// Prepare for a request: open a port with no outstanding answer, and discard unsolicited input.
     pub(super) async fn begin(&mut self) -> Result<(), AttemptError> {
         self.decoder.clear();
-        if self.owes {
+        if self.is_answer_pending {
             self.port = None;
         }
         if !port::discard_input(&mut self.port) {
             self.port = Some((self.connector)().await.map_err(|error| AttemptError::NotOpened(error.to_string()))?);
-            self.owes = false;
+            self.is_answer_pending = false;
         }
         Ok(())
     }
@@ -94,12 +94,12 @@ impl<I> ScaleLink<I> {
         frame: &[u8],
         pick: impl Fn(I) -> Option<Result<A, AttemptError>>,
     ) -> Result<A, AttemptError> {
-        self.owes = true;
+        self.is_answer_pending = true;
         self.write(frame).await?;
         let deadline = Instant::now() + self.timing.answer;
         loop {
             if let Some(picked) = pick(self.read_frame(deadline).await?) {
-                self.owes = picked.is_err();
+                self.is_answer_pending = picked.is_err();
                 return picked;
             }
         }
@@ -132,9 +132,9 @@ impl<I> ScaleLink<I> {
 
     /// Close the port after a failed attempt, pausing if the scale is busy. Returns the error: in `Ok` if a retry may
     /// help, in `Err` if not.
-    pub(super) async fn failed(&mut self, trouble: AttemptError) -> Result<LabelScaleError, LabelScaleError> {
+    pub(super) async fn failed(&mut self, failure: AttemptError) -> Result<LabelScaleError, LabelScaleError> {
         self.port = None;
-        match trouble {
+        match failure {
             AttemptError::NotOpened(reason) => Err(LabelScaleError::Offline { reason }),
             AttemptError::Lost => Ok(LabelScaleError::Offline { reason: "the line is closed".into() }),
             AttemptError::Silent => Ok(LabelScaleError::NoAnswer),

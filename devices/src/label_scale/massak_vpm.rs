@@ -67,7 +67,7 @@ pub struct MassakVpm {
     /// Articles were written and not erased since.
     has_written: bool,
     /// Cached article records, dropped on every write and status request.
-    read: Option<Vec<Vec<u8>>>,
+    cached_articles: Option<Vec<Vec<u8>>>,
 }
 
 impl MassakVpm {
@@ -79,14 +79,14 @@ impl MassakVpm {
             barcode_value: setup.barcode_value,
             is_prepared: false,
             has_written: false,
-            read: None,
+            cached_articles: None,
         }
     }
 
-    /// One bit per file type, from 1: the file is missing or broken.
-    async fn missing(&mut self) -> Result<u32, LabelScaleError> {
+    /// Returns one bit for each file type, from 1. It is set if the file is missing or broken.
+    async fn missing_files(&mut self) -> Result<u32, LabelScaleError> {
         let answer = self.ask(&[STATUS], &[STATUS_ANSWER]).await?;
-        mask(&answer)
+        file_mask(&answer)
     }
 
     /// Install the barcode and simple-mode files if they are missing, or switch ours to the wanted barcode value. The
@@ -95,13 +95,15 @@ impl MassakVpm {
         if self.is_prepared {
             return Ok(());
         }
-        let missing = self.missing().await?;
+
+        let missing = self.missing_files().await?;
         for kind in [FILE_BARCODES, FILE_SIMPLE_MODE] {
             let file = if missing & bit(kind) != 0 { Some(Vec::new()) } else { self.read_layout(kind).await? };
-            let wanted = file.and_then(|file| match kind {
+            let Some(file) = file else { continue };
+            let wanted = match kind {
                 FILE_BARCODES => record::barcode_file_instead(&file, self.barcode_value),
                 _ => record::simple_mode_file_instead(&file, self.prefix, self.barcode_value),
-            });
+            };
             if let Some(wanted) = wanted {
                 self.send_file(kind, &wanted).await?;
             }
@@ -125,7 +127,8 @@ impl MassakVpm {
         for item in items {
             record::put_article(item, &mut file);
         }
-        let is_first = self.missing().await? & bit(FILE_ARTICLES) != 0;
+
+        let is_first = self.missing_files().await? & bit(FILE_ARTICLES) != 0;
         if is_first && self.has_written {
             // What we reported as stored is gone; to continue writing would hide that.
             return Err(LabelScaleError::GoodsLost);
@@ -135,54 +138,58 @@ impl MassakVpm {
         Ok(())
     }
 
-    async fn write_without(&mut self, plus: &[u32]) -> Result<(), LabelScaleError> {
-        let there = self.articles().await?;
-        let gone: BTreeSet<u32> = plus.iter().copied().collect();
-        let stays: Vec<&[u8]> =
-            there.iter().map(Vec::as_slice).filter(|article| !gone.contains(&record::number(article))).collect();
-        if stays.len() == there.len() {
+    async fn delete_articles(&mut self, plus: &[u32]) -> Result<(), LabelScaleError> {
+        let stored = self.articles().await?;
+        let deleted: BTreeSet<u32> = plus.iter().copied().collect();
+        let remaining: Vec<&[u8]> =
+            stored.iter().map(Vec::as_slice).filter(|article| !deleted.contains(&record::number(article))).collect();
+        if remaining.len() == stored.len() {
             return Ok(());
         }
-        let file = stays.concat();
+        let file = remaining.concat();
         if file.is_empty() { self.reset().await } else { self.send_file(FILE_ARTICLES, &file).await }
     }
 
     async fn reset(&mut self) -> Result<(), LabelScaleError> {
-        self.read = None;
+        self.cached_articles = None;
         self.has_written = false;
         let answer = self.ask(&[&[RESET], &bit(FILE_ARTICLES).to_le_bytes()[..]].concat(), &[RESET_ANSWER]).await?;
-        if mask(&answer)? & bit(FILE_ARTICLES) != 0 { Ok(()) } else { Err(refused(RESET_ANSWER, "it kept its goods")) }
+        if file_mask(&answer)? & bit(FILE_ARTICLES) != 0 {
+            Ok(())
+        } else {
+            Err(refused(RESET_ANSWER, "it kept its goods"))
+        }
     }
 
     /// All article records, from the cache if possible.
     async fn articles(&mut self) -> Result<&[Vec<u8>], LabelScaleError> {
-        let articles = match self.read.take() {
+        let articles = match self.cached_articles.take() {
             Some(articles) => articles,
             None => self.read_records(FILE_ARTICLES).await?,
         };
-        Ok(self.read.insert(articles))
+        Ok(self.cached_articles.insert(articles))
     }
 
     async fn article(&mut self, plu: u32) -> Result<Option<ScaleItem>, LabelScaleError> {
-        let there = self.articles().await?.iter().find(|article| record::number(article) == plu);
-        let unclear = || LabelScaleError::Protocol { what: "an article is not as the protocol says".into() };
-        there.map(|article| record::article(article).ok_or_else(unclear)).transpose()
+        let stored = self.articles().await?.iter().find(|article| record::number(article) == plu);
+        let protocol_error = || LabelScaleError::Protocol { what: "an article is not as the protocol says".into() };
+        stored.map(|article| record::article(article).ok_or_else(protocol_error)).transpose()
     }
 
     /// Write a whole file and check that the scale has all of it.
     async fn send_file(&mut self, kind: u8, file: &[u8]) -> Result<(), LabelScaleError> {
-        self.read = None;
+        self.cached_articles = None;
         let mut error = LabelScaleError::NoAnswer;
         for _ in 0..TRIES_MAX {
             match self.send_parts(kind, file).await {
                 Ok(()) => {
-                    let kept_as = if kind == FILE_MORE_ARTICLES { FILE_ARTICLES } else { kind };
-                    if self.missing().await? & bit(kept_as) == 0 {
+                    let stored_kind = if kind == FILE_MORE_ARTICLES { FILE_ARTICLES } else { kind };
+                    if self.missing_files().await? & bit(stored_kind) == 0 {
                         return Ok(());
                     }
                     error = refused(STATUS_ANSWER, "it says that the file is broken");
                 }
-                Err(trouble) => error = self.link.failed(trouble).await?,
+                Err(failure) => error = self.link.failed(failure).await?,
             }
         }
         Err(error)
@@ -190,25 +197,22 @@ impl MassakVpm {
 
     /// After a lost or refused part the file is sent again from the start.
     async fn send_parts(&mut self, kind: u8, file: &[u8]) -> Result<(), AttemptError> {
-        let parts = file.len().div_ceil(codec::PART_BYTES_MAX) as u16;
+        let part_count = file.len().div_ceil(codec::PART_BYTES_MAX) as u16;
         for (number, part) in (1_u16..).zip(file.chunks(codec::PART_BYTES_MAX)) {
             let mut body = vec![PART, kind];
-            body.extend(parts.to_le_bytes());
+            body.extend(part_count.to_le_bytes());
             body.extend(number.to_le_bytes());
-            let place: [u8; 5] = [body[1], body[2], body[3], body[4], body[5]];
             body.extend((part.len() as u16).to_le_bytes());
             body.extend_from_slice(part);
-            self.exchange(&body, |answer| match answer {
-                [PART_TAKEN, taken @ ..] => taken == place,
-                [PART_REFUSED, ..] => true,
-                _ => false,
-            })
-            .await
-            .and_then(|answer| match answer[..] {
-                [PART_REFUSED, 0, ..] => Err(AttemptError::Refused(LabelScaleError::NotSupported)),
-                [PART_REFUSED, ..] => Err(AttemptError::Refused(refused(PART_REFUSED, "it does not take the file"))),
-                _ => Ok(()),
-            })?;
+
+            let answer = self.exchange(&body, |answer| is_answer_to_part(&body, answer)).await?;
+            match answer[..] {
+                [PART_REFUSED, 0, ..] => return Err(AttemptError::Refused(LabelScaleError::NotSupported)),
+                [PART_REFUSED, ..] => {
+                    return Err(AttemptError::Refused(refused(PART_REFUSED, "it does not take the file")));
+                }
+                _ => {}
+            }
         }
         Ok(())
     }
@@ -216,29 +220,32 @@ impl MassakVpm {
     /// The records of a file; none if the scale has no such file.
     async fn read_records(&mut self, kind: u8) -> Result<Vec<Vec<u8>>, LabelScaleError> {
         let mut file = Vec::new();
-        let unclear = |what: &str| LabelScaleError::Protocol { what: what.to_owned() };
+        let protocol_error = |what: &str| LabelScaleError::Protocol { what: what.to_owned() };
         for number in 1..=PARTS_MAX {
             let mut body = vec![READ_PART, kind, 0, 0];
             body.extend(number.to_le_bytes());
             let answer = self.ask(&body, &[PART_ANSWER, NO_PART]).await?;
-            let [PART_ANSWER, read, n0, n1, c0, c1, l0, l1, data @ ..] = &answer[..] else {
+            let [PART_ANSWER, file_kind, n0, n1, c0, c1, l0, l1, data @ ..] = &answer[..] else {
                 return match answer[..] {
-                    [NO_PART, read, ..] if read == kind && number == 1 => Ok(Vec::new()),
+                    [NO_PART, file_kind, ..] if file_kind == kind && number == 1 => Ok(Vec::new()),
                     [NO_PART, 0, ..] => Err(LabelScaleError::NotSupported),
-                    _ => Err(unclear("a file that it has ends too early")),
+                    _ => Err(protocol_error("a file that it has ends too early")),
                 };
             };
-            let is_this = *read == kind && u16::from_le_bytes([*c0, *c1]) == number;
-            if !is_this || usize::from(u16::from_le_bytes([*l0, *l1])) != data.len() {
-                return Err(unclear("it sent a different part from the one that was asked for"));
+            let part_count = u16::from_le_bytes([*n0, *n1]);
+            let part_number = u16::from_le_bytes([*c0, *c1]);
+            let length = usize::from(u16::from_le_bytes([*l0, *l1]));
+            if *file_kind != kind || part_number != number || length != data.len() {
+                return Err(protocol_error("it sent a different part from the one that was asked for"));
             }
+
             file.extend_from_slice(data);
-            if u16::from_le_bytes([*n0, *n1]) <= number {
-                let records = record::records(&file).ok_or_else(|| unclear("a file ends inside a record"))?;
+            if part_count <= number {
+                let records = record::records(&file).ok_or_else(|| protocol_error("a file ends inside a record"))?;
                 return Ok(records.into_iter().map(<[u8]>::to_vec).collect());
             }
         }
-        Err(unclear("a file has more parts than the largest one may have"))
+        Err(protocol_error("a file has more parts than the largest one may have"))
     }
 
     /// Ask until one of these answers comes.
@@ -247,18 +254,18 @@ impl MassakVpm {
         for _ in 0..TRIES_MAX {
             match self.exchange(body, |answer| answers.contains(&answer[0])).await {
                 Ok(answer) => return Ok(answer),
-                Err(trouble) => error = self.link.failed(trouble).await?,
+                Err(failure) => error = self.link.failed(failure).await?,
             }
         }
         Err(error)
     }
 
-    async fn exchange(&mut self, body: &[u8], is_ours: impl Fn(&[u8]) -> bool) -> Result<Vec<u8>, AttemptError> {
+    async fn exchange(&mut self, body: &[u8], is_answer: impl Fn(&[u8]) -> bool) -> Result<Vec<u8>, AttemptError> {
         let mut frame = Vec::new();
         codec::encode(body, &mut frame);
         self.link.begin().await?;
         let answer = self.link.ask_once(&frame, |item| match item {
-            MassakFrame::Body(body) if is_ours(&body) => Some(Ok(body)),
+            MassakFrame::Body(body) if is_answer(&body) => Some(Ok(body)),
             MassakFrame::Body(body) if body == [BAD_SUM] => {
                 Some(Err(AttemptError::Unclear("the question reached it with a wrong checksum".into())))
             }
@@ -307,8 +314,8 @@ impl LabelScale for MassakVpm {
 
     fn status(&mut self) -> BoxFuture<'_, Result<LabelScaleStatus, LabelScaleError>> {
         Box::pin(async {
-            self.read = None;
-            let is_empty = self.missing().await? & bit(FILE_ARTICLES) != 0;
+            self.cached_articles = None;
+            let is_empty = self.missing_files().await? & bit(FILE_ARTICLES) != 0;
             let items = is_empty.then_some(0);
             Ok(LabelScaleStatus { model: "Massa-K VPM".into(), items, ..LabelScaleStatus::default() })
         })
@@ -323,7 +330,7 @@ impl LabelScale for MassakVpm {
     }
 
     fn erase<'a>(&'a mut self, batch: &'a [u32]) -> BoxFuture<'a, Result<(), LabelScaleError>> {
-        Box::pin(self.write_without(batch))
+        Box::pin(self.delete_articles(batch))
     }
 
     fn clear(&mut self) -> BoxFuture<'_, Result<(), LabelScaleError>> {
@@ -347,11 +354,21 @@ impl LabelScale for MassakVpm {
     }
 }
 
+/// An acknowledgement repeats the file type, the count of parts and the part's number from the request.
+fn is_answer_to_part(request: &[u8], answer: &[u8]) -> bool {
+    match answer {
+        [PART_TAKEN, echo @ ..] => echo == &request[1..6],
+        [PART_REFUSED, ..] => true,
+        _ => false,
+    }
+}
+
+/// Returns the bit that stands for a file type in the scale's status.
 pub fn bit(file: u8) -> u32 {
     1 << (file - 1)
 }
 
-fn mask(answer: &[u8]) -> Result<u32, LabelScaleError> {
+fn file_mask(answer: &[u8]) -> Result<u32, LabelScaleError> {
     let [_, a, b, c, d] = *answer else {
         return Err(LabelScaleError::Protocol { what: "its state is not as long as the protocol says".into() });
     };

@@ -67,6 +67,19 @@ struct Info {
     scale_model: String,
 }
 
+/// A goods file either adds to the goods in the scale or replaces them.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum LoadMode {
+    Add,
+    Replace,
+}
+
+struct CommandAnswer {
+    /// Zero means success.
+    code: u8,
+    data: Vec<u8>,
+}
+
 impl Mertech {
     pub fn new(connector: Connector, setup: LabelScaleSetup) -> Mertech {
         Mertech {
@@ -98,30 +111,30 @@ impl Mertech {
     async fn remove(&mut self, plu: u32) -> Result<(), LabelScaleError> {
         match self.ask(&[LONG, DELETE], &[&[BY_PLU], &plu.to_le_bytes()[..]].concat()).await {
             Err(LabelScaleError::Refused { code, .. }) if code == u16::from(errors::PLU_EMPTY) => Ok(()),
-            done => done.map(drop),
+            result => result.map(drop),
         }
     }
 
-    /// Send a goods file and wait until it is processed. It adds to the existing goods if `keeps`, or else replaces
-    /// them.
-    async fn load(&mut self, file: &[u8], keeps: bool) -> Result<(), LabelScaleError> {
+    /// Send a goods file and wait until it is processed.
+    async fn load_file(&mut self, file: &[u8], mode: LoadMode) -> Result<(), LabelScaleError> {
         let mut error = LabelScaleError::NoAnswer;
         for _ in 0..TRIES_MAX {
-            match self.send(file, keeps).await {
+            match self.send_file(file, mode).await {
                 Ok(()) => return self.wait_loaded().await,
-                Err(trouble) => error = self.link.failed(trouble).await?,
+                Err(failure) => error = self.link.failed(failure).await?,
             }
         }
         Err(error)
     }
 
-    async fn send(&mut self, file: &[u8], keeps: bool) -> Result<(), AttemptError> {
+    async fn send_file(&mut self, file: &[u8], mode: LoadMode) -> Result<(), AttemptError> {
         let mut hash = vec![STEP_HASH];
         hash.extend(Md5::digest(file));
         hash.push(VALUE_SIZE);
         hash.extend((file.len() as u64).to_le_bytes());
-        hash.extend([VALUE_KEEPS, u8::from(keeps)]);
+        hash.extend([VALUE_KEEPS, u8::from(mode == LoadMode::Add)]);
         self.try_step(&hash).await?;
+
         let mut sent = 0;
         for part in file.chunks(PART_BYTES_MAX) {
             let is_last = sent + part.len() == file.len();
@@ -137,8 +150,8 @@ impl Mertech {
 
     async fn try_step(&mut self, step: &[u8]) -> Result<(), AttemptError> {
         let body = [&[LONG, PRODUCTS], &self.setup.password.unwrap_or(PASSWORD)[..], step].concat();
-        let (error, _) = self.try_once(&[LONG, PRODUCTS], &body).await?;
-        if error == 0 { Ok(()) } else { Err(AttemptError::Refused(refused(error))) }
+        let answer = self.try_once(&[LONG, PRODUCTS], &body).await?;
+        if answer.code == 0 { Ok(()) } else { Err(AttemptError::Refused(refused(answer.code))) }
     }
 
     async fn wait_loaded(&mut self) -> Result<(), LabelScaleError> {
@@ -172,22 +185,21 @@ impl Mertech {
         let mut error = LabelScaleError::NoAnswer;
         for _ in 0..TRIES_MAX {
             match self.try_once(command, body).await {
-                Ok((0, data)) => return Ok(data),
-                Ok((code, _)) => return Err(refused(code)),
-                Err(trouble) => error = self.link.failed(trouble).await?,
+                Ok(CommandAnswer { code: 0, data }) => return Ok(data),
+                Ok(CommandAnswer { code, .. }) => return Err(refused(code)),
+                Err(failure) => error = self.link.failed(failure).await?,
             }
         }
         Err(error)
     }
 
-    /// The error and the data of the answer.
-    async fn try_once(&mut self, command: &[u8], body: &[u8]) -> Result<(u8, Vec<u8>), AttemptError> {
+    async fn try_once(&mut self, command: &[u8], body: &[u8]) -> Result<CommandAnswer, AttemptError> {
         let mut frame = Vec::new();
         codec::encode(ScaleTransport::Tcp, body, &mut frame);
         self.link.begin().await?;
         let answer = self.link.ask_once(&frame, |item| match item {
             ShtrihPrintFrame::Body(answer) => match answer.strip_prefix(command)? {
-                [error, data @ ..] => Some(Ok((*error, data.to_vec()))),
+                [code, data @ ..] => Some(Ok(CommandAnswer { code: *code, data: data.to_vec() })),
                 [] => None,
             },
             ShtrihPrintFrame::Garbage => {
@@ -245,7 +257,7 @@ impl LabelScale for Mertech {
     fn write<'a>(&'a mut self, batch: &'a [ScaleItem]) -> BoxFuture<'a, Result<(), LabelScaleError>> {
         Box::pin(async move {
             self.prepare().await?;
-            self.load(&products::file(batch), true).await
+            self.load_file(&products::file(batch), LoadMode::Add).await
         })
     }
 
@@ -259,7 +271,7 @@ impl LabelScale for Mertech {
     }
 
     fn clear(&mut self) -> BoxFuture<'_, Result<(), LabelScaleError>> {
-        Box::pin(self.load(NO_GOODS, false))
+        Box::pin(self.load_file(NO_GOODS, LoadMode::Replace))
     }
 
     fn set_time(&mut self, now: NaiveDateTime) -> BoxFuture<'_, Result<(), LabelScaleError>> {

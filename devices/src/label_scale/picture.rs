@@ -5,6 +5,8 @@
 //!
 //! Must never: carry a script, a link, or an unescaped character of the article.
 
+use std::ops::Range;
+
 use barcoders::sym::ean13::EAN13;
 use chrono::{Days, NaiveDate};
 use domain::barcode::expected_check_digit;
@@ -36,7 +38,7 @@ const DIGITS: usize = 13;
 const CODE_MAX: u32 = 99_999;
 const VALUE_MAX: i64 = 99_999;
 /// Prices, in minor units, at which the cost of one gram still fits the barcode.
-const PRICES: std::ops::Range<i64> = 0..(VALUE_MAX + 1) * Quantity::ONE.thousandths();
+const PRICES: Range<i64> = 0..(VALUE_MAX + 1) * Quantity::ONE.thousandths();
 
 /// The narrowest bar of the nominal size; the other dimensions of a barcode are multiples of it.
 const MODULE_MM: f64 = 0.33;
@@ -46,7 +48,7 @@ const BARS_HEIGHT_MODULES: usize = 50;
 /// How far the guard bars extend down between the digits.
 const GUARD_MODULES: usize = 5;
 /// The module ranges of the guard bars.
-const GUARDS: [(usize, usize); 3] = [(0, 3), (45, 50), (92, 95)];
+const GUARDS: [Range<usize>; 3] = [0..3, 45..50, 92..95];
 const BARS_MODULES: usize = 95;
 const DIGIT_MODULES: usize = 7;
 const DIGIT_HEIGHT_MODULES: usize = 9;
@@ -118,6 +120,7 @@ pub fn barcode(item: &ScaleItem, quantity: Quantity, value: BarcodeValue) -> Opt
     if item.barcode_prefix > PREFIX_MAX || item.code > CODE_MAX || !(1..=VALUE_MAX).contains(&value) {
         return None;
     }
+
     let mut digits = format!("{:02}{:05}{value:05}0", item.barcode_prefix, item.code);
     let check = expected_check_digit(&digits)?;
     digits.pop();
@@ -133,42 +136,26 @@ pub fn sell_by(item: &ScaleItem, packed_on: NaiveDate) -> Option<NaiveDate> {
 /// The label as a self-contained picture. The quantity must be one that its barcode has room for; a text is cut to what
 /// the label has room for.
 pub fn svg(label: &PrintedLabel<'_>) -> String {
-    let PrintedLabel { item, quantity, packed_on, wording, .. } = *label;
-    let mut page = LabelCanvas { out: String::new(), y_mm: MARGIN_MM };
+    let item = label.item;
+    let mut canvas = LabelCanvas { out: String::new(), y_mm: MARGIN_MM };
     for line in wrap(label.shop, WORDS_COLUMNS, 1) {
-        page.line(WORDS_MM, &[(TextPosition::Middle, &line)]);
+        canvas.line(WORDS_MM, &[(TextPosition::Middle, &line)]);
     }
     for line in wrap(&item.name, NAME_COLUMNS, NAME_LINES_MAX) {
-        page.line(NAME_MM, &[(TextPosition::Left, &line)]);
+        canvas.line(NAME_MM, &[(TextPosition::Left, &line)]);
     }
-    let (price_of, amount_of, amount) = match item.unit {
-        ItemUnit::Weight => (wording.price_of_weight, wording.weight, format!("{:.3}", quantity.to_decimal())),
-        ItemUnit::Piece => (wording.price_of_piece, wording.pieces, quantity.to_string()),
-    };
-    let price = item.price.to_string();
-    let sum = line_amount(item.price, quantity).to_string();
-    page.line(
-        WORDS_MM,
-        &[(TextPosition::Left, price_of), (TextPosition::Middle, amount_of), (TextPosition::Right, wording.sum)],
-    );
-    page.line(
-        FIGURES_MM,
-        &[(TextPosition::Left, &price), (TextPosition::Middle, &amount), (TextPosition::Right, &sum)],
-    );
-    let packed = packed_on.format(wording.packed_on).to_string();
-    page.line(WORDS_MM, &[(TextPosition::Left, &packed), (TextPosition::Right, &format!("PLU {}", item.plu))]);
-    if let Some(day) = sell_by(item, packed_on) {
-        page.line(WORDS_MM, &[(TextPosition::Left, &day.format(wording.sell_by).to_string())]);
+    canvas.figures(label);
+    canvas.dates(label);
+    for line in wrap(&item.text, TEXT_COLUMNS, canvas.lines_left(TEXT_MM)) {
+        canvas.line(TEXT_MM, &[(TextPosition::Left, &line)]);
     }
-    for line in wrap(&item.text, TEXT_COLUMNS, page.room(TEXT_MM)) {
-        page.line(TEXT_MM, &[(TextPosition::Left, &line)]);
-    }
-    page.bars(label.barcode);
+    canvas.bars(label.barcode);
+
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{WIDTH_MM}mm\" height=\"{HEIGHT_MM}mm\" \
          viewBox=\"0 0 {WIDTH_MM} {HEIGHT_MM}\" font-family=\"DejaVu Sans Mono, Liberation Mono, monospace\">\n\
          <rect width=\"100%\" height=\"100%\" fill=\"#fff\"/>\n{}</svg>\n",
-        page.out
+        canvas.out
     )
 }
 
@@ -203,8 +190,41 @@ impl LabelCanvas {
         self.y_mm += letters_mm * LINE_HEIGHT;
     }
 
+    /// Draws the price, the quantity and the sum under their captions.
+    fn figures(&mut self, label: &PrintedLabel<'_>) {
+        let PrintedLabel { item, quantity, wording, .. } = *label;
+        let (price_caption, amount_caption, amount) = match item.unit {
+            ItemUnit::Weight => (wording.price_of_weight, wording.weight, format!("{:.3}", quantity.to_decimal())),
+            ItemUnit::Piece => (wording.price_of_piece, wording.pieces, quantity.to_string()),
+        };
+        let price = item.price.to_string();
+        let sum = line_amount(item.price, quantity).to_string();
+        self.line(
+            WORDS_MM,
+            &[
+                (TextPosition::Left, price_caption),
+                (TextPosition::Middle, amount_caption),
+                (TextPosition::Right, wording.sum),
+            ],
+        );
+        self.line(
+            FIGURES_MM,
+            &[(TextPosition::Left, &price), (TextPosition::Middle, &amount), (TextPosition::Right, &sum)],
+        );
+    }
+
+    /// Draws the day of packing beside the PLU, and the sell-by date if there is one.
+    fn dates(&mut self, label: &PrintedLabel<'_>) {
+        let PrintedLabel { item, packed_on, wording, .. } = *label;
+        let packed = packed_on.format(wording.packed_on).to_string();
+        self.line(WORDS_MM, &[(TextPosition::Left, &packed), (TextPosition::Right, &format!("PLU {}", item.plu))]);
+        if let Some(day) = sell_by(item, packed_on) {
+            self.line(WORDS_MM, &[(TextPosition::Left, &day.format(wording.sell_by).to_string())]);
+        }
+    }
+
     /// How many lines of letters of this size fit above the bars.
-    fn room(&self, letters_mm: f64) -> usize {
+    fn lines_left(&self, letters_mm: f64) -> usize {
         // The cast saturates at zero and rounds down.
         ((BARS_TOP_MM - self.y_mm) / (letters_mm * LINE_HEIGHT)) as usize
     }
@@ -222,33 +242,39 @@ impl LabelCanvas {
 /// `None` if `digits` is not an EAN-13.
 pub fn bars(digits: &str) -> Option<String> {
     let modules = EAN13::new(digits).ok().filter(|_| digits.len() == DIGITS)?.encode();
-    let mut out = String::new();
-    let mut path = String::new();
-    let mut at = 0;
-    for run in modules.chunk_by(|a, b| a == b) {
-        if run[0] == 1 {
-            let is_guard = GUARDS.iter().any(|(from, to)| (*from..*to).contains(&at));
-            let height = BARS_HEIGHT_MODULES + if is_guard { GUARD_MODULES } else { 0 };
-            path.push_str(&format!("M{} 0h{width}v{height}h-{width}z", QUIET_LEFT_MODULES + at, width = run.len()));
-        }
-        at += run.len();
-    }
-    out.push_str(&format!(
+    let path = bars_path(&modules);
+    let mut out = format!(
         "<g transform=\"scale({MODULE_MM})\" font-size=\"{DIGIT_HEIGHT_MODULES}\" text-anchor=\"middle\">\n\
          <path shape-rendering=\"crispEdges\" d=\"{path}\"/>\n",
-    ));
-    for (place, digit) in digits.chars().enumerate() {
+    );
+    for (index, digit) in digits.chars().enumerate() {
         // The first digit goes left of the bars, the others below them in two groups of six.
-        let middle = match place {
+        let middle = match index {
             0 => QUIET_LEFT_MODULES / 2,
-            1..=6 => QUIET_LEFT_MODULES + GUARDS[0].1 + (place - 1) * DIGIT_MODULES + DIGIT_MODULES / 2,
-            _ => QUIET_LEFT_MODULES + GUARDS[1].1 + (place - 7) * DIGIT_MODULES + DIGIT_MODULES / 2,
+            1..=6 => QUIET_LEFT_MODULES + GUARDS[0].end + (index - 1) * DIGIT_MODULES + DIGIT_MODULES / 2,
+            _ => QUIET_LEFT_MODULES + GUARDS[1].end + (index - 7) * DIGIT_MODULES + DIGIT_MODULES / 2,
         };
         let baseline = BARS_HEIGHT_MODULES + DIGIT_HEIGHT_MODULES - 1;
         out.push_str(&format!("<text x=\"{middle}\" y=\"{baseline}\">{digit}</text>\n"));
     }
     out.push_str("</g>\n");
     Some(out)
+}
+
+/// Draws each run of black modules as one rectangle of an SVG path.
+fn bars_path(modules: &[u8]) -> String {
+    let mut path = String::new();
+    let mut at = 0;
+    for run in modules.chunk_by(|a, b| a == b) {
+        let width = run.len();
+        if run[0] == 1 {
+            let is_guard = GUARDS.iter().any(|guard| guard.contains(&at));
+            let height = BARS_HEIGHT_MODULES + if is_guard { GUARD_MODULES } else { 0 };
+            path.push_str(&format!("M{} 0h{width}v{height}h-{width}z", QUIET_LEFT_MODULES + at));
+        }
+        at += width;
+    }
+    path
 }
 
 /// Escape text for an XML element. Characters that XML forbids become spaces.

@@ -68,7 +68,7 @@ const PASSWORD: [u8; 4] = *b"0030";
 
 pub struct ShtrihPrint {
     link: ScaleLink<ShtrihPrintFrame>,
-    wire: ScaleTransport,
+    transport: ScaleTransport,
     setup: LabelScaleSetup,
     tables: TableSizes,
     /// The barcode format has been set and the table sizes read.
@@ -87,18 +87,19 @@ struct TableSizes {
 }
 
 /// Typical capacities, assumed until the scale reports its own.
-const TABLES: TableSizes = TableSizes { articles: 4000, texts: 1000, text_lines: 8, hot_keys: 36, capacity_kg: 15 };
+const TYPICAL_TABLES: TableSizes =
+    TableSizes { articles: 4000, texts: 1000, text_lines: 8, hot_keys: 36, capacity_kg: 15 };
 
 impl ShtrihPrint {
-    pub fn new(connector: Connector, wire: ScaleTransport, setup: LabelScaleSetup) -> ShtrihPrint {
-        let link = ScaleLink::new(connector, setup.timing, codec::decoder(wire));
-        ShtrihPrint { link, wire, setup, tables: TABLES, is_prepared: false, frame: Vec::new() }
+    pub fn new(connector: Connector, transport: ScaleTransport, setup: LabelScaleSetup) -> ShtrihPrint {
+        let link = ScaleLink::new(connector, setup.timing, codec::decoder(transport));
+        ShtrihPrint { link, transport, setup, tables: TYPICAL_TABLES, is_prepared: false, frame: Vec::new() }
     }
 
     async fn state(&mut self) -> Result<ShtrihPrintState, LabelScaleError> {
-        let data = self.ask_unsigned(STATE).await?;
-        let state =
-            ShtrihPrintState::parse(&data).ok_or_else(|| unclear("its state is shorter than the protocol says"))?;
+        let data = self.ask_without_password(STATE).await?;
+        let state = ShtrihPrintState::parse(&data)
+            .ok_or_else(|| protocol_error("its state is shorter than the protocol says"))?;
         self.tables = TableSizes {
             articles: state.articles_max,
             texts: state.texts_max,
@@ -114,6 +115,7 @@ impl ShtrihPrint {
             return Ok(());
         }
         self.state().await?;
+
         let LabelScaleSetup { weight_prefix, piece_prefix, barcode_value, .. } = self.setup;
         let format = if barcode_value == BarcodeValue::Sum { FORMAT_SUM } else { FORMAT_AMOUNT };
         self.ask(SET_BARCODE_FORMAT, &[format]).await?;
@@ -127,26 +129,30 @@ impl ShtrihPrint {
 
     async fn write_article(&mut self, item: &ScaleItem) -> Result<(), LabelScaleError> {
         let plu = item.plu as u16;
-        let message = if item.text.is_empty() { 0 } else { plu };
-        if message != 0 {
+        let text_number = if item.text.is_empty() { 0 } else { plu };
+        if text_number != 0 {
             for (number, text) in (1..).zip(record::text_lines(&item.text, self.tables.text_lines.into())) {
-                self.ask(WRITE_TEXT_LINE, &[&message.to_le_bytes()[..], &[number], &text].concat()).await?;
+                self.ask(WRITE_TEXT_LINE, &[&text_number.to_le_bytes()[..], &[number], &text].concat()).await?;
             }
         }
+
         let mut data = plu.to_le_bytes().to_vec();
-        record::put_article(item, message, &mut data);
-        self.ask(WRITE_ARTICLE, &data).await.map(drop).map_err(|error| match error {
-            LabelScaleError::Refused { code, .. } if code == u16::from(errors::BAD_PLU) => LabelScaleError::MemoryFull,
-            error => error,
-        })
+        record::put_article(item, text_number, &mut data);
+        match self.ask(WRITE_ARTICLE, &data).await {
+            Ok(_) => Ok(()),
+            Err(LabelScaleError::Refused { code, .. }) if code == u16::from(errors::BAD_PLU) => {
+                Err(LabelScaleError::MemoryFull)
+            }
+            Err(error) => Err(error),
+        }
     }
 
     async fn clear_articles(&mut self) -> Result<(), LabelScaleError> {
         let deadline = Instant::now() + self.setup.timing.clear;
         self.ask(CLEAR_ARTICLES, &[]).await?;
         loop {
-            let mode = self.ask_unsigned(MODE).await?;
-            let [_, _, submode] = mode[..] else { return Err(unclear("its mode is not three bytes")) };
+            let mode = self.ask_without_password(MODE).await?;
+            let [_, _, submode] = mode[..] else { return Err(protocol_error("its mode is not three bytes")) };
             if submode & record::CLEARING == 0 {
                 if submode & record::CLEAR_FAILED == 0 {
                     return Ok(());
@@ -161,33 +167,34 @@ impl ShtrihPrint {
         }
     }
 
-    async fn read(&mut self, plu: u32) -> Result<Option<ScaleItem>, LabelScaleError> {
+    async fn read_article(&mut self, plu: u32) -> Result<Option<ScaleItem>, LabelScaleError> {
         let Ok(number) = u16::try_from(plu) else { return Ok(None) };
-        let Some(data) = self.ask_of_plu(READ_ARTICLE, number).await? else { return Ok(None) };
-        let (mut item, message) =
-            record::article(plu, &data).ok_or_else(|| unclear("an article is not as long as the protocol says"))?;
-        if message != 0 {
+        let Some(data) = self.ask_about_plu(READ_ARTICLE, number).await? else { return Ok(None) };
+        let (mut item, text_number) = record::article(plu, &data)
+            .ok_or_else(|| protocol_error("an article is not as long as the protocol says"))?;
+        if text_number != 0 {
             let mut lines = Vec::new();
             for line in 1..=self.tables.text_lines {
-                lines.push(self.ask(READ_TEXT_LINE, &[&message.to_le_bytes()[..], &[line]].concat()).await?);
+                lines.push(self.ask(READ_TEXT_LINE, &[&text_number.to_le_bytes()[..], &[line]].concat()).await?);
             }
             item.text = record::text_of(lines.iter().map(Vec::as_slice));
         }
         Ok(Some(item))
     }
 
-    async fn total(&mut self, plu: u32) -> Result<Option<ScaleTotal>, LabelScaleError> {
+    async fn read_total(&mut self, plu: u32) -> Result<Option<ScaleTotal>, LabelScaleError> {
         let Ok(number) = u16::try_from(plu) else { return Ok(None) };
-        let Some(data) = self.ask_of_plu(READ_TOTAL, number).await? else { return Ok(None) };
+        let Some(data) = self.ask_about_plu(READ_TOTAL, number).await? else { return Ok(None) };
         let [s0, s1, s2, s3, q0, q1, q2, q3, n0, n1] = data[..] else {
-            return Err(unclear("a total is not as long as the protocol says"));
+            return Err(protocol_error("a total is not as long as the protocol says"));
         };
         let labels = u16::from_le_bytes([n0, n1]);
         if labels == 0 {
             return Ok(None);
         }
+
         // The total does not say whether it is in grams or pieces, so read the article.
-        let article = self.ask_of_plu(READ_ARTICLE, number).await?;
+        let article = self.ask_about_plu(READ_ARTICLE, number).await?;
         let is_piece =
             article.and_then(|data| record::article(plu, &data)).is_some_and(|(item, _)| item.unit == ItemUnit::Piece);
         let count = i64::from(u32::from_le_bytes([q0, q1, q2, q3]));
@@ -200,7 +207,7 @@ impl ShtrihPrint {
     }
 
     /// A command about one PLU; `None` if that PLU is empty.
-    async fn ask_of_plu(&mut self, command: u8, plu: u16) -> Result<Option<Vec<u8>>, LabelScaleError> {
+    async fn ask_about_plu(&mut self, command: u8, plu: u16) -> Result<Option<Vec<u8>>, LabelScaleError> {
         match self.ask(command, &plu.to_le_bytes()).await {
             Ok(data) => Ok(Some(data)),
             Err(LabelScaleError::Refused { code, .. }) if code == u16::from(errors::PLU_EMPTY) => Ok(None),
@@ -213,7 +220,7 @@ impl ShtrihPrint {
         self.exchange(&[&[command], &self.setup.password.unwrap_or(PASSWORD)[..], data].concat()).await
     }
 
-    async fn ask_unsigned(&mut self, command: u8) -> Result<Vec<u8>, LabelScaleError> {
+    async fn ask_without_password(&mut self, command: u8) -> Result<Vec<u8>, LabelScaleError> {
         self.exchange(&[command]).await
     }
 
@@ -241,7 +248,7 @@ impl ShtrihPrint {
         for _ in 0..TRIES_MAX {
             match self.try_once(body).await {
                 Ok(answer) => return Ok(answer),
-                Err(trouble) => error = self.link.failed(trouble).await?,
+                Err(failure) => error = self.link.failed(failure).await?,
             }
         }
         Err(error)
@@ -249,12 +256,13 @@ impl ShtrihPrint {
 
     async fn try_once(&mut self, body: &[u8]) -> Result<Vec<u8>, AttemptError> {
         self.link.begin().await?;
-        if self.wire == ScaleTransport::Serial {
+        let is_serial = self.transport == ScaleTransport::Serial;
+        if is_serial {
             self.reach_idle().await?;
         }
+
         self.frame.clear();
-        codec::encode(self.wire, body, &mut self.frame);
-        let is_serial = self.wire == ScaleTransport::Serial;
+        codec::encode(self.transport, body, &mut self.frame);
         let answer = self.link.ask_once(&self.frame, |item| match item {
             ShtrihPrintFrame::Body(answer) if answer.len() >= 2 && answer[0] == body[0] => Some(Ok(answer)),
             // A datagram is refused while another host holds the scale.
@@ -319,17 +327,17 @@ impl LabelScale for ShtrihPrint {
             clear: true,
             time: true,
             totals: true,
-            line_bytes_per_second: (self.wire == ScaleTransport::Serial).then_some(SERIAL_BYTES_PER_SECOND),
+            line_bytes_per_second: (self.transport == ScaleTransport::Serial).then_some(SERIAL_BYTES_PER_SECOND),
         }
     }
 
     fn as_stored(&self, item: &ScaleItem) -> ScaleItem {
         let mut bytes = Vec::new();
         record::put_article(item, 0, &mut bytes);
-        let mut kept = record::article(item.plu, &bytes).map_or_else(ScaleItem::default, |(kept, _)| kept);
+        let mut stored = record::article(item.plu, &bytes).map_or_else(ScaleItem::default, |(stored, _)| stored);
         let lines = record::text_lines(&item.text, self.tables.text_lines.into());
-        kept.text = record::text_of(lines.iter().map(|line| &line[..]));
-        kept
+        stored.text = record::text_of(lines.iter().map(|line| &line[..]));
+        stored
     }
 
     fn status(&mut self) -> BoxFuture<'_, Result<LabelScaleStatus, LabelScaleError>> {
@@ -359,7 +367,7 @@ impl LabelScale for ShtrihPrint {
         Box::pin(async move {
             // PLUs beyond 16 bits cannot be in the scale.
             for plu in batch.iter().filter_map(|plu| u16::try_from(*plu).ok()) {
-                self.ask_of_plu(DELETE_ARTICLE, plu).await?;
+                self.ask_about_plu(DELETE_ARTICLE, plu).await?;
             }
             Ok(())
         })
@@ -370,7 +378,7 @@ impl LabelScale for ShtrihPrint {
     }
 
     fn read_back(&mut self, plu: u32) -> BoxFuture<'_, Result<Option<ScaleItem>, LabelScaleError>> {
-        Box::pin(self.read(plu))
+        Box::pin(self.read_article(plu))
     }
 
     fn set_time(&mut self, now: NaiveDateTime) -> BoxFuture<'_, Result<(), LabelScaleError>> {
@@ -396,7 +404,7 @@ impl LabelScale for ShtrihPrint {
         Box::pin(async move {
             let mut totals = Vec::new();
             for plu in plus {
-                totals.extend(self.total(*plu).await?);
+                totals.extend(self.read_total(*plu).await?);
             }
             Ok(totals)
         })
@@ -409,6 +417,6 @@ pub(super) fn clock_commands(now: NaiveDateTime) -> [(u8, [u8; 3]); 2] {
     [(SET_DATE, date), (SET_TIME, [now.hour() as u8, now.minute() as u8, now.second() as u8])]
 }
 
-fn unclear(what: &str) -> LabelScaleError {
+fn protocol_error(what: &str) -> LabelScaleError {
     LabelScaleError::Protocol { what: what.to_owned() }
 }

@@ -18,7 +18,7 @@ pub(crate) fn put_lines(text: &str, width: usize, lines: usize, out: &mut Vec<u8
 }
 
 /// A text up to its padding of spaces or zeros.
-pub(crate) fn spaced(bytes: &[u8]) -> String {
+pub(crate) fn read_spaced(bytes: &[u8]) -> String {
     printed(bytes).trim_end_matches(' ').to_owned()
 }
 
@@ -50,14 +50,14 @@ pub fn wrap(text: &str, width: usize, lines_max: usize) -> Vec<String> {
 }
 
 /// Join wrapped lines. A line of the full `width` is assumed to continue without a space.
-pub(crate) fn unwrap(lines: impl IntoIterator<Item = String>, width: usize) -> String {
+pub(crate) fn join_lines(lines: impl IntoIterator<Item = String>, width: usize) -> String {
     let mut text = String::new();
-    let mut goes_on = true;
+    let mut is_continued = true;
     for line in lines {
-        if !goes_on && !line.is_empty() {
+        if !is_continued && !line.is_empty() {
             text.push(' ');
         }
-        goes_on = line.chars().count() == width;
+        is_continued = line.chars().count() == width;
         text.push_str(&line);
     }
     text
@@ -77,7 +77,7 @@ mod tests {
         assert_eq!(lines("ab cd ef gh", 4, 3), "ab c|d ef| gh");
         assert_eq!(lines("", 5, 2), "");
         for text in ["ab cd ef gh", "Сыр Российский", "abcdefgh", ""] {
-            assert_eq!(unwrap(wrap(text, 4, 4), 4), text);
+            assert_eq!(join_lines(wrap(text, 4, 4), 4), text);
         }
     }
 }

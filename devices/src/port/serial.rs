@@ -64,10 +64,10 @@ impl<L: AsRawFd> SerialPort<L> {
 }
 
 /// `serialport` reports a timeout when it is not ready, but the runtime expects `WouldBlock`.
-fn as_would_block<T>(done: io::Result<T>) -> io::Result<T> {
-    match done {
+fn as_would_block<T>(result: io::Result<T>) -> io::Result<T> {
+    match result {
         Err(error) if error.kind() == io::ErrorKind::TimedOut => Err(io::ErrorKind::WouldBlock.into()),
-        done => done,
+        result => result,
     }
 }
 
@@ -75,8 +75,8 @@ impl<L: AsRawFd + Read + Unpin> AsyncRead for SerialPort<L> {
     fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
         loop {
             let mut ready = ready!(self.line.poll_read_ready_mut(cx))?;
-            let room = buffer.initialize_unfilled();
-            match ready.try_io(|line| as_would_block(line.get_mut().read(room))) {
+            let unfilled = buffer.initialize_unfilled();
+            match ready.try_io(|line| as_would_block(line.get_mut().read(unfilled))) {
                 Ok(Ok(count)) => {
                     buffer.advance(count);
                     return Poll::Ready(Ok(()));

@@ -30,25 +30,28 @@ impl Charset {
 
     /// A document as plain text. Bold and double letters look like any other.
     pub fn to_text(self, document: &[PrintLine], columns: usize) -> Vec<String> {
-        let aligned = |text: &str, align| {
-            let text = self.as_printed(text);
-            let free = columns.saturating_sub(text.chars().count());
-            let before = match align {
-                Align::Left => 0,
-                Align::Centre => free / 2,
-                Align::Right => free,
-            };
-            " ".repeat(before) + &text
-        };
-        let line = |line: &PrintLine| match line {
-            PrintLine::Text { text, align, .. } => aligned(text, *align),
+        document.iter().map(|line| self.line_to_text(line, columns)).collect()
+    }
+
+    fn line_to_text(self, line: &PrintLine, columns: usize) -> String {
+        match line {
+            PrintLine::Text { text, align, .. } => aligned(&self.as_printed(text), *align, columns),
             PrintLine::Qr(text) => format!("[QR: {text}]"),
             PrintLine::Barcode(text) => format!("[barcode: {text}]"),
             PrintLine::Picture(picture) => format!("[picture: {} x {}]", picture.width(), picture.height()),
             PrintLine::Cut => CUT_LINE.to_owned(),
-        };
-        document.iter().map(line).collect()
+        }
     }
+}
+
+fn aligned(text: &str, align: Align, columns: usize) -> String {
+    let free = columns.saturating_sub(text.chars().count());
+    let indent = match align {
+        Align::Left => 0,
+        Align::Centre => free / 2,
+        Align::Right => free,
+    };
+    " ".repeat(indent) + text
 }
 
 /// Whether a character is worth a switch to code page 1252. Quotation marks and dashes are not, so that a Russian or

@@ -7,12 +7,12 @@
 
 use encoding_rs::{EncoderResult, Encoding, IBM866};
 
-/// What is shown for U+00C0 to U+017F; a dot stands for those that are more than one letter or no letter.
+/// These letters replace U+00C0 to U+017F; a dot stands for those that are more than one letter or no letter.
 const LATIN: &str = "\
     AAAAAA.CEEEEIIIIDNOOOOO.OUUUUY..aaaaaa.ceeeeiiiidnooooo.ouuuuy.y\
     AaAaAaCcCcCcCcDdDdEeEeEeEeEeGgGgGgGgHhHhIiIiIiIiIi..JjKkkLlLlLlLlLl\
     NnNnNnnNnOoOoOo..RrRrRrSsSsSsSsTtTtTtUuUuUuUuUuUuWwYyYZzZzZzs";
-/// What is shown for U+1EA0 to U+1EF9, the Vietnamese letters.
+/// These letters replace U+1EA0 to U+1EF9, the Vietnamese letters.
 const LATIN_ADDITIONAL: &str = "\
     AaAaAaAaAaAaAaAaAaAaAaAaEeEeEeEeEeEeEeEeIiIiOoOoOoOoOoOoOoOoOoOoOoOoUuUuUuUuUuUuUuYyYyYyYy";
 
@@ -36,10 +36,10 @@ pub(crate) fn encode_in(page: &'static Encoding, text: &str, out: &mut Vec<u8>) 
             letter = composed;
             rest.next();
         }
-        match byte(page, letter) {
+        match encode_letter(page, letter) {
             Some(byte) => out.push(byte),
             None => match replacement(letter) {
-                Some(text) => out.extend(text.chars().filter_map(|letter| byte(page, letter))),
+                Some(text) => out.extend(text.chars().filter_map(|letter| encode_letter(page, letter))),
                 None => out.push(b'?'),
             },
         }
@@ -47,10 +47,11 @@ pub(crate) fn encode_in(page: &'static Encoding, text: &str, out: &mut Vec<u8>) 
 }
 
 pub(crate) fn decode(bytes: &[u8]) -> String {
-    IBM866.decode_without_bom_handling(bytes).0.into_owned()
+    let (text, _has_errors) = IBM866.decode_without_bom_handling(bytes);
+    text.into_owned()
 }
 
-fn byte(page: &'static Encoding, letter: char) -> Option<u8> {
+fn encode_letter(page: &'static Encoding, letter: char) -> Option<u8> {
     if letter.is_control() || letter == '\u{A0}' {
         return Some(b' ');
     }
@@ -132,13 +133,13 @@ fn replacement(letter: char) -> Option<&'static str> {
         | '\u{2060}'
         | '\u{FE00}'..='\u{FE0F}'
         | '\u{FEFF}' => "",
-        'À'..='ſ' => one_of(LATIN, letter, 'À')?,
-        'Ạ'..='ỹ' => one_of(LATIN_ADDITIONAL, letter, 'Ạ')?,
+        'À'..='ſ' => table_letter(LATIN, letter, 'À')?,
+        'Ạ'..='ỹ' => table_letter(LATIN_ADDITIONAL, letter, 'Ạ')?,
         _ => return None,
     })
 }
 
-fn one_of(letters: &'static str, letter: char, first: char) -> Option<&'static str> {
+fn table_letter(letters: &'static str, letter: char, first: char) -> Option<&'static str> {
     let at = usize::try_from(u32::from(letter) - u32::from(first)).ok()?;
     letters.get(at..=at).filter(|letter| *letter != ".")
 }

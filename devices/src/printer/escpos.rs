@@ -100,26 +100,30 @@ impl EscPos {
         if let Some(problem) = state.problem() {
             return Err(PrinterError::Problem(problem));
         }
+
         let padding = vec![0; self.unconfirmed_bytes];
         let encoded = encode(document, self.settings.page);
         let mut bytes = [&padding, REPORT_NOTHING, &encoded].concat();
         self.unconfirmed_bytes = self.unconfirmed_bytes.max(encoded.len());
-        let patience = self.settings.timing.printing;
-        let printed = if self.settings.proves {
+        let timeout = self.settings.timing.printing;
+        let confirmation = if self.settings.proves {
             self.proof_number = self.proof_number.wrapping_add(1);
             let number = self.proof_number;
             bytes.extend_from_slice(ASK_PROOF);
             bytes.extend(answers::proof_letters(number));
-            self.ask(&bytes, |heard| heard.has_proof(number).then_some(()), patience).await
+            self.ask(&bytes, |received| received.has_proof(number).then_some(()), timeout).await
         } else {
             bytes.extend_from_slice(ASK_PRINTED);
-            self.ask(&bytes, |heard| heard.has_taken().then_some(()), patience).await
+            self.ask(&bytes, |received| received.has_taken().then_some(()), timeout).await
         };
-        printed.map(|()| self.unconfirmed_bytes = 0).map_err(|trouble| {
+
+        if let Err(trouble) = confirmation {
             tracing::warn!(?trouble, bytes = encoded.len(), "the printer did not confirm a document");
             self.port = None;
-            PrinterError::NoAnswer
-        })
+            return Err(PrinterError::NoAnswer);
+        }
+        self.unconfirmed_bytes = 0;
+        Ok(())
     }
 
     async fn pulse(&mut self, drawer: DrawerPin) -> Result<(), PrinterError> {
@@ -135,15 +139,16 @@ impl EscPos {
             [PULSE, &[pin], &PULSE_TIMES].concat()
         };
         // A pulse has no answer; if the printer still responds, the pulse was sent.
-        self.ask_state(&[&bytes, ASK_PRINTER].concat()).await.map(drop).map_err(|trouble| {
+        if let Err(fault) = self.ask_state_byte(&[&bytes, ASK_PRINTER].concat()).await {
             self.port = None;
-            silent(trouble)
-        })
+            return Err(not_answering(fault));
+        }
+        Ok(())
     }
 
     /// Ask for its state, over a port that is reopened if it was lost.
     async fn state(&mut self) -> Result<StateBytes, PrinterError> {
-        let state = self.asked_state().await;
+        let state = self.read_state().await;
         if state.is_err() {
             // A line that opened and stays silent may be half closed: reopen it next time.
             self.port = None;
@@ -151,29 +156,31 @@ impl EscPos {
         state
     }
 
-    async fn asked_state(&mut self) -> Result<StateBytes, PrinterError> {
-        let first = if self.open().await? { NO_LENGTH } else { &[] };
-        let mut paper = self.ask_state(&[first, ASK_PAPER].concat()).await;
+    async fn read_state(&mut self) -> Result<StateBytes, PrinterError> {
+        let was_closed = self.open().await?;
+        let preamble = if was_closed { NO_LENGTH } else { &[] };
+        let mut paper = self.ask_state_byte(&[preamble, ASK_PAPER].concat()).await;
         if paper == Err(ConnectionFault::Lost) {
             self.port = None;
             self.open().await?;
-            paper = self.ask_state(&[NO_LENGTH, ASK_PAPER].concat()).await;
+            paper = self.ask_state_byte(&[NO_LENGTH, ASK_PAPER].concat()).await;
         }
-        let mut state = StateBytes { paper: paper.map_err(silent)?, ..StateBytes::default() };
+        let mut state = StateBytes { paper: paper.map_err(not_answering)?, ..StateBytes::default() };
         if state.paper() == PaperLevel::Out {
             return Ok(state);
         }
-        state.printer = self.ask_state(ASK_PRINTER).await.map_err(silent)?;
+
+        state.printer = self.ask_state_byte(ASK_PRINTER).await.map_err(not_answering)?;
         if state.is_offline() {
-            state.offline_cause = self.ask_state(ASK_OFFLINE_CAUSE).await.map_err(silent)?;
+            state.offline_cause = self.ask_state_byte(ASK_OFFLINE_CAUSE).await.map_err(not_answering)?;
         }
         if state.has_error() {
-            state.error_cause = self.ask_state(ASK_ERROR_CAUSE).await.map_err(silent)?;
+            state.error_cause = self.ask_state_byte(ASK_ERROR_CAUSE).await.map_err(not_answering)?;
         }
         Ok(state)
     }
 
-    async fn ask_state(&mut self, question: &[u8]) -> Result<u8, ConnectionFault> {
+    async fn ask_state_byte(&mut self, question: &[u8]) -> Result<u8, ConnectionFault> {
         self.ask(question, ReceivedBytes::state, self.settings.timing.state).await
     }
 
@@ -182,22 +189,23 @@ impl EscPos {
         &mut self,
         bytes: &[u8],
         find: impl Fn(&ReceivedBytes) -> Option<T>,
-        patience: Duration,
+        timeout: Duration,
     ) -> Result<T, ConnectionFault> {
         let port = self.port.as_mut().ok_or(ConnectionFault::Lost)?;
-        match timeout_at(Instant::now() + patience, port::send(port, bytes)).await {
+        match timeout_at(Instant::now() + timeout, port::send(port, bytes)).await {
             Ok(Ok(())) => {}
             Ok(Err(_)) => return Err(ConnectionFault::Lost),
             Err(_) => return Err(ConnectionFault::Silent),
         }
-        let deadline = Instant::now() + patience;
+
+        let deadline = Instant::now() + timeout;
         let mut bytes = [0; READ_BYTES];
-        let mut heard = ReceivedBytes::default();
+        let mut received = ReceivedBytes::default();
         loop {
             match timeout_at(deadline, port.read(&mut bytes)).await {
                 Ok(Ok(count)) if count > 0 => {
-                    heard.feed(&bytes[..count]);
-                    if let Some(answer) = find(&heard) {
+                    received.feed(&bytes[..count]);
+                    if let Some(answer) = find(&received) {
                         return Ok(answer);
                     }
                 }
@@ -250,6 +258,6 @@ impl ReceiptPrinter for EscPos {
     }
 }
 
-fn silent(_: ConnectionFault) -> PrinterError {
+fn not_answering(_: ConnectionFault) -> PrinterError {
     PrinterError::Offline { reason: "it does not answer".into() }
 }

@@ -8,9 +8,12 @@ pub fn wrap(text: &str, columns: usize) -> Vec<String> {
     for word in text.split_whitespace() {
         let letters: Vec<char> = word.chars().collect();
         for piece in letters.chunks(columns.max(1)) {
-            match rows.last_mut().filter(|row| row.chars().count() + piece.len() < columns) {
-                Some(row) => row.extend([' '].iter().chain(piece)),
-                None => rows.push(piece.iter().collect()),
+            match rows.last_mut() {
+                Some(row) if row.chars().count() + piece.len() < columns => {
+                    row.push(' ');
+                    row.extend(piece);
+                }
+                _ => rows.push(piece.iter().collect()),
             }
         }
     }
@@ -22,13 +25,17 @@ pub fn document(rows: &[(String, String)], code: &str, columns: usize) -> Vec<Pr
     let mut document = Vec::new();
     for (left, right) in rows {
         let room = columns.saturating_sub(right.chars().count());
-        let mut texts = wrap(left, room.saturating_sub(usize::from(!right.is_empty())));
+        let gap = if right.is_empty() { 0 } else { 1 };
+        let mut texts = wrap(left, room.saturating_sub(gap));
         let last = texts.pop().unwrap_or_default();
         texts.push(format!("{last:room$}{right}").trim_end().to_owned());
         let plain = |text| PrintLine::Text { text, align: Align::Left, bold: false, double: false };
         document.extend(texts.into_iter().map(plain));
     }
-    document.extend((!code.is_empty()).then(|| PrintLine::Qr(code.to_owned())));
+
+    if !code.is_empty() {
+        document.push(PrintLine::Qr(code.to_owned()));
+    }
     document.push(PrintLine::Cut);
     document
 }

@@ -27,9 +27,24 @@ const DATA_BITS: u8 = 0x7F;
 
 #[derive(Debug, Default)]
 pub struct CasProtocol {
-    heard: InputBuffer,
+    input: InputBuffer,
     /// ENQ was acknowledged: a block that came before is the answer to an earlier call.
-    is_asked: bool,
+    is_acknowledged: bool,
+}
+
+impl CasProtocol {
+    /// Consumes the block at the start of the input. Returns `None` while it is incomplete.
+    fn take_block(&mut self) -> Option<Result<Weight, &'static str>> {
+        let block = self.input.rest().get(..BLOCK_BYTES)?;
+        let Some(range) = weight_range(block) else {
+            let length = damaged_length(block);
+            self.input.skip(length);
+            return Some(Err("a block has a wrong checksum"));
+        };
+        let weight = parse_weight(&block[2..range.start], &block[range.start..range.end], &block[range.end..]);
+        self.input.skip(BLOCK_BYTES);
+        Some(weight)
+    }
 }
 
 impl PollProtocol for CasProtocol {
@@ -39,29 +54,28 @@ impl PollProtocol for CasProtocol {
     }
 
     fn feed(&mut self, bytes: &[u8]) {
-        self.heard.feed(bytes.iter().map(|byte| byte & DATA_BITS));
+        self.input.feed(bytes.iter().map(|byte| byte & DATA_BITS));
     }
 
     fn next_step(&mut self) -> Option<PollStep> {
-        while self.heard.find(|byte| [SOH, ACK, NAK].contains(&byte)) {
-            let rest = self.heard.rest();
+        while self.input.find(|byte| [SOH, ACK, NAK].contains(&byte)) {
+            let rest = self.input.rest();
             match rest[0] {
                 ACK => {
-                    self.heard.skip(1);
-                    if !std::mem::replace(&mut self.is_asked, true) {
+                    self.input.skip(1);
+                    if !self.is_acknowledged {
+                        self.is_acknowledged = true;
                         return Some(PollStep::Say(DC1));
                     }
                 }
                 NAK => {
-                    self.heard.skip(1);
+                    self.input.skip(1);
                     return Some(PollStep::Busy);
                 }
-                _ if *rest.get(1)? != STX => self.heard.skip(1),
+                _ if *rest.get(1)? != STX => self.input.skip(1),
                 _ => {
-                    let block = rest.get(..BLOCK_BYTES)?;
-                    let (weight, bytes) = block_of(block);
-                    self.heard.skip(bytes);
-                    if self.is_asked {
+                    let weight = self.take_block()?;
+                    if self.is_acknowledged {
                         return Some(weight.map_or_else(|what| PollStep::Unclear(what.into()), PollStep::Weight));
                     }
                 }
@@ -71,18 +85,13 @@ impl PollProtocol for CasProtocol {
     }
 }
 
-/// The block's reading, and the number of bytes to consume.
-fn block_of(block: &[u8]) -> (Result<Weight, &'static str>, usize) {
-    let Some(weight) = frame(block) else {
-        // A byte was lost or added: the next block may have begun inside this one.
-        let next = block.iter().skip(1).position(|byte| *byte == SOH);
-        return (Err("a block has a wrong checksum"), next.map_or(BLOCK_BYTES, |next| next + 1));
-    };
-    (content(&block[2..weight.start], &block[weight.clone()], &block[weight.end..]), BLOCK_BYTES)
+/// A damaged block has lost or gained a byte, so the next block may have begun inside it.
+fn damaged_length(block: &[u8]) -> usize {
+    (1..BLOCK_BYTES).find(|at| block[*at] == SOH).unwrap_or(BLOCK_BYTES)
 }
 
 /// Where the weight is in a block whose frame and checksum are good.
-fn frame(block: &[u8]) -> Option<Range<usize>> {
+fn weight_range(block: &[u8]) -> Option<Range<usize>> {
     let sum_at = match block[BLOCK_BYTES - 2..] {
         [ETX, EOT] => BLOCK_BYTES - 3,
         [_, ETX] => BLOCK_BYTES - 2,
@@ -92,7 +101,7 @@ fn frame(block: &[u8]) -> Option<Range<usize>> {
     (sum == block[sum_at]).then_some(4..sum_at - 2)
 }
 
-fn content(state: &[u8], weight: &[u8], unit: &[u8]) -> Result<Weight, &'static str> {
+fn parse_weight(state: &[u8], weight: &[u8], unit: &[u8]) -> Result<Weight, &'static str> {
     const NO_WEIGHT: &str = "a block has no weight in it";
     let [stable @ (b'S' | b'U'), sign] = *state else { return Err(NO_WEIGHT) };
     let stable = stable == b'S';

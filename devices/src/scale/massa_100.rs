@@ -12,7 +12,7 @@ use crate::label_scale::massak_vpm::codec::{self, MassakFrame};
 pub type Massa100 = PolledScale<MassaProtocol>;
 
 /// Frame of the command 23h, whose CRC is the command itself.
-const ASK: &[u8] = &[0xF8, 0x55, 0xCE, 0x01, 0x00, 0x23, 0x23, 0x00];
+const WEIGHT_REQUEST: &[u8] = &[0xF8, 0x55, 0xCE, 0x01, 0x00, 0x23, 0x23, 0x00];
 const WEIGHT: u8 = 0x24;
 const ERROR: u8 = 0x28;
 const NOT_READ: u8 = 0xF0;
@@ -23,40 +23,40 @@ const BODY_BYTES_MAX: usize = 64;
 /// The same frames as those of the maker's label scales.
 #[derive(Debug)]
 pub struct MassaProtocol {
-    heard: frames::FrameDecoder<MassakFrame>,
+    input: frames::FrameDecoder<MassakFrame>,
 }
 
 impl Default for MassaProtocol {
     fn default() -> MassaProtocol {
-        MassaProtocol { heard: frames::FrameDecoder::new(codec::step::<BODY_BYTES_MAX>) }
+        MassaProtocol { input: frames::FrameDecoder::new(codec::step::<BODY_BYTES_MAX>) }
     }
 }
 
 impl PollProtocol for MassaProtocol {
     fn ask(&mut self) -> &'static [u8] {
-        self.heard.clear();
-        ASK
+        self.input.clear();
+        WEIGHT_REQUEST
     }
 
     fn feed(&mut self, bytes: &[u8]) {
-        self.heard.feed(bytes);
+        self.input.feed(bytes);
     }
 
     fn next_step(&mut self) -> Option<PollStep> {
-        Some(match self.heard.next_item()? {
-            MassakFrame::Body(body) => step_of(&body),
+        Some(match self.input.next_item()? {
+            MassakFrame::Body(body) => parse_body(&body),
             MassakFrame::BadFrame => PollStep::Unclear("a frame has a wrong checksum".into()),
         })
     }
 }
 
-fn step_of(body: &[u8]) -> PollStep {
+fn parse_body(body: &[u8]) -> PollStep {
     match *body {
         [WEIGHT, a, b, c, d, division, stable, net, _zero, ..] => {
             weight_of(i32::from_le_bytes([a, b, c, d]), division, stable, net != 0)
         }
         [ERROR, OVERLOAD, ..] => PollStep::Weight(Weight::OVERLOAD),
-        [ERROR, code, ..] => PollStep::Unclear(format!("it refuses with {code:02X}h, {}", error_of(code))),
+        [ERROR, code, ..] => PollStep::Unclear(format!("it refuses with {code:02X}h, {}", error_text(code))),
         [NOT_READ, ..] => PollStep::Busy,
         _ => PollStep::Unclear("a frame is not a weight".into()),
     }
@@ -82,7 +82,7 @@ fn weight_of(value: i32, division: u8, stable: u8, is_net: bool) -> PollStep {
     })
 }
 
-fn error_of(code: u8) -> &'static str {
+fn error_text(code: u8) -> &'static str {
     match code {
         0x07 => "a command that it does not know",
         0x09 => "it is not in the mode for weighing",

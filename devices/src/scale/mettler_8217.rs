@@ -13,7 +13,7 @@ use super::{Weight, digits};
 
 pub type Mettler8217 = PolledScale<MettlerProtocol>;
 
-const ASK: &[u8] = b"W";
+const WEIGHT_REQUEST: &[u8] = b"W";
 const STX: u8 = 0x02;
 const CR: u8 = 0x0D;
 const DATA_BITS: u8 = 0x7F;
@@ -26,50 +26,52 @@ const UNDER: u8 = 0x04;
 
 #[derive(Debug, Default)]
 pub struct MettlerProtocol {
-    heard: InputBuffer,
+    input: InputBuffer,
     /// The answer before this one was in pounds.
-    has_heard_pounds: bool,
+    was_in_pounds: bool,
 }
 
 impl PollProtocol for MettlerProtocol {
     fn ask(&mut self) -> &'static [u8] {
-        self.heard.clear();
-        self.has_heard_pounds = false;
-        ASK
+        self.input.clear();
+        self.was_in_pounds = false;
+        WEIGHT_REQUEST
     }
 
     fn feed(&mut self, bytes: &[u8]) {
-        self.heard.feed(bytes.iter().map(|byte| byte & DATA_BITS));
+        self.input.feed(bytes.iter().map(|byte| byte & DATA_BITS));
     }
 
     fn next_step(&mut self) -> Option<PollStep> {
-        while self.heard.find(|byte| byte == STX) {
-            let rest = self.heard.rest();
+        while self.input.find(|byte| byte == STX) {
+            let rest = self.input.rest();
             // The status byte can have any value, including STX and CR.
-            if let [_, b'?', status, end] = *rest.get(..4).unwrap_or_default()
-                && end == CR
-            {
-                self.heard.skip(4);
-                return Some(status_of(status));
+            if let [_, b'?', status, CR, ..] = *rest {
+                self.input.skip(4);
+                return Some(parse_status(status));
             }
-            let Some(end) = rest.iter().skip(1).position(|byte| [CR, STX].contains(byte)).map(|end| end + 1) else {
+
+            let Some(end) = (1..rest.len()).find(|at| matches!(rest[*at], CR | STX)) else {
                 if rest.len() < ANSWER_BYTES_MAX {
                     return None;
                 }
-                self.heard.skip(1);
+                self.input.skip(1);
                 continue;
             };
             let is_status = rest.get(1) == Some(&b'?') && end < 3;
             if is_status && rest.len() < 4 {
                 return None;
             }
-            let weight = (rest[end] == CR).then(|| weight_of(&rest[1..end])).flatten();
-            self.heard.skip(if rest[end] == CR { end + 1 } else { end });
+
+            // An answer that is cut short ends at the STX of the next one, which must stay in the input.
+            let is_complete = rest[end] == CR;
+            let weight = if is_complete { parse_weight(&rest[1..end]) } else { None };
+            self.input.skip(if is_complete { end + 1 } else { end });
             return Some(match weight {
                 None => PollStep::Unclear("an answer has no weight in it".into()),
-                Some(Weight { unit: Unit::Pound, .. }) if !self.has_heard_pounds => {
-                    self.has_heard_pounds = true;
-                    PollStep::Say(ASK)
+                Some(Weight { unit: Unit::Pound, .. }) if !self.was_in_pounds => {
+                    self.was_in_pounds = true;
+                    PollStep::Say(WEIGHT_REQUEST)
                 }
                 Some(weight) => PollStep::Weight(weight),
             });
@@ -78,13 +80,13 @@ impl PollProtocol for MettlerProtocol {
     }
 }
 
-fn status_of(status: u8) -> PollStep {
+fn parse_status(status: u8) -> PollStep {
     // Below zero no digits are sent.
     let stable = status & (MOVING | OVER | UNDER) == 0;
     PollStep::Weight(Weight { stable, overload: status & OVER != 0, ..Weight::OVERLOAD })
 }
 
-fn weight_of(text: &[u8]) -> Option<Weight> {
+fn parse_weight(text: &[u8]) -> Option<Weight> {
     let net = text.strip_suffix(b"N");
     let text = net.unwrap_or(text);
     let unit = match text {

@@ -68,7 +68,7 @@ pub struct PolledScale<D> {
     connector: Connector,
     timing: ScaleTiming,
     port: Option<Box<dyn BytePort>>,
-    dialogue: D,
+    protocol: D,
 }
 
 /// Why one try failed.
@@ -87,10 +87,10 @@ impl<D: PollProtocol> PolledScale<D> {
     }
 
     pub fn with_timing(connector: Connector, timing: ScaleTiming) -> PolledScale<D> {
-        PolledScale { connector, timing, port: None, dialogue: D::default() }
+        PolledScale { connector, timing, port: None, protocol: D::default() }
     }
 
-    async fn ask(&mut self) -> Result<Weight, ScaleError> {
+    async fn weigh_with_retries(&mut self) -> Result<Weight, ScaleError> {
         let mut error = ScaleError::NoAnswer;
         for _ in 0..TRIES_MAX {
             error = match self.try_once().await {
@@ -121,13 +121,13 @@ impl<D: PollProtocol> PolledScale<D> {
     async fn try_once(&mut self) -> Result<Weight, PollError> {
         self.open().await?;
         let mut deadline = Instant::now() + self.timing.first;
-        let word = self.dialogue.ask();
-        self.write(word, deadline).await?;
+        let message = self.protocol.ask();
+        self.write(message, deadline).await?;
         loop {
-            match self.hear(deadline).await? {
-                PollStep::Say(word) => {
+            match self.read_step(deadline).await? {
+                PollStep::Say(message) => {
                     deadline = Instant::now() + self.timing.later;
-                    self.write(word, deadline).await?;
+                    self.write(message, deadline).await?;
                 }
                 PollStep::Weight(weight) => return Ok(weight),
                 PollStep::Busy => return Err(PollError::Busy),
@@ -147,26 +147,26 @@ impl<D: PollProtocol> PolledScale<D> {
         Ok(())
     }
 
-    async fn write(&mut self, word: &[u8], deadline: Instant) -> Result<(), PollError> {
+    async fn write(&mut self, message: &[u8], deadline: Instant) -> Result<(), PollError> {
         let port = self.port.as_mut().ok_or(PollError::Lost)?;
-        if matches!(timeout_at(deadline, port::send(port, word)).await, Ok(Ok(()))) {
+        if matches!(timeout_at(deadline, port::send(port, message)).await, Ok(Ok(()))) {
             Ok(())
         } else {
             Err(PollError::Lost)
         }
     }
 
-    async fn hear(&mut self, limit: Instant) -> Result<PollStep, PollError> {
+    async fn read_step(&mut self, limit: Instant) -> Result<PollStep, PollError> {
         let mut deadline = limit;
         let mut bytes = [0; READ_BYTES];
         loop {
-            if let Some(step) = self.dialogue.next_step() {
+            if let Some(step) = self.protocol.next_step() {
                 return Ok(step);
             }
             let port = self.port.as_mut().ok_or(PollError::Lost)?;
             match timeout_at(deadline, port.read(&mut bytes)).await {
                 Ok(Ok(count)) if count > 0 => {
-                    self.dialogue.feed(&bytes[..count]);
+                    self.protocol.feed(&bytes[..count]);
                     deadline = limit.min(Instant::now() + self.timing.byte);
                 }
                 Ok(_) => return Err(PollError::Lost),
@@ -181,7 +181,7 @@ impl<D: PollProtocol> PolledScale<D> {
 
 impl<D: PollProtocol> Scale for PolledScale<D> {
     fn weigh(&mut self) -> BoxFuture<'_, Result<Weight, ScaleError>> {
-        Box::pin(self.ask())
+        Box::pin(self.weigh_with_retries())
     }
 }
 

@@ -19,11 +19,11 @@ const ACK: u8 = 0x06;
 const NAK: u8 = 0x15;
 const STATE: u8 = 0x3A;
 /// The channel status request, with password 0030.
-const ASK: &[u8] = &[STX, 0x05, STATE, b'0', b'0', b'3', b'0', 0x3C];
+const STATE_REQUEST: &[u8] = &[STX, 0x05, STATE, b'0', b'0', b'3', b'0', 0x3C];
 /// The longest answer to this question has 13 bytes.
 const FRAME_BYTES_MAX: usize = 32;
 
-const WORKS: u16 = 1 << 2;
+const ENABLED: u16 = 1 << 2;
 const TARE: u16 = 1 << 3;
 const STABLE: u16 = 1 << 4;
 const OVERLOAD: u16 = 1 << 6;
@@ -35,20 +35,20 @@ const UNDER: u16 = 1 << 8;
 enum RequestStage {
     /// ENQ has been sent.
     #[default]
-    Greeted,
+    EnquirySent,
     /// The module still holds the answer to an earlier request.
-    HasOld,
-    Asked,
+    StaleAnswer,
+    RequestSent,
     /// The request was acknowledged, so the next frame is its answer.
-    Taken,
+    Acknowledged,
 }
 
 #[derive(Debug, Default)]
 pub struct Pos2Protocol {
-    heard: InputBuffer,
+    input: InputBuffer,
     stage: RequestStage,
-    /// What follows once the frame that was received is acknowledged.
-    next: Option<PollStep>,
+    /// This step follows once the frame that was received is acknowledged.
+    queued_step: Option<PollStep>,
 }
 
 impl PollProtocol for Pos2Protocol {
@@ -58,51 +58,55 @@ impl PollProtocol for Pos2Protocol {
     }
 
     fn feed(&mut self, bytes: &[u8]) {
-        self.heard.feed(bytes.iter().copied());
+        self.input.feed(bytes.iter().copied());
     }
 
     fn next_step(&mut self) -> Option<PollStep> {
-        if let Some(next) = self.next.take() {
-            return Some(next);
+        if let Some(queued_step) = self.queued_step.take() {
+            return Some(queued_step);
         }
-        while self.heard.find(|byte| [STX, ACK, NAK].contains(&byte)) {
-            let rest = self.heard.rest();
+        while self.input.find(|byte| [STX, ACK, NAK].contains(&byte)) {
+            let rest = self.input.rest();
             match rest[0] {
                 ACK => {
-                    self.heard.skip(1);
-                    self.stage =
-                        if self.stage == RequestStage::Greeted { RequestStage::HasOld } else { RequestStage::Taken };
+                    self.input.skip(1);
+                    self.stage = if self.stage == RequestStage::EnquirySent {
+                        RequestStage::StaleAnswer
+                    } else {
+                        RequestStage::Acknowledged
+                    };
                 }
                 NAK => {
-                    self.heard.skip(1);
-                    if self.stage != RequestStage::Greeted {
+                    self.input.skip(1);
+                    if self.stage != RequestStage::EnquirySent {
                         return Some(PollStep::Busy);
                     }
-                    self.stage = RequestStage::Asked;
-                    return Some(PollStep::Say(ASK));
+                    self.stage = RequestStage::RequestSent;
+                    return Some(PollStep::Say(STATE_REQUEST));
                 }
                 _ => {
                     let size = usize::from(*rest.get(1)?);
                     if !(2..=FRAME_BYTES_MAX - 3).contains(&size) {
-                        self.heard.skip(1);
+                        self.input.skip(1);
                         continue;
                     }
                     let frame = rest.get(1..size + 3)?;
                     let sum = frame.iter().fold(0, |sum, byte| sum ^ byte);
                     if sum != 0 {
                         // A byte was lost or added: the next frame may have begun inside this one.
-                        self.heard.skip(1);
+                        self.input.skip(1);
                         return Some(PollStep::Unclear("a frame has a wrong checksum".into()));
                     }
-                    let step = step_of(&frame[1..=size]);
-                    self.heard.skip(size + 3);
+
+                    let step = parse_body(&frame[1..=size]);
+                    self.input.skip(size + 3);
                     match self.stage {
-                        RequestStage::Greeted | RequestStage::Asked => continue,
-                        RequestStage::HasOld => {
-                            self.stage = RequestStage::Asked;
-                            self.next = Some(PollStep::Say(ASK));
+                        RequestStage::EnquirySent | RequestStage::RequestSent => continue,
+                        RequestStage::StaleAnswer => {
+                            self.stage = RequestStage::RequestSent;
+                            self.queued_step = Some(PollStep::Say(STATE_REQUEST));
                         }
-                        RequestStage::Taken => self.next = Some(step),
+                        RequestStage::Acknowledged => self.queued_step = Some(step),
                     }
                     return Some(PollStep::Say(&[ACK]));
                 }
@@ -113,16 +117,17 @@ impl PollProtocol for Pos2Protocol {
 }
 
 /// Interpret a body: command, error code and data.
-fn step_of(body: &[u8]) -> PollStep {
+fn parse_body(body: &[u8]) -> PollStep {
     let [STATE, error, data @ ..] = body else { return PollStep::Unclear("an answer is to another command".into()) };
     if *error != 0 {
-        return PollStep::Unclear(format!("it refuses with {error}, {}", error_of(*error)));
+        return PollStep::Unclear(format!("it refuses with {error}, {}", error_text(*error)));
     }
     let [low, high, a, b, c, d, ..] = *data else { return PollStep::Unclear("an answer is too short".into()) };
     let state = u16::from_le_bytes([low, high]);
-    if state & NOT_MEASURED != 0 || state & WORKS == 0 {
+    if state & NOT_MEASURED != 0 || state & ENABLED == 0 {
         return PollStep::Unclear("the scale cannot measure".into());
     }
+
     let overload = state & OVERLOAD != 0;
     let grams = if overload { 0 } else { i64::from(i32::from_le_bytes([a, b, c, d])) };
     let stable = state & STABLE != 0 && state & (OVERLOAD | UNDER) == 0;
@@ -130,7 +135,7 @@ fn step_of(body: &[u8]) -> PollStep {
     PollStep::Weight(Weight { mass: Quantity::from_thousandths(grams), unit: Unit::Kilogram, is_net, stable, overload })
 }
 
-fn error_of(code: u8) -> &'static str {
+fn error_text(code: u8) -> &'static str {
     match code {
         120 => "a command that it does not know",
         122 => "the password is wrong",

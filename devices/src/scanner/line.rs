@@ -16,7 +16,7 @@ use crate::port::{BytePort, Connector};
 /// Longer than any retail code. Longer input is noise, and is skipped up to the next terminator.
 const CODE_BYTES_MAX: usize = 512;
 /// A scanner sends a code in one go; between two of its bytes even a slow line needs a hundredth of this.
-const TORN_AFTER: Duration = Duration::from_secs(1);
+const PARTIAL_CODE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Between two tries to open a lost line: short enough that a person who plugs a cable in does not notice.
 const REOPEN_AFTER: Duration = Duration::from_secs(1);
 const READ_BYTES: usize = 256;
@@ -35,8 +35,8 @@ pub enum ScannerEvent {
 #[derive(Debug, Default)]
 pub struct CodeSplitter {
     bytes: Vec<u8>,
-    /// What came was too long to be a code: everything up to its end is skipped.
-    skips: bool,
+    /// The input was too long to be a code: everything up to its end is skipped.
+    is_skipping: bool,
 }
 
 pub struct LineScanner {
@@ -48,7 +48,7 @@ pub struct LineScanner {
     reopen_at: Instant,
     codes: CodeSplitter,
     /// When an incomplete code is dropped.
-    torn_at: Instant,
+    code_deadline: Instant,
     is_lost: bool,
 }
 
@@ -67,7 +67,7 @@ impl LineScanner {
             port: None,
             reopen_at: now,
             codes,
-            torn_at: now,
+            code_deadline: now,
             is_lost: false,
         }
     }
@@ -76,41 +76,51 @@ impl LineScanner {
     pub async fn next(&mut self) -> ScannerEvent {
         loop {
             if let Some(code) = self.codes.next_code() {
-                return ScannerEvent::Scan(self.bare(&code).to_owned());
+                return ScannerEvent::Scan(self.strip_affixes(&code).to_owned());
             }
             let Some(port) = &mut self.port else {
-                sleep_until(self.reopen_at).await;
-                match (self.connector)().await {
-                    Ok(port) => {
-                        self.port = Some(port);
-                        if std::mem::take(&mut self.is_lost) {
-                            return ScannerEvent::Back;
-                        }
-                    }
-                    Err(error) if !self.is_lost => return self.lose(error.to_string()),
-                    Err(_) => self.reopen_at = Instant::now() + self.reopen_after,
+                if let Some(event) = self.reopen().await {
+                    return event;
                 }
                 continue;
             };
+
             let mut bytes = [0; READ_BYTES];
             let read = if self.codes.is_torn() {
-                timeout_at(self.torn_at, port.read(&mut bytes)).await
+                timeout_at(self.code_deadline, port.read(&mut bytes)).await
             } else {
                 Ok(port.read(&mut bytes).await)
             };
             match read {
                 Ok(Ok(count)) if count > 0 => {
                     self.codes.feed(&bytes[..count]);
-                    self.torn_at = Instant::now() + TORN_AFTER;
+                    self.code_deadline = Instant::now() + PARTIAL_CODE_TIMEOUT;
                 }
-                Ok(Ok(_)) => return self.lose("the line is closed".into()),
-                Ok(Err(error)) => return self.lose(error.to_string()),
+                Ok(Ok(_)) => return self.disconnect("the line is closed".into()),
+                Ok(Err(error)) => return self.disconnect(error.to_string()),
                 Err(_) => self.codes = CodeSplitter::default(),
             }
         }
     }
 
-    fn lose(&mut self, reason: String) -> ScannerEvent {
+    /// Tries to open the line once its time has come. Returns an event if the scanner went away or came back.
+    async fn reopen(&mut self) -> Option<ScannerEvent> {
+        sleep_until(self.reopen_at).await;
+        match (self.connector)().await {
+            Ok(port) => {
+                self.port = Some(port);
+                let was_lost = std::mem::take(&mut self.is_lost);
+                was_lost.then_some(ScannerEvent::Back)
+            }
+            Err(error) if !self.is_lost => Some(self.disconnect(error.to_string())),
+            Err(_) => {
+                self.reopen_at = Instant::now() + self.reopen_after;
+                None
+            }
+        }
+    }
+
+    fn disconnect(&mut self, reason: String) -> ScannerEvent {
         self.port = None;
         self.reopen_at = Instant::now() + self.reopen_after;
         self.codes = CodeSplitter::default();
@@ -119,7 +129,7 @@ impl LineScanner {
     }
 
     /// A code without what the scanner is set to send around it.
-    fn bare<'a>(&self, code: &'a str) -> &'a str {
+    fn strip_affixes<'a>(&self, code: &'a str) -> &'a str {
         let WedgeSettings { prefix, suffix } = &self.settings;
         let code = code.strip_prefix(prefix.as_str()).unwrap_or(code);
         code.strip_suffix(suffix.as_str()).unwrap_or(code)
@@ -137,13 +147,13 @@ impl CodeSplitter {
             let Some(end) = self.bytes.iter().position(|byte| matches!(byte, b'\r' | b'\n' | b'\t')) else {
                 if self.bytes.len() > CODE_BYTES_MAX {
                     self.bytes.clear();
-                    self.skips = true;
+                    self.is_skipping = true;
                 }
                 return None;
             };
             let code = String::from_utf8_lossy(&self.bytes[..end]).into_owned();
             self.bytes.drain(..=end);
-            if !std::mem::take(&mut self.skips) && (1..=CODE_BYTES_MAX).contains(&end) {
+            if !std::mem::take(&mut self.is_skipping) && (1..=CODE_BYTES_MAX).contains(&end) {
                 return Some(code);
             }
         }
@@ -151,7 +161,7 @@ impl CodeSplitter {
 
     /// A code has begun and not ended.
     pub fn is_torn(&self) -> bool {
-        self.skips || !self.bytes.is_empty()
+        self.is_skipping || !self.bytes.is_empty()
     }
 }
 

@@ -86,7 +86,7 @@ impl Zvt {
         self
     }
 
-    async fn last(&mut self, service: u8) -> Result<Option<LastOperation>, ZvtFailure> {
+    async fn last_operation(&mut self, service: u8) -> Result<Option<LastOperation>, ZvtFailure> {
         let mut data = PASSWORD.to_vec();
         fields::put(fields::SERVICE, &[service], &mut data);
         let report = self.link.query(&Packet::new(codec::REPEAT_RECEIPT, data)).await?;
@@ -98,24 +98,29 @@ impl Zvt {
         }
     }
 
-    async fn ask(&mut self, request: &TerminalRequest, cancel: &CancelSignal) -> Result<BankApproval, TerminalError> {
+    async fn run_operation(
+        &mut self,
+        request: &TerminalRequest,
+        cancel: &CancelSignal,
+    ) -> Result<BankApproval, TerminalError> {
         // Subscribe now, so that a cancellation while connecting is not missed.
-        let mut asked = pin!(cancel.requested());
-        let mut is_asked = (&mut asked).now_or_never().is_some();
+        let mut cancellation = pin!(cancel.requested());
+        let mut is_cancelled = (&mut cancellation).now_or_never().is_some();
         let packet = request::packet(request, self.link.currency)?;
-        self.link.reach().await.map_err(before_asked)?;
-        is_asked = is_asked || (&mut asked).now_or_never().is_some();
-        if is_asked {
+        self.link.reach().await.map_err(error_before_request)?;
+        is_cancelled = is_cancelled || (&mut cancellation).now_or_never().is_some();
+        if is_cancelled {
             return Err(TerminalError::Cancelled);
         }
-        let report = self.link.operate(&packet, asked).await.map_err(after_asked)?;
-        judge(report, request, self.link.currency)
+
+        let report = self.link.operate(&packet, cancellation).await.map_err(error_after_request)?;
+        interpret_report(report, request, self.link.currency)
     }
 
     async fn find_outcome(&mut self, mark: &str, request: &TerminalRequest) -> Result<TerminalOutcome, TerminalError> {
-        self.link.wait_idle().await.map_err(unclear)?;
-        let Some(last) = self.last(SERVICE_STATUS).await.map_err(unclear)? else {
-            return self.without_last(mark).await;
+        self.link.wait_idle().await.map_err(error_during_recovery)?;
+        let Some(last) = self.last_operation(SERVICE_STATUS).await.map_err(error_during_recovery)? else {
+            return self.outcome_from_totals(mark).await;
         };
         if mark_of(&last.status) == mark {
             return Ok(TerminalOutcome::Nothing);
@@ -124,15 +129,19 @@ impl Zvt {
         if status.result != 0 {
             return Ok(TerminalOutcome::Nothing);
         }
-        match (status.receipt, differs(status, request, self.link.currency)) {
-            (Some(receipt), false) if status.is_of(request.operation) && status.amount.is_some() => {
+
+        let matches_request = status.is_of(request.operation)
+            && status.amount.is_some()
+            && !amount_differs(status, request, self.link.currency);
+        match status.receipt {
+            Some(receipt) if matches_request => {
                 Ok(TerminalOutcome::Approved(approval(receipt, last.status, last.slip)))
             }
             _ => Err(TerminalError::Protocol {
                 what: format!(
                     "its last operation is not the one that was asked for: receipt {}, {} for {}",
                     mark_of(status),
-                    kind(status),
+                    operation_name(status),
                     status.amount.map_or("no amount".to_owned(), |amount| amount.to_string()),
                 ),
             }),
@@ -140,23 +149,23 @@ impl Zvt {
     }
 
     /// A terminal that reports no last operation has either done none or cannot report it. Its totals show which.
-    async fn without_last(&mut self, mark: &str) -> Result<TerminalOutcome, TerminalError> {
-        if mark == NO_MARK && self.day_sums().await? == TerminalTotals::default() {
+    async fn outcome_from_totals(&mut self, mark: &str) -> Result<TerminalOutcome, TerminalError> {
+        if mark == NO_MARK && self.day_totals().await? == TerminalTotals::default() {
             return Ok(TerminalOutcome::Nothing);
         }
         Err(TerminalError::Protocol { what: "tell its last operation; compare its slips".into() })
     }
 
-    async fn day_sums(&mut self) -> Result<TerminalTotals, TerminalError> {
+    async fn day_totals(&mut self) -> Result<TerminalTotals, TerminalError> {
         let packet = Packet::new(codec::TURNOVER_TOTALS, PASSWORD.to_vec());
-        sums(self.link.query(&packet).await.map_err(before_asked)?)
+        reported_totals(self.link.query(&packet).await.map_err(error_before_request)?)
     }
 }
 
 impl PaymentTerminal for Zvt {
     fn mark(&mut self) -> BoxFuture<'_, Result<TerminalBaseline, TerminalError>> {
         async {
-            let last = self.last(SERVICE_STATUS | SERVICE_NO_SLIP).await.map_err(before_asked)?;
+            let last = self.last_operation(SERVICE_STATUS | SERVICE_NO_SLIP).await.map_err(error_before_request)?;
             Ok(last.map_or(NO_MARK.to_owned(), |last| mark_of(&last.status)))
         }
         .boxed()
@@ -167,7 +176,7 @@ impl PaymentTerminal for Zvt {
         request: &'a TerminalRequest,
         cancel: &'a CancelSignal,
     ) -> BoxFuture<'a, Result<BankApproval, TerminalError>> {
-        self.ask(request, cancel).boxed()
+        self.run_operation(request, cancel).boxed()
     }
 
     fn outcome<'a>(
@@ -179,22 +188,26 @@ impl PaymentTerminal for Zvt {
     }
 
     fn totals(&mut self) -> BoxFuture<'_, Result<TerminalTotals, TerminalError>> {
-        self.day_sums().boxed()
+        self.day_totals().boxed()
     }
 
     fn settle(&mut self) -> BoxFuture<'_, Result<TerminalTotals, TerminalError>> {
         async {
-            self.link.reach().await.map_err(before_asked)?;
+            self.link.reach().await.map_err(error_before_request)?;
             let packet = Packet::new(codec::END_OF_DAY, PASSWORD.to_vec());
-            let report = self.link.operate(&packet, pin!(std::future::pending())).await.map_err(after_asked)?;
-            sums(report)
+            let report = self.link.operate(&packet, pin!(std::future::pending())).await.map_err(error_after_request)?;
+            reported_totals(report)
         }
         .boxed()
     }
 }
 
-/// What a report means for the request that it answers.
-fn judge(report: ZvtReport, request: &TerminalRequest, currency: u16) -> Result<BankApproval, TerminalError> {
+/// Decides whether a report approves the request that it answers.
+fn interpret_report(
+    report: ZvtReport,
+    request: &TerminalRequest,
+    currency: u16,
+) -> Result<BankApproval, TerminalError> {
     let result = report.status.as_ref().map(|status| status.result);
     let code = match (result, report.abort) {
         (Some(0), None) => 0,
@@ -202,17 +215,20 @@ fn judge(report: ZvtReport, request: &TerminalRequest, currency: u16) -> Result<
         (Some(0), Some(_)) | (Some(_), None) | (None, None) => return Err(TerminalError::NoAnswer),
         (Some(code), Some(_)) | (None, Some(code)) => code,
     };
+
     match (code, report.status) {
-        (0, Some(status)) => match status.receipt {
-            // Without the trace number it could not be found again.
-            Some(receipt) if !(differs(&status, request, currency) || status.is_cut && status.trace.is_none()) => {
-                Ok(approval(receipt, status, report.slip))
+        (0, Some(status)) => {
+            // Without the trace number the operation could not be found again.
+            let is_trace_lost = status.is_cut && status.trace.is_none();
+            if let Some(receipt) = status.receipt
+                && !amount_differs(&status, request, currency)
+                && !is_trace_lost
+            {
+                return Ok(approval(receipt, status, report.slip));
             }
-            _ => {
-                tracing::warn!(?status, ?request, "the payment terminal's approval does not match the request");
-                Err(TerminalError::NoAnswer)
-            }
-        },
+            tracing::warn!(?status, ?request, "the payment terminal's approval does not match the request");
+            Err(TerminalError::NoAnswer)
+        }
         (errors::ABORTED, _) => Err(TerminalError::Cancelled),
         (code, _) => Err(TerminalError::Declined { code, text: errors::text(code) }),
     }
@@ -228,9 +244,9 @@ fn approval(receipt: u16, status: StatusInformation, slip: Vec<String>) -> BankA
 }
 
 /// Whether the terminal reports an amount or currency other than the requested one.
-fn differs(status: &StatusInformation, request: &TerminalRequest, asked: u16) -> bool {
+fn amount_differs(status: &StatusInformation, request: &TerminalRequest, requested_currency: u16) -> bool {
     status.amount.is_some_and(|amount| amount != request.amount)
-        || status.currency.is_some_and(|currency| currency != u64::from(asked))
+        || status.currency.is_some_and(|currency| currency != u64::from(requested_currency))
 }
 
 fn mark_of(status: &StatusInformation) -> TerminalBaseline {
@@ -242,7 +258,7 @@ fn mark_of(status: &StatusInformation) -> TerminalBaseline {
     }
 }
 
-fn kind(status: &StatusInformation) -> &'static str {
+fn operation_name(status: &StatusInformation) -> &'static str {
     if status.is_of(TerminalOperation::Reverse) {
         "a reversal"
     } else if status.is_of(TerminalOperation::Sale) {
@@ -252,7 +268,7 @@ fn kind(status: &StatusInformation) -> &'static str {
     }
 }
 
-fn sums(report: ZvtReport) -> Result<TerminalTotals, TerminalError> {
+fn reported_totals(report: ZvtReport) -> Result<TerminalTotals, TerminalError> {
     if let Some(code) = report.abort.filter(|code| *code != 0) {
         return Err(TerminalError::Protocol { what: errors::text(code) });
     }
@@ -268,16 +284,16 @@ fn no_totals() -> TerminalError {
 }
 
 /// The error for a failure before any payment request was sent.
-fn before_asked(trouble: ZvtFailure) -> TerminalError {
-    match trouble {
+fn error_before_request(failure: ZvtFailure) -> TerminalError {
+    match failure {
         ZvtFailure::Lost => TerminalError::Offline { reason: "it does not answer".into() },
-        other => after_asked(other),
+        other => error_after_request(other),
     }
 }
 
 /// The error for a failure when the request may have been sent.
-fn after_asked(trouble: ZvtFailure) -> TerminalError {
-    match trouble {
+fn error_after_request(failure: ZvtFailure) -> TerminalError {
+    match failure {
         ZvtFailure::Unreachable(reason) => TerminalError::Offline { reason },
         ZvtFailure::Busy => TerminalError::Offline { reason: "it is busy with another operation".into() },
         ZvtFailure::Refused(code) => TerminalError::Protocol { what: errors::text(code) },
@@ -286,10 +302,10 @@ fn after_asked(trouble: ZvtFailure) -> TerminalError {
 }
 
 /// The error for a failure while querying an operation's outcome.
-fn unclear(trouble: ZvtFailure) -> TerminalError {
-    match trouble {
+fn error_during_recovery(failure: ZvtFailure) -> TerminalError {
+    match failure {
         ZvtFailure::Busy => TerminalError::NoAnswer,
-        other => after_asked(other),
+        other => error_after_request(other),
     }
 }
 
@@ -309,7 +325,7 @@ mod tests {
             ..StatusInformation::default()
         };
         let with = |status: Option<StatusInformation>, abort| {
-            judge(ZvtReport { status, abort, slip: Vec::new() }, &sale, ROUBLE)
+            interpret_report(ZvtReport { status, abort, slip: Vec::new() }, &sale, ROUBLE)
         };
         assert_eq!(with(Some(status.clone()), None).map(|yes| yes.reference), Ok("0123/000001".to_owned()));
         assert_eq!(with(None, None), Err(TerminalError::NoAnswer));

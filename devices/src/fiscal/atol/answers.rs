@@ -67,31 +67,30 @@ pub(super) struct Storage {
 
 /// The status of each task. Their data is parsed later, so that malformed data cannot hide that they have finished.
 pub fn results(body: &[u8]) -> Result<Vec<TaskResult>, FiscalError> {
-    read(body)
+    parse_results(body)
 }
 
-fn read<T: DeserializeOwned>(body: &[u8]) -> Result<Vec<TaskResult<T>>, FiscalError> {
-    let results: Result<Results<T>, serde_json::Error> = serde_json::from_slice(body);
-    let results =
-        results.map_err(|error| FiscalError::Protocol { what: format!("its answer is not as expected ({error})") })?;
-    Ok(results.results)
+fn parse_results<T: DeserializeOwned>(body: &[u8]) -> Result<Vec<TaskResult<T>>, FiscalError> {
+    let parsed: Results<T> = serde_json::from_slice(body)
+        .map_err(|error| FiscalError::Protocol { what: format!("its answer is not as expected ({error})") })?;
+    Ok(parsed.results)
 }
 
 pub(super) fn storage(body: &[u8]) -> Result<Storage, FiscalError> {
-    storage_of(&mut read(body)?)
+    storage_of(&mut parse_results(body)?)
 }
 
-fn storage_of(told: &mut [TaskResult<TaskOutput>]) -> Result<Storage, FiscalError> {
-    let FnInfo { serial } = take(told, 0, "fnInfo", |told| told.fn_info)?;
-    let FnStatus { fiscal_document_number } = take(told, 1, "fnStatus", |told| told.fn_status)?;
-    let shift = take(told, 2, "shiftStatus", |told| told.shift_status)?;
+fn storage_of(results: &mut [TaskResult<TaskOutput>]) -> Result<Storage, FiscalError> {
+    let FnInfo { serial } = take_output(results, 0, "fnInfo", |output| output.fn_info)?;
+    let FnStatus { fiscal_document_number } = take_output(results, 1, "fnStatus", |output| output.fn_status)?;
+    let shift = take_output(results, 2, "shiftStatus", |output| output.shift_status)?;
     Ok(Storage { device: serial, last_document: fiscal_document_number, shift })
 }
 
 pub fn state(body: &[u8]) -> Result<FiscalState, FiscalError> {
-    let mut told = read(body)?;
-    let Storage { device, last_document, shift } = storage_of(&mut told)?;
-    let DeviceStatus { paper_present } = take(&mut told, 3, "deviceStatus", |told| told.device_status)?;
+    let mut results = parse_results(body)?;
+    let Storage { device, last_document, shift } = storage_of(&mut results)?;
+    let DeviceStatus { paper_present } = take_output(&mut results, 3, "deviceStatus", |output| output.device_status)?;
     Ok(FiscalState {
         device,
         last_document,
@@ -106,7 +105,7 @@ pub fn state(body: &[u8]) -> Result<FiscalState, FiscalError> {
 
 /// The fiscal sign of a document, and its total if it has one.
 pub fn fiscal_sign(body: &[u8]) -> Result<(FiscalSign, Option<Money>), FiscalError> {
-    let params = take(&mut read(body)?, 0, "fiscalParams", |told| told.fiscal_params)?;
+    let params = take_output(&mut parse_results(body)?, 0, "fiscalParams", |output| output.fiscal_params)?;
     let sign = FiscalSign {
         device: params.fn_number,
         number: params.fiscal_document_number,
@@ -117,18 +116,19 @@ pub fn fiscal_sign(body: &[u8]) -> Result<(FiscalSign, Option<Money>), FiscalErr
 
 /// The document was made, but not all of it is on paper.
 pub fn is_unprinted(body: &[u8]) -> bool {
-    let told = read::<TaskOutput>(body).unwrap_or_default();
-    told.iter().any(|result| result.result.as_ref().is_some_and(|told| told.warnings.not_printed))
+    let results = parse_results::<TaskOutput>(body).unwrap_or_default();
+    results.iter().any(|result| result.result.as_ref().is_some_and(|output| output.warnings.not_printed))
 }
 
 /// The document with this number. None if the storage has not reached it.
 pub fn found(number: u32, body: &[u8]) -> Result<Option<FiscalDocument>, FiscalError> {
-    let mut told = read(body)?;
-    let FnStatus { fiscal_document_number: last } = take(&mut told, 0, "fnStatus", |told| told.fn_status)?;
+    let mut results = parse_results(body)?;
+    let FnStatus { fiscal_document_number: last } =
+        take_output(&mut results, 0, "fnStatus", |output| output.fn_status)?;
     if number == 0 || number > last {
         return Ok(None);
     }
-    let stored = take(&mut told, 1, "documentTLV", |told| told.document)?;
+    let stored = take_output(&mut results, 1, "documentTLV", |output| output.document)?;
     let (kind, total) = match (stored.kind.as_str(), stored.operation) {
         ("openShift", _) => (FiscalDocumentKind::OpenShift, None),
         ("closeShift", _) => (FiscalDocumentKind::CloseShift, None),
@@ -137,12 +137,12 @@ pub fn found(number: u32, body: &[u8]) -> Result<Option<FiscalDocument>, FiscalE
         _ => (FiscalDocumentKind::Other, stored.total),
     };
     let total = total.map_or(Money::ZERO, |JsonAmount(total)| total);
-    Ok(Some(FiscalDocument { number, kind, total, sign: sign(stored.sign, &stored.qr) }))
+    Ok(Some(FiscalDocument { number, kind, total, sign: stored_sign(stored.sign, &stored.qr) }))
 }
 
 /// Cash is assumed to be net of change, as the fiscal storage counts it; the maker's documents do not say.
 pub fn totals(body: &[u8]) -> Result<FiscalTotals, FiscalError> {
-    let totals = take(&mut read(body)?, 0, "shiftTotals", |told| told.shift_totals)?;
+    let totals = take_output(&mut parse_results(body)?, 0, "shiftTotals", |output| output.shift_totals)?;
     let Receipts { sell, sell_return } = totals.receipts;
     Ok(FiscalTotals {
         sales_count: sell.count,
@@ -180,15 +180,15 @@ pub(super) fn reason(body: &[u8]) -> Option<String> {
     Some(error.description).filter(|description| !description.is_empty())
 }
 
-/// One value of one result.
-fn take<T>(
-    told: &mut [TaskResult<TaskOutput>],
-    place: usize,
+/// Takes one value out of the result at `index`, or fails with the refusal of that task.
+fn take_output<T>(
+    results: &mut [TaskResult<TaskOutput>],
+    index: usize,
     name: &str,
     pick: impl FnOnce(TaskOutput) -> Option<T>,
 ) -> Result<T, FiscalError> {
     let missing = || FiscalError::Protocol { what: format!("it does not answer with \"{name}\"") };
-    let result = told.get_mut(place).ok_or_else(missing)?;
+    let result = results.get_mut(index).ok_or_else(missing)?;
     match refusal(result) {
         Some(refusal) => Err(refusal),
         None => result.result.take().and_then(pick).ok_or_else(missing),
@@ -196,9 +196,9 @@ fn take<T>(
 }
 
 /// The fiscal sign from the document's QR code, or else from the document itself. Empty if neither shows it.
-fn sign(tag: Option<Tag>, qr: &str) -> String {
-    let of_qr = qr.split('&').find_map(|part| part.strip_prefix("fp="));
-    match (of_qr, tag) {
+fn stored_sign(tag: Option<Tag>, qr: &str) -> String {
+    let from_qr = qr.split('&').find_map(|part| part.strip_prefix("fp="));
+    match (from_qr, tag) {
         (Some(sign), _) => sign.to_owned(),
         (None, Some(Tag::Text(sign))) => sign,
         (None, Some(Tag::Number(sign))) => sign.to_string(),

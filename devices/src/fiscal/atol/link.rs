@@ -34,33 +34,36 @@ pub(super) fn authorization(login: &Login) -> String {
     format!("Authorization: Basic {text}\r\n")
 }
 
-/// `headers`: additional ones, each with its line end.
+/// Sends one request and reads its response. `headers` holds extra headers, each ending in CRLF.
 pub(super) async fn exchange(
     connector: &Connector,
-    within: Duration,
+    timeout: Duration,
     headers: &str,
-    [method, path]: [&str; 2],
+    method: &str,
+    path: &str,
     body: &[u8],
 ) -> Result<AtolResponse, NoResponse> {
-    let deadline = Instant::now() + within;
+    let deadline = Instant::now() + timeout;
     let mut port = match timeout_at(deadline, connector()).await {
         Ok(opened) => opened.map_err(|error| NoResponse::Unreached(error.to_string()))?,
         Err(_) => return Err(NoResponse::Unreached("it does not accept a connection".to_owned())),
     };
+
     let mut bytes = Vec::new();
     http::put_request(method, path, headers, body, &mut bytes);
     let sent = timeout_at(deadline, port::send(&mut port, &bytes)).await;
     if !matches!(sent, Ok(Ok(()))) {
         return Err(NoResponse::Unanswered);
     }
+
     bytes.clear();
-    let mut piece = [0; READ_BYTES];
+    let mut chunk = [0; READ_BYTES];
     loop {
-        let count = match timeout_at(deadline, port.read(&mut piece)).await {
+        let count = match timeout_at(deadline, port.read(&mut chunk)).await {
             Ok(Ok(count)) => count,
             _ => return Err(NoResponse::Unanswered),
         };
-        bytes.extend_from_slice(&piece[..count]);
+        bytes.extend_from_slice(&chunk[..count]);
         match http::read_response(&bytes, count == 0, BODY_BYTES_MAX) {
             ParseProgress::Whole(response) => {
                 return Ok(AtolResponse { status: response.status, body: response.body.into_owned() });

@@ -38,21 +38,21 @@ pub(super) fn document_id(storage: &Storage, attempt: u32, task: &Value) -> Uuid
     Uuid::new_v5(&Uuid::NAMESPACE_OID, name.as_bytes())
 }
 
-pub(super) fn simple(word: &str) -> Value {
-    json!({ "type": word })
+pub(super) fn simple(task_type: &str) -> Value {
+    json!({ "type": task_type })
 }
 
 /// Open or close the shift.
-pub(super) fn shift(word: &str, operator: &str) -> Value {
-    let mut task = simple(word);
+pub(super) fn shift(task_type: &str, operator: &str) -> Value {
+    let mut task = simple(task_type);
     put_operator(operator, &mut task);
     task
 }
 
 /// Put cash into the drawer or take it out.
-pub(super) fn cash(word: &str, amount: Money) -> Result<Value, FiscalError> {
+pub(super) fn cash(task_type: &str, amount: Money) -> Result<Value, FiscalError> {
     check_money(amount)?;
-    Ok(json!({ "type": word, "cashSum": number(amount) }))
+    Ok(json!({ "type": task_type, "cashSum": number(amount) }))
 }
 
 pub(super) fn text(lines: &[String]) -> Value {
@@ -85,22 +85,18 @@ pub(super) fn receipt(
     if receipt.lines.is_empty() {
         return Err(FiscalError::Protocol { what: "a receipt without lines".into() });
     }
+
     let mut items = receipt.lines.iter().map(position).collect::<Result<Vec<Value>, FiscalError>>()?;
     for mark in marks {
-        let what = || FiscalError::Protocol { what: format!("there is no line {} for a code", mark.line + 1) };
-        let item = items.get_mut(mark.line).ok_or_else(what)?;
+        let no_line = || FiscalError::Protocol { what: format!("there is no line {} for a code", mark.line + 1) };
+        let item = items.get_mut(mark.line).ok_or_else(no_line)?;
         item["paymentObject"] = json!("commodityWithMarking");
-        item["imcParams"] = unit(receipt.kind, &mark.code);
+        item["imcParams"] = marking_params(receipt.kind, &mark.code);
     }
-    let FiscalPayments { cash, electronic, prepaid, credit } = receipt.payments;
-    let paid = [("cash", cash), ("electronically", electronic), ("prepaid", prepaid), ("credit", credit)];
-    let mut payments = Vec::new();
-    for (kind, sum) in paid.into_iter().filter(|(_, sum)| !sum.is_zero()) {
-        check_money(sum)?;
-        payments.push(json!({ "type": kind, "sum": number(sum) }));
-    }
+    let payments = payment_list(receipt.payments)?;
     let total = receipt.total();
     check_money(total)?;
+
     let kind = match receipt.kind {
         FiscalKind::Sale => "sell",
         FiscalKind::Return => "sellReturn",
@@ -116,8 +112,21 @@ pub(super) fn receipt(
     Ok(task)
 }
 
+/// Lists the kinds of payment that were used.
+fn payment_list(paid: FiscalPayments) -> Result<Vec<Value>, FiscalError> {
+    let FiscalPayments { cash, electronic, prepaid, credit } = paid;
+    let mut payments = Vec::new();
+    for (kind, sum) in [("cash", cash), ("electronically", electronic), ("prepaid", prepaid), ("credit", credit)] {
+        if !sum.is_zero() {
+            check_money(sum)?;
+            payments.push(json!({ "type": kind, "sum": number(sum) }));
+        }
+    }
+    Ok(payments)
+}
+
 /// The marking parameters of a unit.
-fn unit(kind: FiscalKind, code: &str) -> Value {
+fn marking_params(kind: FiscalKind, code: &str) -> Value {
     let planned = match kind {
         FiscalKind::Sale => "itemPieceSold",
         FiscalKind::Return => "itemPieceReturn",
@@ -140,12 +149,13 @@ fn position(line: &FiscalLine) -> Result<Value, FiscalError> {
     }
     check_money(line.amount)?;
     check_money(line.price)?;
+
     let unit = measure::code_of(line.unit);
     Ok(json!({
-        "type": "position", "name": cut(&line.name, ITEM_NAME_MAX), "price": number(prices::paid_price(line)),
+        "type": "position", "name": truncate(&line.name, ITEM_NAME_MAX), "price": number(prices::paid_price(line)),
         "quantity": number(line.quantity), "amount": number(line.amount), "measurementUnit": unit,
         "paymentMethod": "fullPayment", "paymentObject": "commodity",
-        "tax": { "type": tax(line.vat)?, "sum": number(line.vat.contained_in(line.amount)) },
+        "tax": { "type": tax_name(line.vat)?, "sum": number(line.vat.contained_in(line.amount)) },
     }))
 }
 
@@ -170,18 +180,18 @@ pub(super) const TAXES: [(VatRate, &str); 7] = [
     (VatRate::percent(22), "vat22"),
 ];
 
-fn tax(rate: VatRate) -> Result<&'static str, FiscalError> {
+fn tax_name(rate: VatRate) -> Result<&'static str, FiscalError> {
     let name = TAXES.into_iter().find_map(|(known, name)| (known == rate).then_some(name));
     name.ok_or_else(|| FiscalError::Protocol { what: format!("the device has no tax of {rate} %") })
 }
 
 fn put_operator(operator: &str, task: &mut Value) {
     if !operator.is_empty() {
-        task["operator"] = json!({ "name": cut(operator, OPERATOR_MAX) });
+        task["operator"] = json!({ "name": truncate(operator, OPERATOR_MAX) });
     }
 }
 
-fn cut(text: &str, characters_max: usize) -> &str {
+fn truncate(text: &str, characters_max: usize) -> &str {
     text.char_indices().nth(characters_max).map_or(text, |(end, _)| &text[..end])
 }
 

@@ -35,6 +35,7 @@ const PAYMENT_METHOD_FULL: u8 = 4;
 const SUBJECT_GOODS: u8 = 1;
 const SUBJECT_MARKED_GOODS: u8 = 33;
 const DEPARTMENT: u8 = 1;
+const NO_ROUNDING: u8 = 0;
 const PAYMENT_TYPES: usize = 16;
 /// Tax groups of the command that closes a receipt: base, 10 %, 0 %, none, and two computed rates that a shop does not
 /// use.
@@ -55,64 +56,65 @@ pub(crate) struct ShtrihCommand {
 }
 
 /// Queries are answered from memory.
-const ASKED: Duration = Duration::from_secs(5);
+const QUERY_TIMEOUT: Duration = Duration::from_secs(5);
 /// A printing command ends when the paper has moved; the vendor's own driver waits just as long.
-const PRINTED: Duration = Duration::from_secs(30);
+const PRINT_TIMEOUT: Duration = Duration::from_secs(30);
 /// Closing a shift prints a long report.
-const SHIFT_CLOSED: Duration = Duration::from_secs(65);
+const CLOSE_SHIFT_TIMEOUT: Duration = Duration::from_secs(65);
 /// Opening a shift may exchange keys with the fiscal storage first.
-const SHIFT_OPENED: Duration = Duration::from_secs(120);
+const OPEN_SHIFT_TIMEOUT: Duration = Duration::from_secs(120);
 
-const fn ask(code: u16, name: &'static str) -> ShtrihCommand {
-    ShtrihCommand { code, name, repeatable: true, timeout: ASKED }
+const fn repeatable(code: u16, name: &'static str) -> ShtrihCommand {
+    ShtrihCommand { code, name, repeatable: true, timeout: QUERY_TIMEOUT }
 }
 
-const fn act(code: u16, name: &'static str, timeout: Duration) -> ShtrihCommand {
+const fn once(code: u16, name: &'static str, timeout: Duration) -> ShtrihCommand {
     ShtrihCommand { code, name, repeatable: false, timeout }
 }
 
 /// A code is checked by the fiscal storage, which may ask the national marking system.
-const MARK_CHECKED: Duration = Duration::from_secs(40);
+const MARK_TIMEOUT: Duration = Duration::from_secs(40);
 
-pub(crate) static SHORT_STATUS: ShtrihCommand = ask(0x10, "short status");
-pub(crate) static FULL_STATUS: ShtrihCommand = ask(0x11, "full status");
-pub(crate) static PRINT_LINE: ShtrihCommand = act(0x17, "print a line", PRINTED);
-pub(crate) static MONEY_REGISTER: ShtrihCommand = ask(0x1A, "read a money register");
-pub(crate) static COUNTER: ShtrihCommand = ask(0x1B, "read a counter");
-pub(crate) static WRITE_TABLE: ShtrihCommand = ask(0x1E, "write a setting");
-pub(crate) static READ_TABLE: ShtrihCommand = ask(0x1F, "read a setting");
-pub(crate) static SET_TIME: ShtrihCommand = ask(0x21, "set the time");
-pub(crate) static SET_DATE: ShtrihCommand = ask(0x22, "set the date");
-pub(crate) static CONFIRM_DATE: ShtrihCommand = ask(0x23, "confirm the date");
-pub(crate) static OPEN_DRAWER: ShtrihCommand = ask(0x28, "open the drawer");
-pub(crate) static FIELD: ShtrihCommand = ask(0x2E, "ask for the size of a setting");
-pub(crate) static REPORT_X: ShtrihCommand = act(0x40, "X report", PRINTED);
-pub(crate) static CASH_IN: ShtrihCommand = act(0x50, "cash in", PRINTED);
-pub(crate) static CASH_OUT: ShtrihCommand = act(0x51, "cash out", PRINTED);
-pub(crate) static CANCEL_RECEIPT: ShtrihCommand = act(0x88, "cancel the receipt", PRINTED);
-pub(crate) static SUBTOTAL: ShtrihCommand = ask(0x89, "subtotal");
-pub(crate) static REPEAT: ShtrihCommand = act(0x8C, "repeat the last document", PRINTED);
-pub(crate) static OPEN_RECEIPT: ShtrihCommand = act(0x8D, "open a receipt", PRINTED);
-pub(crate) static CONTINUE_PRINT: ShtrihCommand = ask(0xB0, "continue printing");
-pub(crate) static DEVICE_TYPE: ShtrihCommand = ask(0xFC, "type of the device");
-pub(crate) static STORAGE_STATUS: ShtrihCommand = ask(0xFF01, "status of the fiscal storage");
-pub(crate) static STORAGE_UNTIL: ShtrihCommand = ask(0xFF03, "last day of the fiscal storage");
-pub(crate) static CANCEL_STORED: ShtrihCommand = act(0xFF08, "cancel the document of the fiscal storage", ASKED);
-pub(crate) static FIND_DOCUMENT: ShtrihCommand = ask(0xFF0A, "find a document");
-pub(crate) static OPEN_SHIFT: ShtrihCommand = act(0xFF0B, "open the shift", SHIFT_OPENED);
-pub(crate) static SEND_TAG: ShtrihCommand = act(0xFF0C, "give a tag of the document", ASKED);
-pub(crate) static EXCHANGE_STATUS: ShtrihCommand = ask(0xFF39, "what waits for the tax operator");
-pub(crate) static SHIFT_STATUS: ShtrihCommand = ask(0xFF40, "status of the shift");
-pub(crate) static BEGIN_OPEN_SHIFT: ShtrihCommand = act(0xFF41, "begin to open the shift", ASKED);
-pub(crate) static BEGIN_CLOSE_SHIFT: ShtrihCommand = act(0xFF42, "begin to close the shift", ASKED);
-pub(crate) static CLOSE_SHIFT: ShtrihCommand = act(0xFF43, "close the shift", SHIFT_CLOSED);
-pub(crate) static CLOSE_RECEIPT: ShtrihCommand = act(0xFF45, "close the receipt", PRINTED);
-pub(crate) static CLOSE_WITH_NEWER_RATES: ShtrihCommand = act(0xFF76, CLOSE_RECEIPT.name, PRINTED);
-pub(crate) static OPERATION: ShtrihCommand = act(0xFF46, "register a line", PRINTED);
-pub(crate) static SEND_LINE_TAG: ShtrihCommand = act(0xFF4D, "give a tag of the line", ASKED);
-pub(crate) static CHECK_MARK: ShtrihCommand = act(0xFF61, "check a code", MARK_CHECKED);
-pub(crate) static BIND_MARK: ShtrihCommand = act(0xFF67, "give the code of the line", MARK_CHECKED);
-pub(crate) static KEEP_MARK: ShtrihCommand = act(0xFF69, CHECK_MARK.name, ASKED);
+pub(crate) static SHORT_STATUS: ShtrihCommand = repeatable(0x10, "short status");
+pub(crate) static FULL_STATUS: ShtrihCommand = repeatable(0x11, "full status");
+pub(crate) static PRINT_LINE: ShtrihCommand = once(0x17, "print a line", PRINT_TIMEOUT);
+pub(crate) static MONEY_REGISTER: ShtrihCommand = repeatable(0x1A, "read a money register");
+pub(crate) static COUNTER: ShtrihCommand = repeatable(0x1B, "read a counter");
+pub(crate) static WRITE_TABLE: ShtrihCommand = repeatable(0x1E, "write a setting");
+pub(crate) static READ_TABLE: ShtrihCommand = repeatable(0x1F, "read a setting");
+pub(crate) static SET_TIME: ShtrihCommand = repeatable(0x21, "set the time");
+pub(crate) static SET_DATE: ShtrihCommand = repeatable(0x22, "set the date");
+pub(crate) static CONFIRM_DATE: ShtrihCommand = repeatable(0x23, "confirm the date");
+pub(crate) static OPEN_DRAWER: ShtrihCommand = repeatable(0x28, "open the drawer");
+pub(crate) static FIELD: ShtrihCommand = repeatable(0x2E, "ask for the size of a setting");
+pub(crate) static REPORT_X: ShtrihCommand = once(0x40, "X report", PRINT_TIMEOUT);
+pub(crate) static CASH_IN: ShtrihCommand = once(0x50, "cash in", PRINT_TIMEOUT);
+pub(crate) static CASH_OUT: ShtrihCommand = once(0x51, "cash out", PRINT_TIMEOUT);
+pub(crate) static CANCEL_RECEIPT: ShtrihCommand = once(0x88, "cancel the receipt", PRINT_TIMEOUT);
+pub(crate) static SUBTOTAL: ShtrihCommand = repeatable(0x89, "subtotal");
+pub(crate) static REPEAT: ShtrihCommand = once(0x8C, "repeat the last document", PRINT_TIMEOUT);
+pub(crate) static OPEN_RECEIPT: ShtrihCommand = once(0x8D, "open a receipt", PRINT_TIMEOUT);
+pub(crate) static CONTINUE_PRINT: ShtrihCommand = repeatable(0xB0, "continue printing");
+pub(crate) static DEVICE_TYPE: ShtrihCommand = repeatable(0xFC, "type of the device");
+pub(crate) static STORAGE_STATUS: ShtrihCommand = repeatable(0xFF01, "status of the fiscal storage");
+pub(crate) static STORAGE_UNTIL: ShtrihCommand = repeatable(0xFF03, "last day of the fiscal storage");
+pub(crate) static CANCEL_STORED: ShtrihCommand =
+    once(0xFF08, "cancel the document of the fiscal storage", QUERY_TIMEOUT);
+pub(crate) static FIND_DOCUMENT: ShtrihCommand = repeatable(0xFF0A, "find a document");
+pub(crate) static OPEN_SHIFT: ShtrihCommand = once(0xFF0B, "open the shift", OPEN_SHIFT_TIMEOUT);
+pub(crate) static SEND_TAG: ShtrihCommand = once(0xFF0C, "give a tag of the document", QUERY_TIMEOUT);
+pub(crate) static EXCHANGE_STATUS: ShtrihCommand = repeatable(0xFF39, "what waits for the tax operator");
+pub(crate) static SHIFT_STATUS: ShtrihCommand = repeatable(0xFF40, "status of the shift");
+pub(crate) static BEGIN_OPEN_SHIFT: ShtrihCommand = once(0xFF41, "begin to open the shift", QUERY_TIMEOUT);
+pub(crate) static BEGIN_CLOSE_SHIFT: ShtrihCommand = once(0xFF42, "begin to close the shift", QUERY_TIMEOUT);
+pub(crate) static CLOSE_SHIFT: ShtrihCommand = once(0xFF43, "close the shift", CLOSE_SHIFT_TIMEOUT);
+pub(crate) static CLOSE_RECEIPT: ShtrihCommand = once(0xFF45, "close the receipt", PRINT_TIMEOUT);
+pub(crate) static CLOSE_WITH_NEWER_RATES: ShtrihCommand = once(0xFF76, CLOSE_RECEIPT.name, PRINT_TIMEOUT);
+pub(crate) static OPERATION: ShtrihCommand = once(0xFF46, "register a line", PRINT_TIMEOUT);
+pub(crate) static SEND_LINE_TAG: ShtrihCommand = once(0xFF4D, "give a tag of the line", QUERY_TIMEOUT);
+pub(crate) static CHECK_MARK: ShtrihCommand = once(0xFF61, "check a code", MARK_TIMEOUT);
+pub(crate) static BIND_MARK: ShtrihCommand = once(0xFF67, "give the code of the line", MARK_TIMEOUT);
+pub(crate) static KEEP_MARK: ShtrihCommand = once(0xFF69, CHECK_MARK.name, QUERY_TIMEOUT);
 
 /// Begin the body of a command: its code and the password, which only the query for the device type does without. A
 /// two-byte code is the only big-endian number.
@@ -152,6 +154,7 @@ pub(crate) fn check(receipt: &FiscalReceipt) -> Result<(), FiscalError> {
         }
         tax_group(line.vat)?;
     }
+
     let payments = &receipt.payments;
     for amount in [payments.cash, payments.electronic, payments.prepaid, payments.credit, receipt.total()] {
         check_money(amount)?;
@@ -167,6 +170,10 @@ pub(crate) fn check_money(amount: Money) -> Result<(), FiscalError> {
     }
 }
 
+const GROUP_BASE_RATE: u8 = 1;
+const GROUP_10_PERCENT: u8 = 2;
+const GROUP_0_PERCENT: u8 = 4;
+const GROUP_NO_VAT: u8 = 8;
 const GROUP_5_PERCENT: u8 = 129;
 const GROUP_7_PERCENT: u8 = 130;
 
@@ -174,13 +181,13 @@ const GROUP_7_PERCENT: u8 = 130;
 /// from 20 to 22 % by itself on the day the law takes effect, as long as its table 17 has 1 in field 71, which is the
 /// factory setting.
 pub(super) const GROUP_BY_RATE: [(VatRate, u8); 7] = [
-    (VatRate::None, 8),
-    (VatRate::percent(0), 4),
+    (VatRate::None, GROUP_NO_VAT),
+    (VatRate::percent(0), GROUP_0_PERCENT),
     (VatRate::percent(5), GROUP_5_PERCENT),
     (VatRate::percent(7), GROUP_7_PERCENT),
-    (VatRate::percent(10), 2),
-    (VatRate::percent(20), 1),
-    (VatRate::percent(22), 1),
+    (VatRate::percent(10), GROUP_10_PERCENT),
+    (VatRate::percent(20), GROUP_BASE_RATE),
+    (VatRate::percent(22), GROUP_BASE_RATE),
 ];
 
 fn tax_group(rate: VatRate) -> Result<u8, FiscalError> {
@@ -233,36 +240,49 @@ pub(crate) fn put_close<'a>(
     tax_system: TaxSystem,
     body: &mut Vec<u8>,
 ) -> Result<&'static ShtrihCommand, FiscalError> {
-    let mut taxes = [Money::ZERO; TAX_GROUPS_WITH_NEWER];
-    for line in lines {
-        let tax = line.vat.contained_in(line.amount);
-        // Groups 3 and 4 carry no tax; the tax format expects their turnover in the same place.
-        let (group, sum) = match tax_group(line.vat)? {
-            1 => (0, tax),
-            2 => (1, tax),
-            4 => (2, line.amount),
-            8 => (3, line.amount),
-            GROUP_5_PERCENT => (6, tax),
-            _ => (7, tax),
-        };
-        taxes[group] += sum;
-    }
+    let taxes = tax_sums(lines)?;
     let (older, newer) = taxes.split_at(TAX_GROUPS);
     let has_newer = newer.iter().any(|sum| !sum.is_zero());
     let (command, taxes) = if has_newer { (&CLOSE_WITH_NEWER_RATES, &taxes[..]) } else { (&CLOSE_RECEIPT, older) };
+
     begin(command, body);
-    let mut payments = [Money::ZERO; PAYMENT_TYPES];
-    let FiscalPayments { cash, electronic, prepaid, credit } = paid;
-    (payments[0], payments[1], payments[13], payments[14]) = (cash, electronic, prepaid, credit);
-    for amount in payments {
-        put_money(amount, body);
-    }
-    body.push(0);
+    put_payments(paid, body);
+    body.push(NO_ROUNDING);
     for sum in taxes {
         put_money(*sum, body);
     }
     body.push(tax_system.bit());
     Ok(command)
+}
+
+/// Sums the lines by tax group, in the order in which the closing command lists the groups.
+fn tax_sums<'a>(lines: impl Iterator<Item = &'a FiscalLine>) -> Result<[Money; TAX_GROUPS_WITH_NEWER], FiscalError> {
+    let mut sums = [Money::ZERO; TAX_GROUPS_WITH_NEWER];
+    for line in lines {
+        let tax = line.vat.contained_in(line.amount);
+        match tax_group(line.vat)? {
+            GROUP_BASE_RATE => sums[0] += tax,
+            GROUP_10_PERCENT => sums[1] += tax,
+            // These two groups carry no tax; the tax format expects their turnover in the same place.
+            GROUP_0_PERCENT => sums[2] += line.amount,
+            GROUP_NO_VAT => sums[3] += line.amount,
+            GROUP_5_PERCENT => sums[6] += tax,
+            _ => sums[7] += tax,
+        }
+    }
+    Ok(sums)
+}
+
+/// Appends an amount for every payment type of the device. We use types 1, 2, 14 and 15.
+fn put_payments(paid: FiscalPayments, body: &mut Vec<u8>) {
+    let mut amounts = [Money::ZERO; PAYMENT_TYPES];
+    amounts[0] = paid.cash;
+    amounts[1] = paid.electronic;
+    amounts[13] = paid.prepaid;
+    amounts[14] = paid.credit;
+    for amount in amounts {
+        put_money(amount, body);
+    }
 }
 
 /// The cashier's name as a tag of the document.

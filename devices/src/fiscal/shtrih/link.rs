@@ -75,7 +75,7 @@ enum SendOutcome {
     Answered,
     Refused,
     /// It was accepted, and nothing has come since.
-    Taken,
+    Accepted,
     Unclear,
 }
 
@@ -158,24 +158,23 @@ impl ShtrihLink {
         }
         self.frame.clear();
         codec::encode(body, &mut self.frame);
+
         self.reach_idle().await?;
         for _ in 0..FRAMES_MAX {
-            match self.send_frame(command).await {
-                SendOutcome::Answered => return Ok(()),
-                SendOutcome::Refused => match self.recover(command, false).await {
-                    RecoveryOutcome::Answer => return Ok(()),
-                    RecoveryOutcome::Idle => {}
-                    RecoveryOutcome::Nothing if command.repeatable => self.reach_idle().await?,
-                    RecoveryOutcome::Nothing => return Err(FiscalError::NoAnswer { command: command.name }),
-                },
-                sent => match self.recover(command, sent == SendOutcome::Taken).await {
-                    RecoveryOutcome::Answer => return Ok(()),
-                    _ if command.repeatable => self.reach_idle().await?,
-                    _ => return Err(FiscalError::NoAnswer { command: command.name }),
-                },
+            let sent = self.send_frame(command).await;
+            if sent == SendOutcome::Answered {
+                return Ok(());
+            }
+            match self.recover(command, sent).await {
+                RecoveryOutcome::Answer => return Ok(()),
+                // The device refused the frame and holds no answer, so the command has certainly not run.
+                RecoveryOutcome::Idle if sent == SendOutcome::Refused => {}
+                _ if command.repeatable => self.reach_idle().await?,
+                _ => return Err(FiscalError::NoAnswer { command: command.name }),
             }
             tracing::warn!(command = command.name, "resending a command to the fiscal device");
         }
+
         if command.repeatable {
             Err(FiscalError::NoAnswer { command: command.name })
         } else {
@@ -187,38 +186,40 @@ impl ShtrihLink {
         if !port::send_or_close(&mut self.port, &self.frame, self.timing.enquiry).await {
             return SendOutcome::Unclear;
         }
-        match self.hear(self.timing.enquiry).await {
+        match self.receive(self.timing.enquiry).await {
             Some(ShtrihFrame::Nak) => return SendOutcome::Refused,
             Some(ShtrihFrame::Ack) => {}
             _ => return SendOutcome::Unclear,
         }
         match self.read_frame(self.timing.look).await {
-            ReadOutcome::Good if answers(command, &self.answer) => SendOutcome::Answered,
-            ReadOutcome::Nothing if self.port.is_some() => SendOutcome::Taken,
+            ReadOutcome::Good if is_answer_to(command, &self.answer) => SendOutcome::Answered,
+            ReadOutcome::Nothing if self.port.is_some() => SendOutcome::Accepted,
             _ => SendOutcome::Unclear,
         }
     }
 
     /// After a line error, fetch the device's pending answer, if any. A device that has accepted the command may be
     /// silent while it works.
-    async fn recover(&mut self, command: &'static ShtrihCommand, is_taken: bool) -> RecoveryOutcome {
+    async fn recover(&mut self, command: &'static ShtrihCommand, sent: SendOutcome) -> RecoveryOutcome {
         let now = Instant::now();
         let deadline = now + command.timeout;
-        let working = now + command.timeout.min(self.timing.working);
-        let mut idle = 0;
-        let mut silent = 0;
+        let working_until = now + command.timeout.min(self.timing.working);
+        let may_be_working = || sent == SendOutcome::Accepted && Instant::now() < working_until;
+
+        let mut idle_replies = 0;
+        let mut unanswered = 0;
         let mut repeats = 0;
-        while repeats < REPEATS_MAX && (silent < ENQUIRIES_MAX || is_taken && Instant::now() < working) {
+        while repeats < REPEATS_MAX && (unanswered < ENQUIRIES_MAX || may_be_working()) {
             if self.connect().await.is_err() {
                 return RecoveryOutcome::Nothing;
             }
             self.wait_quiet().await;
             match self.enquire().await {
                 EnqReply::HasAnswer => {
-                    idle = 0;
-                    let patience = self.timing.look.min(deadline.saturating_duration_since(Instant::now()));
-                    match self.read_frame(patience).await {
-                        ReadOutcome::Good if answers(command, &self.answer) => return RecoveryOutcome::Answer,
+                    idle_replies = 0;
+                    let timeout = self.timing.look.min(deadline.saturating_duration_since(Instant::now()));
+                    match self.read_frame(timeout).await {
+                        ReadOutcome::Good if is_answer_to(command, &self.answer) => return RecoveryOutcome::Answer,
                         ReadOutcome::Good | ReadOutcome::Garbled => repeats += 1,
                         // It is still working.
                         ReadOutcome::Nothing if Instant::now() < deadline => {}
@@ -226,9 +227,9 @@ impl ShtrihLink {
                     }
                 }
                 // The ENQ itself may have been garbled, so one "idle" proves nothing.
-                EnqReply::Idle if idle == 1 => return RecoveryOutcome::Idle,
-                EnqReply::Idle => idle += 1,
-                EnqReply::Unclear => silent += 1,
+                EnqReply::Idle if idle_replies == 1 => return RecoveryOutcome::Idle,
+                EnqReply::Idle => idle_replies += 1,
+                EnqReply::Unclear => unanswered += 1,
             }
         }
         RecoveryOutcome::Nothing
@@ -236,22 +237,22 @@ impl ShtrihLink {
 
     /// Make sure that the device is there and holds no answer to an earlier command.
     async fn reach_idle(&mut self) -> Result<(), FiscalError> {
-        let mut silent = 0;
-        let mut stale = 0;
-        while silent < ENQUIRIES_MAX && stale < REPEATS_MAX {
+        let mut unanswered = 0;
+        let mut stale_answers = 0;
+        while unanswered < ENQUIRIES_MAX && stale_answers < REPEATS_MAX {
             self.connect().await?;
-            if !self.forget_heard() {
-                silent += 1;
+            if !self.discard_input() {
+                unanswered += 1;
                 continue;
             }
             match self.enquire().await {
                 EnqReply::Idle => return Ok(()),
                 EnqReply::HasAnswer => {
-                    stale += 1;
+                    stale_answers += 1;
                     self.read_frame(self.timing.enquiry).await;
                 }
                 EnqReply::Unclear => {
-                    silent += 1;
+                    unanswered += 1;
                     self.wait_quiet().await;
                 }
             }
@@ -265,7 +266,7 @@ impl ShtrihLink {
         if !self.write(&[codec::ENQ]).await {
             return EnqReply::Unclear;
         }
-        match self.hear(self.timing.enquiry).await {
+        match self.receive(self.timing.enquiry).await {
             Some(ShtrihFrame::Nak) => EnqReply::Idle,
             Some(ShtrihFrame::Ack) => EnqReply::HasAnswer,
             _ => EnqReply::Unclear,
@@ -273,8 +274,8 @@ impl ShtrihLink {
     }
 
     /// Read the next frame into `self.answer`, and reply with ACK or NAK.
-    async fn read_frame(&mut self, patience: Duration) -> ReadOutcome {
-        match self.hear(patience).await {
+    async fn read_frame(&mut self, timeout: Duration) -> ReadOutcome {
+        match self.receive(timeout).await {
             Some(ShtrihFrame::Frame(answer)) => {
                 self.answer = answer;
                 // If this is lost, the device offers the frame again, and it is discarded before the next command.
@@ -291,12 +292,12 @@ impl ShtrihLink {
     }
 
     /// The next item; `None` on a timeout or a lost port. A timeout inside a frame gives a bad frame.
-    async fn hear(&mut self, patience: Duration) -> Option<ShtrihFrame> {
+    async fn receive(&mut self, timeout: Duration) -> Option<ShtrihFrame> {
         if let Some(item) = self.decoder.next_item() {
             return Some(item);
         }
         let port = self.port.as_mut()?;
-        let mut deadline = Instant::now() + patience;
+        let mut deadline = Instant::now() + timeout;
         let mut bytes = [0; READ_BYTES];
         loop {
             match timeout_at(deadline, port.read(&mut bytes)).await {
@@ -326,12 +327,12 @@ impl ShtrihLink {
     async fn wait_quiet(&mut self) {
         self.decoder.clear();
         let limit = Instant::now() + self.timing.enquiry;
-        while Instant::now() < limit && self.hear(self.timing.byte).await.is_some() {}
+        while Instant::now() < limit && self.receive(self.timing.byte).await.is_some() {}
         self.decoder.clear();
     }
 
     /// Discard pending input without waiting. False if the port turns out to be closed.
-    fn forget_heard(&mut self) -> bool {
+    fn discard_input(&mut self) -> bool {
         self.decoder.clear();
         port::discard_input(&mut self.port)
     }
@@ -356,7 +357,7 @@ fn code_length(command: &ShtrihCommand) -> usize {
     if command.code > 0xFF { 2 } else { 1 }
 }
 
-fn answers(command: &ShtrihCommand, answer: &[u8]) -> bool {
+fn is_answer_to(command: &ShtrihCommand, answer: &[u8]) -> bool {
     let code = command.code.to_be_bytes();
     answer.starts_with(&code[2 - code_length(command)..])
 }

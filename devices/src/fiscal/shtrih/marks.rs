@@ -24,6 +24,9 @@ const TAG_PERMISSION_VALUE: u16 = 1265;
 const AGENCY: &str = "030";
 const RULE_DAY: &str = "21.11.2023";
 const RULE: &str = "1944";
+/// The two lowest bits of a result say whether the signature was checked, and whether it is valid.
+const SIGNATURE_BITS: u8 = 0b11;
+const SIGNATURE_CHECKED: u8 = 0b01;
 
 impl Shtrih {
     /// Check a code, and keep it for the receipt unless it is refused.
@@ -50,11 +53,11 @@ impl Shtrih {
 /// Refuse marks that do not belong to the receipt, before anything is sent.
 pub(super) fn check(receipt: &FiscalReceipt, marks: &[LineMark]) -> Result<(), FiscalError> {
     let refuse = |what: String| Err(FiscalError::Protocol { what });
-    for (place, mark) in marks.iter().enumerate() {
+    for (index, mark) in marks.iter().enumerate() {
         let Some(line) = receipt.lines.get(mark.line) else {
             return refuse(format!("there is no line {} for a code", mark.line + 1));
         };
-        if line.quantity != Quantity::ONE || marks[..place].iter().any(|other| other.line == mark.line) {
+        if line.quantity != Quantity::ONE || marks[..index].iter().any(|other| other.line == mark.line) {
             return refuse(format!("a line with a code must be one unit, and \"{}\" is not", line.name));
         }
         check_length(&mark.code)?;
@@ -88,16 +91,20 @@ fn put_check(kind: FiscalKind, code: &str, body: &mut Vec<u8>) {
 /// Parse the storage's local check and, if there was one, the marking system's online check.
 fn read_check(mut answer: ResponseReader<'_>) -> Result<MarkCheck, FiscalError> {
     let local = answer.byte()?;
-    // Why it was not checked, and the type of the code.
+    // We skip the reason why the code was not checked, and its type.
     answer.bytes(2)?;
-    let online = match answer.byte()? {
-        0 => 0,
-        // The error of the query, then the result.
-        _ if answer.byte()? != 0 => 0,
-        _ => answer.byte()?,
-    };
+    let has_online_check = answer.byte()? != 0;
+    let mut online = 0;
+    if has_online_check {
+        let query_error = answer.byte()?;
+        if query_error == 0 {
+            online = answer.byte()?;
+        }
+    }
+
     // The online verdict on the signature overrides the local one.
-    Ok(MarkCheck { result: if online & 1 == 0 { local & 0b11 | online } else { online }, kept: false })
+    let result = if online & SIGNATURE_CHECKED == 0 { (local & SIGNATURE_BITS) | online } else { online };
+    Ok(MarkCheck { result, kept: false })
 }
 
 /// How the code was recognised and, if it had not been checked before, the result of checking it now.

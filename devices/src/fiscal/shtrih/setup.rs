@@ -31,14 +31,19 @@ const WARNINGS: [&str; 4] = [
     "the tax operator does not answer; check the connection",
 ];
 
+struct DeviceModel {
+    number: u8,
+    name: String,
+}
+
 impl Shtrih {
     pub async fn details(&mut self) -> Result<FiscalDetails, FiscalError> {
-        self.tell_details().await.map_err(not_made)
+        self.read_details().await.map_err(not_made)
     }
 
     /// Set the device's clock. It may refuse during a shift, or if the time is before its last document.
     pub async fn set_clock(&mut self, now: NaiveDateTime) -> Result<(), FiscalError> {
-        self.put_clock(now).await.map_err(not_made)
+        self.write_clock(now).await.map_err(not_made)
     }
 
     /// All lines of the receipt header.
@@ -62,15 +67,19 @@ impl Shtrih {
 
     /// Print the last document once more.
     pub async fn print_copy(&mut self) -> Result<(), FiscalError> {
-        self.act(&commands::REPEAT, |_| {}).await
+        self.execute(&commands::REPEAT, |_| {}).await
     }
 
-    async fn tell_details(&mut self) -> Result<FiscalDetails, FiscalError> {
-        let (_, model) = self.model().await?;
+    async fn read_details(&mut self) -> Result<FiscalDetails, FiscalError> {
+        let model = self.model().await?.name;
         let mut status = read_full_status(self.ask(&commands::FULL_STATUS).await?)?;
         let storage = self.storage_status().await?;
-        let warned = WARNINGS.iter().enumerate().filter(|(bit, _)| storage.warnings & 1 << bit != 0);
-        status.warnings = warned.map(|(_, warning)| (*warning).to_owned()).collect();
+        for (bit, warning) in WARNINGS.into_iter().enumerate() {
+            if storage.warnings & (1 << bit) != 0 {
+                status.warnings.push(warning.to_owned());
+            }
+        }
+
         let mut until = self.ask(&commands::STORAGE_UNTIL).await?;
         let storage_until = date([until.byte()?, until.byte()?, until.byte()?]);
         let (unsent, unsent_since) = read_exchange(self.ask(&commands::EXCHANGE_STATUS).await?)?;
@@ -78,12 +87,12 @@ impl Shtrih {
     }
 
     /// Set the date first, if it changes; the device needs it confirmed by a second command.
-    async fn put_clock(&mut self, now: NaiveDateTime) -> Result<(), FiscalError> {
+    async fn write_clock(&mut self, now: NaiveDateTime) -> Result<(), FiscalError> {
         let clock = read_full_status(self.ask(&commands::FULL_STATUS).await?)?.clock;
         if clock.is_none_or(|clock| clock.date() != now.date()) {
-            let [year, month, day] = [now.year() % 100, now.month() as i32, now.day() as i32].map(|part| part as u8);
+            let day_month_year = [now.day() as u8, now.month() as u8, (now.year() % 100) as u8];
             for command in [&commands::SET_DATE, &commands::CONFIRM_DATE] {
-                self.send(command, |body| body.extend([day, month, year])).await?;
+                self.send(command, |body| body.extend(day_month_year)).await?;
             }
         }
         let time = [now.hour(), now.minute(), now.second()].map(|part| part as u8);
@@ -94,7 +103,7 @@ impl Shtrih {
     async fn read_header(&mut self) -> Result<Vec<String>, FiscalError> {
         let mut lines = Vec::new();
         for row in self.header_rows().await? {
-            let mut answer = self.send(&commands::READ_TABLE, |body| put_place(row, body)).await?;
+            let mut answer = self.send(&commands::READ_TABLE, |body| put_row_address(row, body)).await?;
             lines.push(text::printed(answer.remainder()));
         }
         Ok(lines)
@@ -105,6 +114,7 @@ impl Shtrih {
         let mut answer = self.send(&commands::FIELD, |body| body.extend([TEXTS, LINE_FIELD])).await?;
         answer.bytes(FIELD_NAME_BYTES + 1)?;
         let width = usize::from(answer.byte()?).clamp(1, VALUE_BYTES_MAX);
+
         let refuse = |what: String| Err(FiscalError::Protocol { what });
         if lines.len() > rows.len() {
             return refuse(format!("it has room for {} lines above a receipt", rows.len()));
@@ -112,10 +122,11 @@ impl Shtrih {
         if let Some(line) = lines.iter().find(|line| line.chars().count() > width) {
             return refuse(format!("\"{line}\" is longer than {width} characters"));
         }
-        for (place, row) in rows.enumerate() {
-            let line = lines.get(place).map_or("", String::as_str);
+
+        for (index, row) in rows.enumerate() {
+            let line = lines.get(index).map_or("", String::as_str);
             self.send(&commands::WRITE_TABLE, |body| {
-                put_place(row, body);
+                put_row_address(row, body);
                 text::put_padded(line, width, body);
             })
             .await?;
@@ -124,20 +135,19 @@ impl Shtrih {
     }
 
     async fn header_rows(&mut self) -> Result<std::ops::Range<u16>, FiscalError> {
-        let (number, name) = self.model().await?;
+        let DeviceModel { number, name } = self.model().await?;
         header_rows(number).ok_or_else(|| FiscalError::Protocol {
             what: format!("it is not known where {name} keeps the lines above a receipt"),
         })
     }
 
-    /// The model's number and name.
-    async fn model(&mut self) -> Result<(u8, String), FiscalError> {
+    async fn model(&mut self) -> Result<DeviceModel, FiscalError> {
         let mut answer = self.ask(&commands::DEVICE_TYPE).await?;
-        // Type, subtype, version and subversion of the protocol; language.
+        // We skip the type, the subtype, and the version and subversion of the protocol.
         answer.bytes(4)?;
         let number = answer.byte()?;
-        answer.byte()?;
-        Ok((number, text::printed(answer.remainder())))
+        let _language = answer.byte()?;
+        Ok(DeviceModel { number, name: text::printed(answer.remainder()) })
     }
 }
 
@@ -153,7 +163,7 @@ fn header_rows(model: u8) -> Option<std::ops::Range<u16>> {
     }
 }
 
-fn put_place(row: u16, body: &mut Vec<u8>) {
+fn put_row_address(row: u16, body: &mut Vec<u8>) {
     body.push(TEXTS);
     body.extend_from_slice(&row.to_le_bytes());
     body.push(LINE_FIELD);
@@ -163,13 +173,18 @@ fn put_place(row: u16, body: &mut Vec<u8>) {
 fn read_full_status(mut answer: ResponseReader<'_>) -> Result<FiscalDetails, FiscalError> {
     // Operator; version, build and date; room, document, flags, mode, submode, port; the same of the fiscal memory.
     answer.bytes(1 + 7 + 8 + 7)?;
-    let [day, month, year] = [answer.byte()?, answer.byte()?, answer.byte()?];
-    let [hour, minute, second] = [answer.byte()?, answer.byte()?, answer.byte()?];
+    let day = answer.byte()?;
+    let month = answer.byte()?;
+    let year = answer.byte()?;
+    let hour = answer.byte()?;
+    let minute = answer.byte()?;
+    let second = answer.byte()?;
     answer.byte()?;
     let serial = answer.long()?;
     // The last shift; free records of the fiscal memory; registrations made and left.
     answer.bytes(2 + 2 + 2)?;
     let taxpayer = answer.number(6)?;
+
     let digits = if taxpayer <= COMPANY_MAX { 10 } else { 12 };
     Ok(FiscalDetails {
         serial: serial.to_string(),
@@ -241,7 +256,7 @@ mod tests {
     fn a_line_above_a_receipt_is_written_as_the_protocol_shows() {
         let mut body = Vec::new();
         commands::begin(&commands::WRITE_TABLE, &mut body);
-        put_place(11, &mut body);
+        put_row_address(11, &mut body);
         text::put_padded("Лавка", 8, &mut body);
         assert_eq!(body, hex("1E 1E 00 00 00 04 0B 00 01 CB E0 E2 EA E0 00 00 00"));
         commands::begin(&commands::DEVICE_TYPE, &mut body);

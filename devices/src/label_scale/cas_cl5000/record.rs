@@ -3,7 +3,7 @@
 use domain::money::Money;
 use domain::quantity::Quantity;
 
-use crate::label_scale::text::{put_lines, put_spaced, spaced, unwrap};
+use crate::label_scale::text::{join_lines, put_lines, put_spaced, read_spaced};
 use crate::label_scale::{ItemUnit, ScaleItem};
 use crate::text::{printed, put_printed};
 
@@ -11,7 +11,7 @@ pub const NAME_LINE_BYTES: usize = 40;
 pub const NAME_LINES: usize = 2;
 /// A third line that is never used.
 const NAME_REST_BYTES: usize = 5;
-/// Without the message.
+/// A record is this long before its message.
 pub const ARTICLE_BYTES: usize = 147;
 pub const TEXT_BYTES_MAX: usize = 300;
 /// The scale has departments; everything is written into this one.
@@ -19,10 +19,21 @@ pub const DEPARTMENT: u16 = 1;
 const WEIGHT: u8 = 1;
 const PIECE: u8 = 2;
 
+// The fields of a record start at these offsets. The bytes between them are zero.
+const PLU_AT: usize = 2;
+const UNIT_AT: usize = 6;
+const NAME_AT: usize = 7;
+const GROUP_AT: usize = 92;
+const LABEL_AT: usize = 94;
+const CODE_AT: usize = 105;
+const PRICE_AT: usize = 113;
+const TARE_AT: usize = 121;
+const SELL_BY_AT: usize = 135;
+
 /// Append an article, which must fit the scale.
 pub fn put_article(item: &ScaleItem, out: &mut Vec<u8>) {
     let begin = out.len();
-    let mut field = |at: usize, bytes: &[u8]| {
+    let mut put_at = |at: usize, bytes: &[u8]| {
         out.resize(begin + at, 0);
         out.extend_from_slice(bytes);
     };
@@ -30,16 +41,17 @@ pub fn put_article(item: &ScaleItem, out: &mut Vec<u8>) {
     put_lines(&item.name, NAME_LINE_BYTES, NAME_LINES, &mut name);
     put_spaced("", NAME_REST_BYTES, &mut name);
     let sell_by = if item.shelf_life_days == 0 { 0 } else { u32::from(item.shelf_life_days) + 1 };
-    field(0, &article_number(item.plu));
-    field(6, &[if item.unit == ItemUnit::Piece { PIECE } else { WEIGHT }]);
-    field(7, &name);
-    field(92, &item.group.to_le_bytes());
-    field(94, &u16::from(item.label).to_le_bytes());
-    field(105, &item.code.to_le_bytes());
-    field(113, &(item.price.minor() as u32).to_le_bytes());
-    field(121, &(item.tare.thousandths() as u32).to_le_bytes());
-    field(135, &sell_by.to_le_bytes());
-    field(ARTICLE_BYTES, &[]);
+
+    put_at(0, &article_number(item.plu));
+    put_at(UNIT_AT, &[if item.unit == ItemUnit::Piece { PIECE } else { WEIGHT }]);
+    put_at(NAME_AT, &name);
+    put_at(GROUP_AT, &item.group.to_le_bytes());
+    put_at(LABEL_AT, &u16::from(item.label).to_le_bytes());
+    put_at(CODE_AT, &item.code.to_le_bytes());
+    put_at(PRICE_AT, &(item.price.minor() as u32).to_le_bytes());
+    put_at(TARE_AT, &(item.tare.thousandths() as u32).to_le_bytes());
+    put_at(SELL_BY_AT, &sell_by.to_le_bytes());
+    put_at(ARTICLE_BYTES, &[]);
     if !item.text.is_empty() {
         put_printed(&item.text, TEXT_BYTES_MAX, out);
         out.push(0);
@@ -55,19 +67,20 @@ pub fn article_number(plu: u32) -> [u8; 6] {
 
 pub fn article(bytes: &[u8]) -> Option<ScaleItem> {
     let (record, text) = bytes.split_first_chunk::<ARTICLE_BYTES>()?;
-    let number = |at: usize| u16::from_le_bytes([record[at], record[at + 1]]);
-    let long = |at: usize| u32::from_le_bytes([record[at], record[at + 1], record[at + 2], record[at + 3]]);
+    let u16_at = |at: usize| u16::from_le_bytes([record[at], record[at + 1]]);
+    let u32_at = |at: usize| u32::from_le_bytes([record[at], record[at + 1], record[at + 2], record[at + 3]]);
+    let name = &record[NAME_AT..NAME_AT + NAME_LINES * NAME_LINE_BYTES];
     Some(ScaleItem {
-        plu: long(2),
-        code: long(105),
-        name: unwrap(record[7..87].chunks(NAME_LINE_BYTES).map(spaced), NAME_LINE_BYTES),
-        price: Money::from_minor(i64::from(long(113))),
-        unit: if record[6] == PIECE { ItemUnit::Piece } else { ItemUnit::Weight },
-        group: number(92),
-        tare: Quantity::from_thousandths(i64::from(long(121))),
-        shelf_life_days: u16::try_from(long(135).saturating_sub(1)).unwrap_or(u16::MAX),
+        plu: u32_at(PLU_AT),
+        code: u32_at(CODE_AT),
+        name: join_lines(name.chunks(NAME_LINE_BYTES).map(read_spaced), NAME_LINE_BYTES),
+        price: Money::from_minor(i64::from(u32_at(PRICE_AT))),
+        unit: if record[UNIT_AT] == PIECE { ItemUnit::Piece } else { ItemUnit::Weight },
+        group: u16_at(GROUP_AT),
+        tare: Quantity::from_thousandths(i64::from(u32_at(TARE_AT))),
+        shelf_life_days: u16::try_from(u32_at(SELL_BY_AT).saturating_sub(1)).unwrap_or(u16::MAX),
         text: printed(text),
-        label: u8::try_from(number(94)).unwrap_or(u8::MAX),
+        label: u8::try_from(u16_at(LABEL_AT)).unwrap_or(u8::MAX),
         barcode_prefix: 0,
     })
 }

@@ -4,7 +4,7 @@
 use domain::money::Money;
 use domain::quantity::Quantity;
 
-use crate::label_scale::text::{unwrap, wrap};
+use crate::label_scale::text::{join_lines, wrap};
 use crate::label_scale::{BarcodeValue, ItemUnit, ScaleItem, ScaleTotal};
 use crate::text::{printed, put_printed};
 
@@ -12,9 +12,9 @@ pub const NAME_LINE_BYTES: usize = 28;
 pub const NAME_LINES: usize = 4;
 pub const TEXT_LINE_BYTES: usize = 50;
 pub const TEXT_LINES: usize = 18;
-/// Between the length and the name.
+/// The fields between the length and the name take this many bytes.
 const FIXED_BYTES: usize = 37;
-/// Number and length.
+/// Every record starts with its number and its length.
 pub(crate) const HEAD_BYTES: usize = 6;
 /// A font of 12 by 24 dots for the name, and the label's own font for small print.
 const FONT_NAME: u8 = 5;
@@ -39,6 +39,7 @@ const TOTAL_BYTES: usize = 22;
 pub fn put_article(item: &ScaleItem, out: &mut Vec<u8>) {
     let begin = out.len();
     out.extend(item.plu.to_le_bytes());
+    // The length is filled in at the end.
     out.extend([0, 0]);
     out.extend([if item.unit == ItemUnit::Piece { PIECE } else { 0 }, 0]);
     out.extend([item.label, if item.label == 0 { 0 } else { BARCODE_NUMBER }, item.barcode_prefix]);
@@ -51,35 +52,40 @@ pub fn put_article(item: &ScaleItem, out: &mut Vec<u8>) {
     out.extend(b"    ");
     out.extend(item.group.to_le_bytes());
     out.extend([0, 0]);
+
     put_text(FONT_NAME, &wrap(&item.name, NAME_LINE_BYTES, NAME_LINES), out);
     put_text(FONT_TEXT, &wrap(&item.text, TEXT_LINE_BYTES, TEXT_LINES), out);
     out.extend(EMPTY_TEXT);
+
     let length = (out.len() - begin - HEAD_BYTES + 1) as u16;
     out[begin + 4..begin + 6].copy_from_slice(&length.to_le_bytes());
-    out.push(sum(&out[begin..]));
+    out.push(checksum(&out[begin..]));
 }
 
 /// The article of one record.
 pub fn article(record: &[u8]) -> Option<ScaleItem> {
-    let (check, rest) = record.split_last()?;
+    let (expected_sum, rest) = record.split_last()?;
     let plu = u32::from_le_bytes(*rest.first_chunk()?);
     let (fixed, texts) = rest.get(HEAD_BYTES..)?.split_first_chunk::<FIXED_BYTES>()?;
-    let long = |at: usize| u32::from_le_bytes([fixed[at], fixed[at + 1], fixed[at + 2], fixed[at + 3]]);
-    let minutes = u64::from(long(23)) + (u64::from(fixed[27]) << 32) + (u64::from(fixed[28]) << 40);
+    let u32_at = |at: usize| u32::from_le_bytes([fixed[at], fixed[at + 1], fixed[at + 2], fixed[at + 3]]);
+    let minutes = u64::from(u32_at(23)) + (u64::from(fixed[27]) << 32) + (u64::from(fixed[28]) << 40);
     let (name, texts) = take_text(texts)?;
     let (text, texts) = take_text(texts)?;
     let (_, rest) = take_text(texts)?;
-    let good = sum(&record[..record.len() - 1]) == *check && rest.is_empty() && plu != 0;
-    good.then(|| ScaleItem {
+    if checksum(&record[..record.len() - 1]) != *expected_sum || !rest.is_empty() || plu == 0 {
+        return None;
+    }
+
+    Some(ScaleItem {
         plu,
-        code: long(13),
-        name: unwrap(name, NAME_LINE_BYTES),
-        price: Money::from_minor(i64::from(long(5))),
+        code: u32_at(13),
+        name: join_lines(name, NAME_LINE_BYTES),
+        price: Money::from_minor(i64::from(u32_at(5))),
         unit: if fixed[0] & PIECE == 0 { ItemUnit::Weight } else { ItemUnit::Piece },
         group: u16::from_le_bytes([fixed[33], fixed[34]]),
-        tare: Quantity::from_thousandths(i64::from(long(9))),
+        tare: Quantity::from_thousandths(i64::from(u32_at(9))),
         shelf_life_days: u16::try_from(minutes / MINUTES_IN_DAY).unwrap_or(u16::MAX),
-        text: unwrap(text, TEXT_LINE_BYTES),
+        text: join_lines(text, TEXT_LINE_BYTES),
         label: fixed[2],
         barcode_prefix: fixed[4],
     })
@@ -97,17 +103,17 @@ pub fn simple_mode_file(prefix: u8, value: BarcodeValue) -> Vec<u8> {
     record(1, &[&[0, 0, 0, prefix, layout][..], &[0; 8], &EMPTY_TEXT].concat())
 }
 
-/// The replacement for the barcode format file `there`, which is empty if missing; `None` if it should stay.
-pub fn barcode_file_instead(there: &[u8], value: BarcodeValue) -> Option<Vec<u8>> {
-    let is_ours = there.is_empty() || there == barcode_file(other(value));
+/// The replacement for the barcode format file `current`, which is empty if missing; `None` if it should stay.
+pub fn barcode_file_instead(current: &[u8], value: BarcodeValue) -> Option<Vec<u8>> {
+    let is_ours = current.is_empty() || current == barcode_file(opposite(value));
     is_ours.then(|| barcode_file(value))
 }
 
 /// Like [`barcode_file_instead`], for the file of the simple mode. One that is ours keeps its prefix, which a person
 /// may have set at the scale.
-pub fn simple_mode_file_instead(there: &[u8], prefix: u8, value: BarcodeValue) -> Option<Vec<u8>> {
-    let prefix = simple_mode(there).map_or(prefix, |[prefix, _]| prefix);
-    let is_ours = there.is_empty() || there == simple_mode_file(prefix, other(value));
+pub fn simple_mode_file_instead(current: &[u8], prefix: u8, value: BarcodeValue) -> Option<Vec<u8>> {
+    let prefix = simple_mode(current).map_or(prefix, |[prefix, _]| prefix);
+    let is_ours = current.is_empty() || current == simple_mode_file(prefix, opposite(value));
     is_ours.then(|| simple_mode_file(prefix, value))
 }
 
@@ -115,9 +121,13 @@ pub fn simple_mode_file_instead(there: &[u8], prefix: u8, value: BarcodeValue) -
 pub fn barcode_file_value(file: &[u8]) -> Option<BarcodeValue> {
     let records = records(file)?;
     let layout = records.into_iter().find(|record| number(record) == u32::from(BARCODE_NUMBER))?.get(HEAD_BYTES..)?;
-    [(BARCODE_AMOUNT, BarcodeValue::Amount), (BARCODE_SUM, BarcodeValue::Sum)]
-        .into_iter()
-        .find_map(|(known, value)| (layout == known).then_some(value))
+    if layout == BARCODE_AMOUNT {
+        Some(BarcodeValue::Amount)
+    } else if layout == BARCODE_SUM {
+        Some(BarcodeValue::Sum)
+    } else {
+        None
+    }
 }
 
 /// The same for articles without one, from the file of the simple mode.
@@ -134,7 +144,7 @@ fn simple_mode(file: &[u8]) -> Option<[u8; 2]> {
     file.get(HEAD_BYTES + 3..)?.first_chunk().copied()
 }
 
-fn other(value: BarcodeValue) -> BarcodeValue {
+fn opposite(value: BarcodeValue) -> BarcodeValue {
     match value {
         BarcodeValue::Amount => BarcodeValue::Sum,
         BarcodeValue::Sum => BarcodeValue::Amount,
@@ -229,6 +239,6 @@ fn take_text(mut bytes: &[u8]) -> Option<(Vec<String>, &[u8])> {
     }
 }
 
-fn sum(bytes: &[u8]) -> u8 {
+fn checksum(bytes: &[u8]) -> u8 {
     bytes.iter().fold(0, |sum, byte| sum.wrapping_add(*byte))
 }

@@ -74,15 +74,15 @@ pub fn articles(file: &[u8]) -> Option<Vec<ScaleItem>> {
 
 impl Product {
     fn of(item: &ScaleItem) -> Product {
-        let dated = item.shelf_life_days > 0;
+        let has_shelf_life = item.shelf_life_days > 0;
         Product {
             id: item.plu.to_string(),
             name: item.name.clone(),
             code: item.code.to_string(),
             plu_number: item.plu.to_string(),
             price: item.price.to_string().parse().expect("an amount of money is a number"),
-            shelf_life: dated.then_some(item.shelf_life_days),
-            shelf_life_type: dated.then_some(ShelfLifeType::Days),
+            shelf_life: has_shelf_life.then_some(item.shelf_life_days),
+            shelf_life_type: has_shelf_life.then_some(ShelfLifeType::Days),
             product_type: if item.unit == ItemUnit::Piece { ProductType::Piece } else { ProductType::Weight },
             message: (!item.text.is_empty()).then_some(item.plu),
             label_template: (item.label != 0).then_some(item.label),

@@ -32,8 +32,8 @@ pub enum ShtrihPrintFrame {
 }
 
 /// Append `body`, framed for this transport.
-pub fn encode(wire: ScaleTransport, body: &[u8], out: &mut Vec<u8>) {
-    match wire {
+pub fn encode(transport: ScaleTransport, body: &[u8], out: &mut Vec<u8>) {
+    match transport {
         ScaleTransport::Serial => serial::encode(body, out),
         ScaleTransport::Datagram => put_datagram(STX, body, out),
         ScaleTransport::Tcp => {
@@ -54,20 +54,20 @@ pub fn put_datagram(first: u8, body: &[u8], out: &mut Vec<u8>) {
 pub fn body_of(first: u8, datagram: &[u8]) -> Option<&[u8]> {
     let body = datagram.strip_prefix(&[first])?;
     let (length, body) = body.split_first()?;
-    let whole =
+    let is_complete =
         if usize::from(*length) == LENGTH_MAX { body.len() >= LENGTH_MAX } else { body.len() == usize::from(*length) };
-    (whole && !body.is_empty()).then_some(body)
+    (is_complete && !body.is_empty()).then_some(body)
 }
 
-pub fn decoder(wire: ScaleTransport) -> FrameDecoder<ShtrihPrintFrame> {
-    FrameDecoder::new(match wire {
-        ScaleTransport::Serial => step_of_serial,
+pub fn decoder(transport: ScaleTransport) -> FrameDecoder<ShtrihPrintFrame> {
+    FrameDecoder::new(match transport {
+        ScaleTransport::Serial => serial_step,
         ScaleTransport::Datagram => |bytes| DecodeStep::Item(datagram(bytes), bytes.len()),
-        ScaleTransport::Tcp => step_of_tcp,
+        ScaleTransport::Tcp => tcp_step,
     })
 }
 
-fn step_of_serial(bytes: &[u8]) -> DecodeStep<ShtrihPrintFrame> {
+fn serial_step(bytes: &[u8]) -> DecodeStep<ShtrihPrintFrame> {
     let (item, count) = match serial::step(bytes) {
         DecodeStep::Item(item, count) => (item, count),
         DecodeStep::Skip(count) => return DecodeStep::Skip(count),
@@ -83,7 +83,7 @@ fn step_of_serial(bytes: &[u8]) -> DecodeStep<ShtrihPrintFrame> {
     DecodeStep::Item(item, count)
 }
 
-fn step_of_tcp(bytes: &[u8]) -> DecodeStep<ShtrihPrintFrame> {
+fn tcp_step(bytes: &[u8]) -> DecodeStep<ShtrihPrintFrame> {
     let Some(length) = bytes.first_chunk::<PREFIX_BYTES>() else { return DecodeStep::Wait };
     let end = match usize::try_from(u32::from_le_bytes(*length)) {
         Ok(length) if length <= FRAME_BYTES_MAX => PREFIX_BYTES + length,

@@ -4,7 +4,7 @@ use chrono::{NaiveDate, NaiveDateTime};
 use domain::money::Money;
 use domain::quantity::Quantity;
 
-use crate::label_scale::text::{put_lines, spaced, unwrap};
+use crate::label_scale::text::{join_lines, put_lines, read_spaced};
 use crate::label_scale::{ItemUnit, ScaleItem};
 
 pub const NAME_LINE_BYTES: usize = 28;
@@ -22,15 +22,15 @@ pub(crate) const CLEAR_FAILED: u8 = 1 << 3;
 /// The century of two-digit years.
 const CENTURY: i32 = 2000;
 
-/// Append an article; `message` is the number of its text, zero if it has none. It must fit the scale.
-pub fn put_article(item: &ScaleItem, message: u16, out: &mut Vec<u8>) {
+/// Append an article; `text_number` is zero if it has no text. It must fit the scale.
+pub fn put_article(item: &ScaleItem, text_number: u16, out: &mut Vec<u8>) {
     out.extend(item.code.to_le_bytes());
     put_lines(&item.name, NAME_LINE_BYTES, NAME_LINES, out);
     out.extend((item.price.minor() as u32).to_le_bytes());
     out.extend(item.shelf_life_days.to_le_bytes());
     out.extend((item.tare.thousandths() as u16).to_le_bytes());
     out.extend(item.group.to_le_bytes());
-    out.extend(message.to_le_bytes());
+    out.extend(text_number.to_le_bytes());
     out.push(if item.unit == ItemUnit::Piece { PIECE } else { 0 });
     // No certification code; no fixed date, so that the shelf life counts from packing.
     out.extend(*b"    \0\0\0");
@@ -39,23 +39,23 @@ pub fn put_article(item: &ScaleItem, message: u16, out: &mut Vec<u8>) {
 /// An article, and the number of its text.
 pub fn article(plu: u32, bytes: &[u8]) -> Option<(ScaleItem, u16)> {
     let record: &[u8; ARTICLE_BYTES] = bytes.try_into().ok()?;
-    let number = |at: usize| u16::from_le_bytes([record[at], record[at + 1]]);
-    let long = |at: usize| u32::from_le_bytes([record[at], record[at + 1], record[at + 2], record[at + 3]]);
-    let name = record[4..60].chunks(NAME_LINE_BYTES).map(spaced);
+    let u16_at = |at: usize| u16::from_le_bytes([record[at], record[at + 1]]);
+    let u32_at = |at: usize| u32::from_le_bytes([record[at], record[at + 1], record[at + 2], record[at + 3]]);
+    let name = record[4..60].chunks(NAME_LINE_BYTES).map(read_spaced);
     let item = ScaleItem {
         plu,
-        code: long(0),
-        name: unwrap(name, NAME_LINE_BYTES),
-        price: Money::from_minor(i64::from(long(60))),
+        code: u32_at(0),
+        name: join_lines(name, NAME_LINE_BYTES),
+        price: Money::from_minor(i64::from(u32_at(60))),
         unit: if record[72] & PIECE == 0 { ItemUnit::Weight } else { ItemUnit::Piece },
-        group: number(68),
-        tare: Quantity::from_thousandths(i64::from(number(66))),
-        shelf_life_days: number(64),
+        group: u16_at(68),
+        tare: Quantity::from_thousandths(i64::from(u16_at(66))),
+        shelf_life_days: u16_at(64),
         text: String::new(),
         label: 0,
         barcode_prefix: 0,
     };
-    Some((item, number(70)))
+    Some((item, u16_at(70)))
 }
 
 /// A text padded to all its lines, so that it fully overwrites an older one.
@@ -66,7 +66,7 @@ pub fn text_lines(text: &str, lines: usize) -> Vec<[u8; TEXT_LINE_BYTES]> {
 }
 
 pub fn text_of<'a>(lines: impl IntoIterator<Item = &'a [u8]>) -> String {
-    unwrap(lines.into_iter().map(spaced), TEXT_LINE_BYTES)
+    join_lines(lines.into_iter().map(read_spaced), TEXT_LINE_BYTES)
 }
 
 /// What the driver needs of the state of a scale.
@@ -90,15 +90,15 @@ impl ShtrihPrintState {
     /// From the answer without command and error.
     pub fn parse(data: &[u8]) -> Option<ShtrihPrintState> {
         let state: &[u8; STATE_BYTES] = data.get(..STATE_BYTES)?.try_into().ok()?;
-        let number = |at: usize| u16::from_le_bytes([state[at], state[at + 1]]);
+        let u16_at = |at: usize| u16::from_le_bytes([state[at], state[at + 1]]);
         Some(ShtrihPrintState {
             firmware: [state[0], state[1]],
-            modification: number(2),
-            articles_max: number(7),
-            texts_max: number(9),
+            modification: u16_at(2),
+            articles_max: u16_at(7),
+            texts_max: u16_at(9),
             text_lines: state[11],
             capacity_kg: state[12],
-            mode: number(17),
+            mode: u16_at(17),
             submode: state[19],
             clock: clock([state[21], state[22], state[23]], [state[24], state[25], state[26]]),
             paper: state[36] & PRINTER_PAPER != 0,

@@ -12,7 +12,7 @@ pub const HEARD_BYTES_MAX: usize = 256;
 const STATE_MASK: u8 = 0x93;
 const STATE: u8 = 0x12;
 /// Bits that are clear in the confirmation that a document was received.
-const TAKEN_MASK: u8 = 0x90;
+const RECEIVED_MASK: u8 = 0x90;
 
 const DRAWER_PIN_HIGH: u8 = 0x04;
 const OFFLINE: u8 = 0x08;
@@ -21,7 +21,7 @@ const CAUSE_PAPER: u8 = 0x20;
 const CAUSE_ERROR: u8 = 0x40;
 const ERROR_MECHANICAL: u8 = 0x04;
 const ERROR_CUTTER: u8 = 0x08;
-const ERROR_FOR_GOOD: u8 = 0x20;
+const ERROR_PERMANENT: u8 = 0x20;
 const ERROR_HOT: u8 = 0x40;
 const PAPER_NEAR_END: u8 = 0x0C;
 const PAPER_END: u8 = 0x60;
@@ -69,7 +69,7 @@ impl ReceivedBytes {
 
     /// Everything that was sent has been received.
     pub fn has_taken(&self) -> bool {
-        self.bytes.iter().any(|byte| byte & TAKEN_MASK == 0)
+        self.bytes.iter().any(|byte| byte & RECEIVED_MASK == 0)
     }
 
     /// Whether the job with this number, and everything before it, is on paper.
@@ -116,7 +116,7 @@ impl StateBytes {
             Some(PrinterProblem::HeadHot)
         } else if is_set(self.error_cause, ERROR_MECHANICAL) {
             Some(PrinterProblem::Mechanical)
-        } else if is_set(self.error_cause, ERROR_FOR_GOOD) {
+        } else if is_set(self.error_cause, ERROR_PERMANENT) {
             Some(PrinterProblem::ForGood)
         } else {
             Some(PrinterProblem::Other)

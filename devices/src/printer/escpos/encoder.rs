@@ -21,6 +21,13 @@ const WESTERN_PAGE: u8 = 16;
 /// follows.
 const BEGIN: &[u8] = b"\x1B\x40\x1C\x2E\x1B\x74";
 const SELECT_PAGE: &[u8] = b"\x1B\x74";
+const ALIGN_LEFT: &[u8] = b"\x1B\x61\x00";
+const ALIGN_CENTRE: &[u8] = b"\x1B\x61\x01";
+const ALIGN_RIGHT: &[u8] = b"\x1B\x61\x02";
+const BOLD_OFF: &[u8] = b"\x1B\x45\x00";
+const BOLD_ON: &[u8] = b"\x1B\x45\x01";
+const NORMAL_SIZE: &[u8] = b"\x1D\x21\x00";
+const DOUBLE_SIZE: &[u8] = b"\x1D\x21\x11";
 /// A raster picture in normal size; its bytes in a row, its rows and its dots follow.
 const RASTER: &[u8] = b"\x1D\x76\x30\x00";
 /// Model 2, module size 4, error correction level M.
@@ -36,9 +43,9 @@ const CODE_SET_B: &[u8] = b"{B";
 /// Feed to the cutter and make a partial cut.
 const CUT: &[u8] = b"\x1D\x56\x42\x00";
 /// DLE starts a real-time command, which is executed wherever it occurs.
-const AT_ONCE: char = '\x10';
+const REAL_TIME_PREFIX: char = '\x10';
 /// The second bytes of the real-time commands: status, recovery, and the one that opens a drawer or switches off.
-const AT_ONCE_COMMANDS: [u8; 3] = [0x04, 0x05, 0x14];
+const REAL_TIME_COMMANDS: [u8; 3] = [0x04, 0x05, 0x14];
 
 /// A code page, and the number by which a printer knows it: makers number the same page differently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,13 +77,22 @@ impl Default for CodePage {
     }
 }
 
+#[derive(Clone, Copy, Default)]
+struct TextStyle {
+    align: Align,
+    bold: bool,
+    double: bool,
+}
+
 /// The bytes of a document.
 pub fn encode(document: &[PrintLine], page: CodePage) -> Vec<u8> {
     let mut out = BEGIN.to_vec();
     out.push(page.number);
     for line in document {
         match line {
-            PrintLine::Text { text, align, bold, double } => put_text(text, page, *align, *bold, *double, &mut out),
+            PrintLine::Text { text, align, bold, double } => {
+                put_text(text, page, TextStyle { align: *align, bold: *bold, double: *double }, &mut out)
+            }
             PrintLine::Qr(text) => put_code(text, page, qr, &mut out),
             PrintLine::Barcode(text) => put_code(text, page, barcode, &mut out),
             PrintLine::Picture(picture) => put_picture(picture, &mut out),
@@ -87,37 +103,43 @@ pub fn encode(document: &[PrintLine], page: CodePage) -> Vec<u8> {
 }
 
 /// Each line resets its styles afterwards, so a lost byte spoils only that line.
-fn put_text(text: &str, page: CodePage, align: Align, bold: bool, double: bool, out: &mut Vec<u8>) {
-    let align = match align {
-        Align::Left => 0,
-        Align::Centre => 1,
-        Align::Right => 2,
-    };
-    let styles: [(bool, [u8; 2], u8); 3] =
-        [(align != 0, *b"\x1B\x61", align), (bold, *b"\x1B\x45", 1), (double, *b"\x1D\x21", 0x11)];
-    let styles = styles.iter().filter(|(is_on, ..)| *is_on);
-    for (_, command, on) in styles.clone() {
-        out.extend_from_slice(command);
-        out.push(*on);
+fn put_text(text: &str, page: CodePage, style: TextStyle, out: &mut Vec<u8>) {
+    match style.align {
+        Align::Left => {}
+        Align::Centre => out.extend_from_slice(ALIGN_CENTRE),
+        Align::Right => out.extend_from_slice(ALIGN_RIGHT),
     }
+    if style.bold {
+        out.extend_from_slice(BOLD_ON);
+    }
+    if style.double {
+        out.extend_from_slice(DOUBLE_SIZE);
+    }
+
     put_letters(text, page, out);
     out.push(b'\n');
-    for (_, command, _) in styles.rev() {
-        out.extend_from_slice(command);
-        out.push(0);
+
+    if style.double {
+        out.extend_from_slice(NORMAL_SIZE);
+    }
+    if style.bold {
+        out.extend_from_slice(BOLD_OFF);
+    }
+    if style.align != Align::Left {
+        out.extend_from_slice(ALIGN_LEFT);
     }
 }
 
 /// The printer is back at its main page after every run of western letters.
 fn put_letters(text: &str, page: CodePage, out: &mut Vec<u8>) {
     for run in runs(text) {
-        match page.western.filter(|_| run.starts_with(is_western)) {
-            Some(western) => {
+        match page.western {
+            Some(western) if run.starts_with(is_western) => {
                 out.extend([SELECT_PAGE, &[western]].concat());
                 cp866::encode_in(WINDOWS_1252, run, out);
                 out.extend([SELECT_PAGE, &[page.number]].concat());
             }
-            None => cp866::encode_in(page.encoding, run, out),
+            _ => cp866::encode_in(page.encoding, run, out),
         }
     }
 }
@@ -126,27 +148,27 @@ fn put_letters(text: &str, page: CodePage, out: &mut Vec<u8>) {
 fn put_picture(picture: &Picture, out: &mut Vec<u8>) {
     let mut dots = picture.bytes();
     for index in 1..dots.len() {
-        if char::from(dots[index - 1]) == AT_ONCE && AT_ONCE_COMMANDS.contains(&dots[index]) {
+        if char::from(dots[index - 1]) == REAL_TIME_PREFIX && REAL_TIME_COMMANDS.contains(&dots[index]) {
             dots[index - 1] |= 0x08;
         }
     }
-    out.extend_from_slice(b"\x1B\x61\x01");
+    out.extend_from_slice(ALIGN_CENTRE);
     out.extend_from_slice(RASTER);
     out.extend(picture.width().div_ceil(8).to_le_bytes());
     out.extend(picture.height().to_le_bytes());
     out.extend(dots);
-    out.extend_from_slice(b"\x1B\x61\x00");
+    out.extend_from_slice(ALIGN_LEFT);
 }
 
 /// A centred code, or its text if no such code can be made of it.
 fn put_code(text: &str, page: CodePage, make: fn(&str) -> Option<Vec<u8>>, out: &mut Vec<u8>) {
-    let Some(code) = make(text).filter(|_| !text.contains(AT_ONCE)) else {
+    let Some(code) = make(text).filter(|_| !text.contains(REAL_TIME_PREFIX)) else {
         tracing::warn!(bytes = text.len(), "cannot encode a barcode or QR code; printing its text instead");
-        return put_text(text, page, Align::Left, false, false, out);
+        return put_text(text, page, TextStyle::default(), out);
     };
-    out.extend_from_slice(b"\x1B\x61\x01");
+    out.extend_from_slice(ALIGN_CENTRE);
     out.extend(code);
-    out.extend_from_slice(b"\x1B\x61\x00");
+    out.extend_from_slice(ALIGN_LEFT);
 }
 
 fn qr(text: &str) -> Option<Vec<u8>> {

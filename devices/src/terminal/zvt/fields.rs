@@ -48,7 +48,7 @@ enum FieldLength {
     Tlv,
 }
 
-fn length(id: u8) -> Option<FieldLength> {
+fn field_length(id: u8) -> Option<FieldLength> {
     Some(match id {
         0x01..=0x03 | 0x05 | 0x19 | 0x27 | 0x8A | 0x8C | 0xA0 | 0xD0 | 0xD2 | 0xD3 => FieldLength::Bytes(1),
         0xE0 | 0xE9 | 0xEA | 0xF0 | 0xF9..=0xFD | 0x72..=0x75 => FieldLength::Bytes(1),
@@ -78,7 +78,7 @@ pub fn parse(data: &[u8]) -> Result<Vec<PacketField<'_>>, BadField> {
 pub fn readable(mut data: &[u8]) -> (Vec<PacketField<'_>>, Option<BadField>) {
     let mut fields = Vec::new();
     while !data.is_empty() {
-        match first(data) {
+        match split_first_field(data) {
             Ok((field, rest)) => {
                 fields.push(field);
                 data = rest;
@@ -90,19 +90,15 @@ pub fn readable(mut data: &[u8]) -> (Vec<PacketField<'_>>, Option<BadField>) {
 }
 
 /// The first field, and what follows it.
-fn first(data: &[u8]) -> Result<(PacketField<'_>, &[u8]), BadField> {
+fn split_first_field(data: &[u8]) -> Result<(PacketField<'_>, &[u8]), BadField> {
     let id = data[0];
     let rest = &data[1..];
     let bad = BadField { field: id };
-    let (length, rest) = match length(id).ok_or(bad)? {
+    let (length, rest) = match field_length(id).ok_or(bad)? {
         FieldLength::Bytes(count) => (count, rest),
         FieldLength::Digits(count) => {
             let (digits, rest) = rest.split_at_checked(count).ok_or(bad)?;
-            let length = digits.iter().try_fold(0, |sum, byte| match byte {
-                0xF0..=0xF9 => Ok(sum * 10 + usize::from(byte & 0x0F)),
-                _ => Err(bad),
-            })?;
-            (length, rest)
+            (decimal_length(digits).ok_or(bad)?, rest)
         }
         FieldLength::Tlv => tlv_length(rest).ok_or(bad)?,
     };
@@ -110,10 +106,22 @@ fn first(data: &[u8]) -> Result<(PacketField<'_>, &[u8]), BadField> {
     Ok((PacketField { id, value }, rest))
 }
 
+/// Reads a length in which each decimal digit `n` is the byte `Fn`.
+fn decimal_length(digits: &[u8]) -> Option<usize> {
+    let mut length = 0;
+    for byte in digits {
+        if !(0xF0..=0xF9).contains(byte) {
+            return None;
+        }
+        length = length * 10 + usize::from(byte & 0x0F);
+    }
+    Some(length)
+}
+
 /// Append a field. The value has the length that the protocol gives the field.
 pub fn put(id: u8, value: &[u8], out: &mut Vec<u8>) {
     out.push(id);
-    match length(id).expect("only fields of this list are written") {
+    match field_length(id).expect("only fields of this list are written") {
         FieldLength::Bytes(count) => debug_assert_eq!(count, value.len(), "field {id:02X}"),
         FieldLength::Digits(count) => {
             let digits = format!("{:0count$}", value.len());
@@ -147,10 +155,17 @@ pub fn number(field: PacketField<'_>) -> Result<u64, BadField> {
     if field.value.len() > 9 {
         return Err(bad);
     }
-    field.value.iter().try_fold(0, |sum, byte| match (byte >> 4, byte & 0x0F) {
-        (tens @ 0..=9, ones @ 0..=9) => Ok(sum * 100 + u64::from(tens) * 10 + u64::from(ones)),
-        _ => Err(bad),
-    })
+
+    let mut number = 0;
+    for byte in field.value {
+        let tens = u64::from(byte >> 4);
+        let ones = u64::from(byte & 0x0F);
+        if tens > 9 || ones > 9 {
+            return Err(bad);
+        }
+        number = number * 100 + tens * 10 + ones;
+    }
+    Ok(number)
 }
 
 pub fn amount(field: PacketField<'_>) -> Result<Money, BadField> {

@@ -29,7 +29,7 @@ pub(super) const PASSWORD: [u8; 3] = [0, 0, 0];
 /// a day.
 const CONFIGURATION: u8 = 0xBE;
 /// The longest that a terminal can make us wait, whatever it asks for.
-const PATIENCE_MAX: Duration = Duration::from_secs(30 * 60);
+const REQUESTED_TIMEOUT_MAX: Duration = Duration::from_secs(30 * 60);
 
 /// Why there is no report.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -78,8 +78,12 @@ impl ZvtLink {
     }
 
     /// A request for which the terminal must have been reached first: see [`ZvtLink::reach`].
-    pub(super) async fn operate(&mut self, request: &Packet, asked: CancelFuture<'_>) -> Result<ZvtReport, ZvtFailure> {
-        self.exchange(request, self.deadlines.answer, asked).await
+    pub(super) async fn operate(
+        &mut self,
+        request: &Packet,
+        cancellation: CancelFuture<'_>,
+    ) -> Result<ZvtReport, ZvtFailure> {
+        self.exchange(request, self.deadlines.answer, cancellation).await
     }
 
     /// Make sure that the terminal is there, registered and idle.
@@ -102,6 +106,7 @@ impl ZvtLink {
             self.decoder.clear();
             self.port = Some((self.connector)().await.map_err(|error| ZvtFailure::Unreachable(error.to_string()))?);
         }
+
         let mut data = PASSWORD.to_vec();
         data.push(CONFIGURATION);
         fields::put_bcd(self.currency.into(), 2, &mut data);
@@ -123,14 +128,14 @@ impl ZvtLink {
     /// Ask a terminal that is busy to stop, and wait until it is idle. Its operation has then ended either way.
     pub(super) async fn wait_idle(&mut self) -> Result<(), ZvtFailure> {
         let deadline = Instant::now() + self.deadlines.query;
-        let mut stopped = false;
+        let mut is_abort_sent = false;
         loop {
             match self.reach().await {
                 Err(ZvtFailure::Busy) if Instant::now() < deadline => {}
                 other => return other,
             }
-            if !stopped {
-                stopped = true;
+            if !is_abort_sent {
+                is_abort_sent = true;
                 self.send(&Packet::new(codec::ABORT_COMMAND, Vec::new())).await?;
                 self.next_packet(self.deadlines.ack).await?;
             }
@@ -142,70 +147,77 @@ impl ZvtLink {
     async fn exchange(
         &mut self,
         request: &Packet,
-        within: Duration,
-        asked: CancelFuture<'_>,
+        timeout: Duration,
+        cancellation: CancelFuture<'_>,
     ) -> Result<ZvtReport, ZvtFailure> {
-        let result = self.converse(request, within, asked).await;
+        let result = self.run_dialogue(request, timeout, cancellation).await;
         if matches!(result, Err(ZvtFailure::Lost)) {
             self.drop_port();
         }
         result
     }
 
-    async fn converse(
+    async fn run_dialogue(
         &mut self,
         request: &Packet,
-        within: Duration,
-        mut asked: CancelFuture<'_>,
+        mut timeout: Duration,
+        mut cancellation: CancelFuture<'_>,
     ) -> Result<ZvtReport, ZvtFailure> {
-        if !self.forget_heard() {
-            return Err(ZvtFailure::Unreachable("it closed the connection".into()));
-        }
-        self.send(request).await?;
-        let mut next = Some(self.next_packet(self.deadlines.ack).await?);
-        match next.as_ref().and_then(Packet::refusal) {
-            Some(errors::PLEASE_WAIT) => return Err(ZvtFailure::Busy),
-            Some(code) => return Err(ZvtFailure::Refused(code)),
-            // Any packet other than ACK means that the request was accepted and only the ACK was lost.
-            None => drop(next.take_if(|packet| packet.control == codec::ACK)),
-        }
+        let mut next = self.send_request(request).await?;
+
         let mut report = ZvtReport::default();
-        let mut within = within;
-        let mut rung = false;
+        let mut is_abort_sent = false;
         loop {
             let packet = match next.take() {
                 Some(packet) => packet,
                 None => tokio::select! {
                     biased;
-                    packet = self.next_packet(within) => packet?,
-                    () = &mut asked, if !rung => {
-                        rung = true;
+                    packet = self.next_packet(timeout) => packet?,
+                    () = &mut cancellation, if !is_abort_sent => {
+                        is_abort_sent = true;
                         self.send(&Packet::new(codec::ABORT_COMMAND, Vec::new())).await?;
                         continue;
                     }
                 },
             };
             if packet.control == codec::INTERMEDIATE_STATUS {
-                within = within.max(patience(&packet.data));
+                timeout = timeout.max(requested_timeout(&packet.data));
             }
-            if self.take(packet, &mut report).await? {
+            if self.handle_packet(packet, &mut report).await? {
                 return Ok(report);
             }
         }
     }
 
+    /// Sends a request and waits until the terminal accepts it. Returns any packet that came in place of the ACK.
+    async fn send_request(&mut self, request: &Packet) -> Result<Option<Packet>, ZvtFailure> {
+        if !self.discard_input() {
+            return Err(ZvtFailure::Unreachable("it closed the connection".into()));
+        }
+        self.send(request).await?;
+
+        let reply = self.next_packet(self.deadlines.ack).await?;
+        match reply.refusal() {
+            Some(errors::PLEASE_WAIT) => Err(ZvtFailure::Busy),
+            Some(code) => Err(ZvtFailure::Refused(code)),
+            None if reply.control == codec::ACK => Ok(None),
+            // Any packet other than ACK means that the request was accepted and only the ACK was lost.
+            None => Ok(Some(reply)),
+        }
+    }
+
     /// Take one packet of a dialogue and acknowledge it. True if it was the last.
-    async fn take(&mut self, packet: Packet, report: &mut ZvtReport) -> Result<bool, ZvtFailure> {
-        let unclear = |error| {
+    async fn handle_packet(&mut self, packet: Packet, report: &mut ZvtReport) -> Result<bool, ZvtFailure> {
+        let unreadable = |error| {
             tracing::warn!(%error, "cannot parse the payment terminal's status");
             ZvtFailure::Lost
         };
-        let last = match packet.control {
+        let is_last = match packet.control {
             // Acknowledges or refuses the request to stop: only the end of the operation counts.
             codec::ACK | [codec::NACK_CLASS, _] => return Ok(false),
             codec::INTERMEDIATE_STATUS => false,
             codec::STATUS_INFORMATION => {
-                report.status = Some(StatusInformation::parse(&packet.data).map_err(unclear)?);
+                report.status = Some(StatusInformation::parse(&packet.data).map_err(unreadable)?);
                 false
             }
             codec::PRINT_LINE | codec::PRINT_TEXT => {
@@ -226,13 +238,14 @@ impl ZvtLink {
                 return Ok(false);
             }
         };
+
         let sent = self.send(&Packet::ack()).await;
         // After its last packet it does not matter whether our acknowledgement arrives.
-        if last { Ok(true) } else { sent.map(|()| false) }
+        if is_last { Ok(true) } else { sent.map(|()| false) }
     }
 
-    async fn next_packet(&mut self, within: Duration) -> Result<Packet, ZvtFailure> {
-        let deadline = Instant::now() + within;
+    async fn next_packet(&mut self, timeout: Duration) -> Result<Packet, ZvtFailure> {
+        let deadline = Instant::now() + timeout;
         let mut bytes = [0; READ_BYTES];
         loop {
             if let Some(packet) = self.decoder.next_item() {
@@ -260,7 +273,7 @@ impl ZvtLink {
     }
 
     /// Discard pending input without waiting. False if the port turns out to be closed.
-    fn forget_heard(&mut self) -> bool {
+    fn discard_input(&mut self) -> bool {
         self.decoder.clear();
         let is_open = port::discard_input(&mut self.port);
         if !is_open {
@@ -277,9 +290,9 @@ impl ZvtLink {
 }
 
 /// The timeout that an intermediate status asks for: an optional BCD byte of minutes after the status.
-fn patience(status: &[u8]) -> Duration {
+fn requested_timeout(status: &[u8]) -> Duration {
     let minutes = status.get(1).map_or(0, |minutes| u64::from(minutes >> 4) * 10 + u64::from(minutes & 0x0F));
-    Duration::from_secs(minutes * 60).min(PATIENCE_MAX)
+    Duration::from_secs(minutes * 60).min(REQUESTED_TIMEOUT_MAX)
 }
 
 #[cfg(test)]
@@ -288,7 +301,7 @@ mod tests {
 
     #[test]
     fn a_terminal_may_ask_for_patience() {
-        let minutes = |status: &[u8]| patience(status).as_secs() / 60;
+        let minutes = |status: &[u8]| requested_timeout(status).as_secs() / 60;
         assert_eq!((minutes(&[0x17]), minutes(&[0x17, 0x12]), minutes(&[0x17, 0x99])), (0, 12, 30));
     }
 }

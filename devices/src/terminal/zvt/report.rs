@@ -10,7 +10,7 @@ use domain::money::Money;
 use encoding_rs::IBM866;
 
 use super::codec::{self, Packet};
-use super::fields::{self, BadField, PacketField, TlvObject};
+use super::fields::{self, BadField, PacketField};
 use crate::terminal::{ROUBLE, TerminalOperation, TerminalTotals};
 
 /// The upper half of the DOS page 437.
@@ -18,8 +18,8 @@ const PAGE_437: &str = "\
     ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒáíóúñÑªº¿⌐¬½¼¡«»░▒▓│┤╡╢╖╕╣║╗╝╜╛┐\
     └┴┬├─┼╞╟╚╔╩╦╠═╬╧╨╤╥╙╘╒╓╫╪┘┌█▄▌▐▀αßΓπΣσµτΦΘΩδ∞φε∩≡±≥≤⌠⌡÷≈°∙·√ⁿ²■\u{A0}";
 /// Digits of a card that stay readable.
-const CARD_DIGITS_SHOWN: usize = 4;
-/// What the text of a refund begins with.
+const VISIBLE_CARD_DIGITS: usize = 4;
+/// The text of a refund begins with this.
 pub const REFUND_TEXT: &str = "REFUND";
 /// Private tags of this project's simulator: sums and count of the open day.
 pub const DAY_SALES: u16 = 0xDF01;
@@ -61,6 +61,7 @@ impl StatusInformation {
         {
             return Err(unread);
         }
+
         let mut status = StatusInformation { is_cut: unread.is_some(), ..StatusInformation::default() };
         let mut split = None;
         for field in found {
@@ -107,8 +108,11 @@ pub fn reference(receipt: u16, trace: Option<u32>) -> String {
 
 /// The receipt number in a reference.
 pub fn receipt_of(reference: &str) -> Option<u16> {
-    let digits = reference.split('/').next().filter(|digits| digits.len() == 4)?;
-    digits.bytes().all(|byte| byte.is_ascii_digit()).then(|| digits.parse().ok())?
+    let digits = reference.split('/').next()?;
+    if digits.len() != 4 || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
+        return None;
+    }
+    digits.parse().ok()
 }
 
 /// FFFF, which is not a number, stands for none.
@@ -133,16 +137,18 @@ fn brand_totals(field: PacketField<'_>) -> Result<TerminalTotals, BadField> {
 
 fn split_totals(container: &[u8]) -> Result<Option<TerminalTotals>, BadField> {
     let objects = fields::objects(container)?;
-    let find = |tag| objects.iter().find(|object| object.tag == tag);
-    let value = |object: &TlvObject<'_>| fields::number(PacketField { id: fields::TLV, value: object.value });
+    let find = |tag| {
+        let object = objects.iter().find(|object| object.tag == tag)?;
+        Some(PacketField { id: fields::TLV, value: object.value })
+    };
     let (Some(sales), Some(refunds), Some(count)) = (find(DAY_SALES), find(DAY_REFUNDS), find(DAY_COUNT)) else {
         return Ok(None);
     };
-    let amount = |object| fields::amount(PacketField { id: fields::TLV, value: object });
+
     Ok(Some(TerminalTotals {
-        sales: amount(sales.value)?,
-        refunds: amount(refunds.value)?,
-        count: u32::try_from(value(count)?).map_err(|_| BadField { field: fields::TLV })?,
+        sales: fields::amount(sales)?,
+        refunds: fields::amount(refunds)?,
+        count: u32::try_from(fields::number(count)?).map_err(|_| BadField { field: fields::TLV })?,
     }))
 }
 
@@ -154,12 +160,12 @@ fn plain_text(bytes: &[u8]) -> String {
 fn masked(number: &[u8]) -> String {
     let digits = number.iter().flat_map(|byte| [byte >> 4, byte & 0x0F]).filter(|digit| *digit != 0x0F);
     let digits: Vec<u8> = digits.collect();
-    let hidden = digits.len().saturating_sub(CARD_DIGITS_SHOWN);
-    let shown = digits.iter().enumerate().map(|(place, digit)| match char::from_digit(u32::from(*digit), 10) {
-        Some(digit) if place >= hidden => digit,
+    let hidden = digits.len().saturating_sub(VISIBLE_CARD_DIGITS);
+    let characters = digits.iter().enumerate().map(|(index, digit)| match char::from_digit(u32::from(*digit), 10) {
+        Some(digit) if index >= hidden => digit,
         _ => '*',
     });
-    shown.collect()
+    characters.collect()
 }
 
 /// Append the lines that a print packet carries, from a terminal with this currency.
@@ -168,15 +174,19 @@ pub fn read_lines(packet: &Packet, currency: u16, lines: &mut Vec<String>) -> Re
         (codec::PRINT_LINE, [_attribute, line @ ..]) => lines.push(line_text(line, currency)),
         (codec::PRINT_TEXT, data) => {
             for field in fields::parse(data)?.into_iter().filter(|field| field.id == fields::TLV) {
-                for block in fields::objects(field.value)?.into_iter().filter(|object| object.tag == TEXT_LINES) {
-                    let objects = fields::objects(block.value)?;
-                    lines.extend(
-                        objects.iter().filter(|line| line.tag == TEXT_LINE).map(|line| line_text(line.value, currency)),
-                    );
-                }
+                read_text_blocks(field.value, currency, lines)?;
             }
         }
         _ => {}
+    }
+    Ok(())
+}
+
+fn read_text_blocks(container: &[u8], currency: u16, lines: &mut Vec<String>) -> Result<(), BadField> {
+    for block in fields::objects(container)?.into_iter().filter(|object| object.tag == TEXT_LINES) {
+        for line in fields::objects(block.value)?.into_iter().filter(|object| object.tag == TEXT_LINE) {
+            lines.push(line_text(line.value, currency));
+        }
     }
     Ok(())
 }
@@ -195,7 +205,7 @@ fn line_text(bytes: &[u8], currency: u16) -> String {
 fn character_of_437(byte: u8) -> char {
     match byte.checked_sub(0x80) {
         None => char::from(byte),
-        Some(place) => PAGE_437.chars().nth(place.into()).unwrap_or(char::REPLACEMENT_CHARACTER),
+        Some(index) => PAGE_437.chars().nth(index.into()).unwrap_or(char::REPLACEMENT_CHARACTER),
     }
 }
 

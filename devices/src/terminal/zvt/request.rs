@@ -1,5 +1,7 @@
 //! Encodes the till's requests as packets. Pure.
 
+use domain::money::Money;
+
 use super::codec::{self, Packet};
 use super::link::PASSWORD;
 use super::report;
@@ -10,40 +12,53 @@ pub(super) fn packet(request: &TerminalRequest, currency: u16) -> Result<Packet,
     if !request.amount.is_positive() || request.amount > fields::AMOUNT_MAX {
         return Err(TerminalError::Protocol { what: format!("an amount of {}", request.amount) });
     }
-    let of = match &request.of {
-        Some(of) => Some(report::receipt_of(of).ok_or_else(|| TerminalError::Protocol {
-            what: format!("find a payment by \"{of}\", which is not a receipt number of this terminal"),
-        })?),
-        None => None,
-    };
+    let original_receipt = request.of.as_deref().map(receipt_number).transpose()?;
+
     let mut data = Vec::new();
-    let (control, has_password, has_amount) = match request.operation {
-        TerminalOperation::Sale => (codec::AUTHORISATION, false, true),
-        TerminalOperation::Refund => (codec::REFUND, true, true),
-        TerminalOperation::Reverse if of.is_none() => {
-            return Err(TerminalError::Protocol { what: "reverse a payment without its receipt number".into() });
+    let control = match request.operation {
+        TerminalOperation::Sale => {
+            put_amount(request.amount, currency, &mut data);
+            codec::AUTHORISATION
+        }
+        TerminalOperation::Refund => {
+            data.extend(PASSWORD);
+            put_amount(request.amount, currency, &mut data);
+            if let Some(receipt) = original_receipt {
+                put_receipt(receipt, &mut data);
+            }
+            codec::REFUND
         }
         // The whole payment is undone: there is no amount to give.
-        TerminalOperation::Reverse => (codec::REVERSAL, true, false),
+        TerminalOperation::Reverse => {
+            let Some(receipt) = original_receipt else {
+                return Err(TerminalError::Protocol { what: "reverse a payment without its receipt number".into() });
+            };
+            data.extend(PASSWORD);
+            put_receipt(receipt, &mut data);
+            codec::REVERSAL
+        }
     };
-    if has_password {
-        data.extend(PASSWORD);
-    }
-    if has_amount {
-        data.push(fields::AMOUNT);
-        fields::put_amount(request.amount, &mut data);
-        fields::put(fields::CURRENCY, &fields::bcd(currency.into(), 2), &mut data);
-    }
-    if let Some(receipt) = of.filter(|_| request.operation != TerminalOperation::Sale) {
-        fields::put(fields::RECEIPT, &fields::bcd(u64::from(receipt), 2), &mut data);
-    }
     Ok(Packet::new(control, data))
+}
+
+fn receipt_number(reference: &str) -> Result<u16, TerminalError> {
+    report::receipt_of(reference).ok_or_else(|| TerminalError::Protocol {
+        what: format!("find a payment by \"{reference}\", which is not a receipt number of this terminal"),
+    })
+}
+
+fn put_amount(amount: Money, currency: u16, data: &mut Vec<u8>) {
+    data.push(fields::AMOUNT);
+    fields::put_amount(amount, data);
+    fields::put(fields::CURRENCY, &fields::bcd(currency.into(), 2), data);
+}
+
+fn put_receipt(receipt: u16, data: &mut Vec<u8>) {
+    fields::put(fields::RECEIPT, &fields::bcd(receipt.into(), 2), data);
 }
 
 #[cfg(test)]
 mod tests {
-    use domain::money::Money;
-
     use super::*;
 
     fn request(operation: TerminalOperation, of: Option<&str>) -> TerminalRequest {
