@@ -28,31 +28,17 @@ const READ_BYTES: usize = 4096;
 /// While answers are held back a task is done, but its result is not available.
 pub type AtolHandle = RegistrarHandle<AtolServer>;
 
-impl AtolHandle {
-    /// `None` while the request is incomplete; `Some(None)` if the request or its answer is lost.
-    fn answer(&self, bytes: &[u8]) -> Option<Option<Vec<u8>>> {
-        match http::read_request(bytes, BODY_BYTES_MAX) {
-            ParseProgress::Whole(request) => {
-                let is_held = *self.held().borrow();
-                Some(self.with(|server| server.receive(&request, is_held, Instant::now())))
-            }
-            ParseProgress::Part => None,
-            ParseProgress::Noise => Some(Some(server::refuse_noise())),
-        }
-    }
-}
-
 impl Emulated for AtolHandle {
     /// One request and its answer, then the link is closed; a device that is off keeps it open and silent.
     async fn serve(&self, mut port: impl BytePort + 'static) {
         let mut cut = self.cut();
         let mut bytes = Vec::new();
-        let mut piece = [0; READ_BYTES];
+        let mut chunk = [0; READ_BYTES];
         loop {
             let count = tokio::select! {
                 biased;
                 _ = cut.changed() => return,
-                read = port.read(&mut piece) => match read {
+                read = port.read(&mut chunk) => match read {
                     Ok(count) if count > 0 => count,
                     _ => return,
                 },
@@ -60,15 +46,23 @@ impl Emulated for AtolHandle {
             if self.fault() == InjectedFault::Offline {
                 continue;
             }
-            bytes.extend_from_slice(&piece[..count]);
-            if let Some(answer) = self.answer(&bytes) {
-                if let Some(answer) = answer
-                    && let Err(error) = port.write_all(&answer).await
-                {
-                    tracing::debug!(%error, "the answer was not sent");
+            bytes.extend_from_slice(&chunk[..count]);
+
+            let answer = match http::read_request(&bytes, BODY_BYTES_MAX) {
+                ParseProgress::Whole(request) => {
+                    let is_held = *self.held().borrow();
+                    self.with(|server| server.receive(&request, is_held, Instant::now()))
                 }
-                return;
+                ParseProgress::Part => continue,
+                ParseProgress::Noise => Some(server::refuse_noise()),
+            };
+            // An injected fault may have lost the request or its answer.
+            if let Some(answer) = answer
+                && let Err(error) = port.write_all(&answer).await
+            {
+                tracing::debug!(%error, "the answer was not sent");
             }
+            return;
         }
     }
 }

@@ -14,6 +14,17 @@ const ROWS: usize = 2;
 /// The longest unfinished command: a line of forty characters to scroll, with its head.
 const COMMAND_BYTES_MAX: usize = 43;
 
+const BACKSPACE: u8 = 0x08;
+const TAB: u8 = 0x09;
+const LF: u8 = 0x0A;
+const HOME: u8 = 0x0B;
+const CLEAR_SCREEN: u8 = 0x0C;
+const CR: u8 = 0x0D;
+const CLEAR_LINE: u8 = 0x18;
+/// Commands of several bytes begin with ESC, or with US in the Epson mode.
+const ESC: u8 = 0x1B;
+const US: u8 = 0x1F;
+
 pub type DisplayHandle = AtOnce<EmulatedDisplay>;
 
 #[derive(Debug)]
@@ -54,7 +65,7 @@ impl DeviceMachine for EmulatedDisplay {
     fn feed(&mut self, bytes: &[u8], _out: &mut Vec<u8>) {
         for byte in bytes {
             self.command.push(*byte);
-            if self.is_whole() {
+            if self.is_command_complete() {
                 let command = std::mem::take(&mut self.command);
                 self.run(&command);
             } else if self.command.len() > COMMAND_BYTES_MAX {
@@ -70,78 +81,83 @@ impl DeviceMachine for EmulatedDisplay {
 
 impl EmulatedDisplay {
     /// True if the bytes so far are a complete command.
-    fn is_whole(&self) -> bool {
+    fn is_command_complete(&self) -> bool {
         let length = match self.command[..] {
-            [0x1B | 0x1F] => return false,
-            [0x1B, 0x51, ..] => return self.command.len() > 2 && self.command.ends_with(b"\x0D"),
-            [0x1B, 0x6C, ..] | [0x1F, 0x24, ..] => 4,
-            [0x1B, 0x57, ..] => 6,
-            [0x1B, 0x5B | 0x5F | 0x2A | 0x66 | 0x63 | 0x3D | 0x52 | 0x74 | 0x25 | 0x3F, ..] => 3,
-            [0x1F, 0x43 | 0x45 | 0x58, ..] => 3,
-            [0x1B | 0x1F, ..] => 2,
+            [ESC | US] => return false,
+            [ESC, 0x51, ..] => return self.command.len() > 2 && self.command.ends_with(b"\x0D"),
+            [ESC, 0x6C, ..] | [US, 0x24, ..] => 4,
+            [ESC, 0x57, ..] => 6,
+            [ESC, 0x5B | 0x5F | 0x2A | 0x66 | 0x63 | 0x3D | 0x52 | 0x74 | 0x25 | 0x3F, ..] => 3,
+            [US, 0x43 | 0x45 | 0x58, ..] => 3,
+            [ESC | US, ..] => 2,
             _ => 1,
         };
         self.command.len() >= length
     }
 
     fn run(&mut self, command: &[u8]) {
-        if let [0x1B, 0x3D, device] = command {
+        if let [ESC, 0x3D, device] = command {
             self.is_selected = device & 2 != 0;
         }
         if !self.is_selected {
             return;
         }
         match *command {
-            [0x1B, 0x40] => *self = EmulatedDisplay::default(),
-            [0x0C] => {
+            [ESC, 0x40] => *self = EmulatedDisplay::default(),
+            [CLEAR_SCREEN] => {
                 self.grid = [[b' '; COLUMNS]; ROWS];
-                (self.column, self.row) = (0, 0);
+                self.move_to(0, 0);
             }
-            [0x18] => {
+            [CLEAR_LINE] => {
                 self.grid[self.row] = [b' '; COLUMNS];
                 self.column = 0;
             }
             // A real display scrolls to the end of the text; the emulator keeps the beginning, so that it can be read.
-            [0x1B, 0x51, line @ (0x41 | 0x42 | 0x44), ref text @ .., 0x0D] => {
+            [ESC, 0x51, line @ (0x41 | 0x42 | 0x44), ref text @ .., CR] => {
                 let row = &mut self.grid[usize::from(line == 0x42)];
                 *row = [b' '; COLUMNS];
                 row.iter_mut().zip(text).for_each(|(cell, byte)| *cell = *byte);
             }
-            [0x1B, 0x6C, column, row] | [0x1F, 0x24, column, row] => {
+            [ESC, 0x6C, column, row] | [US, 0x24, column, row] => {
                 let column = usize::from(column);
                 let row = usize::from(row);
                 if (1..=COLUMNS).contains(&column) && (1..=ROWS).contains(&row) {
-                    (self.column, self.row) = (column - 1, row - 1);
+                    self.move_to(column - 1, row - 1);
                 }
             }
-            [0x1B, 0x5B, direction] => match direction {
+            [ESC, 0x5B, direction] => match direction {
                 0x41 => self.row = 0,
                 0x42 | 0x4B => self.row = ROWS - 1,
                 0x43 => self.column = (self.column + 1).min(COLUMNS - 1),
                 0x44 => self.column = self.column.saturating_sub(1),
-                0x48 => (self.column, self.row) = (0, 0),
+                0x48 => self.move_to(0, 0),
                 0x4C => self.column = 0,
                 0x52 => self.column = COLUMNS - 1,
                 _ => {}
             },
-            [0x1F, 0x0A] => self.row = 0,
-            [0x1F, 0x0D] => self.column = COLUMNS - 1,
-            [0x1F, 0x42] => (self.column, self.row) = (COLUMNS - 1, ROWS - 1),
-            [0x08] => self.column = self.column.saturating_sub(1),
-            [0x09] => self.step(),
-            [0x0A] => self.row = (self.row + 1) % ROWS,
-            [0x0B] => (self.column, self.row) = (0, 0),
-            [0x0D] => self.column = 0,
+            [US, LF] => self.row = 0,
+            [US, CR] => self.column = COLUMNS - 1,
+            [US, 0x42] => self.move_to(COLUMNS - 1, ROWS - 1),
+            [BACKSPACE] => self.column = self.column.saturating_sub(1),
+            [TAB] => self.advance(),
+            [LF] => self.row = (self.row + 1) % ROWS,
+            [HOME] => self.move_to(0, 0),
+            [CR] => self.column = 0,
             [text @ 0x20..=0xFF] => {
                 self.grid[self.row][self.column] = text;
-                self.step();
+                self.advance();
             }
             _ => {}
         }
     }
 
+    fn move_to(&mut self, column: usize, row: usize) {
+        self.column = column;
+        self.row = row;
+    }
+
     /// The cursor goes right, and from the end of a line to the beginning of the other.
-    fn step(&mut self) {
+    fn advance(&mut self) {
         self.column += 1;
         if self.column == COLUMNS {
             self.column = 0;

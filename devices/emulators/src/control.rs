@@ -77,21 +77,22 @@ pub async fn listen(
     }
     let listener = TcpListener::bind(address).await?;
     let bound = listener.local_addr()?;
-    let work = async move {
-        let mut controllers = JoinSet::new();
-        loop {
-            match listener.accept().await {
-                Ok((stream, _)) => {
-                    while controllers.try_join_next().is_some() {}
-                    if controllers.len() < CONTROLLERS_MAX {
-                        controllers.spawn(timeout(REQUEST_TIMEOUT, serve(device.clone(), stream)));
-                    }
+    Ok((bound, accept(device, listener)))
+}
+
+async fn accept(device: impl Controllable, listener: TcpListener) -> io::Error {
+    let mut controllers = JoinSet::new();
+    loop {
+        match listener.accept().await {
+            Ok((stream, _)) => {
+                while controllers.try_join_next().is_some() {}
+                if controllers.len() < CONTROLLERS_MAX {
+                    controllers.spawn(timeout(REQUEST_TIMEOUT, serve(device.clone(), stream)));
                 }
-                Err(error) => return error,
             }
+            Err(error) => return error,
         }
-    };
-    Ok((bound, work))
+    }
 }
 
 /// Parse a command's argument and pass it to `set`.
@@ -169,7 +170,8 @@ fn answer<D: Controllable>(device: &D, request: &DeviceRequest<'_>) -> ControlRe
         "POST" => SEE_PAGE,
         _ => return refusal("405 Method Not Allowed", "GET shows, POST tells"),
     };
-    match device.obey(word, &rest(&String::from_utf8_lossy(request.body))) {
+
+    match device.obey(word, &arguments(&String::from_utf8_lossy(request.body))) {
         Some(Ok(value)) => ControlResponse::json(status, &json!({ "ok": value })),
         Some(Err(problem)) => refusal("400 Bad Request", &problem.to_string()),
         None => refusal("404 Not Found", &format!("\"{word}\" is not a command: {} is expected", D::WORDS)),
@@ -177,7 +179,7 @@ fn answer<D: Controllable>(device: &D, request: &DeviceRequest<'_>) -> ControlRe
 }
 
 /// The arguments in a body, which is plain text (`slow 5s`) or a form (`fault=slow&value=5s`).
-fn rest(body: &str) -> String {
+fn arguments(body: &str) -> String {
     if !body.contains('=') {
         return body.trim().to_owned();
     }
@@ -186,22 +188,44 @@ fn rest(body: &str) -> String {
 }
 
 fn page<D: Controllable>(device: &D) -> String {
-    let faults = ["none"].iter().chain(D::FAULTS).map(|word| fault_form(word));
-    let faults = if D::FAULTS.is_empty() { String::new() } else { faults.collect() };
-    let words = D::WORDS.split(", ").flat_map(|words| words.split(" or "));
-    let is_other = |word: &&str| (D::FAULTS.is_empty() || !word.starts_with("fault ")) && !D::SHOWN.contains(word);
-    let words = words.filter(is_other).map(word_form).collect::<String>();
-    let shown = D::SHOWN.iter().map(|word| {
-        let value = device.obey(word, "").and_then(Result::ok).unwrap_or_default();
-        format!("<h2>{word}</h2>\n<pre id={word}>{}</pre>\n", escaped(&format!("{value:#}")))
-    });
+    let faults = fault_forms(D::FAULTS);
+    let words = command_forms::<D>();
+    let values = current_values(device);
     let picture = if device.picture().is_some() { "<p><img src=/picture alt=\"what came out last\">\n" } else { "" };
     format!(
         "<!doctype html>\n<html lang=en><meta charset=utf-8><meta name=viewport content=\"width=device-width\">\n\
          <title>Simulated device</title>\n<style>{STYLE}</style>\n<h1>Simulated device</h1>\n<h2>faults</h2>\n\
-         {faults}<h2>words</h2>\n{words}{picture}{}<script>{SCRIPT}</script>\n</html>\n",
-        shown.collect::<String>(),
+         {faults}<h2>words</h2>\n{words}{picture}{values}<script>{SCRIPT}</script>\n</html>\n",
     )
+}
+
+fn fault_forms(faults: &[&str]) -> String {
+    if faults.is_empty() {
+        return String::new();
+    }
+    ["none"].iter().chain(faults).map(|word| fault_form(word)).collect()
+}
+
+/// Renders a form for each command that has no other place on the page.
+fn command_forms<D: Controllable>() -> String {
+    let mut html = String::new();
+    for usage in D::WORDS.split(", ").flat_map(|words| words.split(" or ")) {
+        let has_buttons = !D::FAULTS.is_empty() && usage.starts_with("fault ");
+        if !has_buttons && !D::SHOWN.contains(&usage) {
+            html.push_str(&command_form(usage));
+        }
+    }
+    html
+}
+
+/// Renders the result of each read-only command.
+fn current_values<D: Controllable>(device: &D) -> String {
+    let mut html = String::new();
+    for word in D::SHOWN {
+        let value = device.obey(word, "").and_then(Result::ok).unwrap_or_default();
+        html.push_str(&format!("<h2>{word}</h2>\n<pre id={word}>{}</pre>\n", escaped(&format!("{value:#}"))));
+    }
+    html
 }
 
 const STYLE: &str = "body{font:16px sans-serif;margin:1em;max-width:60em}form{display:inline-block;margin:.2em}\
@@ -225,7 +249,7 @@ fn fault_form(word: &str) -> String {
 }
 
 /// The button for a command, with a field for each argument.
-fn word_form(word: &str) -> String {
+fn command_form(word: &str) -> String {
     let (word, values) = word.split_once(' ').unwrap_or((word, ""));
     let value = |what| format!(" <input name=value aria-label={what} placeholder={what} size=10>");
     let values = values.split_whitespace().map(value).collect::<String>();

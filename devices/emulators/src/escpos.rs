@@ -44,7 +44,7 @@ pub struct PrinterModel {
     received: Vec<u8>,
 }
 
-/// What "initialise" resets.
+/// The command "initialise" resets these modes.
 #[derive(Debug)]
 struct PrintModes {
     is_kanji: bool,
@@ -147,38 +147,19 @@ impl PrinterModel {
             }),
             EscposCommand::AutoState(kinds) => {
                 self.reports = kinds != 0;
-                self.tell_state(out);
+                self.send_status_report(out);
             }
             EscposCommand::Identity(0x42) => out.extend_from_slice(b"_EPSON\0"),
             EscposCommand::Identity(0x43) => out.extend_from_slice(b"_TM-T20II\0"),
             EscposCommand::PulseNow => self.pulses += 1,
             _ if !has_paper => {}
             EscposCommand::Pulse => self.pulses += 1,
-            // Send a status report instead, as if somebody had moved the paper lever.
-            EscposCommand::Printed(_) | EscposCommand::Proof(_) if self.fault == InjectedFault::NoAnswer => {
-                self.tell_state(out)
-            }
-            EscposCommand::Printed(_) | EscposCommand::Proof(_) if self.fault == InjectedFault::NoAnswerAfterCommit => {
-                self.fault = InjectedFault::None;
-            }
-            EscposCommand::Printed(_) => out.push(0),
-            EscposCommand::Proof(letters) => out.extend([&[0x37, 0x22], &letters[..], &[0]].concat()),
-            EscposCommand::Text(byte) => self.put(byte),
+            EscposCommand::Printed(_) => self.confirm(&[0], out),
+            EscposCommand::Proof([a, b, c, d]) => self.confirm(&[0x37, 0x22, a, b, c, d, 0], out),
+            EscposCommand::Text(byte) => self.put_character(byte),
             EscposCommand::LineFeed => self.end_line(),
-            EscposCommand::Feed(lines) => {
-                let mut lines = lines;
-                if !self.line.is_empty() {
-                    self.end_line();
-                    lines = lines.saturating_sub(1);
-                }
-                (0..lines).for_each(|_| self.print(String::new()));
-            }
-            EscposCommand::Initialise => {
-                self.settings = PrintModes::default();
-                self.line.clear();
-                self.line_columns = 0;
-                self.qr.clear();
-            }
+            EscposCommand::Feed(lines) => self.feed_lines(lines),
+            EscposCommand::Initialise => self.initialise(),
             EscposCommand::CodePage(page) => {
                 self.settings.page = match page {
                     16 => Some(WINDOWS_1252),
@@ -192,18 +173,45 @@ impl PrinterModel {
             EscposCommand::Qr(0x50, [0x30, data @ ..]) => self.qr = data.to_vec(),
             EscposCommand::Qr(0x51, [0x30]) => {
                 let text = format!("[QR: {}]", String::from_utf8_lossy(&self.qr));
-                self.print_apart(text);
+                self.print_element(text);
             }
-            EscposCommand::Barcode(data) => self.print_apart(format!("[barcode: {}]", data.escape_ascii())),
+            EscposCommand::Barcode(data) => self.print_element(format!("[barcode: {}]", data.escape_ascii())),
             EscposCommand::Picture { columns, rows } => {
-                self.print_apart(format!("[picture: {} x {rows}]", columns * 8))
+                self.print_element(format!("[picture: {} x {rows}]", columns * 8))
             }
-            EscposCommand::Cut => self.print_apart("----8<----".to_owned()),
+            EscposCommand::Cut => self.print_element("----8<----".to_owned()),
             EscposCommand::Qr(..) | EscposCommand::Identity(_) | EscposCommand::Ignored => {}
         }
     }
 
-    fn tell_state(&self, out: &mut Vec<u8>) {
+    fn initialise(&mut self) {
+        self.settings = PrintModes::default();
+        self.line.clear();
+        self.line_columns = 0;
+        self.qr.clear();
+    }
+
+    /// Confirms that everything so far is printed, unless a fault loses the confirmation.
+    fn confirm(&mut self, confirmation: &[u8], out: &mut Vec<u8>) {
+        match self.fault {
+            // Send a status report instead, as if somebody had moved the paper lever.
+            InjectedFault::NoAnswer => self.send_status_report(out),
+            InjectedFault::NoAnswerAfterCommit => self.fault = InjectedFault::None,
+            _ => out.extend_from_slice(confirmation),
+        }
+    }
+
+    fn feed_lines(&mut self, mut count: u8) {
+        if !self.line.is_empty() {
+            self.end_line();
+            count = count.saturating_sub(1);
+        }
+        for _ in 0..count {
+            self.print(String::new());
+        }
+    }
+
+    fn send_status_report(&self, out: &mut Vec<u8>) {
         match self.fault {
             _ if !self.reports => {}
             InjectedFault::PaperOut => out.extend_from_slice(&[0x18, 0x00, 0x0C, 0x0F]),
@@ -211,7 +219,7 @@ impl PrinterModel {
         }
     }
 
-    fn put(&mut self, byte: u8) {
+    fn put_character(&mut self, byte: u8) {
         let width = self.settings.width;
         if self.line_columns + width > COLUMNS {
             self.end_line();
@@ -233,11 +241,11 @@ impl PrinterModel {
     }
 
     /// Print a full-width element, after flushing the current line.
-    fn print_apart(&mut self, what: String) {
+    fn print_element(&mut self, element: String) {
         if !self.line.is_empty() {
             self.end_line();
         }
-        self.print(what);
+        self.print(element);
     }
 
     fn print(&mut self, line: String) {

@@ -11,7 +11,7 @@ use strum::{IntoEnumIterator, VariantNames};
 
 /// No driver waits longer; a longer delay would be the same as `offline`.
 const SLOW_MAX: Duration = Duration::from_secs(600);
-/// What a bank answers when it gives no better reason.
+/// A bank answers with this code when it gives no better reason.
 const DECLINED_CODE: &str = "05";
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, strum::EnumIter, strum::IntoStaticStr, VariantNames)]
@@ -52,15 +52,33 @@ pub struct NotFault {
     known: String,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum LostHalf {
+    Request,
+    Answer,
+}
+
 impl InjectedFault {
     /// Parse a fault for a device that supports only the `known` ones. `none` is always accepted.
     pub fn of(text: &str, known: &[&str]) -> Result<InjectedFault, NotFault> {
-        read(text).filter(|fault| *fault == InjectedFault::None || known.contains(&fault.word())).ok_or_else(|| {
-            NotFault {
-                text: text.to_owned(),
-                known: [&["none"], known].concat().into_iter().map(with_value).collect::<Vec<_>>().join(", "),
-            }
-        })
+        if let Some(fault) = parse_fault(text)
+            && (fault == InjectedFault::None || known.contains(&fault.word()))
+        {
+            return Ok(fault);
+        }
+        let mut expected = vec!["none"];
+        expected.extend(known.iter().copied().map(with_value));
+        Err(NotFault { text: text.to_owned(), known: expected.join(", ") })
+    }
+
+    /// Says which half of the exchange with this number the fault `loses` drops, if any.
+    pub(crate) fn lost_half(self, exchange: u32) -> Option<LostHalf> {
+        let InjectedFault::Loses(period) = self else { return None };
+        if !exchange.is_multiple_of(period) {
+            return None;
+        }
+        let losses = exchange / period;
+        Some(if losses % 2 == 1 { LostHalf::Request } else { LostHalf::Answer })
     }
 
     /// The fault's name, without its argument.
@@ -101,7 +119,7 @@ pub fn with_value(word: &str) -> &str {
 }
 
 /// Parse a name and an optional argument, separated by a space or a colon. Older names are accepted for scripts.
-fn read(text: &str) -> Option<InjectedFault> {
+fn parse_fault(text: &str) -> Option<InjectedFault> {
     let (word, value) = match text.trim().split_once([' ', ':']) {
         Some((word, value)) => (word, Some(value.trim())),
         None => (text.trim(), None),
@@ -112,10 +130,11 @@ fn read(text: &str) -> Option<InjectedFault> {
         ("declined", value) => ("refuse", value.or(Some(DECLINED_CODE))),
         known => known,
     };
+
     let fault = InjectedFault::iter().find(|fault| fault.word() == word)?;
     Some(match (fault, value) {
-        (InjectedFault::Slow(_), time) => InjectedFault::Slow(read_time(time?)?),
-        (InjectedFault::Deaf(_), time) => InjectedFault::Deaf(read_time(time?)?),
+        (InjectedFault::Slow(_), time) => InjectedFault::Slow(parse_time(time?)?),
+        (InjectedFault::Deaf(_), time) => InjectedFault::Deaf(parse_time(time?)?),
         // Losing every exchange would be `offline`.
         (InjectedFault::Loses(_), count) => InjectedFault::Loses(count?.parse().ok().filter(|count| *count > 1)?),
         // Code 00 means success.
@@ -128,7 +147,7 @@ fn read(text: &str) -> Option<InjectedFault> {
 }
 
 /// `5s`, `250ms`, or milliseconds without a unit.
-fn read_time(text: &str) -> Option<Duration> {
+fn parse_time(text: &str) -> Option<Duration> {
     let (digits, unit_ms) = match (text.strip_suffix("ms"), text.strip_suffix('s')) {
         (Some(digits), _) => (digits, 1),
         (None, Some(digits)) => (digits, 1_000),

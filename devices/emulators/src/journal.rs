@@ -12,16 +12,16 @@ pub(super) fn restore<E: DeserializeOwned>(path: &Path, mut apply: impl FnMut(E)
     let file = OpenOptions::new().read(true).append(true).create(true).open(path)?;
     let mut reader = BufReader::new(&file);
     let mut line = Vec::new();
-    let mut whole = 0;
+    let mut complete_bytes = 0;
     while reader.read_until(b'\n', &mut line)? > 0 {
         if line.last() != Some(&b'\n') {
             // The process was killed while writing it, so its answer was never sent.
             tracing::warn!("removing the incomplete last line of the memory file");
-            file.set_len(whole)?;
+            file.set_len(complete_bytes)?;
             break;
         }
         apply(serde_json::from_slice(&line)?);
-        whole += line.len() as u64;
+        complete_bytes += line.len() as u64;
         line.clear();
     }
     Ok(file)
@@ -30,12 +30,14 @@ pub(super) fn restore<E: DeserializeOwned>(path: &Path, mut apply: impl FnMut(E)
 /// Save events before their answer is sent. A device that cannot write logs it and goes on.
 pub(super) fn save<E: Serialize>(file: &mut File, events: &mut Vec<E>) {
     for event in events.drain(..) {
-        let written = serde_json::to_vec(&event).map_err(io::Error::from).and_then(|mut line| {
-            line.push(b'\n');
-            file.write_all(&line)
-        });
-        if let Err(error) = written {
+        if let Err(error) = append(file, &event) {
             tracing::error!(%error, "the memory file cannot be written");
         }
     }
+}
+
+fn append(file: &mut File, event: &impl Serialize) -> io::Result<()> {
+    let mut line = serde_json::to_vec(event)?;
+    line.push(b'\n');
+    file.write_all(&line)
 }

@@ -3,8 +3,8 @@
 //! A simulated scale keeps its articles as the bytes that the protocol brought, so it can only print what was really
 //! sent. Many live in one process: a scale is its memory and, for each address it listens on, one task.
 //!
-//! Files: `shelf` is what every scale has, `listen` moves the bytes, `control` is the control port for other processes.
-//! The commands of a protocol are run beside its driver.
+//! Files: `model` is what every scale has, `listen` moves the bytes, `control` is the control port for other processes.
+//! Each protocol has a file that runs its commands.
 
 use std::fmt::Debug;
 use std::net::SocketAddr;
@@ -17,17 +17,17 @@ use devices::label_scale::{self, BarcodeValue, LabelScaleProtocol, ScaleItem, Sc
 use domain::quantity::Quantity;
 use tokio::sync::watch;
 
-use crate::fault::InjectedFault;
+use crate::fault::{InjectedFault, LostHalf};
 
-pub(crate) use shelf::ScaleModel;
-pub use shelf::{EmulatedLabel, LabelScaleSettings, NotWeighed};
+pub(crate) use model::ScaleModel;
+pub use model::{EmulatedLabel, LabelScaleSettings, NotWeighed};
 
 mod cas_cl5000;
 mod control;
 mod listen;
 mod massak_vpm;
 mod mertech;
-mod shelf;
+mod model;
 mod shtrih_print;
 
 /// A protocol chosen at compile time. Other callers take one from the list of protocols.
@@ -44,7 +44,7 @@ pub enum LabelScaleKind {
 pub struct LabelScaleHandle {
     shared: Arc<Shared>,
     /// The transport of the connections that this handle serves.
-    wire: ScaleTransport,
+    transport: ScaleTransport,
 }
 
 #[derive(Debug)]
@@ -56,7 +56,7 @@ struct Shared {
 
 #[derive(Debug)]
 struct Device {
-    shelf: ScaleModel,
+    model: ScaleModel,
     scale: Box<dyn ScaleFrontEnd>,
 }
 
@@ -67,37 +67,37 @@ pub(crate) trait ScaleFrontEnd: Debug + Send {
     fn plus(&self) -> Vec<u32>;
 
     /// What this article's barcode encodes; `None` if the layout is not simulated. On most scales this is set by hand.
-    fn barcode_value(&self, _item: &ScaleItem, shelf: &ScaleModel) -> Option<BarcodeValue> {
-        Some(shelf.settings.barcode_value)
+    fn barcode_value(&self, _item: &ScaleItem, model: &ScaleModel) -> Option<BarcodeValue> {
+        Some(model.settings.barcode_value)
     }
 
     /// Take bytes of one host and append the answers.
-    fn hear(&mut self, root_client: &mut HostConnection, shelf: &mut ScaleModel, bytes: &[u8], out: &mut Vec<u8>);
+    fn receive(&mut self, host: &mut HostConnection, model: &mut ScaleModel, bytes: &[u8], out: &mut Vec<u8>);
 }
 
 /// The state of one host's connection.
 pub(crate) struct HostConnection {
-    pub(crate) wire: ScaleTransport,
+    pub(crate) transport: ScaleTransport,
     /// The sender's address, when hosts share a socket.
     pub(crate) peer: Option<SocketAddr>,
     /// On a serial line: an answer that was not acknowledged.
-    pub(crate) unread: Option<Vec<u8>>,
+    pub(crate) unacknowledged: Option<Vec<u8>>,
     /// A partly received frame.
-    begun: Vec<u8>,
+    partial_frame: Vec<u8>,
 }
 
 impl HostConnection {
-    fn new(wire: ScaleTransport, peer: Option<SocketAddr>) -> HostConnection {
-        HostConnection { wire, peer, unread: None, begun: Vec::new() }
+    fn new(transport: ScaleTransport, peer: Option<SocketAddr>) -> HostConnection {
+        HostConnection { transport, peer, unacknowledged: None, partial_frame: Vec::new() }
     }
 
     /// Decode the complete frames received so far.
-    pub(crate) fn items<I>(&mut self, mut decoder: FrameDecoder<I>, bytes: &[u8]) -> Vec<I> {
-        decoder.feed(&self.begun);
+    pub(crate) fn frames<I>(&mut self, mut decoder: FrameDecoder<I>, bytes: &[u8]) -> Vec<I> {
+        decoder.feed(&self.partial_frame);
         decoder.feed(bytes);
-        let items = std::iter::from_fn(|| decoder.next_item()).collect();
-        self.begun = decoder.rest().to_vec();
-        items
+        let decoded = std::iter::from_fn(|| decoder.next_item()).collect();
+        self.partial_frame = decoder.rest().to_vec();
+        decoded
     }
 }
 
@@ -113,39 +113,42 @@ impl LabelScaleHandle {
     }
 
     pub fn speaking(protocol: &LabelScaleProtocol, settings: LabelScaleSettings) -> LabelScaleHandle {
-        let device = Mutex::new(Device { shelf: ScaleModel::new(settings), scale: front_end(protocol) });
-        LabelScaleHandle { shared: Arc::new(Shared { device, cut: watch::Sender::new(0) }), wire: ScaleTransport::Tcp }
+        let device = Mutex::new(Device { model: ScaleModel::new(settings), scale: front_end(protocol) });
+        LabelScaleHandle {
+            shared: Arc::new(Shared { device, cut: watch::Sender::new(0) }),
+            transport: ScaleTransport::Tcp,
+        }
     }
 
     pub fn set_fault(&self, fault: InjectedFault) {
-        self.device().shelf.fault = fault;
+        self.device().model.fault = fault;
     }
 
     pub fn fault(&self) -> InjectedFault {
-        self.device().shelf.fault
+        self.device().model.fault
     }
 
     /// Whether somebody is in the menu of the scale.
     pub fn set_busy(&self, is_busy: bool) {
-        self.device().shelf.is_busy = is_busy;
+        self.device().model.is_busy = is_busy;
     }
 
     /// Select an article at the keypad, or clear the selection.
     pub fn select(&self, plu: Option<u32>) {
-        self.device().shelf.selected = plu;
+        self.device().model.selected = plu;
     }
 
     /// Put this much on the platform, in kilograms, in place of what was there.
     pub fn put(&self, weight: Quantity) {
-        self.device().shelf.grams = i16::try_from(weight.thousandths()).unwrap_or(i16::MAX);
+        self.device().model.grams = i16::try_from(weight.thousandths()).unwrap_or(i16::MAX);
     }
 
     /// Select an article, weigh or count it, and take the label.
     pub fn weigh(&self, plu: u32, quantity: Quantity) -> Result<EmulatedLabel, NotWeighed> {
         let mut device = self.device();
         let item = device.scale.item(plu).ok_or(NotWeighed::NoPlu { plu })?;
-        let value = device.scale.barcode_value(&item, &device.shelf).ok_or(NotWeighed::Layout)?;
-        device.shelf.print(item, quantity, value)
+        let value = device.scale.barcode_value(&item, &device.model).ok_or(NotWeighed::Layout)?;
+        device.model.print(item, quantity, value)
     }
 
     /// Every article in memory, in the order of their PLU, as the scale would print it.
@@ -162,25 +165,25 @@ impl LabelScaleHandle {
     /// The last printed label as SVG.
     pub fn last_label(&self) -> Option<String> {
         let device = self.device();
-        device.shelf.labels.back().map(|label| label.svg(&device.shelf.settings.shop))
+        device.model.labels.back().map(|label| label.svg(&device.model.settings.shop))
     }
 
     /// The last ten thousand printed labels.
     pub fn labels(&self) -> Vec<EmulatedLabel> {
-        self.device().shelf.labels.iter().cloned().collect()
+        self.device().model.labels.iter().cloned().collect()
     }
 
     pub fn totals(&self) -> Vec<ScaleTotal> {
-        self.device().shelf.totals.values().copied().collect()
+        self.device().model.totals.values().copied().collect()
     }
 
     /// Pairs of key and PLU.
     pub fn hot_keys(&self) -> Vec<(u16, u32)> {
-        self.device().shelf.hot_keys.iter().map(|(key, plu)| (*key, *plu)).collect()
+        self.device().model.hot_keys.iter().map(|(key, plu)| (*key, *plu)).collect()
     }
 
     pub fn clock(&self) -> NaiveDateTime {
-        self.device().shelf.clock()
+        self.device().model.clock()
     }
 
     /// Cut every link, as a pulled cable does.
@@ -191,31 +194,29 @@ impl LabelScaleHandle {
     fn device(&self) -> MutexGuard<'_, Device> {
         // Ignore poisoning: a panic in a command fails its own test, and the device should keep running.
         let mut device = self.shared.device.lock().unwrap_or_else(PoisonError::into_inner);
-        (device.shelf.now, device.shelf.instant) = (Local::now().naive_local(), Instant::now());
+        device.model.now = Local::now().naive_local();
+        device.model.instant = Instant::now();
         device
     }
 
     /// Process input and append the reply to `out`. Returns how long to delay the reply.
-    fn feed(&self, root_client: &mut HostConnection, bytes: &[u8], out: &mut Vec<u8>) -> Duration {
+    fn feed(&self, host: &mut HostConnection, bytes: &[u8], out: &mut Vec<u8>) -> Duration {
         let mut device = self.device();
-        let Device { shelf, scale } = &mut *device;
-        shelf.heard = shelf.heard.wrapping_add(1);
-        let loses = match shelf.fault {
-            InjectedFault::Loses(count) if shelf.heard.is_multiple_of(count) => Some(shelf.heard / count),
-            _ => None,
-        };
-        let is_lost = loses.is_some_and(|times| times % 2 == 1);
-        if shelf.fault == InjectedFault::Offline || is_lost {
+        let Device { model, scale } = &mut *device;
+        model.request_count = model.request_count.wrapping_add(1);
+        let lost = model.fault.lost_half(model.request_count);
+        if model.fault == InjectedFault::Offline || lost == Some(LostHalf::Request) {
             return Duration::ZERO;
         }
-        shelf.committed = false;
-        scale.hear(root_client, shelf, bytes, out);
-        match shelf.fault {
-            InjectedFault::NoAnswerAfterCommit if shelf.committed => {
-                shelf.fault = InjectedFault::None;
+
+        model.committed = false;
+        scale.receive(host, model, bytes, out);
+        match model.fault {
+            InjectedFault::NoAnswerAfterCommit if model.committed => {
+                model.fault = InjectedFault::None;
                 out.clear();
             }
-            InjectedFault::Loses(_) if loses.is_some() => out.clear(),
+            InjectedFault::Loses(_) if lost == Some(LostHalf::Answer) => out.clear(),
             InjectedFault::Garbage => out.iter_mut().for_each(|byte| *byte = !*byte),
             InjectedFault::Slow(delay) => return delay,
             _ => {}

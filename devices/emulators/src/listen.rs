@@ -89,6 +89,7 @@ pub fn listen_pty(device: &impl Emulated, link: Option<&Path>) -> io::Result<Dev
     let pty = nix::pty::openpty(None, None)?;
     port::raw(&pty.master)?;
     port::raw(&pty.slave)?;
+
     let path = nix::unistd::ttyname(&pty.slave)?;
     if let Some(link) = link {
         if link.is_symlink() {
@@ -96,6 +97,7 @@ pub fn listen_pty(device: &impl Emulated, link: Option<&Path>) -> io::Result<Dev
         }
         std::os::unix::fs::symlink(&path, link)?;
     }
+
     let flags = OFlag::from_bits_retain(fcntl(pty.master.as_fd(), FcntlArg::F_GETFL)?);
     fcntl(pty.master.as_fd(), FcntlArg::F_SETFL(flags | OFlag::O_NONBLOCK))?;
     let task = tokio::spawn(serve_pty(device.over(ScaleTransport::Serial), pty.master, pty.slave)).abort_handle();

@@ -12,7 +12,7 @@ use domain::vat::VatRate;
 
 use super::fault::InjectedFault;
 use memory::{
-    DOCUMENTS_MAX, PAYMENT_TYPES, RegisterEvent, RegisterMemory, RegisterOperation, StoredDocument, StoredKind,
+    CASH, DOCUMENTS_MAX, PAYMENT_TYPES, RegisterEvent, RegisterMemory, RegisterOperation, StoredDocument, StoredKind,
     StoredLine,
 };
 
@@ -108,9 +108,9 @@ impl CashRegister {
             return Err(RegisterError::WrongShiftState);
         }
         let shift = self.memory.shift.wrapping_add(1);
-        let made = self.store(shift, |document| document.kind = StoredKind::OpenShift)?;
+        let outcome = self.store(shift, |document| document.kind = StoredKind::OpenShift)?;
         self.print(format!("ОТКРЫТИЕ СМЕНЫ {shift}"));
-        Ok(made)
+        Ok(outcome)
     }
 
     pub(crate) fn close_shift(&mut self) -> Result<StoreOutcome, RegisterError> {
@@ -118,31 +118,34 @@ impl CashRegister {
             return Err(RegisterError::WrongShiftState);
         }
         let report = self.report_lines();
-        let made = self.store(self.memory.shift, |document| document.kind = StoredKind::CloseShift)?;
+        let outcome = self.store(self.memory.shift, |document| document.kind = StoredKind::CloseShift)?;
         self.print(format!("ЗАКРЫТИЕ СМЕНЫ {}", self.memory.shift));
-        report.into_iter().for_each(|line| self.print(line));
-        Ok(made)
+        for line in report {
+            self.print(line);
+        }
+        Ok(outcome)
     }
 
     /// Validate a receipt as [`CashRegister::register`] would, and return the change due.
     pub(crate) fn check(&self, receipt: &NewReceipt) -> Result<Money, RegisterError> {
-        self.working_shift()?;
+        self.check_shift()?;
         let NewReceipt { operation, lines, payments, total } = receipt;
         if lines.is_empty() || total.is_zero() {
             return Err(RegisterError::NothingSold);
         }
+
         let paid: Money = payments.iter().copied().sum();
         if paid < *total {
             return Err(RegisterError::PaidTooLittle);
         }
-        if paid - payments[0] > *total {
+        if paid - payments[CASH] > *total {
             return Err(RegisterError::NonCashTooMuch);
         }
         let change = paid - *total;
-        if !operation.brings_cash() && payments[0] - change > self.memory.cash {
+        if !operation.brings_cash() && payments[CASH] - change > self.memory.cash {
             return Err(RegisterError::NotEnoughCash);
         }
-        self.storage_has_room()?;
+        self.check_storage_room()?;
         Ok(change)
     }
 
@@ -150,34 +153,45 @@ impl CashRegister {
     pub(crate) fn register(&mut self, receipt: NewReceipt) -> Result<StoreOutcome, RegisterError> {
         let change = self.check(&receipt)?;
         let NewReceipt { operation, lines, mut payments, total } = receipt;
-        payments[0] -= change;
+        payments[CASH] -= change;
         self.print_receipt(operation, &lines, total, change);
-        let made = self.store(self.memory.shift, |document| {
+        let outcome = self.store(self.memory.shift, |document| {
             document.kind = StoredKind::Receipt(operation);
             document.lines = lines;
             document.payments = payments;
             document.change = change;
             document.total = total;
         })?;
-        self.print(format!("ФД {} ФП {}", made.number, made.sign));
-        Ok(made)
+        self.print(format!("ФД {} ФП {}", outcome.number, outcome.sign));
+        Ok(outcome)
     }
 
-    pub(crate) fn move_cash(&mut self, into: bool, amount: Money) -> Result<(), RegisterError> {
+    pub(crate) fn cash_in(&mut self, amount: Money) -> Result<(), RegisterError> {
         if self.is_shift_expired() {
             return Err(RegisterError::ShiftExpired);
         }
-        if !into && amount > self.memory.cash {
+        self.record(RegisterEvent::CashIn(amount));
+        self.print(format!("ВНЕСЕНИЕ {amount}"));
+        Ok(())
+    }
+
+    pub(crate) fn cash_out(&mut self, amount: Money) -> Result<(), RegisterError> {
+        if self.is_shift_expired() {
+            return Err(RegisterError::ShiftExpired);
+        }
+        if amount > self.memory.cash {
             return Err(RegisterError::NotEnoughCash);
         }
-        self.record(if into { RegisterEvent::CashIn(amount) } else { RegisterEvent::CashOut(amount) });
-        self.print(format!("{} {amount}", if into { "ВНЕСЕНИЕ" } else { "ВЫПЛАТА" }));
+        self.record(RegisterEvent::CashOut(amount));
+        self.print(format!("ВЫПЛАТА {amount}"));
         Ok(())
     }
 
     pub(crate) fn report_x(&mut self) {
         self.print("ОТЧЕТ БЕЗ ГАШЕНИЯ".into());
-        self.report_lines().into_iter().for_each(|line| self.print(line));
+        for line in self.report_lines() {
+            self.print(line);
+        }
     }
 
     pub(crate) fn print(&mut self, line: String) {
@@ -188,7 +202,7 @@ impl CashRegister {
     }
 
     /// Check that the shift is open and has not expired.
-    pub(crate) fn working_shift(&self) -> Result<(), RegisterError> {
+    pub(crate) fn check_shift(&self) -> Result<(), RegisterError> {
         if !self.memory.is_shift_open() {
             return Err(RegisterError::ShiftClosed);
         }
@@ -219,7 +233,7 @@ impl CashRegister {
 
     /// Store a document under the next number.
     fn store(&mut self, shift: u16, fill: impl FnOnce(&mut StoredDocument)) -> Result<StoreOutcome, RegisterError> {
-        self.storage_has_room()?;
+        self.check_storage_room()?;
         let mut document = StoredDocument {
             number: self.memory.last_number() + 1,
             kind: StoredKind::OpenShift,
@@ -234,10 +248,11 @@ impl CashRegister {
         };
         fill(&mut document);
         document.sign = self.sign(&document);
-        let made = StoreOutcome { number: document.number, sign: document.sign, change: document.change };
+
+        let outcome = StoreOutcome { number: document.number, sign: document.sign, change: document.change };
         self.record(RegisterEvent::Stored(Box::new(document)));
         self.stored = true;
-        Ok(made)
+        Ok(outcome)
     }
 
     /// A sign that depends on the storage, the document and the sign before it: FNV-1a over them.
@@ -255,7 +270,7 @@ impl CashRegister {
             .fold(0x811C_9DC5, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193))
     }
 
-    fn storage_has_room(&self) -> Result<(), RegisterError> {
+    fn check_storage_room(&self) -> Result<(), RegisterError> {
         if self.memory.documents.len() < DOCUMENTS_MAX { Ok(()) } else { Err(RegisterError::StorageFull) }
     }
 

@@ -19,7 +19,17 @@ use super::listen::{self, Emulated};
 /// The largest weight that the digits can show.
 const CAPACITY: Quantity = Quantity::from_thousandths(99_999);
 /// Longer than any request.
-const HEARD_BYTES_MAX: usize = 64;
+const INPUT_BYTES_MAX: usize = 64;
+
+const SOH: u8 = 0x01;
+const STX: u8 = 0x02;
+const ETX: u8 = 0x03;
+const EOT: u8 = 0x04;
+const ENQ: u8 = 0x05;
+const ACK: u8 = 0x06;
+const CR: u8 = 0x0D;
+const DC1: u8 = 0x11;
+const NAK: u8 = 0x15;
 
 /// The faults that it can simulate.
 pub const FAULTS: &[&str] = &["offline", "garbage", "overload", "slow"];
@@ -35,7 +45,7 @@ struct PlatformLoad {
     gross: Quantity,
     /// Set with the scale's tare key, and deducted from every weight until it is zero again.
     tare: Quantity,
-    /// Of both weights above.
+    /// Both weights above are in this unit.
     unit: Unit,
     is_stable: bool,
     fault: InjectedFault,
@@ -97,17 +107,17 @@ impl Platform {
 }
 
 impl PlatformLoad {
-    fn is_over(&self) -> bool {
+    fn is_overloaded(&self) -> bool {
         self.fault == InjectedFault::Overload || self.gross > CAPACITY || -self.gross > CAPACITY
     }
 
     /// The checksum to send, which is wrong if the fault says so.
-    fn spoils(&self, sum: u8) -> u8 {
+    fn checksum_to_send(&self, sum: u8) -> u8 {
         if self.fault == InjectedFault::Garbage { sum ^ 0x40 } else { sum }
     }
 
     /// The net weight in thousandths of the scale's unit.
-    fn shown(&self) -> i64 {
+    fn net_thousandths(&self) -> i64 {
         (self.gross - self.tare).thousandths()
     }
 
@@ -128,29 +138,29 @@ type ScaleResponder = fn(&PlatformLoad, &mut bool, &[u8], &mut Vec<u8>) -> usize
 
 struct Device {
     platform: Platform,
-    speech: ScaleResponder,
-    is_greeted: bool,
-    heard: Vec<u8>,
+    responder: ScaleResponder,
+    has_seen_enquiry: bool,
+    input: Vec<u8>,
 }
 
 /// A scale with a platform that speaks one protocol. Clones are the same one.
 #[derive(Clone)]
 pub struct ScaleEmulator {
     platform: Platform,
-    speech: ScaleResponder,
+    responder: ScaleResponder,
 }
 
 impl ScaleEmulator {
     /// Creates a scale that reports the load on this platform.
     pub fn speaking(protocol: &ScaleProtocol, platform: &Platform) -> ScaleEmulator {
-        let speech: ScaleResponder = match protocol.name {
+        let responder: ScaleResponder = match protocol.name {
             "cas" => cas,
             "mettler-8217" => mettler_8217,
             "massa-100" => massa_100,
             "pos2" => pos2,
             name => unreachable!("the scale protocol {name} has no emulator"),
         };
-        ScaleEmulator { platform: platform.clone(), speech }
+        ScaleEmulator { platform: platform.clone(), responder }
     }
 
     /// Opens a new link in memory each time. Must be used inside a runtime, which then serves the link.
@@ -161,8 +171,12 @@ impl ScaleEmulator {
 
 impl Emulated for ScaleEmulator {
     async fn serve(&self, port: impl BytePort + 'static) {
-        let device =
-            Device { platform: self.platform.clone(), speech: self.speech, is_greeted: false, heard: Vec::new() };
+        let device = Device {
+            platform: self.platform.clone(),
+            responder: self.responder,
+            has_seen_enquiry: false,
+            input: Vec::new(),
+        };
         AtOnce { machine: Arc::new(Mutex::new(device)) }.serve(port).await;
     }
 }
@@ -191,21 +205,21 @@ impl Controllable for ScaleEmulator {
 impl DeviceMachine for Device {
     fn feed(&mut self, bytes: &[u8], out: &mut Vec<u8>) {
         let load = *self.platform.load();
-        self.heard.extend_from_slice(bytes);
-        while !self.heard.is_empty() {
-            let used = (self.speech)(&load, &mut self.is_greeted, &self.heard, out);
-            if used == 0 {
+        self.input.extend_from_slice(bytes);
+        while !self.input.is_empty() {
+            let consumed = (self.responder)(&load, &mut self.has_seen_enquiry, &self.input, out);
+            if consumed == 0 {
                 break;
             }
-            self.heard.drain(..used);
+            self.input.drain(..consumed);
         }
-        let spare = self.heard.len().saturating_sub(HEARD_BYTES_MAX);
-        self.heard.drain(..spare);
+        let excess = self.input.len().saturating_sub(INPUT_BYTES_MAX);
+        self.input.drain(..excess);
     }
 
     fn begin_link(&mut self) {
-        self.is_greeted = false;
-        self.heard.clear();
+        self.has_seen_enquiry = false;
+        self.input.clear();
     }
 
     fn fault(&self) -> InjectedFault {
@@ -214,45 +228,49 @@ impl DeviceMachine for Device {
 }
 
 /// ENQ is acknowledged at once, and answered when DC1 has followed.
-fn cas(load: &PlatformLoad, _: &mut bool, heard: &[u8], out: &mut Vec<u8>) -> usize {
-    match heard[0] {
-        0x05 => out.push(0x06),
-        0x11 => {
-            let content = if load.is_over() {
+fn cas(load: &PlatformLoad, _: &mut bool, input: &[u8], out: &mut Vec<u8>) -> usize {
+    match input[0] {
+        ENQ => out.push(ACK),
+        DC1 => {
+            let content = if load.is_overloaded() {
                 "UFFFFFFFkg".to_owned()
             } else {
-                let shown = load.shown().unsigned_abs();
+                let magnitude = load.net_thousandths().unsigned_abs();
                 let state = if load.is_stable { 'S' } else { 'U' };
-                let sign = if load.shown() < 0 { '-' } else { ' ' };
-                format!("{state}{sign}{:02}.{:03}{}", shown / 1000, shown % 1000, load.unit)
+                let sign = if load.net_thousandths() < 0 { '-' } else { ' ' };
+                format!("{state}{sign}{:02}.{:03}{}", magnitude / 1000, magnitude % 1000, load.unit)
             };
             let sum = content.bytes().fold(0, |sum, byte| sum ^ byte);
-            out.extend_from_slice(&[0x01, 0x02]);
+            out.extend_from_slice(&[SOH, STX]);
             out.extend_from_slice(content.as_bytes());
-            out.extend_from_slice(&[load.spoils(sum), 0x03, 0x04]);
+            out.extend_from_slice(&[load.checksum_to_send(sum), ETX, EOT]);
         }
         _ => {}
     }
     1
 }
 
-fn mettler_8217(load: &PlatformLoad, _: &mut bool, heard: &[u8], out: &mut Vec<u8>) -> usize {
-    if heard[0] & 0x7F != b'W' {
+fn mettler_8217(load: &PlatformLoad, _: &mut bool, input: &[u8], out: &mut Vec<u8>) -> usize {
+    if input[0] & 0x7F != b'W' {
         return 1;
     }
-    let status = match () {
-        () if load.is_over() => Some(0x42),
-        () if load.shown() < 0 => Some(0x44),
-        () if !load.is_stable => Some(0x41),
-        () => None,
+    let status = if load.is_overloaded() {
+        Some(0x42)
+    } else if load.net_thousandths() < 0 {
+        Some(0x44)
+    } else if !load.is_stable {
+        Some(0x41)
+    } else {
+        None
     };
-    out.push(0x02);
+
+    out.push(STX);
     match status {
         Some(status) => out.extend_from_slice(&[b'?', status]),
         None => {
             let net = if load.is_net() { "N" } else { "" };
-            let whole = load.shown() / 1000;
-            let thousandths = load.shown() % 1000;
+            let whole = load.net_thousandths() / 1000;
+            let thousandths = load.net_thousandths() % 1000;
             let weight = match load.unit {
                 Unit::Pound => format!("{whole:02}.{:02}{net}", thousandths / 10),
                 _ => format!("{whole:02}.{thousandths:03}{net}"),
@@ -263,20 +281,21 @@ fn mettler_8217(load: &PlatformLoad, _: &mut bool, heard: &[u8], out: &mut Vec<u
     if load.fault == InjectedFault::Garbage {
         out.truncate(out.len() - 2);
     }
-    out.push(0x0D);
+    out.push(CR);
     1
 }
 
-fn massa_100(load: &PlatformLoad, _: &mut bool, heard: &[u8], out: &mut Vec<u8>) -> usize {
-    const ASKED: [u8; 8] = [0xF8, 0x55, 0xCE, 0x01, 0x00, 0x23, 0x23, 0x00];
-    let begun = heard.len().min(ASKED.len());
-    if heard[..begun] != ASKED[..begun] {
+fn massa_100(load: &PlatformLoad, _: &mut bool, input: &[u8], out: &mut Vec<u8>) -> usize {
+    const WEIGHT_REQUEST: [u8; 8] = [0xF8, 0x55, 0xCE, 0x01, 0x00, 0x23, 0x23, 0x00];
+    let received = input.len().min(WEIGHT_REQUEST.len());
+    if input[..received] != WEIGHT_REQUEST[..received] {
         return 1;
     }
-    if begun < ASKED.len() {
+    if received < WEIGHT_REQUEST.len() {
         return 0;
     }
-    let body = if load.is_over() {
+
+    let body = if load.is_overloaded() {
         vec![0x28, 0x08]
     } else {
         let zero = u8::from(load.grams() == 0);
@@ -289,54 +308,54 @@ fn massa_100(load: &PlatformLoad, _: &mut bool, heard: &[u8], out: &mut Vec<u8>)
     };
     codec::encode(&body, out);
     let sum_at = out.len() - 2;
-    out[sum_at] = load.spoils(out[sum_at]);
-    ASKED.len()
+    out[sum_at] = load.checksum_to_send(out[sum_at]);
+    WEIGHT_REQUEST.len()
 }
 
 /// Requests are ignored until the first ENQ.
-fn pos2(load: &PlatformLoad, is_greeted: &mut bool, heard: &[u8], out: &mut Vec<u8>) -> usize {
-    match heard {
-        [0x05, ..] => {
-            *is_greeted = true;
-            out.push(0x15);
+fn pos2(load: &PlatformLoad, has_seen_enquiry: &mut bool, input: &[u8], out: &mut Vec<u8>) -> usize {
+    match input {
+        [ENQ, ..] => {
+            *has_seen_enquiry = true;
+            out.push(NAK);
         }
-        [0x02] => return 0,
-        [0x02, size, ..] => {
-            let all = usize::from(*size) + 3;
-            if heard.len() < all {
+        [STX] => return 0,
+        [STX, size, ..] => {
+            let frame_length = usize::from(*size) + 3;
+            if input.len() < frame_length {
                 return 0;
             }
-            if heard[1..all].iter().fold(0, |sum, byte| sum ^ byte) != 0 {
-                out.push(0x15);
-                return all;
+            if input[1..frame_length].iter().fold(0, |sum, byte| sum ^ byte) != 0 {
+                out.push(NAK);
+                return frame_length;
             }
-            if !*is_greeted {
-                return all;
+            if !*has_seen_enquiry {
+                return frame_length;
             }
-            out.push(0x06);
-            let body = answer_of_pos2(load, &heard[2..all - 1]);
+            out.push(ACK);
+            let body = pos2_answer(load, &input[2..frame_length - 1]);
             let sum = body.iter().fold(body.len() as u8, |sum, byte| sum ^ byte);
-            out.extend_from_slice(&[0x02, body.len() as u8]);
+            out.extend_from_slice(&[STX, body.len() as u8]);
             out.extend_from_slice(&body);
-            out.push(load.spoils(sum));
-            return all;
+            out.push(load.checksum_to_send(sum));
+            return frame_length;
         }
         _ => {}
     }
     1
 }
 
-fn answer_of_pos2(load: &PlatformLoad, asked: &[u8]) -> Vec<u8> {
-    match asked {
+fn pos2_answer(load: &PlatformLoad, request: &[u8]) -> Vec<u8> {
+    match request {
         [0x3A, b'0', b'0', b'3', b'0'] => {
-            let stable = load.is_stable && !load.is_over();
+            let stable = load.is_stable && !load.is_overloaded();
             let fixed = stable && load.grams() > 0;
             let state = u16::from(fixed)
                 | 1 << 2
                 | u16::from(load.is_net()) << 3
                 | u16::from(stable) << 4
-                | u16::from(load.is_over()) << 6;
-            let grams = if load.is_over() { 0 } else { load.grams() };
+                | u16::from(load.is_overloaded()) << 6;
+            let grams = if load.is_overloaded() { 0 } else { load.grams() };
             [&[0x3A, 0][..], &state.to_le_bytes(), &grams.to_le_bytes(), &[0, 0, 0]].concat()
         }
         [0x3A, ..] => vec![0x3A, 122],

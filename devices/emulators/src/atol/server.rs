@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use tokio::time::Instant;
 
 use super::tasks;
-use crate::fault::InjectedFault;
+use crate::fault::{InjectedFault, LostHalf};
 use crate::register::CashRegister;
 use crate::register::handle::RegisterFrontEnd;
 
@@ -33,7 +33,7 @@ pub struct AtolServer {
     /// Their ids, the oldest first.
     order: VecDeque<String>,
     /// Counts requests for the fault `loses`.
-    count: u32,
+    request_count: u32,
 }
 
 /// An accepted request.
@@ -58,13 +58,26 @@ enum Tasks {
     One(Value),
 }
 
+struct Reply {
+    status: &'static str,
+    body: Value,
+    /// The request has changed the device.
+    is_changed: bool,
+}
+
+impl Reply {
+    fn new(status: &'static str, body: Value) -> Reply {
+        Reply { status, body, is_changed: false }
+    }
+}
+
 impl RegisterFrontEnd for AtolServer {
     const WORDS: &'static str = "fault WORD, documents, printed, hold, release, cut or advance MINUTES";
     const FAULTS: &'static [&'static str] =
         &["paper_out", "offline", "no_answer_after_commit", "loses", "refuse", "garbage", "slow"];
 
     fn new(register: CashRegister) -> AtolServer {
-        AtolServer { register, requests: HashMap::new(), order: VecDeque::new(), count: 0 }
+        AtolServer { register, requests: HashMap::new(), order: VecDeque::new(), request_count: 0 }
     }
 
     fn register(&mut self) -> &mut CashRegister {
@@ -75,33 +88,22 @@ impl RegisterFrontEnd for AtolServer {
 impl AtolServer {
     /// The answer to a request; `None` if either is lost. While answers are held back, tasks are reported as blocked.
     pub(super) fn receive(&mut self, request: &DeviceRequest<'_>, is_held: bool, now: Instant) -> Option<Vec<u8>> {
-        self.count = self.count.wrapping_add(1);
-        let lost = match self.register.fault {
-            InjectedFault::Loses(count) if self.count.is_multiple_of(count) => Some(self.count / count),
-            _ => None,
-        };
-        if lost.is_some_and(|times| times % 2 == 1) {
+        self.request_count = self.request_count.wrapping_add(1);
+        let lost = self.register.fault.lost_half(self.request_count);
+        if lost == Some(LostHalf::Request) {
             return None;
         }
+
         self.register.stored = false;
-        let (status, body, is_changed) = match (request.method, request.path.strip_prefix(REQUESTS)) {
-            _ if !self.lets_in(request.authorization) => {
-                ("401 Unauthorized", error(504, "Авторизация не пройдена"), false)
-            }
-            _ if request.body.len() > BODY_BYTES_MAX => {
-                ("413 Payload Too Large", error(0, "Слишком длинное задание"), false)
-            }
-            ("POST", Some("")) => self.take(request.body, now),
-            ("GET", Some(id)) => self.tell(id.trim_start_matches('/'), is_held, now),
-            _ => ("404 Not Found", json!({}), false),
-        };
+        let Reply { status, body, is_changed } = self.route(request, is_held, now);
         if is_changed && self.register.fault == InjectedFault::NoAnswerAfterCommit {
             self.register.fault = InjectedFault::None;
             return None;
         }
-        if lost.is_some() {
+        if lost == Some(LostHalf::Answer) {
             return None;
         }
+
         let mut bytes = Vec::new();
         http::put_response(status, "application/json; charset=utf-8", "", body.to_string().as_bytes(), &mut bytes);
         if self.register.fault == InjectedFault::Garbage {
@@ -110,34 +112,50 @@ impl AtolServer {
         Some(bytes)
     }
 
-    fn lets_in(&self, authorization: &[u8]) -> bool {
-        let Some(Login { user, password }) = &self.register.settings.login else { return true };
-        let told = authorization.strip_prefix(b"Basic ").and_then(|told| BASE64.decode(told).ok());
-        told.is_some_and(|told| told == format!("{user}:{password}").as_bytes())
+    fn route(&mut self, request: &DeviceRequest<'_>, is_held: bool, now: Instant) -> Reply {
+        if !self.is_authorized(request.authorization) {
+            return Reply::new("401 Unauthorized", error(504, "Авторизация не пройдена"));
+        }
+        if request.body.len() > BODY_BYTES_MAX {
+            return Reply::new("413 Payload Too Large", error(0, "Слишком длинное задание"));
+        }
+        match (request.method, request.path.strip_prefix(REQUESTS)) {
+            ("POST", Some("")) => self.post_tasks(request.body, now),
+            ("GET", Some(id)) => self.get_results(id.trim_start_matches('/'), is_held, now),
+            _ => Reply::new("404 Not Found", json!({})),
+        }
     }
 
-    fn take(&mut self, body: &[u8], now: Instant) -> (&'static str, Value, bool) {
+    fn is_authorized(&self, authorization: &[u8]) -> bool {
+        let Some(Login { user, password }) = &self.register.settings.login else { return true };
+        let Some(encoded) = authorization.strip_prefix(b"Basic ") else { return false };
+        BASE64.decode(encoded).is_ok_and(|login| login == format!("{user}:{password}").as_bytes())
+    }
+
+    fn post_tasks(&mut self, body: &[u8], now: Instant) -> Reply {
         let Ok(RequestBody { uuid, request }) = serde_json::from_slice(body) else {
-            return ("400 Bad Request", error(0, "this is not a request"), false);
+            return Reply::new("400 Bad Request", error(0, "this is not a request"));
         };
         let tasks = match request {
             Tasks::Many(tasks) => tasks,
             Tasks::One(task) => vec![task],
         };
         if uuid.is_empty() || uuid.len() > ID_BYTES_MAX || tasks.is_empty() || tasks.len() > TASKS_MAX {
-            return ("400 Bad Request", error(0, "an id and a few tasks are expected"), false);
+            return Reply::new("400 Bad Request", error(0, "an id and a few tasks are expected"));
         }
         if self.requests.contains_key(&uuid) {
-            return ("409 Conflict", error(0, "this id is known"), false);
+            return Reply::new("409 Conflict", error(0, "this id is known"));
         }
+
         let delay = if let InjectedFault::Slow(delay) = self.register.fault { delay } else { Duration::ZERO };
         let mut is_changed = false;
         let mut results = Vec::with_capacity(tasks.len());
         for task in &tasks {
-            let (result, has_changed) = tasks::perform(&mut self.register, task);
-            is_changed |= has_changed;
-            results.push(result);
+            let outcome = tasks::perform(&mut self.register, task);
+            is_changed |= outcome.is_changed;
+            results.push(outcome.result);
         }
+
         if self.order.len() == REQUESTS_MAX
             && let Some(oldest) = self.order.pop_front()
         {
@@ -145,23 +163,23 @@ impl AtolServer {
         }
         self.order.push_back(uuid.clone());
         self.requests.insert(uuid, AcceptedTasks { results, at: now, delay });
-        ("201 Created", json!({}), is_changed)
+        Reply { status: "201 Created", body: json!({}), is_changed }
     }
 
-    fn tell(&self, id: &str, is_held: bool, now: Instant) -> (&'static str, Value, bool) {
-        let Some(heard) = self.requests.get(id) else { return ("404 Not Found", json!({}), false) };
-        let passed = now.saturating_duration_since(heard.at);
-        let status = match passed {
+    fn get_results(&self, id: &str, is_held: bool, now: Instant) -> Reply {
+        let Some(accepted) = self.requests.get(id) else { return Reply::new("404 Not Found", json!({})) };
+        let elapsed = now.saturating_duration_since(accepted.at);
+        let status = match elapsed {
             _ if is_held => Some("blocked"),
-            passed if passed < heard.delay / 2 => Some("wait"),
-            passed if passed < heard.delay => Some("inProgress"),
+            elapsed if elapsed < accepted.delay / 2 => Some("wait"),
+            elapsed if elapsed < accepted.delay => Some("inProgress"),
             _ => None,
         };
         let results = match status {
-            Some(status) => heard.results.iter().map(|_| json!({ "status": status })).collect(),
-            None => heard.results.clone(),
+            Some(status) => accepted.results.iter().map(|_| json!({ "status": status })).collect(),
+            None => accepted.results.clone(),
         };
-        ("200 OK", json!({ "results": results }), false)
+        Reply::new("200 OK", json!({ "results": results }))
     }
 }
 

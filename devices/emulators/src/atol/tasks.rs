@@ -25,8 +25,8 @@ const REGISTRATION: &str = "0000000001002292";
 type AtolErrorCode = u16;
 
 impl From<RegisterError> for AtolErrorCode {
-    fn from(denied: RegisterError) -> AtolErrorCode {
-        match denied {
+    fn from(error: RegisterError) -> AtolErrorCode {
+        match error {
             // The caller handles the other wrong state, a shift that is already open.
             RegisterError::WrongShiftState | RegisterError::ShiftClosed => errors::SHIFT_CLOSED,
             RegisterError::ShiftExpired => errors::SHIFT_EXPIRED,
@@ -39,50 +39,57 @@ impl From<RegisterError> for AtolErrorCode {
     }
 }
 
-/// Run one task: its result, and whether it changed the device.
-pub(super) fn perform(register: &mut CashRegister, task: &Value) -> (Value, bool) {
-    let word = task["type"].as_str().unwrap_or_default();
-    match suffer(register, word).and_then(|()| run(register, word, task)) {
-        Ok(result) => {
-            let done = json!({
-                "status": "ready", "error": { "code": 0, "description": "Ошибок нет" }, "result": result,
+/// The server keeps the result of a task until the host asks for it.
+pub(super) struct PerformedTask {
+    pub(super) result: Value,
+    /// The task has changed the device.
+    pub(super) is_changed: bool,
+}
+
+pub(super) fn perform(register: &mut CashRegister, task: &Value) -> PerformedTask {
+    let task_type = task["type"].as_str().unwrap_or_default();
+    match check_faults(register, task_type).and_then(|()| run(register, task_type, task)) {
+        Ok(output) => {
+            let result = json!({
+                "status": "ready", "error": { "code": 0, "description": "Ошибок нет" }, "result": output,
             });
-            (done, is_change(word))
+            PerformedTask { result, is_changed: is_change(task_type) }
         }
         Err(code) => {
             register.cashier.clear();
-            (json!({ "status": "error", "error": { "code": code, "description": description(code) } }), false)
+            let result = json!({ "status": "error", "error": { "code": code, "description": description(code) } });
+            PerformedTask { result, is_changed: false }
         }
     }
 }
 
-/// The faults that appear as a refusal.
-fn suffer(register: &CashRegister, word: &str) -> Result<(), AtolErrorCode> {
+/// Refuses the task if an injected fault demands it.
+fn check_faults(register: &CashRegister, task_type: &str) -> Result<(), AtolErrorCode> {
     match register.fault {
-        InjectedFault::PaperOut if is_change(word) && word != "openCashDrawer" => Err(errors::NO_PAPER),
-        InjectedFault::Refuse(code) if is_change(word) => Err(code.into()),
+        InjectedFault::PaperOut if is_change(task_type) && task_type != "openCashDrawer" => Err(errors::NO_PAPER),
+        InjectedFault::Refuse(code) if is_change(task_type) => Err(code.into()),
         _ => Ok(()),
     }
 }
 
 /// Read-only tasks have names that start with `get`.
-fn is_change(word: &str) -> bool {
-    !word.starts_with("get")
+fn is_change(task_type: &str) -> bool {
+    !task_type.starts_with("get")
 }
 
-fn run(register: &mut CashRegister, word: &str, task: &Value) -> Result<Value, AtolErrorCode> {
+fn run(register: &mut CashRegister, task_type: &str, task: &Value) -> Result<Value, AtolErrorCode> {
     if let Some(name) = task["operator"]["name"].as_str() {
         register.cashier = name.to_owned();
     }
-    Ok(match word {
+    Ok(match task_type {
         "openShift" => match register.open_shift() {
             Err(RegisterError::WrongShiftState) => return Err(errors::SHIFT_OPEN),
-            made => fiscal(register, made?),
+            outcome => fiscal_params(register, outcome?),
         },
         "closeShift" => {
-            let receipts = receipts(register);
-            let made = register.close_shift()?;
-            let mut result = fiscal(register, made);
+            let receipts = receipt_count(register);
+            let outcome = register.close_shift()?;
+            let mut result = fiscal_params(register, outcome);
             result["fiscalParams"]["receiptsCount"] = json!(receipts);
             result
         }
@@ -91,11 +98,15 @@ fn run(register: &mut CashRegister, word: &str, task: &Value) -> Result<Value, A
         "buy" => sell(register, RegisterOperation::Buy, task)?,
         "buyReturn" => sell(register, RegisterOperation::BuyReturn, task)?,
         "cashIn" | "cashOut" => {
-            let CashTask { cash_sum: JsonAmount(amount) } = read(task)?;
+            let CashTask { cash_sum: JsonAmount(amount) } = parse_task(task)?;
             if !amount.is_positive() || amount > TOTAL_MAX {
                 return Err(errors::BAD_TASK);
             }
-            register.move_cash(word == "cashIn", amount)?;
+            if task_type == "cashIn" {
+                register.cash_in(amount)?;
+            } else {
+                register.cash_out(amount)?;
+            }
             json!({ "counters": { "cashSum": number(register.memory.cash) } })
         }
         "reportX" => {
@@ -103,8 +114,10 @@ fn run(register: &mut CashRegister, word: &str, task: &Value) -> Result<Value, A
             Value::Null
         }
         "nonFiscal" => {
-            let NonFiscal { items } = read(task)?;
-            items.into_iter().for_each(|item| print(register, item));
+            let NonFiscal { items } = parse_task(task)?;
+            for item in items {
+                print(register, item);
+            }
             Value::Null
         }
         "openCashDrawer" => {
@@ -112,24 +125,24 @@ fn run(register: &mut CashRegister, word: &str, task: &Value) -> Result<Value, A
             Value::Null
         }
         "continuePrint" => Value::Null,
-        _ => tell(register, word, task)?,
+        _ => run_query(register, task_type, task)?,
     })
 }
 
-fn tell(register: &CashRegister, word: &str, task: &Value) -> Result<Value, AtolErrorCode> {
+fn run_query(register: &CashRegister, task_type: &str, task: &Value) -> Result<Value, AtolErrorCode> {
     let memory = &register.memory;
     let shift = match (memory.is_shift_open(), register.is_shift_expired()) {
         (false, _) => "closed",
         (true, false) => "opened",
         (true, true) => "expired",
     };
-    Ok(match word {
+    Ok(match task_type {
         "getShiftStatus" => json!({ "shiftStatus": {
             "state": shift, "number": memory.shift,
-            "documentsCount": receipts(register),
+            "documentsCount": receipt_count(register),
         } }),
         "getDeviceStatus" => json!({ "deviceStatus": {
-            "currentDateTime": stamp(register.clock()), "shift": shift, "blocked": false, "coverOpened": false,
+            "currentDateTime": timestamp(register.clock()), "shift": shift, "blocked": false, "coverOpened": false,
             "paperPresent": register.fault != InjectedFault::PaperOut, "fiscal": true, "fnFiscal": true, "fnPresent": true,
             "cashDrawerOpened": false,
         } }),
@@ -140,13 +153,13 @@ fn tell(register: &CashRegister, word: &str, task: &Value) -> Result<Value, Atol
         } }),
         "getFnStatus" => json!({ "fnStatus": {
             "fiscalDocumentNumber": memory.last_number(),
-            "fiscalReceiptNumber": receipts(register),
+            "fiscalReceiptNumber": receipt_count(register),
             "warnings": { "memoryOverflow": false, "needReplacement": false, "ofdTimeout": false },
         } }),
         "getFnInfo" => json!({ "fnInfo": { "serial": register.settings.storage, "livePhase": "fiscalMode" } }),
         "getFnDocument" => {
-            let DocumentQuery { fiscal_document_number: wanted } = read(task)?;
-            stored(register, memory.find(wanted).ok_or(errors::NO_DATA)?)
+            let DocumentQuery { fiscal_document_number: wanted } = parse_task(task)?;
+            document_tags(register, memory.find(wanted).ok_or(errors::NO_DATA)?)
         }
         "getCashDrawerStatus" => json!({
             "counters": { "cashSum": number(memory.cash) }, "cashDrawerStatus": { "cashDrawerOpened": false },
@@ -157,8 +170,10 @@ fn tell(register: &CashRegister, word: &str, task: &Value) -> Result<Value, Atol
             "income": { "sum": number(memory.totals.cash_in) },
             "outcome": { "sum": number(memory.totals.cash_out) },
             "receipts": {
-                "sell": registered(register, RegisterOperation::Sale), "sellReturn": registered(register, RegisterOperation::SaleReturn),
-                "buy": registered(register, RegisterOperation::Buy), "buyReturn": registered(register, RegisterOperation::BuyReturn),
+                "sell": operation_totals(register, RegisterOperation::Sale),
+                "sellReturn": operation_totals(register, RegisterOperation::SaleReturn),
+                "buy": operation_totals(register, RegisterOperation::Buy),
+                "buyReturn": operation_totals(register, RegisterOperation::BuyReturn),
             },
         } }),
         _ => return Err(errors::BAD_TASK),
@@ -166,39 +181,49 @@ fn tell(register: &CashRegister, word: &str, task: &Value) -> Result<Value, Atol
 }
 
 fn sell(register: &mut CashRegister, operation: RegisterOperation, task: &Value) -> Result<Value, AtolErrorCode> {
-    let ReceiptTask { items, payments, total, taxation_type } = read(task)?;
+    let ReceiptTask { items, payments, total, taxation_type } = parse_task(task)?;
     if taxation_type.is_some_and(|system| system != taxation(register.settings.tax_system)) {
         return Err(errors::BAD_TASK);
     }
+
     let mut lines = Vec::new();
     let mut texts = Vec::new();
     for item in items {
         match item {
-            TaskItem::Position(position) if lines.len() < LINES_MAX => lines.push(line(register, position)?),
+            TaskItem::Position(position) if lines.len() < LINES_MAX => lines.push(stored_line(register, position)?),
             TaskItem::Position(_) => return Err(errors::BAD_TASK),
             item => texts.push(item),
         }
     }
+
     let sum: Money = lines.iter().map(|line| line.amount).sum();
     if total.is_some_and(|JsonAmount(total)| total != sum) || sum > TOTAL_MAX {
         return Err(errors::BAD_TOTAL);
     }
+    let paid = payments_by_type(payments)?;
+
+    let outcome = register.register(NewReceipt { operation, lines, payments: paid, total: sum })?;
+    for text in texts {
+        print(register, text);
+    }
+    let mut result = fiscal_params(register, outcome);
+    result["fiscalParams"]["total"] = number(sum);
+    result["fiscalParams"]["fiscalReceiptNumber"] = json!(receipt_count(register));
+    Ok(result)
+}
+
+fn payments_by_type(payments: Vec<Payment>) -> Result<[Money; PAYMENT_TYPES], AtolErrorCode> {
     let mut paid = [Money::ZERO; PAYMENT_TYPES];
     for Payment { kind, sum: JsonAmount(sum) } in payments {
         if sum.is_negative() || sum > TOTAL_MAX {
             return Err(errors::BAD_TASK);
         }
-        paid[place_of_payment(&kind)?] += sum;
+        paid[payment_index(&kind)?] += sum;
     }
-    let made = register.register(NewReceipt { operation, lines, payments: paid, total: sum })?;
-    texts.into_iter().for_each(|text| print(register, text));
-    let mut result = fiscal(register, made);
-    result["fiscalParams"]["total"] = number(sum);
-    result["fiscalParams"]["fiscalReceiptNumber"] = json!(receipts(register));
-    Ok(result)
+    Ok(paid)
 }
 
-fn line(register: &CashRegister, position: Position) -> Result<StoredLine, AtolErrorCode> {
+fn stored_line(register: &CashRegister, position: Position) -> Result<StoredLine, AtolErrorCode> {
     let Position {
         name,
         price: JsonAmount(price),
@@ -234,7 +259,7 @@ fn group(tax: &str) -> Result<u8, AtolErrorCode> {
 }
 
 /// The register index of a payment type.
-fn place_of_payment(kind: &str) -> Result<usize, AtolErrorCode> {
+fn payment_index(kind: &str) -> Result<usize, AtolErrorCode> {
     Ok(match kind {
         "cash" => 0,
         "electronically" => 1,
@@ -252,13 +277,13 @@ fn print(register: &mut CashRegister, item: TaskItem) {
 }
 
 /// Receipts of the shift, of all kinds.
-fn receipts(register: &CashRegister) -> u32 {
+fn receipt_count(register: &CashRegister) -> u32 {
     register.memory.totals.receipts.iter().map(|count| u32::from(*count)).sum()
 }
 
-fn registered(register: &CashRegister, operation: RegisterOperation) -> Value {
+fn operation_totals(register: &CashRegister, operation: RegisterOperation) -> Value {
     let totals = &register.memory.totals;
-    let paid = |place: usize| number(totals.payments[place][operation as usize]);
+    let paid = |index: usize| number(totals.payments[index][operation as usize]);
     let sum: Money = totals.payments.iter().map(|sums| sums[operation as usize]).sum();
     json!({
         "count": totals.receipts[operation as usize], "sum": number(sum),
@@ -268,11 +293,11 @@ fn registered(register: &CashRegister, operation: RegisterOperation) -> Value {
     })
 }
 
-fn fiscal(register: &CashRegister, made: StoreOutcome) -> Value {
+fn fiscal_params(register: &CashRegister, outcome: StoreOutcome) -> Value {
     json!({
         "fiscalParams": {
-            "fiscalDocumentNumber": made.number, "fiscalDocumentDateTime": stamp(register.clock()),
-            "fiscalDocumentSign": made.sign.to_string(), "fnNumber": register.settings.storage,
+            "fiscalDocumentNumber": outcome.number, "fiscalDocumentDateTime": timestamp(register.clock()),
+            "fiscalDocumentSign": outcome.sign.to_string(), "fnNumber": register.settings.storage,
             "registrationNumber": REGISTRATION, "shiftNumber": register.memory.shift, "fnsUrl": "www.nalog.gov.ru",
         },
         "warnings": {},
@@ -280,10 +305,10 @@ fn fiscal(register: &CashRegister, made: StoreOutcome) -> Value {
 }
 
 /// A stored document as fiscal tags.
-fn stored(register: &CashRegister, document: &StoredDocument) -> Value {
-    let StoredDocument { number: place, at, sign, total, .. } = document;
+fn document_tags(register: &CashRegister, document: &StoredDocument) -> Value {
+    let StoredDocument { number: ordinal, at, sign, total, .. } = document;
     let mut tags = json!({
-        "short": false, "1012": stamp(*at), "1038": document.shift, "1040": place,
+        "short": false, "1012": timestamp(*at), "1038": document.shift, "1040": ordinal,
         "1041": register.settings.storage, "1077": sign.to_string(),
     });
     tags["fiscalDocumentType"] = json!(match document.kind {
@@ -297,12 +322,12 @@ fn stored(register: &CashRegister, document: &StoredDocument) -> Value {
         tags["1054"] = json!(operation);
         let storage = &register.settings.storage;
         tags["qr"] =
-            json!(format!("t={}&s={total}&fn={storage}&i={place}&fp={sign}&n={operation}", at.format("%Y%m%dT%H%M")));
+            json!(format!("t={}&s={total}&fn={storage}&i={ordinal}&fp={sign}&n={operation}", at.format("%Y%m%dT%H%M")));
     }
     json!({ "documentTLV": tags })
 }
 
-fn stamp(at: NaiveDateTime) -> String {
+fn timestamp(at: NaiveDateTime) -> String {
     format!("{}{ZONE}", at.format("%Y-%m-%dT%H:%M:%S"))
 }
 
@@ -325,7 +350,7 @@ fn description(code: AtolErrorCode) -> &'static str {
     }
 }
 
-fn read<T: serde::de::DeserializeOwned>(task: &Value) -> Result<T, AtolErrorCode> {
+fn parse_task<T: serde::de::DeserializeOwned>(task: &Value) -> Result<T, AtolErrorCode> {
     T::deserialize(task).map_err(|_| errors::BAD_TASK)
 }
 

@@ -16,6 +16,7 @@ use emulators::emulator::Emulator;
 use emulators::escpos::PrinterHandle;
 use emulators::fiscal::FiscalEmulator;
 use emulators::label_scale::{LabelScaleHandle, LabelScaleSettings};
+use emulators::listen::DeviceListener;
 use emulators::scale::{Platform, ScaleEmulator};
 use emulators::zvt::{TerminalHandle, TerminalSettings};
 use tokio::signal::unix::{SignalKind, signal};
@@ -62,39 +63,49 @@ async fn main() -> Result<()> {
     // Watch the signals before any address is printed: a script may stop the process as soon as it has read one.
     let mut interrupt = signal(SignalKind::interrupt())?;
     let mut terminate = signal(SignalKind::terminate())?;
+
     let device = device(&arguments)?;
     // Set the fault before any host can connect.
     if let Some(fault) = &arguments.fault {
         device.inject(fault)?;
     }
+
     // Dropped on return, which closes the ports and removes the link to the pseudo-terminal.
-    let mut listening = Vec::new();
-    if let Some(address) = arguments.udp {
-        listening.extend(device.udp(address).await.with_context(|| format!("cannot listen on {address}"))?);
+    let listeners = listen(device.as_ref(), &arguments).await?;
+    for listener in &listeners {
+        println!("listening on {}", listener.address());
     }
-    if let Some(address) = arguments.tcp {
-        listening.push(device.tcp(address).await.with_context(|| format!("cannot listen on {address}"))?);
-    }
-    if let Some(path) = &arguments.pty {
-        listening.push(device.pty(path).with_context(|| format!("cannot open {}", path.display()))?);
-    }
-    if listening.is_empty() {
-        bail!("give --tcp ADDRESS, --pty PATH, or, for a label scale, --udp ADDRESS");
-    }
-    for link in &listening {
-        println!("listening on {}", link.address());
-    }
-    let controlled = async {
-        let Some(address) = arguments.control else { return std::future::pending().await };
-        let (bound, work) = device.control(address).await?;
-        println!("control on http://{bound}");
-        Err::<(), _>(anyhow::Error::from(work.await))
-    };
+
     tokio::select! {
-        ended = controlled => ended,
+        result = serve_control(device.as_ref(), arguments.control) => result,
         _ = interrupt.recv() => Ok(()),
         _ = terminate.recv() => Ok(()),
     }
+}
+
+async fn listen(device: &dyn Emulator, arguments: &EmulatorArgs) -> Result<Vec<DeviceListener>> {
+    let mut listeners = Vec::new();
+    if let Some(address) = arguments.udp {
+        listeners.extend(device.udp(address).await.with_context(|| format!("cannot listen on {address}"))?);
+    }
+    if let Some(address) = arguments.tcp {
+        listeners.push(device.tcp(address).await.with_context(|| format!("cannot listen on {address}"))?);
+    }
+    if let Some(path) = &arguments.pty {
+        listeners.push(device.pty(path).with_context(|| format!("cannot open {}", path.display()))?);
+    }
+    if listeners.is_empty() {
+        bail!("give --tcp ADDRESS, --pty PATH, or, for a label scale, --udp ADDRESS");
+    }
+    Ok(listeners)
+}
+
+/// Serves the control port until it fails. Without an address this never returns.
+async fn serve_control(device: &dyn Emulator, address: Option<SocketAddr>) -> Result<()> {
+    let Some(address) = address else { return std::future::pending().await };
+    let (bound, server) = device.control(address).await?;
+    println!("control on http://{bound}");
+    Err(server.await.into())
 }
 
 fn device(arguments: &EmulatorArgs) -> Result<Box<dyn Emulator>> {

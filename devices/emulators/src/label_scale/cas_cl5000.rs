@@ -37,62 +37,71 @@ impl ScaleFrontEnd for EmulatedCas {
         self.articles.keys().map(|number| number % DEPARTMENT_FACTOR).collect()
     }
 
-    fn hear(&mut self, root_client: &mut HostConnection, shelf: &mut ScaleModel, bytes: &[u8], out: &mut Vec<u8>) {
-        for item in root_client.items(codec::decoder(), bytes) {
-            let (kind, (number, done)) = match item {
-                CasFrame::Frame { operation: [codec::WRITE, kind], data } => (kind, self.obey(shelf, kind, &data)),
-                CasFrame::Frame { operation: [codec::READ, kind], .. } => (kind, (0, Err(UNKNOWN_TYPE))),
-                CasFrame::BadFrame { operation: [codec::WRITE | codec::READ, kind] } => (kind, (0, Err(BAD_FRAME))),
-                // A host never sends answers.
-                CasFrame::Frame { .. } | CasFrame::BadFrame { .. } => continue,
-            };
-            let number = number.to_le_bytes();
-            match done {
-                Ok(()) => codec::encode([codec::GOOD, kind], SCALE_NUMBER, &number, out),
-                Err(error) => {
-                    let data = [&number[..], &[error]].concat();
-                    codec::encode([codec::BAD, kind], SCALE_NUMBER, &data, out);
+    fn receive(&mut self, host: &mut HostConnection, model: &mut ScaleModel, bytes: &[u8], out: &mut Vec<u8>) {
+        for frame in host.frames(codec::decoder(), bytes) {
+            match frame {
+                CasFrame::Frame { operation: [codec::WRITE, ARTICLE], data } => self.answer_article(model, &data, out),
+                CasFrame::Frame { operation: [codec::WRITE | codec::READ, kind], .. } => {
+                    refuse(kind, 0, UNKNOWN_TYPE, out)
                 }
+                CasFrame::BadFrame { operation: [codec::WRITE | codec::READ, kind] } => refuse(kind, 0, BAD_FRAME, out),
+                // A host never sends answers.
+                CasFrame::Frame { .. } | CasFrame::BadFrame { .. } => {}
             }
         }
     }
 }
 
 impl EmulatedCas {
-    /// Write or delete an article. Returns the article number for the answer, and the result.
-    fn obey(&mut self, shelf: &mut ScaleModel, kind: u8, data: &[u8]) -> (u32, Result<(), u8>) {
-        if kind != ARTICLE {
-            return (0, Err(UNKNOWN_TYPE));
-        }
-        let Some([d0, d1, p0, p1, p2, p3]) = data.first_chunk::<DELETE_BYTES>() else { return (0, Err(BAD_LENGTH)) };
-        let department = u16::from_le_bytes([*d0, *d1]);
-        let plu = u32::from_le_bytes([*p0, *p1, *p2, *p3]);
+    /// Writes or deletes an article, and appends the answer.
+    fn answer_article(&mut self, model: &mut ScaleModel, data: &[u8], out: &mut Vec<u8>) {
+        let [d0, d1, p0, p1, p2, p3, ..] = *data else { return refuse(ARTICLE, 0, BAD_LENGTH, out) };
+        let department = u16::from_le_bytes([d0, d1]);
+        let plu = u32::from_le_bytes([p0, p1, p2, p3]);
         let number = (u32::from(department) * DEPARTMENT_FACTOR).saturating_add(plu);
-        let all = data.len() == DELETE_BYTES && number == 0;
-        if !all && (!(1..=DEPARTMENT_MAX).contains(&department) || !(1..=PLU_MAX).contains(&plu)) {
-            return (number, Err(NUMBER_OVER));
+
+        let is_delete = data.len() == DELETE_BYTES;
+        let deletes_all = is_delete && number == 0;
+        let is_in_range = (1..=DEPARTMENT_MAX).contains(&department) && (1..=PLU_MAX).contains(&plu);
+        if !deletes_all && !is_in_range {
+            return refuse(ARTICLE, number, NUMBER_OVER, out);
         }
-        if let InjectedFault::Refuse(code) = shelf.fault {
-            return (number, Err(code));
+        if let InjectedFault::Refuse(code) = model.fault {
+            return refuse(ARTICLE, number, code, out);
         }
-        let done = match data.len() {
-            DELETE_BYTES if all => {
-                self.articles.clear();
-                Ok(())
-            }
-            DELETE_BYTES => self.articles.remove(&number).map(drop).ok_or(NO_DATA),
-            length if !(ARTICLE_BYTES..=ARTICLE_BYTES + TEXT_BYTES_MAX + 1).contains(&length) => Err(BAD_LENGTH),
-            _ if !self.articles.contains_key(&number)
-                && (shelf.fault == InjectedFault::MemoryFull || self.articles.len() >= shelf.settings.items_max) =>
-            {
-                Err(MEMORY_FULL)
-            }
-            _ => {
-                self.articles.insert(number, data.to_vec());
-                Ok(())
-            }
-        };
-        shelf.committed = done.is_ok();
-        (number, done)
+
+        let result = if is_delete { self.delete(number) } else { self.store(model, number, data) };
+        model.committed = result.is_ok();
+        match result {
+            Ok(()) => codec::encode([codec::GOOD, ARTICLE], SCALE_NUMBER, &number.to_le_bytes(), out),
+            Err(code) => refuse(ARTICLE, number, code, out),
+        }
     }
+
+    /// Number 0 deletes all articles.
+    fn delete(&mut self, number: u32) -> Result<(), u8> {
+        if number == 0 {
+            self.articles.clear();
+        } else {
+            self.articles.remove(&number).ok_or(NO_DATA)?;
+        }
+        Ok(())
+    }
+
+    fn store(&mut self, model: &ScaleModel, number: u32, data: &[u8]) -> Result<(), u8> {
+        if !(ARTICLE_BYTES..=ARTICLE_BYTES + TEXT_BYTES_MAX + 1).contains(&data.len()) {
+            return Err(BAD_LENGTH);
+        }
+        let is_full = model.fault == InjectedFault::MemoryFull || self.articles.len() >= model.settings.items_max;
+        if is_full && !self.articles.contains_key(&number) {
+            return Err(MEMORY_FULL);
+        }
+        self.articles.insert(number, data.to_vec());
+        Ok(())
+    }
+}
+
+fn refuse(kind: u8, number: u32, error: u8, out: &mut Vec<u8>) {
+    let data = [&number.to_le_bytes()[..], &[error]].concat();
+    codec::encode([codec::BAD, kind], SCALE_NUMBER, &data, out);
 }

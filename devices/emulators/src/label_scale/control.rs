@@ -22,7 +22,7 @@ impl Controllable for LabelScaleHandle {
             "items" => Ok(json!(self.items())),
             "labels" => Ok(json!(self.labels())),
             "totals" => Ok(json!(self.totals())),
-            "weigh" => self.weigh_as_told(rest),
+            "weigh" => self.weigh_command(rest),
             "cut" => Ok(json!(self.cut_links())),
             _ => return None,
         })
@@ -34,7 +34,7 @@ impl Controllable for LabelScaleHandle {
 }
 
 impl LabelScaleHandle {
-    fn weigh_as_told(&self, text: &str) -> Result<Value, ControlError> {
+    fn weigh_command(&self, text: &str) -> Result<Value, ControlError> {
         let (plu, quantity) = text.split_once(' ').ok_or(ControlError::MissingPluOrQuantity)?;
         let plu = plu.parse().map_err(|_| ControlError::NotAPlu(plu.to_owned()))?;
         let quantity = quantity.parse::<Quantity>().map_err(|error| ControlError::BadArgument(error.into()))?;

@@ -15,9 +15,9 @@ use crate::listen::{self, DeviceListener, Emulated};
 const READ_BYTES: usize = 4096;
 
 impl LabelScaleHandle {
-    /// Opens a new link in memory each time, framed as on `wire`. Must be used inside a runtime.
-    pub fn connector(&self, wire: ScaleTransport) -> Connector {
-        listen::connector(&self.over(wire))
+    /// Opens a new link in memory each time, framed as on `transport`. Must be used inside a runtime.
+    pub fn connector(&self, transport: ScaleTransport) -> Connector {
+        listen::connector(&self.over(transport))
     }
 
     pub async fn listen_udp(&self, address: SocketAddr) -> io::Result<DeviceListener> {
@@ -29,8 +29,8 @@ impl LabelScaleHandle {
 }
 
 impl Emulated for LabelScaleHandle {
-    fn over(&self, wire: ScaleTransport) -> LabelScaleHandle {
-        LabelScaleHandle { wire, ..self.clone() }
+    fn over(&self, transport: ScaleTransport) -> LabelScaleHandle {
+        LabelScaleHandle { transport, ..self.clone() }
     }
 
     async fn listen_datagrams(&self, address: SocketAddr) -> io::Result<Option<DeviceListener>> {
@@ -39,7 +39,7 @@ impl Emulated for LabelScaleHandle {
 
     async fn serve(&self, mut port: impl BytePort + 'static) {
         let mut cut = self.shared.cut.subscribe();
-        let mut root_client = HostConnection::new(self.wire, None);
+        let mut host = HostConnection::new(self.transport, None);
         let mut bytes = [0; READ_BYTES];
         let mut out = Vec::new();
         loop {
@@ -52,7 +52,8 @@ impl Emulated for LabelScaleHandle {
                     _ => return,
                 },
             };
-            let delay = self.feed(&mut root_client, &bytes[..count], &mut out);
+
+            let delay = self.feed(&mut host, &bytes[..count], &mut out);
             if out.is_empty() {
                 continue;
             }
@@ -83,8 +84,9 @@ async fn answer_datagrams(scale: LabelScaleHandle, socket: UdpSocket) {
                 return;
             }
         };
-        let mut root_client = HostConnection::new(ScaleTransport::Datagram, Some(peer));
-        let delay = scale.feed(&mut root_client, &bytes[..count], &mut out);
+
+        let mut host = HostConnection::new(ScaleTransport::Datagram, Some(peer));
+        let delay = scale.feed(&mut host, &bytes[..count], &mut out);
         if out.is_empty() {
             continue;
         }

@@ -73,11 +73,11 @@ impl ScaleFrontEnd for EmulatedMassak {
         self.articles.keys().copied().collect()
     }
 
-    fn hear(&mut self, root_client: &mut HostConnection, shelf: &mut ScaleModel, bytes: &[u8], out: &mut Vec<u8>) {
-        for item in root_client.items(codec::decoder(), bytes) {
-            match item {
+    fn receive(&mut self, host: &mut HostConnection, model: &mut ScaleModel, bytes: &[u8], out: &mut Vec<u8>) {
+        for frame in host.frames(codec::decoder(), bytes) {
+            match frame {
                 MassakFrame::Body(body) => {
-                    if let Some(answer) = self.obey(shelf, &body) {
+                    if let Some(answer) = self.execute(model, &body) {
                         codec::encode(&answer, out);
                     }
                 }
@@ -88,56 +88,57 @@ impl ScaleFrontEnd for EmulatedMassak {
 }
 
 impl EmulatedMassak {
-    /// The answer to one body.
-    fn obey(&mut self, shelf: &mut ScaleModel, body: &[u8]) -> Option<Vec<u8>> {
+    /// Runs one command and returns its answer. An unknown command gets none.
+    fn execute(&mut self, model: &mut ScaleModel, body: &[u8]) -> Option<Vec<u8>> {
         match body {
-            [DISCOVER] => Some(self.tell_who(shelf)),
-            [STATUS] => Some([&[STATUS_ANSWER], &self.mask()[..]].concat()),
+            [DISCOVER] => Some(self.discovery_answer(model)),
+            [STATUS] => Some([&[STATUS_ANSWER], &self.missing_mask()[..]].concat()),
             [RESET, a, b, c, d] => {
-                self.reset(shelf, u32::from_le_bytes([*a, *b, *c, *d]));
-                Some([&[RESET_ANSWER], &self.mask()[..]].concat())
+                self.reset(model, u32::from_le_bytes([*a, *b, *c, *d]));
+                Some([&[RESET_ANSWER], &self.missing_mask()[..]].concat())
             }
             [PART, kind, n0, n1, c0, c1, l0, l1, part @ ..] => {
                 let number = u16::from_le_bytes([*c0, *c1]);
-                let whole = usize::from(u16::from_le_bytes([*l0, *l1])) == part.len() && !part.is_empty();
-                let supported = WRITABLE.contains(kind) || *kind == FILE_MORE_ARTICLES;
-                if !supported {
+                let is_complete = usize::from(u16::from_le_bytes([*l0, *l1])) == part.len() && !part.is_empty();
+                let is_supported = WRITABLE.contains(kind) || *kind == FILE_MORE_ARTICLES;
+                if !is_supported {
                     return Some(vec![PART_REFUSED, 0, 0, 0, 0, 0]);
                 }
-                let taken = whole && self.take_part(shelf, *kind, u16::from_le_bytes([*n0, *n1]), number, part);
-                Some(if taken {
+                let is_accepted =
+                    is_complete && self.accept_part(model, *kind, u16::from_le_bytes([*n0, *n1]), number, part);
+                Some(if is_accepted {
                     vec![PART_TAKEN, *kind, *n0, *n1, *c0, *c1]
                 } else {
                     self.incoming = None;
                     vec![PART_REFUSED, *kind, 0, 0, 0, 0]
                 })
             }
-            [READ_PART, kind, _, _, c0, c1] => Some(self.tell_part(shelf, *kind, u16::from_le_bytes([*c0, *c1]))),
+            [READ_PART, kind, _, _, c0, c1] => Some(self.read_part(model, *kind, u16::from_le_bytes([*c0, *c1]))),
             _ => None,
         }
     }
 
-    fn tell_who(&self, shelf: &ScaleModel) -> Vec<u8> {
+    fn discovery_answer(&self, model: &ScaleModel) -> Vec<u8> {
         let mut answer = vec![DISCOVERED, 1, 0];
-        answer.extend(shelf.settings.serial.bytes().take(SERIAL_BYTES));
+        answer.extend(model.settings.serial.bytes().take(SERIAL_BYTES));
         answer.resize(3 + SERIAL_BYTES, 0);
-        answer.extend(self.mask());
+        answer.extend(self.missing_mask());
         answer
     }
 
-    fn mask(&self) -> [u8; 4] {
+    fn missing_mask(&self) -> [u8; 4] {
         self.missing.iter().fold(0, |mask, kind| mask | bit(*kind)).to_le_bytes()
     }
 
-    fn reset(&mut self, shelf: &mut ScaleModel, mask: u32) {
-        if matches!(shelf.fault, InjectedFault::Refuse(_)) {
+    fn reset(&mut self, model: &mut ScaleModel, mask: u32) {
+        if matches!(model.fault, InjectedFault::Refuse(_)) {
             return;
         }
         for kind in (1..=11).filter(|kind| mask & bit(*kind) != 0) {
             match kind {
                 FILE_ARTICLES => self.articles.clear(),
-                FILE_KEYS => shelf.hot_keys.clear(),
-                FILE_TOTALS => shelf.totals.clear(),
+                FILE_KEYS => model.hot_keys.clear(),
+                FILE_TOTALS => model.totals.clear(),
                 _ => {}
             }
             self.files.remove(&kind);
@@ -145,12 +146,12 @@ impl EmulatedMassak {
                 self.missing.insert(kind);
             }
         }
-        shelf.committed = true;
+        model.committed = true;
     }
 
     /// False if the part cannot be accepted, after which the host sends the file again from the start.
-    fn take_part(&mut self, shelf: &mut ScaleModel, kind: u8, parts: u16, number: u16, part: &[u8]) -> bool {
-        if matches!(shelf.fault, InjectedFault::Refuse(_)) {
+    fn accept_part(&mut self, model: &mut ScaleModel, kind: u8, parts: u16, number: u16, part: &[u8]) -> bool {
+        if matches!(model.fault, InjectedFault::Refuse(_)) {
             return false;
         }
         let incoming = match &mut self.incoming {
@@ -166,19 +167,21 @@ impl EmulatedMassak {
         if number != incoming.last + 1 || number > parts {
             return false;
         }
+
         incoming.last = number;
         incoming.bytes.extend_from_slice(part);
         if number < parts {
             return true;
         }
+
         let file = self.incoming.take().map_or_else(Vec::new, |incoming| incoming.bytes);
-        let stored = self.store(shelf, kind, file);
-        shelf.committed = stored;
+        let stored = self.store(model, kind, file);
+        model.committed = stored;
         stored
     }
 
     /// False if there is no room.
-    fn store(&mut self, shelf: &mut ScaleModel, kind: u8, file: Vec<u8>) -> bool {
+    fn store(&mut self, model: &mut ScaleModel, kind: u8, file: Vec<u8>) -> bool {
         let Some(records) = record::records(&file) else {
             self.missing.insert(if kind == FILE_MORE_ARTICLES { FILE_ARTICLES } else { kind });
             return true;
@@ -193,14 +196,14 @@ impl EmulatedMassak {
                 let before = articles.len();
                 articles.extend(records.into_iter().map(|record| (record::number(record), record.to_vec())));
                 let grows = articles.len() > before;
-                if articles.len() > shelf.settings.items_max || grows && shelf.fault == InjectedFault::MemoryFull {
+                if articles.len() > model.settings.items_max || grows && model.fault == InjectedFault::MemoryFull {
                     return false;
                 }
                 self.articles = articles;
                 self.missing.remove(&FILE_ARTICLES);
             }
             FILE_KEYS => {
-                shelf.hot_keys = records.into_iter().filter_map(record::key).collect();
+                model.hot_keys = records.into_iter().filter_map(record::key).collect();
                 self.missing.remove(&kind);
             }
             _ => {
@@ -211,17 +214,18 @@ impl EmulatedMassak {
         true
     }
 
-    fn tell_part(&self, shelf: &ScaleModel, kind: u8, number: u16) -> Vec<u8> {
+    fn read_part(&self, model: &ScaleModel, kind: u8, number: u16) -> Vec<u8> {
         let file = match kind {
             FILE_ARTICLES => self.articles.values().flatten().copied().collect(),
-            FILE_TOTALS => self.totals_file(shelf),
-            FILE_TRANSACTIONS => shelf.labels.iter().flat_map(transaction).collect(),
+            FILE_TOTALS => self.totals_file(model),
+            FILE_TRANSACTIONS => model.labels.iter().flat_map(transaction).collect(),
             kind if WRITABLE.contains(&kind) => self.files.get(&kind).cloned().unwrap_or_default(),
             _ => return vec![NO_PART, 0, 0, 0, 0, 0],
         };
         let parts = file.len().div_ceil(PART_BYTES_MAX) as u16;
         let part = number.checked_sub(1).and_then(|before| file.chunks(PART_BYTES_MAX).nth(before.into()));
         let Some(part) = part else { return vec![NO_PART, kind, 0, 0, 0, 0] };
+
         let mut answer = Vec::with_capacity(PART_HEAD_BYTES + part.len());
         answer.extend([PART_ANSWER, kind]);
         answer.extend(parts.to_le_bytes());
@@ -231,13 +235,13 @@ impl EmulatedMassak {
         answer
     }
 
-    fn totals_file(&self, shelf: &ScaleModel) -> Vec<u8> {
-        let last = shelf.labels.back().map_or([0; 4], |label| {
-            let [year, month, day, hour, ..] = moment(label.packed);
+    fn totals_file(&self, model: &ScaleModel) -> Vec<u8> {
+        let last = model.labels.back().map_or([0; 4], |label| {
+            let [year, month, day, hour, ..] = timestamp(label.packed);
             [year, month, day, hour]
         });
         let unit = |plu| self.item(plu).map_or(ItemUnit::Weight, |item| item.unit);
-        shelf.totals.values().flat_map(|total| record::total_record(total, unit(total.plu), last)).collect()
+        model.totals.values().flat_map(|total| record::total_record(total, unit(total.plu), last)).collect()
     }
 }
 
@@ -246,7 +250,7 @@ fn transaction(label: &EmulatedLabel) -> Vec<u8> {
     let amount = label.quantity.thousandths() / if is_piece { Quantity::ONE.thousandths() } else { 1 };
     let mut bytes = label.number.to_le_bytes().to_vec();
     bytes.extend([0x2C, 0, if is_piece { TRANSACTION_PIECE } else { 0 }, 0]);
-    bytes.extend(moment(label.packed));
+    bytes.extend(timestamp(label.packed));
     bytes.extend(label.number.to_le_bytes());
     bytes.extend(b"00001\x01");
     bytes.extend(label.item.plu.to_le_bytes());
@@ -256,6 +260,6 @@ fn transaction(label: &EmulatedLabel) -> Vec<u8> {
     bytes
 }
 
-fn moment(at: NaiveDateTime) -> [u8; 6] {
+fn timestamp(at: NaiveDateTime) -> [u8; 6] {
     [(at.year() % 100) as u8, at.month() as u8, at.day() as u8, at.hour() as u8, at.minute() as u8, at.second() as u8]
 }

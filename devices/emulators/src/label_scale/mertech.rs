@@ -39,7 +39,7 @@ pub(crate) struct EmulatedMertech {
 struct AnnouncedFile {
     hash: [u8; HASH_BYTES],
     size: u64,
-    keeps: bool,
+    keeps_articles: bool,
     bytes: Vec<u8>,
 }
 
@@ -53,11 +53,11 @@ impl ScaleFrontEnd for EmulatedMertech {
         self.articles.keys().copied().collect()
     }
 
-    fn hear(&mut self, root_client: &mut HostConnection, shelf: &mut ScaleModel, bytes: &[u8], out: &mut Vec<u8>) {
-        for item in root_client.items(codec::decoder(ScaleTransport::Tcp), bytes) {
+    fn receive(&mut self, host: &mut HostConnection, model: &mut ScaleModel, bytes: &[u8], out: &mut Vec<u8>) {
+        for frame in host.frames(codec::decoder(ScaleTransport::Tcp), bytes) {
             // Anything that is not a command gets no answer.
-            if let ShtrihPrintFrame::Body(body) = item {
-                codec::encode(ScaleTransport::Tcp, &self.obey(shelf, &body), out);
+            if let ShtrihPrintFrame::Body(body) = frame {
+                codec::encode(ScaleTransport::Tcp, &self.execute(model, &body), out);
             }
         }
     }
@@ -65,32 +65,36 @@ impl ScaleFrontEnd for EmulatedMertech {
 
 impl EmulatedMertech {
     /// Run one command; the answer is command, error and data.
-    fn obey(&mut self, shelf: &mut ScaleModel, body: &[u8]) -> Vec<u8> {
+    fn execute(&mut self, model: &mut ScaleModel, body: &[u8]) -> Vec<u8> {
         let (command, data) = body.split_at(if body[0] == LONG { body.len().min(2) } else { 1 });
-        match self.run(shelf, command, data) {
+        match self.run(model, command, data) {
             Ok(data) => [command, &[0], &data[..]].concat(),
             Err(error) => [command, &[error]].concat(),
         }
     }
 
-    fn run(&mut self, shelf: &mut ScaleModel, command: &[u8], data: &[u8]) -> Result<Vec<u8>, u8> {
+    fn run(&mut self, model: &mut ScaleModel, command: &[u8], data: &[u8]) -> Result<Vec<u8>, u8> {
         if command == [LONG, INFO] {
             let info = json!({ "manufacturer": "Mertech", "scaleModel": "M-ER 725 PM-15.2" }).to_string();
             return Ok([&(info.len() as u16).to_le_bytes()[..], info.as_bytes()].concat());
         }
+
         let (password, data) = data.split_first_chunk::<4>().ok_or(BAD_LENGTH)?;
         if *password != PASSWORD {
             return Err(WRONG_PASSWORD);
         }
-        if let (InjectedFault::Refuse(code), false) = (shelf.fault, data == [STEP_CHECK]) {
+        if let InjectedFault::Refuse(code) = model.fault
+            && data != [STEP_CHECK]
+        {
             return Err(code);
         }
+
         match (command, data) {
             ([SET_PREFIX], [kind, prefix]) => {
                 *self.prefixes.get_mut(usize::from(*kind)).ok_or(BAD_VALUE)? = *prefix;
             }
-            ([SET_TIME], [hour, minute, second]) => shelf.set_time([*hour, *minute, *second]).ok_or(BAD_VALUE)?,
-            ([SET_DATE], [day, month, year]) => shelf.set_date([*day, *month, *year]).ok_or(BAD_VALUE)?,
+            ([SET_TIME], [hour, minute, second]) => model.set_time([*hour, *minute, *second]).ok_or(BAD_VALUE)?,
+            ([SET_DATE], [day, month, year]) => model.set_date([*day, *month, *year]).ok_or(BAD_VALUE)?,
             ([LONG, DELETE], [BY_PLU, a, b, c, d]) => {
                 self.articles.remove(&u32::from_le_bytes([*a, *b, *c, *d])).ok_or(PLU_EMPTY)?;
             }
@@ -100,49 +104,56 @@ impl EmulatedMertech {
                     Some(reason) => [&[FAILED], &(reason.len() as u16).to_le_bytes()[..], reason.as_bytes()].concat(),
                 });
             }
-            ([LONG, PRODUCTS], [step, data @ ..]) => self.take_step(shelf, *step, data)?,
+            ([LONG, PRODUCTS], [step, data @ ..]) => self.take_step(model, *step, data)?,
             ([SET_PREFIX | SET_TIME | SET_DATE] | [LONG, DELETE | PRODUCTS], _) => return Err(BAD_LENGTH),
             _ => return Err(UNKNOWN_COMMAND),
         }
-        shelf.committed = true;
+        model.committed = true;
         Ok(Vec::new())
     }
 
-    fn take_step(&mut self, shelf: &ScaleModel, step: u8, data: &[u8]) -> Result<(), u8> {
+    fn take_step(&mut self, model: &ScaleModel, step: u8, data: &[u8]) -> Result<(), u8> {
         match step {
             // The destination path is ignored: there is only one.
             STEP_PATH => {}
-            STEP_HASH => {
-                let (hash, values) = data.split_first_chunk::<HASH_BYTES>().ok_or(BAD_LENGTH)?;
-                let [VALUE_SIZE, size @ .., name, mode] = values else { return Err(BAD_LENGTH) };
-                let size = u64::from_le_bytes(size.try_into().map_err(|_| BAD_LENGTH)?);
-                if *name != VALUE_KEEPS || size > FILE_BYTES_MAX as u64 {
-                    return Err(BAD_VALUE);
-                }
-                self.failure = None;
-                self.incoming = Some(AnnouncedFile { hash: *hash, size, keeps: *mode == 1, bytes: Vec::new() });
-            }
-            STEP_PART => {
-                let [is_last, o0, o1, o2, o3, s0, s1, part @ ..] = data else { return Err(BAD_LENGTH) };
-                let offset = u32::from_le_bytes([*o0, *o1, *o2, *o3]) as usize;
-                let incoming = self.incoming.as_mut().ok_or(BAD_VALUE)?;
-                let whole = usize::from(u16::from_le_bytes([*s0, *s1])) == part.len();
-                if !whole || offset != incoming.bytes.len() || offset + part.len() > FILE_BYTES_MAX {
-                    return Err(BAD_VALUE);
-                }
-                incoming.bytes.extend_from_slice(part);
-                if *is_last == 1
-                    && let Some(file) = self.incoming.take()
-                {
-                    return self.work_off(shelf, &file);
-                }
-            }
+            STEP_HASH => self.announce_file(data)?,
+            STEP_PART => self.accept_part(model, data)?,
             _ => return Err(BAD_VALUE),
         }
         Ok(())
     }
 
-    fn work_off(&mut self, shelf: &ScaleModel, file: &AnnouncedFile) -> Result<(), u8> {
+    fn announce_file(&mut self, data: &[u8]) -> Result<(), u8> {
+        let (hash, values) = data.split_first_chunk::<HASH_BYTES>().ok_or(BAD_LENGTH)?;
+        let [VALUE_SIZE, size @ .., name, mode] = values else { return Err(BAD_LENGTH) };
+        let size = u64::from_le_bytes(size.try_into().map_err(|_| BAD_LENGTH)?);
+        if *name != VALUE_KEEPS || size > FILE_BYTES_MAX as u64 {
+            return Err(BAD_VALUE);
+        }
+        self.failure = None;
+        self.incoming = Some(AnnouncedFile { hash: *hash, size, keeps_articles: *mode == 1, bytes: Vec::new() });
+        Ok(())
+    }
+
+    fn accept_part(&mut self, model: &ScaleModel, data: &[u8]) -> Result<(), u8> {
+        let [is_last, o0, o1, o2, o3, s0, s1, part @ ..] = data else { return Err(BAD_LENGTH) };
+        let offset = u32::from_le_bytes([*o0, *o1, *o2, *o3]) as usize;
+        let incoming = self.incoming.as_mut().ok_or(BAD_VALUE)?;
+        let is_complete = usize::from(u16::from_le_bytes([*s0, *s1])) == part.len();
+        if !is_complete || offset != incoming.bytes.len() || offset + part.len() > FILE_BYTES_MAX {
+            return Err(BAD_VALUE);
+        }
+
+        incoming.bytes.extend_from_slice(part);
+        if *is_last == 1
+            && let Some(file) = self.incoming.take()
+        {
+            return self.load_file(model, &file);
+        }
+        Ok(())
+    }
+
+    fn load_file(&mut self, model: &ScaleModel, file: &AnnouncedFile) -> Result<(), u8> {
         if file.bytes.len() as u64 != file.size || Md5::digest(&file.bytes)[..] != file.hash {
             self.failure = Some("the file came damaged");
             return Ok(());
@@ -151,11 +162,12 @@ impl EmulatedMertech {
             self.failure = Some("the file is not a file of goods");
             return Ok(());
         };
-        let before = if file.keeps { self.articles.clone() } else { BTreeMap::new() };
+
+        let before = if file.keeps_articles { self.articles.clone() } else { BTreeMap::new() };
         let mut articles = before.clone();
         articles.extend(items.into_iter().map(|item| (item.plu, item)));
         let grows = articles.len() > before.len();
-        if articles.len() > shelf.settings.items_max || grows && shelf.fault == InjectedFault::MemoryFull {
+        if articles.len() > model.settings.items_max || grows && model.fault == InjectedFault::MemoryFull {
             return Err(DISK_FULL);
         }
         self.articles = articles;

@@ -13,7 +13,7 @@ use devices::label_scale::shtrih_print::{FORMAT_AMOUNT, FORMAT_SUM, SET_BARCODE_
 use devices::label_scale::{BarcodeValue, ItemUnit, ScaleItem, ScaleTransport};
 
 use crate::label_scale::{HostConnection, ScaleFrontEnd, ScaleModel};
-use commands::obey;
+use commands::execute;
 
 mod commands;
 
@@ -62,9 +62,9 @@ impl Default for EmulatedShtrihPrint {
 impl ScaleFrontEnd for EmulatedShtrihPrint {
     fn item(&self, plu: u32) -> Option<ScaleItem> {
         let record = self.articles.get(&u16::try_from(plu).ok()?)?;
-        let (mut item, message) = record::article(plu, record)?;
-        let lines = (1..=TEXT_LINES).filter_map(|line| self.texts.get(&(message, line)));
-        item.text = if message == 0 { String::new() } else { record::text_of(lines.map(|line| &line[..])) };
+        let (mut item, text_number) = record::article(plu, record)?;
+        let lines = (1..=TEXT_LINES).filter_map(|line| self.texts.get(&(text_number, line)));
+        item.text = if text_number == 0 { String::new() } else { record::text_of(lines.map(|line| &line[..])) };
         item.barcode_prefix = self.prefixes[usize::from(item.unit == ItemUnit::Piece)];
         Some(item)
     }
@@ -82,28 +82,30 @@ impl ScaleFrontEnd for EmulatedShtrihPrint {
         self.articles.keys().map(|plu| u32::from(*plu)).collect()
     }
 
-    fn hear(&mut self, root_client: &mut HostConnection, shelf: &mut ScaleModel, bytes: &[u8], out: &mut Vec<u8>) {
-        if root_client.wire == ScaleTransport::Datagram {
-            return self.hear_datagram(shelf, root_client.peer, bytes, out);
+    fn receive(&mut self, host: &mut HostConnection, model: &mut ScaleModel, bytes: &[u8], out: &mut Vec<u8>) {
+        if host.transport == ScaleTransport::Datagram {
+            return self.receive_datagram(model, host.peer, bytes, out);
         }
-        for item in root_client.items(codec::decoder(root_client.wire), bytes) {
-            match (item, root_client.wire) {
+        for frame in host.frames(codec::decoder(host.transport), bytes) {
+            match (frame, host.transport) {
                 (ShtrihPrintFrame::Body(body), ScaleTransport::Serial) => {
                     out.push(codec::ACK);
-                    let answer = obey(self, shelf, &body);
+                    let answer = execute(self, model, &body);
                     codec::encode(ScaleTransport::Serial, &answer, out);
-                    root_client.unread = Some(answer);
+                    host.unacknowledged = Some(answer);
                 }
-                (ShtrihPrintFrame::Enq, ScaleTransport::Serial) => match &root_client.unread {
+                (ShtrihPrintFrame::Enq, ScaleTransport::Serial) => match &host.unacknowledged {
                     None => out.push(codec::NAK),
                     Some(answer) => {
                         out.push(codec::ACK);
                         codec::encode(ScaleTransport::Serial, answer, out);
                     }
                 },
-                (ShtrihPrintFrame::Ack, ScaleTransport::Serial) => root_client.unread = None,
+                (ShtrihPrintFrame::Ack, ScaleTransport::Serial) => host.unacknowledged = None,
                 (ShtrihPrintFrame::Garbage, ScaleTransport::Serial) => out.push(codec::NAK),
-                (ShtrihPrintFrame::Body(body), wire) => codec::encode(wire, &obey(self, shelf, &body), out),
+                (ShtrihPrintFrame::Body(body), transport) => {
+                    codec::encode(transport, &execute(self, model, &body), out)
+                }
                 _ => {}
             }
         }
@@ -112,7 +114,7 @@ impl ScaleFrontEnd for EmulatedShtrihPrint {
 
 impl EmulatedShtrihPrint {
     /// Handle a datagram, which may lock the scale to its sender.
-    fn hear_datagram(&mut self, shelf: &mut ScaleModel, host: Option<SocketAddr>, bytes: &[u8], out: &mut Vec<u8>) {
+    fn receive_datagram(&mut self, model: &mut ScaleModel, host: Option<SocketAddr>, bytes: &[u8], out: &mut Vec<u8>) {
         if let Some(held) = &self.held
             && held.host != host
         {
@@ -126,11 +128,11 @@ impl EmulatedShtrihPrint {
             (_, Some(_)) => out.push(codec::NAK),
             (_, None) => {
                 if let Some(body) = codec::body_of(codec::HELD, bytes) {
-                    let answer = obey(self, shelf, body);
+                    let answer = execute(self, model, body);
                     codec::put_datagram(codec::HELD, &answer, out);
                     self.held = Some(UnacknowledgedReply { host, answer });
                 } else if let Some(body) = codec::body_of(codec::STX, bytes) {
-                    codec::put_datagram(codec::STX, &obey(self, shelf, body), out);
+                    codec::put_datagram(codec::STX, &execute(self, model, body), out);
                 } else {
                     out.push(codec::NAK);
                 }
@@ -138,15 +140,15 @@ impl EmulatedShtrihPrint {
         }
     }
 
-    fn is_clearing(&mut self, shelf: &mut ScaleModel) -> bool {
+    fn is_clearing(&mut self, model: &mut ScaleModel) -> bool {
         let Some(until) = self.clearing else { return false };
-        if shelf.instant < until {
+        if model.instant < until {
             return true;
         }
         self.clearing = None;
         self.articles.clear();
         self.texts.clear();
-        shelf.totals.clear();
+        model.totals.clear();
         false
     }
 }

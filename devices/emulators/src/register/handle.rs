@@ -52,7 +52,7 @@ struct Shared<S> {
 
 #[derive(Debug)]
 struct Device<S> {
-    speech: S,
+    front_end: S,
     file: Option<File>,
 }
 
@@ -76,42 +76,42 @@ impl<S: RegisterFrontEnd> RegistrarHandle<S> {
 
     fn start(settings: EmulatorSettings, memory: RegisterMemory, file: Option<File>) -> RegistrarHandle<S> {
         let stored = watch::Sender::new(memory.documents.len());
-        let speech = S::new(CashRegister::new(settings, memory, file.is_some()));
-        let device = Mutex::new(Device { speech, file });
+        let front_end = S::new(CashRegister::new(settings, memory, file.is_some()));
+        let device = Mutex::new(Device { front_end, file });
         let held = watch::Sender::new(false);
         let cut = watch::Sender::new(0);
         RegistrarHandle { shared: Arc::new(Shared { device, held, stored, cut }) }
     }
 
     pub fn set_fault(&self, fault: InjectedFault) {
-        self.with(|speech| speech.register().fault = fault);
+        self.with(|front_end| front_end.register().fault = fault);
     }
 
     pub fn fault(&self) -> InjectedFault {
-        self.with(|speech| speech.register().fault)
+        self.with(|front_end| front_end.register().fault)
     }
 
     /// Every document of the storage, in order.
     pub fn documents(&self) -> Vec<StoredDocument> {
-        self.with(|speech| speech.register().memory.documents.clone())
+        self.with(|front_end| front_end.register().memory.documents.clone())
     }
 
     pub fn document(&self, number: u32) -> Option<StoredDocument> {
-        self.with(|speech| speech.register().memory.find(number).cloned())
+        self.with(|front_end| front_end.register().memory.find(number).cloned())
     }
 
     /// The last ten thousand printed lines.
     pub fn printed(&self) -> Vec<String> {
-        self.with(|speech| speech.register().printed.iter().cloned().collect())
+        self.with(|front_end| front_end.register().printed.iter().cloned().collect())
     }
 
     pub fn drawer_openings(&self) -> u32 {
-        self.with(|speech| speech.register().drawer_openings)
+        self.with(|front_end| front_end.register().drawer_openings)
     }
 
     /// Move the device's clock.
     pub fn advance(&self, by: TimeDelta) {
-        self.with(|speech| speech.register().clock_offset += by);
+        self.with(|front_end| front_end.register().clock_offset += by);
     }
 
     /// Hold answers back: a command is run, and its answer waits until [`RegistrarHandle::release_answers`].
@@ -157,10 +157,10 @@ impl<S: RegisterFrontEnd> RegistrarHandle<S> {
     pub(crate) fn with<T>(&self, act: impl FnOnce(&mut S) -> T) -> T {
         // Ignore poisoning: a panic in a command fails its own test, and the device should keep running.
         let mut device = self.shared.device.lock().unwrap_or_else(PoisonError::into_inner);
-        let Device { speech, file } = &mut *device;
-        speech.register().now = Local::now().naive_local();
-        let value = act(speech);
-        let register = speech.register();
+        let Device { front_end, file } = &mut *device;
+        front_end.register().now = Local::now().naive_local();
+        let value = act(front_end);
+        let register = front_end.register();
         if let (Some(file), Some(events)) = (file, &mut register.unsaved) {
             journal::save(file, events);
         }
@@ -185,7 +185,7 @@ impl<S: RegisterFrontEnd> Controllable for RegistrarHandle<S> {
             "release" => Ok(json!(self.release_answers())),
             "cut" => Ok(json!(self.cut_links())),
             "advance" => set(rest, |minutes: i32| self.advance(TimeDelta::minutes(i64::from(minutes)))),
-            _ => return self.with(|speech| speech.obey(word, rest)),
+            _ => return self.with(|front_end| front_end.obey(word, rest)),
         })
     }
 }

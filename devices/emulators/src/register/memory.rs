@@ -1,6 +1,6 @@
 //! What a simulated registrar remembers across a restart: documents, registers and the cash drawer.
 //!
-//! Every change is an [`RegisterEvent`]; the memory is the sum of its events, so a file of events restores it exactly.
+//! Every change is a [`RegisterEvent`]; the memory is the sum of its events, so a file of events restores it exactly.
 
 use chrono::NaiveDateTime;
 use domain::money::Money;
@@ -12,6 +12,8 @@ pub(crate) const DOCUMENTS_MAX: usize = 250_000;
 /// Only this many recent documents keep their lines. A real device cannot read lines back from its storage at all.
 const DETAILED_DOCUMENTS_MAX: usize = 10_000;
 pub(crate) const PAYMENT_TYPES: usize = 16;
+/// Cash is the first of the payment types.
+pub(crate) const CASH: usize = 0;
 pub(crate) const TAX_GROUPS: usize = 10;
 const DEPARTMENTS: usize = 16;
 
@@ -157,7 +159,7 @@ impl RegisterMemory {
                 self.totals = RegisterTotals { opened_at: Some(document.at), ..RegisterTotals::default() };
             }
             StoredKind::CloseShift => self.totals = RegisterTotals::default(),
-            StoredKind::Receipt(operation) => self.count(operation, &document),
+            StoredKind::Receipt(operation) => self.add_to_totals(operation, &document),
         }
         self.documents.push(document);
         if let Some(old) = self.documents.len().checked_sub(DETAILED_DOCUMENTS_MAX + 1) {
@@ -165,22 +167,23 @@ impl RegisterMemory {
         }
     }
 
-    fn count(&mut self, operation: RegisterOperation, document: &StoredDocument) {
-        let place = operation as usize;
+    fn add_to_totals(&mut self, operation: RegisterOperation, document: &StoredDocument) {
+        let column = operation as usize;
         for (sums, paid) in self.totals.payments.iter_mut().zip(document.payments) {
-            sums[place] += paid;
+            sums[column] += paid;
         }
         for line in &document.lines {
             let group = usize::from(line.tax_group).min(TAX_GROUPS - 1);
-            self.totals.turnover[group][place] += line.amount;
-            self.totals.taxes[group][place] += line.tax;
+            self.totals.turnover[group][column] += line.amount;
+            self.totals.taxes[group][column] += line.tax;
             let department = usize::from(line.department.saturating_sub(1)).min(DEPARTMENTS - 1);
-            self.totals.departments[department][place] += line.amount;
+            self.totals.departments[department][column] += line.amount;
         }
-        self.totals.receipts[place] = self.totals.receipts[place].wrapping_add(1);
-        self.receipts[place] = self.receipts[place].wrapping_add(1);
+        self.totals.receipts[column] = self.totals.receipts[column].wrapping_add(1);
+        self.receipts[column] = self.receipts[column].wrapping_add(1);
         self.running = self.running.wrapping_add(1);
-        let cash = document.payments[0];
+
+        let cash = document.payments[CASH];
         if operation.brings_cash() {
             self.cash += cash;
         } else {

@@ -10,7 +10,7 @@ use crate::fault::InjectedFault;
 #[derive(Debug, Default)]
 pub(super) struct LineState {
     /// The answer frame that the host has not acknowledged.
-    waiting: Option<PendingFrame>,
+    pending: Option<PendingFrame>,
 }
 
 #[derive(Debug)]
@@ -19,7 +19,7 @@ struct PendingFrame {
     /// False while the device is still working on it.
     is_ready: bool,
     /// Sent with a wrong checksum the first time.
-    is_spoilt: bool,
+    is_corrupted: bool,
 }
 
 impl LineState {
@@ -36,40 +36,40 @@ impl LineState {
             return false;
         }
         decoder.feed(bytes);
-        let mut begun = false;
+        let mut has_pending_answer = false;
         while let Some(item) = decoder.next_item() {
             match item {
                 ShtrihFrame::Enq if self.is_deaf(registrar.register.fault) => {}
                 ShtrihFrame::Enq => self.answer_enquiry(out),
                 ShtrihFrame::Ack => {
-                    self.waiting.take_if(|waiting| waiting.is_ready);
+                    self.pending.take_if(|pending| pending.is_ready);
                 }
                 // The host asks again with ENQ.
                 ShtrihFrame::Nak => {}
                 // Garbage in place of an ACK leaves the answer pending.
-                ShtrihFrame::Garbage if self.waiting.is_some() => {}
+                ShtrihFrame::Garbage if self.pending.is_some() => {}
                 ShtrihFrame::Garbage | ShtrihFrame::BadFrame => out.push(codec::NAK),
                 ShtrihFrame::Frame(body) => {
                     out.push(codec::ACK);
-                    begun = self.run(registrar, &body);
+                    has_pending_answer = self.run(registrar, &body);
                 }
             }
         }
-        begun
+        has_pending_answer
     }
 
     /// The answer is ready: send it.
     pub(super) fn release(&mut self, out: &mut Vec<u8>) {
-        if let Some(waiting) = &mut self.waiting {
-            waiting.is_ready = true;
-            waiting.send(out);
+        if let Some(pending) = &mut self.pending {
+            pending.is_ready = true;
+            pending.send(out);
         }
     }
 
     /// The answer is ready: offer it when the host asks.
     pub(super) fn finish(&mut self) {
-        if let Some(waiting) = &mut self.waiting {
-            waiting.is_ready = true;
+        if let Some(pending) = &mut self.pending {
+            pending.is_ready = true;
         }
     }
 
@@ -80,16 +80,16 @@ impl LineState {
     }
 
     fn is_deaf(&self, fault: InjectedFault) -> bool {
-        matches!(fault, InjectedFault::Deaf(_)) && self.waiting.as_ref().is_some_and(|waiting| !waiting.is_ready)
+        matches!(fault, InjectedFault::Deaf(_)) && self.pending.as_ref().is_some_and(|pending| !pending.is_ready)
     }
 
     fn answer_enquiry(&mut self, out: &mut Vec<u8>) {
-        match &mut self.waiting {
+        match &mut self.pending {
             None => out.push(codec::NAK),
-            Some(waiting) => {
+            Some(pending) => {
                 out.push(codec::ACK);
-                if waiting.is_ready {
-                    waiting.send(out);
+                if pending.is_ready {
+                    pending.send(out);
                 }
             }
         }
@@ -100,13 +100,13 @@ impl LineState {
         registrar.execute(command, &mut answer);
         if registrar.register.stored && registrar.register.fault == InjectedFault::NoAnswerAfterCommit {
             registrar.register.fault = InjectedFault::None;
-            self.waiting = None;
+            self.pending = None;
             return false;
         }
         let mut frame = Vec::with_capacity(answer.len() + 3);
         codec::encode(&answer, &mut frame);
-        let is_spoilt = registrar.register.fault == InjectedFault::Garbage;
-        self.waiting = Some(PendingFrame { frame, is_ready: false, is_spoilt });
+        let is_corrupted = registrar.register.fault == InjectedFault::Garbage;
+        self.pending = Some(PendingFrame { frame, is_ready: false, is_corrupted });
         true
     }
 }
@@ -114,7 +114,7 @@ impl LineState {
 impl PendingFrame {
     fn send(&mut self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.frame);
-        if std::mem::take(&mut self.is_spoilt)
+        if std::mem::take(&mut self.is_corrupted)
             && let Some(sum) = out.last_mut()
         {
             *sum ^= 1;

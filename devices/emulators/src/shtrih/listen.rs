@@ -19,12 +19,12 @@ const READ_BYTES: usize = 1024;
 impl ShtrihFrontEnd {
     /// Process input and append the immediate reply. If an answer is pending, returns its delay.
     fn feed(&mut self, decoder: &mut ShtrihDecoder, bytes: &[u8], out: &mut Vec<u8>) -> Option<Duration> {
-        let waits = self.line.feed(&mut self.registrar, decoder, bytes, out);
+        let has_pending_answer = self.line.feed(&mut self.registrar, decoder, bytes, out);
         let delay = match self.registrar.register.fault {
             InjectedFault::Slow(delay) | InjectedFault::Deaf(delay) => delay,
             _ => Duration::ZERO,
         };
-        waits.then_some(delay)
+        has_pending_answer.then_some(delay)
     }
 }
 

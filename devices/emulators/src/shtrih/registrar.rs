@@ -14,6 +14,7 @@ use receipts::DeviceReceipt;
 
 mod controls;
 mod marks;
+mod opcode;
 mod receipts;
 mod status;
 mod storage;
@@ -82,8 +83,15 @@ pub(super) struct Registrar {
     begun: Option<BegunCommand>,
     marks: MarkRegister,
     pub(super) roll: Roll,
-    tables: BTreeMap<(u8, u16, u8), Vec<u8>>,
+    tables: BTreeMap<TableCell, Vec<u8>>,
     unconfirmed_date: Option<chrono::NaiveDate>,
+}
+
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct TableCell {
+    table: u8,
+    row: u16,
+    field: u8,
 }
 
 /// A cursor over a command's parameters.
@@ -95,8 +103,8 @@ struct ParameterReader<'a> {
 type ShtrihErrorCode = u8;
 
 impl From<RegisterError> for ShtrihErrorCode {
-    fn from(denied: RegisterError) -> ShtrihErrorCode {
-        match denied {
+    fn from(error: RegisterError) -> ShtrihErrorCode {
+        match error {
             RegisterError::WrongShiftState => code::WRONG_MODE,
             RegisterError::ShiftClosed => code::SHIFT_CLOSED,
             RegisterError::ShiftExpired => code::SHIFT_EXPIRED,
@@ -188,6 +196,7 @@ impl Registrar {
             [low, rest @ ..] => (u16::from(*low), rest, 1),
             [] => return,
         };
+
         out.extend_from_slice(&body[..code_length]);
         let error_at = out.len();
         out.push(0);
@@ -201,7 +210,7 @@ impl Registrar {
     }
 
     fn dispatch(&mut self, command: u16, input: ParameterReader<'_>, out: &mut Vec<u8>) -> Result<(), ShtrihErrorCode> {
-        self.suffer(command)?;
+        self.check_faults(command)?;
         match command {
             0x10 | 0x11 | 0x15 | 0x1A | 0x1B | 0xF7 | 0xFC => self.answer_status(command, input, out),
             0x80..=0x89 | 0x8C | 0x8D | 0x50 | 0x51 | 0xFF45 | 0xFF46 | 0xFF76 => {
@@ -213,11 +222,13 @@ impl Registrar {
         }
     }
 
-    /// The faults that appear as a refusal.
-    fn suffer(&self, command: u16) -> Result<(), ShtrihErrorCode> {
+    /// Refuses the command if the paper, an unconfirmed date or an injected fault demands it.
+    fn check_faults(&self, command: u16) -> Result<(), ShtrihErrorCode> {
         match self.roll {
             Roll::Stopped if is_printing(command) => return Err(code::NO_PAPER),
-            Roll::Loaded if is_printing(command) && command != 0xB0 => return Err(code::WAITS_TO_CONTINUE),
+            Roll::Loaded if is_printing(command) && command != opcode::CONTINUE_PRINT => {
+                return Err(code::WAITS_TO_CONTINUE);
+            }
             _ if self.unconfirmed_date.is_some() && makes_documents(command) => return Err(code::DATE_UNCONFIRMED),
             _ => {}
         }
@@ -241,7 +252,7 @@ impl Registrar {
         if u32::from(operator) >= ADMINISTRATOR { Ok(operator) } else { Err(code::WRONG_PASSWORD) }
     }
 
-    fn no_receipt(&self) -> Result<(), ShtrihErrorCode> {
+    fn check_no_receipt(&self) -> Result<(), ShtrihErrorCode> {
         if self.open.is_some() { Err(code::RECEIPT_OPEN) } else { Ok(()) }
     }
 }

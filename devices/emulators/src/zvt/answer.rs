@@ -12,7 +12,7 @@ use super::ledger::{BankLedger, BankOperation};
 
 /// The masked card number used for every customer.
 const CARD_NUMBER: [u8; 8] = [0x22, 0x00, 0x10, 0xEE, 0xEE, 0xEE, 0x12, 0x34];
-const CARD_SHOWN: &str = "************1234";
+const MASKED_CARD: &str = "************1234";
 /// A line of the slip, neither large nor centred.
 const PLAIN_LINE: u8 = 0x00;
 /// The last line: the paper may be cut.
@@ -27,11 +27,13 @@ pub(super) fn status(operation: &BankOperation, settings: &TerminalSettings) -> 
     fields::put(fields::CURRENCY, &fields::bcd(settings.currency.into(), 2), &mut data);
     fields::put(fields::RECEIPT, &fields::bcd(u64::from(operation.receipt), 2), &mut data);
     fields::put(fields::TRACE, &fields::bcd(u64::from(operation.trace), 3), &mut data);
+
     let at = operation.at;
     let time = at.hour() * 10_000 + at.minute() * 100 + at.second();
     fields::put(fields::TIME, &fields::bcd(u64::from(time), 3), &mut data);
     fields::put(fields::DATE, &fields::bcd(u64::from(at.month() * 100 + at.day()), 2), &mut data);
     put_terminal(&settings.terminal, &mut data);
+
     if operation.result == 0 {
         fields::put(fields::CARD_NUMBER, &CARD_NUMBER, &mut data);
         let mut authorisation = operation.authorisation.clone().into_bytes();
@@ -48,7 +50,7 @@ pub(super) fn status(operation: &BankOperation, settings: &TerminalSettings) -> 
     Packet::new(codec::STATUS_INFORMATION, data)
 }
 
-pub(super) fn slip(operation: &BankOperation, terminal: &str) -> Vec<String> {
+fn slip(operation: &BankOperation, terminal: &str) -> Vec<String> {
     let title = match operation.operation {
         TerminalOperation::Sale => "ОПЛАТА",
         TerminalOperation::Refund => "ВОЗВРАТ",
@@ -61,7 +63,7 @@ pub(super) fn slip(operation: &BankOperation, terminal: &str) -> Vec<String> {
         format!("Сумма {}", operation.amount),
     ];
     if operation.result == 0 {
-        lines.push(format!("Карта {CARD_SHOWN}"));
+        lines.push(format!("Карта {MASKED_CARD}"));
         lines.push(format!("Код авторизации {}", operation.authorisation));
         lines.push("ОДОБРЕНО".to_owned());
     } else {
@@ -70,26 +72,35 @@ pub(super) fn slip(operation: &BankOperation, terminal: &str) -> Vec<String> {
     lines
 }
 
-/// The lines as one packet each, or all in one block.
-pub(super) fn print(lines: &[String], as_block: bool) -> Vec<Packet> {
-    if as_block {
-        let mut block = Vec::new();
-        for line in lines {
-            fields::put_object(report::TEXT_LINE, &IBM866.encode(line).0, &mut block);
-        }
-        let mut container = Vec::new();
-        fields::put_object(report::TEXT_LINES, &block, &mut container);
-        let mut data = Vec::new();
-        fields::put(fields::TLV, &container, &mut data);
-        return vec![Packet::new(codec::PRINT_TEXT, data)];
+/// Packs the slip as one packet for each line, or as one block, as the settings say.
+pub(super) fn slip_packets(operation: &BankOperation, settings: &TerminalSettings) -> Vec<Packet> {
+    let lines = slip(operation, &settings.terminal);
+    if settings.text_block { vec![block_packet(&lines)] } else { line_packets(&lines) }
+}
+
+fn block_packet(lines: &[String]) -> Packet {
+    let mut block = Vec::new();
+    for line in lines {
+        let (text, ..) = IBM866.encode(line);
+        fields::put_object(report::TEXT_LINE, &text, &mut block);
     }
-    let last = lines.len().saturating_sub(1);
-    let packet = |(place, line): (usize, &String)| {
-        let mut data = vec![if place == last { LAST_LINE } else { PLAIN_LINE }];
-        data.extend_from_slice(&IBM866.encode(line).0);
-        Packet::new(codec::PRINT_LINE, data)
-    };
-    lines.iter().enumerate().map(packet).collect()
+    let mut container = Vec::new();
+    fields::put_object(report::TEXT_LINES, &block, &mut container);
+    let mut data = Vec::new();
+    fields::put(fields::TLV, &container, &mut data);
+    Packet::new(codec::PRINT_TEXT, data)
+}
+
+fn line_packets(lines: &[String]) -> Vec<Packet> {
+    let mut packets = Vec::with_capacity(lines.len());
+    for (index, line) in lines.iter().enumerate() {
+        let attribute = if index + 1 == lines.len() { LAST_LINE } else { PLAIN_LINE };
+        let (text, ..) = IBM866.encode(line);
+        let mut data = vec![attribute];
+        data.extend_from_slice(&text);
+        packets.push(Packet::new(codec::PRINT_LINE, data));
+    }
+    packets
 }
 
 /// Sums of the open day.
@@ -112,11 +123,11 @@ pub(super) fn totals(ledger: &BankLedger, settings: &TerminalSettings) -> Packet
     brands.push(u8::try_from(totals.count).unwrap_or(u8::MAX));
     fields::put_amount(turnover, &mut brands);
     fields::put(fields::TOTALS, &brands, &mut data);
-    fields::put(fields::TLV, &split(totals), &mut data);
+    fields::put(fields::TLV, &private_totals(totals), &mut data);
     Packet::new(codec::STATUS_INFORMATION, data)
 }
 
-fn split(totals: TerminalTotals) -> Vec<u8> {
+fn private_totals(totals: TerminalTotals) -> Vec<u8> {
     let mut container = Vec::new();
     for (tag, amount) in [(report::DAY_SALES, totals.sales), (report::DAY_REFUNDS, totals.refunds)] {
         let mut value = Vec::new();

@@ -1,6 +1,6 @@
 //! The bank's records for the simulated terminal: approved operations and the open day.
 //!
-//! Every change is an [`BankEvent`]; the ledger is the sum of its events, so a file of events restores it exactly. Pure.
+//! Every change is a [`BankEvent`]; the ledger is the sum of its events, so a file of events restores it exactly. Pure.
 
 use chrono::NaiveDateTime;
 use devices::terminal::zvt::{errors, report};
@@ -62,7 +62,7 @@ pub(super) struct BankLedger {
     operations: Vec<BankOperation>,
     charges: Vec<Charge>,
     /// Charges before this belong to closed days.
-    day: usize,
+    day_start: usize,
     last: Option<BankOperation>,
 }
 
@@ -75,39 +75,43 @@ impl BankLedger {
         self.last.as_ref()
     }
 
-    /// Number the order and decide its result, without recording it.
-    pub(super) fn prepare(&self, order: BankRequest, declined: Option<u8>, at: NaiveDateTime) -> BankOperation {
+    /// Number the request and decide its result, without recording it.
+    pub(super) fn prepare(&self, request: BankRequest, declined: Option<u8>, at: NaiveDateTime) -> BankOperation {
         let (receipt, trace) = match &self.last {
             Some(last) => (last.receipt % RECEIPT_MAX + 1, last.trace % TRACE_MAX + 1),
             None => (1, 1),
         };
-        let place = order.receipt.and_then(|receipt| self.payment(receipt));
-        let of = place.map(|place| (self.operations[place].receipt, self.operations[place].trace));
-        let amount = order.amount.or(place.map(|place| self.charges[place].amount)).unwrap_or_default();
-        let result = match (declined, self.allow(order, place, amount)) {
+
+        let index = request.receipt.and_then(|receipt| self.find_payment(receipt));
+        let of = index.map(|index| (self.operations[index].receipt, self.operations[index].trace));
+        let amount = request.amount.or(index.map(|index| self.charges[index].amount)).unwrap_or_default();
+        let result = match (declined, self.check_request(request, index, amount)) {
             (Some(code), _) | (None, Err(code)) => code,
             (None, Ok(())) => 0,
         };
+
         // Any six digits do; these differ from the trace number, so that nobody mixes them up.
         let authorisation = format!("{:06}", (trace.wrapping_mul(7_919) + 104_729) % 1_000_000);
-        BankOperation { operation: order.operation, amount, receipt, trace, of, result, authorisation, at }
+        BankOperation { operation: request.operation, amount, receipt, trace, of, result, authorisation, at }
     }
 
-    fn allow(&self, order: BankRequest, payment: Option<usize>, amount: Money) -> Result<(), u8> {
+    fn check_request(&self, request: BankRequest, payment: Option<usize>, amount: Money) -> Result<(), u8> {
         if self.charges.len() >= CHARGES_MAX {
             return Err(errors::TURNOVER_FULL);
         }
-        match (order.operation, payment) {
+        match (request.operation, payment) {
             (TerminalOperation::Sale, _) => Ok(()),
             // A refund without a reference needs only the customer's card.
-            (TerminalOperation::Refund, None) if order.receipt.is_none() => Ok(()),
+            (TerminalOperation::Refund, None) if request.receipt.is_none() => Ok(()),
             (_, None) => Err(errors::REVERSAL_NOT_POSSIBLE),
-            (_, Some(place)) if self.charges[place].reversed => Err(errors::ALREADY_REVERSED),
-            (TerminalOperation::Refund, Some(place)) if amount > self.left_of(place) => Err(errors::AMOUNT_TOO_LARGE),
+            (_, Some(index)) if self.charges[index].reversed => Err(errors::ALREADY_REVERSED),
+            (TerminalOperation::Refund, Some(index)) if amount > self.refundable(index) => {
+                Err(errors::AMOUNT_TOO_LARGE)
+            }
             (TerminalOperation::Refund, Some(_)) => Ok(()),
             // A payment cannot be reversed once its day is closed or it is partly refunded.
-            (TerminalOperation::Reverse, Some(place))
-                if place < self.day || self.left_of(place) != self.charges[place].amount =>
+            (TerminalOperation::Reverse, Some(index))
+                if index < self.day_start || self.refundable(index) != self.charges[index].amount =>
             {
                 Err(errors::REVERSAL_NOT_POSSIBLE)
             }
@@ -116,16 +120,16 @@ impl BankLedger {
     }
 
     /// Receipt numbers are reused; the latest one counts.
-    fn payment(&self, receipt: u16) -> Option<usize> {
+    fn find_payment(&self, receipt: u16) -> Option<usize> {
         self.operations
             .iter()
             .rposition(|operation| operation.operation == TerminalOperation::Sale && operation.receipt == receipt)
     }
 
-    /// What is left of a payment after its refunds.
-    fn left_of(&self, place: usize) -> Money {
-        let payment = &self.charges[place];
-        let refunds = self.charges[place..].iter().filter(|charge| {
+    /// Returns what is left of a payment after its refunds.
+    fn refundable(&self, index: usize) -> Money {
+        let payment = &self.charges[index];
+        let refunds = self.charges[index..].iter().filter(|charge| {
             charge.operation == TerminalOperation::Refund && charge.of.as_ref() == Some(&payment.reference)
         });
         refunds.fold(payment.amount, |left, refund| left - refund.amount)
@@ -134,7 +138,7 @@ impl BankLedger {
     /// Sums of the open day, without reversed payments and their reversals.
     pub(super) fn totals(&self) -> TerminalTotals {
         let mut totals = TerminalTotals::default();
-        for charge in self.charges[self.day..].iter().filter(|charge| !charge.reversed) {
+        for charge in self.charges[self.day_start..].iter().filter(|charge| !charge.reversed) {
             match charge.operation {
                 TerminalOperation::Sale => totals.sales += charge.amount,
                 TerminalOperation::Refund => totals.refunds += charge.amount,
@@ -147,13 +151,13 @@ impl BankLedger {
 
     /// First and last receipt number of the open day.
     pub(super) fn receipts(&self) -> (u16, u16) {
-        let of_day = &self.operations[self.day..];
+        let of_day = &self.operations[self.day_start..];
         (of_day.first().map_or(0, |first| first.receipt), of_day.last().map_or(0, |last| last.receipt))
     }
 
     pub(super) fn apply(&mut self, event: BankEvent) {
         match event {
-            BankEvent::DayClosed => self.day = self.charges.len(),
+            BankEvent::DayClosed => self.day_start = self.charges.len(),
             BankEvent::Done(operation) => {
                 self.last = Some(operation.clone());
                 if operation.result == 0 {
@@ -165,9 +169,9 @@ impl BankLedger {
 
     fn book(&mut self, operation: BankOperation) {
         if operation.operation == TerminalOperation::Reverse
-            && let Some(place) = operation.of.and_then(|(receipt, _)| self.payment(receipt))
+            && let Some(index) = operation.of.and_then(|(receipt, _)| self.find_payment(receipt))
         {
-            self.charges[place].reversed = true;
+            self.charges[index].reversed = true;
         }
         self.charges.push(Charge {
             operation: operation.operation,

@@ -41,23 +41,36 @@ pub(super) struct Conversation {
     id: u64,
     pub(super) decoder: PacketDecoder,
     registered: bool,
-    intermediate: bool,
+    wants_intermediate: bool,
     /// Packets to send. The first has been sent and awaits its acknowledgement.
     outbox: VecDeque<Packet>,
 }
 
 impl Conversation {
     pub(super) fn new(id: u64) -> Conversation {
-        Conversation { id, decoder: codec::decoder(), registered: false, intermediate: false, outbox: VecDeque::new() }
+        Conversation {
+            id,
+            decoder: codec::decoder(),
+            registered: false,
+            wants_intermediate: false,
+            outbox: VecDeque::new(),
+        }
     }
 }
 
 #[derive(Debug)]
 struct PendingRequest {
     conversation: u64,
-    order: BankRequest,
+    request: BankRequest,
     /// `None` if the customer never presents a card.
     due: Option<Instant>,
+}
+
+/// The result of an operation waits here for the conversation that requested it.
+#[derive(Debug)]
+struct FinishedOperation {
+    conversation: u64,
+    packets: Vec<Packet>,
 }
 
 #[derive(Debug)]
@@ -65,23 +78,21 @@ pub(super) struct TerminalMachine {
     settings: TerminalSettings,
     pub(super) ledger: BankLedger,
     pub(super) fault: InjectedFault,
-    work: Option<PendingRequest>,
+    pending: Option<PendingRequest>,
     /// A till has said that it alone closes the day.
     is_controlled: bool,
-    /// The result of the operation, and the id of the conversation that requested it.
-    finished: Option<(u64, Vec<Packet>)>,
+    finished: Option<FinishedOperation>,
     /// Events that the memory file does not have yet.
     pub(super) unsaved: Vec<BankEvent>,
 }
 
 impl TerminalMachine {
     pub(super) fn new(settings: TerminalSettings, ledger: BankLedger) -> TerminalMachine {
-        let fault = InjectedFault::None;
         TerminalMachine {
             settings,
             ledger,
-            fault,
-            work: None,
+            fault: InjectedFault::None,
+            pending: None,
             is_controlled: false,
             finished: None,
             unsaved: Vec::new(),
@@ -109,10 +120,10 @@ impl TerminalMachine {
                     Packet::ack().encode(out);
                     self.stop(conversation, out);
                 }
-                _ if self.work.is_some() => Packet::nack(errors::PLEASE_WAIT).encode(out),
+                _ if self.pending.is_some() => Packet::nack(errors::PLEASE_WAIT).encode(out),
                 _ => {
                     conversation.outbox.clear();
-                    self.obey(conversation, &packet, now, out);
+                    self.execute(conversation, &packet, now, out);
                 }
             }
         }
@@ -121,62 +132,63 @@ impl TerminalMachine {
     /// Finish the operation if it is due, and send its result if this connection requested it.
     pub(super) fn tick(&mut self, conversation: &mut Conversation, now: TerminalTime, out: &mut Vec<u8>) {
         self.finish_due(now);
-        if let Some((_, packets)) = self.finished.take_if(|(id, _)| *id == conversation.id)
+        if let Some(FinishedOperation { packets, .. }) =
+            self.finished.take_if(|finished| finished.conversation == conversation.id)
             && self.fault != InjectedFault::Offline
         {
-            say(conversation, packets, out);
+            enqueue(conversation, packets, out);
         }
     }
 
     /// Finish the operation if it is due, even with no till connected.
     pub(super) fn finish_due(&mut self, now: TerminalTime) {
-        let is_due = |work: &mut PendingRequest| work.due.is_some_and(|due| due <= now.instant);
-        if let Some(work) = self.work.take_if(is_due) {
-            let packets = self.perform(work.order, now);
-            self.finished = Some((work.conversation, packets));
+        let is_due = |pending: &mut PendingRequest| pending.due.is_some_and(|due| due <= now.instant);
+        if let Some(pending) = self.pending.take_if(is_due) {
+            let packets = self.perform(pending.request, now);
+            self.finished = Some(FinishedOperation { conversation: pending.conversation, packets });
         }
     }
 
     /// Close the day from the terminal's keypad. False if only the till may do that.
     pub(super) fn close_day(&mut self) -> bool {
         if !self.is_controlled {
-            self.keep(BankEvent::DayClosed);
+            self.record(BankEvent::DayClosed);
         }
         !self.is_controlled
     }
 
     pub(super) fn is_working(&self) -> bool {
-        self.work.is_some()
+        self.pending.is_some()
     }
 
     /// When [`TerminalMachine::tick`] has something to do.
     pub(super) fn due(&self) -> Option<Instant> {
-        self.work.as_ref().and_then(|work| work.due)
+        self.pending.as_ref().and_then(|pending| pending.due)
     }
 
     fn stop(&mut self, conversation: &mut Conversation, out: &mut Vec<u8>) {
-        if let Some(work) = self.work.take()
-            && work.conversation == conversation.id
+        if let Some(pending) = self.pending.take()
+            && pending.conversation == conversation.id
         {
-            say(conversation, vec![abort(errors::ABORTED)], out);
+            enqueue(conversation, vec![abort(errors::ABORTED)], out);
         }
     }
 
-    fn obey(&mut self, conversation: &mut Conversation, packet: &Packet, now: TerminalTime, out: &mut Vec<u8>) {
-        let Some(order) = read_order(packet, self.settings.currency) else {
-            return self.answer(conversation, packet, out);
-        };
-        match order {
-            _ if !conversation.registered => acknowledge(conversation, vec![abort(errors::NOT_REGISTERED)], out),
-            Ok(order) => self.begin(conversation, order, now, out),
+    fn execute(&mut self, conversation: &mut Conversation, packet: &Packet, now: TerminalTime, out: &mut Vec<u8>) {
+        let Some(operation) = operation_of(packet) else { return self.answer(conversation, packet, out) };
+        if !conversation.registered {
+            return acknowledge(conversation, vec![abort(errors::NOT_REGISTERED)], out);
+        }
+        match read_request(operation, packet, self.settings.currency) {
+            Ok(request) => self.begin(conversation, request, now, out),
             Err(code) => acknowledge(conversation, vec![abort(code)], out),
         }
     }
 
     /// Start a payment, refund or reversal.
-    fn begin(&mut self, conversation: &mut Conversation, order: BankRequest, now: TerminalTime, out: &mut Vec<u8>) {
+    fn begin(&mut self, conversation: &mut Conversation, request: BankRequest, now: TerminalTime, out: &mut Vec<u8>) {
         let mut packets = Vec::new();
-        if conversation.intermediate {
+        if conversation.wants_intermediate {
             packets.push(Packet::new(codec::INTERMEDIATE_STATUS, vec![INSERT_CARD]));
         }
         let due = match self.fault {
@@ -186,36 +198,35 @@ impl TerminalMachine {
             }
             InjectedFault::NoAnswerAfterCommit => {
                 self.fault = InjectedFault::None;
-                self.perform(order, now);
+                self.perform(request, now);
                 return Packet::ack().encode(out);
             }
             InjectedFault::Hang => None,
             InjectedFault::Slow(delay) => Some(now.instant + delay),
             _ => {
-                if conversation.intermediate {
+                if conversation.wants_intermediate {
                     packets.push(Packet::new(codec::INTERMEDIATE_STATUS, vec![PLEASE_WAIT]));
                 }
-                packets.extend(self.perform(order, now));
+                packets.extend(self.perform(request, now));
                 return acknowledge(conversation, packets, out);
             }
         };
-        self.work = Some(PendingRequest { conversation: conversation.id, order, due });
+        self.pending = Some(PendingRequest { conversation: conversation.id, request, due });
         acknowledge(conversation, packets, out);
     }
 
-    /// Authorise and record the order, and return the packets that report it.
-    fn perform(&mut self, order: BankRequest, now: TerminalTime) -> Vec<Packet> {
+    /// Authorise and record the request, and return the packets that report it.
+    fn perform(&mut self, request: BankRequest, now: TerminalTime) -> Vec<Packet> {
         let declined = if let InjectedFault::Refuse(code) = self.fault { Some(code) } else { None };
-        let operation = self.ledger.prepare(order, declined, now.clock);
+        let operation = self.ledger.prepare(request, declined, now.clock);
         let mut packets = vec![answer::status(&operation, &self.settings)];
-        let lines = answer::slip(&operation, &self.settings.terminal);
-        packets.extend(answer::print(&lines, self.settings.text_block));
+        packets.extend(answer::slip_packets(&operation, &self.settings));
         packets.push(if operation.result == 0 { completion() } else { abort(operation.result) });
-        self.keep(BankEvent::Done(operation));
+        self.record(BankEvent::Done(operation));
         packets
     }
 
-    fn keep(&mut self, event: BankEvent) {
+    fn record(&mut self, event: BankEvent) {
         self.ledger.apply(event.clone());
         self.unsaved.push(event);
     }
@@ -234,7 +245,7 @@ impl TerminalMachine {
             codec::TURNOVER_TOTALS => vec![answer::totals(&self.ledger, &self.settings), completion()],
             codec::END_OF_DAY => {
                 let closed = answer::totals(&self.ledger, &self.settings);
-                self.keep(BankEvent::DayClosed);
+                self.record(BankEvent::DayClosed);
                 vec![closed, completion()]
             }
             _ => return Packet::nack(errors::NOT_POSSIBLE).encode(out),
@@ -244,13 +255,13 @@ impl TerminalMachine {
 
     fn register(&mut self, conversation: &mut Conversation, data: &[u8]) -> Packet {
         let [_, _, _, configuration, rest @ ..] = data else { return abort(errors::PROTOCOL) };
-        let own = fields::bcd(self.settings.currency.into(), 2);
-        if rest.get(..2).is_some_and(|currency| currency != own) {
-            let data = [&[errors::WRONG_CURRENCY][..], &own].concat();
+        let own_currency = fields::bcd(self.settings.currency.into(), 2);
+        if rest.get(..2).is_some_and(|currency| currency != own_currency) {
+            let data = [&[errors::WRONG_CURRENCY][..], &own_currency].concat();
             return Packet::new([codec::NACK_CLASS, codec::NACK_WITH_DATA], data);
         }
         conversation.registered = true;
-        conversation.intermediate = configuration & WANTS_INTERMEDIATE != 0;
+        conversation.wants_intermediate = configuration & WANTS_INTERMEDIATE != 0;
         self.is_controlled = configuration & CONTROLS_DAYS != 0;
         answer::registered(&self.settings)
     }
@@ -266,8 +277,7 @@ impl TerminalMachine {
             packets.push(answer::status(last, &self.settings));
         }
         if service & SERVICE_NO_PRINT == 0 {
-            let lines = answer::slip(last, &self.settings.terminal);
-            packets.extend(answer::print(&lines, self.settings.text_block));
+            packets.extend(answer::slip_packets(last, &self.settings));
         }
         packets.push(completion());
         packets
@@ -278,33 +288,39 @@ fn read_fields(data: &[u8], skip: usize) -> Option<Vec<fields::PacketField<'_>>>
     fields::parse(data.get(skip..)?).ok()
 }
 
-/// Parse a payment, refund or reversal into an order or an error code; `None` for any other command.
-fn read_order(packet: &Packet, own: u16) -> Option<Result<BankRequest, u8>> {
-    let (operation, skip) = match packet.control {
-        codec::AUTHORISATION => (TerminalOperation::Sale, 0),
-        codec::REFUND => (TerminalOperation::Refund, PASSWORD_BYTES),
-        codec::REVERSAL => (TerminalOperation::Reverse, PASSWORD_BYTES),
-        _ => return None,
-    };
-    let read = || {
-        let found = read_fields(&packet.data, skip).ok_or(errors::PROTOCOL)?;
-        let find = |id| found.iter().copied().find(|field| field.id == id);
-        let number = |field| fields::number(field).map_err(|_| errors::PROTOCOL);
-        if let Some(currency) = find(fields::CURRENCY)
-            && number(currency)? != u64::from(own)
-        {
-            return Err(errors::WRONG_CURRENCY);
-        }
-        let amount = find(fields::AMOUNT).map(fields::amount).transpose().map_err(|_| errors::PROTOCOL)?;
-        let receipt = find(fields::RECEIPT).map(number).transpose()?;
-        let receipt = receipt.map(u16::try_from).transpose().map_err(|_| errors::PROTOCOL)?;
-        let has_amount = amount.is_some_and(|amount| amount.is_positive());
-        if has_amount == (operation == TerminalOperation::Reverse) {
-            return Err(errors::PROTOCOL);
-        }
-        Ok(BankRequest { operation, amount, receipt: receipt.filter(|_| operation != TerminalOperation::Sale) })
-    };
-    Some(read())
+/// Returns the operation that a command asks for, if it moves money.
+fn operation_of(packet: &Packet) -> Option<TerminalOperation> {
+    match packet.control {
+        codec::AUTHORISATION => Some(TerminalOperation::Sale),
+        codec::REFUND => Some(TerminalOperation::Refund),
+        codec::REVERSAL => Some(TerminalOperation::Reverse),
+        _ => None,
+    }
+}
+
+/// Parses a payment, refund or reversal. The error is the code with which the terminal aborts it.
+fn read_request(operation: TerminalOperation, packet: &Packet, own_currency: u16) -> Result<BankRequest, u8> {
+    let skip = if operation == TerminalOperation::Sale { 0 } else { PASSWORD_BYTES };
+    let found = read_fields(&packet.data, skip).ok_or(errors::PROTOCOL)?;
+    let find = |id| found.iter().copied().find(|field| field.id == id);
+    let number = |field| fields::number(field).map_err(|_| errors::PROTOCOL);
+    if let Some(currency) = find(fields::CURRENCY)
+        && number(currency)? != u64::from(own_currency)
+    {
+        return Err(errors::WRONG_CURRENCY);
+    }
+
+    let amount = find(fields::AMOUNT).map(fields::amount).transpose().map_err(|_| errors::PROTOCOL)?;
+    let receipt = find(fields::RECEIPT).map(number).transpose()?;
+    let receipt = receipt.map(u16::try_from).transpose().map_err(|_| errors::PROTOCOL)?;
+
+    let has_amount = amount.is_some_and(|amount| amount.is_positive());
+    // A reversal must have no amount, because it takes that of the payment.
+    let needs_amount = operation != TerminalOperation::Reverse;
+    if has_amount != needs_amount {
+        return Err(errors::PROTOCOL);
+    }
+    Ok(BankRequest { operation, amount, receipt: receipt.filter(|_| operation != TerminalOperation::Sale) })
 }
 
 fn completion() -> Packet {
@@ -317,11 +333,11 @@ fn abort(code: u8) -> Packet {
 
 fn acknowledge(conversation: &mut Conversation, packets: Vec<Packet>, out: &mut Vec<u8>) {
     Packet::ack().encode(out);
-    say(conversation, packets, out);
+    enqueue(conversation, packets, out);
 }
 
 /// Send one packet after another, each when the one before is acknowledged.
-fn say(conversation: &mut Conversation, packets: Vec<Packet>, out: &mut Vec<u8>) {
+fn enqueue(conversation: &mut Conversation, packets: Vec<Packet>, out: &mut Vec<u8>) {
     let was_idle = conversation.outbox.is_empty();
     conversation.outbox.extend(packets);
     if was_idle {

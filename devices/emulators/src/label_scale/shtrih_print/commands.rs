@@ -43,14 +43,14 @@ const PRICE_MAX: i64 = 999_999;
 const FOUR_DIGITS_MAX: u16 = 9999;
 
 /// Run one command; the answer is command, error and data.
-pub(super) fn obey(scale: &mut EmulatedShtrihPrint, shelf: &mut ScaleModel, body: &[u8]) -> Vec<u8> {
+pub(super) fn execute(scale: &mut EmulatedShtrihPrint, model: &mut ScaleModel, body: &[u8]) -> Vec<u8> {
     let Some((command, data)) = body.split_first() else { return vec![0, BAD_LENGTH] };
-    let done = if scale.is_clearing(shelf) && *command != MODE {
+    let reply = if scale.is_clearing(model) && *command != MODE {
         Err(NOT_IN_THIS_MODE)
     } else {
-        run(scale, shelf, *command, data)
+        run(scale, model, *command, data)
     };
-    match done {
+    match reply {
         Ok(data) => [&[*command, 0], &data[..]].concat(),
         Err(error) => vec![*command, error],
     }
@@ -58,10 +58,10 @@ pub(super) fn obey(scale: &mut EmulatedShtrihPrint, shelf: &mut ScaleModel, body
 
 type CommandReply = Result<Vec<u8>, u8>;
 
-fn run(scale: &mut EmulatedShtrihPrint, shelf: &mut ScaleModel, command: u8, data: &[u8]) -> CommandReply {
+fn run(scale: &mut EmulatedShtrihPrint, model: &mut ScaleModel, command: u8, data: &[u8]) -> CommandReply {
     match command {
-        STATE => return exactly::<0>(data).map(|_| state(scale, shelf)),
-        MODE => return exactly::<0>(data).map(|_| mode(scale, shelf)),
+        STATE => return exactly::<0>(data).map(|_| state(scale, model)),
+        MODE => return exactly::<0>(data).map(|_| mode(scale, model)),
         BEEP => return exactly::<0>(data).map(|_| Vec::new()),
         DEVICE_TYPE => {
             // Protocol 1.3 of device type 1.1, in Russian, with its name.
@@ -70,10 +70,28 @@ fn run(scale: &mut EmulatedShtrihPrint, shelf: &mut ScaleModel, command: u8, dat
         }
         _ => {}
     }
-    if !knows(command) {
+
+    if !is_known(command) {
         return Err(UNKNOWN_COMMAND);
     }
     let Some((password, data)) = data.split_first_chunk::<4>() else { return Err(BAD_LENGTH) };
+    check_password(scale, password)?;
+
+    if is_change(command) {
+        if model.is_busy {
+            return Err(NOT_IN_THIS_MODE);
+        }
+        if let InjectedFault::Refuse(code) = model.fault {
+            return Err(code);
+        }
+        let reply = run_change(scale, model, command, data)?;
+        model.committed = true;
+        return Ok(reply);
+    }
+    run_query(scale, model, command, data)
+}
+
+fn check_password(scale: &mut EmulatedShtrihPrint, password: &[u8; 4]) -> Result<(), u8> {
     if scale.wrong_passwords >= WRONG_PASSWORDS_MAX {
         return Err(TOO_MANY_PASSWORDS);
     }
@@ -82,22 +100,11 @@ fn run(scale: &mut EmulatedShtrihPrint, shelf: &mut ScaleModel, command: u8, dat
         return Err(WRONG_PASSWORD);
     }
     scale.wrong_passwords = 0;
-    if changes(command) {
-        if shelf.is_busy {
-            return Err(NOT_IN_THIS_MODE);
-        }
-        if let InjectedFault::Refuse(code) = shelf.fault {
-            return Err(code);
-        }
-        let done = change(scale, shelf, command, data)?;
-        shelf.committed = true;
-        return Ok(done);
-    }
-    tell(scale, shelf, command, data)
+    Ok(())
 }
 
-fn knows(command: u8) -> bool {
-    let tells = matches!(
+fn is_known(command: u8) -> bool {
+    let is_query = matches!(
         command,
         READ_WEIGHT
             | READ_WEIGHER
@@ -111,11 +118,11 @@ fn knows(command: u8) -> bool {
             | MESSAGES_MAX
             | MESSAGE_LINES
     );
-    tells || changes(command) || SETTINGS.contains(&command)
+    is_query || is_change(command) || SETTINGS.contains(&command)
 }
 
-fn changes(command: u8) -> bool {
-    let named = matches!(
+fn is_change(command: u8) -> bool {
+    let is_listed = matches!(
         command,
         LOCK_KEYBOARD
             | SET_PASSWORD
@@ -130,42 +137,42 @@ fn changes(command: u8) -> bool {
             | DELETE_ARTICLE
             | SET_HOT_KEY
     );
-    named || SETTINGS.contains(&command) && command % 2 == 1
+    is_listed || SETTINGS.contains(&command) && command % 2 == 1
 }
 
-fn change(scale: &mut EmulatedShtrihPrint, shelf: &mut ScaleModel, command: u8, data: &[u8]) -> CommandReply {
+fn run_change(scale: &mut EmulatedShtrihPrint, model: &mut ScaleModel, command: u8, data: &[u8]) -> CommandReply {
     match command {
         LOCK_KEYBOARD => exactly::<1>(data).map(drop)?,
         TARE => exactly::<0>(data).map(drop)?,
         SET_PASSWORD => scale.password = exactly(data)?,
         CLEAR_ARTICLES => {
             exactly::<0>(data)?;
-            scale.clearing = Some(shelf.instant + shelf.settings.clear_time);
+            scale.clearing = Some(model.instant + model.settings.clear_time);
         }
         CLEAR_TOTALS => {
             exactly::<0>(data)?;
-            shelf.totals.clear();
+            model.totals.clear();
         }
-        SET_TIME => shelf.set_time(exactly(data)?).ok_or(BAD_VALUE)?,
-        SET_DATE => shelf.set_date(exactly(data)?).ok_or(BAD_VALUE)?,
+        SET_TIME => model.set_time(exactly(data)?).ok_or(BAD_VALUE)?,
+        SET_DATE => model.set_date(exactly(data)?).ok_or(BAD_VALUE)?,
         WRITE_ARTICLE_SHORT => {
             let record = exactly::<{ 2 + SHORT_ARTICLE_BYTES }>(data)?;
-            store(scale, shelf, &record[..2], &[&record[2..], &[0; 3]].concat())?;
+            store(scale, model, &record[..2], &[&record[2..], &[0; 3]].concat())?;
         }
         WRITE_ARTICLE => {
             let record = exactly::<{ 2 + ARTICLE_BYTES }>(data)?;
-            store(scale, shelf, &record[..2], &record[2..])?;
+            store(scale, model, &record[..2], &record[2..])?;
         }
         WRITE_TEXT_LINE => {
             let record = exactly::<{ 3 + TEXT_LINE_BYTES }>(data)?;
-            let place = text_place(&record[..3])?;
+            let address = text_address(&record[..3])?;
             let mut line = [0; TEXT_LINE_BYTES];
             line.copy_from_slice(&record[3..]);
-            scale.texts.insert(place, line);
+            scale.texts.insert(address, line);
         }
         DELETE_ARTICLE => {
-            let plu = plu(shelf, exactly(data)?)?;
-            check(shelf.selected != Some(plu.into()), PLU_SELECTED)?;
+            let plu = plu(model, exactly(data)?)?;
+            check(model.selected != Some(plu.into()), PLU_SELECTED)?;
             scale.articles.remove(&plu).ok_or(PLU_EMPTY)?;
         }
         SET_PREFIX => {
@@ -178,9 +185,9 @@ fn change(scale: &mut EmulatedShtrihPrint, shelf: &mut ScaleModel, command: u8, 
                 return Err(BAD_VALUE);
             }
             if function == KEY_CALLS_PLU {
-                shelf.hot_keys.insert(key.into(), u32::from_le_bytes([a, b, c, d]));
+                model.hot_keys.insert(key.into(), u32::from_le_bytes([a, b, c, d]));
             } else {
-                shelf.hot_keys.remove(&key.into());
+                model.hot_keys.remove(&key.into());
             }
         }
         command => {
@@ -191,9 +198,9 @@ fn change(scale: &mut EmulatedShtrihPrint, shelf: &mut ScaleModel, command: u8, 
     Ok(Vec::new())
 }
 
-fn tell(scale: &EmulatedShtrihPrint, shelf: &ScaleModel, command: u8, data: &[u8]) -> CommandReply {
+fn run_query(scale: &EmulatedShtrihPrint, model: &ScaleModel, command: u8, data: &[u8]) -> CommandReply {
     let article = |data: &[u8]| -> Result<&[u8; ARTICLE_BYTES], u8> {
-        scale.articles.get(&plu(shelf, exactly(data)?)?).ok_or(PLU_EMPTY)
+        scale.articles.get(&plu(model, exactly(data)?)?).ok_or(PLU_EMPTY)
     };
     Ok(match command {
         READ_ARTICLE => article(data)?.to_vec(),
@@ -205,55 +212,58 @@ fn tell(scale: &EmulatedShtrihPrint, shelf: &ScaleModel, command: u8, data: &[u8
             record
         }
         READ_TEXT_LINE => {
-            let place = text_place(&exactly::<3>(data)?)?;
-            scale.texts.get(&place).unwrap_or(&[b' '; TEXT_LINE_BYTES]).to_vec()
+            let address = text_address(&exactly::<3>(data)?)?;
+            scale.texts.get(&address).unwrap_or(&[b' '; TEXT_LINE_BYTES]).to_vec()
         }
-        READ_TOTAL => {
-            let plu = u32::from(plu(shelf, exactly(data)?)?);
-            let total = shelf.totals.get(&plu);
-            let is_piece = scale.item(plu).is_some_and(|item| item.unit == ItemUnit::Piece);
-            let thousandths = total.map_or(0, |total| total.quantity.thousandths());
-            let quantity = if is_piece { thousandths / 1000 } else { thousandths };
-            let sum = total.and_then(|total| total.sum).unwrap_or(Money::ZERO);
-            let mut bytes = (sum.minor() as u32).to_le_bytes().to_vec();
-            bytes.extend((quantity as u32).to_le_bytes());
-            bytes.extend((total.map_or(0, |total| total.labels) as u16).to_le_bytes());
-            bytes
-        }
+        READ_TOTAL => read_total(scale, model, data)?,
         READ_COMMON_TOTALS => {
             exactly::<0>(data)?;
-            let sum: Money = shelf.totals.values().filter_map(|total| total.sum).sum();
+            let sum: Money = model.totals.values().filter_map(|total| total.sum).sum();
             [&[0; 8][..], &(sum.minor() as u32).to_le_bytes()].concat()
         }
-        READ_WEIGHT => exactly::<0>(data).map(|_| shelf.grams.to_le_bytes().to_vec())?,
+        READ_WEIGHT => exactly::<0>(data).map(|_| model.grams.to_le_bytes().to_vec())?,
         READ_WEIGHER => {
             exactly::<0>(data)?;
-            let [low, high] = shelf.grams.to_le_bytes();
+            let [low, high] = model.grams.to_le_bytes();
             vec![WEIGHER_AT_REST, low, high, 0, 0, 0]
         }
         READ_PREFIXES => exactly::<0>(data).map(|_| scale.prefixes.to_vec())?,
         READ_HOT_KEY => {
             let [key] = exactly(data)?;
-            match shelf.hot_keys.get(&key.into()) {
+            match model.hot_keys.get(&key.into()) {
                 Some(plu) => [&[KEY_CALLS_PLU][..], &plu.to_le_bytes()].concat(),
                 None => vec![0xFF, 0, 0, 0, 0],
             }
         }
-        ARTICLES_MAX => exactly::<0>(data).map(|_| articles_max(shelf).to_le_bytes().to_vec())?,
+        ARTICLES_MAX => exactly::<0>(data).map(|_| articles_max(model).to_le_bytes().to_vec())?,
         MESSAGES_MAX => exactly::<0>(data).map(|_| TEXTS_MAX.to_le_bytes().to_vec())?,
         MESSAGE_LINES => exactly::<0>(data).map(|_| vec![TEXT_LINES])?,
         command => exactly::<0>(data).map(|_| vec![scale.settings.get(&(command + 1)).copied().unwrap_or(0)])?,
     })
 }
 
-fn store(scale: &mut EmulatedShtrihPrint, shelf: &ScaleModel, number: &[u8], record: &[u8]) -> Result<(), u8> {
-    let number = plu(shelf, exactly(number)?)?;
+fn read_total(scale: &EmulatedShtrihPrint, model: &ScaleModel, data: &[u8]) -> CommandReply {
+    let plu = u32::from(plu(model, exactly(data)?)?);
+    let total = model.totals.get(&plu);
+    let is_piece = scale.item(plu).is_some_and(|item| item.unit == ItemUnit::Piece);
+    let thousandths = total.map_or(0, |total| total.quantity.thousandths());
+    let quantity = if is_piece { thousandths / 1000 } else { thousandths };
+    let sum = total.and_then(|total| total.sum).unwrap_or(Money::ZERO);
+
+    let mut bytes = (sum.minor() as u32).to_le_bytes().to_vec();
+    bytes.extend((quantity as u32).to_le_bytes());
+    bytes.extend((total.map_or(0, |total| total.labels) as u16).to_le_bytes());
+    Ok(bytes)
+}
+
+fn store(scale: &mut EmulatedShtrihPrint, model: &ScaleModel, number: &[u8], record: &[u8]) -> Result<(), u8> {
+    let number = plu(model, exactly(number)?)?;
     let record: [u8; ARTICLE_BYTES] = exactly(record)?;
-    if shelf.fault == InjectedFault::MemoryFull && !scale.articles.contains_key(&number) {
+    if model.fault == InjectedFault::MemoryFull && !scale.articles.contains_key(&number) {
         return Err(BAD_PLU);
     }
     let (item, message) = record::article(number.into(), &record).ok_or(BAD_LENGTH)?;
-    check(shelf.selected != Some(number.into()), PLU_SELECTED)?;
+    check(model.selected != Some(number.into()), PLU_SELECTED)?;
     check((1..=CODE_MAX).contains(&item.code), BAD_CODE)?;
     check((0..=PRICE_MAX).contains(&item.price.minor()), BAD_PRICE)?;
     check(item.shelf_life_days <= FOUR_DIGITS_MAX, BAD_SHELF_LIFE)?;
@@ -267,17 +277,17 @@ fn check(good: bool, error: u8) -> Result<(), u8> {
     if good { Ok(()) } else { Err(error) }
 }
 
-fn plu(shelf: &ScaleModel, number: [u8; 2]) -> Result<u16, u8> {
+fn plu(model: &ScaleModel, number: [u8; 2]) -> Result<u16, u8> {
     let number = u16::from_le_bytes(number);
-    if (1..=articles_max(shelf)).contains(&number) { Ok(number) } else { Err(BAD_PLU) }
+    if (1..=articles_max(model)).contains(&number) { Ok(number) } else { Err(BAD_PLU) }
 }
 
-fn articles_max(shelf: &ScaleModel) -> u16 {
-    u16::try_from(shelf.settings.items_max).unwrap_or(u16::MAX)
+fn articles_max(model: &ScaleModel) -> u16 {
+    u16::try_from(model.settings.items_max).unwrap_or(u16::MAX)
 }
 
-fn text_place(place: &[u8]) -> Result<(u16, u8), u8> {
-    let [low, high, line] = exactly(place)?;
+fn text_address(address: &[u8]) -> Result<(u16, u8), u8> {
+    let [low, high, line] = exactly(address)?;
     let message = u16::from_le_bytes([low, high]);
     if !(1..=TEXTS_MAX).contains(&message) {
         return Err(BAD_MESSAGE);
@@ -289,21 +299,21 @@ fn exactly<const N: usize>(data: &[u8]) -> Result<[u8; N], u8> {
     data.try_into().map_err(|_| BAD_LENGTH)
 }
 
-fn mode(scale: &EmulatedShtrihPrint, shelf: &ScaleModel) -> Vec<u8> {
-    let mode = if shelf.is_busy { MODE_MENU } else { 0 };
+fn mode(scale: &EmulatedShtrihPrint, model: &ScaleModel) -> Vec<u8> {
+    let mode = if model.is_busy { MODE_MENU } else { 0 };
     [&mode.to_le_bytes()[..], &[u8::from(scale.clearing.is_some())]].concat()
 }
 
-fn state(scale: &EmulatedShtrihPrint, shelf: &ScaleModel) -> Vec<u8> {
-    let clock = shelf.clock();
-    let has_paper = shelf.fault != InjectedFault::PaperOut;
+fn state(scale: &EmulatedShtrihPrint, model: &ScaleModel) -> Vec<u8> {
+    let clock = model.clock();
+    let has_paper = model.fault != InjectedFault::PaperOut;
     let mut state = b"45\0\0\x01\x06\x0C".to_vec();
-    state.extend(articles_max(shelf).to_le_bytes());
+    state.extend(articles_max(model).to_le_bytes());
     state.extend(TEXTS_MAX.to_le_bytes());
     // 15 kg by 2 and 5 g, scale number 1.
     state.extend([TEXT_LINES, 15, 0b110, 1]);
-    state.extend((shelf.label_number as u16).to_le_bytes());
-    state.extend(mode(scale, shelf));
+    state.extend((model.label_number as u16).to_le_bytes());
+    state.extend(mode(scale, model));
     state.push(0);
     state.extend([clock.day() as u8, clock.month() as u8, (clock.year() % 100) as u8]);
     state.extend([clock.hour() as u8, clock.minute() as u8, clock.second() as u8]);
@@ -311,7 +321,7 @@ fn state(scale: &EmulatedShtrihPrint, shelf: &ScaleModel) -> Vec<u8> {
     state.extend([0, 1, 0, 2, 0, 1, 1, 20, 0]);
     state.push(if has_paper { PAPER_AND_LABEL } else { 0 });
     state.push(WEIGHER_AT_REST);
-    state.extend(shelf.grams.to_le_bytes());
+    state.extend(model.grams.to_le_bytes());
     state.resize(record::STATE_BYTES - 1, 0);
     state.push(1);
     state

@@ -3,7 +3,7 @@
 use chrono::{NaiveDate, NaiveTime, Timelike};
 use devices::text;
 
-use super::{ParameterReader, Registrar, Roll, ShtrihErrorCode, code};
+use super::{ParameterReader, Registrar, Roll, ShtrihErrorCode, TableCell, code, opcode};
 
 /// The only table with named fields: device settings, one byte each except the last, which is text.
 const SETTINGS_TABLE: u8 = 1;
@@ -29,35 +29,39 @@ impl Registrar {
         out: &mut Vec<u8>,
     ) -> Result<(), ShtrihErrorCode> {
         match command {
-            0x16 => {}
+            opcode::FACTORY_RESET => {}
+            // These commands read or change the settings, the tables and the clock.
             0x14 | 0x1E..=0x24 | 0x26 | 0x27 | 0x2D | 0x2E => {
                 self.administrator(&mut input)?;
                 self.set_up(command, &mut input, out)?;
             }
+            // Every report that leaves the shift open is printed as the X report.
             0x2C | 0x40 | 0x42..=0x45 => {
                 out.push(self.administrator(&mut input)?);
-                self.no_receipt()?;
+                self.check_no_receipt()?;
                 self.register.report_x();
             }
-            0x17 | 0x2F => {
+            opcode::PRINT_LINE | opcode::PRINT_LINE_IN_FONT => {
                 out.push(self.operator(&mut input)?);
-                input.bytes(if command == 0x17 { 1 } else { 2 })?;
+                input.bytes(if command == opcode::PRINT_LINE { 1 } else { 2 })?;
                 self.register.print(text::printed(input.remainder()));
             }
-            0x18 => {
+            opcode::PRINT_TITLE => {
                 out.push(self.operator(&mut input)?);
                 self.register.print(text::printed(input.bytes(30)?));
                 input.short()?;
                 out.extend_from_slice(&self.register.memory.running.to_le_bytes());
             }
-            0x28 => {
+            opcode::OPEN_DRAWER => {
                 out.push(self.operator(&mut input)?);
                 input.byte()?;
                 self.register.drawer_openings = self.register.drawer_openings.wrapping_add(1);
             }
-            0xB0 => {
+            opcode::CONTINUE_PRINT => {
                 out.push(self.operator(&mut input)?);
-                self.roll = if self.roll == Roll::Loaded { Roll::Fine } else { self.roll };
+                if self.roll == Roll::Loaded {
+                    self.roll = Roll::Fine;
+                }
             }
             // Paper, cutter, graphics and bar codes leave no trace in the simulated roll.
             0x13 | 0x19 | 0x25 | 0x29 | 0x2B | 0x52..=0x54 | 0xC0..=0xC5 | 0xCB | 0xDD | 0xDE | 0xE1..=0xE3 => {
@@ -70,9 +74,13 @@ impl Registrar {
     }
 
     pub(super) fn print_header(&mut self) {
-        let lines = HEADER_ROWS.filter_map(|row| self.tables.get(&(TEXTS_TABLE, row, 1)));
-        let lines: Vec<String> = lines.map(|line| text::printed(line)).filter(|line| !line.is_empty()).collect();
-        lines.into_iter().for_each(|line| self.register.print(line));
+        for row in HEADER_ROWS {
+            let Some(value) = self.tables.get(&TableCell { table: TEXTS_TABLE, row, field: 1 }) else { continue };
+            let line = text::printed(value);
+            if !line.is_empty() {
+                self.register.print(line);
+            }
+        }
     }
 
     fn set_up(
@@ -82,38 +90,37 @@ impl Registrar {
         out: &mut Vec<u8>,
     ) -> Result<(), ShtrihErrorCode> {
         match command {
-            0x1E => {
-                let place = place(input)?;
+            opcode::WRITE_TABLE => {
+                let cell = read_cell(input)?;
                 let value = input.remainder();
                 if !(1..=usize::from(FIELD_BYTES_MAX)).contains(&value.len()) {
                     return Err(code::BAD_LENGTH);
                 }
-                self.tables.insert(place, value.to_vec());
+                self.tables.insert(cell, value.to_vec());
             }
-            0x1F => match self.tables.get(&place(input)?) {
+            opcode::READ_TABLE => match self.tables.get(&read_cell(input)?) {
                 Some(value) => out.extend_from_slice(value),
                 None => out.push(0),
             },
-            0x21 => {
-                let [hour, minute, second] = three(input)?;
-                let time = NaiveTime::from_hms_opt(hour, minute, second).ok_or(code::BAD_VALUE)?;
-                let shown = self.register.clock().time().with_nanosecond(0).expect("zero nanoseconds is valid");
-                self.register.clock_offset += time - shown;
+            opcode::SET_TIME => {
+                let time = read_time(input)?;
+                let current = self.register.clock().time().with_nanosecond(0).expect("zero nanoseconds is valid");
+                self.register.clock_offset += time - current;
             }
-            0x22 => self.unconfirmed_date = Some(date(input)?),
-            0x23 => {
-                let date = date(input)?;
+            opcode::SET_DATE => self.unconfirmed_date = Some(read_date(input)?),
+            opcode::CONFIRM_DATE => {
+                let date = read_date(input)?;
                 if self.unconfirmed_date.take_if(|waiting| *waiting == date).is_none() {
                     return Err(code::DATE_DIFFERS);
                 }
                 self.register.clock_offset += date - self.register.clock().date();
             }
-            0x24 => self.tables.clear(),
-            0x26 => {
+            opcode::RESET_TABLES => self.tables.clear(),
+            opcode::DESCRIBE_FONT => {
                 input.byte()?;
                 out.extend(FONT);
             }
-            0x2D => {
+            opcode::DESCRIBE_TABLE => {
                 let (name, rows, fields) = match input.byte()? {
                     SETTINGS_TABLE => (SETTINGS_NAME, 1, TEXT_FIELD),
                     TEXTS_TABLE => ("ТЕКСТ В ЧЕКЕ", TEXT_ROWS, 1),
@@ -123,7 +130,7 @@ impl Registrar {
                 out.extend_from_slice(&rows.to_le_bytes());
                 out.push(fields);
             }
-            0x2E => {
+            opcode::DESCRIBE_FIELD => {
                 let field = match (input.byte()?, input.byte()?) {
                     (SETTINGS_TABLE, field) => field,
                     (TEXTS_TABLE, 1) => TEXT_FIELD,
@@ -158,18 +165,25 @@ fn put_field(field: u8, out: &mut Vec<u8>) -> Result<(), ShtrihErrorCode> {
     Ok(())
 }
 
-/// Table, row, field.
-fn place(input: &mut ParameterReader<'_>) -> Result<(u8, u16, u8), ShtrihErrorCode> {
-    let place = (input.byte()?, input.short()?, input.byte()?);
-    let exists = (1..=TABLES_MAX).contains(&place.0) && (1..=ROWS_MAX).contains(&place.1) && place.2 > 0;
-    if exists { Ok(place) } else { Err(code::NO_TABLE) }
+/// Reads the address of a value in the tables.
+fn read_cell(input: &mut ParameterReader<'_>) -> Result<TableCell, ShtrihErrorCode> {
+    let table = input.byte()?;
+    let row = input.short()?;
+    let field = input.byte()?;
+    let exists = (1..=TABLES_MAX).contains(&table) && (1..=ROWS_MAX).contains(&row) && field > 0;
+    if exists { Ok(TableCell { table, row, field }) } else { Err(code::NO_TABLE) }
 }
 
-fn three(input: &mut ParameterReader<'_>) -> Result<[u32; 3], ShtrihErrorCode> {
-    Ok([input.byte()?.into(), input.byte()?.into(), input.byte()?.into()])
+fn read_time(input: &mut ParameterReader<'_>) -> Result<NaiveTime, ShtrihErrorCode> {
+    let hour = input.byte()?;
+    let minute = input.byte()?;
+    let second = input.byte()?;
+    NaiveTime::from_hms_opt(hour.into(), minute.into(), second.into()).ok_or(code::BAD_VALUE)
 }
 
-fn date(input: &mut ParameterReader<'_>) -> Result<NaiveDate, ShtrihErrorCode> {
-    let [day, month, year] = three(input)?;
-    NaiveDate::from_ymd_opt(2000 + i32::from(u8::try_from(year).expect("one byte")), month, day).ok_or(code::BAD_DATE)
+fn read_date(input: &mut ParameterReader<'_>) -> Result<NaiveDate, ShtrihErrorCode> {
+    let day = input.byte()?;
+    let month = input.byte()?;
+    let year = input.byte()?;
+    NaiveDate::from_ymd_opt(2000 + i32::from(year), month.into(), day.into()).ok_or(code::BAD_DATE)
 }

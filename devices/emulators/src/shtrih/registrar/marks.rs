@@ -7,12 +7,12 @@ use std::collections::BTreeSet;
 
 use devices::fiscal::shtrih::commands::TAG_MEASURE;
 
-use super::{ParameterReader, Registrar, ShtrihErrorCode, code, each_tag};
+use super::{ParameterReader, Registrar, ShtrihErrorCode, code, each_tag, opcode};
 use crate::register::memory::RegisterOperation;
 
 /// Units that are remembered as sold, and codes that wait for a receipt.
 const SOLD_MAX: usize = 10_000;
-const KEPT_MAX: usize = 1_000;
+const ACCEPTED_MAX: usize = 1_000;
 const SEPARATOR: u8 = 0x1D;
 /// GS1 application identifiers of a code's signature.
 const SIGNATURES: [&[u8; 2]; 3] = [b"91", b"92", b"93"];
@@ -21,6 +21,11 @@ const SIGNATURES: [&[u8; 2]; 3] = [b"91", b"92", b"93"];
 const SOLD: [u8; 2] = [1, 2];
 const RETURNED: [u8; 2] = [3, 4];
 const UNCHANGED: u8 = 255;
+
+/// The host makes one of these decisions after a check.
+const REJECT: u8 = 0;
+const ACCEPT: u8 = 1;
+const CLEAR_ACCEPTED: u8 = 2;
 
 /// Check results: the signature is valid; the marking system has also answered; the status is also right.
 const GENUINE: u8 = 0b0011;
@@ -34,29 +39,37 @@ const RECOGNISED: [u8; 3] = [0x44, 0x4D, 3];
 
 #[derive(Debug, Default)]
 pub(super) struct MarkRegister {
-    /// Checked, and neither kept nor dropped.
-    checked: Option<(Vec<u8>, u8)>,
-    kept: BTreeSet<Vec<u8>>,
+    /// The host has neither accepted nor rejected this code yet.
+    checked: Option<CheckedCode>,
+    accepted: BTreeSet<Vec<u8>>,
     /// The codes bound to lines of the open receipt.
     bound: Vec<Vec<u8>>,
     sold: BTreeSet<Vec<u8>>,
 }
 
+#[derive(Debug)]
+struct CheckedCode {
+    unit: Vec<u8>,
+    result: u8,
+}
+
 impl MarkRegister {
-    /// The body of the answer to a check, and its result byte.
-    fn check(&self, planned: u8, unit: &[u8]) -> (Vec<u8>, u8) {
+    /// Appends the answer to a check, and returns its result byte.
+    fn check(&self, planned: u8, unit: &[u8], out: &mut Vec<u8>) -> u8 {
         let parts = unit.split(|byte| *byte == SEPARATOR);
         if !parts.skip(1).any(|part| SIGNATURES.iter().any(|signature| part.starts_with(*signature))) {
-            return (vec![0, NO_SIGNATURE, CODE_TYPE, 0], 0);
+            out.extend([0, NO_SIGNATURE, CODE_TYPE, 0]);
+            return 0;
         }
         let is_sold = self.sold.contains(identity(unit));
-        let right = match planned {
+        let is_status_right = match planned {
             planned if SOLD.contains(&planned) => !is_sold,
             planned if RETURNED.contains(&planned) => is_sold,
             _ => true,
         };
-        let result = if right { ALLOWED } else { ANSWERED };
-        (vec![GENUINE, 0, CODE_TYPE, 2, 0, result], result)
+        let result = if is_status_right { ALLOWED } else { ANSWERED };
+        out.extend([GENUINE, 0, CODE_TYPE, 2, 0, result]);
+        result
     }
 
     pub(super) fn cancel(&mut self) {
@@ -65,7 +78,7 @@ impl MarkRegister {
 
     /// Record the closed receipt's units as sold or returned, and return their codes.
     pub(super) fn close(&mut self, operation: RegisterOperation) -> Vec<String> {
-        self.kept.clear();
+        self.accepted.clear();
         let bound = std::mem::take(&mut self.bound);
         for unit in &bound {
             if operation != RegisterOperation::Sale {
@@ -92,47 +105,52 @@ impl Registrar {
     ) -> Result<(), ShtrihErrorCode> {
         self.administrator(&mut input)?;
         match command {
-            0xFF4D => self.take_line_tags(input.remainder())?,
-            0xFF61 => {
-                let planned = input.byte()?;
-                let _mode = input.byte()?;
-                let length = input.byte()?;
-                let tags = input.byte()?;
-                let unit = input.bytes(length.into())?.to_vec();
-                input.bytes(tags.into())?;
-                if !(1..=4).contains(&planned) && planned != UNCHANGED || unit.is_empty() {
-                    return Err(code::BAD_VALUE);
-                }
-                let (answer, result) = self.marks.check(planned, &unit);
-                self.marks.checked = Some((unit, result));
-                out.extend(answer);
-            }
-            0xFF67 => self.bind(&mut input, out)?,
-            _ => self.keep(&mut input, out)?,
+            opcode::SEND_LINE_TAG => self.take_line_tags(input.remainder())?,
+            opcode::CHECK_MARK => self.check_mark(&mut input, out)?,
+            opcode::BIND_MARK => self.bind(&mut input, out)?,
+            _ => self.decide_on_mark(&mut input, out)?,
         }
         input.end()
     }
 
-    /// Keep the code that was checked last, or drop it; or drop all that are kept.
-    fn keep(&mut self, input: &mut ParameterReader<'_>, out: &mut Vec<u8>) -> Result<(), ShtrihErrorCode> {
-        let what = input.byte()?;
-        if what == 2 {
-            self.marks.kept.clear();
+    fn check_mark(&mut self, input: &mut ParameterReader<'_>, out: &mut Vec<u8>) -> Result<(), ShtrihErrorCode> {
+        let planned = input.byte()?;
+        let _mode = input.byte()?;
+        let length = input.byte()?;
+        let tags = input.byte()?;
+        let unit = input.bytes(length.into())?.to_vec();
+        input.bytes(tags.into())?;
+        if !(1..=4).contains(&planned) && planned != UNCHANGED || unit.is_empty() {
+            return Err(code::BAD_VALUE);
+        }
+
+        let result = self.marks.check(planned, &unit, out);
+        self.marks.checked = Some(CheckedCode { unit, result });
+        Ok(())
+    }
+
+    /// Accepts or rejects the code that was checked last, or forgets all accepted codes.
+    fn decide_on_mark(&mut self, input: &mut ParameterReader<'_>, out: &mut Vec<u8>) -> Result<(), ShtrihErrorCode> {
+        let decision = input.byte()?;
+        if decision == CLEAR_ACCEPTED {
+            self.marks.accepted.clear();
             out.push(0);
             return Ok(());
         }
-        let (unit, result) = self.marks.checked.take().ok_or(code::STORAGE_STATE)?;
-        match what {
-            0 => {}
-            1 if self.marks.kept.len() < KEPT_MAX => drop(self.marks.kept.insert(unit)),
-            1 => return Err(code::BUFFER_FULL),
+        let CheckedCode { unit, result } = self.marks.checked.take().ok_or(code::STORAGE_STATE)?;
+        match decision {
+            REJECT => {}
+            ACCEPT if self.marks.accepted.len() < ACCEPTED_MAX => {
+                self.marks.accepted.insert(unit);
+            }
+            ACCEPT => return Err(code::BUFFER_FULL),
             _ => return Err(code::BAD_VALUE),
         }
         out.push(result);
         Ok(())
     }
 
-    /// Bind a code to the last line. A code that was not kept earlier is checked now.
+    /// Bind a code to the last line. A code that was not accepted earlier is checked now.
     fn bind(&mut self, input: &mut ParameterReader<'_>, out: &mut Vec<u8>) -> Result<(), ShtrihErrorCode> {
         let length = input.byte()?;
         let unit = input.bytes(length.into())?.to_vec();
@@ -143,9 +161,9 @@ impl Registrar {
             return Err(code::STORAGE_STATE);
         }
         out.extend(RECOGNISED);
-        if !self.marks.kept.contains(&unit) {
+        if !self.marks.accepted.contains(&unit) {
             let planned = if open.operation == RegisterOperation::Sale { SOLD[0] } else { RETURNED[0] };
-            out.extend(self.marks.check(planned, &unit).0);
+            self.marks.check(planned, &unit, out);
         }
         self.marks.bound.push(unit);
         Ok(())

@@ -4,7 +4,7 @@ use devices::text;
 use domain::money::Money;
 use domain::quantity::Quantity;
 
-use super::{ParameterReader, Registrar, ShtrihErrorCode, code, put_money};
+use super::{ParameterReader, Registrar, ShtrihErrorCode, code, opcode, put_money};
 use crate::register::memory::{PAYMENT_TYPES, RegisterEvent, RegisterOperation, StoredLine, TAX_GROUPS};
 use crate::register::{NewReceipt, StoreOutcome};
 
@@ -52,26 +52,26 @@ impl Registrar {
             out.push(operator);
         }
         match command {
-            0x50 | 0x51 => self.move_cash(command == 0x50, input, out),
-            0x80..=0x83 => {
+            opcode::CASH_IN | opcode::CASH_OUT => self.move_cash(command, input, out),
+            opcode::SALE..=opcode::BUY_RETURN => {
                 let line = self.old_line(&mut input)?;
                 self.add(RegisterOperation::ALL[usize::from(command & 3)], line)
             }
-            0x84 => self.undo_line(input),
-            0x85 => self.close_old(input, out),
-            0x86 | 0x87 => self.adjust(command == 0x86, input),
-            0x88 => self.cancel(input),
-            0x89 => {
+            opcode::UNDO_LINE => self.undo_line(input),
+            opcode::CLOSE_RECEIPT_OLD => self.close_old(input, out),
+            opcode::DISCOUNT | opcode::SURCHARGE => self.adjust(command, input),
+            opcode::CANCEL_RECEIPT => self.cancel(input),
+            opcode::SUBTOTAL => {
                 input.end()?;
                 let open = self.open.as_ref().ok_or(code::RECEIPT_CLOSED)?;
                 put_money(open.total(), 5, out);
                 Ok(())
             }
-            0x8C => self.repeat(input),
-            0x8D => self.open(input),
-            0xFF45 => self.close_new(OLDER_TAXES, input, out),
-            0xFF76 => self.close_new(TAX_GROUPS, input, out),
-            0xFF46 => self.add_new_line(input),
+            opcode::REPEAT => self.repeat(input),
+            opcode::OPEN_RECEIPT => self.open(input),
+            opcode::CLOSE_RECEIPT => self.close_new(OLDER_TAXES, input, out),
+            opcode::CLOSE_WITH_NEWER_RATES => self.close_new(TAX_GROUPS, input, out),
+            opcode::OPERATION => self.add_new_line(input),
             _ => Err(code::UNKNOWN_COMMAND),
         }
     }
@@ -79,8 +79,8 @@ impl Registrar {
     fn open(&mut self, mut input: ParameterReader<'_>) -> Result<(), ShtrihErrorCode> {
         let operation = *RegisterOperation::ALL.get(usize::from(input.byte()?)).ok_or(code::BAD_VALUE)?;
         input.end()?;
-        self.no_receipt()?;
-        self.register.working_shift()?;
+        self.check_no_receipt()?;
+        self.register.check_shift()?;
         self.open = Some(DeviceReceipt::new(operation));
         Ok(())
     }
@@ -116,8 +116,8 @@ impl Registrar {
         let is_same = |other: &StoredLine| {
             other.price == line.price && other.quantity == line.quantity && other.department == line.department
         };
-        let place = open.lines.iter().rposition(is_same).ok_or(code::NEGATIVE_TOTAL)?;
-        open.gross -= open.lines.remove(place).amount;
+        let index = open.lines.iter().rposition(is_same).ok_or(code::NEGATIVE_TOTAL)?;
+        open.gross -= open.lines.remove(index).amount;
         Ok(())
     }
 
@@ -133,13 +133,15 @@ impl Registrar {
         if (amount - multiplied).minor().abs() > 1 {
             return Err(code::BAD_VALUE);
         }
+
         let tax_sum = input.optional_money()?;
         let tax = input.byte()?;
         let department = input.byte()?;
-        input.bytes(2)?;
+        let _method_and_subject = input.bytes(2)?;
         let name = text::printed(input.remainder());
+
         let tax_group = match NEWER_TAXES.iter().position(|newer| *newer == tax) {
-            Some(place) => u8::try_from(OLDER_TAXES + place).expect("a few groups"),
+            Some(index) => u8::try_from(OLDER_TAXES + index).expect("a few groups"),
             None if tax.count_ones() == 1 => u8::try_from(tax.trailing_zeros()).expect("at most 7 zeros"),
             None => return Err(code::BAD_VALUE),
         };
@@ -154,7 +156,7 @@ impl Registrar {
 
     /// The first line opens the receipt by itself.
     fn add(&mut self, operation: RegisterOperation, line: StoredLine) -> Result<(), ShtrihErrorCode> {
-        self.register.working_shift()?;
+        self.register.check_shift()?;
         let open = self.open.get_or_insert_with(|| DeviceReceipt::new(operation));
         if open.operation != operation {
             return Err(code::WRONG_KIND);
@@ -170,12 +172,12 @@ impl Registrar {
         Ok(())
     }
 
-    fn adjust(&mut self, is_discount: bool, mut input: ParameterReader<'_>) -> Result<(), ShtrihErrorCode> {
+    fn adjust(&mut self, command: u16, mut input: ParameterReader<'_>) -> Result<(), ShtrihErrorCode> {
         let amount = input.money()?;
-        input.bytes(4)?;
-        input.remainder();
+        let _taxes = input.bytes(4)?;
+        let _text = input.remainder();
         let open = self.open.as_mut().ok_or(code::RECEIPT_CLOSED)?;
-        let adjusted = if is_discount { open.adjustments - amount } else { open.adjustments + amount };
+        let adjusted = if command == opcode::DISCOUNT { open.adjustments - amount } else { open.adjustments + amount };
         if (open.gross + adjusted).is_negative() {
             return Err(code::NEGATIVE_TOTAL);
         }
@@ -195,7 +197,7 @@ impl Registrar {
 
     fn repeat(&mut self, input: ParameterReader<'_>) -> Result<(), ShtrihErrorCode> {
         input.end()?;
-        self.no_receipt()?;
+        self.check_no_receipt()?;
         let last = self.register.memory.documents.last().ok_or(code::NOTHING_TO_REPEAT)?;
         let line = format!("КОПИЯ ФД {} ИТОГ {}", last.number, last.total);
         self.register.print(line);
@@ -208,10 +210,10 @@ impl Registrar {
             *paid = input.money()?;
         }
         let discount = input.signed_short()?;
-        input.bytes(4)?;
-        input.remainder();
-        let made = self.close(payments, discount)?;
-        put_money(made.change, 5, out);
+        let _taxes = input.bytes(4)?;
+        let _text = input.remainder();
+        let outcome = self.close(payments, discount)?;
+        put_money(outcome.change, 5, out);
         Ok(())
     }
 
@@ -229,32 +231,43 @@ impl Registrar {
         for paid in &mut payments {
             *paid = input.money()?;
         }
+
         let mut discount = 0;
         if is_old {
             discount = input.signed_short()?;
-            input.bytes(4)?;
+            let _taxes = input.bytes(4)?;
         } else {
-            input.byte()?;
-            let mut taxes = [Money::ZERO; TAX_GROUPS];
-            for tax in taxes.iter_mut().take(groups) {
-                *tax = input.money()?;
-            }
-            let lines = self.open.iter().flat_map(|open| &open.lines);
-            let has_tax = |line: &StoredLine| usize::from(line.tax_group) >= OLDER_TAXES && !line.tax.is_zero();
-            if lines.filter(|line| has_tax(line)).any(|line| taxes[usize::from(line.tax_group)].is_zero()) {
-                return Err(code::BAD_VALUE);
-            }
+            let _rounding = input.byte()?;
+            self.check_tax_sums(groups, &mut input)?;
         }
+
         let tax_system = input.byte()?;
-        input.remainder();
+        let _text = input.remainder();
         if tax_system.count_ones() > 1 || tax_system != 0 && tax_system != self.register.settings.tax_system.bit() {
             return Err(code::BAD_VALUE);
         }
-        let made = self.close(payments, discount)?;
-        put_money(made.change, 5, out);
+        let outcome = self.close(payments, discount)?;
+        put_money(outcome.change, 5, out);
         if !is_old {
-            out.extend_from_slice(&made.number.to_le_bytes());
-            out.extend_from_slice(&made.sign.to_le_bytes());
+            out.extend_from_slice(&outcome.number.to_le_bytes());
+            out.extend_from_slice(&outcome.sign.to_le_bytes());
+        }
+        Ok(())
+    }
+
+    /// Reads the sums of this many tax groups. Each of the newer groups that has tax in the receipt must have a sum.
+    fn check_tax_sums(&self, groups: usize, input: &mut ParameterReader<'_>) -> Result<(), ShtrihErrorCode> {
+        let mut sums = [Money::ZERO; TAX_GROUPS];
+        for sum in sums.iter_mut().take(groups) {
+            *sum = input.money()?;
+        }
+
+        let Some(open) = &self.open else { return Ok(()) };
+        for line in &open.lines {
+            let group = usize::from(line.tax_group);
+            if group >= OLDER_TAXES && !line.tax.is_zero() && sums[group].is_zero() {
+                return Err(code::BAD_VALUE);
+            }
         }
         Ok(())
     }
@@ -265,30 +278,35 @@ impl Registrar {
         let total = open.total() - product(open.total(), i64::from(discount), 10_000)?;
         let lines = std::mem::take(&mut open.lines);
         let receipt = NewReceipt { operation: open.operation, lines, payments, total };
-        if let Err(denied) = self.register.check(&receipt) {
+        if let Err(error) = self.register.check(&receipt) {
             open.lines = receipt.lines;
-            return Err(denied.into());
+            return Err(error.into());
         }
+
         self.open = None;
         self.print_header();
         let operation = receipt.operation;
-        let made = self.register.register(receipt)?;
+        let outcome = self.register.register(receipt)?;
         for unit in self.marks.close(operation) {
             self.register.print(format!("[М] {unit}"));
         }
-        Ok(made)
+        Ok(outcome)
     }
 
     fn move_cash(
         &mut self,
-        into: bool,
+        command: u16,
         mut input: ParameterReader<'_>,
         out: &mut Vec<u8>,
     ) -> Result<(), ShtrihErrorCode> {
         let amount = input.money()?;
         input.end()?;
-        self.no_receipt()?;
-        self.register.move_cash(into, amount)?;
+        self.check_no_receipt()?;
+        if command == opcode::CASH_IN {
+            self.register.cash_in(amount)?;
+        } else {
+            self.register.cash_out(amount)?;
+        }
         out.extend_from_slice(&self.register.memory.running.to_le_bytes());
         Ok(())
     }

@@ -4,8 +4,8 @@ use chrono::{Datelike, Timelike};
 use devices::text;
 use domain::money::Money;
 
-use super::storage::{month, small, year};
-use super::{ParameterReader, Registrar, Roll, ShtrihErrorCode, code, put_money};
+use super::storage::{date_part, month, year};
+use super::{ParameterReader, Registrar, Roll, ShtrihErrorCode, code, opcode, put_money};
 use crate::fault::InjectedFault;
 use crate::register::SERIAL;
 
@@ -24,7 +24,7 @@ const MODE_SHIFT_EXPIRED: u8 = 3;
 const MODE_SHIFT_CLOSED: u8 = 4;
 const MODE_DATE_UNCONFIRMED: u8 = 6;
 const MODE_DOCUMENT_OPEN: u8 = 8;
-/// Of the 64 features: cash core, fiscal storage.
+/// The device has two of the 64 features: a cash core and a fiscal storage.
 const FEATURES: u64 = 1 << 23 | 1 << 43;
 /// Payment type 5 of the shift, on devices with two-byte register numbers.
 const REGISTER_PAYMENTS_MORE: u64 = 0x1030;
@@ -37,32 +37,32 @@ impl Registrar {
         out: &mut Vec<u8>,
     ) -> Result<(), ShtrihErrorCode> {
         match command {
-            0x10 => {
+            opcode::SHORT_STATUS => {
                 out.push(self.operator(&mut input)?);
                 self.put_mode(out);
                 let [low, high, ..] = self.open.as_ref().map_or(0, |open| open.lines.len()).to_le_bytes();
                 out.extend([low, 0, 0, 0, 0, high, 0, 0, 0]);
             }
-            0x11 => {
+            opcode::FULL_STATUS => {
                 out.push(self.operator(&mut input)?);
                 self.put_full_status(out);
             }
-            0x15 => {
+            opcode::READ_LINE_SETTINGS => {
                 self.administrator(&mut input)?;
                 input.byte()?;
                 // 115,200 baud; 50 ms between bytes.
                 out.extend([6, 50]);
             }
-            0x1A => {
+            opcode::MONEY_REGISTER => {
                 out.push(self.operator(&mut input)?);
                 let number = input.number(input.rest.len().clamp(1, 2))?;
                 put_money(self.money_register(number).ok_or(code::BAD_VALUE)?, 6, out);
             }
-            0x1B => {
+            opcode::COUNTER => {
                 out.push(self.operator(&mut input)?);
                 out.extend_from_slice(&self.counter(input.byte()?).to_le_bytes());
             }
-            0xF7 => {
+            opcode::FEATURES => {
                 if input.byte()? != 1 {
                     return Err(code::BAD_VALUE);
                 }
@@ -115,8 +115,8 @@ impl Registrar {
         // Port 0; fiscal memory 11, build 0, of 01.01.20.
         out.extend([0, b'1', b'1', 0, 0, 1, 1, 20]);
         let now = self.register.clock();
-        out.extend([small(now.day()), month(now), year(now)]);
-        out.extend([small(now.hour()), small(now.minute()), small(now.second()), 0]);
+        out.extend([date_part(now.day()), month(now), year(now)]);
+        out.extend([date_part(now.hour()), date_part(now.minute()), date_part(now.second()), 0]);
         out.extend_from_slice(&SERIAL.to_le_bytes());
         let closed = self.register.memory.shift.saturating_sub(u16::from(self.register.memory.is_shift_open()));
         out.extend_from_slice(&closed.to_le_bytes());
@@ -129,30 +129,29 @@ impl Registrar {
     pub(crate) fn money_register(&self, number: u64) -> Option<Money> {
         let totals = &self.register.memory.totals;
         // Registers come in groups of four: sale, buy, sale return, buy return.
-        let place = |first: u64| {
-            let offset = usize::try_from(number - first).expect("at most two bytes");
-            (offset / 4, offset % 4)
-        };
+        let offset = |first: u64| usize::try_from(number - first).expect("at most two bytes");
+        let group = |first: u64| offset(first) / 4;
+        let operation = |first: u64| offset(first) % 4;
+
         Some(match number {
             0x00..=0x3F => {
-                let (department, operation) = place(0);
-                let open = self.open.iter().filter(|open| open.operation as usize == operation);
+                let department = group(0);
+                let open = self.open.iter().filter(|open| open.operation as usize == operation(0));
                 let lines = open.flat_map(|open| &open.lines);
                 lines.filter(|line| usize::from(line.department) == department + 1).map(|line| line.amount).sum()
             }
-            0x79..=0xB8 => totals.departments[place(0x79).0][place(0x79).1],
-            0xC1..=0xD0 => totals.payments[place(0xC1).0][place(0xC1).1],
-            0xD1..=0xE0 => totals.turnover[place(0xD1).0][place(0xD1).1],
-            0xE1..=0xF0 => totals.taxes[place(0xE1).0][place(0xE1).1],
+            0x79..=0xB8 => totals.departments[group(0x79)][operation(0x79)],
+            0xC1..=0xD0 => totals.payments[group(0xC1)][operation(0xC1)],
+            0xD1..=0xE0 => totals.turnover[group(0xD1)][operation(0xD1)],
+            0xE1..=0xF0 => totals.taxes[group(0xE1)][operation(0xE1)],
             0xF1 => self.register.memory.cash,
             0xF2 => totals.cash_in,
             0xF3 => totals.cash_out,
             0xF4 => self.register.memory.sold_ever,
-            0xF9..=0xFC => totals.cancelled[place(0xF9).1],
+            0xF9..=0xFC => totals.cancelled[operation(0xF9)],
             0x40..=0xFF => Money::ZERO,
             REGISTER_PAYMENTS_MORE.. => {
-                let (payment, operation) = place(REGISTER_PAYMENTS_MORE);
-                totals.payments.get(payment + 4)?[operation]
+                totals.payments.get(group(REGISTER_PAYMENTS_MORE) + 4)?[operation(REGISTER_PAYMENTS_MORE)]
             }
             _ => return None,
         })

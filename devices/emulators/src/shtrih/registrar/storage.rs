@@ -3,7 +3,7 @@
 use chrono::{Datelike, NaiveDateTime, Timelike};
 use devices::text;
 
-use super::{BegunCommand, ParameterReader, Registrar, ShtrihErrorCode, code, each_tag, put_money};
+use super::{BegunCommand, ParameterReader, Registrar, ShtrihErrorCode, code, each_tag, opcode, put_money};
 use crate::register::StoreOutcome;
 use crate::register::memory::{StoredDocument, StoredKind};
 
@@ -20,104 +20,109 @@ impl Registrar {
         mut input: ParameterReader<'_>,
         out: &mut Vec<u8>,
     ) -> Result<(), ShtrihErrorCode> {
-        if command == 0xE0 {
+        if command == opcode::OPEN_SHIFT_OLD {
             let operator = self.operator(&mut input)?;
             input.end()?;
             self.open_shift()?;
             out.push(operator);
             return Ok(());
         }
+
         let operator = self.administrator(&mut input)?;
         match command {
-            0xFF0A => {
+            opcode::FIND_DOCUMENT => {
                 let document = self.register.memory.find(input.long()?).ok_or(code::NO_DATA)?;
                 put_document(document, out);
             }
-            0xFF0C => self.take_tags(input.remainder())?,
+            opcode::SEND_TAG => self.take_tags(input.remainder())?,
             _ => {
                 input.end()?;
-                self.answer_bare(command, operator, out)?;
+                self.answer_without_parameters(command, operator, out)?;
             }
         }
         input.end()
     }
 
-    /// Commands without parameters.
-    fn answer_bare(&mut self, command: u16, operator: u8, out: &mut Vec<u8>) -> Result<(), ShtrihErrorCode> {
+    fn answer_without_parameters(
+        &mut self,
+        command: u16,
+        operator: u8,
+        out: &mut Vec<u8>,
+    ) -> Result<(), ShtrihErrorCode> {
         match command {
-            0x41 => {
+            opcode::REPORT_Z => {
                 self.close_shift()?;
                 out.push(operator);
             }
-            0xFF01 => self.put_storage_status(out),
-            0xFF02 => self.put_number(out),
+            opcode::STORAGE_STATUS => self.put_storage_status(out),
+            opcode::STORAGE_NUMBER => self.put_number(out),
             // Expiry date, registrations left and made.
-            0xFF03 => {
+            opcode::STORAGE_UNTIL => {
                 let now = self.register.clock();
                 out.extend([year(now).saturating_add(YEARS_LEFT), month(now), 1, 15, 1]);
             }
-            0xFF04 => out.extend_from_slice(b"fn_sim v1.0     \0"),
-            0xFF08 => {
+            opcode::STORAGE_VERSION => out.extend_from_slice(b"fn_sim v1.0     \0"),
+            opcode::CANCEL_STORED => {
                 self.begun = None;
                 self.open = None;
                 self.marks.cancel();
                 self.register.cashier.clear();
             }
-            0xFF0B => {
-                let made = self.open_shift()?;
-                self.put_shift_document(made, out);
+            opcode::OPEN_SHIFT => {
+                let outcome = self.open_shift()?;
+                self.put_shift_document(outcome, out);
             }
             // Connected, with nothing queued: the fiscal data operator confirms each document at once.
-            0xFF39 => {
+            opcode::EXCHANGE_STATUS => {
                 out.extend([1, 0, 0, 0, 0, 0, 0, 0]);
                 put_time(self.register.clock(), out);
             }
-            0xFF3F => out.extend([0, 0]),
-            0xFF40 => {
+            opcode::UNCONFIRMED_COUNT => out.extend([0, 0]),
+            opcode::SHIFT_STATUS => {
                 out.push(u8::from(self.register.memory.is_shift_open()));
                 out.extend_from_slice(&self.register.memory.shift.to_le_bytes());
                 let receipts =
                     self.register.memory.totals.receipts.iter().fold(0_u16, |sum, count| sum.wrapping_add(*count));
                 out.extend_from_slice(&receipts.to_le_bytes());
             }
-            0xFF41 => self.begin(BegunCommand::OpenShift)?,
-            0xFF42 => self.begin(BegunCommand::CloseShift)?,
-            0xFF43 => {
-                let made = self.close_shift()?;
-                self.put_shift_document(made, out);
+            opcode::BEGIN_OPEN_SHIFT => self.begin(BegunCommand::OpenShift)?,
+            opcode::BEGIN_CLOSE_SHIFT => self.begin(BegunCommand::CloseShift)?,
+            opcode::CLOSE_SHIFT => {
+                let outcome = self.close_shift()?;
+                self.put_shift_document(outcome, out);
             }
             _ => return Err(code::UNKNOWN_COMMAND),
         }
         Ok(())
     }
 
-    fn begin(&mut self, what: BegunCommand) -> Result<(), ShtrihErrorCode> {
-        self.no_receipt()?;
-        if (what == BegunCommand::CloseShift) != self.register.memory.is_shift_open() {
+    fn begin(&mut self, command: BegunCommand) -> Result<(), ShtrihErrorCode> {
+        self.check_no_receipt()?;
+        if (command == BegunCommand::CloseShift) != self.register.memory.is_shift_open() {
             return Err(code::STORAGE_STATE);
         }
-        self.begun = Some(what);
+        self.begun = Some(command);
         self.register.cashier.clear();
         Ok(())
     }
 
     fn open_shift(&mut self) -> Result<StoreOutcome, ShtrihErrorCode> {
-        let made = self.register.open_shift()?;
+        let outcome = self.register.open_shift()?;
         self.begun = None;
-        Ok(made)
+        Ok(outcome)
     }
 
     fn close_shift(&mut self) -> Result<StoreOutcome, ShtrihErrorCode> {
-        self.no_receipt()?;
-        let made = self.register.close_shift()?;
+        self.check_no_receipt()?;
+        let outcome = self.register.close_shift()?;
         self.begun = None;
-        Ok(made)
+        Ok(outcome)
     }
 
-    fn put_shift_document(&self, made: StoreOutcome, out: &mut Vec<u8>) {
+    fn put_shift_document(&self, outcome: StoreOutcome, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.register.memory.shift.to_le_bytes());
-        out.extend_from_slice(&made.number.to_le_bytes());
-        out.extend_from_slice(&made.sign.to_le_bytes());
+        out.extend_from_slice(&outcome.number.to_le_bytes());
+        out.extend_from_slice(&outcome.sign.to_le_bytes());
     }
 
     fn put_storage_status(&self, out: &mut Vec<u8>) {
@@ -180,7 +185,7 @@ fn put_document(document: &StoredDocument, out: &mut Vec<u8>) {
 
 /// The storage writes the year first.
 fn put_time(at: NaiveDateTime, out: &mut Vec<u8>) {
-    out.extend([year(at), month(at), small(at.day()), small(at.hour()), small(at.minute())]);
+    out.extend([year(at), month(at), date_part(at.day()), date_part(at.hour()), date_part(at.minute())]);
 }
 
 pub(super) fn year(at: NaiveDateTime) -> u8 {
@@ -188,9 +193,9 @@ pub(super) fn year(at: NaiveDateTime) -> u8 {
 }
 
 pub(super) fn month(at: NaiveDateTime) -> u8 {
-    small(at.month())
+    date_part(at.month())
 }
 
-pub(super) fn small(part: u32) -> u8 {
+pub(super) fn date_part(part: u32) -> u8 {
     u8::try_from(part).expect("a part of a date or time is at most 60")
 }

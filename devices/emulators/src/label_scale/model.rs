@@ -92,7 +92,7 @@ pub(crate) struct ScaleModel {
     /// The article that is being weighed: it cannot be changed meanwhile.
     pub(crate) selected: Option<u32>,
     /// Counts requests for the fault `loses`.
-    pub(crate) heard: u32,
+    pub(crate) request_count: u32,
     /// The real time, set before each use, for the scale's clock and for slow operations.
     pub(crate) now: NaiveDateTime,
     pub(crate) instant: Instant,
@@ -114,7 +114,7 @@ impl ScaleModel {
             fault: InjectedFault::None,
             is_busy: false,
             selected: None,
-            heard: 0,
+            request_count: 0,
             now: NaiveDateTime::default(),
             instant: Instant::now(),
             clock_offset: TimeDelta::zero(),
