@@ -1,20 +1,11 @@
 //! The traits of a supervised actor: starting, handling one message at a time, and reporting its state.
 
 use std::marker::PhantomData;
-use std::sync::Arc;
-use std::time::Duration;
 
 use actix::Message;
-use futures_util::future::LocalBoxFuture;
 use serde::Serialize;
-use tokio::sync::oneshot;
-use tokio_util::sync::CancellationToken;
 
-use crate::actor_cell::Control;
-use crate::erased::Envelope;
-use crate::panics;
-use crate::reference::ActorRef;
-use crate::slot::ActorSlot;
+use crate::generation::Generation;
 use crate::spec::StartError;
 
 /// An actor that lives under a supervisor.
@@ -43,7 +34,7 @@ pub trait Handle<M: Message>: Actor {
 
 /// The context of one generation of an actor: its own address, its timers and its tasks, which end with it.
 pub struct Scope<A: Actor> {
-    generation: Generation,
+    pub(crate) generation: Generation,
     actor: PhantomData<fn(A)>,
 }
 
@@ -53,45 +44,9 @@ impl<A: Actor> Clone for Scope<A> {
     }
 }
 
-/// One life of an actor, from a start to its end.
-#[derive(Clone)]
-pub(crate) struct Generation {
-    pub(crate) slot: Arc<ActorSlot>,
-    pub(crate) number: u64,
-    pub(crate) ended: CancellationToken,
-}
-
-impl Generation {
-    /// The task is boxed because tokio's machinery for a task is large, and is compiled for each type.
-    pub(crate) fn spawn(&self, task: LocalBoxFuture<'static, ()>) {
-        let Generation { slot, number, ended } = self.clone();
-        tokio::task::spawn_local(async move {
-            tokio::select! {
-                biased;
-                () = ended.cancelled() => {}
-                done = panics::caught(task) => {
-                    if let Err(panic) = done {
-                        slot.control(Control::TaskPanicked { generation: number, text: panic.text });
-                    }
-                }
-            }
-        });
-    }
-}
-
 impl<A: Actor> Scope<A> {
     pub(crate) fn new(generation: Generation) -> Scope<A> {
         Scope { generation, actor: PhantomData }
-    }
-
-    /// A reference to this actor, to give to others or to its own tasks.
-    pub fn me<M>(&self) -> ActorRef<M>
-    where
-        A: Handle<M>,
-        M: Message + Send + 'static,
-        M::Result: Send,
-    {
-        ActorRef::to::<A>(self.generation.slot.clone())
     }
 
     pub fn path(&self) -> &str {
@@ -101,42 +56,5 @@ impl<A: Actor> Scope<A> {
     /// Run `task` beside the actor until it ends or this generation does. If it panics the actor is restarted.
     pub fn spawn(&self, task: impl Future<Output = ()> + 'static) {
         self.generation.spawn(Box::pin(task));
-    }
-
-    /// Send `message()` to this actor every `period`. A tick waits until the previous one is handled, so a slow actor
-    /// never fills its own mailbox; a tick that finds no room is skipped.
-    pub fn every<M>(&self, period: Duration, message: impl Fn() -> M + 'static)
-    where
-        A: Handle<M>,
-        M: Message + Send + 'static,
-        M::Result: Send,
-    {
-        let slot = self.generation.slot.clone();
-        self.spawn(async move {
-            let mut ticks = tokio::time::interval(period);
-            ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-            ticks.tick().await;
-            loop {
-                ticks.tick().await;
-                let (reply_to, handled) = oneshot::channel();
-                if slot.put(Envelope::new::<A, M>(message(), Some(reply_to))).is_ok() {
-                    handled.await.ok();
-                }
-            }
-        });
-    }
-
-    /// Send `message` to this actor after `delay`.
-    pub fn after<M>(&self, delay: Duration, message: M)
-    where
-        A: Handle<M>,
-        M: Message + Send + 'static,
-        M::Result: Send,
-    {
-        let me = self.me::<M>();
-        self.spawn(async move {
-            tokio::time::sleep(delay).await;
-            me.tell_lossy(message);
-        });
     }
 }

@@ -1,10 +1,11 @@
 //! The actix actor in which a supervised actor lives: it owns the mailbox, and outlives what it holds.
 //!
-//! What is wanted of a child is a level, not a signal: the supervisor writes `DesiredState` and the host brings its object to
-//! it (`settle`) between two messages. Orders that cross each other therefore end in the newest one, and a permission to
-//! start is good for one start. A panic in a handler is caught at the handler's boundary and a panic in a task at the
-//! task's; either way the object is dropped, the supervisor is told, and the mailbox is kept. Should the host itself ever
-//! unwind, its guard says so and the supervisor makes a new host; only then is the queue lost, and counted.
+//! The supervisor writes a `DesiredState`, and the cell reconciles its actor with it between two messages. Orders that
+//! cross each other therefore end in the newest one, and a permit is good for one start.
+//!
+//! A panic in a handler is caught at the handler's boundary and a panic in a task at the task's; either way the actor
+//! is dropped, the supervisor is told, and the mailbox is kept. Should the cell itself ever unwind, its guard says so
+//! and the supervisor makes a new cell; only then is the queue lost, and counted.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -13,128 +14,97 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use actix::fut::ActorFutureExt;
-use actix::prelude::{Addr, AsyncContext, Context, Handler, WrapFuture};
+use actix::prelude::{AsyncContext, Context, Handler, WrapFuture};
 use actix::{ActorContext, Message};
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
-use crate::actor::Generation;
 use crate::erased::{AnyActor, Envelope, InstanceFactory};
+use crate::generation::Generation;
+use crate::lifecycle::{Control, Down, FailureCause, RunMode, SupervisorRecipients, Up};
 use crate::panics::{self, CaughtPanic};
 use crate::slot::{ActorSlot, GenerationHandle};
 use crate::spec::StartError;
 use crate::stats::ActorStatus;
-use crate::supervisor::{Down, FailureCause, Supervisor, Up};
 use crate::tap::HandlingOutcome;
 
 /// A child that takes longer to start has failed. A slow disk or a device that is asked for its state takes seconds.
 pub const START_DEADLINE: Duration = Duration::from_secs(30);
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum RunMode {
-    Run,
-    Pause,
-    /// Without an object, and shown with this status.
-    Down(ActorStatus),
-    /// The node is shutting down: the host itself ends.
-    Gone,
-}
-
-/// What the supervisor wants of a child.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct DesiredState {
-    pub(crate) mode: RunMode,
-    /// Number of the last permission to start. An object that was started by an earlier one is to be replaced.
-    pub(crate) start: u64,
-    /// Handle what is queued before going down.
-    pub(crate) drain: bool,
-}
-
-/// Show the state. `None` while the child is down. It carries its own channel because actix skips a message whose
-/// sender has stopped waiting, and no other is sent until this one was handled.
+/// Asks for the state, which is `None` while the child is down. It carries its own channel because actix skips a
+/// message whose sender has stopped waiting, and no other is sent until this one was handled.
 #[derive(Debug, Message)]
 #[rtype(result = "()")]
 pub(crate) struct Observe(pub(crate) oneshot::Sender<Option<serde_json::Value>>);
-
-#[derive(Debug, Message)]
-#[rtype(result = "()")]
-pub(crate) enum Control {
-    /// Reconcile with `DesiredState`.
-    Attend,
-    /// A task of the given generation unwound.
-    TaskPanicked {
-        generation: u64,
-        text: String,
-    },
-    /// Fail on purpose, for tests of the supervision.
-    PanicInHandler,
-    PanicInTask,
-}
 
 struct RunningActor {
     instance: Box<dyn AnyActor>,
     generation: Generation,
 }
 
-/// What a host needs to build its object, again and again.
+/// A cell needs these to build its actor, again and again.
 #[derive(Clone)]
 struct CellParts {
     slot: Arc<ActorSlot>,
     factory: Rc<InstanceFactory>,
-    supervisor: Addr<Supervisor>,
-    /// The permission by which the last object was started.
-    begun: Rc<Cell<u64>>,
+    supervisor: SupervisorRecipients,
+    /// The last actor was started with this permit.
+    used_permit: Rc<Cell<u64>>,
 }
 
 impl CellParts {
-    fn down(&self, cause: FailureCause) {
+    fn report_down(&self, cause: FailureCause) {
         self.slot.stats.set_status(ActorStatus::Restarting);
         self.slot.stats.counts().last_state = None;
-        self.supervisor.do_send(Down { path: self.slot.path.clone(), start: self.begun.get(), cause });
+        self.supervisor.down.do_send(Down { path: self.slot.path.clone(), permit: self.used_permit.get(), cause });
     }
 
     /// Show the current message to the tap, if there is one.
-    fn tapped(&self, message: &'static str, begun: Option<Instant>, outcome: HandlingOutcome) {
+    fn notify_tap(&self, message: &'static str, started_at: Option<Instant>, outcome: HandlingOutcome) {
         let stats = &self.slot.stats;
         let Some(tap) = &*stats.tap.load() else { return };
 
-        if !tap.see(message, begun, || stats.counts().depth(), outcome) {
+        if !tap.record(message, started_at, || stats.counts().depth(), outcome) {
             stats.tap.store(None);
         }
     }
 
-    fn failed(&self, text: String) {
+    fn report_panic(&self, text: String) {
         self.slot.stats.panicked(text.clone());
-        self.down(FailureCause::Panicked(text));
+        self.report_down(FailureCause::Panicked(text));
     }
 
-    /// A destructor that unwinds must not take the host with it.
-    fn discard(&self, living: RunningActor) {
-        living.generation.ended.cancel();
-        if let Err(CaughtPanic { text }) = panics::caught_now(|| drop(living)) {
+    /// A destructor that unwinds must not take the cell with it.
+    fn discard(&self, running: RunningActor) {
+        running.generation.ended.cancel();
+        if let Err(CaughtPanic { text }) = panics::caught_now(|| drop(running)) {
             self.slot.stats.panicked(text);
         }
     }
 
-    async fn boot(&self) -> Option<RunningActor> {
+    async fn start_actor(&self) -> Option<RunningActor> {
         let stats = &self.slot.stats;
         stats.counts().generation += 1;
-        let generation = stats.generation();
+        let number = stats.generation();
         let ended = CancellationToken::new();
-        self.slot.life.store(Some(Arc::new(GenerationHandle { generation, ended: ended.clone() })));
-        self.slot.at_rest.send_replace(false);
+        let handle = GenerationHandle { generation: number, ended: ended.clone() };
+        self.slot.current_generation.store(Some(Arc::new(handle)));
+        self.slot.is_stopped.send_replace(false);
         stats.set_status(ActorStatus::Starting);
-        let generation = Generation { slot: self.slot.clone(), number: generation, ended: ended.clone() };
+
+        let generation = Generation { slot: self.slot.clone(), number, ended: ended.clone() };
         let build = async { (self.factory)(generation.clone()).await };
         let built = tokio::select! {
             biased;
             () = ended.cancelled() => Ok(Ok(Err(StartError::new("it was stopped while it started")))),
             built = tokio::time::timeout(START_DEADLINE, panics::caught(build)) => built,
         };
+
+        // From the outside in, the results are those of the deadline, of catching a panic and of the start itself.
         let failure = match built {
             Ok(Ok(Ok(instance))) => {
-                self.supervisor.do_send(Up { path: self.slot.path.clone(), start: self.begun.get() });
+                self.supervisor.up.do_send(Up { path: self.slot.path.clone(), permit: self.used_permit.get() });
                 return Some(RunningActor { instance, generation });
             }
             Ok(Ok(Err(error))) => self.not_started(error.to_string()),
@@ -145,7 +115,7 @@ impl CellParts {
             Err(_) => self.not_started(format!("it did not start within {} s", START_DEADLINE.as_secs())),
         };
         ended.cancel();
-        self.down(failure);
+        self.report_down(failure);
         None
     }
 
@@ -154,129 +124,166 @@ impl CellParts {
         FailureCause::NotStarted(text)
     }
 
-    /// Stop the object gracefully, within its shutdown timeout.
-    async fn end(&self, mut living: RunningActor) {
-        living.generation.ended.cancel();
+    /// Stops the actor gracefully, within its shutdown timeout.
+    async fn stop_actor(&self, mut running: RunningActor) {
+        running.generation.ended.cancel();
         let stopping =
-            tokio::time::timeout(self.slot.policy.shutdown_timeout, panics::caught(living.instance.stopping()));
+            tokio::time::timeout(self.slot.policy.shutdown_timeout, panics::caught(running.instance.stopping()));
         match stopping.await {
             Ok(Ok(())) => {}
             Ok(Err(CaughtPanic { text })) => self.slot.stats.panicked(text),
             Err(_) => tracing::warn!(actor = %self.slot.path, "actor did not finish stopping in time"),
         }
-        self.discard(living);
+        self.discard(running);
     }
 }
 
-/// Bring the object to the wanted state. Returns when it can take messages, or `None` if the host must end.
-async fn settle(room: CellParts, mut living: Option<RunningActor>) -> Option<RunningActor> {
-    let slot = &room.slot;
-    let mut wanted = slot.wanted.subscribe();
+/// Brings the actor to the desired state. Returns when it can take messages, or `None` if the cell must end.
+async fn reconcile(parts: CellParts, mut running: Option<RunningActor>) -> Option<RunningActor> {
+    let slot = &parts.slot;
+    let mut changes = slot.desired.subscribe();
     loop {
-        let now = *wanted.borrow_and_update();
-        let renew = now.start > room.begun.get();
-        match (living.take(), now.mode) {
-            (Some(object), RunMode::Run) if !renew => {
+        let desired = *changes.borrow_and_update();
+        let has_new_permit = desired.permit > parts.used_permit.get();
+        match (running.take(), desired.mode) {
+            (Some(actor), RunMode::Run) if !has_new_permit => {
                 slot.stats.set_status(ActorStatus::Running);
-                return Some(object);
+                return Some(actor);
             }
-            (Some(object), RunMode::Pause) if !renew => {
+            (Some(actor), RunMode::Pause) if !has_new_permit => {
                 slot.stats.set_status(ActorStatus::Paused);
-                slot.stats.counts().last_state = state_of(&object);
-                living = Some(object);
-                wanted.changed().await.ok();
+                slot.stats.counts().last_state = state_of(&actor);
+                running = Some(actor);
+                changes.changed().await.ok();
             }
-            (Some(object), _) => {
-                room.end(object).await;
+            (Some(actor), _) => {
+                parts.stop_actor(actor).await;
                 slot.stats.counts().last_state = None;
             }
-            (None, RunMode::Run | RunMode::Pause) if renew => {
-                room.begun.set(now.start);
-                living = room.boot().await;
+            (None, RunMode::Run | RunMode::Pause) if has_new_permit => {
+                parts.used_permit.set(desired.permit);
+                running = parts.start_actor().await;
             }
             (None, RunMode::Gone) => {
-                slot.at_rest.send_replace(true);
+                slot.is_stopped.send_replace(true);
                 return None;
             }
             (None, mode) => {
                 if let RunMode::Down(status) = mode {
                     slot.stats.set_status(status);
                 }
-                slot.at_rest.send_replace(true);
-                wanted.changed().await.ok();
+                slot.is_stopped.send_replace(true);
+                changes.changed().await.ok();
             }
         }
     }
 }
 
-fn state_of(living: &RunningActor) -> Option<serde_json::Value> {
-    panics::caught_now(|| living.instance.state()).ok()?.ok()
+fn state_of(running: &RunningActor) -> Option<serde_json::Value> {
+    panics::caught_now(|| running.instance.state()).ok()?.ok()
 }
 
 pub(crate) struct ActorCell {
-    room: CellParts,
-    living: Option<RunningActor>,
-    guard: HostGuard,
+    parts: CellParts,
+    running: Option<RunningActor>,
+    guard: CellGuard,
 }
 
-/// Reports that the host itself is gone, however it ended.
-struct HostGuard {
-    room: CellParts,
+/// Reports that the cell itself is gone, however it ended.
+struct CellGuard {
+    parts: CellParts,
+    /// It is false once the cell ends in an orderly way.
     armed: bool,
 }
 
-impl Drop for HostGuard {
+impl Drop for CellGuard {
     fn drop(&mut self) {
-        let slot = &self.room.slot;
+        let slot = &self.parts.slot;
         slot.address.store(None);
-        slot.at_rest.send_replace(true);
+        slot.is_stopped.send_replace(true);
         let lost = slot.stats.mailbox_lost();
         if lost > 0 {
             tracing::error!(actor = %slot.path, lost, "mailbox lost with its host");
         }
         if self.armed {
-            self.room.down(FailureCause::HostLost);
+            self.parts.report_down(FailureCause::CellLost);
         }
     }
 }
 
 impl ActorCell {
-    pub(crate) fn launch(slot: Arc<ActorSlot>, factory: Rc<InstanceFactory>, supervisor: Addr<Supervisor>) {
-        let begun = Rc::new(Cell::new(slot.wanted.borrow().start));
-        let room = CellParts { slot: slot.clone(), factory, supervisor, begun };
-        let guard = HostGuard { room: room.clone(), armed: true };
+    pub(crate) fn launch(slot: Arc<ActorSlot>, factory: Rc<InstanceFactory>, supervisor: SupervisorRecipients) {
+        let used_permit = Rc::new(Cell::new(slot.desired.borrow().permit));
+        let parts = CellParts { slot: slot.clone(), factory, supervisor, used_permit };
+        let guard = CellGuard { parts: parts.clone(), armed: true };
+
         let context = Context::new();
         slot.address.store(Some(Arc::new(context.address())));
-        let life = context.into_future(ActorCell { room, living: None, guard });
-        tokio::task::spawn_local(life);
+        let event_loop = context.into_future(ActorCell { parts, running: None, guard });
+        tokio::task::spawn_local(event_loop);
     }
 
-    fn settle(&mut self, context: &mut Context<ActorCell>) {
-        let settled = settle(self.room.clone(), self.living.take());
-        context.wait(settled.into_actor(self).map(|living, host, context| match living {
-            Some(_) => host.living = living,
+    fn reconcile(&mut self, context: &mut Context<ActorCell>) {
+        let reconciled = reconcile(self.parts.clone(), self.running.take());
+        context.wait(reconciled.into_actor(self).map(|running, cell, context| match running {
+            Some(_) => cell.running = running,
             None => {
-                host.guard.armed = false;
+                cell.guard.armed = false;
                 context.stop();
             }
         }));
     }
 
-    fn is_settled(&self, ready_to_leave: bool) -> bool {
-        let wanted = self.room.slot.wanted.borrow();
-        let stays = wanted.mode == RunMode::Run || (wanted.drain && !ready_to_leave);
-        self.living.is_some() && stays && wanted.start == self.room.begun.get()
+    /// Whether the actor may take its next message. While it drains, it goes on until it reaches the order to stop.
+    fn may_continue(&self) -> bool {
+        let desired = self.parts.slot.desired.borrow();
+        (desired.mode == RunMode::Run || desired.drain) && self.runs_with(desired.permit)
     }
 
-    fn panicked(&mut self, text: String, context: &mut Context<ActorCell>) {
-        self.drop_living();
-        self.room.failed(text);
-        self.settle(context);
+    fn is_running_as_desired(&self) -> bool {
+        let desired = self.parts.slot.desired.borrow();
+        desired.mode == RunMode::Run && self.runs_with(desired.permit)
     }
 
-    fn drop_living(&mut self) {
-        if let Some(object) = self.living.take() {
-            self.room.discard(object);
+    fn runs_with(&self, permit: u64) -> bool {
+        self.running.is_some() && permit == self.parts.used_permit.get()
+    }
+
+    /// `result` is `None` if the handler was cut off.
+    fn finish_message(
+        &mut self,
+        message: &'static str,
+        started_at: Option<Instant>,
+        result: Option<Result<(), CaughtPanic>>,
+        context: &mut Context<ActorCell>,
+    ) {
+        let outcome = match result {
+            Some(Ok(())) => HandlingOutcome::Done,
+            Some(Err(_)) => HandlingOutcome::Panicked,
+            None => HandlingOutcome::CutOff,
+        };
+        self.parts.notify_tap(message, started_at, outcome);
+
+        if result.is_none() {
+            tracing::warn!(actor = %self.parts.slot.path, "handler cut off");
+            self.drop_actor();
+        }
+        if let Some(Err(CaughtPanic { text })) = result {
+            self.recover_from_panic(text, context);
+        } else if !self.may_continue() {
+            self.reconcile(context);
+        }
+    }
+
+    fn recover_from_panic(&mut self, text: String, context: &mut Context<ActorCell>) {
+        self.drop_actor();
+        self.parts.report_panic(text);
+        self.reconcile(context);
+    }
+
+    fn drop_actor(&mut self) {
+        if let Some(actor) = self.running.take() {
+            self.parts.discard(actor);
         }
     }
 }
@@ -285,11 +292,11 @@ impl actix::Actor for ActorCell {
     type Context = Context<ActorCell>;
 
     fn started(&mut self, context: &mut Context<ActorCell>) {
-        self.settle(context);
+        self.reconcile(context);
     }
 
     fn stopped(&mut self, _: &mut Context<ActorCell>) {
-        self.drop_living();
+        self.drop_actor();
     }
 }
 
@@ -297,37 +304,24 @@ impl Handler<Envelope> for ActorCell {
     type Result = ();
 
     fn handle(&mut self, Envelope(mut delivery): Envelope, context: &mut Context<ActorCell>) {
-        self.room.slot.stats.message_taken();
-        let mut living = self.living.take();
+        self.parts.slot.stats.message_taken();
+        let mut running = self.running.take();
         let work = async move {
-            let done = match &mut living {
+            let result = match &mut running {
                 Some(RunningActor { instance, generation }) => tokio::select! {
                     biased;
-                    done = panics::caught(delivery.handle(instance.as_mut())) => Some(done),
+                    result = panics::caught(delivery.handle(instance.as_mut())) => Some(result),
                     () = generation.ended.cancelled() => None,
                 },
                 None => None,
             };
-            (living, delivery, done)
+            (running, delivery, result)
         };
-        context.wait(work.into_actor(self).map(|(living, delivery, done), host, context| {
-            let begun = host.room.slot.stats.message_done();
-            host.living = living;
-            let outcome = match done {
-                Some(Ok(())) => HandlingOutcome::Done,
-                Some(Err(_)) => HandlingOutcome::Panicked,
-                None => HandlingOutcome::CutOff,
-            };
-            host.room.tapped(delivery.message_name(), begun, outcome);
-            if done.is_none() {
-                tracing::warn!(actor = %host.room.slot.path, "handler cut off");
-                host.drop_living();
-            }
-            match done {
-                Some(Err(CaughtPanic { text })) => host.panicked(text, context),
-                _ if !host.is_settled(false) => host.settle(context),
-                _ => {}
-            }
+
+        context.wait(work.into_actor(self).map(|(running, delivery, result), cell, context| {
+            let started_at = cell.parts.slot.stats.message_done();
+            cell.running = running;
+            cell.finish_message(delivery.message_name(), started_at, result, context);
             // A caller that hears of a failure finds the child already down.
             delivery.reply();
         }));
@@ -338,9 +332,9 @@ impl Handler<Observe> for ActorCell {
     type Result = ();
 
     fn handle(&mut self, Observe(answer): Observe, _: &mut Context<ActorCell>) {
-        self.room.slot.stats.being_observed.store(false, Ordering::Release);
-        let state = self.living.as_ref().and_then(state_of);
-        self.room.slot.stats.counts().last_state = state.clone();
+        self.parts.slot.stats.being_observed.store(false, Ordering::Release);
+        let state = self.running.as_ref().and_then(state_of);
+        self.parts.slot.stats.counts().last_state = state.clone();
         answer.send(state).ok();
     }
 }
@@ -350,22 +344,22 @@ impl Handler<Control> for ActorCell {
 
     fn handle(&mut self, message: Control, context: &mut Context<ActorCell>) {
         match message {
-            Control::Attend if !self.is_settled(true) => self.settle(context),
+            Control::Reconcile if !self.is_running_as_desired() => self.reconcile(context),
             Control::TaskPanicked { generation, text }
-                if self.living.as_ref().is_some_and(|living| living.generation.number == generation) =>
+                if self.running.as_ref().is_some_and(|running| running.generation.number == generation) =>
             {
-                self.panicked(text, context);
+                self.recover_from_panic(text, context);
             }
-            Control::Attend | Control::TaskPanicked { .. } => {}
+            Control::Reconcile | Control::TaskPanicked { .. } => {}
             Control::PanicInHandler => {
                 if let Err(CaughtPanic { text }) = panics::caught_now::<()>(|| panic!("a panic ordered in the handler"))
                 {
-                    self.panicked(text, context);
+                    self.recover_from_panic(text, context);
                 }
             }
             Control::PanicInTask => {
-                if let Some(living) = &self.living {
-                    living.generation.spawn(Box::pin(async { panic!("a panic ordered in a task") }));
+                if let Some(running) = &self.running {
+                    running.generation.spawn(Box::pin(async { panic!("a panic ordered in a task") }));
                 }
             }
         }

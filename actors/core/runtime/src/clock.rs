@@ -20,9 +20,9 @@ use tokio::sync::watch;
 /// The clock of a node: the machine's, or one that is set by hand and never runs back. Cheap to clone.
 #[derive(Clone, Default)]
 pub struct Clock {
-    hand: Option<Arc<ManualTime>>,
+    manual: Option<Arc<ManualTime>>,
     directory: Option<watch::Receiver<Arc<Directory>>>,
-    /// Whose wall the clock hangs on. `None`: that of the head office.
+    /// The clock follows the zone of this store, or that of the head office if there is none.
     store: Option<StoreId>,
     /// An offset that wins over every record, while there is one.
     forced_offset: Option<watch::Receiver<Option<FixedOffset>>>,
@@ -32,8 +32,15 @@ pub struct Clock {
 struct ManualTime {
     utc_ms: AtomicI64,
     offset_s: AtomicI32,
-    /// A script says what the wall shows. Otherwise the offset only stands for the machine's own zone.
-    is_scripted: bool,
+    offset_source: OffsetSource,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+enum OffsetSource {
+    /// A script says what the wall shows, whatever zone is recorded.
+    Script,
+    /// The offset only stands for the machine's own zone.
+    Machine,
 }
 
 /// A wall time that no clock shows, because the clocks jump over it when summer time begins.
@@ -46,7 +53,7 @@ pub struct SkippedTime {
 }
 
 impl SkippedTime {
-    /// For the person who typed the time into `field`.
+    /// Makes the error for the person who typed the time into `field`.
     pub fn mistake(self, field: &str) -> ValidationError {
         validation_error!(field, "form-skipped-time", given = self.wall.format("%Y-%m-%d %H:%M"))
     }
@@ -77,21 +84,21 @@ impl Clock {
 
     /// The clock of a script. It keeps the offsets that it is given, whatever zone is recorded.
     pub fn by_hand(start: DateTime<FixedOffset>) -> Clock {
-        Clock::with_hand(start, true)
+        Clock::with_manual_time(start, OffsetSource::Script)
     }
 
     /// A machine whose time is set by hand. Like a real machine's zone, the offset gives way to a recorded zone.
     pub fn machine_at(start: DateTime<FixedOffset>) -> Clock {
-        Clock::with_hand(start, false)
+        Clock::with_manual_time(start, OffsetSource::Machine)
     }
 
-    fn with_hand(start: DateTime<FixedOffset>, is_scripted: bool) -> Clock {
-        let hand = ManualTime {
+    fn with_manual_time(start: DateTime<FixedOffset>, offset_source: OffsetSource) -> Clock {
+        let manual = ManualTime {
             utc_ms: AtomicI64::new(start.timestamp_millis()),
             offset_s: AtomicI32::new(start.offset().local_minus_utc()),
-            is_scripted,
+            offset_source,
         };
-        Clock { hand: Some(Arc::new(hand)), ..Clock::default() }
+        Clock { manual: Some(Arc::new(manual)), ..Clock::default() }
     }
 
     /// The same clock in the zone of the business, as its record is at each reading.
@@ -129,49 +136,58 @@ impl Clock {
 
     /// Whether it shows the machine's real time.
     pub fn is_system(&self) -> bool {
-        self.hand.is_none()
+        self.manual.is_none()
     }
 
     /// The recorded zone that this clock follows now, if there is one.
     pub fn zone(&self) -> Option<Zone> {
-        if self.hand.as_ref().is_some_and(|hand| hand.is_scripted) {
+        if self.manual.as_ref().is_some_and(|manual| manual.offset_source == OffsetSource::Script) {
             return None;
         }
         let directory = self.directory.as_ref()?.borrow();
-        let own = self.store.as_ref().and_then(|store| directory.stores.get(store)?.zone.as_ref());
-        own.or(directory.business.as_ref().map(|business| &business.zone)).cloned()
+        let store_zone = self.store.as_ref().and_then(|store| directory.stores.get(store)?.zone.as_ref());
+        store_zone.or(directory.business.as_ref().map(|business| &business.zone)).cloned()
     }
 
     /// Local time with its offset, to the millisecond.
     pub fn now(&self) -> DateTime<FixedOffset> {
-        match &self.hand {
-            None => self.shown(Utc::now()),
+        match &self.manual {
+            None => self.to_local(Utc::now()),
             Some(_) => self.local(self.now_ms()),
         }
     }
 
     pub fn now_ms(&self) -> i64 {
-        match &self.hand {
+        match &self.manual {
             None => Utc::now().timestamp_millis(),
-            Some(hand) => hand.utc_ms.load(Ordering::Acquire),
+            Some(manual) => manual.utc_ms.load(Ordering::Acquire),
         }
     }
 
     /// An instant with the offset of its own date. One outside the calendar is taken as the beginning of 1970.
     pub fn local(&self, at_ms: i64) -> DateTime<FixedOffset> {
-        self.shown(DateTime::from_timestamp_millis(at_ms).unwrap_or_default())
+        self.to_local(DateTime::from_timestamp_millis(at_ms).unwrap_or_default())
     }
 
     /// The instant at which the wall shows `wall`. A time that is repeated in autumn means its first occurrence.
     pub fn instant_of(&self, wall: NaiveDateTime) -> Result<DateTime<FixedOffset>, SkippedTime> {
         // No zone changes its offset twice within two days, so one of these two offsets is the right one.
-        let [by_earlier, by_later] = [-1, 1].map(|days| {
-            let nearby = wall.checked_add_signed(TimeDelta::days(days)).unwrap_or(wall).and_utc();
-            let utc = wall.checked_sub_offset(self.offset_at(nearby)).unwrap_or(wall);
-            self.shown(utc.and_utc())
-        });
-        let fitting = [by_earlier, by_later].into_iter().find(|instant| instant.naive_local() == wall);
-        fitting.ok_or(SkippedTime { wall, moved_forward: by_earlier })
+        let by_earlier = self.with_nearby_offset(wall, TimeDelta::days(-1));
+        let by_later = self.with_nearby_offset(wall, TimeDelta::days(1));
+        if by_earlier.naive_local() == wall {
+            Ok(by_earlier)
+        } else if by_later.naive_local() == wall {
+            Ok(by_later)
+        } else {
+            Err(SkippedTime { wall, moved_forward: by_earlier })
+        }
+    }
+
+    /// Reads `wall` with the offset that is in force `distance` away from it.
+    fn with_nearby_offset(&self, wall: NaiveDateTime, distance: TimeDelta) -> DateTime<FixedOffset> {
+        let nearby = wall.checked_add_signed(distance).unwrap_or(wall).and_utc();
+        let utc = wall.checked_sub_offset(self.offset_at(nearby)).unwrap_or(wall);
+        self.to_local(utc.and_utc())
     }
 
     /// The same for a time that nobody can be asked about, such as that of a schedule: a skipped one moves forward.
@@ -186,13 +202,13 @@ impl Clock {
 
     /// Set a manual clock. Earlier times are ignored, and the machine's clock is never changed.
     pub fn set(&self, now: DateTime<FixedOffset>) {
-        if let Some(hand) = &self.hand {
-            hand.utc_ms.fetch_max(now.timestamp_millis(), Ordering::AcqRel);
-            hand.offset_s.store(now.offset().local_minus_utc(), Ordering::Release);
+        if let Some(manual) = &self.manual {
+            manual.utc_ms.fetch_max(now.timestamp_millis(), Ordering::AcqRel);
+            manual.offset_s.store(now.offset().local_minus_utc(), Ordering::Release);
         }
     }
 
-    fn shown(&self, instant: DateTime<Utc>) -> DateTime<FixedOffset> {
+    fn to_local(&self, instant: DateTime<Utc>) -> DateTime<FixedOffset> {
         instant.with_timezone(&self.offset_at(instant))
     }
 
@@ -200,9 +216,9 @@ impl Clock {
         if let Some(forced) = self.forced_offset.as_ref().and_then(|offset| *offset.borrow()) {
             return forced;
         }
-        match (self.zone(), &self.hand) {
+        match (self.zone(), &self.manual) {
             (Some(zone), _) => zone.offset_at(&instant),
-            (None, Some(hand)) => FixedOffset::east_opt(hand.offset_s.load(Ordering::Acquire)).unwrap_or(Utc.fix()),
+            (None, Some(manual)) => FixedOffset::east_opt(manual.offset_s.load(Ordering::Acquire)).unwrap_or(Utc.fix()),
             (None, None) => Local.offset_from_utc_datetime(&instant.naive_utc()),
         }
     }
@@ -210,7 +226,7 @@ impl Clock {
 
 impl fmt::Debug for Clock {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Clock").field("hand", &self.hand).field("zone", &self.zone()).finish_non_exhaustive()
+        f.debug_struct("Clock").field("manual", &self.manual).field("zone", &self.zone()).finish_non_exhaustive()
     }
 }
 

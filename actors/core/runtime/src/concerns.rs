@@ -50,8 +50,13 @@ impl Concerns {
     /// Details are cut to 200 characters.
     pub fn current(&self) -> BTreeMap<Concern, String> {
         let probes = self.probes().clone();
-        let detail = |probe: Probe| Some(probe()?.chars().take(DETAIL_CHARS_MAX).collect());
-        probes.into_iter().filter_map(|(concern, probe)| Some((concern, detail(probe)?))).collect()
+        let mut current = BTreeMap::new();
+        for (concern, probe) in probes {
+            if let Some(detail) = probe() {
+                current.insert(concern, detail.chars().take(DETAIL_CHARS_MAX).collect());
+            }
+        }
+        current
     }
 
     fn probes(&self) -> MutexGuard<'_, BTreeMap<Concern, Probe>> {

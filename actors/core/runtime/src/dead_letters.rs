@@ -18,7 +18,7 @@ pub struct DeadLetter {
 
 #[derive(Clone, Debug, Default)]
 pub struct DeadLetters {
-    kept: Arc<Mutex<RecentLetters>>,
+    recent: Arc<Mutex<RecentLetters>>,
 }
 
 #[derive(Debug, Default)]
@@ -30,27 +30,27 @@ struct RecentLetters {
 impl DeadLetters {
     pub(crate) fn put(&self, letter: DeadLetter) {
         tracing::warn!(to = %letter.to, message = letter.message, reason = letter.reason, "message not delivered");
-        if let Ok(mut kept) = self.kept.lock() {
-            kept.total += 1;
-            if kept.newest.len() == DEAD_LETTERS_MAX {
-                kept.newest.pop_front();
+        if let Ok(mut recent) = self.recent.lock() {
+            recent.total += 1;
+            if recent.newest.len() == DEAD_LETTERS_MAX {
+                recent.newest.pop_front();
             }
-            kept.newest.push_back(letter);
+            recent.newest.push_back(letter);
         }
     }
 
     /// How many there were since the node started.
     pub fn total(&self) -> u64 {
-        self.kept.lock().map(|kept| kept.total).unwrap_or(0)
+        self.recent.lock().map(|recent| recent.total).unwrap_or(0)
     }
 
     /// Forgets the letters that are kept, and returns their number. The total stays.
     pub fn put_away(&self) -> usize {
-        self.kept.lock().map(|mut kept| std::mem::take(&mut kept.newest).len()).unwrap_or(0)
+        self.recent.lock().map(|mut recent| std::mem::take(&mut recent.newest).len()).unwrap_or(0)
     }
 
-    /// The newest, oldest first.
+    /// Returns the letters that are kept, the oldest first.
     pub fn newest(&self) -> Vec<DeadLetter> {
-        self.kept.lock().map(|kept| kept.newest.iter().cloned().collect()).unwrap_or_default()
+        self.recent.lock().map(|recent| recent.newest.iter().cloned().collect()).unwrap_or_default()
     }
 }

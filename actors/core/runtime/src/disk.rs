@@ -21,7 +21,7 @@ pub const SCARCE_PERCENT: u64 = 95;
 /// Usage at which no new work is started.
 pub const FULL_PERCENT: u64 = 99;
 const CHECK_INTERVAL: Duration = Duration::from_secs(600);
-/// More than a day of receipts.
+/// This is room for more than a day of receipts.
 pub const BALLAST_BYTES: u64 = 64 * 1024 * 1024;
 
 /// The size of a file system, in bytes.
@@ -63,11 +63,11 @@ impl Disk {
     pub fn of(folder: &Path) -> Disk {
         let folder = folder.to_owned();
         Disk::measured_by(move || {
-            let of = statvfs(&folder)?;
-            let block = of.fragment_size();
-            let used = of.blocks().saturating_sub(of.blocks_free()) * block;
+            let stats = statvfs(&folder)?;
+            let block_bytes = stats.fragment_size();
+            let used = stats.blocks().saturating_sub(stats.blocks_free()) * block_bytes;
             // Blocks that are reserved for the system are not room for us.
-            Ok(DiskSpace { used, total: used + of.blocks_available() * block })
+            Ok(DiskSpace { used, total: used + stats.blocks_available() * block_bytes })
         })
     }
 
@@ -79,7 +79,7 @@ impl Disk {
     pub fn with_ballast(mut self, file: PathBuf, bytes: u64) -> Disk {
         if !file.exists()
             && self.room() == FreeSpace::Enough
-            && let Err(error) = lay(&file, bytes)
+            && let Err(error) = allocate_ballast(&file, bytes)
         {
             tracing::warn!(file = %file.display(), %error, "the ballast cannot be created");
             std::fs::remove_file(&file).ok();
@@ -90,13 +90,13 @@ impl Disk {
 
     /// How much room there is. If the disk is full the ballast is deleted first.
     pub fn room(&self) -> FreeSpace {
-        let room = self.measured();
+        let room = self.measure();
         if matches!(room, FreeSpace::None { .. })
             && let Some(ballast) = &self.ballast
             && std::fs::remove_file(ballast).is_ok()
         {
             tracing::error!(file = %ballast.display(), "the disk is full: the ballast is deleted");
-            return self.measured();
+            return self.measure();
         }
         room
     }
@@ -113,10 +113,11 @@ impl Disk {
 
     /// `None` if the disk cannot be measured.
     pub fn space(&self) -> Option<DiskSpace> {
-        self.probe.as_ref()?().ok()
+        let probe = self.probe.as_ref()?;
+        probe().ok()
     }
 
-    fn measured(&self) -> FreeSpace {
+    fn measure(&self) -> FreeSpace {
         let Some(probe) = &self.probe else { return FreeSpace::Enough };
         match probe() {
             Ok(DiskSpace { used, total }) => match used.saturating_mul(100) / total.max(1) {
@@ -134,7 +135,7 @@ impl Disk {
 }
 
 /// Allocates the blocks, because a sparse file would reserve nothing.
-fn lay(file: &Path, bytes: u64) -> io::Result<()> {
+fn allocate_ballast(file: &Path, bytes: u64) -> io::Result<()> {
     let bytes = i64::try_from(bytes).map_err(io::Error::other)?;
     Ok(posix_fallocate(File::create(file)?, 0, bytes)?)
 }
@@ -160,7 +161,7 @@ mod tests {
         });
         let disk = disk.with_ballast(file.clone(), 1_000_000);
         assert!(std::fs::metadata(&file).expect("it is laid").blocks() * 512 >= 1_000_000);
-        for (others, room, lies) in [
+        for (others, room, has_ballast) in [
             (90, FreeSpace::Enough, true),
             (91, FreeSpace::Scarce { percent: 95 }, true),
             (94, FreeSpace::Scarce { percent: 98 }, true),
@@ -170,7 +171,7 @@ mod tests {
             (50, FreeSpace::Enough, false),
         ] {
             used.store(others, Ordering::Release);
-            assert_eq!((disk.room(), file.exists()), (room, lies), "with {others} of others");
+            assert_eq!((disk.room(), file.exists()), (room, has_ballast), "with {others} of others");
         }
         assert_eq!(Disk::measured_by(|| Err(io::Error::other("no such disk"))).room(), FreeSpace::Enough);
         assert_eq!(Disk::of(&folder.join("nowhere")).room(), FreeSpace::Enough);

@@ -1,4 +1,4 @@
-//! Hides the types of actors and messages from the host, so that mailboxes and supervision are compiled once and not
+//! Hides the types of actors and messages from the cell, so that mailboxes and supervision are compiled once and not
 //! for each pair of them.
 
 use std::any::{Any, type_name};
@@ -8,7 +8,8 @@ use actix::Message;
 use futures_util::future::LocalBoxFuture;
 use tokio::sync::oneshot;
 
-use crate::actor::{Actor, Generation, Handle, Scope};
+use crate::actor::{Actor, Handle, Scope};
+use crate::generation::Generation;
 use crate::spec::{Factory, StartError};
 
 /// A started actor of any type.

@@ -7,13 +7,13 @@ use serde::Serialize;
 
 use crate::clock::Clock;
 
-/// Hours of a node that fails all the time.
+/// This covers hours even on a node that fails all the time.
 const EVENTS_MAX: usize = 500;
 const TEXT_CHARS_MAX: usize = 500;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct RuntimeEvent {
-    /// From 1 in each run of the node.
+    /// Events are numbered from 1 in each run of the node.
     pub number: u64,
     pub at_ms: i64,
     pub kind: &'static str,
@@ -32,7 +32,10 @@ pub struct EventLog {
 impl EventLog {
     /// Texts are cut at 500 characters.
     pub fn note(&self, kind: &'static str, subject: &str, who: &str, why: &str) {
-        let [subject, who, why] = [subject, who, why].map(|text| text.chars().take(TEXT_CHARS_MAX).collect());
+        let subject = truncated(subject);
+        let who = truncated(who);
+        let why = truncated(why);
+
         let mut newest = self.newest.lock().unwrap_or_else(PoisonError::into_inner);
         let number = newest.back().map_or(1, |last| last.number + 1);
         if newest.len() == EVENTS_MAX {
@@ -41,9 +44,13 @@ impl EventLog {
         newest.push_back(RuntimeEvent { number, at_ms: Clock::system().now_ms(), kind, subject, who, why });
     }
 
-    /// Oldest first.
+    /// Returns the events after this number, the oldest first.
     pub fn after(&self, number: u64) -> Vec<RuntimeEvent> {
         let newest = self.newest.lock().unwrap_or_else(PoisonError::into_inner);
         newest.iter().filter(|event| event.number > number).cloned().collect()
     }
+}
+
+fn truncated(text: &str) -> String {
+    text.chars().take(TEXT_CHARS_MAX).collect()
 }

@@ -1,7 +1,7 @@
 //! How the actors of a node live.
 //!
 //! actix gives mailboxes and turns; it does not bring an actor back after a panic, and its supervisor loses the mailbox.
-//! Here every actor lives inside a [`actor_cell`] that is itself an actix actor: the host owns the mailbox and the address,
+//! Here every actor lives inside an [`actor_cell`] that is itself an actix actor: the cell owns the mailbox and the address,
 //! runs one message at a time to its end, catches an unwind, throws the broken object away and asks the
 //! [`supervisor`] whether and when to build a new one from durable state. The address stays good through all of it.
 //!
@@ -25,6 +25,9 @@ pub mod disk;
 mod erased;
 pub mod events;
 pub mod files;
+mod generation;
+mod inspection;
+mod lifecycle;
 pub mod logging;
 pub mod metrics;
 pub mod node;
@@ -39,3 +42,4 @@ pub mod stats;
 pub mod supervisor;
 pub mod system;
 pub mod tap;
+mod timers;

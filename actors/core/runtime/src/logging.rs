@@ -62,21 +62,21 @@ struct RotatingLog {
 impl RotatingLog {
     fn open(path: &Path, bytes_max: u64) -> Result<RotatingLog, LoggingError> {
         let failed = |error| LoggingError::File { path: path.to_owned(), error };
-        let file = appending(path).map_err(failed)?;
+        let file = open_to_append(path).map_err(failed)?;
         let bytes = file.metadata().map_err(failed)?.len();
         Ok(RotatingLog { path: path.to_owned(), file, bytes, bytes_max })
     }
 
-    fn turn(&mut self) -> io::Result<()> {
+    fn rotate(&mut self) -> io::Result<()> {
         let mut older = self.path.as_os_str().to_owned();
         older.push(".1");
         std::fs::rename(&self.path, older)?;
-        self.file = appending(&self.path)?;
+        self.file = open_to_append(&self.path)?;
         Ok(())
     }
 }
 
-fn appending(path: &Path) -> io::Result<File> {
+fn open_to_append(path: &Path) -> io::Result<File> {
     OpenOptions::new().create(true).append(true).open(path)
 }
 
@@ -85,7 +85,7 @@ impl Write for RotatingLog {
         if self.bytes >= self.bytes_max {
             // A file that cannot be rotated is written to as before; after as many bytes again the rotation is retried.
             self.bytes = 0;
-            self.turn().ok();
+            self.rotate().ok();
         }
         let written = self.file.write(text)?;
         self.bytes += written as u64;

@@ -28,69 +28,106 @@ pub fn registry(node: &Node) -> Registry {
 #[derive(Debug)]
 struct NodeMetrics(Node);
 
-type ReadCounter = fn(&ActorCounts) -> u64;
+/// Every actor has one value of this metric.
+struct ActorMetric {
+    name: &'static str,
+    help: &'static str,
+    read: fn(&ActorCounts) -> u64,
+}
 
-const GAUGES: [(&str, &str, ReadCounter); 5] = [
-    ("actor_mailbox_oldest_age_seconds", "How long the oldest message has waited", |counts| {
-        counts.oldest_age().as_secs()
-    }),
-    ("actor_up", "1 if the actor takes messages", |counts| u64::from(counts.status().takes_messages())),
-    ("actor_mailbox_depth", "Messages waiting", |counts| u64::try_from(counts.depth()).unwrap_or(u64::MAX)),
-    ("actor_mailbox_oldest_age_milliseconds", "How long the oldest message has waited", |counts| {
-        u64::try_from(counts.oldest_age().as_millis()).unwrap_or(u64::MAX)
-    }),
-    ("actor_generation", "Number of the object that lives now", |counts| counts.generation),
+const GAUGES: [ActorMetric; 5] = [
+    ActorMetric {
+        name: "actor_mailbox_oldest_age_seconds",
+        help: "How long the oldest message has waited",
+        read: |counts| counts.oldest_age().as_secs(),
+    },
+    ActorMetric {
+        name: "actor_up",
+        help: "1 if the actor takes messages",
+        read: |counts| u64::from(counts.status().takes_messages()),
+    },
+    ActorMetric {
+        name: "actor_mailbox_depth",
+        help: "Messages waiting",
+        read: |counts| u64::try_from(counts.depth()).unwrap_or(u64::MAX),
+    },
+    ActorMetric {
+        name: "actor_mailbox_oldest_age_milliseconds",
+        help: "How long the oldest message has waited",
+        read: |counts| u64::try_from(counts.oldest_age().as_millis()).unwrap_or(u64::MAX),
+    },
+    ActorMetric {
+        name: "actor_generation",
+        help: "Number of the object that lives now",
+        read: |counts| counts.generation,
+    },
 ];
 
-const COUNTERS: [(&str, &str, ReadCounter); 5] = [
-    ("actor_messages_accepted", "Messages taken into the mailbox", |counts| counts.accepted),
-    ("actor_messages_handled", "Messages handled to their end", |counts| counts.handled),
-    ("actor_messages_refused", "Messages that found no room or nobody", |counts| counts.refused),
-    ("actor_restarts", "Restarts, ordered ones included", |counts| counts.restarts),
-    ("actor_panics", "Panics in handlers, tasks, starting and stopping", |counts| counts.panics),
+const COUNTERS: [ActorMetric; 5] = [
+    ActorMetric {
+        name: "actor_messages_accepted",
+        help: "Messages taken into the mailbox",
+        read: |counts| counts.accepted,
+    },
+    ActorMetric {
+        name: "actor_messages_handled",
+        help: "Messages handled to their end",
+        read: |counts| counts.handled,
+    },
+    ActorMetric {
+        name: "actor_messages_refused",
+        help: "Messages that found no room or nobody",
+        read: |counts| counts.refused,
+    },
+    ActorMetric { name: "actor_restarts", help: "Restarts, ordered ones included", read: |counts| counts.restarts },
+    ActorMetric {
+        name: "actor_panics",
+        help: "Panics in handlers, tasks, starting and stopping",
+        read: |counts| counts.panics,
+    },
 ];
 
 impl Collector for NodeMetrics {
-    fn encode(&self, mut encoder: DescriptorEncoder) -> Result<(), fmt::Error> {
-        let node = &self.0;
-        let shown = &node.counted()[..node.counted().len().min(ACTORS_SHOWN_MAX)];
-        let whole = |count: usize| u64::try_from(count).unwrap_or(u64::MAX);
-        let of_node = [
+    fn encode(&self, mut encoder: DescriptorEncoder) -> fmt::Result {
+        let NodeMetrics(node) = self;
+        let children = node.counted();
+        let exported = &children[..children.len().min(ACTORS_SHOWN_MAX)];
+        let is_degraded = node.is_degraded() || node.concerns().current().contains_key(&Concern::StorageFailed);
+
+        let node_gauges = [
             ("node_uptime_seconds", "Time since the node started", node.uptime().as_secs()),
-            (
-                "node_degraded",
-                "1 while a group of actors is down or nothing can be stored",
-                u64::from(node.is_degraded() || node.concerns().current().contains_key(&Concern::StorageFailed)),
-            ),
+            ("node_degraded", "1 while a group of actors is down or nothing can be stored", u64::from(is_degraded)),
             ("node_ready", "1 if the node may be given work", u64::from(node.is_ready())),
-            ("actors", "Actors of the tree", whole(node.counted().len())),
-            ("actors_shown", "Actors that have metrics here", whole(shown.len())),
+            ("actors", "Actors of the tree", children.len() as u64),
+            ("actors_shown", "Actors that have metrics here", exported.len() as u64),
         ];
-        for (name, help, value) in of_node {
-            one(&mut encoder, name, help, &ConstGauge::new(value))?;
+        for (name, help, value) in node_gauges {
+            encode_single(&mut encoder, name, help, &ConstGauge::new(value))?;
         }
-        one(&mut encoder, "dead_letters", "Messages not delivered", &ConstCounter::new(node.dead_letters().total()))?;
-        for (name, help, read) in GAUGES {
-            each(&mut encoder, name, help, shown, |counts| ConstGauge::new(read(counts)))?;
+        let dead_letters = ConstCounter::new(node.dead_letters().total());
+        encode_single(&mut encoder, "dead_letters", "Messages not delivered", &dead_letters)?;
+
+        for ActorMetric { name, help, read } in GAUGES {
+            encode_per_actor(&mut encoder, name, help, exported, |counts| ConstGauge::new(read(counts)))?;
         }
-        for (name, help, read) in COUNTERS {
-            each(&mut encoder, name, help, shown, |counts| ConstCounter::new(read(counts)))?;
+        for ActorMetric { name, help, read } in COUNTERS {
+            encode_per_actor(&mut encoder, name, help, exported, |counts| ConstCounter::new(read(counts)))?;
         }
         Ok(())
     }
 }
 
-fn one(encoder: &mut DescriptorEncoder, name: &str, help: &str, metric: &impl EncodeMetric) -> Result<(), fmt::Error> {
+fn encode_single(encoder: &mut DescriptorEncoder, name: &str, help: &str, metric: &impl EncodeMetric) -> fmt::Result {
     metric.encode(encoder.encode_descriptor(name, help, None, metric.metric_type())?)
 }
 
-fn each<Metric: EncodeMetric>(
+fn encode_per_actor<Metric: EncodeMetric>(
     encoder: &mut DescriptorEncoder,
     name: &str,
     help: &str,
     children: &[ChildCounters],
     metric: impl Fn(&ActorCounts) -> Metric,
-) -> Result<(), fmt::Error> {
+) -> fmt::Result {
     let Some(first) = children.first() else { return Ok(()) };
     let kind = metric(&first.stats.counts()).metric_type();
     let mut family = encoder.encode_descriptor(name, help, None, kind)?;

@@ -9,7 +9,6 @@ use std::time::Duration;
 
 use actix::Message;
 use actix::prelude::{Actor as _, Addr};
-use serde::Serialize;
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 
@@ -18,13 +17,15 @@ use crate::concerns::Concerns;
 use crate::dead_letters::DeadLetters;
 use crate::erased::{InstanceFactory, instance_factory};
 use crate::events::EventLog;
+pub use crate::inspection::{ChildCounters, ChildView, NodeView};
 use crate::panics;
 use crate::reference::ActorRef;
 use crate::slot::ActorSlot;
 use crate::spec::{Backoff, ChildPolicy, ChildSpec, Intensity, Restart, Strategy};
-use crate::stats::{ActorStats, ActorStatus, Rates};
+use crate::stats::ActorStatus;
 use crate::supervisor::child::{Child, ChildEntry, ChildGroup, GroupState};
-use crate::supervisor::{Give, Launch, Look, NoSuchActor, Ping, Shutdown, Supervisor, SupervisorOrder};
+use crate::supervisor::requests::{Give, Launch, Look, Ping, Shutdown};
+use crate::supervisor::{NoSuchActor, Supervisor, SupervisorOrder};
 use crate::tap::{Tap, TappedMessage};
 
 /// A group that failed is retried after this, then after twice as long, and given up after [`GROUP_RESTARTS_MAX`] in
@@ -39,7 +40,7 @@ pub struct Tree {
     name: String,
     entries: Vec<ChildEntry>,
     groups: Vec<ChildGroup>,
-    index: HashMap<String, usize>,
+    index_by_path: HashMap<String, usize>,
     dead_letters: DeadLetters,
     started: Arc<OnceLock<Node>>,
 }
@@ -74,13 +75,13 @@ impl Tree {
             name: name.into(),
             entries: Vec::new(),
             groups: Vec::new(),
-            index: HashMap::new(),
+            index_by_path: HashMap::new(),
             dead_letters: DeadLetters::default(),
             started: Arc::default(),
         }
     }
 
-    /// For a child that watches its own node. It is set when all children have started.
+    /// Lets a child watch its own node. It is set when all children have started.
     pub fn node(&self) -> Arc<OnceLock<Node>> {
         self.started.clone()
     }
@@ -128,10 +129,10 @@ impl Tree {
         let group = self.groups.len().checked_sub(1).expect("a child belongs to a group");
         let slot = Arc::new(ActorSlot::new(path.clone(), policy, self.dead_letters.clone()));
         let child = Child { slot: slot.clone(), factory: factory.into() };
-        let taken = self.index.insert(path.clone(), self.entries.len());
-        assert!(taken.is_none(), "two children at one path");
-        let about = ChildCounters { path, kind, policy, stats: slot.stats.clone() };
-        self.entries.push(ChildEntry::new(Rc::new(child), about, group));
+        let previous = self.index_by_path.insert(path.clone(), self.entries.len());
+        assert!(previous.is_none(), "two children at one path");
+        let counters = ChildCounters { path, kind, policy, stats: slot.stats.clone() };
+        self.entries.push(ChildEntry::new(Rc::new(child), counters, group));
         slot
     }
 
@@ -143,34 +144,37 @@ impl Tree {
     pub async fn start(self) -> Node {
         panics::install_hook();
         let degraded = Arc::new(AtomicBool::new(false));
-        let counted: Vec<ChildCounters> = self.entries.iter().map(|entry| entry.about.clone()).collect();
-        let Tree { name, entries, groups, index, dead_letters, started, concerns } = self;
+        let children: Vec<ChildCounters> = self.entries.iter().map(|entry| entry.counters.clone()).collect();
+        let Tree { name, entries, groups, index_by_path, dead_letters, started, concerns } = self;
         let events = EventLog::default();
         events.note("node_started", "", "", "");
-        let own = events.clone();
-        let shown = degraded.clone();
-        let supervisor =
-            Supervisor { name: name.clone(), entries, groups, index, degraded: shown, events: own, leaving: false }
-                .start();
-        for index in 0..counted.len() {
+
+        let supervisor = Supervisor {
+            name: name.clone(),
+            entries,
+            groups,
+            index_by_path,
+            degraded: degraded.clone(),
+            events: events.clone(),
+            is_shutting_down: false,
+        };
+        let supervisor = supervisor.start();
+        for index in 0..children.len() {
             supervisor.send(Launch { index, plan: 0 }).await.ok();
         }
-        let name = name.into();
-        let counted = counted.into();
-        let since = Instant::now();
-        started
-            .get_or_init(|| Node { name, supervisor, counted, dead_letters, events, degraded, concerns, since })
-            .clone()
-    }
-}
 
-/// A child and its counters, readable without asking anybody.
-#[derive(Clone, Debug)]
-pub struct ChildCounters {
-    pub path: String,
-    pub kind: &'static str,
-    pub policy: ChildPolicy,
-    pub stats: Arc<ActorStats>,
+        let node = Node {
+            name: name.into(),
+            supervisor,
+            children: children.into(),
+            dead_letters,
+            events,
+            degraded,
+            concerns,
+            started_at: Instant::now(),
+        };
+        started.get_or_init(|| node).clone()
+    }
 }
 
 /// The handle of a running node. Cheap to clone, usable on every thread.
@@ -179,12 +183,12 @@ pub struct ChildCounters {
 pub struct Node {
     name: Arc<str>,
     supervisor: Addr<Supervisor>,
-    counted: Arc<[ChildCounters]>,
+    children: Arc<[ChildCounters]>,
     dead_letters: DeadLetters,
     events: EventLog,
     degraded: Arc<AtomicBool>,
     concerns: Concerns,
-    since: Instant,
+    started_at: Instant,
 }
 
 impl Node {
@@ -193,7 +197,7 @@ impl Node {
     }
 
     pub fn uptime(&self) -> Duration {
-        self.since.elapsed()
+        self.started_at.elapsed()
     }
 
     /// True while a group is down or given up.
@@ -209,7 +213,7 @@ impl Node {
     /// The children that should run but do not, by path. One that an operator stopped or paused does not count.
     pub fn down(&self) -> impl Iterator<Item = (&str, ActorStatus)> {
         use ActorStatus::{Failed, Restarting, Starting, Stuck, Waiting};
-        let needed = self.counted.iter().filter(|child| child.policy.restart != Restart::Temporary);
+        let needed = self.children.iter().filter(|child| child.policy.restart != Restart::Temporary);
         let statuses = needed.map(|child| (child.path.as_str(), child.stats.status()));
         statuses.filter(|(_, status)| matches!(status, Waiting | Starting | Restarting | Stuck | Failed))
     }
@@ -242,10 +246,10 @@ impl Node {
     }
 
     pub fn counted(&self) -> &[ChildCounters] {
-        &self.counted
+        &self.children
     }
 
-    /// Everything about every child. `None` if the supervisor is gone.
+    /// Returns a snapshot of every child, or `None` if the supervisor is gone.
     pub async fn inspect(&self) -> Option<NodeView> {
         self.supervisor.send(Look).await.ok()
     }
@@ -255,83 +259,25 @@ impl Node {
         self.supervisor.send(Give { path: path.to_owned(), order }).await.unwrap_or(Err(gone))
     }
 
-    /// An order that is kept as an event.
+    /// Gives an order and records it as an event.
     pub async fn order_by(&self, path: &str, order: SupervisorOrder, who: &str, why: &str) -> Result<(), NoSuchActor> {
-        self.order(path, order).await.inspect(|()| self.events.note(order.into(), path, who, why))
+        self.order(path, order).await?;
+        self.events.note(order.into(), path, who, why);
+        Ok(())
     }
 
     /// Watch the messages of one actor, at most `rate` a second, until the receiver is dropped. A newer tap ends this
     /// one.
     pub fn tap(&self, path: &str, rate: u32) -> Result<mpsc::Receiver<TappedMessage>, NoSuchActor> {
-        let child = self.counted.iter().find(|child| child.path == path);
+        let child = self.children.iter().find(|child| child.path == path);
         let child = child.ok_or_else(|| NoSuchActor { path: path.to_owned() })?;
-        let (tap, seen) = Tap::new(rate);
+        let (tap, receiver) = Tap::new(rate);
         child.stats.tap.store(Some(Arc::new(tap)));
-        Ok(seen)
+        Ok(receiver)
     }
 
-    /// Stop all children, last started first, each in its time; the paths of those that had to be cut off.
+    /// Stops all children, last started first, each within its timeout. Returns the paths of those that were cut off.
     pub async fn shutdown(&self) -> Vec<String> {
         self.supervisor.send(Shutdown).await.unwrap_or_default()
     }
-}
-
-#[derive(Clone, Debug, Serialize)]
-pub struct NodeView {
-    pub name: String,
-    pub degraded: bool,
-    pub children: Vec<ChildView>,
-}
-
-#[derive(Clone, Debug, Serialize)]
-pub struct ChildView {
-    pub path: String,
-    pub kind: &'static str,
-    pub group: String,
-    pub status: ActorStatus,
-    pub generation: u64,
-    pub restarts: u64,
-    pub mailbox_depth: usize,
-    pub mailbox_capacity: usize,
-    pub oldest_age_ms: u64,
-    pub accepted: u64,
-    pub handled: u64,
-    pub refused: u64,
-    #[serde(flatten)]
-    pub rates: Rates,
-    pub busy_ms: u64,
-    pub panics: u64,
-    pub last_panic: Option<String>,
-    pub last_failure: Option<String>,
-    pub state: Option<serde_json::Value>,
-}
-
-impl ChildView {
-    pub(crate) fn of(child: &ChildCounters, group: &str) -> ChildView {
-        let counts = child.stats.counts();
-        ChildView {
-            path: child.path.clone(),
-            kind: child.kind,
-            group: group.to_owned(),
-            status: counts.status(),
-            generation: counts.generation,
-            restarts: counts.restarts,
-            mailbox_depth: counts.depth(),
-            mailbox_capacity: child.policy.mailbox.capacity,
-            oldest_age_ms: whole_ms(counts.oldest_age()),
-            accepted: counts.accepted,
-            handled: counts.handled,
-            refused: counts.refused,
-            rates: counts.rates(),
-            busy_ms: whole_ms(counts.busy_for()),
-            panics: counts.panics,
-            last_panic: counts.last_panic.clone(),
-            last_failure: counts.last_failure.clone(),
-            state: None,
-        }
-    }
-}
-
-fn whole_ms(duration: Duration) -> u64 {
-    u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
 }

@@ -22,9 +22,12 @@ impl NodeLock {
     /// Lock `database`, which need not exist yet, with a lock file next to it. Creates its folder.
     pub fn take(database: &Path) -> Result<NodeLock, ClaimError> {
         let file = database.with_extension("lock");
-        let opened = database.parent().map_or(Ok(()), std::fs::create_dir_all).and_then(|()| File::create(&file));
         let failed = |source| ClaimError::Unwritable { file: file.clone(), source };
-        let opened = opened.map_err(failed)?;
+        if let Some(folder) = database.parent() {
+            std::fs::create_dir_all(folder).map_err(failed)?;
+        }
+
+        let opened = File::create(&file).map_err(failed)?;
         match opened.try_lock() {
             Ok(()) => Ok(NodeLock { _file: opened }),
             Err(TryLockError::WouldBlock) => Err(ClaimError::Taken { database: database.to_owned() }),

@@ -10,8 +10,8 @@ use std::sync::Once;
 use std::task::Poll;
 
 thread_local! {
-    static LAST: RefCell<Option<String>> = const { RefCell::new(None) };
-    static DEPTH: Cell<u32> = const { Cell::new(0) };
+    static LAST_PANIC: RefCell<Option<String>> = const { RefCell::new(None) };
+    static CATCH_DEPTH: Cell<u32> = const { Cell::new(0) };
 }
 
 static HOOK: Once = Once::new();
@@ -19,17 +19,17 @@ static HOOK: Once = Once::new();
 /// Keep the text of each panic that belongs to an actor, and log it once. Later calls do nothing.
 pub fn install_hook() {
     HOOK.call_once(|| {
-        let before = panic::take_hook();
+        let previous_hook = panic::take_hook();
         panic::set_hook(Box::new(move |info| {
-            if DEPTH.get() == 0 {
-                before(info);
+            if CATCH_DEPTH.get() == 0 {
+                previous_hook(info);
                 return;
             }
             let message = info.payload_as_str().unwrap_or(NO_MESSAGE);
             let place = info.location().map(|at| format!(" at {}:{}", at.file(), at.line())).unwrap_or_default();
             let text = format!("{message}{place}");
             tracing::error!(panic = %text, "an actor panicked");
-            LAST.with(|last| *last.borrow_mut() = Some(text));
+            LAST_PANIC.with(|last| *last.borrow_mut() = Some(text));
         }));
     });
 }
@@ -45,14 +45,14 @@ struct ActorGuard;
 
 impl ActorGuard {
     fn enter() -> ActorGuard {
-        DEPTH.set(DEPTH.get() + 1);
+        CATCH_DEPTH.set(CATCH_DEPTH.get() + 1);
         ActorGuard
     }
 }
 
 impl Drop for ActorGuard {
     fn drop(&mut self) {
-        DEPTH.set(DEPTH.get().saturating_sub(1));
+        CATCH_DEPTH.set(CATCH_DEPTH.get().saturating_sub(1));
     }
 }
 
@@ -74,5 +74,5 @@ pub(crate) async fn caught<F: Future>(work: F) -> Result<F::Output, CaughtPanic>
 }
 
 fn take_last() -> String {
-    LAST.with(|last| last.borrow_mut().take()).unwrap_or_else(|| NO_MESSAGE.to_owned())
+    LAST_PANIC.with(|last| last.borrow_mut().take()).unwrap_or_else(|| NO_MESSAGE.to_owned())
 }

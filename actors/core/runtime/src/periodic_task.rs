@@ -33,10 +33,10 @@ impl PeriodicTask {
             let work = work.clone();
             async move { work().await.err().map(|error| error.to_string()) }.boxed_local()
         });
-        PeriodicTask { delay, pause, run, last_error: Rc::default() }.at(path)
+        PeriodicTask { delay, pause, run, last_error: Rc::default() }.into_spec(path)
     }
 
-    fn at(self, path: &str) -> ChildSpec<PeriodicTask> {
+    fn into_spec(self, path: &str) -> ChildSpec<PeriodicTask> {
         ChildSpec::of(path, "chore", move || PeriodicTask { last_error: Rc::default(), ..self.clone() })
     }
 }
@@ -45,16 +45,17 @@ impl Actor for PeriodicTask {
     type State = Value;
 
     async fn started(&mut self, scope: &Scope<PeriodicTask>) -> Result<(), StartError> {
-        let chore = self.clone();
+        let task = self.clone();
         let actor = scope.path().to_owned();
         scope.spawn(async move {
-            tokio::time::sleep(chore.delay).await;
+            tokio::time::sleep(task.delay).await;
             loop {
-                let error = (chore.run)().await;
-                chore
-                    .last_error
-                    .replace(error.inspect(|error| tracing::error!(actor, error, "housekeeping needs attention")));
-                tokio::time::sleep(chore.pause).await;
+                let error = (task.run)().await;
+                if let Some(error) = &error {
+                    tracing::error!(actor, error, "housekeeping needs attention");
+                }
+                task.last_error.replace(error);
+                tokio::time::sleep(task.pause).await;
             }
         });
         Ok(())

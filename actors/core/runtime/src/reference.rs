@@ -7,26 +7,13 @@ use std::time::Duration;
 use actix::Message;
 use tokio::sync::oneshot;
 
-use crate::actor::Handle;
+use crate::actor::{Actor, Handle, Scope};
 use crate::erased::{Envelope, ReplyTo};
 use crate::slot::ActorSlot;
+pub use crate::slot::SendError;
 
 /// How long an ask waits unless the caller says otherwise.
 pub const ASK_DEADLINE: Duration = Duration::from_secs(10);
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum SendError {
-    #[error("it is being restarted: ask again in a moment")]
-    Restarting,
-    #[error("it is stopped")]
-    Stopped,
-    #[error("it has too much to do: its mailbox is full")]
-    Full,
-    #[error("it did not answer in time: look before asking again")]
-    Deadline,
-    #[error("it failed while working: look before asking again")]
-    Interrupted,
-}
 
 /// A reference to any actor that handles `M`.
 pub struct ActorRef<M: Message>
@@ -75,6 +62,18 @@ where
             Ok(Err(_)) => Err(SendError::Interrupted),
             Err(_) => Err(SendError::Deadline),
         }
+    }
+}
+
+impl<A: Actor> Scope<A> {
+    /// A reference to this actor, to give to others or to its own tasks.
+    pub fn me<M>(&self) -> ActorRef<M>
+    where
+        A: Handle<M>,
+        M: Message + Send + 'static,
+        M::Result: Send,
+    {
+        ActorRef::to::<A>(self.generation.slot.clone())
     }
 }
 

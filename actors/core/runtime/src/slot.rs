@@ -9,25 +9,40 @@ use chrono::Utc;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
-use crate::actor_cell::{ActorCell, Control, DesiredState, RunMode};
+use crate::actor_cell::ActorCell;
 use crate::dead_letters::{DeadLetter, DeadLetters};
 use crate::erased::Envelope;
-use crate::reference::SendError;
+use crate::lifecycle::{Control, DesiredState, RunMode};
 use crate::spec::{ChildPolicy, Overflow};
 use crate::stats::{ActorStats, ActorStatus};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum SendError {
+    #[error("it is being restarted: ask again in a moment")]
+    Restarting,
+    #[error("it is stopped")]
+    Stopped,
+    #[error("it has too much to do: its mailbox is full")]
+    Full,
+    #[error("it did not answer in time: look before asking again")]
+    Deadline,
+    #[error("it failed while working: look before asking again")]
+    Interrupted,
+}
 
 pub(crate) struct ActorSlot {
     pub(crate) path: String,
     pub(crate) policy: ChildPolicy,
     pub(crate) stats: Arc<ActorStats>,
     pub(crate) address: ArcSwapOption<Addr<ActorCell>>,
-    pub(crate) wanted: watch::Sender<DesiredState>,
-    pub(crate) at_rest: watch::Sender<bool>,
-    pub(crate) life: ArcSwapOption<GenerationHandle>,
+    pub(crate) desired: watch::Sender<DesiredState>,
+    /// It is true while the cell holds no actor.
+    pub(crate) is_stopped: watch::Sender<bool>,
+    pub(crate) current_generation: ArcSwapOption<GenerationHandle>,
     dead_letters: DeadLetters,
 }
 
-/// What is needed to cut off one generation.
+/// This lets the supervisor abort one generation.
 #[derive(Debug)]
 pub(crate) struct GenerationHandle {
     pub(crate) generation: u64,
@@ -36,27 +51,27 @@ pub(crate) struct GenerationHandle {
 
 impl ActorSlot {
     pub(crate) fn new(path: String, policy: ChildPolicy, dead_letters: DeadLetters) -> ActorSlot {
-        let idle = DesiredState { mode: RunMode::Down(ActorStatus::Waiting), start: 0, drain: false };
+        let idle = DesiredState { mode: RunMode::Down(ActorStatus::Waiting), permit: 0, drain: false };
         ActorSlot {
             path,
             policy,
             stats: Arc::new(ActorStats::default()),
             address: ArcSwapOption::empty(),
-            wanted: watch::Sender::new(idle),
-            at_rest: watch::Sender::new(true),
-            life: ArcSwapOption::empty(),
+            desired: watch::Sender::new(idle),
+            is_stopped: watch::Sender::new(true),
+            current_generation: ArcSwapOption::empty(),
             dead_letters,
         }
     }
 
-    /// Orders of the runtime itself: few, never refused for lack of room.
+    /// Sends an order of the runtime itself. These are few, and never refused for lack of room.
     pub(crate) fn control(&self, order: Control) {
         if let Some(address) = self.address.load_full() {
             address.do_send(order);
         }
     }
 
-    fn bury(&self, message: &'static str, error: SendError) -> SendError {
+    fn record_dead_letter(&self, message: &'static str, error: SendError) -> SendError {
         self.stats.counts().refused += 1;
         let reason = match error {
             SendError::Full => "mailbox full",
@@ -78,12 +93,12 @@ impl ActorSlot {
 
     /// Puts a message into the mailbox, if there is room.
     pub(crate) fn put(&self, envelope: Envelope) -> Result<(), SendError> {
-        self.place()?.do_send(envelope);
+        self.reserve_room()?.do_send(envelope);
         Ok(())
     }
 
     /// Reserves room in the mailbox and returns its address.
-    fn place(&self) -> Result<Arc<Addr<ActorCell>>, SendError> {
+    fn reserve_room(&self) -> Result<Arc<Addr<ActorCell>>, SendError> {
         let address = self.address.load_full().filter(|address| address.connected());
         match address {
             Some(address) if self.stats.status().keeps_messages() => {
@@ -102,7 +117,7 @@ impl ActorSlot {
     pub(crate) fn tell(&self, envelope: Envelope) -> Result<(), SendError> {
         match self.policy.mailbox.overflow {
             Overflow::DropNewest => self.tell_lossy(envelope),
-            Overflow::Refuse => self.put_or_bury(envelope),
+            Overflow::Refuse => self.put_or_dead_letter(envelope),
         }
     }
 
@@ -111,23 +126,25 @@ impl ActorSlot {
         if !self.stats.status().takes_messages() {
             return Err(self.down_reason());
         }
-        self.put_or_bury(envelope)
+        self.put_or_dead_letter(envelope)
     }
 
-    fn put_or_bury(&self, envelope: Envelope) -> Result<(), SendError> {
+    fn put_or_dead_letter(&self, envelope: Envelope) -> Result<(), SendError> {
         let message = envelope.0.message_name();
-        self.put(envelope).map_err(|error| self.bury(message, error))
+        self.put(envelope).map_err(|error| self.record_dead_letter(message, error))
     }
 
-    pub(crate) fn want(&self, wanted: DesiredState) {
-        self.wanted.send_replace(wanted);
-        self.control(Control::Attend);
+    pub(crate) fn set_desired(&self, desired: DesiredState) {
+        self.desired.send_replace(desired);
+        self.control(Control::Reconcile);
     }
 
     /// Abort the given generation at once.
-    pub(crate) fn cut(&self, generation: u64) {
-        if let Some(life) = self.life.load_full().filter(|life| life.generation == generation) {
-            life.ended.cancel();
+    pub(crate) fn abort(&self, generation: u64) {
+        if let Some(current) = self.current_generation.load_full()
+            && current.generation == generation
+        {
+            current.ended.cancel();
         }
     }
 

@@ -8,9 +8,9 @@ use futures_util::future::LocalBoxFuture;
 /// When a child that ended is started again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Restart {
-    /// Always.
+    /// It is always restarted.
     Permanent,
-    /// Never.
+    /// It is never restarted.
     Temporary,
 }
 
@@ -47,7 +47,8 @@ impl Backoff {
         let grown = self.min.saturating_mul(self.factor.saturating_pow(failures.min(16)));
         let delay = grown.min(self.max);
         let jitter = self.jitter_percent.min(100);
-        let percent = 100 - jitter + if jitter == 0 { 0 } else { rand::random_range(0..=2 * jitter) };
+        let random_part = if jitter == 0 { 0 } else { rand::random_range(0..=2 * jitter) };
+        let percent = 100 - jitter + random_part;
         delay.saturating_mul(percent) / 100
     }
 }
@@ -140,7 +141,7 @@ impl<A: 'static> ChildSpec<A> {
         }
     }
 
-    /// The same, for a child that is built at once and without errors.
+    /// Like [`ChildSpec::new`], for a child that is built at once and without errors.
     pub fn of(path: impl Into<String>, kind: &'static str, build: impl Fn() -> A + 'static) -> ChildSpec<A> {
         ChildSpec::new(path, kind, move || std::future::ready(Ok(build())))
     }

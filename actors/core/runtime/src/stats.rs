@@ -1,4 +1,4 @@
-//! What is counted about a child, readable from any thread while the child is busy, stuck or gone.
+//! The counters of a child. They are readable from any thread while the child is busy, stuck or gone.
 
 use std::collections::VecDeque;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -68,13 +68,13 @@ struct Sample {
     handled: u64,
 }
 
-/// What is known of one child over all its generations.
+/// The statistics of one child cover all its generations.
 #[derive(Debug, Default)]
 pub struct ActorStats {
     counts: Mutex<ActorCounts>,
     /// A request for the state is pending: a child that does not answer is not asked again.
     pub(crate) being_observed: AtomicBool,
-    /// Where its messages are shown, while somebody watches them.
+    /// Its messages are shown here while somebody watches them.
     pub(crate) tap: ArcSwapOption<Tap>,
 }
 
@@ -203,7 +203,7 @@ impl ActorStats {
         counts.last_panic = Some(text);
     }
 
-    /// The mailbox was lost with its host: what waited in it is counted as refused.
+    /// The mailbox was lost with its cell: what waited in it is counted as refused.
     pub(crate) fn mailbox_lost(&self) -> usize {
         let mut counts = self.counts();
         let lost = std::mem::take(&mut counts.waiting).len();

@@ -41,12 +41,12 @@ pub enum HandlingOutcome {
 /// The actor's end. One message at a time is seen, so that nothing here needs a lock.
 #[derive(Debug)]
 pub(crate) struct Tap {
-    lines: mpsc::Sender<TappedMessage>,
+    sender: mpsc::Sender<TappedMessage>,
     rate: u32,
-    made: Instant,
-    /// When the current second began, counted from `made`; `shown` counts the messages within it.
-    window_ms: AtomicU64,
-    shown: AtomicU32,
+    created_at: Instant,
+    /// The current window of one second began this long after `created_at`.
+    window_start_ms: AtomicU64,
+    sent_in_window: AtomicU32,
     left_out: AtomicU64,
 }
 
@@ -54,34 +54,43 @@ impl Tap {
     /// `rate` is capped at [`RATE_MAX`].
     pub(crate) fn new(rate: u32) -> (Tap, mpsc::Receiver<TappedMessage>) {
         let rate = rate.clamp(1, RATE_MAX);
-        let (lines, seen) = mpsc::channel(rate as usize);
-        let (window_ms, shown, left_out) = Default::default();
-        (Tap { lines, rate, made: Instant::now(), window_ms, shown, left_out }, seen)
+        let (sender, receiver) = mpsc::channel(rate as usize);
+        let tap = Tap {
+            sender,
+            rate,
+            created_at: Instant::now(),
+            window_start_ms: AtomicU64::new(0),
+            sent_in_window: AtomicU32::new(0),
+            left_out: AtomicU64::new(0),
+        };
+        (tap, receiver)
     }
 
-    /// False when nobody is watching any more.
-    pub(crate) fn see(
+    /// Samples or counts a message. Returns false when nobody is watching any more.
+    pub(crate) fn record(
         &self,
         message: &'static str,
-        begun: Option<Instant>,
+        started_at: Option<Instant>,
         waiting: impl FnOnce() -> usize,
         outcome: HandlingOutcome,
     ) -> bool {
         // Reuses the message's start time: reading the clock again would be most of the tap's cost.
-        let at = begun.unwrap_or_else(Instant::now).saturating_duration_since(self.made);
+        let at = started_at.unwrap_or_else(Instant::now).saturating_duration_since(self.created_at);
         let at_ms = u64::try_from(at.as_millis()).unwrap_or(u64::MAX);
-        if at_ms >= self.window_ms.load(Relaxed) + SECOND_MS {
-            self.window_ms.store(at_ms, Relaxed);
-            self.shown.store(0, Relaxed);
+        if at_ms >= self.window_start_ms.load(Relaxed) + SECOND_MS {
+            self.window_start_ms.store(at_ms, Relaxed);
+            self.sent_in_window.store(0, Relaxed);
         }
-        let shown = self.shown.load(Relaxed);
+
+        let sent_in_window = self.sent_in_window.load(Relaxed);
         let left_out = self.left_out.load(Relaxed);
-        if shown >= self.rate {
+        if sent_in_window >= self.rate {
             self.left_out.store(left_out + 1, Relaxed);
-            return !self.lines.is_closed();
+            return !self.sender.is_closed();
         }
-        let took = begun.map(|at| at.elapsed()).unwrap_or_default();
-        let seen = TappedMessage {
+
+        let took = started_at.map(|at| at.elapsed()).unwrap_or_default();
+        let sample = TappedMessage {
             at_ms: Clock::system().now_ms(),
             message,
             took_us: u64::try_from(took.as_micros()).unwrap_or(u64::MAX),
@@ -89,9 +98,9 @@ impl Tap {
             outcome,
             left_out,
         };
-        match self.lines.try_send(seen) {
+        match self.sender.try_send(sample) {
             Ok(()) => {
-                self.shown.store(shown + 1, Relaxed);
+                self.sent_in_window.store(sent_in_window + 1, Relaxed);
                 self.left_out.store(0, Relaxed);
             }
             Err(mpsc::error::TrySendError::Full(_)) => self.left_out.store(left_out + 1, Relaxed),

@@ -1,22 +1,21 @@
-//! What a supervisor keeps about a child and a group.
+//! A supervisor's records of its children and their groups.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
-use actix::prelude::Addr;
 use futures_util::future::{BoxFuture, FutureExt};
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
 use crate::actor_cell::{ActorCell, Observe};
 use crate::erased::InstanceFactory;
-use crate::node::ChildCounters;
+use crate::inspection::ChildCounters;
+use crate::lifecycle::SupervisorRecipients;
 use crate::slot::ActorSlot;
 use crate::spec::{Backoff, Intensity, Strategy};
 use crate::stats::ActorStatus;
-use crate::supervisor::Supervisor;
 
 /// A child that cannot say how it is within this time is shown as it was last seen.
 const OBSERVE_DEADLINE: Duration = Duration::from_millis(300);
@@ -27,14 +26,14 @@ pub(crate) struct Child {
 }
 
 impl Child {
-    pub(crate) fn launch(&self, supervisor: Addr<Supervisor>) {
+    pub(crate) fn launch(&self, supervisor: SupervisorRecipients) {
         ActorCell::launch(self.slot.clone(), self.factory.clone(), supervisor);
     }
 
-    pub(crate) fn at_rest(&self) -> BoxFuture<'static, ()> {
-        let mut at_rest = self.slot.at_rest.subscribe();
+    pub(crate) fn wait_until_stopped(&self) -> BoxFuture<'static, ()> {
+        let mut is_stopped = self.slot.is_stopped.subscribe();
         async move {
-            at_rest.wait_for(|rests| *rests).await.ok();
+            is_stopped.wait_for(|is_stopped| *is_stopped).await.ok();
         }
         .boxed()
     }
@@ -56,7 +55,7 @@ impl Child {
     }
 }
 
-/// What the supervisor last heard of a child, or told it.
+/// The phase follows the last report of a child, or the last order to it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ChildPhase {
     Down,
@@ -66,51 +65,51 @@ pub(crate) enum ChildPhase {
 
 pub(crate) struct ChildEntry {
     pub(crate) child: Rc<Child>,
-    pub(crate) about: ChildCounters,
+    pub(crate) counters: ChildCounters,
     pub(crate) group: usize,
-    pub(crate) heard: ChildPhase,
-    /// An operator wants it stopped.
-    pub(crate) held: bool,
+    pub(crate) phase: ChildPhase,
+    pub(crate) is_stopped_by_operator: bool,
     /// It failed and is not to be started again.
-    pub(crate) finished: bool,
-    /// Number of the last permission to start.
-    pub(crate) start: u64,
-    /// Number of the last planned start; an older plan is void.
+    pub(crate) is_given_up: bool,
+    /// This is the number of the last permission to start.
+    pub(crate) permit: u64,
+    /// This is the number of the last planned start; an older plan is void.
     pub(crate) plan: u64,
     pub(crate) failures_in_a_row: u32,
     pub(crate) up_since: Option<Instant>,
     pub(crate) restarted_at: VecDeque<Instant>,
-    pub(crate) first_answers: Vec<oneshot::Sender<()>>,
-    pub(crate) last_shown: ActorStatus,
+    /// They wait until the child is up or has failed once.
+    pub(crate) start_waiters: Vec<oneshot::Sender<()>>,
+    pub(crate) sampled_status: ActorStatus,
 }
 
 impl ChildEntry {
-    pub(crate) fn new(child: Rc<Child>, about: ChildCounters, group: usize) -> ChildEntry {
+    pub(crate) fn new(child: Rc<Child>, counters: ChildCounters, group: usize) -> ChildEntry {
         ChildEntry {
             child,
-            about,
+            counters,
             group,
-            heard: ChildPhase::Down,
-            held: false,
-            finished: false,
-            start: 0,
+            phase: ChildPhase::Down,
+            is_stopped_by_operator: false,
+            is_given_up: false,
+            permit: 0,
             plan: 0,
             failures_in_a_row: 0,
             up_since: None,
             restarted_at: VecDeque::new(),
-            first_answers: Vec::new(),
-            last_shown: ActorStatus::Waiting,
+            start_waiters: Vec::new(),
+            sampled_status: ActorStatus::Waiting,
         }
     }
 
-    pub(crate) fn answer_first(&mut self) {
-        for answer in self.first_answers.drain(..) {
+    pub(crate) fn wake_start_waiters(&mut self) {
+        for answer in self.start_waiters.drain(..) {
             answer.send(()).ok();
         }
     }
 
-    pub(crate) fn is_to_live(&self) -> bool {
-        !self.held && !self.finished
+    pub(crate) fn should_run(&self) -> bool {
+        !self.is_stopped_by_operator && !self.is_given_up
     }
 }
 
@@ -130,8 +129,8 @@ pub(crate) enum GroupState {
     Failed,
 }
 
-/// Count one more restart; true if there were more than allowed in the time allowed.
-pub(crate) fn too_many(restarted_at: &mut VecDeque<Instant>, intensity: Intensity) -> bool {
+/// Counts one more restart. Returns whether there are now more than `intensity` allows.
+pub(crate) fn restart_exceeds_limit(restarted_at: &mut VecDeque<Instant>, intensity: Intensity) -> bool {
     let now = Instant::now();
     restarted_at.push_back(now);
     while restarted_at.front().is_some_and(|at| now.duration_since(*at) > intensity.within) {
