@@ -34,7 +34,7 @@ pub enum Identification {
 pub struct IdentifiedCustomer {
     /// The customer's number at the root, or a store's provisional one.
     pub owner: u64,
-    /// With all but its last four characters hidden if anybody who knows it could spend the money.
+    /// All but the last four characters are hidden if anybody who knows the number could spend the money.
     pub number: String,
     pub name: String,
     /// Name of the tier; empty: none.
@@ -67,7 +67,7 @@ pub struct WalletState {
     pub asset: u32,
     /// The whole balance, as the root last reported it, with what this store has done since.
     pub balance: Money,
-    /// Not active yet.
+    /// This amount is not active yet.
     #[serde(default)]
     pub pending: Money,
     /// What this store may take now without asking anybody.
@@ -110,7 +110,7 @@ pub struct Authorise {
     pub up_to: bool,
     pub operator: OperatorNumber,
     pub business_day: NaiveDate,
-    /// Zero: until it is captured or released.
+    /// With zero, the hold lasts until it is captured or released.
     pub timeout_s: u32,
     /// The card can be redeemed only once: decline if another receipt holds a part of it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -223,9 +223,9 @@ pub struct AccountOperation {
 /// A till's record of account operations, from which a store can rebuild lost books. Repeat: yes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TillOperations {
-    /// Of closed receipts, oldest first.
+    /// These are the operations of closed receipts, the oldest first.
     pub settled: Vec<ReceiptSettlement>,
-    /// Authorised for the open receipt.
+    /// These operations are authorised for the open receipt.
     pub open: Vec<Uuid>,
     /// Another message follows.
     pub more: bool,

@@ -256,10 +256,12 @@ impl Directory {
 
     /// Turns the typed name of an open store into its code. A code, or any other text, is returned as it is.
     pub fn code_of<'a>(&'a self, typed: &'a str) -> &'a str {
-        let is_code = self.stores.contains_key(typed);
+        if self.stores.contains_key(typed) {
+            return typed;
+        }
         let name = typed.to_lowercase();
-        let named = || self.stores.values().find(|store| !store.is_closed && store.name.to_lowercase() == name);
-        if is_code { typed } else { named().map_or(typed, |store| store.code.as_str()) }
+        let store = self.stores.values().find(|store| !store.is_closed && store.name.to_lowercase() == name);
+        store.map_or(typed, |store| store.code.as_str())
     }
 
     /// The codes of all stores, closed ones included.

@@ -260,7 +260,7 @@ pub struct ShiftTotals {
     pub returns: Money,
     pub cancelled_count: u64,
     pub cancelled: Money,
-    /// Of the returns, those without a receipt.
+    /// This part of `returns` was made without a receipt.
     #[serde(default)]
     pub returns_without_receipt: Money,
     /// The journal at the end of the shift: its last entry and the hash of it.
@@ -269,9 +269,9 @@ pub struct ShiftTotals {
     #[serde(default)]
     pub journal_hash: String,
     pub tenders: Vec<TenderTotal>,
-    /// By rate. A line with several taxes stands under the sum of their rates.
+    /// There is one total for each rate. A line with several taxes stands under the sum of their rates.
     pub vat: Vec<VatTotal>,
-    /// Only where `vat` does not say it all; read it by [`ShiftTotals::each_tax`].
+    /// It is filled only where `vat` does not say it all; read it by [`ShiftTotals::each_tax`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub taxes: Vec<TaxTotal>,
     /// What exempt buyers paid for taxable goods. `vat` has it together with untaxed goods.
@@ -285,16 +285,11 @@ impl ShiftTotals {
         if !self.taxes.is_empty() {
             return self.taxes.clone();
         }
-        let unnamed = |total: &VatTotal| {
-            let turnover = BothWays { sales: total.sales, returns: total.returns };
-            let vat = BothWays { sales: total.sales_vat, returns: total.returns_vat };
-            TaxTotal::of_rate(total.rate, TaxedTurnover { turnover, vat })
-        };
-        self.vat.iter().filter_map(unnamed).collect()
+        self.vat.iter().filter_map(VatTotal::unnamed_tax).collect()
     }
 }
 
-/// Net of change.
+/// The totals of one tender, net of change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TenderTotal {
     pub tender: TenderKind,
@@ -310,4 +305,12 @@ pub struct VatTotal {
     pub returns: Money,
     pub sales_vat: Money,
     pub returns_vat: Money,
+}
+
+impl VatTotal {
+    fn unnamed_tax(&self) -> Option<TaxTotal> {
+        let turnover = BothWays { sales: self.sales, returns: self.returns };
+        let vat = BothWays { sales: self.sales_vat, returns: self.returns_vat };
+        TaxTotal::of_rate(self.rate, TaxedTurnover { turnover, vat })
+    }
 }

@@ -26,7 +26,7 @@ pub struct ExchangedStockDocument {
     pub document: domain::stock::document::StockDocument,
     pub supplier_name: String,
     pub tax_number: String,
-    /// For each line: the item's name, its unit, and its amount without VAT. A count has what it changed.
+    /// For each line: the item's name, unit, quantity and amount without VAT. A count lists its differences.
     pub lines: Vec<(String, Unit, Quantity, Money)>,
 }
 
@@ -46,7 +46,7 @@ pub enum ImportRecord {
         id: String,
         name: String,
     },
-    /// From whichever item has it.
+    /// Removes the barcode from whichever item has it.
     RemoveBarcode {
         barcode: String,
     },
@@ -69,7 +69,7 @@ pub enum ImportRecord {
 /// An item is not sold until it has a name and a price above zero; they may come in different files.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ItemChange {
-    /// One of more than 64 characters is shortened, always in the same way.
+    /// A code of more than 64 characters is shortened, always in the same way.
     pub code: String,
     /// The code of the product from which a new variant takes what it lacks, except price, barcodes and PLU. VAT,
     /// unit and group follow the product whenever the record lacks them.
@@ -94,21 +94,21 @@ pub struct ItemChange {
     pub barcodes: Option<Vec<String>>,
     pub add_barcodes: Vec<String>,
     pub remove_barcodes: Vec<String>,
-    /// Zero: none.
+    /// Zero clears it.
     pub plu: Option<u32>,
     pub marked: Option<bool>,
-    /// In years; zero: none.
+    /// The age is in years, and zero clears it.
     pub min_age: Option<u8>,
     pub discountable: Option<bool>,
     /// The cashier enters the price, so the item needs none.
     pub open_price: Option<bool>,
-    /// Zero: none.
+    /// Zero clears it.
     pub tare: Option<Quantity>,
     /// The weight in which the file states the tare. `None`: the item's unit if that is a weight, and else kilograms.
     pub tare_unit: Option<Unit>,
-    /// Zero: none.
+    /// Zero clears it.
     pub shelf_life_days: Option<u16>,
-    /// Empty: none.
+    /// An empty text clears it.
     pub ingredients: Option<String>,
 }
 
@@ -161,7 +161,7 @@ pub struct CashierChange {
     pub name: Option<String>,
     pub role: Option<OperatorRole>,
     pub pin: Option<String>,
-    /// Empty: none.
+    /// An empty text clears it.
     pub card: Option<String>,
 }
 
@@ -180,7 +180,7 @@ pub struct ForeignReceipt {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[error("line {line}: {reason}")]
 pub struct ImportWarning {
-    /// From 1; 0 for the file as a whole.
+    /// Lines count from 1, and 0 stands for the file as a whole.
     pub line: u64,
     pub reason: String,
 }
@@ -200,7 +200,7 @@ pub trait RecordSink {
 /// Reads a whole file, on a thread where it may block. After an error nothing of the file is applied.
 pub type RecordSource = Box<dyn FnOnce(&mut dyn RecordSink) -> Result<(), ImportWarning> + Send>;
 
-/// Hears how an import goes.
+/// Receives the warnings and the progress of an import.
 pub trait ImportObserver: Send + Sync {
     /// Called for every oddity: first the reader's, then those of records that cannot be applied.
     fn oddity(&self, warning: ImportWarning);
@@ -217,12 +217,12 @@ pub struct IncomingFile {
     pub source: RecordSource,
     /// Only count what would change.
     pub preview: bool,
-    /// For new items without a rate; `None`: the commonest rate of the catalogue.
+    /// New items without a rate get this one. `None` means the commonest rate of the catalogue.
     pub default_vat: Option<VatRate>,
     pub observer: Arc<dyn ImportObserver>,
 }
 
-/// What became of the things of one kind.
+/// Counts what an import did to one kind of record, such as items.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ImportCounts {

@@ -73,7 +73,7 @@ pub struct TicketItem {
     pub count: i32,
     /// Modifiers, and the waiter's note.
     pub details: Vec<String>,
-    /// 0: for the whole table.
+    /// Seat 0 stands for the whole table.
     pub seat: u8,
     pub course: u8,
 }
@@ -123,9 +123,9 @@ impl TicketState {
 #[serde(default)]
 pub struct Routing {
     pub outlets: Vec<Outlet>,
-    /// The first that fits a ticket counts.
+    /// A ticket takes the first route that fits it.
     pub routes: Vec<Route>,
-    /// Of the tickets: "en", "ru" or "uk".
+    /// Tickets are printed in this language: "en", "ru" or "uk".
     pub language: String,
 }
 
@@ -135,7 +135,7 @@ pub struct Outlet {
     pub name: String,
     /// `None`: it is a screen.
     pub printer: Option<KitchenPrinter>,
-    /// Takes its tickets while it is down. A backup has no backup of its own.
+    /// The backup takes the tickets while this outlet is down. A backup has no backup of its own.
     pub backup: Option<String>,
 }
 

@@ -21,7 +21,7 @@ pub struct LicenceNotice {
     pub reason: String,
     /// Names the reason's page in `docs/reference/errors`.
     pub code: String,
-    /// Of grace, including today.
+    /// This many days of grace are left, including today.
     pub days_left: Option<u32>,
     pub next_shift: NextShift,
 }

@@ -23,13 +23,17 @@ pub fn rules_of(rows: impl IntoIterator<Item = (String, Vec<u8>)>) -> (Promotion
     let mut rules = PromotionRules::default();
     let mut unusable = Vec::new();
     for (key, body) in rows {
-        let is_used = if key == GROUPS_KEY {
-            from_body::<TargetGroups>(&body).map(|groups| rules.groups = groups).is_ok()
+        if key == GROUPS_KEY {
+            match from_body::<TargetGroups>(&body) {
+                Ok(groups) => rules.groups = groups,
+                Err(_) => unusable.push(key),
+            }
         } else {
-            let promotion = from_body::<Promotion>(&body).ok().filter(|promotion| promotion.check().is_ok());
-            promotion.map(|promotion| rules.promotions.push(promotion)).is_some()
-        };
-        unusable.extend((!is_used).then_some(key));
+            match from_body::<Promotion>(&body) {
+                Ok(promotion) if promotion.check().is_ok() => rules.promotions.push(promotion),
+                _ => unusable.push(key),
+            }
+        }
     }
     rules.promotions.sort_by_key(|promotion| promotion.id);
     (rules, unusable)
@@ -44,63 +48,78 @@ pub struct ClaimUses {
 }
 
 impl ReceiptLine {
-    /// What each promotion took off it.
+    /// Returns the id of each promotion with the amount that it took off the line.
     pub fn promotions(&self) -> impl Iterator<Item = (u32, Money)> {
-        self.off.iter().filter_map(|off| if let OffBy::Promotion(id) = off.by { Some((id, off.amount)) } else { None })
+        self.off.iter().filter_map(|off| match off.by {
+            OffBy::Promotion(id) => Some((id, off.amount)),
+            _ => None,
+        })
     }
 }
 
 impl Receipt {
-    /// What its promotions took off.
+    /// Returns the sum that promotions took off the receipt.
     pub fn promoted(&self) -> Money {
         self.lines.iter().filter(|line| !line.voided).flat_map(ReceiptLine::promotions).map(|(_, amount)| amount).sum()
     }
 
-    /// What the engine saw of this sale. If no promotion was considered then, the receipt has no report: the time is
-    /// that of closing, and every line but a deposit is discountable.
+    /// Rebuilds the basket that the promotion engine saw. If no promotion was considered then, the receipt has no
+    /// report: the time is that of closing, and every line but a deposit is discountable.
     pub fn basket(&self) -> Basket {
-        let report = self.promotions.as_deref();
-        let article = |line: &ReceiptLine| {
-            let plain = line_amount(line.unit_price, line.quantity);
-            let paid = line.amount + line.discount;
-            let regular = match report {
-                Some(report) => report.sums.iter().find(|(of, _)| *of == line.line).map_or(plain, |(_, sum)| *sum),
-                None if self.tax.is_some() => line.shelf_amount(self.price_vat()) + line.discount,
-                // An earlier version added VAT on top.
-                None if paid - line.vat == plain => plain,
-                None => paid,
-            };
-            let is_fixed = report.is_some_and(|report| report.fixed.contains(&line.line)) || line.facts.is_overridden;
-            BasketLine {
-                line: line.line,
-                code: line.code.clone(),
-                group: line.group.clone(),
-                quantity: line.quantity,
-                unit: line.unit,
-                price: line.unit_price,
-                regular: regular.max(Money::ZERO),
-                is_discountable: !is_fixed && line.deposit_of.is_none(),
-                facts: line.facts.clone(),
-            }
+        let occasion = match &self.promotions {
+            Some(report) => report.occasion.clone(),
+            None => self.context_at_closing(),
         };
         let goods = self.lines.iter().filter(|line| !line.voided && !line.load && line.quantity.is_positive());
-        let occasion = report.map_or_else(|| self.occasion(), |report| report.occasion.clone());
-        Basket { occasion, articles: goods.map(article).collect() }
+        Basket { occasion, articles: goods.map(|line| self.basket_line(line)).collect() }
     }
 
-    fn occasion(&self) -> SaleContext {
+    fn basket_line(&self, line: &ReceiptLine) -> BasketLine {
+        let report = self.promotions.as_deref();
+        let is_fixed = report.is_some_and(|report| report.fixed.contains(&line.line)) || line.facts.is_overridden;
+        BasketLine {
+            line: line.line,
+            code: line.code.clone(),
+            group: line.group.clone(),
+            quantity: line.quantity,
+            unit: line.unit,
+            price: line.unit_price,
+            regular: self.regular_amount(line).max(Money::ZERO),
+            is_discountable: !is_fixed && line.deposit_of.is_none(),
+            facts: line.facts.clone(),
+        }
+    }
+
+    /// Returns what the line cost before any discount.
+    fn regular_amount(&self, line: &ReceiptLine) -> Money {
+        let at_unit_price = line_amount(line.unit_price, line.quantity);
+        let undiscounted = line.amount + line.discount;
+        match &self.promotions {
+            Some(report) => {
+                let recorded = report.sums.iter().find(|(number, _)| *number == line.line);
+                recorded.map_or(at_unit_price, |(_, sum)| *sum)
+            }
+            None if self.tax.is_some() => line.shelf_amount(self.price_vat()) + line.discount,
+            // An earlier version added VAT on top.
+            None if undiscounted - line.vat == at_unit_price => at_unit_price,
+            None => undiscounted,
+        }
+    }
+
+    fn context_at_closing(&self) -> SaleContext {
         let points = self.points.as_deref();
         let customer = || BasketCustomer {
             groups: points.iter().map(|points| points.tier.clone()).filter(|tier| !tier.is_empty()).collect(),
             birthday: points.and_then(|points| points.birthday),
         };
-        let tender = self.tenders.first().map(|paid| paid.tender);
+        let first_tender = self.tenders.first().map(|paid| paid.tender);
+        let only_tender = first_tender.filter(|first| self.tenders.iter().all(|paid| paid.tender == *first));
         SaleContext {
             at: self.at.naive_local(),
             till: self.till.0,
             sequence: self.sequence,
-            customer: self.customer.as_ref().map(|_| customer()),
-            tender: tender.filter(|first| self.tenders.iter().all(|paid| paid.tender == *first)),
+            customer: self.customer.is_some().then(customer),
+            tender: only_tender,
             points: points.map_or(Money::ZERO, |points| points.burned),
             ..SaleContext::default()
         }

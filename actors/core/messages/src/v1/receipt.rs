@@ -106,7 +106,7 @@ pub struct ReceiptPoints {
     /// Money withheld from a refund because the points to claw back were already spent.
     #[serde(default)]
     pub kept: Money,
-    /// After this receipt, as far as the till knows.
+    /// This is the balance after this receipt, as far as the till knows.
     #[serde(default)]
     pub balance: Option<Money>,
     /// The facts on which the sale's points were based; its returns must use the same ones.
@@ -133,7 +133,7 @@ pub struct AwardedPoints {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ManualDiscount {
-    /// None: from the whole receipt.
+    /// It is `None` for a discount on the whole receipt.
     pub line: Option<u32>,
     /// The percentage ("10"), if the discount was entered as one.
     #[serde(default)]
@@ -302,5 +302,8 @@ impl ReceiptLine {
 pub fn parse_number(typed: &str) -> Option<(StoreId, TillId, u64)> {
     let (store, rest) = typed.split_once('/')?;
     let (till, sequence) = rest.split_once(['-', '/'])?;
-    Some((StoreId::new(store.trim()).ok()?, TillId(till.trim().parse().ok()?), sequence.trim().parse().ok()?))
+    let store = StoreId::new(store.trim()).ok()?;
+    let till = TillId(till.trim().parse().ok()?);
+    let sequence = sequence.trim().parse().ok()?;
+    Some((store, till, sequence))
 }

@@ -36,7 +36,7 @@ pub struct ParkedReceipt {
 /// List the store's parked receipts, and which of the sender's own have been recalled. Repeat: yes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListParked {
-    /// Parked at the asking till, as far as it knows.
+    /// These receipts are parked at the asking till, as far as it knows.
     pub own: Vec<ReceiptId>,
 }
 

@@ -54,7 +54,7 @@ impl WeightUnit {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ScaleDepartment {
-    /// Empty: the scales that name no department.
+    /// An empty name stands for the scales that name no department.
     pub name: String,
     /// Groups of goods. If neither groups nor items are listed, every item with a PLU.
     pub groups: Vec<String>,

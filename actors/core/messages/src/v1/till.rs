@@ -175,7 +175,7 @@ pub enum TillCommand {
         of: ReceiptId,
         lines: Vec<ReturnLine>,
     },
-    /// The same for an item that cashiers buy back without a receipt, such as an empty bottle.
+    /// Like `Exchange`, for an item that cashiers buy back without a receipt, such as an empty bottle.
     BuyBack {
         data: String,
         quantity: Option<Quantity>,
@@ -234,13 +234,13 @@ pub enum TillCommand {
     Permit(RightRequest),
     /// Print a document that is not fiscal.
     PrintSlip(Slip),
-    /// The same for a bill of `total`, with what promotions will take off these articles and, after `label`, what is left.
+    /// Print a bill of `total`. It shows what promotions will take off the articles and, after `label`, what is left.
     PrintBill {
         slip: Slip,
         articles: Vec<BasketLine>,
         total: Money,
         label: String,
-        /// Of the slip, so that all its amounts are written alike.
+        /// This is the language of the slip, so that all its amounts are written alike.
         language: String,
     },
     /// Turn training on or off. Nothing done in training is kept.
@@ -468,7 +468,7 @@ impl TillError {
             TillError::NotStored { .. } => "not_stored",
             TillError::Waiting { .. } => "waiting_for_fiscal",
             TillError::WaitingForTerminal { .. } => "waiting_for_terminal",
-            TillError::Asks(ask) => ask.code(),
+            TillError::Asks(prompt) => prompt.code(),
         }
     }
 }

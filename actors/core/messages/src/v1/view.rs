@@ -17,14 +17,14 @@ use super::till::TillPrompt;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TillView {
-    /// Grows with every change.
+    /// The version grows with every change.
     pub version: u64,
     pub store: StoreId,
     pub till: TillId,
     /// Name of the operator who is signed on.
     pub operator: Option<String>,
     pub shift: Option<u32>,
-    /// Over 24 hours: only closing is allowed.
+    /// The shift is over 24 hours old, so only closing is allowed.
     pub shift_expired: bool,
     /// The number of the open receipt, or of the next one.
     pub sequence: u64,
@@ -39,7 +39,7 @@ pub struct TillView {
     pub tax: TaxSummary,
     pub tenders: Vec<ReceiptTender>,
     pub due: Money,
-    /// Of the receipt that was closed last.
+    /// This is the change of the receipt that was closed last.
     pub change: Option<Money>,
     pub fiscal: StatusLight,
     /// It is there exactly when the till works without a fiscal device.
@@ -107,7 +107,7 @@ pub struct TillView {
     /// What is due if one tender pays it all, for those tenders that make it cheaper.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub due_by_tender: Vec<(TenderKind, Money)>,
-    /// From an administrator to the cashier.
+    /// An administrator has sent this to the cashier.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,
 }
@@ -121,7 +121,7 @@ pub struct PrinterShown {
     pub unprinted: Option<u64>,
 }
 
-/// A `None` means that no record says it.
+/// Describes the store and the till. A field is `None` if no record has it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct PlaceShown {
@@ -147,7 +147,7 @@ pub struct ExchangeShown {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ApprovalShown {
     pub asked: RightRequest,
-    /// The most of the same that the cashier may do alone. `None`: the cashier lacks the right altogether.
+    /// The cashier may go up to this limit alone. `None`: the cashier lacks the right altogether.
     pub limit: Option<RightRequest>,
     /// The name of the item. `None`: it is about the whole receipt, or about no goods.
     pub item: Option<String>,
@@ -185,7 +185,7 @@ pub struct TerminalWork {
     pub tender: TenderKind,
     pub amount: Money,
     pub since: DateTime<FixedOffset>,
-    /// A refund or a reversal.
+    /// The operation is a refund or a reversal.
     pub gives_back: bool,
 }
 
@@ -212,6 +212,6 @@ pub enum TillMode {
 pub struct StatusLight {
     pub works: bool,
     pub since: Option<DateTime<FixedOffset>>,
-    /// Why not, for the cashier.
+    /// This tells the cashier why it does not work.
     pub reason: Option<Reason>,
 }

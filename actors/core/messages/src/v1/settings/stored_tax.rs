@@ -12,7 +12,7 @@ impl HasStandIn for TaxRules {
     /// The rules for prices and rounding stay. Goods outside the catalogue are refused if their tax is unknown there.
     fn stand_in(&self) -> Option<TaxRules> {
         let has_known_default = self.classes.is_empty() && is_known_rate(self.default_vat);
-        // With one rate on a line, which is all that they know, the two round alike.
+        // Earlier tills know only one rate on a line, and with that `Combined` and `Group` round alike.
         let vat_rounding =
             if self.vat_rounding == VatRounding::Combined { VatRounding::Group } else { self.vat_rounding };
         if has_known_default

@@ -13,18 +13,24 @@ pub struct TaxChoice {
     pub class: Option<TaxClassId>,
 }
 
+impl TaxChoice {
+    fn of_class(class: &TaxClass) -> TaxChoice {
+        TaxChoice { rate: class.rate(), class: Some(class.id.clone()) }
+    }
+}
+
 impl TaxRules {
     /// Reads the name of a class, or a rate, which means the first class that has it. Nothing means the first class.
     /// `None` if the text is neither.
     pub fn choose(&self, typed: &str) -> Option<TaxChoice> {
-        let of_class = |class: &TaxClass| TaxChoice { rate: class.rate(), class: Some(class.id.clone()) };
         let wanted = search_form(typed);
         if let Some(class) = self.classes.iter().find(|class| wanted.is_empty() || search_form(&class.name) == wanted) {
-            return Some(of_class(class));
+            return Some(TaxChoice::of_class(class));
         }
+
         let rate: VatRate = wanted.replace(',', ".").replace([' ', '%'], "").parse().ok()?;
         let class = self.classes.iter().find(|class| class.rate() == rate);
-        Some(class.map_or(TaxChoice { rate, class: None }, of_class))
+        Some(class.map_or(TaxChoice { rate, class: None }, TaxChoice::of_class))
     }
 
     /// The text that [`TaxRules::choose`] reads back. A class that was removed shows its id, which is then refused.
