@@ -35,6 +35,28 @@ struct MovementRow {
     business_day: Option<NaiveDate>,
 }
 
+impl MovementRow {
+    fn into_movement(self, till: &TillAddress) -> Result<StoredCashMovement, DbErr> {
+        let at = local_time(self.at_ms, self.offset_s)?;
+        let kind_by_sign = if self.amount < 0 { CashKind::Pickup } else { CashKind::Loan };
+        let moved = CashMoved {
+            store: till.store.clone(),
+            till: till.till,
+            shift: self.shift.try_into().map_err(invalid)?,
+            at,
+            operator: OperatorNumber(self.operator),
+            amount: Money::from_minor(self.amount),
+            reason: self.reason,
+            kind: CashKind::deserialize(StrDeserializer::<Error>::new(&self.kind)).unwrap_or(kind_by_sign),
+        };
+        Ok(StoredCashMovement {
+            document: self.document,
+            business_day: self.business_day.unwrap_or(at.date_naive()),
+            moved,
+        })
+    }
+}
+
 /// Returns the first movements of these shifts, by shift and time.
 pub async fn movements(
     db: &dyn Executor,
@@ -46,25 +68,8 @@ pub async fn movements(
                   LEFT JOIN shift s ON s.store = c.store AND s.till = c.till AND s.shift = c.shift \
                   WHERE c.store = $1 AND c.till = $2 AND c.shift BETWEEN $3 AND $4 \
                   ORDER BY c.shift, c.at_ms, c.document LIMIT $5";
-    let values = [*shifts.start(), *shifts.end(), limit.try_into().map_err(invalid)?].map(Into::into);
-    let movement = |row: MovementRow| {
-        let at = local_time(row.at_ms, row.offset_s)?;
-        let by_sign = if row.amount < 0 { CashKind::Pickup } else { CashKind::Loan };
-        let moved = CashMoved {
-            store: till.store.clone(),
-            till: till.till,
-            shift: row.shift.try_into().map_err(invalid)?,
-            at,
-            operator: OperatorNumber(row.operator),
-            amount: Money::from_minor(row.amount),
-            reason: row.reason,
-            kind: CashKind::deserialize(StrDeserializer::<Error>::new(&row.kind)).unwrap_or(by_sign),
-        };
-        Ok(StoredCashMovement {
-            document: row.document,
-            business_day: row.business_day.unwrap_or(at.date_naive()),
-            moved,
-        })
-    };
-    till_sql(select, till, &values).fetch_rows(db).await?.into_iter().map(movement).collect()
+    let limit = i64::try_from(limit).map_err(invalid)?;
+    let values = [(*shifts.start()).into(), (*shifts.end()).into(), limit.into()];
+    let rows: Vec<MovementRow> = till_sql(select, till, &values).fetch_rows(db).await?;
+    rows.into_iter().map(|row| row.into_movement(till)).collect()
 }

@@ -95,9 +95,12 @@ pub async fn heads(db: &dyn Executor, store: Option<&str>) -> Result<Vec<TillHea
 /// Returns the [`heads`] that have no cursor, or one of another version.
 pub async fn changed(db: &dyn Executor, cursors: &[CursorVersion]) -> Result<Vec<TillHead>, DbErr> {
     let mut heads = heads(db, None).await?;
-    let known: HashMap<_, _> =
+    let cursor_versions: HashMap<_, _> =
         cursors.iter().map(|cursor| ((cursor.store.as_str(), cursor.till), cursor.version)).collect();
-    heads.retain(|head| known.get(&(head.address.store.as_str(), head.address.till.0.into())) != Some(&head.version));
+    heads.retain(|head| {
+        let key = (head.address.store.as_str(), i64::from(head.address.till.0));
+        cursor_versions.get(&key) != Some(&head.version)
+    });
     Ok(heads)
 }
 
@@ -122,8 +125,8 @@ impl FeedPage<'_> {
         let select = format!("{select} LIMIT $5");
         let mut rows = Vec::new();
         for (first, last) in self.taken.gaps(self.last) {
-            let room = i64::try_from(self.limit - rows.len()).map_err(invalid)?;
-            let gap = till_sql(&select, self.till, &[first.into(), last.into(), room.into()]);
+            let rows_left = i64::try_from(self.limit - rows.len()).map_err(invalid)?;
+            let gap = till_sql(&select, self.till, &[first.into(), last.into(), rows_left.into()]);
             rows.extend(gap.fetch_rows::<R>(db).await?);
             if rows.len() == self.limit {
                 break;

@@ -147,7 +147,9 @@ pub async fn related(db: &dyn Executor, receipt: &Receipt, limit: u64) -> Result
     let returns = returned_line::Entity::find().select_only().column(returned_line::Column::ByReceipt).distinct();
     let returns = returns.filter(returned_line::Column::Receipt.eq(receipt.uid.0)).limit(limit);
     let mut uids: Vec<Uuid> = returns.fetch_column(db).await?;
-    uids.extend(receipt.of.map(|sale| sale.0));
+    if let Some(ReceiptId(sale)) = receipt.of {
+        uids.push(sale);
+    }
     list(db, Entity::find().filter(Column::Uid.is_in(uids)).order_by_asc(Column::AtMs)).await
 }
 
@@ -164,13 +166,17 @@ pub struct ReceiptAudit {
 
 /// Returns the first events of a receipt, in the order of time.
 pub async fn audit_events(db: &dyn Executor, uid: ReceiptId, limit: u64) -> Result<Vec<ReceiptAudit>, DbErr> {
-    let noted = audit::Entity::find().filter(audit::Column::Receipt.eq(uid.0)).order_by_asc(audit::Column::AtMs);
-    let event = |audit::Model { at_ms, kind, reason, approver, amount, .. }| ReceiptAudit {
-        at_ms,
-        kind,
-        reason,
-        approver,
-        amount: amount.map(Money::from_minor),
-    };
-    Ok(noted.limit(limit).fetch_all(db).await?.into_iter().map(event).collect())
+    let select = audit::Entity::find().filter(audit::Column::Receipt.eq(uid.0)).order_by_asc(audit::Column::AtMs);
+    let rows = select.limit(limit).fetch_all(db).await?;
+    Ok(rows.into_iter().map(audit_from_row).collect())
+}
+
+fn audit_from_row(row: audit::Model) -> ReceiptAudit {
+    ReceiptAudit {
+        at_ms: row.at_ms,
+        kind: row.kind,
+        reason: row.reason,
+        approver: row.approver,
+        amount: row.amount.map(Money::from_minor),
+    }
 }

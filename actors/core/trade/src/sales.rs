@@ -45,6 +45,7 @@ pub async fn visits(db: &dyn Executor, number: &str) -> Result<Vec<CustomerVisit
         business_day: NaiveDate,
         store: String,
     }
+
     let select = "SELECT DISTINCT business_day, store FROM sales_customer WHERE number = $1 ORDER BY business_day DESC";
     let rows: Vec<VisitRow> = db::sql(select, [number.into()]).fetch_rows(db).await?;
     rows.into_iter().map(|row| Ok(CustomerVisit { day: row.business_day, store: store_id(&row.store)? })).collect()
@@ -52,7 +53,8 @@ pub async fn visits(db: &dyn Executor, number: &str) -> Result<Vec<CustomerVisit
 
 /// Deletes the sums of a card or phone. Its receipts stay.
 pub async fn forget_customer(db: &dyn Executor, number: &str) -> Result<(), DbErr> {
-    sales_customer::Entity::delete_many().filter(sales_customer::Column::Number.eq(number)).execute(db).await.map(drop)
+    sales_customer::Entity::delete_many().filter(sales_customer::Column::Number.eq(number)).execute(db).await?;
+    Ok(())
 }
 
 /// The sales less the returns of a store at one VAT rate.
@@ -99,6 +101,7 @@ pub async fn vat_by_day(
     filter.and("business_day >= ?", *days.start());
     filter.and("business_day <= ?", *days.end());
     filter.among("store", stores.map(|stores| stores.iter().map(String::as_str).collect()));
+
     let select = format!(
         "SELECT store, business_day, rate, sales - returns AS gross, vat FROM sales_vat \
          WHERE {} ORDER BY business_day {}",
@@ -117,6 +120,7 @@ pub async fn vat_until(
     let mut filter = SqlFilter::default();
     filter.and("sales_vat.business_day <= ?", last_day);
     filter.among("store", stores.map(|stores| stores.iter().map(String::as_str).collect()));
+
     let select = format!(
         "SELECT store, MAX(business_day) AS business_day, rate, CAST(SUM(sales - returns) AS BIGINT) AS gross, \
          CAST(SUM(vat) AS BIGINT) AS vat FROM sales_vat WHERE {} GROUP BY store, rate",

@@ -11,7 +11,7 @@ use futures_util::stream::BoxStream;
 use messages::codec::BodyError;
 use messages::codec::stored::decompress_containing;
 use migrations::trade::receipt::{Column, Entity};
-use sea_orm::sea_query::{Expr, Query};
+use sea_orm::sea_query::{Expr, Query, SimpleExpr};
 use sea_orm::{
     ColumnTrait, Condition, DatabaseConnection, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder,
     QuerySelect, QueryTrait, Select,
@@ -49,24 +49,38 @@ pub struct ReceiptCriteria {
 }
 
 impl ReceiptCriteria {
-    /// The "+ 0" keeps planners on the index of days.
     fn condition(&self) -> Condition {
-        let equals =
-            |column: &str, number: Option<i64>| number.map(|number| Expr::cust(format!("{column} + 0 = {number}")));
-        let hours = self.times.as_ref().map(|times| {
-            let after = Column::Hour.gte(i64::from(times.start().hour()));
-            let before = Column::Hour.lte(i64::from(times.end().hour()));
-            if times.start() <= times.end() { Condition::all() } else { Condition::any() }.add(after).add(before)
-        });
-        Condition::all()
-            .add_option(equals("till", self.till.map(|till| till.0.into())))
-            .add_option(equals("shift", self.shift.map(i64::from)))
-            .add_option(equals("total", self.total.map(Money::minor)))
-            .add_option(hours)
-            .add_option(
-                (!self.kinds.is_empty()).then(|| Column::Kind.is_in(self.kinds.iter().map(|kind| kind.as_str()))),
-            )
+        let mut condition = Condition::all();
+        if let Some(TillId(till)) = self.till {
+            condition = condition.add(equals_without_index("till", till.into()));
+        }
+        if let Some(shift) = self.shift {
+            condition = condition.add(equals_without_index("shift", shift.into()));
+        }
+        if let Some(total) = self.total {
+            condition = condition.add(equals_without_index("total", total.minor()));
+        }
+        if let Some(times) = &self.times {
+            condition = condition.add(within_hours(times));
+        }
+        if !self.kinds.is_empty() {
+            condition = condition.add(Column::Kind.is_in(self.kinds.iter().map(|kind| kind.as_str())));
+        }
+        condition
     }
+}
+
+/// The "+ 0" keeps planners on the index of days.
+fn equals_without_index(column: &str, number: i64) -> SimpleExpr {
+    Expr::cust(format!("{column} + 0 = {number}"))
+}
+
+fn within_hours(times: &RangeInclusive<NaiveTime>) -> Condition {
+    let from_start = Column::Hour.gte(i64::from(times.start().hour()));
+    let until_end = Column::Hour.lte(i64::from(times.end().hour()));
+    let crosses_midnight = times.start() > times.end();
+    let condition = if crosses_midnight { Condition::any() } else { Condition::all() };
+    condition.add(from_start).add(until_end)
 }
 
 /// A number of receipts in a row, and when the oldest of them ended.

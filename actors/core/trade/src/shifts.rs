@@ -23,21 +23,23 @@ const OF_TILL: &str = "WHERE store = $1 AND till = $2";
 pub async fn openings(db: &dyn Executor, page: FeedPage<'_>) -> Result<Vec<ShiftOpened>, DbErr> {
     let select =
         format!("SELECT * FROM shift {OF_TILL} AND shift BETWEEN $3 AND $4 AND opened_ms IS NOT NULL ORDER BY shift");
-    let opening = |row: shift::Model| {
-        let at = local_time(row.opened_ms.unwrap_or_default(), row.offset_s)?;
-        // The row of a closed shift has the offset of its closing, and the clocks may have changed in between.
-        let totals = row.totals.as_deref().and_then(|body| from_body::<ShiftTotals>(body).ok());
-        Ok(ShiftOpened {
-            store: page.till.store.clone(),
-            till: page.till.till,
-            shift: row.shift.try_into().map_err(invalid)?,
-            business_day: row.business_day,
-            at: totals.map_or(at, |totals| at.with_timezone(totals.opened_at.offset())),
-            operator: OperatorNumber(row.operator),
-            float: Money::from_minor(row.drawer_float),
-        })
-    };
-    page.fetch(db, &select).await?.into_iter().map(opening).collect()
+    let rows = page.fetch(db, &select).await?;
+    rows.into_iter().map(|row| opening_from_row(page.till, row)).collect()
+}
+
+fn opening_from_row(till: &TillAddress, row: shift::Model) -> Result<ShiftOpened, DbErr> {
+    let at = local_time(row.opened_ms.unwrap_or_default(), row.offset_s)?;
+    // The row of a closed shift has the offset of its closing, and the clocks may have changed in between.
+    let totals = row.totals.as_deref().and_then(|body| from_body::<ShiftTotals>(body).ok());
+    Ok(ShiftOpened {
+        store: till.store.clone(),
+        till: till.till,
+        shift: row.shift.try_into().map_err(invalid)?,
+        business_day: row.business_day,
+        at: totals.map_or(at, |totals| at.with_timezone(totals.opened_at.offset())),
+        operator: OperatorNumber(row.operator),
+        float: Money::from_minor(row.drawer_float),
+    })
 }
 
 #[derive(Debug, FromQueryResult)]
@@ -78,6 +80,7 @@ pub async fn last_clocks(db: &dyn Executor) -> Result<Vec<ShiftClock>, DbErr> {
         at_ms: i64,
         offset_s: i64,
     }
+
     let select = "SELECT t.store, COALESCE(s.closed_ms, s.opened_ms, 0) AS at_ms, s.offset_s FROM till_state t \
                   JOIN shift s ON s.store = t.store AND s.till = t.till AND s.shift = t.shift WHERE t.till < $1";
     let rows = db::sql(select, [i64::from(FIRST_FOREIGN_TILL.0).into()]).fetch_rows(db).await?;
@@ -117,6 +120,7 @@ pub async fn bounds(
         low: Option<i64>,
         high: Option<i64>,
     }
+
     let days = [(*days.start()).into(), (*days.end()).into()];
     let select = format!(
         "SELECT (SELECT MAX(shift) FROM shift {OF_TILL} AND shift < \
@@ -128,6 +132,7 @@ pub async fn bounds(
     let shifts: RangeRow = till_sql(&select, till, &days).fetch_row(db).await?.unwrap_or_default();
     let shift_before = shifts.low.unwrap_or(0);
     let shift_after = shifts.high.unwrap_or(i64::MAX);
+
     let select = format!(
         "SELECT MIN(sequence + 0) AS low, MAX(sequence + 0) AS high FROM receipt {OF_TILL} \
          AND shift BETWEEN {shift_before} AND {shift_after} AND business_day BETWEEN $3 AND $4"
@@ -155,6 +160,7 @@ pub async fn with_receipts(db: &dyn Executor, days: &RangeInclusive<NaiveDate>) 
         low: i64,
         high: i64,
     }
+
     let select = "SELECT s.business_day, s.store, s.till, MIN(r.sequence + 0) AS low, MAX(r.sequence + 0) AS high \
         FROM shift s JOIN receipt r \
         ON r.store = s.store AND r.till = s.till AND r.shift = s.shift AND r.business_day = s.business_day \

@@ -24,6 +24,7 @@ pub async fn last_receipts(db: &dyn Executor) -> Result<BTreeMap<TillAddress, i6
         till: i64,
         last_sequence: i64,
     }
+
     let select = Entity::find().select_only().columns([Column::Store, Column::Till, Column::LastSequence]);
     let rows: Vec<NumberRow> = select.fetch_rows(db).await?;
     rows.into_iter().map(|row| Ok((till_address(&row.store, row.till)?, row.last_sequence))).collect()
@@ -45,10 +46,14 @@ pub async fn own_tills(db: &dyn Executor) -> Result<Vec<TradingTill>, DbErr> {
         last_receipt_ms: i64,
         shift_open: bool,
     }
+
     let own = Entity::find().filter(Column::Till.lt(i64::from(FIRST_FOREIGN_TILL.0))).filter(Column::Shift.gt(0_i64));
     let select = own.select_only().columns([Column::Store, Column::Till, Column::LastReceiptMs, Column::ShiftOpen]);
-    let till = |TillRow { store, till, last_receipt_ms, shift_open }| {
-        Ok(TradingTill { address: till_address(&store, till)?, last_receipt_ms, shift_open })
-    };
-    select.fetch_rows(db).await?.into_iter().map(till).collect()
+    let rows: Vec<TillRow> = select.fetch_rows(db).await?;
+    rows.into_iter()
+        .map(|row| {
+            let address = till_address(&row.store, row.till)?;
+            Ok(TradingTill { address, last_receipt_ms: row.last_receipt_ms, shift_open: row.shift_open })
+        })
+        .collect()
 }
