@@ -22,7 +22,8 @@ use self::guessing::{GuessGuard, SignInAttempt};
 use crate::channel::ConnectionSecurity;
 use crate::http_error::HttpError;
 use crate::password::{self, HashingTurn};
-use crate::rights::{Right, RightScopes, Role, StoreScope};
+pub use crate::principal::Principal;
+use crate::rights::{Role, StoreScope};
 use crate::texts::Language;
 
 /// A working day and a little more.
@@ -30,47 +31,6 @@ const SESSION_LIFETIME: Duration = Duration::from_secs(12 * 3600);
 const TOKEN_BYTES: usize = 32;
 /// Longest name that is looked up.
 const NAME_CHARS_MAX: usize = 100;
-
-/// An authenticated person or machine.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Principal {
-    pub name: String,
-    pub role: Role,
-    pub stores: StoreScope,
-    pub scopes: RightScopes,
-    /// Chosen, or asked for by the browser.
-    pub language: Language,
-    /// A store sets this for an account of the head office, which is changed only there.
-    pub is_from_office: bool,
-    /// The page on which they must do something before any other opens.
-    pub must_visit: Option<&'static str>,
-}
-
-impl Principal {
-    /// The visitor gets all the rights of the role, and pages in English.
-    pub fn new(name: String, role: Role, stores: StoreScope) -> Principal {
-        Principal {
-            name,
-            role,
-            stores,
-            scopes: RightScopes::default(),
-            language: Language::En,
-            is_from_office: false,
-            must_visit: None,
-        }
-    }
-
-    /// Whatever their role, a visitor who is bound to stores has at most a store administrator's rights: the other
-    /// rights act on the whole chain.
-    pub fn may(&self, right: Right) -> bool {
-        self.role.may(right) && self.scopes.has(right) && (self.stores.is_all() || Role::StoreAdmin.may(right))
-    }
-
-    /// Refuses with 403 if `store` is not one of the visitor's.
-    pub fn require_store(&self, store: &str) -> Result<(), HttpError> {
-        if self.stores.has(store) { Ok(()) } else { Err(HttpError::other_stores(self)) }
-    }
-}
 
 /// A person as the node keeps them.
 #[derive(Clone, Debug)]

@@ -18,9 +18,9 @@ use serde::de::DeserializeOwned;
 use self::counting::ValueCounter;
 pub use self::counting::{BodyFormat, JsonLimits};
 use self::packing::Compression;
+use crate::body_limits::{BodyLimits, announces_more_than};
 use crate::forms::FormData;
 use crate::http_error::HttpError;
-use crate::routes::{BodyLimits, announces_more_than};
 
 /// A sender that is silent for this long has gone.
 const SILENCE_MAX: Duration = Duration::from_secs(60);

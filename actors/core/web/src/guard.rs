@@ -5,16 +5,29 @@ use actix_web::dev::{ServiceRequest, ServiceResponse};
 use actix_web::http::{Method, header};
 use actix_web::middleware::Next;
 use actix_web::{Error, HttpMessage, HttpRequest, web};
+use chrono::{DateTime, FixedOffset};
 use futures_util::future::LocalBoxFuture;
 
 use crate::authentication::{Authenticator, Principal, bearer};
 use crate::channel::ConnectionSecurity;
 use crate::http_error::HttpError;
-use crate::page::relay::RelayedVisitor;
 use crate::page_layout::redirect;
 use crate::rights::{Right, Role};
-use crate::routes::RouteScope;
+use crate::route_scope::RouteScope;
 use crate::site::Site;
+
+/// Marks a request as relayed, among its extensions.
+pub(crate) struct RelayedVisitor {
+    pub(crate) principal: Principal,
+    pub(crate) now: DateTime<FixedOffset>,
+}
+
+impl Principal {
+    /// Refuses with 403 if `store` is not one of the visitor's.
+    pub fn require_store(&self, store: &str) -> Result<(), HttpError> {
+        if self.stores.has(store) { Ok(()) } else { Err(HttpError::other_stores(self)) }
+    }
+}
 
 /// The visitor, if they have the right. The route's guard may have authenticated them already.
 /// The future is boxed so that it is compiled here, and not again in every feature.

@@ -2,22 +2,16 @@
 
 use std::fmt;
 
-use actix_web::body::{BoxBody, MessageBody};
-use actix_web::dev::{ServiceRequest, ServiceResponse};
 use actix_web::http::StatusCode;
 use actix_web::http::header::{self, ContentType};
-use actix_web::middleware::Next;
-use actix_web::web::Data;
-use actix_web::{Error, HttpMessage, HttpRequest, HttpResponse, HttpResponseBuilder, ResponseError};
+use actix_web::{HttpRequest, HttpResponse, HttpResponseBuilder, ResponseError};
 use askama::Template;
 use schemars::JsonSchema;
 use serde::Serialize;
 
 use crate::address::path_escaped;
-use crate::authentication::{Authenticator, Principal};
-use crate::layout;
+use crate::principal::Principal;
 use crate::rights::Right;
-use crate::site::Site;
 use crate::texts::{Language, Localizer};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -193,6 +187,14 @@ impl HttpError {
         HttpError { form: ErrorFormat::Json, ..self }
     }
 
+    pub(crate) fn is_page(&self) -> bool {
+        self.form == ErrorFormat::Page
+    }
+
+    pub(crate) fn with_language(self, language: Language) -> HttpError {
+        HttpError { language, ..self }
+    }
+
     fn page(&self, mut answer: HttpResponseBuilder) -> HttpResponse {
         let l10n = Localizer::of_kit(self.language);
         match (ErrorTemplate { l10n, code: self.code, text: self.message(&l10n) }).render() {
@@ -210,63 +212,10 @@ impl HttpError {
 
 #[derive(Template)]
 #[template(path = "refusal.html")]
-struct ErrorTemplate<'a> {
-    l10n: Localizer,
-    code: &'a str,
-    text: String,
-}
-
-#[derive(Template)]
-#[template(path = "refusal_in_frame.html")]
-struct InFrame<'a> {
-    page: ErrorTemplate<'a>,
-    back: String,
-}
-
-/// The refusal under the menu, with a link back; `None` unless the visitor has signed in.
-async fn in_frame(request: &HttpRequest, refusal: &HttpError) -> Option<HttpResponse> {
-    let site = request.app_data::<Data<Site>>()?;
-    let admitted = request.extensions().get::<Principal>().cloned();
-    let principal = match admitted {
-        Some(principal) => principal,
-        // Looking up the session is what failed: do not wait for the database twice.
-        None if refusal.status.is_server_error() => return None,
-        None => request.app_data::<Data<Authenticator>>()?.authenticate(request).await.ok()??,
-    };
-    let principal = Principal { language: refusal.language, ..principal };
-    let l10n = Localizer::of_kit(refusal.language);
-    let page = ErrorTemplate { l10n, code: refusal.code, text: refusal.message(&l10n) };
-    let body = InFrame { page, back: layout::previous_address(request) };
-    let mut answer = layout::page(&site.frame(&l10n.tr("did-not-work"), "", &principal), &body).ok()?;
-    *answer.status_mut() = refusal.status;
-    Some(answer)
-}
-
-fn asks_for_json(request: &HttpRequest) -> bool {
-    request.query_string().split('&').any(|pair| pair == "format=json")
-}
-
-/// Middleware that renders refusal pages in the visitor's language and with their menu, or as JSON if the address has
-/// `format=json`.
-pub async fn in_language(
-    request: ServiceRequest,
-    next: Next<impl MessageBody + 'static>,
-) -> Result<ServiceResponse<BoxBody>, Error> {
-    // The call consumes the request.
-    let language = Language::of(request.request());
-    let answer = next.call(request).await?;
-    let refusal = answer.response().error().and_then(|error| error.as_error::<HttpError>());
-    match refusal.filter(|refusal| refusal.form == ErrorFormat::Page).cloned() {
-        Some(refusal) if asks_for_json(answer.request()) => {
-            Ok(answer.into_response(refusal.as_json().error_response()))
-        }
-        Some(refusal) => {
-            let refusal = HttpError { language, ..refusal };
-            let page = in_frame(answer.request(), &refusal).await;
-            Ok(answer.into_response(page.unwrap_or_else(|| refusal.error_response())))
-        }
-        None => Ok(answer.map_into_boxed_body()),
-    }
+pub(crate) struct ErrorTemplate<'a> {
+    pub(crate) l10n: Localizer,
+    pub(crate) code: &'a str,
+    pub(crate) text: String,
 }
 
 impl ResponseError for HttpError {

@@ -24,6 +24,12 @@ pub struct PageFrame<'a> {
     pub live: Option<&'a str>,
 }
 
+impl Site {
+    pub fn frame<'a>(&'a self, title: &'a str, here: &'a str, principal: &'a Principal) -> PageFrame<'a> {
+        PageFrame { title, site: self, here, principal, live: None }
+    }
+}
+
 #[derive(Template)]
 #[template(path = "layout.html")]
 struct LayoutTemplate<'a> {

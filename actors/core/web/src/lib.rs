@@ -15,14 +15,17 @@
 //! Must never: know a table of the database, or a rule of the shop.
 
 pub mod address;
+mod app_state;
 pub mod assets;
 pub mod authentication;
 pub mod body;
+mod body_limits;
 pub mod channel;
 pub mod charts;
 pub mod client;
 pub mod console;
 pub mod differences;
+pub mod error_page;
 pub mod forms;
 pub mod guard;
 pub mod headers;
@@ -35,8 +38,10 @@ pub mod page;
 pub mod page_layout;
 pub mod password;
 pub mod places;
+mod principal;
 pub mod report;
 pub mod rights;
+mod route_scope;
 pub mod routes;
 pub mod server;
 pub mod sign_in;

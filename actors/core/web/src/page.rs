@@ -13,22 +13,17 @@ use chrono::{DateTime, FixedOffset};
 use futures_util::future::LocalBoxFuture;
 use tokio::sync::watch;
 
-use self::relay::RelayedVisitor;
+pub use crate::app_state::AppState;
 use crate::authentication::Principal;
 use crate::console;
-use crate::guard;
+use crate::guard::{self, RelayedVisitor};
 use crate::http_error::{HttpError, HttpResult};
 use crate::layout::{self, PageFrame};
 use crate::live::{self, Fragment};
 use crate::page_layout::PageLayout;
 use crate::rights::{RequiredRight, Right};
 use crate::site::Site;
-use crate::texts::{Localizer, Texts};
-
-/// The pages of a feature share this state: databases, actors, views. It must be cheap to clone.
-pub trait AppState: Clone + Send + Sync + 'static {
-    fn texts() -> &'static Texts;
-}
+use crate::texts::Localizer;
 
 /// A request by a visitor who has the right `R`, to a feature that draws from `G`. Dereferences to `G`.
 pub struct Page<R, G> {

@@ -10,14 +10,15 @@ use actix_web::dev::{ServiceRequest, ServiceResponse};
 use actix_web::guard::fn_guard;
 use actix_web::middleware::{Next, from_fn};
 use actix_web::{Error, HttpMessage, HttpRequest, Route, web};
-use domain::ids::StoreId;
 use futures_util::future::BoxFuture;
 
 use crate::authentication::Principal;
+pub use crate::body_limits::{BodyLimits, announces_more_than};
 use crate::forms::FormData;
 use crate::http_error::HttpError;
 use crate::openapi::operation::OperationSource;
-use crate::rights::{Right, StoreScope};
+use crate::rights::Right;
+use crate::route_scope::{RouteScope, StoreOrigin};
 use crate::{assets, guard};
 
 /// A route and the right it needs; `None`: open to everybody, and listed as such.
@@ -31,40 +32,6 @@ pub struct GuardedRoute {
     /// Only routes of the API have one.
     pub(crate) operation: Option<OperationSource>,
     route: Route,
-}
-
-/// The store server from which a head office's site has taken a route.
-#[derive(Clone, Debug)]
-pub(crate) struct StoreOrigin {
-    pub(crate) store: StoreId,
-    pub(crate) limits: BodyLimits,
-}
-
-/// Which visitors who are bound to stores may use a route (WB-5).
-#[derive(Clone, Debug)]
-pub(crate) enum RouteScope {
-    /// None of them.
-    WholeChain,
-    AnyStore,
-    OneStore(StoreId),
-}
-
-impl RouteScope {
-    pub(crate) fn of(is_for_stores: bool, origin: Option<&StoreOrigin>) -> RouteScope {
-        match origin {
-            Some(origin) => RouteScope::OneStore(origin.store.clone()),
-            None if is_for_stores => RouteScope::AnyStore,
-            None => RouteScope::WholeChain,
-        }
-    }
-
-    pub(crate) fn admits(&self, stores: &StoreScope) -> bool {
-        match self {
-            RouteScope::WholeChain => stores.is_all(),
-            RouteScope::AnyStore => true,
-            RouteScope::OneStore(store) => stores.has(store.as_str()),
-        }
-    }
 }
 
 impl GuardedRoute {
@@ -158,26 +125,6 @@ pub fn put(path: &'static str, right: Option<Right>, route: AttachHandler) -> Gu
 
 pub fn delete(path: &'static str, right: Option<Right>, route: AttachHandler) -> GuardedRoute {
     GuardedRoute::new("DELETE", path, right, route(web::delete()))
-}
-
-/// The largest bodies that are read.
-#[derive(Clone, Copy, Debug)]
-pub struct BodyLimits {
-    pub json_bytes_max: usize,
-    pub form_bytes_max: usize,
-}
-
-impl BodyLimits {
-    /// A server without pages takes only the sign-in form of its operations.
-    pub(crate) fn of(request: &HttpRequest) -> BodyLimits {
-        request.app_data().copied().unwrap_or(BodyLimits { json_bytes_max: 16 * 1024, form_bytes_max: 16 * 1024 })
-    }
-}
-
-/// Whether the request announces a body of more than `bytes_max`, so that it can be refused before it is read.
-pub fn announces_more_than(request: &HttpRequest, bytes_max: u64) -> bool {
-    let announced = request.headers().get("content-length").and_then(|bytes| bytes.to_str().ok()?.parse().ok());
-    announced > Some(bytes_max)
 }
 
 /// Refuses a part of a request that cannot be read.

@@ -9,13 +9,13 @@ use messages::v1::business::Directory;
 use runtime::clock::Clock;
 use tokio::sync::watch;
 
+use crate::app_state::AppState;
 use crate::authentication::Principal;
-use crate::layout::PageFrame;
 use crate::live::StreamSlots;
-use crate::page::AppState;
 use crate::report::ReportRegistry;
 use crate::rights::{Right, RightRegistry, StoreScope};
-use crate::routes::{self, BodyLimits, GuardedRoute, RequestObserver, RouteScope, StoreOrigin};
+use crate::route_scope::{RouteScope, StoreOrigin};
+use crate::routes::{self, BodyLimits, GuardedRoute, RequestObserver};
 use crate::sign_in;
 use crate::texts::{Language, Localizer, Texts};
 
@@ -338,10 +338,6 @@ impl Site {
     /// Returns the state of a feature's pages, if the node has that feature.
     pub fn app_state<G: AppState>(&self) -> Option<&G> {
         self.features.iter().find_map(|feature| feature.state.downcast_ref())
-    }
-
-    pub fn frame<'a>(&'a self, title: &'a str, here: &'a str, principal: &'a Principal) -> PageFrame<'a> {
-        PageFrame { title, site: self, here, principal, live: None }
     }
 
     /// Addresses and labels of the menu, as far as the visitor may follow them.

@@ -13,7 +13,6 @@ use messages::codec::{from_body, to_body};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-pub(crate) use self::server::RelayedVisitor;
 pub use self::server::{RelayServer, RelayedCause};
 pub(super) use self::server::{unframed, unframed_sheet};
 use crate::authentication::Principal;

@@ -7,7 +7,7 @@ use futures_util::future::BoxFuture;
 use super::{Report, ReportArguments, ReportError, ReportFuture, ReportResult, ReportScope, ReportSpec};
 use crate::authentication::Principal;
 use crate::http_error::HttpError;
-use crate::routes::{RouteScope, StoreOrigin};
+use crate::route_scope::{RouteScope, StoreOrigin};
 use crate::texts::{Language, Localizer, Texts};
 
 /// A report's name is also that of its sheet in a workbook, and Excel takes no longer one.

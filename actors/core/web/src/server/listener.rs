@@ -22,7 +22,7 @@ use tokio_util::either::Either;
 use super::{Configure, Routes, STOPS_WITHIN_S, Serve};
 use crate::channel::{self, ChannelRules, ConnectionSecurity};
 use crate::client::TrustedProxies;
-use crate::{guard, headers, http_error};
+use crate::{error_page, guard, headers};
 
 /// Connections of one thread: links, live pages, and machines. Two threads take more stores than the largest chain has.
 const CONNECTIONS_MAX: usize = 16_384;
@@ -155,7 +155,7 @@ impl Router {
         let application = App::new()
             .app_data(self.proxies.clone())
             .wrap(from_fn(guard::same_origin))
-            .wrap(from_fn(http_error::in_language))
+            .wrap(from_fn(error_page::in_language))
             .wrap(from_fn(move |request, next| channel::apply_rules(rules, request, next)))
             .wrap(headers::security())
             .configure(|config| configure(config));

@@ -10,7 +10,8 @@ use actix_web::web::Data;
 use actix_web::{App, HttpResponse};
 use futures_util::future::{BoxFuture, ready};
 use web::authentication::{ApiToken, Authenticator, Principal, User, UserStore, UserStoreError};
-use web::http_error::{HttpError, in_language};
+use web::error_page::in_language;
+use web::http_error::HttpError;
 use web::rights::{Role, ViewAccounts, ViewSales};
 use web::routes::{BodyLimits, configure, get};
 

@@ -10,13 +10,13 @@ use actix_web::http::header::{self, ContentDisposition};
 use actix_web::http::{Method, StatusCode};
 use actix_web::web::{Data, ServiceConfig};
 use actix_web::{App, HttpMessage, HttpResponse};
-use chrono::{DateTime, FixedOffset};
 use domain::ids::StoreId;
 use tokio::sync::{mpsc, oneshot};
 
 use super::{RelayHeader, RelayRefusal, RelayedRequest, RelayedResponse};
 use crate::authentication::Principal;
 use crate::body::BufferedBody;
+use crate::guard::RelayedVisitor;
 use crate::http_error::{HttpError, HttpResult};
 use crate::layout;
 use crate::page::AppState;
@@ -30,12 +30,6 @@ use crate::texts::Language;
 const QUEUED_MAX: usize = 64;
 /// Nothing is left to read, because bodies come buffered. The store and the link have limited them.
 const NO_BODIES: BodyLimits = BodyLimits { json_bytes_max: 0, form_bytes_max: 0 };
-
-/// Marks a request as relayed, among its extensions.
-pub(crate) struct RelayedVisitor {
-    pub(crate) principal: Principal,
-    pub(crate) now: DateTime<FixedOffset>,
-}
 
 /// Among the extensions of a response, it gives the store the cause of an internal error for its log.
 pub struct RelayedCause(pub String);
@@ -256,7 +250,7 @@ mod tests {
                 who: "ann".to_owned(),
                 role,
                 language: Language::En,
-                now: DateTime::default(),
+                now: chrono::DateTime::default(),
                 path: path.to_owned(),
                 is_post,
                 query: pairs.clone(),

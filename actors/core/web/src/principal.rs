@@ -1,0 +1,40 @@
+//! Says who a visitor is and what they may do.
+
+use crate::rights::{Right, RightScopes, Role, StoreScope};
+use crate::texts::Language;
+
+/// An authenticated person or machine.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Principal {
+    pub name: String,
+    pub role: Role,
+    pub stores: StoreScope,
+    pub scopes: RightScopes,
+    /// Chosen, or asked for by the browser.
+    pub language: Language,
+    /// A store sets this for an account of the head office, which is changed only there.
+    pub is_from_office: bool,
+    /// The page on which they must do something before any other opens.
+    pub must_visit: Option<&'static str>,
+}
+
+impl Principal {
+    /// The visitor gets all the rights of the role, and pages in English.
+    pub fn new(name: String, role: Role, stores: StoreScope) -> Principal {
+        Principal {
+            name,
+            role,
+            stores,
+            scopes: RightScopes::default(),
+            language: Language::En,
+            is_from_office: false,
+            must_visit: None,
+        }
+    }
+
+    /// Whatever their role, a visitor who is bound to stores has at most a store administrator's rights: the other
+    /// rights act on the whole chain.
+    pub fn may(&self, right: Right) -> bool {
+        self.role.may(right) && self.scopes.has(right) && (self.stores.is_all() || Role::StoreAdmin.may(right))
+    }
+}
