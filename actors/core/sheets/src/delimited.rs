@@ -11,7 +11,7 @@ use domain::{require, validation_error};
 use encoding_rs::Encoding;
 
 use crate::encoding::{self, Sample};
-use crate::sheet::{RowSource, SheetSource};
+use crate::source::{RowSource, SheetSource};
 use crate::{COLUMNS_MAX, FILE_BYTES_MAX, ROW_BYTES_MAX, Row, excerpt, row_too_long, unreadable};
 
 const SEPARATORS: &[u8] = b",;\t|";

@@ -10,6 +10,7 @@ mod encoding;
 mod header;
 mod row;
 mod sheet;
+mod source;
 pub mod text;
 mod workbook;
 pub mod write;
@@ -20,7 +21,8 @@ use domain::validation_error;
 pub use cell::DecimalMark;
 pub use header::{find_column, is_named, key, stem};
 pub use row::Row;
-pub use sheet::{Sheet, SheetOptions, SheetSource};
+pub use sheet::{Sheet, SheetOptions};
+pub use source::SheetSource;
 
 /// Largest file: a million rows of about 250 bytes.
 pub const FILE_BYTES_MAX: u64 = 256 << 20;

@@ -1,6 +1,5 @@
 //! A table in a file of any supported format: its header, then its rows one by one.
 
-use std::fmt;
 use std::fs::File;
 use std::io::{Read, Seek};
 use std::path::Path;
@@ -11,6 +10,7 @@ use domain::{require, validation_error};
 use crate::cell::DateOrder;
 use crate::delimited::DelimitedFile;
 use crate::header::Header;
+use crate::source::{RowSource, SheetSource};
 use crate::workbook::{XlsBook, XlsxBook};
 use crate::{DecimalMark, FILE_BYTES_MAX, Row, excerpt, too_large, unreadable};
 
@@ -27,39 +27,6 @@ pub struct SheetOptions {
     pub encoding: Option<String>,
     /// The name of a worksheet.
     pub sheet: Option<String>,
-}
-
-/// How a file was read. Displayed without words, so that it fits any language.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum SheetSource {
-    Csv { encoding: &'static str, separator: char },
-    Workbook { format: &'static str, sheet: String },
-}
-
-impl fmt::Display for SheetSource {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            SheetSource::Csv { encoding, separator: '\t' } => write!(f, "CSV, {encoding}, Tab"),
-            SheetSource::Csv { encoding, separator } => write!(f, "CSV, {encoding}, \"{separator}\""),
-            SheetSource::Workbook { format, sheet } => write!(f, "{format}, \"{}\"", excerpt(sheet)),
-        }
-    }
-}
-
-/// A file format.
-pub(crate) trait RowSource: Send {
-    /// The ways to read the file: one for each possible separator, or for each visible worksheet.
-    fn sources(&self) -> Vec<SheetSource>;
-    /// Go to the first row of the source with this index.
-    fn start(&mut self, source: usize) -> Result<(), ValidationError>;
-    /// False at the end. The row may be empty.
-    fn next(&mut self, row: &mut Row) -> Result<bool, ValidationError>;
-    /// Whether to read all rows when the file is opened, so that one with too many columns is refused at once.
-    fn needs_width_check(&self) -> bool {
-        false
-    }
-    /// An estimate of how much was read, on a scale from 0 to `bytes_total`.
-    fn bytes_done(&self, bytes_total: u64) -> u64;
 }
 
 /// The layout of one source, as guessed from its first rows.

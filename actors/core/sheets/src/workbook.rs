@@ -13,7 +13,7 @@ use domain::validation_error;
 use rust_decimal::Decimal;
 use self_cell::{MutBorrow, self_cell};
 
-use crate::sheet::{RowSource, SheetSource};
+use crate::source::{RowSource, SheetSource};
 use crate::{Row, unreadable};
 
 type Input = BufReader<File>;
