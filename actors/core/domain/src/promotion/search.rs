@@ -1,8 +1,9 @@
-//! Which pieces go into which sets, so that the customer gains most.
+//! Decides which pieces go into which sets, so that the customer gains most.
 //!
-//! Pieces are taken from the dearest down. Each stays out or fills the next place of one set, and what that gains does
-//! not depend on the set's other pieces. So of all ways that leave the sets equally full only the best matters, and the
-//! search is exact while few sets compete for the same pieces. Past its budget it keeps the most promising ways.
+//! This is dynamic programming over the pieces, from the dearest down. Each piece stays out or fills the next place of
+//! one set, and what that gains does not depend on the set's other pieces. So of all assignments that leave the sets
+//! equally full only the best matters, and the search is exact while few sets compete for the same pieces. Past its
+//! budget it becomes a beam search, which keeps the most promising assignments.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -10,34 +11,35 @@ use std::ops::Range;
 
 use super::deal::PreciseAmount;
 
-/// Ways that are tried, over all pieces: a few milliseconds.
+/// This many steps are tried over all pieces, which takes a few milliseconds.
 const TRIES_MAX: usize = 100_000;
-const WAYS_AT_ONCE: std::ops::RangeInclusive<usize> = 4..=2_048;
+/// The number of assignments that are kept after each piece stays within these bounds.
+const BEAM_WIDTHS: std::ops::RangeInclusive<usize> = 4..=2_048;
 
-/// A kind of set.
+/// Describes the sets of one promotion, such as two pizzas and one drink.
 pub(super) struct SetShape {
-    /// The pieces of each part.
+    /// Each part of a set needs this many pieces.
     pub(super) counts: Vec<u32>,
     pub(super) sets_max: Option<u32>,
 }
 
-/// A part of a shape, by their indexes.
+/// Names one part of one shape by their indexes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct SetSlot {
     pub(super) shape: usize,
     pub(super) part: usize,
 }
 
-/// Where one piece went.
+/// Records where one piece went.
 #[derive(Clone, Copy)]
 struct SearchStep {
-    /// The index of the way that this step continues.
-    previous_way: usize,
-    /// `None` if the piece stays out of all sets.
+    /// The step continues the assignment with this index.
+    parent: usize,
+    /// It is `None` if the piece stays out of all sets.
     slot: Option<SetSlot>,
 }
 
-/// A possible step, with the key and the gain of the way to which it leads.
+/// A possible step, with the key and the gain of the assignment to which it leads.
 struct Candidate {
     key: u64,
     gain: PreciseAmount,
@@ -46,135 +48,143 @@ struct Candidate {
 
 /// One way to place the pieces so far.
 struct Assignment {
-    /// For each part, the pieces that it has got. Without a limit, whole sets are not counted.
+    /// Each part has got this many pieces. If a shape has no limit, its complete sets are not counted.
     filled: Vec<u32>,
     /// The [`digest`] of `filled`.
     key: u64,
     gain: PreciseAmount,
 }
 
-/// Hashes the counts that begin at `first`. Digests of stretches add up, so a step need not read or copy the whole of a
-/// way. If two ways ever had the same one, a combination would be missed, alike on every node.
-fn digest(first: usize, filled: &[u32]) -> u64 {
+/// Hashes the counts that begin at `offset`. The digests of slices add up, so a step need not read or copy a whole
+/// assignment. If two assignments ever had the same digest, a combination would be missed, alike on every node.
+fn digest(offset: usize, filled: &[u32]) -> u64 {
     let weight = |at: usize| {
         let mixed = (at as u64 + 1).wrapping_mul(0x9E37_79B9_7F4A_7C15);
         let mixed = (mixed ^ mixed >> 30).wrapping_mul(0xBF58_476D_1CE4_E5B9);
         (mixed ^ mixed >> 27).wrapping_mul(0x94D0_49BB_1331_11EB) ^ mixed >> 31
     };
-    (first..).zip(filled).fold(0, |sum: u64, (at, count)| sum.wrapping_add(weight(at).wrapping_mul((*count).into())))
+    (offset..).zip(filled).fold(0, |sum: u64, (at, count)| sum.wrapping_add(weight(at).wrapping_mul((*count).into())))
 }
 
-/// `fits` has the slots into which each piece may go. `gain` is asked with a piece, its slot and its place in the part.
-/// Returns the slot of each piece, and whether no way was left out. All sets are whole.
+/// Finds the assignment that gains most and leaves no set incomplete.
+///
+/// `slots_by_piece` has the slots into which each piece may go. `gain` is called with a piece, its slot and its place
+/// in the part. Returns the slot of each piece, and whether the search was exact.
 pub(super) fn best(
     shapes: &[SetShape],
-    fits: &[Vec<SetSlot>],
+    slots_by_piece: &[Vec<SetSlot>],
     gain: impl Fn(usize, SetSlot, u32) -> PreciseAmount,
 ) -> (Vec<Option<SetSlot>>, bool) {
-    let choices: usize = fits.iter().filter(|slots| !slots.is_empty()).map(|slots| slots.len() + 1).sum();
-    let ways_max = (TRIES_MAX / choices.max(1)).clamp(*WAYS_AT_ONCE.start(), *WAYS_AT_ONCE.end());
+    let choices: usize = slots_by_piece.iter().filter(|slots| !slots.is_empty()).map(|slots| slots.len() + 1).sum();
+    let beam_width = (TRIES_MAX / choices.max(1)).clamp(*BEAM_WIDTHS.start(), *BEAM_WIDTHS.end());
 
-    let families = families(shapes.len(), fits);
-    let family_of = |piece: &usize| families[fits[*piece][0].shape];
-    let mut pieces: Vec<usize> = (0..fits.len()).filter(|piece| !fits[*piece].is_empty()).collect();
-    pieces.sort_by_key(family_of);
+    let components = connected_components(shapes.len(), slots_by_piece);
+    let component_of = |piece: &usize| components[slots_by_piece[*piece][0].shape];
+    let mut pieces: Vec<usize> = (0..slots_by_piece.len()).filter(|piece| !slots_by_piece[*piece].is_empty()).collect();
+    pieces.sort_by_key(component_of);
 
-    let mut chosen = vec![None; fits.len()];
+    let mut chosen = vec![None; slots_by_piece.len()];
     let mut is_exact = true;
-    for pieces in pieces.chunk_by(|a, b| family_of(a) == family_of(b)) {
-        let mut search = SetSearch::new(shapes, pieces.iter().map(|piece| &fits[*piece]));
+    for pieces in pieces.chunk_by(|a, b| component_of(a) == component_of(b)) {
+        let mut search = SetSearch::new(shapes, pieces.iter().map(|piece| &slots_by_piece[*piece]));
         for &piece in pieces {
-            is_exact &= search.add_piece(&fits[piece], |slot, place| gain(piece, slot, place), ways_max);
+            is_exact &= search.add_piece(&slots_by_piece[piece], |slot, place| gain(piece, slot, place), beam_width);
         }
-        // No set can be completed any more, so one way is left.
-        let mut way = 0;
+        // No set can be completed any more, so one assignment is left. Its steps are traced backwards.
+        let mut assignment = 0;
         for (&piece, steps) in pieces.iter().zip(&search.steps).rev() {
-            chosen[piece] = steps[way].slot;
-            way = steps[way].previous_way;
+            chosen[piece] = steps[assignment].slot;
+            assignment = steps[assignment].parent;
         }
     }
     (chosen, is_exact)
 }
 
-/// Returns the family of each shape. Shapes that share no piece, not even through others, are searched apart.
-fn families(shape_count: usize, fits: &[Vec<SetSlot>]) -> Vec<usize> {
-    let mut families: Vec<usize> = (0..shape_count).collect();
-    for slots in fits {
+/// Returns the connected component of each shape. Shapes that share no piece, not even through others, are searched
+/// apart.
+fn connected_components(shape_count: usize, slots_by_piece: &[Vec<SetSlot>]) -> Vec<usize> {
+    let mut components: Vec<usize> = (0..shape_count).collect();
+    for slots in slots_by_piece {
         for pair in slots.windows(2) {
-            let one = families[pair[0].shape];
-            let other = families[pair[1].shape];
+            let one = components[pair[0].shape];
+            let other = components[pair[1].shape];
             if one != other {
-                for family in families.iter_mut().filter(|family| **family == other) {
-                    *family = one;
+                for component in components.iter_mut().filter(|component| **component == other) {
+                    *component = one;
                 }
             }
         }
     }
-    families
+    components
 }
 
 struct SetSearch<'a> {
     shapes: &'a [SetShape],
-    /// Where the parts of each shape begin in `filled` and `left`.
-    first: Vec<usize>,
-    /// For each part, the pieces that are still to come.
-    left: Vec<u32>,
-    ways: Vec<Assignment>,
+    /// The parts of each shape begin at this index in `filled` and `remaining`.
+    offsets: Vec<usize>,
+    /// This many of the pieces that are still to come fit each part.
+    remaining: Vec<u32>,
+    assignments: Vec<Assignment>,
+    /// Each piece so far has one step for every assignment that was kept after it.
     steps: Vec<Vec<SearchStep>>,
 }
 
 impl<'a> SetSearch<'a> {
-    fn new<'b>(shapes: &'a [SetShape], fits: impl Iterator<Item = &'b Vec<SetSlot>>) -> SetSearch<'a> {
-        let mut first = vec![usize::MAX; shapes.len()];
-        let mut left = Vec::new();
-        for &SetSlot { shape, part } in fits.flatten() {
-            if first[shape] == usize::MAX {
-                first[shape] = left.len();
-                left.resize(left.len() + shapes[shape].counts.len(), 0);
+    fn new<'b>(shapes: &'a [SetShape], slots_by_piece: impl Iterator<Item = &'b Vec<SetSlot>>) -> SetSearch<'a> {
+        let mut offsets = vec![usize::MAX; shapes.len()];
+        let mut remaining = Vec::new();
+        for &SetSlot { shape, part } in slots_by_piece.flatten() {
+            if offsets[shape] == usize::MAX {
+                offsets[shape] = remaining.len();
+                remaining.resize(remaining.len() + shapes[shape].counts.len(), 0);
             }
-            left[first[shape] + part] += 1;
+            remaining[offsets[shape] + part] += 1;
         }
-        let ways = vec![Assignment { filled: vec![0; left.len()], key: 0, gain: 0 }];
-        SetSearch { shapes, first, left, ways, steps: Vec::new() }
+        let assignments = vec![Assignment { filled: vec![0; remaining.len()], key: 0, gain: 0 }];
+        SetSearch { shapes, offsets, remaining, assignments, steps: Vec::new() }
     }
 
-    /// Continues every way with one more piece. Returns whether all ways were kept.
-    fn add_piece(&mut self, slots: &[SetSlot], gain: impl Fn(SetSlot, u32) -> PreciseAmount, ways_max: usize) -> bool {
+    /// Continues every assignment with one more piece. Returns whether all results were kept.
+    fn add_piece(
+        &mut self,
+        slots: &[SetSlot],
+        gain: impl Fn(SetSlot, u32) -> PreciseAmount,
+        beam_width: usize,
+    ) -> bool {
         for slot in slots {
-            self.left[self.first[slot.shape] + slot.part] -= 1;
+            self.remaining[self.offsets[slot.shape] + slot.part] -= 1;
         }
         let mut shapes: Vec<usize> = slots.iter().map(|slot| slot.shape).collect();
         shapes.dedup();
 
         let mut candidates = self.candidates(slots, &shapes, gain);
-        // Of equal ways the first is kept, so one more piece leaves the sets of the earlier ones as they are.
-        candidates
-            .sort_unstable_by_key(|&Candidate { key, gain, step }| (key, Reverse(gain), step.slot, step.previous_way));
+        // The first of equal candidates is kept, so one more piece leaves the sets of the earlier ones as they are.
+        candidates.sort_unstable_by_key(|&Candidate { key, gain, step }| (key, Reverse(gain), step.slot, step.parent));
         candidates.dedup_by_key(|candidate| candidate.key);
-        let is_exact = candidates.len() <= ways_max;
+        let is_exact = candidates.len() <= beam_width;
         if !is_exact {
-            // The first has no open set, so that there is always a way to end.
+            // The first candidate has no open set. It is always kept, so that the search has a result.
             candidates[1..].sort_unstable_by_key(|candidate| (Reverse(candidate.gain), candidate.key));
-            candidates.truncate(ways_max);
+            candidates.truncate(beam_width);
         }
 
-        self.ways = candidates.iter().map(|candidate| self.way_after(candidate, &shapes)).collect();
+        self.assignments = candidates.iter().map(|candidate| self.assignment_after(candidate, &shapes)).collect();
         self.steps.push(candidates.iter().map(|candidate| candidate.step).collect());
         is_exact
     }
 
-    fn way_after(&self, candidate: &Candidate, shapes: &[usize]) -> Assignment {
-        let mut filled = self.ways[candidate.step.previous_way].filled.clone();
+    fn assignment_after(&self, candidate: &Candidate, shapes: &[usize]) -> Assignment {
+        let mut filled = self.assignments[candidate.step.parent].filled.clone();
         if let Some(slot) = candidate.step.slot {
-            filled[self.first[slot.shape] + slot.part] += 1;
+            filled[self.offsets[slot.shape] + slot.part] += 1;
         }
         for &shape in shapes {
-            self.can_end(shape, &mut filled[self.parts(shape)]);
+            self.normalise_and_check(shape, &mut filled[self.part_range(shape)]);
         }
         Assignment { filled, key: candidate.key, gain: candidate.gain }
     }
 
-    /// Lists the steps after which the open sets of `shapes`, those of the slots, can still end.
+    /// Lists the steps after which the open sets can still be completed. `shapes` are the shapes of `slots`.
     fn candidates(
         &self,
         slots: &[SetSlot],
@@ -184,59 +194,63 @@ impl<'a> SetSearch<'a> {
         let mut candidates = Vec::new();
         let mut after = Vec::new();
         let mut gains = BTreeMap::new();
-        for (index, way) in self.ways.iter().enumerate() {
-            // What the piece changes of the key in one shape, if it goes into this part or into none.
-            let mut change = |shape: usize, part: Option<usize>| {
-                let first = self.first[shape];
-                let before = &way.filled[self.parts(shape)];
+        for (index, assignment) in self.assignments.iter().enumerate() {
+            // This gives the change of the key in one shape if the piece goes into `part`, or into none of its parts.
+            // It is `None` if the shape's sets could then not be completed.
+            let mut key_delta = |shape: usize, part: Option<usize>| {
+                let offset = self.offsets[shape];
+                let before = &assignment.filled[self.part_range(shape)];
                 before.clone_into(&mut after);
                 if let Some(part) = part {
                     after[part] += 1;
                 }
-                self.can_end(shape, &mut after).then(|| digest(first, &after).wrapping_sub(digest(first, before)))
+                self.normalise_and_check(shape, &mut after)
+                    .then(|| digest(offset, &after).wrapping_sub(digest(offset, before)))
             };
-            let outside: Vec<(usize, Option<u64>)> = shapes.iter().map(|&shape| (shape, change(shape, None))).collect();
+            let deltas_if_left_out: Vec<(usize, Option<u64>)> =
+                shapes.iter().map(|&shape| (shape, key_delta(shape, None))).collect();
             let key_without = |skipped: Option<usize>| {
-                let mut others = outside.iter().filter(|(shape, _)| Some(*shape) != skipped);
-                others.try_fold(way.key, |key, (_, change)| Some(key.wrapping_add((*change)?)))
+                let mut others = deltas_if_left_out.iter().filter(|(shape, _)| Some(*shape) != skipped);
+                others.try_fold(assignment.key, |key, (_, delta)| Some(key.wrapping_add((*delta)?)))
             };
 
             if let Some(key) = key_without(None) {
-                let step = SearchStep { previous_way: index, slot: None };
-                candidates.push(Candidate { key, gain: way.gain, step });
+                let step = SearchStep { parent: index, slot: None };
+                candidates.push(Candidate { key, gain: assignment.gain, step });
             }
             for &slot in slots {
                 let SetSlot { shape, part } = slot;
-                let Some((key, change)) = key_without(Some(shape)).zip(change(shape, Some(part))) else { continue };
-                let place = way.filled[self.first[shape] + part] % self.shapes[shape].counts[part];
-                let more = *gains.entry((slot, place)).or_insert_with(|| gain(slot, place));
-                let step = SearchStep { previous_way: index, slot: Some(slot) };
-                candidates.push(Candidate { key: key.wrapping_add(change), gain: way.gain + more, step });
+                let Some((key, delta)) = key_without(Some(shape)).zip(key_delta(shape, Some(part))) else { continue };
+                let place = assignment.filled[self.offsets[shape] + part] % self.shapes[shape].counts[part];
+                let piece_gain = *gains.entry((slot, place)).or_insert_with(|| gain(slot, place));
+                let step = SearchStep { parent: index, slot: Some(slot) };
+                candidates.push(Candidate { key: key.wrapping_add(delta), gain: assignment.gain + piece_gain, step });
             }
         }
         candidates
     }
 
-    fn parts(&self, shape: usize) -> Range<usize> {
-        self.first[shape]..self.first[shape] + self.shapes[shape].counts.len()
+    fn part_range(&self, shape: usize) -> Range<usize> {
+        self.offsets[shape]..self.offsets[shape] + self.shapes[shape].counts.len()
     }
 
-    /// Whether the open sets of a shape, whose parts have `filled`, can still be completed. Forgets what no longer
-    /// matters about it.
-    fn can_end(&self, shape: usize, filled: &mut [u32]) -> bool {
+    /// Returns whether the open sets of a shape can still be completed within its limit. It also takes the complete
+    /// sets out of `filled` once their number no longer matters, so that equivalent assignments get the same key.
+    fn normalise_and_check(&self, shape: usize, filled: &mut [u32]) -> bool {
         if filled.iter().all(|count| *count == 0) {
             return true;
         }
         let SetShape { counts, sets_max } = &self.shapes[shape];
-        let left = &self.left[self.parts(shape)];
-        let begun = filled.iter().zip(counts).map(|(filled, count)| filled.div_ceil(*count)).max().unwrap_or(0);
-        let can_end = (0..counts.len()).all(|part| begun * counts[part] <= filled[part] + left[part]);
-        if sets_max.is_none() || left.iter().all(|left| *left == 0) {
-            let whole = filled.iter().zip(counts).map(|(filled, count)| filled / count).min().unwrap_or(0);
+        let remaining = &self.remaining[self.part_range(shape)];
+        let started_sets = filled.iter().zip(counts).map(|(filled, count)| filled.div_ceil(*count)).max().unwrap_or(0);
+        let has_enough_pieces =
+            (0..counts.len()).all(|part| started_sets * counts[part] <= filled[part] + remaining[part]);
+        if sets_max.is_none() || remaining.iter().all(|remaining| *remaining == 0) {
+            let complete_sets = filled.iter().zip(counts).map(|(filled, count)| filled / count).min().unwrap_or(0);
             for (filled, count) in filled.iter_mut().zip(counts) {
-                *filled -= whole * count;
+                *filled -= complete_sets * count;
             }
         }
-        can_end && sets_max.is_none_or(|max| begun <= max)
+        has_enough_pieces && sets_max.is_none_or(|max| started_sets <= max)
     }
 }
