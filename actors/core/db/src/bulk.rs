@@ -84,22 +84,24 @@ pub fn places(sql: &mut String, backend: DbBackend, rows: usize, width: usize) {
 }
 
 /// Write rows, given as a flat list of values in column order.
-pub async fn write(transaction: &DatabaseTransaction, shape: &UpsertSpec, values: Vec<Value>) -> Result<(), DbErr> {
+pub async fn write(transaction: &DatabaseTransaction, spec: &UpsertSpec, values: Vec<Value>) -> Result<(), DbErr> {
     let mut writes = Writes::new(transaction);
-    add(&mut writes, shape, values).await?;
+    add(&mut writes, spec, values).await?;
     writes.flush().await
 }
 
 /// Like [`write`], as part of a batch of writes.
-pub async fn add(writes: &mut Writes<'_>, shape: &UpsertSpec, values: Vec<Value>) -> Result<(), DbErr> {
-    let width = shape.width();
+pub async fn add(writes: &mut Writes<'_>, spec: &UpsertSpec, values: Vec<Value>) -> Result<(), DbErr> {
+    let width = spec.width();
     let backend = writes.transaction().get_database_backend();
     if backend == DbBackend::Postgres {
-        return if values.is_empty() { Ok(()) } else { writes.add(by_columns(shape, values)?).await };
+        return if values.is_empty() { Ok(()) } else { writes.add(postgres_insert(spec, values)?).await };
     }
+
     let mut values = values.into_iter();
-    while let count @ 1.. = (values.len() / width).min(INSERT_ROWS_MAX) {
-        let insert = by_rows(shape, values.by_ref().take(count * width).collect(), width);
+    while values.len() >= width {
+        let count = (values.len() / width).min(INSERT_ROWS_MAX);
+        let insert = sqlite_insert(spec, values.by_ref().take(count * width).collect(), width);
         if count < INSERT_ROWS_MAX {
             return writes.add(insert).await;
         }
@@ -112,7 +114,7 @@ pub async fn add(writes: &mut Writes<'_>, shape: &UpsertSpec, values: Vec<Value>
 
 /// Rows are padded to one of a few counts. A batch then has a text that SQLite has compiled before, though no two
 /// receipts have the same number of lines.
-fn by_rows(shape: &UpsertSpec, mut values: Vec<Value>, width: usize) -> RawSql {
+fn sqlite_insert(spec: &UpsertSpec, mut values: Vec<Value>, width: usize) -> RawSql {
     dates_as_text(&mut values);
     let count = values.len() / width;
     let padded = PADDED_ROWS.into_iter().find(|padded| *padded >= count).unwrap_or(count);
@@ -123,7 +125,7 @@ fn by_rows(shape: &UpsertSpec, mut values: Vec<Value>, width: usize) -> RawSql {
         values.resize(padded * width, Value::BigInt(None));
         values.push((count as i64).into());
     }
-    crate::sql(shape.sql(&rows), values)
+    crate::sql(spec.sql(&rows), values)
 }
 
 /// SQLite keeps a date as text. The driver is slow to format one, and most rows have the date of the row before.
@@ -139,44 +141,59 @@ fn dates_as_text(values: &mut [Value]) {
     }
 }
 
-fn by_columns(shape: &UpsertSpec, values: Vec<Value>) -> Result<RawSql, DbErr> {
-    let width = shape.width();
+fn postgres_insert(spec: &UpsertSpec, values: Vec<Value>) -> Result<RawSql, DbErr> {
+    let width = spec.width();
     let mut columns: Vec<Vec<Value>> = (0..width).map(|_| Vec::with_capacity(values.len() / width)).collect();
-    for (place, value) in values.into_iter().enumerate() {
-        columns[place % width].push(value);
+    for (index, value) in values.into_iter().enumerate() {
+        columns[index % width].push(value);
     }
-    let mut picked = Vec::new();
-    let mut arrays = Vec::new();
-    let mut named = Vec::new();
-    let mut bound = Vec::new();
-    let mut bind = |name: String, column: Vec<Value>| {
-        let (kind, word) = kind_of(&column[0])?;
-        bound.push(Value::Array(kind, Some(Box::new(column))));
-        arrays.push(format!("${}::{word}[]", bound.len()));
-        named.push(name);
-        Ok::<(), DbErr>(())
-    };
+
+    let mut selected = Vec::new();
+    let mut arrays = BoundArrays::default();
     for (number, mut column) in columns.into_iter().enumerate() {
         let is_null: Vec<Value> = column.iter().map(|value| Value::from(*value == value.as_null())).collect();
         if is_null.iter().all(|is_null| *is_null == Value::from(false)) {
-            picked.push(format!("c{number}"));
+            selected.push(format!("c{number}"));
         } else {
             // The driver's arrays hold no nulls.
-            column.iter_mut().filter(|value| **value == value.as_null()).for_each(|value| *value = value.dummy_value());
-            picked.push(format!("CASE WHEN n{number} THEN NULL ELSE c{number} END"));
-            bind(format!("n{number}"), is_null)?;
+            for value in &mut column {
+                if *value == value.as_null() {
+                    *value = value.dummy_value();
+                }
+            }
+            selected.push(format!("CASE WHEN n{number} THEN NULL ELSE c{number} END"));
+            arrays.bind(format!("n{number}"), is_null)?;
         }
-        bind(format!("c{number}"), column)?;
+        arrays.bind(format!("c{number}"), column)?;
     }
-    let picked = picked.join(",");
-    let arrays = arrays.join(",");
-    let named = named.join(",");
-    let rows = format!("SELECT {picked} FROM UNNEST({arrays}) AS r({named})");
-    Ok(crate::sql(shape.sql(&rows), bound))
+
+    let selected = selected.join(",");
+    let placeholders = arrays.placeholders.join(",");
+    let names = arrays.names.join(",");
+    let rows = format!("SELECT {selected} FROM UNNEST({placeholders}) AS r({names})");
+    Ok(crate::sql(spec.sql(&rows), arrays.values))
+}
+
+/// Collects the arguments of PostgreSQL's `UNNEST`.
+#[derive(Default)]
+struct BoundArrays {
+    names: Vec<String>,
+    placeholders: Vec<String>,
+    values: Vec<Value>,
+}
+
+impl BoundArrays {
+    fn bind(&mut self, name: String, column: Vec<Value>) -> Result<(), DbErr> {
+        let (array_type, type_name) = array_type_of(&column[0])?;
+        self.values.push(Value::Array(array_type, Some(Box::new(column))));
+        self.placeholders.push(format!("${}::{type_name}[]", self.values.len()));
+        self.names.push(name);
+        Ok(())
+    }
 }
 
 /// A column's array type and the PostgreSQL name of its element type.
-fn kind_of(value: &Value) -> Result<(ArrayType, &'static str), DbErr> {
+fn array_type_of(value: &Value) -> Result<(ArrayType, &'static str), DbErr> {
     match value {
         Value::Bool(_) => Ok((ArrayType::Bool, "boolean")),
         Value::Int(_) => Ok((ArrayType::Int, "integer")),

@@ -39,18 +39,13 @@ pub struct LoggedChange {
 impl LoggedChange {
     /// Compares two JSON objects; null stands for a record that does not exist.
     pub fn between(area: &'static str, subject: &str, before: &Value, after: &Value) -> LoggedChange {
-        let names = [before, after].into_iter().filter_map(Value::as_object).flat_map(Map::keys);
-        let field = |name: &String| match name.strip_suffix("_hash") {
-            Some(secret) => (secret.to_owned(), json!([before, after].map(|it| it[name].as_str().map(|_| HIDDEN)))),
-            None => (name.clone(), json!([before[name], after[name]])),
-        };
         let action = match (before, after) {
             (Value::Null, _) => "added",
             (_, Value::Null) => "removed",
             _ => "changed",
         };
         let name = after["name"].as_str().or(before["name"].as_str()).unwrap_or_default().to_owned();
-        let fields = names.filter(|name| before[name] != after[name]).map(field).collect();
+        let fields = changed_fields(before, after);
         LoggedChange { area, subject: subject.to_owned(), name, action, fields, ..LoggedChange::default() }
     }
 
@@ -71,13 +66,37 @@ impl LoggedChange {
         }
     }
 
-    /// The same for a record with a list `stores`. The change is a store's if that was its only one, before and after.
+    /// Compares two records that have a list `stores`. The change is a store's if that was their only one.
     pub fn among_stores(area: &'static str, subject: &str, before: &Value, after: &Value) -> LoggedChange {
-        let mut lists = [before, after].into_iter().filter(|value| !value.is_null()).map(|value| &value["stores"]);
-        let only = lists.next().filter(|first| first[1].is_null() && lists.all(|other| other == *first));
-        let store = only.and_then(|only| only[0].as_str()).unwrap_or_default().to_owned();
+        let store = only_store(before, after).unwrap_or_default().to_owned();
         LoggedChange { store, ..LoggedChange::between(area, subject, before, after) }
     }
+}
+
+/// Returns the old and the new value of each field that differs. A hash is hidden, and named after its secret.
+fn changed_fields(before: &Value, after: &Value) -> Map<String, Value> {
+    let hide = |value: &Value| value.is_string().then_some(HIDDEN);
+    let mut fields = Map::new();
+    for name in [before, after].into_iter().filter_map(Value::as_object).flat_map(Map::keys) {
+        let old = &before[name];
+        let new = &after[name];
+        if old == new {
+            continue;
+        }
+        match name.strip_suffix("_hash") {
+            Some(secret) => fields.insert(secret.to_owned(), json!([hide(old), hide(new)])),
+            None => fields.insert(name.clone(), json!([old, new])),
+        };
+    }
+    fields
+}
+
+/// Returns the store of a record that has just this one, both before and after.
+fn only_store<'a>(before: &'a Value, after: &'a Value) -> Option<&'a str> {
+    let stores = if before.is_null() { &after["stores"] } else { &before["stores"] };
+    let has_several = !stores[1].is_null();
+    let has_changed = !after.is_null() && after["stores"] != *stores;
+    if has_several || has_changed { None } else { stores[0].as_str() }
 }
 
 /// Puts an action that was redone after a restore back into the log, if it was there.
@@ -107,21 +126,23 @@ pub async fn write(
     changes: impl IntoIterator<Item = LoggedChange>,
 ) -> Result<(), DbErr> {
     let mut rows: Vec<SqlValue> = Vec::new();
-    let mut counted: BTreeMap<&str, usize> = BTreeMap::new();
+    let mut unlisted_by_area: BTreeMap<&str, usize> = BTreeMap::new();
     let changes =
         Vec::from_iter(changes.into_iter().filter(|change| change.action != "changed" || !change.fields.is_empty()));
-    for (nth, change) in changes.into_iter().enumerate() {
-        if nth < LISTED_MAX || change.redo.is_some() {
+    for (index, change) in changes.into_iter().enumerate() {
+        if index < LISTED_MAX || change.redo.is_some() {
             trail::write(transaction, &change.as_action(who)).await?;
         } else {
-            *counted.entry(change.area).or_default() += 1;
+            *unlisted_by_area.entry(change.area).or_default() += 1;
         }
+
         let LoggedChange { area, subject, name, store, action, fields, .. } = change;
         rows.extend([Uuid::now_v7().simple().to_string().into(), at_ms.into()]);
         let texts = [who, area, &subject, &name, &store, action, &Value::Object(fields).to_string()];
         rows.extend(texts.map(SqlValue::from));
     }
-    for (area, count) in counted {
+
+    for (area, count) in unlisted_by_area {
         trail::write(transaction, &TrailAction::new(area, "more_of_the_same", &count.to_string()).by(who)).await?;
     }
     bulk::write(transaction, &CHANGE_LOG, rows).await
@@ -146,10 +167,12 @@ pub async fn read(db: &dyn Executor, id: &str) -> Result<Option<StoredChange>, D
 pub fn undone(current: &Value, fields: &Map<String, Value>) -> Option<Value> {
     let mut record = current.as_object().cloned().unwrap_or_default();
     for (name, values) in fields {
-        if current[name] != values[1] || values[0] == HIDDEN {
+        let old = &values[0];
+        let new = &values[1];
+        if current[name] != *new || *old == HIDDEN {
             return None;
         }
-        record.insert(name.clone(), values[0].clone());
+        record.insert(name.clone(), old.clone());
     }
     record.retain(|_, value| !value.is_null());
     Some(record.into())

@@ -30,13 +30,15 @@ pub async fn next(transaction: &DatabaseTransaction, name: &str, highest_used: i
     let last = stored.as_ref().map_or(0, |counter| counter.last);
     let restores_seen = stored.map_or(0, |counter| counter.restores);
     let number = last.max(highest_used) + 1 + (restores - restores_seen).max(0) * i64::from(JUMP);
+
     let row = counter::ActiveModel { name: Set(name.to_owned()), last: Set(number), restores: Set(restores) };
     let replace = OnConflict::column(counter::Column::Name)
         .update_columns([counter::Column::Last, counter::Column::Restores])
         .to_owned();
     counter::Entity::insert(row).on_conflict(replace).execute(transaction).await?;
-    trail::write(transaction, &TrailAction::unlisted(Redo::step(REDO, &TakenNumber { name: name.to_owned(), number })))
-        .await?;
+
+    let redo = Redo::step(REDO, &TakenNumber { name: name.to_owned(), number });
+    trail::write(transaction, &TrailAction::unlisted(redo)).await?;
     Ok(number)
 }
 

@@ -85,9 +85,9 @@ impl fmt::Display for Location {
         match self {
             Location::File(file) => write!(f, "{}", file.display()),
             Location::Postgres(url) => {
-                let after = url.split_once("://").map_or(url.as_str(), |(_, rest)| rest);
-                let place = after.rsplit_once('@').map_or(after, |(_, place)| place);
-                write!(f, "postgres://{}", place.split('?').next().unwrap_or(place))
+                let without_scheme = url.split_once("://").map_or(url.as_str(), |(_, rest)| rest);
+                let server = without_scheme.rsplit_once('@').map_or(without_scheme, |(_, server)| server);
+                write!(f, "postgres://{}", server.split('?').next().unwrap_or(server))
             }
         }
     }
@@ -107,8 +107,8 @@ pub struct Database {
 }
 
 impl Database {
-    pub async fn open<M: NodeSchema>(at: &Location) -> Result<Database, DbErr> {
-        match at {
+    pub async fn open<M: NodeSchema>(location: &Location) -> Result<Database, DbErr> {
+        match location {
             Location::File(file) => Database::open_sqlite::<M>(file).await.map_err(explain_damage),
             Location::Postgres(url) => Database::open_postgres::<M>(url, POSTGRES_CONNECTIONS_MAX).await,
         }
@@ -116,24 +116,24 @@ impl Database {
 
     /// Open for a command that may run alongside a node of another version. A missing database is created; an older one
     /// is not upgraded, and gives an error.
-    pub async fn open_without_upgrade<M: NodeSchema>(at: &Location) -> Result<Database, DbErr> {
-        let pool = match at {
-            Location::File(file) if !file.is_file() => return Database::open::<M>(at).await,
+    pub async fn open_without_upgrade<M: NodeSchema>(location: &Location) -> Result<Database, DbErr> {
+        let pool = match location {
+            Location::File(file) if !file.is_file() => return Database::open::<M>(location).await,
             Location::File(file) => connect_file::<M>(file, WRITER).await.map_err(explain_damage)?,
-            Location::Postgres(url) => connect(postgres(url, 1)).await?,
+            Location::Postgres(url) => connect(postgres_options(url, 1)).await?,
         };
         let upgraded = Database::require_upgraded::<M>(&pool).await;
         pool.close().await?;
         upgraded.map_err(explain_damage)?;
-        Database::open::<M>(at).await
+        Database::open::<M>(location).await
     }
 
     /// Fails, saying what to do, if the schema is that of an earlier version.
     pub async fn require_upgraded<M: NodeSchema>(pool: &DatabaseConnection) -> Result<(), DbErr> {
         let pending = pending_steps::<M>(pool).await?;
         if (1..M::migrations().len()).contains(&pending) {
-            let what = "it is from an earlier version: start its node once with this version, which upgrades it";
-            return Err(DbErr::Custom(what.to_owned()));
+            let advice = "it is from an earlier version: start its node once with this version, which upgrades it";
+            return Err(DbErr::Custom(advice.to_owned()));
         }
         Ok(())
     }
@@ -145,7 +145,7 @@ impl Database {
         let pending = pending_steps::<M>(&writer).await?;
         if pending > 0 {
             if pending < M::migrations().len() {
-                keep_copy(&writer, file).await;
+                back_up_before_upgrade(&writer, file).await;
             }
             upgrade::<M>(&writer, None).await?;
             // The cache now holds a page of every table, and most are not needed again.
@@ -157,8 +157,8 @@ impl Database {
 
     /// Connect to PostgreSQL and bring the schema up to date.
     pub async fn open_postgres<M: NodeSchema>(url: &str, connections_max: u32) -> Result<Database, DbErr> {
-        let pool = connect(postgres(url, connections_max)).await?;
-        warn_of_order(&pool).await?;
+        let pool = connect(postgres_options(url, connections_max)).await?;
+        check_collation(&pool).await?;
         migrate::<M>(&pool).await?;
         Ok(Database { writer: pool.clone(), reader: pool })
     }
@@ -169,11 +169,11 @@ impl Database {
         schema: &'static str,
         connections_max: u32,
     ) -> Result<Database, DbErr> {
-        let mut options = postgres(url, connections_max);
+        let mut options = postgres_options(url, connections_max);
         options.set_schema_search_path(schema);
         let pool = connect(options).await?;
-        let made = pool.execute_unprepared(&format!("CREATE SCHEMA IF NOT EXISTS {schema}")).await;
-        if made.is_err() {
+        let created = pool.execute_unprepared(&format!("CREATE SCHEMA IF NOT EXISTS {schema}")).await;
+        if created.is_err() {
             // Another process made it at the same moment.
             pool.execute_unprepared(&format!("CREATE SCHEMA IF NOT EXISTS {schema}")).await?;
         }
@@ -264,11 +264,11 @@ fn begin_with(
 }
 
 async fn connect_file<M: NodeSchema>(file: &Path, pool: PoolSize) -> Result<DatabaseConnection, DbErr> {
-    connect(sqlite(&format!("sqlite://{}?mode=rwc", file.display()), pool, M::PAGE_BYTES)).await
+    connect(file_options(&format!("sqlite://{}?mode=rwc", file.display()), pool, M::PAGE_BYTES)).await
 }
 
 /// Copy the database so that the upgrade can be rolled back. The node starts even if there is no room for the copy.
-async fn keep_copy(writer: &DatabaseConnection, file: &Path) {
+async fn back_up_before_upgrade(writer: &DatabaseConnection, file: &Path) {
     let copy = backup::with_suffix(file, backup::BEFORE_UPGRADE);
     match backup::copy_database(writer, &copy).await {
         Ok(()) => tracing::info!(copy = %copy.display(), "upgrading the database; a backup is kept beside it"),
@@ -276,7 +276,7 @@ async fn keep_copy(writer: &DatabaseConnection, file: &Path) {
     }
 }
 
-fn sqlite(url: &str, pool: PoolSize, page_bytes: u32) -> ConnectOptions {
+fn file_options(url: &str, pool: PoolSize, page_bytes: u32) -> ConnectOptions {
     let mut options = ConnectOptions::new(url);
     options
         .max_connections(pool.connections_max)
@@ -310,7 +310,7 @@ fn sqlite(url: &str, pool: PoolSize, page_bytes: u32) -> ConnectOptions {
     options
 }
 
-fn postgres(url: &str, connections_max: u32) -> ConnectOptions {
+fn postgres_options(url: &str, connections_max: u32) -> ConnectOptions {
     let mut options = ConnectOptions::new(url);
     options
         .max_connections(connections_max)
@@ -325,7 +325,7 @@ fn postgres(url: &str, connections_max: u32) -> ConnectOptions {
 }
 
 /// Warn if text is not sorted by bytes: prefix searches for codes go wrong under a locale's collation.
-async fn warn_of_order(pool: &DatabaseConnection) -> Result<(), DbErr> {
+async fn check_collation(pool: &DatabaseConnection) -> Result<(), DbErr> {
     let sorts_by_bytes = crate::sql("SELECT 'B' < 'a'", []).fetch_value(pool).await?;
     if sorts_by_bytes != Some(true) {
         tracing::warn!(
@@ -340,14 +340,14 @@ async fn migrate<M: NodeSchema>(pool: &DatabaseConnection) -> Result<(), DbErr> 
     lease::make_table(pool).await?;
     lease::offer(pool, &[MIGRATE.to_owned()]).await?;
     let holder = format!("process {} ({:016x})", std::process::id(), rand::random::<u64>());
-    let until = Instant::now() + MIGRATE_TIMEOUT;
+    let deadline = Instant::now() + MIGRATE_TIMEOUT;
     loop {
         if let Some(fence) = lease::take(pool, MIGRATE, &holder, MIGRATE_LEASE, 1).await?.into_iter().next() {
-            let done = upgrade::<M>(pool, Some(&fence)).await;
+            let result = upgrade::<M>(pool, Some(&fence)).await;
             lease::release(pool, &[fence]).await?;
-            return done;
+            return result;
         }
-        if Instant::now() >= until {
+        if Instant::now() >= deadline {
             let held = lease::all(pool).await?.into_iter().find(|lease| lease.role == MIGRATE);
             let holder = held.map_or_else(String::new, |lease| lease.holder);
             return Err(DbErr::Custom(format!(

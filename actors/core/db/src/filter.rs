@@ -27,15 +27,17 @@ impl SqlFilter {
 
     /// Each `?` in `condition` stands for `value`.
     pub fn and(&mut self, condition: &str, value: impl Into<Value>) {
-        let place = self.bind(value);
-        self.sql += &format!(" AND ({})", condition.replace('?', &place));
+        let placeholder = self.bind(value);
+        self.sql += &format!(" AND ({})", condition.replace('?', &placeholder));
     }
 
     /// `None` allows any value.
     pub fn among(&mut self, column: &str, values: Option<Vec<&str>>) {
         let Some(values) = values else { return };
-        let places: Vec<_> = values.into_iter().map(|value| self.bind(value)).chain(["NULL".to_owned()]).collect();
-        self.sql += &format!(" AND {column} IN ({})", places.join(", "));
+        // NULL matches nothing, and keeps an empty list valid.
+        let placeholders: Vec<_> =
+            values.into_iter().map(|value| self.bind(value)).chain(["NULL".to_owned()]).collect();
+        self.sql += &format!(" AND {column} IN ({})", placeholders.join(", "));
     }
 
     /// One of the columns has the first 200 characters of `text` in it, in any case and with any kind of apostrophe.
@@ -44,19 +46,25 @@ impl SqlFilter {
         if text.is_empty() {
             return;
         }
-        let is_sqlite = db.backend() == DbBackend::Sqlite;
-        let class = |letter: char| match letter {
-            '^' | ']' | '\\' if is_sqlite => letter.to_string(),
-            '^' | ']' | '\\' => format!("\\{letter}"),
-            '\'' | '’' | '‘' | 'ʼ' | '`' => "['’‘ʼ`]".to_owned(),
-            'е' | 'Е' | 'ё' | 'Ё' => "[еЕёЁ]".to_owned(),
-            _ if letter.is_alphabetic() => format!("[{letter}{}{}]", letter.to_lowercase(), letter.to_uppercase()),
-            _ => format!("[{letter}]"),
-        };
-        let pattern: String = text.chars().take(SEARCH_CHARS_MAX).map(class).collect();
+        let backend = db.backend();
+        let is_sqlite = backend == DbBackend::Sqlite;
+        let pattern: String =
+            text.chars().take(SEARCH_CHARS_MAX).map(|letter| letter_pattern(letter, backend)).collect();
         let operator = if is_sqlite { "GLOB" } else { "~" };
-        let place = self.bind(if is_sqlite { format!("*{pattern}*") } else { pattern });
-        let tests = Vec::from_iter(columns.iter().map(|column| format!("{column} {operator} {place}")));
-        self.sql += &format!(" AND ({})", tests.join(" OR "));
+        let placeholder = self.bind(if is_sqlite { format!("*{pattern}*") } else { pattern });
+        let conditions = Vec::from_iter(columns.iter().map(|column| format!("{column} {operator} {placeholder}")));
+        self.sql += &format!(" AND ({})", conditions.join(" OR "));
+    }
+}
+
+/// Returns a pattern for all forms of `letter`: a glob for SQLite, and a regular expression for PostgreSQL.
+fn letter_pattern(letter: char, backend: DbBackend) -> String {
+    match letter {
+        '^' | ']' | '\\' if backend == DbBackend::Sqlite => letter.to_string(),
+        '^' | ']' | '\\' => format!("\\{letter}"),
+        '\'' | '’' | '‘' | 'ʼ' | '`' => "['’‘ʼ`]".to_owned(),
+        'е' | 'Е' | 'ё' | 'Ё' => "[еЕёЁ]".to_owned(),
+        _ if letter.is_alphabetic() => format!("[{letter}{}{}]", letter.to_lowercase(), letter.to_uppercase()),
+        _ => format!("[{letter}]"),
     }
 }

@@ -17,8 +17,8 @@ use crate::QueryExt;
 /// Two processes that make the table at once collide in the catalogue of PostgreSQL: one of them tries again.
 const MAKE_TRIES_MAX: u32 = 5;
 
-const TABLE: &str = "CREATE TABLE IF NOT EXISTS lease (role TEXT NOT NULL PRIMARY KEY, holder TEXT NOT NULL, \
-                     fence BIGINT NOT NULL, expires_ms BIGINT NOT NULL)";
+const CREATE_TABLE: &str = "CREATE TABLE IF NOT EXISTS lease (role TEXT NOT NULL PRIMARY KEY, holder TEXT NOT NULL, \
+                            fence BIGINT NOT NULL, expires_ms BIGINT NOT NULL)";
 
 /// The fencing token of a held lease.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, FromQueryResult)]
@@ -62,7 +62,10 @@ impl Fence {
         let sql = format!("SELECT fence FROM lease WHERE role = $1 AND fence = $2{lock}");
         let values = [Value::from(self.role.as_str()), self.fence.into()];
         let held = crate::sql(sql, values).fetch_value::<i64>(transaction).await?;
-        held.map(|_| ()).ok_or_else(|| LeaseLost { role: self.role.clone() }.into())
+        if held.is_none() {
+            return Err(LeaseLost { role: self.role.clone() }.into());
+        }
+        Ok(())
     }
 }
 
@@ -70,7 +73,7 @@ impl Fence {
 pub async fn make_table(database: &DatabaseConnection) -> Result<(), DbErr> {
     let mut tries = 0;
     loop {
-        match crate::sql(TABLE, []).execute(database).await {
+        match crate::sql(CREATE_TABLE, []).execute(database).await {
             Ok(_) => return Ok(()),
             Err(error) if tries == MAKE_TRIES_MAX || database.get_database_backend() == DbBackend::Sqlite => {
                 return Err(error);
@@ -96,11 +99,11 @@ pub async fn take(
     database: &DatabaseConnection,
     prefix: &str,
     holder: &str,
-    for_time: Duration,
+    lifetime: Duration,
     max: u64,
 ) -> Result<Vec<Fence>, DbErr> {
     let backend = database.get_database_backend();
-    let now = now(backend);
+    let now = now_sql(backend);
     let lock = if backend == DbBackend::Postgres { " FOR UPDATE SKIP LOCKED" } else { "" };
     let sql = format!(
         "UPDATE lease SET holder = $1, fence = fence + 1, expires_ms = {now} + $2 WHERE role IN (SELECT role FROM lease \
@@ -108,16 +111,16 @@ pub async fn take(
          RETURNING role, fence",
         length = prefix.chars().count(),
     );
-    let values = [Value::from(holder), whole_ms(for_time).into(), prefix.into()];
+    let values = [Value::from(holder), whole_ms(lifetime).into(), prefix.into()];
     crate::sql(sql, values).fetch_rows(database).await
 }
 
 /// Extend all leases of `holder`, and return them: one that is missing was taken by another process.
-pub async fn renew(database: &DatabaseConnection, holder: &str, for_time: Duration) -> Result<Vec<Fence>, DbErr> {
+pub async fn renew(database: &DatabaseConnection, holder: &str, lifetime: Duration) -> Result<Vec<Fence>, DbErr> {
     let backend = database.get_database_backend();
-    let now = now(backend);
+    let now = now_sql(backend);
     let sql = format!("UPDATE lease SET expires_ms = {now} + $2 WHERE holder = $1 RETURNING role, fence");
-    let values = [Value::from(holder), whole_ms(for_time).into()];
+    let values = [Value::from(holder), whole_ms(lifetime).into()];
     crate::sql(sql, values).fetch_rows(database).await
 }
 
@@ -138,7 +141,7 @@ pub async fn forget(database: &DatabaseConnection, prefix: &str, after: Duration
     let sql = format!(
         "DELETE FROM lease WHERE substr(role, 1, {length}) = $1 AND expires_ms < {now} - $2",
         length = prefix.chars().count(),
-        now = now(backend),
+        now = now_sql(backend),
     );
     let values = [Value::from(prefix), whole_ms(after).into()];
     crate::sql(sql, values).execute(database).await?;
@@ -147,12 +150,13 @@ pub async fn forget(database: &DatabaseConnection, prefix: &str, after: Duration
 
 pub async fn all(database: &DatabaseConnection) -> Result<Vec<Lease>, DbErr> {
     let backend = database.get_database_backend();
-    let sql = format!("SELECT role, holder, fence, expires_ms - {} AS left_ms FROM lease ORDER BY role", now(backend));
+    let sql =
+        format!("SELECT role, holder, fence, expires_ms - {} AS left_ms FROM lease ORDER BY role", now_sql(backend));
     crate::sql(sql, []).fetch_rows(database).await
 }
 
 /// The clock of the database, in milliseconds: the clocks of two machines differ.
-fn now(backend: DbBackend) -> &'static str {
+fn now_sql(backend: DbBackend) -> &'static str {
     match backend {
         DbBackend::Postgres => "CAST(extract(epoch FROM clock_timestamp()) * 1000 AS BIGINT)",
         _ => "CAST(unixepoch('now', 'subsec') * 1000 AS INTEGER)",

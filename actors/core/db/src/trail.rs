@@ -45,7 +45,7 @@ pub struct TrailAction {
     pub redo: Option<Redo>,
 }
 
-/// The columns of the log of changes that an [`TrailAction`] does not have.
+/// The columns of the log of changes that a [`TrailAction`] does not have.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct LogColumns {
     pub subject: String,
@@ -79,14 +79,22 @@ impl Redo {
 
 fn shortened(text: &str) -> String {
     let plain = text.chars().map(|letter| if letter.is_control() { ' ' } else { letter });
-    plain.take(TEXT_CHARS_MAX).chain(text.chars().nth(TEXT_CHARS_MAX).map(|_| '…')).collect()
+    let mut short: String = plain.take(TEXT_CHARS_MAX).collect();
+    if text.chars().nth(TEXT_CHARS_MAX).is_some() {
+        short.push('…');
+    }
+    short
 }
 
 fn abridged(value: &Value) -> Value {
     match value {
         Value::String(text) => shortened(text).into(),
-        Value::Array(all) => {
-            all.iter().take(LIST_ITEMS_MAX).map(abridged).chain(all.get(LIST_ITEMS_MAX).map(|_| "…".into())).collect()
+        Value::Array(items) => {
+            let mut short: Vec<Value> = items.iter().take(LIST_ITEMS_MAX).map(abridged).collect();
+            if items.len() > LIST_ITEMS_MAX {
+                short.push("…".into());
+            }
+            Value::Array(short)
         }
         Value::Object(fields) => fields.iter().map(|(name, value)| (name.clone(), abridged(value))).collect(),
         other => other.clone(),
@@ -106,7 +114,7 @@ impl TrailAction {
         }
     }
 
-    /// Bookkeeping that is redone without a word.
+    /// Makes an action for bookkeeping, which is redone but not shown to people.
     pub fn unlisted(redo: Redo) -> TrailAction {
         TrailAction::new("", "", "").redone_by(redo)
     }
@@ -132,7 +140,7 @@ impl TrailAction {
         serde_json::to_string(self).expect("an action has only texts as keys")
     }
 
-    /// What is too large is left out.
+    /// Returns a copy without the parts that make it larger than [`ACTION_BYTES_MAX`].
     fn fitted(&self) -> TrailAction {
         let mut action = self.clone();
         action.redo.take_if(|redo| redo.state.get().len() > ACTION_BYTES_MAX);
@@ -159,6 +167,7 @@ pub async fn write(db: &dyn Executor, action: &TrailAction) -> Result<bool, DbEr
     if let Some(fitted) = &fitted {
         body = fitted.to_json();
     }
+
     let redo = fitted.as_ref().unwrap_or(action).redo.as_ref();
     let row = trail_action::ActiveModel {
         id: Set(action.id.clone()),

@@ -9,7 +9,7 @@ use sea_orm::{DatabaseTransaction, DbBackend, DbErr, Statement, Value};
 use crate::{Executor, QueryExt};
 
 /// The most statements in one batch. Longer batches seldom repeat, so SQLite would have to prepare each one afresh.
-const WAITING_MAX: usize = 16;
+const QUEUED_MAX: usize = 16;
 
 /// A batch of writes, run in order. Call [`Writes::flush`] before you read what they changed and before you commit:
 /// dropping the batch discards what is not flushed.
@@ -17,12 +17,12 @@ pub struct Writes<'t> {
     transaction: &'t DatabaseTransaction,
     sql: String,
     values: Vec<Value>,
-    waiting: usize,
+    queued: usize,
 }
 
 impl<'t> Writes<'t> {
     pub fn new(transaction: &'t DatabaseTransaction) -> Writes<'t> {
-        Writes { transaction, sql: String::new(), values: Vec::new(), waiting: 0 }
+        Writes { transaction, sql: String::new(), values: Vec::new(), queued: 0 }
     }
 
     /// The transaction, for reads that do not depend on writes still in the batch.
@@ -42,15 +42,15 @@ impl<'t> Writes<'t> {
         }
         append(&mut self.sql, &mut self.values, statement);
         self.sql.push_str(";\n");
-        self.waiting += 1;
-        if self.waiting == WAITING_MAX { self.flush().await } else { Ok(()) }
+        self.queued += 1;
+        if self.queued == QUEUED_MAX { self.flush().await } else { Ok(()) }
     }
 
     pub async fn flush(&mut self) -> Result<(), DbErr> {
-        if self.waiting == 0 {
+        if self.queued == 0 {
             return Ok(());
         }
-        self.waiting = 0;
+        self.queued = 0;
         let sql = std::mem::take(&mut self.sql);
         let values = std::mem::take(&mut self.values);
         crate::sql(sql, values).execute(self.transaction).await.map(|_| ())
@@ -59,23 +59,24 @@ impl<'t> Writes<'t> {
 
 /// Append a statement, rewriting `$n` to positional `?` parameters. SQLite treats `$7` as a named parameter and finds
 /// names by linear search, which for a large receipt takes longer than the writes.
-fn append(all: &mut String, bound: &mut Vec<Value>, statement: Statement) {
+fn append(batch_sql: &mut String, batch_values: &mut Vec<Value>, statement: Statement) {
     let values = statement.values.map(|values| values.0).unwrap_or_default();
     let mut rest = statement.sql.as_str();
     if !rest.contains('$') {
-        all.push_str(rest);
-        bound.extend(values);
+        batch_sql.push_str(rest);
+        batch_values.extend(values);
         return;
     }
-    while let Some(place) = rest.find('$') {
-        all.push_str(&rest[..place]);
-        all.push('?');
-        rest = &rest[place + 1..];
+
+    while let Some(dollar_at) = rest.find('$') {
+        batch_sql.push_str(&rest[..dollar_at]);
+        batch_sql.push('?');
+        rest = &rest[dollar_at + 1..];
         let digits = rest.find(|letter: char| !letter.is_ascii_digit()).unwrap_or(rest.len());
         // A missing value is bound as NULL, as the driver would do.
         let number = rest[..digits].parse::<usize>().ok().and_then(|number| number.checked_sub(1));
-        bound.push(number.and_then(|at| values.get(at).cloned()).unwrap_or(Value::BigInt(None)));
+        batch_values.push(number.and_then(|index| values.get(index).cloned()).unwrap_or(Value::BigInt(None)));
         rest = &rest[digits..];
     }
-    all.push_str(rest);
+    batch_sql.push_str(rest);
 }
