@@ -93,8 +93,8 @@ impl StaticTokens {
 
 impl Admit for StaticTokens {
     fn admit<'a>(&'a self, peer: &'a Peer, token: &'a str) -> BoxFuture<'a, Result<(), TokenRefusal>> {
-        let right = self.hashes.get(peer) == Some(&token_hash(token));
-        std::future::ready(if right { Ok(()) } else { Err(unknown(peer)) }).boxed()
+        let is_valid = self.hashes.get(peer) == Some(&token_hash(token));
+        std::future::ready(if is_valid { Ok(()) } else { Err(unknown(peer)) }).boxed()
     }
 }
 
@@ -119,12 +119,12 @@ impl TokenTable {
             revoked: Set(false),
             created_ms: Set(Utc::now().timestamp_millis()),
         };
-        let newest = OnConflict::column(Column::Name)
+        let replace = OnConflict::column(Column::Name)
             .update_columns([Column::Role, Column::TokenSha256, Column::Revoked, Column::CreatedMs])
             .to_owned();
         let transaction = self.database.begin().await?;
         revocations::revoke_token(&transaction, &peer.name, &token_hash(token)).await?;
-        link_peer::Entity::insert(row).on_conflict(newest).execute(&transaction).await?;
+        link_peer::Entity::insert(row).on_conflict(replace).execute(&transaction).await?;
         transaction.commit().await
     }
 

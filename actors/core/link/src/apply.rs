@@ -41,10 +41,10 @@ impl Peer {
     /// Whether this node may deliver documents from `origin`: a till only its own, a store those of its tills.
     pub fn speaks_for(&self, origin: &Origin) -> bool {
         match self.role {
-            PeerRole::Till => self
-                .name
-                .rsplit_once('/')
-                .is_some_and(|(store, till)| store == origin.store.as_str() && till.parse() == Ok(origin.till.0)),
+            PeerRole::Till => {
+                let Some((store, till)) = self.name.rsplit_once('/') else { return false };
+                store == origin.store.as_str() && till.parse() == Ok(origin.till.0)
+            }
             PeerRole::Store => self.name == origin.store.as_str(),
             PeerRole::Hq => false,
         }
@@ -81,8 +81,9 @@ pub trait Apply: Send + Sync + 'static {
 pub async fn origin_head(db: &dyn Executor, store: &StoreId, till: TillId) -> Result<Option<(u64, ChainHash)>, DbErr> {
     let row =
         origin_head::Entity::find_by_id((store.as_str().to_owned(), i64::from(till.0))).fetch_optional(db).await?;
-    row.map(|row| ChainPosition::from_row(row.sequence, &row.chain).map(|place| (place.sequence, place.chain)))
-        .transpose()
+    let Some(row) = row else { return Ok(None) };
+    let place = ChainPosition::from_row(row.sequence, &row.chain)?;
+    Ok(Some((place.sequence, place.chain)))
 }
 
 /// [`origin_head`] of every till that ever delivered here, by store and till.
@@ -95,7 +96,7 @@ pub async fn origin_heads(db: &dyn Executor) -> Result<Vec<(TillAddress, u64, Ch
     rows.into_iter()
         .map(|row| {
             let place = ChainPosition::from_row(row.sequence, &row.chain)?;
-            let store = StoreId::new(&row.store).map_err(|bad| DbErr::Type(bad.to_string()))?;
+            let store = StoreId::new(&row.store).map_err(|error| DbErr::Type(error.to_string()))?;
             let till = TillId(crate::outbox::narrow(row.till)?);
             Ok((TillAddress { store, till }, place.sequence, place.chain))
         })

@@ -25,7 +25,7 @@ use crate::frame::batch;
 /// The peer name under which this node's own sent documents are archived.
 pub(crate) const OWN: &str = "";
 /// The oldest backup that may be restored is four weeks old; the extra week is for noticing the loss.
-pub(crate) const KEPT_FOR: TimeDelta = TimeDelta::days(35);
+pub(crate) const RETENTION: TimeDelta = TimeDelta::days(35);
 const PRUNE_INTERVAL: Duration = Duration::from_secs(3_600);
 /// Twice what accumulates between two runs, so that a node that was switched off for a long time catches up.
 const PRUNE_AT_ONCE: TimeDelta = TimeDelta::hours(2);
@@ -72,8 +72,8 @@ pub(crate) async fn after(db: &dyn Executor, peer: &str, sequence: u64) -> Resul
     let mut found = Vec::new();
     let mut from = sequence;
     let mut bytes = 0;
-    while let Some(block) = first_after(db, peer, from).await? {
-        for numbered in unpacked(&block)? {
+    while let Some(block) = first_block_after(db, peer, from).await? {
+        for numbered in decode_block(&block)? {
             if numbered.place.sequence <= sequence {
                 continue;
             }
@@ -90,9 +90,9 @@ pub(crate) async fn after(db: &dyn Executor, peer: &str, sequence: u64) -> Resul
 
 /// Delete the archived documents of `peer` after `sequence`.
 pub(crate) async fn truncate(db: &DatabaseTransaction, peer: &str, sequence: u64) -> Result<(), DbErr> {
-    let Some(block) = first_after(db, peer, sequence).await? else { return Ok(()) };
+    let Some(block) = first_block_after(db, peer, sequence).await? else { return Ok(()) };
     document_block::Entity::delete_many().filter(blocks_after(peer, sequence)?).execute(db).await?;
-    let mut earlier = unpacked(&block)?;
+    let mut earlier = decode_block(&block)?;
     earlier.retain(|numbered| numbered.place.sequence <= sequence);
     save(db, peer, &earlier, block.kept_ms).await
 }
@@ -100,8 +100,8 @@ pub(crate) async fn truncate(db: &DatabaseTransaction, peer: &str, sequence: u64
 /// The chain at `sequence`, if that document is still kept.
 pub(crate) async fn chain_at(db: &dyn Executor, peer: &str, sequence: u64) -> Result<Option<ChainHash>, DbErr> {
     let Some(before) = sequence.checked_sub(1) else { return Ok(Some(crate::chain::START)) };
-    let Some(block) = first_after(db, peer, before).await? else { return Ok(None) };
-    let found = unpacked(&block)?.into_iter().find(|numbered| numbered.place.sequence == sequence);
+    let Some(block) = first_block_after(db, peer, before).await? else { return Ok(None) };
+    let found = decode_block(&block)?.into_iter().find(|numbered| numbered.place.sequence == sequence);
     Ok(found.map(|numbered| numbered.place.chain))
 }
 
@@ -116,32 +116,34 @@ pub(crate) enum ArchiveScope {
 
 /// Delete expired documents every hour, for ever. The first run is after an hour, so that a node in a restart loop
 /// deletes nothing.
-pub(crate) async fn prune_hourly(database: Database, whose: ArchiveScope) {
+pub(crate) async fn prune_hourly(database: Database, scope: ArchiveScope) {
     loop {
         tokio::time::sleep(PRUNE_INTERVAL).await;
-        if let Err(error) = prune(&database, whose, Utc::now()).await {
+        if let Err(error) = prune(&database, scope, Utc::now()).await {
             tracing::warn!(%error, "old documents cannot be deleted");
         }
     }
 }
 
 /// A clock that is ahead must not empty the archive, so each run deletes only the oldest hours.
-async fn prune(database: &Database, whose: ArchiveScope, now: DateTime<Utc>) -> Result<u64, DbErr> {
-    let theirs = match whose {
+async fn prune(database: &Database, scope: ArchiveScope, now: DateTime<Utc>) -> Result<u64, DbErr> {
+    let in_scope = match scope {
         ArchiveScope::Own => document_block::Column::Peer.eq(OWN),
         ArchiveScope::Received => document_block::Column::Peer.ne(OWN),
     };
     let oldest: Option<i64> = document_block::Entity::find()
         .select_only()
         .column_as(document_block::Column::KeptMs.min(), "oldest")
-        .filter(theirs.clone())
+        .filter(in_scope.clone())
         .fetch_value(&database.reader)
         .await?;
     let Some(oldest_ms) = oldest else { return Ok(0) };
-    let old_ms = (now - KEPT_FOR).timestamp_millis();
-    let before_ms = old_ms.min(oldest_ms.saturating_add(PRUNE_AT_ONCE.num_milliseconds()));
-    let old = document_block::Entity::delete_many().filter(theirs).filter(document_block::Column::KeptMs.lt(before_ms));
-    old.execute(&database.writer).await
+
+    let expired_ms = (now - RETENTION).timestamp_millis();
+    let before_ms = expired_ms.min(oldest_ms.saturating_add(PRUNE_AT_ONCE.num_milliseconds()));
+    let delete =
+        document_block::Entity::delete_many().filter(in_scope).filter(document_block::Column::KeptMs.lt(before_ms));
+    delete.execute(&database.writer).await
 }
 
 /// The blocks of `peer` that hold a document after `sequence`.
@@ -152,7 +154,11 @@ fn blocks_after(peer: &str, sequence: u64) -> Result<Condition, DbErr> {
         .add(document_block::Column::SeqTo.gt(signed(sequence)?)))
 }
 
-async fn first_after(db: &dyn Executor, peer: &str, sequence: u64) -> Result<Option<document_block::Model>, DbErr> {
+async fn first_block_after(
+    db: &dyn Executor,
+    peer: &str,
+    sequence: u64,
+) -> Result<Option<document_block::Model>, DbErr> {
     document_block::Entity::find()
         .filter(blocks_after(peer, sequence)?)
         .order_by_asc(document_block::Column::SeqTo)
@@ -160,12 +166,13 @@ async fn first_after(db: &dyn Executor, peer: &str, sequence: u64) -> Result<Opt
         .await
 }
 
-fn unpacked(block: &document_block::Model) -> Result<Vec<NumberedDocument>, DbErr> {
+fn decode_block(block: &document_block::Model) -> Result<Vec<NumberedDocument>, DbErr> {
     let damaged = |error: &dyn std::fmt::Display| {
         let from = block.seq_from;
         let to = block.seq_to;
         DbErr::Type(format!("the kept documents {from} to {to} of \"{}\" cannot be read: {error}", block.peer))
     };
+
     let raw_bytes = usize::try_from(block.raw_bytes).map_err(|error| damaged(&error))?;
     let raw = if block.body.starts_with(&stored::HEADER) {
         stored::decompress(&block.body).map_err(|error| damaged(&error))?.into_owned()
@@ -184,7 +191,7 @@ mod tests {
     use super::*;
 
     /// An empty block for each hour of `hours`, sent up by this node or received by it.
-    async fn kept(database: &Database, peer: &str, hours: std::ops::Range<i64>) {
+    async fn insert_blocks(database: &Database, peer: &str, hours: std::ops::Range<i64>) {
         for hour in hours {
             let block = document_block::ActiveModel {
                 peer: Set(peer.to_owned()),
@@ -203,10 +210,10 @@ mod tests {
     async fn what_is_old_is_let_go_of_and_a_clock_ahead_takes_little() {
         let dir = tempfile::tempdir().unwrap();
         let database = Database::open_sqlite::<ServerMigrator>(&dir.path().join("server.db")).await.unwrap();
-        kept(&database, "S1", 0..48).await;
-        kept(&database, OWN, 10..20).await;
+        insert_blocks(&database, "S1", 0..48).await;
+        insert_blocks(&database, OWN, 10..20).await;
         let at = |days: i64, hours: i64| DateTime::UNIX_EPOCH + TimeDelta::days(days) + TimeDelta::hours(hours);
-        for (now, whose, expected) in [
+        for (now, scope, expected) in [
             (at(35, 0), ArchiveScope::Received, 0),
             (at(35, 1), ArchiveScope::Received, 1),
             // Switched off for ten days.
@@ -215,7 +222,7 @@ mod tests {
             (at(400, 0), ArchiveScope::Received, 2),
             (at(400, 0), ArchiveScope::Own, 2),
         ] {
-            assert_eq!(prune(&database, whose, now).await.unwrap(), expected, "{whose:?} at {now}");
+            assert_eq!(prune(&database, scope, now).await.unwrap(), expected, "{scope:?} at {now}");
         }
     }
 }

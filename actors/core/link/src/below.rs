@@ -18,7 +18,7 @@ use crate::inbox;
 use crate::trust::{TrustError, authority::CertificateAuthority};
 
 /// Refusals that are shown: one screenful.
-const REFUSALS_SHOWN: u64 = 40;
+const REFUSALS_LISTED_MAX: u64 = 40;
 
 #[derive(Debug, thiserror::Error)]
 pub enum InviteError {
@@ -32,11 +32,11 @@ pub enum InviteError {
 pub async fn invite(database: &Database, folder: &Path, peer: &Peer) -> Result<(EnrolmentToken, String), InviteError> {
     let authority = CertificateAuthority::open_or_make(folder)?;
     let token = enrolment::invite(database, authority.fingerprint(), peer).await?;
-    let how = format!(
+    let instructions = format!(
         "{} \"{}\" may be enrolled with this token once, within 24 hours:\nstore-node enrol wss://THIS-NODE:PORT {token}\n",
         peer.role, peer.name
     );
-    Ok((token, how))
+    Ok((token, instructions))
 }
 
 /// The names of the nodes that are enrolled, or that have a token to enrol with.
@@ -50,8 +50,8 @@ pub async fn list(database: &Database) -> Result<String, DbErr> {
     let mut lines = String::new();
     for row in NodeTable::new(database.clone()).list().await? {
         let state = match row.revoked_ms {
-            Some(ms) => format!("revoked {}", time(ms)),
-            None => format!("good until {}", time(row.expires_ms)),
+            Some(ms) => format!("revoked {}", format_time(ms)),
+            None => format!("good until {}", format_time(row.expires_ms)),
         };
         writeln!(lines, "{:5} {:20} {} {state}", row.role, row.name, &row.key[..16]).ok();
     }
@@ -92,12 +92,12 @@ pub async fn trust(database: &Database, name: &str) -> Result<String, NodeError>
 /// Who was recently refused, and why.
 pub async fn refused(database: &Database) -> Result<String, DbErr> {
     let mut lines = String::new();
-    for row in RefusalLog::new(database.clone()).newest(REFUSALS_SHOWN).await? {
-        writeln!(lines, "{} {:>6}x {}: {}", time(row.minute_ms), row.count, row.peer, row.sentence).ok();
+    for row in RefusalLog::new(database.clone()).newest(REFUSALS_LISTED_MAX).await? {
+        writeln!(lines, "{} {:>6}x {}: {}", format_time(row.minute_ms), row.count, row.peer, row.sentence).ok();
     }
     Ok(lines)
 }
 
-fn time(ms: i64) -> String {
+fn format_time(ms: i64) -> String {
     DateTime::from_timestamp_millis(ms).map_or_else(|| ms.to_string(), |at| at.format("%Y-%m-%d %H:%M UTC").to_string())
 }

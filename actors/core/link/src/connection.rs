@@ -55,45 +55,45 @@ pub(crate) struct Connection {
     urgent: VecDeque<Vec<u8>>,
     /// Documents and rows.
     bulk: VecDeque<Vec<u8>>,
-    alive: KeepAlive,
-    patience: SilenceLimits,
+    keep_alive: KeepAlive,
+    limits: SilenceLimits,
     /// When the last frame arrived; shared with the liveness probe.
-    heard: Option<Rc<Cell<Instant>>>,
+    last_frame_at: Option<Rc<Cell<Instant>>>,
     /// The last unknown frame kind received, so that the warning is logged only once.
-    unknown: Option<u8>,
+    unknown_kind: Option<u8>,
 }
 
 impl Connection {
-    pub(crate) fn new(duplex: Duplex, patience: SilenceLimits) -> Connection {
+    pub(crate) fn new(duplex: Duplex, limits: SilenceLimits) -> Connection {
         Connection {
             duplex,
             urgent: VecDeque::new(),
             bulk: VecDeque::new(),
-            alive: KeepAlive::new(Instant::now(), patience),
-            patience,
-            heard: None,
-            unknown: None,
+            keep_alive: KeepAlive::new(Instant::now(), limits),
+            limits,
+            last_frame_at: None,
+            unknown_kind: None,
         }
     }
 
     /// The next event for the session. Meanwhile sends queued frames and answers pings. Cancel-safe.
     pub(crate) async fn next(&mut self) -> Result<ConnectionEvent, DisconnectReason> {
         loop {
-            let due = self.alive.next();
+            let due = self.keep_alive.next();
             let bytes = tokio::select! {
                 biased;
                 () = self.duplex.cut.cancelled() => return Err(DisconnectReason::Closed),
-                room = self.duplex.sender.reserve(), if self.waits() => {
-                    let Ok(room) = room else {
+                permit = self.duplex.sender.reserve(), if self.has_queued_frames() => {
+                    let Ok(permit) = permit else {
                         // The sending half is closed, but keep reading: a Bye may already have arrived.
                         self.urgent.clear();
                         self.bulk.clear();
                         continue;
                     };
                     if let Some(frame) = self.urgent.pop_front() {
-                        room.send(frame);
+                        permit.send(frame);
                     } else if let Some(frame) = self.bulk.pop_front() {
-                        room.send(frame);
+                        permit.send(frame);
                         if self.bulk.len() + 1 == SHORT_QUEUE {
                             return Ok(ConnectionEvent::Room);
                         }
@@ -104,31 +104,39 @@ impl Connection {
                 () = tokio::time::sleep_until(due) => None,
             };
             let Some(bytes) = bytes else {
-                match self.alive.due(Instant::now()) {
-                    KeepAliveAction::Nothing => {}
-                    KeepAliveAction::Ping(number) => self.send(&Frame::Ping(Ping { number }))?,
-                    KeepAliveAction::Dead => return Err(DisconnectReason::Dead(self.patience.dead_after)),
-                }
+                self.on_keep_alive_due()?;
                 continue;
             };
-            self.alive.on_frame(Instant::now());
-            if let Some(heard) = &self.heard {
-                heard.set(Instant::now());
-            }
-            let frame = match Frame::decode(&bytes) {
-                Err(FrameError::UnknownKind(kind)) => {
-                    self.left_unread(kind);
-                    continue;
-                }
-                read => read?,
-            };
-            match frame {
-                Frame::Ping(Ping { number }) => self.send(&Frame::Pong(Pong { number }))?,
-                Frame::Pong(Pong { number }) => self.alive.pong(number, Instant::now()),
-                Frame::Bye(bye) => return Err(said(bye)),
-                frame => return Ok(ConnectionEvent::Frame(Box::new(frame))),
+            if let Some(event) = self.receive(&bytes)? {
+                return Ok(event);
             }
         }
+    }
+
+    fn on_keep_alive_due(&mut self) -> Result<(), DisconnectReason> {
+        match self.keep_alive.due(Instant::now()) {
+            KeepAliveAction::Nothing => Ok(()),
+            KeepAliveAction::Ping(number) => self.send(&Frame::Ping(Ping { number })),
+            KeepAliveAction::Dead => Err(DisconnectReason::Dead(self.limits.dead_after)),
+        }
+    }
+
+    /// Decodes a frame. Returns `None` if it does not concern the session.
+    fn receive(&mut self, bytes: &[u8]) -> Result<Option<ConnectionEvent>, DisconnectReason> {
+        self.keep_alive.on_frame(Instant::now());
+        if let Some(last_frame_at) = &self.last_frame_at {
+            last_frame_at.set(Instant::now());
+        }
+
+        match Frame::decode(bytes) {
+            Ok(Frame::Ping(Ping { number })) => self.send(&Frame::Pong(Pong { number }))?,
+            Ok(Frame::Pong(Pong { number })) => self.keep_alive.pong(number, Instant::now()),
+            Ok(Frame::Bye(bye)) => return Err(disconnect_reason(bye)),
+            Ok(frame) => return Ok(Some(ConnectionEvent::Frame(Box::new(frame)))),
+            Err(FrameError::UnknownKind(kind)) => self.warn_of_unknown_kind(kind),
+            Err(error) => return Err(error.into()),
+        }
+        Ok(None)
     }
 
     /// The next frame, skipping [`ConnectionEvent::Room`].
@@ -149,12 +157,12 @@ impl Connection {
         Ok(())
     }
 
-    fn waits(&self) -> bool {
+    fn has_queued_frames(&self) -> bool {
         !self.urgent.is_empty() || !self.bulk.is_empty()
     }
 
-    fn left_unread(&mut self, kind: u8) {
-        if self.unknown.replace(kind).is_none() {
+    fn warn_of_unknown_kind(&mut self, kind: u8) {
+        if self.unknown_kind.replace(kind).is_none() {
             tracing::warn!(kind, "a frame of an unknown kind is ignored: the other side is newer");
         }
     }
@@ -166,22 +174,22 @@ impl Connection {
 
     /// Send a ping now, ahead of schedule.
     pub(crate) fn ping(&mut self) -> Result<(), DisconnectReason> {
-        let number = self.alive.ask(Instant::now());
+        let number = self.keep_alive.begin_ping(Instant::now());
         self.send(&Frame::Ping(Ping { number }))
     }
 
-    /// Record the arrival time of every frame in `heard`.
-    pub(crate) fn track_last_frame(&mut self, heard: Rc<Cell<Instant>>) {
-        self.heard = Some(heard);
+    /// Record the arrival time of every frame in `last_frame_at`.
+    pub(crate) fn track_last_frame(&mut self, last_frame_at: Rc<Cell<Instant>>) {
+        self.last_frame_at = Some(last_frame_at);
     }
 
     /// The other end is on this machine.
-    pub(crate) fn is_near(&self) -> bool {
+    pub(crate) fn is_local(&self) -> bool {
         self.duplex.near
     }
 
     pub(crate) fn round_trip(&self) -> Option<Duration> {
-        self.alive.round_trip()
+        self.keep_alive.round_trip()
     }
 
     /// Send the queued frames and a Bye, if the peer is still reading, and close.
@@ -190,7 +198,7 @@ impl Connection {
         let bye = Frame::Bye(Bye { reason, retry_after_ms, sentence });
         let Ok(last) = bye.encode() else { return };
         let Duplex { sender, cut, .. } = self.duplex;
-        let leave = async move {
+        let send_remaining = async move {
             for frame in self.urgent.drain(..).chain(self.bulk.drain(..)).chain([last]) {
                 if sender.send(frame).await.is_err() {
                     break;
@@ -200,7 +208,7 @@ impl Connection {
         tokio::select! {
             biased;
             () = cut.cancelled() => {}
-            _ = tokio::time::timeout(BYE_TIMEOUT, leave) => {}
+            _ = tokio::time::timeout(BYE_TIMEOUT, send_remaining) => {}
         }
     }
 }
@@ -220,7 +228,7 @@ pub(crate) async fn job_result<T>(work: &mut Option<LocalBoxFuture<'static, T>>)
     }
 }
 
-fn said(bye: Bye) -> DisconnectReason {
+fn disconnect_reason(bye: Bye) -> DisconnectReason {
     DisconnectReason::Bye {
         reason: bye.reason,
         retry_after: Duration::from_millis(u64::from(bye.retry_after_ms)),

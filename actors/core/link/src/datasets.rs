@@ -103,12 +103,13 @@ pub async fn put(
     dataset: &'static str,
     rows: Vec<(String, Vec<u8>)>,
 ) -> Result<u64, DbErr> {
-    change(transaction, dataset, rows.into_iter().map(|(key, body)| (key, Some(body))).collect()).await
+    let changes = rows.into_iter().map(|(key, body)| RowChange { key, body: Some(body) }).collect();
+    write_changes(transaction, dataset, changes).await
 }
 
 /// Remove rows. Tombstones are replicated in their place.
 pub async fn remove(transaction: &DatabaseTransaction, dataset: &'static str, keys: Vec<String>) -> Result<u64, DbErr> {
-    change(transaction, dataset, keys.into_iter().map(|key| (key, None)).collect()).await
+    write_changes(transaction, dataset, keys.into_iter().map(|key| RowChange { key, body: None }).collect()).await
 }
 
 /// The version of a dataset in this database; 0 if it has none of it.
@@ -141,16 +142,22 @@ pub async fn create_and_lock(transaction: &DatabaseTransaction, dataset: &str) -
     db::sql(lock, [dataset.into()]).execute(transaction).await.map(drop)
 }
 
-async fn change(
+struct RowChange {
+    key: String,
+    /// A row without a body is removed.
+    body: Option<Vec<u8>>,
+}
+
+async fn write_changes(
     transaction: &DatabaseTransaction,
     dataset: &'static str,
-    rows: Vec<(String, Option<Vec<u8>>)>,
+    rows: Vec<RowChange>,
 ) -> Result<u64, DbErr> {
     let rows = last_of_each_key(rows);
     if rows.is_empty() {
         return version(transaction, dataset).await;
     }
-    for (key, body) in &rows {
+    for RowChange { key, body } in &rows {
         let bytes = key.len() + body.as_ref().map_or(0, Vec::len);
         if bytes > ROW_BYTES_MAX {
             return Err(DbErr::Custom(format!(
@@ -158,40 +165,35 @@ async fn change(
             )));
         }
     }
-    let head = take_versions(transaction, dataset, rows.len()).await?;
+
+    let head = allocate_versions(transaction, dataset, rows.len()).await?;
     let first = head - rows.len() as u64 + 1;
-    let changes = rows
-        .into_iter()
-        .zip(first..)
-        .map(|((key, body), version)| DatasetRow {
-            key,
-            version,
-            deleted: body.is_none(),
-            body: body.unwrap_or_default(),
-        })
-        .collect();
+    let mut changes = Vec::with_capacity(rows.len());
+    for (RowChange { key, body }, version) in rows.into_iter().zip(first..) {
+        changes.push(DatasetRow { key, version, deleted: body.is_none(), body: body.unwrap_or_default() });
+    }
     write_rows(transaction, dataset, changes).await?;
     Ok(head)
 }
 
 /// One INSERT must not contain a key twice; the last value counts.
-fn last_of_each_key(rows: Vec<(String, Option<Vec<u8>>)>) -> Vec<(String, Option<Vec<u8>>)> {
-    let mut place = HashMap::with_capacity(rows.len());
-    let mut kept: Vec<(String, Option<Vec<u8>>)> = Vec::with_capacity(rows.len());
-    for (key, body) in rows {
-        match place.get(&key) {
-            Some(&index) => kept[index] = (key, body),
+fn last_of_each_key(rows: Vec<RowChange>) -> Vec<RowChange> {
+    let mut index_by_key = HashMap::with_capacity(rows.len());
+    let mut unique: Vec<RowChange> = Vec::with_capacity(rows.len());
+    for row in rows {
+        match index_by_key.get(&row.key) {
+            Some(&index) => unique[index] = row,
             None => {
-                place.insert(key.clone(), kept.len());
-                kept.push((key, body));
+                index_by_key.insert(row.key.clone(), unique.len());
+                unique.push(row);
             }
         }
     }
-    kept
+    unique
 }
 
 /// Allocate `count` versions and return the last. The head row stays locked until the commit.
-async fn take_versions(transaction: &DatabaseTransaction, dataset: &str, count: usize) -> Result<u64, DbErr> {
+async fn allocate_versions(transaction: &DatabaseTransaction, dataset: &str, count: usize) -> Result<u64, DbErr> {
     use dataset_head::Column;
     let count = signed(count as u64)?;
     let mut add = dataset_head::Entity::update_many()
@@ -202,10 +204,11 @@ async fn take_versions(transaction: &DatabaseTransaction, dataset: &str, count: 
     if let Some(head) = add.clone().fetch_rows::<dataset_head::Model>(transaction).await?.pop() {
         return number(head.version);
     }
+
     // The first rows of a dataset. Two writers may race here, so the head is inserted before either of them adds to it.
     let empty = dataset_head::ActiveModel { dataset: Set(dataset.to_owned()), version: Set(0) };
-    let there = OnConflict::column(Column::Dataset).do_nothing().to_owned();
-    dataset_head::Entity::insert(empty).on_conflict(there).execute(transaction).await?;
+    let unless_present = OnConflict::column(Column::Dataset).do_nothing().to_owned();
+    dataset_head::Entity::insert(empty).on_conflict(unless_present).execute(transaction).await?;
     match add.fetch_rows::<dataset_head::Model>(transaction).await?.pop() {
         Some(head) => number(head.version),
         None => Err(DbErr::RecordNotFound(format!("the head of {dataset} was not kept"))),

@@ -104,15 +104,15 @@ pub(crate) struct DownlinkContext {
     pub(crate) apply: Arc<dyn Apply>,
     pub(crate) intake: Arc<dyn DocumentIntake>,
     pub(crate) source: Option<Arc<TableDatasets>>,
-    pub(crate) answer: Option<Arc<dyn RequestHandler>>,
-    /// Rung when datasets change here.
-    pub(crate) datasets_bell: Notifier,
+    pub(crate) request_handler: Option<Arc<dyn RequestHandler>>,
+    /// It is notified when datasets change here.
+    pub(crate) datasets_notifier: Notifier,
     pub(crate) heads: watch::Receiver<DatasetHeads>,
-    /// Rung after every committed batch: the bell of this node's uplink when documents are relayed, and any others.
-    pub(crate) commit_bells: Vec<Notifier>,
+    /// They are notified after every committed batch. If documents are relayed, this node's uplink is among them.
+    pub(crate) commit_notifiers: Vec<Notifier>,
     /// Whether this database has been reconciled with the node above.
     pub(crate) compared: Option<watch::Receiver<bool>>,
-    pub(crate) elsewhere: Option<Arc<dyn RemoteSessions>>,
+    pub(crate) remote_sessions: Option<Arc<dyn RemoteSessions>>,
 }
 
 /// The sessions that other processes of this node hold.
@@ -126,8 +126,8 @@ impl DownlinkContext {
         self.compared.as_ref().is_none_or(|compared| *compared.borrow())
     }
 
-    pub(crate) fn ring_committed(&self) {
-        for notifier in &self.commit_bells {
+    pub(crate) fn notify_committed(&self) {
+        for notifier in &self.commit_notifiers {
             notifier.notify();
         }
     }
@@ -140,7 +140,7 @@ pub struct Downlinks {
     heads: watch::Sender<DatasetHeads>,
     tasks: TaskTracker,
     /// Cancels all sessions when the actor is dropped.
-    _all: DropGuard,
+    _cancel_on_drop: DropGuard,
 }
 
 impl Downlinks {
@@ -152,7 +152,7 @@ impl Downlinks {
     ) -> Downlinks {
         let refusals = admit.gate().map_or_else(|| RefusalLog::new(database.clone()), |gate| gate.refusals().clone());
         let intake = Arc::new(LocalIntake { database: database.clone(), apply: apply.clone() });
-        let (heads, told) = watch::channel(DatasetHeads::default());
+        let (heads, receiver) = watch::channel(DatasetHeads::default());
         let context = DownlinkContext {
             database,
             settings,
@@ -161,22 +161,29 @@ impl Downlinks {
             apply,
             intake,
             source: None,
-            answer: None,
-            datasets_bell: Notifier::new(),
-            heads: told,
-            commit_bells: Vec::new(),
+            request_handler: None,
+            datasets_notifier: Notifier::new(),
+            heads: receiver,
+            commit_notifiers: Vec::new(),
             compared: None,
-            elsewhere: None,
+            remote_sessions: None,
         };
+
         let sessions = SessionTable::default();
-        let all = sessions.all.clone().drop_guard();
-        Downlinks { context, sessions: Rc::new(RefCell::new(sessions)), heads, tasks: TaskTracker::new(), _all: all }
+        let cancel_on_drop = sessions.shutdown.clone().drop_guard();
+        Downlinks {
+            context,
+            sessions: Rc::new(RefCell::new(sessions)),
+            heads,
+            tasks: TaskTracker::new(),
+            _cancel_on_drop: cancel_on_drop,
+        }
     }
 
-    /// Serve datasets from `source`; `notifier` is rung when they change.
+    /// Serve datasets from `source`; `notifier` is notified when they change.
     pub fn datasets_from(mut self, source: Arc<TableDatasets>, notifier: Notifier) -> Downlinks {
         self.context.source = Some(source);
-        self.context.datasets_bell = notifier;
+        self.context.datasets_notifier = notifier;
         self
     }
 
@@ -186,8 +193,8 @@ impl Downlinks {
         self
     }
 
-    pub fn answers(mut self, answer: Arc<dyn RequestHandler>) -> Downlinks {
-        self.context.answer = Some(answer);
+    pub fn answers(mut self, request_handler: Arc<dyn RequestHandler>) -> Downlinks {
+        self.context.request_handler = Some(request_handler);
         self
     }
 
@@ -200,14 +207,14 @@ impl Downlinks {
     }
 
     /// Also check the sessions of other processes when detecting cloned nodes.
-    pub fn with_remote_sessions(mut self, elsewhere: Arc<dyn RemoteSessions>) -> Downlinks {
-        self.context.elsewhere = Some(elsewhere);
+    pub fn with_remote_sessions(mut self, remote_sessions: Arc<dyn RemoteSessions>) -> Downlinks {
+        self.context.remote_sessions = Some(remote_sessions);
         self
     }
 
-    /// Ring `notifier` after every committed batch.
+    /// Notifies `notifier` after every committed batch.
     pub fn ring(mut self, notifier: Notifier) -> Downlinks {
-        self.context.commit_bells.push(notifier);
+        self.context.commit_notifiers.push(notifier);
         self
     }
 }
@@ -215,13 +222,14 @@ impl Downlinks {
 /// The current sessions, and the last known status of every peer.
 #[derive(Debug, Default)]
 pub(crate) struct SessionTable {
-    pub(crate) strangers: PendingConnections,
+    pub(crate) unauthenticated: PendingConnections,
     pub(crate) last_session: u64,
     /// Cancelled when the node stops: every session ends.
-    pub(crate) all: CancellationToken,
+    pub(crate) shutdown: CancellationToken,
+    /// An operator has switched the lines of these peers off.
     pub(crate) cut: BTreeSet<String>,
     pub(crate) live: BTreeMap<String, LiveSession>,
-    pub(crate) seen: BTreeMap<String, PeerStatus>,
+    pub(crate) statuses: BTreeMap<String, PeerStatus>,
     /// The generation of the datasets with which each node was compared last.
     pub(crate) compared: BTreeMap<String, u64>,
     /// Nodes that were linked when this one began to stop.
@@ -235,7 +243,7 @@ pub(crate) struct LiveSession {
     pub(crate) session: u64,
     pub(crate) stop: CancellationToken,
     /// When its last frame came.
-    pub(crate) heard: Rc<Cell<Instant>>,
+    pub(crate) last_frame_at: Rc<Cell<Instant>>,
     /// Makes the session ping its peer now.
     pub(crate) probe: Rc<Notify>,
 }
@@ -293,15 +301,17 @@ impl Actor for Downlinks {
         if let Some(gate) = self.context.admit.gate() {
             scope.spawn(gate.clone().watch());
         }
+
         if let Some(source) = self.context.source.clone() {
             let datasets = self.context.settings.datasets;
-            let listener = self.context.datasets_bell.listen();
+            let listener = self.context.datasets_notifier.listen();
             let first = heads::read(&source, datasets).await.map_err(StartError::new)?;
             self.heads.send_replace(first);
             scope.spawn(heads::follow(source, datasets, listener, self.heads.clone()));
         }
-        let waiting = parked::count(&self.context.database.reader).await.map_err(StartError::new)?;
-        if waiting > 0 {
+
+        let parked_count = parked::count(&self.context.database.reader).await.map_err(StartError::new)?;
+        if parked_count > 0 {
             // After an upgrade, document types that were too new before may be known.
             scope.me::<RetryParked>().tell_lossy(RetryParked);
         }
@@ -314,7 +324,7 @@ impl Actor for Downlinks {
         {
             let mut sessions = self.sessions.borrow_mut();
             sessions.leaving = sessions.live.len();
-            sessions.all.cancel();
+            sessions.shutdown.cancel();
         }
         self.tasks.close();
         if tokio::time::timeout(GOODBYE_TIMEOUT, self.tasks.wait()).await.is_err() {
@@ -363,7 +373,7 @@ impl Handle<CompareDatasets> for Downlinks {
     async fn handle(&mut self, _: CompareDatasets, _: &Scope<Downlinks>) {
         if let Some(source) = &self.context.source {
             source.request_comparison();
-            self.context.datasets_bell.notify();
+            self.context.datasets_notifier.notify();
         }
     }
 }
@@ -387,26 +397,26 @@ impl Handle<Status> for Downlinks {
 
 impl Handle<Lives> for Downlinks {
     async fn handle(&mut self, Lives(peer): Lives, scope: &Scope<Downlinks>) -> PendingProbe {
-        let (tell, told) = oneshot::channel();
+        let (sender, receiver) = oneshot::channel();
         let sessions = self.sessions.clone();
         scope.spawn(async move {
             // The caller may have given up.
-            tell.send(handshake::is_alive_locally(&sessions, &peer).await).ok();
+            sender.send(handshake::is_alive_locally(&sessions, &peer).await).ok();
         });
-        PendingProbe(told)
+        PendingProbe(receiver)
     }
 }
 
 impl Handle<RetryParked> for Downlinks {
     async fn handle(&mut self, _: RetryParked, scope: &Scope<Downlinks>) -> Result<RetrySummary, RetryParkedError> {
-        let retried =
+        let summary =
             parked::retry(&self.context.database, self.context.apply.as_ref()).await.map_err(RetryParkedError)?;
-        if retried.applied > 0 {
-            self.context.ring_committed();
+        if summary.applied > 0 {
+            self.context.notify_committed();
         }
-        if retried.goes_on() {
+        if summary.has_more() {
             scope.me::<RetryParked>().tell_lossy(RetryParked);
         }
-        Ok(retried)
+        Ok(summary)
     }
 }

@@ -24,7 +24,7 @@ use sea_orm::sea_query::Expr;
 use sea_orm::{ActiveValue::Set, ColumnTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 
 use crate::apply::Peer;
-use crate::frame::headers::named;
+use crate::frame::headers::encode_peer;
 use crate::trust::key::PublicKey;
 use token::EnrolmentToken;
 
@@ -37,9 +37,9 @@ pub const CODE_LIFE_MS: i64 = 3_600_000;
 /// More machines do not join one node within the life of a code.
 const USED_CODES_MAX: u64 = 100;
 /// Used and expired tokens are kept for a while, so that operators can look them up.
-const KEPT_MS: i64 = 30 * 24 * 3_600_000;
+const RETENTION_MS: i64 = 30 * 24 * 3_600_000;
 /// The prefix of the signed text of a certificate request.
-const TEXT: &[u8] = b"openstore enrol 1\0";
+const REQUEST_PREFIX: &[u8] = b"openstore enrol 1\0";
 
 /// A request for a certificate. Bytes are in hexadecimal.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
@@ -79,8 +79,8 @@ pub async fn invite_by_code(database: &Database, peer: &Peer, id: &str, proving_
 
 async fn record(database: &Database, peer: &Peer, id: &str, proving_key: [u8; 32], life_ms: i64) -> Result<(), DbErr> {
     let now_ms = Utc::now().timestamp_millis();
-    let forgotten = enrolment::Entity::delete_many().filter(Column::ExpiresMs.lt(now_ms - KEPT_MS));
-    forgotten.execute(&database.writer).await?;
+    let delete_old = enrolment::Entity::delete_many().filter(Column::ExpiresMs.lt(now_ms - RETENTION_MS));
+    delete_old.execute(&database.writer).await?;
     let row = enrolment::ActiveModel {
         id: Set(id.to_owned()),
         name: Set(peer.name.clone()),
@@ -96,8 +96,8 @@ async fn record(database: &Database, peer: &Peer, id: &str, proving_key: [u8; 32
 /// The ids of the codes and tokens that were used lately, the newest first.
 pub async fn recently_used(database: &Database) -> Result<Vec<String>, DbErr> {
     let used = enrolment::Entity::find().filter(Column::UsedBy.is_not_null());
-    let lately = used.filter(Column::ExpiresMs.gt(Utc::now().timestamp_millis() - CODE_LIFE_MS));
-    let rows = lately.order_by_desc(Column::ExpiresMs).limit(USED_CODES_MAX).fetch_all(&database.reader).await?;
+    let recent = used.filter(Column::ExpiresMs.gt(Utc::now().timestamp_millis() - CODE_LIFE_MS));
+    let rows = recent.order_by_desc(Column::ExpiresMs).limit(USED_CODES_MAX).fetch_all(&database.reader).await?;
     Ok(rows.into_iter().map(|row| row.id).collect())
 }
 
@@ -110,7 +110,7 @@ pub(crate) async fn invited(database: &Database) -> Result<Vec<String>, DbErr> {
 
 /// The text that both the secret and the new key authenticate.
 pub fn text(token_id: &str, peer: &Peer, key: &PublicKey) -> Vec<u8> {
-    [TEXT, token_id.as_bytes(), &named(&peer.name, peer.role), &key.0].concat()
+    [REQUEST_PREFIX, token_id.as_bytes(), &encode_peer(&peer.name, peer.role), &key.0].concat()
 }
 
 fn proof(proving_key: &[u8], text: &[u8]) -> String {

@@ -97,14 +97,16 @@ impl Frame {
 
     pub fn encode(&self) -> Result<Vec<u8>, FrameError> {
         let (kind, FrameParts { header, body, flags }) = self.parts();
-        within("the header", header.len(), HEADER_BYTES_MAX)?;
-        within("the body", body.len(), BODY_BYTES_MAX)?;
+        check_size("the header", header.len(), HEADER_BYTES_MAX)?;
+        check_size("the body", body.len(), BODY_BYTES_MAX)?;
+
         let mut frame = Vec::with_capacity(PREAMBLE_BYTES + header.len() + body.len());
         frame.extend_from_slice(&MAGIC);
         frame.extend_from_slice(&[MAJOR, kind]);
         frame.extend_from_slice(&flags.to_le_bytes());
         frame.extend_from_slice(&(header.len() as u16).to_le_bytes());
         frame.extend_from_slice(&(body.len() as u32).to_le_bytes());
+
         let mut crc = crc32c::crc32c(&frame);
         crc = crc32c::crc32c_append(crc, &header);
         crc = crc32c::crc32c_append(crc, &body);
@@ -118,6 +120,7 @@ impl Frame {
         let Some((preamble, rest)) = bytes.split_first_chunk::<PREAMBLE_BYTES>() else {
             return Err(FrameError::TooShort(bytes.len()));
         };
+        // The letters stand for the bytes of the magic, the flags, the header's and the body's length, and the CRC.
         let [m0, m1, major, kind, f0, f1, h0, h1, b0, b1, b2, b3, c0, c1, c2, c3] = *preamble;
         if [m0, m1] != MAGIC {
             return Err(FrameError::NotOurs);
@@ -125,27 +128,30 @@ impl Frame {
         if major != MAJOR {
             return Err(FrameError::OtherMajor(major));
         }
+
         let header_bytes = usize::from(u16::from_le_bytes([h0, h1]));
         let body_bytes = u32::from_le_bytes([b0, b1, b2, b3]) as usize;
-        within("the header", header_bytes, HEADER_BYTES_MAX)?;
-        within("the body", body_bytes, BODY_BYTES_MAX)?;
+        check_size("the header", header_bytes, HEADER_BYTES_MAX)?;
+        check_size("the body", body_bytes, BODY_BYTES_MAX)?;
         let expected = PREAMBLE_BYTES + header_bytes + body_bytes;
         if bytes.len() != expected {
             return Err(FrameError::Length { expected, actual: bytes.len() });
         }
+
         let crc = crc32c::crc32c_append(crc32c::crc32c(&preamble[..12]), rest);
         if crc != u32::from_le_bytes([c0, c1, c2, c3]) {
             return Err(FrameError::Checksum);
         }
+
         let flags = u16::from_le_bytes([f0, f1]);
         if flags & !FLAG_ZSTD != 0 {
             return Err(FrameError::UnknownFlags(flags));
         }
         let (header, body) = rest.split_at(header_bytes);
-        Frame::read(kind, header, &FrameBody { bytes: body, packed: flags & FLAG_ZSTD != 0 })
+        Frame::read(kind, header, &FrameBody { bytes: body, is_compressed: flags & FLAG_ZSTD != 0 })
     }
 }
 
-fn within(what: &'static str, bytes: usize, max: usize) -> Result<(), FrameError> {
+fn check_size(what: &'static str, bytes: usize, max: usize) -> Result<(), FrameError> {
     if bytes > max { Err(FrameError::TooLong { what, bytes, max }) } else { Ok(()) }
 }

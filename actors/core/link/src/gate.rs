@@ -33,7 +33,7 @@ use refusals::{ConnectionRefusal, RefusalLog};
 /// The lifetime of a certificate. Renewal is due after two thirds, so a store can be shut for 30 days without expiry.
 pub const CERTIFICATE_LIFE: Duration = Duration::from_secs(90 * 24 * 3_600);
 /// Certificates are backdated by this much, to allow for clock skew between the processes of a head office.
-const BEFORE_S: u64 = 60;
+const BACKDATE_S: u64 = 60;
 /// How often revoked keys are looked up.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// How far back the poll for revocations looks, since the clock that dated one may differ from ours.
@@ -41,8 +41,10 @@ const LOOK_BACK_MS: i64 = 600_000;
 
 /// Cheap to clone, usable on every thread.
 #[derive(Clone, derive_more::Debug)]
-#[debug("LinkGate({:?}, {:?})", _0.me, _0.authority)]
-pub struct LinkGate(Arc<GateInner>);
+#[debug("LinkGate({:?}, {:?})", inner.me, inner.authority)]
+pub struct LinkGate {
+    inner: Arc<GateInner>,
+}
 
 struct GateInner {
     authority: Arc<CertificateAuthority>,
@@ -64,7 +66,7 @@ struct LinkedNode {
 /// The access that an authenticated node gets.
 #[derive(Debug)]
 pub(crate) enum NodeAccess {
-    In(GateRegistration),
+    Full(GateRegistration),
     /// It may ask for a new certificate, and no more.
     RenewOnly(GateRegistration),
 }
@@ -105,27 +107,28 @@ impl LinkGate {
         me: Peer,
         life: Duration,
     ) -> Result<LinkGate, TrustError> {
-        let proof = authority.upper(&me)?;
+        let proof = authority.upper_proof(&me)?;
         let authority = Arc::new(authority);
         let nodes = NodeTable::new(database.clone());
         let refusals = RefusalLog::new(database);
-        Ok(LinkGate(Arc::new(GateInner { authority, me, proof, nodes, refusals, life, live: Mutex::default() })))
+        let inner = GateInner { authority, me, proof, nodes, refusals, life, live: Mutex::default() };
+        Ok(LinkGate { inner: Arc::new(inner) })
     }
 
     pub fn authority(&self) -> &Arc<CertificateAuthority> {
-        &self.0.authority
+        &self.inner.authority
     }
 
     pub fn me(&self) -> &Peer {
-        &self.0.me
+        &self.inner.me
     }
 
     pub fn nodes(&self) -> &NodeTable {
-        &self.0.nodes
+        &self.inner.nodes
     }
 
     pub fn refusals(&self) -> &RefusalLog {
-        &self.0.refusals
+        &self.inner.refusals
     }
 
     /// The Challenge that answers `hello`.
@@ -134,54 +137,65 @@ impl LinkGate {
         let time_ms = now_ms();
         let unable = |error: String| ConnectionRefusal::new("not able", error);
         let text = proof::upper_text(hello, &nonce, time_ms).map_err(|error| unable(error.to_string()))?;
-        let UpperProof { key, chain } = &self.0.proof;
+        let UpperProof { key, chain } = &self.inner.proof;
         let signature = key.sign(&text).map_err(|error| unable(error.to_string()))?;
-        Ok(Challenge { nonce, time_ms, certificates: chain.iter().map(|one| one.to_vec()).collect(), signature })
+        Ok(Challenge { nonce, time_ms, certificates: chain.iter().map(|der| der.to_vec()).collect(), signature })
     }
 
     /// Verify the answer to `challenge`, which was made for `hello` and is used only once.
-    pub(crate) async fn judge(
+    pub(crate) async fn verify(
         &self,
         hello: &Hello,
         challenge: Challenge,
         auth: Auth,
     ) -> Result<NodeAccess, ConnectionRefusal> {
         let certificate = CertificateDer::from(auth.certificate);
-        let trusted = self.0.authority.trusted();
-        let shown = certificate::check(trusted, std::slice::from_ref(&certificate), CertificateUsage::Lower)
-            .map_err(|doubt| ConnectionRefusal::new("certificate", format!("{doubt}: enrol this node here")))?;
+        let trusted = self.inner.authority.trusted();
+        let verified = certificate::check(trusted, std::slice::from_ref(&certificate), CertificateUsage::Lower)
+            .map_err(|fault| ConnectionRefusal::new("certificate", format!("{fault}: enrol this node here")))?;
+
         let peer = Peer { name: hello.name.clone(), role: hello.role };
-        let Some(key) = shown.key.filter(|_| shown.peer == peer) else {
+        let Some(key) = verified.key.filter(|_| verified.peer == peer) else {
             return Err(ConnectionRefusal::new("name", "the certificate is that of another node".to_owned()));
         };
-        let text = proof::lower_text(hello, &challenge.nonce, &self.0.proof.chain[0]);
+        let text = proof::lower_text(hello, &challenge.nonce, &self.inner.proof.chain[0]);
         if !certificate::has_signed(&certificate, &text, &auth.signature) {
             return Err(ConnectionRefusal::new("signature", "the key of the certificate was not shown".to_owned()));
         }
-        let known = self.known(&peer, key, shown.from_s, shown.until_s).await?;
+
+        let was_known = self.check_key(&peer, key, verified.from_s, verified.until_s).await?;
         let now_s = now_ms() / 1_000;
-        let expired = "the certificate has expired";
-        if shown.from_s > now_s {
+        if verified.from_s > now_s {
             return Err(ConnectionRefusal::new(
                 "not yet",
                 "the certificate does not hold yet: see to the clocks".to_owned(),
             ));
         }
-        match (shown.until_s < now_s, known) {
-            (false, _) => Ok(NodeAccess::In(self.seat(peer, key))),
-            (true, true) => Ok(NodeAccess::RenewOnly(self.seat(peer, key))),
-            (true, false) => Err(ConnectionRefusal::new("expired", format!("{expired}: enrol this node anew"))),
+        if verified.until_s >= now_s {
+            return Ok(NodeAccess::Full(self.register(peer, key)));
         }
+        if was_known {
+            return Ok(NodeAccess::RenewOnly(self.register(peer, key)));
+        }
+        Err(ConnectionRefusal::new("expired", "the certificate has expired: enrol this node anew".to_owned()))
     }
 
     /// Whether `key` was known before. An unknown one is recorded if it may be valid.
-    async fn known(&self, peer: &Peer, key: PublicKey, from_s: u64, until_s: u64) -> Result<bool, ConnectionRefusal> {
-        let nodes = &self.0.nodes;
+    async fn check_key(
+        &self,
+        peer: &Peer,
+        key: PublicKey,
+        from_s: u64,
+        until_s: u64,
+    ) -> Result<bool, ConnectionRefusal> {
+        let nodes = &self.inner.nodes;
         if let Some(row) = nodes.find(key).await? {
-            let revoked = row.revoked_ms.is_some();
-            let sentence = || ConnectionRefusal::new("revoked", format!("\"{}\" {TURNED_OUT}", peer.name));
-            return if revoked { Err(sentence()) } else { Ok(true) };
+            if row.revoked_ms.is_some() {
+                return Err(ConnectionRefusal::new("revoked", format!("\"{}\" {TURNED_OUT}", peer.name)));
+            }
+            return Ok(true);
         }
+
         let issued = IssuedCertificate { peer: peer.clone(), key, from_s, until_s };
         if nodes.is_newest(&issued).await? {
             if until_s >= now_ms() / 1_000 {
@@ -193,7 +207,7 @@ impl LinkGate {
         Err(ConnectionRefusal::new("replaced", format!("\"{}\" was enrolled again with another key", peer.name)))
     }
 
-    fn seat(&self, peer: Peer, key: PublicKey) -> GateRegistration {
+    fn register(&self, peer: Peer, key: PublicKey) -> GateRegistration {
         let revoked = CancellationToken::new();
         let mut live = self.live();
         let number = live.last_key_value().map_or(0, |(last, _)| last + 1);
@@ -203,9 +217,9 @@ impl LinkGate {
 
     /// A certificate for `key`, with the authorities to trust, as text.
     pub(crate) fn certify(&self, peer: &Peer, key: PublicKey) -> Result<(IssuedCertificate, String), TrustError> {
-        let from_s = now_ms() / 1_000 - BEFORE_S;
-        let until_s = from_s + BEFORE_S + self.0.life.as_secs();
-        let text = self.0.authority.certify(&key, peer, from_s, until_s)?;
+        let from_s = now_ms() / 1_000 - BACKDATE_S;
+        let until_s = from_s + BACKDATE_S + self.inner.life.as_secs();
+        let text = self.inner.authority.certify(&key, peer, from_s, until_s)?;
         Ok((IssuedCertificate { peer: peer.clone(), key, from_s, until_s }, text))
     }
 
@@ -214,7 +228,7 @@ impl LinkGate {
         let key = self.live().values().rev().find(|live| live.name == peer.name).map(|live| live.key);
         let key = key.ok_or(RenewalRefusal::NoCertificate)?;
         let (issued, text) = self.certify(peer, key)?;
-        match self.0.nodes.renew(&issued).await {
+        match self.inner.nodes.renew(&issued).await {
             Ok(true) => {
                 tracing::info!(peer = peer.name, until_s = issued.until_s, "a certificate was renewed");
                 Ok(text.into_bytes())
@@ -226,18 +240,18 @@ impl LinkGate {
 
     /// Disconnect nodes whose keys were revoked, by whichever process. Never ends.
     pub(crate) async fn watch(self) {
-        let mut looks = tokio::time::interval(POLL_INTERVAL);
-        looks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        let mut poll = tokio::time::interval(POLL_INTERVAL);
+        poll.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
-            looks.tick().await;
-            match self.0.nodes.revoked_since(Utc::now().timestamp_millis() - LOOK_BACK_MS).await {
-                Ok(revoked) => self.turn_out(&revoked),
+            poll.tick().await;
+            match self.inner.nodes.revoked_since(Utc::now().timestamp_millis() - LOOK_BACK_MS).await {
+                Ok(revoked) => self.disconnect(&revoked),
                 Err(error) => tracing::error!(%error, "revoked keys cannot be looked up"),
             }
         }
     }
 
-    fn turn_out(&self, revoked: &[PublicKey]) {
+    fn disconnect(&self, revoked: &[PublicKey]) {
         for live in self.live().values().filter(|live| revoked.contains(&live.key)) {
             live.revoked.cancel();
         }
@@ -245,13 +259,13 @@ impl LinkGate {
 
     fn live(&self) -> MutexGuard<'_, BTreeMap<u64, LinkedNode>> {
         // The map is consistent at every step: a panic elsewhere does not corrupt it.
-        self.0.live.lock().unwrap_or_else(PoisonError::into_inner)
+        self.inner.live.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl GateRegistration {
     /// Completes when the key is revoked.
-    pub(crate) async fn revoked(&self) {
+    pub(crate) async fn until_revoked(&self) {
         self.revoked.cancelled().await;
     }
 

@@ -46,6 +46,7 @@ pub async fn identity(database: &Database) -> Result<Identity, DbErr> {
     if let Some(row) = node_identity::Entity::find_by_id(ROW).fetch_optional(&database.reader).await? {
         return Ok(row.into());
     }
+
     let fresh = node_identity::ActiveModel {
         id: Set(ROW),
         incarnation: Set(rand::random::<i64>()),
@@ -53,8 +54,8 @@ pub async fn identity(database: &Database) -> Result<Identity, DbErr> {
         compared: Set(false),
     };
     // Two tasks may race here; the first insert wins.
-    let first = OnConflict::column(node_identity::Column::Id).do_nothing().to_owned();
-    node_identity::Entity::insert(fresh).on_conflict(first).execute(&database.writer).await?;
+    let unless_present = OnConflict::column(node_identity::Column::Id).do_nothing().to_owned();
+    node_identity::Entity::insert(fresh).on_conflict(unless_present).execute(&database.writer).await?;
     match node_identity::Entity::find_by_id(ROW).fetch_optional(&database.writer).await? {
         Some(row) => Ok(row.into()),
         None => Err(DbErr::RecordNotFound("the identity of the node was not kept".to_owned())),
@@ -74,7 +75,7 @@ pub(crate) async fn renew(database: &Database) -> Result<Identity, DbErr> {
 }
 
 /// Record that this database is reconciled with the node above and nothing is missing.
-pub(crate) async fn compared(db: &dyn Executor) -> Result<(), DbErr> {
+pub(crate) async fn mark_compared(db: &dyn Executor) -> Result<(), DbErr> {
     node_identity::Entity::update_many()
         .col_expr(node_identity::Column::Compared, Expr::value(true))
         .filter(node_identity::Column::Id.eq(ROW))
@@ -99,11 +100,11 @@ impl NotePlace for PathBuf {
 
     fn write(&self, text: String) -> BoxFuture<'_, io::Result<()>> {
         let file = self.clone();
-        async move { tokio::task::spawn_blocking(move || write_whole(&file, &text)).await? }.boxed()
+        async move { tokio::task::spawn_blocking(move || write_atomically(&file, &text)).await? }.boxed()
     }
 }
 
-fn write_whole(file: &Path, text: &str) -> io::Result<()> {
+fn write_atomically(file: &Path, text: &str) -> io::Result<()> {
     use std::io::Write;
     // A disk writes one sector whole or not at all. Replacing the file would write several blocks of the file system's
     // own, after every receipt.
@@ -113,11 +114,12 @@ fn write_whole(file: &Path, text: &str) -> io::Result<()> {
         existing.write_all(text.as_bytes())?;
         return existing.sync_data();
     }
-    let beside = file.with_extension("state.new");
-    let mut written = std::fs::File::create(&beside)?;
-    written.write_all(text.as_bytes())?;
-    written.sync_all()?;
-    std::fs::rename(beside, file)
+
+    let temporary_path = file.with_extension("state.new");
+    let mut temporary = std::fs::File::create(&temporary_path)?;
+    temporary.write_all(text.as_bytes())?;
+    temporary.sync_all()?;
+    std::fs::rename(temporary_path, file)
 }
 
 /// The incarnation and the end of the outbox, as recorded outside the database.

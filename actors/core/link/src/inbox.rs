@@ -7,8 +7,8 @@
 
 pub(crate) mod incarnations;
 pub mod parked;
+mod planning;
 
-use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -33,6 +33,7 @@ use crate::chain::{ChainPosition, signed};
 use crate::document::{DOCUMENTS, NumberedDocument, ReceivedDocument};
 use crate::recovery::RestoreDocuments;
 use crate::session::{LinkIncident, fork};
+use planning::{BatchPlan, ReasonsByIndex, has_followers, plan_batch, select_documents, tally_outcomes};
 
 /// Why a batch was not committed.
 #[derive(Debug, thiserror::Error)]
@@ -132,73 +133,60 @@ pub async fn take_under(
     batch: &[NumberedDocument],
 ) -> Result<CommittedBatch, TakeError> {
     let Some(last) = batch.last() else { return Ok(CommittedBatch { place: before, ..CommittedBatch::default() }) };
-    for numbered in batch {
-        let origin = &numbered.document.origin;
-        if !peer.speaks_for(origin) {
-            let origin = format!("{}/{}", origin.store, origin.till);
-            return Err(LinkIncident::NotItsOwn { whose: peer.name.clone(), origin }.into());
-        }
-    }
+    check_origins(peer, batch)?;
     let documents: Vec<ReceivedDocument> = batch.iter().map(|numbered| numbered.document.clone()).collect();
-    // Batch index and reason of each document that could not be applied, collected over the attempts.
-    let mut refused: BTreeMap<usize, String> = BTreeMap::new();
+
+    // These are collected over the attempts.
+    let mut refused = ReasonsByIndex::new();
     loop {
         let transaction = database.begin().await?;
         if let Some(fence) = fence {
             fence.check(&transaction).await?;
         }
         move_cursor(&transaction, peer, before, last.place).await?;
-        let (heads, known) = follow_origins(&transaction, &peer.name, &documents, ChainStart::AtTheHead).await?;
-        let barred = parked::tills_with_parked(&transaction, heads.keys()).await?;
-        let (clear, aside) = part(&documents, &known, &barred, &refused);
-        let offered: Cow<[ReceivedDocument]> = if clear.len() == documents.len() {
-            Cow::Borrowed(&documents)
-        } else {
-            clear.iter().map(|index| documents[*index].clone()).collect()
-        };
+        let FollowedOrigins { heads, known } =
+            follow_origins(&transaction, &peer.name, &documents, ChainStart::AtTheHead).await?;
+        let blocked_tills = parked::tills_with_parked(&transaction, heads.keys()).await?;
+        let BatchPlan { to_apply, mut to_park } = plan_batch(&documents, &known, &blocked_tills, &refused);
+
+        let offered = select_documents(&documents, &to_apply);
         let outcomes = if offered.is_empty() { Vec::new() } else { apply.apply(&transaction, peer, &offered).await? };
-        if outcomes.len() != offered.len() {
-            let got = outcomes.len();
-            let wanted = offered.len();
-            return Err(DbErr::Custom(format!("{got} outcomes came for {wanted} documents")).into());
-        }
-        let mut taken =
-            CommittedBatch { place: last.place, duplicate: known.len() as u64, ..CommittedBatch::default() };
-        let mut newly = BTreeMap::new();
-        for (index, outcome) in clear.iter().zip(outcomes) {
-            match outcome {
-                ApplyOutcome::Applied => taken.applied += 1,
-                ApplyOutcome::Duplicate => taken.duplicate += 1,
-                ApplyOutcome::Park { reason } => {
-                    newly.insert(*index, reason);
-                }
-                ApplyOutcome::Unsupported => {
-                    newly.insert(*index, parked::unsupported(&documents[*index]));
-                }
-            }
-        }
-        if has_followers(&documents, &clear, &newly) {
+        let tally = tally_outcomes(&documents, &to_apply, outcomes)?;
+        if has_followers(&documents, &to_apply, &tally.refused) {
             // Documents after a refused one were applied. Roll back, and retry with the refused ones set aside.
             transaction.rollback().await?;
-            refused.extend(newly);
+            refused.extend(tally.refused);
             continue;
         }
-        let aside: Vec<(&ReceivedDocument, String)> = aside
-            .into_iter()
-            .chain(newly)
-            .collect::<BTreeMap<usize, String>>()
-            .into_iter()
-            .map(|(index, reason)| (&documents[index], reason))
-            .collect();
-        taken.parked = aside.len() as u64;
-        parked::park(&transaction, peer, &aside).await?;
+
+        to_park.extend(tally.refused);
+        let to_park: Vec<_> = to_park.into_iter().map(|(index, reason)| (&documents[index], reason)).collect();
+        parked::park(&transaction, peer, &to_park).await?;
+
         let mut writes = Writes::new(&transaction);
         writes.add(upsert_heads(heads)?).await?;
         archive::add(&mut writes, &peer.name, batch, Utc::now().timestamp_millis()).await?;
         writes.flush().await?;
         transaction.commit().await?;
-        return Ok(taken);
+        return Ok(CommittedBatch {
+            place: last.place,
+            applied: tally.applied,
+            duplicate: known.len() as u64 + tally.duplicate,
+            parked: to_park.len() as u64,
+        });
     }
+}
+
+/// Fails if `peer` delivers a document of a till that it may not speak for.
+fn check_origins(peer: &Peer, batch: &[NumberedDocument]) -> Result<(), LinkIncident> {
+    for numbered in batch {
+        let origin = &numbered.document.origin;
+        if !peer.speaks_for(origin) {
+            let origin = format!("{}/{}", origin.store, origin.till);
+            return Err(LinkIncident::NotItsOwn { whose: peer.name.clone(), origin });
+        }
+    }
+    Ok(())
 }
 
 /// Recovers documents of tills that this node had applied and sent up before it was restored from an older copy. If
@@ -215,39 +203,48 @@ impl RestoreDocuments for ApplyAgain {
         transaction: &'a DatabaseTransaction,
         documents: &'a [ReceivedDocument],
     ) -> BoxFuture<'a, Result<(), DbErr>> {
-        self.again(transaction, documents).boxed()
+        self.apply_again(transaction, documents).boxed()
     }
 }
 
 impl ApplyAgain {
-    async fn again(&self, transaction: &DatabaseTransaction, documents: &[ReceivedDocument]) -> Result<(), DbErr> {
+    async fn apply_again(
+        &self,
+        transaction: &DatabaseTransaction,
+        documents: &[ReceivedDocument],
+    ) -> Result<(), DbErr> {
         if documents.is_empty() {
             return Ok(());
         }
         let followed = follow_origins(transaction, &self.me.name, documents, ChainStart::Anywhere).await;
-        let (heads, known) = match followed {
+        let FollowedOrigins { heads, known } = match followed {
             Ok(followed) => followed,
             Err(TakeError::Database(error)) => return Err(error),
             Err(other) => return Err(DbErr::Custom(other.to_string())),
         };
-        let mut barred = parked::tills_with_parked(transaction, heads.keys()).await?;
-        for (index, document) in documents.iter().enumerate().filter(|(index, _)| !known.contains(index)) {
-            let one = std::slice::from_ref(document);
-            let reason = if barred.contains(&key_of(document)) {
-                parked::behind()
+
+        let mut blocked_tills = parked::tills_with_parked(transaction, heads.keys()).await?;
+        for (index, document) in documents.iter().enumerate() {
+            if known.contains(&index) {
+                continue;
+            }
+
+            let reason = if blocked_tills.contains(&key_of(document)) {
+                parked::blocked_reason()
             } else {
-                match self.apply.apply(transaction, &self.me, one).await?.pop() {
+                match self.apply.apply(transaction, &self.me, std::slice::from_ref(document)).await?.pop() {
                     Some(ApplyOutcome::Applied | ApplyOutcome::Duplicate) => continue,
                     Some(ApplyOutcome::Park { reason }) => reason,
-                    Some(ApplyOutcome::Unsupported) => parked::unsupported(&documents[index]),
+                    Some(ApplyOutcome::Unsupported) => parked::unsupported_reason(document),
                     None => return Err(DbErr::Custom("no outcome came for a document".to_owned())),
                 }
             };
-            barred.insert(key_of(document));
+            blocked_tills.insert(key_of(document));
             parked::park(transaction, &self.me, &[(document, reason)]).await?;
         }
+
         let lost = documents.iter().enumerate().filter(|(index, _)| !known.contains(index));
-        received_of(transaction, lost.map(|(_, document)| document)).await?;
+        record_as_received(transaction, lost.map(|(_, document)| document)).await?;
         upsert_heads(heads)?.execute(transaction).await.map(drop)
     }
 }
@@ -255,7 +252,7 @@ impl ApplyAgain {
 /// Documents of tills that are recovered from above count as received from the tills: a till that lost its own database
 /// too recovers them from here, and never reuses their numbers. A till's place in its own chain is its place in its
 /// outbox.
-async fn received_of(
+async fn record_as_received(
     transaction: &DatabaseTransaction,
     documents: impl Iterator<Item = &ReceivedDocument>,
 ) -> Result<(), DbErr> {
@@ -264,12 +261,13 @@ async fn received_of(
         let place = ChainPosition { sequence: document.origin.sequence, chain: document.origin.chain };
         by_till.entry(key_of(document)).or_default().push(NumberedDocument { place, document: document.clone() });
     }
+
     let now_ms = Utc::now().timestamp_millis();
     for (TillKey { store, till }, documents) in by_till {
         let Some(last) = documents.last() else { continue };
         let peer = format!("{store}/{till}");
         archive::save(transaction, &peer, &documents, now_ms).await?;
-        let further = OnConflict::columns([inbox_cursor::Column::Peer, inbox_cursor::Column::Channel])
+        let advance = OnConflict::columns([inbox_cursor::Column::Peer, inbox_cursor::Column::Channel])
             .update_columns([
                 inbox_cursor::Column::AppliedSeq,
                 inbox_cursor::Column::Chain,
@@ -277,7 +275,7 @@ async fn received_of(
             ])
             .to_owned();
         let row = cursor_row(&peer, last.place, now_ms)?;
-        inbox_cursor::Entity::insert(row).on_conflict(further).execute(transaction).await?;
+        inbox_cursor::Entity::insert(row).on_conflict(advance).execute(transaction).await?;
     }
     Ok(())
 }
@@ -292,44 +290,6 @@ fn cursor_row(peer: &str, place: ChainPosition, now_ms: i64) -> Result<inbox_cur
     })
 }
 
-/// Split a batch into documents to apply and documents to park, with the reason. `known` ones are skipped.
-fn part(
-    documents: &[ReceivedDocument],
-    known: &BTreeSet<usize>,
-    barred: &BTreeSet<TillKey>,
-    refused: &BTreeMap<usize, String>,
-) -> (Vec<usize>, BTreeMap<usize, String>) {
-    let mut barred = barred.clone();
-    let mut clear = Vec::new();
-    let mut aside = BTreeMap::new();
-    for (index, document) in documents.iter().enumerate().filter(|(index, _)| !known.contains(index)) {
-        let key = key_of(document);
-        if barred.contains(&key) {
-            aside.insert(index, parked::behind());
-        } else if let Some(reason) = refused.get(&index) {
-            aside.insert(index, reason.clone());
-            barred.insert(key);
-        } else {
-            clear.push(index);
-        }
-    }
-    (clear, aside)
-}
-
-fn has_followers(documents: &[ReceivedDocument], offered: &[usize], refused: &BTreeMap<usize, String>) -> bool {
-    let mut barred = BTreeSet::new();
-    for index in offered {
-        let key = key_of(&documents[*index]);
-        if barred.contains(&key) {
-            return true;
-        }
-        if refused.contains_key(index) {
-            barred.insert(key);
-        }
-    }
-    false
-}
-
 /// Compare-and-set: the cursor moves only if it is still at `before`.
 async fn move_cursor(
     transaction: &DatabaseTransaction,
@@ -341,10 +301,11 @@ async fn move_cursor(
     let now_ms = Utc::now().timestamp_millis();
     if before.sequence == 0 {
         let row = cursor_row(&peer.name, to, now_ms)?;
-        let nobody = OnConflict::columns([Column::Peer, Column::Channel]).do_nothing().to_owned();
-        let inserted = inbox_cursor::Entity::insert(row).on_conflict(nobody).execute(transaction).await?;
+        let unless_present = OnConflict::columns([Column::Peer, Column::Channel]).do_nothing().to_owned();
+        let inserted = inbox_cursor::Entity::insert(row).on_conflict(unless_present).execute(transaction).await?;
         return if inserted == 1 { Ok(()) } else { Err(TakeError::Overtaken) };
     }
+
     let moved = inbox_cursor::Entity::update_many()
         .col_expr(Column::AppliedSeq, Expr::value(signed(to.sequence)?))
         .col_expr(Column::Chain, Expr::value(to.chain.to_vec()))
@@ -366,23 +327,30 @@ enum ChainStart {
     Anywhere,
 }
 
+struct FollowedOrigins {
+    /// These are the tills' positions after the batch.
+    heads: BTreeMap<TillKey, ChainPosition>,
+    /// The documents at these indexes are already here.
+    known: BTreeSet<usize>,
+}
+
 /// Each document must be the next in its till's own chain, or one that is already here: then it came by another route,
-/// while one of the nodes recovered what it had lost. Returns the new heads of the tills, and which documents are
-/// known.
+/// while one of the nodes recovered what it had lost.
 async fn follow_origins(
     transaction: &DatabaseTransaction,
     peer: &str,
     documents: &[ReceivedDocument],
     start: ChainStart,
-) -> Result<(BTreeMap<TillKey, ChainPosition>, BTreeSet<usize>), TakeError> {
+) -> Result<FollowedOrigins, TakeError> {
     let mut heads: BTreeMap<TillKey, ChainPosition> = BTreeMap::new();
     let mut known = BTreeSet::new();
     for (index, document) in documents.iter().enumerate() {
         let key = key_of(document);
         let head = match heads.get(&key) {
             Some(head) => *head,
-            None => origin_place(transaction, &key).await?,
+            None => lock_origin_head(transaction, &key).await?,
         };
+
         let origin = &document.origin;
         let theirs = ChainPosition { sequence: origin.sequence, chain: origin.chain };
         let whose = || format!("{}/{} (brought by {peer})", origin.store, origin.till);
@@ -397,22 +365,17 @@ async fn follow_origins(
         } else if theirs.sequence == next.sequence {
             return Err(fork(&whose(), next, theirs).into());
         } else {
-            let expected = next.sequence;
-            let theirs = theirs.sequence;
-            return Err(LinkIncident::Hole { whose: whose(), expected, theirs }.into());
+            return Err(LinkIncident::Hole { whose: whose(), expected: next.sequence, theirs: theirs.sequence }.into());
         };
         heads.insert(key, place);
     }
-    Ok((heads, known))
+    Ok(FollowedOrigins { heads, known })
 }
 
-async fn origin_place(transaction: &DatabaseTransaction, key: &TillKey) -> Result<ChainPosition, DbErr> {
+async fn lock_origin_head(transaction: &DatabaseTransaction, key: &TillKey) -> Result<ChainPosition, DbErr> {
     // The lock keeps a retry of parked documents of the same till out; SQLite has one writer anyway.
-    match origin_head::Entity::find_by_id((key.store.clone(), key.till))
-        .lock_exclusive()
-        .fetch_optional(transaction)
-        .await?
-    {
+    let head = origin_head::Entity::find_by_id((key.store.clone(), key.till)).lock_exclusive();
+    match head.fetch_optional(transaction).await? {
         Some(row) => ChainPosition::from_row(row.sequence, &row.chain),
         None => Ok(ChainPosition::default()),
     }
@@ -429,8 +392,8 @@ fn upsert_heads(heads: BTreeMap<TillKey, ChainPosition>) -> Result<InsertStateme
             chain: Set(place.chain.to_vec()),
         });
     }
-    let newest = OnConflict::columns([origin_head::Column::Store, origin_head::Column::Till])
+    let replace = OnConflict::columns([origin_head::Column::Store, origin_head::Column::Till])
         .update_columns([origin_head::Column::Sequence, origin_head::Column::Chain])
         .to_owned();
-    Ok(origin_head::Entity::insert_many(rows).on_conflict(newest).into_query())
+    Ok(origin_head::Entity::insert_many(rows).on_conflict(replace).into_query())
 }

@@ -16,7 +16,7 @@ pub(crate) const DATASET_MENDED: &str = "dataset_mended";
 pub(crate) const DATASET_WENT_BACK: &str = "dataset_went_back";
 
 /// Record an incident about the rows of `peer`, deduplicated by `kind`, `about` and `text`.
-pub(crate) async fn note(
+pub(crate) async fn record_incident(
     database: &Database,
     kind: &'static str,
     peer: &Peer,
@@ -24,16 +24,16 @@ pub(crate) async fn note(
     text: String,
 ) -> Result<(), DbErr> {
     let (store, till) = peer.name.split_once('/').unwrap_or((&peer.name, "0"));
-    let same = format!("{kind} {about} {text}");
+    let identity = format!("{kind} {about} {text}");
     let row = incident::ActiveModel {
-        id: Set(Uuid::new_v5(&Uuid::NAMESPACE_OID, same.as_bytes())),
+        id: Set(Uuid::new_v5(&Uuid::NAMESPACE_OID, identity.as_bytes())),
         at_ms: Set(Utc::now().timestamp_millis()),
         store: Set(store.to_owned()),
         till: Set(till.parse().unwrap_or(0)),
         kind: Set(kind.to_owned()),
         text: Set(text),
     };
-    let once = OnConflict::column(incident::Column::Id).do_nothing().to_owned();
-    incident::Entity::insert(row).on_conflict(once).execute(&database.writer).await?;
+    let unless_present = OnConflict::column(incident::Column::Id).do_nothing().to_owned();
+    incident::Entity::insert(row).on_conflict(unless_present).execute(&database.writer).await?;
     Ok(())
 }

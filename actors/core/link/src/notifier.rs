@@ -1,5 +1,5 @@
-//! A bell: rung after a commit, it wakes the sessions that may have something to send. It carries no data: the work is
-//! read from the database, so a missed ring costs a few seconds and never a document.
+//! Wakes the sessions that may have something to send after a commit. A notification carries no data: the work is read
+//! from the database, so a missed one costs a few seconds and never a document.
 //!
 //! Listeners are woken in the order in which they began to listen, so that a run on simulated time is reproducible.
 
@@ -9,18 +9,18 @@ use std::time::Duration;
 
 use tokio::sync::Notify;
 
-/// How often sessions poll when the bell does not ring.
+/// How often sessions poll when they are not notified.
 pub const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Cheap to clone, usable on every thread.
 #[derive(Clone, Debug, Default)]
 pub struct Notifier {
-    inside: Arc<NotifierInner>,
+    inner: Arc<NotifierInner>,
 }
 
 #[derive(Debug, Default)]
 struct NotifierInner {
-    rings: AtomicU64,
+    count: AtomicU64,
     listeners: Notify,
 }
 
@@ -30,33 +30,33 @@ impl Notifier {
     }
 
     pub fn notify(&self) {
-        self.inside.rings.fetch_add(1, Ordering::AcqRel);
-        self.inside.listeners.notify_waiters();
+        self.inner.count.fetch_add(1, Ordering::AcqRel);
+        self.inner.listeners.notify_waiters();
     }
 
     pub fn listen(&self) -> Listener {
-        Listener { heard: self.inside.rings.load(Ordering::Acquire), notifier: self.clone() }
+        Listener { last_count: self.inner.count.load(Ordering::Acquire), notifier: self.clone() }
     }
 }
 
-/// A listener that never misses a ring. Several rings since its last wake-up count as one.
+/// A listener that never misses a notification. Several since its last wake-up count as one.
 #[derive(Debug)]
 pub struct Listener {
-    heard: u64,
+    last_count: u64,
     notifier: Notifier,
 }
 
 impl Listener {
     pub async fn notified(&mut self) {
         loop {
-            // Subscribe first, so that a ring right after the check is not missed.
-            let rung = self.notifier.inside.listeners.notified();
-            let rings = self.notifier.inside.rings.load(Ordering::Acquire);
-            if rings != self.heard {
-                self.heard = rings;
+            // Subscribe first, so that a notification right after the check is not missed.
+            let next_notification = self.notifier.inner.listeners.notified();
+            let count = self.notifier.inner.count.load(Ordering::Acquire);
+            if count != self.last_count {
+                self.last_count = count;
                 return;
             }
-            rung.await;
+            next_notification.await;
         }
     }
 }

@@ -51,29 +51,31 @@ pub async fn append(
             body.len()
         )));
     }
+
     // Flush first, so that the head includes any document appended earlier in this transaction.
     writes.flush().await?;
     let transaction = writes.transaction();
-    let head = take(transaction, 1, Some((store, till))).await?;
-    let mine = (Some(store.as_str()), Some(i64::from(till.0)));
-    if (head.store.as_deref(), head.till) != mine {
+    let head = allocate_numbers(transaction, 1, Some((store, till))).await?;
+    if !belongs_to(&head, store, till) {
         return Err(DbErr::Custom(format!(
             "this database holds the documents of {}, not of {store}/{till}: every till has a database of its own",
-            whose(&head)
+            owner_name(&head)
         )));
     }
+
     let id = Uuid::now_v7();
-    let place = before(&head, 1)?.next(id, &body);
+    let place = position_before(&head, 1)?.next(id, &body);
     let origin = Origin { store: store.clone(), till, sequence: place.sequence, chain: place.chain };
     let type_id = document.type_id();
-    let row = row(place, &ReceivedDocument { id, type_id, schema: SCHEMA, origin: origin.clone(), created_ms, body })?;
+    let row =
+        outbox_row(place, &ReceivedDocument { id, type_id, schema: SCHEMA, origin: origin.clone(), created_ms, body })?;
 
     writes.add(outbox::Entity::insert(row)).await?;
     writes.add(save_chain(place.chain)).await?;
     Ok(origin)
 }
 
-fn row(place: ChainPosition, document: &ReceivedDocument) -> Result<outbox::ActiveModel, DbErr> {
+fn outbox_row(place: ChainPosition, document: &ReceivedDocument) -> Result<outbox::ActiveModel, DbErr> {
     Ok(outbox::ActiveModel {
         channel: Set(i32::from(DOCUMENTS)),
         seq: Set(signed(place.sequence)?),
@@ -95,20 +97,21 @@ pub async fn relay(transaction: &DatabaseTransaction, documents: &[&ReceivedDocu
     if documents.is_empty() {
         return Ok(());
     }
-    let head = take(transaction, documents.len(), None).await?;
+    let head = allocate_numbers(transaction, documents.len(), None).await?;
     if head.store.is_some() {
         return Err(DbErr::Custom(format!(
             "this database holds the documents of {}: a till passes nothing on",
-            whose(&head)
+            owner_name(&head)
         )));
     }
-    let mut place = before(&head, documents.len())?;
+
+    let mut place = position_before(&head, documents.len())?;
     let mut writes = Writes::new(transaction);
     for part in documents.chunks(INSERT_ROWS_MAX) {
         let mut rows = Vec::with_capacity(part.len());
         for document in part {
             place = place.next(document.id, &document.body);
-            rows.push(row(place, document)?);
+            rows.push(outbox_row(place, document)?);
         }
         writes.add(outbox::Entity::insert_many(rows).into_query()).await?;
     }
@@ -156,7 +159,7 @@ pub async fn count_unconfirmed(db: &dyn Executor) -> Result<i64, DbErr> {
 pub async fn chain_head(db: &dyn Executor, store: &StoreId, till: TillId) -> Result<Option<(u64, ChainHash)>, DbErr> {
     let head = out_head::Entity::find_by_id(i32::from(DOCUMENTS)).fetch_optional(db).await?;
     let Some(head) = head else { return Ok(None) };
-    if head.store.as_deref() != Some(store.as_str()) || head.till != Some(i64::from(till.0)) {
+    if !belongs_to(&head, store, till) {
         return Ok(None);
     }
     let place = ChainPosition::from_row(head.seq, &head.chain)?;
@@ -202,6 +205,7 @@ pub(crate) async fn after(
     if sequence >= archived || waiting.documents.first().is_some_and(|first| first.place.sequence == sequence + 1) {
         return Ok(waiting);
     }
+
     let mut documents = archive::after(db, archive::OWN, sequence).await?;
     if documents.is_empty() {
         return Ok(waiting);
@@ -246,7 +250,7 @@ fn numbered_from(row: outbox::Model) -> Result<NumberedDocument, DbErr> {
             type_id: narrow(row.type_id)?,
             schema: narrow(i64::from(row.schema))?,
             origin: Origin {
-                store: StoreId::new(&row.store).map_err(|bad| DbErr::Type(bad.to_string()))?,
+                store: StoreId::new(&row.store).map_err(|error| DbErr::Type(error.to_string()))?,
                 till: TillId(narrow(row.till)?),
                 sequence: number(row.sequence)?,
                 chain: chain::hash(&row.origin_chain)?,
@@ -280,24 +284,24 @@ pub(crate) async fn acknowledge(
     now_ms: i64,
 ) -> Result<ChainPosition, DbErr> {
     let heads = heads(transaction).await?;
-    let mut noted = heads.acked;
+    let mut archived_upto = heads.acked;
     let mut writes = Writes::new(transaction);
     for _ in 0..BLOCKS_AT_ONCE_MAX {
-        let rows =
-            Box::pin(pending_after(noted.sequence, BATCH_DOCUMENTS_MAX)?.fetch_stream::<outbox::Model>(transaction));
+        let rows = pending_after(archived_upto.sequence, BATCH_DOCUMENTS_MAX)?.fetch_stream(transaction);
         let mut block = read_page(rows, BATCH_DOCUMENTS_MAX, BATCH_BYTES_MAX).await?.documents;
         block.retain(|numbered| numbered.place.sequence <= acked.sequence);
         let Some(last) = block.last() else { break };
-        noted = last.place;
+        archived_upto = last.place;
         archive::add(&mut writes, archive::OWN, &block, now_ms).await?;
-        if noted.sequence == acked.sequence {
+        if archived_upto.sequence == acked.sequence {
             break;
         }
     }
-    let sequence = signed(noted.sequence)?;
+
+    let sequence = signed(archived_upto.sequence)?;
     let advance = out_head::Entity::update_many()
         .col_expr(out_head::Column::AckedSeq, Expr::value(sequence))
-        .col_expr(out_head::Column::AckedChain, Expr::value(noted.chain.to_vec()))
+        .col_expr(out_head::Column::AckedChain, Expr::value(archived_upto.chain.to_vec()))
         .filter(out_head::Column::Channel.eq(i32::from(DOCUMENTS)))
         .filter(out_head::Column::AckedSeq.lt(sequence));
     let remove = outbox::Entity::delete_many()
@@ -306,7 +310,7 @@ pub(crate) async fn acknowledge(
     writes.add(advance).await?;
     writes.add(remove).await?;
     writes.flush().await?;
-    Ok(noted)
+    Ok(archived_upto)
 }
 
 /// Make the documents after `place` pending again: the node above no longer has them. Fails if one of them has left the
@@ -316,12 +320,15 @@ pub(crate) async fn unacknowledge(transaction: &DatabaseTransaction, place: Chai
     let mut last = place.sequence;
     while last < acked.sequence {
         let documents = archive::after(transaction, archive::OWN, last).await?;
-        let end = documents.last().map(|numbered| numbered.place.sequence);
-        let whole = end.filter(|end| *end == last + documents.len() as u64);
-        last = whole.ok_or_else(|| DbErr::RecordNotFound(format!("the archive has a gap after document {last}")))?;
-        let rows = documents.into_iter().map(|numbered| row(numbered.place, &numbered.document));
+        let expected_end = last + documents.len() as u64;
+        if documents.last().is_none_or(|end| end.place.sequence != expected_end) {
+            return Err(DbErr::RecordNotFound(format!("the archive has a gap after document {last}")));
+        }
+        last = expected_end;
+        let rows = documents.into_iter().map(|numbered| outbox_row(numbered.place, &numbered.document));
         db::insert_all(transaction, rows.collect::<Result<Vec<_>, _>>()?, None).await?;
     }
+
     archive::truncate(transaction, archive::OWN, place.sequence).await?;
     out_head::Entity::update_many()
         .col_expr(out_head::Column::AckedSeq, Expr::value(signed(place.sequence)?))
@@ -345,8 +352,9 @@ pub(crate) async fn rebase(
         .fetch_all(transaction)
         .await?;
     // A new database has no head yet.
-    take(transaction, 0, till).await?;
+    allocate_numbers(transaction, 0, till).await?;
     outbox::Entity::delete_many().filter(outbox::Column::Channel.eq(i32::from(DOCUMENTS))).execute(transaction).await?;
+
     let mut last = place;
     let count = rows.len() as u64;
     let mut renumbered = Vec::with_capacity(rows.len());
@@ -355,7 +363,8 @@ pub(crate) async fn rebase(
         let mut row =
             outbox::ActiveModel { seq: Set(signed(last.sequence)?), chain: Set(last.chain.to_vec()), ..row.into() };
         if till.is_some() {
-            (row.sequence, row.origin_chain) = (Set(signed(last.sequence)?), Set(last.chain.to_vec()));
+            row.sequence = Set(signed(last.sequence)?);
+            row.origin_chain = Set(last.chain.to_vec());
         }
         renumbered.push(row);
     }
@@ -372,19 +381,19 @@ pub(crate) async fn rebase(
 }
 
 /// Remove pending documents that the node above already has. Returns their ids.
-pub(crate) async fn forget(
+pub(crate) async fn remove_delivered(
     transaction: &DatabaseTransaction,
     arrived: &[NumberedDocument],
 ) -> Result<BTreeSet<Uuid>, DbErr> {
-    let these = outbox::Column::Id.is_in(arrived.iter().map(|numbered| numbered.document.id));
-    let here: Vec<Uuid> = outbox::Entity::find()
+    let has_arrived = outbox::Column::Id.is_in(arrived.iter().map(|numbered| numbered.document.id));
+    let removed_ids: Vec<Uuid> = outbox::Entity::find()
         .select_only()
         .column(outbox::Column::Id)
-        .filter(these.clone())
+        .filter(has_arrived.clone())
         .fetch_column(transaction)
         .await?;
-    outbox::Entity::delete_many().filter(these).execute(transaction).await?;
-    Ok(here.into_iter().collect())
+    outbox::Entity::delete_many().filter(has_arrived).execute(transaction).await?;
+    Ok(removed_ids.into_iter().collect())
 }
 
 pub(crate) fn narrow<N: TryFrom<i64>>(value: i64) -> Result<N, DbErr> {
@@ -393,7 +402,7 @@ pub(crate) fn narrow<N: TryFrom<i64>>(value: i64) -> Result<N, DbErr> {
 
 /// Allocate `count` sequence numbers. The head row stays locked until the commit, and still has the previous document's
 /// hash.
-async fn take(
+async fn allocate_numbers(
     transaction: &DatabaseTransaction,
     count: usize,
     till: Option<(&StoreId, TillId)>,
@@ -407,6 +416,7 @@ async fn take(
     if let Some(head) = add.clone().fetch_rows::<out_head::Model>(transaction).await?.pop() {
         return Ok(head);
     }
+
     // The first document. Two writers may race here, so the head is inserted before either of them adds to it.
     let empty = out_head::ActiveModel {
         channel: Set(i32::from(DOCUMENTS)),
@@ -417,8 +427,8 @@ async fn take(
         store: Set(till.map(|(store, _)| store.as_str().to_owned())),
         till: Set(till.map(|(_, till)| i64::from(till.0))),
     };
-    let there = OnConflict::column(out_head::Column::Channel).do_nothing().to_owned();
-    out_head::Entity::insert(empty).on_conflict(there).execute(transaction).await?;
+    let unless_present = OnConflict::column(out_head::Column::Channel).do_nothing().to_owned();
+    out_head::Entity::insert(empty).on_conflict(unless_present).execute(transaction).await?;
     let head = add.fetch_rows::<out_head::Model>(transaction).await?.pop();
     head.ok_or_else(|| DbErr::RecordNotFound("the head of the outbox was not kept".to_owned()))
 }
@@ -430,15 +440,19 @@ fn save_chain(chain: ChainHash) -> UpdateMany<out_head::Entity> {
         .filter(out_head::Column::Channel.eq(i32::from(DOCUMENTS)))
 }
 
-fn before(head: &out_head::Model, taken: usize) -> Result<ChainPosition, DbErr> {
+fn position_before(head: &out_head::Model, allocated: usize) -> Result<ChainPosition, DbErr> {
     let last = number(head.seq)?;
     let sequence = last
-        .checked_sub(taken as u64)
+        .checked_sub(allocated as u64)
         .ok_or_else(|| DbErr::Type("the head of the outbox is below the numbers it gave".to_owned()))?;
     Ok(ChainPosition { sequence, chain: chain::hash(&head.chain)? })
 }
 
-fn whose(head: &out_head::Model) -> String {
+fn belongs_to(head: &out_head::Model, store: &StoreId, till: TillId) -> bool {
+    head.store.as_deref() == Some(store.as_str()) && head.till == Some(i64::from(till.0))
+}
+
+fn owner_name(head: &out_head::Model) -> String {
     match (&head.store, head.till) {
         (Some(store), Some(till)) => format!("{store}/{till}"),
         _ => "the tills of a store".to_owned(),

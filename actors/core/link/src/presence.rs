@@ -80,28 +80,44 @@ fn highest_versions(tills: &[PeerStatus], except: &[&str]) -> BTreeMap<String, u
     versions
 }
 
+fn till_link(peer: &PeerStatus) -> Option<TillLink> {
+    Some(TillLink { till: peer.till()?, connected: peer.connected, since_ms: peer.since_ms })
+}
+
+struct SentReport {
+    sent_at: Instant,
+    tills: Vec<TillLink>,
+}
+
+impl SentReport {
+    fn is_outdated(&self, tills: &[TillLink]) -> bool {
+        self.sent_at.elapsed() >= REPEAT_INTERVAL || self.tills != tills
+    }
+}
+
 /// The child of a store server that sends the reports. The store itself gives `own_datasets` their versions.
 pub fn reporter(
     links: ActorRef<Status>,
     upstream: ActorRef<Question>,
     own_datasets: &'static [&'static str],
 ) -> ChildSpec<PeriodicTask> {
-    let sent: RefCell<Option<(Instant, Vec<TillLink>)>> = RefCell::default();
+    let last_report: RefCell<Option<SentReport>> = RefCell::default();
     PeriodicTask::spec("tills/presence", POLL_INTERVAL, POLL_INTERVAL, async move || {
         let mut peers = Vec::new();
         let is_known = refresh_peers(&links, &mut peers).await;
-        let link = |peer: &PeerStatus| {
-            Some(TillLink { till: peer.till()?, connected: peer.connected, since_ms: peer.since_ms })
-        };
-        let tills: Vec<TillLink> = peers.iter().filter_map(link).collect();
-        let is_due = sent.borrow().as_ref().is_none_or(|(at, last)| at.elapsed() >= REPEAT_INTERVAL || *last != tills);
+        let tills: Vec<TillLink> = peers.iter().filter_map(till_link).collect();
+        let is_due = last_report.borrow().as_ref().is_none_or(|report| report.is_outdated(&tills));
         if is_known && is_due {
             let versions = highest_versions(&peers, own_datasets);
             let report = Presence { at_ms: Utc::now().timestamp_millis(), tills, versions };
             let answer = requests::ask::<TillPresenceRpc>(&upstream, &report, ASK_TIMEOUT).await;
             // An older head office refuses; asking it again at once would not help.
             let is_lost = answer.is_err_and(|error| error.is_unreachable());
-            sent.replace((!is_lost).then(|| (Instant::now(), report.tills)));
+            if is_lost {
+                last_report.replace(None);
+            } else {
+                last_report.replace(Some(SentReport { sent_at: Instant::now(), tills: report.tills }));
+            }
         }
         Ok::<(), std::convert::Infallible>(())
     })

@@ -38,7 +38,7 @@ pub trait RestoreDocuments: Send + Sync + 'static {
 }
 
 /// Mark a new or restored database as compared when there is nothing to recover.
-pub(crate) async fn nothing_is_missing(
+pub(crate) async fn finish_without_recovery(
     database: &Database,
     restore: Option<&dyn RestoreDocuments>,
 ) -> Result<(), DbErr> {
@@ -46,7 +46,7 @@ pub(crate) async fn nothing_is_missing(
     if let Some(restore) = restore {
         restore.restore(&transaction, &[]).await?;
     }
-    identity::compared(&transaction).await?;
+    identity::mark_compared(&transaction).await?;
     transaction.commit().await
 }
 
@@ -80,7 +80,7 @@ pub(crate) struct RecoveryProgress {
 }
 
 impl RecoveryProgress {
-    /// Of the documents after `place`.
+    /// Begins to recover the documents after `place`.
     pub(crate) fn begin(peer: &str, place: ChainPosition, upto: ChainPosition) -> RecoveryProgress {
         tracing::warn!(
             above = peer,
@@ -95,8 +95,8 @@ impl RecoveryProgress {
         self.place == self.upto
     }
 
-    /// Commit a recovered batch. `last` is its end, as returned by [`RecoveryProgress::follow`].
-    pub(crate) async fn take(
+    /// Commit a recovered batch. `last` is its end, as returned by [`RecoveryProgress::verify_batch`].
+    pub(crate) async fn commit_batch(
         &mut self,
         database: &Database,
         restore: &dyn RestoreDocuments,
@@ -104,11 +104,13 @@ impl RecoveryProgress {
         last: ChainPosition,
     ) -> Result<(), DbErr> {
         let transaction = database.begin().await?;
-        let here = outbox::forget(&transaction, batch).await?;
-        let lost = batch.iter().map(|numbered| &numbered.document).filter(|document| !here.contains(&document.id));
-        let documents: Vec<ReceivedDocument> = lost.cloned().collect();
-        restore.restore(&transaction, &documents).await?;
+        let present_ids = outbox::remove_delivered(&transaction, batch).await?;
+        let lost =
+            batch.iter().map(|numbered| &numbered.document).filter(|document| !present_ids.contains(&document.id));
+        let lost: Vec<ReceivedDocument> = lost.cloned().collect();
+        restore.restore(&transaction, &lost).await?;
         archive::save(&transaction, archive::OWN, batch, Utc::now().timestamp_millis()).await?;
+
         let documents = self.documents + batch.len() as u64;
         let row = recovery::ActiveModel {
             channel: Set(i32::from(DOCUMENTS)),
@@ -116,12 +118,14 @@ impl RecoveryProgress {
             chain: Set(last.chain.to_vec()),
             documents: Set(signed(documents)?),
         };
-        let further = OnConflict::column(recovery::Column::Channel)
+        let advance = OnConflict::column(recovery::Column::Channel)
             .update_columns([recovery::Column::Seq, recovery::Column::Chain, recovery::Column::Documents])
             .to_owned();
-        recovery::Entity::insert(row).on_conflict(further).execute(&transaction).await?;
+        recovery::Entity::insert(row).on_conflict(advance).execute(&transaction).await?;
         transaction.commit().await?;
-        (self.place, self.documents) = (last, documents);
+
+        self.place = last;
+        self.documents = documents;
         Ok(())
     }
 
@@ -129,7 +133,7 @@ impl RecoveryProgress {
     pub(crate) async fn finish(self, database: &Database, me: &Peer) -> Result<(), DbErr> {
         let transaction = database.begin().await?;
         let waiting = end_at(&transaction, self.upto, me).await?;
-        identity::compared(&transaction).await?;
+        identity::mark_compared(&transaction).await?;
         transaction.commit().await?;
         tracing::warn!(documents = self.documents, waiting, "the lost documents have been recovered");
         Ok(())
@@ -137,13 +141,13 @@ impl RecoveryProgress {
 
     /// Verify a batch and return its end. Documents must be consecutive, but an empty database may start with the
     /// oldest one still archived.
-    pub(crate) fn follow(&self, batch: &[NumberedDocument]) -> Result<ChainPosition, LinkIncident> {
+    pub(crate) fn verify_batch(&self, batch: &[NumberedDocument]) -> Result<ChainPosition, LinkIncident> {
         let mut place = self.place;
         for numbered in batch {
             let theirs = numbered.place;
-            let begins = place.sequence == 0;
+            let is_at_start = place.sequence == 0;
             let next = place.next(numbered.document.id, &numbered.document.body);
-            place = if next == theirs || (begins && theirs.sequence > next.sequence) {
+            place = if next == theirs || (is_at_start && theirs.sequence > next.sequence) {
                 theirs
             } else if theirs.sequence != next.sequence {
                 let expected = next.sequence;
@@ -153,6 +157,7 @@ impl RecoveryProgress {
                 return Err(super::session::fork(&self.peer, next, theirs));
             };
         }
+
         if place.sequence > self.upto.sequence || batch.is_empty() {
             let what = format!("it gives back up to document {}, where it had {}", place.sequence, self.upto.sequence);
             return Err(LinkIncident::Protocol { whose: self.peer.clone(), what });
@@ -163,6 +168,9 @@ impl RecoveryProgress {
 
 /// The store and till number, if `me` is a till. Only a till's outbox positions are also its origin chain.
 fn own_till(me: &Peer) -> Option<(StoreId, TillId)> {
-    let (store, till) = me.name.rsplit_once('/').filter(|_| me.role == PeerRole::Till)?;
+    if me.role != PeerRole::Till {
+        return None;
+    }
+    let (store, till) = me.name.rsplit_once('/')?;
     Some((StoreId::new(store).ok()?, TillId(till.parse().ok()?)))
 }

@@ -41,12 +41,24 @@ pub const SOFTWARE: &str = concat!("openstore ", env!("CARGO_PKG_VERSION"));
 
 /// Whether `software` is a later minor release than `of`. Both have the form "openstore 0.2.1".
 pub fn is_ahead(software: &str, of: &str) -> bool {
-    let release = |software: &str| {
-        let (major, minor) = software.rsplit(' ').next()?.split_once('.')?;
-        let minor = minor.split(|sign: char| !sign.is_ascii_digit()).next()?;
-        Some((major.parse::<u32>().ok()?, minor.parse::<u32>().ok()?))
-    };
-    release(software).zip(release(of)).is_some_and(|(ours, theirs)| ours > theirs)
+    match (MinorRelease::parse(software), MinorRelease::parse(of)) {
+        (Some(ours), Some(theirs)) => ours > theirs,
+        _ => false,
+    }
+}
+
+#[derive(PartialEq, PartialOrd)]
+struct MinorRelease {
+    major: u32,
+    minor: u32,
+}
+
+impl MinorRelease {
+    fn parse(software: &str) -> Option<MinorRelease> {
+        let (major, rest) = software.rsplit(' ').next()?.split_once('.')?;
+        let minor = rest.split(|sign: char| !sign.is_ascii_digit()).next()?;
+        Some(MinorRelease { major: major.parse().ok()?, minor: minor.parse().ok()? })
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -129,11 +141,10 @@ pub async fn put(
     body: Vec<u8>,
     within: Duration,
 ) -> Result<Vec<u8>, RequestError> {
-    let began = tokio::time::Instant::now();
+    let started_at = tokio::time::Instant::now();
     // An uplink that is being restarted has no line at the moment.
-    let answering =
-        upstream.ask_within(within, Question { type_id, body }).await.unwrap_or(Err(RequestError::NoLine))?;
-    answering.within(within.saturating_sub(began.elapsed())).await
+    let pending = upstream.ask_within(within, Question { type_id, body }).await.unwrap_or(Err(RequestError::NoLine))?;
+    pending.within(within.saturating_sub(started_at.elapsed())).await
 }
 
 /// Ask the node above, one request at a time. Sender: features. Answer: the other node's. Repeat: yes.

@@ -34,44 +34,44 @@ pub enum Revocation {
     },
 }
 
-/// Revokes the keys of `name`, except `kept_key`. Returns how many they were.
-pub(crate) async fn revoke_keys(db: &dyn Executor, name: &str, kept_key: &str) -> Result<u64, DbErr> {
+/// Revokes the keys of `name`, except `current_key`. Returns how many they were.
+pub(crate) async fn revoke_keys(db: &dyn Executor, name: &str, current_key: &str) -> Result<u64, DbErr> {
     let mut revoke = node_key::Entity::update_many()
         .col_expr(node_key::Column::RevokedMs, Expr::value(Utc::now().timestamp_millis()))
         .filter(node_key::Column::Name.eq(name))
-        .filter(node_key::Column::Key.ne(kept_key))
+        .filter(node_key::Column::Key.ne(current_key))
         .filter(node_key::Column::RevokedMs.is_null())
         .into_query();
     revoke.returning_all();
     let revoked: Vec<node_key::Model> = revoke.fetch_rows(db).await?;
     let count = revoked.len() as u64;
     for node_key::Model { role, key, issued_ms, expires_ms, .. } in revoked {
-        note(db, name, Revocation::Key { name: name.to_owned(), role, key, issued_ms, expires_ms }).await?;
+        write_to_trail(db, name, Revocation::Key { name: name.to_owned(), role, key, issued_ms, expires_ms }).await?;
     }
     Ok(count)
 }
 
-/// Revokes the token of `name`, unless it has the hash `kept_sha256`. Returns whether it had such a token.
-pub(crate) async fn revoke_token(db: &dyn Executor, name: &str, kept_sha256: &[u8]) -> Result<bool, DbErr> {
+/// Revokes the token of `name`, unless it has the hash `current_sha256`. Returns whether it had such a token.
+pub(crate) async fn revoke_token(db: &dyn Executor, name: &str, current_sha256: &[u8]) -> Result<bool, DbErr> {
     let mut revoke = link_peer::Entity::update_many()
         .col_expr(link_peer::Column::Revoked, Expr::value(true))
         .filter(link_peer::Column::Name.eq(name))
-        .filter(link_peer::Column::TokenSha256.ne(kept_sha256.to_vec()))
+        .filter(link_peer::Column::TokenSha256.ne(current_sha256.to_vec()))
         .filter(link_peer::Column::Revoked.eq(false))
         .into_query();
     revoke.returning_col(link_peer::Column::TokenSha256);
     let Some(sha256) = revoke.fetch_column(db).await?.pop() else {
         return Ok(false);
     };
-    note(db, name, Revocation::Token { sha256 }).await
+    write_to_trail(db, name, Revocation::Token { sha256 }).await
 }
 
-async fn note(db: &dyn Executor, name: &str, revocation: Revocation) -> Result<bool, DbErr> {
+async fn write_to_trail(db: &dyn Executor, name: &str, revocation: Revocation) -> Result<bool, DbErr> {
     trail::write(db, &TrailAction::new(AREA, "revoked", name).redone_by(Redo::step(REDO, &revocation))).await
 }
 
 /// Notes an order from above. Returns false if it is no later than the last one for this node.
-pub(crate) async fn take_order(db: &dyn Executor, name: &str, ordered_ms: i64) -> Result<bool, DbErr> {
+pub(crate) async fn record_order(db: &dyn Executor, name: &str, ordered_ms: i64) -> Result<bool, DbErr> {
     let row = node_revocation::ActiveModel { name: Set(name.to_owned()), ordered_ms: Set(ordered_ms) };
     let only_later = OnConflict::column(node_revocation::Column::Name)
         .update_column(node_revocation::Column::OrderedMs)
@@ -105,7 +105,7 @@ pub async fn redo(db: &dyn Executor, revocation: Revocation) -> Result<(), DbErr
                 .await?;
         }
         Revocation::Order { name, ordered_ms } => {
-            take_order(db, &name, ordered_ms).await?;
+            record_order(db, &name, ordered_ms).await?;
         }
     }
     Ok(())

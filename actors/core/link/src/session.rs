@@ -1,9 +1,9 @@
 //! The state machines of a session, without sockets, clocks or databases.
 //!
-//! The lower node sends documents ([`document_sender`]) and receives datasets ([`dataset_receiver`]); the upper node receives documents
-//! ([`document_receiver`]) and serves datasets ([`dataset_sender`]); both watch that the other is alive ([`keep_alive`]), the upper one that
-//! their clocks agree ([`clocks`]). The shells in `uplink` and `downlinks` feed these with frames, times and the
-//! results of transactions.
+//! The lower node sends documents ([`document_sender`]) and receives datasets ([`dataset_receiver`]). The upper node
+//! receives documents ([`document_receiver`]) and serves datasets ([`dataset_sender`]). Both watch that the other is
+//! alive ([`keep_alive`]), and the upper one that their clocks agree ([`clocks`]). The shells in `uplink` and
+//! `downlinks` feed these with frames, times and the results of transactions.
 //!
 //! Invariants:
 //! - LK-1 A document is accepted only as the next of its channel, and only with the chain that follows from all before
@@ -42,7 +42,9 @@ impl Default for SendWindow {
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize, thiserror::Error)]
 pub enum LinkIncident {
     #[error(
-        "fork: document {sequence} of {whose} has chain {:08x}, expected {:08x}: its history was written twice", start(.theirs), start(.ours)
+        "fork: document {sequence} of {whose} has chain {:08x}, expected {:08x}: its history was written twice",
+        hash_prefix(.theirs),
+        hash_prefix(.ours)
     )]
     Fork { whose: String, sequence: u64, ours: ChainHash, theirs: ChainHash },
     #[error(
@@ -86,7 +88,7 @@ impl LinkIncident {
 }
 
 /// The first four bytes are enough for a person to compare.
-fn start(chain: &ChainHash) -> u32 {
+fn hash_prefix(chain: &ChainHash) -> u32 {
     u32::from_be_bytes([chain[0], chain[1], chain[2], chain[3]])
 }
 

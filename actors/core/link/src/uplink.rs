@@ -5,6 +5,7 @@
 
 pub mod backoff;
 mod meeting;
+mod note_writer;
 mod proving;
 mod session;
 mod status;
@@ -17,12 +18,13 @@ use std::time::Duration;
 use db::database::Database;
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::spec::StartError;
-use tokio::sync::{Mutex, mpsc, oneshot, watch};
+use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::Instant;
 
 use crate::apply::Peer;
 use crate::datasets::DatasetSink;
 use crate::document::BODY_BYTES_MAX;
+use crate::identity::{Identity, NotePlace};
 use crate::notifier::{Notifier, POLL_INTERVAL};
 use crate::recovery::RestoreDocuments;
 use crate::requests::{AskAbove, PendingResponse, Question, RequestError};
@@ -32,18 +34,16 @@ use crate::transport::Dial;
 use crate::trust::credentials::Credentials;
 use crate::{archive, identity, inbox, outbox};
 
-use crate::chain::ChainPosition;
-use crate::identity::{Identity, NotePlace, OutboxNote};
-
 use backoff::ReconnectBackoff;
+use note_writer::NoteWriter;
 pub use status::UplinkStatus;
 
 /// The default request timeout.
 pub const ASK_TIMEOUT: Duration = Duration::from_secs(3);
 /// The most requests that may be queued for the session.
-const ASKS_MAX: usize = 16;
+const QUEUED_REQUESTS_MAX: usize = 16;
 /// How long after its start this node waits for the node above before it trusts its own database.
-const BELIEVED_AFTER: Duration = Duration::from_secs(3);
+const TRUST_DATABASE_AFTER: Duration = Duration::from_secs(3);
 
 #[derive(Clone, derive_more::Debug)]
 pub struct UplinkSettings {
@@ -86,7 +86,8 @@ impl UplinkSettings {
     }
 
     pub fn reconnect(mut self, min: Duration, max: Duration) -> UplinkSettings {
-        (self.reconnect_min, self.reconnect_max) = (min, max);
+        self.reconnect_min = min;
+        self.reconnect_max = max;
         self
     }
 }
@@ -98,79 +99,14 @@ struct UplinkContext {
     dial: Arc<dyn Dial>,
     sink: Option<Arc<dyn DatasetSink>>,
     settings: UplinkSettings,
-    /// Rung when something was appended to the outbox.
-    outbox_bell: Notifier,
-    /// Rung by the uplink when rows of a dataset were stored.
-    datasets_bell: Notifier,
+    /// It is notified when something was appended to the outbox.
+    outbox_notifier: Notifier,
+    /// The uplink notifies it when rows of a dataset were stored.
+    datasets_notifier: Notifier,
     restore: Option<Arc<dyn RestoreDocuments>>,
     note: NoteWriter,
     /// Whether this database has been reconciled with the node above.
     compared: watch::Sender<bool>,
-}
-
-/// Maintains the note of the outbox position beside the database. The note never moves back, and always covers what has
-/// been sent.
-#[derive(Clone, Default)]
-struct NoteWriter {
-    place: Option<Arc<dyn NotePlace>>,
-    written: Arc<Mutex<Option<OutboxNote>>>,
-}
-
-impl NoteWriter {
-    fn read(&self) -> Option<OutboxNote> {
-        self.place.as_ref().and_then(|place| place.read()).and_then(|text| OutboxNote::from_text(&text))
-    }
-
-    /// Call this before sending documents up to `last`. Unless `last` is the end of the outbox (`is_end`), the end is
-    /// queried, so that one write covers the whole backlog.
-    async fn reach(&self, database: &Database, last: ChainPosition, is_end: bool) {
-        let noted = self.written.lock().await.is_some_and(|note| note.last.sequence >= last.sequence);
-        if !noted {
-            self.save(database, is_end.then_some(last)).await;
-        }
-    }
-
-    /// Drop the cached note, because the database has a new incarnation.
-    async fn forget(&self) {
-        *self.written.lock().await = None;
-    }
-
-    /// Write the current position of `database` to the note. `end` is the end of the outbox if it was just read, which
-    /// saves a query.
-    async fn save(&self, database: &Database, end: Option<ChainPosition>) {
-        if let Err(error) = self.try_keep(database, end).await {
-            tracing::warn!(%error, "cannot write the database's position to node.state");
-        }
-    }
-
-    async fn try_keep(
-        &self,
-        database: &Database,
-        end: Option<ChainPosition>,
-    ) -> Result<(), Box<dyn std::error::Error>> {
-        let Some(place) = &self.place else { return Ok(()) };
-        let mut written = self.written.lock().await;
-        let note = match (*written, end) {
-            // Another task noted a later end meanwhile.
-            (Some(note), Some(last)) if note.last.sequence >= last.sequence => return Ok(()),
-            // The cached incarnation is still valid: a new incarnation clears the cache.
-            (Some(note), Some(last)) => OutboxNote { last, ..note },
-            _ => {
-                let identity = identity::identity(database).await?;
-                let last = outbox::heads(&database.reader).await?.last;
-                if !identity.compared {
-                    // The old note stays until the database has recovered what it lost.
-                    return Ok(());
-                }
-                OutboxNote { incarnation: identity.incarnation, last }
-            }
-        };
-        if *written != Some(note) {
-            place.write(note.to_text()).await?;
-            *written = Some(note);
-        }
-        Ok(())
-    }
 }
 
 /// The actor that owns the connection to the node above.
@@ -178,28 +114,28 @@ pub struct Uplink {
     context: UplinkContext,
     status: Rc<RefCell<UplinkStatus>>,
     line: watch::Sender<bool>,
-    asks: mpsc::Sender<QueuedRequest>,
-    asked: Option<mpsc::Receiver<QueuedRequest>>,
+    request_sender: mpsc::Sender<QueuedRequest>,
+    request_queue: Option<mpsc::Receiver<QueuedRequest>>,
 }
 
 struct QueuedRequest {
     type_id: u32,
     body: Vec<u8>,
-    until: Instant,
-    answer: oneshot::Sender<Result<Vec<u8>, RequestError>>,
+    deadline: Instant,
+    reply_to: oneshot::Sender<Result<Vec<u8>, RequestError>>,
 }
 
 impl Uplink {
-    /// `outbox_bell` wakes it after a commit; it rings `datasets_bell` when rows were stored, for the nodes below.
+    /// `outbox_notifier` wakes it after a commit. `datasets_notifier` tells the nodes below that rows were stored.
     pub fn new(
         database: Database,
         dial: Arc<dyn Dial>,
         settings: UplinkSettings,
         sink: Option<Arc<dyn DatasetSink>>,
-        outbox_bell: Notifier,
-        datasets_bell: Notifier,
+        outbox_notifier: Notifier,
+        datasets_notifier: Notifier,
     ) -> Uplink {
-        let (asks, asked) = mpsc::channel(ASKS_MAX);
+        let (request_sender, request_queue) = mpsc::channel(QUEUED_REQUESTS_MAX);
         let status = UplinkStatus { to: dial.to(), line_up: true, ..UplinkStatus::default() };
         Uplink {
             context: UplinkContext {
@@ -207,16 +143,16 @@ impl Uplink {
                 dial,
                 sink,
                 settings,
-                outbox_bell,
-                datasets_bell,
+                outbox_notifier,
+                datasets_notifier,
                 restore: None,
                 note: NoteWriter::default(),
                 compared: watch::Sender::new(true),
             },
             status: Rc::new(RefCell::new(status)),
             line: watch::Sender::new(true),
-            asks,
-            asked: Some(asked),
+            request_sender,
+            request_queue: Some(request_queue),
         }
     }
 
@@ -256,25 +192,27 @@ impl Actor for Uplink {
     type State = UplinkStatus;
 
     async fn started(&mut self, scope: &Scope<Uplink>) -> Result<(), StartError> {
-        if !self.recall().await.map_err(StartError::new)?.compared {
+        if !self.load_identity().await.map_err(StartError::new)?.compared {
             self.context.compared.send_replace(false);
         }
-        let Some(asked) = self.asked.take() else { return Ok(()) };
-        let dialling = Dialler {
+
+        let Some(request_queue) = self.request_queue.take() else { return Ok(()) };
+        let dialler = Dialler {
             context: self.context.clone(),
             status: self.status.clone(),
             line: self.line.subscribe(),
-            memory: UplinkMemory { asked, left: PartialChanges::default() },
+            memory: UplinkMemory { request_queue, partial_changes: PartialChanges::default() },
         };
-        scope.spawn(dialling.run());
+        scope.spawn(dialler.run());
+
         if let Some(credentials) = self.context.settings.credentials.clone() {
-            scope.spawn(proving::renew_certificate(credentials, self.status.clone(), self.asks.clone()));
+            scope.spawn(proving::renew_certificate(credentials, self.status.clone(), self.request_sender.clone()));
         }
-        scope.spawn(look(self.context.clone(), self.status.clone()));
+        scope.spawn(refresh_periodically(self.context.clone(), self.status.clone()));
         let context = self.context.clone();
         scope.spawn(async move {
-            tokio::time::sleep(BELIEVED_AFTER).await;
-            believe(&context).await;
+            tokio::time::sleep(TRUST_DATABASE_AFTER).await;
+            trust_own_database(&context).await;
         });
         scope.spawn(archive::prune_hourly(self.context.database.clone(), archive::ArchiveScope::Own));
         Ok(())
@@ -295,14 +233,14 @@ impl Handle<SetLine> for Uplink {
 
 impl Handle<Status> for Uplink {
     async fn handle(&mut self, _: Status, _: &Scope<Uplink>) -> UplinkStatus {
-        refresh(&self.context.database, &self.status).await;
+        refresh_status(&self.context.database, &self.status).await;
         self.status.borrow().clone()
     }
 }
 
 impl Uplink {
     /// Load the database's identity. A database that is behind its note was restored, and gets a new one.
-    async fn recall(&self) -> Result<Identity, sea_orm::DbErr> {
+    async fn load_identity(&self) -> Result<Identity, sea_orm::DbErr> {
         let database = &self.context.database;
         let identity = identity::identity(database).await?;
         let last = outbox::heads(&database.reader).await?.last;
@@ -324,17 +262,18 @@ impl Uplink {
         }
     }
 
-    fn put(&self, type_id: u32, body: Vec<u8>) -> Result<PendingResponse, RequestError> {
+    fn queue_request(&self, type_id: u32, body: Vec<u8>) -> Result<PendingResponse, RequestError> {
         if !self.status.borrow().connected {
             return Err(RequestError::NoLine);
         }
         if body.len() > BODY_BYTES_MAX {
             return Err(RequestError::refused("the question is too large for the line".to_owned()));
         }
-        let (answer, answered) = oneshot::channel();
-        let ask = QueuedRequest { type_id, body, until: Instant::now() + ASK_TIMEOUT, answer };
-        self.asks.try_send(ask).map_err(|_| RequestError::NoLine)?;
-        Ok(PendingResponse(answered))
+
+        let (reply_to, response) = oneshot::channel();
+        let request = QueuedRequest { type_id, body, deadline: Instant::now() + ASK_TIMEOUT, reply_to };
+        self.request_sender.try_send(request).map_err(|_| RequestError::NoLine)?;
+        Ok(PendingResponse(response))
     }
 }
 
@@ -344,7 +283,7 @@ impl Handle<Question> for Uplink {
         Question { type_id, body }: Question,
         _: &Scope<Uplink>,
     ) -> Result<PendingResponse, RequestError> {
-        self.put(type_id, body)
+        self.queue_request(type_id, body)
     }
 }
 
@@ -354,19 +293,14 @@ impl Handle<AskAbove> for Uplink {
         AskAbove { type_id, body }: AskAbove,
         _: &Scope<Uplink>,
     ) -> Result<Vec<u8>, RequestError> {
-        let answering = self.put(type_id, body)?;
-        match tokio::time::timeout(ASK_TIMEOUT, answering.0).await {
-            Ok(Ok(answer)) => answer,
-            Ok(Err(_)) => Err(RequestError::NoLine),
-            Err(_) => Err(RequestError::Deadline),
-        }
+        self.queue_request(type_id, body)?.within(ASK_TIMEOUT).await
     }
 }
 
 /// Keeps what an operator sees up to date while there is no session.
-async fn look(context: UplinkContext, status: Rc<RefCell<UplinkStatus>>) {
+async fn refresh_periodically(context: UplinkContext, status: Rc<RefCell<UplinkStatus>>) {
     loop {
-        refresh(&context.database, &status).await;
+        refresh_status(&context.database, &status).await;
         context.note.save(&context.database, None).await;
         tokio::time::sleep(POLL_INTERVAL).await;
     }
@@ -374,28 +308,31 @@ async fn look(context: UplinkContext, status: Rc<RefCell<UplinkStatus>>) {
 
 /// Fall back on the database's own `compared` flag when the node above is unreachable. Asking that node comes first,
 /// because a machine that was restored together with its note cannot detect the restore.
-async fn believe(context: &UplinkContext) {
+async fn trust_own_database(context: &UplinkContext) {
     if *context.compared.borrow() {
         return;
     }
     match identity::identity(&context.database).await {
-        Ok(identity) if identity.compared => drop(context.compared.send_replace(true)),
+        Ok(identity) if identity.compared => {
+            context.compared.send_replace(true);
+        }
         Ok(_) => {}
         Err(error) => tracing::warn!(%error, "cannot read whether this database was compared"),
     }
 }
 
-async fn refresh(database: &Database, status: &RefCell<UplinkStatus>) {
-    let read = async {
-        let heads = outbox::heads(&database.reader).await?;
-        let unsent = outbox::unsent_at(&database.reader, heads).await?;
-        let parked = inbox::parked::count(&database.reader).await?;
-        Ok::<_, sea_orm::DbErr>((heads, unsent, parked))
-    };
-    match read.await {
-        Ok((heads, unsent, parked)) => status.borrow_mut().looked(heads, unsent, parked),
-        Err(error) => status.borrow_mut().last_error = Some(format!("the outbox cannot be read: {error}")),
+async fn refresh_status(database: &Database, status: &RefCell<UplinkStatus>) {
+    if let Err(error) = read_backlog(database, status).await {
+        status.borrow_mut().last_error = Some(format!("the outbox cannot be read: {error}"));
     }
+}
+
+async fn read_backlog(database: &Database, status: &RefCell<UplinkStatus>) -> Result<(), sea_orm::DbErr> {
+    let heads = outbox::heads(&database.reader).await?;
+    let unsent = outbox::unsent_at(&database.reader, heads).await?;
+    let parked = inbox::parked::count(&database.reader).await?;
+    status.borrow_mut().set_backlog(heads, unsent, parked);
+    Ok(())
 }
 
 /// Dials, runs a session, waits, dials again.
@@ -408,9 +345,9 @@ struct Dialler {
 
 /// State that outlives a session.
 struct UplinkMemory {
-    asked: mpsc::Receiver<QueuedRequest>,
+    request_queue: mpsc::Receiver<QueuedRequest>,
     /// Dataset changes that the previous session received in part.
-    left: PartialChanges,
+    partial_changes: PartialChanges,
 }
 
 impl Dialler {
@@ -419,7 +356,7 @@ impl Dialler {
         let mut backoff = ReconnectBackoff::new(settings.reconnect_min, settings.reconnect_max);
         loop {
             if !*self.line.borrow_and_update() {
-                believe(&self.context).await;
+                trust_own_database(&self.context).await;
                 if self.line.changed().await.is_err() {
                     return;
                 }
@@ -427,9 +364,10 @@ impl Dialler {
                 backoff.reset();
                 continue;
             }
-            let end = self.once().await;
-            believe(&self.context).await;
-            backoff.lived(end.lived);
+
+            let end = self.run_session().await;
+            trust_own_database(&self.context).await;
+            backoff.on_session_end(end.duration);
             let wait = backoff.next(&mut rand::rng()).max(end.retry_after);
             self.status.borrow_mut().waits_ms = Some(u64::try_from(wait.as_millis()).unwrap_or(u64::MAX));
             tokio::select! {
@@ -441,7 +379,7 @@ impl Dialler {
     }
 
     /// Dial and run one session until it ends.
-    async fn once(&mut self) -> session::SessionEnd {
+    async fn run_session(&mut self) -> session::SessionEnd {
         let mut line = self.line.clone();
         let cut = async move {
             // An error means the actor is gone, and with it this task.
@@ -459,10 +397,12 @@ impl Dialler {
             end = connected => end,
             () = cut => session::SessionEnd::failed("the line was cut on purpose".to_owned()),
         };
+
         // Fail the requests that are still queued.
-        while let Ok(ask) = self.memory.asked.try_recv() {
-            ask.answer.send(Err(RequestError::NoLine)).ok();
+        while let Ok(request) = self.memory.request_queue.try_recv() {
+            request.reply_to.send(Err(RequestError::NoLine)).ok();
         }
+
         let mut status = self.status.borrow_mut();
         if status.last_error.as_deref() != Some(end.sentence.as_str()) {
             tracing::warn!(to = status.to, reason = end.sentence, "no connection to the node above");

@@ -59,17 +59,17 @@ impl BucketSums {
 
     /// The first buckets that differ from `theirs`: as many as fit into `bytes_max`, but at least one if any differs.
     pub fn wrong(&self, theirs: &[u128], bytes_max: usize) -> Buckets {
-        let mut wrong = Buckets::default();
+        let mut mismatched = Buckets::default();
         let mut bytes = 0;
-        let differ = (0..BUCKETS).filter(|bucket| theirs.get(*bucket) != Some(&self.sums[*bucket]));
-        for bucket in differ {
+        let differing = (0..BUCKETS).filter(|bucket| theirs.get(*bucket) != Some(&self.sums[*bucket]));
+        for bucket in differing {
             bytes += self.bytes[bucket];
-            if bytes > bytes_max && !wrong.is_empty() {
+            if bytes > bytes_max && !mismatched.is_empty() {
                 break;
             }
-            wrong.insert(bucket);
+            mismatched.insert(bucket);
         }
-        wrong
+        mismatched
     }
 }
 
@@ -144,7 +144,7 @@ impl RepairSummary {
         self.added + self.changed + self.removed
     }
 
-    fn note(&mut self, key: &str) {
+    fn add_key(&mut self, key: &str) {
         if self.keys.len() < KEYS_SHOWN_MAX {
             self.keys.push(key.chars().take(KEY_SHOWN_CHARS_MAX).collect());
         }
@@ -186,22 +186,22 @@ pub fn repair(ours: Vec<DatasetRow>, theirs: Vec<DatasetRow>) -> Repair {
         if old.as_ref() == Some(&row) {
             continue;
         }
-        let was = old.is_some_and(|old| !old.deleted);
-        let is = !row.deleted;
-        match (was, is) {
+        let existed = old.is_some_and(|old| !old.deleted);
+        let exists = !row.deleted;
+        match (existed, exists) {
             (true, true) => repair.mended.changed += 1,
             (false, true) => repair.mended.added += 1,
             (true, false) => repair.mended.removed += 1,
             (false, false) => {}
         }
-        if was || is {
-            repair.mended.note(&row.key);
+        if existed || exists {
+            repair.mended.add_key(&row.key);
         }
         repair.put.push(row);
     }
     for row in ours.into_values().filter(|row| !row.deleted) {
         repair.mended.removed += 1;
-        repair.mended.note(&row.key);
+        repair.mended.add_key(&row.key);
         repair.forget.push(row.key);
     }
     repair

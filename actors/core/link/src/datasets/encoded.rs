@@ -44,9 +44,9 @@ pub async fn bodies<'a>(
 ) -> Result<HashMap<String, Vec<u8>>, DbErr> {
     let keys: Vec<&str> = keys.collect();
     let mut bodies = HashMap::with_capacity(keys.len());
-    for some in keys.chunks(KEYS_MAX) {
+    for chunk in keys.chunks(KEYS_MAX) {
         let rows: Vec<LiveDatasetRow> =
-            live(dataset).filter(Column::Key.is_in(some.iter().copied())).fetch_rows(db).await?;
+            live(dataset).filter(Column::Key.is_in(chunk.iter().copied())).fetch_rows(db).await?;
         bodies.extend(rows.into_iter().map(|row| (row.key, row.body)));
     }
     Ok(bodies)
@@ -97,5 +97,5 @@ pub async fn row_version(db: &dyn Executor, dataset: &str, key: &str) -> Result<
 pub async fn changes(db: &dyn Executor, dataset: &str, after: u64, limit: u64) -> Result<Vec<DatasetRow>, DbErr> {
     let newer = Entity::find().filter(Column::Dataset.eq(dataset)).filter(Column::Version.gt(signed(after)?));
     let rows = newer.order_by_asc(Column::Version).limit(limit).fetch_all(db).await?;
-    rows.into_iter().map(super::table::change).collect()
+    rows.into_iter().map(super::table::from_model).collect()
 }

@@ -28,8 +28,8 @@ pub async fn copy(transaction: &DatabaseTransaction, from: &str, to: &str) -> Re
 }
 
 pub async fn delete_rows(db: &dyn Executor, dataset: &str, keys: Vec<String>) -> Result<(), DbErr> {
-    for some in keys.chunks(KEYS_MAX) {
-        Entity::delete_many().filter(Column::Dataset.eq(dataset)).filter(Column::Key.is_in(some)).execute(db).await?;
+    for chunk in keys.chunks(KEYS_MAX) {
+        Entity::delete_many().filter(Column::Dataset.eq(dataset)).filter(Column::Key.is_in(chunk)).execute(db).await?;
     }
     Ok(())
 }

@@ -12,15 +12,15 @@ use super::encoded::{self, LiveDatasetRow, live};
 
 const PAGE_ROWS: usize = 2_000;
 
-fn decoded<T: DeserializeOwned>(key: &str, body: &[u8]) -> Result<T, DbErr> {
+fn decode_row<T: DeserializeOwned>(key: &str, body: &[u8]) -> Result<T, DbErr> {
     from_body(body).map_err(|error| DbErr::Custom(format!("the row \"{key}\" cannot be read: {error}")))
 }
 
-/// Passes every row to `see`, a page at a time.
+/// Passes every row to `visit`, a page at a time.
 pub async fn scan<T: DeserializeOwned>(
     db: &dyn Executor,
     dataset: &str,
-    mut see: impl FnMut(String, T),
+    mut visit: impl FnMut(String, T),
 ) -> Result<(), DbErr> {
     let mut after = String::new();
     loop {
@@ -28,8 +28,8 @@ pub async fn scan<T: DeserializeOwned>(
         let Some(last) = page.last() else { return Ok(()) };
         after = last.key.clone();
         for LiveDatasetRow { key, body } in page {
-            let row = decoded(&key, &body)?;
-            see(key, row);
+            let row = decode_row(&key, &body)?;
+            visit(key, row);
         }
     }
 }
@@ -43,10 +43,10 @@ pub async fn by_keys<T: DeserializeOwned>(
     // PostgreSQL takes no text with a zero in it.
     let keys: Vec<&str> = keys.into_iter().filter(|key| !key.contains('\0')).collect();
     let mut found = Vec::new();
-    for some in keys.chunks(PAGE_ROWS) {
-        let rows: Vec<LiveDatasetRow> = live(dataset).filter(Column::Key.is_in(some.to_vec())).fetch_rows(db).await?;
+    for chunk in keys.chunks(PAGE_ROWS) {
+        let rows: Vec<LiveDatasetRow> = live(dataset).filter(Column::Key.is_in(chunk.to_vec())).fetch_rows(db).await?;
         for LiveDatasetRow { key, body } in rows {
-            let row = decoded(&key, &body)?;
+            let row = decode_row(&key, &body)?;
             found.push((key, row));
         }
     }

@@ -24,17 +24,17 @@ use crate::chain::{number, signed};
 /// Rows per read when the whole dataset is scanned.
 const PAGE_ROWS: u64 = 2_000;
 /// How long the sums of an unchanged dataset are reused: thousands of nodes below compare in one night.
-const SUMS_SERVE: Duration = Duration::from_secs(60 * 60);
+const SUMS_CACHE_LIFE: Duration = Duration::from_secs(60 * 60);
 /// Rows of one DELETE, well below the 32,766 values that SQLite takes.
-const FORGET_ROWS_MAX: usize = 1_000;
-/// A node that is further ahead than this still moves the version on: see [`TableDatasets::count_on`].
+const DELETE_ROWS_MAX: usize = 1_000;
+/// A node that is further ahead than this still moves the version on: see [`TableDatasets::advance_version`].
 const VERSION_JUMP: u64 = 1_000_000;
 
 /// Source and sink over `dataset_row` and `dataset_head`. Clones share their state.
 #[derive(Clone, Debug)]
 pub struct TableDatasets {
     database: Database,
-    shared: Arc<DatasetCache>,
+    cache: Arc<DatasetCache>,
 }
 
 #[derive(Debug, Default)]
@@ -52,7 +52,7 @@ struct CachedSums {
 
 impl TableDatasets {
     pub fn new(database: Database) -> TableDatasets {
-        TableDatasets { database, shared: Arc::default() }
+        TableDatasets { database, cache: Arc::default() }
     }
 
     pub(crate) async fn versions(&self, datasets: &[&'static str]) -> Result<BTreeMap<&'static str, u64>, DbErr> {
@@ -72,17 +72,17 @@ impl TableDatasets {
         }
         let rows =
             rows.order_by_asc(dataset_row::Column::Key).limit(PAGE_ROWS).fetch_all(&self.database.reader).await?;
-        rows.into_iter().map(change).collect()
+        rows.into_iter().map(from_model).collect()
     }
 
-    /// Pass all rows to `look`; false if the version changed meanwhile.
-    async fn look_through(&self, dataset: &str, version: u64, mut look: impl FnMut(DatasetRow)) -> Result<bool, DbErr> {
+    /// Pass all rows to `visit`; false if the version changed meanwhile.
+    async fn scan(&self, dataset: &str, version: u64, mut visit: impl FnMut(DatasetRow)) -> Result<bool, DbErr> {
         let mut after: Option<String> = None;
         loop {
             let page = self.page(dataset, after.as_deref()).await?;
             let Some(last) = page.last() else { break };
             after = Some(last.key.clone());
-            page.into_iter().for_each(&mut look);
+            page.into_iter().for_each(&mut visit);
         }
         Ok(self.version_of(dataset).await? == version)
     }
@@ -90,8 +90,8 @@ impl TableDatasets {
     async fn read_sums(&self, dataset: &str) -> Result<Option<Versioned<BucketSums>>, DbErr> {
         let version = self.version_of(dataset).await?;
         let mut sums = BucketSums::default();
-        let steady = self.look_through(dataset, version, |row| sums.add(&row)).await?;
-        Ok(steady.then_some(Versioned { version, of: sums }))
+        let is_unchanged = self.scan(dataset, version, |row| sums.add(&row)).await?;
+        Ok(is_unchanged.then_some(Versioned { version, of: sums }))
     }
 
     /// All rows of these buckets, removed ones included; `None` if the dataset is not at this version.
@@ -104,14 +104,15 @@ impl TableDatasets {
         if self.version_of(dataset).await? != version {
             return Ok(None);
         }
+
         let mut rows = Vec::new();
-        let mut choose = |row: DatasetRow| {
+        let mut collect_row = |row: DatasetRow| {
             if buckets.has(&row.key) {
                 rows.push(row);
             }
         };
-        let steady = self.look_through(dataset, version, &mut choose).await?;
-        Ok(steady.then_some(rows))
+        let is_unchanged = self.scan(dataset, version, &mut collect_row).await?;
+        Ok(is_unchanged.then_some(rows))
     }
 
     /// After a restore: moves these datasets past the versions that the nodes below may have, and has those compared.
@@ -129,7 +130,7 @@ impl TableDatasets {
 
     /// Ask for a new comparison.
     pub fn request_comparison(&self) {
-        self.shared.generation.fetch_add(1, Ordering::AcqRel);
+        self.cache.generation.fetch_add(1, Ordering::AcqRel);
     }
 
     /// The sums at the current version; `None` if it changed meanwhile. They may be up to an hour old, but never of an
@@ -137,41 +138,43 @@ impl TableDatasets {
     pub(crate) async fn digest(&self, dataset: &'static str) -> Result<Option<Versioned<Arc<BucketSums>>>, DbErr> {
         let generation = self.generation();
         let version = self.version_of(dataset).await?;
-        let known = self.sums().get(dataset).cloned();
-        if let Some(known) = known
-            && (known.generation, known.sums.version) == (generation, version)
-            && known.at.elapsed() < SUMS_SERVE
+        let cached = self.cached_sums().get(dataset).cloned();
+        if let Some(cached) = cached
+            && cached.generation == generation
+            && cached.sums.version == version
+            && cached.at.elapsed() < SUMS_CACHE_LIFE
         {
-            return Ok(Some(known.sums));
+            return Ok(Some(cached.sums));
         }
+
         let Some(Versioned { version, of }) = self.read_sums(dataset).await? else { return Ok(None) };
         let sums = Versioned { version, of: Arc::new(of) };
-        let known = CachedSums { at: Instant::now(), generation, sums: sums.clone() };
-        self.sums().insert(dataset, known);
+        let cached = CachedSums { at: Instant::now(), generation, sums: sums.clone() };
+        self.cached_sums().insert(dataset, cached);
         Ok(Some(sums))
     }
 
-    fn sums(&self) -> MutexGuard<'_, HashMap<&'static str, CachedSums>> {
-        self.shared.sums.lock().unwrap_or_else(PoisonError::into_inner)
+    fn cached_sums(&self) -> MutexGuard<'_, HashMap<&'static str, CachedSums>> {
+        self.cache.sums.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Advance the version to `seen`, which a node below got from this database before it was restored from a backup,
-    /// so that no version is reused. Returns the previous version if it advanced. A database without rows of the
-    /// dataset is new and is left alone: other nodes must not be made to match it.
-    pub(crate) async fn count_on(&self, dataset: &'static str, seen: u64) -> Result<Option<u64>, DbErr> {
+    /// Advances the version to one that a node below got from this database before it was restored from a backup, so
+    /// that no version is reused. Returns the previous version if it advanced. A database without rows of the dataset
+    /// is new and is left alone: other nodes must not be made to match it.
+    pub(crate) async fn advance_version(&self, dataset: &'static str, peer_version: u64) -> Result<Option<u64>, DbErr> {
         let transaction = self.database.begin().await?;
         let before = super::version(&transaction, dataset).await?;
-        if before == 0 || before >= seen {
+        if before == 0 || before >= peer_version {
             return Ok(None);
         }
-        move_head(&transaction, dataset, seen).await?;
+        move_head(&transaction, dataset, peer_version).await?;
         transaction.commit().await?;
         self.request_comparison();
         Ok(Some(before))
     }
 }
 
-pub(super) fn change(row: dataset_row::Model) -> Result<DatasetRow, DbErr> {
+pub(super) fn from_model(row: dataset_row::Model) -> Result<DatasetRow, DbErr> {
     Ok(DatasetRow { key: row.key, version: number(row.version)?, deleted: row.deleted, body: row.body })
 }
 
@@ -185,7 +188,7 @@ impl DatasetSource for TableDatasets {
     }
 
     fn generation(&self) -> u64 {
-        self.shared.generation.load(Ordering::Acquire)
+        self.cache.generation.load(Ordering::Acquire)
     }
 }
 
@@ -233,8 +236,9 @@ impl DatasetSink for TableDatasets {
             if super::version(&transaction, dataset).await? != version {
                 return Ok(None);
             }
+
             write_rows(&transaction, dataset, repair.put).await?;
-            for keys in repair.forget.chunks(FORGET_ROWS_MAX) {
+            for keys in repair.forget.chunks(DELETE_ROWS_MAX) {
                 dataset_row::Entity::delete_many()
                     .filter(dataset_row::Column::Dataset.eq(dataset))
                     .filter(dataset_row::Column::Key.is_in(keys))
@@ -254,9 +258,9 @@ async fn move_head(transaction: &DatabaseTransaction, dataset: &str, upto: u64) 
     use dataset_head::Column;
     let upto = signed(upto)?;
     let first = dataset_head::ActiveModel { dataset: Set(dataset.to_owned()), version: Set(upto) };
-    let there = OnConflict::column(Column::Dataset).do_nothing().to_owned();
-    dataset_head::Entity::insert(first).on_conflict(there).execute(transaction).await?;
-    let further = dataset_head::Entity::update_many().col_expr(Column::Version, Expr::value(upto));
-    further.filter(Column::Dataset.eq(dataset)).filter(Column::Version.lt(upto)).execute(transaction).await?;
+    let unless_present = OnConflict::column(Column::Dataset).do_nothing().to_owned();
+    dataset_head::Entity::insert(first).on_conflict(unless_present).execute(transaction).await?;
+    let advance = dataset_head::Entity::update_many().col_expr(Column::Version, Expr::value(upto));
+    advance.filter(Column::Dataset.eq(dataset)).filter(Column::Version.lt(upto)).execute(transaction).await?;
     Ok(())
 }

@@ -7,9 +7,9 @@ use rand::RngExt;
 use crate::session::SendWindow;
 
 /// How many nodes reconnect per second after a restart of this one: that takes a third of a processor.
-const COME_BACK_PER_SECOND: u64 = 500;
+const RECONNECTS_PER_SECOND: u64 = 500;
 /// The longest reconnect delay that a peer is given.
-const COME_BACK_TIMEOUT: Duration = Duration::from_secs(60);
+const RECONNECT_DELAY_MAX: Duration = Duration::from_secs(60);
 /// Documents in flight and not committed, of all nodes below together, in bytes.
 const WINDOWS_BYTES_MAX: usize = 512 * 1024 * 1024;
 /// The least that is granted to a node: a few receipts.
@@ -17,9 +17,9 @@ const WINDOW_BYTES_MIN: u32 = 64 * 1024;
 const WINDOW_DOCUMENTS_MIN: u32 = 32;
 
 /// A random reconnect delay for one of `linked` nodes, at most a minute.
-pub(super) fn slot(linked: usize) -> Duration {
-    let all = Duration::from_millis(linked as u64 * 1_000 / COME_BACK_PER_SECOND).min(COME_BACK_TIMEOUT);
-    rand::rng().random_range(Duration::ZERO..=all)
+pub(super) fn reconnect_delay(linked: usize) -> Duration {
+    let longest = Duration::from_millis(linked as u64 * 1_000 / RECONNECTS_PER_SECOND).min(RECONNECT_DELAY_MAX);
+    rand::rng().random_range(Duration::ZERO..=longest)
 }
 
 /// The window for a new session when `linked` nodes are already connected.
@@ -41,11 +41,11 @@ mod tests {
 
     #[test]
     fn a_crowd_comes_back_within_a_minute_and_few_at_once() {
-        assert!(slot(2) <= Duration::from_millis(4));
-        let slots: Vec<Duration> = (0..5_000).map(|_| slot(5_000)).collect();
+        assert!(reconnect_delay(2) <= Duration::from_millis(4));
+        let slots: Vec<Duration> = (0..5_000).map(|_| reconnect_delay(5_000)).collect();
         let in_second = |second: u64| slots.iter().filter(|slot| slot.as_secs() == second).count();
         assert!((0..10).all(|second| (300..700).contains(&in_second(second))), "500 in each of ten seconds");
-        assert!((0..100).all(|_| slot(1_000_000) <= COME_BACK_TIMEOUT));
+        assert!((0..100).all(|_| reconnect_delay(1_000_000) <= RECONNECT_DELAY_MAX));
     }
 
     #[test]

@@ -28,34 +28,36 @@ pub(super) async fn greet(
     sessions: &RefCell<SessionTable>,
     peer: &Peer,
     hello: &Hello,
-    number: u64,
+    session_number: u64,
     connection: &mut Connection,
 ) -> Result<SessionStart, DownlinkError> {
     if !context.is_compared() {
         return Err(DownlinkError::NotCompared);
     }
-    let known = incarnations::peer_history(&context.database.reader, &peer.name, hello.incarnation).await?;
-    known.meets(&peer.name, is_peer_alive(context, sessions, peer).await)?;
+    let history = incarnations::peer_history(&context.database.reader, &peer.name, hello.incarnation).await?;
+    history.check_may_link(&peer.name, is_peer_alive(context, sessions, peer).await)?;
+
     let window = crowd::window(context.settings.window, sessions.borrow().live.len());
     connection.send(&Frame::Welcome(Welcome {
         name: context.settings.me.name.clone(),
         role: context.settings.me.role,
         incarnation: crate::identity::identity(&context.database).await?.incarnation,
-        session: number,
-        applied_sequence: known.applied.sequence,
-        applied_chain: known.applied.chain,
+        session: session_number,
+        applied_sequence: history.applied.sequence,
+        applied_chain: history.applied.chain,
         window_documents: window.documents,
         window_bytes: window.bytes,
     }))?;
+
     loop {
         match connection.frame().await? {
-            Frame::Backfill(asked) if asked.channel == DOCUMENTS => {
-                give_back(context, peer, &asked, connection).await?
+            Frame::Backfill(request) if request.channel == DOCUMENTS => {
+                serve_backfill(context, peer, &request, connection).await?
             }
             Frame::Agreed(agreed) => {
                 // Another session may have begun meanwhile.
-                known.meets(&peer.name, is_peer_alive(context, sessions, peer).await)?;
-                if !known.counts {
+                history.check_may_link(&peer.name, is_peer_alive(context, sessions, peer).await)?;
+                if !history.is_current {
                     let transaction = context.database.begin().await?;
                     incarnations::adopt(&transaction, &peer.name, hello.incarnation).await?;
                     transaction.commit().await?;
@@ -67,18 +69,19 @@ pub(super) async fn greet(
     }
 }
 
-/// The chain in `asked` is not checked: the answer is how a peer finds out whether its history is the one kept here.
-async fn give_back(
+/// The chain in `request` is not checked: the answer is how a peer finds out whether its history is the one kept here.
+async fn serve_backfill(
     context: &DownlinkContext,
     peer: &Peer,
-    asked: &Backfill,
+    request: &Backfill,
     connection: &mut Connection,
 ) -> Result<(), DownlinkError> {
-    let documents = archive::after(&context.database.reader, &peer.name, asked.after).await?;
+    let documents = archive::after(&context.database.reader, &peer.name, request.after).await?;
     // A peer with an empty database accepts whatever is still archived.
-    let follows = documents.first().is_some_and(|first| first.place.sequence == asked.after + 1 || asked.after == 0);
-    if !follows {
-        return Err(LinkIncident::NotKept { whose: peer.name.clone(), after: asked.after }.into());
+    let has_next =
+        documents.first().is_some_and(|first| first.place.sequence == request.after + 1 || request.after == 0);
+    if !has_next {
+        return Err(LinkIncident::NotKept { whose: peer.name.clone(), after: request.after }.into());
     }
     connection.send(&Frame::Data(Data { channel: DOCUMENTS, documents }))?;
     Ok(())

@@ -57,6 +57,7 @@ pub(super) enum DownlinkError {
 }
 
 impl DownlinkError {
+    /// Returns the reason and the retry delay for the Bye frame, if one is sent.
     fn bye(&self) -> Option<(ByeReason, Duration)> {
         match self {
             DownlinkError::Line(
@@ -97,81 +98,95 @@ impl DownlinkError {
 
 pub(super) async fn run(context: DownlinkContext, sessions: Rc<RefCell<SessionTable>>, duplex: Duplex, from: String) {
     let mut connection = Connection::new(duplex, context.settings.patience);
-    let stranger = PendingConnection::new(&sessions);
-    let all = sessions.borrow().all.clone();
+    let pending_connection = PendingConnection::new(&sessions);
+    let shutdown = sessions.borrow().shutdown.clone();
+
     let mut name = None;
-    let greeted = tokio::select! {
+    let admission = tokio::select! {
         biased;
-        () = all.cancelled() => Err(DownlinkError::Leaving),
-        () = stranger.displaced() => Err(DownlinkError::Silent),
-        greeted = tokio::time::timeout(HELLO_TIMEOUT, greet(&context, &sessions, &mut connection, &mut name)) => {
-            greeted.unwrap_or(Err(DownlinkError::Silent))
+        () = shutdown.cancelled() => Err(DownlinkError::Leaving),
+        () = pending_connection.displaced() => Err(DownlinkError::Silent),
+        result = tokio::time::timeout(HELLO_TIMEOUT, admit(&context, &sessions, &mut connection, &mut name)) => {
+            result.unwrap_or(Err(DownlinkError::Silent))
         }
     };
-    let (peer, hello, seat) = match greeted {
-        Ok(known) => known,
-        Err(stop) => return refuse(&context, &sessions, connection, (&from, name.as_deref()), &stop).await,
+    let AdmittedPeer { peer, hello, registration } = match admission {
+        Ok(admitted) => admitted,
+        Err(error) => return refuse(&context, &sessions, connection, &from, name.as_deref(), &error).await,
     };
-    drop(stranger);
-    let number = next_number(&sessions);
-    let greeted = tokio::select! {
+    drop(pending_connection);
+
+    let number = next_session_number(&sessions);
+    let start = tokio::select! {
         biased;
-        () = all.cancelled() => Err(DownlinkError::Leaving),
-        greeted = greeting::greet(&context, &sessions, &peer, &hello, number, &mut connection) => greeted,
+        () = shutdown.cancelled() => Err(DownlinkError::Leaving),
+        start = greeting::greet(&context, &sessions, &peer, &hello, number, &mut connection) => start,
     };
-    let greeted = match greeted {
-        Ok(greeted) => greeted,
-        Err(stop) => {
-            if let DownlinkError::Incident(incident) = &stop {
-                alarm(&sessions, &peer, &hello, from.clone(), incident);
+    let start = match start {
+        Ok(start) => start,
+        Err(error) => {
+            if let DownlinkError::Incident(incident) = &error {
+                record_incident(&sessions, &peer, &hello, from.clone(), incident);
             }
-            return refuse(&context, &sessions, connection, (&from, Some(&peer.name)), &stop).await;
+            return refuse(&context, &sessions, connection, &from, Some(&peer.name), &error).await;
         }
     };
+
     let live = take_over(&sessions, &peer, &hello, from.clone(), number);
-    connection.track_last_frame(live.heard.clone());
-    let stop = tokio::select! {
+    connection.track_last_frame(live.last_frame_at.clone());
+    let error = tokio::select! {
         biased;
-        () = live.stop.cancelled() => stopped(&sessions, &peer),
-        () = revoked(&seat) => {
+        () = live.stop.cancelled() => cancellation_reason(&sessions, &peer),
+        () = until_revoked(&registration) => {
             let refusal = ConnectionRefusal::new("revoked", format!("\"{}\" {TURNED_OUT}", peer.name));
-            context.refusals.note(&from, Some(&peer.name), &refusal);
+            context.refusals.record(&from, Some(&peer.name), &refusal);
             DownlinkError::Refused(refusal)
         }
-        stop = session::talk(&context, &sessions, &peer, greeted, &live, &mut connection) => stop,
+        error = session::run(&context, &sessions, &peer, start, &live, &mut connection) => error,
     };
-    let sentence = stop.to_string();
-    ended(&sessions, &peer, number, &stop);
-    if let Some((reason, retry_after)) = stop.bye() {
-        let slot = if matches!(stop, DownlinkError::Leaving) {
-            crowd::slot(sessions.borrow().leaving)
+
+    let sentence = error.to_string();
+    record_end(&sessions, &peer, number, &error);
+    if let Some((reason, retry_after)) = error.bye() {
+        let delay = if matches!(error, DownlinkError::Leaving) {
+            crowd::reconnect_delay(sessions.borrow().leaving)
         } else {
             Duration::ZERO
         };
-        connection.bye(reason, retry_after.max(slot), sentence).await;
+        connection.bye(reason, retry_after.max(delay), sentence).await;
     }
 }
 
+struct AdmittedPeer {
+    peer: Peer,
+    hello: Hello,
+    /// A peer that came with a token has none.
+    registration: Option<GateRegistration>,
+}
+
 /// Read Hello and authenticate the peer. `name` is set to the name it claimed, even if it is refused.
-async fn greet(
+async fn admit(
     context: &DownlinkContext,
     sessions: &RefCell<SessionTable>,
     connection: &mut Connection,
     name: &mut Option<String>,
-) -> Result<(Peer, Hello, Option<GateRegistration>), DownlinkError> {
+) -> Result<AdmittedPeer, DownlinkError> {
     let hello = match connection.frame().await? {
         Frame::Hello(hello) => hello,
         other => return Err(unexpected("a connection", &other)),
     };
     *name = Some(hello.name.clone());
     let peer = Peer { name: hello.name.clone(), role: hello.role };
-    let seat = proving::show(context, connection, &peer, &hello).await?;
-    if sessions.borrow().cut.contains(&peer.name) { Err(DownlinkError::Cut) } else { Ok((peer, hello, seat)) }
+    let registration = proving::authenticate(context, connection, &peer, &hello).await?;
+    if sessions.borrow().cut.contains(&peer.name) {
+        return Err(DownlinkError::Cut);
+    }
+    Ok(AdmittedPeer { peer, hello, registration })
 }
 
-async fn revoked(seat: &Option<GateRegistration>) {
-    match seat {
-        Some(seat) => seat.revoked().await,
+async fn until_revoked(registration: &Option<GateRegistration>) {
+    match registration {
+        Some(registration) => registration.until_revoked().await,
         None => std::future::pending().await,
     }
 }
@@ -185,21 +200,22 @@ async fn refuse(
     context: &DownlinkContext,
     sessions: &RefCell<SessionTable>,
     connection: Connection,
-    (from, name): (&str, Option<&str>),
-    stop: &DownlinkError,
+    from: &str,
+    name: Option<&str>,
+    error: &DownlinkError,
 ) {
-    if let Some(refusal) = stop.refusal() {
+    if let Some(refusal) = error.refusal() {
         let mut sessions = sessions.borrow_mut();
         sessions.refused += 1;
         sessions.last_refusal = Some(refusal.sentence.clone());
-        context.refusals.note(from, name, &refusal);
+        context.refusals.record(from, name, &refusal);
     }
-    if let Some((reason, retry_after)) = stop.bye() {
-        connection.bye(reason, retry_after, stop.to_string()).await;
+    if let Some((reason, retry_after)) = error.bye() {
+        connection.bye(reason, retry_after, error.to_string()).await;
     }
 }
 
-fn next_number(sessions: &RefCell<SessionTable>) -> u64 {
+fn next_session_number(sessions: &RefCell<SessionTable>) -> u64 {
     let mut sessions = sessions.borrow_mut();
     sessions.last_session += 1;
     sessions.last_session
@@ -210,8 +226,8 @@ pub(super) async fn is_peer_alive(context: &DownlinkContext, sessions: &RefCell<
     if is_alive_locally(sessions, &peer.name).await {
         return true;
     }
-    match &context.elsewhere {
-        Some(elsewhere) => elsewhere.is_peer_alive(&peer.name).await,
+    match &context.remote_sessions {
+        Some(remote_sessions) => remote_sessions.is_peer_alive(&peer.name).await,
         None => false,
     }
 }
@@ -220,11 +236,11 @@ pub(super) async fn is_peer_alive(context: &DownlinkContext, sessions: &RefCell<
 pub(super) async fn is_alive_locally(sessions: &RefCell<SessionTable>, peer: &str) -> bool {
     let live = sessions.borrow().live.get(peer).cloned();
     let Some(live) = live else { return false };
-    let asked = Instant::now();
+    let probed_at = Instant::now();
     live.probe.notify_one();
-    while asked.elapsed() < PROBE_TIMEOUT {
+    while probed_at.elapsed() < PROBE_TIMEOUT {
         tokio::time::sleep(PROBE_POLL_INTERVAL).await;
-        if live.heard.get() >= asked {
+        if live.last_frame_at.get() >= probed_at {
             return sessions.borrow().live.get(peer).is_some_and(|now| now.session == live.session);
         }
     }
@@ -232,10 +248,16 @@ pub(super) async fn is_alive_locally(sessions: &RefCell<SessionTable>, peer: &st
 }
 
 /// Record an incident in the peer's status, whether it is connected or not.
-fn alarm(sessions: &RefCell<SessionTable>, peer: &Peer, hello: &Hello, from: String, incident: &LinkIncident) {
+fn record_incident(
+    sessions: &RefCell<SessionTable>,
+    peer: &Peer,
+    hello: &Hello,
+    from: String,
+    incident: &LinkIncident,
+) {
     tracing::error!(peer = peer.name, from, incident = incident.name(), sentence = %incident, "the link is refused");
     let mut sessions = sessions.borrow_mut();
-    let status = sessions.seen.entry(peer.name.clone()).or_insert_with(|| {
+    let status = sessions.statuses.entry(peer.name.clone()).or_insert_with(|| {
         let session = 0;
         PeerStatus { connected: false, ..PeerStatus::new(peer, hello, from, session) }
     });
@@ -245,25 +267,30 @@ fn alarm(sessions: &RefCell<SessionTable>, peer: &Peer, hello: &Hello, from: Str
 /// Register a session, cancelling any older session of the same node.
 fn take_over(sessions: &RefCell<SessionTable>, peer: &Peer, hello: &Hello, from: String, session: u64) -> LiveSession {
     let mut sessions = sessions.borrow_mut();
-    let heard = Rc::new(Cell::new(Instant::now()));
+    let last_frame_at = Rc::new(Cell::new(Instant::now()));
     let probe = Rc::default();
-    let live = LiveSession { session, stop: sessions.all.child_token(), heard, probe };
+    let live = LiveSession { session, stop: sessions.shutdown.child_token(), last_frame_at, probe };
     if let Some(older) = sessions.live.insert(peer.name.clone(), live.clone()) {
         tracing::warn!(peer = peer.name, "a newer session of the same node takes over");
         older.stop.cancel();
     }
+
     let mut status = PeerStatus::new(peer, hello, from, session);
-    if let Some(before) = sessions.seen.remove(&peer.name) {
-        (status.last_error, status.incident, status.applied) = (before.last_error, before.incident, before.applied);
-        (status.compared_ms, status.mended, status.presence) = (before.compared_ms, before.mended, before.presence);
+    if let Some(previous) = sessions.statuses.remove(&peer.name) {
+        status.last_error = previous.last_error;
+        status.incident = previous.incident;
+        status.applied = previous.applied;
+        status.compared_ms = previous.compared_ms;
+        status.mended = previous.mended;
+        status.presence = previous.presence;
     }
-    sessions.seen.insert(peer.name.clone(), status);
+    sessions.statuses.insert(peer.name.clone(), status);
     live
 }
 
-fn stopped(sessions: &RefCell<SessionTable>, peer: &Peer) -> DownlinkError {
+fn cancellation_reason(sessions: &RefCell<SessionTable>, peer: &Peer) -> DownlinkError {
     let sessions = sessions.borrow();
-    if sessions.all.is_cancelled() {
+    if sessions.shutdown.is_cancelled() {
         DownlinkError::Leaving
     } else if sessions.cut.contains(&peer.name) {
         DownlinkError::Cut
@@ -272,23 +299,24 @@ fn stopped(sessions: &RefCell<SessionTable>, peer: &Peer) -> DownlinkError {
     }
 }
 
-fn ended(sessions: &RefCell<SessionTable>, peer: &Peer, session: u64, stop: &DownlinkError) {
+fn record_end(sessions: &RefCell<SessionTable>, peer: &Peer, session: u64, error: &DownlinkError) {
     let mut sessions = sessions.borrow_mut();
-    if let DownlinkError::Incident(incident) = stop {
+    if let DownlinkError::Incident(incident) = error {
         tracing::error!(peer = peer.name, incident = incident.name(), sentence = %incident, "the link is refused");
     } else {
-        tracing::info!(peer = peer.name, reason = %stop, "a session with a node below ended");
+        tracing::info!(peer = peer.name, reason = %error, "a session with a node below ended");
     }
+
     if sessions.live.get(&peer.name).is_none_or(|live| live.session != session) {
         return;
     }
     sessions.live.remove(&peer.name);
-    if let Some(status) = sessions.seen.get_mut(&peer.name) {
+    if let Some(status) = sessions.statuses.get_mut(&peer.name) {
         status.connected = false;
         status.pending = 0;
         status.since_ms = Utc::now().timestamp_millis();
-        status.last_error = Some(stop.to_string());
-        if let DownlinkError::Incident(incident) = stop {
+        status.last_error = Some(error.to_string());
+        if let DownlinkError::Incident(incident) = error {
             status.incident = Some(incident.to_string());
         }
     }

@@ -1,4 +1,4 @@
-//! Unauthenticated connections. There are never more than [`STRANGERS_MAX`]: when one more comes, the one that has
+//! Unauthenticated connections. There are never more than [`PENDING_MAX`]: when one more comes, the one that has
 //! waited longest is closed. So a client that opens many silent connections displaces only its own, while a node says
 //! Hello within a round trip.
 
@@ -11,11 +11,11 @@ use tokio_util::sync::CancellationToken;
 use super::SessionTable;
 
 /// Limits their buffered frames to about 1 GiB. Usually it is far less, because a Hello is a hundred bytes.
-const STRANGERS_MAX: usize = 512;
+const PENDING_MAX: usize = 512;
 
 #[derive(Debug, Default)]
 pub(crate) struct PendingConnections {
-    last: u64,
+    last_number: u64,
     /// In order of arrival.
     waiting: BTreeMap<u64, CancellationToken>,
 }
@@ -35,16 +35,16 @@ pub(super) struct PendingConnection {
 
 impl PendingConnection {
     pub(super) fn new(sessions: &Rc<RefCell<SessionTable>>) -> PendingConnection {
-        let strangers = &mut sessions.borrow_mut().strangers;
-        if strangers.waiting.len() >= STRANGERS_MAX
-            && let Some((_, longest)) = strangers.waiting.pop_first()
+        let unauthenticated = &mut sessions.borrow_mut().unauthenticated;
+        if unauthenticated.waiting.len() >= PENDING_MAX
+            && let Some((_, oldest)) = unauthenticated.waiting.pop_first()
         {
-            longest.cancel();
+            oldest.cancel();
         }
-        strangers.last += 1;
-        let number = strangers.last;
+        unauthenticated.last_number += 1;
+        let number = unauthenticated.last_number;
         let displaced = CancellationToken::new();
-        strangers.waiting.insert(number, displaced.clone());
+        unauthenticated.waiting.insert(number, displaced.clone());
         PendingConnection { sessions: sessions.clone(), number, displaced }
     }
 
@@ -56,6 +56,6 @@ impl PendingConnection {
 
 impl Drop for PendingConnection {
     fn drop(&mut self) {
-        self.sessions.borrow_mut().strangers.waiting.remove(&self.number);
+        self.sessions.borrow_mut().unauthenticated.waiting.remove(&self.number);
     }
 }

@@ -10,24 +10,28 @@ use crate::gate::{GateRegistration, LinkGate, NodeAccess};
 use crate::requests::{LinkRequest, RenewRpc};
 use crate::trust::proof;
 
-/// Authenticate the peer. Returns its seat if it used a key, `None` if it used a token.
-pub(super) async fn show(
+/// Authenticate the peer. Returns its registration if it used a key, `None` if it used a token.
+pub(super) async fn authenticate(
     context: &DownlinkContext,
     connection: &mut Connection,
     peer: &Peer,
     hello: &Hello,
 ) -> Result<Option<GateRegistration>, DownlinkError> {
-    match context.admit.gate() {
-        Some(gate) if proof::shows_key(&hello.token) => by_key(gate, connection, hello).await.map(Some),
-        _ if !connection.is_near() => {
-            let sentence = "over a network a token is not taken: enrol this node with `store-node enrol`".to_owned();
-            Err(DownlinkError::Refused(ConnectionRefusal::new("token over a network", sentence)))
-        }
-        _ => context.admit.admit(peer, &hello.token).await.map(|()| None).map_err(DownlinkError::NotAdmitted),
+    if let Some(gate) = context.admit.gate()
+        && proof::shows_key(&hello.token)
+    {
+        return authenticate_by_key(gate, connection, hello).await.map(Some);
     }
+
+    if !connection.is_local() {
+        let sentence = "over a network a token is not taken: enrol this node with `store-node enrol`".to_owned();
+        return Err(DownlinkError::Refused(ConnectionRefusal::new("token over a network", sentence)));
+    }
+    context.admit.admit(peer, &hello.token).await.map_err(DownlinkError::NotAdmitted)?;
+    Ok(None)
 }
 
-async fn by_key(
+async fn authenticate_by_key(
     gate: &LinkGate,
     connection: &mut Connection,
     hello: &Hello,
@@ -38,9 +42,12 @@ async fn by_key(
         Frame::Auth(auth) => auth,
         other => return Err(unexpected("a connection", &other)),
     };
-    match gate.judge(hello, challenge, auth).await.map_err(DownlinkError::Refused)? {
-        NodeAccess::In(seat) => Ok(seat),
-        NodeAccess::RenewOnly(seat) => Err(renew(connection, hello, &seat).await?),
+    match gate.verify(hello, challenge, auth).await.map_err(DownlinkError::Refused)? {
+        NodeAccess::Full(registration) => Ok(registration),
+        NodeAccess::RenewOnly(registration) => {
+            renew(connection, hello, &registration).await?;
+            Err(DownlinkError::Renewed)
+        }
     }
 }
 
@@ -48,8 +55,8 @@ async fn by_key(
 async fn renew(
     connection: &mut Connection,
     hello: &Hello,
-    seat: &GateRegistration,
-) -> Result<DownlinkError, DownlinkError> {
+    registration: &GateRegistration,
+) -> Result<(), DownlinkError> {
     let Request { id, type_id, .. } = match connection.frame().await? {
         Frame::Request(request) => request,
         other => return Err(unexpected(&hello.name, &other)),
@@ -58,10 +65,10 @@ async fn renew(
         let sentence = "the certificate has expired: it may only be renewed".to_owned();
         return Err(DownlinkError::Refused(ConnectionRefusal::new("expired", sentence)));
     }
-    let body = seat
+    let body = registration
         .renew()
         .await
         .map_err(|refusal| DownlinkError::Refused(ConnectionRefusal::new("expired", refusal.to_string())))?;
     connection.send(&Frame::Reply(Reply { id, status: ReplyStatus::Answered, body }))?;
-    Ok(DownlinkError::Renewed)
+    Ok(())
 }

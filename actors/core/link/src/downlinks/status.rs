@@ -23,7 +23,8 @@ pub async fn refresh_peers(links: &ActorRef<Status>, peers: &mut Vec<PeerStatus>
         // All sessions end with the actor.
         Err(SendError::Stopped) => {
             for peer in peers.iter_mut().filter(|peer| peer.connected) {
-                (peer.connected, peer.since_ms) = (false, Utc::now().timestamp_millis());
+                peer.connected = false;
+                peer.since_ms = Utc::now().timestamp_millis();
             }
         }
         Err(_) => return false,
@@ -91,7 +92,8 @@ pub struct PeerStatus {
 impl PeerStatus {
     /// Its number, if it is a till.
     pub fn till(&self) -> Option<u32> {
-        self.name.rsplit_once('/')?.1.parse().ok()
+        let (_, number) = self.name.rsplit_once('/')?;
+        number.parse().ok()
     }
 
     pub(super) fn new(peer: &Peer, hello: &Hello, from: String, session: u64) -> PeerStatus {
@@ -128,13 +130,13 @@ impl PeerStatus {
 
 impl SessionTable {
     pub(super) fn status(&self) -> DownlinksStatus {
-        let peers = self.seen.values().cloned().map(|mut peer| {
+        let peers = self.statuses.values().cloned().map(|mut peer| {
             peer.line_up = !self.cut.contains(&peer.name);
             peer
         });
         DownlinksStatus {
             peers: peers.collect(),
-            strangers: self.strangers.count(),
+            strangers: self.unauthenticated.count(),
             refused: self.refused,
             last_refusal: self.last_refusal.clone(),
             cut: self.cut.iter().cloned().collect(),

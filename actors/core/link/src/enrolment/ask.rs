@@ -24,7 +24,7 @@ use crate::trust::{TrustError, certificate};
 /// Time limit of a whole enrolment.
 pub(super) const TIMEOUT: Duration = Duration::from_secs(30);
 /// An answer is a handful of certificates.
-const ANSWER_BYTES_MAX: usize = 64 * 1024;
+const RESPONSE_BYTES_MAX: usize = 64 * 1024;
 
 /// Why enrolment failed.
 #[derive(Debug, thiserror::Error)]
@@ -59,16 +59,15 @@ pub async fn enrol(
         signature: HEXLOWER.encode(&key.sign(&text)?),
         proof: token.proof(me, &key.public()),
     };
-    let asking = tokio::time::timeout(
-        TIMEOUT,
-        post(url, PATH, AuthorityPin::Fingerprint(token.authority), allow_plain, &request),
-    );
-    let answer = asking.await.map_err(|_| EnrolError::Late(url.to_owned()))?;
-    let answer = answer.map_err(|error| EnrolError::Refused(error.to_string()))?;
+
+    let posting = post(url, PATH, AuthorityPin::Fingerprint(token.authority), allow_plain, &request);
+    let response = tokio::time::timeout(TIMEOUT, posting).await.map_err(|_| EnrolError::Late(url.to_owned()))?;
+    let response = response.map_err(|error| EnrolError::Refused(error.to_string()))?;
+
     // Only the authority of the token is trusted: on an unencrypted line somebody may have added another.
-    let mut certificates = certificate::all_in(&answer).into_iter();
+    let mut certificates = certificate::all_in(&response).into_iter();
     let own = certificates.next();
-    let authority = certificates.find(|one| certificate::fingerprint(one) == Some(token.authority));
+    let authority = certificates.find(|der| certificate::fingerprint(der) == Some(token.authority));
     let (Some(own), Some(authority)) = (own, authority) else { return Err(EnrolError::OtherAuthority) };
     Ok(Credentials::save(folder, key, me, vec![own, authority])?)
 }
@@ -95,24 +94,26 @@ pub(super) async fn post(
     let body = serde_json::to_vec(request).map_err(|error| failed(&error))?;
     let request = hyper::Request::post(path).header(HOST, host).header(CONTENT_TYPE, "application/json");
     let request = request.body(Full::new(Bytes::from(body))).map_err(|error| failed(&error))?;
+
     let stream = connect(address, Some(pin), allow_plain).await.map_err(|error| PostError::Line(error.to_string()))?;
     let (mut sender, connection) =
         hyper::client::conn::http1::handshake(TokioIo::new(stream)).await.map_err(|error| failed(&error))?;
-    let talking = async {
-        let answer = sender.send_request(request).await.map_err(|error| failed(&error))?;
-        let status = answer.status();
-        let body = Limited::new(answer.into_body(), ANSWER_BYTES_MAX).collect().await;
+
+    let exchange = async {
+        let response = sender.send_request(request).await.map_err(|error| failed(&error))?;
+        let status = response.status();
+        let body = Limited::new(response.into_body(), RESPONSE_BYTES_MAX).collect().await;
         let body = body.map_err(|error| failed(&error))?.to_bytes();
         let text = String::from_utf8_lossy(&body).into_owned();
         if status.is_success() { Ok(text) } else { Err(PostError::Refused { status, text }) }
     };
-    tokio::pin!(talking);
+    tokio::pin!(exchange);
     tokio::select! {
         biased;
-        answer = &mut talking => answer,
+        response = &mut exchange => response,
         // The other side may close the connection as soon as it has answered.
         ended = connection => match ended {
-            Ok(()) => talking.await,
+            Ok(()) => exchange.await,
             Err(error) => Err(failed(&error)),
         },
     }

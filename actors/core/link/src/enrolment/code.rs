@@ -146,6 +146,7 @@ impl JoinCode {
         if port_form >= OTHER_PORT {
             address.extend(port.to_be_bytes());
         }
+
         let host_form = if ip.is_some() { 0 } else { HOST_IS_TEXT };
         let product_form = PRODUCTS.iter().position(|product| *product == self.product).unwrap_or_default() as u8;
         let mut payload = self.secret.to_vec();
@@ -159,6 +160,7 @@ impl JoinCode {
         let (form, packed) = rest.split_first()?;
         let packed: Vec<u8> = packed.iter().map(|value| STANDARD_LETTERS[usize::from(*value)]).collect();
         let address = BASE32_NOPAD.decode(&packed).ok()?;
+
         let port_form = form >> 2 & 3;
         let (host, port) = match USUAL_PORTS.get(usize::from(port_form)) {
             Some(port) => (address.as_slice(), *port),
@@ -175,6 +177,16 @@ impl JoinCode {
 
 fn value_of(letter: u8, letters: &[u8; 32]) -> Option<u8> {
     letters.iter().position(|known| *known == letter).map(|value| value as u8)
+}
+
+fn typed_value(typed: char) -> Result<u8, BadCode> {
+    match typed.to_ascii_uppercase() {
+        'O' => Ok(0),
+        'I' | 'L' => Ok(1),
+        letter => {
+            u8::try_from(letter).ok().and_then(|letter| value_of(letter, LETTERS)).ok_or(BadCode::Character(typed))
+        }
+    }
 }
 
 /// The values of the last two letters.
@@ -208,17 +220,13 @@ impl FromStr for JoinCode {
         if text.parse::<EnrolmentToken>().is_ok() {
             return Err(BadCode::Token);
         }
-        let value = |typed: char| match typed.to_ascii_uppercase() {
-            'O' => Ok(0),
-            'I' | 'L' => Ok(1),
-            letter => {
-                u8::try_from(letter).ok().and_then(|letter| value_of(letter, LETTERS)).ok_or(BadCode::Character(typed))
-            }
-        };
         let typed = text.chars().filter(|typed| *typed != '-' && !typed.is_whitespace());
-        let values = typed.map(value).collect::<Result<Vec<u8>, BadCode>>()?;
+        let values = typed.map(typed_value).collect::<Result<Vec<u8>, BadCode>>()?;
         let (payload, sum) = values.split_last_chunk().ok_or(BadCode::Mistyped)?;
-        JoinCode::from_payload(payload).filter(|_| checksum(payload) == *sum).ok_or(BadCode::Mistyped)
+        if checksum(payload) != *sum {
+            return Err(BadCode::Mistyped);
+        }
+        JoinCode::from_payload(payload).ok_or(BadCode::Mistyped)
     }
 }
 

@@ -15,15 +15,15 @@ use super::code::{JoinCode, ServerAddress};
 use super::token::EnrolmentToken;
 use super::{is_proven, proof};
 use crate::apply::{Peer, PeerRole};
-use crate::frame::headers::named;
+use crate::frame::headers::encode_peer;
 use crate::gate::LinkGate;
 use crate::gate::refusals::ConnectionRefusal;
 use crate::transport::tls::AuthorityPin;
 
 pub(super) const PATH: &str = "/link/introduce";
 /// The prefixes keep a proof of one kind from passing for another.
-const QUESTION: &[u8] = b"openstore introduce 1\0";
-const ANSWER: &[u8] = b"openstore introduced 1\0";
+const REQUEST_PREFIX: &[u8] = b"openstore introduce 1\0";
+const RESPONSE_PREFIX: &[u8] = b"openstore introduced 1\0";
 
 #[derive(Serialize, Deserialize)]
 struct IntroductionRequest {
@@ -66,18 +66,19 @@ pub enum JoinError {
     Impostor(ServerAddress),
 }
 
-fn answer_text(authority: &[u8; 16], peer: &Peer) -> Vec<u8> {
-    [ANSWER, authority, &named(&peer.name, peer.role)].concat()
+fn response_text(authority: &[u8; 16], peer: &Peer) -> Vec<u8> {
+    [RESPONSE_PREFIX, authority, &encode_peer(&peer.name, peer.role)].concat()
 }
 
 /// Asks the code's server. It waits 30 seconds at most, and does not use the code up.
 pub async fn introduce(code: &JoinCode) -> Result<Introduction, JoinError> {
     let server = code.server.clone();
     let mut token = code.token();
-    let question = IntroductionRequest { token: token.id_text(), proof: proof(&token.proving_key(), QUESTION) };
+    let request = IntroductionRequest { token: token.id_text(), proof: proof(&token.proving_key(), REQUEST_PREFIX) };
+
     let url = server.url();
-    let asking = post(&url, PATH, AuthorityPin::ProvenLater, !server.is_encrypted, &question);
-    let body = match tokio::time::timeout(TIMEOUT, asking).await {
+    let posting = post(&url, PATH, AuthorityPin::ProvenLater, !server.is_encrypted, &request);
+    let body = match tokio::time::timeout(TIMEOUT, posting).await {
         Ok(Ok(body)) => body,
         Ok(Err(PostError::Refused { status: StatusCode::SERVICE_UNAVAILABLE, .. })) => {
             return Err(JoinError::Unreachable { server, cause: "it is busy".to_owned() });
@@ -86,10 +87,11 @@ pub async fn introduce(code: &JoinCode) -> Result<Introduction, JoinError> {
         Ok(Err(PostError::Line(cause))) => return Err(JoinError::Unreachable { server, cause }),
         Err(_) => return Err(JoinError::Unreachable { server, cause: "it did not answer in time".to_owned() }),
     };
+
     match serde_json::from_str(&body) {
         Ok(IntroductionResponse::Introduced { role, name, authority, proof }) => {
             let me = PeerRole::from_word(&role).map(|role| Peer { name, role });
-            let proven = me.filter(|me| is_proven(&token.proving_key(), &answer_text(&authority, me), &proof));
+            let proven = me.filter(|me| is_proven(&token.proving_key(), &response_text(&authority, me), &proof));
             token.authority = authority;
             Ok(Introduction { me: proven.ok_or(JoinError::Impostor(server))?, token })
         }
@@ -102,8 +104,9 @@ pub async fn introduce(code: &JoinCode) -> Result<Introduction, JoinError> {
 
 pub(super) async fn serve(request: HttpRequest, gate: web::Data<LinkGate>, payload: web::Payload) -> HttpResponse {
     let Some(body) = super::serve::read_body(payload).await else { return HttpResponse::PayloadTooLarge().finish() };
-    let Ok(answer) = answer(&gate, &body).await else { return HttpResponse::ServiceUnavailable().finish() };
-    let refusal = match answer {
+    let Ok(response) = look_up_code(&gate, &body).await else { return HttpResponse::ServiceUnavailable().finish() };
+
+    let refusal = match response {
         IntroductionResponse::Introduced { .. } => None,
         IntroductionResponse::Unknown => Some("the code is not known here"),
         IntroductionResponse::Used => Some("the code was used already"),
@@ -111,18 +114,18 @@ pub(super) async fn serve(request: HttpRequest, gate: web::Data<LinkGate>, paylo
     };
     if let Some(sentence) = refusal {
         let from = request.peer_addr().map_or_else(|| "an unknown address".to_owned(), |address| address.to_string());
-        gate.refusals().note(&from, None, &ConnectionRefusal::new("enrolment", sentence.to_owned()));
+        gate.refusals().record(&from, None, &ConnectionRefusal::new("enrolment", sentence.to_owned()));
     }
-    HttpResponse::Ok().json(answer)
+    HttpResponse::Ok().json(response)
 }
 
-async fn answer(gate: &LinkGate, body: &[u8]) -> Result<IntroductionResponse, ConnectionRefusal> {
-    let Ok(question) = serde_json::from_slice::<IntroductionRequest>(body) else {
+async fn look_up_code(gate: &LinkGate, body: &[u8]) -> Result<IntroductionResponse, ConnectionRefusal> {
+    let Ok(request) = serde_json::from_slice::<IntroductionRequest>(body) else {
         return Ok(IntroductionResponse::Unknown);
     };
-    let found = enrolment::Entity::find_by_id(question.token).fetch_optional(&gate.nodes().database().reader).await?;
+    let found = enrolment::Entity::find_by_id(request.token).fetch_optional(&gate.nodes().database().reader).await?;
     // A caller without the secret learns nothing about the code.
-    let Some(row) = found.filter(|row| is_proven(&row.secret, QUESTION, &question.proof)) else {
+    let Some(row) = found.filter(|row| is_proven(&row.secret, REQUEST_PREFIX, &request.proof)) else {
         return Ok(IntroductionResponse::Unknown);
     };
     let Some(role) = PeerRole::from_word(&row.role) else { return Ok(IntroductionResponse::Unknown) };
@@ -132,8 +135,9 @@ async fn answer(gate: &LinkGate, body: &[u8]) -> Result<IntroductionResponse, Co
     if row.expires_ms < Utc::now().timestamp_millis() {
         return Ok(IntroductionResponse::Expired);
     }
+
     let peer = Peer { name: row.name, role };
     let authority = gate.authority().fingerprint();
-    let proof = proof(&row.secret, &answer_text(&authority, &peer));
+    let proof = proof(&row.secret, &response_text(&authority, &peer));
     Ok(IntroductionResponse::Introduced { role: row.role, name: peer.name, authority, proof })
 }

@@ -9,7 +9,7 @@ use sha2::{Digest, Sha256};
 use crate::apply::Peer;
 use crate::trust::key::PublicKey;
 
-const START: &str = "OS1-";
+const PREFIX: &str = "OS1-";
 const BYTES: usize = 8 + 20 + 16;
 
 /// `OS1-` and 71 base32 characters: the id, the secret and the authority's fingerprint.
@@ -57,7 +57,7 @@ impl EnrolmentToken {
 impl fmt::Display for EnrolmentToken {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let bytes = [self.id.as_slice(), &self.secret, &self.authority].concat();
-        write!(f, "{START}{}", BASE32_NOPAD.encode(&bytes))
+        write!(f, "{PREFIX}{}", BASE32_NOPAD.encode(&bytes))
     }
 }
 
@@ -66,7 +66,7 @@ impl FromStr for EnrolmentToken {
 
     fn from_str(text: &str) -> Result<EnrolmentToken, BadToken> {
         let letters = text.trim().to_ascii_uppercase();
-        let letters = letters.strip_prefix(START).ok_or(BadToken)?;
+        let letters = letters.strip_prefix(PREFIX).ok_or(BadToken)?;
         let bytes = BASE32_NOPAD.decode(letters.as_bytes()).map_err(|_| BadToken)?;
         let bytes: [u8; BYTES] = bytes.try_into().map_err(|_| BadToken)?;
         let (id, rest) = bytes.split_first_chunk().ok_or(BadToken)?;

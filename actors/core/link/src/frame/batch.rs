@@ -10,7 +10,8 @@ use crate::datasets::{DatasetRow, row_bytes};
 use crate::document::{ENVELOPE_BYTES_MAX, NumberedDocument, Origin, ReceivedDocument};
 
 pub(crate) fn documents_to_bytes(documents: &[NumberedDocument]) -> Vec<u8> {
-    let mut bytes = Vec::with_capacity(documents.iter().map(|d| d.document.body.len() + ENVELOPE_BYTES_MAX).sum());
+    let capacity = documents.iter().map(|numbered| numbered.document.body.len() + ENVELOPE_BYTES_MAX).sum();
+    let mut bytes = Vec::with_capacity(capacity);
     for NumberedDocument { place, document } in documents {
         put(&mut bytes, &place.sequence);
         put(&mut bytes, &place.chain);
@@ -36,7 +37,7 @@ pub(crate) fn documents_from_bytes(bytes: &[u8], count: u32) -> Result<Vec<Numbe
         let type_id = fields.take("type_id")?;
         let schema = fields.take("schema")?;
         let store: String = fields.take("store")?;
-        let store = StoreId::new(&store).map_err(|bad| fields.bad("store", bad.to_string()))?;
+        let store = StoreId::new(&store).map_err(|error| fields.invalid("store", error.to_string()))?;
         let origin = Origin {
             store,
             till: TillId(fields.take("till")?),

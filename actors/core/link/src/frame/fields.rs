@@ -1,9 +1,9 @@
 //! Sequential fields in bincode's legacy layout. The reader names each field, so that an error can identify it.
 
-use crate::document::BODY_BYTES_MAX;
 use bincode::config::{Configuration, Fixint, Limit, LittleEndian};
 
 use super::FrameError;
+use crate::document::BODY_BYTES_MAX;
 
 /// Decoding is limited to the size of a body, so a forged length cannot cause a large allocation.
 type Layout = Configuration<LittleEndian, Fixint, Limit<BODY_BYTES_MAX>>;
@@ -25,11 +25,11 @@ impl<'a> FieldReader<'a> {
                 self.rest = &self.rest[used..];
                 Ok(value)
             }
-            Err(error) => Err(self.bad(field, reason(&error))),
+            Err(error) => Err(self.invalid(field, reason(&error))),
         }
     }
 
-    pub(super) fn bad(&self, field: &'static str, reason: String) -> FrameError {
+    pub(super) fn invalid(&self, field: &'static str, reason: String) -> FrameError {
         FrameError::Field { kind: self.kind, field, reason }
     }
 

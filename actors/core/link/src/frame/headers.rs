@@ -50,7 +50,7 @@ macro_rules! numbered {
             fn take(fields: &mut FieldReader<'_>, field: &'static str) -> Result<Self, FrameError> {
                 match fields.take::<u32>(field)? {
                     $($number => Ok($name::$variant),)*
-                    other => Err(fields.bad(field, format!("{other} is not known"))),
+                    other => Err(fields.invalid(field, format!("{other} is not known"))),
                 }
             }
         }
@@ -85,7 +85,7 @@ macro_rules! header {
                 let frame = stringify!($name);
                 let loads: &[&str] = &[$(stringify!($load))?];
                 let mut fields = if loads.is_empty() {
-                    body.none(frame)?;
+                    body.require_empty(frame)?;
                     FieldReader::new(frame, header)
                 } else {
                     FieldReader::new(concat!(stringify!($name), "Header"), header)
@@ -102,7 +102,7 @@ macro_rules! header {
 numbered!(PeerRole { Till = 1, Store = 2, Hq = 3 });
 
 /// Encode a name and a role as headers do.
-pub(crate) fn named(name: &str, role: PeerRole) -> Vec<u8> {
+pub(crate) fn encode_peer(name: &str, role: PeerRole) -> Vec<u8> {
     let mut bytes = Vec::new();
     put(&mut bytes, &name);
     role.put(&mut bytes);

@@ -1,7 +1,7 @@
 //! Frame payloads. The last fields of the header give the payload's size.
 
 use super::fields::{FieldReader, put};
-use super::{FrameError, batch, within};
+use super::{FrameError, batch, check_size};
 use crate::datasets::DatasetRow;
 use crate::datasets::digest::BUCKETS;
 use crate::document::{BODY_BYTES_MAX, NumberedDocument};
@@ -21,16 +21,16 @@ pub(super) struct FrameParts {
 /// An undecoded frame body.
 pub(super) struct FrameBody<'a> {
     pub(super) bytes: &'a [u8],
-    pub(super) packed: bool,
+    pub(super) is_compressed: bool,
 }
 
 impl FrameBody<'_> {
-    pub(super) fn none(&self, kind: &'static str) -> Result<(), FrameError> {
-        if self.bytes.is_empty() && !self.packed { Ok(()) } else { Err(FrameError::UnwantedBody { kind }) }
+    pub(super) fn require_empty(&self, kind: &'static str) -> Result<(), FrameError> {
+        if self.bytes.is_empty() && !self.is_compressed { Ok(()) } else { Err(FrameError::UnwantedBody { kind }) }
     }
 
     fn plain(&self, kind: &'static str) -> Result<&[u8], FrameError> {
-        if self.packed { Err(FrameError::UnwantedBody { kind }) } else { Ok(self.bytes) }
+        if self.is_compressed { Err(FrameError::UnwantedBody { kind }) } else { Ok(self.bytes) }
     }
 }
 
@@ -63,7 +63,7 @@ impl Payload for Vec<NumberedDocument> {
         fields: &mut FieldReader<'_>,
         body: &FrameBody<'_>,
     ) -> Result<Vec<NumberedDocument>, FrameError> {
-        let (count, raw) = unpack(kind, fields, body)?;
+        let EncodedEntries { count, raw } = unpack(kind, fields, body)?;
         batch::documents_from_bytes(&raw, count)
     }
 }
@@ -78,7 +78,7 @@ impl Payload for Vec<DatasetRow> {
         fields: &mut FieldReader<'_>,
         body: &FrameBody<'_>,
     ) -> Result<Vec<DatasetRow>, FrameError> {
-        let (count, raw) = unpack(kind, fields, body)?;
+        let EncodedEntries { count, raw } = unpack(kind, fields, body)?;
         batch::rows_from_bytes(&raw, count)
     }
 }
@@ -116,21 +116,30 @@ fn pack(mut header: Vec<u8>, count: usize, raw: Vec<u8>) -> FrameParts {
     FrameParts { header, body: raw, flags: 0 }
 }
 
-/// Returns the number of entries and the decompressed body.
+struct EncodedEntries {
+    count: u32,
+    raw: Vec<u8>,
+}
+
+/// Decompresses a body, and checks it against the size in the header.
 fn unpack(
     kind: &'static str,
     fields: &mut FieldReader<'_>,
     body: &FrameBody<'_>,
-) -> Result<(u32, Vec<u8>), FrameError> {
+) -> Result<EncodedEntries, FrameError> {
     let count: u32 = fields.take("count")?;
     let raw_bytes: u32 = fields.take("raw_bytes")?;
     fields.end()?;
+
     let bytes = raw_bytes as usize;
-    within("the body before compression", bytes, BODY_BYTES_MAX)?;
-    let raw = if body.packed {
+    check_size("the body before compression", bytes, BODY_BYTES_MAX)?;
+    let raw = if body.is_compressed {
         zstd::bulk::decompress(body.bytes, bytes).map_err(|_| FrameError::Decompress { kind, bytes })?
     } else {
         body.bytes.to_vec()
     };
-    if raw.len() == bytes { Ok((count, raw)) } else { Err(FrameError::Decompress { kind, bytes }) }
+    if raw.len() != bytes {
+        return Err(FrameError::Decompress { kind, bytes });
+    }
+    Ok(EncodedEntries { count, raw })
 }

@@ -43,7 +43,7 @@ impl NodeTable {
         use node_key::Column;
         let later = node_key::Entity::find()
             .filter(Column::Name.eq(&issued.peer.name))
-            .filter(Column::IssuedMs.gte(ms(issued.from_s)));
+            .filter(Column::IssuedMs.gte(to_millis(issued.from_s)));
         Ok(later.fetch_count(&self.database.reader).await? == 0)
     }
 
@@ -51,8 +51,8 @@ impl NodeTable {
     pub(crate) async fn renew(&self, issued: &IssuedCertificate) -> Result<bool, DbErr> {
         use node_key::Column;
         let renewed = node_key::Entity::update_many()
-            .col_expr(Column::IssuedMs, Expr::value(ms(issued.from_s)))
-            .col_expr(Column::ExpiresMs, Expr::value(ms(issued.until_s)))
+            .col_expr(Column::IssuedMs, Expr::value(to_millis(issued.from_s)))
+            .col_expr(Column::ExpiresMs, Expr::value(to_millis(issued.until_s)))
             .filter(Column::Key.eq(issued.key.to_string()))
             .filter(Column::RevokedMs.is_null())
             .execute(&self.database.writer)
@@ -60,9 +60,9 @@ impl NodeTable {
         Ok(renewed == 1)
     }
 
-    pub(crate) async fn revoked_since(&self, ms: i64) -> Result<Vec<PublicKey>, DbErr> {
+    pub(crate) async fn revoked_since(&self, since_ms: i64) -> Result<Vec<PublicKey>, DbErr> {
         let rows = node_key::Entity::find()
-            .filter(node_key::Column::RevokedMs.gte(ms))
+            .filter(node_key::Column::RevokedMs.gte(since_ms))
             .fetch_all(&self.database.reader)
             .await?;
         Ok(rows.iter().filter_map(|row| PublicKey::from_hex(&row.key)).collect())
@@ -81,7 +81,7 @@ impl NodeTable {
     /// that is no later than the last does nothing, so it cannot hit a machine that has enrolled since.
     pub async fn revoke_once(&self, name: &str, ordered_ms: i64) -> Result<(), DbErr> {
         let transaction = self.database.begin().await?;
-        if revocations::take_order(&transaction, name, ordered_ms).await? {
+        if revocations::record_order(&transaction, name, ordered_ms).await? {
             let order = Revocation::Order { name: name.to_owned(), ordered_ms };
             trail::write(&transaction, &TrailAction::unlisted(Redo::step(revocations::REDO, &order))).await?;
             let keys = revoke_all(&transaction, name).await?;
@@ -103,10 +103,12 @@ impl NodeTable {
 
     /// Nodes that may link by a key.
     pub async fn peers(&self) -> Result<Vec<Peer>, DbErr> {
-        let good = node_key::Entity::find().filter(node_key::Column::RevokedMs.is_null());
-        let rows = good.fetch_all(&self.database.reader).await?;
-        let peers = rows.into_iter().filter_map(|row| Some((row.name, PeerRole::from_word(&row.role)?)));
-        Ok(peers.map(|(name, role)| Peer { name, role }).collect())
+        let valid_keys = node_key::Entity::find().filter(node_key::Column::RevokedMs.is_null());
+        let rows = valid_keys.fetch_all(&self.database.reader).await?;
+        Ok(rows
+            .into_iter()
+            .filter_map(|row| Some(Peer { role: PeerRole::from_word(&row.role)?, name: row.name }))
+            .collect())
     }
 }
 
@@ -116,14 +118,14 @@ pub(crate) async fn insert(connection: &dyn Executor, issued: &IssuedCertificate
         key: Set(issued.key.to_string()),
         name: Set(issued.peer.name.clone()),
         role: Set(issued.peer.role.as_str().to_owned()),
-        issued_ms: Set(ms(issued.from_s)),
-        expires_ms: Set(ms(issued.until_s)),
+        issued_ms: Set(to_millis(issued.from_s)),
+        expires_ms: Set(to_millis(issued.until_s)),
         revoked_ms: Set(None),
     };
-    let newest = OnConflict::column(Column::Key)
+    let replace = OnConflict::column(Column::Key)
         .update_columns([Column::IssuedMs, Column::ExpiresMs, Column::RevokedMs])
         .to_owned();
-    node_key::Entity::insert(row).on_conflict(newest).execute(connection).await?;
+    node_key::Entity::insert(row).on_conflict(replace).execute(connection).await?;
     Ok(())
 }
 
@@ -136,6 +138,6 @@ async fn revoke_all(connection: &dyn Executor, name: &str) -> Result<Option<u64>
     Ok((keys > 0 || had_token || invitations > 0).then_some(keys))
 }
 
-fn ms(seconds: u64) -> i64 {
+fn to_millis(seconds: u64) -> i64 {
     i64::try_from(seconds).unwrap_or(i64::MAX).saturating_mul(1_000)
 }

@@ -53,8 +53,13 @@ struct RefusalCounts {
     counts: BTreeMap<RefusalKey, RefusalCount>,
 }
 
-/// A minute, a peer and a reason.
-type RefusalKey = (i64, String, &'static str);
+/// Keys sort by their minute first, so the first one is the oldest.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct RefusalKey {
+    minute_ms: i64,
+    peer: String,
+    reason: &'static str,
+}
 
 #[derive(Clone, Debug, Default)]
 struct RefusalCount {
@@ -68,16 +73,18 @@ impl RefusalLog {
     }
 
     /// Count a refusal under the peer's address and claimed name.
-    pub(crate) fn note(&self, from: &str, name: Option<&str>, refusal: &ConnectionRefusal) {
+    pub(crate) fn record(&self, from: &str, name: Option<&str>, refusal: &ConnectionRefusal) {
         // The port differs with every attempt.
         let host = from.parse::<SocketAddr>().map_or_else(|_| from.to_owned(), |at| at.ip().to_string());
         let peer = match name {
             Some(name) => format!("{host} as {}", shortened(name, NAME_CHARS_MAX)),
             None => host,
         };
+
         let mut counts = self.lock();
         counts.total += 1;
-        if counts.add((minute_ms(), peer.clone(), refusal.reason), &refusal.sentence, 1) {
+        let key = RefusalKey { minute_ms: minute_ms(), peer: peer.clone(), reason: refusal.reason };
+        if counts.add(key, &refusal.sentence, 1) {
             tracing::warn!(peer, reason = refusal.reason, sentence = refusal.sentence, "a node below is refused");
         }
     }
@@ -101,7 +108,7 @@ impl RefusalLog {
             flushes.tick().await;
             if self.flush().await && pruned_ms != minute_ms() {
                 pruned_ms = minute_ms();
-                if let Err(error) = self.forget_oldest().await {
+                if let Err(error) = self.prune().await {
                     tracing::error!(%error, "old refusals cannot be removed");
                 }
             }
@@ -111,32 +118,32 @@ impl RefusalLog {
     /// Save the counts. True if there were any.
     pub(crate) async fn flush(&self) -> bool {
         let unwritten = self.lock().take_unwritten();
-        let some = !unwritten.is_empty();
+        let has_any = !unwritten.is_empty();
         for (key, count) in unwritten {
             if let Err(error) = self.write(&key, &count).await {
                 tracing::error!(%error, "cannot save refusals");
                 self.lock().add(key, &count.sentence, count.unwritten);
             }
         }
-        some
+        has_any
     }
 
-    async fn write(&self, (minute_ms, peer, reason): &RefusalKey, count: &RefusalCount) -> Result<(), DbErr> {
-        let more = Expr::col((link_refusal::Entity, Column::Count)).add(count.unwritten);
-        let more =
-            OnConflict::columns([Column::MinuteMs, Column::Peer, Column::Reason]).value(Column::Count, more).to_owned();
+    async fn write(&self, key: &RefusalKey, count: &RefusalCount) -> Result<(), DbErr> {
+        let sum = Expr::col((link_refusal::Entity, Column::Count)).add(count.unwritten);
+        let add_to_count =
+            OnConflict::columns([Column::MinuteMs, Column::Peer, Column::Reason]).value(Column::Count, sum).to_owned();
         let row = link_refusal::ActiveModel {
-            minute_ms: Set(*minute_ms),
-            peer: Set(peer.clone()),
-            reason: Set((*reason).to_owned()),
+            minute_ms: Set(key.minute_ms),
+            peer: Set(key.peer.clone()),
+            reason: Set(key.reason.to_owned()),
             count: Set(count.unwritten),
             sentence: Set(count.sentence.clone()),
         };
-        link_refusal::Entity::insert(row).on_conflict(more).execute(&self.database.writer).await?;
+        link_refusal::Entity::insert(row).on_conflict(add_to_count).execute(&self.database.writer).await?;
         Ok(())
     }
 
-    async fn forget_oldest(&self) -> Result<(), DbErr> {
+    async fn prune(&self) -> Result<(), DbErr> {
         let oldest: Option<i64> = link_refusal::Entity::find()
             .select_only()
             .column(Column::MinuteMs)
@@ -146,8 +153,8 @@ impl RefusalLog {
             .fetch_value(&self.database.reader)
             .await?;
         if let Some(oldest) = oldest {
-            let gone = link_refusal::Entity::delete_many().filter(Column::MinuteMs.lte(oldest));
-            gone.execute(&self.database.writer).await?;
+            let delete = link_refusal::Entity::delete_many().filter(Column::MinuteMs.lte(oldest));
+            delete.execute(&self.database.writer).await?;
         }
         Ok(())
     }
@@ -168,26 +175,29 @@ impl RefusalCounts {
     fn add(&mut self, mut key: RefusalKey, sentence: &str, times: i64) -> bool {
         if self.counts.len() >= ROWS_A_MINUTE && !self.counts.contains_key(&key) {
             // The overflow shares one row, which may evict a row that could not be saved.
-            key = (key.0, OTHERS.to_owned(), OTHERS);
+            key = RefusalKey { minute_ms: key.minute_ms, peer: OTHERS.to_owned(), reason: OTHERS };
             if self.counts.len() > ROWS_A_MINUTE && !self.counts.contains_key(&key) {
                 self.counts.pop_first();
             }
         }
-        let fresh = !self.counts.contains_key(&key);
+
+        let is_new = !self.counts.contains_key(&key);
         let count = self.counts.entry(key).or_default();
-        if fresh {
+        if is_new {
             count.sentence = shortened(sentence, SENTENCE_CHARS_MAX);
         }
         count.unwritten += times;
-        fresh
+        is_new
     }
 
     /// Take the unsaved counts and drop past minutes.
     fn take_unwritten(&mut self) -> Vec<(RefusalKey, RefusalCount)> {
         let unwritten = self.counts.iter().filter(|(_, count)| count.unwritten > 0);
         let taken = unwritten.map(|(key, count)| (key.clone(), count.clone())).collect();
-        self.counts.values_mut().for_each(|count| count.unwritten = 0);
-        self.counts.retain(|(minute, _, _), _| *minute == minute_ms());
+        for count in self.counts.values_mut() {
+            count.unwritten = 0;
+        }
+        self.counts.retain(|key, _| key.minute_ms == minute_ms());
         taken
     }
 }

@@ -10,46 +10,47 @@ use crate::session::meeting::PeerHistory;
 
 /// The stored state of `peer`, whose Hello names `incarnation`.
 pub(crate) async fn peer_history(db: &dyn Executor, peer: &str, incarnation: u64) -> Result<PeerHistory, DbErr> {
-    let named = Entity::find_by_id((peer.to_owned(), incarnation.cast_signed())).fetch_optional(db).await?;
-    let replaced = named.as_ref().map(|row| row.replaced_ms.is_some());
+    let stored = Entity::find_by_id((peer.to_owned(), incarnation.cast_signed())).fetch_optional(db).await?;
+
     Ok(PeerHistory {
         applied: super::cursor(db, peer).await?,
-        counts: replaced == Some(false),
-        replaced: replaced == Some(true),
+        is_current: stored.as_ref().is_some_and(|row| row.replaced_ms.is_none()),
+        is_replaced: stored.as_ref().is_some_and(|row| row.replaced_ms.is_some()),
     })
 }
 
 /// Make this the current incarnation, and mark the previous one as replaced.
 pub(crate) async fn adopt(transaction: &DatabaseTransaction, peer: &str, incarnation: u64) -> Result<(), DbErr> {
     let now_ms = Utc::now().timestamp_millis();
-    replace(transaction, Column::Peer.eq(peer).and(Column::Incarnation.ne(incarnation.cast_signed())), now_ms).await?;
+    mark_replaced(transaction, Column::Peer.eq(peer).and(Column::Incarnation.ne(incarnation.cast_signed())), now_ms)
+        .await?;
     let row = ActiveModel {
         peer: Set(peer.to_owned()),
         incarnation: Set(incarnation.cast_signed()),
         since_ms: Set(now_ms),
         replaced_ms: Set(None),
     };
-    let there = OnConflict::columns([Column::Peer, Column::Incarnation]).do_nothing().to_owned();
-    Entity::insert(row).on_conflict(there).execute(transaction).await?;
+    let unless_present = OnConflict::columns([Column::Peer, Column::Incarnation]).do_nothing().to_owned();
+    Entity::insert(row).on_conflict(unless_present).execute(transaction).await?;
     Ok(())
 }
 
 /// The operator trusts a refused machine: forget the replaced incarnations and mark the current one as replaced. The
 /// next machine of `peer` that connects with any other incarnation is accepted.
 pub(crate) async fn trust_another(transaction: &DatabaseTransaction, peer: &str) -> Result<(), DbErr> {
-    let lost = Entity::delete_many().filter(Column::Peer.eq(peer)).filter(Column::ReplacedMs.is_not_null());
-    lost.execute(transaction).await?;
-    replace(transaction, Column::Peer.eq(peer), Utc::now().timestamp_millis()).await
+    let delete_replaced = Entity::delete_many().filter(Column::Peer.eq(peer)).filter(Column::ReplacedMs.is_not_null());
+    delete_replaced.execute(transaction).await?;
+    mark_replaced(transaction, Column::Peer.eq(peer), Utc::now().timestamp_millis()).await
 }
 
-async fn replace(
+async fn mark_replaced(
     transaction: &DatabaseTransaction,
-    which: sea_orm::sea_query::SimpleExpr,
+    condition: sea_orm::sea_query::SimpleExpr,
     now_ms: i64,
 ) -> Result<(), DbErr> {
     Entity::update_many()
         .col_expr(Column::ReplacedMs, Expr::value(now_ms))
-        .filter(which)
+        .filter(condition)
         .filter(Column::ReplacedMs.is_null())
         .execute(transaction)
         .await?;

@@ -50,16 +50,16 @@ pub struct RetrySummary {
 
 impl RetrySummary {
     /// There may be more that can be applied right away.
-    pub(crate) fn goes_on(&self) -> bool {
+    pub(crate) fn has_more(&self) -> bool {
         self.applied == RETRY_MAX && self.left > 0
     }
 }
 
-pub(super) fn behind() -> String {
+pub(super) fn blocked_reason() -> String {
     "it waits behind a parked document of the same till".to_owned()
 }
 
-pub(super) fn unsupported(document: &ReceivedDocument) -> String {
+pub(super) fn unsupported_reason(document: &ReceivedDocument) -> String {
     format!("document type {} is newer than this version: it is applied after the upgrade", document.type_id)
 }
 
@@ -126,10 +126,11 @@ pub(super) async fn tills_with_parked(
     transaction: &DatabaseTransaction,
     tills: impl Iterator<Item = &TillKey>,
 ) -> Result<BTreeSet<TillKey>, DbErr> {
-    let any = tills.fold(Condition::any(), |any, TillKey { store, till }| {
-        any.add(parked::Column::Store.eq(store.as_str()).and(parked::Column::Till.eq(*till)))
-    });
-    let rows: Vec<TillKey> = distinct_tills().filter(any).fetch_rows(transaction).await?;
+    let mut any_till = Condition::any();
+    for TillKey { store, till } in tills {
+        any_till = any_till.add(parked::Column::Store.eq(store.as_str()).and(parked::Column::Till.eq(*till)));
+    }
+    let rows: Vec<TillKey> = distinct_tills().filter(any_till).fetch_rows(transaction).await?;
     Ok(rows.into_iter().collect())
 }
 
@@ -167,23 +168,24 @@ pub(super) async fn park(
 /// Retry parked documents, those of each till in order and each in a transaction of its own, until one of them is
 /// refused again.
 pub async fn retry(database: &Database, apply: &dyn Apply) -> Result<RetrySummary, DbErr> {
-    let mut retried = RetrySummary::default();
+    let mut summary = RetrySummary::default();
     let tills: Vec<TillKey> = distinct_tills().fetch_rows(&database.reader).await?;
     for till in tills {
-        while retried.applied < RETRY_MAX {
+        while summary.applied < RETRY_MAX {
             match retry_first(database, apply, &till).await? {
-                FirstParked::Applied => retried.applied += 1,
-                FirstParked::Refused(held_up) => {
-                    retried.held_up.push(held_up);
+                FirstParked::Applied => summary.applied += 1,
+                FirstParked::Refused { origin, sequence, reason } => {
+                    summary.held_up.push((origin, sequence, reason));
                     break;
                 }
                 FirstParked::None => break,
             }
         }
     }
-    retried.left = count(&database.reader).await?;
-    tracing::info!(applied = retried.applied, left = retried.left, "parked documents retried");
-    Ok(retried)
+
+    summary.left = count(&database.reader).await?;
+    tracing::info!(applied = summary.applied, left = summary.left, "parked documents retried");
+    Ok(summary)
 }
 
 /// Takes a till's first parked document out of the way for good, so that those behind it can be applied. It is kept in
@@ -197,9 +199,10 @@ pub async fn put_away(
 ) -> Result<bool, DbErr> {
     let transaction = database.begin().await?;
     let key = super::till_key(&till.store, till.till);
-    super::origin_place(&transaction, &key).await?;
+    super::lock_origin_head(&transaction, &key).await?;
     let first = of_till(&key).order_by_asc(parked::Column::Sequence).fetch_optional(&transaction).await?;
     let Some(row) = first.filter(|row| u64::try_from(row.sequence) == Ok(sequence)) else { return Ok(false) };
+
     let copy = parked_away::ActiveModel {
         store: Set(key.store.clone()),
         till: Set(key.till),
@@ -210,33 +213,38 @@ pub async fn put_away(
     };
     parked_away::Entity::insert(copy).on_conflict(db::keep_existing()).execute(&transaction).await?;
     parked::Entity::delete_many().filter(document_at(&key, row.sequence)).execute(&transaction).await?;
+
     let text = format!("Document {sequence} ({}) was put away by {note}", row.reason);
     let incident =
         incidents::row("document_put_away", row.id, (key.store, key.till), Utc::now().timestamp_millis(), "", text);
     incidents::write(&transaction, incident.into()).await?;
+
     if relay {
-        crate::outbox::relay(&transaction, &[&received(row)?.1]).await?;
+        let (_, document) = sender_and_document(row)?;
+        crate::outbox::relay(&transaction, &[&document]).await?;
     }
-    transaction.commit().await.map(|()| true)
+    transaction.commit().await?;
+    Ok(true)
 }
 
 enum FirstParked {
     Applied,
-    Refused((TillAddress, u64, String)),
+    Refused { origin: TillAddress, sequence: u64, reason: String },
     None,
 }
 
 async fn retry_first(database: &Database, apply: &dyn Apply, till: &TillKey) -> Result<FirstParked, DbErr> {
     let transaction = database.begin().await?;
-    super::origin_place(&transaction, till).await?;
+    super::lock_origin_head(&transaction, till).await?;
     let row = of_till(till).order_by_asc(parked::Column::Sequence).fetch_optional(&transaction).await?;
     let Some(row) = row else {
         transaction.rollback().await?;
         return Ok(FirstParked::None);
     };
-    let address = address(&row)?;
+
+    let origin = address(&row)?;
     let sequence = row.sequence;
-    let (peer, document) = received(row)?;
+    let (peer, document) = sender_and_document(row)?;
     let outcomes = apply.apply(&transaction, &peer, std::slice::from_ref(&document)).await?;
     let reason = match outcomes.into_iter().next() {
         Some(ApplyOutcome::Applied | ApplyOutcome::Duplicate) => {
@@ -245,9 +253,10 @@ async fn retry_first(database: &Database, apply: &dyn Apply, till: &TillKey) -> 
             return Ok(FirstParked::Applied);
         }
         Some(ApplyOutcome::Park { reason }) => reason,
-        Some(ApplyOutcome::Unsupported) => unsupported(&document),
+        Some(ApplyOutcome::Unsupported) => unsupported_reason(&document),
         None => "no outcome came for it".to_owned(),
     };
+
     parked::Entity::update_many()
         .col_expr(parked::Column::Reason, Expr::value(reason.as_str()))
         .col_expr(parked::Column::Tries, Expr::col(parked::Column::Tries).add(1))
@@ -255,7 +264,7 @@ async fn retry_first(database: &Database, apply: &dyn Apply, till: &TillKey) -> 
         .execute(&transaction)
         .await?;
     transaction.commit().await?;
-    Ok(FirstParked::Refused((address, number(sequence)?, reason)))
+    Ok(FirstParked::Refused { origin, sequence: number(sequence)?, reason })
 }
 
 fn of_till(till: &TillKey) -> sea_orm::Select<parked::Entity> {
@@ -272,11 +281,11 @@ fn document_at(till: &TillKey, sequence: i64) -> Condition {
 }
 
 fn address(row: &parked::Model) -> Result<TillAddress, DbErr> {
-    let store = StoreId::new(&row.store).map_err(|bad| DbErr::Type(bad.to_string()))?;
+    let store = StoreId::new(&row.store).map_err(|error| DbErr::Type(error.to_string()))?;
     Ok(TillAddress { store, till: TillId(narrow(row.till)?) })
 }
 
-fn received(row: parked::Model) -> Result<(Peer, ReceivedDocument), DbErr> {
+fn sender_and_document(row: parked::Model) -> Result<(Peer, ReceivedDocument), DbErr> {
     let TillAddress { store, till } = address(&row)?;
     let role = PeerRole::from_word(&row.peer_role)
         .ok_or_else(|| DbErr::Type(format!("\"{}\" is not a role of a node", row.peer_role)))?;

@@ -26,11 +26,11 @@ pub fn until_night(now: NaiveTime, random: &mut impl Rng) -> Duration {
 /// Comparisons of one session.
 #[derive(Clone, Debug, Default)]
 pub struct Comparisons {
-    of: BTreeMap<&'static str, ComparisonState>,
+    states: BTreeMap<&'static str, ComparisonState>,
     /// Repair rounds per dataset since it became due. Each repairs at least one bucket.
     rounds: BTreeMap<&'static str, usize>,
     /// News came while these were being read. It will not come twice, so they must not be postponed until it does.
-    outrun: BTreeSet<&'static str>,
+    changed_while_reading: BTreeSet<&'static str>,
     /// The number of the last comparison request.
     round: u32,
 }
@@ -39,12 +39,12 @@ pub struct Comparisons {
 enum ComparisonState {
     Due,
     /// Something changed meanwhile: it is due again once the change is reported.
-    Later,
-    /// Sums or rows are being read; `again`: it became due again meanwhile, and what is read may be out of date.
+    Postponed,
+    /// Sums or rows are being read. If it has become due again meanwhile, they may be out of date.
     Reading {
-        again: bool,
+        is_due_again: bool,
     },
-    Asked {
+    AwaitingAnswer {
         version: u64,
         round: u32,
         total: u128,
@@ -60,33 +60,35 @@ pub enum ComparisonOutcome {
     Same,
     /// The peer's rows differ, and it cannot or will not repair them.
     Differs,
-    /// Read the rows of the mismatched buckets, then call [`Comparisons::gives`] or [`Comparisons::moved`].
+    /// Read the rows of the mismatched buckets, then call [`Comparisons::begin_repair`] or [`Comparisons::postpone`].
     Search { version: u64, round: u32, theirs: Vec<u128> },
 }
 
 impl Comparisons {
-    pub fn due(&mut self, dataset: &'static str) {
-        let state = self.of.entry(dataset).or_insert(ComparisonState::Due);
+    pub fn schedule(&mut self, dataset: &'static str) {
+        let state = self.states.entry(dataset).or_insert(ComparisonState::Due);
         *state = match state {
-            ComparisonState::Reading { .. } => ComparisonState::Reading { again: true },
+            ComparisonState::Reading { .. } => ComparisonState::Reading { is_due_again: true },
             _ => ComparisonState::Due,
         };
         self.rounds.remove(dataset);
     }
 
     pub fn is_done(&self) -> bool {
-        self.of.is_empty()
+        self.states.is_empty()
     }
 
     /// New versions or acknowledgements arrived, so postponed comparisons are due again.
-    pub fn again(&mut self, level: impl Fn(&str) -> Option<u64>) {
-        for (dataset, state) in &mut self.of {
+    pub fn on_versions_changed(&mut self, synced_version: impl Fn(&str) -> Option<u64>) {
+        for (dataset, state) in &mut self.states {
             match state {
-                ComparisonState::Later => *state = ComparisonState::Due,
+                ComparisonState::Postponed => *state = ComparisonState::Due,
                 ComparisonState::Reading { .. } => {
-                    self.outrun.insert(*dataset);
+                    self.changed_while_reading.insert(*dataset);
                 }
-                ComparisonState::Asked { version, .. } if level(dataset).is_some_and(|level| level != *version) => {
+                ComparisonState::AwaitingAnswer { version, .. }
+                    if synced_version(dataset).is_some_and(|synced| synced != *version) =>
+                {
                     *state = ComparisonState::Due;
                 }
                 _ => {}
@@ -94,67 +96,77 @@ impl Comparisons {
         }
     }
 
-    /// The dataset whose sums to read next. [`Comparisons::ask`] or [`Comparisons::moved`] follows.
-    pub fn next(&mut self, level: impl Fn(&str) -> Option<u64>) -> Option<&'static str> {
-        let due = |(dataset, state): &(&&'static str, &mut ComparisonState)| {
-            **state == ComparisonState::Due && level(dataset).is_some()
-        };
-        let (dataset, state) = self.of.iter_mut().find(due)?;
-        *state = ComparisonState::Reading { again: false };
-        Some(dataset)
+    /// The dataset whose sums to read next. [`Comparisons::begin_round`] or [`Comparisons::postpone`] follows.
+    pub fn next(&mut self, synced_version: impl Fn(&str) -> Option<u64>) -> Option<&'static str> {
+        for (&dataset, state) in &mut self.states {
+            if *state == ComparisonState::Due && synced_version(dataset).is_some() {
+                *state = ComparisonState::Reading { is_due_again: false };
+                return Some(dataset);
+            }
+        }
+        None
     }
 
     /// Postpone the comparison: the data that was read is not at the peer's version.
-    pub fn moved(&mut self, dataset: &'static str) {
-        let next = if self.outrun.contains(dataset) { ComparisonState::Due } else { ComparisonState::Later };
+    pub fn postpone(&mut self, dataset: &'static str) {
+        let next = if self.changed_while_reading.contains(dataset) {
+            ComparisonState::Due
+        } else {
+            ComparisonState::Postponed
+        };
         self.after_reading(dataset, next);
     }
 
+    /// Moves on to `next` and returns true, unless the dataset has to be read again.
     fn after_reading(&mut self, dataset: &'static str, next: ComparisonState) -> bool {
-        self.outrun.remove(dataset);
-        let again = self.of.get(dataset) == Some(&ComparisonState::Reading { again: true });
-        self.of.insert(dataset, if again { ComparisonState::Due } else { next });
-        !again
+        self.changed_while_reading.remove(dataset);
+        let is_due_again = self.states.get(dataset) == Some(&ComparisonState::Reading { is_due_again: true });
+        self.states.insert(dataset, if is_due_again { ComparisonState::Due } else { next });
+        !is_due_again
     }
 
     /// The round number for a new Digest; `None` if the sums may be stale and must be read again.
-    pub fn ask(&mut self, dataset: &'static str, version: u64, sums: &BucketSums) -> Option<u32> {
+    pub fn begin_round(&mut self, dataset: &'static str, version: u64, sums: &BucketSums) -> Option<u32> {
         self.round = self.round.wrapping_add(1);
         let round = self.round;
-        self.after_reading(dataset, ComparisonState::Asked { version, round, total: sums.total() }).then_some(round)
+        self.after_reading(dataset, ComparisonState::AwaitingAnswer { version, round, total: sums.total() })
+            .then_some(round)
     }
 
     /// Whether to send the rows of the mismatched buckets. If so, the peer answers again.
-    pub fn gives(&mut self, dataset: &'static str, version: u64, round: u32, sums: &BucketSums) -> bool {
-        self.after_reading(dataset, ComparisonState::Asked { version, round, total: sums.total() })
+    pub fn begin_repair(&mut self, dataset: &'static str, version: u64, round: u32, sums: &BucketSums) -> bool {
+        self.after_reading(dataset, ComparisonState::AwaitingAnswer { version, round, total: sums.total() })
     }
 
     /// Skip the dataset until the next comparison, because part of it cannot be sent.
     pub fn give_up(&mut self, dataset: &'static str) {
-        self.of.remove(dataset);
+        self.states.remove(dataset);
     }
 
-    pub fn answered(&mut self, dataset: &'static str, version: u64, round: u32, sums: Vec<u128>) -> ComparisonOutcome {
-        match self.of.get(dataset) {
-            Some(ComparisonState::Asked { version: asked, round: number, total })
-                if (*asked, *number) == (version, round) =>
-            {
-                if let [sum] = sums[..] {
-                    let same = sum == *total;
-                    self.of.remove(dataset);
-                    return if same { ComparisonOutcome::Same } else { ComparisonOutcome::Differs };
-                }
-                let rounds = self.rounds.entry(dataset).or_default();
-                *rounds += 1;
-                if *rounds > BUCKETS {
-                    self.of.remove(dataset);
-                    return ComparisonOutcome::Differs;
-                }
-                self.of.insert(dataset, ComparisonState::Reading { again: false });
-                ComparisonOutcome::Search { version, round, theirs: sums }
-            }
-            _ => ComparisonOutcome::Nothing,
+    pub fn on_answer(&mut self, dataset: &'static str, version: u64, round: u32, sums: Vec<u128>) -> ComparisonOutcome {
+        let Some(&ComparisonState::AwaitingAnswer { version: sent_version, round: sent_round, total }) =
+            self.states.get(dataset)
+        else {
+            return ComparisonOutcome::Nothing;
+        };
+        if version != sent_version || round != sent_round {
+            return ComparisonOutcome::Nothing;
         }
+
+        // A single sum is the peer's final answer.
+        if let [sum] = sums[..] {
+            self.states.remove(dataset);
+            return if sum == total { ComparisonOutcome::Same } else { ComparisonOutcome::Differs };
+        }
+
+        let rounds = self.rounds.entry(dataset).or_default();
+        *rounds += 1;
+        if *rounds > BUCKETS {
+            self.states.remove(dataset);
+            return ComparisonOutcome::Differs;
+        }
+        self.states.insert(dataset, ComparisonState::Reading { is_due_again: false });
+        ComparisonOutcome::Search { version, round, theirs: sums }
     }
 }
 
@@ -174,45 +186,49 @@ mod tests {
 
     #[test]
     fn a_version_that_arrives_during_the_reading_does_not_end_the_comparison() {
-        let mut comparing = Comparisons::default();
-        comparing.due("promotions");
-        assert_eq!(comparing.next(|_| Some(7)), Some("promotions"));
-        comparing.again(|_| Some(8));
-        comparing.moved("promotions");
-        assert_eq!(comparing.next(|_| Some(8)), Some("promotions"));
-        comparing.moved("promotions");
-        assert_eq!(comparing.next(|_| Some(8)), None, "without news it waits");
+        let mut comparisons = Comparisons::default();
+        comparisons.schedule("promotions");
+        assert_eq!(comparisons.next(|_| Some(7)), Some("promotions"));
+        comparisons.on_versions_changed(|_| Some(8));
+        comparisons.postpone("promotions");
+        assert_eq!(comparisons.next(|_| Some(8)), Some("promotions"));
+        comparisons.postpone("promotions");
+        assert_eq!(comparisons.next(|_| Some(8)), None, "without news it waits");
     }
 
     #[test]
     fn only_what_is_level_is_compared_and_a_move_starts_again() {
-        let mut comparing = Comparisons::default();
+        let mut comparisons = Comparisons::default();
         let sums = BucketSums::default();
         let at = |version: Option<u64>| move |_: &str| version;
-        comparing.due("items");
-        assert_eq!(comparing.next(at(None)), None, "the peer has not all of it yet");
-        assert_eq!(comparing.next(at(Some(7))), Some("items"));
-        assert_eq!(comparing.next(at(Some(7))), None, "one reading at a time");
-        assert_eq!(comparing.ask("items", 7, &sums), Some(1));
-        comparing.again(at(Some(7)));
-        assert_eq!(comparing.next(at(Some(7))), None, "an answer is waited for");
-        comparing.again(at(Some(8)));
-        assert_eq!(comparing.answered("items", 7, 1, vec![0]), ComparisonOutcome::Nothing, "it was at another version");
-        assert_eq!(comparing.next(at(Some(8))), Some("items"));
-        comparing.moved("items");
-        assert_eq!(comparing.next(at(Some(8))), None, "not before something is told");
-        comparing.again(at(Some(8)));
-        assert_eq!(comparing.next(at(Some(8))), Some("items"));
-        comparing.due("items");
-        assert_eq!(comparing.ask("items", 8, &sums), None, "what was read may be of before it was due again");
-        assert_eq!(comparing.next(at(Some(8))), Some("items"));
-        assert_eq!(comparing.ask("items", 8, &sums), Some(3));
+        comparisons.schedule("items");
+        assert_eq!(comparisons.next(at(None)), None, "the peer has not all of it yet");
+        assert_eq!(comparisons.next(at(Some(7))), Some("items"));
+        assert_eq!(comparisons.next(at(Some(7))), None, "one reading at a time");
+        assert_eq!(comparisons.begin_round("items", 7, &sums), Some(1));
+        comparisons.on_versions_changed(at(Some(7)));
+        assert_eq!(comparisons.next(at(Some(7))), None, "an answer is waited for");
+        comparisons.on_versions_changed(at(Some(8)));
+        assert_eq!(
+            comparisons.on_answer("items", 7, 1, vec![0]),
+            ComparisonOutcome::Nothing,
+            "it was at another version"
+        );
+        assert_eq!(comparisons.next(at(Some(8))), Some("items"));
+        comparisons.postpone("items");
+        assert_eq!(comparisons.next(at(Some(8))), None, "not before something is told");
+        comparisons.on_versions_changed(at(Some(8)));
+        assert_eq!(comparisons.next(at(Some(8))), Some("items"));
+        comparisons.schedule("items");
+        assert_eq!(comparisons.begin_round("items", 8, &sums), None, "what was read may be of before it was due again");
+        assert_eq!(comparisons.next(at(Some(8))), Some("items"));
+        assert_eq!(comparisons.begin_round("items", 8, &sums), Some(3));
         let search = ComparisonOutcome::Search { version: 8, round: 3, theirs: vec![1; 1_024] };
-        assert_eq!(comparing.answered("items", 8, 3, vec![1; 1_024]), search);
-        assert!(comparing.gives("items", 8, 3, &sums));
-        assert_eq!(comparing.answered("items", 8, 2, vec![0]), ComparisonOutcome::Nothing, "of an earlier question");
-        assert_eq!(comparing.answered("items", 8, 3, vec![0]), ComparisonOutcome::Same);
-        assert!(comparing.is_done());
-        assert_eq!(comparing.answered("items", 8, 3, vec![0]), ComparisonOutcome::Nothing);
+        assert_eq!(comparisons.on_answer("items", 8, 3, vec![1; 1_024]), search);
+        assert!(comparisons.begin_repair("items", 8, 3, &sums));
+        assert_eq!(comparisons.on_answer("items", 8, 2, vec![0]), ComparisonOutcome::Nothing, "of an earlier question");
+        assert_eq!(comparisons.on_answer("items", 8, 3, vec![0]), ComparisonOutcome::Same);
+        assert!(comparisons.is_done());
+        assert_eq!(comparisons.on_answer("items", 8, 3, vec![0]), ComparisonOutcome::Nothing);
     }
 }

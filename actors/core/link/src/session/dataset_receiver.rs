@@ -18,19 +18,20 @@ pub const COLLECTED_ROWS_MAX: usize = 50_000;
 #[derive(Clone, Debug, Default)]
 pub struct DatasetReceiver {
     peer: String,
-    of: BTreeMap<&'static str, Progress>,
+    datasets: BTreeMap<&'static str, Progress>,
     /// Rows ready to commit, in order of arrival. The session commits one entry at a time.
     ready: VecDeque<RowsToCommit>,
 }
 
 #[derive(Clone, Debug, Default)]
 struct Progress {
+    /// This version is committed.
     kept: u64,
     received: u64,
     /// The version last acknowledged as received.
-    receipted: u64,
+    acknowledged: u64,
     /// Commit every chunk separately, until one has no `more`.
-    by_chunk: bool,
+    commits_each_chunk: bool,
     /// Rows above `collected_from` that wait for the rest of their change.
     collected: Vec<DatasetRow>,
     collected_from: u64,
@@ -40,25 +41,26 @@ struct Progress {
 #[derive(Clone, Debug, Default)]
 pub struct PartialChanges {
     /// The incarnation of the database that sent them. They are useless with any other.
-    from: u64,
-    of: BTreeMap<&'static str, Progress>,
+    incarnation: u64,
+    datasets: BTreeMap<&'static str, Progress>,
 }
 
 impl PartialChanges {
-    fn of(&mut self, from: u64, dataset: &'static str, kept: u64) -> Progress {
-        let fresh = |by_chunk| Progress {
+    /// Continues a dataset after the rows that were collected, if they still follow on the committed version.
+    fn resume(&mut self, incarnation: u64, dataset: &'static str, kept: u64) -> Progress {
+        let fresh = |commits_each_chunk| Progress {
             kept,
             received: kept,
-            receipted: kept,
-            by_chunk,
+            acknowledged: kept,
+            commits_each_chunk,
             collected: Vec::new(),
             collected_from: kept,
         };
-        let Some(left) = self.of.remove(dataset) else { return fresh(kept == 0) };
-        if self.from == from && left.collected_from == kept && !left.collected.is_empty() {
-            return Progress { kept, receipted: left.received, ..left };
+        let Some(partial) = self.datasets.remove(dataset) else { return fresh(kept == 0) };
+        if self.incarnation == incarnation && partial.collected_from == kept && !partial.collected.is_empty() {
+            return Progress { kept, acknowledged: partial.received, ..partial };
         }
-        fresh(kept == 0 || left.by_chunk)
+        fresh(kept == 0 || partial.commits_each_chunk)
     }
 }
 
@@ -79,69 +81,74 @@ pub struct DatasetPosition {
 }
 
 impl DatasetReceiver {
-    /// `versions` is what the database has, `left` what the session before it had collected, `from` the incarnation of
-    /// the node above.
+    /// The database has `versions`, and the previous session has collected `partial`. `incarnation` is that of the node
+    /// above.
     pub fn new(
         peer: &str,
-        from: u64,
+        incarnation: u64,
         versions: impl IntoIterator<Item = (&'static str, u64)>,
-        left: &mut PartialChanges,
+        partial: &mut PartialChanges,
     ) -> DatasetReceiver {
-        let of = versions.into_iter().map(|(dataset, kept)| (dataset, left.of(from, dataset, kept)));
-        DatasetReceiver { peer: peer.to_owned(), of: of.collect(), ready: VecDeque::new() }
+        let datasets =
+            versions.into_iter().map(|(dataset, kept)| (dataset, partial.resume(incarnation, dataset, kept)));
+        DatasetReceiver { peer: peer.to_owned(), datasets: datasets.collect(), ready: VecDeque::new() }
     }
 
     /// Hand the unfinished changes over to the next session.
-    pub fn left(self, from: u64) -> PartialChanges {
-        PartialChanges { from, of: self.of }
+    pub fn into_partial_changes(self, incarnation: u64) -> PartialChanges {
+        PartialChanges { incarnation, datasets: self.datasets }
     }
 
     /// The initial request for a dataset.
-    pub fn wish(&self, dataset: &'static str) -> Option<DatasetPosition> {
-        let Progress { kept, received, .. } = *self.of.get(dataset)?;
+    pub fn initial_position(&self, dataset: &'static str) -> Option<DatasetPosition> {
+        let Progress { kept, received, .. } = *self.datasets.get(dataset)?;
         Some(DatasetPosition { dataset, kept, received })
     }
 
     /// The version of a dataset that is committed, if nothing newer has come.
-    pub fn level(&self, dataset: &str) -> Option<u64> {
-        let progress = self.of.get(dataset)?;
+    pub fn synced_version(&self, dataset: &str) -> Option<u64> {
+        let progress = self.datasets.get(dataset)?;
         (progress.kept == progress.received).then_some(progress.kept)
     }
 
     /// The dataset of this name, if it was asked for.
-    pub fn named(&self, name: &str) -> Option<&'static str> {
-        self.of.keys().copied().find(|dataset| *dataset == name)
+    pub fn subscribed(&self, name: &str) -> Option<&'static str> {
+        self.datasets.keys().copied().find(|dataset| *dataset == name)
     }
 
     /// Handle a chunk. Returns its acknowledgement if it is only buffered; otherwise that follows the commit.
-    pub fn chunk(&mut self, chunk: DatasetChunk) -> Result<Option<DatasetPosition>, LinkIncident> {
-        let protocol = |what: String| LinkIncident::Protocol { whose: self.peer.clone(), what };
-        let Some(dataset) = self.named(&chunk.dataset) else {
-            return Err(protocol(format!("it sends {}, which was not asked for", chunk.dataset)));
+    pub fn on_chunk(&mut self, chunk: DatasetChunk) -> Result<Option<DatasetPosition>, LinkIncident> {
+        let violation = |what: String| LinkIncident::Protocol { whose: self.peer.clone(), what };
+        let Some(dataset) = self.subscribed(&chunk.dataset) else {
+            return Err(violation(format!("it sends {}, which was not asked for", chunk.dataset)));
         };
-        if self.ready.len() >= CHUNKS_IN_FLIGHT_MAX * self.of.len() {
-            return Err(protocol(format!("it sends {dataset} faster than it is receipted")));
+        if self.ready.len() >= CHUNKS_IN_FLIGHT_MAX * self.datasets.len() {
+            return Err(violation(format!("it sends {dataset} faster than it is receipted")));
         }
-        let progress = self.of.entry(dataset).or_default();
-        let Progress { received, .. } = *progress;
+
+        let progress = self.datasets.entry(dataset).or_default();
+        let received = progress.received;
         if chunk.after != received || chunk.upto <= chunk.after {
             let after = chunk.after;
             let upto = chunk.upto;
-            return Err(protocol(format!("it sends {dataset} from {after} to {upto}, received was {received}")));
+            return Err(violation(format!("it sends {dataset} from {after} to {upto}, received was {received}")));
         }
+
         progress.received = chunk.upto;
         progress.collected.extend(chunk.rows);
         if progress.collected.len() > COLLECTED_ROWS_MAX {
-            progress.by_chunk = true;
+            progress.commits_each_chunk = true;
         }
-        if progress.by_chunk || !chunk.more {
+
+        if progress.commits_each_chunk || !chunk.more {
             let changes = std::mem::take(&mut progress.collected);
             progress.collected_from = chunk.upto;
             self.ready.push_back(RowsToCommit { dataset, changes, upto: chunk.upto });
-            progress.by_chunk &= chunk.more;
+            progress.commits_each_chunk &= chunk.more;
             return Ok(None);
         }
-        progress.receipted = progress.received;
+
+        progress.acknowledged = progress.received;
         Ok(Some(DatasetPosition { dataset, kept: progress.kept, received: progress.received }))
     }
 
@@ -152,9 +159,9 @@ impl DatasetReceiver {
 
     /// Record a commit and return its acknowledgement.
     pub fn on_committed(&mut self, dataset: &'static str, upto: u64) -> DatasetPosition {
-        let progress = self.of.entry(dataset).or_default();
+        let progress = self.datasets.entry(dataset).or_default();
         progress.kept = upto;
-        progress.receipted = progress.receipted.max(upto);
-        DatasetPosition { dataset, kept: upto, received: progress.receipted }
+        progress.acknowledged = progress.acknowledged.max(upto);
+        DatasetPosition { dataset, kept: upto, received: progress.acknowledged }
     }
 }

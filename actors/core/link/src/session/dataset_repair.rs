@@ -12,11 +12,11 @@ use crate::datasets::{DatasetRow, Versioned};
 use crate::frame::{Anew, Digest};
 
 /// The node above may remove all rows of a dataset that has no more than this.
-const BELIEVED_ROWS: u64 = 100;
+const REMOVABLE_ROWS_MAX: u64 = 100;
 
 #[derive(Clone, Debug, Default)]
 pub struct DatasetRepair {
-    of: BTreeMap<&'static str, DigestRequest>,
+    requests: BTreeMap<&'static str, DigestRequest>,
     /// Run one at a time by the session.
     jobs: VecDeque<RepairJob>,
 }
@@ -28,19 +28,19 @@ struct DigestRequest {
     total: u128,
     /// The row count at the node above.
     rows: u64,
-    mended: RepairSummary,
+    repaired: RepairSummary,
     collected: Vec<DatasetRow>,
     /// The last round changed nothing: more rounds would not either.
-    stuck: bool,
+    is_stuck: bool,
 }
 
 /// A database job.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RepairJob {
-    /// Compute the checksums, then call [`DatasetRepair::summed`].
+    /// Compute the checksums, then call [`DatasetRepair::on_sums`].
     Sum { dataset: &'static str },
     /// Replace the buckets, then call [`DatasetRepair::on_repaired`].
-    Mend { dataset: &'static str, version: u64, round: u32, buckets: Buckets, rows: Vec<DatasetRow> },
+    Replace { dataset: &'static str, version: u64, round: u32, buckets: Buckets, rows: Vec<DatasetRow> },
 }
 
 impl DatasetRepair {
@@ -48,16 +48,22 @@ impl DatasetRepair {
         self.jobs.pop_front()
     }
 
-    /// Handle a Digest from the node above. `level` is the local version, if everything received is committed.
-    pub fn on_digest(&mut self, dataset: &'static str, level: Option<u64>, digest: &Digest) {
+    /// Handle a Digest from the node above. There is a `synced_version` if everything received is committed.
+    pub fn on_digest(&mut self, dataset: &'static str, synced_version: Option<u64>, digest: &Digest) {
         let [total] = digest.sums[..] else { return };
-        if level != Some(digest.version) {
+        if synced_version != Some(digest.version) {
             return;
         }
+
         // Repairs from an earlier round are reported in the answer to this one.
-        let mended = self.of.remove(dataset).map(|earlier| earlier.mended).unwrap_or_default();
+        let repaired = self.requests.remove(dataset).map(|earlier| earlier.repaired).unwrap_or_default();
         let Digest { version, round, rows, .. } = *digest;
-        self.of.insert(dataset, DigestRequest { version, round, total, rows, mended, ..DigestRequest::default() });
+        self.requests
+            .insert(dataset, DigestRequest { version, round, total, rows, repaired, ..DigestRequest::default() });
+        self.queue_sum(dataset);
+    }
+
+    fn queue_sum(&mut self, dataset: &'static str) {
         let sum = RepairJob::Sum { dataset };
         if !self.jobs.contains(&sum) {
             self.jobs.push_back(sum);
@@ -66,70 +72,70 @@ impl DatasetRepair {
 
     /// Takes the sums of the rows here, `None` if the version changed: then the node above will ask again. Returns the
     /// answer to send.
-    pub fn summed(&mut self, dataset: &'static str, sums: Option<Versioned<BucketSums>>) -> Option<Digest> {
-        let asked = self.of.get(dataset)?;
-        let Some(Versioned { version, of: sums }) = sums.filter(|sums| sums.version == asked.version) else {
-            self.of.remove(dataset);
+    pub fn on_sums(&mut self, dataset: &'static str, sums: Option<Versioned<BucketSums>>) -> Option<Digest> {
+        let request = self.requests.get(dataset)?;
+        let Some(Versioned { version, of: sums }) = sums.filter(|sums| sums.version == request.version) else {
+            self.requests.remove(dataset);
             return None;
         };
-        let same = sums.total() == asked.total;
-        let believed = sums.rows() <= BELIEVED_ROWS.max(asked.rows.saturating_mul(2));
-        if !same && !believed {
+
+        let same = sums.total() == request.total;
+        let is_plausible = sums.rows() <= REMOVABLE_ROWS_MAX.max(request.rows.saturating_mul(2));
+        if !same && !is_plausible {
             tracing::error!(
                 dataset,
                 here = sums.rows(),
-                above = asked.rows,
+                above = request.rows,
                 "the node above has too few rows: nothing is removed here"
             );
         }
-        let ends = same || asked.stuck || !believed;
+
+        let is_final = same || request.is_stuck || !is_plausible;
         let answer = Digest {
             dataset: dataset.to_owned(),
             version,
-            round: asked.round,
+            round: request.round,
             rows: sums.rows(),
-            mended: u32::try_from(asked.mended.rows()).unwrap_or(u32::MAX),
-            keys: if asked.mended.rows() > 0 { asked.mended.to_string() } else { String::new() },
-            sums: if ends { vec![sums.total()] } else { sums.buckets().to_vec() },
+            mended: u32::try_from(request.repaired.rows()).unwrap_or(u32::MAX),
+            keys: if request.repaired.rows() > 0 { request.repaired.to_string() } else { String::new() },
+            sums: if is_final { vec![sums.total()] } else { sums.buckets().to_vec() },
         };
-        if ends {
-            self.of.remove(dataset);
+        if is_final {
+            self.requests.remove(dataset);
         }
         Some(answer)
     }
 
     /// Collect the replacement rows for mismatched buckets.
-    pub fn rows(&mut self, dataset: &'static str, mut anew: Anew) -> Result<(), LinkIncident> {
-        let Some(asked) = self.of.get_mut(dataset) else { return Ok(()) };
-        if (asked.version, asked.round) != (anew.version, anew.round) {
+    pub fn on_rows(&mut self, dataset: &'static str, mut anew: Anew) -> Result<(), LinkIncident> {
+        let Some(request) = self.requests.get_mut(dataset) else { return Ok(()) };
+        if request.version != anew.version || request.round != anew.round {
             return Ok(());
         }
-        asked.collected.extend(std::mem::take(&mut anew.rows));
-        if asked.collected.len() > COLLECTED_ROWS_MAX {
+
+        request.collected.extend(std::mem::take(&mut anew.rows));
+        if request.collected.len() > COLLECTED_ROWS_MAX {
             let what = format!("it sends more than {COLLECTED_ROWS_MAX} rows of {dataset} to mend at once");
             return Err(LinkIncident::Protocol { whose: "the node above".to_owned(), what });
         }
         if !anew.more {
-            let rows = std::mem::take(&mut asked.collected);
+            let rows = std::mem::take(&mut request.collected);
             let Anew { version, round, buckets, .. } = anew;
-            self.jobs.push_back(RepairJob::Mend { dataset, version, round, buckets, rows });
+            self.jobs.push_back(RepairJob::Replace { dataset, version, round, buckets, rows });
         }
         Ok(())
     }
 
     /// Record the result of a repair; `None` if the version changed meanwhile.
-    pub fn on_repaired(&mut self, dataset: &'static str, round: u32, mended: Option<RepairSummary>) {
-        match (self.of.get_mut(dataset), mended) {
-            (Some(asked), Some(mended)) => {
-                asked.stuck = mended.rows() == 0 && asked.round == round;
-                asked.mended.and(mended);
-                let sum = RepairJob::Sum { dataset };
-                if !self.jobs.contains(&sum) {
-                    self.jobs.push_back(sum);
-                }
-            }
-            _ => drop(self.of.remove(dataset)),
-        }
+    pub fn on_repaired(&mut self, dataset: &'static str, round: u32, repaired: Option<RepairSummary>) {
+        let Some(request) = self.requests.get_mut(dataset) else { return };
+        let Some(repaired) = repaired else {
+            self.requests.remove(dataset);
+            return;
+        };
+        request.is_stuck = repaired.rows() == 0 && request.round == round;
+        request.repaired.and(repaired);
+        self.queue_sum(dataset);
     }
 }
 
@@ -162,7 +168,7 @@ mod tests {
         assert_eq!(repair.next_job(), None, "not level");
         repair.on_digest(ITEMS, Some(9), &asks(9, 2, above()));
         assert_eq!(repair.next_job(), Some(RepairJob::Sum { dataset: ITEMS }));
-        let differs = repair.summed(ITEMS, at(9, [row(1, 4), row(2, 5)])).unwrap();
+        let differs = repair.on_sums(ITEMS, at(9, [row(1, 4), row(2, 5)])).unwrap();
         assert_eq!(differs.sums.len(), 1_024);
         let part = |rows, more| Anew {
             dataset: ITEMS.to_owned(),
@@ -172,20 +178,20 @@ mod tests {
             more,
             rows,
         };
-        repair.rows(ITEMS, part(vec![row(1, 9)], true)).unwrap();
+        repair.on_rows(ITEMS, part(vec![row(1, 9)], true)).unwrap();
         assert_eq!(repair.next_job(), None);
-        repair.rows(ITEMS, part(vec![row(2, 5)], false)).unwrap();
-        assert!(matches!(repair.next_job(), Some(RepairJob::Mend { version: 9, rows, .. }) if rows.len() == 2));
+        repair.on_rows(ITEMS, part(vec![row(2, 5)], false)).unwrap();
+        assert!(matches!(repair.next_job(), Some(RepairJob::Replace { version: 9, rows, .. }) if rows.len() == 2));
         repair.on_repaired(
             ITEMS,
             1,
             Some(RepairSummary { changed: 1, keys: vec!["1".to_owned()], ..RepairSummary::default() }),
         );
         assert_eq!(repair.next_job(), Some(RepairJob::Sum { dataset: ITEMS }));
-        let same = repair.summed(ITEMS, above()).unwrap();
+        let same = repair.on_sums(ITEMS, above()).unwrap();
         assert_eq!((same.sums.len(), same.mended), (1, 1));
         assert_eq!(same.keys, "0 missing, 1 different, 0 too many: 1");
-        assert_eq!(repair.summed(ITEMS, above()), None, "it is over");
+        assert_eq!(repair.on_sums(ITEMS, above()), None, "it is over");
     }
 
     #[test]
@@ -193,16 +199,16 @@ mod tests {
         let mut repair = DatasetRepair::default();
         repair.on_digest(ITEMS, Some(9), &asks(9, 1, at(9, [row(1, 9)])));
         repair.next_job();
-        repair.summed(ITEMS, at(9, [])).unwrap();
+        repair.on_sums(ITEMS, at(9, [])).unwrap();
         repair.on_repaired(ITEMS, 1, Some(RepairSummary::default()));
-        assert_eq!(repair.summed(ITEMS, at(9, [])).unwrap().sums.len(), 1);
+        assert_eq!(repair.on_sums(ITEMS, at(9, [])).unwrap().sums.len(), 1);
         let many = || at(9, (0..500).map(|key| row(key, 9)));
         repair.on_digest(ITEMS, Some(9), &asks(9, 249, at(9, [row(1, 9)])));
-        assert_eq!(repair.summed(ITEMS, many()).unwrap().sums.len(), 1, "a shop does not lose its goods");
+        assert_eq!(repair.on_sums(ITEMS, many()).unwrap().sums.len(), 1, "a shop does not lose its goods");
         repair.on_digest(ITEMS, Some(9), &asks(9, 250, at(9, [row(1, 9)])));
-        assert_eq!(repair.summed(ITEMS, many()).unwrap().sums.len(), 1_024);
-        repair.summed(ITEMS, at(10, []));
+        assert_eq!(repair.on_sums(ITEMS, many()).unwrap().sums.len(), 1_024);
+        repair.on_sums(ITEMS, at(10, []));
         repair.on_repaired(ITEMS, 1, Some(RepairSummary::default()));
-        assert_eq!(repair.summed(ITEMS, many()), None, "the version moved");
+        assert_eq!(repair.on_sums(ITEMS, many()), None, "the version moved");
     }
 }

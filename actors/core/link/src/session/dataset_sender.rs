@@ -18,22 +18,22 @@ pub(crate) const AHEAD_MAX: u64 = 1 << 40;
 #[derive(Clone, Debug)]
 pub struct DatasetSender {
     peer: String,
-    asked: Vec<&'static str>,
-    of: BTreeMap<&'static str, Progress>,
-    pace: FlowControl,
+    subscriptions: Vec<&'static str>,
+    datasets: BTreeMap<&'static str, Progress>,
+    flow: FlowControl,
 }
 
 #[derive(Clone, Debug, Default)]
 struct Progress {
-    kept: u64,
+    committed: u64,
     received: u64,
     sent: u64,
     /// The last version of each chunk in flight.
-    on_the_way: VecDeque<u64>,
+    in_flight: VecDeque<u64>,
     /// The version of the dataset here, as last reported.
     head: u64,
     /// There may be rows above `sent`.
-    stale: bool,
+    has_unsent: bool,
 }
 
 /// What to read next, and how much.
@@ -50,8 +50,8 @@ pub struct ChunkRequest {
 
 impl DatasetSender {
     pub fn new(peer: &str) -> DatasetSender {
-        let pace = FlowControl::new(ROWS_WAIT_MAX);
-        DatasetSender { peer: peer.to_owned(), asked: Vec::new(), of: BTreeMap::new(), pace }
+        let flow = FlowControl::new(ROWS_WAIT_MAX);
+        DatasetSender { peer: peer.to_owned(), subscriptions: Vec::new(), datasets: BTreeMap::new(), flow }
     }
 
     /// Handle DatasetHave: the first one subscribes to the dataset, later ones acknowledge chunks. Nothing is read for a new
@@ -59,15 +59,15 @@ impl DatasetSender {
     pub fn on_have(
         &mut self,
         dataset: &'static str,
-        kept: u64,
+        committed: u64,
         received: u64,
         now: Instant,
     ) -> Result<(), LinkIncident> {
-        match self.of.get_mut(dataset) {
+        match self.datasets.get_mut(dataset) {
             None => {
-                self.asked.push(dataset);
-                let progress = Progress { kept, received, sent: received, ..Progress::default() };
-                self.of.insert(dataset, progress);
+                self.subscriptions.push(dataset);
+                let progress = Progress { committed, received, sent: received, ..Progress::default() };
+                self.datasets.insert(dataset, progress);
                 Ok(())
             }
             Some(progress) if received > progress.sent || received < progress.received => {
@@ -75,11 +75,11 @@ impl DatasetSender {
                 Err(LinkIncident::Protocol { whose: self.peer.clone(), what })
             }
             Some(progress) => {
-                progress.kept = kept;
+                progress.committed = committed;
                 progress.received = received;
-                while progress.on_the_way.front().is_some_and(|upto| *upto <= received) {
-                    progress.on_the_way.pop_front();
-                    self.pace.receipted(now);
+                while progress.in_flight.front().is_some_and(|upto| *upto <= received) {
+                    progress.in_flight.pop_front();
+                    self.flow.on_acknowledged(now);
                 }
                 Ok(())
             }
@@ -93,14 +93,14 @@ impl DatasetSender {
         heads: &BTreeMap<&'static str, u64>,
     ) -> Result<BTreeMap<&'static str, u64>, LinkIncident> {
         let mut ahead = BTreeMap::new();
-        for (dataset, progress) in &mut self.of {
+        for (dataset, progress) in &mut self.datasets {
             progress.head = heads.get(dataset).copied().unwrap_or(0);
-            progress.stale |= progress.head > progress.sent;
+            progress.has_unsent |= progress.head > progress.sent;
             if progress.sent > progress.head.saturating_add(AHEAD_MAX) {
                 let what = format!("it claims version {} of {dataset}, {} is here", progress.sent, progress.head);
                 return Err(LinkIncident::Protocol { whose: self.peer.clone(), what });
             }
-            if progress.sent > progress.head && progress.on_the_way.is_empty() {
+            if progress.sent > progress.head && progress.in_flight.is_empty() {
                 ahead.insert(*dataset, progress.sent);
             }
         }
@@ -109,52 +109,52 @@ impl DatasetSender {
 
     /// The next chunk to read. Call [`DatasetSender::on_chunk_sent`] when it has been sent.
     pub fn next(&self) -> Option<ChunkRequest> {
-        let bytes = self.pace.room()?.min(CHUNK_BYTES_MAX);
-        self.asked.iter().find_map(|dataset| {
-            let progress = self.of.get(dataset)?;
-            progress.stale.then_some(ChunkRequest { dataset, after: progress.sent, bytes, head: progress.head })
+        let bytes = self.flow.room()?.min(CHUNK_BYTES_MAX);
+        self.subscriptions.iter().find_map(|dataset| {
+            let progress = self.datasets.get(dataset)?;
+            progress.has_unsent.then_some(ChunkRequest { dataset, after: progress.sent, bytes, head: progress.head })
         })
     }
 
     /// Call it before reading, so that a change during the reading is not missed.
     pub fn begin_read(&mut self, dataset: &'static str) {
-        if let Some(progress) = self.of.get_mut(dataset) {
-            progress.stale = false;
+        if let Some(progress) = self.datasets.get_mut(dataset) {
+            progress.has_unsent = false;
         }
     }
 
     /// A chunk up to `upto` was sent; `more` rows follow.
     pub fn on_chunk_sent(&mut self, dataset: &'static str, upto: u64, more: bool, bytes: usize, now: Instant) {
-        if let Some(progress) = self.of.get_mut(dataset) {
+        if let Some(progress) = self.datasets.get_mut(dataset) {
             progress.sent = upto;
-            progress.on_the_way.push_back(upto);
-            progress.stale |= more || progress.head > upto;
-            self.pace.sent(bytes, now);
+            progress.in_flight.push_back(upto);
+            progress.has_unsent |= more || progress.head > upto;
+            self.flow.on_sent(bytes, now);
         }
     }
 
     /// What the peer has committed, by dataset.
     pub fn committed_versions(&self) -> impl Iterator<Item = (&'static str, u64)> {
-        self.of.iter().map(|(dataset, progress)| (*dataset, progress.kept))
+        self.datasets.iter().map(|(dataset, progress)| (*dataset, progress.committed))
     }
 
     /// The dataset's version, if the peer is fully caught up and nothing is in flight.
     pub fn synced_version(&self, dataset: &str) -> Option<u64> {
-        let Progress { kept, sent, head, .. } = *self.of.get(dataset)?;
-        (kept == sent && kept == head).then_some(head)
+        let Progress { committed, sent, head, .. } = *self.datasets.get(dataset)?;
+        (committed == sent && committed == head).then_some(head)
     }
 
     /// Whether the peer has subscribed to any dataset.
     pub fn has_subscriptions(&self) -> bool {
-        !self.asked.is_empty()
+        !self.subscriptions.is_empty()
     }
 
     pub fn subscriptions(&self) -> impl Iterator<Item = &'static str> {
-        self.asked.iter().copied()
+        self.subscriptions.iter().copied()
     }
 
     /// How many bytes may be sent at once without an acknowledgement.
     pub fn bulk_bytes(&self) -> usize {
-        self.pace.chunk_bytes().min(CHUNK_BYTES_MAX)
+        self.flow.chunk_bytes().min(CHUNK_BYTES_MAX)
     }
 }

@@ -11,7 +11,7 @@ pub struct DocumentReceiver {
     peer: String,
     applied: ChainPosition,
     /// The last document accepted, committed or not.
-    taken: ChainPosition,
+    accepted: ChainPosition,
     waiting: VecDeque<NumberedDocument>,
     /// Bytes accepted and not committed.
     bytes: usize,
@@ -20,7 +20,14 @@ pub struct DocumentReceiver {
     window: SendWindow,
     /// The largest window granted in this session: the most that a well-behaved sender can have in flight.
     widest: SendWindow,
-    gap_told: bool,
+    is_gap_reported: bool,
+}
+
+/// Says whether the database keeps up. One that fails counts as slow.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CommitSpeed {
+    Normal,
+    Slow,
 }
 
 /// What to tell the sender at once.
@@ -28,7 +35,7 @@ pub struct DocumentReceiver {
 pub enum ReceiverReply {
     Nothing,
     /// A retransmission: repeat the acknowledgement.
-    Again(ChainPosition),
+    RepeatAck(ChainPosition),
     Missing {
         expected: u64,
     },
@@ -40,7 +47,7 @@ impl DocumentReceiver {
         DocumentReceiver {
             peer: peer.to_owned(),
             applied,
-            taken: applied,
+            accepted: applied,
             window,
             widest: window,
             ..DocumentReceiver::default()
@@ -57,39 +64,42 @@ impl DocumentReceiver {
 
     /// Documents accepted and not committed.
     pub fn pending(&self) -> u64 {
-        self.taken.sequence - self.applied.sequence
+        self.accepted.sequence - self.applied.sequence
     }
 
-    pub fn take(&mut self, documents: Vec<NumberedDocument>) -> Result<ReceiverReply, LinkIncident> {
-        let mut taken_any = false;
+    /// Queues the documents that continue the chain. Repeated ones are skipped, and a gap is reported once.
+    pub fn accept(&mut self, documents: Vec<NumberedDocument>) -> Result<ReceiverReply, LinkIncident> {
+        let mut accepted_any = false;
         for numbered in documents {
-            let expected = self.taken.sequence + 1;
+            let expected = self.accepted.sequence + 1;
             let theirs = numbered.place;
             if theirs.sequence < expected {
                 continue;
             }
             if theirs.sequence > expected {
-                if self.gap_told {
+                if self.is_gap_reported {
                     return Ok(ReceiverReply::Nothing);
                 }
-                self.gap_told = true;
+                self.is_gap_reported = true;
                 return Ok(ReceiverReply::Missing { expected });
             }
-            let ours = self.taken.next(numbered.document.id, &numbered.document.body);
+
+            let ours = self.accepted.next(numbered.document.id, &numbered.document.body);
             if ours.chain != theirs.chain {
                 return Err(fork(&self.peer, ours, theirs));
             }
-            self.overrun(&numbered)?;
-            self.taken = ours;
-            self.gap_told = false;
+            self.check_limits(&numbered)?;
+
+            self.accepted = ours;
+            self.is_gap_reported = false;
             self.bytes += size(&numbered);
             self.waiting.push_back(numbered);
-            taken_any = true;
+            accepted_any = true;
         }
-        Ok(if taken_any { ReceiverReply::Nothing } else { ReceiverReply::Again(self.applied) })
+        Ok(if accepted_any { ReceiverReply::Nothing } else { ReceiverReply::RepeatAck(self.applied) })
     }
 
-    fn overrun(&self, numbered: &NumberedDocument) -> Result<(), LinkIncident> {
+    fn check_limits(&self, numbered: &NumberedDocument) -> Result<(), LinkIncident> {
         let whose = || self.peer.clone();
         let bytes_max = self.widest.bytes as usize + DOCUMENT_BYTES_MAX + ENVELOPE_BYTES_MAX;
         if self.pending() >= u64::from(self.widest.documents) || self.bytes + size(numbered) > bytes_max {
@@ -118,7 +128,7 @@ impl DocumentReceiver {
     }
 
     /// The batch is in the database, up to `place`.
-    pub fn committed(&mut self, place: ChainPosition) {
+    pub fn on_committed(&mut self, place: ChainPosition) {
         self.applied = place;
         self.bytes -= self.batch_bytes;
         self.batch_bytes = 0;
@@ -126,19 +136,23 @@ impl DocumentReceiver {
 
     /// A slow or failing database gets little at a time, a good one the full window. Returns the window to announce, if
     /// it changed.
-    pub fn pace(&mut self, good: bool) -> Option<SendWindow> {
+    pub fn adjust_window(&mut self, speed: CommitSpeed) -> Option<SendWindow> {
         let SendWindow { documents, bytes } = self.widest;
-        let slow = SendWindow { documents: SLOW.documents.min(documents), bytes: SLOW.bytes.min(bytes) };
-        let wanted = if good { self.widest } else { slow };
-        (wanted != self.window).then(|| {
-            self.window = wanted;
-            wanted
-        })
+        let slow = SendWindow { documents: SLOW_WINDOW.documents.min(documents), bytes: SLOW_WINDOW.bytes.min(bytes) };
+        let wanted = match speed {
+            CommitSpeed::Normal => self.widest,
+            CommitSpeed::Slow => slow,
+        };
+        if wanted == self.window {
+            return None;
+        }
+        self.window = wanted;
+        Some(wanted)
     }
 }
 
 /// The window for a database that is slow or fails: one small batch.
-const SLOW: SendWindow = SendWindow { documents: 16, bytes: 64 * 1024 };
+const SLOW_WINDOW: SendWindow = SendWindow { documents: 16, bytes: 64 * 1024 };
 
 fn size(numbered: &NumberedDocument) -> usize {
     numbered.document.body.len() + ENVELOPE_BYTES_MAX

@@ -1,6 +1,5 @@
 //! The sender's side of a channel: tracks the window, the documents in flight and their acknowledgements.
 
-use crate::document::{BATCH_BYTES_MAX, BATCH_DOCUMENTS_MAX};
 use std::collections::VecDeque;
 
 use tokio::time::Instant;
@@ -8,6 +7,7 @@ use tokio::time::Instant;
 use super::flow_control::{DOCUMENTS_WAIT_MAX, FlowControl};
 use super::{LinkIncident, SendWindow, fork};
 use crate::chain::ChainPosition;
+use crate::document::{BATCH_BYTES_MAX, BATCH_DOCUMENTS_MAX};
 
 #[derive(Clone, Debug)]
 pub struct DocumentSender {
@@ -18,12 +18,12 @@ pub struct DocumentSender {
     furthest: u64,
     window: SendWindow,
     /// Positions and sizes of the documents in flight, in order.
-    flight: VecDeque<(ChainPosition, usize)>,
-    flight_bytes: usize,
+    in_flight: VecDeque<(ChainPosition, usize)>,
+    bytes_in_flight: usize,
     /// The last document of each batch in flight.
     batches: VecDeque<u64>,
     /// Congestion control: `window` protects the receiver, this protects the connection.
-    pace: FlowControl,
+    flow: FlowControl,
 }
 
 /// What may be read from the outbox and sent now.
@@ -37,18 +37,17 @@ pub struct SendAllowance {
 impl DocumentSender {
     /// Resume at the receiver's cursor, after the two histories have been compared.
     pub fn resume(peer: &str, applied: ChainPosition, window: SendWindow) -> DocumentSender {
-        let whose = peer.to_owned();
         let sent = applied.sequence;
         DocumentSender {
-            peer: whose,
+            peer: peer.to_owned(),
             acked: applied,
             sent,
             furthest: sent,
             window,
-            flight: VecDeque::new(),
-            flight_bytes: 0,
+            in_flight: VecDeque::new(),
+            bytes_in_flight: 0,
             batches: VecDeque::new(),
-            pace: FlowControl::new(DOCUMENTS_WAIT_MAX),
+            flow: FlowControl::new(DOCUMENTS_WAIT_MAX),
         }
     }
 
@@ -65,31 +64,31 @@ impl DocumentSender {
     }
 
     pub fn in_flight(&self) -> usize {
-        self.flight.len()
+        self.in_flight.len()
     }
 
     pub fn room(&self) -> Option<SendAllowance> {
-        let documents = (self.window.documents as usize).saturating_sub(self.flight.len()).min(BATCH_DOCUMENTS_MAX);
-        let taken = (self.window.bytes as usize).saturating_sub(self.flight_bytes).min(BATCH_BYTES_MAX);
-        let bytes = self.pace.room()?.min(taken);
+        let documents = (self.window.documents as usize).saturating_sub(self.in_flight.len()).min(BATCH_DOCUMENTS_MAX);
+        let free_bytes = (self.window.bytes as usize).saturating_sub(self.bytes_in_flight).min(BATCH_BYTES_MAX);
+        let bytes = self.flow.room()?.min(free_bytes);
         (documents > 0 && bytes > 0).then_some(SendAllowance { after: self.sent, documents, bytes })
     }
 
     /// Record the next batch as handed to the transport.
-    pub fn sending(&mut self, documents: impl IntoIterator<Item = (ChainPosition, usize)>, now: Instant) {
-        let bytes_before = self.flight_bytes;
+    pub fn on_sent(&mut self, documents: impl IntoIterator<Item = (ChainPosition, usize)>, now: Instant) {
+        let bytes_before = self.bytes_in_flight;
         for (place, bytes) in documents {
             self.sent = place.sequence;
-            self.flight_bytes += bytes;
-            self.flight.push_back((place, bytes));
+            self.bytes_in_flight += bytes;
+            self.in_flight.push_back((place, bytes));
         }
         self.batches.push_back(self.sent);
-        self.pace.sent(self.flight_bytes - bytes_before, now);
+        self.flow.on_sent(self.bytes_in_flight - bytes_before, now);
         self.furthest = self.furthest.max(self.sent);
     }
 
     /// The receiver has committed everything up to `place`. False for a duplicate acknowledgement.
-    pub fn acknowledged(&mut self, place: ChainPosition, now: Instant) -> Result<bool, LinkIncident> {
+    pub fn on_ack(&mut self, place: ChainPosition, now: Instant) -> Result<bool, LinkIncident> {
         if place.sequence <= self.acked.sequence {
             return Ok(false);
         }
@@ -97,26 +96,28 @@ impl DocumentSender {
             let what = format!("it acknowledges document {}, {} were sent", place.sequence, self.furthest);
             return Err(LinkIncident::Protocol { whose: self.peer.clone(), what });
         }
-        while let Some((sent, bytes)) = self.flight.front().copied()
+
+        while let Some((sent, bytes)) = self.in_flight.front().copied()
             && sent.sequence <= place.sequence
         {
             if sent.sequence == place.sequence && sent.chain != place.chain {
                 return Err(fork(&self.peer, sent, place));
             }
-            self.flight.pop_front();
-            self.flight_bytes -= bytes;
+            self.in_flight.pop_front();
+            self.bytes_in_flight -= bytes;
         }
         while self.batches.front().is_some_and(|last| *last <= place.sequence) {
             self.batches.pop_front();
-            self.pace.receipted(now);
+            self.flow.on_acknowledged(now);
         }
+
         self.acked = place;
         self.sent = self.sent.max(place.sequence);
         Ok(true)
     }
 
     /// The receiver did not get `expected`: send again from there.
-    pub fn missed(&mut self, expected: u64) -> Result<(), LinkIncident> {
+    pub fn on_nack(&mut self, expected: u64) -> Result<(), LinkIncident> {
         if expected <= self.acked.sequence {
             // A stale Nack: the document has been acknowledged since.
             return Ok(());
@@ -125,21 +126,22 @@ impl DocumentSender {
             let what = format!("it asks for document {expected}, {} were sent", self.furthest);
             return Err(LinkIncident::Protocol { whose: self.peer.clone(), what });
         }
-        while let Some((sent, bytes)) = self.flight.back().copied()
+
+        while let Some((sent, bytes)) = self.in_flight.back().copied()
             && sent.sequence >= expected
         {
-            self.flight.pop_back();
-            self.flight_bytes -= bytes;
+            self.in_flight.pop_back();
+            self.bytes_in_flight -= bytes;
         }
         while self.batches.back().is_some_and(|last| *last >= expected) {
             self.batches.pop_back();
-            self.pace.lost();
+            self.flow.on_lost();
         }
         self.sent = self.sent.min(expected - 1);
         Ok(())
     }
 
-    pub fn credit(&mut self, window: SendWindow) {
+    pub fn on_credit(&mut self, window: SendWindow) {
         self.window = window;
     }
 }

@@ -19,34 +19,46 @@ pub const CHUNKS_IN_FLIGHT_MAX: usize = 8;
 pub const ROWS_WAIT_MAX: Duration = Duration::from_millis(300);
 /// The same for documents, which are acknowledged only after their commit.
 pub const DOCUMENTS_WAIT_MAX: Duration = Duration::from_secs(1);
-/// Each slower sample moves the best round trip 1/`FORGET` of the way towards itself, because connections change.
-const FORGET: u32 = 256;
-/// Once it has been halved, the window grows by 1/`GROW` per round trip.
-const GROW: usize = 8;
+/// Each slower sample adds this fraction of the difference to the best round trip, because connections change.
+const DRIFT_DIVISOR: u32 = 256;
+/// Once it has been halved, the window grows by 1/`GROWTH_DIVISOR` per round trip.
+const GROWTH_DIVISOR: usize = 8;
 
 #[derive(Clone, Debug)]
 pub struct FlowControl {
     window: usize,
-    /// The send time and uncompressed size of each chunk in flight.
-    sent: VecDeque<(Instant, usize)>,
-    quickest: Option<Duration>,
+    in_flight: VecDeque<SentChunk>,
+    best_round_trip: Option<Duration>,
     /// When the window was last halved. Chunks sent before then do not halve it again.
-    halved: Option<Instant>,
+    halved_at: Option<Instant>,
     wait_max: Duration,
+}
+
+#[derive(Clone, Debug)]
+struct SentChunk {
+    sent_at: Instant,
+    /// This is its size before compression.
+    bytes: usize,
 }
 
 impl FlowControl {
     /// An acknowledgement that takes `wait_max` longer than the best round trip signals congestion.
     pub fn new(wait_max: Duration) -> FlowControl {
-        FlowControl { window: WINDOW_BYTES_MIN, sent: VecDeque::new(), quickest: None, halved: None, wait_max }
+        FlowControl {
+            window: WINDOW_BYTES_MIN,
+            in_flight: VecDeque::new(),
+            best_round_trip: None,
+            halved_at: None,
+            wait_max,
+        }
     }
 
     /// The uncompressed size of the next chunk; `None` while the window is full.
     pub fn room(&self) -> Option<usize> {
-        let on_the_way: usize = self.sent.iter().map(|(_, bytes)| bytes).sum();
-        let chunk = self.window / CHUNKS_IN_FLIGHT_MAX;
-        let free = self.sent.len() < CHUNKS_IN_FLIGHT_MAX && on_the_way + chunk <= self.window;
-        (free || self.sent.is_empty()).then_some(chunk)
+        let unacknowledged: usize = self.in_flight.iter().map(|chunk| chunk.bytes).sum();
+        let chunk = self.chunk_bytes();
+        let free = self.in_flight.len() < CHUNKS_IN_FLIGHT_MAX && unacknowledged + chunk <= self.window;
+        (free || self.in_flight.is_empty()).then_some(chunk)
     }
 
     /// The size limit for a frame that is not acknowledged.
@@ -54,30 +66,31 @@ impl FlowControl {
         self.window / CHUNKS_IN_FLIGHT_MAX
     }
 
-    pub fn sent(&mut self, bytes: usize, now: Instant) {
-        self.sent.push_back((now, bytes));
+    pub fn on_sent(&mut self, bytes: usize, now: Instant) {
+        self.in_flight.push_back(SentChunk { sent_at: now, bytes });
     }
 
     /// Forget the newest chunk: it will be retransmitted, so no acknowledgement comes for it.
-    pub fn lost(&mut self) {
-        self.sent.pop_back();
+    pub fn on_lost(&mut self) {
+        self.in_flight.pop_back();
     }
 
     /// The oldest chunk was acknowledged.
-    pub fn receipted(&mut self, now: Instant) {
-        let Some((sent, bytes)) = self.sent.pop_front() else { return };
-        let took = now.saturating_duration_since(sent);
-        let quickest = self.quickest.map_or(took, |quickest| {
-            let creeping = quickest + took.saturating_sub(quickest) / FORGET;
-            creeping.min(took)
+    pub fn on_acknowledged(&mut self, now: Instant) {
+        let Some(SentChunk { sent_at, bytes }) = self.in_flight.pop_front() else { return };
+        let round_trip = now.saturating_duration_since(sent_at);
+        let best_round_trip = self.best_round_trip.map_or(round_trip, |best_round_trip| {
+            let drifted = best_round_trip + round_trip.saturating_sub(best_round_trip) / DRIFT_DIVISOR;
+            drifted.min(round_trip)
         });
-        self.quickest = Some(quickest);
-        if took <= quickest + self.wait_max {
-            let more = if self.halved.is_none() { bytes } else { bytes / GROW };
-            self.window = (self.window + more.max(1)).min(WINDOW_BYTES_MAX);
-        } else if self.halved.is_none_or(|halved| sent >= halved) {
+        self.best_round_trip = Some(best_round_trip);
+
+        if round_trip <= best_round_trip + self.wait_max {
+            let growth = if self.halved_at.is_none() { bytes } else { bytes / GROWTH_DIVISOR };
+            self.window = (self.window + growth.max(1)).min(WINDOW_BYTES_MAX);
+        } else if self.halved_at.is_none_or(|halved_at| sent_at >= halved_at) {
             self.window = (self.window / 2).max(WINDOW_BYTES_MIN);
-            self.halved = Some(now);
+            self.halved_at = Some(now);
         }
     }
 }
@@ -89,26 +102,26 @@ mod tests {
     /// A line that carries `rate` bytes a second and has a round trip of `trip`: how long what is put on it waits when
     /// it has settled, and the share of the line that rows get.
     fn settled(rate: u64, trip: Duration) -> (Duration, f64) {
-        let mut pace = FlowControl::new(ROWS_WAIT_MAX);
+        let mut flow = FlowControl::new(ROWS_WAIT_MAX);
         let begun = Instant::now();
         let mut now = begun;
         let mut free = begun;
-        let mut on_the_way: VecDeque<(Instant, usize)> = VecDeque::new();
+        let mut unacknowledged: VecDeque<(Instant, usize)> = VecDeque::new();
         let settled = begun + Duration::from_secs(300);
         let mut longest = Duration::ZERO;
         let mut carried = 0;
         while now < begun + Duration::from_secs(600) {
-            while let Some(bytes) = pace.room() {
-                pace.sent(bytes, now);
+            while let Some(bytes) = flow.room() {
+                flow.on_sent(bytes, now);
                 free = free.max(now) + Duration::from_secs_f64(bytes as f64 / rate as f64);
-                on_the_way.push_back((free + trip, bytes));
+                unacknowledged.push_back((free + trip, bytes));
                 if now > settled {
                     longest = longest.max(free - now);
                 }
             }
-            let (receipt, bytes) = on_the_way.pop_front().unwrap();
+            let (receipt, bytes) = unacknowledged.pop_front().unwrap();
             now = receipt;
-            pace.receipted(now);
+            flow.on_acknowledged(now);
             if now > settled {
                 carried += bytes;
             }
@@ -132,17 +145,17 @@ mod tests {
 
     #[test]
     fn a_window_never_closes() {
-        let mut pace = FlowControl::new(ROWS_WAIT_MAX);
+        let mut flow = FlowControl::new(ROWS_WAIT_MAX);
         let mut now = Instant::now();
         for _ in 0..100 {
-            let bytes = pace.room().unwrap();
+            let bytes = flow.room().unwrap();
             assert!(bytes >= WINDOW_BYTES_MIN / CHUNKS_IN_FLIGHT_MAX);
-            pace.sent(bytes, now);
+            flow.on_sent(bytes, now);
             now += Duration::from_secs(40);
-            pace.receipted(now);
-            pace.sent(bytes, now);
+            flow.on_acknowledged(now);
+            flow.on_sent(bytes, now);
             now += Duration::from_millis(1);
-            pace.receipted(now);
+            flow.on_acknowledged(now);
         }
         assert_eq!(FlowControl::new(ROWS_WAIT_MAX).room(), Some(WINDOW_BYTES_MIN / CHUNKS_IN_FLIGHT_MAX));
     }

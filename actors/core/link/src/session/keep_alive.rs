@@ -24,9 +24,9 @@ impl Default for SilenceLimits {
 
 #[derive(Clone, Copy, Debug)]
 pub struct KeepAlive {
-    patience: SilenceLimits,
-    heard: Instant,
-    pinged: Instant,
+    limits: SilenceLimits,
+    last_frame_at: Instant,
+    last_ping_at: Instant,
     number: u64,
     round_trip: Option<Duration>,
 }
@@ -39,18 +39,18 @@ pub enum KeepAliveAction {
 }
 
 impl KeepAlive {
-    pub fn new(now: Instant, patience: SilenceLimits) -> KeepAlive {
-        KeepAlive { patience, heard: now, pinged: now, number: 0, round_trip: None }
+    pub fn new(now: Instant, limits: SilenceLimits) -> KeepAlive {
+        KeepAlive { limits, last_frame_at: now, last_ping_at: now, number: 0, round_trip: None }
     }
 
     /// Record that a frame arrived.
     pub fn on_frame(&mut self, now: Instant) {
-        self.heard = now;
+        self.last_frame_at = now;
     }
 
     pub fn pong(&mut self, number: u64, now: Instant) {
         if number == self.number {
-            self.round_trip = Some(now - self.pinged);
+            self.round_trip = Some(now - self.last_ping_at);
         }
     }
 
@@ -59,24 +59,24 @@ impl KeepAlive {
     }
 
     pub fn due(&mut self, now: Instant) -> KeepAliveAction {
-        if now >= self.heard + self.patience.dead_after {
+        if now >= self.last_frame_at + self.limits.dead_after {
             return KeepAliveAction::Dead;
         }
-        if now >= self.pinged + self.patience.ping_every {
-            return KeepAliveAction::Ping(self.ask(now));
+        if now >= self.last_ping_at + self.limits.ping_every {
+            return KeepAliveAction::Ping(self.begin_ping(now));
         }
         KeepAliveAction::Nothing
     }
 
     /// Record that a ping is being sent, and return its number.
-    pub fn ask(&mut self, now: Instant) -> u64 {
-        self.pinged = now;
+    pub fn begin_ping(&mut self, now: Instant) -> u64 {
+        self.last_ping_at = now;
         self.number += 1;
         self.number
     }
 
     /// When to call [`KeepAlive::due`] next.
     pub fn next(&self) -> Instant {
-        (self.heard + self.patience.dead_after).min(self.pinged + self.patience.ping_every)
+        (self.last_frame_at + self.limits.dead_after).min(self.last_ping_at + self.limits.ping_every)
     }
 }

@@ -22,19 +22,19 @@ pub struct PeerHistory {
     /// The last document that is committed.
     pub applied: ChainPosition,
     /// The incarnation in the Hello is the current one.
-    pub counts: bool,
+    pub is_current: bool,
     /// The incarnation in the Hello has been replaced by another.
-    pub replaced: bool,
+    pub is_replaced: bool,
 }
 
 impl PeerHistory {
-    /// Check that the peer may be welcomed. `lives`: it already has a session, and responds on it.
-    pub fn meets(&self, peer: &str, lives: bool) -> Result<(), LinkIncident> {
+    /// Check that the peer may be welcomed. `is_alive`: it already has a session, and responds on it.
+    pub fn check_may_link(&self, peer: &str, is_alive: bool) -> Result<(), LinkIncident> {
         let whose = || peer.to_owned();
-        if self.replaced {
+        if self.is_replaced {
             return Err(LinkIncident::Superseded { whose: whose() });
         }
-        if lives { Err(LinkIncident::Cloned { whose: whose() }) } else { Ok(()) }
+        if is_alive { Err(LinkIncident::Cloned { whose: whose() }) } else { Ok(()) }
     }
 }
 
@@ -51,7 +51,7 @@ pub struct OwnHistory {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HandshakeVerdict {
-    GoOn,
+    Proceed,
     /// This database was restored: generate a new incarnation and reconnect.
     Renew,
     /// Recover everything between the last acknowledged document and the upper node's cursor.
@@ -59,22 +59,22 @@ pub enum HandshakeVerdict {
 }
 
 impl OwnHistory {
-    /// `applied` is the upper node's cursor; `here` is our hash at that position, if we still have it.
-    pub fn meets(
+    /// `applied` is the upper node's cursor; `own_chain` is our hash at that position, if we still have it.
+    pub fn compare_with(
         &self,
         peer: &str,
         applied: ChainPosition,
-        here: Option<ChainHash>,
+        own_chain: Option<ChainHash>,
     ) -> Result<HandshakeVerdict, LinkIncident> {
         if applied.sequence < self.acked.sequence {
-            return match here {
-                Some(chain) if chain == applied.chain => Ok(HandshakeVerdict::GoOn),
+            return match own_chain {
+                Some(chain) if chain == applied.chain => Ok(HandshakeVerdict::Proceed),
                 Some(chain) => Err(fork(peer, ChainPosition { sequence: applied.sequence, chain }, applied)),
                 None => Err(self.too_old(peer, applied)),
             };
         }
-        if applied.sequence <= self.last.sequence && here == Some(applied.chain) {
-            return Ok(HandshakeVerdict::GoOn);
+        if applied.sequence <= self.last.sequence && own_chain == Some(applied.chain) {
+            return Ok(HandshakeVerdict::Proceed);
         }
         Ok(if self.compared { HandshakeVerdict::Renew } else { HandshakeVerdict::Recover })
     }

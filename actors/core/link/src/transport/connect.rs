@@ -33,11 +33,10 @@ pub struct PlainRefused(pub SocketAddr);
 
 /// Whether a link from or to `address` may do without TLS.
 pub fn may_be_plain(address: SocketAddr, allow_plain: bool) -> Result<(), PlainRefused> {
-    if allow_plain || is_near(address) { Ok(()) } else { Err(PlainRefused(address)) }
+    if allow_plain || is_loopback(address) { Ok(()) } else { Err(PlainRefused(address)) }
 }
 
-/// On this machine.
-pub(super) fn is_near(address: SocketAddr) -> bool {
+pub(super) fn is_loopback(address: SocketAddr) -> bool {
     address.ip().to_canonical().is_loopback()
 }
 
@@ -47,55 +46,63 @@ pub(crate) async fn connect(
     pin: Option<AuthorityPin>,
     allow_plain: bool,
 ) -> Result<Box<dyn Stream>, DialError> {
-    let (encrypted, host, port) = parts(url)?;
+    let NodeUrl { is_encrypted, host, port } = parse_url(url)?;
     let found = tokio::net::lookup_host((host.as_str(), port)).await.map(Iterator::collect::<Vec<_>>);
     let addresses = found.map_err(|error| DialError(format!("{url} cannot be found: {error}")))?;
-    if !encrypted {
+    if !is_encrypted {
         for address in &addresses {
             may_be_plain(*address, allow_plain).map_err(|refused| DialError(refused.to_string()))?;
         }
     }
+
     let unreachable = |error: io::Error| DialError(format!("{url} cannot be reached: {error}"));
-    let each = ADDRESSES_TIMEOUT / u32::try_from(addresses.len().max(1)).unwrap_or(u32::MAX);
-    let socket = reach(&addresses, each).await.map_err(unreachable)?;
+    let timeout_each = ADDRESSES_TIMEOUT / u32::try_from(addresses.len().max(1)).unwrap_or(u32::MAX);
+    let socket = connect_to_first(&addresses, timeout_each).await.map_err(unreachable)?;
     socket.set_nodelay(true).map_err(unreachable)?;
-    if !encrypted {
+    if !is_encrypted {
         return Ok(Box::new(socket));
     }
+
     let Some(pin) = pin else {
         let hint = "this node has no authority to trust: enrol it with `store-node enrol`";
         return Err(DialError(format!("cannot connect to {url}: {hint}")));
     };
     let config = tls::client(pin).map_err(|error| DialError(format!("TLS cannot be used: {error}")))?;
     let name = ServerName::try_from(tls::SERVER_NAME).map_err(|error| DialError(error.to_string()))?;
-    let encrypted = TlsConnector::from(Arc::new(config)).connect(name, socket).await;
-    Ok(Box::new(encrypted.map_err(|error| DialError(format!("{url} is not believed: {error}")))?))
+    let stream = TlsConnector::from(Arc::new(config)).connect(name, socket).await;
+    Ok(Box::new(stream.map_err(|error| DialError(format!("{url} is not believed: {error}")))?))
 }
 
 /// The first address that answers. Each gets the same time, so that a gateway without power does not block the next.
-async fn reach(addresses: &[SocketAddr], each: Duration) -> io::Result<TcpStream> {
-    let mut failed = io::Error::new(io::ErrorKind::NotFound, "it has no address");
+async fn connect_to_first(addresses: &[SocketAddr], timeout_each: Duration) -> io::Result<TcpStream> {
+    let mut last_error = io::Error::new(io::ErrorKind::NotFound, "it has no address");
     for address in addresses {
-        match tokio::time::timeout(each, TcpStream::connect(address)).await {
+        match tokio::time::timeout(timeout_each, TcpStream::connect(address)).await {
             Ok(Ok(socket)) => return Ok(socket),
-            Ok(Err(error)) => failed = error,
-            Err(_) => failed = io::Error::new(io::ErrorKind::TimedOut, format!("{address} does not answer")),
+            Ok(Err(error)) => last_error = error,
+            Err(_) => last_error = io::Error::new(io::ErrorKind::TimedOut, format!("{address} does not answer")),
         }
     }
-    Err(failed)
+    Err(last_error)
 }
 
-/// Whether it is encrypted, the host, and the port.
-fn parts(url: &str) -> Result<(bool, String, u16), DialError> {
-    let wrong = || DialError(format!("\"{url}\" is not the address of a node: wss://HOST:PORT is expected"));
-    let uri: Uri = url.parse().map_err(|_| wrong())?;
-    let (encrypted, port) = match uri.scheme_str() {
-        Some("wss" | "https") => (true, 443),
-        Some("ws" | "http") => (false, 80),
-        _ => return Err(wrong()),
+struct NodeUrl {
+    is_encrypted: bool,
+    host: String,
+    port: u16,
+}
+
+fn parse_url(url: &str) -> Result<NodeUrl, DialError> {
+    let invalid = || DialError(format!("\"{url}\" is not the address of a node: wss://HOST:PORT is expected"));
+    let uri: Uri = url.parse().map_err(|_| invalid())?;
+    let is_encrypted = match uri.scheme_str() {
+        Some("wss" | "https") => true,
+        Some("ws" | "http") => false,
+        _ => return Err(invalid()),
     };
-    let host = uri.host().ok_or_else(wrong)?;
-    Ok((encrypted, host.trim_matches(['[', ']']).to_owned(), uri.port_u16().unwrap_or(port)))
+    let host = uri.host().ok_or_else(invalid)?.trim_matches(['[', ']']).to_owned();
+    let port = uri.port_u16().unwrap_or(if is_encrypted { 443 } else { 80 });
+    Ok(NodeUrl { is_encrypted, host, port })
 }
 
 #[cfg(test)]
@@ -111,15 +118,15 @@ mod tests {
         silent.bind(([127, 0, 0, 1], 0).into()).expect("a port");
         let silent = silent.listen(0).expect("it listens");
         let dead = silent.local_addr().expect("an address");
-        let each = Duration::from_millis(300);
+        let timeout_each = Duration::from_millis(300);
         let mut queued = Vec::new();
-        while let Ok(socket) = reach(&[dead], each).await {
+        while let Ok(socket) = connect_to_first(&[dead], timeout_each).await {
             queued.push(socket);
             assert!(queued.len() < 100, "its queue does not fill up");
         }
         let alive = TcpListener::bind("127.0.0.1:0").await.expect("it listens");
         let next = alive.local_addr().expect("an address");
-        let socket = reach(&[dead, next], each).await.expect("the next answers");
+        let socket = connect_to_first(&[dead, next], timeout_each).await.expect("the next answers");
         assert_eq!(socket.peer_addr().expect("an address"), next);
     }
 }

@@ -29,7 +29,7 @@ fn pair_until(cut: CancellationToken) -> (Duplex, Duplex) {
 /// The network of one process: maps names to acceptors. Cheap to clone, usable on every thread.
 #[derive(Clone, Debug, Default)]
 pub struct MemoryHub {
-    places: Arc<Mutex<HashMap<String, Endpoint>>>,
+    endpoints: Arc<Mutex<HashMap<String, Endpoint>>>,
 }
 
 #[derive(Debug)]
@@ -45,18 +45,18 @@ impl MemoryHub {
 
     /// Make `name` reachable. Connections to its previous acceptor are cut.
     pub fn up(&self, name: &str, acceptor: Acceptor) {
-        let place = Endpoint { acceptor, cut: CancellationToken::new() };
-        let before = self.lock().insert(name.to_owned(), place);
-        if let Some(before) = before {
-            before.cut.cancel();
+        let endpoint = Endpoint { acceptor, cut: CancellationToken::new() };
+        let previous = self.lock().insert(name.to_owned(), endpoint);
+        if let Some(previous) = previous {
+            previous.cut.cancel();
         }
     }
 
     /// `name` cannot be reached and its connections are cut, as if its machine had lost power.
     pub fn down(&self, name: &str) {
-        let place = self.lock().remove(name);
-        if let Some(place) = place {
-            place.cut.cancel();
+        let endpoint = self.lock().remove(name);
+        if let Some(endpoint) = endpoint {
+            endpoint.cut.cancel();
         }
     }
 
@@ -67,7 +67,7 @@ impl MemoryHub {
 
     fn lock(&self) -> std::sync::MutexGuard<'_, HashMap<String, Endpoint>> {
         // The map is consistent at every step: a panic elsewhere does not corrupt it.
-        self.places.lock().unwrap_or_else(PoisonError::into_inner)
+        self.endpoints.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -81,12 +81,12 @@ pub struct MemoryDial {
 impl Dial for MemoryDial {
     fn dial(&self) -> BoxFuture<'_, Result<Duplex, DialError>> {
         async {
-            let places = self.hub.lock();
-            let Some(place) = places.get(&self.name) else {
+            let endpoints = self.hub.lock();
+            let Some(endpoint) = endpoints.get(&self.name) else {
                 return Err(DialError(format!("{} cannot be reached: it is not running", self.name)));
             };
-            let (ours, theirs) = pair_until(place.cut.child_token());
-            match place.acceptor.tell(Accept { duplex: theirs, from: "this process".to_owned() }) {
+            let (ours, theirs) = pair_until(endpoint.cut.child_token());
+            match endpoint.acceptor.tell(Accept { duplex: theirs, from: "this process".to_owned() }) {
                 Ok(()) => Ok(ours),
                 Err(refused) => Err(DialError(format!("{} does not take connections: {refused}", self.name))),
             }

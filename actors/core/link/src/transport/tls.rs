@@ -38,17 +38,17 @@ pub fn server(gate: &LinkGate, browsers: Arc<BrowserCertificate>) -> Result<Serv
     let config = ServerConfig::builder_with_provider(provider)
         .with_protocol_versions(&[&version::TLS13, &version::TLS12])?
         .with_no_client_auth()
-        .with_cert_resolver(Arc::new(ByName { links, browsers }));
+        .with_cert_resolver(Arc::new(ServerNameResolver { links, browsers }));
     Ok(config)
 }
 
 #[derive(Debug)]
-struct ByName {
+struct ServerNameResolver {
     links: Arc<CertifiedKey>,
     browsers: Arc<BrowserCertificate>,
 }
 
-impl ResolvesServerCert for ByName {
+impl ResolvesServerCert for ServerNameResolver {
     fn resolve(&self, hello: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
         Some(if hello.server_name() == Some(SERVER_NAME) { self.links.clone() } else { self.browsers.current() })
     }
@@ -72,13 +72,13 @@ struct PinnedVerifier {
 }
 
 impl PinnedVerifier {
-    fn is_believed(&self, chain: &[CertificateDer<'_>]) -> bool {
+    fn is_trusted(&self, chain: &[CertificateDer<'_>]) -> bool {
         match &self.pin {
             AuthorityPin::Trusted(trusted) => certificate::check(trusted, chain, CertificateUsage::Upper).is_ok(),
             AuthorityPin::ProvenLater => true,
-            AuthorityPin::Fingerprint(wanted) => chain.iter().any(|one| {
-                certificate::fingerprint(one) == Some(*wanted)
-                    && certificate::check(std::slice::from_ref(one), chain, CertificateUsage::Upper).is_ok()
+            AuthorityPin::Fingerprint(wanted) => chain.iter().any(|authority| {
+                certificate::fingerprint(authority) == Some(*wanted)
+                    && certificate::check(std::slice::from_ref(authority), chain, CertificateUsage::Upper).is_ok()
             }),
         }
     }
@@ -94,7 +94,7 @@ impl ServerCertVerifier for PinnedVerifier {
         _: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
         let chain: Vec<_> = std::iter::once(end_entity).chain(intermediates).cloned().collect();
-        if self.is_believed(&chain) {
+        if self.is_trusted(&chain) {
             Ok(ServerCertVerified::assertion())
         } else {
             Err(Error::InvalidCertificate(CertificateError::UnknownIssuer))

@@ -9,6 +9,7 @@ use std::time::Duration;
 use actix_web::{HttpRequest, HttpResponse, web};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
+use futures_util::stream::{SplitSink, SplitStream};
 use futures_util::{FutureExt, SinkExt, StreamExt};
 use tokio::sync::mpsc;
 use tokio::time::timeout;
@@ -17,7 +18,7 @@ use tokio_tungstenite::tungstenite::protocol::WebSocketConfig;
 use tokio_tungstenite::{WebSocketStream, client_async_with_config};
 use tokio_util::sync::CancellationToken;
 
-use super::connect::{Stream, connect, is_near};
+use super::connect::{Stream, connect, is_loopback};
 use super::tls::AuthorityPin;
 use super::{Accept, Acceptor, Dial, DialError, Duplex, QUEUE_FRAMES_MAX};
 use crate::frame::FRAME_BYTES_MAX;
@@ -32,12 +33,19 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(15);
 
 type Socket = WebSocketStream<Box<dyn Stream>>;
 
-/// Our end for the session, and the transport's end of the same queues.
-fn queues(near: bool) -> (Duplex, mpsc::Receiver<Vec<u8>>, mpsc::Sender<Vec<u8>>, CancellationToken) {
+/// The session gets `duplex`. The other fields are the transport's ends of the same queues.
+struct FrameQueues {
+    duplex: Duplex,
+    outgoing: mpsc::Receiver<Vec<u8>>,
+    incoming: mpsc::Sender<Vec<u8>>,
+    cut: CancellationToken,
+}
+
+fn queues(near: bool) -> FrameQueues {
     let (sender, outgoing) = mpsc::channel(QUEUE_FRAMES_MAX);
     let (incoming, receiver) = mpsc::channel(QUEUE_FRAMES_MAX);
     let cut = CancellationToken::new();
-    (Duplex { sender, receiver, cut: cut.clone(), near }, outgoing, incoming, cut)
+    FrameQueues { duplex: Duplex { sender, receiver, cut: cut.clone(), near }, outgoing, incoming, cut }
 }
 
 /// Dials `wss://host:port/link`, or `ws://` on this machine.
@@ -83,7 +91,7 @@ impl Dial for WebSocketDial {
             };
             match timeout(CONNECT_TIMEOUT, connecting).await {
                 Err(_) => Err(DialError(format!("{} does not answer", self.url))),
-                Ok(connected) => connected.map(|(socket, _)| client(socket)),
+                Ok(connected) => connected.map(|(socket, _)| spawn_client(socket)),
             }
         }
         .boxed()
@@ -94,53 +102,60 @@ impl Dial for WebSocketDial {
     }
 }
 
-fn client(socket: Socket) -> Duplex {
-    let (duplex, mut outgoing, incoming, cut) = queues(true);
-    let (mut sink, mut stream) = socket.split();
-    let cut_writing = cut.clone();
-    tokio::spawn(async move {
-        loop {
-            let frame = tokio::select! {
-                () = cut_writing.cancelled() => break,
-                frame = outgoing.recv() => frame,
-            };
-            let Some(frame) = frame else {
-                timeout(WRITE_TIMEOUT, sink.close()).await.ok();
-                return;
-            };
-            match timeout(WRITE_TIMEOUT, sink.send(Message::Binary(frame.into()))).await {
-                Ok(Ok(())) => {}
-                // The peer hung up. Leave the reader running, because the last frames say why.
-                Ok(Err(_)) => return,
-                Err(_) => break,
-            }
+fn spawn_client(socket: Socket) -> Duplex {
+    let FrameQueues { duplex, outgoing, incoming, cut } = queues(true);
+    let (sink, stream) = socket.split();
+    tokio::spawn(client_writing(sink, outgoing, cut.clone()));
+    tokio::spawn(client_reading(stream, incoming, cut));
+    duplex
+}
+
+async fn client_writing(
+    mut sink: SplitSink<Socket, Message>,
+    mut outgoing: mpsc::Receiver<Vec<u8>>,
+    cut: CancellationToken,
+) {
+    loop {
+        let frame = tokio::select! {
+            () = cut.cancelled() => break,
+            frame = outgoing.recv() => frame,
+        };
+        let Some(frame) = frame else {
+            timeout(WRITE_TIMEOUT, sink.close()).await.ok();
+            return;
+        };
+        match timeout(WRITE_TIMEOUT, sink.send(Message::Binary(frame.into()))).await {
+            Ok(Ok(())) => {}
+            // The peer hung up. Leave the reader running, because the last frames say why.
+            Ok(Err(_)) => return,
+            Err(_) => break,
         }
-        cut_writing.cancel();
-    });
-    tokio::spawn(async move {
-        loop {
-            let message = tokio::select! {
-                () = cut.cancelled() => return,
-                () = incoming.closed() => return,
-                message = stream.next() => message,
-            };
-            match message {
-                Some(Ok(Message::Binary(frame))) => {
-                    if !pass_on(&incoming, frame.into(), &cut).await {
-                        return;
-                    }
-                }
-                Some(Ok(Message::Ping(_) | Message::Pong(_))) => {}
-                // The session drains the frames already queued before it sees the close.
-                Some(Ok(_)) | None => return,
-                Some(Err(error)) => {
-                    tracing::debug!(error = %error, "the connection to the node above broke");
+    }
+    cut.cancel();
+}
+
+async fn client_reading(mut stream: SplitStream<Socket>, incoming: mpsc::Sender<Vec<u8>>, cut: CancellationToken) {
+    loop {
+        let message = tokio::select! {
+            () = cut.cancelled() => return,
+            () = incoming.closed() => return,
+            message = stream.next() => message,
+        };
+        match message {
+            Some(Ok(Message::Binary(frame))) => {
+                if !forward_frame(&incoming, frame.into(), &cut).await {
                     return;
                 }
             }
+            Some(Ok(Message::Ping(_) | Message::Pong(_))) => {}
+            // The session drains the frames already queued before it sees the close.
+            Some(Ok(_)) | None => return,
+            Some(Err(error)) => {
+                tracing::debug!(error = %error, "the connection to the node above broke");
+                return;
+            }
         }
-    });
-    duplex
+    }
 }
 
 /// Add `GET /link`; connections go to `acceptor`.
@@ -154,8 +169,8 @@ async fn accept(
     acceptor: web::Data<Acceptor>,
 ) -> actix_web::Result<HttpResponse> {
     let (response, session, stream) = actix_ws::handle(&request, payload)?;
-    let near = request.peer_addr().is_some_and(is_near);
-    let (duplex, outgoing, incoming, cut) = queues(near);
+    let near = request.peer_addr().is_some_and(is_loopback);
+    let FrameQueues { duplex, outgoing, incoming, cut } = queues(near);
     let from = request.peer_addr().map_or_else(|| "an unknown address".to_owned(), |address| address.to_string());
     if let Err(refused) = acceptor.tell(Accept { duplex, from }) {
         tracing::warn!(error = %refused, "cannot accept a connection from below");
@@ -195,7 +210,7 @@ async fn server_reading(mut stream: actix_ws::MessageStream, incoming: mpsc::Sen
         };
         match message {
             Some(Ok(actix_ws::Message::Binary(frame))) => {
-                if !pass_on(&incoming, frame.into(), &cut).await {
+                if !forward_frame(&incoming, frame.into(), &cut).await {
                     return;
                 }
             }
@@ -210,7 +225,7 @@ async fn server_reading(mut stream: actix_ws::MessageStream, incoming: mpsc::Sen
 }
 
 /// False once the session has ended. Waits while the session is busy, which applies backpressure to the peer.
-async fn pass_on(incoming: &mpsc::Sender<Vec<u8>>, frame: Vec<u8>, cut: &CancellationToken) -> bool {
+async fn forward_frame(incoming: &mpsc::Sender<Vec<u8>>, frame: Vec<u8>, cut: &CancellationToken) -> bool {
     tokio::select! {
         () = cut.cancelled() => false,
         sent = incoming.send(frame) => sent.is_ok(),

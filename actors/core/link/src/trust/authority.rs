@@ -35,7 +35,7 @@ pub struct CertificateAuthority {
     /// Its own certificate, then those of older authorities that are still trusted.
     trusted: Vec<CertificateDer<'static>>,
     /// Cross-certificates, newest first: each authority signed by its predecessor.
-    bridge: Vec<CertificateDer<'static>>,
+    cross_certificates: Vec<CertificateDer<'static>>,
 }
 
 /// The key and chain that an upper node presents on every connection. Generated at each start and never stored.
@@ -52,7 +52,7 @@ impl CertificateAuthority {
         if let Some(authority) = CertificateAuthority::read(folder)? {
             return Ok(authority);
         }
-        files::create(&file, &CertificateAuthority::make(folder)?.text())?;
+        files::create(&file, &CertificateAuthority::make(folder)?.pem_text())?;
         CertificateAuthority::read(folder)?.ok_or(TrustError::Content { file, wanted: WANTED })
     }
 
@@ -61,48 +61,51 @@ impl CertificateAuthority {
         let old = CertificateAuthority::open_or_make(folder)?;
         let mut new = CertificateAuthority::make(folder)?;
         if !forget {
-            new.bridge.push(params_of(&new.key).signed_by(&new.key, &old.issuer())?.der().clone());
-            new.bridge.extend(old.bridge.iter().take(OLDER_MAX - 1).cloned());
+            new.cross_certificates.push(authority_params(&new.key).signed_by(&new.key, &old.issuer())?.der().clone());
+            new.cross_certificates.extend(old.cross_certificates.iter().take(OLDER_MAX - 1).cloned());
             new.trusted.extend(old.trusted.iter().take(OLDER_MAX).cloned());
         }
-        files::replace(&folder.join(FILE), &new.text())?;
+        files::replace(&folder.join(FILE), &new.pem_text())?;
         Ok(new)
     }
 
     fn make(folder: &Path) -> Result<CertificateAuthority, TrustError> {
         let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
-        let own = params_of(&key).self_signed(&key)?.der().clone();
-        Ok(CertificateAuthority { folder: folder.to_owned(), key, trusted: vec![own], bridge: Vec::new() })
+        let own = authority_params(&key).self_signed(&key)?.der().clone();
+        Ok(CertificateAuthority { folder: folder.to_owned(), key, trusted: vec![own], cross_certificates: Vec::new() })
     }
 
     fn read(folder: &Path) -> Result<Option<CertificateAuthority>, TrustError> {
         let file = folder.join(FILE);
         let Some(text) = files::read(&file)? else { return Ok(None) };
-        let content = || TrustError::Content { file: file.clone(), wanted: WANTED };
-        let blocks = pem::parse_many(&text).map_err(|_| content())?;
+        let invalid_content = || TrustError::Content { file: file.clone(), wanted: WANTED };
+        let blocks = pem::parse_many(&text).map_err(|_| invalid_content())?;
         let (secret, public): (Vec<_>, Vec<_>) =
             blocks.into_iter().partition(|block| block.tag() != certificate::PEM_TAG);
-        let secret = secret.first().ok_or_else(content)?;
+
+        let secret = secret.first().ok_or_else(invalid_content)?;
         let secret = PrivatePkcs8KeyDer::from(secret.contents());
-        let key = KeyPair::from_pkcs8_der_and_sign_algo(&secret, &PKCS_ECDSA_P256_SHA256).map_err(|_| content())?;
+        let key =
+            KeyPair::from_pkcs8_der_and_sign_algo(&secret, &PKCS_ECDSA_P256_SHA256).map_err(|_| invalid_content())?;
+
         let certificates = public.into_iter().map(|block| CertificateDer::from(block.into_contents()));
-        let (trusted, bridge): (Vec<_>, Vec<_>) = certificates.partition(certificate::is_own);
-        let of_key = Sha256::digest(key.subject_public_key_info());
+        let (trusted, cross_certificates): (Vec<_>, Vec<_>) = certificates.partition(certificate::is_self_issued);
+        let key_digest = Sha256::digest(key.subject_public_key_info());
         match trusted.first().and_then(certificate::fingerprint) {
-            Some(fingerprint) if of_key.starts_with(&fingerprint) => {
-                Ok(Some(CertificateAuthority { folder: folder.to_owned(), key, trusted, bridge }))
+            Some(fingerprint) if key_digest.starts_with(&fingerprint) => {
+                Ok(Some(CertificateAuthority { folder: folder.to_owned(), key, trusted, cross_certificates }))
             }
-            _ => Err(content()),
+            _ => Err(invalid_content()),
         }
     }
 
-    fn text(&self) -> String {
-        let certificates = self.trusted.iter().chain(&self.bridge);
-        certificates.fold(self.key.serialize_pem(), |text, one| text + &to_pem(one))
+    fn pem_text(&self) -> String {
+        let certificates = self.trusted.iter().chain(&self.cross_certificates);
+        certificates.fold(self.key.serialize_pem(), |text, der| text + &to_pem(der))
     }
 
     fn issuer(&self) -> Issuer<'static, &KeyPair> {
-        Issuer::new(params_of(&self.key), &self.key)
+        Issuer::new(authority_params(&self.key), &self.key)
     }
 
     /// Certificates of this authority, and of older ones that are still trusted.
@@ -121,17 +124,17 @@ impl CertificateAuthority {
 
     /// A certificate for a lower node with `key`, and the authorities that it is to trust, as text.
     pub fn certify(&self, key: &PublicKey, peer: &Peer, from_s: u64, until_s: u64) -> Result<String, TrustError> {
-        let mut params = params(peer, CertificateUsage::Lower)?;
+        let mut params = node_params(peer, CertificateUsage::Lower)?;
         params.not_before = date_time_ymd(1970, 1, 1) + Duration::from_secs(from_s);
         params.not_after = date_time_ymd(1970, 1, 1) + Duration::from_secs(until_s);
         let own = params.signed_by(key, &self.issuer())?;
-        Ok(self.trusted.iter().fold(to_pem(own.der()), |text, one| text + &to_pem(one)))
+        Ok(self.trusted.iter().fold(to_pem(own.der()), |text, der| text + &to_pem(der)))
     }
 
     /// What the upper node `me` signs its Challenges with.
-    pub(crate) fn upper(&self, me: &Peer) -> Result<UpperProof, TrustError> {
+    pub(crate) fn upper_proof(&self, me: &Peer) -> Result<UpperProof, TrustError> {
         let key = NodeKey::make()?;
-        let own = params(me, CertificateUsage::Upper)?.signed_by(&key.public(), &self.issuer())?;
+        let own = node_params(me, CertificateUsage::Upper)?.signed_by(&key.public(), &self.issuer())?;
         Ok(UpperProof { chain: self.chain(own.der()), key })
     }
 
@@ -141,7 +144,7 @@ impl CertificateAuthority {
         me: &Peer,
     ) -> Result<(Vec<CertificateDer<'static>>, PrivateKeyDer<'static>), TrustError> {
         let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
-        let own = params(me, CertificateUsage::Upper)?.signed_by(&key, &self.issuer())?;
+        let own = node_params(me, CertificateUsage::Upper)?.signed_by(&key, &self.issuer())?;
         let mut chain = self.chain(own.der());
         // A node that is being enrolled knows the authority by its fingerprint only.
         chain.extend(self.trusted.first().cloned());
@@ -160,21 +163,21 @@ impl CertificateAuthority {
     }
 
     fn chain(&self, own: &CertificateDer<'static>) -> Vec<CertificateDer<'static>> {
-        std::iter::once(own).chain(&self.bridge).cloned().collect()
+        std::iter::once(own).chain(&self.cross_certificates).cloned().collect()
     }
 }
 
 /// For an authority: its name is derived from its key, so that no two have the same.
-fn params_of(key: &KeyPair) -> CertificateParams {
+fn authority_params(key: &KeyPair) -> CertificateParams {
     let digest = HEXLOWER.encode(&Sha256::digest(key.subject_public_key_info()));
-    let mut params = named(&format!("OpenStore authority {}", &digest[..16]));
+    let mut params = named_params(&format!("OpenStore authority {}", &digest[..16]));
     params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
     params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
     params
 }
 
-fn params(peer: &Peer, usage: CertificateUsage) -> Result<CertificateParams, TrustError> {
-    let mut params = named(&peer.name);
+fn node_params(peer: &Peer, usage: CertificateUsage) -> Result<CertificateParams, TrustError> {
+    let mut params = named_params(&peer.name);
     params.subject_alt_names = vec![SanType::URI(certificate::uri(peer).try_into()?)];
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     params.extended_key_usages = vec![match usage {
@@ -185,7 +188,7 @@ fn params(peer: &Peer, usage: CertificateUsage) -> Result<CertificateParams, Tru
 }
 
 /// Parameters with a common name and a random serial number, with no expiry.
-pub(super) fn named(name: &str) -> CertificateParams {
+pub(super) fn named_params(name: &str) -> CertificateParams {
     let mut params = CertificateParams::default();
     params.distinguished_name = DistinguishedName::new();
     params.distinguished_name.push(DnType::CommonName, name);

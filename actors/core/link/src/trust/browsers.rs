@@ -4,7 +4,7 @@
 //! first connection that needs it. Whatever goes wrong then, the last good certificate stays in use.
 
 mod authority;
-mod given;
+mod external;
 mod own;
 
 use std::net::IpAddr;
@@ -20,7 +20,7 @@ use super::TrustError;
 use super::authority::CertificateAuthority;
 use super::certificate::to_pem;
 use crate::addresses::{self, HostName};
-use given::GivenCertificate;
+use external::ExternalCertificate;
 use own::{OwnCertificate, WantedNames};
 
 /// A burst of connections reads the files and the interfaces only once.
@@ -77,14 +77,14 @@ pub struct BrowserCertificate {
 
 struct CertificateState {
     source: CertificateSource,
-    looked_at: Instant,
+    checked_at: Instant,
     logged_expiry_s: Option<u64>,
     problem: Option<String>,
 }
 
 enum CertificateSource {
     Own { certificate: Box<OwnCertificate>, configured: Vec<HostName> },
-    Given(GivenCertificate),
+    External(ExternalCertificate),
 }
 
 impl BrowserCertificate {
@@ -105,11 +105,11 @@ impl BrowserCertificate {
 
     /// Fails if the files cannot be used now.
     pub fn from_files(files: CertificateFiles, listen: &str) -> Result<BrowserCertificate, TrustError> {
-        Ok(BrowserCertificate::new(listen, CertificateSource::Given(GivenCertificate::open(files)?)))
+        Ok(BrowserCertificate::new(listen, CertificateSource::External(ExternalCertificate::open(files)?)))
     }
 
     fn new(listen: &str, source: CertificateSource) -> BrowserCertificate {
-        let state = CertificateState { source, looked_at: Instant::now(), logged_expiry_s: None, problem: None };
+        let state = CertificateState { source, checked_at: Instant::now(), logged_expiry_s: None, problem: None };
         BrowserCertificate { listen: listen.to_owned(), state: Mutex::new(state) }
     }
 
@@ -118,7 +118,7 @@ impl BrowserCertificate {
         addresses::reachable(&self.listen)
     }
 
-    /// As of the last look. It only reads memory.
+    /// Returns the problem that the last check found. It only reads memory.
     pub fn problem(&self) -> Option<String> {
         self.state().problem.clone()
     }
@@ -143,34 +143,36 @@ impl BrowserCertificate {
         let problem = state.problem.clone();
         match &state.source {
             CertificateSource::Own { certificate, .. } => CertificateStatus { problem, ..certificate.status() },
-            CertificateSource::Given(_) => CertificateStatus { problem, ..CertificateStatus::default() },
+            CertificateSource::External(_) => CertificateStatus { problem, ..CertificateStatus::default() },
         }
     }
 
     pub(crate) fn current(&self) -> Arc<CertifiedKey> {
         match &self.fresh_state().source {
             CertificateSource::Own { certificate, .. } => certificate.current(),
-            CertificateSource::Given(certificate) => certificate.current(),
+            CertificateSource::External(certificate) => certificate.current(),
         }
     }
 
     fn fresh_state(&self) -> MutexGuard<'_, CertificateState> {
         let mut state = self.state();
-        if state.looked_at.elapsed() < POLL_INTERVAL {
+        if state.checked_at.elapsed() < POLL_INTERVAL {
             return state;
         }
+
         let refreshed = match &mut state.source {
             CertificateSource::Own { certificate, configured } => {
                 certificate.refresh(wanted_names(&self.listen, configured), UnixTime::now())
             }
-            CertificateSource::Given(certificate) => certificate.refresh(),
+            CertificateSource::External(certificate) => certificate.refresh(),
         };
+
         let problem = refreshed.err().map(|error| error.to_string());
         if problem.is_some() && problem != state.problem {
             tracing::error!(error = problem, "the certificate for browsers was not replaced; the old one stays in use");
         }
         state.problem = problem;
-        state.looked_at = Instant::now();
+        state.checked_at = Instant::now();
         state
     }
 

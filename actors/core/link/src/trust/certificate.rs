@@ -18,7 +18,7 @@ use crate::apply::{Peer, PeerRole};
 pub(super) const PEM_TAG: &str = "CERTIFICATE";
 const SCHEME: &str = "openstore://";
 /// Characters to percent-encode in a name: all but ASCII letters, digits and `/-_.`.
-const PLAIN: &AsciiSet = &NON_ALPHANUMERIC.remove(b'/').remove(b'-').remove(b'_').remove(b'.');
+const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'/').remove(b'-').remove(b'_').remove(b'.');
 /// Nodes sign with Ed25519; authorities with P-256, which browsers support too.
 const ALGORITHMS: &[&dyn SignatureVerificationAlgorithm] = &[webpki::ring::ED25519, webpki::ring::ECDSA_P256_SHA256];
 /// The last second that a certificate can name, in the year 9999.
@@ -65,7 +65,7 @@ pub enum CertificateFault {
 }
 
 pub(super) fn uri(peer: &Peer) -> String {
-    format!("{SCHEME}{}/{}", peer.role, utf8_percent_encode(&peer.name, PLAIN))
+    format!("{SCHEME}{}/{}", peer.role, utf8_percent_encode(&peer.name, ESCAPED))
 }
 
 fn peer_of(uri: &str) -> Option<Peer> {
@@ -80,34 +80,37 @@ pub fn check(
     chain: &[CertificateDer<'_>],
     usage: CertificateUsage,
 ) -> Result<VerifiedCertificate, CertificateFault> {
-    let (leaf, between) = chain.split_first().ok_or(CertificateFault::Unreadable)?;
+    let (leaf, intermediates) = chain.split_first().ok_or(CertificateFault::Unreadable)?;
     let certificate = EndEntityCert::try_from(leaf).map_err(|_| CertificateFault::Unreadable)?;
     let anchors: Vec<TrustAnchor<'_>> = trusted
         .iter()
         .map(anchor_from_trusted_cert)
         .collect::<Result<_, _>>()
         .map_err(|_| CertificateFault::Unreadable)?;
-    let at = |second: u64| {
+
+    let error_at = |second: u64| {
         let usage = match usage {
             CertificateUsage::Upper => KeyUsage::server_auth(),
             CertificateUsage::Lower => KeyUsage::client_auth(),
         };
         let time = UnixTime::since_unix_epoch(Duration::from_secs(second));
-        certificate.verify_for_usage(ALGORITHMS, &anchors, between, time, usage, None, None).err()
+        certificate.verify_for_usage(ALGORITHMS, &anchors, intermediates, time, usage, None, None).err()
     };
+
     // Verifying at the earliest and latest times yields the validity dates in the errors, so we need no parser for
     // them.
-    let from_s = match at(0) {
+    let from_s = match error_at(0) {
         Some(Error::CertNotValidYet { not_before, .. }) => not_before.as_secs(),
         _ => return Err(CertificateFault::Foreign),
     };
-    let until_s = match at(LAST_SECOND + 1) {
+    let until_s = match error_at(LAST_SECOND + 1) {
         Some(Error::CertExpired { not_after, .. }) => not_after.as_secs(),
         _ => return Err(CertificateFault::Foreign),
     };
-    if at(from_s).is_some() {
+    if error_at(from_s).is_some() {
         return Err(CertificateFault::Foreign);
     }
+
     let peer = certificate.valid_uri_names().find_map(peer_of).ok_or(CertificateFault::Nameless)?;
     let key = PublicKey::from_spki(&certificate.subject_public_key_info());
     Ok(VerifiedCertificate { peer, key, from_s, until_s })
@@ -137,6 +140,6 @@ pub fn fingerprint(authority: &CertificateDer<'_>) -> Option<[u8; 16]> {
 }
 
 /// Whether `certificate` is self-issued.
-pub(super) fn is_own(certificate: &CertificateDer<'_>) -> bool {
-    EndEntityCert::try_from(certificate).is_ok_and(|read| read.issuer() == read.subject())
+pub(super) fn is_self_issued(certificate: &CertificateDer<'_>) -> bool {
+    EndEntityCert::try_from(certificate).is_ok_and(|parsed| parsed.issuer() == parsed.subject())
 }

@@ -28,7 +28,7 @@ pub struct Credentials {
 
 #[derive(Debug)]
 struct HeldCertificate {
-    shown: VerifiedCertificate,
+    verified: VerifiedCertificate,
     certificate: CertificateDer<'static>,
     trusted: Vec<CertificateDer<'static>>,
 }
@@ -38,9 +38,9 @@ impl Credentials {
     pub fn open(folder: &Path) -> Result<Option<Credentials>, TrustError> {
         let file = folder.join(FILE);
         let Some(text) = files::read(&file)? else { return Ok(None) };
-        let content = || TrustError::Content { file: file.clone(), wanted: WANTED };
-        let key = NodeKey::from_pem(&text).ok_or_else(content)?;
-        let held = HeldCertificate::read(certificate::all_in(&text), &key).map_err(|_| content())?;
+        let invalid_content = || TrustError::Content { file: file.clone(), wanted: WANTED };
+        let key = NodeKey::from_pem(&text).ok_or_else(invalid_content)?;
+        let held = HeldCertificate::read(certificate::all_in(&text), &key).map_err(|_| invalid_content())?;
         Ok(Some(Credentials { file, key, held: Mutex::new(held), ahead_ms: AtomicI64::new(0) }))
     }
 
@@ -52,34 +52,35 @@ impl Credentials {
         answer: Vec<CertificateDer<'static>>,
     ) -> Result<Credentials, TrustError> {
         let held = HeldCertificate::read(answer, &key)?;
-        if held.shown.peer != *me {
-            let Peer { name, role } = &held.shown.peer;
+        if held.verified.peer != *me {
+            let Peer { name, role } = &held.verified.peer;
             return Err(TrustError::Answer(format!("its certificate is for {role} \"{name}\"")));
         }
-        let kept = Credentials { file: folder.join(FILE), key, held: Mutex::new(held), ahead_ms: AtomicI64::new(0) };
-        kept.write(&kept.lock())?;
-        Ok(kept)
+        let credentials =
+            Credentials { file: folder.join(FILE), key, held: Mutex::new(held), ahead_ms: AtomicI64::new(0) };
+        credentials.write(&credentials.lock())?;
+        Ok(credentials)
     }
 
     /// Store a new certificate for the same key.
     pub(crate) fn renew(&self, answer: &str) -> Result<(), TrustError> {
-        let fresh = HeldCertificate::read(certificate::all_in(answer), &self.key)?;
+        let renewed = HeldCertificate::read(certificate::all_in(answer), &self.key)?;
         let mut held = self.lock();
-        if fresh.shown.peer != held.shown.peer || fresh.shown.until_s < held.shown.until_s {
+        if renewed.verified.peer != held.verified.peer || renewed.verified.until_s < held.verified.until_s {
             return Err(TrustError::Answer("its certificate is not a newer one of this node".to_owned()));
         }
-        self.write(&fresh)?;
-        *held = fresh;
+        self.write(&renewed)?;
+        *held = renewed;
         Ok(())
     }
 
     pub fn peer(&self) -> Peer {
-        self.lock().shown.peer.clone()
+        self.lock().verified.peer.clone()
     }
 
     /// Until when the certificate is valid, in seconds since 1970.
     pub fn until_s(&self) -> u64 {
-        self.lock().shown.until_s
+        self.lock().verified.until_s
     }
 
     pub(crate) fn certificate(&self) -> CertificateDer<'static> {
@@ -102,7 +103,7 @@ impl Credentials {
 
     /// Whether renewal is due: two thirds of the certificate's lifetime have passed.
     pub(crate) fn is_due(&self) -> bool {
-        let VerifiedCertificate { from_s, until_s, .. } = self.lock().shown;
+        let VerifiedCertificate { from_s, until_s, .. } = self.lock().verified;
         self.upper_now_s() >= until_s.saturating_sub(until_s.saturating_sub(from_s) / 3)
     }
 
@@ -117,7 +118,7 @@ impl Credentials {
 
     fn write(&self, held: &HeldCertificate) -> Result<(), TrustError> {
         let certificates = std::iter::once(&held.certificate).chain(&held.trusted);
-        files::replace(&self.file, &certificates.fold(self.key.to_pem(), |text, one| text + &to_pem(one)))
+        files::replace(&self.file, &certificates.fold(self.key.to_pem(), |text, der| text + &to_pem(der)))
     }
 
     fn lock(&self) -> MutexGuard<'_, HeldCertificate> {
@@ -132,11 +133,11 @@ impl HeldCertificate {
         let mut certificates = certificates.into_iter();
         let certificate = certificates.next().ok_or_else(|| TrustError::Answer("it has no certificate".to_owned()))?;
         let trusted: Vec<_> = certificates.collect();
-        let shown = certificate::check(&trusted, std::slice::from_ref(&certificate), CertificateUsage::Lower)
-            .map_err(|doubt| TrustError::Answer(doubt.to_string()))?;
-        if shown.key != Some(key.public()) {
+        let verified = certificate::check(&trusted, std::slice::from_ref(&certificate), CertificateUsage::Lower)
+            .map_err(|fault| TrustError::Answer(fault.to_string()))?;
+        if verified.key != Some(key.public()) {
             return Err(TrustError::Answer("its certificate is for another key".to_owned()));
         }
-        Ok(HeldCertificate { shown, certificate, trusted })
+        Ok(HeldCertificate { verified, certificate, trusted })
     }
 }

@@ -20,15 +20,15 @@ pub(super) fn read(file: &Path) -> Result<Option<String>, TrustError> {
 
 /// Replace what is in `file` with `text`.
 pub(super) fn replace(file: &Path, text: &str) -> Result<(), TrustError> {
-    let written = beside(file, text).and_then(|fresh| fs::rename(fresh, file));
+    let written = write_temporary(file, text).and_then(|temporary| fs::rename(temporary, file));
     written.map_err(|source| TrustError::File { file: file.to_owned(), source })
 }
 
 /// Create `file` with `text`. If it already exists, it is left as it is.
 pub(super) fn create(file: &Path, text: &str) -> Result<(), TrustError> {
-    let written = beside(file, text).and_then(|fresh| {
-        let linked = fs::hard_link(&fresh, file);
-        fs::remove_file(&fresh)?;
+    let written = write_temporary(file, text).and_then(|temporary| {
+        let linked = fs::hard_link(&temporary, file);
+        fs::remove_file(&temporary)?;
         match linked {
             Err(error) if error.kind() != io::ErrorKind::AlreadyExists => Err(error),
             _ => Ok(()),
@@ -38,14 +38,14 @@ pub(super) fn create(file: &Path, text: &str) -> Result<(), TrustError> {
 }
 
 /// A new file with `text` beside `file`, flushed to disk.
-fn beside(file: &Path, text: &str) -> io::Result<PathBuf> {
+fn write_temporary(file: &Path, text: &str) -> io::Result<PathBuf> {
     if let Some(folder) = file.parent() {
         fs::create_dir_all(folder)?;
     }
-    let fresh = file.with_extension(format!("{:08x}", rand::random::<u32>()));
+    let temporary = file.with_extension(format!("{:08x}", rand::random::<u32>()));
     let mut options = OpenOptions::new();
-    let mut writing = options.write(true).create_new(true).mode(OWNER_ONLY).open(&fresh)?;
-    writing.write_all(text.as_bytes())?;
-    writing.sync_all()?;
-    Ok(fresh)
+    let mut output = options.write(true).create_new(true).mode(OWNER_ONLY).open(&temporary)?;
+    output.write_all(text.as_bytes())?;
+    output.sync_all()?;
+    Ok(temporary)
 }

@@ -29,8 +29,8 @@ impl ReconnectBackoff {
 
     /// A session that lasted longer than the wait before it was stable, so the back-off starts over: waits never become
     /// longer than the sessions between them.
-    pub fn lived(&mut self, lived: Duration) {
-        if lived >= self.previous.max(SETTLED_AFTER) {
+    pub fn on_session_end(&mut self, duration: Duration) {
+        if duration >= self.previous.max(SETTLED_AFTER) {
             self.reset();
         }
     }
@@ -62,12 +62,12 @@ mod tests {
         let min = Duration::from_millis(500);
         let max = Duration::from_secs(60);
         let mut backoff = ReconnectBackoff { min, max, previous: Duration::from_secs(30) };
-        backoff.lived(Duration::from_secs(29));
+        backoff.on_session_end(Duration::from_secs(29));
         assert_eq!(backoff.previous, Duration::from_secs(30));
-        backoff.lived(Duration::from_secs(30));
+        backoff.on_session_end(Duration::from_secs(30));
         assert_eq!(backoff.previous, min);
         backoff.previous = Duration::from_secs(1);
-        backoff.lived(Duration::from_secs(9));
+        backoff.on_session_end(Duration::from_secs(9));
         assert_eq!(backoff.previous, Duration::from_secs(1));
     }
 }

@@ -23,34 +23,25 @@ pub(super) async fn compare(
     applied: ChainPosition,
 ) -> Result<(), UplinkError> {
     let UplinkContext { database, settings, .. } = context;
-    let here = if applied.sequence == heads.acked.sequence {
+    let own_chain = if applied.sequence == heads.acked.sequence {
         Some(heads.acked.chain)
     } else {
         outbox::chain_at(&database.reader, applied.sequence).await?
     };
     let mut own = OwnHistory { last: heads.last, acked: heads.acked, compared: identity.compared };
-    let mut verdict = own.meets(peer, applied, here);
+    let mut verdict = own.compare_with(peer, applied, own_chain);
     if context.restore.is_some() && matches!(verdict, Ok(HandshakeVerdict::Recover) | Err(LinkIncident::Fork { .. })) {
         own.acked = rewind(context, connection, peer, own.acked, applied).await?;
-        verdict = own.meets(peer, applied, here);
+        verdict = own.compare_with(peer, applied, own_chain);
     }
+
     match (verdict?, &context.restore) {
-        (HandshakeVerdict::GoOn, _) => {
+        (HandshakeVerdict::Proceed, _) => {
             if applied.sequence < own.acked.sequence {
-                let again =
-                    outbox::after(&database.reader, applied.sequence, own.acked.sequence, 1, 1).await?.documents;
-                if again.first().is_none_or(|first| first.place.sequence != applied.sequence + 1) {
-                    return Err(own.too_old(peer, applied).into());
-                }
-                tracing::warn!(
-                    above = peer,
-                    from = applied.sequence,
-                    upto = own.acked.sequence,
-                    "the node above was restored from an older copy: documents are sent again"
-                );
+                check_can_resend(context, peer, &own, applied).await?;
             }
             if !identity.compared {
-                recovery::nothing_is_missing(database, context.restore.as_deref()).await?;
+                recovery::finish_without_recovery(database, context.restore.as_deref()).await?;
             }
         }
         (HandshakeVerdict::Renew, Some(_)) => {
@@ -63,8 +54,8 @@ pub(super) async fn compare(
             let mut recovery = RecoveryProgress::begin(peer, own.acked, applied);
             while !recovery.is_done() {
                 let batch = backfill(connection, recovery.place).await?;
-                let last = recovery.follow(&batch)?;
-                recovery.take(database, restore.as_ref(), &batch, last).await?;
+                let last = recovery.verify_batch(&batch)?;
+                recovery.commit_batch(database, restore.as_ref(), &batch, last).await?;
             }
             recovery.finish(database, &settings.me).await?;
         }
@@ -73,9 +64,30 @@ pub(super) async fn compare(
             return Err(LinkIncident::Protocol { whose: peer.to_owned(), what }.into());
         }
     }
+
     // A database that was compared and has no note is not trusted after a restart.
     context.note.save(database, None).await;
     context.compared.send_replace(true);
+    Ok(())
+}
+
+/// The node above has lost documents that it had acknowledged. Fails if the first of them has left the archive.
+async fn check_can_resend(
+    context: &UplinkContext,
+    peer: &str,
+    own: &OwnHistory,
+    applied: ChainPosition,
+) -> Result<(), UplinkError> {
+    let page = outbox::after(&context.database.reader, applied.sequence, own.acked.sequence, 1, 1).await?;
+    if page.documents.first().is_none_or(|first| first.place.sequence != applied.sequence + 1) {
+        return Err(own.too_old(peer, applied).into());
+    }
+    tracing::warn!(
+        above = peer,
+        from = applied.sequence,
+        upto = own.acked.sequence,
+        "the node above was restored from an older copy: documents are sent again"
+    );
     Ok(())
 }
 
@@ -92,6 +104,7 @@ async fn rewind(
     if acked.sequence == 0 {
         return Ok(acked);
     }
+
     // The steps double. Going back too far is harmless: the recovery drops what the node above has already.
     let mut sequence = acked.sequence.min(applied.sequence.saturating_sub(1));
     let mut step = 1;
@@ -109,8 +122,10 @@ async fn rewind(
         if sequence == 0 {
             return Err(diverged().into());
         }
-        (sequence, step) = (sequence.saturating_sub(step), step.saturating_mul(2));
+        sequence = sequence.saturating_sub(step);
+        step = step.saturating_mul(2);
     };
+
     if shared != acked {
         let transaction = database.begin().await?;
         outbox::unacknowledge(&transaction, shared).await?;

@@ -36,22 +36,29 @@ pub(super) async fn prove(
         Frame::Welcome(_) => return Err(UplinkError::Unproven("it did not prove who it is".to_owned())),
         other => return Err(unexpected(&other)),
     };
+
     let upper =
         verify_upper(credentials, hello, &challenge).map_err(|reason| UplinkError::Unproven(reason.to_owned()))?;
     credentials.set_time(challenge.time_ms);
     let signature = credentials.sign(&proof::lower_text(hello, &challenge.nonce, &upper))?;
     connection.send(&Frame::Auth(Auth { certificate: credentials.certificate().to_vec(), signature }))?;
+
     if credentials.has_expired() {
-        connection.send(&Frame::Request(Request {
-            id: 0,
-            ttl_ms: millis(ASK_TIMEOUT),
-            type_id: RenewRpc::ID,
-            body: Vec::new(),
-        }))?;
-        match connection.frame().await? {
-            Frame::Reply(Reply { status: ReplyStatus::Answered, body, .. }) => install_certificate(credentials, body)?,
-            other => return Err(unexpected(&other)),
-        }
+        renew_expired(credentials, connection).await?;
+    }
+    Ok(())
+}
+
+async fn renew_expired(credentials: &Credentials, connection: &mut Connection) -> Result<(), UplinkError> {
+    connection.send(&Frame::Request(Request {
+        id: 0,
+        ttl_ms: millis(ASK_TIMEOUT),
+        type_id: RenewRpc::ID,
+        body: Vec::new(),
+    }))?;
+    match connection.frame().await? {
+        Frame::Reply(Reply { status: ReplyStatus::Answered, body, .. }) => install_certificate(credentials, body)?,
+        other => return Err(unexpected(&other)),
     }
     Ok(())
 }
@@ -62,17 +69,19 @@ fn verify_upper(
     hello: &Hello,
     challenge: &Challenge,
 ) -> Result<CertificateDer<'static>, &'static str> {
-    let chain: Vec<_> = challenge.certificates.iter().map(|one| CertificateDer::from(one.clone())).collect();
-    let shown = certificate::check(&credentials.trusted(), &chain, CertificateUsage::Upper)
+    let chain: Vec<_> = challenge.certificates.iter().map(|der| CertificateDer::from(der.clone())).collect();
+    let verified = certificate::check(&credentials.trusted(), &chain, CertificateUsage::Upper)
         .map_err(|_| "its certificate is not of the authority that this node was enrolled with")?;
-    let above = match hello.role {
+    let expected_role = match hello.role {
         PeerRole::Till => PeerRole::Store,
         PeerRole::Store | PeerRole::Hq => PeerRole::Hq,
     };
     let text =
         proof::upper_text(hello, &challenge.nonce, challenge.time_ms).map_err(|_| "this node's Hello is too long")?;
     match chain.into_iter().next() {
-        Some(upper) if shown.peer.role == above && certificate::has_signed(&upper, &text, &challenge.signature) => {
+        Some(upper)
+            if verified.peer.role == expected_role && certificate::has_signed(&upper, &text, &challenge.signature) =>
+        {
             Ok(upper)
         }
         _ => Err("it does not have the key of its certificate"),
@@ -83,14 +92,14 @@ fn verify_upper(
 pub(super) async fn renew_certificate(
     credentials: Arc<Credentials>,
     status: Rc<RefCell<UplinkStatus>>,
-    asks: mpsc::Sender<QueuedRequest>,
+    request_sender: mpsc::Sender<QueuedRequest>,
 ) {
     loop {
         tokio::time::sleep(POLL_INTERVAL).await;
         if !credentials.is_due() || !status.borrow().connected {
             continue;
         }
-        match renew(&credentials, &asks).await {
+        match renew(&credentials, &request_sender).await {
             Ok(()) => tracing::info!(until_s = credentials.until_s(), "the certificate of this node was renewed"),
             Err(error) => {
                 tracing::warn!(reason = error.to_string(), "the certificate of this node was not renewed");
@@ -113,11 +122,12 @@ enum RenewalError {
     Certificate(#[from] TrustError),
 }
 
-async fn renew(credentials: &Credentials, asks: &mpsc::Sender<QueuedRequest>) -> Result<(), RenewalError> {
-    let (answer, answered) = oneshot::channel();
-    let ask = QueuedRequest { type_id: RenewRpc::ID, body: Vec::new(), until: Instant::now() + ASK_TIMEOUT, answer };
-    asks.try_send(ask).map_err(|_| RenewalError::QueueFull)?;
-    let Ok(Ok(response)) = tokio::time::timeout(ASK_TIMEOUT, answered).await else {
+async fn renew(credentials: &Credentials, request_sender: &mpsc::Sender<QueuedRequest>) -> Result<(), RenewalError> {
+    let (reply_to, reply) = oneshot::channel();
+    let request =
+        QueuedRequest { type_id: RenewRpc::ID, body: Vec::new(), deadline: Instant::now() + ASK_TIMEOUT, reply_to };
+    request_sender.try_send(request).map_err(|_| RenewalError::QueueFull)?;
+    let Ok(Ok(response)) = tokio::time::timeout(ASK_TIMEOUT, reply).await else {
         return Err(RenewalError::TimedOut);
     };
     Ok(install_certificate(credentials, response?)?)

@@ -67,7 +67,7 @@ impl UplinkStatus {
         self.last_error = Some(sentence);
     }
 
-    pub(super) fn looked(&mut self, heads: OutboxHeads, unsent: UnsentBacklog, parked: u64) {
+    pub(super) fn set_backlog(&mut self, heads: OutboxHeads, unsent: UnsentBacklog, parked: u64) {
         self.next = heads.last.sequence + 1;
         self.acked = self.acked.max(heads.acked.sequence);
         self.lag = heads.last.sequence.saturating_sub(self.acked);

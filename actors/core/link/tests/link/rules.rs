@@ -28,37 +28,41 @@ fn taking(version: u64) -> DatasetReceiver {
 #[test]
 fn a_first_load_is_kept_chunk_by_chunk() {
     let mut dataset_receiver = taking(0);
-    assert_eq!(dataset_receiver.chunk(chunk(0, 3, true)).unwrap(), None);
+    assert_eq!(dataset_receiver.on_chunk(chunk(0, 3, true)).unwrap(), None);
     let keep = dataset_receiver.next_commit().unwrap();
     assert_eq!((keep.changes.len(), keep.upto), (3, 3));
     assert_eq!(dataset_receiver.on_committed(ITEMS, 3), DatasetPosition { dataset: ITEMS, kept: 3, received: 3 });
     // The line breaks: it goes on where it was, still chunk by chunk.
-    let mut dataset_receiver = DatasetReceiver::new("hq", 1, [(ITEMS, 3)], &mut dataset_receiver.left(1));
-    assert_eq!(dataset_receiver.wish(ITEMS), Some(DatasetPosition { dataset: ITEMS, kept: 3, received: 3 }));
-    dataset_receiver.chunk(chunk(3, 4, true)).unwrap();
+    let mut dataset_receiver =
+        DatasetReceiver::new("hq", 1, [(ITEMS, 3)], &mut dataset_receiver.into_partial_changes(1));
+    assert_eq!(
+        dataset_receiver.initial_position(ITEMS),
+        Some(DatasetPosition { dataset: ITEMS, kept: 3, received: 3 })
+    );
+    dataset_receiver.on_chunk(chunk(3, 4, true)).unwrap();
     assert_eq!(dataset_receiver.next_commit().unwrap().upto, 4);
     dataset_receiver.on_committed(ITEMS, 4);
-    dataset_receiver.chunk(chunk(4, 5, false)).unwrap();
+    dataset_receiver.on_chunk(chunk(4, 5, false)).unwrap();
     dataset_receiver.next_commit().unwrap();
     dataset_receiver.on_committed(ITEMS, 5);
-    assert_eq!(dataset_receiver.level(ITEMS), Some(5));
+    assert_eq!(dataset_receiver.synced_version(ITEMS), Some(5));
     // What comes later is a change.
-    assert!(dataset_receiver.chunk(chunk(5, 6, true)).unwrap().is_some());
+    assert!(dataset_receiver.on_chunk(chunk(5, 6, true)).unwrap().is_some());
 }
 
 #[test]
 fn a_change_is_collected_until_it_is_whole() {
     let mut dataset_receiver = taking(5);
     assert_eq!(
-        dataset_receiver.chunk(chunk(5, 7, true)).unwrap(),
+        dataset_receiver.on_chunk(chunk(5, 7, true)).unwrap(),
         Some(DatasetPosition { dataset: ITEMS, kept: 5, received: 7 })
     );
-    assert_eq!((dataset_receiver.next_commit(), dataset_receiver.level(ITEMS)), (None, None));
-    assert_eq!(dataset_receiver.chunk(chunk(7, 8, false)).unwrap(), None);
+    assert_eq!((dataset_receiver.next_commit(), dataset_receiver.synced_version(ITEMS)), (None, None));
+    assert_eq!(dataset_receiver.on_chunk(chunk(7, 8, false)).unwrap(), None);
     let keep = dataset_receiver.next_commit().unwrap();
     assert_eq!((keep.changes.len(), keep.upto), (3, 8));
     // Another change begins before the first is in the database: no receipt goes back.
-    let next = dataset_receiver.chunk(chunk(8, 9, true)).unwrap();
+    let next = dataset_receiver.on_chunk(chunk(8, 9, true)).unwrap();
     assert_eq!(next, Some(DatasetPosition { dataset: ITEMS, kept: 5, received: 9 }));
     assert_eq!(dataset_receiver.on_committed(ITEMS, 8), DatasetPosition { dataset: ITEMS, kept: 8, received: 9 });
 }
@@ -67,17 +71,17 @@ fn a_change_is_collected_until_it_is_whole() {
 fn a_change_that_broke_off_is_taken_up_behind_what_was_collected() {
     let broken_off = || {
         let mut dataset_receiver = taking(5);
-        dataset_receiver.chunk(chunk(5, 7, true)).unwrap();
-        dataset_receiver.left(1)
+        dataset_receiver.on_chunk(chunk(5, 7, true)).unwrap();
+        dataset_receiver.into_partial_changes(1)
     };
     let mut again = DatasetReceiver::new("hq", 1, [(ITEMS, 5)], &mut broken_off());
-    assert_eq!(again.wish(ITEMS), Some(DatasetPosition { dataset: ITEMS, kept: 5, received: 7 }));
-    again.chunk(chunk(7, 8, false)).unwrap();
+    assert_eq!(again.initial_position(ITEMS), Some(DatasetPosition { dataset: ITEMS, kept: 5, received: 7 }));
+    again.on_chunk(chunk(7, 8, false)).unwrap();
     assert_eq!(again.next_commit().unwrap().changes.len(), 3);
     for (what, from, version) in [("another database above", 2, 5), ("another version here", 1, 6)] {
         let anew = DatasetReceiver::new("hq", from, [(ITEMS, version)], &mut broken_off());
         let whole = Some(DatasetPosition { dataset: ITEMS, kept: version, received: version });
-        assert_eq!(anew.wish(ITEMS), whole, "{what}");
+        assert_eq!(anew.initial_position(ITEMS), whole, "{what}");
     }
 }
 
@@ -85,7 +89,7 @@ fn a_change_that_broke_off_is_taken_up_behind_what_was_collected() {
 fn a_change_too_large_for_memory_goes_on_chunk_by_chunk() {
     let mut dataset_receiver = taking(1);
     let mut after = 1;
-    while dataset_receiver.chunk(chunk(after, after + 10_000, true)).unwrap().is_some() {
+    while dataset_receiver.on_chunk(chunk(after, after + 10_000, true)).unwrap().is_some() {
         after += 10_000;
         assert!(after as usize <= COLLECTED_ROWS_MAX + 1);
     }
@@ -94,7 +98,7 @@ fn a_change_too_large_for_memory_goes_on_chunk_by_chunk() {
 
 #[test]
 fn rows_out_of_order_or_unasked_are_refused() {
-    let sentence = |chunk| taking(5).chunk(chunk).unwrap_err().to_string();
+    let sentence = |chunk| taking(5).on_chunk(chunk).unwrap_err().to_string();
     assert_eq!(sentence(chunk(6, 7, false)), "hq breaks the protocol: it sends items from 6 to 7, received was 5");
     let unasked = DatasetChunk { dataset: "secrets".to_owned(), ..chunk(5, 6, false) };
     assert_eq!(sentence(unasked), "hq breaks the protocol: it sends secrets, which was not asked for");

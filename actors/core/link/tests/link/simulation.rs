@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 use domain::ids::{StoreId, TillId};
 use link::chain::ChainPosition;
 use link::document::{NumberedDocument, Origin, ReceivedDocument};
-use link::session::document_receiver::{DocumentReceiver, ReceiverReply};
+use link::session::document_receiver::{CommitSpeed, DocumentReceiver, ReceiverReply};
 use link::session::document_sender::DocumentSender;
 use link::session::meeting::{HandshakeVerdict, OwnHistory};
 use link::session::{LinkIncident, SendWindow};
@@ -114,7 +114,7 @@ impl World {
         self.down.clear();
         let here = Some(self.at(self.cursor.sequence).chain);
         let own = OwnHistory { last: self.last(), acked: self.noted, compared: true };
-        assert_eq!(own.meets("store", self.cursor, here)?, HandshakeVerdict::GoOn);
+        assert_eq!(own.compare_with("store", self.cursor, here)?, HandshakeVerdict::Proceed);
         let receiving = DocumentReceiver::resume("till", self.cursor, WINDOW);
         let sending = DocumentSender::resume("store", self.cursor, WINDOW);
         self.session = Some((sending, receiving));
@@ -154,23 +154,23 @@ impl World {
                     self.outbox.iter().skip(from).take(room.documents.min(3)).cloned().collect();
                 if !documents.is_empty() {
                     let sizes = documents.iter().map(|numbered| (numbered.place, numbered.document.body.len()));
-                    sending.sending(sizes, Instant::now());
+                    sending.on_sent(sizes, Instant::now());
                     self.up.push_back(Up::Data(documents));
                 }
                 assert!(sending.in_flight() <= WINDOW.documents as usize);
             }
             Step::DeliverUp => {
                 let Some(Up::Data(documents)) = self.up.pop_front() else { return Ok(()) };
-                match receiving.take(documents)? {
+                match receiving.accept(documents)? {
                     ReceiverReply::Nothing => {}
-                    ReceiverReply::Again(place) => self.down.push_back(Down::Ack(place)),
+                    ReceiverReply::RepeatAck(place) => self.down.push_back(Down::Ack(place)),
                     ReceiverReply::Missing { expected } => self.down.push_back(Down::Nack(expected)),
                 }
             }
             Step::DeliverDown => match self.down.pop_front() {
-                Some(Down::Ack(place)) => drop(sending.acknowledged(place, Instant::now())?),
-                Some(Down::Nack(expected)) => sending.missed(expected)?,
-                Some(Down::Credit(window)) => sending.credit(window),
+                Some(Down::Ack(place)) => drop(sending.on_ack(place, Instant::now())?),
+                Some(Down::Nack(expected)) => sending.on_nack(expected)?,
+                Some(Down::Credit(window)) => sending.on_credit(window),
                 None => {}
             },
             Step::Commit | Step::FailCommit => {
@@ -182,9 +182,10 @@ impl World {
                 let last = batch[batch.len() - 1].place;
                 self.applied.extend(batch.iter().map(|numbered| numbered.document.origin.sequence));
                 self.cursor = last;
-                receiving.committed(last);
+                receiving.on_committed(last);
                 self.down.push_back(Down::Ack(last));
-                self.down.extend(receiving.pace(last.sequence % 5 != 0).map(Down::Credit));
+                let speed = if last.sequence % 5 == 0 { CommitSpeed::Slow } else { CommitSpeed::Normal };
+                self.down.extend(receiving.adjust_window(speed).map(Down::Credit));
             }
             Step::NoteAck => self.noted = sending.acked(),
             _ => {}
@@ -234,7 +235,7 @@ fn a_fork_is_seen_at_once() {
     let Some((_, receiving)) = &mut world.session else { panic!("connected") };
     let mut documents = world.outbox.clone();
     documents[3].document.body.push(1);
-    let incident = receiving.take(documents).unwrap_err();
+    let incident = receiving.accept(documents).unwrap_err();
     assert!(matches!(incident, LinkIncident::Fork { sequence: 4, .. }), "{incident}");
 }
 
@@ -244,6 +245,6 @@ fn more_than_the_window_is_refused() {
     (0..8).for_each(|_| world.append());
     world.connect().unwrap();
     let Some((_, receiving)) = &mut world.session else { panic!("connected") };
-    let incident = receiving.take(world.outbox.clone()).unwrap_err();
+    let incident = receiving.accept(world.outbox.clone()).unwrap_err();
     assert_eq!(incident.name(), "protocol");
 }

@@ -27,26 +27,26 @@ use crate::session::dataset_receiver::COLLECTED_ROWS_MAX;
 use crate::session::dataset_sender::{AHEAD_MAX, CHUNK_BYTES_MAX, CHUNK_ROWS_MAX, ChunkRequest, DatasetSender};
 
 /// The smallest that a row can be in a chunk: it limits how many rows are read to fill one.
-const ROW_BYTES_LEAST: usize = 64;
+const ROW_BYTES_MIN: usize = 64;
 
 /// The minimum size budget for resending mismatched buckets, even before the connection's speed is known.
-const MEND_BYTES_MIN: usize = 16 * 1024;
+const REPAIR_BYTES_MIN: usize = 16 * 1024;
 
 /// A session's state for the datasets it serves.
 pub(super) struct ServedDatasets {
     pub(super) sender: DatasetSender,
-    reading: Option<DatabaseJob<DatasetEvent>>,
-    comparing: Comparisons,
+    read_job: Option<DatabaseJob<DatasetEvent>>,
+    comparisons: Comparisons,
     /// Queued database jobs, run one at a time.
-    to_do: VecDeque<DatabaseJob<DatasetEvent>>,
-    looking: Option<DatabaseJob<DatasetEvent>>,
+    queued_jobs: VecDeque<DatabaseJob<DatasetEvent>>,
+    comparison_job: Option<DatabaseJob<DatasetEvent>>,
     /// Rows of mismatched buckets, waiting for room in the send queue.
-    anew: VecDeque<Anew>,
+    repair_frames: VecDeque<Anew>,
     compare_at: Instant,
-    /// That of the peer's store, whose night it is to be.
+    /// Comparisons run at night by the clock of the peer's store.
     clock: Clock,
     /// A comparison has started, so datasets requested later are compared too.
-    begun: bool,
+    has_begun_comparing: bool,
     generation: u64,
 }
 
@@ -55,20 +55,22 @@ pub(super) enum DatasetEvent {
     /// The rows that were read for this chunk.
     Read(ChunkRequest, Vec<DatasetRow>),
     Sums(&'static str, Option<Versioned<Arc<BucketSums>>>),
-    Wrong {
+    /// The search for mismatched buckets has ended.
+    Searched {
         dataset: &'static str,
         version: u64,
         round: u32,
-        found: Option<Mismatch>,
+        mismatch: Option<Mismatch>,
     },
-    CountedOn {
+    /// The peer was ahead, at version `seen`. If the version here was moved there, `before` is the old one.
+    VersionAdvanced {
         dataset: &'static str,
         seen: u64,
         before: Option<u64>,
     },
-    Noted,
+    IncidentRecorded,
     /// It is time to compare.
-    Night,
+    ComparisonDue,
 }
 
 pub(super) struct Mismatch {
@@ -88,7 +90,7 @@ impl ServedDatasets {
         // A till's name begins with the code of its store.
         let clock = settings.clock.of_store(peer.split('/').next().unwrap_or_default());
         let wait = match compared {
-            Some(compared) if compared == generation => tonight(&clock),
+            Some(compared) if compared == generation => time_until_night(&clock),
             Some(_) => Duration::ZERO,
             // It may have been away while the rows here were repaired or restored.
             None if generation > 0 => Duration::ZERO,
@@ -96,14 +98,14 @@ impl ServedDatasets {
         };
         ServedDatasets {
             sender: DatasetSender::new(peer),
-            reading: None,
-            comparing: Comparisons::default(),
-            to_do: VecDeque::new(),
-            looking: None,
-            anew: VecDeque::new(),
+            read_job: None,
+            comparisons: Comparisons::default(),
+            queued_jobs: VecDeque::new(),
+            comparison_job: None,
+            repair_frames: VecDeque::new(),
             compare_at: Instant::now() + wait,
             clock,
-            begun: false,
+            has_begun_comparing: false,
             generation,
         }
     }
@@ -112,17 +114,19 @@ impl ServedDatasets {
     pub(super) async fn next(&mut self) -> Result<DatasetEvent, DbErr> {
         tokio::select! {
             biased;
-            read = job_result(&mut self.reading) => read,
-            seen = job_result(&mut self.looking) => seen,
-            () = tokio::time::sleep_until(self.compare_at), if self.sender.has_subscriptions() => Ok(DatasetEvent::Night),
+            event = job_result(&mut self.read_job) => event,
+            event = job_result(&mut self.comparison_job) => event,
+            () = tokio::time::sleep_until(self.compare_at), if self.sender.has_subscriptions() => {
+                Ok(DatasetEvent::ComparisonDue)
+            }
         }
     }
 
     fn compare_all(&mut self) {
-        self.begun = true;
-        self.compare_at = Instant::now() + tonight(&self.clock);
+        self.has_begun_comparing = true;
+        self.compare_at = Instant::now() + time_until_night(&self.clock);
         for dataset in self.sender.subscriptions() {
-            self.comparing.due(dataset);
+            self.comparisons.schedule(dataset);
         }
     }
 
@@ -132,47 +136,54 @@ impl ServedDatasets {
         source: &Arc<TableDatasets>,
     ) -> Result<(), DownlinkError> {
         while connection.has_room()
-            && let Some(anew) = self.anew.pop_front()
+            && let Some(anew) = self.repair_frames.pop_front()
         {
             connection.send(&Frame::Anew(anew))?;
         }
-        if self.reading.is_none()
+
+        if self.read_job.is_none()
             && connection.has_room()
-            && let Some(wanted) = self.sender.next()
+            && let Some(request) = self.sender.next()
         {
-            self.sender.begin_read(wanted.dataset);
+            self.sender.begin_read(request.dataset);
             let source = source.clone();
             let read = async move {
                 // One row more than a chunk takes tells whether the chunk is the last.
-                let limit = rows_max(wanted.bytes) as u64 + 1;
-                let rows = source.changes(wanted.dataset, wanted.after, limit).await?;
-                Ok(DatasetEvent::Read(wanted, rows))
+                let limit = rows_max(request.bytes) as u64 + 1;
+                let rows = source.changes(request.dataset, request.after, limit).await?;
+                Ok(DatasetEvent::Read(request, rows))
             };
-            self.reading = Some(read.boxed_local());
+            self.read_job = Some(read.boxed_local());
         }
-        if self.looking.is_none() {
-            self.looking = self.to_do.pop_front().or_else(|| {
-                let dataset = self.comparing.next(|dataset| self.sender.synced_version(dataset))?;
-                let source = source.clone();
-                Some(async move { Ok(DatasetEvent::Sums(dataset, source.digest(dataset).await?)) }.boxed_local())
-            });
+
+        if self.comparison_job.is_none() {
+            self.comparison_job = self.next_comparison_job(source);
         }
         Ok(())
+    }
+
+    fn next_comparison_job(&mut self, source: &Arc<TableDatasets>) -> Option<DatabaseJob<DatasetEvent>> {
+        if let Some(job) = self.queued_jobs.pop_front() {
+            return Some(job);
+        }
+        let dataset = self.comparisons.next(|dataset| self.sender.synced_version(dataset))?;
+        let source = source.clone();
+        Some(async move { Ok(DatasetEvent::Sums(dataset, source.digest(dataset).await?)) }.boxed_local())
     }
 }
 
 impl DownlinkSession<'_> {
     /// Handle new dataset versions, or a new generation (rows changed without a new version).
-    pub(super) fn heads(&mut self, heads: &DatasetHeads) -> Result<(), DownlinkError> {
+    pub(super) fn on_heads(&mut self, heads: &DatasetHeads) -> Result<(), DownlinkError> {
         let served = &mut self.served;
         if served.generation != heads.generation {
             served.generation = heads.generation;
             served.compare_all();
         }
         let ahead = served.sender.on_heads(&heads.versions)?;
-        served.comparing.again(|dataset| served.sender.synced_version(dataset));
+        served.comparisons.on_versions_changed(|dataset| served.sender.synced_version(dataset));
         for (dataset, seen) in ahead {
-            self.count_on(dataset, seen);
+            self.advance_version(dataset, seen);
         }
         Ok(())
     }
@@ -181,64 +192,69 @@ impl DownlinkSession<'_> {
     /// remembers them.
     pub(super) fn on_till_versions(&mut self, versions: &BTreeMap<String, u64>) {
         // The report is repeated, so it need not wait in the queue.
-        if !self.served.to_do.is_empty() {
+        if !self.served.queued_jobs.is_empty() {
             return;
         }
         let heads = self.context.heads.borrow().clone();
         for (&dataset, &head) in heads.versions.iter().filter(|(_, head)| **head > 0) {
             let seen = versions.get(dataset).copied().unwrap_or_default();
             if seen > head && seen - head <= AHEAD_MAX {
-                self.count_on(dataset, seen);
+                self.advance_version(dataset, seen);
             }
         }
     }
 
-    fn count_on(&mut self, dataset: &'static str, seen: u64) {
+    fn advance_version(&mut self, dataset: &'static str, seen: u64) {
         let settings = &self.context.settings;
         // A store that was restored gets the versions of the head office's datasets again from above.
         let is_own = settings.me.role == PeerRole::Hq || settings.own_datasets.contains(&dataset);
-        let Some(source) = self.context.source.clone().filter(|_| is_own) else { return };
-        let counting = async move {
-            let before = source.count_on(dataset, seen).await?;
-            Ok(DatasetEvent::CountedOn { dataset, seen, before })
+        if !is_own {
+            return;
+        }
+
+        let Some(source) = self.context.source.clone() else { return };
+        let job = async move {
+            let before = source.advance_version(dataset, seen).await?;
+            Ok(DatasetEvent::VersionAdvanced { dataset, seen, before })
         };
-        self.served.to_do.push_back(counting.boxed_local());
+        self.served.queued_jobs.push_back(job.boxed_local());
     }
 
-    pub(super) fn have(&mut self, have: DatasetHave) -> Result<(), DownlinkError> {
-        let Some(dataset) = self.known(&have.dataset) else {
+    pub(super) fn on_have(&mut self, have: DatasetHave) -> Result<(), DownlinkError> {
+        let Some(dataset) = self.served_dataset(&have.dataset) else {
             tracing::warn!(peer = self.peer.name, dataset = have.dataset, "the peer requested an unknown dataset");
             return Ok(());
         };
-        let is_new = !self.served.sender.subscriptions().any(|asked| asked == dataset);
+
+        let is_new = !self.served.sender.subscriptions().any(|subscribed| subscribed == dataset);
         self.served.sender.on_have(dataset, have.kept, have.received, Instant::now())?;
         if is_new {
-            if self.served.begun {
-                self.served.comparing.due(dataset);
+            if self.served.has_begun_comparing {
+                self.served.comparisons.schedule(dataset);
             }
             let heads = self.context.heads.borrow().clone();
-            return self.heads(&heads);
+            return self.on_heads(&heads);
         }
         let served = &mut self.served;
-        served.comparing.again(|dataset| served.sender.synced_version(dataset));
+        served.comparisons.on_versions_changed(|dataset| served.sender.synced_version(dataset));
         Ok(())
     }
 
     /// The peer reports the sums of its rows.
-    pub(super) fn digest(&mut self, digest: Digest) -> Result<(), DownlinkError> {
-        let Some(dataset) = self.known(&digest.dataset) else { return Ok(()) };
+    pub(super) fn on_digest(&mut self, digest: Digest) -> Result<(), DownlinkError> {
+        let Some(dataset) = self.served_dataset(&digest.dataset) else { return Ok(()) };
         let Digest { version, round, mended, keys, sums, .. } = digest;
-        let outcome = self.served.comparing.answered(dataset, version, round, sums);
+        let outcome = self.served.comparisons.on_answer(dataset, version, round, sums);
         let text = match outcome {
             ComparisonOutcome::Nothing => return Ok(()),
             ComparisonOutcome::Search { version, round, theirs } => {
                 let Some(source) = self.context.source.clone() else { return Ok(()) };
-                let bytes = self.served.sender.bulk_bytes().max(MEND_BYTES_MIN);
+                let bytes = self.served.sender.bulk_bytes().max(REPAIR_BYTES_MIN);
                 let search = async move {
-                    let found = search(&source, dataset, version, &theirs, bytes).await?;
-                    Ok(DatasetEvent::Wrong { dataset, version, round, found })
+                    let mismatch = find_mismatch(&source, dataset, version, &theirs, bytes).await?;
+                    Ok(DatasetEvent::Searched { dataset, version, round, mismatch })
                 };
-                self.served.to_do.push_back(search.boxed_local());
+                self.served.queued_jobs.push_back(search.boxed_local());
                 return Ok(());
             }
             ComparisonOutcome::Same if mended == 0 => None,
@@ -249,62 +265,58 @@ impl DownlinkSession<'_> {
                 Some(format!("rows of {dataset} are not as here and cannot be mended; {mended} were: {keys}"))
             }
         };
-        self.compared();
+
+        self.record_if_compared();
         let Some(text) = text else { return Ok(()) };
         tracing::error!(peer = self.peer.name, dataset, version, text, "the peer's copy of a dataset differed");
-        self.show_mended(u64::from(mended));
-        self.note(incidents::DATASET_MENDED, format!("{dataset} {version}"), text);
+        self.count_repaired(u64::from(mended));
+        self.record_incident(incidents::DATASET_MENDED, format!("{dataset} {version}"), text);
         Ok(())
     }
 
-    fn note(&mut self, kind: &'static str, about: String, text: String) {
+    fn record_incident(&mut self, kind: &'static str, about: String, text: String) {
         let database = self.context.database.clone();
         let peer = self.peer.clone();
-        let note = async move {
-            incidents::note(&database, kind, &peer, &about, text).await?;
-            Ok(DatasetEvent::Noted)
+        let job = async move {
+            incidents::record_incident(&database, kind, &peer, &about, text).await?;
+            Ok(DatasetEvent::IncidentRecorded)
         };
-        self.served.to_do.push_back(note.boxed_local());
+        self.served.queued_jobs.push_back(job.boxed_local());
     }
 
-    fn known(&self, name: &str) -> Option<&'static str> {
+    fn served_dataset(&self, name: &str) -> Option<&'static str> {
         self.context.settings.datasets.iter().copied().find(|dataset| *dataset == name)
     }
 
-    fn compared(&self) {
-        if self.served.comparing.is_done() {
+    fn record_if_compared(&self) {
+        if self.served.comparisons.is_done() {
             let mut sessions = self.sessions.borrow_mut();
             sessions.compared.insert(self.peer.name.clone(), self.served.generation);
-            if let Some(status) = sessions.seen.get_mut(&self.peer.name) {
+            if let Some(status) = sessions.statuses.get_mut(&self.peer.name) {
                 status.compared_ms = Some(Utc::now().timestamp_millis());
             }
         }
     }
 
-    fn show_mended(&self, rows: u64) {
-        if let Some(status) = self.sessions.borrow_mut().seen.get_mut(&self.peer.name) {
+    fn count_repaired(&self, rows: u64) {
+        if let Some(status) = self.sessions.borrow_mut().statuses.get_mut(&self.peer.name) {
             status.mended += rows;
         }
     }
 
-    fn give(
+    fn send_chunk(
         &mut self,
         connection: &mut Connection,
-        wanted: ChunkRequest,
+        request: ChunkRequest,
         mut rows: Vec<DatasetRow>,
     ) -> Result<(), DownlinkError> {
-        let ChunkRequest { dataset, after, bytes: bytes_max, head } = wanted;
-        let read = rows.len();
-        let mut bytes = 0;
-        let fitting = rows.iter().take(rows_max(bytes_max)).take_while(|row| {
-            bytes += row_bytes(row);
-            bytes <= bytes_max
-        });
-        let count = fitting.count().max(1).min(read);
+        let ChunkRequest { dataset, after, bytes: bytes_max, head } = request;
+        let count = fitting_rows(&rows, bytes_max);
+        let more = count < rows.len();
         rows.truncate(count);
+
         // If no row carries the latest versions any more, an empty chunk tells the peer that it is up to date.
         let upto = rows.last().map_or(head, |last| last.version);
-        let more = count < read;
         if upto <= after {
             return Ok(());
         }
@@ -316,55 +328,67 @@ impl DownlinkSession<'_> {
     pub(super) fn on_dataset_event(
         &mut self,
         connection: &mut Connection,
-        happened: DatasetEvent,
+        event: DatasetEvent,
     ) -> Result<(), DownlinkError> {
-        match happened {
-            DatasetEvent::Night => self.served.compare_all(),
-            DatasetEvent::Read(wanted, rows) => self.give(connection, wanted, rows)?,
-            DatasetEvent::Sums(dataset, sums) => {
-                let level = self.served.sender.synced_version(dataset);
-                let Some(Versioned { version, of: sums }) = sums.filter(|sums| Some(sums.version) == level) else {
-                    self.served.comparing.moved(dataset);
-                    return Ok(());
-                };
-                let Some(round) = self.served.comparing.ask(dataset, version, &sums) else { return Ok(()) };
-                connection.send(&Frame::Digest(Digest {
-                    dataset: dataset.to_owned(),
-                    version,
-                    round,
-                    rows: sums.rows(),
-                    mended: 0,
-                    keys: String::new(),
-                    sums: vec![sums.total()],
-                }))?;
+        match event {
+            DatasetEvent::ComparisonDue => self.served.compare_all(),
+            DatasetEvent::Read(request, rows) => self.send_chunk(connection, request, rows)?,
+            DatasetEvent::Sums(dataset, sums) => self.send_digest(connection, dataset, sums)?,
+            DatasetEvent::Searched { dataset, version, round, mismatch } => {
+                self.queue_repair(dataset, version, round, mismatch)
             }
-            DatasetEvent::Wrong { dataset, version, round, found } => self.found(dataset, version, round, found),
-            DatasetEvent::CountedOn { dataset, seen, before: Some(before) } => {
+            DatasetEvent::VersionAdvanced { dataset, seen, before: Some(before) } => {
                 let text = format!(
                     "the {dataset} of this database end at version {before}, those of {} at {seen}: it was set back. Its rows \
                      are brought to all nodes, versions go on from {seen}",
                     self.peer.name
                 );
                 tracing::error!(dataset, before, seen, peer = self.peer.name, "the database is an older copy");
-                self.note(incidents::DATASET_WENT_BACK, format!("{dataset} {before}"), text);
-                self.context.datasets_bell.notify();
+                self.record_incident(incidents::DATASET_WENT_BACK, format!("{dataset} {before}"), text);
+                self.context.datasets_notifier.notify();
             }
-            DatasetEvent::CountedOn { before: None, .. } | DatasetEvent::Noted => {}
+            DatasetEvent::VersionAdvanced { before: None, .. } | DatasetEvent::IncidentRecorded => {}
         }
         Ok(())
     }
 
-    fn found(&mut self, dataset: &'static str, version: u64, round: u32, found: Option<Mismatch>) {
+    fn send_digest(
+        &mut self,
+        connection: &mut Connection,
+        dataset: &'static str,
+        sums: Option<Versioned<Arc<BucketSums>>>,
+    ) -> Result<(), DownlinkError> {
+        let peer_version = self.served.sender.synced_version(dataset);
+        let Some(Versioned { version, of: sums }) = sums.filter(|sums| Some(sums.version) == peer_version) else {
+            self.served.comparisons.postpone(dataset);
+            return Ok(());
+        };
+
+        let Some(round) = self.served.comparisons.begin_round(dataset, version, &sums) else { return Ok(()) };
+        connection.send(&Frame::Digest(Digest {
+            dataset: dataset.to_owned(),
+            version,
+            round,
+            rows: sums.rows(),
+            mended: 0,
+            keys: String::new(),
+            sums: vec![sums.total()],
+        }))?;
+        Ok(())
+    }
+
+    fn queue_repair(&mut self, dataset: &'static str, version: u64, round: u32, mismatch: Option<Mismatch>) {
         // A peer that has a later version by now would drop these rows without an answer.
-        let found = found.filter(|_| self.served.sender.synced_version(dataset) == Some(version));
-        let Some(Mismatch { sums, buckets, rows }) = found else { return self.served.comparing.moved(dataset) };
+        let mismatch = mismatch.filter(|_| self.served.sender.synced_version(dataset) == Some(version));
+        let Some(Mismatch { sums, buckets, rows }) = mismatch else { return self.served.comparisons.postpone(dataset) };
         if rows.len() > COLLECTED_ROWS_MAX {
             tracing::error!(dataset, rows = rows.len(), "a bucket has too many rows to repair");
-            return self.served.comparing.give_up(dataset);
+            return self.served.comparisons.give_up(dataset);
         }
-        if !self.served.comparing.gives(dataset, version, round, &sums) {
+        if !self.served.comparisons.begin_repair(dataset, version, round, &sums) {
             return;
         }
+
         let mut rows = rows.into_iter().peekable();
         loop {
             let mut part = Vec::new();
@@ -376,7 +400,14 @@ impl DownlinkSession<'_> {
                 part.push(row);
             }
             let more = rows.peek().is_some();
-            self.served.anew.push_back(Anew { dataset: dataset.to_owned(), version, round, buckets, more, rows: part });
+            self.served.repair_frames.push_back(Anew {
+                dataset: dataset.to_owned(),
+                version,
+                round,
+                buckets,
+                more,
+                rows: part,
+            });
             if !more {
                 break;
             }
@@ -385,17 +416,31 @@ impl DownlinkSession<'_> {
 }
 
 /// A script's clock may stand still, so the wait begins at the machine's time.
-fn tonight(clock: &Clock) -> Duration {
+fn time_until_night(clock: &Clock) -> Duration {
     until_night(clock.local(Utc::now().timestamp_millis()).time(), &mut rand::rng())
 }
 
 /// How many rows a chunk of `bytes` may have.
 fn rows_max(bytes: usize) -> usize {
-    (bytes / ROW_BYTES_LEAST).clamp(1, CHUNK_ROWS_MAX)
+    (bytes / ROW_BYTES_MIN).clamp(1, CHUNK_ROWS_MAX)
+}
+
+/// Counts the leading rows that fit a chunk of `bytes_max`. The first row is taken whatever its size.
+fn fitting_rows(rows: &[DatasetRow], bytes_max: usize) -> usize {
+    let mut count = 0;
+    let mut bytes = 0;
+    for row in rows.iter().take(rows_max(bytes_max)) {
+        bytes += row_bytes(row);
+        if bytes > bytes_max && count > 0 {
+            break;
+        }
+        count += 1;
+    }
+    count
 }
 
 /// The rows of the first buckets that differ; nothing if the dataset is no longer at that version.
-async fn search(
+async fn find_mismatch(
     source: &TableDatasets,
     dataset: &'static str,
     version: u64,

@@ -19,7 +19,7 @@ use webpki::{EndEntityCert, KeyUsage, anchor_from_trusted_cert};
 
 use super::PublicAuthority;
 use crate::addresses::HostName;
-use crate::trust::authority::{CertificateAuthority, named};
+use crate::trust::authority::{CertificateAuthority, named_params};
 use crate::trust::certificate::{self, to_pem};
 use crate::trust::{TrustError, files};
 
@@ -66,8 +66,9 @@ impl BrowserAuthority {
             }
             None => {}
         }
+
         let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
-        let mut params = params_of(&key);
+        let mut params = authority_params(&key);
         params.name_constraints = Some(constraints(names));
         let certificate = params.self_signed(&key)?.der().clone();
         files::replace(&file, &(key.serialize_pem() + &to_pem(&certificate)))?;
@@ -99,7 +100,7 @@ impl BrowserAuthority {
         names: &[HostName],
         now: UnixTime,
     ) -> Result<CertificateDer<'static>, TrustError> {
-        let mut params = named("OpenStore server");
+        let mut params = named_params("OpenStore server");
         for name in names {
             params.subject_alt_names.push(match name {
                 HostName::Dns(name) => SanType::DnsName(name.as_str().try_into()?),
@@ -112,7 +113,7 @@ impl BrowserAuthority {
         params.use_authority_key_identifier_extension = true;
         params.not_before = date_time_ymd(1970, 1, 1) + Duration::from_secs(now.as_secs()).saturating_sub(DAY);
         params.not_after = params.not_before + CERTIFICATE_LIFE;
-        let issuer = Issuer::new(params_of(&self.key), &self.key);
+        let issuer = Issuer::new(authority_params(&self.key), &self.key);
         Ok(params.signed_by(key, &issuer)?.der().clone())
     }
 
@@ -121,7 +122,7 @@ impl BrowserAuthority {
         &self,
         link_authority: &CertificateAuthority,
     ) -> Result<Vec<CertificateDer<'static>>, TrustError> {
-        link_authority.cross_sign(&params_of(&self.key), &self.key)
+        link_authority.cross_sign(&authority_params(&self.key), &self.key)
     }
 }
 
@@ -132,13 +133,14 @@ pub(super) fn is_valid(
     names: &[HostName],
     time: UnixTime,
 ) -> bool {
-    let Some((own, between)) = chain.split_first() else { return false };
+    let Some((own, intermediates)) = chain.split_first() else { return false };
     let (Ok(own), Ok(anchor)) = (EndEntityCert::try_from(own), anchor_from_trusted_cert(authority)) else {
         return false;
     };
     let algorithms = [webpki::ring::ECDSA_P256_SHA256];
     let anchors = [anchor];
-    let is_issued = own.verify_for_usage(&algorithms, &anchors, between, time, KeyUsage::server_auth(), None, None);
+    let is_issued =
+        own.verify_for_usage(&algorithms, &anchors, intermediates, time, KeyUsage::server_auth(), None, None);
     let is_named = |name: &HostName| {
         ServerName::try_from(name.to_string()).is_ok_and(|name| own.verify_is_valid_for_subject_name(&name).is_ok())
     };
@@ -151,8 +153,8 @@ fn name_of(key: &KeyPair) -> String {
     format!("OpenStore pages {}", &digest[..8])
 }
 
-fn params_of(key: &KeyPair) -> CertificateParams {
-    let mut params = named(&name_of(key));
+fn authority_params(key: &KeyPair) -> CertificateParams {
+    let mut params = named_params(&name_of(key));
     // Android lists an authority under its organisation.
     params.distinguished_name.push(DnType::OrganizationName, "OpenStore");
     params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
@@ -169,6 +171,7 @@ fn constraints(names: &[HostName]) -> NameConstraints {
     let zones = PRIVATE_ZONES.map(|zone| GeneralSubtree::DnsName(zone.to_owned()));
     let networks = PRIVATE_NETWORKS.map(|(address, prefix)| subnet(address, prefix));
     let mut permitted_subtrees: Vec<_> = zones.into_iter().chain(networks).collect();
+
     let mut excluded_subtrees = Vec::new();
     for name in names.iter().filter(|name| !is_private(name)) {
         match name {
@@ -191,14 +194,17 @@ fn constraints(names: &[HostName]) -> NameConstraints {
 fn is_private(name: &HostName) -> bool {
     match name {
         HostName::Dns(name) => PRIVATE_ZONES.iter().any(|zone| name == zone || name.ends_with(&format!(".{zone}"))),
-        HostName::Ip(address) => PRIVATE_NETWORKS.iter().any(|(network, prefix)| match (address, network) {
-            (IpAddr::V4(address), IpAddr::V4(network)) => {
-                (address.to_bits() ^ network.to_bits()).leading_zeros() >= u32::from(*prefix)
-            }
-            (IpAddr::V6(address), IpAddr::V6(network)) => {
-                (address.to_bits() ^ network.to_bits()).leading_zeros() >= u32::from(*prefix)
-            }
-            _ => false,
-        }),
+        HostName::Ip(address) => {
+            PRIVATE_NETWORKS.iter().any(|(network, prefix)| is_in_network(address, network, *prefix))
+        }
     }
+}
+
+fn is_in_network(address: &IpAddr, network: &IpAddr, prefix: u8) -> bool {
+    let common_bits = match (address, network) {
+        (IpAddr::V4(address), IpAddr::V4(network)) => (address.to_bits() ^ network.to_bits()).leading_zeros(),
+        (IpAddr::V6(address), IpAddr::V6(network)) => (address.to_bits() ^ network.to_bits()).leading_zeros(),
+        _ => return false,
+    };
+    common_bits >= u32::from(prefix)
 }

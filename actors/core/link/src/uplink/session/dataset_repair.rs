@@ -14,62 +14,63 @@ use crate::session::dataset_repair::RepairJob;
 
 /// The result of comparing rows.
 pub(super) enum RowComparison {
-    Sums(&'static str, Option<Versioned<BucketSums>>),
-    Mended(&'static str, u32, Option<RepairSummary>),
+    Sums { dataset: &'static str, sums: Option<Versioned<BucketSums>> },
+    Repaired { dataset: &'static str, round: u32, summary: Option<RepairSummary> },
 }
 
 impl UplinkSession<'_> {
     pub(super) fn on_digest(&mut self, digest: &Digest) {
-        if let Some(dataset) = self.dataset_receiver.named(&digest.dataset) {
-            self.repair.on_digest(dataset, self.dataset_receiver.level(dataset), digest);
+        if let Some(dataset) = self.dataset_receiver.subscribed(&digest.dataset) {
+            self.repair.on_digest(dataset, self.dataset_receiver.synced_version(dataset), digest);
         }
     }
 
     pub(super) fn on_repair_rows(&mut self, anew: Anew) -> Result<(), UplinkError> {
-        match self.dataset_receiver.named(&anew.dataset) {
-            Some(dataset) => Ok(self.repair.rows(dataset, anew)?),
+        match self.dataset_receiver.subscribed(&anew.dataset) {
+            Some(dataset) => Ok(self.repair.on_rows(dataset, anew)?),
             None => Ok(()),
         }
     }
 
-    pub(super) fn start_looking(&mut self) {
-        if self.looking.is_none()
+    pub(super) fn start_repair_job(&mut self) {
+        if self.repair_job.is_none()
             && let Some(sink) = self.context.sink.clone()
             && let Some(job) = self.repair.next_job()
         {
-            self.looking = Some(look(sink, job).boxed_local());
+            self.repair_job = Some(run_job(sink, job).boxed_local());
         }
     }
 
-    pub(super) fn looked(
+    pub(super) fn on_repair_result(
         &mut self,
         connection: &mut Connection,
-        looked: Result<RowComparison, DbErr>,
+        result: Result<RowComparison, DbErr>,
     ) -> Result<(), UplinkError> {
-        match looked? {
-            RowComparison::Sums(dataset, sums) => {
-                if let Some(answer) = self.repair.summed(dataset, sums) {
+        match result? {
+            RowComparison::Sums { dataset, sums } => {
+                if let Some(answer) = self.repair.on_sums(dataset, sums) {
                     connection.send(&Frame::Digest(answer))?;
                 }
             }
-            RowComparison::Mended(dataset, round, mended) => {
-                if let Some(mended) = mended.as_ref().filter(|mended| mended.rows() > 0) {
-                    tracing::error!(dataset, rows = %mended, "repaired rows that differed from the node above");
-                    self.status.borrow_mut().mended += mended.rows();
-                    self.context.datasets_bell.notify();
+            RowComparison::Repaired { dataset, round, summary } => {
+                if let Some(summary) = summary.as_ref().filter(|summary| summary.rows() > 0) {
+                    tracing::error!(dataset, rows = %summary, "repaired rows that differed from the node above");
+                    self.status.borrow_mut().mended += summary.rows();
+                    self.context.datasets_notifier.notify();
                 }
-                self.repair.on_repaired(dataset, round, mended);
+                self.repair.on_repaired(dataset, round, summary);
             }
         }
         Ok(())
     }
 }
 
-async fn look(sink: Arc<dyn DatasetSink>, job: RepairJob) -> Result<RowComparison, DbErr> {
+async fn run_job(sink: Arc<dyn DatasetSink>, job: RepairJob) -> Result<RowComparison, DbErr> {
     Ok(match job {
-        RepairJob::Sum { dataset } => RowComparison::Sums(dataset, sink.own_digest(dataset).await?),
-        RepairJob::Mend { dataset, version, round, buckets, rows } => {
-            RowComparison::Mended(dataset, round, sink.repair(dataset, version, buckets, rows).await?)
+        RepairJob::Sum { dataset } => RowComparison::Sums { dataset, sums: sink.own_digest(dataset).await? },
+        RepairJob::Replace { dataset, version, round, buckets, rows } => {
+            let summary = sink.repair(dataset, version, buckets, rows).await?;
+            RowComparison::Repaired { dataset, round, summary }
         }
     })
 }

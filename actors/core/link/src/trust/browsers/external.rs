@@ -12,23 +12,23 @@ use sha2::{Digest, Sha256};
 use super::CertificateFiles;
 use crate::trust::TrustError;
 
-pub(super) struct GivenCertificate {
+pub(super) struct ExternalCertificate {
     files: CertificateFiles,
-    /// Of the texts that `current` was made from.
+    /// This is the digest of the texts that `current` was made from.
     digest: [u8; 32],
     current: Arc<CertifiedKey>,
 }
 
-/// What is in the files.
+/// The contents of the two files.
 struct PemTexts {
     chain: Vec<u8>,
     key: Vec<u8>,
 }
 
-impl GivenCertificate {
-    pub(super) fn open(files: CertificateFiles) -> Result<GivenCertificate, TrustError> {
+impl ExternalCertificate {
+    pub(super) fn open(files: CertificateFiles) -> Result<ExternalCertificate, TrustError> {
         let texts = PemTexts::read(&files)?;
-        Ok(GivenCertificate { current: texts.parse(&files)?, digest: texts.digest(), files })
+        Ok(ExternalCertificate { current: texts.parse(&files)?, digest: texts.digest(), files })
     }
 
     pub(super) fn current(&self) -> Arc<CertifiedKey> {
