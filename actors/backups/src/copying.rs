@@ -13,9 +13,8 @@ use db::database::Location;
 use program::recovery::RESTORED_FILE;
 use tokio::task::spawn_blocking;
 
-use crate::machine::{BackupMachine, NodeData, SETTINGS_FOLDER};
+use crate::machine::{BackupMachine, NodeData, REPLACED_PREFIX, SETTINGS_FOLDER};
 use crate::manifest::{self, BackupLabel, HASHES_FILE, LABEL_FILE, LIST_FILE, VerifiedBackup, is_database, sha256};
-use crate::restoring::REPLACED;
 use crate::schedule::DEFAULT_FOLDER;
 
 /// Daily reports of 5,000 stores keep two million files.
@@ -40,7 +39,7 @@ fn is_left_out(name: &str) -> bool {
 /// Whether this entry of a data folder has other states of it. A backup skips it, and a restore leaves it in place.
 pub(crate) fn holds_copies(path: &Path) -> bool {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
-    let is_replaced = name.strip_prefix(REPLACED).is_some_and(|number| number.parse::<u32>().is_ok());
+    let is_replaced = name.strip_prefix(REPLACED_PREFIX).is_some_and(|number| number.parse::<u32>().is_ok());
     is_replaced || (name == DEFAULT_FOLDER && !path.join(link::trust::FOLDER).exists()) || path.join(LIST_FILE).exists()
 }
 

@@ -23,6 +23,7 @@ mod receipts;
 mod recovering;
 mod restoring;
 pub mod schedule;
+mod scheduler;
 
 use std::sync::{Arc, LazyLock};
 
@@ -39,7 +40,7 @@ use web::texts::Texts;
 use crate::batches::OwnTrail;
 use crate::machine::{BackupMachine, RunningServer};
 use crate::recovering::RecoveryRunner;
-use crate::schedule::BackupScheduler;
+use crate::scheduler::BackupScheduler;
 
 static TEXTS: LazyLock<Texts> = web::locales!("backups.ftl");
 

@@ -12,6 +12,8 @@ use crate::schedule::BackupSchedule;
 
 /// The name of the head office among the nodes. No store's code has a space.
 pub const HEAD_OFFICE: &str = "head office";
+/// Begins the names of the numbered folders that hold the files replaced by a restore.
+pub(crate) const REPLACED_PREFIX: &str = "replaced-";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NodeKind {

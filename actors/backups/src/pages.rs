@@ -21,7 +21,7 @@ use web::site::{Banner, MenuGroup, MenuItem, Pages};
 use web::texts::{Localizer, NOTHING, Texts};
 
 use crate::machine::RunningServer;
-use crate::schedule::BackupScheduler;
+use crate::scheduler::BackupScheduler;
 
 pub(crate) const PATH: &str = "/backups";
 /// The administrators of both kinds of server have it, and the lists name users.

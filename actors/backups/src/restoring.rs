@@ -15,11 +15,9 @@ use sea_orm::{ColumnTrait, EntityTrait, QueryFilter};
 use self::salvage::Lineage;
 pub(crate) use self::salvage::{RestoreNotice, SalvageSummary};
 use crate::copying::{self, copy_privately, holds_copies, make_private_folder, sync_files};
-use crate::machine::{BackupMachine, NodeData, NodeKind};
+use crate::machine::{BackupMachine, NodeData, NodeKind, REPLACED_PREFIX};
 use crate::manifest::{self, VerifiedBackup, check_database, is_database, open_to_read};
 
-/// Begins the names of the numbered folders that hold the files replaced by a restore.
-pub(crate) const REPLACED: &str = "replaced-";
 /// The backup is copied here first, so that a full disk leaves the data as it was.
 const STAGING_FOLDER: &str = "restoring.new";
 
@@ -208,7 +206,8 @@ fn swap(data: &Path, staging: &Path, backup: &Path) -> anyhow::Result<Option<Pat
     let mut replaced = fs::read_dir(data)?.collect::<Result<Vec<_>, _>>()?;
     replaced.retain(|entry| !stays(&entry.path()));
 
-    let aside = (1..u32::MAX).map(|number| data.join(format!("{REPLACED}{number}"))).find(|folder| !folder.exists());
+    let aside =
+        (1..u32::MAX).map(|number| data.join(format!("{REPLACED_PREFIX}{number}"))).find(|folder| !folder.exists());
     let aside = aside.context("the data folder is full of replaced files")?;
     for entry in &replaced {
         make_private_folder(&aside)?;

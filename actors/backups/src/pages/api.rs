@@ -16,7 +16,7 @@ use web::texts::{Language, Localizer};
 use super::{BackupsPage, BackupsState, RIGHT, details, restores, scheduling};
 use crate::losses::{self, RestoreRecord, UndoneOutcome};
 use crate::receipts::{self, MissingReceipts};
-use crate::schedule::StoredBackup;
+use crate::scheduler::StoredBackup;
 
 const ACTIONS_MAX: usize = 1_000;
 

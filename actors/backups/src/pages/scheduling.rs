@@ -17,7 +17,8 @@ use web::table::{Cell, TableOf};
 use web::texts::Localizer;
 
 use super::{BackupsPage, BackupsState, PATH};
-use crate::schedule::{BackupSchedule, BackupScheduler, SETTING};
+use crate::schedule::BackupSchedule;
+use crate::scheduler::{BackupScheduler, SETTING};
 
 /// A longer backup goes on without the visitor.
 const BACKUP_AWAITED: Duration = Duration::from_secs(20);
