@@ -1,21 +1,18 @@
 //! Licensing as a feature of the head office: answers the stores' check-ins, and keeps trusted time and the banner
 //! current. While it is down, stores work with the seats they have.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use link::apply::Peer;
 use link::requests::{RequestRefusal, Responder, require_store};
-use program::directory::DirectoryCache;
 use program::feature::{NodeContext, Registration};
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::Strategy;
-use tokio::sync::{OnceCell, Semaphore, SemaphorePermit, watch};
+use tokio::sync::{Semaphore, SemaphorePermit};
 
+use crate::authority_state::LicenceAuthority;
 use crate::check_in::{CheckIn, CheckInGrant, CheckInRpc};
-use crate::grace::LicenceFault;
-use crate::pool::SeatPool;
-use crate::registry::{Registry, RegistryError};
+use crate::registry::Registry;
 
 /// How soon the banner follows a change by a command or by another process.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(2);
@@ -25,13 +22,7 @@ const CHECK_INS_MAX: usize = 512;
 /// `modules` are those that the head office's settings switch on, or `None` in a process that does not run them.
 pub fn register(context: &mut NodeContext, modules: Option<Vec<String>>) -> Registration {
     let registry = Registry::new(context.database.clone(), context.clock.clone());
-    let authority = LicenceAuthority {
-        registry,
-        directory: context.directory.clone(),
-        modules,
-        fault: watch::Sender::default(),
-        started: Arc::default(),
-    };
+    let authority = LicenceAuthority::new(registry, context.directory.clone(), modules);
 
     let permits = Semaphore::new(CHECK_INS_MAX);
     context.requests.route::<CheckInRpc>(CheckIns { authority: authority.clone(), permits });
@@ -51,53 +42,6 @@ pub fn register(context: &mut NodeContext, modules: Option<Vec<String>>) -> Regi
     );
     context.tree.child(PeriodicTask::spec("licence/closed", REFRESH_INTERVAL, REFRESH_INTERVAL, drop_closed));
     Ok(Some(pages))
-}
-
-#[derive(Clone)]
-pub(crate) struct LicenceAuthority {
-    registry: Registry,
-    directory: DirectoryCache,
-    modules: Option<Vec<String>>,
-    pub(crate) fault: watch::Sender<Option<LicenceFault>>,
-    started: Arc<OnceCell<()>>,
-}
-
-impl LicenceAuthority {
-    /// The registry, once it has recorded this process's start.
-    pub(crate) async fn registry(&self) -> Result<&Registry, RegistryError> {
-        self.started.get_or_try_init(|| self.registry.start(self.modules.as_deref())).await?;
-        Ok(&self.registry)
-    }
-
-    /// Frees the seats of closed stores. Drops are rationed, so those of further stores stay until they lapse.
-    async fn drop_closed_stores(&self) -> Result<(), RegistryError> {
-        let directory = self.directory.current();
-        if !directory.stores.values().any(|store| store.is_closed) {
-            return Ok(());
-        }
-        let registry = self.registry().await?;
-        for code in registry.store_codes().await?.iter().filter(|code| directory.is_closed(code)) {
-            let Ok(store) = code.parse() else { continue };
-            match registry.drop_store(&store).await {
-                Ok(()) => tracing::info!(%store, "a closed store was dropped from the licence"),
-                Err(RegistryError::Refused(_)) => {}
-                Err(error) => return Err(error),
-            }
-        }
-        Ok(())
-    }
-
-    pub(crate) async fn refresh(&self) -> Result<SeatPool, RegistryError> {
-        let pool = self.registry().await?.keep_alive().await?;
-        let fault = pool.fault();
-        let previous = self.fault.send_replace(fault);
-        if previous != fault
-            && let Some(LicenceFault { reason, days_left, .. }) = fault
-        {
-            tracing::warn!(%reason, days_left, "the licence needs attention");
-        }
-        Ok(pool)
-    }
 }
 
 struct CheckIns {

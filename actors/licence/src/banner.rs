@@ -7,6 +7,9 @@ use web::texts::Localizer;
 use crate::grace::{GraceStage, LicenceFault};
 use crate::reason::LicenceReason;
 
+/// The banner leads to this page, at the head office and at a store.
+pub(crate) const LICENCE_PAGE: &str = "/licence";
+
 /// The banner says what is wrong and what follows from it.
 pub(crate) fn banner(l10n: &Localizer, fault: LicenceFault) -> Banner {
     let consequence = match (fault.reason, fault.stage, fault.days_left) {
@@ -17,7 +20,7 @@ pub(crate) fn banner(l10n: &Localizer, fault: LicenceFault) -> Banner {
         _ => String::new(),
     };
     let text = format!("{} {consequence}", headline(l10n, fault.reason)).trim_end().to_owned();
-    Banner { text, href: crate::pages::STATUS, is_urgent: fault.is_severe() }
+    Banner { text, href: LICENCE_PAGE, is_urgent: fault.is_severe() }
 }
 
 pub(crate) fn advice(l10n: &Localizer, fault: LicenceFault) -> Section {

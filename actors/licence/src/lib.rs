@@ -13,6 +13,7 @@
 //! Must never: take a vendor key from settings, or stand in the way of a return, a Z report, an export or the link.
 
 pub mod authority;
+mod authority_state;
 mod banner;
 pub mod check_in;
 pub mod commands;

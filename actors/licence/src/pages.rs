@@ -15,14 +15,14 @@ use web::routes::{GuardedRoute, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::Texts;
 
-use crate::authority::LicenceAuthority;
+use crate::authority_state::LicenceAuthority;
 use crate::pool::PoolError;
 use crate::registry::RegistryError;
 use crate::rights::ManageLicence;
 use crate::signed::Signed;
 use crate::{banner, tables};
 
-pub(crate) const STATUS: &str = "/licence";
+const STATUS: &str = banner::LICENCE_PAGE;
 const STORES: &str = "/licence/stores";
 const MACHINES: &str = "/licence/machines";
 const MENU: [MenuItem; 1] =
