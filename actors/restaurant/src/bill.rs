@@ -8,7 +8,6 @@ use domain::ids::ItemCode;
 use domain::money::Money;
 use domain::promotion::{BasketLine, LineFacts};
 use domain::quantity::Quantity;
-use domain::rounding;
 use domain::tax::TaxClassId;
 use domain::vat::VatRate;
 use messages::v1::till::{Slip, TillCommand};
@@ -16,7 +15,7 @@ use rust_decimal::Decimal;
 use web::texts::Localizer;
 
 use crate::menu::Menu;
-use crate::order::{Check, CheckId, LineSums, OrderHead, OrderLine, grouped};
+use crate::order::{Check, CheckId, LineSums, OrderHead, OrderLine, grouped, share_of};
 
 /// The item code of the service charge on receipts.
 pub const SERVICE_CODE: &str = "SERVICE-CHARGE";
@@ -41,11 +40,6 @@ pub struct BillRow {
     dish_tax_class: Option<TaxClassId>,
     /// The row's first portion was ordered at this time.
     pub ordered: Option<NaiveDateTime>,
-}
-
-/// Returns `hundredths` of a per cent of `sum`.
-pub(crate) fn share_of(sum: Money, hundredths: u32) -> Money {
-    rounding::to_money(sum.to_decimal() * Decimal::from(hundredths) / Decimal::from(10_000))
 }
 
 /// Returns whether two lines are one row of the bill.

@@ -5,13 +5,11 @@ use chrono::NaiveDate;
 use domain::ids::{ItemCode, ReceiptId};
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::rights::{RightRequest, TillRight};
 use messages::v1::kitchen::{Decision, KitchenTicketId, OrderKind};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use web::texts::Language;
 
-use crate::floor::Floor;
 use crate::menu::DishChoice;
 use crate::order::{CheckId, LineId, LinePick, OrderHead, OrderId};
 use crate::order_error::OrderError;
@@ -201,34 +199,3 @@ pub struct SoldDish {
 #[derive(Clone, Copy, Debug, Message)]
 #[rtype(result = "()")]
 pub struct DecideTicket(pub KitchenTicketId, pub Decision);
-
-impl OrderCommand {
-    /// Returns the right that the till must grant first. A phone offers no such command.
-    pub fn needs(&self, floor: &Floor) -> Option<RightRequest> {
-        match self {
-            OrderCommand::Void { picks, .. } => right_to_void(floor, picks),
-            OrderCommand::Discount { hundredths: hundredths @ 1.., .. } => {
-                Some(RightRequest::Discount { hundredths: *hundredths })
-            }
-            OrderCommand::Reopen { .. } => Some(RightRequest::Right(TillRight::CancelReceipt)),
-            OrderCommand::TakeOver { .. } => Some(RightRequest::Right(TillRight::Approve)),
-            _ => None,
-        }
-    }
-}
-
-/// Only portions that the kitchen already has need a right.
-fn right_to_void(floor: &Floor, picks: &[LinePick]) -> Option<RightRequest> {
-    let mut sent_amounts = Vec::new();
-    for &(id, count) in picks {
-        if let Some(found) = floor.line(id)
-            && found.line.sent > 0
-        {
-            sent_amounts.push(Money::from_minor(found.line.portion.price.minor() * i64::from(count)));
-        }
-    }
-    if sent_amounts.is_empty() {
-        return None;
-    }
-    Some(RightRequest::Voids { sum: sent_amounts.into_iter().sum() })
-}

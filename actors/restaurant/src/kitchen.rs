@@ -8,7 +8,7 @@ use messages::v1::kitchen::{
 use serde::{Deserialize, Serialize};
 
 use crate::floor::Floor;
-use crate::wire::fitting;
+use crate::size_limit::fitting;
 
 /// Beyond this many undelivered tickets nothing more is ordered.
 const WAITING_MAX: usize = 5_000;

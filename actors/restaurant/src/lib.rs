@@ -17,6 +17,7 @@
 
 pub mod bill;
 pub mod command;
+mod command_rights;
 mod decide;
 pub mod earlier_tills;
 pub mod event;
@@ -31,6 +32,7 @@ pub mod pages;
 pub mod reports;
 pub mod server;
 pub mod setup;
+mod size_limit;
 mod store;
 pub mod tree;
 pub mod tui;

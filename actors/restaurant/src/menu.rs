@@ -14,8 +14,7 @@ use messages::v1::settings::TaxRules;
 use serde::{Deserialize, Serialize};
 use web::texts::Localizer;
 
-use crate::bill::share_of;
-use crate::order::{KitchenItem, Portion};
+use crate::order::{KitchenItem, Portion, share_of};
 use crate::order_error::OrderError;
 use crate::setup::{ALL_ITEMS, MenuEntry, Modifier, ModifierGroup, RestaurantSetup, Room, ServiceCharge};
 

@@ -7,9 +7,11 @@ use chrono::{DateTime, FixedOffset, NaiveDateTime};
 use derive_more::Display;
 use domain::ids::{ItemCode, ReceiptId, TillId};
 use domain::money::Money;
+use domain::rounding;
 use domain::tax::TaxClassId;
 use domain::vat::VatRate;
 use messages::v1::kitchen::{KitchenTicketId, OrderKind};
+use rust_decimal::Decimal;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -332,4 +334,9 @@ impl Order {
     pub fn held(&self) -> Option<u8> {
         self.lines().filter(|line| line.course > self.fired && line.sent < line.count).map(|line| line.course).min()
     }
+}
+
+/// Returns `hundredths` of a per cent of `sum`.
+pub(crate) fn share_of(sum: Money, hundredths: u32) -> Money {
+    rounding::to_money(sum.to_decimal() * Decimal::from(hundredths) / Decimal::from(10_000))
 }

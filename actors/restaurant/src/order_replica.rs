@@ -244,7 +244,7 @@ impl Actor for OrderReplica {
 
     async fn started(&mut self, scope: &Scope<OrderReplica>) -> Result<(), StartError> {
         self.publish();
-        self.run_sync(scope);
+        self.spawn_sync_task(scope);
         Ok(())
     }
 

@@ -33,9 +33,10 @@ use crate::menu_keeper::PublishedMenu;
 use crate::order::Order;
 use crate::order_error::OrderError;
 use crate::reports;
+use crate::size_limit::fitting;
 use crate::store::{OrderStore, RowKind, WriteBatch};
 use crate::view::RestaurantView;
-use crate::wire::{OrderSyncRequest, OrderSyncResponse, fitting, version};
+use crate::wire::{OrderSyncRequest, OrderSyncResponse, version};
 
 /// The print server is asked about the tickets this often.
 const ASK_PRINT_INTERVAL: Duration = Duration::from_millis(250);

@@ -18,9 +18,6 @@ use crate::kitchen::KitchenView;
 use crate::menu::Menu;
 use crate::order::{Order, OrderId};
 
-/// A list in a request or an answer takes at most this, unless it has one member. A link carries 1 MiB.
-const LIST_BYTES_MAX: usize = 128 * 1024;
-
 /// A till gives its server what was ordered, and gets what has changed.
 pub(crate) enum OrdersRpc {}
 
@@ -74,18 +71,4 @@ pub(crate) struct OrderSyncResponse {
 /// Returns a version that follows from the content.
 pub(crate) fn version(content: &impl Serialize) -> Uuid {
     Uuid::new_v5(&Uuid::nil(), &to_body(content))
-}
-
-/// Returns the first items that fit one list. The very first is taken whatever its size.
-pub(crate) fn fitting<T: Serialize>(items: impl IntoIterator<Item = T>) -> Vec<T> {
-    let mut list = Vec::new();
-    let mut bytes = 0;
-    for item in items {
-        bytes += to_body(&item).len();
-        if bytes > LIST_BYTES_MAX && !list.is_empty() {
-            break;
-        }
-        list.push(item);
-    }
-    list
 }

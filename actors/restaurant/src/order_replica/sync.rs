@@ -1,11 +1,15 @@
 //! How a desk talks to its server: facts and its own tickets go up, changed orders come down.
+//!
+//! A sync first sends the facts that the desk has decided alone. Once the server has them all, the desk hands over the
+//! tickets of its own print queue and catches up with the server's orders.
 
+use std::mem::take;
 use std::time::Duration;
 
 use actix::Message;
 use link::requests::{self, EncodedBody, Question, RequestError, Undecoded, decode_answer};
 use link::uplink::ASK_TIMEOUT;
-use messages::v1::kitchen::{HandOver, KitchenTicket, KitchenTicketId, SetRouting};
+use messages::v1::kitchen::{HandOver, KitchenTicket, KitchenTicketId, Routing, SetRouting};
 use runtime::actor::{Handle, Scope};
 use runtime::reference::ActorRef;
 use sea_orm::DbErr;
@@ -13,9 +17,10 @@ use sea_orm::DbErr;
 use super::{OrderReplica, ServerKnowledge, VersionedMenu};
 use crate::command::{OrderResult, Request};
 use crate::event::OrderFact;
-use crate::floor::Floor;
+use crate::floor::{Floor, FloorCounts};
+use crate::size_limit::fitting;
 use crate::store::{ONLY, RowKind, WriteBatch};
-use crate::wire::{OrderSyncRequest, OrderSyncResponse, OrdersRpc, fitting, version};
+use crate::wire::{OrderSyncRequest, OrderSyncResponse, OrdersRpc, version};
 
 /// Other waiters' changes and the kitchen's light are at most this old.
 const SYNC_INTERVAL: Duration = Duration::from_millis(400);
@@ -39,13 +44,38 @@ pub(super) enum SyncFailure {
     InDoubt,
 }
 
+/// Says what the server did with the command and the tickets of a request.
+struct Acknowledgement {
+    outcome: Option<OrderResult>,
+    has_taken_tickets: bool,
+}
+
+/// Collects the server's changes over several responses. Only a complete copy is stored, so that a line which was
+/// moved is never in two orders.
+struct PendingCopy {
+    floor: Floor,
+    menu: VersionedMenu,
+}
+
+impl PendingCopy {
+    fn take_changes(&mut self, response: &mut OrderSyncResponse) {
+        self.floor.orders.retain(|id, _| !response.gone.contains(id));
+        for order in response.orders.drain(..) {
+            self.floor.orders.insert(order.head.id, order);
+        }
+        if let Some(menu) = response.menu.take() {
+            self.menu = VersionedMenu::new(menu);
+        }
+    }
+}
+
 /// Returns whether the server answers an empty request.
 async fn probe(server: &ActorRef<Question>) -> bool {
     requests::ask::<Undecoded<OrdersRpc>>(server, &EncodedBody::default(), ASK_TIMEOUT).await.is_ok()
 }
 
 impl OrderReplica {
-    pub(super) fn run_sync(&self, scope: &Scope<OrderReplica>) {
+    pub(super) fn spawn_sync_task(&self, scope: &Scope<OrderReplica>) {
         let me = scope.me::<Tick>();
         let server = self.ports.server.clone();
         scope.spawn(async move {
@@ -64,9 +94,9 @@ impl OrderReplica {
         if self.online.is_none() {
             return Err(SyncFailure::NotSent);
         }
-        let report = OrderSyncRequest { request: Some(request.clone()), ..OrderSyncRequest::default() };
-        let response = self.catch_up(report).await?;
-        response.outcome.ok_or(SyncFailure::InDoubt)
+        let sync_request = OrderSyncRequest { request: Some(request.clone()), ..OrderSyncRequest::default() };
+        let acknowledgement = self.send_or_go_offline(sync_request).await?;
+        acknowledgement.outcome.ok_or(SyncFailure::InDoubt)
     }
 
     pub(super) async fn sync(&mut self) {
@@ -83,21 +113,20 @@ impl OrderReplica {
         }
     }
 
-    /// The first round goes to the server even without tickets, because it also fetches the changed orders.
     async fn send_tickets_and_catch_up(&mut self) {
-        let mut taken = Vec::new();
-        let mut decisions = std::mem::take(&mut self.decisions);
-        for _ in 0..ROUNDS_MAX {
-            let is_first = taken.is_empty();
-            let tickets = self.hand_over_tickets(taken).await;
-            if tickets.is_empty() && !is_first {
+        let mut sent_ids = Vec::new();
+        let mut decisions = take(&mut self.decisions);
+        for round in 0..ROUNDS_MAX {
+            let tickets = self.hand_over_tickets(sent_ids).await;
+            // The first round goes to the server even without tickets, because it also fetches the changed orders.
+            if tickets.is_empty() && round > 0 {
                 return;
             }
-            taken = tickets.iter().map(|ticket| ticket.id).collect();
-            let report =
-                OrderSyncRequest { tickets, decisions: std::mem::take(&mut decisions), ..OrderSyncRequest::default() };
-            let response = self.catch_up(report).await;
-            if taken.is_empty() || !response.is_ok_and(|response| response.has_tickets) {
+
+            sent_ids = tickets.iter().map(|ticket| ticket.id).collect();
+            let request = OrderSyncRequest { tickets, decisions: take(&mut decisions), ..OrderSyncRequest::default() };
+            let Ok(acknowledgement) = self.send_or_go_offline(request).await else { return };
+            if sent_ids.is_empty() || !acknowledgement.has_taken_tickets {
                 return;
             }
         }
@@ -112,30 +141,34 @@ impl OrderReplica {
             return Vec::new();
         }
         self.outgoing.delivered.clear();
+
         match self.ports.printing.hand_over.ask(HandOver { taken }).await {
             Ok(Ok(tickets)) => fitting(tickets),
             _ => Vec::new(),
         }
     }
 
+    /// Sends the oldest facts, and deletes them once the server has answered.
     async fn send_facts(&mut self) -> Result<(), SyncFailure> {
-        let facts: Vec<OrderFact> =
-            self.ports.store.records(RowKind::Fact, Some(FACTS_AT_ONCE)).await.map_err(|_| SyncFailure::NotSent)?;
-        let report = OrderSyncRequest { facts: fitting(facts), has_more: true, ..OrderSyncRequest::default() };
-        let mut batch = WriteBatch::default();
+        let oldest = self.ports.store.records(RowKind::Fact, Some(FACTS_AT_ONCE)).await;
+        let facts: Vec<OrderFact> = oldest.map_err(|_| SyncFailure::NotSent)?;
+        let request = OrderSyncRequest { facts: fitting(facts), has_more: true, ..OrderSyncRequest::default() };
         self.unreported_lines.clear();
-        self.exchange(&report).await?;
+        self.call_server(&request).await?;
 
-        for fact in &report.facts {
+        let mut batch = WriteBatch::default();
+        for fact in &request.facts {
             batch.delete(RowKind::Fact, fact.id);
         }
         self.ports.store.commit(batch).await.map_err(|_| SyncFailure::InDoubt)?;
-        self.unsent = if report.facts.is_empty() { 0 } else { self.unsent.saturating_sub(report.facts.len() as u64) };
+
+        let sent_count = request.facts.len() as u64;
+        self.unsent = if sent_count == 0 { 0 } else { self.unsent.saturating_sub(sent_count) };
         Ok(())
     }
 
-    async fn exchange(&self, report: &OrderSyncRequest) -> Result<OrderSyncResponse, SyncFailure> {
-        let sent = self.ports.server.ask_within(ASK_TIMEOUT, Question::new::<OrdersRpc>(report)).await;
+    async fn call_server(&self, request: &OrderSyncRequest) -> Result<OrderSyncResponse, SyncFailure> {
+        let sent = self.ports.server.ask_within(ASK_TIMEOUT, Question::new::<OrdersRpc>(request)).await;
         let pending = match sent {
             Ok(Ok(pending)) => pending,
             Ok(Err(RequestError::NoLine)) => return Err(SyncFailure::NotSent),
@@ -145,71 +178,67 @@ impl OrderReplica {
         decode_answer::<OrdersRpc>(answer).map_err(|_| SyncFailure::InDoubt)
     }
 
-    /// Sends `report`, and asks on until it has all the news; only a whole picture is stored, so that a line which was
-    /// moved is never in two orders. Returns the answer to the report itself. After an error the desk is offline.
-    async fn catch_up(&mut self, report: OrderSyncRequest) -> Result<OrderSyncResponse, SyncFailure> {
-        let caught_up = self.fetch(report).await;
-        if caught_up.is_err()
-            && let Some(ServerKnowledge { kitchen, .. }) = self.online.take()
-        {
-            tracing::warn!(till = %self.ports.till, "the restaurant server does not answer; the till goes on alone");
-            self.outgoing.kitchen.board.states = kitchen.board.states;
-            self.print_own().await;
+    async fn send_or_go_offline(&mut self, request: OrderSyncRequest) -> Result<Acknowledgement, SyncFailure> {
+        let result = self.send_and_catch_up(request).await;
+        if result.is_err() {
+            self.go_offline().await;
         }
-        caught_up
+        result
     }
 
-    async fn fetch(&mut self, mut report: OrderSyncRequest) -> Result<OrderSyncResponse, SyncFailure> {
-        let mut floor = self.floor.clone();
-        let mut menu = self.menu.clone();
-        let mut first_response = None::<OrderSyncResponse>;
-        for _ in 0..ROUNDS_MAX {
-            report.orders = floor.orders.iter().map(|(id, order)| (*id, order.version)).collect();
-            report.menu = menu.version;
-            report.routing = self.routing;
-            report.has_named_taxes = true;
-            report.seen = self.seen.get(&self.ports.till).copied().unwrap_or(0);
-
-            let exchanged = self.exchange(&std::mem::take(&mut report)).await;
-            // After the first round the server has the report, whatever happens to later ones.
-            let mut response =
-                exchanged.map_err(|failure| if first_response.is_some() { SyncFailure::InDoubt } else { failure })?;
-            first_response.get_or_insert(OrderSyncResponse {
-                outcome: response.outcome.take(),
-                has_tickets: response.has_tickets,
-                ..OrderSyncResponse::default()
-            });
-
-            floor.orders.retain(|id, _| !response.gone.contains(id));
-            floor.orders.extend(response.orders.drain(..).map(|order| (order.head.id, order)));
-            if let Some(new) = response.menu.take() {
-                menu = VersionedMenu::new(new);
-            }
-            if let Some(sequence) = response.sequence {
-                response.seen.insert(self.ports.till, sequence);
-                if let Err(error) = self.store_response(floor, menu, response).await {
-                    tracing::error!(%error, "orders cannot be stored");
-                    return Err(SyncFailure::InDoubt);
-                }
-                return first_response.ok_or(SyncFailure::InDoubt);
-            }
-        }
-        Err(SyncFailure::InDoubt)
+    async fn go_offline(&mut self) {
+        let Some(ServerKnowledge { kitchen, .. }) = self.online.take() else { return };
+        tracing::warn!(till = %self.ports.till, "the restaurant server does not answer; the till goes on alone");
+        self.outgoing.kitchen.board.states = kitchen.board.states;
+        self.print_own().await;
     }
 
-    async fn store_response(
-        &mut self,
-        mut floor: Floor,
-        menu: VersionedMenu,
-        response: OrderSyncResponse,
-    ) -> Result<(), DbErr> {
-        // Every till may be cut off at once, so each counts on its part of what is left.
-        let tills = u32::try_from(response.seen.len()).unwrap_or(u32::MAX);
-        floor.counts = response.counts.clone();
-        floor.counts.numbers.retain(|till, _| *till == self.ports.till.0);
-        for stock in floor.counts.stop_list.values_mut() {
-            stock.left = stock.left.div_ceil(tills);
+    /// Sends `request`, asks again until the server has no more changes, and stores them.
+    async fn send_and_catch_up(&mut self, request: OrderSyncRequest) -> Result<Acknowledgement, SyncFailure> {
+        let mut copy = PendingCopy { floor: self.floor.clone(), menu: self.menu.clone() };
+        let mut response = self.fetch_changes(request, &mut copy).await?;
+        let acknowledgement =
+            Acknowledgement { outcome: response.outcome.take(), has_taken_tickets: response.has_tickets };
+
+        // The server has the request now, so any later failure leaves it in doubt.
+        for _ in 1..ROUNDS_MAX {
+            if response.sequence.is_some() {
+                break;
+            }
+            let next = self.fetch_changes(OrderSyncRequest::default(), &mut copy).await;
+            response = next.map_err(|_| SyncFailure::InDoubt)?;
         }
+        let sequence = response.sequence.ok_or(SyncFailure::InDoubt)?;
+        response.seen.insert(self.ports.till, sequence);
+
+        if let Err(error) = self.store_copy(copy, response).await {
+            tracing::error!(%error, "orders cannot be stored");
+            return Err(SyncFailure::InDoubt);
+        }
+        Ok(acknowledgement)
+    }
+
+    /// Sends `request` with the versions that `copy` has, and moves the changes of the response into `copy`.
+    async fn fetch_changes(
+        &self,
+        mut request: OrderSyncRequest,
+        copy: &mut PendingCopy,
+    ) -> Result<OrderSyncResponse, SyncFailure> {
+        request.orders = copy.floor.orders.iter().map(|(id, order)| (*id, order.version)).collect();
+        request.menu = copy.menu.version;
+        request.routing = self.routing;
+        request.has_named_taxes = true;
+        request.seen = self.seen.get(&self.ports.till).copied().unwrap_or(0);
+
+        let mut response = self.call_server(&request).await?;
+        copy.take_changes(&mut response);
+        Ok(response)
+    }
+
+    /// Stores the copy that `response` has completed. The desk is online from then on.
+    async fn store_copy(&mut self, copy: PendingCopy, response: OrderSyncResponse) -> Result<(), DbErr> {
+        let PendingCopy { mut floor, menu } = copy;
+        floor.counts = self.own_share_of_counts(&response);
 
         let mut batch = WriteBatch::default();
         batch.floor(&self.floor, &mut floor, None);
@@ -226,12 +255,28 @@ impl OrderReplica {
         self.seen = response.seen;
         self.online = Some(ServerKnowledge { counts: response.counts, kitchen: response.kitchen });
         if let Some(routing) = response.routing {
-            let new_version = version(&routing);
-            if self.ports.printing.routing.ask(SetRouting(routing)).await == Ok(Ok(())) {
-                self.routing = new_version;
-            }
+            self.set_own_routing(routing).await;
         }
         Ok(())
+    }
+
+    /// Every till may be cut off at once, so each counts on its part of the portions that are left.
+    fn own_share_of_counts(&self, response: &OrderSyncResponse) -> FloorCounts {
+        let till_count = u32::try_from(response.seen.len()).unwrap_or(u32::MAX);
+        let mut counts = response.counts.clone();
+        counts.numbers.retain(|till, _| *till == self.ports.till.0);
+        for stock in counts.stop_list.values_mut() {
+            stock.left = stock.left.div_ceil(till_count);
+        }
+        counts
+    }
+
+    /// If the till's print queue does not take the routes, the old version stays and the server sends them again.
+    async fn set_own_routing(&mut self, routing: Routing) {
+        let new_version = version(&routing);
+        if self.ports.printing.routing.ask(SetRouting(routing)).await == Ok(Ok(())) {
+            self.routing = new_version;
+        }
     }
 }
 

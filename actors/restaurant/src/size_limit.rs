@@ -1,0 +1,21 @@
+//! Cuts a list to the size that one request or answer can carry.
+
+use messages::codec::to_body;
+use serde::Serialize;
+
+/// A list in a request or an answer takes at most this, unless it has one member. A link carries 1 MiB.
+const LIST_BYTES_MAX: usize = 128 * 1024;
+
+/// Returns the first items that fit one list. The very first is taken whatever its size.
+pub(crate) fn fitting<T: Serialize>(items: impl IntoIterator<Item = T>) -> Vec<T> {
+    let mut list = Vec::new();
+    let mut bytes = 0;
+    for item in items {
+        bytes += to_body(&item).len();
+        if bytes > LIST_BYTES_MAX && !list.is_empty() {
+            break;
+        }
+        list.push(item);
+    }
+    list
+}
