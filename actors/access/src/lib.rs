@@ -8,7 +8,9 @@
 //!
 //! Must never: keep a password or a token other than as its hash, or put a secret into the log.
 
+mod account_changes;
 pub mod commands;
+mod factor_codes;
 pub mod office_users;
 mod pages;
 pub mod people;

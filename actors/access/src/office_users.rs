@@ -85,7 +85,7 @@ impl OfficeUser {
     /// Gives them the rights that they have for this store at the head office. A store's pages know no other stores, so
     /// the limit of a user who is bound to stores becomes a limit of their rights.
     pub(crate) fn principal(&self, name: String) -> Principal {
-        let narrowed = self.rights.as_deref().map(crate::sign_in::user_scopes).unwrap_or_default();
+        let narrowed = self.rights.as_deref().map(crate::people::user_scopes).unwrap_or_default();
         let ceiling = if self.stores.is_empty() { self.role } else { Role::StoreAdmin };
         let scopes = narrowed.with_ceiling(ceiling);
         Principal { scopes, is_from_office: true, ..Principal::new(name, self.role, StoreScope::default()) }

@@ -1,17 +1,13 @@
 //! Storage of user accounts and sessions. Passwords and tokens are checked by the pages, not here.
 
-use db::changes::{self, LoggedChange};
-use db::database::Database;
-use db::trail::Redo;
 use db::{Executor, QueryExt, SelectExt};
 use migrations::access::{session, user_account};
-use runtime::clock::Clock;
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder};
 use serde_json::{Value, json};
+use web::rights::{KeepOwnAccount, RightScopes, StoreScope};
 
-use crate::second_factor::FactorSecret;
-use crate::{recovery, second_factor};
+use crate::second_factor;
 
 pub use migrations::access::user_account::Model as Account;
 
@@ -25,6 +21,16 @@ pub async fn all(database: &dyn Executor) -> Result<Vec<Account>, DbErr> {
 
 pub async fn find(database: &dyn Executor, name: &str) -> Result<Option<Account>, DbErr> {
     user_account::Entity::find_by_id(name).fetch_optional(database).await
+}
+
+/// Returns the stores to which an account is bound. A damaged list is an error, never the whole chain.
+pub fn stores_of(account: &Account) -> serde_json::Result<StoreScope> {
+    account.stores.as_deref().map_or_else(|| Ok(StoreScope::default()), serde_json::from_str)
+}
+
+/// `rights` are ids with commas. Users always keep their own account.
+pub(crate) fn user_scopes(rights: &str) -> RightScopes {
+    RightScopes::only(rights.split(',').chain([KeepOwnAccount.id()]))
 }
 
 /// Returns the account as the log of changes records it.
@@ -41,34 +47,7 @@ pub(crate) fn record(account: &Account) -> Value {
     })
 }
 
-pub(crate) async fn log(
-    transaction: &DatabaseTransaction,
-    who: &str,
-    area: &'static str,
-    name: &str,
-    before: Value,
-    after: Value,
-    redo: Option<Redo>,
-) -> Result<(), DbErr> {
-    let change = LoggedChange { redo, ..LoggedChange::among_stores(area, name, &before, &after) };
-    changes::write(transaction, who, Clock::system().now_ms(), [change]).await
-}
-
-/// Add or update an account, or with `None` remove it. Its sessions end, so the change takes effect at once.
-pub(crate) async fn put(database: &Database, who: &str, name: &str, account: Option<Account>) -> Result<(), DbErr> {
-    let transaction = database.begin().await?;
-    let existing = find(&transaction, name).await?;
-    let before = existing.as_ref().map_or(Value::Null, record);
-    let after = account.as_ref().map_or(Value::Null, record);
-    store(&transaction, name, account).await?;
-
-    // A restore does not bring back a user whom the backup lacks.
-    let redo = recovery::of_user(&transaction, name).await?;
-    log(&transaction, who, "users", name, before, after, existing.is_some().then_some(redo)).await?;
-    transaction.commit().await
-}
-
-/// Works like [`put`], but without an entry in the log.
+/// Adds or updates an account, or with `None` removes it, and ends its sessions. It writes no entry in the log.
 pub(crate) async fn store(
     transaction: &DatabaseTransaction,
     name: &str,
@@ -86,37 +65,6 @@ pub(crate) async fn store(
         .to_owned();
     user_account::Entity::insert(account.into_active_model()).on_conflict(replace).execute(transaction).await?;
     Ok(())
-}
-
-/// Logs a change that was made to something of a user that is not in their account's row.
-pub(crate) async fn log_field(
-    transaction: &DatabaseTransaction,
-    who: &str,
-    name: &str,
-    field: &str,
-    before: Value,
-    after: Value,
-) -> Result<(), DbErr> {
-    let stores = find(transaction, name).await?.map(|account| record(&account)["stores"].take());
-    let before = json!({ field: before, "stores": stores });
-    let after = json!({ field: after, "stores": stores });
-    let redo = recovery::of_user(transaction, name).await?;
-    log(transaction, who, "users", name, before, after, Some(redo)).await
-}
-
-/// Sets the second factor of a user, or with `None` takes it away.
-pub(crate) async fn set_second_factor(
-    database: &Database,
-    who: &str,
-    name: &str,
-    secret: Option<FactorSecret>,
-) -> Result<(), DbErr> {
-    let transaction = database.begin().await?;
-    let had_factor = second_factor::secret_of(&transaction, name).await?.is_some();
-    let has_factor = secret.is_some();
-    second_factor::store(&transaction, name, secret).await?;
-    log_field(&transaction, who, name, "second_factor", had_factor.into(), has_factor.into()).await?;
-    transaction.commit().await
 }
 
 pub async fn open_session(

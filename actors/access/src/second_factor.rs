@@ -1,30 +1,19 @@
-//! The codes of authenticator apps (RFC 6238): six digits from HMAC-SHA-1, new every 30 seconds. Recovery codes stand in
-//! for a lost phone.
+//! The codes of authenticator apps (RFC 6238): six digits from HMAC-SHA-1, new every 30 seconds. Their secrets and
+//! the hashes of recovery codes are stored here.
 
 use std::collections::BTreeMap;
 
-use data_encoding::HEXLOWER;
 use db::database::Database;
 use db::{Executor, QueryExt, SelectExt, node_settings};
 use migrations::access::{recovery_code, second_factor};
 use ring::hmac;
 use runtime::clock::Clock;
-use sea_orm::sea_query::Expr;
-use sea_orm::{
-    ColumnTrait, DbErr, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect, QueryTrait, Set,
-};
-use serde_json::json;
-use web::authentication::hash_of;
-
-use crate::{people, recovery};
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect, Set};
 
 const STEP_MS: i64 = 30_000;
 pub(crate) const SECRET_BYTES: usize = 20;
 /// The node's setting that makes every user set up a second factor.
 pub(crate) const REQUIRED: &str = "second_factor_required";
-const RECOVERY_CODES: usize = 10;
-/// Four groups of five digits are 66 bits, and can be typed on the keypad that a phone shows for a code.
-const RECOVERY_GROUPS: usize = 4;
 
 pub(crate) struct FactorSecret {
     pub(crate) secret: Vec<u8>,
@@ -57,17 +46,6 @@ pub(crate) async fn secrets_by_user(db: &dyn Executor) -> Result<BTreeMap<String
     Ok(factors.into_iter().map(|factor| (factor.name, factor.secret)).collect())
 }
 
-/// A user without a second factor always passes. A code is good only once.
-pub(crate) async fn passes(database: &Database, name: &str, typed: &str) -> Result<bool, DbErr> {
-    let Some(secret) = secret_of(&database.reader, name).await? else { return Ok(true) };
-    let Some(step) = step_of(&secret, typed) else { return use_recovery_code(database, name, typed).await };
-    let use_step = second_factor::Entity::update_many()
-        .col_expr(second_factor::Column::LastStep, Expr::value(step))
-        .filter(second_factor::Column::Name.eq(name))
-        .filter(second_factor::Column::LastStep.lt(step));
-    Ok(use_step.execute(&database.writer).await? > 0)
-}
-
 pub(crate) async fn secret_of(db: &dyn Executor, name: &str) -> Result<Option<Vec<u8>>, DbErr> {
     second_factor::Entity::find_by_id(name).select_only().column(second_factor::Column::Secret).fetch_value(db).await
 }
@@ -86,20 +64,6 @@ pub(crate) async fn is_required(db: &dyn Executor) -> Result<bool, DbErr> {
     node_settings::read(db, REQUIRED).await
 }
 
-pub(crate) async fn set_required(database: &Database, who: &str, required: bool) -> Result<(), DbErr> {
-    let transaction = database.begin().await?;
-    let was_required = is_required(&transaction).await?;
-    let before = json!({ REQUIRED: was_required });
-    let after = json!({ REQUIRED: required });
-    node_settings::write(&transaction, REQUIRED, &required).await?;
-    people::log(&transaction, who, "users", "*", before, after, Some(recovery::of_requirement(required))).await?;
-    transaction.commit().await
-}
-
-fn recovery_hash(name: &str, typed: &str) -> String {
-    HEXLOWER.encode(&hash_of(&format!("{name} {}", typed.replace(|sign: char| !sign.is_alphanumeric(), ""))))
-}
-
 pub(crate) async fn recovery_hashes(db: &dyn Executor, name: &str) -> Result<Vec<String>, DbErr> {
     recovery_code::Entity::find()
         .select_only()
@@ -116,31 +80,4 @@ pub(crate) async fn store_recovery_hashes(db: &dyn Executor, name: &str, hashes:
         hashes.into_iter().map(|hash| recovery_code::ActiveModel { name: Set(name.to_owned()), hash: Set(hash) });
     db::insert_all(db, rows.collect(), None).await?;
     Ok(())
-}
-
-fn random_recovery_code() -> String {
-    let groups: Vec<String> = (0..RECOVERY_GROUPS).map(|_| format!("{:05}", rand::random_range(0..100_000))).collect();
-    groups.join("-")
-}
-
-/// Replaces the user's recovery codes. Only their hashes are kept.
-pub(crate) async fn make_recovery_codes(database: &Database, name: &str) -> Result<Vec<String>, DbErr> {
-    let codes: Vec<String> = (0..RECOVERY_CODES).map(|_| random_recovery_code()).collect();
-    let transaction = database.begin().await?;
-    store_recovery_hashes(&transaction, name, codes.iter().map(|code| recovery_hash(name, code)).collect()).await?;
-    people::log_field(&transaction, name, name, "recovery_codes", json!(null), json!(codes.len())).await?;
-    transaction.commit().await?;
-    Ok(codes)
-}
-
-async fn use_recovery_code(database: &Database, name: &str, typed: &str) -> Result<bool, DbErr> {
-    let transaction = database.begin().await?;
-    let use_code = recovery_code::Entity::delete_by_id((name.to_owned(), recovery_hash(name, typed)));
-    let is_right = use_code.into_query().execute(&transaction).await? > 0;
-    if is_right {
-        let left = recovery_hashes(&transaction, name).await?.len();
-        people::log_field(&transaction, name, name, "recovery_codes", json!(left + 1), json!(left)).await?;
-    }
-    transaction.commit().await?;
-    Ok(is_right)
 }

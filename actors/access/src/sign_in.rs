@@ -14,8 +14,8 @@ use web::password::{self, PasswordError};
 use web::rights::{KeepOwnAccount, RightScopes, Role, StoreScope};
 
 use crate::office_users::{CopiedUser, OfficeUsers};
-use crate::people::{self, Account};
-use crate::{second_factor, tokens};
+use crate::people::{self, Account, stores_of, user_scopes};
+use crate::{account_changes, factor_codes, second_factor, tokens};
 
 /// The first user, when there is nobody else yet.
 pub const FIRST_NAME: &str = "admin";
@@ -117,16 +117,6 @@ fn token_principal(token: api_token::Model) -> Option<Principal> {
     Some(Principal { scopes, ..Principal::new(format!("{} (token)", token.name), role, stores) })
 }
 
-/// Returns the stores to which an account is bound. A damaged list is an error, never the whole chain.
-pub fn stores_of(account: &Account) -> serde_json::Result<StoreScope> {
-    account.stores.as_deref().map_or_else(|| Ok(StoreScope::default()), serde_json::from_str)
-}
-
-/// `rights` are ids with commas. Users always keep their own account.
-pub(crate) fn user_scopes(rights: &str) -> RightScopes {
-    RightScopes::only(rights.split(',').chain([KeepOwnAccount.id()]))
-}
-
 /// Returns the user with the rights that they have now, or `None` if they may not sign in.
 pub async fn principal(database: &Database, name: &str) -> Result<Option<Principal>, UserStoreError> {
     let account = people::find(&database.reader, name).await?;
@@ -156,7 +146,7 @@ impl UserStore for PeopleTable {
     fn passes_second_factor<'a>(&'a self, name: &'a str, code: &'a str) -> BoxFuture<'a, Result<bool, UserStoreError>> {
         async move {
             let Some(stamped) = name.strip_prefix(OFFICE_PREFIX) else {
-                return second_factor::passes(&self.database, name, code).await.map_err(UserStoreError::from);
+                return factor_codes::passes(&self.database, name, code).await.map_err(UserStoreError::from);
             };
             match (&self.office_users, self.stamped_office_user(stamped).await?) {
                 (Some(office_users), Some(copied)) => {
@@ -262,7 +252,7 @@ pub async fn put_for(
         stores: stores.only().map(|codes| serde_json::Value::from(codes).to_string()),
         rights,
     };
-    people::put(database, "", name, Some(account)).await.map_err(PutError::NotStored)
+    account_changes::put(database, "", name, Some(account)).await.map_err(PutError::NotStored)
 }
 
 /// If nobody is in the database, create "admin" with this role. Returns the password if it was generated, to be printed

@@ -6,7 +6,7 @@ use migrations::access::api_token;
 use sea_orm::{DbErr, EntityTrait, IntoActiveModel, QueryOrder};
 use serde_json::Value;
 
-use crate::{people, recovery};
+use crate::{account_changes, recovery};
 
 pub(crate) async fn all(db: &dyn Executor) -> Result<Vec<api_token::Model>, DbErr> {
     api_token::Entity::find().order_by_asc(api_token::Column::Name).fetch_all(db).await
@@ -27,7 +27,7 @@ pub(crate) async fn find_unexpired(
 pub(crate) async fn issue(database: &Database, token: api_token::Model, grant: Value) -> Result<(), DbErr> {
     let transaction = database.begin().await?;
     api_token::Entity::insert(token.clone().into_active_model()).execute(&transaction).await?;
-    people::log(&transaction, &token.issued_by, "tokens", &token.name, Value::Null, grant, None).await?;
+    account_changes::log(&transaction, &token.issued_by, "tokens", &token.name, Value::Null, grant, None).await?;
     transaction.commit().await
 }
 
@@ -35,6 +35,6 @@ pub(crate) async fn revoke(database: &Database, who: &str, name: &str, grant: Va
     let transaction = database.begin().await?;
     let redo = recovery::of_token(&transaction, name).await?;
     api_token::Entity::delete_by_id(name).execute(&transaction).await?;
-    people::log(&transaction, who, "tokens", name, grant, Value::Null, redo).await?;
+    account_changes::log(&transaction, who, "tokens", name, grant, Value::Null, redo).await?;
     transaction.commit().await
 }

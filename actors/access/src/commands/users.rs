@@ -6,7 +6,7 @@ use program::hq_location::HqLocation;
 use web::password;
 use web::rights::{Role, StoreScope};
 
-use crate::{people, sign_in};
+use crate::{account_changes, people, sign_in};
 
 #[derive(Debug, Subcommand)]
 pub enum UserCommand {
@@ -56,13 +56,13 @@ pub(super) async fn run(command: UserCommand) -> anyhow::Result<()> {
                 "there is no user \"{name}\" whose second factor could be taken away"
             );
             let stores = match existing {
-                Some(existing) if stores.is_empty() && !all_stores => sign_in::stores_of(&existing)?,
+                Some(existing) if stores.is_empty() && !all_stores => people::stores_of(&existing)?,
                 _ => StoreScope(stores),
             };
 
             sign_in::put_for(&database, &name, role, &stores, &secret).await?;
             if no_second_factor {
-                people::set_second_factor(&database, "", name.trim(), None).await?;
+                account_changes::set_second_factor(&database, "", name.trim(), None).await?;
             }
 
             if role == Role::StoreAdmin && stores.is_all() && !all_stores {
@@ -78,7 +78,7 @@ pub(super) async fn run(command: UserCommand) -> anyhow::Result<()> {
         UserCommand::List { at } => {
             let database = at.open().await?;
             for person in people::all(&database.reader).await? {
-                let role = describe_role(&person.role, &sign_in::stores_of(&person)?);
+                let role = describe_role(&person.role, &people::stores_of(&person)?);
                 println!("{}  {role}{}", person.name, if person.enabled { "" } else { "  (may not sign in)" });
             }
             Ok(database.close().await?)

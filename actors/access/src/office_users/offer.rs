@@ -13,7 +13,7 @@ use tokio::time::Instant;
 use web::rights::{KeepOwnAccount, Role};
 
 use super::{AskUsers, OfficeUser, OfficeUserRecords, OfficeUsersRpc, StoreUsers, UsersAtStores, digest_of};
-use crate::{people, sign_in};
+use crate::people;
 
 /// So many records fit one frame of the link.
 const USERS_MAX: usize = 1_000;
@@ -96,7 +96,7 @@ impl UserOffers {
         let needs_key = crate::second_factor::is_required(&self.database.reader).await?;
 
         for account in accounts.into_iter().filter(|account| account.enabled) {
-            let (Ok(role), Ok(stores)) = (account.role.parse::<Role>(), sign_in::stores_of(&account)) else { continue };
+            let (Ok(role), Ok(stores)) = (account.role.parse::<Role>(), people::stores_of(&account)) else { continue };
             // A web shop has nothing to do on a store's pages.
             if role == Role::Shop || (stores.is_all() && self.policy == UsersAtStores::Bound) {
                 continue;

@@ -15,6 +15,7 @@ use super::grants::role_name;
 use super::{AccessState, ME, qr};
 use crate::people::{self, Account};
 use crate::second_factor::{self, FactorSecret, SECRET_BYTES};
+use crate::{account_changes, factor_codes};
 
 type OwnAccountPage = Page<KeepOwnAccount, AccessState>;
 
@@ -171,23 +172,24 @@ async fn apply_action(page: &OwnAccountPage, form: OwnAccountForm<'_>) -> Result
     let mut codes = Vec::new();
     let stored = match form.action {
         "recovery_codes" if has_factor => {
-            second_factor::make_recovery_codes(&page.database, name).await.map(|made| codes = made)
+            factor_codes::make_recovery_codes(&page.database, name).await.map(|made| codes = made)
         }
         "factor_on" if !has_factor => {
             let secret = form.secret.ok_or_else(wrong_code)?;
             let last_step = second_factor::step_of(&secret, form.code).ok_or_else(wrong_code)?;
-            people::set_second_factor(&page.database, name, name, Some(FactorSecret { secret, last_step })).await
+            account_changes::set_second_factor(&page.database, name, name, Some(FactorSecret { secret, last_step }))
+                .await
         }
         "factor_off" => {
-            if !second_factor::passes(&page.database, name, form.code).await.map_err(HttpError::internal)? {
+            if !factor_codes::passes(&page.database, name, form.code).await.map_err(HttpError::internal)? {
                 return Err(wrong_code());
             }
-            people::set_second_factor(&page.database, name, name, None).await
+            account_changes::set_second_factor(&page.database, name, name, None).await
         }
         "password" => {
             page.throttle.forgive(&[name]);
             let password_hash = hash_new_password(page, form.new_password, form.repeated_password).await?;
-            people::put(&page.database, name, name, Some(Account { password_hash, ..account })).await
+            account_changes::put(&page.database, name, name, Some(Account { password_hash, ..account })).await
         }
         _ => return Err(wrong_code()),
     };

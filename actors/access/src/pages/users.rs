@@ -17,7 +17,7 @@ use web::table::{Cell, TableOf};
 use super::grants::{self, AccessGrant, role_name};
 use super::{AdminPage, CHANGES, USER, USERS, render};
 use crate::people::{self, Account, record};
-use crate::second_factor;
+use crate::{account_changes, second_factor};
 
 #[derive(Deserialize)]
 pub(super) struct UserSearch {
@@ -68,7 +68,7 @@ struct ManagedUser {
 
 /// Returns `None` if the row is damaged; nobody manages such a user on the pages.
 fn managed_user(account: Account) -> Option<ManagedUser> {
-    crate::sign_in::stores_of(&account).ok()?;
+    people::stores_of(&account).ok()?;
     let grant = serde_json::from_value(record(&account)).ok()?;
     Some(ManagedUser { account, grant })
 }
@@ -172,7 +172,7 @@ pub(super) async fn require_second_factor(
         return Err(HttpError::against_rules(page.tr("factor-required-by-admin")));
     }
     let is_required = form.required.unwrap_or(false);
-    second_factor::set_required(&page.database, &page.principal.name, is_required)
+    account_changes::set_factor_required(&page.database, &page.principal.name, is_required)
         .await
         .map_err(HttpError::internal)?;
     Ok(redirect(USERS))
@@ -209,7 +209,7 @@ async fn create_user(page: &AdminPage, form: &FormData) -> Result<Flash, HttpErr
         stores: None,
         rights: None,
     };
-    people::put(&page.database, &page.principal.name, name, Some(with_grant(account, &grant)))
+    account_changes::put(&page.database, &page.principal.name, name, Some(with_grant(account, &grant)))
         .await
         .map_err(HttpError::internal)?;
     Ok(password_flash(page, name, password))
@@ -276,7 +276,8 @@ async fn apply_action(page: &AdminPage, form: &Lenient<UserForm>) -> Result<Flas
     let who = &page.principal.name;
     let ManagedUser { account, grant } = find_other(page, name).await?;
 
-    let put = async |account| people::put(&page.database, who, name, account).await.map_err(HttpError::internal);
+    let put =
+        async |account| account_changes::put(&page.database, who, name, account).await.map_err(HttpError::internal);
     match form.action {
         UserAction::NewPassword => {
             let GeneratedPassword { password, password_hash } = new_password().await?;
@@ -284,7 +285,7 @@ async fn apply_action(page: &AdminPage, form: &Lenient<UserForm>) -> Result<Flas
             return Ok(password_flash(page, name, password));
         }
         UserAction::DropSecondFactor => {
-            people::set_second_factor(&page.database, who, name, None).await.map_err(HttpError::internal)?
+            account_changes::set_second_factor(&page.database, who, name, None).await.map_err(HttpError::internal)?
         }
         UserAction::Remove => put(None).await?,
         UserAction::Save => {
@@ -322,6 +323,8 @@ pub(super) async fn undo(page: AdminPage, FormBody(form): FormBody<Lenient<UndoU
     grant.require_within(&page)?;
 
     let account = with_grant(Account { enabled, ..account }, &grant);
-    people::put(&page.database, &page.principal.name, &name, Some(account)).await.map_err(HttpError::internal)?;
+    account_changes::put(&page.database, &page.principal.name, &name, Some(account))
+        .await
+        .map_err(HttpError::internal)?;
     Ok(redirect(&with_query(CHANGES, [("area", "users"), ("subject", &name)])))
 }
