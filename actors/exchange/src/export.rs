@@ -7,11 +7,11 @@ use anyhow::{Context, ensure};
 use sea_orm::Set;
 
 use crate::batch::{ExportBatch, ExportPeriod};
-use crate::folder;
 use crate::journal::{EntryKind, ExchangeEntry, ExchangeState, PartnerUpdate, WAITING_MAX};
 use crate::partner::{Partner, blocking};
 use crate::settings::PartnerAddress;
 use crate::source::{self, ExportSource, TillSnapshot};
+use crate::staging;
 
 impl Partner {
     /// Deliver what is queued and what is new. Stops at the first batch that fails, which stays first in the queue.
@@ -46,7 +46,7 @@ impl Partner {
     async fn prepare(&self, to: &PartnerAddress) -> anyhow::Result<()> {
         let PartnerAddress::Folder(to) = to else { return Ok(()) };
         match self.journal.last_finished_export().await? {
-            Some(last) => self.on_disk(to, move |_, to| folder::unstage(to, &last.digest)).await,
+            Some(last) => self.on_disk(to, move |_, to| staging::unstage(to, &last.digest)).await,
             None => self.on_disk(to, |_, to| Ok(std::fs::create_dir_all(to)?)).await,
         }
     }
@@ -78,7 +78,7 @@ impl Partner {
     /// empty staging folder therefore proves delivery, even if the partner has removed the file (EX-2).
     async fn put_in_folder(&self, to: &Path, batch: &ExportBatch, entry: &mut ExchangeEntry) -> anyhow::Result<()> {
         let id = entry.digest.clone();
-        if entry.state == ExchangeState::Working && !self.on_disk(to, move |_, to| folder::is_staged(to, &id)).await? {
+        if entry.state == ExchangeState::Working && !self.on_disk(to, move |_, to| staging::is_staged(to, &id)).await? {
             entry.state = ExchangeState::Waiting;
             self.journal.update(entry).await?;
         }
@@ -88,13 +88,13 @@ impl Partner {
             ensure!(self.journal.update(entry).await?, "the batch is no longer queued");
         }
         let batch = batch.clone();
-        self.on_disk(to, move |format, to| folder::publish(to, format, &batch)).await
+        self.on_disk(to, move |format, to| staging::publish(to, format, &batch)).await
     }
 
     async fn stage(&self, to: &Path, batch: &ExportBatch) -> anyhow::Result<()> {
         let file = self.render(batch).await?;
         let id = batch.id.to_string();
-        self.on_disk(to, move |_, to| folder::stage(to, &id, file)).await
+        self.on_disk(to, move |_, to| staging::stage(to, &id, file)).await
     }
 
     /// Answer a request file for a period, or for what is new. A folder gets a file even if there is nothing to report,
@@ -118,7 +118,7 @@ impl Partner {
             let entry = self.entry_of(EntryKind::Pull, &batch);
             self.stage(to, &batch).await?;
             self.on_disk(to, move |format, to| {
-                folder::publish(to, format, &batch).and(folder::unstage(to, &batch.id.to_string()))
+                staging::publish(to, format, &batch).and(staging::unstage(to, &batch.id.to_string()))
             })
             .await?;
             let answer = period.map(ExportPeriod::to_string).unwrap_or_default();

@@ -5,13 +5,13 @@ pub mod frontol;
 pub mod mapped;
 pub mod poslog;
 pub mod set_retail;
+pub mod transit;
 
 use std::sync::Arc;
 
 use anyhow::Context;
 
 use crate::format::{ExchangeFormat, FormatDefinition, FormatOptions};
-use crate::transit;
 
 pub fn all() -> Vec<FormatDefinition> {
     vec![frontol::KIND, set_retail::KIND, poslog::KIND, commerceml::KIND, transit::KIND, mapped::CSV, mapped::JSON]

@@ -4,13 +4,13 @@ use std::time::Duration;
 
 use anyhow::{Context, anyhow, ensure};
 use data_encoding::BASE64;
-use program::http::{Method, Response, StatusCode, Uri, read_body, read_chunk};
+use program::http::{Method, Response, StatusCode, read_body, read_chunk};
 use tokio::io::AsyncWriteExt;
 
 use crate::batch::ExportBatch;
 use crate::journal::one_line;
 use crate::partner::Partner;
-use crate::settings::{PartnerAddress, PartnerSettings};
+use crate::settings::{PartnerAddress, PartnerSettings, parse_http_url};
 
 const ANSWER_BYTES_MAX: usize = 1 << 20;
 /// This limits a whole download or upload. The partner's timeout limits each pause in it.
@@ -83,18 +83,6 @@ pub async fn fetch(partner: &Partner, url: &str) -> anyhow::Result<()> {
     Ok(())
 }
 
-pub(crate) fn parse(url: &str) -> anyhow::Result<Uri> {
-    let invalid = || format!("invalid address {}", PartnerAddress::Url(url.to_owned()));
-    let uri: Uri = url.parse().with_context(invalid)?;
-    let authority = uri.authority().filter(|authority| !authority.host().is_empty()).with_context(invalid)?;
-    ensure!(
-        !authority.as_str().contains('@'),
-        "put credentials in `remote_user` and `remote_password`, not in the address"
-    );
-    ensure!(authority.port().is_some() || authority.as_str() == authority.host(), invalid());
-    Ok(uri)
-}
-
 async fn call(
     partner: &Partner,
     method: Method,
@@ -106,7 +94,7 @@ async fn call(
     let credentials = authorization(settings);
     let headers: Vec<_> =
         credentials.iter().map(|value| ("authorization", value.as_str())).chain(headers.iter().copied()).collect();
-    program::http::call(method, &parse(url)?, &headers, body, settings.ca_file.clone()).await
+    program::http::call(method, &parse_http_url(url)?, &headers, body, settings.ca_file.clone()).await
 }
 
 fn authorization(settings: &PartnerSettings) -> Option<String> {

@@ -6,11 +6,12 @@ use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use anyhow::ensure;
+use anyhow::{Context, ensure};
 use chrono::{DateTime, FixedOffset, NaiveDate, NaiveTime};
 use domain::country::Currency;
 use domain::ids::StoreId;
 use domain::vat::VatRate;
+use program::http::Uri;
 use serde::Deserialize;
 
 use crate::format::FormatOptions;
@@ -245,7 +246,7 @@ impl PartnerAddress {
                 let is_known = schemes.iter().any(|scheme| url.starts_with(scheme));
                 ensure!(is_known, "the address {self} must begin with {}", schemes.join(" or "));
                 if url.starts_with("http") {
-                    crate::http::parse(url)?;
+                    parse_http_url(url)?;
                 }
             }
         }
@@ -280,4 +281,16 @@ impl fmt::Display for PartnerAddress {
             }
         }
     }
+}
+
+pub(crate) fn parse_http_url(url: &str) -> anyhow::Result<Uri> {
+    let invalid = || format!("invalid address {}", PartnerAddress::Url(url.to_owned()));
+    let uri: Uri = url.parse().with_context(invalid)?;
+    let authority = uri.authority().filter(|authority| !authority.host().is_empty()).with_context(invalid)?;
+    ensure!(
+        !authority.as_str().contains('@'),
+        "put credentials in `remote_user` and `remote_password`, not in the address"
+    );
+    ensure!(authority.port().is_some() || authority.as_str() == authority.host(), invalid());
+    Ok(uri)
 }

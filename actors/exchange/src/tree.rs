@@ -23,6 +23,7 @@ use uuid::Uuid;
 use crate::journal::{PartnerUpdate, one_line};
 use crate::partner::{Exchange, Partner, blocking};
 use crate::settings::ExchangeSettings;
+use crate::staging::NotCollected;
 use crate::{folder, pages};
 
 /// How often the partner's row is read. Orders come from commands and other processes, which share only the database
@@ -179,7 +180,7 @@ impl PartnerWorker {
             if has_work && (timer.failures == 0 || timer.is_due()) {
                 let sent = if wants_new { partner.send().await } else { partner.flush([].into()).await.map(drop) };
                 // A file that awaits collection is no fault, but the next one must follow it promptly.
-                let is_held = sent.as_ref().is_err_and(|error| error.is::<folder::NotCollected>());
+                let is_held = sent.as_ref().is_err_and(|error| error.is::<NotCollected>());
                 let pause = timer.start_pause(sent.is_ok(), if is_held { TICK } else { interval });
                 if let Some(error) = self.report(if is_held { Ok(()) } else { sent }, head.send_error.as_ref()) {
                     self.save_send_failure(error, pause).await?;
