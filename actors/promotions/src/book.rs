@@ -2,6 +2,7 @@
 //!
 //! It has no actor. Each change is one transaction that first locks the book, so any process may make it.
 
+pub(crate) mod early_end;
 mod records;
 mod storage;
 
@@ -29,7 +30,8 @@ use sea_orm::{DatabaseTransaction, DbErr, EntityTrait, FromQueryResult, Set};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::{catalogue, recovery};
+use crate::catalogue;
+use crate::wording::error_message;
 
 pub use records::{BookRecord, RecordEnding, RecordPeriod};
 
@@ -65,7 +67,7 @@ impl BookError {
     /// Scripts and programs get this message.
     pub fn english_message(&self) -> String {
         match self {
-            BookError::Invalid(invalid) => crate::pages::error_message(&crate::localizer(Default::default()), invalid),
+            BookError::Invalid(invalid) => error_message(&crate::localizer(Default::default()), invalid),
             BookError::Unknown => "there is no such record".to_owned(),
             BookError::Database(error) => error.to_string(),
         }
@@ -333,7 +335,7 @@ impl PromotionBook {
             change.trail_fields = change.fields.keys().map(|name| (name.clone(), json!([null, body[name]]))).collect();
         }
         if action == "ended" {
-            change.redo = Some(recovery::of_ending(who, record, state));
+            change.redo = Some(early_end::redo_step(who, record, state));
         }
         changes::write(transaction, who, self.clock.now_ms(), [change]).await
     }

@@ -23,6 +23,7 @@ pub mod replay;
 pub mod reports;
 pub mod store;
 mod tally;
+mod wording;
 
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;

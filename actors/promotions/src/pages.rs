@@ -12,7 +12,6 @@ mod results;
 mod trial;
 mod typed;
 
-use domain::validation::ValidationError;
 use web::forms::{Field, FieldKind};
 use web::http_error::{HttpError, HttpResult};
 use web::page::{AppState, Page};
@@ -25,6 +24,7 @@ use web::texts::{Localizer, Texts};
 
 use crate::book::{BookError, PromotionBook};
 use crate::reports::REPORTS;
+use crate::wording::{error_message, label};
 
 type ViewerPage = Page<ViewCatalogue, PromotionBook>;
 type EditorPage = Page<ChangeCatalogue, PromotionBook>;
@@ -67,10 +67,6 @@ fn routes() -> Vec<GuardedRoute> {
     pages.into_iter().chain(api::routes()).collect()
 }
 
-fn label(l10n: &Localizer, field: &str) -> String {
-    l10n.find(&format!("field-{}", field.replace('_', "-"))).unwrap_or_else(|| field.to_owned())
-}
-
 /// Makes an optional field with the label and the help that belong to its name.
 fn field(l10n: &Localizer, name: &str, kind: FieldKind) -> Field {
     let help = l10n.find(&format!("help-{}", name.replace('_', "-"))).unwrap_or_default();
@@ -81,15 +77,6 @@ fn field(l10n: &Localizer, name: &str, kind: FieldKind) -> Field {
 fn wrapping(text: String) -> Cell {
     let tone = if text.chars().count() > UNWRAPPED_CHARS_MAX { "wide" } else { "" };
     Cell::text(text).tone(tone)
-}
-
-/// Words a mistake as a sentence, with the label of its field.
-pub(crate) fn error_message(l10n: &Localizer, invalid: &ValidationError) -> String {
-    let why = web::forms::explain(l10n, invalid);
-    if invalid.field.is_empty() {
-        return why;
-    }
-    l10n.tr_with("form-field", [("field", label(l10n, &invalid.field).into()), ("why", why.into())])
 }
 
 fn refusal(l10n: &Localizer, error: impl Into<BookError>) -> HttpError {

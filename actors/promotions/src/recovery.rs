@@ -1,31 +1,13 @@
 //! After a restore, what was ended stays ended, and a coupon stays used even while its receipt is not back yet.
 
-use chrono::NaiveDateTime;
-use db::trail::Redo;
 use domain::prices::PriceDocument;
 use domain::promotion::Promotion;
 use program::feature::NodeContext;
 use program::recovery::RedoOutcome;
-use serde::{Deserialize, Serialize};
 
-use crate::book::{BookError, BookRecord, PromotionBook, PublishState};
+use crate::book::early_end::{ENDINGS, EarlyEnd};
+use crate::book::{BookError, BookRecord, PromotionBook};
 use crate::counters::{self, USES};
-
-const ENDINGS: &str = "promotion_ending";
-
-#[derive(Serialize, Deserialize)]
-struct EarlyEnd {
-    kind: String,
-    id: u32,
-    who: String,
-    /// `None` for at once.
-    until: Option<NaiveDateTime>,
-}
-
-pub(crate) fn of_ending<R: BookRecord>(who: &str, record: &R, state: PublishState) -> Redo {
-    let until = record.period().until.filter(|_| state != PublishState::Stopped);
-    Redo::step(ENDINGS, &EarlyEnd { kind: R::KIND.to_owned(), id: record.id(), who: who.to_owned(), until })
-}
 
 async fn end_again<R: BookRecord>(book: &PromotionBook, ending: &EarlyEnd) -> anyhow::Result<RedoOutcome> {
     match book.end::<R>(&ending.who, ending.id, ending.until).await {

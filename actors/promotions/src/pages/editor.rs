@@ -13,8 +13,9 @@ use web::texts::Localizer;
 
 use super::kinds::{self, OfferKind, OfferValues};
 use super::record::{self, RecordForm};
-use super::{PROMOTIONS, field, goods, label, refusal, typed};
+use super::{PROMOTIONS, field, goods, refusal, typed};
 use crate::book::{BookError, PromotionBook, RecordPeriod};
+use crate::wording::label;
 
 #[derive(Clone, Copy)]
 enum ArgumentKind {

@@ -9,8 +9,9 @@ use serde_json::{Map, Value, json};
 use web::forms::{Field, FieldKind, choice, rows_of};
 use web::texts::Localizer;
 
-use super::{goods, label, typed};
+use super::{goods, typed};
 use crate::book::{BookError, PromotionBook};
+use crate::wording::label;
 
 /// No offer takes this many rows. They are limited because each row of a kit may search the catalogue.
 const ROWS_READ_MAX: usize = 13;

@@ -24,9 +24,10 @@ use web::rights::ChangeCatalogue;
 use web::texts::Localizer;
 
 use super::record::{self, RecordButton, RecordForm, RecordListQuery, RecordPageQuery};
-use super::{EditorPage, PRICES, ViewerPage, field, goods, label, refusal, render, typed};
+use super::{EditorPage, PRICES, ViewerPage, field, goods, refusal, render, typed};
 use crate::book::{BookEntry, BookError, BookRecord, PromotionBook, PublishState, RecordPeriod};
 use crate::catalogue::{self, NameMatch};
+use crate::wording::label;
 
 /// A price can be rounded to one of these endings, in minor units.
 const ENDINGS: [i64; 7] = [0, 90, 99, 900, 990, 999, 9_900];

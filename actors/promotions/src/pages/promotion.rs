@@ -16,9 +16,10 @@ use web::texts::Localizer;
 use super::kinds::{self, OfferValues};
 use super::record::{self, RecordButton, RecordForm, RecordListQuery, RecordPageQuery};
 use super::trial::{self, TrialQuery};
-use super::{EditorPage, PROMOTIONS, ViewerPage, editor, goods, label, refusal, render, results, wrapping};
+use super::{EditorPage, PROMOTIONS, ViewerPage, editor, goods, refusal, render, results, wrapping};
 use crate::book::{BookEntry, BookRecord, PromotionBook, PublishState};
 use crate::explain;
+use crate::wording::label;
 
 #[derive(Deserialize)]
 pub(super) struct NewPromotionQuery {

@@ -18,8 +18,9 @@ use web::rights::ChangeCatalogue;
 use web::table::{Cell, TableOf};
 use web::texts::Localizer;
 
-use super::{EditorPage, field, label, refusal, typed, wrapping};
+use super::{EditorPage, field, refusal, typed, wrapping};
 use crate::book::{BookEntry, BookError, BookRecord, PromotionBook, PublishState, RecordPeriod, RecordSummary};
+use crate::wording::label;
 
 #[derive(Default, Deserialize)]
 pub(super) struct RecordListQuery {
