@@ -4,10 +4,7 @@ use domain::ids::{ItemCode, OperatorNumber};
 use domain::validation::ValidationError;
 use serde::{Serialize, Serializer};
 use web::forms::explain;
-use web::page::AppState;
 use web::texts::{Language, Localizer};
-
-use crate::pages::CatalogueState;
 
 /// A mistake and where it was found. Displayed and serialised as an English sentence.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -22,7 +19,7 @@ pub enum InvalidRecord {
 
 /// The REST API and commands always answer in English.
 pub(crate) fn english() -> Localizer {
-    Localizer::new(CatalogueState::texts(), Language::En)
+    Localizer::new(&crate::TEXTS, Language::En)
 }
 
 impl InvalidRecord {

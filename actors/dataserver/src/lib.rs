@@ -33,7 +33,12 @@ pub mod sections;
 mod tax_classes;
 pub mod tree;
 
+use std::sync::LazyLock;
+
 use program::recovery::FeatureRecovery;
+use web::texts::Texts;
+
+static TEXTS: LazyLock<Texts> = web::locales!("catalogue.ftl", "edit.ftl", "import.ftl", "till-settings.ftl");
 
 /// Every change goes through the publisher, which logs it.
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {

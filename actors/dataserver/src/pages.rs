@@ -13,7 +13,7 @@ pub mod till_settings;
 mod undo;
 
 use std::path::PathBuf;
-use std::sync::{Arc, LazyLock};
+use std::sync::Arc;
 
 use sea_orm::{DatabaseConnection, DbErr};
 use tokio::sync::watch;
@@ -38,11 +38,9 @@ pub struct CatalogueState {
     pub data: Arc<PathBuf>,
 }
 
-static TEXTS: LazyLock<Texts> = web::locales!("catalogue.ftl", "edit.ftl", "import.ftl", "till-settings.ftl");
-
 impl AppState for CatalogueState {
     fn texts() -> &'static Texts {
-        &TEXTS
+        &crate::TEXTS
     }
 }
 

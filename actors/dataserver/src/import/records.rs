@@ -46,11 +46,6 @@ pub struct RecordImporter {
 }
 
 impl RecordImporter {
-    /// Returns a handle for other requests to the same publisher.
-    pub fn changes(&self) -> crate::pages::PublisherHandle {
-        crate::pages::PublisherHandle::of(&self.publisher)
-    }
-
     /// Take in the records about items, or those about cashiers.
     pub async fn take(
         &self,

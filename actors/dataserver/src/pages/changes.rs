@@ -6,6 +6,7 @@ use web::authentication::Principal;
 use web::http_error::HttpError;
 use web::texts::Localizer;
 
+use crate::import::records::RecordImporter;
 use crate::publisher::CataloguePublisher;
 use crate::publisher::edits::{EditRow, RowEdit, RowVersion};
 use crate::publisher::log::OnBehalfOf;
@@ -56,6 +57,13 @@ impl PublisherHandle {
         let answer =
             self.edit_row.ask(OnBehalfOf { author: principal.name.clone(), message: EditRow { expected, edit } }).await;
         http_result(l10n, answer)?.ok_or_else(|| HttpError::conflict(l10n.tr("edit-collided")))
+    }
+}
+
+impl RecordImporter {
+    /// Returns a handle for other requests to the same publisher.
+    pub fn changes(&self) -> PublisherHandle {
+        PublisherHandle::of(&self.publisher)
     }
 }
 

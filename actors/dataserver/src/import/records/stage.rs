@@ -32,6 +32,11 @@ pub(super) struct StagedItem {
 }
 
 impl StagedItem {
+    /// Returns whether the file has a record that adds or changes this item.
+    pub(super) fn is_in_file(&self) -> bool {
+        self.line > 0
+    }
+
     pub(super) fn with_schedule(self, stored: Option<Vec<u8>>) -> anyhow::Result<StagedItem> {
         let schedule = stored.as_deref().map(from_body).transpose()?;
         Ok(StagedItem { schedule, schedule_before: stored.map(Into::into), ..self })
