@@ -1,5 +1,7 @@
 //! Whether a ticket may pass a gate. The server and a gate that decides alone use the same rules.
 
+mod pretix;
+
 use chrono::NaiveDateTime;
 use domain::word::word_of;
 use serde::{Deserialize, Serialize};
@@ -157,8 +159,8 @@ pub(crate) fn read(
     match code::read(code, &programme.keys) {
         Ok(grant) => Ok(grant),
         Err(CodeError::UnknownKey) if reader == CodeReader::Gate => Err(GateVerdict::NoLine),
-        Err(CodeError::Foreign) => code::pretix::read(code, programme, now),
-        Err(_) => code::pretix::read(code, programme, now).map_err(|_| GateVerdict::Forged),
+        Err(CodeError::Foreign) => pretix::read(code, programme, now),
+        Err(_) => pretix::read(code, programme, now).map_err(|_| GateVerdict::Forged),
     }
 }
 

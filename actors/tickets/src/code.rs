@@ -2,17 +2,14 @@
 //!
 //! It is Base32, because a scanner that acts as a keyboard gets letters and digits through any layout.
 
-pub(crate) mod pretix;
-
 use chrono::{DateTime, NaiveDateTime};
 use data_encoding::BASE32_NOPAD;
 use domain::ids::TillId;
 use ring::signature::{ED25519, Ed25519KeyPair, KeyPair, UnparsedPublicKey};
 use serde::{Deserialize, Serialize};
 
+use crate::ids::{SessionId, TicketId};
 use crate::plan::{HallId, SeatNo};
-use crate::programme::SessionId;
-use crate::ticket::TicketId;
 
 const PREFIX: &str = "OS1";
 const CONTEXT: &[u8] = b"os-ticket1/";

@@ -23,6 +23,7 @@ pub mod admission;
 pub mod best;
 pub mod code;
 mod earlier_tills;
+mod ids;
 pub mod office;
 pub mod pages;
 pub mod plan;

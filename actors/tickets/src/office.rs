@@ -17,7 +17,7 @@ use tokio::time::{Instant, sleep, timeout};
 use uuid::Uuid;
 
 use crate::admission::{GateLight, GateScan, GateVerdict};
-use crate::programme::SessionId;
+use crate::ids::SessionId;
 use crate::seats::BookingNo;
 use crate::ticket::{Ticket, TicketOrder};
 use crate::ticket_error::TicketError;

@@ -8,12 +8,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::VenueTime;
 use crate::code::TicketPublicKey;
+pub use crate::ids::SessionId;
 use crate::plan::HallId;
 use crate::setup::VenueSetup;
 use crate::ticket_error::{TicketError, ensure};
-
-/// Sessions are numbered from 1.
-pub type SessionId = u32;
 
 /// Times are the venue's local ones.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

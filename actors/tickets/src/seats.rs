@@ -4,9 +4,8 @@ use domain::ids::TillId;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
+use crate::ids::{SessionId, TicketId};
 use crate::plan::SeatNo;
-use crate::programme::SessionId;
-use crate::ticket::TicketId;
 
 pub type SeatRef = (SessionId, SeatNo);
 pub type BookingNo = u32;

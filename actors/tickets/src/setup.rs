@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use chrono::{NaiveDateTime, SubsecRound, TimeDelta};
+use data_encoding::BASE64;
 use domain::ids::TillId;
 use domain::limits::AMOUNT_MAX;
 use domain::money::Money;
@@ -12,12 +13,14 @@ use domain::validation::{ValidationError, is_plain};
 use domain::vat::VatRate;
 use serde::{Deserialize, Serialize};
 
+use crate::code::TicketPublicKey;
 use crate::plan::NAME_CHARS_MAX;
-use crate::programme::Session;
 use crate::ticket::TICKETS_MAX;
 
 const ROWS_MAX: usize = 1_000;
 const MINUTES_MAX: u32 = 7 * 24 * 60;
+/// This is the length of the SubjectPublicKeyInfo of an Ed25519 key.
+const KEY_INFO_BYTES: usize = 44;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Show {
@@ -141,6 +144,20 @@ pub struct PretixEvent {
     pub hall: String,
 }
 
+impl PretixEvent {
+    /// Reads Base64 of the key's PEM text, or of its SubjectPublicKeyInfo.
+    pub(crate) fn public_key(&self) -> Option<TicketPublicKey> {
+        let mut bytes = BASE64.decode(self.key.as_bytes()).ok()?;
+        if let Ok(pem) = std::str::from_utf8(&bytes) {
+            bytes = BASE64.decode(pem.lines().find(|line| !line.starts_with('-'))?.as_bytes()).ok()?;
+        }
+        if bytes.len() != KEY_INFO_BYTES {
+            return None;
+        }
+        bytes.last_chunk().copied()
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct VenueSetup {
@@ -245,15 +262,15 @@ impl VenueSetup {
         }
     }
 
-    /// When the session's reservations and quotas end.
-    pub fn released(&self, session: &Session) -> NaiveDateTime {
-        session.starts - TimeDelta::minutes(self.release_minutes.into())
+    /// Returns when a session's reservations and quotas end.
+    pub fn released(&self, session_start: NaiveDateTime) -> NaiveDateTime {
+        session_start - TimeDelta::minutes(self.release_minutes.into())
     }
 
-    /// When a reservation ends that the public page takes now.
-    pub(crate) fn collected_by(&self, session: &Session, now: crate::VenueTime) -> NaiveDateTime {
+    /// Returns when a reservation ends that the public page takes now.
+    pub(crate) fn collected_by(&self, session_start: NaiveDateTime, now: crate::VenueTime) -> NaiveDateTime {
         let term = now.naive_local().trunc_subsecs(0) + TimeDelta::hours(self.collect_hours.into());
-        if self.collect_hours == 0 { self.released(session) } else { term.min(self.released(session)) }
+        if self.collect_hours == 0 { self.released(session_start) } else { term.min(self.released(session_start)) }
     }
 
     pub fn gate_at(&self, till: TillId) -> Option<&Gate> {
@@ -287,7 +304,7 @@ impl VenueSetup {
         for gate in &self.gates {
             check_name(&gate.name)?;
         }
-        require!(self.pretix.iter().all(|event| crate::code::pretix::key(&event.key).is_some()), "", "bad-key");
+        require!(self.pretix.iter().all(|event| event.public_key().is_some()), "", "bad-key");
         self.check_limits()
     }
 

@@ -13,13 +13,12 @@ use web::texts::{Language, Localizer};
 
 use crate::VenueTime;
 use crate::code::TicketGrant;
+use crate::ids::SessionId;
+pub use crate::ids::TicketId;
 use crate::plan::{SeatNo, SeatingPlan};
-use crate::programme::{Programme, SessionId};
+use crate::programme::Programme;
 use crate::seats::{BookingNo, SeatRef};
 use crate::ticket_error::{TicketError, ensure};
-
-/// An id is random and never printed: people use the number.
-pub type TicketId = u64;
 
 /// One receipt or reservation has at most this many tickets.
 pub const TICKETS_MAX: usize = 500;

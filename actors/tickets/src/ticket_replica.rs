@@ -15,11 +15,12 @@ use serde_json::{Value, json};
 
 use crate::VenueTime;
 use crate::admission::TicketUsage;
+use crate::ids::{SessionId, TicketId};
 use crate::plan::{HallId, SeatNo, SeatingPlan};
-use crate::programme::{Programme, SessionId};
+use crate::programme::Programme;
 use crate::seats::{SeatMap, SeatState};
 use crate::tables::{RecordTable, SingleRecord, StoredTable};
-use crate::ticket::{Ticket, TicketId, TicketIssue};
+use crate::ticket::{Ticket, TicketIssue};
 use crate::wire::{SeatAllotment, TicketFact};
 use crate::writer::WriterState;
 pub use gate::GateDecision;

@@ -6,6 +6,7 @@
 
 mod gate;
 mod hall;
+mod jobs;
 mod model;
 mod session;
 
@@ -21,16 +22,18 @@ use web::texts::{Language, Localizer, Texts};
 
 use crate::VenueTime;
 use crate::admission::{GateLight, GateVerdict};
-use crate::programme::SessionId;
+use crate::ids::{SessionId, TicketId};
 use crate::setup::Season;
-use crate::ticket::{TicketId, TicketOrder};
+use crate::ticket::TicketOrder;
 use crate::ticket_error::TicketError;
 use crate::ticket_replica::{PendingPrint, ReplicaView};
-use crate::venue::bookings::{Booking, BookingRequest};
+use crate::venue::bookings::Booking;
 use crate::venue::sales::FoundTicket;
+use crate::wire::BookingRequest;
 use hall::{HallView, SeasonChoice};
 
-pub use session::{PrintTrigger, plugin};
+pub use jobs::PrintTrigger;
+pub use session::plugin;
 
 // A ticket's dialog lists its choices in this order.
 const REFUND_CHOICE: usize = 0;

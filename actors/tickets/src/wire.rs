@@ -7,16 +7,17 @@ use std::sync::Arc;
 
 use domain::money::Money;
 use link::requests::{EncodedBody, LinkRequest};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use crate::admission::{GateScan, TicketUsage};
 use crate::code::{TicketGrant, TicketPublicKey};
+use crate::ids::{SessionId, TicketId};
 use crate::plan::{HallId, SeatNo};
-use crate::programme::{Programme, SessionId};
+use crate::programme::Programme;
 use crate::seats::{BookingNo, SeatMap, SeatRef};
-use crate::ticket::{Ticket, TicketId, TicketIssue};
-use crate::venue::bookings::BookingRequest;
+use crate::ticket::{Ticket, TicketIssue};
 
 /// What one list in a request or an answer may take, beyond its first member. A link carries 1 MiB.
 const LIST_BYTES_MAX: usize = 200 * 1024;
@@ -53,6 +54,25 @@ pub enum TicketRequest {
     Book(BookingRequest),
     /// Searches by number or name. Answer: a few bookings.
     Bookings(String),
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(default)]
+#[schemars(inline, extend("required" = ["id", "session"]))]
+pub struct BookingRequest {
+    /// Chosen by the customer's side. The same wish again is the same booking, and the id is the right to cancel it.
+    pub id: Uuid,
+    pub session: SessionId,
+    /// Each is a pair of a seat and its tariff. If there are none, the best `count` seats are taken.
+    pub seats: Vec<(SeatNo, String)>,
+    pub count: usize,
+    /// For the best seats. Empty: any zone, and its first tariff.
+    pub zone: String,
+    pub tariff: String,
+    pub name: String,
+    /// The address from which it came to the public page.
+    #[serde(skip)]
+    pub visitor: Option<String>,
 }
 
 /// Everything that one receipt needs from the server. It replaces what was declared with a lower `epoch`.

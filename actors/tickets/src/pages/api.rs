@@ -17,14 +17,16 @@ use web::routes::api::{EmptyObject, JsonResponse, JsonResult, delete, get, post}
 use web::texts::Language;
 
 use crate::VenueTime;
+use crate::ids::SessionId;
 use crate::plan::SeatNo;
-use crate::programme::{Session, SessionId};
+use crate::programme::Session;
 use crate::seats::BookingNo;
 use crate::ticket::Ticket;
 use crate::ticket_error::{TicketError, ensure};
 use crate::tree::TicketServer;
 use crate::venue::Venue;
-use crate::venue::bookings::{Booking, BookingChannel, BookingRequest};
+use crate::venue::bookings::{Booking, BookingChannel};
+use crate::wire::BookingRequest;
 
 pub(super) fn routes() -> impl Iterator<Item = GuardedRoute> {
     let selling = [

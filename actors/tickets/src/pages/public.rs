@@ -17,14 +17,15 @@ use web::texts::{Language, Localizer};
 
 use super::picture::{self, PlanTemplate, SEATS};
 use super::{choices, schedule};
+use crate::ids::SessionId;
 use crate::plan::{Seat, SeatingPlan};
-use crate::programme::SessionId;
 use crate::seats::{SeatMap, SeatState};
 use crate::setup::VenueSetup;
 use crate::ticket_error::TicketError;
 use crate::tree::TicketServer;
 use crate::venue::Venue;
-use crate::venue::bookings::{BookingChannel, BookingRequest};
+use crate::venue::bookings::BookingChannel;
+use crate::wire::BookingRequest;
 
 pub(super) const PATH: &str = "/book";
 const LISTED_MAX: usize = 500;
@@ -70,8 +71,10 @@ fn public_map(venue: &Venue, id: SessionId) -> Result<SeatMap, TicketError> {
 pub(super) async fn list(server: Data<TicketServer>, request: HttpRequest) -> HttpResult {
     let l10n = require_open(&server, &request).await?;
     let (programme, now) = server.run(&l10n, |venue, now| Ok((venue.programme(), now))).await?;
-    let sessions =
-        programme.coming(now).into_iter().filter(|(_, session)| now.naive_local() < programme.setup.released(session));
+    let sessions = programme
+        .coming(now)
+        .into_iter()
+        .filter(|(_, session)| now.naive_local() < programme.setup.released(session.starts));
     let table = TableOf::new(l10n.tr("book-title"), sessions.take(LISTED_MAX))
         .text(l10n.tr("column-starts"), |(id, session)| Cell::link(l10n.moment(session.starts), format!("{PATH}/{id}")))
         .text(l10n.tr("column-show"), |(_, session)| Cell::text(&session.show).tone("wide"))
@@ -107,7 +110,7 @@ async fn render_session(
         chosen: text(sent, SEATS),
     };
 
-    let collected_by = l10n.moment(setup.collected_by(&session, server.clock.now()));
+    let collected_by = l10n.moment(setup.collected_by(session.starts, server.clock.now()));
     let form = Form::post("", here, vec![button("book", l10n.tr("book-do"))])
         .hidden(SEATS, "")
         .hidden("id", Uuid::from_u128(rand::random()).to_string())

@@ -15,8 +15,9 @@ use web::report::ReportBuilder;
 use web::texts::Localizer;
 
 use super::{ManagerPage, choices, read};
+use crate::ids::SessionId;
 use crate::plan::HallId;
-use crate::programme::{Programme, Session, SessionId};
+use crate::programme::{Programme, Session};
 use crate::venue::Hall;
 use crate::venue::planning::SessionSeries;
 

@@ -18,8 +18,9 @@ use web::texts::Localizer;
 
 use super::picture::{self, PlanTemplate, SEATS};
 use super::{ManagerPage, choices, schedule};
+use crate::ids::SessionId;
 use crate::plan::{SeatNo, SeatingPlan};
-use crate::programme::{Programme, Session, SessionId};
+use crate::programme::{Programme, Session};
 use crate::reports;
 use crate::seats::{SeatMap, SeatMark, SeatState};
 use crate::ticket_error::{TicketError, ensure};

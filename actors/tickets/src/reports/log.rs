@@ -7,7 +7,7 @@ use domain::money::Money;
 use sea_orm::Value;
 
 use crate::VenueTime;
-use crate::programme::SessionId;
+use crate::ids::SessionId;
 use crate::seats::{SeatRef, SeatState};
 use crate::ticket::{Ticket, TicketIssue};
 use crate::writer::inserts;

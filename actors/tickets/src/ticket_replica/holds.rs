@@ -10,8 +10,9 @@ use uuid::Uuid;
 use super::{FACTS_MAX, PAPERS_MAX, PendingPrint, TicketReplica, push};
 use crate::VenueTime;
 use crate::code::Signer;
+use crate::ids::TicketId;
 use crate::seats::{BookingNo, SeatRef};
-use crate::ticket::{SeatPricing, TICKETS_MAX, Ticket, TicketId, TicketIssue, TicketOrder, check_bundles};
+use crate::ticket::{SeatPricing, TICKETS_MAX, Ticket, TicketIssue, TicketOrder, check_bundles};
 use crate::ticket_error::{TicketError, ensure};
 use crate::wire::{ReceiptNeeds, TicketFact};
 

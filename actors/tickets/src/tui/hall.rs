@@ -6,8 +6,8 @@ use std::sync::Arc;
 use tui::key::KeyCode;
 
 use crate::best::best;
+use crate::ids::SessionId;
 use crate::plan::{SeatNo, SeatingPlan, distance_squared};
-use crate::programme::SessionId;
 use crate::seats::SeatState;
 use crate::setup::TicketPrice;
 use crate::ticket::{TICKETS_MAX, TicketOrder};

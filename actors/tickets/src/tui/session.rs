@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use chrono::{DateTime, FixedOffset};
 use domain::quantity::Quantity;
-use domain::rights::{RightRequest, TillRight};
+use domain::receipt::ReceiptKind;
 use futures_util::future::{FutureExt, LocalBoxFuture, OptionFuture};
 use messages::v1::till::{ReturnLine, TillCommand, TillError, TillReply};
 use messages::v1::view::TillView;
@@ -13,24 +13,19 @@ use tui::key::{KeyCode, KeyEvent};
 use tui::model::ViewModel;
 use tui::plugin::{PluginEffect, PluginFactory, ScreenHost, ScreenPlugin, is_barcode};
 
-use super::{BoxOffice, BoxOfficeEffect, BoxOfficeJob, JobOutcome};
+use super::jobs::{FinishedJob, PrintTrigger, required_right, run_job};
+use super::{BoxOffice, BoxOfficeEffect, BoxOfficeJob};
 use crate::code::{self, CodeError};
+use crate::ids::TicketId;
 use crate::office::BoxOfficeHandle;
-use crate::ticket::{self, TicketId, TicketOrder};
-use crate::ticket_error::TicketError;
+use crate::ticket::{self, TicketOrder};
 use crate::ticket_replica::ReplicaView;
-use crate::wire::TicketRequest;
-
-/// Has the till print the tickets that wait.
-pub type PrintTrigger = Arc<dyn Fn() + Send + Sync>;
-
-type FinishedJob = (BoxOfficeJob, Result<JobOutcome, TicketError>);
 
 struct BoxOfficeSession {
     office: BoxOfficeHandle,
     print: PrintTrigger,
     screen: BoxOffice,
-    /// The job that the next input waits for.
+    /// The next input waits for this job.
     running: Option<LocalBoxFuture<'static, FinishedJob>>,
     /// Its result waits here between `changed` and `on_changed`.
     finished: Option<FinishedJob>,
@@ -58,49 +53,11 @@ pub fn plugin(office: BoxOfficeHandle, print: PrintTrigger) -> PluginFactory {
     })
 }
 
-async fn run_job(
-    office: BoxOfficeHandle,
-    print: PrintTrigger,
-    by: String,
-    job: BoxOfficeJob,
-) -> Result<JobOutcome, TicketError> {
-    let find = async |text: String| office.ask(&TicketRequest::Find(text)).await.map(JobOutcome::Found);
-    match job {
-        BoxOfficeJob::Watch(session) => office.watch(session).await.map(|()| JobOutcome::Nothing),
-        BoxOfficeJob::Find(text) => find(text).await,
-        BoxOfficeJob::Bookings(text) => office.ask(&TicketRequest::Bookings(text)).await.map(JobOutcome::Bookings),
-        BoxOfficeJob::Book(request) => office.ask(&TicketRequest::Book(request)).await.map(JobOutcome::Booked),
-        BoxOfficeJob::Reprint(paper) => {
-            let count = office.step(|counter| counter.reprint(paper.map(|paper| *paper))).await?;
-            print();
-            Ok(JobOutcome::Reprinted(count))
-        }
-        BoxOfficeJob::Excuse(ticket, code) => {
-            office.ask::<()>(&TicketRequest::Excuse { ticket, by }).await?;
-            find(code).await
-        }
-        BoxOfficeJob::Scan { code, is_exit, is_waved: false } => {
-            Ok(JobOutcome::Judged(office.scan(&code, is_exit).await))
-        }
-        BoxOfficeJob::Scan { code, is_exit, is_waved: true } => {
-            Ok(JobOutcome::Judged(office.wave_through(&code, is_exit).await))
-        }
-    }
-}
-
-/// Chooses a ticket's line for a return. False if the sale has none that is left.
-fn pick_ticket_line(host: &mut dyn ScreenHost, ticket: TicketId) -> bool {
-    let Some(sale) = host.returned_sale() else { return false };
-    let sold = sale.lines.iter().filter(|line| line.ticket == Some(ticket::key(ticket)));
-    let lines: Vec<_> = sold.map(|line| ReturnLine { line: line.line, quantity: Quantity::ONE }).collect();
-    host.pick_for_return(&lines)
-}
-
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum ActiveScreen {
-    /// It is busy with something that must be finished first.
+    /// The cashier's screen is busy with something that must be finished first.
     Till,
-    /// It takes items, and Ctrl+R leads away from it.
+    /// The cashier's screen takes items, and Ctrl+R leads away from it.
     Receipt,
     BoxOffice,
     Gate,
@@ -111,50 +68,124 @@ impl BoxOfficeSession {
         self.office.views.borrow().clone()
     }
 
-    fn start_job(&mut self, till: &TillView, job: BoxOfficeJob) {
-        let by = format!("{} (#{})", till.operator.as_deref().unwrap_or_default(), till.till);
-        let work = run_job(self.office.clone(), self.print.clone(), by, job.clone());
-        self.running = Some(work.map(|done| (job, done)).boxed_local());
+    fn is_gate(&self, till: &TillView) -> bool {
+        self.view().gate(till.till).is_some()
     }
 
-    fn front(&self, host: &dyn ScreenHost, till: &TillView) -> ActiveScreen {
-        if self.view().gate(till.till).is_some() {
+    fn start_job(&mut self, till: &TillView, job: BoxOfficeJob) {
+        let operator = format!("{} (#{})", till.operator.as_deref().unwrap_or_default(), till.till);
+        let work = run_job(self.office.clone(), self.print.clone(), operator, job.clone());
+        self.running = Some(work.map(|outcome| FinishedJob { job, outcome }).boxed_local());
+    }
+
+    fn active_screen(&self, host: &dyn ScreenHost, till: &TillView) -> ActiveScreen {
+        if self.is_gate(till) {
             return if self.is_switched { ActiveScreen::Receipt } else { ActiveScreen::Gate };
         }
-        let is_sale = host.takes_items(till) && till.kind == domain::receipt::ReceiptKind::Sale;
+        let is_sale = host.takes_items(till) && till.kind == ReceiptKind::Sale;
         if !is_sale || till.training {
             return ActiveScreen::Till;
         }
+
         let has_receipt = !till.lines.is_empty();
         let shows_box_office = if has_receipt { self.is_switched } else { !self.is_switched };
         if shows_box_office { ActiveScreen::BoxOffice } else { ActiveScreen::Receipt }
     }
 
+    /// While a sale is open for a return, the scan of one of its tickets chooses that line. Returns whether it did.
+    fn pick_scanned_ticket(&self, host: &mut dyn ScreenHost, data: &str) -> bool {
+        if host.returned_sale().is_none() {
+            return false;
+        }
+        let Ok(grant) = code::read(data, &self.view().programme.keys) else { return false };
+        pick_ticket_line(host, grant.id)
+    }
+
+    fn on_key(&mut self, host: &mut dyn ScreenHost, till: &TillView, key: KeyEvent) -> Option<PluginEffect> {
+        let pass_to_till = Some(PluginEffect::Pass(ScreenInput::Key(key)));
+        let effect = match self.active_screen(host, till) {
+            ActiveScreen::Till => return pass_to_till,
+            _ if switches_screens(key) => {
+                self.is_switched = !self.is_switched;
+                None
+            }
+            ActiveScreen::Receipt => return pass_to_till,
+            ActiveScreen::Gate => self.screen.press_at_gate(key),
+            ActiveScreen::BoxOffice if host.shows_change() && dismisses_change(key) => return pass_to_till,
+            ActiveScreen::BoxOffice => {
+                let view = self.view();
+                self.screen.press(&view, self.office.clock.now(), key)
+            }
+        };
+        host.clear_notices();
+        self.carry_out(till, effect?)
+    }
+
+    fn on_scan(&mut self, host: &mut dyn ScreenHost, till: &TillView, data: String) -> Option<PluginEffect> {
+        if self.pick_scanned_ticket(host, &data) {
+            return None;
+        }
+
+        let effect = match self.active_screen(host, till) {
+            ActiveScreen::Gate => self.screen.scan_at_gate(data),
+            ActiveScreen::Receipt | ActiveScreen::BoxOffice if !self.is_gate(till) && is_ticket_code(&data) => {
+                // The box office comes to the front to show the ticket.
+                self.is_switched = !till.lines.is_empty();
+                Some(BoxOfficeEffect::Run(BoxOfficeJob::Find(data)))
+            }
+            ActiveScreen::Till | ActiveScreen::Receipt => return Some(PluginEffect::Pass(ScreenInput::Scan(data))),
+            ActiveScreen::BoxOffice => return Some(self.on_other_scan(host, data)),
+        };
+        host.clear_notices();
+        self.carry_out(till, effect?)
+    }
+
+    /// Handles a scan at the box office that is no ticket. A barcode goes to the receipt; other text counts as typed.
+    fn on_other_scan(&mut self, host: &mut dyn ScreenHost, data: String) -> PluginEffect {
+        if !is_barcode(&data) {
+            host.clear_notices();
+            return PluginEffect::Retype(data);
+        }
+        if self.screen.is_asking() {
+            host.clear_notices();
+            return PluginEffect::Bell;
+        }
+        self.is_switched = false;
+        PluginEffect::Pass(ScreenInput::Scan(data))
+    }
+
     fn carry_out(&mut self, till: &TillView, effect: BoxOfficeEffect) -> Option<PluginEffect> {
-        let command = match effect {
-            BoxOfficeEffect::Pass(key) => return Some(PluginEffect::Pass(ScreenInput::Key(key))),
-            BoxOfficeEffect::Bell => return Some(PluginEffect::Bell),
-            BoxOfficeEffect::Add(order) => TillCommand::Scan { data: order.code(), quantity: None },
+        match effect {
+            BoxOfficeEffect::Pass(key) => Some(PluginEffect::Pass(ScreenInput::Key(key))),
+            BoxOfficeEffect::Bell => Some(PluginEffect::Bell),
+            BoxOfficeEffect::Add(order) => {
+                Some(PluginEffect::Send(TillCommand::Scan { data: order.code(), quantity: None }))
+            }
             BoxOfficeEffect::Refund(found) => {
                 self.refunding = Some(found.sold.ticket.grant.id);
                 self.is_switched = false;
-                TillCommand::FindSale { text: found.sold.issue.receipt.to_string() }
-            }
-            BoxOfficeEffect::Run(job @ (BoxOfficeJob::Reprint(_) | BoxOfficeJob::Excuse(..))) => {
-                let request = if matches!(job, BoxOfficeJob::Reprint(_)) {
-                    RightRequest::Right(TillRight::Reprint)
-                } else {
-                    RightRequest::FullRefund
-                };
-                self.unapproved = Some(job);
-                TillCommand::Permit(request)
+                Some(PluginEffect::Send(TillCommand::FindSale { text: found.sold.issue.receipt.to_string() }))
             }
             BoxOfficeEffect::Run(job) => {
+                if let Some(right) = required_right(&job) {
+                    self.unapproved = Some(job);
+                    return Some(PluginEffect::Send(TillCommand::Permit(right)));
+                }
                 self.start_job(till, job);
-                return None;
+                None
             }
-        };
-        Some(PluginEffect::Send(command))
+        }
+    }
+
+    /// Starts the job that waits for a right once the till grants it, and drops the job once the till stops asking.
+    fn settle_approval(&mut self, till: &TillView, command: &TillCommand, answer: &Result<TillReply, CommandFailure>) {
+        let is_granted = answer.is_ok() && matches!(command, TillCommand::Permit(_) | TillCommand::Approve { .. });
+        let is_asking = till.asks.is_some() || matches!(answer, Err(CommandFailure::Till(TillError::Asks(_))));
+        if is_granted && let Some(job) = self.unapproved.take() {
+            self.start_job(till, job);
+        } else if !is_asking {
+            self.unapproved = None;
+        }
     }
 }
 
@@ -178,61 +209,24 @@ impl ScreenPlugin for BoxOfficeSession {
     }
 
     fn on_changed(&mut self, till: &TillView) -> Option<PluginEffect> {
-        let (job, outcome) = self.finished.take()?;
-        let effect = self.screen.on_job_done(self.office.clock.now(), job, outcome);
-        self.carry_out(till, effect?)
+        let FinishedJob { job, outcome } = self.finished.take()?;
+        let effect = self.screen.on_job_done(self.office.clock.now(), job, outcome)?;
+        self.carry_out(till, effect)
     }
 
     fn on_input(&mut self, host: &mut dyn ScreenHost, till: &TillView, input: ScreenInput) -> Option<PluginEffect> {
-        if let ScreenInput::Scan(data) = &input
-            && host.returned_sale().is_some()
-            && code::read(data, &self.view().programme.keys).is_ok_and(|grant| pick_ticket_line(host, grant.id))
-        {
-            return None;
+        match input {
+            ScreenInput::Key(key) => self.on_key(host, till, key),
+            ScreenInput::Scan(data) => self.on_scan(host, till, data),
+            ScreenInput::Early(_) => match self.active_screen(host, till) {
+                ActiveScreen::Till | ActiveScreen::Receipt => Some(PluginEffect::Pass(input)),
+                ActiveScreen::BoxOffice | ActiveScreen::Gate => {
+                    host.clear_notices();
+                    None
+                }
+            },
+            ScreenInput::Known(_) | ScreenInput::Found { .. } => Some(PluginEffect::Pass(input)),
         }
-        let front = self.front(host, till);
-        if front == ActiveScreen::Till {
-            return Some(PluginEffect::Pass(input));
-        }
-
-        let view = self.view();
-        let now = self.office.clock.now();
-        let screen = &mut self.screen;
-        let effect = match input {
-            ScreenInput::Key(KeyEvent { code: KeyCode::Char('r' | 'к'), is_control: true, .. }) => {
-                self.is_switched = !self.is_switched;
-                None
-            }
-            ScreenInput::Scan(data) if front == ActiveScreen::Gate => screen.scan_at_gate(data),
-            ScreenInput::Key(key) if front == ActiveScreen::Gate => screen.press_at_gate(key),
-            ScreenInput::Scan(data)
-                if view.gate(till.till).is_none() && code::read(&data, &[]) != Err(CodeError::Foreign) =>
-            {
-                self.is_switched = !till.lines.is_empty();
-                Some(BoxOfficeEffect::Run(BoxOfficeJob::Find(data)))
-            }
-            input if front == ActiveScreen::Receipt => return Some(PluginEffect::Pass(input)),
-            // These keys only put the change away.
-            ScreenInput::Key(key)
-                if host.shows_change() && matches!(key.code, KeyCode::Enter | KeyCode::Esc | KeyCode::Char('+')) =>
-            {
-                return Some(PluginEffect::Pass(input));
-            }
-            ScreenInput::Key(key) => screen.press(&view, now, key),
-            ScreenInput::Scan(data) if is_barcode(&data) && screen.is_asking() => Some(BoxOfficeEffect::Bell),
-            ScreenInput::Scan(data) if is_barcode(&data) => {
-                self.is_switched = false;
-                return Some(PluginEffect::Pass(ScreenInput::Scan(data)));
-            }
-            ScreenInput::Scan(data) => {
-                host.clear_notices();
-                return Some(PluginEffect::Retype(data));
-            }
-            ScreenInput::Early(_) => None,
-            ScreenInput::Known(_) | ScreenInput::Found { .. } => return Some(PluginEffect::Pass(input)),
-        };
-        host.clear_notices();
-        self.carry_out(till, effect?)
     }
 
     fn on_answer(
@@ -248,15 +242,7 @@ impl ScreenPlugin for BoxOfficeSession {
             return self.screen.refuse(refusal).map(|_| ScreenEffect::Bell);
         }
 
-        let is_allowed = answer.is_ok() && matches!(command, TillCommand::Permit(_) | TillCommand::Approve { .. });
-        let is_asking = till.asks.is_some() || matches!(answer, Err(CommandFailure::Till(TillError::Asks(_))));
-        if is_allowed {
-            if let Some(job) = self.unapproved.take() {
-                self.start_job(till, job);
-            }
-        } else if !is_asking {
-            self.unapproved = None;
-        }
+        self.settle_approval(till, command, &answer);
         if is_order
             && answer.is_ok()
             && let Some(BoxOfficeEffect::Run(job)) = self.screen.added()
@@ -265,37 +251,58 @@ impl ScreenPlugin for BoxOfficeSession {
         }
 
         let has_changed_receipt = answer.as_ref().is_ok_and(|reply| reply.receipt.is_some() || reply.line.is_some());
-        if has_changed_receipt && self.view().gate(till.till).is_none() {
+        if has_changed_receipt && !self.is_gate(till) {
             self.is_switched = false;
         }
 
-        let action = host.on_answer(till, command, answer);
+        let effect = host.on_answer(till, command, answer);
         if let Some(id) = self.refunding.take() {
             pick_ticket_line(host, id);
         }
-        action
+        effect
     }
 
     fn present(&mut self, host: &dyn ScreenHost, till: &TillView, _: DateTime<FixedOffset>, model: &mut ViewModel) {
         self.screen.figures = self.screen.figures.at(&till.place);
-        let BoxOfficeSession { office, screen, .. } = &*self;
-        let view = office.views.borrow().clone();
-        let now = office.clock.now();
+        let screen = &self.screen;
+        let view = self.view();
+        let now = self.office.clock.now();
         let gate = view.gate(till.till);
         screen.add_banner(&view, gate.is_some(), model);
 
-        match self.front(host, till) {
+        match self.active_screen(host, till) {
             ActiveScreen::Gate => screen.cover_gate(&view, gate.unwrap_or_default(), now, model),
             ActiveScreen::BoxOffice if !host.shows_change() => screen.cover(&view, now, model),
             ActiveScreen::Receipt => {
-                let key = if gate.is_some() {
-                    screen.localizer().tr("key-gate")
-                } else {
-                    screen.localizer().tr("key-tickets")
-                };
-                model.keys.insert(model.keys.len().min(1), ("Ctrl+R".to_owned(), key));
+                let l10n = screen.localizer();
+                let label = if gate.is_some() { l10n.tr("key-gate") } else { l10n.tr("key-tickets") };
+                let after_first_key = model.keys.len().min(1);
+                model.keys.insert(after_first_key, ("Ctrl+R".to_owned(), label));
             }
             ActiveScreen::BoxOffice | ActiveScreen::Till => {}
         }
     }
+}
+
+/// Chooses a ticket's line for a return. Returns false if the sale has none that is left.
+fn pick_ticket_line(host: &mut dyn ScreenHost, ticket: TicketId) -> bool {
+    let Some(sale) = host.returned_sale() else { return false };
+    let sold = sale.lines.iter().filter(|line| line.ticket == Some(ticket::key(ticket)));
+    let lines: Vec<_> = sold.map(|line| ReturnLine { line: line.line, quantity: Quantity::ONE }).collect();
+    host.pick_for_return(&lines)
+}
+
+/// The key is Ctrl+R, which a Russian layout sends as Ctrl+К.
+fn switches_screens(key: KeyEvent) -> bool {
+    key.is_control && matches!(key.code, KeyCode::Char('r' | 'к'))
+}
+
+/// While the till shows the change, these keys only put it away.
+fn dismisses_change(key: KeyEvent) -> bool {
+    matches!(key.code, KeyCode::Enter | KeyCode::Esc | KeyCode::Char('+'))
+}
+
+/// Returns whether the text looks like one of our codes, whoever has signed it.
+fn is_ticket_code(data: &str) -> bool {
+    code::read(data, &[]) != Err(CodeError::Foreign)
 }

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use chrono::NaiveDateTime;
 use domain::item::search_form;
 use domain::validation::is_plain;
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -13,12 +12,13 @@ use super::Venue;
 use super::recovery::VenueChange;
 use crate::VenueTime;
 use crate::best::best;
+use crate::ids::SessionId;
 use crate::plan::{NAME_CHARS_MAX, PriceZone, SeatNo, SeatingPlan};
-use crate::programme::SessionId;
 use crate::seats::{BookingNo, SeatMark, SeatSlot};
 use crate::setup::TicketPrice;
 use crate::ticket::{SeatPricing, TICKETS_MAX, Ticket, check_bundles};
 use crate::ticket_error::{TicketError, ensure};
+pub use crate::wire::BookingRequest;
 
 /// One order of the public page has at most this many seats.
 pub const PUBLIC_SEATS_MAX: usize = 10;
@@ -34,25 +34,6 @@ pub enum BookingChannel {
     Public,
     /// It reserves from its own quota only.
     Agent(String),
-}
-
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(default)]
-#[schemars(inline, extend("required" = ["id", "session"]))]
-pub struct BookingRequest {
-    /// Chosen by the customer's side. The same wish again is the same booking, and the id is the right to cancel it.
-    pub id: Uuid,
-    pub session: SessionId,
-    /// Each is a pair of a seat and its tariff. If there are none, the best `count` seats are taken.
-    pub seats: Vec<(SeatNo, String)>,
-    pub count: usize,
-    /// For the best seats. Empty: any zone, and its first tariff.
-    pub zone: String,
-    pub tariff: String,
-    pub name: String,
-    /// The address from which it came to the public page.
-    #[serde(skip)]
-    pub visitor: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -86,8 +67,11 @@ impl Venue {
         self.require_reports()?;
 
         let visitor = request.visitor.as_ref().filter(|_| channel == BookingChannel::Public).map(crate::digest);
-        let until =
-            if visitor.is_some() { self.setup.collected_by(session, now) } else { self.setup.released(session) };
+        let until = if visitor.is_some() {
+            self.setup.collected_by(session.starts, now)
+        } else {
+            self.setup.released(session.starts)
+        };
         ensure(now.naive_local() < until, TicketError::NotOnSale)?;
 
         let count = if request.seats.is_empty() { request.count } else { request.seats.len() };
@@ -252,8 +236,11 @@ impl Venue {
             self.cancel_booking(id, "", now).ok();
         }
 
-        let sessions =
-            self.programme.sessions.iter().filter(|(_, session)| self.setup.released(session) <= now.naive_local());
+        let sessions = self
+            .programme
+            .sessions
+            .iter()
+            .filter(|(_, session)| self.setup.released(session.starts) <= now.naive_local());
         let quotas = sessions
             .flat_map(|(id, _)| self.slots(*id))
             .filter(|(_, slot)| matches!(slot.mark, Some(SeatMark::Quota(_))));

@@ -14,11 +14,12 @@ use super::bookings::{Booking, NUMBERS_FROM};
 use crate::VenueTime;
 use crate::admission::GateScan;
 use crate::code::{TicketGrant, TicketPublicKey};
+use crate::ids::{SessionId, TicketId};
 use crate::plan::{HallDesign, HallId, SeatNo};
-use crate::programme::{Session, SessionId};
+use crate::programme::Session;
 use crate::seats::{SeatHolder, SeatMark, SeatRef, SeatSlot};
 use crate::setup::VenueSetup;
-use crate::ticket::{Ticket, TicketId};
+use crate::ticket::Ticket;
 use crate::ticket_error::{TicketError, ensure};
 use crate::wire::TicketFact;
 

@@ -10,8 +10,8 @@ use super::recovery::VenueChange;
 use super::{Venue, VenueMachine};
 use crate::VenueTime;
 use crate::code::TicketPublicKey;
+use crate::ids::SessionId;
 use crate::plan::{HallId, SeatNo, SeatingPlan};
-use crate::programme::SessionId;
 use crate::ticket_error::TicketError;
 use crate::wire::{SeatAllotment, TicketFact, TicketRequest, TicketSyncRequest, TicketSyncResponse, fitting};
 

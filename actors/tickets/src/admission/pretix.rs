@@ -8,15 +8,13 @@ use data_encoding::BASE64;
 use prost::Message;
 use ring::signature::{ED25519, UnparsedPublicKey};
 
-use super::{TicketGrant, TicketPublicKey};
+use super::GateVerdict;
 use crate::VenueTime;
-use crate::admission::GateVerdict;
+use crate::code::{TicketGrant, TicketPublicKey};
 use crate::programme::Programme;
 
 /// How long the admission of a ticket without an end is remembered.
 const REMEMBERED: TimeDelta = TimeDelta::days(730);
-/// A SubjectPublicKeyInfo of an Ed25519 key.
-const KEY_INFO_BYTES: usize = 44;
 
 #[derive(Message)]
 struct Payload {
@@ -27,18 +25,6 @@ struct Payload {
     from: i64,
     #[prost(int64, tag = "6")]
     until: i64,
-}
-
-/// Reads Base64 of the key's PEM text, or of its SubjectPublicKeyInfo.
-pub(crate) fn key(text: &str) -> Option<TicketPublicKey> {
-    let mut bytes = BASE64.decode(text.as_bytes()).ok()?;
-    if let Ok(pem) = std::str::from_utf8(&bytes) {
-        bytes = BASE64.decode(pem.lines().find(|line| !line.starts_with('-'))?.as_bytes()).ok()?;
-    }
-    if bytes.len() != KEY_INFO_BYTES {
-        return None;
-    }
-    bytes.last_chunk().copied()
 }
 
 struct SignedPayload {
@@ -54,11 +40,11 @@ fn decode(code: &str) -> Option<SignedPayload> {
 }
 
 /// Such a ticket has no home gate: only the server admits it.
-pub(crate) fn read(code: &str, programme: &Programme, now: VenueTime) -> Result<TicketGrant, GateVerdict> {
+pub(super) fn read(code: &str, programme: &Programme, now: VenueTime) -> Result<TicketGrant, GateVerdict> {
     let SignedPayload { payload, signature } = decode(code).ok_or(GateVerdict::NoTicket)?;
     let has_signed = |key: TicketPublicKey| UnparsedPublicKey::new(&ED25519, key).verify(&payload, &signature).is_ok();
     let events: Vec<_> =
-        programme.setup.pretix.iter().filter(|event| key(&event.key).is_some_and(has_signed)).collect();
+        programme.setup.pretix.iter().filter(|event| event.public_key().is_some_and(has_signed)).collect();
     if events.is_empty() {
         return Err(GateVerdict::Forged);
     }

@@ -1,0 +1,62 @@
+//! Runs the jobs of the box office's screen, which wait for the server or for the till's copy.
+
+use std::sync::Arc;
+
+use domain::rights::{RightRequest, TillRight};
+
+use super::{BoxOfficeJob, JobOutcome};
+use crate::office::BoxOfficeHandle;
+use crate::ticket_error::TicketError;
+use crate::wire::TicketRequest;
+
+/// Has the till print the tickets that wait.
+pub type PrintTrigger = Arc<dyn Fn() + Send + Sync>;
+
+pub(super) struct FinishedJob {
+    pub(super) job: BoxOfficeJob,
+    pub(super) outcome: Result<JobOutcome, TicketError>,
+}
+
+pub(super) async fn run_job(
+    office: BoxOfficeHandle,
+    print: PrintTrigger,
+    operator: String,
+    job: BoxOfficeJob,
+) -> Result<JobOutcome, TicketError> {
+    match job {
+        BoxOfficeJob::Watch(session) => {
+            office.watch(session).await?;
+            Ok(JobOutcome::Nothing)
+        }
+        BoxOfficeJob::Find(text) => find_ticket(&office, text).await,
+        BoxOfficeJob::Bookings(text) => office.ask(&TicketRequest::Bookings(text)).await.map(JobOutcome::Bookings),
+        BoxOfficeJob::Book(request) => office.ask(&TicketRequest::Book(request)).await.map(JobOutcome::Booked),
+        BoxOfficeJob::Reprint(pending) => {
+            let count = office.step(|replica| replica.reprint(pending.map(|boxed| *boxed))).await?;
+            print();
+            Ok(JobOutcome::Reprinted(count))
+        }
+        BoxOfficeJob::Excuse(ticket, code) => {
+            office.ask::<()>(&TicketRequest::Excuse { ticket, by: operator }).await?;
+            find_ticket(&office, code).await
+        }
+        BoxOfficeJob::Scan { code, is_exit, is_waved } => {
+            let verdict =
+                if is_waved { office.wave_through(&code, is_exit).await } else { office.scan(&code, is_exit).await };
+            Ok(JobOutcome::Judged(verdict))
+        }
+    }
+}
+
+async fn find_ticket(office: &BoxOfficeHandle, text: String) -> Result<JobOutcome, TicketError> {
+    office.ask(&TicketRequest::Find(text)).await.map(JobOutcome::Found)
+}
+
+/// Returns the right that the till must grant before the job runs.
+pub(super) fn required_right(job: &BoxOfficeJob) -> Option<RightRequest> {
+    match job {
+        BoxOfficeJob::Reprint(_) => Some(RightRequest::Right(TillRight::Reprint)),
+        BoxOfficeJob::Excuse(..) => Some(RightRequest::FullRefund),
+        _ => None,
+    }
+}
