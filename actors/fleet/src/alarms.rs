@@ -10,19 +10,19 @@ use db::{Executor, QueryExt, RawSql, SelectExt};
 use futures_util::future::BoxFuture;
 use messages::v1::business::Directory;
 use migrations::fleet::{alarm, alarm_limit, alarm_silence};
-use schemars::JsonSchema;
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{
     ColumnTrait, DbErr, EntityTrait, FromQueryResult, IntoActiveModel, QueryFilter, QueryOrder, Set, UpdateMany,
 };
-use serde::Serialize;
 use serde_json::{Value, json};
 use web::texts::{Language, Localizer};
 
+use crate::TEXTS;
 use crate::events::{self, EventForwarding, event};
+pub use crate::view::Alarm;
 use crate::view::{FaultKind, NodeContact, NodeFault, NodeNow};
 use crate::wire::{NodeEvent, store_of};
-use crate::{TEXTS, pages};
+use crate::wording::{fault_text, node_title};
 
 /// An alarm that began or ended, for those who have subscribed.
 pub struct AlarmNotice {
@@ -38,26 +38,6 @@ pub struct AlarmNotice {
 pub type AlarmAnnouncer = Arc<dyn Fn(Vec<AlarmNotice>) -> Vec<RawSql> + Send + Sync>;
 /// Sends a notice without the database. Returns whether anybody has got it.
 pub type AnnounceAtOnce = Arc<dyn Fn(AlarmNotice) -> BoxFuture<'static, bool> + Send + Sync>;
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-pub struct Alarm {
-    pub node: String,
-    pub kind: FaultKind,
-    pub detail: String,
-    /// It counts milliseconds since 1970.
-    pub since_ms: i64,
-    #[serde(skip)]
-    pub is_announced: bool,
-    pub acknowledged_by: Option<String>,
-    pub silenced_until_ms: Option<i64>,
-}
-
-impl Alarm {
-    /// Nobody has seen to it yet.
-    pub fn is_new(&self) -> bool {
-        self.acknowledged_by.is_none() && self.silenced_until_ms.is_none()
-    }
-}
 
 /// A silence covers a node and, for a store, its tills.
 #[derive(Clone, Debug, FromQueryResult)]
@@ -260,10 +240,10 @@ fn alarm_event(kind: &str, alarm: &Alarm) -> NodeEvent {
 fn notice(event: &'static str, alarm: &Alarm, directory: &Directory) -> AlarmNotice {
     let line = |language| {
         let l10n = Localizer::new(&TEXTS, language);
-        let what = pages::fault_text(&l10n, alarm.kind, &alarm.detail);
+        let what = fault_text(&l10n, alarm.kind, &alarm.detail);
         l10n.tr_with(
             &event.replace('.', "-"),
-            [("node", pages::node_title(&l10n, directory, &alarm.node).into()), ("what", what.into())],
+            [("node", node_title(&l10n, directory, &alarm.node).into()), ("what", what.into())],
         )
     };
     let data = json!({ "node": alarm.node, "kind": alarm.kind, "detail": alarm.detail, "since_ms": alarm.since_ms });

@@ -25,6 +25,7 @@ mod pages;
 pub mod view;
 mod watcher;
 pub mod wire;
+mod wording;
 
 use std::sync::{Arc, LazyLock, OnceLock};
 use std::time::Duration;

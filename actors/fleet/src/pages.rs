@@ -29,8 +29,9 @@ use web::site::{Banner, Figure, MenuGroup, MenuItem, Pages};
 use web::table::{Cell, Table, TableOf};
 use web::texts::{Localizer, NOTHING, Texts};
 
-use crate::view::{FaultKind, FleetNow, NodeNow};
-use crate::wire::{Grid, GridContent, OFFICE, store_of};
+use crate::view::{FleetNow, NodeNow};
+use crate::wire::{Grid, GridContent, store_of};
+use crate::wording::node_title;
 use crate::{Fleet, TEXTS};
 
 const NODES: &str = "/nodes";
@@ -146,14 +147,6 @@ fn figures(l10n: &Localizer, stores: &StoreScope, now: &FleetNow) -> Vec<Figure>
         (l10n.word(name), l10n.count(sum.today), note)
     };
     sums.into_iter().map(figure).collect()
-}
-
-pub(crate) fn node_title(l10n: &Localizer, directory: &Directory, node: &str) -> String {
-    node.strip_prefix(OFFICE).map_or_else(|| directory.node_name(node), |process| l10n.tr("head-office") + process)
-}
-
-pub(crate) fn fault_text(l10n: &Localizer, kind: FaultKind, detail: &str) -> String {
-    if detail.is_empty() { l10n.word(kind.name()) } else { format!("{} ({detail})", l10n.word(kind.name())) }
 }
 
 fn address(path: &str, node: &str) -> String {

@@ -11,7 +11,6 @@ use messages::v1::view::TillMode;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use crate::alarms::Alarm;
 use crate::wire::{NodeReport, OFFICE, Versions, store_of};
 
 /// A report that has not changed is repeated this often.
@@ -141,6 +140,26 @@ impl NodeNow {
 
     pub fn is_store(&self) -> bool {
         store_of(&self.name) == self.name
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct Alarm {
+    pub node: String,
+    pub kind: FaultKind,
+    pub detail: String,
+    /// It counts milliseconds since 1970.
+    pub since_ms: i64,
+    #[serde(skip)]
+    pub is_announced: bool,
+    pub acknowledged_by: Option<String>,
+    pub silenced_until_ms: Option<i64>,
+}
+
+impl Alarm {
+    /// Nobody has seen to it yet.
+    pub fn is_new(&self) -> bool {
+        self.acknowledged_by.is_none() && self.silenced_until_ms.is_none()
     }
 }
 

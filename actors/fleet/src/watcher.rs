@@ -18,8 +18,8 @@ use tokio::sync::Mutex;
 use tokio::time::Instant;
 
 use crate::alarms::storage::StorageAlarm;
-use crate::alarms::{self, Alarm, AlarmStep, PendingFaults};
-use crate::view::{FaultKind, FleetFacts, FleetNow, KnownNode, NodeContact, NodeNow, assess};
+use crate::alarms::{self, AlarmStep, PendingFaults};
+use crate::view::{Alarm, FaultKind, FleetFacts, FleetNow, KnownNode, NodeContact, NodeNow, assess};
 use crate::wire::{OFFICE, PRICE_DATASETS};
 use crate::{Fleet, events, now_ms};
 

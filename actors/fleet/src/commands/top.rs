@@ -16,6 +16,7 @@ use uuid::Uuid;
 use web::texts::{Language, Localizer};
 
 use crate::wire::{Grid, NodeAction, NodeOrder, OFFICE};
+use crate::wording::node_title;
 use crate::{TEXTS, now_ms, orders, pages};
 
 const INTERVAL: Duration = Duration::from_secs(2);
@@ -116,7 +117,7 @@ async fn render_screen(database: &Database, top: &TopArgs, clock: &Clock) -> any
         grids.iter().filter(|grid| !grid.rows.is_empty()).map(|grid| render_grid(&l10n, grid, top.rows, clock));
     Ok(format!(
         "{} {}\n\n{}",
-        pages::node_title(&l10n, &clock.directory(), &node),
+        node_title(&l10n, &clock.directory(), &node),
         clock.now().format("%H:%M:%S"),
         tables.collect::<Vec<_>>().join("\n")
     ))

@@ -12,9 +12,10 @@ use web::rights::OperateNode;
 use web::texts::Localizer;
 
 use super::orders::{reason_field, refusal, send_order};
-use super::{ACTORS, NODE, NodeQuery, address, clock_of, find, grid_table, node_title, render};
+use super::{ACTORS, NODE, NodeQuery, address, clock_of, find, grid_table, render};
 use crate::Fleet;
 use crate::wire::{Grid, NodeAction};
+use crate::wording::node_title;
 
 const ACTOR_ORDERS: [&str; 5] = ["restart", "start", "stop", "pause", "resume"];
 

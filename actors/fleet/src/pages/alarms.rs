@@ -20,12 +20,11 @@ use web::table::{Cell, TableOf};
 use web::texts::Localizer;
 
 use super::orders::{check_reason, reason_field};
-use super::{
-    ACTORS, ALARMS, LIMITS, NodeQuery, address, clock_of, fault_text, find, is_visible, node_link, node_title, render,
-};
-use crate::alarms::{self, Alarm, AlarmChange, AlarmDelays, Silence};
+use super::{ACTORS, ALARMS, LIMITS, NodeQuery, address, clock_of, find, is_visible, node_link, render};
+use crate::alarms::{self, AlarmChange, AlarmDelays, Silence};
 use crate::events::{self, EventForwarding};
-use crate::view::{FaultKind, FleetNow};
+use crate::view::{Alarm, FaultKind, FleetNow};
+use crate::wording::{fault_text, node_title};
 use crate::{Fleet, now_ms};
 
 const SILENCE_HOURS: [i64; 5] = [1, 8, 24, 7 * 24, 90 * 24];

@@ -13,8 +13,7 @@ use web::routes::api::{JsonResponse, JsonResult, get};
 use super::events::{self, EventList, EventQuery};
 use super::is_visible;
 use crate::Fleet;
-use crate::alarms::Alarm;
-use crate::view::{NodeContact, NodeFault, NodeNow};
+use crate::view::{Alarm, NodeContact, NodeFault, NodeNow};
 
 type FleetPage = Page<ViewStores, Fleet>;
 

@@ -11,14 +11,12 @@ use web::rights::{OperateTills, StoreScope, ViewSales, ViewStores};
 use web::texts::Localizer;
 
 use super::till_orders::{self, TillOrderForm};
-use super::{
-    ACTORS, ALARMS, EVENTS, JOURNAL, NODE, NodeQuery, SALES, address, events, fault_text, find, node_title, nodes,
-    render,
-};
+use super::{ACTORS, ALARMS, EVENTS, JOURNAL, NODE, NodeQuery, SALES, address, events, find, nodes, render};
 use crate::Fleet;
 use crate::events::{EventFilter, search};
 use crate::view::{FleetNow, NodeContact, NodeNow};
 use crate::wire::store_of;
+use crate::wording::{fault_text, node_title};
 
 const EVENTS_SHOWN: usize = 15;
 

@@ -16,9 +16,10 @@ use web::rights::{StoreScope, ViewStores};
 use web::table::{Cell, Table, TableOf};
 use web::texts::{Language, Localizer, NOTHING};
 
-use super::{LIVE, NODES, fault_text, is_visible, node_link, with_tabs};
+use super::{LIVE, NODES, is_visible, node_link, with_tabs};
 use crate::view::{FleetNow, NodeContact, NodeNow};
 use crate::wire::{Grid, GridContent, TillFacts};
+use crate::wording::fault_text;
 use crate::{Fleet, TEXTS, now_ms};
 
 const FILTERS: [&str; 5] = ["all", "in_trouble", "silent", "silent_for_an_hour", "to_update"];

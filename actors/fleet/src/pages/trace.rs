@@ -16,9 +16,10 @@ use web::table::{Cell, Table, TableOf};
 use web::texts::Localizer;
 
 use super::orders::answer_layout;
-use super::{TRACE, clock_of, find, grid_moment, is_visible, node_link, node_title, render, wide};
+use super::{TRACE, clock_of, find, grid_moment, is_visible, node_link, render, wide};
 use crate::Fleet;
 use crate::wire::{NodeAction, NodeOrderResult, store_of};
+use crate::wording::node_title;
 
 #[derive(Deserialize)]
 pub(super) struct ReceiptTraceQuery {
