@@ -1,5 +1,6 @@
 //! The pages of a print server: kitchen screens, tickets, printers and routes, and the alarm on every other page.
 
+mod delivery;
 mod printers;
 mod screen;
 mod tickets;
@@ -39,7 +40,7 @@ pub fn pages(server: PrintServer) -> Pages {
 pub fn pages_alone(server: PrintServer) -> Pages {
     with_alarm(server, || {
         let first = get("/", Some(ServeGuests), |route| route.to(screen::list));
-        let deliver = post(remote::PATH, Some(ServeGuests), |route| route.to(remote::receive_delivery));
+        let deliver = post(remote::PATH, Some(ServeGuests), |route| route.to(delivery::receive));
         routes().into_iter().chain([first, deliver]).collect()
     })
 }
@@ -78,6 +79,6 @@ fn alarm(l10n: &Localizer, status: &SpoolerStatus) -> Option<Banner> {
 }
 
 /// Turns a missing answer or an error of the spooler into the error of a page.
-pub(crate) fn spooler_answer<T>(answer: Result<Result<T, impl Display>, SendError>) -> Result<T, HttpError> {
+fn spooler_answer<T>(answer: Result<Result<T, impl Display>, SendError>) -> Result<T, HttpError> {
     answer.map_err(|error| HttpError::busy(format!("The print server: {error}.")))?.map_err(HttpError::internal)
 }

@@ -5,17 +5,10 @@
 
 use std::time::Duration;
 
-use actix_web::HttpResponse;
 use anyhow::{Context, anyhow, ensure};
-use messages::v1::kitchen::{DELIVERED_MAX, Deliver, DeliveryResponse};
+use messages::v1::kitchen::{Deliver, DeliveryResponse};
 use program::http::{self, Method, Uri};
 use serde::Deserialize;
-use web::body::Json;
-use web::http_error::{HttpError, HttpResult};
-use web::page::Page;
-use web::rights::ServeGuests;
-
-use crate::tree::PrintServer;
 
 pub(crate) const PATH: &str = "/api/v1/print/deliver";
 /// The limit holds for a request and for its answer.
@@ -77,13 +70,4 @@ impl PrintSettings {
         ensure!(answer.status().is_success(), "HTTP {}", answer.status());
         Ok(serde_json::from_slice(&http::read_body(answer, BODY_BYTES_MAX).await?)?)
     }
-}
-
-pub(crate) async fn receive_delivery(page: Page<ServeGuests, PrintServer>, Json(deliver): Json<Deliver>) -> HttpResult {
-    if deliver.tickets.len() > DELIVERED_MAX {
-        return Err(HttpError::too_large(format!("At most {DELIVERED_MAX} tickets are taken at once.")).as_json());
-    }
-    let delivered =
-        crate::pages::spooler_answer(page.spooler.reference().ask(deliver).await).map_err(HttpError::as_json)?;
-    Ok(HttpResponse::Ok().json(delivered))
 }
