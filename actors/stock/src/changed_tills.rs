@@ -10,6 +10,11 @@ use trade::feed::{self, CursorVersion, FeedTotals, TillHead};
 use crate::Stock;
 use crate::rows::{sum, values};
 
+/// A cursor has this version until its till is first read.
+pub(crate) const FRESH: i64 = -2;
+/// A cursor has this version while its till has more to post.
+pub(crate) const BEHIND: i64 = -1;
+
 /// While these sums stay the same, so does the list of changed tills.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) struct PollTotals {

@@ -14,7 +14,7 @@ use tokio::time::{Duration, Instant, sleep};
 use trade::feed::{self, FeedPage};
 use trade::receipts::StoredReceipt;
 
-use crate::changed_tills::{self, ChangedTill};
+use crate::changed_tills::{self, BEHIND, ChangedTill, FRESH};
 use crate::ledger::{PostingCause, StorePosting};
 use crate::rows::{from_json, to_json, unreadable, values};
 use crate::rules::recipe::Recipes;
@@ -36,9 +36,6 @@ const SAMPLE_INTERVAL: Duration = Duration::from_millis(300);
 const REST_MAX: Duration = Duration::from_secs(60);
 /// One run takes at most this many steps, and the next run goes on.
 pub(crate) const STEPS_MAX: usize = 10_000_000;
-/// A cursor's version before its till was looked at, or while it has more to post.
-pub(crate) const FRESH: i64 = -2;
-const BEHIND: i64 = -1;
 
 const CURSOR: UpsertSpec = UpsertSpec {
     key: &["store", "till"],

@@ -17,11 +17,11 @@ use sea_orm::{ColumnTrait, Condition, DbErr, EntityTrait, QueryFilter, UpdateMan
 use uuid::Uuid;
 
 use super::{answers, get, note, note_in_trail, queries, store};
+use crate::changed_tills::FRESH;
 use crate::ledger::{self, ITEMS_AT_ONCE, PostingCause, StorePosting, StoredMovement};
 use crate::rows::{sum, values};
 use crate::rules::document::{check_arrival, check_open, check_posting, outstanding};
 use crate::rules::{MovementKey, MovementType, PER_LINE, StockMovement, StockValue, movements};
-use crate::sales::FRESH;
 use crate::{StockError, StockTransaction, balances, catalogue, setup};
 
 /// One change revalues at most this many documents in turn. Values only flow forward in time, so the work always ends.
