@@ -22,7 +22,6 @@ use crate::till::Till;
 use crate::till_state::TillState;
 
 mod authorise;
-mod change;
 mod gift;
 mod identify;
 mod limits;

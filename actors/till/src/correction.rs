@@ -12,8 +12,8 @@ use messages::v1::receipt::{FoundReceipt, Receipt as Sale};
 use messages::v1::settings::Loyalty;
 use messages::v1::till::{TillError, TillReply};
 
+use crate::deferred::LinkedReceipt;
 use crate::draft::ReceiptDraft;
-use crate::linked::LinkedReceipt;
 use crate::returns::AS_PAID;
 use crate::store::{self, TillChanges};
 use crate::till::Till;

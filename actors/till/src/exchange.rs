@@ -14,12 +14,12 @@ use messages::v1::till::{ReturnLine, TillError, TillReply};
 use messages::v1::view::ExchangeShown;
 
 use crate::accounts::check_cashier_limits;
+use crate::deferred::LinkedReceipt;
 use crate::dialogue::ends_exchange;
 use crate::draft::ReceiptDraft;
 use crate::finding::sale;
-use crate::linked::LinkedReceipt;
-use crate::refunds::cash_of;
-use crate::returns::{AS_PAID, permit_return, require_returnable};
+use crate::refunds::{cash_of, require_returnable};
+use crate::returns::{AS_PAID, permit_return};
 use crate::selling::identify;
 use crate::staff::noted_grants;
 use crate::store::TillChanges;

@@ -19,11 +19,12 @@
 //! Each part has its own module; `till` owns the parts and routes messages to them:
 //! - `till_state`: the till's state and its open receipt. All commits happen here; `staff` adds permissions.
 //! - `counter`: the fiscal device, terminals, scale and printer.
-//! - `dialogue`: prompts to the cashier, and the last results.
+//! - `dialogue`: prompts to the cashier, and the last results; `prompting` runs a command again with the answer.
 //! - `linked`: pairs of receipts, for `exchange` and `correction`.
 //! - `accounts`: customers, their points and gift cards.
-//! - `pricing`, `promoting`: the store's prices and time, promotions and coupons.
-//! - `participants`: features that take part in receipts, such as `marks`. One joins with a row in [`TillPorts`].
+//! - `pricing`, `store_clock`, `promoting`: the store's prices and time, promotions and coupons.
+//! - `participants`: features that take part in receipts, such as `marks`. One implements `receipt_hooks` and joins
+//!   with a row in [`TillPorts`].
 //!
 //! `commands` maps each command to the module that handles it.
 //!
@@ -35,6 +36,7 @@ mod changing;
 mod commands;
 mod correction;
 mod counter;
+mod deferred;
 mod dialogue;
 mod draft;
 mod exchange;
@@ -48,8 +50,12 @@ mod operations;
 mod parking;
 mod participants;
 mod paying;
+mod points_change;
 mod pricing;
 mod promoting;
+mod promotion_state;
+mod prompting;
+mod receipt_hooks;
 pub mod receipt_text;
 pub mod records;
 mod recovery;
@@ -62,6 +68,7 @@ mod selling;
 mod settings;
 mod staff;
 mod store;
+mod store_clock;
 mod taxes;
 mod till;
 mod till_state;
@@ -75,13 +82,14 @@ mod whole;
 mod wire;
 
 pub use counter::light::FiscalLight;
-pub use participants::{HookResult, Participant, ReceiptHook, TellEnds};
+pub use participants::TellEnds;
+pub use receipt_hooks::{HookResult, Participant, ReceiptHook};
 pub use recovery::TillRestore;
-pub use refitting::{Refit, ShiftBar};
+pub use refitting::Refit;
 pub use remote::RemoteOrder;
 pub use settings::{
-    DeviceFactory, NotAStep, ParticipantFactory, Peripherals, PrinterFactory, SagaStep, ScaleFactory, StepHook,
-    TerminalFactory, TillPorts, TillSettings, TrainingGround, UnknownOperators, ViewSender, views,
+    DeviceFactory, NotAStep, ParticipantFactory, Peripherals, PrinterFactory, SagaStep, ScaleFactory, ShiftBar,
+    StepHook, TerminalFactory, TillPorts, TillSettings, TrainingGround, UnknownOperators, ViewSender, views,
 };
 pub use till::{ShowTill, Till, TillMonitorView};
 pub use till_state::TillState;

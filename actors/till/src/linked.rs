@@ -4,14 +4,13 @@
 //! that closes the open receipt makes it due, and from then on the till does nothing else until it is opened, even
 //! after a crash.
 
-use domain::money::Money;
-use domain::receipt::{OpenReceipt, ReceiptEvent, ReceiptInput, ReceiptOpening, Tender};
+use domain::receipt::{OpenReceipt, ReceiptInput, Tender};
 use domain::sale_error::SaleError;
 use domain::tender::TenderKind;
 use messages::codec::{BODY_BYTES_MAX, to_body};
 use messages::v1::till::{TillCommand, TillError, TillReply};
-use serde::{Deserialize, Serialize};
 
+use crate::deferred::LinkedReceipt;
 use crate::dialogue::PromptAnswers;
 use crate::draft::ReceiptDraft;
 use crate::paying::due_by;
@@ -19,17 +18,6 @@ use crate::store::TillChanges;
 use crate::till::Till;
 use crate::till_state::{TillState, refused};
 use crate::till_status::JournalRecord;
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LinkedReceipt {
-    pub(crate) opening: ReceiptOpening,
-    /// These events follow the opening.
-    events: Vec<ReceiptEvent>,
-    /// This tender pays what is still due.
-    tender: TenderKind,
-    /// Set when the first receipt closes: how much of that one was paid in exchanged goods.
-    pub(crate) offset: Option<Money>,
-}
 
 impl LinkedReceipt {
     /// Makes the record that makes `draft` follow the open receipt.

@@ -13,7 +13,7 @@ use messages::v1::requests::{ClaimMark, MarkClaimed};
 use messages::v1::settings::SaleRules;
 use messages::v1::till::TillError;
 
-use crate::participants::{HookResult, Participant, ReceiptHook};
+use crate::receipt_hooks::{HookResult, Participant, ReceiptHook};
 use crate::store;
 use crate::till_state::{TillState, read_error, refused};
 use crate::till_status::JournalRecord;

@@ -1,81 +1,21 @@
 //! Features that take part in receipts: marked units, and whatever a shop adds (restaurant checks, seats).
 //! The till is given a list of them and calls each at fixed points in a receipt's life.
-//!
-//! Scarce things follow the protocol of [`domain::claims`]: claimed with their line, extended with each payment, pinned
-//! before fiscalisation, then confirmed or released when the receipt ends. If the owner did not answer or the till
-//! crashed, the end is reported again for as long as [`Participant::holds`] lists the receipt.
-
-use std::time::Duration;
 
 use actix::Message;
-use domain::ids::ReceiptId;
 use domain::receipt::{NewLine, ReceiptKind, ReceiptState};
-use futures_util::future::LocalBoxFuture;
-use messages::v1::till::{Slip, TillError};
-use runtime::actor::Scope;
+use messages::v1::till::TillError;
 
 use crate::counter::Devices;
 use crate::marks::MarksParticipant;
-use crate::records::{self, EndedReceipt};
+use crate::receipt_hooks::{Participant, ReceiptHook};
+use crate::records;
 use crate::settings::ParticipantFactory;
 use crate::store::TillChanges;
-use crate::till::Till;
 use crate::till_state::{TillState, read_error};
 use crate::till_status::JournalRecord;
 
-/// How often an unconfirmed end is reported again.
-const REPORT_INTERVAL: Duration = Duration::from_secs(5);
 /// Commands get their turn after this many papers.
 const PAPERS_AT_ONCE_MAX: usize = 4;
-
-/// The points at which a participant is called. Any call may be repeated.
-#[derive(Clone, Copy, Debug)]
-pub enum ReceiptHook<'a> {
-    /// A scanned code is not in the catalogue: a participant that recognises it adds its lines.
-    Scanned(&'a str),
-    /// This line is about to be added to the receipt [`TillState::uid`]: claim anything scarce on it.
-    Adding { line: &'a NewLine, kind: ReceiptKind },
-    /// The lines have changed: add lines, apply discounts, release what was voided.
-    Changed,
-    /// A payment or a refund begins: extend what is claimed.
-    Paying,
-    /// The fiscal device is asked next: pin what is claimed. It is too late to refuse.
-    Pinned,
-    /// The receipt has ended. Closing confirms the claims of lines that were not voided; cancelling or parking releases
-    /// all claims.
-    Ended(&'a EndedReceipt),
-    /// This receipt is not open and never ended: it was not begun after all, or was lost with the database. Claims that
-    /// were never extended can be released; a person must resolve the others.
-    Unknown(ReceiptId),
-}
-
-/// The records to commit, from [`TillState::adding`] and [`TillState::decide`], or a refusal.
-pub type HookResult<'a> = LocalBoxFuture<'a, Result<Vec<JournalRecord>, TillError>>;
-
-/// A feature that takes part in receipts. The cashier waits while it answers.
-pub trait Participant {
-    fn at<'a>(&'a mut self, moment: ReceiptHook<'a>, till_state: &'a TillState) -> HookResult<'a>;
-
-    /// Lists receipts for which something is held, as far as its owner knows now.
-    fn holds(&mut self) -> LocalBoxFuture<'_, Vec<ReceiptId>> {
-        Box::pin(std::future::ready(Vec::new()))
-    }
-
-    /// These lines of a sale are to be returned: lower their refunds, or refuse. Nothing is claimed yet.
-    fn price_return<'a>(&'a mut self, _lines: &'a mut [NewLine]) -> LocalBoxFuture<'a, Result<(), TillError>> {
-        Box::pin(std::future::ready(Ok(())))
-    }
-
-    /// Returns the oldest paper that is owed to a customer. It is offered again until [`Participant::printed`] is
-    /// called.
-    fn paper(&mut self) -> Option<Slip> {
-        None
-    }
-
-    fn printed(&mut self) -> LocalBoxFuture<'_, ()> {
-        Box::pin(std::future::ready(()))
-    }
-}
 
 /// Report to participants how receipts ended, and print the papers that they owe.
 ///
@@ -98,21 +38,8 @@ impl Participants {
     }
 
     /// Marked units are stored with their receipt; only other participants need to be told of its end.
-    fn wait_for_ends(&self) -> bool {
+    pub(crate) fn wait_for_ends(&self) -> bool {
         self.all.len() > 1
-    }
-
-    pub(crate) fn started(&self, scope: &Scope<Till>) {
-        if self.wait_for_ends() {
-            scope.every(REPORT_INTERVAL, || TellEnds);
-            self.receipt_ended(scope);
-        }
-    }
-
-    pub(crate) fn receipt_ended(&self, scope: &Scope<Till>) {
-        if self.wait_for_ends() {
-            scope.me::<TellEnds>().tell_lossy(TellEnds);
-        }
     }
 
     /// Called before a line is added. The returned records are committed with the line.

@@ -5,14 +5,13 @@ use domain::receipt::{
     Line, OpenReceipt, PaymentProof, PendingPaymentKind, ReceiptInput, ReceiptKind, ReceiptState, Tender,
 };
 use domain::rights::{RightRequest, TillRight};
-use domain::rounding::CashRounding;
 use domain::sale_error::SaleError;
 use domain::tender::{TenderKind, Wallet};
-use messages::v1::settings::CashRules;
 use messages::v1::till::{TillError, TillReply};
 
 use crate::accounts::{check_cashier_limits, settled_without};
 use crate::counter::terminal::{TerminalResponse, pending_request};
+use crate::points_change::keep_change;
 use crate::store::TillChanges;
 use crate::till::Till;
 use crate::till_state::{TillState, refused};
@@ -26,7 +25,7 @@ impl Till {
         self.till_state.may_sell()?;
         require_sale_hours(&self.till_state)?;
         if !self.tender_credit(cash).await? {
-            self.accounts.keep_change(&mut self.till_state, cash).await?;
+            keep_change(&mut self.till_state, &self.accounts, cash).await?;
         }
         self.finish_if_paid().await
     }
@@ -58,7 +57,7 @@ impl Till {
         let account =
             accounts.takes_from(till_state, kind, number.as_ref()).filter(|_| receipt_kind == ReceiptKind::Sale);
         let tender = Tender { number, ..Tender::new(kind, amount) };
-        let input = ReceiptInput::Tender { tender: tender.clone(), rounding: cash_rounding(till_state) };
+        let input = ReceiptInput::Tender { tender: tender.clone(), rounding: till_state.cash_rounding() };
         till_state.decide(&input)?;
         require_cash_in_drawer(till_state, receipt_kind, &tender)?;
 
@@ -292,17 +291,11 @@ async fn permit_payment(till_state: &mut TillState, kind: TenderKind) -> Result<
 
 /// Returns what is due if the rest is paid by `tender`, after the credit of an exchange.
 pub(crate) fn due_by(till_state: &TillState, receipt: &OpenReceipt, tender: TenderKind) -> Money {
-    let rounding = cash_rounding(till_state).filter(|_| tender == TenderKind::Cash);
+    let rounding = till_state.cash_rounding().filter(|_| tender == TenderKind::Cash);
     match till_state.credit() {
         Money::ZERO => receipt.due_in_cash(rounding),
         credit => rounding.map_or(receipt.due() - credit, |rounding| rounding.of(receipt.due() - credit)),
     }
-}
-
-/// Returns how cash is rounded in this store, if it is.
-pub(crate) fn cash_rounding(till_state: &TillState) -> Option<CashRounding> {
-    let rules = till_state.section::<CashRules>();
-    rules.round_to.is_positive().then_some(CashRounding { to: rules.round_to, direction: rules.round })
 }
 
 /// The drawer must hold enough for a cash refund.

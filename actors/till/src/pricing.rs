@@ -1,10 +1,6 @@
 //! The prices of the open receipt: those of the store's documents at the moment it was opened, by the store's clock.
 
-use std::cell::Cell;
-use std::rc::Rc;
-use std::time::Duration;
-
-use chrono::{DateTime, FixedOffset, TimeDelta};
+use chrono::{DateTime, FixedOffset};
 use domain::barcode::{BarcodeContent, ScannedCode, spellings};
 use domain::item::Item;
 use domain::money::Money;
@@ -13,71 +9,27 @@ use domain::quantity::Quantity;
 use domain::receipt::{LineSource, NewLine};
 use domain::rounding::{line_amount, to_money};
 use domain::sale_error::SaleError;
-use link::requests::{NilBody, StoreTimeRpc};
 use messages::v1::document::AuditKind;
 use messages::v1::till::TillError;
 use runtime::actor::Scope;
-use tokio::time::Instant;
 
 use crate::catalogue::Catalogue;
 use crate::store::TillChanges;
 use crate::till::Till;
 use crate::till_state::{TillState, read_error, refused};
-use crate::upstream::ask;
-
-const ASK_TIME_INTERVAL: Duration = Duration::from_secs(10);
-const ASK_TIME_TIMEOUT: Duration = Duration::from_secs(2);
-/// Clocks that are closer than this agree: an answer takes time.
-const AGREEMENT_TOLERANCE: TimeDelta = TimeDelta::seconds(5);
-
-/// Clocks that are set by hand may differ by this much without an alarm.
-const ALARM_FROM: TimeDelta = TimeDelta::minutes(2);
-
-/// How the store's clock differs from the till's, as of its last answer since the till started.
-#[derive(Default)]
-pub(crate) struct StoreClock {
-    /// This is `None` if the clocks agree.
-    difference: Rc<Cell<Option<ClockDifference>>>,
-    last_request: Option<Instant>,
-    is_reported: bool,
-}
-
-#[derive(Clone, Copy)]
-struct ClockDifference {
-    store_ahead_by: TimeDelta,
-    store_offset: FixedOffset,
-}
 
 impl TillState {
     /// Asks in the background, if anything depends on the answer.
     pub(crate) fn ask_store_time(&mut self, scope: &Scope<Till>) {
         let matters = self.catalogue.price_version() > 0 || !self.catalogue.promotions().promotions.is_empty();
-        if !matters || self.store_clock.last_request.is_some_and(|at| at.elapsed() < ASK_TIME_INTERVAL) {
-            return;
+        if matters && self.store_clock.is_measurement_due() {
+            scope.spawn(self.store_clock.measure(self.upstream.clone(), self.clock.clone()));
         }
-        self.store_clock.last_request = Some(Instant::now());
-        let upstream = self.upstream.clone();
-        let clock = self.clock.clone();
-        let difference = self.store_clock.difference.clone();
-        scope.spawn(async move {
-            let before = clock.now();
-            let answer = ask::<StoreTimeRpc>(upstream.as_ref(), &NilBody, ASK_TIME_TIMEOUT).await;
-            let till_time = clock.now();
-            // A clock that was set meanwhile says nothing.
-            if let Some(store_time) = answer
-                && times_agree(till_time, before)
-            {
-                let measured =
-                    ClockDifference { store_ahead_by: store_time - till_time, store_offset: *store_time.offset() };
-                difference.set(if times_agree(store_time, till_time) { None } else { Some(measured) });
-            }
-        });
     }
 
     /// Writes one audit note for each time that the clocks have parted.
     pub(crate) async fn report_wrong_clock(&mut self) {
-        let behind = self.store_clock.difference.get().map(|difference| difference.store_ahead_by);
-        let behind = behind.filter(|behind| behind.abs() >= ALARM_FROM);
+        let behind = self.store_clock.alarming_lag();
         let was_reported = std::mem::replace(&mut self.store_clock.is_reported, behind.is_some());
         if !was_reported && let Some(behind) = behind {
             let minutes = format!("{:+}", (30 - behind.num_seconds()).div_euclid(60));
@@ -89,13 +41,7 @@ impl TillState {
 
     /// Converts a time of this till to the store's clock.
     pub(crate) fn store_time(&self, at: DateTime<FixedOffset>) -> DateTime<FixedOffset> {
-        let Some(difference) = self.store_clock.difference.get() else { return at };
-        let store_time = at.checked_add_signed(difference.store_ahead_by).unwrap_or(at);
-        // The store's last answer may be from before the clocks changed, so a recorded zone knows better.
-        match self.clock.zone() {
-            Some(zone) => zone.local(&store_time),
-            None => store_time.with_timezone(&difference.store_offset),
-        }
+        self.store_clock.convert(at, &self.clock)
     }
 
     /// Returns the catalogue at the prices of the open receipt, or of one that is opened now.
@@ -160,8 +106,4 @@ fn sell_as_pack(line: &mut NewLine, pieces: i64, pack_price: Money) -> Result<()
     line.quantity = quantity;
     line.price = piece_price.into();
     Ok(())
-}
-
-fn times_agree(one: DateTime<FixedOffset>, other: DateTime<FixedOffset>) -> bool {
-    (one - other).abs() < AGREEMENT_TOLERANCE && one.offset() == other.offset()
 }

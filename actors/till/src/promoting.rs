@@ -1,14 +1,12 @@
 //! Keeps the open sale's promotions up to date after every command, and writes down why before it is paid.
 
-mod cache;
 mod coupons;
-pub(crate) mod returns;
+mod returns;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use domain::claims::ClaimKind;
-use domain::ids::ReceiptId;
 use domain::money::Money;
 use domain::promotion::{
     Basket, BasketCustomer, BasketLine, Promotion, PromotionOutcome, PromotionRules, PromotionSummary, PromotionUse,
@@ -19,9 +17,9 @@ use domain::receipt::{OpenReceipt, ReceiptEvent, ReceiptInput};
 use domain::tender::TenderKind;
 use messages::v1::till::{PriceExplanation, TillCommand, TillError, TillReply};
 
-use self::cache::OutcomeCache;
 use crate::draft::ReceiptDraft;
 use crate::paying::due_by;
+use crate::promotion_state::{PromotionState, RefusedUses};
 use crate::store::TillChanges;
 use crate::till::Till;
 use crate::till_state::{TillState, refused};
@@ -30,24 +28,6 @@ use crate::{receipt_text, wire};
 
 /// Limited promotions that one command may ask the head office about. The receipt gets no others.
 const CLAIMS_AT_ONCE_MAX: usize = 8;
-
-/// What the till remembers about the open receipt. After a restart it takes the rules and asks the head office anew.
-#[derive(Default)]
-pub(crate) struct PromotionState {
-    receipt: Option<ReceiptId>,
-    /// The rules stay as they were when the receipt was opened.
-    rules: Arc<PromotionRules>,
-    refused: Vec<RefusedUses>,
-    /// The head office has failed to answer once; the customer does not wait for it again.
-    is_cut_off: bool,
-    pub(crate) outcomes: OutcomeCache,
-}
-
-/// The head office did not grant these uses of a promotion.
-struct RefusedUses {
-    uses: Vec<PromotionUse>,
-    verdict: PromotionVerdict,
-}
 
 /// How the customer is about to pay.
 #[derive(Clone, Copy, Default)]

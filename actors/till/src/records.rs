@@ -9,8 +9,8 @@ use messages::v1::document::ShiftTotals;
 use messages::v1::receipt::Receipt;
 use sea_orm::DbErr;
 
-pub use crate::store::error_message;
 use crate::store::{self, unreadable};
+pub use crate::store::{EndedReceipt, error_message};
 use crate::till_status::JournalRecord;
 use crate::wire;
 
@@ -23,20 +23,6 @@ pub enum JournalError {
     Broken(#[from] JournalDamage),
     #[error("the journal cannot be read: {0}")]
     Unreadable(#[from] DbErr),
-}
-
-/// A receipt that ended.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct EndedReceipt {
-    pub receipt: Receipt,
-    /// "sale", "return", "cancelled" or "parked".
-    pub kind: String,
-}
-
-impl EndedReceipt {
-    pub fn is_closed(&self) -> bool {
-        matches!(self.kind.as_str(), "sale" | "return")
-    }
 }
 
 /// Verifies the journal's hash chain and that its end is not cut off. Returns the head.

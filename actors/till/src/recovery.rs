@@ -21,12 +21,11 @@ use messages::v1::document::{AuditKind, AuditNoted, Document, ShiftOpened};
 use messages::v1::receipt as v1;
 use messages::v1::till::TillError;
 use sea_orm::{DatabaseTransaction, DbErr, SqlErr};
-use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
 use crate::counter::Devices;
-use crate::store::{self, PersistedState, ReceiptEnd, ReceiptOutcome, TillChanges};
+use crate::store::{self, PersistedState, ReceiptEnd, ReceiptOutcome, RecoveredDocuments, TillChanges};
 use crate::till_state::{TillState, read_error, refused};
 use crate::till_status::{JournalRecord, TillStatus};
 
@@ -37,14 +36,6 @@ const COMPARISON_TIMEOUT: Duration = Duration::from_secs(4);
 /// Two series of receipts cannot be merged: each number is on a customer's paper.
 const NUMBERS_USED_TWICE: &str = "receipt numbers were used twice, by this till and by a copy of it: \
                                   move its data folder aside and start it with an empty one";
-
-/// What was restored from the store and not yet compared with the fiscal device.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct RecoveredDocuments {
-    pub(crate) documents: u64,
-    /// The last fiscal document that is known: its storage and its number.
-    pub(crate) fiscal: Option<(String, u32)>,
-}
 
 /// What the fiscal device recorded after the last restored document.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

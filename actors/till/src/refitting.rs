@@ -1,9 +1,8 @@
-//! Gives a running till other devices between two receipts, and keeps a till from opening shifts that it must not.
+//! Gives a running till other devices between two receipts.
 
 use std::io;
 
 use actix::Message;
-use messages::v1::till::TillError;
 use runtime::actor::{Handle, Scope};
 
 use crate::counter::Devices;
@@ -11,28 +10,6 @@ use crate::participants::Participants;
 use crate::settings::{TillPorts, TillSettings};
 use crate::till::Till;
 use crate::training::Training;
-
-/// Why a till opens no shift. A shift that is open goes on.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ShiftBar {
-    /// It does not know yet whether it must sell through a fiscal device.
-    RecordMissing,
-    /// The head office has closed this till or its store.
-    Closed,
-}
-
-impl ShiftBar {
-    pub(crate) fn refusal(self) -> TillError {
-        let (code, text) = match self {
-            ShiftBar::RecordMissing => (
-                "record_missing",
-                "the till's devices have not been saved on its page at the head office, or have not arrived yet",
-            ),
-            ShiftBar::Closed => ("till_closed", "the head office has closed this till"),
-        };
-        TillError::Refused { code: code.to_owned(), text: text.to_owned(), facts: Box::default() }
-    }
-}
 
 /// Work with these settings, devices and participants from now on. The database and the links must be the same.
 ///

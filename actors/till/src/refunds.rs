@@ -7,6 +7,7 @@ use domain::money::Money;
 use domain::receipt::account::MovementKind;
 use domain::receipt::{OpenReceipt, PendingPaymentKind, ReceiptInput, ReceiptState, Tender};
 use domain::refund::{Refundable, rounding_of};
+use domain::returns::{self, promoted_of};
 use domain::rights::{RightRequest, TillRight};
 use domain::sale_error::SaleError;
 use domain::tender::TenderKind;
@@ -18,10 +19,8 @@ use messages::v1::till::{TillError, TillReply};
 use crate::accounts::{check_cashier_limits, open_return_settlement, refund_to_accounts, settle};
 use crate::draft::ReceiptDraft;
 use crate::finding::{UpstreamUnreachable, ask_upstream, sale};
-use crate::participants::ReceiptHook;
 use crate::paying::SEEN_ON_SLIP;
-use crate::promoting::returns::withheld;
-use crate::returns::require_returnable;
+use crate::receipt_hooks::ReceiptHook;
 use crate::store::{self, TillChanges};
 use crate::till::Till;
 use crate::till_state::{TillState, read_error, refused};
@@ -101,6 +100,14 @@ impl Till {
     }
 }
 
+/// Refuses a waiting return whose goods another till has taken back since. Once its refund has begun it must finish.
+pub(crate) fn require_returnable(open_return: Option<&OpenReceipt>, found: &FoundReceipt) -> Result<(), TillError> {
+    let unpaid = open_return.filter(|receipt| receipt.paid().iter().all(|(kind, _)| *kind == TenderKind::Points));
+    let lines = unpaid.into_iter().flat_map(OpenReceipt::live_lines);
+    let requested: Vec<_> = lines.filter_map(|line| Some((line.of_line?, line.quantity))).collect();
+    returns::by_line(&mut sold(found), &requested).map(drop).map_err(refused)
+}
+
 pub(crate) async fn refundable(till_state: &TillState, found: &FoundReceipt) -> Result<Refundable, TillError> {
     let sale = &found.receipt;
     let can_take = |paid: &&v1::ReceiptTender| {
@@ -126,6 +133,12 @@ pub(crate) async fn refundable(till_state: &TillState, found: &FoundReceipt) -> 
         left.deduct(Some(paid.kind), paid.amount);
     }
     Ok(left)
+}
+
+/// Sums up what these returns of a sale have withheld for promotions that the rest of it no longer earns.
+pub(crate) fn withheld(found: &FoundReceipt, returns: &[v1::Receipt]) -> Money {
+    let returned: Money = sold(found).iter().map(|line| promoted_of(line, line.returned)).sum();
+    (returns.iter().map(v1::Receipt::promoted).sum::<Money>() - returned).max(Money::ZERO)
 }
 
 fn rounding_added(returns: &[v1::Receipt]) -> Money {

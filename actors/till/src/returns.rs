@@ -22,7 +22,7 @@ use crate::dialogue::PromptAnswers;
 use crate::draft::ReceiptDraft;
 use crate::finding::{fiscal_code, sale};
 use crate::goods::not_one_item;
-use crate::refunds::{permit_cash, plan_refund, refund_rounding};
+use crate::refunds::{permit_cash, plan_refund, refund_rounding, require_returnable};
 use crate::selling::identify;
 use crate::staff::noted_grants;
 use crate::store::TillChanges;
@@ -149,14 +149,6 @@ impl Till {
             open_return.tenders().iter().chain(&parts).filter(|part| part.amount.is_positive()).map(wire::tender);
         Ok(TillReply { refund: Some(refund.collect()), ..TillReply::default() })
     }
-}
-
-/// Refuses a waiting return whose goods another till has taken back since. Once its refund has begun it must finish.
-pub(crate) fn require_returnable(open_return: Option<&OpenReceipt>, found: &FoundReceipt) -> Result<(), TillError> {
-    let unpaid = open_return.filter(|receipt| receipt.paid().iter().all(|(kind, _)| *kind == TenderKind::Points));
-    let lines = unpaid.into_iter().flat_map(OpenReceipt::live_lines);
-    let requested: Vec<_> = lines.filter_map(|line| Some((line.of_line?, line.quantity))).collect();
-    returns::by_line(&mut sold(found), &requested).map(drop).map_err(refused)
 }
 
 /// Checks the rights that a return against a sale needs, however it is paid.

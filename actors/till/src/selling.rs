@@ -15,7 +15,7 @@ use messages::v1::till::{ItemChoice, TillError, TillPrompt, TillReply, WholeLine
 use crate::catalogue::LookupResult;
 use crate::dialogue::PromptAnswers;
 use crate::goods::{self, CheckedLine, line_of};
-use crate::participants::ReceiptHook;
+use crate::receipt_hooks::ReceiptHook;
 use crate::staff::noted_grants;
 use crate::store::TillChanges;
 use crate::till::Till;

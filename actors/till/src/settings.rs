@@ -14,6 +14,7 @@ use domain::ids::{StoreId, TillId};
 use link::notifier::Notifier;
 use link::requests::AskAbove;
 use messages::v1::licence::CheckLicence;
+use messages::v1::till::TillError;
 use messages::v1::view::TillView;
 use runtime::clock::Clock;
 use runtime::disk::Disk;
@@ -22,8 +23,7 @@ use tokio::sync::watch;
 
 use crate::FiscalLight;
 use crate::catalogue::Catalogue;
-use crate::participants::Participant;
-use crate::refitting::ShiftBar;
+use crate::receipt_hooks::Participant;
 
 /// What to do with an operator number that is not in the staff list.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -32,6 +32,28 @@ pub enum UnknownOperators {
     Refuse,
     /// With every right and without a PIN: replays of real data name people that nobody defined.
     Allow,
+}
+
+/// Why a till opens no shift. A shift that is open goes on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ShiftBar {
+    /// It does not know yet whether it must sell through a fiscal device.
+    RecordMissing,
+    /// The head office has closed this till or its store.
+    Closed,
+}
+
+impl ShiftBar {
+    pub(crate) fn refusal(self) -> TillError {
+        let (code, text) = match self {
+            ShiftBar::RecordMissing => (
+                "record_missing",
+                "the till's devices have not been saved on its page at the head office, or have not arrived yet",
+            ),
+            ShiftBar::Closed => ("till_closed", "the head office has closed this till"),
+        };
+        TillError::Refused { code: code.to_owned(), text: text.to_owned(), facts: Box::default() }
+    }
 }
 
 /// A checkpoint in a receipt's life: everything before it is stored, and nothing after it has begun.

@@ -24,7 +24,6 @@ use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter,
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use crate::recovery::RecoveredDocuments;
 use crate::settings::TillSettings;
 use crate::till_status::{JournalRecord, TillStatus};
 
@@ -77,6 +76,28 @@ pub(crate) enum ReceiptEnd {
     Cancelled,
     /// Parked under this name.
     Parked(String),
+}
+
+/// A receipt that ended, as it is read back.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct EndedReceipt {
+    pub receipt: v1::Receipt,
+    /// "sale", "return", "cancelled" or "parked".
+    pub kind: String,
+}
+
+impl EndedReceipt {
+    pub fn is_closed(&self) -> bool {
+        matches!(self.kind.as_str(), "sale" | "return")
+    }
+}
+
+/// These were restored from the store and are not yet compared with the fiscal device.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct RecoveredDocuments {
+    pub(crate) documents: u64,
+    /// The last fiscal document that is known: its storage and its number.
+    pub(crate) fiscal: Option<(String, u32)>,
 }
 
 /// All that one command stores.

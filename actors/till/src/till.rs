@@ -22,13 +22,12 @@ use crate::counter::printing::PrinterJob;
 use crate::dialogue::Dialogue;
 use crate::licence::Licensing;
 use crate::participants::{Participants, TellEnds};
-use crate::promoting::PromotionState;
+use crate::promotion_state::PromotionState;
 use crate::recovery::Comparison;
 use crate::settings::{TillPorts, TillSettings, ViewSender};
 use crate::store;
 use crate::till_state::TillState;
 use crate::training::Training;
-use crate::view::mode;
 
 /// What does the till show?
 ///
@@ -63,6 +62,8 @@ struct ShowAgain;
 const PRINTER_FINISH_TIMEOUT: Duration = Duration::from_secs(5);
 /// Rare, because commands wait while a silent device is asked.
 const CHECK_FISCAL_INTERVAL: Duration = Duration::from_secs(30);
+/// An unconfirmed end of a receipt is reported to its participant again at this interval.
+const REPORT_ENDS_INTERVAL: Duration = Duration::from_secs(5);
 
 pub struct Till {
     pub(crate) till_state: TillState,
@@ -161,7 +162,10 @@ impl Actor for Till {
         show_changes(scope, self.till_state.catalogue.watch_directory());
         self.probe_devices(scope);
         self.accounts.started(&self.till_state, scope);
-        self.participants.started(scope);
+        if self.participants.wait_for_ends() {
+            scope.every(REPORT_ENDS_INTERVAL, || TellEnds);
+            scope.me::<TellEnds>().tell_lossy(TellEnds);
+        }
         Ok(())
     }
 
@@ -175,7 +179,7 @@ impl Actor for Till {
     fn observe(&self) -> TillMonitorView {
         let status = self.till_state.status();
         TillMonitorView {
-            mode: mode(&self.till_state),
+            mode: self.till_state.mode(),
             shift: status.shift.as_ref().map(|shift| shift.number),
             next_sequence: status.next_sequence,
             lines: self.till_state.receipt().map_or(0, |receipt| receipt.lines().len()),
@@ -283,8 +287,8 @@ impl Handle<TillCommand> for Till {
         self.show();
         self.till_state.ask_store_time(scope);
         Box::pin(self.till_state.report_wrong_clock()).await;
-        if self.till_state.uid() != receipt_before {
-            self.participants.receipt_ended(scope);
+        if self.till_state.uid() != receipt_before && self.participants.wait_for_ends() {
+            scope.me::<TellEnds>().tell_lossy(TellEnds);
         }
         result
     }

@@ -8,16 +8,18 @@ use db::database::Database;
 use domain::ids::{OperatorNumber, ReceiptId};
 use domain::journal::{JournalEntry, JournalHead};
 use domain::money::Money;
-use domain::receipt::{NewLine, OpenReceipt, ReceiptEvent, ReceiptInput, ReceiptKind, ReceiptOpening};
+use domain::receipt::{NewLine, OpenReceipt, ReceiptEvent, ReceiptInput, ReceiptKind, ReceiptOpening, ReceiptState};
 use domain::rights::RightRequest;
+use domain::rounding::CashRounding;
 use domain::sale_error::SaleError;
 use domain::shift::Shift;
 use link::notifier::Notifier;
 use link::requests::AskAbove;
 use messages::codec::to_body;
 use messages::v1::receipt::Receipt as Sale;
-use messages::v1::settings::{SettingsSection, TaxRules};
+use messages::v1::settings::{CashRules, SettingsSection, TaxRules};
 use messages::v1::till::{TillError, TillReply};
+use messages::v1::view::TillMode;
 use runtime::clock::Clock;
 use runtime::disk::{Disk, FreeSpace};
 use runtime::reference::ActorRef;
@@ -25,9 +27,9 @@ use sea_orm::DbErr;
 use uuid::Uuid;
 
 use crate::catalogue::Catalogue;
-use crate::pricing::StoreClock;
 use crate::settings::{SagaStep, TillPorts, TillSettings};
 use crate::store::{self, CommitError, PersistedState, TillChanges};
+use crate::store_clock::StoreClock;
 use crate::till_status::{JournalRecord, SignedOn, TillStatus};
 use crate::vat_rates::VatRates;
 
@@ -137,6 +139,26 @@ impl TillState {
         self.commits
     }
 
+    pub(crate) fn mode(&self) -> TillMode {
+        let status = self.status();
+        let receipt = self.receipt();
+        if receipt.is_some_and(|receipt| receipt.pending_payment().is_some()) {
+            TillMode::WaitingForTerminal
+        } else if self.has_unfinished_work() {
+            TillMode::WaitingForFiscal
+        } else if status.operator.is_some() && status.locked.is_some() {
+            TillMode::Locked
+        } else if status.operator.is_none() {
+            TillMode::SignedOff
+        } else if status.shift.is_none() {
+            TillMode::ShiftClosed
+        } else if receipt.is_some_and(|receipt| *receipt.state() == ReceiptState::Paying) {
+            TillMode::Paying
+        } else {
+            TillMode::Selling
+        }
+    }
+
     /// Whether an operation on the fiscal device or a terminal is unfinished.
     pub(crate) fn has_unfinished_work(&self) -> bool {
         self.status().begun.is_some()
@@ -170,6 +192,12 @@ impl TillState {
     /// Returns a section of the settings as it applies to this store.
     pub(crate) fn section<S: SettingsSection>(&self) -> Arc<S> {
         self.catalogue.section(&self.settings.store)
+    }
+
+    /// Returns how cash is rounded in this store, if it is.
+    pub(crate) fn cash_rounding(&self) -> Option<CashRounding> {
+        let rules = self.section::<CashRules>();
+        rules.round_to.is_positive().then_some(CashRounding { to: rules.round_to, direction: rules.round })
     }
 
     pub(crate) fn step(&self, step: SagaStep) {

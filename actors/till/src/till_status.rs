@@ -17,8 +17,7 @@ use messages::v1::document::{CashKind, DenominationCount, DeviceTotals};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use crate::linked::LinkedReceipt;
-use crate::unsettled::UnsettledWork;
+use crate::deferred::{LinkedReceipt, UnsettledWork};
 
 /// One entry of the electronic journal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

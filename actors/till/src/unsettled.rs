@@ -8,11 +8,10 @@ use domain::receipt::{PendingPaymentKind, ReceiptEvent, ReceiptOpening};
 use domain::sale_error::SaleError;
 use domain::tender::TenderKind;
 use messages::v1::document::{Document, ParkedRecalled, ReceiptParked};
-use messages::v1::requests::ParkedReceipt;
 use messages::v1::till::{TillError, TillReply};
 use messages::v1::view::TerminalWork;
-use serde::{Deserialize, Serialize};
 
+use crate::deferred::UnsettledWork;
 use crate::draft::ReceiptDraft;
 use crate::parking::parked_summary;
 use crate::store::{self, ReceiptEnd, ReceiptOutcome, TillChanges};
@@ -20,15 +19,6 @@ use crate::till::Till;
 use crate::till_state::{TillState, read_error, refused};
 use crate::till_status::JournalRecord;
 use crate::{records, wire};
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct UnsettledWork {
-    pub(crate) parked: ParkedReceipt,
-    pub(crate) payment: TerminalWork,
-    /// The journal entries that hold the receipt, both inclusive.
-    pub(crate) first_entry: u64,
-    last_entry: u64,
-}
 
 pub(crate) fn require_free_terminal(till_state: &TillState, kind: TenderKind) -> Result<(), TillError> {
     match &till_state.status().unsettled {

@@ -4,34 +4,14 @@ use std::sync::Arc;
 
 use domain::ids::TillAddress;
 use domain::money::Money;
-use domain::receipt::{OpenReceipt, PendingPaymentKind, ReceiptState};
+use domain::receipt::{OpenReceipt, PendingPaymentKind};
 use domain::tender::TenderKind;
-use messages::v1::view::{PlaceShown, StatusLight, TerminalWork, TillLock, TillMode, TillView};
+use messages::v1::view::{PlaceShown, StatusLight, TerminalWork, TillLock, TillView};
 
 use crate::paying::due_by;
 use crate::till::Till;
 use crate::till_state::TillState;
 use crate::{exchange, wire};
-
-pub(crate) fn mode(till_state: &TillState) -> TillMode {
-    let status = till_state.status();
-    let receipt = till_state.receipt();
-    if receipt.is_some_and(|receipt| receipt.pending_payment().is_some()) {
-        TillMode::WaitingForTerminal
-    } else if till_state.has_unfinished_work() {
-        TillMode::WaitingForFiscal
-    } else if status.operator.is_some() && status.locked.is_some() {
-        TillMode::Locked
-    } else if status.operator.is_none() {
-        TillMode::SignedOff
-    } else if status.shift.is_none() {
-        TillMode::ShiftClosed
-    } else if receipt.is_some_and(|receipt| *receipt.state() == ReceiptState::Paying) {
-        TillMode::Paying
-    } else {
-        TillMode::Selling
-    }
-}
 
 fn place(till_state: &TillState) -> Box<PlaceShown> {
     let directory = till_state.catalogue.directory();
@@ -82,7 +62,7 @@ impl Till {
             shift: status.shift.as_ref().map(|shift| shift.number),
             shift_expired: status.shift.as_ref().is_some_and(|shift| shift.is_expired(now)),
             sequence: receipt.map_or(status.next_sequence, |receipt| receipt.opening().sequence),
-            mode: mode(till_state),
+            mode: till_state.mode(),
             kind: till_state.next_kind(),
             lines: receipt.map(|receipt| receipt.lines().iter().map(wire::line).collect()).unwrap_or_default(),
             last_line: receipt.and(dialogue.last_line),

@@ -100,7 +100,7 @@ impl TillAccounts {
     }
 
     /// Returns the programme in which the customer has points; until the store has answered, the first programme.
-    pub(super) fn redemption_programme(&self, till_state: &TillState) -> Option<LoyaltyProgramme> {
+    pub(crate) fn redemption_programme(&self, till_state: &TillState) -> Option<LoyaltyProgramme> {
         let programmes = programmes(till_state);
         let has_wallet = |programme: &&LoyaltyProgramme| {
             self.known_wallet(till_state, Wallet::Points, Some(programme.asset)).is_some()

@@ -7,19 +7,13 @@ use domain::promotion::{Promotion, PromotionRules};
 use domain::quantity::Quantity;
 use domain::receipt::NewLine;
 use domain::returns::{promoted_of, withhold};
-use messages::v1::receipt::{FoundReceipt, Receipt};
+use messages::v1::receipt::FoundReceipt;
 use messages::v1::settings::SaleRules;
 use messages::v1::till::TillError;
 
-use crate::refunds::earlier_returns;
+use crate::refunds::{earlier_returns, withheld};
 use crate::till::Till;
 use crate::wire::sold;
-
-/// Sums up what these returns of a sale have withheld for promotions that the rest of it no longer earns.
-pub(crate) fn withheld(found: &FoundReceipt, returns: &[Receipt]) -> Money {
-    let returned: Money = sold(found).iter().map(|line| promoted_of(line, line.returned)).sum();
-    (returns.iter().map(Receipt::promoted).sum::<Money>() - returned).max(Money::ZERO)
-}
 
 impl Till {
     /// Lowers the refund of `returning`, or raises it by what earlier returns have withheld.

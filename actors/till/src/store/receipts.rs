@@ -10,8 +10,7 @@ use migrations::till::receipt::{self, Column};
 use migrations::till::{put_aside, returned};
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect, Select};
 
-use super::{decode, signed, unreadable, unsigned};
-use crate::records::EndedReceipt;
+use super::{EndedReceipt, decode, signed, unreadable, unsigned};
 
 /// A receipt's business day is at most this many days ahead of its timestamp.
 const BUSINESS_DAY_AHEAD_MAX: u64 = 2;

@@ -1,12 +1,31 @@
-//! Remembers the engine's last answers. Every command and every new view asks, and most leave the basket as it was.
+//! The till's memory of the open receipt's promotions: their rules, the refused uses and the engine's last answers.
 
 use std::cell::{Cell, RefCell};
 use std::sync::Arc;
 
-use domain::ids::StoreId;
-use domain::promotion::{Basket, PromotionOutcome, PromotionRules};
+use domain::ids::{ReceiptId, StoreId};
+use domain::promotion::{Basket, PromotionOutcome, PromotionRules, PromotionUse, PromotionVerdict};
 
-/// Holds one answer for each way to pay, and one for a basket that is not being paid yet.
+/// This is kept only in memory. After a restart the till takes the rules and asks the head office anew.
+#[derive(Default)]
+pub(crate) struct PromotionState {
+    pub(crate) receipt: Option<ReceiptId>,
+    /// The rules stay as they were when the receipt was opened.
+    pub(crate) rules: Arc<PromotionRules>,
+    pub(crate) refused: Vec<RefusedUses>,
+    /// The head office has failed to answer once; the customer does not wait for it again.
+    pub(crate) is_cut_off: bool,
+    pub(crate) outcomes: OutcomeCache,
+}
+
+/// The head office did not grant these uses of a promotion.
+pub(crate) struct RefusedUses {
+    pub(crate) uses: Vec<PromotionUse>,
+    pub(crate) verdict: PromotionVerdict,
+}
+
+/// Holds one answer for each way to pay, and one for a basket that is not being paid yet. Every command and every new
+/// view asks, and most leave the basket as it was.
 #[derive(Default)]
 pub(crate) struct OutcomeCache {
     answers: RefCell<Vec<CachedOutcome>>,

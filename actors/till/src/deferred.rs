@@ -1,0 +1,30 @@
+//! Receipts that wait in the till's status until they can be opened.
+
+use domain::money::Money;
+use domain::receipt::{ReceiptEvent, ReceiptOpening};
+use domain::tender::TenderKind;
+use messages::v1::requests::ParkedReceipt;
+use messages::v1::view::TerminalWork;
+use serde::{Deserialize, Serialize};
+
+/// A receipt that must follow the open one. The module `linked` makes and opens it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LinkedReceipt {
+    pub(crate) opening: ReceiptOpening,
+    /// These events follow the opening.
+    pub(crate) events: Vec<ReceiptEvent>,
+    /// This tender pays what is still due.
+    pub(crate) tender: TenderKind,
+    /// Set when the first receipt closes: how much of that one was paid in exchanged goods.
+    pub(crate) offset: Option<Money>,
+}
+
+/// A sale whose terminal answer was lost. The module `unsettled` parks and recalls it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UnsettledWork {
+    pub(crate) parked: ParkedReceipt,
+    pub(crate) payment: TerminalWork,
+    /// The journal entries that hold the receipt, both inclusive.
+    pub(crate) first_entry: u64,
+    pub(crate) last_entry: u64,
+}
