@@ -1,0 +1,243 @@
+//! Shows the result of a command that has succeeded: the next page, a notice or a report.
+
+use messages::v1::till::{CountedCash, TillCommand, TillReply};
+use messages::v1::view::TillView;
+
+use crate::screen::{
+    Confirmation, FormDialog, InfoDialog, ListChoices, ListDialog, Notice, ReturnDialog, Screen, ScreenPage,
+};
+
+impl Screen {
+    pub(super) fn on_success(&mut self, view: &TillView, command: &TillCommand, reply: TillReply) {
+        self.prompted_command = None;
+        self.waiting_reason = None;
+
+        if std::mem::take(&mut self.by_hand) {
+            self.refusals.clear();
+        } else {
+            self.outdate_refusals(command);
+        }
+        if reply.notes.iter().any(|note| note.starts_with("the paper ran out")) {
+            self.refuse("paper_ran_out", None);
+        }
+
+        self.show_result(view, command, reply);
+        if view.lines.is_empty() {
+            self.selected = None;
+        }
+    }
+
+    fn show_result(&mut self, view: &TillView, command: &TillCommand, reply: TillReply) {
+        let stays_open = reply.receipt.is_none();
+        match command {
+            TillCommand::SignOn { .. } | TillCommand::OpenShift { .. } => self.reset_sign_on(),
+            TillCommand::SignOff => self.show_signed_off(),
+            TillCommand::Train { on: true } => self.show_training_switch("done-training"),
+            TillCommand::Train { on: false } => self.show_training_switch("done-training-ended"),
+
+            TillCommand::Scan { .. } if reply.promotion.is_some() => self.finish_form(Notice::Plain("done-code")),
+            TillCommand::Scan { .. }
+            | TillCommand::Weigh { .. }
+            | TillCommand::Sell { .. }
+            | TillCommand::RepeatLast
+            | TillCommand::VoidLine { .. } => self.show_last_line(),
+            TillCommand::Customer { .. } => self.finish_form(Notice::Plain("done-customer")),
+            TillCommand::RemoveDiscount { .. } => self.finish_form(Notice::Plain("done-no-discount")),
+            TillCommand::Exempt { reason: Some(_) } => self.finish_form(Notice::Plain("done-exempt")),
+            TillCommand::Exempt { reason: None } => self.finish_form(Notice::Plain("done-not-exempt")),
+            TillCommand::CheckPrice { .. } => self.show_price(reply),
+            TillCommand::Explain => self.show_explanation(view, reply),
+
+            TillCommand::Pay { .. } if stays_open => self.continue_payment(debit_notice("done-taken", &reply)),
+            TillCommand::Burn { .. } if stays_open => self.continue_payment(debit_notice("done-points", &reply)),
+            TillCommand::GiveBack if stays_open => self.show_given_back(&reply),
+            TillCommand::UndoTender => self.continue_payment(Some(Notice::Plain("done-undone"))),
+            TillCommand::Pay { .. }
+            | TillCommand::ChangeToPoints { .. }
+            | TillCommand::Burn { .. }
+            | TillCommand::GiveBack
+            | TillCommand::Resume
+            | TillCommand::CorrectTender { .. }
+            | TillCommand::Return { .. }
+            | TillCommand::TakeOut { .. }
+            | TillCommand::SettleConflict { .. } => self.show_closed(reply),
+
+            TillCommand::Cancel => self.finish_with_receipt("done-cancelled", &reply),
+            TillCommand::Park { .. } => self.finish_with_receipt("done-parked", &reply),
+            TillCommand::Reprint { .. } => self.finish_with_receipt("done-reprinted", &reply),
+            TillCommand::Recall { .. } => self.show_recalled(reply),
+            TillCommand::ListParked => self.show_parked(reply),
+            TillCommand::ListReceipts => self.show_receipts(reply),
+
+            TillCommand::FindSale { .. } => self.show_found_sale(reply),
+            TillCommand::PlanReturn { .. } => self.show_planned_refund(reply),
+            TillCommand::PickReturn { data, .. } => self.show_picked_lines(data, reply),
+            TillCommand::Exchange { .. } | TillCommand::BuyBack { .. } => {
+                self.finish_form(Notice::Plain("done-exchange"))
+            }
+
+            TillCommand::MoveCash { kind, amount, .. } => {
+                let text = if kind.goes_out() { "done-cash-out" } else { "done-cash-in" };
+                self.finish_form(Notice::Amount(text, *amount));
+            }
+            TillCommand::OpenDrawer { .. } => self.finish_form(Notice::Plain("done-drawer")),
+            TillCommand::Count { counted } => self.show_count(counted, &reply),
+            TillCommand::ReportX => self.show_x_report(reply),
+            TillCommand::CloseShift { .. } => self.show_z_report(reply),
+
+            TillCommand::Discount { .. }
+            | TillCommand::ChangePrice { .. }
+            | TillCommand::ToggleReturn
+            | TillCommand::CancelExchange
+            | TillCommand::ReturnByFiscalCode { .. }
+            | TillCommand::Lock { .. } => self.page = ScreenPage::Base,
+
+            TillCommand::ChangeQuantity { .. }
+            | TillCommand::Whole(_)
+            | TillCommand::Permit(_)
+            | TillCommand::PrintSlip(_)
+            | TillCommand::PrintBill { .. }
+            | TillCommand::Answer(_)
+            | TillCommand::Approve { .. }
+            | TillCommand::Decline => {}
+        }
+    }
+
+    fn reset_sign_on(&mut self) {
+        self.sign_on = FormDialog::new(self.sign_on.kind);
+        self.page = ScreenPage::Base;
+    }
+
+    fn show_signed_off(&mut self) {
+        self.reset_sign_on();
+        self.notice = Some(Notice::Plain("done-signed-off"));
+    }
+
+    fn show_training_switch(&mut self, text: &'static str) {
+        self.sign_on = FormDialog::default();
+        self.finish_form(Notice::Plain(text));
+    }
+
+    fn show_last_line(&mut self) {
+        self.selected = None;
+        if self.page == ScreenPage::Payment {
+            self.page = ScreenPage::Base;
+        }
+    }
+
+    fn show_price(&mut self, reply: TillReply) {
+        if let Some(item) = reply.item {
+            self.report(InfoDialog::Item(item));
+        }
+    }
+
+    fn show_explanation(&mut self, view: &TillView, reply: TillReply) {
+        let line = self.current_line(view).map(|line| line.line);
+        self.report(InfoDialog::Explained(reply.explained.unwrap_or_default(), line));
+    }
+
+    fn continue_payment(&mut self, notice: Option<Notice>) {
+        self.page = ScreenPage::Payment;
+        self.notice = notice;
+    }
+
+    fn show_given_back(&mut self, reply: &TillReply) {
+        let notice = debit_notice("done-taken", reply).unwrap_or(Notice::Plain("done-given-back"));
+        self.continue_payment(Some(notice));
+    }
+
+    fn show_closed(&mut self, reply: TillReply) {
+        self.closed = reply.receipt;
+        self.page = ScreenPage::Base;
+    }
+
+    fn show_recalled(&mut self, reply: TillReply) {
+        // The terminal may have taken the payment whose answer was lost.
+        self.closed = reply.receipt;
+        self.page = ScreenPage::Base;
+        if !reply.notes.is_empty() {
+            self.report(InfoDialog::Notes(reply.notes));
+        }
+    }
+
+    fn show_found_sale(&mut self, reply: TillReply) {
+        let Some(found) = reply.found else { return };
+        let dialog = ReturnDialog::of(*found);
+        if dialog.lines.is_empty() {
+            self.page = ScreenPage::Base;
+            self.refuse("nothing_left", None);
+        } else {
+            self.page = ScreenPage::Back(Box::new(dialog));
+        }
+    }
+
+    fn show_parked(&mut self, reply: TillReply) {
+        let parked = reply.parked.unwrap_or_default();
+        if parked.is_empty() {
+            self.refuse("nothing_parked", None);
+        } else {
+            self.page = ScreenPage::List(ListDialog::of(ListChoices::Parked(parked)));
+        }
+    }
+
+    fn show_receipts(&mut self, reply: TillReply) {
+        let receipts = reply.receipts.unwrap_or_default();
+        if receipts.is_empty() {
+            self.refuse("nothing_to_print", None);
+        } else {
+            self.page = ScreenPage::List(ListDialog::of(ListChoices::Receipts { receipts, purpose: self.purpose }));
+        }
+    }
+
+    fn show_planned_refund(&mut self, reply: TillReply) {
+        if let ScreenPage::Back(dialog) = &mut self.page {
+            dialog.refund = Some(reply.refund.unwrap_or_default());
+        }
+    }
+
+    fn show_picked_lines(&mut self, scanned: &str, reply: TillReply) {
+        let ScreenPage::Back(dialog) = &mut self.page else { return };
+        if !dialog.pick(&reply.picked.unwrap_or_default()) {
+            self.refuse("not_on_receipt", Some(scanned.to_owned()));
+        }
+    }
+
+    fn show_count(&mut self, counted: &CountedCash, reply: &TillReply) {
+        let over_short = reply.over_short;
+        let closes_shift = matches!(&self.page, ScreenPage::Count(dialog) if dialog.closing);
+        if closes_shift {
+            self.page = ScreenPage::Ask(Confirmation::CloseShift { counted: counted.clone(), over_short });
+        } else {
+            self.report(InfoDialog::Count { counted: counted.amount, over_short });
+        }
+    }
+
+    fn show_x_report(&mut self, reply: TillReply) {
+        if let Some(totals) = reply.totals {
+            self.report(InfoDialog::X { totals, printout: reply.printout });
+        }
+    }
+
+    fn show_z_report(&mut self, reply: TillReply) {
+        self.report(InfoDialog::Z { totals: reply.totals, over_short: reply.over_short, printout: reply.printout });
+    }
+
+    fn finish_with_receipt(&mut self, text: &'static str, reply: &TillReply) {
+        self.page = ScreenPage::Base;
+        self.notice = reply.receipt.as_ref().map(|receipt| Notice::Receipt(text, receipt.sequence));
+    }
+
+    fn report(&mut self, report: InfoDialog) {
+        self.page = ScreenPage::Report { report, from: 0 };
+    }
+
+    fn finish_form(&mut self, notice: Notice) {
+        self.page = ScreenPage::Base;
+        self.notice = Some(notice);
+    }
+}
+
+/// Says how much was taken from the customer's account, if anything was.
+fn debit_notice(text: &'static str, reply: &TillReply) -> Option<Notice> {
+    reply.taken.as_ref().map(|debit| Notice::Amount(text, debit.amount))
+}
