@@ -1,14 +1,13 @@
 //! OpenService: where the restaurant, the print server and the till meet, at a store server and at a till.
 
 mod checks;
-pub mod print_node;
 
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
 use anyhow::Context;
 use db::database::Database;
-use domain::ids::TillId;
+use domain::ids::{StoreId, TillId};
 use futures_util::FutureExt;
 use link::requests::Question;
 use messages::v1::kitchen::Deliver;
@@ -17,6 +16,7 @@ use migrations::{PrintMigrator, RestaurantMigrator};
 use print::remote;
 use print::tree::{PrintServer, QueueLocation};
 use program::feature::{NodeContext, Registration};
+use promotions::store::PricedItems;
 use restaurant::order_replica::OwnPrinting;
 use restaurant::server::PrintConnection;
 use restaurant::tree::TillDesk;
@@ -26,8 +26,6 @@ use runtime::node::Tree;
 use runtime::reference::ActorRef;
 use till::ParticipantFactory;
 use web::texts::Language;
-
-use crate::tree::StoreDeps;
 
 /// The waiter's screen speaks of the kitchen in the words of the print server.
 pub const KITCHEN_TEXTS: KitchenTexts =
@@ -56,6 +54,34 @@ impl CateringDatabases {
         Ok(Some(CateringDatabases { orders, queue, print_server: Arc::default() }))
     }
 
+    /// Also registers the print server, unless that runs on another machine: it must start first and stop last.
+    pub(crate) fn register_restaurant(
+        &self,
+        context: &mut NodeContext,
+        store: StoreId,
+        items: Arc<PricedItems>,
+    ) -> Registration {
+        let CateringDatabases { orders, queue, print_server } = self.clone();
+        let remote =
+            context.sections.get::<remote::PrintSettings>().filter(|settings| settings.server.is_some()).cloned();
+        let connection = match remote {
+            Some(remote) => remote_connection(remote),
+            None => {
+                let server = print_server.get_or_init(|| print::tree::register_at_store(context, queue));
+                local_connection(server.spooler.reference())
+            }
+        };
+
+        let handle = restaurant::tree::register(context, store, orders, items, connection);
+        let prints_remotely = print_server.get().is_none();
+        Ok(Some(restaurant::pages::pages(handle, prints_remotely)))
+    }
+
+    /// Returns the print server, if `register_restaurant` has put it on this machine.
+    pub(crate) fn print_server(&self) -> Option<PrintServer> {
+        self.print_server.get().cloned()
+    }
+
     /// Adds a till's own print queue and its desk. `server` is the till's uplink.
     pub(crate) fn register_replica(
         &self,
@@ -77,23 +103,6 @@ pub(crate) fn participant(desk: &TillDesk, language: Language) -> ParticipantFac
     Arc::new(move || Box::new(checks::ChecksParticipant { desk: desk.clone(), language }))
 }
 
-/// Also registers the print server, unless that runs on another machine: it must start first and stop last.
-pub(crate) fn restaurant(context: &mut NodeContext, deps: &StoreDeps) -> Registration {
-    let Some(CateringDatabases { orders, queue, print_server }) = deps.catering.clone() else { return Ok(None) };
-    let remote = context.sections.get::<remote::PrintSettings>().filter(|settings| settings.server.is_some()).cloned();
-    let connection = match remote {
-        Some(remote) => remote_connection(remote),
-        None => {
-            let server = print_server.get_or_init(|| print::tree::register_at_store(context, queue));
-            local_connection(server.spooler.reference())
-        }
-    };
-
-    let handle = restaurant::tree::register(context, deps.parts.store.clone(), orders, deps.items.clone(), connection);
-    let prints_remotely = print_server.get().is_none();
-    Ok(Some(restaurant::pages::pages(handle, prints_remotely)))
-}
-
 fn remote_connection(remote: remote::PrintSettings) -> PrintConnection {
     Arc::new(move |deliver| {
         let remote = remote.clone();
@@ -106,8 +115,4 @@ fn local_connection(spooler: ActorRef<Deliver>) -> PrintConnection {
         let spooler = spooler.clone();
         async move { spooler.ask(deliver).await.map_err(|error| error.to_string())? }.boxed()
     })
-}
-
-pub(crate) fn printing(_: &mut NodeContext, deps: &StoreDeps) -> Registration {
-    Ok(deps.catering.as_ref().and_then(|databases| databases.print_server.get()).cloned().map(print::pages::pages))
 }

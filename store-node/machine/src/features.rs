@@ -21,8 +21,8 @@ use scales::ScalesGround;
 use scales::pages::ScalesState;
 use web::report::ReportRegistry;
 
-use crate::tree::StoreDeps;
-use crate::{catering, managing, nodes, settings, ticketing};
+use crate::store_deps::StoreDeps;
+use crate::{managing, nodes, settings, ticketing};
 
 /// One row per feature, in the order of the menu and of `--help`.
 pub fn all() -> Vec<Feature<StoreDeps>> {
@@ -31,8 +31,8 @@ pub fn all() -> Vec<Feature<StoreDeps>> {
         Feature::new(FeatureRecovery::stateless("promotions"), |context, deps: &StoreDeps| {
             promotions::store::register(context, deps.upstream.clone())
         }),
-        Feature::new(restaurant::RECOVERY, catering::restaurant),
-        Feature::new(print::RECOVERY, catering::printing).section::<print::remote::PrintSettings>("print"),
+        Feature::new(restaurant::RECOVERY, restaurant),
+        Feature::new(print::RECOVERY, printing).section::<print::remote::PrintSettings>("print"),
         Feature::new(tickets::RECOVERY, ticketing::server).section::<tickets::tree::TicketSettings>("tickets"),
         Feature::after_links(scales::RECOVERY, scales),
         Feature::after_links(backoffice::DAYS_RECOVERY, business_days),
@@ -67,6 +67,16 @@ fn backups(context: &mut NodeContext, deps: &StoreDeps) -> Registration {
 
 fn accounts(context: &mut NodeContext, deps: &StoreDeps) -> Registration {
     processing::tree::register(context, &deps.parts.store, &deps.accounts)
+}
+
+fn restaurant(context: &mut NodeContext, deps: &StoreDeps) -> Registration {
+    let Some(catering) = &deps.catering else { return Ok(None) };
+    catering.register_restaurant(context, deps.parts.store.clone(), deps.items.clone())
+}
+
+fn printing(_: &mut NodeContext, deps: &StoreDeps) -> Registration {
+    let Some(catering) = &deps.catering else { return Ok(None) };
+    Ok(catering.print_server().map(print::pages::pages))
 }
 
 fn scales(context: &mut NodeContext, deps: &StoreDeps, links: &DownlinksHandle) -> Registration {

@@ -1,6 +1,6 @@
 //! A store's machines: the till at the counter, the server in the back room, or a whole shop in one process.
 //!
-//! [`tree`] lists every supervised child of both; [`nodes`] builds them from [`settings`] and returns handles to them.
+//! [`tree`] starts every supervised child of both; [`nodes`] has the parts that they need and the handles to them.
 //! The terminal UI, the replay of till scripts and the demonstration build on those handles and only send messages.
 //!
 //! Invariants:
@@ -8,6 +8,7 @@
 //!
 //! Must never: decide a price, a tax or a right.
 
+mod atomic_file;
 pub mod catering;
 pub mod counter;
 pub mod features;
@@ -15,10 +16,12 @@ mod managing;
 pub mod node_thread;
 pub mod nodes;
 pub mod outfit;
+pub mod print_node;
 pub mod promoting;
 pub mod reports;
 pub mod run;
 pub mod settings;
+mod store_deps;
 pub mod ticketing;
 pub mod training;
 pub mod tree;

@@ -1,5 +1,5 @@
-//! The nodes of a store's machines: opens databases, builds and starts the tree, and provides the handles through which
-//! others reach them.
+//! The nodes of a store's machines as others see them: the parts that [`crate::tree`] starts them from, their handles,
+//! their ports and their folders.
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -9,33 +9,25 @@ use std::time::Duration;
 use access::sign_in::PeopleTable;
 use actix_web::web::{Data, ServiceConfig};
 use anyhow::Context;
+use cashier::ScreenOptions;
 use cashier::pole::DisplayFactory;
-use cashier::{GoodsFinder, ScreenOptions, SettingSource};
 use chrono::Months;
 use db::database::{Database, Location};
 use devices::port::Connector;
-use domain::ids::{StoreId, TillAddress, TillId};
-use futures_util::FutureExt;
+use domain::ids::{StoreId, TillId};
 use licence::fingerprint::Computer;
 use licence::till::LeaseClient;
-use link::admit::{Admit, KeysAndTokens};
-use link::apply::{Peer, PeerRole};
+use link::admit::Admit;
 use link::gate::LinkGate;
 use link::settings::LinkSettings;
 use link::transport::{Accept, Dial, websocket};
-use link::trust::authority::CertificateAuthority;
 use link::trust::credentials::Credentials;
-use link::{enrolment, trust, uplink};
-use messages::v1::catalogue::Item;
+use link::{enrolment, uplink};
 use messages::v1::licence::Product;
-use messages::v1::settings::SettingsSection;
 use messages::v1::till::TillCommand;
 use messages::v1::view::TillView;
-use migrations::{ScalesMigrator, TillMigrator};
 use processing::ledger_writer::LedgerHandle;
 use processing::machine::subordinate::Subordinate;
-use program::feature::Feature;
-use program::server_database;
 use program::settings::ConfigSections;
 use program::storage::StorageCheck;
 use restaurant::tree::{RestaurantHandle, TillDesk};
@@ -47,7 +39,7 @@ use scales::keeper::ScaleSettings;
 use scales::shop::ShopNow;
 use tickets::office::BoxOfficeHandle;
 use tickets::tree::TicketServer;
-use till::catalogue::{Catalogue, LookupResult};
+use till::catalogue::Catalogue;
 use till::{DeviceFactory, Peripherals, ShowTill, TillSettings};
 use tokio::sync::watch;
 use web::authentication::Authenticator;
@@ -58,8 +50,6 @@ use web::site::Site;
 
 use crate::catering::CateringDatabases;
 use crate::outfit::EquipmentFactory;
-use crate::promoting::PROMOTION_TEXTS;
-use crate::{training, tree};
 
 /// Back-off, at least and at most, for redialling a till's line to its store. It is short because a cashier is
 /// waiting.
@@ -68,9 +58,6 @@ pub const TILL_RECONNECT: (Duration, Duration) = (Duration::from_millis(500), Du
 pub const STORE_RECONNECT: (Duration, Duration) = (Duration::from_millis(500), Duration::from_secs(60));
 /// The session cookie for this kind of node.
 const COOKIE: &str = "openstore_store";
-/// Most goods that a search shows: more than fit on a screen, but few enough to read.
-const FOUND_MAX: usize = 30;
-
 /// A till is started from these.
 pub struct TillParts {
     pub settings: TillSettings,
@@ -133,94 +120,6 @@ pub struct TillNode {
     pub office: Option<BoxOfficeHandle>,
 }
 
-impl TillNode {
-    pub async fn start(mut parts: TillParts) -> anyhow::Result<TillNode> {
-        let store = &parts.settings.store;
-        let number = parts.settings.till;
-        let folder = till_folder(&parts.data, store, number);
-        std::fs::create_dir_all(&folder).with_context(|| format!("cannot make the folder {}", folder.display()))?;
-
-        let file = till_file(&parts.data, store, number);
-        let database = Database::open_sqlite::<TillMigrator>(&file)
-            .await
-            .map_err(|error| anyhow::anyhow!("{} ({})", till::records::error_message(&error), file.display()))?;
-
-        let file = folder.join("catalogue.sqlite");
-        let catalogue = Catalogue::open(&file).await.with_context(|| format!("cannot open {}", file.display()))?;
-        catalogue.serve(TillAddress { store: store.clone(), till: number }).await?;
-
-        parts.clock = parts.clock.following(catalogue.watch_directory()).of_store(store.as_str());
-        let printer = parts.counter.printer.clone();
-        parts.counter.training.get_or_insert_with(|| training::training_setup(&folder, printer));
-        parts.screen = parts.screen.map(|screen| ScreenParts {
-            options: connect_screen(screen.options, store, &catalogue, &parts.clock, &parts.counter),
-            ..screen
-        });
-
-        let catering = CateringDatabases::open(parts.product, &folder).await?;
-        let tickets = crate::ticketing::open(parts.product, &folder).await?;
-        Ok(tree::till(parts, database, catalogue, catering, tickets).await)
-    }
-}
-
-/// The screen's options, with access to this till's catalogue, settings and terminals.
-fn connect_screen(
-    options: ScreenOptions,
-    store: &StoreId,
-    catalogue: &Catalogue,
-    clock: &Clock,
-    counter: &Peripherals,
-) -> ScreenOptions {
-    ScreenOptions {
-        clock: clock.clone(),
-        promotion_texts: PROMOTION_TEXTS,
-        look_up: Some(code_finder(catalogue.clone())),
-        limits: section(store, catalogue),
-        cancel: counter.cancel.clone(),
-        finder: Some(text_finder(catalogue.clone(), store.clone(), clock.clone())),
-        bindings: section(store, catalogue),
-        quick_keys: section(store, catalogue),
-        cash: section(store, catalogue),
-        ..options
-    }
-}
-
-fn section<S: SettingsSection>(store: &StoreId, catalogue: &Catalogue) -> SettingSource<S> {
-    let store = store.clone();
-    let catalogue = catalogue.clone();
-    Arc::new(move || S::clone(&catalogue.section(&store)))
-}
-
-fn text_finder(catalogue: Catalogue, store: StoreId, clock: Clock) -> GoodsFinder {
-    Arc::new(move |text: String| {
-        let priced = catalogue.priced_at(&store, clock.now(), catalogue.price_version());
-        async move {
-            let found = priced.search(&text, FOUND_MAX).await;
-            found.inspect_err(|error| tracing::error!(%error, "the catalogue cannot be searched")).unwrap_or_default()
-        }
-        .boxed()
-    })
-}
-
-fn code_finder(catalogue: Catalogue) -> GoodsFinder {
-    Arc::new(move |code: String| {
-        let catalogue = catalogue.clone();
-        async move {
-            let found = catalogue.find(&code).await;
-            found.inspect_err(|error| tracing::error!(%error, "the catalogue cannot be read")).map_or(Vec::new(), items)
-        }
-        .boxed()
-    })
-}
-
-/// The items that a code means.
-fn items(found: LookupResult) -> Vec<Item> {
-    match found {
-        LookupResult::Several(all) => all.iter().filter_map(LookupResult::item).cloned().collect(),
-        one => one.item().cloned().into_iter().collect(),
-    }
-}
-
 /// A store server is started from these.
 pub struct ServerParts {
     pub store: StoreId,
@@ -263,27 +162,6 @@ pub struct ServerNode {
     pub storage: StorageCheck,
     pub site: Site,
     pub shop: watch::Receiver<Arc<ShopNow>>,
-}
-
-impl ServerNode {
-    pub async fn start(mut parts: ServerParts, features: Vec<Feature<tree::StoreDeps>>) -> anyhow::Result<ServerNode> {
-        let folder = store_folder(&parts.data, &parts.store);
-        std::fs::create_dir_all(&folder).with_context(|| format!("cannot make the folder {}", folder.display()))?;
-        let database = server_database::open_for_node(&parts.database, &folder).await?;
-
-        let authority = CertificateAuthority::open_or_make(&folder.join(trust::FOLDER))?;
-        let me = Peer { name: parts.store.to_string(), role: PeerRole::Store };
-        let gate = LinkGate::new(database.clone(), authority, me)?;
-        parts.tills.extend(gate.nodes().peers().await?.into_iter().map(|peer| peer.name));
-        parts.tills.sort();
-        parts.tills.dedup();
-        parts.admit = Arc::new(KeysAndTokens { gate: gate.clone(), tokens: parts.admit });
-
-        let file = folder.join("scales.sqlite");
-        let scales = Database::open_sqlite::<ScalesMigrator>(&file).await;
-        let scales = scales.with_context(|| format!("cannot open the database {}", file.display()))?;
-        tree::server(parts, &features, database, scales, gate).await
-    }
 }
 
 /// Serve a store's pages, its operations endpoints, and the link for its tills. Returns the bound address.

@@ -6,7 +6,7 @@
 pub(crate) mod fitted;
 pub(crate) mod fitter;
 
-use std::io::{self, Write};
+use std::io;
 use std::path::Path;
 
 use anyhow::Context;
@@ -18,6 +18,7 @@ use serde::{Deserialize, Serialize};
 use till::ShiftBar;
 use web::texts::Language;
 
+use crate::atomic_file::replace_file;
 use crate::settings::{FiscalPort, TillNodeSettings};
 
 pub use fitter::{Equipment, EquipmentFactory, MakeFiscal};
@@ -159,17 +160,4 @@ fn overridden(file: &TillNodeSettings) -> Vec<String> {
         ("display", file.display.is_some()),
     ];
     keys.into_iter().filter(|(_, is_given)| *is_given).map(|(key, _)| key.to_owned()).collect()
-}
-
-/// After a power cut the file has its old content or the new one.
-pub(crate) fn replace_file(file: &Path, content: &[u8]) -> io::Result<()> {
-    let fresh = file.with_extension("fresh");
-    let mut writing = std::fs::File::create(&fresh)?;
-    writing.write_all(content)?;
-    writing.sync_all()?;
-    std::fs::rename(fresh, file)?;
-    if let Some(folder) = file.parent() {
-        std::fs::File::open(folder)?.sync_all()?;
-    }
-    Ok(())
 }

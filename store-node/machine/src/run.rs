@@ -30,9 +30,9 @@ use tokio::sync::watch;
 use web::ops::OpsToken;
 use web::texts::Language;
 
-use crate::catering::print_node::{self, PrintNode};
 use crate::node_thread::NodeThread;
 use crate::nodes::{self, STORE_RECONNECT, ScreenParts, ServerNode, ServerParts, TillNode};
+use crate::print_node::{self, PrintNode};
 use crate::settings::{MachineRole, ServerSettings, StoreSettings, TillNodeSettings};
 use crate::tree::till_peer;
 

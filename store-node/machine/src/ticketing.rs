@@ -31,7 +31,7 @@ use till::{HookResult, JournalRecord, Participant, ParticipantFactory, ReceiptHo
 use tui::plugin::PluginFactory;
 use web::texts::Language;
 
-use crate::tree::StoreDeps;
+use crate::store_deps::StoreDeps;
 
 /// The item code of every ticket, and its group in loyalty programmes.
 const CODE: &str = "ticket";

@@ -16,7 +16,7 @@ use runtime::clock::Clock;
 use sea_orm::DbErr;
 
 use crate::settings::{self, Placement};
-use crate::tree::StoreDeps;
+use crate::store_deps::StoreDeps;
 
 /// Carries out what the records say about the store's tills.
 pub(crate) fn admit(context: &mut NodeContext, deps: &StoreDeps, links: &DownlinksHandle) -> Registration {

@@ -22,7 +22,7 @@ use web::report::{Report, ReportArguments, ReportCell, ReportError, ReportTable}
 use web::texts::Language;
 
 use super::joining::JoinSettings;
-use crate::tree::StoreDeps;
+use crate::store_deps::StoreDeps;
 
 const FIGURES_INTERVAL: Duration = Duration::from_secs(15);
 /// The head office shows these reports on the store's page.

@@ -5,8 +5,8 @@ use std::path::{Path, absolute};
 use backups::machine::{BackupMachine, NodeData, NodeKind, SettingsFile};
 
 use super::{FILE_IN_FOLDER, HEAD_OFFICE_FILE, StoreSettings};
-use crate::catering::print_node;
 use crate::nodes;
+use crate::print_node;
 
 impl StoreSettings {
     pub fn machine(&self) -> anyhow::Result<BackupMachine> {

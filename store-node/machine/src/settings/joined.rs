@@ -10,8 +10,8 @@ use program::settings::{self, SettingsError};
 use serde::Deserialize;
 
 use super::StoreSettings;
+use crate::atomic_file::replace_file;
 use crate::nodes;
-use crate::outfit::replace_file;
 
 /// The file is in the store's folder. The product decides which databases a node opens, so it must be known before any
 /// record is.
