@@ -6,6 +6,7 @@ use anyhow::Context;
 use backoffice::commands::TradeCommand;
 use backoffice::now::{TradePorts, TradeWatch};
 use backoffice::pages::TradeState;
+use business::records::BusinessRecords;
 use dataserver::commands::CatalogueCommand;
 use db::database::{Database, Location};
 use exchange::commands::{ExchangeCommand, OpenedNode};
@@ -31,6 +32,7 @@ use runtime::spec::{ChildSpec, StartError, Strategy};
 use web::report::ReportRegistry;
 
 use crate::intake::{ChainWriters, ImportWriters};
+use crate::known_nodes::known_nodes;
 use crate::managing;
 use crate::reports::HOMES;
 use crate::settings::ProcessRole;
@@ -55,7 +57,7 @@ pub fn all() -> Vec<Feature<HqDeps>> {
         Feature::new(exchange::RECOVERY, partners)
             .commands::<ExchangeCommand<AtOffice>>()
             .section::<ExchangeSettings>("exchange"),
-        Feature::new(business::RECOVERY, crate::registering::register),
+        Feature::new(business::RECOVERY, node_records),
         Feature::new(business::RECOVERY, crate::owner_pages::settings),
         Feature::after_links(business::RECOVERY, crate::owner_pages::setup),
         Feature::new(licence::RECOVERY, licensing).commands::<licence::commands::LicenceCommand>(),
@@ -69,6 +71,15 @@ pub fn all() -> Vec<Feature<HqDeps>> {
             .rights(crate::rights::all()),
         Feature::new(backups::RECOVERY, backups).section::<backups::schedule::BackupSchedule>("backup"),
     ]
+}
+
+/// Makes a record for each store and till that the head office has met.
+fn node_records(context: &mut NodeContext, deps: &HqDeps) -> Registration {
+    let database = context.database.clone();
+    let trade = deps.trade.clone();
+    let known = move || known_nodes(database.clone(), trade.borrow().clone()).boxed();
+    let records = BusinessRecords::new(context, deps.published.clone());
+    business::registering::register(context, records, Arc::new(known))
 }
 
 /// Of several processes, the one that keeps the accounts is in charge, because only it can redo their actions.

@@ -62,7 +62,7 @@ use crate::cluster::ingest::{Ingest, IngestPorts};
 use crate::cluster::links::{GatewayProbe, LinkSharing};
 use crate::cluster::partitions::Partitions;
 use crate::cluster::root::{AnyRoot, RootService};
-use crate::registering::known_nodes;
+use crate::known_nodes::known_nodes;
 use crate::settings::{HqSettings, ProcessRole};
 
 /// Connections that arrive at once when the head office restarts and every store dials.

@@ -1,18 +1,13 @@
-//! Where the head office meets stores and tills, for the feature that gives each of them a record.
+//! Lists the stores and tills that the head office has met, for the feature that gives each of them a record.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use backoffice::now::TradeNow;
-use business::records::BusinessRecords;
 use db::database::Database;
-use futures_util::FutureExt;
 use link::admit::TokenTable;
 use link::apply::PeerRole;
-use program::feature::{NodeContext, Registration};
 use sea_orm::DbErr;
-
-use crate::tree::HqDeps;
 
 /// Collects the nodes that have a token, trade, documents of any kind, seats, or stock, which warehouses have too. A
 /// token that was revoked does not count by itself, since it may have been made by mistake.
@@ -26,14 +21,6 @@ async fn stored_nodes(database: &Database) -> Result<BTreeSet<String>, DbErr> {
     nodes.extend(licence::registry::leasing_stores(reader).await?);
     nodes.extend(stock::setup::ledger_stores(reader).await?);
     Ok(nodes)
-}
-
-pub(crate) fn register(context: &mut NodeContext, deps: &HqDeps) -> Registration {
-    let database = context.database.clone();
-    let trade = deps.trade.clone();
-    let known = move || known_nodes(database.clone(), trade.borrow().clone()).boxed();
-    let records = BusinessRecords::new(context, deps.published.clone());
-    business::registering::register(context, records, Arc::new(known))
 }
 
 /// `trade` adds the tills that have linked to their store and sold nothing yet.
