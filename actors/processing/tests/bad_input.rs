@@ -6,7 +6,7 @@ use domain::money::Money;
 use domain::tender::Wallet;
 use expect_test::{Expect, expect};
 use messages::codec::to_body;
-use messages::v1::accounts::{Authorisation, Authorise};
+use messages::v1::accounts::{AccountOperation, Authorisation, Authorise, MovementKind, ReceiptSettlement};
 use processing::machine::InputTime;
 use processing::machine::customer::{Card, CardState, Customer, CustomerWallet};
 use processing::machine::log::{LogEnd, LogEntry, OriginStamp, RootNotice, StoreAction, StoreDocument};
@@ -248,4 +248,24 @@ fn an_operation_that_comes_again_is_the_same_or_refused() {
         NotEnoughHere: there is not enough that this store may take while the head office does not answer
         OperationRefused: this operation was refused before"#]]
     .assert_eq(&told.join("\n"));
+}
+
+#[test]
+fn a_receipt_with_an_impossible_owner_is_settled_by_its_card() {
+    let mut store = store();
+    let Authorise { operation, receipt, number, wallet, asset, amount, operator, business_day, .. } = asked();
+    let load = AccountOperation {
+        operation,
+        kind: MovementKind::Load,
+        owner: u64::MAX,
+        number,
+        wallet,
+        asset,
+        amount,
+        lots: Vec::new(),
+        of: None,
+        left: None,
+    };
+    store.settle(1, &ReceiptSettlement { receipt, operator, business_day, operations: vec![load] }, NOW);
+    assert_eq!(store.right(prepaid(1), NOW.moment.day), 1_400);
 }

@@ -10,6 +10,7 @@ use crate::machine::customer::{Card, CardState, Customer, CustomerWallet, kind_o
 use crate::machine::log::{OriginStamp, StoreAction, StoreDocument};
 use crate::machine::wire::NUMBER_BYTES_MAX;
 use crate::machine::{InputTime, award_history, day_of, derived};
+use crate::rules::ledger::id::OWNER_BITS;
 use crate::rules::ledger::transfer::{Day, IMPORTED, LotSlice, LotTerms, NEVER, POST_PENDING, Transfer, TransferCode};
 use crate::rules::ledger::{AccountId, AccountKind, OperationId, TransferId};
 
@@ -132,7 +133,8 @@ impl Subordinate {
 
     /// The owner given by the till, else the number's owner. An unknown number gets a provisional customer.
     fn owner_of(&mut self, entry: &AccountOperation, stamp: &OriginStamp, now: InputTime) -> u64 {
-        if entry.owner != 0 {
+        // A receipt is delivered again until it is settled, so an impossible owner must not stop the store.
+        if (1..1 << OWNER_BITS).contains(&entry.owner) {
             return entry.owner;
         }
         if let Some(customer) = self.owner_of_number(&entry.number) {
