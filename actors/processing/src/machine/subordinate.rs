@@ -49,24 +49,12 @@ pub struct SubordinatePolicy {
     pub excuse_tills_after_ms: Option<u64>,
     /// A right that nobody used for this long is returned.
     pub idle_ms: u64,
-    /// Only for the simulator: a rule that is left out on purpose, to see that its absence is noticed.
-    pub mutant: Option<Mutant>,
 }
 
 impl Default for SubordinatePolicy {
     fn default() -> SubordinatePolicy {
-        SubordinatePolicy { excuse_tills_after_ms: Some(15 * 60 * 1000), idle_ms: 24 * 3600 * 1000, mutant: None }
+        SubordinatePolicy { excuse_tills_after_ms: Some(15 * 60 * 1000), idle_ms: 24 * 3600 * 1000 }
     }
-}
-
-/// Rules that the simulator leaves out to see that their absence is noticed. These two decide whether a store trusts
-/// its own book, which no message or posting from outside can override without breaking other rules too.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Mutant {
-    /// A restored store does not report the restore and keeps its rights.
-    KeepsRights,
-    /// Trusts its book at once after a start.
-    NoWitness,
 }
 
 /// Persistent state other than customers and logs.
@@ -276,7 +264,8 @@ impl Subordinate {
         self.up.entries.iter()
     }
 
-    pub fn known_balances(&self) -> impl Iterator<Item = &LogEntry> {
+    /// The entries of the down-log, for checks.
+    pub fn root_notices(&self) -> impl Iterator<Item = &LogEntry> {
         self.down.entries.iter()
     }
 

@@ -248,7 +248,7 @@ impl World {
             let machine = self.shop_machine(peer.store as usize - 1);
             let range = |to| LogRange { peer: peer.store, from: 0, to };
             same("up", peer.store, machine.documents(), &self.root.entries(space::UP, range(peer.up_next)))?;
-            same("down", peer.store, machine.known_balances(), &self.root.entries(space::DOWN, range(peer.down_next)))?;
+            same("down", peer.store, machine.root_notices(), &self.root.entries(space::DOWN, range(peer.down_next)))?;
         }
         Ok(())
     }

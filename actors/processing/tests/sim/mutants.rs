@@ -1,7 +1,5 @@
 //! A rule is left out on purpose: some seed must notice. What no seed notices is not tested.
 
-use processing::machine::subordinate::Mutant;
-
 use crate::effort::some_of;
 use crate::plan::{Plan, Work};
 use crate::run::{Ended, run, run_all};
@@ -13,8 +11,6 @@ const SEEDS_MAX: u64 = 40;
 /// What is left out.
 #[derive(Clone, Copy, Debug)]
 enum Left {
-    Rule(Mutant),
-    /// The same from outside.
     Spoilt(Spoilt),
     /// Answers leave before their block is durable.
     Durability,
@@ -25,8 +21,8 @@ const ALL: [(Left, u64); 8] = [
     (Left::Spoilt(Spoilt::NoDedup), 1),
     (Left::Durability, 1),
     (Left::Spoilt(Spoilt::NoLeases), 1),
-    (Left::Rule(Mutant::KeepsRights), 1),
-    (Left::Rule(Mutant::NoWitness), 1),
+    (Left::Spoilt(Spoilt::KeepsRights), 1),
+    (Left::Spoilt(Spoilt::NoWitness), 1),
     (Left::Spoilt(Spoilt::ReclaimsSilent), 1),
     (Left::Spoilt(Spoilt::GrantsEarly), 1),
     (Left::Spoilt(Spoilt::NoQuarantine), 20),
@@ -36,8 +32,8 @@ const ALL: [(Left, u64); 8] = [
 const LIVE: [(Left, u64); 7] = [
     (Left::Spoilt(Spoilt::NoDedup), 6),
     (Left::Spoilt(Spoilt::NoLeases), 6),
-    (Left::Rule(Mutant::KeepsRights), 2),
-    (Left::Rule(Mutant::NoWitness), 3),
+    (Left::Spoilt(Spoilt::KeepsRights), 2),
+    (Left::Spoilt(Spoilt::NoWitness), 3),
     (Left::Spoilt(Spoilt::ReclaimsSilent), 1),
     (Left::Spoilt(Spoilt::GrantsEarly), 5),
     (Left::Spoilt(Spoilt::NoQuarantine), 4),
@@ -65,7 +61,6 @@ fn are_noticed(kinds: &[(Left, u64)], plan: &Plan, run: fn(&Plan, u64) -> Ended,
                 plan.faults.shop_restored_per_mille = 500;
                 (plan.cards, plan.spend_max) = (20, 8_000);
             }
-            Left::Rule(mutant) => plan.mutant = Some(mutant),
             Left::Spoilt(spoilt) => plan.spoilt = Some(spoilt),
             Left::Durability => plan.answers_early = true,
         }

@@ -1,7 +1,5 @@
 //! What a run is like: how many nodes, which faults, which work.
 
-use processing::machine::subordinate::Mutant;
-
 use crate::spoils::Spoilt;
 use crate::world::{HOUR_MS, MINUTE_MS, SECOND_MS};
 
@@ -54,7 +52,6 @@ pub(crate) struct Plan {
     pub(crate) till_every_ms: u64,
     /// Inputs that wait for others before their block is written.
     pub(crate) batch_per_mille: u64,
-    pub(crate) mutant: Option<Mutant>,
     pub(crate) spoilt: Option<Spoilt>,
     /// A store answers before its block is durable.
     pub(crate) answers_early: bool,
@@ -96,7 +93,6 @@ impl Plan {
             work,
             till_every_ms: 60 * SECOND_MS,
             batch_per_mille: 200,
-            mutant: None,
             spoilt: None,
             answers_early: false,
             opening: 20_000,

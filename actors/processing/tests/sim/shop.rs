@@ -12,7 +12,7 @@ use crate::node::{Commit, Node};
 use crate::plan::Plan;
 use crate::random::Random;
 use crate::shown::{short, short_answer, short_reply};
-use crate::spoils::{self, Spoilt};
+use crate::spoils::{self, Spoilt, StoreFault};
 use crate::world::{Event, HOUR_MS, MINUTE_MS, SECOND_MS, World};
 
 /// How long a till's question waits for the root.
@@ -77,7 +77,7 @@ pub(crate) struct Shop {
 
 impl Shop {
     pub(crate) fn new(shop: usize, plan: &Plan, random: &mut Random) -> Shop {
-        let policy = SubordinatePolicy { excuse_tills_after_ms: None, mutant: plan.mutant, idle_ms: plan.idle_ms };
+        let policy = SubordinatePolicy { excuse_tills_after_ms: None, idle_ms: plan.idle_ms };
         Shop {
             node: Node::new(if shop == 0 { 0 } else { random.below(HOUR_MS) }),
             out: Vec::new(),
@@ -120,6 +120,15 @@ impl World {
         let now = here.node.now(self.at_ms);
         let life = here.node.life.as_mut().expect("it is up");
         Some(work(&mut life.machine, now))
+    }
+
+    pub(crate) fn store_fault(&self, shop: usize) -> Option<StoreFault> {
+        match self.plan.spoilt? {
+            Spoilt::NoLeases => Some(spoils::needs_no_right),
+            Spoilt::KeepsRights => Some(spoils::keeps_fenced_right),
+            Spoilt::NoWitness if self.shops[shop].has_lost => Some(spoils::trusts_own_book),
+            _ => None,
+        }
     }
 
     fn say(&mut self, shop: usize, messages: impl IntoIterator<Item = ToRoot>) {
@@ -339,10 +348,10 @@ impl World {
                 continue;
             }
             let online = lacks == Some(false);
-            let needs_no_right = self.plan.spoilt == Some(Spoilt::NoLeases);
+            let fault = self.store_fault(shop);
             let answer = self.shop_does(shop, |machine, now| {
-                if needs_no_right {
-                    spoils::needs_no_right(machine, &ask.asked, now);
+                if let Some(fault) = fault {
+                    fault(machine, &ask.asked, now);
                 }
                 machine.authorise(&ask.asked, online, now)
             });

@@ -1,7 +1,7 @@
 //! What nodes are made to do wrong from outside, to see that it is noticed.
 
 use messages::codec::to_body;
-use messages::v1::accounts::{Authorise, Identification, WalletState};
+use messages::v1::accounts::{Authorise, Identification, TillOperations, WalletState};
 use processing::machine::award_history::AwardHistory;
 use processing::machine::log::{LogEnd, RootNotice, StoreAction, StoreDocument};
 use processing::machine::root::{PeerStanding, Root, RootOutput};
@@ -28,7 +28,14 @@ pub(crate) enum Spoilt {
     GrantsEarly,
     /// A fence gives the rights back at once.
     NoQuarantine,
+    /// A restored store keeps rights that its fence has ended.
+    KeepsRights,
+    /// A restored store trusts its book without hearing the root and its tills.
+    NoWitness,
 }
+
+/// A fault that a store commits just before it answers a till.
+pub(crate) type StoreFault = fn(&mut Subordinate, &Authorise, InputTime);
 
 /// A fault that the root commits just before it handles a store's message.
 pub(crate) type RootFault = fn(&mut Root, &ToRoot, InputTime);
@@ -39,7 +46,7 @@ impl Spoilt {
             Spoilt::NoDedup => Some(takes_twice),
             Spoilt::GrantsEarly => Some(grants_early),
             Spoilt::NoQuarantine => Some(|root, _, now| empties_quarantine(root, now)),
-            Spoilt::NoLeases | Spoilt::ReclaimsSilent => None,
+            Spoilt::NoLeases | Spoilt::ReclaimsSilent | Spoilt::KeepsRights | Spoilt::NoWitness => None,
         }
     }
 }
@@ -84,6 +91,53 @@ pub(crate) fn needs_no_right(store: &mut Subordinate, asked: &Authorise, now: In
         let right = account.at(AccountKind::Escrow, store.me());
         let id = derived(now, &[b"none"]).line(1);
         adds_right(store, b"pretend", Transfer::plain(id, TransferCode::LeaseGrant, account, right, missing), now);
+    }
+}
+
+/// The customer's last right from before the latest fence comes back, unless a newer one was granted.
+pub(crate) fn keeps_fenced_right(store: &mut Subordinate, request: &Authorise, now: InputTime) {
+    let Some(customer) = store.owner_of_number(&request.number) else { return };
+    let wallet = customer.account(request.wallet, request.asset);
+    if store.sync_status().incarnation == 0 || store.right(wallet, now.moment.day) > 0 {
+        return;
+    }
+    let mut current = None;
+    let mut fenced = None;
+    for entry in store.root_notices() {
+        match entry.read() {
+            Ok(RootNotice::Grant { transfers }) => {
+                current = transfers.into_iter().find(|grant| grant.credit.underlying() == Some(wallet)).or(current);
+            }
+            Ok(RootNotice::Fence { .. }) => fenced = current.take(),
+            _ => {}
+        }
+    }
+    if let (Some(grant), None) = (fenced, current) {
+        adds_right(store, b"fenced", grant, now);
+    }
+}
+
+/// The store is given made-up answers in which the root and all tills confirm its book as it is.
+pub(crate) fn trusts_own_book(store: &mut Subordinate, _: &Authorise, now: InputTime) {
+    let status = store.sync_status();
+    if status.trusted || status.restored || status.recovering {
+        return;
+    }
+    let epoch = status.epoch;
+    let nonce = u64::MAX;
+    let start = LogEnd::default();
+    store.on_reply(RootReply::Welcome { epoch, nonce, up: start, down_next: start.next, down_chain: start.chain }, now);
+    if !status.agreed {
+        let up_next = status.up_next;
+        let down_next = status.down_next;
+        store.on_reply(
+            RootReply::Ack { epoch, inc: status.incarnation, up_next, down_next, recover: false, nonce },
+            now,
+        );
+    }
+    let nothing = TillOperations { settled: Vec::new(), open: Vec::new(), more: false, mark: 0 };
+    for till in status.unheard {
+        store.till_operations(till, &nothing, now);
     }
 }
 

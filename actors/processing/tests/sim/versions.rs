@@ -94,7 +94,7 @@ pub(crate) fn logs_can_be_read() {
     for shop in 0..world.shops.len() {
         let Some(machine) = world.shops[shop].machine() else { continue };
         changed += machine.documents().filter(|entry| says_the_same::<StoreDocument>(&entry.body)).count();
-        changed += machine.known_balances().filter(|entry| says_the_same::<RootNotice>(&entry.body)).count();
+        changed += machine.root_notices().filter(|entry| says_the_same::<RootNotice>(&entry.body)).count();
     }
     let root = world.root_machine();
     changed += root.customers().filter(|customer| says_the_same::<Customer>(&to_body(*customer))).count();

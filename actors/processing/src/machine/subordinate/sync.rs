@@ -3,7 +3,7 @@
 //! Both sides merge by the same rule. A document is applied when its incarnation is current and every entry its writer
 //! had seen is applied. A fence is applied when all documents before it are. This gives the two logs one order.
 
-use super::{Mutant, Subordinate, movement, void};
+use super::{Subordinate, movement, void};
 use crate::machine::book::{log_key, space};
 use crate::machine::log::{LogEnd, LogEntry, OriginStamp, RootNotice, StoreAction, StoreDocument};
 use crate::machine::wire::{ENTRIES_MAX, LogSync, RootReply, StoreMessage, ToRoot, WantTarget};
@@ -125,7 +125,7 @@ impl Subordinate {
         let sync = LogSync {
             nonce,
             inc: self.meta.inc,
-            restored: self.restored && self.policy.mutant != Some(Mutant::KeepsRights),
+            restored: self.restored,
             unheard: self.unheard().next().is_some(),
             up: self.up.end,
             down: self.down.end,
@@ -137,9 +137,6 @@ impl Subordinate {
 
     /// Assume that the book was restored and may have lost acknowledged operations.
     pub(super) fn assume_restored(&mut self) {
-        if self.policy.mutant == Some(Mutant::KeepsRights) {
-            return;
-        }
         self.restored = true;
         self.agreed = false;
         self.trusted = false;
@@ -434,7 +431,7 @@ impl Subordinate {
 
     /// Whether rights may be spent.
     pub fn may_spend(&self) -> bool {
-        self.trusted || self.policy.mutant == Some(Mutant::NoWitness)
+        self.trusted
     }
 
     /// Re-evaluate whether the book can be trusted. Called after every message from the root or a till.

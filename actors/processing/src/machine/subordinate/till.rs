@@ -256,9 +256,8 @@ impl Subordinate {
 
     /// Apply a till's report of its operations. It counts as heard once it has reported all and none is open.
     pub fn till_operations(&mut self, till: u32, report: &TillOperations, now: InputTime) -> OperationsTaken {
-        let ignores = self.policy.mutant == Some(super::Mutant::NoWitness);
         // Tills do not see returns of rights, so only the mark stops a rolled-back store from spending them again.
-        if report.mark > self.mark() && !ignores {
+        if report.mark > self.mark() {
             tracing::error!(
                 till,
                 mark = report.mark,
@@ -267,7 +266,7 @@ impl Subordinate {
             self.assume_restored();
         }
         self.started_ms.get_or_insert(now.moment.elapsed_ms);
-        if self.lacks_operations(report) && !self.meta.recover && !ignores {
+        if self.lacks_operations(report) && !self.meta.recover {
             tracing::error!(till, "a till has operations that this store lacks: the store was restored");
             self.assume_restored();
         }

@@ -9,7 +9,6 @@ use processing::machine::subordinate::Subordinate;
 use super::{Heard, Live};
 use crate::desk::store_name;
 use crate::shop::{ShopSays, TillSays};
-use crate::spoils::{self, Spoilt};
 use crate::versions::spoken;
 
 impl Live {
@@ -30,16 +29,16 @@ impl Live {
         let listener = self.listener.clone();
         let id = till as u32 + 1;
         let mixed = self.world.plan.mixed;
-        let needs_no_right = self.world.plan.spoilt == Some(Spoilt::NoLeases);
+        let fault = self.world.store_fault(shop);
         let speaks = move |body| spoken(mixed, till, body);
         let peer = Peer { name: format!("{}/{id}", store_name(shop)), role: PeerRole::Till };
         life.does(async move {
             let tell = |says| listener.hears(Heard::Till(till, boots, says));
             match says {
                 TillSays::Authorise(asked) => {
-                    if needs_no_right {
+                    if let Some(fault) = fault {
                         let asked = asked.clone();
-                        let work = move |store: &mut Subordinate, now| spoils::needs_no_right(store, &asked, now);
+                        let work = move |store: &mut Subordinate, now| fault(store, &asked, now);
                         root_client.handle.ask(Vec::new(), work).await.ok();
                     }
                     if let Ok(body) = answers.handle(&peer, AuthoriseRpc::ID, speaks(to_body(&*asked))).await {
