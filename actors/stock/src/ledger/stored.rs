@@ -8,7 +8,7 @@ use db::{Executor, QueryExt};
 use domain::money::Money;
 use domain::quantity::Quantity;
 use messages::codec::from_body;
-use sea_orm::{DbErr, FromQueryResult, QueryResult};
+use sea_orm::{DbErr, FromQueryResult};
 
 use crate::rows::{unreadable, values};
 use crate::rules::{MovementEffect, MovementKey, MovementType, StockBalance, StockMovement, StockValue};
@@ -35,53 +35,29 @@ pub(crate) struct StoredMovement {
     pub(super) checkpoint: Option<Vec<u8>>,
 }
 
-const COLUMNS: &str = "at_ms, till, number, line, kind, day, place, given, expires, about, cost_average, cost_fifo, \
-                       quantity, average, fifo, shortfall_average, shortfall_fifo, balance";
+const COLUMNS: &str = MovementRow::COLUMNS;
 
-struct MovementRow {
-    at_ms: i64,
-    till: i64,
-    number: i64,
-    line: i64,
-    kind: String,
-    day: NaiveDate,
-    place: String,
-    given: i64,
-    expires: Option<NaiveDate>,
-    about: String,
-    cost_average: Option<i64>,
-    cost_fifo: Option<i64>,
-    quantity: i64,
-    average: i64,
-    fifo: i64,
-    shortfall_average: i64,
-    shortfall_fifo: i64,
-    balance: Option<Vec<u8>>,
-}
-
-/// Late receipts read so many of these rows that finding each of the [`COLUMNS`] by its name would slow posting down.
-impl FromQueryResult for MovementRow {
-    fn from_query_result(row: &QueryResult, _prefix: &str) -> Result<MovementRow, DbErr> {
-        Ok(MovementRow {
-            at_ms: row.try_get_by_index(0)?,
-            till: row.try_get_by_index(1)?,
-            number: row.try_get_by_index(2)?,
-            line: row.try_get_by_index(3)?,
-            kind: row.try_get_by_index(4)?,
-            day: row.try_get_by_index(5)?,
-            place: row.try_get_by_index(6)?,
-            given: row.try_get_by_index(7)?,
-            expires: row.try_get_by_index(8)?,
-            about: row.try_get_by_index(9)?,
-            cost_average: row.try_get_by_index(10)?,
-            cost_fifo: row.try_get_by_index(11)?,
-            quantity: row.try_get_by_index(12)?,
-            average: row.try_get_by_index(13)?,
-            fifo: row.try_get_by_index(14)?,
-            shortfall_average: row.try_get_by_index(15)?,
-            shortfall_fifo: row.try_get_by_index(16)?,
-            balance: row.try_get_by_index(17)?,
-        })
+db::positional_row! {
+    /// Late receipts read so many of these rows that finding columns by name would slow posting down.
+    struct MovementRow {
+        at_ms: i64,
+        till: i64,
+        number: i64,
+        line: i64,
+        kind: String,
+        day: NaiveDate,
+        place: String,
+        given: i64,
+        expires: Option<NaiveDate>,
+        about: String,
+        cost_average: Option<i64>,
+        cost_fifo: Option<i64>,
+        quantity: i64,
+        average: i64,
+        fifo: i64,
+        shortfall_average: i64,
+        shortfall_fifo: i64,
+        balance: Option<Vec<u8>>,
     }
 }
 
