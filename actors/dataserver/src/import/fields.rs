@@ -269,20 +269,20 @@ impl CellReader {
         draft: &ItemDraft,
         remarks: &mut Vec<CellRemark>,
     ) -> Result<(), ValidationError> {
-        const FROM: &str = "open_price_from";
-        const TO: &str = "open_price_to";
+        const LOW_FIELD: &str = "open_price_from";
+        const HIGH_FIELD: &str = "open_price_to";
         let read_bound = |column: &str, stored: Option<Money>| match draft.cell(column) {
             Some(text) => optional(text, |text| self.money(text)).map_err(|bad| bad.within(column, "")),
             None => Ok(stored),
         };
-        let low = read_bound(FROM, item.open_price.map(|[low, _]| low))?;
-        let high = read_bound(TO, item.open_price.map(|[_, high]| high))?;
+        let low = read_bound(LOW_FIELD, item.open_price.map(|[low, _]| low))?;
+        let high = read_bound(HIGH_FIELD, item.open_price.map(|[_, high]| high))?;
 
         let range = match (low, high) {
             (Some(low), Some(high)) => Some([low, high]),
             (None, None) => None,
-            (Some(_), None) => return Err(validation_error!(TO, "bad-half-range", other = FROM)),
-            (None, Some(_)) => return Err(validation_error!(FROM, "bad-half-range", other = TO)),
+            (Some(_), None) => return Err(validation_error!(HIGH_FIELD, "bad-half-range", other = LOW_FIELD)),
+            (None, Some(_)) => return Err(validation_error!(LOW_FIELD, "bad-half-range", other = HIGH_FIELD)),
         };
         if put(&mut item.open_price, range) && range.is_none() {
             remarks.push(CellRemark::cleared("open_price"));
