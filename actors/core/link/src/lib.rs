@@ -27,6 +27,7 @@ pub mod notifier;
 pub mod outbox;
 mod packing;
 pub mod presence;
+pub mod presence_reporter;
 pub mod recovery;
 pub mod requests;
 pub mod revocations;

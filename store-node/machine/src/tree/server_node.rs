@@ -145,7 +145,7 @@ async fn start_tree(
         let links = context
             .tree
             .child(ChildSpec::of("tills/downlinks", "downlinks", move || build().waits_for(compared.clone())));
-        context.tree.child(link::presence::reporter(links.reference(), uplink.reference(), own_datasets));
+        context.tree.child(link::presence_reporter::spec(links.reference(), uplink.reference(), own_datasets));
         links
     })?;
 
