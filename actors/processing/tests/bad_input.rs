@@ -3,10 +3,11 @@
 use chrono::NaiveDate;
 use domain::ids::{OperatorNumber, ReceiptId};
 use domain::money::Money;
+use domain::receipt::account::MovementKind;
 use domain::tender::Wallet;
 use expect_test::{Expect, expect};
 use messages::codec::to_body;
-use messages::v1::accounts::{AccountOperation, Authorisation, Authorise, MovementKind, ReceiptSettlement};
+use messages::v1::accounts::{AccountOperation, Authorisation, Authorise, ReceiptSettlement};
 use processing::machine::InputTime;
 use processing::machine::customer::{Card, CardState, Customer, CustomerWallet};
 use processing::machine::log::{LogEnd, LogEntry, OriginStamp, RootNotice, StoreAction, StoreDocument};
