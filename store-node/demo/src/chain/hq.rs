@@ -2,8 +2,8 @@
 
 use dataserver::pages::PublisherHandle;
 use dataserver::requests::{
-    NewOperator, PublishError, PublishSummary, PutBarcodeRules, PutItems, PutOperators, PutTillSettings, RemoveItems,
-    SettingsKey,
+    Import, NewOperator, PublishError, PublishSummary, PutBarcodeRules, PutItems, PutOperators, PutTillSettings,
+    RemoveItems, SettingsKey,
 };
 use db::database::Database;
 use domain::ids::{ItemCode, OperatorNumber, StoreId};
@@ -69,7 +69,8 @@ impl Chain {
     }
 
     pub async fn put_items(&self, items: Vec<Item>) -> Result<(), ChainRefusal> {
-        published(self.publisher()?.put_items.ask(PutItems { items }).await)
+        // These may be a whole catalogue, so they get as much time as an import.
+        published(self.publisher()?.put_items.ask_within(Import::DEADLINE, PutItems { items }).await)
     }
 
     pub async fn remove_item(&self, code: ItemCode) -> Result<(), ChainRefusal> {
