@@ -208,7 +208,7 @@ const ALL: &[Fuzzed] = &[
     Fuzzed {
         name: "escpos",
         frames: &["12", "16", "1A", "72", "00", "10 00 00 0F", "37 22 41 41 41 42 00", "5F 45 50 53 4F 4E 00"],
-        frame_bytes: escpos::HEARD_BYTES_MAX,
+        frame_bytes: escpos::RECEIVED_BYTES_MAX,
         is_stream: true,
         value_factor: 0,
         decode: |pieces| {

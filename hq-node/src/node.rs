@@ -76,7 +76,7 @@ fn ops_state(settings: &HqSettings, node: &Node, handles: &HqHandles) -> anyhow:
         None => OpsToken::random(),
     };
     let ops = OpsState::new(node.clone(), token, |registry| fleet::register_metrics(&handles.site, registry));
-    Ok(ops.needing(handles.storage.need()))
+    Ok(ops.with_readiness_check(handles.storage.readiness_check()))
 }
 
 impl HqNode {

@@ -188,7 +188,7 @@ impl Chain {
             counter: Default::default(),
             display: None,
             scanner: None,
-            outfitter: None,
+            equipment_factory: None,
             dial: Arc::new(self.hub.way_to(store.as_str())),
             token: TOKEN.to_owned(),
             credentials: None,

@@ -113,7 +113,7 @@ impl Device {
                     "shtrih-print-serial" => ScaleTransport::Serial,
                     _ => ScaleTransport::Tcp,
                 };
-                let scale = LabelScaleHandle::speaking(protocol, settings);
+                let scale = LabelScaleHandle::for_protocol(protocol, settings);
                 Arc::new(move || {
                     // A label is printed whenever the scale has the article, so that there are totals to read.
                     let _label = scale.weigh(PLU, Quantity::ONE);
@@ -123,7 +123,7 @@ impl Device {
             Device::Scale(protocol) => {
                 let platform = Platform::new();
                 platform.put(Quantity::from_thousandths(535));
-                ScaleEmulator::speaking(protocol, &platform).connector()
+                ScaleEmulator::for_protocol(protocol, &platform).connector()
             }
             Device::Printer(_) => PrinterHandle::default().connector(),
             Device::Scanner => playing(self, format!("\x004601234567893\r\n]d2{MARK}\t").as_bytes()),

@@ -56,7 +56,7 @@ impl Till {
             },
             display: None,
             scanner: None,
-            outfitter: None,
+            equipment_factory: None,
             dial: Arc::new(dial),
             token: String::new(),
             credentials,

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use cashier::{CashierScreen, ScreenOptions};
 use domain::ids::{StoreId, TillId};
-use machine::window::{TerminalWindow, telling};
+use machine::window::{TerminalWindow, reporting_errors};
 use messages::v1::till::{TillCommand, TillError, TillReply};
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::node::Tree;
@@ -42,7 +42,7 @@ fn a_till_that_cannot_start_does_not_take_its_screen_with_it() {
         let mut tree = Tree::new("store");
         tree.group("sales", Strategy::RestForOne);
         let broken = || Box::pin(std::future::ready(Err(StartError::new("the database is damaged")))) as _;
-        let till = tree.child(ChildSpec::<Broken>::new("sales/till", "till", telling(broken, trouble)));
+        let till = tree.child(ChildSpec::<Broken>::new("sales/till", "till", reporting_errors(broken, trouble)));
         // In a group of its own: one that fails with the till is never started while the till is not.
         tree.group("screen", Strategy::OneForOne);
         let options = ScreenOptions { language: Language::En, trouble: Some(troubles), ..ScreenOptions::default() };

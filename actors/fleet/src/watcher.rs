@@ -82,7 +82,7 @@ impl AlarmWatcher {
             own_report.served.insert(dataset.to_owned(), version);
         }
         own_report.parked = parked::count(reader).await?;
-        own_report.disk_percent = fleet.disk.room().worrying();
+        own_report.disk_percent = fleet.disk.room().warning_percent();
         fleet.receive_report(own_report, now_ms());
 
         // The view must go on while the disk is full, so a write that fails is reported only at the end.

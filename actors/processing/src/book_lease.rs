@@ -100,7 +100,7 @@ impl BookLease {
     }
 
     /// Whether this process certainly still owns the book, going by this machine's clock.
-    pub fn lasts(&self) -> bool {
+    pub fn is_held(&self) -> bool {
         Instant::now() < *self.until.lock().expect("nothing panics while holding this lock")
     }
 

@@ -76,7 +76,7 @@ struct OpenLedger<M> {
 impl<M> OpenLedger<M> {
     /// Whether the lease still holds, so that the machine's state is current and it may answer.
     fn is_current(&self) -> bool {
-        self.lease.as_ref().is_none_or(|lease| lease.lasts())
+        self.lease.as_ref().is_none_or(|lease| lease.is_held())
     }
 }
 
@@ -431,7 +431,7 @@ impl<M: LedgerMachine + Send + 'static> WriteLoop<M> {
     async fn remember(&mut self, ids: &[TransferId]) {
         for id in ids {
             // Ask the index first: it rules out most ids without a lookup in the ledger.
-            if !self.index.maybe(*id) || self.machine.book().ledger.known_transfer(*id).is_some() {
+            if !self.index.may_contain(*id) || self.machine.book().ledger.known_transfer(*id).is_some() {
                 continue;
             }
             match self.index.find(self.store.as_ref(), *id).await {

@@ -233,7 +233,7 @@ impl PromotionBook {
     ) -> Result<(), ValidationError> {
         let Some(wall) = wall else { return Ok(()) };
         for clock in self.clocks_of(record) {
-            clock.instant_of(wall).map_err(|skipped| skipped.mistake(field))?;
+            clock.instant_of(wall).map_err(|skipped| skipped.for_field(field))?;
         }
         Ok(())
     }

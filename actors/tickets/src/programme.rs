@@ -63,7 +63,7 @@ impl Programme {
     }
 
     /// The sessions that are on sale, the earliest first.
-    pub fn coming(&self, now: VenueTime) -> Vec<(SessionId, &Session)> {
+    pub fn sessions_on_sale(&self, now: VenueTime) -> Vec<(SessionId, &Session)> {
         let mut coming: Vec<_> = self
             .sessions
             .iter()

@@ -186,7 +186,7 @@ impl BoxOffice {
         let fits = |text: String| typed.split_whitespace().all(|word| text.to_lowercase().contains(word));
 
         let mut offers = Vec::new();
-        for (id, session) in programme.coming(now) {
+        for (id, session) in programme.sessions_on_sale(now) {
             let is_offered = if let BoxOfficePage::Season(name, _) = &self.page {
                 let groups = programme.setup.season(name).map(Season::groups).unwrap_or_default();
                 groups.iter().any(|(series, _)| *series == session.series)
@@ -318,7 +318,7 @@ impl BoxOffice {
             Offer::Season(name) => {
                 // The first sessions of each series are proposed.
                 let season = view.programme.setup.season(name)?;
-                let coming = view.programme.coming(now);
+                let coming = view.programme.sessions_on_sale(now);
                 let mut proposed = BTreeSet::new();
                 for (series, count) in season.groups() {
                     let in_series = coming.iter().filter(|(_, session)| session.series == series);

@@ -103,7 +103,7 @@ impl Till {
             account: receipt
                 .filter(|receipt| receipt.customer().is_some())
                 .map(|receipt| Box::new(self.accounts.customer_view(till_state, receipt))),
-            disk_percent: till_state.disk.room().worrying(),
+            disk_percent: till_state.disk.room().warning_percent(),
             closed: closed.filter(|_| receipt.is_none()).cloned(),
             returned: closed.and(dialogue.returned.as_ref()).filter(|_| receipt.is_none()).cloned(),
             exchange: exchange::exchange_view(till_state),

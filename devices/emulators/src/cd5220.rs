@@ -56,7 +56,7 @@ impl Controllable for DisplayHandle {
 
     const SHOWN: &'static [&'static str] = &["lines"];
 
-    fn obey(&self, word: &str, _: &str) -> Option<Result<Value, ControlError>> {
+    fn run_control(&self, word: &str, _: &str) -> Option<Result<Value, ControlError>> {
         (word == "lines").then(|| Ok(json!(self.lines())))
     }
 }

@@ -58,7 +58,7 @@ pub trait Controllable: Clone + Send + Sync + 'static {
     const FAULTS: &'static [&'static str] = &[];
 
     /// Run a command; `None` if it is unknown.
-    fn obey(&self, word: &str, rest: &str) -> Option<Result<Value, ControlError>>;
+    fn run_control(&self, word: &str, rest: &str) -> Option<Result<Value, ControlError>>;
 
     /// Its latest printout, as SVG.
     fn picture(&self) -> Option<String> {
@@ -171,7 +171,7 @@ fn answer<D: Controllable>(device: &D, request: &DeviceRequest<'_>) -> ControlRe
         _ => return refusal("405 Method Not Allowed", "GET shows, POST tells"),
     };
 
-    match device.obey(word, &arguments(&String::from_utf8_lossy(request.body))) {
+    match device.run_control(word, &arguments(&String::from_utf8_lossy(request.body))) {
         Some(Ok(value)) => ControlResponse::json(status, &json!({ "ok": value })),
         Some(Err(problem)) => refusal("400 Bad Request", &problem.to_string()),
         None => refusal("404 Not Found", &format!("\"{word}\" is not a command: {} is expected", D::WORDS)),
@@ -222,7 +222,7 @@ fn command_forms<D: Controllable>() -> String {
 fn current_values<D: Controllable>(device: &D) -> String {
     let mut html = String::new();
     for word in D::SHOWN {
-        let value = device.obey(word, "").and_then(Result::ok).unwrap_or_default();
+        let value = device.run_control(word, "").and_then(Result::ok).unwrap_or_default();
         html.push_str(&format!("<h2>{word}</h2>\n<pre id={word}>{}</pre>\n", escaped(&format!("{value:#}"))));
     }
     html

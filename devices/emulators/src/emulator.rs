@@ -42,6 +42,6 @@ impl<D: Emulated + Controllable> Emulator for D {
     }
 
     fn inject(&self, fault: &str) -> Result<(), ControlError> {
-        self.obey("fault", fault).ok_or(ControlError::NoFaults)?.map(drop)
+        self.run_control("fault", fault).ok_or(ControlError::NoFaults)?.map(drop)
     }
 }

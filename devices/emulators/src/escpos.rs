@@ -97,7 +97,7 @@ impl Controllable for PrinterHandle {
     const SHOWN: &'static [&'static str] = &["paper", "pulses"];
     const FAULTS: &'static [&'static str] = FAULTS;
 
-    fn obey(&self, word: &str, rest: &str) -> Option<Result<Value, ControlError>> {
+    fn run_control(&self, word: &str, rest: &str) -> Option<Result<Value, ControlError>> {
         Some(match word {
             "fault" => set_fault::<Self>(rest, |fault| self.set_fault(fault)),
             "paper" => Ok(json!(self.paper())),

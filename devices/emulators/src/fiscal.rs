@@ -1,7 +1,7 @@
 //! The emulator of each fiscal protocol.
 //!
 //! To add one: implement `RegisterFrontEnd` on top of the shared `CashRegister` and [`Emulated`] for its
-//! `RegistrarHandle`, and add an arm to [`FiscalEmulator::speaking`].
+//! `RegistrarHandle`, and add an arm to [`FiscalEmulator::for_protocol`].
 
 use std::io;
 use std::path::Path;
@@ -27,7 +27,7 @@ pub struct FiscalEmulator {
 }
 
 impl FiscalEmulator {
-    pub fn speaking(protocol: &FiscalProtocol) -> FiscalEmulator {
+    pub fn for_protocol(protocol: &FiscalProtocol) -> FiscalEmulator {
         match protocol.name {
             "shtrih" => FiscalEmulator::new::<ShtrihFrontEnd>(),
             "atol" => FiscalEmulator::new::<AtolServer>(),

@@ -109,10 +109,10 @@ impl LabelScaleHandle {
             LabelScaleKind::CasCl5000 => "cas-cl5000",
             LabelScaleKind::Mertech => "mertech",
         };
-        LabelScaleHandle::speaking(label_scale::find(name).expect("it is in the list"), settings)
+        LabelScaleHandle::for_protocol(label_scale::find(name).expect("it is in the list"), settings)
     }
 
-    pub fn speaking(protocol: &LabelScaleProtocol, settings: LabelScaleSettings) -> LabelScaleHandle {
+    pub fn for_protocol(protocol: &LabelScaleProtocol, settings: LabelScaleSettings) -> LabelScaleHandle {
         let device = Mutex::new(Device { model: ScaleModel::new(settings), scale: front_end(protocol) });
         LabelScaleHandle {
             shared: Arc::new(Shared { device, cut: watch::Sender::new(0) }),

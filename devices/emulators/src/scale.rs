@@ -66,7 +66,7 @@ impl Default for PlatformLoad {
 impl Platform {
     /// Returns a driver that is connected to an emulated scale under this platform.
     pub fn driver(&self, protocol: &ScaleProtocol) -> Box<dyn Scale> {
-        (protocol.driver)(ScaleEmulator::speaking(protocol, self).connector())
+        (protocol.driver)(ScaleEmulator::for_protocol(protocol, self).connector())
     }
 
     /// Empty and at rest.
@@ -152,7 +152,7 @@ pub struct ScaleEmulator {
 
 impl ScaleEmulator {
     /// Creates a scale that reports the load on this platform.
-    pub fn speaking(protocol: &ScaleProtocol, platform: &Platform) -> ScaleEmulator {
+    pub fn for_protocol(protocol: &ScaleProtocol, platform: &Platform) -> ScaleEmulator {
         let responder: ScaleResponder = match protocol.name {
             "cas" => cas,
             "mettler-8217" => mettler_8217,
@@ -186,7 +186,7 @@ impl Controllable for ScaleEmulator {
     const SHOWN: &'static [&'static str] = &["platform"];
     const FAULTS: &'static [&'static str] = FAULTS;
 
-    fn obey(&self, word: &str, rest: &str) -> Option<Result<Value, ControlError>> {
+    fn run_control(&self, word: &str, rest: &str) -> Option<Result<Value, ControlError>> {
         Some(match word {
             "fault" => set_fault::<Self>(rest, |fault| self.platform.set_fault(fault)),
             "put" => set(rest, |gross| self.platform.put(gross)),

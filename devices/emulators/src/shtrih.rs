@@ -44,7 +44,7 @@ impl RegisterFrontEnd for ShtrihFrontEnd {
         &mut self.registrar.register
     }
 
-    fn obey(&mut self, word: &str, rest: &str) -> Option<Result<Value, ControlError>> {
+    fn run_control(&mut self, word: &str, rest: &str) -> Option<Result<Value, ControlError>> {
         let no_number = |_| ControlError::NotANumber(rest.to_owned());
         Some(match word {
             "register" => {

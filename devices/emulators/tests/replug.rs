@@ -120,7 +120,7 @@ async fn a_checkout_scale_comes_back() {
     let folder = tempfile::tempdir().expect("a folder");
     for protocol in scale::all() {
         let path = folder.path().join(protocol.name);
-        let device = ScaleEmulator::speaking(protocol, &Platform::new());
+        let device = ScaleEmulator::for_protocol(protocol, &Platform::new());
         let mut driver = (protocol.driver)(plug(&path));
         for _ in 0..TIMES {
             let line = listen_pty(&device, Some(&path)).expect("a line");

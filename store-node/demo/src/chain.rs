@@ -215,7 +215,7 @@ impl Chain {
             counter: place.devices.counter(),
             display: Some(place.devices.display()),
             scanner: None,
-            outfitter: None,
+            equipment_factory: None,
             dial: match &self.place(store)?.remote_url {
                 Some(url) => Arc::new(WebSocketDial::new(url)),
                 None => Arc::new(self.hub.way_to(store.as_str())),

@@ -181,7 +181,7 @@ impl Cashier {
     async fn serve(&mut self) -> Option<()> {
         let office = self.node.office.clone()?;
         let view = office.views.borrow().clone();
-        let coming = view.programme.coming(office.clock.now()).into_iter().map(|(id, _)| id);
+        let coming = view.programme.sessions_on_sale(office.clock.now()).into_iter().map(|(id, _)| id);
         let coming: Vec<_> = coming.filter(|id| view.free(*id) > LEFT_FREE).take(SESSIONS_OFFERED).collect();
         let session = *coming.choose(&mut self.random)?;
         office.watch(Some(session)).await.ok()?;

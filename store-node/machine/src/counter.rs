@@ -22,7 +22,7 @@ pub fn counter(settings: &TillNodeSettings) -> Peripherals {
     let scale_protocol = settings.scale_protocol.unwrap_or_default().0;
     let printer_driver = settings.printer_protocol.unwrap_or_default().0.driver;
     let scale = connect_or_emulate(settings.scale.as_ref(), || {
-        ScaleEmulator::speaking(scale_protocol, &Platform::new()).connector()
+        ScaleEmulator::for_protocol(scale_protocol, &Platform::new()).connector()
     });
     let printer = connect_or_emulate(settings.printer.as_ref(), || PrinterHandle::new().connector());
     let currency = settings.terminal_currency.unwrap_or(terminal::ROUBLE);

@@ -71,7 +71,7 @@ pub struct TillParts {
     /// The scanner for the screen, if there is one.
     pub scanner: Option<Connector>,
     /// Changes the devices above, and the language, when the till's record does. `None`: they never change.
-    pub outfitter: Option<EquipmentFactory>,
+    pub equipment_factory: Option<EquipmentFactory>,
     pub dial: Arc<dyn Dial>,
     pub token: String,
     /// Used instead of the token by a till that was enrolled.
@@ -204,7 +204,7 @@ pub(crate) fn has_staff_pages(site: &Site) -> bool {
 /// A store's own port always serves these: operations and health, and the enrolment and link of its tills.
 pub(crate) fn machine_routes(server: &ServerNode, token: OpsToken) -> impl Fn(&mut ServiceConfig) + use<> {
     let ops = OpsState::new(server.node.clone(), token, |registry| fleet::register_metrics(&server.site, registry));
-    let ops = ops.needing(server.storage.need());
+    let ops = ops.with_readiness_check(server.storage.readiness_check());
     let acceptor = server.accept.clone();
     let gate = server.gate.clone();
     move |config| {

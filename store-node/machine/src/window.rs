@@ -32,7 +32,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A factory that also reports to `trouble` why it failed, and when it no longer does.
-pub fn telling<A: 'static>(
+pub fn reporting_errors<A: 'static>(
     factory: impl Fn() -> LocalBoxFuture<'static, Result<A, StartError>> + 'static,
     trouble: watch::Sender<Option<String>>,
 ) -> impl Fn() -> LocalBoxFuture<'static, Result<A, StartError>> + 'static {

@@ -132,7 +132,7 @@ impl Counter {
             counter: Default::default(),
             display: None,
             scanner: None,
-            outfitter: None,
+            equipment_factory: None,
             dial: Arc::new(hub.way_to(STORE)),
             token: TOKEN.to_owned(),
             credentials: None,

@@ -213,7 +213,7 @@ impl Downlinks {
     }
 
     /// Notifies `notifier` after every committed batch.
-    pub fn ring(mut self, notifier: Notifier) -> Downlinks {
+    pub fn notify_on_commit(mut self, notifier: Notifier) -> Downlinks {
         self.context.commit_notifiers.push(notifier);
         self
     }

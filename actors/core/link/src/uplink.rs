@@ -169,7 +169,7 @@ impl Uplink {
     }
 
     /// Report through `compared` whether this database has been reconciled with the node above.
-    pub fn tells(mut self, compared: watch::Sender<bool>) -> Uplink {
+    pub fn report_compared_to(mut self, compared: watch::Sender<bool>) -> Uplink {
         self.context.compared = compared;
         self
     }

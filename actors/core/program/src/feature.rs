@@ -165,7 +165,7 @@ impl NodeContext {
             Downlinks::new(database.clone(), settings.clone(), admit.clone(), apply.clone())
                 .datasets_from(datasets.clone(), changed.clone())
                 .answers(answer.clone())
-                .ring(committed.clone())
+                .notify_on_commit(committed.clone())
         }
     }
 }

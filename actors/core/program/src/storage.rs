@@ -53,7 +53,7 @@ impl StorageCheck {
     }
 
     /// The readiness of the node asks this.
-    pub fn need(&self) -> ReadinessCheck {
+    pub fn readiness_check(&self) -> ReadinessCheck {
         let storage = self.clone();
         Arc::new(move || {
             let storage = storage.clone();

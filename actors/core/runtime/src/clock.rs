@@ -54,7 +54,7 @@ pub struct SkippedTime {
 
 impl SkippedTime {
     /// Makes the error for the person who typed the time into `field`.
-    pub fn mistake(self, field: &str) -> ValidationError {
+    pub fn for_field(self, field: &str) -> ValidationError {
         validation_error!(field, "form-skipped-time", given = self.wall.format("%Y-%m-%d %H:%M"))
     }
 }

@@ -40,7 +40,7 @@ pub enum FreeSpace {
 
 impl FreeSpace {
     /// The usage in per cent, if it calls for a warning.
-    pub fn worrying(self) -> Option<u64> {
+    pub fn warning_percent(self) -> Option<u64> {
         match self {
             FreeSpace::Enough => None,
             FreeSpace::Scarce { percent } | FreeSpace::None { percent } => Some(percent),
@@ -104,7 +104,7 @@ impl Disk {
     /// A child that logs when the disk is nearly full, for nodes without a screen.
     pub fn monitor(self) -> ChildSpec<PeriodicTask> {
         PeriodicTask::spec("database/disk", Duration::ZERO, CHECK_INTERVAL, async move || {
-            match self.room().worrying() {
+            match self.room().warning_percent() {
                 Some(percent) => Err(format!("the disk under the data folder is nearly full ({percent} %): make room")),
                 None => Ok(()),
             }
@@ -175,7 +175,9 @@ mod tests {
         }
         assert_eq!(Disk::measured_by(|| Err(io::Error::other("no such disk"))).room(), FreeSpace::Enough);
         assert_eq!(Disk::of(&folder.join("nowhere")).room(), FreeSpace::Enough);
-        assert!(Disk::of(&folder).room().worrying().is_none_or(|percent| (SCARCE_PERCENT..=100).contains(&percent)));
+        assert!(
+            Disk::of(&folder).room().warning_percent().is_none_or(|percent| (SCARCE_PERCENT..=100).contains(&percent))
+        );
         std::fs::remove_dir_all(&folder).expect("it is taken away");
     }
 }

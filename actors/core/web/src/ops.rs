@@ -47,7 +47,7 @@ impl OpsState {
     }
 
     /// The node is ready only while this answers.
-    pub fn needing(self, need: ReadinessCheck) -> OpsState {
+    pub fn with_readiness_check(self, need: ReadinessCheck) -> OpsState {
         OpsState { needs: Some(need), ..self }
     }
 }

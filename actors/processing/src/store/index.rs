@@ -253,7 +253,7 @@ impl TransferIndex {
     }
 
     /// Whether the id may be on disk. There are no false negatives.
-    pub fn maybe(&self, id: TransferId) -> bool {
+    pub fn may_contain(&self, id: TransferId) -> bool {
         self.tails().any(|tail| tail.ids.contains_key(&id)) || self.runs.iter().any(|run| run.may_contain(id))
     }
 

@@ -84,12 +84,12 @@ async fn check(
         in_runs.iter().step_by(7).chain(in_runs.iter().filter(|(id, _)| ends.contains_key(id)).take(20))
     {
         let found = index.find(store, *id).await.unwrap().unwrap_or_else(|| panic!("{id:?} is not found"));
-        assert!(index.maybe(*id));
+        assert!(index.may_contain(*id));
         assert_eq!((&found.posting, found.end.as_ref()), (posting, ends.get(id).copied()));
     }
     let unknown = |id: &&TransferId| !written.contains_key(&TransferId(id.0 ^ 0x30));
     let near: Vec<TransferId> = written.keys().filter(unknown).map(|id| TransferId(id.0 ^ 0x30)).collect();
-    let maybe = near.iter().filter(|id| index.maybe(**id)).count();
+    let maybe = near.iter().filter(|id| index.may_contain(**id)).count();
     assert!(maybe * 20 < near.len().max(100), "{maybe} of {} are asked for in vain", near.len());
     for id in near.iter().take(50).chain([&TransferId(1), &TransferId(u128::MAX)]) {
         assert_eq!(index.find(store, *id).await.unwrap(), None);

@@ -255,7 +255,7 @@ impl StockContext {
                 .iter()
                 .find_map(|form| NaiveDateTime::parse_from_str(text, form).ok());
             let local = local.ok_or_else(|| validation_error!("", "form-not-day", given = sheets::excerpt(text)))?;
-            self.clock_of(store).instant_of(local).map_err(|skipped| skipped.mistake(""))
+            self.clock_of(store).instant_of(local).map_err(|skipped| skipped.for_field(""))
         })
     }
 

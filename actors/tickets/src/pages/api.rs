@@ -130,7 +130,7 @@ async fn sessions(server: Data<TicketServer>, request: HttpRequest) -> JsonResul
             starts: session.starts,
             ends: session.ends,
         };
-        Ok(programme.coming(now).into_iter().map(session).collect())
+        Ok(programme.sessions_on_sale(now).into_iter().map(session).collect())
     })
     .await
 }

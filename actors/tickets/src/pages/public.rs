@@ -72,7 +72,7 @@ pub(super) async fn list(server: Data<TicketServer>, request: HttpRequest) -> Ht
     let l10n = require_open(&server, &request).await?;
     let (programme, now) = server.run(&l10n, |venue, now| Ok((venue.programme(), now))).await?;
     let sessions = programme
-        .coming(now)
+        .sessions_on_sale(now)
         .into_iter()
         .filter(|(_, session)| now.naive_local() < programme.setup.released(session.starts));
     let table = TableOf::new(l10n.tr("book-title"), sessions.take(LISTED_MAX))

@@ -200,7 +200,7 @@ impl Venue {
         require!(starts.len() * 100 <= PROGRAMME_BYTES_MAX, "", "bad-programme-full");
         for (id, starts) in (first..).zip(starts) {
             require!(starts.year() <= now.year() + YEARS_AHEAD_MAX, "", "bad-far-ahead", name = starts.date());
-            let beginning = clock.instant_of(starts).map_err(|skipped| skipped.mistake(""))?;
+            let beginning = clock.instant_of(starts).map_err(|skipped| skipped.for_field(""))?;
             let ends = wall_time_after(beginning + TimeDelta::minutes(minutes.into()), clock);
             let time = starts.format("%Y-%m-%d %H:%M");
             require!(ends > now.naive_local(), "", "bad-past", name = time);

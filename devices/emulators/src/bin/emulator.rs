@@ -115,13 +115,13 @@ fn device(arguments: &EmulatorArgs) -> Result<Box<dyn Emulator>> {
     if let Ok(protocol) = kind.parse::<FiscalChoice>() {
         let default = EmulatorSettings::default();
         let settings = EmulatorSettings { storage: arguments.storage.clone().unwrap_or(default.storage), ..default };
-        return (FiscalEmulator::speaking(protocol.0).standalone)(settings, memory).with_context(no_memory);
+        return (FiscalEmulator::for_protocol(protocol.0).standalone)(settings, memory).with_context(no_memory);
     }
     if let Ok(protocol) = kind.parse::<ScaleKind>() {
-        return Ok(Box::new(ScaleEmulator::speaking(protocol.0, &Platform::new())));
+        return Ok(Box::new(ScaleEmulator::for_protocol(protocol.0, &Platform::new())));
     }
     if let Some(protocol) = label_scale::find(kind) {
-        return Ok(Box::new(LabelScaleHandle::speaking(protocol, LabelScaleSettings::default())));
+        return Ok(Box::new(LabelScaleHandle::for_protocol(protocol, LabelScaleSettings::default())));
     }
     Ok(match kind {
         "zvt" => Box::new(match memory {

@@ -13,7 +13,7 @@ impl Controllable for LabelScaleHandle {
     const FAULTS: &'static [&'static str] =
         &["offline", "slow", "no_answer_after_commit", "loses", "garbage", "refuse", "memory_full", "paper_out"];
 
-    fn obey(&self, word: &str, rest: &str) -> Option<Result<Value, ControlError>> {
+    fn run_control(&self, word: &str, rest: &str) -> Option<Result<Value, ControlError>> {
         Some(match word {
             "fault" => set_fault::<Self>(rest, |fault| self.set_fault(fault)),
             "busy" => Ok(json!(self.set_busy(true))),

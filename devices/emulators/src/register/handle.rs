@@ -28,7 +28,7 @@ pub trait RegisterFrontEnd: Send + 'static {
     fn register(&mut self) -> &mut CashRegister;
 
     /// Run a protocol-specific control command; `None` if it is unknown.
-    fn obey(&mut self, _word: &str, _rest: &str) -> Option<Result<Value, ControlError>> {
+    fn run_control(&mut self, _word: &str, _rest: &str) -> Option<Result<Value, ControlError>> {
         None
     }
 }
@@ -176,7 +176,7 @@ impl<S: RegisterFrontEnd> Controllable for RegistrarHandle<S> {
     const SHOWN: &'static [&'static str] = &["printed", "documents"];
     const FAULTS: &'static [&'static str] = S::FAULTS;
 
-    fn obey(&self, word: &str, rest: &str) -> Option<Result<Value, ControlError>> {
+    fn run_control(&self, word: &str, rest: &str) -> Option<Result<Value, ControlError>> {
         Some(match word {
             "fault" => set_fault::<Self>(rest, |fault| self.set_fault(fault)),
             "documents" => Ok(json!(self.documents())),
@@ -185,7 +185,7 @@ impl<S: RegisterFrontEnd> Controllable for RegistrarHandle<S> {
             "release" => Ok(json!(self.release_answers())),
             "cut" => Ok(json!(self.cut_links())),
             "advance" => set(rest, |minutes: i32| self.advance(TimeDelta::minutes(i64::from(minutes)))),
-            _ => return self.with(|front_end| front_end.obey(word, rest)),
+            _ => return self.with(|front_end| front_end.run_control(word, rest)),
         })
     }
 }

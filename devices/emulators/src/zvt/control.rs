@@ -11,7 +11,7 @@ impl Controllable for TerminalHandle {
     const SHOWN: &'static [&'static str] = &["charges", "totals"];
     const FAULTS: &'static [&'static str] = super::FAULTS;
 
-    fn obey(&self, word: &str, rest: &str) -> Option<Result<Value, ControlError>> {
+    fn run_control(&self, word: &str, rest: &str) -> Option<Result<Value, ControlError>> {
         Some(match word {
             "fault" => set_fault::<Self>(rest, |fault| self.set_fault(fault)),
             "charges" => Ok(json!(self.charges())),

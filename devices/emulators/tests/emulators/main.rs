@@ -59,7 +59,7 @@ async fn answers(device: impl Controllable, words: &[&str]) -> Vec<String> {
 async fn checkout_scales_are_weighed_over_sockets_and_lines() {
     let folder = tempfile::tempdir().expect("a folder");
     for protocol in scale::all() {
-        let device = ScaleEmulator::speaking(protocol, &Platform::new());
+        let device = ScaleEmulator::for_protocol(protocol, &Platform::new());
         let tcp = listen_tcp(&device, any()).await.expect("a port");
         let pty = listen_pty(&device, Some(&folder.path().join(protocol.name))).expect("a line");
         assert_eq!(answers(device, &["put 0.535", "stable"]).await, [r#"{"ok":null}"#; 2], "{}", protocol.name);
@@ -73,7 +73,7 @@ async fn checkout_scales_are_weighed_over_sockets_and_lines() {
 
 #[tokio::test]
 async fn a_control_port_says_what_it_knows() {
-    let scale = ScaleEmulator::speaking(&scale::all()[0], &Platform::new());
+    let scale = ScaleEmulator::for_protocol(&scale::all()[0], &Platform::new());
     let said = answers(scale, &["dance", "put much", "fault overload", "fault smoke"]).await;
     let expected = [
         r#"{"error":"\"dance\" is not a command: fault WORD, put WEIGHT, tare WEIGHT, pounds, kilograms, stable, unstable or platform is expected"}"#,
@@ -118,7 +118,8 @@ async fn a_control_port_says_what_it_knows() {
 
 #[tokio::test]
 async fn a_control_port_is_a_page_and_survives_what_is_no_request() {
-    let scale = ScaleEmulator::speaking("pos2".parse::<scale::ScaleKind>().expect("it is spoken").0, &Platform::new());
+    let scale =
+        ScaleEmulator::for_protocol("pos2".parse::<scale::ScaleKind>().expect("it is spoken").0, &Platform::new());
     let long = format!("GET / HTTP/1.1\r\nA: {}", "x".repeat(8_192));
     for (request, status, says) in [
         ("GET / HTTP/1.1\r\n\r\n", "200 OK", "<button name=fault value=overload"),
@@ -213,12 +214,12 @@ fn stop(mut child: Child) {
 #[tokio::test]
 async fn every_protocol_has_an_emulator() {
     for protocol in devices::fiscal::all() {
-        FiscalEmulator::speaking(protocol);
+        FiscalEmulator::for_protocol(protocol);
     }
     for protocol in scale::all() {
-        ScaleEmulator::speaking(protocol, &Platform::new());
+        ScaleEmulator::for_protocol(protocol, &Platform::new());
     }
     for protocol in devices::label_scale::all() {
-        LabelScaleHandle::speaking(protocol, LabelScaleSettings::default());
+        LabelScaleHandle::for_protocol(protocol, LabelScaleSettings::default());
     }
 }

@@ -75,14 +75,14 @@ async fn what_was_being_printed_goes_on_when_paper_is_loaded() {
     for is_told in [true, false] {
         let (emulator, mut driver) = with_shift().await;
         driver.continue_printing().await.expect("nothing waits");
-        assert!(emulator.obey("run_out", "").is_some_and(|done| done.is_ok()));
+        assert!(emulator.run_control("run_out", "").is_some_and(|done| done.is_ok()));
         assert!(!driver.is_unprinted());
         driver.register(&paid(FiscalKind::Sale)).await.expect("the storage has it");
         assert!(driver.is_unprinted());
         assert!(!driver.state().await.expect("state").paper);
         assert_refused(driver.continue_printing().await, 0x6B);
         assert_refused(driver.register(&paid(FiscalKind::Sale)).await, 0x6B);
-        assert!(emulator.obey("load", "").is_some_and(|done| done.is_ok()));
+        assert!(emulator.run_control("load", "").is_some_and(|done| done.is_ok()));
         assert!(driver.state().await.expect("state").paper);
         if is_told {
             driver.continue_printing().await.expect("the rest is printed");

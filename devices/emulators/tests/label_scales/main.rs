@@ -369,7 +369,7 @@ async fn a_scale_is_told_what_to_do_in_words() {
     let items = goods(&*pair.driver, 5);
     pair.driver.upload(&items).await.expect("an upload");
     let tell = |word: &str, rest: &str| {
-        let answer = pair.scale.obey(word, rest)?;
+        let answer = pair.scale.run_control(word, rest)?;
         Some(answer.map(|value| value.to_string()).map_err(|error| error.to_string()))
     };
     let says = |word: &str, rest: &str, part: &str| tell(word, rest).expect(word).expect(word).contains(part);

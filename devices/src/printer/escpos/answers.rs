@@ -6,7 +6,7 @@
 use crate::printer::{PaperLevel, PrinterProblem};
 
 /// Answers are a few bytes long, so only this many recent bytes are kept.
-pub const HEARD_BYTES_MAX: usize = 256;
+pub const RECEIVED_BYTES_MAX: usize = 256;
 
 /// The fixed bits of a status byte, and their values.
 const STATE_MASK: u8 = 0x93;
@@ -59,7 +59,7 @@ pub struct ReceivedBytes {
 impl ReceivedBytes {
     pub fn feed(&mut self, bytes: &[u8]) {
         self.bytes.extend_from_slice(bytes);
-        self.bytes.drain(..self.bytes.len().saturating_sub(HEARD_BYTES_MAX));
+        self.bytes.drain(..self.bytes.len().saturating_sub(RECEIVED_BYTES_MAX));
     }
 
     /// The first status byte, if any.

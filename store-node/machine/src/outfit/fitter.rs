@@ -95,16 +95,16 @@ impl EquipmentFactory {
 /// A till that follows its record.
 #[derive(Clone)]
 pub(crate) struct RecordFollower {
-    pub(crate) outfitter: EquipmentFactory,
+    pub(crate) equipment_factory: EquipmentFactory,
     pub(crate) address: TillAddress,
     pub(crate) catalogue: Catalogue,
 }
 
 impl RecordFollower {
     pub(crate) fn setup(&self) -> TillSetup {
-        let in_force = self.outfitter.in_force.borrow();
+        let in_force = self.equipment_factory.in_force.borrow();
         let is_change_waiting = in_force.following(&self.catalogue.directory(), &self.address) != *in_force;
-        TillSetup { overridden: overridden(&self.outfitter.file), is_change_waiting }
+        TillSetup { overridden: overridden(&self.equipment_factory.file), is_change_waiting }
     }
 
     /// Completes when paper comes from the device that `wanted` names for it.
@@ -113,7 +113,7 @@ impl RecordFollower {
             let devices = &recorded.devices;
             devices.printer == wanted.printer && (wanted.printer.is_some() || devices.fiscal == wanted.fiscal)
         };
-        self.outfitter.in_force.subscribe().wait_for(is_in_force).await.ok();
+        self.equipment_factory.in_force.subscribe().wait_for(is_in_force).await.ok();
     }
 }
 
@@ -140,14 +140,14 @@ impl EquipmentSync {
 
     /// Ends only with an error.
     async fn follow(&self) -> anyhow::Result<()> {
-        let RecordFollower { outfitter, address, catalogue } = &self.follower;
+        let RecordFollower { equipment_factory, address, catalogue } = &self.follower;
         let mut records = catalogue.watch_directory();
         records.mark_changed();
         loop {
             let has_changed = records.has_changed().unwrap_or_default();
             let directory = records.borrow_and_update().clone();
             if has_changed {
-                settings::note_product(&outfitter.store_folder, &directory, &address.store)?;
+                settings::note_product(&equipment_factory.store_folder, &directory, &address.store)?;
             }
             self.refit(&directory).await?;
             tokio::time::sleep(POLL_INTERVAL).await;
@@ -155,10 +155,10 @@ impl EquipmentSync {
     }
 
     async fn refit(&self, directory: &Directory) -> anyhow::Result<()> {
-        let in_force = self.follower.outfitter.in_force.borrow().clone();
+        let in_force = self.follower.equipment_factory.in_force.borrow().clone();
         let mut wanted = in_force.following(directory, &self.follower.address);
         let view = self.views.borrow().clone();
-        let follows_fiscal = self.follower.outfitter.file.fiscal.is_none();
+        let follows_fiscal = self.follower.equipment_factory.file.fiscal.is_none();
         // Everything else need not wait for the end of the shift.
         if follows_fiscal && view.shift.is_some() {
             wanted.devices.fiscal.clone_from(&in_force.devices.fiscal);
@@ -176,12 +176,12 @@ impl EquipmentSync {
         let settings = next.outfit.settings.clone();
         let ports = next.ports.clone();
 
-        let outfitter = self.follower.outfitter.clone();
+        let equipment_factory = self.follower.equipment_factory.clone();
         let active = self.active.clone();
         let commit = Box::new(move || {
-            wanted.write(&outfitter.folder)?;
+            wanted.write(&equipment_factory.folder)?;
             active.send_replace(next);
-            outfitter.in_force.send_replace(wanted);
+            equipment_factory.in_force.send_replace(wanted);
             Ok(())
         });
         let refit = Refit { settings, ports, changes_fiscal_device, changes_printer, commit };
@@ -194,11 +194,11 @@ impl EquipmentSync {
     fn fit(&self, wanted: &RecordedSetup, changes_fiscal_device: bool) -> anyhow::Result<ActiveEquipment> {
         let ActiveEquipment { outfit: previous, mut ports } = self.active.borrow().clone();
         let same_device = (!changes_fiscal_device).then_some(previous.device);
-        let mut outfit = self.follower.outfitter.outfit(wanted, previous.settings, same_device)?;
+        let mut outfit = self.follower.equipment_factory.outfit(wanted, previous.settings, same_device)?;
         // The screen holds the other end of this signal.
         outfit.counter.cancel = ports.counter.cancel.clone();
         outfit.counter.training =
-            Some(training::training_setup(&self.follower.outfitter.folder, outfit.counter.printer.clone()));
+            Some(training::training_setup(&self.follower.equipment_factory.folder, outfit.counter.printer.clone()));
 
         ports.device = outfit.device.clone();
         ports.counter = outfit.counter.clone();

@@ -46,8 +46,8 @@ pub(super) async fn start_till(
         till.fiscal_light = fiscal_light(own);
         fiscal_device(&machine, own)
     });
-    let outfitter = EquipmentFactory::open(own, folder, make_fiscal)?;
-    let outfit = outfitter.first(till)?;
+    let equipment_factory = EquipmentFactory::open(own, folder, make_fiscal)?;
+    let outfit = equipment_factory.first(till)?;
     if let Some(screen) = &mut screen {
         screen.options.language = outfit.language;
     }
@@ -61,7 +61,7 @@ pub(super) async fn start_till(
         counter: outfit.counter,
         display: outfit.display,
         scanner: outfit.scanner,
-        outfitter: Some(outfitter),
+        equipment_factory: Some(equipment_factory),
         dial,
         token,
         credentials,
@@ -89,7 +89,7 @@ fn fiscal_device(settings: &StoreSettings, own: &TillNodeSettings) -> anyhow::Re
         FiscalPort::At(PortAddress::Memory) => {
             let (device, memory) = counter::remembering_device(&settings.data, &settings.store, own.number)?;
             let device = EmulatorSettings { tax_system: own.fiscal_tax_system, ..device };
-            let start_emulator = FiscalEmulator::speaking(protocol).in_process;
+            let start_emulator = FiscalEmulator::for_protocol(protocol).in_process;
             start_emulator(device, &memory)?
         }
         FiscalPort::At(address) => connector(address),

@@ -188,6 +188,6 @@ fn server_uplink(
         Uplink::new(database.clone(), dial.clone(), settings.clone(), sink, committed.clone(), datasets_changed.clone())
             .restores(restore.clone())
             .notes_in(note.clone())
-            .tells(compared.clone())
+            .report_compared_to(compared.clone())
     })
 }

@@ -200,7 +200,7 @@ impl TillTree {
             Uplink::new(database.clone(), dial.clone(), settings.clone(), sink, committed.clone(), Notifier::new())
                 .restores(restore.clone())
                 .notes_in(note.clone())
-                .tells(compared.clone())
+                .report_compared_to(compared.clone())
         }))
     }
 
@@ -232,7 +232,7 @@ impl TillTree {
             Till::open(outfit.settings, ports).boxed_local()
         };
         let (error_sender, start_error) = watch::channel(None);
-        let spec = ChildSpec::new("sales/till", "till", window::telling(open_till, error_sender))
+        let spec = ChildSpec::new("sales/till", "till", window::reporting_errors(open_till, error_sender))
             .mailbox(TILL_MAILBOX, Overflow::Refuse)
             .shutdown_timeout(TILL_SHUTDOWN);
 
@@ -349,12 +349,12 @@ impl TillTree {
 
     /// A till that follows its record may get a display or a scanner later.
     fn may_gain_devices(&self) -> bool {
-        self.parts.outfitter.is_some()
+        self.parts.equipment_factory.is_some()
     }
 
     fn record_follower(&self) -> Option<RecordFollower> {
-        let outfitter = self.parts.outfitter.clone()?;
-        Some(RecordFollower { outfitter, address: self.address.clone(), catalogue: self.catalogue.clone() })
+        let equipment_factory = self.parts.equipment_factory.clone()?;
+        Some(RecordFollower { equipment_factory, address: self.address.clone(), catalogue: self.catalogue.clone() })
     }
 }
 

@@ -253,7 +253,7 @@ impl Server {
             let built = Downlinks::new(d.clone(), tune(settings), tokens.clone(), a.clone())
                 .datasets_from(source.clone(), notifier.clone())
                 .answers(Arc::new(Echo(a.clone())))
-                .ring(ring.clone());
+                .notify_on_commit(ring.clone());
             std::future::ready(Ok(built))
         }));
         if let Some(dial) = above {

@@ -313,7 +313,8 @@ impl Machine {
             downlinks = Some(tree.child(steady(ChildSpec::new("link/down", "downlinks", move || {
                 let settings = DownlinkSettings { window, ..DownlinkSettings::new(below.clone()) }.clock(clock.clone());
                 let effects = Arc::new(Effects { relays, mutant });
-                let built = Downlinks::new(d.clone(), settings, Arc::new(Everybody), effects).ring(ring.clone());
+                let built =
+                    Downlinks::new(d.clone(), settings, Arc::new(Everybody), effects).notify_on_commit(ring.clone());
                 std::future::ready(Ok(match &waits_for {
                     Some(compared) => built.waits_for(compared.clone()),
                     None => built,
@@ -338,7 +339,7 @@ impl Machine {
                 let built = Uplink::new(d.clone(), dial.clone(), settings, None, notifier.clone(), Notifier::new())
                     .restores(restore.clone())
                     .notes_in(note)
-                    .tells(tell.clone());
+                    .report_compared_to(tell.clone());
                 std::future::ready(Ok(built))
             })));
         }
