@@ -88,7 +88,7 @@ use table::Table;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-const NAMES: [&str; 15] = [
+const NAMES: [&str; 16] = [
     "till",
     "ledger",
     "screen",
@@ -99,6 +99,7 @@ const NAMES: [&str; 15] = [
     "kitchen",
     "kitchen-memory",
     "seats",
+    "plans",
     "promotions",
     "stock",
     "receipts",
@@ -130,6 +131,7 @@ fn main() {
             "kitchen" => system.block_on(kitchen::measure(&mut table)),
             "kitchen-memory" => system.block_on(kitchen::measure_memory(&mut table)),
             "seats" => system.block_on(seats::measure(&mut table)),
+            "plans" => system.block_on(seats::measure_plans(&mut table)),
             "promotions" => system.block_on(promoting::measure(&mut table)),
             "stock" => system.block_on(stocking::measure(&mut table)),
             "receipts" => system.block_on(visits::receipts(&mut table)),

@@ -118,6 +118,8 @@ pub(crate) async fn measure(table: &mut Table) {
     let bare = Bare::open(&cafe.folder.path().join("bare.sqlite")).await;
     let period = Duration::from_secs(3_600) / ORDERS_AN_HOUR;
     for (times, orders) in [(1, 20), (10, 50)] {
+        // Two builds draw the same moments, so without turns each send would compete with its twin.
+        let _turn = Turn::take();
         let mut commits = Times::default();
         let count = TILLS * orders;
         let beside = async {

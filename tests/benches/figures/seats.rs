@@ -20,6 +20,7 @@ use crate::table::{Table, Times, ms, rate};
 use crate::turns::Turn;
 
 const SEATS: u32 = 10_000;
+const IMPORTS: usize = 21;
 const BARE_COMMITS: u64 = 2_000;
 /// The upper end of what pretix's manual gives for one event: 400 tickets a minute.
 const PRETIX_A_SECOND: f64 = 6.7;
@@ -124,21 +125,30 @@ pub(crate) async fn measure(table: &mut Table) {
         claims(&house, table, count).await;
         std::fs::remove_file(house.folder.path().join("claims.sqlite")).expect("it is closed");
     }
+    house.close().await;
+}
+
+pub(crate) async fn measure_plans(table: &mut Table) {
+    let house = House::open(1, 1).await;
     for rows in [40, 400] {
-        let file = plan_file(&format!("Import {rows}"), rows).to_string();
-        let began = Instant::now();
-        serde_json::from_str::<serde_json::Value>(&file).expect("JSON");
-        let bare = ms(began.elapsed());
-        let began = Instant::now();
-        let (name, draft) = pretix::read(file.as_bytes()).expect("a plan");
-        house.add_hall(HallDesign { name, draft, ..HallDesign::default() }).await;
-        let ours = ms(began.elapsed());
-        table.row(
-            &format!("import of {} seats", rows * 50),
-            format!("{ours:.0} ms"),
-            format!("reading the JSON, {bare:.0} ms"),
-            ours / bare,
-        );
+        let mut readings = Times::default();
+        let mut imports = Times::default();
+        for number in 0..IMPORTS {
+            let _turn = Turn::take();
+            let file = plan_file(&format!("Import {rows}, {number}"), rows).to_string();
+            let began = Instant::now();
+            serde_json::from_str::<serde_json::Value>(&file).expect("JSON");
+            readings.add(began.elapsed());
+
+            let began = Instant::now();
+            let (name, draft) = pretix::read(file.as_bytes()).expect("a plan");
+            house.add_hall(HallDesign { name, draft, ..HallDesign::default() }).await;
+            imports.add(began.elapsed());
+        }
+        let ours = ms(imports.median());
+        let bare = ms(readings.median());
+        let what = format!("import of {} seats", rows * 50);
+        table.row(&what, format!("{ours:.1} ms"), format!("reading the JSON, {bare:.1} ms"), ours / bare);
     }
     house.close().await;
 }
