@@ -135,7 +135,8 @@ impl StoreBoard {
     }
 
     pub(super) fn machine(&self, till: &TillRecord) -> Option<MachineStatus> {
-        self.state.chain.machine(&till.address().to_string())
+        // The list asks this of every till of the chain, so the name is joined without building a `TillAddress`.
+        self.state.chain.machine(&[till.store.as_str(), &till.number.0.to_string()].join("/"))
     }
 
     /// A server of an earlier release does not read the records.

@@ -168,9 +168,9 @@ impl SeatReader<'_> {
         for PretixSeat { seat_guid, seat_number, position, category } in &row.seats {
             let label = row.row_number.trim().to_owned();
             let number = seat_number.trim().to_owned();
-            let name = format!("{label}-{number}");
+            let name = || [label.as_str(), &number].join("-");
             let Some(zone) = self.categories.iter().position(|known| known.name == *category) else {
-                return Err(validation_error!("", "bad-category", name = name, given = category));
+                return Err(validation_error!("", "bad-category", name = name(), given = category));
             };
             require!(!number.is_empty(), "", "bad-no-number", name = label);
 
@@ -180,17 +180,17 @@ impl SeatReader<'_> {
             let id = crate::digest(&(seat_guid, shares_guid.then_some((x, y))));
 
             if shares_guid {
-                self.warn("warn-guid", &name);
+                self.warn("warn-guid", &name());
             }
             if !self.ids.insert(id) {
-                self.warn("warn-copy", &name);
+                self.warn("warn-copy", &name());
                 continue;
             }
-            if !self.names.insert((section_index, name.clone())) {
-                self.warn("warn-label", &name);
+            if !self.names.insert((section_index, name())) {
+                self.warn("warn-label", &name());
             }
             if !self.squares.insert((x.div_euclid(OVERLAP), y.div_euclid(OVERLAP))) {
-                self.warn("warn-overlap", &name);
+                self.warn("warn-overlap", &name());
             }
             seats.push(Seat {
                 id,
