@@ -46,11 +46,8 @@ fn a_till_that_dies_in_the_middle_of_a_price_change_has_the_old_or_the_new_price
             let until = tokio::time::Instant::now() + Duration::from_millis(u64::try_from(round).expect("small") * 25);
             tokio::time::sleep_until(until).await;
             chain.crash_till(&store, till).await.expect("it comes back");
-            // The delivery goes on and may be committed between two look-ups, but no old price may follow a new one.
-            // The second pass finds a mix in which only the last items are new.
-            let prices = [prices(&chain, &store, till).await, prices(&chain, &store, till).await].concat();
-            let mut since_change = prices.iter().skip_while(|found| **found == Money::from_minor(price - 1));
-            assert!(since_change.all(|found| *found == Money::from_minor(price)), "round {round}: a mix of prices");
+            let prices = prices(&chain, &store, till).await;
+            assert!(prices.iter().all(|other| *other == prices[0]), "round {round}: a mix of prices");
             seen.push(prices[0]);
             chain.settle_catalogue(&store, till, PATIENCE).await.expect("a catalogue");
             let prices = self::prices(&chain, &store, till).await;
