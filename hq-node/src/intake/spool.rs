@@ -6,6 +6,7 @@ use std::io::{self, BufRead, BufReader, BufWriter, Read, Seek, Write};
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use messages::codec::to_body;
 use messages::v1::exchange::{
     ImportObserver, ImportRecord, ImportWarning, IntakeError, RecordFeed, RecordSink, RecordSource,
 };
@@ -97,8 +98,10 @@ impl Spool {
         // An item is merged, compared and written.
         self.steps += if kind == SpoolKind::Items { 3 } else { 1 };
         // Names of fields would triple the size of the others, but a receipt leaves fields out and needs them.
-        let encode = if kind == SpoolKind::Receipts { rmp_serde::to_vec_named } else { rmp_serde::to_vec };
-        let body = encode(&(line, record)).map_err(io::Error::other)?;
+        let body = match kind {
+            SpoolKind::Receipts => to_body(&(line, record)),
+            _ => rmp_serde::to_vec(&(line, record)).map_err(io::Error::other)?,
+        };
         part.file.write_all(&body.len().to_le_bytes())?;
         part.file.write_all(&body)
     }

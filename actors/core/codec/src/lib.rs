@@ -4,7 +4,9 @@
 
 mod deserializer;
 mod reader;
+mod serializer;
 pub mod stored;
+mod writer;
 
 use std::cell::RefCell;
 
@@ -13,6 +15,7 @@ use serde::de::DeserializeOwned;
 
 pub use crate::reader::DecodeError;
 use crate::reader::TokenReader;
+use crate::writer::TokenWriter;
 
 /// The largest body that is accepted, in bytes: a receipt of 2,000 lines takes about 400 kB.
 pub const BODY_BYTES_MAX: usize = 1 << 20;
@@ -32,12 +35,12 @@ pub enum BodyError {
 pub fn to_body<T: Serialize>(value: &T) -> Vec<u8> {
     thread_local! {
         /// Reused, so that a receipt is copied once instead of every time the buffer grows.
-        static PAGE: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
+        static WRITER: RefCell<TokenWriter> = RefCell::default();
     }
-    PAGE.with_borrow_mut(|page| {
-        page.clear();
-        rmp_serde::encode::write_named(page, value).expect("a message can be written");
-        page.as_slice().to_vec()
+    WRITER.with_borrow_mut(|writer| {
+        writer.clear();
+        value.serialize(&mut *writer).expect("a message can be written");
+        writer.written().to_vec()
     })
 }
 

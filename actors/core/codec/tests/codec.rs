@@ -1,9 +1,13 @@
-//! Forms that we never write but must read, limits, and stored bytes that must stay readable.
+//! The bytes that we write, forms that we never write but must read, limits, and stored bytes that must stay readable.
+
+use std::collections::BTreeMap;
+use std::ffi::CString;
+use std::net::Ipv4Addr;
 
 use codec::stored::{DICTIONARY, HEADER, compress, decompress, from_stored};
 use codec::{decode, to_body};
 use data_encoding::HEXLOWER;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize, Serializer};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
@@ -86,5 +90,66 @@ fn no_flipped_bit_gives_another_receipt() {
         let mut damaged = stored.clone();
         damaged[bit / 8] ^= 1 << (bit % 8);
         assert!(from_stored::<Value>(&damaged).ok().is_none_or(|read| read == receipt), "bit {bit}");
+    }
+}
+
+/// The releases wrote with `rmp_serde`, and hash chains cover those bytes.
+#[track_caller]
+fn assert_written_as_released(value: &impl Serialize) {
+    assert_eq!(to_body(value), rmp_serde::to_vec_named(value).expect("the releases write it"));
+}
+
+#[test]
+fn numbers_of_every_width_are_written_as_the_releases_did() {
+    for bits in 0..127 {
+        let power = 1_i128 << bits;
+        for n in [power - 1, power, -power, -power - 1] {
+            assert_written_as_released(&(n as i8, n as i16, n as i32, n as i64, n, n as f32, n as f64));
+            assert_written_as_released(&(n as u8, n as u16, n as u32, n as u64, n as u128));
+        }
+    }
+}
+
+#[test]
+fn values_of_every_shape_and_length_are_written_as_the_releases_did() {
+    #[derive(Serialize)]
+    struct Unit;
+    #[derive(Serialize)]
+    struct Wrapped(char);
+    #[derive(Serialize)]
+    struct Pair(bool, Wrapped);
+    #[derive(Serialize)]
+    enum Shape {
+        Plain,
+        One(Unit),
+        Two(Pair, ()),
+        Named {
+            absent: Option<u8>,
+            #[serde(skip_serializing_if = "Option::is_none")]
+            skipped: Option<u8>,
+            // An address has another form for people than for machines.
+            address: Option<Ipv4Addr>,
+        },
+    }
+    #[derive(Serialize)]
+    struct UnknownLengths {
+        #[serde(serialize_with = "without_length")]
+        list: Vec<usize>,
+        #[serde(flatten)]
+        map: BTreeMap<String, usize>,
+    }
+    fn without_length<S: Serializer>(list: &[usize], serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_seq(list.iter().filter(|_| true))
+    }
+
+    let named = Shape::Named { absent: None, skipped: None, address: Some(Ipv4Addr::LOCALHOST) };
+    assert_written_as_released(&[Shape::Plain, Shape::One(Unit), Shape::Two(Pair(true, Wrapped('₴')), ()), named]);
+    for length in [0, 1, 14, 15, 16, 31, 32, 255, 256, 65_535, 65_536] {
+        let text = "a".repeat(length);
+        let bytes = CString::new(text.clone()).expect("it has no zero");
+        let list = Vec::from_iter(0..length);
+        let map = BTreeMap::from_iter((0..length).map(|n| (n.to_string(), n)));
+        assert_written_as_released(&(text, bytes, &list, &map));
+        assert_written_as_released(&("before", UnknownLengths { list, map }, "after"));
     }
 }
