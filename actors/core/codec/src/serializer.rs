@@ -9,19 +9,19 @@ use crate::writer::{ContainerKind, TokenWriter};
 /// The value itself refused to be written.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
-pub(crate) struct EncodeError(Box<str>);
+pub(crate) struct SerializeError(Box<str>);
 
-impl ser::Error for EncodeError {
-    fn custom<T: Display>(message: T) -> EncodeError {
-        EncodeError(message.to_string().into())
+impl ser::Error for SerializeError {
+    fn custom<T: Display>(message: T) -> SerializeError {
+        SerializeError(message.to_string().into())
     }
 }
 
-type EncodeResult<T = ()> = Result<T, EncodeError>;
+type SerializeResult<T = ()> = Result<T, SerializeError>;
 
 macro_rules! scalars {
     ($($method:ident($type:ty) => $write:ident,)*) => {$(
-        fn $method(self, value: $type) -> EncodeResult {
+        fn $method(self, value: $type) -> SerializeResult {
             self.$write(value.into());
             Ok(())
         }
@@ -30,7 +30,7 @@ macro_rules! scalars {
 
 impl<'a> Serializer for &'a mut TokenWriter {
     type Ok = ();
-    type Error = EncodeError;
+    type Error = SerializeError;
     type SerializeSeq = OpenContainer<'a>;
     type SerializeMap = OpenContainer<'a>;
     type SerializeTuple = Self;
@@ -59,41 +59,41 @@ impl<'a> Serializer for &'a mut TokenWriter {
         serialize_bytes(&[u8]) => write_bytes,
     }
 
-    fn serialize_i128(self, value: i128) -> EncodeResult {
+    fn serialize_i128(self, value: i128) -> SerializeResult {
         self.serialize_bytes(&value.to_be_bytes())
     }
 
-    fn serialize_u128(self, value: u128) -> EncodeResult {
+    fn serialize_u128(self, value: u128) -> SerializeResult {
         self.serialize_bytes(&value.to_be_bytes())
     }
 
-    fn serialize_char(self, value: char) -> EncodeResult {
+    fn serialize_char(self, value: char) -> SerializeResult {
         self.serialize_str(value.encode_utf8(&mut [0; 4]))
     }
 
-    fn serialize_none(self) -> EncodeResult {
+    fn serialize_none(self) -> SerializeResult {
         self.serialize_unit()
     }
 
-    fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> EncodeResult {
+    fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> SerializeResult {
         value.serialize(self)
     }
 
-    fn serialize_unit(self) -> EncodeResult {
+    fn serialize_unit(self) -> SerializeResult {
         self.write_nil();
         Ok(())
     }
 
-    fn serialize_unit_struct(self, _name: &str) -> EncodeResult {
+    fn serialize_unit_struct(self, _name: &str) -> SerializeResult {
         self.write_header(ContainerKind::Array, 0);
         Ok(())
     }
 
-    fn serialize_unit_variant(self, _name: &str, _index: u32, variant: &str) -> EncodeResult {
+    fn serialize_unit_variant(self, _name: &str, _index: u32, variant: &str) -> SerializeResult {
         self.serialize_str(variant)
     }
 
-    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, _name: &str, value: &T) -> EncodeResult {
+    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, _name: &str, value: &T) -> SerializeResult {
         value.serialize(self)
     }
 
@@ -103,34 +103,34 @@ impl<'a> Serializer for &'a mut TokenWriter {
         _index: u32,
         variant: &str,
         value: &T,
-    ) -> EncodeResult {
+    ) -> SerializeResult {
         self.begin_variant(variant);
         value.serialize(self)
     }
 
-    fn serialize_seq(self, length: Option<usize>) -> EncodeResult<OpenContainer<'a>> {
+    fn serialize_seq(self, length: Option<usize>) -> SerializeResult<OpenContainer<'a>> {
         Ok(OpenContainer::open(self, ContainerKind::Array, length))
     }
 
-    fn serialize_map(self, length: Option<usize>) -> EncodeResult<OpenContainer<'a>> {
+    fn serialize_map(self, length: Option<usize>) -> SerializeResult<OpenContainer<'a>> {
         Ok(OpenContainer::open(self, ContainerKind::Map, length))
     }
 
-    fn serialize_tuple(self, length: usize) -> EncodeResult<Self> {
+    fn serialize_tuple(self, length: usize) -> SerializeResult<Self> {
         self.write_header(ContainerKind::Array, length);
         Ok(self)
     }
 
-    fn serialize_tuple_struct(self, _name: &str, length: usize) -> EncodeResult<Self> {
+    fn serialize_tuple_struct(self, _name: &str, length: usize) -> SerializeResult<Self> {
         self.serialize_tuple(length)
     }
 
-    fn serialize_tuple_variant(self, _name: &str, _index: u32, variant: &str, length: usize) -> EncodeResult<Self> {
+    fn serialize_tuple_variant(self, _name: &str, _index: u32, variant: &str, length: usize) -> SerializeResult<Self> {
         self.begin_variant(variant);
         self.serialize_tuple(length)
     }
 
-    fn serialize_struct(self, _name: &str, length: usize) -> EncodeResult<Self> {
+    fn serialize_struct(self, _name: &str, length: usize) -> SerializeResult<Self> {
         self.write_header(ContainerKind::Map, length);
         Ok(self)
     }
@@ -141,7 +141,7 @@ impl<'a> Serializer for &'a mut TokenWriter {
         _index: u32,
         variant: &str,
         length: usize,
-    ) -> EncodeResult<Self> {
+    ) -> SerializeResult<Self> {
         self.begin_variant(variant);
         self.serialize_struct(name, length)
     }
@@ -152,14 +152,14 @@ macro_rules! fields {
     ($($trait:ident::$method:ident($($name:ident)?),)*) => {$(
         impl ser::$trait for &mut TokenWriter {
             type Ok = ();
-            type Error = EncodeError;
+            type Error = SerializeError;
 
-            fn $method<T: Serialize + ?Sized>(&mut self, $($name: &str,)? value: &T) -> EncodeResult {
+            fn $method<T: Serialize + ?Sized>(&mut self, $($name: &str,)? value: &T) -> SerializeResult {
                 $(self.write_text($name);)?
                 value.serialize(&mut **self)
             }
 
-            fn end(self) -> EncodeResult {
+            fn end(self) -> SerializeResult {
                 Ok(())
             }
         }
@@ -201,14 +201,14 @@ impl<'a> OpenContainer<'a> {
 
 impl ser::SerializeSeq for OpenContainer<'_> {
     type Ok = ();
-    type Error = EncodeError;
+    type Error = SerializeError;
 
-    fn serialize_element<T: Serialize + ?Sized>(&mut self, value: &T) -> EncodeResult {
+    fn serialize_element<T: Serialize + ?Sized>(&mut self, value: &T) -> SerializeResult {
         self.length += 1;
         value.serialize(&mut *self.writer)
     }
 
-    fn end(self) -> EncodeResult {
+    fn end(self) -> SerializeResult {
         self.close();
         Ok(())
     }
@@ -216,18 +216,18 @@ impl ser::SerializeSeq for OpenContainer<'_> {
 
 impl ser::SerializeMap for OpenContainer<'_> {
     type Ok = ();
-    type Error = EncodeError;
+    type Error = SerializeError;
 
-    fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> EncodeResult {
+    fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> SerializeResult {
         self.length += 1;
         key.serialize(&mut *self.writer)
     }
 
-    fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> EncodeResult {
+    fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> SerializeResult {
         value.serialize(&mut *self.writer)
     }
 
-    fn end(self) -> EncodeResult {
+    fn end(self) -> SerializeResult {
         self.close();
         Ok(())
     }
