@@ -5,9 +5,8 @@ use std::path::Path;
 use std::process::Command;
 
 use expect_test::{Expect, expect};
-
-use crate::processes::program::{Program, binary, free_port};
-use crate::sandbox::{self, in_system};
+use sandbox::program::{Program, binary, free_port};
+use sandbox::{self, in_system};
 
 /// Run one of our programs in `folder`. Returns its exit status and output, without the name of the folder.
 fn run(folder: &Path, program: &str, args: &[&str]) -> String {

@@ -4,8 +4,7 @@ use std::time::Duration;
 
 use demo::shopper::{self, DemoPace};
 use domain::ids::{StoreId, TillId};
-
-use crate::sandbox::{check_and, eventually};
+use sandbox::{check_and, eventually};
 
 #[test]
 fn a_demo_that_is_started_again_days_later_opens_a_new_shift() {
@@ -24,7 +23,7 @@ fn a_demo_that_is_started_again_days_later_opens_a_new_shift() {
 #[test]
 fn the_venue_sells_tickets_and_admits_guests() {
     let folder = tempfile::tempdir().unwrap();
-    let mut demo = std::process::Command::new(crate::processes::program::binary("store-node"));
+    let mut demo = std::process::Command::new(sandbox::program::binary("store-node"));
     demo.args(["demo", "--product", "show", "--for", "10s", "--listen", "127.0.0.1:0"]).env("TMPDIR", folder.path());
     let ended = demo.output().unwrap();
     let said = String::from_utf8_lossy(&ended.stdout);

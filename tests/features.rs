@@ -18,10 +18,9 @@ use reqwest::header::{ACCEPT_LANGUAGE, CONTENT_TYPE, COOKIE, ORIGIN, SET_COOKIE}
 use reqwest::redirect;
 use runtime::clock::Clock;
 use runtime::node::Node;
+use sandbox::{FIXTURE, eventually, in_system, run};
 use web::ops::OpsToken;
 use web::rights::Role;
-
-use crate::sandbox::{FIXTURE, eventually, in_system, run};
 
 const SALES: &str = r#"
 {"do":"receipt","lines":[{"code":"COFFEE","quantity":"1"}],"tenders":[{"tender":"cash","amount":"349.00"}]}

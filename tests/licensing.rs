@@ -13,6 +13,7 @@ use chrono::TimeDelta;
 use db::database::Location;
 use domain::ids::TillId;
 use futures_util::future::join_all;
+use harness::effort;
 use licence::documents::{AfterGrace, Licence, RETAIL};
 use licence::grace::GraceStage;
 use licence::heartbeat::{Heartbeat, HeartbeatReason, HeartbeatReply};
@@ -30,12 +31,11 @@ use rand::{RngExt, SeedableRng};
 use reqwest::header::{ACCEPT_LANGUAGE, CONTENT_TYPE, COOKIE, ORIGIN, SET_COOKIE};
 use reqwest::redirect;
 use runtime::clock::Clock;
+use sandbox::{eventually, in_system};
 use sea_orm::{EntityTrait, PaginatorTrait};
 use web::ops::OpsToken;
 use web::rights::Role;
 
-use crate::effort;
-use crate::sandbox::{eventually, in_system};
 use nodes::{CASHIER, Chain, MANAGER, PATIENCE, Store, computer, signed, terms};
 
 const NOT_LICENSED: &str = "not_licensed";

@@ -12,6 +12,7 @@ use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use futures_util::future::join_all;
+use harness::effort;
 use messages::v1::receipt::ReceiptTender;
 use messages::v1::till::{TillCommand, TillReply, WholeLine, WholeReceipt};
 use messages::v1::view::TillMode;
@@ -21,10 +22,8 @@ use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use runtime::supervisor::SupervisorOrder;
 use rust_decimal::Decimal;
+use sandbox::{eventually, heads, in_system, numbered_without_a_gap, sales};
 use till::SagaStep;
-
-use crate::effort;
-use crate::sandbox::{eventually, heads, in_system, numbered_without_a_gap, sales};
 
 /// The longest that anything may take on a busy machine.
 const PATIENCE: Duration = Duration::from_secs(60);

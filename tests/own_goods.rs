@@ -11,9 +11,8 @@ use domain::quantity::Quantity;
 use emulators::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use exchange::partner::Exchange;
 use runtime::clock::Clock;
+use sandbox::{FIXTURE, eventually, in_system, labels_known, parse};
 use sea_orm::ConnectionTrait;
-
-use crate::sandbox::{FIXTURE, eventually, in_system, labels_known, parse};
 
 struct Shop {
     runner: Runner,
@@ -33,7 +32,7 @@ impl Shop {
         options.devices_remember = true;
         let store = StoreId::new("S1").unwrap();
         let scale = LabelScaleHandle::new(LabelScaleKind::ShtrihPrint, LabelScaleSettings::default());
-        options.scales.insert(store.clone(), vec![crate::scenarios::scales::scale(1, &scale)]);
+        options.scales.insert(store.clone(), vec![sandbox::label_scale::scale(1, &scale)]);
         let mut chain = Chain::start(options).await.unwrap();
         chain.ensure_till(&store, TillId(1)).await.unwrap();
         Shop { runner: Runner::new(chain, false), store, scale }

@@ -13,11 +13,10 @@ mod seating_plans;
 
 use std::panic::catch_unwind;
 
+use harness::effort;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
-
-use crate::effort;
 
 /// With more damage, few inputs would get past the first check of a parser.
 const DAMAGES_MAX: usize = 4;

@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use crate::processes::program::binary;
+use sandbox::program::binary;
 
 const DAYS: &str = r#"
 {"do": "open_shift", "store": "S1", "till": 1, "at": "2026-06-01T23:00:00+03:00", "operator": "1", "float": "100.00"}

@@ -4,46 +4,33 @@ mod cashier;
 mod chaos;
 mod disk;
 mod drill;
-pub(crate) mod emulator;
 mod guards;
 mod joining;
 mod keys;
-mod linked_store;
 mod many;
 mod no_device;
-mod office;
 mod older_tills;
 mod orders;
-pub(crate) mod program;
-mod restores;
 mod scales;
 mod several;
-mod shop;
 mod starts;
-pub(crate) mod terminal;
-
-use std::time::Duration;
 
 use domain::ids::TillId;
 use domain::money::Money;
 use futures_util::future::join_all;
+use harness::effort;
+use sandbox::process_shop::Shop;
+use sandbox::program::{PATIENCE, Program};
+use sandbox::terminal::{CARD, CASH, Terminal};
+use sandbox::{eventually, in_system};
 use till::SagaStep;
-
-use crate::effort;
-use crate::sandbox::{eventually, in_system};
-use program::Program;
-use shop::Shop;
-use terminal::{CARD, CASH, Terminal};
-
-/// The longest that anything here may take on a busy machine: a line is redialled within a minute.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(100);
 
 const HEAD: &str = "till,receipts,sales,returns,net,vat\n";
 
 #[test]
 fn a_till_killed_at_any_step_sells_and_charges_every_receipt_once() {
     in_system(async {
-        let shop = Shop::new();
+        let shop = Shop::prepare();
         let _running = shop.start().await;
         let by_card = SagaStep::ALL.map(|step| (step, CARD));
         // Cash does not need a terminal.
@@ -103,7 +90,7 @@ const KILLS: (u64, u64) = (5, 20);
 #[test]
 fn fault_servers_killed_while_a_till_sells_lose_and_double_nothing() {
     in_system(async {
-        let shop = Shop::new();
+        let shop = Shop::prepare();
         let (mut hq, mut store) = shop.start().await;
         let number = TillId(1);
         let counter = shop.counter(number).await;
@@ -158,7 +145,7 @@ async fn outlive(till: &mut Terminal, sold: u64, server: Program) -> u64 {
 #[test]
 fn fault_a_fiscal_device_that_dies_holds_the_receipt_until_it_is_back() {
     in_system(async {
-        let shop = Shop::new();
+        let shop = Shop::prepare();
         let _running = shop.start().await;
         let number = TillId(1);
         let mut counter = shop.counter(number).await;
@@ -195,7 +182,7 @@ fn fault_a_fiscal_device_that_dies_holds_the_receipt_until_it_is_back() {
 #[test]
 fn a_till_sells_without_its_store() {
     in_system(async {
-        let shop = Shop::new();
+        let shop = Shop::prepare();
         let number = TillId(1);
         let counter = shop.counter(number).await;
         // One evening with a store, to get the catalogue.

@@ -13,13 +13,12 @@ use std::process::Command;
 use expect_test::expect_file;
 use messages::v1::licence::Product;
 use reqwest::Method;
+use sandbox::in_system;
+use sandbox::program::binary;
+use sandbox::shop::Shop;
+use sandbox::visitor::Visitor;
 use serde_json::Value;
 use web::site::Site;
-
-use crate::catering::visitor::Visitor;
-use crate::processes::program::binary;
-use crate::promoting::shop::Shop;
-use crate::sandbox::in_system;
 
 const OPS_TOKEN: &str = "a-long-token-for-the-metrics-of-a-test";
 

@@ -18,15 +18,14 @@ use domain::money::Money;
 use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
 use emulators::shtrih::{RegisterOperation, StoredDocument, StoredKind};
+use harness::effort;
 use messages::v1::document::ShiftTotals;
 use messages::v1::view::TillMode;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
+use sandbox::{FIXTURE, in_system, parse};
 use serde_json::{Value, json};
 use till::records;
-
-use crate::effort;
-use crate::sandbox::{FIXTURE, in_system, parse};
 
 /// Tills of the store, and steps per shift.
 const TILLS: u32 = 3;

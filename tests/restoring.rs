@@ -13,15 +13,15 @@ mod people;
 mod slips;
 mod trade;
 
+use harness::effort;
 use rand::rngs::StdRng;
 use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{RngExt, SeedableRng};
+use sandbox::in_system;
 use strum::VariantArray;
 
 use self::company::{Company, Mishap, Node, Server, Storage};
 use self::history::{Action, Trial};
-use crate::effort;
-use crate::sandbox::in_system;
 
 /// Each kind of action is done once, and so many more are drawn.
 const EXTRA_ACTIONS: usize = 12;

@@ -3,9 +3,8 @@
 use std::process::Command;
 
 use demo::replay::script;
-
-use crate::processes::program::binary;
-use crate::sandbox::{self, in_system};
+use sandbox::program::binary;
+use sandbox::{self, in_system};
 
 /// "Ромашка" in windows-1251.
 const ANSI_NAME: &[u8] = b"\xd0\xee\xec\xe0\xf8\xea\xe0";

@@ -13,5 +13,5 @@ mod prices;
 mod promotions;
 mod returns;
 mod sale;
-pub(crate) mod scales;
+mod scales;
 mod shifts;

@@ -11,11 +11,9 @@ use hq_node::node::HqNode;
 use machine::node_thread::NodeThread;
 use nix::sys::signal::Signal;
 use portable_pty::CommandBuilder;
-
-use crate::processes::PATIENCE;
-use crate::processes::program::{Program, binary, free_port};
-use crate::processes::terminal::Terminal;
-use crate::sandbox::{eventually, in_system};
+use sandbox::program::{PATIENCE, Program, binary, free_port};
+use sandbox::terminal::Terminal;
+use sandbox::{eventually, in_system};
 
 struct Scheme {
     shipped: PathBuf,

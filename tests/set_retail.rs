@@ -2,11 +2,9 @@
 
 use std::process::Command;
 
+use sandbox::program::{PATIENCE, Program, binary, free_port};
+use sandbox::{eventually, in_system};
 use serde_json::{Value, json};
-
-use crate::processes::PATIENCE;
-use crate::processes::program::{Program, binary, free_port};
-use crate::sandbox::{eventually, in_system};
 
 const TOKEN: &str = "a long token for reading the items";
 const DAY: &str = r#"

@@ -20,13 +20,12 @@ use messages::v1::catalogue::{BarcodeKind, BarcodeRule, Item, Unit};
 use reqwest::header::{COOKIE, LOCATION, ORIGIN, SET_COOKIE};
 use reqwest::{Client, Method, RequestBuilder, StatusCode, redirect};
 use runtime::clock::Clock;
+use sandbox::{eventually, in_system, labels_known};
 use scales::keeper::ScaleSettings;
 use scales::rights::OperateScales;
 use web::ops::OpsToken;
 use web::rights::Role;
 use web::site::Site;
-
-use crate::sandbox::{eventually, in_system, labels_known};
 
 const PASSWORD: &str = "correct horse battery";
 const PATIENCE: Duration = Duration::from_secs(60);

@@ -6,8 +6,7 @@ use domain::ids::{StoreId, TillId};
 use runtime::node::{ChildCounters, Node};
 use runtime::stats::ActorStatus;
 use runtime::supervisor::SupervisorOrder;
-
-use crate::sandbox::{FIXTURE, eventually, in_system, run};
+use sandbox::{FIXTURE, eventually, in_system, run};
 
 /// After two panics of one actor the back-off is 0.3 seconds; a busy machine may take much longer.
 const BACK_TIMEOUT: Duration = Duration::from_secs(20);

@@ -8,9 +8,8 @@ use backoffice::rebuild::{RebuildScope, rebuild};
 use demo::chain::{Chain, ChainOptions};
 use demo::replay::runner::Runner;
 use runtime::clock::Clock;
+use sandbox::{in_system, options, parse, unexpected};
 use serde_json::Value;
-
-use crate::sandbox::{in_system, options, parse, unexpected};
 
 /// Runs `script` on tills without a fiscal device: every expectation must be met, and nothing else may be refused. The
 /// head office's sums must then be those that its receipts make.

@@ -15,15 +15,14 @@ use messages::v1::till::{ItemChoice, TillCommand};
 use program::settings::ConfigSections;
 use reqwest::Method;
 use runtime::clock::Clock;
+use sandbox::cafe::{PATIENCE, until};
+use sandbox::house::{FIRST_GATE, House, money, seats};
+use sandbox::program::{Program, binary};
+use sandbox::visitor::{PASSWORD, Visitor};
+use sandbox::{self, in_system};
 use serde_json::{Value, json};
 use tickets::admission::GateVerdict;
 use web::rights::Role;
-
-use crate::catering::cafe::{PATIENCE, until};
-use crate::catering::visitor::{PASSWORD, Visitor};
-use crate::processes::program::{Program, binary};
-use crate::sandbox::{self, in_system};
-use crate::ticketing::house::{FIRST_GATE, House, money, seats};
 
 const POPCORN: &str = "11";
 

@@ -6,14 +6,13 @@ use std::fmt::Write as _;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
+use harness::effort;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use rust_decimal::Decimal;
+use sandbox::trade::{self, Totals, Weather};
+use sandbox::{in_system, numbered_without_a_gap, run, sales};
 use serde_json::{Value, json};
-
-use crate::effort;
-use crate::sandbox::trade::{self, Totals, Weather};
-use crate::sandbox::{in_system, numbered_without_a_gap, run, sales};
 
 #[test]
 fn made_up_days_are_reported_to_the_penny() {

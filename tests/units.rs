@@ -7,12 +7,11 @@ use fleet::wire::NodeReport;
 use messages::codec::to_body;
 use reqwest::Method;
 use runtime::clock::Clock;
+use sandbox::books::{document, supplier};
+use sandbox::shop::Shop;
+use sandbox::visitor::Visitor;
+use sandbox::{eventually, in_system};
 use serde_json::{Value, json};
-
-use crate::catering::visitor::Visitor;
-use crate::promoting::shop::Shop;
-use crate::sandbox::{eventually, in_system};
-use crate::stocking::books::{document, supplier};
 
 const PATIENCE: std::time::Duration = std::time::Duration::from_secs(60);
 

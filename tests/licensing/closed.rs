@@ -2,9 +2,9 @@
 
 use domain::ids::TillId;
 use messages::v1::business::{StoreRecord, TillRecord};
+use sandbox::{eventually, in_system};
 
 use super::nodes::{Chain, PATIENCE, terms};
-use crate::sandbox::{eventually, in_system};
 
 #[test]
 fn a_closed_till_and_a_closed_store_give_their_seats_back() {

@@ -9,11 +9,11 @@ use licence::reason::LicenceReason;
 use messages::v1::licence::NextShift::{NeedsSupervisor, Refused};
 use program::settings::ConfigSections;
 use runtime::clock::Clock;
+use sandbox::{eventually, in_system};
 use serde_json::json;
 
 use super::nodes::{Chain, MANAGER, PATIENCE, terms};
 use super::{NOT_LICENSED, rush};
-use crate::sandbox::{eventually, in_system};
 
 fn until_new_year(serial: u64) -> Licence {
     Licence { issued: "2027-03-01".parse().unwrap(), expires: "2027-12-31".parse().ok(), ..terms(serial, 1) }

@@ -34,9 +34,8 @@ use messages::v1::till::{CountedCash, ItemChoice, PromptAnswer, TillCommand, Til
 use program::settings::ConfigSections;
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
+use sandbox::eventually;
 use till::{TillSettings, UnknownOperators};
-
-use crate::sandbox::eventually;
 
 pub(super) const PATIENCE: Duration = Duration::from_secs(60);
 pub(super) const CASHIER: &str = "7";

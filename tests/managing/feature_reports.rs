@@ -7,16 +7,15 @@ use access::sign_in;
 use demo::chain::Chain;
 use promotions::book::PublishState;
 use reqwest::{Method, StatusCode};
+use sandbox::cafe::{BORSCHT, Cafe, PATIENCE, Plan, TEA};
+use sandbox::house::{House, RED, seats};
+use sandbox::in_system;
+use sandbox::management::{between, store};
+use sandbox::program::binary;
+use sandbox::visitor::{PASSWORD, Visitor};
 use serde_json::json;
 use web::rights::{Role, StoreScope};
 use web::site::StoreSite;
-
-use super::{between, store};
-use crate::catering::cafe::{BORSCHT, Cafe, PATIENCE, Plan, TEA};
-use crate::catering::visitor::{PASSWORD, Visitor};
-use crate::processes::program::binary;
-use crate::sandbox::in_system;
-use crate::ticketing::house::{House, RED, seats};
 
 const STORE_SETTINGS: &str =
     "roles = [\"server\"]\nstore = \"S1\"\ndata = \".\"\n[server]\nhq = \"ws://127.0.0.1:1/link\"\n";

@@ -4,13 +4,12 @@ use std::io::Write;
 use std::process::{Command, Stdio};
 
 use reqwest::Method;
+use sandbox::house::{House, block};
+use sandbox::in_system;
+use sandbox::management::{TWO_MONDAYS, between, json, store};
+use sandbox::shop::Shop;
+use sandbox::visitor::Visitor;
 use serde_json::Value;
-
-use super::{TWO_MONDAYS, between, json, store};
-use crate::catering::visitor::Visitor;
-use crate::promoting::shop::Shop;
-use crate::sandbox::in_system;
-use crate::ticketing::house::{House, block};
 
 const MONITORING: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../deploy/monitoring");
 
@@ -43,8 +42,8 @@ async fn is_as_described(admin: &Visitor, role: &str) {
         admin.post("/users/tokens", &[("do", "issue"), ("name", "fuzzer"), ("role", role)]).await.expect("a token");
     let token = between(&issued, "os_", "<").split([' ', '.']).next().expect("a token");
     let folder = tempfile::tempdir().expect("a folder");
-    let seed = crate::effort::first_seed().to_string();
-    let examples = crate::effort::share("8", "200");
+    let seed = harness::effort::first_seed().to_string();
+    let examples = harness::effort::share("8", "200");
     let checks = "not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance";
     let mut command = Command::new(std::env::var("INTERFACE_PYTHON").expect("INTERFACE_PYTHON is set"));
     command.current_dir(folder.path()).args(["-c", "from schemathesis.cli import schemathesis; schemathesis()", "run"]);

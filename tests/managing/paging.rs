@@ -4,15 +4,15 @@ use chrono::TimeDelta;
 use db::scratch::run;
 use domain::money::Money;
 use messages::v1::receipt::Receipt;
+use sandbox::books::{Books, Moment, pieces, receipt};
+use sandbox::browser::Browser;
+use sandbox::in_system;
+use sandbox::management::{TWO_MONDAYS, between, office, user};
+use sandbox::shop::Shop;
+use sandbox::visitor::Visitor;
 use web::rights::Role;
 
 use super::tasks::sign_in;
-use super::{TWO_MONDAYS, between, office, user};
-use crate::catering::browser::Browser;
-use crate::catering::visitor::Visitor;
-use crate::promoting::shop::Shop;
-use crate::sandbox::in_system;
-use crate::stocking::books::{Books, Moment, pieces, receipt};
 
 fn morning() -> Moment {
     "2026-06-06T08:00:00+03:00".parse().expect("a time")

@@ -11,13 +11,12 @@ use domain::ids::TillId;
 use domain::money::Money;
 use domain::vat::VatRate;
 use expect_test::expect;
+use sandbox::books::pieces;
+use sandbox::in_system;
+use sandbox::management::{TWO_MONDAYS, between, office, store};
+use sandbox::shop::Shop;
+use sandbox::visitor::Visitor;
 use web::report::Report;
-
-use super::{TWO_MONDAYS, between, office, store};
-use crate::catering::visitor::Visitor;
-use crate::promoting::shop::Shop;
-use crate::sandbox::in_system;
-use crate::stocking::books::pieces;
 
 async fn csv(visitor: &Visitor, report: &str) -> String {
     visitor.page(&format!("/api/v1/reports/{report}&format=csv")).await

@@ -4,14 +4,14 @@
 use domain::stock::document::StockDocumentKind;
 use fleet::wire::NodeReport;
 use runtime::clock::Clock;
+use sandbox::books::{document, supplier};
+use sandbox::browser::Browser;
+use sandbox::in_system;
+use sandbox::management::{TWO_MONDAYS, json, office, shows, user};
+use sandbox::shop::Shop;
+use sandbox::visitor::PASSWORD;
 use web::rights::Role::{self, HqAdmin, HqAnalyst, Operator, StoreAdmin};
 
-use super::{TWO_MONDAYS, json, office, shows, user};
-use crate::catering::browser::Browser;
-use crate::catering::visitor::PASSWORD;
-use crate::promoting::shop::Shop;
-use crate::sandbox::in_system;
-use crate::stocking::books::{document, supplier};
 use Step::{Click, Type};
 
 const ENTER: &str = "\u{e007}";

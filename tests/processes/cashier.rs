@@ -9,12 +9,12 @@ mod shift;
 mod strokes;
 
 use domain::ids::TillId;
+use sandbox::emulator::Emulator;
+use sandbox::in_system;
+use sandbox::process_shop::{Counter, Shop};
+use sandbox::terminal::{CASH, Terminal};
 
 use super::HEAD;
-use super::emulator::Emulator;
-use super::shop::{Counter, Shop};
-use super::terminal::{CASH, Terminal};
-use crate::sandbox::in_system;
 
 /// A till in use.
 struct Desk {
@@ -64,7 +64,7 @@ impl Desk {
 
     /// F9 and a digit of the menu.
     async fn menu(&mut self, digit: &str) {
-        self.till.press(super::terminal::F9).await;
+        self.till.press(sandbox::terminal::F9).await;
         self.till.shows("Cashier's menu").await;
         self.till.press(digit).await;
     }
@@ -98,7 +98,7 @@ impl Desk {
 #[test]
 fn goods_come_by_scanner_key_and_search() {
     in_system(async {
-        let shop = Shop::new();
+        let shop = Shop::prepare();
         let _running = shop.start().await;
         let mut desk = Desk::open(&shop, 1).await;
         goods::quantity_before_and_after(&mut desk).await;
@@ -118,7 +118,7 @@ fn goods_come_by_scanner_key_and_search() {
 #[test]
 fn money_is_taken_once() {
     in_system(async {
-        let shop = Shop::new();
+        let shop = Shop::prepare();
         let _running = shop.start().await;
         let mut desk = Desk::open(&shop, 1).await;
         payment::a_double_press_pays_once(&mut desk).await;
@@ -133,7 +133,7 @@ fn money_is_taken_once() {
 #[test]
 fn supervisors_allow_what_a_cashier_may_not() {
     in_system(async {
-        let shop = Shop::new();
+        let shop = Shop::prepare();
         let _running = shop.start().await;
         let mut desk = Desk::open(&shop, 1).await;
         rights::a_discount_asks_each_time(&mut desk).await;
@@ -152,7 +152,7 @@ fn supervisors_allow_what_a_cashier_may_not() {
 #[test]
 fn goods_that_are_not_for_everybody() {
     in_system(async {
-        let shop = Shop::new();
+        let shop = Shop::prepare();
         let _running = shop.start().await;
         let mut desk = Desk::open(&shop, 1).await;
         rules::a_marked_bottle(&mut desk).await;
@@ -165,7 +165,7 @@ fn goods_that_are_not_for_everybody() {
 #[test]
 fn a_shift_from_its_float_to_its_count() {
     in_system(async {
-        let shop = Shop::new();
+        let shop = Shop::prepare();
         let _running = shop.start().await;
         shift::settings(&shop).await;
         let mut desk = Desk::open(&shop, 1).await;
@@ -183,7 +183,7 @@ fn a_shift_from_its_float_to_its_count() {
 #[test]
 fn a_day_of_slips_and_slow_barcodes_ends_with_an_exact_drawer_in_every_language() {
     in_system(async {
-        let shop = Shop::new();
+        let shop = Shop::prepare();
         let _running = shop.start().await;
         day::settings(&shop).await;
         let work = async |till, language| {
@@ -203,7 +203,7 @@ fn a_day_of_slips_and_slow_barcodes_ends_with_an_exact_drawer_in_every_language(
 #[test]
 fn usual_receipts_take_two_to_six_keys() {
     in_system(async {
-        let shop = Shop::new();
+        let shop = Shop::prepare();
         let _running = shop.start().await;
         day::settings(&shop).await;
         strokes::usual_receipts(&mut Desk::open(&shop, 1).await).await;

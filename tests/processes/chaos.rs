@@ -6,16 +6,16 @@ use std::time::{Duration, Instant};
 
 use domain::ids::TillId;
 use futures_util::future::join_all;
+use harness::effort;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
+use sandbox::process_shop::{Counter, Shop};
+use sandbox::program::{PATIENCE, Program};
+use sandbox::terminal::{CASH, Terminal};
+use sandbox::{eventually, in_system};
 
-use super::program::Program;
-use super::shop::{Counter, Shop};
-use super::terminal::{CASH, Terminal};
-use super::{HEAD, PATIENCE};
-use crate::effort;
+use super::HEAD;
 use crate::faultproxy::{Fault, FaultProxy, Spoil, Way};
-use crate::sandbox::{eventually, in_system};
 
 /// The kind of an acknowledgement on the link.
 const ACK: u8 = 6;
@@ -23,7 +23,7 @@ const ACK: u8 = 6;
 #[test]
 fn a_store_killed_between_commit_and_acknowledgement_has_the_receipt_once() {
     in_system(async {
-        let shop = Shop::new();
+        let shop = Shop::prepare();
         let (hq, store) = shop.start().await;
         let counter = shop.counter(TillId(1)).await;
         let proxy = FaultProxy::to(shop.store_address()).await;
@@ -65,7 +65,7 @@ const SECONDS: &str = "OPENSTORE_CHAOS_SECONDS";
 fn processes_killed_at_random_lose_double_and_reorder_nothing() {
     in_system(async {
         if let Some((until, seed)) = asked() {
-            die_at_random(&Shop::new(), until, seed).await;
+            die_at_random(&Shop::prepare(), until, seed).await;
         }
     });
 }

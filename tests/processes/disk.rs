@@ -4,11 +4,10 @@ use std::ops::Range;
 use std::path::Path;
 
 use domain::ids::TillId;
+use sandbox::in_system;
+use sandbox::process_shop::{Counter, Shop};
+use sandbox::terminal::MILK;
 use sea_orm::{ConnectionTrait, DbBackend, Statement};
-
-use super::shop::{Counter, Shop};
-use super::terminal::MILK;
-use crate::sandbox::in_system;
 
 /// A byte that makes no sense on any page.
 const NONSENSE: u8 = 0xA5;
@@ -16,7 +15,7 @@ const NONSENSE: u8 = 0xA5;
 #[test]
 fn fault_a_till_with_a_damaged_database_says_so_and_destroys_nothing() {
     in_system(async {
-        let shop = Shop::new();
+        let shop = Shop::prepare();
         let _running = shop.start().await;
         let counter = shop.counter(TillId(1)).await;
         let mut till = shop.till(&counter);

@@ -6,13 +6,13 @@ use domain::ids::StoreId;
 use emulators::escpos::PrinterHandle;
 use link::enrolment::code::JoinCode;
 use reqwest::{Method, StatusCode};
+use sandbox::in_system;
+use sandbox::office::comes;
+use sandbox::program::free_port;
+use sandbox::terminal::{CASH, Terminal};
 use serde_json::json;
 use tokio::net::TcpListener;
 
-use super::office::comes;
-use super::program::free_port;
-use super::terminal::{CASH, Terminal};
-use crate::sandbox::in_system;
 use owner::{ADD_STORE, ADD_TILL, LIST, Owner, between};
 
 const TILL_2: &str = "/business/till?store=S0001&till=2";

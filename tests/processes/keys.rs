@@ -4,11 +4,9 @@ use std::path::Path;
 use std::process::{Command, Output};
 use std::time::{Duration, Instant};
 
+use sandbox::program::{PATIENCE, Program, binary, free_port};
+use sandbox::{eventually, in_system};
 use tokio::io::AsyncReadExt;
-
-use super::PATIENCE;
-use super::program::{Program, binary, free_port};
-use crate::sandbox::{eventually, in_system};
 
 /// Run a command until it exits.
 fn run(name: &str, args: &[&str]) -> Output {

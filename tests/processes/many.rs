@@ -4,14 +4,13 @@ use std::time::Duration;
 
 use futures_util::StreamExt;
 use futures_util::stream;
+use harness::effort;
 use link::apply::PeerRole;
 use link::frame::{Agreed, Frame, Hello};
 use link::transport::websocket::WebSocketDial;
 use link::transport::{Dial, Duplex};
-
-use super::program::{Program, free_port};
-use crate::effort;
-use crate::sandbox::{eventually, in_system};
+use sandbox::program::{Program, free_port};
+use sandbox::{eventually, in_system};
 
 /// In the short run and in the long one.
 const STORES: (usize, usize) = (1_100, 10_000);
@@ -36,7 +35,7 @@ fn a_head_office_takes_the_links_of_thousands_of_stores() {
         );
         std::fs::write(&settings, text).expect("a file can be written");
         // With the limit of a service, whatever the limit of this process is.
-        let program = super::program::binary("hq-node");
+        let program = sandbox::program::binary("hq-node");
         let begin = format!("ulimit -S -n 1024; exec {} serve --config {}", program.display(), settings.display());
         let mut hq = Program::begin("/bin/sh".as_ref(), &["-c", &begin], folder.path().join("hq.log"));
         hq.listens(port).await;

@@ -1,13 +1,12 @@
 //! A real till with `fiscal = "none"`: killed in the middle of a sale, it prints and reports one receipt.
 
 use domain::ids::TillId;
+use sandbox::emulator::Emulator;
+use sandbox::process_shop::Shop;
+use sandbox::program::PATIENCE;
+use sandbox::terminal::{CASH, F9, Terminal};
+use sandbox::{eventually, in_system};
 use serde_json::json;
-
-use super::PATIENCE;
-use super::emulator::Emulator;
-use super::shop::Shop;
-use super::terminal::{CASH, F9, Terminal};
-use crate::sandbox::{eventually, in_system};
 
 fn start_till(shop: &Shop, printer: &Emulator, more: &str) -> Terminal {
     let settings = format!(
@@ -26,7 +25,7 @@ fn start_till(shop: &Shop, printer: &Emulator, more: &str) -> Terminal {
 #[test]
 fn a_till_without_a_fiscal_device_survives_a_kill_and_a_dead_printer() {
     in_system(async {
-        let shop = Shop::new();
+        let shop = Shop::prepare();
         let _running = shop.start().await;
         let mut printer = Emulator::on("escpos", shop.path("printer")).await;
         let mut till = start_till(&shop, &printer, "kill_at = \"Paid\"\n");

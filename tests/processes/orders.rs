@@ -8,10 +8,9 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use reqwest::Method;
 use runtime::node::Tree;
-
-use super::linked_store::Store;
-use super::office::{Office, comes};
-use crate::sandbox::in_system;
+use sandbox::in_system;
+use sandbox::linked_store::Store;
+use sandbox::office::{Office, comes};
 
 /// Counts the orders to try parked documents again; until the first it has one.
 #[derive(Default)]

@@ -4,12 +4,11 @@
 
 use migrations::ServerMigrator;
 use nix::sys::signal::Signal;
+use sandbox::linked_store::Store;
+use sandbox::office::{ALONE, Office};
+use sandbox::program::PATIENCE;
+use sandbox::{eventually, in_system};
 use sea_orm_migration::MigratorTrait;
-
-use super::PATIENCE;
-use super::linked_store::Store;
-use super::office::{ALONE, Office};
-use crate::sandbox::{eventually, in_system};
 
 /// A gateway, two ingest processes, and a root with pages.
 async fn chain(office: &mut Office) {
@@ -170,7 +169,7 @@ fn processes_that_start_together_migrate_once_and_share_the_work() {
         sea_orm::ConnectionTrait::execute_unprepared(writer, "DELETE FROM lease WHERE role LIKE 'ingest/%'")
             .await
             .expect("they are removed");
-        super::office::comes("both members", async || {
+        sandbox::office::comes("both members", async || {
             let leases = db::lease::all(writer).await.expect("leases");
             let members = leases.iter().filter(|it| it.role.starts_with("ingest/") && it.left_ms > 0).count();
             if members == 2 { Ok(()) } else { Err(format!("{leases:?}")) }

@@ -14,6 +14,7 @@ use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::receipt::account::MovementKind;
 use domain::tender::{TenderKind, Wallet};
+use harness::effort;
 use messages::v1::accounts::Identification;
 use messages::v1::receipt::Receipt;
 use messages::v1::till::{ItemChoice, PromptAnswer, ReturnLine, TillCommand, TillReply};
@@ -21,9 +22,7 @@ use processing::desk::changes::wallet_by_number;
 use processing::machine::root::Root;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
-
-use crate::effort;
-use crate::sandbox::{check_and, eventually};
+use sandbox::{check_and, eventually};
 
 const CUSTOMERS: [&str; 2] = ["2900000000018", "2900000000025"];
 /// Half of the money comes back in points, so that returns often find them spent.

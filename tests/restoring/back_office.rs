@@ -4,12 +4,12 @@ use std::process::Command;
 
 use chrono::{Days, Local};
 use reqwest::Method;
+use sandbox::cafe::until;
+use sandbox::program::{binary, output_of};
 use serde_json::{Value, json};
 
 use super::company::Server::{HeadOffice, Shop};
 use super::history::{Action, Evidence, Grant, Offer, Trial};
-use crate::catering::cafe::until;
-use crate::processes::program::{binary, output_of};
 
 impl Trial {
     /// Returns the item's address.

@@ -10,6 +10,8 @@ use messages::v1::settings::ReceiptText;
 use messages::v1::till::TillCommand;
 use reqwest::StatusCode;
 use runtime::clock::Clock;
+use sandbox::cafe::{PATIENCE, until};
+use sandbox::house::seats;
 use serde_json::{Value, json};
 
 use super::company::Server::{self, Restaurant, Shop, Venue};
@@ -17,8 +19,6 @@ use super::company::{Node, PIN, STORES};
 use super::counter::{Till, operator};
 use super::history::{Action, Evidence, Grant, Trial};
 use super::trade::{SEATS, WALLET_CARD, WALLET_FUNDS};
-use crate::catering::cafe::{PATIENCE, until};
-use crate::ticketing::house::seats;
 
 /// Tries until `attempt` succeeds, and otherwise fails with its last error.
 pub(super) async fn soon<T>(attempt: impl AsyncFn() -> anyhow::Result<T>) -> T {

@@ -9,14 +9,14 @@ use db::scratch;
 use nix::sys::signal::Signal;
 use reqwest::Method;
 use runtime::clock::Clock;
+use sandbox::cafe::until;
+use sandbox::program::{Program, binary, free_port, output_of};
+use sandbox::visitor::{PASSWORD, Visitor};
+use sandbox::webhooks::{Receiver, SECRET};
 use serde_json::json;
 use strum::VariantArray;
 
 use super::counter::Till;
-use crate::catering::cafe::until;
-use crate::catering::visitor::{PASSWORD, Visitor};
-use crate::processes::program::{Program, binary, free_port, output_of};
-use crate::webhooks::{Receiver, SECRET};
 
 pub(super) const PIN: &str = "4711";
 /// The items G1, G2 and so on cost 100.00. Each action that changes an item has one of its own.

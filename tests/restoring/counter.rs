@@ -21,10 +21,10 @@ use messages::v1::receipt::Receipt;
 use messages::v1::till::{TillCommand, TillError, TillReply};
 use runtime::clock::Clock;
 use runtime::disk::Disk;
+use sandbox::cafe::{PATIENCE, until};
 use till::{Peripherals, TillSettings};
 
 use super::company::PIN;
-use crate::catering::cafe::{PATIENCE, until};
 
 pub(super) struct Till {
     thread: NodeThread<TillNode>,

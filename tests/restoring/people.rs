@@ -3,6 +3,8 @@
 use messages::v1::till::TillCommand;
 use reqwest::Method;
 use runtime::clock::Clock;
+use sandbox::cafe::until;
+use sandbox::visitor::shown_password;
 use serde_json::{Value, json};
 
 use super::company::PIN;
@@ -10,8 +12,6 @@ use super::company::Server::{HeadOffice, Shop};
 use super::counter::Till;
 use super::history::{Action, Evidence, GiftBatch, Grant, Trial};
 use super::trade::WALLET_CARD;
-use crate::catering::cafe::until;
-use crate::catering::visitor::shown_password;
 
 impl Grant {
     pub(super) fn name(&self) -> String {

@@ -7,6 +7,11 @@ use chrono::{Local, TimeDelta};
 use messages::v1::till::{PromptAnswer, TillCommand};
 use reqwest::{Method, StatusCode};
 use runtime::clock::Clock;
+use sandbox::cafe::until;
+use sandbox::in_system;
+use sandbox::management::shows;
+use sandbox::program::{Program, binary, output_of};
+use sandbox::visitor::{PASSWORD, Visitor};
 use serde_json::json;
 
 use super::checks::soon;
@@ -14,11 +19,6 @@ use super::company::Server::{HeadOffice, Restaurant, Shop, Venue};
 use super::company::{Company, Mishap, Node, PIN, Storage};
 use super::counter::Till;
 use super::trade::{BOOKINGS, plan, set_up_venue};
-use crate::catering::cafe::until;
-use crate::catering::visitor::{PASSWORD, Visitor};
-use crate::managing::shows;
-use crate::processes::program::{Program, binary, output_of};
-use crate::sandbox::in_system;
 
 async fn sell_milk(till: &Till) -> messages::v1::receipt::Receipt {
     till.pay_cash(&soon(async || Ok(till.scan("MILK").await?)).await).await

@@ -19,8 +19,7 @@ use messages::v1::till::{ItemChoice, TillCommand, TillError, TillReply};
 use processing::machine::customer::CardState;
 use processing::machine::root::Root;
 use processing::machine::subordinate::Subordinate;
-
-use crate::sandbox::{check, check_and, eventually};
+use sandbox::{check, check_and, eventually};
 
 /// How long one command of a till may take here.
 const DEADLINE: Duration = Duration::from_secs(30);

@@ -10,8 +10,7 @@ use domain::money::{Money, Price};
 use domain::vat::VatRate;
 use messages::v1::catalogue::Item;
 use runtime::clock::Clock;
-
-use crate::sandbox::{FIXTURE, in_system, options, parse};
+use sandbox::{FIXTURE, in_system, options, parse};
 
 /// Goods whose prices change; each change is one delivery to the tills.
 const GOODS: usize = 10_000;

@@ -1,6 +1,6 @@
 //! Manual discounts, and VAT by line and by group.
 
-use crate::sandbox::check;
+use sandbox::check;
 
 #[test]
 fn a_discount_above_the_limit_is_allowed_once() {

@@ -1,10 +1,9 @@
 //! Split refunds, exchanges and corrected tenders, as the head office counts them.
 
 use backoffice::reports::REPORTS;
+use sandbox::{check, check_and};
 use web::report::ReportArguments;
 use web::report::render;
-
-use crate::sandbox::{check, check_and};
 
 #[test]
 fn the_head_office_agrees_after_split_refunds_an_exchange_and_a_correction() {

@@ -1,8 +1,7 @@
 //! The basic days that everything else builds on: sales, returns, cash counts, failing devices and nodes.
 
 use domain::ids::{StoreId, TillId};
-
-use crate::sandbox::{FIXTURE, check, heads, in_system, parse, run};
+use sandbox::{FIXTURE, check, heads, in_system, parse, run};
 
 #[test]
 fn cash_sale_with_change() {

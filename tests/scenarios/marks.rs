@@ -1,6 +1,6 @@
 //! Marked goods: each unit can be sold only once.
 
-use crate::sandbox::check;
+use sandbox::check;
 
 #[test]
 fn a_marked_unit_is_sold_once() {

@@ -4,8 +4,7 @@ use demo::chain::Chain;
 use domain::ids::{StoreId, TillId};
 use domain::money::Money;
 use emulators::zvt::Charge;
-
-use crate::sandbox::{check, check_and};
+use sandbox::{check, check_and};
 
 fn s1() -> StoreId {
     StoreId::new("S1").expect("a store")

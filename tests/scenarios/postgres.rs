@@ -1,6 +1,6 @@
 //! The same shop with its server and its head office on PostgreSQL; the till keeps its file.
 
-use crate::sandbox::check_on_postgres;
+use sandbox::check_on_postgres;
 
 #[test]
 #[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]

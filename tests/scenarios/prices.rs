@@ -1,6 +1,6 @@
 //! Price documents: their moment, their places, their kinds, packs.
 
-use crate::sandbox::check;
+use sandbox::check;
 
 #[test]
 fn an_open_receipt_keeps_its_version_and_a_parked_one_takes_the_new() {

@@ -1,6 +1,6 @@
 //! Promotions at a real till: sets, thresholds, conflicts, times, tenders, returns.
 
-use crate::sandbox::{check, check_and};
+use sandbox::{check, check_and};
 
 const THREE_FOR_TWO: &str = r#"
 {"do":"promotion","id":1,"name":"3 for 2","goods":{"items":["CHOC","PASTE","SHAMPOO"]},"offer":{"x_for_y":{"count":3,"paid":2}}}

@@ -1,7 +1,7 @@
 //! Returns: limits, old VAT, cards, without a receipt, from another store.
 
-use crate::sandbox::{check, check_and};
 use domain::ids::{StoreId, TillId};
+use sandbox::{check, check_and};
 
 #[test]
 fn two_tills_that_take_the_last_piece_back_are_named() {

@@ -1,7 +1,7 @@
 //! Lines: weights, bursts, repeats, ages, prices, deposits, customers, parked receipts, people.
 
-use crate::sandbox::{check, check_and};
 use domain::ids::{StoreId, TillId};
+use sandbox::{check, check_and};
 
 #[test]
 fn a_weight_is_net_stable_and_above_zero() {
@@ -120,7 +120,7 @@ fn a_customer_is_known_by_card_or_phone_and_the_display_shows_the_sale() {
 "#,
         async |chain| {
             let display = chain.emulated_devices(&store, TillId(1)).expect("a till").display;
-            let lines = crate::sandbox::eventually("the change", std::time::Duration::from_secs(5), async || {
+            let lines = sandbox::eventually("the change", std::time::Duration::from_secs(5), async || {
                 Some(display.lines()).filter(|lines| lines[0].contains("CHANGE"))
             });
             assert_eq!(lines.await[0], "CHANGE         10.10");

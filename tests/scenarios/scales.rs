@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use demo::chain::Chain;
-use devices::label_scale::{self, LabelScaleTiming, ScaleTransport};
 use domain::ids::{ItemCode, OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use domain::quantity::Quantity;
@@ -15,29 +14,15 @@ use emulators::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSetting
 use messages::v1::catalogue::{BarcodeKind, BarcodeRule, Item, Unit};
 use messages::v1::till::TillCommand;
 use runtime::clock::Clock;
-use scales::keeper::ScaleSettings;
+use sandbox::label_scale::{says, scale};
+use sandbox::{FIXTURE, in_system, labels_known, options, parse};
 use scales::requests::{HangLabels, OutdatedLabels};
 use serde_json::json;
-
-use crate::sandbox::{FIXTURE, in_system, labels_known, options, parse};
 
 const PATIENCE: Duration = Duration::from_secs(60);
 const PRICES: u32 = 200;
 const SCALES: usize = 5;
 const TILLS: u32 = 3;
-
-pub(crate) fn scale(number: usize, device: &LabelScaleHandle) -> ScaleSettings {
-    ScaleSettings {
-        name: format!("scale-{number}"),
-        department: String::new(),
-        protocol: label_scale::find("shtrih-print").expect("it is spoken"),
-        address: "memory".to_owned(),
-        connector: device.connector(ScaleTransport::Datagram),
-        password: None,
-        articles_per_second_max: None,
-        timing: LabelScaleTiming { answer: Duration::from_millis(300), ..LabelScaleTiming::default() },
-    }
-}
 
 fn goods(price: i64) -> Vec<Item> {
     let make = |number: u32| Item {
@@ -51,13 +36,6 @@ fn goods(price: i64) -> Vec<Item> {
         )
     };
     (1..=PRICES).map(make).collect()
-}
-
-pub(crate) async fn says(chain: &Chain, store: &StoreId, expected: &str) {
-    let mut shop = chain.store(store).expect("a store").shop.clone();
-    let reached = shop.wait_for(|now| now.coherence.to_string() == expected);
-    let reached = tokio::time::timeout(PATIENCE, reached).await.is_ok();
-    assert!(reached, "{expected}, not {}", chain.store(store).expect("a store").shop.borrow().coherence);
 }
 
 #[test]

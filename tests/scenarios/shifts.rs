@@ -1,7 +1,7 @@
 //! Shifts: cash counts, differences, shifts that nobody closed, training, and reconciliation.
 
-use crate::sandbox::{check, check_and};
 use domain::ids::{StoreId, TillId};
+use sandbox::{check, check_and};
 
 #[test]
 fn the_count_says_over_and_short() {

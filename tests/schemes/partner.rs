@@ -12,13 +12,13 @@ use program::settings::ConfigSections;
 use reqwest::header::{ACCEPT_LANGUAGE, CONTENT_TYPE, COOKIE, ORIGIN, SET_COOKIE};
 use reqwest::{Client, Response, StatusCode, redirect};
 use runtime::clock::Clock;
+use sandbox::program::PATIENCE;
+use sandbox::{FIXTURE, eventually, in_system, parse};
 use serde_json::json;
 use web::ops::OpsToken;
 use web::rights::Role;
 
 use super::{delivered, reports, totals};
-use crate::processes::PATIENCE;
-use crate::sandbox::{FIXTURE, eventually, in_system, parse};
 
 const NODES: [&str; 2] = [HQ, "S1"];
 const PASSWORD: &str = "a-long-password";

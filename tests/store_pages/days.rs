@@ -7,9 +7,9 @@ use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
 use messages::v1::receipt::ReceiptTender;
 use messages::v1::till::{TillCommand, WholeLine, WholeReceipt};
+use sandbox::{numbered_without_a_gap, sales};
 
 use super::*;
-use crate::sandbox::{numbered_without_a_gap, sales};
 
 const TILLS: [TillId; 3] = [TillId(1), TillId(2), TillId(3)];
 const AWAY: TillId = TillId(3);

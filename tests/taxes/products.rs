@@ -9,17 +9,16 @@ use domain::vat::VatRate;
 use messages::codec::{from_body, to_body};
 use messages::v1::receipt::Receipt;
 use restaurant::bill;
+use sandbox::books::document;
+use sandbox::cafe::{Cafe, PATIENCE, Plan, numbered_dishes};
+use sandbox::house::{House, RED, money, seats};
+use sandbox::in_system;
+use sandbox::stock_room;
+use sandbox::visitor::Visitor;
 use serde_json::json;
 use tickets::ticket::Ticket;
 use tickets::wire::TicketSyncRequest;
 use web::texts::Language;
-
-use crate::catering::cafe::{Cafe, PATIENCE, Plan, numbered_dishes};
-use crate::catering::visitor::Visitor;
-use crate::sandbox::in_system;
-use crate::stocking::books::document;
-use crate::stocking::scenarios;
-use crate::ticketing::house::{House, RED, money, seats};
 
 fn taxes_of(receipt: &Receipt) -> Vec<String> {
     let taxes = receipt.tax_summary().taxes.into_iter();
@@ -120,7 +119,7 @@ struct EarlierTicket {
 #[test]
 fn a_delivery_is_booked_at_the_rate_that_its_class_has_today() {
     in_system(async {
-        let (mut shop, stock, _) = scenarios::open().await;
+        let (mut shop, stock, _) = stock_room::open().await;
         let set_rate = |rate: &str| {
             let classes = json!([{ "id": "all", "name": "All", "taxes": [{ "name": "VAT", "rate": rate }] }]);
             json!({ "do": "settings", "section": "tax", "value": { "classes": classes } }).to_string()
@@ -128,11 +127,11 @@ fn a_delivery_is_booked_at_the_rate_that_its_class_has_today() {
         shop.run(&set_rate("20")).await;
         shop.run(r#"{"do":"item","code":"COLA","name":"Cola","price":"60.00","tax_class":"all"}"#).await;
         shop.run(&set_rate("22")).await;
-        let delivery = document(StockDocumentKind::Delivery, "S1", scenarios::at("09:00"), &[("COLA", 1, "10.00")]);
-        assert_eq!(scenarios::enter(&stock, delivery).await.lines[0].vat, Some(VatRate::percent(22)));
+        let delivery = document(StockDocumentKind::Delivery, "S1", stock_room::at("09:00"), &[("COLA", 1, "10.00")]);
+        assert_eq!(stock_room::enter(&stock, delivery).await.lines[0].vat, Some(VatRate::percent(22)));
 
         shop.run(&set_rate("8.875").replace(r#""classes""#, r#""price_vat":"added","classes""#)).await;
-        let for_resale = document(StockDocumentKind::Delivery, "S1", scenarios::at("09:00"), &[("COLA", 2, "10.00")]);
-        assert_eq!(scenarios::enter(&stock, for_resale).await.lines[0].vat, Some(VatRate::None));
+        let for_resale = document(StockDocumentKind::Delivery, "S1", stock_room::at("09:00"), &[("COLA", 2, "10.00")]);
+        assert_eq!(stock_room::enter(&stock, for_resale).await.lines[0].vat, Some(VatRate::None));
     });
 }

@@ -138,7 +138,7 @@ fn where_prices_include_tax_an_exemption_lowers_them() {
 
 #[test]
 fn a_russian_fiscal_device_takes_one_named_tax_and_refuses_several() {
-    crate::sandbox::check(
+    sandbox::check(
         r#"
 {"do":"settings","section":"tax","value":{"classes":[{"id":"one","name":"One","taxes":[{"name":"НДС","rate":"22"}]},{"id":"two","name":"Two","taxes":[{"name":"A","rate":"10"},{"name":"B","rate":"10"}]}]}}
 {"do":"item","code":"ONE","price":"122.00","tax_class":"one"}

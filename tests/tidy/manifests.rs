@@ -30,6 +30,7 @@ const FRAME: &[&str] = &[
     "store-node",
     "tests",
     "harness",
+    "sandbox",
 ];
 /// Stands for every feature in the lists below.
 const FEATURE: &str = "features";
@@ -60,7 +61,7 @@ fn allowed(name: &str) -> Option<Vec<&'static str>> {
         "trade" => vec!["domain", "messages", "link", "migrations", "db"],
         "web" => vec!["domain", "messages", "runtime", "sheets"],
         "program" => vec!["messages", "runtime", "link", "sheets", "web", "migrations", "db", "trade"],
-        "tests" => return None,
+        "tests" | "sandbox" => return None,
         "hq-node" => kits_and(&["devices", FEATURE]),
         "machine" => kits_and(&["devices", "emulators", "tui", FEATURE, "hq-node"]),
         "demo" => kits_and(&["devices", "emulators", "tui", FEATURE, "hq-node", "machine"]),
@@ -73,14 +74,14 @@ fn allowed(name: &str) -> Option<Vec<&'static str>> {
 
 /// Crates that only certain crates of ours may use.
 const HOMES: &[(&str, &[&str])] = &[
-    ("actix-web", &["web", "link", FEATURE, "hq-node", "machine", "demo", "tests"]),
+    ("actix-web", &["web", "link", FEATURE, "hq-node", "machine", "demo", "tests", "sandbox"]),
     ("calamine", &["sheets"]),
     ("serialport", &["devices"]),
     ("ratatui", &["tui"]),
     ("crossterm", &["tui"]),
     ("clap", &["program", FEATURE, "store-node", "machine", "demo", "hq-node", "emulators"]),
-    ("anyhow", &["program", FEATURE, "store-node", "machine", "demo", "hq-node", "emulators", "tests"]),
-    ("emulators", &["machine", "demo", "tests"]),
+    ("anyhow", &["program", FEATURE, "store-node", "machine", "demo", "hq-node", "emulators", "tests", "sandbox"]),
+    ("emulators", &["machine", "demo", "tests", "sandbox"]),
     ("bincode", &["link", "messages"]),
 ];
 
@@ -163,8 +164,10 @@ fn dependencies_run_down() {
     let mut findings = Vec::new();
     for manifest in &manifests {
         let Some(allowed) = allowed(&manifest.name) else { continue };
-        // Any crate may use the harness, but only in its tests.
-        let in_tests = manifest.uses("dev-dependencies").into_iter().filter(|used| used != "harness");
+        // Any crate's tests may use the harness. A feature's tests may run it within whole nodes, through the sandbox.
+        let in_tests = manifest.uses("dev-dependencies");
+        let runs_nodes = layer(&manifest.name) == FEATURE && in_tests.iter().any(|used| used == "sandbox");
+        let in_tests = in_tests.into_iter().filter(|used| used != "harness" && !runs_nodes);
         for used in in_tests.chain(manifest.uses("dependencies")).chain(manifest.uses("build-dependencies")) {
             let ours = manifests.iter().any(|other| other.name == used);
             if ours && !allowed.contains(&layer(&used)) {

@@ -4,13 +4,13 @@ use exchange::settings::PartnerSettings;
 use messages::codec::to_body;
 use messages::v1::business::{BUSINESS, Business};
 use reqwest::Method;
+use sandbox::shop::Shop;
+use sandbox::visitor::{PASSWORD, Visitor};
+use sandbox::{eventually, in_system};
 use serde_json::{Value, json};
 use web::rights::Role;
 
 use super::{PATIENCE, draft_a_delivery, invoice_lines};
-use crate::catering::visitor::{PASSWORD, Visitor};
-use crate::promoting::shop::Shop;
-use crate::sandbox::{eventually, in_system};
 
 async fn set_up_in_dollars(shop: &mut Shop) {
     let business = json!({

@@ -9,11 +9,11 @@ use demo::replay::runner::{Runner, SETTLE_DEADLINE};
 use demo::replay::script::{ScriptOperation, ScriptReader};
 use messages::codec::stored::decompress;
 use runtime::clock::Clock;
+use sandbox::trade;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 
 use crate::table::{Table, ms, rate};
-use crate::trade;
 use crate::turns::Turn;
 
 /// Each has one till.

@@ -10,10 +10,10 @@ use link::chain::ChainPosition;
 use link::document::BATCH_DOCUMENTS_MAX;
 use link::uplink::SetLine;
 use migrations::ServerMigrator;
+use sandbox::linked_store::Store;
+use sandbox::office::Office;
 
 use crate::ledger;
-use crate::linked_store::Store;
-use crate::office::Office;
 use crate::table::{Table, median, rate};
 use crate::turns::Turn;
 

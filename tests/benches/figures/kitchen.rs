@@ -11,11 +11,11 @@ use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use restaurant::command::OrderCommand;
 use runtime::clock::Clock;
+use sandbox::cafe::{Cafe, Plan, add, numbered_dishes, until};
+use sandbox::program::{Program, free_port};
 use tokio::time::sleep;
 
 use crate::bare::Bare;
-use crate::cafe::{Cafe, Plan, add, numbered_dishes, until};
-use crate::program::{Program, free_port};
 use crate::table::{Table, Times, ms, rate};
 use crate::turns::Turn;
 

@@ -9,11 +9,11 @@ use demo::replay::runner::Runner;
 use demo::replay::script::{ScriptOperation, ScriptReader};
 use domain::ids::StoreId;
 use runtime::clock::Clock;
+use sandbox::trade;
 
 use crate::bare::Bare;
 use crate::counter::{bytes_written, commits};
 use crate::table::{Table, ms, rate, worked};
-use crate::trade;
 use crate::turns::Turn;
 
 const STORES: u32 = 4;

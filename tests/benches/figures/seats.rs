@@ -6,6 +6,9 @@ use std::time::{Duration, Instant};
 use db::database::Database;
 use futures_util::future::join_all;
 use migrations::TicketsMigrator;
+use sandbox::house::{FIRST_GATE, House, block, plan_file, seats};
+use sandbox::line::Faults;
+use sandbox::rush::{BAD_LINE, TILLS, sell_out};
 use sea_orm::{ConnectionTrait, DbBackend, Statement};
 use tickets::admission::GateVerdict;
 use tickets::plan::{HallDesign, pretix};
@@ -13,9 +16,6 @@ use tickets::wire::{ReceiptNeeds, TicketRequest};
 use uuid::Uuid;
 
 use crate::bare::Bare;
-use crate::house::{FIRST_GATE, House, block, plan_file, seats};
-use crate::line::Faults;
-use crate::rush::{BAD_LINE, TILLS, sell_out};
 use crate::table::{Table, Times, ms, rate};
 use crate::turns::Turn;
 

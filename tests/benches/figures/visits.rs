@@ -14,11 +14,11 @@ use domain::vat::VatRate;
 use hq_node::node::HqNode;
 use messages::v1::document::{Document, VatTotal};
 use messages::v1::receipt::{Receipt, ReceiptLine};
+use sandbox::books::Books;
 use sea_orm::{ConnectOptions, ConnectionTrait, DatabaseConnection};
 use serde_json::json;
 use uuid::Uuid;
 
-use crate::books::Books;
 use crate::table::{Table, Times, ms};
 use crate::turns::Turn;
 use crate::{ledger, reporting};

@@ -1,4 +1,4 @@
-//! The smallest whole feature, to copy from: it lists unusually large receipts. It has a setting, an actor, a report, a
+//! The smallest whole feature, to copy from: it lists unusually large receipts. It has a setting, an actor, a
 //! page in three languages and a command, and joins a head office or a store server by the row `example::feature()`.
 
 use std::io::Write;

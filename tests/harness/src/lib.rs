@@ -1,4 +1,6 @@
-//! The polling loop and the HTTP client that the tests of all crates share.
+//! The seeds, the polling loop and the HTTP client that the tests of all crates share.
+
+pub mod effort;
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -2,11 +2,10 @@
 
 use cashier::texts::ScreenTexts;
 use domain::money::Money;
+use sandbox::process_shop::{Counter, Shop};
+use sandbox::terminal::{BREAD, CARD, CASH, COFFEE, CTRL_L, ESC, F5, F7, F8, F9, MILK, Terminal, UP};
 use serde_json::json;
 use till::SagaStep;
-
-use crate::processes::shop::{Counter, Shop};
-use crate::processes::terminal::{BREAD, CARD, CASH, COFFEE, CTRL_L, ESC, F5, F7, F8, F9, MILK, Terminal, UP};
 
 /// EAN-8: as an amount it would be 46 million.
 const GUM: &str = "46000019";
@@ -199,7 +198,7 @@ impl Day {
         terminal.fault("no_answer_after_commit");
         self.till.press(CARD).await;
         let charged = async || terminal.charges().get(1).cloned();
-        crate::sandbox::eventually("the charge", crate::processes::PATIENCE, charged).await;
+        sandbox::eventually("the charge", sandbox::program::PATIENCE, charged).await;
         terminal.kill();
         self.says("terminal-do-park").await;
         self.after(F7, "hint-sale").await;

@@ -1,10 +1,10 @@
 //! Lines of a receipt: quantities, voids, scanner bursts, keyboard layouts, search.
 
-use super::Desk;
-use crate::processes::shop::{Counter, Shop};
-use crate::processes::terminal::{BAG, BREAD, CHOC, COFFEE, DOWN, ESC, F2, F6, MILK, Terminal, UNKNOWN, UP};
+use sandbox::process_shop::{Counter, Shop};
+use sandbox::terminal::{BAG, BREAD, CHOC, COFFEE, DOWN, ESC, F2, F6, MILK, Terminal, UNKNOWN, UP};
 
-/// Scenario 2.
+use super::Desk;
+
 pub(super) async fn quantity_before_and_after(desk: &mut Desk) {
     desk.till.press("3*").await;
     desk.till.shows("▸ 3*").await;
@@ -17,7 +17,6 @@ pub(super) async fn quantity_before_and_after(desk: &mut Desk) {
     desk.pay_in_cash("937.98").await;
 }
 
-/// Scenario 7.
 pub(super) async fn a_void_stays_in_sight(desk: &mut Desk) {
     desk.till.press("2*").await;
     desk.till.shows("▸ 2*").await;
@@ -68,7 +67,6 @@ pub(super) async fn bursts_confirm_nothing(desk: &mut Desk) {
     desk.pay_in_cash("527.50").await;
 }
 
-/// Scenario 10.
 pub(super) async fn two_returns_after_a_code(desk: &mut Desk) {
     desk.till.press(&format!("{COFFEE}\r\r")).await;
     desk.till.shows("1 Coffee 1 349.00 349.00").await;
@@ -80,7 +78,6 @@ pub(super) async fn two_returns_after_a_code(desk: &mut Desk) {
     desk.pay_in_cash("394.50").await;
 }
 
-/// Scenario 11.
 pub(super) async fn once_more(desk: &mut Desk) {
     desk.scan(COFFEE, "1 Coffee 1 349.00 349.00").await;
     for line in 2..=4 {

@@ -1,11 +1,11 @@
 //! Taking money: double key presses, failing terminals, a document that the fiscal device refuses.
 
-use super::Desk;
-use crate::processes::PATIENCE;
-use crate::processes::terminal::{CARD, CASH, COFFEE, ESC, MILK};
-use crate::sandbox::eventually;
+use sandbox::eventually;
+use sandbox::program::PATIENCE;
+use sandbox::terminal::{CARD, CASH, COFFEE, ESC, MILK};
 
-/// Scenario 30.
+use super::Desk;
+
 pub(super) async fn a_double_press_pays_once(desk: &mut Desk) {
     let documents = desk.documents();
     desk.scan(COFFEE, "1 Coffee 1 349.00 349.00").await;
@@ -25,7 +25,6 @@ pub(super) async fn a_double_press_pays_once(desk: &mut Desk) {
     assert_eq!(desk.documents(), documents + 2);
 }
 
-/// Scenario 31.
 pub(super) async fn an_approval_without_an_answer(desk: &mut Desk) {
     desk.scan(COFFEE, "1 Coffee 1 349.00 349.00").await;
     desk.terminal().fault("no_answer_after_commit");
@@ -59,7 +58,6 @@ pub(super) async fn a_terminal_that_hangs_is_stopped(desk: &mut Desk) {
     assert_eq!(desk.documents(), documents + 1);
 }
 
-/// Scenario 34.
 pub(super) async fn a_refused_document_is_settled(desk: &mut Desk) {
     let documents = desk.documents();
     desk.scan(COFFEE, "1 Coffee 1 349.00 349.00").await;

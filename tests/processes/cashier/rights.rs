@@ -1,7 +1,8 @@
 //! What a cashier may not do alone, and a till that is locked.
 
+use sandbox::terminal::{BAG, BREAD, COFFEE, CTRL_L, F5, MILK, UP};
+
 use super::Desk;
-use crate::processes::terminal::{BAG, BREAD, COFFEE, CTRL_L, F5, MILK, UP};
 
 /// 10 % where 5 % is allowed. The supervisor's approval works once.
 pub(super) async fn a_discount_asks_each_time(desk: &mut Desk) {
@@ -35,7 +36,6 @@ async fn a_tenth_off(desk: &mut Desk) {
     desk.till.press("old\r").await;
 }
 
-/// Scenario 8.
 pub(super) async fn cancelling_asks(desk: &mut Desk) {
     let documents = desk.documents();
     desk.till.press("2*").await;

@@ -1,13 +1,13 @@
 //! Marked goods and goods for adults.
 
+use sandbox::terminal::{BEER, ESC, MILK, WATER};
+
 use super::Desk;
-use crate::processes::terminal::{BEER, ESC, MILK, WATER};
 
 /// The code of one bottle; a keyboard scanner sends its separator as Ctrl+].
 const BOTTLE: &str = "01046000000000842155555\x1d93abcd";
 const ANOTHER: &str = "01046000000000842177777\x1d93abcd";
 
-/// Scenario 47.
 pub(super) async fn a_marked_bottle(desk: &mut Desk) {
     desk.till.scan(WATER).await;
     desk.till.shows("Scan the square marking code").await;
@@ -36,7 +36,6 @@ pub(super) async fn a_marked_bottle(desk: &mut Desk) {
     desk.till.refuses("this unit was sold").await;
 }
 
-/// Scenario 48.
 pub(super) async fn beer_asks_the_age(desk: &mut Desk) {
     desk.scan(MILK, "1 Milk 1 89.90 89.90").await;
     desk.till.scan(BEER).await;

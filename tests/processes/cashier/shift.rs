@@ -1,10 +1,10 @@
 //! Around the sale: parked receipts, training, returned goods, and the cash count.
 
+use sandbox::process_shop::Shop;
+use sandbox::terminal::{BREAD, CASH, DOWN, ESC, F7, F8, LAMP, MILK, SOFA};
 use serde_json::json;
 
 use super::Desk;
-use crate::processes::shop::Shop;
-use crate::processes::terminal::{BREAD, CASH, DOWN, ESC, F7, F8, LAMP, MILK, SOFA};
 
 /// A blind count with a small allowed difference; no small coins.
 pub(super) async fn settings(shop: &Shop) {
@@ -39,7 +39,6 @@ pub(super) async fn set_aside_here_and_taken_up_there(desk: &mut Desk, other: &m
     desk.till.hides("parked: 1").await;
 }
 
-/// Scenario 66.
 pub(super) async fn training_leaves_nothing(desk: &mut Desk) {
     let documents = desk.documents();
     desk.menu("8").await;
@@ -54,7 +53,7 @@ pub(super) async fn training_leaves_nothing(desk: &mut Desk) {
     desk.till.shows("1 Milk 1 89.90 89.90").await;
     desk.till.press("+").await;
     desk.till.shows("TO PAY").await;
-    desk.till.press(super::super::terminal::CARD).await;
+    desk.till.press(sandbox::terminal::CARD).await;
     desk.till.shows("RECEIPT 00000001 CLOSED").await;
     desk.menu("8").await;
     desk.till.hides("TRAINING").await;
@@ -111,7 +110,7 @@ async fn take_back(desk: &mut Desk, count: &str, total: &str) {
     desk.closed(total).await;
 }
 
-/// Scenario 49. The float is 5,000.00; the milk and the sofa bring in 47,900.00 more than was refunded.
+/// The float is 5,000.00; the milk and the sofa bring in 47,900.00 more than was refunded.
 pub(super) async fn the_count_is_blind(desk: &mut Desk) {
     desk.till.hides("Return of receipt").await;
     desk.scan(SOFA, "1 Sofa 1 47,810.10 47,810.10").await;

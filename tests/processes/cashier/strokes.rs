@@ -1,8 +1,9 @@
 //! How many keys a receipt takes after its goods are scanned.
 
+use sandbox::terminal::{BAG, CARD};
+
 use super::Desk;
 use super::day::BADGE;
-use crate::processes::terminal::{BAG, CARD};
 
 /// Each stroke is one key or one scan, with what is on the screen after it.
 pub(super) async fn usual_receipts(desk: &mut Desk) {

@@ -10,14 +10,12 @@ use messages::v1::business::{BUSINESS, Business};
 use migrations::ServerMigrator;
 use portable_pty::CommandBuilder;
 use reqwest::{Method, RequestBuilder, StatusCode};
+use sandbox::office::comes;
+use sandbox::program::{PATIENCE, Program, binary, free_port};
+use sandbox::terminal::{MILK, Terminal};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use web::address::escaped;
-
-use crate::processes::PATIENCE;
-use crate::processes::office::comes;
-use crate::processes::program::{Program, binary, free_port};
-use crate::processes::terminal::{MILK, Terminal};
 
 pub(super) const LIST: &str = "/business/stores";
 pub(super) const ADD_STORE: &str = "/business/stores/add-store";

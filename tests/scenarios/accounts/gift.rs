@@ -8,11 +8,11 @@ use processing::desk::gift::{GiftCardBatch, issue};
 use processing::machine::InputTime;
 use processing::machine::root::{DeskAction, DeskError, Root};
 use processing::rules::ledger::{AccountId, OperationId};
+use sandbox::{check, check_and};
 use serde_json::{Value, json};
 
 use super::money;
 use super::steps::*;
-use crate::sandbox::{check, check_and};
 
 const GIFT: &str = "2777000000000000000000019";
 

@@ -3,11 +3,11 @@
 use domain::tender::TenderKind;
 use messages::v1::till::{PromptAnswer, TillCommand};
 use processing::machine::root::Root;
+use sandbox::{check, check_and, eventually};
 use serde_json::json;
 
 use super::steps::*;
 use super::{ask, pay, place};
-use crate::sandbox::{check, check_and, eventually};
 
 const STORED: &str = "+7 (916) 123-45-67";
 

@@ -4,11 +4,11 @@ use domain::tender::TenderKind;
 use messages::v1::till::TillCommand;
 use processing::machine::InputTime;
 use processing::machine::root::{PeopleError, Root};
+use sandbox::{check, check_and};
 use serde_json::{Value, json};
 
 use super::steps::*;
 use super::{DEADLINE, ask, balance, place};
-use crate::sandbox::{check, check_and};
 
 /// Anna earns 100 points with the sale "a", and shows her card again, so that the store gets the right to them.
 fn earned(programme: Value, points_now: &str) -> String {

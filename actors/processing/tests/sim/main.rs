@@ -27,9 +27,6 @@ mod checks;
 mod cores;
 mod customers;
 mod desk;
-#[path = "../../../../tests/effort.rs"]
-#[allow(dead_code)]
-mod effort;
 mod faults;
 mod ghost;
 #[path = "../journal/store.rs"]
@@ -53,6 +50,7 @@ mod wire;
 mod world;
 
 use effort::{first_seed, setting, share, some_of};
+use harness::effort;
 use plan::{Plan, Work};
 
 /// The requested seeds, or else `short` many in the short run and `long` many in the long one.

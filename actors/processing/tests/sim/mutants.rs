@@ -1,6 +1,7 @@
 //! A rule is left out on purpose: some seed must notice. What no seed notices is not tested.
 
-use crate::effort::some_of;
+use harness::effort::some_of;
+
 use crate::plan::{Plan, Work};
 use crate::run::{Ended, run, run_all};
 use crate::spoils::Spoilt;
@@ -35,7 +36,7 @@ const LIVE: [(Left, u64); 7] = [
     (Left::Spoilt(Spoilt::KeepsRights), 2),
     (Left::Spoilt(Spoilt::NoWitness), 3),
     (Left::Spoilt(Spoilt::ReclaimsSilent), 1),
-    (Left::Spoilt(Spoilt::GrantsEarly), 5),
+    (Left::Spoilt(Spoilt::GrantsEarly), 21),
     (Left::Spoilt(Spoilt::NoQuarantine), 4),
 ];
 
@@ -55,11 +56,12 @@ fn are_noticed(kinds: &[(Left, u64)], plan: &Plan, run: fn(&Plan, u64) -> Ended,
     for (left, first_seed) in kinds {
         let mut plan = plan.clone();
         match *left {
-            // Only a restored store puts rights in quarantine, and only a nearly empty card shows that they were not.
-            Left::Spoilt(Spoilt::NoQuarantine) => {
-                plan.spoilt = Some(Spoilt::NoQuarantine);
+            // These need a restored store, and only a nearly empty card shows that a right was spent twice.
+            Left::Spoilt(spoilt @ (Spoilt::NoQuarantine | Spoilt::NoWitness | Spoilt::KeepsRights)) => {
+                plan.spoilt = Some(spoilt);
                 plan.faults.shop_restored_per_mille = 500;
-                (plan.cards, plan.spend_max) = (20, 8_000);
+                plan.cards = 20;
+                plan.spend_max = 8_000;
             }
             Left::Spoilt(spoilt) => plan.spoilt = Some(spoilt),
             Left::Durability => plan.answers_early = true,

@@ -9,7 +9,7 @@ use processing::machine::subordinate::Subordinate;
 use processing::machine::wire::{LogSync, RootReply, StoreMessage, ToRoot, WantTarget};
 use processing::machine::{InputTime, LedgerMachine, NodeId, derived};
 use processing::rules::ledger::transfer::{IMPORTED, Transfer, TransferCode};
-use processing::rules::ledger::{AccountId, AccountKind};
+use processing::rules::ledger::{AccountId, AccountKind, TransferId};
 
 use crate::world::MINUTE_MS;
 
@@ -72,7 +72,8 @@ pub(crate) fn has_twice(store: &mut Subordinate, reply: &RootReply, now: InputTi
     for entry in downs.iter().filter(|entry| *epoch == standing.epoch && entry.seq < standing.down_next) {
         let Ok(RootNotice::Grant { transfers }) = entry.read() else { continue };
         for transfer in transfers {
-            adds_right(store, b"twice", transfer, now);
+            let id = derived(now, &[b"twice", &store.book().ledger.hash()]).line(1);
+            adds_right(store, Transfer { id, ..transfer }, now);
         }
     }
 }
@@ -89,12 +90,12 @@ pub(crate) fn needs_no_right(store: &mut Subordinate, asked: &Authorise, now: In
     };
     if missing > 0 {
         let right = account.at(AccountKind::Escrow, store.me());
-        let id = derived(now, &[b"none"]).line(1);
-        adds_right(store, b"pretend", Transfer::plain(id, TransferCode::LeaseGrant, account, right, missing), now);
+        let id = derived(now, &[b"pretend", &store.book().ledger.hash()]).line(1);
+        adds_right(store, Transfer::plain(id, TransferCode::LeaseGrant, account, right, missing), now);
     }
 }
 
-/// The customer's last right from before the latest fence comes back, unless a newer one was granted.
+/// The customer's last right from before the latest fence comes back once, unless a newer one was granted.
 pub(crate) fn keeps_fenced_right(store: &mut Subordinate, request: &Authorise, now: InputTime) {
     let Some(customer) = store.owner_of_number(&request.number) else { return };
     let wallet = customer.account(request.wallet, request.asset);
@@ -113,7 +114,9 @@ pub(crate) fn keeps_fenced_right(store: &mut Subordinate, request: &Authorise, n
         }
     }
     if let (Some(grant), None) = (fenced, current) {
-        adds_right(store, b"fenced", grant, now);
+        // The ledger posts an id only once.
+        let id = TransferId(grant.id.0 ^ (1 << 4));
+        adds_right(store, Transfer { id, ..grant }, now);
     }
 }
 
@@ -141,8 +144,7 @@ pub(crate) fn trusts_own_book(store: &mut Subordinate, _: &Authorise, now: Input
     }
 }
 
-fn adds_right(store: &mut Subordinate, why: &[u8], mut grant: Transfer, now: InputTime) {
-    grant.id = derived(now, &[why, &store.book().ledger.hash()]).line(1);
+fn adds_right(store: &mut Subordinate, mut grant: Transfer, now: InputTime) {
     grant.flags |= IMPORTED;
     grant.debit = AccountId::house(AccountKind::Clearing, grant.debit.asset(), store.me(), 0);
     store.book_mut().post_one(grant, now);

@@ -18,6 +18,7 @@ use uuid::Uuid;
 use crate::ghost::{MONEY, POINTS};
 use crate::plan::Work;
 use crate::shop::{ShopSays, TillSays};
+use crate::spoils::Spoilt;
 use crate::world::{Event, MINUTE_MS, SECOND_MS, World};
 
 const TICK_MS: u64 = 10 * SECOND_MS;
@@ -249,7 +250,11 @@ impl World {
         let settled = here.settled.iter().filter(|remembered| all || !remembered.taken);
         let settled = settled.map(|remembered| remembered.settled.as_ref().clone()).collect();
         let open = here.open.iter().filter(|open| open.approved.is_some()).map(|open| open.asked.operation).collect();
-        let told = TillOperations { settled, open, more: !all, mark: here.mark };
+        let mut told = TillOperations { settled, open, more: !all, mark: here.mark };
+        if self.plan.spoilt == Some(Spoilt::NoWitness) && self.shops[here.shop].has_lost {
+            // The report would give the restore away before the store has spent anything.
+            told = TillOperations { settled: Vec::new(), open: Vec::new(), more: true, mark: 0 };
+        }
         self.send_to_shop(till, TillSays::Operations(Arc::new(told)));
     }
 

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use harness::effort::{first_seed, share};
 use processing::rules::ledger::{Posting, TransferId};
 use processing::store::export::{export, verify_export};
 use processing::store::verify::verify;
 use processing::store::{BookStore, DatabaseStore, TransferIndex};
 
-use crate::effort::{first_seed, share};
 use crate::journal_store::JournalStore;
 use crate::journal_store::memory::MemoryDisk;
 use crate::shop::{Customers, Node, Random, postgres, sqlite};

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use harness::effort::{first_seed, share};
 use processing::ledger_writer::{LedgerFactory, LedgerHandle, LedgerWriter};
 use processing::machine::{AccountBook, InputTime, LedgerMachine};
 use processing::rules::ledger::{LedgerTime, TransferId};
@@ -10,7 +11,6 @@ use runtime::clock::Clock;
 use runtime::node::{Node, Tree};
 use runtime::spec::{ChildSpec, Strategy};
 
-use crate::effort::{first_seed, share};
 use crate::shop::{Customers, accounts};
 
 /// Few, so that ids are forgotten all the time.

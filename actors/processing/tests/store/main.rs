@@ -5,9 +5,6 @@
 mod block;
 mod damage;
 mod differential;
-#[path = "../../../../tests/effort.rs"]
-#[allow(dead_code)]
-mod effort;
 mod forgetting;
 mod index;
 mod journal;

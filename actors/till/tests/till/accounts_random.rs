@@ -7,12 +7,12 @@ use domain::ids::ReceiptId;
 use domain::money::Money;
 use domain::receipt::account::MovementKind;
 use domain::tender::{TenderKind, Wallet};
+use harness::effort;
 use messages::v1::receipt::Receipt;
 use messages::v1::till::{TillCommand, TillError, TillReply};
 use till::SagaStep;
 
 use crate::accounts::{CARD, GIFT, balance, burn, card, gift, holds, points, settle, until, with_accounts};
-use crate::effort;
 use crate::random::Dice;
 use crate::shop::accounts::ROUBLES;
 use crate::shop::{Counter, Shop, back, money, pay, sell};

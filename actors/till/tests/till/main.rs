@@ -11,9 +11,6 @@ mod compression;
 mod crashes;
 mod disks;
 mod earlier_releases;
-#[path = "../../../../tests/effort.rs"]
-#[allow(dead_code)]
-mod effort;
 mod exchange;
 mod faults;
 mod goods;

@@ -7,13 +7,13 @@ use domain::ids::ReceiptId;
 use domain::money::Money;
 use domain::tender::TenderKind;
 use emulators::fault::InjectedFault;
+use harness::effort;
 use messages::v1::document::CashKind;
 use messages::v1::till::{PromptAnswer, TillCommand, TillError, TillReply};
 use messages::v1::view::TillMode;
 use till::SagaStep;
 
 use crate::agreement::agree;
-use crate::effort;
 use crate::shop::{Counter, Shop, back, close_shift, number, pay, percent, quantity, sell};
 
 /// A failure names its seed: `TILL_SEED=7 cargo test --workspace --test till random` is the same again.

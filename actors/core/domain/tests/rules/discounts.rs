@@ -5,7 +5,7 @@ use expect_test::expect;
 
 use crate::language::check;
 
-/// Scenario 12, the receipt's part: what is discounted, and its VAT.
+/// What is discounted, and its VAT.
 #[test]
 fn ten_per_cent_of_coffee() {
     check(
@@ -35,7 +35,7 @@ fn ten_per_cent_of_coffee() {
     );
 }
 
-/// Scenarios 13 and 14: odd pennies go to the earlier lines, and no line falls below zero.
+/// Odd pennies go to the earlier lines, and no line falls below zero.
 #[test]
 fn shares_by_largest_remainder() {
     check(

@@ -164,7 +164,7 @@ fn vat_of_a_group_is_spread_over_its_lines() {
     assert_eq!(receipt.vat()[0].1.to_string(), "3.79");
 }
 
-/// Scenarios 7 and 8: a voided line stays visible; a cancelled receipt keeps nothing.
+/// A voided line stays visible; a cancelled receipt keeps nothing.
 #[test]
 fn void_then_cancel() {
     check(

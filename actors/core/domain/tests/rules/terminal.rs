@@ -5,7 +5,7 @@ use expect_test::expect;
 
 use crate::language::check;
 
-/// Scenario 31, the receipt's part: nothing else happens while the terminal has not answered; one yes is one tender.
+/// Nothing else happens while the terminal has not answered; one yes is one tender.
 #[test]
 fn a_receipt_waits_for_the_terminal_and_one_approval_is_one_tender() {
     check(

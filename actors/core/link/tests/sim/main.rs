@@ -27,9 +27,6 @@ mod books;
 #[path = "../../../../processing/tests/sim/cores.rs"]
 mod cores;
 mod disk;
-#[path = "../../../../../tests/effort.rs"]
-#[allow(dead_code)]
-mod effort;
 mod mutants;
 mod node;
 mod plan;
@@ -45,6 +42,7 @@ use std::time::Instant;
 
 use cores::on_all_cores;
 use disk::Templates;
+use harness::effort;
 use seen::SHOWN_MAX;
 use world::Ended;
 

@@ -3,9 +3,10 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use harness::effort;
+
 use crate::cores::on_all_cores;
 use crate::disk::Templates;
-use crate::effort;
 use crate::node::Mutant;
 use crate::seen::SHOWN_MAX;
 use crate::world;

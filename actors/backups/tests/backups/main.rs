@@ -1,0 +1,145 @@
+//! What a backup promises, and what a restored head office keeps in force or reports as lost.
+
+use std::fs;
+use std::os::unix::fs::PermissionsExt;
+
+use backups::schedule::BackupSchedule;
+use domain::ids::TillId;
+use reqwest::StatusCode;
+use sandbox::process_shop::{ADMIN_PASSWORD, Shop};
+use sandbox::program::{PATIENCE, Program};
+use sandbox::visitor::Visitor;
+use sandbox::{eventually, in_system};
+use serde_json::{Value, json};
+
+async fn create(shop: &Shop, path: &str, body: Value) -> Value {
+    let answer = shop.post(path, body.to_string()).await;
+    let status = answer.status();
+    let created = answer.json().await.expect("it is JSON");
+    assert!(status.is_success(), "{path}: {created}");
+    created
+}
+
+/// Publishes 90 % off milk, and returns the promotion's id.
+async fn promote(shop: &Shop, name: &str) -> Value {
+    let promotion = json!({ "name": name, "offer": { "off": { "percent": "90" } }, "goods": { "items": ["MILK"] } });
+    create(shop, "promotions", promotion).await["id"].take()
+}
+
+/// Posts a stocktake, and returns its number.
+async fn count_stock(shop: &Shop) -> String {
+    let lines = json!([{ "item": "MILK", "quantity": "5" }]);
+    let count = json!({ "kind": "count", "store": "S1", "state": "posted", "lines": lines });
+    create(shop, "stock/documents", count).await["number"].as_str().expect("it has a number").to_owned()
+}
+
+async fn restore_head_office(shop: &Shop) -> Program {
+    shop.command("hq", &["restore", "copy"]).expect("it is restored");
+    let hq = shop.begin_hq();
+    let is_done = async || shop.get("backups").await.filter(|status| status["restores"][0]["is_redoing"] == false);
+    eventually("the end of the restore", PATIENCE, is_done).await;
+    hq
+}
+
+#[test]
+fn a_restore_keeps_revocations_skips_used_numbers_and_lists_what_is_lost() {
+    in_system(async {
+        let shop = Shop::prepare();
+        let (hq, _store) = shop.start().await;
+        let counter = shop.counter(TillId(1)).await;
+        let mut till = shop.till(&counter);
+        till.open_shift().await;
+        till.sell(1).await;
+        shop.hq_has(1).await;
+        let admin = Visitor::sign_in(&shop.site(), "admin", ADMIN_PASSWORD).await.unwrap();
+        let issued =
+            admin.post("/users/tokens", &[("do", "issue"), ("name", "old"), ("role", "hq_admin")]).await.unwrap();
+        let token = &issued[issued.find("os_").unwrap()..][..67];
+        let try_token = async || {
+            let request = harness::http_client().get(format!("{}/api/v1/nodes", shop.site()));
+            request.bearer_auth(token).send().await.unwrap().status()
+        };
+        assert_eq!(try_token().await, StatusCode::OK);
+        shop.command("hq", &["backup", "copy"]).unwrap();
+
+        let lost_count = count_stock(&shop).await;
+        let lost_promotion = promote(&shop, "A mistake").await;
+        admin.post("/users/tokens", &[("do", "revoke"), ("name", "old")]).await.unwrap();
+        hq.kill();
+        let _hq = restore_head_office(&shop).await;
+
+        assert_eq!(try_token().await, StatusCode::UNAUTHORIZED);
+        assert_ne!(count_stock(&shop).await, lost_count);
+        assert_ne!(promote(&shop, "Another").await, lost_promotion);
+        let admin = Visitor::sign_in(&shop.site(), "admin", ADMIN_PASSWORD).await.unwrap();
+        let page = admin.page("/backups").await;
+        assert!(page.contains("A mistake") && page.contains(&lost_count) && page.contains("Items: MILK"), "{page}");
+    });
+}
+
+#[test]
+fn a_backup_is_private_and_a_damaged_or_foreign_one_changes_nothing() {
+    in_system(async {
+        let shop = Shop::prepare();
+        let (hq, _store) = shop.start().await;
+        fs::create_dir_all(shop.path("hq/reports/1")).unwrap();
+        fs::create_dir(shop.path("hq/replaced-1")).unwrap();
+        let left_out = ["till.log", "till.log.1", "replaced-1/hq.sqlite"];
+        for file in left_out.into_iter().chain(["reports/1/sales.csv"]) {
+            fs::write(shop.path("hq").join(file), "1,2").unwrap();
+        }
+        shop.command("hq", &["backup", "copy"]).unwrap();
+        shop.command("store", &["backup", "store-copy"]).unwrap();
+        hq.kill();
+        assert!(left_out.iter().all(|file| !shop.path("copy").join(file).exists()));
+        let mode = |path| fs::metadata(shop.path(path)).unwrap().permissions().mode() & 0o777;
+        assert_eq!([mode("copy"), mode("copy/hq.sqlite")], [0o700, 0o600]);
+        assert!(shop.command("hq", &["backup", "verify", "copy"]).unwrap().contains("is whole"));
+
+        let refusal = shop.command("hq", &["restore", "store-copy"]).unwrap_err().message;
+        assert!(refusal.contains("it is a backup of \"S1\""), "{refusal}");
+        fs::write(shop.path("copy/reports/1/sales.csv"), "1,3").unwrap();
+        for command in [&["restore", "copy"][..], &["backup", "verify", "copy"]] {
+            let refusal = shop.command("hq", command).unwrap_err().message;
+            assert!(refusal.contains("sales.csv is missing or has changed"), "{refusal}");
+        }
+        assert!(!shop.path("hq/replaced-2").exists());
+
+        fs::write(shop.path("copy/reports/1/sales.csv"), "1,2").unwrap();
+        assert!(shop.command("hq", &["restore", "copy"]).unwrap().contains("replaced-2"));
+    });
+}
+
+#[test]
+fn a_year_of_saved_reports_does_not_stop_backups() {
+    in_system(async {
+        let shop = Shop::prepare();
+        let _running = shop.start().await;
+        fs::create_dir_all(shop.path("hq/reports/1")).unwrap();
+        for number in 0..10_400 {
+            fs::write(shop.path(&format!("hq/reports/1/sales-{number}.xlsx")), "").unwrap();
+        }
+        shop.command("hq", &["backup", "copy"]).unwrap();
+        assert_eq!(fs::read_dir(shop.path("copy/reports/1")).unwrap().count(), 10_400);
+    });
+}
+
+#[test]
+fn every_topic_that_a_feature_declares_has_a_text() {
+    let texts = include_str!("../../locales/en/backups.ftl");
+    let at_office = hq_node::features::all().into_iter().map(|feature| feature.recovery);
+    for recovery in at_office.chain(machine::features::all().into_iter().map(|feature| feature.recovery)) {
+        for topic in [recovery.comes_back, recovery.jumps, recovery.loses].concat() {
+            assert!(texts.contains(&format!("topic-{topic} = ")), "{topic}");
+        }
+    }
+}
+
+#[test]
+fn rotation_keeps_the_newest_and_the_last_of_each_day() {
+    let hours = |hours: &[i64]| Vec::from_iter(hours.iter().map(|hour| hour * 3_600_000));
+    let schedule = BackupSchedule { keep_last: 2, keep_days: 2, ..BackupSchedule::default() };
+    assert_eq!(schedule.outdated(&hours(&[51, 50, 49, 47, 46, 23])), hours(&[49, 46, 23]));
+    let nothing = BackupSchedule { keep_last: 0, keep_days: 0, ..BackupSchedule::default() };
+    assert_eq!(nothing.outdated(&hours(&[2, 1])), hours(&[1]));
+}

@@ -1,0 +1,4 @@
+//! Mail and webhooks from a real head office.
+
+mod failures;
+mod sending;

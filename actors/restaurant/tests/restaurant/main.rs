@@ -1,0 +1,15 @@
+//! OpenService through real nodes, databases, links and emulated printers.
+
+mod checks;
+mod cuts;
+mod days;
+mod earlier_tills;
+mod evening;
+mod invariants;
+mod killed;
+mod late_parts;
+mod orders;
+mod pages;
+mod printers;
+mod restores;
+mod screens;

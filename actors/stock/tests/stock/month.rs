@@ -1,0 +1,265 @@
+//! A random month in three stores, with tills that report weeks late and documents that are back-dated, corrected and
+//! reversed. At every moment each item's stock and both its values must be those of the model.
+
+use std::collections::BTreeMap;
+
+use chrono::TimeDelta;
+use domain::money::Money;
+use domain::quantity::Quantity;
+use domain::stock::document::{DocumentLine, DocumentState, StockDocument, StockDocumentKind};
+use harness::effort;
+use messages::v1::receipt::Receipt;
+use rand::rngs::StdRng;
+use rand::{RngExt, SeedableRng};
+use rust_decimal::Decimal;
+use sandbox::books::{Books, Moment, assert_same, document, pieces, receipt};
+use sandbox::in_system;
+use sandbox::model::{self, Event, What};
+use stock::rules::recipe::Recipe;
+
+const STORES: [&str; 3] = ["S1", "S2", "S3"];
+/// The last but one is made ahead, the last when it is sold.
+const ITEMS: [&str; 6] = ["BREAD", "CHEESE", "MILK", "TEA", "CAKE", "SANDWICH"];
+const CAKE: [(&str, i64); 2] = [("BREAD", 500), ("MILK", 2_000)];
+const SANDWICH: [(&str, i64); 2] = [("BREAD", 1_000), ("CHEESE", 35)];
+const DAYS: i64 = 30;
+
+type ClosedDay = (String, String, i64, i64, i64, i64);
+
+struct Month {
+    till_state: Books,
+    random: StdRng,
+    start: Moment,
+    posted: BTreeMap<i64, StockDocument>,
+    /// Documents are dated after it.
+    open_from: Moment,
+}
+
+impl Month {
+    /// Few different moments, so that many things happen at once.
+    fn moment(&mut self, day: i64) -> Moment {
+        self.start + TimeDelta::days(day) + TimeDelta::hours(self.random.random_range(0..8))
+    }
+
+    fn pick<T: Copy>(&mut self, among: &[T]) -> T {
+        among[self.random.random_range(0..among.len())]
+    }
+
+    fn line(&mut self, items: &[&str], most: i64) -> DocumentLine {
+        let item = self.pick(items);
+        let price = Money::from_minor(self.random.random_range(1..5_000));
+        let quantity = self.random.random_range(1..=most * 1_000);
+        let quantity =
+            if item == "CHEESE" { Quantity::from_thousandths(quantity) } else { pieces(1 + quantity / 1_000) };
+        DocumentLine { price: Some(price.into()), ..DocumentLine::new(item, quantity) }
+    }
+
+    fn some_posted(&mut self, is_fit: impl Fn(&StockDocument) -> bool) -> Option<StockDocument> {
+        let fit: Vec<i64> = self.posted.values().filter(|it| is_fit(it)).map(|it| it.id).collect();
+        (!fit.is_empty()).then(|| self.pick(&fit)).map(|id| self.posted[&id].clone())
+    }
+
+    async fn document(&mut self, today: i64) {
+        let back = self.pick(&[0, 0, 0, 1, 3, 12]);
+        let store = self.pick(&STORES);
+        let at = self.moment((today - back).max(0)).max(self.open_from);
+        let mut new = |kind, items: &[&str], most| {
+            let lines = (0..self.random.random_range(1..4)).map(|_| self.line(items, most)).collect();
+            StockDocument { lines, ..document(kind, store, at, &[]) }
+        };
+        let unpriced = |mut document: StockDocument| {
+            document.lines.iter_mut().for_each(|line| line.price = None);
+            document
+        };
+        let all = [
+            new(StockDocumentKind::Delivery, &ITEMS[..4], 60),
+            new(StockDocumentKind::Delivery, &ITEMS[..4], 60),
+            new(StockDocumentKind::SupplierReturn, &ITEMS[..4], 3),
+            new(StockDocumentKind::WriteOff, &ITEMS[..5], 3),
+            unpriced(new(StockDocumentKind::Count, &ITEMS[..5], 20)),
+            new(StockDocumentKind::Production, &["CAKE"], 6),
+            StockDocument {
+                party: STORES[usize::from(store == "S1")].to_owned(),
+                ..new(StockDocumentKind::Transfer, &ITEMS[..5], 9)
+            },
+        ];
+        let open_from = self.open_from;
+        let stock = self.till_state.stock.clone();
+        let answered: Vec<i64> = self.posted.values().map(|it| it.basis).collect();
+        let may_change = |it: &StockDocument| it.id > 3 && it.at >= Some(open_from) && !answered.contains(&it.id);
+        let draft = match self.random.random_range(0..all.len() + 4) {
+            nth if nth < all.len() => all[nth].clone(),
+            7 => {
+                let Some(old) = self.some_posted(may_change) else { return };
+                stock.reverse("test", old.id).await.expect("reversed");
+                self.posted.remove(&old.id);
+                return;
+            }
+            8 => {
+                let Some(old) = self.some_posted(|it| may_change(it) && it.kind == StockDocumentKind::Delivery) else {
+                    return;
+                };
+                let mut draft = stock.correct("test", old.id).await.expect("a draft");
+                draft.lines[0] = self.line(&ITEMS[..4], 60);
+                self.posted.remove(&old.id);
+                draft
+            }
+            _ => {
+                let Some(sent) = self.some_posted(|it| it.kind == StockDocumentKind::Transfer) else { return };
+                let mut draft = stock.receive("test", sent.id).await.expect("a draft");
+                let Some(first) = draft.lines.first_mut() else {
+                    return stock.delete("test", draft.id, draft.version).await.expect("deleted");
+                };
+                first.quantity = first.quantity.min(pieces(self.random.random_range(1..9)));
+                first.damaged = first.quantity.min(pieces(self.pick(&[0, 0, 1])));
+                StockDocument { at: sent.at.max(Some(at)), ..draft }
+            }
+        };
+        let posted = self.till_state.enter(draft).await;
+        assert_eq!(posted.state, DocumentState::Posted);
+        self.posted.insert(posted.id, posted);
+    }
+
+    /// What the documents that stand at the end say.
+    fn events(&self) -> Vec<Event> {
+        let mut events = Vec::new();
+        let mut on_the_way = BTreeMap::<i64, Decimal>::new();
+        let key = |id: i64, item: &str| {
+            id * 100 + i64::try_from(ITEMS.iter().position(|it| *it == item).expect("known")).expect("small")
+        };
+        let mut posted: Vec<&StockDocument> = self.posted.values().collect();
+        posted.sort_by_key(|it| it.at);
+        for it in posted {
+            let order = (it.at.expect("dated").timestamp_millis(), 0, it.id);
+            let mut add =
+                |item: &str, what| events.push(Event { order, store: it.store.clone(), item: item.to_owned(), what });
+            if it.kind == StockDocumentKind::Count {
+                it.quantities().into_iter().for_each(|(item, found)| add(item, What::Count(found.to_decimal())));
+                continue;
+            }
+            for (line, nth) in it.lines.iter().zip(10..) {
+                let item = line.item.as_str();
+                let quantity = line.quantity.to_decimal();
+                match it.kind {
+                    StockDocumentKind::Delivery => {
+                        let amount = (quantity * line.price.expect("priced").to_decimal() + Decimal::new(5, 3))
+                            .trunc_with_scale(2);
+                        add(item, What::Buy { quantity, amount });
+                    }
+                    StockDocumentKind::Transfer => {
+                        *on_the_way.entry(key(it.id, item)).or_default() += quantity;
+                        add(item, What::Send { key: key(it.id, item), quantity });
+                    }
+                    StockDocumentKind::Arrival => {
+                        let left = on_the_way.get_mut(&key(it.basis, item)).expect("it was sent");
+                        add(item, What::Get { key: key(it.basis, item), quantity, of: *left });
+                        add(item, What::Change(-line.damaged.to_decimal()));
+                        *left -= quantity;
+                    }
+                    StockDocumentKind::Production => {
+                        let key = it.id * 100 + nth;
+                        CAKE.iter().for_each(|(part, each)| {
+                            add(part, What::Send { key, quantity: quantity * Decimal::new(*each, 3) })
+                        });
+                        add(item, What::Get { key, quantity, of: quantity });
+                    }
+                    _ => add(item, What::Change(-quantity)),
+                }
+            }
+        }
+        events
+    }
+}
+
+fn recipe(is_made_to_order: bool, parts: &[(&str, i64)]) -> Recipe {
+    let parts = parts.iter().map(|(item, each)| ((*item).to_owned(), Quantity::from_thousandths(*each))).collect();
+    Recipe { is_made_to_order, yields: Quantity::ONE, parts }
+}
+
+async fn live_through(seed: u64) {
+    let folder = tempfile::tempdir().expect("a folder");
+    let start = "2026-03-01T09:00:00+02:00".parse().expect("a time");
+    let till_state = Books::open(folder.path(), start, ITEMS.map(str::to_owned)).await;
+    till_state.stock.put_recipe("CAKE", recipe(false, &CAKE)).await.expect("a recipe");
+    till_state.stock.put_recipe("SANDWICH", recipe(true, &SANDWICH)).await.expect("a recipe");
+    let mut month =
+        Month { till_state, random: StdRng::seed_from_u64(seed), start, posted: BTreeMap::new(), open_from: start };
+    for store in STORES {
+        let opening = month
+            .till_state
+            .enter(document(StockDocumentKind::Delivery, store, start, &[("BREAD", 20, "3.33"), ("MILK", 7, "1.01")]))
+            .await;
+        month.posted.insert(opening.id, opening);
+    }
+    let mut all = Vec::<Receipt>::new();
+    let mut unsent = Vec::<(i64, Receipt)>::new();
+    let mut sequences = BTreeMap::new();
+    let closed_days = "SELECT store || item || kind || about, CAST(day AS TEXT), quantity, average, fifo, revenue FROM stock_day WHERE day <= '2026-03-10' ORDER BY 1, 2";
+    let mut closed = Vec::<ClosedDay>::new();
+    for day in 0..DAYS + 15 {
+        month.till_state.clock.set(start + TimeDelta::days(day) + TimeDelta::hours(9));
+        for _ in (0..month.random.random_range(5..25)).filter(|_| day < DAYS) {
+            let store = month.pick(&STORES);
+            let till = month.pick(&[1, 2]);
+            let at = month.moment(day);
+            let lines: Vec<_> = (0..month.random.random_range(1..4)).map(|_| month.line(&ITEMS, 3)).collect();
+            let lines: Vec<_> =
+                lines.into_iter().map(|line| (line.item, line.quantity, Money::from_minor(9_900))).collect();
+            let sequence = sequences.entry((store, till)).and_modify(|it| *it += 1).or_insert(1);
+            all.push(receipt((store, till, *sequence), at, month.random.random_ratio(1, 10), &lines));
+            // The second tills report every two weeks. Now and then a receipt is parked and comes after later ones.
+            let due = if till == 2 { (day / 14 + 1) * 14 } else { day + month.pick(&[0, 0, 0, 0, 0, 0, 2]) };
+            unsent.push((due, all[all.len() - 1].clone()));
+        }
+        let sent: Vec<_> = unsent.extract_if(.., |(due, _)| *due <= day).map(|(_, receipt)| receipt).collect();
+        month.till_state.take(&sent).await;
+        month.till_state.take(&sent[..sent.len().min(2)]).await;
+        for _ in (0..4).filter(|_| day < DAYS) {
+            month.document(day).await;
+            if month.random.random_bool(0.4) {
+                month.till_state.stock.catch_up().await.expect("posted");
+            }
+        }
+        if day == 11 {
+            month.till_state.stock.close("test", "2026-03-10".parse().expect("a day")).await.expect("closed");
+            (closed, month.open_from) = (month.till_state.rows(closed_days).await, start + TimeDelta::days(10));
+        }
+    }
+    month.till_state.stock.catch_up().await.expect("posted");
+    let mut events = month.events();
+    for event in all.iter().flat_map(model::sold) {
+        let (What::Change(by), "SANDWICH") = (&event.what, event.item.as_str()) else {
+            events.push(event);
+            continue;
+        };
+        let part = |(item, each): &(&str, i64)| Event {
+            item: (*item).to_owned(),
+            what: What::Change(by * Decimal::new(*each, 3)),
+            ..event.clone()
+        };
+        events.extend(SANDWICH.iter().map(part));
+    }
+    let expected = model::history(events);
+    let till_state = &month.till_state;
+    let net = |it: &Receipt| {
+        (it.total - it.vat[0].amount).minor() * if it.kind == domain::receipt::ReceiptKind::Sale { 1 } else { -1 }
+    };
+    for what in ["as it came", "rebuilt"] {
+        assert_same(&till_state.history().await, &expected, &format!("seed {seed}, {what}"));
+        assert!(
+            till_state.rows::<ClosedDay>(closed_days).await == closed && !closed.is_empty(),
+            "seed {seed}, {what}: a closed day changed"
+        );
+        let revenue = till_state.rows::<i64>("SELECT CAST(SUM(revenue) AS BIGINT) FROM stock_day").await;
+        assert_eq!(revenue, [all.iter().map(net).sum::<i64>()], "seed {seed}, {what}");
+        assert_eq!(till_state.stock.rebuild().await.expect("rebuilt").1, 0, "seed {seed}");
+    }
+    month.till_state.database.close().await.expect("closed");
+}
+
+#[test]
+fn stock_and_both_its_values_equal_the_model_at_every_moment_of_a_random_month() {
+    for seed in (effort::first_seed()..).take(effort::share(3, 200)) {
+        in_system(live_through(seed));
+    }
+}

@@ -1,0 +1,85 @@
+//! Performance figures, each next to a theoretical limit measured in the same run: `cargo bench --workspace --bench
+//! figures`, all or by name, as in `… -- till screen`. Nothing passes or fails here: a busy machine slows down both
+//! sides.
+
+mod backlog;
+mod bare;
+mod catalogue;
+mod cluster;
+mod counter;
+mod estate;
+mod kitchen;
+mod ledger;
+mod promoting;
+mod replay;
+mod reporting;
+mod screen;
+mod seats;
+mod stocking;
+mod table;
+mod tap;
+mod till_steps;
+mod turns;
+mod visits;
+
+use std::time::{Duration, Instant};
+
+use table::Table;
+
+/// The same allocator as in the programs.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
+const NAMES: [&str; 16] = [
+    "till",
+    "ledger",
+    "screen",
+    "catalogue",
+    "replay",
+    "backlog",
+    "tap",
+    "kitchen",
+    "kitchen-memory",
+    "seats",
+    "plans",
+    "promotions",
+    "stock",
+    "receipts",
+    "stores",
+    "cluster",
+];
+/// How long to wait for a process, or for what is expected of it.
+const PATIENCE: Duration = Duration::from_secs(120);
+
+fn main() {
+    // Cargo adds "--bench".
+    let wanted: Vec<String> = std::env::args().skip(1).filter(|word| !word.starts_with('-')).collect();
+    if let Some(stranger) = wanted.iter().find(|word| !NAMES.contains(&word.as_str())) {
+        eprintln!("there are no figures of \"{stranger}\"; there are those of {}", NAMES.join(", "));
+        std::process::exit(2);
+    }
+    let began = Instant::now();
+    let mut table = Table::open();
+    for name in NAMES.into_iter().filter(|name| wanted.is_empty() || wanted.iter().any(|word| word == name)) {
+        let system = actix::System::new();
+        match name {
+            "till" => system.block_on(till_steps::measure(&mut table)),
+            "ledger" => system.block_on(ledger::measure(&mut table)),
+            "screen" => system.block_on(screen::measure(&mut table)),
+            "catalogue" => system.block_on(catalogue::measure(&mut table)),
+            "replay" => system.block_on(replay::measure(&mut table)),
+            "backlog" => system.block_on(backlog::measure(&mut table)),
+            "tap" => system.block_on(tap::measure(&mut table)),
+            "kitchen" => system.block_on(kitchen::measure(&mut table)),
+            "kitchen-memory" => system.block_on(kitchen::measure_memory(&mut table)),
+            "seats" => system.block_on(seats::measure(&mut table)),
+            "plans" => system.block_on(seats::measure_plans(&mut table)),
+            "promotions" => system.block_on(promoting::measure(&mut table)),
+            "stock" => system.block_on(stocking::measure(&mut table)),
+            "receipts" => system.block_on(visits::receipts(&mut table)),
+            "stores" => system.block_on(estate::measure(&mut table)),
+            _ => system.block_on(cluster::measure(&mut table)),
+        }
+    }
+    println!("\nmeasured in {} s", began.elapsed().as_secs());
+}

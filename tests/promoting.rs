@@ -1,9 +1,0 @@
-//! Promotions beyond one till: what the head office counts, its pages and commands, and the other products.
-
-mod agreement;
-mod commands;
-mod coupons;
-mod leaflets;
-mod pages;
-mod products;
-pub(crate) mod shop;

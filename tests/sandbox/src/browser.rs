@@ -1,0 +1,95 @@
+//! A real Chromium, driven by WebDriver.
+
+use std::path::Path;
+
+use reqwest::Method;
+use serde_json::{Value, json};
+
+use crate::cafe::until;
+use crate::program::{Program, free_port};
+
+pub struct Browser {
+    session: String,
+    _driver: Program,
+}
+
+async fn call(method: Method, address: &str, body: Value) -> Result<Value, Value> {
+    let answer = harness::http_client().request(method, address).json(&body).send().await.expect("the driver answers");
+    let is_done = answer.status().is_success();
+    let value = answer.json::<Value>().await.expect("JSON")["value"].take();
+    if is_done { Ok(value) } else { Err(value) }
+}
+
+impl Browser {
+    pub async fn open(folder: &Path) -> Browser {
+        let port = free_port();
+        let mut driver =
+            Program::begin(Path::new("chromedriver"), &[&format!("--port={port}")], folder.join("browser.log"));
+        driver.listens(port).await;
+        // Over a pipe the browser ends with its driver. Tests may run as root, who gets no sandbox.
+        let profile = format!("--user-data-dir={}", folder.join("chromium").display());
+        let plain = ["--headless", "--no-sandbox", "--remote-debugging-pipe", "--disable-dev-shm-usage", "--lang=en"];
+        // A click does not wait for smooth scrolling.
+        let args = [&plain[..], &["--force-prefers-reduced-motion", &profile]].concat();
+        let at = format!("http://127.0.0.1:{port}/session");
+        let wanted = json!({ "goog:chromeOptions": { "args": args } });
+        let made = call(Method::POST, &at, json!({ "capabilities": { "alwaysMatch": wanted } }))
+            .await
+            .expect("Chromium starts");
+        Browser { session: format!("{at}/{}", made["sessionId"].as_str().expect("a session")), _driver: driver }
+    }
+
+    async fn post(&self, path: &str, body: Value) -> Result<Value, Value> {
+        call(Method::POST, &format!("{}/{path}", self.session), body).await
+    }
+
+    /// A command of the DevTools protocol.
+    pub async fn devtools(&self, command: &str, params: Value) {
+        self.post("goog/cdp/execute", json!({ "cmd": command, "params": params })).await.expect("it is carried out");
+    }
+
+    pub async fn go(&self, url: &str) {
+        self.post("url", json!({ "url": url })).await.expect("the page opens");
+    }
+
+    /// Waits until the JavaScript expression is true.
+    pub async fn holds(&self, expression: &str) {
+        let script = json!({ "script": format!("return {expression}"), "args": [] });
+        until(expression, async || (self.post("execute/sync", script.clone()).await == Ok(json!(true))).then_some(()))
+            .await;
+    }
+
+    /// Waits for the element, and tries again if the page has just replaced it.
+    async fn act(&self, selector: &str, act: &str, body: Value) {
+        until(&format!("{act} on {selector}"), async || {
+            let found = self.post("element", json!({ "using": "css selector", "value": selector })).await.ok()?;
+            let id = found.as_object()?.values().next()?.as_str()?.to_owned();
+            self.post(&format!("element/{id}/{act}"), body.clone()).await.ok()
+        })
+        .await;
+    }
+
+    pub async fn click(&self, selector: &str) {
+        self.act(selector, "click", json!({})).await;
+    }
+
+    pub async fn key_in(&self, selector: &str, text: &str) {
+        self.act(selector, "value", json!({ "text": text })).await;
+    }
+
+    /// Replaces what a field has.
+    pub async fn retype(&self, selector: &str, text: &str) {
+        self.act(selector, "clear", json!({})).await;
+        self.key_in(selector, text).await;
+    }
+
+    /// Waits for the element, and returns its text.
+    pub async fn text(&self, selector: &str) -> String {
+        let script = json!({ "script": "return document.querySelector(arguments[0]).innerText", "args": [selector] });
+        until(selector, async || Some(self.post("execute/sync", script.clone()).await.ok()?.as_str()?.to_owned())).await
+    }
+
+    pub async fn close(self) {
+        call(Method::DELETE, &self.session, json!({})).await.expect("the browser closes");
+    }
+}

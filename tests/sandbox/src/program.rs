@@ -1,0 +1,164 @@
+//! One of our programs in its own process. Its output goes to a file, and it dies with the test.
+
+use std::cell::Cell;
+use std::fs::{File, OpenOptions};
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, Stdio};
+use std::sync::atomic::{AtomicU16, Ordering};
+use std::time::Duration;
+
+use nix::sys::signal::Signal;
+use nix::unistd::Pid;
+
+/// The longest that anything here may take on a busy machine: a line is redialled within a minute.
+pub const PATIENCE: Duration = Duration::from_secs(100);
+
+/// Ports that the system never uses for outgoing connections, so that nobody takes the port of a server that is down.
+const PORTS: std::ops::Range<u16> = 20_000..32_000;
+
+/// A folder with programs of an earlier version, from which a drill upgrades and to which it rolls back.
+pub const EARLIER: &str = "OPENSTORE_TEST_EARLIER";
+
+thread_local! {
+    static USES_EARLIER: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Whether this test starts programs in their earlier version, if there is one.
+pub fn use_earlier(earlier: bool) {
+    USES_EARLIER.set(earlier && std::env::var_os(EARLIER).is_some());
+}
+
+/// Whether programs are started in their earlier version now.
+pub fn uses_earlier() -> bool {
+    USES_EARLIER.get()
+}
+
+/// The executable `name`, which must be built separately from the tests.
+pub fn binary(name: &str) -> PathBuf {
+    if let Some(folder) = std::env::var_os(EARLIER).filter(|_| uses_earlier()) {
+        return Path::new(&folder).join(name);
+    }
+    let test = std::env::current_exe().expect("a test knows its own file");
+    let folder = test.parent().and_then(Path::parent).expect("a test lies in target/debug/deps");
+    let file = folder.join(name);
+    assert!(file.is_file(), "{} is not built: run `cargo build --workspace --bins` first", file.display());
+    file
+}
+
+/// A port of this machine on which nobody listens.
+pub fn free_port() -> u16 {
+    static NEXT: AtomicU16 = AtomicU16::new(0);
+    let count = PORTS.end - PORTS.start;
+    let start = u16::try_from(std::process::id() * 101 % u32::from(count)).expect("less than the count of ports");
+    (0..count)
+        .map(|_| PORTS.start + (start + NEXT.fetch_add(1, Ordering::Relaxed)) % count)
+        .find(|port| std::net::TcpListener::bind(("127.0.0.1", *port)).is_ok())
+        .expect("one of so many ports is free")
+}
+
+/// A command has ended with an error.
+#[derive(Debug)]
+pub struct CommandFailure {
+    pub message: String,
+}
+
+/// Runs a command to its end, and returns its standard output.
+pub fn output_of(command: &mut Command) -> Result<String, CommandFailure> {
+    let output = command.output().expect("the command runs");
+    let text = |bytes| String::from_utf8_lossy(bytes).into_owned();
+    if output.status.success() {
+        Ok(text(&output.stdout))
+    } else {
+        Err(CommandFailure { message: text(&output.stderr) })
+    }
+}
+
+/// A running program.
+#[derive(Debug)]
+pub struct Program {
+    child: Child,
+    log: PathBuf,
+}
+
+impl Program {
+    /// Start one of our programs; its output is appended to the file `log`.
+    pub fn start(name: &str, args: &[&str], log: PathBuf) -> Program {
+        Program::begin(&binary(name), args, log)
+    }
+
+    /// Start any program.
+    pub fn begin(program: &Path, args: &[&str], log: PathBuf) -> Program {
+        let open =
+            || -> File { OpenOptions::new().create(true).append(true).open(&log).expect("a log can be written") };
+        let mut command = Command::new(program);
+        command.args(args).stdin(Stdio::null()).stdout(open()).stderr(open());
+        Program { child: command.spawn().expect("the program starts"), log }
+    }
+
+    /// Wait until it accepts connections on `port`.
+    pub async fn listens(&mut self, port: u16) {
+        let look = async || {
+            if let Some(status) = self.child.try_wait().expect("a child can be asked") {
+                panic!("it ended with {status} before it listened at {port}:\n{}", self.said());
+            }
+            tokio::net::TcpStream::connect(("127.0.0.1", port)).await.map(drop).map_err(|error| error.to_string())
+        };
+        harness::eventually(
+            &format!("a listener at {port}"),
+            crate::program::PATIENCE,
+            Duration::from_millis(20),
+            look,
+        )
+        .await;
+    }
+
+    pub fn is_running(&mut self) -> bool {
+        self.child.try_wait().expect("a child can be asked").is_none()
+    }
+
+    pub fn signal(&self, signal: Signal) {
+        let id = i32::try_from(self.child.id()).expect("an id of a process");
+        nix::sys::signal::kill(Pid::from_raw(id), signal).expect("a child can be signalled");
+    }
+
+    pub fn memory_mib(&self) -> u64 {
+        self.status_mib("VmRSS:")
+    }
+
+    pub fn peak_memory_mib(&self) -> u64 {
+        self.status_mib("VmHWM:")
+    }
+
+    fn status_mib(&self, field: &str) -> u64 {
+        let status = std::fs::read_to_string(format!("/proc/{}/status", self.child.id())).expect("it runs");
+        let line = status.lines().find_map(|line| line.strip_prefix(field)).expect("it has memory");
+        line.trim().trim_end_matches(" kB").parse::<u64>().expect("a number") / 1024
+    }
+
+    /// `kill -9`.
+    pub fn kill(mut self) {
+        self.end();
+    }
+
+    /// Sends the signal, and waits for the end.
+    pub async fn end_by(mut self, signal: Signal) {
+        self.signal(signal);
+        let look = async || if self.is_running() { Err("it runs".to_owned()) } else { Ok(()) };
+        harness::eventually("the end of the program", crate::program::PATIENCE, Duration::from_millis(20), look).await;
+    }
+
+    pub fn said(&self) -> String {
+        std::fs::read_to_string(&self.log).unwrap_or_default()
+    }
+
+    fn end(&mut self) {
+        self.child.kill().ok();
+        self.child.wait().ok();
+    }
+}
+
+impl Drop for Program {
+    fn drop(&mut self) {
+        self.end();
+    }
+}
