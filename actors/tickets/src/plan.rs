@@ -182,7 +182,7 @@ impl SeatingPlan {
         require!(plan.sections.len() <= ZONES_MAX, "", "bad-many-zones", max = ZONES_MAX);
 
         for row in &draft.rows {
-            let mut placed = Vec::new();
+            let mut placed = Vec::with_capacity(row.len());
             for seat in row {
                 check_label(&seat.row)?;
                 check_label(&seat.number)?;

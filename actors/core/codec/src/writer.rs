@@ -8,6 +8,12 @@ use rmp::encode::{self, ByteBuf};
 /// The longest text whose length fits into its marker. Every field name is that short.
 const SHORT_TEXT_BYTES_MAX: usize = 31;
 
+// `Marker::to_u8` is too large to be inlined, so the commonest markers are computed in advance.
+const SHORT_TEXT: u8 = Marker::FixStr(0).to_u8();
+const NIL: u8 = Marker::Null.to_u8();
+const TRUE: u8 = Marker::True.to_u8();
+const FALSE: u8 = Marker::False.to_u8();
+
 #[derive(Clone, Copy)]
 pub(crate) enum ContainerKind {
     Array,
@@ -30,11 +36,11 @@ impl TokenWriter {
     }
 
     pub(crate) fn write_nil(&mut self) {
-        let Ok(()) = encode::write_nil(&mut self.buffer);
+        self.buffer.as_mut_vec().push(NIL);
     }
 
     pub(crate) fn write_bool(&mut self, value: bool) {
-        let Ok(()) = encode::write_bool(&mut self.buffer, value);
+        self.buffer.as_mut_vec().push(if value { TRUE } else { FALSE });
     }
 
     pub(crate) fn write_signed(&mut self, value: i64) {
@@ -42,7 +48,12 @@ impl TokenWriter {
     }
 
     pub(crate) fn write_unsigned(&mut self, value: u64) {
-        let Ok(_) = encode::write_uint(&mut self.buffer, value);
+        // A number of seven bits is its own marker.
+        if value < 1 << 7 {
+            self.buffer.as_mut_vec().push(value as u8);
+        } else {
+            let Ok(_) = encode::write_uint(&mut self.buffer, value);
+        }
     }
 
     pub(crate) fn write_f32(&mut self, value: f32) {
@@ -55,7 +66,7 @@ impl TokenWriter {
 
     pub(crate) fn write_text(&mut self, text: &str) {
         if text.len() <= SHORT_TEXT_BYTES_MAX {
-            self.buffer.as_mut_vec().push(Marker::FixStr(text.len() as u8).to_u8());
+            self.buffer.as_mut_vec().push(SHORT_TEXT | text.len() as u8);
         } else {
             let Ok(_) = encode::write_str_len(&mut self.buffer, checked_length(text.len()));
         }

@@ -3,6 +3,7 @@
 //! Real files break their own schema: sizes are fractions, fields are null, and ids repeat. What can be sold all the
 //! same is imported with a warning. Of the drawn shapes only the words are kept.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, HashMap, HashSet};
 
 use domain::validation::{ValidationError, is_plain};
@@ -27,10 +28,11 @@ struct Position {
 }
 
 #[derive(Deserialize)]
-struct PretixPlan {
+struct PretixPlan<'a> {
     name: Option<String>,
     categories: Vec<Category>,
-    zones: Vec<PretixSection>,
+    #[serde(borrow)]
+    zones: Vec<PretixSection<'a>>,
 }
 
 #[derive(Deserialize)]
@@ -40,33 +42,41 @@ struct Category {
 }
 
 #[derive(Deserialize)]
-struct PretixSection {
+struct PretixSection<'a> {
     name: Option<String>,
     position: Option<Position>,
-    rows: Vec<PretixRow>,
+    #[serde(borrow)]
+    rows: Vec<PretixRow<'a>>,
     areas: Option<Vec<serde_json::Value>>,
 }
 
 #[derive(Deserialize)]
-struct PretixRow {
+struct PretixRow<'a> {
     row_number: String,
     position: Option<Position>,
-    seats: Vec<PretixSeat>,
+    #[serde(borrow)]
+    seats: Vec<PretixSeat<'a>>,
 }
 
 #[derive(Deserialize)]
-struct PretixSeat {
-    seat_guid: String,
-    seat_number: String,
+struct PretixSeat<'a> {
+    #[serde(borrow)]
+    seat_guid: Cow<'a, str>,
+    #[serde(borrow)]
+    seat_number: Cow<'a, str>,
     position: Position,
-    category: String,
+    #[serde(borrow)]
+    category: Cow<'a, str>,
 }
 
 fn pixels(offsets: [Option<Position>; 3]) -> (i32, i32) {
-    let x: f64 = offsets.iter().flatten().map(|offset| offset.x).sum();
-    let y: f64 = offsets.iter().flatten().map(|offset| offset.y).sum();
+    let mut sum = Position::default();
+    for offset in offsets.iter().flatten() {
+        sum.x += offset.x;
+        sum.y += offset.y;
+    }
     let round = |coordinate: f64| (coordinate.round() as i32).clamp(-EXTENT_MAX, EXTENT_MAX);
-    (round(x), round(y))
+    (round(sum.x), round(sum.y))
 }
 
 fn zone(number: usize, Category { name, color }: &Category) -> PriceZone {
@@ -130,24 +140,32 @@ fn shorten(mut names: Vec<String>) -> Vec<String> {
     names
 }
 
+/// A name must be unique only within its section.
+#[derive(PartialEq, Eq, Hash)]
+struct SeatName<'a> {
+    section: u16,
+    row: &'a str,
+    number: &'a str,
+}
+
 /// Remembers the seats that it has read, in order to warn of those that clash.
 struct SeatReader<'a> {
     categories: &'a [Category],
     guid_counts: HashMap<&'a str, u32>,
     ids: HashSet<u64>,
-    /// A name must be unique only within its section.
-    names: HashSet<(u16, String)>,
+    names: HashSet<SeatName<'a>>,
     squares: HashSet<(i32, i32)>,
     warnings: BTreeMap<&'static str, Vec<String>>,
 }
 
-impl SeatReader<'_> {
-    fn new(file: &PretixPlan) -> SeatReader<'_> {
-        let mut guid_counts: HashMap<&str, u32> = HashMap::new();
-        for seat in file.zones.iter().flat_map(|section| &section.rows).flat_map(|row| &row.seats) {
+impl<'a> SeatReader<'a> {
+    fn new(file: &'a PretixPlan) -> SeatReader<'a> {
+        let rows = || file.zones.iter().flat_map(|section| &section.rows);
+        let capacity = rows().map(|row| row.seats.len()).sum();
+        let mut guid_counts: HashMap<&str, u32> = HashMap::with_capacity(capacity);
+        for seat in rows().flat_map(|row| &row.seats) {
             *guid_counts.entry(&seat.seat_guid).or_default() += 1;
         }
-        let capacity = guid_counts.len();
         SeatReader {
             categories: &file.categories,
             guid_counts,
@@ -162,13 +180,13 @@ impl SeatReader<'_> {
         &mut self,
         section: &PretixSection,
         section_index: u16,
-        row: &PretixRow,
+        row: &'a PretixRow,
     ) -> Result<Vec<Seat>, ValidationError> {
-        let mut seats = Vec::new();
+        let label = row.row_number.trim();
+        let mut seats = Vec::with_capacity(row.seats.len());
         for PretixSeat { seat_guid, seat_number, position, category } in &row.seats {
-            let label = row.row_number.trim().to_owned();
-            let number = seat_number.trim().to_owned();
-            let name = || [label.as_str(), &number].join("-");
+            let number = seat_number.trim();
+            let name = || format!("{label}-{number}");
             let Some(zone) = self.categories.iter().position(|known| known.name == *category) else {
                 return Err(validation_error!("", "bad-category", name = name(), given = category));
             };
@@ -176,7 +194,7 @@ impl SeatReader<'_> {
 
             // Seats that share a guid are told apart by their positions.
             let (x, y) = pixels([section.position, row.position, Some(*position)]);
-            let shares_guid = self.guid_counts[seat_guid.as_str()] > 1;
+            let shares_guid = self.guid_counts[seat_guid.as_ref()] > 1;
             let id = crate::digest(&(seat_guid, shares_guid.then_some((x, y))));
 
             if shares_guid {
@@ -186,7 +204,7 @@ impl SeatReader<'_> {
                 self.warn("warn-copy", &name());
                 continue;
             }
-            if !self.names.insert((section_index, name())) {
+            if !self.names.insert(SeatName { section: section_index, row: label, number }) {
                 self.warn("warn-label", &name());
             }
             if !self.squares.insert((x.div_euclid(OVERLAP), y.div_euclid(OVERLAP))) {
@@ -195,8 +213,8 @@ impl SeatReader<'_> {
             seats.push(Seat {
                 id,
                 section: section_index,
-                row: label,
-                number,
+                row: label.to_owned(),
+                number: number.to_owned(),
                 zone: zone as u8,
                 x,
                 y,
