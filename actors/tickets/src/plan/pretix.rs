@@ -99,10 +99,10 @@ fn plain_name(name: Option<&str>) -> String {
 }
 
 fn caption(section: &PretixSection, area: &serde_json::Value) -> Option<Caption> {
-    let text = area["text"]["text"].as_str().map(str::trim).filter(|text| is_plain(text, NAME_CHARS_MAX))?;
+    let text = plain_name(area["text"]["text"].as_str());
     let at = |value: &serde_json::Value| Position::deserialize(&value["position"]).ok();
     let (x, y) = pixels([section.position, at(area), at(&area["text"])]);
-    Some(Caption { text: text.to_owned(), x, y })
+    is_plain(&text, NAME_CHARS_MAX).then_some(Caption { text, x, y })
 }
 
 /// Returns the plan's own name too.

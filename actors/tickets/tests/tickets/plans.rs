@@ -9,7 +9,7 @@ use sandbox::in_system;
 use sandbox::visitor::Visitor;
 use serde_json::{Value, json};
 use tickets::best::{BestSeats, best};
-use tickets::plan::StandingZone;
+use tickets::plan::{HallDesign, SeatingPlan, StandingZone, pretix};
 use tickets::seats::SeatState::Sold;
 
 /// The hall's page, or the sentence of the refusal.
@@ -154,4 +154,17 @@ fn on_real_data_plans_import_with_warnings_only() {
         }
         house.close().await;
     });
+}
+
+#[test]
+fn escaped_texts_are_read_and_a_caption_of_two_lines_becomes_one() {
+    let file = br#"{"categories":[{"name":"Caf\u00e9"}],"zones":[{
+        "areas":[{"text":{"text":"Stage\nleft"}},{"text":{"text":" "}},{}],
+        "rows":[{"row_number":"1","seats":[
+            {"seat_guid":"a\/1","seat_number":"1\u0430","category":"Caf\u00e9","position":{"x":0,"y":0}}]}]}]}"#;
+    let (_, draft) = pretix::read(file).expect("a plan");
+    let design = HallDesign { draft, ..HallDesign::default() };
+    let plan = SeatingPlan::default().redesigned(&design).expect("a hall");
+    assert_eq!(plan.seat(0).expect("a seat").number, "1а");
+    assert_eq!(Vec::from_iter(plan.captions.iter().map(|caption| &caption.text)), ["Stage left"]);
 }
