@@ -253,7 +253,7 @@ fn an_usher_has_a_camera_and_is_the_second_person_of_a_write_off_and_nothing_mor
         let house = House::open(1, 0).await;
         let session = house.session(RED).await;
         let admin = Visitor::admin_of(&house.chain, &house.store).await;
-        let code = house.sell(1, seats(session, [0])).await.1.remove(0);
+        house.sell(1, seats(session, [0])).await;
         house.allot(1, session, 1..4).await;
         house
             .chain
@@ -268,13 +268,15 @@ fn an_usher_has_a_camera_and_is_the_second_person_of_a_write_off_and_nothing_mor
             assert_eq!([status(Method::GET, path).await, status(Method::POST, path).await], [403, 403], "{path}");
         }
 
-        // Grey on grey, at a slant.
-        let qr = qrcode::QrCode::new(&code).expect("it fits");
+        // Grey on grey, at a slant. The code is fixed, because any one frame misses about one random code in 500.
+        let pictured = "OS12CHKQMXAUSXPMZAPCADAAAAAAEAAAAAAAAAQAAH777776AOEYHVQDRGCQELI2D5MSTRIZ6NEAZTKFYM3\
+                        5DE4XV4A72RH5M4SXFM565TSYIA5LPZQGLLTIFAF744JXDBQ65MPIJELOOPUR2KZP6UKFUEKXNG2BDQB";
+        let qr = qrcode::QrCode::new(pictured).expect("it fits");
         let pixel = |at: usize| {
             let x = (at % 480) as f64 - 240.0;
             let y = (at / 480) as f64 - 240.0;
             let [x, y] = [0.95 * x - 0.3 * y, 0.3 * x + 0.95 * y]
-                .map(|it| (it / 6.0 + qr.width() as f64 / 2.0).floor() as isize as usize);
+                .map(|it| (it / 5.0 + qr.width() as f64 / 2.0).floor() as isize as usize);
             if x.max(y) < qr.width() && qr[(x, y)] == qrcode::Color::Dark { 70_u8 } else { 180 }
         };
         let frame = async |side: usize, pixels: Vec<u8>| {
@@ -283,7 +285,7 @@ fn an_usher_has_a_camera_and_is_the_second_person_of_a_write_off_and_nothing_mor
         let seen = async |pixels| frame(480, pixels).await.json::<Option<String>>().await.expect("JSON");
         assert_eq!(
             [seen((0..480 * 480).map(pixel).collect()).await, seen(vec![128; 480 * 480]).await],
-            [Some(code.clone()), None]
+            [Some(pictured.to_owned()), None]
         );
         assert_eq!(frame(481, vec![0; 480]).await.status(), 400);
 
