@@ -46,25 +46,36 @@ async fn bare_claims(house: &House) -> f64 {
     bare
 }
 
+/// A shared machine changes its speed within seconds, so two builds take short turns.
+const CLAIMS_A_TURN: u32 = 2_000;
+
 async fn claims(house: &House, table: &mut Table, count: u32) {
+    let turn = Turn::take();
     let session = house.session(house.add_hall(block(&format!("Claims {count}"), count / 100, 100)).await).await;
+    drop(turn);
     let times = RefCell::new(Times::default());
-    let began = Instant::now();
-    join_all((1..=TILLS).map(async |till| {
-        for seat in (till - 1..count).step_by(TILLS as usize) {
-            let declared = ReceiptNeeds {
-                claim: Uuid::now_v7(),
-                epoch: 1,
-                seats: [(session, seat)].into(),
-                ..ReceiptNeeds::default()
-            };
-            let asked = Instant::now();
-            assert_eq!(house.office(till).ask(&TicketRequest::Claim(declared)).await, Ok(true));
-            times.borrow_mut().add(asked.elapsed());
-        }
-    }))
-    .await;
-    let ours = rate(count.into(), began.elapsed());
+    let mut took = Duration::ZERO;
+    for first in (0..count).step_by(CLAIMS_A_TURN as usize) {
+        let _turn = Turn::take();
+        let began = Instant::now();
+        join_all((1..=TILLS).map(async |till| {
+            for seat in (first + till - 1..first + CLAIMS_A_TURN).step_by(TILLS as usize) {
+                let declared = ReceiptNeeds {
+                    claim: Uuid::now_v7(),
+                    epoch: 1,
+                    seats: [(session, seat)].into(),
+                    ..ReceiptNeeds::default()
+                };
+                let asked = Instant::now();
+                assert_eq!(house.office(till).ask(&TicketRequest::Claim(declared)).await, Ok(true));
+                times.borrow_mut().add(asked.elapsed());
+            }
+        }))
+        .await;
+        took += began.elapsed();
+    }
+    let _turn = Turn::take();
+    let ours = rate(count.into(), took);
     let mut times = times.into_inner();
     let bare = bare_claims(house).await;
     table.row(
@@ -86,6 +97,7 @@ async fn admissions(house: &House, table: &mut Table) {
     let mut commits = Times::default();
     for (at, code) in codes.iter().enumerate() {
         let home = tickets::code::read(code, &keys).expect("signed").home.expect("it has one").0 - FIRST_GATE;
+        let _turn = Turn::take();
         let scanned = Instant::now();
         assert_eq!(
             house.office(FIRST_GATE + (home + at as u32) % 2).scan(code, false).await,
@@ -104,10 +116,9 @@ async fn admissions(house: &House, table: &mut Table) {
 }
 
 pub(crate) async fn measure(table: &mut Table) {
-    // Fifty tills are busy even while they wait, so the whole bench is one turn.
-    let _turn = Turn::take();
     let mut house = House::open(TILLS, 2).await;
     for (faults, kills) in [(Faults::default(), 0), (BAD_LINE, 3)] {
+        let _turn = Turn::take();
         let (took, refused) = sell_out(&mut house, SEATS, faults, kills, 1).await;
         let ours = rate(SEATS.into(), took);
         table.row(
