@@ -95,9 +95,10 @@ async fn admissions(house: &House, table: &mut Table) {
     let bare = Bare::open(&house.folder.path().join("bare.sqlite")).await;
     let keys = house.office(1).views.borrow().programme.keys.clone();
     let mut commits = Times::default();
+    // A wait between scans would shift them against the gates' polling.
+    let _turn = Turn::take();
     for (at, code) in codes.iter().enumerate() {
         let home = tickets::code::read(code, &keys).expect("signed").home.expect("it has one").0 - FIRST_GATE;
-        let _turn = Turn::take();
         let scanned = Instant::now();
         assert_eq!(
             house.office(FIRST_GATE + (home + at as u32) % 2).scan(code, false).await,
