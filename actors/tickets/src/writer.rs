@@ -8,6 +8,7 @@ use std::sync::Arc;
 use actix::Message;
 use db::database::Database;
 use db::trail::TrailAction;
+use db::writes::Writes;
 use db::{QueryExt, RawSql};
 use futures_util::TryStreamExt;
 use migrations::tickets::record;
@@ -127,10 +128,14 @@ impl<S: WriterState> WriterHandle<S> {
 /// Returns `head` followed by the rows as VALUES, in as few statements as possible.
 pub(crate) fn inserts<const N: usize>(head: &str, rows: Vec<[Value; N]>) -> Vec<RawSql> {
     let row = format!("({})", ["?"; N].join(","));
-    let insert = |rows: &[[Value; N]]| {
-        db::sql(format!("{head} VALUES {}", vec![row.as_str(); rows.len()].join(",")), rows.iter().flatten().cloned())
-    };
-    rows.chunks(ROWS_AT_ONCE_MAX).map(insert).collect()
+    let mut statements = Vec::new();
+    let mut rows = rows.into_iter();
+    while rows.len() > 0 {
+        let count = rows.len().min(ROWS_AT_ONCE_MAX);
+        let text = format!("{head} VALUES {}", vec![row.as_str(); count].join(","));
+        statements.push(db::sql(text, Vec::from_iter(rows.by_ref().take(count)).into_flattened()));
+    }
+    statements
 }
 
 #[derive(FromQueryResult)]
@@ -176,9 +181,11 @@ impl<S: WriterState> StateWriter<S> {
         }
 
         let transaction = self.database.begin().await?;
+        let mut writes = Writes::new(&transaction);
         for statement in statements {
-            statement.execute(&transaction).await?;
+            writes.add(statement).await?;
         }
+        writes.flush().await?;
         transaction.commit().await
     }
 

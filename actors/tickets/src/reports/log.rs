@@ -121,6 +121,6 @@ impl ReportLog {
     pub(crate) fn statements(self) -> Vec<RawSql> {
         let sales = inserts("INSERT INTO sale", self.sales);
         let history = inserts("INSERT INTO history", self.history);
-        [self.ordered, sales, history, inserts("INSERT INTO incident", self.incidents)].concat()
+        [self.ordered, sales, history, inserts("INSERT INTO incident", self.incidents)].into_iter().flatten().collect()
     }
 }

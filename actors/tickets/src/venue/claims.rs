@@ -26,9 +26,9 @@ impl Venue {
         self.check_claim(till, &declared, now)?;
 
         let id = declared.claim;
-        let before = self.claims.get(&id).map(|claim| claim.declared.clone()).unwrap_or_default();
         let until_ms = (now + TimeDelta::minutes(self.setup.hold_minutes.into())).timestamp_millis();
-        self.claims.insert(id, SeatClaim { till, declared: declared.clone(), until_ms });
+        let replaced = self.claims.insert(id, SeatClaim { till, declared: declared.clone(), until_ms });
+        let before = replaced.map(|claim| claim.declared).unwrap_or_default();
         self.release(till, &before, &declared, now);
 
         let this_claim = Some(SeatHolder::Claim(id));
