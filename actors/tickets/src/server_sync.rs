@@ -1,5 +1,6 @@
 //! Keeps a till or a gate in step with its server.
 
+use std::ops::Range;
 use std::time::Duration;
 
 use futures_util::future::{AbortHandle, Abortable, FutureExt};
@@ -12,7 +13,8 @@ use crate::plan::{HallId, SeatingPlan};
 use crate::ticket_error::{TicketError, ensure};
 use crate::wire::{TicketRequest, TicketSyncResponse};
 
-const TILL_INTERVAL: Duration = Duration::from_millis(500);
+/// The server answers waiting tills together. With equal pauses they would go on asking all at once.
+const TILL_INTERVAL: Range<Duration> = Duration::from_millis(400)..Duration::from_millis(600);
 /// A guest at another gate waits for this one to give the ticket up.
 const GATE_INTERVAL: Duration = Duration::from_millis(100);
 /// A gate has this long to say that it closes.
@@ -87,7 +89,7 @@ impl Actor for ServerSync {
                 }
                 if has_more != Ok(true) {
                     let is_gate = office.views.borrow().gate(office.till).is_some();
-                    let interval = if is_gate { GATE_INTERVAL } else { TILL_INTERVAL };
+                    let interval = if is_gate { GATE_INTERVAL } else { rand::random_range(TILL_INTERVAL) };
                     timeout(interval, listener.notified()).await.ok();
                 }
             }
