@@ -59,11 +59,13 @@ fn names(fences: &[Fence]) -> Vec<(&str, i64)> {
 async fn a_lease_has_one_holder_until_it_expires() {
     let world = world().await;
     world.offer(&["root", "root"]).await;
-    let first = world.take("root", "a", SHORT, 1).await;
+    let first = world.take("root", "a", LONG, 1).await;
     assert_eq!(names(&first), [("root", 1)]);
     assert_eq!(world.take("root", "b", LONG, 1).await, []);
     world.write_under(&first[0]).await.unwrap();
 
+    // The lease is shortened only now, because a busy machine may pause for longer than that.
+    lease::renew(&world.database.writer, "a", SHORT).await.unwrap();
     let second = world.wait_for("root", "b").await;
     assert_eq!(second.fence, 2);
     // The previous holder slept, and is sure that it still has the lease.
@@ -78,16 +80,15 @@ async fn a_lease_has_one_holder_until_it_expires() {
 }
 
 #[tokio::test]
-async fn renewed_in_time_it_stays() {
+async fn a_renewed_lease_outlasts_one_that_was_taken_later() {
     let world = world().await;
-    world.offer(&["root"]).await;
-    world.take("root", "a", SHORT, 1).await;
-    let until = Instant::now() + 4 * SHORT;
-    while Instant::now() < until {
-        assert_eq!(lease::renew(&world.database.writer, "a", SHORT).await.unwrap().len(), 1);
-        assert_eq!(world.take("root", "b", LONG, 1).await, []);
-        tokio::time::sleep(SHORT / 10).await;
-    }
+    world.offer(&["root", "other"]).await;
+    let held = world.take("root", "a", SHORT, 1).await;
+    assert_eq!(world.take("other", "c", SHORT, 1).await.len(), 1);
+    assert_eq!(lease::renew(&world.database.writer, "a", LONG).await.unwrap(), held);
+
+    world.wait_for("other", "b").await;
+    assert_eq!(world.take("root", "b", LONG, 1).await, []);
 }
 
 #[tokio::test]
