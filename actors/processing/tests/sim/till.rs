@@ -253,7 +253,7 @@ impl World {
         let mut told = TillOperations { settled, open, more: !all, mark: here.mark };
         if self.plan.spoilt == Some(Spoilt::NoWitness) && self.shops[here.shop].has_lost {
             // The report would give the restore away before the store has spent anything.
-            told = TillOperations { settled: Vec::new(), open: Vec::new(), more: true, mark: 0 };
+            told = TillOperations { settled: Vec::new(), open: Vec::new(), mark: 0, ..told };
         }
         self.send_to_shop(till, TillSays::Operations(Arc::new(told)));
     }
