@@ -18,7 +18,7 @@ use runtime::clock::Clock;
 use runtime::node::Tree;
 use runtime::reference::ActorRef;
 use runtime::spec::{ChildSpec, Overflow, StartError};
-use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter, QuerySelect, Value};
+use sea_orm::{ColumnTrait, DbBackend, DbErr, EntityTrait, FromQueryResult, QueryFilter, QuerySelect, Value};
 use tokio::sync::oneshot;
 
 use crate::VenueTime;
@@ -127,12 +127,12 @@ impl<S: WriterState> WriterHandle<S> {
 
 /// Returns `head` followed by the rows as VALUES, in as few statements as possible.
 pub(crate) fn inserts<const N: usize>(head: &str, rows: Vec<[Value; N]>) -> Vec<RawSql> {
-    let row = format!("({})", ["?"; N].join(","));
     let mut statements = Vec::new();
     let mut rows = rows.into_iter();
     while rows.len() > 0 {
         let count = rows.len().min(ROWS_AT_ONCE_MAX);
-        let text = format!("{head} VALUES {}", vec![row.as_str(); count].join(","));
+        let mut text = format!("{head} ");
+        db::bulk::places(&mut text, DbBackend::Sqlite, count, N);
         statements.push(db::sql(text, Vec::from_iter(rows.by_ref().take(count)).into_flattened()));
     }
     statements
