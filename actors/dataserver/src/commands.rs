@@ -15,8 +15,8 @@ use program::hq_location::HqLocation;
 use runtime::node::Tree;
 use tokio::sync::watch;
 
+use crate::import::view::ImportView;
 use crate::pages::PublisherHandle;
-use crate::requests::ImportView;
 use crate::tree;
 
 #[derive(Debug, Subcommand)]

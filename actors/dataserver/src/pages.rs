@@ -26,7 +26,7 @@ use web::texts::Texts;
 
 pub use changes::PublisherHandle;
 
-use crate::requests::ImportView;
+use crate::import::view::ImportView;
 
 /// The state that the catalogue's pages share.
 #[derive(Clone)]

@@ -28,11 +28,10 @@ use sea_orm::{DatabaseTransaction, DbErr};
 use serde::Serialize;
 use tokio::sync::watch;
 
+use crate::import::view::{ImportPhase, ImportView};
 use crate::invalid::InvalidRecord;
 use crate::items::PutItem;
-use crate::requests::{
-    ImportPhase, ImportView, PublishError, PublishSummary, PutBarcodeRules, PutItems, ROWS_MAX, RemoveItems,
-};
+use crate::requests::{PublishError, PublishSummary, PutBarcodeRules, PutItems, ROWS_MAX, RemoveItems};
 use crate::rows::{self, WriteSummary};
 use crate::rules;
 use crate::tax_classes::TaxClasses;

@@ -15,9 +15,9 @@ use tokio::sync::watch;
 use web::site::Pages;
 
 use crate::import::records::RecordImporter;
+use crate::import::view::ImportView;
 use crate::pages::{CatalogueState, PublisherHandle, pages};
 use crate::publisher::{CataloguePublisher, PublisherPorts, due};
-use crate::requests::ImportView;
 
 /// Requests of people and machines that may wait for the publisher; others are told that it is busy.
 const MAILBOX: usize = 64;

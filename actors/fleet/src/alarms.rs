@@ -19,7 +19,7 @@ use web::texts::{Language, Localizer};
 
 use crate::TEXTS;
 use crate::events::{self, EventForwarding, event};
-pub use crate::view::Alarm;
+use crate::view::Alarm;
 use crate::view::{FaultKind, NodeContact, NodeFault, NodeNow};
 use crate::wire::{NodeEvent, store_of};
 use crate::wording::{fault_text, node_title};

@@ -134,7 +134,7 @@ impl StoreBoard {
         self.state.chain.machine(store.as_str())
     }
 
-    pub(super) fn machine(&self, till: &TillRecord) -> Option<MachineStatus> {
+    pub(super) fn till_status(&self, till: &TillRecord) -> Option<MachineStatus> {
         // The list asks this of every till of the chain, so the name is joined without building a `TillAddress`.
         self.state.chain.machine(&[till.store.as_str(), &till.number.0.to_string()].join("/"))
     }
@@ -194,7 +194,7 @@ impl StoreBoard {
 
     fn row(&self, till: &TillRecord, store: &StoreRecord, server: Option<&MachineStatus>, trade: TillTrade) -> TillRow {
         let l10n = &self.l10n;
-        let machine = self.machine(till);
+        let machine = self.till_status(till);
         let in_effect = TillRecord { is_closed: till.is_closed || store.is_closed, ..till.clone() };
         let kind = TillSummary::of(&in_effect, machine.as_ref(), server);
         let (text, tone) = match kind {

@@ -131,7 +131,7 @@ fn summary(board: &StoreBoard, visible: &StoreScope) -> String {
     for store in directory.stores.values().filter(|store| !store.is_closed && visible.has(store.code.as_str())) {
         let server = board.server(&store.code);
         let open = directory.tills_of(&store.code).filter(|till| !till.is_closed);
-        statuses.extend(open.map(|till| TillSummary::of(till, board.machine(till).as_ref(), server.as_ref())));
+        statuses.extend(open.map(|till| TillSummary::of(till, board.till_status(till).as_ref(), server.as_ref())));
     }
 
     let count = |kinds: &[TillSummary]| statuses.iter().filter(|status| kinds.contains(status)).count();

@@ -129,7 +129,7 @@ async fn render<R>(page: &Page<R, StoresState>, subject: &StoreOrTill, draft: Fo
     let row =
         rows.into_iter().find(|row| row.address == till_address(TILL, &till)).ok_or_else(HttpError::no_such_page)?;
 
-    let machine = board.machine(&till);
+    let machine = board.till_status(&till);
     let setup = machine.as_ref().and_then(|machine| machine.till.as_ref()?.setup.clone()).unwrap_or_default();
     let country = board.directory().profile(&till.store).country;
     let devices = DevicesForm::new(&*page.devices, l10n.language(), &draft.values, &draft.mistakes)

@@ -10,9 +10,9 @@ use domain::word::word_of;
 use program::hq_location::HqLocation;
 
 use super::publish;
-use crate::import::view::{FieldChange, RowChange};
+use crate::import::view::{FieldChange, ImportPhase, ImportView, RowChange};
 use crate::invalid::{InvalidRecord, english};
-use crate::requests::{Import, ImportOptions, ImportPhase, ImportStep, ImportSubject, ImportView, PublishError};
+use crate::requests::{Import, ImportOptions, ImportStep, ImportSubject, PublishError};
 
 #[derive(Debug, Subcommand)]
 pub enum ImportCommand {

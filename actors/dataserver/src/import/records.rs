@@ -19,9 +19,10 @@ use tokio::sync::watch;
 use uuid::Uuid;
 
 use super::plan::ImportPlan;
+use crate::import::view::ImportView;
 use crate::publisher::imports::apply_plan;
 use crate::publisher::{CataloguePublisher, PublisherPorts};
-use crate::requests::{ImportSubject, ImportView, PublishError};
+use crate::requests::{ImportSubject, PublishError};
 
 /// A dataset that no link carries: items that lack a name or a price.
 pub(crate) const WAITING: &str = "waiting_items";

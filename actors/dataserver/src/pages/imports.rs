@@ -28,8 +28,9 @@ use super::changes::http_result;
 use super::{CatalogueState, catalogue, failed, people};
 use crate::import::history::BlockId;
 use crate::import::layout;
+use crate::import::view::ImportView;
 use crate::publisher::log::OnBehalfOf;
-use crate::requests::{Import, ImportOptions, ImportStep, ImportSubject, ImportView};
+use crate::requests::{Import, ImportOptions, ImportStep, ImportSubject};
 
 pub const PATH: &str = "/catalogue/import";
 pub const PEOPLE: &str = "/tills/import";

@@ -23,9 +23,10 @@ use crate::import::history::{self, BlockId};
 use crate::import::items::{self, FileCheck};
 use crate::import::layout::{self, ColumnMapping, ImportLayout};
 use crate::import::plan::{self, ImportPlan, PlannedEdit};
+use crate::import::view::{ImportPhase, ImportView};
 use crate::import::{cashiers, in_background};
 use crate::invalid::InvalidRecord;
-use crate::requests::{Import, ImportOptions, ImportPhase, ImportStep, ImportView, PublishError};
+use crate::requests::{Import, ImportOptions, ImportStep, PublishError};
 
 /// A preview holds its file, which may be large or list PINs, no longer than this.
 const PREVIEW_KEPT: Duration = Duration::from_secs(60 * 60);

@@ -18,7 +18,7 @@ use crate::seats::{BookingNo, SeatMark, SeatSlot};
 use crate::setup::TicketPrice;
 use crate::ticket::{SeatPricing, TICKETS_MAX, Ticket, check_bundles};
 use crate::ticket_error::{TicketError, ensure};
-pub use crate::wire::BookingRequest;
+use crate::wire::BookingRequest;
 
 /// One order of the public page has at most this many seats.
 pub const PUBLIC_SEATS_MAX: usize = 10;

@@ -17,8 +17,9 @@ use web::routes::GuardedRoute;
 use web::routes::api::{JsonResponse, JsonResult, get, post};
 
 use super::{CatalogueState, ImportRight, start_import, start_step, step_named, visible_report};
+use crate::import::view::{ImportPhase, ImportView};
 use crate::invalid::english;
-use crate::requests::{ImportOptions, ImportPhase, ImportView};
+use crate::requests::ImportOptions;
 
 /// A request waits this long for its import. After that the import continues in the background.
 const IMPORT_TIMEOUT: Duration = Duration::from_secs(60);
