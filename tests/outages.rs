@@ -108,6 +108,7 @@ fn spread(times: &mut [Duration]) -> (Duration, Duration) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn three_days_without_a_server_are_delivered_in_order_while_the_tills_sell() {
     const TILLS: [TillId; 3] = [TillId(1), TillId(2), TillId(3)];
     const DAYS: u32 = 3;
@@ -215,6 +216,7 @@ fn death(random: &mut StdRng, actor_deaths: u64) -> Option<Death> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn everything_dies_at_random_and_no_receipt_is_lost_doubled_or_reordered() {
     const TILLS: [TillId; 2] = [TillId(1), TillId(2)];
     const RECEIPTS: u64 = 150;

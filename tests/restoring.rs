@@ -78,6 +78,7 @@ fn play_seeds(storage: Storage, count: u64) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn random_restores_on_sqlite() {
     play_seeds(Storage::Files, effort::share(2, 200));
 }

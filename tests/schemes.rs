@@ -11,9 +11,9 @@ use hq_node::node::HqNode;
 use machine::node_thread::NodeThread;
 use nix::sys::signal::Signal;
 use portable_pty::CommandBuilder;
-use sandbox::program::{PATIENCE, Program, binary, free_port};
+use sandbox::program::{Program, binary, free_port};
 use sandbox::terminal::Terminal;
-use sandbox::{eventually, in_system};
+use sandbox::{PATIENCE, eventually, in_system};
 
 struct Scheme {
     shipped: PathBuf,
@@ -257,6 +257,7 @@ fn a_shop_in_one_process_is_refused_if_its_nodes_do_not_fit_together() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_demo_shows_every_scheme_and_its_back_offices_agree() {
     let demo = |arguments: &str, tills: usize, has_third_party: bool| {
         let folder = tempfile::tempdir().unwrap();

@@ -2,8 +2,8 @@
 
 use std::process::Command;
 
-use sandbox::program::{PATIENCE, Program, binary, free_port};
-use sandbox::{eventually, in_system};
+use sandbox::program::{Program, binary, free_port};
+use sandbox::{PATIENCE, eventually, in_system};
 use serde_json::{Value, json};
 
 const TOKEN: &str = "a long token for reading the items";

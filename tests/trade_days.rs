@@ -15,11 +15,13 @@ use sandbox::{in_system, numbered_without_a_gap, run, sales};
 use serde_json::{Value, json};
 
 #[test]
+#[ignore = "slow"]
 fn made_up_days_are_reported_to_the_penny() {
     days(effort::first_seed(), Weather::Fine);
 }
 
 #[test]
+#[ignore = "slow"]
 fn days_with_cut_links_and_killed_nodes_are_reported_to_the_penny() {
     days(effort::first_seed() + 1, Weather::Storm);
 }

@@ -88,7 +88,7 @@ fn the_pages_of_a_report_are_its_file() {
 }
 
 #[test]
-#[ignore = "needs chromium and chromedriver"]
+#[ignore = "needs Chromium and its driver"]
 fn a_browser_searches_on_by_itself_and_keeps_what_it_has_found() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;

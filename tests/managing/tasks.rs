@@ -118,7 +118,7 @@ async fn carry_out(browser: &Browser, at: &str, steps: &[Step], answer: &str) {
 }
 
 #[test]
-#[ignore = "needs chromium and chromedriver"]
+#[ignore = "needs Chromium and its driver"]
 fn each_role_answers_its_questions_in_three_clicks() {
     in_system(async {
         let mut shop = Shop::open().await;

@@ -11,7 +11,7 @@ mod strokes;
 use domain::ids::TillId;
 use sandbox::emulator::Emulator;
 use sandbox::in_system;
-use sandbox::process_shop::{Counter, Shop};
+use sandbox::process_shop::{Counter, ProcessShop};
 use sandbox::terminal::{CASH, Terminal};
 
 use super::HEAD;
@@ -26,11 +26,11 @@ struct Desk {
 
 impl Desk {
     /// Anna opens the shift and sells milk, so the catalogue must have arrived.
-    async fn open(shop: &Shop, till: u32) -> Desk {
+    async fn open(shop: &ProcessShop, till: u32) -> Desk {
         Desk::at(shop, shop.counter_with_card(TillId(till)).await).await
     }
 
-    async fn at(shop: &Shop, counter: Counter) -> Desk {
+    async fn at(shop: &ProcessShop, counter: Counter) -> Desk {
         let mut desk = Desk { till: shop.till(&counter), counter, next: 2 };
         desk.till.open_shift().await;
         desk.till.sell(1).await;
@@ -80,7 +80,7 @@ impl Desk {
     }
 
     /// Everything is sent, the cashier leaves, and the journal is intact.
-    async fn leave(mut self, shop: &Shop) {
+    async fn leave(mut self, shop: &ProcessShop) {
         self.till.shows("all sent").await;
         self.till.leave().await;
         shop.verify_journal(self.counter.till).await;
@@ -98,7 +98,7 @@ impl Desk {
 #[test]
 fn goods_come_by_scanner_key_and_search() {
     in_system(async {
-        let shop = Shop::prepare();
+        let shop = ProcessShop::prepare();
         let _running = shop.start().await;
         let mut desk = Desk::open(&shop, 1).await;
         goods::quantity_before_and_after(&mut desk).await;
@@ -118,7 +118,7 @@ fn goods_come_by_scanner_key_and_search() {
 #[test]
 fn money_is_taken_once() {
     in_system(async {
-        let shop = Shop::prepare();
+        let shop = ProcessShop::prepare();
         let _running = shop.start().await;
         let mut desk = Desk::open(&shop, 1).await;
         payment::a_double_press_pays_once(&mut desk).await;
@@ -133,7 +133,7 @@ fn money_is_taken_once() {
 #[test]
 fn supervisors_allow_what_a_cashier_may_not() {
     in_system(async {
-        let shop = Shop::prepare();
+        let shop = ProcessShop::prepare();
         let _running = shop.start().await;
         let mut desk = Desk::open(&shop, 1).await;
         rights::a_discount_asks_each_time(&mut desk).await;
@@ -152,7 +152,7 @@ fn supervisors_allow_what_a_cashier_may_not() {
 #[test]
 fn goods_that_are_not_for_everybody() {
     in_system(async {
-        let shop = Shop::prepare();
+        let shop = ProcessShop::prepare();
         let _running = shop.start().await;
         let mut desk = Desk::open(&shop, 1).await;
         rules::a_marked_bottle(&mut desk).await;
@@ -165,7 +165,7 @@ fn goods_that_are_not_for_everybody() {
 #[test]
 fn a_shift_from_its_float_to_its_count() {
     in_system(async {
-        let shop = Shop::prepare();
+        let shop = ProcessShop::prepare();
         let _running = shop.start().await;
         shift::settings(&shop).await;
         let mut desk = Desk::open(&shop, 1).await;
@@ -183,7 +183,7 @@ fn a_shift_from_its_float_to_its_count() {
 #[test]
 fn a_day_of_slips_and_slow_barcodes_ends_with_an_exact_drawer_in_every_language() {
     in_system(async {
-        let shop = Shop::prepare();
+        let shop = ProcessShop::prepare();
         let _running = shop.start().await;
         day::settings(&shop).await;
         let work = async |till, language| {
@@ -203,7 +203,7 @@ fn a_day_of_slips_and_slow_barcodes_ends_with_an_exact_drawer_in_every_language(
 #[test]
 fn usual_receipts_take_two_to_six_keys() {
     in_system(async {
-        let shop = Shop::prepare();
+        let shop = ProcessShop::prepare();
         let _running = shop.start().await;
         day::settings(&shop).await;
         strokes::usual_receipts(&mut Desk::open(&shop, 1).await).await;

@@ -9,10 +9,10 @@ use futures_util::future::join_all;
 use harness::effort;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
-use sandbox::process_shop::{Counter, Shop};
-use sandbox::program::{PATIENCE, Program};
+use sandbox::process_shop::{Counter, ProcessShop};
+use sandbox::program::Program;
 use sandbox::terminal::{CASH, Terminal};
-use sandbox::{eventually, in_system};
+use sandbox::{PATIENCE, eventually, in_system};
 
 use super::HEAD;
 use crate::faultproxy::{Fault, FaultProxy, Spoil, Way};
@@ -23,7 +23,7 @@ const ACK: u8 = 6;
 #[test]
 fn a_store_killed_between_commit_and_acknowledgement_has_the_receipt_once() {
     in_system(async {
-        let shop = Shop::prepare();
+        let shop = ProcessShop::prepare();
         let (hq, store) = shop.start().await;
         let counter = shop.counter(TillId(1)).await;
         let proxy = FaultProxy::to(shop.store_address()).await;
@@ -65,7 +65,7 @@ const SECONDS: &str = "OPENSTORE_CHAOS_SECONDS";
 fn processes_killed_at_random_lose_double_and_reorder_nothing() {
     in_system(async {
         if let Some((until, seed)) = asked() {
-            die_at_random(&Shop::prepare(), until, seed).await;
+            die_at_random(&ProcessShop::prepare(), until, seed).await;
         }
     });
 }
@@ -75,7 +75,7 @@ fn processes_killed_at_random_lose_double_and_reorder_nothing() {
 fn head_office_processes_killed_at_random_lose_nothing_on_postgres_and_nats() {
     in_system(async {
         if let Some((until, seed)) = asked() {
-            die_at_random(&Shop::on_servers().await, until, seed).await;
+            die_at_random(&ProcessShop::on_servers().await, until, seed).await;
         }
     });
 }
@@ -91,7 +91,7 @@ fn asked() -> Option<(Instant, u64)> {
     Some((Instant::now() + Duration::from_secs(seconds), seed))
 }
 
-async fn die_at_random(shop: &Shop, until: Instant, seed: u64) {
+async fn die_at_random(shop: &ProcessShop, until: Instant, seed: u64) {
     let (mut parts, mut store) = shop.start_parts().await;
     let at_work = Cell::new(TILLS);
     let tills = (1..=TILLS).map(|till| works(shop, TillId(till), seed, until, &at_work));
@@ -140,7 +140,7 @@ async fn die_at_random(shop: &Shop, until: Instant, seed: u64) {
 /// Sell until the time is up, dying now and then: between receipts, with one open, or during a payment. Returns the
 /// number of sales.
 async fn works(
-    shop: &Shop,
+    shop: &ProcessShop,
     number: TillId,
     seed: u64,
     until: Instant,
@@ -182,7 +182,7 @@ async fn works(
 }
 
 /// Kill a till and start it again.
-fn killed(till: Terminal, shop: &Shop, counter: &Counter) -> Terminal {
+fn killed(till: Terminal, shop: &ProcessShop, counter: &Counter) -> Terminal {
     drop(till);
     shop.till(counter)
 }
@@ -193,7 +193,7 @@ fn next(sold: u64) -> String {
 }
 
 /// Tills, devices, store and head office agree on totals, numbers and chains. All of them have stopped.
-async fn agree(shop: &Shop, counters: &[(Counter, u64)]) {
+async fn agree(shop: &ProcessShop, counters: &[(Counter, u64)]) {
     let mut rows = Vec::new();
     for (counter, sold) in counters {
         let heads = shop.chain_heads(counter.till).await;

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use domain::ids::TillId;
 use sandbox::in_system;
-use sandbox::process_shop::{Counter, Shop};
+use sandbox::process_shop::{Counter, ProcessShop};
 use sandbox::terminal::MILK;
 use sea_orm::{ConnectionTrait, DbBackend, Statement};
 
@@ -15,7 +15,7 @@ const NONSENSE: u8 = 0xA5;
 #[test]
 fn fault_a_till_with_a_damaged_database_says_so_and_destroys_nothing() {
     in_system(async {
-        let shop = Shop::prepare();
+        let shop = ProcessShop::prepare();
         let _running = shop.start().await;
         let counter = shop.counter(TillId(1)).await;
         let mut till = shop.till(&counter);
@@ -59,7 +59,7 @@ fn fault_a_till_with_a_damaged_database_says_so_and_destroys_nothing() {
     });
 }
 
-async fn does_not_start(shop: &Shop, counter: &Counter) {
+async fn does_not_start(shop: &ProcessShop, counter: &Counter) {
     let mut till = shop.till(counter);
     till.shows("The till cannot start").await;
     till.shows("the memory of this till is damaged: sell at another till").await;
@@ -73,7 +73,7 @@ async fn does_not_start(shop: &Shop, counter: &Counter) {
 }
 
 /// The first page of the journal, counted from 0.
-async fn page_of_journal(shop: &Shop, counter: &Counter) -> usize {
+async fn page_of_journal(shop: &ProcessShop, counter: &Counter) -> usize {
     let database = shop.till_database(counter.till).await;
     let question = "SELECT rootpage FROM sqlite_master WHERE name = 'journal'";
     let row = database.reader.query_one_raw(Statement::from_string(DbBackend::Sqlite, question)).await;

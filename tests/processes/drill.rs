@@ -6,9 +6,9 @@ use db::backup::BEFORE_UPGRADE;
 use db::database::Location;
 use domain::ids::TillId;
 use nix::sys::signal::Signal;
-use sandbox::process_shop::Shop;
-use sandbox::program::{EARLIER, PATIENCE, use_earlier};
-use sandbox::{eventually, in_system};
+use sandbox::process_shop::ProcessShop;
+use sandbox::program::{EARLIER, use_earlier};
+use sandbox::{PATIENCE, eventually, in_system};
 use sea_orm::ConnectionTrait;
 
 /// Save the copy that an upgrade leaves next to the database file. A real upgrade from an earlier version does this
@@ -38,7 +38,7 @@ fn go_back(file: &Path) {
 #[test]
 fn a_lost_head_office_and_a_lost_store_are_put_back_and_agree_with_their_till() {
     in_system(async {
-        let shop = Shop::prepare();
+        let shop = ProcessShop::prepare();
         let (hq, store) = shop.start().await;
         let counter = shop.counter(TillId(1)).await;
         let mut till = shop.till(&counter);
@@ -92,7 +92,7 @@ fn a_lost_head_office_and_a_lost_store_are_put_back_and_agree_with_their_till() 
 #[test]
 fn nodes_that_go_back_from_an_upgrade_one_by_one_get_back_what_was_sold_since() {
     in_system(async {
-        let shop = Shop::prepare();
+        let shop = ProcessShop::prepare();
         let [Location::File(store_file), Location::File(hq_file)] = shop.databases() else { panic!("they are files") };
         let till_file = shop.till_file(TillId(1));
         let catalogue_file = till_file.with_file_name("catalogue.sqlite");

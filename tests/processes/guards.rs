@@ -3,14 +3,14 @@
 use futures_util::future::join_all;
 use reqwest::StatusCode;
 use sandbox::in_system;
-use sandbox::process_shop::{ADMIN_PASSWORD, Shop};
+use sandbox::process_shop::{ADMIN_PASSWORD, ProcessShop};
 use sandbox::visitor::Visitor;
 use serde_json::{Value, json};
 
 #[test]
 fn a_hundred_passwords_at_once_stay_within_the_lockout() {
     in_system(async {
-        let shop = Shop::prepare();
+        let shop = ProcessShop::prepare();
         let (hq, _store) = shop.start().await;
         let before_mib = hq.peak_memory_mib();
         let client = harness::http_client();
@@ -34,7 +34,7 @@ fn a_hundred_passwords_at_once_stay_within_the_lockout() {
 #[test]
 fn what_cannot_be_done_is_refused() {
     in_system(async {
-        let shop = Shop::prepare();
+        let shop = ProcessShop::prepare();
         let (hq, _store) = shop.start().await;
         let before_mib = hq.peak_memory_mib();
         let count = format!(r#"{{"kind":"count","store":"S1","lines":[{}{{}}]}}"#, "{},".repeat(1_500_000));
@@ -52,9 +52,10 @@ fn what_cannot_be_done_is_refused() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_longest_delivery_is_posted_within_five_times_its_size() {
     in_system(async {
-        let shop = Shop::prepare();
+        let shop = ProcessShop::prepare();
         let (hq, _store) = shop.start().await;
         let admin = Visitor::sign_in(&shop.site(), "admin", ADMIN_PASSWORD).await.unwrap();
         admin

@@ -7,7 +7,7 @@ use emulators::escpos::PrinterHandle;
 use link::enrolment::code::JoinCode;
 use reqwest::{Method, StatusCode};
 use sandbox::in_system;
-use sandbox::office::comes;
+use sandbox::office::until_ok;
 use sandbox::program::free_port;
 use sandbox::terminal::{CASH, Terminal};
 use serde_json::json;
@@ -38,7 +38,7 @@ async fn has_printed(printer: &PrinterHandle, text: &str) {
     let look = async || {
         Some(printer.paper().join("\n")).filter(|paper| paper.contains(text)).ok_or_else(|| printer.paper().join("\n"))
     };
-    comes(text, look).await;
+    until_ok(text, look).await;
 }
 
 async fn join_second_till(owner: &Owner) -> Terminal {
@@ -94,7 +94,7 @@ fn a_second_till_joins_with_one_command_and_follows_its_page() {
         let close_shift = [("node", "S0001/2"), ("do", "close_shift"), ("shift", "1")];
         owner.submits_when_ready("/nodes/node", &close_shift).await;
         let has_device = || owner.folder("till-2").join("data/S0001/till-2/fiscal-device.jsonl").exists();
-        comes("the fiscal device", async || has_device().then_some(()).ok_or_else(|| till.screen())).await;
+        until_ok("the fiscal device", async || has_device().then_some(()).ok_or_else(|| till.screen())).await;
 
         let own_file = owner.sees("/business/till?store=S0001&till=1", "wins over this page for: language.").await;
         assert!(own_file.contains("cannot be revoked"), "{own_file}");
@@ -123,7 +123,7 @@ fn where_the_law_asks_for_a_fiscal_device_a_new_till_waits_until_its_devices_are
         let (_, page) = owner.submits(TILL_2, &[("do", "save"), ("fiscal.line", "simulated")]).await;
         assert!(!page.contains("opens no shift"), "{page}");
         let device_file = owner.folder("till-2").join("data/S0001/till-2/fiscal-device.jsonl");
-        comes("the fiscal device", async || device_file.exists().then_some(()).ok_or_else(|| till.screen())).await;
+        until_ok("the fiscal device", async || device_file.exists().then_some(()).ok_or_else(|| till.screen())).await;
     });
 }
 
@@ -140,7 +140,7 @@ fn a_closed_till_delivers_its_receipts_before_it_is_refused() {
         assert!(!owner.log().contains(LINE_SWITCHED), "{}", owner.log());
         owner.submits("/nodes/node", &[("node", "S0001/2"), ("do", "close_shift"), ("shift", "1")]).await;
         owner.sees(TILL_2, ">Closed<").await;
-        comes("the refusal", async || owner.log().contains(LINE_SWITCHED).then_some(()).ok_or_else(|| owner.log()))
+        until_ok("the refusal", async || owner.log().contains(LINE_SWITCHED).then_some(()).ok_or_else(|| owner.log()))
             .await;
         till.shows("Open the shift").await;
         for field in ["1\r", "1111\r", "5000\r"] {
@@ -184,7 +184,7 @@ fn a_second_store_joins_and_its_till_is_revoked_while_it_is_away() {
         owner.sees(till_page, ">Revoked<").await;
         let is_refused =
             async || stolen.said().contains("no longer admitted").then_some(()).ok_or_else(|| stolen.said());
-        comes("the refusal", is_refused).await;
+        until_ok("the refusal", is_refused).await;
 
         let dialog = owner.submits_when_ready("/business/stores?store=S0002&till=2", &[]).await;
         let _replacement = owner.starts("replacement", &["join", &between(&dialog, "<strong>", "</strong>")]);
@@ -222,7 +222,7 @@ fn bad_codes_and_bad_forms_get_clear_errors_and_change_nothing() {
         let said = owner.fails_to_join(&stale, &[]).await;
         assert!(said.contains("has expired"), "{said}");
         let mut in_used_folder = owner.starts("shop", &["join", &code("").await]);
-        comes("its end", async || (!in_used_folder.is_running()).then_some(()).ok_or_else(String::new)).await;
+        until_ok("its end", async || (!in_used_folder.is_running()).then_some(()).ok_or_else(String::new)).await;
         assert!(in_used_folder.said().contains("already has \"store.toml\""), "{}", in_used_folder.said());
 
         let till = "/api/v1/stores/north/tills/1";

@@ -4,8 +4,8 @@ use std::path::Path;
 use std::process::{Command, Output};
 use std::time::{Duration, Instant};
 
-use sandbox::program::{PATIENCE, Program, binary, free_port};
-use sandbox::{eventually, in_system};
+use sandbox::program::{Program, binary, free_port};
+use sandbox::{PATIENCE, eventually, in_system};
 use tokio::io::AsyncReadExt;
 
 /// Run a command until it exits.

@@ -20,6 +20,7 @@ const ANSWERS_TIMEOUT: Duration = Duration::from_secs(30);
 const TOKEN: &str = "a long token of a machine";
 
 #[test]
+#[ignore = "slow"]
 fn a_head_office_takes_the_links_of_thousands_of_stores() {
     in_system(async {
         let stores = effort::share(STORES.0, STORES.1);

@@ -2,13 +2,12 @@
 
 use domain::ids::TillId;
 use sandbox::emulator::Emulator;
-use sandbox::process_shop::Shop;
-use sandbox::program::PATIENCE;
+use sandbox::process_shop::ProcessShop;
 use sandbox::terminal::{CASH, F9, Terminal};
-use sandbox::{eventually, in_system};
+use sandbox::{PATIENCE, eventually, in_system};
 use serde_json::json;
 
-fn start_till(shop: &Shop, printer: &Emulator, more: &str) -> Terminal {
+fn start_till(shop: &ProcessShop, printer: &Emulator, more: &str) -> Terminal {
     let settings = format!(
         "roles = [\"till\"]\nstore = \"S1\"\ndata = {:?}\nlisten = \"\"\nballast_mib = 0\n\
          [till]\nnumber = 1\nserver = \"ws://{}/link\"\ntoken = \"token of till 1\"\nlanguage = \"en\"\n\
@@ -25,7 +24,7 @@ fn start_till(shop: &Shop, printer: &Emulator, more: &str) -> Terminal {
 #[test]
 fn a_till_without_a_fiscal_device_survives_a_kill_and_a_dead_printer() {
     in_system(async {
-        let shop = Shop::prepare();
+        let shop = ProcessShop::prepare();
         let _running = shop.start().await;
         let mut printer = Emulator::on("escpos", shop.path("printer")).await;
         let mut till = start_till(&shop, &printer, "kill_at = \"Paid\"\n");

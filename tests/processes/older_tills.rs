@@ -2,7 +2,7 @@
 
 use domain::ids::TillId;
 use sandbox::in_system;
-use sandbox::process_shop::Shop;
+use sandbox::process_shop::ProcessShop;
 use sandbox::program::{use_earlier, uses_earlier};
 use sandbox::terminal::{CASH, ESC};
 use serde_json::json;
@@ -13,7 +13,7 @@ const HAMMER: &str = "4600000000312";
 #[test]
 fn a_till_sells_a_new_unit_and_a_tax_class_rightly_or_refuses_them() {
     in_system(async {
-        let shop = Shop::prepare();
+        let shop = ProcessShop::prepare();
         let _servers = shop.start().await;
         let classes = json!([{ "id": "tools", "name": "Tools", "taxes": [{ "name": "VAT", "rate": "22" }] }]);
         shop.put("till-settings/tax", &json!({ "classes": classes })).await;
@@ -51,7 +51,7 @@ fn a_till_sells_a_new_unit_and_a_tax_class_rightly_or_refuses_them() {
 #[test]
 fn programs_always_find_a_language_in_the_receipt_settings() {
     in_system(async {
-        let shop = Shop::prepare();
+        let shop = ProcessShop::prepare();
         let _servers = shop.start().await;
         let language = async || shop.get("till-settings/receipt_text").await.unwrap()["language"].clone();
         assert_eq!(language().await, "ru");

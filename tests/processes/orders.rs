@@ -10,7 +10,7 @@ use reqwest::Method;
 use runtime::node::Tree;
 use sandbox::in_system;
 use sandbox::linked_store::Store;
-use sandbox::office::{Office, comes};
+use sandbox::office::{Office, until_ok};
 
 /// Counts the orders to try parked documents again; until the first it has one.
 #[derive(Default)]
@@ -45,10 +45,10 @@ fn an_alarm_is_raised_once_and_an_order_crosses_from_the_pages_to_the_gateway() 
         };
         let alarms_are = async |expected| {
             let look = async || Some(count("/api/v1/alarms", "documents_parked").await).filter(|it| *it == expected);
-            comes("the alarms", async || look().await.ok_or_else(|| format!("not {expected}"))).await
+            until_ok("the alarms", async || look().await.ok_or_else(|| format!("not {expected}"))).await
         };
         alarms_are(1).await;
-        comes("the store on the pages", async || match count("/api/v1/nodes", "documents_parked").await {
+        until_ok("the store on the pages", async || match count("/api/v1/nodes", "documents_parked").await {
             0 => Err("its report is not there".to_owned()),
             _ => Ok(()),
         })

@@ -4,9 +4,8 @@ use std::fmt::Write as _;
 
 use futures_util::future::join_all;
 use sandbox::emulator::Emulator;
-use sandbox::process_shop::Shop;
-use sandbox::program::PATIENCE;
-use sandbox::{eventually, in_system};
+use sandbox::process_shop::ProcessShop;
+use sandbox::{PATIENCE, eventually, in_system};
 use serde_json::json;
 
 const GOODS: u64 = 600;
@@ -29,7 +28,7 @@ fn goods(round: u64) -> String {
 #[test]
 fn a_store_server_that_is_killed_while_it_loads_scales_leaves_no_wrong_price() {
     in_system(async {
-        let shop = Shop::prepare();
+        let shop = ProcessShop::prepare();
         let scales = join_all(KINDS.map(|kind| Emulator::on(kind, shop.path(kind)))).await;
         shop.has_scales(&scales);
         for scale in &scales {

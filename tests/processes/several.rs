@@ -6,8 +6,7 @@ use migrations::ServerMigrator;
 use nix::sys::signal::Signal;
 use sandbox::linked_store::Store;
 use sandbox::office::{ALONE, Office};
-use sandbox::program::PATIENCE;
-use sandbox::{eventually, in_system};
+use sandbox::{PATIENCE, eventually, in_system};
 use sea_orm_migration::MigratorTrait;
 
 /// A gateway, two ingest processes, and a root with pages.
@@ -169,7 +168,7 @@ fn processes_that_start_together_migrate_once_and_share_the_work() {
         sea_orm::ConnectionTrait::execute_unprepared(writer, "DELETE FROM lease WHERE role LIKE 'ingest/%'")
             .await
             .expect("they are removed");
-        sandbox::office::comes("both members", async || {
+        sandbox::office::until_ok("both members", async || {
             let leases = db::lease::all(writer).await.expect("leases");
             let members = leases.iter().filter(|it| it.role.starts_with("ingest/") && it.left_ms > 0).count();
             if members == 2 { Ok(()) } else { Err(format!("{leases:?}")) }

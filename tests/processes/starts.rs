@@ -10,7 +10,7 @@ use migrations::{ServerMigrator, TillMigrator};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use sandbox::in_system;
-use sandbox::process_shop::Shop;
+use sandbox::process_shop::ProcessShop;
 use sea_orm_migration::MigratorTrait;
 
 /// Deaths of each kind of node, in the short and in the long run.
@@ -46,7 +46,11 @@ fn nodes_killed_while_they_make_or_upgrade_their_databases_start_again() {
         let kind = (seed + u64::from(round)) % 4;
         in_system(async {
             let has_server = std::env::var_os(scratch::SERVER).is_some();
-            let shop = if has_server && kind.is_multiple_of(2) { Shop::on_servers().await } else { Shop::prepare() };
+            let shop = if has_server && kind.is_multiple_of(2) {
+                ProcessShop::on_servers().await
+            } else {
+                ProcessShop::prepare()
+            };
             if matches!(kind, 0 | 3) {
                 for at in shop.databases() {
                     earlier::<ServerMigrator>(at).await;

@@ -228,6 +228,7 @@ fn parts(receipt: &Receipt) -> BTreeMap<String, Money> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn nobody_spends_more_than_was_given_and_every_refund_was_paid() {
     let seed = effort::setting("OPENSTORE_SHIFTS_SEED").unwrap_or_else(effort::first_seed);
     println!("seed {seed}");

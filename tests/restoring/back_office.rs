@@ -4,8 +4,8 @@ use std::process::Command;
 
 use chrono::{Days, Local};
 use reqwest::Method;
-use sandbox::cafe::until;
 use sandbox::program::{binary, output_of};
+use sandbox::until;
 use serde_json::{Value, json};
 
 use super::company::Server::{HeadOffice, Shop};

@@ -10,8 +10,8 @@ use messages::v1::settings::ReceiptText;
 use messages::v1::till::TillCommand;
 use reqwest::StatusCode;
 use runtime::clock::Clock;
-use sandbox::cafe::{PATIENCE, until};
 use sandbox::house::seats;
+use sandbox::{PATIENCE, until};
 use serde_json::{Value, json};
 
 use super::company::Server::{self, Restaurant, Shop, Venue};

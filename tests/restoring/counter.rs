@@ -21,7 +21,7 @@ use messages::v1::receipt::Receipt;
 use messages::v1::till::{TillCommand, TillError, TillReply};
 use runtime::clock::Clock;
 use runtime::disk::Disk;
-use sandbox::cafe::{PATIENCE, until};
+use sandbox::{PATIENCE, until};
 use till::{Peripherals, TillSettings};
 
 use super::company::PIN;

@@ -3,7 +3,7 @@
 use messages::v1::till::TillCommand;
 use reqwest::Method;
 use runtime::clock::Clock;
-use sandbox::cafe::until;
+use sandbox::until;
 use sandbox::visitor::shown_password;
 use serde_json::{Value, json};
 

@@ -7,11 +7,10 @@ use chrono::{Local, TimeDelta};
 use messages::v1::till::{PromptAnswer, TillCommand};
 use reqwest::{Method, StatusCode};
 use runtime::clock::Clock;
-use sandbox::cafe::until;
-use sandbox::in_system;
 use sandbox::management::shows;
 use sandbox::program::{Program, binary, output_of};
 use sandbox::visitor::{PASSWORD, Visitor};
+use sandbox::{in_system, until};
 use serde_json::json;
 
 use super::checks::soon;

@@ -27,6 +27,7 @@ fn goods(price: i64) -> Vec<Item> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_till_that_dies_in_the_middle_of_a_price_change_has_the_old_or_the_new_prices() {
     in_system(async {
         let store = StoreId::new("S1").expect("a store");

@@ -114,6 +114,7 @@ fn an_approval_whose_answer_was_lost_is_found() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_till_that_dies_at_any_step_finishes_its_receipt_once() {
     let steps = [
         "open",

@@ -25,6 +25,7 @@ fn shown_chain(machine: &Machine, port: u16) -> String {
 }
 
 #[test]
+#[ignore = "needs curl and openssl"]
 fn a_phone_that_installs_the_authority_trusts_the_server_across_restarts() {
     let port = free_port();
     let mut machine = store(port, "tls = true\ntls_names = [\"shop.example\", \"192.168.7.7\"]");
@@ -73,6 +74,7 @@ fn a_phone_that_installs_the_authority_trusts_the_server_across_restarts() {
 }
 
 #[test]
+#[ignore = "needs curl and openssl"]
 fn the_key_of_the_installed_authority_is_no_good_for_other_sites() {
     let mut machine = store(free_port(), "tls = true\ntls_names = [\"shop\"]");
     machine.start(SERVES);
@@ -93,6 +95,7 @@ fn the_key_of_the_installed_authority_is_no_good_for_other_sites() {
 }
 
 #[test]
+#[ignore = "needs curl and openssl"]
 fn renewed_files_are_picked_up_and_broken_ones_are_not() {
     let port = free_port();
     let mut machine = store(port, "tls_certificate = \"site.crt\"\ntls_key = \"site.key\"");

@@ -42,6 +42,7 @@ impl Chain {
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn people_sign_in_at_their_own_stores_also_without_a_line() {
     let mut chain = Chain::start("", &format!("admin_password = \"{STORE_PASSWORD}\""));
     let at_store = chain.at_store.clone();
@@ -82,6 +83,7 @@ fn people_sign_in_at_their_own_stores_also_without_a_line() {
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn a_change_at_the_head_office_ends_the_sessions_at_the_store() {
     let chain = Chain::start("", "own_admin = false");
     assert!(!chain.store.said().contains("password"), "{}", chain.store.said());
@@ -111,6 +113,7 @@ fn a_change_at_the_head_office_ends_the_sessions_at_the_store() {
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn a_chain_can_keep_its_own_staff_away_from_the_stores() {
     let chain = Chain::start("[access]\nusers_at_stores = \"bound\"\n", "own_admin = false");
     let password = chain.at_office.sign_in("admin", PASSWORD).unwrap().add_user("nina", "store_admin", "S1");

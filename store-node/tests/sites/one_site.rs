@@ -9,6 +9,7 @@ fn menu_of(browser: &Browser, path: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn a_restaurant_has_one_address_for_its_owner_and_its_waiters() {
     let office_port = free_port();
     let store_port = free_port();

@@ -11,8 +11,9 @@ use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use restaurant::command::OrderCommand;
 use runtime::clock::Clock;
-use sandbox::cafe::{Cafe, Plan, add, numbered_dishes, until};
+use sandbox::cafe::{Cafe, Plan, add, numbered_dishes};
 use sandbox::program::{Program, free_port};
+use sandbox::until;
 use tokio::time::sleep;
 
 use crate::bare::Bare;

@@ -2,7 +2,7 @@
 
 use cashier::texts::ScreenTexts;
 use domain::money::Money;
-use sandbox::process_shop::{Counter, Shop};
+use sandbox::process_shop::{Counter, ProcessShop};
 use sandbox::terminal::{BREAD, CARD, CASH, COFFEE, CTRL_L, ESC, F5, F7, F8, F9, MILK, Terminal, UP};
 use serde_json::json;
 use till::SagaStep;
@@ -12,7 +12,7 @@ const GUM: &str = "46000019";
 const ANNAS_BADGE: &str = "BADGE-OF-ANNA-1";
 pub(super) const BADGE: &str = "BADGE-OF-PAVEL-2";
 
-pub(super) async fn settings(shop: &Shop) {
+pub(super) async fn settings(shop: &ProcessShop) {
     shop.put("till-settings/limits", &json!({ "change_max": "2000.00" })).await;
     let pavel = json!({ "name": "Pavel Smirnov", "pin": "2222", "role": "senior_cashier", "card": BADGE });
     shop.put("operators/2", &pavel).await;
@@ -32,7 +32,7 @@ pub(super) struct Day {
 
 impl Day {
     /// Opens the shift and sells gum; the till dies as that receipt closes, and then shows its change.
-    pub(super) async fn begin(shop: &Shop, counter: Counter) -> Day {
+    pub(super) async fn begin(shop: &ProcessShop, counter: Counter) -> Day {
         let texts = ScreenTexts::new(counter.language.parse().expect("a language"));
         let mut day = Day { till: shop.mortal_till(&counter, SagaStep::Closed), counter, texts };
         day.says("form-open-shift").await;
@@ -198,7 +198,7 @@ impl Day {
         terminal.fault("no_answer_after_commit");
         self.till.press(CARD).await;
         let charged = async || terminal.charges().get(1).cloned();
-        sandbox::eventually("the charge", sandbox::program::PATIENCE, charged).await;
+        sandbox::eventually("the charge", sandbox::PATIENCE, charged).await;
         terminal.kill();
         self.says("terminal-do-park").await;
         self.after(F7, "hint-sale").await;

@@ -1,6 +1,6 @@
 //! Lines of a receipt: quantities, voids, scanner bursts, keyboard layouts, search.
 
-use sandbox::process_shop::{Counter, Shop};
+use sandbox::process_shop::{Counter, ProcessShop};
 use sandbox::terminal::{BAG, BREAD, CHOC, COFFEE, DOWN, ESC, F2, F6, MILK, Terminal, UNKNOWN, UP};
 
 use super::Desk;
@@ -125,7 +125,7 @@ pub(super) async fn search_by_name_and_code(desk: &mut Desk) {
     desk.pay_in_cash("2,490.00").await;
 }
 
-pub(super) async fn a_sale_in_ukrainian(shop: &Shop, counter: &Counter) -> Terminal {
+pub(super) async fn a_sale_in_ukrainian(shop: &ProcessShop, counter: &Counter) -> Terminal {
     let mut till = shop.till(counter);
     till.shows("Відкриття зміни").await;
     till.press("1\r").await;

@@ -1,8 +1,7 @@
 //! Taking money: double key presses, failing terminals, a document that the fiscal device refuses.
 
-use sandbox::eventually;
-use sandbox::program::PATIENCE;
 use sandbox::terminal::{CARD, CASH, COFFEE, ESC, MILK};
+use sandbox::{PATIENCE, eventually};
 
 use super::Desk;
 

@@ -1,13 +1,13 @@
 //! Around the sale: parked receipts, training, returned goods, and the cash count.
 
-use sandbox::process_shop::Shop;
+use sandbox::process_shop::ProcessShop;
 use sandbox::terminal::{BREAD, CASH, DOWN, ESC, F7, F8, LAMP, MILK, SOFA};
 use serde_json::json;
 
 use super::Desk;
 
 /// A blind count with a small allowed difference; no small coins.
-pub(super) async fn settings(shop: &Shop) {
+pub(super) async fn settings(shop: &ProcessShop) {
     let worths =
         ["5000", "2000", "1000", "500", "200", "100", "50", "10", "5", "2", "1"].map(|worth| format!("{worth}.00"));
     let cash = json!({ "blind_count": true, "difference_max": "30.00", "denominations": worths });

@@ -10,8 +10,9 @@ use messages::v1::business::{BUSINESS, Business};
 use migrations::ServerMigrator;
 use portable_pty::CommandBuilder;
 use reqwest::{Method, RequestBuilder, StatusCode};
-use sandbox::office::comes;
-use sandbox::program::{PATIENCE, Program, binary, free_port};
+use sandbox::PATIENCE;
+use sandbox::office::until_ok;
+use sandbox::program::{Program, binary, free_port};
 use sandbox::terminal::{MILK, Terminal};
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -137,7 +138,7 @@ impl Owner {
     /// What `join` said. It must leave its folder empty.
     pub(super) async fn fails_to_join(&self, code: &str, options: &[&str]) -> String {
         let mut join = self.starts("failing", &[&["join", code], options].concat());
-        comes("the end of join", async || if join.is_running() { Err(join.said()) } else { Ok(()) }).await;
+        until_ok("the end of join", async || if join.is_running() { Err(join.said()) } else { Ok(()) }).await;
         assert_eq!(std::fs::read_dir(self.folder("failing")).unwrap().count(), 0, "{}", join.said());
         join.said()
     }
@@ -161,7 +162,7 @@ impl Owner {
 
     /// Sends a form again until the machine that it needs has reported.
     pub(super) async fn submits_when_ready(&self, path: &str, fields: &[(&str, &str)]) -> String {
-        comes(path, async || match self.submits(path, fields).await {
+        until_ok(path, async || match self.submits(path, fields).await {
             (StatusCode::OK, page) => Ok(page),
             (_, page) => Err(page),
         })
@@ -169,7 +170,7 @@ impl Owner {
     }
 
     pub(super) async fn sees(&self, path: &str, text: &str) -> String {
-        comes(text, async || {
+        until_ok(text, async || {
             let page = self.request(Method::GET, path).send().await.unwrap().text().await.unwrap();
             if page.contains(text) { Ok(page) } else { Err(page) }
         })
@@ -177,7 +178,7 @@ impl Owner {
     }
 
     pub(super) async fn sees_node(&self, name: &str, contact: &str) {
-        comes(&format!("{name} {contact}"), async || {
+        until_ok(&format!("{name} {contact}"), async || {
             let (_, all) = self.api(Method::GET, "/api/v1/nodes", Value::Null).await;
             let is_so = |node: &Value| node["name"] == name && node["contact"] == contact;
             all["nodes"].as_array().unwrap().iter().any(is_so).then_some(()).ok_or_else(|| all.to_string())

@@ -5,8 +5,8 @@ use std::path::Path;
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use crate::cafe::until;
 use crate::program::{Program, free_port};
+use crate::until;
 
 pub struct Browser {
     session: String,

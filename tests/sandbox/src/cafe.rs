@@ -34,11 +34,11 @@ use restaurant::view::RestaurantView;
 use runtime::clock::Clock;
 use serde_json::Value;
 
+use crate::PATIENCE;
 use crate::line::{self, Line};
 use crate::paper::{self, Copy};
+use crate::until;
 
-/// The longest that anything here may take on a busy machine.
-pub const PATIENCE: Duration = Duration::from_secs(60);
 const JOBS_LISTED_MAX: u32 = 100_000;
 
 /// Dishes of the demonstration's menu that need no modifiers.
@@ -109,12 +109,6 @@ pub struct Cafe {
     pub line: Line,
     pub printers: BTreeMap<String, (PrinterHandle, DeviceListener)>,
     pub folder: tempfile::TempDir,
-}
-
-/// Waits until `look` finds something.
-pub async fn until<T>(what: &str, look: impl AsyncFn() -> Option<T>) -> T {
-    let found = async || look().await.ok_or_else(|| "nothing".to_owned());
-    harness::eventually(what, PATIENCE, Duration::from_millis(20), found).await
 }
 
 pub fn outlet(name: &str, address: String) -> Outlet {

@@ -7,7 +7,8 @@ use std::path::PathBuf;
 
 use serde_json::Value;
 
-use crate::program::{PATIENCE, Program, free_port};
+use crate::PATIENCE;
+use crate::program::{Program, free_port};
 
 /// Kinds that keep their memory in a file.
 const REMEMBER: [&str; 2] = ["shtrih", "zvt"];

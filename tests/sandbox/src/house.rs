@@ -29,8 +29,8 @@ use tickets::tree::TicketServer;
 use tickets::venue::Venue;
 use tickets::venue::planning::SessionSeries;
 
-use crate::cafe::{PATIENCE, until};
 use crate::line::{self, Line};
+use crate::{PATIENCE, until};
 
 /// Halls of the demonstration. In both, the first seats are Standard and Comfort respectively.
 pub const RED: HallId = 1;

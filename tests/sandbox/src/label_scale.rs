@@ -8,7 +8,7 @@ use domain::ids::StoreId;
 use emulators::label_scale::LabelScaleHandle;
 use scales::keeper::ScaleSettings;
 
-use crate::cafe::PATIENCE;
+use crate::PATIENCE;
 
 pub fn scale(number: usize, device: &LabelScaleHandle) -> ScaleSettings {
     ScaleSettings {

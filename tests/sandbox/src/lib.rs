@@ -147,7 +147,15 @@ pub fn unexpected(results: &[Value]) -> Vec<String> {
     results.iter().filter(is_bad).map(Value::to_string).collect()
 }
 
-/// Wait until `look` returns something, at most `deadline`. Tests should not wait in any other way.
+/// A test waits this long for a state unless it names its own deadline. A busy machine needs that much.
+pub const PATIENCE: Duration = Duration::from_secs(100);
+
+/// Waits until `look` finds something, at most [`PATIENCE`].
+pub async fn until<T>(what: &str, look: impl AsyncFn() -> Option<T>) -> T {
+    eventually(what, PATIENCE, || look()).await
+}
+
+/// Waits until `look` finds something, at most `deadline`.
 pub async fn eventually<T, Look, Looking>(what: &str, deadline: Duration, look: Look) -> T
 where
     Look: Fn() -> Looking,

@@ -28,7 +28,7 @@ use runtime::spec::{ChildSpec, Strategy};
 use sea_orm::ConnectionTrait;
 use serde_json::json;
 
-use crate::office::{Office, comes};
+use crate::office::{Office, until_ok};
 
 pub struct Store {
     pub name: String,
@@ -155,7 +155,7 @@ impl Store {
 
     /// Why there is no line to the head office.
     pub async fn is_refused(&self) -> String {
-        comes("a refusal", async || {
+        until_ok("a refusal", async || {
             let status = self.uplink.reference::<Status>().ask(Status).await.map_err(|error| error.to_string())?;
             status.last_error.filter(|_| !status.connected).ok_or_else(|| "it is linked".to_owned())
         })
@@ -168,7 +168,7 @@ impl Store {
 
     /// The outcome of a request about accounts.
     pub async fn asks_the_root(&self) -> String {
-        comes("an answer of the root", async || {
+        until_ok("an answer of the root", async || {
             let body = RootRequest { node: 0, messages: Vec::new(), waits: false }.to_body();
             let ask = AskAbove { type_id: AccountsSyncRpc::ID, body };
             match self.uplink.reference::<AskAbove>().ask(ask).await.unwrap() {
@@ -180,7 +180,7 @@ impl Store {
     }
 
     pub async fn has_items(&self, wanted: u64) {
-        comes("items at the store", async || {
+        until_ok("items at the store", async || {
             let has = version(&self.database.reader, ITEMS).await.unwrap();
             if has >= wanted { Ok(()) } else { Err(format!("version {has}")) }
         })

@@ -10,8 +10,8 @@ use reqwest::Method;
 use serde_json::Value;
 use web::rights::{Role, StoreScope};
 
-use crate::cafe::until;
 use crate::shop::Shop;
+use crate::until;
 use crate::visitor::{PASSWORD, Visitor};
 
 /// S1 on Monday the 1st and the 8th, with two cashiers on the 8th; S2 on the 8th.

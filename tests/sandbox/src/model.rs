@@ -9,7 +9,7 @@ use rust_decimal::{Decimal, RoundingStrategy};
 use crate::books::{History, add_step};
 
 #[derive(Clone, Debug)]
-pub enum What {
+pub enum EventKind {
     /// Positive: it comes in at the current cost. Negative: it leaves.
     Change(Decimal),
     Buy {
@@ -36,7 +36,7 @@ pub struct Event {
     pub order: (i64, u32, i64),
     pub store: String,
     pub item: String,
-    pub what: What,
+    pub what: EventKind,
 }
 
 /// One event for each line.
@@ -46,7 +46,7 @@ pub fn sold(receipt: &Receipt) -> impl Iterator<Item = Event> {
         order: (receipt.at.timestamp_millis(), receipt.till.0, i64::try_from(receipt.sequence).expect("small")),
         store: receipt.store.to_string(),
         item: line.code.0.clone(),
-        what: What::Change(sign * line.quantity.to_decimal()),
+        what: EventKind::Change(sign * line.quantity.to_decimal()),
     })
 }
 
@@ -120,11 +120,13 @@ pub fn history(mut events: Vec<Event>) -> History {
         let both = shelves.entry((store.clone(), item.clone())).or_default();
         for (shelf, is_average) in both.iter_mut().zip([true, false]) {
             match what {
-                What::Change(by) => shelf.change(by, is_average),
-                What::Buy { quantity, amount } => shelf.add(quantity, amount, is_average),
-                What::Count(found) => shelf.change(found - shelf.total().0, is_average),
-                What::Send { key, quantity } => *aside.entry((key, is_average)).or_default() += shelf.remove(quantity),
-                What::Get { key, quantity, of } => {
+                EventKind::Change(by) => shelf.change(by, is_average),
+                EventKind::Buy { quantity, amount } => shelf.add(quantity, amount, is_average),
+                EventKind::Count(found) => shelf.change(found - shelf.total().0, is_average),
+                EventKind::Send { key, quantity } => {
+                    *aside.entry((key, is_average)).or_default() += shelf.remove(quantity)
+                }
+                EventKind::Get { key, quantity, of } => {
                     let left = aside.entry((key, is_average)).or_default();
                     let amount = part(*left, quantity, of);
                     *left -= amount;

@@ -14,8 +14,9 @@ use nix::sys::signal::Signal;
 use sea_orm::{ConnectionTrait, DbBackend, Statement};
 use serde_json::{Value, json};
 
+use crate::PATIENCE;
 use crate::linked_store::Store;
-use crate::program::{PATIENCE, Program, free_port};
+use crate::program::{Program, free_port};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 const OPS_TOKEN: &str = "a token of operators with more than 24 characters";
@@ -39,7 +40,7 @@ pub struct Office {
 }
 
 /// Wait until `look` succeeds. If it never does, the panic shows its last error.
-pub async fn comes<T>(what: &str, look: impl AsyncFnMut() -> Result<T, String>) -> T {
+pub async fn until_ok<T>(what: &str, look: impl AsyncFnMut() -> Result<T, String>) -> T {
     harness::eventually(what, PATIENCE, POLL_INTERVAL, look).await
 }
 
@@ -196,7 +197,7 @@ impl Office {
 
     /// Every receipt of these stores is in the database once, the sums match, and the chains are the same.
     pub async fn has_all_of(&self, stores: &[Store]) {
-        comes("receipts", async || {
+        until_ok("receipts", async || {
             for store in stores {
                 let unsent = store.unsent().await;
                 if unsent > 0 {
@@ -227,7 +228,7 @@ impl Office {
     /// Wait until these processes own this many partitions, in any order.
     pub async fn shares_are(&self, names: &str, shares: [usize; 2]) {
         let ports: Vec<String> = names.split(' ').map(|name| format!(":{} ", self.processes[name].port)).collect();
-        comes("shares of partitions", async || {
+        until_ok("shares of partitions", async || {
             let leases = self.leases().await;
             let live = leases.iter().filter(|lease| lease.role.starts_with("partition/") && lease.left_ms > 0);
             let live: Vec<&Lease> = live.collect();
@@ -244,7 +245,7 @@ impl Office {
 
     pub async fn root_is(&self, name: &str) {
         let port = format!(":{} ", self.processes[name].port);
-        comes("the root", async || {
+        until_ok("the root", async || {
             let sql = "SELECT count(*) AS n FROM accounts.lease WHERE role = 'root' AND holder LIKE";
             let there = Statement::from_string(DbBackend::Postgres, format!("{sql} '%{port}%'"));
             match self.database.reader.query_one_raw(there).await {
@@ -263,7 +264,7 @@ impl Office {
 
     /// Wait until a gateway knows this many links of other gateways.
     pub async fn knows_links_of_others(&self, name: &str, count: usize) {
-        comes("links of other gateways", async || {
+        until_ok("links of other gateways", async || {
             let known = self.ops(name, "link/processes").await["elsewhere"].as_u64();
             if known == Some(count as u64) { Ok(()) } else { Err(format!("{name} knows {known:?}")) }
         })
@@ -282,7 +283,7 @@ impl Office {
     }
 
     pub async fn shows_online(&self, name: &str, count: usize) {
-        comes("stores online on the pages", async || {
+        until_ok("stores online on the pages", async || {
             let state = self.ops(name, "trade/watch").await;
             if state["online"] == count { Ok(()) } else { Err(state.to_string()) }
         })
@@ -290,7 +291,7 @@ impl Office {
     }
 
     pub async fn gateway_says(&self, name: &str, sentence: &str) {
-        comes("what the gateway says", async || {
+        until_ok("what the gateway says", async || {
             let state = self.ops(name, "link/down").await;
             let peers = state["peers"].as_array().cloned().unwrap_or_default();
             let told = peers.iter().any(|peer| peer["last_error"].as_str().is_some_and(|told| told.contains(sentence)));
@@ -333,12 +334,12 @@ impl Office {
     async fn stream(&self) -> async_nats::jetstream::stream::Stream {
         let client = async_nats::connect(format!("nats://127.0.0.1:{}", self.nats_port)).await.unwrap();
         let context = async_nats::jetstream::new(client);
-        comes("the stream", async || context.get_stream("OS_UP").await.map_err(|error| error.to_string())).await
+        until_ok("the stream", async || context.get_stream("OS_UP").await.map_err(|error| error.to_string())).await
     }
 
     pub async fn messages_in_stream(&self) -> u64 {
         let mut stream = self.stream().await;
-        comes("messages in the stream", async || {
+        until_ok("messages in the stream", async || {
             let messages = stream.info().await.map_err(|error| error.to_string())?.state.messages;
             if messages > 1 { Ok(messages) } else { Err(format!("{messages} messages")) }
         })

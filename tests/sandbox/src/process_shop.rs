@@ -16,10 +16,10 @@ use serde_json::{Value, json};
 use till::SagaStep;
 
 use crate::emulator::Emulator;
-use crate::eventually;
 use crate::office::nats_server;
-use crate::program::{CommandFailure, PATIENCE, Program, binary, free_port, output_of};
+use crate::program::{CommandFailure, Program, binary, free_port, output_of};
 use crate::terminal::Terminal;
+use crate::{PATIENCE, eventually};
 
 pub const ADMIN_PASSWORD: &str = "not for a shop";
 const MACHINE_TOKEN: &str = "a long token of the exchange";
@@ -73,7 +73,7 @@ struct Part {
     port: u16,
 }
 
-pub struct Shop {
+pub struct ProcessShop {
     pub folder: tempfile::TempDir,
     parts: Vec<Part>,
     store_port: u16,
@@ -82,20 +82,20 @@ pub struct Shop {
     _nats: Option<Program>,
 }
 
-impl Shop {
-    pub fn prepare() -> Shop {
+impl ProcessShop {
+    pub fn prepare() -> ProcessShop {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let databases = ["store/S1/store.sqlite", "hq/hq.sqlite"].map(|file| Location::File(folder.path().join(file)));
-        Shop::of(folder, ONE, databases, None)
+        ProcessShop::of(folder, ONE, databases, None)
     }
 
-    pub async fn on_servers() -> Shop {
+    pub async fn on_servers() -> ProcessShop {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let store = scratch::location(folder.path(), "store.sqlite").await;
         let hq = scratch::location(folder.path(), "hq.sqlite").await;
         let port = free_port();
         let nats = nats_server(port, folder.path()).await;
-        Shop::of(folder, THREE, [store, hq], Some((nats, port)))
+        ProcessShop::of(folder, THREE, [store, hq], Some((nats, port)))
     }
 
     fn of(
@@ -103,10 +103,10 @@ impl Shop {
         parts: &[(&'static str, &str)],
         databases: [Location; 2],
         nats: Option<(Program, u16)>,
-    ) -> Shop {
+    ) -> ProcessShop {
         let named = parts.iter().map(|(name, _)| Part { name, port: free_port() }).collect();
         let (nats, nats_port) = nats.unzip();
-        let shop = Shop { folder, parts: named, store_port: free_port(), databases, _nats: nats };
+        let shop = ProcessShop { folder, parts: named, store_port: free_port(), databases, _nats: nats };
         let [store_database, hq_database] = shop.databases.each_ref().map(|database| match database {
             Location::File(_) => String::new(),
             Location::Postgres(url) => format!("database = {url:?}\n"),

@@ -10,8 +10,7 @@ use std::time::Duration;
 use nix::sys::signal::Signal;
 use nix::unistd::Pid;
 
-/// The longest that anything here may take on a busy machine: a line is redialled within a minute.
-pub const PATIENCE: Duration = Duration::from_secs(100);
+use crate::PATIENCE;
 
 /// Ports that the system never uses for outgoing connections, so that nobody takes the port of a server that is down.
 const PORTS: std::ops::Range<u16> = 20_000..32_000;
@@ -103,13 +102,7 @@ impl Program {
             }
             tokio::net::TcpStream::connect(("127.0.0.1", port)).await.map(drop).map_err(|error| error.to_string())
         };
-        harness::eventually(
-            &format!("a listener at {port}"),
-            crate::program::PATIENCE,
-            Duration::from_millis(20),
-            look,
-        )
-        .await;
+        harness::eventually(&format!("a listener at {port}"), crate::PATIENCE, Duration::from_millis(20), look).await;
     }
 
     pub fn is_running(&mut self) -> bool {
@@ -144,7 +137,7 @@ impl Program {
     pub async fn end_by(mut self, signal: Signal) {
         self.signal(signal);
         let look = async || if self.is_running() { Err("it runs".to_owned()) } else { Ok(()) };
-        harness::eventually("the end of the program", crate::program::PATIENCE, Duration::from_millis(20), look).await;
+        harness::eventually("the end of the program", crate::PATIENCE, Duration::from_millis(20), look).await;
     }
 
     pub fn said(&self) -> String {

@@ -12,7 +12,7 @@ use messages::v1::receipt::Receipt;
 use rust_decimal::Decimal;
 
 use crate::books::{Books, Moment, document, receipt};
-use crate::model::{self, Event, What};
+use crate::model::{self, Event, EventKind};
 
 pub struct Retail {
     pub items: BTreeSet<String>,
@@ -85,7 +85,7 @@ impl Retail {
         let bought = self.deliveries.iter().flat_map(|it| {
             it.lines.iter().map(|line| {
                 let quantity = line.quantity.to_decimal();
-                let what = What::Buy { quantity, amount: quantity * line.price.expect("priced").to_decimal() };
+                let what = EventKind::Buy { quantity, amount: quantity * line.price.expect("priced").to_decimal() };
                 Event {
                     order: (it.at.expect("dated").timestamp_millis(), 0, 0),
                     store: it.store.clone(),

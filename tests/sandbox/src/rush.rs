@@ -16,7 +16,7 @@ use tickets::programme::SessionId;
 use tickets::seats::SeatState;
 use tokio::time::{Instant, sleep};
 
-use crate::cafe::PATIENCE;
+use crate::PATIENCE;
 use crate::house::{House, block, seats};
 use crate::line::Faults;
 

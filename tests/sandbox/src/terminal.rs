@@ -8,7 +8,8 @@ use portable_pty::{Child, CommandBuilder, MasterPty, PtySize, native_pty_system}
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until, timeout};
 
-use crate::program::{PATIENCE, binary, uses_earlier};
+use crate::PATIENCE;
+use crate::program::{binary, uses_earlier};
 
 /// The smallest screen that a till supports.
 const SIZE: PtySize = PtySize { rows: 24, cols: 80, pixel_width: 0, pixel_height: 0 };

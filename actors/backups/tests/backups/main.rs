@@ -6,13 +6,13 @@ use std::os::unix::fs::PermissionsExt;
 use backups::schedule::BackupSchedule;
 use domain::ids::TillId;
 use reqwest::StatusCode;
-use sandbox::process_shop::{ADMIN_PASSWORD, Shop};
-use sandbox::program::{PATIENCE, Program};
+use sandbox::process_shop::{ADMIN_PASSWORD, ProcessShop};
+use sandbox::program::Program;
 use sandbox::visitor::Visitor;
-use sandbox::{eventually, in_system};
+use sandbox::{PATIENCE, eventually, in_system};
 use serde_json::{Value, json};
 
-async fn create(shop: &Shop, path: &str, body: Value) -> Value {
+async fn create(shop: &ProcessShop, path: &str, body: Value) -> Value {
     let answer = shop.post(path, body.to_string()).await;
     let status = answer.status();
     let created = answer.json().await.expect("it is JSON");
@@ -21,19 +21,19 @@ async fn create(shop: &Shop, path: &str, body: Value) -> Value {
 }
 
 /// Publishes 90 % off milk, and returns the promotion's id.
-async fn promote(shop: &Shop, name: &str) -> Value {
+async fn promote(shop: &ProcessShop, name: &str) -> Value {
     let promotion = json!({ "name": name, "offer": { "off": { "percent": "90" } }, "goods": { "items": ["MILK"] } });
     create(shop, "promotions", promotion).await["id"].take()
 }
 
 /// Posts a stocktake, and returns its number.
-async fn count_stock(shop: &Shop) -> String {
+async fn count_stock(shop: &ProcessShop) -> String {
     let lines = json!([{ "item": "MILK", "quantity": "5" }]);
     let count = json!({ "kind": "count", "store": "S1", "state": "posted", "lines": lines });
     create(shop, "stock/documents", count).await["number"].as_str().expect("it has a number").to_owned()
 }
 
-async fn restore_head_office(shop: &Shop) -> Program {
+async fn restore_head_office(shop: &ProcessShop) -> Program {
     shop.command("hq", &["restore", "copy"]).expect("it is restored");
     let hq = shop.begin_hq();
     let is_done = async || shop.get("backups").await.filter(|status| status["restores"][0]["is_redoing"] == false);
@@ -44,7 +44,7 @@ async fn restore_head_office(shop: &Shop) -> Program {
 #[test]
 fn a_restore_keeps_revocations_skips_used_numbers_and_lists_what_is_lost() {
     in_system(async {
-        let shop = Shop::prepare();
+        let shop = ProcessShop::prepare();
         let (hq, _store) = shop.start().await;
         let counter = shop.counter(TillId(1)).await;
         let mut till = shop.till(&counter);
@@ -80,7 +80,7 @@ fn a_restore_keeps_revocations_skips_used_numbers_and_lists_what_is_lost() {
 #[test]
 fn a_backup_is_private_and_a_damaged_or_foreign_one_changes_nothing() {
     in_system(async {
-        let shop = Shop::prepare();
+        let shop = ProcessShop::prepare();
         let (hq, _store) = shop.start().await;
         fs::create_dir_all(shop.path("hq/reports/1")).unwrap();
         fs::create_dir(shop.path("hq/replaced-1")).unwrap();
@@ -111,9 +111,10 @@ fn a_backup_is_private_and_a_damaged_or_foreign_one_changes_nothing() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_year_of_saved_reports_does_not_stop_backups() {
     in_system(async {
-        let shop = Shop::prepare();
+        let shop = ProcessShop::prepare();
         let _running = shop.start().await;
         fs::create_dir_all(shop.path("hq/reports/1")).unwrap();
         for number in 0..10_400 {

@@ -10,11 +10,10 @@ use hq_node::settings::HqSettings;
 use link::admit::TokenTable;
 use link::apply::{Peer, PeerRole};
 use messages::v1::business::{StoreRecord, TillRecord};
-use sandbox::cafe::until;
-use sandbox::in_system;
 use sandbox::program::binary;
 use sandbox::shop::Shop;
 use sandbox::visitor::Visitor;
+use sandbox::{in_system, until};
 
 fn code(text: &str) -> StoreId {
     StoreId::new(text).expect("a code")
@@ -48,8 +47,9 @@ fn a_thousand_stores_of_an_earlier_release_have_records_at_the_first_start() {
         assert_eq!(count(&hq, "change_log").await, logged);
 
         for command in [&["store", "add", "BY-TOKEN"][..], &["node", "add", "store", "BY-KEY"]] {
-            let mut program = std::process::Command::new(binary("hq-node"));
-            let ran = program.args(command).arg("--data").arg(folder.path()).output().expect("it runs");
+            // The head office runs on this thread, and a blocking wait could stop it inside a transaction.
+            let mut program = tokio::process::Command::new(binary("hq-node"));
+            let ran = program.args(command).arg("--data").arg(folder.path()).output().await.expect("it runs");
             assert!(ran.status.success(), "{ran:?}");
         }
         let has = |store: &str| hq.site().directory().stores.contains_key(&code(store));

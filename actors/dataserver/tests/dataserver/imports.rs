@@ -1,7 +1,8 @@
 //! Files of items.
 
 use dataserver::browse;
-use dataserver::requests::{Import, ImportOptions, ImportPhase, ImportStep, ImportSubject, PutItems};
+use dataserver::import::view::ImportPhase;
+use dataserver::requests::{Import, ImportOptions, ImportStep, ImportSubject, PutItems};
 use domain::vat::VatRate;
 use messages::v1::catalogue::{ITEMS, Item, Unit};
 

@@ -15,11 +15,9 @@ mod units;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use dataserver::import::view::ImportNote;
+use dataserver::import::view::{ImportNote, ImportPhase, ImportView};
 use dataserver::publisher::CataloguePublisher;
-use dataserver::requests::{
-    Import, ImportOptions, ImportPhase, ImportStep, ImportSubject, ImportView, PublishError, PublishSummary,
-};
+use dataserver::requests::{Import, ImportOptions, ImportStep, ImportSubject, PublishError, PublishSummary};
 use db::database::Database;
 use db::scratch;
 use domain::ids::ItemCode;

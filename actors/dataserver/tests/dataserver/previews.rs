@@ -1,7 +1,8 @@
 //! Partial files, previews, undo, own mappings, the export, and files of cashiers.
 
+use dataserver::import::view::ImportPhase;
 use dataserver::requests::ImportSubject::{Cashiers, Items};
-use dataserver::requests::{Import, ImportOptions, ImportPhase, ImportStep, PutItems, RemoveItems};
+use dataserver::requests::{Import, ImportOptions, ImportStep, PutItems, RemoveItems};
 use dataserver::{browse, export, pin};
 use domain::item::{FIELDS, Item};
 use domain::money::Price;

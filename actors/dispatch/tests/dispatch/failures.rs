@@ -2,11 +2,10 @@
 
 use dispatch::settings::DispatchSettings;
 use program::settings::ConfigSections;
-use sandbox::cafe::until;
-use sandbox::in_system;
 use sandbox::management::{office, shows, status};
 use sandbox::shop::Shop;
 use sandbox::webhooks::{Receiver, SECRET};
+use sandbox::{in_system, until};
 use sea_orm::ConnectionTrait;
 use serde_json::{Value, json};
 

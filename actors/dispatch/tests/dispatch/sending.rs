@@ -6,12 +6,11 @@ use chrono::{DateTime, NaiveDate};
 use dispatch::saved::{RelativePeriod, ReportSchedule};
 use dispatch::settings::DispatchSettings;
 use program::settings::ConfigSections;
-use sandbox::cafe::until;
-use sandbox::in_system;
 use sandbox::management::{TWO_MONDAYS, between, office, park_a_document, shows, user};
 use sandbox::program::{Program, free_port};
 use sandbox::shop::Shop;
 use sandbox::webhooks::SECRET;
+use sandbox::{in_system, until};
 use serde_json::{Value, json};
 use web::rights::Role;
 

@@ -1,14 +1,14 @@
 //! Orders from the head office reach a till through its store; troubles become alarms; a receipt is traced.
 
 use domain::ids::TillId;
-use fleet::alarms::{Alarm, AlarmDelays, AlarmStep, PendingFaults};
-use fleet::view::{FaultKind, NodeContact, NodeFault, NodeNow};
-use sandbox::cafe::{Cafe, Plan, until};
+use fleet::alarms::{AlarmDelays, AlarmStep, PendingFaults};
+use fleet::view::{Alarm, FaultKind, NodeContact, NodeFault, NodeNow};
+use sandbox::cafe::{Cafe, Plan};
 use sandbox::house::{House, block, seats};
-use sandbox::in_system;
 use sandbox::management::{OLD_PRICES, STUCK, TWO_MONDAYS, between, json, park_a_document, shows, status, store, user};
 use sandbox::shop::Shop;
 use sandbox::visitor::Visitor;
+use sandbox::{in_system, until};
 use serde_json::json;
 use web::rights::Role;
 

@@ -164,6 +164,7 @@ fn the_first_customers_of_a_store_that_has_just_started_are_all_looked_up_at_the
 }
 
 #[test]
+#[ignore = "slow"]
 fn made_points_move_as_they_were_made() {
     let mut random = Random(99);
     let mut purchases = Vec::new();

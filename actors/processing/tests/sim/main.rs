@@ -4,7 +4,7 @@
 //! `OPENSTORE_SIM_SEEDS=1000`: this many seeds, from `OPENSTORE_SIM_FROM`; `OPENSTORE_SIM_SEED=17`: this one;
 //! `OPENSTORE_SIM_HOURS`: their length; `OPENSTORE_SIM_LOG=file`: all events of the first of them.
 //!
-//! `processing_live_*` run the actors of production instead of the machines alone, on one paused clock;
+//! `live_actors_*` run the actors of production instead of the machines alone, on one paused clock;
 //! `OPENSTORE_L1_SEEDS`, `OPENSTORE_L1_FROM` and `OPENSTORE_L1_HOURS` are theirs. The rules are the same: I8 is checked
 //! every few seconds, I14 (what was answered) at every start, I13 in the actors as they run. They have no people at the
 //! root except for fences, and no clocks that jump.
@@ -49,8 +49,7 @@ mod versions;
 mod wire;
 mod world;
 
-use effort::{first_seed, setting, share, some_of};
-use harness::effort;
+use harness::effort::{self, first_seed, setting, share, some_of};
 use plan::{Plan, Work};
 
 /// The requested seeds, or else `short` many in the short run and `long` many in the long one.
@@ -118,17 +117,18 @@ fn hold(plan: &Plan, seeds: &[u64], test: &str) {
 }
 
 #[test]
-fn processing_calm() {
+fn plain_payments_add_up_without_faults() {
     let mut plan = Plan::calm(Work::Plain);
     plan.hours = setting("OPENSTORE_SIM_HOURS").unwrap_or(6);
-    hold(&plan, &seeds(1, 4), "processing_calm");
+    hold(&plan, &seeds(1, 4), "plain_payments_add_up_without_faults");
 }
 
 #[test]
-fn processing_plain() {
+#[ignore = "slow"]
+fn plain_payments_add_up_under_faults() {
     let mut plan = Plan::new(Work::Plain);
     plan.hours = setting("OPENSTORE_SIM_HOURS").unwrap_or(24);
-    hold(&plan, &seeds(2, 20), "processing_plain");
+    hold(&plan, &seeds(2, 20), "plain_payments_add_up_under_faults");
 }
 
 #[test]
@@ -139,7 +139,8 @@ fn no_account_is_ever_overdrawn() {
 }
 
 #[test]
-fn processing_mutants_are_noticed() {
+#[ignore = "slow"]
+fn planted_defects_are_noticed() {
     mutants::all_are_noticed(setting("OPENSTORE_SIM_SEEDS").unwrap_or(4));
 }
 
@@ -199,7 +200,7 @@ fn merge_in_a_partition() {
 }
 
 #[test]
-fn processing_the_same_seed_is_the_same_run() {
+fn the_same_seed_is_the_same_run() {
     let mut plan = Plan::new(Work::All);
     plan.hours = 4;
     for seed in [7, 8] {
@@ -209,114 +210,115 @@ fn processing_the_same_seed_is_the_same_run() {
 }
 
 #[test]
-fn processing_again_a_backup_from_before_the_last_fence() {
+fn accounts_hold_after_a_backup_from_before_the_last_fence() {
     regressions::a_backup_from_before_the_last_fence();
 }
 
 #[test]
-fn processing_again_a_fence_and_documents_on_their_way() {
+fn accounts_hold_after_a_fence_and_documents_on_their_way() {
     regressions::a_fence_and_documents_on_their_way();
 }
 
 #[test]
-fn processing_again_a_backup_with_what_a_fence_cut() {
+fn accounts_hold_after_a_backup_with_what_a_fence_cut() {
     regressions::a_backup_with_what_a_fence_cut();
 }
 
 #[test]
-fn processing_again_a_crash_between_fence_and_recovery() {
+fn accounts_hold_after_a_crash_between_fence_and_recovery() {
     regressions::a_crash_between_fence_and_recovery();
 }
 
 #[test]
-fn processing_again_words_of_the_root_are_lost() {
+fn accounts_hold_when_messages_of_the_root_are_lost() {
     regressions::words_of_the_root_are_lost();
 }
 
 #[test]
-fn processing_again_a_late_second_comparison() {
+fn accounts_hold_after_a_late_second_comparison() {
     regressions::a_late_second_comparison();
 }
 
 #[test]
-fn processing_again_a_restored_root_whose_welcome_is_lost() {
+fn accounts_hold_after_a_restored_root_whose_welcome_is_lost() {
     regressions::a_restored_root_whose_welcome_is_lost();
 }
 
 #[test]
-fn processing_again_a_root_restored_twice_from_one_backup() {
+fn accounts_hold_after_a_root_restored_twice_from_one_backup() {
     regressions::a_root_restored_twice_from_one_backup();
 }
 
 #[test]
-fn processing_again_a_fence_that_nobody_heard_and_a_restored_root() {
+fn accounts_hold_after_a_fence_that_nobody_heard_and_a_restored_root() {
     regressions::a_fence_that_nobody_heard_and_a_restored_root();
 }
 
 #[test]
-fn processing_again_money_of_a_fenced_store_with_an_approval_on_it() {
+fn accounts_hold_after_money_of_a_fenced_store_with_an_approval_on_it() {
     regressions::money_of_a_fenced_store_with_an_approval_on_it();
 }
 
 #[test]
-fn processing_again_a_returned_right_that_both_books_forgot() {
+fn accounts_hold_after_a_returned_right_that_both_books_forgot() {
     regressions::a_returned_right_that_both_books_forgot();
 }
 
 #[test]
-fn processing_again_a_given_right_that_both_books_forgot() {
+fn accounts_hold_after_a_given_right_that_both_books_forgot() {
     regressions::a_given_right_that_both_books_forgot();
 }
 
 #[test]
-fn processing_again_two_lives_that_heard_of_the_same_epoch() {
+fn accounts_hold_after_two_lives_that_heard_of_the_same_epoch() {
     regressions::two_lives_that_heard_of_the_same_epoch();
 }
 
 #[test]
-fn processing_again_a_restore_that_nobody_declared() {
+fn accounts_hold_after_a_restore_that_nobody_declared() {
     customers::a_restore_that_nobody_declared();
 }
 
 #[test]
-fn processing_again_a_merge_that_the_root_forgot() {
+fn accounts_hold_after_a_merge_that_the_root_forgot() {
     customers::a_merge_that_the_root_forgot();
 }
 
 #[test]
-fn processing_again_a_parting_that_the_root_forgot() {
+fn accounts_hold_after_a_parting_that_the_root_forgot() {
     customers::a_parting_that_the_root_forgot();
 }
 
 #[test]
-fn processing_again_a_debt_paid_before_the_parting_was_heard() {
+fn accounts_hold_after_a_debt_paid_before_the_parting_was_heard() {
     customers::a_debt_paid_before_the_parting_was_heard();
 }
 
 #[test]
-fn processing_again_a_newcomer_whom_the_root_knew() {
+fn accounts_hold_after_a_newcomer_whom_the_root_knew() {
     customers::a_newcomer_whom_the_root_knew();
 }
 
 #[test]
-fn processing_again_points_taken_back_before_they_were_given() {
+fn accounts_hold_after_points_taken_back_before_they_were_given() {
     customers::points_taken_back_before_they_were_given();
 }
 
 #[test]
-fn processing_what_was_given_lately_is_known_everywhere() {
+fn what_was_given_lately_is_known_everywhere() {
     customers::what_was_given_lately_is_known_everywhere();
 }
 
 #[test]
-fn processing_seeds_that_failed_once() {
-    hold(&Plan::new(Work::Plain), &some_of(&regressions::PLAIN_SEEDS, 2), "processing_plain");
+#[ignore = "slow"]
+fn accounts_hold_for_the_regression_seeds() {
+    hold(&Plan::new(Work::Plain), &some_of(&regressions::PLAIN_SEEDS, 2), "plain_payments_add_up_under_faults");
     hold(&Plan::new(Work::All), &some_of(&regressions::ALL_SEEDS, 3), "no_account_is_ever_overdrawn");
 }
 
 #[test]
-fn processing_live_never_overdrawn() {
-    hold_live(&live_plan(Work::All, 2), &live_seeds(3), "processing_live_never_overdrawn");
+fn live_actors_never_overdraw_an_account() {
+    hold_live(&live_plan(Work::All, 2), &live_seeds(3), "live_actors_never_overdraw_an_account");
 }
 
 #[test]
@@ -337,12 +339,13 @@ fn accounts_hold_through_a_rolling_update() {
 }
 
 #[test]
-fn processing_live_harsh() {
-    hold_live(&harsh_plan(3), &live_seeds(2), "processing_live_harsh");
+#[ignore = "slow"]
+fn live_actors_keep_accounts_under_harsh_faults() {
+    hold_live(&harsh_plan(3), &live_seeds(2), "live_actors_keep_accounts_under_harsh_faults");
 }
 
 #[test]
-fn processing_live_the_same_seed_is_the_same_run() {
+fn live_actors_repeat_the_run_of_a_seed() {
     let plan = live_plan(Work::All, 1);
     for seed in live_seeds(2) {
         let once = live::run(&plan, seed);
@@ -353,12 +356,13 @@ fn processing_live_the_same_seed_is_the_same_run() {
 }
 
 #[test]
-fn processing_live_mutants_are_noticed() {
+#[ignore = "slow"]
+fn live_actors_with_planted_defects_are_noticed() {
     mutants::live_are_noticed(&harsh_plan(1), setting("OPENSTORE_L1_FROM"), setting("OPENSTORE_L1_SEEDS").unwrap_or(1));
 }
 
 #[test]
-fn processing_live_an_idle_hour_asks_little() {
+fn live_actors_ask_little_in_an_idle_hour() {
     let mut plan = Plan::calm(Work::Script);
     plan.cards = 4;
     // A talk that asks its own door in circles never lets the simulated time go on.

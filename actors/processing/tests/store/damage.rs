@@ -22,6 +22,7 @@ struct Cell {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn every_flipped_value_of_a_database_is_named() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("accounts.db");

@@ -14,9 +14,8 @@ use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
 use runtime::clock::Clock;
-use sandbox::cafe::PATIENCE;
-use sandbox::in_system;
 use sandbox::shop::Shop;
+use sandbox::{PATIENCE, in_system};
 use sea_orm::{ColumnTrait, DatabaseConnection, EntityTrait, QueryFilter, QueryOrder};
 use serde_json::{Value, json};
 

@@ -76,7 +76,7 @@ fn purchase(basket: &str, coupon: &str, cost: &str) -> String {
 }
 
 #[test]
-#[ignore = "needs Chromium and its driver; tests/run installs them"]
+#[ignore = "needs Chromium and its driver"]
 fn thirty_offers_cost_what_their_leaflets_say() {
     in_system(async {
         let mut shop = Shop::open().await;

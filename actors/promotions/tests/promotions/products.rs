@@ -9,10 +9,10 @@ use domain::quantity::Quantity;
 use emulators::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use promotions::book::PublishState;
 use restaurant::bill;
-use sandbox::cafe::{BORSCHT, Cafe, PATIENCE, Plan, TEA};
+use sandbox::cafe::{BORSCHT, Cafe, Plan, TEA};
 use sandbox::house::{House, RED, money, seats};
 use sandbox::shop::Shop;
-use sandbox::{in_system, labels_known};
+use sandbox::{PATIENCE, in_system, labels_known};
 use serde_json::{Value, json};
 use tickets::ticket::TicketOrder;
 
@@ -105,7 +105,7 @@ fn a_scale_gets_the_price_of_a_document_at_its_moment_and_the_shelf_label_is_out
         shop.run(r#"{"do":"price_check","at":"2026-06-01T12:00:00","data":"CHEESE","expect":{"item.price":"800.00"}}"#)
             .await;
         says(shop.chain(), &store, "tills 1/1, scales 1/1, labels 0/1").await;
-        sandbox::cafe::until("the new price", async || (kilogram() == money("800.00")).then_some(())).await;
+        sandbox::until("the new price", async || (kilogram() == money("800.00")).then_some(())).await;
         shop.close().await;
     });
 }

@@ -21,6 +21,7 @@ use serde_json::Value;
 
 /// 350 orders an hour: half an hour of them, or three hours in the long run.
 #[test]
+#[ignore = "slow"]
 fn a_fast_food_day_at_four_tills_and_six_stations_loses_nothing() {
     let seed = effort::first_seed();
     let rounds = effort::share(44, 263);

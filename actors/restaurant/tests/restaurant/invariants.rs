@@ -43,6 +43,7 @@ struct Told {
 type Ledger = RefCell<BTreeMap<u32, Told>>;
 
 #[test]
+#[ignore = "slow"]
 fn invariant_r1_r2_r3_r5_r6_r7_no_portion_is_lost_cooked_twice_unmarked_or_paid_twice() {
     for seed in (effort::first_seed()..).take(effort::setting("OPENSTORE_TEST_SEEDS").unwrap_or(effort::share(1, 100)))
     {

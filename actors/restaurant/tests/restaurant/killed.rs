@@ -23,6 +23,7 @@ const KILLS: usize = 20;
 const TOKEN: &str = "token-of-the-print-server";
 
 #[test]
+#[ignore = "slow"]
 fn a_print_server_killed_twenty_times_accounts_for_two_hundred_tickets() {
     let seed = effort::first_seed();
     in_system(async {

@@ -22,7 +22,7 @@ async fn light(cafe: &Cafe, order: OrderId, light: KitchenStatus) {
 }
 
 #[test]
-#[ignore = "needs Chromium and its driver; tests/run installs them"]
+#[ignore = "needs Chromium and its driver"]
 fn a_screen_without_wifi_is_noticed_at_the_till_and_catches_up_in_order() {
     in_system(async {
         let (cafe, cook) = with_screen().await;

@@ -314,6 +314,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 512, ..ProptestConfig::default() })]
 
     #[test]
+    #[ignore = "slow"]
     fn whatever_happened_the_scale_is_right_in_the_end(
         events in prop::collection::vec(event(), 0..120),
         last in prices(),

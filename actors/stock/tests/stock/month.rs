@@ -14,7 +14,7 @@ use rand::{RngExt, SeedableRng};
 use rust_decimal::Decimal;
 use sandbox::books::{Books, Moment, assert_same, document, pieces, receipt};
 use sandbox::in_system;
-use sandbox::model::{self, Event, What};
+use sandbox::model::{self, Event, EventKind};
 use stock::rules::recipe::Recipe;
 
 const STORES: [&str; 3] = ["S1", "S2", "S3"];
@@ -134,7 +134,7 @@ impl Month {
             let mut add =
                 |item: &str, what| events.push(Event { order, store: it.store.clone(), item: item.to_owned(), what });
             if it.kind == StockDocumentKind::Count {
-                it.quantities().into_iter().for_each(|(item, found)| add(item, What::Count(found.to_decimal())));
+                it.quantities().into_iter().for_each(|(item, found)| add(item, EventKind::Count(found.to_decimal())));
                 continue;
             }
             for (line, nth) in it.lines.iter().zip(10..) {
@@ -144,26 +144,26 @@ impl Month {
                     StockDocumentKind::Delivery => {
                         let amount = (quantity * line.price.expect("priced").to_decimal() + Decimal::new(5, 3))
                             .trunc_with_scale(2);
-                        add(item, What::Buy { quantity, amount });
+                        add(item, EventKind::Buy { quantity, amount });
                     }
                     StockDocumentKind::Transfer => {
                         *on_the_way.entry(key(it.id, item)).or_default() += quantity;
-                        add(item, What::Send { key: key(it.id, item), quantity });
+                        add(item, EventKind::Send { key: key(it.id, item), quantity });
                     }
                     StockDocumentKind::Arrival => {
                         let left = on_the_way.get_mut(&key(it.basis, item)).expect("it was sent");
-                        add(item, What::Get { key: key(it.basis, item), quantity, of: *left });
-                        add(item, What::Change(-line.damaged.to_decimal()));
+                        add(item, EventKind::Get { key: key(it.basis, item), quantity, of: *left });
+                        add(item, EventKind::Change(-line.damaged.to_decimal()));
                         *left -= quantity;
                     }
                     StockDocumentKind::Production => {
                         let key = it.id * 100 + nth;
                         CAKE.iter().for_each(|(part, each)| {
-                            add(part, What::Send { key, quantity: quantity * Decimal::new(*each, 3) })
+                            add(part, EventKind::Send { key, quantity: quantity * Decimal::new(*each, 3) })
                         });
-                        add(item, What::Get { key, quantity, of: quantity });
+                        add(item, EventKind::Get { key, quantity, of: quantity });
                     }
-                    _ => add(item, What::Change(-quantity)),
+                    _ => add(item, EventKind::Change(-quantity)),
                 }
             }
         }
@@ -228,13 +228,13 @@ async fn live_through(seed: u64) {
     month.till_state.stock.catch_up().await.expect("posted");
     let mut events = month.events();
     for event in all.iter().flat_map(model::sold) {
-        let (What::Change(by), "SANDWICH") = (&event.what, event.item.as_str()) else {
+        let (EventKind::Change(by), "SANDWICH") = (&event.what, event.item.as_str()) else {
             events.push(event);
             continue;
         };
         let part = |(item, each): &(&str, i64)| Event {
             item: (*item).to_owned(),
-            what: What::Change(by * Decimal::new(*each, 3)),
+            what: EventKind::Change(by * Decimal::new(*each, 3)),
             ..event.clone()
         };
         events.extend(SANDWICH.iter().map(part));

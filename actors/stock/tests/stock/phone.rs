@@ -29,7 +29,7 @@ async fn set_offline(browser: &Browser, offline: bool) {
 }
 
 #[test]
-#[ignore = "needs Chromium"]
+#[ignore = "needs Chromium and its driver"]
 fn a_stocktake_on_a_phone_loses_nothing_and_counts_nothing_twice_when_the_line_is_cut() {
     in_system(async {
         let (mut shop, stock, admin) = open().await;
@@ -93,7 +93,7 @@ fn a_stocktake_on_a_phone_loses_nothing_and_counts_nothing_twice_when_the_line_i
 }
 
 #[test]
-#[ignore = "needs Chromium"]
+#[ignore = "needs Chromium and its driver"]
 fn a_delivery_is_typed_with_suggestions_and_scanned_by_the_camera() {
     in_system(async {
         let (shop, stock, admin) = open().await;

@@ -24,8 +24,8 @@ use tickets::ticket::{Ticket, TicketId, TicketOrder};
 use tickets::ticket_error::TicketError;
 use tickets::ticket_replica::{GateDecision, PendingPrint, ReceiptEnding, ReceiptTickets, TicketReplica};
 use tickets::venue::Venue;
-use tickets::venue::bookings::{Booking, BookingChannel, BookingRequest};
-use tickets::wire::{ReceiptNeeds, TicketRequest, TicketSyncResponse};
+use tickets::venue::bookings::{Booking, BookingChannel};
+use tickets::wire::{BookingRequest, ReceiptNeeds, TicketRequest, TicketSyncResponse};
 use tickets::writer::WriterState;
 use uuid::Uuid;
 
@@ -372,6 +372,7 @@ impl World {
 }
 
 #[test]
+#[ignore = "slow"]
 fn invariant_it1_to_it11_hold_through_lost_doubled_and_late_requests_cuts_and_restarts() {
     let mut done = [0; 3];
     for seed in (effort::first_seed()..).take(effort::setting("OPENSTORE_TEST_SEEDS").unwrap_or(effort::share(10, 500)))

@@ -6,10 +6,9 @@ use program::settings::ConfigSections;
 use reqwest::{Method, StatusCode};
 use runtime::clock::Clock;
 use sandbox::browser::Browser;
-use sandbox::cafe::{PATIENCE, until};
 use sandbox::house::*;
-use sandbox::in_system;
 use sandbox::visitor::{PASSWORD, Visitor};
+use sandbox::{PATIENCE, in_system, until};
 use serde_json::{Value, json};
 use tickets::seats::SeatState::{Blocked, Free, Quota, Reserved};
 use tickets::setup::VenueSetup;
@@ -199,7 +198,7 @@ fn a_web_site_and_an_agent_reserve_within_their_shares_and_the_till_takes_the_mo
 }
 
 #[test]
-#[ignore = "needs Chromium and its driver; tests/run installs them"]
+#[ignore = "needs Chromium and its driver"]
 fn a_customer_chooses_seats_by_keyboard_and_an_usher_admits_them() {
     in_system(async {
         let mut house = House::open(1, 2).await;

@@ -26,7 +26,7 @@ fn refunds_follow_the_calendar_and_illness_gets_all() {
         for (session, (days, refund)) in sessions.into_iter().zip(expected) {
             let (sale, _) = house.sell(1, seats(session, [0])).await;
             house.agree().await;
-            house.chain.settle(sandbox::cafe::PATIENCE).await.expect("the receipt reaches the store");
+            house.chain.settle(sandbox::PATIENCE).await.expect("the receipt reaches the store");
             let wanted =
                 Some(money(refund)).filter(|it| it.is_positive()).ok_or("tickets_too_late_to_refund".to_owned());
             assert_eq!((sale.total, house.refund(2, &sale, 1).await), (money("2500"), wanted), "{days} days before");
@@ -47,7 +47,7 @@ fn refunds_follow_the_calendar_and_illness_gets_all() {
         );
         let export = house.report("tickets_box_office").await;
         assert_eq!(Vec::from_iter(export.iter().map(|row| row["what"] == "sale")), [[true; 7], [false; 7]].concat());
-        house.chain.settle(sandbox::cafe::PATIENCE).await.expect("all arrives");
+        house.chain.settle(sandbox::PATIENCE).await.expect("all arrives");
         let by = [("by".to_owned(), "store".into())].into();
         let at_hq = house.chain.report("sales", &by, None, None).await.expect("an answer").expect("a report");
         assert_eq!(at_hq[0]["net"], "6000.00");

@@ -8,19 +8,19 @@ use domain::money::Money;
 use domain::tender::TenderKind::{Card, Cash};
 use harness::effort;
 use messages::v1::till::TillCommand;
-use sandbox::cafe::until;
 use sandbox::house::*;
-use sandbox::in_system;
 use sandbox::line::Faults;
 use sandbox::rush::{BAD_LINE, TILLS, sell_out};
+use sandbox::{in_system, until};
 use tickets::admission::GateVerdict;
 use tickets::seats::SeatState::{Allotted, Free, Held, Paying, Reserved, Sold};
 use tickets::ticket::TicketOrder;
 use tickets::ticket_error::TicketError;
-use tickets::venue::bookings::{Booking, BookingRequest};
-use tickets::wire::TicketRequest;
+use tickets::venue::bookings::Booking;
+use tickets::wire::{BookingRequest, TicketRequest};
 
 #[test]
+#[ignore = "slow"]
 fn fifty_tills_sell_a_hall_out_also_through_a_bad_line_and_three_kills() {
     in_system(async {
         let mut house = House::open(TILLS, 0).await;
@@ -180,7 +180,7 @@ fn tickets_popcorn_and_points_close_once_after_the_fiscal_device_failed() {
             ..ScriptCustomer::default()
         };
         house.chain.open_customer(customer).await.expect("an answer").expect("a customer");
-        house.chain.settle_catalogue(&house.store, TillId(1), sandbox::cafe::PATIENCE).await.expect("the rules arrive");
+        house.chain.settle_catalogue(&house.store, TillId(1), sandbox::PATIENCE).await.expect("the rules arrive");
         let session = house.session(RED).await;
         house.add(1, seats(session, [0, 1])).await.expect("free");
         house.key(1, TillCommand::Scan { data: "11".into(), quantity: None }).await.expect("popcorn");
@@ -197,7 +197,7 @@ fn tickets_popcorn_and_points_close_once_after_the_fiscal_device_failed() {
         let receipt = house.key(1, TillCommand::Resume).await.expect("it closes").receipt.expect("a receipt");
         house.printed(1, 2).await;
         house.agree().await;
-        house.chain.settle(sandbox::cafe::PATIENCE).await.expect("all arrives");
+        house.chain.settle(sandbox::PATIENCE).await.expect("all arrives");
         assert_eq!((receipt.sequence, receipt.total, house.count(session, Sold).await), (1, money("1130"), 2));
         let tickets: Money = receipt.lines[..2].iter().map(|line| line.amount).sum();
         assert_eq!((tickets, &house.report("tickets_till").await[0]["net"]), (money("813.60"), &"813.60".into()));

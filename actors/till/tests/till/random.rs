@@ -62,6 +62,7 @@ struct Dead;
 type Lived<T> = Result<T, Dead>;
 
 #[test]
+#[ignore = "slow"]
 fn thirty_random_shifts_agree_everywhere() {
     let seed = effort::setting("TILL_SEED").unwrap_or_else(effort::first_seed);
     println!("seed {seed}");

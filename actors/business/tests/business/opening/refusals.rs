@@ -61,12 +61,13 @@ fn a_folder_with_data_and_no_settings_does_not_become_a_new_shop() {
         let log = tempfile::tempdir().expect("a folder");
         let arguments = ["run", "--listen", "127.0.0.1:0", "--folder", folder.path().to_str().expect("a plain path")];
         let program = Program::start("store-node", &arguments, log.path().join("log"));
-        sandbox::cafe::until("a refusal", async || program.said().contains("but no store.toml").then_some(())).await;
+        sandbox::until("a refusal", async || program.said().contains("but no store.toml").then_some(())).await;
         assert_eq!(std::fs::read_dir(folder.path()).expect("a folder").count(), 1);
     });
 }
 
 #[test]
+#[ignore = "needs Chromium and its driver"]
 fn a_bad_rate_and_a_huge_logo_are_explained_and_what_was_typed_stays() {
     in_system(async {
         let shop = NewShop::claim().await;

@@ -1,10 +1,9 @@
 //! The owner of a new shop changes an answer, is interrupted, or goes back to a backup.
 
 use reqwest::Method;
-use sandbox::cafe::until;
-use sandbox::in_system;
 use sandbox::program::free_port;
 use sandbox::visitor::Visitor;
+use sandbox::{in_system, until};
 use serde_json::{Value, json};
 
 use super::refusals::{claim, key_of};

@@ -6,10 +6,9 @@ use std::process::Command;
 
 use image::{ImageFormat, Rgba, RgbaImage};
 use reqwest::{Method, StatusCode};
-use sandbox::cafe::until;
-use sandbox::in_system;
 use sandbox::program::{binary, free_port};
 use sandbox::visitor::Visitor;
+use sandbox::{in_system, until};
 use serde_json::{Value, json};
 
 use super::refusals::{claim, key_of};

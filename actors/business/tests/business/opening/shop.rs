@@ -7,9 +7,9 @@ use emulators::escpos::PrinterHandle;
 use emulators::listen::{DeviceListener, listen_tcp};
 use portable_pty::CommandBuilder;
 use sandbox::browser::Browser;
-use sandbox::cafe::until;
 use sandbox::program::{binary, free_port};
 use sandbox::terminal::{ESC, F9, Terminal};
+use sandbox::until;
 use tempfile::TempDir;
 
 pub(super) const OWNER: &str = "Owner";

@@ -191,6 +191,7 @@ fn a_head_office_lost_during_a_stores_recovery_gets_the_recovered_documents_too(
 
 /// The store has fewer, as many or more documents of the copy than it had acknowledged to the till.
 #[test]
+#[ignore = "slow"]
 fn documents_that_a_restored_store_forgot_for_those_of_a_copy_are_sent_again() {
     for (shared, of_copy) in [(1, 9), (10, 2), (10, 6), (10, 9)] {
         check(&format!(

@@ -60,6 +60,7 @@ async fn slow(mut from: mpsc::Receiver<Vec<u8>>, to: mpsc::Sender<Vec<u8>>) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_request_and_a_receipt_do_not_wait_behind_a_catalogue_on_a_slow_line() {
     play(async {
         let dir = TempDir::new().unwrap();

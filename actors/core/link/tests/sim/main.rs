@@ -46,8 +46,10 @@ use harness::effort;
 use seen::SHOWN_MAX;
 use world::Ended;
 
-/// Without arguments: in the short run and in the long one.
-const SEEDS: (u64, u64) = (50, 4_000);
+/// A plain `cargo test` leaves slow tests out, so it runs only this many seeds.
+const QUICK_SEEDS: u64 = 5;
+const SHORT_RUN_SEEDS: u64 = 50;
+const LONG_RUN_SEEDS: u64 = 4_000;
 /// One in this many seeds is run again, and must give the same run.
 const AGAIN_INTERVAL: u64 = 25;
 
@@ -58,6 +60,7 @@ struct Asked {
     from: Option<u64>,
     log: Option<String>,
     mutants: bool,
+    includes_slow: bool,
 }
 
 fn asked() -> Result<Asked, String> {
@@ -71,8 +74,9 @@ fn asked() -> Result<Asked, String> {
             "--seeds" => asked.seeds = Some(number(value()?)?),
             "--from" => asked.from = Some(number(value()?)?),
             "--mutants" => asked.mutants = true,
+            "--include-ignored" | "--ignored" => asked.includes_slow = true,
             "--log" => asked.log = Some(value()?),
-            // Arguments of the test harness are not for this program.
+            // Other arguments of the test harness are not for this program.
             _ => {}
         }
     }
@@ -100,7 +104,8 @@ fn main() -> ExitCode {
         return if mutants::are_noticed(&templates) { ExitCode::SUCCESS } else { ExitCode::FAILURE };
     }
     let first = asked.from.unwrap_or_else(effort::first_seed);
-    let seeds: Vec<u64> = (first..first + asked.seeds.unwrap_or(effort::share(SEEDS.0, SEEDS.1))).collect();
+    let short_run = if asked.includes_slow { SHORT_RUN_SEEDS } else { QUICK_SEEDS };
+    let seeds: Vec<u64> = (first..first + asked.seeds.unwrap_or(effort::share(short_run, LONG_RUN_SEEDS))).collect();
     let ended = run_all(&templates, &seeds);
     if asked.seeds.is_none() && !mutants::are_noticed(&templates) {
         return ExitCode::FAILURE;
