@@ -12,7 +12,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use tokio::sync::oneshot;
 
-use crate::import::view::{ImportPhase, ImportView};
+use crate::import::view::ImportView;
 use crate::invalid::InvalidRecord;
 
 /// Limit per request, which is one transaction and one delta that a till applies atomically.
