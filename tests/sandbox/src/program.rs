@@ -10,8 +10,6 @@ use std::time::Duration;
 use nix::sys::signal::Signal;
 use nix::unistd::Pid;
 
-use crate::PATIENCE;
-
 /// Ports that the system never uses for outgoing connections, so that nobody takes the port of a server that is down.
 const PORTS: std::ops::Range<u16> = 20_000..32_000;
 

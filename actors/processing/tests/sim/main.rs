@@ -49,7 +49,7 @@ mod versions;
 mod wire;
 mod world;
 
-use harness::effort::{self, first_seed, setting, share, some_of};
+use harness::effort::{first_seed, setting, share, some_of};
 use plan::{Plan, Work};
 
 /// The requested seeds, or else `short` many in the short run and `long` many in the long one.

@@ -17,7 +17,7 @@ use restaurant::command::{MoveTarget, OrderCommand, Request};
 use restaurant::order::OrderId;
 use restaurant::order_error::OrderError;
 use sandbox::cafe::*;
-use sandbox::in_system;
+use sandbox::{in_system, until};
 use web::texts::Language;
 
 /// Pays all checks and parts of an order.

@@ -16,7 +16,7 @@ use rand::{RngExt, SeedableRng};
 use runtime::clock::Clock;
 use sandbox::cafe::*;
 use sandbox::paper::portions;
-use sandbox::{in_system, numbered_without_a_gap, sales};
+use sandbox::{PATIENCE, in_system, numbered_without_a_gap, sales, until};
 use serde_json::Value;
 
 /// 350 orders an hour: half an hour of them, or three hours in the long run.

@@ -17,9 +17,9 @@ use restaurant::command::{MoveTarget, OrderCommand};
 use restaurant::order::{CheckId, Order};
 use restaurant::order_error::OrderError;
 use sandbox::cafe::*;
-use sandbox::in_system;
 use sandbox::line::Faults;
 use sandbox::paper::portions;
+use sandbox::{in_system, until};
 
 const TILLS: u32 = 4;
 const ROUNDS: u32 = 25;

@@ -13,10 +13,10 @@ use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use runtime::clock::Clock;
 use sandbox::cafe::*;
-use sandbox::in_system;
 use sandbox::paper::{copies, portions};
 use sandbox::program::{Program, free_port};
 use sandbox::visitor::{PASSWORD, Visitor};
+use sandbox::{in_system, until};
 
 const TICKETS: usize = 200;
 const KILLS: usize = 20;

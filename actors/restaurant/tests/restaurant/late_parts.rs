@@ -3,7 +3,7 @@
 use restaurant::command::{MoveTarget, OrderCommand};
 use restaurant::order::{LinePick, OrderId};
 use sandbox::cafe::*;
-use sandbox::in_system;
+use sandbox::{in_system, until};
 
 /// An order of till 1 with fries and some burgers. Then that till loses its server.
 async fn cut_off_order(burgers: u32) -> (Cafe, OrderId) {

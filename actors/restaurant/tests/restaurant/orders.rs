@@ -14,7 +14,7 @@ use restaurant::view::KitchenStatus;
 use sandbox::cafe::*;
 use sandbox::line::Faults;
 use sandbox::paper::listed;
-use sandbox::{in_system, numbered_without_a_gap, sales};
+use sandbox::{PATIENCE, in_system, numbered_without_a_gap, sales, until};
 
 #[test]
 fn four_waiters_add_to_one_table_over_a_slow_line_that_doubles_messages() {

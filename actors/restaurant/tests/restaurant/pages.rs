@@ -5,9 +5,9 @@ use reqwest::StatusCode;
 use restaurant::order_error::OrderError;
 use restaurant::setup::RestaurantSetup;
 use sandbox::cafe::*;
-use sandbox::in_system;
 use sandbox::paper::listed;
 use sandbox::visitor::{PASSWORD, Visitor};
+use sandbox::{PATIENCE, in_system};
 use web::rights::Role;
 
 /// An operator of the tills, on a phone.

@@ -7,9 +7,9 @@ use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use restaurant::view::KitchenStatus;
 use sandbox::cafe::*;
-use sandbox::in_system;
 use sandbox::paper::{listed, portions};
 use sandbox::visitor::Visitor;
+use sandbox::{in_system, until};
 
 #[test]
 fn invariant_r8_a_silent_printer_holds_up_nobody_and_its_backup_takes_over() {

@@ -6,8 +6,8 @@ use restaurant::order::OrderId;
 use restaurant::view::KitchenStatus;
 use sandbox::browser::Browser;
 use sandbox::cafe::*;
-use sandbox::in_system;
 use sandbox::visitor::{PASSWORD, Visitor};
+use sandbox::{in_system, until};
 use serde_json::json;
 
 async fn with_screen() -> (Cafe, Visitor) {
