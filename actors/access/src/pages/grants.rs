@@ -88,8 +88,8 @@ impl AccessGrant {
     }
 }
 
-/// `current` is offered even if the visitor could give it only narrowed.
-pub(super) fn fields(page: &AdminPage, current: Option<Role>) -> Vec<Field> {
+/// `current` is offered even if the visitor could give it only narrowed. The rights in `withheld` are not offered.
+pub(super) fn fields(page: &AdminPage, current: Option<Role>, withheld: &[Right]) -> Vec<Field> {
     let l10n = &page.l10n;
     let may_give = |role: Role| page.site.rights.of_role(role).all(|right| page.may(right));
     let roles =
@@ -103,7 +103,11 @@ pub(super) fn fields(page: &AdminPage, current: Option<Role>) -> Vec<Field> {
         fields.push(stores.with(own_stores));
     }
 
-    let rights = page.site.rights.iter().filter(|right| page.may(*right) && *right != KeepOwnAccount);
+    let rights = page
+        .site
+        .rights
+        .iter()
+        .filter(|right| page.may(*right) && *right != KeepOwnAccount && !withheld.contains(right));
     let rights = rights.map(|right| choice(right.id(), right.label(l10n))).collect();
     fields.push(Field::new("rights", l10n.tr("rights-only"), FieldKind::Words(rights)).help(l10n.tr("rights-help")));
     fields

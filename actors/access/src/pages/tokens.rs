@@ -8,7 +8,7 @@ use web::body::FormBody;
 use web::forms::{ACTION, Field, FieldKind, Form, FormData, button, choice, text};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, Section};
-use web::rights::{KeepOwnAccount, ManageUsers};
+use web::rights::{KeepOwnAccount, ManageUsers, Right};
 use web::table::{Cell, TableOf};
 
 use super::grants::{self, AccessGrant, role_name};
@@ -18,6 +18,8 @@ use crate::tokens;
 /// The first one is the default.
 const LIFETIME_DAYS: [i64; 4] = [365, 30, 90, 1_825];
 const TOKENS_MAX: usize = 2_000;
+/// A token that could issue tokens would never expire.
+const WITHHELD_RIGHTS: [Right; 2] = [ManageUsers, KeepOwnAccount];
 
 struct TokenRow {
     name: String,
@@ -71,7 +73,7 @@ fn issue_form(page: &AdminPage) -> Form {
         Field::new("name", l10n.tr("field-name"), FieldKind::Text).heading(l10n.tr("token-new")),
         Field::new("days", l10n.tr("token-lasts"), FieldKind::Choice(days.into())),
     ];
-    fields.extend(grants::fields(page, None));
+    fields.extend(grants::fields(page, None, &WITHHELD_RIGHTS));
     Form::post(l10n.tr("token-issue"), TOKENS, vec![button("issue", l10n.tr("token-issue"))]).fields(fields)
 }
 
@@ -109,8 +111,7 @@ async fn issue(page: &AdminPage, form: &FormData) -> Result<Flash, HttpError> {
 
     let mut grant = AccessGrant::read(page, form)?;
     let token = format!("os_{}", random_token());
-    // A token that could issue tokens would never expire.
-    let rights = grant.rights(&page.site.rights).filter(|right| ![ManageUsers, KeepOwnAccount].contains(right));
+    let rights = grant.rights(&page.site.rights).filter(|right| !WITHHELD_RIGHTS.contains(right));
     grant.rights = rights.map(|right| right.id().to_owned()).collect();
     if grant.rights.is_empty() {
         return Err(HttpError::against_rules(page.tr("no-right-of-role")));

@@ -142,7 +142,7 @@ async fn render_list(page: &AdminPage, search: &str, flash: Flash) -> HttpResult
 
 fn add_form(page: &AdminPage) -> Form {
     let mut fields = vec![Field::new("name", page.tr("field-name"), FieldKind::Text).heading(page.tr("user-new"))];
-    fields.extend(grants::fields(page, None));
+    fields.extend(grants::fields(page, None, &[]));
     let add = button("add", page.tr("user-add"));
     Form::post(page.tr("user-add"), USERS, vec![add]).note(page.tr("user-add-note")).fields(fields)
 }
@@ -230,7 +230,7 @@ async fn find(page: &AdminPage, name: &str) -> Result<ManagedUser, HttpError> {
 fn edit_form(page: &AdminPage, account: &Account, grant: &AccessGrant) -> Form {
     let enabled = Field::new("enabled", page.tr("field-enabled"), FieldKind::Flag).heading(page.tr("field-rights"));
     let form = Form::post("", USER, vec![button("save", page.tr("save"))]).hidden("name", &account.name);
-    form.fields([vec![enabled], grants::fields(page, Some(grant.role))].concat()).editing(&record(account))
+    form.fields([vec![enabled], grants::fields(page, Some(grant.role), &[])].concat()).editing(&record(account))
 }
 
 async fn render_user(page: &AdminPage, name: &str, flash: Flash) -> HttpResult {
