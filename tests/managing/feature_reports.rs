@@ -77,6 +77,14 @@ async fn same_everywhere(visitor: &Visitor, folder: &Path, program: &str, report
     csv
 }
 
+/// The page in a feature's menu leads to saving, and explains a period that ends before it begins.
+async fn assert_own_page(visitor: &Visitor, path: &str, report: &str) {
+    let page = visitor.page(path).await;
+    assert!(page.contains(&format!("/saved-reports?report={report}")), "{page}");
+    let page = visitor.page(&format!("{path}?from=2026-06-02&to=2026-06-01")).await;
+    assert!(page.contains("is after the last"), "{page}");
+}
+
 async fn assert_refused(visitor: &Visitor, report: &str) {
     for path in ["/reports/*", "/reports/*/export?format=csv", "/api/v1/reports/*"] {
         assert_eq!(status(visitor, &path.replace('*', report)).await, StatusCode::FORBIDDEN, "{path}");
@@ -109,6 +117,8 @@ fn reports_of_dishes_and_promotions_go_every_way_but_only_to_those_who_may_see_t
         assert_refused(&analyst(&cafe.chain, "oleg", &["S2"]).await, "restaurant_dish").await;
 
         let owner = analyst(&cafe.chain, "owner", &[]).await;
+        assert_own_page(&owner, "/restaurant/sales", "restaurant_waiter").await;
+        assert_own_page(&owner, "/stock/reports", "stock_margin").await;
         let results = same_everywhere(&owner, folder, "hq-node", "promotion_results").await;
         assert_eq!(results, format!("promotion,name,receipts,sales,given\n{number},Tea time,1,135.00,45.00\n"));
         assert!(owner.page(&format!("/reports/promotion_results?by=day&promotion={number}")).await.contains("135.00"));
@@ -135,6 +145,9 @@ fn a_report_of_tickets_goes_every_way_but_not_to_another_store() {
         let tills = same_everywhere(&local, house.folder.path(), "store-node", "tickets_till").await;
         assert_eq!(tills, "till,sold,refunded,sales,refunds,net\n1,6,0,2700.00,0.00,2700.00\n");
         assert!(local.page("/reports/tickets_till").await.contains("Ticket sales: By till"));
+        assert_own_page(&local, "/tickets/sales", "tickets_session").await;
+        let by_item = local.page("/sales?by=product").await;
+        assert!(by_item.contains("ticket Tickets"), "{by_item}");
         assert_refused(&analyst(&house.chain, "oleg", &["S2"]).await, "tickets_till").await;
         house.close().await;
     });

@@ -9,6 +9,7 @@ use anyhow::Context;
 use db::database::Database;
 use domain::country::LocalFormats;
 use domain::ids::{ItemCode, ReceiptId, StoreId};
+use domain::item::TICKET_CODE;
 use domain::money::Money;
 use domain::promotion::LineFacts;
 use domain::quantity::Quantity;
@@ -32,9 +33,6 @@ use tui::plugin::PluginFactory;
 use web::texts::Language;
 
 use crate::store_deps::StoreDeps;
-
-/// The item code of every ticket, and its group in loyalty programmes.
-const CODE: &str = "ticket";
 
 /// The database of a node that runs OpenShow; `None` for another product.
 pub async fn open(product: Product, folder: &Path) -> anyhow::Result<Option<Database>> {
@@ -77,10 +75,10 @@ struct SeatsParticipant {
 
 fn line(ticket: &Ticket, formats: Option<&LocalFormats>) -> NewLine {
     let key = Some(ticket::key(ticket.grant.id));
-    let group = Some(CODE.to_owned());
+    let group = Some(TICKET_CODE.to_owned());
     let facts = LineFacts { tags: vec![ticket.title.clone(), ticket.tariff.clone()], ..LineFacts::default() };
     NewLine {
-        code: ItemCode(CODE.to_owned()),
+        code: ItemCode(TICKET_CODE.to_owned()),
         name: ticket.line_name(formats),
         price: ticket.price.into(),
         quantity: Quantity::ONE,

@@ -62,7 +62,6 @@ report-all = All
 report-cut = Only the first { $rows } rows are shown; the total and the files include all.
 report-empty = There is nothing to report for these days.
 report-note = Times are those of the till. Days are business days.
-report-days-turned-round = The first day, { $from }, is after the last, { $to }.
 report-too-long = The report has more than { $rows } rows: choose fewer days or one store.
 
 ## Stores and tills

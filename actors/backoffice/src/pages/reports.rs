@@ -70,7 +70,7 @@ pub async fn page(
         let note = compared_with(l10n, spec, &arguments).unwrap_or_else(|| l10n.tr("report-note"));
         query::with_lag(&page, &arguments, note).await?
     } else {
-        feature_l10n.find(&format!("about-{}", spec.name.replace('_', "-"))).unwrap_or_default()
+        spec.about(&feature_l10n)
     };
 
     let next = paged.part.last.as_ref().map(|last| next_page(&path, &arguments, last));

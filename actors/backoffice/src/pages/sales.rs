@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use actix_web::web::Query;
 use chrono::NaiveDate;
+use domain::item::TICKET_CODE;
 use domain::money::Money;
 use web::address::escaped;
 use web::charts;
@@ -83,6 +84,9 @@ pub(super) async fn item_names(
     }
     let mut names =
         names(&page.reader, arguments, visible_keys(data)).await.map_err(|error| refused_in(&page.l10n, error))?;
+    if let Some(name) = names.by_code.get_mut(TICKET_CODE).filter(|name| name.is_empty()) {
+        *name = page.tr("all-tickets");
+    }
     if !page.site.leads_to("/catalogue", &page.principal) {
         names.with_page.clear();
     }

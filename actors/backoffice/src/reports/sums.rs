@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use chrono::NaiveDate;
 use db::{Executor, QueryExt};
+use domain::item::TICKET_CODE;
 use futures_util::future::try_join_all;
 use link::datasets::read::by_keys;
 use messages::v1::catalogue::ITEMS;
@@ -144,6 +145,10 @@ pub(crate) async fn summed(
                 all.entry(key).or_default().add(sums);
             }
         }
+    }
+    // Each ticket is named after its seat, and none of those names fits their sum.
+    if let Some(tickets) = all.get_mut(TICKET_CODE) {
+        tickets.name.clear();
     }
     Ok(if by == "group" { grouped(database, all).await? } else { all })
 }

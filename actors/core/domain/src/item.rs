@@ -19,6 +19,8 @@ use crate::tax::{self, TaxClass, TaxClassId};
 use crate::validation::{ValidationError, check_amount, check_count, check_text, is_plain};
 use crate::vat::VatRate;
 
+/// Every ticket is sold under this code, which is also its group in loyalty programmes.
+pub const TICKET_CODE: &str = "ticket";
 /// The code must fit in tables and on price tags.
 pub const CODE_CHARS_MAX: usize = 64;
 /// Longest name, in characters; a receipt prints it over several lines.

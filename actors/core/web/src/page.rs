@@ -132,9 +132,11 @@ impl<R, G: AppState> Page<R, G> {
     }
 
     /// The label and address of a link to another feature's page, if this node has it and the visitor may follow it.
+    /// A relayed page gets none, because the link would lead to the store's server.
     pub fn link(&self, label: &str, address: String) -> Option<(String, String)> {
         let path = address.split('?').next().unwrap_or_default();
-        self.site.leads_to(path, &self.principal).then(|| (self.tr(label), address.clone()))
+        let is_reachable = self.relayed_at.is_none() && self.site.leads_to(path, &self.principal);
+        is_reachable.then(|| (self.tr(label), address.clone()))
     }
 
     /// The stream that keeps a page fresh.

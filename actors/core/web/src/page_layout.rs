@@ -7,7 +7,7 @@ use askama::Template;
 use crate::forms::{Form, FormData};
 use crate::http_error::{HttpError, HttpResult};
 use crate::layout::{self, PageFrame};
-use crate::report;
+use crate::report::{self, ReportArguments, ReportSpec};
 use crate::table::{Cell, Column, Table};
 use crate::texts::{Language, Localizer};
 
@@ -130,6 +130,12 @@ impl Section {
         let join = if address.contains('?') { '&' } else { '?' };
         let files = report::FILES.map(|(label, form)| (label.to_owned(), format!("{address}{join}format={form}")));
         self.links.extend(files);
+        self
+    }
+
+    /// Explains a report in the note. If the period ends before it begins, the note says so instead.
+    pub fn report_note(mut self, spec: &ReportSpec, arguments: &ReportArguments, l10n: &Localizer) -> Section {
+        self.note = arguments.period_warning(l10n).unwrap_or_else(|| spec.about(l10n));
         self
     }
 }

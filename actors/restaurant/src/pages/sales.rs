@@ -50,12 +50,14 @@ pub(super) async fn page(
         value => REPORTS.find(&format!("{NAME_PREFIX}{value}")).map_err(|_| invalid("form-not-choice", value))?,
     };
 
-    let table = report.table(&page.reader, &ReportArguments::between(from, to)).await.map_err(HttpError::internal)?;
+    let arguments = ReportArguments::between(from, to);
+    let table = report.table(&page.reader, &arguments).await.map_err(HttpError::internal)?;
     if !query.format.is_empty() {
         return export::respond_off_thread("restaurant", query.format.clone(), table).await;
     }
 
-    let name = short_name(&report.spec());
+    let spec = report.spec();
+    let name = short_name(&spec);
     let specs = REPORTS.reports.iter().map(|report| report.spec());
     let reports = specs.map(|spec| choice(short_name(&spec), spec.title(l10n))).collect();
     let filter = vec![
@@ -63,8 +65,10 @@ pub(super) async fn page(
         Field::new("from", l10n.tr("sales-from"), FieldKind::Day).with(from.to_string()),
         Field::new("to", l10n.tr("sales-to"), FieldKind::Day).with(to.to_string()),
     ];
-    let section = Section::new(report.spec().title(l10n)).table(l10n, &table, &l10n.tr("sales-none"), |_| None);
+    let section = Section::new(spec.title(l10n)).report_note(&spec, &arguments, l10n);
+    let section = section.table(l10n, &table, &l10n.tr("sales-none"), |_| None);
     let mut section = section.totals(l10n, &table).files(&format!("{PATH}?by={name}&from={from}&to={to}"));
+    section.links.extend(page.link("report-save", spec.saving_address(&arguments)));
     section.filter = Some(Form::get(PATH, filter, l10n.tr("show")));
     page.render_sheet(&l10n.tr("sales-title"), PATH, &PageLayout { sections: vec![section], ..PageLayout::default() })
 }

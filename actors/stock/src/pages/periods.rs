@@ -94,11 +94,11 @@ pub(super) async fn report(
         fields.push(context.filter("by", FieldKind::Choice(context.word_choices(spec.by.iter().copied()))));
     }
 
-    let note = context.tr(&format!("about-{}", spec.name.replace('_', "-")));
     let mut section = context
         .table(context.l10n.word(name), &table, |row| item_link(context, &table, row))
-        .note(note)
+        .report_note(&spec, &arguments, &context.l10n)
         .files(&context.current_address());
+    section.links.extend(context.page.link("report-save", spec.saving_address(&arguments)));
     section.filter = Some(Form::get(REPORTS, fields, context.tr("show")));
     context.render(context.tr("menu-stock"), REPORTS, vec![section])
 }

@@ -238,6 +238,7 @@ report-tickets-tariff = За тарифами
 report-tickets-till = За касами
 report-tickets-box-office = Вивантаження касових зборів
 report-tickets-incidents = Інциденти
+about-tickets-session = Цей звіт складається за днем сеансу, тому для попередніх продажів виберіть пізніші дні. Інші звіти складаються за днем продажу.
 sales-none = За цей період нічого немає.
 sales-ticket-number = Номер, наприклад 2-117
 sales-block = Заблокувати квиток

@@ -76,7 +76,8 @@ pub(super) async fn page(page: Page<ViewSales, TicketServer>, query: Query<Lenie
         typed => REPORTS.find(&format!("{NAME_PREFIX}{typed}")).map_err(|_| unknown("form-not-choice", typed))?,
     };
 
-    let table = report.table(&page.database.reader, &ReportArguments::between(from, to)).await;
+    let arguments = ReportArguments::between(from, to);
+    let table = report.table(&page.database.reader, &arguments).await;
     let table = table.map_err(|error| match error {
         ReportError::TooLong { rows_max } => {
             HttpError::too_large(l10n.tr_with("bad-report-size", [("max", rows_max.into())]))
@@ -87,10 +88,13 @@ pub(super) async fn page(page: Page<ViewSales, TicketServer>, query: Query<Lenie
         return export::respond_off_thread("tickets", query.format.clone(), table).await;
     }
 
-    let name = short_name(&report.spec());
+    let spec = report.spec();
+    let name = short_name(&spec);
 
-    let section = Section::new(report.spec().title(l10n)).table(l10n, &table, &l10n.tr("sales-none"), |_| None);
+    let section = Section::new(spec.title(l10n)).report_note(&spec, &arguments, l10n);
+    let section = section.table(l10n, &table, &l10n.tr("sales-none"), |_| None);
     let mut section = section.totals(l10n, &table).files(&format!("{PATH}?by={name}&from={from}&to={to}"));
+    section.links.extend(page.link("report-save", spec.saving_address(&arguments)));
     section.filter = Some(filter_form(l10n, name, from, to));
 
     let ticket = ticket_section(&page, &query.ticket).await;

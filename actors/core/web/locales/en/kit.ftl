@@ -99,3 +99,6 @@ refusal-wrong-code = Enter your password and the current code from your authenti
 ## The log of changes
 history = History of changes
 undo-refused = This cannot be undone: it has been changed again since, or its old value is not kept.
+
+report-save = Save or schedule
+report-days-turned-round = The first day, { $from }, is after the last, { $to }.

@@ -6,6 +6,7 @@ use chrono::NaiveDate;
 
 use super::ReportError;
 use crate::rights::StoreScope;
+use crate::texts::Localizer;
 
 /// Both have years of four digits, because SQLite compares days as text.
 const EARLIEST_DAY: NaiveDate = NaiveDate::from_ymd_opt(1970, 1, 1).expect("it is a day");
@@ -58,6 +59,13 @@ impl ReportArguments {
     /// Returns `to`, or a day after all records.
     pub fn last_day(&self) -> NaiveDate {
         self.to.unwrap_or(LATEST_DAY)
+    }
+
+    /// Returns a sentence for a page if the period ends before it begins.
+    pub(crate) fn period_warning(&self, l10n: &Localizer) -> Option<String> {
+        let from = self.from?;
+        let to = self.to.filter(|to| *to < from)?;
+        Some(l10n.tr_with("report-days-turned-round", [("from", l10n.day(from).into()), ("to", l10n.day(to).into())]))
     }
 
     /// Neither the query nor the reader's rights leave out a store.

@@ -3,6 +3,7 @@
 use futures_util::future::BoxFuture;
 
 use super::{ReportArguments, ReportError, ReportTable};
+use crate::address::with_query;
 use crate::rights::Right;
 use crate::texts::Localizer;
 
@@ -78,10 +79,25 @@ impl ReportSpec {
         l10n.tr(&format!("report-{}", self.name.replace('_', "-")))
     }
 
+    /// Returns the feature's text `about-NAME`, or an empty one.
+    pub fn about(&self, l10n: &Localizer) -> String {
+        l10n.find(&format!("about-{}", self.name.replace('_', "-"))).unwrap_or_default()
+    }
+
     /// Returns the grouping that is asked for, or else the default.
     pub fn grouping(&self, arguments: &ReportArguments) -> &'static str {
         let asked = self.by.iter().find(|by| arguments.by.as_deref() == Some(by));
         asked.or(self.by.first()).copied().unwrap_or_default()
+    }
+
+    /// Returns the address of the form that saves the report. It leaves out arguments that the report does not take.
+    pub fn saving_address(&self, arguments: &ReportArguments) -> String {
+        let store = arguments.store.as_deref().unwrap_or_default();
+        let mut pairs = vec![("report", self.name), ("by", self.grouping(arguments)), ("store", store)];
+        for parameter in self.takes {
+            pairs.push((parameter.name, arguments.chosen(parameter.name).unwrap_or_default()));
+        }
+        with_query("/saved-reports", pairs)
     }
 
     fn check(&self, arguments: &ReportArguments) -> Result<(), ReportError> {
