@@ -79,14 +79,18 @@ pub(super) async fn page(
     context.render(context.tr("menu-stock"), WARNINGS, sections)
 }
 
+/// A file has all rows. A page shows the first ones, and needs the others only for its total.
+fn visible_rows<'a, T>(context: &StockContext, rows: &'a [T]) -> impl Iterator<Item = &'a T> + use<'a, T> {
+    rows.iter().take(if context.wants_file() { rows.len() } else { ROWS_SHOWN })
+}
+
 /// Begins a table with the code and the name of each row's item. Names are read only for the rows that are shown.
 async fn item_columns<'a, T>(
     context: &StockContext,
     rows: &'a [T],
     item: fn(&T) -> &str,
 ) -> Result<ReportBuilder<&'a T>, StockError> {
-    let visible = rows.iter().take(if context.wants_file() { rows.len() } else { ROWS_SHOWN });
-    let names = NamesByCode::of(context.db(), visible.map(item).collect()).await?;
+    let names = NamesByCode::of(context.db(), visible_rows(context, rows).map(item).collect()).await?;
     Ok(ReportBuilder::new(rows).text("item", |row| item(row)).text("name", |row| names.get(item(row))))
 }
 
@@ -149,10 +153,15 @@ async fn expiring_lots(context: &StockContext, store: &str) -> Result<ReportTabl
 async fn idle_stock(context: &StockContext, store: &str) -> Result<ReportTable, StockError> {
     let since_ms = (context.now - IDLE_AFTER).timestamp_millis();
     let rows = balances::idle(context.db(), store, since_ms, context.method()).await?;
+    // Writing a time in the reader's language takes longer than reading its row.
+    let mut times = BTreeMap::new();
+    for row in visible_rows(context, &rows) {
+        times.entry(row.idle_since_ms).or_insert_with(|| context.time(store, row.idle_since_ms));
+    }
     let columns = item_columns(context, &rows, |row| &row.item).await?;
     Ok(columns
         .quantity("stock", |row| Quantity::from_thousandths(row.quantity))
-        .text("idle_since", |row| context.time(store, row.idle_since_ms))
+        .text("idle_since", |row| times.get(&row.idle_since_ms).map_or("", String::as_str))
         .money("value", |row| row.value)
         .summed()
         .table())
