@@ -240,7 +240,11 @@ impl Spooler {
     async fn queue_tickets(&mut self, tickets: Vec<KitchenTicket>) -> Result<(), SpoolerError> {
         let mut known = self.find(tickets.iter().map(|ticket| ticket.id)).await?;
         let mut changed = Vec::new();
-        for ticket in tickets {
+        for mut ticket in tickets {
+            if known.get(&ticket.id).is_some_and(|job| job.ticket.items != ticket.items) {
+                ticket.id = ticket.diverged_id();
+                known.extend(self.find([ticket.id].into_iter()).await?);
+            }
             let job = match (known.get(&ticket.id), ticket.settled) {
                 (None, _) => self.new_job(ticket),
                 // The server and a till that lost its answer both made this ticket, and the till has printed it.

@@ -44,6 +44,12 @@ impl OutgoingTickets {
         self.tickets.len() >= WAITING_MAX
     }
 
+    /// Tickets are stored by id, so one from a till must not replace a waiting ticket that has different items.
+    pub(crate) fn kept_apart(&self, ticket: KitchenTicket) -> KitchenTicket {
+        let has_diverged = self.tickets.iter().any(|waiting| waiting.id == ticket.id && waiting.items != ticket.items);
+        if has_diverged { KitchenTicket { id: ticket.diverged_id(), ..ticket } } else { ticket }
+    }
+
     pub(crate) fn queue_decisions(&mut self, decisions: impl IntoIterator<Item = (KitchenTicketId, Decision)>) {
         self.decisions.extend(decisions);
         self.decisions.truncate(DECISIONS_MAX);
@@ -80,5 +86,27 @@ impl OutgoingTickets {
             board.flagged_count += unprinted().count();
         }
         self.kitchen = KitchenView { board, is_silent: answer.is_none() };
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+    use uuid::Uuid;
+
+    use super::*;
+
+    fn soups(count: i32) -> KitchenTicket {
+        let item = json!({ "name": "Soup", "count": count, "details": [], "seat": 0, "course": 1 });
+        let ticket = json!({ "id": Uuid::max(), "number": "1-1", "order": Uuid::nil(), "kind": "table", "place": "5",
+            "waiter": "Anna", "at": "2026-06-01T12:00:00Z", "station": "kitchen", "items": [item] });
+        serde_json::from_value(ticket).expect("a ticket")
+    }
+
+    #[test]
+    fn a_ticket_from_a_till_replaces_a_waiting_one_only_if_their_items_are_equal() {
+        let outgoing = OutgoingTickets::of(vec![soups(2)]);
+        assert_eq!(outgoing.kept_apart(soups(2)), soups(2));
+        assert_ne!(outgoing.kept_apart(soups(1)).id, soups(2).id);
     }
 }

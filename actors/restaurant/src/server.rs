@@ -335,7 +335,7 @@ impl Handle<FromTill> for RestaurantServer {
         self.take_facts(&mut change, &report.facts).await?;
         let has_tickets = !self.outgoing.is_full();
         if has_tickets {
-            change.tickets.append(&mut report.tickets);
+            change.tickets.extend(report.tickets.drain(..).map(|ticket| self.outgoing.kept_apart(ticket)));
         }
         let outcome = match &report.request {
             Some(request) if !report.has_named_taxes && self.claims_hidden_check(&change.floor, request) => {

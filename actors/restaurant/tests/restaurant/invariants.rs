@@ -188,7 +188,10 @@ async fn judge(cafe: &Cafe, ledger: &BTreeMap<u32, Told>, seed: u64) {
         let name = format!("Dish {dish}");
         let paid = thousandths.get(&name).copied().unwrap_or(0);
         let most = told.added + told.in_doubt;
-        let about = format!("seed {seed}: {name}, {told:?}, paid {paid}");
+        let its_jobs =
+            Vec::from_iter(jobs.iter().filter(|(job, _)| job.ticket.items.iter().any(|item| item.name == name)));
+        let its_paper = Vec::from_iter(paper.iter().filter(|copy| copy.items.iter().any(|(_, dish)| *dish == name)));
+        let about = format!("seed {seed}: {name}, {told:?}, paid {paid}\n{its_jobs:?}\n{its_paper:?}");
         assert!(paid >= 1_000 * (told.added - told.voided_at_most), "I-R1, a portion is lost: {about}");
         assert!(paid <= 1_000 * most, "I-R5, a portion is paid twice: {about}");
         let is_overpaid = paid > 1_000 * (most - told.voided_at_least);
@@ -199,7 +202,7 @@ async fn judge(cafe: &Cafe, ledger: &BTreeMap<u32, Told>, seed: u64) {
             is_overpaid || 1_000 * ordered(|copy| copy.is_whole, &name) >= paid,
             "I-R3, paid and never cooked: {about}"
         );
-        let has_repeat = paper.iter().any(|copy| copy.is_repeat && copy.items.iter().any(|(_, dish)| *dish == name));
+        let has_repeat = its_paper.iter().any(|copy| copy.is_repeat);
         if !has_repeat && told.voided_at_most == told.voided_at_least && !is_overpaid {
             assert_eq!(
                 1_000 * i64::from(net.get(&name).copied().unwrap_or(0)),

@@ -2,7 +2,7 @@
 
 use emulators::fault::InjectedFault;
 use harness::effort;
-use messages::v1::kitchen::{OutletFault, TicketState};
+use messages::v1::kitchen::{Deliver, KitchenTicket, OutletFault, TicketState};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use restaurant::view::KitchenStatus;
@@ -159,4 +159,55 @@ fn a_loop_or_a_chain_of_backups_is_refused_and_a_test_print_comes_out() {
         assert!(cafe.printer("bar").paper().concat().contains("ABC xyz АБВ эюя 0123"));
         cafe.close().await;
     });
+}
+
+/// Queues a burger and a salmon while the printers have no paper. A till then hands over its own version of that ticket,
+/// twice. Returns what the grill's printers print once they have paper again.
+async fn printed_beside(tills_version: fn(&mut KitchenTicket), job_count: usize) -> String {
+    let cafe = Cafe::open(Plan::cafe(1)).await;
+    let printers = ["grill", "pass"];
+    for name in printers {
+        cafe.printer(name).set_fault(InjectedFault::PaperOut);
+    }
+    let order = cafe.seat(1, "5").await;
+    cafe.send(1, order, &[BURGER, SALMON]).await;
+    let (job, _) = until("the ticket is queued", async || cafe.jobs().await.pop()).await;
+
+    let mut ticket = KitchenTicket { is_repeat: true, ..job.ticket };
+    tills_version(&mut ticket);
+    for _ in 0..2 {
+        let deliver = Deliver { tickets: vec![ticket.clone()], ..Deliver::default() };
+        cafe.print_server().spooler.reference().ask(deliver).await.expect("an answer").expect("it is queued");
+    }
+    for name in printers {
+        cafe.printer(name).set_fault(InjectedFault::None);
+    }
+    cafe.printed(job_count).await;
+    let printed = listed(&cafe.all_paper());
+    cafe.close().await;
+    printed
+}
+
+#[test]
+fn a_ticket_that_a_till_has_printed_is_not_printed_again() {
+    let printed = in_system(printed_beside(|ticket| ticket.settled = Some(TicketState::Confirmed), 1));
+    assert_eq!(printed, "");
+}
+
+#[test]
+fn a_dish_is_cooked_although_a_till_has_printed_its_ticket_without_it() {
+    let without_salmon = |ticket: &mut KitchenTicket| {
+        ticket.items.pop();
+        ticket.settled = Some(TicketState::Confirmed);
+    };
+    assert_eq!(in_system(printed_beside(without_salmon, 2)), "Burger 1, Grilled salmon 1");
+}
+
+#[test]
+fn a_dish_is_cooked_although_only_the_tills_version_of_its_ticket_has_it() {
+    let only_steak = |ticket: &mut KitchenTicket| {
+        ticket.items.truncate(1);
+        ticket.items[0].name = "Steak".to_owned();
+    };
+    assert_eq!(in_system(printed_beside(only_steak, 2)), "Burger 1, Grilled salmon 1, Steak 1");
 }

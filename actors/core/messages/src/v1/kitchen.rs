@@ -66,6 +66,16 @@ pub struct KitchenTicket {
     pub settled: Option<TicketState>,
 }
 
+impl KitchenTicket {
+    /// Returns the id that this ticket gets if another one with its id has different items.
+    ///
+    /// A till that misses the server's answer makes the same ticket again, but from an older copy of the order. If the
+    /// items differ, neither ticket can stand in for the other.
+    pub fn diverged_id(&self) -> KitchenTicketId {
+        KitchenTicketId(Uuid::new_v5(&self.id.0, b"diverged"))
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TicketItem {
     pub name: String,
