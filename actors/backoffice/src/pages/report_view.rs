@@ -6,7 +6,7 @@ use web::forms::Choice;
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::places::store_choices;
-use web::report::{FILES, ReportArguments, ReportCell, ReportColumn, ReportTable};
+use web::report::{FILES, ReportArguments, ReportCell, ReportColumn, ReportSpec, ReportTable};
 use web::rights::ViewSales;
 use web::table::{Cell, Column, Table};
 use web::texts::{Language, Localizer};
@@ -80,6 +80,7 @@ impl<'a> ReportTemplate<'a> {
     /// Prepares the page at `path` for the result `data`.
     pub fn new(
         page: &'a Page<ViewSales, TradeState>,
+        spec: &ReportSpec,
         path: &'a str,
         arguments: &'a ReportArguments,
         data: &ReportTable,
@@ -90,8 +91,6 @@ impl<'a> ReportTemplate<'a> {
         let codes = now.stores.iter().map(|store| store.code.as_str()).chain(store);
         let codes = codes.filter(|code| page.principal.stores.has(code));
         let exports = format!("{path}/export");
-        let mut saved = ReportArguments { from: None, to: None, ..arguments.clone() };
-        saved.more.insert("report".to_owned(), path.rsplit('/').next().unwrap_or_default().to_owned());
         ReportTemplate {
             l10n: &page.l10n,
             path,
@@ -105,7 +104,7 @@ impl<'a> ReportTemplate<'a> {
             files: FILES.map(|(label, format)| (label, link(&exports, arguments, Some(format)))).to_vec(),
             periods: period_links(page, path, arguments),
             receipts: drill::receipts(arguments, Vec::new()),
-            save: page.link("report-save", link("/saved-reports", &saved, None)),
+            save: page.link("report-save", spec.saving_address(arguments)),
             switch_of: String::new(),
             switch: Vec::new(),
             takes: Vec::new(),

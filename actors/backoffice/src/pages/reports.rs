@@ -90,7 +90,7 @@ pub async fn page(
         takes: grouping_select(l10n, &feature_l10n, spec, &arguments).into_iter().chain(parameters).collect(),
         note,
         refusal,
-        ..ReportTemplate::new(&page, &path, &arguments, &data, table)
+        ..ReportTemplate::new(&page, spec, &path, &arguments, &data, table)
     };
     if spec.scope == ReportScope::OwnStore {
         body.stores = None;

@@ -67,7 +67,7 @@ pub async fn page(page: Page<ViewSales, TradeState>, query: Query<query::ReportQ
         chart: chart(l10n, &by, &with_gaps(&named, &arguments, page.today(&arguments)), &names.by_code),
         note: query::with_lag(&page, &arguments, l10n.tr("sales-note")).await?,
         refusal,
-        ..ReportTemplate::new(&page, PATH, &arguments, &data, table)
+        ..ReportTemplate::new(&page, &report.spec, PATH, &arguments, &data, table)
     };
     body.respond(&page, &l10n.tr("sales-menu"), PATH)
 }
