@@ -147,7 +147,8 @@ pub fn unexpected(results: &[Value]) -> Vec<String> {
     results.iter().filter(is_bad).map(Value::to_string).collect()
 }
 
-/// A test waits this long for a state unless it names its own deadline. A busy machine needs that much.
+/// A test waits this long for a state unless it names its own deadline.
+/// A line that was cut is redialled within a minute, and a busy machine needs the rest.
 pub const PATIENCE: Duration = Duration::from_secs(100);
 
 /// Waits until `look` finds something, at most [`PATIENCE`].

@@ -77,6 +77,8 @@ fn nobody_gives_more_than_they_have_and_a_token_keeps_to_its_scopes() {
             ("stores", "S1"),
             ("rights", "ViewSales"),
         ];
+        let offered = own.page("/users/tokens").await;
+        assert!(offered.contains("value=\"ViewSales\"") && !offered.contains("ManageUsers"), "{offered}");
         let issued = own.post("/users/tokens", &form).await.expect("a token");
         let token = format!("os_{}", between(&issued, "os_", "<").split([' ', '.']).next().expect("a token"));
         let asked = async |path: &str| {
