@@ -45,7 +45,9 @@ async fn settle(cafe: &mut Cafe, till: u32) -> i64 {
             cafe.claim(till, check.id).await.ok()
         };
         let due = until("a check is claimed", claim).await;
-        cafe.cash(till, due).await.expect("the receipt closes");
+        let receipt = cafe.cash(till, due).await.expect("the receipt closes");
+        // The till answers its cashier before it tells the server, so a paid order stays open for a moment.
+        cafe.sees(0, "the payment", |view| view.floor.claim(receipt.uid).is_none()).await;
         cafe.agree().await;
     }
     let lines = cafe.receipts().await.into_iter().flat_map(|receipt| receipt.lines);

@@ -3,9 +3,10 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicUsize, Ordering};
 
-use link::downlinks::SetLine;
+use link::downlinks::{DownlinkSettings, SetLine};
 use link::frame::Frame;
 use link::outbox;
+use link::session::SendWindow;
 use link::transport::Dial;
 use link::transport::memory::MemoryHub;
 use sea_orm::ConnectionTrait;
@@ -13,7 +14,7 @@ use tempfile::TempDir;
 
 use crate::faulty_dial::{Fate, FaultyDial, Way};
 use crate::tables::only_files;
-use crate::world::{Server, Till, effects, memory_way, play, sell_at_once, till_peer, until, upto};
+use crate::world::{Effects, Server, Till, effects, memory_way, play, sell_at_once, till_peer, until, upto};
 
 fn faulty(hub: &MemoryHub, fault: impl Fn(Way, &mut Vec<u8>) -> Fate + Send + Sync + 'static) -> Arc<dyn Dial> {
     Arc::new(FaultyDial { inner: memory_way(hub), fault: Arc::new(fault) })
@@ -243,14 +244,16 @@ fn a_slow_receiver_leaves_documents_on_disk() {
         // There one writer holds up all others.
         only_files(&dir);
         let hub = MemoryHub::new();
-        let server = Server::start(&dir, "store.db").await;
+        // Congestion control allows more than this at any speed, so only the receiver's window can stop the till.
+        let window = SendWindow { documents: 7, ..SendWindow::default() };
+        let with_window = move |settings| DownlinkSettings { window, ..settings };
+        let server = Server::tuned(&dir, "store.db", Effects::default(), None, with_window).await;
         hub.up("above", server.acceptor());
         let till = Till::start(&dir, 1, "one", memory_way(&hub)).await;
         until("the receiver knows it", async || (server.status().await.peers.len() == 1, ())).await;
         // The line is known to be good.
-        sell_at_once(&till.database, 1, 3_999).await;
         till.sell(1).await;
-        applied(&server, 1, 4_000).await;
+        applied(&server, 1, 1).await;
         until("all of it is put aside", async || {
             let count = outbox::unsent(&till.database.reader).await.unwrap().count;
             (count == 0, count)
@@ -258,19 +261,19 @@ fn a_slow_receiver_leaves_documents_on_disk() {
         .await;
         // The database of the receiver is held by somebody else.
         let held = server.database.begin().await.unwrap();
-        sell_at_once(&till.database, 1, 6_000).await;
+        sell_at_once(&till.database, 1, 600).await;
         till.sell(1).await;
         let seen = until("the window is full", async || {
             let status = till.status().await;
-            (status.in_flight >= 1_000 && status.lag > 6_000, status)
+            (status.in_flight >= 7 && status.lag > 600, status)
         })
         .await;
-        assert_eq!((seen.in_flight, seen.lag), (1_000, 6_001));
+        assert_eq!((seen.in_flight, seen.lag), (7, 601));
         let peer = server.status().await.peers.remove(0);
-        assert!(peer.pending <= 1_000, "{peer:?}");
-        assert_eq!(outbox::unsent(&till.database.reader).await.unwrap().count, 6_001);
+        assert!(peer.pending <= 7, "{peer:?}");
+        assert_eq!(outbox::unsent(&till.database.reader).await.unwrap().count, 601);
         held.rollback().await.unwrap();
-        applied(&server, 1, 10_001).await;
+        applied(&server, 1, 602).await;
     });
 }
 
