@@ -26,8 +26,24 @@ pub async fn put_items(server: &Server, from: u32, to: u32, text: &str) -> u64 {
     head
 }
 
+/// Waits for a transfer, of which `look` says whether it is complete and how far it has come.
+///
+/// A busy machine is sent smaller chunks, so the deadline applies to each step forward and not to the whole transfer.
+async fn until_transferred(what: &str, mut look: impl AsyncFnMut() -> (bool, u64)) {
+    let mut furthest = 0;
+    let mut is_complete = false;
+    while !is_complete {
+        furthest = until(what, async || {
+            let (is_done, progress) = look().await;
+            is_complete = is_done;
+            (is_done || progress > furthest, progress)
+        })
+        .await;
+    }
+}
+
 pub async fn has(database: &Database, dataset: &'static str, wanted: u64) {
-    until("the dataset is there", async || {
+    until_transferred("the dataset is there", async || {
         let version = version(&database.reader, dataset).await.unwrap();
         (version == wanted, version)
     })
@@ -120,10 +136,11 @@ fn a_change_cut_at_70_percent_is_seen_whole_and_what_had_come_does_not_come_agai
         let till = Till::start(&dir, 1, "one", wire).await;
         has(&till.database, ITEMS, first).await;
         let head = put_items(&server, 0, 40_000, "new").await;
-        until("the change is there", async || {
+        until_transferred("the change is there", async || {
             let now = version(&till.database.reader, ITEMS).await.unwrap();
             assert!(now == first || now == head, "half of a change is to be seen: version {now}");
-            (now == head, now)
+            let sent = rows.load(Ordering::Acquire).min(80_000);
+            (now == head, sent as u64)
         })
         .await;
         same(&server.database, &till.database).await;
@@ -170,13 +187,14 @@ fn a_change_is_seen_whole_or_not_at_all() {
         let server = Server::start(&dir, "hq.db").await;
         let first = put_items(&server, 0, 100, "old").await;
         hub.up("above", server.acceptor());
-        let till = Till::start(&dir, 1, "one", memory_way(&hub)).await;
+        let (wire, rows) = cut_once(&hub, usize::MAX);
+        let till = Till::start(&dir, 1, "one", wire).await;
         has(&till.database, ITEMS, first).await;
         let head = put_items(&server, 0, 12_000, "new").await;
-        until("the change is there", async || {
+        until_transferred("the change is there", async || {
             let now = version(&till.database.reader, ITEMS).await.unwrap();
             assert!(now == first || now == head, "half of a change is to be seen: version {now}");
-            (now == head, now)
+            (now == head, rows.load(Ordering::Acquire).min(12_000) as u64)
         })
         .await;
         same(&server.database, &till.database).await;
