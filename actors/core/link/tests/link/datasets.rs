@@ -15,7 +15,7 @@ use messages::v1::catalogue::{ITEMS, OPERATORS};
 use tempfile::TempDir;
 
 use crate::faulty_dial::{Fate, FaultyDial, Way};
-use crate::world::{Effects, Server, Till, memory_way, play, until};
+use crate::world::{Effects, Server, Till, memory_way, play, until_transferred};
 
 pub async fn put_items(server: &Server, from: u32, to: u32, text: &str) -> u64 {
     let rows = (from..to).map(|n| (format!("{n:07}"), format!("{text} {n}").into_bytes())).collect();
@@ -24,22 +24,6 @@ pub async fn put_items(server: &Server, from: u32, to: u32, text: &str) -> u64 {
     transaction.commit().await.unwrap();
     server.datasets.notify();
     head
-}
-
-/// Waits for a transfer, of which `look` says whether it is complete and how far it has come.
-///
-/// A busy machine is sent smaller chunks, so the deadline applies to each step forward and not to the whole transfer.
-async fn until_transferred(what: &str, mut look: impl AsyncFnMut() -> (bool, u64)) {
-    let mut furthest = 0;
-    let mut is_complete = false;
-    while !is_complete {
-        furthest = until(what, async || {
-            let (is_done, progress) = look().await;
-            is_complete = is_done;
-            (is_done || progress > furthest, progress)
-        })
-        .await;
-    }
 }
 
 pub async fn has(database: &Database, dataset: &'static str, wanted: u64) {

@@ -14,14 +14,16 @@ use tempfile::TempDir;
 
 use crate::faulty_dial::{Fate, FaultyDial, Way};
 use crate::tables::only_files;
-use crate::world::{Effects, Server, Till, effects, memory_way, play, sell_at_once, till_peer, until, upto};
+use crate::world::{
+    Effects, Server, Till, effects, memory_way, play, sell_at_once, till_peer, until, until_transferred, upto,
+};
 
 fn faulty(hub: &MemoryHub, fault: impl Fn(Way, &mut Vec<u8>) -> Fate + Send + Sync + 'static) -> Arc<dyn Dial> {
     Arc::new(FaultyDial { inner: memory_way(hub), fault: Arc::new(fault) })
 }
 
 async fn applied(server: &Server, till: u32, count: u64) {
-    until("documents are applied", async || {
+    until_transferred("documents are applied", async || {
         let done = effects(&server.database, till).await.len() as u64;
         (done >= count, done)
     })

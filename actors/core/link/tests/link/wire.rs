@@ -21,7 +21,9 @@ use tokio_tungstenite::tungstenite::Message;
 
 use crate::faultproxy::{Fault, FaultProxy, Spoil, Way};
 use crate::tables::till_database;
-use crate::world::{Effects, MADE_MS, Server, Till, effects, play, sell_at_once, serve, until, upto};
+use crate::world::{
+    Effects, MADE_MS, Server, Till, effects, play, sell_at_once, serve, until, until_transferred, upto,
+};
 
 /// The kinds of frames that are spoilt.
 const DATA: u8 = 5;
@@ -61,7 +63,7 @@ impl Wire {
 
     /// Everything is applied, once and in order, and the till knows it.
     async fn applied(&self, count: u64) {
-        until("documents are applied", async || {
+        until_transferred("documents are applied", async || {
             let done = effects(&self.server.database, 1).await.len() as u64;
             (done >= count, done)
         })

@@ -73,6 +73,22 @@ pub async fn until<T: std::fmt::Debug>(what: &str, mut look: impl AsyncFnMut() -
     harness::eventually(what, DEADLINE, Duration::from_millis(5), reached).await
 }
 
+/// Waits for a transfer, of which `look` says whether it is complete and how far it has come.
+///
+/// A busy machine is sent smaller chunks, so the deadline applies to each step forward and not to the whole transfer.
+pub async fn until_transferred(what: &str, mut look: impl AsyncFnMut() -> (bool, u64)) {
+    let mut furthest = 0;
+    let mut is_complete = false;
+    while !is_complete {
+        furthest = until(what, async || {
+            let (is_done, progress) = look().await;
+            is_complete = is_done;
+            (is_done || progress > furthest, progress)
+        })
+        .await;
+    }
+}
+
 pub fn store() -> StoreId {
     StoreId::new("S1").unwrap()
 }
