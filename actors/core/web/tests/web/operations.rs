@@ -257,60 +257,59 @@ async fn the_page_is_in_the_language_of_the_operator() {
     }
 }
 
-/// Messages of one run, enough to take a while.
-const RUN: u64 = 5_000;
+/// A burst has far more messages than a tap shows.
+const BURST_MESSAGES: u64 = 5_000;
 
-/// How long a run of messages takes.
-async fn run(served: &Served) -> Duration {
+async fn send_burst(served: &Served) {
     let add = served.child.reference::<Add>();
-    let begun = Instant::now();
-    for _ in 0..RUN {
+    for _ in 0..BURST_MESSAGES {
         add.ask(Add(1)).await.expect("it runs");
     }
-    begun.elapsed()
 }
 
 #[actix_web::test]
-async fn a_look_at_a_hot_actor_shows_a_few_messages_counts_the_rest_and_holds_up_none() {
+async fn a_tap_on_a_hot_actor_shows_no_more_messages_than_its_rate() {
     const RATE: u64 = 50;
-    /// Runs of each kind, of which the quickest counts.
-    const RUNS: usize = 8;
     let served = served().await;
     let nobody = served.as_machine(Method::GET, "/ops/tap/nobody").send().await.expect("it answers");
     assert_eq!(nobody.status(), StatusCode::NOT_FOUND);
-    let mut alone = Duration::MAX;
-    let mut looked_at = Duration::MAX;
-    let mut lines = 0;
-    let mut told = 0;
-    for _ in 0..RUNS {
-        alone = alone.min(run(&served).await);
-        let begun = Instant::now();
-        let path = format!("/ops/tap/till/1?rate={RATE}");
-        let mut tap = served.as_machine(Method::GET, &path).send().await.expect("it answers");
-        assert_eq!(tap.status(), StatusCode::OK);
-        looked_at = looked_at.min(run(&served).await);
-        // A newer look ends this one, and what it has shown until then is read to its end.
-        drop(served.node.tap("till/1", 1).expect("it exists"));
-        let mut text = String::new();
-        while let Some(part) = tap.chunk().await.expect("it goes on") {
-            text.push_str(std::str::from_utf8(&part).expect("text"));
-        }
-        let seen: Vec<Value> = text.lines().map(|line| serde_json::from_str(line).expect("JSON")).collect();
-        let windows = begun.elapsed().as_secs() + 1;
-        assert!(!seen.is_empty() && seen.len() as u64 <= RATE * windows, "{} lines", seen.len());
-        assert!(seen[0]["message"].as_str().is_some_and(|name| name.ends_with("Add")), "{}", seen[0]);
-        assert_eq!((&seen[0]["outcome"], &seen[0]["left_out"]), (&json!("done"), &json!(0)));
-        lines += seen.len() as u64;
-        told += seen.iter().map(|line| line["left_out"].as_u64().expect("a count")).sum::<u64>();
-    }
+
+    let begun = Instant::now();
+    let path = format!("/ops/tap/till/1?rate={RATE}");
+    let tap = served.as_machine(Method::GET, &path).send().await.expect("it answers");
+    assert_eq!(tap.status(), StatusCode::OK);
+    send_burst(&served).await;
+    // A newer tap ends this one, so that its output can be read to the end.
+    drop(served.node.tap("till/1", 1).expect("it exists"));
+    let text = tap.text().await.expect("text");
+    let seen: Vec<Value> = text.lines().map(|line| serde_json::from_str(line).expect("JSON")).collect();
+    let windows = begun.elapsed().as_secs() + 1;
+    assert!(!seen.is_empty() && seen.len() as u64 <= RATE * windows, "{} lines", seen.len());
+    assert!(seen[0]["message"].as_str().is_some_and(|name| name.ends_with("Add")), "{}", seen[0]);
+    assert_eq!((&seen[0]["outcome"], &seen[0]["left_out"]), (&json!("done"), &json!(0)));
+    let left_out: u64 = seen.iter().map(|line| line["left_out"].as_u64().expect("a count")).sum();
+    assert!(seen.len() as u64 + left_out <= BURST_MESSAGES + 1);
+
     let mut last = served.node.tap("till/1", 1).expect("it exists");
     served.child.reference::<Fail>().ask(Fail).await.expect_err("it fails");
     assert_eq!(last.recv().await.expect("one message").outcome, HandlingOutcome::Panicked);
-    assert!(lines + told <= RUNS as u64 * (RUN + 1));
-    let loss = looked_at.as_secs_f64() / alone.as_secs_f64() - 1.0;
-    // Two equal runs differ by more than the tap costs; a tap that held the actor up would double the time.
-    assert!(loss < 0.25, "{RUN} messages take {alone:?}, and {looked_at:?} while somebody looks");
-    println!("{RUN} messages take {alone:?}, and {looked_at:?} while somebody looks");
+}
+
+/// The bench `tap` measures what a tap costs.
+#[actix_web::test]
+async fn a_tap_that_nobody_reads_holds_up_no_message_and_counts_them_all() {
+    let served = served().await;
+    let mut tap = served.node.tap("till/1", 1).expect("it exists");
+    send_burst(&served).await;
+    // In the next second the rate allows another sample, but the first one still fills the queue.
+    tokio::time::sleep(Duration::from_secs(1)).await;
+    send_burst(&served).await;
+    assert_eq!(tap.try_recv().expect("the first message").left_out, 0);
+
+    send_burst(&served).await;
+    let counted = 1 + tap.try_recv().expect("a later message").left_out;
+    // The last message of a burst may be recorded after its answer.
+    assert!(counted.abs_diff(2 * BURST_MESSAGES) <= 1, "{counted} messages");
 }
 
 #[actix_web::test]
