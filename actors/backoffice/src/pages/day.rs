@@ -124,10 +124,14 @@ pub async fn page(page: Page<ViewSales, TradeState>, query: Query<Lenient<DayQue
     if by_store.data.rows.len() > 1 {
         sections.push(link_to_stores(by_store, day).note(l10n.tr("day-choose-store")));
     } else {
-        for by in ["till", "group", "cashier"] {
-            sections.push(reports.compare(by).await?.section);
-        }
-        sections.push(reports.cashiers().await?);
+        // The report by group takes longest, so it asks for its connections first.
+        let (by_group, by_till, by_cashier, cashiers) = try_join!(
+            reports.compare("group"),
+            reports.compare("till"),
+            reports.compare("cashier"),
+            reports.cashiers()
+        )?;
+        sections.extend([by_till.section, by_group.section, by_cashier.section, cashiers]);
     }
 
     let mut figures = figures(l10n, &by_hour.data, day == today);
