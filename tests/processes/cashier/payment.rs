@@ -68,13 +68,16 @@ pub(super) async fn a_refused_document_is_settled(desk: &mut Desk) {
     // The sale cannot be rung up again.
     desk.till.scan(COFFEE).await;
     desk.till.refuses("NOT added: finish the last receipt first").await;
+    // Each attempt is refused for another reason, which shows on the screen once that attempt is over.
+    desk.counter.fiscal.fault("refuse:34");
     desk.till.press("r").await;
-    desk.till.shows("Paid, but not fiscalised yet").await;
+    desk.till.shows("there is no such").await;
+    desk.counter.fiscal.fault("refuse:45");
     desk.till.press("t").await;
     desk.till.shows("Take a line out; its money goes back").await;
     desk.till.press("2").await;
     desk.till.press("\r").await;
-    desk.till.hides("Take a line out").await;
+    desk.till.shows("the payments are less").await;
     desk.till.shows("Paid, but not fiscalised yet").await;
     desk.counter.fiscal.fault("none");
     desk.till.press("r").await;
