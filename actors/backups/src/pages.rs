@@ -13,12 +13,11 @@ use web::differences::{Difference, Wording};
 use web::forms::ACTION;
 use web::forms::lenient::Lenient;
 use web::http_error::{HttpError, HttpResult};
-use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
 use web::page_layout::{Flash, PageLayout, redirect};
 use web::rights::{ManageUsers, Right};
 use web::routes::{GuardedRoute, get, post};
-use web::site::{Banner, Pages};
+use web::site::{Banner, MenuGroup, MenuItem, Pages};
 use web::texts::{Localizer, NOTHING, Texts};
 
 use crate::machine::RunningServer;
@@ -27,8 +26,7 @@ use crate::scheduler::BackupScheduler;
 pub(crate) const PATH: &str = "/backups";
 /// The administrators of both kinds of server have it, and the lists name users.
 const RIGHT: Right = ManageUsers;
-const MENU: [MenuItem; 1] =
-    [MenuItem { href: PATH, label: "menu-backups", right: RIGHT, group: MenuGroup::System, position: 40 }];
+const MENU: [MenuItem; 1] = [MenuItem { href: PATH, label: "menu-backups", right: RIGHT, group: MenuGroup::System }];
 
 type BackupsPage = Page<ManageUsers, BackupsState>;
 

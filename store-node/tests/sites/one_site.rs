@@ -5,9 +5,7 @@ use crate::machine::{Browser, Machine, between, free_port};
 fn menu_of(browser: &Browser, path: &str) -> Vec<String> {
     let page = browser.get(path).body;
     let links = between(&page, "<nav", "</nav>").split("href=\"").skip(1);
-    // The logo repeats the home page, and a group that has several lines repeats its first.
-    let lines = links.skip(1).filter(|link| !link.contains("<ul>"));
-    lines.map(|link| link.split('"').next().unwrap().to_owned()).collect()
+    links.map(|link| link.split('"').next().unwrap().to_owned()).collect()
 }
 
 #[test]

@@ -30,7 +30,7 @@ impl Browser {
         let profile = format!("--user-data-dir={}", folder.join("chromium").display());
         let plain = ["--headless", "--no-sandbox", "--remote-debugging-pipe", "--disable-dev-shm-usage", "--lang=en"];
         // A click does not wait for smooth scrolling.
-        let args = [&plain[..], &["--force-prefers-reduced-motion", "--window-size=1280,900", &profile]].concat();
+        let args = [&plain[..], &["--force-prefers-reduced-motion", &profile]].concat();
         let at = format!("http://127.0.0.1:{port}/session");
         let wanted = json!({ "goog:chromeOptions": { "args": args } });
         let made = call(Method::POST, &at, json!({ "capabilities": { "alwaysMatch": wanted } }))
@@ -57,13 +57,6 @@ impl Browser {
         let script = json!({ "script": format!("return {expression}"), "args": [] });
         until(expression, async || (self.post("execute/sync", script.clone()).await == Ok(json!(true))).then_some(()))
             .await;
-    }
-
-    /// Returns the value of a JavaScript expression, or of the promise that it gives.
-    pub async fn value(&self, expression: &str) -> Value {
-        self.post("execute/sync", json!({ "script": format!("return {expression}"), "args": [] }))
-            .await
-            .expect("it runs")
     }
 
     /// Waits for the element, and tries again if the page has just replaced it.

@@ -1,8 +1,10 @@
 ## Menu and tabs
-menu-changes = Change log
-menu-users = Office users
+menu-changes = Changes
+menu-users = Users
 tab-roles = Roles
-tab-tokens = API tokens
+tab-tokens = Tokens
+tab-cashiers = Cashiers
+tab-interface = Interface for programs
 nothing = None
 done = Done.
 older = Older
@@ -153,4 +155,3 @@ me-make-codes = Make recovery codes
 me-codes-made = Print these or write them down, and keep them apart from your phone. Each works once. They are shown only now.
 me-codes-kept = I have kept them
 word-restored = Restored
-interface-link = Interface for programs

@@ -1,8 +1,10 @@
 ## Menu and tabs
-menu-changes = Журнал изменений
+menu-changes = Изменения
 menu-users = Пользователи
 tab-roles = Роли
-tab-tokens = Токены API
+tab-tokens = Токены
+tab-cashiers = Кассиры
+tab-interface = Интерфейс для программ
 nothing = Нет
 done = Готово.
 older = Раньше
@@ -153,4 +155,3 @@ me-make-codes = Создать резервные коды
 me-codes-made = Распечатайте или запишите коды и храните отдельно от телефона. Каждый действует один раз. Они показаны только сейчас.
 me-codes-kept = Коды сохранены
 word-restored = Восстановлено
-interface-link = Интерфейс для программ

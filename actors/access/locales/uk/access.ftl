@@ -1,8 +1,10 @@
 ## Menu and tabs
-menu-changes = Журнал змін
+menu-changes = Історія змін
 menu-users = Користувачі
 tab-roles = Ролі
-tab-tokens = Токени API
+tab-tokens = Токени
+tab-cashiers = Касири
+tab-interface = Інтерфейс для програм
 nothing = Немає
 done = Готово.
 older = Раніше
@@ -153,4 +155,3 @@ me-make-codes = Створити резервні коди
 me-codes-made = Роздрукуйте або запишіть коди й зберігайте окремо від телефона. Кожен діє один раз. Їх показано лише зараз.
 me-codes-kept = Коди збережено
 word-restored = Відновлено
-interface-link = Інтерфейс для програм

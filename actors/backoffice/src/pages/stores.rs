@@ -34,10 +34,7 @@ struct StoresTemplate<'a> {
 }
 
 #[derive(Template)]
-#[template(
-    ext = "html",
-    source = r#"{% if let Some(text) = text %}<p class="notice is-warn">{{ text }}</p>{% endif %}"#
-)]
+#[template(ext = "html", source = r#"{% if let Some(text) = text %}<p class="warning">{{ text }}</p>{% endif %}"#)]
 struct WarningTemplate {
     text: Option<String>,
 }
@@ -53,7 +50,7 @@ pub(super) fn warning(l10n: &Localizer, clock: &Clock, chain: &ChainView<'_>) ->
 }
 
 /// Anything but "online" comes with its age.
-pub(super) fn contact(l10n: &Localizer, contact: ContactStatus, since_ms: Option<i64>, now_ms: i64) -> Cell {
+fn contact(l10n: &Localizer, contact: ContactStatus, since_ms: Option<i64>, now_ms: i64) -> Cell {
     let (key, tone) = match contact {
         ContactStatus::Online => return Cell::text(l10n.tr("link-online")).tone("good"),
         ContactStatus::Offline => ("link-offline", "bad"),
@@ -64,7 +61,7 @@ pub(super) fn contact(l10n: &Localizer, contact: ContactStatus, since_ms: Option
     Cell::text(l10n.tr(key) + &age.unwrap_or_default()).tone(tone)
 }
 
-fn link(l10n: &Localizer, store: &StoreView<'_>, now_ms: i64) -> Cell {
+pub(super) fn link(l10n: &Localizer, store: &StoreView<'_>, now_ms: i64) -> Cell {
     match &store.now.link {
         _ if matches!(store.contact, ContactStatus::Unknown | ContactStatus::Closed) => {
             contact(l10n, store.contact, store.since_ms, now_ms)
@@ -77,7 +74,7 @@ fn link(l10n: &Localizer, store: &StoreView<'_>, now_ms: i64) -> Cell {
 }
 
 /// A number of documents, which is only a lower bound unless `is_exact`.
-fn unsent(l10n: &Localizer, count: u64, is_exact: bool) -> Cell {
+pub(super) fn unsent(l10n: &Localizer, count: u64, is_exact: bool) -> Cell {
     match (count, is_exact) {
         (0, true) => Cell::text(l10n.count(0)),
         (0, false) => Cell::text(l10n.tr("state-unknown")).tone("quiet"),
@@ -86,7 +83,7 @@ fn unsent(l10n: &Localizer, count: u64, is_exact: bool) -> Cell {
     }
 }
 
-fn net_today(l10n: &Localizer, store: &StoreView<'_>) -> Cell {
+pub(super) fn net_today(l10n: &Localizer, store: &StoreView<'_>) -> Cell {
     let sold = store.now.sold();
     let net = Cell::text(l10n.money(Money::from_minor(sold.net())));
     match (store.contact, sold.receipts) {

@@ -12,7 +12,8 @@ struct Asset {
     text: &'static str,
 }
 
-const ASSETS: [Asset; 3] = [
+const ASSETS: [Asset; 4] = [
+    Asset { name: "pages.css", text: include_str!("../assets/pages.css") },
     Asset { name: "live.js", text: include_str!("../assets/live.js") },
     Asset { name: "console.css", text: include_str!("../assets/console.css") },
     Asset { name: "console.js", text: include_str!("../assets/console.js") },
@@ -34,7 +35,7 @@ pub(crate) fn is_address(path: &str) -> bool {
 }
 
 pub fn css_address() -> String {
-    address("console.css")
+    address("pages.css")
 }
 
 pub fn js_address() -> String {

@@ -10,7 +10,6 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use web::address::escaped;
 use web::body::FormBody;
-use web::components::PageLink;
 use web::forms::{self, Field, FieldKind, FormData, stale};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
@@ -44,11 +43,10 @@ pub async fn page(page: StaffPage, query: Query<PeopleQuery>) -> HttpResult {
 
     let mut section = Section::new(l10n.tr("people-title"));
     section.table = Some(table(l10n, &page.site.directory(), &people));
-    let mut actions = Vec::new();
+    section.links.push((l10n.tr("person-add"), PERSON.to_owned()));
     if page.principal.stores.is_all() {
-        actions.push(PageLink::new(l10n.tr("import-file"), imports::PEOPLE));
+        section.links.push((l10n.tr("import-file"), imports::PEOPLE.to_owned()));
     }
-    actions.push(PageLink::new(l10n.tr("person-add"), PERSON));
     if let Some(last) = next {
         section.links.push((l10n.tr("next-page"), format!("{PATH}?after={}", escaped(&last))));
     }
@@ -58,7 +56,7 @@ pub async fn page(page: StaffPage, query: Query<PeopleQuery>) -> HttpResult {
     page.render_sheet(
         &l10n.tr("people-menu"),
         PATH,
-        &PageLayout { flash, actions, sections: vec![section], ..PageLayout::default() },
+        &PageLayout { flash, sections: vec![section], ..PageLayout::default() },
     )
 }
 

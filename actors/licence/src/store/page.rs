@@ -7,13 +7,12 @@ use web::body::FormBody;
 use web::forms::lenient::{Lenient, parsed};
 use web::forms::{Field, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
-use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::ReportBuilder;
 use web::rights::ViewStores;
 use web::routes::{get, post};
-use web::site::Pages;
+use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::Texts;
 
 use super::StoreAgent;
@@ -25,7 +24,7 @@ use crate::rights::FreeSeats;
 
 const PATH: &str = "/licence";
 const MENU: [MenuItem; 1] =
-    [MenuItem { href: PATH, label: "licence-title", right: ViewStores, group: MenuGroup::Settings, position: 40 }];
+    [MenuItem { href: PATH, label: "licence-title", right: ViewStores, group: MenuGroup::Settings }];
 
 impl AppState for StoreAgent {
     fn texts() -> &'static Texts {
