@@ -1,5 +1,7 @@
 //! What the managers of a chain see and do across features: reports, everyday questions, and the interface.
 
+mod console;
+mod crawl;
 mod feature_reports;
 mod interface;
 mod paging;

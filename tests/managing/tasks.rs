@@ -46,13 +46,13 @@ const TASKS: [(&[Role], &[Step], &str); 9] = [
     // The cashier who voids most.
     (
         SELLERS,
-        &[Click("nav a[href='/reports']"), Click("a[href^='/reports/cashiers']")],
+        &[Click("nav a[href='/receipts']"), Click("nav a[href='/reports']"), Click("a[href^='/reports/cashiers']")],
         "Drawer openings 1 Anna Ivanova .*? 349.00",
     ),
     // Who changed a price.
     (
         SELLERS,
-        &[Click("nav a[href='/changes']"), Type("[name=text]", "Chocolate\u{e007}")],
+        &[Click("nav a[href='/nodes']"), Click("nav a[href='/changes']"), Type("[name=text]", "Chocolate\u{e007}")],
         "editor .*?119.99 → 125.00",
     ),
     // Stock.
@@ -100,7 +100,7 @@ pub(super) async fn sign_in(browser: &Browser, at: &str, name: &str) {
     browser.go(&format!("{at}/sign-in")).await;
     browser.key_in("[name=name]", name).await;
     browser.key_in("[name=password]", &format!("{PASSWORD}{ENTER}")).await;
-    browser.holds(&format!("document.querySelector('.who a')?.innerText == '{name}'")).await;
+    browser.holds(&format!("document.querySelector('[popovertarget=user] .word')?.innerText == '{name}'")).await;
 }
 
 async fn carry_out(browser: &Browser, at: &str, steps: &[Step], answer: &str) {

@@ -27,7 +27,10 @@ fn charts_keep_the_days_and_hours_without_sales() {
         let session = store.go_to_hq().await;
         let bars = async |query: &str| -> String {
             let page = store.page(&format!("/sales?{query}"), &session).await;
-            page.split("<rect").skip(1).map(|bar| if bar.contains("height=\"0\"") { '.' } else { '#' }).collect()
+            page.split("<rect class=\"bar\"")
+                .skip(1)
+                .map(|bar| if bar.contains("height=\"0.00%\"") { '.' } else { '#' })
+                .collect()
         };
         assert_eq!(bars("by=day&from=2026-06-01&to=2026-06-30").await, ".#..#.");
         assert_eq!(bars("by=hour&from=2026-06-01").await, "#.#");

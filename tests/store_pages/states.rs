@@ -68,7 +68,7 @@ fn the_head_office_shows_offline_tills_and_stores_with_their_age_and_no_false_ze
         store.sells(till, 1).await;
         store.chain.settle(PATIENCE).await.expect("all has arrived");
         store.shows("/stores", &session, ">10.00<").await;
-        store.shows("/", &session, "Documents on the way</dt><dd>0<").await;
+        store.shows("/", &session, "All sales received").await;
         assert_eq!(row(&store.page("/stores", &session).await, "S1/1")[1], "online");
         old_reports_say_nothing(&store);
 
@@ -81,7 +81,7 @@ fn the_head_office_shows_offline_tills_and_stores_with_their_age_and_no_false_ze
         let page = store.shows("/stores", &session, "Stores offline: 1").await;
         assert_eq!(row(&page, "S1 offline, ")[3..5], ["?/1", "unknown"]);
         assert!(row(&page, "S1/1")[1].starts_with("unknown, ") && !page.contains(GREEN), "{page}");
-        assert!(store.page("/", &session).await.contains("Documents on the way</dt><dd>unknown<"));
+        assert!(store.page("/", &session).await.contains("Not all tills are reporting"));
 
         // A restarted head office still knows what it has received.
         let received = row(&page, "S1 offline")[5..7].join(" ");
@@ -97,9 +97,7 @@ fn the_head_office_shows_offline_tills_and_stores_with_their_age_and_no_false_ze
             .order("trade/watch", SupervisorOrder::Stop)
             .await
             .expect("an actor");
-        assert!(
-            store.shows("/", &session, "This data is out of date").await.contains("Stores online</dt><dd>unknown<")
-        );
+        assert!(store.shows("/", &session, "This data is out of date").await.contains(">unknown, "));
         store.chain.stop().await;
     });
 }

@@ -14,11 +14,12 @@ use db::database::Database;
 use program::feature::NodeContext;
 use runtime::clock::Clock;
 use web::http_error::HttpResult;
+use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
 use web::page_layout::{Flash, PageLayout, Section};
 use web::rights::{KeepOwnAccount, ManageUsers, ViewStores};
 use web::routes::{GuardedRoute, api, get, post};
-use web::site::{MenuGroup, MenuItem, Pages, Site};
+use web::site::{Pages, Site};
 use web::texts::Texts;
 use web::throttle::Throttle;
 
@@ -35,9 +36,11 @@ pub(crate) const ME: &str = "/me";
 const CHANGES: &str = "/changes";
 const CHANGE: &str = "/changes/entry";
 
-const MENU: [MenuItem; 2] = [
-    MenuItem { href: CHANGES, label: "menu-changes", right: ViewStores, group: MenuGroup::System },
-    MenuItem { href: USERS, label: "menu-users", right: ManageUsers, group: MenuGroup::Team },
+const MENU: [MenuItem; 4] = [
+    MenuItem { href: CHANGES, label: "menu-changes", right: ViewStores, group: MenuGroup::System, position: 30 },
+    MenuItem { href: USERS, label: "menu-users", right: ManageUsers, group: MenuGroup::Team, position: 20 },
+    MenuItem { href: ROLES, label: "tab-roles", right: ManageUsers, group: MenuGroup::Team, position: 30 },
+    MenuItem { href: TOKENS, label: "tab-tokens", right: ManageUsers, group: MenuGroup::Connections, position: 30 },
 ];
 
 static TEXTS: LazyLock<Texts> = web::locales!("access.ftl");
@@ -75,7 +78,7 @@ pub(crate) fn pages(context: &NodeContext, office_users: Option<OfficeUsers>) ->
         office_users,
         throttle: Arc::default(),
     };
-    Pages::new(&MENU, routes, access)
+    Pages::new(&MENU, routes, access).contributes(changes::contribute)
 }
 
 fn routes() -> Vec<GuardedRoute> {
@@ -99,15 +102,6 @@ fn routes() -> Vec<GuardedRoute> {
     routes.map(GuardedRoute::for_stores).into_iter().chain([for_everybody]).collect()
 }
 
-fn render(page: &AdminPage, title: &str, tab: &'static str, flash: Flash, sections: Vec<Section>) -> HttpResult {
-    let tabs = [
-        (USERS, "menu-users"),
-        (ROLES, "tab-roles"),
-        (TOKENS, "tab-tokens"),
-        ("/tills/people", "tab-cashiers"),
-        (web::openapi::PAGE, "tab-interface"),
-    ];
-    let tabs = tabs.into_iter().filter(|(path, _)| page.site.leads_to(path, &page.principal));
-    let tabs = tabs.map(|(path, label)| (path, page.tr(label))).collect();
-    page.render_sheet(title, USERS, &PageLayout { flash, tabs, tab, sections, ..PageLayout::default() })
+fn render(page: &AdminPage, title: &str, here: &str, flash: Flash, sections: Vec<Section>) -> HttpResult {
+    page.render_sheet(title, here, &PageLayout { flash, sections, ..PageLayout::default() })
 }

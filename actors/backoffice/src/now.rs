@@ -11,7 +11,6 @@ use std::time::{Duration, Instant};
 
 use actix::Message;
 use chrono::NaiveDate;
-use db::QueryExt;
 use db::database::Database;
 use link::downlinks::{PeerStatus, Status, refresh_peers};
 use link::inbox::{self, PeerProgress, parked};
@@ -23,7 +22,7 @@ use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use runtime::spec::StartError;
-use sea_orm::{DatabaseConnection, DbErr, FromQueryResult};
+use sea_orm::DbErr;
 use serde::Serialize;
 use tokio::sync::watch;
 
@@ -95,8 +94,7 @@ pub struct TradeNow {
     pub stores: Vec<StoreNow>,
     /// The records as they were then.
     pub directory: Arc<Directory>,
-    /// Both maps hold counts by store.
-    incidents: BTreeMap<String, i64>,
+    /// It counts the parked documents of each store.
     parked: BTreeMap<String, i64>,
 }
 
@@ -247,18 +245,6 @@ async fn read_snapshot(
         at_ms: now.timestamp_millis(),
         valid_until_ms: 0,
         stores: stores.into_iter().map(|(code, store)| StoreNow { code, ..store }).collect(),
-        incidents: incidents_by_store(reader).await?,
         parked: parked::count_by_store(reader).await?,
     })
-}
-
-async fn incidents_by_store(reader: &DatabaseConnection) -> Result<BTreeMap<String, i64>, DbErr> {
-    #[derive(FromQueryResult)]
-    struct CountRow {
-        store: String,
-        incidents: i64,
-    }
-    let select = "SELECT store, COUNT(*) AS incidents FROM incident GROUP BY store";
-    let rows: Vec<CountRow> = db::sql(select, []).fetch_rows(reader).await?;
-    Ok(rows.into_iter().map(|row| (row.store, row.incidents)).collect())
 }

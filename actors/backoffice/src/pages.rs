@@ -1,11 +1,12 @@
 //! Pages of the trade: those of the chain at the head office, and the business days of a store.
 
 mod api;
+mod contributions;
 pub mod day;
 pub mod days;
 mod drill;
+pub mod home;
 pub mod incidents;
-pub mod overview;
 pub mod query;
 pub mod report_view;
 pub mod reports;
@@ -20,11 +21,12 @@ use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use sea_orm::DatabaseConnection;
 use tokio::sync::watch;
+use web::menu::{MenuGroup, MenuItem};
 use web::page::AppState;
 use web::report::ReportArguments;
 use web::rights::{OperateNode, ViewSales, ViewStores};
 use web::routes::{GuardedRoute, get, post};
-use web::site::{MenuGroup, MenuItem, Pages};
+use web::site::Pages;
 use web::texts::Texts;
 
 use crate::now::TradeNow;
@@ -60,7 +62,9 @@ impl AppState for TradeState {
 
 pub fn pages(trade: TradeState) -> Pages {
     let reports = REPORTS.bind(trade.reader.clone());
-    Pages::new(&MENU, || sales_routes().into_iter().chain(chain_routes()).collect(), trade).reports(reports)
+    Pages::new(&MENU, || sales_routes().into_iter().chain(chain_routes()).collect(), trade)
+        .reports(reports)
+        .contributes(contributions::contribute)
 }
 
 /// The sales and reports of a store server's own database.
@@ -71,21 +75,27 @@ pub fn at_store(reader: DatabaseConnection, clock: Clock) -> Pages {
 }
 
 static MENU: [MenuItem; 6] = [
-    MenuItem { href: overview::PATH, label: "overview-menu", right: ViewOverview, group: MenuGroup::Home },
-    MenuItem { href: day::PATH, label: "day-menu", right: ViewSales, group: MenuGroup::Home },
-    MenuItem { href: sales::PATH, label: "sales-menu", right: ViewSales, group: MenuGroup::Sales },
-    MenuItem { href: reports::PATH, label: "reports-menu", right: ViewSales, group: MenuGroup::Sales },
-    MenuItem { href: stores::PATH, label: "stores-menu", right: ViewStores, group: MenuGroup::System },
-    MenuItem { href: incidents::PATH, label: "incidents-menu", right: ViewStores, group: MenuGroup::System },
+    MenuItem { href: home::PATH, label: "menu-group-home", right: ViewOverview, group: MenuGroup::Home, position: 10 },
+    MenuItem { href: day::PATH, label: "day-menu", right: ViewSales, group: MenuGroup::Sales, position: 20 },
+    MenuItem { href: sales::PATH, label: "sales-menu", right: ViewSales, group: MenuGroup::Sales, position: 30 },
+    MenuItem { href: reports::PATH, label: "reports-menu", right: ViewSales, group: MenuGroup::Sales, position: 50 },
+    MenuItem { href: stores::PATH, label: "stores-menu", right: ViewStores, group: MenuGroup::System, position: 50 },
+    MenuItem {
+        href: incidents::PATH,
+        label: "incidents-menu",
+        right: ViewStores,
+        group: MenuGroup::System,
+        position: 25,
+    },
 ];
 
 fn sales_routes() -> Vec<GuardedRoute> {
     vec![
-        get(day::PATH, Some(ViewSales), |route| route.to(day::page)).for_stores(),
-        get(sales::PATH, Some(ViewSales), |route| route.to(sales::page)).for_stores(),
+        get(day::PATH, Some(ViewSales), |route| route.to(day::page)).for_stores().follows_switcher(),
+        get(sales::PATH, Some(ViewSales), |route| route.to(sales::page)).for_stores().follows_switcher(),
         get("/sales/export", Some(ViewSales), |route| route.to(sales::export)).for_stores(),
         get(reports::PATH, Some(ViewSales), |route| route.to(reports::first)).for_stores(),
-        get("/reports/{name}", Some(ViewSales), |route| route.to(reports::page)).for_stores(),
+        get("/reports/{name}", Some(ViewSales), |route| route.to(reports::page)).for_stores().follows_switcher(),
         get("/reports/{name}/export", Some(ViewSales), |route| route.to(reports::export)).for_stores(),
         api::route(),
     ]
@@ -93,8 +103,8 @@ fn sales_routes() -> Vec<GuardedRoute> {
 
 fn chain_routes() -> Vec<GuardedRoute> {
     vec![
-        get(overview::PATH, Some(ViewOverview), |route| route.to(overview::page)).for_stores(),
-        get(overview::LIVE, Some(ViewOverview), |route| route.to(overview::live)).for_stores(),
+        get(home::PATH, Some(ViewOverview), |route| route.to(home::page)).for_stores().follows_switcher(),
+        get(home::LIVE, Some(ViewOverview), |route| route.to(home::live)).for_stores(),
         get(stores::PATH, Some(ViewStores), |route| route.to(stores::page)).for_stores(),
         post("/stores/compare", Some(OperateNode), |route| route.to(stores::compare)),
         get(stores::LIVE, Some(ViewStores), |route| route.to(stores::live)).for_stores(),

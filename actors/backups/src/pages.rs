@@ -13,11 +13,12 @@ use web::differences::{Difference, Wording};
 use web::forms::ACTION;
 use web::forms::lenient::Lenient;
 use web::http_error::{HttpError, HttpResult};
+use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
 use web::page_layout::{Flash, PageLayout, redirect};
 use web::rights::{ManageUsers, Right};
 use web::routes::{GuardedRoute, get, post};
-use web::site::{Banner, MenuGroup, MenuItem, Pages};
+use web::site::{Banner, Pages};
 use web::texts::{Localizer, NOTHING, Texts};
 
 use crate::machine::RunningServer;
@@ -26,7 +27,8 @@ use crate::scheduler::BackupScheduler;
 pub(crate) const PATH: &str = "/backups";
 /// The administrators of both kinds of server have it, and the lists name users.
 const RIGHT: Right = ManageUsers;
-const MENU: [MenuItem; 1] = [MenuItem { href: PATH, label: "menu-backups", right: RIGHT, group: MenuGroup::System }];
+const MENU: [MenuItem; 1] =
+    [MenuItem { href: PATH, label: "menu-backups", right: RIGHT, group: MenuGroup::System, position: 40 }];
 
 type BackupsPage = Page<ManageUsers, BackupsState>;
 

@@ -2,7 +2,7 @@
 
 use askama::Template;
 use domain::validation::ValidationError;
-use web::console::icon;
+use web::components::icon;
 use web::forms::{self, Choice, Field, FieldKind, FormData};
 use web::texts::Localizer;
 

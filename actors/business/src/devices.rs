@@ -10,7 +10,7 @@ use domain::{require, validation_error};
 use futures_util::future::BoxFuture;
 use link::enrolment::code::ServerAddress;
 use messages::v1::business::{DeviceRecord, TillDevices, TillRecord};
-use web::console::icon;
+use web::components::icon;
 use web::forms::{FormData, choice, text};
 use web::texts::{Language, Localizer, Texts};
 

@@ -18,10 +18,11 @@ use messages::v1::settings::SettingsSection;
 use serde::Deserialize;
 use web::authentication::Principal;
 use web::http_error::HttpError;
+use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
 use web::rights::{Right, ViewStores};
 use web::routes::{GuardedRoute, api, get, post};
-use web::site::{MenuGroup, MenuItem, Pages};
+use web::site::Pages;
 use web::texts::Texts;
 
 use crate::records::BusinessRecords;
@@ -48,9 +49,9 @@ type OwnerPage = Page<ManageBusiness, BusinessSettings>;
 
 const RIGHT: Right = ManageBusiness;
 const MENU: [MenuItem; 3] = [
-    MenuItem { href: company::PATH, label: "business-title", right: RIGHT, group: MenuGroup::Settings },
-    MenuItem { href: taxes::PATH, label: "taxes-title", right: RIGHT, group: MenuGroup::Settings },
-    MenuItem { href: receipt::PATH, label: "receipt-title", right: RIGHT, group: MenuGroup::Settings },
+    MenuItem { href: company::PATH, label: "business-title", right: RIGHT, group: MenuGroup::Settings, position: 10 },
+    MenuItem { href: taxes::PATH, label: "taxes-title", right: RIGHT, group: MenuGroup::Settings, position: 20 },
+    MenuItem { href: receipt::PATH, label: "receipt-title", right: RIGHT, group: MenuGroup::Settings, position: 30 },
 ];
 
 pub fn pages(settings: BusinessSettings) -> Pages {

@@ -19,11 +19,12 @@ use futures_util::future::BoxFuture;
 use messages::v1::business::Business;
 use web::console::{self, WizardFrame, WizardStep};
 use web::http_error::{HttpError, HttpResult};
+use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
 use web::page_layout::redirect;
 use web::rights::Right;
 use web::routes::{GuardedRoute, get, post};
-use web::site::{Banner, MenuGroup, MenuItem, Pages};
+use web::site::{Banner, Pages};
 use web::texts::{Localizer, Texts};
 
 pub use first_run::{FirstRun, RunningStore, SampleTariff, StoreSamples};
@@ -34,7 +35,8 @@ use crate::settings::BusinessSettings;
 
 const PATH: &str = "/setup";
 const RIGHT: Right = ManageBusiness;
-const MENU: [MenuItem; 1] = [MenuItem { href: PATH, label: "setup-menu", right: RIGHT, group: MenuGroup::Settings }];
+const MENU: [MenuItem; 1] =
+    [MenuItem { href: PATH, label: "setup-menu", right: RIGHT, group: MenuGroup::Settings, position: 50 }];
 
 /// The first user's name and password.
 pub struct OwnerCredentials {

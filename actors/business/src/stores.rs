@@ -2,6 +2,7 @@
 
 mod api;
 mod board;
+mod contributions;
 mod joining;
 mod list;
 pub mod ports;
@@ -24,10 +25,11 @@ use tokio::sync::Mutex;
 use web::address::with_query;
 use web::forms::{Choice, Field, FormData, choice, stale, text};
 use web::http_error::{HttpError, HttpResult};
+use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
 use web::rights::{OperateTills, ViewStores};
 use web::routes::{GuardedRoute, get, post};
-use web::site::{MenuGroup, MenuItem, Pages};
+use web::site::Pages;
 use web::texts::{Language, Localizer, Texts};
 
 use crate::controls::{FormControl, as_sentence};
@@ -47,7 +49,7 @@ const PRODUCTS: [Product; 3] = [Product::Store, Product::Service, Product::Show]
 
 static TEXTS: LazyLock<Texts> = web::locales!("records.ftl", "stores.ftl");
 static MENU: [MenuItem; 1] =
-    [MenuItem { href: LIST, label: "stores-title", right: ViewStores, group: MenuGroup::Stores }];
+    [MenuItem { href: LIST, label: "stores-title", right: ViewStores, group: MenuGroup::Stores, position: 10 }];
 
 /// The state that the pages of stores and tills share.
 #[derive(Clone)]
@@ -70,7 +72,7 @@ impl AppState for StoresState {
 }
 
 pub fn pages(state: StoresState) -> Pages {
-    Pages::new(&MENU, routes, state)
+    Pages::new(&MENU, routes, state).contributes(contributions::contribute)
 }
 
 fn routes() -> Vec<GuardedRoute> {

@@ -2,7 +2,6 @@
 
 use domain::barcode;
 use domain::ids::StoreId;
-use domain::item::search_form;
 use link::datasets::encoded::{self, LiveDatasetRow};
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::{BARCODE_RULES, BarcodeRule, ITEMS, Item, OPERATORS, Operator};
@@ -10,6 +9,7 @@ use messages::v1::settings::TILL_SETTINGS;
 use sea_orm::{DatabaseConnection, DbErr};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
+use web::contributions::SearchText;
 
 use crate::requests::SettingsKey;
 use crate::sections::SectionKind;
@@ -32,8 +32,8 @@ pub struct ItemPage {
     pub cut_short: bool,
 }
 
-/// Items after the code `after` whose code starts with `code_prefix` and whose name contains `name_part`, ignoring the
-/// case and spacing of the name. If `name_part` is a barcode, the items that have it are found instead.
+/// Items after the code `after` whose code starts with `code_prefix` and whose name has all words of `name_part`, in
+/// any order and case. If `name_part` is a barcode, the items that have it are found instead.
 pub async fn items(
     db: &DatabaseConnection,
     code_prefix: &str,
@@ -42,7 +42,7 @@ pub async fn items(
     limit: usize,
 ) -> Result<ItemPage, DbErr> {
     let limit = limit.clamp(1, PAGE_ROWS_MAX);
-    let search_text = search_form(name_part);
+    let search_text = SearchText::new(name_part);
     let as_barcode = name_part.split_whitespace().collect::<String>();
     if after.is_none() && as_barcode.bytes().filter(u8::is_ascii_digit).count() >= BARCODE_DIGITS_MIN {
         let mut items = with_barcode(db, &as_barcode).await?;
@@ -62,7 +62,7 @@ pub async fn items(
         searched += rows.len() as u64;
         for row in rows {
             let item: Item = decode(ITEMS, &row)?;
-            if search_text.is_empty() || search_form(&item.name).contains(&search_text) {
+            if search_text.is_empty() || search_text.matches(&item.name) {
                 if page.items.len() == limit {
                     page.next_after = last_code;
                     return Ok(page);

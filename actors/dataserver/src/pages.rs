@@ -3,11 +3,14 @@
 pub mod api;
 pub mod catalogue;
 mod changes;
+mod contributions;
 mod edit;
 mod exports;
 pub mod imports;
+mod item;
 pub mod items;
 pub mod people;
+mod prices_in_force;
 mod staff;
 pub mod till_settings;
 mod undo;
@@ -18,10 +21,11 @@ use std::sync::Arc;
 use sea_orm::{DatabaseConnection, DbErr};
 use tokio::sync::watch;
 use web::http_error::HttpError;
+use web::menu::{MenuGroup, MenuItem};
 use web::page::AppState;
 use web::rights::{ChangeCatalogue, ChangePeople, ViewCatalogue};
 use web::routes::{GuardedRoute, get, post};
-use web::site::{MenuGroup, MenuItem, Pages};
+use web::site::Pages;
 use web::texts::Texts;
 
 pub use changes::PublisherHandle;
@@ -45,20 +49,32 @@ impl AppState for CatalogueState {
 }
 
 pub fn pages(catalogue: CatalogueState) -> Pages {
-    Pages::new(&MENU, routes, catalogue)
+    Pages::new(&MENU, routes, catalogue).contributes(contributions::contribute)
 }
 
 const MENU: [MenuItem; 3] = [
-    MenuItem { href: catalogue::PATH, label: "catalogue-menu", right: ViewCatalogue, group: MenuGroup::Items },
-    MenuItem { href: people::PATH, label: "people-menu", right: ChangePeople, group: MenuGroup::Team },
-    MenuItem { href: till_settings::PATH, label: "settings-menu", right: ViewCatalogue, group: MenuGroup::Stores },
+    MenuItem {
+        href: catalogue::PATH,
+        label: "catalogue-menu",
+        right: ViewCatalogue,
+        group: MenuGroup::Items,
+        position: 10,
+    },
+    MenuItem { href: people::PATH, label: "people-menu", right: ChangePeople, group: MenuGroup::Team, position: 10 },
+    MenuItem {
+        href: till_settings::PATH,
+        label: "settings-menu",
+        right: ViewCatalogue,
+        group: MenuGroup::Stores,
+        position: 20,
+    },
 ];
 
 fn routes() -> Vec<GuardedRoute> {
     let own = vec![
         get("/catalogue/export", Some(ViewCatalogue), |route| route.to(exports::page)).for_stores(),
         get(catalogue::PATH, Some(ViewCatalogue), |route| route.to(catalogue::page)).for_stores(),
-        get("/catalogue/items/{code:.+}", Some(ViewCatalogue), |route| route.to(catalogue::item)).for_stores(),
+        get("/catalogue/items/{code:.+}", Some(ViewCatalogue), |route| route.to(item::page)).for_stores(),
         get(items::PATH, Some(ChangeCatalogue), |route| route.to(items::page)),
         post(items::PATH, Some(ChangeCatalogue), |route| route.to(items::save)),
         post("/catalogue/undo", Some(ChangeCatalogue), |route| route.to(undo::item_or_settings)),

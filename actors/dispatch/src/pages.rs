@@ -3,6 +3,7 @@
 mod deliveries;
 mod reports;
 
+use web::menu::{MenuGroup, MenuItem};
 use web::page::AppState;
 use web::rights::{OperateNode, ViewSales};
 use web::routes::{GuardedRoute, get, post};
@@ -11,6 +12,14 @@ use web::texts::Texts;
 
 use crate::saved::SavedReports;
 
+const MENU: [MenuItem; 1] = [MenuItem {
+    href: deliveries::PATH,
+    label: "deliveries",
+    right: OperateNode,
+    group: MenuGroup::Connections,
+    position: 40,
+}];
+
 impl AppState for SavedReports {
     fn texts() -> &'static Texts {
         &crate::TEXTS
@@ -18,7 +27,7 @@ impl AppState for SavedReports {
 }
 
 pub(crate) fn pages(saved: SavedReports) -> Pages {
-    Pages::new(&[], routes, saved)
+    Pages::new(&MENU, routes, saved)
 }
 
 fn routes() -> Vec<GuardedRoute> {

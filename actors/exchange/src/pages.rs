@@ -17,11 +17,12 @@ use web::forms::{self, Field, FieldKind, Form, FormData, button};
 use web::http_error::{HttpError, HttpResult};
 use web::layout::PageFrame;
 use web::live::Fragment;
+use web::menu::{MenuGroup, MenuItem};
 use web::page::AppState;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::export::attachment;
 use web::routes::{GuardedRoute, get, post};
-use web::site::{MenuGroup, MenuItem, Pages};
+use web::site::Pages;
 use web::table::Table;
 use web::texts::{Localizer, Texts};
 
@@ -36,8 +37,13 @@ const JOURNAL: &str = "/exchange/journal";
 const ENTRY: &str = "/exchange/entry";
 const FILE: &str = "/exchange/file";
 const LIVE: &str = "/exchange/live";
-const MENU: [MenuItem; 1] =
-    [MenuItem { href: PATH, label: "exchange-title", right: OperateExchange, group: MenuGroup::Connections }];
+const MENU: [MenuItem; 1] = [MenuItem {
+    href: PATH,
+    label: "exchange-title",
+    right: OperateExchange,
+    group: MenuGroup::Connections,
+    position: 10,
+}];
 /// Journal entries on one page.
 const ENTRIES_MAX: usize = 50;
 /// An open page polls the database, because another process may be doing the work.

@@ -4,6 +4,7 @@ mod actors;
 mod alarms;
 mod api;
 mod events;
+mod inbox;
 mod journal;
 mod node;
 pub(crate) mod nodes;
@@ -19,13 +20,14 @@ use messages::v1::business::Directory;
 use runtime::clock::Clock;
 use serde::Deserialize;
 use web::address::with_query;
-use web::authentication::Principal;
+use web::components::KeyFigure;
 use web::http_error::{HttpError, HttpResult};
+use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
 use web::page_layout::{Flash, PageLayout};
 use web::rights::{OperateNode, OperateTills, StoreScope, ViewSales, ViewStores};
 use web::routes::{GuardedRoute, get, post};
-use web::site::{Banner, Figure, MenuGroup, MenuItem, Pages};
+use web::site::Pages;
 use web::table::{Cell, Table, TableOf};
 use web::texts::{Localizer, NOTHING, Texts};
 
@@ -44,13 +46,11 @@ const ALARMS: &str = "/alarms";
 const LIMITS: &str = "/alarms/limits";
 const EVENTS: &str = "/events";
 const LIVE: &str = "/live/nodes";
-/// The banner names at most this many faults.
-const NAMED_MAX: usize = 4;
 const BAD_STATES: [&str; 4] = ["failed", "stuck", "stopped", "paused"];
 
 const MENU: [MenuItem; 2] = [
-    MenuItem { href: NODES, label: "menu-nodes", right: ViewStores, group: MenuGroup::System },
-    MenuItem { href: ALARMS, label: "menu-alarms", right: ViewStores, group: MenuGroup::System },
+    MenuItem { href: NODES, label: "menu-nodes", right: ViewStores, group: MenuGroup::System, position: 10 },
+    MenuItem { href: ALARMS, label: "menu-alarms", right: ViewStores, group: MenuGroup::System, position: 20 },
 ];
 
 #[derive(Deserialize)]
@@ -73,10 +73,9 @@ impl AppState for Fleet {
 }
 
 pub(crate) fn pages(fleet: Fleet) -> Pages {
-    let for_banner = fleet.clone();
     let for_figures = fleet.clone();
     Pages::new(&MENU, routes, fleet)
-        .banner(move |l10n, principal| banner(l10n, principal, &for_banner.now()))
+        .contributes(inbox::contribute)
         .figures(move |l10n, stores| figures(l10n, stores, &for_figures.now()))
 }
 
@@ -106,24 +105,6 @@ fn is_visible(stores: &StoreScope, node: &str) -> bool {
     stores.is_all() || stores.has(store_of(node))
 }
 
-/// Troubles are named at once, and in red when one has become an alarm. Those that somebody has seen to are left out.
-fn banner(l10n: &Localizer, principal: &Principal, now: &FleetNow) -> Option<Banner> {
-    if !principal.may(ViewStores) {
-        return None;
-    }
-    let faults: Vec<_> =
-        now.unattended_faults().iter().filter(|fault| is_visible(&principal.stores, &fault.node)).collect();
-
-    let named = faults
-        .iter()
-        .take(NAMED_MAX)
-        .map(|fault| format!("{}: {}", node_title(l10n, &now.directory, &fault.node), l10n.word(fault.kind.name())));
-    let named = Vec::from_iter(named).join("; ") + if faults.len() > NAMED_MAX { "…" } else { "." };
-    let is_urgent = faults.first()?.is_alarm;
-    let text = l10n.tr_with("alarm-banner", [("count", faults.len().into()), ("named", named.into())]);
-    Some(Banner { text, href: if is_urgent { ALARMS } else { NODES }, is_urgent })
-}
-
 #[derive(Default)]
 struct FigureSum {
     today: i64,
@@ -132,7 +113,7 @@ struct FigureSum {
 
 /// Sums up covers, dishes, seats and sessions. A store that is away is left out, as its figures may be of an
 /// earlier day.
-fn figures(l10n: &Localizer, stores: &StoreScope, now: &FleetNow) -> Vec<Figure> {
+fn figures(l10n: &Localizer, stores: &StoreScope, now: &FleetNow) -> Vec<KeyFigure> {
     let reports = now.nodes().iter().filter(|node| node.is_store() && stores.has(&node.name));
     let reports = reports.filter(|node| node.silent_since_ms.is_none()).filter_map(|node| node.report.as_ref());
     let mut sums = BTreeMap::<&str, FigureSum>::new();
@@ -144,7 +125,7 @@ fn figures(l10n: &Localizer, stores: &StoreScope, now: &FleetNow) -> Vec<Figure>
 
     let figure = |(name, sum): (&str, FigureSum)| {
         let note = l10n.tr_with("figure-week-ago", [("count", l10n.count(sum.week_ago).into())]);
-        (l10n.word(name), l10n.count(sum.today), note)
+        KeyFigure::new(l10n.word(name), l10n.count(sum.today)).note(note)
     };
     sums.into_iter().map(figure).collect()
 }
@@ -213,13 +194,7 @@ pub(crate) fn grid_table(l10n: &Localizer, grid: &Grid, clock: &Clock) -> Table 
 }
 
 fn with_tabs<R>(page: &Page<R, Fleet>, tab: &'static str, layout: PageLayout) -> PageLayout {
-    let tabs = [
-        (NODES, "menu-nodes"),
-        (ALARMS, "menu-alarms"),
-        (EVENTS, "tab-events"),
-        (TRACE, "tab-trace"),
-        ("/deliveries", "tab-deliveries"),
-    ];
+    let tabs = [(NODES, "menu-nodes"), (ALARMS, "menu-alarms"), (EVENTS, "tab-events"), (TRACE, "tab-trace")];
     let tabs = tabs.into_iter().filter(|(path, _)| page.site.leads_to(path, &page.principal));
     PageLayout { tabs: tabs.map(|(path, label)| (path, page.tr(label))).collect(), tab, ..layout }
 }

@@ -7,12 +7,13 @@ use web::body::FormBody;
 use web::forms::lenient::{Lenient, parsed};
 use web::forms::{Field, FieldKind, Form, button};
 use web::http_error::{HttpError, HttpResult};
+use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
 use web::page_layout::{Flash, PageLayout, ROWS_SHOWN, Section, redirect};
 use web::report::export;
 use web::rights::ViewStores;
 use web::routes::{GuardedRoute, get, post};
-use web::site::{MenuGroup, MenuItem, Pages};
+use web::site::Pages;
 use web::texts::Texts;
 
 use crate::authority_state::LicenceAuthority;
@@ -26,7 +27,7 @@ const STATUS: &str = banner::LICENCE_PAGE;
 const STORES: &str = "/licence/stores";
 const MACHINES: &str = "/licence/machines";
 const MENU: [MenuItem; 1] =
-    [MenuItem { href: STATUS, label: "licence-title", right: ViewStores, group: MenuGroup::Settings }];
+    [MenuItem { href: STATUS, label: "licence-title", right: ViewStores, group: MenuGroup::Settings, position: 40 }];
 const TABS: [(&str, &str); 3] = [(STATUS, "pool-status"), (STORES, "pool-stores"), (MACHINES, "pool-machines")];
 
 type ViewerPage = Page<ViewStores, LicenceAuthority>;

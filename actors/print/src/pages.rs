@@ -9,10 +9,11 @@ use std::fmt::Display;
 
 use runtime::reference::SendError;
 use web::http_error::HttpError;
+use web::menu::{MenuGroup, MenuItem};
 use web::page::AppState;
 use web::rights::{ServeGuests, SetUpRestaurant};
 use web::routes::{GuardedRoute, get, post};
-use web::site::{Banner, MenuGroup, MenuItem, Pages};
+use web::site::{Banner, Pages};
 use web::texts::{Localizer, Texts};
 
 use crate::remote;
@@ -20,9 +21,27 @@ use crate::spooler::SpoolerStatus;
 use crate::tree::PrintServer;
 
 const MENU: [MenuItem; 3] = [
-    MenuItem { href: screen::PATH, label: "screens-title", right: ServeGuests, group: MenuGroup::Restaurant },
-    MenuItem { href: tickets::PATH, label: "tickets-title", right: ServeGuests, group: MenuGroup::Restaurant },
-    MenuItem { href: printers::PATH, label: "printers-title", right: SetUpRestaurant, group: MenuGroup::Restaurant },
+    MenuItem {
+        href: screen::PATH,
+        label: "screens-title",
+        right: ServeGuests,
+        group: MenuGroup::Restaurant,
+        position: 40,
+    },
+    MenuItem {
+        href: tickets::PATH,
+        label: "tickets-title",
+        right: ServeGuests,
+        group: MenuGroup::Restaurant,
+        position: 50,
+    },
+    MenuItem {
+        href: printers::PATH,
+        label: "printers-title",
+        right: SetUpRestaurant,
+        group: MenuGroup::Restaurant,
+        position: 60,
+    },
 ];
 
 impl AppState for PrintServer {

@@ -6,6 +6,7 @@
 
 pub mod api;
 mod changes;
+mod contributions;
 mod customer;
 mod customer_view;
 mod customers;
@@ -31,12 +32,13 @@ use runtime::clock::Clock;
 use serde::Deserialize;
 use web::forms::{Choice, Field, FieldKind, FormData, text};
 use web::http_error::{HttpError, HttpResult};
+use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
 use web::page_layout::{Flash, PageLayout, Section};
 use web::report::{ReportTable, export};
 use web::rights::ViewAccounts;
 use web::routes::{GuardedRoute, get, post};
-use web::site::{MenuGroup, MenuItem, Pages};
+use web::site::Pages;
 use web::texts::{Localizer, Texts};
 
 use crate::desk::tables::StoreNames;
@@ -74,25 +76,49 @@ impl AppState for AccountsState {
 }
 
 pub fn pages(accounts: AccountsState) -> Pages {
-    Pages::new(&MENU, routes, accounts)
+    Pages::new(&MENU, routes, accounts).contributes(contributions::contribute)
 }
 
 const PATH: &str = "/accounts";
 /// Customers that one turn of the writer looks at: a few milliseconds.
 const SCANNED_AT_ONCE: usize = 20_000;
 
-const MENU: [MenuItem; 1] =
-    [MenuItem { href: PATH, label: "accounts-menu", right: ViewAccounts, group: MenuGroup::Customers }];
-
-const TABS: [(&str, &str); 7] = [
-    (PATH, "tab-customers"),
-    (requests::PATH, "tab-requests"),
-    (stores::PATH, "tab-stores"),
-    (lists::HOLDS, "tab-holds"),
-    (lists::ALERTS, "tab-alerts"),
-    (gift::PATH, "tab-gift"),
-    (lists::BUDGETS, "tab-budgets"),
+const MENU: [MenuItem; 6] = [
+    MenuItem { href: PATH, label: "accounts-menu", right: ViewAccounts, group: MenuGroup::Customers, position: 10 },
+    MenuItem { href: gift::PATH, label: "tab-gift", right: ViewAccounts, group: MenuGroup::Customers, position: 20 },
+    MenuItem {
+        href: requests::PATH,
+        label: "tab-requests",
+        right: ViewAccounts,
+        group: MenuGroup::Customers,
+        position: 40,
+    },
+    MenuItem {
+        href: import::PATH,
+        label: "tab-import",
+        right: ChangeAccounts,
+        group: MenuGroup::Customers,
+        position: 50,
+    },
+    MenuItem {
+        href: lists::BUDGETS,
+        label: "tab-budgets",
+        right: ViewAccounts,
+        group: MenuGroup::Promotions,
+        position: 40,
+    },
+    MenuItem {
+        href: stores::PATH,
+        label: "menu-balances",
+        right: ViewAccounts,
+        group: MenuGroup::System,
+        position: 60,
+    },
 ];
+
+/// These pages share one line of the menu.
+const TABS: [(&str, &str); 3] =
+    [(stores::PATH, "tab-stores"), (lists::HOLDS, "tab-holds"), (lists::ALERTS, "tab-alerts")];
 
 fn routes() -> Vec<GuardedRoute> {
     let view = Some(ViewAccounts);
@@ -130,13 +156,12 @@ struct ListQuery {
     format: String,
 }
 
-/// A page with the tabs of all accounts above it.
 fn render<R>(page: &Page<R, AccountsState>, title: &str, layout: PageLayout) -> HttpResult {
-    let mut tabs = TABS.map(|(href, label)| (href, page.tr(label))).to_vec();
-    if page.may(ChangeAccounts) {
-        tabs.push((import::PATH, page.tr("tab-import")));
+    if TABS.iter().all(|(href, _)| *href != layout.tab) {
+        return page.render_sheet(title, layout.tab, &layout);
     }
-    page.render_sheet(title, PATH, &PageLayout { tabs, ..layout })
+    let tabs = TABS.map(|(href, label)| (href, page.tr(label))).to_vec();
+    page.render_sheet(title, stores::PATH, &PageLayout { tabs, ..layout })
 }
 
 /// A page calls stores by their names, and a file, which has a `format`, by their codes.

@@ -1,6 +1,7 @@
 //! The head office's pages and REST routes for promotions and prices.
 
 mod api;
+mod contributions;
 mod editor;
 mod goods;
 mod groups;
@@ -14,11 +15,12 @@ mod typed;
 
 use web::forms::{Field, FieldKind};
 use web::http_error::{HttpError, HttpResult};
+use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
 use web::page_layout::{Flash, PageLayout, Section};
 use web::rights::{ChangeCatalogue, ViewCatalogue, ViewSales};
 use web::routes::{GuardedRoute, get, post};
-use web::site::{MenuGroup, MenuItem, Pages};
+use web::site::Pages;
 use web::table::Cell;
 use web::texts::{Localizer, Texts};
 
@@ -35,8 +37,19 @@ const GROUPS: &str = "/promotions/groups";
 const TRIAL: &str = "/promotions/try";
 const EXPLAIN: &str = "/promotions/explain";
 const UNWRAPPED_CHARS_MAX: usize = 60;
-const MENU: [MenuItem; 1] =
-    [MenuItem { href: PROMOTIONS, label: "menu-promotions", right: ViewCatalogue, group: MenuGroup::Promotions }];
+const MENU: [MenuItem; 5] = [
+    MenuItem {
+        href: PROMOTIONS,
+        label: "all-promotions",
+        right: ViewCatalogue,
+        group: MenuGroup::Promotions,
+        position: 10,
+    },
+    MenuItem { href: TRIAL, label: "tab-trial", right: ViewCatalogue, group: MenuGroup::Promotions, position: 20 },
+    MenuItem { href: EXPLAIN, label: "tab-explain", right: ViewSales, group: MenuGroup::Promotions, position: 30 },
+    MenuItem { href: GROUPS, label: "tab-groups", right: ChangeCatalogue, group: MenuGroup::Promotions, position: 50 },
+    MenuItem { href: PRICES, label: "tab-prices", right: ViewCatalogue, group: MenuGroup::Items, position: 20 },
+];
 
 impl AppState for PromotionBook {
     fn texts() -> &'static Texts {
@@ -46,7 +59,7 @@ impl AppState for PromotionBook {
 
 pub(crate) fn pages(book: PromotionBook) -> Pages {
     let reports = REPORTS.bind(book.database.reader.clone());
-    Pages::new(&MENU, routes, book).reports(reports)
+    Pages::new(&MENU, routes, book).reports(reports).contributes(contributions::contribute)
 }
 
 fn routes() -> Vec<GuardedRoute> {
@@ -90,21 +103,9 @@ fn refusal(l10n: &Localizer, error: impl Into<BookError>) -> HttpError {
 fn render<R>(
     page: &Page<R, PromotionBook>,
     title: &str,
-    tab: &'static str,
+    here: &str,
     flash: Flash,
     sections: Vec<Section>,
 ) -> HttpResult {
-    let tabs = [
-        (PROMOTIONS, "tab-promotions", ViewCatalogue),
-        (PRICES, "tab-prices", ViewCatalogue),
-        (TRIAL, "tab-trial", ViewCatalogue),
-        (EXPLAIN, "tab-explain", ViewSales),
-        (GROUPS, "tab-groups", ChangeCatalogue),
-    ];
-    let tabs = tabs
-        .into_iter()
-        .filter(|(path, _, right)| page.may(*right) && page.site.leads_to(path, &page.principal))
-        .map(|(path, key, _)| (path, page.tr(key)));
-    let layout = PageLayout { flash, tabs: tabs.collect(), tab, sections, ..PageLayout::default() };
-    page.render_sheet(title, PROMOTIONS, &layout)
+    page.render_sheet(title, here, &PageLayout { flash, sections, ..PageLayout::default() })
 }

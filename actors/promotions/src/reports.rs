@@ -6,4 +6,4 @@ use sea_orm::DatabaseConnection;
 use web::report::ReportSet;
 
 pub static REPORTS: ReportSet<DatabaseConnection> =
-    ReportSet { heading: Some("menu-promotions"), texts: &crate::TEXTS, reports: &[&results::PromotionResultsReport] };
+    ReportSet { heading: Some("tab-promotions"), texts: &crate::TEXTS, reports: &[&results::PromotionResultsReport] };

@@ -3,6 +3,7 @@
 //! Must never: change anything, or read more than a bounded number of receipts for one request.
 
 mod api;
+mod contributions;
 mod list;
 mod query;
 pub mod rights;
@@ -27,10 +28,11 @@ use sea_orm::{DatabaseConnection, DbErr};
 use trade::receipts::StoredReceiptKind;
 use web::address::escaped;
 use web::http_error::HttpError;
+use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
 use web::rights::ViewSales;
 use web::routes::{GuardedRoute, get, post};
-use web::site::{MenuGroup, MenuItem, Pages};
+use web::site::Pages;
 use web::texts::{Language, Localizer, Texts};
 
 use crate::rights::MailReceipts;
@@ -47,7 +49,7 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
 static TEXTS: LazyLock<Texts> = web::locales!("receipts.ftl");
 const PATH: &str = "/receipts";
 const MENU: [MenuItem; 1] =
-    [MenuItem { href: PATH, label: "menu-receipts", right: ViewSales, group: MenuGroup::Sales }];
+    [MenuItem { href: PATH, label: "menu-receipts", right: ViewSales, group: MenuGroup::Sales, position: 10 }];
 
 /// Lays a receipt out as a till does. Takes the name of who prints it, and the number of the copy.
 pub type ReceiptRenderer = fn(&ReceiptText, &Directory, &Receipt, String, Option<u32>) -> Vec<String>;
@@ -81,14 +83,14 @@ pub fn register(context: &mut NodeContext, print: ReceiptRenderer, mail: Option<
         print,
         mail,
     };
-    Ok(Some(Pages::new(&MENU, routes, state)))
+    Ok(Some(Pages::new(&MENU, routes, state).contributes(contributions::contribute)))
 }
 
 fn routes() -> Vec<GuardedRoute> {
     let right = Some(ViewSales);
     let to_mail = Some(MailReceipts);
     let pages = [
-        get(PATH, right, |route| route.to(list::page)).for_stores(),
+        get(PATH, right, |route| route.to(list::page)).for_stores().follows_switcher(),
         get("/receipts/{store}/{till}/{sequence}", right, |route| route.to(view::page)).for_stores(),
         post("/receipts/{store}/{till}/{sequence}", to_mail, |route| route.to(view::mail)).for_stores(),
     ];

@@ -109,12 +109,13 @@ async fn form_section(page: &ReceiptsPage, typed: &FormData, first_day: Option<N
     let kinds = KINDS.map(|kind| choice(kind, l10n.word(kind)));
     let tenders = TenderKind::ALL.iter().map(|kind| choice(kind.name(), l10n.word(kind.name())));
 
-    let mut from = field("from", FieldKind::Day).heading(l10n.tr("known"));
+    let mut from = field("from", FieldKind::Day);
     if let Some(day) = first_day {
         from = from.with(day.to_string());
     }
     let mut fields = vec![from, field("to", FieldKind::Day)];
-    fields.extend(["time", "item", "total", "cashier"].map(text_field));
+    fields.extend(["time", "item"].map(text_field));
+    fields.extend([text_field("total").folded(l10n.tr("more-filters")), text_field("cashier")]);
     if stores.len() > 1 || !chosen_store.is_empty() {
         fields.push(choice_field("store", "all-stores", stores));
     }
@@ -124,7 +125,7 @@ async fn form_section(page: &ReceiptsPage, typed: &FormData, first_day: Option<N
     fields.extend(["card", "customer", "number"].map(text_field));
     fields.extend(RARE_FIELDS.into_iter().filter(|name| !text(typed, name).is_empty()).map(text_field));
 
-    let mut section = Section::new(l10n.tr("search"));
+    let mut section = Section::new(l10n.tr("menu-receipts"));
     section.filter = Some(Form::get(PATH, fields, l10n.tr("find")));
     Ok(section)
 }
@@ -172,7 +173,7 @@ async fn results_table(page: &ReceiptsPage, rows: &[LoadedReceipt]) -> Result<Re
 }
 
 /// Returns a text such as "Milk, Bread, Tea +4".
-fn item_names(receipt: &Receipt) -> String {
+pub(crate) fn item_names(receipt: &Receipt) -> String {
     let mut names = receipt.lines.iter().filter(|line| !line.voided).map(|line| line.name.as_str());
     let first = names.by_ref().take(ITEM_NAMES_MAX).collect::<Vec<_>>().join(", ");
     match names.count() {

@@ -9,10 +9,11 @@ mod stop_list;
 use uuid::Uuid;
 use web::forms::{FormData, text};
 use web::http_error::HttpError;
+use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
 use web::rights::{ServeGuests, SetUpRestaurant, ViewSales};
 use web::routes::{GuardedRoute, get, post};
-use web::site::{Banner, MenuGroup, MenuItem, Pages};
+use web::site::{Banner, Pages};
 use web::texts::{Localizer, Texts};
 
 use crate::command::{OrderCommand, OrderResult, Request};
@@ -23,10 +24,28 @@ use crate::reports::REPORTS;
 use crate::tree::RestaurantHandle;
 
 const MENU: [MenuItem; 4] = [
-    MenuItem { href: phone::PATH, label: "tables-title", right: ServeGuests, group: MenuGroup::Restaurant },
-    MenuItem { href: stop_list::PATH, label: "stop-title", right: ServeGuests, group: MenuGroup::Restaurant },
-    MenuItem { href: sales::PATH, label: "sales-title", right: ViewSales, group: MenuGroup::Restaurant },
-    MenuItem { href: setup::PATH, label: "menu-title", right: SetUpRestaurant, group: MenuGroup::Restaurant },
+    MenuItem {
+        href: phone::PATH,
+        label: "tables-title",
+        right: ServeGuests,
+        group: MenuGroup::Restaurant,
+        position: 10,
+    },
+    MenuItem {
+        href: stop_list::PATH,
+        label: "stop-title",
+        right: ServeGuests,
+        group: MenuGroup::Restaurant,
+        position: 30,
+    },
+    MenuItem { href: sales::PATH, label: "sales-title", right: ViewSales, group: MenuGroup::Restaurant, position: 70 },
+    MenuItem {
+        href: setup::PATH,
+        label: "menu-title",
+        right: SetUpRestaurant,
+        group: MenuGroup::Restaurant,
+        position: 20,
+    },
 ];
 
 impl AppState for RestaurantHandle {

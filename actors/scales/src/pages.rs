@@ -12,11 +12,12 @@ use runtime::reference::SendError;
 use sea_orm::DatabaseConnection;
 use tokio::sync::watch;
 use web::http_error::HttpError;
+use web::menu::{MenuGroup, MenuItem};
 use web::page::AppState;
 use web::page_layout::Section;
 use web::rights::ViewStores;
 use web::routes::{BodyLimits, GuardedRoute, get, post};
-use web::site::{MenuGroup, MenuItem, Pages};
+use web::site::Pages;
 use web::table::Table;
 use web::texts::{Localizer, Texts};
 
@@ -53,9 +54,9 @@ pub fn pages(state: ScalesState) -> Pages {
 }
 
 const MENU: [MenuItem; 3] = [
-    MenuItem { href: prices::PATH, label: prices::TITLE, right: ViewStores, group: MenuGroup::Items },
-    MenuItem { href: scales::PATH, label: scales::TITLE, right: ViewStores, group: MenuGroup::Items },
-    MenuItem { href: labels::PATH, label: labels::TITLE, right: OperateScales, group: MenuGroup::Items },
+    MenuItem { href: prices::PATH, label: prices::TITLE, right: ViewStores, group: MenuGroup::Items, position: 30 },
+    MenuItem { href: scales::PATH, label: scales::TITLE, right: ViewStores, group: MenuGroup::Items, position: 40 },
+    MenuItem { href: labels::PATH, label: labels::TITLE, right: OperateScales, group: MenuGroup::Items, position: 50 },
 ];
 
 fn routes() -> Vec<GuardedRoute> {

@@ -1,6 +1,7 @@
 //! The stock pages and their routes. The head office draws them all, also for visitors of a store server.
 
 mod context;
+mod contributions;
 mod document;
 mod document_actions;
 mod document_lines;
@@ -26,11 +27,12 @@ use program::recovery::TrailWriter;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use web::body::BufferedBody;
+use web::menu::{MenuGroup, MenuItem};
 use web::page::AppState;
 use web::rights::ChangeCatalogue;
 use web::routes::api::{self, JsonResponse};
 use web::routes::{GuardedRoute, get, post};
-use web::site::{MenuGroup, MenuItem, Pages};
+use web::site::Pages;
 use web::texts::{Localizer, Texts};
 
 use self::layer::{StockPageError, layered};
@@ -54,7 +56,16 @@ const SCAN: &str = "/stock/scan";
 const SCAN_ITEMS: &str = "/stock/scan/items";
 const API_SCANS: &str = "/api/v1/stock/scans";
 const API_DOCUMENTS: &str = "/api/v1/stock/documents";
-const MENU: [MenuItem; 1] = [MenuItem { href: STOCK, label: "menu-stock", right: ViewStock, group: MenuGroup::Stock }];
+static MENU: [MenuItem; 8] = [
+    MenuItem { href: STOCK, label: "tab-stock", right: ViewStock, group: MenuGroup::Stock, position: 10 },
+    MenuItem { href: DOCUMENTS, label: "tab-documents", right: ViewStock, group: MenuGroup::Stock, position: 20 },
+    MenuItem { href: ORDERS, label: "tab-orders", right: ViewStock, group: MenuGroup::Stock, position: 30 },
+    MenuItem { href: WARNINGS, label: "tab-warnings", right: ViewStock, group: MenuGroup::Stock, position: 40 },
+    MenuItem { href: REPORTS, label: "tab-reports", right: ViewStock, group: MenuGroup::Stock, position: 50 },
+    MenuItem { href: SUPPLIERS, label: "tab-suppliers", right: ViewStock, group: MenuGroup::Stock, position: 60 },
+    MenuItem { href: MARGINS, label: "tab-margins", right: ChangeCatalogue, group: MenuGroup::Stock, position: 70 },
+    MenuItem { href: PERIODS, label: "tab-periods", right: ViewStock, group: MenuGroup::Stock, position: 80 },
+];
 
 /// The head office draws the pages from this.
 #[derive(Clone)]
@@ -74,32 +85,33 @@ type PageResult<T = HttpResponse> = Result<T, StockPageError>;
 
 pub(crate) fn at_office(backend: StockBackend) -> Pages {
     let reports = crate::reports::registry(backend.stock.clone());
-    Pages::new(&MENU, || with_assets(routes()), backend).reports(reports)
+    Pages::new(&MENU, || with_assets(routes()), backend).reports(reports).contributes(contributions::contribute)
 }
 
 pub(crate) fn at_store(upstream: StockUpstream) -> Pages {
-    Pages::new(&MENU, || with_assets(relay::store_routes()), upstream)
+    // The other lines come as tabs within the relayed pages, because a store of an earlier release has no more.
+    Pages::new(&MENU[..1], || with_assets(relay::store_routes()), upstream)
 }
 
 /// Store servers reach those that are for stores through the relay. The others concern the whole chain.
 fn routes() -> Vec<GuardedRoute> {
     vec![
-        get(STOCK, Some(ViewStock), |route| layered(route.to(list::page))).for_stores(),
+        get(STOCK, Some(ViewStock), |route| layered(route.to(list::page))).for_stores().follows_switcher(),
         get(ITEM, Some(ViewStock), |route| layered(route.to(item::page))).for_stores(),
         post(ITEM, Some(KeepStock), |route| layered(route.to(item::act))).for_stores(),
-        get(DOCUMENTS, Some(ViewStock), |route| layered(route.to(listing::page))).for_stores(),
+        get(DOCUMENTS, Some(ViewStock), |route| layered(route.to(listing::page))).for_stores().follows_switcher(),
         post(DOCUMENTS, Some(KeepStock), |route| layered(route.to(listing::create))).for_stores(),
         get(DOCUMENT, Some(ViewStock), |route| layered(route.to(document::page))).for_stores(),
         post(DOCUMENT, Some(KeepStock), |route| layered(route.to(document_actions::act))).for_stores(),
         post(LINES_FILE, Some(KeepStock), |route| layered(route.to(document_actions::upload))).for_stores(),
-        get(ORDERS, Some(ViewStock), |route| layered(route.to(orders::page))).for_stores(),
+        get(ORDERS, Some(ViewStock), |route| layered(route.to(orders::page))).for_stores().follows_switcher(),
         post(ORDERS, Some(KeepStock), |route| layered(route.to(orders::create))).for_stores(),
-        get(WARNINGS, Some(ViewStock), |route| layered(route.to(warnings::page))).for_stores(),
+        get(WARNINGS, Some(ViewStock), |route| layered(route.to(warnings::page))).for_stores().follows_switcher(),
         get(SUPPLIERS, Some(ViewStock), |route| layered(route.to(suppliers::page))).for_stores(),
         post(SUPPLIERS, Some(ManageStock), |route| layered(route.to(suppliers::act))),
         get(MARGINS, Some(ChangeCatalogue), |route| layered(route.to(margins::page))),
         post(MARGINS, Some(ChangeCatalogue), |route| layered(route.to(margins::act))),
-        get(REPORTS, Some(ViewStock), |route| layered(route.to(periods::report))).for_stores(),
+        get(REPORTS, Some(ViewStock), |route| layered(route.to(periods::report))).for_stores().follows_switcher(),
         get(PERIODS, Some(ViewStock), |route| layered(route.to(periods::page))).for_stores(),
         post(PERIODS, Some(ManageStock), |route| layered(route.to(periods::close))),
         get(SCAN, Some(KeepStock), |route| layered(route.to(phone::page))).for_stores(),

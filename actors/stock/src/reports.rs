@@ -1,7 +1,7 @@
 //! The list of the reports on a period, and what they share. They read the sums of days and the documents.
 
 mod losses;
-mod margin;
+pub(crate) mod margin;
 mod on_the_way;
 mod revaluations;
 mod suppliers;

@@ -20,10 +20,11 @@ use domain::validation::ValidationError;
 use serde_json::Value;
 use web::forms::{self, Field, FieldKind, choice};
 use web::http_error::HttpError;
+use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
 use web::rights::ViewSales;
 use web::routes::{GuardedRoute, get, post};
-use web::site::{Banner, MenuGroup, MenuItem, Pages};
+use web::site::{Banner, Pages};
 use web::texts::{Localizer, Texts};
 
 use crate::VenueTime;
@@ -36,12 +37,18 @@ use crate::venue::Venue;
 type ManagerPage = Page<ManageTickets, TicketServer>;
 
 const MENU: [MenuItem; 6] = [
-    MenuItem { href: usher::PATH, label: "gate-title", right: AdmitGuests, group: MenuGroup::Tickets },
-    MenuItem { href: schedule::PATH, label: "schedule-title", right: ManageTickets, group: MenuGroup::Tickets },
-    MenuItem { href: halls::PATH, label: "halls-title", right: ManageTickets, group: MenuGroup::Tickets },
-    MenuItem { href: setup::PATH, label: "setup-title", right: ManageTickets, group: MenuGroup::Tickets },
-    MenuItem { href: sales::PATH, label: "sales-title", right: ViewSales, group: MenuGroup::Tickets },
-    MenuItem { href: tills::PATH, label: "tills-title", right: AdmitGuests, group: MenuGroup::Tickets },
+    MenuItem { href: usher::PATH, label: "gate-title", right: AdmitGuests, group: MenuGroup::Tickets, position: 40 },
+    MenuItem {
+        href: schedule::PATH,
+        label: "schedule-title",
+        right: ManageTickets,
+        group: MenuGroup::Tickets,
+        position: 10,
+    },
+    MenuItem { href: halls::PATH, label: "halls-title", right: ManageTickets, group: MenuGroup::Tickets, position: 30 },
+    MenuItem { href: setup::PATH, label: "setup-title", right: ManageTickets, group: MenuGroup::Tickets, position: 20 },
+    MenuItem { href: sales::PATH, label: "sales-title", right: ViewSales, group: MenuGroup::Tickets, position: 70 },
+    MenuItem { href: tills::PATH, label: "tills-title", right: AdmitGuests, group: MenuGroup::Tickets, position: 50 },
 ];
 
 impl AppState for TicketServer {

@@ -127,7 +127,7 @@ async fn an_administrator_clears_the_banner_and_drops_what_is_dead() {
     let office = Office::open().await;
     assert!(!office.get("/licence").await.contains("OS-60"));
     office.check_in().await;
-    for path in ["/licence", "/", "/sales"] {
+    for path in ["/licence", "/", "/inbox"] {
         assert!(office.get(path).await.contains("OS-6015"), "{path}");
     }
     let (status, page) =

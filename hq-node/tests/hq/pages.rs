@@ -318,7 +318,7 @@ async fn the_sales_report_in_every_form() {
     let book = get("/sales/export?by=product&format=xlsx&store=S1").await.bytes().await.unwrap();
     assert!(book.starts_with(b"PK"));
     let page = get("/sales?by=store").await.text().await.unwrap();
-    assert!(page.contains("<svg") && page.contains("12.50"), "{page}");
+    assert!(page.contains("class=\"ranking\"") && page.contains("12.50"), "{page}");
     for (path, status) in [
         ("/api/v1/reports/sales?by=weather", StatusCode::BAD_REQUEST),
         ("/api/v1/reports/sales?from=yesterday", StatusCode::BAD_REQUEST),

@@ -58,6 +58,17 @@ const GOODS: [(&str, i64, u32, bool); 48] = [
     ("Carrier bag", 700, 22, false),
 ];
 
+/// Each group has the number of its last item in [`GOODS`].
+const GROUPS: [(u32, &str); 7] = [
+    (8, "Dairy"),
+    (12, "Bread and eggs"),
+    (19, "Fruit and vegetables"),
+    (26, "Meat and fish"),
+    (34, "Pantry"),
+    (40, "Snacks and drinks"),
+    (48, "Household"),
+];
+
 /// First barcode number of the items, in a range reserved for a shop's own country.
 const BARCODE_BASE: u64 = 460_000_000_000;
 /// Prefix of weight labels.
@@ -70,6 +81,7 @@ pub(super) fn items() -> Vec<Item> {
         items.push(Item {
             unit: if is_weighed { Unit::Kilogram } else { Unit::Piece },
             barcodes: if is_weighed { Vec::new() } else { vec![ean13(BARCODE_BASE + u64::from(number))] },
+            group: GROUPS.iter().find(|(last, _)| number <= *last).map(|(_, group)| (*group).to_owned()),
             plu: is_weighed.then_some(number),
             ..Item::new(code, name.to_owned(), Money::from_minor(price), VatRate::percent(vat))
         });

@@ -4,8 +4,10 @@ use crate::machine::{Browser, Machine, between, free_port};
 
 fn menu_of(browser: &Browser, path: &str) -> Vec<String> {
     let page = browser.get(path).body;
-    let links = between(&page, "<nav", "</nav>").split("href=\"").skip(1);
-    links.map(|link| link.split('"').next().unwrap().to_owned()).collect()
+    let links = between(&page, "<nav", "</nav>").split("<a href=\"").skip(1);
+    // A group that has several lines repeats its first.
+    let lines = links.filter(|link| !link.contains("<ul>"));
+    lines.map(|link| link.split('"').next().unwrap().to_owned()).collect()
 }
 
 #[test]

@@ -18,16 +18,18 @@ use runtime::spec::Strategy;
 use sea_orm::{DatabaseConnection, DbErr};
 use serde::Deserialize;
 use web::http_error::{HttpError, HttpResult};
+use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
 use web::page_layout::{PageLayout, Section};
 use web::report::{ReportBuilder, ReportTable, export, render};
 use web::rights::ViewSales;
 use web::routes::get;
-use web::site::{MenuGroup, MenuItem, Pages};
+use web::site::Pages;
 use web::texts::Texts;
 
 const PATH: &str = "/large-receipts";
-const MENU: [MenuItem; 1] = [MenuItem { href: PATH, label: "large-title", right: ViewSales, group: MenuGroup::Sales }];
+const MENU: [MenuItem; 1] =
+    [MenuItem { href: PATH, label: "large-title", right: ViewSales, group: MenuGroup::Sales, position: 60 }];
 const ROWS_MAX: u64 = 100;
 const CHECK_INTERVAL: Duration = Duration::from_secs(3_600);
 static TEXTS: LazyLock<Texts> = web::locales!("example.ftl");

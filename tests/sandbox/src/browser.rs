@@ -30,7 +30,7 @@ impl Browser {
         let profile = format!("--user-data-dir={}", folder.join("chromium").display());
         let plain = ["--headless", "--no-sandbox", "--remote-debugging-pipe", "--disable-dev-shm-usage", "--lang=en"];
         // A click does not wait for smooth scrolling.
-        let args = [&plain[..], &["--force-prefers-reduced-motion", &profile]].concat();
+        let args = [&plain[..], &["--force-prefers-reduced-motion", "--window-size=1280,900", &profile]].concat();
         let at = format!("http://127.0.0.1:{port}/session");
         let wanted = json!({ "goog:chromeOptions": { "args": args } });
         let made = call(Method::POST, &at, json!({ "capabilities": { "alwaysMatch": wanted } }))
@@ -59,11 +59,21 @@ impl Browser {
             .await;
     }
 
+    /// Returns the value of a JavaScript expression, or of the promise that it gives.
+    pub async fn value(&self, expression: &str) -> Value {
+        self.post("execute/sync", json!({ "script": format!("return {expression}"), "args": [] }))
+            .await
+            .expect("it runs")
+    }
+
     /// Waits for the element, and tries again if the page has just replaced it.
     async fn act(&self, selector: &str, act: &str, body: Value) {
         until(&format!("{act} on {selector}"), async || {
             let found = self.post("element", json!({ "using": "css selector", "value": selector })).await.ok()?;
             let id = found.as_object()?.values().next()?.as_str()?.to_owned();
+            // The driver does not scroll to an element that is in the window but under a phone's bar of shortcuts.
+            let scroll = json!({ "script": "arguments[0].scrollIntoView({ block: 'nearest' })", "args": [found] });
+            self.post("execute/sync", scroll).await.ok()?;
             self.post(&format!("element/{id}/{act}"), body.clone()).await.ok()
         })
         .await;

@@ -15,7 +15,7 @@ use crate::cafe::Cafe;
 
 pub const PASSWORD: &str = "correct horse battery";
 
-/// The new password that a page shows. A banner about an alarm may stand before it.
+/// The new password that a page shows. A banner may stand before it.
 pub fn shown_password(page: &str) -> &str {
     let (_, done) = page.split_once("<p class=\"done\"").unwrap_or_else(|| panic!("nothing was done: {page}"));
     done.split("</p>").next().and_then(|sentence| sentence.split(' ').next_back()).expect("a password")

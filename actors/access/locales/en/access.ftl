@@ -1,10 +1,8 @@
 ## Menu and tabs
-menu-changes = Changes
-menu-users = Users
+menu-changes = Change log
+menu-users = Office users
 tab-roles = Roles
-tab-tokens = Tokens
-tab-cashiers = Cashiers
-tab-interface = Interface for programs
+tab-tokens = API tokens
 nothing = None
 done = Done.
 older = Older
@@ -155,3 +153,4 @@ me-make-codes = Make recovery codes
 me-codes-made = Print these or write them down, and keep them apart from your phone. Each works once. They are shown only now.
 me-codes-kept = I have kept them
 word-restored = Restored
+interface-link = Interface for programs

@@ -1,10 +1,8 @@
 ## Menu and tabs
-menu-changes = Изменения
+menu-changes = Журнал изменений
 menu-users = Пользователи
 tab-roles = Роли
-tab-tokens = Токены
-tab-cashiers = Кассиры
-tab-interface = Интерфейс для программ
+tab-tokens = Токены API
 nothing = Нет
 done = Готово.
 older = Раньше
@@ -155,3 +153,4 @@ me-make-codes = Создать резервные коды
 me-codes-made = Распечатайте или запишите коды и храните отдельно от телефона. Каждый действует один раз. Они показаны только сейчас.
 me-codes-kept = Коды сохранены
 word-restored = Восстановлено
+interface-link = Интерфейс для программ

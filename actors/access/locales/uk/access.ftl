@@ -1,10 +1,8 @@
 ## Menu and tabs
-menu-changes = Історія змін
+menu-changes = Журнал змін
 menu-users = Користувачі
 tab-roles = Ролі
-tab-tokens = Токени
-tab-cashiers = Касири
-tab-interface = Інтерфейс для програм
+tab-tokens = Токени API
 nothing = Немає
 done = Готово.
 older = Раніше
@@ -155,3 +153,4 @@ me-make-codes = Створити резервні коди
 me-codes-made = Роздрукуйте або запишіть коди й зберігайте окремо від телефона. Кожен діє один раз. Їх показано лише зараз.
 me-codes-kept = Коди збережено
 word-restored = Відновлено
+interface-link = Інтерфейс для програм

@@ -1,6 +1,7 @@
 //! The log of changes: searching it, one entry with all its fields, and the way to the feature that can undo it.
 
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 use actix_web::web::Query;
 use db::QueryExt;
@@ -11,6 +12,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use web::address::{escaped, with_query};
+use web::components::{PageLink, Panel, PanelRow, dotted};
+use web::contributions::{Contribution, ContributionResult, PANEL_ROWS_MAX, PageTopic};
 use web::differences::{Difference, Wording};
 use web::forms::lenient::Lenient;
 use web::forms::{Field, FieldKind, Form, button, choice};
@@ -98,7 +101,7 @@ pub(super) struct ChangeQuery {
     before: String,
 }
 
-fn readable_areas(page: &ChangeLogPage) -> impl Iterator<Item = LogArea> {
+fn readable_areas(page: &Page<impl Sized, AccessState>) -> impl Iterator<Item = LogArea> {
     AREAS.into_iter().filter(|area| page.may(area.right))
 }
 
@@ -107,7 +110,7 @@ fn area_label(l10n: &Localizer, area: &str) -> String {
 }
 
 /// Matches the entries that the visitor may read and that fit the query, apart from its text.
-fn entry_filter(page: &ChangeLogPage, query: &ChangeQuery) -> SqlFilter {
+fn entry_filter(page: &Page<impl Sized, AccessState>, query: &ChangeQuery) -> SqlFilter {
     let mut filter = SqlFilter::default();
     let ChangeQuery { id, area, subject, before, .. } = query;
     for (condition, value) in [("id = ?", id), ("area = ?", area), ("subject = ?", subject), ("id < ?", before)] {
@@ -129,7 +132,7 @@ fn entry_filter(page: &ChangeLogPage, query: &ChangeQuery) -> SqlFilter {
 }
 
 /// Returns the newest entries first.
-async fn search(page: &ChangeLogPage, query: &ChangeQuery) -> Result<ChangeList, HttpError> {
+async fn search(page: &Page<impl Sized, AccessState>, query: &ChangeQuery) -> Result<ChangeList, HttpError> {
     let reader = &page.database.reader;
     let mut filter = entry_filter(page, query);
     let mut searched_to = None;
@@ -167,7 +170,7 @@ impl ChangeLogEntry {
         ChangeLogEntry { id, at_ms, who, area, subject, name, action, fields }
     }
 
-    fn differences(&self, page: &ChangeLogPage) -> Vec<Difference> {
+    fn differences(&self, page: &Page<impl Sized, AccessState>) -> Vec<Difference> {
         let wording = Wording { l10n: &page.l10n, site: None, rights: &page.site.rights };
         let mut all = wording.differences(&self.fields);
         all.retain(|difference| difference.before != difference.after || difference.before == HIDDEN);
@@ -201,7 +204,7 @@ impl ChangeLogEntry {
     }
 
     /// Lists the first differences, and counts the rest.
-    fn summary(&self, page: &ChangeLogPage) -> String {
+    fn summary(&self, page: &Page<impl Sized, AccessState>) -> String {
         let differences = self.differences(page);
         let mut parts = Vec::new();
         for Difference { label, before, after } in differences.iter().take(FIELDS_LISTED) {
@@ -293,4 +296,29 @@ pub(super) async fn entry(page: ChangeLogPage, query: Query<Lenient<ChangeQuery>
 
 pub(super) async fn api(page: ChangeLogPage, query: Query<Lenient<ChangeQuery>>) -> JsonResult<ChangeList> {
     Ok(JsonResponse::ok(&search(&page, &query).await?))
+}
+
+/// Adds the latest changes to the page of an item.
+pub(super) async fn contribute(page: Page<(), AccessState>, topic: Rc<PageTopic>) -> ContributionResult {
+    let code = match &*topic {
+        PageTopic::Item(topic) if page.may(ViewStores) => &topic.item.code.0,
+        _ => return Ok(Contribution::default()),
+    };
+    let l10n = &page.l10n;
+    let query = ChangeQuery { area: "items".to_owned(), subject: code.clone(), ..ChangeQuery::default() };
+    let row = |entry: &ChangeLogEntry| PanelRow {
+        title: if entry.action == "changed" { entry.summary(&page) } else { l10n.word(&entry.action) },
+        href: with_query(CHANGE, [("id", entry.id.as_str())]),
+        note: dotted(&[&entry.who(l10n), &l10n.time(entry.at_ms, &page.clock)]),
+        ..PanelRow::default()
+    };
+    let all = with_query(CHANGES, [("area", query.area.as_str()), ("subject", code)]);
+    Ok(Contribution::of_panels(vec![Panel {
+        position: 90,
+        title: l10n.tr("history"),
+        link: Some(PageLink::new(l10n.tr("see-all"), all)),
+        rows: search(&page, &query).await?.changes.iter().take(PANEL_ROWS_MAX).map(row).collect(),
+        empty: l10n.tr("changes-none"),
+        ..Panel::default()
+    }]))
 }

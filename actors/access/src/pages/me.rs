@@ -72,7 +72,7 @@ fn role_section(page: &OwnAccountPage) -> Section {
 
     let mut section = Section::new(role_name(l10n, page.principal.role));
     section.facts = vec![(l10n.tr("field-stores"), stores), (l10n.tr("field-rights"), rights.join(", "))];
-    section.links.push((l10n.tr("tab-interface"), web::openapi::PAGE.to_owned()));
+    section.links.push((l10n.tr("interface-link"), web::openapi::PAGE.to_owned()));
     section
 }
 

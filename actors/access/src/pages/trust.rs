@@ -12,12 +12,14 @@ use link::trust::browsers::{BrowserCertificate, PublicAuthority};
 use runtime::concerns::{Concern, Concerns};
 use web::authentication::Authenticator;
 use web::channel::{TRUST_PAGE, is_loopback, requested_host};
-use web::console::{self, icon};
+use web::components::icon;
+use web::console;
 use web::http_error::{HttpError, HttpResult};
+use web::menu::{MenuGroup, MenuItem};
 use web::page::AppState;
 use web::rights::{KeepOwnAccount, ViewStores};
 use web::routes::{GuardedRoute, get};
-use web::site::{Banner, MenuGroup, MenuItem, Pages, Site};
+use web::site::{Banner, Pages, Site};
 use web::texts::{Language, Localizer, Texts};
 
 use super::qr;
@@ -25,8 +27,13 @@ use super::qr;
 const DOWNLOAD: &str = "/trust/openstore.crt";
 const HTTPS_PORT: u16 = 443;
 const FINGERPRINT_BYTES_PER_LINE: usize = 8;
-const MENU: [MenuItem; 1] =
-    [MenuItem { href: TRUST_PAGE, label: "trust-menu", right: KeepOwnAccount, group: MenuGroup::Connections }];
+const MENU: [MenuItem; 1] = [MenuItem {
+    href: TRUST_PAGE,
+    label: "trust-menu",
+    right: KeepOwnAccount,
+    group: MenuGroup::Connections,
+    position: 20,
+}];
 
 static TEXTS: LazyLock<Texts> = web::locales!("trust.ftl");
 

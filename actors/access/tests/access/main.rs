@@ -26,10 +26,6 @@ fn nobody_gives_more_than_they_have_and_a_token_keeps_to_its_scopes() {
         let mut shop = Shop::open_on_server().await;
         let admin = shop.visitor("admin").await;
         let own = user(&mut shop, "own", Role::StoreAdmin, &["S1"]).await;
-        // Every page then begins with a banner, as it does whenever the machine has some trouble.
-        shop.run(r#"{"do":"open_shift","till":2,"operator":"2","pin":"2222"}"#).await;
-        sandbox::management::park_a_document(&mut shop).await;
-        sandbox::management::shows(&own, "/users", "Documents are parked").await;
         let add = async |role, stores, right| {
             own.post(
                 "/users",

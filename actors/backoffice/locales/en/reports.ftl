@@ -83,7 +83,7 @@ without-first = Gains
 word-losses = Losses
 ## A day, cashiers, and the four-way check
 day-menu = Today
-day-title = { $day } beside { $before }
+day-title = { $day } compared with { $before }
 day-before = a week before: { $value }
 day-before-so-far = a week before, by this hour: { $value }
 day-other-periods = Other periods and files

@@ -1,32 +1,7 @@
 ## Overview
-overview-menu = Overview
-overview-net = Net sales today
-overview-days = { $first } to { $last }, by each store's clock
-overview-returned = returned { $amount }
-overview-online = Stores online
-overview-online-of = { $online } of { $stores }
-overview-offline = { $n } offline
-overview-all-linked = all online
-overview-unsent = Documents on the way
-overview-not-here = not received yet
-overview-no-contact = not all stores and tills are reporting
-overview-tills-offline = tills offline: { $n }
-overview-parked = { $n ->
-    [one] { $n } document parked
-   *[other] { $n } documents parked
-}
-overview-none-parked = no parked documents
-overview-hours = Today by hour
-overview-hours-caption = Net sales by hour today
-overview-hours-empty = No sales received today.
-overview-numbers = Show the figures
-overview-stores = Stores today
-overview-stores-caption = Stores by net sales today
-overview-all-stores = All stores and tills
-overview-sales = Sales report
 
 ## Sales
-sales-menu = Sales
+sales-menu = Sales report
 sales-by = Sales by
 sales-by-what = Sales by { $by }
 by-day = Day
@@ -129,3 +104,42 @@ report-last-part = This is the last page. The files have the whole period.
 report-part-total = This page
 report-next = Next page
 report-part-empty = Nothing so far. There are more pages.
+
+## The home page
+period-7-days = 7 days
+period-4-weeks = 4 weeks
+home-today = Today so far, { $days }
+home-today-compared = Today so far, { $days }. Arrows compare the hours before { $time } with a week ago.
+home-compared = { $days }, compared with { $before }
+home-sales = Net sales
+home-by-hour = Sales by hour
+home-by-day = Sales by day
+home-before = Before
+home-figures = Show the figures
+home-no-sales = No sales have arrived for this period.
+home-attention = Needs attention
+home-best = Best sellers
+home-tills = See tills
+home-receipts = Receipts: { $count }
+home-tills-offline = tills offline: { $n }
+home-all-received = All sales received
+home-arriving = Some sales are still on their way
+home-parked = Some records could not be added to the totals
+home-not-reporting = Not all tills are reporting, so sales may be missing
+checklist-title = Getting started
+checklist-progress = { $done } of { $all } done
+checklist-done = done
+checklist-sale = Make a sale
+item-sales = Sales, last 4 weeks
+
+## Incidents in the inbox: what each affects, and what to do
+incidents-review = See all cases
+advice-incident = Selling goes on. Read the details to see whether anything needs a correction.
+advice-returned-more-than-sold = A customer may have been refunded twice. Compare the returns with the sale.
+advice-parked-recalled-twice = The same goods may have been paid for at two tills. Compare the two receipts.
+advice-mark-sold-twice = One marking code is on two receipts. Check the goods, and have cashiers scan each unit.
+advice-clock-wrong = Receipts may show the wrong time. Set the clock of the till.
+advice-vat-rate-missing = The till cannot sell items with this rate. Correct the item, or add the rate to the device.
+advice-journal-broken = Its sales may have been altered or lost. Compare the shift with its printed Z report.
+advice-promotion-overused = More discounts were given than its limit allows. Look at the receipts, and end the promotion if need be.
+advice-transfer-short = Less arrived than was sent. Ask both stores to count again.

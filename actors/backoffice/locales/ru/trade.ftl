@@ -1,33 +1,7 @@
 ## Обзор
-overview-menu = Обзор
-overview-net = Выручка сегодня
-overview-days = с { $first } по { $last }, по часам каждого магазина
-overview-returned = возвращено { $amount }
-overview-online = Магазины на связи
-overview-online-of = { $online } из { $stores }
-overview-offline = без связи: { $n }
-overview-all-linked = все на связи
-overview-unsent = Документы в пути
-overview-not-here = ещё не получены
-overview-no-contact = данные есть не от всех магазинов и касс
-overview-tills-offline = касс без связи: { $n }
-overview-parked = { $n ->
-    [one] { $n } документ отложен
-    [few] { $n } документа отложено
-   *[many] { $n } документов отложено
-}
-overview-none-parked = отложенных документов нет
-overview-hours = Сегодня по часам
-overview-hours-caption = Выручка по часам сегодня
-overview-hours-empty = Продажи за сегодня ещё не поступали.
-overview-numbers = Показать цифры
-overview-stores = Магазины сегодня
-overview-stores-caption = Магазины по выручке за сегодня
-overview-all-stores = Все магазины и кассы
-overview-sales = Отчёт о продажах
 
 ## Продажи
-sales-menu = Продажи
+sales-menu = Отчёт о продажах
 sales-by = Как показать продажи
 sales-by-what = Продажи. { $by }
 by-day = По дням
@@ -134,3 +108,42 @@ report-last-part = Это последняя страница. В файлах �
 report-part-total = На странице
 report-next = Следующая страница
 report-part-empty = Пока ничего. Есть ещё страницы.
+
+## The home page
+period-7-days = 7 дней
+period-4-weeks = 4 недели
+home-today = Сегодня, { $days }
+home-today-compared = Сегодня, { $days }. Стрелки сравнивают время до { $time } с тем же днём прошлой недели.
+home-compared = { $days } в сравнении с { $before }
+home-sales = Выручка
+home-by-hour = Продажи по часам
+home-by-day = Продажи по дням
+home-before = Ранее
+home-figures = Показать цифры
+home-no-sales = За этот период продаж не поступило.
+home-attention = Требует внимания
+home-best = Лидеры продаж
+home-tills = Кассы
+home-receipts = Чеков: { $count }
+home-tills-offline = касс без связи: { $n }
+home-all-received = Все чеки получены
+home-arriving = Часть чеков ещё не получена
+home-parked = Часть записей не удалось учесть в итогах
+home-not-reporting = Не все кассы на связи, данные могут быть неполными
+checklist-title = Первые шаги
+checklist-progress = Готово { $done } из { $all }
+checklist-done = готово
+checklist-sale = Пробейте чек
+item-sales = Продажи за 4 недели
+
+## Incidents in the inbox: what each affects, and what to do
+incidents-review = Все случаи
+advice-incident = Продажи продолжаются. Прочитайте подробности и проверьте, не нужно ли что-то исправить.
+advice-returned-more-than-sold = Покупателю могли вернуть деньги дважды. Сверьте возвраты с продажей.
+advice-parked-recalled-twice = Одни и те же товары могли оплатить на двух кассах. Сравните оба чека.
+advice-mark-sold-twice = Один код маркировки попал в два чека. Проверьте товар; кассиры должны сканировать каждую единицу.
+advice-clock-wrong = В чеках может быть неверное время. Настройте часы кассы.
+advice-vat-rate-missing = Касса не может продавать товары с этой ставкой. Исправьте товар или добавьте ставку в устройство.
+advice-journal-broken = Продажи могли быть изменены или утеряны. Сверьте смену с напечатанным Z-отчётом.
+advice-promotion-overused = Скидок выдано больше, чем позволяет лимит. Посмотрите чеки и при необходимости завершите акцию.
+advice-transfer-short = Получено меньше, чем отправлено. Попросите оба магазина пересчитать товар.

@@ -83,7 +83,7 @@ without-first = Зростання
 word-losses = Падіння
 ## A day, cashiers, and the four-way check
 day-menu = Сьогодні
-day-title = { $day } у порівнянні з { $before }
+day-title = { $day } порівняно з { $before }
 day-before = тижнем раніше: { $value }
 day-before-so-far = тижнем раніше на цю годину: { $value }
 day-other-periods = Інші періоди та файли

@@ -1,33 +1,7 @@
 ## Огляд
-overview-menu = Огляд
-overview-net = Виторг сьогодні
-overview-days = з { $first } до { $last }, за годинником кожного магазину
-overview-returned = повернено { $amount }
-overview-online = Магазини на зв’язку
-overview-online-of = { $online } з { $stores }
-overview-offline = без зв’язку: { $n }
-overview-all-linked = усі на зв’язку
-overview-unsent = Документи в дорозі
-overview-not-here = ще не отримано
-overview-no-contact = дані є не від усіх магазинів і кас
-overview-tills-offline = кас без зв’язку: { $n }
-overview-parked = { $n ->
-    [one] { $n } документ відкладено
-    [few] { $n } документи відкладено
-   *[many] { $n } документів відкладено
-}
-overview-none-parked = відкладених документів немає
-overview-hours = Сьогодні за годинами
-overview-hours-caption = Виторг за годинами сьогодні
-overview-hours-empty = Продажі за сьогодні ще не надходили.
-overview-numbers = Показати цифри
-overview-stores = Магазини сьогодні
-overview-stores-caption = Магазини за сьогоднішнім виторгом
-overview-all-stores = Усі магазини й каси
-overview-sales = Звіт про продажі
 
 ## Продажі
-sales-menu = Продажі
+sales-menu = Звіт про продажі
 sales-by = Як показати продажі
 sales-by-what = Продажі. { $by }
 by-day = За днями
@@ -103,7 +77,7 @@ shift-open = { $n }, відкрита
 shift-closed = { $n }, закрита
 
 ## Події
-incidents-menu = Події
+incidents-menu = Інциденти
 incidents-title = Події, спочатку нові
 incidents-to-look-at = Потребує уваги
 incidents-when = Коли
@@ -134,3 +108,42 @@ report-last-part = Це остання сторінка. У файлах — у�
 report-part-total = На сторінці
 report-next = Наступна сторінка
 report-part-empty = Поки нічого. Є ще сторінки.
+
+## The home page
+period-7-days = 7 днів
+period-4-weeks = 4 тижні
+home-today = Сьогодні, { $days }
+home-today-compared = Сьогодні, { $days }. Стрілки порівнюють час до { $time } з тим самим днем минулого тижня.
+home-compared = { $days } порівняно з { $before }
+home-sales = Виторг
+home-by-hour = Продажі за годинами
+home-by-day = Продажі за днями
+home-before = Раніше
+home-figures = Показати цифри
+home-no-sales = За цей період продажів не надійшло.
+home-attention = Потребує уваги
+home-best = Лідери продажів
+home-tills = Каси
+home-receipts = Чеків: { $count }
+home-tills-offline = кас без зв’язку: { $n }
+home-all-received = Усі чеки отримано
+home-arriving = Частину чеків ще не отримано
+home-parked = Частину записів не вдалося врахувати в підсумках
+home-not-reporting = Не всі каси на зв’язку, дані можуть бути неповними
+checklist-title = Перші кроки
+checklist-progress = Готово { $done } з { $all }
+checklist-done = готово
+checklist-sale = Проведіть продаж
+item-sales = Продажі за 4 тижні
+
+## Incidents in the inbox: what each affects, and what to do
+incidents-review = Усі випадки
+advice-incident = Продажі тривають. Прочитайте подробиці й перевірте, чи не треба щось виправити.
+advice-returned-more-than-sold = Покупцеві могли повернути гроші двічі. Звірте повернення з продажем.
+advice-parked-recalled-twice = Ті самі товари могли оплатити на двох касах. Порівняйте обидва чеки.
+advice-mark-sold-twice = Один код маркування потрапив у два чеки. Перевірте товар; касири мають сканувати кожну одиницю.
+advice-clock-wrong = У чеках може бути хибний час. Налаштуйте годинник каси.
+advice-vat-rate-missing = Каса не може продавати товари з цією ставкою. Виправте товар або додайте ставку в пристрій.
+advice-journal-broken = Продажі могли бути змінені або втрачені. Звірте зміну з надрукованим Z-звітом.
+advice-promotion-overused = Знижок надано більше, ніж дозволяє ліміт. Перегляньте чеки й за потреби завершіть акцію.
+advice-transfer-short = Отримано менше, ніж відправлено. Попросіть обидва магазини перерахувати товар.

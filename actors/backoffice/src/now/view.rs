@@ -1,7 +1,5 @@
 //! Shows a snapshot of the chain to one visitor at one moment: only their stores, and "unknown" where data is old.
 
-use std::collections::BTreeMap;
-
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
 use web::rights::StoreScope;
 
@@ -60,7 +58,6 @@ pub struct ChainView<'a> {
     /// The time of the snapshot, if it is out of date.
     pub stale_ms: Option<i64>,
     pub stores: Vec<StoreView<'a>>,
-    pub incidents: i64,
     pub parked: i64,
 }
 
@@ -68,15 +65,11 @@ impl TradeNow {
     pub fn view(&self, allowed: &StoreScope, now_ms: i64) -> ChainView<'_> {
         let stale_ms = (now_ms > self.valid_until_ms).then_some(self.at_ms);
         let stores = self.stores.iter().filter(|store| allowed.has(&store.code));
-        let sum = |counts: &BTreeMap<String, i64>| {
-            counts.iter().filter(|(store, _)| allowed.has(store)).map(|(_, count)| count).sum()
-        };
         ChainView {
             now_ms,
             stale_ms,
             stores: stores.map(|store| self.store_view(store, stale_ms)).collect(),
-            incidents: sum(&self.incidents),
-            parked: sum(&self.parked),
+            parked: self.parked.iter().filter(|(store, _)| allowed.has(store)).map(|(_, count)| count).sum(),
         }
     }
 

@@ -7,6 +7,7 @@ use futures_util::try_join;
 use messages::v1::business::Directory;
 use serde::Deserialize;
 use web::address::with_query;
+use web::components::KeyFigure;
 use web::forms::lenient::Lenient;
 use web::forms::{Field, FieldKind, Form, choice};
 use web::http_error::{HttpError, HttpResult};
@@ -15,7 +16,6 @@ use web::page_layout::{PageLayout, Section};
 use web::places::store_choices;
 use web::report::{Report, ReportArguments, ReportCell, ReportError, ReportTable};
 use web::rights::{StoreScope, ViewSales};
-use web::site::Figure;
 use web::texts::{Localizer, NOTHING};
 
 use super::query::{link, refused_in};
@@ -40,7 +40,7 @@ fn sum(hours: &ReportTable, column: &str, rows: usize) -> i64 {
 }
 
 /// A day that is not over is compared up to its last hour with a receipt.
-fn figures(l10n: &Localizer, hours: &ReportTable, is_today: bool) -> Vec<Figure> {
+fn figures(l10n: &Localizer, hours: &ReportTable, is_today: bool) -> Vec<KeyFigure> {
     let rows = match last_hour_with_receipts(hours) {
         Some(last) if is_today => last + 1,
         _ => hours.rows.len(),
@@ -51,7 +51,9 @@ fn figures(l10n: &Localizer, hours: &ReportTable, is_today: bool) -> Vec<Figure>
     let receipts_before = sum(hours, "receipts_before", rows);
 
     let note = if rows < hours.rows.len() { "day-before-so-far" } else { "day-before" };
-    let figure = |name, now, before: String| (l10n.tr(name), now, l10n.tr_with(note, [("value", before.into())]));
+    let figure = |name, now, before: String| {
+        KeyFigure::new(l10n.tr(name), now).note(l10n.tr_with(note, [("value", before.into())]))
+    };
     let money = |minor| l10n.money(Money::from_minor(minor));
     let basket = |net, receipts| average(net, receipts).map_or(NOTHING.to_owned(), money);
     vec![
@@ -117,7 +119,7 @@ pub async fn page(page: Page<ViewSales, TradeState>, query: Query<Lenient<DayQue
     let reports = DayReports { page: &page, directory: &directory, arguments };
     let (mut by_hour, by_store) = try_join!(reports.compare("hour"), reports.compare("store"))?;
     if let Some(chart) = sales::chart(l10n, "hour", &by_hour.data, &Default::default()) {
-        by_hour.section.html = format!(r#"<div class="chart" aria-hidden="true">{}</div>"#, chart.svg);
+        by_hour.section.html = chart.html;
     }
 
     let mut sections = vec![filter(&page, store, day, today), by_hour.section];
@@ -146,7 +148,7 @@ pub async fn page(page: Page<ViewSales, TradeState>, query: Query<Lenient<DayQue
     page.render_sheet(&title, PATH, &PageLayout { figures, sections, ..PageLayout::default() })
 }
 
-fn chosen_stores(page: &Page<ViewSales, TradeState>, code: &str) -> Result<StoreScope, HttpError> {
+pub(super) fn chosen_stores<R>(page: &Page<R, TradeState>, code: &str) -> Result<StoreScope, HttpError> {
     if code.is_empty() {
         return Ok(page.principal.stores.clone());
     }

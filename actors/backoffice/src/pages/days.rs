@@ -12,11 +12,12 @@ use runtime::reference::ActorRef;
 use serde::Deserialize;
 use web::body::FormBody;
 use web::http_error::{HttpError, HttpResult};
+use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
 use web::page_layout::redirect;
 use web::rights::ViewStores;
 use web::routes::{GuardedRoute, get, post};
-use web::site::{MenuGroup, MenuItem, Pages};
+use web::site::Pages;
 use web::table::{Cell, Table, TableOf};
 use web::texts::{Localizer, Texts};
 
@@ -49,7 +50,8 @@ pub fn pages(days: BusinessDaysState) -> Pages {
     Pages::new(&MENU, routes, days)
 }
 
-const MENU: [MenuItem; 1] = [MenuItem { href: PATH, label: "days-menu", right: ViewStores, group: MenuGroup::Sales }];
+const MENU: [MenuItem; 1] =
+    [MenuItem { href: PATH, label: "days-menu", right: ViewStores, group: MenuGroup::Sales, position: 40 }];
 
 fn routes() -> Vec<GuardedRoute> {
     vec![get(PATH, Some(ViewStores), |route| route.to(page)), post(PATH, Some(CloseDays), |route| route.to(close))]

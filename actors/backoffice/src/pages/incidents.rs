@@ -13,7 +13,7 @@ use crate::incidents;
 
 pub const PATH: &str = "/incidents";
 /// The newest are enough to see a pattern.
-const SHOWN_MAX: u64 = 200;
+pub(super) const SHOWN_MAX: u64 = 200;
 
 #[derive(Template)]
 #[template(path = "incidents.html")]

@@ -39,6 +39,9 @@ pub struct ReportQuery {
     /// On a page only: the day and store at which the page before ended, as "2026-11-25/S1".
     #[schemars(skip)]
     after: String,
+    /// On a page only: see [`web::sorting`].
+    #[schemars(skip)]
+    pub(super) sort: String,
     /// Report-specific parameters.
     #[serde(flatten)]
     #[schemars(skip)]

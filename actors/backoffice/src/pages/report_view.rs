@@ -52,7 +52,7 @@ pub struct ReportTemplate<'a> {
 }
 
 pub struct ReportChart {
-    pub svg: String,
+    pub html: String,
     /// It says which bars were left out.
     pub note: Option<String>,
 }
@@ -163,7 +163,8 @@ pub fn table(
         }
         cells
     };
-    let column = |column: &ReportColumn| Column { title: column.title(l10n), number: column.kind.is_number() };
+    let column =
+        |column: &ReportColumn| Column { title: column.title(l10n), number: column.kind.is_number(), sort: None };
     Table {
         caption,
         columns: data.columns.iter().map(column).collect(),

@@ -13,6 +13,7 @@ use web::report::{
     ReportScope, ReportSpec,
 };
 use web::rights::ViewSales;
+use web::sorting::TableSort;
 use web::texts::Localizer;
 
 use super::query::{self, ReportForPage, last_days, link, refused_in};
@@ -53,7 +54,7 @@ pub async fn page(
         arguments = last_days(arguments, DAYS_SHOWN, today);
     }
     let paged = query.part(&page, report, &arguments).await?;
-    let ReportForPage { data, refusal } = query.run(&page, report, &paged).await;
+    let ReportForPage { mut data, refusal } = query.run(&page, report, &paged).await;
     // The filter would send a refused grouping again.
     arguments.by.take_if(|by| !spec.by.contains(&by.as_str()));
 
@@ -61,9 +62,15 @@ pub async fn page(
     let path = path(spec.name);
     let empty = l10n.tr(if paged.part.last.is_some() { "report-part-empty" } else { "report-empty" });
     let directory = page.site.directory();
+    let sort = TableSort::parse(&query.sort);
+    sort.apply(&mut data, &directory, &feature_l10n);
     let names = item_names(&page, &arguments, &data).await?;
     let key = |key: &ReportCell| item_cell(&names, key);
     let mut table = table(&feature_l10n, title.clone(), empty, &data.with_names(&directory), key);
+    // Sorting one page of several would not put the largest row on top.
+    if paged.part == ReportRange::default() {
+        sort.link_headings(&mut table, &data, &link(&path, &arguments, None));
+    }
     // Only the rows of this feature's reports stand for receipts.
     let note = if report.is_in(&REPORTS) {
         drill::link_rows(&mut table, spec.name, &data, &arguments);

@@ -4,17 +4,17 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use actix_web::web::Query;
-use chrono::NaiveDate;
 use domain::item::TICKET_CODE;
 use domain::money::Money;
 use web::address::escaped;
-use web::charts;
+use web::charts::{self, ChartPoint, ChartShape};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::report::{ReportArguments, ReportCell, ReportTable};
 use web::rights::ViewSales;
+use web::sorting::TableSort;
 use web::table::Cell;
-use web::texts::{Language, Localizer};
+use web::texts::Localizer;
 
 use super::query::{self, ReportForPage, last_days, link, refused_in};
 use super::report_view::{ROWS_SHOWN, ReportChart, ReportTemplate, SwitchLink, table};
@@ -27,8 +27,6 @@ pub const PATH: &str = "/sales";
 const DAYS_SHOWN: i64 = 31;
 /// A chart that is not a time series shows only this many of the largest bars.
 const LARGEST_SHOWN: usize = 12;
-/// A longer name would leave no room for its bar.
-const LABEL_CHARS_MAX: usize = 28;
 
 pub async fn page(page: Page<ViewSales, TradeState>, query: Query<query::ReportQuery>) -> HttpResult {
     let refused = |error| refused_in(&page.l10n, error);
@@ -40,10 +38,15 @@ pub async fn page(page: Page<ViewSales, TradeState>, query: Query<query::ReportQ
         let last = newest.unwrap_or_else(|| page.today(&arguments));
         arguments = last_days(arguments, DAYS_SHOWN, last);
     }
-    let ReportForPage { data, refusal } = query.run(&page, report, &arguments).await;
+    let ReportForPage { mut data, refusal } = query.run(&page, report, &arguments).await;
     // The filter would send a refused grouping again.
     arguments.by.take_if(|by| !report.spec.by.contains(&by.as_str()));
     let by = arguments.by.get_or_insert_with(|| report.spec.by[0].to_owned()).clone();
+    let directory = page.site.directory();
+    // The chart keeps the order of time, however the table is sorted.
+    let charted = with_gaps(&data.with_names(&directory), &arguments, page.today(&arguments)).into_owned();
+    let sort = TableSort::parse(&query.sort);
+    sort.apply(&mut data, &directory, l10n);
     let names = item_names(&page, &arguments, &data).await?;
     let title_of = |by: &str| l10n.tr(&format!("by-{by}"));
 
@@ -57,14 +60,15 @@ pub async fn page(page: Page<ViewSales, TradeState>, query: Query<query::ReportQ
         href: link(PATH, &ReportArguments { by: Some((*each).to_owned()), ..arguments.clone() }, None),
         here: **each == by,
     };
-    let named = data.with_names(&page.site.directory());
+    let named = data.with_names(&directory);
     let mut table = table(l10n, caption, l10n.tr("sales-empty"), &named, key);
+    sort.link_headings(&mut table, &data, &link(PATH, &arguments, None));
     drill::link_rows(&mut table, SALES.name, &data, &arguments);
 
     let body = ReportTemplate {
         switch_of: l10n.tr("sales-by"),
         switch: report.spec.by.iter().map(choice).collect(),
-        chart: chart(l10n, &by, &with_gaps(&named, &arguments, page.today(&arguments)), &names.by_code),
+        chart: chart(l10n, &by, &charted, &names.by_code),
         note: query::with_lag(&page, &arguments, l10n.tr("sales-note")).await?,
         refusal,
         ..ReportTemplate::new(&page, &report.spec, PATH, &arguments, &data, table)
@@ -146,24 +150,21 @@ pub(super) fn chart(
     };
 
     let label = |key: &ReportCell| match (by, key) {
-        ("day", ReportCell::Text(day)) => short_day(l10n, day),
-        (_, ReportCell::Text(key)) if names.contains_key(key) => names[key].chars().take(LABEL_CHARS_MAX).collect(),
+        ("day", ReportCell::Text(day)) => day.parse().map_or_else(|_| day.clone(), |day| l10n.short_day(day)),
+        (_, ReportCell::Text(key)) if names.contains_key(key) => names[key].clone(),
         _ => key.display(l10n),
     };
-    let labels = bars.iter().map(|(key, _)| label(key)).collect();
-    let amounts: Vec<Money> = bars.iter().map(|(_, amount)| *amount).collect();
-    let svg = if is_time_series {
-        charts::vertical_bars(l10n, labels, &amounts, 1_160, 280)
+    let points = Vec::from_iter(bars.iter().map(|(key, amount)| ChartPoint {
+        label: label(key),
+        amount: Some(*amount),
+        before: None,
+    }));
+    let html = if is_time_series {
+        charts::time_series(l10n, ChartShape::Bars, &points)
     } else {
-        charts::horizontal_bars(l10n, labels, &amounts, 1_160)
+        charts::ranking(l10n, &points)
     };
-    Some(ReportChart { svg: svg?, note })
-}
-
-/// The date without the year, for a bar's label.
-fn short_day(l10n: &Localizer, day: &str) -> String {
-    let form = if l10n.language() == Language::En { "%m-%d" } else { "%d.%m" };
-    day.parse::<NaiveDate>().map_or_else(|_| day.to_owned(), |day| day.format(form).to_string())
+    Some(ReportChart { html: html?, note })
 }
 
 pub async fn export(page: Page<ViewSales, TradeState>, query: Query<query::ReportQuery>) -> HttpResult {

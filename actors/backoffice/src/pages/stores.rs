@@ -34,7 +34,10 @@ struct StoresTemplate<'a> {
 }
 
 #[derive(Template)]
-#[template(ext = "html", source = r#"{% if let Some(text) = text %}<p class="warning">{{ text }}</p>{% endif %}"#)]
+#[template(
+    ext = "html",
+    source = r#"{% if let Some(text) = text %}<p class="notice is-warn">{{ text }}</p>{% endif %}"#
+)]
 struct WarningTemplate {
     text: Option<String>,
 }
@@ -50,7 +53,7 @@ pub(super) fn warning(l10n: &Localizer, clock: &Clock, chain: &ChainView<'_>) ->
 }
 
 /// Anything but "online" comes with its age.
-fn contact(l10n: &Localizer, contact: ContactStatus, since_ms: Option<i64>, now_ms: i64) -> Cell {
+pub(super) fn contact(l10n: &Localizer, contact: ContactStatus, since_ms: Option<i64>, now_ms: i64) -> Cell {
     let (key, tone) = match contact {
         ContactStatus::Online => return Cell::text(l10n.tr("link-online")).tone("good"),
         ContactStatus::Offline => ("link-offline", "bad"),
@@ -61,7 +64,7 @@ fn contact(l10n: &Localizer, contact: ContactStatus, since_ms: Option<i64>, now_
     Cell::text(l10n.tr(key) + &age.unwrap_or_default()).tone(tone)
 }
 
-pub(super) fn link(l10n: &Localizer, store: &StoreView<'_>, now_ms: i64) -> Cell {
+fn link(l10n: &Localizer, store: &StoreView<'_>, now_ms: i64) -> Cell {
     match &store.now.link {
         _ if matches!(store.contact, ContactStatus::Unknown | ContactStatus::Closed) => {
             contact(l10n, store.contact, store.since_ms, now_ms)
@@ -74,7 +77,7 @@ pub(super) fn link(l10n: &Localizer, store: &StoreView<'_>, now_ms: i64) -> Cell
 }
 
 /// A number of documents, which is only a lower bound unless `is_exact`.
-pub(super) fn unsent(l10n: &Localizer, count: u64, is_exact: bool) -> Cell {
+fn unsent(l10n: &Localizer, count: u64, is_exact: bool) -> Cell {
     match (count, is_exact) {
         (0, true) => Cell::text(l10n.count(0)),
         (0, false) => Cell::text(l10n.tr("state-unknown")).tone("quiet"),
@@ -83,7 +86,7 @@ pub(super) fn unsent(l10n: &Localizer, count: u64, is_exact: bool) -> Cell {
     }
 }
 
-pub(super) fn net_today(l10n: &Localizer, store: &StoreView<'_>) -> Cell {
+fn net_today(l10n: &Localizer, store: &StoreView<'_>) -> Cell {
     let sold = store.now.sold();
     let net = Cell::text(l10n.money(Money::from_minor(sold.net())));
     match (store.contact, sold.receipts) {

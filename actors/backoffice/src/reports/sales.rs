@@ -9,11 +9,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::NaiveDate;
 use db::QueryExt;
+use db::filter::SqlFilter;
 use domain::vat::VatRate;
 use link::datasets::read::by_keys;
 use messages::v1::catalogue::{ITEMS, Item};
 use sea_orm::sea_query::{Expr, Query};
-use sea_orm::{DatabaseConnection, ExprTrait};
+use sea_orm::{DatabaseConnection, ExprTrait, FromQueryResult};
 use web::report::{
     Report, ReportArguments, ReportBuilder, ReportCell, ReportColumn, ReportError, ReportFuture, ReportResult,
     ReportSpec,
@@ -118,4 +119,32 @@ pub async fn newest_day(
     let newest =
         Query::select().expr(Expr::col("business_day").max()).from("sales_hour").cond_where(within(arguments)).take();
     Ok(newest.fetch_value(database).await?)
+}
+
+/// An item's sales less its returns. The amount is in minor units.
+#[derive(FromQueryResult)]
+pub(crate) struct ItemDaySales {
+    pub(crate) business_day: NaiveDate,
+    pub(crate) net: i64,
+}
+
+/// Returns a row for each day on which one of the allowed stores traded.
+pub(crate) async fn item_days(
+    database: &DatabaseConnection,
+    arguments: &ReportArguments,
+    code: &str,
+) -> Result<Vec<ItemDaySales>, ReportError> {
+    // Given the day and the store, a database goes straight to the item's row.
+    let net = "CAST(SUM((SELECT i.sales - i.returns FROM sales_item i WHERE i.business_day = s.business_day \
+               AND i.store = s.store AND i.code = $1)) AS BIGINT)";
+    let mut filter = SqlFilter::default();
+    filter.bind(code);
+    filter.and("business_day >= ?", arguments.first_day());
+    filter.and("business_day <= ?", arguments.last_day());
+    filter.among("store", arguments.allowed.only());
+    let select = format!(
+        "SELECT business_day, COALESCE({net}, 0) AS net FROM sales_store s WHERE {} GROUP BY business_day",
+        filter.sql
+    );
+    Ok(db::sql(select, filter.values).fetch_rows(database).await?)
 }

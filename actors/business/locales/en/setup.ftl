@@ -2,7 +2,7 @@
 setup-menu = Getting started
 setup-title = Set up your business
 setup-later = You can change these answers later in Settings.
-setup-pending = Set-up is not finished. Continue here:
+setup-pending = Set-up is not finished.
 setup-back = Back
 setup-store-slow = The store is still starting. Try again in a minute.
 setup-restart-for-kind = The till is running as the kind of business that you chose before. Stop OpenStore and start it again to switch; nothing is lost.

@@ -160,3 +160,5 @@ bad-store-zone = “{ $given }” is not a time zone such as Europe/London.
 bad-store-code = A code has letters, digits, dashes and underscores, and at most 40 bytes.
 bad-store-code-taken = Another store already has the code “{ $given }”.
 bad-server-address = Type the server's address and port, such as 192.168.1.10:7800.
+checklist-business = Name your business
+checklist-till = Add a till

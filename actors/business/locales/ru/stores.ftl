@@ -158,3 +158,5 @@ bad-store-zone = «{ $given }» — не часовой пояс вида Europe
 bad-store-code = Код состоит из букв, цифр, дефисов и подчёркиваний, не длиннее 40 байт.
 bad-store-code-taken = Код «{ $given }» уже есть у другого магазина.
 bad-server-address = Введите адрес и порт сервера, например 192.168.1.10:7800.
+checklist-business = Назовите компанию
+checklist-till = Добавьте кассу

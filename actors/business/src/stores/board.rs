@@ -9,7 +9,7 @@ use domain::money::Money;
 use messages::v1::business::{Directory, StoreRecord, TillDevices, TillRecord};
 use messages::v1::view::TillMode;
 use sea_orm::DbErr;
-use web::console::icon;
+use web::components::icon;
 use web::page::Page;
 use web::rights::ViewSales;
 use web::texts::{Localizer, NOTHING};

@@ -20,7 +20,7 @@ use messages::v1::machines::{ListenAddress, ServerSetup, TillInvitation};
 use sea_orm::DbErr;
 use serde::Deserialize;
 use web::body::FormBody;
-use web::console::icon;
+use web::components::icon;
 use web::forms::lenient::Lenient;
 use web::forms::{FormData, choice};
 use web::http_error::{HttpError, HttpResult};

@@ -9,7 +9,7 @@ use sea_orm::DbErr;
 use serde::Deserialize;
 use tokio::sync::watch;
 use web::address::with_query;
-use web::console::icon;
+use web::components::icon;
 use web::http_error::{HttpError, HttpResult};
 use web::live::Fragment;
 use web::page::Page;

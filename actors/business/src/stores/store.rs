@@ -10,7 +10,7 @@ use link::gate::nodes::NodeTable;
 use messages::v1::business::StoreRecord;
 use serde::Deserialize;
 use web::body::FormBody;
-use web::console::icon;
+use web::components::icon;
 use web::forms::lenient::Lenient;
 use web::forms::{Choice, FormData, choice, stale};
 use web::http_error::{HttpError, HttpResult};

@@ -7,7 +7,7 @@ use messages::v1::business::TillRecord;
 use serde::Deserialize;
 use web::address::with_query;
 use web::body::FormBody;
-use web::console::icon;
+use web::components::icon;
 use web::forms::lenient::Lenient;
 use web::forms::{FormData, choice, stale};
 use web::http_error::{HttpError, HttpResult};

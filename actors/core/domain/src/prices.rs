@@ -187,7 +187,12 @@ impl ItemPrices {
 
     /// Returns `None` if no document has such a price.
     pub fn price(&self, query: PriceQuery<'_>, at: NaiveDateTime, kind: PriceKind) -> Option<Price> {
-        self.winner(query, at, |entry| entry.kind == kind && entry.pack.is_none()).map(|entry| entry.price)
+        self.entry_in_force(query, at, kind).map(|entry| entry.price)
+    }
+
+    /// Returns the entry from which [`ItemPrices::price`] comes.
+    pub fn entry_in_force(&self, query: PriceQuery<'_>, at: NaiveDateTime, kind: PriceKind) -> Option<&PriceEntry> {
+        self.winner(query, at, |entry| entry.kind == kind && entry.pack.is_none())
     }
 
     /// Gives the item its retail price, and adds those that it had lately to its past prices.

@@ -146,7 +146,7 @@ impl NodeContext {
             Some(pages?.observed(self.trail.observer(*recovery)))
         };
         let pages = pages.into_iter().zip(&self.recoveries).filter_map(observed);
-        let pages = pages.chain([web::openapi::pages(), web::ops::menu_entry()]).collect();
+        let pages = pages.chain([web::shell_pages::pages(), web::openapi::pages(), web::ops::menu_entry()]).collect();
         let rights = features.iter().flat_map(|feature| &feature.rights).copied().collect();
         let site = Site::new(name, self.clock.clone(), pages).with_rights(rights);
         Ok((links, site.with_directory(self.directory.subscribe())))

@@ -3,6 +3,9 @@
 /** Milliseconds without typing after which a preview is drawn again. */
 const PREVIEW_PAUSE_MS = 200;
 const PREVIEW_DEADLINE_MS = 10000;
+const COUNT_DEADLINE_MS = 10000;
+/** A table with more columns is too wide for a phone. */
+const PHONE_COLUMNS_MAX = 3;
 const UPLOAD_DEADLINE_MS = 600000;
 
 /**
@@ -14,6 +17,45 @@ const UPLOAD_DEADLINE_MS = 600000;
 function all(selector, kind) {
   const found = [...document.querySelectorAll(selector)].filter((element) => element instanceof kind);
   return /** @type {Kind[]} */ (found);
+}
+
+addEventListener("keydown", (event) => {
+  const isTyping = event.target instanceof Element && event.target.matches("input, select, textarea");
+  const [search] = all(".search input", HTMLInputElement);
+  if (event.key !== "/" || isTyping || !search) return;
+  event.preventDefault();
+  search.focus();
+});
+
+// If the count of the inbox cannot be had, its link stays without one.
+for (const badge of all("[data-text-from]", HTMLElement)) {
+  fetch(badge.dataset.textFrom ?? "", { redirect: "error", signal: AbortSignal.timeout(COUNT_DEADLINE_MS) })
+    .then(async (answer) => (badge.textContent = answer.ok ? await answer.text() : ""))
+    .catch(() => {});
+}
+
+// The field that a refusal names may be folded away.
+if (document.querySelector(".refusal:not([hidden])")) {
+  for (const fold of all("details.more", HTMLDetailsElement)) fold.open = true;
+}
+
+/**
+ * Gives each cell of a wide table its heading, so that a phone can show the rows as cards.
+ * @returns {void}
+ */
+function labelCells() {
+  for (const table of all(".content table:not(.stacked, :has(input:not([type=hidden])))", HTMLTableElement)) {
+    const headings = [...(table.tHead?.rows[0]?.cells ?? [])].map((cell) => cell.textContent ?? "");
+    if (headings.length <= PHONE_COLUMNS_MAX) continue;
+    table.classList.add("stacked");
+    for (const cell of table.querySelectorAll("td")) cell.dataset.label = headings[cell.cellIndex];
+  }
+}
+
+labelCells();
+// Live parts and further pages bring new tables.
+for (const content of all(".content", HTMLElement)) {
+  new MutationObserver(labelCells).observe(content, { childList: true, subtree: true });
 }
 
 // A dialog that the server sends open becomes modal, so that it holds the focus and closes on Escape.

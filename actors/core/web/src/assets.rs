@@ -12,8 +12,7 @@ struct Asset {
     text: &'static str,
 }
 
-const ASSETS: [Asset; 4] = [
-    Asset { name: "pages.css", text: include_str!("../assets/pages.css") },
+const ASSETS: [Asset; 3] = [
     Asset { name: "live.js", text: include_str!("../assets/live.js") },
     Asset { name: "console.css", text: include_str!("../assets/console.css") },
     Asset { name: "console.js", text: include_str!("../assets/console.js") },
@@ -35,7 +34,7 @@ pub(crate) fn is_address(path: &str) -> bool {
 }
 
 pub fn css_address() -> String {
-    address("pages.css")
+    address("console.css")
 }
 
 pub fn js_address() -> String {

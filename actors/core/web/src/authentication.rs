@@ -23,6 +23,7 @@ use crate::channel::ConnectionSecurity;
 use crate::http_error::HttpError;
 use crate::password::{self, HashingTurn};
 pub use crate::principal::Principal;
+use crate::principal::STORE_COOKIE;
 use crate::rights::{Role, StoreScope};
 use crate::texts::Language;
 
@@ -204,7 +205,8 @@ impl Authenticator {
         let Some(token) = request.cookie(self.cookie) else { return Ok(None) };
         let now_ms = Clock::system().now_ms();
         let principal = self.users.of_session(hash_of(token.value()), now_ms).await.map_err(HttpError::internal)?;
-        Ok(principal.map(|principal| Principal { language: Language::of(request), ..principal }))
+        let store_choice = request.cookie(STORE_COOKIE).map(|cookie| cookie.value().to_owned());
+        Ok(principal.map(|principal| Principal { language: Language::of(request), store_choice, ..principal }))
     }
 
     pub(crate) fn has_session(&self, request: &HttpRequest) -> bool {

@@ -1,4 +1,7 @@
-//! Bar charts as inline SVG. The table next to a chart has the same numbers, for accessibility.
+//! Charts of amounts, drawn by the server. Each point shows its value under the pointer, and the page has the same
+//! numbers in a table or links to their report.
+
+use std::fmt::{self, Display};
 
 use askama::Template;
 use domain::money::Money;
@@ -9,131 +12,172 @@ use crate::texts::Localizer;
 pub const BARS_MAX: usize = 62;
 /// Otherwise a single bar would fill the chart.
 const BARS_MIN: usize = 7;
-/// More labels than this run into each other under the bars.
-const LABELS_MAX: usize = 14;
+/// More labels than this run into each other. A phone shows every second one.
+const LABELS_MAX: usize = 8;
 /// The longest bar, in minor units.
 const LARGEST: i64 = 10_i64.pow(16);
 /// Lines of the scale from zero to the longest bar.
 const SPLITS: i64 = 4;
+/// The width and the height of a plot in its own units.
+const PLOT_SIZE: i64 = 10_000;
 
-// Lengths in the units of the picture, which the page stretches to its width.
-const ROW_HEIGHT: i64 = 30;
-const LETTER_WIDTH: i64 = 8;
-const LINE_HEIGHT: i64 = 24;
-const EDGE: i64 = 8;
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum ChartShape {
+    Bars,
+    Area,
+}
 
-struct Bar {
-    x: i64,
-    y: i64,
-    width: i64,
-    height: i64,
+pub struct ChartPoint {
+    pub label: String,
+    /// It is `None` for a time that is still to come.
+    pub amount: Option<Money>,
+    /// It is the amount of the period that is compared.
+    pub before: Option<Money>,
+}
+
+/// A length in the units of [`PLOT_SIZE`]. It is written in per cent, so that labels keep their size at any width.
+#[derive(Clone, Copy)]
+struct PlotLength(i64);
+
+impl Display for PlotLength {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{}.{:02}%", self.0 / 100, self.0 % 100)
+    }
 }
 
 struct GridLine {
-    from: (i64, i64),
-    to: (i64, i64),
+    y: PlotLength,
+    label: String,
 }
 
-struct AxisLabel {
-    x: i64,
-    y: i64,
-    anchor: &'static str,
-    text: String,
+struct PlotBar {
+    x: PlotLength,
+    y: PlotLength,
+    width: PlotLength,
+    height: PlotLength,
+}
+
+/// The strip of the plot that belongs to one point.
+struct PlotSlot<'a> {
+    left: PlotLength,
+    middle: PlotLength,
+    y: Option<PlotLength>,
+    label: &'a str,
+    values: String,
 }
 
 #[derive(Template)]
-#[template(path = "chart.svg")]
-struct Chart {
-    width: i64,
-    height: i64,
-    lines: Vec<GridLine>,
-    bars: Vec<Bar>,
-    labels: Vec<AxisLabel>,
+#[template(path = "chart.html")]
+struct PlotTemplate<'a> {
+    description: String,
+    grid: Vec<GridLine>,
+    slots: Vec<PlotSlot<'a>>,
+    slot_width: PlotLength,
+    label_step: usize,
+    bars: Vec<PlotBar>,
+    /// These three are lists of coordinates, and are empty if they are not drawn.
+    line: String,
+    area: String,
+    line_before: String,
+    last_point: Option<usize>,
 }
 
-/// Vertical bars for amounts over time; `None` if there is nothing to draw. `width` and `height` give the
-/// proportions.
-pub fn vertical_bars(
-    l10n: &Localizer,
-    labels: Vec<String>,
-    amounts: &[Money],
-    width: u16,
-    height: u16,
-) -> Option<String> {
-    let skipped = labels.len().saturating_sub(BARS_MAX);
-    let amounts = amounts.get(skipped..).filter(|amounts| !amounts.is_empty())?;
+/// Draws amounts over time. Returns `None` if there is nothing to draw.
+pub fn time_series(l10n: &Localizer, shape: ChartShape, points: &[ChartPoint]) -> Option<String> {
+    let points = &points[points.len().saturating_sub(BARS_MAX)..];
+    let description = describe(l10n, points)?;
+    let axis = Axis::of(&Vec::from_iter(points.iter().flat_map(|point| [point.amount, point.before]).flatten()));
+    let y_of = |minor: i64| PLOT_SIZE - axis.position(minor, PLOT_SIZE);
+    let width = PLOT_SIZE / to_i64(points.len().max(BARS_MIN));
+    let x_of = |index: usize| to_i64(index) * width + width / 2;
+    let coordinates = |amount_of: fn(&ChartPoint) -> Option<Money>| -> String {
+        let pair = |(index, point)| Some(format!("{},{} ", x_of(index), y_of(amount_of(point)?.minor())));
+        points.iter().enumerate().filter_map(pair).collect()
+    };
 
-    let width = i64::from(width);
-    let height = i64::from(height);
-    let scale = Axis::of(amounts);
-    let left = scale.label_width(l10n) + 2 * EDGE;
-    let plot_width = width - left - EDGE;
-    let plot_height = height - LINE_HEIGHT - 2 * EDGE;
-    let y_of = |amount| EDGE + plot_height - scale.position(amount, plot_height);
+    let slots = points.iter().enumerate().map(|(index, point)| PlotSlot {
+        left: PlotLength(x_of(index) - width / 2),
+        middle: PlotLength(x_of(index)),
+        y: point.amount.map(|amount| PlotLength(y_of(amount.minor()))),
+        label: &point.label,
+        values: values_text(l10n, point),
+    });
+    let mut plot = PlotTemplate {
+        description,
+        grid: axis.marks().map(|mark| GridLine { y: PlotLength(y_of(mark)), label: mark_text(l10n, mark) }).collect(),
+        slots: slots.collect(),
+        slot_width: PlotLength(width),
+        label_step: points.len().div_ceil(LABELS_MAX),
+        bars: Vec::new(),
+        line: String::new(),
+        area: String::new(),
+        line_before: coordinates(|point| point.before),
+        last_point: None,
+    };
 
-    let mut chart = Chart { width, height, lines: vec![], bars: vec![], labels: vec![] };
-    for mark in scale.marks() {
-        let y = y_of(mark);
-        chart.lines.push(GridLine { from: (left, y), to: (width - EDGE, y) });
-        chart.labels.push(AxisLabel { x: left - EDGE, y: y + 5, anchor: "end", text: mark_text(l10n, mark) });
-    }
-
-    let slots = to_i64(amounts.len().max(BARS_MIN));
-    let step = (labels.len() - skipped).div_ceil(LABELS_MAX).max(1);
-    for (index, (amount, text)) in amounts.iter().zip(labels.into_iter().skip(skipped)).enumerate() {
-        let slot = |position: i64| left + plot_width * position / slots;
-        let from = slot(to_i64(index));
-        let to = slot(to_i64(index) + 1);
-        let zero = y_of(0);
-        let end = y_of(amount.minor());
-        let gap = (to - from) / 6;
-        chart.bars.push(Bar {
-            x: from + gap,
-            y: zero.min(end),
-            width: (to - from - 2 * gap).max(1),
-            height: (zero - end).abs(),
-        });
-        if index.is_multiple_of(step) {
-            chart.labels.push(AxisLabel { x: (from + to) / 2, y: height - EDGE, anchor: "middle", text });
+    let zero = y_of(0);
+    match shape {
+        ChartShape::Bars => plot.bars = plot.slots.iter().filter_map(|slot| bar_in(slot, width, zero)).collect(),
+        ChartShape::Area => {
+            plot.last_point = points.iter().rposition(|point| point.amount.is_some());
+            plot.line = coordinates(|point| point.amount);
+            plot.area = format!("{},{zero} {}{},{zero}", x_of(0), plot.line, x_of(plot.last_point.unwrap_or(0)));
         }
     }
-    render_svg(&chart)
+    plot.render().inspect_err(|error| tracing::warn!(%error, "chart not drawn")).ok()
 }
 
-/// Horizontal bars for a ranking, with the first at the top.
-pub fn horizontal_bars(l10n: &Localizer, labels: Vec<String>, amounts: &[Money], width: u16) -> Option<String> {
-    if amounts.is_empty() {
-        return None;
-    }
-    let width = i64::from(width);
-    let scale = Axis::of(amounts);
-    let longest = labels.iter().map(|label| label.chars().count()).max().unwrap_or_default();
-    let left = (to_i64(longest) * LETTER_WIDTH).min(width / 3) + 2 * EDGE;
-    // Half of the last tick's label overhangs the plot.
-    let plot_width = width - left - scale.label_width(l10n) / 2 - EDGE;
-    let rows_height = ROW_HEIGHT * to_i64(amounts.len());
-    let height = rows_height + LINE_HEIGHT + EDGE;
+fn bar_in(slot: &PlotSlot<'_>, slot_width: i64, zero: i64) -> Option<PlotBar> {
+    let PlotLength(end) = slot.y?;
+    let gap = slot_width / 6;
+    Some(PlotBar {
+        x: PlotLength(slot.left.0 + gap),
+        y: PlotLength(zero.min(end)),
+        width: PlotLength(slot_width - 2 * gap),
+        height: PlotLength((zero - end).abs()),
+    })
+}
 
-    let mut chart = Chart { width, height, lines: vec![], bars: vec![], labels: vec![] };
-    for mark in scale.marks() {
-        let x = left + scale.position(mark, plot_width);
-        chart.lines.push(GridLine { from: (x, 0), to: (x, rows_height) });
-        chart.labels.push(AxisLabel { x, y: height - EDGE, anchor: "middle", text: mark_text(l10n, mark) });
-    }
+/// Returns the sentence that a screen reader says in place of the chart.
+fn describe(l10n: &Localizer, points: &[ChartPoint]) -> Option<String> {
+    let best = points.iter().max_by_key(|point| point.amount)?;
+    let arguments = [
+        ("first", points.first()?.label.as_str().into()),
+        ("last", points.last()?.label.as_str().into()),
+        ("best", best.label.as_str().into()),
+        ("amount", l10n.money(best.amount.unwrap_or(Money::ZERO)).into()),
+    ];
+    Some(l10n.tr_with("chart-description", arguments))
+}
 
-    for (index, (amount, text)) in amounts.iter().zip(labels).enumerate() {
-        let top = ROW_HEIGHT * to_i64(index);
-        let zero = scale.position(0, plot_width);
-        let end = scale.position(amount.minor(), plot_width);
-        chart.bars.push(Bar {
-            x: left + zero.min(end),
-            y: top + EDGE / 2,
-            width: (end - zero).abs(),
-            height: ROW_HEIGHT - EDGE,
-        });
-        chart.labels.push(AxisLabel { x: left - EDGE, y: top + ROW_HEIGHT * 2 / 3, anchor: "end", text });
+fn values_text(l10n: &Localizer, point: &ChartPoint) -> String {
+    let now = point.amount.map(|amount| l10n.money(amount));
+    let before = point.before.map(|amount| l10n.tr_with("chart-before", [("amount", l10n.money(amount).into())]));
+    Vec::from_iter(now.into_iter().chain(before)).join(" · ")
+}
+
+struct RankedBar<'a> {
+    label: &'a str,
+    minor: i64,
+    amount: String,
+}
+
+#[derive(Template)]
+#[template(path = "ranking.html")]
+struct RankingTemplate<'a> {
+    bars: Vec<RankedBar<'a>>,
+    largest: i64,
+}
+
+/// Draws horizontal bars with the first point at the top. A negative amount has its figure and no bar.
+pub fn ranking(l10n: &Localizer, points: &[ChartPoint]) -> Option<String> {
+    let mut bars = Vec::new();
+    for point in points {
+        let amount = point.amount.unwrap_or(Money::ZERO);
+        bars.push(RankedBar { label: &point.label, minor: amount.minor().max(0), amount: l10n.money(amount) });
     }
-    render_svg(&chart)
+    let largest = bars.iter().map(|bar| bar.minor).max()?.max(1);
+    RankingTemplate { bars, largest }.render().inspect_err(|error| tracing::warn!(%error, "chart not drawn")).ok()
 }
 
 /// Ticks at round amounts, from the lowest bar or zero to the highest; in minor units.
@@ -166,10 +210,6 @@ impl Axis {
         let position = i128::from(clamped(amount) - self.from) * i128::from(length) / i128::from(self.to - self.from);
         i64::try_from(position).unwrap_or_default()
     }
-
-    fn label_width(&self, l10n: &Localizer) -> i64 {
-        self.marks().map(|mark| to_i64(mark_text(l10n, mark).chars().count()) * LETTER_WIDTH).max().unwrap_or_default()
-    }
 }
 
 /// A bar is cut at an amount that no chain's sales reach, so that nothing overflows.
@@ -196,10 +236,6 @@ fn to_i64(count: usize) -> i64 {
     i64::try_from(count).unwrap_or(i64::MAX)
 }
 
-fn render_svg(chart: &Chart) -> Option<String> {
-    chart.render().inspect_err(|error| tracing::warn!(%error, "chart not drawn")).ok()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -207,16 +243,20 @@ mod tests {
     #[test]
     fn names_cannot_break_out_of_the_picture() {
         let l10n = Localizer::of_kit(crate::texts::Language::En);
-        let labels = vec!["<script>\"'&".to_owned(), "plain".to_owned()];
-        let amounts = [Money::from_minor(100), Money::from_minor(250)];
-        let drawn =
-            [horizontal_bars(&l10n, labels.clone(), &amounts, 400), vertical_bars(&l10n, labels, &amounts, 400, 200)];
-        for svg in drawn.map(|svg| svg.expect("there is something to draw")) {
-            assert!(!svg.contains("<script") && !svg.contains("style="), "{svg}");
-            assert!(svg.contains("&#60;script&#62;") && svg.matches("<rect").count() == 2, "{svg}");
+        let point =
+            |label: &str| ChartPoint { label: label.to_owned(), amount: Some(Money::from_minor(250)), before: None };
+        let points = [point("plain"), point("<script>\"'&")];
+        let drawn = [
+            ranking(&l10n, &points),
+            time_series(&l10n, ChartShape::Bars, &points),
+            time_series(&l10n, ChartShape::Area, &points),
+        ];
+        for html in drawn.map(|html| html.expect("there is something to draw")) {
+            assert!(!html.contains("<script") && !html.contains("style="), "{html}");
+            assert!(html.contains("&#60;script&#62;") && html.matches("2.50<").count() == 2, "{html}");
         }
-        assert_eq!(vertical_bars(&l10n, Vec::new(), &[], 400, 200), None);
-        assert_eq!(horizontal_bars(&l10n, Vec::new(), &[], 400), None);
+        assert_eq!(time_series(&l10n, ChartShape::Bars, &[]), None);
+        assert_eq!(ranking(&l10n, &[]), None);
     }
 
     #[test]

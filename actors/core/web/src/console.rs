@@ -1,20 +1,27 @@
-//! The frame of the pages that use `console.css`: a sidebar with the menu in groups, and the user's menu above.
+//! The frame of every page: the menu in groups at the side, and above it the store switcher, search and inbox.
 
 use askama::Template;
-use askama::filters::Safe;
 
-use crate::assets;
+use crate::components::{PageLink, icon};
+use crate::forms::Choice;
 use crate::http_error::HttpResult;
 use crate::layout::{PageFrame, html, render_error};
-use crate::site::{MenuGroup, MenuLine, Site};
+use crate::menu::{MenuGroup, MenuLine};
+use crate::places::store_choices;
+use crate::site::{Banner, Site};
 use crate::texts::{Language, Localizer};
+use crate::{assets, store_choice};
+
+pub const INBOX: &str = "/inbox";
+pub(crate) const INBOX_COUNT: &str = "/inbox/count";
+pub(crate) const SEARCH: &str = "/search";
+pub(crate) const CHOOSE_STORE: &str = "/choose-store";
 
 const SPRITE: &str = include_str!("../assets/icons.svg");
-
-/// The markup of an icon. `name` is the id of a symbol in `icons.svg`, without its "i-".
-pub fn icon(name: &str) -> Safe<String> {
-    Safe([r##"<svg class="icon" aria-hidden="true"><use href="#i-"##, name, r#""/></svg>"#].concat())
-}
+/// The switcher links to a page with all stores if there are more.
+const SWITCHER_STORES_MAX: usize = 12;
+/// A phone shows this many groups under the thumb, beside the button of the menu.
+const SHORTCUTS_MAX: usize = 4;
 
 fn initials(name: &str) -> String {
     name.split_whitespace().filter_map(|word| word.chars().next()).take(2).flat_map(char::to_uppercase).collect()
@@ -28,6 +35,59 @@ struct MenuSection {
     is_open: bool,
 }
 
+fn menu_sections(groups: &[MenuGroup], menu: &[MenuLine], here: &str, l10n: &Localizer) -> Vec<MenuSection> {
+    let section = |&group: &MenuGroup| {
+        let mut lines: Vec<MenuLine> = menu.iter().filter(|line| line.group == group).cloned().collect();
+        lines.sort_by_key(|line| line.position);
+        let is_open = lines.iter().any(|line| line.href == here);
+        (!lines.is_empty()).then(|| MenuSection { group, label: l10n.tr(&group.label()), lines, is_open })
+    };
+    groups.iter().filter_map(section).collect()
+}
+
+struct StoreSwitcher {
+    /// It is empty while all stores are shown.
+    code: String,
+    label: String,
+    stores: Vec<Choice>,
+    has_more: bool,
+}
+
+fn store_switcher(frame: &PageFrame<'_>, l10n: &Localizer) -> Option<StoreSwitcher> {
+    let PageFrame { site, principal, .. } = frame;
+    if !store_choice::has_switcher(site, principal) || !site.leads_to(CHOOSE_STORE, principal) {
+        return None;
+    }
+    let directory = site.directory();
+    let mut codes = store_choice::offered(&directory, principal).map(|store| store.code.as_str());
+    let stores = store_choices(&directory, codes.by_ref().take(SWITCHER_STORES_MAX), &[]);
+    let code = store_choice::chosen(site, principal).map(|store| store.to_string()).unwrap_or_default();
+    let label = if code.is_empty() { l10n.tr("switcher-all") } else { directory.store_name(&code).to_owned() };
+    Some(StoreSwitcher { code, label, stores, has_more: codes.next().is_some() })
+}
+
+struct ShownBanner {
+    banner: Banner,
+    link: Option<PageLink>,
+}
+
+/// The home page and the inbox list the banners themselves. A visitor without a home page gets them everywhere.
+fn shown_banners(frame: &PageFrame<'_>, menu: &[MenuLine]) -> Vec<ShownBanner> {
+    let line_of = |href: &str| menu.iter().find(|line| line.href == href);
+    let open_group = line_of(frame.here).map(|line| line.group);
+    if frame.here == INBOX || open_group == Some(MenuGroup::Home) {
+        return Vec::new();
+    }
+    let has_home = menu.iter().any(|line| line.group == MenuGroup::Home);
+    let shown = |banner: Banner| {
+        let line = line_of(banner.href);
+        let is_near = line.is_some_and(|line| Some(line.group) == open_group);
+        let link = line.filter(|line| line.href != frame.here).map(|line| PageLink::new(line.label.clone(), line.href));
+        (banner.is_urgent || is_near || !has_home).then_some(ShownBanner { banner, link })
+    };
+    frame.site.banners(frame.principal).into_iter().filter_map(shown).collect()
+}
+
 #[derive(Template)]
 #[template(path = "console_page.html")]
 struct ConsolePage<'a> {
@@ -37,30 +97,49 @@ struct ConsolePage<'a> {
     l10n: Localizer,
     /// The top of the sidebar, and its foot.
     menu: [Vec<MenuSection>; 2],
+    switcher: Option<StoreSwitcher>,
+    banners: Vec<ShownBanner>,
     body: String,
 }
 
-/// A page in the console's frame. `body` brings its own heading.
-pub fn page(frame: &PageFrame<'_>, body: &impl Template) -> HttpResult {
+impl ConsolePage<'_> {
+    fn shortcuts(&self) -> impl Iterator<Item = &MenuSection> {
+        self.menu[0].iter().take(SHORTCUTS_MAX)
+    }
+}
+
+fn framed(frame: &PageFrame<'_>, body: askama::Result<String>) -> HttpResult {
     let l10n = Localizer::of_kit(frame.principal.language);
-    let mut menu = frame.site.menu_lines(frame.principal);
-    let mut section = |group: MenuGroup| {
-        let lines: Vec<MenuLine> = menu.extract_if(.., |line| line.group == group).collect();
-        let is_open = lines.iter().any(|line| line.href == frame.here);
-        (!lines.is_empty()).then(|| MenuSection { group, label: l10n.tr(&group.label()), lines, is_open })
-    };
+    let menu = frame.site.menu_lines(frame.principal);
+    let sections = |groups: &[MenuGroup]| menu_sections(groups, &menu, frame.here, &l10n);
     let page = ConsolePage {
         frame,
         title: frame.title,
         live: frame.live,
         l10n,
-        menu: [
-            MenuGroup::DAILY.into_iter().filter_map(&mut section).collect(),
-            MenuGroup::RARE.into_iter().filter_map(&mut section).collect(),
-        ],
-        body: body.render().map_err(render_error)?,
+        menu: [sections(&MenuGroup::DAILY), sections(&MenuGroup::RARE)],
+        switcher: store_switcher(frame, &l10n),
+        banners: shown_banners(frame, &menu),
+        body: body.map_err(render_error)?,
     };
     Ok(html(page.render().map_err(render_error)?))
+}
+
+/// Draws a page whose `body` brings its own heading and cards.
+pub fn page(frame: &PageFrame<'_>, body: &impl Template) -> HttpResult {
+    framed(frame, body.render())
+}
+
+#[derive(Template)]
+#[template(path = "titled.html")]
+struct TitledBody<'a> {
+    frame: &'a PageFrame<'a>,
+    body: String,
+}
+
+/// Draws the frame's title and actions, and under them a `body` of plain sections, tables and forms.
+pub fn titled_page(frame: &PageFrame<'_>, body: &impl Template) -> HttpResult {
+    framed(frame, body.render().and_then(|body| TitledBody { frame, body }.render()))
 }
 
 #[derive(Template)]

@@ -9,9 +9,9 @@ use askama::Template;
 
 use crate::authentication::{Authenticator, Principal};
 use crate::http_error::{ErrorTemplate, HttpError};
-use crate::layout;
 use crate::site::Site;
 use crate::texts::{Language, Localizer};
+use crate::{console, layout};
 
 #[derive(Template)]
 #[template(path = "refusal_in_frame.html")]
@@ -34,7 +34,7 @@ async fn in_frame(request: &HttpRequest, refusal: &HttpError, language: Language
     let l10n = Localizer::of_kit(language);
     let page = ErrorTemplate { l10n, code: refusal.code(), text: refusal.message(&l10n) };
     let body = InFrame { page, back: layout::previous_address(request) };
-    let mut answer = layout::page(&site.frame(&l10n.tr("did-not-work"), "", &principal), &body).ok()?;
+    let mut answer = console::titled_page(&site.frame(&l10n.tr("did-not-work"), "", &principal), &body).ok()?;
     *answer.status_mut() = refusal.status();
     Some(answer)
 }

@@ -79,8 +79,9 @@ pub struct Field {
     pub label: String,
     pub kind: FieldKind,
     help: String,
-    /// Starts a group of fields. If any field of a form has a heading, the first must have one.
+    /// Starts a group of fields.
     heading: Option<String>,
+    is_folded: bool,
     /// The initial value.
     value: String,
     optional: bool,
@@ -95,6 +96,7 @@ impl Field {
             kind,
             help: String::new(),
             heading: None,
+            is_folded: false,
             value: String::new(),
             optional: false,
             fixed: false,
@@ -104,6 +106,11 @@ impl Field {
     pub fn help(mut self, help: impl Into<String>) -> Field {
         self.help = help.into();
         self
+    }
+
+    /// Starts a group of rare fields, which is folded away under its heading and its values. All must be optional.
+    pub fn folded(self, heading: impl Into<String>) -> Field {
+        Field { is_folded: true, ..self.heading(heading) }
     }
 
     pub fn heading(mut self, heading: impl Into<String>) -> Field {
@@ -320,20 +327,43 @@ struct FieldView<'a> {
     lines: usize,
 }
 
+impl FieldView<'_> {
+    fn is_ticked(&self) -> bool {
+        [CHECKED, "yes"].contains(&self.value)
+    }
+
+    fn summary(&self) -> Option<String> {
+        let label = &self.field.label;
+        match self.field.kind {
+            _ if self.value.is_empty() => None,
+            FieldKind::Flag => self.is_ticked().then(|| label.clone()),
+            FieldKind::Choice(_) | FieldKind::Words(_) => {
+                let chosen = self.options.iter().filter(|(_, is_chosen)| *is_chosen);
+                Some(format!("{label}: {}", Vec::from_iter(chosen.map(|(choice, _)| choice.label.as_str())).join(", ")))
+            }
+            _ => Some(format!("{label}: {}", sheets::excerpt(self.value))),
+        }
+    }
+}
+
 #[derive(Template)]
 #[template(path = "fields.html")]
 struct FieldsTemplate<'a> {
     l10n: &'a Localizer,
     /// Keeps element ids unique among the forms of a page.
     id: &'a str,
-    fields: Vec<FieldView<'a>>,
-    is_grouped: bool,
+    groups: Vec<&'a [FieldView<'a>]>,
     seen: &'a str,
 }
 
 impl FieldsTemplate<'_> {
     fn help_id(&self, field: &Field) -> String {
         format!("help-{}-{}", self.id, field.name)
+    }
+
+    /// Says what is set inside a fold.
+    fn summary(&self, group: &[FieldView<'_>]) -> String {
+        Vec::from_iter(group.iter().filter_map(FieldView::summary)).join(" · ")
     }
 
     fn row_label(&self, label: &str, number: usize) -> String {
@@ -354,9 +384,10 @@ fn render_fields(l10n: &Localizer, id: &str, fields: &[Field], form_data: &FormD
         if matches!(field.kind, FieldKind::Limit) && is_no_limit(&value) { l10n.tr("no-limit") } else { value }
     };
     let values: Vec<String> = fields.iter().map(value).collect();
-    let views = fields.iter().zip(&values).map(|(field, value)| field_view(field, value, form_data)).collect();
-    let is_grouped = fields.first().is_some_and(|field| field.heading.is_some());
-    FieldsTemplate { l10n, id, fields: views, is_grouped, seen: text(form_data, stale::SEEN) }.render()
+    let views: Vec<FieldView<'_>> =
+        fields.iter().zip(&values).map(|(field, value)| field_view(field, value, form_data)).collect();
+    let groups = views.chunk_by(|_, next| next.field.heading.is_none()).collect();
+    FieldsTemplate { l10n, id, groups, seen: text(form_data, stale::SEEN) }.render()
 }
 
 fn field_view<'a>(field: &'a Field, value: &'a str, form_data: &FormData) -> FieldView<'a> {

@@ -101,7 +101,7 @@ async fn landing_page(request: &HttpRequest) -> Option<&'static str> {
         return None;
     }
     let site = request.app_data::<web::Data<Site>>()?;
-    site.menu(&principal).first().map(|(page, _)| *page)
+    site.menu_lines(&principal).first().map(|line| line.href)
 }
 
 /// Guards the whole server: changes come only from this site's own pages, or from a machine with a token (WB-3).

@@ -1,4 +1,4 @@
-//! The frame of every page: head, menu by rights, the page itself, and who is signed in.
+//! What a page tells its frame, the sign-in page, and the addresses to which a visitor is sent back.
 
 use actix_web::http::Uri;
 use actix_web::http::header::{self, ContentType};
@@ -8,9 +8,10 @@ use askama::Template;
 use crate::assets;
 use crate::authentication::Principal;
 use crate::channel::TRUST_PAGE;
+use crate::components::PageLink;
 use crate::http_error::{HttpError, HttpResult};
 use crate::site::Site;
-use crate::texts::{Language, Localizer};
+use crate::texts::Localizer;
 
 /// The title and the menu around a page.
 #[derive(Clone)]
@@ -22,36 +23,18 @@ pub struct PageFrame<'a> {
     pub principal: &'a Principal,
     /// Where the page's live parts come from.
     pub live: Option<&'a str>,
+    /// These buttons stand beside the title. The last is the primary one.
+    pub actions: &'a [PageLink],
 }
 
 impl Site {
     pub fn frame<'a>(&'a self, title: &'a str, here: &'a str, principal: &'a Principal) -> PageFrame<'a> {
-        PageFrame { title, site: self, here, principal, live: None }
+        PageFrame { title, site: self, here, principal, live: None, actions: &[] }
     }
-}
-
-#[derive(Template)]
-#[template(path = "layout.html")]
-struct LayoutTemplate<'a> {
-    frame: &'a PageFrame<'a>,
-    l10n: Localizer,
-    menu: Vec<(&'static str, String)>,
-    css: String,
-    js: String,
-    body: String,
 }
 
 pub(crate) fn render_error(error: askama::Error) -> HttpError {
     HttpError::internal(format!("page not drawn: {error}"))
-}
-
-/// A page in its frame.
-pub fn page(frame: &PageFrame<'_>, body: &impl Template) -> HttpResult {
-    let menu = frame.site.menu(frame.principal);
-    let l10n = Localizer::of_kit(frame.principal.language);
-    let body = body.render().map_err(render_error)?;
-    let layout = LayoutTemplate { frame, l10n, menu, css: assets::css_address(), js: assets::js_address(), body };
-    Ok(html(layout.render().map_err(render_error)?))
 }
 
 #[derive(Template)]

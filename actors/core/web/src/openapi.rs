@@ -15,15 +15,23 @@ use serde_json::{Map, Value, json};
 use self::operation::JSON;
 use self::schemas::SchemaSet;
 use crate::http_error::{API, ProblemBody};
+use crate::menu::{MenuGroup, MenuItem};
 use crate::page::AppState;
 use crate::report::ReportRegistry;
-use crate::rights::KeepOwnAccount;
+use crate::rights::{KeepOwnAccount, ManageUsers};
 use crate::routes::api::{self, JsonResponse};
 use crate::routes::{GuardedRoute, get};
 use crate::site::{Pages, Site};
 use crate::texts::Texts;
 
 pub const PAGE: &str = "/interface";
+const MENU: [MenuItem; 1] = [MenuItem {
+    href: PAGE,
+    label: "interface-title",
+    right: ManageUsers,
+    group: MenuGroup::Connections,
+    position: 90,
+}];
 const DOCUMENT: &str = "/api/openapi.json";
 
 static TEXTS: LazyLock<Texts> = crate::locales!("interface.ftl");
@@ -45,7 +53,7 @@ pub fn pages() -> Pages {
             get(PAGE, Some(KeepOwnAccount), |route| route.to(page::page)).for_stores(),
         ]
     };
-    Pages::new(&[], routes, ApiDocsState)
+    Pages::new(&MENU, routes, ApiDocsState)
 }
 
 async fn serve(site: Data<Site>) -> JsonResponse<Map<String, Value>> {

@@ -10,6 +10,7 @@ use actix_web::web::Data;
 use actix_web::{FromRequest, HttpMessage, HttpRequest};
 use askama::Template;
 use chrono::{DateTime, FixedOffset};
+use domain::money::Price;
 use futures_util::future::LocalBoxFuture;
 use tokio::sync::watch;
 
@@ -18,11 +19,12 @@ use crate::authentication::Principal;
 use crate::console;
 use crate::guard::{self, RelayedVisitor};
 use crate::http_error::{HttpError, HttpResult};
-use crate::layout::{self, PageFrame};
+use crate::layout::PageFrame;
 use crate::live::{self, Fragment};
 use crate::page_layout::PageLayout;
-use crate::rights::{RequiredRight, Right};
+use crate::rights::{RequiredRight, Right, StoreScope};
 use crate::site::Site;
+use crate::store_choice;
 use crate::texts::Localizer;
 
 /// A request by a visitor who has the right `R`, to a feature that draws from `G`. Dereferences to `G`.
@@ -64,6 +66,17 @@ fn relayed_at(request: &HttpRequest) -> Option<DateTime<FixedOffset>> {
     request.extensions().get::<RelayedVisitor>().map(|visitor| visitor.now)
 }
 
+impl<G: AppState> Page<(), G> {
+    /// Makes the page of a feature that was not visited itself. No right has been checked.
+    pub(crate) fn of_feature(site: Data<Site>, principal: Principal) -> Result<Page<(), G>, HttpError> {
+        let state =
+            site.app_state::<G>().ok_or_else(|| HttpError::internal("the feature is not in the node's list"))?;
+        let app_state = Data::new(state.clone());
+        let l10n = Localizer::new(G::texts(), principal.language);
+        Ok(Page { principal, site, l10n, app_state, relayed_at: None, right: PhantomData })
+    }
+}
+
 impl<R, G: AppState> Page<R, G> {
     /// Drops the right from the type, so that code which handlers of several rights share is compiled once.
     pub fn erase_right(self) -> Page<(), G> {
@@ -80,6 +93,29 @@ impl<R, G: AppState> Page<R, G> {
         self.principal.may(right)
     }
 
+    /// Tells whether a store server has passed the request on, and will draw its own menu around the answer.
+    pub fn is_relayed(&self) -> bool {
+        self.relayed_at.is_some()
+    }
+
+    /// Tells whether this node has a route with this path that the visitor may use.
+    pub fn leads_to(&self, path: &str) -> bool {
+        self.site.leads_to(path, &self.principal)
+    }
+
+    /// Returns the store of the switcher, or else all that the visitor may see.
+    pub fn chosen_stores(&self) -> StoreScope {
+        match store_choice::chosen(&self.site, &self.principal) {
+            Some(store) => StoreScope(vec![store]),
+            None => self.principal.stores.clone(),
+        }
+    }
+
+    /// Writes an amount with the currency of the business, once that is known.
+    pub fn amount(&self, amount: impl Into<Price>) -> String {
+        self.l10n.amount(amount.into(), self.site.directory().currency())
+    }
+
     /// A text of the feature.
     pub fn tr(&self, key: &str) -> String {
         self.l10n.tr(key)
@@ -90,7 +126,7 @@ impl<R, G: AppState> Page<R, G> {
         if self.relayed_at.is_some() {
             return relay::unframed(title, body.render());
         }
-        layout::page(&self.site.frame(title, here, &self.principal), body)
+        console::titled_page(&self.site.frame(title, here, &self.principal), body)
     }
 
     /// The page again, with a sentence that says why something was refused, and its status.
@@ -105,10 +141,10 @@ impl<R, G: AppState> Page<R, G> {
         if self.relayed_at.is_some() {
             return relay::unframed(title, body.render());
         }
-        layout::page(&PageFrame { live: Some(live), ..self.site.frame(title, here, &self.principal) }, body)
+        console::titled_page(&PageFrame { live: Some(live), ..self.site.frame(title, here, &self.principal) }, body)
     }
 
-    /// A page in the console's frame. If `live` is given, its parts are kept fresh from that address.
+    /// A page whose body brings its own heading and cards. If `live` is given, its parts are kept fresh from that address.
     pub fn render_console(&self, title: &str, here: &str, live: Option<&str>, body: &impl Template) -> HttpResult {
         if self.relayed_at.is_some() {
             return relay::unframed(title, body.render());

@@ -4,9 +4,12 @@ use actix_web::HttpResponse;
 use actix_web::http::header;
 use askama::Template;
 
+use crate::components::{FigureRow, KeyFigure, PageLink, Panel};
+use crate::console;
+use crate::contributions::topic::Contribution;
 use crate::forms::{Form, FormData};
 use crate::http_error::{HttpError, HttpResult};
-use crate::layout::{self, PageFrame};
+use crate::layout::PageFrame;
 use crate::report::{self, ReportArguments, ReportSpec};
 use crate::table::{Cell, Column, Table};
 use crate::texts::{Language, Localizer};
@@ -14,7 +17,7 @@ use crate::texts::{Language, Localizer};
 /// Most rows on a page; downloads have all.
 pub const ROWS_SHOWN: usize = 200;
 /// A text that is longer may take several lines.
-const WIDE_CHARS: usize = 60;
+const WIDE_CHARS: usize = 30;
 
 #[derive(Default)]
 pub struct Section {
@@ -97,8 +100,11 @@ impl Section {
             };
             if is_long { drawn.tone("wide") } else { drawn }
         };
-        let column =
-            |column: &report::ReportColumn| Column { title: column.title(l10n), number: column.kind.is_number() };
+        let column = |column: &report::ReportColumn| Column {
+            title: column.title(l10n),
+            number: column.kind.is_number(),
+            sort: None,
+        };
         let rows = made.rows.iter().take(rows_max).enumerate();
         let table = Table {
             caption: self.title.clone(),
@@ -166,8 +172,12 @@ pub struct PageLayout {
     pub tabs: Vec<(&'static str, String)>,
     /// The tab of this page.
     pub tab: &'static str,
-    /// Name, value and a note on it.
-    pub figures: Vec<(String, String, String)>,
+    /// See [`PageFrame::actions`]. They do not travel with a relayed page.
+    pub actions: Vec<PageLink>,
+    pub figures: Vec<KeyFigure>,
+    pub panels: Vec<Panel>,
+    /// See [`Contribution::is_incomplete`].
+    pub is_incomplete: bool,
     pub sections: Vec<Section>,
 }
 
@@ -176,7 +186,7 @@ pub struct PageLayout {
 struct PageTemplate<'a> {
     layout: &'a PageLayout,
     l10n: Localizer,
-    tabs_of: &'a str,
+    title: &'a str,
     refusal: Option<String>,
 }
 
@@ -185,22 +195,42 @@ impl PageTemplate<'_> {
         form.render(&self.l10n, &self.layout.flash.form_data)
     }
 
+    fn figures(&self) -> FigureRow<'_> {
+        FigureRow { figures: &self.layout.figures }
+    }
+
+    fn panel_columns(&self) -> Vec<Vec<&Panel>> {
+        let (aside, main): (Vec<_>, Vec<_>) = self.layout.panels.iter().partition(|panel| panel.is_aside);
+        [main, aside].into_iter().filter(|column| !column.is_empty()).collect()
+    }
+
     fn rows_cut(&self, rows: &usize) -> String {
         self.l10n.tr_with("rows-cut", [("rows", (*rows).into())])
     }
 }
 
 impl PageLayout {
+    /// Adds what other features have to say about the page's subject.
+    #[must_use]
+    pub fn joined(mut self, others: Contribution) -> PageLayout {
+        self.figures.extend(others.figures);
+        self.panels.extend(others.panels);
+        self.panels.sort_by_key(|panel| panel.position);
+        self.is_incomplete = others.is_incomplete;
+        self
+    }
+
     /// The page without its frame.
     pub fn html(&self, language: Language, title: &str) -> Result<Html, HttpError> {
         let l10n = Localizer::of_kit(language);
         let refusal = self.flash.refusal.as_ref().map(|refusal| refusal.message(&l10n));
-        PageTemplate { layout: self, l10n, tabs_of: title, refusal }.render().map(Html).map_err(HttpError::internal)
+        PageTemplate { layout: self, l10n, title, refusal }.render().map(Html).map_err(HttpError::internal)
     }
 
     /// The page in its frame, with the status of what was refused.
     pub fn respond(&self, frame: &PageFrame<'_>) -> HttpResult {
-        let mut answer = layout::page(frame, &self.html(frame.principal.language, frame.title)?)?;
+        let frame = PageFrame { actions: &self.actions, ..frame.clone() };
+        let mut answer = console::titled_page(&frame, &self.html(frame.principal.language, frame.title)?)?;
         if let Some(refusal) = &self.flash.refusal {
             *answer.status_mut() = refusal.status();
         }

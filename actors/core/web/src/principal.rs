@@ -3,6 +3,9 @@
 use crate::rights::{Right, RightScopes, Role, StoreScope};
 use crate::texts::Language;
 
+/// This cookie keeps [`Principal::store_choice`] until the browser is closed.
+pub(crate) const STORE_COOKIE: &str = "store";
+
 /// An authenticated person or machine.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Principal {
@@ -16,6 +19,8 @@ pub struct Principal {
     pub is_from_office: bool,
     /// The page on which they must do something before any other opens.
     pub must_visit: Option<&'static str>,
+    /// The browser sends this code for the store switcher. It is unchecked, and grants nothing.
+    pub store_choice: Option<String>,
 }
 
 impl Principal {
@@ -29,6 +34,7 @@ impl Principal {
             language: Language::En,
             is_from_office: false,
             must_visit: None,
+            store_choice: None,
         }
     }
 

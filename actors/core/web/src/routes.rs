@@ -19,7 +19,7 @@ use crate::http_error::HttpError;
 use crate::openapi::operation::OperationSource;
 use crate::rights::Right;
 use crate::route_scope::{RouteScope, StoreOrigin};
-use crate::{assets, guard};
+use crate::{assets, guard, store_choice};
 
 /// A route and the right it needs; `None`: open to everybody, and listed as such.
 pub struct GuardedRoute {
@@ -43,6 +43,12 @@ impl GuardedRoute {
     #[must_use]
     pub fn for_stores(self) -> GuardedRoute {
         GuardedRoute { is_for_stores: true, ..self }
+    }
+
+    /// Makes the page follow the store switcher. Its handler must take a store's code as the parameter `store`.
+    #[must_use]
+    pub fn follows_switcher(self) -> GuardedRoute {
+        self.map_handler(|route| route.wrap(from_fn(store_choice::narrow)))
     }
 
     /// Puts a middleware around the handler.

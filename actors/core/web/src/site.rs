@@ -1,6 +1,7 @@
 //! A node as its visitors see it, and the features that bring its pages.
 
 use std::any::Any;
+use std::rc::Rc;
 use std::sync::Arc;
 
 use actix_web::web::{Data, ServiceConfig};
@@ -11,7 +12,10 @@ use tokio::sync::watch;
 
 use crate::app_state::AppState;
 use crate::authentication::Principal;
+use crate::components::KeyFigure;
+use crate::contributions::topic::{ContributionFuture, PageTopic};
 use crate::live::StreamSlots;
+use crate::menu::{MenuGroup, MenuItem, MenuLine};
 use crate::report::ReportRegistry;
 use crate::rights::{Right, RightRegistry, StoreScope};
 use crate::route_scope::{RouteScope, StoreOrigin};
@@ -19,96 +23,19 @@ use crate::routes::{self, BodyLimits, GuardedRoute, RequestObserver};
 use crate::sign_in;
 use crate::texts::{Language, Localizer, Texts};
 
-/// A line of the menu; the label is a text of its feature.
-#[derive(Clone, Copy)]
-pub struct MenuItem {
-    pub href: &'static str,
-    pub label: &'static str,
-    pub right: Right,
-    pub group: MenuGroup,
-}
-
-/// A line of the menu as one visitor sees it.
-#[derive(Clone, Debug)]
-pub struct MenuLine {
-    pub href: &'static str,
-    pub label: String,
-    pub group: MenuGroup,
-}
-
-/// Where a line stands in the console's sidebar.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum MenuGroup {
-    Home,
-    Sales,
-    Restaurant,
-    Tickets,
-    Items,
-    Stock,
-    Promotions,
-    Customers,
-    Stores,
-    Team,
-    Settings,
-    Connections,
-    System,
-}
-
-impl MenuGroup {
-    /// The top of the sidebar, in order.
-    pub(crate) const DAILY: [MenuGroup; 10] = [
-        MenuGroup::Home,
-        MenuGroup::Sales,
-        MenuGroup::Restaurant,
-        MenuGroup::Tickets,
-        MenuGroup::Items,
-        MenuGroup::Stock,
-        MenuGroup::Promotions,
-        MenuGroup::Customers,
-        MenuGroup::Stores,
-        MenuGroup::Team,
-    ];
-    /// Its foot.
-    pub(crate) const RARE: [MenuGroup; 3] = [MenuGroup::Settings, MenuGroup::Connections, MenuGroup::System];
-
-    /// The key of its text.
-    pub(crate) fn label(self) -> String {
-        format!("menu-group-{self:?}").to_lowercase()
-    }
-
-    pub(crate) fn icon(self) -> &'static str {
-        match self {
-            MenuGroup::Home => "home",
-            MenuGroup::Sales => "receipt",
-            MenuGroup::Restaurant => "dish",
-            MenuGroup::Tickets => "ticket",
-            MenuGroup::Items => "tag",
-            MenuGroup::Stock => "box",
-            MenuGroup::Promotions => "percent",
-            MenuGroup::Customers => "people",
-            MenuGroup::Stores => "store",
-            MenuGroup::Team => "badge",
-            MenuGroup::Settings => "sliders",
-            MenuGroup::Connections => "plug",
-            MenuGroup::System => "pulse",
-        }
-    }
-}
-
-/// A notice at the top of every page of the node.
+/// A notice in the inbox, and at the top of the pages of its menu group.
 #[derive(Clone, Debug)]
 pub struct Banner {
     pub text: String,
     /// The feature's line of the menu that says more. It is linked for visitors who may follow it.
     pub href: &'static str,
-    /// Red instead of amber.
+    /// An urgent one is red instead of amber, and stands on the pages of all groups.
     pub is_urgent: bool,
 }
 
 type BannerSource = Arc<dyn Fn(&Localizer, &Principal) -> Option<Banner> + Send + Sync>;
-/// A name, a value and a note on it.
-pub type Figure = (String, String, String);
-type FigureSource = Arc<dyn Fn(&Localizer, &StoreScope) -> Vec<Figure> + Send + Sync>;
+pub(crate) type Contributor = Arc<dyn Fn(Data<Site>, Principal, Rc<PageTopic>) -> ContributionFuture + Send + Sync>;
+type FigureSource = Arc<dyn Fn(&Localizer, &StoreScope) -> Vec<KeyFigure> + Send + Sync>;
 type ShareState = Arc<dyn Fn(&mut ServiceConfig) + Send + Sync>;
 
 /// The part of a route that says who may use it.
@@ -137,6 +64,7 @@ pub struct Pages {
     share: ShareState,
     banner: Option<BannerSource>,
     figures: Option<FigureSource>,
+    pub(crate) contributor: Option<Contributor>,
     reports: ReportRegistry,
     observer: Option<RequestObserver>,
     origin: Option<StoreOrigin>,
@@ -167,6 +95,7 @@ impl Pages {
             share,
             banner: None,
             figures: None,
+            contributor: None,
             reports: ReportRegistry::default(),
             observer: None,
             origin: None,
@@ -201,7 +130,7 @@ impl Pages {
 
     /// Today's figures of these stores, for the dashboards of other features. `source` must only read memory.
     #[must_use]
-    pub fn figures(self, source: impl Fn(&Localizer, &StoreScope) -> Vec<Figure> + Send + Sync + 'static) -> Pages {
+    pub fn figures(self, source: impl Fn(&Localizer, &StoreScope) -> Vec<KeyFigure> + Send + Sync + 'static) -> Pages {
         Pages { figures: Some(Arc::new(source)), ..self }
     }
 
@@ -248,7 +177,6 @@ pub struct Site {
 }
 
 impl Site {
-    /// The menu has the lines of the features in their order.
     pub fn new(name: &str, clock: Clock, features: Vec<Pages>) -> Site {
         Site {
             name: name.into(),
@@ -340,16 +268,12 @@ impl Site {
         self.features.iter().find_map(|feature| feature.state.downcast_ref())
     }
 
-    /// Addresses and labels of the menu, as far as the visitor may follow them.
-    pub fn menu(&self, principal: &Principal) -> Vec<(&'static str, String)> {
-        self.menu_lines(principal).into_iter().map(|line| (line.href, line.label)).collect()
-    }
-
     /// The text of the first feature that has this key.
     pub(crate) fn find_text(&self, language: Language, key: &str) -> Option<String> {
         self.features.iter().find_map(|feature| Localizer::new(feature.texts, language).find(key))
     }
 
+    /// Returns the lines that the visitor may follow, in the order of the features.
     pub(crate) fn menu_lines(&self, principal: &Principal) -> Vec<MenuLine> {
         let mut lines = Vec::new();
         for feature in self.features.iter() {
@@ -357,7 +281,8 @@ impl Site {
             for item in feature.menu {
                 let is_open = self.is_served(feature, item.href) && feature.is_in_reach(item.href, &principal.stores);
                 if is_open && principal.may(item.right) {
-                    lines.push(MenuLine { href: item.href, label: l10n.tr(item.label), group: item.group });
+                    let MenuItem { href, label, group, position, .. } = *item;
+                    lines.push(MenuLine { href, label: l10n.tr(label), group, position });
                 }
             }
         }
@@ -376,7 +301,7 @@ impl Site {
         })
     }
 
-    pub fn figures(&self, language: Language, stores: &StoreScope) -> Vec<Figure> {
+    pub fn figures(&self, language: Language, stores: &StoreScope) -> Vec<KeyFigure> {
         let of = |feature: &Pages| Some(feature.figures.as_ref()?(&Localizer::new(feature.texts, language), stores));
         self.features.iter().filter_map(of).flatten().collect()
     }
@@ -384,9 +309,18 @@ impl Site {
     pub fn banners(&self, principal: &Principal) -> Vec<Banner> {
         let of =
             |feature: &Pages| feature.banner.as_ref()?(&Localizer::new(feature.texts, principal.language), principal);
+        self.features_for(principal).filter_map(of).collect()
+    }
+
+    /// Leaves out the features of a store that is not the visitor's.
+    pub(crate) fn features_for(&self, principal: &Principal) -> impl Iterator<Item = &Pages> {
         let concerns_visitor =
             |feature: &&Pages| feature.origin.as_ref().is_none_or(|origin| principal.stores.has(origin.store.as_str()));
-        self.features.iter().filter(concerns_visitor).filter_map(of).collect()
+        self.features.iter().filter(concerns_visitor)
+    }
+
+    pub(crate) fn is_store_server(&self) -> bool {
+        self.store.is_some()
     }
 
     /// Every route of the pages and of the interface, with its right.

@@ -2,12 +2,16 @@
 
 use askama::Template;
 
+use crate::components::icon;
+
 #[derive(Clone, Debug, Default)]
 pub struct Cell {
     pub text: String,
     pub link: Option<String>,
     /// "good", "bad", "quiet" or nothing: said by a mark as well as by the colour.
     pub tone: &'static str,
+    /// It stands in small print under the text.
+    pub note: String,
 }
 
 impl Cell {
@@ -16,7 +20,11 @@ impl Cell {
     }
 
     pub fn link(text: impl Into<String>, link: impl Into<String>) -> Cell {
-        Cell { text: text.into(), link: Some(link.into()), tone: "" }
+        Cell { text: text.into(), link: Some(link.into()), ..Cell::default() }
+    }
+
+    pub fn note(self, note: impl Into<String>) -> Cell {
+        Cell { note: note.into(), ..self }
     }
 
     pub fn tone(mut self, tone: &'static str) -> Cell {
@@ -35,15 +43,30 @@ impl From<String> for Cell {
 pub struct Column {
     pub title: String,
     pub number: bool,
+    pub sort: Option<SortLink>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SortDirection {
+    Ascending,
+    Descending,
+}
+
+/// The link in a heading that sorts by its column.
+#[derive(Clone, Debug)]
+pub struct SortLink {
+    pub href: String,
+    /// It is set if the table is sorted by this column now.
+    pub current: Option<SortDirection>,
 }
 
 impl Column {
     pub fn text(title: impl Into<String>) -> Column {
-        Column { title: title.into(), number: false }
+        Column { title: title.into(), number: false, sort: None }
     }
 
     pub fn number(title: impl Into<String>) -> Column {
-        Column { title: title.into(), number: true }
+        Column { title: title.into(), number: true, sort: None }
     }
 }
 

@@ -7,8 +7,9 @@ use std::sync::LazyLock;
 use actix_web::HttpRequest;
 use actix_web::http::header::{AcceptLanguage, Header, Preference};
 use chrono::{DateTime, NaiveDate, NaiveDateTime, TimeDelta, Utc};
-use domain::country::{LocalFormats, group_digits};
+use domain::country::{Currency, LocalFormats, group_digits};
 use domain::money::Price;
+use domain::quantity::{Quantity, Unit};
 pub use fluent_bundle::FluentValue;
 use fluent_bundle::concurrent::FluentBundle;
 use fluent_bundle::{FluentArgs, FluentResource};
@@ -134,7 +135,7 @@ macro_rules! locales {
 }
 
 /// Texts that all pages share.
-static KIT: LazyLock<Texts> = locales!("kit.ftl", "sheets.ftl", "words.ftl");
+pub(crate) static KIT: LazyLock<Texts> = locales!("kit.ftl", "sheets.ftl", "words.ftl");
 
 /// The texts of a feature, and those of every page, in one language.
 #[derive(Clone, Copy)]
@@ -202,9 +203,37 @@ impl Localizer {
         self.find(&key).unwrap_or_else(|| humanise(word))
     }
 
-    /// "1 234 567.89" with narrow spaces; a comma where people write one.
+    /// Writes "1,234.50" in English, and "1 234,50" in the other languages.
     pub fn money(&self, amount: impl Into<Price>) -> String {
         self.number(&amount.into().to_string())
+    }
+
+    /// Writes "£1,234.50" in English, and "1 234,50 £" in the other languages.
+    pub fn amount(&self, amount: Price, currency: Option<&Currency>) -> String {
+        let number = self.money(amount);
+        let Some(Currency { symbol, .. }) = currency else { return number };
+        if self.language != Language::En || symbol.ends_with(|last: char| last.is_alphabetic() || last == '.') {
+            return format!("{number}\u{a0}{symbol}");
+        }
+        match number.strip_prefix('\u{2212}') {
+            Some(digits) => format!("\u{2212}{symbol}{digits}"),
+            None => format!("{symbol}{number}"),
+        }
+    }
+
+    /// Writes "1.5 kg", or a bare number for pieces.
+    pub fn quantity(&self, quantity: Quantity, unit: Unit) -> String {
+        let number = self.number(&quantity.to_string());
+        if unit.is_piece() { number } else { format!("{number} {}", self.word(unit.symbol())) }
+    }
+
+    pub fn percent(&self, percent: Quantity) -> String {
+        self.tr_with("percent-value", [("number", self.number(&percent.to_string()).into())])
+    }
+
+    /// Writes a day without its year: "12 Oct" or "12.10".
+    pub fn short_day(&self, day: NaiveDate) -> String {
+        day.format(if self.language == Language::En { "%-d %b" } else { "%d.%m" }).to_string()
     }
 
     pub fn count(&self, count: impl TryInto<i64>) -> String {
@@ -215,7 +244,8 @@ impl Localizer {
     pub fn number(&self, plain: &str) -> String {
         match self.formats {
             Some(formats) => grouped(plain, formats.group, formats.decimal),
-            None => grouped(plain, GROUP, if self.language == Language::En { '.' } else { ',' }),
+            None if self.language == Language::En => grouped(plain, ',', '.'),
+            None => grouped(plain, GROUP, ','),
         }
     }
 
@@ -274,8 +304,8 @@ mod tests {
     fn figures_are_written_as_people_write_them() {
         let shown = |language, minor| Localizer::of_kit(language).money(Price::from_minor(minor)).replace(GROUP, "_");
         assert_eq!(shown(Language::En, 0), "0.00");
-        assert_eq!(shown(Language::En, 123_456_789), "1_234_567.89");
-        assert_eq!(shown(Language::En, -100_000), "\u{2212}1_000.00");
+        assert_eq!(shown(Language::En, 123_456_789), "1,234,567.89");
+        assert_eq!(shown(Language::En, -100_000), "\u{2212}1,000.00");
         assert_eq!(shown(Language::Ru, 123_456_789), "1_234_567,89");
         let day = NaiveDate::from_ymd_opt(2026, 11, 5).expect("a day");
         assert_eq!(

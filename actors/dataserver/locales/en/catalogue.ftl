@@ -3,15 +3,11 @@ catalogue-busy = The catalogue cannot be changed now: { $why }.
 edit-look-only = You may view these, but not change them
 
 ## Search
-catalogue-menu = Catalogue
-catalogue-search = Find an item
+catalogue-menu = All items
 catalogue-code = Code begins with
 catalogue-name = Name or barcode
 catalogue-items = Items
-catalogue-unit = Unit
-catalogue-barcode = Barcode
 catalogue-empty = No items found.
-catalogue-version = Catalogue version { $version }. Tills get each change over the link, usually within seconds.
 catalogue-cut-short = The search stopped early: continue with the next page, or enter more of the code.
 catalogue-back = Back to the catalogue
 
@@ -64,21 +60,17 @@ item-there-already = There is an item with the code { $code } already.
 item-unknown = There is no such item in the catalogue.
 
 ## What is known of an item
-item-facts = Item
-item-change = Change
+item-facts = Details
+item-change = Edit item
 fact-price-per-unit = { $price } per { $unit }
 fact-vat = VAT
 fact-marked = Marking code
 fact-marked-yes = needed at the till
-fact-marked-no = not needed
 fact-discountable = Discounts
-fact-discountable-yes = allowed
 fact-discountable-no = not allowed
 fact-no-sale = Not sold
-fact-no-sale-none = sold at all hours
 fact-open-price = Open price
 fact-open-price-range = entered at the till, { $from } to { $to }
-fact-open-price-none = no
 fact-deposit = Deposit
 fact-tare = Wrapping (tare)
 fact-shelf-life-days = Shelf life
@@ -86,13 +78,11 @@ fact-shelf-life-days-some = { $n ->
     [one] { $n } day
    *[other] { $n } days
 }
-fact-shelf-life-days-none = no date is printed
 fact-ingredients = Ingredients
 fact-gift-card = Gift card
 fact-gift-card-yes = loads the card that is sold
 fact-past-prices = Past prices
 fact-past-price = { $price } until { $until }
-fact-past-prices-none = none in the last 30 days
 
 ## Validation of items and files. The REST API and commands answer with these texts too.
 item-open-price = Open price
@@ -112,3 +102,14 @@ bad-tare = { $given } is not between 0 and { $max }
 bad-times = "{ $given }" are not hours of a day: two times such as 22:00-08:00 are expected
 bad-half-range = it is empty, but { $other } is not
 bad-code-twice = { $given } is already on line { $line }
+
+## Prices in force, the search and the checklist
+item-rules = Selling rules and labels
+fact-price = Regular price
+price-now = Price now
+price-at-till = Price at the till
+price-usually = Regular price { $price }
+catalogue-none-yet = You have no items yet. Add one, or import a spreadsheet.
+catalogue-partly-searched = Only a part of the items was searched by name. Choose “See all” to go on, or type a code or barcode.
+checklist-items = Add your items
+checklist-cashier = Add a cashier

@@ -3,15 +3,11 @@ catalogue-busy = Каталог сейчас нельзя изменить ({ $w
 edit-look-only = Вы можете посмотреть эти настройки, но не изменить
 
 ## Поиск
-catalogue-menu = Каталог
-catalogue-search = Поиск товара
+catalogue-menu = Все товары
 catalogue-code = Начало кода
 catalogue-name = Название или штрихкод
 catalogue-items = Товары
-catalogue-unit = Единица
-catalogue-barcode = Штрихкод
 catalogue-empty = Товары не найдены.
-catalogue-version = Версия каталога { $version }. Кассы получают каждое изменение по связи, обычно за несколько секунд.
 catalogue-cut-short = Просмотрена только часть каталога: откройте следующую страницу или уточните код.
 catalogue-back = Вернуться в каталог
 
@@ -64,21 +60,17 @@ item-there-already = Товар с кодом { $code } уже есть.
 item-unknown = Такого товара в каталоге нет.
 
 ## Что известно о товаре
-item-facts = Карточка товара
-item-change = Изменить
+item-facts = Сведения
+item-change = Изменить товар
 fact-price-per-unit = { $price } за { $unit }
 fact-vat = НДС
 fact-marked = Маркировка
 fact-marked-yes = касса просит код упаковки
-fact-marked-no = код не нужен
 fact-discountable = Скидки
-fact-discountable-yes = разрешены
 fact-discountable-no = запрещены
 fact-no-sale = Не продаётся
-fact-no-sale-none = продаётся круглосуточно
 fact-open-price = Свободная цена
 fact-open-price-range = вводит кассир, от { $from } до { $to }
-fact-open-price-none = нет
 fact-deposit = Залоговая тара
 fact-tare = Упаковка (тара)
 fact-shelf-life-days = Срок годности
@@ -87,13 +79,11 @@ fact-shelf-life-days-some = { $n ->
     [few] { $n } дня
    *[many] { $n } дней
 }
-fact-shelf-life-days-none = дата не печатается
 fact-ingredients = Состав
 fact-gift-card = Подарочная карта
 fact-gift-card-yes = пополняет проданную карту
 fact-past-prices = Прежние цены
 fact-past-price = { $price } до { $until }
-fact-past-prices-none = за последние 30 дней не менялись
 
 ## Проверка товаров и файлов
 item-open-price = Свободная цена
@@ -113,3 +103,14 @@ bad-tare = нужен вес от 0 до { $max }, а не { $given }
 bad-times = «{ $given }» — не промежуток времени: укажите его как 22:00-08:00
 bad-half-range = поле пустое, хотя { $other } заполнено
 bad-code-twice = { $given } уже есть в строке { $line }
+
+## Prices in force, the search and the checklist
+item-rules = Правила продажи и этикетки
+fact-price = Обычная цена
+price-now = Цена сейчас
+price-at-till = Цена на кассе
+price-usually = Обычная цена { $price }
+catalogue-none-yet = Товаров пока нет. Добавьте товар или загрузите таблицу.
+catalogue-partly-searched = По названию просмотрена только часть товаров. Нажмите «Показать все», чтобы продолжить, или введите код либо штрихкод.
+checklist-items = Добавьте товары
+checklist-cashier = Добавьте кассира

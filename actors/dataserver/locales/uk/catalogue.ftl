@@ -3,15 +3,11 @@ catalogue-busy = Каталог зараз не можна змінити ({ $wh
 edit-look-only = Ви можете переглянути ці налаштування, але не змінити
 
 ## Пошук
-catalogue-menu = Каталог
-catalogue-search = Пошук товару
+catalogue-menu = Усі товари
 catalogue-code = Початок коду
 catalogue-name = Назва або штрихкод
 catalogue-items = Товари
-catalogue-unit = Одиниця
-catalogue-barcode = Штрихкод
 catalogue-empty = Товарів не знайдено.
-catalogue-version = Версія каталогу { $version }. Каси отримують кожну зміну через зв’язок, зазвичай за кілька секунд.
 catalogue-cut-short = Переглянуто лише частину каталогу: відкрийте наступну сторінку або уточніть код.
 catalogue-back = Повернутися до каталогу
 
@@ -64,21 +60,17 @@ item-there-already = Товар із кодом { $code } вже є.
 item-unknown = Такого товару в каталозі немає.
 
 ## Що відомо про товар
-item-facts = Картка товару
-item-change = Змінити
+item-facts = Відомості
+item-change = Змінити товар
 fact-price-per-unit = { $price } за { $unit }
 fact-vat = ПДВ
 fact-marked = Маркування
 fact-marked-yes = каса просить код упаковки
-fact-marked-no = код не потрібен
 fact-discountable = Знижки
-fact-discountable-yes = дозволено
 fact-discountable-no = заборонено
 fact-no-sale = Не продається
-fact-no-sale-none = продається цілодобово
 fact-open-price = Вільна ціна
 fact-open-price-range = вводить касир, від { $from } до { $to }
-fact-open-price-none = ні
 fact-deposit = Заставна тара
 fact-tare = Упаковка (тара)
 fact-shelf-life-days = Термін придатності
@@ -87,13 +79,11 @@ fact-shelf-life-days-some = { $n ->
     [few] { $n } дні
    *[many] { $n } днів
 }
-fact-shelf-life-days-none = дата не друкується
 fact-ingredients = Склад
 fact-gift-card = Подарункова картка
 fact-gift-card-yes = поповнює продану картку
 fact-past-prices = Попередні ціни
 fact-past-price = { $price } до { $until }
-fact-past-prices-none = за останні 30 днів не змінювалися
 
 ## Перевірка товарів і файлів
 item-open-price = Вільна ціна
@@ -113,3 +103,14 @@ bad-tare = потрібна вага від 0 до { $max }, а не { $given }
 bad-times = «{ $given }» — не проміжок часу: вкажіть його як 22:00-08:00
 bad-half-range = поле порожнє, хоча { $other } заповнено
 bad-code-twice = { $given } уже є в рядку { $line }
+
+## Prices in force, the search and the checklist
+item-rules = Правила продажу й етикетки
+fact-price = Звичайна ціна
+price-now = Ціна зараз
+price-at-till = Ціна на касі
+price-usually = Звичайна ціна { $price }
+catalogue-none-yet = Товарів поки немає. Додайте товар або завантажте таблицю.
+catalogue-partly-searched = За назвою переглянуто лише частину товарів. Натисніть «Показати всі», щоб продовжити, або введіть код чи штрихкод.
+checklist-items = Додайте товари
+checklist-cashier = Додайте касира

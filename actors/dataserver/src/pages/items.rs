@@ -50,6 +50,11 @@ fn fields(l10n: &Localizer, is_new: bool, classes: &TaxClasses, stored: Option<&
         for &name in field.columns() {
             let kind = input_kind(l10n, field.kind, classes, stored);
             let input = edit::field(l10n, "item", name, kind).fixed(name == "code" && !is_new);
+            let input = match name {
+                "code" => input.heading(l10n.tr("item-facts")),
+                "marked" => input.folded(l10n.tr("item-rules")),
+                _ => input,
+            };
             inputs.push(if is_required { input } else { input.optional() });
         }
     }

@@ -10,6 +10,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use web::address::escaped;
 use web::body::FormBody;
+use web::components::PageLink;
 use web::forms::{self, Field, FieldKind, FormData, stale};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
@@ -43,10 +44,11 @@ pub async fn page(page: StaffPage, query: Query<PeopleQuery>) -> HttpResult {
 
     let mut section = Section::new(l10n.tr("people-title"));
     section.table = Some(table(l10n, &page.site.directory(), &people));
-    section.links.push((l10n.tr("person-add"), PERSON.to_owned()));
+    let mut actions = Vec::new();
     if page.principal.stores.is_all() {
-        section.links.push((l10n.tr("import-file"), imports::PEOPLE.to_owned()));
+        actions.push(PageLink::new(l10n.tr("import-file"), imports::PEOPLE));
     }
+    actions.push(PageLink::new(l10n.tr("person-add"), PERSON));
     if let Some(last) = next {
         section.links.push((l10n.tr("next-page"), format!("{PATH}?after={}", escaped(&last))));
     }
@@ -56,7 +58,7 @@ pub async fn page(page: StaffPage, query: Query<PeopleQuery>) -> HttpResult {
     page.render_sheet(
         &l10n.tr("people-menu"),
         PATH,
-        &PageLayout { flash, sections: vec![section], ..PageLayout::default() },
+        &PageLayout { flash, actions, sections: vec![section], ..PageLayout::default() },
     )
 }
 

@@ -52,7 +52,7 @@ pub(super) async fn page(page: Page<OperateNode, SavedReports>, query: Query<Len
 
     let sections = vec![list_section(l10n, &page.clock, rows, filter), channels_section(l10n, &page.outbox.settings)];
     let flash = Flash::done(query.done.then(|| l10n.tr("queued-now")));
-    page.render_sheet(&l10n.tr("deliveries"), "/nodes", &PageLayout { flash, sections, ..PageLayout::default() })
+    page.render_sheet(&l10n.tr("deliveries"), PATH, &PageLayout { flash, sections, ..PageLayout::default() })
 }
 
 fn state_cell(l10n: &Localizer, clock: &Clock, delivery: &DeliverySummary) -> Cell {

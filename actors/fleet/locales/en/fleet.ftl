@@ -1,9 +1,8 @@
 ## Menu, tabs and links
-menu-nodes = Nodes
+menu-nodes = Computers
 menu-alarms = Alarms
 tab-events = Events
 tab-trace = Trace a receipt
-tab-deliveries = Mail and webhooks
 head-office = Head office
 link-actors = Actors and parked documents
 link-journal = Journal
@@ -114,7 +113,6 @@ word-backup-old = No recent backup
 word-password-guessing = Many failed sign-ins
 word-certificate-expiring = Certificate runs out or has expired
 word-delivery-failed = Mail or webhooks given up
-alarm-banner = Problems: { $count }. { $named }
 alarm-raised = Alarm at { $node }: { $what }
 alarm-cleared = Resolved at { $node }: { $what }
 alarm-new = New
@@ -275,3 +273,27 @@ word-device-given-up = Not done by the fiscal device
 word-taken-back = Lost documents restored
 word-stray-shift-closed = Unknown shift of the device closed
 word-fiscal-conflict = Fiscal device disagrees
+
+## The inbox: what each fault affects, and what to do
+inbox-machines = Tills and servers affected: { $count }
+inbox-silent = no contact for { $time }
+inbox-details = See the details
+advice-till-stuck = The till cannot go on with its work. Ask the cashier what the screen says, and check its printer and card terminal.
+advice-storage-failed = This computer cannot save new data. Free some space on its disk, or have the disk checked.
+advice-documents-parked = Some receipts or shift records are kept but missing from the reports. Read the reason, and then have them tried again.
+advice-restore-unreviewed = Changes made after the backup may be missing. The page Backups of this server lists what to enter again.
+advice-clock-wrong = Receipts and records may get the wrong time. Set the clock of this computer.
+advice-old-prices = Your latest changes have not arrived here, so customers may pay old prices. If this stays, send the catalogue again.
+advice-server-silent = Tills can go on selling, but their sales and your new prices wait until it is back. Check its power and its internet connection.
+advice-till-silent = If it is on, it can go on selling and will send its receipts later. New prices do not reach it. Check its power and its network.
+advice-link-incident = Its records do not match those of its server, so its sales may not arrive. Delete nothing, and call whoever looks after your computers.
+advice-actor-down = A part of the program has stopped, and the rest keeps working. See which part it is, and restart it.
+advice-device-fault = Sales that need this device may be held up. Check its paper, power and cable.
+advice-disk-full = Nothing can be saved once the disk is full, and a till then stops selling. Free some space.
+advice-backup-failed = Recent changes would be lost if this computer broke. Check that the backup folder can be reached and has room.
+advice-backup-old = Recent changes would be lost if this computer broke. Make a backup now.
+advice-password-guessing = Somebody may be guessing a password. Ask your staff, and have them sign in with an authenticator app.
+advice-certificate-expiring = Browsers and tills may refuse to connect once it has expired. Renew the certificate.
+advice-delivery-failed = Some reports or notices did not arrive. Check the address, and send them again under Connections.
+advice-documents-unsent = Its receipts are kept there, but are not in your reports yet. Check its connection.
+advice-shift-expired = A fiscal device refuses to sell in such a shift. Have the cashier close it and open a new one.

@@ -94,7 +94,8 @@ fn troubles_become_alarms_and_a_parked_document_is_put_away() {
         shop.run(STUCK).await;
 
         // The first page names each at once, long before its limit makes it an alarm.
-        for trouble in ["S1/1: Till is stuck", "S1: Documents are parked", "S2: Old prices"] {
+        for trouble in ["Till is stuck</a><small>S1/1", "Documents are parked</a><small>S1", "Old prices</a><small>S2"]
+        {
             shows(&operator, "/", trouble).await;
         }
         shows(&operator, "/api/v1/alarms", "documents_parked").await;

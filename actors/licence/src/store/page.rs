@@ -7,12 +7,13 @@ use web::body::FormBody;
 use web::forms::lenient::{Lenient, parsed};
 use web::forms::{Field, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
+use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::ReportBuilder;
 use web::rights::ViewStores;
 use web::routes::{get, post};
-use web::site::{MenuGroup, MenuItem, Pages};
+use web::site::Pages;
 use web::texts::Texts;
 
 use super::StoreAgent;
@@ -24,7 +25,7 @@ use crate::rights::FreeSeats;
 
 const PATH: &str = "/licence";
 const MENU: [MenuItem; 1] =
-    [MenuItem { href: PATH, label: "licence-title", right: ViewStores, group: MenuGroup::Settings }];
+    [MenuItem { href: PATH, label: "licence-title", right: ViewStores, group: MenuGroup::Settings, position: 40 }];
 
 impl AppState for StoreAgent {
     fn texts() -> &'static Texts {

@@ -135,8 +135,7 @@ column-wallets = Wallets
 column-what = What
 
 ## Every page
-accounts-menu = Accounts
-tab-customers = Customers
+accounts-menu = All customers
 tab-requests = Approvals
 tab-stores = Stores
 tab-holds = Holds
@@ -199,13 +198,7 @@ sums-none = There are no accounts yet.
 figure-customers = Customers
 figure-requests = Requests waiting
 figure-requests-note = for a second person
-figure-alerts = Alerts
-figure-alerts-note = to review
-figure-suspense = Suspense
-figure-suspense-note = zero when all is well
-figure-epoch = Epoch
-epoch-restored = restored: waiting for stores
-epoch-gives = grants rights to stores
+figure-suspense = Unmatched payments
 
 ## A customer
 customer-title = Customer { $number }
@@ -284,7 +277,7 @@ stores-title = Accounts at stores
 stores-none = No store has asked for a customer yet.
 stores-epoch = Epoch { $epoch }.
 stores-epoch-restored = Epoch { $epoch }: the book was restored, and no rights are given until every store has reported.
-store-fence = A store is lost: fence it (two people)
+store-fence = Disconnect a lost store (needs approval)
 store-fence-note = Its rights are set aside, and a new server may take its place. Its tills then report what they did.
 store-write-off = Write off what is set aside of a store (two people)
 store-write-off-note = For tills that will never report. What is set aside goes back to the customers; what comes to light later is owed.
@@ -393,3 +386,14 @@ personal-export = Download a copy for the customer
 personal-erase = Erase personal data
 personal-erase-note = The name, birthday, cards and phones are erased from the customer's record, here and at every store. Points lapse. Receipts and the sealed account book stay as they were written, as accounting records.
 personal-erase-sure = This cannot be undone, not even by a restore.
+
+## The menu and the inbox
+menu-balances = Balances at stores
+inbox-review = Review
+inbox-waiting = Waiting: { $count }
+inbox-requests = A colleague needs your approval
+inbox-requests-advice = The change to customers' accounts is not made until you allow it.
+inbox-alerts = An operation on a customer's account was irregular
+inbox-alerts-advice = A balance may need a correction. Read what happened, and compare it with the receipt.
+inbox-restored = Customers' balances were restored from a backup
+inbox-restored-advice = Paying with points and gift cards is limited until every store has reported. Check that all stores are connected.

@@ -5,12 +5,14 @@ use domain::money::Money;
 use serde::Deserialize;
 use serde_json::Value;
 use web::body::FormBody;
+use web::components::KeyFigure;
+use web::contributions::{PageTopic, gather};
 use web::forms::FormData;
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::rights::ViewAccounts;
-use web::texts::Localizer;
+use web::texts::{Localizer, humanise};
 
 use super::customer_view::CustomerView;
 use super::{
@@ -19,7 +21,8 @@ use super::{
 };
 use crate::desk::notation::Notation;
 use crate::desk::tables::{self, StoreNames, numbered};
-use crate::desk::words::{BadMoment, birthday_text, moment, operation_of, wallet_of_key};
+use crate::desk::words::{BadMoment, MONEY_ASSET, birthday_text, moment, operation_of, wallet_of_key, wallet_word};
+use crate::machine::customer::Customer;
 use crate::machine::root::views::WalletNow;
 use crate::rights::ChangeAccounts;
 use crate::rules::tiers::TierNow;
@@ -124,8 +127,22 @@ async fn draw<R>(page: &Page<R, AccountsState>, owner: &str, query: &CustomerQue
     if may_change {
         sections.push(personal::section(l10n, &path));
     }
-    let title = numbered(l10n, "customer-title", view.customer.owner);
-    render(page, &title, PageLayout { flash, tab: PATH, sections, ..PageLayout::default() })
+    let figures = view.wallets.iter().map(|wallet| balance_figure(page, wallet)).collect();
+    let numbers = view.customer.cards.iter().map(|card| card.number.clone()).collect();
+    let others =
+        gather(&page.site, &page.principal, PageTopic::Customer { numbers, may_see_numbers: may_change }).await;
+    let layout = PageLayout { flash, tab: PATH, figures, sections, ..PageLayout::default() };
+    render(page, &customer_title(l10n, &view.customer), layout.joined(others))
+}
+
+pub(super) fn customer_title(l10n: &Localizer, customer: &Customer) -> String {
+    if customer.name.is_empty() { numbered(l10n, "customer-title", customer.owner) } else { customer.name.clone() }
+}
+
+fn balance_figure<R>(page: &Page<R, AccountsState>, wallet: &WalletNow) -> KeyFigure {
+    let balance = Money::from_minor(wallet.balance);
+    let value = if wallet.asset == MONEY_ASSET { page.amount(balance) } else { page.l10n.money(balance) };
+    KeyFigure::new(humanise(&page.l10n.word(wallet_word(wallet.wallet))), value)
 }
 
 /// Adds the cards, the wallets, the rights at stores and the lots.
@@ -187,7 +204,7 @@ fn facts(l10n: &Localizer, view: &CustomerView, tier: Option<&TierNow>) -> Secti
     let tier = tier.map(|now| tier_text(l10n, now)).or_else(|| non_empty(&customer.tier));
     let brought_by = customer.referred_by.map(|by| numbered(l10n, "customer-number", by));
 
-    let mut section = Section::new(or_fallback(non_empty(&customer.name), "none"));
+    let mut section = Section::new(numbered(l10n, "customer-title", customer.owner));
     section.facts = vec![
         (l10n.tr("fact-state"), tables::state_text(l10n, customer)),
         (l10n.tr("fact-tier"), or_fallback(tier, "none")),

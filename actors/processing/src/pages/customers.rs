@@ -9,6 +9,7 @@ use serde::Deserialize;
 use serde_json::Value;
 use web::address::escaped;
 use web::body::FormBody;
+use web::components::KeyFigure;
 use web::forms::lenient::Lenient;
 use web::forms::{FieldKind, Form, button};
 use web::http_error::{HttpError, HttpResult};
@@ -38,7 +39,7 @@ const FOUND_MAX: usize = 50;
 const REQUESTS_SHOWN: usize = 3;
 
 /// Search by card, phone, customer number or part of the name. An empty search lists the newest.
-async fn search_customers<R>(page: &Page<R, AccountsState>, text: &str) -> Result<Vec<Customer>, HttpError> {
+pub(super) async fn search_customers<R>(page: &Page<R, AccountsState>, text: &str) -> Result<Vec<Customer>, HttpError> {
     let text = text.trim().to_owned();
     if text.is_empty() {
         return query_root(page, |root, _| root.newest(SCANNED_AT_ONCE, FOUND_MAX)).await;
@@ -77,41 +78,33 @@ pub(super) async fn page(page: Page<ViewAccounts, AccountsState>, query: Query<L
 struct Overview {
     sums: BTreeMap<(u32, AccountKind), AccountTotals>,
     customers: usize,
-    alerts: usize,
     waiting_requests: usize,
-    epoch: u32,
-    is_recovering: bool,
 }
 
 impl Overview {
     fn of(root: &Root) -> Overview {
         Overview {
             sums: root.sums(),
-            customers: root.customer_count(),
-            alerts: root.alert_count(),
+            customers: root.customer_count() - root.gift_card_count(),
             waiting_requests: root.requests().filter(|request| request.state == RequestState::Waits).count(),
-            epoch: root.epoch(),
-            is_recovering: root.is_recovering(),
         }
     }
 
-    /// The label, value and note of each figure at the top of the page.
-    fn figures(&self, l10n: &Localizer) -> Vec<(String, String, String)> {
+    /// Only the number of customers is always shown. The other figures mean that something needs a look.
+    fn figures(&self, l10n: &Localizer) -> Vec<KeyFigure> {
         let suspense = self.sums.iter().filter(|((_, kind), _)| *kind == AccountKind::Suspense);
         let suspense: u128 = suspense.map(|(_, sum)| sum.balance.unsigned_abs()).sum();
         let suspense = Money::from_minor(i64::try_from(suspense).unwrap_or(i64::MAX));
-        let figure = |name: &str, value: String, note: &str| (l10n.tr(name), value, l10n.tr(note));
-        vec![
-            (l10n.tr("figure-customers"), l10n.count(self.customers), String::new()),
-            figure("figure-requests", l10n.count(self.waiting_requests), "figure-requests-note"),
-            figure("figure-alerts", l10n.count(self.alerts), "figure-alerts-note"),
-            figure("figure-suspense", l10n.money(suspense), "figure-suspense-note"),
-            figure(
-                "figure-epoch",
-                self.epoch.to_string(),
-                if self.is_recovering { "epoch-restored" } else { "epoch-gives" },
-            ),
-        ]
+
+        let mut figures = vec![KeyFigure::new(l10n.tr("figure-customers"), l10n.count(self.customers))];
+        if self.waiting_requests > 0 {
+            let waiting = KeyFigure::new(l10n.tr("figure-requests"), l10n.count(self.waiting_requests));
+            figures.push(waiting.note(l10n.tr("figure-requests-note")));
+        }
+        if suspense.is_positive() {
+            figures.push(KeyFigure::new(l10n.tr("figure-suspense"), l10n.money(suspense)));
+        }
+        figures
     }
 }
 

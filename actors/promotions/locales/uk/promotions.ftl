@@ -1,7 +1,6 @@
 ## Menu and tabs
-menu-promotions = Акції
 tab-promotions = Акції
-tab-prices = Переоцінки
+tab-prices = Зміни цін
 tab-trial = Перевірити на кошику
 tab-explain = Розібрати чек
 tab-groups = Зони та групи покупців
@@ -296,3 +295,12 @@ bad-published = Це вже опубліковано. Завершіть і оп
 bad-changed = Чернетку змінили, поки вона була відкрита. Перегляньте її ще раз.
 bad-too-large = «{ $given }» не надіслати на каси через розмір: замініть довгі списки групами й зонами.
 bad-too-many = На касах не більше ніж { $max } акцій; завершені видаляються з них через 100 днів.
+
+## On the page of an item
+price-sources = Звідки береться ціна
+price-regular = Звичайна ціна
+price-overridden = Каси не застосовують її, доки діє зміна цін.
+price-in-force = Діє
+price-stores = Магазинів: { $count }
+price-more = В інших магазинах ціни інші. Виберіть магазин угорі, щоб побачити його ціну.
+item-no-promotions = Товар не бере участі в акціях.

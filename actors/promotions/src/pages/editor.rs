@@ -45,17 +45,17 @@ const CHECKS: [(&str, ArgumentKind); 11] = [
 const LIMITS: [&str; 5] = ["limit_receipt", "limit_customer", "limit_customer_day", "limit_day", "limit_total"];
 
 fn fields(l10n: &Localizer, kind: OfferKind) -> Vec<Field> {
-    let mut fields = Vec::new();
-    fields.extend(with_heading(l10n.tr("heading-offer"), offer_fields(l10n, kind)));
-    fields.extend(with_heading(l10n.tr("heading-where"), record::period_fields(l10n)));
-    fields.extend(with_heading(l10n.tr("heading-when"), condition_fields(l10n)));
-    fields.extend(with_heading(l10n.tr("heading-others"), combination_fields(l10n, kind)));
-    fields.extend(with_heading(l10n.tr("heading-limits"), limit_fields(l10n, kind)));
+    let mut fields = offer_fields(l10n, kind);
+    fields[0] = fields[0].clone().heading(l10n.tr("heading-offer"));
+    fields.extend(folded(l10n.tr("heading-where"), record::period_fields(l10n)));
+    fields.extend(folded(l10n.tr("heading-when"), condition_fields(l10n)));
+    fields.extend(folded(l10n.tr("heading-others"), combination_fields(l10n, kind)));
+    fields.extend(folded(l10n.tr("heading-limits"), limit_fields(l10n, kind)));
     fields
 }
 
-fn with_heading(heading: String, mut fields: Vec<Field>) -> Vec<Field> {
-    fields[0] = fields[0].clone().heading(heading);
+fn folded(heading: String, mut fields: Vec<Field>) -> Vec<Field> {
+    fields[0] = fields[0].clone().folded(heading);
     fields
 }
 

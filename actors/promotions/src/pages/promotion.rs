@@ -5,10 +5,11 @@ use domain::promotion::{Condition, Promotion};
 use sea_orm::DbErr;
 use serde::Deserialize;
 use web::body::FormBody;
+use web::components::PageLink;
 use web::forms::lenient::Lenient;
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::page_layout::{Flash, Section, redirect};
+use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::rights::{ChangeCatalogue, ViewSales};
 use web::table::{Cell, TableOf};
 use web::texts::Localizer;
@@ -31,12 +32,11 @@ pub(super) async fn list(page: ViewerPage, query: Query<Lenient<RecordListQuery>
     let mut promotions = record::list::<Promotion>(&page, PROMOTIONS, l10n.tr("all-promotions"), &query).await?;
     promotions.links.extend(page.link("download", "/api/v1/promotions".to_owned()));
 
-    let mut sections = Vec::new();
+    let mut layout = PageLayout { sections: vec![promotions], ..PageLayout::default() };
     if page.may(ChangeCatalogue) {
-        sections.push(offer_kinds_section(l10n));
+        layout.actions.push(PageLink::new(l10n.tr("new-promotion"), format!("{PROMOTIONS}/new")));
     }
-    sections.push(promotions);
-    render(&page, &l10n.tr("tab-promotions"), PROMOTIONS, Flash::default(), sections)
+    page.render_sheet(&l10n.tr("tab-promotions"), PROMOTIONS, &layout)
 }
 
 fn offer_kinds_section(l10n: &Localizer) -> Section {
@@ -57,6 +57,10 @@ fn render_new(page: &EditorPage, kind: &str, flash: Flash) -> HttpResult {
 }
 
 pub(super) async fn new(page: EditorPage, query: Query<Lenient<NewPromotionQuery>>) -> HttpResult {
+    if query.kind.is_empty() {
+        let sections = vec![offer_kinds_section(&page.l10n)];
+        return render(&page, &page.tr("new-promotion"), PROMOTIONS, Flash::default(), sections);
+    }
     render_new(&page, &query.kind, Flash::default())
 }
 

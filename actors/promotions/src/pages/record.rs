@@ -95,7 +95,7 @@ pub(super) fn period_values(values: &mut Value, record: &impl BookRecord) {
 }
 
 /// A record runs from its start in the first store to its end in the last. `now` spans the stores' local times.
-fn state_text(
+pub(super) fn state_text(
     l10n: &Localizer,
     state: PublishState,
     RecordPeriod { from, until }: RecordPeriod,
@@ -109,7 +109,7 @@ fn state_text(
     })
 }
 
-fn period_text(l10n: &Localizer, RecordPeriod { from, until }: RecordPeriod) -> String {
+pub(super) fn period_text(l10n: &Localizer, RecordPeriod { from, until }: RecordPeriod) -> String {
     let from = from.map_or_else(|| l10n.tr("at-once"), |at| typed::display_moment(l10n, at));
     let until = until.map_or_else(|| l10n.tr("no-end"), |at| typed::display_moment(l10n, at));
     format!("{from} – {until}")

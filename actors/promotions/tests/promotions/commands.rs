@@ -108,7 +108,7 @@ fn stored_sales_are_explained_and_replayed_under_other_promotions() {
     "#]]
     .assert_eq(&replay("--to 2026-06-01 --with ran.json --by store --format csv"));
     expect![[r#"
-        hq-node: bad.json: "3 for 2": Of them at full price: 3 is not between 1 and 2.
+        hq-node: bad.json: "3 for 2": Pay for: 3 is not between 1 and 2.
         exit 1
     "#]]
     .assert_eq(&replay("--to 2026-06-01 --with bad.json"));

@@ -91,7 +91,11 @@ fn thirty_offers_cost_what_their_leaflets_say() {
         for (id, offer) in (1..).zip(effort::some_of(&offers, 10)) {
             let [name, kind, fields, basket, cost] = offer[..] else { panic!("not five columns: {offer:?}") };
             println!("{name}");
+            browser.click("a[href='/promotions/new']").await;
             browser.click(&format!("a[href$='kind={kind}']")).await;
+            for fold in 1..=4 {
+                browser.click(&format!(".more:nth-of-type({fold}) > summary")).await;
+            }
             for field in format!("name={name} & {fields}").split(" & ") {
                 fill_in(&browser, field).await;
             }

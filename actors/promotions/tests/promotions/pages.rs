@@ -73,7 +73,7 @@ fn a_promotion_is_drafted_tried_published_watched_and_ended() {
         .await;
         let results = ["State running", "Receipts 1 Sales 628.20 Cost of the promotion 69.80", "S1 1 628.20 69.80"];
         has(&admin.page("/promotions/1").await, &results);
-        has(&admin.page("/promotions/explain?receipt=S1/1-1").await, &["3 × Coffee 1 047.00 942.30", "104.70 applied"]);
+        has(&admin.page("/promotions/explain?receipt=S1/1-1").await, &["3 × Coffee 1,047.00 942.30", "104.70 applied"]);
 
         admin.post("/promotions/1", &[("do", "end")]).await.expect("it is ended");
         shop.run("{\"do\":\"settle\"}\n{\"do\":\"sell\",\"store\":\"S1\",\"code\":\"COFFEE\",\"expect\":{\"due\":\"349.00\"}}").await;
@@ -145,7 +145,7 @@ fn prices_are_pasted_for_a_zone_and_rounded_to_an_ending() {
         has(&unpriced.expect_err("it is no heading"), &["“n/a”"]);
         let pasted = "Item\tPrice\r\n4600000000015\t94,10\r\nCoffee\t1 299,00\r\nDairy\t+5%\r\n";
         admin.post("/price-documents/0", &document(pasted)).await.expect("it is saved");
-        has(&admin.page("/price-documents/1").await, &["Milk 89.90 94.90", "349.00 1 299.90", "80.00 84.90"]);
+        has(&admin.page("/price-documents/1").await, &["Milk 89.90 94.90", "349.00 1,299.90", "80.00 84.90"]);
         publish(&admin, "/price-documents/1").await;
         let check = |price| {
             format!(

@@ -338,3 +338,13 @@ bad-not-over = this day is not over yet
 bad-json = the JSON cannot be used: { $why }
 bad-currency = three letters such as EUR are expected
 bad-prices-draft = no price document was made: { $why }
+
+## On the home page and the page of an item
+low-stock = Low stock
+low-stock-none = Nothing runs out before its next delivery.
+low-stock-choose = Choose a store at the top to see its margin and what is running out.
+low-stock-left = { $quantity } left
+margin-net = without tax
+margin-at = { $profit } at a price of { $price }
+average-cost = Average cost
+stock-by-store = Stock by store

@@ -338,3 +338,13 @@ bad-not-over = этот день ещё не закончился
 bad-json = JSON не подходит: { $why }
 bad-currency = нужны три буквы, например RUB
 bad-prices-draft = документ цен не создан: { $why }
+
+## On the home page and the page of an item
+low-stock = Заканчивается
+low-stock-none = Всего хватит до следующей поставки.
+low-stock-choose = Выберите магазин вверху, чтобы увидеть маржу и товары, которые заканчиваются.
+low-stock-left = осталось { $quantity }
+margin-net = без налога
+margin-at = { $profit } при цене { $price }
+average-cost = Средняя себестоимость
+stock-by-store = Остатки по магазинам

@@ -338,3 +338,13 @@ bad-not-over = цей день ще не закінчився
 bad-json = JSON не підходить: { $why }
 bad-currency = потрібні три літери, наприклад UAH
 bad-prices-draft = документ цін не створено: { $why }
+
+## On the home page and the page of an item
+low-stock = Закінчується
+low-stock-none = Усього вистачить до наступної поставки.
+low-stock-choose = Виберіть магазин угорі, щоб побачити маржу й товари, що закінчуються.
+low-stock-left = лишилося { $quantity }
+margin-net = без податку
+margin-at = { $profit } за ціни { $price }
+average-cost = Середня собівартість
+stock-by-store = Залишки за магазинами

@@ -21,6 +21,7 @@ use sheets::{DecimalMark, cell};
 use strum::VariantArray;
 use web::address::with_query;
 use web::authentication::Principal;
+use web::components::KeyFigure;
 use web::forms::lenient::Lenient;
 use web::forms::{Choice, Field, FieldKind, FormData, choice, text};
 use web::http_error::HttpError;
@@ -28,15 +29,11 @@ use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::places::store_choices;
 use web::report::{ReportTable, export};
-use web::rights::ChangeCatalogue;
 use web::routes::AcceptedRequest;
 use web::routes::api::EmptyObject;
 use web::texts::{Language, Localizer};
 
-use super::{
-    DOCUMENTS, MARGINS, ORDERS, PERIODS, PageResult, REPORTS, STOCK, SUPPLIERS, StockBackend, StockPageError, WARNINGS,
-    error_message, label,
-};
+use super::{MENU, PageResult, StockBackend, StockPageError, error_message, label};
 use crate::reports::CostMethod;
 use crate::{Stock, StockError, setup};
 
@@ -289,27 +286,11 @@ impl StockContext {
         figures: Vec<(&str, String)>,
         sections: Vec<Section>,
     ) -> PageResult {
-        let tabs = [
-            (STOCK, "tab-stock"),
-            (DOCUMENTS, "tab-documents"),
-            (ORDERS, "tab-orders"),
-            (WARNINGS, "tab-warnings"),
-            (REPORTS, "tab-reports"),
-            (SUPPLIERS, "tab-suppliers"),
-            (MARGINS, "tab-margins"),
-            (PERIODS, "tab-periods"),
-        ];
-        let tabs = tabs.into_iter().filter(|(path, _)| *path != MARGINS || self.principal.may(ChangeCatalogue));
-        let tabs = tabs.map(|(path, key)| (path, self.tr(key))).collect();
-
-        let figures =
-            figures.into_iter().map(|(name, value)| (label(&self.l10n, name), value, String::new())).collect();
-        let layout = PageLayout { flash: self.flash.take(), tabs, tab, figures, sections };
-        let html = layout.html(self.principal.language, &self.tr("menu-stock"))?;
-        Ok(match &layout.flash.refusal {
-            Some(refusal) => self.page.render_refused(&title, STOCK, &html, refusal)?,
-            None => self.page.render(&title, STOCK, &html)?,
-        })
+        let tabs = MENU.iter().filter(|line| self.page.is_relayed() && self.principal.may(line.right));
+        let tabs = tabs.map(|line| (line.href, self.tr(line.label))).collect();
+        let figures = figures.into_iter().map(|(name, value)| KeyFigure::new(label(&self.l10n, name), value)).collect();
+        let layout = PageLayout { flash: self.flash.take(), tabs, tab, figures, sections, ..PageLayout::default() };
+        Ok(self.page.render_sheet(&title, tab, &layout)?)
     }
 }
 

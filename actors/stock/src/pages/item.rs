@@ -120,8 +120,7 @@ fn balance_figures(context: &StockContext, balance: &StockBalance, unit: Unit) -
         Some(minor) => Money::from_minor(minor),
         None => context.method().of(balance.cost_of(Quantity::ONE)),
     };
-    let number = context.l10n.number(&balance.quantity().to_string());
-    let on_hand = if unit.is_piece() { number } else { format!("{number} {}", context.l10n.word(unit.symbol())) };
+    let on_hand = context.l10n.quantity(balance.quantity(), unit);
     vec![("quantity", on_hand), ("unit_cost", context.l10n.money(cost)), ("value", context.l10n.money(value))]
 }
 

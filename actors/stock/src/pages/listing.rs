@@ -120,7 +120,7 @@ async fn draw(context: &StockContext, query: &StockDocumentsQuery) -> PageResult
         sections.push(new_document_section(context, &stores, store));
     }
     sections.push(list.files(&context.current_address()));
-    context.render(context.tr("menu-stock"), DOCUMENTS, sections)
+    context.render(context.tr("tab-documents"), DOCUMENTS, sections)
 }
 
 fn has_supplier(row: &StockDocumentSummary) -> bool {

@@ -167,7 +167,7 @@ async fn draw(context: &StockContext, query: &MarginsQuery) -> PageResult {
         let buttons = vec![button("draft", context.tr("draft-prices"))];
         proposed.forms.push(Form::post("", context.current_address(), buttons));
     }
-    context.render(context.tr("menu-stock"), MARGINS, vec![rules_section(context, &settings), proposed])
+    context.render(context.tr("tab-margins"), MARGINS, vec![rules_section(context, &settings), proposed])
 }
 
 fn proposals_table(proposals: &[PriceProposal]) -> ReportTable {

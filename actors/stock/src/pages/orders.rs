@@ -109,7 +109,7 @@ async fn draw(context: &StockContext) -> PageResult {
         let buttons = vec![button("create", context.tr("draft-orders"))];
         section.forms.push(Form::post("", context.address_with("store", store), buttons));
     }
-    context.render(context.tr("menu-stock"), ORDERS, vec![section])
+    context.render(context.tr("tab-orders"), ORDERS, vec![section])
 }
 
 /// Makes one draft for each supplier, and one for the goods that have none.

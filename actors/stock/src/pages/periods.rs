@@ -100,7 +100,7 @@ pub(super) async fn report(
         .files(&context.current_address());
     section.links.extend(context.page.link("report-save", spec.saving_address(&arguments)));
     section.filter = Some(Form::get(REPORTS, fields, context.tr("show")));
-    context.render(context.tr("menu-stock"), REPORTS, vec![section])
+    context.render(context.tr("tab-reports"), REPORTS, vec![section])
 }
 
 /// The rows of a report lead to their items if its first column has those.
@@ -132,7 +132,7 @@ async fn draw(context: &StockContext, query: &StockPeriodQuery) -> PageResult {
     if context.principal.may(ManageStock) {
         sections.push(document::history(context, "", 0).await?);
     }
-    context.render(context.tr("menu-stock"), PERIODS, sections)
+    context.render(context.tr("tab-periods"), PERIODS, sections)
 }
 
 async fn commerceml_file(

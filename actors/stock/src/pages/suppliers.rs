@@ -99,7 +99,7 @@ async fn draw(context: &StockContext, query: &SupplierQuery) -> PageResult {
         sections.insert(position, supplier_section(context, edited));
         sections.push(warehouse_section(context));
     }
-    context.render(context.tr("menu-stock"), SUPPLIERS, sections)
+    context.render(context.tr("tab-suppliers"), SUPPLIERS, sections)
 }
 
 fn supplier_section(context: &StockContext, edited: Option<&Supplier>) -> Section {

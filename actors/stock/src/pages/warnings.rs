@@ -76,7 +76,7 @@ pub(super) async fn page(
         sections.push(if table.rows.is_empty() { section } else { section.files(&context.address_with("list", name)) });
     }
     sections[0].filter = store_filter(context, &stores, store);
-    context.render(context.tr("menu-stock"), WARNINGS, sections)
+    context.render(context.tr("tab-warnings"), WARNINGS, sections)
 }
 
 /// A file has all rows. A page shows the first ones, and needs the others only for its total.

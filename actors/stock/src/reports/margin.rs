@@ -3,7 +3,7 @@
 use db::QueryExt;
 use db::filter::SqlFilter;
 use domain::quantity::Quantity;
-use sea_orm::{DatabaseConnection, FromQueryResult};
+use sea_orm::{DatabaseConnection, DbErr, FromQueryResult};
 use web::report::{Report, ReportArguments, ReportBuilder, ReportFuture, ReportResult, ReportSpec, percent};
 
 use super::{METHOD, StockPeriod, stock_spec};
@@ -31,15 +31,15 @@ struct MarginRow {
     cost: i64,
 }
 
-async fn read_table(period: StockPeriod<'_>, by: &str) -> ReportResult {
-    const SOLD: &str = "CASE WHEN about = '' THEN item ELSE about END";
-    let (by, key) = match by {
-        "store" => ("store", "store".to_owned()),
-        "day" => ("day", "CAST(day AS TEXT)".to_owned()),
-        "group" => ("group", format!("COALESCE((SELECT item_group FROM stock_item WHERE code = {SOLD}), '')")),
-        _ => ("item", SOLD.to_owned()),
-    };
+/// Returns the margin of the whole period in per cent, or `None` if nothing with a known cost was sold.
+pub(crate) async fn margin_percent(period: &StockPeriod<'_>) -> Result<Option<Quantity>, DbErr> {
+    let rows = read_rows(period, "store").await?;
+    let revenue: i64 = rows.iter().map(|row| row.revenue).sum();
+    let cost: i64 = rows.iter().map(|row| row.cost).sum();
+    Ok(percent(revenue - cost, revenue).filter(|_| cost > 0))
+}
 
+async fn read_rows(period: &StockPeriod<'_>, key: &str) -> Result<Vec<MarginRow>, DbErr> {
     let SqlFilter { sql: filter, values } = period.filter();
     let cost = sum(&format!("-{}", period.method));
     let sold = sum("sold");
@@ -49,7 +49,19 @@ async fn read_table(period: StockPeriod<'_>, by: &str) -> ReportResult {
          WHERE {filter} AND kind IN ('sale', 'return', 'shortfall') \
          GROUP BY 1 HAVING {sold} <> 0 OR {revenue} <> 0 OR {cost} <> 0"
     );
-    let mut found: Vec<MarginRow> = db::sql(text, values).fetch_rows(period.db).await?;
+    db::sql(text, values).fetch_rows(period.db).await
+}
+
+async fn read_table(period: StockPeriod<'_>, by: &str) -> ReportResult {
+    const SOLD: &str = "CASE WHEN about = '' THEN item ELSE about END";
+    let (by, key) = match by {
+        "store" => ("store", "store".to_owned()),
+        "day" => ("day", "CAST(day AS TEXT)".to_owned()),
+        "group" => ("group", format!("COALESCE((SELECT item_group FROM stock_item WHERE code = {SOLD}), '')")),
+        _ => ("item", SOLD.to_owned()),
+    };
+
+    let mut found = read_rows(&period, &key).await?;
     // Days come in their own order, and everything else with the largest margin first.
     found.sort_by_cached_key(|row| (if by == "day" { 0 } else { row.cost - row.revenue }, row.label.clone()));
 

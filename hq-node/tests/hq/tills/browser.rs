@@ -26,7 +26,8 @@ impl OpenForm {
     }
 
     fn on(page: String) -> OpenForm {
-        let form = between(&page, "<form method=\"post\"", "</form>").unwrap_or_else(|| panic!("no form: {page}"));
+        let main = between(&page, "<main", "</main>").unwrap_or_default();
+        let form = between(main, "<form method=\"post\"", "</form>").unwrap_or_else(|| panic!("no form: {page}"));
         let attribute = |tag: &str, name: &str| between(tag, &format!(" {name}=\""), "\"").map(unescaped);
         let mut fields: Vec<(String, String)> = Vec::new();
         let mut is_first_option = false;

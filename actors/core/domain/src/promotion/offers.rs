@@ -109,7 +109,7 @@ impl Offer {
 
 impl Promotion {
     /// Whether the line may get something from it, or counts towards a set of it.
-    pub(super) fn is_for(&self, article: &BasketLine) -> bool {
+    pub fn is_for(&self, article: &BasketLine) -> bool {
         self.offer.kind().has(&self.goods, article).unwrap_or_else(|| self.goods.has(article))
     }
 }

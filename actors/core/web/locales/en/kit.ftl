@@ -1,7 +1,7 @@
 ## The frame of every page
 skip = Skip to the content
 menu = Main
-menu-open = Open the menu
+menu-open = Menu
 menu-group-home = Home
 menu-group-sales = Sales
 menu-group-restaurant = Restaurant
@@ -17,7 +17,6 @@ menu-group-connections = Connections
 menu-group-system = System
 step-of = Step { $step } of { $steps }
 my-profile = My profile
-signed-in-as = Signed in as
 sign-out = Sign out
 language = Language
 operations = Operations
@@ -102,3 +101,32 @@ undo-refused = This cannot be undone: it has been changed again since, or its ol
 
 report-save = Save or schedule
 report-days-turned-round = The first day, { $from }, is after the last, { $to }.
+
+## The top bar
+menu-shortcuts = Shortcuts
+switcher-all = All stores
+switcher-more = Other stores…
+switcher-title = Choose a store
+switcher-store = Store
+site-search = Search items, receipts, customers
+site-search-title = Search
+site-search-pages = Pages
+site-search-report = Report
+site-search-nothing = Nothing was found
+site-search-hint = Type a name, a barcode, a card or phone number, the number of a receipt or an invoice, or the name of a page.
+site-search-long = A search can have up to { $max } characters.
+inbox-title = Inbox
+inbox-about = Everything that needs you, from every store.
+inbox-settings = Alarms and their limits
+inbox-now = Do now
+inbox-later = When you have a minute
+inbox-empty = Nothing needs your attention
+
+## Figures, panels and charts
+page-incomplete = A part of this page could not be loaded, so something may be missing. Try again in a moment.
+see-all = See all
+trend-up = up
+trend-down = down
+percent-value = { $number }%
+chart-description = A chart from { $first } to { $last }. The highest point is { $best }, with { $amount }.
+chart-before = before: { $amount }

@@ -1,7 +1,7 @@
 ## Рамка каждой страницы
 skip = Перейти к странице
 menu = Главное меню
-menu-open = Открыть меню
+menu-open = Меню
 menu-group-home = Главная
 menu-group-sales = Продажи
 menu-group-restaurant = Ресторан
@@ -17,7 +17,6 @@ menu-group-connections = Интеграции
 menu-group-system = Система
 step-of = Шаг { $step } из { $steps }
 my-profile = Мой профиль
-signed-in-as = Вы вошли как
 sign-out = Выйти
 language = Язык
 operations = Обслуживание
@@ -106,3 +105,32 @@ undo-refused = Это нельзя отменить: с тех пор были �
 
 report-save = Сохранить или рассылать
 report-days-turned-round = Первый день, { $from }, позже последнего, { $to }.
+
+## The top bar
+menu-shortcuts = Быстрый переход
+switcher-all = Все магазины
+switcher-more = Другие магазины…
+switcher-title = Выбор магазина
+switcher-store = Магазин
+site-search = Поиск товаров, чеков, покупателей
+site-search-title = Поиск
+site-search-pages = Страницы
+site-search-report = Отчёт
+site-search-nothing = Ничего не найдено
+site-search-hint = Введите название, имя, штрихкод, номер карты, телефона, чека или накладной либо название страницы.
+site-search-long = В запросе может быть не больше { $max } знаков.
+inbox-title = Входящие
+inbox-about = Всё, что требует вашего внимания, из всех магазинов.
+inbox-settings = Тревоги и их пороги
+inbox-now = Срочно
+inbox-later = Когда будет время
+inbox-empty = Всё в порядке
+
+## Figures, panels and charts
+page-incomplete = Часть страницы не загрузилась, поэтому данные могут быть неполными. Повторите чуть позже.
+see-all = Показать все
+trend-up = рост
+trend-down = снижение
+percent-value = { $number } %
+chart-description = График от { $first } до { $last }. Максимум: { $best }, { $amount }.
+chart-before = ранее: { $amount }

@@ -38,7 +38,7 @@ word-declined = Отказано в продаже
 word-locked = Касса заблокирована
 word-unlocked = Касса разблокирована
 word-pin-blocked = Пароль заблокирован
-word-training-began = Начата учёба
+word-training-began = Включён режим обучения
 word-training-ended = Закончена учёба
 word-conflict-settled = Старший решил, что сделало устройство
 word-old-label = Старый ценник на товаре
@@ -46,7 +46,7 @@ word-receipt-missing = Чек есть только в регистраторе
 word-tender-corrected = Исправлена оплата
 word-vat-rate-missing = В ККТ нет ставки НДС
 word-journal-broken = Журнал кассы изменён
-word-transfer-short = Товар не доехал
+word-transfer-short = Недостача при перемещении
 word-clock-wrong = Неверные часы кассы
 
 ## К чему это относится
@@ -74,8 +74,8 @@ word-sell-on-credit = Продажа в кредит
 word-exempt-from-tax = Продажа без налога
 word-give-over-limit = Начисление сверх дневного предела кассира
 word-reprint = Копия чека
-word-train = Учёба на кассе
-word-resolve-conflict = Решение, что сделало устройство
+word-train = Режим обучения
+word-resolve-conflict = Подтверждение операции по слипу или ленте
 word-approve = Разрешение другим
 
 ## Statuses of an actor, and orders to it

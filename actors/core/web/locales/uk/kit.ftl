@@ -1,7 +1,7 @@
 ## Рамка кожної сторінки
 skip = Перейти до сторінки
 menu = Головне меню
-menu-open = Відкрити меню
+menu-open = Меню
 menu-group-home = Головна
 menu-group-sales = Продажі
 menu-group-restaurant = Ресторан
@@ -17,7 +17,6 @@ menu-group-connections = Інтеграції
 menu-group-system = Система
 step-of = Крок { $step } з { $steps }
 my-profile = Мій профіль
-signed-in-as = Ви увійшли як
 sign-out = Вийти
 language = Мова
 operations = Обслуговування
@@ -106,3 +105,32 @@ undo-refused = Це не можна скасувати: відтоді були 
 
 report-save = Зберегти або розсилати
 report-days-turned-round = Перший день, { $from }, пізніший за останній, { $to }.
+
+## The top bar
+menu-shortcuts = Швидкий перехід
+switcher-all = Усі магазини
+switcher-more = Інші магазини…
+switcher-title = Вибір магазину
+switcher-store = Магазин
+site-search = Пошук товарів, чеків, покупців
+site-search-title = Пошук
+site-search-pages = Сторінки
+site-search-report = Звіт
+site-search-nothing = Нічого не знайдено
+site-search-hint = Введіть назву, ім’я, штрихкод, номер картки, телефону, чека чи накладної або назву сторінки.
+site-search-long = У запиті може бути не більше { $max } знаків.
+inbox-title = Вхідні
+inbox-about = Усе, що потребує вашої уваги, з усіх магазинів.
+inbox-settings = Тривоги та їхні пороги
+inbox-now = Терміново
+inbox-later = Коли буде час
+inbox-empty = Усе гаразд
+
+## Figures, panels and charts
+page-incomplete = Частина сторінки не завантажилася, тому дані можуть бути неповними. Повторіть трохи згодом.
+see-all = Показати всі
+trend-up = зростання
+trend-down = зниження
+percent-value = { $number } %
+chart-description = Графік від { $first } до { $last }. Максимум: { $best }, { $amount }.
+chart-before = раніше: { $amount }

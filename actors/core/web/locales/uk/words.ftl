@@ -46,7 +46,7 @@ word-receipt-missing = Чек є лише в реєстраторі
 word-tender-corrected = Виправлено оплату
 word-vat-rate-missing = У РРО немає ставки ПДВ
 word-journal-broken = Журнал каси змінено
-word-transfer-short = Товар не доїхав
+word-transfer-short = Нестача під час переміщення
 word-clock-wrong = Неправильний годинник каси
 
 ## Чого це стосується
@@ -76,7 +76,7 @@ word-give-over-limit = Нарахування понад денну межу к�
 word-reprint = Копія чека
 word-train = Навчання на касі
 word-resolve-conflict = Рішення, що зробив пристрій
-word-approve = Дозвіл іншим
+word-approve = Підтвердження дій касирів
 
 ## Statuses of an actor, and orders to it
 word-waiting = очікує

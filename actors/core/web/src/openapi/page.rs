@@ -103,5 +103,5 @@ pub(super) async fn page(page: Page<KeepOwnAccount, ApiDocsState>) -> HttpResult
         l10n,
         parts: [(l10n.tr("interface-operations"), operations), (l10n.tr("interface-schemas"), schemas)],
     };
-    page.render(&l10n.tr("interface-title"), "", &body)
+    page.render(&l10n.tr("interface-title"), super::PAGE, &body)
 }

@@ -10,10 +10,10 @@ use askama::Template;
 use runtime::clock::Clock;
 
 use super::{OpsState, gone, is_link};
+use crate::menu::{MenuGroup, MenuItem};
 use crate::page::AppState;
 use crate::rights::OperateNode;
-use crate::site::Site;
-use crate::site::{MenuGroup, MenuItem, Pages};
+use crate::site::{Pages, Site};
 use crate::texts::{Language, Localizer, Texts};
 use runtime::dead_letters::DeadLetter;
 use runtime::node::{ChildView, Node};
@@ -39,7 +39,7 @@ impl AppState for OpsPageState {
 /// Links to this page from a node's menu. Its routes are not the site's: they are guarded by the operator's token.
 pub fn menu_entry() -> Pages {
     Pages::new(
-        &[MenuItem { href: "/ops", label: "operations", right: OperateNode, group: MenuGroup::System }],
+        &[MenuItem { href: "/ops", label: "operations", right: OperateNode, group: MenuGroup::System, position: 99 }],
         Vec::new,
         OpsPageState,
     )

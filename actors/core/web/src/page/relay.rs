@@ -17,9 +17,9 @@ pub use self::server::{RelayServer, RelayedCause};
 pub(super) use self::server::{unframed, unframed_sheet};
 use crate::authentication::Principal;
 use crate::body::BufferedBody;
+use crate::console;
 use crate::forms::FormData;
 use crate::http_error::{HttpError, HttpResult};
-use crate::layout;
 use crate::page_layout::{Html, redirect};
 use crate::report::export::attachment;
 use crate::rights::Role;
@@ -94,7 +94,7 @@ impl RelayedResponse {
         match self.header {
             RelayHeader::Page { title, status } => {
                 let html = Html(String::from_utf8_lossy(&self.body).into_owned());
-                let mut answer = layout::page(&site.frame(&title, here, principal), &html)?;
+                let mut answer = console::titled_page(&site.frame(&title, here, principal), &html)?;
                 *answer.status_mut() = StatusCode::from_u16(status).map_err(HttpError::internal)?;
                 Ok(answer)
             }

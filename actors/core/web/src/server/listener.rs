@@ -9,11 +9,14 @@ use std::time::Duration;
 
 use actix_http::{HttpService, Protocol, Request};
 use actix_service::boxed::{RcService, rc_service};
-use actix_service::{IntoServiceFactory, Service, ServiceFactory, ServiceFactoryExt, fn_factory, fn_service};
+use actix_service::{
+    IntoServiceFactory, Service, ServiceFactory, ServiceFactoryExt, apply_fn_factory, fn_factory, fn_service,
+};
 use actix_web::dev::{AppConfig, Server, ServiceResponse};
 use actix_web::error::ErrorInternalServerError;
 use actix_web::middleware::from_fn;
 use actix_web::{App, Error};
+use runtime::system::DropInRuntime;
 use tokio::net::{TcpSocket, TcpStream};
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::server::TlsStream;
@@ -35,6 +38,7 @@ const DISCONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 const TLS_HANDSHAKE_RECORD: u8 = 22;
 
 type Stream = Either<TcpStream, Box<TlsStream<TcpStream>>>;
+type Connection = (Stream, Protocol, Option<SocketAddr>);
 
 /// Returns the first address that was bound, and the server, which runs when it is awaited.
 pub(super) fn bind(serve: &Serve) -> io::Result<(SocketAddr, Server)> {
@@ -80,6 +84,8 @@ pub(super) fn bind(serve: &Serve) -> io::Result<(SocketAddr, Server)> {
                         Ok::<_, ()>(fn_service(move |request| router.clone().answer(request)))
                     }
                 }));
+            // A request that is cut off when the server stops may hold database connections.
+            let http = apply_fn_factory(http, |connection: Connection, http| DropInRuntime::new(http.call(connection)));
             fn_service(move |socket| open(socket, tls.clone())).and_then(http.map_err(drop))
         })?;
     }
@@ -106,7 +112,7 @@ fn listen(address: &str) -> io::Result<Vec<TcpListener>> {
 }
 
 /// A connection that fails here is closed without a word: port scanners and distrustful browsers do it all day.
-async fn open(socket: TcpStream, tls: Option<TlsAcceptor>) -> Result<(Stream, Protocol, Option<SocketAddr>), ()> {
+async fn open(socket: TcpStream, tls: Option<TlsAcceptor>) -> Result<Connection, ()> {
     let peer = socket.peer_addr().ok();
     let stream = match tls {
         Some(tls) => tokio::time::timeout(HANDSHAKE_TIMEOUT, greet(socket, tls)).await.map_err(drop)?.map_err(drop)?,

@@ -219,6 +219,11 @@ impl Root {
         self.people.by_owner.len()
     }
 
+    /// [`Self::customer_count`] includes these.
+    pub fn gift_card_count(&self) -> usize {
+        self.people.by_owner.values().filter(|customer| customer.is_gift_card()).count()
+    }
+
     pub fn alert_count(&self) -> usize {
         self.alerts.len()
     }

@@ -1,0 +1,120 @@
+//! Reads the sales of the home page's period, and those of the same weekdays before it.
+
+use std::collections::BTreeMap;
+
+use chrono::{Days, NaiveDate, TimeDelta};
+use futures_util::try_join;
+use web::report::{ReportArguments, ReportError};
+use web::rights::{StoreScope, ViewSales};
+use web::texts::Localizer;
+
+use super::HomePage;
+use crate::days::TillDaySales;
+use crate::reports::compare::distance;
+use crate::reports::sums::{NameColumn, summed};
+
+/// All but today end yesterday, so that whole days are compared with whole days.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum HomePeriod {
+    Today,
+    Yesterday,
+    Week,
+    FourWeeks,
+}
+
+impl HomePeriod {
+    pub(super) const ALL: [HomePeriod; 4] =
+        [HomePeriod::Today, HomePeriod::Yesterday, HomePeriod::Week, HomePeriod::FourWeeks];
+
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            HomePeriod::Today => "today",
+            HomePeriod::Yesterday => "yesterday",
+            HomePeriod::Week => "7-days",
+            HomePeriod::FourWeeks => "4-weeks",
+        }
+    }
+
+    pub(super) fn label(self, l10n: &Localizer) -> String {
+        l10n.tr(&format!("period-{}", self.name()))
+    }
+
+    /// Returns the key by which the chart is drawn.
+    pub(super) fn grouping(self) -> &'static str {
+        match self {
+            HomePeriod::Today | HomePeriod::Yesterday => "hour",
+            HomePeriod::Week | HomePeriod::FourWeeks => "day",
+        }
+    }
+
+    fn days(self, today: NaiveDate) -> ReportArguments {
+        let last_days = |count| ReportArguments::between(today - Days::new(count), today - Days::new(1));
+        match self {
+            HomePeriod::Today => ReportArguments::between(today, today),
+            HomePeriod::Yesterday => last_days(1),
+            HomePeriod::Week => last_days(7),
+            HomePeriod::FourWeeks => last_days(28),
+        }
+    }
+}
+
+/// The key is an hour of two digits, a date or the code of a store.
+pub(super) type SalesByKey = BTreeMap<String, TillDaySales>;
+
+#[derive(Default)]
+pub(super) struct ComparedSales {
+    pub(super) now: SalesByKey,
+    pub(super) before: SalesByKey,
+}
+
+/// Today's own sales are not among these, because the snapshot of the chain has them.
+pub(super) struct PeriodSums {
+    pub(super) period: HomePeriod,
+    pub(super) stores: StoreScope,
+    pub(super) arguments: ReportArguments,
+    /// The earlier period was this long ago.
+    pub(super) distance: TimeDelta,
+    pub(super) over_time: ComparedSales,
+    pub(super) by_store: ComparedSales,
+}
+
+impl PeriodSums {
+    pub(super) async fn read(
+        page: &HomePage,
+        period: HomePeriod,
+        stores: StoreScope,
+    ) -> Result<PeriodSums, ReportError> {
+        let chain = page.now.borrow().clone();
+        let trading = chain.stores.iter().filter(|store| stores.has(&store.code) && !store.tills.is_empty());
+        let today = trading.map(|store| store.day).max().unwrap_or_else(|| page.clock.now().date_naive());
+        let store = if let [only] = stores.0.as_slice() { Some(only.to_string()) } else { None };
+        let arguments = ReportArguments { store, allowed: stores.clone(), may_lag: true, ..period.days(today) };
+        let distance = distance(&arguments).unwrap_or_default();
+        let earlier = ReportArguments {
+            from: Some(arguments.first_day() - distance),
+            to: Some(arguments.last_day() - distance),
+            ..arguments.clone()
+        };
+
+        let compared = async |by| {
+            let (now, before) = try_join!(sales_by(page, &arguments, by), sales_by(page, &earlier, by))?;
+            Ok::<_, ReportError>(ComparedSales { now, before })
+        };
+        let mut over_time = ComparedSales::default();
+        let mut by_store = ComparedSales::default();
+        if period != HomePeriod::Today {
+            over_time = compared(period.grouping()).await?;
+            by_store = compared("store").await?;
+        } else if page.may(ViewSales) {
+            over_time.before = sales_by(page, &earlier, "hour").await?;
+        }
+        Ok(PeriodSums { period, stores, arguments, distance, over_time, by_store })
+    }
+}
+
+async fn sales_by(page: &HomePage, arguments: &ReportArguments, by: &str) -> Result<SalesByKey, ReportError> {
+    let sums = summed(&page.reader, arguments, by, NameColumn::Empty).await?.into_iter();
+    Ok(sums
+        .map(|(key, sums)| (key, TillDaySales { receipts: sums.counted, sales: sums.sales, returns: sums.returns }))
+        .collect())
+}

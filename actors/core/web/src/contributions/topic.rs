@@ -1,0 +1,118 @@
+//! What a page asks of the other features, and what they may answer.
+
+use domain::ids::StoreId;
+use domain::item::{Item, search_form};
+use domain::money::Price;
+use domain::prices::PriceEntry;
+use futures_util::future::LocalBoxFuture;
+
+use crate::components::{KeyFigure, PageLink, Panel, StatusTone};
+use crate::http_error::HttpError;
+use crate::report::ReportArguments;
+use crate::rights::StoreScope;
+
+/// A panel lists at most this many rows, and links to the rest.
+pub const PANEL_ROWS_MAX: usize = 5;
+/// A feature finds at most this many things of one kind.
+pub const SEARCH_HITS_MAX: usize = 8;
+
+pub enum PageTopic {
+    Search(SearchText),
+    /// Every page that is opened asks for this, to show the count. The answer must be cheap.
+    Inbox,
+    /// The arguments have the period and the stores that the home page shows.
+    Home(ReportArguments),
+    Item(Box<ItemTopic>),
+    /// Receipts know a customer only by the numbers of their cards and phones.
+    Customer {
+        numbers: Vec<String>,
+        /// Otherwise the numbers must not stand on the page, not even in a link.
+        may_see_numbers: bool,
+    },
+}
+
+pub struct SearchText {
+    typed: String,
+    words: Vec<String>,
+}
+
+impl SearchText {
+    pub fn new(typed: &str) -> SearchText {
+        let words = search_form(typed).split_whitespace().map(str::to_owned).collect();
+        SearchText { typed: typed.trim().to_owned(), words }
+    }
+
+    pub fn as_str(&self) -> &str {
+        &self.typed
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.words.is_empty()
+    }
+
+    /// Tells whether `text` has all the words, in any order and case.
+    pub fn matches(&self, text: &str) -> bool {
+        let text = search_form(text);
+        self.words.iter().all(|word| text.contains(word))
+    }
+}
+
+pub struct ItemTopic {
+    pub item: Item,
+    pub stores: StoreScope,
+    /// There is at least one. The price of the most stores comes first.
+    pub prices: Vec<PriceInForce>,
+}
+
+/// The retail price at which the tills of some stores sell an item now, before promotions.
+pub struct PriceInForce {
+    pub price: Price,
+    /// It is `None` where the item's own price holds.
+    pub source: Option<PriceEntry>,
+    /// The list may be empty if the whole chain has this price.
+    pub stores: Vec<StoreId>,
+}
+
+/// Something that needs a person. It leaves the inbox when its cause does.
+#[derive(Clone, Debug)]
+pub struct InboxEntry {
+    pub tone: StatusTone,
+    pub icon: &'static str,
+    /// It says what happened.
+    pub title: String,
+    /// It says where and when.
+    pub place: String,
+    /// It says what is affected and what to do.
+    pub advice: String,
+    pub action: Option<PageLink>,
+}
+
+/// A step of a new business's checklist.
+pub struct ChecklistStep {
+    pub position: u8,
+    pub link: PageLink,
+    pub is_done: bool,
+}
+
+#[derive(Default)]
+pub struct Contribution {
+    pub figures: Vec<KeyFigure>,
+    pub panels: Vec<Panel>,
+    pub inbox: Vec<InboxEntry>,
+    pub steps: Vec<ChecklistStep>,
+    /// A feature failed or was too slow. The page must say so, because "nothing" would be untrue.
+    pub is_incomplete: bool,
+}
+
+impl Contribution {
+    pub fn of_panels(panels: Vec<Panel>) -> Contribution {
+        Contribution { panels, ..Contribution::default() }
+    }
+
+    pub fn of_inbox(inbox: Vec<InboxEntry>) -> Contribution {
+        Contribution { inbox, ..Contribution::default() }
+    }
+}
+
+pub type ContributionResult = Result<Contribution, HttpError>;
+pub(crate) type ContributionFuture = LocalBoxFuture<'static, ContributionResult>;

@@ -1,0 +1,67 @@
+//! Puts the faults of tills and servers into the inbox, with what each means for trade and what to do about it.
+
+use std::rc::Rc;
+
+use web::components::{PageLink, StatusTone, dotted};
+use web::contributions::{Contribution, ContributionResult, InboxEntry, PageTopic};
+use web::page::Page;
+use web::rights::ViewStores;
+
+use super::{NODE, NODES, address, is_visible};
+use crate::view::{FaultKind, FleetNow, UnattendedFault};
+use crate::wording::node_title;
+use crate::{Fleet, now_ms};
+
+/// If more machines have the same fault, they share one entry.
+const SEPARATE_MAX: usize = 5;
+
+/// A fault is listed at once, and as urgent when it has become an alarm. One that somebody has seen to is left out.
+pub(super) async fn contribute(page: Page<(), Fleet>, topic: Rc<PageTopic>) -> ContributionResult {
+    if !matches!(*topic, PageTopic::Inbox) || !page.may(ViewStores) {
+        return Ok(Contribution::default());
+    }
+    let now = page.now();
+    let faults: Vec<_> =
+        now.unattended_faults().iter().filter(|fault| is_visible(&page.principal.stores, &fault.node)).collect();
+
+    let mut inbox = Vec::new();
+    for alike in faults.chunk_by(|one, other| one.kind == other.kind && one.is_alarm == other.is_alarm) {
+        if alike.len() <= SEPARATE_MAX {
+            inbox.extend(alike.iter().map(|fault| entry(&page, &now, fault)));
+        } else {
+            inbox.push(InboxEntry {
+                place: page.l10n.tr_with("inbox-machines", [("count", alike.len().into())]),
+                action: Some(PageLink::new(page.tr("see-all"), format!("{NODES}?show=in_trouble"))),
+                ..entry(&page, &now, alike[0])
+            });
+        }
+    }
+    Ok(Contribution { inbox, is_incomplete: now.is_stale(now_ms()), ..Contribution::default() })
+}
+
+fn entry(page: &Page<(), Fleet>, now: &FleetNow, fault: &UnattendedFault) -> InboxEntry {
+    let l10n = &page.l10n;
+    let silent_since_ms = now.node(&fault.node).and_then(|node| node.silent_since_ms);
+    let silence =
+        silent_since_ms.map(|since_ms| l10n.tr_with("inbox-silent", [("time", l10n.ago(since_ms, now_ms()).into())]));
+    InboxEntry {
+        tone: if fault.is_alarm { StatusTone::Bad } else { StatusTone::Warning },
+        icon: icon_of(fault.kind),
+        title: l10n.word(fault.kind.name()),
+        place: dotted(&[&node_title(l10n, &now.directory, &fault.node), &silence.unwrap_or_default()]),
+        advice: l10n.tr(&format!("advice-{}", fault.kind.name().replace('_', "-"))),
+        action: Some(PageLink::new(l10n.tr("inbox-details"), address(NODE, &fault.node))),
+    }
+}
+
+fn icon_of(kind: FaultKind) -> &'static str {
+    match kind {
+        FaultKind::ServerSilent | FaultKind::TillSilent | FaultKind::DocumentsUnsent => "offline",
+        FaultKind::TillStuck => "till",
+        FaultKind::ClockWrong | FaultKind::ShiftExpired => "clock",
+        FaultKind::OldPrices => "tag",
+        FaultKind::DeviceFault => "printer",
+        FaultKind::DeliveryFailed => "mail",
+        _ => "alert",
+    }
+}

@@ -1,0 +1,161 @@
+//! Shows on an item's page where its price comes from and which promotions include it, and finds both by name.
+
+use std::rc::Rc;
+
+use domain::item::Item;
+use domain::prices::PriceDocument;
+use domain::promotion::{BasketLine, LineFacts, Promotion};
+use domain::quantity::Quantity;
+use web::components::{PageLink, Panel, PanelRow, StatusBadge, StatusTone, dotted};
+use web::contributions::{
+    Contribution, ContributionResult, ItemTopic, PANEL_ROWS_MAX, PageTopic, PriceInForce, SEARCH_HITS_MAX, SearchText,
+};
+use web::http_error::HttpError;
+use web::page::Page;
+use web::places::store_names;
+use web::rights::ViewCatalogue;
+
+use super::{PRICES, PROMOTIONS, record};
+use crate::book::{BookRecord, PromotionBook, PublishState, RecordPeriod};
+use crate::catalogue;
+
+type PanelPage = Page<(), PromotionBook>;
+
+/// The search looks at this many of the newest records of each kind.
+const SEARCHED_MAX: u32 = 2_000;
+/// More stores than this are counted instead of named.
+const STORES_NAMED_MAX: usize = 4;
+
+pub(super) async fn contribute(page: PanelPage, topic: Rc<PageTopic>) -> ContributionResult {
+    let panels = match &*topic {
+        _ if !page.may(ViewCatalogue) => Vec::new(),
+        PageTopic::Item(topic) => vec![price_sources(&page, topic).await?, item_promotions(&page, topic).await?],
+        PageTopic::Search(text) => vec![
+            matching::<Promotion>(&page, text, page.tr("tab-promotions"), PROMOTIONS).await?,
+            matching::<PriceDocument>(&page, text, page.tr("tab-prices"), PRICES).await?,
+        ],
+        _ => Vec::new(),
+    };
+    Ok(Contribution::of_panels(panels))
+}
+
+async fn matching<R: BookRecord>(
+    page: &PanelPage,
+    text: &SearchText,
+    title: String,
+    path: &str,
+) -> Result<Panel, HttpError> {
+    let summaries = page.list::<R>(u32::MAX, SEARCHED_MAX).await.map_err(HttpError::internal)?;
+    let mut rows = Vec::new();
+    for summary in summaries.into_iter().filter(|summary| text.matches(&summary.name)).take(SEARCH_HITS_MAX) {
+        let id = u32::try_from(summary.id).map_err(HttpError::internal)?;
+        if page.principal.stores.is_all() || record::visible::<R>(page, id).await?.is_some() {
+            rows.push(PanelRow {
+                icon: "percent",
+                title: summary.name,
+                href: format!("{path}/{id}"),
+                ..PanelRow::default()
+            });
+        }
+    }
+    Ok(Panel { position: 30, title, rows, ..Panel::default() })
+}
+
+async fn price_sources(page: &PanelPage, topic: &ItemTopic) -> Result<Panel, HttpError> {
+    let mut panel = Panel { position: 10, title: page.tr("price-sources"), ..Panel::default() };
+    for in_force in topic.prices.iter().take(PANEL_ROWS_MAX) {
+        panel.rows.push(price_row(page, in_force).await?);
+    }
+    if topic.prices.iter().all(|in_force| in_force.source.is_some()) {
+        panel.rows.push(PanelRow {
+            title: page.tr("price-regular"),
+            note: page.tr("price-overridden"),
+            value: page.amount(topic.item.price),
+            ..PanelRow::default()
+        });
+    }
+    if topic.prices.len() > PANEL_ROWS_MAX {
+        panel.footnote = page.tr("price-more");
+    }
+    Ok(panel)
+}
+
+async fn price_row(page: &PanelPage, in_force: &PriceInForce) -> Result<PanelRow, HttpError> {
+    let stores = match in_force.stores.len() {
+        count if count > STORES_NAMED_MAX => page.l10n.tr_with("price-stores", [("count", count.into())]),
+        _ => store_names(&page.directory(), in_force.stores.iter().map(|store| store.as_str())),
+    };
+    let mut row = PanelRow {
+        title: page.tr("price-regular"),
+        note: stores,
+        badge: Some(StatusBadge { text: page.tr("price-in-force"), tone: StatusTone::Good }),
+        value: page.amount(in_force.price),
+        ..PanelRow::default()
+    };
+    if let Some(entry) = &in_force.source {
+        // The summary spares decoding a document of thousands of rows.
+        let newest =
+            page.list::<PriceDocument>(entry.document.saturating_add(1), 1).await.map_err(HttpError::internal)?;
+        let summary = newest.into_iter().find(|summary| summary.id == i64::from(entry.document));
+        let period = record::period_text(&page.l10n, RecordPeriod { from: Some(entry.from), until: entry.until });
+        row.title = summary.map_or_else(|| page.tr("tab-prices"), |summary| summary.name);
+        row.href = format!("{PRICES}/{}", entry.document);
+        row.note = dotted(&[&row.note, &period]);
+    }
+    Ok(row)
+}
+
+fn one_of(item: &Item) -> BasketLine {
+    BasketLine {
+        line: 1,
+        code: item.code.clone(),
+        group: item.group.clone(),
+        quantity: Quantity::ONE,
+        unit: item.unit,
+        price: item.price,
+        regular: item.price.rounded(),
+        is_discountable: item.discountable,
+        facts: LineFacts::default(),
+    }
+}
+
+async fn item_promotions(page: &PanelPage, topic: &ItemTopic) -> Result<Panel, HttpError> {
+    let rules = catalogue::rules(&page.database.reader).await.map_err(HttpError::internal)?;
+    let places: Vec<&str> = topic.stores.0.iter().flat_map(|store| rules.groups.places(store)).collect();
+    let is_here = |promotion: &Promotion| {
+        topic.stores.is_all()
+            || promotion.stores.is_empty()
+            || places.iter().any(|place| promotion.stores.contains(*place))
+    };
+    let has_ended =
+        |promotion: &Promotion| promotion.until.is_some_and(|until| until <= *page.times_in_stores(promotion).start());
+    let line = one_of(&topic.item);
+    let applies = |promotion: &&Promotion| {
+        line.is_discountable && promotion.is_for(&line) && is_here(promotion) && !has_ended(promotion)
+    };
+
+    let row = |promotion: &Promotion| {
+        let state = record::state_text(
+            &page.l10n,
+            PublishState::Published,
+            promotion.period(),
+            page.times_in_stores(promotion),
+        );
+        PanelRow {
+            title: promotion.name.clone(),
+            href: format!("{PROMOTIONS}/{}", promotion.id),
+            note: record::period_text(&page.l10n, promotion.period()),
+            badge: Some(StatusBadge { text: state, tone: StatusTone::Neutral }),
+            ..PanelRow::default()
+        }
+    };
+    Ok(Panel {
+        position: 40,
+        is_aside: true,
+        title: page.tr("tab-promotions"),
+        link: Some(PageLink::new(page.tr("see-all"), PROMOTIONS)),
+        rows: rules.promotions.iter().rev().filter(applies).take(PANEL_ROWS_MAX).map(row).collect(),
+        empty: page.tr("item-no-promotions"),
+        ..Panel::default()
+    })
+}

@@ -1,0 +1,27 @@
+//! Adds stock, costs and margins to the pages of other features.
+
+mod home;
+mod item;
+mod search;
+
+use std::rc::Rc;
+
+use web::contributions::{Contribution, ContributionResult, PageTopic};
+use web::http_error::HttpError;
+use web::page::Page;
+
+use super::StockBackend;
+use crate::rights::ViewStock;
+
+type PanelPage = Page<(), StockBackend>;
+
+pub(super) async fn contribute(page: PanelPage, topic: Rc<PageTopic>) -> ContributionResult {
+    let answer = match &*topic {
+        _ if !page.may(ViewStock) => Ok(Contribution::default()),
+        PageTopic::Home(period) => home::contribute(&page, period).await,
+        PageTopic::Item(topic) => item::contribute(&page, topic).await,
+        PageTopic::Search(text) => search::contribute(&page, text).await,
+        _ => Ok(Contribution::default()),
+    };
+    answer.map_err(HttpError::internal)
+}

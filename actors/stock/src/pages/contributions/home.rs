@@ -1,0 +1,82 @@
+//! Gives the home page its margin, and the items that run out before they can be delivered.
+
+use domain::quantity::Quantity;
+use sea_orm::DbErr;
+use web::address::with_query;
+use web::components::{KeyFigure, PageLink, Panel, PanelRow, StatusBadge, StatusTone};
+use web::contributions::{Contribution, PANEL_ROWS_MAX};
+use web::report::ReportArguments;
+
+use super::PanelPage;
+use crate::pages::{ITEM, ORDERS};
+use crate::reports::margin::margin_percent;
+use crate::reports::{CostMethod, StockPeriod};
+use crate::{balances, catalogue, needs};
+
+/// Both answers read weeks of sales for every item in every store, so a larger chain must choose a store.
+const BALANCES_MAX: i64 = 10_000;
+const STORES_MAX: usize = 10;
+
+struct LowStock<'a> {
+    store: &'a str,
+    item: String,
+    stock: Quantity,
+    days_left: i64,
+}
+
+pub(super) async fn contribute(page: &PanelPage, period: &ReportArguments) -> Result<Contribution, DbErr> {
+    let db = &page.stock.database.reader;
+    let stores = balances::store_totals(db, period.stores().as_deref(), CostMethod::default()).await?;
+    if stores.is_empty() {
+        return Ok(Contribution::default());
+    }
+    let link = Some(PageLink::new(page.tr("tab-orders"), ORDERS));
+    let panel = Panel { position: 20, title: page.tr("low-stock"), link, ..Panel::default() };
+    let balances: i64 = stores.iter().map(|store| store.in_stock + store.negative).sum();
+    if stores.len() > STORES_MAX || (stores.len() > 1 && balances > BALANCES_MAX) {
+        return Ok(Contribution::of_panels(vec![Panel { empty: page.tr("low-stock-choose"), ..panel }]));
+    }
+
+    let mut low = Vec::new();
+    for store in &stores {
+        low.extend(low_stock(page, &store.store).await?);
+    }
+    low.sort_by_key(|low| low.days_left);
+    low.truncate(PANEL_ROWS_MAX);
+    let panel = Panel { rows: rows(page, &low).await?, empty: page.tr("low-stock-none"), ..panel };
+
+    let margin = margin_percent(&StockPeriod::new(db, period)).await?;
+    let figure =
+        |margin| KeyFigure::new(page.tr("column-margin"), page.l10n.percent(margin)).note(page.tr("margin-net"));
+    Ok(Contribution { figures: margin.map(figure).into_iter().collect(), ..Contribution::of_panels(vec![panel]) })
+}
+
+async fn low_stock<'a>(page: &PanelPage, store: &'a str) -> Result<Vec<LowStock<'a>>, DbErr> {
+    let now = page.stock.clock.of_store(store).now();
+    let needs = needs::of_store(&page.stock.database.reader, store, &page.principal.stores, now).await?;
+    let low = needs.into_iter().filter_map(|(item, entry)| {
+        let days_left = entry.need.days_left().filter(|days| *days < entry.days_to_delivery(now.date_naive()))?;
+        Some(LowStock { store, item, stock: entry.need.stock, days_left })
+    });
+    Ok(low.collect())
+}
+
+async fn rows(page: &PanelPage, low: &[LowStock<'_>]) -> Result<Vec<PanelRow>, DbErr> {
+    let items =
+        catalogue::items(&page.stock.database.reader, low.iter().map(|low| low.item.as_str()).collect()).await?;
+    let directory = page.site.directory();
+    let row = |low: &LowStock<'_>| {
+        let item = items.get(&low.item);
+        let quantity = page.l10n.quantity(low.stock, item.map(|item| item.unit).unwrap_or_default());
+        let text = page.l10n.tr_with("low-stock-left", [("quantity", quantity.into())]);
+        let tone = if low.days_left == 0 { StatusTone::Bad } else { StatusTone::Warning };
+        PanelRow {
+            title: item.map_or(&low.item, |item| &item.name).clone(),
+            href: with_query(ITEM, [("item", low.item.as_str()), ("store", low.store)]),
+            note: directory.store_name(low.store).to_owned(),
+            badge: Some(StatusBadge { text, tone }),
+            ..PanelRow::default()
+        }
+    };
+    Ok(low.iter().map(row).collect())
+}
