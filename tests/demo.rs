@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use demo::shopper::{self, DemoPace};
+use demo::shopper::{self, DemoPace, Footfall};
 use domain::ids::{StoreId, TillId};
 use sandbox::{check_and, eventually};
 
@@ -11,7 +11,8 @@ fn a_demo_that_is_started_again_days_later_opens_a_new_shift() {
     check_and(r#"{"do":"settle","at":"2026-06-03T09:00:00+03:00"}"#, async |chain| {
         let chain = &*chain;
         let store = StoreId::new("S1").unwrap();
-        let shopper = actix::spawn(shopper::work(chain.commands(&store, TillId(1)).unwrap(), 1, DemoPace(100)));
+        let shopper =
+            actix::spawn(shopper::work(chain.commands(&store, TillId(1)).unwrap(), 1, DemoPace(100), Footfall::Steady));
         eventually("the second shift", Duration::from_secs(60), async || {
             chain.view(&store, TillId(1)).await.ok()?.shift.filter(|number| *number == 2)
         })

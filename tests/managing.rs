@@ -4,6 +4,7 @@ mod console;
 mod crawl;
 mod feature_reports;
 mod interface;
+mod items;
 mod paging;
 mod reports;
 mod tasks;

@@ -46,7 +46,7 @@ pub(crate) enum MachineCommand {
         /// Folder for the databases; by default a temporary one. The next demo continues with what is there.
         #[arg(long)]
         data: Option<PathBuf>,
-        /// Where the head office's pages are served. The first store takes port 7801, or any free one.
+        /// Where the head office's pages are served. The first store takes any free port.
         #[arg(long, default_value = "127.0.0.1:7700")]
         listen: String,
     },

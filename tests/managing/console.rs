@@ -11,13 +11,13 @@ use sandbox::{in_system, until};
 use web::rights::Role;
 
 /// Returns the words of a page below its top bar, with one space between them.
-async fn words(visitor: &Visitor, path: &str) -> String {
+pub(super) async fn words(visitor: &Visitor, path: &str) -> String {
     let page = visitor.page(path).await;
     let texts = between(&page, "<main", "</main>").split('<').filter_map(|part| Some(part.split_once('>')?.1));
     Vec::from_iter(texts.flat_map(str::split_whitespace)).join(" ")
 }
 
-async fn says(visitor: &Visitor, path: &str, wanted: &[&str]) -> String {
+pub(super) async fn says(visitor: &Visitor, path: &str, wanted: &[&str]) -> String {
     let look = async || {
         let text = words(visitor, path).await;
         match wanted.iter().find(|part| !text.contains(**part)) {
@@ -29,7 +29,7 @@ async fn says(visitor: &Visitor, path: &str, wanted: &[&str]) -> String {
 }
 
 /// S1 got 3 milk at 50.00 before it traded.
-async fn trading_chain() -> Shop {
+pub(super) async fn trading_chain() -> Shop {
     let mut shop = Shop::open_on_server().await;
     let stock = shop.chain().hq().expect("it runs").stock();
     stock.put_supplier(supplier()).await.expect("a supplier");
@@ -126,7 +126,9 @@ fn search_finds_each_kind_of_thing_for_those_who_may_see_it() {
             ("gouda+CHEESE", "Cheese &#60;b&#62;Gouda G1 1,899.00", true),
             ("4600000000015", "Milk", true),
             ("G1", "Gouda", true),
-            ("S1/1-2", "170.00", false),
+            ("s1/1-2", "170.00", false),
+            ("dairy", "Dairy Group, items: 1", true),
+            ("points", "Loyalty points", false),
             ("7000000001", "Card holder", false),
             ("holder", "Card holder", false),
             ("inv-77", "Goods receipt S1-1", false),
@@ -181,6 +183,63 @@ fn the_switcher_narrows_pages_and_headings_sort_them() {
             let rows = between(&page, "<tbody>", "</tbody>").split("<tr>").skip(1);
             assert_eq!(Vec::from_iter(rows.map(|row| between(row, "/catalogue/items/", "\""))), expected);
         }
+        shop.close().await;
+    });
+}
+
+#[test]
+fn stores_tills_cashiers_and_suppliers_show_their_own_trade() {
+    in_system(async {
+        let mut shop = trading_chain().await;
+        let owner = shop.visitor("admin").await;
+        says(&owner, "/business/store?store=S1", &["Net sales today 208.50 Net sales 89.90"]).await;
+        says(&owner, "/business/till?store=S1&till=2", &["Net sales today 38.50 Net sales 0.00"]).await;
+        says(&owner, "/tills/people/person?number=2", &["Net sales today 387.50"]).await;
+        says(&owner, "/reports/shifts", &["Pavel Smirnov (2)"]).await;
+        says(&owner, "/stock/suppliers?id=1", &["INV-7731"]).await;
+        says(&owner, "/stock/documents?supplier=1&day=2026-06-01&reference=inv", &["INV-7731"]).await;
+        for other in ["supplier=2", "day=2026-06-02", "reference=7732"] {
+            assert!(!words(&owner, &format!("/stock/documents?{other}")).await.contains("INV-7731"), "{other}");
+        }
+        says(&owner, "/catalogue?group=Dairy", &["Sales, 7 days", "Dairy 89.90 10 0 89.90 1–1 of 1"]).await;
+
+        let operator = user(&mut shop, "operator", Role::Operator, &[]).await;
+        assert!(!words(&operator, "/business/store?store=S1").await.contains("Net sales"));
+        let manager = user(&mut shop, "manager", Role::HqAdmin, &["S1"]).await;
+        let analyst = user(&mut shop, "analyst", Role::HqAnalyst, &[]).await;
+        for (visitor, expected) in [(&owner, 200), (&operator, 200), (&manager, 401), (&analyst, 401)] {
+            assert_eq!(status(visitor, "/ops/tree").await, expected);
+        }
+        shop.close().await;
+    });
+}
+
+#[test]
+fn only_a_sole_owner_may_allow_their_own_request() {
+    in_system(async {
+        let mut shop = Shop::open().await;
+        shop.run(r#"{"do":"account","card":"7000000001","name":"Card holder","opening":{"points":"40.00"}}"#).await;
+        let owner = shop.visitor("admin").await;
+        let give_points = async || {
+            let page = owner.page("/accounts/1").await;
+            let form = page.split("<form").find(|form| form.contains("value=\"adjust\"")).expect("the form");
+            let hidden = form.split("type=\"hidden\"").skip(1);
+            let mut fields =
+                Vec::from_iter(hidden.map(|tag| (between(tag, "name=\"", "\""), between(tag, "value=\"", "\""))));
+            fields.push((between(form, "<select name=\"", "\""), between(form, "<option value=\"", "\"")));
+            fields.extend([("do", "adjust"), ("amount", "100"), ("reason", "apology")]);
+            owner.submit("/accounts/1", &fields).await;
+            let requests = owner.page("/accounts/requests").await;
+            let operation = between(&requests, "name=\"operation\" value=\"", "\"");
+            owner.post("/accounts/requests", &[("do", "allow"), ("operation", operation)]).await
+        };
+
+        user(&mut shop, "analyst", Role::HqAnalyst, &[]).await;
+        give_points().await.expect("an analyst could not allow it");
+        says(&owner, "/accounts/requests", &["admin (alone)"]).await;
+        user(&mut shop, "partner", Role::HqAdmin, &[]).await;
+        assert!(give_points().await.unwrap_err().contains("Another person must allow it"));
+        assert_eq!(owner.json("/api/accounts/customers/7000000001/balance").await["balance"], "140.00");
         shop.close().await;
     });
 }

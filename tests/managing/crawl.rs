@@ -1,5 +1,6 @@
 //! Follows the links of the three demos in a browser as wide as a phone. On one page of each kind, axe must find
-//! nothing, nothing may scroll sideways, and no label may be the key of a missing text.
+//! nothing, nothing may scroll sideways, and no label may be the key of a missing text. No page shows JSON, a UUID or
+//! a file of the manual. The languages take turns.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::path::Path;
@@ -9,21 +10,28 @@ use sandbox::management::between;
 use sandbox::program::{Program, binary};
 use sandbox::{in_system, until};
 use serde_json::json;
+use web::texts::Language;
 
 const PHONE_WIDTH: u32 = 390;
 const PAGES_MAX: usize = 300;
 /// These addresses lead to files, or to the operator's page with its own token.
-const NOT_PAGES: [&str; 8] = ["/api/", "/ops", "/export", "format=", ".", "/personal-data", "/coupons", "/numbers"];
+const NOT_PAGES: [&str; 7] = ["/api/", "/ops", "/export", "format=", "/personal-data", "/coupons", "/numbers"];
 const LINKS: &str = "[...document.links].filter((link) => link.origin == location.origin && !link.hasAttribute('download'))\
                      .map((link) => link.pathname + link.search)";
 const VIOLATIONS: &str = "axe.run({ resultTypes: ['violations'], preload: false }).then((result) => result.violations\
                           .map((rule) => `${rule.id}: ${rule.nodes[0].html.slice(0, 200)}`))";
 
+const MACHINE_TEXT: &str = r#"[document.body.innerText, ...[...document.querySelectorAll('textarea')].map((area) => area.value)]
+    .flatMap((text) => text.match(/\{\s*"\w+":|[0-9a-f]{8}(-[0-9a-f]{4}){3}-|\w+\.md\b/) ?? []).slice(0, 1)"#;
 const TEXT_KEYS: &str = "[...document.querySelectorAll('nav a, .links a, h1, h2, thead th, button, label, summary')]\
                          .map((label) => label.textContent.trim()).filter((text) => /^[a-z]+(-[a-z]+)+$/.test(text))";
 
-/// Pages that differ only in their query, or in a number within their path, are of one kind.
+/// Pages that differ only in their query, or in a number within their path, are of one kind. Each kind of a
+/// setting's parts has its own form.
 fn kind_of(address: &str) -> String {
+    if let Some((_, part)) = address.split_once("?part=") {
+        return part.replace("new", "0").replace(|letter: char| letter.is_ascii_digit(), "");
+    }
     let path = address.split('?').next().unwrap_or_default();
     let path = if path.starts_with("/catalogue/items/") { "/catalogue/items/0" } else { path };
     let parts =
@@ -45,6 +53,7 @@ impl Crawl {
     async fn check(&mut self, address: &str) {
         let mut faults = self.texts(VIOLATIONS).await;
         faults.extend(self.texts(TEXT_KEYS).await.iter().map(|key| format!("{key} has no text")));
+        faults.extend(self.texts(MACHINE_TEXT).await.iter().map(|text| format!("it shows {text}")));
         let width = self.browser.value("document.documentElement.scrollWidth").await;
         if width.as_u64() > Some(PHONE_WIDTH.into()) {
             faults.push(format!("it is {width} points wide"));
@@ -66,10 +75,13 @@ impl Crawl {
         let mut waiting = VecDeque::from(self.texts(LINKS).await);
         waiting.push_back("/search?find=milk".to_owned());
         while let Some(address) = waiting.pop_front() {
-            if NOT_PAGES.iter().any(|part| address.contains(part)) || !self.seen.insert(kind_of(&address)) {
+            let is_file = address.split('?').next().is_some_and(|path| path.contains('.'));
+            if is_file || NOT_PAGES.iter().any(|part| address.contains(part)) || !self.seen.insert(kind_of(&address)) {
                 continue;
             }
             assert!(self.seen.len() < PAGES_MAX, "{:?}", self.seen);
+            let language = Language::ALL[self.seen.len() % Language::ALL.len()].code();
+            self.browser.value(&format!("document.cookie = 'language={language}; path=/'")).await;
             self.browser.go(&format!("{at}{address}")).await;
             self.check(&address).await;
             waiting.extend(self.texts(LINKS).await);

@@ -88,7 +88,7 @@ const TASKS: [(&[Role], &[Step], &str); 9] = [
             Type("form:has([value=adjust]) [name=amount]", "100"),
             Type("form:has([value=adjust]) [name=reason]", "apology\u{e007}"),
         ],
-        "Requested. Another person must allow it",
+        "Requested. It takes effect when it is allowed",
     ),
 ];
 
@@ -104,7 +104,11 @@ pub(super) async fn sign_in(browser: &Browser, at: &str, name: &str) {
 }
 
 async fn carry_out(browser: &Browser, at: &str, steps: &[Step], answer: &str) {
-    assert!(steps.iter().filter(|step| matches!(step, Click(_))).count() <= 3);
+    carry_out_within(3, browser, at, steps, answer).await;
+}
+
+async fn carry_out_within(clicks: usize, browser: &Browser, at: &str, steps: &[Step], answer: &str) {
+    assert!(steps.iter().filter(|step| matches!(step, Click(_))).count() <= clicks);
     browser.go(at).await;
     for step in steps {
         match step {
@@ -176,6 +180,58 @@ fn each_role_answers_its_questions_in_three_clicks() {
         .await;
         assert_eq!(log.expect("the log"), ["hq_admin", "editor"]);
         browser.close().await;
+        shop.close().await;
+    });
+}
+
+const RAISE_A_GROUP: [Step; 6] = [
+    Click("nav a[href='/catalogue']"),
+    Click("td a[href='/catalogue?group=Dairy']"),
+    Click("main:has(.chip) [name=all]"),
+    Click(".bulk [value=prices]"),
+    Type("[name=target]", "5\u{e007}"),
+    Click("form:has([name=previewed]) button"),
+];
+const THREE_FOR_TWO: [Step; 10] = [
+    Click("nav a[href='/promotions']"),
+    Click("a[href='/promotions/new']"),
+    Click("a[href$='kind=x_for_y']"),
+    Type("[name=name]", "Milk: 3 for 2"),
+    Type("[role=combobox]", "dai"),
+    Click("[role=option]"),
+    Type("[name=count]", "3"),
+    Type("[name=paid]", "2\u{e007}"),
+    Click("details:has([value=publish]) summary"),
+    Click("button[value=publish]"),
+];
+const SET_UP_POINTS: [Step; 4] = [
+    Click("nav a[href='/accounts']"),
+    Click("nav a[href$='/loyalty']"),
+    Click("a[href$='programmes.new']"),
+    Click("form[action$='programmes.new'] [value=save]"),
+];
+/// Milk now costs 94.40, one of three is free, and one per cent comes back as points.
+const SALE_ON_THE_NEW_TERMS: &str = r#"{"do":"settle"}
+{"do":"card","number":"7000000001"}
+{"do":"sell","code":"MILK","quantity":"3"}
+{"do":"pay","tender":"cash","amount":"188.80","expect":{"receipt.total":"188.80"}}"#;
+
+#[test]
+#[ignore = "needs Chromium and its driver"]
+fn an_owner_sets_up_prices_an_offer_and_points_in_six_clicks_each() {
+    in_system(async {
+        let mut shop = Shop::open().await;
+        shop.run(TWO_MONDAYS).await;
+        let owner = shop.visitor("admin").await;
+        let browser = Browser::open(shop.folder.path()).await;
+        sign_in(&browser, &owner.at, "admin").await;
+        carry_out_within(6, &browser, &owner.at, &RAISE_A_GROUP, "Items affected: 1.*94.40").await;
+        carry_out_within(6, &browser, &owner.at, &THREE_FOR_TWO, "Published.*group: Dairy").await;
+        carry_out_within(6, &browser, &owner.at, &SET_UP_POINTS, "Add a version Points").await;
+        browser.close().await;
+
+        shop.run(SALE_ON_THE_NEW_TERMS).await;
+        shows(&owner, "/api/accounts/customers/7000000001/balance", "\"41.88\"").await;
         shop.close().await;
     });
 }

@@ -11,7 +11,7 @@ use migrations::access::api_token;
 use sea_orm::DbErr;
 use web::authentication::{Principal, User, UserStore, UserStoreError};
 use web::password::{self, PasswordError};
-use web::rights::{KeepOwnAccount, RightScopes, Role, StoreScope};
+use web::rights::{KeepOwnAccount, Right, RightScopes, Role, StoreScope};
 
 use crate::office_users::{CopiedUser, OfficeUsers};
 use crate::people::{self, Account, stores_of, user_scopes};
@@ -119,14 +119,30 @@ fn token_principal(token: api_token::Model) -> Option<Principal> {
 
 /// Returns the user with the rights that they have now, or `None` if they may not sign in.
 pub async fn principal(database: &Database, name: &str) -> Result<Option<Principal>, UserStoreError> {
-    let account = people::find(&database.reader, name).await?;
-    let Some(account) = account.filter(|account| account.enabled) else { return Ok(None) };
+    people::find(&database.reader, name).await?.map_or(Ok(None), account_principal)
+}
+
+fn account_principal(account: people::Account) -> Result<Option<Principal>, UserStoreError> {
+    if !account.enabled {
+        return Ok(None);
+    }
     let stores = stores_of(&account)?;
     let scopes = account.rights.as_deref().map(user_scopes).unwrap_or_default();
     Ok(account_user(account).map(|user| Principal { scopes, ..Principal::new(user.name, user.role, stores) }))
 }
 
 impl UserStore for PeopleTable {
+    fn holders_of(&self, right: Right) -> BoxFuture<'_, Result<Vec<String>, UserStoreError>> {
+        async move {
+            let mut names = Vec::new();
+            for account in people::all(&self.database.reader).await? {
+                names.extend(account_principal(account)?.filter(|user| user.may(right)).map(|user| user.name));
+            }
+            Ok(names)
+        }
+        .boxed()
+    }
+
     fn find<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Vec<User>, UserStoreError>> {
         async move {
             let own = match people::find(&self.database.reader, name).await? {

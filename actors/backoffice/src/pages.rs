@@ -8,9 +8,11 @@ mod drill;
 pub mod home;
 pub mod incidents;
 pub mod query;
+mod report_index;
 pub mod report_view;
 pub mod reports;
 pub mod sales;
+mod seller;
 pub mod stores;
 
 use std::sync::{Arc, LazyLock};
@@ -94,7 +96,7 @@ fn sales_routes() -> Vec<GuardedRoute> {
         get(day::PATH, Some(ViewSales), |route| route.to(day::page)).for_stores().follows_switcher(),
         get(sales::PATH, Some(ViewSales), |route| route.to(sales::page)).for_stores().follows_switcher(),
         get("/sales/export", Some(ViewSales), |route| route.to(sales::export)).for_stores(),
-        get(reports::PATH, Some(ViewSales), |route| route.to(reports::first)).for_stores(),
+        get(reports::PATH, Some(ViewSales), |route| route.to(report_index::page)).for_stores(),
         get("/reports/{name}", Some(ViewSales), |route| route.to(reports::page)).for_stores().follows_switcher(),
         get("/reports/{name}/export", Some(ViewSales), |route| route.to(reports::export)).for_stores(),
         api::route(),

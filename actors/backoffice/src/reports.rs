@@ -11,7 +11,7 @@ pub mod paging;
 mod receipt_rows;
 pub mod reconcile;
 pub mod returns;
-mod rows;
+pub(crate) mod rows;
 pub mod sales;
 pub mod shifts;
 pub(crate) mod sums;

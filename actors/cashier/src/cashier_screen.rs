@@ -4,6 +4,7 @@
 //! receipt. Inputs wait in one bounded queue, and each command is answered before the next input is handled. Only Esc
 //! skips the queue, while a payment terminal is busy.
 
+mod asking;
 mod finding;
 mod session;
 
@@ -11,6 +12,7 @@ use std::cell::{Cell, RefCell};
 use std::io;
 use std::rc::Rc;
 use std::sync::Arc;
+use std::time::Duration;
 
 use actix::Message;
 use devices::scanner::WedgeSettings;
@@ -19,7 +21,7 @@ use futures_util::future::BoxFuture;
 use futures_util::stream::{self, StreamExt};
 use messages::v1::catalogue::Item;
 use messages::v1::settings::{CashRules, EntryLimits, KeyBindings, QuickKeys};
-use messages::v1::till::TillCommand;
+use messages::v1::till::{COMMAND_DEADLINE, TillCommand};
 use messages::v1::view::TillView;
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;
@@ -55,6 +57,8 @@ pub struct ScreenOptions {
     pub scanner: WedgeSettings,
     /// The screen shares the till's clock.
     pub clock: Clock,
+    /// The screen waits this long for an answer, besides the time that a payment terminal takes.
+    pub command_deadline: Duration,
     /// Rung when the cashier wants the payment terminal to stop.
     pub cancel: CancelSignal,
     /// Finds goods by a part of their name or the beginning of their code. None: there is no search.
@@ -81,6 +85,7 @@ impl Default for ScreenOptions {
             language_now: None,
             scanner: WedgeSettings::default(),
             clock: Clock::system(),
+            command_deadline: COMMAND_DEADLINE,
             cancel: CancelSignal::default(),
             finder: None,
             look_up: None,

@@ -2,14 +2,15 @@
 
 use domain::barcode;
 use domain::ids::StoreId;
+use domain::item::search_form;
 use link::datasets::encoded::{self, LiveDatasetRow};
+use link::datasets::read::by_keys;
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::{BARCODE_RULES, BarcodeRule, ITEMS, Item, OPERATORS, Operator};
 use messages::v1::settings::TILL_SETTINGS;
 use sea_orm::{DatabaseConnection, DbErr};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
-use web::contributions::SearchText;
 
 use crate::requests::SettingsKey;
 use crate::sections::SectionKind;
@@ -32,8 +33,8 @@ pub struct ItemPage {
     pub cut_short: bool,
 }
 
-/// Items after the code `after` whose code starts with `code_prefix` and whose name has all words of `name_part`, in
-/// any order and case. If `name_part` is a barcode, the items that have it are found instead.
+/// Items after the code `after` whose code starts with `code_prefix` and whose name contains `name_part`, ignoring the
+/// case and spacing of the name. If `name_part` is a barcode, the items that have it are found instead.
 pub async fn items(
     db: &DatabaseConnection,
     code_prefix: &str,
@@ -42,7 +43,7 @@ pub async fn items(
     limit: usize,
 ) -> Result<ItemPage, DbErr> {
     let limit = limit.clamp(1, PAGE_ROWS_MAX);
-    let search_text = SearchText::new(name_part);
+    let search_text = search_form(name_part);
     let as_barcode = name_part.split_whitespace().collect::<String>();
     if after.is_none() && as_barcode.bytes().filter(u8::is_ascii_digit).count() >= BARCODE_DIGITS_MIN {
         let mut items = with_barcode(db, &as_barcode).await?;
@@ -62,7 +63,7 @@ pub async fn items(
         searched += rows.len() as u64;
         for row in rows {
             let item: Item = decode(ITEMS, &row)?;
-            if search_text.is_empty() || search_text.matches(&item.name) {
+            if search_text.is_empty() || search_form(&item.name).contains(&search_text) {
                 if page.items.len() == limit {
                     page.next_after = last_code;
                     return Ok(page);
@@ -138,6 +139,12 @@ impl CatalogueScan {
 
 pub async fn item(db: &DatabaseConnection, code: &str) -> Result<Option<Item>, DbErr> {
     encoded::row(db, ITEMS, code).await?.map(|row| decode(ITEMS, &row)).transpose()
+}
+
+/// Returns the items in the order of `codes`, each once. Unknown codes are left out.
+pub async fn with_codes(db: &DatabaseConnection, codes: &[String]) -> Result<Vec<Item>, DbErr> {
+    let mut found = by_keys::<Item>(db, ITEMS, Vec::from_iter(codes.iter().map(String::as_str))).await?;
+    Ok(codes.iter().filter_map(|code| found.remove(code)).collect())
 }
 
 /// The in-store barcode rules; a shop has a handful.

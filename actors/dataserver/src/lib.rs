@@ -20,9 +20,11 @@ pub mod commands;
 pub mod export;
 pub mod import;
 pub mod invalid;
+pub mod item_index;
 mod items;
 pub mod owner;
 pub mod pages;
+pub mod pictures;
 pub mod pin;
 pub mod publisher;
 pub mod requests;
@@ -38,7 +40,8 @@ use std::sync::LazyLock;
 use program::recovery::FeatureRecovery;
 use web::texts::Texts;
 
-static TEXTS: LazyLock<Texts> = web::locales!("catalogue.ftl", "edit.ftl", "import.ftl", "till-settings.ftl");
+static TEXTS: LazyLock<Texts> =
+    web::locales!("catalogue.ftl", "edit.ftl", "import.ftl", "setting-parts.ftl", "till-settings.ftl");
 
 /// Every change goes through the publisher, which logs it.
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {

@@ -1,6 +1,7 @@
 //! Pages of the catalogue, of the people at the tills and of the till settings, and their interface for machines.
 
 pub mod api;
+mod bulk;
 pub mod catalogue;
 mod changes;
 mod contributions;
@@ -9,7 +10,9 @@ mod exports;
 pub mod imports;
 mod item;
 pub mod items;
+mod options;
 pub mod people;
+mod pictures;
 mod prices_in_force;
 mod staff;
 pub mod till_settings;
@@ -23,6 +26,7 @@ use tokio::sync::watch;
 use web::http_error::HttpError;
 use web::menu::{MenuGroup, MenuItem};
 use web::page::AppState;
+use web::pictures::ITEM_PICTURE;
 use web::rights::{ChangeCatalogue, ChangePeople, ViewCatalogue};
 use web::routes::{GuardedRoute, get, post};
 use web::site::Pages;
@@ -31,11 +35,13 @@ use web::texts::Texts;
 pub use changes::PublisherHandle;
 
 use crate::import::view::ImportView;
+use crate::item_index::ItemIndex;
 
 /// The state that the catalogue's pages share.
 #[derive(Clone)]
 pub struct CatalogueState {
     pub reader: DatabaseConnection,
+    pub index: ItemIndex,
     pub change: PublisherHandle,
     pub imports: watch::Receiver<ImportView>,
     /// The folder of files that are being imported.
@@ -52,7 +58,7 @@ pub fn pages(catalogue: CatalogueState) -> Pages {
     Pages::new(&MENU, routes, catalogue).contributes(contributions::contribute)
 }
 
-const MENU: [MenuItem; 3] = [
+const MENU: [MenuItem; 4] = [
     MenuItem {
         href: catalogue::PATH,
         label: "catalogue-menu",
@@ -68,6 +74,13 @@ const MENU: [MenuItem; 3] = [
         group: MenuGroup::Stores,
         position: 20,
     },
+    MenuItem {
+        href: till_settings::LOYALTY,
+        label: "loyalty-menu",
+        right: ChangeCatalogue,
+        group: MenuGroup::Customers,
+        position: 25,
+    },
 ];
 
 fn routes() -> Vec<GuardedRoute> {
@@ -75,6 +88,11 @@ fn routes() -> Vec<GuardedRoute> {
         get("/catalogue/export", Some(ViewCatalogue), |route| route.to(exports::page)).for_stores(),
         get(catalogue::PATH, Some(ViewCatalogue), |route| route.to(catalogue::page)).for_stores(),
         get("/catalogue/items/{code:.+}", Some(ViewCatalogue), |route| route.to(item::page)).for_stores(),
+        get("/catalogue/options", Some(ViewCatalogue), |route| route.to(options::list)).for_stores(),
+        post(bulk::PATH, Some(ChangeCatalogue), |route| route.to(bulk::submit)),
+        get(ITEM_PICTURE, Some(ViewCatalogue), |route| route.to(pictures::file)).for_stores(),
+        post(ITEM_PICTURE, Some(ChangeCatalogue), |route| route.to(pictures::upload)),
+        post(pictures::REMOVE, Some(ChangeCatalogue), |route| route.to(pictures::remove)),
         get(items::PATH, Some(ChangeCatalogue), |route| route.to(items::page)),
         post(items::PATH, Some(ChangeCatalogue), |route| route.to(items::save)),
         post("/catalogue/undo", Some(ChangeCatalogue), |route| route.to(undo::item_or_settings)),

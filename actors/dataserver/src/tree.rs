@@ -16,6 +16,7 @@ use web::site::Pages;
 
 use crate::import::records::RecordImporter;
 use crate::import::view::ImportView;
+use crate::item_index::ItemIndex;
 use crate::pages::{CatalogueState, PublisherHandle, pages};
 use crate::publisher::{CataloguePublisher, PublisherPorts, due};
 
@@ -33,7 +34,8 @@ pub fn register(context: &mut NodeContext, published: Notifier) -> (Pages, Recor
     let imports = importer.ports.imports.subscribe();
     let reader = context.database.reader.clone();
     let data = Arc::new(context.folder.clone());
-    (pages(CatalogueState { reader, change, imports, data }), importer)
+    let index = ItemIndex::new(reader.clone());
+    (pages(CatalogueState { reader, index, change, imports, data }), importer)
 }
 
 /// Add the publisher alone. It calls `bell` after each change. Also returns the progress of imports.

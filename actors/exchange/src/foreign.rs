@@ -15,7 +15,7 @@ use messages::v1::exchange::FIRST_FOREIGN_TILL;
 use messages::v1::receipt::{Receipt, ReceiptLine, ReceiptTender, VatSum};
 
 /// An empty sale on the day of `at`.
-pub(crate) fn receipt(uid: ReceiptId, store: StoreId, at: DateTime<FixedOffset>, operator: &str) -> Receipt {
+pub fn receipt(uid: ReceiptId, store: StoreId, at: DateTime<FixedOffset>, operator: &str) -> Receipt {
     Receipt {
         uid,
         store,
@@ -74,7 +74,7 @@ pub(crate) fn add_payments(
 }
 
 /// Sets the total, the discount and the VAT from the receipt's lines.
-pub(crate) fn with_totals(receipt: Receipt) -> Receipt {
+pub fn with_totals(receipt: Receipt) -> Receipt {
     let mut vat = BTreeMap::<VatRate, Money>::new();
     for line in live_lines(&receipt) {
         *vat.entry(line.vat_rate).or_default() += line.vat;

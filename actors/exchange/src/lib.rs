@@ -18,7 +18,7 @@ mod cursor;
 mod cut;
 mod export;
 pub mod folder;
-mod foreign;
+pub mod foreign;
 pub mod format;
 pub mod formats;
 pub mod http;

@@ -6,6 +6,7 @@ mod editor;
 mod goods;
 mod groups;
 mod kinds;
+mod places;
 mod prices;
 mod promotion;
 mod record;
@@ -34,6 +35,7 @@ type EditorPage = Page<ChangeCatalogue, PromotionBook>;
 const PROMOTIONS: &str = "/promotions";
 const PRICES: &str = "/price-documents";
 const GROUPS: &str = "/promotions/groups";
+const PLACE_OPTIONS: &str = "/promotions/places";
 const TRIAL: &str = "/promotions/try";
 const EXPLAIN: &str = "/promotions/explain";
 const UNWRAPPED_CHARS_MAX: usize = 60;
@@ -66,6 +68,7 @@ fn routes() -> Vec<GuardedRoute> {
     let pages = [
         get(PROMOTIONS, Some(ViewCatalogue), |route| route.to(promotion::list)).for_stores(),
         get("/promotions/new", Some(ChangeCatalogue), |route| route.to(promotion::new)),
+        get(PLACE_OPTIONS, Some(ChangeCatalogue), |route| route.to(places::options)),
         get(TRIAL, Some(ViewCatalogue), |route| route.to(trial::page)),
         get(EXPLAIN, Some(ViewSales), |route| route.to(results::explain)),
         get(GROUPS, Some(ChangeCatalogue), |route| route.to(groups::page)),

@@ -97,7 +97,8 @@ impl Replay<'_> {
             lines.map(|line| line.code.0.as_str()).filter(|code| !self.discountable.contains_key(*code)).collect();
         let items: BTreeMap<String, Item> = catalogue::by_keys(reader, ITEMS, codes.iter().copied()).await?;
         for code in codes {
-            self.discountable.insert(code.to_owned(), items.get(code).is_none_or(|item| item.discountable));
+            self.discountable
+                .insert(code.to_owned(), items.get(code).is_none_or(|item| item.discountable && !item.gift_card));
         }
         Ok(())
     }

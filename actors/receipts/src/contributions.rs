@@ -21,7 +21,11 @@ type PanelPage = Page<(), ReceiptsState>;
 
 pub(crate) async fn contribute(page: PanelPage, topic: Rc<PageTopic>) -> ContributionResult {
     let panel = match &*topic {
-        PageTopic::Search(text) if page.may(ViewSales) => by_number(&page, text.as_str()).await,
+        PageTopic::Search(text) if page.may(ViewSales) => match by_number(&page, text.as_str()).await {
+            // The codes of stores are usually in capitals, which few people type.
+            Ok(None) => by_number(&page, &text.as_str().to_uppercase()).await,
+            found => found,
+        },
         PageTopic::Customer { numbers, may_see_numbers } if page.may(ViewSales) => purchases(&page, numbers)
             .await
             .map(|panel| Some(Panel { link: panel.link.filter(|_| *may_see_numbers), ..panel })),

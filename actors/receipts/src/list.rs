@@ -1,7 +1,7 @@
 //! The search page: its form, and the list of the receipts that were found.
 
 use actix_web::web::Query;
-use chrono::NaiveDate;
+use chrono::{Days, NaiveDate};
 use domain::tender::TenderKind;
 use domain::validation::ValidationError;
 use domain::validation_error;
@@ -126,6 +126,12 @@ async fn form_section(page: &ReceiptsPage, typed: &FormData, first_day: Option<N
     fields.extend(RARE_FIELDS.into_iter().filter(|name| !text(typed, name).is_empty()).map(text_field));
 
     let mut section = Section::new(l10n.tr("menu-receipts"));
+    let today = page.clock.of_store(chosen_store).now().date_naive();
+    for (label, day) in [("day-today", today), ("day-yesterday", today - Days::new(1))] {
+        let day = day.to_string();
+        let address = with_query(PATH, [("from", day.as_str()), ("to", &day), ("store", chosen_store)]);
+        section.switch.push((l10n.tr(label), address, text(typed, "from") == day && text(typed, "to") == day));
+    }
     section.filter = Some(Form::get(PATH, fields, l10n.tr("find")));
     Ok(section)
 }

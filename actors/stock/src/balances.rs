@@ -97,6 +97,18 @@ pub(crate) async fn of_item(
     db::sql(text, filter.values).fetch_rows(db).await
 }
 
+/// Returns a row for each of these items in each store that has had it.
+pub(crate) async fn of_items(
+    db: &dyn Executor,
+    items: Vec<&str>,
+    stores: Option<&[String]>,
+) -> Result<Vec<ItemBalance>, DbErr> {
+    let mut filter = in_stores(stores);
+    filter.among("item", Some(items));
+    let text = format!("SELECT item, quantity, average AS value FROM stock_balance WHERE {}", filter.sql);
+    db::sql(text, filter.values).fetch_rows(db).await
+}
+
 /// Adds up each item over those of the stores that have some of it.
 pub(crate) async fn item_totals(
     db: &dyn Executor,

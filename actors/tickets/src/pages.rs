@@ -65,6 +65,7 @@ pub fn pages(server: TicketServer) -> Pages {
         (!numbers.is_empty()).then(|| Banner {
             text: l10n.tr_with("tills-awaited", [("name", numbers.into())]),
             href: tills::PATH,
+            is_way_back: false,
             is_urgent: true,
         })
     })

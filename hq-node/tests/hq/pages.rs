@@ -336,13 +336,13 @@ async fn every_report_is_a_page_and_a_file() {
     let office = Office::open().await;
     office.sell(1, "10.00").await;
     let get = async |path: &str| office.as_admin(Method::GET, path).send().await.unwrap();
-    let first = get("/reports").await;
-    assert_eq!(first.status(), StatusCode::SEE_OTHER);
-    assert_eq!(first.headers()[LOCATION], "/reports/shifts");
+    let index = get("/reports").await.text().await.unwrap();
     let served = Vec::from_iter(office.node.site().reports.all().iter().map(|report| report.spec));
     let of_command = hq_node::reports::SETS.iter().flat_map(|set| set.names());
     assert!(of_command.eq(served.iter().map(|report| report.name)), "the command has the reports of the pages");
     for report in served {
+        let is_listed = index.contains(&format!("href=\"/reports/{}\"", report.name));
+        assert_eq!(is_listed, !["sales", "store_sales"].contains(&report.name), "{}", report.name);
         let page = get(&format!("/reports/{}?from=2026-11-25&to=2026-11-25", report.name)).await;
         assert_eq!(page.status(), StatusCode::OK, "{}", report.name);
         for choice in report.takes.iter().filter(|choice| !choice.values.is_empty()) {

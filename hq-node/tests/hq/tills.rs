@@ -5,6 +5,7 @@ mod browser;
 mod forms;
 mod imports;
 mod languages;
+mod parts;
 mod stores;
 mod taxes;
 

@@ -1,46 +1,52 @@
-//! The stock of the demonstration's grocery: a supplier, and a first delivery to each store.
+//! The stock of the demonstration's grocery: a supplier, and a delivery to each store every week.
 
-use chrono::{Days, NaiveDate, TimeDelta};
-use domain::item::Item;
+use std::collections::HashMap;
+
+use chrono::{DateTime, Days, FixedOffset};
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
+use messages::v1::receipt::Receipt;
 use stock::setup::Supplier;
 
 use super::goods;
-use crate::chain::Chain;
 
-/// A demo that has run before keeps its stock.
-pub(super) async fn enter(chain: &Chain, stores: &[&str]) -> anyhow::Result<()> {
-    let stock = chain.hq()?.stock();
-    let now = chain.clock().now();
-    if stock.document(1).await.is_ok() {
-        return Ok(());
-    }
-    let name = "Grocery wholesale".to_owned();
-    let party = stock.put_supplier(Supplier { name, lead_days: 2, interval_days: 7, ..Supplier::default() }).await?;
-
-    for store in stores {
-        let items = goods::items().into_iter().zip(0..);
-        let lines = items.map(|(item, index)| delivery_line(item, index, now.date_naive())).collect();
-        let delivery = StockDocument {
-            party: party.clone(),
-            at: Some(now - TimeDelta::hours(1)),
-            lines,
-            ..StockDocument::new(StockDocumentKind::Delivery, *store)
-        };
-        stock.enter("demo", delivery).await?;
-    }
-    Ok(())
+pub(super) fn supplier() -> Supplier {
+    Supplier { name: "Grocery wholesale".to_owned(), lead_days: 2, interval_days: 7, ..Supplier::default() }
 }
 
-/// The item's `index` varies its cost and quantity.
-fn delivery_line(item: Item, index: i64, today: NaiveDate) -> DocumentLine {
-    let net = item.price.rounded() - item.vat.contained_in(item.price.rounded());
-    let cost_percent = 65 + index % 20;
-    let price = Some(Money::from_minor(net.minor() * cost_percent / 100).into());
-    let quantity = Quantity::from_thousandths((40 + index % 7 * 20) * 1_000);
-    // The first goods are dairy.
-    let expires = (index < 4).then(|| today + Days::new(3 + 2 * index.unsigned_abs()));
-    DocumentLine { price, expires, ..DocumentLine::new(item.code.0, quantity) }
+/// Brings what `receipts` will sell, and a little more. That of week 0 also fills the shelves.
+pub(super) fn covering(
+    receipts: &[Receipt],
+    store: &str,
+    supplier: &str,
+    at: DateTime<FixedOffset>,
+    week: u64,
+) -> StockDocument {
+    let mut sold = HashMap::<&str, i64>::new();
+    for line in receipts.iter().flat_map(|receipt| &receipt.lines) {
+        *sold.entry(&line.code.0).or_default() += line.quantity.thousandths();
+    }
+
+    let mut lines = Vec::new();
+    // The item's index varies its cost and its reserve.
+    for (item, index) in goods::items().into_iter().zip(0_i64..) {
+        let net = item.price.rounded() - item.vat.contained_in(item.price.rounded());
+        let price = Some(Money::from_minor(net.minor() * (65 + index % 20) / 100).into());
+        let reserve = if week == 0 { index % 11 * 8 } else { 0 };
+        let units = sold.get(item.code.0.as_str()).map_or(0, |thousandths| thousandths / 1_000) + 1 + reserve;
+        // The first goods are dairy.
+        let expires = (index < 2).then(|| at.date_naive() + Days::new(16));
+        lines.push(DocumentLine {
+            price,
+            expires,
+            ..DocumentLine::new(item.code.0, Quantity::from_thousandths(units * 1_000))
+        });
+    }
+    StockDocument {
+        party: supplier.to_owned(),
+        at: Some(at),
+        lines,
+        ..StockDocument::new(StockDocumentKind::Delivery, store)
+    }
 }

@@ -2,9 +2,11 @@
 
 use domain::barcode::expected_check_digit;
 use domain::ids::{ItemCode, OperatorNumber, TillId};
-use domain::money::Money;
+use domain::money::{Money, Price};
 use domain::vat::VatRate;
 use messages::v1::catalogue::{BarcodeKind, BarcodeRule, Item, OperatorRole, Unit};
+use rand::RngExt;
+use rand::rngs::StdRng;
 
 /// Name, price in minor units, VAT per cent, true if sold by weight.
 const GOODS: [(&str, i64, u32, bool); 48] = [
@@ -143,6 +145,11 @@ pub(super) fn operators() -> Vec<DemoOperator> {
 /// The first operator works at till 1, the second at till 2.
 pub(super) fn operator_of(till: TillId) -> Option<DemoOperator> {
     operators().into_iter().nth(till.0 as usize - 1)
+}
+
+/// People buy less of what is dear.
+pub(super) fn usual_grams(price: Price, random: &mut StdRng) -> u32 {
+    random.random_range(if price > Price::from_minor(60_000) { 120..400 } else { 300..1_400 })
 }
 
 /// What the scanner reads from `item`: its barcode, or a label with `grams` from the scales.

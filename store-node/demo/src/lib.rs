@@ -13,7 +13,9 @@ mod closing_check;
 mod customers;
 mod deliveries;
 mod goods;
+mod history;
 mod offers;
+mod pictures;
 pub mod replay;
 mod scales;
 pub mod shopper;
@@ -29,10 +31,11 @@ use std::time::Duration;
 use anyhow::Context;
 use db::database::Database;
 use domain::ids::{StoreId, TillId};
+use domain::zone::Zone;
 use link::settings::LinkSettings;
 use machine::nodes::{self, ServerNode};
 use machine::settings::StoreSettings;
-use messages::v1::business::StoreRecord;
+use messages::v1::business::{Business, StoreRecord};
 use messages::v1::catalogue::Item;
 use messages::v1::licence::Product;
 use runtime::clock::Clock;
@@ -47,7 +50,7 @@ use web::ops::OpsToken;
 
 use crate::chain::{Chain, ChainOptions, HQ};
 use crate::closing_check::ClosingCheck;
-use shopper::DemoPace;
+use shopper::{DemoPace, Footfall};
 use third_party::ThirdParty;
 
 const STORES: [&str; 2] = ["S0001", "S0002"];
@@ -55,8 +58,10 @@ const STORE_NAMES: [&str; 2] = ["High Street", "Station Square"];
 const TILLS: [u32; 2] = [1, 2];
 /// The till that `cargo till` opens in the first store.
 const GUEST_TILL: TillId = TillId(3);
-/// Where the first store accepts links; if this is in use, a free port is taken.
-const STORE_LISTEN: &str = "127.0.0.1:7801";
+/// This file keeps the port that the system gave to the first store.
+const STORE_PORT_FILE: &str = "store-port";
+/// The prices of the goods are plausible in this currency.
+const CURRENCY: &str = "PHP";
 const ANY_PORT: &str = "127.0.0.1:0";
 /// The password for the pages. It may be public, since the demonstration only listens on this machine.
 const PASSWORD: &str = "openstore-demo";
@@ -231,6 +236,7 @@ pub async fn run(
     let token = options.token.clone();
     let mut chain = Chain::start(options).await?;
 
+    name_business(&chain, product).await?;
     name_stores(&chain, stores).await?;
     match &third_party {
         Some(third_party) => third_party.send_goods(&items, SETTLE_DEADLINE).await?,
@@ -240,14 +246,15 @@ pub async fn run(
     publish_basics(&chain).await?;
     offers::publish(&chain).await?;
     if product == Product::Store && third_party.is_none() {
-        deliveries::enter(&chain, stores).await?;
+        tokio::try_join!(pictures::publish(chain.hq()?), history::enter(&chain, stores))?;
     }
 
-    let shoppers = start_tills(&mut chain, stores, product).await?;
+    let footfall = if runs_for.is_some() { Footfall::Steady } else { Footfall::Fading };
+    let shoppers = start_tills(&mut chain, stores, product, footfall).await?;
     let store = StoreId::new(STORES[0])?;
     let server = chain.store(&store)?.clone();
     let simulation = Simulation::open(product, &mut chain, &store).await?;
-    let address = serve_store(&server, &ops_token).await?;
+    let address = serve_store(&server, &ops_token, &data).await?;
 
     let invitation = Invitation {
         store,
@@ -302,6 +309,7 @@ async fn start_tills(
     chain: &mut Chain,
     stores: &[&str],
     product: Product,
+    footfall: Footfall,
 ) -> anyhow::Result<Vec<JoinHandle<anyhow::Error>>> {
     let mut shoppers = Vec::new();
     let mut seed = 1;
@@ -312,7 +320,7 @@ async fn start_tills(
             chain.settle_catalogue(&store, till, SETTLE_DEADLINE).await?;
             let commands = chain.commands(&store, till)?;
             if product == Product::Store {
-                shoppers.push(actix::spawn(shopper::work(commands, seed, PACE)));
+                shoppers.push(actix::spawn(shopper::work(commands, seed, PACE, footfall)));
             }
             seed += 1;
         }
@@ -320,13 +328,19 @@ async fn start_tills(
     Ok(shoppers)
 }
 
-async fn serve_store(server: &ServerNode, ops_token: &OpsToken) -> anyhow::Result<SocketAddr> {
+async fn serve_store(server: &ServerNode, ops_token: &OpsToken, data: &Path) -> anyhow::Result<SocketAddr> {
     access::sign_in::first(&server.database, web::rights::Role::StoreAdmin, Some(PASSWORD)).await?;
     let link = LinkSettings::default();
-    match nodes::serve_store(STORE_LISTEN, &link, server, ops_token.clone(), false).await {
-        Ok(address) => Ok(address),
-        Err(_) => nodes::serve_store(ANY_PORT, &link, server, ops_token.clone(), false).await,
-    }
+    // A till that went on selling still dials the port of the last run.
+    let file = data.join(STORE_PORT_FILE);
+    let last_port: u16 = std::fs::read_to_string(&file).ok().and_then(|port| port.parse().ok()).unwrap_or_default();
+    let address =
+        match nodes::serve_store(&format!("127.0.0.1:{last_port}"), &link, server, ops_token.clone(), false).await {
+            Ok(address) => address,
+            Err(_) => nodes::serve_store(ANY_PORT, &link, server, ops_token.clone(), false).await?,
+        };
+    std::fs::write(file, address.port().to_string())?;
+    Ok(address)
 }
 
 async fn wait_for_stop(runs_for: Option<Duration>) -> std::io::Result<()> {
@@ -426,6 +440,31 @@ OpenStore is running: {size}{at_work}.
         invitation.data.display(),
     );
     Ok(())
+}
+
+async fn name_business(chain: &Chain, product: Product) -> anyhow::Result<()> {
+    let records = chain.hq()?.records();
+    if records.directory().business.is_some() {
+        return Ok(());
+    }
+    let name = match product {
+        Product::Store => "Corner Grocer",
+        Product::Service => "Corner Café",
+        Product::Show => "Corner Cinema",
+    };
+    let zone_name = std::env::var("TZ").or_else(|_| iana_time_zone::get_timezone()).unwrap_or_default();
+    let business = Business {
+        name: name.to_owned(),
+        country: "other".to_owned(),
+        currency: CURRENCY.to_owned(),
+        zone: zone_name.trim_start_matches(':').parse().unwrap_or(Zone::UTC),
+        language: "en".to_owned(),
+        product,
+        address: String::new(),
+        tax_number: String::new(),
+        is_setup_pending: false,
+    };
+    Ok(records.put_business("demo", &business).await?)
 }
 
 /// The folder is kept between demos, so a store that a visitor has renamed keeps its name.

@@ -18,16 +18,27 @@ use super::{customers, goods};
 /// Cash in the drawer in the morning.
 const FLOAT: Money = Money::from_minor(500_000);
 /// Most different goods in a basket.
-const BASKET_LINES_MAX: usize = 12;
+const BASKET_LINES_MAX: usize = 7;
+/// A till waits about this long for its next customer, in the time of the shop.
+const BUSY_PAUSE_MS: u64 = 12_000;
+const QUIET_PAUSE_MS: u64 = 3_600_000;
 
 /// How many seconds of shop time pass in one second of the demonstration: every pause is divided by this.
 #[derive(Clone, Copy, Debug)]
 pub struct DemoPace(pub u32);
 
+#[derive(Clone, Copy, Debug)]
+pub enum Footfall {
+    Steady,
+    /// The pauses between customers grow, so that today's sales stay near those of the past weeks.
+    Fading,
+}
+
 /// Work the till until the task is dropped. Returns only if the till has a problem that a shopper cannot resolve.
-pub async fn work(till: ActorRef<TillCommand>, seed: u64, pace: DemoPace) -> anyhow::Error {
+pub async fn work(till: ActorRef<TillCommand>, seed: u64, pace: DemoPace, footfall: Footfall) -> anyhow::Error {
     let random = StdRng::seed_from_u64(seed);
-    let mut shopper = Shopper { till, random, pace, goods: goods::items(), last: None, gift: None };
+    let mut shopper =
+        Shopper { till, random, pace, footfall, served: 0, goods: goods::items(), last: None, gift: None };
     loop {
         if let Err(error) = shopper.open_shift().await
             && !error.is_transient()
@@ -35,7 +46,7 @@ pub async fn work(till: ActorRef<TillCommand>, seed: u64, pace: DemoPace) -> any
             return error.into();
         }
         match shopper.serve().await {
-            Ok(()) => {}
+            Ok(()) => shopper.served += 1,
             Err(ShopperError::Till(error)) if error.code() == "shift_expired" => shopper.close_expired_shift().await,
             Err(error) if error.is_transient() => shopper.pause(2_000).await,
             Err(error) => return error.into(),
@@ -67,6 +78,8 @@ struct Shopper {
     till: ActorRef<TillCommand>,
     random: StdRng,
     pace: DemoPace,
+    footfall: Footfall,
+    served: u64,
     goods: Vec<Item>,
     last: Option<Box<Receipt>>,
     /// The next shopper pays with the gift card that the last one bought.
@@ -102,7 +115,11 @@ impl Shopper {
     }
 
     async fn serve(&mut self) -> Result<(), ShopperError> {
-        self.pause(12_000).await;
+        let pause_ms = match self.footfall {
+            Footfall::Steady => BUSY_PAUSE_MS,
+            Footfall::Fading => (BUSY_PAUSE_MS * (self.served + 1).pow(2)).min(QUIET_PAUSE_MS),
+        };
+        self.pause(pause_ms).await;
         if let Some(sold) = self.last.take()
             && sold.lines.len() > 1
             && sold.tenders.len() == 1
@@ -125,7 +142,7 @@ impl Shopper {
         let mut due = Money::ZERO;
         for _ in 0..lines {
             let item = self.goods[self.random.random_range(0..self.goods.len())].clone();
-            let data = goods::label(&item, self.random.random_range(120..2_400));
+            let data = goods::label(&item, goods::usual_grams(item.price, &mut self.random));
             let quantity = (item.plu.is_none() && self.random.random_ratio(1, 6))
                 .then(|| Quantity::from_thousandths(self.random.random_range(2..=4) * 1_000));
             let answer = self.ask(TillCommand::Scan { data, quantity }).await?;

@@ -6,6 +6,7 @@ mod backlog;
 mod bare;
 mod catalogue;
 mod cluster;
+mod console;
 mod counter;
 mod estate;
 mod kitchen;
@@ -30,7 +31,7 @@ use table::Table;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-const NAMES: [&str; 16] = [
+const NAMES: [&str; 17] = [
     "till",
     "ledger",
     "screen",
@@ -45,6 +46,7 @@ const NAMES: [&str; 16] = [
     "promotions",
     "stock",
     "receipts",
+    "console",
     "stores",
     "cluster",
 ];
@@ -77,6 +79,7 @@ fn main() {
             "promotions" => system.block_on(promoting::measure(&mut table)),
             "stock" => system.block_on(stocking::measure(&mut table)),
             "receipts" => system.block_on(visits::receipts(&mut table)),
+            "console" => system.block_on(console::pages(&mut table)),
             "stores" => system.block_on(estate::measure(&mut table)),
             _ => system.block_on(cluster::measure(&mut table)),
         }

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use backoffice::summing::sum_chain;
-use chrono::{DateTime, TimeDelta};
+use chrono::{DateTime, FixedOffset, TimeDelta};
 use db::QueryExt;
 use db::scratch;
 use domain::ids::{OperatorNumber, StoreId, TillId};
@@ -27,7 +27,7 @@ const VISITS: usize = 15;
 /// Some bare queries take many seconds each.
 const BARE_FOR: Duration = Duration::from_secs(2);
 const TOKEN: &str = "the-token-of-the-benches";
-const STORES: u64 = 1_000;
+pub(crate) const STORES: u64 = 1_000;
 const TILLS: u32 = 5;
 /// Of each store on each day.
 const RECEIPTS: u64 = 100;
@@ -116,7 +116,7 @@ async fn all_pages(table: &mut Table, hq: &Office, what: &str, path: String, bar
 }
 
 /// Every store and till has reported once and is away now, which is the most that the pages of nodes have to say.
-async fn hear_nodes(folder: &Path) {
+pub(crate) async fn hear_nodes(folder: &Path) {
     let database = scratch::open::<migrations::ServerMigrator>(folder, "hq.sqlite").await;
     let transaction = database.begin().await.expect("a transaction");
     for (store, till) in (0..STORES).flat_map(|store| (0..=TILLS).map(move |till| (store, till))) {
@@ -161,11 +161,8 @@ fn shift(sold: &[Receipt], till: TillId, is_closed: bool) -> (Uuid, StoreId, Til
     (Uuid::now_v7(), first.store.clone(), till, document.expect("a document"))
 }
 
-pub(crate) async fn receipts(table: &mut Table) {
-    let folder = tempfile::tempdir().expect("a folder");
-    let start = DateTime::parse_from_rfc3339("2026-03-02T08:00:00Z").expect("a time");
-    hear_nodes(folder.path()).await;
-    let hq = office(folder.path()).await;
+/// Books a million receipts of ten lines.
+pub(crate) async fn sell_ten_days(hq: &Office, start: DateTime<FixedOffset>) -> Books {
     let till_state = Books::on(hq.node.database().clone(), start, (0..5_000).map(|item| format!("{item:05}"))).await;
     for (day, store) in (0..DAYS).flat_map(|day| (0..STORES).map(move |store| (day, store))) {
         let sale = |nth: u64| {
@@ -191,6 +188,15 @@ pub(crate) async fn receipts(table: &mut Table) {
         till_state.take(&sold).await;
         till_state.apply(&Vec::from_iter((1..=TILLS).map(|till| shift(&sold, TillId(till), day + 1 < DAYS)))).await;
     }
+    till_state
+}
+
+pub(crate) async fn receipts(table: &mut Table) {
+    let folder = tempfile::tempdir().expect("a folder");
+    let start = DateTime::parse_from_rfc3339("2026-03-02T08:00:00Z").expect("a time");
+    hear_nodes(folder.path()).await;
+    let hq = office(folder.path()).await;
+    let till_state = sell_ten_days(&hq, start).await;
     let at = start + TimeDelta::days(7);
     till_state.take(&[Receipt { at, business_day: at.date_naive(), ..ledger::receipt("NEW", 1) }]).await;
     // The last day is still going on, so its sums for the chain are outdated.

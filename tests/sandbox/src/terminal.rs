@@ -13,8 +13,8 @@ use crate::program::{binary, uses_earlier};
 
 /// The smallest screen that a till supports.
 const SIZE: PtySize = PtySize { rows: 24, cols: 80, pixel_width: 0, pixel_height: 0 };
-/// Shown next to every refusal.
-const REFUSED: &str = "Esc = understood";
+/// One of these stands next to every refusal. The tills of the releases show the second.
+const WAYS_OUT: [&str; 2] = ["Esc Dismiss", "Esc = understood"];
 /// No hand is faster: earlier keys are taken for key bounce or a scanner.
 const PACE: Duration = Duration::from_millis(50);
 /// No eye is faster: earlier keys do not count as an answer to a question that has just appeared.
@@ -206,21 +206,23 @@ impl Terminal {
         let refused = |words: &str| {
             // A long reason is in a box above its line.
             let says = |row: &str| row.contains(text) || (row.contains("! ▴") && words.contains(text));
-            words.lines().any(|row| row.contains(REFUSED) && says(row)).then_some(())
+            words.lines().any(|row| has_refusal(row) && says(row)).then_some(())
         };
         assert!(self.look(&format!("the refusal {text}"), refused).await.is_some(), "the till ended");
         self.press(ESC).await;
-        self.hides(REFUSED).await;
+        for way_out in WAYS_OUT {
+            self.hides(way_out).await;
+        }
     }
 
     /// True if the input led to `text`; false if it was refused, after reading the refusal; None if the process ended.
     pub async fn led_to(&mut self, text: &str) -> Option<bool> {
         let what = format!("{text} or a refusal");
-        let seen = |words: &str| words.contains(text).then_some(true).or(words.contains(REFUSED).then_some(false));
+        let seen = |words: &str| words.contains(text).then_some(true).or(has_refusal(words).then_some(false));
         let done = self.look(&what, seen).await?;
         if !done {
             self.press(ESC).await;
-            self.look("no refusal", |words| (!words.contains(REFUSED)).then_some(())).await?;
+            self.look("no refusal", |words| (!has_refusal(words)).then_some(())).await?;
         }
         Some(done)
     }
@@ -307,4 +309,8 @@ impl Drop for Terminal {
         self.child.kill().ok();
         self.child.wait().ok();
     }
+}
+
+fn has_refusal(words: &str) -> bool {
+    WAYS_OUT.iter().any(|way_out| words.contains(way_out))
 }

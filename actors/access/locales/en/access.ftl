@@ -154,3 +154,4 @@ me-codes-made = Print these or write them down, and keep them apart from your ph
 me-codes-kept = I have kept them
 word-restored = Restored
 interface-link = Interface for programs
+area-item-pictures = Item pictures

@@ -154,3 +154,4 @@ me-codes-made = Распечатайте или запишите коды и х�
 me-codes-kept = Коды сохранены
 word-restored = Восстановлено
 interface-link = Интерфейс для программ
+area-item-pictures = Картинки товаров

@@ -154,3 +154,4 @@ me-codes-made = Роздрукуйте або запишіть коди й зб�
 me-codes-kept = Коди збережено
 word-restored = Відновлено
 interface-link = Інтерфейс для програм
+area-item-pictures = Зображення товарів

@@ -130,7 +130,7 @@ checklist-title = Getting started
 checklist-progress = { $done } of { $all } done
 checklist-done = done
 checklist-sale = Make a sale
-item-sales = Sales, last 4 weeks
+item-sales = Sales, 28 days including today
 
 ## Incidents in the inbox: what each affects, and what to do
 incidents-review = See all cases
@@ -143,3 +143,25 @@ advice-vat-rate-missing = The till cannot sell items with this rate. Correct the
 advice-journal-broken = Its sales may have been altered or lost. Compare the shift with its printed Z report.
 advice-promotion-overused = More discounts were given than its limit allows. Look at the receipts, and end the promotion if need be.
 advice-transfer-short = Less arrived than was sent. Ask both stores to count again.
+
+## Sales on the pages of other features
+item-week = Sales, 7 days
+seller-today = Net sales today
+seller-net = Net sales
+seller-week = 7 days to yesterday
+
+## The index of reports
+index-sales = What was sold, by day, store, item, group, hour or cashier.
+index-shifts = Each shift with its cashier and takings.
+index-cash = Cash that was put into or taken out of drawers.
+index-returns = Each refund, and who made it.
+index-cancelled = Receipts that were begun and not paid.
+index-voids = Lines that were taken off receipts.
+index-voids-by-cashier = Who voids most.
+index-audit = Unusual actions at the tills.
+index-reconcile = Whether each shift's totals agree with its receipts.
+index-taxes = The tax that you have collected.
+index-compare = This period beside an earlier one.
+index-weekdays = When you are busiest.
+index-cashiers = Returns, discounts and voids of each cashier.
+index-four-way = Whether all records of each shift's money agree.

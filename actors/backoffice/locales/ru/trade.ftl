@@ -134,7 +134,7 @@ checklist-title = Первые шаги
 checklist-progress = Готово { $done } из { $all }
 checklist-done = готово
 checklist-sale = Пробейте чек
-item-sales = Продажи за 4 недели
+item-sales = Продажи за 28 дней, включая сегодня
 
 ## Incidents in the inbox: what each affects, and what to do
 incidents-review = Все случаи
@@ -147,3 +147,25 @@ advice-vat-rate-missing = Касса не может продавать това
 advice-journal-broken = Продажи могли быть изменены или утеряны. Сверьте смену с напечатанным Z-отчётом.
 advice-promotion-overused = Скидок выдано больше, чем позволяет лимит. Посмотрите чеки и при необходимости завершите акцию.
 advice-transfer-short = Получено меньше, чем отправлено. Попросите оба магазина пересчитать товар.
+
+## Sales on the pages of other features
+item-week = Продажи за 7 дней
+seller-today = Выручка сегодня
+seller-net = Выручка
+seller-week = 7 дней по вчерашний
+
+## The index of reports
+index-sales = Что продано: по дням, магазинам, товарам, группам, часам и кассирам.
+index-shifts = Каждая смена с кассиром и выручкой.
+index-cash = Внесения и изъятия наличных.
+index-returns = Каждый возврат и кто его оформил.
+index-cancelled = Начатые и не оплаченные чеки.
+index-voids = Строки, удалённые из чеков.
+index-voids-by-cashier = Кто чаще делает сторно.
+index-audit = Необычные действия на кассах.
+index-reconcile = Сходятся ли итоги смены с её чеками.
+index-taxes = Начисленные налоги.
+index-compare = Этот период рядом с прошлым.
+index-weekdays = Когда больше всего покупателей.
+index-cashiers = Возвраты, скидки и сторно каждого кассира.
+index-four-way = Сходятся ли все записи о деньгах каждой смены.

@@ -134,7 +134,7 @@ checklist-title = Перші кроки
 checklist-progress = Готово { $done } з { $all }
 checklist-done = готово
 checklist-sale = Проведіть продаж
-item-sales = Продажі за 4 тижні
+item-sales = Продажі за 28 днів, включно із сьогодні
 
 ## Incidents in the inbox: what each affects, and what to do
 incidents-review = Усі випадки
@@ -147,3 +147,25 @@ advice-vat-rate-missing = Каса не може продавати товари
 advice-journal-broken = Продажі могли бути змінені або втрачені. Звірте зміну з надрукованим Z-звітом.
 advice-promotion-overused = Знижок надано більше, ніж дозволяє ліміт. Перегляньте чеки й за потреби завершіть акцію.
 advice-transfer-short = Отримано менше, ніж відправлено. Попросіть обидва магазини перерахувати товар.
+
+## Sales on the pages of other features
+item-week = Продажі за 7 днів
+seller-today = Виторг сьогодні
+seller-net = Виторг
+seller-week = 7 днів до вчора включно
+
+## The index of reports
+index-sales = Що продано: за днями, магазинами, товарами, групами, годинами й касирами.
+index-shifts = Кожна зміна з касиром і виторгом.
+index-cash = Внесення та вилучення готівки.
+index-returns = Кожне повернення і хто його оформив.
+index-cancelled = Розпочаті й не оплачені чеки.
+index-voids = Рядки, вилучені з чеків.
+index-voids-by-cashier = Хто найчастіше робить сторно.
+index-audit = Незвичні дії на касах.
+index-reconcile = Чи збігаються підсумки зміни з її чеками.
+index-taxes = Нараховані податки.
+index-compare = Цей період поруч із попереднім.
+index-weekdays = Коли найбільше покупців.
+index-cashiers = Повернення, знижки та сторно кожного касира.
+index-four-way = Чи збігаються всі записи про гроші кожної зміни.

@@ -7,19 +7,22 @@ use std::rc::Rc;
 use chrono::{Days, TimeDelta};
 use domain::item::TICKET_CODE;
 use domain::money::Money;
+use link::datasets::encoded;
+use messages::v1::catalogue::ITEM_PICTURES;
 use web::address::{escaped, with_query};
 use web::charts::{self, ChartPoint, ChartShape};
 use web::components::{PageLink, Panel, PanelRow, StatusTone, dotted};
 use web::contributions::{
-    ChecklistStep, Contribution, ContributionResult, InboxEntry, ItemTopic, PANEL_ROWS_MAX, PageTopic,
+    ChecklistStep, Contribution, ContributionResult, InboxEntry, ItemTopic, ListColumn, PANEL_ROWS_MAX, PageTopic,
 };
 use web::page::Page;
+use web::pictures::item_picture_address;
 use web::report::{ReportArguments, ReportError};
 use web::rights::{ChangeCatalogue, ViewSales, ViewStores};
 
 use super::query::{link, refused_in};
-use super::{TradeState, incidents, sales};
-use crate::reports::sales::{item_days, names, newest_day};
+use super::{TradeState, incidents, sales, seller};
+use crate::reports::sales::{item_days, item_totals, names, newest_day};
 use crate::reports::sums::{NameColumn, summed};
 
 type PanelPage = Page<(), TradeState>;
@@ -32,6 +35,8 @@ pub(super) async fn contribute(page: PanelPage, topic: Rc<PageTopic>) -> Contrib
     let answer = match &*topic {
         PageTopic::Home(period) if page.may(ViewSales) => for_home(&page, period).await,
         PageTopic::Item(topic) if page.may(ViewSales) => item_sales(&page, topic).await,
+        PageTopic::ItemList(rows) if page.may(ViewSales) => sales_column(&page, rows).await,
+        PageTopic::Seller(topic) if page.may(ViewSales) => seller::contribute(&page, topic).await,
         PageTopic::Inbox if page.may(ViewStores) => recent_incidents(&page).await,
         _ => Ok(Contribution::default()),
     };
@@ -56,11 +61,15 @@ async fn best_sellers(page: &PanelPage, period: &ReportArguments) -> Result<Pane
     let mut names = names(&page.reader, period, best.iter().map(|(code, _)| code.clone()).collect()).await?;
     names.by_code.insert(TICKET_CODE.to_owned(), page.tr("all-tickets"));
 
+    let codes = Vec::from_iter(best.iter().map(|(code, _)| code.as_str()));
+    let pictures = encoded::live_versions(&page.reader, ITEM_PICTURES, &codes).await?;
+
     let mut rows = Vec::new();
     for (code, sums) in best {
         let has_page = names.with_page.contains(&code) && page.leads_to("/catalogue");
         rows.push(PanelRow {
             icon: "tag",
+            picture: pictures.get(&code).filter(|_| has_page).map(|version| item_picture_address(&code, *version)),
             href: if has_page { format!("/catalogue/items/{}", escaped(&code)) } else { String::new() },
             title: names.by_code.remove(&code).unwrap_or(code),
             value: page.amount(Money::from_minor(sums.sales - sums.returns)),
@@ -76,6 +85,20 @@ async fn best_sellers(page: &PanelPage, period: &ReportArguments) -> Result<Pane
         empty: page.tr("home-no-sales"),
         ..Panel::default()
     })
+}
+
+/// It covers the same seven days as the home page, which end yesterday.
+async fn sales_column(page: &PanelPage, rows: &[ItemTopic]) -> Result<Contribution, ReportError> {
+    let of_stores = ReportArguments { allowed: rows[0].stores.clone(), ..ReportArguments::default() };
+    let today = page.today(&of_stores);
+    let week = ReportArguments { from: Some(today - Days::new(7)), to: today.pred_opt(), ..of_stores };
+    let sold = item_totals(&page.reader, &week, rows.iter().map(|row| row.item.code.0.as_str()).collect()).await?;
+    let cell = |row: &ItemTopic| {
+        let own = sold.iter().find(|sold| sold.code == row.item.code.0);
+        own.map(|sold| page.amount(Money::from_minor(sold.net))).unwrap_or_default().into()
+    };
+    let column = ListColumn { position: 30, title: page.tr("item-week"), cells: rows.iter().map(cell).collect() };
+    Ok(Contribution { columns: Vec::from_iter((!sold.is_empty()).then_some(column)), ..Contribution::default() })
 }
 
 async fn item_sales(page: &PanelPage, topic: &ItemTopic) -> Result<Contribution, ReportError> {

@@ -1,41 +1,32 @@
 //! The page and the exports of any feature's report. The sales report has its own page, with a chart.
 
-use std::collections::BTreeMap;
-
 use actix_web::web::{Path, Query};
 use messages::v1::business::Directory;
 use web::forms::choice;
-use web::http_error::{HttpError, HttpResult};
+use web::http_error::HttpResult;
 use web::page::Page;
-use web::page_layout::redirect;
 use web::report::{
-    BoundReport, PagingKey, Report, ReportArguments, ReportCell, ReportColumn, ReportParameter, ReportRange,
-    ReportScope, ReportSpec,
+    PagingKey, Report, ReportArguments, ReportCell, ReportColumn, ReportError, ReportParameter, ReportRange,
+    ReportScope, ReportSpec, ReportTable,
 };
 use web::rights::ViewSales;
 use web::sorting::TableSort;
+use web::table::Table;
 use web::texts::Localizer;
 
 use super::query::{self, ReportForPage, last_days, link, refused_in};
-use super::report_view::{ParameterSelect, ReportTemplate, SwitchLink, table};
+use super::report_view::{ParameterSelect, ReportTemplate, table};
 use super::sales::{item_cell, item_names};
 use super::{TradeState, drill};
+use crate::reports::rows::operator_names;
 use crate::reports::{REPORTS, compare};
 
 pub const PATH: &str = "/reports";
 /// The default period. It is short because these reports read documents, not totals.
 const DAYS_SHOWN: i64 = 7;
-/// Both are covered by the sales page.
-const WITH_OWN_PAGE: [&str; 2] = ["sales", "store_sales"];
 
-fn path(name: &str) -> String {
+pub(super) fn path(name: &str) -> String {
     format!("{PATH}/{name}")
-}
-
-/// Redirects to the first report.
-pub async fn first(_: Page<ViewSales, TradeState>) -> HttpResult {
-    let name = REPORTS.names().find(|name| !WITH_OWN_PAGE.contains(name)).ok_or_else(HttpError::no_such_page)?;
-    Ok(redirect(&path(name)))
 }
 
 pub async fn page(
@@ -73,6 +64,7 @@ pub async fn page(
     }
     // Only the rows of this feature's reports stand for receipts.
     let note = if report.is_in(&REPORTS) {
+        name_cashiers(&page, &data, &mut table).await.map_err(refused)?;
         drill::link_rows(&mut table, spec.name, &data, &arguments);
         let note = compared_with(l10n, spec, &arguments).unwrap_or_else(|| l10n.tr("report-note"));
         query::with_lag(&page, &arguments, note).await?
@@ -92,8 +84,6 @@ pub async fn page(
     let mut body = ReportTemplate {
         part: covered,
         next,
-        switch_of: l10n.tr("reports-menu"),
-        switch: switch_links(&page, report, &arguments),
         takes: grouping_select(l10n, &feature_l10n, spec, &arguments).into_iter().chain(parameters).collect(),
         note,
         refusal,
@@ -119,39 +109,23 @@ fn covered_range(l10n: &Localizer, directory: &Directory, range: &ReportRange) -
     Some(l10n.tr_with("report-part", [("day", l10n.day(*day).into()), ("store", directory.store_name(store).into())]))
 }
 
-/// Links to each report of the same feature, to the first of every other feature, and to the saved ones.
-fn switch_links(
+/// A page names the cashiers that a file gives only by their numbers.
+async fn name_cashiers(
     page: &Page<ViewSales, TradeState>,
-    current: &BoundReport,
-    arguments: &ReportArguments,
-) -> Vec<SwitchLink> {
-    let language = page.l10n.language();
-    let common = ReportArguments { by: None, more: BTreeMap::new(), ..arguments.clone() };
-    let with_store = link("", &common, None);
-    let without_store = link("", &ReportArguments { store: None, ..common }, None);
-    let link_to = |report: &BoundReport, label: String| SwitchLink {
-        label,
-        href: path(report.spec.name)
-            + if report.spec.scope == ReportScope::OwnStore { &without_store } else { &with_store },
-        here: report.spec.name == current.spec.name,
-    };
-    let is_offered =
-        |report: &&BoundReport| !WITH_OWN_PAGE.contains(&report.spec.name) && report.is_open_to(&page.principal);
-
-    let mut links = Vec::new();
-    let mut other_features = Vec::new();
-    for reports in page.site.reports.all().chunk_by(BoundReport::is_of_same_feature) {
-        let mut offered = reports.iter().filter(is_offered);
-        if reports[0].is_of_same_feature(current) {
-            links.extend(offered.map(|report| link_to(report, report.spec.title(&report.localizer(language)))));
-        } else if let Some(first) = offered.next() {
-            other_features.push(link_to(first, first.heading(language).unwrap_or_else(|| page.tr("reports-of-tills"))));
+    data: &ReportTable,
+    table: &mut Table,
+) -> Result<(), ReportError> {
+    let unnamed = data.column("operator").filter(|_| data.column("operator_name").is_none());
+    for column in unnamed.into_iter().chain(data.column("approver")) {
+        let names =
+            operator_names(&page.reader, table.rows.iter().map(|row| row[column].text.as_str()).collect()).await?;
+        for cell in table.rows.iter_mut().map(|row| &mut row[column]) {
+            if let Some(name) = names.get(&cell.text) {
+                cell.text = format!("{name} ({})", cell.text);
+            }
         }
     }
-    links.append(&mut other_features);
-    let saved = page.link("reports-saved", "/saved-reports".to_owned());
-    links.extend(saved.map(|(label, href)| SwitchLink { label, href, here: false }));
-    links
+    Ok(())
 }
 
 /// Names the earlier period of a comparison.

@@ -154,7 +154,7 @@ pub(super) fn of_shifts<T>(rows: Vec<T>, shift: fn(&T) -> &shift::Model) -> Repo
 }
 
 /// The names of these operators, except for removed ones.
-pub(super) async fn operator_names(
+pub(crate) async fn operator_names(
     database: &DatabaseConnection,
     numbers: BTreeSet<&str>,
 ) -> Result<HashMap<String, String>, ReportError> {

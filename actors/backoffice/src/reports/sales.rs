@@ -15,6 +15,7 @@ use link::datasets::read::by_keys;
 use messages::v1::catalogue::{ITEMS, Item};
 use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{DatabaseConnection, ExprTrait, FromQueryResult};
+use web::contributions::SellerTopic;
 use web::report::{
     Report, ReportArguments, ReportBuilder, ReportCell, ReportColumn, ReportError, ReportFuture, ReportResult,
     ReportSpec,
@@ -147,4 +148,76 @@ pub(crate) async fn item_days(
         filter.sql
     );
     Ok(db::sql(select, filter.values).fetch_rows(database).await?)
+}
+
+/// The amount is in minor units.
+#[derive(FromQueryResult)]
+pub(crate) struct ItemNetSales {
+    pub(crate) code: String,
+    pub(crate) net: i64,
+}
+
+/// Adds up some items over the period. It makes one look-up for each day, store and item.
+pub(crate) async fn item_totals(
+    database: &DatabaseConnection,
+    arguments: &ReportArguments,
+    codes: Vec<&str>,
+) -> Result<Vec<ItemNetSales>, ReportError> {
+    let mut filter = trading_days(arguments);
+    filter.among("t.code", Some(codes));
+    let select = format!(
+        "SELECT t.code, CAST(SUM(t.sales - t.returns) AS BIGINT) AS net FROM sales_store s CROSS JOIN sales_item t \
+         WHERE {} GROUP BY t.code",
+        filter.sql
+    );
+    Ok(db::sql(select, filter.values).fetch_rows(database).await?)
+}
+
+/// The amounts are in minor units.
+#[derive(FromQueryResult)]
+pub(crate) struct SellerDay {
+    pub(crate) business_day: NaiveDate,
+    pub(crate) receipts: i64,
+    pub(crate) net: i64,
+    pub(crate) returns: i64,
+}
+
+pub(crate) async fn seller_days(
+    database: &DatabaseConnection,
+    arguments: &ReportArguments,
+    seller: &SellerTopic,
+) -> Result<Vec<SellerDay>, ReportError> {
+    let mut filter = trading_days(arguments);
+    let table = match seller {
+        SellerTopic::Store(store) => {
+            filter.and("s.store = ?", store.as_str());
+            "sales_store"
+        }
+        SellerTopic::Till { store, till } => {
+            filter.and("s.store = ?", store.as_str());
+            filter.and("t.till = ?", i64::from(till.0));
+            "sales_hour"
+        }
+        SellerTopic::Cashier(number) => {
+            filter.and("t.operator = ?", number.0.as_str());
+            "sales_cashier"
+        }
+    };
+    let select = format!(
+        "SELECT t.business_day, CAST(SUM(t.receipts) AS BIGINT) AS receipts, CAST(SUM(t.returns) AS BIGINT) AS returns, \
+         CAST(SUM(t.sales - t.returns) AS BIGINT) AS net FROM sales_store s CROSS JOIN {table} t \
+         WHERE {} GROUP BY t.business_day",
+        filter.sql
+    );
+    Ok(db::sql(select, filter.values).fetch_rows(database).await?)
+}
+
+/// Joins `sales_store s` to a table of sums `t`. Its key begins with the day and the store, so it need not be scanned.
+fn trading_days(arguments: &ReportArguments) -> SqlFilter {
+    let mut filter = SqlFilter::default();
+    filter.and("s.business_day >= ?", arguments.first_day());
+    filter.and("s.business_day <= ?", arguments.last_day());
+    filter.among("s.store", arguments.allowed.only());
+    filter.sql += " AND t.business_day = s.business_day AND t.store = s.store";
+    filter
 }

@@ -161,3 +161,4 @@ word-supplier = Saved
 word-menu = Menu and tables
 word-printers = Printers and screens
 word-silence = Silenced
+word-item-pictures = Item pictures

@@ -161,3 +161,4 @@ word-supplier = Сохранено
 word-menu = Меню и столы
 word-printers = Принтеры и экраны
 word-silence = Заглушено
+word-item-pictures = Картинки товаров

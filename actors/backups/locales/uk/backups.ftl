@@ -161,3 +161,4 @@ word-supplier = Збережено
 word-menu = Меню та столи
 word-printers = Принтери й екрани
 word-silence = Вимкнено
+word-item-pictures = Зображення товарів

@@ -11,11 +11,12 @@ use messages::v1::business::StoreRecord;
 use serde::Deserialize;
 use web::body::FormBody;
 use web::components::icon;
+use web::contributions::{PageTopic, SellerTopic, gather_html};
 use web::forms::lenient::Lenient;
 use web::forms::{Choice, FormData, choice, stale};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::page_layout::redirect;
+use web::page_layout::{Html, redirect};
 use web::rights::{OperateTills, ViewStores};
 use web::texts::{Language, Localizer};
 
@@ -37,6 +38,7 @@ struct StorePage<'a> {
     store: &'a StoreRecord,
     outcome: Option<OutcomeNotice>,
     notes: Vec<String>,
+    sales: Html,
     card: StoreCard,
     shown: &'a [FormControl],
     folded: &'a [FormControl],
@@ -159,11 +161,13 @@ async fn render<R>(page: &Page<R, StoresState>, store: &StoreRecord, draft: Form
 
     let controls = controls(page, &draft.values, &draft.mistakes);
     let (shown, folded) = controls.split_at(SHOWN_CONTROLS);
+    let seller = SellerTopic::Store(store.code.clone());
     let body = StorePage {
         l10n,
         store,
         outcome: draft.outcome.clone(),
         notes,
+        sales: gather_html(&page.site, &page.principal, PageTopic::Seller(seller)).await?,
         card: board.card(store).await.map_err(HttpError::internal)?,
         shown,
         folded,

@@ -8,11 +8,12 @@ use serde::Deserialize;
 use web::address::with_query;
 use web::body::FormBody;
 use web::components::icon;
+use web::contributions::{PageTopic, SellerTopic, gather_html};
 use web::forms::lenient::Lenient;
 use web::forms::{FormData, choice, stale};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::page_layout::redirect;
+use web::page_layout::{Html, redirect};
 use web::rights::{OperateTills, ViewStores};
 use web::texts::{Language, Localizer};
 
@@ -36,6 +37,7 @@ struct TillPage<'a> {
     row: TillRow,
     outcome: Option<OutcomeNotice>,
     notes: Vec<String>,
+    sales: Html,
     controls: Vec<FormControl>,
     devices: DevicesForm,
     stamp: String,
@@ -148,12 +150,14 @@ async fn render<R>(page: &Page<R, StoresState>, subject: &StoreOrTill, draft: Fo
 
     let controls = controls(page, &till, &draft.values, &draft.mistakes);
     let stamp = draft.stamp(&controls.iter().cloned().chain(devices.controls()).collect::<Vec<_>>());
+    let seller = SellerTopic::Till { store: till.store.clone(), till: till.number };
     let body = TillPage {
         l10n,
         till: &till,
         store_name: store.name,
         outcome: draft.outcome.clone(),
         notes,
+        sales: gather_html(&page.site, &page.principal, PageTopic::Seller(seller)).await?,
         row,
         controls,
         devices,

@@ -335,8 +335,8 @@ restored-open-receipt = The till has restarted; the open receipt is here.
 restored-finished-receipt = The till has restarted; the last receipt is closed.
 restored-finished-operation = The till has restarted; the last operation is complete.
 restored-waiting-for-fiscal = The till was started again; the fiscal device does not answer yet.
-way-out = Esc = understood
-way-out-of-several = Esc = understood, { $n } in all
+way-out = Esc Dismiss
+way-out-of-several = Esc Dismiss all { $n }
 refusal-unknown-code = not in the catalogue, key it by hand
 refusal-bad-check-digit = misread code: scan it again
 refusal-not-for-sale = this code is not for sale
@@ -392,7 +392,7 @@ refusal-not-stored = nothing was stored: do the same again
 refusal-till-restarting = NOT done, the till restarts: do it again
 refusal-till-busy = NOT done, the till is busy: try again
 refusal-outcome-unknown = no answer: look at the receipt before doing it again
-refusal-too-fast = NOT taken: too much at once, do it again
+refusal-too-fast = Too fast. Scan again.
 done-parked = Receipt { $n } is put aside
 done-reprinted = A copy of receipt { $n } is printed
 done-customer = Customer added

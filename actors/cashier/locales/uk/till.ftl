@@ -361,8 +361,8 @@ done-exchange = Прийнято. Скануйте покупки, потім +
 restored-waiting-for-terminal = Касу перезапущено; термінал оплати поки не відповідає.
 
 ## Відмови, за кодом
-way-out = Esc — зрозуміло
-way-out-of-several = Esc — зрозуміло, усього { $n }
+way-out = Esc — закрити
+way-out-of-several = Esc — закрити всі: { $n }
 refusal-unknown-code = код не знайдено, наберіть вручну
 refusal-bad-check-digit = код прочитано з помилкою: ще раз
 refusal-not-for-sale = цей код не для продажу
@@ -418,7 +418,7 @@ refusal-not-stored = нічого не записано: ще раз
 refusal-till-restarting = НЕ виконано, перезапуск: ще раз
 refusal-till-busy = НЕ виконано: перевантаження, ще раз
 refusal-outcome-unknown = немає відповіді: гляньте на чек, перш ніж повторювати
-refusal-too-fast = НЕ прийнято: зашвидко, ще раз
+refusal-too-fast = Зашвидко. Відскануйте ще раз.
 
 ## Списки
 list-parked = Відкладені чеки

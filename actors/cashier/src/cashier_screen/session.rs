@@ -10,9 +10,8 @@ use std::time::{Duration, Instant};
 use futures_util::StreamExt;
 use futures_util::future::{FutureExt, LocalBoxFuture, OptionFuture};
 use messages::v1::catalogue::Item;
-use messages::v1::till::{COMMAND_DEADLINE, TillCommand, TillError, TillReply};
-use messages::v1::view::{TillMode, TillView};
-use runtime::reference::SendError;
+use messages::v1::till::{TillCommand, TillError};
+use messages::v1::view::TillView;
 use tokio::sync::mpsc;
 use tokio::time::{MissedTickBehavior, sleep_until, timeout};
 use tui::display::ScreenOutput;
@@ -21,6 +20,7 @@ use tui::key::{KeyCode, KeyEventKind};
 use tui::plugin::{PluginEffect, ScreenPlugin};
 use tui::wedge::{KeyboardWedge, character};
 
+use super::asking::{TillResponse, answer};
 use super::finding::SearchRunner;
 use super::{ScreenPorts, ScreenState};
 use crate::model::view_model;
@@ -37,9 +37,6 @@ const FRAME_PERIOD: Duration = Duration::from_millis(16);
 /// Most answers come within this; a frame before them would only delay the frame that matters.
 const ANSWER_SOON: Duration = Duration::from_millis(12);
 
-/// An answer and the view that follows it arrive separately; the view is milliseconds behind unless its sender is gone.
-const VIEW_TIMEOUT: Duration = Duration::from_millis(50);
-
 /// Nobody reads and answers a prompt this fast: a key pressed sooner was meant for something else.
 const READ_MIN: Duration = Duration::from_millis(300);
 
@@ -51,8 +48,6 @@ const SILENT_MAX: Duration = Duration::from_secs(5);
 
 /// How often the clock, elapsed times and the shop's settings are refreshed.
 const CLOCK_PERIOD: Duration = Duration::from_secs(1);
-
-type TillResponse = Result<Result<TillReply, TillError>, SendError>;
 
 struct SentCommand {
     command: TillCommand,
@@ -444,25 +439,6 @@ fn disarm(inputs: &mut VecDeque<ScreenInput>) {
     {
         inputs.remove(oldest);
     }
-}
-
-/// Waits for the till's answer and for the view that follows it, which the next input needs.
-async fn answer(
-    mut ports: ScreenPorts,
-    command: TillCommand,
-    version: u64,
-    is_answered: Rc<Cell<bool>>,
-) -> TillResponse {
-    let answer = ports.till.ask_within(COMMAND_DEADLINE, command).await;
-    if answer.is_ok() {
-        is_answered.set(true);
-        let is_terminal_busy = matches!(answer, Ok(Err(TillError::WaitingForTerminal { .. })));
-        let is_after = |view: &Arc<TillView>| {
-            view.version > version && (is_terminal_busy || view.mode != TillMode::WaitingForTerminal)
-        };
-        timeout(VIEW_TIMEOUT, ports.views.wait_for(is_after)).await.ok();
-    }
-    answer
 }
 
 async fn until(at: Option<Instant>) {

@@ -113,7 +113,7 @@ fn current_line(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> LargeF
     LargeFigure {
         label: if state.is_empty() { label } else { format!("{label} ▸ {state}") },
         first: line.name.clone(),
-        second: calculation(line, texts),
+        second: calculation(line, line.shelf_amount(view.tax.prices), texts),
         third: promotion_names(line, view, texts),
         amount: texts.money(line.shelf_amount(view.tax.prices)),
         ..LargeFigure::default()

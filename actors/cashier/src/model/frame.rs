@@ -3,8 +3,10 @@
 use std::time::Duration;
 
 use chrono::{DateTime, FixedOffset};
+use domain::money::Money;
 use domain::reason::{Reason, ReasonKind};
-use domain::receipt::ReceiptKind;
+use domain::receipt::{PriceVat, ReceiptKind};
+use domain::rounding::line_amount;
 use messages::v1::licence::NextShift;
 use messages::v1::receipt::ReceiptLine;
 use messages::v1::view::{StatusLight, TillMode, TillView};
@@ -81,24 +83,36 @@ pub(super) fn table(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> Re
     let below = super::taxes::below_lines(&tax, texts).into_iter().filter(|_| !lines.is_empty());
     let below =
         below.map(|row| ReceiptRow { name: row.label, amount: texts.money(row.amount), ..ReceiptRow::default() });
-    let sold = lines.iter().map(|line| ReceiptRow {
-        number: line.line.to_string(),
-        name: line.name.clone(),
-        quantity: texts.measure(line.quantity, line.unit),
-        price: texts.money(line.unit_price),
-        amount: if line.voided {
-            texts.tr("voided")
-        } else {
-            texts.money(line.shelf_amount(tax.prices) - line.taxed().rounding())
-        },
-        voided: line.voided,
-        selected: selected == Some(line.line),
-        last: last == Some(line.line),
+    // Keys act on the last or the selected line, so that one always has a row of its own.
+    let is_repeat = |a: &ReceiptLine, b: &ReceiptLine| {
+        let may_share = |line: &ReceiptLine| !line.voided && line.unit.is_piece() && last != Some(line.line);
+        let is_same = a.code == b.code && a.name == b.name && a.unit_price == b.unit_price;
+        selected.is_none() && last.is_some() && may_share(a) && may_share(b) && is_same
+    };
+    let sold = lines.chunk_by(is_repeat).map(|repeats| ReceiptRow {
+        selected: selected == Some(repeats[0].line),
+        last: last == Some(repeats[0].line),
+        ..sold_row(repeats, tax.prices, texts)
     });
 
     let rows: Vec<ReceiptRow> = taken_back.chain(sold).chain(below).collect();
     let in_sight = rows.iter().position(|row| row.selected);
     ReceiptTable { heads: column_heads(texts), in_sight: in_sight.unwrap_or(rows.len().saturating_sub(1)), rows }
+}
+
+/// Draws a line, or several scans of one item, as one row.
+fn sold_row(repeats: &[ReceiptLine], prices: PriceVat, texts: &ScreenTexts) -> ReceiptRow {
+    let first = &repeats[0];
+    let amount: Money = repeats.iter().map(|line| line.shelf_amount(prices) - line.taxed().rounding()).sum();
+    ReceiptRow {
+        number: format!("{}{}", first.line, if repeats.len() > 1 { "+" } else { "" }),
+        name: first.name.clone(),
+        quantity: texts.measure(repeats.iter().map(|line| line.quantity).sum(), first.unit),
+        price: texts.money(first.unit_price),
+        amount: if first.voided { texts.tr("voided") } else { texts.money(amount) },
+        voided: first.voided,
+        ..ReceiptRow::default()
+    }
 }
 
 fn returned_row(line: &ReceiptLine, texts: &ScreenTexts) -> ReceiptRow {
@@ -308,7 +322,12 @@ pub(super) fn panel(screen: &Screen, stage: ScreenStage, texts: &ScreenTexts) ->
     rows
 }
 
-/// "0.475 kg × 749.00 =".
-pub(super) fn calculation(line: &ReceiptLine, texts: &ScreenTexts) -> String {
-    format!("{} × {} =", texts.measure(line.quantity, line.unit), texts.money(line.unit_price))
+/// Shows how the line comes to `amount`: "3 × 64.90 − 64.90 = 129.80".
+pub(super) fn calculation(line: &ReceiptLine, amount: Money, texts: &ScreenTexts) -> String {
+    let product = format!("{} × {}", texts.measure(line.quantity, line.unit), texts.money(line.unit_price));
+    match line_amount(line.unit_price, line.quantity) - amount {
+        _ if line.voided => product,
+        off if off.is_positive() => format!("{product} − {} = {}", texts.money(off), texts.money(amount)),
+        _ => format!("{product} = {}", texts.money(amount)),
+    }
 }

@@ -35,10 +35,10 @@ impl Screen {
                 self.on_prompt(view, original, prompt);
                 Some(ScreenEffect::Bell)
             }
-            Err(failure) => {
+            Err(failure) => self.search_typed_name(&original, &failure).or_else(|| {
                 self.on_failure(view, &original, failure);
                 Some(ScreenEffect::Bell)
-            }
+            }),
         };
         self.follow(view);
 

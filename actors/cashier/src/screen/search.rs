@@ -7,7 +7,7 @@ use domain::quantity::Quantity;
 use messages::v1::catalogue::Item;
 use messages::v1::till::TillCommand;
 use tui::entry::{InputLine, ParsedInput};
-use tui::input::ScreenEffect;
+use tui::input::{CommandFailure, ScreenEffect};
 use tui::key::{KeyCode, KeyEvent};
 use tui::navigation::{by_digit, moved};
 
@@ -49,8 +49,33 @@ impl Screen {
             ParsedInput::Code { data, quantity } => (quantity, data),
             ParsedInput::BadQuantity => (None, String::new()),
         };
+        self.search_for(&text, quantity)
+    }
+
+    /// Opens the search if the cashier has typed a word that is no item's code. A script gets the refusal instead.
+    pub(super) fn search_typed_name(
+        &mut self,
+        command: &TillCommand,
+        failure: &CommandFailure,
+    ) -> Option<ScreenEffect> {
+        let TillCommand::Scan { data, quantity } = command else { return None };
+        let is_unknown = matches!(failure, CommandFailure::Till(error) if error.code() == "unknown_code");
+        // A slow scanner types too, but its codes have digits or signs among their letters.
+        let is_word = |word: &str| {
+            word.chars().count() >= SEARCH_CHARS_MIN
+                && word.chars().all(|letter| letter.is_alphabetic() || "-'’".contains(letter))
+        };
+        let is_typed_name = self.by_hand && self.chosen_item.is_none() && data.split_whitespace().any(is_word);
+        if !is_unknown || !is_typed_name || self.scripted || self.page != ScreenPage::Base {
+            return None;
+        }
+        self.by_hand = false;
+        self.search_for(data, *quantity)
+    }
+
+    fn search_for(&mut self, text: &str, quantity: Option<Quantity>) -> Option<ScreenEffect> {
         let mut search = SearchDialog { quantity, ..SearchDialog::default() };
-        search.entry.set(&text);
+        search.entry.set(text);
         let query = search.text();
         self.open(ScreenPage::Search(search));
         query.map(ScreenEffect::Search)

@@ -29,7 +29,7 @@ fn a_burst_into_a_question_is_refused_and_answers_nothing() {
             let mut till = Till::open().await;
             till.sees("scan, or key a code").await;
             burst(&till, special).await;
-            let frame = till.sees("9 in all").await;
+            let frame = till.sees("Dismiss all 9").await;
             assert!(frame.contains(title) && frame.contains("NOT added: answer first"), "{frame}");
             assert_eq!(
                 till.commands.borrow().len(),
@@ -141,6 +141,37 @@ fn a_till_that_cannot_start_says_why_and_comes_back_by_itself() {
         assert_eq!(till.commands.borrow().len(), 0);
         till.fingers("<Esc>").await;
         till.sees("scan, or key a code").await;
+        till.node.shutdown().await;
+    });
+}
+
+#[test]
+fn the_screen_waits_for_a_payment_terminal_beyond_its_own_deadline() {
+    run(async {
+        let options = ScreenOptions { command_deadline: Duration::from_secs(1), ..ScreenOptions::default() };
+        let mut till = Till::open_with(options, empty()).await;
+        till.scanner("4600000000015<Enter>").await;
+        till.sees("Item 4600000000015").await;
+        till.fingers("<+><F2>").await;
+        till.sees("Only the terminal decides").await;
+        tokio::time::sleep(Duration::from_secs(2)).await;
+        till.fingers("<Esc>").await;
+        let frame = till.sees("the payment was cancelled").await;
+        assert!(!frame.contains("no answer"), "{frame}");
+        till.node.shutdown().await;
+    });
+}
+
+#[test]
+fn a_typed_name_is_searched_for() {
+    run(async {
+        let finder = |text: String| async move { vec![item("101", &format!("found for {text}"), "45.50")] }.boxed();
+        let options = ScreenOptions { finder: Some(Arc::new(finder)), ..ScreenOptions::default() };
+        let mut till = Till::open_with(options, empty()).await;
+        till.fingers("99 flake<Enter>").await;
+        till.sees("found for 99 flake").await;
+        till.fingers("<Enter>1").await;
+        till.sees("TOTAL 10.00").await;
         till.node.shutdown().await;
     });
 }

@@ -21,3 +21,24 @@ fn a_code_is_what_its_keys_say_in_any_layout() {
         assert_eq!(latin(typed), meant, "{typed}");
     }
 }
+
+#[tokio::test]
+async fn earlier_scans_of_one_item_share_a_row_and_a_discounted_line_adds_up() {
+    use super::fixture::{Fingers, empty, line, money, sum, text};
+    let mut view = empty();
+    view.lines = vec![line(1, "Milk", "1", "10.00"); 3];
+    view.lines.iter_mut().zip(1..).for_each(|(milk, number)| milk.line = number);
+    view.lines.push(line(4, "Yoghurt", "3", "64.90"));
+    view.lines[3].discount = money("64.90");
+    view.lines[3].amount = money("129.80");
+    sum(&mut view);
+
+    let mut fingers = Fingers::on(view);
+    let words =
+        |fingers: &Fingers| Vec::from_iter(text(fingers, web::texts::Language::En).split_whitespace()).join(" ");
+    for part in ["1+ Milk 3 10.00 30.00", "3 × 64.90 − 64.90 = 129.80", "TOTAL 159.80"] {
+        assert!(words(&fingers).contains(part), "{part}: {}", words(&fingers));
+    }
+    fingers.press("<Up>").await;
+    assert!(words(&fingers).contains("2 Milk 1 10.00 10.00"));
+}

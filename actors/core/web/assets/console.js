@@ -4,8 +4,6 @@
 const PREVIEW_PAUSE_MS = 200;
 const PREVIEW_DEADLINE_MS = 10000;
 const COUNT_DEADLINE_MS = 10000;
-/** A table with more columns is too wide for a phone. */
-const PHONE_COLUMNS_MAX = 3;
 const UPLOAD_DEADLINE_MS = 600000;
 
 /**
@@ -39,23 +37,9 @@ if (document.querySelector(".refusal:not([hidden])")) {
   for (const fold of all("details.more", HTMLDetailsElement)) fold.open = true;
 }
 
-/**
- * Gives each cell of a wide table its heading, so that a phone can show the rows as cards.
- * @returns {void}
- */
-function labelCells() {
-  for (const table of all(".content table:not(.stacked, :has(input:not([type=hidden])))", HTMLTableElement)) {
-    const headings = [...(table.tHead?.rows[0]?.cells ?? [])].map((cell) => cell.textContent ?? "");
-    if (headings.length <= PHONE_COLUMNS_MAX) continue;
-    table.classList.add("stacked");
-    for (const cell of table.querySelectorAll("td")) cell.dataset.label = headings[cell.cellIndex];
-  }
-}
-
-labelCells();
-// Live parts and further pages bring new tables.
-for (const content of all(".content", HTMLElement)) {
-  new MutationObserver(labelCells).observe(content, { childList: true, subtree: true });
+// A browser cannot point at an empty field inside a closed fold.
+for (const fold of all("details.more", HTMLDetailsElement)) {
+  fold.addEventListener("invalid", () => (fold.open = true), { capture: true });
 }
 
 // A dialog that the server sends open becomes modal, so that it holds the focus and closes on Escape.

@@ -12,10 +12,12 @@ struct Asset {
     text: &'static str,
 }
 
-const ASSETS: [Asset; 3] = [
+const ASSETS: [Asset; 5] = [
     Asset { name: "live.js", text: include_str!("../assets/live.js") },
     Asset { name: "console.css", text: include_str!("../assets/console.css") },
     Asset { name: "console.js", text: include_str!("../assets/console.js") },
+    Asset { name: "pickers.js", text: include_str!("../assets/pickers.js") },
+    Asset { name: "tables.js", text: include_str!("../assets/tables.js") },
 ];
 const FOR_GOOD: &str = "public, max-age=31536000, immutable";
 

@@ -24,7 +24,7 @@ use crate::http_error::HttpError;
 use crate::password::{self, HashingTurn};
 pub use crate::principal::Principal;
 use crate::principal::STORE_COOKIE;
-use crate::rights::{Role, StoreScope};
+use crate::rights::{Right, Role, StoreScope};
 use crate::texts::Language;
 
 /// A working day and a little more.
@@ -62,6 +62,8 @@ pub type UserStoreError = Box<dyn std::error::Error + Send + Sync>;
 pub trait UserStore: Send + Sync + 'static {
     /// All who sign in with this name. The first whose password was typed is let in.
     fn find<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Vec<User>, UserStoreError>>;
+    /// Names the users who may sign in and have this right.
+    fn holders_of(&self, right: Right) -> BoxFuture<'_, Result<Vec<String>, UserStoreError>>;
     /// Whether the person has no second factor, or `code` is its current one and was not used before.
     fn passes_second_factor<'a>(&'a self, name: &'a str, code: &'a str) -> BoxFuture<'a, Result<bool, UserStoreError>>;
     /// Whose token this is, if it was issued on the pages and has not expired.
@@ -124,6 +126,10 @@ impl Authenticator {
     #[must_use]
     pub fn reporting_to(self, concerns: &Concerns) -> Authenticator {
         Authenticator { guesses: Arc::new(GuessGuard::new(concerns.clone())), ..self }
+    }
+
+    pub(crate) async fn holders_of(&self, right: Right) -> Result<Vec<String>, HttpError> {
+        self.users.holders_of(right).await.map_err(HttpError::internal)
     }
 
     async fn identify(&self, attempt: &Arc<SignInAttempt>, password: &str, code: &str) -> Result<User, HttpError> {

@@ -102,6 +102,8 @@ pub struct StatusBadge {
 #[derive(Clone, Debug, Default)]
 pub struct PanelRow {
     pub icon: &'static str,
+    /// The address of a picture, which takes the place of the icon.
+    pub picture: Option<String>,
     /// It colours the icon.
     pub tone: StatusTone,
     pub title: String,

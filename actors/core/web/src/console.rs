@@ -66,6 +66,10 @@ fn store_switcher(frame: &PageFrame<'_>, l10n: &Localizer) -> Option<StoreSwitch
     Some(StoreSwitcher { code, label, stores, has_more: codes.next().is_some() })
 }
 
+fn search_label(frame: &PageFrame<'_>, l10n: &Localizer) -> String {
+    l10n.tr(if frame.site.is_store_server() { "site-search-store" } else { "site-search" })
+}
+
 struct ShownBanner {
     banner: Banner,
     link: Option<PageLink>,
@@ -83,7 +87,7 @@ fn shown_banners(frame: &PageFrame<'_>, menu: &[MenuLine]) -> Vec<ShownBanner> {
         let line = line_of(banner.href);
         let is_near = line.is_some_and(|line| Some(line.group) == open_group);
         let link = line.filter(|line| line.href != frame.here).map(|line| PageLink::new(line.label.clone(), line.href));
-        (banner.is_urgent || is_near || !has_home).then_some(ShownBanner { banner, link })
+        (banner.is_urgent || banner.is_way_back || is_near || !has_home).then_some(ShownBanner { banner, link })
     };
     frame.site.banners(frame.principal).into_iter().filter_map(shown).collect()
 }

@@ -13,7 +13,9 @@ use futures_util::future::join_all;
 pub use self::topic::*;
 use crate::authentication::Principal;
 use crate::components::{PageLink, StatusTone};
+use crate::http_error::HttpError;
 use crate::page::{AppState, Page};
+use crate::page_layout::{Html, PageLayout};
 use crate::site::{Banner, Pages, Site};
 
 /// A page is drawn without a feature that takes longer.
@@ -48,6 +50,7 @@ pub async fn gather(site: &Data<Site>, principal: &Principal, topic: PageTopic) 
     for answer in join_all(answers.map(|answer| tokio::time::timeout(ANSWER_TIMEOUT, answer))).await {
         match answer {
             Ok(Ok(part)) => {
+                all.columns.extend(part.columns);
                 all.figures.extend(part.figures);
                 all.panels.extend(part.panels);
                 all.inbox.extend(part.inbox);
@@ -64,10 +67,16 @@ pub async fn gather(site: &Data<Site>, principal: &Principal, topic: PageTopic) 
             }
         }
     }
+    all.columns.sort_by_key(|column| column.position);
     all.panels.sort_by_key(|panel| panel.position);
     all.inbox.sort_by_key(|entry| entry.tone);
     all.steps.sort_by_key(|step| step.position);
     all
+}
+
+/// Draws the figures and panels about `topic`, for a page that has a template of its own.
+pub async fn gather_html(site: &Data<Site>, principal: &Principal, topic: PageTopic) -> Result<Html, HttpError> {
+    PageLayout::default().joined(gather(site, principal, topic).await).html(principal.language, "")
 }
 
 fn banner_entry(site: &Site, principal: &Principal, banner: Banner) -> InboxEntry {

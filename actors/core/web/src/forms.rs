@@ -4,6 +4,7 @@
 
 mod form;
 pub mod lenient;
+pub mod picker;
 pub mod stale;
 
 use askama::Template;
@@ -86,6 +87,7 @@ pub struct Field {
     value: String,
     optional: bool,
     fixed: bool,
+    picker: Option<picker::PickerBinding>,
 }
 
 impl Field {
@@ -100,6 +102,7 @@ impl Field {
             value: String::new(),
             optional: false,
             fixed: false,
+            picker: None,
         }
     }
 
@@ -108,7 +111,7 @@ impl Field {
         self
     }
 
-    /// Starts a group of rare fields, which is folded away under its heading and its values. All must be optional.
+    /// Starts a group of rare fields, which is folded away under its heading and its values.
     pub fn folded(self, heading: impl Into<String>) -> Field {
         Field { is_folded: true, ..self.heading(heading) }
     }

@@ -55,7 +55,7 @@ pub fn sign_in(l10n: Localizer, site: &Site, next: &str, name: &str, refusal: Op
     let refusal = refusal.map(|refusal| (refusal.message(&l10n), refusal));
     let page = SignIn {
         l10n,
-        title: site.title(),
+        title: site.title_in(&l10n),
         offers_certificate: site.has_path(TRUST_PAGE),
         css: assets::css_address(),
         next,

@@ -136,13 +136,14 @@ async fn dead_letters(state: web::Data<OpsState>) -> HttpResponse {
 
 async fn order(request: HttpRequest, state: web::Data<OpsState>, target: web::Path<(String, String)>) -> HttpResponse {
     let (path, name) = target.into_inner();
+    let who = access::user_name(&request).unwrap_or_else(|| "ops_token".to_owned());
     let from = request.peer_addr().map(|address| format!(" ({})", address.ip())).unwrap_or_default();
     let query =
         web::Query::<FormData>::from_query(request.query_string()).map(web::Query::into_inner).unwrap_or_default();
     let result = match name.parse::<SupervisorOrder>() {
         Ok(order) => state
             .node
-            .order_by(&path, order, &format!("ops_token{from}"), text(&query, "why"))
+            .order_by(&path, order, &format!("{who}{from}"), text(&query, "why"))
             .await
             .map_err(|error| error.to_string()),
         Err(error) => Err(error.to_string()),

@@ -15,7 +15,7 @@ use futures_util::future::LocalBoxFuture;
 use tokio::sync::watch;
 
 pub use crate::app_state::AppState;
-use crate::authentication::Principal;
+use crate::authentication::{Authenticator, Principal};
 use crate::console;
 use crate::guard::{self, RelayedVisitor};
 use crate::http_error::{HttpError, HttpResult};
@@ -33,6 +33,7 @@ pub struct Page<R, G> {
     pub site: Data<Site>,
     pub l10n: Localizer,
     app_state: Data<G>,
+    authenticator: Option<Data<Authenticator>>,
     /// A store that has passed the request on says what time it is there.
     relayed_at: Option<DateTime<FixedOffset>>,
     right: PhantomData<R>,
@@ -57,7 +58,16 @@ impl<R: RequiredRight + 'static, G: AppState> FromRequest for Page<R, G> {
             let (site, app_state) =
                 shared.ok_or_else(|| HttpError::internal("the feature is not in the node's list"))?;
             let l10n = Localizer::new(G::texts(), principal.language);
-            Ok(Page { principal, site, l10n, app_state, relayed_at: relayed_at(&request), right: PhantomData })
+            let authenticator = request.app_data().cloned();
+            Ok(Page {
+                principal,
+                site,
+                l10n,
+                app_state,
+                authenticator,
+                relayed_at: relayed_at(&request),
+                right: PhantomData,
+            })
         })
     }
 }
@@ -73,15 +83,15 @@ impl<G: AppState> Page<(), G> {
             site.app_state::<G>().ok_or_else(|| HttpError::internal("the feature is not in the node's list"))?;
         let app_state = Data::new(state.clone());
         let l10n = Localizer::new(G::texts(), principal.language);
-        Ok(Page { principal, site, l10n, app_state, relayed_at: None, right: PhantomData })
+        Ok(Page { principal, site, l10n, app_state, authenticator: None, relayed_at: None, right: PhantomData })
     }
 }
 
 impl<R, G: AppState> Page<R, G> {
     /// Drops the right from the type, so that code which handlers of several rights share is compiled once.
     pub fn erase_right(self) -> Page<(), G> {
-        let Page { principal, site, l10n, app_state, relayed_at, right: _ } = self;
-        Page { principal, site, l10n, app_state, relayed_at, right: PhantomData }
+        let Page { principal, site, l10n, app_state, authenticator, relayed_at, right: _ } = self;
+        Page { principal, site, l10n, app_state, authenticator, relayed_at, right: PhantomData }
     }
 
     /// Returns the time at the server that was visited, which is a store's if the request was relayed.
@@ -91,6 +101,12 @@ impl<R, G: AppState> Page<R, G> {
 
     pub fn may(&self, right: Right) -> bool {
         self.principal.may(right)
+    }
+
+    /// Tells whether the visitor is a user, and no other user of this node has the right.
+    pub async fn is_sole_holder(&self, right: Right) -> Result<bool, HttpError> {
+        let Some(authenticator) = &self.authenticator else { return Ok(false) };
+        Ok(authenticator.holders_of(right).await? == [self.principal.name.as_str()])
     }
 
     /// Tells whether a store server has passed the request on, and will draw its own menu around the answer.

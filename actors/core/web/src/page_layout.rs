@@ -204,6 +204,14 @@ impl PageTemplate<'_> {
         [main, aside].into_iter().filter(|column| !column.is_empty()).collect()
     }
 
+    /// The script sorts only whole tables: sorting one page of several would not put the largest row on top.
+    fn is_whole(&self, section: &Section) -> bool {
+        let next_page = self.l10n.tr("next-page");
+        let leads_on = |(label, href): &(String, String)| *label == next_page || href.contains("before=");
+        let is_still = section.live.is_none() && section.table.is_some();
+        is_still && section.cut_at.is_none() && section.next.is_none() && !section.links.iter().any(leads_on)
+    }
+
     fn rows_cut(&self, rows: &usize) -> String {
         self.l10n.tr_with("rows-cut", [("rows", (*rows).into())])
     }

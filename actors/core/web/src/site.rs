@@ -31,6 +31,8 @@ pub struct Banner {
     pub href: &'static str,
     /// An urgent one is red instead of amber, and stands on the pages of all groups.
     pub is_urgent: bool,
+    /// It leads back to work that has sent the visitor to other groups, so it stands on their pages too.
+    pub is_way_back: bool,
 }
 
 type BannerSource = Arc<dyn Fn(&Localizer, &Principal) -> Option<Banner> + Send + Sync>;
@@ -261,6 +263,16 @@ impl Site {
             None => directory.business.as_ref().map(|business| business.name.as_str()),
         };
         given.unwrap_or(&self.name).to_owned()
+    }
+
+    /// A head office that has no name yet is called so in the visitor's language.
+    pub(crate) fn title_in(&self, l10n: &Localizer) -> String {
+        let title = self.title();
+        if title == Localizer::of_kit(Language::En).tr("site-head-office") {
+            l10n.tr("site-head-office")
+        } else {
+            title
+        }
     }
 
     /// Returns the state of a feature's pages, if the node has that feature.

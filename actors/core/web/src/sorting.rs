@@ -5,13 +5,13 @@ use std::cmp::Reverse;
 use messages::v1::business::Directory;
 
 use crate::report::{ReportCell, ReportTable};
-use crate::table::{SortDirection, SortLink, Table};
+use crate::table::{Column, SortDirection, SortLink, Table};
 use crate::texts::Localizer;
 
 pub struct TableSort<'a> {
     /// A name that the table lacks leaves its order as it is.
-    column: &'a str,
-    direction: SortDirection,
+    pub column: &'a str,
+    pub direction: SortDirection,
 }
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -61,13 +61,18 @@ impl<'a> TableSort<'a> {
         if data.rows.len() < 2 {
             return;
         }
-        let separator = if address.contains('?') { '&' } else { '?' };
         for (heading, column) in table.columns.iter_mut().zip(&data.columns) {
-            let current = (column.name == self.column).then_some(self.direction);
-            // The first click puts the largest figures on top, and a second one turns the order round.
-            let descends = current.map_or(column.kind.is_number(), |now| now == SortDirection::Ascending);
-            let sign = if descends { "-" } else { "" };
-            heading.sort = Some(SortLink { href: format!("{address}{separator}sort={sign}{}", column.name), current });
+            self.link_heading(heading, column.name, address);
         }
+    }
+
+    /// Does the same for one heading, whose column is called `name` in the address.
+    pub fn link_heading(&self, heading: &mut Column, name: &str, address: &str) {
+        let separator = if address.contains('?') { '&' } else { '?' };
+        let current = (name == self.column).then_some(self.direction);
+        // The first click puts the largest figures on top, and a second one turns the order round.
+        let descends = current.map_or(heading.number, |now| now == SortDirection::Ascending);
+        let sign = if descends { "-" } else { "" };
+        heading.sort = Some(SortLink { href: format!("{address}{separator}sort={sign}{name}"), current });
     }
 }

@@ -12,6 +12,10 @@ pub struct Cell {
     pub tone: &'static str,
     /// It stands in small print under the text.
     pub note: String,
+    /// The address of a small picture before the text. An empty address keeps its place free.
+    pub picture: Option<String>,
+    /// It gives the row a checkbox with this value, for the bulk actions of a [`ListView`](crate::list_view::ListView).
+    pub pick: Option<String>,
 }
 
 impl Cell {

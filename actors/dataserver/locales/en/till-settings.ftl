@@ -169,11 +169,9 @@ receipt-text-template-help = Empty: the built-in template of the language.
 section-loyalty = Loyalty
 section-loyalty-about = Programmes of points, gift cards, and what one cashier may give per day.
 loyalty-json = Programmes, gift cards and limits
-loyalty-json-help = As JSON: docs/reference/till-settings.md has all fields and a whole example.
 section-scales = Label scales
 section-scales-about = Which goods are on the label scales, by department.
 scales-json = Departments
-scales-json-help = As JSON: docs/reference/till-settings.md has all fields and a whole example.
 
 ## What tills may do with an item
 item-buy-back = Cashiers may buy it back

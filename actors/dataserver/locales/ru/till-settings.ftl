@@ -169,11 +169,9 @@ receipt-text-template-help = Если пусто, берётся стандар�
 section-loyalty = Лояльность
 section-loyalty-about = Бонусные программы, подарочные карты и сколько один кассир может дать за день.
 loyalty-json = Программы, подарочные карты и пределы
-loyalty-json-help = В формате JSON: все поля и полный пример — в файле docs/reference/till-settings.md.
 section-scales = Весы с этикетками
 section-scales-about = Какие товары загружены в весы, по отделам.
 scales-json = Отделы
-scales-json-help = В формате JSON: все поля и полный пример — в файле docs/reference/till-settings.md.
 
 ## Что касса может делать с товаром
 item-buy-back = Кассир может принимать его у покупателей

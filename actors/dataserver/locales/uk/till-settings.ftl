@@ -169,11 +169,9 @@ receipt-text-template-help = Якщо порожньо, береться ста�
 section-loyalty = Лояльність
 section-loyalty-about = Бонусні програми, подарункові картки та скільки один касир може дати за день.
 loyalty-json = Програми, подарункові картки та межі
-loyalty-json-help = У форматі JSON: усі поля й повний приклад — у файлі docs/reference/till-settings.md.
 section-scales = Ваги з етикетками
 section-scales-about = Які товари завантажено у ваги, за відділами.
 scales-json = Відділи
-scales-json-help = У форматі JSON: усі поля й повний приклад — у файлі docs/reference/till-settings.md.
 
 ## Що каса може робити з товаром
 item-buy-back = Касир може приймати його в покупців

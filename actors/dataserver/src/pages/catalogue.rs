@@ -1,75 +1,172 @@
 //! The list of items, with the prices that the tills charge now.
 
 use actix_web::web::Query;
+use askama::Template;
 use domain::item::Item;
 use domain::tax::{TaxClass, TaxClassId};
 use domain::vat::VatRate;
 use serde::Deserialize;
-use web::address::escaped;
+use web::address::{escaped, with_query};
 use web::components::{PageLink, dotted};
-use web::forms::{self, Field, Form};
-use web::http_error::HttpResult;
+use web::contributions::{Contribution, ItemTopic, PageTopic, gather};
+use web::forms::lenient::{Lenient, parsed};
+use web::forms::picker::GROUP_OPTIONS;
+use web::forms::{Field, FieldKind, Form, choice};
+use web::http_error::{HttpError, HttpResult};
+use web::list_view::{ListPaging, ListView};
 use web::page::Page;
-use web::page_layout::{PageLayout, Section};
+use web::page_layout::{Flash, PageLayout, Section};
 use web::rights::{ChangeCatalogue, ViewCatalogue};
-use web::table::{Cell, Table, TableOf};
+use web::sorting::TableSort;
+use web::table::{Cell, Column, Table, TableOf};
 use web::texts::Localizer;
 
 use super::prices_in_force::{self, PricedItem};
-use super::{CatalogueState, failed, imports, items};
+use super::{CatalogueState, bulk, failed, imports, items, pictures};
 use crate::browse;
+use crate::item_index::{ItemGroup, ItemOrder, ItemSelection, ItemSortKey};
 use crate::tax_classes::TaxClasses;
 
 pub const PATH: &str = "/catalogue";
 const ROWS_SHOWN: usize = 100;
+/// With more groups the filter suggests them instead of listing all.
+const GROUPS_LISTED_MAX: usize = 200;
+/// The stock and sales of a page of items take too long to add up for more stores.
+const FIGURE_STORES_MAX: usize = 10;
 
-/// Query parameters of a paged list. Only items are searched by code and name.
-#[derive(Debug, Default, Deserialize)]
-#[serde(default)]
-pub struct CatalogueQuery {
-    pub(super) code: String,
-    pub(super) name: String,
-    pub(super) after: String,
+type ListPage = Page<ViewCatalogue, CatalogueState>;
+
+#[derive(Clone, Deserialize)]
+pub(super) struct CatalogueQuery {
+    code: String,
+    name: String,
+    group: String,
+    /// Links of earlier releases go on behind this code.
+    after: String,
+    sort: String,
+    #[serde(deserialize_with = "parsed")]
+    offset: Option<u32>,
+    /// A bulk action has just changed this many items.
+    #[serde(deserialize_with = "parsed")]
+    changed: Option<u32>,
 }
 
-pub async fn page(page: Page<ViewCatalogue, CatalogueState>, query: Query<CatalogueQuery>) -> HttpResult {
-    let CatalogueQuery { code, name, after } = query.into_inner();
+impl CatalogueQuery {
+    fn filter(&self) -> [(&'static str, &str); 4] {
+        [("name", &self.name), ("group", &self.group), ("code", &self.code), ("after", &self.after)]
+    }
+
+    fn sort(&self) -> TableSort<'_> {
+        let usual = if self.after.is_empty() && self.code.is_empty() { "name" } else { "code" };
+        TableSort::parse(if self.sort.is_empty() { usual } else { &self.sort })
+    }
+
+    fn order(&self) -> ItemOrder {
+        let TableSort { column, direction } = self.sort();
+        let key = match column {
+            "code" => ItemSortKey::Code,
+            "group" => ItemSortKey::Group,
+            "price" => ItemSortKey::Price,
+            _ => ItemSortKey::Name,
+        };
+        ItemOrder { key, direction }
+    }
+
+    fn paging(&self, offset: usize, total: usize) -> ListPaging {
+        let address = |offset: usize| {
+            let offset = offset.to_string();
+            with_query(PATH, self.filter().into_iter().chain([("sort", self.sort.as_str()), ("offset", &offset)]))
+        };
+        let previous = (offset > 0).then(|| address(offset.saturating_sub(ROWS_SHOWN)));
+        let next = (offset + ROWS_SHOWN < total).then(|| address(offset + ROWS_SHOWN));
+        ListPaging { offset, total, previous, next }
+    }
+
+    fn chips(&self, l10n: &Localizer) -> Vec<PageLink> {
+        let chip = |(name, value): (&str, &str)| {
+            let label = format!("{}: {}", l10n.tr(&format!("catalogue-{name}")), sheets::excerpt(value));
+            PageLink::new(label, with_query(PATH, self.filter().into_iter().filter(|(other, _)| *other != name)))
+        };
+        self.filter().into_iter().filter(|(_, value)| !value.is_empty()).map(chip).collect()
+    }
+}
+
+pub(super) async fn page(page: ListPage, query: Query<Lenient<CatalogueQuery>>) -> HttpResult {
     let l10n = &page.l10n;
-    let after = Some(after.as_str()).filter(|after| !after.is_empty());
-    let found = browse::items(&page.reader, code.trim(), &name, after, ROWS_SHOWN).await.map_err(failed)?;
-    let priced = prices_in_force::read(&page, found.items).await.map_err(failed)?;
-    let classes = TaxClasses::read(&page.reader).await.map_err(failed)?;
+    let CatalogueQuery { code, name, group, after, .. } = query.value.clone();
+    let selection = ItemSelection { text: name, code_prefix: code, after_code: after, group };
+    let offset = query.offset.unwrap_or_default() as usize;
+    let found = page.index.find(selection, query.order(), offset..offset + ROWS_SHOWN).await.map_err(failed)?;
+    let items = browse::with_codes(&page.reader, &found.codes).await.map_err(failed)?;
+    let priced = prices_in_force::read(&page, items).await.map_err(failed)?;
 
-    let mut listed = Section::new(l10n.tr("catalogue-items"));
-    if found.cut_short {
-        listed.note = l10n.tr("catalogue-cut-short");
+    let mut table = table(&page, &query, &priced).await?;
+    let others = figures_of_others(&page, priced).await;
+    for column in others.columns {
+        table.columns.push(Column::number(column.title));
+        table.rows.iter_mut().zip(column.cells).for_each(|(row, cell)| row.push(cell));
     }
-    if let Some(after) = &found.next_after {
-        let next = format!("{PATH}?code={}&name={}&after={}", escaped(&code), escaped(&name), escaped(after));
-        listed.links.push((l10n.tr("next-page"), next));
+
+    let chips = query.chips(l10n);
+    let may_change = page.may(ChangeCatalogue);
+    let import = PageLink::new(l10n.tr("import-file"), imports::PATH);
+    let mut empty_action = Some(PageLink::new(l10n.tr("list-clear-filters"), PATH));
+    if chips.is_empty() && found.total == 0 {
+        table.empty = l10n.tr("catalogue-none-yet");
+        empty_action = may_change.then(|| import.clone());
     }
+    let list = ListView {
+        l10n: *l10n,
+        filter: filter_form(l10n, &query, page.index.groups().await.map_err(failed)?),
+        chips,
+        table,
+        empty_action,
+        paging: query.paging(offset, found.total),
+        footnote: if query.order().key == ItemSortKey::Price { l10n.tr("catalogue-by-price") } else { String::new() },
+        bulk: may_change.then(|| bulk::actions(l10n, &query.filter())),
+    };
+
+    let mut section = Section::new(l10n.tr("catalogue-items"));
+    section.html = list.render().map_err(HttpError::internal)?;
+    let done = query.changed.map(|count| l10n.tr_with("bulk-done", [("count", count.into())]));
+    let mut layout =
+        PageLayout { flash: Flash::done(done), is_incomplete: others.is_incomplete, ..PageLayout::default() };
     for (label, format) in [("export-csv", "csv"), ("export-xlsx", "xlsx")] {
-        listed.links.push((l10n.tr(label), format!("{PATH}/export?format={format}")));
+        section.links.push((l10n.tr(label), format!("{PATH}/export?format={format}")));
     }
-    let is_whole_list = code.is_empty() && name.is_empty() && after.is_none();
-    let empty = l10n.tr(if is_whole_list { "catalogue-none-yet" } else { "catalogue-empty" });
-    listed.table = Some(table(&page, &priced, &classes, empty));
-    listed.filter = Some(search_form(l10n, code, name));
-
-    let mut layout = PageLayout { sections: vec![listed], ..PageLayout::default() };
-    if page.may(ChangeCatalogue) {
-        layout.actions.push(PageLink::new(l10n.tr("import-file"), imports::PATH));
-        layout.actions.push(PageLink::new(l10n.tr("item-add"), items::PATH));
+    layout.sections.push(section);
+    if may_change {
+        layout.actions = vec![import, PageLink::new(l10n.tr("item-add"), items::PATH)];
     }
     page.render_sheet(&l10n.tr("catalogue-items"), PATH, &layout)
 }
 
-fn search_form(l10n: &Localizer, code: String, name: String) -> Form {
-    let fields = vec![
-        Field::new("name", l10n.tr("catalogue-name"), forms::FieldKind::Search).optional().with(name),
-        Field::new("code", l10n.tr("catalogue-code"), forms::FieldKind::Text).optional().with(code),
-    ];
-    Form::get(PATH, fields, l10n.tr("search"))
+async fn figures_of_others(page: &ListPage, priced: Vec<PricedItem>) -> Contribution {
+    let stores = page.chosen_stores();
+    let store_count = if stores.is_all() { page.site.directory().stores.len() } else { stores.0.len() };
+    if priced.is_empty() || store_count > FIGURE_STORES_MAX {
+        return Contribution::default();
+    }
+    let rows = priced.into_iter().map(|PricedItem { item, prices }| ItemTopic { item, prices, stores: stores.clone() });
+    gather(&page.site, &page.principal, PageTopic::ItemList(rows.collect())).await
+}
+
+fn filter_form(l10n: &Localizer, query: &CatalogueQuery, groups: Vec<ItemGroup>) -> Form {
+    let field = |name: &str, kind| Field::new(name, l10n.tr(&format!("catalogue-{name}")), kind).optional();
+    let mut fields = vec![field("name", FieldKind::Search).with(&query.name)];
+    if groups.len() > GROUPS_LISTED_MAX {
+        fields.push(field("group", FieldKind::Text).with(&query.group).suggests(GROUP_OPTIONS));
+    } else if !groups.is_empty() {
+        let mut choices = vec![choice("", l10n.tr("catalogue-all-groups"))];
+        choices.extend(groups.iter().map(|group| choice(&group.name, format!("{} ({})", group.name, group.items))));
+        fields.push(field("group", FieldKind::Choice(choices)).with(&query.group));
+    }
+    fields.push(field("code", FieldKind::Text).with(&query.code));
+    Form::get(PATH, fields, l10n.tr("search")).hidden("sort", &query.sort)
+}
+
+pub(super) fn group_address(group: &str) -> String {
+    with_query(PATH, [("group", group)])
 }
 
 pub(super) fn item_address(item: &Item) -> String {
@@ -80,27 +177,32 @@ pub(super) fn code_and_barcode(item: &Item) -> String {
     dotted(&[&item.code.0, item.barcodes.first().map_or("", String::as_str)])
 }
 
-fn table(
-    page: &Page<ViewCatalogue, CatalogueState>,
-    items: &[PricedItem],
-    classes: &TaxClasses,
-    empty: String,
-) -> Table {
+async fn table(page: &ListPage, query: &CatalogueQuery, items: &[PricedItem]) -> Result<Table, HttpError> {
     let l10n = &page.l10n;
+    let classes = TaxClasses::read(&page.reader).await.map_err(failed)?;
+    let pictures = pictures::addresses(page, items).await.map_err(failed)?;
     let tax = |item: &Item| match &item.tax_class {
         Some(id) => classes.by_id(id).map_or_else(|| removed_class_text(l10n, id), |class| class.name.clone()),
         None => vat(l10n, item.vat),
     };
-    TableOf::new(l10n.tr("catalogue-items"), items)
-        .text(l10n.tr("item-name"), |PricedItem { item, .. }| {
-            Cell::link(&item.name, item_address(item)).note(code_and_barcode(item))
+    let mut table = TableOf::new(l10n.tr("catalogue-items"), items)
+        .text(l10n.tr("item-name"), |PricedItem { item, .. }| Cell {
+            pick: page.may(ChangeCatalogue).then(|| item.code.0.clone()),
+            picture: (!pictures.is_empty()).then(|| pictures.get(&item.code.0).cloned().unwrap_or_default()),
+            ..Cell::link(&item.name, item_address(item)).note(code_and_barcode(item))
         })
-        .text(l10n.tr("item-group"), |priced| priced.item.group.clone().unwrap_or_default())
+        .text(l10n.tr("item-group"), |priced| {
+            priced.item.group.as_ref().map(|group| Cell::link(group, group_address(group))).unwrap_or_default()
+        })
+        .number(l10n.tr("price-now"), |priced| Cell::text(priced.price_text(page)).note(priced.price_note(page)))
         .number(l10n.tr(if classes.all().is_empty() { "item-vat" } else { "item-tax-class" }), |priced| {
             tax(&priced.item)
         })
-        .number(l10n.tr("price-now"), |priced| Cell::text(priced.price_text(page)).note(priced.price_note(page)))
-        .or(empty)
+        .or(l10n.tr("catalogue-empty"));
+    for (heading, name) in table.columns.iter_mut().zip(["name", "group", "price"]) {
+        query.sort().link_heading(heading, name, &with_query(PATH, query.filter()));
+    }
+    Ok(table)
 }
 
 fn vat(l10n: &Localizer, rate: VatRate) -> String {

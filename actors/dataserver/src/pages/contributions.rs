@@ -5,43 +5,51 @@ use std::rc::Rc;
 use sea_orm::DbErr;
 use web::address::with_query;
 use web::components::{PageLink, Panel, PanelRow};
-use web::contributions::{ChecklistStep, Contribution, ContributionResult, PageTopic, SEARCH_HITS_MAX};
+use web::contributions::{ChecklistStep, Contribution, ContributionResult, PageTopic, SEARCH_HITS_MAX, SearchText};
 use web::page::Page;
 use web::rights::{ChangeCatalogue, ViewCatalogue};
 
-use super::{CatalogueState, catalogue, failed, people, prices_in_force};
+use super::{CatalogueState, catalogue, failed, people, pictures, prices_in_force};
 use crate::browse;
+use crate::item_index::{ItemOrder, ItemSelection};
 
 pub(super) async fn contribute(page: Page<(), CatalogueState>, topic: Rc<PageTopic>) -> ContributionResult {
     match &*topic {
-        PageTopic::Search(text) if page.may(ViewCatalogue) => {
-            matching_items(&page, text.as_str()).await.map_err(failed)
-        }
+        PageTopic::Search(text) if page.may(ViewCatalogue) => matching_items(&page, text).await.map_err(failed),
         PageTopic::Home(_) if page.may(ChangeCatalogue) => checklist(&page).await.map_err(failed),
         _ => Ok(Contribution::default()),
     }
 }
 
-async fn matching_items(page: &Page<(), CatalogueState>, typed: &str) -> Result<Contribution, DbErr> {
-    let mut items = Vec::from_iter(browse::item(&page.reader, typed).await?);
-    let named = browse::items(&page.reader, "", typed, None, SEARCH_HITS_MAX).await?;
-    items.extend(named.items.into_iter().filter(|item| item.code.0 != typed));
-
-    let rows = prices_in_force::read(page, items).await?.into_iter().map(|priced| PanelRow {
+async fn matching_items(page: &Page<(), CatalogueState>, text: &SearchText) -> Result<Contribution, DbErr> {
+    let selection = ItemSelection { text: text.as_str().to_owned(), ..ItemSelection::default() };
+    let found = page.index.find(selection, ItemOrder::BY_NAME, 0..SEARCH_HITS_MAX).await?;
+    let priced = prices_in_force::read(page, browse::with_codes(&page.reader, &found.codes).await?).await?;
+    let mut pictures = pictures::addresses(page, &priced).await?;
+    let items = priced.into_iter().map(|priced| PanelRow {
         icon: "tag",
+        picture: pictures.remove(&priced.item.code.0),
         href: catalogue::item_address(&priced.item),
         note: catalogue::code_and_barcode(&priced.item),
         value: priced.price_text(page),
         title: priced.item.name,
         ..PanelRow::default()
     });
-    let all = PageLink::new(page.tr("see-all"), with_query(catalogue::PATH, [("name", typed)]));
+    let groups = page.index.groups().await?.into_iter().filter(|group| text.matches(&group.name));
+    let groups = groups.take(SEARCH_HITS_MAX).map(|group| PanelRow {
+        icon: "box",
+        href: catalogue::group_address(&group.name),
+        note: page.l10n.tr_with("group-size", [("count", group.items.into())]),
+        title: group.name,
+        ..PanelRow::default()
+    });
+
+    let all = PageLink::new(page.tr("see-all"), with_query(catalogue::PATH, [("name", text.as_str())]));
     Ok(Contribution::of_panels(vec![Panel {
         position: 10,
         title: page.tr("catalogue-items"),
-        link: named.next_after.is_some().then_some(all),
-        rows: rows.collect(),
-        footnote: if named.cut_short { page.tr("catalogue-partly-searched") } else { String::new() },
+        link: (found.total > SEARCH_HITS_MAX).then_some(all),
+        rows: items.chain(groups).collect(),
         ..Panel::default()
     }]))
 }

@@ -1,6 +1,7 @@
 //! Shared by the edit pages: the form template, stale forms, and fields whose labels are looked up by name.
 
 use askama::Template;
+use web::components::PageLink;
 use web::forms::{self, ACTION, Choice, Field, FieldKind, FormData, choice, stale};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
@@ -23,7 +24,7 @@ pub(super) struct EditForm<'a> {
     pub(super) fields: String,
     pub(super) may_change: bool,
     pub(super) remove: Option<RemoveButton>,
-    pub(super) back: ParentPageLink,
+    pub(super) back: PageLink,
 }
 
 pub(super) struct HiddenInput {
@@ -34,11 +35,6 @@ pub(super) struct HiddenInput {
 pub(super) struct RemoveButton {
     pub(super) label: String,
     pub(super) confirmation: String,
-}
-
-pub(super) struct ParentPageLink {
-    pub(super) label: String,
-    pub(super) href: &'static str,
 }
 
 impl EditForm<'_> {

@@ -15,7 +15,7 @@ use web::rights::{ChangeCatalogue, ViewCatalogue};
 use web::texts::Localizer;
 
 use super::catalogue::{PATH, class_text, removed_class_text};
-use super::{CatalogueState, failed, items, prices_in_force};
+use super::{CatalogueState, failed, items, pictures, prices_in_force};
 use crate::browse;
 use crate::tax_classes::TaxClasses;
 
@@ -36,6 +36,7 @@ pub(super) async fn page(page: Page<ViewCatalogue, CatalogueState>, code: Path<S
     let html = DetailsTemplate { facts: facts(l10n, &priced.item, &classes) }.render().map_err(HttpError::internal)?;
     let details = Panel { position: 50, is_aside: true, title: l10n.tr("item-facts"), html, ..Panel::default() };
     let mut layout = PageLayout { figures: vec![price], panels: vec![details], ..PageLayout::default() };
+    layout.panels.extend(pictures::panel(&page, &priced).await?);
     if page.may(ChangeCatalogue) {
         layout.actions.push(PageLink::new(l10n.tr("item-change"), with_query(items::PATH, [("code", code.as_str())])));
     }

@@ -9,6 +9,8 @@ use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use web::address::escaped;
 use web::body::FormBody;
+use web::components::PageLink;
+use web::forms::picker::{GROUP_OPTIONS, ITEM_OPTIONS};
 use web::forms::{self, Field, FieldKind, FormData, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
@@ -16,8 +18,8 @@ use web::page_layout::redirect;
 use web::rights::ChangeCatalogue;
 use web::texts::Localizer;
 
-use super::edit::{self, EditForm, HiddenInput, ParentPageLink, RemoveButton};
-use super::{CatalogueState, catalogue, failed};
+use super::edit::{self, EditForm, HiddenInput, RemoveButton};
+use super::{CatalogueState, catalogue, failed, prices_in_force};
 use crate::publisher::edits::{RowEdit, RowVersion};
 use crate::tax_classes::TaxClasses;
 use crate::{browse, import, rules};
@@ -53,6 +55,8 @@ fn fields(l10n: &Localizer, is_new: bool, classes: &TaxClasses, stored: Option<&
             let input = match name {
                 "code" => input.heading(l10n.tr("item-facts")),
                 "marked" => input.folded(l10n.tr("item-rules")),
+                "group" => input.suggests(GROUP_OPTIONS),
+                "deposit" => input.suggests(ITEM_OPTIONS),
                 _ => input,
             };
             inputs.push(if is_required { input } else { input.optional() });
@@ -151,18 +155,22 @@ async fn render(
     let l10n = &page.l10n;
     let title = if is_new { l10n.tr("item-new") } else { forms::text(form_data, "name").to_owned() };
 
+    let priced = prices_in_force::read(page, Vec::from_iter(stored.clone())).await.map_err(failed)?;
+    let overridden = priced.first().filter(|priced| priced.is_overridden());
+    let note = overridden.map(|priced| l10n.tr_with("item-overridden", [("price", priced.price_text(page).into())]));
+
     let body = EditForm {
         l10n,
         refusal,
         to_confirm,
-        note: String::new(),
+        note: note.unwrap_or_default(),
         action: PATH.to_owned(),
         hidden: HiddenInput { name: "is_new", value: is_new.to_string() },
         fields: forms::render(l10n, "item", &fields(l10n, is_new, &classes, stored.as_ref()), form_data)?,
         may_change: true,
         remove: (!is_new)
             .then(|| RemoveButton { label: l10n.tr("item-remove"), confirmation: l10n.tr("item-remove-sure") }),
-        back: ParentPageLink { label: l10n.tr("catalogue-back"), href: catalogue::PATH },
+        back: PageLink::new(l10n.tr("catalogue-back"), catalogue::PATH),
     };
     edit::respond(page, &title, catalogue::PATH, &body, refusal)
 }

@@ -11,14 +11,15 @@ use serde_json::{Value, json};
 use web::address::escaped;
 use web::body::FormBody;
 use web::components::PageLink;
+use web::contributions::{PageTopic, SellerTopic, gather_html};
 use web::forms::{self, Field, FieldKind, FormData, stale};
 use web::http_error::{HttpError, HttpResult};
-use web::page_layout::{Flash, PageLayout, Section, redirect};
+use web::page_layout::{Flash, Html, PageLayout, Section, redirect};
 use web::places::{store_choices, store_names};
 use web::table::{Cell, Table, TableOf};
 use web::texts::Localizer;
 
-use super::edit::{self, EditForm, HiddenInput, ParentPageLink, RemoveButton};
+use super::edit::{self, EditForm, HiddenInput, RemoveButton};
 use super::staff::{self, OperatorLookup, OperatorPage, StaffPage};
 use super::till_settings::sections::ROLES;
 use super::{failed, imports};
@@ -125,7 +126,12 @@ enum FormSubject {
     Stored { has_card: bool },
 }
 
-fn render(page: &StaffPage, subject: FormSubject, form_data: &FormData, refusal: Option<&HttpError>) -> HttpResult {
+async fn render(
+    page: &StaffPage,
+    subject: FormSubject,
+    form_data: &FormData,
+    refusal: Option<&HttpError>,
+) -> HttpResult {
     let l10n = &page.l10n;
     let is_new = subject == FormSubject::NewOperator;
     let has_card = subject == FormSubject::Stored { has_card: true };
@@ -153,22 +159,27 @@ fn render(page: &StaffPage, subject: FormSubject, form_data: &FormData, refusal:
         may_change: true,
         remove: (!is_new)
             .then(|| RemoveButton { label: l10n.tr("person-remove"), confirmation: l10n.tr("person-remove-sure") }),
-        back: ParentPageLink { label: l10n.tr("people-all"), href: PATH },
+        back: PageLink::new(l10n.tr("people-all"), PATH),
     };
-    edit::respond(page, &title, PATH, &body, refusal)
+    if is_new || refusal.is_some() {
+        return edit::respond(page, &title, PATH, &body, refusal);
+    }
+    let cashier = SellerTopic::Cashier(OperatorNumber(forms::text(form_data, "number").to_owned()));
+    let Html(sales) = gather_html(&page.site, &page.principal, PageTopic::Seller(cashier)).await?;
+    page.render(&title, PATH, &Html(sales + &body.render().map_err(HttpError::internal)?))
 }
 
 pub async fn person(page: StaffPage, query: Query<PeopleQuery>) -> HttpResult {
     let fields = fields(&page, query.number.is_empty(), &FormData::new());
     if query.number.is_empty() {
         let form_data = forms::fill(&fields, &json!({ "stores": page.principal.stores.0 }));
-        return render(&page, FormSubject::NewOperator, &form_data, None);
+        return render(&page, FormSubject::NewOperator, &form_data, None).await;
     }
 
     let found = staff::find(&page, &query.number).await?.stored;
     let found = found.ok_or_else(|| HttpError::not_found(page.tr("person-unknown")))?;
     let subject = FormSubject::Stored { has_card: found.card_hash.is_some() };
-    render(&page, subject, &edit::initial_form_data(&fields, &to_form(&found)), None)
+    render(&page, subject, &edit::initial_form_data(&fields, &to_form(&found)), None).await
 }
 
 /// The part of the form that may be shown again.
@@ -213,7 +224,7 @@ pub async fn change(page: StaffPage, FormBody(mut form_data): FormBody<FormData>
         Err(refusal) => {
             let subject =
                 if edit::is_new(&form_data) { FormSubject::NewOperator } else { FormSubject::Stored { has_card } };
-            render(&page, subject, &form_data, Some(&refusal))
+            render(&page, subject, &form_data, Some(&refusal)).await
         }
     }
 }

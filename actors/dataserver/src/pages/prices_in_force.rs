@@ -23,8 +23,16 @@ pub(super) struct PricedItem {
 }
 
 impl PricedItem {
+    /// Tells whether some store's tills would not notice a new regular price now.
+    pub(super) fn is_overridden(&self) -> bool {
+        self.prices.iter().any(|in_force| in_force.source.is_some())
+    }
+
     /// Writes "£1.10/kg", or a range if the stores differ.
     pub(super) fn price_text<R>(&self, page: &Page<R, CatalogueState>) -> String {
+        if let Some([lowest, highest]) = self.item.open_price {
+            return format!("{} – {}", page.amount(lowest), page.amount(highest));
+        }
         let prices = || self.prices.iter().map(|in_force| in_force.price);
         let lowest = prices().min().unwrap_or(self.item.price);
         let highest = prices().max().unwrap_or(self.item.price);
@@ -37,6 +45,9 @@ impl PricedItem {
 
     /// Names the item's own price if some store charges another.
     pub(super) fn price_note<R>(&self, page: &Page<R, CatalogueState>) -> String {
+        if self.item.open_price.is_some() {
+            return page.tr("item-open-price");
+        }
         if self.prices.iter().all(|in_force| in_force.price == self.item.price) {
             return String::new();
         }

@@ -1,6 +1,11 @@
 //! Till settings: one page per section, for the chain or for one store.
 
+mod inputs;
+mod parts;
 pub mod sections;
+mod shapes;
+
+use std::collections::BTreeSet;
 
 use actix_web::web::{Path, Query};
 use askama::Template;
@@ -10,9 +15,10 @@ use messages::v1::settings::{self, ReceiptText, TILL_SETTINGS};
 use program::directory::read_business;
 use sea_orm::{DatabaseConnection, DbErr};
 use serde::Deserialize;
-use serde_json::Value;
-use web::address::escaped;
+use serde_json::{Map, Value};
+use web::address::{escaped, with_query};
 use web::body::FormBody;
+use web::components::{PageLink, Panel};
 use web::forms::{self, FormData};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
@@ -22,7 +28,9 @@ use web::rights::{ChangeCatalogue, StoreScope, ViewCatalogue};
 use web::table::{Cell, Table, TableOf};
 use web::texts::Localizer;
 
-use super::edit::{self, EditForm, HiddenInput, ParentPageLink, RemoveButton};
+use self::parts::SectionPart;
+use self::shapes::SettingKind;
+use super::edit::{self, EditForm, HiddenInput, RemoveButton};
 use super::{CatalogueState, failed};
 use crate::browse;
 use crate::publisher::edits::{RowEdit, RowVersion};
@@ -30,6 +38,7 @@ use crate::requests::{PutTillSettings, SettingsKey};
 use crate::sections::{SECTIONS, SectionKind, find};
 
 pub const PATH: &str = "/tills/settings";
+pub(super) const LOYALTY: &str = "/tills/settings/loyalty";
 /// How many store overrides the index page lists. A sensibly configured chain has far fewer.
 const KEYS_SHOWN_MAX: usize = 2_000;
 
@@ -82,6 +91,7 @@ fn table(l10n: &Localizer, directory: &Directory, keys: &[String]) -> Table {
 #[serde(default)]
 pub struct SettingsQuery {
     store: String,
+    part: String,
     saved: bool,
 }
 
@@ -94,6 +104,9 @@ struct SettingsTemplate<'a> {
     store: &'a str,
     stores: Vec<forms::Choice>,
     saved: bool,
+    /// A part within a section shows its form first, and has no choice of stores.
+    is_nested: bool,
+    panels: Vec<Panel>,
     edit: EditForm<'a>,
 }
 
@@ -177,50 +190,115 @@ fn origin_note(origin: SettingsOrigin, store: Option<&StoreId>) -> &'static str 
     }
 }
 
-async fn render<R>(
-    page: &Page<R, CatalogueState>,
+/// The settings that a request is about, as they are stored now.
+struct OpenSection {
     kind: SectionKind,
-    store: Option<&StoreId>,
-    state: FormState<'_>,
-) -> HttpResult {
-    let l10n = &page.l10n;
-    if let Some(store) = store {
-        page.principal.require_store(store.as_str())?;
+    store: Option<StoreId>,
+    current: EffectiveSettings,
+    part_path: String,
+    /// It is `None` where one form has the whole section.
+    part: Option<SectionPart>,
+}
+
+impl OpenSection {
+    async fn read<R>(
+        page: &Page<R, CatalogueState>,
+        kind: SectionKind,
+        store: Option<StoreId>,
+        part_path: &str,
+    ) -> Result<OpenSection, HttpError> {
+        if let Some(store) = &store {
+            page.principal.require_store(store.as_str())?;
+        }
+        let current = in_force(&page.reader, kind, store.as_ref()).await.map_err(failed)?;
+        let today = page.visited_at().date_naive();
+        let find_part = |shape| {
+            SectionPart::find(&page.l10n, shape, &current.value, part_path, today)
+                .ok_or_else(|| HttpError::not_found(page.tr("part-gone")))
+        };
+        let part = shapes::of_section(kind.name).map(find_part).transpose()?;
+        Ok(OpenSection { kind, store, current, part_path: part_path.to_owned(), part })
     }
 
-    let EffectiveSettings { value, origin } = in_force(&page.reader, kind, store).await.map_err(failed)?;
-    let fields = sections::fields(l10n, kind.name);
+    fn store_code(&self) -> &str {
+        self.store.as_ref().map_or("", StoreId::as_str)
+    }
+
+    fn path(&self) -> String {
+        format!("{PATH}/{}", self.kind.name)
+    }
+
+    fn address_of(&self, part_path: &str) -> String {
+        with_query(&self.path(), [("store", self.store_code()), ("part", part_path)])
+    }
+
+    fn parent_path(&self) -> Option<&str> {
+        self.part.as_ref()?.parent_path()
+    }
+
+    fn fields(&self, l10n: &Localizer) -> Vec<forms::Field> {
+        self.part.as_ref().map_or_else(|| sections::fields(l10n, self.kind.name), |part| part.fields(l10n))
+    }
+
+    fn form_values(&self) -> Value {
+        self.part
+            .as_ref()
+            .map_or_else(|| sections::to_form(self.kind.name, &self.current.value), SectionPart::form_values)
+    }
+}
+
+fn render<R>(page: &Page<R, CatalogueState>, open: &OpenSection, state: FormState<'_>) -> HttpResult {
+    let l10n = &page.l10n;
+    let store = open.store.as_ref();
+    let origin = open.current.origin;
+    let fields = open.fields(l10n);
     let form_data = match state {
         FormState::Refused { form_data, .. } => form_data.clone(),
-        FormState::Opened | FormState::Saved => edit::initial_form_data(&fields, &sections::to_form(kind.name, &value)),
+        FormState::Opened | FormState::Saved => edit::initial_form_data(&fields, &open.form_values()),
     };
 
-    let code = store.map_or("", StoreId::as_str);
+    let code = open.store_code();
     let directory = page.site.directory();
     let codes = directory.store_codes().filter(|code| page.principal.stores.has(code));
     let stores = store_choices(&directory, codes.chain(store.map(StoreId::as_str)), &[code]);
 
     let back_to = if store.is_some() { "section-use-chain" } else { "section-use-built-in" };
-    let title = sections::title(l10n, kind.name);
-    let about = sections::description(l10n, kind.name);
-    let address = format!("{PATH}/{}", kind.name);
+    let mut title = sections::title(l10n, open.kind.name);
+    let mut about = sections::description(l10n, open.kind.name);
+    let address = open.path();
     let refusal = if let FormState::Refused { refusal, .. } = state { Some(refusal) } else { None };
-    let saved = matches!(state, FormState::Saved);
-    let edit = EditForm {
+    let mut edit = EditForm {
         l10n,
         refusal,
         to_confirm: None,
         note: l10n.tr(origin_note(origin, store)),
-        action: address.clone(),
+        action: with_query(&address, [("part", open.part_path.as_str())]),
         hidden: HiddenInput { name: "store", value: code.to_owned() },
-        fields: forms::render(l10n, "section", &fields, &form_data)?,
+        fields: if fields.is_empty() { String::new() } else { forms::render(l10n, "section", &fields, &form_data)? },
         may_change: page.may(ChangeCatalogue),
         remove: (origin == SettingsOrigin::Own)
             .then(|| RemoveButton { label: l10n.tr(back_to), confirmation: l10n.tr("section-remove-sure") }),
-        back: ParentPageLink { label: l10n.tr("section-all"), href: PATH },
+        back: PageLink::new(l10n.tr("section-all"), PATH),
     };
-    let body = SettingsTemplate { l10n, about, address: &address, store: code, stores, saved, edit };
-    edit::respond(page, &title, PATH, &body, refusal)
+    if let Some((part, parent_path)) = open.part.as_ref().zip(open.parent_path()) {
+        title = part.title(l10n);
+        about = part.about(l10n);
+        edit.note = directory.store_name(code).to_owned();
+        edit.back = PageLink::new(l10n.tr("part-back"), open.address_of(parent_path));
+        edit.remove = (!part.is_new())
+            .then(|| RemoveButton { label: l10n.tr("part-remove"), confirmation: l10n.tr("part-remove-sure") });
+    }
+
+    let mut panels =
+        open.part.as_ref().map(|part| part.panels(l10n, &|path| open.address_of(path))).unwrap_or_default();
+    if !edit.may_change {
+        panels.iter_mut().for_each(|panel| panel.link = None);
+    }
+    let here = if address == LOYALTY && edit.may_change { LOYALTY } else { PATH };
+    let saved = matches!(state, FormState::Saved);
+    let is_nested = open.parent_path().is_some();
+    let body = SettingsTemplate { l10n, about, address: &address, store: code, stores, saved, is_nested, panels, edit };
+    edit::respond(page, &title, here, &body, refusal)
 }
 
 pub async fn page(
@@ -229,57 +307,98 @@ pub async fn page(
     query: Query<SettingsQuery>,
 ) -> HttpResult {
     let kind = find_section(&page.l10n, &section)?;
-    let store = parse_store(&query.store)?;
-    let state = if query.saved { FormState::Saved } else { FormState::Opened };
-    render(&page, kind, store.as_ref(), state).await
+    let open = OpenSection::read(&page, kind, parse_store(&query.store)?, &query.part).await?;
+    render(&page, &open, if query.saved { FormState::Saved } else { FormState::Opened })
 }
 
 type SettingsPage = Page<ChangeCatalogue, CatalogueState>;
 
-async fn change(
+/// Returns the section as the form makes it, or `None` if it is to be removed.
+async fn edited_section(
     page: &SettingsPage,
-    kind: SectionKind,
-    store: Option<&StoreId>,
+    open: &OpenSection,
     form_data: &mut FormData,
-) -> Result<(), HttpError> {
+) -> Result<Option<Value>, HttpError> {
     let l10n = &page.l10n;
-    let fields = sections::fields(&page.l10n, kind.name);
-    let key = SettingsKey { section: kind.name.to_owned(), store: store.cloned() };
-    let version = RowVersion::read(&page.reader, TILL_SETTINGS, &key.to_string()).await.map_err(failed)?;
-    let EffectiveSettings { value: current, origin } = in_force(&page.reader, kind, store).await.map_err(failed)?;
-    edit::require_fresh(l10n, &fields, Some(&sections::to_form(kind.name, &current)), form_data)?;
+    let fields = open.fields(l10n);
+    edit::require_fresh(l10n, &fields, Some(&open.form_values()), form_data)?;
 
-    let edit = if edit::is_removal(form_data) {
-        RowEdit::RemoveSettings(key)
+    let value = if edit::is_removal(form_data) {
+        open.part.as_ref().and_then(SectionPart::removed)
     } else {
         let form = forms::read(l10n, &fields, form_data).map_err(HttpError::against_rules)?;
-        let mut value = sections::from_form(l10n, kind.name, form)?;
-        sections::keep_receipt_design(kind.name, &current, &mut value);
-        // Tax classes have a page of their own. A store that has none of its own goes on following the chain's.
-        if let Some(classes) = current.get("classes")
-            && origin == SettingsOrigin::Own
-        {
-            value["classes"] = classes.clone();
-        }
-        RowEdit::PutSettings(PutTillSettings { key, json: value.to_string() })
+        Some(match &open.part {
+            Some(part) => {
+                let form = Value::Object(form);
+                require_known_goods(page, part, &form).await?;
+                part.saved(l10n, &form)?
+            }
+            None => whole_section(l10n, open, form)?,
+        })
     };
-    page.change.edit(l10n, &page.principal, Some(version), edit).await.map(|_| ())
+    if let Some((part, value)) = open.part.as_ref().zip(value.as_ref()) {
+        open.kind.body(&value.to_string()).map_err(|invalid| part.refusal(l10n, &invalid))?;
+    }
+    Ok(value)
+}
+
+fn whole_section(l10n: &Localizer, open: &OpenSection, form: Map<String, Value>) -> Result<Value, HttpError> {
+    let EffectiveSettings { value: current, origin } = &open.current;
+    let mut value = sections::from_form(l10n, open.kind.name, form)?;
+    sections::keep_receipt_design(open.kind.name, current, &mut value);
+    // Tax classes have a page of their own. A store that has none of its own goes on following the chain's.
+    if let Some(classes) = current.get("classes")
+        && *origin == SettingsOrigin::Own
+    {
+        value["classes"] = classes.clone();
+    }
+    Ok(value)
+}
+
+/// A misspelt name would match nothing at the till, and nobody would notice.
+async fn require_known_goods(page: &SettingsPage, part: &SectionPart, form: &Value) -> Result<(), HttpError> {
+    let codes = part.added_names(form, SettingKind::Items);
+    let items = browse::with_codes(&page.reader, &codes).await.map_err(failed)?;
+    let known = BTreeSet::from_iter(items.iter().map(|item| &item.code.0));
+    let mut unknown = codes.into_iter().find(|code| !known.contains(code));
+
+    let names = part.added_names(form, SettingKind::Groups);
+    if !names.is_empty() {
+        let groups = page.index.groups().await.map_err(failed)?;
+        // Points and scales do not look into the groups below the one that they name.
+        let known = BTreeSet::from_iter(groups.iter().filter(|group| group.has_own_items).map(|group| &group.name));
+        unknown = unknown.or(names.into_iter().find(|name| !known.contains(name)));
+    }
+    let Some(name) = unknown else { return Ok(()) };
+    Err(HttpError::against_rules(page.l10n.tr_with("part-unknown-goods", [("given", sheets::excerpt(&name).into())])))
 }
 
 pub async fn save(
     page: SettingsPage,
     section: Path<String>,
+    query: Query<SettingsQuery>,
     FormBody(mut form_data): FormBody<FormData>,
 ) -> HttpResult {
     let kind = find_section(&page.l10n, &section)?;
     let store = parse_store(forms::text(&form_data, "store"))?;
-    match change(&page, kind, store.as_ref(), &mut form_data).await {
-        Ok(()) => {
-            let store = store.map(|store| escaped(store.as_str())).unwrap_or_default();
-            Ok(redirect(&format!("{PATH}/{}?store={store}&saved=true", kind.name)))
-        }
-        Err(refusal) => {
-            render(&page, kind, store.as_ref(), FormState::Refused { form_data: &form_data, refusal: &refusal }).await
-        }
+    let key = SettingsKey { section: kind.name.to_owned(), store: store.clone() };
+    let version = RowVersion::read(&page.reader, TILL_SETTINGS, &key.to_string()).await.map_err(failed)?;
+    let mut open = OpenSection::read(&page, kind, store, &query.part).await?;
+    // Programs post a deep section whole, in the one field that its form had in the releases.
+    if forms::texts(&form_data, "json").next().is_some() {
+        open.part = None;
     }
+
+    let published = async {
+        let edit = match edited_section(&page, &open, &mut form_data).await? {
+            Some(value) => RowEdit::PutSettings(PutTillSettings { key, json: value.to_string() }),
+            None => RowEdit::RemoveSettings(key),
+        };
+        page.change.edit(&page.l10n, &page.principal, Some(version), edit).await
+    };
+    if let Err(refusal) = published.await {
+        return render(&page, &open, FormState::Refused { form_data: &form_data, refusal: &refusal });
+    }
+    let part = open.parent_path().map(|path| format!("&part={path}")).unwrap_or_default();
+    Ok(redirect(&format!("{}?store={}{part}&saved=true", open.path(), escaped(open.store_code()))))
 }

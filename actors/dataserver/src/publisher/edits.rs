@@ -3,11 +3,13 @@
 use actix::Message;
 use domain::ids::{ItemCode, OperatorNumber};
 use link::datasets::encoded;
-use messages::v1::catalogue::{BarcodeRule, Item};
+use messages::v1::catalogue::{BarcodeRule, ITEM_PICTURES, Item};
 use runtime::actor::{Handle, Scope};
 use sea_orm::{DatabaseConnection, DbErr};
 
-use super::{CataloguePublisher, not_stored};
+use super::{CataloguePublisher, DatasetChange, not_stored};
+use crate::browse;
+use crate::pictures::ItemPicture;
 use crate::requests::{
     NewOperator, PublishError, PublishSummary, PutBarcodeRules, PutItems, PutOperators, PutTillSettings, RemoveItems,
     RemoveOperators, RemoveTillSettings, SettingsKey,
@@ -35,6 +37,17 @@ pub enum RowEdit {
     PutItems(Vec<Item>),
     PutBarcodeRules(Vec<BarcodeRule>),
     RemoveItem(ItemCode),
+    /// Nothing is done unless all items of `before` are still as they were read.
+    ReplaceItems {
+        before: Vec<Item>,
+        after: Vec<Item>,
+    },
+    RemoveItems(Vec<ItemCode>),
+    PutPicture {
+        code: ItemCode,
+        picture: ItemPicture,
+    },
+    RemovePicture(ItemCode),
     PutOperator(NewOperator),
     RemoveOperator(OperatorNumber),
     PutSettings(PutTillSettings),
@@ -65,6 +78,18 @@ impl Handle<EditRow> for CataloguePublisher {
             RowEdit::PutItems(items) => self.handle(PutItems { items }, scope).await,
             RowEdit::PutBarcodeRules(rules) => self.handle(PutBarcodeRules { rules }, scope).await,
             RowEdit::RemoveItem(code) => self.handle(RemoveItems { codes: vec![code] }, scope).await,
+            RowEdit::ReplaceItems { before, after } => {
+                let codes = Vec::from_iter(before.iter().map(|item| item.code.0.clone()));
+                if browse::with_codes(&self.ports.database.reader, &codes).await.map_err(not_stored)? != before {
+                    return Ok(None);
+                }
+                self.handle(PutItems { items: after }, scope).await
+            }
+            RowEdit::RemoveItems(codes) => self.handle(RemoveItems { codes }, scope).await,
+            RowEdit::PutPicture { code, picture } => {
+                self.publish(ITEM_PICTURES, DatasetChange::Put(vec![(code.0, picture.0)])).await
+            }
+            RowEdit::RemovePicture(code) => self.publish(ITEM_PICTURES, DatasetChange::Remove(vec![code.0])).await,
             RowEdit::PutOperator(operator) => self.handle(PutOperators { operators: vec![operator] }, scope).await,
             RowEdit::RemoveOperator(number) => self.handle(RemoveOperators { numbers: vec![number] }, scope).await,
             RowEdit::PutSettings(put) => self.handle(put, scope).await,

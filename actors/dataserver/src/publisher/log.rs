@@ -6,7 +6,7 @@ use actix::Message;
 use db::changes::{self, LoggedChange};
 use link::datasets::{self, encoded};
 use messages::codec::from_body;
-use messages::v1::catalogue::{BarcodeRule, ITEMS, Item, OPERATORS, Operator};
+use messages::v1::catalogue::{BarcodeRule, ITEM_PICTURES, ITEMS, Item, OPERATORS, Operator};
 use messages::v1::settings::TILL_SETTINGS;
 use runtime::actor::{Handle, Scope};
 use sea_orm::{DatabaseTransaction, DbErr};
@@ -99,6 +99,10 @@ fn row_change(dataset: &'static str, key: &str, bodies: RowBodies<'_>, fallback:
     match dataset {
         ITEMS => item_change(key, bodies),
         TILL_SETTINGS => settings_change(key, bodies, fallback),
+        ITEM_PICTURES => {
+            let record = |body: Option<&[u8]>| body.map_or(Value::Null, |file| json!({ "bytes": file.len() }));
+            LoggedChange::between(dataset, key, &record(bodies.before), &record(bodies.after))
+        }
         OPERATORS => operator_change(key, bodies),
         _ => {
             let before = json!(decode::<BarcodeRule>(bodies.before));

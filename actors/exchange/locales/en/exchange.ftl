@@ -8,7 +8,7 @@ exchange-done-skip = The entry was taken out of the queue.
 exchange-refused = Not done: { $reason }
 
 partners-title = Third-party back-offices
-partners-none = None is set up. Add a table [exchange.NAME] to this server's settings: see docs/guides/exchange.md.
+partners-none = No other system is connected. Whoever runs this server can connect one in its settings; the manual explains how under “Exchange”.
 partner-title = Exchange with { $partner }
 partner-unknown = The settings have no such partner.
 partner-name = Partner

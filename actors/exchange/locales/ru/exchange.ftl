@@ -8,7 +8,7 @@ exchange-done-skip = Запись убрана из очереди.
 exchange-refused = Не выполнено: { $reason }
 
 partners-title = Внешние учётные системы
-partners-none = Обмен не настроен. Добавьте раздел [exchange.NAME] в настройки этого сервера: см. docs/guides/exchange.md.
+partners-none = Другие системы не подключены. Администратор сервера может подключить их в его настройках; это описано в руководстве, в разделе об обмене.
 partner-title = Обмен с { $partner }
 partner-unknown = В настройках нет такой системы.
 partner-name = Система

@@ -8,7 +8,7 @@ exchange-done-skip = Запис вилучено з черги.
 exchange-refused = Не виконано: { $reason }
 
 partners-title = Зовнішні облікові системи
-partners-none = Обмін не налаштовано. Додайте розділ [exchange.NAME] до налаштувань цього сервера: див. docs/guides/exchange.md.
+partners-none = Інші системи не підключено. Адміністратор сервера може підключити їх у його налаштуваннях; це описано в посібнику, у розділі про обмін.
 partner-title = Обмін із { $partner }
 partner-unknown = У налаштуваннях немає такої системи.
 partner-name = Система

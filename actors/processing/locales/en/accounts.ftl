@@ -143,7 +143,7 @@ tab-alerts = Alerts
 tab-gift = Gift cards
 tab-budgets = Budgets
 done = Done.
-done-asked = Requested. Another person must allow it under “Approvals”.
+done-asked = Requested. It takes effect when it is allowed under “Approvals”.
 
 ## Buttons
 button-add = Add
@@ -238,8 +238,8 @@ wallets-note = The balance is the sum of what is free and held here, what stores
 wallets-none = There are no wallets.
 wallet-numbered = { $kind } ({ $asset })
 wallet-open = Open a wallet or set its credit limit
-wallet-adjust = Correct a balance (two people)
-wallet-adjust-note = An amount above zero is given to the customer, one below zero is taken. Another person must allow it.
+wallet-adjust = Correct a balance (needs approval)
+wallet-adjust-note = An amount above zero is given to the customer, one below zero is taken. Another user must allow it, unless you are the only one who can.
 wallet-transfer = Transfer to another customer
 wallet-move = Transfer
 exposure-title = What stores hold
@@ -397,3 +397,4 @@ inbox-alerts = An operation on a customer's account was irregular
 inbox-alerts-advice = A balance may need a correction. Read what happened, and compare it with the receipt.
 inbox-restored = Customers' balances were restored from a backup
 inbox-restored-advice = Paying with points and gift cards is limited until every store has reported. Check that all stores are connected.
+request-alone = No other user may change accounts, so you can allow this yourself.

@@ -145,7 +145,7 @@ async fn draw<R>(page: &Page<R, AccountsState>, query: &ListQuery, flash: Flash)
             (Vec::from_iter(others.take(REQUESTS_SHOWN).cloned()), tables::StoreNames::of(root))
         })
         .await?;
-        sections = super::requests::waiting(page, &others, &names);
+        sections = super::requests::waiting(page, &others, &names).await?;
     }
     sections.extend([customers, kinds]);
     let layout = PageLayout { flash, tab: PATH, figures, sections, ..PageLayout::default() };

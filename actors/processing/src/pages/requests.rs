@@ -28,6 +28,15 @@ pub(super) const PATH: &str = "/accounts/requests";
 /// Most waiting requests that are shown with their buttons.
 const WAITING_SHOWN: usize = 50;
 
+/// Says what the visitor is to a request.
+#[derive(Clone, Copy, PartialEq)]
+enum VisitorStanding {
+    Approver,
+    Requester,
+    /// They made it, and there is nobody else who could allow it.
+    SoleOwner,
+}
+
 pub(super) async fn page(page: Page<ViewAccounts, AccountsState>, query: Query<ListQuery>) -> HttpResult {
     draw(&page, &query, flash_for(&page.l10n, &query.done)).await
 }
@@ -47,40 +56,56 @@ async fn draw<R>(page: &Page<R, AccountsState>, query: &ListQuery, flash: Flash)
         return file;
     }
 
-    let mut sections = waiting(page, &requests, &names);
+    let mut sections = waiting(page, &requests, &names).await?;
     sections.push(list_section(l10n, "requests-all", &table, "requests-none").files(PATH));
     render(page, &l10n.tr("requests-title"), PageLayout { flash, tab: PATH, sections, ..PageLayout::default() })
 }
 
 /// A section with its buttons for each of these requests that is waiting.
-pub(super) fn waiting<R>(
+pub(super) async fn waiting<R>(
     page: &Page<R, AccountsState>,
     requests: &[PendingApproval],
     names: &StoreNames,
-) -> Vec<Section> {
+) -> Result<Vec<Section>, HttpError> {
+    let is_alone = !requests.is_empty() && page.is_sole_holder(ChangeAccounts).await?;
     let waiting = requests.iter().filter(|request| request.state == RequestState::Waits).take(WAITING_SHOWN);
-    waiting.map(|request| request_section(page, request, names)).collect()
+    let section = |request: &PendingApproval| {
+        let standing = match request.by.0 == page.principal.name {
+            true if is_alone => VisitorStanding::SoleOwner,
+            true => VisitorStanding::Requester,
+            false => VisitorStanding::Approver,
+        };
+        request_section(page, request, names, standing)
+    };
+    Ok(waiting.map(section).collect())
 }
 
-fn request_section<R>(page: &Page<R, AccountsState>, request: &PendingApproval, names: &StoreNames) -> Section {
+fn request_section<R>(
+    page: &Page<R, AccountsState>,
+    request: &PendingApproval,
+    names: &StoreNames,
+    standing: VisitorStanding,
+) -> Section {
     let l10n = &page.l10n;
-    let is_own = request.by.0 == page.principal.name;
     let title = l10n.tr_with("request-title", [("name", request.by.0.as_str().into())]);
     let mut section = Section::new(title);
     section.facts = vec![
         (l10n.tr("column-what"), tables::request_text(l10n, &request.what, names)),
         (l10n.tr("column-since"), l10n.time(request.wall_ms, &page.clock)),
-        (l10n.tr("column-operation"), operation_text(request.operation)),
     ];
     if page.may(ChangeAccounts) {
-        section.forms.push(form(l10n, request, is_own));
+        section.forms.push(form(l10n, request, standing));
     }
-    if is_own { section.note(l10n.tr("refused-same-person")) } else { section }
+    match standing {
+        VisitorStanding::Approver => section,
+        VisitorStanding::Requester => section.note(l10n.tr("refused-same-person")),
+        VisitorStanding::SoleOwner => section.note(l10n.tr("request-alone")),
+    }
 }
 
 /// Withdrawing your own request needs no confirmation, since it can be made again. Deciding another's is final.
-fn form(l10n: &Localizer, request: &PendingApproval, is_own: bool) -> Form {
-    let buttons = if is_own {
+fn form(l10n: &Localizer, request: &PendingApproval, standing: VisitorStanding) -> Form {
+    let buttons = if standing == VisitorStanding::Requester {
         vec![button("refuse", l10n.tr("request-take-back"))]
     } else {
         vec![
@@ -117,7 +142,16 @@ async fn decide(page: &Page<ChangeAccounts, AccountsState>, sent: &ApprovalForm)
         _ => return Err(bad("refused-action")),
     };
 
-    let person = operator_of(page);
+    let mut approver = operator_of(page);
+    let name = approver.clone();
+    let is_own =
+        query_root(page, move |root, _| root.requests().any(|known| known.operation == operation && known.by == name));
+    if allow && is_own.await? && page.is_sole_holder(ChangeAccounts).await? {
+        // The ledger wants two names, and the second tells an auditor that nobody else has looked.
+        approver.0.push_str(" (alone)");
+    }
+
+    let person = approver.clone();
     let judged = super::change(page, vec![operation.line(1)], move |root, now| {
         let request = root.requests().find(|request| request.operation == operation);
         let description = request.map(|approval| {
@@ -129,7 +163,7 @@ async fn decide(page: &Page<ChangeAccounts, AccountsState>, sent: &ApprovalForm)
 
     let before = json!({ "name": description, "request": "waiting" });
     let after = json!({ "name": description, "request": if allow { "allowed" } else { "refused" } });
-    let redo = DeskChange::Judged { operation, by: operator_of(page), allow };
+    let redo = DeskChange::Judged { operation, by: approver, allow };
     log::write(page, &operation_text(operation), &before, &after, Some(redo)).await;
     Ok(())
 }

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use domain::item::Item;
 use domain::prices::PriceDocument;
-use domain::promotion::{BasketLine, LineFacts, Promotion};
+use domain::promotion::{BasketLine, Promotion};
 use domain::quantity::Quantity;
 use web::components::{PageLink, Panel, PanelRow, StatusBadge, StatusTone, dotted};
 use web::contributions::{
@@ -107,15 +107,10 @@ async fn price_row(page: &PanelPage, in_force: &PriceInForce) -> Result<PanelRow
 
 fn one_of(item: &Item) -> BasketLine {
     BasketLine {
-        line: 1,
-        code: item.code.clone(),
         group: item.group.clone(),
-        quantity: Quantity::ONE,
         unit: item.unit,
-        price: item.price,
-        regular: item.price.rounded(),
-        is_discountable: item.discountable,
-        facts: LineFacts::default(),
+        is_discountable: item.discountable && !item.gift_card,
+        ..BasketLine::new(1, item.code.clone(), item.price, Quantity::ONE)
     }
 }
 

@@ -7,6 +7,7 @@ use domain::{require, validation_error};
 use serde_json::{Value, json};
 use strum::VariantArray;
 use web::forms::lenient::Lenient;
+use web::forms::picker::GOODS_OPTIONS;
 use web::forms::{self, Field, FieldKind, Form, button, choice, text};
 use web::http_error::HttpError;
 use web::texts::Localizer;
@@ -62,8 +63,8 @@ fn folded(heading: String, mut fields: Vec<Field>) -> Vec<Field> {
 fn offer_fields(l10n: &Localizer, kind: OfferKind) -> Vec<Field> {
     let mut fields = vec![Field::new("name", label(l10n, "name"), FieldKind::Text).help(l10n.tr("help-name"))];
     if kind.name != "kit" {
-        fields.push(field(l10n, "goods", FieldKind::Texts));
-        fields.push(field(l10n, "except", FieldKind::Text));
+        fields.push(field(l10n, "goods", FieldKind::Texts).picks(GOODS_OPTIONS, '\n'));
+        fields.push(field(l10n, "except", FieldKind::Text).picks(GOODS_OPTIONS, ';'));
     }
     fields.extend(kinds::fields(l10n, kind.inputs));
     fields

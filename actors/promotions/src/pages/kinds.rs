@@ -6,6 +6,7 @@ use domain::quantity::Quantity;
 use domain::validation::ValidationError;
 use domain::validation_error;
 use serde_json::{Map, Value, json};
+use web::forms::picker::GOODS_OPTIONS;
 use web::forms::{Field, FieldKind, choice, rows_of};
 use web::texts::Localizer;
 
@@ -118,7 +119,12 @@ pub(super) fn fields(l10n: &Localizer, inputs: &'static [OfferInput]) -> Vec<Fie
             }
             _ => FieldKind::Text,
         };
-        fields.push(super::field(l10n, input.field, kind));
+        let field = super::field(l10n, input.field, kind);
+        fields.push(match input.kind {
+            InputKind::Goods => field.picks(GOODS_OPTIONS, ';'),
+            InputKind::Rows(_) => field.suggests_in("part", GOODS_OPTIONS),
+            _ => field,
+        });
     }
     fields
 }

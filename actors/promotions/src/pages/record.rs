@@ -84,7 +84,7 @@ pub(super) fn period_fields(l10n: &Localizer) -> Vec<Field> {
     vec![
         field(l10n, "from", FieldKind::Moment),
         field(l10n, "until", FieldKind::Moment),
-        field(l10n, "stores", FieldKind::Text),
+        field(l10n, "stores", FieldKind::Text).picks(super::PLACE_OPTIONS, ','),
     ]
 }
 

@@ -213,7 +213,7 @@ async fn run(
         let mut article = BasketLine::new(line, item.code.clone(), item.price, *quantity);
         article.group = item.group.clone();
         article.unit = item.unit;
-        article.is_discountable = item.discountable;
+        article.is_discountable = item.discountable && !item.gift_card;
         item_prices.note_in(&mut article.facts, price_query);
         article.facts.expires = days_left.and_then(|days| occasion.at.date().checked_add_days(Days::new(days.into())));
         article.facts.barcode = item.barcodes.first().cloned();

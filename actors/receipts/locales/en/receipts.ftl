@@ -85,3 +85,5 @@ mail-never-printed = Only a sale or a return can be sent.
 more-filters = More filters
 purchases = Latest purchases
 purchases-none = No purchases were found.
+day-today = Today
+day-yesterday = Yesterday

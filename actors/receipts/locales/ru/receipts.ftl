@@ -85,3 +85,5 @@ mail-never-printed = Отправить можно только продажу �
 more-filters = Другие условия
 purchases = Последние покупки
 purchases-none = Покупок не найдено.
+day-today = Сегодня
+day-yesterday = Вчера

@@ -85,3 +85,5 @@ mail-never-printed = Надіслати можна лише продаж або 
 more-filters = Інші умови
 purchases = Останні покупки
 purchases-none = Покупок не знайдено.
+day-today = Сьогодні
+day-yesterday = Учора

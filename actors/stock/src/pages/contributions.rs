@@ -20,6 +20,7 @@ pub(super) async fn contribute(page: PanelPage, topic: Rc<PageTopic>) -> Contrib
         _ if !page.may(ViewStock) => Ok(Contribution::default()),
         PageTopic::Home(period) => home::contribute(&page, period).await,
         PageTopic::Item(topic) => item::contribute(&page, topic).await,
+        PageTopic::ItemList(rows) => item::columns(&page, rows).await,
         PageTopic::Search(text) => search::contribute(&page, text).await,
         _ => Ok(Contribution::default()),
     };

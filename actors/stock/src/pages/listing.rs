@@ -27,8 +27,13 @@ use crate::reports::number;
 use crate::rights::{KeepStock, ViewStock};
 use crate::setup::{self, Supplier};
 
-#[derive(Deserialize)]
+const SUPPLIER_DOCUMENTS_SHOWN: usize = 10;
+
+#[derive(Default, Deserialize)]
 pub(super) struct StockDocumentsQuery {
+    supplier: String,
+    reference: String,
+    day: String,
     kind: String,
     state: String,
     #[serde(deserialize_with = "parsed")]
@@ -78,6 +83,15 @@ async fn find_documents(
             filter.and(&format!("{column} = ?"), word);
         }
     }
+    if !query.supplier.is_empty() {
+        filter.and("party = ?", query.supplier.replace('\0', ""));
+        let kinds = StockDocumentKind::VARIANTS.iter().filter(|kind| kind.has_supplier());
+        filter.among("kind", Some(kinds.map(word_of).collect()));
+    }
+    if let Some(day) = context.day("day", &query.day)? {
+        filter.and("day = ?", day);
+    }
+    filter.contains(context.db(), &["reference"], &query.reference);
     filter.sql += match query.state.as_str() {
         "" => " AND state <> 'deleted'",
         "open" => " AND is_open",
@@ -108,7 +122,7 @@ async fn draw(context: &StockContext, query: &StockDocumentsQuery) -> PageResult
     }
 
     let mut list = context.table(context.tr("tab-documents"), &table, |row| Some(address_of(found[row].id, "")));
-    list.filter = Some(filter_form(context, &stores, store));
+    list.filter = Some(filter_form(context, &stores, store, &suppliers));
     if found.len() == ROWS_SHOWN
         && let Some(last) = found.last()
     {
@@ -121,6 +135,21 @@ async fn draw(context: &StockContext, query: &StockDocumentsQuery) -> PageResult
     }
     sections.push(list.files(&context.current_address()));
     context.render(context.tr("tab-documents"), DOCUMENTS, sections)
+}
+
+/// Lists the latest orders, deliveries and returns on the page of a supplier.
+pub(super) async fn of_supplier(
+    context: &StockContext,
+    id: &str,
+    suppliers: &BTreeMap<String, Supplier>,
+) -> Result<Section, StockError> {
+    let query = StockDocumentsQuery { supplier: id.to_owned(), ..StockDocumentsQuery::default() };
+    let mut found = find_documents(context, &query, "").await?;
+    found.truncate(SUPPLIER_DOCUMENTS_SHOWN);
+    let table = documents_table(context, &found, suppliers);
+    let mut section = context.table(context.tr("tab-documents"), &table, |row| Some(address_of(found[row].id, "")));
+    section.links.push((context.tr("see-all"), with_query(DOCUMENTS, [("supplier", id)])));
+    Ok(section)
 }
 
 fn has_supplier(row: &StockDocumentSummary) -> bool {
@@ -156,7 +185,12 @@ fn documents_table(
         .table()
 }
 
-fn filter_form(context: &StockContext, stores: &BTreeSet<String>, store: &str) -> Form {
+fn filter_form(
+    context: &StockContext,
+    stores: &BTreeSet<String>,
+    store: &str,
+    suppliers: &BTreeMap<String, Supplier>,
+) -> Form {
     let mut kinds = context.word_choices(StockDocumentKind::VARIANTS.iter().map(word_of));
     kinds.insert(0, choice("", context.tr("any")));
     let mut states = context.word_choices(DocumentState::VARIANTS.iter().map(word_of).chain(["open"]));
@@ -165,6 +199,11 @@ fn filter_form(context: &StockContext, stores: &BTreeSet<String>, store: &str) -
     let mut fields = Vec::from_iter(context.store_field(stores, store, StoreSelection::OneOrAll));
     fields.push(context.filter("kind", FieldKind::Choice(kinds)));
     fields.push(context.filter("state", FieldKind::Choice(states)));
+    let mut suppliers = super::suppliers::choices(context, suppliers);
+    suppliers[0].label = context.tr("any");
+    fields.push(context.filter("supplier", FieldKind::Choice(suppliers)));
+    fields.push(context.filter("reference", FieldKind::Search));
+    fields.push(context.filter("day", FieldKind::Day));
     Form::get(DOCUMENTS, fields, context.tr("show"))
 }
 

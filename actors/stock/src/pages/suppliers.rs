@@ -82,7 +82,13 @@ async fn draw(context: &StockContext, query: &SupplierQuery) -> PageResult {
         return context.file("suppliers", table).await;
     }
 
-    let link = |row: usize| may_manage.then(|| with_query(SUPPLIERS, [("id", sorted[row].id.as_str())]));
+    if let Some(supplier) = suppliers.get(&query.id) {
+        let mut sections = vec![super::listing::of_supplier(context, &supplier.id, &suppliers).await?];
+        sections.extend(may_manage.then(|| supplier_section(context, Some(supplier))));
+        return context.render(supplier.name.clone(), SUPPLIERS, sections);
+    }
+
+    let link = |row: usize| Some(with_query(SUPPLIERS, [("id", sorted[row].id.as_str())]));
     let list = Section::new(context.tr("tab-suppliers")).table_of(
         &context.l10n,
         &table,
@@ -93,10 +99,7 @@ async fn draw(context: &StockContext, query: &SupplierQuery) -> PageResult {
 
     let mut sections = vec![list.files(SUPPLIERS)];
     if may_manage {
-        let edited = suppliers.get(&query.id);
-        // The form of a chosen supplier goes above the list, and that of a new one below it.
-        let position = if edited.is_some() { 0 } else { 1 };
-        sections.insert(position, supplier_section(context, edited));
+        sections.push(supplier_section(context, None));
         sections.push(warehouse_section(context));
     }
     context.render(context.tr("tab-suppliers"), SUPPLIERS, sections)

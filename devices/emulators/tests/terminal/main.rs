@@ -300,3 +300,23 @@ async fn nobody_closes_the_day_at_a_terminal_that_has_a_till() {
     assert!(!terminal.close_day());
     assert_eq!(driver.settle().await, Ok(sums(100, 0, 1)));
 }
+
+#[tokio::test]
+async fn calling_off_does_not_wait_out_a_terminal_that_has_charged_in_silence() {
+    let terminal = TerminalHandle::new(TerminalSettings::default());
+    let mut driver =
+        Zvt::with_deadlines(terminal.connector(), Deadlines { answer: Duration::from_secs(3_600), ..QUICK });
+    terminal.set_fault(InjectedFault::NoAnswerAfterCommit);
+    let cancel = CancelSignal::default();
+    let request = sale(100);
+    let call_off = async {
+        while terminal.charges().is_empty() {
+            tokio::time::sleep(Duration::from_millis(10)).await;
+        }
+        cancel.ask();
+    };
+    let ended =
+        tokio::time::timeout(PATIENT.answer, async { tokio::join!(driver.perform(&request, &cancel), call_off) });
+    assert_eq!(ended.await.expect("it ends").0, Err(TerminalError::NoAnswer));
+    assert!(matches!(driver.outcome("none", &request).await, Ok(TerminalOutcome::Approved(_))));
+}

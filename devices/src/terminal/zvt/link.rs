@@ -23,6 +23,8 @@ const SLIP_LINES_MAX: usize = 200;
 const NOISE_BYTES_MAX: usize = 1024;
 /// Between two checks whether an aborted operation has ended.
 const BUSY_POLL: Duration = Duration::from_millis(100);
+/// A terminal that was asked to stop may be silent for as long as this many queries. Then its outcome is asked for.
+const STOP_QUERIES: u32 = 3;
 /// Three bytes BCD; the factory setting of terminals.
 pub(super) const PASSWORD: [u8; 3] = [0, 0, 0];
 /// The till prints all receipts, line by line, wants intermediate status, and alone starts payments and the closing of
@@ -167,19 +169,24 @@ impl ZvtLink {
 
         let mut report = ZvtReport::default();
         let mut is_abort_sent = false;
+        let mut is_stopping = false;
         loop {
+            let wait = if is_stopping { timeout.min(self.deadlines.query * STOP_QUERIES) } else { timeout };
             let packet = match next.take() {
                 Some(packet) => packet,
                 None => tokio::select! {
                     biased;
-                    packet = self.next_packet(timeout) => packet?,
+                    packet = self.next_packet(wait) => packet?,
                     () = &mut cancellation, if !is_abort_sent => {
                         is_abort_sent = true;
                         self.send(&Packet::new(codec::ABORT_COMMAND, Vec::new())).await?;
+                        is_stopping = true;
                         continue;
                     }
                 },
             };
+            // A terminal that refuses to stop, or reports progress, gets its full time again.
+            is_stopping &= packet.control == codec::ACK;
             if packet.control == codec::INTERMEDIATE_STATUS {
                 timeout = timeout.max(requested_timeout(&packet.data));
             }

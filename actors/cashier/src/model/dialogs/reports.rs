@@ -131,13 +131,10 @@ fn receipt_rows(receipt: &Receipt, texts: &ScreenTexts) -> Vec<DialogRow> {
         right: texts.date_and_time(receipt.at),
     }];
     for line in &receipt.lines {
-        let amount = if line.voided {
-            texts.tr("voided")
-        } else {
-            texts.money(line.shelf_amount(receipt.price_vat()) - line.taxed().rounding())
-        };
+        let paid = line.shelf_amount(receipt.price_vat()) - line.taxed().rounding();
+        let amount = if line.voided { texts.tr("voided") } else { texts.money(paid) };
         rows.push(DialogRow::Sum { left: format!("{}  {}", line.line, line.name), right: amount });
-        rows.push(DialogRow::Text(format!("     {}", calculation(line, texts))));
+        rows.push(DialogRow::Text(format!("     {}", calculation(line, paid, texts))));
     }
     rows.push(DialogRow::Blank);
 

@@ -93,6 +93,23 @@ pub async fn row_version(db: &dyn Executor, dataset: &str, key: &str) -> Result<
     row.select_only().column(Column::Version).fetch_value(db).await?.map(number).transpose()
 }
 
+/// Returns the version of each of `keys` that has a row.
+pub async fn live_versions(db: &dyn Executor, dataset: &str, keys: &[&str]) -> Result<HashMap<String, u64>, DbErr> {
+    #[derive(FromQueryResult)]
+    struct KeyVersion {
+        key: String,
+        version: i64,
+    }
+    let mut versions = HashMap::new();
+    for chunk in keys.chunks(KEYS_MAX) {
+        let select = live(dataset).select_only().columns([Column::Key, Column::Version]);
+        for KeyVersion { key, version } in select.filter(Column::Key.is_in(chunk.to_vec())).fetch_rows(db).await? {
+            versions.insert(key, number(version)?);
+        }
+    }
+    Ok(versions)
+}
+
 /// Returns the rows that were changed or deleted after this version, the oldest first.
 pub async fn changes(db: &dyn Executor, dataset: &str, after: u64, limit: u64) -> Result<Vec<DatasetRow>, DbErr> {
     let newer = Entity::find().filter(Column::Dataset.eq(dataset)).filter(Column::Version.gt(signed(after)?));

@@ -35,12 +35,16 @@ fn columns_needed(figure: &LargeFigure) -> u16 {
 pub(super) fn total(figure: &LargeFigure, area: Rect, buffer: &mut Buffer) {
     let colour = if figure.stressed { Color::Green } else { Color::Reset };
     let style = Style::new().fg(colour).add_modifier(Modifier::BOLD);
-    draw(figure, area, style, buffer);
+    // Block digits are easily misread, and a screen reader cannot read them at all.
+    let label = format!("{} {}", figure.label, figure.amount);
+    draw(&LargeFigure { label, ..figure.clone() }, area, style, buffer);
 }
 
 /// Draws the figure in the largest digits that leave room for the captions.
 fn draw(figure: &LargeFigure, area: Rect, style: Style, buffer: &mut Buffer) {
-    let has_room = |size: &Size| size.rows() <= area.height && columns(&figure.amount, *size) + CAPTIONS <= area.width;
+    let captions_width = CAPTIONS.max(width(&figure.label) + 1);
+    let has_room =
+        |size: &Size| size.rows() <= area.height && columns(&figure.amount, *size) + captions_width <= area.width;
     let size = [Size::Double, Size::Full].into_iter().find(has_room).unwrap_or(Size::Half);
     let digits = columns(&figure.amount, size);
     let fits = width(&figure.label) + 1 + digits <= area.width;

@@ -130,3 +130,19 @@ trend-down = down
 percent-value = { $number }%
 chart-description = A chart from { $first } to { $last }. The highest point is { $best }, with { $amount }.
 chart-before = before: { $amount }
+
+## Pictures, lists and pickers
+picture-too-large = The file is larger than { $max } MB. Save the picture as a smaller PNG or JPEG.
+picture-broken-off = The upload was interrupted. Choose the file again.
+bad-picture-format = This is not a PNG or JPEG picture, or the file is damaged.
+bad-picture-pixels = The picture is wider or higher than { $max } pixels. Save a smaller one.
+list-range = { $first }–{ $last } of { $total }
+list-previous = Previous page
+list-remove-filter = Remove this filter
+list-clear-filters = Clear the filters
+list-selected = Selected
+list-select-all = Select all { $total }
+picker-hint = Type to search
+picker-remove = Remove
+site-search-store = Search receipts and pages
+site-head-office = Head office

@@ -134,3 +134,19 @@ trend-down = снижение
 percent-value = { $number } %
 chart-description = График от { $first } до { $last }. Максимум: { $best }, { $amount }.
 chart-before = ранее: { $amount }
+
+## Pictures, lists and pickers
+picture-too-large = Файл больше { $max } МБ. Сохраните картинку в PNG или JPEG меньшего размера.
+picture-broken-off = Загрузка прервалась. Выберите файл ещё раз.
+bad-picture-format = Это не картинка PNG или JPEG, либо файл повреждён.
+bad-picture-pixels = Картинка шире или выше { $max } пикселей. Сохраните её в меньшем размере.
+list-range = { $first }–{ $last } из { $total }
+list-previous = Предыдущая страница
+list-remove-filter = Убрать этот фильтр
+list-clear-filters = Сбросить фильтры
+list-selected = Выбрано
+list-select-all = Выбрать все: { $total }
+picker-hint = Начните вводить
+picker-remove = Убрать
+site-search-store = Поиск чеков и страниц
+site-head-office = Центральный офис

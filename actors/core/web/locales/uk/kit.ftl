@@ -134,3 +134,19 @@ trend-down = зниження
 percent-value = { $number } %
 chart-description = Графік від { $first } до { $last }. Максимум: { $best }, { $amount }.
 chart-before = раніше: { $amount }
+
+## Pictures, lists and pickers
+picture-too-large = Файл більший за { $max } МБ. Збережіть зображення у PNG або JPEG меншого розміру.
+picture-broken-off = Завантаження перервалося. Виберіть файл ще раз.
+bad-picture-format = Це не зображення PNG чи JPEG, або файл пошкоджено.
+bad-picture-pixels = Зображення ширше або вище за { $max } пікселів. Збережіть його в меншому розмірі.
+list-range = { $first }–{ $last } з { $total }
+list-previous = Попередня сторінка
+list-remove-filter = Прибрати цей фільтр
+list-clear-filters = Скинути фільтри
+list-selected = Вибрано
+list-select-all = Вибрати всі: { $total }
+picker-hint = Почніть вводити
+picker-remove = Прибрати
+site-search-store = Пошук чеків і сторінок
+site-head-office = Центральний офіс

@@ -1,15 +1,17 @@
 //! What a page asks of the other features, and what they may answer.
 
-use domain::ids::StoreId;
+use domain::ids::{OperatorNumber, StoreId, TillId};
 use domain::item::{Item, search_form};
 use domain::money::Price;
 use domain::prices::PriceEntry;
 use futures_util::future::LocalBoxFuture;
+use unicode_normalization::char::decompose_canonical;
 
 use crate::components::{KeyFigure, PageLink, Panel, StatusTone};
 use crate::http_error::HttpError;
 use crate::report::ReportArguments;
 use crate::rights::StoreScope;
+use crate::table::Cell;
 
 /// A panel lists at most this many rows, and links to the rest.
 pub const PANEL_ROWS_MAX: usize = 5;
@@ -23,12 +25,22 @@ pub enum PageTopic {
     /// The arguments have the period and the stores that the home page shows.
     Home(ReportArguments),
     Item(Box<ItemTopic>),
+    /// These are the rows of the list of items. There is at least one, and all have the same few stores.
+    ItemList(Vec<ItemTopic>),
+    Seller(SellerTopic),
     /// Receipts know a customer only by the numbers of their cards and phones.
     Customer {
         numbers: Vec<String>,
         /// Otherwise the numbers must not stand on the page, not even in a link.
         may_see_numbers: bool,
     },
+}
+
+/// It is somebody or something that has sales of its own.
+pub enum SellerTopic {
+    Store(StoreId),
+    Till { store: StoreId, till: TillId },
+    Cashier(OperatorNumber),
 }
 
 pub struct SearchText {
@@ -38,8 +50,24 @@ pub struct SearchText {
 
 impl SearchText {
     pub fn new(typed: &str) -> SearchText {
-        let words = search_form(typed).split_whitespace().map(str::to_owned).collect();
+        let words = SearchText::fold(typed).split_whitespace().map(str::to_owned).collect();
         SearchText { typed: typed.trim().to_owned(), words }
+    }
+
+    /// Returns the form in which texts are compared: in lower case, and with Latin letters without their accents.
+    pub fn fold(text: &str) -> String {
+        let without_accent = |letter: char| {
+            let mut base = None;
+            decompose_canonical(letter, |part| base = base.or(Some(part)));
+            base.filter(char::is_ascii_alphabetic).unwrap_or(letter)
+        };
+        let text = search_form(text);
+        if text.is_ascii() { text } else { text.chars().map(without_accent).collect() }
+    }
+
+    /// The words are folded.
+    pub fn words(&self) -> &[String] {
+        &self.words
     }
 
     pub fn as_str(&self) -> &str {
@@ -52,7 +80,7 @@ impl SearchText {
 
     /// Tells whether `text` has all the words, in any order and case.
     pub fn matches(&self, text: &str) -> bool {
-        let text = search_form(text);
+        let text = SearchText::fold(text);
         self.words.iter().all(|word| text.contains(word))
     }
 }
@@ -94,8 +122,17 @@ pub struct ChecklistStep {
     pub is_done: bool,
 }
 
+/// A column of figures that a feature adds to the list of another.
+pub struct ListColumn {
+    pub position: u8,
+    pub title: String,
+    /// There is one for each row.
+    pub cells: Vec<Cell>,
+}
+
 #[derive(Default)]
 pub struct Contribution {
+    pub columns: Vec<ListColumn>,
     pub figures: Vec<KeyFigure>,
     pub panels: Vec<Panel>,
     pub inbox: Vec<InboxEntry>,

@@ -1,4 +1,4 @@
-//! Who may operate the node: anybody who has its token. Nothing else is accepted.
+//! Who may operate the node: anybody who has its token, or has signed in to its pages with the right to do so.
 //!
 //! A browser gets a session in exchange for the token, so that the token itself is in no cookie. A session may change
 //! something only from a page of this very node: the cookie is `SameSite=Strict` and the origin is compared as well.
@@ -13,13 +13,14 @@ use actix_web::cookie::{Cookie, SameSite};
 use actix_web::dev::{ServiceRequest, ServiceResponse};
 use actix_web::http::{Method, header};
 use actix_web::middleware::Next;
-use actix_web::{HttpRequest, HttpResponse, web};
+use actix_web::{HttpMessage, HttpRequest, HttpResponse, web};
 use serde::Deserialize;
 use serde_json::json;
 
 use super::{OpsState, page};
-use crate::authentication::{bearer, random_token};
+use crate::authentication::{Authenticator, Principal, bearer, random_token};
 use crate::channel::ConnectionSecurity;
+use crate::rights::OperateNode;
 
 /// 24 characters of a random token are beyond guessing over a network, so sign-in needs no lock-out.
 const TOKEN_MIN_CHARS: usize = 24;
@@ -105,17 +106,27 @@ enum OpsAccess {
     Refused,
 }
 
-fn access(state: &OpsState, request: &HttpRequest) -> OpsAccess {
+async fn access(state: &OpsState, request: &HttpRequest) -> OpsAccess {
     if let Some(offered) = bearer(request) {
         return if state.token.is(offered) { OpsAccess::Granted } else { OpsAccess::Refused };
     }
-    match request.cookie(SESSION_COOKIE) {
-        Some(cookie) if state.sessions.knows(cookie.value()) => {
-            let only_reads = matches!(*request.method(), Method::GET | Method::HEAD);
-            if only_reads || is_from_here(request) { OpsAccess::Granted } else { OpsAccess::Foreign }
-        }
-        _ => OpsAccess::Refused,
+    if !request.cookie(SESSION_COOKIE).is_some_and(|cookie| state.sessions.knows(cookie.value())) {
+        let Some(operator) = signed_in_operator(request).await else { return OpsAccess::Refused };
+        request.extensions_mut().insert(operator);
     }
+    let only_reads = matches!(*request.method(), Method::GET | Method::HEAD);
+    if only_reads || is_from_here(request) { OpsAccess::Granted } else { OpsAccess::Foreign }
+}
+
+/// While the database is down nobody is found, and only the token opens the page.
+async fn signed_in_operator(request: &HttpRequest) -> Option<Principal> {
+    let user = request.app_data::<web::Data<Authenticator>>()?.authenticate(request).await.ok()??;
+    (user.may(OperateNode) && user.stores.is_all() && user.must_visit.is_none()).then_some(user)
+}
+
+/// Returns `None` for somebody who came with the token.
+pub(super) fn user_name(request: &HttpRequest) -> Option<String> {
+    request.extensions().get::<Principal>().map(|user| user.name.clone())
 }
 
 fn is_from_here(request: &HttpRequest) -> bool {
@@ -138,8 +149,10 @@ pub(super) async fn guard(
     request: ServiceRequest,
     next: Next<impl MessageBody + 'static>,
 ) -> Result<ServiceResponse<BoxBody>, actix_web::Error> {
-    let access =
-        request.app_data::<web::Data<OpsState>>().map_or(OpsAccess::Refused, |state| access(state, request.request()));
+    let access = match request.app_data::<web::Data<OpsState>>() {
+        Some(state) => access(state, request.request()).await,
+        None => OpsAccess::Refused,
+    };
     let refusal = match access {
         OpsAccess::Granted => return next.call(request).await.map(ServiceResponse::map_into_boxed_body),
         OpsAccess::Foreign => {

@@ -36,7 +36,7 @@ impl AppState for OpsPageState {
     }
 }
 
-/// Links to this page from a node's menu. Its routes are not the site's: they are guarded by the operator's token.
+/// Links to this page from a node's menu. Its routes are not the site's: the operator's token opens them too.
 pub fn menu_entry() -> Pages {
     Pages::new(
         &[MenuItem { href: "/ops", label: "operations", right: OperateNode, group: MenuGroup::System, position: 99 }],
@@ -51,6 +51,8 @@ struct OpsPage<'a> {
     l10n: Localizer,
     node: &'a Node,
     clock: Clock,
+    /// The visitor came from the other pages, and goes back to them to sign out.
+    is_user: bool,
     refusal: Option<String>,
     children: &'a [ChildView],
     links: Vec<&'a ChildView>,
@@ -129,6 +131,7 @@ pub(super) async fn render(request: &HttpRequest, state: &OpsState, refused: Opt
         l10n,
         refusal: refused.map(|order| l10n.tr_with("ops-no-such-order", [("order", order.into())])),
         node: &state.node,
+        is_user: super::access::user_name(request).is_some(),
         // A till has no site, and so no record to follow here.
         clock: request.app_data::<Data<Site>>().map(|site| site.clock.clone()).unwrap_or_default(),
         children: &tree.children,

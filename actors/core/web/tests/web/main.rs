@@ -6,3 +6,4 @@ mod actors;
 mod forms;
 mod operations;
 mod refusals;
+mod stopping;

@@ -12,12 +12,16 @@ use futures_util::future::{BoxFuture, ready};
 use web::authentication::{ApiToken, Authenticator, Principal, User, UserStore, UserStoreError};
 use web::error_page::in_language;
 use web::http_error::HttpError;
-use web::rights::{Role, ViewAccounts, ViewSales};
+use web::rights::{Right, Role, ViewAccounts, ViewSales};
 use web::routes::{BodyLimits, configure, get};
 
 struct Nobody;
 
 impl UserStore for Nobody {
+    fn holders_of(&self, _: Right) -> BoxFuture<'_, Result<Vec<String>, UserStoreError>> {
+        Box::pin(ready(Ok(Vec::new())))
+    }
+
     fn passes_second_factor<'a>(&'a self, _: &'a str, _: &'a str) -> BoxFuture<'a, Result<bool, UserStoreError>> {
         Box::pin(async { Ok(true) })
     }

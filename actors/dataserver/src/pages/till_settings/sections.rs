@@ -5,6 +5,7 @@ use domain::rights::TillRight;
 use messages::v1::catalogue::OperatorRole;
 use messages::v1::settings::Roles;
 use serde_json::{Map, Value, json};
+use web::forms::picker::ITEM_OPTIONS;
 use web::forms::{Field, FieldKind, choice, explain};
 use web::http_error::HttpError;
 use web::texts::Localizer;
@@ -61,7 +62,10 @@ pub fn fields(l10n: &Localizer, section: &str) -> Vec<Field> {
             field("default_vat", FieldKind::Text),
             field("device_rates", FieldKind::Texts).optional(),
         ],
-        "quick_keys" => vec![field("keys", rows([("item", "quick-keys-item"), ("label", "quick-keys-label")]))],
+        "quick_keys" => vec![
+            field("keys", rows([("item", "quick-keys-item"), ("label", "quick-keys-label")]))
+                .suggests_in("item", ITEM_OPTIONS),
+        ],
         "bindings" => vec![field("bindings", rows([("key", "bindings-key"), ("action", "bindings-action")]))],
         "loyalty" | "scales" => vec![field("json", FieldKind::Area)],
         "receipt_text" => vec![

@@ -1,14 +1,17 @@
-//! Gives the page of an item its cost, its margin and its stock in each store.
+//! Gives the page and the list of items their costs, margins and stock.
 
+use domain::ids::StoreId;
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::receipt::PriceVat;
+use messages::v1::settings::TaxRules;
 use program::taxes::read_tax_rules;
 use sea_orm::DbErr;
 use web::address::with_query;
 use web::components::{KeyFigure, PageLink, Panel, PanelRow};
-use web::contributions::{Contribution, ItemTopic, PANEL_ROWS_MAX};
+use web::contributions::{Contribution, ItemTopic, ListColumn, PANEL_ROWS_MAX};
 use web::report::percent;
+use web::table::Cell;
 
 use super::PanelPage;
 use crate::pages::ITEM;
@@ -18,7 +21,7 @@ use crate::{balances, setup};
 
 pub(super) async fn contribute(page: &PanelPage, topic: &ItemTopic) -> Result<Contribution, DbErr> {
     let code = topic.item.code.0.as_str();
-    let stores: Option<Vec<String>> = topic.stores.only().map(|codes| codes.into_iter().map(str::to_owned).collect());
+    let stores = store_codes(topic);
     let mut balances =
         balances::of_item(&page.stock.database.reader, code, stores.as_deref(), CostMethod::Average).await?;
     if balances.is_empty() {
@@ -54,18 +57,69 @@ pub(super) async fn contribute(page: &PanelPage, topic: &ItemTopic) -> Result<Co
     Ok(Contribution { figures, ..Contribution::of_panels(vec![panel]) })
 }
 
-/// The margin is that of the price which most stores have, without its tax.
-async fn margin_figure(page: &PanelPage, topic: &ItemTopic, cost: Money) -> Result<Option<KeyFigure>, DbErr> {
-    let db = &page.stock.database.reader;
-    let Some(in_force) = topic.prices.first() else { return Ok(None) };
-    let taxes = read_tax_rules(db, in_force.stores.first().map(|store| store.as_str())).await?;
-    let is_tax_added = taxes.price_vat == PriceVat::Added || setup::margin_settings(db).await?.is_vat_on_top;
-    let price = in_force.price.rounded();
-    let net = if is_tax_added { price } else { price - topic.item.rate_among(&taxes.classes).contained_in(price) };
+fn store_codes(topic: &ItemTopic) -> Option<Vec<String>> {
+    topic.stores.only().map(|codes| codes.into_iter().map(str::to_owned).collect())
+}
 
+/// Takes the tax out of prices.
+struct NetPrices {
+    taxes: TaxRules,
+    is_tax_added: bool,
+}
+
+impl NetPrices {
+    async fn read(page: &PanelPage, store: Option<&StoreId>) -> Result<NetPrices, DbErr> {
+        let db = &page.stock.database.reader;
+        let taxes = read_tax_rules(db, store.map(StoreId::as_str)).await?;
+        let is_tax_added = taxes.price_vat == PriceVat::Added || setup::margin_settings(db).await?.is_vat_on_top;
+        Ok(NetPrices { taxes, is_tax_added })
+    }
+
+    /// It is the price which most stores have. An open price has none.
+    fn of(&self, topic: &ItemTopic) -> Option<Money> {
+        let price = topic.prices.first().filter(|_| topic.item.open_price.is_none())?.price.rounded();
+        let tax = topic.item.rate_among(&self.taxes.classes).contained_in(price);
+        Some(if self.is_tax_added { price } else { price - tax })
+    }
+}
+
+async fn margin_figure(page: &PanelPage, topic: &ItemTopic, cost: Money) -> Result<Option<KeyFigure>, DbErr> {
+    let Some(in_force) = topic.prices.first() else { return Ok(None) };
+    let Some(net) = NetPrices::read(page, in_force.stores.first()).await?.of(topic) else { return Ok(None) };
     let profit = net - cost;
-    let note =
-        page.l10n.tr_with("margin-at", [("profit", page.amount(profit).into()), ("price", page.amount(price).into())]);
+    let amounts = [("profit", page.amount(profit).into()), ("price", page.amount(in_force.price.rounded()).into())];
+    let note = page.l10n.tr_with("margin-at", amounts);
     let margin = percent(profit.minor(), net.minor());
     Ok(margin.map(|margin| KeyFigure::new(page.tr("column-margin"), page.l10n.percent(margin)).note(note)))
+}
+
+pub(super) async fn columns(page: &PanelPage, rows: &[ItemTopic]) -> Result<Contribution, DbErr> {
+    let codes = rows.iter().map(|row| row.item.code.0.as_str()).collect();
+    let balances = balances::of_items(&page.stock.database.reader, codes, store_codes(&rows[0]).as_deref()).await?;
+    if balances.is_empty() {
+        return Ok(Contribution::default());
+    }
+    let net_prices = NetPrices::read(page, rows[0].stores.0.first()).await?;
+
+    let of_row = |row: &ItemTopic| Vec::from_iter(balances.iter().filter(|balance| balance.item == row.item.code.0));
+    let margin = |row: &ItemTopic| {
+        let on_hand = || of_row(row).into_iter().filter(|balance| balance.quantity > 0);
+        let cost =
+            unit_cost(on_hand().map(|balance| balance.quantity).sum(), on_hand().map(|balance| balance.value).sum());
+        let cost = cost.filter(|cost| *cost > 0)?;
+        let net = net_prices.of(row)?.minor();
+        let cell = Cell::text(page.l10n.percent(percent(net - cost, net)?));
+        Some(if net < cost { cell.tone("bad") } else { cell })
+    };
+    let stock = |row: &ItemTopic| {
+        let thousandths = of_row(row).iter().map(|balance| balance.quantity).reduce(i64::saturating_add)?;
+        Some(Cell::text(page.l10n.quantity(Quantity::from_thousandths(thousandths), row.item.unit)))
+    };
+    let column = |position, title, cell: &dyn Fn(&ItemTopic) -> Option<Cell>| ListColumn {
+        position,
+        title: page.tr(title),
+        cells: rows.iter().map(|row| cell(row).unwrap_or_default()).collect(),
+    };
+    let columns = vec![column(10, "column-margin", &margin), column(20, "tab-stock", &stock)];
+    Ok(Contribution { columns, ..Contribution::default() })
 }

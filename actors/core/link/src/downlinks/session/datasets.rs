@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use chrono::Utc;
 use futures_util::FutureExt;
+use messages::v1::catalogue::ITEM_PICTURES;
 use rand::RngExt;
 use runtime::clock::Clock;
 use sea_orm::DbErr;
@@ -28,6 +29,7 @@ use crate::session::dataset_sender::{AHEAD_MAX, CHUNK_BYTES_MAX, CHUNK_ROWS_MAX,
 
 /// The smallest that a row can be in a chunk: it limits how many rows are read to fill one.
 const ROW_BYTES_MIN: usize = 64;
+const PICTURE_BYTES_MIN: usize = 8 * 1024;
 
 /// The minimum size budget for resending mismatched buckets, even before the connection's speed is known.
 const REPAIR_BYTES_MIN: usize = 16 * 1024;
@@ -149,7 +151,7 @@ impl ServedDatasets {
             let source = source.clone();
             let read = async move {
                 // One row more than a chunk takes tells whether the chunk is the last.
-                let limit = rows_max(request.bytes) as u64 + 1;
+                let limit = rows_max(request.dataset, request.bytes) as u64 + 1;
                 let rows = source.changes(request.dataset, request.after, limit).await?;
                 Ok(DatasetEvent::Read(request, rows))
             };
@@ -311,7 +313,7 @@ impl DownlinkSession<'_> {
         mut rows: Vec<DatasetRow>,
     ) -> Result<(), DownlinkError> {
         let ChunkRequest { dataset, after, bytes: bytes_max, head } = request;
-        let count = fitting_rows(&rows, bytes_max);
+        let count = fitting_rows(dataset, &rows, bytes_max);
         let more = count < rows.len();
         rows.truncate(count);
 
@@ -421,15 +423,16 @@ fn time_until_night(clock: &Clock) -> Duration {
 }
 
 /// How many rows a chunk of `bytes` may have.
-fn rows_max(bytes: usize) -> usize {
-    (bytes / ROW_BYTES_MIN).clamp(1, CHUNK_ROWS_MAX)
+fn rows_max(dataset: &str, bytes: usize) -> usize {
+    let row_bytes = if dataset == ITEM_PICTURES { PICTURE_BYTES_MIN } else { ROW_BYTES_MIN };
+    (bytes / row_bytes).clamp(1, CHUNK_ROWS_MAX)
 }
 
 /// Counts the leading rows that fit a chunk of `bytes_max`. The first row is taken whatever its size.
-fn fitting_rows(rows: &[DatasetRow], bytes_max: usize) -> usize {
+fn fitting_rows(dataset: &str, rows: &[DatasetRow], bytes_max: usize) -> usize {
     let mut count = 0;
     let mut bytes = 0;
-    for row in rows.iter().take(rows_max(bytes_max)) {
+    for row in rows.iter().take(rows_max(dataset, bytes_max)) {
         bytes += row_bytes(row);
         if bytes > bytes_max && count > 0 {
             break;

@@ -1,0 +1,171 @@
+// Lets people pick things by name where a field holds their codes. See `forms/picker.rs`.
+
+const TYPING_PAUSE_MS = 150;
+const ANSWER_DEADLINE_MS = 10000;
+/** A longer list stays text. */
+const VALUES_MAX = 100;
+
+/** @typedef {{value: string, label: string, note: string}} PickerOption */
+
+/**
+ * Returns no options if the server does not answer. Whatever is typed then goes into the field as it is.
+ * @param {string} source
+ * @param {"find" | "value"} parameter
+ * @param {string[]} texts
+ * @returns {Promise<PickerOption[]>}
+ */
+async function fetchOptions(source, parameter, texts) {
+  const address = new URL(source, location.href);
+  for (const text of texts) address.searchParams.append(parameter, text);
+  try {
+    const answer = await fetch(address, { redirect: "error", signal: AbortSignal.timeout(ANSWER_DEADLINE_MS) });
+    return answer.ok ? await answer.json() : [];
+  } catch {
+    return [];
+  }
+}
+
+/**
+ * @param {HTMLInputElement} input
+ * @param {string} source
+ * @param {(options: PickerOption[]) => void} show
+ * @returns {void}
+ */
+function offerWhileTyping(input, source, show) {
+  let timer = 0;
+  const search = () => {
+    clearTimeout(timer);
+    timer = setTimeout(async () => {
+      const typed = input.value;
+      const options = await fetchOptions(source, "find", [typed]);
+      if (typed === input.value && document.activeElement === input) show(options);
+    }, TYPING_PAUSE_MS);
+  };
+  input.addEventListener("input", search);
+  input.addEventListener("click", search);
+}
+
+/**
+ * @template {keyof HTMLElementTagNameMap} Tag
+ * @param {Tag} tag
+ * @param {Partial<HTMLElementTagNameMap[Tag]>} properties
+ * @returns {HTMLElementTagNameMap[Tag]}
+ */
+function create(tag, properties) {
+  return Object.assign(document.createElement(tag), properties);
+}
+
+/**
+ * Hides the field, and keeps it filled from a search box and the chips below that.
+ * @param {HTMLInputElement | HTMLTextAreaElement} field
+ * @param {string} id
+ * @returns {Promise<void>}
+ */
+async function attachPicker(field, id) {
+  const { options: source = "", separator = "", hint, remove } = field.dataset;
+  /** @type {(text: string) => string[]} */
+  const split = (text) => text.split(new RegExp(`[\n${separator}]`)).map((part) => part.trim()).filter(Boolean);
+  const labels = new Map(split(field.value).map((value) => [value, value]));
+  if (labels.size > VALUES_MAX) return;
+
+  const input = create("input", { placeholder: hint, autocomplete: "off", role: "combobox", ariaExpanded: "false" });
+  const list = create("span", { id, className: "picker-options", role: "listbox", ariaLabel: hint, hidden: true });
+  const chips = create("span", { className: "picker-chips" });
+  input.setAttribute("aria-controls", id);
+  field.before(input);
+  field.hidden = true;
+  field.parentElement?.after(list, chips);
+
+  // Text that was typed and not picked is sent too. An empty field often means "all", which nobody meant then.
+  const store = () => (field.value = [...labels.keys(), ...split(input.value)].join(separator));
+  const drawChips = () => {
+    chips.replaceChildren();
+    for (const [value, label] of labels) {
+      const chip = create("button", { type: "button", className: "chip on", textContent: label, title: remove });
+      chip.addEventListener("click", () => {
+        labels.delete(value);
+        drawChips();
+        input.focus();
+      });
+      chips.append(chip);
+    }
+    store();
+  };
+  let active = 0;
+  /** @type {(index: number) => void} */
+  const activate = (index) => {
+    active = Math.max(0, Math.min(index, list.children.length - 1));
+    for (const [position, row] of [...list.children].entries()) row.ariaSelected = String(position === active);
+    input.setAttribute("aria-activedescendant", list.children[active]?.id ?? "");
+    list.children[active]?.scrollIntoView({ block: "nearest" });
+  };
+  /** @type {(options: PickerOption[]) => void} */
+  const show = (options) => {
+    list.replaceChildren();
+    for (const option of options.filter(({ value }) => !labels.has(value))) {
+      const row = create("span", { id: `${id}-${list.children.length}`, role: "option", textContent: option.label });
+      row.append(create("small", { textContent: option.note }));
+      row.addEventListener("click", () => add(option));
+      list.append(row);
+    }
+    list.hidden = list.children.length === 0;
+    input.ariaExpanded = String(!list.hidden);
+    activate(0);
+  };
+  /** @type {(option: PickerOption) => void} */
+  const add = (option) => {
+    labels.set(option.value, option.label);
+    input.value = "";
+    show([]);
+    drawChips();
+  };
+  /** @type {(values: string[]) => Promise<void>} */
+  const addAsTyped = async (values) => {
+    if (values.length === 0) return;
+    for (const value of values) labels.set(value, value);
+    input.value = "";
+    drawChips();
+    for (const { value, label } of await fetchOptions(source, "value", values.slice(0, VALUES_MAX))) {
+      if (labels.has(value)) labels.set(value, label);
+    }
+    drawChips();
+  };
+
+  offerWhileTyping(input, source, show);
+  list.addEventListener("mousedown", (event) => event.preventDefault());
+  input.addEventListener("blur", () => show([]));
+  input.addEventListener("input", () => {
+    show([]);
+    store();
+  });
+  input.addEventListener("paste", (event) => {
+    const values = split(event.clipboardData?.getData("text") ?? "");
+    if (values.length < 2) return;
+    event.preventDefault();
+    addAsTyped(values);
+  });
+  input.addEventListener("keydown", (event) => {
+    const row = list.children[active];
+    if (event.key === "ArrowDown") activate(active + 1);
+    else if (event.key === "ArrowUp") activate(active - 1);
+    else if (event.key === "Escape") show([]);
+    else if (event.key !== "Enter") return;
+    else if (row instanceof HTMLElement) row.click();
+    else addAsTyped(split(input.value));
+    event.preventDefault();
+  });
+  await addAsTyped([...labels.keys()]);
+}
+
+for (const [index, field] of [...document.querySelectorAll("[data-options]")].entries()) {
+  const id = `options-${index}`;
+  if (field instanceof HTMLInputElement && !field.dataset.separator) {
+    const list = document.body.appendChild(create("datalist", { id }));
+    field.setAttribute("list", id);
+    offerWhileTyping(field, field.dataset.options ?? "", (options) => {
+      list.replaceChildren(...options.map(({ value, label }) => new Option(label, value)));
+    });
+  } else if (field instanceof HTMLInputElement || field instanceof HTMLTextAreaElement) {
+    attachPicker(field, id);
+  }
+}

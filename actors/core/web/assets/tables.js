@@ -1,0 +1,85 @@
+// Tables become cards on a phone, short ones sort without the server, and lists count their ticked rows.
+
+/** A table with more columns is too wide for a phone. */
+const PHONE_COLUMNS_MAX = 3;
+const SORTED_ROWS_MIN = 3;
+const LANGUAGE = document.documentElement.lang;
+const COLLATOR = new Intl.Collator(LANGUAGE, { numeric: true });
+
+/**
+ * Gives each cell of a wide table its heading, so that a phone can show the rows as cards.
+ * @returns {void}
+ */
+function labelCells() {
+  for (const table of document.querySelectorAll("table")) {
+    if (!table.matches(".content :not(.stacked, :has(input:not([type=hidden], [name=pick])))")) continue;
+    const headings = [...(table.tHead?.rows[0]?.cells ?? [])].map((cell) => cell.textContent ?? "");
+    if (headings.length <= PHONE_COLUMNS_MAX) continue;
+    table.classList.add("stacked");
+    for (const cell of table.querySelectorAll("td")) cell.dataset.label = headings[cell.cellIndex];
+  }
+}
+
+labelCells();
+// Live parts and further pages bring new tables.
+for (const content of document.querySelectorAll(".content")) {
+  new MutationObserver(labelCells).observe(content, { childList: true, subtree: true });
+}
+
+/**
+ * Reads a figure as the page's language writes it. A cell without one counts as the smallest.
+ * @param {string} text
+ * @returns {number}
+ */
+function parseFigure(text) {
+  const digits = text.replace("\u2212", "-").replace(LANGUAGE === "en" ? /[^\d.-]/g : /[^\d,.-]/g, "");
+  const figure = parseFloat(digits.replace(",", "."));
+  return Number.isNaN(figure) ? -Number.MAX_SAFE_INTEGER : figure;
+}
+
+/**
+ * @param {HTMLTableElement} table
+ * @param {HTMLTableCellElement} heading
+ * @returns {void}
+ */
+function sortBy(table, heading) {
+  const isFigure = heading.classList.contains("number");
+  const descends = heading.ariaSort ? heading.ariaSort === "ascending" : isFigure;
+  const rows = [...table.tBodies[0].rows].map((row) => {
+    const text = row.cells[heading.cellIndex]?.firstChild?.textContent ?? "";
+    return { row, figure: parseFigure(text), text: text.replace(/^(\d\d)\.(\d\d)\.(\d{4})/, "$3-$2-$1") };
+  });
+  rows.sort((a, b) => (descends ? -1 : 1) * (isFigure ? a.figure - b.figure : COLLATOR.compare(a.text, b.text)));
+  table.tBodies[0].append(...rows.map(({ row }) => row));
+  for (const other of table.querySelectorAll("[aria-sort]")) other.ariaSort = null;
+  heading.ariaSort = descends ? "descending" : "ascending";
+}
+
+for (const table of document.querySelectorAll("table")) {
+  // A row that begins with an empty cell belongs to the one above it.
+  const isSortable = table.matches("[data-sortable] > .scroll > :not(:has(tbody td:first-child))");
+  if (!isSortable || table.tBodies[0].rows.length < SORTED_ROWS_MIN) continue;
+  for (const heading of table.tHead?.rows[0].cells ?? []) {
+    if (!heading.textContent) continue;
+    const button = Object.assign(document.createElement("button"), { type: "button", className: "sorter" });
+    button.append(...heading.childNodes);
+    button.addEventListener("click", () => sortBy(table, heading));
+    heading.append(button);
+  }
+}
+
+for (const form of document.querySelectorAll(".list-view form")) {
+  if (!(form instanceof HTMLFormElement)) continue;
+  for (const select of form.querySelectorAll("select")) select.addEventListener("change", () => form.requestSubmit());
+
+  const inputs = [...form.querySelectorAll("input")];
+  const everything = inputs.find((input) => input.name === "all");
+  const picks = inputs.filter((input) => input.name === "pick");
+  const count = form.querySelector("output");
+  if (!everything || !count) continue;
+  form.addEventListener("change", (event) => {
+    if (event.target === everything) for (const pick of picks) pick.checked = everything.checked;
+    else everything.checked = false;
+    count.value = String(everything.checked ? everything.dataset.total : picks.filter((pick) => pick.checked).length);
+  });
+}

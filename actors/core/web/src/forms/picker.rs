@@ -1,0 +1,55 @@
+//! Lets people pick things by name where a field holds their codes. Without script the field stays a plain one.
+//!
+//! The script asks the field's source with `find=TEXT` for offers, and with `value=A&value=B` for the names of what the
+//! field already holds. Both answers are lists of [`PickerOption`].
+
+use serde::Serialize;
+
+use super::Field;
+
+/// An answer to `find` has at most this many options of one kind.
+pub const OPTIONS_MAX: usize = 8;
+/// The script leaves a field with more values as text.
+pub const VALUES_MAX: usize = 100;
+
+pub const ITEM_OPTIONS: &str = "/catalogue/options?of=items";
+pub const GROUP_OPTIONS: &str = "/catalogue/options?of=groups";
+/// It offers items by their codes, and groups as "group: NAME".
+pub const GOODS_OPTIONS: &str = "/catalogue/options?of=goods";
+
+#[derive(Serialize)]
+pub struct PickerOption {
+    pub value: String,
+    pub label: String,
+    pub note: String,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct PickerBinding {
+    pub(super) source: &'static str,
+    /// It is `None` for a field of one value.
+    pub(super) separator: Option<char>,
+    /// In a table only this column has the picker.
+    pub(super) column: &'static str,
+}
+
+impl Field {
+    /// Makes a picker of a field that holds several values between separators.
+    pub fn picks(self, source: &'static str, separator: char) -> Field {
+        Field { picker: Some(PickerBinding { source, separator: Some(separator), column: "" }), ..self }
+    }
+
+    /// Offers values while one is typed. Any other may be typed too.
+    pub fn suggests(self, source: &'static str) -> Field {
+        self.suggests_in("", source)
+    }
+
+    /// Does the same in one column of a table.
+    pub fn suggests_in(self, column: &'static str, source: &'static str) -> Field {
+        Field { picker: Some(PickerBinding { source, separator: None, column }), ..self }
+    }
+
+    pub(super) fn source_of_input(&self, input_name: &str) -> Option<&'static str> {
+        self.picker.filter(|picker| input_name.rsplit('.').next() == Some(picker.column)).map(|picker| picker.source)
+    }
+}

@@ -1,0 +1,270 @@
+//! Finds, counts and sorts the items of the whole catalogue, which the database holds only as encoded rows.
+//!
+//! The index is in memory. It is built by its first use, and each later use reads only the rows that have changed, so
+//! it is right whichever process has changed them.
+
+use std::cmp::Ordering;
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::sync::Arc;
+
+use domain::barcode;
+use domain::money::Price;
+use domain::promotion::PromotionGoods;
+use indexmap::IndexMap;
+use link::datasets::{DatasetRow, encoded};
+use memchr::memmem::Finder;
+use messages::codec::from_body;
+use messages::v1::catalogue::{ITEMS, Item};
+use sea_orm::{DatabaseConnection, DbErr};
+use tokio::sync::{Mutex, OwnedMutexGuard};
+use web::contributions::SearchText;
+use web::table::SortDirection;
+
+const READ_ROWS: u64 = 5_000;
+/// Candidates for a page are thinned out after at least this many more were collected.
+const CANDIDATES_MIN: usize = 1_024;
+
+/// Empty parts do not narrow the list.
+#[derive(Clone, Debug, Default)]
+pub struct ItemSelection {
+    /// It is a whole code or barcode, or words of the name in any order.
+    pub text: String,
+    pub code_prefix: String,
+    pub after_code: String,
+    /// The groups below it count too.
+    pub group: String,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ItemSortKey {
+    Name,
+    Code,
+    Group,
+    /// It is the regular price, which is the same in all stores.
+    Price,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub struct ItemOrder {
+    pub key: ItemSortKey,
+    pub direction: SortDirection,
+}
+
+impl ItemOrder {
+    pub const BY_NAME: ItemOrder = ItemOrder { key: ItemSortKey::Name, direction: SortDirection::Ascending };
+
+    /// An item whose code or barcode was typed comes first in any order.
+    fn compare(self, a: &ItemHit<'_>, b: &ItemHit<'_>) -> Ordering {
+        let by_key = match self.key {
+            ItemSortKey::Name => a.entry.name().cmp(b.entry.name()),
+            ItemSortKey::Code => a.code.cmp(b.code),
+            ItemSortKey::Group => a.entry.group.cmp(&b.entry.group),
+            ItemSortKey::Price => a.entry.price.cmp(&b.entry.price),
+        };
+        let by_key = if self.direction == SortDirection::Descending { by_key.reverse() } else { by_key };
+        let by_name = || a.entry.name().cmp(b.entry.name()).then_with(|| a.code.cmp(b.code));
+        b.is_exact.cmp(&a.is_exact).then(by_key).then_with(by_name)
+    }
+}
+
+pub struct ItemMatches {
+    /// Only the rows that were asked for have their codes here.
+    pub codes: Vec<String>,
+    pub total: usize,
+}
+
+pub struct ItemGroup {
+    pub name: String,
+    /// The items of the groups below it are included.
+    pub items: usize,
+    pub has_own_items: bool,
+}
+
+/// All clones are the same index.
+#[derive(Clone)]
+pub struct ItemIndex {
+    reader: DatabaseConnection,
+    contents: Arc<Mutex<IndexContents>>,
+}
+
+impl ItemIndex {
+    pub fn new(reader: DatabaseConnection) -> ItemIndex {
+        ItemIndex { reader, contents: Arc::default() }
+    }
+
+    /// `rows` count from 0.
+    pub async fn find(
+        &self,
+        selection: ItemSelection,
+        order: ItemOrder,
+        rows: Range<usize>,
+    ) -> Result<ItemMatches, DbErr> {
+        let contents = self.current().await?;
+        let search = tokio::task::spawn_blocking(move || contents.find(&selection, order, rows));
+        search.await.map_err(|error| DbErr::Custom(error.to_string()))
+    }
+
+    /// Lists the groups by name, also those that only have groups below them.
+    pub async fn groups(&self) -> Result<Vec<ItemGroup>, DbErr> {
+        let contents = self.current().await?;
+        let mut totals = BTreeMap::<&str, usize>::new();
+        for (group, items) in &contents.groups {
+            for end in group.match_indices(['/', '>']).map(|(at, _)| at).chain([group.len()]) {
+                *totals.entry(group[..end].trim_end()).or_default() += items;
+            }
+        }
+        totals.remove("");
+        Ok(totals
+            .into_iter()
+            .map(|(name, items)| ItemGroup {
+                name: name.to_owned(),
+                items,
+                has_own_items: contents.groups.contains_key(name),
+            })
+            .collect())
+    }
+
+    /// If the caller gives up, the next one goes on where it stopped.
+    async fn current(&self) -> Result<OwnedMutexGuard<IndexContents>, DbErr> {
+        let mut contents = self.contents.clone().lock_owned().await;
+        loop {
+            let rows = encoded::changes(&self.reader, ITEMS, contents.version, READ_ROWS).await?;
+            let is_last = (rows.len() as u64) < READ_ROWS;
+            rows.into_iter().try_for_each(|row| contents.apply(row))?;
+            if is_last {
+                return Ok(contents);
+            }
+        }
+    }
+}
+
+struct IndexEntry {
+    /// It has the folded name, and then the folded code and each barcode between line breaks.
+    text: Box<[u8]>,
+    name_bytes: usize,
+    group: Option<Arc<str>>,
+    price: Price,
+}
+
+impl IndexEntry {
+    fn name(&self) -> &[u8] {
+        &self.text[..self.name_bytes]
+    }
+
+    fn codes(&self) -> &[u8] {
+        &self.text[self.name_bytes..]
+    }
+}
+
+#[derive(Clone, Copy)]
+struct ItemHit<'a> {
+    code: &'a str,
+    entry: &'a IndexEntry,
+    is_exact: bool,
+}
+
+#[derive(Default)]
+struct IndexContents {
+    version: u64,
+    entries: IndexMap<Box<str>, IndexEntry>,
+    /// It counts the items that are directly in each group.
+    groups: BTreeMap<Arc<str>, usize>,
+}
+
+impl IndexContents {
+    fn apply(&mut self, row: DatasetRow) -> Result<(), DbErr> {
+        let old = if row.deleted {
+            self.entries.swap_remove(row.key.as_str())
+        } else {
+            let unreadable = |error| DbErr::Custom(format!("row \"{}\" of {ITEMS}: {error}", row.key));
+            let entry = self.new_entry(&from_body(&row.body).map_err(unreadable)?);
+            self.entries.insert(row.key.into(), entry)
+        };
+        if let Some(group) = old.and_then(|old| old.group)
+            && let Some(items) = self.groups.get_mut(&group)
+        {
+            *items -= 1;
+            if *items == 0 {
+                self.groups.remove(&group);
+            }
+        }
+        self.version = row.version;
+        Ok(())
+    }
+
+    fn new_entry(&mut self, item: &Item) -> IndexEntry {
+        let mut text = SearchText::fold(&item.name);
+        let name_bytes = text.len();
+        text.push('\n');
+        for code in [&item.code.0].into_iter().chain(&item.barcodes) {
+            text.push_str(&SearchText::fold(code));
+            text.push('\n');
+        }
+        let group = item.group.as_deref().map(|name| {
+            let known = self.groups.entry(name.into());
+            let shared = known.key().clone();
+            *known.or_default() += 1;
+            shared
+        });
+        IndexEntry { text: text.as_bytes().into(), name_bytes, group, price: item.price }
+    }
+
+    fn find(&self, selection: &ItemSelection, order: ItemOrder, rows: Range<usize>) -> ItemMatches {
+        let matcher = ItemMatcher::new(selection);
+        let mut total = 0;
+        // Sorting a million hits would take a second, so only those that can still be on the page are kept.
+        let mut candidates = Vec::new();
+        let mut first_dropped = None;
+        for hit in self.entries.iter().filter_map(|(code, entry)| matcher.test(code, entry)) {
+            total += 1;
+            if first_dropped.is_some_and(|dropped| order.compare(&hit, &dropped).is_gt()) {
+                continue;
+            }
+            candidates.push(hit);
+            if candidates.len() > rows.end.saturating_mul(2).max(CANDIDATES_MIN) {
+                first_dropped = Some(*candidates.select_nth_unstable_by(rows.end, |a, b| order.compare(a, b)).1);
+                candidates.truncate(rows.end);
+            }
+        }
+        candidates.sort_unstable_by(|a, b| order.compare(a, b));
+        let codes = candidates.iter().take(rows.end).skip(rows.start).map(|hit| hit.code.to_owned());
+        ItemMatches { codes: codes.collect(), total }
+    }
+}
+
+struct ItemMatcher<'a> {
+    selection: &'a ItemSelection,
+    words: Vec<Finder<'static>>,
+    codes: Vec<Finder<'static>>,
+}
+
+impl ItemMatcher<'_> {
+    fn new(selection: &ItemSelection) -> ItemMatcher<'_> {
+        let text = SearchText::new(&selection.text);
+        let mut codes = barcode::spellings(&text.words().concat());
+        codes.push(text.words().join(" "));
+        codes.retain(|code| !code.is_empty());
+        codes.sort();
+        codes.dedup();
+        ItemMatcher {
+            selection,
+            words: text.words().iter().map(|word| Finder::new(word).into_owned()).collect(),
+            codes: codes.iter().map(|code| Finder::new(&format!("\n{code}\n")).into_owned()).collect(),
+        }
+    }
+
+    fn test<'a>(&self, code: &'a str, entry: &'a IndexEntry) -> Option<ItemHit<'a>> {
+        let ItemSelection { code_prefix, after_code, group, .. } = self.selection;
+        let is_in_range = (code_prefix.is_empty() || code.starts_with(code_prefix))
+            && (after_code.is_empty() || code > after_code.as_str());
+        let is_in_group =
+            group.is_empty() || entry.group.as_ref().is_some_and(|own| PromotionGoods::is_below(own, group));
+        if !is_in_range || !is_in_group {
+            return None;
+        }
+        let is_exact = self.codes.iter().any(|code| code.find(entry.codes()).is_some());
+        let is_match = is_exact || self.words.iter().all(|word| word.find(entry.name()).is_some());
+        is_match.then_some(ItemHit { code, entry, is_exact })
+    }
+}

@@ -1,0 +1,224 @@
+//! Changes the prices or the group of many items, or removes them. Only what was previewed can be applied.
+
+mod change;
+
+use domain::item::Item;
+use messages::codec::to_body;
+use serde::Deserialize;
+use sha2::{Digest, Sha256};
+use web::address::with_query;
+use web::body::FormBody;
+use web::forms::lenient::Lenient;
+use web::forms::picker::GROUP_OPTIONS;
+use web::forms::{Field, FieldKind, Form, button, choice, explain, texts};
+use web::http_error::{HttpError, HttpResult};
+use web::list_view::BulkActions;
+use web::page::Page;
+use web::page_layout::{Flash, PageLayout, ROWS_SHOWN, Section, redirect};
+use web::rights::ChangeCatalogue;
+use web::table::{Cell, Table, TableOf};
+use web::texts::Localizer;
+
+use self::change::BulkChange;
+use super::{CatalogueState, catalogue, failed, prices_in_force};
+use crate::item_index::{ItemOrder, ItemSelection};
+use crate::publisher::edits::RowEdit;
+use crate::requests::ROWS_MAX;
+use crate::{browse, rules};
+
+pub(super) const PATH: &str = "/catalogue/bulk";
+/// These fields say which items are meant, and go from one step to the next.
+const SELECTION_FIELDS: [&str; 6] = ["pick", "all", "name", "group", "code", "after"];
+
+type BulkPage = Page<ChangeCatalogue, CatalogueState>;
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum BulkKind {
+    Group,
+    Remove,
+    #[serde(other)]
+    Prices,
+}
+
+impl BulkKind {
+    fn name(self) -> &'static str {
+        match self {
+            BulkKind::Prices => "prices",
+            BulkKind::Group => "group",
+            BulkKind::Remove => "remove",
+        }
+    }
+
+    fn title(self, l10n: &Localizer) -> String {
+        l10n.tr(&format!("bulk-{}", self.name()))
+    }
+}
+
+#[derive(Deserialize)]
+pub(super) struct BulkForm {
+    #[serde(rename = "do")]
+    kind: BulkKind,
+    all: String,
+    name: String,
+    group: String,
+    code: String,
+    after: String,
+    mode: String,
+    /// It is a percentage, a price or a group.
+    target: String,
+    /// It is the [`BulkPlan::fingerprint`] of what the visitor has seen.
+    previewed: String,
+}
+
+struct BulkPlan {
+    before: Vec<Item>,
+    /// It is empty for a removal, and `None` until a valid change was entered.
+    after: Option<Vec<Item>>,
+}
+
+impl BulkPlan {
+    /// A form that is sent twice, or after somebody else's change, no longer has this value.
+    fn fingerprint(&self) -> String {
+        let hash = Sha256::new().chain_update(to_body(&self.before)).chain_update(to_body(&self.after)).finalize();
+        hash.iter().map(|byte| format!("{byte:02x}")).collect()
+    }
+}
+
+pub(super) fn actions(l10n: &Localizer, filter: &[(&str, &str)]) -> BulkActions {
+    BulkActions {
+        address: PATH,
+        hidden: filter.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect(),
+        buttons: [BulkKind::Prices, BulkKind::Group, BulkKind::Remove]
+            .map(|kind| button(kind.name(), kind.title(l10n)))
+            .into(),
+    }
+}
+
+pub(super) async fn submit(page: BulkPage, FormBody(form): FormBody<Lenient<BulkForm>>) -> HttpResult {
+    let mut plan = BulkPlan { before: selected_items(&page, &form).await?, after: None };
+    match changed_items(&page.l10n, &form, &plan.before) {
+        Ok(after) => plan.after = after,
+        Err(refusal) => return render(&page, &form, &plan, Some(refusal)).await,
+    }
+    if form.previewed != plan.fingerprint() {
+        let refusal = (!form.previewed.is_empty()).then(|| HttpError::conflict(page.tr("bulk-outdated")));
+        return render(&page, &form, &plan, refusal).await;
+    }
+
+    let BulkPlan { before, after } = plan;
+    let edit = match form.kind {
+        BulkKind::Remove => RowEdit::RemoveItems(before.into_iter().map(|item| item.code).collect()),
+        BulkKind::Prices | BulkKind::Group => RowEdit::ReplaceItems { before, after: after.unwrap_or_default() },
+    };
+    let changed = page.change.edit(&page.l10n, &page.principal, None, edit).await?.changed.to_string();
+    let group = if form.kind == BulkKind::Group { &form.target } else { &form.group };
+    Ok(redirect(&with_query(catalogue::PATH, [("name", form.name.as_str()), ("group", group), ("changed", &changed)])))
+}
+
+async fn selected_items(page: &BulkPage, form: &Lenient<BulkForm>) -> Result<Vec<Item>, HttpError> {
+    let mut codes = Vec::from_iter(texts(&form.pairs, "pick").map(str::to_owned));
+    if !form.all.is_empty() {
+        let selection = ItemSelection {
+            text: form.name.clone(),
+            code_prefix: form.code.clone(),
+            after_code: form.after.clone(),
+            group: form.group.clone(),
+        };
+        codes = page.index.find(selection, ItemOrder::BY_NAME, 0..ROWS_MAX + 1).await.map_err(failed)?.codes;
+    }
+    if codes.len() > ROWS_MAX {
+        return Err(HttpError::against_rules(
+            page.l10n.tr_with("bulk-too-many", [("max", page.l10n.count(ROWS_MAX).into())]),
+        ));
+    }
+    let items = browse::with_codes(&page.reader, &codes).await.map_err(failed)?;
+    if items.is_empty() { Err(HttpError::against_rules(page.tr("bulk-none"))) } else { Ok(items) }
+}
+
+/// Returns [`BulkPlan::after`].
+fn changed_items(l10n: &Localizer, form: &Lenient<BulkForm>, items: &[Item]) -> Result<Option<Vec<Item>>, HttpError> {
+    let change = match form.kind {
+        BulkKind::Remove => return Ok(Some(Vec::new())),
+        _ if texts(&form.pairs, "target").next().is_none() => return Ok(None),
+        BulkKind::Group => BulkChange::SetGroup(Some(form.target.clone()).filter(|group| !group.is_empty())),
+        BulkKind::Prices => BulkChange::of_prices(&form.mode, &form.target)
+            .map_err(|invalid| HttpError::against_rules(explain(l10n, &invalid)))?,
+    };
+    let changed = Vec::from_iter(items.iter().map(|item| change.applied_to(item)));
+    changed
+        .iter()
+        .try_for_each(rules::check_item)
+        .map_err(|invalid| HttpError::against_rules(invalid.message(l10n)))?;
+    Ok(Some(changed))
+}
+
+fn step_form(sent: &Lenient<BulkForm>, label: String) -> Form {
+    let mut form = Form::post("", PATH, vec![button(sent.kind.name(), label)]);
+    for name in SELECTION_FIELDS {
+        for value in texts(&sent.pairs, name) {
+            form = form.hidden(name, value);
+        }
+    }
+    form
+}
+
+fn change_fields(l10n: &Localizer, form: &BulkForm) -> Vec<Field> {
+    if form.kind == BulkKind::Group {
+        let group = Field::new("target", l10n.tr("bulk-new-group"), FieldKind::Text).with(&form.target);
+        return vec![group.optional().suggests(GROUP_OPTIONS)];
+    }
+    let modes = BulkChange::PRICE_MODES.map(|mode| choice(mode, l10n.tr(&format!("bulk-mode-{mode}"))));
+    vec![
+        Field::new("mode", l10n.tr("fact-price"), FieldKind::Choice(modes.into())).with(&form.mode),
+        Field::new("target", l10n.tr("bulk-value"), FieldKind::Price).with(&form.target),
+    ]
+}
+
+async fn render(page: &BulkPage, form: &Lenient<BulkForm>, plan: &BulkPlan, refusal: Option<HttpError>) -> HttpResult {
+    let l10n = &page.l10n;
+    let title = form.kind.title(l10n);
+    let count = plan.before.len();
+    let mut entry = Section::new(&title).note(l10n.tr(&format!("bulk-{}-note", form.kind.name())));
+    if form.kind != BulkKind::Remove {
+        entry.forms.push(step_form(form, l10n.tr("upload-preview")).fields(change_fields(l10n, form)));
+    }
+
+    let mut preview = Section::of(preview_table(page, form.kind, plan).await?);
+    if count > ROWS_SHOWN {
+        preview.note = l10n.tr_with("bulk-first-shown", [("count", ROWS_SHOWN.into())]);
+    }
+    if plan.after.is_some() {
+        let label = l10n.tr_with(&format!("bulk-{}-apply", form.kind.name()), [("count", count.into())]);
+        let apply = step_form(form, label).hidden("mode", &form.mode).hidden("target", &form.target);
+        preview.filter = Some(apply.hidden("previewed", plan.fingerprint()));
+    }
+    preview.links.push((l10n.tr("catalogue-back"), catalogue::PATH.to_owned()));
+
+    let flash = Flash { refusal, ..Flash::default() };
+    page.render_sheet(
+        &title,
+        catalogue::PATH,
+        &PageLayout { flash, sections: vec![entry, preview], ..PageLayout::default() },
+    )
+}
+
+async fn preview_table(page: &BulkPage, kind: BulkKind, plan: &BulkPlan) -> Result<Table, HttpError> {
+    let shown = Vec::from_iter(plan.before.iter().take(ROWS_SHOWN).cloned());
+    let priced = prices_in_force::read(page, shown).await.map_err(failed)?;
+    let group = |item: &Item| item.group.clone().unwrap_or_default();
+    let caption = page.l10n.tr_with("bulk-selected", [("count", plan.before.len().into())]);
+    let table = TableOf::new(caption, 0..priced.len())
+        .text(page.tr("item-name"), |row| Cell::text(&priced[*row].item.name).note(&priced[*row].item.code.0))
+        .text(page.tr("item-group"), |row| group(&priced[*row].item))
+        .number(page.tr("fact-price"), |row| page.amount(priced[*row].item.price));
+    let table = match (kind, &plan.after) {
+        (BulkKind::Group, Some(after)) => table.text(page.tr("bulk-new-group"), |row| group(&after[*row])),
+        (BulkKind::Prices, Some(after)) => table.number(page.tr("bulk-new-price"), |row| {
+            let price = Cell::text(page.amount(after[*row].price));
+            if priced[*row].is_overridden() { price.note(page.tr("bulk-overridden")) } else { price }
+        }),
+        _ => table,
+    };
+    Ok(table.or(String::new()))
+}

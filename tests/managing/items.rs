@@ -1,0 +1,139 @@
+//! The list of items with its bulk actions, and the pictures of items.
+
+use std::io::Cursor;
+
+use domain::ids::ItemCode;
+use domain::item::Item;
+use domain::money::Money;
+use domain::vat::VatRate;
+use image::{ImageFormat, Rgba, RgbaImage};
+use link::datasets::encoded;
+use messages::v1::catalogue::ITEM_PICTURES;
+use reqwest::Method;
+use sandbox::management::{between, status, store, user};
+use sandbox::shop::Shop;
+use sandbox::visitor::Visitor;
+use sandbox::{in_system, until};
+use web::rights::Role;
+
+use super::console::{says, words};
+
+const BULK: &str = "/catalogue/bulk";
+
+async fn listed(visitor: &Visitor, query: &str) -> Vec<String> {
+    let page = visitor.page(&format!("/catalogue?{query}")).await;
+    page.split("name=\"pick\"").skip(1).map(|tag| between(tag, "value=\"", "\"").to_owned()).collect()
+}
+
+#[test]
+fn the_list_filters_sorts_and_counts_the_whole_catalogue_as_it_changes() {
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        let owner = shop.visitor("admin").await;
+        says(&owner, "/catalogue?name=creme", &["No items found. Clear the filters"]).await;
+        let item = |number: i64| Item {
+            group: Some(format!("Sweets/Shelf {}", number % 2)),
+            ..Item::new(
+                ItemCode(format!("C{number}")),
+                format!("Crème {number:04}"),
+                Money::from_minor(number * 997 % 2_503),
+                VatRate::None,
+            )
+        };
+        let mut items = Vec::from_iter((1..=2_500).map(item));
+        shop.chain().put_items(items.clone()).await.unwrap();
+
+        items.sort_by_key(|item| std::cmp::Reverse(item.price));
+        for offset in [0, 700, 2_450] {
+            let expected = Vec::from_iter(items.iter().skip(offset).take(100).map(|item| item.code.0.as_str()));
+            assert_eq!(listed(&owner, &format!("group=Sweets&sort=-price&offset={offset}")).await, expected);
+        }
+        assert_eq!(listed(&owner, "name=0777+CREME").await, ["C777"]);
+        assert_eq!(listed(&owner, "name=c77").await, ["C77"]);
+        assert_eq!(listed(&owner, "name=04600000000015").await, ["MILK"]);
+        assert_eq!(listed(&owner, "code=C99&after=C997").await, ["C998", "C999"]);
+
+        shop.chain().remove_item(item(777).code).await.unwrap();
+        shop.chain().put_items(vec![Item { group: None, ..item(1) }]).await.unwrap();
+        says(&owner, "/catalogue?group=Sweets/Shelf+1&offset=100", &["Sweets (2498)", "101–200 of 1,248"]).await;
+        shop.close().await;
+    });
+}
+
+/// Returns the form that applies what the preview shows.
+async fn preview<'a>(owner: &Visitor, form: &[(&'a str, &'a str)]) -> Vec<(&'a str, &'a str)> {
+    let page = owner.submit(BULK, form).await;
+    [form, &[("previewed", &*between(&page, "name=\"previewed\" value=\"", "\"").to_owned().leak())]].concat()
+}
+
+#[test]
+fn a_bulk_action_does_what_was_previewed_and_does_it_once() {
+    in_system(async {
+        let mut shop = Shop::open().await;
+        let owner = shop.visitor("admin").await;
+        let gift = Item::new(ItemCode("GIFT".to_owned()), "Gift".to_owned(), Money::from_minor(5_000), VatRate::None);
+        let fuel = Item {
+            code: ItemCode("FUEL".to_owned()),
+            price: "1.459".parse().unwrap(),
+            three_decimals: true,
+            ..gift.clone()
+        };
+        shop.chain().put_items(vec![Item { gift_card: true, ..gift }, fuel]).await.unwrap();
+        let price = async |code: &str| owner.json(&format!("/api/v1/items/{code}")).await["price"].take();
+
+        let regroup = [("do", "group"), ("pick", "MILK"), ("pick", "GIFT"), ("pick", "FUEL"), ("target", "A & <B")];
+        owner.submit(BULK, &preview(&owner, &regroup).await).await;
+        let raise = |by| [("do", "prices"), ("all", "true"), ("group", "A & <B"), ("mode", "raise"), ("target", by)];
+        for wrong in ["", "-5", "five", "1000", "1,000"] {
+            assert!(owner.post(BULK, &raise(wrong)).await.unwrap_err().contains("is not a percentage"), "{wrong}");
+        }
+        let apply = preview(&owner, &raise("5 %")).await;
+        assert_eq!(price("MILK").await, "89.90");
+        owner.submit(BULK, &apply).await;
+        assert!(owner.post(BULK, &apply).await.unwrap_err().contains("changed since the preview"));
+        for (code, expected) in [("MILK", "94.40"), ("FUEL", "1.532"), ("GIFT", "50.00"), ("BREAD", "45.50")] {
+            assert_eq!(price(code).await, expected, "{code}");
+        }
+        says(&owner, "/changes", &["89.90 → 94.40"]).await;
+
+        owner.submit(BULK, &preview(&owner, &[("do", "remove"), ("pick", "GIFT"), ("pick", "FUEL")]).await).await;
+        assert_eq!(listed(&owner, "group=A+%26+%3CB").await, ["MILK"]);
+        assert!(owner.post(BULK, &[("do", "remove")]).await.unwrap_err().contains("No items are selected"));
+        let analyst = user(&mut shop, "analyst", Role::HqAnalyst, &[]).await;
+        assert!(
+            analyst.post(BULK, &raise("5")).await.is_err() && !words(&analyst, "/catalogue").await.contains("Select")
+        );
+        shop.close().await;
+    });
+}
+
+#[test]
+fn a_picture_is_made_small_and_reaches_the_store() {
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        let owner = shop.visitor("admin").await;
+        let address = "/catalogue/picture?code=MILK";
+        let upload = async |file: Vec<u8>| owner.ask(Method::POST, address).body(file).send().await.unwrap();
+        assert!(upload(b"<svg/>".to_vec()).await.text().await.unwrap().contains("not a PNG or JPEG"));
+
+        let half_red = RgbaImage::from_fn(600, 300, |x, _| Rgba(if x < 300 { [255, 0, 0, 255] } else { [0; 4] }));
+        let mut png = Cursor::new(Vec::new());
+        half_red.write_to(&mut png, ImageFormat::Png).unwrap();
+        assert_eq!(upload(png.into_inner()).await.status(), 204);
+        let file = owner.ask(Method::GET, address).send().await.unwrap().bytes().await.unwrap();
+        let picture = image::load_from_memory_with_format(&file, ImageFormat::Jpeg).unwrap().into_rgb8();
+        assert_eq!(picture.dimensions(), (256, 128));
+        assert!(picture[(10, 10)][1] < 10 && picture[(250, 10)].0.iter().all(|channel| *channel > 245));
+        for page in ["/catalogue", "/catalogue/items/MILK", "/search?find=milk"] {
+            assert!(owner.page(page).await.contains(&format!("src=\"{address}")), "{page}");
+        }
+
+        let reader = shop.chain().store(&store("S1")).unwrap().database.reader.clone();
+        let at_store = async || encoded::row(&reader, ITEM_PICTURES, "MILK").await.unwrap();
+        assert_eq!(until("the picture at the store", at_store).await.body, file);
+        owner.submit("/catalogue/picture/remove?code=MILK", &[]).await;
+        until("its removal at the store", async || at_store().await.is_none().then_some(())).await;
+        assert_eq!(status(&owner, address).await, 404);
+        shop.close().await;
+    });
+}
