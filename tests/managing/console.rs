@@ -103,7 +103,12 @@ fn an_item_shows_the_price_that_the_till_charges_and_what_other_features_know() 
         let elsewhere = says(&second, chocolate, &["Price at the till 119.99"]).await;
         assert!(!elsewhere.contains("97.60") && !elsewhere.contains("60.00"), "{elsewhere}");
         says(&owner, "/catalogue/items/MILK", &["Dairy days", "Total: 259.90", "History of changes"]).await;
-        says(&owner, "/accounts/1", &["Card holder Points", "Latest purchases See all Chocolate"]).await;
+        says(
+            &owner,
+            "/accounts/1",
+            &["Points 40.00 Spent in 12 months 97.60 Receipts in 12 months 1", "Latest purchases See all Chocolate"],
+        )
+        .await;
         let analyst = user(&mut shop, "analyst", Role::HqAnalyst, &[]).await;
         assert!(!analyst.page("/accounts/1").await.contains("customer=7000000001"));
 

@@ -192,15 +192,13 @@ const RAISE_A_GROUP: [Step; 6] = [
     Type("[name=target]", "5\u{e007}"),
     Click("form:has([name=previewed]) button"),
 ];
-const THREE_FOR_TWO: [Step; 10] = [
+const THREE_FOR_TWO: [Step; 8] = [
     Click("nav a[href='/promotions']"),
     Click("a[href='/promotions/new']"),
     Click("a[href$='kind=x_for_y']"),
-    Type("[name=name]", "Milk: 3 for 2"),
     Type("[role=combobox]", "dai"),
     Click("[role=option]"),
-    Type("[name=count]", "3"),
-    Type("[name=paid]", "2\u{e007}"),
+    Type("[name=name]", "Milk: 3 for 2\u{e007}"),
     Click("details:has([value=publish]) summary"),
     Click("button[value=publish]"),
 ];
@@ -226,6 +224,7 @@ fn an_owner_sets_up_prices_an_offer_and_points_in_six_clicks_each() {
         let browser = Browser::open(shop.folder.path()).await;
         sign_in(&browser, &owner.at, "admin").await;
         carry_out_within(6, &browser, &owner.at, &RAISE_A_GROUP, "Items affected: 1.*94.40").await;
+        carry_out_within(6, &browser, &owner.at, &THREE_FOR_TWO[..5], "3 × Milk 283.20 .*94.40 .*188.80").await;
         carry_out_within(6, &browser, &owner.at, &THREE_FOR_TWO, "Published.*group: Dairy").await;
         carry_out_within(6, &browser, &owner.at, &SET_UP_POINTS, "Add a version Points").await;
         browser.close().await;

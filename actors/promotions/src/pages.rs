@@ -7,6 +7,7 @@ mod goods;
 mod groups;
 mod kinds;
 mod places;
+mod preview;
 mod prices;
 mod promotion;
 mod record;
@@ -36,6 +37,7 @@ const PROMOTIONS: &str = "/promotions";
 const PRICES: &str = "/price-documents";
 const GROUPS: &str = "/promotions/groups";
 const PLACE_OPTIONS: &str = "/promotions/places";
+const PREVIEW: &str = "/promotions/preview";
 const TRIAL: &str = "/promotions/try";
 const EXPLAIN: &str = "/promotions/explain";
 const UNWRAPPED_CHARS_MAX: usize = 60;
@@ -69,6 +71,7 @@ fn routes() -> Vec<GuardedRoute> {
         get(PROMOTIONS, Some(ViewCatalogue), |route| route.to(promotion::list)).for_stores(),
         get("/promotions/new", Some(ChangeCatalogue), |route| route.to(promotion::new)),
         get(PLACE_OPTIONS, Some(ChangeCatalogue), |route| route.to(places::options)),
+        post(PREVIEW, Some(ChangeCatalogue), |route| route.to(preview::panels)),
         get(TRIAL, Some(ViewCatalogue), |route| route.to(trial::page)),
         get(EXPLAIN, Some(ViewSales), |route| route.to(results::explain)),
         get(GROUPS, Some(ChangeCatalogue), |route| route.to(groups::page)),

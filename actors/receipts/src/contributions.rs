@@ -3,11 +3,13 @@
 use std::cmp::Reverse;
 use std::rc::Rc;
 
-use chrono::Days;
+use chrono::{Datelike, Days, Months, NaiveDate};
+use domain::money::Money;
 use sea_orm::DbErr;
 use trade::receipts::{self, ReceiptKey, StoredReceiptKind};
 use web::address::with_query;
-use web::components::{PageLink, Panel, PanelRow, StatusBadge, StatusTone, dotted};
+use web::charts::{self, ChartPoint, ChartShape};
+use web::components::{KeyFigure, PageLink, Panel, PanelRow, StatusBadge, StatusTone, dotted};
 use web::contributions::{Contribution, ContributionResult, PANEL_ROWS_MAX, PageTopic};
 use web::http_error::HttpError;
 use web::page::Page;
@@ -20,18 +22,59 @@ use crate::{LoadedReceipt, PATH, ReceiptsState, address, number};
 type PanelPage = Page<(), ReceiptsState>;
 
 pub(crate) async fn contribute(page: PanelPage, topic: Rc<PageTopic>) -> ContributionResult {
-    let panel = match &*topic {
-        PageTopic::Search(text) if page.may(ViewSales) => match by_number(&page, text.as_str()).await {
-            // The codes of stores are usually in capitals, which few people type.
-            Ok(None) => by_number(&page, &text.as_str().to_uppercase()).await,
-            found => found,
-        },
-        PageTopic::Customer { numbers, may_see_numbers } if page.may(ViewSales) => purchases(&page, numbers)
-            .await
-            .map(|panel| Some(Panel { link: panel.link.filter(|_| *may_see_numbers), ..panel })),
-        _ => Ok(None),
+    let answer = match &*topic {
+        PageTopic::Search(text) if page.may(ViewSales) => for_search(&page, text.as_str()).await,
+        PageTopic::Customer { numbers, may_see_numbers } if page.may(ViewSales) => {
+            for_customer(&page, numbers, *may_see_numbers).await
+        }
+        _ => Ok(Contribution::default()),
     };
-    Ok(Contribution::of_panels(panel.map_err(HttpError::internal)?.into_iter().collect()))
+    answer.map_err(HttpError::internal)
+}
+
+async fn for_search(page: &PanelPage, typed: &str) -> Result<Contribution, DbErr> {
+    let panel = match by_number(page, typed).await? {
+        // The codes of stores are usually in capitals, which few people type.
+        None => by_number(page, &typed.to_uppercase()).await?,
+        found => found,
+    };
+    Ok(Contribution::of_panels(panel.into_iter().collect()))
+}
+
+async fn for_customer(page: &PanelPage, numbers: &[String], may_see_numbers: bool) -> Result<Contribution, DbErr> {
+    let mut latest = purchases(page, numbers).await?;
+    latest.link.take_if(|_| !may_see_numbers);
+    let mut answer = Contribution::of_panels(vec![latest]);
+
+    let today = page.clock.now().date_naive();
+    let since = today - Days::new(today.day0().into()) - Months::new(11);
+    let mut spent = Vec::new();
+    for number in numbers {
+        spent.extend(trade::sales::spending(&page.reader, number, since).await?);
+    }
+    spent.retain(|day| page.principal.stores.has(day.visit.store.as_str()));
+    if spent.is_empty() {
+        return Ok(answer);
+    }
+
+    answer.figures = vec![
+        KeyFigure::new(page.tr("spent-in-year"), page.amount(spent.iter().map(|day| day.net).sum::<Money>())),
+        KeyFigure::new(page.tr("receipts-in-year"), page.l10n.count(spent.iter().map(|day| day.receipts).sum::<i64>())),
+    ];
+    let point = |month: NaiveDate| ChartPoint {
+        label: month.format("%m").to_string(),
+        amount: Some(spent.iter().filter(|day| day.visit.day.with_day(1) == Some(month)).map(|day| day.net).sum()),
+        before: None,
+    };
+    let points = Vec::from_iter((0..12).map(|months| point(since + Months::new(months))));
+    let chart = charts::time_series(&page.l10n, ChartShape::Bars, &points);
+    answer.panels.extend(chart.map(|html| Panel {
+        is_aside: true,
+        title: page.tr("spent-by-month"),
+        html,
+        ..Panel::default()
+    }));
+    Ok(answer)
 }
 
 async fn by_number(page: &PanelPage, typed: &str) -> Result<Option<Panel>, DbErr> {
@@ -78,7 +121,8 @@ async fn purchases(page: &PanelPage, numbers: &[String]) -> Result<Panel, DbErr>
     let link = visits.first().map(|(number, visit)| {
         let from = (visit.day - Days::new(365)).to_string();
         let query = [("customer", number.as_str()), ("kind", "closed"), ("from", &from)];
-        PageLink::new(page.tr("see-all"), with_query(PATH, query))
+        // The empty store keeps the switcher from hiding purchases in other stores.
+        PageLink::new(page.tr("see-all"), with_query(PATH, query) + "&store=")
     });
     Ok(Panel {
         title: page.tr("purchases"),

@@ -57,7 +57,10 @@ pub(crate) async fn page(page: ReceiptsPage, Query(query): Query<Lenient<Receipt
     let building_form = form_section(&page, &query.pairs, Some(filter.from));
     let (results, form) = try_join(searching, building_form).await.map_err(HttpError::internal)?;
     let table = results_table(&page, &results.receipts).await.map_err(HttpError::internal)?;
-    let sections = vec![form, results_section(&page.l10n, &query.pairs, &results, &table)];
+    let sections = vec![
+        form,
+        results_section(&page.l10n, &query.pairs, &results, &table).in_currency(&table, &page.site.directory()),
+    ];
     page.render_sheet(&page.tr("menu-receipts"), PATH, &PageLayout { sections, ..PageLayout::default() })
 }
 

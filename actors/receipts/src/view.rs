@@ -207,14 +207,13 @@ fn facts(l10n: &Localizer, directory: &Directory, receipt: &Receipt, staff: &Ope
         ("day", Some(l10n.day(receipt.business_day)).filter(|_| receipt.business_day != receipt.at.date_naive())),
         ("store", Some(directory.store_name(receipt.store.as_str()).to_owned())),
         ("till", directory.till_name(&till).map(str::to_owned)),
-        ("total", Some(l10n.money(receipt.total))),
+        ("total", Some(l10n.amount(receipt.total.into(), directory.currency()))),
         ("cashier", Some(staff.name_and_number(&receipt.operator.0))),
         ("shift", Some(receipt.shift.to_string())),
         ("customer", receipt.customer.as_ref().map(mask_phone)),
         ("fiscal_device", fiscal.map(|proof| proof.device.clone())),
         ("fiscal_number", fiscal.map(|proof| proof.number.to_string())),
         ("fiscal_sign", fiscal.map(|proof| proof.sign.clone())),
-        ("uid", Some(receipt.uid.to_string())),
     ];
     facts.into_iter().filter_map(|(name, value)| Some((label(l10n, name), value?))).collect()
 }

@@ -1,4 +1,4 @@
-//! Makes up the grocery's last six weeks. They are booked as an import from the till that it had before, because real
+//! Makes up the grocery's last eight weeks. They are booked as an import from the till that it had before, because real
 //! tills would need minutes to sell them.
 
 use anyhow::ensure;
@@ -21,9 +21,10 @@ use uuid::Uuid;
 use crate::chain::Chain;
 use crate::{customers, deliveries, goods};
 
-const WEEKS: u64 = 6;
+/// The home page compares four weeks with the four before them.
+const WEEKS: u64 = 8;
 /// The first store has this many customers, from Monday to Sunday.
-const CUSTOMERS_BY_WEEKDAY: [u32; 7] = [36, 34, 37, 40, 50, 56, 42];
+const CUSTOMERS_BY_WEEKDAY: [u32; 7] = [54, 51, 55, 60, 75, 84, 63];
 /// These shares of a day's customers come in each hour. The stores never close, since the demo runs at any hour.
 const SHARES_BY_HOUR: [u32; 24] = [2, 1, 1, 1, 1, 2, 4, 8, 12, 10, 10, 13, 18, 16, 11, 11, 15, 21, 23, 17, 11, 7, 4, 3];
 const BASKET_LINES_MAX: usize = 6;
@@ -41,7 +42,6 @@ pub(super) async fn enter(chain: &Chain, stores: &[&str]) -> anyhow::Result<()> 
     let shelves = goods::items().iter().map(unit_line).collect::<Result<_, _>>()?;
     let mut shoppers = PastShoppers { random: StdRng::seed_from_u64(1), shelves, clock: clock.clone() };
 
-    let mut sold = Vec::new();
     for (store, size_percent) in stores.iter().zip([100, 65]) {
         let code = StoreId::new(store)?;
         for week in 0..=WEEKS {
@@ -52,12 +52,11 @@ pub(super) async fn enter(chain: &Chain, stores: &[&str]) -> anyhow::Result<()> 
             let receipts = Vec::from_iter(days.flat_map(|day| shoppers.day(&code, day, percent)));
             let at = clock.start_of(delivery_day) - TimeDelta::hours(3);
             stock.enter("demo", deliveries::covering(&receipts, store, &supplier, at, week)).await?;
-            sold.extend(receipts);
+            let mut feed = PastReceipts(receipts.into_iter());
+            let counts = backoffice::ledger::foreign::take(hq.database(), &mut feed, false).await?;
+            ensure!(counts.skipped == 0, "{} receipts of the past weeks were refused", counts.skipped);
         }
     }
-
-    let counts = backoffice::ledger::foreign::take(hq.database(), &mut PastReceipts(sold.into_iter()), false).await?;
-    ensure!(counts.skipped == 0, "{} receipts of the past weeks were refused", counts.skipped);
     Ok(())
 }
 

@@ -74,7 +74,9 @@ fn issue_form(page: &AdminPage) -> Form {
         Field::new("days", l10n.tr("token-lasts"), FieldKind::Choice(days.into())),
     ];
     fields.extend(grants::fields(page, None, &WITHHELD_RIGHTS));
-    Form::post(l10n.tr("token-issue"), TOKENS, vec![button("issue", l10n.tr("token-issue"))]).fields(fields)
+    Form::post(l10n.tr("token-issue"), TOKENS, vec![button("issue", l10n.tr("token-issue"))])
+        .main_action(l10n.tr("token-issue"))
+        .fields(fields)
 }
 
 fn revoke_form(page: &AdminPage, tokens: &[TokenRow]) -> Form {

@@ -144,7 +144,10 @@ fn add_form(page: &AdminPage) -> Form {
     let mut fields = vec![Field::new("name", page.tr("field-name"), FieldKind::Text).heading(page.tr("user-new"))];
     fields.extend(grants::fields(page, None, &[]));
     let add = button("add", page.tr("user-add"));
-    Form::post(page.tr("user-add"), USERS, vec![add]).note(page.tr("user-add-note")).fields(fields)
+    Form::post(page.tr("user-add"), USERS, vec![add])
+        .main_action(page.tr("user-add"))
+        .note(page.tr("user-add-note"))
+        .fields(fields)
 }
 
 async fn second_factor_section(page: &AdminPage) -> Result<Option<Section>, HttpError> {

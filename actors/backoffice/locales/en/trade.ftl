@@ -165,3 +165,5 @@ index-compare = This period beside an earlier one.
 index-weekdays = When you are busiest.
 index-cashiers = Returns, discounts and voids of each cashier.
 index-four-way = Whether all records of each shift's money agree.
+day-title-today = Today compared with a week ago
+day-unfinished = Today is not over, but the tables below have the whole of the earlier day.

@@ -16,7 +16,7 @@ use web::page_layout::{PageLayout, Section};
 use web::places::store_choices;
 use web::report::{Report, ReportArguments, ReportCell, ReportError, ReportTable};
 use web::rights::{StoreScope, ViewSales};
-use web::texts::{Localizer, NOTHING};
+use web::texts::NOTHING;
 
 use super::query::{link, refused_in};
 use super::{TradeState, drill, report_view, reports, sales};
@@ -40,7 +40,8 @@ fn sum(hours: &ReportTable, column: &str, rows: usize) -> i64 {
 }
 
 /// A day that is not over is compared up to its last hour with a receipt.
-fn figures(l10n: &Localizer, hours: &ReportTable, is_today: bool) -> Vec<KeyFigure> {
+fn figures(page: &Page<ViewSales, TradeState>, hours: &ReportTable, is_today: bool) -> Vec<KeyFigure> {
+    let l10n = &page.l10n;
     let rows = match last_hour_with_receipts(hours) {
         Some(last) if is_today => last + 1,
         _ => hours.rows.len(),
@@ -54,7 +55,7 @@ fn figures(l10n: &Localizer, hours: &ReportTable, is_today: bool) -> Vec<KeyFigu
     let figure = |name, now, before: String| {
         KeyFigure::new(l10n.tr(name), now).note(l10n.tr_with(note, [("value", before.into())]))
     };
-    let money = |minor| l10n.money(Money::from_minor(minor));
+    let money = |minor| page.amount(Money::from_minor(minor));
     let basket = |net, receipts| average(net, receipts).map_or(NOTHING.to_owned(), money);
     vec![
         figure("column-net", money(net), money(net_before)),
@@ -83,6 +84,10 @@ fn filter(page: &Page<ViewSales, TradeState>, store: &str, day: NaiveDate, today
     let before = day.checked_sub_days(Days::new(7)).unwrap_or(day);
     let mut section =
         Section::new(l10n.tr_with("day-title", [("day", l10n.day(day).into()), ("before", l10n.day(before).into())]));
+    if day == today {
+        section.title = l10n.tr("day-title-today");
+        section.note = l10n.tr("day-unfinished");
+    }
     let days = [("period-today", Some(today)), ("period-yesterday", today.pred_opt())];
     section.switch = days.map(|(label, each)| (l10n.tr(label), address(store, each), each == Some(day))).into();
     section.filter = Some(Form::get(PATH, fields, l10n.tr("show")));
@@ -136,7 +141,7 @@ pub async fn page(page: Page<ViewSales, TradeState>, query: Query<Lenient<DayQue
         sections.extend([by_till.section, by_group.section, by_cashier.section, cashiers]);
     }
 
-    let mut figures = figures(l10n, &by_hour.data, day == today);
+    let mut figures = figures(&page, &by_hour.data, day == today);
     if day == today {
         figures.extend(page.site.figures(l10n.language(), &stores));
     }
@@ -201,7 +206,7 @@ impl DayReports<'_> {
             report_view::table(l10n, title, l10n.tr("sales-empty"), &data.with_names(self.directory), |_| None);
         drill::link_rows(&mut table, report, data, arguments);
 
-        let mut section = Section::of(table);
+        let mut section = Section::of(table).in_currency(data, self.directory);
         let report_address = link(&format!("{}/{report}", reports::PATH), arguments, None);
         section.links.push((l10n.tr("day-other-periods"), report_address));
         section

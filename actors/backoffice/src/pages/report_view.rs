@@ -1,7 +1,7 @@
 //! Draws a report: its filter, its links and its table. The pages of reports, of sales and of a day share it.
 
 use askama::Template;
-use chrono::{Datelike, Days, NaiveDate};
+use chrono::{Datelike, Days};
 use web::forms::Choice;
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
@@ -9,15 +9,13 @@ use web::places::store_choices;
 use web::report::{FILES, ReportArguments, ReportCell, ReportColumn, ReportSpec, ReportTable};
 use web::rights::ViewSales;
 use web::table::{Cell, Column, Table};
-use web::texts::{Language, Localizer};
+use web::texts::Localizer;
 
 use super::query::link;
 use super::{TradeState, drill};
 
 /// Exports are not limited.
 pub(super) const ROWS_SHOWN: usize = 500;
-/// Columns that hold a date, or a date and time.
-const MOMENTS: [&str; 4] = ["day", "at", "opened", "closed"];
 
 #[derive(Template)]
 #[template(path = "report.html")]
@@ -84,8 +82,9 @@ impl<'a> ReportTemplate<'a> {
         path: &'a str,
         arguments: &'a ReportArguments,
         data: &ReportTable,
-        table: Table,
+        mut table: Table,
     ) -> ReportTemplate<'a> {
+        table.name_currency(data, &page.site.directory());
         let store = arguments.store.as_deref();
         let now = page.now.borrow().clone();
         let codes = now.stores.iter().map(|store| store.code.as_str()).chain(store);
@@ -190,14 +189,9 @@ fn totals_row(l10n: &Localizer, data: &ReportTable) -> Vec<String> {
 
 fn cell_text(l10n: &Localizer, column: &ReportColumn, cell: &ReportCell) -> String {
     match cell {
-        // Reports write dates as English pages do.
-        ReportCell::Text(text) if l10n.language() != Language::En && MOMENTS.contains(&column.name) => {
-            let (day, time) = text.split_at_checked("2026-11-25".len()).unwrap_or((text, ""));
-            day.parse::<NaiveDate>().map_or_else(|_| text.clone(), |day| l10n.day(day) + time)
-        }
         ReportCell::Text(text) if text.is_empty() && column.name == "group" => {
             l10n.find("no-group").unwrap_or_default()
         }
-        _ => cell.display(l10n),
+        _ => column.display(cell, l10n),
     }
 }

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use askama::Template;
-use domain::country::Country;
 use domain::ids::StoreId;
 use domain::money::Money;
 use messages::v1::business::{Directory, StoreRecord, TillDevices, TillRecord};
@@ -253,12 +252,7 @@ impl StoreBoard {
     }
 
     fn money(&self, amount: Money) -> Option<String> {
-        let directory = self.directory();
-        let country = directory.business.as_ref().and_then(|business| Country::with_code(&business.country));
-        self.shows_sales.then(|| match country.zip(directory.currency()) {
-            Some((country, currency)) => country.formats.money(amount, currency),
-            None => self.l10n.money(amount),
-        })
+        self.shows_sales.then(|| self.l10n.amount(amount.into(), self.directory().currency()))
     }
 
     fn recency(&self, store: &StoreId, at_ms: i64) -> String {
@@ -273,12 +267,9 @@ impl StoreBoard {
     pub(super) fn moment(&self, store: &StoreId, at_ms: i64) -> String {
         let clock = self.state.clock.of_store(store.as_str());
         let local = clock.local(at_ms);
-        let formats = self.directory().profile(store).country.map(|country| &country.formats);
-        let time = formats.map_or_else(|| local.format("%H:%M").to_string(), |formats| formats.time(local.time()));
-        let day = local.date_naive();
-        if day == clock.now().date_naive() {
-            return time;
+        if local.date_naive() == clock.now().date_naive() {
+            return local.format("%H:%M").to_string();
         }
-        format!("{} {time}", formats.map_or_else(|| self.l10n.day(day), |formats| formats.date(day)))
+        self.l10n.moment(local.naive_local())
     }
 }

@@ -51,6 +51,25 @@ pub async fn visits(db: &dyn Executor, number: &str) -> Result<Vec<CustomerVisit
     rows.into_iter().map(|row| Ok(CustomerVisit { day: row.business_day, store: store_id(&row.store)? })).collect()
 }
 
+/// What a customer has paid for goods in one store on one day, less refunds.
+#[derive(Clone, Debug)]
+pub struct CustomerSpending {
+    pub visit: CustomerVisit,
+    pub receipts: i64,
+    pub net: Money,
+}
+
+pub async fn spending(db: &dyn Executor, number: &str, since: NaiveDate) -> Result<Vec<CustomerSpending>, DbErr> {
+    use sales_customer::{Column, Entity, Model};
+    let of_money = Entity::find().filter(Column::Number.eq(number)).filter(Column::Asset.eq(0_i64));
+    let rows: Vec<Model> = of_money.filter(Column::BusinessDay.gte(since)).fetch_rows(db).await?;
+    let spending = |row: Model| {
+        let visit = CustomerVisit { day: row.business_day, store: store_id(&row.store)? };
+        Ok(CustomerSpending { visit, receipts: row.receipts, net: Money::from_minor(row.sales - row.returns) })
+    };
+    rows.into_iter().map(spending).collect()
+}
+
 /// Deletes the sums of a card or phone. Its receipts stay.
 pub async fn forget_customer(db: &dyn Executor, number: &str) -> Result<(), DbErr> {
     sales_customer::Entity::delete_many().filter(sales_customer::Column::Number.eq(number)).execute(db).await?;

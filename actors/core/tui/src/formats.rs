@@ -24,10 +24,10 @@ impl ScreenFormats {
         ScreenFormats { language, formats: None }
     }
 
-    /// Takes the figures, dates and times of the till's country, if its records name one.
+    /// Takes the figures, dates and times of the till's country, if its records name one that has a file of its own.
     #[must_use]
     pub fn at(&self, place: &PlaceShown) -> ScreenFormats {
-        let country = place.country.as_deref().and_then(Country::with_code);
+        let country = place.country.as_deref().filter(|code| *code != "other").and_then(Country::with_code);
         ScreenFormats { formats: country.map(|country| &country.formats), ..*self }
     }
 
@@ -44,8 +44,10 @@ impl ScreenFormats {
     }
 
     pub fn date_and_time(&self, at: DateTime<FixedOffset>) -> String {
-        let date =
-            self.formats.map_or_else(|| at.format("%d.%m.%Y").to_string(), |formats| formats.date(at.date_naive()));
+        let date = self.formats.map_or_else(
+            || Localizer::of_kit(self.language).day(at.date_naive()),
+            |formats| formats.date(at.date_naive()),
+        );
         format!("{date} {}", self.time(at.time()))
     }
 

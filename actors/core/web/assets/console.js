@@ -42,6 +42,16 @@ for (const fold of all("details.more", HTMLDetailsElement)) {
   fold.addEventListener("invalid", () => (fold.open = true), { capture: true });
 }
 
+for (const link of all("a[href='#main-form']", HTMLAnchorElement)) {
+  link.addEventListener("click", (event) => {
+    const [field] = all("#main-form :is(input:not([type=hidden]), select, textarea)", HTMLElement);
+    event.preventDefault();
+    field.closest("details")?.setAttribute("open", "");
+    field.scrollIntoView({ block: "center" });
+    field.focus();
+  });
+}
+
 // A dialog that the server sends open becomes modal, so that it holds the focus and closes on Escape.
 for (const dialog of all("dialog[open]", HTMLDialogElement)) {
   dialog.close();
@@ -59,7 +69,7 @@ for (const field of all("input[data-time-zone]", HTMLInputElement)) {
 }
 
 // A form that was drawn in answer to a post cannot be reached with Back, unless its entry becomes a plain address.
-if (document.querySelector("form[data-preview]")) history.replaceState(null, "", location.href);
+if (document.querySelector("form[data-preview]:not(.filter)")) history.replaceState(null, "", location.href);
 
 // A control with data-submits presses the button with that id when it changes. The button is for pages without script.
 for (const control of all("[data-submits]", HTMLElement)) {
@@ -98,6 +108,7 @@ for (const form of all("form[data-preview]", HTMLFormElement)) {
       drawPreview(form, signal).catch(() => {});
     }, PREVIEW_PAUSE_MS);
   });
+  if (document.querySelector("[data-previewed]:empty")) form.dispatchEvent(new Event("input"));
 }
 
 /**

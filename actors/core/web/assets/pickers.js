@@ -90,6 +90,7 @@ async function attachPicker(field, id) {
       chips.append(chip);
     }
     store();
+    field.dispatchEvent(new Event("input", { bubbles: true }));
   };
   let active = 0;
   /** @type {(index: number) => void} */

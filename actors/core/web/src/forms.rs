@@ -11,6 +11,7 @@ use askama::Template;
 use domain::limits::AMOUNT_MAX;
 use domain::money::{Money, Price, plain_amount};
 use domain::validation::ValidationError;
+use domain::vat::VatRate;
 use serde_json::{Map, Value};
 
 use crate::http_error::HttpError;
@@ -37,6 +38,8 @@ pub enum FieldKind {
     Amount,
     /// An amount, or the words "No limit", which stand for the largest amount.
     Limit,
+    /// A text for a rate of VAT. It offers the words "No VAT", which are read as "none".
+    TaxRate,
     /// Like an amount, with up to three decimals.
     Price,
     /// One per line.
@@ -222,6 +225,10 @@ fn is_no_limit(text: &str) -> bool {
     amount(text).ok() == Some(AMOUNT_MAX) || Language::ALL.into_iter().any(says_so)
 }
 
+fn is_no_tax(text: &str) -> bool {
+    sheets::cell::vat(text).is_ok_and(|rate| rate == VatRate::None) && text.contains(char::is_alphabetic)
+}
+
 fn value<'a>(field: &Field, form_data: &'a FormData) -> Result<Value, InvalidInput<'a>> {
     let input = text(form_data, &field.name);
     let may_be_empty = matches!(
@@ -260,7 +267,10 @@ fn value<'a>(field: &Field, form_data: &'a FormData) -> Result<Value, InvalidInp
             .map_err(|_| InvalidInput { key: "form-not-day", input })?
             .to_string()
             .into(),
-        FieldKind::Text | FieldKind::Password | FieldKind::Search | FieldKind::Moment => input.into(),
+        FieldKind::TaxRate if is_no_tax(input) => "none".into(),
+        FieldKind::TaxRate | FieldKind::Text | FieldKind::Password | FieldKind::Search | FieldKind::Moment => {
+            input.into()
+        }
         FieldKind::Texts => lines(input).map(Value::from).collect(),
         FieldKind::Area => input.replace("\r\n", "\n").into(),
         FieldKind::Choice(choices) => match choices.iter().find(|choice| choice.value == input) {
@@ -384,7 +394,11 @@ fn render_fields(l10n: &Localizer, id: &str, fields: &[Field], form_data: &FormD
         let typed = form_data.iter().find(|(known, _)| *known == field.name).map(|(_, text)| text.trim().to_owned());
         // A field that is missing from a submitted form was left empty.
         let value = typed.unwrap_or_else(|| if form_data.is_empty() { field.value.clone() } else { String::new() });
-        if matches!(field.kind, FieldKind::Limit) && is_no_limit(&value) { l10n.tr("no-limit") } else { value }
+        match field.kind {
+            FieldKind::Limit if is_no_limit(&value) => l10n.tr("no-limit"),
+            FieldKind::TaxRate if is_no_tax(&value) => l10n.tr("form-no-tax"),
+            _ => value,
+        }
     };
     let values: Vec<String> = fields.iter().map(value).collect();
     let views: Vec<FieldView<'_>> =
@@ -403,6 +417,7 @@ fn field_view<'a>(field: &'a Field, value: &'a str, form_data: &FormData) -> Fie
         FieldKind::Whole => view.control = "whole",
         FieldKind::Amount | FieldKind::Price | FieldKind::Percent => view.control = "decimal",
         FieldKind::Limit => view.control = "limit",
+        FieldKind::TaxRate => view.control = "rate",
         FieldKind::Text => (),
         FieldKind::Password => {
             view.control = "password";

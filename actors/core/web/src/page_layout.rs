@@ -3,6 +3,7 @@
 use actix_web::HttpResponse;
 use actix_web::http::header;
 use askama::Template;
+use messages::v1::business::Directory;
 
 use crate::components::{FigureRow, KeyFigure, PageLink, Panel};
 use crate::console;
@@ -23,6 +24,8 @@ const WIDE_CHARS: usize = 30;
 pub struct Section {
     pub title: String,
     pub note: String,
+    /// A section that few people need shows only its title until it is opened.
+    pub is_folded: bool,
     /// The output of a feature's own template, such as a picture.
     pub html: String,
     /// The address to which a form sends a table file as it is. At most one on a page.
@@ -51,6 +54,20 @@ impl Section {
     #[must_use]
     pub fn note(self, note: impl Into<String>) -> Section {
         Section { note: note.into(), ..self }
+    }
+
+    #[must_use]
+    pub fn folded(self) -> Section {
+        Section { is_folded: true, ..self }
+    }
+
+    /// See [`Table::name_currency`].
+    #[must_use]
+    pub fn in_currency(mut self, made: &report::ReportTable, directory: &Directory) -> Section {
+        if let Some(table) = &mut self.table {
+            table.name_currency(made, directory);
+        }
+        self
     }
 
     /// A section that is just this table, under its caption.
@@ -92,7 +109,7 @@ impl Section {
         link: &dyn Fn(usize) -> Option<String>,
     ) -> Section {
         let cell = |row: usize, at: usize, cell: &report::ReportCell| {
-            let text = cell.display(l10n);
+            let text = made.columns[at].display(cell, l10n);
             let is_long = text.chars().count() > WIDE_CHARS;
             let drawn = match link(row).filter(|_| at == 0) {
                 Some(link) => Cell::link(text, link),
@@ -212,6 +229,12 @@ impl PageTemplate<'_> {
         is_still && section.cut_at.is_none() && section.next.is_none() && !section.links.iter().any(leads_on)
     }
 
+    /// An empty list at the top of a page repeats the page's main button.
+    fn empty_action(&self, section: &Section) -> Option<PageLink> {
+        section.table.as_ref().filter(|table| table.rows.is_empty() && section.live.is_none())?;
+        self.layout.all_actions().pop()
+    }
+
     fn rows_cut(&self, rows: &usize) -> String {
         self.l10n.tr_with("rows-cut", [("rows", (*rows).into())])
     }
@@ -228,6 +251,12 @@ impl PageLayout {
         self
     }
 
+    fn all_actions(&self) -> Vec<PageLink> {
+        let mut forms = self.sections.iter().flat_map(|section| &section.forms);
+        let main = forms.find_map(|form| form.main_action.clone()).map(|label| PageLink::new(label, "#main-form"));
+        self.actions.iter().cloned().chain(main).collect()
+    }
+
     /// The page without its frame.
     pub fn html(&self, language: Language, title: &str) -> Result<Html, HttpError> {
         let l10n = Localizer::of_kit(language);
@@ -237,7 +266,8 @@ impl PageLayout {
 
     /// The page in its frame, with the status of what was refused.
     pub fn respond(&self, frame: &PageFrame<'_>) -> HttpResult {
-        let frame = PageFrame { actions: &self.actions, ..frame.clone() };
+        let actions = self.all_actions();
+        let frame = PageFrame { actions: &actions, ..frame.clone() };
         let mut answer = console::titled_page(&frame, &self.html(frame.principal.language, frame.title)?)?;
         if let Some(refusal) = &self.flash.refusal {
             *answer.status_mut() = refusal.status();

@@ -12,13 +12,16 @@ mod rows;
 use domain::money::Money;
 use domain::quantity::Quantity;
 
-use crate::texts::{Localizer, humanise};
+use crate::texts::{Language, Localizer, humanise};
 
 pub use arguments::{PagingKey, ReportArguments, ReportRange};
 pub use definition::{Report, ReportFuture, ReportParameter, ReportResult, ReportScope, ReportSpec};
 pub use error::{ReportError, not_too_many};
 pub use registry::{BoundReport, PrepareReport, ReportHome, ReportNode, ReportRegistry, ReportSet};
 pub use rows::ReportBuilder;
+
+/// These columns hold a date, or a date and time.
+const DATE_COLUMNS: [&str; 9] = ["day", "at", "opened", "closed", "expires", "due", "since", "starts", "sent"];
 
 /// Download formats: the label, and the value of `format` in the address.
 pub const FILES: [(&str, &str); 3] = [("CSV", "csv"), ("Excel", "xlsx"), ("JSON", "json")];
@@ -57,6 +60,17 @@ impl ReportColumn {
 
     pub fn money(name: &'static str) -> ReportColumn {
         ReportColumn { name, kind: ColumnKind::Money, summed: false }
+    }
+
+    /// Writes one of its cells for a page. Tables hold dates as files and English pages have them.
+    pub fn display(&self, cell: &ReportCell, l10n: &Localizer) -> String {
+        match cell {
+            ReportCell::Text(text) if l10n.language() != Language::En && DATE_COLUMNS.contains(&self.name) => {
+                let (day, time) = text.split_at_checked("2026-11-25".len()).unwrap_or((text, ""));
+                day.parse().map_or_else(|_| text.clone(), |day| l10n.day(day) + time)
+            }
+            _ => cell.display(l10n),
+        }
     }
 
     /// The text "column-NAME", or the name as people write it.
@@ -121,6 +135,19 @@ impl ReportTable {
             ColumnKind::Quantity => Some(ReportCell::Quantity(Quantity::from_thousandths(sum(number_of)))),
             ColumnKind::Money => Some(ReportCell::Money(Money::from_minor(sum(number_of)))),
         }
+    }
+
+    /// Leaves out the columns that only programs need, for a page.
+    #[must_use]
+    pub fn without(mut self, names: &[&str]) -> ReportTable {
+        for name in names {
+            let Some(index) = self.column(name) else { continue };
+            self.columns.remove(index);
+            for row in &mut self.rows {
+                row.remove(index);
+            }
+        }
+        self
     }
 
     pub fn column(&self, name: &str) -> Option<usize> {

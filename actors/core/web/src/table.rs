@@ -1,8 +1,10 @@
 //! A table of a page: a caption for screen readers, heads with scope, numbers to the right, totals at the foot.
 
 use askama::Template;
+use messages::v1::business::Directory;
 
 use crate::components::icon;
+use crate::report::{ColumnKind, ReportTable};
 
 #[derive(Clone, Debug, Default)]
 pub struct Cell {
@@ -84,6 +86,18 @@ pub struct Table {
     pub totals: Vec<String>,
     /// Shown if there are no rows.
     pub empty: String,
+}
+
+impl Table {
+    /// Adds the currency of the business to the headings of amounts. The table was drawn from `data`, which has no points.
+    pub fn name_currency(&mut self, data: &ReportTable, directory: &Directory) {
+        let Some(currency) = directory.currency() else { return };
+        for (heading, column) in self.columns.iter_mut().zip(&data.columns) {
+            if column.kind == ColumnKind::Money && !heading.title.contains('%') {
+                heading.title = format!("{},\u{a0}{}", heading.title, currency.symbol);
+            }
+        }
+    }
 }
 
 /// Builds a table column by column, so that a heading and its cells are defined in one line. Each thing becomes a row.

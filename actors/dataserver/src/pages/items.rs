@@ -67,7 +67,8 @@ fn fields(l10n: &Localizer, is_new: bool, classes: &TaxClasses, stored: Option<&
 
 fn input_kind(l10n: &Localizer, kind: ItemFieldKind, classes: &TaxClasses, stored: Option<&Item>) -> FieldKind {
     match kind {
-        ItemFieldKind::Text | ItemFieldKind::Vat | ItemFieldKind::Hours | ItemFieldKind::Weight => FieldKind::Text,
+        ItemFieldKind::Vat => FieldKind::TaxRate,
+        ItemFieldKind::Text | ItemFieldKind::Hours | ItemFieldKind::Weight => FieldKind::Text,
         ItemFieldKind::Texts => FieldKind::Texts,
         ItemFieldKind::Amount => FieldKind::Price,
         ItemFieldKind::Amounts(_) => FieldKind::Amount,

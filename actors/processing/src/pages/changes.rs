@@ -140,6 +140,7 @@ pub(super) fn wallet_forms(l10n: &Localizer, view: &CustomerView, path: &str) ->
         forms.push(
             form("wallet-adjust", vec![action_button(l10n, "adjust", "button-ask")])
                 .note(l10n.tr("wallet-adjust-note"))
+                .main_action(l10n.tr("wallet-give"))
                 .hidden("operation", operation())
                 .fields(vec![wallet_field.clone(), sum(), field("reason", "field-reason", FieldKind::Text)]),
         );

@@ -116,6 +116,7 @@ async fn draw<R>(page: &Page<R, AccountsState>, owner: &str, query: &CustomerQue
         if let Some(file) = file_response("statement", &query.format, &table) {
             return file;
         }
+        let table = if query.rights { table } else { table.without(&["operation", "block"]) };
         let section = statement::section(l10n, &view, query, &path, wallet, &read, &table);
         // The note would give today's balance as that of the mistyped moment.
         sections.push(if bad_moment.is_some() { section.note("") } else { section });
@@ -165,19 +166,19 @@ fn add_account_sections(
     let exposed = view.wallets.iter().map(WalletNow::at_stores).sum();
     let exposed = [("amount", l10n.money(Money::from_minor(exposed)).into())];
     let rights = tables::exposure(l10n, view.notation, &view.wallets, &view.names);
-    let mut exposure =
+    let exposure =
         list_section(l10n, "exposure-title", &rights, "leases-none").note(l10n.tr_with("exposure-note", exposed));
 
     if may_change && view.customer.forward.is_none() {
         cards.forms = changes::card_forms(l10n, view, path);
         wallets.forms = changes::wallet_forms(l10n, view, path);
-        exposure.forms.push(changes::block_form(l10n, view, path));
+        cards.forms.push(changes::block_form(l10n, view, path));
     }
 
-    sections.extend([cards, wallets, exposure]);
+    sections.extend([cards, wallets, exposure.folded()]);
     let lots = tables::lots(l10n, view.notation, &view.wallets, &view.names);
     if !lots.rows.is_empty() {
-        sections.push(Section::new(l10n.tr("lots-title")).table(l10n, &lots, "", |_| None));
+        sections.push(Section::new(l10n.tr("lots-title")).table(l10n, &lots, "", |_| None).folded());
     }
 }
 
@@ -198,21 +199,21 @@ fn tier_text(l10n: &Localizer, now: &TierNow) -> String {
 
 fn facts(l10n: &Localizer, view: &CustomerView, tier: Option<&TierNow>) -> Section {
     let customer = &view.customer;
-    let or_fallback = |text: Option<String>, fallback_key: &str| text.unwrap_or_else(|| l10n.tr(fallback_key));
     let non_empty = |text: &str| Some(text.to_owned()).filter(|text| !text.is_empty());
     let home = (customer.home != 0).then(|| view.names.name(l10n, customer.home));
     let tier = tier.map(|now| tier_text(l10n, now)).or_else(|| non_empty(&customer.tier));
     let brought_by = customer.referred_by.map(|by| numbered(l10n, "customer-number", by));
 
     let mut section = Section::new(numbered(l10n, "customer-title", customer.owner));
-    section.facts = vec![
-        (l10n.tr("fact-state"), tables::state_text(l10n, customer)),
-        (l10n.tr("fact-tier"), or_fallback(tier, "none")),
-        (l10n.tr("fact-brought-by"), or_fallback(brought_by, "brought-by-nobody")),
-        (l10n.tr("fact-birthday"), or_fallback(customer.birthday.map(birthday_text), "none")),
-        (l10n.tr("fact-home"), or_fallback(home, "home-none")),
+    let facts = [
+        ("fact-state", Some(tables::state_text(l10n, customer))),
+        ("fact-tier", tier),
+        ("fact-brought-by", brought_by),
+        ("fact-birthday", customer.birthday.map(birthday_text)),
+        ("fact-home", home),
+        ("fact-tax-certificate", customer.tax_certificate.clone()),
     ];
-    section.facts.extend(customer.tax_certificate.clone().map(|number| (l10n.tr("fact-tax-certificate"), number)));
+    section.facts = facts.into_iter().filter_map(|(key, value)| Some((l10n.tr(key), value?))).collect();
     if let Some(into) = customer.forward {
         section.links.push((numbered(l10n, "customer-open", into), customer_path(into)));
     }

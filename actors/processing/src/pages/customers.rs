@@ -147,23 +147,25 @@ async fn draw<R>(page: &Page<R, AccountsState>, query: &ListQuery, flash: Flash)
         .await?;
         sections = super::requests::waiting(page, &others, &names).await?;
     }
-    sections.extend([customers, kinds]);
+    sections.extend([customers, kinds.folded()]);
     let layout = PageLayout { flash, tab: PATH, figures, sections, ..PageLayout::default() };
     render(page, &l10n.tr("customers-title"), layout)
 }
 
 fn new_customer(l10n: &Localizer) -> Form {
     let field = |name, label, kind| field(l10n, name, label, kind);
-    Form::post(l10n.tr("customer-new"), PATH, vec![button("add", l10n.tr("customer-add"))]).fields(vec![
-        field("name", "field-name", FieldKind::Text),
-        field("card", "field-card", FieldKind::Text).optional(),
-        field("phone", "field-phone", FieldKind::Text).optional(),
-        field("birthday", "field-birthday", FieldKind::Text).optional(),
-        field("brought_by", "field-brought-by", FieldKind::Text).optional(),
-        field("points", "field-points", FieldKind::Flag).with("true"),
-        field("asset", "number-short", FieldKind::Whole).with("1").optional(),
-        field("prepaid", "field-prepaid", FieldKind::Flag),
-    ])
+    Form::post(l10n.tr("customer-new"), PATH, vec![button("add", l10n.tr("customer-add"))])
+        .main_action(l10n.tr("customer-new"))
+        .fields(vec![
+            field("name", "field-name", FieldKind::Text),
+            field("card", "field-card", FieldKind::Text).optional(),
+            field("phone", "field-phone", FieldKind::Text).optional(),
+            field("birthday", "field-birthday", FieldKind::Text).optional(),
+            field("brought_by", "field-brought-by", FieldKind::Text).optional().folded(l10n.tr("customer-more")),
+            field("points", "field-points", FieldKind::Flag).with("true"),
+            field("asset", "field-programme", FieldKind::Whole).with("1").optional(),
+            field("prepaid", "field-prepaid", FieldKind::Flag),
+        ])
 }
 
 #[derive(Deserialize)]

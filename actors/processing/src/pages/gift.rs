@@ -72,13 +72,16 @@ fn forms(l10n: &Localizer) -> Vec<Form> {
     let issue = button("issue", l10n.tr("button-issue")).asks(l10n.tr("gift-issue-sure"));
     let number = field("number", "field-number", FieldKind::Text);
     vec![
-        Form::post(l10n.tr("gift-issue"), PATH, vec![issue]).note(l10n.tr("gift-issue-note")).fields(vec![
-            field("label", "field-label", FieldKind::Text),
-            field("prefix", "field-prefix", FieldKind::Whole).optional(),
-            field("count", "field-count", FieldKind::Whole).with("100"),
-            field("value", "field-value", FieldKind::Amount).with("0.00"),
-            field("valid_days", "field-valid-days", FieldKind::Whole).optional(),
-        ]),
+        Form::post(l10n.tr("gift-issue"), PATH, vec![issue])
+            .main_action(l10n.tr("gift-issue"))
+            .note(l10n.tr("gift-issue-note"))
+            .fields(vec![
+                field("label", "field-label", FieldKind::Text),
+                field("prefix", "field-prefix", FieldKind::Whole).optional(),
+                field("count", "field-count", FieldKind::Whole).with("100"),
+                field("value", "field-value", FieldKind::Amount).with("0.00"),
+                field("valid_days", "field-valid-days", FieldKind::Whole).optional(),
+            ]),
         Form::post(l10n.tr("gift-block"), PATH, vec![block]).fields(vec![number]),
     ]
 }

@@ -137,11 +137,13 @@ pub(super) async fn set_budget(
 }
 
 fn budget_form(l10n: &Localizer, budgets: &[BudgetNow]) -> Form {
-    let mut form = Form::post(l10n.tr("budget-set"), BUDGETS, vec![button("set", l10n.tr("save"))]).fields(vec![
-        field(l10n, "campaign", "column-campaign", FieldKind::Whole),
-        field(l10n, "asset", "field-programme", FieldKind::Whole).with("1"),
-        field(l10n, "budget", "field-budget", FieldKind::Amount).optional(),
-    ]);
+    let mut form = Form::post(l10n.tr("budget-set"), BUDGETS, vec![button("set", l10n.tr("save"))])
+        .main_action(l10n.tr("budget-set"))
+        .fields(vec![
+            field(l10n, "campaign", "column-campaign", FieldKind::Whole),
+            field(l10n, "asset", "field-programme", FieldKind::Whole).with("1"),
+            field(l10n, "budget", "field-budget", FieldKind::Amount).optional(),
+        ]);
     form = form.guarded();
     for row in budgets {
         let label = format!("{} {}", l10n.tr("column-campaign"), row.campaign);

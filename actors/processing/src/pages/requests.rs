@@ -57,7 +57,7 @@ async fn draw<R>(page: &Page<R, AccountsState>, query: &ListQuery, flash: Flash)
     }
 
     let mut sections = waiting(page, &requests, &names).await?;
-    sections.push(list_section(l10n, "requests-all", &table, "requests-none").files(PATH));
+    sections.push(list_section(l10n, "requests-all", &table.without(&["operation"]), "requests-none").files(PATH));
     render(page, &l10n.tr("requests-title"), PageLayout { flash, tab: PATH, sections, ..PageLayout::default() })
 }
 

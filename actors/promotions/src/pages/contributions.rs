@@ -105,7 +105,7 @@ async fn price_row(page: &PanelPage, in_force: &PriceInForce) -> Result<PanelRow
     Ok(row)
 }
 
-fn one_of(item: &Item) -> BasketLine {
+pub(super) fn one_of(item: &Item) -> BasketLine {
     BasketLine {
         group: item.group.clone(),
         unit: item.unit,

@@ -14,7 +14,7 @@ use web::texts::Localizer;
 
 use super::kinds::{self, OfferKind, OfferValues};
 use super::record::{self, RecordForm};
-use super::{PROMOTIONS, field, goods, refusal, typed};
+use super::{PREVIEW, PROMOTIONS, field, goods, refusal, typed};
 use crate::book::{BookError, PromotionBook, RecordPeriod};
 use crate::wording::label;
 
@@ -113,7 +113,7 @@ pub(super) fn combine_label(l10n: &Localizer, combine: CombineMode) -> String {
 
 fn empty_form(l10n: &Localizer, title: String, id: u32, kind: OfferKind) -> Form {
     let form = Form::post(title, format!("{PROMOTIONS}/{id}"), vec![button("save", l10n.tr("save-draft"))]);
-    form.hidden("kind", kind.name).fields(fields(l10n, kind))
+    form.hidden("kind", kind.name).fields(fields(l10n, kind)).previewed_by(PREVIEW)
 }
 
 pub(super) fn new_form(l10n: &Localizer, kind: OfferKind) -> Form {

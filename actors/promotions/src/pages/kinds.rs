@@ -123,6 +123,8 @@ pub(super) fn fields(l10n: &Localizer, inputs: &'static [OfferInput]) -> Vec<Fie
         fields.push(match input.kind {
             InputKind::Goods => field.picks(GOODS_OPTIONS, ';'),
             InputKind::Rows(_) => field.suggests_in("part", GOODS_OPTIONS),
+            InputKind::Count if input.field == "count" => field.with("3"),
+            InputKind::Count if input.field == "paid" => field.with("2"),
             _ => field,
         });
     }

@@ -138,7 +138,7 @@ async fn render_list(page: &Page<impl Sized, PromotionBook>, query: &RecordListQ
     let mut section =
         record::list::<PriceDocument>(page, PRICES, l10n.tr("tab-prices"), query).await?.note(l10n.tr("prices-note"));
     if page.may(ChangeCatalogue) {
-        section.forms.push(empty_form(l10n, l10n.tr("new-prices"), 0));
+        section.forms.push(empty_form(l10n, l10n.tr("new-prices"), 0).main_action(l10n.tr("new-prices")));
     }
     render(page, &l10n.tr("tab-prices"), PRICES, flash, vec![section])
 }

@@ -72,7 +72,11 @@ fn conditions(l10n: &Localizer, condition: &Condition) -> String {
     condition.parts().iter().map(part).collect::<Vec<_>>().join("; ")
 }
 
-async fn facts(book: &PromotionBook, l10n: &Localizer, promotion: &Promotion) -> Result<Vec<(String, String)>, DbErr> {
+pub(super) async fn facts(
+    book: &PromotionBook,
+    l10n: &Localizer,
+    promotion: &Promotion,
+) -> Result<Vec<(String, String)>, DbErr> {
     let OfferValues { kind, values } = kinds::values(l10n, &promotion.offer);
     let selection = &promotion.goods;
     let mut facts = vec![(l10n.tr("column-kind"), kind.title(l10n))];
@@ -132,15 +136,18 @@ async fn render_one(
     if !page.principal.stores.is_all() {
         return render(page, &promotion.name, PROMOTIONS, flash, sections);
     }
+    let mut figures = Vec::new();
     if state != PublishState::Draft && page.may(ViewSales) {
-        sections.extend(results::sections(page, &promotion).await?);
+        let results = results::read(page, &promotion).await?;
+        figures = results.figures;
+        sections.extend(results.sections);
     }
     let trial = trial::section(page, &format!("{PROMOTIONS}/{id}"), Some(&promotion), query, &mut flash).await?;
     // The answer to a trial is what the visitor has come back for.
     sections.insert(if query.basket.is_empty() { 1 } else { 0 }, trial);
     sections.extend(results::coupon_section(page, &promotion));
     sections.push(record::history(page, Promotion::KIND, id).await?);
-    render(page, &promotion.name, PROMOTIONS, flash, sections)
+    page.render_sheet(&promotion.name, PROMOTIONS, &PageLayout { flash, figures, sections, ..PageLayout::default() })
 }
 
 pub(super) async fn page(

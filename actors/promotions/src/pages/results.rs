@@ -8,6 +8,7 @@ use domain::money::Money;
 use domain::promotion::{Promotion, coupon};
 use domain::validation::{ValidationError, check_range};
 use serde::Deserialize;
+use web::components::KeyFigure;
 use web::forms::lenient::Lenient;
 use web::forms::{FieldKind, Form};
 use web::http_error::{HttpError, HttpResult};
@@ -49,24 +50,30 @@ pub(super) struct ExplainQuery {
     receipt: String,
 }
 
-pub(super) async fn sections(
+pub(super) struct PromotionResults {
+    pub(super) figures: Vec<KeyFigure>,
+    pub(super) sections: Vec<Section>,
+}
+
+pub(super) async fn read(
     page: &Page<impl Sized, PromotionBook>,
     promotion: &Promotion,
-) -> Result<Vec<Section>, HttpError> {
+) -> Result<PromotionResults, HttpError> {
     let l10n = &page.l10n;
     let reader = &page.database.reader;
     let days = latest_days(reader, promotion.id, ROWS_SHOWN).await.map_err(HttpError::internal)?;
     let Some(latest) = days.first() else {
-        return Ok(vec![Section::new(l10n.tr("results")).note(l10n.tr("results-none"))]);
+        let sections = vec![Section::new(l10n.tr("results")).note(l10n.tr("results-none"))];
+        return Ok(PromotionResults { figures: Vec::new(), sections });
     };
     let by_day = TableOf::new(l10n.tr("results"), &days).text(l10n.tr("column-day"), |row| {
         row.label.parse::<NaiveDate>().map_or_else(|_| row.label.clone(), |day| l10n.day(day))
     });
     let mut summary = Section::of(with_sums(l10n, by_day)).note(l10n.tr("results-note"));
-    summary.facts = vec![
-        (l10n.tr("column-receipts"), l10n.count(latest.total_receipts)),
-        (l10n.tr("column-sales"), l10n.money(Money::from_minor(latest.total_sales))),
-        (l10n.tr("column-given"), l10n.money(Money::from_minor(latest.total_given))),
+    let figures = vec![
+        KeyFigure::new(l10n.tr("column-receipts"), l10n.count(latest.total_receipts)),
+        KeyFigure::new(l10n.tr("column-sales"), page.amount(Money::from_minor(latest.total_sales))),
+        KeyFigure::new(l10n.tr("column-given"), page.amount(Money::from_minor(latest.total_given))),
     ];
     let report = format!("/reports/promotion_results?by=day&promotion={}", promotion.id);
     summary.links.push((l10n.tr("results-report"), report));
@@ -75,7 +82,7 @@ pub(super) async fn sections(
     let directory = page.directory();
     let by_store = TableOf::new(l10n.tr("results-stores"), &stores)
         .text(l10n.tr("column-store"), |row| directory.store_name(&row.label).to_owned());
-    Ok(vec![summary, Section::of(with_sums(l10n, by_store))])
+    Ok(PromotionResults { figures, sections: vec![summary, Section::of(with_sums(l10n, by_store))] })
 }
 
 fn with_sums(l10n: &Localizer, table: TableOf<&PromotionSales>) -> Table {

@@ -26,7 +26,7 @@ use web::page_layout::{Flash, Section};
 use web::texts::Localizer;
 
 use super::editor::TENDERS;
-use super::{TRIAL, ViewerPage, field, goods, refusal, render, typed};
+use super::{PLACE_OPTIONS, TRIAL, ViewerPage, field, goods, refusal, render, typed};
 use crate::book::{BookError, PromotionBook};
 use crate::catalogue::{self, FoundItems};
 use crate::explain::{self, ExplainedLine};
@@ -60,9 +60,9 @@ impl TrialQuery {
     }
 }
 
-struct TrialLine {
-    quantity: Quantity,
-    item: Item,
+pub(super) struct TrialLine {
+    pub(super) quantity: Quantity,
+    pub(super) item: Item,
 }
 
 /// One way to read a typed line. "7 Up" may be an item's name, or seven pieces of "Up".
@@ -71,10 +71,10 @@ struct LineReading<'a> {
     name: &'a str,
 }
 
-struct TrialOutcome {
+pub(super) struct TrialOutcome {
     /// It names the store and the moment that were assumed.
     note: String,
-    lines: Vec<ExplainedLine>,
+    pub(super) lines: Vec<ExplainedLine>,
 }
 
 fn form(l10n: &Localizer, action: &str, pairs: &FormData) -> Form {
@@ -93,7 +93,10 @@ fn form(l10n: &Localizer, action: &str, pairs: &FormData) -> Form {
         ("try_points", FieldKind::Text),
         ("try_expires", FieldKind::Text),
     ];
-    let fields = fields.map(|(name, kind)| field(l10n, name, kind).with(text(pairs, name)));
+    let fields = fields.map(|(name, kind)| {
+        let field = field(l10n, name, kind).with(text(pairs, name));
+        if name == "try_store" { field.suggests(PLACE_OPTIONS).folded(l10n.tr("try-more")) } else { field }
+    });
     Form::get(action, fields.into(), l10n.tr("try"))
 }
 
@@ -179,11 +182,12 @@ fn sale_context(
 }
 
 /// The `tested` promotion takes part even as a draft.
-async fn run(
+pub(super) async fn run(
     book: &PromotionBook,
     l10n: &Localizer,
     tested: Option<&Promotion>,
     query: &TrialQuery,
+    mut lines: Vec<TrialLine>,
 ) -> Result<TrialOutcome, BookError> {
     let reader = &book.database.reader;
     let mut rules = catalogue::rules(reader).await?;
@@ -197,7 +201,6 @@ async fn run(
     let store = StoreId::new(code).or_else(|_| StoreId::new(web::texts::NOTHING)).expect("a dash is a code");
 
     let occasion = sale_context(book, &rules, tested, query)?;
-    let mut lines = read_basket(book, l10n, &query.basket).await?;
     let prices = catalogue::prices(reader, lines.iter().map(|line| line.item.code.0.as_str())).await?;
     let price_query = PriceQuery {
         places: &rules.groups.places(&store),
@@ -266,13 +269,14 @@ pub(super) async fn section(
     let l10n = &page.l10n;
     let mut section = Section::new(l10n.tr("tab-trial")).note(l10n.tr("try-note"));
     if !query.basket.is_empty() {
-        match run(page, l10n, tested, query).await {
+        let outcome = async { run(page, l10n, tested, query, read_basket(page, l10n, &query.basket).await?).await };
+        match outcome.await {
             Ok(TrialOutcome { note, lines }) => {
                 let regular: Money = lines.iter().map(|line| line.regular).sum();
                 let paid: Money = lines.iter().map(|line| line.amount).sum();
                 section = section.note(note).table(l10n, &explain::table(&lines), "", |_| None);
                 section.facts =
-                    vec![(l10n.tr("try-pays"), l10n.money(paid)), (l10n.tr("try-saves"), l10n.money(regular - paid))];
+                    vec![(l10n.tr("try-pays"), page.amount(paid)), (l10n.tr("try-saves"), page.amount(regular - paid))];
             }
             Err(BookError::Database(error)) => return Err(HttpError::internal(error)),
             Err(error) => flash.refusal = Some(refusal(l10n, error)),

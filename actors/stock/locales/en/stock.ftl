@@ -348,3 +348,5 @@ margin-net = without tax
 margin-at = { $profit } at a price of { $price }
 average-cost = Average cost
 stock-by-store = Stock by store
+column-regular-price = Regular price
+column-retail-value = At that price

@@ -348,3 +348,5 @@ margin-net = без налога
 margin-at = { $profit } при цене { $price }
 average-cost = Средняя себестоимость
 stock-by-store = Остатки по магазинам
+column-regular-price = Обычная цена
+column-retail-value = По этой цене

@@ -348,3 +348,5 @@ margin-net = без податку
 margin-at = { $profit } за ціни { $price }
 average-cost = Середня собівартість
 stock-by-store = Залишки за магазинами
+column-regular-price = Звичайна ціна
+column-retail-value = За цією ціною

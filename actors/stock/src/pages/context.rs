@@ -259,7 +259,10 @@ impl StockContext {
     /// A section with a table and its downloads.
     pub(super) fn table(&self, title: String, table: &ReportTable, link: impl Fn(usize) -> Option<String>) -> Section {
         let named = table.with_names(&self.directory());
-        Section::new(title).table(&self.l10n, &named, &self.tr("nothing-here"), link).totals(&self.l10n, table)
+        Section::new(title)
+            .table(&self.l10n, &named, &self.tr("nothing-here"), link)
+            .totals(&self.l10n, table)
+            .in_currency(table, &self.directory())
     }
 
     pub(super) fn wants_file(&self) -> bool {

@@ -7,7 +7,7 @@ use db::filter::SqlFilter;
 use domain::item::search_form;
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::rounding::worth;
+use domain::rounding::{line_amount, worth};
 use serde::Deserialize;
 use web::address::with_query;
 use web::forms::lenient::Lenient;
@@ -18,10 +18,10 @@ use web::report::{ReportBuilder, ReportTable};
 
 use super::context::{FILE_ROWS_MAX, StockContext, StoreSelection, ViewQuery};
 use super::{DOCUMENTS, ITEM, PageResult, STOCK, StockBackend};
-use crate::StockError;
 use crate::balances::{self, ListedItems, NamedBalance, StoreStock};
 use crate::catalogue::{self, ItemFinder};
 use crate::rights::ViewStock;
+use crate::{StockError, setup};
 
 /// Only this many words of a search count.
 const WORDS_MAX: usize = 8;
@@ -92,7 +92,7 @@ fn total_figures(context: &StockContext, totals: &[StoreStock]) -> Vec<(&'static
     let in_stock: i64 = totals.iter().map(|store| store.in_stock).sum();
     let negative: i64 = totals.iter().map(|store| store.negative).sum();
     vec![
-        ("value", context.l10n.money(Money::from_minor(value))),
+        ("value", context.page.amount(Money::from_minor(value))),
         ("in_stock", context.l10n.count(in_stock)),
         ("negative", context.l10n.count(negative)),
     ]
@@ -182,8 +182,34 @@ async fn read_balances(context: &StockContext, query: &StockListQuery, store: &s
         .money("unit_cost", |row| unit_cost(row.quantity, row.value))
         .money("value", |row| row.value);
     // The sum of one page of several would be taken for the store's.
-    let table = if next.is_none() && after.is_empty() { rows.summed().table() } else { rows.table() };
+    let is_whole = next.is_none() && after.is_empty();
+    let mut rows = if is_whole { rows.summed() } else { rows };
+    // Programs rely on the columns of the file, and today's prices say nothing about a past moment.
+    if !context.wants_file() && at.is_none() {
+        rows = with_catalogue_columns(context, store, &found, rows).await?;
+        rows = if is_whole { rows.summed() } else { rows };
+    }
+    let table = rows.table();
     Ok(BalancePage { balances: found, table, next })
+}
+
+async fn with_catalogue_columns<'a>(
+    context: &StockContext,
+    store: &str,
+    balances: &[NamedBalance],
+    rows: ReportBuilder<&'a NamedBalance>,
+) -> Result<ReportBuilder<&'a NamedBalance>, StockError> {
+    let codes = Vec::from_iter(balances.iter().map(|balance| balance.item.as_str()));
+    let items = catalogue::items(context.db(), codes.clone()).await?;
+    let terms = setup::terms(context.db(), store, Some(codes), &context.principal.stores).await?;
+    let suppliers = setup::suppliers(context.db()).await?;
+    let supplier = |code: &str| Some(suppliers.get(terms.get(code)?.supplier.as_ref()?)?.name.as_str());
+    let retail = |code: &str, quantity| Some(line_amount(items.get(code)?.price, quantity).minor());
+    Ok(rows
+        .text("group", |row| items.get(&row.item).and_then(|item| item.group.as_deref()).unwrap_or_default())
+        .text("supplier", |row| supplier(&row.item).unwrap_or_default())
+        .money("regular_price", |row| retail(&row.item, Quantity::ONE))
+        .money("retail_value", |row| retail(&row.item, Quantity::from_thousandths(row.quantity))))
 }
 
 fn store_section(context: &StockContext, store: &str, page: &BalancePage) -> Section {

@@ -120,6 +120,7 @@ fn supplier_section(context: &StockContext, edited: Option<&Supplier>) -> Sectio
 
     let mut section = Section::new(context.tr(if edited.is_some() { "edit" } else { "new-supplier" }));
     let form = Form::post("", context.current_address(), vec![button("supplier", context.tr("save"))]);
+    let form = if edited.is_some() { form } else { form.main_action(context.tr("new-supplier")) };
     section.forms.push(form.fields(fields));
     section
 }

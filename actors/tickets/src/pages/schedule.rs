@@ -90,7 +90,8 @@ async fn render(page: &ManagerPage, from: Option<NaiveDate>, flash: Flash) -> Ht
         head.note = l10n.tr("schedule-first");
     } else {
         head.note = if sections.is_empty() { l10n.tr("schedule-none") } else { String::new() };
-        let form = Form::post(l10n.tr("schedule-plan"), PATH, vec![button("plan", l10n.tr("schedule-plan"))]);
+        let form = Form::post(l10n.tr("schedule-plan"), PATH, vec![button("plan", l10n.tr("schedule-plan"))])
+            .main_action(l10n.tr("schedule-plan"));
         head.forms.push(form.note(l10n.tr("schedule-help")).fields(fields(l10n, &programme, today)));
     }
     sections.insert(0, head);

@@ -50,7 +50,7 @@ async fn wrong_forms() {
 
     let long = "я".repeat(101);
     for (name, sentences) in [
-        ("Anna", ["№ 7 нужен пароль", "№ 7 потрібен пароль"]),
+        ("Anna", ["№ 7 нужен PIN-код", "№ 7 потрібен PIN-код"]),
         (long.as_str(), ["Имя: нужно от 1 до 100", "Ім’я: потрібно від 1 до 100"]),
     ] {
         refused("/tills/people/person", &[("number", "7"), ("name", name), ("role", "cashier")], sentences).await;

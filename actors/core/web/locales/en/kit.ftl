@@ -1,7 +1,7 @@
 ## The frame of every page
 skip = Skip to the content
 menu = Main
-menu-open = Menu
+menu-open = More
 menu-group-home = Home
 menu-group-sales = Sales
 menu-group-restaurant = Restaurant
@@ -146,3 +146,4 @@ picker-hint = Type to search
 picker-remove = Remove
 site-search-store = Search receipts and pages
 site-head-office = Head office
+form-no-tax = No VAT

@@ -1,7 +1,7 @@
 ## Рамка каждой страницы
 skip = Перейти к странице
 menu = Главное меню
-menu-open = Меню
+menu-open = Ещё
 menu-group-home = Главная
 menu-group-sales = Продажи
 menu-group-restaurant = Ресторан
@@ -150,3 +150,4 @@ picker-hint = Начните вводить
 picker-remove = Убрать
 site-search-store = Поиск чеков и страниц
 site-head-office = Центральный офис
+form-no-tax = Без НДС

@@ -1,7 +1,7 @@
 ## Рамка кожної сторінки
 skip = Перейти до сторінки
 menu = Головне меню
-menu-open = Меню
+menu-open = Ще
 menu-group-home = Головна
 menu-group-sales = Продажі
 menu-group-restaurant = Ресторан
@@ -150,3 +150,4 @@ picker-hint = Почніть вводити
 picker-remove = Прибрати
 site-search-store = Пошук чеків і сторінок
 site-head-office = Центральний офіс
+form-no-tax = Без ПДВ

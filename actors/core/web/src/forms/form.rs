@@ -42,6 +42,9 @@ pub struct Form {
     watched: Option<Vec<Field>>,
     /// Initial values that replace the fields' own.
     values: Option<FormData>,
+    /// The label of the button at the top of the page that leads to this form.
+    pub(crate) main_action: Option<String>,
+    preview: Option<&'static str>,
 }
 
 #[derive(Template)]
@@ -69,6 +72,8 @@ impl Form {
             buttons,
             watched: None,
             values: None,
+            main_action: None,
+            preview: None,
         }
     }
 
@@ -91,6 +96,18 @@ impl Form {
     #[must_use]
     pub fn note(self, note: impl Into<String>) -> Form {
         Form { note: note.into(), ..self }
+    }
+
+    /// Makes it the main action of its page, with a button beside the page's title. A page has at most one.
+    #[must_use]
+    pub fn main_action(self, label: String) -> Form {
+        Form { main_action: Some(label), ..self }
+    }
+
+    /// Posts the form to `address` while it is filled in, and shows the answer beside it. A page has at most one.
+    #[must_use]
+    pub fn previewed_by(self, address: &'static str) -> Form {
+        Form { preview: Some(address), ..self }
     }
 
     /// Make the form carry its fields' initial values, for [`Form::stale`].

@@ -99,7 +99,7 @@ fn entries(field: &Field, form_data: &FormData) -> Vec<String> {
         FieldKind::Rows(columns) => {
             rows(form_data, field, columns).iter().map(|row| row.join(CELL_SEPARATOR)).collect()
         }
-        FieldKind::Amount | FieldKind::Limit | FieldKind::Price if !input.is_empty() => {
+        FieldKind::Amount | FieldKind::Limit | FieldKind::Price | FieldKind::TaxRate if !input.is_empty() => {
             vec![value(field, form_data).map_or_else(|_| input.to_owned(), |amount| plain(&amount))]
         }
         FieldKind::Area => input.lines().map(str::to_owned).collect(),

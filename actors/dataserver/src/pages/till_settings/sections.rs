@@ -59,7 +59,7 @@ pub fn fields(l10n: &Localizer, section: &str) -> Vec<Field> {
         "tax" => vec![
             field("price_vat", one_of(&["included", "added"])),
             field("vat_rounding", one_of(&["line", "group", "combined"])),
-            field("default_vat", FieldKind::Text),
+            field("default_vat", FieldKind::TaxRate),
             field("device_rates", FieldKind::Texts).optional(),
         ],
         "quick_keys" => vec![

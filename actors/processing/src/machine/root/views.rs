@@ -171,7 +171,10 @@ impl Root {
     /// Scan up to `scan_max` customers from `from` for names containing `text`. Also returns where to continue.
     pub fn named(&self, text: &str, from: u64, scan_max: usize, max: usize) -> (Vec<Customer>, Option<u64>) {
         let text = search_form(text);
-        self.scan(from, scan_max, max, |customer| search_form(&customer.name).contains(&text))
+        self.scan(from, scan_max, max, |customer| {
+            let name = search_form(&customer.name);
+            text.split(' ').all(|word| name.contains(word))
+        })
     }
 
     fn scan(
