@@ -114,6 +114,8 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         GET /catalogue/export
         GET /catalogue
         GET /catalogue/items/{code:.+}
+        GET /catalogue/options
+        GET /catalogue/picture
         POST /tills/people/undo
         GET /tills/people
         GET /tills/people/person
@@ -185,6 +187,11 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         POST /users/tokens
         GET /me
         POST /me
+        GET /search
+        GET /inbox
+        GET /inbox/count
+        GET /choose-store
+        POST /choose-store
         GET /interface
     "#]]
     .assert_eq(&open);
