@@ -14,6 +14,7 @@ use sandbox::management::{between, status, store, user};
 use sandbox::shop::Shop;
 use sandbox::visitor::Visitor;
 use sandbox::{in_system, until};
+use web::address::with_query;
 use web::rights::Role;
 
 use super::console::{says, words};
@@ -62,7 +63,7 @@ fn the_list_filters_sorts_and_counts_the_whole_catalogue_as_it_changes() {
 
 /// Returns the form that applies what the preview shows.
 async fn preview<'a>(owner: &Visitor, form: &[(&'a str, &'a str)]) -> Vec<(&'a str, &'a str)> {
-    let page = owner.submit(BULK, form).await;
+    let page = owner.page(&with_query(BULK, form.iter().copied())).await;
     [form, &[("previewed", &*between(&page, "name=\"previewed\" value=\"", "\"").to_owned().leak())]].concat()
 }
 
@@ -89,14 +90,20 @@ fn a_bulk_action_does_what_was_previewed_and_does_it_once() {
         }
         let apply = preview(&owner, &raise("5 %")).await;
         assert_eq!(price("MILK").await, "89.90");
-        owner.submit(BULK, &apply).await;
+        let (first, second) = tokio::join!(owner.post(BULK, &apply), owner.post(BULK, &apply));
+        assert!(first.err().xor(second.err()).expect("one click of two counts").contains("changed since the preview"));
         assert!(owner.post(BULK, &apply).await.unwrap_err().contains("changed since the preview"));
         for (code, expected) in [("MILK", "94.40"), ("FUEL", "1.532"), ("GIFT", "50.00"), ("BREAD", "45.50")] {
             assert_eq!(price(code).await, expected, "{code}");
         }
         says(&owner, "/changes", &["89.90 → 94.40"]).await;
 
-        owner.submit(BULK, &preview(&owner, &[("do", "remove"), ("pick", "GIFT"), ("pick", "FUEL")]).await).await;
+        owner
+            .submit(
+                BULK,
+                &preview(&owner, &[("do", "remove"), ("all", "true"), ("group", "A & <B"), ("except", "MILK")]).await,
+            )
+            .await;
         assert_eq!(listed(&owner, "group=A+%26+%3CB").await, ["MILK"]);
         assert!(owner.post(BULK, &[("do", "remove")]).await.unwrap_err().contains("No items are selected"));
         let analyst = user(&mut shop, "analyst", Role::HqAnalyst, &[]).await;
@@ -134,6 +141,35 @@ fn a_picture_is_made_small_and_reaches_the_store() {
         owner.submit("/catalogue/picture/remove?code=MILK", &[]).await;
         until("its removal at the store", async || at_store().await.is_none().then_some(())).await;
         assert_eq!(status(&owner, address).await, 404);
+        shop.close().await;
+    });
+}
+
+#[test]
+fn ukrainian_names_sort_by_their_alphabet_and_a_group_may_have_a_semicolon() {
+    in_system(async {
+        let mut shop = Shop::open().await;
+        let owner = shop.visitor("admin").await;
+        let names = ["Горіх", "Ґудзик", "Єнот", "Імбир", "Їжак", "Йогурт", "Яблуко"];
+        let item = |name: &str| Item {
+            group: Some("Cakes; buns".to_owned()),
+            ..Item::new(ItemCode(name.to_owned()), name.to_owned(), Money::from_minor(1_000), VatRate::None)
+        };
+        shop.chain().put_items(names.map(item).into()).await.unwrap();
+        assert_eq!(listed(&owner, "group=Cakes%3B+buns").await, names);
+
+        let picked = owner.json("/catalogue/options?of=goods&find=buns").await[0]["value"].take();
+        let goods = format!("{}; MILK", picked.as_str().unwrap());
+        let form = [
+            ("do", "save"),
+            ("kind", "price"),
+            ("name", "A"),
+            ("price", "5"),
+            ("combine", "best_price"),
+            ("goods", &goods),
+        ];
+        owner.submit("/promotions/0", &form).await;
+        says(&owner, "/promotions/1?basket=Їжак", &["Їжак 10.00 5.00", "Milk (MILK)"]).await;
         shop.close().await;
     });
 }

@@ -184,12 +184,13 @@ fn each_role_answers_its_questions_in_three_clicks() {
     });
 }
 
-const RAISE_A_GROUP: [Step; 6] = [
+const RAISE_A_GROUP: [Step; 7] = [
     Click("nav a[href='/catalogue']"),
     Click("td a[href='/catalogue?group=Dairy']"),
     Click("main:has(.chip) [name=all]"),
     Click(".bulk [value=prices]"),
-    Type("[name=target]", "5\u{e007}"),
+    Type("[name=target]", "5"),
+    Click("form:has([name=target]) button"),
     Click("form:has([name=previewed]) button"),
 ];
 const THREE_FOR_TWO: [Step; 8] = [
@@ -198,9 +199,9 @@ const THREE_FOR_TWO: [Step; 8] = [
     Click("a[href$='kind=x_for_y']"),
     Type("[role=combobox]", "dai"),
     Click("[role=option]"),
-    Type("[name=name]", "Milk: 3 for 2\u{e007}"),
-    Click("details:has([value=publish]) summary"),
-    Click("button[value=publish]"),
+    Type("[name=name]", "Milk: 3 for 2"),
+    Click("details:has([value=save_and_publish]) summary"),
+    Click("button[value=save_and_publish]"),
 ];
 const SET_UP_POINTS: [Step; 4] = [
     Click("nav a[href='/accounts']"),

@@ -7,6 +7,7 @@ mod changes;
 mod contributions;
 mod edit;
 mod exports;
+mod groups;
 pub mod imports;
 mod item;
 pub mod items;
@@ -58,7 +59,7 @@ pub fn pages(catalogue: CatalogueState) -> Pages {
     Pages::new(&MENU, routes, catalogue).contributes(contributions::contribute)
 }
 
-const MENU: [MenuItem; 4] = [
+const MENU: [MenuItem; 5] = [
     MenuItem {
         href: catalogue::PATH,
         label: "catalogue-menu",
@@ -66,6 +67,7 @@ const MENU: [MenuItem; 4] = [
         group: MenuGroup::Items,
         position: 10,
     },
+    MenuItem { href: groups::PATH, label: "groups-menu", right: ViewCatalogue, group: MenuGroup::Items, position: 15 },
     MenuItem { href: people::PATH, label: "people-menu", right: ChangePeople, group: MenuGroup::Team, position: 10 },
     MenuItem {
         href: till_settings::PATH,
@@ -89,6 +91,8 @@ fn routes() -> Vec<GuardedRoute> {
         get(catalogue::PATH, Some(ViewCatalogue), |route| route.to(catalogue::page)).for_stores(),
         get("/catalogue/items/{code:.+}", Some(ViewCatalogue), |route| route.to(item::page)).for_stores(),
         get("/catalogue/options", Some(ViewCatalogue), |route| route.to(options::list)).for_stores(),
+        get(groups::PATH, Some(ViewCatalogue), |route| route.to(groups::page)).for_stores(),
+        get(bulk::PATH, Some(ChangeCatalogue), |route| route.to(bulk::page)),
         post(bulk::PATH, Some(ChangeCatalogue), |route| route.to(bulk::submit)),
         get(ITEM_PICTURE, Some(ViewCatalogue), |route| route.to(pictures::file)).for_stores(),
         post(ITEM_PICTURE, Some(ChangeCatalogue), |route| route.to(pictures::upload)),

@@ -3,6 +3,7 @@
 use domain::ids::StoreId;
 use messages::v1::business::Directory;
 use serde::{Deserialize, Serialize};
+use web::forms::picker::STORE_OPTIONS;
 use web::forms::{Field, FieldKind, FormData, choice, text, texts};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, Section};
@@ -99,7 +100,9 @@ pub(super) fn fields(page: &AdminPage, current: Option<Role>, withheld: &[Right]
 
     if !page.is_store {
         let own_stores = page.principal.stores.only().unwrap_or_default().join("\n");
-        let stores = Field::new("stores", l10n.tr("field-stores"), FieldKind::Texts).help(l10n.tr("stores-help"));
+        let stores = Field::new("stores", l10n.tr("field-stores"), FieldKind::Texts)
+            .help(l10n.tr("stores-help"))
+            .picks(STORE_OPTIONS, '\n');
         fields.push(stores.with(own_stores));
     }
 

@@ -101,6 +101,7 @@ fn notes(l10n: &Localizer, status: TillSummary, machine: Option<&MachineStatus>)
     let mut notes = Vec::new();
     match status {
         TillSummary::BeingRevoked => notes.push(l10n.tr("till-being-revoked")),
+        TillSummary::Offline => notes.push(l10n.tr("till-offline-advice")),
         TillSummary::Closing => notes.push(l10n.tr("till-closing")),
         _ => {}
     }

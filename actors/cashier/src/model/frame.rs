@@ -85,7 +85,9 @@ pub(super) fn table(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> Re
         below.map(|row| ReceiptRow { name: row.label, amount: texts.money(row.amount), ..ReceiptRow::default() });
     // Keys act on the last or the selected line, so that one always has a row of its own.
     let is_repeat = |a: &ReceiptLine, b: &ReceiptLine| {
-        let may_share = |line: &ReceiptLine| !line.voided && line.unit.is_piece() && last != Some(line.line);
+        let may_share = |line: &ReceiptLine| {
+            !line.voided && line.discount.is_zero() && line.unit.is_piece() && last != Some(line.line)
+        };
         let is_same = a.code == b.code && a.name == b.name && a.unit_price == b.unit_price;
         selected.is_none() && last.is_some() && may_share(a) && may_share(b) && is_same
     };

@@ -37,6 +37,11 @@ if (document.querySelector(".refusal:not([hidden])")) {
   for (const fold of all("details.more", HTMLDetailsElement)) fold.open = true;
 }
 
+// The second click of a double click would do again what cannot be undone.
+for (const button of all(".sure > button", HTMLButtonElement)) {
+  button.addEventListener("click", (event) => event.detail > 1 && event.preventDefault());
+}
+
 // A browser cannot point at an empty field inside a closed fold.
 for (const fold of all("details.more", HTMLDetailsElement)) {
   fold.addEventListener("invalid", () => (fold.open = true), { capture: true });

@@ -77,7 +77,7 @@ async function attachPicker(field, id) {
   field.parentElement?.after(list, chips);
 
   // Text that was typed and not picked is sent too. An empty field often means "all", which nobody meant then.
-  const store = () => (field.value = [...labels.keys(), ...split(input.value)].join(separator));
+  const store = () => (field.value = [...labels.keys(), ...split(input.value)].join(`${separator} `));
   const drawChips = () => {
     chips.replaceChildren();
     for (const [value, label] of labels) {

@@ -77,9 +77,24 @@ for (const form of document.querySelectorAll(".list-view form")) {
   const picks = inputs.filter((input) => input.name === "pick");
   const count = form.querySelector("output");
   if (!everything || !count) continue;
-  form.addEventListener("change", (event) => {
-    if (event.target === everything) for (const pick of picks) pick.checked = everything.checked;
-    else everything.checked = false;
-    count.value = String(everything.checked ? everything.dataset.total : picks.filter((pick) => pick.checked).length);
+  const unticked = () => picks.filter((pick) => !pick.checked);
+  const showCount = () => {
+    everything.indeterminate = everything.checked && unticked().length > 0;
+    count.value = String((everything.checked ? Number(everything.dataset.total) : picks.length) - unticked().length);
+  };
+  everything.addEventListener("change", () => picks.forEach((pick) => (pick.checked = everything.checked)));
+  form.addEventListener("change", showCount);
+  addEventListener("pageshow", showCount);
+  form.addEventListener("formdata", ({ formData }) => {
+    if (!everything.checked) return;
+    formData.delete("pick");
+    for (const pick of unticked()) formData.append("except", pick.value);
   });
+}
+
+// A preview is applied once, and only while the fields above it still say what it shows.
+const apply = document.querySelector("form:has([name=previewed]) button");
+if (apply instanceof HTMLButtonElement) {
+  apply.form?.addEventListener("submit", () => (apply.disabled = true));
+  document.querySelector("main")?.addEventListener("input", () => apply.closest("section")?.remove());
 }

@@ -15,7 +15,8 @@ pub struct ListPaging {
     pub next: Option<String>,
 }
 
-/// Its form sends `pick` for each ticked row, or `all` for all that the filter finds, and the button as [`ACTION`].
+/// Its form leads to a preview, with the button as [`ACTION`]. It sends `pick` for each ticked row, or `all` for all
+/// that the filter finds and `except` for each of those that was unticked.
 pub struct BulkActions {
     pub address: &'static str,
     /// It repeats the filter.

@@ -5,6 +5,7 @@ mod search;
 mod switcher;
 
 use crate::console::{CHOOSE_STORE, INBOX, INBOX_COUNT, SEARCH};
+use crate::forms::picker::STORE_OPTIONS;
 use crate::page::{AppState, Page};
 use crate::rights::KeepOwnAccount;
 use crate::routes::{GuardedRoute, get, post};
@@ -34,6 +35,7 @@ fn routes() -> Vec<GuardedRoute> {
         get(INBOX, right, |route| route.to(inbox::page)).for_stores(),
         get(INBOX_COUNT, right, |route| route.to(inbox::count)).for_stores(),
         get(CHOOSE_STORE, right, |route| route.to(switcher::page)).for_stores(),
+        get(STORE_OPTIONS, right, |route| route.to(switcher::options)).for_stores(),
         post(CHOOSE_STORE, right, |route| route.to(switcher::choose)).for_stores(),
     ]
 }

@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 
 use messages::v1::business::Directory;
 
+use crate::contributions::SearchText;
 use crate::report::{ReportCell, ReportTable};
 use crate::table::{Column, SortDirection, SortLink, Table};
 use crate::texts::Localizer;
@@ -29,8 +30,10 @@ impl SortKey {
             ReportCell::Money(amount) => SortKey::Number(amount.minor()),
             ReportCell::Text(text) if text.is_empty() => SortKey::Empty,
             // Tills, shifts and cashiers have numbers as text, and 9 comes before 10.
-            ReportCell::Text(text) => text.parse().map_or_else(|_| SortKey::Text(text.to_lowercase()), SortKey::Number),
-            ReportCell::Word(word) => SortKey::Text(l10n.word(word).to_lowercase()),
+            ReportCell::Text(text) => {
+                text.parse().map_or_else(|_| SortKey::Text(SearchText::fold(text)), SortKey::Number)
+            }
+            ReportCell::Word(word) => SortKey::Text(SearchText::fold(&l10n.word(word))),
         }
     }
 }

@@ -146,3 +146,5 @@ bulk-too-many = Up to { $max } items can be changed at once. Narrow the list, or
 bulk-outdated = These items have changed since the preview, perhaps because you have already applied it. Nothing was done this time.
 bad-bulk-percent = “{ $given }” is not a percentage above 0 and below { $max }.
 bad-bulk-price = “{ $given }” is not a price.
+groups-menu = Groups
+groups-none = No groups were found. To make one, tick items in their list and choose “Move to a group”.

@@ -151,3 +151,4 @@ part-department-list = Departments
 part-department-add = Add a department
 part-department-none = Scales without a department carry every item that has a scale number.
 part-unknown-goods = “{ $given }” is not the code of an item, or a group with items of its own. Pick it from the list that opens as you type.
+part-bad-hundredths = a number above 0 and up to 100 is expected

@@ -1,7 +1,7 @@
 ## Cashiers
 people-menu = Cashiers
 people-title = Cashiers
-people-none = Nobody may sign on at a till yet.
+people-none = No cashiers are listed here yet.
 people-roles = What each role may do
 people-all = All cashiers
 person-add = Add a cashier
@@ -230,3 +230,4 @@ bad-pounds-in-barcode = labels of scales in pounds must carry the price to pay: 
 bad-item-twice = the item { $given } is there twice
 bad-hot-key = keys are counted from 1
 bad-hot-key-twice = the key { $given } is there twice
+people-own-only = Cashiers who may also work in other stores are managed by the head office.

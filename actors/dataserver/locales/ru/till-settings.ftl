@@ -1,7 +1,7 @@
 ## Кассиры
 people-menu = Кассиры
 people-title = Кассиры
-people-none = Пока никто не может войти на кассе.
+people-none = Здесь пока нет кассиров.
 people-roles = Что может каждая роль
 people-all = Все кассиры
 person-add = Добавить кассира
@@ -230,3 +230,4 @@ bad-pounds-in-barcode = в штрихкоде весов, работающих �
 bad-item-twice = товар { $given } указан дважды
 bad-hot-key = клавиши нумеруются с 1
 bad-hot-key-twice = клавиша { $given } указана дважды
+people-own-only = Кассирами, которые работают и в других магазинах, управляет центральный офис.

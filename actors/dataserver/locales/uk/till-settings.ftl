@@ -1,7 +1,7 @@
 ## Касири
 people-menu = Касири
 people-title = Касири
-people-none = Поки ніхто не може увійти на касі.
+people-none = Тут поки немає касирів.
 people-roles = Що може кожна роль
 people-all = Усі касири
 person-add = Додати касира
@@ -230,3 +230,4 @@ bad-pounds-in-barcode = у штрихкоді ваг, що працюють у �
 bad-item-twice = товар { $given } вказано двічі
 bad-hot-key = клавіші нумеруються з 1
 bad-hot-key-twice = клавішу { $given } вказано двічі
+people-own-only = Касирами, які працюють і в інших магазинах, керує центральний офіс.

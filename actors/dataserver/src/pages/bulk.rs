@@ -2,6 +2,10 @@
 
 mod change;
 
+use std::collections::HashSet;
+
+use actix_web::http::StatusCode;
+use actix_web::web::Query;
 use domain::item::Item;
 use messages::codec::to_body;
 use serde::Deserialize;
@@ -10,7 +14,7 @@ use web::address::with_query;
 use web::body::FormBody;
 use web::forms::lenient::Lenient;
 use web::forms::picker::GROUP_OPTIONS;
-use web::forms::{Field, FieldKind, Form, button, choice, explain, texts};
+use web::forms::{ACTION, Field, FieldKind, Form, button, choice, explain, texts};
 use web::http_error::{HttpError, HttpResult};
 use web::list_view::BulkActions;
 use web::page::Page;
@@ -28,13 +32,13 @@ use crate::{browse, rules};
 
 pub(super) const PATH: &str = "/catalogue/bulk";
 /// These fields say which items are meant, and go from one step to the next.
-const SELECTION_FIELDS: [&str; 6] = ["pick", "all", "name", "group", "code", "after"];
+const SELECTION_FIELDS: [&str; 7] = ["pick", "all", "except", "name", "group", "code", "after"];
 
 type BulkPage = Page<ChangeCatalogue, CatalogueState>;
 
 #[derive(Clone, Copy, PartialEq, Deserialize)]
 #[serde(rename_all = "snake_case")]
-enum BulkKind {
+pub(super) enum BulkKind {
     Group,
     Remove,
     #[serde(other)]
@@ -95,15 +99,29 @@ pub(super) fn actions(l10n: &Localizer, filter: &[(&str, &str)]) -> BulkActions 
     }
 }
 
-pub(super) async fn submit(page: BulkPage, FormBody(form): FormBody<Lenient<BulkForm>>) -> HttpResult {
-    let mut plan = BulkPlan { before: selected_items(&page, &form).await?, after: None };
-    match changed_items(&page.l10n, &form, &plan.before) {
-        Ok(after) => plan.after = after,
-        Err(refusal) => return render(&page, &form, &plan, Some(refusal)).await,
+/// Returns the address of the action's first step for a whole group.
+pub(super) fn group_address(kind: BulkKind, group: &str) -> String {
+    with_query(PATH, [(ACTION, kind.name()), ("all", "true"), ("group", group)])
+}
+
+pub(super) async fn page(page: BulkPage, Query(form): Query<Lenient<BulkForm>>) -> HttpResult {
+    preview(&page, &form, None).await
+}
+
+async fn preview(page: &BulkPage, form: &Lenient<BulkForm>, refusal: Option<HttpError>) -> HttpResult {
+    let before = selected_items(page, form).await?;
+    match changed_items(&page.l10n, form, &before) {
+        Ok(after) => render(page, form, &BulkPlan { before, after }, refusal).await,
+        Err(refusal) => render(page, form, &BulkPlan { before, after: None }, Some(refusal)).await,
     }
+}
+
+pub(super) async fn submit(page: BulkPage, FormBody(form): FormBody<Lenient<BulkForm>>) -> HttpResult {
+    let before = selected_items(&page, &form).await?;
+    let plan = BulkPlan { after: changed_items(&page.l10n, &form, &before).unwrap_or_default(), before };
+    let outdated = HttpError::conflict(page.tr("bulk-outdated"));
     if form.previewed != plan.fingerprint() {
-        let refusal = (!form.previewed.is_empty()).then(|| HttpError::conflict(page.tr("bulk-outdated")));
-        return render(&page, &form, &plan, refusal).await;
+        return preview(&page, &form, Some(outdated)).await;
     }
 
     let BulkPlan { before, after } = plan;
@@ -111,7 +129,11 @@ pub(super) async fn submit(page: BulkPage, FormBody(form): FormBody<Lenient<Bulk
         BulkKind::Remove => RowEdit::RemoveItems(before.into_iter().map(|item| item.code).collect()),
         BulkKind::Prices | BulkKind::Group => RowEdit::ReplaceItems { before, after: after.unwrap_or_default() },
     };
-    let changed = page.change.edit(&page.l10n, &page.principal, None, edit).await?.changed.to_string();
+    let changed = match page.change.edit(&page.l10n, &page.principal, None, edit).await {
+        // The usual advice to try again would raise the prices twice after a double click.
+        Err(refusal) if refusal.status() == StatusCode::CONFLICT => return preview(&page, &form, Some(outdated)).await,
+        published => published?.changed.to_string(),
+    };
     let group = if form.kind == BulkKind::Group { &form.target } else { &form.group };
     Ok(redirect(&with_query(catalogue::PATH, [("name", form.name.as_str()), ("group", group), ("changed", &changed)])))
 }
@@ -132,6 +154,8 @@ async fn selected_items(page: &BulkPage, form: &Lenient<BulkForm>) -> Result<Vec
             page.l10n.tr_with("bulk-too-many", [("max", page.l10n.count(ROWS_MAX).into())]),
         ));
     }
+    let excepted = HashSet::<&str>::from_iter(texts(&form.pairs, "except"));
+    codes.retain(|code| !excepted.contains(code.as_str()));
     let items = browse::with_codes(&page.reader, &codes).await.map_err(failed)?;
     if items.is_empty() { Err(HttpError::against_rules(page.tr("bulk-none"))) } else { Ok(items) }
 }
@@ -153,8 +177,8 @@ fn changed_items(l10n: &Localizer, form: &Lenient<BulkForm>, items: &[Item]) -> 
     Ok(Some(changed))
 }
 
-fn step_form(sent: &Lenient<BulkForm>, label: String) -> Form {
-    let mut form = Form::post("", PATH, vec![button(sent.kind.name(), label)]);
+fn with_selection(form: Form, sent: &Lenient<BulkForm>) -> Form {
+    let mut form = form.hidden(ACTION, sent.kind.name());
     for name in SELECTION_FIELDS {
         for value in texts(&sent.pairs, name) {
             form = form.hidden(name, value);
@@ -181,7 +205,7 @@ async fn render(page: &BulkPage, form: &Lenient<BulkForm>, plan: &BulkPlan, refu
     let count = plan.before.len();
     let mut entry = Section::new(&title).note(l10n.tr(&format!("bulk-{}-note", form.kind.name())));
     if form.kind != BulkKind::Remove {
-        entry.forms.push(step_form(form, l10n.tr("upload-preview")).fields(change_fields(l10n, form)));
+        entry.forms.push(with_selection(Form::get(PATH, change_fields(l10n, form), l10n.tr("upload-preview")), form));
     }
 
     let mut preview = Section::of(preview_table(page, form.kind, plan).await?);
@@ -190,7 +214,9 @@ async fn render(page: &BulkPage, form: &Lenient<BulkForm>, plan: &BulkPlan, refu
     }
     if plan.after.is_some() {
         let label = l10n.tr_with(&format!("bulk-{}-apply", form.kind.name()), [("count", count.into())]);
-        let apply = step_form(form, label).hidden("mode", &form.mode).hidden("target", &form.target);
+        let apply = with_selection(Form::post("", PATH, vec![button("", label)]), form)
+            .hidden("mode", &form.mode)
+            .hidden("target", &form.target);
         preview.filter = Some(apply.hidden("previewed", plan.fingerprint()));
     }
     preview.links.push((l10n.tr("catalogue-back"), catalogue::PATH.to_owned()));

@@ -108,6 +108,7 @@ pub(super) async fn page(page: ListPage, query: Query<Lenient<CatalogueQuery>>) 
     }
 
     let chips = query.chips(l10n);
+    let is_whole_group = chips.len() == 1 && !query.group.is_empty() && found.total > 0;
     let may_change = page.may(ChangeCatalogue);
     let import = PageLink::new(l10n.tr("import-file"), imports::PATH);
     let mut empty_action = Some(PageLink::new(l10n.tr("list-clear-filters"), PATH));
@@ -137,6 +138,10 @@ pub(super) async fn page(page: ListPage, query: Query<Lenient<CatalogueQuery>>) 
     layout.sections.push(section);
     if may_change {
         layout.actions = vec![import, PageLink::new(l10n.tr("item-add"), items::PATH)];
+        if is_whole_group {
+            layout.actions[0] =
+                PageLink::new(l10n.tr("bulk-prices"), bulk::group_address(bulk::BulkKind::Prices, &query.group));
+        }
     }
     page.render_sheet(&l10n.tr("catalogue-items"), PATH, &layout)
 }

@@ -45,6 +45,9 @@ pub async fn page(page: StaffPage, query: Query<PeopleQuery>) -> HttpResult {
 
     let mut section = Section::new(l10n.tr("people-title"));
     section.table = Some(table(l10n, &page.site.directory(), &people));
+    if !page.principal.stores.is_all() {
+        section.note = l10n.tr("people-own-only");
+    }
     let mut actions = Vec::new();
     if page.principal.stores.is_all() {
         actions.push(PageLink::new(l10n.tr("import-file"), imports::PEOPLE));

@@ -112,7 +112,12 @@ pub(super) fn combine_label(l10n: &Localizer, combine: CombineMode) -> String {
 }
 
 fn empty_form(l10n: &Localizer, title: String, id: u32, kind: OfferKind) -> Form {
-    let form = Form::post(title, format!("{PROMOTIONS}/{id}"), vec![button("save", l10n.tr("save-draft"))]);
+    let mut buttons = vec![button("save", l10n.tr("save-draft"))];
+    // The page of a stored draft has its own button for this.
+    if id == 0 {
+        buttons.push(button("save_and_publish", l10n.tr("publish")).asks(l10n.tr("publish-question")));
+    }
+    let form = Form::post(title, format!("{PROMOTIONS}/{id}"), buttons);
     form.hidden("kind", kind.name).fields(fields(l10n, kind)).previewed_by(PREVIEW)
 }
 

@@ -1,6 +1,7 @@
 //! Goods and stores as they are typed: items by code, barcode or name, groups by name, stores by code or zone.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::iter::successors;
 
 use domain::ids::StoreId;
 use domain::item::Item;
@@ -16,6 +17,8 @@ use crate::catalogue;
 
 /// A summary names at most this many items.
 const NAMED_MAX: usize = 30;
+/// A group with more of them in its name cannot be named.
+const SEMICOLONS_MAX: usize = 3;
 
 /// Returns the name that follows "group:", in any of our languages.
 pub(super) fn group_in(entry: &str) -> Option<&str> {
@@ -24,11 +27,36 @@ pub(super) fn group_in(entry: &str) -> Option<&str> {
     Language::ALL.into_iter().any(is_word).then_some(name.trim())
 }
 
+/// Splits at line breaks and semicolons, except for a semicolon within the name of a group of the catalogue.
+async fn entries<'a>(book: &PromotionBook, text: &'a str) -> Result<Vec<&'a str>, DbErr> {
+    // These are the ways in which the first entry of a text may end, from the shortest on.
+    let readings = |rest: &'a str| {
+        let ends = rest.match_indices(';').map(|(at, _)| at).chain([rest.len()]);
+        Vec::from_iter(ends.take(1 + SEMICOLONS_MAX).map(|end| &rest[..end]))
+    };
+    let tails = text.lines().flat_map(|line| successors(Some(line), |rest| Some(rest.split_once(';')?.1)));
+    let long_names = Vec::from_iter(tails.flat_map(|rest| readings(rest).into_iter().skip(1)).filter_map(group_in));
+    let known = catalogue::look_up(&book.database.reader, &[], &long_names).await?;
+    let is_group = |entry: &&&str| group_in(entry).is_some_and(|name| !known.resolve_name(name).groups.is_empty());
+
+    let mut entries = Vec::new();
+    for mut rest in text.lines() {
+        while !rest.is_empty() {
+            let readings = readings(rest);
+            let entry = *readings.iter().rfind(is_group).unwrap_or(&readings[0]);
+            entries.push(entry.trim());
+            rest = rest[entry.len()..].trim_start_matches(';');
+        }
+    }
+    entries.retain(|entry| !entry.is_empty());
+    Ok(entries)
+}
+
 /// A group that is named as one need not be in the catalogue: menu sections, shows and tariffs are not.
 pub(super) async fn read(book: &PromotionBook, field: &str, text: &str) -> Result<PromotionGoods, BookError> {
     let mut groups = Vec::new();
     let mut names = Vec::new();
-    for entry in list(text, &[';']) {
+    for entry in entries(book, text).await? {
         match group_in(entry) {
             Some(group) => groups.push(group),
             None => names.push(entry),

@@ -174,8 +174,9 @@ pub(super) async fn submit(
                     return render_one(&page, id, &TrialQuery::empty(), stale).await;
                 }
             }
-            save_draft(&page, id, &form).await
+            save(&page, id, &form, PublishState::Draft).await
         }
+        RecordButton::SaveAndPublish if id == 0 => save(&page, id, &form, PublishState::Published).await,
         _ => record::carry_out::<Promotion>(&page, PROMOTIONS, id, &form).await.map_err(|error| refusal(l10n, error)),
     };
 
@@ -187,9 +188,15 @@ pub(super) async fn submit(
 }
 
 /// Returns the address to go to.
-async fn save_draft(page: &EditorPage, id: u32, form: &Lenient<RecordForm>) -> Result<String, HttpError> {
+async fn save(
+    page: &EditorPage,
+    id: u32,
+    form: &Lenient<RecordForm>,
+    state: PublishState,
+) -> Result<String, HttpError> {
     let promotion = editor::read(page, &page.l10n, id, form).await?;
-    let saved = page.put(&page.principal.name, promotion, PublishState::Draft).await;
+    let saved = page.put(&page.principal.name, promotion, state).await;
     let id = saved.map_err(|error| refusal(&page.l10n, error))?;
-    Ok(format!("{PROMOTIONS}/{id}?done=save"))
+    let done = if state == PublishState::Draft { "save" } else { "publish" };
+    Ok(format!("{PROMOTIONS}/{id}?done={done}"))
 }

@@ -66,6 +66,7 @@ pub(super) struct RecordForm {
 #[serde(rename_all = "snake_case")]
 pub(super) enum RecordButton {
     Save,
+    SaveAndPublish,
     Publish,
     Delete,
     End,
@@ -254,7 +255,7 @@ pub(super) async fn carry_out<R: BookRecord>(
             let copy = page.put(who, record, PublishState::Draft).await?;
             Ok(format!("{path}/{copy}?done=save"))
         }
-        RecordButton::Save | RecordButton::Unknown => Err(BookError::Unknown),
+        RecordButton::Save | RecordButton::SaveAndPublish | RecordButton::Unknown => Err(BookError::Unknown),
     }
 }
 

@@ -55,6 +55,7 @@ impl SearchText {
     }
 
     /// Returns the form in which texts are compared: in lower case, and with Latin letters without their accents.
+    /// Cyrillic letters are renumbered so that they sort by the alphabet, which makes the result unfit for showing.
     pub fn fold(text: &str) -> String {
         let without_accent = |letter: char| {
             let mut base = None;
@@ -62,7 +63,11 @@ impl SearchText {
             base.filter(char::is_ascii_alphabetic).unwrap_or(letter)
         };
         let text = search_form(text);
-        if text.is_ascii() { text } else { text.chars().map(without_accent).collect() }
+        if text.is_ascii() {
+            text
+        } else {
+            text.chars().map(|letter| in_alphabet_order(letter).unwrap_or_else(|| without_accent(letter))).collect()
+        }
     }
 
     /// The words are folded.
@@ -83,6 +88,15 @@ impl SearchText {
         let text = SearchText::fold(text);
         self.words.iter().all(|word| text.contains(word))
     }
+}
+
+/// Unicode has the Ukrainian ґ, є, і and ї behind я. A folded text has no capitals, so their numbers are free.
+fn in_alphabet_order(letter: char) -> Option<char> {
+    const ALPHABET: &str = "абвгґдеєжзиіїйклмнопрстуфхцчшщъыьэюя";
+    if letter < 'а' {
+        return None;
+    }
+    ALPHABET.chars().zip('\u{400}'..).find(|(own, _)| *own == letter).map(|(_, renumbered)| renumbered)
 }
 
 pub struct ItemTopic {

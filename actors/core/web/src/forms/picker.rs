@@ -3,15 +3,18 @@
 //! The script asks the field's source with `find=TEXT` for offers, and with `value=A&value=B` for the names of what the
 //! field already holds. Both answers are lists of [`PickerOption`].
 
+use messages::v1::business::StoreRecord;
 use serde::Serialize;
 
-use super::Field;
+use super::{Field, FormData, text, texts};
+use crate::contributions::SearchText;
 
 /// An answer to `find` has at most this many options of one kind.
 pub const OPTIONS_MAX: usize = 8;
 /// The script leaves a field with more values as text.
 pub const VALUES_MAX: usize = 100;
 
+pub const STORE_OPTIONS: &str = "/choose-store/options";
 pub const ITEM_OPTIONS: &str = "/catalogue/options?of=items";
 pub const GROUP_OPTIONS: &str = "/catalogue/options?of=groups";
 /// It offers items by their codes, and groups as "group: NAME".
@@ -22,6 +25,22 @@ pub struct PickerOption {
     pub value: String,
     pub label: String,
     pub note: String,
+}
+
+impl PickerOption {
+    pub fn of_store(store: &StoreRecord) -> PickerOption {
+        PickerOption { value: store.code.to_string(), label: store.name.clone(), note: store.address.clone() }
+    }
+}
+
+/// Answers a picker's `query` from a list that is in memory.
+pub fn options_for(query: &FormData, all: impl Iterator<Item = PickerOption>) -> Vec<PickerOption> {
+    let values = Vec::from_iter(texts(query, "value").take(VALUES_MAX));
+    if !values.is_empty() {
+        return all.filter(|option| values.contains(&option.value.as_str())).collect();
+    }
+    let typed = SearchText::new(text(query, "find"));
+    all.filter(|option| typed.matches(&option.label) || typed.matches(&option.value)).take(OPTIONS_MAX).collect()
 }
 
 #[derive(Clone, Copy, Debug)]

@@ -1,13 +1,15 @@
-//! Takes the choice of the store switcher, and lists the stores of a chain that has too many for its menu.
+//! Takes the choice of the store switcher, and lists the stores of a chain that has too many for its menu or a form.
 
-use actix_web::HttpRequest;
+use actix_web::web::Query;
+use actix_web::{HttpRequest, HttpResponse};
 use serde::Deserialize;
 
 use super::ShellPage;
 use crate::body::FormBody;
 use crate::console::CHOOSE_STORE;
 use crate::forms::lenient::Lenient;
-use crate::forms::{Field, FieldKind, Form, button, choice};
+use crate::forms::picker::{PickerOption, options_for};
+use crate::forms::{Field, FieldKind, Form, FormData, button, choice};
 use crate::http_error::{HttpError, HttpResult};
 use crate::layout::{next_address, previous_address};
 use crate::page_layout::{PageLayout, Section, redirect};
@@ -37,6 +39,12 @@ pub(super) async fn page(page: ShellPage, request: HttpRequest) -> HttpResult {
     let mut section = Section::new(&title);
     section.forms.push(form.hidden("next", previous_address(&request)).fields(vec![field]));
     page.render_sheet(&title, CHOOSE_STORE, &PageLayout { sections: vec![section], ..PageLayout::default() })
+}
+
+pub(super) async fn options(page: ShellPage, query: Query<FormData>) -> HttpResponse {
+    let directory = page.site.directory();
+    let stores = store_choice::offered(&directory, &page.principal).map(PickerOption::of_store);
+    HttpResponse::Ok().json(options_for(&query, stores))
 }
 
 pub(super) async fn choose(

@@ -205,9 +205,10 @@ impl SectionPart {
         };
         let input = self.inputs().filter(is_meant).max_by_key(|input| input.path.len());
         let field = input.map_or_else(|| self.title(l10n), |input| input.label(l10n, self.shape.kind));
-        HttpError::against_rules(
-            l10n.tr_with("form-field", [("field", field.into()), ("why", explain(l10n, invalid).into())]),
-        )
+        // The rules count in hundredths, which nobody has typed.
+        let why =
+            if invalid.field.contains("hundredths") { l10n.tr("part-bad-hundredths") } else { explain(l10n, invalid) };
+        HttpError::against_rules(l10n.tr_with("form-field", [("field", field.into()), ("why", why.into())]))
     }
 
     /// Makes a card for each of its lists. `address` gives the page of a part.
