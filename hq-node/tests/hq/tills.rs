@@ -134,7 +134,8 @@ async fn every_section_has_a_page_whose_form_can_be_sent() {
     let (status, index) = office.get("/tills/settings").await;
     assert!(status == StatusCode::OK && index.contains("Default"), "{index}");
     for kind in sections::SECTIONS {
-        let (status, page) = office.get(&format!("/tills/settings/{}?store=S1", kind.name)).await;
+        let part = if kind.name == "scales" { "&part=departments.new" } else { "" };
+        let (status, page) = office.get(&format!("/tills/settings/{}?store=S1{part}", kind.name)).await;
         assert_eq!(status, StatusCode::OK, "{}", kind.name);
         assert!(page.contains("<form method=\"post\"") && page.contains("Save"), "{page}");
         assert!(!page.contains("style=") && !page.contains("onclick"), "nothing inline");

@@ -167,3 +167,4 @@ index-cashiers = Returns, discounts and voids of each cashier.
 index-four-way = Whether all records of each shift's money agree.
 day-title-today = Today compared with a week ago
 day-unfinished = Today is not over, but the tables below have the whole of the earlier day.
+home-stores-online = Stores online: { $online } of { $all }.

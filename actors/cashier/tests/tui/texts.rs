@@ -141,7 +141,7 @@ fn what_a_device_said_is_said_on() {
         "Банк отклонил карту. Попросите другую или наличные"
     );
     let wait = refusal(SaleError::PinWait { seconds: 40 });
-    assert_eq!(uk.refusal(&wait), "забагато хибних паролів: зачекайте 40 с");
+    assert_eq!(uk.refusal(&wait), "забагато хибних PIN-кодів: зачекайте 40 с");
     let most = refusal(SaleError::BurnTooMuch { max: money("1234.50") });
     assert_eq!(ru.refusal(&most), "слишком много баллов: не больше 1 234,50");
 }

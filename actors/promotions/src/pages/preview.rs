@@ -5,7 +5,7 @@ use actix_web::http::header::ContentType;
 use domain::item::Item;
 use domain::limits::AMOUNT_MAX;
 use domain::money::Money;
-use domain::promotion::{Promotion, PromotionGoods};
+use domain::promotion::{ID_MAX, Promotion, PromotionGoods};
 use domain::quantity::Quantity;
 use domain::rounding::line_amount;
 use link::datasets::encoded;
@@ -26,8 +26,8 @@ use super::{EditorPage, editor, promotion, refusal};
 use crate::book::{BookError, BookRecord, PublishState};
 use crate::catalogue;
 
-/// No stored promotion has this number.
-const PREVIEW_ID: u32 = u32::MAX;
+/// A draft needs a valid number to be priced, though the preview stores nothing.
+const PREVIEW_ID: u32 = ID_MAX;
 /// An example for a group is looked for among this many items.
 const SEARCHED_MAX: u64 = 5_000;
 const PIECES_MAX: i64 = 1_000;

@@ -51,11 +51,13 @@ async fn fill_in(browser: &Browser, field: &str) {
         return browser.click(&format!("[name={name}][value={value}]")).await;
     }
     let (name, text) = field.split_once('=').expect("a name and a text");
-    let selector = match name.split_once('.') {
-        Some((row, name)) => format!("tbody tr:nth-child({row}) [name='{name}']"),
-        None => format!("main [name={name}]"),
+    let (place, name) = match name.split_once('.') {
+        Some((row, name)) => (format!("tbody tr:nth-child({row})"), name),
+        None => ("main".to_owned(), name),
     };
-    browser.key_in(&selector, text).await;
+    // A picker hides its field behind a search box, and closes its list when Tab leaves the box.
+    let selector = format!("{place} :is([role=combobox]:has(+ [name='{name}']), [name='{name}'])");
+    browser.retype(&selector, &format!("{text}\t")).await;
 }
 
 /// The script that buys `basket`.

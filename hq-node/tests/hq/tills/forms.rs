@@ -66,7 +66,8 @@ async fn old_forms_of_cashiers_and_settings_undo_nobodys_change() {
     old.refused(&office, 409, "Role: Store administrator → Cashier").await.save(&office).await;
     assert_eq!(stored(&office, anna, &["name", "role", "stores"]).await, json!(["Anne", "cashier", ["North"]]));
 
-    for kind in sections::SECTIONS {
+    // The page of label scales has no fields of its own. `parts.rs` tests the forms that it links to.
+    for kind in sections::SECTIONS.iter().filter(|kind| kind.name != "scales") {
         let form = OpenForm::at(&office, &format!("/tills/settings/{}", kind.name)).await;
         assert!(!form.value("seen").is_empty() && !form.page.contains("value=\"9999999999.99"), "{}", kind.name);
         form.save(&office).await;

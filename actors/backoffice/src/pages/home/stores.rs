@@ -24,7 +24,7 @@ pub(super) fn panel(page: &HomePage, chain: &ChainView<'_>, sums: &PeriodSums) -
         link: link.map(|(label, href)| PageLink { label, href }),
         rows: best.into_iter().take(PANEL_ROWS_MAX).map(|store| row(page, store, sums, chain.now_ms)).collect(),
         empty: page.tr("stores-empty"),
-        footnote: if chain.stores.is_empty() { String::new() } else { delivery_text(&page.l10n, chain) },
+        footnote: footnote(&page.l10n, chain),
         ..Panel::default()
     }
 }
@@ -70,6 +70,18 @@ fn contact_badge(l10n: &Localizer, store: &StoreView<'_>, now_ms: i64) -> Option
     let offline = store.tills.iter().filter(|till| till.contact == ContactStatus::Offline).count();
     let text = l10n.tr_with("home-tills-offline", [("n", offline.into())]);
     (offline > 0).then_some(StatusBadge { text, tone: StatusTone::Warning })
+}
+
+fn footnote(l10n: &Localizer, chain: &ChainView<'_>) -> String {
+    match chain.stores.len() {
+        0 => String::new(),
+        1..=PANEL_ROWS_MAX => delivery_text(l10n, chain),
+        all => {
+            let online = chain.stores.iter().filter(|store| store.contact == ContactStatus::Online).count();
+            let counted = l10n.tr_with("home-stores-online", [("online", online.into()), ("all", all.into())]);
+            format!("{counted} {}", delivery_text(l10n, chain))
+        }
+    }
 }
 
 fn delivery_text(l10n: &Localizer, chain: &ChainView<'_>) -> String {

@@ -17,7 +17,7 @@ use crate::pages::upload::{ImportPage, check, receive};
 use crate::rights::ChangeAccounts;
 
 pub(super) fn route() -> GuardedRoute {
-    let summary = "Import customers, cards and gift cards from CSV, XLSX or XLS; see docs/guides/import.md.";
+    let summary = "Import customers, cards and gift cards from CSV, XLSX or XLS.";
     post("/api/accounts/import", Some(ChangeAccounts), import, summary).documented(|operation| {
         operation.query::<ImportParameters>();
         operation.file_body("application/octet-stream");
