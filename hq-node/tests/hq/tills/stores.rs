@@ -115,6 +115,7 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         GET /catalogue
         GET /catalogue/items/{code:.+}
         GET /catalogue/options
+        GET /catalogue/groups
         GET /catalogue/picture
         POST /tills/people/undo
         GET /tills/people
@@ -191,6 +192,7 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         GET /inbox
         GET /inbox/count
         GET /choose-store
+        GET /choose-store/options
         POST /choose-store
         GET /interface
     "#]]
