@@ -57,7 +57,7 @@ pub const PLACES_MAX: usize = 1_000;
 const MEMBERS_MAX: usize = 15_000;
 const PRIORITY_MAX: u32 = 99;
 
-/// `docs/guides/promotions.md` lists every offer and condition.
+/// An offer on some goods, and the conditions under which tills give it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Promotion {
