@@ -240,7 +240,7 @@ fn everything_dies_at_random_and_no_receipt_is_lost_doubled_or_reordered() {
                     actor_deaths += 1;
                     let node = &chain.till(&store(), TILLS[1]).expect("a till").node;
                     node.order("sales/till", SupervisorOrder::PanicInHandler).await.expect("it is in the tree");
-                    let till = node.counted().iter().find(|child| child.path == "sales/till").expect("the till");
+                    let till = node.counted().into_iter().find(|child| child.path == "sales/till").expect("the till");
                     let fell = async || (till.stats.panics() == actor_deaths).then_some(());
                     eventually("the actor falls", PATIENCE, fell).await;
                 }

@@ -26,7 +26,7 @@ fn every_actor_of_every_tree_survives_panics() {
             chain.till(&store, till).expect("the till runs").node.clone(),
         ];
         for node in &nodes {
-            for child in node.counted() {
+            for child in &node.counted() {
                 for order in [SupervisorOrder::PanicInHandler, SupervisorOrder::PanicInTask] {
                     survives(node, child, order).await;
                 }

@@ -33,13 +33,14 @@ impl NodeAgent {
     /// Returns `None` while the node is starting.
     pub(crate) async fn report(&self) -> Option<NodeReport> {
         let node = self.node.get()?;
-        let statuses = node.counted().iter().map(|child| (child, child.stats.status()));
+        let children = node.counted();
+        let statuses = children.iter().map(|child| (child, child.stats.status()));
         let down = statuses.filter(|(_, status)| !matches!(status, ActorStatus::Running | ActorStatus::Busy));
         let mut report = NodeReport {
             node: self.name.clone(),
             software: SOFTWARE.to_owned(),
             abilities: Capability::ALL.map(|ability| ability.name().to_owned()).into(),
-            restarts: node.counted().iter().map(|child| child.stats.restarts()).sum(),
+            restarts: children.iter().map(|child| child.stats.restarts()).sum(),
             dead_letters: node.dead_letters().newest().len(),
             concerns: node
                 .concerns()

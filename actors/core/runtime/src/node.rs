@@ -1,38 +1,31 @@
-//! A node: one process's supervised tree, built once, started in order, looked at and stopped through one handle.
+//! A node: one process's supervised tree, started in order, looked at and stopped through one handle.
 
-use std::collections::{HashMap, VecDeque};
+use std::collections::HashMap;
 use std::marker::PhantomData;
-use std::rc::Rc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use actix::Message;
 use actix::prelude::{Actor as _, Addr};
+use arc_swap::ArcSwap;
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 
 use crate::actor::{Actor, Handle};
 use crate::concerns::Concerns;
 use crate::dead_letters::DeadLetters;
-use crate::erased::{InstanceFactory, instance_factory};
 use crate::events::EventLog;
 pub use crate::inspection::{ChildCounters, ChildView, NodeView};
 use crate::panics;
 use crate::reference::ActorRef;
 use crate::slot::ActorSlot;
-use crate::spec::{Backoff, ChildPolicy, ChildSpec, Intensity, Restart, Strategy};
+use crate::spec::{Backoff, ChildSpec, Intensity, Restart, Strategy};
 use crate::stats::ActorStatus;
-use crate::supervisor::child::{Child, ChildEntry, ChildGroup, GroupState};
-use crate::supervisor::requests::{Give, Launch, Look, Ping, Shutdown};
+use crate::supervisor::child::{Child, ChildEntry, ChildGroup};
+use crate::supervisor::requests::{AddChild, Give, Launch, Look, Ping, RemoveChild, Shutdown};
 use crate::supervisor::{NoSuchActor, Supervisor, SupervisorOrder};
 use crate::tap::{Tap, TappedMessage};
-
-/// A group that failed is retried after this, then after twice as long, and given up after [`GROUP_RESTARTS_MAX`] in
-/// ten minutes: that leaves a device time to come back, and tells the operator within two minutes.
-const GROUP_BACKOFF: Backoff =
-    Backoff { min: Duration::from_secs(5), max: Duration::from_secs(60), factor: 2, jitter_percent: 20 };
-const GROUP_RESTARTS_MAX: u32 = 3;
 
 /// The tree of a node while it is being built. Children start in the order in which they are added.
 pub struct Tree {
@@ -88,12 +81,8 @@ impl Tree {
 
     /// Begin a group; the children that follow belong to it.
     pub fn group(&mut self, path: impl Into<String>, strategy: Strategy) -> &mut Tree {
-        self.group_with(
-            path,
-            strategy,
-            GROUP_BACKOFF,
-            Intensity { restarts_max: GROUP_RESTARTS_MAX, within: Duration::from_secs(600) },
-        )
+        self.groups.push(ChildGroup::new(path.into(), strategy));
+        self
     }
 
     pub fn group_with(
@@ -103,10 +92,7 @@ impl Tree {
         backoff: Backoff,
         intensity: Intensity,
     ) -> &mut Tree {
-        let path = path.into();
-        let restarted_at = VecDeque::new();
-        let state = GroupState::Running;
-        self.groups.push(ChildGroup { path, strategy, backoff, intensity, restarted_at, state });
+        self.groups.push(ChildGroup { backoff, intensity, ..ChildGroup::new(path.into(), strategy) });
         self
     }
 
@@ -115,24 +101,15 @@ impl Tree {
     /// # Panics
     /// If there is no group yet, or the path is taken.
     pub fn child<A: Actor>(&mut self, spec: ChildSpec<A>) -> ChildRef<A> {
-        let ChildSpec { path, kind, policy, factory } = spec;
-        ChildRef { slot: self.add(path, kind, policy, instance_factory(factory)), actor: PhantomData }
+        ChildRef { slot: self.add(Child::new(spec, self.dead_letters.clone())), actor: PhantomData }
     }
 
-    fn add(
-        &mut self,
-        path: String,
-        kind: &'static str,
-        policy: ChildPolicy,
-        factory: Box<InstanceFactory>,
-    ) -> Arc<ActorSlot> {
+    fn add(&mut self, child: Child) -> Arc<ActorSlot> {
         let group = self.groups.len().checked_sub(1).expect("a child belongs to a group");
-        let slot = Arc::new(ActorSlot::new(path.clone(), policy, self.dead_letters.clone()));
-        let child = Child { slot: slot.clone(), factory: factory.into() };
-        let previous = self.index_by_path.insert(path.clone(), self.entries.len());
+        let slot = child.slot.clone();
+        let previous = self.index_by_path.insert(slot.path.clone(), self.entries.len());
         assert!(previous.is_none(), "two children at one path");
-        let counters = ChildCounters { path, kind, policy, stats: slot.stats.clone() };
-        self.entries.push(ChildEntry::new(Rc::new(child), counters, group));
+        self.entries.push(ChildEntry::new(child, group));
         slot
     }
 
@@ -144,7 +121,8 @@ impl Tree {
     pub async fn start(self) -> Node {
         panics::install_hook();
         let degraded = Arc::new(AtomicBool::new(false));
-        let children: Vec<ChildCounters> = self.entries.iter().map(|entry| entry.counters.clone()).collect();
+        let children = Arc::<ArcSwap<Vec<ChildCounters>>>::default();
+        let child_count = self.entries.len();
         let Tree { name, entries, groups, index_by_path, dead_letters, started, concerns } = self;
         let events = EventLog::default();
         events.note("node_started", "", "", "");
@@ -154,19 +132,21 @@ impl Tree {
             entries,
             groups,
             index_by_path,
+            children: children.clone(),
             degraded: degraded.clone(),
             events: events.clone(),
             is_shutting_down: false,
         };
+        supervisor.publish_children();
         let supervisor = supervisor.start();
-        for index in 0..children.len() {
+        for index in 0..child_count {
             supervisor.send(Launch { index, plan: 0 }).await.ok();
         }
 
         let node = Node {
             name: name.into(),
             supervisor,
-            children: children.into(),
+            children,
             dead_letters,
             events,
             degraded,
@@ -183,7 +163,7 @@ impl Tree {
 pub struct Node {
     name: Arc<str>,
     supervisor: Addr<Supervisor>,
-    children: Arc<[ChildCounters]>,
+    children: Arc<ArcSwap<Vec<ChildCounters>>>,
     dead_letters: DeadLetters,
     events: EventLog,
     degraded: Arc<AtomicBool>,
@@ -211,10 +191,10 @@ impl Node {
     }
 
     /// The children that should run but do not, by path. One that an operator stopped or paused does not count.
-    pub fn down(&self) -> impl Iterator<Item = (&str, ActorStatus)> {
+    pub fn down(&self) -> impl Iterator<Item = (String, ActorStatus)> {
         use ActorStatus::{Failed, Restarting, Starting, Stuck, Waiting};
-        let needed = self.children.iter().filter(|child| child.policy.restart != Restart::Temporary);
-        let statuses = needed.map(|child| (child.path.as_str(), child.stats.status()));
+        let needed = self.counted().into_iter().filter(|child| child.policy.restart != Restart::Temporary);
+        let statuses = needed.map(|child| (child.path, child.stats.status()));
         statuses.filter(|(_, status)| matches!(status, Waiting | Starting | Restarting | Stuck | Failed))
     }
 
@@ -245,8 +225,25 @@ impl Node {
         &self.events
     }
 
-    pub fn counted(&self) -> &[ChildCounters] {
-        &self.children
+    pub fn counted(&self) -> Vec<ChildCounters> {
+        self.children.load().to_vec()
+    }
+
+    /// Starts one more child, in a group of its own. Returns `None` if its path is taken or the node is stopping.
+    pub async fn add_child<A: Actor>(
+        &self,
+        group: String,
+        spec: impl FnOnce() -> ChildSpec<A> + Send + 'static,
+    ) -> Option<ChildRef<A>> {
+        let dead_letters = self.dead_letters.clone();
+        let build = Box::new(move || Child::new(spec(), dead_letters));
+        let slot = self.supervisor.send(AddChild { group, build }).await.ok()??;
+        Some(ChildRef { slot, actor: PhantomData })
+    }
+
+    /// Stops a child of [`Node::add_child`] within its timeout, and frees its path. An unknown path is ignored.
+    pub async fn remove_child(&self, path: String) {
+        self.supervisor.send(RemoveChild { path }).await.ok();
     }
 
     /// Returns a snapshot of every child, or `None` if the supervisor is gone.
@@ -269,7 +266,7 @@ impl Node {
     /// Watch the messages of one actor, at most `rate` a second, until the receiver is dropped. A newer tap ends this
     /// one.
     pub fn tap(&self, path: &str, rate: u32) -> Result<mpsc::Receiver<TappedMessage>, NoSuchActor> {
-        let child = self.children.iter().find(|child| child.path == path);
+        let child = self.counted().into_iter().find(|child| child.path == path);
         let child = child.ok_or_else(|| NoSuchActor { path: path.to_owned() })?;
         let (tap, receiver) = Tap::new(rate);
         child.stats.tap.store(Some(Arc::new(tap)));

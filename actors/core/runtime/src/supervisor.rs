@@ -8,10 +8,10 @@
 //! never exits by itself.
 
 pub(crate) mod child;
+mod membership;
 pub(crate) mod requests;
 
 use std::collections::HashMap;
-use std::rc::Rc;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -19,6 +19,7 @@ use std::time::Duration;
 use actix::ActorContext;
 use actix::fut::ActorFutureExt;
 use actix::prelude::{AsyncContext, Context, Handler, ResponseActFuture, ResponseFuture, WrapFuture};
+use arc_swap::ArcSwap;
 use futures_util::future::join_all;
 use tokio::sync::oneshot;
 use tokio::time::Instant;
@@ -28,7 +29,7 @@ use crate::inspection::{ChildCounters, ChildView, NodeView};
 use crate::lifecycle::{Control, DesiredState, Down, FailureCause, RunMode, SupervisorRecipients, Up};
 use crate::spec::{Restart, Strategy};
 use crate::stats::{ActorStatus, SAMPLE_INTERVAL};
-use crate::supervisor::child::{Child, ChildEntry, ChildGroup, ChildPhase, GroupState, restart_exceeds_limit};
+use crate::supervisor::child::{ChildEntry, ChildGroup, ChildPhase, GroupState, restart_exceeds_limit};
 use crate::supervisor::requests::{Give, Launch, Look, Ping, Shutdown};
 pub use crate::supervisor::requests::{NoSuchActor, NoSuchOrder, SupervisorOrder};
 
@@ -42,6 +43,8 @@ pub(crate) struct Supervisor {
     pub(crate) entries: Vec<ChildEntry>,
     pub(crate) groups: Vec<ChildGroup>,
     pub(crate) index_by_path: HashMap<String, usize>,
+    /// The node reads this list without asking the supervisor.
+    pub(crate) children: Arc<ArcSwap<Vec<ChildCounters>>>,
     pub(crate) degraded: Arc<AtomicBool>,
     pub(crate) events: EventLog,
     pub(crate) is_shutting_down: bool,
@@ -168,6 +171,7 @@ impl Handler<Look> for Supervisor {
         let views: Vec<_> = self
             .entries
             .iter()
+            .filter(|entry| !entry.is_removed)
             .map(|entry| {
                 let view = ChildView::of(&entry.counters, &self.groups[entry.group].path);
                 let state = entry.child.observe();
@@ -183,23 +187,15 @@ impl Handler<Shutdown> for Supervisor {
 
     fn handle(&mut self, _: Shutdown, _: &mut Context<Supervisor>) -> Self::Result {
         self.is_shutting_down = true;
-        let children: Vec<(Rc<Child>, ChildCounters, u64)> = self
-            .entries
-            .iter()
-            .rev()
-            .map(|entry| (entry.child.clone(), entry.counters.clone(), entry.permit))
-            .collect();
+        let present = self.entries.iter().rev().filter(|entry| !entry.is_removed);
+        let children = Vec::from_iter(present.map(|entry| (entry.child.clone(), entry.permit)));
 
         let stop_all = async move {
             let mut aborted = Vec::new();
-            for (child, counters, permit) in children {
-                child.slot.set_desired(DesiredState { mode: RunMode::Down(ActorStatus::Stopped), permit, drain: true });
-                if tokio::time::timeout(counters.policy.shutdown_timeout, child.wait_until_stopped()).await.is_err() {
-                    tracing::warn!(actor = counters.path, "actor did not stop in time: cut off");
-                    aborted.push(counters.path);
+            for (child, permit) in children {
+                if !child.stop_for_good(permit).await {
+                    aborted.push(child.slot.path.clone());
                 }
-                child.slot.set_desired(DesiredState { mode: RunMode::Gone, permit, drain: false });
-                child.slot.abort(counters.stats.generation());
             }
             aborted
         };

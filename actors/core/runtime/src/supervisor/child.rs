@@ -9,28 +9,59 @@ use futures_util::future::{BoxFuture, FutureExt};
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
+use crate::actor::Actor;
 use crate::actor_cell::{ActorCell, Observe};
-use crate::erased::InstanceFactory;
+use crate::dead_letters::DeadLetters;
+use crate::erased::{InstanceFactory, instance_factory};
 use crate::inspection::ChildCounters;
-use crate::lifecycle::SupervisorRecipients;
+use crate::lifecycle::{DesiredState, RunMode, SupervisorRecipients};
 use crate::slot::ActorSlot;
-use crate::spec::{Backoff, Intensity, Strategy};
+use crate::spec::{Backoff, ChildSpec, Intensity, Strategy};
 use crate::stats::ActorStatus;
 
 /// A child that cannot say how it is within this time is shown as it was last seen.
 const OBSERVE_DEADLINE: Duration = Duration::from_millis(300);
 
+/// A group that failed is retried after this, then after twice as long, and given up after [`GROUP_RESTARTS_MAX`] in
+/// ten minutes: that leaves a device time to come back, and tells the operator within two minutes.
+const GROUP_BACKOFF: Backoff =
+    Backoff { min: Duration::from_secs(5), max: Duration::from_secs(60), factor: 2, jitter_percent: 20 };
+const GROUP_RESTARTS_MAX: u32 = 3;
+
 pub(crate) struct Child {
+    kind: &'static str,
     pub(crate) slot: Arc<ActorSlot>,
     pub(crate) factory: Rc<InstanceFactory>,
 }
 
 impl Child {
+    pub(crate) fn new<A: Actor>(spec: ChildSpec<A>, dead_letters: DeadLetters) -> Child {
+        let ChildSpec { path, kind, policy, factory } = spec;
+        Child {
+            kind,
+            slot: Arc::new(ActorSlot::new(path, policy, dead_letters)),
+            factory: instance_factory(factory).into(),
+        }
+    }
+
+    /// Returns false if it did not stop within its timeout, and was cut off.
+    pub(crate) async fn stop_for_good(&self, permit: u64) -> bool {
+        let slot = &self.slot;
+        slot.set_desired(DesiredState { mode: RunMode::Down(ActorStatus::Stopped), permit, drain: true });
+        let is_in_time = tokio::time::timeout(slot.policy.shutdown_timeout, self.wait_until_stopped()).await.is_ok();
+        if !is_in_time {
+            tracing::warn!(actor = slot.path, "actor did not stop in time: cut off");
+        }
+        slot.set_desired(DesiredState { mode: RunMode::Gone, permit, drain: false });
+        slot.abort(slot.stats.generation());
+        is_in_time
+    }
+
     pub(crate) fn launch(&self, supervisor: SupervisorRecipients) {
         ActorCell::launch(self.slot.clone(), self.factory.clone(), supervisor);
     }
 
-    pub(crate) fn wait_until_stopped(&self) -> BoxFuture<'static, ()> {
+    fn wait_until_stopped(&self) -> BoxFuture<'static, ()> {
         let mut is_stopped = self.slot.is_stopped.subscribe();
         async move {
             is_stopped.wait_for(|is_stopped| *is_stopped).await.ok();
@@ -71,6 +102,8 @@ pub(crate) struct ChildEntry {
     pub(crate) is_stopped_by_operator: bool,
     /// It failed and is not to be started again.
     pub(crate) is_given_up: bool,
+    /// Its place and its group are free for the next child that is added.
+    pub(crate) is_removed: bool,
     /// This is the number of the last permission to start.
     pub(crate) permit: u64,
     /// This is the number of the last planned start; an older plan is void.
@@ -84,14 +117,18 @@ pub(crate) struct ChildEntry {
 }
 
 impl ChildEntry {
-    pub(crate) fn new(child: Rc<Child>, counters: ChildCounters, group: usize) -> ChildEntry {
+    pub(crate) fn new(child: Child, group: usize) -> ChildEntry {
+        let slot = &child.slot;
+        let counters =
+            ChildCounters { path: slot.path.clone(), kind: child.kind, policy: slot.policy, stats: slot.stats.clone() };
         ChildEntry {
-            child,
+            child: Rc::new(child),
             counters,
             group,
             phase: ChildPhase::Down,
             is_stopped_by_operator: false,
             is_given_up: false,
+            is_removed: false,
             permit: 0,
             plan: 0,
             failures_in_a_row: 0,
@@ -109,7 +146,7 @@ impl ChildEntry {
     }
 
     pub(crate) fn should_run(&self) -> bool {
-        !self.is_stopped_by_operator && !self.is_given_up
+        !self.is_stopped_by_operator && !self.is_given_up && !self.is_removed
     }
 }
 
@@ -120,6 +157,20 @@ pub(crate) struct ChildGroup {
     pub(crate) intensity: Intensity,
     pub(crate) restarted_at: VecDeque<Instant>,
     pub(crate) state: GroupState,
+}
+
+impl ChildGroup {
+    pub(crate) fn new(path: String, strategy: Strategy) -> ChildGroup {
+        let intensity = Intensity { restarts_max: GROUP_RESTARTS_MAX, within: Duration::from_secs(600) };
+        ChildGroup {
+            path,
+            strategy,
+            backoff: GROUP_BACKOFF,
+            intensity,
+            restarted_at: VecDeque::new(),
+            state: GroupState::Running,
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,10 +1,13 @@
 //! The messages that a node sends to its supervisor, and the orders that an operator may give.
 
 use std::str::FromStr;
+use std::sync::Arc;
 
 use actix::Message;
 
+use super::child::Child;
 use crate::inspection::NodeView;
+use crate::slot::ActorSlot;
 
 /// An operator's order to one child.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
@@ -68,6 +71,21 @@ pub(crate) struct Ping;
 #[derive(Debug, Message)]
 #[rtype(result = "NodeView")]
 pub(crate) struct Look;
+
+/// Start a new child. It is built on the supervisor's thread. The answer is `None` if it was not added.
+#[derive(Message)]
+#[rtype(result = "Option<Arc<ActorSlot>>")]
+pub(crate) struct AddChild {
+    pub(crate) group: String,
+    pub(crate) build: Box<dyn FnOnce() -> Child + Send>,
+}
+
+/// Stop a child and forget it. The answer comes when it has stopped.
+#[derive(Debug, Message)]
+#[rtype(result = "()")]
+pub(crate) struct RemoveChild {
+    pub(crate) path: String,
+}
 
 /// Stop everything, last started first. Answers with the paths that did not stop in time and were cut off.
 #[derive(Debug, Message)]

@@ -2,5 +2,6 @@
 
 mod actors;
 mod chores;
+mod membership;
 mod supervision;
 mod trying_again;
