@@ -125,7 +125,11 @@ fn figures(l10n: &Localizer, stores: &StoreScope, now: &FleetNow) -> Vec<KeyFigu
 
     let figure = |(name, sum): (&str, FigureSum)| {
         let note = l10n.tr_with("figure-week-ago", [("count", l10n.count(sum.week_ago).into())]);
-        KeyFigure::new(l10n.word(name), l10n.count(sum.today)).note(note)
+        KeyFigure::new(l10n.word(name), l10n.count(sum.today)).note(if sum.week_ago == 0 {
+            String::new()
+        } else {
+            note
+        })
     };
     sums.into_iter().map(figure).collect()
 }

@@ -62,7 +62,7 @@ async fn for_customer(page: &PanelPage, numbers: &[String], may_see_numbers: boo
         KeyFigure::new(page.tr("receipts-in-year"), page.l10n.count(spent.iter().map(|day| day.receipts).sum::<i64>())),
     ];
     let point = |month: NaiveDate| ChartPoint {
-        label: month.format("%m").to_string(),
+        label: page.l10n.short_month(month),
         amount: Some(spent.iter().filter(|day| day.visit.day.with_day(1) == Some(month)).map(|day| day.net).sum()),
         before: None,
     };

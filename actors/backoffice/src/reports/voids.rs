@@ -7,8 +7,8 @@ use domain::quantity::Quantity;
 use migrations::trade::voided_line::{Column as VoidColumn, Entity};
 use sea_orm::{ColumnTrait, DatabaseConnection, EntityTrait, ExprTrait, FromQueryResult, QueryFilter, QuerySelect};
 use web::report::{
-    ColumnKind, Report, ReportArguments, ReportBuilder, ReportCell, ReportColumn, ReportFuture, ReportResult,
-    ReportSpec, not_too_many,
+    Report, ReportArguments, ReportBuilder, ReportCell, ReportColumn, ReportFuture, ReportResult, ReportSpec,
+    not_too_many,
 };
 
 use super::rows::{DOCUMENTS_MAX, local_ms, operator_names, within};
@@ -34,7 +34,7 @@ async fn lines(database: &DatabaseConnection, arguments: &ReportArguments) -> Re
     });
 
     let names = operator_names(database, rows.iter().map(|row| row.operator.as_str()).collect()).await?;
-    let quantity = ReportColumn { name: "quantity", kind: ColumnKind::Quantity, summed: false };
+    let quantity = ReportColumn::quantity("quantity");
     let report = ReportBuilder::new(rows)
         .text("day", |row| row.business_day)
         .text("store", |row| row.store.clone())

@@ -158,15 +158,54 @@ async function attachPicker(field, id) {
   await addAsTyped([...labels.keys()]);
 }
 
+/**
+ * Returns what the page itself offers for the column of this input.
+ * @param {HTMLInputElement} input
+ * @returns {PickerOption[]}
+ */
+function ownOffers(input) {
+  const lists = [...(input.form?.querySelectorAll("datalist") ?? [])];
+  const list = lists.find(({ dataset }) => input.name.endsWith(`.${dataset.column}`));
+  return [...(list?.options ?? [])].map(({ value, text }) => ({ value, label: text, note: "" }));
+}
+
+for (const [index, list] of [...document.querySelectorAll("datalist[data-column]")].entries()) {
+  list.id = `offers-${index}`;
+  const inputs = list.parentElement?.querySelectorAll(`td > [name$=".${list.getAttribute("data-column")}"]`);
+  for (const input of inputs ?? []) input.setAttribute("list", list.id);
+}
+
 for (const [index, field] of [...document.querySelectorAll("[data-options]")].entries()) {
   const id = `options-${index}`;
   if (field instanceof HTMLInputElement && !field.dataset.separator) {
     const list = document.body.appendChild(create("datalist", { id }));
     field.setAttribute("list", id);
     offerWhileTyping(field, field.dataset.options ?? "", (options) => {
-      list.replaceChildren(...options.map(({ value, label }) => new Option(label, value)));
+      const labels = new Map([...options, ...ownOffers(field)].map(({ value, label }) => [value, label]));
+      list.replaceChildren(...[...labels].map(([value, label]) => new Option(label, value)));
     });
   } else if (field instanceof HTMLInputElement || field instanceof HTMLTextAreaElement) {
     attachPicker(field, id);
   }
+}
+
+/**
+ * Writes under each input of a table the name of the code that it holds.
+ * @param {HTMLInputElement[]} inputs
+ * @returns {Promise<void>}
+ */
+async function showNames(inputs) {
+  const values = inputs.map((input) => input.value.trim()).filter(Boolean).slice(0, VALUES_MAX);
+  const fetched = values.length > 0 ? await fetchOptions(inputs[0].dataset.options ?? "", "value", values) : [];
+  const options = [...fetched, ...ownOffers(inputs[0])];
+  for (const input of inputs) {
+    const name = input.nextElementSibling ?? input.insertAdjacentElement("afterend", create("small", {}));
+    if (name) name.textContent = options.find(({ value }) => value === input.value.trim())?.label ?? "";
+  }
+}
+
+for (const table of document.querySelectorAll("table")) {
+  const inputs = [...table.querySelectorAll("input")].filter((input) => input.dataset.options);
+  for (const input of inputs) input.addEventListener("change", () => showNames([input]));
+  if (inputs.length > 0) showNames(inputs);
 }

@@ -1,8 +1,10 @@
-// Tables become cards on a phone, short ones sort without the server, and lists count their ticked rows.
+// Tables become cards on a phone, short ones sort and filter without the server, and lists count their ticked rows.
 
 /** A table with more columns is too wide for a phone. */
 const PHONE_COLUMNS_MAX = 3;
 const SORTED_ROWS_MIN = 3;
+const FILTERED_ROWS_MIN = 12;
+const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 const LANGUAGE = document.documentElement.lang;
 const COLLATOR = new Intl.Collator(LANGUAGE, { numeric: true });
 
@@ -38,6 +40,37 @@ function parseFigure(text) {
 }
 
 /**
+ * Makes a text that begins with a date sort by that date.
+ * @param {string} text
+ * @returns {string}
+ */
+function withYearFirst(text) {
+  return text
+    .replace(/^(\d\d)\.(\d\d)\.(\d{4})/, "$3-$2-$1")
+    .replace(/^(\d\d?) (\w{3}) (\d{4})/, (_, day, month, year) => `${year}-${MONTHS.indexOf(month)}-${day}`);
+}
+
+/**
+ * Puts a box above the table that leaves only the rows with all typed words.
+ * @param {HTMLTableElement} table
+ * @param {string} label
+ * @returns {void}
+ */
+function addFilter(table, label) {
+  const box = document.createElement("input");
+  Object.assign(box, { type: "search", className: "row-filter", placeholder: label, ariaLabel: label });
+  box.addEventListener("input", () => {
+    const words = box.value.toLowerCase().split(" ").filter(Boolean);
+    for (const row of table.tBodies[0].rows) {
+      row.hidden = !words.every((word) => row.textContent?.toLowerCase().includes(word));
+    }
+    // The totals are those of all rows.
+    if (table.tFoot) table.tFoot.hidden = words.length > 0;
+  });
+  table.parentElement?.before(box);
+}
+
+/**
  * @param {HTMLTableElement} table
  * @param {HTMLTableCellElement} heading
  * @returns {void}
@@ -47,7 +80,7 @@ function sortBy(table, heading) {
   const descends = heading.ariaSort ? heading.ariaSort === "ascending" : isFigure;
   const rows = [...table.tBodies[0].rows].map((row) => {
     const text = row.cells[heading.cellIndex]?.firstChild?.textContent ?? "";
-    return { row, figure: parseFigure(text), text: text.replace(/^(\d\d)\.(\d\d)\.(\d{4})/, "$3-$2-$1") };
+    return { row, figure: parseFigure(text), text: withYearFirst(text) };
   });
   rows.sort((a, b) => (descends ? -1 : 1) * (isFigure ? a.figure - b.figure : COLLATOR.compare(a.text, b.text)));
   table.tBodies[0].append(...rows.map(({ row }) => row));
@@ -59,6 +92,8 @@ for (const table of document.querySelectorAll("table")) {
   // A row that begins with an empty cell belongs to the one above it.
   const isSortable = table.matches("[data-sortable] > .scroll > :not(:has(tbody td:first-child))");
   if (!isSortable || table.tBodies[0].rows.length < SORTED_ROWS_MIN) continue;
+  const filterLabel = table.closest("section")?.dataset.filter;
+  if (filterLabel && table.tBodies[0].rows.length >= FILTERED_ROWS_MIN) addFilter(table, filterLabel);
   for (const heading of table.tHead?.rows[0].cells ?? []) {
     if (!heading.textContent) continue;
     const button = Object.assign(document.createElement("button"), { type: "button", className: "sorter" });

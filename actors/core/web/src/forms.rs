@@ -345,10 +345,11 @@ impl FieldView<'_> {
         [CHECKED, "yes"].contains(&self.value)
     }
 
-    fn summary(&self) -> Option<String> {
+    fn summary(&self, l10n: &Localizer) -> Option<String> {
         let label = &self.field.label;
         match self.field.kind {
             _ if self.value.is_empty() => None,
+            FieldKind::Day | FieldKind::Moment => Some(format!("{label}: {}", l10n.stored_day(self.value))),
             FieldKind::Flag => self.is_ticked().then(|| label.clone()),
             FieldKind::Choice(_) | FieldKind::Words(_) => {
                 let chosen = self.options.iter().filter(|(_, is_chosen)| *is_chosen);
@@ -376,7 +377,7 @@ impl FieldsTemplate<'_> {
 
     /// Says what is set inside a fold.
     fn summary(&self, group: &[FieldView<'_>]) -> String {
-        Vec::from_iter(group.iter().filter_map(FieldView::summary)).join(" · ")
+        Vec::from_iter(group.iter().filter_map(|view| view.summary(self.l10n))).join(" · ")
     }
 
     fn row_label(&self, label: &str, number: usize) -> String {
@@ -397,6 +398,11 @@ fn render_fields(l10n: &Localizer, id: &str, fields: &[Field], form_data: &FormD
         match field.kind {
             FieldKind::Limit if is_no_limit(&value) => l10n.tr("no-limit"),
             FieldKind::TaxRate if is_no_tax(&value) => l10n.tr("form-no-tax"),
+            FieldKind::Amount | FieldKind::Amounts | FieldKind::Limit | FieldKind::Price | FieldKind::Percent
+                if l10n.language() != Language::En =>
+            {
+                Vec::from_iter(value.lines().map(with_decimal_comma)).join("\n")
+            }
             _ => value,
         }
     };
@@ -405,6 +411,14 @@ fn render_fields(l10n: &Localizer, id: &str, fields: &[Field], form_data: &FormD
         fields.iter().zip(&values).map(|(field, value)| field_view(field, value, form_data)).collect();
     let groups = views.chunk_by(|_, next| next.field.heading.is_none()).collect();
     FieldsTemplate { l10n, id, groups, seen: text(form_data, stale::SEEN) }.render()
+}
+
+/// Three decimals keep their point, because "1,250" could be read as thousands.
+fn with_decimal_comma(amount: &str) -> String {
+    match amount.split_once('.') {
+        Some((whole, fraction)) if fraction.len() <= 2 && !whole.contains(',') => format!("{whole},{fraction}"),
+        _ => amount.to_owned(),
+    }
 }
 
 fn field_view<'a>(field: &'a Field, value: &'a str, form_data: &FormData) -> FieldView<'a> {

@@ -185,6 +185,8 @@ impl Flash {
 #[derive(Default)]
 pub struct PageLayout {
     pub flash: Flash,
+    /// It takes back what the flash reports as done.
+    pub undo: Option<Form>,
     /// Addresses and labels of pages that belong together.
     pub tabs: Vec<(&'static str, String)>,
     /// The tab of this page.
@@ -225,7 +227,8 @@ impl PageTemplate<'_> {
     fn is_whole(&self, section: &Section) -> bool {
         let next_page = self.l10n.tr("next-page");
         let leads_on = |(label, href): &(String, String)| *label == next_page || href.contains("before=");
-        let is_still = section.live.is_none() && section.table.is_some();
+        let is_still = section.live.is_none()
+            && section.table.as_ref().is_some_and(|table| table.columns.iter().all(|column| column.sort.is_none()));
         is_still && section.cut_at.is_none() && section.next.is_none() && !section.links.iter().any(leads_on)
     }
 

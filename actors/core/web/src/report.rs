@@ -12,7 +12,7 @@ mod rows;
 use domain::money::Money;
 use domain::quantity::Quantity;
 
-use crate::texts::{Language, Localizer, humanise};
+use crate::texts::{Localizer, humanise};
 
 pub use arguments::{PagingKey, ReportArguments, ReportRange};
 pub use definition::{Report, ReportFuture, ReportParameter, ReportResult, ReportScope, ReportSpec};
@@ -47,28 +47,37 @@ pub struct ReportColumn {
     pub kind: ColumnKind,
     /// Whether the column has a total.
     pub summed: bool,
+    /// The total of a percentage comes from the totals of two other columns.
+    pub share: Option<ColumnShare>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ColumnShare {
+    pub part: &'static str,
+    pub whole: &'static str,
 }
 
 impl ReportColumn {
     pub fn text(name: &'static str) -> ReportColumn {
-        ReportColumn { name, kind: ColumnKind::Text, summed: false }
+        ReportColumn { name, kind: ColumnKind::Text, summed: false, share: None }
     }
 
     pub fn count(name: &'static str) -> ReportColumn {
-        ReportColumn { name, kind: ColumnKind::Count, summed: false }
+        ReportColumn { name, kind: ColumnKind::Count, summed: false, share: None }
+    }
+
+    pub fn quantity(name: &'static str) -> ReportColumn {
+        ReportColumn { name, kind: ColumnKind::Quantity, summed: false, share: None }
     }
 
     pub fn money(name: &'static str) -> ReportColumn {
-        ReportColumn { name, kind: ColumnKind::Money, summed: false }
+        ReportColumn { name, kind: ColumnKind::Money, summed: false, share: None }
     }
 
-    /// Writes one of its cells for a page. Tables hold dates as files and English pages have them.
+    /// Writes one of its cells for a page. Tables hold dates as files have them.
     pub fn display(&self, cell: &ReportCell, l10n: &Localizer) -> String {
         match cell {
-            ReportCell::Text(text) if l10n.language() != Language::En && DATE_COLUMNS.contains(&self.name) => {
-                let (day, time) = text.split_at_checked("2026-11-25".len()).unwrap_or((text, ""));
-                day.parse().map_or_else(|_| text.clone(), |day| l10n.day(day) + time)
-            }
+            ReportCell::Text(text) if DATE_COLUMNS.contains(&self.name) => l10n.stored_day(text),
             _ => cell.display(l10n),
         }
     }
@@ -126,6 +135,10 @@ impl ReportTable {
 
     fn total_of(&self, index: usize) -> Option<ReportCell> {
         let column = self.columns[index];
+        if let Some(ColumnShare { part, whole }) = column.share {
+            let total = |name| Some(number_of(&self.total_of(self.column(name)?)?));
+            return percent(total(part)?, total(whole)?).map(ReportCell::Quantity);
+        }
         let cells = self.rows.iter().map(|row| &row[index]);
         let sum = |of: fn(&ReportCell) -> i64| cells.clone().map(of).sum::<i64>();
         match column.kind {

@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 
 use actix_web::HttpRequest;
 use actix_web::http::header::{AcceptLanguage, Header, Preference};
-use chrono::{DateTime, NaiveDate, NaiveDateTime, TimeDelta, Utc};
+use chrono::{DateTime, Datelike, NaiveDate, NaiveDateTime, TimeDelta, Utc};
 use domain::country::{Currency, LocalFormats, group_digits};
 use domain::money::Price;
 use domain::quantity::{Quantity, Unit};
@@ -236,6 +236,11 @@ impl Localizer {
         day.format(if self.language == Language::En { "%-d %b" } else { "%d.%m" }).to_string()
     }
 
+    /// Writes "Oct" or "окт".
+    pub fn short_month(&self, day: NaiveDate) -> String {
+        self.tr("short-months").split(' ').nth(day.month0() as usize).unwrap_or_default().to_owned()
+    }
+
     pub fn count(&self, count: impl TryInto<i64>) -> String {
         self.number(&count.try_into().unwrap_or(i64::MAX).to_string())
     }
@@ -252,9 +257,18 @@ impl Localizer {
     pub fn day(&self, day: NaiveDate) -> String {
         match self.formats {
             Some(formats) => formats.date(day),
-            // This is the same as "%Y-%m-%d", but no pattern is parsed for each cell of a table.
-            None if self.language == Language::En => day.to_string(),
+            None if self.language == Language::En => day.format("%-d %b %Y").to_string(),
             None => day.format("%d.%m.%Y").to_string(),
+        }
+    }
+
+    /// Rewrites a text that begins with a day as files have it, such as "2026-11-25 10:00". Any other stays as it is.
+    pub fn stored_day(&self, text: &str) -> String {
+        let (day, time) = text.split_at_checked("2026-11-25".len()).unwrap_or((text, ""));
+        let Ok(day) = day.parse() else { return text.to_owned() };
+        match time.strip_prefix('T') {
+            Some(time) => format!("{} {time}", self.day(day)),
+            None => self.day(day) + time,
         }
     }
 
@@ -310,7 +324,7 @@ mod tests {
         let day = NaiveDate::from_ymd_opt(2026, 11, 5).expect("a day");
         assert_eq!(
             Language::ALL.map(|language| Localizer::of_kit(language).day(day)),
-            ["2026-11-05", "05.11.2026", "05.11.2026"]
+            ["5 Nov 2026", "05.11.2026", "05.11.2026"]
         );
     }
 

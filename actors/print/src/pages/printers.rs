@@ -89,7 +89,15 @@ fn form(l10n: &Localizer, routing: &Routing) -> Form {
     let outlets: Value = routing.outlets.iter().map(outlet_row).collect();
     let routes: Value = routing.routes.iter().map(|route| route_row(l10n, route)).collect();
     let values = json!({ "outlets": outlets, "routes": routes, "language": routing.language });
-    Form::post("", PATH, vec![button("save", l10n.tr("save"))]).fields(fields(l10n)).editing(&values)
+    let names = routing.outlets.iter().map(|outlet| &outlet.name);
+    Form::post("", PATH, vec![button("save", l10n.tr("save"))])
+        .fields(fields(l10n))
+        .editing(&values)
+        .offering_names("protocol", devices::printer::all().iter().map(|protocol| protocol.name))
+        .offering_names("backup", names.clone())
+        .offering_names("outlet", names)
+        .offering_names("station", routing.routes.iter().filter_map(|route| route.station.as_ref()))
+        .offering_names("kind", OrderKind::ALL.map(|kind| l10n.word(kind.name())))
 }
 
 fn render(page: &PrintersPage, flash: Flash) -> HttpResult {

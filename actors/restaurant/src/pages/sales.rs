@@ -67,7 +67,10 @@ pub(super) async fn page(
     ];
     let section = Section::new(spec.title(l10n)).report_note(&spec, &arguments, l10n);
     let section = section.table(l10n, &table, &l10n.tr("sales-none"), |_| None);
-    let mut section = section.totals(l10n, &table).files(&format!("{PATH}?by={name}&from={from}&to={to}"));
+    let mut section = section
+        .totals(l10n, &table)
+        .in_currency(&table, &page.site.directory())
+        .files(&format!("{PATH}?by={name}&from={from}&to={to}"));
     section.links.extend(page.link("report-save", spec.saving_address(&arguments)));
     section.filter = Some(Form::get(PATH, filter, l10n.tr("show")));
     page.render_sheet(&l10n.tr("sales-title"), PATH, &PageLayout { sections: vec![section], ..PageLayout::default() })

@@ -13,6 +13,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use web::body::FormBody;
 use web::forms::lenient::Lenient;
+use web::forms::picker::ITEM_OPTIONS;
 use web::forms::{self, Field, FieldKind, Form, button, cell, choice, rows_of};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
@@ -90,7 +91,8 @@ impl Tab {
             let columns = columns.iter().map(|column| choice(*column, l10n.tr(&format!("column-{column}")))).collect();
             let title = l10n.tr(&format!("setup-{name}"));
             let help = l10n.tr(&format!("setup-{name}-help"));
-            fields.push(Field::new(*name, &title, FieldKind::Rows(columns)).heading(title).help(help));
+            let table = Field::new(*name, &title, FieldKind::Rows(columns)).heading(title).help(help);
+            fields.push(table.suggests_in(if *name == "entries" { "what" } else { "item" }, ITEM_OPTIONS));
         }
         if self.name == "tables" {
             let percent = Field::new("service", l10n.tr("setup-service-percent"), FieldKind::Percent).optional();
@@ -104,6 +106,21 @@ impl Tab {
         let form = Form::post("", PATH, vec![button("save", l10n.tr("save"))]).hidden("tab", self.name);
         form.fields(self.fields(l10n)).editing(&values(setup, tax))
     }
+}
+
+/// The dishes are offered too, because a store server's own site has no catalogue to ask.
+fn with_offers(form: Form, PublishedMenu { setup, menu, .. }: &PublishedMenu) -> Form {
+    let dishes = Vec::from_iter(menu.dishes.iter().map(|dish| choice(&dish.code.0, &dish.name)));
+    let stations = setup.entries.iter().filter_map(|entry| entry.station.as_ref());
+    let groups = setup.groups.iter().map(|group| &group.name);
+    form.offering_names("what", menu.dishes.iter().filter_map(|dish| dish.section.as_ref()))
+        .offering("what", dishes.clone())
+        .offering("item", dishes)
+        .offering_names("station", stations.clone())
+        .offering_names("apart", stations)
+        .offering_names("group", groups.clone())
+        .offering_names("groups", groups.clone())
+        .offering_names("nested", groups)
 }
 
 /// Returns the set-up as its forms show it.
@@ -281,7 +298,7 @@ fn render(page: &SetupPage, tab: &Tab, flash: Flash) -> HttpResult {
     let published = page.menu.borrow().clone();
     let l10n = &page.l10n;
     let mut edit = Section::new(l10n.tr("setup-title"));
-    edit.forms.push(tab.form(l10n, &published.setup, &published.tax));
+    edit.forms.push(with_offers(tab.form(l10n, &published.setup, &published.tax), &published));
     let mut sections = vec![edit];
     if tab.name == "dishes" {
         sections.push(dishes_section(l10n, &published));

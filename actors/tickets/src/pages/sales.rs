@@ -93,7 +93,10 @@ pub(super) async fn page(page: Page<ViewSales, TicketServer>, query: Query<Lenie
 
     let section = Section::new(spec.title(l10n)).report_note(&spec, &arguments, l10n);
     let section = section.table(l10n, &table, &l10n.tr("sales-none"), |_| None);
-    let mut section = section.totals(l10n, &table).files(&format!("{PATH}?by={name}&from={from}&to={to}"));
+    let mut section = section
+        .totals(l10n, &table)
+        .in_currency(&table, &page.site.directory())
+        .files(&format!("{PATH}?by={name}&from={from}&to={to}"));
     section.links.extend(page.link("report-save", spec.saving_address(&arguments)));
     section.filter = Some(filter_form(l10n, name, from, to));
 

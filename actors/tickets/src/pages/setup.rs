@@ -166,10 +166,21 @@ async fn tax_rules(page: &ManagerPage) -> Result<TaxRules, HttpError> {
     read_tax_rules(&page.settings.reader, None).await.map_err(HttpError::internal)
 }
 
-fn render(page: &ManagerPage, tab: &Tab, setup: &VenueSetup, tax: &TaxRules, flash: Flash) -> HttpResult {
+async fn render(page: &ManagerPage, tab: &Tab, setup: &VenueSetup, tax: &TaxRules, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
     let mut edit = Section::new(l10n.tr(&format!("tab-{}", tab.name)));
-    edit.forms.push(tab.form(l10n, setup, tax));
+    let halls = page.run(l10n, |venue, _| Ok(venue.halls())).await?;
+    let hall_names = halls.values().map(|hall| &hall.design.name);
+    let form = tab
+        .form(l10n, setup, tax)
+        .offering_names("vat", tax.classes.iter().map(|class| &class.name))
+        .offering_names("rules", setup.refunds.iter().map(|rule| &rule.rules))
+        .offering_names("scale", setup.prices.iter().map(|price| &price.scale))
+        .offering_names("tariff", setup.prices.iter().map(|price| &price.tariff))
+        .offering_names("zone", halls.values().flat_map(|hall| &hall.plan.zones).map(|zone| &zone.name))
+        .offering_names("hall", hall_names.clone())
+        .offering_names("admits", hall_names);
+    edit.forms.push(form);
     let tabs = TABS.iter().map(|tab| (tab.address, l10n.tr(&format!("tab-{}", tab.name)))).collect();
     let layout = PageLayout { flash, tabs, tab: tab.address, sections: vec![edit], ..PageLayout::default() };
     page.render_sheet(&l10n.tr("setup-title"), PATH, &layout)
@@ -179,7 +190,7 @@ pub(super) async fn page(page: ManagerPage, query: Query<Lenient<VenueSetupQuery
     let programme = page.run(&page.l10n, |venue, _| Ok(venue.programme())).await?;
     let tax = tax_rules(&page).await?;
     let done = (query.done == "save").then(|| page.tr("saved"));
-    render(&page, Tab::named(&query.tab), &programme.setup, &tax, Flash::done(done))
+    render(&page, Tab::named(&query.tab), &programme.setup, &tax, Flash::done(done)).await
 }
 
 pub(super) async fn save(page: ManagerPage, FormBody(form): FormBody<Lenient<VenueSetupForm>>) -> HttpResult {
@@ -189,7 +200,7 @@ pub(super) async fn save(page: ManagerPage, FormBody(form): FormBody<Lenient<Ven
     let setup = &page.run(l10n, |venue, _| Ok(venue.programme())).await?.setup;
     let tax = &tax_rules(&page).await?;
     if let Some(stale) = tab.form(l10n, setup, tax).stale(l10n, &sent) {
-        return render(&page, tab, setup, tax, stale);
+        return render(&page, tab, setup, tax, stale).await;
     }
 
     let saved = async {
@@ -198,7 +209,7 @@ pub(super) async fn save(page: ManagerPage, FormBody(form): FormBody<Lenient<Ven
     };
     match saved.await {
         Ok(()) => Ok(redirect(&format!("{PATH}?tab={}&done=save", tab.name))),
-        Err(refusal) => render(&page, tab, setup, tax, Flash::refused(refusal, sent)),
+        Err(refusal) => render(&page, tab, setup, tax, Flash::refused(refusal, sent)).await,
     }
 }
 

@@ -147,3 +147,5 @@ picker-remove = Remove
 site-search-store = Search receipts and pages
 site-head-office = Head office
 form-no-tax = No VAT
+list-filter = Filter the rows
+short-months = Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec

@@ -151,3 +151,5 @@ picker-remove = Убрать
 site-search-store = Поиск чеков и страниц
 site-head-office = Центральный офис
 form-no-tax = Без НДС
+list-filter = Отобрать строки
+short-months = янв фев мар апр май июн июл авг сен окт ноя дек

@@ -151,3 +151,5 @@ picker-remove = Прибрати
 site-search-store = Пошук чеків і сторінок
 site-head-office = Центральний офіс
 form-no-tax = Без ПДВ
+list-filter = Відібрати рядки
+short-months = січ лют бер кві тра чер лип сер вер жов лис гру

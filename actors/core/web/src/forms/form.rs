@@ -1,8 +1,10 @@
 //! A whole form: its fields, hidden values and buttons, and the questions that these ask.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use askama::Template;
 
-use super::{ACTION, Field, FieldKind, FormData, fill, render_fields, stale, text};
+use super::{ACTION, Choice, Field, FieldKind, FormData, choice, fill, render_fields, stale, text};
 use crate::page_layout::Flash;
 use crate::texts::Localizer;
 
@@ -45,6 +47,7 @@ pub struct Form {
     /// The label of the button at the top of the page that leads to this form.
     pub(crate) main_action: Option<String>,
     preview: Option<&'static str>,
+    offers_by_column: BTreeMap<&'static str, Vec<Choice>>,
 }
 
 #[derive(Template)]
@@ -74,6 +77,7 @@ impl Form {
             values: None,
             main_action: None,
             preview: None,
+            offers_by_column: BTreeMap::new(),
         }
     }
 
@@ -108,6 +112,20 @@ impl Form {
     #[must_use]
     pub fn previewed_by(self, address: &'static str) -> Form {
         Form { preview: Some(address), ..self }
+    }
+
+    /// Offers values in the columns of this name in its tables. Any other may be typed too.
+    #[must_use]
+    pub fn offering(mut self, column: &'static str, choices: Vec<Choice>) -> Form {
+        self.offers_by_column.entry(column).or_default().extend(choices);
+        self
+    }
+
+    /// Does the same for names that need no label. Each is offered once.
+    #[must_use]
+    pub fn offering_names(self, column: &'static str, names: impl IntoIterator<Item = impl Into<String>>) -> Form {
+        let names: BTreeSet<String> = names.into_iter().map(Into::into).collect();
+        self.offering(column, names.into_iter().filter(|name| !name.is_empty()).map(|name| choice(name, "")).collect())
     }
 
     /// Make the form carry its fields' initial values, for [`Form::stale`].

@@ -15,6 +15,8 @@ pub const OPTIONS_MAX: usize = 8;
 pub const VALUES_MAX: usize = 100;
 
 pub const STORE_OPTIONS: &str = "/choose-store/options";
+/// It offers customers by the numbers of their cards.
+pub const CUSTOMER_OPTIONS: &str = "/accounts/options";
 pub const ITEM_OPTIONS: &str = "/catalogue/options?of=items";
 pub const GROUP_OPTIONS: &str = "/catalogue/options?of=groups";
 /// It offers items by their codes, and groups as "group: NAME".

@@ -3,7 +3,7 @@
 use domain::money::Money;
 use domain::quantity::Quantity;
 
-use super::{ColumnKind, ReportCell, ReportColumn, ReportTable};
+use super::{ColumnShare, ReportCell, ReportColumn, ReportTable};
 
 /// Each thing becomes a row.
 pub struct ReportBuilder<T> {
@@ -64,7 +64,7 @@ impl<T> ReportBuilder<T> {
         name: &'static str,
         quantity: impl Fn(&T) -> Q,
     ) -> ReportBuilder<T> {
-        let column = ReportColumn { name, kind: ColumnKind::Quantity, summed: false };
+        let column = ReportColumn::quantity(name);
         self.add(column, &|thing| quantity(thing).into().map_or(ReportCell::Text(String::new()), ReportCell::Quantity))
     }
 
@@ -73,6 +73,15 @@ impl<T> ReportBuilder<T> {
     pub fn summed(mut self) -> ReportBuilder<T> {
         if let Some(column) = self.table.columns.last_mut() {
             column.summed = true;
+        }
+        self
+    }
+
+    /// The last column is a percentage, whose total is the share of one summed column in another.
+    #[must_use]
+    pub fn totalled_as(mut self, share: ColumnShare) -> ReportBuilder<T> {
+        if let Some(column) = self.table.columns.last_mut() {
+            column.share = Some(share);
         }
         self
     }
