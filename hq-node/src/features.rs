@@ -11,8 +11,10 @@ use dataserver::commands::CatalogueCommand;
 use db::database::{Database, Location};
 use exchange::commands::{ExchangeCommand, OpenedNode};
 use exchange::formats::commerceml;
+use exchange::partner_book::PartnerBook;
 use exchange::settings::ExchangeSettings;
 use futures_util::FutureExt;
+use licence::module_source::ModuleSource;
 use link::notifier::Notifier;
 use messages::v1::exchange::FileIntake;
 use processing::book_lease::LeaseCandidate;
@@ -150,8 +152,13 @@ fn partners(context: &mut NodeContext, deps: &HqDeps) -> Registration {
 }
 
 fn licensing(context: &mut NodeContext, deps: &HqDeps) -> Registration {
-    let has_partners = context.sections.get::<ExchangeSettings>().is_some_and(|partners| !partners.0.is_empty());
-    let modules = if has_partners { vec![licence::documents::EXCHANGE.to_owned()] } else { Vec::new() };
+    let partners = PartnerBook::of(context);
+    let modules: ModuleSource = Arc::new(move || {
+        let partners = partners.clone();
+        Box::pin(async move {
+            Ok(Vec::from_iter(partners.has_any().await?.then(|| licence::documents::EXCHANGE.to_owned())))
+        })
+    });
     licence::authority::register(context, deps.settings.does(ProcessRole::Root).then_some(modules))
 }
 

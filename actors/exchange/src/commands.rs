@@ -18,11 +18,11 @@ use messages::v1::exchange::FileIntake;
 use program::commands::RunCommand;
 use program::directory::read_business;
 use runtime::clock::Clock;
-use serde_json::Value;
 
 use crate::batch::ExportPeriod;
-use crate::format::{ExchangeFormat, FormatOptions};
+use crate::format::{ExchangeFormat, FormatOptions, set_option};
 use crate::formats;
+use crate::partner_book::PartnerBook;
 use crate::settings::{ExchangeSettings, PartnerSettings};
 
 /// The global arguments that say which node a command is for.
@@ -77,10 +77,16 @@ enum ExchangeAction {
 impl<N: NodeSelector> RunCommand for ExchangeCommand<N> {
     async fn run(self) -> anyhow::Result<ExitCode> {
         let ExchangeCommand::Exchange(ExchangeArgs { node, verb }) = self;
-        let opened = match verb {
+        let mut opened = match verb {
             ExchangeAction::Export(_) => node.open_to_read().await?,
             _ => node.open(matches!(verb, ExchangeAction::Import(_))).await?,
         };
+        match PartnerBook::new(&opened.database, &opened.folder, opened.settings.clone()).all().await {
+            Ok(all) => opened.settings.0 = all,
+            // An export also reads the database of a release that stored no partners.
+            Err(_) if matches!(verb, ExchangeAction::Export(_)) => {}
+            Err(error) => return Err(error),
+        }
         match verb {
             ExchangeAction::Export(export) => export.run(&opened).await,
             ExchangeAction::Import(import) => import.run(&opened, &*node.intake(&opened).await?).await,
@@ -130,17 +136,6 @@ impl FormatChoice {
         let format = formats::make(&settings.format, settings.options.clone())?;
         Ok((settings, format))
     }
-}
-
-/// Dots in `key` lead into tables.
-fn set_option(options: &mut FormatOptions, key: &str, value: Value) {
-    let Some((table, rest)) = key.split_once('.') else {
-        options.insert(key.to_owned(), value);
-        return;
-    };
-    let mut inner = options.get(table).and_then(Value::as_object).cloned().unwrap_or_default();
-    set_option(&mut inner, rest, value);
-    options.insert(table.to_owned(), inner.into());
 }
 
 #[derive(Args)]

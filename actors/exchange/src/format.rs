@@ -12,6 +12,7 @@ use messages::v1::document::Document;
 use messages::v1::exchange::ImportRecord;
 use runtime::clock::Clock;
 use serde::de::DeserializeOwned;
+use serde_json::Value;
 use web::routes::GuardedRoute;
 
 use crate::batch::{ExportBatch, ExportPeriod};
@@ -19,7 +20,18 @@ use crate::partner::Partner;
 use crate::{folder, http};
 
 /// The table `[exchange.NAME.options]`, or the `--option` arguments of a command.
-pub type FormatOptions = serde_json::Map<String, serde_json::Value>;
+pub type FormatOptions = serde_json::Map<String, Value>;
+
+/// Dots in `key` lead into tables.
+pub(crate) fn set_option(options: &mut FormatOptions, key: &str, value: Value) {
+    let Some((table, rest)) = key.split_once('.') else {
+        options.insert(key.to_owned(), value);
+        return;
+    };
+    let mut inner = options.get(table).and_then(Value::as_object).cloned().unwrap_or_default();
+    set_option(&mut inner, rest, value);
+    options.insert(table.to_owned(), inner.into());
+}
 
 /// A row of [`crate::formats::all`].
 pub struct FormatDefinition {

@@ -27,6 +27,7 @@ mod inbox;
 pub mod journal;
 pub mod pages;
 pub mod partner;
+pub mod partner_book;
 mod receive;
 pub mod rights;
 pub mod serve;
@@ -36,6 +37,7 @@ mod source;
 mod staging;
 pub mod tree;
 mod values;
+mod worker;
 pub mod xml;
 
 use program::recovery::FeatureRecovery;

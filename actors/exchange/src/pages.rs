@@ -1,7 +1,11 @@
 //! The pages of the exchange, the same at a head office and at a store: partners, their journals, and single entries.
 
+mod editor;
+mod inputs;
+mod partner_form;
 mod tables;
 
+use std::rc::Rc;
 use std::sync::LazyLock;
 use std::time::Duration;
 
@@ -13,12 +17,15 @@ use serde::Deserialize;
 use tokio::sync::watch;
 use web::address::escaped;
 use web::body::FormBody;
+use web::components::{PageLink, StatusTone};
+use web::contributions::{Contribution, ContributionResult, InboxEntry, PageTopic};
+use web::forms::picker::STORE_OPTIONS;
 use web::forms::{self, Field, FieldKind, Form, FormData, button};
 use web::http_error::{HttpError, HttpResult};
 use web::layout::PageFrame;
 use web::live::Fragment;
 use web::menu::{MenuGroup, MenuItem};
-use web::page::AppState;
+use web::page::{AppState, Page};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::export::attachment;
 use web::routes::{GuardedRoute, get, post};
@@ -29,13 +36,14 @@ use web::texts::{Localizer, Texts};
 use crate::batch::ExportPeriod;
 use crate::journal::{EntryKind, ExchangeEntry, ExchangeState};
 use crate::partner::{Exchange, Partner};
-use crate::rights::OperateExchange;
+use crate::rights::{ConnectSystems, OperateExchange};
 use crate::{formats, serve};
 
 const PATH: &str = "/exchange";
 const JOURNAL: &str = "/exchange/journal";
 const ENTRY: &str = "/exchange/entry";
 const FILE: &str = "/exchange/file";
+const PARTNER: &str = "/exchange/partner";
 const LIVE: &str = "/exchange/live";
 const MENU: [MenuItem; 1] = [MenuItem {
     href: PATH,
@@ -49,9 +57,9 @@ const ENTRIES_MAX: usize = 50;
 /// An open page polls the database, because another process may be doing the work.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(2);
 const REFRESH_TIMEOUT: Duration = Duration::from_secs(10);
-static TEXTS: LazyLock<Texts> = web::locales!("exchange.ftl");
+static TEXTS: LazyLock<Texts> = web::locales!("exchange.ftl", "partner-form.ftl");
 
-type ExchangePage = web::page::Page<OperateExchange, Exchange>;
+type ExchangePage = Page<OperateExchange, Exchange>;
 
 impl AppState for Exchange {
     fn texts() -> &'static Texts {
@@ -61,7 +69,26 @@ impl AppState for Exchange {
 
 /// The pages, and the routes on which partners call us.
 pub fn pages(exchange: Exchange) -> Pages {
-    Pages::new(&MENU, routes, exchange)
+    Pages::new(&MENU, routes, exchange).contributes(contribute)
+}
+
+async fn contribute(page: Page<(), Exchange>, topic: Rc<PageTopic>) -> ContributionResult {
+    let mut inbox = Vec::new();
+    if matches!(*topic, PageTopic::Inbox) && page.leads_to(JOURNAL) {
+        for partner in page.partners() {
+            if partner.status().await.map_err(HttpError::internal)?.error.is_some() {
+                inbox.push(InboxEntry {
+                    tone: StatusTone::Warning,
+                    icon: "alert",
+                    title: page.l10n.tr_with("inbox-partner", [("partner", partner.name.as_str().into())]),
+                    place: String::new(),
+                    advice: page.tr("inbox-partner-advice"),
+                    action: Some(PageLink::new(page.tr("journal-title"), address(JOURNAL, &partner))),
+                });
+            }
+        }
+    }
+    Ok(Contribution::of_inbox(inbox))
 }
 
 fn routes() -> Vec<GuardedRoute> {
@@ -71,6 +98,8 @@ fn routes() -> Vec<GuardedRoute> {
         get(LIVE, right, |route| route.to(live)),
         get(JOURNAL, right, |route| route.to(journal)),
         post(JOURNAL, right, |route| route.to(act)),
+        get(PARTNER, Some(ConnectSystems), |route| route.to(editor::page)),
+        post(PARTNER, Some(ConnectSystems), |route| route.to(editor::save)),
         get(ENTRY, right, |route| route.to(entry)),
         get(FILE, right, |route| route.to(file)),
     ];
@@ -91,7 +120,7 @@ struct PartnerQuery {
 }
 
 impl PartnerQuery {
-    fn partner<'a>(&self, page: &'a ExchangePage) -> Result<&'a Partner, HttpError> {
+    fn partner(&self, page: &ExchangePage) -> Result<Partner, HttpError> {
         page.partner(&self.partner).ok_or_else(|| HttpError::not_found(page.tr("partner-unknown")))
     }
 
@@ -121,16 +150,18 @@ fn render_live(page: &ExchangePage, title: &str, from: &str, layout: &PageLayout
 }
 
 async fn overview(page: ExchangePage) -> HttpResult {
-    let partners = tables::partners(&page.l10n, page.partners()).await.map_err(HttpError::internal)?;
-    let layout = PageLayout { sections: vec![section(partners, Some("partners"))], ..PageLayout::default() };
+    let partners = tables::partners(&page.l10n, &page.partners()).await.map_err(HttpError::internal)?;
+    let live = (!partners.rows.is_empty()).then_some("partners");
+    let actions = Vec::from_iter(page.may(ConnectSystems).then(|| PageLink::new(page.tr("partner-add"), PARTNER)));
+    let layout = PageLayout { actions, sections: vec![section(partners, live)], ..PageLayout::default() };
     render_live(&page, &page.tr("exchange-title"), LIVE, &layout)
 }
 
 /// The stream ends when the database fails, and the page then says that it is out of date.
 async fn live(page: ExchangePage, query: Query<PartnerQuery>) -> HttpResult {
-    let selected = if query.partner.is_empty() { None } else { Some(query.partner(&page)?.clone()) };
+    let selected = if query.partner.is_empty() { None } else { Some(query.partner(&page)?) };
     let l10n = page.l10n;
-    let all = page.partners().to_vec();
+    let all = page.partners();
     let (sender, receiver) =
         watch::channel(fragments(&l10n, &all, selected.as_ref()).await.map_err(HttpError::internal)?);
     actix_web::rt::spawn(async move {
@@ -155,12 +186,14 @@ async fn fragments(l10n: &Localizer, all: &[Partner], selected: Option<&Partner>
 }
 
 async fn journal(page: ExchangePage, query: Query<PartnerQuery>) -> HttpResult {
+    // Another process may have saved the partner a moment ago.
+    page.reload().await.map_err(HttpError::internal)?;
     render_journal(&page, &query, Flash::done(page.l10n.find(&format!("exchange-done-{}", query.done)))).await
 }
 
 async fn render_journal(page: &ExchangePage, query: &PartnerQuery, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
-    let partner = query.partner(page)?;
+    let partner = &query.partner(page)?;
     let here = address(JOURNAL, partner);
 
     let table = tables::partners(l10n, std::slice::from_ref(partner)).await.map_err(HttpError::internal)?;
@@ -186,7 +219,12 @@ async fn render_journal(page: &ExchangePage, query: &PartnerQuery, flash: Flash)
     }
 
     let title = l10n.tr_with("partner-title", [("partner", partner.name.as_str().into())]);
-    let layout = PageLayout { flash, sections: vec![state, actions, list], ..PageLayout::default() };
+    let mut layout = PageLayout { flash, sections: vec![state, actions, list], ..PageLayout::default() };
+    if page.book.is_in_file(&partner.name) {
+        layout.sections[0].note = l10n.tr("partner-in-file");
+    } else if page.may(ConnectSystems) {
+        layout.actions.push(PageLink::new(l10n.tr("partner-edit"), address(PARTNER, partner)));
+    }
     render_live(page, &title, &address(LIVE, partner), &layout)
 }
 
@@ -195,7 +233,7 @@ fn period_fields(page: &ExchangePage) -> Vec<Field> {
     vec![
         Field::new("from", page.tr("resend-from"), FieldKind::Day).with(&today),
         Field::new("to", page.tr("resend-to"), FieldKind::Day).with(&today),
-        Field::new("store", page.tr("resend-store"), FieldKind::Text).optional(),
+        Field::new("store", page.tr("resend-store"), FieldKind::Text).optional().suggests(STORE_OPTIONS),
     ]
 }
 
@@ -215,7 +253,7 @@ fn period(page: &ExchangePage, form_data: &FormData) -> Result<ExportPeriod, Htt
 }
 
 async fn act(page: ExchangePage, query: Query<PartnerQuery>, FormBody(form_data): FormBody<FormData>) -> HttpResult {
-    let partner = query.partner(&page)?;
+    let partner = &query.partner(&page)?;
     let action = forms::text(&form_data, forms::ACTION);
     match perform(&page, partner, action, query.number, &form_data).await {
         Ok(()) => Ok(redirect(&format!("{}&done={action}", address(JOURNAL, partner)))),
@@ -244,7 +282,7 @@ async fn perform(
 
 async fn entry(page: ExchangePage, query: Query<PartnerQuery>) -> HttpResult {
     let l10n = &page.l10n;
-    let partner = query.partner(&page)?;
+    let partner = &query.partner(&page)?;
     let entry = query.entry(&page).await?;
 
     let mut about = Section::new(l10n.tr(&format!("entry-kind-{}", entry.kind)));
@@ -275,7 +313,7 @@ async fn entry(page: ExchangePage, query: Query<PartnerQuery>) -> HttpResult {
 }
 
 async fn file(page: ExchangePage, query: Query<PartnerQuery>) -> HttpResult {
-    let partner = query.partner(&page)?;
+    let partner = &query.partner(&page)?;
     let batch = partner.batch(query.number).await.map_err(HttpError::internal)?;
     let batch = batch.ok_or_else(|| HttpError::not_found(page.tr("entry-no-file")))?;
     let file = partner.render(&batch).await.map_err(HttpError::internal)?;

@@ -11,7 +11,7 @@ use anyhow::Context;
 use db::database::Database;
 use messages::v1::exchange::FileIntake;
 use runtime::clock::Clock;
-use tokio::sync::{Mutex, Semaphore};
+use tokio::sync::{Mutex, Semaphore, watch};
 use web::throttle::Throttle;
 
 use crate::batch::{ExportBatch, ExportPeriod};
@@ -19,7 +19,8 @@ use crate::format::ExchangeFormat;
 use crate::formats;
 use crate::inbox::Inbox;
 use crate::journal::{ExchangeEntry, ExchangeJournal, PartnerStatus};
-use crate::settings::{ExchangeSettings, PartnerSettings};
+use crate::partner_book::PartnerBook;
+use crate::settings::{ExchangeSettings, PartnerAddress, PartnerSettings};
 
 /// Imports of one partner that may wait for their turn in the background.
 const SUBMITTED_MAX: usize = 64;
@@ -28,7 +29,11 @@ const SUBMITTED_MAX: usize = 64;
 pub struct Exchange {
     pub clock: Clock,
     pub(crate) throttle: Arc<Throttle>,
-    partners: Arc<[Partner]>,
+    pub(crate) book: PartnerBook,
+    intake: Arc<dyn FileIntake>,
+    partners: watch::Sender<Vec<Partner>>,
+    /// An older reading of the book must not replace a newer one.
+    reloading: Arc<Mutex<()>>,
 }
 
 impl Exchange {
@@ -40,35 +45,76 @@ impl Exchange {
         clock: &Clock,
         intake: &Arc<dyn FileIntake>,
     ) -> anyhow::Result<Exchange> {
-        let mut partners = Vec::with_capacity(settings.0.len());
-        for (name, settings) in &settings.0 {
-            let spool = folder.join("exchange-spool").join(name);
-            std::fs::create_dir_all(&spool).with_context(|| format!("cannot create {}", spool.display()))?;
-            partners.push(Partner(Arc::new(PartnerInner {
-                name: name.clone(),
-                settings: settings.clone(),
-                format: formats::make(&settings.format, settings.options.clone())?,
-                clock: clock.clone(),
-                spool,
-                journal: ExchangeJournal { partner: name.clone(), database: database.clone(), clock: clock.clone() },
-                intake: intake.clone(),
-                sending: Mutex::default(),
-                importing: Mutex::default(),
-                inbox: Mutex::default(),
-                submitted: Arc::new(Semaphore::new(SUBMITTED_MAX)),
-                folders: Arc::new(Semaphore::new(1)),
-            })));
+        let exchange = Exchange {
+            clock: clock.clone(),
+            throttle: Arc::default(),
+            book: PartnerBook::new(database, folder, settings.clone()),
+            intake: intake.clone(),
+            partners: watch::Sender::default(),
+            reloading: Arc::default(),
+        };
+        let partners = settings.0.iter().map(|(name, settings)| exchange.open_partner(name.clone(), settings.clone()));
+        exchange.partners.send_replace(partners.collect::<Result<_, _>>()?);
+        Ok(exchange)
+    }
+
+    fn open_partner(&self, name: String, settings: PartnerSettings) -> anyhow::Result<Partner> {
+        let spool = self.book.folder.join("exchange-spool").join(&name);
+        let own_folders = settings.from.iter().chain(&settings.to).filter_map(|address| match address {
+            PartnerAddress::Folder(folder) if folder.starts_with(self.book.own_folder()) => Some(folder),
+            _ => None,
+        });
+        for folder in own_folders.filter(|_| !self.book.is_in_file(&name)) {
+            // The partner's own error tells people about it, and the other partners must still start.
+            if let Err(error) = std::fs::create_dir_all(folder) {
+                tracing::warn!(partner = name, %error, "a folder was not created");
+            }
         }
-        Ok(Exchange { clock: clock.clone(), throttle: Arc::default(), partners: partners.into() })
+        std::fs::create_dir_all(&spool).with_context(|| format!("cannot create {}", spool.display()))?;
+        Ok(Partner(Arc::new(PartnerInner {
+            format: formats::make(&settings.format, settings.options.clone())?,
+            journal: ExchangeJournal {
+                partner: name.clone(),
+                database: self.book.database.clone(),
+                clock: self.clock.clone(),
+            },
+            name,
+            settings,
+            clock: self.clock.clone(),
+            spool,
+            intake: self.intake.clone(),
+            sending: Mutex::default(),
+            importing: Mutex::default(),
+            inbox: Mutex::default(),
+            submitted: Arc::new(Semaphore::new(SUBMITTED_MAX)),
+            folders: Arc::new(Semaphore::new(1)),
+        })))
+    }
+
+    /// Takes up what was set up on pages. A partner whose settings are unchanged stays the same one.
+    pub(crate) async fn reload(&self) -> anyhow::Result<()> {
+        let _turn = self.reloading.lock().await;
+        let mut partners = Vec::new();
+        for (name, mut settings) in self.book.all().await? {
+            if !self.book.is_in_file(&name) {
+                settings.trade_in(self.clock.directory().currency())?;
+            }
+            partners.push(match self.partner(&name) {
+                Some(known) if known.settings == settings => known,
+                _ => self.open_partner(name, settings)?,
+            });
+        }
+        self.partners.send_replace(partners);
+        Ok(())
     }
 
     /// The partners are sorted by name.
-    pub fn partners(&self) -> &[Partner] {
-        &self.partners
+    pub fn partners(&self) -> Vec<Partner> {
+        self.partners.borrow().clone()
     }
 
-    pub fn partner(&self, name: &str) -> Option<&Partner> {
-        self.partners.iter().find(|partner| partner.name == name)
+    pub fn partner(&self, name: &str) -> Option<Partner> {
+        self.partners.borrow().iter().find(|partner| partner.name == name).cloned()
     }
 }
 

@@ -31,7 +31,7 @@ pub fn caller(request: &HttpRequest, format: &str) -> Result<Partner, Error> {
     if credentials.is_none()
         && let Some(partner) = by_address(request, format)
     {
-        return Ok(partner.clone());
+        return Ok(partner);
     }
 
     // Clients first ask without credentials, which is no guess.
@@ -40,7 +40,8 @@ pub fn caller(request: &HttpRequest, format: &str) -> Result<Partner, Error> {
     }
     let exchange = request.app_data::<Data<Exchange>>().ok_or_else(unauthorized)?;
     let session = cookie.as_ref().map(|cookie| cookie.value());
-    let mut partners = exchange.partners().iter().filter(|partner| partner.settings.format == format);
+    let all = exchange.partners();
+    let mut partners = all.iter().filter(|partner| partner.settings.format == format);
     let attempt = partners.find_map(|partner| check_secret(partner, credentials.as_deref(), session));
 
     let address = web::client::address(request);
@@ -87,12 +88,12 @@ fn unauthorized() -> Error {
 
 /// Only the socket's address counts, since anyone can write `X-Forwarded-For`. A call with an `Origin` comes from a web
 /// page that is open on the partner's computer, not from the partner.
-fn by_address<'a>(request: &'a HttpRequest, format: &str) -> Option<&'a Partner> {
+fn by_address(request: &HttpRequest, format: &str) -> Option<Partner> {
     if request.headers().contains_key(ORIGIN) {
         return None;
     }
     let peer = request.peer_addr()?.ip().to_canonical();
-    request.app_data::<Data<Exchange>>()?.partners().iter().find(|partner| {
+    request.app_data::<Data<Exchange>>()?.partners().into_iter().find(|partner| {
         let settings = &partner.settings;
         settings.format == format && settings.allow_from.iter().any(|listed| listed.to_canonical() == peer)
     })

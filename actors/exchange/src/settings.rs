@@ -17,8 +17,9 @@ use serde::Deserialize;
 use crate::format::FormatOptions;
 use crate::formats;
 
-const NAME_BYTES_MAX: usize = 40;
-const INTERVAL_S_MAX: u64 = 7 * 86_400;
+pub(crate) const NAME_BYTES_MAX: usize = 40;
+pub(crate) const INTERVAL_S_MAX: u64 = 7 * 86_400;
+pub(crate) const TIMEOUT_S_MAX: u64 = 3_600;
 
 /// The partners by name.
 #[derive(Clone, Default, Deserialize)]
@@ -76,7 +77,7 @@ impl TryFrom<BTreeMap<String, PartnerSettings>> for ExchangeSettings {
 }
 
 /// Described for operators in `docs/guides/exchange.md`. Not `Debug`, because it holds passwords.
-#[derive(Clone, Deserialize)]
+#[derive(Clone, PartialEq, Deserialize)]
 #[serde(default, deny_unknown_fields, expecting = "a table [exchange.NAME]")]
 pub struct PartnerSettings {
     pub format: String,
@@ -180,11 +181,7 @@ impl PartnerSettings {
     }
 
     fn check(&self, name: &str) -> anyhow::Result<()> {
-        let is_plain = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
-        ensure!(
-            is_plain && (1..=NAME_BYTES_MAX).contains(&name.len()),
-            "a name is 1 to {NAME_BYTES_MAX} Latin letters, digits, - and _"
-        );
+        ensure!(is_partner_name(name), "a name is 1 to {NAME_BYTES_MAX} Latin letters, digits, - and _");
         ensure!(!self.format.is_empty(), "`format` is missing, expected one of {}", formats::names().join(", "));
         let schemes = formats::make(&self.format, self.options.clone())?.schemes();
         for address in self.from.iter().chain(&self.to) {
@@ -194,7 +191,7 @@ impl PartnerSettings {
 
         ensure!(self.every_s <= INTERVAL_S_MAX, "`every_s` must be at most {INTERVAL_S_MAX}");
         ensure!((1..=INTERVAL_S_MAX).contains(&self.poll().as_secs()), "`poll_s` must be 1 to {INTERVAL_S_MAX}");
-        ensure!((1..=3_600).contains(&self.timeout_s), "`timeout_s` must be 1 to 3600");
+        ensure!((1..=TIMEOUT_S_MAX).contains(&self.timeout_s), "`timeout_s` must be 1 to {TIMEOUT_S_MAX}");
         ensure!(self.file_mb_max > 0, "`file_mb_max` must be above 0");
         for store in &self.stores {
             StoreId::new(store)?;
@@ -221,6 +218,11 @@ impl PartnerSettings {
     }
 }
 
+pub(crate) fn is_partner_name(name: &str) -> bool {
+    let is_plain = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
+    is_plain && (1..=NAME_BYTES_MAX).contains(&name.len())
+}
+
 /// Where files come from or go. Displayed without credentials and query.
 #[derive(Clone, PartialEq, Eq, Deserialize)]
 #[serde(from = "String")]
@@ -230,7 +232,7 @@ pub enum PartnerAddress {
 }
 
 impl PartnerAddress {
-    fn check(&self, schemes: &[&str]) -> anyhow::Result<()> {
+    pub(crate) fn check(&self, schemes: &[&str]) -> anyhow::Result<()> {
         match self {
             PartnerAddress::Folder(folder) => {
                 ensure!(folder != Path::new(""), "`from` and `to` cannot be empty");

@@ -12,6 +12,7 @@ use tokio::sync::{Semaphore, SemaphorePermit};
 
 use crate::authority_state::LicenceAuthority;
 use crate::check_in::{CheckIn, CheckInGrant, CheckInRpc};
+use crate::module_source::ModuleSource;
 use crate::registry::Registry;
 
 /// How soon the banner follows a change by a command or by another process.
@@ -19,8 +20,8 @@ const REFRESH_INTERVAL: Duration = Duration::from_secs(2);
 /// More check-ins at once are refused, and their stores try again.
 const CHECK_INS_MAX: usize = 512;
 
-/// `modules` are those that the head office's settings switch on, or `None` in a process that does not run them.
-pub fn register(context: &mut NodeContext, modules: Option<Vec<String>>) -> Registration {
+/// `modules` is `None` in a process that does not run them.
+pub fn register(context: &mut NodeContext, modules: Option<ModuleSource>) -> Registration {
     let registry = Registry::new(context.database.clone(), context.clock.clone());
     let authority = LicenceAuthority::new(registry, context.directory.clone(), modules);
 

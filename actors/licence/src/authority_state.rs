@@ -6,6 +6,7 @@ use program::directory::DirectoryCache;
 use tokio::sync::{OnceCell, watch};
 
 use crate::grace::LicenceFault;
+use crate::module_source::ModuleSource;
 use crate::pool::SeatPool;
 use crate::registry::{Registry, RegistryError};
 
@@ -13,19 +14,29 @@ use crate::registry::{Registry, RegistryError};
 pub(crate) struct LicenceAuthority {
     registry: Registry,
     pub(crate) directory: DirectoryCache,
-    modules: Option<Vec<String>>,
+    modules: Option<ModuleSource>,
     pub(crate) fault: watch::Sender<Option<LicenceFault>>,
     started: Arc<OnceCell<()>>,
 }
 
 impl LicenceAuthority {
-    pub(crate) fn new(registry: Registry, directory: DirectoryCache, modules: Option<Vec<String>>) -> LicenceAuthority {
+    pub(crate) fn new(
+        registry: Registry,
+        directory: DirectoryCache,
+        modules: Option<ModuleSource>,
+    ) -> LicenceAuthority {
         LicenceAuthority { registry, directory, modules, fault: watch::Sender::default(), started: Arc::default() }
+    }
+
+    async fn own_modules(&self) -> Result<Option<Vec<String>>, RegistryError> {
+        let Some(read) = &self.modules else { return Ok(None) };
+        Ok(Some(read().await?))
     }
 
     /// The registry, once it has recorded this process's start.
     pub(crate) async fn registry(&self) -> Result<&Registry, RegistryError> {
-        self.started.get_or_try_init(|| self.registry.start(self.modules.as_deref())).await?;
+        let start = async { self.registry.start(self.own_modules().await?.as_deref()).await };
+        self.started.get_or_try_init(|| start).await?;
         Ok(&self.registry)
     }
 
@@ -48,7 +59,7 @@ impl LicenceAuthority {
     }
 
     pub(crate) async fn refresh(&self) -> Result<SeatPool, RegistryError> {
-        let pool = self.registry().await?.keep_alive().await?;
+        let pool = self.registry().await?.keep_alive(self.own_modules().await?.as_deref()).await?;
         let fault = pool.fault();
         let previous = self.fault.send_replace(fault);
         if previous != fault

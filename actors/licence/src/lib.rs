@@ -22,6 +22,7 @@ pub mod fingerprint;
 pub mod grace;
 pub mod heartbeat;
 pub mod keys;
+pub mod module_source;
 mod pages;
 pub mod pool;
 pub mod reason;

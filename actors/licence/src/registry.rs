@@ -90,9 +90,13 @@ impl Registry {
         self.change_pool(start).await.map(drop)
     }
 
-    pub async fn keep_alive(&self) -> RegistryResult<SeatPool> {
+    /// Takes `modules` as [`Registry::start`] does.
+    pub async fn keep_alive(&self, modules: Option<&[String]>) -> RegistryResult<SeatPool> {
         let keep_alive = |pool: &mut SeatPool| {
             pool.keep_alive();
+            if let Some(modules) = modules {
+                pool.set_modules(modules);
+            }
             Ok(())
         };
         self.change_pool(keep_alive).await

@@ -28,6 +28,7 @@ use crate::check_in::CheckInRpc;
 use crate::documents::Seats;
 use crate::grace::LicenceFault;
 use crate::heartbeat::{Heartbeat, HeartbeatReason, HeartbeatReply, HeartbeatRpc, OFFLINE_PAUSE, PAUSE, SHORT_PAUSE};
+use crate::module_source::ModuleSource;
 use crate::reason::LicenceReason;
 use crate::state_file::StateFile;
 use leases::Leases;
@@ -35,12 +36,12 @@ use leases::Leases;
 /// How long a till that would be refused waits for the head office: half of what it waits for its store.
 const APPEAL_TIMEOUT: Duration = Duration::from_millis(1_500);
 
-/// `tills` are the names of those that are configured or enrolled. `modules` are those that the settings switch on.
+/// `tills` are the names of those that are configured or enrolled.
 pub fn register(
     context: &mut NodeContext,
     store: &StoreId,
     tills: &[String],
-    modules: Vec<String>,
+    modules: ModuleSource,
     upstream: ActorRef<Question>,
 ) -> Registration {
     let agent = StoreAgent {
@@ -90,7 +91,7 @@ pub struct StoreAgent {
     store: StoreId,
     expected: Arc<BTreeSet<TillId>>,
     product: Product,
-    modules: Vec<String>,
+    modules: ModuleSource,
     clock: Clock,
     directory: DirectoryCache,
     upstream: ActorRef<Question>,
@@ -134,7 +135,9 @@ impl StoreAgent {
 
     async fn ask_head_office(&self) -> Result<(), RequestError> {
         let expected = &*self.expected - &self.closed_tills();
-        let mut check_in = self.leases.lock().check_in(&expected, self.product, &self.modules, self.clock.now_ms());
+        // A store whose database cannot be read runs no module, and its tills still need their seats.
+        let modules = (self.modules)().await.unwrap_or_default();
+        let mut check_in = self.leases.lock().check_in(&expected, self.product, &modules, self.clock.now_ms());
         // A restart must not bring back seats that were released.
         if !self.leases.is_saved() {
             check_in.release = None;

@@ -27,6 +27,7 @@ pub mod reconciler;
 mod records;
 pub mod requests;
 pub mod rights;
+pub mod roster;
 pub mod settings;
 pub mod shelf_labels;
 pub mod shop;

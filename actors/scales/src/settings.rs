@@ -1,7 +1,8 @@
-//! The section of a store's settings that names its label scales.
+//! Reads how a scale is reached, from a store's settings file or from the head office's plan.
 
 use devices::label_scale::{self, LabelScaleProtocol, LabelScaleTiming};
 use devices::port::{PortAddress, connector};
+use messages::v1::scales::ScaleDevice;
 use program::settings::from_text;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
@@ -63,6 +64,22 @@ impl ScaleSetting {
             timing: LabelScaleTiming::default(),
         })
     }
+}
+
+/// Returns `None` if this version does not know the protocol or the address.
+pub(crate) fn of_device(device: &ScaleDevice) -> Option<ScaleSettings> {
+    let protocol = label_scale::find(&device.protocol)?;
+    let address = protocol.typed_address(&device.address)?;
+    Some(ScaleSettings {
+        name: device.name.clone(),
+        department: device.department.clone(),
+        protocol,
+        address: address.to_string(),
+        connector: connector(address),
+        password: device.password.as_ref().and_then(|digits| digits.as_bytes().try_into().ok()),
+        articles_per_second_max: device.articles_per_second_max,
+        timing: LabelScaleTiming::default(),
+    })
 }
 
 fn label_scale<'de, D: Deserializer<'de>>(deserializer: D) -> Result<&'static LabelScaleProtocol, D::Error> {

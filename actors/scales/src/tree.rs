@@ -1,7 +1,8 @@
 //! The children of a store's tree that keep prices equal on tills, scales and shelves, in starting order: the
-//! planner, a keeper for each scale, and the shop watch.
+//! planner, a keeper for each scale of the settings file, the roster that starts further keepers, and the shop
+//! watch.
 
-use std::collections::BTreeMap;
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -11,21 +12,23 @@ use link::datasets::DatasetSource;
 use link::downlinks::Status;
 use link::notifier::Notifier;
 use runtime::clock::Clock;
-use runtime::node::{ChildRef, Tree};
+use runtime::node::Tree;
+use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
 use runtime::spec::{ChildSpec, Strategy};
 use tokio::sync::watch;
 
 use crate::coherence::CorrectShare;
 use crate::goods::ScaleGoods;
-use crate::keeper::{KeeperPorts, ScaleKeeper, ScaleSettings};
+use crate::keeper::{KeeperPorts, ScaleSettings};
 use crate::planner::{Planner, PlannerPorts};
 use crate::requests::{HangLabels, LabelsChangedSince, OutdatedLabels};
+use crate::roster::ScaleRoster;
 use crate::shop::{ShopNow, ShopPorts, ShopWatch};
-use crate::view::{ScaleBoard, ScaleView};
+use crate::view::ScaleBoard;
 
-/// A scale may take this long to finish the articles in progress.
-const SCALE_SHUTDOWN: Duration = Duration::from_secs(10);
+/// A scale that the head office adds or removes is noticed within this time.
+const ROSTER_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The store server gives these to the children.
 pub struct ScalesGround {
@@ -49,7 +52,7 @@ pub struct ScalesGround {
 /// How the scales of a store and the labels on its shelves are reached.
 #[derive(Clone)]
 pub struct StoreScales {
-    pub keepers: Arc<BTreeMap<String, ChildRef<ScaleKeeper>>>,
+    pub roster: ScaleRoster,
     pub goods: watch::Receiver<Arc<ScaleGoods>>,
     pub outdated_labels: ActorRef<OutdatedLabels>,
     pub hang_labels: ActorRef<HangLabels>,
@@ -62,7 +65,7 @@ pub fn register(tree: &mut Tree, ground: ScalesGround) -> StoreScales {
     let (goods_sender, goods) = watch::channel(Arc::default());
     let (labels_sender, labels) = watch::channel(CorrectShare::default());
     let planner_ports = PlannerPorts {
-        store,
+        store: store.clone(),
         database: database.clone(),
         source: source.clone(),
         notifier,
@@ -73,10 +76,17 @@ pub fn register(tree: &mut Tree, ground: ScalesGround) -> StoreScales {
 
     tree.group("scales", Strategy::OneForOne);
     let planner = tree.child(ChildSpec::new("scales/planner", "planner", move || Planner::new(planner_ports.clone())));
-    let keepers = scales
-        .into_iter()
-        .map(|settings| (settings.name.clone(), register_keeper(tree, settings, &keeper_ports)))
-        .collect();
+    let roster = ScaleRoster::new(tree, store, scales, keeper_ports.clone());
+    let node = tree.node();
+    let followed = roster.clone();
+    let follow_plan = async move || {
+        if let Some(node) = node.get() {
+            followed.follow_plan(node).await;
+        }
+        Ok::<(), Infallible>(())
+    };
+    tree.group("roster", Strategy::OneForOne);
+    tree.child(PeriodicTask::spec("roster/scales", ROSTER_INTERVAL, ROSTER_INTERVAL, follow_plan));
 
     let shop_ports = ShopPorts {
         links,
@@ -92,23 +102,10 @@ pub fn register(tree: &mut Tree, ground: ScalesGround) -> StoreScales {
     tree.group("shop", Strategy::OneForOne);
     tree.child(ChildSpec::of("shop/watch", "shop_watch", move || ShopWatch::new(shop_ports.clone())));
     StoreScales {
-        keepers: Arc::new(keepers),
+        roster,
         goods,
         outdated_labels: planner.reference(),
         hang_labels: planner.reference(),
         changed_labels: planner.reference(),
     }
-}
-
-fn register_keeper(tree: &mut Tree, settings: ScaleSettings, keeper_ports: &KeeperPorts) -> ChildRef<ScaleKeeper> {
-    let name = settings.name.clone();
-    let keeper_ports = keeper_ports.clone();
-    // A scale whose keeper cannot start counts as behind, not as absent.
-    let initial_view = ScaleView { department: settings.department.clone(), sells: true, ..ScaleView::default() };
-    keeper_ports.board.put(&name, initial_view);
-
-    // A scale that fails again and again takes no other down with it.
-    tree.group(format!("scale-{name}"), Strategy::OneForOne);
-    let start = move || ScaleKeeper::new(settings.clone(), keeper_ports.clone());
-    tree.child(ChildSpec::new(format!("scale-{name}/keeper"), "scale_keeper", start).shutdown_timeout(SCALE_SHUTDOWN))
 }

@@ -101,6 +101,10 @@ impl ScaleBoard {
         self.views.borrow().clone()
     }
 
+    pub(crate) fn remove(&self, scale: &str) {
+        self.views.send_if_modified(|views| Arc::make_mut(views).remove(scale).is_some());
+    }
+
     pub fn put(&self, scale: &str, view: ScaleView) {
         self.views.send_if_modified(|views| {
             if views.get(scale) == Some(&view) {

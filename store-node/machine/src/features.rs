@@ -7,10 +7,12 @@ use backoffice::pages::days::{self, BusinessDaysState};
 use dataserver::owner::{self, CatalogueOwner, CatalogueSettings};
 use db::database::Location;
 use exchange::commands::{ExchangeCommand, OpenedNode};
+use exchange::partner_book::PartnerBook;
 use exchange::settings::ExchangeSettings;
 use hq_node::intake::ImportWriters;
 use hq_node::reports::HOMES;
 use licence::documents::{EXCHANGE, SCALES};
+use licence::module_source::ModuleSource;
 use messages::v1::exchange::FileIntake;
 use program::directory::recorded_clock;
 use program::feature::{DownlinksHandle, Feature, NodeContext, Registration};
@@ -130,14 +132,21 @@ fn licensing(context: &mut NodeContext, deps: &StoreDeps) -> Registration {
     if !deps.parts.licensing {
         return Ok(None);
     }
-    let has_partners = context.sections.get::<ExchangeSettings>().is_some_and(|partners| !partners.0.is_empty());
-    let mut modules = Vec::new();
-    if !deps.parts.scales.is_empty() {
-        modules.push(SCALES.to_owned());
-    }
-    if has_partners {
-        modules.push(EXCHANGE.to_owned());
-    }
+    let partners = PartnerBook::of(context);
+    let reader = context.database.reader.clone();
+    let store = deps.parts.store.clone();
+    let file_has_scales = !deps.parts.scales.is_empty();
+    let read_modules = move || async move {
+        let mut modules = Vec::new();
+        if file_has_scales || scales::roster::has_planned_scales(&reader, &store).await? {
+            modules.push(SCALES.to_owned());
+        }
+        if partners.has_any().await? {
+            modules.push(EXCHANGE.to_owned());
+        }
+        Ok(modules)
+    };
+    let modules: ModuleSource = Arc::new(move || Box::pin(read_modules.clone()()));
     licence::store::register(context, &deps.parts.store, &deps.parts.tills, modules, deps.upstream.clone())
 }
 

@@ -197,7 +197,7 @@ pub async fn serve_store(
 }
 
 /// Whether the store has pages for waiters or ushers.
-pub(crate) fn has_staff_pages(site: &Site) -> bool {
+pub fn has_staff_pages(site: &Site) -> bool {
     site.app_state::<RestaurantHandle>().is_some() || site.app_state::<TicketServer>().is_some()
 }
 

@@ -155,3 +155,6 @@ me-codes-kept = I have kept them
 word-restored = Restored
 interface-link = Interface for programs
 area-item-pictures = Item pictures
+area-exchange = Connected systems
+field-from-address = Takes items from
+field-to-address = Sends sales to

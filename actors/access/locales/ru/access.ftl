@@ -155,3 +155,6 @@ me-codes-kept = Коды сохранены
 word-restored = Восстановлено
 interface-link = Интерфейс для программ
 area-item-pictures = Картинки товаров
+area-exchange = Подключённые системы
+field-from-address = Откуда брать товары
+field-to-address = Куда отправлять продажи

@@ -155,3 +155,6 @@ me-codes-kept = Коди збережено
 word-restored = Відновлено
 interface-link = Інтерфейс для програм
 area-item-pictures = Зображення товарів
+area-exchange = Підключені системи
+field-from-address = Звідки брати товари
+field-to-address = Куди надсилати продажі

@@ -46,7 +46,7 @@ struct LogArea {
     undo_route: Option<&'static str>,
 }
 
-const AREAS: [LogArea; 14] = [
+const AREAS: [LogArea; 15] = [
     LogArea { name: "business", right: ViewStores, is_shared: true, undo_route: None },
     LogArea { name: "items", right: ViewCatalogue, is_shared: true, undo_route: Some("/catalogue/undo") },
     LogArea { name: "prices", right: ViewCatalogue, is_shared: false, undo_route: None },
@@ -60,6 +60,7 @@ const AREAS: [LogArea; 14] = [
     LogArea { name: "accounts", right: ViewAccounts, is_shared: false, undo_route: None },
     LogArea { name: "alarms", right: ViewStores, is_shared: true, undo_route: None },
     LogArea { name: "saved_reports", right: ManageUsers, is_shared: false, undo_route: None },
+    LogArea { name: "exchange", right: ManageUsers, is_shared: false, undo_route: None },
     LogArea { name: "backups", right: ManageUsers, is_shared: false, undo_route: None },
 ];
 

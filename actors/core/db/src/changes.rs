@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 
 use migrations::shared::change_log;
-use sea_orm::{DatabaseTransaction, DbErr, EntityTrait, Set, Value as SqlValue};
+use sea_orm::{
+    ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Set, Value as SqlValue,
+};
 use serde_json::{Map, Value, json};
 use uuid::Uuid;
 
@@ -150,6 +152,7 @@ pub async fn write(
 
 /// The part of an entry that is needed to undo it.
 pub struct StoredChange {
+    pub id: String,
     pub area: String,
     pub subject: String,
     pub action: String,
@@ -157,10 +160,33 @@ pub struct StoredChange {
     pub fields: Map<String, Value>,
 }
 
+impl From<change_log::Model> for StoredChange {
+    fn from(row: change_log::Model) -> StoredChange {
+        let fields = serde_json::from_str(&row.fields).unwrap_or_default();
+        StoredChange { id: row.id, area: row.area, subject: row.subject, action: row.action, fields }
+    }
+}
+
 pub async fn read(db: &dyn Executor, id: &str) -> Result<Option<StoredChange>, DbErr> {
-    let Some(row) = change_log::Entity::find_by_id(id).fetch_optional(db).await? else { return Ok(None) };
-    let fields = serde_json::from_str(&row.fields).unwrap_or_default();
-    Ok(Some(StoredChange { area: row.area, subject: row.subject, action: row.action, fields }))
+    Ok(change_log::Entity::find_by_id(id).fetch_optional(db).await?.map(StoredChange::from))
+}
+
+/// Reads up to `count` entries that `who` wrote at one moment, backwards from `last_id` or else from their newest.
+pub async fn read_batch(
+    db: &dyn Executor,
+    area: &str,
+    who: &str,
+    last_id: Option<&str>,
+    count: u64,
+) -> Result<Vec<StoredChange>, DbErr> {
+    let mut select =
+        change_log::Entity::find().filter(change_log::Column::Area.eq(area)).filter(change_log::Column::Who.eq(who));
+    if let Some(last_id) = last_id {
+        select = select.filter(change_log::Column::Id.lte(last_id));
+    }
+    let rows = select.order_by_desc(change_log::Column::Id).limit(count).fetch_all(db).await?;
+    let at_ms = rows.first().filter(|row| last_id.is_none_or(|id| row.id == id)).map(|row| row.at_ms);
+    Ok(rows.into_iter().take_while(|row| Some(row.at_ms) == at_ms).map(StoredChange::from).collect())
 }
 
 /// `current` with the old values of `fields`. `None` if one of them is hidden, or has changed again since.

@@ -1,8 +1,10 @@
 //! What people set for one server on its pages. Each setting is JSON under a name.
 
+use std::collections::BTreeMap;
+
 use migrations::shared::node_setting;
 use sea_orm::sea_query::OnConflict;
-use sea_orm::{DbErr, EntityTrait, Set};
+use sea_orm::{DatabaseTransaction, DbErr, EntityTrait, Set};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -14,6 +16,17 @@ pub async fn read<T: DeserializeOwned + Default>(db: &dyn Executor, name: &str) 
     let Some(setting) = stored else { return Ok(T::default()) };
     serde_json::from_str(&setting.body)
         .map_err(|error| DbErr::Custom(format!("the setting {name} cannot be read: {error}")))
+}
+
+/// Reads a setting that is a map, and makes others who do so wait until the transaction ends.
+pub async fn read_for_update<T: DeserializeOwned>(
+    transaction: &DatabaseTransaction,
+    name: &str,
+) -> Result<BTreeMap<String, T>, DbErr> {
+    let empty = node_setting::ActiveModel { name: Set(name.to_owned()), body: Set("{}".to_owned()) };
+    let lock = OnConflict::column(node_setting::Column::Name).update_column(node_setting::Column::Name).to_owned();
+    node_setting::Entity::insert(empty).on_conflict(lock).execute(transaction).await?;
+    read(transaction, name).await
 }
 
 pub async fn write(db: &dyn Executor, name: &str, value: &impl Serialize) -> Result<(), DbErr> {

@@ -170,7 +170,7 @@ section-loyalty = Loyalty
 section-loyalty-about = Programmes of points, gift cards, and what one cashier may give per day.
 loyalty-json = Programmes, gift cards and limits
 section-scales = Label scales
-section-scales-about = Which goods are on the label scales, by department.
+section-scales-about = Your label scales, and the goods that each department loads onto them.
 scales-json = Departments
 
 ## What tills may do with an item
@@ -231,3 +231,8 @@ bad-item-twice = the item { $given } is there twice
 bad-hot-key = keys are counted from 1
 bad-hot-key-twice = the key { $given } is there twice
 people-own-only = Cashiers who may also work in other stores are managed by the head office.
+bad-scale-name = a name has up to { $max } letters, digits, spaces and dashes
+bad-scale-password = the password has four digits
+bad-scale-address = “{ $given }” is not an address for this model
+bad-scale-twice = another scale of this store already has “{ $given }”
+bad-scale-department = the scale “{ $scale }” needs the department “{ $given }”

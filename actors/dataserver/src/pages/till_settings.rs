@@ -39,6 +39,7 @@ use crate::sections::{SECTIONS, SectionKind, find};
 
 pub const PATH: &str = "/tills/settings";
 pub(super) const LOYALTY: &str = "/tills/settings/loyalty";
+pub(super) const SCALES: &str = "/tills/settings/scales";
 /// How many store overrides the index page lists. A sensibly configured chain has far fewer.
 const KEYS_SHOWN_MAX: usize = 2_000;
 
@@ -213,7 +214,13 @@ impl OpenSection {
         let current = in_force(&page.reader, kind, store.as_ref()).await.map_err(failed)?;
         let today = page.visited_at().date_naive();
         let find_part = |shape| {
-            SectionPart::find(&page.l10n, shape, &current.value, part_path, today)
+            let directory = page.site.directory();
+            let named = Vec::from_iter(
+                forms::rows_of(&current.value, "devices").filter_map(|scale| scale["in_store"].as_str()),
+            );
+            let mut stores = store_choices(&directory, directory.store_codes().chain(named.iter().copied()), &named);
+            stores.sort_by_key(|choice| store.as_ref().is_none_or(|own| own.as_str() != choice.value));
+            SectionPart::find(&page.l10n, shape, &current.value, part_path, today, stores)
                 .ok_or_else(|| HttpError::not_found(page.tr("part-gone")))
         };
         let part = shapes::of_section(kind.name).map(find_part).transpose()?;
@@ -294,7 +301,7 @@ fn render<R>(page: &Page<R, CatalogueState>, open: &OpenSection, state: FormStat
     if !edit.may_change {
         panels.iter_mut().for_each(|panel| panel.link = None);
     }
-    let here = if address == LOYALTY && edit.may_change { LOYALTY } else { PATH };
+    let here = [LOYALTY, SCALES].into_iter().find(|own| address == *own && edit.may_change).unwrap_or(PATH);
     let saved = matches!(state, FormState::Saved);
     let is_nested = open.parent_path().is_some();
     let body = SettingsTemplate { l10n, about, address: &address, store: code, stores, saved, is_nested, panels, edit };

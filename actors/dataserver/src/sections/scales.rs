@@ -1,16 +1,22 @@
 //! Validation of the label scales section.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use devices::label_scale;
+use devices::port::PortAddress;
+use domain::ids::StoreId;
 use domain::item::{GROUP_CHARS_MAX, check_code};
-use domain::require;
 use domain::validation::{ValidationError, check_count, is_plain};
-use messages::v1::scales::{LabelValue, ScaleDepartment, Scales};
+use domain::{require, validation_error};
+use messages::v1::scales::{LabelValue, ScaleDepartment, ScaleDevice, Scales};
 
 use super::checks::SectionCheck;
 
 /// No shop has more counters.
 const DEPARTMENTS_MAX: usize = 100;
+/// Every store receives the whole section. A larger chain gives its stores sections of their own.
+const DEVICES_MAX: usize = 1_000;
+const ADDRESS_CHARS_MAX: usize = 200;
 const NAME_CHARS_MAX: usize = 40;
 /// Limit on each of a department's lists: the capacity of the largest scale.
 const ROWS_MAX: usize = 20_000;
@@ -30,8 +36,58 @@ impl SectionCheck for Scales {
             require!(names.insert(name), "departments", "bad-name-twice", given = name);
             department.check().map_err(|invalid| invalid.within(&format!("departments.\"{name}\""), "."))?;
         }
+
+        check_count("devices", self.devices.len(), DEVICES_MAX)?;
+        let mut taken_names = TakenInStores::default();
+        let mut taken_addresses = TakenInStores::default();
+        for device in &self.devices {
+            let ScaleDevice { name, in_store: store, department, .. } = device;
+            let address = checked_address(device)?;
+            require!(
+                department.is_empty() || names.contains(department),
+                "devices.department",
+                "bad-scale-department",
+                given = department,
+                scale = name
+            );
+            require!(taken_names.take(name.clone(), store.as_ref()), "devices.name", "bad-scale-twice", given = name);
+            require!(
+                taken_addresses.take(address.to_string(), store.as_ref()),
+                "devices.address",
+                "bad-scale-twice",
+                given = device.address
+            );
+        }
         Ok(())
     }
+}
+
+/// It knows in which stores each text is used. `None` stands for all stores.
+#[derive(Default)]
+struct TakenInStores<'a>(BTreeMap<String, BTreeSet<Option<&'a StoreId>>>);
+
+impl<'a> TakenInStores<'a> {
+    /// Returns false if some store would have the text twice.
+    fn take(&mut self, text: String, store: Option<&'a StoreId>) -> bool {
+        let stores = self.0.entry(text).or_default();
+        stores.insert(store) && (stores.len() == 1 || !stores.contains(&None))
+    }
+}
+
+/// Checks all that concerns one scale alone.
+fn checked_address(device: &ScaleDevice) -> Result<PortAddress, ValidationError> {
+    let ScaleDevice { name, protocol, address, password, .. } = device;
+    // The name becomes part of an actor's path and of the labels of its metrics.
+    let is_simple = name.chars().all(|letter| letter.is_alphanumeric() || " -'’".contains(letter));
+    require!(is_simple && is_plain(name, NAME_CHARS_MAX), "devices.name", "bad-scale-name", max = NAME_CHARS_MAX);
+    let has_four_digits = |password: &String| password.len() == 4 && password.bytes().all(|byte| byte.is_ascii_digit());
+    require!(password.as_ref().is_none_or(has_four_digits), "devices.password", "bad-scale-password");
+    require!(device.articles_per_second_max != Some(0), "devices.articles_per_second_max", "bad-plu");
+
+    let protocol = label_scale::find(protocol)
+        .ok_or_else(|| validation_error!("devices.protocol", "form-not-choice", given = sheets::excerpt(protocol)))?;
+    let parsed = protocol.typed_address(address).filter(|_| is_plain(address, ADDRESS_CHARS_MAX));
+    parsed.ok_or_else(|| validation_error!("devices.address", "bad-scale-address", given = sheets::excerpt(address)))
 }
 
 impl SectionCheck for ScaleDepartment {

@@ -1,1 +1,2 @@
 right-OperateExchange = operate the exchange
+right-ConnectSystems = connect other systems

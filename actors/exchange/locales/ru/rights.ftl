@@ -1,1 +1,2 @@
 right-OperateExchange = управление обменом
+right-ConnectSystems = подключать другие системы

@@ -1,1 +1,2 @@
 right-OperateExchange = керування обміном
+right-ConnectSystems = підключати інші системи

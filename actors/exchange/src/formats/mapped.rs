@@ -59,6 +59,20 @@ struct ExportColumn<'a> {
     kind: ColumnType,
 }
 
+/// Lists what the option `import` may name, for items and for customers.
+pub(crate) fn import_fields() -> Vec<&'static str> {
+    let of_items = RecordKind::Items.fields();
+    let mut of_customers = RecordKind::Customers.fields();
+    of_customers.retain(|field| !of_items.contains(field));
+    [of_items, of_customers].concat()
+}
+
+/// Lists what the option `export.TABLE` may name.
+pub(crate) fn export_fields(table: &str) -> Vec<&'static str> {
+    let table = serde_json::from_value::<ExportTable>(table.into());
+    table.into_iter().flat_map(|table| table.columns()).map(|(name, _)| name).collect()
+}
+
 impl Mapping {
     fn new(options: FormatOptions) -> anyhow::Result<Mapping> {
         let mapping: Mapping = serde_json::from_value(options.into())?;

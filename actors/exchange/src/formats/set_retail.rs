@@ -45,7 +45,7 @@ const CASH_OUT: ReportNames =
 const Z_REPORTS: ReportNames = ReportNames { stream: "zreports", root: "reports", file: "zreports", title: "ZReports" };
 const REPORTS: [ReportNames; 4] = [PURCHASES, CASH_IN, CASH_OUT, Z_REPORTS];
 /// Z reports go last: an ERP checks them against the receipts that it has.
-const STREAMS: &[&str] = &[PURCHASES.stream, CASH_IN.stream, CASH_OUT.stream, Z_REPORTS.stream];
+pub(crate) const STREAMS: &[&str] = &[PURCHASES.stream, CASH_IN.stream, CASH_OUT.stream, Z_REPORTS.stream];
 
 impl ReportNames {
     fn of(batch: &ExportBatch) -> ReportNames {

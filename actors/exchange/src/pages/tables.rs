@@ -1,5 +1,6 @@
 //! Partners and journal entries as tables and lists of facts.
 
+use web::places::store_names;
 use web::table::{Cell, Table, TableOf};
 use web::texts::Localizer;
 
@@ -46,11 +47,11 @@ pub(super) fn settings(l10n: &Localizer, partner: &Partner) -> Vec<(String, Stri
         _ => l10n.tr("schedule-on-request"),
     };
     filled([
-        (l10n.tr("partner-format"), settings.format.clone()),
+        (l10n.tr("partner-format"), l10n.tr(&format!("format-{}", settings.format))),
         (l10n.tr("partner-from"), settings.from.as_ref().map(ToString::to_string).unwrap_or_default()),
         (l10n.tr("partner-to"), settings.to.as_ref().map(ToString::to_string).unwrap_or_default()),
         (l10n.tr("partner-schedule"), schedule),
-        (l10n.tr("partner-stores"), settings.stores.join(", ")),
+        (l10n.tr("partner-stores"), store_names(&partner.clock.directory(), &settings.stores)),
     ])
 }
 

@@ -57,8 +57,8 @@ till-behind = { $n ->
 ## Scales
 scales-menu = Scales
 scales-caption = Label scales
-scales-note = Each scale is kept up to date automatically with what its department sells; one that does not answer is tried again. Departments are set at the head office, in the section “Label scales” of the till settings.
-scales-none = This store has no label scale. Whoever runs its server can add one in the server's settings.
+scales-note = Each scale is kept up to date with what its department sells. One that does not answer is tried again.
+scales-none = This store has no label scale. Add one at the head office, under Stores › Label scales.
 scales-all = All scales
 scale-waiting = no contact yet
 scale-no-plan = department not set up: items left unchanged
@@ -197,3 +197,4 @@ sheet-alone = Print view
 sheet-hang = Labels replaced
 sheet-unversioned = The sheet does not say which prices it shows.
 sheet-changed = A price on this sheet has changed since: print the next sheet.
+scales-set-up = Set up scales

@@ -71,28 +71,32 @@ impl FiguresTemplate<'_> {
         PricesVerdict { class: "warning", text: warning }
     }
 
-    fn shares(&self) -> [ShareFigure; 3] {
+    /// A store without scales, or without labels to replace, gets no figure for them.
+    fn shares(&self) -> Vec<ShareFigure> {
         let coherence = self.now.coherence;
         [
             self.figure("prices-tills", "#tills", Some(coherence.tills)),
             self.figure("prices-scales", scales::PATH, Some(coherence.scales)),
             self.figure("prices-labels", labels::PATH, self.now.is_planned.then_some(coherence.labels)),
         ]
+        .into_iter()
+        .flatten()
+        .collect()
     }
 
-    fn figure(&self, title: &str, link: &'static str, share: Option<CorrectShare>) -> ShareFigure {
+    fn figure(&self, title: &str, link: &'static str, share: Option<CorrectShare>) -> Option<ShareFigure> {
         let l10n = self.l10n;
         let title = l10n.tr(title);
         let share = match share {
             Some(share) if self.now.is_current() => share,
-            _ => return ShareFigure { title, link, value: l10n.tr("state-unknown"), note: String::new() },
+            _ => return Some(ShareFigure { title, link, value: l10n.tr("state-unknown"), note: String::new() }),
         };
         let note = match share.of - share.right {
-            0 if share.of == 0 => String::new(),
+            0 if share.of == 0 => return None,
             0 => l10n.tr("share-whole"),
             left => l10n.tr_with("share-left", [("left", l10n.count(left).into())]),
         };
-        ShareFigure { title, link, value: share.to_string(), note }
+        Some(ShareFigure { title, link, value: share.to_string(), note })
     }
 }
 

@@ -4,13 +4,15 @@ pub mod article;
 pub mod one;
 mod reasons;
 
-use askama::Template;
 use runtime::clock::Clock;
+use web::address::escaped;
+use web::components::PageLink;
 use web::http_error::HttpResult;
 use web::live::Fragment;
 use web::page::Page;
-use web::rights::ViewStores;
-use web::table::{Cell, TableOf};
+use web::page_layout::{PageLayout, Section};
+use web::rights::{ChangeCatalogue, ViewStores};
+use web::table::{Cell, Table, TableOf};
 use web::texts::{Localizer, NOTHING};
 
 use super::ScalesState;
@@ -20,11 +22,8 @@ use crate::view::{ScalePhase, ScaleView};
 pub const PATH: &str = "/scales";
 pub const TITLE: &str = "scales-menu";
 
-#[derive(Template)]
-#[template(path = "scales.html")]
-struct ScalesTemplate<'a> {
-    l10n: &'a Localizer,
-    table: String,
+fn scale_address(name: &str) -> String {
+    format!("{PATH}/{}", escaped(name))
 }
 
 /// Says what a scale is doing, in a few words.
@@ -67,10 +66,10 @@ fn last_failure(l10n: &Localizer, scale: &ScaleView, clock: &Clock) -> Cell {
     Cell::text(failure.unwrap_or_default()).tone("wide")
 }
 
-fn table(l10n: &Localizer, now: &ShopNow, clock: &Clock) -> String {
+fn table(l10n: &Localizer, now: &ShopNow, clock: &Clock) -> Table {
     let model = |scale: &ScaleView| if scale.model.is_empty() { scale.title.to_owned() } else { scale.model.clone() };
     TableOf::new(l10n.tr("scales-caption"), now.scales.iter())
-        .text(l10n.tr("column-scale"), |(name, _)| Cell::link(name.as_str(), format!("{PATH}/{name}")))
+        .text(l10n.tr("column-scale"), |(name, _)| Cell::link(name.as_str(), scale_address(name)))
         .text(l10n.tr("column-department"), |(_, scale)| scale.department.clone())
         .text(l10n.tr("column-model"), |(_, scale)| model(scale))
         .text(l10n.tr("column-state"), |(_, scale)| state(l10n, now, scale))
@@ -79,17 +78,23 @@ fn table(l10n: &Localizer, now: &ShopNow, clock: &Clock) -> String {
         .text(l10n.tr("column-heard"), |(_, scale)| last_contact(l10n, scale, clock))
         .text(l10n.tr("column-failure"), |(_, scale)| last_failure(l10n, scale, clock))
         .or(l10n.tr("scales-none"))
-        .render()
-        .unwrap_or_default()
 }
 
 pub async fn page(page: Page<ViewStores, ScalesState>) -> HttpResult {
     let l10n = &page.l10n;
     let table = table(l10n, &page.shop.borrow(), &page.clock);
-    page.render_live(&page.tr(TITLE), PATH, "/live/scales", &ScalesTemplate { l10n, table })
+    let mut section = Section::of(table).note(page.tr("scales-note"));
+    section.live = Some("scales");
+    let mut layout = PageLayout { sections: vec![section], ..PageLayout::default() };
+    if page.may(ChangeCatalogue) && page.leads_to("/tills/settings/{section}") {
+        layout.actions.push(PageLink::new(page.tr("scales-set-up"), "/tills/settings/scales"));
+    }
+    page.render_live_sheet(&page.tr(TITLE), PATH, "/live/scales", &layout)
 }
 
 pub async fn live(page: Page<ViewStores, ScalesState>) -> HttpResult {
     let clock = page.clock.clone();
-    page.stream(page.shop.clone(), move |l10n, now| vec![Fragment { name: "scales", html: table(l10n, now, &clock) }])
+    page.stream(page.shop.clone(), move |l10n, now| {
+        vec![Fragment { name: "scales", html: table(l10n, now, &clock).to_string() }]
+    })
 }

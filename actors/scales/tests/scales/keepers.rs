@@ -173,7 +173,7 @@ fn a_full_memory_is_told_and_a_scale_without_a_plan_is_left_alone() {
         ];
         places[0].device.set_fault(InjectedFault::MemoryFull);
         let mut with_plan = priced(1, 30, 1_000);
-        with_plan.plan = Scales { departments: vec![ScaleDepartment::default()] };
+        with_plan.plan = Scales { departments: vec![ScaleDepartment::default()], ..Scales::default() };
         let counter = Counter::open(&folder, &places, with_plan).await;
         counter.until("told", |views| views["full"].set_aside == 30).await;
         let shelf = counter.refs["full"].shelf.ask(ShowShelf).await.expect("it listens");
@@ -206,7 +206,7 @@ fn labels_end_with_a_sum_as_soon_as_the_plan_says_so() {
         rule.decimals = 2;
         sums.rules = InStoreRules::new(vec![rule.checked().expect("it makes sense")]);
         let department = ScaleDepartment { value: LabelValue::Sum, ..ScaleDepartment::default() };
-        sums.plan = Scales { departments: vec![department] };
+        sums.plan = Scales { departments: vec![department], ..Scales::default() };
         counter.goods.send_replace(sums.into());
         counter.all_equal(2).await;
         assert_eq!(barcodes(), ["2200005355787", "2200005355787"]);

@@ -1,6 +1,6 @@
 //! Which goods the label scales of a shop carry: a section of the settings, beside those of the tills.
 
-use domain::ids::ItemCode;
+use domain::ids::{ItemCode, StoreId};
 use domain::quantity::Unit;
 use serde::{Deserialize, Serialize};
 
@@ -14,6 +14,31 @@ pub const PIECE_PREFIX: u8 = 23;
 #[serde(default)]
 pub struct Scales {
     pub departments: Vec<ScaleDepartment>,
+    /// A store server's settings file may name further ones.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub devices: Vec<ScaleDevice>,
+}
+
+impl Scales {
+    pub fn devices_of(&self, store: &StoreId) -> impl Iterator<Item = &ScaleDevice> {
+        self.devices.iter().filter(move |device| device.in_store.as_ref().is_none_or(|own| own == store))
+    }
+}
+
+/// A label scale, and how its store server reaches it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ScaleDevice {
+    pub name: String,
+    /// If it is `None`, every store has such a scale at the same address.
+    pub in_store: Option<StoreId>,
+    pub department: String,
+    pub protocol: String,
+    /// The scheme and the port may be left out if they are the protocol's usual ones.
+    pub address: String,
+    /// It has four digits, and is `None` for that of the factory.
+    pub password: Option<String>,
+    pub articles_per_second_max: Option<u32>,
 }
 
 /// What the last digits of a scale's labels are.
@@ -50,7 +75,7 @@ impl WeightUnit {
     }
 }
 
-/// Scales that carry the same goods. The store's settings assign each scale to a department.
+/// Scales that carry the same goods.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ScaleDepartment {

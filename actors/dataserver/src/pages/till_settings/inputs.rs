@@ -1,5 +1,6 @@
 //! Turns one input of a part into fields, and converts between their values and the stored one.
 
+use devices::label_scale::{self, LabelScaleProtocol};
 use domain::hours::Hours;
 use domain::money::Money;
 use serde_json::{Map, Value, json};
@@ -49,8 +50,8 @@ impl SettingInput {
     }
 
     /// `parent` is the part whose list has this one.
-    pub(super) fn fields(self, l10n: &Localizer, part: PartKind, parent: &Value) -> Vec<Field> {
-        let is_required = matches!(self.path, "name" | "from" | "asset") && part != PartKind::Department;
+    pub(super) fn fields(self, l10n: &Localizer, part: PartKind, parent: &Value, stores: &[Choice]) -> Vec<Field> {
+        let is_required = matches!(self.path, "name" | "from" | "asset" | "address") && part != PartKind::Department;
         let field = |kind| {
             let help = l10n.find(&format!("{}-help", part.key(self.path))).unwrap_or_default();
             let field = Field::new(self.path, self.label(l10n, part), kind).help(help);
@@ -77,6 +78,23 @@ impl SettingInput {
                 let tiers =
                     Vec::from_iter(rows_of(&parent["tiers"], "levels").map(name_of).map(|name| choice(name, name)));
                 if tiers.is_empty() { Vec::new() } else { vec![field(FieldKind::Words(tiers))] }
+            }
+            SettingKind::Department => {
+                let named = rows_of(parent, "departments").map(name_of).filter(|name| !name.is_empty());
+                let choices =
+                    named.map(|name| choice(name, name)).chain([choice("", l10n.tr("part-scale-no-department"))]);
+                vec![field(FieldKind::Choice(choices.collect()))]
+            }
+            SettingKind::Store => {
+                vec![field(FieldKind::Choice([stores, &[choice("", l10n.tr("part-scale-every-store"))]].concat()))]
+            }
+            SettingKind::ScaleModel => {
+                let title = |model: &LabelScaleProtocol| {
+                    l10n.find(&format!("part-choice-{}", model.name)).unwrap_or_else(|| model.title.to_owned())
+                };
+                vec![field(FieldKind::Choice(
+                    label_scale::all().iter().map(|model| choice(model.name, title(model))).collect(),
+                ))]
             }
             SettingKind::Formula => vec![
                 field(FieldKind::Choice(choices(l10n, &FORMULAS))),
@@ -128,6 +146,7 @@ impl SettingInput {
             value.ok_or_else(|| refusal(l10n, l10n.tr(label), "form-empty", ""))
         };
         Ok(match self.kind {
+            SettingKind::Store if chosen.is_empty() => Value::Null,
             SettingKind::Campaign => json!(chosen.parse::<u32>().ok()),
             SettingKind::Hours => {
                 let lines = rows_of(form, self.path).filter_map(Value::as_str);

@@ -8,8 +8,8 @@ use domain::money::Money;
 use domain::validation::ValidationError;
 use messages::v1::scales::ScaleDepartment;
 use serde_json::{Map, Value, json};
-use web::components::{PageLink, Panel, PanelRow};
-use web::forms::{Field, explain, rows_of};
+use web::components::{PageLink, Panel, PanelRow, dotted};
+use web::forms::{Choice, Field, explain, rows_of};
 use web::http_error::HttpError;
 use web::texts::Localizer;
 
@@ -68,19 +68,27 @@ pub(super) struct SectionPart {
     place: Option<ListPlace>,
     section: Value,
     value: Value,
+    stores: Vec<Choice>,
 }
 
 impl SectionPart {
-    /// Returns `None` if the section has no such part.
+    /// Returns `None` if the section has no such part. A new scale stands in the first of `stores`.
     pub(super) fn find(
         l10n: &Localizer,
         shape: &'static PartShape,
         section: &Value,
         path: &str,
         today: NaiveDate,
+        stores: Vec<Choice>,
     ) -> Option<SectionPart> {
-        let mut part =
-            SectionPart { shape, path: String::new(), place: None, section: section.clone(), value: section.clone() };
+        let mut part = SectionPart {
+            shape,
+            path: String::new(),
+            place: None,
+            section: section.clone(),
+            value: section.clone(),
+            stores,
+        };
         let mut rest = path;
         while !rest.is_empty() {
             let list = part.shape.lists.iter().find(|list| rest.starts_with(list.path) && !part.is_new())?;
@@ -90,7 +98,7 @@ impl SectionPart {
             let list_path = joined(&part.path, list.path);
             part.value = match index {
                 Some(index) => list_at(section, &list_path).get(index)?.clone(),
-                None => new_value(l10n, list.shape.kind, section, today),
+                None => new_value(l10n, list.shape.kind, section, today, &part.stores),
             };
             let step = index.map_or_else(|| NEW.to_owned(), |index| index.to_string());
             let parent_path = std::mem::replace(&mut part.path, joined(&list_path, &step));
@@ -133,7 +141,7 @@ impl SectionPart {
         let mut all = Vec::new();
         for group in self.shape.groups {
             let heading = l10n.tr(&kind.key(&format!("group-{}", group.name)));
-            let mut fields = self.inputs_of(group).flat_map(|input| input.fields(l10n, kind, parent));
+            let mut fields = self.inputs_of(group).flat_map(|input| input.fields(l10n, kind, parent, &self.stores));
             let first =
                 fields.next().map(|first| if all.is_empty() { first.heading(heading) } else { first.folded(heading) });
             all.extend(first.into_iter().chain(fields));
@@ -181,6 +189,9 @@ impl SectionPart {
             list.sort_by_key(|tier| tier["from"].as_str().and_then(|from| from.parse::<Money>().ok()));
             rename_tier(&mut section, &place.parent_path, &self.value["name"], &name);
         }
+        if self.shape.kind == PartKind::Department && !self.is_new() {
+            rename_department(&mut section, name_of(&self.value), name.as_str().unwrap_or_default());
+        }
         set_at(&mut section, &place.list_path, list.into());
         Ok(section)
     }
@@ -211,6 +222,13 @@ impl SectionPart {
         HttpError::against_rules(l10n.tr_with("form-field", [("field", field.into()), ("why", why.into())]))
     }
 
+    /// Says where a scale stands. The text is empty for other parts.
+    fn place_text(&self, part: &Value) -> String {
+        let text = |name: &str| part[name].as_str().unwrap_or_default();
+        let store = self.stores.iter().find(|store| store.value == text("in_store"));
+        dotted(&[store.map_or(text("in_store"), |store| &store.label), text("department"), text("address")])
+    }
+
     /// Makes a card for each of its lists. `address` gives the page of a part.
     pub(super) fn panels(&self, l10n: &Localizer, address: &dyn Fn(&str) -> String) -> Vec<Panel> {
         let panel = |list: &PartList| {
@@ -220,7 +238,7 @@ impl SectionPart {
             let rows = entries.iter().enumerate().map(|(index, entry)| PanelRow {
                 title: shown_name(l10n, entry),
                 href: address(&format!("{path}.{index}")),
-                note: period_text(l10n, entry).unwrap_or_default(),
+                note: period_text(l10n, entry).unwrap_or_else(|| self.place_text(entry)),
                 ..PanelRow::default()
             });
             let add = l10n.find(&kind.key("add-more")).filter(|_| !entries.is_empty());
@@ -259,8 +277,16 @@ fn rename_tier(section: &mut Value, programme_path: &str, old: &Value, new: &Val
     }
 }
 
+/// Scales refer to departments by name.
+fn rename_department(section: &mut Value, old: &str, new: &str) {
+    let scales = section.get_mut("devices").and_then(Value::as_array_mut);
+    for scale in scales.into_iter().flatten().filter(|scale| scale["department"] == old) {
+        scale["department"] = new.into();
+    }
+}
+
 /// Returns what the form of a new part begins with.
-fn new_value(l10n: &Localizer, kind: PartKind, section: &Value, today: NaiveDate) -> Value {
+fn new_value(l10n: &Localizer, kind: PartKind, section: &Value, today: NaiveDate, stores: &[Choice]) -> Value {
     let programmes = list_at(section, "programmes");
     let one_percent = json!({ "percent": { "hundredths": 100 } });
     match (kind, programmes.last()) {
@@ -275,7 +301,7 @@ fn new_value(l10n: &Localizer, kind: PartKind, section: &Value, today: NaiveDate
             "asset": 1,
             "name": l10n.tr("part-programme-group-main"),
             "from": today,
-            // With whole points, one per cent of a small purchase would be nothing.
+            // One per cent of a small purchase would be nothing in whole points.
             "decimals": 2,
             "campaigns": [{ "id": 1, "name": l10n.tr("part-starter-rule") }],
             "earn": [{ "name": l10n.tr("part-starter-rule"), "campaign": 1, "give": one_percent }],
@@ -288,6 +314,10 @@ fn new_value(l10n: &Localizer, kind: PartKind, section: &Value, today: NaiveDate
         (PartKind::Rule, _) => json!({ "give": one_percent }),
         (PartKind::Tier, _) => json!({ "multiplier_hundredths": 100 }),
         (PartKind::Department, _) => json!(ScaleDepartment::default()),
+        (PartKind::Scale, _) => json!({
+            "in_store": stores.first().map(|store| &store.value),
+            "department": section["departments"][0]["name"],
+        }),
         (PartKind::Loyalty | PartKind::Scales, _) => json!({}),
     }
 }

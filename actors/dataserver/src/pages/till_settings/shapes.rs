@@ -19,6 +19,10 @@ pub(super) enum SettingKind {
     /// These two offer what the enclosing programme has.
     Campaign,
     Tiers,
+    /// It offers the departments of the enclosing section.
+    Department,
+    Store,
+    ScaleModel,
     Formula,
     Expiry,
     /// It is a table of items, each with a number under this name.
@@ -58,6 +62,7 @@ pub(super) enum PartKind {
     Campaign,
     Tier,
     Scales,
+    Scale,
     Department,
 }
 
@@ -234,8 +239,29 @@ static TIER: PartShape = PartShape {
     lists: &[],
 };
 
-static SCALES: PartShape =
-    PartShape { kind: PartKind::Scales, groups: &[], lists: &[PartList { path: "departments", shape: &DEPARTMENT }] };
+static SCALES: PartShape = PartShape {
+    kind: PartKind::Scales,
+    groups: &[],
+    lists: &[PartList { path: "devices", shape: &SCALE }, PartList { path: "departments", shape: &DEPARTMENT }],
+};
+
+static SCALE: PartShape = PartShape {
+    kind: PartKind::Scale,
+    groups: &[
+        InputGroup {
+            name: "main",
+            inputs: &[
+                input("name", Text),
+                input("in_store", Store),
+                input("protocol", ScaleModel),
+                input("address", Text),
+                input("department", Department),
+            ],
+        },
+        InputGroup { name: "more", inputs: &[input("password", Text), input("articles_per_second_max", Whole)] },
+    ],
+    lists: &[],
+};
 
 static DEPARTMENT: PartShape = PartShape {
     kind: PartKind::Department,

@@ -85,7 +85,7 @@ pub async fn page(
 
     let body = ArticleTemplate {
         l10n,
-        address: format!("{PATH}/{name}"),
+        address: super::scale_address(&name),
         plu,
         table: facts(l10n, &article.item, found.as_ref()).render().unwrap_or_default(),
         failure,

@@ -13,7 +13,7 @@ use web::rights::ViewStores;
 use web::table::{Cell, Table, TableOf};
 use web::texts::Localizer;
 
-use super::{PATH, last_contact, last_failure, reasons, state};
+use super::{PATH, last_contact, last_failure, reasons, scale_address, state};
 use crate::keeper::ScaleKeeper;
 use crate::pages::{ScalesState, busy, table_section};
 use crate::requests::{Do, ScaleAssortment, ScaleCommand, ScaleCommandError, ShowShelf, Totals};
@@ -23,11 +23,8 @@ use crate::view::ScaleView;
 /// One page of goods has at most this many articles.
 const ROWS_MAX: usize = 500;
 
-pub(super) fn keeper<'a, R>(
-    page: &'a Page<R, ScalesState>,
-    name: &str,
-) -> Result<&'a ChildRef<ScaleKeeper>, HttpError> {
-    let known = page.scales.keepers.get(name);
+pub(super) fn keeper<R>(page: &Page<R, ScalesState>, name: &str) -> Result<ChildRef<ScaleKeeper>, HttpError> {
+    let known = page.scales.roster.keeper(name);
     known.ok_or_else(|| HttpError::not_found(page.l10n.tr_with("scale-unknown", [("name", name.into())])))
 }
 
@@ -78,7 +75,7 @@ async fn render<R>(page: &Page<R, ScalesState>, name: &str, flash: Flash) -> Htt
     let assortment = keeper(page, name)?.reference().ask(ShowShelf).await.ok();
     let scale = page.shop.borrow().scales.get(name).cloned().unwrap_or_default();
     let l10n = &page.l10n;
-    let address = format!("{PATH}/{name}");
+    let address = scale_address(name);
     let may_act = page.may(OperateScales);
 
     let mut links = vec![(l10n.tr("scale-goods"), format!("{address}/goods"))];
@@ -147,7 +144,7 @@ pub async fn act(
     let refusal = match ScaleCommand::named(command_name) {
         None => HttpError::bad_request(page.l10n.tr_with("do-unknown", [("given", command_name.into())])),
         Some(command) => match keeper(&page, &name)?.reference().ask(Do { command }).await {
-            Ok(Ok(())) => return Ok(redirect(&format!("{PATH}/{name}?done={command_name}"))),
+            Ok(Ok(())) => return Ok(redirect(&format!("{}?done={command_name}", scale_address(&name)))),
             Ok(Err(ScaleCommandError::NoClock)) => HttpError::against_rules(page.tr("scale-no-clock")),
             Ok(Err(ScaleCommandError::NotSaved(error))) => HttpError::internal(error),
             Err(error) => busy(&page.l10n)(error),
@@ -166,7 +163,7 @@ pub struct ArticlePaging {
 pub async fn goods(page: Page<ViewStores, ScalesState>, name: Path<String>, query: Query<ArticlePaging>) -> HttpResult {
     let assortment = assortment(&page, &name).await?;
     let l10n = &page.l10n;
-    let address = format!("{PATH}/{name}");
+    let address = scale_address(&name);
     let wanted = assortment.wanted.clone().unwrap_or_default();
 
     let mut links = vec![(l10n.tr("scale-facts"), address.clone())];
@@ -215,7 +212,7 @@ pub async fn totals(page: Page<OperateScales, ScalesState>, name: Path<String>) 
         .number(l10n.tr("column-sum"), |total| total.sum.map(|sum| l10n.money(sum)).unwrap_or_default())
         .number(l10n.tr("column-labels"), |total| l10n.count(total.labels))
         .or(l10n.tr("totals-none"));
-    let back = vec![(l10n.tr("scale-facts"), format!("{PATH}/{name}"))];
+    let back = vec![(l10n.tr("scale-facts"), scale_address(&name))];
     let layout = PageLayout { sections: vec![table_section(table, back)], ..PageLayout::default() };
     page.render_sheet(&title(l10n, "totals-title", &name), PATH, &layout)
 }
