@@ -115,6 +115,51 @@ fn a_bulk_action_does_what_was_previewed_and_does_it_once() {
 }
 
 #[test]
+fn a_bulk_action_is_undone_as_a_whole_or_not_at_all() {
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        let owner = shop.visitor("admin").await;
+        let apply = async |form: &[(&str, &str)]| {
+            let form = [form, &[("pick", "MILK"), ("pick", "BREAD")]].concat();
+            let answer = owner.ask(Method::POST, BULK).header("content-type", "application/x-www-form-urlencoded");
+            let answer =
+                answer.body(with_query("", preview(&owner, &form).await)[1..].to_owned()).send().await.unwrap();
+            let list = owner.page(answer.headers()["location"].to_str().unwrap()).await;
+            between(&list, "name=\"id\" value=\"", "\"").to_owned()
+        };
+        let undo = async |id: &str| owner.post("/catalogue/bulk/undo", &[("id", id), ("count", "2")]).await;
+        let original = owner.json("/api/v1/items/MILK").await;
+
+        let raised = apply(&[("do", "prices"), ("mode", "raise"), ("target", "5")]).await;
+        let removed = apply(&[("do", "remove")]).await;
+        assert!(undo(&raised).await.is_err());
+        undo(&removed).await.unwrap();
+        says(&owner, "/catalogue", &["94.40", "47.78"]).await;
+        undo(&raised).await.unwrap();
+        assert!(undo(&raised).await.is_err());
+        says(&owner, "/catalogue", &["89.90", "45.50"]).await;
+        assert_eq!(owner.json("/api/v1/items/MILK").await["barcodes"], original["barcodes"]);
+        shop.close().await;
+    });
+}
+
+#[test]
+fn a_program_puts_and_removes_a_picture() {
+    in_system(async {
+        let mut shop = Shop::open().await;
+        let owner = shop.visitor("admin").await;
+        let mut file = Cursor::new(Vec::new());
+        RgbaImage::new(4, 4).write_to(&mut file, ImageFormat::Png).unwrap();
+        for (method, served) in [(Method::PUT, 200), (Method::PUT, 200), (Method::DELETE, 404)] {
+            let request = owner.ask(method, "/api/v1/item-pictures/MILK").body(file.get_ref().clone());
+            assert_eq!(request.send().await.unwrap().status(), 200);
+            assert_eq!(status(&owner, "/catalogue/picture?code=MILK").await, served);
+        }
+        shop.close().await;
+    });
+}
+
+#[test]
 fn a_picture_is_made_small_and_reaches_the_store() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;

@@ -59,7 +59,7 @@ pub fn pages(catalogue: CatalogueState) -> Pages {
     Pages::new(&MENU, routes, catalogue).contributes(contributions::contribute)
 }
 
-const MENU: [MenuItem; 5] = [
+const MENU: [MenuItem; 6] = [
     MenuItem {
         href: catalogue::PATH,
         label: "catalogue-menu",
@@ -75,6 +75,13 @@ const MENU: [MenuItem; 5] = [
         right: ViewCatalogue,
         group: MenuGroup::Stores,
         position: 20,
+    },
+    MenuItem {
+        href: till_settings::SCALES,
+        label: "section-scales",
+        right: ChangeCatalogue,
+        group: MenuGroup::Stores,
+        position: 25,
     },
     MenuItem {
         href: till_settings::LOYALTY,
@@ -94,6 +101,7 @@ fn routes() -> Vec<GuardedRoute> {
         get(groups::PATH, Some(ViewCatalogue), |route| route.to(groups::page)).for_stores(),
         get(bulk::PATH, Some(ChangeCatalogue), |route| route.to(bulk::page)),
         post(bulk::PATH, Some(ChangeCatalogue), |route| route.to(bulk::submit)),
+        post(undo::BULK, Some(ChangeCatalogue), |route| route.to(undo::bulk)),
         get(ITEM_PICTURE, Some(ViewCatalogue), |route| route.to(pictures::file)).for_stores(),
         post(ITEM_PICTURE, Some(ChangeCatalogue), |route| route.to(pictures::upload)),
         post(pictures::REMOVE, Some(ChangeCatalogue), |route| route.to(pictures::remove)),

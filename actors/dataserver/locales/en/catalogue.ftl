@@ -148,3 +148,4 @@ bad-bulk-percent = “{ $given }” is not a percentage above 0 and below { $max
 bad-bulk-price = “{ $given }” is not a price.
 groups-menu = Groups
 groups-none = No groups were found. To make one, tick items in their list and choose “Move to a group”.
+bulk-undo = Undo

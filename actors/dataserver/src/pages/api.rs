@@ -20,9 +20,10 @@ use web::rights::{ChangeCatalogue, ViewCatalogue};
 use web::routes::GuardedRoute;
 use web::routes::api::{JsonError, JsonResponse, JsonResult, delete, get, post, put};
 
-use super::{CatalogueState, exports, failed};
+use super::{CatalogueState, exports, failed, pictures};
 use crate::browse;
 use crate::invalid::english;
+use crate::pictures::ItemPicture;
 use crate::publisher::edits::RowEdit;
 use crate::requests::{PublishError, PublishSummary, ROWS_MAX};
 
@@ -33,6 +34,7 @@ const ITEM_BYTES_MAX: usize = 128 * 1024;
 pub(super) fn routes() -> impl Iterator<Item = GuardedRoute> {
     const ITEMS: &str = "/api/v1/items";
     const ITEM: &str = "/api/v1/items/{code:.+}";
+    const PICTURE: &str = "/api/v1/item-pictures/{code:.+}";
     let view = Some(ViewCatalogue);
     let change = Some(ChangeCatalogue);
     let own = [
@@ -44,6 +46,9 @@ pub(super) fn routes() -> impl Iterator<Item = GuardedRoute> {
         get(ITEM, view, item, "One item.").for_stores(),
         put(ITEM, change, put_item, "Add or replace an item.").documented(|operation| operation.body::<Item>()),
         delete(ITEM, change, remove_item, "Remove an item."),
+        put(PICTURE, change, put_picture, "Give an item a picture from a PNG or JPEG file.")
+            .documented(|operation| operation.file_body("application/octet-stream")),
+        delete(PICTURE, change, remove_picture, "Remove an item's picture."),
         put("/api/v1/barcode-rules", change, put_barcode_rules, "Replace the rules of in-store barcodes.")
             .documented(|operation| operation.body::<Vec<BarcodeRule>>()),
     ];
@@ -157,6 +162,27 @@ async fn remove_item(
     _: NoQuery,
 ) -> JsonResult<PublishSummary> {
     published(&page, RowEdit::RemoveItem(ItemCode(code.into_inner()))).await
+}
+
+async fn put_picture(
+    page: Page<ChangeCatalogue, CatalogueState>,
+    code: Path<String>,
+    _: NoQuery,
+    request: HttpRequest,
+    body: Payload,
+) -> JsonResult<PublishSummary> {
+    let found = browse::item(&page.reader, &code).await.map_err(failed)?;
+    let item = found.ok_or_else(|| HttpError::not_found(english().tr("item-unknown")))?;
+    let picture = pictures::LIMITS.receive(&english(), &request, body, ItemPicture::shrink).await?;
+    published(&page, RowEdit::PutPicture { code: item.code, picture }).await
+}
+
+async fn remove_picture(
+    page: Page<ChangeCatalogue, CatalogueState>,
+    code: Path<String>,
+    _: NoQuery,
+) -> JsonResult<PublishSummary> {
+    published(&page, RowEdit::RemovePicture(ItemCode(code.into_inner()))).await
 }
 
 async fn put_barcode_rules(

@@ -6,8 +6,10 @@ use std::collections::HashSet;
 
 use actix_web::http::StatusCode;
 use actix_web::web::Query;
+use db::changes;
 use domain::item::Item;
 use messages::codec::to_body;
+use messages::v1::catalogue::ITEMS;
 use serde::Deserialize;
 use sha2::{Digest, Sha256};
 use web::address::with_query;
@@ -23,7 +25,7 @@ use web::rights::ChangeCatalogue;
 use web::table::{Cell, Table, TableOf};
 use web::texts::Localizer;
 
-use self::change::BulkChange;
+use self::change::{BulkChange, PriceMode};
 use super::{CatalogueState, catalogue, failed, prices_in_force};
 use crate::item_index::{ItemOrder, ItemSelection};
 use crate::publisher::edits::RowEdit;
@@ -132,10 +134,17 @@ pub(super) async fn submit(page: BulkPage, FormBody(form): FormBody<Lenient<Bulk
     let changed = match page.change.edit(&page.l10n, &page.principal, None, edit).await {
         // The usual advice to try again would raise the prices twice after a double click.
         Err(refusal) if refusal.status() == StatusCode::CONFLICT => return preview(&page, &form, Some(outdated)).await,
-        published => published?.changed.to_string(),
+        published => published?.changed,
     };
+    let newest = changes::read_batch(&page.reader, ITEMS, &page.principal.name, None, u64::from(changed > 0))
+        .await
+        .map_err(failed)?;
+    let last_id = newest.first().map_or("", |entry| &entry.id);
     let group = if form.kind == BulkKind::Group { &form.target } else { &form.group };
-    Ok(redirect(&with_query(catalogue::PATH, [("name", form.name.as_str()), ("group", group), ("changed", &changed)])))
+    Ok(redirect(&with_query(
+        catalogue::PATH,
+        [("name", form.name.as_str()), ("group", group), ("changed", &changed.to_string()), ("undo", last_id)],
+    )))
 }
 
 async fn selected_items(page: &BulkPage, form: &Lenient<BulkForm>) -> Result<Vec<Item>, HttpError> {
@@ -192,7 +201,7 @@ fn change_fields(l10n: &Localizer, form: &BulkForm) -> Vec<Field> {
         let group = Field::new("target", l10n.tr("bulk-new-group"), FieldKind::Text).with(&form.target);
         return vec![group.optional().suggests(GROUP_OPTIONS)];
     }
-    let modes = BulkChange::PRICE_MODES.map(|mode| choice(mode, l10n.tr(&format!("bulk-mode-{mode}"))));
+    let modes = PriceMode::ALL.map(PriceMode::name).map(|mode| choice(mode, l10n.tr(&format!("bulk-mode-{mode}"))));
     vec![
         Field::new("mode", l10n.tr("fact-price"), FieldKind::Choice(modes.into())).with(&form.mode),
         Field::new("target", l10n.tr("bulk-value"), FieldKind::Price).with(&form.target),

@@ -11,7 +11,7 @@ use web::components::{PageLink, dotted};
 use web::contributions::{Contribution, ItemTopic, PageTopic, gather};
 use web::forms::lenient::{Lenient, parsed};
 use web::forms::picker::GROUP_OPTIONS;
-use web::forms::{Field, FieldKind, Form, choice};
+use web::forms::{Field, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::list_view::{ListPaging, ListView};
 use web::page::Page;
@@ -22,14 +22,14 @@ use web::table::{Cell, Column, Table, TableOf};
 use web::texts::Localizer;
 
 use super::prices_in_force::{self, PricedItem};
-use super::{CatalogueState, bulk, failed, imports, items, pictures};
+use super::{CatalogueState, bulk, failed, imports, items, pictures, undo};
 use crate::browse;
 use crate::item_index::{ItemGroup, ItemOrder, ItemSelection, ItemSortKey};
 use crate::tax_classes::TaxClasses;
 
 pub const PATH: &str = "/catalogue";
 const ROWS_SHOWN: usize = 100;
-/// With more groups the filter suggests them instead of listing all.
+/// The filter lists up to this many groups, and suggests them if there are more.
 const GROUPS_LISTED_MAX: usize = 200;
 /// The stock and sales of a page of items take too long to add up for more stores.
 const FIGURE_STORES_MAX: usize = 10;
@@ -49,6 +49,8 @@ pub(super) struct CatalogueQuery {
     /// A bulk action has just changed this many items.
     #[serde(deserialize_with = "parsed")]
     changed: Option<u32>,
+    /// It names the last entry of that action in the log of changes.
+    undo: String,
 }
 
 impl CatalogueQuery {
@@ -132,6 +134,10 @@ pub(super) async fn page(page: ListPage, query: Query<Lenient<CatalogueQuery>>) 
     let done = query.changed.map(|count| l10n.tr_with("bulk-done", [("count", count.into())]));
     let mut layout =
         PageLayout { flash: Flash::done(done), is_incomplete: others.is_incomplete, ..PageLayout::default() };
+    if let Some(count) = query.changed.filter(|_| may_change && !query.undo.is_empty()) {
+        let form = Form::post("", undo::BULK, vec![button("", l10n.tr("bulk-undo"))]);
+        layout.undo = Some(form.hidden("id", &query.undo).hidden("count", count.to_string()));
+    }
     for (label, format) in [("export-csv", "csv"), ("export-xlsx", "xlsx")] {
         section.links.push((l10n.tr(label), format!("{PATH}/export?format={format}")));
     }

@@ -139,6 +139,9 @@ fn from_form(l10n: &Localizer, mut form: Map<String, Value>) -> Result<Item, Htt
 #[serde(default)]
 pub struct ItemQuery {
     code: String,
+    /// A new item begins with these, which come from the line of a stock document.
+    new_code: String,
+    new_name: String,
 }
 
 type ItemPage = Page<ChangeCatalogue, CatalogueState>;
@@ -181,9 +184,17 @@ pub async fn page(page: ItemPage, query: Query<ItemQuery>) -> HttpResult {
     let classes = TaxClasses::read(&page.reader).await.map_err(failed)?;
     let form_data = if is_new {
         let first_class = classes.all().first().map(|class| &class.id);
+        let is_barcode =
+            matches!(query.new_code.len(), 8 | 12..=14) && query.new_code.bytes().all(|byte| byte.is_ascii_digit());
         forms::fill(
             &fields(&page.l10n, is_new, &classes, None),
-            &json!({ "discountable": true, "tax_class": first_class }),
+            &json!({
+                "code": query.new_code,
+                "name": query.new_name,
+                "barcodes": is_barcode.then_some([&query.new_code]),
+                "discountable": true,
+                "tax_class": first_class,
+            }),
         )
     } else {
         let found = browse::item(&page.reader, &query.code).await.map_err(failed)?;

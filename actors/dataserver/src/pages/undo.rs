@@ -1,7 +1,8 @@
-//! Takes back an entry of the log of changes. It is an ordinary change, with the same checks and rights.
+//! Takes back entries of the log of changes. It is an ordinary change, with the same checks and rights.
 
-use db::changes::StoredChange;
-use db::changes::{self, undone};
+use std::collections::HashMap;
+
+use db::changes::{self, StoredChange, undone};
 use domain::ids::{ItemCode, OperatorNumber, StoreId};
 use messages::v1::catalogue::{ITEMS, OPERATORS, Operator};
 use messages::v1::settings::TILL_SETTINGS;
@@ -9,18 +10,20 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use web::address::with_query;
 use web::body::FormBody;
-use web::forms::lenient::Lenient;
+use web::forms::lenient::{Lenient, parsed};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::redirect;
 use web::rights::ChangeCatalogue;
 
 use super::till_settings::{EffectiveSettings, SettingsOrigin, in_force};
-use super::{CatalogueState, failed, staff};
+use super::{CatalogueState, catalogue, failed, staff};
 use crate::publisher::edits::{RowEdit, RowVersion};
 use crate::publisher::log::item_record;
-use crate::requests::{NewOperator, PutTillSettings, SettingsKey};
+use crate::requests::{NewOperator, PutTillSettings, ROWS_MAX, SettingsKey};
 use crate::{browse, sections};
+
+pub(super) const BULK: &str = "/catalogue/bulk/undo";
 
 #[derive(Deserialize)]
 pub(super) struct UndoChangeForm {
@@ -56,6 +59,37 @@ pub(super) async fn item_or_settings(
         _ => undo_settings(&page, &entry).await?,
     };
     publish(&page, &entry, version, edit).await
+}
+
+#[derive(Deserialize)]
+pub(super) struct UndoBulkForm {
+    /// It names the last of the entries.
+    id: String,
+    #[serde(deserialize_with = "parsed")]
+    count: Option<usize>,
+}
+
+/// Takes back the whole of the visitor's own bulk action, or nothing if one of its values has changed again.
+pub(super) async fn bulk(
+    page: Page<ChangeCatalogue, CatalogueState>,
+    FormBody(form): FormBody<Lenient<UndoBulkForm>>,
+) -> HttpResult {
+    let count = form.count.unwrap_or_default().min(ROWS_MAX) as u64;
+    let entries =
+        changes::read_batch(&page.reader, ITEMS, &page.principal.name, Some(&form.id), count).await.map_err(failed)?;
+    let codes = Vec::from_iter(entries.iter().map(|entry| entry.subject.clone()));
+    let before = browse::with_codes(&page.reader, &codes).await.map_err(failed)?;
+    let by_code: HashMap<_, _> = before.iter().map(|item| (&item.code.0, item)).collect();
+
+    let earlier = |entry: &StoredChange| {
+        let current = by_code.get(&entry.subject).map_or(Value::Null, |item| item_record((*item).clone()));
+        serde_json::from_value(undone(&current, &entry.fields)?).ok()
+    };
+    let after = entries.iter().map(earlier).collect::<Option<Vec<_>>>().filter(|items| !items.is_empty());
+    let after = after.ok_or_else(|| HttpError::conflict(page.tr("undo-refused")))?;
+    let changed =
+        page.change.edit(&page.l10n, &page.principal, None, RowEdit::ReplaceItems { before, after }).await?.changed;
+    Ok(redirect(&format!("{}?changed={changed}", catalogue::PATH)))
 }
 
 /// Returns `None` if the change can no longer be taken back.

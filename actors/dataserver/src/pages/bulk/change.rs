@@ -16,23 +16,41 @@ pub(super) enum BulkChange {
     SetGroup(Option<String>),
 }
 
-impl BulkChange {
-    pub(super) const PRICE_MODES: [&str; 3] = ["raise", "lower", "set"];
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum PriceMode {
+    Raise,
+    Lower,
+    Set,
+}
 
-    /// `mode` is one of [`BulkChange::PRICE_MODES`].
+impl PriceMode {
+    pub(super) const ALL: [PriceMode; 3] = [PriceMode::Raise, PriceMode::Lower, PriceMode::Set];
+
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            PriceMode::Raise => "raise",
+            PriceMode::Lower => "lower",
+            PriceMode::Set => "set",
+        }
+    }
+}
+
+impl BulkChange {
+    /// `mode` is the name of a [`PriceMode`].
     pub(super) fn of_prices(mode: &str, typed: &str) -> Result<BulkChange, ValidationError> {
         let given = sheets::excerpt(typed);
-        require!(BulkChange::PRICE_MODES.contains(&mode), "", "form-not-choice", given = sheets::excerpt(mode));
-        if mode == "set" {
+        let known = PriceMode::ALL.into_iter().find(|known| known.name() == mode);
+        let mode = known.ok_or_else(|| validation_error!("", "form-not-choice", given = sheets::excerpt(mode)))?;
+        if mode == PriceMode::Set {
             let price =
                 plain_amount(typed).parse().map_err(|_| validation_error!("", "bad-bulk-price", given = given))?;
             return Ok(BulkChange::SetPrice(price));
         }
 
-        let max = if mode == "raise" { RAISE_PERCENT_MAX } else { 100 };
+        let max = if mode == PriceMode::Raise { RAISE_PERCENT_MAX } else { 100 };
         let percent = plain_amount(typed.trim_end_matches(['%', ' '])).parse::<Decimal>().unwrap_or_default();
         require!(percent > Decimal::ZERO && percent < max.into(), "", "bad-bulk-percent", given = given, max = max);
-        Ok(BulkChange::ScalePrice(if mode == "raise" { percent } else { -percent }))
+        Ok(BulkChange::ScalePrice(if mode == PriceMode::Raise { percent } else { -percent }))
     }
 
     /// A gift card keeps its face value, and an open price its range.
