@@ -14,6 +14,7 @@ mod gift;
 mod import;
 mod lists;
 mod log;
+mod options;
 mod personal;
 mod refused;
 mod requests;
@@ -30,6 +31,7 @@ use futures_util::future::BoxFuture;
 use program::recovery::TrailWriter;
 use runtime::clock::Clock;
 use serde::Deserialize;
+use web::forms::picker::CUSTOMER_OPTIONS;
 use web::forms::{Choice, Field, FieldKind, FormData, text};
 use web::http_error::{HttpError, HttpResult};
 use web::menu::{MenuGroup, MenuItem};
@@ -126,6 +128,7 @@ fn routes() -> Vec<GuardedRoute> {
     let pages = [
         get(PATH, view, |route| route.to(customers::page)),
         post(PATH, change, |route| route.to(customers::add)),
+        get(CUSTOMER_OPTIONS, change, |route| route.to(options::list)),
         get(requests::PATH, view, |route| route.to(requests::page)),
         post(requests::PATH, change, |route| route.to(requests::judge)),
         get(stores::PATH, view, |route| route.to(stores::page)),

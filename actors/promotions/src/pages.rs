@@ -4,6 +4,7 @@ mod api;
 mod contributions;
 mod editor;
 mod goods;
+mod group;
 mod groups;
 mod kinds;
 mod places;
@@ -36,6 +37,7 @@ type EditorPage = Page<ChangeCatalogue, PromotionBook>;
 const PROMOTIONS: &str = "/promotions";
 const PRICES: &str = "/price-documents";
 const GROUPS: &str = "/promotions/groups";
+const GROUP: &str = "/promotions/group";
 const PLACE_OPTIONS: &str = "/promotions/places";
 const PREVIEW: &str = "/promotions/preview";
 const TRIAL: &str = "/promotions/try";
@@ -76,6 +78,8 @@ fn routes() -> Vec<GuardedRoute> {
         get(EXPLAIN, Some(ViewSales), |route| route.to(results::explain)),
         get(GROUPS, Some(ChangeCatalogue), |route| route.to(groups::page)),
         post(GROUPS, Some(ChangeCatalogue), |route| route.to(groups::save)),
+        get(GROUP, Some(ChangeCatalogue), |route| route.to(group::page)),
+        post(GROUP, Some(ChangeCatalogue), |route| route.to(group::save)),
         get("/promotions/{id}", Some(ViewCatalogue), |route| route.to(promotion::page)).for_stores(),
         post("/promotions/{id}", Some(ChangeCatalogue), |route| route.to(promotion::submit)),
         get("/promotions/{id}/coupons", Some(ChangeCatalogue), |route| route.to(results::coupons)),

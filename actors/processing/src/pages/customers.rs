@@ -18,6 +18,7 @@ use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::rights::ViewAccounts;
 use web::texts::Localizer;
 
+use super::customer::customer_title;
 use super::{
     AccountsState, ListQuery, PATH, SCANNED_AT_ONCE, change, customer_path, field, file_response, filled, flash_for,
     list_localizer, list_section, log, query_root, render, rule_refusal,
@@ -122,6 +123,15 @@ async fn draw<R>(page: &Page<R, AccountsState>, query: &ListQuery, flash: Flash)
     let title = if query.q.trim().is_empty() { "customers-newest" } else { "customers-found" };
     let link = |row: usize| found.get(row).map(|customer| customer_path(customer.owner));
     let mut customers = Section::new(l10n.tr(title)).table(l10n, &table, &l10n.tr("customers-none"), link);
+    if let Some(table) = &mut customers.table {
+        // A file begins with the number, but people look for the name.
+        table.columns.swap(0, 1);
+        for (row, customer) in table.rows.iter_mut().zip(&found) {
+            row.swap(0, 1);
+            row[0].text = customer_title(l10n, customer);
+            row[0].link = row[1].link.take();
+        }
+    }
     let search = field(l10n, "q", "customers-search", FieldKind::Search).optional().with(&query.q);
     customers.filter = Some(Form::get(PATH, vec![search], l10n.tr("search")));
     customers = customers.files(&format!("{PATH}?q={}", escaped(&query.q)));

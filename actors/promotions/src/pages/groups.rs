@@ -1,6 +1,4 @@
-//! Zones of stores and groups of customers.
-
-use std::collections::{BTreeMap, BTreeSet};
+//! Lists the zones of stores and the groups of customers, and takes all of them as pasted text.
 
 use actix_web::web::Query;
 use domain::ids::StoreId;
@@ -11,17 +9,21 @@ use domain::validation_error;
 use serde::Deserialize;
 use serde_json::json;
 use web::body::FormBody;
+use web::components::{PageLink, Panel, PanelRow};
 use web::forms::lenient::Lenient;
 use web::forms::{FieldKind, Form, button};
 use web::http_error::{HttpError, HttpResult};
-use web::page_layout::{Flash, Section, redirect};
+use web::page_layout::{Flash, PageLayout, Section, redirect};
+use web::places::store_names;
 use web::texts::Localizer;
 
+use super::group::{NamedGroups, TargetKind};
 use super::record::{self, RecordPageQuery};
-use super::{EditorPage, GROUPS, field, refusal, render, typed};
+use super::{EditorPage, GROUPS, field, refusal, typed};
 use crate::book::{self, BookError};
 
-type NamedGroups = BTreeMap<String, BTreeSet<String>>;
+/// A larger zone shows only how many stores it has.
+const STORES_NAMED_MAX: usize = 5;
 
 #[derive(Deserialize)]
 pub(super) struct TargetGroupsForm {
@@ -64,11 +66,28 @@ fn parse_groups(
     Ok(groups)
 }
 
+fn panel(page: &EditorPage, kind: TargetKind, groups: &NamedGroups) -> Panel {
+    let text = |name: &str| page.tr(&format!("target-{}-{name}", kind.name()));
+    let rows = groups.iter().map(|(name, members)| {
+        let note = if kind == TargetKind::Zones && members.len() <= STORES_NAMED_MAX {
+            store_names(&page.directory(), members)
+        } else {
+            format!("{}: {}", text("members"), page.l10n.count(members.len()))
+        };
+        PanelRow { title: name.clone(), href: kind.address(name), note, ..PanelRow::default() }
+    });
+    let link = Some(PageLink::new(text("add"), kind.address("")));
+    Panel { title: text("title"), link, rows: rows.collect(), empty: text("about"), ..Panel::default() }
+}
+
 async fn render_groups(page: &EditorPage, groups: &TargetGroups, flash: Flash) -> HttpResult {
-    let mut section = Section::new(page.tr("tab-groups"));
-    section.forms.push(groups_form(&page.l10n, groups));
-    let history = record::history(page, book::GROUPS, 0).await?;
-    render(page, &page.tr("tab-promotions"), GROUPS, flash, vec![section, history])
+    let panels =
+        vec![panel(page, TargetKind::Zones, &groups.zones), panel(page, TargetKind::Customers, &groups.customers)];
+    let mut as_text = Section::new(page.tr("paste-list"));
+    as_text.is_folded = flash.refusal.is_none();
+    as_text.forms.push(groups_form(&page.l10n, groups));
+    let sections = vec![as_text, record::history(page, book::GROUPS, 0).await?.folded()];
+    page.render_sheet(&page.tr("tab-groups"), GROUPS, &PageLayout { flash, panels, sections, ..PageLayout::default() })
 }
 
 pub(super) async fn page(page: EditorPage, query: Query<Lenient<RecordPageQuery>>) -> HttpResult {

@@ -48,6 +48,9 @@ pub(super) async fn panels(page: EditorPage, FormBody(mut form): FormBody<Lenien
                 .map(|(name, value)| PanelRow { title: format!("{name}: {value}"), ..PanelRow::default() })
                 .collect();
             basket = example(&page, draft).await.map_err(|error| refusal(&page.l10n, error))?;
+            if basket.is_none() {
+                summary.footnote = page.tr("preview-no-basket");
+            }
         }
         Err(refused) => summary.empty = refused.message(&page.l10n),
     }

@@ -1,4 +1,4 @@
-//! The list of price documents, and the page of one. Rows are typed or pasted from a spreadsheet.
+//! The list of price documents, and the page of one. Rows are picked, or pasted from a spreadsheet.
 
 use std::collections::BTreeMap;
 
@@ -15,6 +15,7 @@ use serde_json::json;
 use strum::VariantArray;
 use web::body::FormBody;
 use web::forms::lenient::Lenient;
+use web::forms::picker::{GOODS_OPTIONS, VALUES_MAX};
 use web::forms::{Field, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
@@ -43,13 +44,19 @@ fn empty_form(l10n: &Localizer, title: String, id: u32) -> Form {
         endings.push(choice(amount.to_string(), format!("…{}", l10n.money(amount).trim_start_matches('0'))));
     }
 
+    let columns = vec![choice("goods", l10n.tr("picked-goods")), choice("price", l10n.tr("picked-price"))];
     let mut fields = vec![
-        Field::new("name", label(l10n, "name"), FieldKind::Text),
+        Field::new("name", label(l10n, "name"), FieldKind::Text).heading(l10n.tr("picked-about")),
         field(l10n, "price_kind", FieldKind::Choice(kinds)),
-        field(l10n, "rows", FieldKind::Area),
-        field(l10n, "ending", FieldKind::Choice(endings)),
     ];
     fields.extend(record::period_fields(l10n));
+    fields.extend([
+        field(l10n, "picked", FieldKind::Rows(columns))
+            .suggests_in("goods", GOODS_OPTIONS)
+            .heading(label(l10n, "rows")),
+        field(l10n, "ending", FieldKind::Choice(endings)),
+        field(l10n, "rows", FieldKind::Area).folded(l10n.tr("paste-list")),
+    ]);
     Form::post(title, format!("{PRICES}/{id}"), vec![button("save", l10n.tr("save-draft"))]).fields(fields)
 }
 
@@ -58,8 +65,11 @@ fn edit_form(l10n: &Localizer, document: &PriceDocument) -> Form {
         Some(pack) => format!("{}; {}; {}", pack.barcode, row.price, pack.pieces),
         None => format!("{}; {}", row.item, row.price),
     };
-    let rows = document.rows.iter().map(row).collect::<Vec<_>>().join("\n");
-    let mut values = json!({ "name": document.name, "price_kind": document.kind, "rows": rows });
+    let fits_table = |row: &&PriceRow| row.pack.is_none() && document.rows.len() <= VALUES_MAX;
+    let (picked, pasted): (Vec<_>, Vec<_>) = document.rows.iter().partition(fits_table);
+    let picked = Vec::from_iter(picked.iter().map(|row| json!({ "goods": row.item, "price": row.price })));
+    let rows = Vec::from_iter(pasted.into_iter().map(row)).join("\n");
+    let mut values = json!({ "name": document.name, "price_kind": document.kind, "rows": rows, "picked": picked });
     record::period_values(&mut values, document);
     empty_form(l10n, l10n.tr("edit"), document.id).editing(&values)
 }
@@ -104,7 +114,8 @@ fn rows_of(
 
 async fn read(book: &PromotionBook, l10n: &Localizer, id: u32, form: &RecordForm) -> Result<PriceDocument, BookError> {
     let cells = |line| typed::list(line, &[';', '\t']).collect::<Vec<&str>>();
-    let lines: Vec<Vec<&str>> = form.rows.lines().map(cells).filter(|cells| !cells.is_empty()).collect();
+    let mut lines: Vec<Vec<&str>> = form.rows.lines().map(cells).filter(|cells| !cells.is_empty()).collect();
+    lines.extend(form.picked.iter().map(|row| vec![row.goods.as_str(), &row.price]));
     check_count("rows", lines.len().saturating_sub(1), ROWS_MAX)?;
 
     let names: Vec<&str> = lines.iter().map(|cells| cells[0]).filter(|name| goods::group_in(name).is_none()).collect();
@@ -120,7 +131,7 @@ async fn read(book: &PromotionBook, l10n: &Localizer, id: u32, form: &RecordForm
         };
         let has_no_price = cells.get(1).is_some_and(|price| !price.contains(|letter: char| letter.is_ascii_digit()));
         // The first line may be the heading of a spreadsheet.
-        if index == 0 && has_no_price && found.items.is_empty() && found.members.is_empty() {
+        if index == 0 && !form.rows.is_empty() && has_no_price && found.items.is_empty() && found.members.is_empty() {
             continue;
         }
         rows.extend(rows_of(l10n, cells, found, ending)?);

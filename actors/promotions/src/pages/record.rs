@@ -8,7 +8,7 @@ use domain::validation::ValidationError;
 use domain::validation_error;
 use serde::Deserialize;
 use serde_json::{Value, json};
-use web::forms::lenient::parsed;
+use web::forms::lenient::{filled_rows, parsed};
 use web::forms::{Field, FieldKind, Form, button};
 use web::http_error::HttpError;
 use web::page::Page;
@@ -59,7 +59,15 @@ pub(super) struct RecordForm {
     /// Only a price document has this field and those below.
     pub(super) price_kind: String,
     pub(super) rows: String,
+    #[serde(deserialize_with = "filled_rows")]
+    pub(super) picked: Vec<PickedPrice>,
     pub(super) ending: String,
+}
+
+#[derive(Default, PartialEq, Deserialize)]
+pub(super) struct PickedPrice {
+    pub(super) goods: String,
+    pub(super) price: String,
 }
 
 #[derive(Deserialize)]
@@ -269,7 +277,7 @@ pub(super) async fn history(page: &Page<impl Sized, PromotionBook>, kind: &str, 
     let l10n = &page.l10n;
     let entries = page.history(kind, id, ROWS_SHOWN as u32).await.map_err(HttpError::internal)?;
     let table = TableOf::new(l10n.tr("history"), entries)
-        .text(l10n.tr("column-when"), |entry| entry.at.clone())
+        .text(l10n.tr("column-when"), |entry| l10n.stored_day(&entry.at))
         .text(l10n.tr("column-who"), |entry| wrapping(entry.who.clone()))
         .text(l10n.tr("column-what"), |entry| l10n.word(&entry.action))
         .text(l10n.tr("column-changes"), |entry| wrapping(describe_changes(l10n, &entry.changes)));

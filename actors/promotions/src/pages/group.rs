@@ -1,0 +1,135 @@
+//! Edits one zone or one group of customers. Its name stays, because published promotions refer to it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use actix_web::web::Query;
+use domain::loyalty::phone;
+use domain::promotion::TargetGroups;
+use domain::validation_error;
+use serde::Deserialize;
+use serde_json::json;
+use web::address::with_query;
+use web::body::FormBody;
+use web::forms::lenient::Lenient;
+use web::forms::picker::{CUSTOMER_OPTIONS, STORE_OPTIONS};
+use web::forms::{ACTION, Field, FieldKind, Form, FormData, button, text};
+use web::http_error::{HttpError, HttpResult};
+use web::page_layout::{Flash, Section, redirect};
+
+use super::{EditorPage, GROUP, GROUPS, refusal, render, typed};
+use crate::book::BookError;
+use crate::wording::label;
+
+pub(super) type NamedGroups = BTreeMap<String, BTreeSet<String>>;
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum TargetKind {
+    Customers,
+    #[serde(other)]
+    Zones,
+}
+
+impl TargetKind {
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            TargetKind::Customers => "customers",
+            TargetKind::Zones => "zones",
+        }
+    }
+
+    /// An empty name leads to a new one.
+    pub(super) fn address(self, name: &str) -> String {
+        with_query(GROUP, [("of", self.name()), ("name", name)])
+    }
+
+    fn groups_in(self, all: &mut TargetGroups) -> &mut NamedGroups {
+        match self {
+            TargetKind::Customers => &mut all.customers,
+            TargetKind::Zones => &mut all.zones,
+        }
+    }
+}
+
+#[derive(Deserialize)]
+pub(super) struct TargetGroupQuery {
+    of: TargetKind,
+    name: String,
+}
+
+async fn read_form(page: &EditorPage, query: &TargetGroupQuery) -> Result<Form, HttpError> {
+    let mut all = page.groups().await.map_err(HttpError::internal)?;
+    let members = query.of.groups_in(&mut all).get(&query.name);
+    let mut buttons = vec![button("save", page.tr("save"))];
+    if members.is_some() {
+        buttons.push(button("delete", page.tr("delete")).asks(page.tr("target-remove-question")));
+    } else if !query.name.is_empty() {
+        return Err(HttpError::no_such_page());
+    }
+
+    let kind = query.of.name();
+    let source = if query.of == TargetKind::Zones { STORE_OPTIONS } else { CUSTOMER_OPTIONS };
+    let fields = vec![
+        Field::new("name", label(&page.l10n, "name"), FieldKind::Text).fixed(members.is_some()),
+        Field::new("members", page.tr(&format!("target-{kind}-members")), FieldKind::Texts).picks(source, '\n'),
+    ];
+    let form = Form::post("", query.of.address(&query.name), buttons).note(page.tr(&format!("target-{kind}-about")));
+    Ok(form.fields(fields).editing(&json!({ "name": query.name, "members": members })))
+}
+
+fn render_form(page: &EditorPage, query: &TargetGroupQuery, form: Form, flash: Flash) -> HttpResult {
+    let title =
+        if query.name.is_empty() { page.tr(&format!("target-{}-add", query.of.name())) } else { query.name.clone() };
+    let mut section = Section::new(&title);
+    section.forms.push(form);
+    render(page, &title, GROUPS, flash, vec![section])
+}
+
+pub(super) async fn page(page: EditorPage, query: Query<Lenient<TargetGroupQuery>>) -> HttpResult {
+    render_form(&page, &query, read_form(&page, &query).await?, Flash::default())
+}
+
+pub(super) async fn save(
+    page: EditorPage,
+    query: Query<Lenient<TargetGroupQuery>>,
+    FormBody(sent): FormBody<FormData>,
+) -> HttpResult {
+    let form = read_form(&page, &query).await?;
+    if let Some(stale) = form.stale(&page.l10n, &sent) {
+        return render_form(&page, &query, form, stale);
+    }
+    match store(&page, &query, &sent).await {
+        Ok(()) => Ok(redirect(&format!("{GROUPS}?done=publish"))),
+        Err(error) => render_form(&page, &query, form, Flash::refused(refusal(&page.l10n, error), sent)),
+    }
+}
+
+async fn store(page: &EditorPage, query: &TargetGroupQuery, sent: &FormData) -> Result<(), BookError> {
+    let mut all = page.groups().await?;
+    let groups = query.of.groups_in(&mut all);
+    let earlier = groups.remove(&query.name).unwrap_or_default();
+    if text(sent, ACTION) != "delete" {
+        let name = if query.name.is_empty() { text(sent, "name") } else { &query.name };
+        let directory = page.directory();
+        // Lists of places have these signs between their entries.
+        if groups.contains_key(name) || directory.stores.contains_key(name) || name.contains([',', ';', ':']) {
+            return Err(validation_error!("name", "bad-target-name").into());
+        }
+        let member = |typed: &str| match query.of {
+            _ if earlier.contains(typed) => Ok(typed.to_owned()),
+            TargetKind::Customers => phone::digits(typed)
+                .ok_or_else(|| validation_error!("customer_groups", "bad-target-card", given = typed)),
+            TargetKind::Zones => {
+                let store = directory.stores.get(directory.code_of(typed));
+                store
+                    .map(|store| store.code.to_string())
+                    .ok_or_else(|| validation_error!("stores", "bad-store", given = typed))
+            }
+        };
+        groups.insert(
+            name.to_owned(),
+            typed::list(text(sent, "members"), &[',', ';']).map(member).collect::<Result<_, _>>()?,
+        );
+    }
+    page.put_groups(&page.principal.name, &all).await
+}
