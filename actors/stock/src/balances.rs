@@ -8,6 +8,8 @@ use db::filter::SqlFilter;
 use db::{Executor, QueryExt};
 use migrations::stock::{stock_balance, stock_store};
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter, QuerySelect};
+use web::sorting::TableSort;
+use web::table::SortDirection;
 
 use crate::reports::CostMethod;
 use crate::rows::{KEYS_MAX, in_keys, in_stores, sum, values};
@@ -125,22 +127,44 @@ pub(crate) async fn item_totals(
     db::sql(text, values).fetch_rows(db).await
 }
 
-/// Lists a store's items in the order of their codes, beginning behind the code `after`.
+/// A store's list can be sorted by these columns.
+pub(crate) const SORTED_COLUMNS: [&str; 4] = ["item", "name", "quantity", "value"];
+
+/// Chooses a page of a store's list.
+pub(crate) struct BalancePaging<'a> {
+    /// Only the codes behind this one count.
+    pub(crate) after: &'a str,
+    /// Without one of [`SORTED_COLUMNS`] the items come in the order of their codes.
+    pub(crate) sort: TableSort<'a>,
+    pub(crate) offset: u32,
+    pub(crate) limit: usize,
+}
+
+impl BalancePaging<'_> {
+    fn sql(&self) -> String {
+        let direction = if self.sort.direction == SortDirection::Descending { "DESC" } else { "ASC" };
+        let column = SORTED_COLUMNS.iter().position(|column| *column == self.sort.column);
+        let first = column.map(|index| format!("{} {direction}, ", index + 1)).unwrap_or_default();
+        format!("ORDER BY {first}1 LIMIT {} OFFSET {}", self.limit, self.offset)
+    }
+}
+
 pub(crate) async fn of_store(
     db: &dyn Executor,
     store: &str,
     items: ListedItems,
-    after: &str,
-    limit: usize,
+    paging: &BalancePaging<'_>,
     method: CostMethod,
 ) -> Result<Vec<NamedBalance>, DbErr> {
+    let after = paging.after;
+    let page = paging.sql();
     if let ListedItems::Matching(mut filter) = items {
         filter.and("i.code > ?", after);
         let store = filter.bind(store);
         let text = format!(
             "SELECT i.code AS item, name, COALESCE(quantity, 0) AS quantity, COALESCE({method}, 0) AS value \
              FROM stock_item i LEFT JOIN stock_balance b ON b.store = {store} AND b.item = i.code \
-             WHERE {} ORDER BY i.code LIMIT {limit}",
+             WHERE {} {page}",
             filter.sql
         );
         return db::sql(text, filter.values).fetch_rows(db).await;
@@ -148,7 +172,7 @@ pub(crate) async fn of_store(
     let is_there = if matches!(items, ListedItems::NonZero) { "AND quantity <> 0" } else { "" };
     let text = format!(
         "SELECT item, COALESCE((SELECT name FROM stock_item WHERE code = b.item), '') AS name, quantity, \
-         {method} AS value FROM stock_balance b WHERE store = $1 AND item > $2 {is_there} ORDER BY item LIMIT {limit}"
+         {method} AS value FROM stock_balance b WHERE store = $1 AND item > $2 {is_there} {page}"
     );
     db::sql(text, values![store, after]).fetch_rows(db).await
 }

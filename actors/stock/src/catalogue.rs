@@ -32,6 +32,7 @@ const VERSION: &str = "catalogue";
 const STEP_ITEMS: u64 = 2_000;
 /// This is enough for ten million items.
 const STEPS_MAX: usize = 5_000;
+const GROUPS_MAX: usize = 5_000;
 const ITEM: UpsertSpec = UpsertSpec::new("stock_item", &["code", "name", "search", "item_group", "barcodes"]);
 const BARCODE: UpsertSpec = UpsertSpec::new("stock_barcode", &["item", "barcode"]);
 
@@ -121,6 +122,12 @@ pub(crate) struct IndexedItem {
     pub(crate) code: String,
     pub(crate) name: String,
     pub(crate) barcodes: String,
+}
+
+pub(crate) async fn groups(db: &dyn Executor) -> Result<Vec<String>, DbErr> {
+    let text =
+        format!("SELECT DISTINCT item_group FROM stock_item WHERE item_group <> '' ORDER BY 1 LIMIT {GROUPS_MAX}");
+    db::sql(text, Vec::new()).fetch_column(db).await
 }
 
 /// The filter is on `stock_item i`.

@@ -2,6 +2,7 @@
 
 mod context;
 mod contributions;
+mod count_sheet;
 mod document;
 mod document_actions;
 mod document_lines;

@@ -140,6 +140,13 @@ async fn terms_rows(
     Ok(found)
 }
 
+/// Returns SQL for the code of an item's supplier in a store, which is empty without one. Both arguments are SQL.
+pub(crate) fn supplier_sql(store: &str, item: &str) -> String {
+    let in_store =
+        |store: &str| format!("(SELECT supplier FROM stock_terms t WHERE t.store = {store} AND t.item = {item})");
+    format!("COALESCE({}, {}, '')", in_store(store), in_store("''"))
+}
+
 /// Reads the terms in `store`, of `items` or else of all. An empty `store` is the chain.
 pub(crate) async fn terms(
     db: &dyn Executor,

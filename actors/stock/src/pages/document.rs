@@ -6,6 +6,7 @@ use domain::stock::document::{DocumentLine, DocumentState, StockDocument, StockD
 use domain::word::word_of;
 use serde::Deserialize;
 use web::address::with_query;
+use web::components::dotted;
 use web::forms::lenient::{Lenient, parsed};
 use web::forms::{Form, button};
 use web::page::Page;
@@ -17,7 +18,7 @@ use super::document_lines::{self, LineFilter, LinePage};
 use super::editor::StockDraftForm;
 use super::item::place_name;
 use super::listing::address_of;
-use super::{DOCUMENT, DOCUMENTS, ITEM, PageResult, SCAN, StockBackend, editor, label};
+use super::{DOCUMENT, DOCUMENTS, ITEM, PageResult, SCAN, StockBackend, count_sheet, editor, label};
 use crate::reports::{self, number};
 use crate::rights::{KeepStock, ViewStock};
 use crate::rules::document::outstanding;
@@ -65,7 +66,7 @@ pub(super) fn title(context: &StockContext, document: &StockDocument) -> String 
     } else {
         format!(" ({})", context.l10n.word(word_of(&document.state)))
     };
-    let name = if document.number == 0 { document.store.clone() } else { number(document) };
+    let name = if document.number == 0 { context.store_name(&document.store) } else { number(document) };
     format!("{} {name}{state}", context.l10n.word(word_of(&document.kind)))
 }
 
@@ -84,6 +85,10 @@ pub(super) async fn draw(
     refused: Option<&StockDraftForm>,
 ) -> PageResult {
     let document = requested_document(context, query).await?;
+    if query.view == count_sheet::VIEW && is_being_counted(context, &document) {
+        let sections = count_sheet::sections(context, &document, refused).await?;
+        return context.render(title(context, &document), DOCUMENTS, sections);
+    }
     let from = query.first_line(context, &document);
     let is_paper = !query.view.is_empty();
     let filter = if query.view == "differences" { LineFilter::Differing } else { LineFilter::All };
@@ -119,11 +124,22 @@ pub(super) async fn draw(
     }
 
     about.links = links(context, &document).await?;
-    let lines = lines.files(&address_of(document.id, ""));
+    let mut lines = lines.files(&address_of(document.id, ""));
     let mut sections = Vec::new();
     if document.state == DocumentState::Draft && may_change(context, &document) {
         sections.push(about);
+        let unknown = Vec::from_iter(
+            document.lines[from..].iter().zip(&items).filter(|(_, known)| known.is_empty()).map(|(line, _)| line),
+        );
+        sections.extend(offer_new_items(context, &unknown));
         if !document.lines.is_empty() {
+            // The form has the same lines, so the table is open only if it tells more.
+            let tells_more = has_more
+                || !unknown.is_empty()
+                || document.kind == StockDocumentKind::Count
+                || table.column("in_file").is_some();
+            lines.title = context.tr("lines-saved");
+            lines.is_folded = !tells_more;
             sections.push(lines);
         }
         sections.extend(editor::sections(context, &document, from, refused).await?);
@@ -154,6 +170,23 @@ fn draw_paper(
     context.render(prefix + &title(context, document), DOCUMENTS, sections)
 }
 
+/// The new item takes the code that the line has, so the line finds it.
+fn offer_new_items(context: &StockContext, unknown: &[&DocumentLine]) -> Option<Section> {
+    let mut section = Section::new(context.tr("not-in-catalogue")).note(context.tr("new-items-note"));
+    for line in unknown {
+        let address =
+            with_query("/catalogue/edit", [("new_code", line.item.as_str()), ("new_name", &line.description)]);
+        let (label, address) = context.page.link("new-item", address)?;
+        let name = if line.description.is_empty() { &line.item } else { &line.description };
+        section.links.push((format!("{label}: {name}"), address));
+    }
+    (!unknown.is_empty()).then_some(section)
+}
+
+fn is_being_counted(context: &StockContext, document: &StockDocument) -> bool {
+    document.kind == StockDocumentKind::Count && document.state == DocumentState::Draft && may_change(context, document)
+}
+
 fn may_change(context: &StockContext, document: &StockDocument) -> bool {
     context.principal.may(KeepStock) && context.principal.stores.has(&document.store)
 }
@@ -181,9 +214,15 @@ async fn facts(context: &StockContext, document: &StockDocument) -> Result<Vec<(
         .unwrap_or_default();
     let only_for = |wanted: StockDocumentKind, text: String| if kind == wanted { text } else { String::new() };
     let vat: Money = document.lines.iter().map(DocumentLine::vat_amount).sum();
+    let directory = context.directory();
+    let buyer =
+        directory.business.as_ref().map(|business| dotted(&[&business.name, &business.address, &business.tax_number]));
+    let address = directory.stores.get(document.store.as_str()).map(|store| store.address.clone());
 
     let facts = [
+        ("buyer", only_for(StockDocumentKind::Order, buyer.unwrap_or_default())),
         ("store", context.store_name(&document.store)),
+        ("deliver_to", only_for(StockDocumentKind::Order, address.unwrap_or_default())),
         ("at", document.at.map(|at| context.time(&document.store, at.timestamp_millis())).unwrap_or_default()),
         (
             "place",
@@ -199,7 +238,7 @@ async fn facts(context: &StockContext, document: &StockDocument) -> Result<Vec<(
         ("due", document.due.map(|due| l10n.day(due)).unwrap_or_default()),
         ("reason", only_for(StockDocumentKind::WriteOff, l10n.word(word_of(&document.reason)))),
         ("is_full", if document.is_full { context.tr("yes") } else { String::new() }),
-        ("gross", if kind.has_supplier() { l10n.money(document.amount() + vat) } else { String::new() }),
+        ("gross", if kind.has_supplier() { context.page.amount(document.amount() + vat) } else { String::new() }),
         ("note", document.note.clone()),
     ];
     Ok(facts.into_iter().filter(|(_, text)| !text.is_empty()).map(|(name, text)| (label(l10n, name), text)).collect())
@@ -208,6 +247,12 @@ async fn facts(context: &StockContext, document: &StockDocument) -> Result<Vec<(
 async fn links(context: &StockContext, document: &StockDocument) -> Result<Vec<(String, String)>, StockError> {
     let id = document.id.to_string();
     let mut links = Vec::new();
+    if is_being_counted(context, document) {
+        links.push((
+            context.tr("count-sheet"),
+            with_query(DOCUMENT, [("id", id.as_str()), ("view", count_sheet::VIEW)]),
+        ));
+    }
     if document.state == DocumentState::Draft && context.principal.may(KeepStock) {
         links.push((context.tr("scan-by-phone"), with_query(SCAN, [("id", id.as_str())])));
     }

@@ -58,6 +58,10 @@ async fn apply(
             stock.save(who, draft).await?;
             context.address_with("done", "saved")
         }
+        DocumentAction::AddCounts if document.kind == StockDocumentKind::Count => {
+            stock.save(who, editor::add_counts(context, form, document).await?).await?;
+            context.address_with("done", "saved")
+        }
         DocumentAction::Post => {
             let draft = editor::read(context, form, document, from).await?;
             form.check_date(context, &draft)?;
@@ -75,7 +79,9 @@ async fn apply(
         DocumentAction::Correct => address_of(stock.correct(who, id).await?.id, "correcting"),
         DocumentAction::Receive => address_of(stock.receive(who, id).await?.id, ""),
         DocumentAction::Lose if is_receiving => address_of(write_off_rest(context, &document).await?.id, "posted"),
-        DocumentAction::Lose | DocumentAction::Unknown => return Err(StockError::Unknown.into()),
+        DocumentAction::AddCounts | DocumentAction::Lose | DocumentAction::Unknown => {
+            return Err(StockError::Unknown.into());
+        }
     })
 }
 

@@ -8,7 +8,7 @@ use domain::stock::document::{DocumentLine, DocumentState, StockDocument, StockD
 use web::report::{ReportBuilder, ReportCell, ReportColumn, ReportTable};
 
 use super::context::StockContext;
-use crate::catalogue::NamesByCode;
+use crate::catalogue::{self, NamesByCode};
 use crate::reports::line_effects;
 use crate::{StockError, ledger};
 
@@ -71,7 +71,16 @@ pub(super) async fn read(
     }
 
     let names = NamesByCode::of(context.db(), views.iter().map(|view| view.line.item.as_str()).collect()).await?;
-    let columns = item_columns(context, document, &views, &names);
+    let mut columns = item_columns(context, document, &views, &names);
+    // A supplier does not know our codes. Programs rely on the columns of the file.
+    if document.kind == StockDocumentKind::Order && !context.wants_file() {
+        let items = catalogue::items(context.db(), views.iter().map(|view| view.line.item.as_str()).collect()).await?;
+        columns = columns
+            .text("barcode", |view| {
+                items.get(&view.line.item).and_then(|item| item.barcodes.first()).map_or("", String::as_str)
+            })
+            .word("unit", |view| items.get(&view.line.item).map_or("", |item| item.unit.symbol()));
+    }
     let columns = add_quantity_columns(columns, context, document, &views);
     let table = add_money_columns(columns, document, &views).table();
 

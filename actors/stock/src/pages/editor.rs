@@ -55,6 +55,10 @@ impl StockDraftForm {
         self.version.parse().map_err(|_| validation_error!("", "bad-changed"))
     }
 
+    pub(super) fn typed_quantity(&self, item: &str) -> Option<&str> {
+        Some(&self.lines.iter().find(|row| row.item == item)?.quantity)
+    }
+
     /// Refuses an old date that nobody has confirmed.
     pub(super) fn check_date(&self, context: &StockContext, draft: &StockDocument) -> Result<(), ValidationError> {
         // Only the page can ask. A program that posts this form does not know the question.
@@ -70,6 +74,7 @@ impl StockDraftForm {
 #[serde(rename_all = "snake_case")]
 pub(super) enum DocumentAction {
     Save,
+    AddCounts,
     Post,
     Delete,
     Reverse,
@@ -342,6 +347,34 @@ pub(super) async fn read(
     draft.lines.splice(page, new);
     scans::fill_prices(context.db(), &mut draft, &context.principal.stores).await?;
     Ok(draft)
+}
+
+/// Adds the rows of a count sheet that have a quantity. An empty row is not counted, which is not the same as zero.
+pub(super) async fn add_counts(
+    context: &StockContext,
+    form: &StockDraftForm,
+    mut count: StockDocument,
+) -> Result<StockDocument, StockError> {
+    check_count("lines", form.lines.len(), ROWS_SHOWN)?;
+    let names = NamesByCode::of(context.db(), form.lines.iter().map(|row| row.item.as_str()).collect()).await?;
+    let is_undated = count.at.is_none() || (count.is_scanned && count.replaces == 0);
+    let counted_ms = is_undated.then(|| context.now.timestamp_millis());
+    for row in &form.lines {
+        let name = names.get(&row.item);
+        let unit = unit_of(context.db(), &row.item).await?;
+        let misread =
+            |_| validation_error!("", "bad-sheet-quantity", given = sheets::excerpt(&row.quantity), item = name);
+        let Some(quantity) = context.quantity("quantity", &row.quantity, unit).map_err(misread)? else { continue };
+        // The lines of an item add up, so a sheet that is sent twice would double its stock.
+        if count.lines.iter().any(|line| line.item == row.item) {
+            return Err(validation_error!("", "bad-counted-already", given = name).into());
+        }
+        let line = DocumentLine { counted_ms, ..DocumentLine::new(&row.item, quantity) };
+        check_line(&line).map_err(misread)?;
+        count.lines.push(line);
+    }
+    scans::fill_prices(context.db(), &mut count, &context.principal.stores).await?;
+    Ok(count)
 }
 
 fn is_long_ago(context: &StockContext, at: Option<DateTime<FixedOffset>>) -> bool {

@@ -10,15 +10,16 @@ use domain::quantity::Quantity;
 use domain::rounding::{line_amount, worth};
 use serde::Deserialize;
 use web::address::with_query;
-use web::forms::lenient::Lenient;
+use web::forms::lenient::{Lenient, parsed};
 use web::forms::{FieldKind, Form};
 use web::page::Page;
 use web::page_layout::{ROWS_SHOWN, Section};
 use web::report::{ReportBuilder, ReportTable};
+use web::sorting::TableSort;
 
 use super::context::{FILE_ROWS_MAX, StockContext, StoreSelection, ViewQuery};
 use super::{DOCUMENTS, ITEM, PageResult, STOCK, StockBackend};
-use crate::balances::{self, ListedItems, NamedBalance, StoreStock};
+use crate::balances::{self, BalancePaging, ListedItems, NamedBalance, SORTED_COLUMNS, StoreStock};
 use crate::catalogue::{self, ItemFinder};
 use crate::rights::ViewStock;
 use crate::{StockError, setup};
@@ -31,6 +32,9 @@ pub(super) struct StockListQuery {
     q: String,
     at: String,
     after: String,
+    sort: String,
+    #[serde(deserialize_with = "parsed")]
+    offset: Option<u32>,
 }
 
 /// The cost of one unit, if there is any stock.
@@ -66,7 +70,7 @@ pub(super) async fn page(
         if context.wants_file() {
             return context.file("stock", balances.table).await;
         }
-        store_section(context, store, &balances)
+        store_section(context, &query, store, &balances)
     };
     if !totals.is_empty() || stores.len() > 1 {
         section.filter = Some(filter_form(context, &stores, store));
@@ -152,8 +156,9 @@ async fn found_items(context: &StockContext, text: &str) -> Result<Section, Stoc
 struct BalancePage {
     balances: Vec<NamedBalance>,
     table: ReportTable,
-    /// The next page begins behind this item.
+    /// The address of the next page.
     next: Option<String>,
+    is_whole: bool,
 }
 
 /// Reads a page of the store's list, or for a file the whole of it.
@@ -168,8 +173,19 @@ async fn read_balances(context: &StockContext, query: &StockListQuery, store: &s
         text => ListedItems::Matching(search_filter(context, text).await?),
     };
 
-    let mut found = balances::of_store(context.db(), store, items, after, limit + 1, method).await?;
-    let next = (found.len() > limit).then(|| found[limit - 1].item.clone());
+    // The database can sort only by the figures of now.
+    let is_sorted = !query.sort.is_empty() && at.is_none() && !context.wants_file();
+    let sort = TableSort::parse(if is_sorted { &query.sort } else { "" });
+    let offset = query.offset.filter(|_| is_sorted).unwrap_or_default();
+    let paging = BalancePaging { after, sort, offset, limit: limit + 1 };
+    let mut found = balances::of_store(context.db(), store, items, &paging, method).await?;
+    let next = (found.len() > limit).then(|| {
+        if is_sorted {
+            context.address_with("offset", &(offset as usize + limit).to_string())
+        } else {
+            context.address_with("after", &found[limit - 1].item)
+        }
+    });
     found.truncate(limit);
     if let Some(at) = at {
         balances::rewind(context.db(), store, &mut found, at.timestamp_millis(), method).await?;
@@ -182,7 +198,7 @@ async fn read_balances(context: &StockContext, query: &StockListQuery, store: &s
         .money("unit_cost", |row| unit_cost(row.quantity, row.value))
         .money("value", |row| row.value);
     // The sum of one page of several would be taken for the store's.
-    let is_whole = next.is_none() && after.is_empty();
+    let is_whole = next.is_none() && after.is_empty() && offset == 0;
     let mut rows = if is_whole { rows.summed() } else { rows };
     // Programs rely on the columns of the file, and today's prices say nothing about a past moment.
     if !context.wants_file() && at.is_none() {
@@ -190,7 +206,7 @@ async fn read_balances(context: &StockContext, query: &StockListQuery, store: &s
         rows = if is_whole { rows.summed() } else { rows };
     }
     let table = rows.table();
-    Ok(BalancePage { balances: found, table, next })
+    Ok(BalancePage { balances: found, table, next, is_whole })
 }
 
 async fn with_catalogue_columns<'a>(
@@ -212,15 +228,23 @@ async fn with_catalogue_columns<'a>(
         .money("retail_value", |row| retail(&row.item, Quantity::from_thousandths(row.quantity))))
 }
 
-fn store_section(context: &StockContext, store: &str, page: &BalancePage) -> Section {
+fn store_section(context: &StockContext, query: &StockListQuery, store: &str, page: &BalancePage) -> Section {
     let title = context.l10n.tr_with("store-title", [("store", context.store_name(store).into())]);
     let link = |row: usize| {
         let item = page.balances[row].item.as_str();
         Some(with_query(ITEM, [("item", item), ("store", store), ("method", context.view.method.as_str())]))
     };
     let mut section = context.table(title, &page.table, link);
+    if let Some(table) = section.table.as_mut().filter(|_| !page.is_whole && query.at.is_empty()) {
+        let address = with_query(STOCK, [("store", store), ("q", &query.q), ("method", &context.view.method)]);
+        for (heading, column) in table.columns.iter_mut().zip(&page.table.columns) {
+            if SORTED_COLUMNS.contains(&column.name) {
+                TableSort::parse(&query.sort).link_heading(heading, column.name, &address);
+            }
+        }
+    }
     if let Some(next) = &page.next {
-        section.links.push((context.tr("next-page"), context.address_with("after", next)));
+        section.links.push((context.tr("next-page"), next.clone()));
     }
     section.files(&context.current_address())
 }

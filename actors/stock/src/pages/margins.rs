@@ -21,6 +21,7 @@ use serde_json::json;
 use sheets::cell;
 use web::body::FormBody;
 use web::forms::lenient::{Lenient, filled_rows};
+use web::forms::picker::GROUP_OPTIONS;
 use web::forms::{FieldKind, Form, button, choice};
 use web::page::Page;
 use web::page_layout::Section;
@@ -194,7 +195,10 @@ fn rules_section(context: &StockContext, settings: &MarginSettings) -> Section {
     let title = if settings.rules.is_empty() { String::new() } else { context.tr("edit") };
     let columns = RULE_COLUMNS.map(|name| choice(name, label(&context.l10n, name))).into();
     let form = Form::post(title, context.current_address(), vec![button("rules", context.tr("save"))])
-        .fields(vec![context.field("rules", FieldKind::Rows(columns)), context.field("vat_on_top", FieldKind::Flag)])
+        .fields(vec![
+            context.field("rules", FieldKind::Rows(columns)).suggests_in("group", GROUP_OPTIONS),
+            context.field("vat_on_top", FieldKind::Flag),
+        ])
         .editing(&json!({ "rules": rows, "vat_on_top": settings.is_vat_on_top }));
     section.forms.push(form);
     section

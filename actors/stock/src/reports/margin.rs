@@ -1,20 +1,23 @@
-//! The report on revenue, cost and margin, by item, group, store or day.
+//! The report on revenue, cost and margin, by item, group, supplier, store or day.
 
 use db::QueryExt;
 use db::filter::SqlFilter;
 use domain::quantity::Quantity;
 use sea_orm::{DatabaseConnection, DbErr, FromQueryResult};
-use web::report::{Report, ReportArguments, ReportBuilder, ReportFuture, ReportResult, ReportSpec, percent};
+use web::report::{
+    ColumnShare, Report, ReportArguments, ReportBuilder, ReportFuture, ReportResult, ReportSpec, percent,
+};
 
 use super::{METHOD, StockPeriod, stock_spec};
 use crate::catalogue::NamesByCode;
 use crate::rows::sum;
+use crate::setup;
 
 pub(super) struct StockMarginReport;
 
 impl Report<DatabaseConnection> for StockMarginReport {
     fn spec(&self) -> ReportSpec {
-        stock_spec("stock_margin").grouped_by(&["item", "group", "store", "day"]).taking(&[METHOD])
+        stock_spec("stock_margin").grouped_by(&["item", "group", "store", "day", "supplier"]).taking(&[METHOD])
     }
 
     fn table<'a>(&'a self, database: &'a DatabaseConnection, arguments: &'a ReportArguments) -> ReportFuture<'a> {
@@ -22,7 +25,7 @@ impl Report<DatabaseConnection> for StockMarginReport {
     }
 }
 
-/// The label is an item, a group, a store or a day.
+/// The label is an item, a group, a supplier, a store or a day.
 #[derive(FromQueryResult)]
 struct MarginRow {
     label: String,
@@ -53,15 +56,22 @@ async fn read_rows(period: &StockPeriod<'_>, key: &str) -> Result<Vec<MarginRow>
 }
 
 async fn read_table(period: StockPeriod<'_>, by: &str) -> ReportResult {
-    const SOLD: &str = "CASE WHEN about = '' THEN item ELSE about END";
+    const SOLD: &str = "CASE WHEN about = '' THEN stock_day.item ELSE about END";
     let (by, key) = match by {
         "store" => ("store", "store".to_owned()),
         "day" => ("day", "CAST(day AS TEXT)".to_owned()),
         "group" => ("group", format!("COALESCE((SELECT item_group FROM stock_item WHERE code = {SOLD}), '')")),
+        "supplier" => ("supplier", setup::supplier_sql("stock_day.store", SOLD)),
         _ => ("item", SOLD.to_owned()),
     };
 
     let mut found = read_rows(&period, &key).await?;
+    if by == "supplier" {
+        let suppliers = setup::suppliers(period.db).await?;
+        for row in &mut found {
+            row.label = suppliers.get(&row.label).map_or(&row.label, |supplier| &supplier.name).clone();
+        }
+    }
     // Days come in their own order, and everything else with the largest margin first.
     found.sort_by_cached_key(|row| (if by == "day" { 0 } else { row.cost - row.revenue }, row.label.clone()));
 
@@ -79,5 +89,6 @@ async fn read_table(period: StockPeriod<'_>, by: &str) -> ReportResult {
         .money("margin", |row| row.revenue - row.cost)
         .summed()
         .quantity("margin_percent", |row| percent(row.revenue - row.cost, row.revenue))
+        .totalled_as(ColumnShare { part: "margin", whole: "revenue" })
         .table())
 }
