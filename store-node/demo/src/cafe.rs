@@ -20,7 +20,7 @@ use restaurant::tree::RestaurantHandle;
 use tokio::task::JoinHandle;
 use tokio::time::sleep;
 
-use super::shopper::DemoPace;
+use super::shopper::{DemoPace, Footfall};
 use crate::chain::Chain;
 use crate::closing_check::ClosingCheck;
 
@@ -64,7 +64,12 @@ pub(super) fn pages(door: &str) -> String {
 }
 
 impl Cafe {
-    pub(super) async fn open(chain: &Chain, store: &StoreId, pace: DemoPace) -> anyhow::Result<Cafe> {
+    pub(super) async fn open(
+        chain: &Chain,
+        store: &StoreId,
+        pace: DemoPace,
+        footfall: Footfall,
+    ) -> anyhow::Result<Cafe> {
         let site = &chain.store(store)?.site;
         let restaurant = site.app_state::<RestaurantHandle>().context("no restaurant runs")?;
         let print = site.app_state::<PrintServer>().context("no restaurant runs")?;
@@ -98,7 +103,7 @@ impl Cafe {
         let grill_and_bar = [printers[0].device.clone(), printers[1].device.clone()];
         let mut tasks = vec![actix::spawn(use_up_paper(grill_and_bar))];
         for (store, till) in chain.tills() {
-            tasks.push(actix::spawn(waiter::work(chain.till(&store, till)?.clone(), till, pace)));
+            tasks.push(actix::spawn(waiter::work(chain.till(&store, till)?.clone(), till, pace, footfall)));
         }
         Ok(Cafe { cook: actix::spawn(cook(print.clone())), print: print.clone(), printers, tasks })
     }

@@ -27,11 +27,11 @@ use tokio::task::JoinHandle;
 use tokio::time::sleep;
 
 use super::goods;
-use super::shopper::DemoPace;
+use super::shopper::{DemoPace, Footfall};
 use crate::chain::Chain;
 use crate::closing_check::ClosingCheck;
 
-pub use bill::{GATE, halls, items, setup};
+pub use bill::{GATE, halls, items, past_tickets, setup};
 
 pub(super) const FOLDER: &str = "openstore-demo-show";
 pub(super) const SIZE: &str = "a cinema of three halls and a theatre, with customers at two tills and a gate";
@@ -69,7 +69,12 @@ pub(super) fn pages(door: &str) -> String {
 }
 
 impl Cinema {
-    pub(super) async fn open(chain: &mut Chain, store: &StoreId, pace: DemoPace) -> anyhow::Result<Cinema> {
+    pub(super) async fn open(
+        chain: &mut Chain,
+        store: &StoreId,
+        pace: DemoPace,
+        footfall: Footfall,
+    ) -> anyhow::Result<Cinema> {
         let server = chain.store(store)?.site.app_state::<TicketServer>().context("no ticket server runs")?.clone();
         let filled = server.venue.run(|venue, now| Ok(bill::fill(venue, now))).await;
         let filled = filled.map_err(|refusal| anyhow::anyhow!(refusal.code()))?;
@@ -82,7 +87,7 @@ impl Cinema {
             let printer = chain.emulated_devices(&store, till)?.printer;
             let random = StdRng::seed_from_u64(till.0.into());
             let cashier = Cashier { node, printer, foyer: foyer.clone(), random, pace };
-            tasks.push(actix::spawn(cashier.work(till)));
+            tasks.push(actix::spawn(cashier.work(till, footfall)));
         }
 
         chain.ensure_till(store, GATE).await?;
@@ -149,9 +154,9 @@ impl Cashier {
     }
 
     /// Sells until the task is dropped.
-    async fn work(mut self, till: TillId) {
+    async fn work(mut self, till: TillId, footfall: Footfall) {
         let Some(goods::DemoOperator { number: operator, pin, .. }) = goods::operator_of(till) else { return };
-        loop {
+        for served in 0_u64.. {
             // The demonstration keeps its data, so it may find a receipt or a shift of another day.
             self.ask_till(TillCommand::Cancel).await;
             let view = self.node.views.borrow().clone();
@@ -163,8 +168,9 @@ impl Cashier {
                     .await;
             }
             self.serve().await;
-            self.pause(12_000).await;
+            self.pause(6_000).await;
             self.hand_out_tickets();
+            self.pause(footfall.pause_ms(6_000, served)).await;
         }
     }
 

@@ -1,4 +1,4 @@
-//! Makes up the grocery's last eight weeks. They are booked as an import from the till that it had before, because real
+//! Makes up a business's last eight weeks. They are booked as an import from the till that it had before, because real
 //! tills would need minutes to sell them.
 
 use anyhow::ensure;
@@ -10,6 +10,7 @@ use domain::rounding::line_amount;
 use domain::tender::TenderKind;
 use exchange::foreign;
 use messages::v1::exchange::{ForeignReceipt, ImportRecord, IntakeError, RecordFeed};
+use messages::v1::licence::Product;
 use messages::v1::receipt::{Receipt, ReceiptLine, ReceiptTender};
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
@@ -19,7 +20,7 @@ use serde_json::json;
 use uuid::Uuid;
 
 use crate::chain::Chain;
-use crate::{customers, deliveries, goods};
+use crate::{cafe, cinema, customers, deliveries, goods};
 
 /// The home page compares four weeks with the four before them.
 const WEEKS: u64 = 8;
@@ -29,20 +30,26 @@ const CUSTOMERS_BY_WEEKDAY: [u32; 7] = [54, 51, 55, 60, 75, 84, 63];
 const SHARES_BY_HOUR: [u32; 24] = [2, 1, 1, 1, 1, 2, 4, 8, 12, 10, 10, 13, 18, 16, 11, 11, 15, 21, 23, 17, 11, 7, 4, 3];
 const BASKET_LINES_MAX: usize = 6;
 
-/// A demo that has run before keeps its past.
-pub(super) async fn enter(chain: &Chain, stores: &[&str]) -> anyhow::Result<()> {
+/// Only the grocery keeps stock.
+pub(super) async fn enter(chain: &Chain, stores: &[&str], product: Product) -> anyhow::Result<()> {
     let hq = chain.hq()?;
     let stock = hq.stock();
     if stock.document(1).await.is_ok() {
         return Ok(());
     }
-    let supplier = stock.put_supplier(deliveries::supplier()).await?;
+    let supplier =
+        if product == Product::Store { Some(stock.put_supplier(deliveries::supplier()).await?) } else { None };
+    let items = match product {
+        Product::Store => goods::items(),
+        Product::Service => cafe::items(),
+        Product::Show => [cinema::items(), cinema::past_tickets()].concat(),
+    };
     let clock = hq.site().clock.clone();
     let first_day = clock.now().date_naive() - Days::new(7 * WEEKS);
-    let shelves = goods::items().iter().map(unit_line).collect::<Result<_, _>>()?;
+    let shelves = items.iter().map(unit_line).collect::<Result<_, _>>()?;
     let mut shoppers = PastShoppers { random: StdRng::seed_from_u64(1), shelves, clock: clock.clone() };
 
-    for (store, size_percent) in stores.iter().zip([100, 65]) {
+    for (store, size_percent) in stores.iter().zip(if product == Product::Store { [100, 65] } else { [260, 170] }) {
         let code = StoreId::new(store)?;
         for week in 0..=WEEKS {
             let delivery_day = first_day + Days::new(7 * week);
@@ -51,7 +58,9 @@ pub(super) async fn enter(chain: &Chain, stores: &[&str]) -> anyhow::Result<()> 
             let percent = size_percent + 2 * week as u32;
             let receipts = Vec::from_iter(days.flat_map(|day| shoppers.day(&code, day, percent)));
             let at = clock.start_of(delivery_day) - TimeDelta::hours(3);
-            stock.enter("demo", deliveries::covering(&receipts, store, &supplier, at, week)).await?;
+            if let Some(supplier) = &supplier {
+                stock.enter("demo", deliveries::covering(&receipts, store, supplier, at, week)).await?;
+            }
             let mut feed = PastReceipts(receipts.into_iter());
             let counts = backoffice::ledger::foreign::take(hq.database(), &mut feed, false).await?;
             ensure!(counts.skipped == 0, "{} receipts of the past weeks were refused", counts.skipped);
@@ -95,7 +104,7 @@ impl PastShoppers {
         let random = &mut self.random;
         let uid = ReceiptId(Uuid::new_v5(&Uuid::nil(), &random.random::<u128>().to_be_bytes()));
         let mut receipt = foreign::receipt(uid, store.clone(), at, if random.random_ratio(3, 5) { "1" } else { "2" });
-        let count = random.random_range(1..=BASKET_LINES_MAX);
+        let count = random.random_range(1..=BASKET_LINES_MAX.min(self.shelves.len() / 3));
         for (line, shelf) in (1..).zip(self.shelves.sample(random, count)) {
             let pieces = if random.random_ratio(1, 4) { 2 } else { 1 };
             let thousandths = if shelf.unit.is_piece() {

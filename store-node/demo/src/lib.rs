@@ -47,6 +47,7 @@ use till::UnknownOperators;
 use till::records::{self, EndedReceipt};
 use tokio::task::JoinHandle;
 use web::ops::OpsToken;
+use web::site::StoreSite;
 
 use crate::chain::{Chain, ChainOptions, HQ};
 use crate::closing_check::ClosingCheck;
@@ -144,11 +145,16 @@ enum Simulation {
 }
 
 impl Simulation {
-    async fn open(product: Product, chain: &mut Chain, store: &StoreId) -> anyhow::Result<Simulation> {
+    async fn open(
+        product: Product,
+        chain: &mut Chain,
+        store: &StoreId,
+        footfall: Footfall,
+    ) -> anyhow::Result<Simulation> {
         Ok(match product {
             Product::Store => Simulation::Shop,
-            Product::Service => Simulation::Cafe(cafe::Cafe::open(chain, store, PACE).await?),
-            Product::Show => Simulation::Cinema(cinema::Cinema::open(chain, store, PACE).await?),
+            Product::Service => Simulation::Cafe(cafe::Cafe::open(chain, store, PACE, footfall).await?),
+            Product::Show => Simulation::Cinema(cinema::Cinema::open(chain, store, PACE, footfall).await?),
         })
     }
 
@@ -245,15 +251,21 @@ pub async fn run(
     let third_party_task = third_party.clone().map(|third_party| actix::spawn(third_party.work()));
     publish_basics(&chain).await?;
     offers::publish(&chain).await?;
-    if product == Product::Store && third_party.is_none() {
-        tokio::try_join!(pictures::publish(chain.hq()?), history::enter(&chain, stores))?;
+    // A demo that has run before keeps its past, and the pictures that its visitor has uploaded.
+    if third_party.is_none() && !pictures::are_published(chain.hq()?).await? {
+        tokio::try_join!(pictures::publish(chain.hq()?, product), history::enter(&chain, stores, product))?;
     }
 
     let footfall = if runs_for.is_some() { Footfall::Steady } else { Footfall::Fading };
     let shoppers = start_tills(&mut chain, stores, product, footfall).await?;
     let store = StoreId::new(STORES[0])?;
     let server = chain.store(&store)?.clone();
-    let simulation = Simulation::open(product, &mut chain, &store).await?;
+    let simulation = Simulation::open(product, &mut chain, &store, footfall).await?;
+    if product != Product::Store {
+        // Like any business with one site, it has its tables or halls in the head office's menu.
+        let site = StoreSite { site: &server.site, store: store.clone(), limits: ::scales::pages::LIMITS };
+        chain.hq()?.serve_store_pages(&site, nodes::has_staff_pages(&server.site));
+    }
     let address = serve_store(&server, &ops_token, &data).await?;
 
     let invitation = Invitation {

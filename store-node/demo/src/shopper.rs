@@ -34,6 +34,16 @@ pub enum Footfall {
     Fading,
 }
 
+impl Footfall {
+    /// Returns about how long to wait for the next customer after `served` of them, in the time of the shop.
+    pub fn pause_ms(self, busy_ms: u64, served: u64) -> u64 {
+        match self {
+            Footfall::Steady => busy_ms,
+            Footfall::Fading => (busy_ms * (served + 1).pow(2)).min(QUIET_PAUSE_MS),
+        }
+    }
+}
+
 /// Work the till until the task is dropped. Returns only if the till has a problem that a shopper cannot resolve.
 pub async fn work(till: ActorRef<TillCommand>, seed: u64, pace: DemoPace, footfall: Footfall) -> anyhow::Error {
     let random = StdRng::seed_from_u64(seed);
@@ -115,11 +125,7 @@ impl Shopper {
     }
 
     async fn serve(&mut self) -> Result<(), ShopperError> {
-        let pause_ms = match self.footfall {
-            Footfall::Steady => BUSY_PAUSE_MS,
-            Footfall::Fading => (BUSY_PAUSE_MS * (self.served + 1).pow(2)).min(QUIET_PAUSE_MS),
-        };
-        self.pause(pause_ms).await;
+        self.pause(self.footfall.pause_ms(BUSY_PAUSE_MS, self.served)).await;
         if let Some(sold) = self.last.take()
             && sold.lines.len() > 1
             && sold.tenders.len() == 1

@@ -20,7 +20,7 @@ use restaurant::tree::TillDesk;
 use tokio::sync::Mutex;
 
 use crate::goods::{self, DemoOperator};
-use crate::shopper::DemoPace;
+use crate::shopper::{DemoPace, Footfall};
 
 const TABLES_EACH: u32 = 4;
 const FLOAT: Money = Money::from_minor(500_000);
@@ -37,12 +37,12 @@ struct Waiter {
 }
 
 /// Serves until the task is dropped.
-pub async fn work(till: TillNode, number: TillId, pace: DemoPace) {
+pub async fn work(till: TillNode, number: TillId, pace: DemoPace, footfall: Footfall) {
     let Some(desk) = till.desk.clone() else { return };
     let Some(operator) = goods::operator_of(number) else { return };
     let waiter = Waiter { till, desk, operator, pace, at_till: Mutex::new(()) };
     let tables = (1..=TABLES_EACH).map(|table| (number.0 - 1) * TABLES_EACH + table);
-    join_all(tables.map(|table| waiter.keep_serving(table))).await;
+    join_all(tables.map(|table| waiter.keep_serving(table, footfall))).await;
 }
 
 /// Random modifiers that satisfy `groups`.
@@ -59,10 +59,10 @@ pub fn modifiers(menu: &Menu, groups: &[String], random: &mut StdRng) -> Vec<Cho
 }
 
 impl Waiter {
-    async fn keep_serving(&self, table: u32) {
+    async fn keep_serving(&self, table: u32, footfall: Footfall) {
         let mut random = StdRng::seed_from_u64(table.into());
-        loop {
-            self.pause(&mut random, 20_000).await;
+        for round in 0_u64.. {
+            self.pause(&mut random, footfall.pause_ms(20_000, round * u64::from(TABLES_EACH))).await;
             self.serve(&mut random, table).await;
         }
     }

@@ -122,6 +122,15 @@ pub fn items() -> Vec<Item> {
     ]
 }
 
+/// The box office that the venue had before sold a ticket as an item.
+pub fn past_tickets() -> Vec<Item> {
+    let ticket = |(number, show): (u32, &DemoShow)| {
+        let price = if matches!(show.schedule, ShowSchedule::Film { .. }) { 450 } else { 1_200 };
+        Item::new(ItemCode(format!("T{number}")), show.name.to_owned(), whole(price), VatRate::None)
+    };
+    (1..).zip(&SHOWS).map(ticket).collect()
+}
+
 fn rows(row: &str, seats: &str, zone: &str) -> DrawnRow {
     DrawnRow { row: row.to_owned(), seats: seats.to_owned(), zone: zone.to_owned(), section: String::new() }
 }
