@@ -1,10 +1,13 @@
 //! What the managers of a chain see and do across features: reports, everyday questions, and the interface.
 
+mod connections;
 mod console;
+mod counting;
 mod crawl;
 mod feature_reports;
 mod interface;
 mod items;
 mod paging;
+mod picking;
 mod reports;
 mod tasks;

@@ -22,15 +22,18 @@ const VIOLATIONS: &str = "axe.run({ resultTypes: ['violations'], preload: false 
                           .map((rule) => `${rule.id}: ${rule.nodes[0].html.slice(0, 200)}`))";
 
 const MACHINE_TEXT: &str = r#"[document.body.innerText, ...[...document.querySelectorAll('textarea')].map((area) => area.value)]
-    .flatMap((text) => text.match(/\{\s*"\w+":|[0-9a-f]{8}(-[0-9a-f]{4}){3}-|\w+\.md\b/) ?? []).slice(0, 1)"#;
+    .flatMap((text) => text.match(/\{\s*"\w+":|[0-9a-f]{8}(-[0-9a-f]{4}){3}-|\w+\.md\b/g) ?? []).slice(0, 5)"#;
 const TEXT_KEYS: &str = "[...document.querySelectorAll('nav a, .links a, h1, h2, thead th, button, label, summary')]\
                          .map((label) => label.textContent.trim()).filter((text) => /^[a-z]+(-[a-z]+)+$/.test(text))";
 
 /// Pages that differ only in their query, or in a number within their path, are of one kind. Each kind of a
-/// setting's parts has its own form.
+/// setting's parts has its own form, and so has a new partner.
 fn kind_of(address: &str) -> String {
     if let Some((_, part)) = address.split_once("?part=") {
         return part.replace("new", "0").replace(|letter: char| letter.is_ascii_digit(), "");
+    }
+    if address.ends_with("?kind=frontol") {
+        return address.to_owned();
     }
     let path = address.split('?').next().unwrap_or_default();
     let path = if path.starts_with("/catalogue/items/") { "/catalogue/items/0" } else { path };

@@ -1,0 +1,48 @@
+//! Zones, groups of customers and price changes, whose members are picked from lists.
+
+use sandbox::in_system;
+use sandbox::shop::Shop;
+
+use super::console::says;
+
+#[test]
+fn a_zone_and_its_prices_are_picked_and_a_till_sells_at_them() {
+    in_system(async {
+        let mut shop = Shop::open().await;
+        let owner = shop.visitor("admin").await;
+        let zone = |members| [("do", "save"), ("name", "North"), ("members", members)];
+        let new_zone = "/promotions/group?of=zones";
+        assert!(owner.post(new_zone, &zone("S1\n S9")).await.unwrap_err().contains("S9"));
+        owner.submit(new_zone, &zone("S1")).await;
+        assert!(owner.post(new_zone, &zone("")).await.unwrap_err().contains("not taken"));
+
+        owner.submit("/accounts", &[("do", "add"), ("name", "Night shift"), ("card", "7000000001")]).await;
+        assert_eq!(owner.json("/accounts/options?find=night").await[0]["value"], "7000000001");
+        assert_eq!(owner.json("/accounts/options?value=7000000001").await[0]["label"], "Night shift");
+        owner.submit("/promotions/group?of=customers", &[("name", "staff"), ("members", "7000000001")]).await;
+        says(&owner, "/promotions/groups", &["North", "Customers: 1"]).await;
+        owner.submit("/promotions/group?of=customers&name=staff", &[("do", "delete")]).await;
+        assert!(!says(&owner, "/promotions/groups", &["North"]).await.contains("Customers: 1"));
+
+        let prices = [
+            ("do", "save"),
+            ("name", "Winter"),
+            ("stores", "North"),
+            ("picked.goods", "MILK"),
+            ("picked.price", "+10%"),
+            ("rows", "BREAD; 40"),
+        ];
+        owner.submit("/price-documents/0", &prices).await;
+        let page = owner.page("/price-documents/1").await;
+        let digest = sandbox::management::between(&page, "name=\"digest\" value=\"", "\"");
+        owner.submit("/price-documents/1", &[("do", "publish"), ("digest", digest)]).await;
+        shop.run(
+            r#"{"do":"settle"}
+{"do":"sell","code":"MILK"}
+{"do":"sell","code":"BREAD"}
+{"do":"pay","tender":"cash","amount":"200.00","expect":{"receipt.total":"138.89"}}"#,
+        )
+        .await;
+        shop.close().await;
+    });
+}
