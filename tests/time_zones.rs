@@ -199,7 +199,7 @@ fn a_stocktake_in_kyiv_lands_between_the_right_sales_whenever_it_is_typed() {
                 "2026-03-28 11:00 | count | 50",
             ]
         );
-        assert!(venue.office.page("/stock/document?id=2").await.contains("2026-03-29 10:00"));
+        assert!(venue.office.page("/stock/document?id=2").await.contains("29 Mar 2026 10:00"));
         venue.house.close().await;
     });
 }

@@ -104,15 +104,15 @@ fn a_till_that_is_away_for_days_holds_up_no_closing_and_corrects_its_day_later()
 
         let (status, said) = store.close_day(&session, "2026-06-01").await;
         assert_eq!(status, StatusCode::UNPROCESSABLE_ENTITY, "{said}");
-        assert!(said.contains("Till 2 has a shift of 2026-06-01 open"), "{said}");
+        assert!(said.contains("Till 2 has a shift of 1 Jun 2026 open"), "{said}");
         assert_eq!(store.close_day(&analyst, "2026-06-01").await.0, StatusCode::FORBIDDEN);
         store.close_shift(TILLS[1], 2).await;
         store.sees(&TILLS[..2]).await;
         assert!(store.page("/days", &session).await.contains("value=\"2026-06-01\""), "the day that comes next");
         assert_eq!(store.close_day(&session, "2026-06-01").await.0, StatusCode::SEE_OTHER);
         let page = store.page("/days?closed=2026-06-01", &session).await;
-        assert!(page.contains("Business day 2026-06-01 is closed."), "{page}");
-        assert_eq!(row(&page, "2026-06-01")[2..], ["store_admin", "missing: 3", "60.00", "0.00"]);
+        assert!(page.contains("Business day 1 Jun 2026 is closed."), "{page}");
+        assert_eq!(row(&page, "1 Jun 2026")[2..], ["store_admin", "missing: 3", "60.00", "0.00"]);
         assert!(page.contains("No corrections."));
         for (day, why) in [("2026-06-01", "is closed already"), ("2026-06-02", "has not begun")] {
             let (status, said) = store.close_day(&session, day).await;
@@ -137,12 +137,12 @@ fn a_till_that_is_away_for_days_holds_up_no_closing_and_corrects_its_day_later()
         store.sees(&TILLS).await;
         let page = store.page("/days", &session).await;
         assert_eq!(
-            row(&page, "2026-06-01 3"),
-            ["2026-06-01", "3", "not reported", "2", "5", "20.00", "50.00", "30.00"]
+            row(&page, "1 Jun 2026 3"),
+            ["1 Jun 2026", "3", "not reported", "2", "5", "20.00", "50.00", "30.00"]
         );
         let day = store.page("/days", &session).await;
-        assert_eq!(row(&day, "2026-06-01")[2..], ["store_admin", "missing: 3", "60.00", "30.00"], "as it was closed");
-        assert!(row(&page, "2026-06-17 3").is_empty(), "no other day is corrected");
+        assert_eq!(row(&day, "1 Jun 2026")[2..], ["store_admin", "missing: 3", "60.00", "30.00"], "as it was closed");
+        assert!(row(&page, "17 Jun 2026 3").is_empty(), "no other day is corrected");
         store.chain.set_time(None, at(18, 9));
         store.open_shift(AWAY).await;
         store.sells(AWAY, 1).await;
@@ -150,7 +150,7 @@ fn a_till_that_is_away_for_days_holds_up_no_closing_and_corrects_its_day_later()
         store.sees(&TILLS).await;
         assert_eq!(store.close_day(&session, "2026-06-18").await.0, StatusCode::SEE_OTHER);
         let page = store.page("/days", &session).await;
-        assert_eq!(row(&page, "2026-06-18")[2..], ["store_admin", "all", "10.00", "0.00"]);
+        assert_eq!(row(&page, "18 Jun 2026")[2..], ["store_admin", "all", "10.00", "0.00"]);
 
         // The head office counts each receipt on the business day of its shift.
         let by_day = sales(&mut store.chain, "day").await;

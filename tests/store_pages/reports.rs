@@ -82,9 +82,9 @@ fn voids_an_exchange_and_a_corrected_tender_add_up_at_the_head_office() {
         assert_eq!(row(&store.page("/reports/voids_by_cashier", &session).await, "7"), ["7", "Anna", "2", "40.00"]);
         let tenders = store.page("/sales?by=tender", &session).await;
         assert_eq!(["Cash", "Card", "Exchange"].map(|tender| row(&tenders, tender)[4]), ["30.00", "40.00", "0.00"]);
-        assert_eq!(row(&store.page("/reports/reconcile", &session).await, "2026-06-02")[4..], ["6", "OK"]);
+        assert_eq!(row(&store.page("/reports/reconcile", &session).await, "2 Jun 2026")[4..], ["6", "OK"]);
         let shifts = store.page("/reports/shifts", &session).await;
-        assert_eq!(row(&shifts, "2026-06-02")[10..], ["70.00", "0", "0.00", "30.00", "30.00", "0.00"]);
+        assert_eq!(row(&shifts, "2 Jun 2026")[10..], ["70.00", "0", "0.00", "30.00", "30.00", "0.00"]);
         assert!(store.page("/reports/audit?kind=tender_corrected", &session).await.contains("cash → card"));
         store.chain.stop().await;
     });

@@ -9,7 +9,7 @@ use domain::tax::TaxClassId;
 use domain::vat::VatRate;
 use messages::v1::till::Slip;
 use serde::{Deserialize, Serialize};
-use web::texts::Localizer;
+use web::texts::{Language, Localizer};
 
 use crate::VenueTime;
 use crate::code::TicketGrant;
@@ -105,14 +105,14 @@ impl Ticket {
         (self.grant.session > 0).then_some((self.grant.session, self.grant.seat))
     }
 
-    /// Returns a name such as "C-12 Adult, 31 Jan 2027 19:00, Hamlet", for pages and screens.
+    /// Returns a name such as "C-12 Adult, 2027-01-31 19:00, Hamlet", for pages and screens.
     pub fn name(&self, l10n: &Localizer) -> String {
         self.name_starting(&l10n.moment(self.starts))
     }
 
-    /// Returns the name as incidents store it.
+    /// Returns the name in English, in which incidents are stored.
     pub fn logged_name(&self) -> String {
-        self.name_starting(&self.starts.format("%Y-%m-%d %H:%M").to_string())
+        self.name(&crate::localizer(Language::En))
     }
 
     /// Returns the name without the year, for a line of a receipt.

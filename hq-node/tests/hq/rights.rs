@@ -22,6 +22,7 @@ const TABLE: &[(&str, &str, &[Role])] = &[
     ("ManageLicence", "manage the licence", &[HqAdmin]),
     ("FreeSeats", "free licensed seats", &[HqAdmin, StoreAdmin]),
     ("OperateExchange", "operate the exchange", &[HqAdmin, StoreAdmin]),
+    ("ConnectSystems", "connect other systems", &[HqAdmin]),
     ("ServeGuests", "serve guests", &[HqAdmin, StoreAdmin, Waiter]),
     ("SetUpRestaurant", "set up the restaurant", &[HqAdmin, StoreAdmin]),
     ("AdmitGuests", "admit guests", &[HqAdmin, StoreAdmin, Waiter]),

@@ -153,3 +153,11 @@ for (const chooser of all("input[data-upload-to]", HTMLInputElement)) {
     });
   });
 }
+
+// The browser asks before it leaves a form whose typing would be hard to repeat.
+for (const form of document.querySelectorAll("form[data-keeps-typing]")) {
+  /** @type {(event: Event) => void} */
+  const ask = (event) => event.preventDefault();
+  form.addEventListener("input", () => addEventListener("beforeunload", ask));
+  form.addEventListener("submit", () => removeEventListener("beforeunload", ask));
+}

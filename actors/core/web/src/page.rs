@@ -58,6 +58,7 @@ impl<R: RequiredRight + 'static, G: AppState> FromRequest for Page<R, G> {
             let (site, app_state) =
                 shared.ok_or_else(|| HttpError::internal("the feature is not in the node's list"))?;
             let l10n = Localizer::new(G::texts(), principal.language);
+            let l10n = if asks_for_data(&request) { l10n } else { l10n.for_page() };
             let authenticator = request.app_data().cloned();
             Ok(Page {
                 principal,
@@ -72,6 +73,12 @@ impl<R: RequiredRight + 'static, G: AppState> FromRequest for Page<R, G> {
     }
 }
 
+/// Tells whether the answer will be a file or JSON.
+fn asks_for_data(request: &HttpRequest) -> bool {
+    let mut formats = request.query_string().split('&').filter_map(|pair| pair.strip_prefix("format="));
+    request.path().starts_with("/api/") || formats.any(|format| !format.is_empty())
+}
+
 fn relayed_at(request: &HttpRequest) -> Option<DateTime<FixedOffset>> {
     request.extensions().get::<RelayedVisitor>().map(|visitor| visitor.now)
 }
@@ -82,7 +89,7 @@ impl<G: AppState> Page<(), G> {
         let state =
             site.app_state::<G>().ok_or_else(|| HttpError::internal("the feature is not in the node's list"))?;
         let app_state = Data::new(state.clone());
-        let l10n = Localizer::new(G::texts(), principal.language);
+        let l10n = Localizer::new(G::texts(), principal.language).for_page();
         Ok(Page { principal, site, l10n, app_state, authenticator: None, relayed_at: None, right: PhantomData })
     }
 }

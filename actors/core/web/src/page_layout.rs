@@ -30,6 +30,8 @@ pub struct Section {
     pub html: String,
     /// The address to which a form sends a table file as it is. At most one on a page.
     pub upload: Option<String>,
+    /// It replaces "Preview" on the button of an upload that is stored at once.
+    pub upload_label: Option<String>,
     /// Views of the section: a label, an address, and whether it is the one shown.
     pub switch: Vec<(String, String, bool)>,
     pub filter: Option<Form>,
@@ -262,7 +264,7 @@ impl PageLayout {
 
     /// The page without its frame.
     pub fn html(&self, language: Language, title: &str) -> Result<Html, HttpError> {
-        let l10n = Localizer::of_kit(language);
+        let l10n = Localizer::of_kit(language).for_page();
         let refusal = self.flash.refusal.as_ref().map(|refusal| refusal.message(&l10n));
         PageTemplate { layout: self, l10n, title, refusal }.render().map(Html).map_err(HttpError::internal)
     }

@@ -77,7 +77,7 @@ impl ReportColumn {
     /// Writes one of its cells for a page. Tables hold dates as files have them.
     pub fn display(&self, cell: &ReportCell, l10n: &Localizer) -> String {
         match cell {
-            ReportCell::Text(text) if DATE_COLUMNS.contains(&self.name) => l10n.stored_day(text),
+            ReportCell::Text(text) if DATE_COLUMNS.contains(&self.name) => l10n.for_page().stored_day(text),
             _ => cell.display(l10n),
         }
     }

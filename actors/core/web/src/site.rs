@@ -319,8 +319,9 @@ impl Site {
     }
 
     pub fn banners(&self, principal: &Principal) -> Vec<Banner> {
-        let of =
-            |feature: &Pages| feature.banner.as_ref()?(&Localizer::new(feature.texts, principal.language), principal);
+        let of = |feature: &Pages| {
+            feature.banner.as_ref()?(&Localizer::new(feature.texts, principal.language).for_page(), principal)
+        };
         self.features_for(principal).filter_map(of).collect()
     }
 

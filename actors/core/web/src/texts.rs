@@ -144,11 +144,12 @@ pub struct Localizer {
     language: Language,
     /// `None`: figures are written as usual in the language.
     formats: Option<&'static LocalFormats>,
+    is_for_page: bool,
 }
 
 impl Localizer {
     pub fn new(own: &'static Texts, language: Language) -> Localizer {
-        Localizer { own, language, formats: None }
+        Localizer { own, language, formats: None, is_for_page: false }
     }
 
     pub fn of_kit(language: Language) -> Localizer {
@@ -159,6 +160,12 @@ impl Localizer {
     #[must_use]
     pub fn with_formats(self, formats: Option<&'static LocalFormats>) -> Localizer {
         Localizer { formats, ..self }
+    }
+
+    /// Makes English days read "5 Nov 2026". Files, commands and the API keep "2026-11-05", on which programs rely.
+    #[must_use]
+    pub fn for_page(self) -> Localizer {
+        Localizer { is_for_page: true, ..self }
     }
 
     pub fn language(&self) -> Language {
@@ -257,8 +264,9 @@ impl Localizer {
     pub fn day(&self, day: NaiveDate) -> String {
         match self.formats {
             Some(formats) => formats.date(day),
-            None if self.language == Language::En => day.format("%-d %b %Y").to_string(),
-            None => day.format("%d.%m.%Y").to_string(),
+            None if self.language != Language::En => day.format("%d.%m.%Y").to_string(),
+            None if self.is_for_page => day.format("%-d %b %Y").to_string(),
+            None => day.to_string(),
         }
     }
 
@@ -323,9 +331,10 @@ mod tests {
         assert_eq!(shown(Language::Ru, 123_456_789), "1_234_567,89");
         let day = NaiveDate::from_ymd_opt(2026, 11, 5).expect("a day");
         assert_eq!(
-            Language::ALL.map(|language| Localizer::of_kit(language).day(day)),
+            Language::ALL.map(|language| Localizer::of_kit(language).for_page().day(day)),
             ["5 Nov 2026", "05.11.2026", "05.11.2026"]
         );
+        assert_eq!(Localizer::of_kit(Language::En).day(day), "2026-11-05");
     }
 
     #[test]

@@ -250,7 +250,7 @@ fn pages_of_a_search_miss_and_repeat_nothing_and_periods_are_compared() {
             assert_eq!(csv.lines().skip(1).collect::<Vec<_>>().join(" "), rows, "{query}");
         }
         assert!(
-            admin.page("/reports/compare?from=2026-05-18&to=2026-05-26").await.contains("2026-05-04 to 2026-05-12")
+            admin.page("/reports/compare?from=2026-05-18&to=2026-05-26").await.contains("4 May 2026 to 12 May 2026")
         );
         let weekdays = admin.page("/reports/weekdays/export?to=2026-05-31&format=csv").await;
         assert_eq!(weekdays.lines().nth(1), Some("10,1107.50,7.00,,,,,"));

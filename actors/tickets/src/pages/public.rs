@@ -48,7 +48,7 @@ fn render(l10n: &Localizer, title: &str, refusal: Option<&HttpError>, parts: &[S
 
 /// Refuses unless the set-up allows public booking. Returns the texts in the visitor's language.
 async fn require_open(server: &TicketServer, request: &HttpRequest) -> Result<Localizer, HttpError> {
-    let l10n = crate::localizer(Language::of(request));
+    let l10n = crate::localizer(Language::of(request)).for_page();
     let is_open = server.run(&l10n, |venue, _| Ok(venue.programme().setup.public_percent > 0)).await?;
     if is_open { Ok(l10n) } else { Err(HttpError::no_such_page()) }
 }

@@ -227,7 +227,7 @@ fn a_customer_chooses_seats_by_keyboard_and_an_usher_admits_them() {
         browser.go(&format!("{}/gate", admin.at)).await;
         browser.key_in("[name=name]", "admin").await;
         browser.key_in("[name=password]", &format!("{PASSWORD}\n")).await;
-        for (light, text) in [("green", "2-2 Adult"), ("red", "Already used 2026-06-01 12:00, gate G1")] {
+        for (light, text) in [("green", "2-2 Adult"), ("red", "Already used 1 Jun 2026 12:00, gate G1")] {
             browser.key_in("[name=code]", &format!("{}\n", codes[0])).await;
             browser
                 .holds(&format!("document.querySelector('#verdict.{light}')?.textContent.includes('{text}') === true"))

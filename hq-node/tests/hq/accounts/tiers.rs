@@ -62,7 +62,7 @@ async fn a_customer_goes_up_at_once_and_down_when_the_keep_period_ends() {
     until(&office, "7001", "gold").await;
     let (_, page) = office.page("anna", &format!("/accounts/{owner}")).await;
     // The sum is enough until the 19th of December, when what was bought on the 20th of November is 30 days old.
-    assert!(page.contains(">gold until 2026-12-29<"), "{page}");
+    assert!(page.contains(">gold until 29 Dec 2026<"), "{page}");
     for (on, tier) in [("2026-12-29", "gold"), ("2026-12-30", "")] {
         at(&office, on);
         until(&office, "7001", tier).await;

@@ -1,10 +1,15 @@
 //! Amounts as people type them at a till or into a form.
 
-/// `typed` with a decimal point and no separators of thousands: "9,50" is "9.50", and "1,300.00" is "1300.00".
+/// `typed` with a decimal point and no separators of thousands: "9,50" is "9.50", and "1,300.00" or "1 300,00" is
+/// "1300.00".
 ///
 /// "1,300" is thirteen hundred in Toronto and one thirty in Kyiv. It is returned unchanged, so that parsing it fails.
 /// "1,459" becomes a price with three decimals, which is taken only where one is expected.
 pub fn plain_amount(typed: &str) -> String {
+    let whole_part = typed.split(['.', ',']).next().unwrap_or_default();
+    if let Some(space) = [' ', '\u{a0}', '\u{202f}'].into_iter().find(|space| is_grouped(whole_part, *space)) {
+        return whole_part.replace(space, "") + &typed[whole_part.len()..].replace(',', ".");
+    }
     let Some((whole, fraction)) = typed.rsplit_once(['.', ',']) else { return typed.to_owned() };
     let group = if typed[whole.len()..].starts_with('.') { ',' } else { '.' };
     if is_grouped(typed, ',') && typed.ends_with('0') {
@@ -32,11 +37,18 @@ mod tests {
     #[test]
     fn a_separator_of_thousands_is_never_taken_for_a_decimal_mark() {
         let read = |typed| plain_amount(typed).parse::<Money>().ok().map(Money::minor);
-        for (typed, minor) in [("28,6", 2_860), ("0,500", 50), ("1,300.00", 130_000), ("1.300,5", 130_050), ("7", 700)]
-        {
+        for (typed, minor) in [
+            ("28,6", 2_860),
+            ("0,500", 50),
+            ("1,300.00", 130_000),
+            ("1.300,5", 130_050),
+            ("7", 700),
+            ("1 234,57", 123_457),
+            ("12\u{202f}000", 1_200_000),
+        ] {
             assert_eq!(read(typed), Some(minor), "{typed}");
         }
-        for typed in ["1,000", "-12,500", "1,367", "1,000,000", "1,30.00", "1.2.3"] {
+        for typed in ["1,000", "-12,500", "1,367", "1,000,000", "1,30.00", "1.2.3", "12 50"] {
             assert_eq!(read(typed), None, "{typed}");
         }
         assert!(plain_amount("1,459").parse::<Price>().is_ok() && plain_amount("1,250").parse::<Price>().is_err());

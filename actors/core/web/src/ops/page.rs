@@ -126,7 +126,7 @@ pub(super) async fn show(request: HttpRequest, state: web::Data<OpsState>) -> Ht
 /// The page; after an order that does not exist, or to an unknown actor, `refused` names it.
 pub(super) async fn render(request: &HttpRequest, state: &OpsState, refused: Option<String>) -> HttpResponse {
     let Some(tree) = state.node.inspect().await else { return gone() };
-    let l10n = Localizer::new(&TEXTS, Language::of(request));
+    let l10n = Localizer::new(&TEXTS, Language::of(request)).for_page();
     let page = OpsPage {
         l10n,
         refusal: refused.map(|order| l10n.tr_with("ops-no-such-order", [("order", order.into())])),
