@@ -14,7 +14,7 @@ use domain::quantity::Quantity;
 use futures_util::future::BoxFuture;
 use serde::{Deserialize, Serialize};
 
-use crate::port::{Connector, PortAddress};
+use crate::port::Connector;
 
 pub mod cas_cl5000;
 pub mod item;
@@ -205,31 +205,6 @@ pub struct LabelScaleProtocol {
     /// The address in the factory settings.
     pub address: &'static str,
     pub driver: fn(Connector, LabelScaleSetup) -> Box<dyn LabelScale>,
-}
-
-impl LabelScaleProtocol {
-    /// Reads an address as it is typed on a page. A missing scheme, port or speed is that of the factory settings.
-    /// Returns `None` for what is no address of a scale, or one that a page may not name.
-    pub fn typed_address(&self, typed: &str) -> Option<PortAddress> {
-        let (scheme, factory) = self.address.split_once("://")?;
-        let separator = if scheme == "serial" { '?' } else { ':' };
-        let whole = match typed {
-            _ if typed.contains("://") => typed.to_owned(),
-            _ if typed.contains(separator) => format!("{scheme}://{typed}"),
-            _ => format!("{scheme}://{typed}{separator}{}", factory.rsplit_once(separator)?.1),
-        };
-        let address: PortAddress = whole.parse().ok()?;
-        let is_valid = match &address {
-            PortAddress::Tcp { host, .. } | PortAddress::Udp { host, .. } => {
-                let is_name = host.contains(char::is_alphabetic)
-                    && host.chars().all(|letter| letter.is_ascii_alphanumeric() || ".-".contains(letter));
-                is_name || host.parse::<std::net::IpAddr>().is_ok()
-            }
-            PortAddress::Serial { .. } => address.is_safe_from_afar(),
-            PortAddress::UsbPrinter { .. } | PortAddress::Memory => false,
-        };
-        is_valid.then_some(address)
-    }
 }
 
 /// Every supported label scale protocol.

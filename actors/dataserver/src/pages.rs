@@ -1,6 +1,7 @@
 //! Pages of the catalogue, of the people at the tills and of the till settings, and their interface for machines.
 
 pub mod api;
+mod barcode_rules;
 mod bulk;
 pub mod catalogue;
 mod changes;
@@ -59,7 +60,7 @@ pub fn pages(catalogue: CatalogueState) -> Pages {
     Pages::new(&MENU, routes, catalogue).contributes(contributions::contribute)
 }
 
-const MENU: [MenuItem; 6] = [
+const MENU: [MenuItem; 7] = [
     MenuItem {
         href: catalogue::PATH,
         label: "catalogue-menu",
@@ -68,6 +69,13 @@ const MENU: [MenuItem; 6] = [
         position: 10,
     },
     MenuItem { href: groups::PATH, label: "groups-menu", right: ViewCatalogue, group: MenuGroup::Items, position: 15 },
+    MenuItem {
+        href: barcode_rules::PATH,
+        label: "barcodes-menu",
+        right: ChangeCatalogue,
+        group: MenuGroup::Stores,
+        position: 26,
+    },
     MenuItem { href: people::PATH, label: "people-menu", right: ChangePeople, group: MenuGroup::Team, position: 10 },
     MenuItem {
         href: till_settings::PATH,
@@ -99,6 +107,8 @@ fn routes() -> Vec<GuardedRoute> {
         get("/catalogue/items/{code:.+}", Some(ViewCatalogue), |route| route.to(item::page)).for_stores(),
         get("/catalogue/options", Some(ViewCatalogue), |route| route.to(options::list)).for_stores(),
         get(groups::PATH, Some(ViewCatalogue), |route| route.to(groups::page)).for_stores(),
+        get(barcode_rules::PATH, Some(ChangeCatalogue), |route| route.to(barcode_rules::page)),
+        post(barcode_rules::PATH, Some(ChangeCatalogue), |route| route.to(barcode_rules::save)),
         get(bulk::PATH, Some(ChangeCatalogue), |route| route.to(bulk::page)),
         post(bulk::PATH, Some(ChangeCatalogue), |route| route.to(bulk::submit)),
         post(undo::BULK, Some(ChangeCatalogue), |route| route.to(undo::bulk)),

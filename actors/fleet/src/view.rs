@@ -63,6 +63,7 @@ pub enum FaultKind {
     LinkIncident,
     ActorDown,
     DeviceFault,
+    ScaleSilent,
     DiskFull,
     BackupFailed,
     BackupOld,
@@ -95,7 +96,7 @@ impl FaultKind {
             FaultKind::OldPrices | FaultKind::DeviceFault => 5,
             FaultKind::ServerSilent => 10,
             FaultKind::TillSilent | FaultKind::DocumentsUnsent | FaultKind::BackupOld => 15,
-            FaultKind::ShiftExpired => 60,
+            FaultKind::ScaleSilent | FaultKind::ShiftExpired => 60,
         }
     }
 }

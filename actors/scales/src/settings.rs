@@ -2,7 +2,7 @@
 
 use devices::label_scale::{self, LabelScaleProtocol, LabelScaleTiming};
 use devices::port::{PortAddress, connector};
-use messages::v1::scales::ScaleDevice;
+use messages::v1::scales::{ScaleDevice, ScaleModel};
 use program::settings::from_text;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
@@ -69,7 +69,8 @@ impl ScaleSetting {
 /// Returns `None` if this version does not know the protocol or the address.
 pub(crate) fn of_device(device: &ScaleDevice) -> Option<ScaleSettings> {
     let protocol = label_scale::find(&device.protocol)?;
-    let address = protocol.typed_address(&device.address)?;
+    let address = ScaleModel::find(&device.protocol)?.whole_address(&device.address)?;
+    let address = address.parse().ok().filter(PortAddress::is_safe_from_afar)?;
     Some(ScaleSettings {
         name: device.name.clone(),
         department: device.department.clone(),

@@ -12,6 +12,7 @@ use link::datasets::DatasetSource;
 use link::downlinks::Status;
 use link::notifier::Notifier;
 use runtime::clock::Clock;
+use runtime::concerns::Concern;
 use runtime::node::Tree;
 use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
@@ -25,7 +26,7 @@ use crate::planner::{Planner, PlannerPorts};
 use crate::requests::{HangLabels, LabelsChangedSince, OutdatedLabels};
 use crate::roster::ScaleRoster;
 use crate::shop::{ShopNow, ShopPorts, ShopWatch};
-use crate::view::ScaleBoard;
+use crate::view::{ScaleBoard, ScalePhase};
 
 /// A scale that the head office adds or removes is noticed within this time.
 const ROSTER_INTERVAL: Duration = Duration::from_secs(1);
@@ -88,6 +89,8 @@ pub fn register(tree: &mut Tree, ground: ScalesGround) -> StoreScales {
     tree.group("roster", Strategy::OneForOne);
     tree.child(PeriodicTask::spec("roster/scales", ROSTER_INTERVAL, ROSTER_INTERVAL, follow_plan));
 
+    let shop = view.subscribe();
+    tree.concerns().watch(Concern::ScaleSilent, move || silent_scales(&shop.borrow()));
     let shop_ports = ShopPorts {
         links,
         tills,
@@ -108,4 +111,11 @@ pub fn register(tree: &mut Tree, ground: ScalesGround) -> StoreScales {
         hang_labels: planner.reference(),
         changed_labels: planner.reference(),
     }
+}
+
+/// Names the scales that fail. A shop whose tills are all off is closed, and may have switched its scales off too.
+fn silent_scales(shop: &ShopNow) -> Option<String> {
+    let failing = shop.scales.iter().filter(|(_, scale)| scale.phase == ScalePhase::Failing);
+    let names = Vec::from_iter(failing.map(|(name, _)| name.as_str()));
+    (!names.is_empty() && shop.tills.iter().any(|till| till.connected)).then(|| names.join(", "))
 }

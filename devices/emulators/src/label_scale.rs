@@ -19,7 +19,7 @@ use tokio::sync::watch;
 
 use crate::fault::{InjectedFault, LostHalf};
 
-pub(crate) use model::ScaleModel;
+pub(crate) use model::EmulatedScaleState;
 pub use model::{EmulatedLabel, LabelScaleSettings, NotWeighed};
 
 mod cas_cl5000;
@@ -56,7 +56,7 @@ struct Shared {
 
 #[derive(Debug)]
 struct Device {
-    model: ScaleModel,
+    model: EmulatedScaleState,
     scale: Box<dyn ScaleFrontEnd>,
 }
 
@@ -67,12 +67,12 @@ pub(crate) trait ScaleFrontEnd: Debug + Send {
     fn plus(&self) -> Vec<u32>;
 
     /// What this article's barcode encodes; `None` if the layout is not simulated. On most scales this is set by hand.
-    fn barcode_value(&self, _item: &ScaleItem, model: &ScaleModel) -> Option<BarcodeValue> {
+    fn barcode_value(&self, _item: &ScaleItem, model: &EmulatedScaleState) -> Option<BarcodeValue> {
         Some(model.settings.barcode_value)
     }
 
     /// Take bytes of one host and append the answers.
-    fn receive(&mut self, host: &mut HostConnection, model: &mut ScaleModel, bytes: &[u8], out: &mut Vec<u8>);
+    fn receive(&mut self, host: &mut HostConnection, model: &mut EmulatedScaleState, bytes: &[u8], out: &mut Vec<u8>);
 }
 
 /// The state of one host's connection.
@@ -113,7 +113,7 @@ impl LabelScaleHandle {
     }
 
     pub fn for_protocol(protocol: &LabelScaleProtocol, settings: LabelScaleSettings) -> LabelScaleHandle {
-        let device = Mutex::new(Device { model: ScaleModel::new(settings), scale: front_end(protocol) });
+        let device = Mutex::new(Device { model: EmulatedScaleState::new(settings), scale: front_end(protocol) });
         LabelScaleHandle {
             shared: Arc::new(Shared { device, cut: watch::Sender::new(0) }),
             transport: ScaleTransport::Tcp,

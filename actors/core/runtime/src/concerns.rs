@@ -20,6 +20,7 @@ pub enum Concern {
     DeliveryFailed,
     PasswordGuessing,
     CertificateExpiring,
+    ScaleSilent,
 }
 
 /// Gives the detail of a concern while it lasts.

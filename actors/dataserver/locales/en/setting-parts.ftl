@@ -171,3 +171,5 @@ part-scale-articles-per-second-max = Items per second, at most
 part-choice-shtrih-print = Shtrih-Print, network
 part-choice-shtrih-print-serial = Shtrih-Print, serial line
 part-choice-mertech = Mertech M-ER 725 PM and similar
+part-choice-massak-vpm = Massa-K VPM, TB-P3
+part-choice-cas-cl5000 = CAS CL5000

@@ -171,3 +171,5 @@ part-scale-articles-per-second-max = Товаров в секунду, не бо
 part-choice-shtrih-print = Штрих-Принт, сеть
 part-choice-shtrih-print-serial = Штрих-Принт, последовательный порт
 part-choice-mertech = Mertech M-ER 725 PM и подобные
+part-choice-massak-vpm = Масса-К ВПМ, ТВ-Р3
+part-choice-cas-cl5000 = CAS CL5000

@@ -171,3 +171,5 @@ part-scale-articles-per-second-max = Товарів за секунду, не б
 part-choice-shtrih-print = Штрих-Принт, мережа
 part-choice-shtrih-print-serial = Штрих-Принт, послідовний порт
 part-choice-mertech = Mertech M-ER 725 PM і подібні
+part-choice-massak-vpm = Масса-К ВПМ, ТВ-Р3
+part-choice-cas-cl5000 = CAS CL5000

@@ -51,6 +51,7 @@ pub(super) struct CatalogueQuery {
     changed: Option<u32>,
     /// It names the last entry of that action in the log of changes.
     undo: String,
+    undone: bool,
 }
 
 impl CatalogueQuery {
@@ -131,7 +132,8 @@ pub(super) async fn page(page: ListPage, query: Query<Lenient<CatalogueQuery>>) 
 
     let mut section = Section::new(l10n.tr("catalogue-items"));
     section.html = list.render().map_err(HttpError::internal)?;
-    let done = query.changed.map(|count| l10n.tr_with("bulk-done", [("count", count.into())]));
+    let done_key = if query.undone { "bulk-undone" } else { "bulk-done" };
+    let done = query.changed.map(|count| l10n.tr_with(done_key, [("count", count.into())]));
     let mut layout =
         PageLayout { flash: Flash::done(done), is_incomplete: others.is_incomplete, ..PageLayout::default() };
     if let Some(count) = query.changed.filter(|_| may_change && !query.undo.is_empty()) {

@@ -1,13 +1,15 @@
 //! The page of one item. Other features add its stock, sales, promotions and history.
 
-use actix_web::web::Path;
+use actix_web::web::{Path, Query};
 use askama::Template;
 use domain::item::{FIELDS, Item, ItemFieldKind};
 use domain::word::word_of;
+use serde::Deserialize;
 use serde_json::Value;
 use web::address::with_query;
 use web::components::{KeyFigure, PageLink, Panel};
 use web::contributions::{ItemTopic, PageTopic, gather};
+use web::forms::lenient::Lenient;
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::PageLayout;
@@ -25,7 +27,17 @@ struct DetailsTemplate {
     facts: Vec<(String, String)>,
 }
 
-pub(super) async fn page(page: Page<ViewCatalogue, CatalogueState>, code: Path<String>) -> HttpResult {
+#[derive(Deserialize)]
+pub(super) struct ItemPageQuery {
+    /// The item was just given a barcode that the item with this code has too.
+    twin: String,
+}
+
+pub(super) async fn page(
+    page: Page<ViewCatalogue, CatalogueState>,
+    code: Path<String>,
+    query: Query<Lenient<ItemPageQuery>>,
+) -> HttpResult {
     let l10n = &page.l10n;
     let found = browse::item(&page.reader, &code).await.map_err(failed)?;
     let mut priced = prices_in_force::read(&page, found.into_iter().collect()).await.map_err(failed)?;
@@ -36,6 +48,11 @@ pub(super) async fn page(page: Page<ViewCatalogue, CatalogueState>, code: Path<S
     let html = DetailsTemplate { facts: facts(l10n, &priced.item, &classes) }.render().map_err(HttpError::internal)?;
     let details = Panel { position: 50, is_aside: true, title: l10n.tr("item-facts"), html, ..Panel::default() };
     let mut layout = PageLayout { figures: vec![price], panels: vec![details], ..PageLayout::default() };
+    if !query.twin.is_empty()
+        && let Some(twin) = browse::item(&page.reader, &query.twin).await.map_err(failed)?
+    {
+        layout.flash.done = Some(l10n.tr_with("item-barcode-shared", [("name", twin.name.into())]));
+    }
     layout.panels.extend(pictures::panel(&page, &priced).await?);
     if page.may(ChangeCatalogue) {
         layout.actions.push(PageLink::new(l10n.tr("item-change"), with_query(items::PATH, [("code", code.as_str())])));

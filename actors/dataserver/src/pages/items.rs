@@ -7,9 +7,10 @@ use domain::quantity::Unit;
 use messages::v1::catalogue::ITEMS;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
-use web::address::escaped;
+use web::address::with_query;
 use web::body::FormBody;
 use web::components::PageLink;
+use web::contributions::SEARCH_HITS_MAX;
 use web::forms::picker::{GROUP_OPTIONS, ITEM_OPTIONS};
 use web::forms::{self, Field, FieldKind, FormData, choice};
 use web::http_error::{HttpError, HttpResult};
@@ -20,6 +21,7 @@ use web::texts::Localizer;
 
 use super::edit::{self, EditForm, HiddenInput, RemoveButton};
 use super::{CatalogueState, catalogue, failed, prices_in_force};
+use crate::item_index::{ItemOrder, ItemSelection};
 use crate::publisher::edits::{RowEdit, RowVersion};
 use crate::tax_classes::TaxClasses;
 use crate::{browse, import, rules};
@@ -142,12 +144,15 @@ pub struct ItemQuery {
     /// A new item begins with these, which come from the line of a stock document.
     new_code: String,
     new_name: String,
+    /// Saving leads back to this stock document.
+    document: Option<u64>,
 }
 
 type ItemPage = Page<ChangeCatalogue, CatalogueState>;
 
 async fn render(
     page: &ItemPage,
+    query: &ItemQuery,
     is_new: bool,
     form_data: &FormData,
     refusal: Option<&HttpError>,
@@ -168,7 +173,7 @@ async fn render(
         refusal,
         to_confirm,
         note: note.unwrap_or_default(),
-        action: PATH.to_owned(),
+        action: query.document.map_or_else(|| PATH.to_owned(), |id| format!("{PATH}?document={id}")),
         hidden: HiddenInput { name: "is_new", value: is_new.to_string() },
         fields: forms::render(l10n, "item", &fields(l10n, is_new, &classes, stored.as_ref()), form_data)?,
         may_change: true,
@@ -201,7 +206,7 @@ pub async fn page(page: ItemPage, query: Query<ItemQuery>) -> HttpResult {
         let item = found.ok_or_else(|| HttpError::not_found(page.tr("item-unknown")))?;
         edit::initial_form_data(&fields(&page.l10n, is_new, &classes, Some(&item)), &to_form(&item))
     };
-    render(&page, is_new, &form_data, None, None).await
+    render(&page, &query, is_new, &form_data, None, None).await
 }
 
 /// The question about a price that is probably mistyped.
@@ -216,7 +221,7 @@ fn price_question(l10n: &Localizer, old: Option<&Item>, new: &Item) -> Option<St
     Some(l10n.tr_with("edit-price-jump", [("old", l10n.money(old.price).into()), price]))
 }
 
-async fn change(page: &ItemPage, form_data: &mut FormData) -> HttpResult {
+async fn change(page: &ItemPage, query: &ItemQuery, form_data: &mut FormData) -> HttpResult {
     let l10n = &page.l10n;
     let is_new = edit::is_new(form_data);
     let code = ItemCode(forms::text(form_data, "code").to_owned());
@@ -242,16 +247,35 @@ async fn change(page: &ItemPage, form_data: &mut FormData) -> HttpResult {
     if forms::text(form_data, "confirmed_price") != price
         && let Some(question) = price_question(l10n, stored.as_ref(), &item)
     {
-        return render(page, is_new, form_data, Some(&HttpError::conflict(question)), Some(price)).await;
+        return render(page, query, is_new, form_data, Some(&HttpError::conflict(question)), Some(price)).await;
     }
 
+    let twin = other_with_new_barcode(page, stored.as_ref(), &item).await?.unwrap_or_default();
+    let address = with_query(&catalogue::item_address(&item), [("twin", twin.as_str())]);
     page.change.edit(l10n, &page.principal, Some(version), RowEdit::PutItem(Box::new(item))).await?;
-    Ok(redirect(&format!("{}/items/{}", catalogue::PATH, escaped(&code.0))))
+    Ok(redirect(&query.document.map_or(address, |id| format!("/stock/document?id={id}"))))
 }
 
-pub async fn save(page: ItemPage, FormBody(mut form_data): FormBody<FormData>) -> HttpResult {
-    match change(&page, &mut form_data).await {
+/// Returns the code of another item that has one of the barcodes which this one is given.
+async fn other_with_new_barcode(
+    page: &ItemPage,
+    stored: Option<&Item>,
+    item: &Item,
+) -> Result<Option<String>, HttpError> {
+    for barcode in item.barcodes.iter().filter(|barcode| stored.is_none_or(|old| !old.barcodes.contains(barcode))) {
+        let selection = ItemSelection { text: barcode.clone(), ..ItemSelection::default() };
+        let found = page.index.find(selection, ItemOrder::BY_NAME, 0..SEARCH_HITS_MAX).await.map_err(failed)?;
+        let others = browse::with_codes(&page.reader, &found.codes).await.map_err(failed)?;
+        if let Some(other) = others.into_iter().find(|other| other.barcodes.contains(barcode)) {
+            return Ok(Some(other.code.0));
+        }
+    }
+    Ok(None)
+}
+
+pub async fn save(page: ItemPage, query: Query<ItemQuery>, FormBody(mut form_data): FormBody<FormData>) -> HttpResult {
+    match change(&page, &query, &mut form_data).await {
         Ok(answer) => Ok(answer),
-        Err(refusal) => render(&page, edit::is_new(&form_data), &form_data, Some(&refusal), None).await,
+        Err(refusal) => render(&page, &query, edit::is_new(&form_data), &form_data, Some(&refusal), None).await,
     }
 }

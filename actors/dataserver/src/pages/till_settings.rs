@@ -31,7 +31,7 @@ use web::texts::Localizer;
 use self::parts::SectionPart;
 use self::shapes::SettingKind;
 use super::edit::{self, EditForm, HiddenInput, RemoveButton};
-use super::{CatalogueState, failed};
+use super::{CatalogueState, barcode_rules, failed};
 use crate::browse;
 use crate::publisher::edits::{RowEdit, RowVersion};
 use crate::requests::{PutTillSettings, SettingsKey};
@@ -405,6 +405,10 @@ pub async fn save(
     };
     if let Err(refusal) = published.await {
         return render(&page, &open, FormState::Refused { form_data: &form_data, refusal: &refusal });
+    }
+    if open.path() == SCALES {
+        let saved = in_force(&page.reader, kind, open.store.as_ref()).await.map_err(failed)?.value;
+        barcode_rules::add_for_scales(&page, &serde_json::from_value(saved).map_err(HttpError::internal)?).await?;
     }
     let part = open.parent_path().map(|path| format!("&part={path}")).unwrap_or_default();
     Ok(redirect(&format!("{}?store={}{part}&saved=true", open.path(), escaped(open.store_code()))))

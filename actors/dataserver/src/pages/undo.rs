@@ -77,19 +77,24 @@ pub(super) async fn bulk(
     let count = form.count.unwrap_or_default().min(ROWS_MAX) as u64;
     let entries =
         changes::read_batch(&page.reader, ITEMS, &page.principal.name, Some(&form.id), count).await.map_err(failed)?;
+    if entries.is_empty() {
+        return Err(HttpError::no_such_page());
+    }
     let codes = Vec::from_iter(entries.iter().map(|entry| entry.subject.clone()));
     let before = browse::with_codes(&page.reader, &codes).await.map_err(failed)?;
     let by_code: HashMap<_, _> = before.iter().map(|item| (&item.code.0, item)).collect();
 
     let earlier = |entry: &StoredChange| {
         let current = by_code.get(&entry.subject).map_or(Value::Null, |item| item_record((*item).clone()));
-        serde_json::from_value(undone(&current, &entry.fields)?).ok()
+        let item = undone(&current, &entry.fields).and_then(|record| serde_json::from_value(record).ok());
+        item.ok_or_else(|| {
+            HttpError::conflict(page.l10n.tr_with("bulk-undo-refused", [("code", entry.subject.as_str().into())]))
+        })
     };
-    let after = entries.iter().map(earlier).collect::<Option<Vec<_>>>().filter(|items| !items.is_empty());
-    let after = after.ok_or_else(|| HttpError::conflict(page.tr("undo-refused")))?;
+    let after = entries.iter().map(earlier).collect::<Result<_, _>>()?;
     let changed =
         page.change.edit(&page.l10n, &page.principal, None, RowEdit::ReplaceItems { before, after }).await?.changed;
-    Ok(redirect(&format!("{}?changed={changed}", catalogue::PATH)))
+    Ok(redirect(&format!("{}?changed={changed}&undone=true", catalogue::PATH)))
 }
 
 /// Returns `None` if the change can no longer be taken back.

@@ -3,7 +3,7 @@
 use actix::Message;
 use domain::ids::{ItemCode, OperatorNumber};
 use link::datasets::encoded;
-use messages::v1::catalogue::{BarcodeRule, ITEM_PICTURES, Item};
+use messages::v1::catalogue::{BARCODE_RULES, BarcodeRule, ITEM_PICTURES, Item};
 use runtime::actor::{Handle, Scope};
 use sea_orm::{DatabaseConnection, DbErr};
 
@@ -36,6 +36,9 @@ pub enum RowEdit {
     PutItem(Box<Item>),
     PutItems(Vec<Item>),
     PutBarcodeRules(Vec<BarcodeRule>),
+    RemoveBarcodeRule {
+        key: String,
+    },
     RemoveItem(ItemCode),
     /// Nothing is done unless all items of `before` are still as they were read.
     ReplaceItems {
@@ -77,6 +80,7 @@ impl Handle<EditRow> for CataloguePublisher {
             RowEdit::PutItem(item) => self.handle(PutItems { items: vec![*item] }, scope).await,
             RowEdit::PutItems(items) => self.handle(PutItems { items }, scope).await,
             RowEdit::PutBarcodeRules(rules) => self.handle(PutBarcodeRules { rules }, scope).await,
+            RowEdit::RemoveBarcodeRule { key } => self.publish(BARCODE_RULES, DatasetChange::Remove(vec![key])).await,
             RowEdit::RemoveItem(code) => self.handle(RemoveItems { codes: vec![code] }, scope).await,
             RowEdit::ReplaceItems { before, after } => {
                 let codes = Vec::from_iter(before.iter().map(|item| item.code.0.clone()));

@@ -2,13 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use devices::label_scale;
-use devices::port::PortAddress;
 use domain::ids::StoreId;
 use domain::item::{GROUP_CHARS_MAX, check_code};
 use domain::validation::{ValidationError, check_count, is_plain};
 use domain::{require, validation_error};
-use messages::v1::scales::{LabelValue, ScaleDepartment, ScaleDevice, Scales};
+use messages::v1::scales::{LabelValue, ScaleDepartment, ScaleDevice, ScaleModel, Scales};
 
 use super::checks::SectionCheck;
 
@@ -52,7 +50,7 @@ impl SectionCheck for Scales {
             );
             require!(taken_names.take(name.clone(), store.as_ref()), "devices.name", "bad-scale-twice", given = name);
             require!(
-                taken_addresses.take(address.to_string(), store.as_ref()),
+                taken_addresses.take(address, store.as_ref()),
                 "devices.address",
                 "bad-scale-twice",
                 given = device.address
@@ -75,7 +73,7 @@ impl<'a> TakenInStores<'a> {
 }
 
 /// Checks all that concerns one scale alone.
-fn checked_address(device: &ScaleDevice) -> Result<PortAddress, ValidationError> {
+fn checked_address(device: &ScaleDevice) -> Result<String, ValidationError> {
     let ScaleDevice { name, protocol, address, password, .. } = device;
     // The name becomes part of an actor's path and of the labels of its metrics.
     let is_simple = name.chars().all(|letter| letter.is_alphanumeric() || " -'’".contains(letter));
@@ -84,9 +82,9 @@ fn checked_address(device: &ScaleDevice) -> Result<PortAddress, ValidationError>
     require!(password.as_ref().is_none_or(has_four_digits), "devices.password", "bad-scale-password");
     require!(device.articles_per_second_max != Some(0), "devices.articles_per_second_max", "bad-plu");
 
-    let protocol = label_scale::find(protocol)
+    let model = ScaleModel::find(protocol)
         .ok_or_else(|| validation_error!("devices.protocol", "form-not-choice", given = sheets::excerpt(protocol)))?;
-    let parsed = protocol.typed_address(address).filter(|_| is_plain(address, ADDRESS_CHARS_MAX));
+    let parsed = model.whole_address(address).filter(|_| is_plain(address, ADDRESS_CHARS_MAX));
     parsed.ok_or_else(|| validation_error!("devices.address", "bad-scale-address", given = sheets::excerpt(address)))
 }
 

@@ -44,11 +44,17 @@ fn entry(page: &Page<(), Fleet>, now: &FleetNow, fault: &UnattendedFault) -> Inb
     let silent_since_ms = now.node(&fault.node).and_then(|node| node.silent_since_ms);
     let silence =
         silent_since_ms.map(|since_ms| l10n.tr_with("inbox-silent", [("time", l10n.ago(since_ms, now_ms()).into())]));
+    // The details of the other faults are technical, and in English.
+    let scales = now
+        .node(&fault.node)
+        .filter(|_| fault.kind == FaultKind::ScaleSilent)
+        .and_then(|node| node.report.as_ref()?.concerns.get(fault.kind.name()))
+        .map_or("", String::as_str);
     InboxEntry {
         tone: if fault.is_alarm { StatusTone::Bad } else { StatusTone::Warning },
         icon: icon_of(fault.kind),
         title: l10n.word(fault.kind.name()),
-        place: dotted(&[&node_title(l10n, &now.directory, &fault.node), &silence.unwrap_or_default()]),
+        place: dotted(&[&node_title(l10n, &now.directory, &fault.node), &silence.unwrap_or_default(), scales]),
         advice: l10n.tr(&format!("advice-{}", fault.kind.name().replace('_', "-"))),
         action: Some(PageLink::new(l10n.tr("inbox-details"), address(NODE, &fault.node))),
     }
@@ -60,7 +66,7 @@ fn icon_of(kind: FaultKind) -> &'static str {
         FaultKind::TillStuck => "till",
         FaultKind::ClockWrong | FaultKind::ShiftExpired => "clock",
         FaultKind::OldPrices => "tag",
-        FaultKind::DeviceFault => "printer",
+        FaultKind::DeviceFault | FaultKind::ScaleSilent => "printer",
         FaultKind::DeliveryFailed => "mail",
         _ => "alert",
     }

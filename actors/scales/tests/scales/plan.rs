@@ -205,3 +205,12 @@ fn a_department_sets_prefixes_and_the_label_format_and_takes_no_third_decimal() 
     assert_eq!(sent, [(25, 3), (26, 3)]);
     assert_eq!(wanted.left_out[0].why.to_string(), "its price has three decimals");
 }
+
+#[test]
+fn the_head_office_offers_every_driver_with_its_factory_address() {
+    for driver in devices::label_scale::all() {
+        let model = messages::v1::scales::ScaleModel::find(driver.name).unwrap();
+        let whole = ["192.168.1.1", "/dev/ttyS0"].into_iter().find_map(|typed| model.whole_address(typed));
+        assert_eq!(whole.as_deref(), Some(driver.address));
+    }
+}

@@ -10,7 +10,7 @@ use devices::label_scale::cas_cl5000::{
 use devices::label_scale::{ItemUnit, ScaleItem};
 
 use crate::fault::InjectedFault;
-use crate::label_scale::{HostConnection, ScaleFrontEnd, ScaleModel};
+use crate::label_scale::{EmulatedScaleState, HostConnection, ScaleFrontEnd};
 
 const SCALE_NUMBER: u32 = 1;
 const DEPARTMENT_MAX: u16 = 99;
@@ -37,7 +37,7 @@ impl ScaleFrontEnd for EmulatedCas {
         self.articles.keys().map(|number| number % DEPARTMENT_FACTOR).collect()
     }
 
-    fn receive(&mut self, host: &mut HostConnection, model: &mut ScaleModel, bytes: &[u8], out: &mut Vec<u8>) {
+    fn receive(&mut self, host: &mut HostConnection, model: &mut EmulatedScaleState, bytes: &[u8], out: &mut Vec<u8>) {
         for frame in host.frames(codec::decoder(), bytes) {
             match frame {
                 CasFrame::Frame { operation: [codec::WRITE, ARTICLE], data } => self.answer_article(model, &data, out),
@@ -54,7 +54,7 @@ impl ScaleFrontEnd for EmulatedCas {
 
 impl EmulatedCas {
     /// Writes or deletes an article, and appends the answer.
-    fn answer_article(&mut self, model: &mut ScaleModel, data: &[u8], out: &mut Vec<u8>) {
+    fn answer_article(&mut self, model: &mut EmulatedScaleState, data: &[u8], out: &mut Vec<u8>) {
         let [d0, d1, p0, p1, p2, p3, ..] = *data else { return refuse(ARTICLE, 0, BAD_LENGTH, out) };
         let department = u16::from_le_bytes([d0, d1]);
         let plu = u32::from_le_bytes([p0, p1, p2, p3]);
@@ -88,7 +88,7 @@ impl EmulatedCas {
         Ok(())
     }
 
-    fn store(&mut self, model: &ScaleModel, number: u32, data: &[u8]) -> Result<(), u8> {
+    fn store(&mut self, model: &EmulatedScaleState, number: u32, data: &[u8]) -> Result<(), u8> {
         if !(ARTICLE_BYTES..=ARTICLE_BYTES + TEXT_BYTES_MAX + 1).contains(&data.len()) {
             return Err(BAD_LENGTH);
         }

@@ -16,7 +16,7 @@ use devices::label_scale::{BarcodeValue, ItemUnit, ScaleItem};
 use domain::quantity::Quantity;
 
 use crate::fault::InjectedFault;
-use crate::label_scale::{EmulatedLabel, HostConnection, ScaleFrontEnd, ScaleModel};
+use crate::label_scale::{EmulatedLabel, EmulatedScaleState, HostConnection, ScaleFrontEnd};
 
 const FILE_TRANSACTIONS: u8 = 8;
 /// Files that a host can write, besides those that add articles.
@@ -63,7 +63,7 @@ impl ScaleFrontEnd for EmulatedMassak {
 
     /// Taken from the simple-mode file for articles without a label format, otherwise from the barcode file. If the
     /// file is missing, the factory setting applies: amounts.
-    fn barcode_value(&self, item: &ScaleItem, _: &ScaleModel) -> Option<BarcodeValue> {
+    fn barcode_value(&self, item: &ScaleItem, _: &EmulatedScaleState) -> Option<BarcodeValue> {
         let kind = if item.label == 0 { FILE_SIMPLE_MODE } else { FILE_BARCODES };
         let Some(file) = self.files.get(&kind) else { return Some(BarcodeValue::Amount) };
         if item.label == 0 { record::simple_mode_value(file) } else { record::barcode_file_value(file) }
@@ -73,7 +73,7 @@ impl ScaleFrontEnd for EmulatedMassak {
         self.articles.keys().copied().collect()
     }
 
-    fn receive(&mut self, host: &mut HostConnection, model: &mut ScaleModel, bytes: &[u8], out: &mut Vec<u8>) {
+    fn receive(&mut self, host: &mut HostConnection, model: &mut EmulatedScaleState, bytes: &[u8], out: &mut Vec<u8>) {
         for frame in host.frames(codec::decoder(), bytes) {
             match frame {
                 MassakFrame::Body(body) => {
@@ -89,7 +89,7 @@ impl ScaleFrontEnd for EmulatedMassak {
 
 impl EmulatedMassak {
     /// Runs one command and returns its answer. An unknown command gets none.
-    fn execute(&mut self, model: &mut ScaleModel, body: &[u8]) -> Option<Vec<u8>> {
+    fn execute(&mut self, model: &mut EmulatedScaleState, body: &[u8]) -> Option<Vec<u8>> {
         match body {
             [DISCOVER] => Some(self.discovery_answer(model)),
             [STATUS] => Some([&[STATUS_ANSWER], &self.missing_mask()[..]].concat()),
@@ -118,7 +118,7 @@ impl EmulatedMassak {
         }
     }
 
-    fn discovery_answer(&self, model: &ScaleModel) -> Vec<u8> {
+    fn discovery_answer(&self, model: &EmulatedScaleState) -> Vec<u8> {
         let mut answer = vec![DISCOVERED, 1, 0];
         answer.extend(model.settings.serial.bytes().take(SERIAL_BYTES));
         answer.resize(3 + SERIAL_BYTES, 0);
@@ -130,7 +130,7 @@ impl EmulatedMassak {
         self.missing.iter().fold(0, |mask, kind| mask | bit(*kind)).to_le_bytes()
     }
 
-    fn reset(&mut self, model: &mut ScaleModel, mask: u32) {
+    fn reset(&mut self, model: &mut EmulatedScaleState, mask: u32) {
         if matches!(model.fault, InjectedFault::Refuse(_)) {
             return;
         }
@@ -150,7 +150,7 @@ impl EmulatedMassak {
     }
 
     /// False if the part cannot be accepted, after which the host sends the file again from the start.
-    fn accept_part(&mut self, model: &mut ScaleModel, kind: u8, parts: u16, number: u16, part: &[u8]) -> bool {
+    fn accept_part(&mut self, model: &mut EmulatedScaleState, kind: u8, parts: u16, number: u16, part: &[u8]) -> bool {
         if matches!(model.fault, InjectedFault::Refuse(_)) {
             return false;
         }
@@ -181,7 +181,7 @@ impl EmulatedMassak {
     }
 
     /// False if there is no room.
-    fn store(&mut self, model: &mut ScaleModel, kind: u8, file: Vec<u8>) -> bool {
+    fn store(&mut self, model: &mut EmulatedScaleState, kind: u8, file: Vec<u8>) -> bool {
         let Some(records) = record::records(&file) else {
             self.missing.insert(if kind == FILE_MORE_ARTICLES { FILE_ARTICLES } else { kind });
             return true;
@@ -214,7 +214,7 @@ impl EmulatedMassak {
         true
     }
 
-    fn read_part(&self, model: &ScaleModel, kind: u8, number: u16) -> Vec<u8> {
+    fn read_part(&self, model: &EmulatedScaleState, kind: u8, number: u16) -> Vec<u8> {
         let file = match kind {
             FILE_ARTICLES => self.articles.values().flatten().copied().collect(),
             FILE_TOTALS => self.totals_file(model),
@@ -235,7 +235,7 @@ impl EmulatedMassak {
         answer
     }
 
-    fn totals_file(&self, model: &ScaleModel) -> Vec<u8> {
+    fn totals_file(&self, model: &EmulatedScaleState) -> Vec<u8> {
         let last = model.labels.back().map_or([0; 4], |label| {
             let [year, month, day, hour, ..] = timestamp(label.packed);
             [year, month, day, hour]

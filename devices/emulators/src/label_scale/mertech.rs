@@ -16,7 +16,7 @@ use md5::{Digest, Md5};
 use serde_json::json;
 
 use crate::fault::InjectedFault;
-use crate::label_scale::{HostConnection, ScaleFrontEnd, ScaleModel};
+use crate::label_scale::{EmulatedScaleState, HostConnection, ScaleFrontEnd};
 
 const PASSWORD: [u8; 4] = *b"1234";
 const STEP_PATH: u8 = 1;
@@ -53,7 +53,7 @@ impl ScaleFrontEnd for EmulatedMertech {
         self.articles.keys().copied().collect()
     }
 
-    fn receive(&mut self, host: &mut HostConnection, model: &mut ScaleModel, bytes: &[u8], out: &mut Vec<u8>) {
+    fn receive(&mut self, host: &mut HostConnection, model: &mut EmulatedScaleState, bytes: &[u8], out: &mut Vec<u8>) {
         for frame in host.frames(codec::decoder(ScaleTransport::Tcp), bytes) {
             // Anything that is not a command gets no answer.
             if let ShtrihPrintFrame::Body(body) = frame {
@@ -65,7 +65,7 @@ impl ScaleFrontEnd for EmulatedMertech {
 
 impl EmulatedMertech {
     /// Run one command; the answer is command, error and data.
-    fn execute(&mut self, model: &mut ScaleModel, body: &[u8]) -> Vec<u8> {
+    fn execute(&mut self, model: &mut EmulatedScaleState, body: &[u8]) -> Vec<u8> {
         let (command, data) = body.split_at(if body[0] == LONG { body.len().min(2) } else { 1 });
         match self.run(model, command, data) {
             Ok(data) => [command, &[0], &data[..]].concat(),
@@ -73,7 +73,7 @@ impl EmulatedMertech {
         }
     }
 
-    fn run(&mut self, model: &mut ScaleModel, command: &[u8], data: &[u8]) -> Result<Vec<u8>, u8> {
+    fn run(&mut self, model: &mut EmulatedScaleState, command: &[u8], data: &[u8]) -> Result<Vec<u8>, u8> {
         if command == [LONG, INFO] {
             let info = json!({ "manufacturer": "Mertech", "scaleModel": "M-ER 725 PM-15.2" }).to_string();
             return Ok([&(info.len() as u16).to_le_bytes()[..], info.as_bytes()].concat());
@@ -112,7 +112,7 @@ impl EmulatedMertech {
         Ok(Vec::new())
     }
 
-    fn take_step(&mut self, model: &ScaleModel, step: u8, data: &[u8]) -> Result<(), u8> {
+    fn take_step(&mut self, model: &EmulatedScaleState, step: u8, data: &[u8]) -> Result<(), u8> {
         match step {
             // The destination path is ignored: there is only one.
             STEP_PATH => {}
@@ -135,7 +135,7 @@ impl EmulatedMertech {
         Ok(())
     }
 
-    fn accept_part(&mut self, model: &ScaleModel, data: &[u8]) -> Result<(), u8> {
+    fn accept_part(&mut self, model: &EmulatedScaleState, data: &[u8]) -> Result<(), u8> {
         let [is_last, o0, o1, o2, o3, s0, s1, part @ ..] = data else { return Err(BAD_LENGTH) };
         let offset = u32::from_le_bytes([*o0, *o1, *o2, *o3]) as usize;
         let incoming = self.incoming.as_mut().ok_or(BAD_VALUE)?;
@@ -153,7 +153,7 @@ impl EmulatedMertech {
         Ok(())
     }
 
-    fn load_file(&mut self, model: &ScaleModel, file: &AnnouncedFile) -> Result<(), u8> {
+    fn load_file(&mut self, model: &EmulatedScaleState, file: &AnnouncedFile) -> Result<(), u8> {
         if file.bytes.len() as u64 != file.size || Md5::digest(&file.bytes)[..] != file.hash {
             self.failure = Some("the file came damaged");
             return Ok(());

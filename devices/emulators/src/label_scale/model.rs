@@ -84,7 +84,7 @@ pub enum NotWeighed {
 }
 
 #[derive(Debug)]
-pub(crate) struct ScaleModel {
+pub(crate) struct EmulatedScaleState {
     pub(crate) settings: LabelScaleSettings,
     pub(crate) fault: InjectedFault,
     /// Somebody is in the menu.
@@ -107,9 +107,9 @@ pub(crate) struct ScaleModel {
     pub(crate) committed: bool,
 }
 
-impl ScaleModel {
-    pub(crate) fn new(settings: LabelScaleSettings) -> ScaleModel {
-        ScaleModel {
+impl EmulatedScaleState {
+    pub(crate) fn new(settings: LabelScaleSettings) -> EmulatedScaleState {
+        EmulatedScaleState {
             settings,
             fault: InjectedFault::None,
             is_busy: false,

@@ -12,7 +12,7 @@ use devices::label_scale::shtrih_print::record::{self, ARTICLE_BYTES, TEXT_LINE_
 use devices::label_scale::shtrih_print::{FORMAT_AMOUNT, FORMAT_SUM, SET_BARCODE_FORMAT};
 use devices::label_scale::{BarcodeValue, ItemUnit, ScaleItem, ScaleTransport};
 
-use crate::label_scale::{HostConnection, ScaleFrontEnd, ScaleModel};
+use crate::label_scale::{EmulatedScaleState, HostConnection, ScaleFrontEnd};
 use commands::execute;
 
 mod commands;
@@ -70,7 +70,7 @@ impl ScaleFrontEnd for EmulatedShtrihPrint {
     }
 
     /// From the format that was set; without one, amounts, which is the factory setting.
-    fn barcode_value(&self, _: &ScaleItem, _: &ScaleModel) -> Option<BarcodeValue> {
+    fn barcode_value(&self, _: &ScaleItem, _: &EmulatedScaleState) -> Option<BarcodeValue> {
         match self.settings.get(&SET_BARCODE_FORMAT) {
             None | Some(&FORMAT_AMOUNT) => Some(BarcodeValue::Amount),
             Some(&FORMAT_SUM) => Some(BarcodeValue::Sum),
@@ -82,7 +82,7 @@ impl ScaleFrontEnd for EmulatedShtrihPrint {
         self.articles.keys().map(|plu| u32::from(*plu)).collect()
     }
 
-    fn receive(&mut self, host: &mut HostConnection, model: &mut ScaleModel, bytes: &[u8], out: &mut Vec<u8>) {
+    fn receive(&mut self, host: &mut HostConnection, model: &mut EmulatedScaleState, bytes: &[u8], out: &mut Vec<u8>) {
         if host.transport == ScaleTransport::Datagram {
             return self.receive_datagram(model, host.peer, bytes, out);
         }
@@ -114,7 +114,13 @@ impl ScaleFrontEnd for EmulatedShtrihPrint {
 
 impl EmulatedShtrihPrint {
     /// Handle a datagram, which may lock the scale to its sender.
-    fn receive_datagram(&mut self, model: &mut ScaleModel, host: Option<SocketAddr>, bytes: &[u8], out: &mut Vec<u8>) {
+    fn receive_datagram(
+        &mut self,
+        model: &mut EmulatedScaleState,
+        host: Option<SocketAddr>,
+        bytes: &[u8],
+        out: &mut Vec<u8>,
+    ) {
         if let Some(held) = &self.held
             && held.host != host
         {
@@ -140,7 +146,7 @@ impl EmulatedShtrihPrint {
         }
     }
 
-    fn is_clearing(&mut self, model: &mut ScaleModel) -> bool {
+    fn is_clearing(&mut self, model: &mut EmulatedScaleState) -> bool {
         let Some(until) = self.clearing else { return false };
         if model.instant < until {
             return true;

@@ -1,8 +1,12 @@
 //! Which goods the label scales of a shop carry: a section of the settings, beside those of the tills.
 
+mod model;
+
 use domain::ids::{ItemCode, StoreId};
 use domain::quantity::Unit;
 use serde::{Deserialize, Serialize};
+
+pub use self::model::{SCALE_MODELS, ScaleModel};
 
 /// The default prefix of labels for weighed goods.
 pub const WEIGHT_PREFIX: u8 = 22;

@@ -1,8 +1,8 @@
 //! Turns one input of a part into fields, and converts between their values and the stored one.
 
-use devices::label_scale::{self, LabelScaleProtocol};
 use domain::hours::Hours;
 use domain::money::Money;
+use messages::v1::scales::SCALE_MODELS;
 use serde_json::{Map, Value, json};
 use web::forms::picker::{GROUP_OPTIONS, ITEM_OPTIONS};
 use web::forms::{Choice, Field, FieldKind, choice, rows_of};
@@ -89,12 +89,7 @@ impl SettingInput {
                 vec![field(FieldKind::Choice([stores, &[choice("", l10n.tr("part-scale-every-store"))]].concat()))]
             }
             SettingKind::ScaleModel => {
-                let title = |model: &LabelScaleProtocol| {
-                    l10n.find(&format!("part-choice-{}", model.name)).unwrap_or_else(|| model.title.to_owned())
-                };
-                vec![field(FieldKind::Choice(
-                    label_scale::all().iter().map(|model| choice(model.name, title(model))).collect(),
-                ))]
+                vec![field(FieldKind::Choice(choices(l10n, &SCALE_MODELS.map(|model| model.protocol))))]
             }
             SettingKind::Formula => vec![
                 field(FieldKind::Choice(choices(l10n, &FORMULAS))),

@@ -12,7 +12,7 @@ use domain::money::Money;
 
 use super::{EmulatedShtrihPrint, TEXT_LINES, TEXTS_MAX, WRONG_PASSWORDS_MAX};
 use crate::fault::InjectedFault;
-use crate::label_scale::{ScaleFrontEnd, ScaleModel};
+use crate::label_scale::{EmulatedScaleState, ScaleFrontEnd};
 
 const LOCK_KEYBOARD: u8 = 0x09;
 const BEEP: u8 = 0x13;
@@ -43,7 +43,7 @@ const PRICE_MAX: i64 = 999_999;
 const FOUR_DIGITS_MAX: u16 = 9999;
 
 /// Run one command; the answer is command, error and data.
-pub(super) fn execute(scale: &mut EmulatedShtrihPrint, model: &mut ScaleModel, body: &[u8]) -> Vec<u8> {
+pub(super) fn execute(scale: &mut EmulatedShtrihPrint, model: &mut EmulatedScaleState, body: &[u8]) -> Vec<u8> {
     let Some((command, data)) = body.split_first() else { return vec![0, BAD_LENGTH] };
     let reply = if scale.is_clearing(model) && *command != MODE {
         Err(NOT_IN_THIS_MODE)
@@ -58,7 +58,7 @@ pub(super) fn execute(scale: &mut EmulatedShtrihPrint, model: &mut ScaleModel, b
 
 type CommandReply = Result<Vec<u8>, u8>;
 
-fn run(scale: &mut EmulatedShtrihPrint, model: &mut ScaleModel, command: u8, data: &[u8]) -> CommandReply {
+fn run(scale: &mut EmulatedShtrihPrint, model: &mut EmulatedScaleState, command: u8, data: &[u8]) -> CommandReply {
     match command {
         STATE => return exactly::<0>(data).map(|_| state(scale, model)),
         MODE => return exactly::<0>(data).map(|_| mode(scale, model)),
@@ -140,7 +140,12 @@ fn is_change(command: u8) -> bool {
     is_listed || SETTINGS.contains(&command) && command % 2 == 1
 }
 
-fn run_change(scale: &mut EmulatedShtrihPrint, model: &mut ScaleModel, command: u8, data: &[u8]) -> CommandReply {
+fn run_change(
+    scale: &mut EmulatedShtrihPrint,
+    model: &mut EmulatedScaleState,
+    command: u8,
+    data: &[u8],
+) -> CommandReply {
     match command {
         LOCK_KEYBOARD => exactly::<1>(data).map(drop)?,
         TARE => exactly::<0>(data).map(drop)?,
@@ -198,7 +203,7 @@ fn run_change(scale: &mut EmulatedShtrihPrint, model: &mut ScaleModel, command: 
     Ok(Vec::new())
 }
 
-fn run_query(scale: &EmulatedShtrihPrint, model: &ScaleModel, command: u8, data: &[u8]) -> CommandReply {
+fn run_query(scale: &EmulatedShtrihPrint, model: &EmulatedScaleState, command: u8, data: &[u8]) -> CommandReply {
     let article = |data: &[u8]| -> Result<&[u8; ARTICLE_BYTES], u8> {
         scale.articles.get(&plu(model, exactly(data)?)?).ok_or(PLU_EMPTY)
     };
@@ -242,7 +247,7 @@ fn run_query(scale: &EmulatedShtrihPrint, model: &ScaleModel, command: u8, data:
     })
 }
 
-fn read_total(scale: &EmulatedShtrihPrint, model: &ScaleModel, data: &[u8]) -> CommandReply {
+fn read_total(scale: &EmulatedShtrihPrint, model: &EmulatedScaleState, data: &[u8]) -> CommandReply {
     let plu = u32::from(plu(model, exactly(data)?)?);
     let total = model.totals.get(&plu);
     let is_piece = scale.item(plu).is_some_and(|item| item.unit == ItemUnit::Piece);
@@ -256,7 +261,7 @@ fn read_total(scale: &EmulatedShtrihPrint, model: &ScaleModel, data: &[u8]) -> C
     Ok(bytes)
 }
 
-fn store(scale: &mut EmulatedShtrihPrint, model: &ScaleModel, number: &[u8], record: &[u8]) -> Result<(), u8> {
+fn store(scale: &mut EmulatedShtrihPrint, model: &EmulatedScaleState, number: &[u8], record: &[u8]) -> Result<(), u8> {
     let number = plu(model, exactly(number)?)?;
     let record: [u8; ARTICLE_BYTES] = exactly(record)?;
     if model.fault == InjectedFault::MemoryFull && !scale.articles.contains_key(&number) {
@@ -277,12 +282,12 @@ fn check(good: bool, error: u8) -> Result<(), u8> {
     if good { Ok(()) } else { Err(error) }
 }
 
-fn plu(model: &ScaleModel, number: [u8; 2]) -> Result<u16, u8> {
+fn plu(model: &EmulatedScaleState, number: [u8; 2]) -> Result<u16, u8> {
     let number = u16::from_le_bytes(number);
     if (1..=articles_max(model)).contains(&number) { Ok(number) } else { Err(BAD_PLU) }
 }
 
-fn articles_max(model: &ScaleModel) -> u16 {
+fn articles_max(model: &EmulatedScaleState) -> u16 {
     u16::try_from(model.settings.items_max).unwrap_or(u16::MAX)
 }
 
@@ -299,12 +304,12 @@ fn exactly<const N: usize>(data: &[u8]) -> Result<[u8; N], u8> {
     data.try_into().map_err(|_| BAD_LENGTH)
 }
 
-fn mode(scale: &EmulatedShtrihPrint, model: &ScaleModel) -> Vec<u8> {
+fn mode(scale: &EmulatedShtrihPrint, model: &EmulatedScaleState) -> Vec<u8> {
     let mode = if model.is_busy { MODE_MENU } else { 0 };
     [&mode.to_le_bytes()[..], &[u8::from(scale.clearing.is_some())]].concat()
 }
 
-fn state(scale: &EmulatedShtrihPrint, model: &ScaleModel) -> Vec<u8> {
+fn state(scale: &EmulatedShtrihPrint, model: &EmulatedScaleState) -> Vec<u8> {
     let clock = model.clock();
     let has_paper = model.fault != InjectedFault::PaperOut;
     let mut state = b"45\0\0\x01\x06\x0C".to_vec();
