@@ -70,10 +70,14 @@ impl Partner {
         answered
     }
 
-    /// Returns whether the file was accepted. A folder that serves both directions also holds our own exports.
+    /// Returns whether the file was accepted. A folder that serves or served both directions has our own exports.
     async fn import_unless_own(&self, name: &str, file: File) -> anyhow::Result<bool> {
         let export = self.journal.last_outgoing(name).await?;
-        if export.is_some() && self.settings.to == self.settings.from {
+        // A name without the batch's number is a fixed one, which the partner's own files may have too.
+        let is_own = |export: ExchangeEntry| {
+            self.settings.to == self.settings.from || name.contains(&format!("{:08}", export.number))
+        };
+        if export.is_some_and(is_own) {
             return Ok(false);
         }
         Ok(self.import(name, None, file).await?.state != ExchangeState::Failed)
