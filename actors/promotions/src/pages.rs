@@ -39,6 +39,7 @@ const PRICES: &str = "/price-documents";
 const GROUPS: &str = "/promotions/groups";
 const GROUP: &str = "/promotions/group";
 const PLACE_OPTIONS: &str = "/promotions/places";
+const AUDIENCE_OPTIONS: &str = "/promotions/audiences";
 const PREVIEW: &str = "/promotions/preview";
 const TRIAL: &str = "/promotions/try";
 const EXPLAIN: &str = "/promotions/explain";
@@ -73,6 +74,7 @@ fn routes() -> Vec<GuardedRoute> {
         get(PROMOTIONS, Some(ViewCatalogue), |route| route.to(promotion::list)).for_stores(),
         get("/promotions/new", Some(ChangeCatalogue), |route| route.to(promotion::new)),
         get(PLACE_OPTIONS, Some(ChangeCatalogue), |route| route.to(places::options)),
+        get(AUDIENCE_OPTIONS, Some(ChangeCatalogue), |route| route.to(places::audience_options)),
         post(PREVIEW, Some(ChangeCatalogue), |route| route.to(preview::panels)),
         get(TRIAL, Some(ViewCatalogue), |route| route.to(trial::page)),
         get(EXPLAIN, Some(ViewSales), |route| route.to(results::explain)),

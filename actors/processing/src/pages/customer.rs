@@ -2,6 +2,7 @@
 
 use actix_web::web::{Path, Query};
 use domain::money::Money;
+use messages::v1::business::Directory;
 use serde::Deserialize;
 use serde_json::Value;
 use web::body::FormBody;
@@ -87,7 +88,7 @@ async fn draw<R>(page: &Page<R, AccountsState>, owner: &str, query: &CustomerQue
     let path = customer_path(view.customer.owner);
     let may_change = page.may(ChangeAccounts) && !view.customer.erased;
     let tier = (page.tier)(view.customer.clone()).await.map_err(HttpError::internal)?;
-    let mut sections = vec![facts(l10n, &view, tier.as_ref())];
+    let mut sections = vec![facts(l10n, &page.site.directory(), &view, tier.as_ref())];
     add_account_sections(&mut sections, l10n, &view, &path, may_change);
 
     if let Some(wallet) = chosen_wallet(&view, query) {
@@ -197,10 +198,10 @@ fn tier_text(l10n: &Localizer, now: &TierNow) -> String {
     text
 }
 
-fn facts(l10n: &Localizer, view: &CustomerView, tier: Option<&TierNow>) -> Section {
+fn facts(l10n: &Localizer, directory: &Directory, view: &CustomerView, tier: Option<&TierNow>) -> Section {
     let customer = &view.customer;
     let non_empty = |text: &str| Some(text.to_owned()).filter(|text| !text.is_empty());
-    let home = (customer.home != 0).then(|| view.names.name(l10n, customer.home));
+    let home = (customer.home != 0).then(|| directory.store_name(&view.names.name(l10n, customer.home)).to_owned());
     let tier = tier.map(|now| tier_text(l10n, now)).or_else(|| non_empty(&customer.tier));
     let brought_by = customer.referred_by.map(|by| numbered(l10n, "customer-number", by));
 

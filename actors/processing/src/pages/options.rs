@@ -2,6 +2,7 @@
 
 use actix_web::HttpResponse;
 use actix_web::web::Query;
+use domain::loyalty::phone;
 use web::forms::picker::{OPTIONS_MAX, PickerOption, VALUES_MAX};
 use web::forms::{FormData, text, texts};
 use web::http_error::HttpResult;
@@ -15,7 +16,8 @@ use crate::rights::ChangeAccounts;
 /// It needs the right to change accounts, because the answer has whole card numbers.
 pub(super) async fn list(page: Page<ChangeAccounts, AccountsState>, query: Query<FormData>) -> HttpResult {
     let numbers = Vec::from_iter(texts(&query, "value").take(VALUES_MAX).map(str::to_owned));
-    let customers: Vec<_> = if numbers.is_empty() {
+    let is_search = numbers.is_empty();
+    let customers: Vec<_> = if is_search {
         let found = search_customers(&page, text(&query, "find")).await?;
         found.into_iter().filter(|customer| !customer.is_gift_card()).take(OPTIONS_MAX).collect()
     } else {
@@ -25,8 +27,14 @@ pub(super) async fn list(page: Page<ChangeAccounts, AccountsState>, query: Query
     let mut options = Vec::new();
     for customer in customers {
         let label = customer_title(&page.l10n, &customer);
-        for card in customer.cards {
-            options.push(PickerOption { value: card.number.clone(), label: label.clone(), note: card.number });
+        let numbers = Vec::from_iter(customer.cards.iter().filter_map(|card| phone::digits(&card.number)));
+        if !is_search {
+            let option =
+                |number| PickerOption { label: format!("{label} · {number}"), value: number, note: String::new() };
+            options.extend(numbers.into_iter().map(option));
+        } else if !numbers.is_empty() {
+            // A till without a line knows only the number that was shown, so a pick brings all of them.
+            options.push(PickerOption { value: numbers.join(", "), label, note: numbers.join(", ") });
         }
     }
     Ok(HttpResponse::Ok().json(options))

@@ -14,7 +14,7 @@ use web::texts::Localizer;
 
 use super::kinds::{self, OfferKind, OfferValues};
 use super::record::{self, RecordForm};
-use super::{PREVIEW, PROMOTIONS, field, goods, refusal, typed};
+use super::{AUDIENCE_OPTIONS, PREVIEW, PROMOTIONS, field, goods, places, refusal, typed};
 use crate::book::{BookError, PromotionBook, RecordPeriod};
 use crate::wording::label;
 
@@ -82,7 +82,8 @@ fn condition_fields(l10n: &Localizer) -> Vec<Field> {
             }
             ArgumentKind::Text | ArgumentKind::List | ArgumentKind::Sum => FieldKind::Text,
         };
-        fields.push(field(l10n, check, kind));
+        let input = field(l10n, check, kind);
+        fields.push(if check == "customers" { input.picks(AUDIENCE_OPTIONS, ',') } else { input });
     }
     fields.push(field(l10n, "when", FieldKind::Text));
     fields.push(field(l10n, "line_time", FieldKind::Flag));
@@ -118,7 +119,7 @@ fn empty_form(l10n: &Localizer, title: String, id: u32, kind: OfferKind) -> Form
         buttons.push(button("save_and_publish", l10n.tr("publish")).asks(l10n.tr("publish-question")));
     }
     let form = Form::post(title, format!("{PROMOTIONS}/{id}"), buttons);
-    form.hidden("kind", kind.name).fields(fields(l10n, kind)).previewed_by(PREVIEW)
+    form.hidden("kind", kind.name).hidden("checks_names", "true").fields(fields(l10n, kind)).previewed_by(PREVIEW)
 }
 
 pub(super) fn new_form(l10n: &Localizer, kind: OfferKind) -> Form {
@@ -251,6 +252,13 @@ async fn read_promotion(
     values: &Value,
 ) -> Result<Promotion, BookError> {
     let pairs = &form.pairs;
+    // Only the page asks for this. A program may name a group that it makes later.
+    if !text(pairs, "checks_names").is_empty() {
+        let known = places::audiences(book).await?;
+        if let Some(name) = typed::list(text(pairs, "customers"), &[',']).find(|name| !known.contains(*name)) {
+            return Err(validation_error!("customers", "bad-audience", given = name).into());
+        }
+    }
     let offer = json!({ kind.name: kinds::read(book, l10n, kind.inputs, values).await? });
     let offer = serde_json::from_value(offer).map_err(|error| validation_error!("", "bad-number", given = error))?;
     let goods = goods::read(book, "goods", text(pairs, "goods")).await?;

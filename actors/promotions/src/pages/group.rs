@@ -62,7 +62,7 @@ async fn read_form(page: &EditorPage, query: &TargetGroupQuery) -> Result<Form, 
     let members = query.of.groups_in(&mut all).get(&query.name);
     let mut buttons = vec![button("save", page.tr("save"))];
     if members.is_some() {
-        buttons.push(button("delete", page.tr("delete")).asks(page.tr("target-remove-question")));
+        buttons.push(button("delete", page.tr("target-remove")).asks(page.tr("target-remove-question")));
     } else if !query.name.is_empty() {
         return Err(HttpError::no_such_page());
     }

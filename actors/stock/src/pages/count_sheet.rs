@@ -1,7 +1,10 @@
 //! Lists what a stocktake has not counted yet, by group or supplier. The sheet is printed, or filled in on the screen.
 
+use std::collections::BTreeMap;
+
 use askama::Template;
 use db::filter::SqlFilter;
+use domain::item::Item;
 use domain::stock::document::StockDocument;
 use web::forms::{FieldKind, Form, choice, text};
 use web::page_layout::{ROWS_SHOWN, Section};
@@ -22,10 +25,15 @@ struct CountSheetTemplate<'a> {
     l10n: &'a Localizer,
     address: String,
     items: &'a [IndexedItem],
+    details: BTreeMap<String, Item>,
     refused: Option<&'a StockDraftForm>,
 }
 
 impl CountSheetTemplate<'_> {
+    fn unit(&self, item: &IndexedItem) -> String {
+        self.details.get(&item.code).map(|item| self.l10n.word(item.unit.symbol())).unwrap_or_default()
+    }
+
     fn typed(&self, item: &IndexedItem) -> &str {
         self.refused.and_then(|form| form.typed_quantity(&item.code)).unwrap_or_default()
     }
@@ -73,13 +81,15 @@ pub(super) async fn sections(
     choosing.links.push((back, address_of(count.id, "")));
 
     let mut items = uncounted(context, count).await?;
-    let mut sheet = Section::new(context.tr("sheet-left"));
+    let mut sheet =
+        Section::new(context.tr("sheet-left")).note(context.time(&count.store, context.now.timestamp_millis()));
     if items.len() > ROWS_SHOWN {
         items.truncate(ROWS_SHOWN);
         sheet.links.push((context.tr("next-page"), context.address_with("after", &items[ROWS_SHOWN - 1].code)));
     }
+    let details = catalogue::items(context.db(), items.iter().map(|item| item.code.as_str()).collect()).await?;
     let template =
-        CountSheetTemplate { l10n: &context.l10n, address: context.current_address(), items: &items, refused };
+        CountSheetTemplate { l10n: &context.l10n, address: context.current_address(), items: &items, details, refused };
     sheet.html = template.render().map_err(rows::unreadable)?;
     Ok(vec![choosing, sheet])
 }

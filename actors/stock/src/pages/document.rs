@@ -131,7 +131,7 @@ pub(super) async fn draw(
         let unknown = Vec::from_iter(
             document.lines[from..].iter().zip(&items).filter(|(_, known)| known.is_empty()).map(|(line, _)| line),
         );
-        sections.extend(offer_new_items(context, &unknown));
+        sections.extend(offer_new_items(context, document.id, &unknown));
         if !document.lines.is_empty() {
             // The form has the same lines, so the table is open only if it tells more.
             let tells_more = has_more
@@ -171,11 +171,13 @@ fn draw_paper(
 }
 
 /// The new item takes the code that the line has, so the line finds it.
-fn offer_new_items(context: &StockContext, unknown: &[&DocumentLine]) -> Option<Section> {
+fn offer_new_items(context: &StockContext, id: i64, unknown: &[&DocumentLine]) -> Option<Section> {
     let mut section = Section::new(context.tr("not-in-catalogue")).note(context.tr("new-items-note"));
     for line in unknown {
-        let address =
-            with_query("/catalogue/edit", [("new_code", line.item.as_str()), ("new_name", &line.description)]);
+        let address = with_query(
+            "/catalogue/edit",
+            [("new_code", line.item.as_str()), ("new_name", &line.description), ("document", &id.to_string())],
+        );
         let (label, address) = context.page.link("new-item", address)?;
         let name = if line.description.is_empty() { &line.item } else { &line.description };
         section.links.push((format!("{label}: {name}"), address));

@@ -29,6 +29,8 @@ pub(super) struct LinePage {
 struct LineView<'a> {
     number: usize,
     line: &'a DocumentLine,
+    /// The report of differences has one row for an item, so there it is the sum of the item's lines.
+    counted: Quantity,
     change: Quantity,
     value: Option<Money>,
 }
@@ -52,9 +54,11 @@ pub(super) async fn read(
 ) -> Result<LinePage, StockError> {
     let is_posted = document.state == DocumentState::Posted;
     let effects = line_effects(context.db(), document).await?;
+    let totals = document.quantities();
     let all = document.lines.iter().zip(effects).enumerate().map(|(index, (line, effect))| LineView {
         number: index + 1,
         line,
+        counted: if filter == LineFilter::Differing { totals[line.item.as_str()] } else { line.quantity },
         change: effect.quantity,
         value: is_posted.then(|| context.method().of(effect.value)),
     });
@@ -145,8 +149,8 @@ fn add_quantity_columns<'a>(
         let time = |at_ms| context.time(&document.store, at_ms);
         columns = columns
             .text("at", |view| view.line.counted_ms.map(time).unwrap_or_default())
-            .quantity("book", |view| view.line.quantity - view.change)
-            .quantity("counted", |view| view.line.quantity)
+            .quantity("book", |view| view.counted - view.change)
+            .quantity("counted", |view| view.counted)
             .quantity("difference", |view| view.change);
     } else {
         let heading = if document.kind.receives() { "received" } else { "quantity" };

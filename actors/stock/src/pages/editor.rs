@@ -239,6 +239,7 @@ pub(super) async fn sections(
 
     let mut file = Section::new(context.tr("lines-file")).note(context.tr("lines-file-note"));
     file.upload = Some(with_query(LINES_FILE, [("id", draft.id.to_string().as_str())]));
+    file.upload_label = Some(context.tr("lines-file-apply"));
     Ok(vec![edit, file])
 }
 

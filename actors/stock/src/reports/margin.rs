@@ -5,7 +5,8 @@ use db::filter::SqlFilter;
 use domain::quantity::Quantity;
 use sea_orm::{DatabaseConnection, DbErr, FromQueryResult};
 use web::report::{
-    ColumnShare, Report, ReportArguments, ReportBuilder, ReportFuture, ReportResult, ReportSpec, percent,
+    ColumnShare, Report, ReportArguments, ReportBuilder, ReportCell, ReportColumn, ReportFuture, ReportResult,
+    ReportSpec, percent,
 };
 
 use super::{METHOD, StockPeriod, stock_spec};
@@ -75,7 +76,13 @@ async fn read_table(period: StockPeriod<'_>, by: &str) -> ReportResult {
     // Days come in their own order, and everything else with the largest margin first.
     found.sort_by_cached_key(|row| (if by == "day" { 0 } else { row.cost - row.revenue }, row.label.clone()));
 
-    let mut rows = ReportBuilder::new(&found).text(by, |row| &row.label);
+    let mut rows = ReportBuilder::new(&found).column(ReportColumn::text(by), |row| {
+        if by == "supplier" && row.label.is_empty() {
+            ReportCell::Word("no_supplier".to_owned())
+        } else {
+            ReportCell::Text(row.label.clone())
+        }
+    });
     if by == "item" {
         let names = NamesByCode::of(period.db, found.iter().map(|row| row.label.as_str()).collect()).await?;
         rows =
