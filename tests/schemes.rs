@@ -279,10 +279,13 @@ fn the_demo_shows_every_scheme_and_its_back_offices_agree() {
         assert!(said.contains("The head office agrees"), "{said}");
         assert_eq!(said.contains("The third-party back-office agrees"), has_third_party, "{said}");
     };
+    // The two without a third party book weeks of history, so they take turns.
     std::thread::scope(|threads| {
         threads.spawn(|| demo("--scheme general", 2, false));
+        threads.spawn(|| demo("--scheme distributed-third-party", 4, true));
+    });
+    std::thread::scope(|threads| {
         threads.spawn(|| demo("-- --scheme general-third-party", 2, true));
         threads.spawn(|| demo("-- --scheme distributed", 4, false));
-        threads.spawn(|| demo("--scheme distributed-third-party", 4, true));
     });
 }

@@ -56,6 +56,13 @@ fn a_partner_is_connected_changed_and_disconnected_without_a_restart() {
         std::fs::rename(format!("{inbox}/prices.tmp"), format!("{inbox}/prices.csv")).unwrap();
         says(&owner, "/catalogue/items/MILK", &["91.50"]).await;
 
+        // The sales files have a code and a price, but are no price list.
+        owner
+            .submit(ERP, &csv_form(&[("from", "erp/out"), ("to", "erp/sent"), ("options.import.code", "Article")]))
+            .await;
+        exchange.partner("erp").unwrap().receive().await.unwrap();
+        assert_eq!(owner.json("/api/v1/items/MILK").await["price"], "91.50");
+
         owner.submit(ERP, &csv_form(&[("from", &format!("{}/nowhere?key=s3cret", owner.at))])).await;
         says(&owner, "/inbox", &["The exchange with erp is failing"]).await;
         owner.submit(ERP, &csv_form(&[("from", &format!("{}/nowhere…", owner.at)), ("at", "9:00, 23:30")])).await;
@@ -136,9 +143,7 @@ fn a_scale_that_the_head_office_names_is_loaded_by_its_store() {
         let owner = shop.visitor("admin").await;
         let item = json!({ "name": "Brie", "price": "12.50", "vat": "10", "unit": "kg", "plu": 77 });
         owner.send_json(Method::PUT, "/api/v1/items/BRIE", &item).await;
-        let rule =
-            json!([{ "prefix": "22", "length": 13, "item": [2, 5], "value": [7, 5], "decimals": 3, "kind": "weight" }]);
-        owner.send_json(Method::PUT, "/api/v1/barcode-rules", &rule).await;
+        owner.submit("/catalogue/barcodes?rule=22/13", &[("do", "remove")]).await;
         let save = async |part: &str, form: &[(&str, &str)]| {
             owner.post(&format!("/tills/settings/scales?part={part}"), form).await
         };
@@ -171,6 +176,11 @@ fn a_scale_that_the_head_office_names_is_loaded_by_its_store() {
             until("the scale is loaded", async || (scale.articles() == [(77, "12.50".to_owned())]).then_some(())).await;
             assert!(save_scale("devices.new", "Twin", &scale.address()).await.unwrap_err().contains("another scale"));
         }
+
+        // Nothing listens on this port, as with a scale that is switched off.
+        let closed = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().to_string();
+        save_scale("devices.0", "Сыр 1", &closed).await.unwrap();
+        says(&owner, "/inbox", &["A label scale does not answer", "Сыр 1"]).await;
 
         save("departments.0", &department("Cheese")).await.unwrap();
         assert!(

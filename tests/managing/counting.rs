@@ -3,7 +3,7 @@
 use domain::ids::ItemCode;
 use domain::item::Item;
 use domain::money::Money;
-use domain::stock::document::{StockDocument, StockDocumentKind};
+use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
 use domain::vat::VatRate;
 use sandbox::books::{document, pieces};
 use sandbox::in_system;
@@ -39,6 +39,16 @@ fn a_count_sheet_lists_what_is_left_and_counts_each_item_once() {
         assert!(owner.post(&sheet, &counts("7")).await.unwrap_err().contains("has been counted meanwhile"));
         assert_eq!(stock.document(id).await.unwrap().quantities(), [("MILK", pieces(7))].into());
         assert!(!says(&owner, &sheet, &["BREAD"]).await.contains("MILK"));
+
+        let mut count = stock.document(id).await.unwrap();
+        count.lines.push(DocumentLine { quantity: pieces(100), ..count.lines[0].clone() });
+        stock.save("admin", count).await.unwrap();
+        says(&owner, &format!("/stock/document?id={id}&view=differences"), &[" 107 "]).await;
+
+        // The page of all stores names the first day in words, and its file as programs know it.
+        stock.add_warehouse("W1").await.unwrap();
+        says(&owner, "/stock", &["1 Jun 2026"]).await;
+        assert!(owner.page("/stock?format=csv").await.contains("2026-06-01"));
 
         let report = "/reports/stock_margin?from=2026-01-01&to=2026-12-31";
         says(&owner, report, &["MILK"]).await;

@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 use std::path::Path;
+use std::time::Instant;
 
 use sandbox::browser::Browser;
 use sandbox::management::between;
@@ -54,7 +55,9 @@ impl Crawl {
     }
 
     async fn check(&mut self, address: &str) {
+        let began = Instant::now();
         let mut faults = self.texts(VIOLATIONS).await;
+        println!("{:5} ms {address}", began.elapsed().as_millis());
         faults.extend(self.texts(TEXT_KEYS).await.iter().map(|key| format!("{key} has no text")));
         faults.extend(self.texts(MACHINE_TEXT).await.iter().map(|text| format!("it shows {text}")));
         let width = self.browser.value("document.documentElement.scrollWidth").await;
@@ -122,7 +125,6 @@ fn every_kind_of_page_is_accessible_and_fits_a_phone() {
         for product in ["store", "service", "show"] {
             crawl.demo(product, folder.path()).await;
         }
-        println!("{} kinds of page: {:?}", crawl.seen.len(), crawl.seen);
         for kind in ["/catalogue/items/0", "/stock/document", "/scales", "/tables", "/halls"] {
             assert!(crawl.seen.contains(kind), "{kind} was not reached");
         }

@@ -144,6 +144,42 @@ fn a_bulk_action_is_undone_as_a_whole_or_not_at_all() {
 }
 
 #[test]
+fn a_rule_from_the_page_reads_a_label_and_a_shared_barcode_is_pointed_out() {
+    in_system(async {
+        let mut shop = Shop::open().await;
+        let owner = shop.visitor("admin").await;
+        let item = "is_new=true&code=HAM&name=Ham&price=1+234,50&vat=10&unit=kg&plu=555&barcodes=4600000000015";
+        let request =
+            owner.ask(Method::POST, "/catalogue/edit").header("content-type", "application/x-www-form-urlencoded");
+        let answer = request.body(item).send().await.unwrap();
+        says(&owner, answer.headers()["location"].to_str().unwrap(), &["has the same barcode", "1,234.50"]).await;
+
+        let rule = |value_from| {
+            [
+                ("do", "save"),
+                ("prefix", "27"),
+                ("length", "11"),
+                ("kind", "weight"),
+                ("item_from", "3"),
+                ("item_digits", "4"),
+                ("value_from", value_from),
+                ("value_digits", "5"),
+            ]
+        };
+        assert!(owner.post("/catalogue/barcodes", &rule("6")).await.unwrap_err().contains("share no digit"));
+        owner.submit("/catalogue/barcodes", &rule("7")).await;
+        assert!(owner.post("/catalogue/barcodes", &rule("7")).await.unwrap_err().contains("already have a rule"));
+        shop.run(
+            r#"{"do":"settle"}
+{"do":"scan","data":"27055500200"}
+{"do":"pay","tender":"cash","amount":"300.00","expect":{"receipt.total":"246.90"}}"#,
+        )
+        .await;
+        shop.close().await;
+    });
+}
+
+#[test]
 fn a_program_puts_and_removes_a_picture() {
     in_system(async {
         let mut shop = Shop::open().await;

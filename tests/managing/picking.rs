@@ -16,11 +16,29 @@ fn a_zone_and_its_prices_are_picked_and_a_till_sells_at_them() {
         owner.submit(new_zone, &zone("S1")).await;
         assert!(owner.post(new_zone, &zone("")).await.unwrap_err().contains("not taken"));
 
-        owner.submit("/accounts", &[("do", "add"), ("name", "Night shift"), ("card", "7000000001")]).await;
-        assert_eq!(owner.json("/accounts/options?find=night").await[0]["value"], "7000000001");
-        assert_eq!(owner.json("/accounts/options?value=7000000001").await[0]["label"], "Night shift");
+        owner
+            .submit(
+                "/accounts",
+                &[("do", "add"), ("name", "Night shift"), ("card", "7000000001"), ("phone", "+44 7700 900123")],
+            )
+            .await;
+        assert_eq!(owner.json("/accounts/options?find=night").await[0]["value"], "7000000001, 447700900123");
+        assert_eq!(owner.json("/accounts/options?value=7000000001").await[0]["label"], "Night shift · 7000000001");
         owner.submit("/promotions/group?of=customers", &[("name", "staff"), ("members", "7000000001")]).await;
         says(&owner, "/promotions/groups", &["North", "Customers: 1"]).await;
+        let offer = |group| {
+            [
+                ("do", "save"),
+                ("kind", "off"),
+                ("name", "Ours"),
+                ("percent", "5"),
+                ("combine", "stack"),
+                ("checks_names", "true"),
+                ("customers", group),
+            ]
+        };
+        assert!(owner.post("/promotions/0", &offer("stuff")).await.unwrap_err().contains("no group or tier"));
+        owner.submit("/promotions/0", &offer("staff")).await;
         owner.submit("/promotions/group?of=customers&name=staff", &[("do", "delete")]).await;
         assert!(!says(&owner, "/promotions/groups", &["North"]).await.contains("Customers: 1"));
 

@@ -32,7 +32,8 @@ impl Browser {
         // A click does not wait for smooth scrolling.
         let args = [&plain[..], &["--force-prefers-reduced-motion", "--window-size=1280,900", &profile]].concat();
         let at = format!("http://127.0.0.1:{port}/session");
-        let wanted = json!({ "goog:chromeOptions": { "args": args } });
+        let wanted =
+            json!({ "goog:chromeOptions": { "args": args }, "timeouts": { "script": crate::PATIENCE.as_millis() } });
         let made = call(Method::POST, &at, json!({ "capabilities": { "alwaysMatch": wanted } }))
             .await
             .expect("Chromium starts");
