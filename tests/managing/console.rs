@@ -248,3 +248,28 @@ fn only_a_sole_owner_may_allow_their_own_request() {
         shop.close().await;
     });
 }
+
+#[test]
+fn best_sellers_and_an_items_sales_are_the_same_from_the_sums_of_the_chain() {
+    in_system(async {
+        let mut shop = trading_chain().await;
+        let owner = shop.visitor("admin").await;
+        let database = shop.chain().hq().unwrap().database().clone();
+        let figures = async || {
+            let mut found = Vec::new();
+            for (path, heading) in
+                [("/", "Best sellers"), ("/?period=7-days", "Best sellers"), ("/catalogue/items/MILK", "Total: ")]
+            {
+                let page = owner.page(path).await;
+                found.push(sandbox::management::between(&page, heading, "</section>").to_owned());
+            }
+            found
+        };
+        let of_stores = figures().await;
+        assert!(of_stores[0].contains("Milk"), "{of_stores:?}");
+        let counts = backoffice::summing::sum_chain(&database, &Default::default()).await.unwrap();
+        backoffice::summing::sum_chain(&database, &counts).await.unwrap();
+        assert_eq!(figures().await, of_stores);
+        shop.close().await;
+    });
+}

@@ -3,6 +3,8 @@
 //! The index is in memory. It is built by its first use, and each later use reads only the rows that have changed, so
 //! it is right whichever process has changed them.
 
+mod signature;
+
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -57,13 +59,13 @@ impl ItemOrder {
     /// An item whose code or barcode was typed comes first in any order.
     fn compare(self, a: &ItemHit<'_>, b: &ItemHit<'_>) -> Ordering {
         let by_key = match self.key {
-            ItemSortKey::Name => a.entry.name().cmp(b.entry.name()),
+            ItemSortKey::Name => a.entry.compare_names(b.entry),
             ItemSortKey::Code => a.code.cmp(b.code),
             ItemSortKey::Group => a.entry.group.cmp(&b.entry.group),
             ItemSortKey::Price => a.entry.price.cmp(&b.entry.price),
         };
         let by_key = if self.direction == SortDirection::Descending { by_key.reverse() } else { by_key };
-        let by_name = || a.entry.name().cmp(b.entry.name()).then_with(|| a.code.cmp(b.code));
+        let by_name = || a.entry.compare_names(b.entry).then_with(|| a.code.cmp(b.code));
         b.is_exact.cmp(&a.is_exact).then(by_key).then_with(by_name)
     }
 }
@@ -143,11 +145,19 @@ struct IndexEntry {
     /// It has the folded name, and then the folded code and each barcode between line breaks.
     text: Box<[u8]>,
     name_bytes: usize,
+    /// The first bytes of the name decide most comparisons.
+    name_start: u64,
+    name_signature: u128,
+    codes_signature: u64,
     group: Option<Arc<str>>,
     price: Price,
 }
 
 impl IndexEntry {
+    fn compare_names(&self, other: &IndexEntry) -> Ordering {
+        self.name_start.cmp(&other.name_start).then_with(|| self.name().cmp(other.name()))
+    }
+
     fn name(&self) -> &[u8] {
         &self.text[..self.name_bytes]
     }
@@ -196,9 +206,15 @@ impl IndexContents {
     fn new_entry(&mut self, item: &Item) -> IndexEntry {
         let mut text = SearchText::fold(&item.name);
         let name_bytes = text.len();
+        let name_start =
+            u64::from_be_bytes(std::array::from_fn(|index| text.as_bytes().get(index).copied().unwrap_or(0)));
+        let name_signature = signature::of_text(&text);
+        let mut codes_signature = 0;
         text.push('\n');
         for code in [&item.code.0].into_iter().chain(&item.barcodes) {
-            text.push_str(&SearchText::fold(code));
+            let code = SearchText::fold(code);
+            codes_signature |= signature::of_code(&code);
+            text.push_str(&code);
             text.push('\n');
         }
         let group = item.group.as_deref().map(|name| {
@@ -207,7 +223,15 @@ impl IndexContents {
             *known.or_default() += 1;
             shared
         });
-        IndexEntry { text: text.as_bytes().into(), name_bytes, group, price: item.price }
+        IndexEntry {
+            text: text.as_bytes().into(),
+            name_bytes,
+            name_start,
+            name_signature,
+            codes_signature,
+            group,
+            price: item.price,
+        }
     }
 
     fn find(&self, selection: &ItemSelection, order: ItemOrder, rows: Range<usize>) -> ItemMatches {
@@ -227,8 +251,15 @@ impl IndexContents {
                 candidates.truncate(rows.end);
             }
         }
-        candidates.sort_unstable_by(|a, b| order.compare(a, b));
-        let codes = candidates.iter().take(rows.end).skip(rows.start).map(|hit| hit.code.to_owned());
+        let before = rows.start.min(candidates.len());
+        for border in [rows.end, before] {
+            if border < candidates.len() {
+                candidates.select_nth_unstable_by(border, |a, b| order.compare(a, b));
+                candidates.truncate(rows.end);
+            }
+        }
+        candidates[before..].sort_unstable_by(|a, b| order.compare(a, b));
+        let codes = candidates[before..].iter().map(|hit| hit.code.to_owned());
         ItemMatches { codes: codes.collect(), total }
     }
 }
@@ -237,6 +268,8 @@ struct ItemMatcher<'a> {
     selection: &'a ItemSelection,
     words: Vec<Finder<'static>>,
     codes: Vec<Finder<'static>>,
+    words_signature: u128,
+    codes_signature: u64,
 }
 
 impl ItemMatcher<'_> {
@@ -249,6 +282,8 @@ impl ItemMatcher<'_> {
         codes.dedup();
         ItemMatcher {
             selection,
+            words_signature: text.words().iter().fold(0, |bits, word| bits | signature::of_text(word)),
+            codes_signature: codes.iter().fold(0, |bits, code| bits | signature::of_code(code)),
             words: text.words().iter().map(|word| Finder::new(word).into_owned()).collect(),
             codes: codes.iter().map(|code| Finder::new(&format!("\n{code}\n")).into_owned()).collect(),
         }
@@ -263,8 +298,10 @@ impl ItemMatcher<'_> {
         if !is_in_range || !is_in_group {
             return None;
         }
-        let is_exact = self.codes.iter().any(|code| code.find(entry.codes()).is_some());
-        let is_match = is_exact || self.words.iter().all(|word| word.find(entry.name()).is_some());
+        let is_exact = entry.codes_signature & self.codes_signature != 0
+            && self.codes.iter().any(|code| code.find(entry.codes()).is_some());
+        let may_have_words = entry.name_signature & self.words_signature == self.words_signature;
+        let is_match = is_exact || (may_have_words && self.words.iter().all(|word| word.find(entry.name()).is_some()));
         is_match.then_some(ItemHit { code, entry, is_exact })
     }
 }

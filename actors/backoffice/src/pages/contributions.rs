@@ -1,6 +1,5 @@
 //! Adds best sellers to the home page, sales to the page of an item, and incidents to the inbox.
 
-use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -22,8 +21,7 @@ use web::rights::{ChangeCatalogue, ViewSales, ViewStores};
 
 use super::query::{link, refused_in};
 use super::{TradeState, incidents, sales, seller};
-use crate::reports::sales::{item_days, item_totals, names, newest_day};
-use crate::reports::sums::{NameColumn, summed};
+use crate::reports::sales::{ItemNetSales, best_items, item_days, item_totals, names, newest_day};
 
 type PanelPage = Page<(), TradeState>;
 
@@ -54,25 +52,22 @@ async fn for_home(page: &PanelPage, period: &ReportArguments) -> Result<Contribu
 }
 
 async fn best_sellers(page: &PanelPage, period: &ReportArguments) -> Result<Panel, ReportError> {
-    let mut best = Vec::from_iter(summed(&page.reader, period, "product", NameColumn::Empty).await?);
-    best.retain(|(_, sums)| sums.sales > sums.returns);
-    best.sort_by_key(|(_, sums)| Reverse(sums.sales - sums.returns));
-    best.truncate(PANEL_ROWS_MAX);
-    let mut names = names(&page.reader, period, best.iter().map(|(code, _)| code.clone()).collect()).await?;
+    let best = best_items(&page.reader, period, PANEL_ROWS_MAX).await?;
+    let mut names = names(&page.reader, period, best.iter().map(|item| item.code.clone()).collect()).await?;
     names.by_code.insert(TICKET_CODE.to_owned(), page.tr("all-tickets"));
 
-    let codes = Vec::from_iter(best.iter().map(|(code, _)| code.as_str()));
+    let codes = Vec::from_iter(best.iter().map(|item| item.code.as_str()));
     let pictures = encoded::live_versions(&page.reader, ITEM_PICTURES, &codes).await?;
 
     let mut rows = Vec::new();
-    for (code, sums) in best {
+    for ItemNetSales { code, net } in best {
         let has_page = names.with_page.contains(&code) && page.leads_to("/catalogue");
         rows.push(PanelRow {
             icon: "tag",
             picture: pictures.get(&code).filter(|_| has_page).map(|version| item_picture_address(&code, *version)),
             href: if has_page { format!("/catalogue/items/{}", escaped(&code)) } else { String::new() },
             title: names.by_code.remove(&code).unwrap_or(code),
-            value: page.amount(Money::from_minor(sums.sales - sums.returns)),
+            value: page.amount(Money::from_minor(net)),
             ..PanelRow::default()
         });
     }

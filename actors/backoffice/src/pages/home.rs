@@ -16,6 +16,7 @@ use web::forms::lenient::Lenient;
 use web::http_error::{HttpError, HttpResult};
 use web::live::Fragment;
 use web::page::Page;
+use web::report::ReportArguments;
 use web::rights::ViewSales;
 use web::texts::Localizer;
 
@@ -70,12 +71,12 @@ struct LiveParts {
 /// `contributed` are the figures of other features.
 fn live_parts(page: &HomePage, now: &TradeNow, sums: &PeriodSums, contributed: &[KeyFigure]) -> LiveParts {
     let l10n = &page.l10n;
-    let chain = now.view(&sums.stores, page.clock.now_ms());
+    let chain = now.view(&sums.arguments.allowed, page.clock.now_ms());
     let summary = SalesSummary::new(page, &chain, sums);
     let mut figures = summary.figures(page);
     figures.splice(1..1, contributed.iter().cloned());
     if sums.period == HomePeriod::Today {
-        figures.extend(page.site.figures(l10n.language(), &sums.stores));
+        figures.extend(page.site.figures(l10n.language(), &sums.arguments.allowed));
     }
 
     let fragment = |name, html: askama::Result<String>| Fragment { name, html: html.unwrap_or_default() };
@@ -89,18 +90,18 @@ fn live_parts(page: &HomePage, now: &TradeNow, sums: &PeriodSums, contributed: &
     }
 }
 
-async fn read_sums(page: &HomePage, period: HomePeriod, store: &str) -> Result<PeriodSums, HttpError> {
-    let stores = day::chosen_stores(page, store)?;
-    PeriodSums::read(page, period, stores).await.map_err(|error| refused_in(&page.l10n, error))
+async fn read_sums(page: &HomePage, period: HomePeriod, arguments: ReportArguments) -> Result<PeriodSums, HttpError> {
+    PeriodSums::read(page, period, arguments).await.map_err(|error| refused_in(&page.l10n, error))
 }
 
 pub async fn page(page: HomePage, query: Query<Lenient<HomeQuery>>) -> HttpResult {
     // An operator sees that the stores are selling, but no history.
     let offered: &[HomePeriod] = if page.may(ViewSales) { &HomePeriod::ALL } else { &[] };
     let period = offered.iter().copied().find(|period| period.name() == query.period).unwrap_or(HomePeriod::Today);
-    let sums = read_sums(&page, period, &query.store).await?;
-    let (mut others, inbox) = join!(
-        gather(&page.site, &page.principal, PageTopic::Home(sums.arguments.clone())),
+    let arguments = period.arguments(&page, day::chosen_stores(&page, &query.store)?);
+    let (mut others, sums, inbox) = join!(
+        gather(&page.site, &page.principal, PageTopic::Home(arguments.clone())),
+        read_sums(&page, period, arguments.clone()),
         gather(&page.site, &page.principal, PageTopic::Inbox)
     );
     if others.steps.iter().all(|step| step.is_done) {
@@ -116,7 +117,7 @@ pub async fn page(page: HomePage, query: Query<Lenient<HomeQuery>>) -> HttpResul
     let body = HomeTemplate {
         l10n: &page.l10n,
         periods: offered.iter().map(period_link).collect(),
-        live: live_parts(&page, &now, &sums, &others.figures),
+        live: live_parts(&page, &now, &sums?, &others.figures),
         steps: others.steps,
         attention: attention_panel(&page.l10n, inbox),
         panels: others.panels,
@@ -146,7 +147,8 @@ fn attention_panel(l10n: &Localizer, found: Contribution) -> Panel {
 
 /// Last week and the figures of other features are read once for each stream, which lasts a few minutes.
 pub async fn live(page: HomePage, query: Query<Lenient<HomeQuery>>) -> HttpResult {
-    let sums = read_sums(&page, HomePeriod::Today, &query.store).await?;
+    let arguments = HomePeriod::Today.arguments(&page, day::chosen_stores(&page, &query.store)?);
+    let sums = read_sums(&page, HomePeriod::Today, arguments).await?;
     let contributed = gather(&page.site, &page.principal, PageTopic::Home(sums.arguments.clone())).await.figures;
     let viewers = page.site.viewers.clone();
     web::live::stream(&viewers, page.now.clone(), move |now| {

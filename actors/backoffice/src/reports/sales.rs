@@ -13,7 +13,7 @@ use db::filter::SqlFilter;
 use domain::vat::VatRate;
 use link::datasets::read::by_keys;
 use messages::v1::catalogue::{ITEMS, Item};
-use sea_orm::sea_query::{Expr, Query};
+use sea_orm::sea_query::{Expr, Order, Query, SelectStatement, UnionType};
 use sea_orm::{DatabaseConnection, ExprTrait, FromQueryResult};
 use web::contributions::SellerTopic;
 use web::report::{
@@ -22,7 +22,7 @@ use web::report::{
 };
 
 use super::rows::{operator_names, within};
-use super::sums::{NameColumn, summed};
+use super::sums::{DaySources, NameColumn, days, summed};
 use super::trade_spec;
 
 const BY: [&str; 9] = ["day", "store", "till", "product", "hour", "tender", "vat", "group", "cashier"];
@@ -122,6 +122,10 @@ pub async fn newest_day(
     Ok(newest.fetch_value(database).await?)
 }
 
+/// Joins a table of sums `t` to `sales_store s` by its key. The days of these tables have different affinities in
+/// SQLite, which would read all of `t` for each row of `s` without `date`.
+const SAME_DAY_AND_STORE: &str = "t.business_day = date(s.business_day) AND t.store = s.store";
+
 /// An item's sales less its returns. The amount is in minor units.
 #[derive(FromQueryResult)]
 pub(crate) struct ItemDaySales {
@@ -129,25 +133,69 @@ pub(crate) struct ItemDaySales {
     pub(crate) net: i64,
 }
 
-/// Returns a row for each day on which one of the allowed stores traded.
+/// Returns the days in no order. One without sales of the item may be missing.
 pub(crate) async fn item_days(
     database: &DatabaseConnection,
     arguments: &ReportArguments,
     code: &str,
 ) -> Result<Vec<ItemDaySales>, ReportError> {
-    // Given the day and the store, a database goes straight to the item's row.
-    let net = "CAST(SUM((SELECT i.sales - i.returns FROM sales_item i WHERE i.business_day = s.business_day \
-               AND i.store = s.store AND i.code = $1)) AS BIGINT)";
+    let net = format!(
+        "CAST(SUM((SELECT t.sales - t.returns FROM sales_item t WHERE {SAME_DAY_AND_STORE} AND t.code = $1)) AS BIGINT)"
+    );
+    let chained = days(database, arguments, "product").await?.chained;
     let mut filter = SqlFilter::default();
     filter.bind(code);
     filter.and("business_day >= ?", arguments.first_day());
     filter.and("business_day <= ?", arguments.last_day());
     filter.among("store", arguments.allowed.only());
+    for day in &chained {
+        filter.and("business_day <> ?", *day);
+    }
     let select = format!(
         "SELECT business_day, COALESCE({net}, 0) AS net FROM sales_store s WHERE {} GROUP BY business_day",
         filter.sql
     );
-    Ok(db::sql(select, filter.values).fetch_rows(database).await?)
+    let mut sold: Vec<ItemDaySales> = db::sql(select, filter.values).fetch_rows(database).await?;
+    let of_chain = chain_sales(chained).column("business_day").and_where(Expr::col("key").eq(code)).take();
+    let of_chain: Vec<ItemDaySales> = of_chain.fetch_rows(database).await?;
+    sold.extend(of_chain);
+    Ok(sold)
+}
+
+/// Selects `code` and `net` from the chain's sums by item.
+fn chain_sales(days: Vec<NaiveDate>) -> SelectStatement {
+    Query::select()
+        .expr(Expr::cust("key AS code, sales - returns AS net"))
+        .from("sales_chain")
+        .and_where(Expr::col("summed_by").eq("product"))
+        .and_where(Expr::col("business_day").is_in(days))
+        .take()
+}
+
+/// Returns up to `count` items with net sales, the largest first.
+pub(crate) async fn best_items(
+    database: &DatabaseConnection,
+    arguments: &ReportArguments,
+    count: usize,
+) -> Result<Vec<ItemNetSales>, ReportError> {
+    let DaySources { chained, others, .. } = days(database, arguments, "product").await?;
+    let mut sold = Query::select().expr(Expr::cust("code, sales - returns AS net")).from("sales_item").take();
+    if chained.is_empty() {
+        sold.cond_where(within(arguments));
+    } else {
+        sold.and_where(Expr::col("business_day").is_in(others)).union(UnionType::All, chain_sales(chained));
+    }
+    let best = Query::select()
+        .expr(Expr::cust("code, CAST(SUM(net) AS BIGINT) AS net"))
+        .from_subquery(sold, "sold")
+        .group_by_col("code")
+        .order_by("net", Order::Desc)
+        .order_by("code", Order::Asc)
+        .limit(count as u64)
+        .take();
+    let mut best: Vec<ItemNetSales> = best.fetch_rows(database).await?;
+    best.retain(|item| item.net > 0);
+    Ok(best)
 }
 
 /// The amount is in minor units.
@@ -218,6 +266,6 @@ fn trading_days(arguments: &ReportArguments) -> SqlFilter {
     filter.and("s.business_day >= ?", arguments.first_day());
     filter.and("s.business_day <= ?", arguments.last_day());
     filter.among("s.store", arguments.allowed.only());
-    filter.sql += " AND t.business_day = s.business_day AND t.store = s.store";
+    filter.sql += &format!(" AND {SAME_DAY_AND_STORE}");
     filter
 }

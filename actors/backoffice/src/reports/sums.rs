@@ -209,8 +209,8 @@ pub(crate) async fn summed_without(
 #[derive(Default)]
 pub(crate) struct DaySources {
     /// These days are read from the chain's sums.
-    chained: Vec<NaiveDate>,
-    others: Vec<NaiveDate>,
+    pub(crate) chained: Vec<NaiveDate>,
+    pub(crate) others: Vec<NaiveDate>,
     /// Receipts that have arrived since these sums were made.
     pub(crate) left_out: i64,
 }

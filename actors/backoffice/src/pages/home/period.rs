@@ -47,6 +47,15 @@ impl HomePeriod {
         }
     }
 
+    /// Returns its days for these stores, which count back from the latest day that one of them has begun.
+    pub(super) fn arguments(self, page: &HomePage, stores: StoreScope) -> ReportArguments {
+        let chain = page.now.borrow().clone();
+        let trading = chain.stores.iter().filter(|store| stores.has(&store.code) && !store.tills.is_empty());
+        let today = trading.map(|store| store.day).max().unwrap_or_else(|| page.clock.now().date_naive());
+        let store = if let [only] = stores.0.as_slice() { Some(only.to_string()) } else { None };
+        ReportArguments { store, allowed: stores, may_lag: true, ..self.days(today) }
+    }
+
     fn days(self, today: NaiveDate) -> ReportArguments {
         let last_days = |count| ReportArguments::between(today - Days::new(count), today - Days::new(1));
         match self {
@@ -70,7 +79,6 @@ pub(super) struct ComparedSales {
 /// Today's own sales are not among these, because the snapshot of the chain has them.
 pub(super) struct PeriodSums {
     pub(super) period: HomePeriod,
-    pub(super) stores: StoreScope,
     pub(super) arguments: ReportArguments,
     /// The earlier period was this long ago.
     pub(super) distance: TimeDelta,
@@ -82,13 +90,8 @@ impl PeriodSums {
     pub(super) async fn read(
         page: &HomePage,
         period: HomePeriod,
-        stores: StoreScope,
+        arguments: ReportArguments,
     ) -> Result<PeriodSums, ReportError> {
-        let chain = page.now.borrow().clone();
-        let trading = chain.stores.iter().filter(|store| stores.has(&store.code) && !store.tills.is_empty());
-        let today = trading.map(|store| store.day).max().unwrap_or_else(|| page.clock.now().date_naive());
-        let store = if let [only] = stores.0.as_slice() { Some(only.to_string()) } else { None };
-        let arguments = ReportArguments { store, allowed: stores.clone(), may_lag: true, ..period.days(today) };
         let distance = distance(&arguments).unwrap_or_default();
         let earlier = ReportArguments {
             from: Some(arguments.first_day() - distance),
@@ -108,7 +111,7 @@ impl PeriodSums {
         } else if page.may(ViewSales) {
             over_time.before = sales_by(page, &earlier, "hour").await?;
         }
-        Ok(PeriodSums { period, stores, arguments, distance, over_time, by_store })
+        Ok(PeriodSums { period, arguments, distance, over_time, by_store })
     }
 }
 
