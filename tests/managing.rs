@@ -5,6 +5,7 @@ mod console;
 mod counting;
 mod crawl;
 mod feature_reports;
+mod forms;
 mod interface;
 mod items;
 mod paging;

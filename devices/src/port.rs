@@ -29,10 +29,6 @@ const MEMORY_PORT_BYTES: usize = 4096;
 const DISCARD_CHUNK_BYTES: usize = 1024;
 /// The speed of new fiscal devices, used when an address names none.
 const BAUD_DEFAULT: u32 = 115_200;
-/// Linux names serial lines by one of these and a number.
-const SERIAL_LINES: [&str; 4] = ["/dev/ttyS", "/dev/ttyUSB", "/dev/ttyACM", "/dev/ttyAMA"];
-/// The folders of their names that survive replugging.
-const SERIAL_LINKS: [&str; 2] = ["/dev/serial/by-id/", "/dev/serial/by-path/"];
 
 /// Data bits, parity and stop bits of a serial line.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -83,10 +79,7 @@ impl PortAddress {
     /// under which Linux offers serial adapters, so that it can never reach a file or somebody's console.
     pub fn is_safe_from_afar(&self) -> bool {
         let PortAddress::Serial { path, .. } = self else { return true };
-        let is_number = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
-        let is_name = |text: &str| text.starts_with(char::is_alphanumeric) && !text.contains('/');
-        let is_numbered = SERIAL_LINES.iter().filter_map(|start| path.strip_prefix(start)).any(is_number);
-        is_numbered || SERIAL_LINKS.iter().filter_map(|folder| path.strip_prefix(folder)).any(is_name)
+        domain::serial_line::is_adapter(path)
     }
 }
 

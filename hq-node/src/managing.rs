@@ -15,21 +15,36 @@ use tokio::sync::watch;
 use web::authentication::{Principal, UserStoreError};
 use web::http_error::HttpError;
 use web::report::{ReportRegistry, ReportTable};
+use web::texts::Language;
 
 use crate::settings::ProcessRole;
 use crate::tree::HqDeps;
 
-pub(crate) fn receipts(context: &mut NodeContext, _: &HqDeps) -> Registration {
-    let outbox = DeliveryQueue::of(context);
-    let mail = outbox.sends_mail().then(|| mail_sender(outbox));
-    receipts::register(context, till::receipt_text::plain, mail)
+fn outbox(context: &NodeContext, deps: &HqDeps) -> DeliveryQueue {
+    deps.outbox.get_or_init(|| DeliveryQueue::of(context)).clone()
 }
 
-fn mail_sender(outbox: DeliveryQueue) -> receipts::MailSender {
-    Arc::new(move |language, to, subject, text| {
-        let outbox = outbox.clone();
-        async move { outbox.send_mail(language, &to, &subject, text).await }.boxed()
-    })
+pub(crate) fn receipts(context: &mut NodeContext, deps: &HqDeps) -> Registration {
+    let mail = Arc::new(ReceiptMail(outbox(context, deps)));
+    receipts::register(context, till::receipt_text::plain, Some(mail))
+}
+
+struct ReceiptMail(DeliveryQueue);
+
+impl receipts::MailSender for ReceiptMail {
+    fn is_set_up(&self) -> bool {
+        self.0.sends_mail()
+    }
+
+    fn send<'a>(
+        &'a self,
+        language: Language,
+        to: &'a str,
+        subject: &'a str,
+        text: String,
+    ) -> BoxFuture<'a, Result<(), HttpError>> {
+        self.0.send_mail(language, to, subject, text).boxed()
+    }
 }
 
 struct SiteReports {
@@ -55,7 +70,8 @@ impl ReportSource for SiteReports {
 
 pub(crate) fn dispatch(context: &mut NodeContext, deps: &HqDeps) -> Registration {
     let source = SiteReports { database: context.database.clone(), reports: deps.reports.subscribe() };
-    dispatch::register(context, Arc::new(source), deps.settings.does(ProcessRole::Web))
+    let outbox = outbox(context, deps);
+    dispatch::register(context, outbox, Arc::new(source), deps.settings.does(ProcessRole::Web))
 }
 
 fn alarm(notice: AlarmNotice) -> AlarmNotification {
@@ -73,7 +89,7 @@ fn process_name(deps: &HqDeps) -> String {
 }
 
 pub(crate) fn listen(context: &mut NodeContext, deps: &HqDeps) -> Registration {
-    let outbox = DeliveryQueue::of(context);
+    let outbox = outbox(context, deps);
     let cluster = deps.cluster.clone();
     let direct = outbox.clone();
     let ports = fleet::FleetPorts {

@@ -88,6 +88,7 @@ pub struct HqDeps {
     pub accounts: LedgerHandle<Root>,
     /// The catalogue sets this for the features after it.
     pub importer: OnceLock<RecordImporter>,
+    pub outbox: OnceLock<dispatch::DeliveryQueue>,
     pub fleet: fleet::PendingFleet,
     /// These reports can be saved. They are known only when all features have registered.
     pub reports: watch::Sender<Arc<ReportRegistry>>,
@@ -126,6 +127,7 @@ pub async fn tree(
         last_zone: watch::Sender::default(),
         accounts: LedgerHandle::default(),
         importer: OnceLock::new(),
+        outbox: OnceLock::new(),
         fleet: fleet::PendingFleet::new(),
         reports: watch::Sender::default(),
     };

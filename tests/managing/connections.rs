@@ -14,7 +14,7 @@ use super::console::{says, trading_chain};
 const NEW_CSV: &str = "/exchange/partner?kind=csv";
 const ERP: &str = "/exchange/partner?partner=erp";
 
-/// Of a repeated field the first counts, so `changes` win.
+/// The server takes the first value of a repeated field, so `changes` win.
 fn csv_form<'a>(changes: &[(&'a str, &'a str)]) -> Vec<(&'a str, &'a str)> {
     let usual = [
         ("do", "save"),
@@ -52,9 +52,10 @@ fn a_partner_is_connected_changed_and_disconnected_without_a_restart() {
         });
         assert!(sales.await.contains("Article;price"));
         let inbox = settings.from.unwrap().to_string();
-        std::fs::write(format!("{inbox}/prices.tmp"), "SKU,price\nMILK,91.50\n").unwrap();
+        std::fs::write(format!("{inbox}/prices.tmp"), "SKU,price\nMILK,91.50\nBREAD,much\n").unwrap();
         std::fs::rename(format!("{inbox}/prices.tmp"), format!("{inbox}/prices.csv")).unwrap();
         says(&owner, "/catalogue/items/MILK", &["91.50"]).await;
+        says(&owner, "/inbox", &["The last file from erp has skipped or doubtful rows"]).await;
 
         // The sales files have a code and a price, but are no price list.
         owner

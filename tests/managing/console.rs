@@ -270,6 +270,16 @@ fn best_sellers_and_an_items_sales_are_the_same_from_the_sums_of_the_chain() {
         let counts = backoffice::summing::sum_chain(&database, &Default::default()).await.unwrap();
         backoffice::summing::sum_chain(&database, &counts).await.unwrap();
         assert_eq!(figures().await, of_stores);
+
+        // The marked ranking shows that it is read, and that it is passed over once it has missed a receipt.
+        let change = async |set: &str| {
+            let update = format!("UPDATE sales_chain SET {set} WHERE summed_by = 'best_of_7_days'");
+            db::scratch::run(&database.writer, &update, []).await.unwrap();
+        };
+        change("sales = 12345").await;
+        assert!(figures().await[1].contains("123.45"));
+        change("counted = counted - 1").await;
+        assert_eq!(figures().await, of_stores);
         shop.close().await;
     });
 }

@@ -28,12 +28,12 @@ const TEXT_KEYS: &str = "[...document.querySelectorAll('nav a, .links a, h1, h2,
                          .map((label) => label.textContent.trim()).filter((text) => /^[a-z]+(-[a-z]+)+$/.test(text))";
 
 /// Pages that differ only in their query, or in a number within their path, are of one kind. Each kind of a
-/// setting's parts has its own form, and so has a new partner.
+/// setting's parts has its own form, and so has a new partner or channel.
 fn kind_of(address: &str) -> String {
     if let Some((_, part)) = address.split_once("?part=") {
         return part.replace("new", "0").replace(|letter: char| letter.is_ascii_digit(), "");
     }
-    if address.ends_with("?kind=frontol") {
+    if address.ends_with("?kind=frontol") || address.starts_with("/deliveries/channel") {
         return address.to_owned();
     }
     let path = address.split('?').next().unwrap_or_default();

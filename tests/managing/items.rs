@@ -14,10 +14,11 @@ use sandbox::management::{between, status, store, user};
 use sandbox::shop::Shop;
 use sandbox::visitor::Visitor;
 use sandbox::{in_system, until};
+use serde_json::json;
 use web::address::with_query;
 use web::rights::Role;
 
-use super::console::{says, words};
+use super::console::{says, trading_chain, words};
 
 const BULK: &str = "/catalogue/bulk";
 
@@ -251,6 +252,44 @@ fn ukrainian_names_sort_by_their_alphabet_and_a_group_may_have_a_semicolon() {
         ];
         owner.submit("/promotions/0", &form).await;
         says(&owner, "/promotions/1?basket=Їжак", &["Їжак 10.00 5.00", "Milk (MILK)"]).await;
+        shop.close().await;
+    });
+}
+
+#[test]
+fn a_tab_narrows_the_list_and_its_bulk_actions() {
+    in_system(async {
+        let mut shop = trading_chain().await;
+        let owner = shop.visitor("admin").await;
+        says(&owner, "/catalogue?tab=low-stock", &["Milk"]).await;
+        assert!(!listed(&owner, "tab=low-stock").await.contains(&"CHOC".to_owned()));
+        for (code, discountable) in [("BRIE", true), ("EDAM", true), ("FETA", false)] {
+            let item = json!({ "name": code, "price": "5.00", "vat": "10", "group": "Dairy/Cheese", "discountable": discountable });
+            owner.send_json(Method::PUT, &format!("/api/v1/items/{code}"), &item).await;
+        }
+        assert_eq!(listed(&owner, "tab=no-barcode&group=Dairy").await, ["BRIE", "EDAM", "FETA"]);
+
+        for (goods, from) in [
+            (json!({ "groups": ["Dairy"], "items": ["BREAD"], "except_items": ["EDAM"] }), None),
+            (json!({ "items": ["CHOC"] }), Some("2030-01-01T00:00:00")),
+            (json!({}), None),
+        ] {
+            let promotion =
+                json!({ "name": "Tenth", "offer": { "off": { "percent": "10" } }, "goods": goods, "from": from });
+            owner.send_json(Method::POST, "/api/v1/promotions", &promotion).await;
+        }
+        assert_eq!(listed(&owner, "tab=promoted").await, ["BREAD", "BRIE", "MILK"]);
+        let remove = |tab| [("do", "remove"), ("all", "true"), ("group", "Dairy"), ("tab", tab)];
+        assert!(owner.post(BULK, &remove("unknown")).await.unwrap_err().contains("No items are selected"));
+        owner.submit(BULK, &preview(&owner, &remove("promoted")).await).await;
+        assert_eq!(listed(&owner, "group=Dairy").await, ["EDAM", "FETA"]);
+
+        says(&owner, "/promotions/end?pick=1&pick=2", &["Tenth 1", "Tenth 2"]).await;
+        for _ in 0..2 {
+            owner.submit("/promotions/end", &[("pick", "1"), ("pick", "2")]).await;
+        }
+        assert!(listed(&owner, "tab=promoted").await.is_empty());
+        assert_eq!(owner.page("/promotions").await.matches("name=\"pick\"").count(), 1);
         shop.close().await;
     });
 }

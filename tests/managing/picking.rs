@@ -64,3 +64,45 @@ fn a_zone_and_its_prices_are_picked_and_a_till_sells_at_them() {
         shop.close().await;
     });
 }
+
+#[test]
+fn a_group_keeps_a_member_with_a_new_card_or_a_phone_in_other_digits() {
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        let owner = shop.visitor("admin").await;
+        owner.submit("/accounts", &[("name", "Night shift"), ("card", "7000000001")]).await;
+        owner.submit("/accounts", &[("name", "Day shift"), ("card", "7000000003"), ("phone", "+44 7700 900123")]).await;
+        tokio::join!(
+            owner
+                .submit("/promotions/group?of=customers", &[("name", "club"), ("members", "7000000001, 447700900123")]),
+            owner.submit("/promotions/group?of=zones", &[("name", "North"), ("members", "S1")]),
+        );
+        let offer = [
+            ("do", "save_and_publish"),
+            ("kind", "off"),
+            ("name", "Tenth"),
+            ("percent", "10"),
+            ("combine", "stack"),
+            ("customers", "club"),
+            ("stores", "North"),
+        ];
+        owner.submit("/promotions/0", &offer).await;
+        for query in ["of=zones&name=North", "of=customers&name=club"] {
+            says(&owner, &format!("/promotions/group?{query}"), &["Among them are: Tenth."]).await;
+        }
+        let found = owner.page("/accounts?q=night").await;
+        let customer = sandbox::management::between(&found, "<th scope=\"row\"><a href=\"", "\"");
+        owner.submit(customer, &[("do", "replace_card"), ("card", "7000000001"), ("number", "7000000002")]).await;
+
+        for (number, total) in [("7000000002", "80.91"), ("07700900123", "80.91"), ("7000000003", "89.90")] {
+            let script = format!(
+                r#"{{"do":"settle"}}
+{{"do":"sell","code":"MILK"}}
+{{"do":"card","number":"{number}"}}
+{{"do":"pay","tender":"cash","amount":"100.00","expect":{{"receipt.total":"{total}"}}}}"#
+            );
+            shop.run(&script).await;
+        }
+        shop.close().await;
+    });
+}

@@ -1,6 +1,7 @@
 //! The reports on receipts and shifts. Each has a file and a line in [`REPORTS`].
 
 pub mod audit;
+pub(crate) mod best_sellers;
 pub mod cancelled;
 pub mod cash;
 pub mod cashiers;

@@ -16,6 +16,7 @@ use runtime::spec::ChildSpec;
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{DbErr, EntityTrait, FromQueryResult, Set, Value};
 
+use crate::reports::best_sellers;
 use crate::reports::sums::{GROUPINGS, LARGE_DAY_RECEIPTS, NameColumn, SalesSumsRow};
 use crate::totals::{DayTotals, Sums, write_cashiers};
 
@@ -104,6 +105,12 @@ pub async fn sum_chain(database: &Database, previous: &DailyReceiptCounts) -> Re
             tokio::time::sleep(PAUSE).await;
         }
     }
+    // The home page's periods end yesterday, which is the newest day only until the first sale of today.
+    if let Some(newest) = counts.keys().next_back() {
+        for last_day in newest.iter_days().rev().take(2) {
+            best_sellers::store_rankings(database, last_day).await?;
+        }
+    }
     Ok(counts)
 }
 
@@ -138,9 +145,10 @@ async fn sum_day(database: &Database, day: NaiveDate, count: i64) -> Result<(), 
         let delete = "DELETE FROM sales_chain WHERE summed_by = $1 AND business_day = $2";
         db::sql(delete, [grouping.by.into(), day.into()]).execute(&transaction).await?;
     }
+    best_sellers::drop_rankings_since(&transaction, day).await?;
     bulk::write(&transaction, &SALES_CHAIN, values).await?;
     transaction.commit().await
 }
 
-const SALES_CHAIN: UpsertSpec =
+pub(crate) const SALES_CHAIN: UpsertSpec =
     UpsertSpec::new("sales_chain", &["summed_by", "business_day", "key", "name", "counted", "sales", "returns", "vat"]);

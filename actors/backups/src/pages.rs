@@ -85,7 +85,13 @@ pub(crate) fn pages(backups: BackupsState) -> Pages {
         let is_shown = principal.may(RIGHT)
             && principal.stores.is_all()
             && backups.servers().iter().any(RunningServer::is_unreviewed);
-        is_shown.then(|| Banner { text: l10n.tr("restored-banner"), href: PATH, is_way_back: false, is_urgent: true })
+        is_shown.then(|| Banner {
+            text: l10n.tr("restored-banner"),
+            advice: String::new(),
+            href: PATH,
+            is_way_back: false,
+            is_urgent: true,
+        })
     })
 }
 

@@ -69,7 +69,13 @@ pub fn pages(setup: SetupState) -> Pages {
     Pages::new(&MENU, routes, setup).banner(move |l10n, principal| {
         let is_pending = records.directory().business.as_ref().is_none_or(|business| business.is_setup_pending);
         let is_way_back = records.directory().business.is_some();
-        let banner = || Banner { text: l10n.tr("setup-pending"), href: PATH, is_way_back, is_urgent: false };
+        let banner = || Banner {
+            text: l10n.tr("setup-pending"),
+            advice: String::new(),
+            href: PATH,
+            is_way_back,
+            is_urgent: false,
+        };
         (is_pending && principal.may(RIGHT)).then(banner)
     })
 }

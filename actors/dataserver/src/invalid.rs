@@ -3,7 +3,8 @@
 use domain::ids::{ItemCode, OperatorNumber};
 use domain::validation::ValidationError;
 use serde::{Serialize, Serializer};
-use web::forms::explain;
+use web::forms::{self, explain};
+use web::http_error::HttpError;
 use web::texts::{Language, Localizer};
 
 /// A mistake and where it was found. Displayed and serialised as an English sentence.
@@ -23,6 +24,15 @@ pub(crate) fn english() -> Localizer {
 }
 
 impl InvalidRecord {
+    pub(crate) fn refusal(&self, l10n: &Localizer) -> HttpError {
+        let (InvalidRecord::Item(_, invalid)
+        | InvalidRecord::Operator(_, invalid)
+        | InvalidRecord::Settings { invalid, .. }
+        | InvalidRecord::Row { invalid, .. }
+        | InvalidRecord::Other(invalid)) = self;
+        forms::refusal(l10n, self.message(l10n), invalid)
+    }
+
     /// English names the record and the JSON field, as API clients need. Other languages appear only on pages, so they
     /// name the field by its label in the form.
     pub fn message(&self, l10n: &Localizer) -> String {

@@ -4,6 +4,7 @@
 //! it is right whichever process has changed them.
 
 mod signature;
+mod subset;
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
@@ -20,7 +21,7 @@ use messages::codec::from_body;
 use messages::v1::catalogue::{ITEMS, Item};
 use sea_orm::{DatabaseConnection, DbErr};
 use tokio::sync::{Mutex, OwnedMutexGuard};
-use web::contributions::SearchText;
+use web::contributions::{ItemSubset, SearchText};
 use web::table::SortDirection;
 
 const READ_ROWS: u64 = 5_000;
@@ -36,6 +37,7 @@ pub struct ItemSelection {
     pub after_code: String,
     /// The groups below it count too.
     pub group: String,
+    pub subset: Option<ItemSubset>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -144,13 +146,15 @@ impl ItemIndex {
 struct IndexEntry {
     /// It has the folded name, and then the folded code and each barcode between line breaks.
     text: Box<[u8]>,
-    name_bytes: usize,
+    name_bytes: u32,
     /// The first bytes of the name decide most comparisons.
     name_start: u64,
     name_signature: u128,
     codes_signature: u64,
     group: Option<Arc<str>>,
     price: Price,
+    has_barcode: bool,
+    is_discountable: bool,
 }
 
 impl IndexEntry {
@@ -159,11 +163,11 @@ impl IndexEntry {
     }
 
     fn name(&self) -> &[u8] {
-        &self.text[..self.name_bytes]
+        &self.text[..self.name_bytes as usize]
     }
 
     fn codes(&self) -> &[u8] {
-        &self.text[self.name_bytes..]
+        &self.text[self.name_bytes as usize..]
     }
 }
 
@@ -205,7 +209,7 @@ impl IndexContents {
 
     fn new_entry(&mut self, item: &Item) -> IndexEntry {
         let mut text = SearchText::fold(&item.name);
-        let name_bytes = text.len();
+        let name_bytes = text.len() as u32;
         let name_start =
             u64::from_be_bytes(std::array::from_fn(|index| text.as_bytes().get(index).copied().unwrap_or(0)));
         let name_signature = signature::of_text(&text);
@@ -231,16 +235,23 @@ impl IndexContents {
             codes_signature,
             group,
             price: item.price,
+            has_barcode: !item.barcodes.is_empty(),
+            is_discountable: item.discountable && !item.gift_card,
         }
     }
 
     fn find(&self, selection: &ItemSelection, order: ItemOrder, rows: Range<usize>) -> ItemMatches {
         let matcher = ItemMatcher::new(selection);
+        let members = selection.subset.as_ref().map(|subset| subset::members(self, subset));
         let mut total = 0;
         // Sorting a million hits would take a second, so only those that can still be on the page are kept.
         let mut candidates = Vec::new();
         let mut first_dropped = None;
-        for hit in self.entries.iter().filter_map(|(code, entry)| matcher.test(code, entry)) {
+        for (position, (code, entry)) in self.entries.iter().enumerate() {
+            if members.as_ref().is_some_and(|members| !members[position]) {
+                continue;
+            }
+            let Some(hit) = matcher.test(code, entry) else { continue };
             total += 1;
             if first_dropped.is_some_and(|dropped| order.compare(&hit, &dropped).is_gt()) {
                 continue;

@@ -11,9 +11,11 @@ mod exports;
 mod groups;
 pub mod imports;
 mod item;
+mod item_tabs;
 pub mod items;
 mod options;
 pub mod people;
+mod people_bulk;
 mod pictures;
 mod prices_in_force;
 mod staff;
@@ -120,6 +122,8 @@ fn routes() -> Vec<GuardedRoute> {
         post("/catalogue/undo", Some(ChangeCatalogue), |route| route.to(undo::item_or_settings)),
         post("/tills/people/undo", Some(ChangePeople), |route| route.to(undo::cashier)).for_stores(),
         get(people::PATH, Some(ChangePeople), |route| route.to(people::page)).for_stores(),
+        get(people_bulk::PATH, Some(ChangePeople), |route| route.to(people_bulk::page)).for_stores(),
+        post(people_bulk::PATH, Some(ChangePeople), |route| route.to(people_bulk::submit)).for_stores(),
         get(people::PERSON, Some(ChangePeople), |route| route.to(people::person)).for_stores(),
         post(people::PERSON, Some(ChangePeople), |route| route.to(people::change)).for_stores(),
         get(till_settings::PATH, Some(ViewCatalogue), |route| route.to(till_settings::index)).for_stores(),

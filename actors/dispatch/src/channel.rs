@@ -9,7 +9,7 @@ use lettre::address::Envelope;
 use lettre::transport::smtp::client::{Certificate, Tls, TlsParameters};
 use lettre::transport::smtp::extension::ClientId;
 use lettre::{Address, AsyncSmtpTransport, AsyncTransport, Tokio1Executor};
-use program::http::{self, Method, Uri};
+use program::http::{self, Method, TrustedRoots, Uri};
 use ring::hmac;
 
 use crate::now_ms;
@@ -89,8 +89,11 @@ fn mail_channel(mail: &MailSettings) -> anyhow::Result<DeliveryChannel> {
     if server.path().len() <= 1 {
         transport = transport.hello_name(ClientId::Domain(greeting(&from)));
     }
-    if let Some(file) = &mail.ca_file {
-        let pem = std::fs::read(file).with_context(|| format!("cannot read {}", file.display()))?;
+    let pem = match &mail.ca_file {
+        Some(file) => Some(std::fs::read(file).with_context(|| format!("cannot read {}", file.display()))?),
+        None => mail.certificate.clone().map(String::into_bytes),
+    };
+    if let Some(pem) = pem {
         let tls = TlsParameters::builder(server.host().unwrap_or_default().trim_matches(['[', ']']).to_owned());
         let tls = tls.add_root_certificate(Certificate::from_pem(&pem)?).build()?;
         transport = transport.tls(if mail.url.starts_with("smtps:") { Tls::Wrapper(tls) } else { Tls::Required(tls) });
@@ -167,7 +170,8 @@ async fn call_webhook(hook: &Webhook, key: &hmac::Key, id: &str, body: &[u8]) ->
         ("webhook-signature", &signature),
     ];
 
-    let answer = http::call(Method::POST, &hook.url, &headers, body.to_vec(), hook.ca_file.clone()).await?;
+    let trusted = TrustedRoots::of_settings(hook.certificate.as_deref(), hook.ca_file.as_deref());
+    let answer = http::call(Method::POST, &hook.url, &headers, body.to_vec(), trusted).await?;
     let retry_at_ms = answer.headers().get("retry-after").and_then(|value| retry_at_ms(value.to_str().ok()?));
     let advice = match answer.status().as_u16() {
         200..300 => return Ok(()),

@@ -5,14 +5,17 @@
 //! - DI-2 It is sent at least once, under one id, and in no promised order.
 //! - DI-3 A saved report is made with the rights that its owner has at that moment.
 //!
-//! Must never: make a receipt wait for somebody else's server, or send to a URL that is not in the settings.
+//! Must never: make a receipt wait for somebody else's server, or send to a URL that no administrator has set up.
 
+mod book;
 mod channel;
 mod outbox;
 mod pages;
+mod roster;
 pub mod saved;
 mod sender;
 pub mod settings;
+mod stored;
 mod trade;
 
 use std::sync::{Arc, LazyLock};
@@ -40,6 +43,8 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
 static TEXTS: LazyLock<Texts> = web::locales!("dispatch.ftl");
 
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// The roster polls, because the page may have been served by another process.
+const ROSTER_INTERVAL: Duration = Duration::from_secs(2);
 const SCHEDULE_INTERVAL: Duration = Duration::from_secs(20);
 const PRUNE_INTERVAL: Duration = Duration::from_secs(60);
 
@@ -48,17 +53,22 @@ fn now_ms() -> i64 {
     Clock::system().now_ms()
 }
 
-/// It must come before the links. Only a process that `works` gets actors; several may.
+/// It must come before the links. Only a process that `works` sends; several may.
 ///
 /// | path | what it is | while it is down |
 /// | --- | --- | --- |
 /// | `dispatch/mail`, `dispatch/webhook-NAME` | sends what is due on one channel | deliveries wait |
+/// | `dispatch/roster` | follows the channels that are set up on pages | changes to them wait |
 /// | `dispatch/failures` | raises the alarm about deliveries that were given up | it stays as it is |
 /// | `dispatch/reports` | makes the saved reports that are due | each is made once when it is back |
 /// | `dispatch/prune` | deletes deliveries after a week | they stay longer |
-pub fn register(context: &mut NodeContext, reports: Arc<dyn ReportSource>, works: bool) -> Registration {
-    let outbox = DeliveryQueue::of(context);
-    outbox.settings.check()?;
+pub fn register(
+    context: &mut NodeContext,
+    outbox: DeliveryQueue,
+    reports: Arc<dyn ReportSource>,
+    works: bool,
+) -> Registration {
+    outbox.channels.of_file.check()?;
     context.apply = trade::watching(&outbox, context.apply.clone());
     let saved = SavedReports {
         outbox: outbox.clone(),
@@ -67,14 +77,21 @@ pub fn register(context: &mut NodeContext, reports: Arc<dyn ReportSource>, works
         clock: context.clock.clone(),
     };
 
+    let node = context.tree.node();
+    let tree = context.tree.group("dispatch", Strategy::OneForOne);
+    let followed = outbox.clone();
+    let roster = roster::SenderRoster::default();
+    tree.child(PeriodicTask::spec("dispatch/roster", Duration::ZERO, ROSTER_INTERVAL, async move || {
+        let stored = followed.channels.reload().await?;
+        match node.get().filter(|_| works) {
+            Some(node) => roster.follow(node, &followed.database, stored).await,
+            None => Ok(()),
+        }
+    }));
+
     if works {
-        let tree = context.tree.group("dispatch", Strategy::OneForOne);
-        for channel in channel::DeliveryChannel::all(&outbox.settings)? {
-            let path = format!("dispatch/{}", channel.name());
-            let database = outbox.database.clone();
-            tree.child(PeriodicTask::spec(&path, Duration::ZERO, POLL_INTERVAL, async move || {
-                sender::send_due(&channel, &database).await
-            }));
+        for channel in channel::DeliveryChannel::all(&outbox.channels.of_file)? {
+            tree.child(roster::sender_spec(channel, outbox.database.clone()));
         }
 
         let watched = outbox.clone();

@@ -16,6 +16,7 @@ use uuid::Uuid;
 use web::http_error::HttpError;
 use web::texts::{Language, Localizer};
 
+use crate::book::ChannelBook;
 use crate::channel::{DeliveryChannel, MAIL, with_ascii_domain};
 use crate::settings::{AlarmRecipient, DispatchSettings, Webhook};
 use crate::{TEXTS, now_ms};
@@ -32,7 +33,7 @@ const ALARMS_LISTED_MAX: usize = 200;
 #[derive(Clone)]
 pub struct DeliveryQueue {
     pub(crate) database: Database,
-    pub(crate) settings: Arc<DispatchSettings>,
+    pub(crate) channels: Arc<ChannelBook>,
 }
 
 /// An alarm that began or ended.
@@ -100,6 +101,12 @@ pub(crate) struct WebhookEvent<'a> {
 }
 
 impl WebhookEvent<'_> {
+    /// Makes a call for each webhook that wants this event of this store.
+    pub(crate) fn calls(&self, settings: &DispatchSettings, store: &str) -> Vec<Delivery> {
+        let hooks = settings.webhooks.iter().filter(|hook| hook.wants(self.kind) && hook.stores.has(store));
+        hooks.map(|hook| self.call(hook)).collect()
+    }
+
     pub(crate) fn call(&self, hook: &Webhook) -> Delivery {
         let at =
             DateTime::from_timestamp_millis(now_ms()).unwrap_or_default().to_rfc3339_opts(SecondsFormat::Millis, true);
@@ -124,15 +131,17 @@ pub(crate) fn parse_address(l10n: &Localizer, text: &str) -> Result<Mailbox, Htt
 }
 
 impl DeliveryQueue {
+    /// A process makes one, and shares clones of it.
     pub fn of(context: &NodeContext) -> DeliveryQueue {
+        let of_file = context.sections.get().cloned().unwrap_or_default();
         DeliveryQueue {
             database: context.database.clone(),
-            settings: Arc::new(context.sections.get().cloned().unwrap_or_default()),
+            channels: Arc::new(ChannelBook::new(context.database.clone(), of_file)),
         }
     }
 
     pub fn sends_mail(&self) -> bool {
-        self.settings.mail.is_some()
+        self.channels.settings().mail.is_some()
     }
 
     /// Returns the statement that queues a mail, or `None` if this node sends no mail.
@@ -142,7 +151,7 @@ impl DeliveryQueue {
 
     fn compose_mail(&self, to: &Mailbox, subject: &str, text: String, file: Option<SinglePart>) -> Option<Delivery> {
         let in_ascii = |mailbox: &Mailbox| Mailbox::new(mailbox.name.clone(), with_ascii_domain(&mailbox.email));
-        let from = in_ascii(&self.settings.mail.as_ref()?.from);
+        let from = in_ascii(&self.channels.settings().mail.as_ref()?.from);
         let id = Uuid::now_v7();
         let message_id = format!("<{}@{}>", id.simple(), from.email.domain());
 
@@ -178,19 +187,13 @@ impl DeliveryQueue {
         mail.execute(&self.database.writer).await.map(drop).map_err(HttpError::internal)
     }
 
-    /// Makes a call for each webhook that wants this event of this store.
-    pub(crate) fn calls(&self, event: &WebhookEvent<'_>, store: &str) -> Vec<Delivery> {
-        let hooks = self.settings.webhooks.iter().filter(|hook| hook.wants(event.kind) && hook.stores.has(store));
-        hooks.map(|hook| event.call(hook)).collect()
-    }
-
     pub fn alarms(&self, alarms: &[AlarmNotification]) -> Vec<RawSql> {
         self.alarm_deliveries(alarms).into_iter().map(Delivery::into_insert).collect()
     }
 
     /// Sends an alarm past the queue, for when the database takes no writes. Returns false if every attempt has failed.
     pub async fn send_at_once(self, alarm: AlarmNotification) -> bool {
-        let channels = DeliveryChannel::all(&self.settings).unwrap_or_default();
+        let channels = DeliveryChannel::all(&self.channels.settings()).unwrap_or_default();
         let deliveries = self.alarm_deliveries(&[alarm]);
         let mut attempts = Vec::new();
         for Delivery { event_id, channel, target, body, .. } in &deliveries {
@@ -203,13 +206,14 @@ impl DeliveryQueue {
 
     /// Each recipient gets one mail for all of them, so that a cut backbone is one mail and not a thousand.
     fn alarm_deliveries(&self, alarms: &[AlarmNotification]) -> Vec<Delivery> {
+        let settings = self.channels.settings();
         let mut deliveries = Vec::new();
         for AlarmNotification { event, store, data, .. } in alarms {
             let cause = Uuid::new_v5(&Uuid::NAMESPACE_OID, data.to_string().as_bytes());
-            deliveries.extend(self.calls(&WebhookEvent { kind: event, cause, data }, store));
+            deliveries.extend(WebhookEvent { kind: event, cause, data }.calls(&settings, store));
         }
 
-        for recipient in &self.settings.alarms {
+        for recipient in &settings.alarms {
             deliveries.extend(self.alarm_mail(recipient, alarms));
         }
         deliveries

@@ -1,11 +1,13 @@
 //! The feature's routes. Its pages are reached from the reports and from the alarms.
 
+mod channels;
 mod deliveries;
+mod editor;
 mod reports;
 
 use web::menu::{MenuGroup, MenuItem};
 use web::page::AppState;
-use web::rights::{OperateNode, ViewSales};
+use web::rights::{ConnectSystems, OperateNode, ViewSales};
 use web::routes::{GuardedRoute, get, post};
 use web::site::Pages;
 use web::texts::Texts;
@@ -34,6 +36,8 @@ fn routes() -> Vec<GuardedRoute> {
     vec![
         get(reports::PATH, Some(ViewSales), |route| route.to(reports::page)).for_stores(),
         post(reports::PATH, Some(ViewSales), |route| route.to(reports::change)).for_stores(),
+        get(editor::PATH, Some(ConnectSystems), |route| route.to(editor::page)),
+        post(editor::PATH, Some(ConnectSystems), |route| route.to(editor::save)),
         get(deliveries::PATH, Some(OperateNode), |route| route.to(deliveries::page)),
         post(deliveries::PATH, Some(OperateNode), |route| route.to(deliveries::change)),
     ]

@@ -144,7 +144,7 @@ pub(crate) async fn failures(outbox: &DeliveryQueue) -> Result<Option<String>, D
     let select = format!("SELECT channel FROM delivery WHERE {GIVEN_UP} AND channel = $1 LIMIT 1");
     let mail = outbox.sends_mail().then(|| MAIL.to_owned());
     let mut failed = Vec::new();
-    for channel in mail.into_iter().chain(outbox.settings.webhooks.iter().map(Webhook::channel)) {
+    for channel in mail.into_iter().chain(outbox.channels.settings().webhooks.iter().map(Webhook::channel)) {
         failed.extend(db::sql(&select, [channel.into()]).fetch_value::<String>(&outbox.database.reader).await?);
     }
     Ok((!failed.is_empty()).then(|| failed.join(", ")))

@@ -33,6 +33,9 @@ pub struct MailSettings {
     pub from: Mailbox,
     /// A server with a private certificate needs this.
     pub ca_file: Option<PathBuf>,
+    /// It was pasted on a page, in place of `ca_file`.
+    #[serde(skip)]
+    pub certificate: Option<String>,
 }
 
 /// Somebody who gets alarms by mail.
@@ -59,11 +62,22 @@ pub struct Webhook {
     #[serde(default)]
     pub stores: StoreScope,
     pub ca_file: Option<PathBuf>,
+    /// It was pasted on a page, in place of `ca_file`.
+    #[serde(skip)]
+    pub certificate: Option<String>,
+}
+
+pub(crate) fn is_webhook_name(name: &str) -> bool {
+    !name.is_empty() && name.bytes().all(|letter| letter.is_ascii_alphanumeric() || b"-_".contains(&letter))
+}
+
+pub(crate) fn webhook_channel(name: &str) -> String {
+    format!("webhook-{name}")
 }
 
 impl Webhook {
     pub(crate) fn channel(&self) -> String {
-        format!("webhook-{}", self.name)
+        webhook_channel(&self.name)
     }
 
     pub(crate) fn wants(&self, event: &str) -> bool {
@@ -76,9 +90,8 @@ impl Webhook {
         key.context("the secret must be \"whsec_\" and 24 or more bytes in Base64, as `openssl rand -base64 32` prints")
     }
 
-    fn check(&self) -> anyhow::Result<()> {
-        let is_plain = self.name.bytes().all(|letter| letter.is_ascii_alphanumeric() || b"-_".contains(&letter));
-        ensure!(is_plain && !self.name.is_empty(), "a name has only Latin letters, digits, \"-\" and \"_\"");
+    pub(crate) fn check(&self) -> anyhow::Result<()> {
+        ensure!(is_webhook_name(&self.name), "a name has only Latin letters, digits, \"-\" and \"_\"");
         ensure!(matches!(self.url.scheme_str(), Some("http" | "https")), "the URL must begin with https:// or http://");
         ensure!(
             self.url.authority().is_some_and(|authority| !authority.as_str().contains('@')),

@@ -21,10 +21,8 @@ struct WebhookApply {
     next: Arc<dyn Apply>,
 }
 
-/// Wraps `next`, unless no webhook wants these events.
 pub(crate) fn watching(outbox: &DeliveryQueue, next: Arc<dyn Apply>) -> Arc<dyn Apply> {
-    let is_wanted = outbox.settings.webhooks.iter().any(|hook| hook.wants(RECEIPT) || hook.wants(SHIFT));
-    if is_wanted { Arc::new(WebhookApply { outbox: outbox.clone(), next }) } else { next }
+    Arc::new(WebhookApply { outbox: outbox.clone(), next })
 }
 
 impl Apply for WebhookApply {
@@ -36,6 +34,10 @@ impl Apply for WebhookApply {
     ) -> BoxFuture<'a, Result<Vec<ApplyOutcome>, DbErr>> {
         Box::pin(async move {
             let outcomes = self.next.apply(transaction, from, batch).await?;
+            let settings = self.outbox.channels.complete_settings(transaction).await?;
+            if !settings.webhooks.iter().any(|hook| hook.wants(RECEIPT) || hook.wants(SHIFT)) {
+                return Ok(outcomes);
+            }
             for (received, outcome) in batch.iter().zip(&outcomes) {
                 if *outcome != ApplyOutcome::Applied || ![RECEIPT_CLOSED, SHIFT_CLOSED].contains(&received.type_id) {
                     continue;
@@ -46,7 +48,7 @@ impl Apply for WebhookApply {
                     _ => continue,
                 };
                 let event = WebhookEvent { kind: event, cause: received.id, data: &data };
-                for call in self.outbox.calls(&event, received.origin.store.as_str()) {
+                for call in event.calls(&settings, received.origin.store.as_str()) {
                     call.into_insert().execute(transaction).await?;
                 }
             }

@@ -94,7 +94,8 @@ async fn call(
     let credentials = authorization(settings);
     let headers: Vec<_> =
         credentials.iter().map(|value| ("authorization", value.as_str())).chain(headers.iter().copied()).collect();
-    program::http::call(method, &parse_http_url(url)?, &headers, body, settings.ca_file.clone()).await
+    let trusted = settings.trusted_roots();
+    program::http::call(method, &parse_http_url(url)?, &headers, body, trusted).await
 }
 
 fn authorization(settings: &PartnerSettings) -> Option<String> {

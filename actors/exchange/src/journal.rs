@@ -44,6 +44,8 @@ pub struct PartnerStatus {
     pub last_received_ms: Option<i64>,
     /// Why sending or receiving fails at present, or why the last file was refused.
     pub error: Option<String>,
+    /// The last file had this many rows that were skipped or doubtful.
+    pub import_remarks: u64,
     /// When sending is tried again.
     pub retry_ms: Option<i64>,
 }
@@ -117,7 +119,9 @@ impl ExchangeJournal {
             waiting, last_sent_ms, last_received_ms, send_error, receive_error, retry_ms, alive_ms, ..
         } = self.head().await?;
         // A refused file is no error of the connection, but the tills lack its prices.
-        let refused = self.last_import().await?.filter(|last| last.state == ExchangeState::Failed);
+        let last_import = self.last_import().await?;
+        let import_remarks = last_import.as_ref().map_or(0, |last| last.oddity_count.unsigned_abs());
+        let refused = last_import.filter(|last| last.state == ExchangeState::Failed);
         let receive_error = receive_error.or(refused.map(|last| format!("{}: {}", last.name, last.answer)));
         let error = match (send_error, receive_error) {
             (Some(send), Some(receive)) => Some(format!("{send}; {receive}")),
@@ -130,6 +134,7 @@ impl ExchangeJournal {
             last_sent_ms,
             last_received_ms,
             error,
+            import_remarks,
             retry_ms,
         })
     }

@@ -28,6 +28,7 @@ use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::export::attachment;
+use web::rights::ConnectSystems;
 use web::routes::{GuardedRoute, get, post};
 use web::site::Pages;
 use web::table::Table;
@@ -36,7 +37,7 @@ use web::texts::{Localizer, Texts};
 use crate::batch::ExportPeriod;
 use crate::journal::{EntryKind, ExchangeEntry, ExchangeState};
 use crate::partner::{Exchange, Partner};
-use crate::rights::{ConnectSystems, OperateExchange};
+use crate::rights::OperateExchange;
 use crate::{formats, serve};
 
 const PATH: &str = "/exchange";
@@ -76,16 +77,20 @@ async fn contribute(page: Page<(), Exchange>, topic: Rc<PageTopic>) -> Contribut
     let mut inbox = Vec::new();
     if matches!(*topic, PageTopic::Inbox) && page.leads_to(JOURNAL) {
         for partner in page.partners() {
-            if partner.status().await.map_err(HttpError::internal)?.error.is_some() {
-                inbox.push(InboxEntry {
-                    tone: StatusTone::Warning,
-                    icon: "alert",
-                    title: page.l10n.tr_with("inbox-partner", [("partner", partner.name.as_str().into())]),
-                    place: String::new(),
-                    advice: page.tr("inbox-partner-advice"),
-                    action: Some(PageLink::new(page.tr("journal-title"), address(JOURNAL, &partner))),
-                });
-            }
+            let status = partner.status().await.map_err(HttpError::internal)?;
+            let key = match status.error {
+                Some(_) => "inbox-partner",
+                None if status.import_remarks > 0 => "inbox-remarks",
+                None => continue,
+            };
+            inbox.push(InboxEntry {
+                tone: StatusTone::Warning,
+                icon: "alert",
+                title: page.l10n.tr_with(key, [("partner", partner.name.as_str().into())]),
+                place: String::new(),
+                advice: page.tr(&format!("{key}-advice")),
+                action: Some(PageLink::new(page.tr("journal-title"), address(JOURNAL, &partner))),
+            });
         }
     }
     Ok(Contribution::of_inbox(inbox))
@@ -244,7 +249,8 @@ fn period(page: &ExchangePage, form_data: &FormData) -> Result<ExportPeriod, Htt
         to: NaiveDate,
         store: Option<String>,
     }
-    let typed = forms::read(&page.l10n, &period_fields(page), form_data).map_err(HttpError::bad_request)?;
+    let typed = forms::read(&page.l10n, &period_fields(page), form_data)
+        .map_err(|refusal| HttpError::bad_request(refusal.text()))?;
     let Typed { from, to, store } = serde_json::from_value(typed.into()).map_err(HttpError::internal)?;
     if to < from {
         return Err(HttpError::bad_request(page.tr("resend-backwards")));

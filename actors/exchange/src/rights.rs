@@ -3,6 +3,4 @@
 web::declare_rights! {
     /// See what was exchanged with other back-offices, which includes sales, and send it again.
     OperateExchange { position: 140, roles: [StoreAdmin] },
-    /// Add, change and remove partners. One can replace items, cashiers and customers, and receives all sales.
-    ConnectSystems { position: 145, roles: [] },
 }

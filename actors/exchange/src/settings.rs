@@ -11,7 +11,7 @@ use chrono::{DateTime, FixedOffset, NaiveDate, NaiveTime};
 use domain::country::Currency;
 use domain::ids::StoreId;
 use domain::vat::VatRate;
-use program::http::Uri;
+use program::http::{TrustedRoots, Uri};
 use serde::Deserialize;
 
 use crate::format::FormatOptions;
@@ -49,6 +49,21 @@ pub enum PartnerSettingsError {
     SameUser { other: String, name: String },
     #[error("partners \"{other}\" and \"{name}\" both have {address} in `allow_from`")]
     SameAddress { other: String, name: String, address: IpAddr },
+}
+
+/// The ways in which a partner and we reach each other do not fit together.
+#[derive(Clone, Copy, Debug, thiserror::Error)]
+pub(crate) enum PartnerAccessError {
+    #[error("set `from`, `to` or `user`")]
+    NoPlace,
+    #[error("set `user` or `allow_from`, not both")]
+    UserAndAddresses,
+    #[error("set both `user` and `password`, or neither")]
+    HalfOfSignIn,
+    #[error("`remote_password` needs `remote_user`")]
+    NoRemoteUser,
+    #[error("set `remote_user` or `remote_token`, not both")]
+    UserAndToken,
 }
 
 impl TryFrom<BTreeMap<String, PartnerSettings>> for ExchangeSettings {
@@ -111,6 +126,8 @@ pub struct PartnerSettings {
     pub remote_token: Option<String>,
     /// PEM certificates that are trusted instead of the system's.
     pub ca_file: Option<PathBuf>,
+    /// It has such certificates as text, and wins over `ca_file`.
+    pub certificate: Option<String>,
     pub timeout_s: u64,
     pub file_mb_max: u64,
 }
@@ -137,6 +154,7 @@ impl Default for PartnerSettings {
             remote_password: None,
             remote_token: None,
             ca_file: None,
+            certificate: None,
             timeout_s: 60,
             file_mb_max: 2_048,
         }
@@ -154,6 +172,10 @@ impl PartnerSettings {
         let is_ours = named.as_str().is_some_and(|named| named.eq_ignore_ascii_case(code));
         ensure!(is_ours, "the option currency is {named}, but this business trades in {code}: remove the option");
         Ok(())
+    }
+
+    pub(crate) fn trusted_roots(&self) -> TrustedRoots {
+        TrustedRoots::of_settings(self.certificate.as_deref(), self.ca_file.as_deref())
     }
 
     pub fn timeout(&self) -> Duration {
@@ -187,6 +209,8 @@ impl PartnerSettings {
         for address in self.from.iter().chain(&self.to) {
             address.check(schemes)?;
         }
+        let may_allow = self.allow_from.is_empty() || self.format == formats::set_retail::KIND.name;
+        ensure!(may_allow, "`allow_from` is only for the format set-retail");
         self.check_access()?;
 
         ensure!(self.every_s <= INTERVAL_S_MAX, "`every_s` must be at most {INTERVAL_S_MAX}");
@@ -199,22 +223,22 @@ impl PartnerSettings {
         Ok(())
     }
 
-    fn check_access(&self) -> anyhow::Result<()> {
-        if self.allow_from.is_empty() {
-            ensure!(self.from.is_some() || self.to.is_some() || self.user.is_some(), "set `from`, `to` or `user`");
-        } else {
-            ensure!(self.format == formats::set_retail::KIND.name, "`allow_from` is only for the format set-retail");
-            // Together they would read as "both are required".
-            ensure!(self.user.is_none(), "set `user` or `allow_from`, not both");
-        }
+    pub(crate) fn check_access(&self) -> Result<(), PartnerAccessError> {
         let has_password = self.password.as_ref().is_some_and(|password| !password.is_empty());
-        ensure!(self.user.is_some() == has_password, "set both `user` and `password`, or neither");
-        ensure!(self.remote_user.is_some() || self.remote_password.is_none(), "`remote_password` needs `remote_user`");
-        ensure!(
-            self.remote_user.is_none() || self.remote_token.is_none(),
-            "set `remote_user` or `remote_token`, not both"
-        );
-        Ok(())
+        if self.allow_from.is_empty() && self.from.is_none() && self.to.is_none() && self.user.is_none() {
+            Err(PartnerAccessError::NoPlace)
+        } else if !self.allow_from.is_empty() && self.user.is_some() {
+            // Together they would read as "both are required".
+            Err(PartnerAccessError::UserAndAddresses)
+        } else if self.user.is_some() != has_password {
+            Err(PartnerAccessError::HalfOfSignIn)
+        } else if self.remote_user.is_none() && self.remote_password.is_some() {
+            Err(PartnerAccessError::NoRemoteUser)
+        } else if self.remote_user.is_some() && self.remote_token.is_some() {
+            Err(PartnerAccessError::UserAndToken)
+        } else {
+            Ok(())
+        }
     }
 }
 

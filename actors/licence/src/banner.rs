@@ -20,7 +20,7 @@ pub(crate) fn banner(l10n: &Localizer, fault: LicenceFault) -> Banner {
         _ => String::new(),
     };
     let text = format!("{} {consequence}", headline(l10n, fault.reason)).trim_end().to_owned();
-    Banner { text, href: LICENCE_PAGE, is_way_back: false, is_urgent: fault.is_severe() }
+    Banner { text, advice: String::new(), href: LICENCE_PAGE, is_way_back: false, is_urgent: fault.is_severe() }
 }
 
 pub(crate) fn advice(l10n: &Localizer, fault: LicenceFault) -> Section {

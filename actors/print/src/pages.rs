@@ -94,7 +94,13 @@ fn alarm(l10n: &Localizer, status: &SpoolerStatus) -> Option<Banner> {
     if sentences.is_empty() {
         return None;
     }
-    Some(Banner { text: sentences.join(" "), href: tickets::PATH, is_way_back: false, is_urgent: status.flagged > 0 })
+    Some(Banner {
+        text: sentences.join(" "),
+        advice: l10n.tr("alarm-advice"),
+        href: tickets::PATH,
+        is_way_back: false,
+        is_urgent: status.flagged > 0,
+    })
 }
 
 /// Turns a missing answer or an error of the spooler into the error of a page.

@@ -66,7 +66,8 @@ impl PrintSettings {
         let uri: Uri = format!("http://{address}{PATH}").parse()?;
         let bearer = format!("Bearer {}", self.token);
         let body = serde_json::to_vec(deliver)?;
-        let answer = http::call(Method::POST, &uri, &[("authorization", &bearer)], body, None).await?;
+        let answer =
+            http::call(Method::POST, &uri, &[("authorization", &bearer)], body, http::TrustedRoots::System).await?;
         ensure!(answer.status().is_success(), "HTTP {}", answer.status());
         Ok(serde_json::from_slice(&http::read_body(answer, BODY_BYTES_MAX).await?)?)
     }

@@ -155,6 +155,11 @@ impl PromotionBook {
         storage::summaries(&self.database.reader, R::KIND, before, limit).await
     }
 
+    /// It spares decoding a document of thousands of rows.
+    pub(crate) async fn summary<R: BookRecord>(&self, id: u32) -> Result<Option<RecordSummary>, DbErr> {
+        Ok(self.list::<R>(id.saturating_add(1), 1).await?.pop().filter(|summary| summary.id == i64::from(id)))
+    }
+
     pub async fn get<R: BookRecord>(&self, id: u32) -> Result<BookEntry<R>, BookError> {
         read(&self.database.reader, id)
             .await?
@@ -270,18 +275,28 @@ impl PromotionBook {
     }
 
     pub async fn groups(&self) -> Result<TargetGroups, DbErr> {
-        let mut rows = catalogue::by_keys(&self.database.reader, PROMOTIONS, [GROUPS_KEY]).await?;
-        Ok(rows.remove(GROUPS_KEY).unwrap_or_default())
+        read_groups(&self.database.reader).await
     }
 
     /// Replaces the zones and the groups of customers, at once.
     pub async fn put_groups(&self, who: &str, groups: &TargetGroups) -> Result<(), BookError> {
-        groups.check()?;
-        let before = members_by_name(&self.groups().await?);
-        let after = members_by_name(groups);
+        self.change_groups(who, |_| Ok(groups.clone())).await
+    }
 
+    /// Nobody else can change the groups between the reading and the writing.
+    pub(crate) async fn change_groups(
+        &self,
+        who: &str,
+        change: impl FnOnce(TargetGroups) -> Result<TargetGroups, ValidationError>,
+    ) -> Result<(), BookError> {
         let transaction = self.begin().await?;
-        datasets::put(&transaction, PROMOTIONS, vec![records::row(GROUPS_KEY.to_owned(), to_body(groups))?]).await?;
+        let stored = read_groups(&transaction).await?;
+        let before = members_by_name(&stored);
+        let groups = change(stored)?;
+        groups.check()?;
+        let after = members_by_name(&groups);
+
+        datasets::put(&transaction, PROMOTIONS, vec![records::row(GROUPS_KEY.to_owned(), to_body(&groups))?]).await?;
         let entry = HistoryEntry { kind: GROUPS, id: 0, who, action: "saved", before: &before, after: &after };
         let change = self.add_history(&transaction, entry).await?;
         changes::write(&transaction, who, self.clock.now_ms(), [change]).await?;
@@ -371,6 +386,10 @@ impl PromotionBook {
             ..changes::LoggedChange::default()
         })
     }
+}
+
+async fn read_groups(db: &dyn Executor) -> Result<TargetGroups, DbErr> {
+    Ok(catalogue::by_keys(db, PROMOTIONS, [GROUPS_KEY]).await?.remove(GROUPS_KEY).unwrap_or_default())
 }
 
 fn members_by_name(groups: &TargetGroups) -> Value {

@@ -1,6 +1,7 @@
 //! The head office's pages and REST routes for promotions and prices.
 
 mod api;
+mod bulk;
 mod contributions;
 mod editor;
 mod goods;
@@ -16,6 +17,8 @@ mod results;
 mod trial;
 mod typed;
 
+use domain::prices::PriceDocument;
+use domain::promotion::Promotion;
 use web::forms::{Field, FieldKind};
 use web::http_error::{HttpError, HttpResult};
 use web::menu::{MenuGroup, MenuItem};
@@ -82,6 +85,10 @@ fn routes() -> Vec<GuardedRoute> {
         post(GROUPS, Some(ChangeCatalogue), |route| route.to(groups::save)),
         get(GROUP, Some(ChangeCatalogue), |route| route.to(group::page)),
         post(GROUP, Some(ChangeCatalogue), |route| route.to(group::save)),
+        get("/promotions/end", Some(ChangeCatalogue), |route| route.to(bulk::page::<Promotion>)),
+        post("/promotions/end", Some(ChangeCatalogue), |route| route.to(bulk::submit::<Promotion>)),
+        get("/price-documents/end", Some(ChangeCatalogue), |route| route.to(bulk::page::<PriceDocument>)),
+        post("/price-documents/end", Some(ChangeCatalogue), |route| route.to(bulk::submit::<PriceDocument>)),
         get("/promotions/{id}", Some(ViewCatalogue), |route| route.to(promotion::page)).for_stores(),
         post("/promotions/{id}", Some(ChangeCatalogue), |route| route.to(promotion::submit)),
         get("/promotions/{id}/coupons", Some(ChangeCatalogue), |route| route.to(results::coupons)),
@@ -106,7 +113,7 @@ fn wrapping(text: String) -> Cell {
 
 fn refusal(l10n: &Localizer, error: impl Into<BookError>) -> HttpError {
     match error.into() {
-        BookError::Invalid(invalid) => HttpError::against_rules(error_message(l10n, &invalid)),
+        BookError::Invalid(invalid) => web::forms::refusal(l10n, error_message(l10n, &invalid), &invalid),
         BookError::Unknown => HttpError::no_such_page(),
         BookError::Database(error) => HttpError::internal(error),
     }

@@ -54,17 +54,33 @@ const MENU: [MenuItem; 1] =
 /// Lays a receipt out as a till does. Takes the name of who prints it, and the number of the copy.
 pub type ReceiptRenderer = fn(&ReceiptText, &Directory, &Receipt, String, Option<u32>) -> Vec<String>;
 
-/// Queues a mail. Takes the language of a refusal, the address as it was typed, the subject and the text.
-pub type MailSender =
-    Arc<dyn Fn(Language, String, String, String) -> BoxFuture<'static, Result<(), HttpError>> + Send + Sync>;
+pub trait MailSender: Send + Sync {
+    /// The answer changes when somebody sets up a mail server on its page.
+    fn is_set_up(&self) -> bool;
+
+    /// Queues a mail to an address as it was typed. A refusal is in `language`.
+    fn send<'a>(
+        &'a self,
+        language: Language,
+        to: &'a str,
+        subject: &'a str,
+        text: String,
+    ) -> BoxFuture<'a, Result<(), HttpError>>;
+}
 
 #[derive(Clone)]
 struct ReceiptsState {
-    mail: Option<MailSender>,
+    mail: Option<Arc<dyn MailSender>>,
     reader: DatabaseConnection,
     clock: Clock,
     directory: DirectoryCache,
     print: ReceiptRenderer,
+}
+
+impl ReceiptsState {
+    fn mail_sender(&self) -> Option<&dyn MailSender> {
+        self.mail.as_deref().filter(|mail| mail.is_set_up())
+    }
 }
 
 impl AppState for ReceiptsState {
@@ -75,7 +91,7 @@ impl AppState for ReceiptsState {
 
 type ReceiptsPage = Page<ViewSales, ReceiptsState>;
 
-pub fn register(context: &mut NodeContext, print: ReceiptRenderer, mail: Option<MailSender>) -> Registration {
+pub fn register(context: &mut NodeContext, print: ReceiptRenderer, mail: Option<Arc<dyn MailSender>>) -> Registration {
     let state = ReceiptsState {
         reader: context.database.reader.clone(),
         clock: context.clock.clone(),

@@ -113,12 +113,12 @@ pub(crate) async fn mail(
 /// Mails the receipt as it was printed.
 pub(crate) async fn send(page: &ReceiptsPage, path: &ReceiptPath, to: &str) -> Result<(), HttpError> {
     let loaded = find(page, path).await?;
-    let mail = page.mail.as_ref().ok_or_else(|| HttpError::against_rules(page.tr("mail-not-set-up")))?;
+    let mail = page.mail_sender().ok_or_else(|| HttpError::against_rules(page.tr("mail-not-set-up")))?;
     if !loaded.kind.is_closed() {
         return Err(HttpError::against_rules(page.tr("mail-never-printed")));
     }
     let lines = printed(page, &loaded.receipt, None).await.map_err(HttpError::internal)?;
-    mail(page.principal.language, to.to_owned(), title(page, &loaded), lines.join("\n")).await
+    mail.send(page.principal.language, to, &title(page, &loaded), lines.join("\n")).await
 }
 
 /// A copy has a number, and names who printed it.
@@ -191,7 +191,7 @@ async fn slip_section(page: &ReceiptsPage, loaded: &LoadedReceipt, copy: Option<
     }
     section.note = l10n.tr("as-printed-note");
     section.links.push((l10n.tr("print-again"), format!("{address}?copy=yes")));
-    if page.mail.is_some() && page.may(MailReceipts) {
+    if page.mail_sender().is_some() && page.may(MailReceipts) {
         let form = Form::post(l10n.tr("mail-title"), &address, vec![button("mail", l10n.tr("mail-send"))]);
         section.forms.push(form.fields(vec![Field::new("to", l10n.tr("mail-to"), FieldKind::Text)]));
     }

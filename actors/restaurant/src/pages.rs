@@ -75,7 +75,13 @@ fn kitchen_alarm(l10n: &Localizer, kitchen: &KitchenView) -> Option<Banner> {
     if sentences.is_empty() {
         return None;
     }
-    Some(Banner { text: sentences.join(" "), href: phone::PATH, is_way_back: false, is_urgent: true })
+    Some(Banner {
+        text: sentences.join(" "),
+        advice: l10n.tr("alarm-advice"),
+        href: phone::PATH,
+        is_way_back: false,
+        is_urgent: true,
+    })
 }
 
 fn routes() -> Vec<GuardedRoute> {

@@ -64,6 +64,7 @@ pub fn pages(server: TicketServer) -> Pages {
         let numbers = Vec::from_iter(awaited.borrow().iter().map(ToString::to_string)).join(", ");
         (!numbers.is_empty()).then(|| Banner {
             text: l10n.tr_with("tills-awaited", [("name", numbers.into())]),
+            advice: String::new(),
             href: tills::PATH,
             is_way_back: false,
             is_urgent: true,
@@ -141,11 +142,11 @@ impl TicketServer {
 }
 
 fn validation_refusal(l10n: &Localizer, invalid: &ValidationError) -> HttpError {
-    HttpError::against_rules(forms::explain(l10n, invalid))
+    forms::refusal(l10n, forms::explain(l10n, invalid), invalid)
 }
 
 fn read(l10n: &Localizer, fields: &[Field], sent: &forms::FormData) -> Result<Value, HttpError> {
-    forms::read(l10n, fields, sent).map(Value::from).map_err(HttpError::against_rules)
+    forms::read(l10n, fields, sent).map(Value::from)
 }
 
 fn choices<S: AsRef<str>>(names: impl IntoIterator<Item = S>) -> FieldKind {

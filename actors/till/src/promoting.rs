@@ -65,7 +65,8 @@ impl Till {
     fn basket(&self, rules: &PromotionRules, sale: &OpenReceipt, intent: PaymentIntent) -> Basket {
         let customer = sale.customer().filter(|_| !self.accounts.is_declined(&self.till_state)).map(|number| {
             let tier = sale.known_customer().map(|known| &known.tier).filter(|tier| !tier.is_empty());
-            let groups = tier.into_iter().chain(rules.groups.of_customer(number)).cloned().collect();
+            let inherited = sale.known_customer().into_iter().flat_map(|known| &known.groups);
+            let groups = tier.into_iter().chain(rules.groups.of_customer(number)).chain(inherited).cloned().collect();
             BasketCustomer { groups, birthday: sale.known_customer().and_then(|known| known.birthday) }
         });
         let mut occasion = SaleContext {

@@ -1,9 +1,9 @@
-//! The pages that join features, with 1,000 stores, a million items and 10 million receipt lines.
+//! The pages that join features, with 1,000 stores, a million items and 11.4 million receipt lines.
 
 use std::time::Instant;
 
 use backoffice::summing::sum_chain;
-use chrono::{NaiveTime, TimeDelta, Utc};
+use chrono::{Days, NaiveTime, Utc};
 use dataserver::pages::CatalogueState;
 use domain::ids::ItemCode;
 use domain::item::Item;
@@ -14,9 +14,12 @@ use messages::v1::business::StoreRecord;
 use messages::v1::catalogue::ITEMS;
 
 use crate::table::{Table, memory_mb};
-use crate::visits::{Office, STORES, hear_nodes, measure, office, sell_ten_days};
+use crate::visits::{Office, STORES, hear_nodes, measure, office, sell};
 
 const ITEM_COUNT: usize = 1_000_000;
+/// The home page compares four whole weeks with the four before them.
+const DAYS: u64 = 57;
+const DAILY_RECEIPTS: u64 = 20;
 const WORDS: [&str; 7] = ["Cheese", "Gouda", "smoked", "Молоко", "organic", "Chocolate", "sliced"];
 
 async fn add_items(hq: &Office) {
@@ -47,8 +50,8 @@ pub(crate) async fn pages(table: &mut Table) {
         hq.node.records().put_store("bench", &record).await.expect("a store");
     }
     add_items(&hq).await;
-    let start = (Utc::now() - TimeDelta::days(9)).date_naive().and_time(NaiveTime::MIN).and_utc();
-    sell_ten_days(&hq, start.fixed_offset()).await;
+    let start = (Utc::now() - Days::new(DAYS - 1)).date_naive().and_time(NaiveTime::MIN).and_utc();
+    sell(&hq, start.fixed_offset(), DAYS, DAILY_RECEIPTS).await;
     sum_chain(hq.node.database(), &Default::default()).await.expect("the sums");
 
     let memory_before = memory_mb("VmRSS");
@@ -66,6 +69,7 @@ pub(crate) async fn pages(table: &mut Table) {
     for (what, path, bare) in [
         ("home", "/", days),
         ("  of seven days", "/?period=7-days", days),
+        ("  of four weeks", "/?period=4-weeks", days),
         ("  of one store", "/?period=7-days&store=S500", days),
         ("the inbox", "/inbox", tills),
         ("a search for two words", "/search?find=gouda+cheese", items),
@@ -74,6 +78,7 @@ pub(crate) async fn pages(table: &mut Table) {
         ("the list of items", "/catalogue", items),
         ("  its hundredth page by price", "/catalogue?sort=-price&offset=9900", items),
         ("  of a group", "/catalogue?group=Aisle+7", items),
+        ("  without a barcode", "/catalogue?tab=no-barcode", items),
         ("an item", "/catalogue/items/00977", days),
         ("a store", "/business/store?store=S500", days),
     ] {

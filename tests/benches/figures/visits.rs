@@ -28,6 +28,7 @@ const VISITS: usize = 15;
 const BARE_FOR: Duration = Duration::from_secs(2);
 const TOKEN: &str = "the-token-of-the-benches";
 pub(crate) const STORES: u64 = 1_000;
+const STORES_BOOKED_AT_ONCE: u64 = 50;
 const TILLS: u32 = 5;
 /// Of each store on each day.
 const RECEIPTS: u64 = 100;
@@ -161,14 +162,16 @@ fn shift(sold: &[Receipt], till: TillId, is_closed: bool) -> (Uuid, StoreId, Til
     (Uuid::now_v7(), first.store.clone(), till, document.expect("a document"))
 }
 
-/// Books a million receipts of ten lines.
-pub(crate) async fn sell_ten_days(hq: &Office, start: DateTime<FixedOffset>) -> Books {
+/// Books `daily_receipts` of ten lines for each store and day. Their number is a multiple of [`TILLS`].
+pub(crate) async fn sell(hq: &Office, start: DateTime<FixedOffset>, days: u64, daily_receipts: u64) -> Books {
     let till_state = Books::on(hq.node.database().clone(), start, (0..5_000).map(|item| format!("{item:05}"))).await;
-    for (day, store) in (0..DAYS).flat_map(|day| (0..STORES).map(move |store| (day, store))) {
+    let mut receipts = Vec::new();
+    let mut shifts = Vec::new();
+    for (day, store) in (0..days).flat_map(|day| (0..STORES).map(move |store| (day, store))) {
         let sale = |nth: u64| {
             let at = start + TimeDelta::seconds(i64::try_from(day * 86_400 + nth * 420 + store).expect("small"));
             let till = TillId(1 + u32::try_from(nth).expect("small") % TILLS);
-            let sequence = 1 + (day * RECEIPTS + nth) / u64::from(TILLS);
+            let sequence = 1 + (day * daily_receipts + nth) / u64::from(TILLS);
             let mut receipt = Receipt {
                 at,
                 business_day: at.date_naive(),
@@ -184,9 +187,13 @@ pub(crate) async fn sell_ten_days(hq: &Office, start: DateTime<FixedOffset>) -> 
             receipt.lines.extend(voided);
             receipt
         };
-        let sold = Vec::from_iter((0..RECEIPTS).map(sale));
-        till_state.take(&sold).await;
-        till_state.apply(&Vec::from_iter((1..=TILLS).map(|till| shift(&sold, TillId(till), day + 1 < DAYS)))).await;
+        let sold = Vec::from_iter((0..daily_receipts).map(sale));
+        shifts.extend((1..=TILLS).map(|till| shift(&sold, TillId(till), day + 1 < days)));
+        receipts.extend(sold);
+        if (store + 1).is_multiple_of(STORES_BOOKED_AT_ONCE) {
+            till_state.take(&std::mem::take(&mut receipts)).await;
+            till_state.apply(&std::mem::take(&mut shifts)).await;
+        }
     }
     till_state
 }
@@ -196,7 +203,7 @@ pub(crate) async fn receipts(table: &mut Table) {
     let start = DateTime::parse_from_rfc3339("2026-03-02T08:00:00Z").expect("a time");
     hear_nodes(folder.path()).await;
     let hq = office(folder.path()).await;
-    let till_state = sell_ten_days(&hq, start).await;
+    let till_state = sell(&hq, start, DAYS, RECEIPTS).await;
     let at = start + TimeDelta::days(7);
     till_state.take(&[Receipt { at, business_day: at.date_naive(), ..ledger::receipt("NEW", 1) }]).await;
     // The last day is still going on, so its sums for the chain are outdated.

@@ -57,7 +57,13 @@ pub fn trust_pages(certificate: Arc<BrowserCertificate>, concerns: &Concerns) ->
         if certificate.problem().is_none() || !principal.may(ViewStores) {
             return None;
         }
-        Some(Banner { text: l10n.tr("trust-not-renewed"), href: TRUST_PAGE, is_way_back: false, is_urgent: false })
+        Some(Banner {
+            text: l10n.tr("trust-not-renewed"),
+            advice: String::new(),
+            href: TRUST_PAGE,
+            is_way_back: false,
+            is_urgent: false,
+        })
     })
 }
 

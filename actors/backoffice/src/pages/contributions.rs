@@ -12,7 +12,7 @@ use web::address::{escaped, with_query};
 use web::charts::{self, ChartPoint, ChartShape};
 use web::components::{PageLink, Panel, PanelRow, StatusTone, dotted};
 use web::contributions::{
-    ChecklistStep, Contribution, ContributionResult, InboxEntry, ItemTopic, ListColumn, PANEL_ROWS_MAX, PageTopic,
+    ChecklistStep, Contribution, ContributionResult, InboxEntry, ItemTopic, ListColumn, PageTopic,
 };
 use web::page::Page;
 use web::pictures::item_picture_address;
@@ -21,7 +21,8 @@ use web::rights::{ChangeCatalogue, ViewSales, ViewStores};
 
 use super::query::{link, refused_in};
 use super::{TradeState, incidents, sales, seller};
-use crate::reports::sales::{ItemNetSales, best_items, item_days, item_totals, names, newest_day};
+use crate::reports::best_sellers::best_items;
+use crate::reports::sales::{ItemNetSales, item_days, item_totals, names, newest_day};
 
 type PanelPage = Page<(), TradeState>;
 
@@ -52,7 +53,7 @@ async fn for_home(page: &PanelPage, period: &ReportArguments) -> Result<Contribu
 }
 
 async fn best_sellers(page: &PanelPage, period: &ReportArguments) -> Result<Panel, ReportError> {
-    let best = best_items(&page.reader, period, PANEL_ROWS_MAX).await?;
+    let best = best_items(&page.reader, period).await?;
     let mut names = names(&page.reader, period, best.iter().map(|item| item.code.clone()).collect()).await?;
     names.by_code.insert(TICKET_CODE.to_owned(), page.tr("all-tickets"));
 

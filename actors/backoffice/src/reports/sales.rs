@@ -13,7 +13,7 @@ use db::filter::SqlFilter;
 use domain::vat::VatRate;
 use link::datasets::read::by_keys;
 use messages::v1::catalogue::{ITEMS, Item};
-use sea_orm::sea_query::{Expr, Order, Query, SelectStatement, UnionType};
+use sea_orm::sea_query::{Expr, Query, SelectStatement};
 use sea_orm::{DatabaseConnection, ExprTrait, FromQueryResult};
 use web::contributions::SellerTopic;
 use web::report::{
@@ -22,7 +22,7 @@ use web::report::{
 };
 
 use super::rows::{operator_names, within};
-use super::sums::{DaySources, NameColumn, days, summed};
+use super::sums::{NameColumn, days, summed};
 use super::trade_spec;
 
 const BY: [&str; 9] = ["day", "store", "till", "product", "hour", "tender", "vat", "group", "cashier"];
@@ -163,39 +163,13 @@ pub(crate) async fn item_days(
 }
 
 /// Selects `code` and `net` from the chain's sums by item.
-fn chain_sales(days: Vec<NaiveDate>) -> SelectStatement {
+pub(super) fn chain_sales(days: Vec<NaiveDate>) -> SelectStatement {
     Query::select()
         .expr(Expr::cust("key AS code, sales - returns AS net"))
         .from("sales_chain")
         .and_where(Expr::col("summed_by").eq("product"))
         .and_where(Expr::col("business_day").is_in(days))
         .take()
-}
-
-/// Returns up to `count` items with net sales, the largest first.
-pub(crate) async fn best_items(
-    database: &DatabaseConnection,
-    arguments: &ReportArguments,
-    count: usize,
-) -> Result<Vec<ItemNetSales>, ReportError> {
-    let DaySources { chained, others, .. } = days(database, arguments, "product").await?;
-    let mut sold = Query::select().expr(Expr::cust("code, sales - returns AS net")).from("sales_item").take();
-    if chained.is_empty() {
-        sold.cond_where(within(arguments));
-    } else {
-        sold.and_where(Expr::col("business_day").is_in(others)).union(UnionType::All, chain_sales(chained));
-    }
-    let best = Query::select()
-        .expr(Expr::cust("code, CAST(SUM(net) AS BIGINT) AS net"))
-        .from_subquery(sold, "sold")
-        .group_by_col("code")
-        .order_by("net", Order::Desc)
-        .order_by("code", Order::Asc)
-        .limit(count as u64)
-        .take();
-    let mut best: Vec<ItemNetSales> = best.fetch_rows(database).await?;
-    best.retain(|item| item.net > 0);
-    Ok(best)
 }
 
 /// The amount is in minor units.

@@ -213,6 +213,14 @@ pub(crate) struct DaySources {
     pub(crate) others: Vec<NaiveDate>,
     /// Receipts that have arrived since these sums were made.
     pub(crate) left_out: i64,
+    /// The chain's sums were made from this many receipts.
+    pub(crate) chained_receipts: i64,
+}
+
+impl DaySources {
+    pub(crate) fn are_all_chained(&self) -> bool {
+        self.others.is_empty() && !self.chained.is_empty()
+    }
 }
 
 /// `stamp` is the number of receipts that the day had when the chain's sums were made.
@@ -241,6 +249,7 @@ pub(crate) async fn days(database: &dyn Executor, arguments: &ReportArguments, b
         match stamp.filter(|stamp| *stamp == counted || (may_lag && *stamp >= LARGE_DAY_RECEIPTS)) {
             Some(stamp) => {
                 days.chained.push(business_day);
+                days.chained_receipts += stamp;
                 days.left_out += counted - stamp;
             }
             None => days.others.push(business_day),

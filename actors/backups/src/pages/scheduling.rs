@@ -111,7 +111,7 @@ pub(super) async fn save(page: &BackupsPage, sent: &FormData) -> Result<(), Http
         return Err(stale);
     }
 
-    let values = forms::read(l10n, &fields(l10n, scheduler), sent).map_err(HttpError::against_rules)?;
+    let values = forms::read(l10n, &fields(l10n, scheduler), sent)?;
     let schedule: BackupSchedule = serde_json::from_value(values.into()).map_err(HttpError::internal)?;
     check_schedule(l10n, &schedule)?;
 

@@ -30,6 +30,7 @@ fn customer(online: bool) -> Identification {
         owner: 5,
         number: "79161234417".into(),
         name: "Анна Петровна".into(),
+        replaced_cards: Vec::new(),
         tier: "gold".into(),
         birthday: None,
         first_purchase: false,

@@ -34,6 +34,7 @@ pub mod rights;
 pub mod rounding;
 pub mod sale_error;
 pub mod schema;
+pub mod serial_line;
 pub mod shift;
 pub mod stand_in;
 pub mod stock;

@@ -31,6 +31,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::ids::StoreId;
+use crate::loyalty::phone;
 use crate::require;
 use crate::schema::offer_schema;
 use crate::validation::{ValidationError, check_count, check_range, check_text};
@@ -239,8 +240,11 @@ impl TargetGroups {
         std::iter::once(store.as_str()).chain(zones.into_iter().map(|(name, _)| name.as_str())).collect()
     }
 
+    /// Lists the groups that have this card, or this phone however it is typed.
     pub fn of_customer<'a>(&'a self, number: &'a str) -> impl Iterator<Item = &'a String> {
-        self.customers.iter().filter(move |(_, numbers)| numbers.contains(number)).map(|(name, _)| name)
+        let spellings = if self.customers.is_empty() { Vec::new() } else { phone::spellings(number) };
+        let is_among = move |members: &BTreeSet<String>| spellings.iter().any(|spelling| members.contains(spelling));
+        self.customers.iter().filter(move |(_, members)| is_among(members)).map(|(name, _)| name)
     }
 
     pub fn check(&self) -> Result<(), ValidationError> {

@@ -13,9 +13,47 @@ use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
 use rustls::{ClientConfig, RootCertStore};
 
+const PASTED_BYTES_MAX: usize = 20_000;
 const TLS_FAILED: &str = "TLS failed (a private certificate needs `ca_file`, the host as subjectAltName, and CA:FALSE)";
 
-/// The caller sets the deadline. Without `ca_file` the system's certificates are trusted.
+/// Says where the certificates come from that vouch for a server.
+pub enum TrustedRoots {
+    System,
+    PemFile(PathBuf),
+    PemText(String),
+}
+
+impl TrustedRoots {
+    pub fn of_settings(certificate: Option<&str>, ca_file: Option<&Path>) -> TrustedRoots {
+        match (certificate, ca_file) {
+            (Some(text), _) => TrustedRoots::PemText(text.to_owned()),
+            (None, Some(file)) => TrustedRoots::PemFile(file.to_owned()),
+            (None, None) => TrustedRoots::System,
+        }
+    }
+
+    /// It may read files, and fails if it finds no usable certificate.
+    fn load(&self) -> anyhow::Result<RootCertStore> {
+        let mut roots = RootCertStore::empty();
+        roots.add_parsable_certificates(match self {
+            TrustedRoots::System => rustls_native_certs::load_native_certs().certs,
+            TrustedRoots::PemFile(file) => CertificateDer::pem_file_iter(file)
+                .and_then(Iterator::collect::<Result<Vec<_>, _>>)
+                .with_context(|| format!("cannot read {}", file.display()))?,
+            TrustedRoots::PemText(text) => CertificateDer::pem_slice_iter(text.as_bytes()).collect::<Result<_, _>>()?,
+        });
+        ensure!(!roots.is_empty(), "no trusted certificates were found: check `ca_file`");
+        Ok(roots)
+    }
+}
+
+/// Tells whether somebody has pasted a usable certificate, and has not pasted its key with it.
+pub fn is_pasted_certificate(text: &str) -> bool {
+    let is_plausible = text.len() <= PASTED_BYTES_MAX && !text.contains("PRIVATE KEY");
+    is_plausible && TrustedRoots::PemText(text.to_owned()).load().is_ok()
+}
+
+/// The caller sets the deadline.
 ///
 /// Each call has a connection of its own and reads the certificates again, so a renewed file needs no restart.
 pub async fn call(
@@ -23,10 +61,10 @@ pub async fn call(
     uri: &Uri,
     headers: &[(&str, &str)],
     body: Vec<u8>,
-    ca_file: Option<PathBuf>,
+    trusted: TrustedRoots,
 ) -> anyhow::Result<Response> {
     let roots = match uri.scheme_str() {
-        Some("https") => tokio::task::spawn_blocking(move || trusted_roots(ca_file.as_deref())).await??,
+        Some("https") => tokio::task::spawn_blocking(move || trusted.load()).await??,
         _ => RootCertStore::empty(),
     };
     let request = client(roots)?.request(method, uri.to_string()).body(body);
@@ -68,18 +106,6 @@ fn client(roots: RootCertStore) -> anyhow::Result<Client> {
     #[cfg(target_os = "linux")]
     let builder = builder.tcp_user_timeout(None);
     Ok(builder.build()?)
-}
-
-fn trusted_roots(ca_file: Option<&Path>) -> anyhow::Result<RootCertStore> {
-    let mut roots = RootCertStore::empty();
-    roots.add_parsable_certificates(match ca_file {
-        Some(file) => CertificateDer::pem_file_iter(file)
-            .and_then(Iterator::collect::<Result<Vec<_>, _>>)
-            .with_context(|| format!("cannot read {}", file.display()))?,
-        None => rustls_native_certs::load_native_certs().certs,
-    });
-    ensure!(!roots.is_empty(), "no trusted certificates were found: check `ca_file`");
-    Ok(roots)
 }
 
 /// Keeps the step that failed and its cause. The address is dropped, because its query may hold a secret.

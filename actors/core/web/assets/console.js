@@ -33,7 +33,7 @@ for (const badge of all("[data-text-from]", HTMLElement)) {
 }
 
 // The field that a refusal names may be folded away.
-if (document.querySelector(".refusal:not([hidden])")) {
+if (document.querySelector(".refusal:not([hidden])") && !document.querySelector("[aria-invalid]")) {
   for (const fold of all("details.more", HTMLDetailsElement)) fold.open = true;
 }
 

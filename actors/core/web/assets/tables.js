@@ -103,29 +103,37 @@ for (const table of document.querySelectorAll("table")) {
   }
 }
 
-for (const form of document.querySelectorAll(".list-view form")) {
-  if (!(form instanceof HTMLFormElement)) continue;
-  for (const select of form.querySelectorAll("select")) select.addEventListener("change", () => form.requestSubmit());
+for (const select of document.querySelectorAll("select")) {
+  if (select.closest(".list-view")) select.addEventListener("change", () => select.form?.requestSubmit());
+}
 
-  const inputs = [...form.querySelectorAll("input")];
+/**
+ * Shows in the bar how many rows are ticked, and lets "Select all" stand for the rows of all pages.
+ * @param {HTMLFormElement} bar
+ * @returns {void}
+ */
+function followTicks(bar) {
+  const inputs = [...bar.elements].filter((element) => element instanceof HTMLInputElement);
   const everything = inputs.find((input) => input.name === "all");
   const picks = inputs.filter((input) => input.name === "pick");
-  const count = form.querySelector("output");
-  if (!everything || !count) continue;
   const unticked = () => picks.filter((pick) => !pick.checked);
   const showCount = () => {
-    everything.indeterminate = everything.checked && unticked().length > 0;
-    count.value = String((everything.checked ? Number(everything.dataset.total) : picks.length) - unticked().length);
+    if (everything) everything.indeterminate = everything.checked && unticked().length > 0;
+    const total = everything?.checked ? Number(everything.dataset.total) : picks.length;
+    bar.querySelector("output")?.replaceChildren(String(total - unticked().length));
   };
-  everything.addEventListener("change", () => picks.forEach((pick) => (pick.checked = everything.checked)));
-  form.addEventListener("change", showCount);
+  everything?.addEventListener("change", () => picks.forEach((pick) => (pick.checked = everything.checked)));
+  addEventListener("change", showCount);
   addEventListener("pageshow", showCount);
-  form.addEventListener("formdata", ({ formData }) => {
-    if (!everything.checked) return;
+  bar.addEventListener("formdata", ({ formData }) => {
+    if (!everything?.checked) return;
     formData.delete("pick");
     for (const pick of unticked()) formData.append("except", pick.value);
   });
 }
+
+const bulkBar = document.forms.namedItem("bulk");
+if (bulkBar) followTicks(bulkBar);
 
 // A preview is applied once, and only while the fields above it still say what it shows.
 const apply = document.querySelector("form:has([name=previewed]) button");

@@ -50,6 +50,7 @@ pub async fn gather(site: &Data<Site>, principal: &Principal, topic: PageTopic) 
     for answer in join_all(answers.map(|answer| tokio::time::timeout(ANSWER_TIMEOUT, answer))).await {
         match answer {
             Ok(Ok(part)) => {
+                all.item_tabs.extend(part.item_tabs);
                 all.columns.extend(part.columns);
                 all.figures.extend(part.figures);
                 all.panels.extend(part.panels);
@@ -67,6 +68,7 @@ pub async fn gather(site: &Data<Site>, principal: &Principal, topic: PageTopic) 
             }
         }
     }
+    all.item_tabs.sort_by_key(|tab| tab.name);
     all.columns.sort_by_key(|column| column.position);
     all.panels.sort_by_key(|panel| panel.position);
     all.inbox.sort_by_key(|entry| entry.tone);
@@ -86,7 +88,7 @@ fn banner_entry(site: &Site, principal: &Principal, banner: Banner) -> InboxEntr
         icon: "alert",
         title: banner.text,
         place: String::new(),
-        advice: String::new(),
+        advice: banner.advice,
         action: line.map(|line| PageLink::new(line.label, line.href)),
     }
 }

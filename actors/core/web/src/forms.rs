@@ -6,8 +6,8 @@ mod form;
 pub mod lenient;
 pub mod picker;
 pub mod stale;
+mod view;
 
-use askama::Template;
 use domain::limits::AMOUNT_MAX;
 use domain::money::{Money, Price, plain_amount};
 use domain::validation::ValidationError;
@@ -18,9 +18,8 @@ use crate::http_error::HttpError;
 use crate::texts::{Language, Localizer};
 
 pub use form::{Button, Form, button};
+pub use view::render;
 
-/// Blank rows below the filled ones. Saving adds more.
-const EMPTY_ROWS: usize = 8;
 const CHECKED: &str = "true";
 /// The name of the parameter that says which button was pressed.
 pub const ACTION: &str = "do";
@@ -91,6 +90,7 @@ pub struct Field {
     optional: bool,
     fixed: bool,
     picker: Option<picker::PickerBinding>,
+    decimal_inputs: Vec<&'static str>,
 }
 
 impl Field {
@@ -106,6 +106,7 @@ impl Field {
             optional: false,
             fixed: false,
             picker: None,
+            decimal_inputs: Vec::new(),
         }
     }
 
@@ -127,6 +128,12 @@ impl Field {
     /// Set the initial value; "true" checks a flag.
     pub fn with(mut self, value: impl Into<String>) -> Field {
         self.value = value.into();
+        self
+    }
+
+    /// Shows a text field of one of these names, or such columns of a table, with the reader's decimal mark.
+    pub fn with_decimals_in(mut self, names: impl IntoIterator<Item = &'static str>) -> Field {
+        self.decimal_inputs.extend(names);
         self
     }
 
@@ -170,13 +177,13 @@ fn rows(form_data: &FormData, field: &Field, columns: &[Choice]) -> Vec<Vec<Stri
     (0..count).map(row).filter(|row| row.iter().any(|text| !text.is_empty())).collect()
 }
 
-/// Parse the form into JSON. The error is a message about the first invalid field.
-pub fn read(l10n: &Localizer, fields: &[Field], form_data: &FormData) -> Result<Map<String, Value>, String> {
+/// Parse the form into JSON. The refusal points at the first invalid field.
+pub fn read(l10n: &Localizer, fields: &[Field], form_data: &FormData) -> Result<Map<String, Value>, HttpError> {
     let mut object = Map::new();
     let mut group = None;
     for field in fields {
         group = field.heading.as_deref().or(group);
-        let value = value(field, form_data).map_err(|invalid| invalid.message(l10n, group, field))?;
+        let value = value(field, form_data).map_err(|invalid| invalid.refusal(l10n, group, field))?;
         object.insert(field.name.clone(), value);
     }
     Ok(object)
@@ -197,6 +204,11 @@ pub fn explain(l10n: &Localizer, invalid: &ValidationError) -> String {
     l10n.find_with_args(invalid.key, &invalid.args).unwrap_or_else(|| invalid.key.to_owned())
 }
 
+/// Refuses a form with the sentence `text`, and points at the field that is invalid.
+pub fn refusal(l10n: &Localizer, text: String, invalid: &ValidationError) -> HttpError {
+    HttpError::against_rules(text).at_field(&invalid.field, &explain(l10n, invalid))
+}
+
 struct InvalidInput<'a> {
     /// The text with this key explains the mistake.
     key: &'static str,
@@ -204,15 +216,10 @@ struct InvalidInput<'a> {
 }
 
 impl InvalidInput<'_> {
-    fn message(&self, l10n: &Localizer, group: Option<&str>, field: &Field) -> String {
-        let why = l10n.tr_with(self.key, [("given", self.input.into())]);
-        let label = field.label.as_str();
-        match group {
-            None => l10n.tr_with("form-field", [("field", label.into()), ("why", why.into())]),
-            Some(group) => {
-                l10n.tr_with("form-of-field", [("group", group.into()), ("field", label.into()), ("why", why.into())])
-            }
-        }
+    fn refusal(&self, l10n: &Localizer, group: Option<&str>, field: &Field) -> HttpError {
+        let reason = l10n.tr_with(self.key, [("given", self.input.into())]);
+        let label = group.map_or_else(|| field.label.clone(), |group| format!("{group}, {}", field.label));
+        HttpError::invalid_field(l10n, &field.name, &label, &reason)
     }
 }
 
@@ -328,141 +335,4 @@ fn plain(value: &Value) -> String {
         Value::String(text) => text.clone(),
         other => other.to_string(),
     }
-}
-
-struct FieldView<'a> {
-    field: &'a Field,
-    control: &'static str,
-    value: &'a str,
-    options: Vec<(&'a Choice, bool)>,
-    columns: Vec<(String, &'a str)>,
-    rows: Vec<Vec<String>>,
-    lines: usize,
-}
-
-impl FieldView<'_> {
-    fn is_ticked(&self) -> bool {
-        [CHECKED, "yes"].contains(&self.value)
-    }
-
-    fn summary(&self, l10n: &Localizer) -> Option<String> {
-        let label = &self.field.label;
-        match self.field.kind {
-            _ if self.value.is_empty() => None,
-            FieldKind::Day | FieldKind::Moment => Some(format!("{label}: {}", l10n.stored_day(self.value))),
-            FieldKind::Flag => self.is_ticked().then(|| label.clone()),
-            FieldKind::Choice(_) | FieldKind::Words(_) => {
-                let chosen = self.options.iter().filter(|(_, is_chosen)| *is_chosen);
-                Some(format!("{label}: {}", Vec::from_iter(chosen.map(|(choice, _)| choice.label.as_str())).join(", ")))
-            }
-            _ => Some(format!("{label}: {}", sheets::excerpt(self.value))),
-        }
-    }
-}
-
-#[derive(Template)]
-#[template(path = "fields.html")]
-struct FieldsTemplate<'a> {
-    l10n: &'a Localizer,
-    /// Keeps element ids unique among the forms of a page.
-    id: &'a str,
-    groups: Vec<&'a [FieldView<'a>]>,
-    seen: &'a str,
-}
-
-impl FieldsTemplate<'_> {
-    fn help_id(&self, field: &Field) -> String {
-        format!("help-{}-{}", self.id, field.name)
-    }
-
-    /// Says what is set inside a fold.
-    fn summary(&self, group: &[FieldView<'_>]) -> String {
-        Vec::from_iter(group.iter().filter_map(|view| view.summary(self.l10n))).join(" · ")
-    }
-
-    fn row_label(&self, label: &str, number: usize) -> String {
-        self.l10n.tr_with("row", [("label", label.into()), ("row", number.into())])
-    }
-}
-
-/// Render the fields as HTML. `id` must be unique among the page's forms.
-pub fn render(l10n: &Localizer, id: &str, fields: &[Field], form_data: &FormData) -> Result<String, HttpError> {
-    render_fields(l10n, id, fields, form_data).map_err(|error| HttpError::internal(format!("form not drawn: {error}")))
-}
-
-fn render_fields(l10n: &Localizer, id: &str, fields: &[Field], form_data: &FormData) -> askama::Result<String> {
-    let value = |field: &'_ Field| -> String {
-        let typed = form_data.iter().find(|(known, _)| *known == field.name).map(|(_, text)| text.trim().to_owned());
-        // A field that is missing from a submitted form was left empty.
-        let value = typed.unwrap_or_else(|| if form_data.is_empty() { field.value.clone() } else { String::new() });
-        match field.kind {
-            FieldKind::Limit if is_no_limit(&value) => l10n.tr("no-limit"),
-            FieldKind::TaxRate if is_no_tax(&value) => l10n.tr("form-no-tax"),
-            FieldKind::Amount | FieldKind::Amounts | FieldKind::Limit | FieldKind::Price | FieldKind::Percent
-                if l10n.language() != Language::En =>
-            {
-                Vec::from_iter(value.lines().map(with_decimal_comma)).join("\n")
-            }
-            _ => value,
-        }
-    };
-    let values: Vec<String> = fields.iter().map(value).collect();
-    let views: Vec<FieldView<'_>> =
-        fields.iter().zip(&values).map(|(field, value)| field_view(field, value, form_data)).collect();
-    let groups = views.chunk_by(|_, next| next.field.heading.is_none()).collect();
-    FieldsTemplate { l10n, id, groups, seen: text(form_data, stale::SEEN) }.render()
-}
-
-/// Three decimals keep their point, because "1,250" could be read as thousands.
-fn with_decimal_comma(amount: &str) -> String {
-    match amount.split_once('.') {
-        Some((whole, fraction)) if fraction.len() <= 2 && !whole.contains(',') => format!("{whole},{fraction}"),
-        _ => amount.to_owned(),
-    }
-}
-
-fn field_view<'a>(field: &'a Field, value: &'a str, form_data: &FormData) -> FieldView<'a> {
-    let options = Vec::new();
-    let columns = Vec::new();
-    let rows = Vec::new();
-    let mut view = FieldView { field, control: "text", value, options, columns, rows, lines: 0 };
-    match &field.kind {
-        FieldKind::Flag => view.control = "flag",
-        FieldKind::Whole => view.control = "whole",
-        FieldKind::Amount | FieldKind::Price | FieldKind::Percent => view.control = "decimal",
-        FieldKind::Limit => view.control = "limit",
-        FieldKind::TaxRate => view.control = "rate",
-        FieldKind::Text => (),
-        FieldKind::Password => {
-            view.control = "password";
-            view.value = "";
-        }
-        FieldKind::Search => view.control = "search",
-        FieldKind::Day => view.control = "day",
-        FieldKind::Moment => view.control = "moment",
-        FieldKind::Amounts | FieldKind::Texts => {
-            view.control = "area";
-            view.lines = value.lines().count().max(4);
-        }
-        FieldKind::Area => {
-            view.control = "area";
-            view.lines = 16;
-        }
-        FieldKind::Choice(choices) => {
-            view.control = "choice";
-            view.options = choices.iter().map(|choice| (choice, choice.value == value)).collect();
-        }
-        FieldKind::Words(choices) => {
-            view.control = "words";
-            let has = |choice: &Choice| texts(form_data, &field.name).any(|word| word == choice.value);
-            view.options = choices.iter().map(|choice| (choice, has(choice))).collect();
-        }
-        FieldKind::Rows(columns) => {
-            view.control = "rows";
-            view.rows = self::rows(form_data, field, columns);
-            view.rows.extend((0..EMPTY_ROWS).map(|_| vec![String::new(); columns.len()]));
-            view.columns = columns.iter().map(|column| (input_name(field, column), column.label.as_str())).collect();
-        }
-    }
-    view
 }

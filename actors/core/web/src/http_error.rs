@@ -40,6 +40,14 @@ pub struct HttpError {
     form: ErrorFormat,
     /// The visitor comes back to this address after signing in.
     next: Box<str>,
+    pub(crate) field: Option<Box<FieldError>>,
+}
+
+/// A refused form shows the reason under the field that is at fault.
+#[derive(Clone, Debug)]
+pub(crate) struct FieldError {
+    pub(crate) name: String,
+    pub(crate) reason: String,
 }
 
 /// A refusal. The code is stable; the text is for people.
@@ -129,6 +137,18 @@ impl HttpError {
     /// The request breaks a business rule; nothing was changed.
     pub fn against_rules(text: impl Into<String>) -> HttpError {
         HttpError::new(StatusCode::UNPROCESSABLE_ENTITY, "OS-1103", text)
+    }
+
+    /// Refuses the value of one field. The reason is a clause without a full stop.
+    pub fn invalid_field(l10n: &Localizer, name: &str, label: &str, reason: &str) -> HttpError {
+        let text = l10n.tr_with("form-field", [("field", label.into()), ("why", reason.into())]);
+        HttpError::against_rules(text).at_field(name, reason)
+    }
+
+    /// Points at a field by its name, or at a cell of a form's table by its row and column, as in "3.price".
+    #[must_use]
+    pub fn at_field(self, name: &str, reason: &str) -> HttpError {
+        HttpError { field: Some(Box::new(FieldError { name: name.to_owned(), reason: reason.to_owned() })), ..self }
     }
 
     pub fn too_large(text: impl Into<String>) -> HttpError {

@@ -20,6 +20,7 @@ pub mod assets;
 pub mod authentication;
 pub mod body;
 mod body_limits;
+pub mod bulk;
 pub mod channel;
 pub mod charts;
 pub mod client;

@@ -2,8 +2,9 @@
 
 use askama::Template;
 
+use crate::bulk::BulkActions;
 use crate::components::{PageLink, icon};
-use crate::forms::{ACTION, Button, Form, FormData};
+use crate::forms::Form;
 use crate::table::Table;
 use crate::texts::Localizer;
 
@@ -15,19 +16,16 @@ pub struct ListPaging {
     pub next: Option<String>,
 }
 
-/// Its form leads to a preview, with the button as [`ACTION`]. It sends `pick` for each ticked row, or `all` for all
-/// that the filter finds and `except` for each of those that was unticked.
-pub struct BulkActions {
-    pub address: &'static str,
-    /// It repeats the filter.
-    pub hidden: FormData,
-    pub buttons: Vec<Button>,
+pub struct ListTab {
+    pub link: PageLink,
+    pub is_shown: bool,
 }
 
 #[derive(Template)]
 #[template(path = "list_view.html")]
 pub struct ListView {
     pub l10n: Localizer,
+    pub tabs: Vec<ListTab>,
     pub filter: Form,
     /// Each names a filter that is on, and leads to the list without it.
     pub chips: Vec<PageLink>,
@@ -47,7 +45,11 @@ impl ListView {
         self.l10n.tr_with("list-range", [("first", first), ("last", last), ("total", self.l10n.count(total).into())])
     }
 
+    fn total_text(&self) -> String {
+        self.l10n.count(self.paging.total)
+    }
+
     fn select_all_text(&self) -> String {
-        self.l10n.tr_with("list-select-all", [("total", self.l10n.count(self.paging.total).into())])
+        self.l10n.tr_with("list-select-all", [("total", self.total_text().into())])
     }
 }

@@ -5,6 +5,7 @@ use actix_web::http::header;
 use askama::Template;
 use messages::v1::business::Directory;
 
+use crate::bulk::BulkActions;
 use crate::components::{FigureRow, KeyFigure, PageLink, Panel};
 use crate::console;
 use crate::contributions::topic::Contribution;
@@ -37,6 +38,8 @@ pub struct Section {
     pub filter: Option<Form>,
     pub facts: Vec<(String, String)>,
     pub table: Option<Table>,
+    /// These act on the ticked rows of the table. A page has at most one such table.
+    pub bulk: Option<BulkActions>,
     /// The name of the [`Fragment`](crate::live::Fragment) that replaces the table on a live page.
     pub live: Option<&'static str>,
     /// How many rows are shown, if the table was cut.
@@ -213,7 +216,7 @@ struct PageTemplate<'a> {
 
 impl PageTemplate<'_> {
     fn form(&self, form: &Form) -> askama::Result<String> {
-        form.render(&self.l10n, &self.layout.flash.form_data)
+        form.render(&self.l10n, &self.layout.flash)
     }
 
     fn figures(&self) -> FigureRow<'_> {

@@ -27,6 +27,8 @@ use crate::texts::{Language, Localizer, Texts};
 #[derive(Clone, Debug)]
 pub struct Banner {
     pub text: String,
+    /// The inbox adds this to a text that does not say what to do.
+    pub advice: String,
     /// The feature's line of the menu that says more. It is linked for visitors who may follow it.
     pub href: &'static str,
     /// An urgent one is red instead of amber, and stands on the pages of all groups.

@@ -16,7 +16,7 @@ pub struct Cell {
     pub note: String,
     /// The address of a small picture before the text. An empty address keeps its place free.
     pub picture: Option<String>,
-    /// It gives the row a checkbox with this value, for the bulk actions of a [`ListView`](crate::list_view::ListView).
+    /// It gives the row a checkbox with this value, for [`BulkActions`](crate::bulk::BulkActions).
     pub pick: Option<String>,
 }
 
@@ -89,6 +89,15 @@ pub struct Table {
 }
 
 impl Table {
+    /// Takes a [`Cell::pick`] for each row.
+    #[must_use]
+    pub fn with_picks(mut self, picks: impl IntoIterator<Item = Option<String>>) -> Table {
+        for (row, pick) in self.rows.iter_mut().zip(picks) {
+            row[0].pick = pick;
+        }
+        self
+    }
+
     /// Adds the currency of the business to the headings of amounts. The table was drawn from `data`, which has no points.
     pub fn name_currency(&mut self, data: &ReportTable, directory: &Directory) {
         let Some(currency) = directory.currency() else { return };

@@ -132,7 +132,7 @@ fn form(l10n: &Localizer, stored: Option<&BarcodeRule>) -> Form {
 }
 
 fn read_rule(l10n: &Localizer, sent: &FormData) -> Result<BarcodeRule, HttpError> {
-    let typed = forms::read(l10n, &fields(l10n, None), sent).map_err(HttpError::against_rules)?;
+    let typed = forms::read(l10n, &fields(l10n, None), sent)?;
     let typed: TypedRule = serde_json::from_value(typed.into()).map_err(HttpError::internal)?;
     let refusal = |key| HttpError::against_rules(l10n.tr_with(key, [("max", LABEL_CHARS_MAX.into())]));
     let offset = |position: usize| position.checked_sub(1).ok_or_else(|| refusal("barcode-bad-layout"));

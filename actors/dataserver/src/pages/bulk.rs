@@ -14,11 +14,11 @@ use serde::Deserialize;
 use sha2::{Digest, Sha256};
 use web::address::with_query;
 use web::body::FormBody;
+use web::bulk::BulkActions;
 use web::forms::lenient::Lenient;
 use web::forms::picker::GROUP_OPTIONS;
 use web::forms::{ACTION, Field, FieldKind, Form, button, choice, explain, texts};
 use web::http_error::{HttpError, HttpResult};
-use web::list_view::BulkActions;
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, ROWS_SHOWN, Section, redirect};
 use web::rights::ChangeCatalogue;
@@ -26,7 +26,7 @@ use web::table::{Cell, Table, TableOf};
 use web::texts::Localizer;
 
 use self::change::{BulkChange, PriceMode};
-use super::{CatalogueState, catalogue, failed, prices_in_force};
+use super::{CatalogueState, catalogue, failed, item_tabs, prices_in_force};
 use crate::item_index::{ItemOrder, ItemSelection};
 use crate::publisher::edits::RowEdit;
 use crate::requests::ROWS_MAX;
@@ -34,7 +34,7 @@ use crate::{browse, rules};
 
 pub(super) const PATH: &str = "/catalogue/bulk";
 /// These fields say which items are meant, and go from one step to the next.
-const SELECTION_FIELDS: [&str; 7] = ["pick", "all", "except", "name", "group", "code", "after"];
+const SELECTION_FIELDS: [&str; 8] = ["pick", "all", "except", "name", "group", "code", "after", "tab"];
 
 type BulkPage = Page<ChangeCatalogue, CatalogueState>;
 
@@ -70,6 +70,7 @@ pub(super) struct BulkForm {
     group: String,
     code: String,
     after: String,
+    tab: String,
     mode: String,
     /// It is a percentage, a price or a group.
     target: String,
@@ -93,7 +94,7 @@ impl BulkPlan {
 
 pub(super) fn actions(l10n: &Localizer, filter: &[(&str, &str)]) -> BulkActions {
     BulkActions {
-        address: PATH,
+        address: PATH.to_owned(),
         hidden: filter.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect(),
         buttons: [BulkKind::Prices, BulkKind::Group, BulkKind::Remove]
             .map(|kind| button(kind.name(), kind.title(l10n)))
@@ -143,7 +144,13 @@ pub(super) async fn submit(page: BulkPage, FormBody(form): FormBody<Lenient<Bulk
     let group = if form.kind == BulkKind::Group { &form.target } else { &form.group };
     Ok(redirect(&with_query(
         catalogue::PATH,
-        [("name", form.name.as_str()), ("group", group), ("changed", &changed.to_string()), ("undo", last_id)],
+        [
+            ("name", form.name.as_str()),
+            ("group", group),
+            ("tab", &form.tab),
+            ("changed", &changed.to_string()),
+            ("undo", last_id),
+        ],
     )))
 }
 
@@ -155,6 +162,7 @@ async fn selected_items(page: &BulkPage, form: &Lenient<BulkForm>) -> Result<Vec
             code_prefix: form.code.clone(),
             after_code: form.after.clone(),
             group: form.group.clone(),
+            subset: item_tabs::read(page, &form.tab).await.shown_subset,
         };
         codes = page.index.find(selection, ItemOrder::BY_NAME, 0..ROWS_MAX + 1).await.map_err(failed)?.codes;
     }
@@ -179,10 +187,7 @@ fn changed_items(l10n: &Localizer, form: &Lenient<BulkForm>, items: &[Item]) -> 
             .map_err(|invalid| HttpError::against_rules(explain(l10n, &invalid)))?,
     };
     let changed = Vec::from_iter(items.iter().map(|item| change.applied_to(item)));
-    changed
-        .iter()
-        .try_for_each(rules::check_item)
-        .map_err(|invalid| HttpError::against_rules(invalid.message(l10n)))?;
+    changed.iter().try_for_each(rules::check_item).map_err(|invalid| invalid.refusal(l10n))?;
     Ok(Some(changed))
 }
 

@@ -8,12 +8,12 @@ use domain::vat::VatRate;
 use serde::Deserialize;
 use web::address::{escaped, with_query};
 use web::components::{PageLink, dotted};
-use web::contributions::{Contribution, ItemTopic, PageTopic, gather};
+use web::contributions::{Contribution, ItemTab, ItemTopic, PageTopic, gather};
 use web::forms::lenient::{Lenient, parsed};
 use web::forms::picker::GROUP_OPTIONS;
 use web::forms::{Field, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
-use web::list_view::{ListPaging, ListView};
+use web::list_view::{ListPaging, ListTab, ListView};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section};
 use web::rights::{ChangeCatalogue, ViewCatalogue};
@@ -22,7 +22,7 @@ use web::table::{Cell, Column, Table, TableOf};
 use web::texts::Localizer;
 
 use super::prices_in_force::{self, PricedItem};
-use super::{CatalogueState, bulk, failed, imports, items, pictures, undo};
+use super::{CatalogueState, bulk, failed, imports, item_tabs, items, pictures, undo};
 use crate::browse;
 use crate::item_index::{ItemGroup, ItemOrder, ItemSelection, ItemSortKey};
 use crate::tax_classes::TaxClasses;
@@ -43,6 +43,7 @@ pub(super) struct CatalogueQuery {
     group: String,
     /// Links of earlier releases go on behind this code.
     after: String,
+    tab: String,
     sort: String,
     #[serde(deserialize_with = "parsed")]
     offset: Option<u32>,
@@ -55,8 +56,8 @@ pub(super) struct CatalogueQuery {
 }
 
 impl CatalogueQuery {
-    fn filter(&self) -> [(&'static str, &str); 4] {
-        [("name", &self.name), ("group", &self.group), ("code", &self.code), ("after", &self.after)]
+    fn filter(&self) -> [(&'static str, &str); 5] {
+        [("name", &self.name), ("group", &self.group), ("code", &self.code), ("after", &self.after), ("tab", &self.tab)]
     }
 
     fn sort(&self) -> TableSort<'_> {
@@ -90,14 +91,26 @@ impl CatalogueQuery {
             let label = format!("{}: {}", l10n.tr(&format!("catalogue-{name}")), sheets::excerpt(value));
             PageLink::new(label, with_query(PATH, self.filter().into_iter().filter(|(other, _)| *other != name)))
         };
-        self.filter().into_iter().filter(|(_, value)| !value.is_empty()).map(chip).collect()
+        self.filter().into_iter().filter(|(name, value)| *name != "tab" && !value.is_empty()).map(chip).collect()
+    }
+
+    fn tabs(&self, l10n: &Localizer, offered: Vec<ItemTab>) -> Vec<ListTab> {
+        let tab = |name: &str, label| {
+            let narrowed = CatalogueQuery { tab: name.to_owned(), ..self.clone() };
+            ListTab { link: PageLink::new(label, with_query(PATH, narrowed.filter())), is_shown: self.tab == name }
+        };
+        let mut tabs = vec![tab("", l10n.tr("catalogue-tab-all"))];
+        tabs.extend(offered.into_iter().map(|other| tab(other.name, other.label)));
+        tabs
     }
 }
 
 pub(super) async fn page(page: ListPage, query: Query<Lenient<CatalogueQuery>>) -> HttpResult {
     let l10n = &page.l10n;
     let CatalogueQuery { code, name, group, after, .. } = query.value.clone();
-    let selection = ItemSelection { text: name, code_prefix: code, after_code: after, group };
+    let offered = item_tabs::read(&page, &query.tab).await;
+    let selection =
+        ItemSelection { text: name, code_prefix: code, after_code: after, group, subset: offered.shown_subset };
     let offset = query.offset.unwrap_or_default() as usize;
     let found = page.index.find(selection, query.order(), offset..offset + ROWS_SHOWN).await.map_err(failed)?;
     let items = browse::with_codes(&page.reader, &found.codes).await.map_err(failed)?;
@@ -111,16 +124,19 @@ pub(super) async fn page(page: ListPage, query: Query<Lenient<CatalogueQuery>>) 
     }
 
     let chips = query.chips(l10n);
-    let is_whole_group = chips.len() == 1 && !query.group.is_empty() && found.total > 0;
+    let is_whole_group = chips.len() == 1 && query.tab.is_empty() && !query.group.is_empty() && found.total > 0;
     let may_change = page.may(ChangeCatalogue);
     let import = PageLink::new(l10n.tr("import-file"), imports::PATH);
     let mut empty_action = Some(PageLink::new(l10n.tr("list-clear-filters"), PATH));
-    if chips.is_empty() && found.total == 0 {
+    let mut tabs = query.tabs(l10n, offered.tabs);
+    if chips.is_empty() && query.tab.is_empty() && found.total == 0 {
+        tabs.clear();
         table.empty = l10n.tr("catalogue-none-yet");
         empty_action = may_change.then(|| import.clone());
     }
     let list = ListView {
         l10n: *l10n,
+        tabs,
         filter: filter_form(l10n, &query, page.index.groups().await.map_err(failed)?),
         chips,
         table,
@@ -134,8 +150,8 @@ pub(super) async fn page(page: ListPage, query: Query<Lenient<CatalogueQuery>>) 
     section.html = list.render().map_err(HttpError::internal)?;
     let done_key = if query.undone { "bulk-undone" } else { "bulk-done" };
     let done = query.changed.map(|count| l10n.tr_with(done_key, [("count", count.into())]));
-    let mut layout =
-        PageLayout { flash: Flash::done(done), is_incomplete: others.is_incomplete, ..PageLayout::default() };
+    let is_incomplete = others.is_incomplete || offered.is_incomplete;
+    let mut layout = PageLayout { flash: Flash::done(done), is_incomplete, ..PageLayout::default() };
     if let Some(count) = query.changed.filter(|_| may_change && !query.undo.is_empty()) {
         let form = Form::post("", undo::BULK, vec![button("", l10n.tr("bulk-undo"))]);
         layout.undo = Some(form.hidden("id", &query.undo).hidden("count", count.to_string()));
@@ -175,7 +191,7 @@ fn filter_form(l10n: &Localizer, query: &CatalogueQuery, groups: Vec<ItemGroup>)
         fields.push(field("group", FieldKind::Choice(choices)).with(&query.group));
     }
     fields.push(field("code", FieldKind::Text).with(&query.code));
-    Form::get(PATH, fields, l10n.tr("search")).hidden("sort", &query.sort)
+    Form::get(PATH, fields, l10n.tr("search")).hidden("sort", &query.sort).hidden("tab", &query.tab)
 }
 
 pub(super) fn group_address(group: &str) -> String {

@@ -74,7 +74,7 @@ pub(super) fn http_result<T>(
 ) -> Result<T, HttpError> {
     let busy = |error: SendError| HttpError::busy(l10n.tr_with("catalogue-busy", [("why", error.to_string().into())]));
     answer.map_err(busy)?.map_err(|error| match error {
-        PublishError::Invalid(invalid) => HttpError::against_rules(invalid.message(l10n)),
+        PublishError::Invalid(invalid) => invalid.refusal(l10n),
         PublishError::Refused(text) => HttpError::against_rules(text),
         PublishError::TooMany { .. } => HttpError::too_large(error.to_string()),
         PublishError::Busy(file) => HttpError::busy(l10n.tr_with("import-busy", [("file", file.into())])),

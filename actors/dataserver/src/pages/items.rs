@@ -1,6 +1,7 @@
 //! The form for adding, editing and removing one item.
 
 use actix_web::web::Query;
+use domain::barcode::is_gtin_length;
 use domain::ids::ItemCode;
 use domain::item::{FIELDS, Item, ItemField, ItemFieldKind};
 use domain::quantity::Unit;
@@ -128,7 +129,10 @@ fn from_form(l10n: &Localizer, mut form: Map<String, Value>) -> Result<Item, Htt
             ItemFieldKind::Weight | ItemFieldKind::Vat | ItemFieldKind::Hours => {
                 if let Some(Value::String(text)) = form.get(field.name) {
                     let value = import::read(field.kind, text);
-                    form[field.name] = value.map_err(|invalid| unusable(forms::explain(l10n, &invalid)))?;
+                    form[field.name] = value.map_err(|invalid| {
+                        let reason = forms::explain(l10n, &invalid);
+                        unusable(reason.clone()).at_field(field.name, &reason)
+                    })?;
                 }
             }
             _ => (),
@@ -175,7 +179,7 @@ async fn render(
         note: note.unwrap_or_default(),
         action: query.document.map_or_else(|| PATH.to_owned(), |id| format!("{PATH}?document={id}")),
         hidden: HiddenInput { name: "is_new", value: is_new.to_string() },
-        fields: forms::render(l10n, "item", &fields(l10n, is_new, &classes, stored.as_ref()), form_data)?,
+        fields: forms::render(l10n, "item", &fields(l10n, is_new, &classes, stored.as_ref()), form_data, refusal)?,
         may_change: true,
         remove: (!is_new)
             .then(|| RemoveButton { label: l10n.tr("item-remove"), confirmation: l10n.tr("item-remove-sure") }),
@@ -190,7 +194,7 @@ pub async fn page(page: ItemPage, query: Query<ItemQuery>) -> HttpResult {
     let form_data = if is_new {
         let first_class = classes.all().first().map(|class| &class.id);
         let is_barcode =
-            matches!(query.new_code.len(), 8 | 12..=14) && query.new_code.bytes().all(|byte| byte.is_ascii_digit());
+            is_gtin_length(query.new_code.len()) && query.new_code.bytes().all(|byte| byte.is_ascii_digit());
         forms::fill(
             &fields(&page.l10n, is_new, &classes, None),
             &json!({
@@ -231,7 +235,8 @@ async fn change(page: &ItemPage, query: &ItemQuery, form_data: &mut FormData) ->
 
     let fields = fields(l10n, is_new, &classes, stored.as_ref());
     if is_new && stored.is_some() {
-        return Err(HttpError::against_rules(l10n.tr_with("item-there-already", [("code", code.0.into())])));
+        let reason = l10n.tr_with("item-there-already", [("code", code.0.into())]);
+        return Err(HttpError::against_rules(&reason).at_field("code", &reason));
     }
     edit::require_fresh(l10n, &fields, stored.as_ref().map(to_form).as_ref(), form_data)?;
     if edit::is_removal(form_data) {
@@ -239,10 +244,10 @@ async fn change(page: &ItemPage, query: &ItemQuery, form_data: &mut FormData) ->
         return Ok(redirect(catalogue::PATH));
     }
 
-    let form = forms::read(l10n, &fields, form_data).map_err(HttpError::against_rules)?;
+    let form = forms::read(l10n, &fields, form_data)?;
     let item = from_form(l10n, form)?;
     // Nobody is asked to confirm what would then be refused.
-    rules::check_item(&item).map_err(|invalid| HttpError::against_rules(invalid.message(l10n)))?;
+    rules::check_item(&item).map_err(|invalid| invalid.refusal(l10n))?;
     let price = item.price.to_string();
     if forms::text(form_data, "confirmed_price") != price
         && let Some(question) = price_question(l10n, stored.as_ref(), &item)
@@ -253,7 +258,9 @@ async fn change(page: &ItemPage, query: &ItemQuery, form_data: &mut FormData) ->
     let twin = other_with_new_barcode(page, stored.as_ref(), &item).await?.unwrap_or_default();
     let address = with_query(&catalogue::item_address(&item), [("twin", twin.as_str())]);
     page.change.edit(l10n, &page.principal, Some(version), RowEdit::PutItem(Box::new(item))).await?;
-    Ok(redirect(&query.document.map_or(address, |id| format!("/stock/document?id={id}"))))
+    // Only the item's page warns about a shared barcode.
+    let document = query.document.filter(|_| twin.is_empty());
+    Ok(redirect(&document.map_or(address, |id| format!("/stock/document?id={id}"))))
 }
 
 /// Returns the code of another item that has one of the barcodes which this one is given.

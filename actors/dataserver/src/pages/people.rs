@@ -22,7 +22,7 @@ use web::texts::Localizer;
 use super::edit::{self, EditForm, HiddenInput, RemoveButton};
 use super::staff::{self, OperatorLookup, OperatorPage, StaffPage};
 use super::till_settings::sections::ROLES;
-use super::{failed, imports};
+use super::{failed, imports, people_bulk};
 use crate::browse;
 use crate::publisher::edits::RowEdit;
 use crate::requests::NewOperator;
@@ -44,7 +44,9 @@ pub async fn page(page: StaffPage, query: Query<PeopleQuery>) -> HttpResult {
     let OperatorPage { operators: people, next } = staff::list(&page, &query.after, ROWS_SHOWN).await?;
 
     let mut section = Section::new(l10n.tr("people-title"));
-    section.table = Some(table(l10n, &page.site.directory(), &people));
+    let picks = people.iter().map(|person| Some(person.number.0.clone()));
+    section.table = Some(table(l10n, &page.site.directory(), &people).with_picks(picks));
+    section.bulk = Some(people_bulk::actions(l10n));
     if !page.principal.stores.is_all() {
         section.note = l10n.tr("people-own-only");
     }
@@ -66,7 +68,7 @@ pub async fn page(page: StaffPage, query: Query<PeopleQuery>) -> HttpResult {
     )
 }
 
-fn table(l10n: &Localizer, directory: &Directory, people: &[Operator]) -> Table {
+pub(super) fn table(l10n: &Localizer, directory: &Directory, people: &[Operator]) -> Table {
     let link = |number: &str| Cell::link(number, format!("{PERSON}?number={}", escaped(number)));
     TableOf::new(l10n.tr("people-title"), people)
         .text(l10n.tr("person-number"), |person| link(&person.number.0))
@@ -139,7 +141,7 @@ async fn render(
     let is_new = subject == FormSubject::NewOperator;
     let has_card = subject == FormSubject::Stored { has_card: true };
     let title = if is_new { l10n.tr("person-new") } else { forms::text(form_data, "name").to_owned() };
-    let fields = forms::render(l10n, "person", &fields(page, is_new, form_data), form_data)?;
+    let fields = forms::render(l10n, "person", &fields(page, is_new, form_data), form_data, refusal)?;
     let has = |name| !forms::text(form_data, name).is_empty();
     let fields = OperatorTemplate {
         l10n,
@@ -195,7 +197,7 @@ struct PublicFields {
 }
 
 fn from_form(l10n: &Localizer, fields: &[Field], form_data: &FormData) -> Result<NewOperator, HttpError> {
-    let values = forms::read(l10n, fields, form_data).map_err(HttpError::against_rules)?;
+    let values = forms::read(l10n, fields, form_data)?;
     let values = serde_json::from_value(Value::Object(values));
     let PublicFields { number, name, role, stores } =
         values.map_err(|error| HttpError::bad_request(error.to_string()))?;
@@ -210,11 +212,12 @@ fn from_form(l10n: &Localizer, fields: &[Field], form_data: &FormData) -> Result
 /// Refuses a number that is taken. Its holder is named only to those who manage them.
 async fn require_free(page: &StaffPage, number: &str) -> Result<(), HttpError> {
     let Some(holder) = browse::operator(&page.reader, number).await.map_err(failed)? else { return Ok(()) };
-    Err(HttpError::against_rules(if page.principal.stores.cover(&holder.stores) {
+    let reason = if page.principal.stores.cover(&holder.stores) {
         page.l10n.tr_with("person-number-taken", [("number", number.into()), ("name", holder.name.into())])
     } else {
         page.l10n.tr_with("person-number-in-use", [("number", number.into())])
-    }))
+    };
+    Err(HttpError::against_rules(&reason).at_field("number", &reason))
 }
 
 pub async fn change(page: StaffPage, FormBody(mut form_data): FormBody<FormData>) -> HttpResult {

@@ -76,6 +76,6 @@ pub(super) fn put(
     }
     match pin::check(&new, stored.is_some()) {
         Ok(()) => Ok(RowEdit::PutOperator(new)),
-        Err(invalid) => Err(HttpError::against_rules(InvalidRecord::Operator(new.number, invalid).message(l10n))),
+        Err(invalid) => Err(InvalidRecord::Operator(new.number, invalid).refusal(l10n)),
     }
 }

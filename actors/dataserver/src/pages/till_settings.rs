@@ -211,14 +211,20 @@ impl OpenSection {
         if let Some(store) = &store {
             page.principal.require_store(store.as_str())?;
         }
-        let current = in_force(&page.reader, kind, store.as_ref()).await.map_err(failed)?;
+        let mut current = in_force(&page.reader, kind, store.as_ref()).await.map_err(failed)?;
+        // Users who are bound to stores cannot save a section, so the scales that are hidden from them are not lost.
+        let own_stores = &page.principal.stores;
+        if let Some(Value::Array(scales)) = current.value.get_mut("devices") {
+            scales.retain(|scale| scale["in_store"].as_str().is_none_or(|store| own_stores.has(store)));
+        }
         let today = page.visited_at().date_naive();
         let find_part = |shape| {
             let directory = page.site.directory();
             let named = Vec::from_iter(
                 forms::rows_of(&current.value, "devices").filter_map(|scale| scale["in_store"].as_str()),
             );
-            let mut stores = store_choices(&directory, directory.store_codes().chain(named.iter().copied()), &named);
+            let codes = directory.store_codes().filter(|code| own_stores.has(code));
+            let mut stores = store_choices(&directory, codes.chain(named.iter().copied()), &named);
             stores.sort_by_key(|choice| store.as_ref().is_none_or(|own| own.as_str() != choice.value));
             SectionPart::find(&page.l10n, shape, &current.value, part_path, today, stores)
                 .ok_or_else(|| HttpError::not_found(page.tr("part-gone")))
@@ -281,7 +287,11 @@ fn render<R>(page: &Page<R, CatalogueState>, open: &OpenSection, state: FormStat
         note: l10n.tr(origin_note(origin, store)),
         action: with_query(&address, [("part", open.part_path.as_str())]),
         hidden: HiddenInput { name: "store", value: code.to_owned() },
-        fields: if fields.is_empty() { String::new() } else { forms::render(l10n, "section", &fields, &form_data)? },
+        fields: if fields.is_empty() {
+            String::new()
+        } else {
+            forms::render(l10n, "section", &fields, &form_data, refusal)?
+        },
         may_change: page.may(ChangeCatalogue),
         remove: (origin == SettingsOrigin::Own)
             .then(|| RemoveButton { label: l10n.tr(back_to), confirmation: l10n.tr("section-remove-sure") }),
@@ -333,7 +343,7 @@ async fn edited_section(
     let value = if edit::is_removal(form_data) {
         open.part.as_ref().and_then(SectionPart::removed)
     } else {
-        let form = forms::read(l10n, &fields, form_data).map_err(HttpError::against_rules)?;
+        let form = forms::read(l10n, &fields, form_data)?;
         Some(match &open.part {
             Some(part) => {
                 let form = Value::Object(form);

@@ -16,10 +16,10 @@ use web::rights::OperateNode;
 use web::table::{Cell, TableOf};
 use web::texts::Localizer;
 
+use super::channels;
 use crate::outbox::{DeliveryFilter, DeliverySummary, WebhookEvent};
 use crate::saved::SavedReports;
 use crate::sender;
-use crate::settings::DispatchSettings;
 
 pub(super) const PATH: &str = "/deliveries";
 
@@ -28,6 +28,7 @@ pub(super) struct DeliveriesQuery {
     #[serde(rename = "only")]
     only_failed: bool,
     done: bool,
+    saved: bool,
 }
 
 #[derive(Deserialize)]
@@ -50,9 +51,11 @@ pub(super) async fn page(page: Page<OperateNode, SavedReports>, query: Query<Len
     let filter = if query.only_failed { DeliveryFilter::Failed } else { DeliveryFilter::All };
     let rows = page.outbox.newest(filter).await.map_err(HttpError::internal)?;
 
-    let sections = vec![list_section(l10n, &page.clock, rows, filter), channels_section(l10n, &page.outbox.settings)];
-    let flash = Flash::done(query.done.then(|| l10n.tr("queued-now")));
-    page.render_sheet(&l10n.tr("deliveries"), PATH, &PageLayout { flash, sections, ..PageLayout::default() })
+    let panels = channels::panels(&page).await.map_err(HttpError::internal)?;
+    let sections = vec![list_section(l10n, &page.clock, rows, filter)];
+    let done_key = if query.saved { "done-save" } else { "queued-now" };
+    let flash = Flash::done((query.done || query.saved).then(|| l10n.tr(done_key)));
+    page.render_sheet(&l10n.tr("deliveries"), PATH, &PageLayout { flash, panels, sections, ..PageLayout::default() })
 }
 
 fn state_cell(l10n: &Localizer, clock: &Clock, delivery: &DeliverySummary) -> Cell {
@@ -90,23 +93,18 @@ fn list_section(l10n: &Localizer, clock: &Clock, rows: Vec<DeliverySummary>, fil
     list
 }
 
-fn channels_section(l10n: &Localizer, settings: &DispatchSettings) -> Section {
-    let mut channels = Section::new(l10n.tr("channels")).note(l10n.tr("channels-note"));
-    channels.facts.extend(settings.mail.iter().map(|mail| (l10n.tr("mail-from"), mail.from.to_string())));
-    channels.facts.extend(settings.alarms.iter().map(|recipient| (l10n.tr("alarms-to"), recipient.to.to_string())));
-    channels.facts.extend(settings.webhooks.iter().map(|hook| (hook.channel(), hook.events.join(", "))));
-    channels
-}
-
 async fn queue_tests(page: &Page<OperateNode, SavedReports>) -> Result<(), DbErr> {
     let outbox = &page.outbox;
+    let settings = outbox.channels.settings();
     let by = &page.principal.name;
     let event = WebhookEvent { kind: "test", cause: uuid::Uuid::now_v7(), data: &json!({ "by": by }) };
-    for hook in &outbox.settings.webhooks {
+    for hook in &settings.webhooks {
         event.call(hook).into_insert().execute(&outbox.database.writer).await?;
     }
-    for recipient in &outbox.settings.alarms {
-        if let Some(mail) = outbox.mail(&recipient.to, &page.tr("test-mail"), by.clone(), None) {
+    let to_sender = settings.mail.iter().filter(|_| settings.alarms.is_empty()).map(|mail| &mail.from);
+    let subject = page.tr(if settings.alarms.is_empty() { "test-mail-server" } else { "test-mail" });
+    for to in settings.alarms.iter().map(|recipient| &recipient.to).chain(to_sender) {
+        if let Some(mail) = outbox.mail(to, &subject, by.clone(), None) {
             mail.execute(&outbox.database.writer).await?;
         }
     }

@@ -116,8 +116,7 @@ pub(super) async fn page(page: SavedReportsPage, Query(query): Query<saved::Repo
 }
 
 async fn read(page: &SavedReportsPage, form: &Lenient<SavedReportForm>) -> Result<SavedReport, HttpError> {
-    let mut values =
-        Value::from(forms::read(&page.l10n, &fields(page), &form.pairs).map_err(HttpError::against_rules)?);
+    let mut values = Value::from(forms::read(&page.l10n, &fields(page), &form.pairs)?);
     let mut query: saved::ReportParameters =
         serde_json::from_str(&form.kept).map_err(|_| HttpError::against_rules(page.tr("saved-how")))?;
     values["report"] = query.remove("report").unwrap_or_default().into();

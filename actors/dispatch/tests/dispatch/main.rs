@@ -1,4 +1,5 @@
 //! Mail and webhooks from a real head office.
 
 mod failures;
+mod pages;
 mod sending;

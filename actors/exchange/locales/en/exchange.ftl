@@ -76,3 +76,5 @@ exchange-done-save = Saved. The exchange starts in a few seconds.
 partner-in-file = This system is set up in the server's settings file, and can be changed only there.
 inbox-partner = The exchange with { $partner } is failing
 inbox-partner-advice = Its prices or your sales may arrive late. Nothing is lost, and the exchange is retried. The journal names the cause.
+inbox-remarks = The last file from { $partner } has skipped or doubtful rows
+inbox-remarks-advice = The tills may lack these items or prices. The journal lists the rows: correct them in that system and send the file again.

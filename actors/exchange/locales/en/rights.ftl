@@ -1,2 +1,1 @@
 right-OperateExchange = operate the exchange
-right-ConnectSystems = connect other systems

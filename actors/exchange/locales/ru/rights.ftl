@@ -1,2 +1,1 @@
 right-OperateExchange = управление обменом
-right-ConnectSystems = подключать другие системы

@@ -1,2 +1,1 @@
 right-OperateExchange = керування обміном
-right-ConnectSystems = підключати інші системи

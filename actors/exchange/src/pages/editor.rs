@@ -11,6 +11,7 @@ use web::forms::{self, ACTION, Field, FieldKind, Form, FormData, button};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
+use web::rights::ConnectSystems;
 
 use super::inputs::{self, PartnerInput, PartnerInputGroup};
 use super::partner_form::PartnerSurroundings;
@@ -19,8 +20,7 @@ use crate::format::set_option;
 use crate::formats;
 use crate::partner::Exchange;
 use crate::partner_book::{PARTNERS_MAX, PartnerEdit, PartnerEditError};
-use crate::rights::ConnectSystems;
-use crate::settings::{NAME_BYTES_MAX, PartnerSettings, is_partner_name};
+use crate::settings::{NAME_BYTES_MAX, PartnerAccessError, PartnerSettings, is_partner_name};
 
 type EditorPage = Page<ConnectSystems, Exchange>;
 
@@ -133,27 +133,24 @@ impl OpenPartner {
 
     fn read(&self, page: &EditorPage, sent: &FormData) -> Result<Value, HttpError> {
         let l10n = &page.l10n;
-        let typed = forms::read(l10n, &self.fields(page), sent).map_err(HttpError::against_rules)?;
+        let typed = forms::read(l10n, &self.fields(page), sent)?;
         let schemes = formats::make(self.format, Map::new()).map_err(HttpError::internal)?.schemes();
         let around = PartnerSurroundings { directory: &page.site.directory(), data_folder: &page.book.folder, schemes };
 
         let mut settings = Map::from_iter([("format".to_owned(), self.format.into())]);
         for input in self.inputs() {
             let value = input.read(&typed[&input.path], input.stored_in(&self.stored), &around).map_err(|invalid| {
-                let why = forms::explain(l10n, &invalid);
-                HttpError::against_rules(
-                    l10n.tr_with("form-field", [("field", input.label(l10n).into()), ("why", why.into())]),
-                )
+                HttpError::invalid_field(l10n, &input.path, &input.label(l10n), &forms::explain(l10n, &invalid))
             })?;
             if !value.is_null() {
                 set_option(&mut settings, &input.path, value);
             }
         }
         drop_unused_secrets(&mut settings, sent);
-        match access_mistake(&settings) {
-            Some(key) => Err(HttpError::against_rules(page.tr(key))),
-            None => Ok(settings.into()),
-        }
+        let parsed =
+            PartnerSettings::deserialize(&settings).map_err(|error| HttpError::against_rules(error.to_string()))?;
+        parsed.check_access().map_err(|error| HttpError::against_rules(page.tr(access_text_key(error))))?;
+        Ok(settings.into())
     }
 
     /// Returns the address to go on to.
@@ -161,7 +158,8 @@ impl OpenPartner {
         let l10n = &page.l10n;
         let name = if self.is_new() { forms::text(sent, "name") } else { &self.name };
         if !is_partner_name(name) {
-            return Err(HttpError::against_rules(l10n.tr_with("partner-bad-name", [("max", NAME_BYTES_MAX.into())])));
+            let reason = l10n.tr_with("partner-bad-name", [("max", NAME_BYTES_MAX.into())]);
+            return Err(HttpError::against_rules(&reason).at_field("name", &reason));
         }
         let is_removal = forms::text(sent, ACTION) == "remove" && !self.is_new();
         let after = if is_removal { Value::Null } else { self.read(page, sent)? };
@@ -195,16 +193,10 @@ fn drop_unused_secrets(settings: &mut Map<String, Value>, sent: &FormData) {
     }
 }
 
-/// Returns the key of a text. The checks of the settings would say the same in the words of a settings file.
-fn access_mistake(settings: &Map<String, Value>) -> Option<&'static str> {
-    let has = |key: &str| settings.contains_key(key);
-    if !["from", "to", "user", "allow_from"].into_iter().any(has) {
-        Some("partner-needs-place")
-    } else if has("user") != has("password") || (has("remote_password") && !has("remote_user")) {
-        Some("partner-needs-password")
-    } else if (has("user") && has("allow_from")) || (has("remote_user") && has("remote_token")) {
-        Some("partner-needs-one-way")
-    } else {
-        None
+fn access_text_key(error: PartnerAccessError) -> &'static str {
+    match error {
+        PartnerAccessError::NoPlace => "partner-needs-place",
+        PartnerAccessError::HalfOfSignIn | PartnerAccessError::NoRemoteUser => "partner-needs-password",
+        PartnerAccessError::UserAndAddresses | PartnerAccessError::UserAndToken => "partner-needs-one-way",
     }
 }

@@ -1,10 +1,13 @@
 //! Lists the settings that the form of a partner offers for each format.
 
+use domain::tender::TenderKind;
+use domain::word::word_of;
+use strum::VariantArray;
+
 use self::PartnerInputKind::*;
 use crate::formats::{mapped, set_retail};
 use crate::settings::{INTERVAL_S_MAX, TIMEOUT_S_MAX};
 
-const TENDERS: [&str; 8] = ["cash", "card", "qr", "gift", "prepaid", "credit", "points", "exchange"];
 const TABLES: [&str; 5] = ["receipts", "lines", "payments", "cash", "shifts"];
 const ENCODINGS: PartnerInputKind = OneOf(&["", "utf-8", "windows-1251", "windows-1252"]);
 const NUMBER: PartnerInputKind = Whole { min: 0, max: u32::MAX as i64 };
@@ -17,6 +20,7 @@ pub(super) enum PartnerInputKind {
     FileName,
     /// It is never shown, and stays as it is if nothing is typed.
     Secret,
+    Certificate,
     Whole {
         min: i64,
         max: i64,
@@ -91,7 +95,12 @@ pub(super) fn of_format(format: &str) -> Vec<PartnerInputGroup> {
     if format != "transit" {
         groups.push(group(
             "remote",
-            vec![input("remote_user", Text), input("remote_password", Secret), input("remote_token", Secret)],
+            vec![
+                input("remote_user", Text),
+                input("remote_password", Secret),
+                input("remote_token", Secret),
+                input("certificate", Certificate),
+            ],
         ));
     }
     groups.extend(format_options(format));
@@ -109,6 +118,7 @@ pub(super) fn of_format(format: &str) -> Vec<PartnerInputGroup> {
 }
 
 fn format_options(format: &str) -> Vec<PartnerInputGroup> {
+    let tenders = Vec::from_iter(TenderKind::VARIANTS.iter().map(word_of));
     match format {
         "frontol" => vec![
             group(
@@ -124,7 +134,7 @@ fn format_options(format: &str) -> Vec<PartnerInputGroup> {
                 ],
             ),
             group("taxes", vec![option("tax_groups", RatesByNumber)]),
-            option_table("payments", &TENDERS, NUMBER),
+            option_table("payments", &tenders, NUMBER),
             group("numbers", vec![option("goods_enterprise", NUMBER), option("enterprises", NumbersByStore)]),
         ],
         "set-retail" => vec![
@@ -132,7 +142,7 @@ fn format_options(format: &str) -> Vec<PartnerInputGroup> {
                 "options",
                 vec![option("inn", Text), option("reports", SomeOf(set_retail::STREAMS)), option("cancelled", Flag)],
             ),
-            option_table("tenders", &TENDERS, Text),
+            option_table("tenders", &tenders, Text),
             group("numbers", vec![option("price_shop", NUMBER), option("shops", NumbersByStore)]),
         ],
         "poslog" => vec![group("options", vec![option("utc_offset_minutes", Whole { min: -12 * 60, max: 14 * 60 })])],

@@ -101,6 +101,9 @@ fn ip_address(typed: &str) -> Result<Value, ValidationError> {
 
 impl PartnerInput {
     fn text_key(&self) -> String {
+        if self.kind == PartnerInputKind::Certificate {
+            return "form-certificate".to_owned();
+        }
         format!("input-{}", self.path.trim_start_matches("options.")).replace(['.', '_'], "-")
     }
 
@@ -123,6 +126,7 @@ impl PartnerInput {
         match self.kind {
             PartnerInputKind::Secret if stored.is_null() => field(FieldKind::Password),
             PartnerInputKind::Secret => field(FieldKind::Password).help(l10n.tr("input-secret-kept")),
+            PartnerInputKind::Certificate => field(FieldKind::Area),
             PartnerInputKind::Flag => field(FieldKind::Flag),
             PartnerInputKind::OptionalFlag => field(FieldKind::Choice(choices(l10n, &["", "true", "false"]))),
             PartnerInputKind::Day => field(FieldKind::Day),
@@ -185,6 +189,10 @@ impl PartnerInput {
         }
         if text.is_empty() && entries.is_empty() && *typed != true {
             return Ok(Value::Null);
+        }
+        if self.kind == PartnerInputKind::Certificate {
+            require!(program::http::is_pasted_certificate(text), "", "form-not-certificate");
+            return Ok(typed.clone());
         }
         check_count("", entries.len(), ENTRIES_MAX)?;
         for text in entries.iter().chain([typed]).filter_map(Value::as_str) {

@@ -114,17 +114,21 @@ async fn https_delivers_only_to_a_trusted_server() {
     let trusted = make();
     let ca_file = tempfile::NamedTempFile::new().expect("a file");
     std::fs::write(&ca_file, trusted.cert.pem()).expect("written");
-    let (office, listener) = calling("to", "https", json!({"ca_file": ca_file.path()})).await;
-    for (own, is_trusted) in [(make(), false), (trusted, true)] {
-        let key = PrivateKeyDer::Pkcs8(own.signing_key.serialize_der().into());
-        let config = rustls::ServerConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()));
-        let config = config.with_safe_default_protocol_versions().expect("TLS").with_no_client_auth();
-        let tls = TlsAcceptor::from(Arc::new(config.with_single_cert(vec![own.cert.into()], key).expect("a key")));
-        let server = async {
-            let stream = tls.accept(listener.accept().await.expect("a call").0).await.ok()?;
-            Some(reply(stream, &response("200 OK", "")).await)
-        };
-        let (sent, request) = tokio::join!(office.partner.send(), server);
-        assert_eq!((sent.is_ok(), request.is_some()), (is_trusted, is_trusted), "{sent:?}");
+    for settings in [json!({"ca_file": ca_file.path()}), json!({"certificate": trusted.cert.pem()})] {
+        let (office, listener) = calling("to", "https", settings).await;
+        for (own, is_trusted) in [(&make(), false), (&trusted, true)] {
+            let key = PrivateKeyDer::Pkcs8(own.signing_key.serialize_der().into());
+            let config =
+                rustls::ServerConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()));
+            let config = config.with_safe_default_protocol_versions().expect("TLS").with_no_client_auth();
+            let tls =
+                TlsAcceptor::from(Arc::new(config.with_single_cert(vec![own.cert.der().clone()], key).expect("a key")));
+            let server = async {
+                let stream = tls.accept(listener.accept().await.expect("a call").0).await.ok()?;
+                Some(reply(stream, &response("200 OK", "")).await)
+            };
+            let (sent, request) = tokio::join!(office.partner.send(), server);
+            assert_eq!((sent.is_ok(), request.is_some()), (is_trusted, is_trusted), "{sent:?}");
+        }
     }
 }

@@ -102,3 +102,4 @@ bad-protocol = The protocol of { $name } must be one of { $known }.
 bad-columns = { $name } must have 24 to 64 characters per line.
 bad-hours = "{ $given }" are not hours such as 22:00-06:00.
 bad-kind = "{ $given }" is not a kind of order: table, counter or takeaway is expected.
+alarm-advice = Dishes may not get cooked. Check the paper, cover and cable of the printer, ask the cooks, and print missing tickets again.

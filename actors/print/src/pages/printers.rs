@@ -149,11 +149,12 @@ async fn save(page: PrintersPage, form_data: FormData) -> HttpResult {
         return render(&page, stale);
     }
 
-    let routing = forms::read(l10n, &fields(l10n), &form_data)
-        .and_then(|values| read_routing(&values.into()).map_err(|invalid| forms::explain(l10n, &invalid)));
+    let routing = forms::read(l10n, &fields(l10n), &form_data).and_then(|values| {
+        read_routing(&values.into()).map_err(|invalid| forms::refusal(l10n, forms::explain(l10n, &invalid), &invalid))
+    });
     match routing {
         Ok(routing) => spooler_answer(page.spooler.reference().ask(SetRouting(routing)).await)?,
-        Err(why) => return render(&page, Flash::refused(HttpError::against_rules(why), form_data)),
+        Err(refusal) => return render(&page, Flash::refused(refusal, form_data)),
     }
     Ok(redirect(&format!("{PATH}?done=save")))
 }

@@ -98,6 +98,12 @@ impl Customer {
         exact.or_else(|| self.cards.iter().find(|card| phone::same(&card.number, number)))
     }
 
+    /// Lists the replaced cards that were issued before the card with this number.
+    pub(crate) fn cards_replaced_before(&self, number: &str) -> Vec<String> {
+        let older = self.cards.iter().take_while(|card| !phone::same(&card.number, number));
+        older.filter(|card| card.state == CardState::Replaced).map(|card| card.number.clone()).collect()
+    }
+
     pub fn account(&self, wallet: Wallet, asset: u32) -> AccountId {
         AccountId::wallet(kind_of(wallet), asset, self.owner)
     }

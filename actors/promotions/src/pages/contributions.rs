@@ -8,14 +8,15 @@ use domain::promotion::{BasketLine, Promotion};
 use domain::quantity::Quantity;
 use web::components::{PageLink, Panel, PanelRow, StatusBadge, StatusTone, dotted};
 use web::contributions::{
-    Contribution, ContributionResult, ItemTopic, PANEL_ROWS_MAX, PageTopic, PriceInForce, SEARCH_HITS_MAX, SearchText,
+    Contribution, ContributionResult, ItemSubset, ItemTab, ItemTopic, PANEL_ROWS_MAX, PageTopic, PriceInForce,
+    SEARCH_HITS_MAX, SearchText,
 };
 use web::http_error::HttpError;
 use web::page::Page;
 use web::places::store_names;
-use web::rights::ViewCatalogue;
+use web::rights::{StoreScope, ViewCatalogue};
 
-use super::{PRICES, PROMOTIONS, record};
+use super::{PRICES, PROMOTIONS, preview, record};
 use crate::book::{BookRecord, PromotionBook, PublishState, RecordPeriod};
 use crate::catalogue;
 
@@ -30,6 +31,9 @@ pub(super) async fn contribute(page: PanelPage, topic: Rc<PageTopic>) -> Contrib
     let panels = match &*topic {
         _ if !page.may(ViewCatalogue) => Vec::new(),
         PageTopic::Item(topic) => vec![price_sources(&page, topic).await?, item_promotions(&page, topic).await?],
+        PageTopic::ItemTabs { shown, stores } => {
+            return promoted_tab(&page, shown, stores).await.map(Contribution::of_item_tab);
+        }
         PageTopic::Search(text) => vec![
             matching::<Promotion>(&page, text, page.tr("tab-promotions"), PROMOTIONS).await?,
             matching::<PriceDocument>(&page, text, page.tr("tab-prices"), PRICES).await?,
@@ -93,10 +97,7 @@ async fn price_row(page: &PanelPage, in_force: &PriceInForce) -> Result<PanelRow
         ..PanelRow::default()
     };
     if let Some(entry) = &in_force.source {
-        // The summary spares decoding a document of thousands of rows.
-        let newest =
-            page.list::<PriceDocument>(entry.document.saturating_add(1), 1).await.map_err(HttpError::internal)?;
-        let summary = newest.into_iter().find(|summary| summary.id == i64::from(entry.document));
+        let summary = page.summary::<PriceDocument>(entry.document).await.map_err(HttpError::internal)?;
         let period = record::period_text(&page.l10n, RecordPeriod { from: Some(entry.from), until: entry.until });
         row.title = summary.map_or_else(|| page.tr("tab-prices"), |summary| summary.name);
         row.href = format!("{PRICES}/{}", entry.document);
@@ -114,20 +115,37 @@ pub(super) fn one_of(item: &Item) -> BasketLine {
     }
 }
 
-async fn item_promotions(page: &PanelPage, topic: &ItemTopic) -> Result<Panel, HttpError> {
-    let rules = catalogue::rules(&page.database.reader).await.map_err(HttpError::internal)?;
-    let places: Vec<&str> = topic.stores.0.iter().flat_map(|store| rules.groups.places(store)).collect();
+/// Reads the promotions of these stores that have not ended.
+async fn promotions_in(page: &PanelPage, stores: &StoreScope) -> Result<Vec<Promotion>, HttpError> {
+    let mut rules = catalogue::rules(&page.database.reader).await.map_err(HttpError::internal)?;
+    let places: Vec<&str> = stores.0.iter().flat_map(|store| rules.groups.places(store)).collect();
     let is_here = |promotion: &Promotion| {
-        topic.stores.is_all()
-            || promotion.stores.is_empty()
-            || places.iter().any(|place| promotion.stores.contains(*place))
+        stores.is_all() || promotion.stores.is_empty() || places.iter().any(|place| promotion.stores.contains(*place))
     };
     let has_ended =
         |promotion: &Promotion| promotion.until.is_some_and(|until| until <= *page.times_in_stores(promotion).start());
+    rules.promotions.retain(|promotion| is_here(promotion) && !has_ended(promotion));
+    Ok(rules.promotions)
+}
+
+/// A promotion for all goods is left out, because it would put the whole catalogue on the tab.
+async fn promoted_tab(page: &PanelPage, shown: &str, stores: &StoreScope) -> Result<ItemTab, HttpError> {
+    let name = "promoted";
+    let mut goods = Vec::new();
+    if shown == name {
+        let has_begun =
+            |promotion: &&Promotion| promotion.from.is_none_or(|from| from <= *page.times_in_stores(*promotion).end());
+        let promotions = promotions_in(page, stores).await?;
+        let wanted = promotions.iter().filter(has_begun).flat_map(preview::wanted_goods);
+        goods.extend(wanted.map(|wanted| wanted.goods).filter(|goods| !goods.is_everything()));
+    }
+    Ok(ItemTab { name, label: page.tr("items-promoted"), subset: ItemSubset::Promoted(goods) })
+}
+
+async fn item_promotions(page: &PanelPage, topic: &ItemTopic) -> Result<Panel, HttpError> {
+    let promotions = promotions_in(page, &topic.stores).await?;
     let line = one_of(&topic.item);
-    let applies = |promotion: &&Promotion| {
-        line.is_discountable && promotion.is_for(&line) && is_here(promotion) && !has_ended(promotion)
-    };
+    let applies = |promotion: &&Promotion| line.is_discountable && promotion.is_for(&line);
 
     let row = |promotion: &Promotion| {
         let state = record::state_text(
@@ -149,7 +167,7 @@ async fn item_promotions(page: &PanelPage, topic: &ItemTopic) -> Result<Panel, H
         is_aside: true,
         title: page.tr("tab-promotions"),
         link: Some(PageLink::new(page.tr("see-all"), PROMOTIONS)),
-        rows: rules.promotions.iter().rev().filter(applies).take(PANEL_ROWS_MAX).map(row).collect(),
+        rows: promotions.iter().rev().filter(applies).take(PANEL_ROWS_MAX).map(row).collect(),
         empty: page.tr("item-no-promotions"),
         ..Panel::default()
     })

@@ -239,7 +239,7 @@ pub(super) async fn read(
     form: &Lenient<RecordForm>,
 ) -> Result<Promotion, HttpError> {
     let kind = kinds::find(&form.kind).ok_or_else(HttpError::no_such_page)?;
-    let values = forms::read(l10n, &fields(l10n, kind), &form.pairs).map_err(HttpError::against_rules)?;
+    let values = forms::read(l10n, &fields(l10n, kind), &form.pairs)?;
     read_promotion(book, l10n, id, kind, form, &Value::Object(values)).await.map_err(|error| refusal(l10n, error))
 }
 
@@ -253,7 +253,7 @@ async fn read_promotion(
 ) -> Result<Promotion, BookError> {
     let pairs = &form.pairs;
     // Only the page asks for this. A program may name a group that it makes later.
-    if !text(pairs, "checks_names").is_empty() {
+    if !text(pairs, "checks_names").is_empty() && !text(pairs, "customers").is_empty() {
         let known = places::audiences(book).await?;
         if let Some(name) = typed::list(text(pairs, "customers"), &[',']).find(|name| !known.contains(*name)) {
             return Err(validation_error!("customers", "bad-audience", given = name).into());

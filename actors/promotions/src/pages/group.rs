@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use actix_web::web::Query;
 use domain::loyalty::phone;
-use domain::promotion::TargetGroups;
+use domain::promotion::{Condition, Promotion, TargetGroups};
+use domain::validation::ValidationError;
 use domain::validation_error;
 use serde::Deserialize;
 use serde_json::json;
@@ -17,7 +18,7 @@ use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, Section, redirect};
 
 use super::{EditorPage, GROUP, GROUPS, refusal, render, typed};
-use crate::book::BookError;
+use crate::catalogue;
 use crate::wording::label;
 
 pub(super) type NamedGroups = BTreeMap<String, BTreeSet<String>>;
@@ -57,12 +58,29 @@ pub(super) struct TargetGroupQuery {
     name: String,
 }
 
+fn removal_question(page: &EditorPage, query: &TargetGroupQuery, promotions: &[Promotion]) -> String {
+    let names_group = |part: &Condition| {
+        part.as_check().is_some_and(|(check, names)| check == "customers" && names.contains(&query.name))
+    };
+    let names_it = |promotion: &&Promotion| match query.of {
+        TargetKind::Zones => promotion.stores.contains(&query.name),
+        TargetKind::Customers => promotion.when.iter().any(|when| when.parts().iter().any(names_group)),
+    };
+    let unended = promotions.iter().filter(|promotion| promotion.until.is_none_or(|until| page.now() < until));
+    let users = Vec::from_iter(unended.filter(names_it).map(|promotion| promotion.name.as_str()));
+    let question = page.tr("target-remove-question");
+    if users.is_empty() {
+        return question;
+    }
+    format!("{question} {}", page.l10n.tr_with("target-used-by", [("names", users.join(", ").into())]))
+}
+
 async fn read_form(page: &EditorPage, query: &TargetGroupQuery) -> Result<Form, HttpError> {
-    let mut all = page.groups().await.map_err(HttpError::internal)?;
-    let members = query.of.groups_in(&mut all).get(&query.name);
+    let mut rules = catalogue::rules(&page.database.reader).await.map_err(HttpError::internal)?;
+    let members = query.of.groups_in(&mut rules.groups).get(&query.name);
     let mut buttons = vec![button("save", page.tr("save"))];
     if members.is_some() {
-        buttons.push(button("delete", page.tr("target-remove")).asks(page.tr("target-remove-question")));
+        buttons.push(button("delete", page.tr("target-remove")).asks(removal_question(page, query, &rules.promotions)));
     } else if !query.name.is_empty() {
         return Err(HttpError::no_such_page());
     }
@@ -98,14 +116,18 @@ pub(super) async fn save(
     if let Some(stale) = form.stale(&page.l10n, &sent) {
         return render_form(&page, &query, form, stale);
     }
-    match store(&page, &query, &sent).await {
+    match page.change_groups(&page.principal.name, |all| edited(&page, &query, &sent, all)).await {
         Ok(()) => Ok(redirect(&format!("{GROUPS}?done=publish"))),
         Err(error) => render_form(&page, &query, form, Flash::refused(refusal(&page.l10n, error), sent)),
     }
 }
 
-async fn store(page: &EditorPage, query: &TargetGroupQuery, sent: &FormData) -> Result<(), BookError> {
-    let mut all = page.groups().await?;
+fn edited(
+    page: &EditorPage,
+    query: &TargetGroupQuery,
+    sent: &FormData,
+    mut all: TargetGroups,
+) -> Result<TargetGroups, ValidationError> {
     let groups = query.of.groups_in(&mut all);
     let earlier = groups.remove(&query.name).unwrap_or_default();
     if text(sent, ACTION) != "delete" {
@@ -113,7 +135,7 @@ async fn store(page: &EditorPage, query: &TargetGroupQuery, sent: &FormData) -> 
         let directory = page.directory();
         // Lists of places have these signs between their entries.
         if groups.contains_key(name) || directory.stores.contains_key(name) || name.contains([',', ';', ':']) {
-            return Err(validation_error!("name", "bad-target-name").into());
+            return Err(validation_error!("name", "bad-target-name"));
         }
         let member = |typed: &str| match query.of {
             _ if earlier.contains(typed) => Ok(typed.to_owned()),
@@ -131,5 +153,5 @@ async fn store(page: &EditorPage, query: &TargetGroupQuery, sent: &FormData) -> 
             typed::list(text(sent, "members"), &[',', ';']).map(member).collect::<Result<_, _>>()?,
         );
     }
-    page.put_groups(&page.principal.name, &all).await
+    Ok(all)
 }

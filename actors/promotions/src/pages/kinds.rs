@@ -122,10 +122,13 @@ pub(super) fn fields(l10n: &Localizer, inputs: &'static [OfferInput]) -> Vec<Fie
         let field = super::field(l10n, input.field, kind);
         fields.push(match input.kind {
             InputKind::Goods => field.picks(GOODS_OPTIONS, ';'),
-            InputKind::Rows(_) => field.suggests_in("part", GOODS_OPTIONS),
+            InputKind::Rows(columns) => {
+                let numbers = flatten(columns).filter(|column| !matches!(column.kind, InputKind::Goods));
+                field.suggests_in("part", GOODS_OPTIONS).with_decimals_in(numbers.map(|column| column.field))
+            }
             InputKind::Count if input.field == "count" => field.with("3"),
             InputKind::Count if input.field == "paid" => field.with("2"),
-            _ => field,
+            _ => field.with_decimals_in([input.field]),
         });
     }
     fields

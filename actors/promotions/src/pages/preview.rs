@@ -66,14 +66,14 @@ async fn read_valid(page: &EditorPage, form: &Lenient<RecordForm>) -> Result<Pro
 }
 
 /// The example basket needs this much of some goods.
-struct WantedGoods {
-    goods: PromotionGoods,
+pub(super) struct WantedGoods {
+    pub(super) goods: PromotionGoods,
     pieces: i64,
     amount: Money,
 }
 
 /// Returns the least that earns the offer.
-fn wanted_goods(draft: &Promotion) -> Vec<WantedGoods> {
+pub(super) fn wanted_goods(draft: &Promotion) -> Vec<WantedGoods> {
     let offer = json!(draft.offer);
     let Some((kind, terms)) = offer.as_object().and_then(|offer| offer.iter().next()) else { return Vec::new() };
     let wanted = |goods: &Value, count: &Value| WantedGoods {

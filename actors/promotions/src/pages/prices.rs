@@ -53,6 +53,7 @@ fn empty_form(l10n: &Localizer, title: String, id: u32) -> Form {
     fields.extend([
         field(l10n, "picked", FieldKind::Rows(columns))
             .suggests_in("goods", GOODS_OPTIONS)
+            .with_decimals_in(["price"])
             .heading(label(l10n, "rows")),
         field(l10n, "ending", FieldKind::Choice(endings)),
         field(l10n, "rows", FieldKind::Area).folded(l10n.tr("paste-list")),

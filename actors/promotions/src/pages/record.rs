@@ -15,10 +15,10 @@ use web::page::Page;
 use web::page_layout::{Flash, ROWS_SHOWN, Section};
 use web::places::store_names;
 use web::rights::ChangeCatalogue;
-use web::table::{Cell, TableOf};
+use web::table::{Cell, Table, TableOf};
 use web::texts::Localizer;
 
-use super::{EditorPage, field, refusal, typed, wrapping};
+use super::{EditorPage, bulk, field, refusal, typed, wrapping};
 use crate::book::{BookEntry, BookError, BookRecord, PromotionBook, PublishState, RecordPeriod, RecordSummary};
 use crate::wording::label;
 
@@ -167,32 +167,50 @@ pub(super) async fn list<R: BookRecord>(
     let l10n = &page.l10n;
     let before = query.before.unwrap_or(u32::MAX);
     let summaries = page.list::<R>(before, ROWS_SHOWN as u32).await.map_err(HttpError::internal)?;
+    let next_page = summaries.get(ROWS_SHOWN - 1).map(|last| format!("{path}?before={}", last.id));
     let mut visible_rows = Vec::new();
-    for row in &summaries {
+    for row in summaries {
         if page.principal.stores.is_all() || visible::<R>(page, u32::try_from(row.id).unwrap_or(0)).await?.is_some() {
             visible_rows.push(row);
         }
     }
 
-    // The list does not read which stores a record is for, so it goes by the clock of the business.
     let now = page.now();
-    let period = |summary: &RecordSummary| RecordPeriod {
+    let may_change = page.may(ChangeCatalogue);
+    let picks = visible_rows.iter().map(|row| (may_change && can_end(row, now)).then(|| row.id.to_string()));
+    let mut section = Section::of(summary_table(l10n, path, title, &visible_rows, now).with_picks(picks));
+    section.bulk = may_change.then(|| bulk::actions(l10n, path));
+    section.links.extend(next_page.map(|address| (l10n.tr("next-page"), address)));
+    Ok(section)
+}
+
+fn period_of(summary: &RecordSummary) -> RecordPeriod {
+    RecordPeriod {
         from: typed::moment("", &summary.from_at).ok().flatten(),
         until: typed::moment("", &summary.until_at).ok().flatten(),
-    };
-    let table = TableOf::new(title, visible_rows)
+    }
+}
+
+pub(super) fn can_end(summary: &RecordSummary, now: NaiveDateTime) -> bool {
+    summary.state.parse() == Ok(PublishState::Published) && period_of(summary).until.is_none_or(|until| now < until)
+}
+
+/// A summary does not say which stores its record is for, so `now` is by the clock of the business.
+pub(super) fn summary_table(
+    l10n: &Localizer,
+    path: &str,
+    title: String,
+    summaries: &[RecordSummary],
+    now: NaiveDateTime,
+) -> Table {
+    TableOf::new(title, summaries)
         .text(l10n.tr("column-name"), |summary| Cell::link(&summary.name, format!("{path}/{}", summary.id)))
         .number(l10n.tr("column-number"), |summary| l10n.count(summary.id))
         .text(l10n.tr("column-state"), |summary| {
-            state_text(l10n, summary.state.parse().unwrap_or(PublishState::Draft), period(summary), now..=now)
+            state_text(l10n, summary.state.parse().unwrap_or(PublishState::Draft), period_of(summary), now..=now)
         })
-        .text(l10n.tr("column-period"), |summary| period_text(l10n, period(summary)));
-
-    let mut section = Section::of(table.or(l10n.tr("none-yet")));
-    if let Some(last) = summaries.get(ROWS_SHOWN - 1) {
-        section.links.push((l10n.tr("next-page"), format!("{path}?before={}", last.id)));
-    }
-    Ok(section)
+        .text(l10n.tr("column-period"), |summary| period_text(l10n, period_of(summary)))
+        .or(l10n.tr("none-yet"))
 }
 
 /// Returns the forms that a record in this state has. `edit` is its form as a draft.

@@ -182,3 +182,4 @@ bad-empty-group = The group { $name } has no modifiers.
 bad-comma = The name of the group "{ $name }" must have no comma.
 bad-price = The price of { $name } must be 0 to 1,000,000.
 bad-depth = The group { $name } contains itself, or is nested more than { $max } deep.
+alarm-advice = Guests may be waiting for dishes that nobody cooks. Check the latest orders with the cooks.

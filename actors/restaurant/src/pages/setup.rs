@@ -329,10 +329,10 @@ pub(super) async fn save(page: SetupPage, FormBody(form): FormBody<Lenient<Resta
     let validated = forms::read(l10n, &tab.fields(l10n), &form_data).and_then(|values| {
         (tab.read)(&values.into(), &tax, &mut setup)
             .and_then(|()| setup.check())
-            .map_err(|error| forms::explain(l10n, &error))
+            .map_err(|invalid| forms::refusal(l10n, forms::explain(l10n, &invalid), &invalid))
     });
-    if let Err(why) = validated {
-        return render(&page, tab, Flash::refused(HttpError::against_rules(why), form_data));
+    if let Err(refusal) = validated {
+        return render(&page, tab, Flash::refused(refusal, form_data));
     }
 
     let stored =

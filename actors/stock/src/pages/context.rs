@@ -87,7 +87,8 @@ impl StockContext {
     /// Makes the page show a mistake, and the form as it was filled in. Any other error is returned.
     pub(super) fn refuse_form(&self, error: StockPageError, form: FormData) -> Result<(), StockPageError> {
         let StockPageError::Ledger(StockError::Invalid(invalid)) = error else { return Err(error) };
-        self.flash.set(Flash::refused(HttpError::against_rules(error_message(&self.l10n, &invalid)), form));
+        let refusal = web::forms::refusal(&self.l10n, error_message(&self.l10n, &invalid), &invalid);
+        self.flash.set(Flash::refused(refusal, form));
         Ok(())
     }
 

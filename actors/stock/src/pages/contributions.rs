@@ -21,6 +21,7 @@ pub(super) async fn contribute(page: PanelPage, topic: Rc<PageTopic>) -> Contrib
         PageTopic::Home(period) => home::contribute(&page, period).await,
         PageTopic::Item(topic) => item::contribute(&page, topic).await,
         PageTopic::ItemList(rows) => item::columns(&page, rows).await,
+        PageTopic::ItemTabs { shown, stores } => home::low_stock_tab(&page, shown, stores).await,
         PageTopic::Search(text) => search::contribute(&page, text).await,
         _ => Ok(Contribution::default()),
     };

@@ -20,7 +20,7 @@ use web::places::store_choices;
 use super::context::{StockContext, parse_optional};
 use super::listing::from_word;
 use super::{LINES_FILE, label, suppliers};
-use crate::catalogue::{ItemFinder, ItemMatch, NamesByCode, unit_of};
+use crate::catalogue::{self, ItemFinder, ItemMatch, NamesByCode, unit_of};
 use crate::rules::document::check_line;
 use crate::{StockError, rows, scans, setup};
 
@@ -169,7 +169,10 @@ fn lines_field(context: &StockContext, kind: StockDocumentKind) -> Field {
         .into_iter()
         .filter(|column| has_column(kind, column))
         .map(|name| choice(name, label(&context.l10n, name)));
-    context.field("lines", FieldKind::Rows(columns.collect())).heading(label(&context.l10n, "lines"))
+    context
+        .field("lines", FieldKind::Rows(columns.collect()))
+        .with_decimals_in(["quantity", "expected", "damaged", "price", "vat_rate"])
+        .heading(label(&context.l10n, "lines"))
 }
 
 fn line_values(line: &DocumentLine) -> Value {
@@ -357,12 +360,13 @@ pub(super) async fn add_counts(
     mut count: StockDocument,
 ) -> Result<StockDocument, StockError> {
     check_count("lines", form.lines.len(), ROWS_SHOWN)?;
-    let names = NamesByCode::of(context.db(), form.lines.iter().map(|row| row.item.as_str()).collect()).await?;
+    let items = catalogue::items(context.db(), form.lines.iter().map(|row| row.item.as_str()).collect()).await?;
     let is_undated = count.at.is_none() || (count.is_scanned && count.replaces == 0);
     let counted_ms = is_undated.then(|| context.now.timestamp_millis());
     for row in &form.lines {
-        let name = names.get(&row.item);
-        let unit = unit_of(context.db(), &row.item).await?;
+        let item = items.get(&row.item);
+        let name = item.map_or(&row.item, |item| &item.name);
+        let unit = item.map(|item| item.unit).unwrap_or_default();
         let misread =
             |_| validation_error!("", "bad-sheet-quantity", given = sheets::excerpt(&row.quantity), item = name);
         let Some(quantity) = context.quantity("quantity", &row.quantity, unit).map_err(misread)? else { continue };
@@ -374,7 +378,6 @@ pub(super) async fn add_counts(
         check_line(&line).map_err(misread)?;
         count.lines.push(line);
     }
-    scans::fill_prices(context.db(), &mut count, &context.principal.stores).await?;
     Ok(count)
 }
 

@@ -110,6 +110,8 @@ impl TillAccounts {
             return false;
         }
         if let Identification::Customer(customer) = &answered.identified {
+            let rules = till_state.catalogue.promotions();
+            let inherited = customer.replaced_cards.iter().flat_map(|card| rules.groups.of_customer(card));
             let known = ReceiptInput::Known(Box::new(KnownCustomer {
                 owner: customer.owner,
                 // Nothing can be erased from the journal, and no rule needs the name.
@@ -119,6 +121,7 @@ impl TillAccounts {
                 first_purchase: customer.first_purchase,
                 referred_by: customer.referred_by,
                 points: customer.wallets.iter().filter_map(points_given).collect(),
+                groups: inherited.cloned().collect(),
             }));
             // A receipt that is already being fiscalised keeps only the number.
             if let Ok(records) = till_state.decide(&known)

@@ -1,5 +1,6 @@
 //! Reads the sales of the home page's period, and those of the same weekdays before it.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use chrono::{Days, NaiveDate, TimeDelta};
@@ -12,6 +13,9 @@ use super::HomePage;
 use crate::days::TillDaySales;
 use crate::reports::compare::distance;
 use crate::reports::sums::{NameColumn, summed};
+
+/// The page lists only the best few stores, so the earlier sales of the rest are not read.
+const STORES_COMPARED_MAX: usize = 20;
 
 /// All but today end yesterday, so that whole days are compared with whole days.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -99,20 +103,34 @@ impl PeriodSums {
             ..arguments.clone()
         };
 
-        let compared = async |by| {
-            let (now, before) = try_join!(sales_by(page, &arguments, by), sales_by(page, &earlier, by))?;
-            Ok::<_, ReportError>(ComparedSales { now, before })
-        };
         let mut over_time = ComparedSales::default();
         let mut by_store = ComparedSales::default();
         if period != HomePeriod::Today {
-            over_time = compared(period.grouping()).await?;
-            by_store = compared("store").await?;
+            (by_store, over_time.now, over_time.before) = try_join!(
+                store_sales(page, &arguments, earlier.clone()),
+                sales_by(page, &arguments, period.grouping()),
+                sales_by(page, &earlier, period.grouping())
+            )?;
         } else if page.may(ViewSales) {
             over_time.before = sales_by(page, &earlier, "hour").await?;
         }
         Ok(PeriodSums { period, arguments, distance, over_time, by_store })
     }
+}
+
+async fn store_sales(
+    page: &HomePage,
+    period: &ReportArguments,
+    mut earlier: ReportArguments,
+) -> Result<ComparedSales, ReportError> {
+    let now = sales_by(page, period, "store").await?;
+    if now.len() > STORES_COMPARED_MAX {
+        let mut best = Vec::from_iter(&now);
+        best.sort_by_key(|(_, sold)| Reverse(sold.net()));
+        earlier.allowed =
+            StoreScope(best.iter().filter_map(|(code, _)| code.parse().ok()).take(STORES_COMPARED_MAX).collect());
+    }
+    Ok(ComparedSales { before: sales_by(page, &earlier, "store").await?, now })
 }
 
 async fn sales_by(page: &HomePage, arguments: &ReportArguments, by: &str) -> Result<SalesByKey, ReportError> {

@@ -143,6 +143,9 @@ pub struct KnownCustomer {
     pub referred_by: Option<u64>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub points: Vec<PointsGiven>,
+    /// The card has taken these customer groups over from the cards that it replaces.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub groups: Vec<String>,
 }
 
 /// What one programme recently gave to a customer, as far as the store knew.

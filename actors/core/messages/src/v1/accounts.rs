@@ -37,6 +37,9 @@ pub struct IdentifiedCustomer {
     /// All but the last four characters are hidden if anybody who knows the number could spend the money.
     pub number: String,
     pub name: String,
+    /// The customer had these cards before this one. They can no longer pay, but customer groups may still name them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub replaced_cards: Vec<String>,
     /// Name of the tier; empty: none.
     #[serde(default)]
     pub tier: String,

@@ -10,3 +10,4 @@ right-OperateTills = operate tills
 right-ManageUsers = manage users
 right-KeepOwnAccount = keep own account
 right-OperateNode = operate the node
+right-ConnectSystems = connect other systems

@@ -10,3 +10,4 @@ right-OperateTills = управление кассами
 right-ManageUsers = управление пользователями
 right-KeepOwnAccount = своя учётная запись
 right-OperateNode = обслуживание сервера
+right-ConnectSystems = подключать другие системы

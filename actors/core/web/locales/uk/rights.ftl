@@ -10,3 +10,4 @@ right-OperateTills = керування касами
 right-ManageUsers = керування користувачами
 right-KeepOwnAccount = власний обліковий запис
 right-OperateNode = обслуговування сервера
+right-ConnectSystems = підключати інші системи

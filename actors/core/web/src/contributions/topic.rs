@@ -4,6 +4,7 @@ use domain::ids::{OperatorNumber, StoreId, TillId};
 use domain::item::{Item, search_form};
 use domain::money::Price;
 use domain::prices::PriceEntry;
+use domain::promotion::PromotionGoods;
 use futures_util::future::LocalBoxFuture;
 use unicode_normalization::char::decompose_canonical;
 
@@ -27,6 +28,11 @@ pub enum PageTopic {
     Item(Box<ItemTopic>),
     /// These are the rows of the list of items. There is at least one, and all have the same few stores.
     ItemList(Vec<ItemTopic>),
+    /// The list of items asks for its tabs. Only the tab named `shown` needs its items.
+    ItemTabs {
+        shown: String,
+        stores: StoreScope,
+    },
     Seller(SellerTopic),
     /// Receipts know a customer only by the numbers of their cards and phones.
     Customer {
@@ -144,8 +150,24 @@ pub struct ListColumn {
     pub cells: Vec<Cell>,
 }
 
+/// A feature narrows the list of items with this tab.
+pub struct ItemTab {
+    pub name: &'static str,
+    pub label: String,
+    pub subset: ItemSubset,
+}
+
+#[derive(Clone, Debug)]
+pub enum ItemSubset {
+    WithoutBarcode,
+    Codes(Vec<String>),
+    /// It has the items among any of these goods that may get a discount.
+    Promoted(Vec<PromotionGoods>),
+}
+
 #[derive(Default)]
 pub struct Contribution {
+    pub item_tabs: Vec<ItemTab>,
     pub columns: Vec<ListColumn>,
     pub figures: Vec<KeyFigure>,
     pub panels: Vec<Panel>,
@@ -158,6 +180,10 @@ pub struct Contribution {
 impl Contribution {
     pub fn of_panels(panels: Vec<Panel>) -> Contribution {
         Contribution { panels, ..Contribution::default() }
+    }
+
+    pub fn of_item_tab(tab: ItemTab) -> Contribution {
+        Contribution { item_tabs: vec![tab], ..Contribution::default() }
     }
 
     pub fn of_inbox(inbox: Vec<InboxEntry>) -> Contribution {

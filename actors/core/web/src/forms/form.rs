@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use askama::Template;
 
-use super::{ACTION, Choice, Field, FieldKind, FormData, choice, fill, render_fields, stale, text};
+use super::view::render_fields;
+use super::{ACTION, Choice, Field, FieldKind, FormData, choice, fill, stale, text};
 use crate::page_layout::Flash;
 use crate::texts::Localizer;
 
@@ -164,16 +165,18 @@ impl Form {
 
     /// Render the form with its initial values, for a page that is not a sheet.
     pub fn html(&self, l10n: &Localizer) -> askama::Result<String> {
-        self.render(l10n, &FormData::new())
+        self.render(l10n, &Flash::default())
     }
 
     /// Render the form. If it is the one that was submitted, it keeps what was typed.
-    pub(crate) fn render(&self, l10n: &Localizer, sent: &FormData) -> askama::Result<String> {
+    pub(crate) fn render(&self, l10n: &Localizer, flash: &Flash) -> askama::Result<String> {
+        let sent = &flash.form_data;
         let pressed = text(sent, ACTION);
         let is_open = !pressed.is_empty() && self.buttons.iter().any(|button| button.value == pressed);
         let id = self.buttons.first().map_or("", |button| button.value);
         let initial = self.guarded_values().map(|(fields, values)| stale::stamped(&fields, values)).unwrap_or_default();
-        let fields = render_fields(l10n, id, &self.fields, if is_open { sent } else { &initial })?;
+        let refusal = flash.refusal.as_ref().filter(|_| is_open);
+        let fields = render_fields(l10n, id, &self.fields, if is_open { sent } else { &initial }, refusal)?;
         FormPage { form: self, fields, is_open }.render()
     }
 

@@ -28,9 +28,9 @@ fn choices(l10n: &Localizer, values: &[&str]) -> Vec<Choice> {
     values.iter().map(|value| choice(*value, label(value))).collect()
 }
 
-fn refusal(l10n: &Localizer, label: String, key: &str, given: &str) -> HttpError {
+fn refusal(l10n: &Localizer, name: &str, label: String, key: &str, given: &str) -> HttpError {
     let why = l10n.tr_with(key, [("given", sheets::excerpt(given).into())]);
-    HttpError::against_rules(l10n.tr_with("form-field", [("field", label.into()), ("why", why.into())]))
+    HttpError::invalid_field(l10n, name, &label, &why)
 }
 
 pub(super) fn name_of(part: &Value) -> &str {
@@ -135,10 +135,10 @@ impl SettingInput {
     pub(super) fn read(self, l10n: &Localizer, part: PartKind, form: &Value) -> Result<Value, HttpError> {
         let main = &form[self.path];
         let chosen = main.as_str().unwrap_or_default();
-        let refused = |key, given: &str| refusal(l10n, self.label(l10n, part), key, given);
+        let refused = |key, given: &str| refusal(l10n, self.path, self.label(l10n, part), key, given);
         let needed = |name, label| {
             let value = Some(&form[self.extra(name)]).filter(|value| !value.is_null());
-            value.ok_or_else(|| refusal(l10n, l10n.tr(label), "form-empty", ""))
+            value.ok_or_else(|| refusal(l10n, "", l10n.tr(label), "form-empty", ""))
         };
         Ok(match self.kind {
             SettingKind::Store if chosen.is_empty() => Value::Null,

@@ -219,7 +219,7 @@ impl SectionPart {
         // The rules count in hundredths, which nobody has typed.
         let why =
             if invalid.field.contains("hundredths") { l10n.tr("part-bad-hundredths") } else { explain(l10n, invalid) };
-        HttpError::against_rules(l10n.tr_with("form-field", [("field", field.into()), ("why", why.into())]))
+        HttpError::invalid_field(l10n, input.map_or("", |input| input.path), &field, &why)
     }
 
     /// Says where a scale stands. The text is empty for other parts.

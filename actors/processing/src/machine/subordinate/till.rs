@@ -53,6 +53,7 @@ impl Subordinate {
             owner: customer.owner,
             number: number.to_owned(),
             name: customer.name.clone(),
+            replaced_cards: customer.cards_replaced_before(number),
             tier: customer.tier.clone(),
             birthday: customer.birthday,
             first_purchase: !customer.bought && !customer.wallets.iter().any(has_earned),

@@ -4,10 +4,12 @@ use domain::quantity::Quantity;
 use sea_orm::DbErr;
 use web::address::with_query;
 use web::components::{KeyFigure, PageLink, Panel, PanelRow, StatusBadge, StatusTone};
-use web::contributions::{Contribution, PANEL_ROWS_MAX};
+use web::contributions::{Contribution, ItemSubset, ItemTab, PANEL_ROWS_MAX};
 use web::report::ReportArguments;
+use web::rights::StoreScope;
 
 use super::PanelPage;
+use crate::balances::StoreStock;
 use crate::pages::{ITEM, ORDERS};
 use crate::reports::margin::margin_percent;
 use crate::reports::{CostMethod, StockPeriod};
@@ -32,8 +34,7 @@ pub(super) async fn contribute(page: &PanelPage, period: &ReportArguments) -> Re
     }
     let link = Some(PageLink::new(page.tr("tab-orders"), ORDERS));
     let panel = Panel { position: 20, title: page.tr("low-stock"), link, ..Panel::default() };
-    let balances: i64 = stores.iter().map(|store| store.in_stock + store.negative).sum();
-    if stores.len() > STORES_MAX || (stores.len() > 1 && balances > BALANCES_MAX) {
+    if are_too_many(&stores) {
         return Ok(Contribution::of_panels(vec![Panel { empty: page.tr("low-stock-choose"), ..panel }]));
     }
 
@@ -49,6 +50,26 @@ pub(super) async fn contribute(page: &PanelPage, period: &ReportArguments) -> Re
     let figure =
         |margin| KeyFigure::new(page.tr("column-margin"), page.l10n.percent(margin)).note(page.tr("margin-net"));
     Ok(Contribution { figures: margin.map(figure).into_iter().collect(), ..Contribution::of_panels(vec![panel]) })
+}
+
+fn are_too_many(stores: &[StoreStock]) -> bool {
+    let balances: i64 = stores.iter().map(|store| store.in_stock + store.negative).sum();
+    stores.len() > STORES_MAX || (stores.len() > 1 && balances > BALANCES_MAX)
+}
+
+/// The list of items gets a tab with all that the home page would call low.
+pub(super) async fn low_stock_tab(page: &PanelPage, shown: &str, scope: &StoreScope) -> Result<Contribution, DbErr> {
+    let only = ReportArguments { allowed: scope.clone(), ..ReportArguments::default() }.stores();
+    let stores = balances::store_totals(&page.stock.database.reader, only.as_deref(), CostMethod::default()).await?;
+    if stores.is_empty() || are_too_many(&stores) {
+        return Ok(Contribution::default());
+    }
+    let name = "low-stock";
+    let mut codes = Vec::new();
+    for store in stores.iter().filter(|_| shown == name) {
+        codes.extend(low_stock(page, &store.store).await?.into_iter().map(|low| low.item));
+    }
+    Ok(Contribution::of_item_tab(ItemTab { name, label: page.tr("low-stock"), subset: ItemSubset::Codes(codes) }))
 }
 
 async fn low_stock<'a>(page: &PanelPage, store: &'a str) -> Result<Vec<LowStock<'a>>, DbErr> {

@@ -97,6 +97,7 @@ impl Accounts {
             owner: 5,
             number: number.to_owned(),
             name: card.name.clone(),
+            replaced_cards: Vec::new(),
             tier: card.tier.clone(),
             birthday: None,
             first_purchase: card.first_purchase,

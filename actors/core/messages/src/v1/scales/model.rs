@@ -4,8 +4,6 @@ use std::net::Ipv4Addr;
 use std::num::{NonZeroU16, NonZeroU32};
 
 const SERIAL: &str = "serial://";
-/// A page may name only serial adapters, so that it can never reach a file or a console.
-const SERIAL_ADAPTERS: [&str; 4] = ["/dev/ttyS", "/dev/ttyUSB", "/dev/ttyACM", "/dev/serial/by-id/"];
 
 #[derive(Clone, Copy, Debug)]
 pub struct ScaleModel {
@@ -37,8 +35,7 @@ impl ScaleModel {
         let (place, number) =
             rest.split_once(separator).or((scheme == self.scheme).then_some((rest, self.usual_number)))?;
         let is_valid = if scheme == SERIAL {
-            let mut names = SERIAL_ADAPTERS.iter().filter_map(|start| place.strip_prefix(start));
-            names.any(is_plain_name) && number.parse::<NonZeroU32>().is_ok()
+            domain::serial_line::is_adapter(place) && number.parse::<NonZeroU32>().is_ok()
         } else {
             let is_host_name = is_plain_name(place) && place.contains(char::is_alphabetic);
             (is_host_name || place.parse::<Ipv4Addr>().is_ok()) && number.parse::<NonZeroU16>().is_ok()

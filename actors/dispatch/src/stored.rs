@@ -1,0 +1,161 @@
+//! A mail server, a recipient of alarms or a webhook as its page stores it. It has secrets, so it cannot be printed.
+
+use std::net::Ipv4Addr;
+
+use domain::ids::StoreId;
+use domain::validation::{ValidationError, check_range, check_text};
+use domain::{require, validation_error};
+use lettre::message::Mailbox;
+use serde::{Deserialize, Serialize};
+use web::address::escaped;
+use web::rights::StoreScope;
+use web::texts::Language;
+
+use crate::channel::MAIL;
+use crate::settings::{
+    AlarmRecipient, DispatchSettings, EVENTS, MailSettings, Webhook, is_webhook_name, webhook_channel,
+};
+
+const NAME_CHARS_MAX: usize = 40;
+const ADDRESS_CHARS_MAX: usize = 254;
+const TEXT_CHARS_MAX: usize = 2_000;
+
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[serde(tag = "kind", rename_all = "snake_case")]
+pub(crate) enum StoredChannel {
+    Mail(StoredMailServer),
+    Recipient(StoredRecipient),
+    Webhook(StoredWebhook),
+}
+
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub(crate) struct StoredMailServer {
+    sender: String,
+    server: String,
+    security: MailSecurity,
+    /// Without it, the usual port of the kind of security is used.
+    port: Option<u32>,
+    user: Option<String>,
+    password: Option<String>,
+    certificate: Option<String>,
+}
+
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize, strum::VariantArray)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum MailSecurity {
+    Starttls,
+    Tls,
+    Plain,
+}
+
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub(crate) struct StoredRecipient {
+    address: String,
+    language: String,
+    stores: Vec<StoreId>,
+}
+
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub(crate) struct StoredWebhook {
+    name: String,
+    url: String,
+    pub(crate) secret: String,
+    events: Vec<String>,
+    stores: Vec<StoreId>,
+    certificate: Option<String>,
+}
+
+impl StoredChannel {
+    /// For mail and webhooks it is also the name of the channel in the queue.
+    pub(crate) fn id(&self) -> String {
+        match self {
+            StoredChannel::Mail(_) => MAIL.to_owned(),
+            StoredChannel::Recipient(recipient) => recipient.address.to_lowercase(),
+            StoredChannel::Webhook(hook) => webhook_channel(&hook.name),
+        }
+    }
+
+    /// Returns settings that have nothing but this channel, or names the field that is wrong.
+    pub(crate) fn settings(&self) -> Result<DispatchSettings, ValidationError> {
+        let mut settings = DispatchSettings::default();
+        match self {
+            StoredChannel::Mail(mail) => settings.mail = Some(mail.settings()?),
+            StoredChannel::Recipient(recipient) => settings.alarms.push(recipient.settings()?),
+            StoredChannel::Webhook(hook) => settings.webhooks.push(hook.settings()?),
+        }
+        Ok(settings)
+    }
+}
+
+fn mailbox(field: &str, typed: &str) -> Result<Mailbox, ValidationError> {
+    check_text(field, typed, ADDRESS_CHARS_MAX)?;
+    typed.parse().map_err(|_| validation_error!(field, "bad-mailbox"))
+}
+
+fn checked_certificate(pasted: Option<&str>) -> Result<Option<String>, ValidationError> {
+    require!(pasted.is_none_or(program::http::is_pasted_certificate), "certificate", "form-not-certificate");
+    Ok(pasted.map(str::to_owned))
+}
+
+impl StoredMailServer {
+    fn settings(&self) -> Result<MailSettings, ValidationError> {
+        let from = mailbox("sender", &self.sender)?;
+        let place = self.credentials()? + &self.host_and_port()?;
+        let url = match self.security {
+            MailSecurity::Starttls => format!("smtp://{place}?tls=required"),
+            MailSecurity::Tls => format!("smtps://{place}"),
+            MailSecurity::Plain => format!("smtp://{place}"),
+        };
+        let needs_tls = self.user.is_some() || self.certificate.is_some();
+        require!(self.security != MailSecurity::Plain || !needs_tls, "security", "bad-mail-plain");
+        Ok(MailSettings { url, from, ca_file: None, certificate: checked_certificate(self.certificate.as_deref())? })
+    }
+
+    fn credentials(&self) -> Result<String, ValidationError> {
+        if self.user.is_none() && self.password.is_none() {
+            return Ok(String::new());
+        }
+        let user = self.user.as_deref().unwrap_or_default();
+        check_text("user", user, ADDRESS_CHARS_MAX)?;
+        let password = self.password.as_deref().unwrap_or_default();
+        check_text("password", password, TEXT_CHARS_MAX)?;
+        Ok(format!("{}:{}@", escaped(user), escaped(password)))
+    }
+
+    fn host_and_port(&self) -> Result<String, ValidationError> {
+        check_text("server", &self.server, ADDRESS_CHARS_MAX)?;
+        let host = idna::domain_to_ascii_strict(&self.server).unwrap_or_default();
+        require!(host.contains(char::is_alphabetic) || host.parse::<Ipv4Addr>().is_ok(), "server", "bad-mail-server");
+        let Some(port) = self.port else { return Ok(host) };
+        check_range("port", port, 1..=u16::MAX.into())?;
+        Ok(format!("{host}:{port}"))
+    }
+}
+
+impl StoredRecipient {
+    fn settings(&self) -> Result<AlarmRecipient, ValidationError> {
+        let language = Language::ALL.into_iter().find(|language| language.code() == self.language).unwrap_or_default();
+        Ok(AlarmRecipient { to: mailbox("address", &self.address)?, stores: StoreScope(self.stores.clone()), language })
+    }
+}
+
+impl StoredWebhook {
+    fn settings(&self) -> Result<Webhook, ValidationError> {
+        check_text("name", &self.name, NAME_CHARS_MAX)?;
+        require!(is_webhook_name(&self.name), "name", "bad-webhook-name");
+        check_text("url", &self.url, TEXT_CHARS_MAX)?;
+        let hook = Webhook {
+            name: self.name.clone(),
+            url: self.url.parse().map_err(|_| validation_error!("url", "bad-webhook-url"))?,
+            secret: self.secret.clone(),
+            events: self.events.clone(),
+            stores: StoreScope(self.stores.clone()),
+            ca_file: None,
+            certificate: checked_certificate(self.certificate.as_deref())?,
+        };
+        let known_count = EVENTS.iter().filter(|event| hook.wants(event)).count();
+        require!(known_count > 0 && known_count == self.events.len(), "events", "bad-webhook-events");
+        require!(hook.check().is_ok(), "url", "bad-webhook-url");
+        Ok(hook)
+    }
+}

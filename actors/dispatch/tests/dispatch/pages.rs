@@ -1,0 +1,97 @@
+//! An owner sets up mail and webhooks on pages, while the head office keeps running.
+
+use std::path::Path;
+
+use sandbox::management::{between, park_a_document, status, user};
+use sandbox::program::{Program, free_port};
+use sandbox::shop::Shop;
+use sandbox::{in_system, until};
+use web::rights::Role;
+
+const NEW_MAIL: &str = "/deliveries/channel?kind=mail";
+const MAIL: &str = "/deliveries/channel?id=mail";
+const NEW_HOOK: &str = "/deliveries/channel?kind=webhook";
+const HOOK: &str = "/deliveries/channel?id=webhook-bi";
+
+/// The server takes the first value of a repeated field, so `changes` win.
+fn mail_form<'a>(changes: &[(&'a str, &'a str)]) -> Vec<(&'a str, &'a str)> {
+    [changes, &[("do", "save"), ("sender", "Shop <shop@example.com>"), ("server", "127.0.0.1"), ("security", "plain")]]
+        .concat()
+}
+
+#[test]
+#[ignore = "needs INTERFACE_PYTHON, a Python with the packages aiosmtpd and standardwebhooks"]
+fn channels_from_pages_deliver_at_once_and_after_a_crash() {
+    let python = std::env::var("INTERFACE_PYTHON").expect("INTERFACE_PYTHON is set");
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        let owner = shop.visitor("admin").await;
+        let mail_port = free_port().to_string();
+        let hook_port = free_port();
+        let url = format!("http://127.0.0.1:{hook_port}/in");
+        owner.submit(NEW_HOOK, &[("name", "bi"), ("url", &url), ("events", "receipt.closed")]).await;
+        let secret = format!("whsec_{}", between(&owner.page(HOOK).await, "whsec_", "<"));
+        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/dispatch/receiver.py");
+        let args = [script, &mail_port, &hook_port.to_string(), &secret];
+        let mut receiver = Program::begin(Path::new(&python), &args, shop.folder.path().join("received"));
+        receiver.listens(hook_port).await;
+        let got = async |part: &str| until(part, async || receiver.said().contains(part).then_some(())).await;
+
+        owner.submit(NEW_MAIL, &mail_form(&[("port", &mail_port)])).await;
+        owner.submit("/deliveries", &[("do", "test")]).await;
+        got("the mail server works").await;
+        owner.submit("/deliveries/channel?kind=recipient", &[("address", "ops@example.com"), ("language", "en")]).await;
+        shop.run(r#"{"do":"open_shift","till":2,"operator":"2","pin":"2222","float":"100.00"}"#).await;
+        park_a_document(&mut shop).await;
+        got("ops@example.com").await;
+        got("\"status\": null").await;
+
+        shop.chain().crash_hq().await.unwrap();
+        shop.run("{\"do\":\"sell\",\"code\":\"MILK\"}\n{\"do\":\"pay\",\"tender\":\"cash\",\"amount\":\"89.90\"}")
+            .await;
+        got("receipt.closed").await;
+        let owner = shop.visitor("admin").await;
+        owner.submit("/receipts/S1/2/1", &[("do", "mail"), ("to", "buyer@example.com")]).await;
+        got("buyer@example.com").await;
+
+        owner.submit(HOOK, &[("do", "remove")]).await;
+        let hq = shop.chain().hq().unwrap().clone();
+        until("its sender stops", async || {
+            hq.node().counted().iter().all(|child| child.path != "dispatch/webhook-bi").then_some(())
+        })
+        .await;
+        assert!(!owner.page("/api/v1/changes").await.contains("whsec_"));
+        shop.close().await;
+    });
+}
+
+#[test]
+fn mistakes_are_named_and_a_password_is_neither_shown_nor_sent_elsewhere() {
+    in_system(async {
+        let mut shop = Shop::open().await;
+        let owner = shop.visitor("admin").await;
+        let sign_in = [("user", "shop@example.com"), ("password", "s3cret:/@"), ("security", "tls")];
+        for (changes, message) in [
+            (&[("sender", "shop")][..], "type one address"),
+            (&[("server", "smtp://example.com")], "only its name"),
+            (&[("port", "70000")], "is not between"),
+            (&sign_in[..2], "needs encryption"),
+        ] {
+            assert!(owner.post(NEW_MAIL, &mail_form(changes)).await.unwrap_err().contains(message), "{message}");
+        }
+        let hook = [("name", "bi"), ("url", "example.com"), ("events", "shift.closed")];
+        assert!(owner.post(NEW_HOOK, &hook).await.unwrap_err().contains("must begin with"));
+
+        owner.submit(NEW_MAIL, &mail_form(&sign_in)).await;
+        assert!(owner.post(NEW_MAIL, &mail_form(&[])).await.unwrap_err().contains("set up already"));
+        owner.submit(MAIL, &mail_form(&[sign_in[0], sign_in[2]])).await;
+        let moved = owner.post(MAIL, &mail_form(&[sign_in[0], sign_in[2], ("server", "localhost")])).await;
+        assert!(moved.unwrap_err().contains("Password: it is empty"));
+        for path in [MAIL, "/deliveries", "/api/v1/changes"] {
+            let page = owner.page(path).await;
+            assert!(page.contains("shop@example.com") && !page.contains("s3cret"), "{page}");
+        }
+        assert_eq!(status(&user(&mut shop, "operator", Role::Operator, &[]).await, MAIL).await, 403);
+        shop.close().await;
+    });
+}
