@@ -279,6 +279,9 @@ fn a_tab_narrows_the_list_and_its_bulk_actions() {
             owner.send_json(Method::POST, "/api/v1/promotions", &promotion).await;
         }
         assert_eq!(listed(&owner, "tab=promoted").await, ["BREAD", "BRIE", "MILK"]);
+        let regroup = |code| format!("{BULK}?do=group&pick={code}&target=Fresh");
+        says(&owner, &regroup("BRIE"), &["drop out of these promotions Tenth"]).await;
+        assert!(!words(&owner, &regroup("BREAD")).await.contains("drop out"));
         let remove = |tab| [("do", "remove"), ("all", "true"), ("group", "Dairy"), ("tab", tab)];
         assert!(owner.post(BULK, &remove("unknown")).await.unwrap_err().contains("No items are selected"));
         owner.submit(BULK, &preview(&owner, &remove("promoted")).await).await;

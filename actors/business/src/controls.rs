@@ -69,8 +69,5 @@ impl FormControl {
 
 /// The kit's texts are written to follow a field's name. This makes one a sentence of its own.
 pub(crate) fn as_sentence(l10n: &Localizer, invalid: &ValidationError) -> String {
-    let text = forms::explain(l10n, invalid);
-    let mut letters = text.trim_end_matches('.').chars();
-    let capital = letters.next().into_iter().flat_map(char::to_uppercase);
-    capital.chain(letters).chain(['.']).collect()
+    forms::as_sentence(&forms::explain(l10n, invalid))
 }

@@ -71,7 +71,7 @@ pub fn pages(setup: SetupState) -> Pages {
         let is_way_back = records.directory().business.is_some();
         let banner = || Banner {
             text: l10n.tr("setup-pending"),
-            advice: String::new(),
+            advice: l10n.tr("setup-advice"),
             href: PATH,
             is_way_back,
             is_urgent: false,

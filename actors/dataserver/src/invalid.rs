@@ -3,7 +3,7 @@
 use domain::ids::{ItemCode, OperatorNumber};
 use domain::validation::ValidationError;
 use serde::{Serialize, Serializer};
-use web::forms::{self, explain};
+use web::forms::explain;
 use web::http_error::HttpError;
 use web::texts::{Language, Localizer};
 
@@ -24,13 +24,21 @@ pub(crate) fn english() -> Localizer {
 }
 
 impl InvalidRecord {
+    /// A page names the field by its label in every language.
     pub(crate) fn refusal(&self, l10n: &Localizer) -> HttpError {
-        let (InvalidRecord::Item(_, invalid)
-        | InvalidRecord::Operator(_, invalid)
-        | InvalidRecord::Settings { invalid, .. }
-        | InvalidRecord::Row { invalid, .. }
-        | InvalidRecord::Other(invalid)) = self;
-        forms::refusal(l10n, self.message(l10n), invalid)
+        let (form, invalid) = match self {
+            InvalidRecord::Item(_, invalid) => ("item", invalid),
+            InvalidRecord::Operator(_, invalid) => ("person", invalid),
+            InvalidRecord::Settings { section, invalid, .. } => (*section, invalid),
+            InvalidRecord::Row { .. } | InvalidRecord::Other(_) => return HttpError::against_rules(self.message(l10n)),
+        };
+        if !l10n.is_for_page() || invalid.field.is_empty() {
+            return HttpError::against_rules(self.message(l10n));
+        }
+        // The usual text names the setting as files and the API do.
+        let key = if invalid.key == "bad-third-decimal" { "bad-third-decimal-in-form" } else { invalid.key };
+        let reason = explain(l10n, &ValidationError { key, ..invalid.clone() });
+        HttpError::invalid_field(l10n, &invalid.field, &label(l10n, form, &invalid.field), &reason)
     }
 
     /// English names the record and the JSON field, as API clients need. Other languages appear only on pages, so they
@@ -54,7 +62,7 @@ impl InvalidRecord {
 }
 
 /// A field that has no label, such as a CSV column or a path in JSON, keeps its name.
-fn label(l10n: &Localizer, form: &str, field: &str) -> String {
+pub(crate) fn label(l10n: &Localizer, form: &str, field: &str) -> String {
     if let ("roles", Some((role, field))) = (form, field.split_once('.')) {
         return format!("{}, {}", l10n.word(role), label(l10n, form, field));
     }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use db::changes::{self, LoggedChange};
 use db::database::Database;
-use db::{Executor, node_settings};
+use db::{Executor, QueryExt, node_settings};
 use domain::validation::ValidationError;
 use domain::validation_error;
 use sea_orm::DbErr;
@@ -114,6 +114,10 @@ impl ChannelBook {
         node_settings::write(&transaction, SETTING, &stored).await?;
 
         let id = edit.after.or(edit.before).map(StoredChannel::id).unwrap_or_default();
+        if edit.after.is_none() {
+            let unsent = "DELETE FROM delivery WHERE channel = $1 AND due_ms IS NOT NULL";
+            db::sql(unsent, [id.as_str().into()]).execute(&transaction).await?;
+        }
         let change = LoggedChange::between(LOG_AREA, &id, &for_log(edit.before), &for_log(edit.after));
         changes::write(&transaction, who, at_ms, [change]).await?;
         transaction.commit().await?;

@@ -21,7 +21,7 @@ const DEADLINE: Duration = Duration::from_secs(30);
 /// A receiver may ask for a pause of at most a day.
 const PAUSE_MAX_MS: i64 = 86_400_000;
 /// These refuse our sign-in and not the mail, which goes out once the settings are corrected.
-const SIGN_IN_CODES: [&str; 4] = ["530", "534", "535", "538"];
+pub(crate) const SIGN_IN_CODES: [&str; 4] = ["530", "534", "535", "538"];
 
 pub(crate) enum DeliveryChannel {
     Mail(AsyncSmtpTransport<Tokio1Executor>, Address),
@@ -72,7 +72,7 @@ fn greeting(from: &Address) -> String {
     }
 }
 
-fn without_credentials(url: &str) -> Uri {
+pub(crate) fn without_credentials(url: &str) -> Uri {
     match url.rsplit_once('@') {
         Some((_, server)) => format!("smtp://{server}").parse().unwrap_or_default(),
         None => url.parse().unwrap_or_default(),

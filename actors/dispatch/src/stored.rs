@@ -118,15 +118,19 @@ impl StoredMailServer {
         let user = self.user.as_deref().unwrap_or_default();
         check_text("user", user, ADDRESS_CHARS_MAX)?;
         let password = self.password.as_deref().unwrap_or_default();
+        require!(!password.is_empty(), "password", "bad-mail-password");
         check_text("password", password, TEXT_CHARS_MAX)?;
         Ok(format!("{}:{}@", escaped(user), escaped(password)))
     }
 
     fn host_and_port(&self) -> Result<String, ValidationError> {
         check_text("server", &self.server, ADDRESS_CHARS_MAX)?;
-        let host = idna::domain_to_ascii_strict(&self.server).unwrap_or_default();
+        // Providers often write the port behind the name.
+        let with_port = self.server.split_once(':').and_then(|(name, port)| Some((name, Some(port.parse().ok()?))));
+        let (name, port) = with_port.filter(|_| self.port.is_none()).unwrap_or((&self.server, self.port));
+        let host = idna::domain_to_ascii_strict(name).unwrap_or_default();
         require!(host.contains(char::is_alphabetic) || host.parse::<Ipv4Addr>().is_ok(), "server", "bad-mail-server");
-        let Some(port) = self.port else { return Ok(host) };
+        let Some(port) = port else { return Ok(host) };
         check_range("port", port, 1..=u16::MAX.into())?;
         Ok(format!("{host}:{port}"))
     }

@@ -30,6 +30,8 @@ const PAUSE_TIMES: u32 = 20;
 const STORE_INTERVAL: u64 = 30;
 const SHARE_INTERVAL: u64 = 2;
 const READ_KNOWN_INTERVAL: u64 = 5;
+/// After a start the features need a moment to find their faults again, so this node's alarms stay for so many checks.
+const SETTLING_CHECKS: u64 = 5;
 /// Another process may store a report this long after it was made.
 const SHARED_WITHIN_MS: i64 = 30_000;
 /// Processes learn of a change at different moments, and would raise and clear its alarm in turn. So one decides.
@@ -121,7 +123,10 @@ impl AlarmWatcher {
         let pause = began.elapsed() * PAUSE_TIMES;
 
         let mut alarms = alarms::load(reader, at_ms).await?;
-        let steps = state.pending_faults.decide(&nodes, &alarms, &alarms::limits(reader).await?, at_ms);
+        let mut steps = state.pending_faults.decide(&nodes, &alarms, &alarms::limits(reader).await?, at_ms);
+        if state.checks <= SETTLING_CHECKS {
+            steps.retain(|step| !matches!(step, AlarmStep::Clear(alarm) if alarm.node == ports.name));
+        }
         let decided = self.update_alarms(&mut alarms, steps, &directory, at_ms).await;
         alarms.splice(..0, state.storage_alarm.raised.clone());
         fleet.now.send_replace(Arc::new(FleetNow::new(at_ms, nodes, alarms, directory)));

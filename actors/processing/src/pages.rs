@@ -187,7 +187,7 @@ fn flash_for(l10n: &Localizer, done: &str) -> Flash {
 }
 
 fn rule_refusal(l10n: &Localizer, reason: &impl LocalizedReason) -> HttpError {
-    HttpError::against_rules(reason.message(l10n))
+    HttpError::about_field(reason.field(), &reason.message(l10n))
 }
 
 /// The language of a list: files are for machines.

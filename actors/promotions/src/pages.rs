@@ -14,6 +14,7 @@ mod prices;
 mod promotion;
 mod record;
 mod results;
+mod sentence;
 mod trial;
 mod typed;
 

@@ -13,5 +13,10 @@ pub(crate) fn error_message(l10n: &Localizer, invalid: &ValidationError) -> Stri
     if invalid.field.is_empty() {
         return why;
     }
-    l10n.tr_with("form-field", [("field", label(l10n, &invalid.field).into()), ("why", why.into())])
+    let row = invalid.field.split_once('.').and_then(|(row, _)| row.parse::<u32>().ok());
+    let field = match row {
+        Some(row) => l10n.tr_with("row", [("label", label(l10n, "rows").into()), ("row", row.into())]),
+        None => label(l10n, &invalid.field),
+    };
+    l10n.tr_with("form-field", [("field", field.into()), ("why", why.into())])
 }

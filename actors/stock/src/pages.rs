@@ -28,6 +28,7 @@ use program::recovery::TrailWriter;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use web::body::BufferedBody;
+use web::forms::as_sentence;
 use web::menu::{MenuGroup, MenuItem};
 use web::page::AppState;
 use web::rights::ChangeCatalogue;
@@ -144,17 +145,6 @@ fn json_response<T: Serialize>(value: &T) -> JsonResponse<T> {
 
 fn label(l10n: &Localizer, field: &str) -> String {
     l10n.find(&format!("column-{}", field.replace('_', "-"))).unwrap_or_else(|| field.to_owned())
-}
-
-fn as_sentence(text: &str) -> String {
-    let mut letters = text.chars();
-    let mut sentence = String::new();
-    if let Some(first) = letters.next() {
-        sentence.extend(first.to_uppercase());
-    }
-    sentence.extend(letters);
-    sentence.push('.');
-    sentence
 }
 
 /// Words a mistake as a sentence. Its field is a column's name, after the number of a line if it has one: "3.price".

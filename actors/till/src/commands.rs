@@ -38,6 +38,9 @@ impl Till {
 
         self.may_begin(&command)?;
         self.accounts.release_interrupted(&mut self.till_state).await?;
+        if self.till_state.receipt().is_none() && begins_business(&command) {
+            self.till_state.require_current_operator().await?;
+        }
         if !matches!(command, TillCommand::Resume) {
             self.dialogue.restored = None;
             self.dialogue.finished = None;
@@ -193,6 +196,17 @@ impl Till {
             }
         }
     }
+}
+
+/// While no receipt is open, these commands begin one or move cash.
+fn begins_business(command: &TillCommand) -> bool {
+    use TillCommand as Do;
+    // A whole receipt that names its operator is checked by that name.
+    if let Do::Whole(receipt) = command {
+        return receipt.operator.is_none();
+    }
+    changes_lines(command)
+        || matches!(command, Do::Return { .. } | Do::Exchange { .. } | Do::BuyBack { .. } | Do::MoveCash { .. })
 }
 
 /// Commands that change the lines of the open receipt or its customer. Participants look at the lines again after them.

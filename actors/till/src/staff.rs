@@ -57,6 +57,22 @@ impl TillState {
         Ok(TillReply::default())
     }
 
+    /// Signs off and refuses an operator who has since been removed, or no longer works in this store.
+    pub(crate) async fn require_current_operator(&mut self) -> Result<(), TillError> {
+        let Some(number) = self.status().operator.as_ref().map(|operator| operator.number.clone()) else {
+            return Ok(());
+        };
+        let may_work = match self.catalogue.operator(&number).await.map_err(read_error)? {
+            Some(operator) => operator.works_in(&self.settings.store),
+            None => self.settings.unknown_operators == UnknownOperators::Allow,
+        };
+        if may_work {
+            return Ok(());
+        }
+        self.sign_off().await?;
+        Err(refused(SaleError::UnknownOperator(number)))
+    }
+
     pub(crate) async fn lock(&mut self, break_: bool, reason: String) -> Result<TillReply, TillError> {
         self.signed_on()?;
         let word = if break_ { "break" } else { "locked" };

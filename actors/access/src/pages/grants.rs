@@ -121,7 +121,7 @@ pub(super) fn read_name<'a>(l10n: &Localizer, form: &'a FormData) -> Result<&'a 
     let is_usable = (1..=NAME_CHARS_MAX).contains(&name.chars().count())
         && !name.contains(|letter: char| letter.is_control() || letter == '(');
     if !is_usable {
-        return Err(HttpError::against_rules(l10n.tr_with("not-a-name", [("max", NAME_CHARS_MAX.into())])));
+        return Err(HttpError::about_field("name", &l10n.tr_with("not-a-name", [("max", NAME_CHARS_MAX.into())])));
     }
     Ok(name)
 }

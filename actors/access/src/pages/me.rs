@@ -143,7 +143,7 @@ async fn verify_password(page: &OwnAccountPage, typed: String) -> Result<Account
     let is_right = HashingTurn::wait().await?.run(move || password::is_right(&typed, hash.as_deref())).await?;
     match account {
         Some(account) if is_right => Ok(account),
-        _ => Err(HttpError::against_rules(page.tr("me-wrong-password"))),
+        _ => Err(HttpError::about_field("current", &page.tr("me-wrong-password"))),
     }
 }
 
@@ -153,7 +153,7 @@ async fn hash_new_password(page: &OwnAccountPage, new: String, repeated: String)
         Ok(hash) if is_confirmed => Ok(hash),
         _ => {
             let lengths = [("min", PASSWORD_CHARS_MIN.into()), ("max", PASSWORD_CHARS_MAX.into())];
-            Err(HttpError::against_rules(page.l10n.tr_with("me-bad-password", lengths)))
+            Err(HttpError::about_field("new", &page.l10n.tr_with("me-bad-password", lengths)))
         }
     }
 }
@@ -168,7 +168,7 @@ async fn apply_action(page: &OwnAccountPage, form: OwnAccountForm<'_>) -> Result
     let account = verify_password(page, form.current_password).await?;
     let has_factor = second_factor::users(&page.database).await.map_err(HttpError::internal)?.contains(name);
 
-    let wrong_code = || HttpError::against_rules(page.tr("me-wrong-code"));
+    let wrong_code = || HttpError::about_field("code", &page.tr("me-wrong-code"));
     let mut codes = Vec::new();
     let stored = match form.action {
         "recovery_codes" if has_factor => {

@@ -201,7 +201,8 @@ async fn create_user(page: &AdminPage, form: &FormData) -> Result<Flash, HttpErr
     let grant = AccessGrant::read(page, form)?;
     let GeneratedPassword { password, password_hash } = new_password().await?;
     if people::find(&page.database.reader, name).await.map_err(HttpError::internal)?.is_some() {
-        return Err(HttpError::conflict(page.tr("name-taken")));
+        let reason = page.tr("name-taken");
+        return Err(HttpError::conflict(&reason).at_field("name", &reason));
     }
 
     let account = Account {

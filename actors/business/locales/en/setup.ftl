@@ -135,3 +135,4 @@ sample-zone = Standard
 sample-show = Sample film
 sample-adult = Adult
 sample-child = Child
+setup-advice = Go through the remaining steps, so that your till has items, taxes and a cashier.

@@ -163,3 +163,4 @@ bad-server-address = Type the server's address and port, such as 192.168.1.10:78
 checklist-business = Name your business
 checklist-till = Add a till
 till-offline-advice = The store's server cannot reach this till. Check its power and its network. If it is on, it goes on selling and sends its receipts later.
+stores-other-sales = Imported from other tills

@@ -135,3 +135,4 @@ sample-zone = Стандарт
 sample-show = Пробний фільм
 sample-adult = Дорослий
 sample-child = Дитячий
+setup-advice = Пройдіть решту кроків, щоб на касі з’явилися товари, податки й касир.

@@ -109,6 +109,8 @@ pub(super) struct StoreCard {
     receipts: String,
     /// `None` for a visitor who may not see sales.
     sales: Option<String>,
+    /// Imported receipts count for the store, though their tills have no row.
+    other_sales: Option<String>,
     pub(super) tills: Vec<TillRow>,
 }
 
@@ -162,7 +164,11 @@ impl StoreBoard {
         };
         let tills: Vec<TillRow> = directory.tills_of(&store.code).map(row).collect();
         let receipts: i64 = trade.values().map(|till| till.receipts).sum();
+        let is_listed = |number| directory.tills_of(&store.code).any(|till| till.number == number);
+        let unlisted = trade.iter().filter(|(number, _)| !is_listed(**number));
+        let other_sales: Money = unlisted.map(|(_, till)| till.net_sales).sum();
         Ok(StoreCard {
+            other_sales: self.money(other_sales).filter(|_| other_sales != Money::ZERO),
             l10n: self.l10n,
             name: store.name.clone(),
             address: store_address(STORE, &store.code),

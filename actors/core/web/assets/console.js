@@ -40,6 +40,7 @@ if (document.querySelector(".refusal:not([hidden])") && !document.querySelector(
 // The second click of a double click would do again what cannot be undone.
 for (const button of all(".sure > button", HTMLButtonElement)) {
   button.addEventListener("click", (event) => event.detail > 1 && event.preventDefault());
+  button.parentElement?.addEventListener("toggle", () => button.scrollIntoView({ block: "nearest" }));
 }
 
 // A browser cannot point at an empty field inside a closed fold.

@@ -124,6 +124,8 @@ pub struct Panel {
     pub is_aside: bool,
     pub title: String,
     pub link: Option<PageLink>,
+    /// These sentences stand first, in larger type.
+    pub lead: String,
     /// The output of a template, such as a chart, stands above the rows.
     pub html: String,
     pub rows: Vec<PanelRow>,

@@ -204,6 +204,13 @@ pub fn explain(l10n: &Localizer, invalid: &ValidationError) -> String {
     l10n.find_with_args(invalid.key, &invalid.args).unwrap_or_else(|| invalid.key.to_owned())
 }
 
+/// Gives a clause a capital letter and a full stop.
+pub fn as_sentence(clause: &str) -> String {
+    let mut letters = clause.trim_end_matches('.').chars();
+    let capital = letters.next().into_iter().flat_map(char::to_uppercase);
+    capital.chain(letters).chain(['.']).collect()
+}
+
 /// Refuses a form with the sentence `text`, and points at the field that is invalid.
 pub fn refusal(l10n: &Localizer, text: String, invalid: &ValidationError) -> HttpError {
     HttpError::against_rules(text).at_field(&invalid.field, &explain(l10n, invalid))
@@ -266,7 +273,8 @@ fn value<'a>(field: &Field, form_data: &'a FormData) -> Result<Value, InvalidInp
             Value::Array(amounts.collect::<Result<_, InvalidInput<'_>>>()?)
         }
         FieldKind::Percent => {
-            let hundredths = amount(input).ok().and_then(|input| u32::try_from(input.minor()).ok());
+            let hundredths =
+                amount(input.trim_end_matches(['%', ' '])).ok().and_then(|input| u32::try_from(input.minor()).ok());
             hundredths.ok_or(InvalidInput { key: "form-not-percent", input })?.into()
         }
         FieldKind::Day => input

@@ -145,7 +145,13 @@ impl HttpError {
         HttpError::against_rules(text).at_field(name, reason)
     }
 
+    /// Refuses a form with a whole sentence, which also stands under this field.
+    pub fn about_field(name: &str, sentence: &str) -> HttpError {
+        HttpError::against_rules(sentence).at_field(name, sentence)
+    }
+
     /// Points at a field by its name, or at a cell of a form's table by its row and column, as in "3.price".
+    /// A form with several tables also names the table, as in "3.passes.price".
     #[must_use]
     pub fn at_field(self, name: &str, reason: &str) -> HttpError {
         HttpError { field: Some(Box::new(FieldError { name: name.to_owned(), reason: reason.to_owned() })), ..self }

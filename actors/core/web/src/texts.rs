@@ -168,6 +168,10 @@ impl Localizer {
         Localizer { is_for_page: true, ..self }
     }
 
+    pub fn is_for_page(&self) -> bool {
+        self.is_for_page
+    }
+
     pub fn language(&self) -> Language {
         self.language
     }

@@ -182,3 +182,6 @@ people-bulk-role = Change role
 people-bulk-role-note = All of these people get the role that you choose.
 people-bulk-remove = Remove
 people-bulk-remove-note = These people can then no longer sign on at a till. Their receipts stay.
+bad-third-decimal-in-form = { $given } has three decimals: round it, or allow them under “{ item-rules }”
+people-bulk-last = Nobody else on your list is a senior cashier or an administrator
+people-bulk-last-advice = Keep at least one. Otherwise there may be nobody to open a till, or to approve a return.

@@ -24,8 +24,8 @@ import-encoding = Encoding
 import-sheet = Worksheet
 import-vat = Tax class or VAT rate of new items without one
 import-ignore = Ignore
-export-csv = Export to CSV
-export-xlsx = Export to Excel
+export-csv = Export all items to CSV
+export-xlsx = Export all items to Excel
 
 ## The report
 import-none = No file is being imported.

@@ -24,8 +24,8 @@ import-encoding = Кодировка
 import-sheet = Лист
 import-vat = Налоговая группа или ставка НДС новых товаров, если её нет в файле
 import-ignore = Не загружать
-export-csv = Выгрузить в CSV
-export-xlsx = Выгрузить в Excel
+export-csv = Выгрузить все товары в CSV
+export-xlsx = Выгрузить все товары в Excel
 
 ## The report
 import-none = Сейчас ничего не загружается.

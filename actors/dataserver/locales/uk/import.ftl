@@ -24,8 +24,8 @@ import-encoding = Кодування
 import-sheet = Аркуш
 import-vat = Податкова група або ставка ПДВ нових товарів, якщо її немає у файлі
 import-ignore = Не завантажувати
-export-csv = Експорт у CSV
-export-xlsx = Експорт в Excel
+export-csv = Експорт усіх товарів у CSV
+export-xlsx = Експорт усіх товарів в Excel
 
 ## The report
 import-none = Зараз нічого не завантажується.

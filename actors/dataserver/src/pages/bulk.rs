@@ -15,6 +15,7 @@ use sha2::{Digest, Sha256};
 use web::address::with_query;
 use web::body::FormBody;
 use web::bulk::BulkActions;
+use web::contributions::{PageTopic, gather};
 use web::forms::lenient::Lenient;
 use web::forms::picker::GROUP_OPTIONS;
 use web::forms::{ACTION, Field, FieldKind, Form, button, choice, explain, texts};
@@ -142,12 +143,13 @@ pub(super) async fn submit(page: BulkPage, FormBody(form): FormBody<Lenient<Bulk
         .map_err(failed)?;
     let last_id = newest.first().map_or("", |entry| &entry.id);
     let group = if form.kind == BulkKind::Group { &form.target } else { &form.group };
+    let tab = if form.kind == BulkKind::Group { "" } else { &form.tab };
     Ok(redirect(&with_query(
         catalogue::PATH,
         [
             ("name", form.name.as_str()),
             ("group", group),
-            ("tab", &form.tab),
+            ("tab", tab),
             ("changed", &changed.to_string()),
             ("undo", last_id),
         ],
@@ -184,10 +186,13 @@ fn changed_items(l10n: &Localizer, form: &Lenient<BulkForm>, items: &[Item]) -> 
         _ if texts(&form.pairs, "target").next().is_none() => return Ok(None),
         BulkKind::Group => BulkChange::SetGroup(Some(form.target.clone()).filter(|group| !group.is_empty())),
         BulkKind::Prices => BulkChange::of_prices(&form.mode, &form.target)
-            .map_err(|invalid| HttpError::against_rules(explain(l10n, &invalid)))?,
+            .map_err(|invalid| HttpError::about_field("target", &explain(l10n, &invalid)))?,
     };
     let changed = Vec::from_iter(items.iter().map(|item| change.applied_to(item)));
-    changed.iter().try_for_each(rules::check_item).map_err(|invalid| invalid.refusal(l10n))?;
+    changed
+        .iter()
+        .try_for_each(rules::check_item)
+        .map_err(|invalid| HttpError::against_rules(invalid.message(l10n)))?;
     Ok(Some(changed))
 }
 
@@ -236,11 +241,12 @@ async fn render(page: &BulkPage, form: &Lenient<BulkForm>, plan: &BulkPlan, refu
     preview.links.push((l10n.tr("catalogue-back"), catalogue::PATH.to_owned()));
 
     let flash = Flash { refusal, ..Flash::default() };
-    page.render_sheet(
-        &title,
-        catalogue::PATH,
-        &PageLayout { flash, sections: vec![entry, preview], ..PageLayout::default() },
-    )
+    let mut layout = PageLayout { flash, sections: vec![entry, preview], ..PageLayout::default() };
+    if let Some(moved) = plan.after.iter().flatten().next().filter(|_| form.kind == BulkKind::Group) {
+        let topic = PageTopic::Regrouping { items: plan.before.clone(), group: moved.group.clone() };
+        layout = layout.joined(gather(&page.site, &page.principal, topic).await);
+    }
+    page.render_sheet(&title, catalogue::PATH, &layout)
 }
 
 async fn preview_table(page: &BulkPage, kind: BulkKind, plan: &BulkPlan) -> Result<Table, HttpError> {

@@ -22,6 +22,7 @@ use web::texts::Localizer;
 
 use super::edit::{self, EditForm, HiddenInput, RemoveButton};
 use super::{CatalogueState, catalogue, failed, prices_in_force};
+use crate::invalid::label;
 use crate::item_index::{ItemOrder, ItemSelection};
 use crate::publisher::edits::{RowEdit, RowVersion};
 use crate::tax_classes::TaxClasses;
@@ -112,7 +113,7 @@ fn from_form(l10n: &Localizer, mut form: Map<String, Value>) -> Result<Item, Htt
             form.insert("vat".to_owned(), "none".into());
         }
         (false, true) => (),
-        (true, true) | (false, false) => return Err(HttpError::against_rules(l10n.tr("item-tax-class-or-rate"))),
+        (true, true) | (false, false) => return Err(HttpError::about_field("vat", &l10n.tr("item-tax-class-or-rate"))),
     }
 
     for field in FIELDS {
@@ -131,7 +132,7 @@ fn from_form(l10n: &Localizer, mut form: Map<String, Value>) -> Result<Item, Htt
                     let value = import::read(field.kind, text);
                     form[field.name] = value.map_err(|invalid| {
                         let reason = forms::explain(l10n, &invalid);
-                        unusable(reason.clone()).at_field(field.name, &reason)
+                        HttpError::invalid_field(l10n, field.name, &label(l10n, "item", field.name), &reason)
                     })?;
                 }
             }
@@ -236,7 +237,7 @@ async fn change(page: &ItemPage, query: &ItemQuery, form_data: &mut FormData) ->
     let fields = fields(l10n, is_new, &classes, stored.as_ref());
     if is_new && stored.is_some() {
         let reason = l10n.tr_with("item-there-already", [("code", code.0.into())]);
-        return Err(HttpError::against_rules(&reason).at_field("code", &reason));
+        return Err(HttpError::about_field("code", &reason));
     }
     edit::require_fresh(l10n, &fields, stored.as_ref().map(to_form).as_ref(), form_data)?;
     if edit::is_removal(form_data) {

@@ -217,7 +217,7 @@ async fn require_free(page: &StaffPage, number: &str) -> Result<(), HttpError> {
     } else {
         page.l10n.tr_with("person-number-in-use", [("number", number.into())])
     };
-    Err(HttpError::against_rules(&reason).at_field("number", &reason))
+    Err(HttpError::about_field("number", &reason))
 }
 
 pub async fn change(page: StaffPage, FormBody(mut form_data): FormBody<FormData>) -> HttpResult {

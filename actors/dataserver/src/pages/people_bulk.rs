@@ -5,9 +5,10 @@ use messages::v1::catalogue::{Operator, OperatorRole};
 use serde::Deserialize;
 use web::body::FormBody;
 use web::bulk::{BulkActions, PickedRows};
+use web::components::{Panel, PanelRow, StatusTone};
 use web::forms::{self, ACTION, FieldKind, Form, FormData, button};
 use web::http_error::{HttpError, HttpResult};
-use web::page_layout::{PageLayout, redirect};
+use web::page_layout::{PageLayout, ROWS_SHOWN, redirect};
 use web::texts::Localizer;
 
 use super::staff::{self, OperatorLookup, StaffPage};
@@ -48,7 +49,24 @@ pub(super) async fn page(page: StaffPage, query: Query<FormData>) -> HttpResult 
     let table = people::table(l10n, &page.site.directory(), &operators);
     let section =
         picked.confirmation(l10n, form, table, people::PATH).note(l10n.tr(&format!("people-bulk-{action}-note")));
-    page.render_sheet(&title, people::PATH, &PageLayout { sections: vec![section], ..PageLayout::default() })
+    let mut layout = PageLayout { sections: vec![section], ..PageLayout::default() };
+    if leaves_no_approver(&page, &picked).await? {
+        let warning = PanelRow {
+            icon: "alert",
+            tone: StatusTone::Warning,
+            title: l10n.tr("people-bulk-last-advice"),
+            ..PanelRow::default()
+        };
+        layout.panels.push(Panel { title: l10n.tr("people-bulk-last"), rows: vec![warning], ..Panel::default() });
+    }
+    page.render_sheet(&title, people::PATH, &layout)
+}
+
+/// A list too long for one page is taken to have somebody.
+async fn leaves_no_approver(page: &StaffPage, picked: &PickedRows<'_>) -> Result<bool, HttpError> {
+    let everybody = staff::list(page, "", ROWS_SHOWN).await?;
+    let mut others = everybody.operators.iter().filter(|operator| !picked.0.contains(operator.number.0.as_str()));
+    Ok(everybody.next.is_none() && others.all(|operator| operator.role == OperatorRole::Cashier))
 }
 
 /// Each cashier is changed separately. Sending the form again completes an interrupted change.

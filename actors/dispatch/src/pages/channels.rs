@@ -8,8 +8,9 @@ use web::rights::{ConnectSystems, OperateNode, StoreScope};
 
 use super::editor::{ChannelKind, event_label};
 use crate::book::ChannelsById;
+use crate::channel::without_credentials;
 use crate::saved::SavedReports;
-use crate::settings::{AlarmRecipient, DispatchSettings, Webhook};
+use crate::settings::{AlarmRecipient, DispatchSettings, MailSettings, Webhook};
 
 type DeliveriesPage = Page<OperateNode, SavedReports>;
 
@@ -35,10 +36,13 @@ fn panel(page: &DeliveriesPage, kind: ChannelKind, stored: &ChannelsById) -> Pan
         listed.extend(row.map(|row| PanelRow { href, ..row }));
     }
 
-    let has_room = kind != ChannelKind::Mail || listed.is_empty();
+    let link = match listed.first().filter(|_| kind == ChannelKind::Mail) {
+        Some(only) => PageLink::new(page.tr("channel-change"), &only.href),
+        None => PageLink::new(kind.text(&page.l10n, "add"), kind.address("")),
+    };
     Panel {
         title: kind.text(&page.l10n, "title"),
-        link: (may_change && has_room).then(|| PageLink::new(kind.text(&page.l10n, "add"), kind.address(""))),
+        link: (may_change && !link.href.is_empty()).then_some(link),
         rows: listed,
         empty: kind.text(&page.l10n, "about"),
         ..Panel::default()
@@ -48,13 +52,16 @@ fn panel(page: &DeliveriesPage, kind: ChannelKind, stored: &ChannelsById) -> Pan
 fn rows(page: &DeliveriesPage, kind: ChannelKind, settings: &DispatchSettings) -> Vec<PanelRow> {
     let row = |title, note| PanelRow { title, note, ..PanelRow::default() };
     let stores = |scope: &StoreScope| store_names(&page.site.directory(), scope.only().unwrap_or_default());
+    let of_mail = |mail: &MailSettings| {
+        row(mail.from.to_string(), without_credentials(&mail.url).host().unwrap_or_default().to_owned())
+    };
     let of_recipient = |recipient: &AlarmRecipient| row(recipient.to.to_string(), stores(&recipient.stores));
     let of_webhook = |hook: &Webhook| {
         let events = Vec::from_iter(hook.events.iter().map(|event| event_label(&page.l10n, event)));
         row(hook.name.clone(), dotted(&[&events.join(", "), &stores(&hook.stores)]))
     };
     match kind {
-        ChannelKind::Mail => settings.mail.iter().map(|mail| row(mail.from.to_string(), String::new())).collect(),
+        ChannelKind::Mail => settings.mail.iter().map(of_mail).collect(),
         ChannelKind::Recipient => settings.alarms.iter().map(of_recipient).collect(),
         ChannelKind::Webhook => settings.webhooks.iter().map(of_webhook).collect(),
     }

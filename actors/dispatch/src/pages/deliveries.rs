@@ -17,6 +17,7 @@ use web::table::{Cell, TableOf};
 use web::texts::Localizer;
 
 use super::channels;
+use crate::channel::SIGN_IN_CODES;
 use crate::outbox::{DeliveryFilter, DeliverySummary, WebhookEvent};
 use crate::saved::SavedReports;
 use crate::sender;
@@ -52,7 +53,10 @@ pub(super) async fn page(page: Page<OperateNode, SavedReports>, query: Query<Len
     let rows = page.outbox.newest(filter).await.map_err(HttpError::internal)?;
 
     let panels = channels::panels(&page).await.map_err(HttpError::internal)?;
-    let sections = vec![list_section(l10n, &page.clock, rows, filter)];
+    let mut list = list_section(l10n, &page.clock, rows, filter);
+    let has_channel = page.outbox.sends_mail() || !page.outbox.channels.settings().webhooks.is_empty();
+    list.filter = has_channel.then(|| actions_form(l10n));
+    let sections = vec![list];
     let done_key = if query.saved { "done-save" } else { "queued-now" };
     let flash = Flash::done((query.done || query.saved).then(|| l10n.tr(done_key)));
     page.render_sheet(&l10n.tr("deliveries"), PATH, &PageLayout { flash, panels, sections, ..PageLayout::default() })
@@ -70,27 +74,45 @@ fn state_cell(l10n: &Localizer, clock: &Clock, delivery: &DeliverySummary) -> Ce
     }
 }
 
+/// Puts advice above the library's own words for the usual mistakes of a new channel.
+fn error_cell(l10n: &Localizer, error: &str) -> Cell {
+    let key = match error {
+        _ if error.contains("CaUsedAsEndEntity") => "advice-authority",
+        _ if error.contains("invalid peer certificate") => "advice-certificate",
+        _ if error.contains("corrupt message") || error.contains("STARTTLS") => "advice-encryption",
+        _ if SIGN_IN_CODES.iter().any(|code| error.contains(&format!("({code})"))) => "advice-sign-in",
+        _ if error.contains("Connection refused") || error.contains("lookup address") => "advice-address",
+        _ => return Cell::text(error),
+    };
+    Cell::text(l10n.tr(key)).note(error)
+}
+
 fn list_section(l10n: &Localizer, clock: &Clock, rows: Vec<DeliverySummary>, filter: DeliveryFilter) -> Section {
     let table = TableOf::new(l10n.tr("deliveries-newest"), rows)
         .text(l10n.tr("column-at"), |row| l10n.time(row.at_ms, clock))
-        .text(l10n.tr("column-channel"), |row| format!("{}: {}", row.channel, row.target))
+        .text(l10n.tr("column-channel"), |row| {
+            Cell::text(&row.target).note(row.channel.split_once('-').map_or("", |(_, name)| name))
+        })
         .text(l10n.tr("column-subject"), |row| Cell::text(&row.subject).tone("wide"))
         .text(l10n.tr("column-state"), |row| state_cell(l10n, clock, row))
         .number(l10n.tr("column-tries"), |row| l10n.count(row.tries))
-        .text(l10n.tr("column-error"), |row| Cell::text(&row.error).tone("wide"));
+        .text(l10n.tr("column-error"), |row| error_cell(l10n, &row.error).tone("wide"));
 
     let mut list = Section::of(table.or(l10n.tr("deliveries-none")));
     list.switch = vec![
         (l10n.tr("all"), PATH.to_owned(), filter == DeliveryFilter::All),
         (l10n.tr("failed"), format!("{PATH}?only=failed"), filter == DeliveryFilter::Failed),
     ];
+    list
+}
+
+fn actions_form(l10n: &Localizer) -> Form {
     let buttons = vec![
-        button("retry", l10n.tr("retry")),
         button("test", l10n.tr("test")),
+        button("retry", l10n.tr("retry")),
         button("discard", l10n.tr("discard")).asks(l10n.tr("discard-sure")),
     ];
-    list.forms.push(Form::post("", PATH, buttons));
-    list
+    Form::post("", PATH, buttons)
 }
 
 async fn queue_tests(page: &Page<OperateNode, SavedReports>) -> Result<(), DbErr> {
@@ -101,12 +123,18 @@ async fn queue_tests(page: &Page<OperateNode, SavedReports>) -> Result<(), DbErr
     for hook in &settings.webhooks {
         event.call(hook).into_insert().execute(&outbox.database.writer).await?;
     }
-    let to_sender = settings.mail.iter().filter(|_| settings.alarms.is_empty()).map(|mail| &mail.from);
-    let subject = page.tr(if settings.alarms.is_empty() { "test-mail-server" } else { "test-mail" });
-    for to in settings.alarms.iter().map(|recipient| &recipient.to).chain(to_sender) {
-        if let Some(mail) = outbox.mail(to, &subject, by.clone(), None) {
-            mail.execute(&outbox.database.writer).await?;
-        }
+    let test_mail = |to, language, subject_key| {
+        let l10n = Localizer::new(&crate::TEXTS, language);
+        outbox.mail(to, &l10n.tr(subject_key), l10n.tr_with("test-mail-text", [("name", by.as_str().into())]), None)
+    };
+    let mut mails = Vec::from_iter(
+        settings.alarms.iter().filter_map(|recipient| test_mail(&recipient.to, recipient.language, "test-mail")),
+    );
+    if let Some(server) = settings.mail.as_ref().filter(|_| mails.is_empty()) {
+        mails.extend(test_mail(&server.from, page.principal.language, "test-mail-server"));
+    }
+    for mail in mails {
+        mail.execute(&outbox.database.writer).await?;
     }
     Ok(())
 }

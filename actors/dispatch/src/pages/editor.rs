@@ -55,10 +55,11 @@ impl ChannelKind {
 pub(super) struct ChannelQuery {
     kind: ChannelKind,
     id: String,
+    saved: bool,
 }
 
 pub(super) async fn page(page: EditorPage, query: Query<Lenient<ChannelQuery>>) -> HttpResult {
-    OpenChannel::find(&page, &query).await?.render(&page, Flash::default())
+    OpenChannel::find(&page, &query).await?.render(&page, Flash::done(query.saved.then(|| page.tr("done-save"))))
 }
 
 pub(super) async fn save(
@@ -205,7 +206,9 @@ impl OpenChannel {
             },
         )?;
         Ok(match after {
-            Some(hook @ StoredChannel::Webhook(_)) if self.stored.is_none() => self.kind.address(&hook.id()),
+            Some(hook @ StoredChannel::Webhook(_)) if self.stored.is_none() => {
+                self.kind.address(&hook.id()) + "&saved=true"
+            }
             _ => with_query(deliveries::PATH, [("saved", "true")]),
         })
     }

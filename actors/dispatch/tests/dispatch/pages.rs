@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use sandbox::management::{between, park_a_document, status, user};
+use sandbox::management::{between, office, park_a_document, shows, status, user};
 use sandbox::program::{Program, free_port};
 use sandbox::shop::Shop;
 use sandbox::{in_system, until};
@@ -37,22 +37,39 @@ fn channels_from_pages_deliver_at_once_and_after_a_crash() {
         receiver.listens(hook_port).await;
         let got = async |part: &str| until(part, async || receiver.said().contains(part).then_some(())).await;
 
-        owner.submit(NEW_MAIL, &mail_form(&[("port", &mail_port)])).await;
+        owner.submit(NEW_MAIL, &mail_form(&[("server", &format!("127.0.0.1:{mail_port}"))])).await;
         owner.submit("/deliveries", &[("do", "test")]).await;
-        got("the mail server works").await;
+        got("A test of the mail server").await;
         owner.submit("/deliveries/channel?kind=recipient", &[("address", "ops@example.com"), ("language", "en")]).await;
         shop.run(r#"{"do":"open_shift","till":2,"operator":"2","pin":"2222","float":"100.00"}"#).await;
         park_a_document(&mut shop).await;
         got("ops@example.com").await;
         got("\"status\": null").await;
 
-        shop.chain().crash_hq().await.unwrap();
-        shop.run("{\"do\":\"sell\",\"code\":\"MILK\"}\n{\"do\":\"pay\",\"tender\":\"cash\",\"amount\":\"89.90\"}")
+        owner
+            .submit("/deliveries/channel?kind=recipient", &[("address", "nobody@example.com"), ("language", "en")])
             .await;
+        owner.submit("/deliveries", &[("do", "test")]).await;
+        shows(&owner, "/api/v1/alarms", "delivery_failed").await;
+
+        shop.chain().crash_hq().await.unwrap();
+        shop.run(
+            "{\"do\":\"sell\",\"till\":1,\"code\":\"MILK\"}\n{\"do\":\"pay\",\"tender\":\"cash\",\"amount\":\"89.90\"}",
+        )
+        .await;
         got("receipt.closed").await;
         let owner = shop.visitor("admin").await;
-        owner.submit("/receipts/S1/2/1", &[("do", "mail"), ("to", "buyer@example.com")]).await;
+        owner.submit("/receipts/S1/1/1", &[("do", "mail"), ("to", "buyer@example.com")]).await;
         got("buyer@example.com").await;
+        let cleared = "SELECT COUNT(*) FROM node_event WHERE kind = 'alarm_cleared' AND subject = 'delivery_failed'";
+        assert_eq!(db::scratch::rows::<i64>(&office(&mut shop).reader, cleared, []).await.unwrap(), [0]);
+
+        owner.submit(MAIL, &mail_form(&[("port", &mail_port), ("security", "tls")])).await;
+        until("the new settings fail with advice", async || {
+            owner.submit("/receipts/S1/1/1", &[("do", "mail"), ("to", "buyer@example.com")]).await;
+            owner.page("/deliveries?only=failed").await.contains("another kind of encryption").then_some(())
+        })
+        .await;
 
         owner.submit(HOOK, &[("do", "remove")]).await;
         let hq = shop.chain().hq().unwrap().clone();
@@ -70,6 +87,7 @@ fn mistakes_are_named_and_a_password_is_neither_shown_nor_sent_elsewhere() {
     in_system(async {
         let mut shop = Shop::open().await;
         let owner = shop.visitor("admin").await;
+        assert!(!owner.page("/deliveries").await.contains("Send a test"));
         let sign_in = [("user", "shop@example.com"), ("password", "s3cret:/@"), ("security", "tls")];
         for (changes, message) in [
             (&[("sender", "shop")][..], "type one address"),
@@ -86,7 +104,7 @@ fn mistakes_are_named_and_a_password_is_neither_shown_nor_sent_elsewhere() {
         assert!(owner.post(NEW_MAIL, &mail_form(&[])).await.unwrap_err().contains("set up already"));
         owner.submit(MAIL, &mail_form(&[sign_in[0], sign_in[2]])).await;
         let moved = owner.post(MAIL, &mail_form(&[sign_in[0], sign_in[2], ("server", "localhost")])).await;
-        assert!(moved.unwrap_err().contains("Password: it is empty"));
+        assert!(moved.unwrap_err().contains("type the password for this server"));
         for path in [MAIL, "/deliveries", "/api/v1/changes"] {
             let page = owner.page(path).await;
             assert!(page.contains("shop@example.com") && !page.contains("s3cret"), "{page}");

@@ -159,7 +159,7 @@ impl OpenPartner {
         let name = if self.is_new() { forms::text(sent, "name") } else { &self.name };
         if !is_partner_name(name) {
             let reason = l10n.tr_with("partner-bad-name", [("max", NAME_BYTES_MAX.into())]);
-            return Err(HttpError::against_rules(&reason).at_field("name", &reason));
+            return Err(HttpError::about_field("name", &reason));
         }
         let is_removal = forms::text(sent, ACTION) == "remove" && !self.is_new();
         let after = if is_removal { Value::Null } else { self.read(page, sent)? };

@@ -162,10 +162,7 @@ pub fn wallet_of_key(key: &str) -> Option<(Wallet, u32)> {
 
 /// Capitalise an error message and add a full stop.
 pub fn as_sentence(error: impl std::fmt::Display) -> String {
-    let text = error.to_string();
-    let mut letters = text.chars();
-    let first: String = letters.next().into_iter().flat_map(char::to_uppercase).collect();
-    format!("{first}{}.", letters.as_str())
+    web::forms::as_sentence(&error.to_string())
 }
 
 /// Show only the last four characters: a gift card's number is enough to spend it.

@@ -19,6 +19,11 @@ use crate::rules::ledger::ResultCode;
 
 pub(super) trait LocalizedReason {
     fn message(&self, l10n: &Localizer) -> String;
+
+    /// Names the field of the form that is at fault. It is empty if no single field is.
+    fn field(&self) -> &'static str {
+        ""
+    }
 }
 
 fn at_most(l10n: &Localizer, key: &str, most: impl ToString) -> String {
@@ -112,6 +117,21 @@ impl LocalizedReason for DeskError {
 }
 
 impl LocalizedReason for ChangeError {
+    fn field(&self) -> &'static str {
+        match self {
+            ChangeError::Name => "name",
+            ChangeError::Birthday => "birthday",
+            ChangeError::Asset => "asset",
+            ChangeError::Amount(_) => "amount",
+            ChangeError::People(PeopleError::BadCertificate) => "tax_certificate",
+            ChangeError::People(PeopleError::BroughtBySelf) => "brought_by",
+            ChangeError::People(
+                PeopleError::BadNumber | PeopleError::NumberTaken(..) | PeopleError::UnknownNumber(_),
+            ) => "number",
+            _ => "",
+        }
+    }
+
     fn message(&self, l10n: &Localizer) -> String {
         match self {
             ChangeError::People(error) => error.message(l10n),

@@ -1,5 +1,6 @@
-//! Shows on an item's page where its price comes from and which promotions include it, and finds both by name.
+//! Adds prices and promotions to the pages of items and to the search, and groups to a customer's page.
 
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use domain::item::Item;
@@ -16,7 +17,8 @@ use web::page::Page;
 use web::places::store_names;
 use web::rights::{StoreScope, ViewCatalogue};
 
-use super::{PRICES, PROMOTIONS, preview, record};
+use super::group::TargetKind;
+use super::{GROUPS, PRICES, PROMOTIONS, preview, record};
 use crate::book::{BookRecord, PromotionBook, PublishState, RecordPeriod};
 use crate::catalogue;
 
@@ -33,6 +35,12 @@ pub(super) async fn contribute(page: PanelPage, topic: Rc<PageTopic>) -> Contrib
         PageTopic::Item(topic) => vec![price_sources(&page, topic).await?, item_promotions(&page, topic).await?],
         PageTopic::ItemTabs { shown, stores } => {
             return promoted_tab(&page, shown, stores).await.map(Contribution::of_item_tab);
+        }
+        PageTopic::Regrouping { items, group } => {
+            Vec::from_iter(lost_promotions(&page, items, group.as_deref()).await?)
+        }
+        PageTopic::Customer { numbers, .. } if page.leads_to(GROUPS) => {
+            Vec::from_iter(customer_groups(&page, numbers).await?)
         }
         PageTopic::Search(text) => vec![
             matching::<Promotion>(&page, text, page.tr("tab-promotions"), PROMOTIONS).await?,
@@ -140,6 +148,42 @@ async fn promoted_tab(page: &PanelPage, shown: &str, stores: &StoreScope) -> Res
         goods.extend(wanted.map(|wanted| wanted.goods).filter(|goods| !goods.is_everything()));
     }
     Ok(ItemTab { name, label: page.tr("items-promoted"), subset: ItemSubset::Promoted(goods) })
+}
+
+async fn lost_promotions(page: &PanelPage, items: &[Item], group: Option<&str>) -> Result<Option<Panel>, HttpError> {
+    let before = Vec::from_iter(items.iter().map(one_of));
+    let moved = |line: &BasketLine| BasketLine { group: group.map(str::to_owned), ..line.clone() };
+    let mut lost = promotions_in(page, &page.principal.stores).await?;
+    lost.retain(|promotion| before.iter().any(|line| promotion.is_for(line) && !promotion.is_for(&moved(line))));
+    let row = |promotion: Promotion| PanelRow {
+        icon: "alert",
+        tone: StatusTone::Warning,
+        href: format!("{PROMOTIONS}/{}", promotion.id),
+        title: promotion.name,
+        ..PanelRow::default()
+    };
+    let rows = Vec::from_iter(lost.into_iter().map(row));
+    Ok((!rows.is_empty()).then(|| Panel { title: page.tr("regrouping-loses"), rows, ..Panel::default() }))
+}
+
+/// A business without groups of customers gets no panel.
+async fn customer_groups(page: &PanelPage, numbers: &[String]) -> Result<Option<Panel>, HttpError> {
+    let groups = page.groups().await.map_err(HttpError::internal)?;
+    let names = BTreeSet::from_iter(numbers.iter().flat_map(|number| groups.of_customer(number)));
+    let row = |name: &String| PanelRow {
+        title: name.clone(),
+        href: TargetKind::Customers.address(name),
+        ..PanelRow::default()
+    };
+    Ok((!groups.customers.is_empty()).then(|| Panel {
+        position: 60,
+        is_aside: true,
+        title: page.tr("target-customers-title"),
+        link: Some(PageLink::new(page.tr("see-all"), GROUPS)),
+        rows: names.into_iter().map(row).collect(),
+        empty: page.tr("customer-in-no-group"),
+        ..Panel::default()
+    }))
 }
 
 async fn item_promotions(page: &PanelPage, topic: &ItemTopic) -> Result<Panel, HttpError> {

@@ -215,6 +215,7 @@ fn read_check(check: &str, kind: ArgumentKind, value: &Value) -> Result<Option<S
     for argument in &arguments {
         part = format!("{part} {}", Condition::quoted(argument));
     }
+    Condition::read(&part).map_err(|invalid| ValidationError { field: check.to_owned(), ..invalid })?;
     Ok(Some(part))
 }
 

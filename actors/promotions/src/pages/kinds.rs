@@ -178,7 +178,11 @@ async fn read_input(
         InputKind::Money => json!(typed::money(name, text)?.abs()),
         InputKind::Price => json!(typed::decimal::<Price>(l10n, name, text)?),
         InputKind::Quantity => json!(typed::decimal::<Quantity>(l10n, name, text)?),
-        InputKind::Percent => json!(typed::decimal::<Percent>(l10n, name, text.trim_start_matches(['-', '−', '–']))?),
+        InputKind::Percent => {
+            let percent: Percent = typed::decimal(l10n, name, text.trim_start_matches(['-', '−', '–']))?;
+            percent.check(name)?;
+            json!(percent)
+        }
     })
 }
 

@@ -20,10 +20,10 @@ use web::forms::rows_of;
 use web::http_error::{HttpError, HttpResult};
 
 use super::contributions::one_of;
-use super::record::{self, RecordForm};
+use super::record::RecordForm;
 use super::trial::{self, TrialLine, TrialQuery};
-use super::{EditorPage, editor, promotion, refusal};
-use crate::book::{BookError, BookRecord, PublishState};
+use super::{EditorPage, editor, promotion, refusal, sentence};
+use crate::book::{BookError, BookRecord};
 use crate::catalogue;
 
 /// A draft needs a valid number to be priced, though the preview stores nothing.
@@ -41,8 +41,8 @@ pub(super) async fn panels(page: EditorPage, FormBody(mut form): FormBody<Lenien
     let mut basket = None;
     match read_valid(&page, &form).await {
         Ok(draft) => {
-            let mut facts = promotion::facts(&page, &page.l10n, &draft).await.map_err(HttpError::internal)?;
-            facts.extend(record::facts(&page, &draft, PublishState::Draft, &draft.stores));
+            let facts = promotion::scope_facts(&page, &page.l10n, &draft).await.map_err(HttpError::internal)?;
+            summary.lead = sentence::of_promotion(&page, &draft).await.map_err(HttpError::internal)?;
             summary.rows = facts
                 .into_iter()
                 .map(|(name, value)| PanelRow { title: format!("{name}: {value}"), ..PanelRow::default() })
@@ -54,7 +54,7 @@ pub(super) async fn panels(page: EditorPage, FormBody(mut form): FormBody<Lenien
         }
         Err(refused) => summary.empty = refused.message(&page.l10n),
     }
-    let html: String = basket.iter().chain([&summary]).map(Panel::to_string).collect();
+    let html: String = [&summary].into_iter().chain(&basket).map(Panel::to_string).collect();
     Ok(HttpResponse::Ok().insert_header(ContentType::html()).body(html))
 }
 

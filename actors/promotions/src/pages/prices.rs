@@ -1,6 +1,6 @@
 //! The list of price documents, and the page of one. Rows are picked, or pasted from a spreadsheet.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use actix_web::web::{Path, Query};
 use domain::item::Item;
@@ -77,6 +77,7 @@ fn edit_form(l10n: &Localizer, document: &PriceDocument) -> Form {
 
 /// Reads a new price, or a percentage by which the item's price changes.
 fn parse_price(l10n: &Localizer, item: &Item, text: &str) -> Result<Price, ValidationError> {
+    require!(!text.is_empty(), "rows", "form-empty");
     if let Some(percent) = text.strip_suffix('%') {
         let percent = typed::decimal(l10n, "rows", &percent.replace('−', "-"))?;
         let price =
@@ -113,9 +114,17 @@ fn rows_of(
     rows.collect()
 }
 
+/// Points a mistake at a cell of the table. `row_index` counts from 0, and is `None` for a pasted line.
+fn in_table(invalid: ValidationError, row_index: Option<usize>) -> ValidationError {
+    let Some(index) = row_index else { return invalid };
+    let column = if matches!(invalid.key, "bad-item" | "bad-twice") { "goods" } else { "price" };
+    ValidationError { field: format!("{}.{column}", index + 1), ..invalid }
+}
+
 async fn read(book: &PromotionBook, l10n: &Localizer, id: u32, form: &RecordForm) -> Result<PriceDocument, BookError> {
     let cells = |line| typed::list(line, &[';', '\t']).collect::<Vec<&str>>();
     let mut lines: Vec<Vec<&str>> = form.rows.lines().map(cells).filter(|cells| !cells.is_empty()).collect();
+    let pasted_count = lines.len();
     lines.extend(form.picked.iter().map(|row| vec![row.goods.as_str(), &row.price]));
     check_count("rows", lines.len().saturating_sub(1), ROWS_MAX)?;
 
@@ -125,6 +134,7 @@ async fn read(book: &PromotionBook, l10n: &Localizer, id: u32, form: &RecordForm
     let ending = form.ending.parse::<Money>().ok().filter(|ending| ENDINGS.contains(&ending.minor()));
 
     let mut rows = Vec::new();
+    let mut priced = BTreeSet::new();
     for (index, cells) in lines.iter().enumerate() {
         let found = match goods::group_in(cells[0]) {
             Some(group) => known.resolve_name(group),
@@ -135,7 +145,13 @@ async fn read(book: &PromotionBook, l10n: &Localizer, id: u32, form: &RecordForm
         if index == 0 && !form.rows.is_empty() && has_no_price && found.items.is_empty() && found.members.is_empty() {
             continue;
         }
-        rows.extend(rows_of(l10n, cells, found, ending)?);
+        let located = |invalid| in_table(invalid, index.checked_sub(pasted_count));
+        for row in rows_of(l10n, cells, found, ending).map_err(located)? {
+            if row.pack.is_none() && !priced.insert(row.item.clone()) {
+                return Err(located(validation_error!("rows", "bad-twice", given = row.item)).into());
+            }
+            rows.push(row);
+        }
         check_count("rows", rows.len(), ROWS_MAX)?;
     }
 

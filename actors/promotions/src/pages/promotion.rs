@@ -1,7 +1,7 @@
 //! The list of promotions, and the page of one.
 
 use actix_web::web::{Path, Query};
-use domain::promotion::{Condition, Promotion};
+use domain::promotion::{Condition, Offer, Promotion};
 use sea_orm::DbErr;
 use serde::Deserialize;
 use web::body::FormBody;
@@ -72,22 +72,28 @@ fn conditions(l10n: &Localizer, condition: &Condition) -> String {
     condition.parts().iter().map(part).collect::<Vec<_>>().join("; ")
 }
 
-pub(super) async fn facts(
+async fn facts(book: &PromotionBook, l10n: &Localizer, promotion: &Promotion) -> Result<Vec<(String, String)>, DbErr> {
+    let OfferValues { kind, values } = kinds::values(l10n, &promotion.offer);
+    let mut facts = vec![(l10n.tr("column-kind"), kind.title(l10n))];
+    facts.extend(kinds::facts(book, l10n, kind.inputs, &values).await?);
+    facts.extend(scope_facts(book, l10n, promotion).await?);
+    Ok(facts)
+}
+
+/// Lists the goods, conditions and limits of a promotion.
+pub(super) async fn scope_facts(
     book: &PromotionBook,
     l10n: &Localizer,
     promotion: &Promotion,
 ) -> Result<Vec<(String, String)>, DbErr> {
-    let OfferValues { kind, values } = kinds::values(l10n, &promotion.offer);
     let selection = &promotion.goods;
-    let mut facts = vec![(l10n.tr("column-kind"), kind.title(l10n))];
-
+    let is_kit = matches!(promotion.offer, Offer::Kit(_));
     let included = goods::describe(book, l10n, &goods::text(l10n, &selection.items, &selection.groups, "\n")).await?;
-    let included = if selection.is_everything() && kind.name != "kit" { l10n.tr("all-goods") } else { included };
+    let included = if selection.is_everything() && !is_kit { l10n.tr("all-goods") } else { included };
     let excluded =
         goods::describe(book, l10n, &goods::text(l10n, &selection.except_items, &selection.except_groups, "\n"))
             .await?;
-    facts.extend([(label(l10n, "goods"), included), (label(l10n, "except"), excluded)]);
-    facts.extend(kinds::facts(book, l10n, kind.inputs, &values).await?);
+    let mut facts = vec![(label(l10n, "goods"), included), (label(l10n, "except"), excluded)];
 
     if let Some(when) = &promotion.when {
         facts.push((l10n.tr("heading-when"), conditions(l10n, when)));

@@ -119,9 +119,14 @@ pub(super) fn state_text(
 }
 
 pub(super) fn period_text(l10n: &Localizer, RecordPeriod { from, until }: RecordPeriod) -> String {
-    let from = from.map_or_else(|| l10n.tr("at-once"), |at| typed::display_moment(l10n, at));
-    let until = until.map_or_else(|| l10n.tr("no-end"), |at| typed::display_moment(l10n, at));
-    format!("{from} – {until}")
+    let key = match (from, until) {
+        (None, None) => "period-open",
+        (Some(_), None) => "period-from",
+        (None, Some(_)) => "period-until",
+        (Some(_), Some(_)) => "period-between",
+    };
+    let moment = |at: Option<NaiveDateTime>| at.map(|at| typed::display_moment(l10n, at)).unwrap_or_default().into();
+    l10n.tr_with(key, [("from", moment(from)), ("until", moment(until))])
 }
 
 pub(super) fn facts<R: BookRecord>(

@@ -45,7 +45,7 @@ bill-part = Part { $number }
 ## What the kitchen has
 light-ready = ready
 light-has = kitchen has it
-light-probably = sent, no proof
+light-probably = sent, not confirmed
 light-held = held
 light-on-its-way = on its way
 light-new = not sent

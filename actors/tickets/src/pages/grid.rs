@@ -67,7 +67,7 @@ pub(super) fn read_grid<T: DeserializeOwned>(
     let mut rows = Vec::new();
     for (number, typed) in (1..).zip(forms::rows_of(values, grid.name)) {
         let row = serde_json::from_value(read_cells(grid, typed));
-        rows.push(row.map_err(|error| row_refusal(l10n, grid, number, &error))?);
+        rows.push(row.map_err(|error| row_refusal::<T>(l10n, grid, number, typed, &error))?);
     }
     Ok(rows)
 }
@@ -77,12 +77,26 @@ fn read_cells(grid: InputGrid, row: &Value) -> Value {
     grid.columns.iter().filter_map(|(column, kind)| cell(row, column).map(|text| (*column, kind.read(text)))).collect()
 }
 
-fn row_refusal(l10n: &Localizer, grid: InputGrid, number: usize, error: &serde_json::Error) -> HttpError {
+/// Serde does not say which value it could not read, so each cell is tried by itself.
+fn row_refusal<T: DeserializeOwned>(
+    l10n: &Localizer,
+    grid: InputGrid,
+    number: usize,
+    typed: &Value,
+    error: &serde_json::Error,
+) -> HttpError {
+    let cells = read_cells(grid, typed);
+    let is_unreadable = |column: &&str| {
+        let alone = Value::from_iter(cells.get(column).map(|value| (*column, value.clone())));
+        serde_json::from_value::<T>(alone).is_err_and(|error| !error.to_string().starts_with("missing field"))
+    };
     let mut columns = grid.columns.iter().map(|(column, _)| *column);
-    let missing = columns.find(|column| error.to_string() == format!("missing field `{column}`"));
+    let missing = columns.clone().find(|column| error.to_string() == format!("missing field `{column}`"));
+    let column = missing.or_else(|| columns.find(is_unreadable)).unwrap_or_default();
+
     let key = if missing.is_some() { "bad-row-empty" } else { "bad-row" };
     let title = l10n.tr(&format!("grid-{}", grid.name));
-    let column = l10n.tr(&format!("column-{}", missing.unwrap_or_default()));
-    let arguments = [("name", title.into()), ("row", number.into()), ("column", column.into())];
-    HttpError::against_rules(l10n.tr_with(key, arguments))
+    let label = l10n.tr(&format!("column-{column}"));
+    let sentence = l10n.tr_with(key, [("name", title.into()), ("row", number.into()), ("column", label.into())]);
+    HttpError::about_field(&format!("{number}.{}.{column}", grid.name), &sentence)
 }

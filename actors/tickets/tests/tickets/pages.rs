@@ -48,9 +48,11 @@ fn a_manager_draws_a_hall_prices_it_and_plans_two_weeks() {
         let prices =
             |zone, price| grid("prices", "scale zone tariff price least", &[&["Evening", zone, "Adult", price, ""]]);
         let limits = [("tab", "prices"), ("hold_minutes", "10"), ("release_minutes", "30"), ("public_percent", "0")];
-        for (zone, price, refusal) in
-            [("Bakc", "1", "is not known"), ("Back", "a lot", "line 1: a number"), ("Back", "", "is empty")]
-        {
+        for (zone, price, refusal) in [
+            ("Bakc", "1", "is not known"),
+            ("Back", "a lot", "line 1: “Price” is not a number"),
+            ("Back", "", "is empty"),
+        ] {
             assert!(
                 save(&admin, "/tickets/setup", &limits, &prices(zone, price))
                     .await

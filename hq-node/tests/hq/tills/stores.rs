@@ -119,6 +119,8 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         GET /catalogue/picture
         POST /tills/people/undo
         GET /tills/people
+        GET /tills/people/bulk
+        POST /tills/people/bulk
         GET /tills/people/person
         POST /tills/people/person
         GET /tills/settings

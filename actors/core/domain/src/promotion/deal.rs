@@ -58,7 +58,8 @@ impl Percent {
         sum - rounding::share(sum, 10_000 - self.0, 10_000)
     }
 
-    pub(super) fn check(self, field: &str) -> Result<(), ValidationError> {
+    /// It refuses anything outside 0.01 to 100.
+    pub fn check(self, field: &str) -> Result<(), ValidationError> {
         require!((1..=10_000).contains(&self.0), field, "bad-range", given = self, min = "0.01", max = 100);
         Ok(())
     }

@@ -155,3 +155,4 @@ list-back = Back to the list
 form-certificate = Its certificate
 form-certificate-help = Only for a server with a private certificate. Paste the text that begins with BEGIN CERTIFICATE.
 form-not-certificate = paste the whole certificate with its first and last lines, without its key, in at most 20,000 characters
+form-type-again = Type it again: it was not kept.

@@ -33,6 +33,11 @@ pub enum PageTopic {
         shown: String,
         stores: StoreScope,
     },
+    /// These items are about to move to `group`. Features say what that would cost them.
+    Regrouping {
+        items: Vec<Item>,
+        group: Option<String>,
+    },
     Seller(SellerTopic),
     /// Receipts know a customer only by the numbers of their cards and phones.
     Customer {

@@ -175,7 +175,7 @@ impl Form {
         let is_open = !pressed.is_empty() && self.buttons.iter().any(|button| button.value == pressed);
         let id = self.buttons.first().map_or("", |button| button.value);
         let initial = self.guarded_values().map(|(fields, values)| stale::stamped(&fields, values)).unwrap_or_default();
-        let refusal = flash.refusal.as_ref().filter(|_| is_open);
+        let refusal = flash.refusal.as_ref().filter(|_| is_open || (self.method == "get" && sent.is_empty()));
         let fields = render_fields(l10n, id, &self.fields, if is_open { sent } else { &initial }, refusal)?;
         FormPage { form: self, fields, is_open }.render()
     }

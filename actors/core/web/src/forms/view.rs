@@ -3,7 +3,8 @@
 use askama::Template;
 
 use super::{
-    CHECKED, Choice, Field, FieldKind, FormData, input_name, is_no_limit, is_no_tax, rows, stale, text, texts,
+    CHECKED, Choice, Field, FieldKind, FormData, as_sentence, input_name, is_no_limit, is_no_tax, rows, stale, text,
+    texts,
 };
 use crate::http_error::{FieldError, HttpError};
 use crate::texts::{Language, Localizer};
@@ -19,6 +20,8 @@ struct FieldView<'a> {
     columns: Vec<(String, &'a str)>,
     rows: Vec<Vec<String>>,
     lines: usize,
+    /// A refused form had a password here, which is never sent back.
+    is_emptied: bool,
 }
 
 impl FieldView<'_> {
@@ -57,13 +60,13 @@ impl FieldsTemplate<'_> {
         format!("help-{}-{}", self.id, field.name)
     }
 
-    fn error_of(&self, name: &str) -> Option<&str> {
-        self.error.filter(|error| error.name == name).map(|error| error.reason.as_str())
+    fn error_of(&self, name: &str) -> Option<String> {
+        self.error.filter(|error| error.name == name).map(|error| as_sentence(&error.reason))
     }
 
-    fn error_of_cell(&self, input_name: &str, number: usize) -> Option<&str> {
+    fn error_of_cell(&self, input_name: &str, number: usize) -> Option<String> {
         let column = self.error.and(input_name.rsplit('.').next())?;
-        self.error_of(&format!("{number}.{column}"))
+        self.error_of(&format!("{number}.{column}")).or_else(|| self.error_of(&format!("{number}.{input_name}")))
     }
 
     fn has_error_in(&self, group: &[FieldView<'_>]) -> bool {
@@ -141,7 +144,7 @@ fn field_view<'a>(l10n: &Localizer, field: &'a Field, value: &'a str, form_data:
     let options = Vec::new();
     let columns = Vec::new();
     let rows = Vec::new();
-    let mut view = FieldView { field, control: "text", value, options, columns, rows, lines: 0 };
+    let mut view = FieldView { field, control: "text", value, options, columns, rows, lines: 0, is_emptied: false };
     match &field.kind {
         FieldKind::Flag => view.control = "flag",
         FieldKind::Whole => view.control = "whole",
@@ -151,6 +154,7 @@ fn field_view<'a>(l10n: &Localizer, field: &'a Field, value: &'a str, form_data:
         FieldKind::Text => (),
         FieldKind::Password => {
             view.control = "password";
+            view.is_emptied = !value.is_empty();
             view.value = "";
         }
         FieldKind::Search => view.control = "search",
