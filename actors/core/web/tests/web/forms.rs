@@ -28,7 +28,7 @@ fn what_is_filled_in_is_read_back() {
     });
     let form_data = fill(&fields(), &object);
     assert_eq!(Value::Object(read(&words(), &fields(), &form_data).unwrap()), object);
-    let drawn = render(&words(), "", &fields(), &form_data).unwrap();
+    let drawn = render(&words(), "", &fields(), &form_data, None).unwrap();
     assert!(drawn.contains("value=\"F3\"") && drawn.contains("5.50") && !drawn.contains("<pay>"), "{drawn}");
 }
 
@@ -40,9 +40,9 @@ fn a_field_that_cannot_be_used_is_named() {
         form_data.push((name.to_owned(), text.to_owned()));
         read(&words(), &fields(), &form_data)
     };
-    assert_eq!(with("count", "many").unwrap_err(), "Count: “many” is not a whole number.");
-    assert_eq!(with("sum", " ").unwrap_err(), "Sum: it is empty.");
-    assert_eq!(with("rate", "-1").unwrap_err(), "Rate: “-1” is not a percentage.");
+    assert_eq!(with("count", "many").unwrap_err().to_string(), "Count: “many” is not a whole number.");
+    assert_eq!(with("sum", " ").unwrap_err().to_string(), "Sum: it is empty.");
+    assert_eq!(with("rate", "-1").unwrap_err().to_string(), "Rate: “-1” is not a percentage.");
     assert_eq!(with("sum", "1,5").unwrap()["sum"], "1.50");
 }
 
@@ -81,13 +81,13 @@ fn a_stale_form_keeps_both_peoples_changes_in_every_kind_of_field() {
 #[test]
 fn the_largest_limit_is_shown_and_read_as_no_limit() {
     let fields = [Field::new("max", "Max", FieldKind::Limit)];
-    let drawn = render(&words(), "", &fields, &fill(&fields, &json!({"max": "9999999999.99"}))).unwrap();
+    let drawn = render(&words(), "", &fields, &fill(&fields, &json!({"max": "9999999999.99"})), None).unwrap();
     assert!(drawn.contains("name=\"max\" value=\"No limit\""), "{drawn}");
     let typed = |text: &str| read(&words(), &fields, &fill(&fields, &json!({ "max": text })));
     for (text, amount) in [("no limit", "9999999999.99"), ("Без ліміту", "9999999999.99"), ("0", "0.00")] {
         assert_eq!(typed(text).unwrap()["max"], amount);
     }
-    assert_eq!(typed("").unwrap_err(), "Max: it is empty.");
+    assert_eq!(typed("").unwrap_err().to_string(), "Max: it is empty.");
 }
 
 #[test]
