@@ -164,7 +164,7 @@ async fn every_section_has_a_page_whose_form_can_be_sent() {
     assert_eq!(status, StatusCode::UNPROCESSABLE_ENTITY);
     assert!(page.contains("is not an amount") && page.contains("value=\"a lot\""), "{page}");
     let (_, page) = office.send(cash, &form("500")).await.unwrap_err();
-    assert!(page.contains("settings cash/S1, round_to: 500.00 is not between 0 and 100.00"), "{page}");
+    assert!(page.contains("Cash payments are rounded to: 500.00 is not between 0 and 100.00"), "{page}");
     office.send(cash, &[("store", "S1"), ("do", "remove")]).await.unwrap();
     assert!(office.get(&there).await.1.contains("default"));
     office.node.shutdown().await;
@@ -317,7 +317,7 @@ async fn an_item_by_hand() {
     let (_, page) = office.send("/catalogue/edit", &form("99,5", "")).await.unwrap_err();
     assert!(page.contains("An open price needs its lowest and its highest price."), "{page}");
     let (_, page) = office.send("/catalogue/edit", &form("99,5", "300")).await.unwrap_err();
-    assert!(page.contains("item BEER/1, open_price: 300.00 to 200.00 is no range"), "{page}");
+    assert!(page.contains("Open price: 300.00 to 200.00 is no range"), "{page}");
     let there = office.send("/catalogue/edit", &form("99,5", "50")).await.unwrap();
     let (_, page) = office.get(&there).await;
     for fact in ["99.50", "22:00-08:00", "50.00 to 200.00", "BOTTLE", "0.02 kg", "not allowed"] {

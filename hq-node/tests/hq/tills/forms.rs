@@ -114,7 +114,8 @@ async fn weak_pins_and_odd_numbers_are_refused_by_page_rest_and_command() {
     let numbers = ["x y", "7\u{a0}1", "=7", "7-"].map(|number| (number, "2468", "number: use digits and letters"));
     for (number, pin, why) in pins.into_iter().chain(numbers) {
         let form = OpenForm::at(&office, "/tills/people/person").await.with("name", "Anna");
-        let again = form.with("number", number).with("pin", pin).refused(&office, 422, why).await;
+        let labelled = why.replace("number:", "Number:");
+        let again = form.with("number", number).with("pin", pin).refused(&office, 422, &labelled).await;
         assert_eq!(["number", "name", "pin"].map(|name| again.value(name)), [number, "Anna", ""]);
         let body = json!({"name": "Anna", "role": "cashier", "pin": pin});
         let (status, refusal) = office.json(Method::PUT, &format!("/api/v1/operators/{}", escaped(number)), body).await;
