@@ -2,5 +2,5 @@
 
 web::declare_rights! {
     /// Load, compare and empty scales; print labels.
-    OperateScales { position: 100, roles: [Operator, StoreAdmin] },
+    OperateScales { position: 100, roles: [Operator, StoreAdmin, Storekeeper] },
 }

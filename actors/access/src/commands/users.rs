@@ -13,7 +13,7 @@ pub enum UserCommand {
     /// Add a person or change one; their open sessions end. Without --password one is generated and printed.
     Add {
         name: String,
-        /// hq_analyst, hq_admin, operator, store_admin, shop or waiter.
+        /// hq_analyst, hq_admin, operator, store_admin, shop, waiter or storekeeper.
         #[arg(long, default_value = "hq_analyst")]
         role: Role,
         /// A store to which the person's rights are limited; repeat it for several. If omitted, an existing person

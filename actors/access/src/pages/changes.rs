@@ -22,7 +22,7 @@ use web::forms::{Field, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{PageLayout, Section};
-use web::rights::{ChangePeople, ManageUsers, Right, ViewAccounts, ViewCatalogue, ViewStores};
+use web::rights::{ChangePeople, ManageUsers, Right, ViewAccounts, ViewCatalogue, ViewSales, ViewStores};
 use web::routes::api::{JsonResponse, JsonResult};
 use web::table::{Cell, TableOf};
 use web::texts::Localizer;
@@ -48,7 +48,7 @@ struct LogArea {
     undo_route: Option<&'static str>,
 }
 
-const AREAS: [LogArea; 16] = [
+const AREAS: [LogArea; 17] = [
     LogArea { name: "business", right: ViewStores, is_shared: true, undo_route: None },
     LogArea { name: "items", right: ViewCatalogue, is_shared: true, undo_route: Some("/catalogue/undo") },
     LogArea { name: "prices", right: ViewCatalogue, is_shared: false, undo_route: None },
@@ -60,6 +60,7 @@ const AREAS: [LogArea; 16] = [
     LogArea { name: "users", right: ManageUsers, is_shared: false, undo_route: Some(UNDO) },
     LogArea { name: "tokens", right: ManageUsers, is_shared: false, undo_route: None },
     LogArea { name: "accounts", right: ViewAccounts, is_shared: false, undo_route: None },
+    LogArea { name: "orders", right: ViewSales, is_shared: false, undo_route: None },
     LogArea { name: "alarms", right: ViewStores, is_shared: true, undo_route: None },
     LogArea { name: "label_printers", right: ViewStores, is_shared: false, undo_route: None },
     LogArea { name: "saved_reports", right: ManageUsers, is_shared: false, undo_route: None },
@@ -226,6 +227,9 @@ impl ChangeLogEntry {
             ("items", code) => ("/catalogue/items/{code:.+}", format!("/catalogue/items/{code}")),
             ("prices", id) => ("/price-documents/{id}", format!("/price-documents/{id}")),
             ("promotions", id) if self.subject != "0" => ("/promotions/{id}", format!("/promotions/{id}")),
+            ("orders", number) if !self.action.starts_with("invoice") => {
+                ("/customer-orders/{id}", format!("/customer-orders/{number}"))
+            }
             ("accounts", owner) if self.subject.parse::<u64>().is_ok() => {
                 ("/accounts/{owner}", format!("/accounts/{owner}"))
             }

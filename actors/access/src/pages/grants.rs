@@ -33,7 +33,7 @@ impl AccessGrant {
     pub(super) fn rights(&self, registry: &RightRegistry) -> impl Iterator<Item = Right> {
         registry
             .of_role(self.role)
-            .filter(|right| self.rights.is_empty() || self.rights.iter().any(|id| id == right.id()))
+            .filter(|right| self.rights.is_empty() || self.rights.iter().any(|id| right.is_granted_by(id)))
     }
 
     /// Returns whether the visitor of `page` has all these rights and stores.

@@ -89,14 +89,15 @@ pub(crate) async fn require_right<Body: MessageBody>(
     }
 }
 
-/// A waiter, an usher or a user with few rights may not see the first page.
+/// A waiter, an usher, a storekeeper or a user with few rights may not see the first page.
 async fn landing_page(request: &HttpRequest) -> Option<&'static str> {
     let principal = request.app_data::<web::Data<Authenticator>>()?.authenticate(request).await.ok()??;
     if principal.must_visit.is_some() && !request.path().starts_with(crate::http_error::API) {
         return principal.must_visit;
     }
 
-    let has_few_rights = principal.role == Role::Waiter || principal.scopes != Default::default();
+    let has_few_rights =
+        matches!(principal.role, Role::Waiter | Role::Storekeeper) || principal.scopes != Default::default();
     if request.path() != "/" || !has_few_rights {
         return None;
     }

@@ -26,11 +26,13 @@ pub enum Role {
     Shop,
     /// Waiters, cooks and ushers. At a store, the people of the tills have this role.
     Waiter,
+    /// Receives, counts and moves goods, and sees no costs.
+    Storekeeper,
 }
 
 impl Role {
-    pub const ALL: [Role; 6] =
-        [Role::HqAnalyst, Role::HqAdmin, Role::Operator, Role::StoreAdmin, Role::Shop, Role::Waiter];
+    pub const ALL: [Role; 7] =
+        [Role::HqAnalyst, Role::HqAdmin, Role::Operator, Role::StoreAdmin, Role::Shop, Role::Waiter, Role::Storekeeper];
 
     /// The head office's administrator has every right, and any other role has those that name it.
     pub fn may(self, right: Right) -> bool {
@@ -49,7 +51,9 @@ impl fmt::Display for Role {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("\"{text}\" is not a role: hq_analyst, hq_admin, operator, store_admin, shop or waiter is expected")]
+#[error(
+    "\"{text}\" is not a role: hq_analyst, hq_admin, operator, store_admin, shop, waiter or storekeeper is expected"
+)]
 pub struct NotRole {
     text: String,
 }
@@ -69,6 +73,9 @@ pub struct RightSpec {
     pub position: u16,
     /// These roles have the right, besides [`Role::HqAdmin`].
     pub roles: &'static [Role],
+    /// Each of these wider rights includes this one. So a right can be split, and the users and tokens that were
+    /// narrowed to it lose nothing.
+    pub part_of: &'static [&'static str],
     /// These texts name the right under the key `right-ID`.
     pub texts: fn() -> &'static Texts,
 }
@@ -87,6 +94,11 @@ impl Right {
     /// Returns the stored name, such as "ViewSales".
     pub fn id(self) -> &'static str {
         self.spec.id
+    }
+
+    /// Tells whether a list of rights that has `id` grants this right.
+    pub fn is_granted_by(self, id: &str) -> bool {
+        id == self.id() || self.spec.part_of.contains(&id)
     }
 
     /// Returns the name for people, in the language of `l10n`.
@@ -127,7 +139,10 @@ pub trait RequiredRight: 'static {
 /// Like a unit struct, each name is both a value, as in `page.may(ViewSales)`, and a type, as in `Page<ViewSales, _>`.
 #[macro_export]
 macro_rules! declare_rights {
-    ($($(#[$about:meta])* $name:ident { position: $position:literal, roles: [$($role:ident),*] },)+) => {
+    ($(
+        $(#[$about:meta])*
+        $name:ident { position: $position:literal, roles: [$($role:ident),*] $(, part_of: [$($wider:ident),+])? },
+    )+) => {
         static TEXTS: std::sync::LazyLock<$crate::texts::Texts> = $crate::locales!("rights.ftl");
 
         pub const RIGHTS: &[$crate::rights::Right] = &[$($name),+];
@@ -139,6 +154,7 @@ macro_rules! declare_rights {
                 id: stringify!($name),
                 position: $position,
                 roles: &[$($crate::rights::Role::$role),*],
+                part_of: &[$($(stringify!($wider)),+)?],
                 texts: || &*TEXTS,
             });
 

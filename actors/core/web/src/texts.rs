@@ -13,8 +13,10 @@ use domain::quantity::{Quantity, Unit};
 pub use fluent_bundle::FluentValue;
 use fluent_bundle::concurrent::FluentBundle;
 use fluent_bundle::{FluentArgs, FluentResource};
+use messages::v1::business::StoreProfile;
 use runtime::clock::WallTime;
 use serde::{Deserialize, Serialize};
+use sheets::DecimalMark;
 
 /// This cookie keeps the language that a visitor chose.
 pub const COOKIE: &str = "language";
@@ -152,6 +154,12 @@ impl Localizer {
         Localizer { own, language, formats: None, is_for_page: false }
     }
 
+    /// Speaks to a store's customers and suppliers. A store without a language has `otherwise`.
+    pub fn of_store(own: &'static Texts, store: &StoreProfile, otherwise: Language) -> Localizer {
+        let language = store.language.as_deref().and_then(Language::with_code).unwrap_or(otherwise);
+        Localizer::new(own, language).with_formats(store.formats())
+    }
+
     pub fn of_kit(language: Language) -> Localizer {
         Localizer::new(&KIT, language)
     }
@@ -170,6 +178,11 @@ impl Localizer {
 
     pub fn is_for_page(&self) -> bool {
         self.is_for_page
+    }
+
+    /// Says how the reader types numbers. Readers of Russian and Ukrainian use either mark.
+    pub fn decimal_mark(&self) -> DecimalMark {
+        if self.language() == Language::En { DecimalMark::Point } else { DecimalMark::Unknown }
     }
 
     pub fn language(&self) -> Language {

@@ -47,6 +47,7 @@ word-tender-corrected = Исправлена оплата
 word-vat-rate-missing = В ККТ нет ставки НДС
 word-journal-broken = Журнал кассы изменён
 word-transfer-short = Недостача при перемещении
+word-delivery-unposted = Приход не проведён
 word-clock-wrong = Неверные часы кассы
 
 ## К чему это относится

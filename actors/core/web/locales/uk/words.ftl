@@ -47,6 +47,7 @@ word-tender-corrected = Виправлено оплату
 word-vat-rate-missing = У РРО немає ставки ПДВ
 word-journal-broken = Журнал каси змінено
 word-transfer-short = Нестача під час переміщення
+word-delivery-unposted = Прихід не проведено
 word-clock-wrong = Неправильний годинник каси
 
 ## Чого це стосується

@@ -41,6 +41,9 @@ pub struct RelayedRequest {
     /// It is the only header that travels. Stores of earlier releases do not send it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub idempotency_key: Option<String>,
+    /// The visitor's role is narrowed to the rights with these ids. Stores of earlier releases do not send them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rights: Option<Vec<String>>,
 }
 
 impl RelayedRequest {
@@ -49,6 +52,8 @@ impl RelayedRequest {
         // The head office knows a path only as its route spells it, without needless escapes.
         let fixed_path = request.match_pattern().filter(|pattern| !pattern.contains('{'));
         let key = request.headers().get(crate::idempotency::HEADER);
+        let is_narrowed = site.rights.of_role(principal.role).any(|right| !principal.may(right));
+        let rights = site.rights.iter().filter(|right| principal.may(*right)).map(|right| right.id().to_owned());
         RelayedRequest {
             who: principal.name.clone(),
             role: principal.role,
@@ -59,6 +64,7 @@ impl RelayedRequest {
             query: pairs(request.query_string().as_bytes()),
             form: pairs(&body.form),
             idempotency_key: key.map(|key| String::from_utf8_lossy(key.as_bytes()).into_owned()),
+            rights: is_narrowed.then(|| rights.collect()),
         }
     }
 }

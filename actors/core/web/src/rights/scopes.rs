@@ -47,7 +47,7 @@ pub struct RightScopes {
 }
 
 impl RightScopes {
-    /// Allows only the rights with these ids. An id that no feature declares allows nothing.
+    /// Allows only the rights with these ids, and their parts. An id that no feature declares allows nothing.
     pub fn only<'a>(ids: impl IntoIterator<Item = &'a str>) -> RightScopes {
         RightScopes { ids: Some(ids.into_iter().map(str::to_owned).collect()), ceiling: None }
     }
@@ -59,7 +59,7 @@ impl RightScopes {
     }
 
     pub fn has(&self, right: Right) -> bool {
-        let is_listed = self.ids.as_ref().is_none_or(|ids| ids.iter().any(|id| id == right.id()));
+        let is_listed = self.ids.as_ref().is_none_or(|ids| ids.iter().any(|id| right.is_granted_by(id)));
         is_listed && self.ceiling.is_none_or(|role| role.may(right))
     }
 }

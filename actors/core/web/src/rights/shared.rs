@@ -18,6 +18,6 @@ crate::declare_rights! {
     /// Manage the users and tokens whose rights and stores are among the visitor's own.
     ManageUsers { position: 240, roles: [StoreAdmin] },
     /// Change one's own password and second factor.
-    KeepOwnAccount { position: 250, roles: [HqAnalyst, Operator, StoreAdmin] },
+    KeepOwnAccount { position: 250, roles: [HqAnalyst, Operator, StoreAdmin, Storekeeper] },
     OperateNode { position: 260, roles: [Operator] },
 }

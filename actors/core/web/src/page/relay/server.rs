@@ -21,7 +21,7 @@ use crate::http_error::{HttpError, HttpResult};
 use crate::layout;
 use crate::page::AppState;
 use crate::page_layout::PageLayout;
-use crate::rights::StoreScope;
+use crate::rights::{RightScopes, StoreScope};
 use crate::routes::{self, BodyLimits, GuardedRoute};
 use crate::site::Site;
 use crate::texts::Language;
@@ -119,8 +119,12 @@ fn http_request(store: StoreId, relayed: RelayedRequest, bytes: Vec<u8>) -> Opti
     let query = serde_urlencoded::to_string(&relayed.query).ok()?;
     let form = serde_urlencoded::to_string(&relayed.form).ok()?.into_bytes();
     let name = format!("{} ({store})", relayed.who.replace(char::is_control, ""));
-    let principal =
-        Principal { language: relayed.language, ..Principal::new(name, relayed.role, StoreScope(vec![store])) };
+    let narrowed = relayed.rights.as_ref().map(|ids| RightScopes::only(ids.iter().map(String::as_str)));
+    let principal = Principal {
+        language: relayed.language,
+        scopes: narrowed.unwrap_or_default(),
+        ..Principal::new(name, relayed.role, StoreScope(vec![store]))
+    };
     let mut request = Request::new();
     let head = request.head_mut();
     head.method = method_of(&relayed);
@@ -259,6 +263,7 @@ mod tests {
                 query: pairs.clone(),
                 form: pairs,
                 idempotency_key: None,
+                rights: None,
             };
             let answer = server.answer("S1".parse().expect("a code"), request, Vec::new()).await;
             assert_eq!(format!("{:?}{}", answer.header, String::from_utf8_lossy(&answer.body)), expected, "{path}");
