@@ -3,6 +3,7 @@
 pub(crate) mod m20261226_stock;
 pub(crate) mod m20261230_buying_units;
 pub(crate) mod m20261230_stock_origins;
+pub(crate) mod m20261231_stock_at_stores;
 pub(crate) mod m20261231_supplier_debts;
 
 pub mod stock_balance;
@@ -17,3 +18,4 @@ pub mod stock_setting;
 pub mod stock_store;
 pub mod stock_supplier;
 pub mod stock_terms;
+pub mod stock_waiting_delivery;

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use chrono::NaiveDate;
 use db::filter::SqlFilter;
 use db::{Executor, QueryExt};
+use domain::quantity::Quantity;
 use migrations::stock::{stock_balance, stock_store};
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter, QuerySelect};
 use web::sorting::TableSort;
@@ -67,6 +68,13 @@ pub(crate) async fn kept_since_ms(db: &dyn Executor, store: &str) -> Result<Opti
     stock_store::Entity::find_by_id(store).select_only().column(stock_store::Column::SinceMs).fetch_value(db).await
 }
 
+/// Returns the revision of the store's balance that changed last. Revisions rise in the order of the commits, because
+/// all changes take one lock.
+pub(crate) async fn last_revision(db: &dyn Executor, store: &str) -> Result<i64, DbErr> {
+    let text = "SELECT revision FROM stock_balance WHERE store = $1 ORDER BY revision DESC LIMIT 1";
+    Ok(db::sql(text, values![store]).fetch_value(db).await?.unwrap_or(0))
+}
+
 /// Leaves out the stores that keep no stock.
 pub(crate) async fn store_totals(
     db: &dyn Executor,
@@ -99,6 +107,15 @@ pub(crate) async fn of_item(
     db::sql(text, filter.values).fetch_rows(db).await
 }
 
+/// Gives those of the stores that have never had the item an empty balance.
+pub(crate) fn add_stores<'a>(balances: &mut Vec<StoreBalance>, stores: impl Iterator<Item = &'a String>) {
+    for store in stores {
+        if !balances.iter().any(|balance| balance.store == *store) {
+            balances.push(StoreBalance { store: store.clone(), quantity: 0, value: 0 });
+        }
+    }
+}
+
 /// Returns a row for each of these items in each store that has had it.
 pub(crate) async fn of_items(
     db: &dyn Executor,
@@ -127,6 +144,17 @@ pub(crate) async fn levels(
         filter.sql
     );
     db::sql(text, filter.values).fetch_rows(db).await
+}
+
+/// Returns how much of these items a store has. An item that it has never had is left out.
+pub async fn on_hand(db: &dyn Executor, store: &str, items: &[String]) -> Result<BTreeMap<String, Quantity>, DbErr> {
+    let mut quantities = BTreeMap::new();
+    for items in items.chunks(KEYS_MAX) {
+        let codes = Vec::from_iter(items.iter().map(String::as_str));
+        let found = levels(db, store, Some(&codes), "", KEYS_MAX).await?;
+        quantities.extend(found.into_iter().map(|row| (row.item, Quantity::from_thousandths(row.quantity))));
+    }
+    Ok(quantities)
 }
 
 /// Adds up each item over those of the stores that have some of it.

@@ -4,6 +4,7 @@ mod finder;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use chrono::NaiveDate;
 use db::bulk::{self, UpsertSpec};
 use db::filter::SqlFilter;
 use db::{Executor, QueryExt};
@@ -31,6 +32,8 @@ const VERSION: &str = "catalogue";
 const STEP_ITEMS: u64 = 2_000;
 /// This is enough for ten million items.
 const STEPS_MAX: usize = 5_000;
+/// Only this many words of a search count.
+const WORDS_MAX: usize = 8;
 const GROUPS_MAX: usize = 5_000;
 const ITEM: UpsertSpec =
     UpsertSpec::new("stock_item", &["code", "name", "search", "item_group", "barcodes", "deposit", "product"]);
@@ -151,6 +154,42 @@ pub(crate) async fn groups(db: &dyn Executor) -> Result<Vec<String>, DbErr> {
     db::sql(text, Vec::new()).fetch_column(db).await
 }
 
+/// Binds the word in `filter`, and returns the condition that an item has it.
+fn has_word(filter: &mut SqlFilter, word: &str) -> String {
+    let pattern = format!("%{}%", word.replace('!', "!!").replace('%', "!%").replace('_', "!_"));
+    // SQLite checks the escape character again for every row. Without one, PostgreSQL takes a backslash for it.
+    let escape = if pattern.contains(['!', '\\']) { " ESCAPE '!'" } else { "" };
+    format!("i.search LIKE {}{escape}", filter.bind(pattern))
+}
+
+/// Makes a filter on `stock_item i` for what was searched.
+pub(crate) async fn search_filter(db: &dyn Executor, today: NaiveDate, text: &str) -> Result<SqlFilter, DbErr> {
+    let words = search_form(text);
+    let scanned = ItemFinder::new(db, today).await?.find(text).await?.map(|found| found.item);
+    let words: BTreeSet<&str> = words.split(' ').take(WORDS_MAX).collect();
+
+    let mut filter = SqlFilter::default();
+    let code = scanned.map(|code| filter.bind(code));
+    let conditions: Vec<String> = words.into_iter().map(|word| has_word(&mut filter, word)).collect();
+    let has_words = conditions.join(" AND ");
+    filter.sql = match code {
+        Some(code) => format!("(i.code = {code} OR ({has_words}))"),
+        None => has_words,
+    };
+    Ok(filter)
+}
+
+/// Returns an item of each product with variants that the filter on `stock_item i` finds.
+pub(crate) async fn search_products(db: &dyn Executor, filter: SqlFilter, limit: usize) -> Result<Vec<Item>, DbErr> {
+    let text = format!(
+        "SELECT MIN(code) FROM stock_item i WHERE product IS NOT NULL AND {} GROUP BY product ORDER BY product \
+         LIMIT {limit}",
+        filter.sql
+    );
+    let samples: Vec<String> = db::sql(text, filter.values).fetch_column(db).await?;
+    Ok(items(db, samples.iter().map(String::as_str).collect()).await?.into_values().collect())
+}
+
 /// The filter is on `stock_item i`.
 pub(crate) async fn search(db: &dyn Executor, filter: SqlFilter, limit: usize) -> Result<Vec<IndexedItem>, DbErr> {
     let text =
@@ -176,7 +215,7 @@ struct NameRow {
 }
 
 /// Names by code.
-#[derive(serde::Serialize)]
+#[derive(Default, serde::Serialize)]
 pub(crate) struct NamesByCode(BTreeMap<String, String>);
 
 impl NamesByCode {

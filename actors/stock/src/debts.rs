@@ -18,7 +18,7 @@ use serde::Deserialize;
 
 use crate::rows::values;
 use crate::rules::debts::{DebtKind, owed_for};
-use crate::rules::document::{TEXT_CHARS_MAX, check_optional_text};
+use crate::rules::document::{TEXT_CHARS_MAX, check_day_open, check_optional_text};
 use crate::{Stock, StockError, StockTransaction, suppliers};
 
 const REFERENCE_CHARS_MAX: usize = 60;
@@ -54,18 +54,12 @@ impl NewDebtEntry {
         check_year("pay_by", self.pay_by)?;
         // The head office may be a time zone behind the one who enters it.
         require!(day <= change.now.date_naive() + Days::new(1), "day", "bad-future");
-        require_open(day, change.closed)?;
+        check_day_open(day, change.closed)?;
         require!(self.pay_by.is_none() || self.kind == DebtKind::OtherDebt, "pay_by", "bad-only-for-debts");
         require!(self.settles.is_none() || !self.kind.adds_to_debt(), "settles", "bad-only-for-payments");
         check_optional_text("reference", &self.reference, REFERENCE_CHARS_MAX)?;
         check_optional_text("note", &self.note, TEXT_CHARS_MAX)
     }
-}
-
-fn require_open(day: NaiveDate, closed: Option<NaiveDate>) -> Result<(), ValidationError> {
-    let Some(closed) = closed else { return Ok(()) };
-    require!(day > closed, "", "bad-closed", given = closed);
-    Ok(())
 }
 
 pub(crate) async fn of_document(db: &dyn Executor, document: i64) -> Result<Option<Model>, DbErr> {
@@ -198,7 +192,7 @@ impl Stock {
         if entry.voided_by.is_some() {
             return Ok(());
         }
-        require_open(entry.day, change.closed)?;
+        check_day_open(entry.day, change.closed)?;
         change.note_debt_in_trail(who, "reversed", &entry).await?;
         void(&change, who, &entry).await?;
         Ok(change.transaction.commit().await?)

@@ -2,7 +2,9 @@
 
 mod body;
 pub(crate) mod booking;
+pub(crate) mod claims;
 mod cost_changes;
+mod follow_ups;
 pub(crate) mod items;
 pub(crate) mod orders;
 pub(crate) mod places;
@@ -12,13 +14,12 @@ pub(crate) mod review;
 
 use db::bulk::{self, UpsertSpec};
 use db::trail::{self, TrailAction};
-use db::{QueryExt, SelectExt, counters};
+use db::{QueryExt, counters};
 use domain::require;
-use domain::stock::document::{DocumentLine, DocumentState, StockDocument, StockDocumentKind};
+use domain::stock::document::{DocumentState, StockDocument, StockDocumentKind};
 use domain::validation::ValidationError;
 use domain::word::word_of;
-use migrations::stock::stock_supplier;
-use sea_orm::{DbErr, EntityTrait};
+use sea_orm::DbErr;
 
 use crate::catalogue::NamesByCode;
 use crate::rows::values;
@@ -101,11 +102,8 @@ pub(crate) async fn note_in_trail(
     let kind = web::texts::humanise(word_of(&document.kind));
     let subject = if *number == 0 { format!("{kind} {store}") } else { format!("{kind} {store}-{number}") };
 
-    let supplier = stock_supplier::Entity::find_by_id(party).fetch_optional(&change.transaction).await?;
-    let party = match supplier {
-        Some(supplier) if document.kind.has_supplier() => supplier.name,
-        _ => party.clone(),
-    };
+    let supplier = crate::suppliers::of_document(&change.transaction, document).await?;
+    let party = supplier.map_or_else(|| party.clone(), |supplier| supplier.name);
     let time = change.time_of(document).format("%Y-%m-%d %H:%M").to_string();
     let mut details = vec![time, party, reference.clone()];
     details.retain(|detail| !detail.is_empty());
@@ -286,29 +284,16 @@ impl Stock {
 
     /// Finds or makes the draft that corrects a posted document.
     pub async fn correct(&self, who: &str, id: i64) -> Result<StockDocument, StockError> {
-        let open = queries::correction_of(&self.database.reader, id, DocumentState::Draft).await?;
-        match open {
-            Some(draft) => Ok(draft),
-            None => self.save(who, correction(self.document(id).await?)).await,
-        }
-    }
-
-    /// Finds or makes the draft that returns the goods of a posted delivery, at its prices and against its invoice.
-    pub async fn send_back(&self, who: &str, id: i64) -> Result<StockDocument, StockError> {
         let reader = &self.database.reader;
-        let delivery = cost_changes::posted_delivery(reader, id).await?;
-        let draft = queries::draft_answer(reader, id, StockDocumentKind::SupplierReturn).await?;
-        if let Some(draft) = draft.filter(|draft| draft.store == delivery.store) {
-            return Ok(draft);
+        let original = get(reader, id).await?;
+        // Posting the copy would say the same, but only after all the typing.
+        if original.state != DocumentState::Reversed {
+            posting::check_reversal(&original, &answers(reader, id).await?)?;
         }
-        let returned = |line: &DocumentLine| DocumentLine {
-            price: line.price,
-            vat: line.vat,
-            ..DocumentLine::new(&line.item, line.accepted())
-        };
-        let lines = delivery.lines.iter().filter(|line| line.accepted().is_positive()).map(returned).collect();
-        let draft = StockDocument::new(StockDocumentKind::SupplierReturn, &delivery.store);
-        self.save(who, StockDocument { party: delivery.party, place: delivery.place, basis: id, lines, ..draft }).await
+        match queries::correction_of(reader, id, DocumentState::Draft).await? {
+            Some(draft) => Ok(draft),
+            None => self.save(who, correction(original)).await,
+        }
     }
 
     /// Finds or makes the draft that receives what an order or a transfer has not brought yet.

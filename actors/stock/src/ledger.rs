@@ -105,6 +105,8 @@ pub(crate) struct StorePosting<'a> {
     change: &'a StockTransaction,
     store: &'a str,
     cause: PostingCause,
+    /// The balances that it writes get this number, by which their store asks for what is new.
+    revision: i64,
     movements: Vec<sea_orm::Value>,
     balances: Vec<sea_orm::Value>,
     revaluations: Vec<sea_orm::Value>,
@@ -144,6 +146,7 @@ impl<'a> StorePosting<'a> {
             change,
             store,
             cause,
+            revision: 0,
             movements: Vec::new(),
             balances: Vec::new(),
             revaluations: Vec::new(),
@@ -174,6 +177,9 @@ impl<'a> StorePosting<'a> {
 
     /// A movement with a known key replaces the cost and the link of that one. Returns what others must follow.
     pub(crate) async fn write(mut self, movements: Vec<StockMovement>) -> Result<CostSources, DbErr> {
+        if !movements.is_empty() {
+            self.revision = crate::balances::last_revision(&self.change.transaction, self.store).await? + 1;
+        }
         let mut sorted = Vec::from_iter(movements.iter().rev());
         sorted.sort_by_key(|movement| (&movement.item, movement.key));
         sorted.dedup_by_key(|movement| (&movement.item, movement.key));
@@ -372,6 +378,7 @@ impl<'a> StorePosting<'a> {
             value.fifo.minor()
         ]);
         self.balances.extend(values![balance.idle_since_ms, balance.lots.keys().next().copied(), to_body(balance)]);
+        self.balances.push(self.revision.into());
     }
 }
 
@@ -398,7 +405,7 @@ fn merged<'a>(rows: &'a [StoredMovement], new: &[&'a StockMovement]) -> Vec<Merg
 
 const BALANCE: UpsertSpec = UpsertSpec {
     key: &["store", "item"],
-    replace: &["quantity", "average", "fifo", "idle_since_ms", "expires", "balance"],
+    replace: &["quantity", "average", "fifo", "idle_since_ms", "expires", "balance", "revision"],
     ..UpsertSpec::new("stock_balance", &[])
 };
 const DAY: UpsertSpec = UpsertSpec::sums(

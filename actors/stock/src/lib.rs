@@ -1,6 +1,7 @@
 //! Stock and its cost: the ledger, its documents, proposals and reports. The rules are in [`rules`].
 //!
-//! The head office keeps the one ledger. A store server passes visits to its stock pages on over the link.
+//! The head office keeps the one ledger. A store server passes visits to its stock pages on over the link. For the
+//! time without a line it keeps a copy of its quantities, and deliveries that wait.
 //!
 //! Invariants:
 //! - SK-1 The facts of a movement never change. Its effect is what a fold in the order of time gives, whatever the order
@@ -9,6 +10,8 @@
 //!   under one lock. So a receipt, a document or a scan counts once.
 //! - SK-3 The sums of a closed day never change; what comes late goes to the first open day.
 //! - SK-4 A supplier's balance is the sum of its entries, and a document's entry is written in the document's transaction.
+//! - SK-5 A delivery that has waited at a store makes one document, however often it is handed in.
+//! - SK-6 A visitor without [`rights::ViewStock`] is shown no cost and no buying price, and changes none.
 //!
 //! Must never: delay or refuse a sale, or take part in the transaction that applies receipts.
 
@@ -29,6 +32,7 @@ mod rebuild;
 mod recipe_import;
 pub mod reports;
 mod requests;
+mod reservations;
 pub mod rights;
 mod rows;
 pub mod rules;
@@ -36,6 +40,7 @@ pub mod sales;
 pub mod scans;
 mod settings;
 pub mod setup;
+mod stores;
 pub mod suppliers;
 mod vat_book;
 
@@ -45,6 +50,7 @@ use std::time::Duration;
 
 use chrono::{DateTime, FixedOffset, NaiveDate};
 use db::database::Database;
+use domain::ids::StoreId;
 use domain::stock::document::StockDocument;
 use domain::validation::ValidationError;
 use link::requests::Question;
@@ -58,10 +64,11 @@ use sea_orm::{DatabaseTransaction, DbErr};
 use tokio::sync::{Mutex, OnceCell};
 use web::texts::{Language, Localizer, Texts};
 
-pub use crate::balances::items_in_stock;
+pub use crate::balances::{items_in_stock, on_hand};
 use crate::pages::StockBackend;
-use crate::pages::relay::StockUpstream;
 use crate::ports::{LevelWatcher, StockPorts};
+use crate::stores::StockAtStore;
+use crate::stores::office::StockAnswers;
 
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "stock",
@@ -70,16 +77,18 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     loses: &["stock-documents", "stock-setup"],
     own_routes: &["/stock", "/api/v1/stock"],
 };
-/// A store only passes visits on.
-pub const STORE_RECOVERY: FeatureRecovery = FeatureRecovery { jumps: &[], loses: &[], ..RECOVERY };
+/// A store's trail brings back its waiting deliveries, and its copy catches up by itself.
+pub const STORE_RECOVERY: FeatureRecovery =
+    FeatureRecovery { comes_back: &["waiting-deliveries"], jumps: &[], loses: &[], ..RECOVERY };
 
-static TEXTS: LazyLock<Texts> = web::locales!("stock.ftl", "costs.ftl", "debts.ftl", "import.ftl");
+static TEXTS: LazyLock<Texts> = web::locales!("stock.ftl", "costs.ftl", "debts.ftl", "import.ftl", "stores.ftl");
 const FOLLOW_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Runs at the head office. In a process that `follows`, `stock/sales` posts receipts; while it is down, stock only lags.
 pub fn register(context: &mut NodeContext, ports: StockPorts, follows: bool) -> Registration {
     let watcher = Some(ports.watcher.clone());
     let stock = Stock { watcher, ..Stock::new(context.database.clone(), context.clock.clone()) };
+    StockAnswers { stock: stock.clone(), reservations: ports.reservations.clone() }.route(&mut context.requests);
     let backend = StockBackend { stock, ports, trail: context.trail.clone() };
     pages::relay::serve(context, backend.clone());
     if follows {
@@ -93,8 +102,8 @@ pub fn register(context: &mut NodeContext, ports: StockPorts, follows: bool) -> 
     Ok(Some(pages::at_office(backend)))
 }
 
-pub fn register_at_store(upstream: ActorRef<Question>) -> Registration {
-    Ok(Some(pages::at_store(StockUpstream(upstream))))
+pub fn register_at_store(context: &mut NodeContext, store: StoreId, upstream: ActorRef<Question>) -> Registration {
+    Ok(Some(pages::at_store(StockAtStore::register(context, store, upstream))))
 }
 
 #[derive(Debug)]

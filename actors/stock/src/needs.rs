@@ -9,11 +9,12 @@ use domain::stock::document::StockDocumentKind;
 use sea_orm::{DbErr, FromQueryResult};
 use web::rights::StoreScope;
 
+use crate::ports::Reservations;
 use crate::rows::{KEYS_MAX, in_keys, sum, values};
 use crate::rules::document::outstanding;
 use crate::rules::supply::{DEMAND_DAYS, ItemDemand, WEEK_DAYS};
 use crate::setup::{self, SupplyTerms};
-use crate::{balances, documents, ledger};
+use crate::{balances, documents, ledger, reservations};
 
 const DAY_MS: i64 = 86_400_000;
 /// An item without a supplier is taken to arrive in two days, and to be ordered weekly.
@@ -49,9 +50,10 @@ impl ItemNeed {
     }
 }
 
-/// Returns every item that the store has had, has ordered, or has terms of its own for.
+/// Returns every item that the store has had, has ordered, has promised to a customer, or has terms of its own for.
 pub(crate) async fn of_store(
     db: &dyn Executor,
+    port: &dyn Reservations,
     store: &str,
     reader_stores: &StoreScope,
     now: DateTime<FixedOffset>,
@@ -60,6 +62,9 @@ pub(crate) async fn of_store(
     let days = observed_days(db, store, now).await?;
     add_usage(db, store, now.date_naive(), &mut needs).await?;
     add_incoming(db, store, &mut needs).await?;
+    for (item, reserved) in reservations::by_item(port, db, store, None).await? {
+        needs.entry(item).or_default().need.reserved = reserved;
+    }
 
     let mut terms = setup::terms(db, store, None, reader_stores).await?;
     let suppliers = crate::suppliers::all(db).await?;

@@ -1,9 +1,11 @@
-//! The stock pages and their routes. The head office draws them all, also for visitors of a store server.
+//! The stock pages and their routes. The head office draws them, also for visitors of a store server that has a line.
 
 mod api;
 mod context;
 mod contributions;
+mod costs;
 mod count_sheet;
+mod cut_off;
 mod debts;
 mod document;
 mod document_actions;
@@ -27,6 +29,7 @@ mod phone;
 mod places;
 pub(crate) mod relay;
 mod suppliers;
+mod waiting;
 mod warnings;
 
 use actix_web::HttpResponse;
@@ -46,12 +49,12 @@ use web::routes::{GuardedRoute, get, post};
 use web::site::Pages;
 use web::texts::{Localizer, Texts};
 
-use self::layer::{StockPageError, layered};
-use self::relay::StockUpstream;
+use self::layer::{StockPageError, layered, without_costs};
 use crate::Stock;
 use crate::ports::StockPorts;
-use crate::rights::{KeepStock, ManageStock, ViewDebts, ViewStock};
+use crate::rights::{HandleGoods, KeepStock, ManageStock, ViewDebts, ViewQuantities, ViewStock};
 use crate::scans::CountScan;
+use crate::stores::StockAtStore;
 
 const STOCK: &str = "/stock";
 const ITEM: &str = "/stock/item";
@@ -68,6 +71,7 @@ const PLACES: &str = "/stock/places";
 const MARGINS: &str = "/stock/margins";
 const REPORTS: &str = "/stock/reports";
 const PERIODS: &str = "/stock/periods";
+const WAITING: &str = "/stock/waiting";
 const SCAN: &str = "/stock/scan";
 const SCAN_ITEMS: &str = "/stock/scan/items";
 const API_SCANS: &str = "/api/v1/stock/scans";
@@ -78,10 +82,10 @@ const API_IMPORT_STEP: &str = "/api/v1/stock/documents/import/{step}";
 const API_RECIPES: &str = "/api/v1/stock/recipes/import";
 const API_RECIPES_STEP: &str = "/api/v1/stock/recipes/import/{step}";
 static MENU: [MenuItem; 10] = [
-    MenuItem { href: STOCK, label: "tab-stock", right: ViewStock, group: MenuGroup::Stock, position: 10 },
-    MenuItem { href: DOCUMENTS, label: "tab-documents", right: ViewStock, group: MenuGroup::Stock, position: 20 },
-    MenuItem { href: ORDERS, label: "tab-orders", right: ViewStock, group: MenuGroup::Stock, position: 30 },
-    MenuItem { href: WARNINGS, label: "tab-warnings", right: ViewStock, group: MenuGroup::Stock, position: 40 },
+    MenuItem { href: STOCK, label: "tab-stock", right: ViewQuantities, group: MenuGroup::Stock, position: 10 },
+    MenuItem { href: DOCUMENTS, label: "tab-documents", right: ViewQuantities, group: MenuGroup::Stock, position: 20 },
+    MenuItem { href: ORDERS, label: "tab-orders", right: ViewQuantities, group: MenuGroup::Stock, position: 30 },
+    MenuItem { href: WARNINGS, label: "tab-warnings", right: ViewQuantities, group: MenuGroup::Stock, position: 40 },
     MenuItem { href: REPORTS, label: "tab-reports", right: ViewStock, group: MenuGroup::Stock, position: 50 },
     MenuItem { href: SUPPLIERS, label: "tab-suppliers", right: ViewStock, group: MenuGroup::Stock, position: 60 },
     MenuItem { href: DEBTS, label: "tab-debts", right: ViewDebts, group: MenuGroup::Stock, position: 62 },
@@ -104,6 +108,12 @@ impl AppState for StockBackend {
     }
 }
 
+impl AppState for StockAtStore {
+    fn texts() -> &'static Texts {
+        &crate::TEXTS
+    }
+}
+
 type PageResult<T = HttpResponse> = Result<T, StockPageError>;
 
 pub(crate) fn at_office(backend: StockBackend) -> Pages {
@@ -111,30 +121,46 @@ pub(crate) fn at_office(backend: StockBackend) -> Pages {
     Pages::new(&MENU, || with_assets(routes()), backend).reports(reports).contributes(contributions::contribute)
 }
 
-pub(crate) fn at_store(upstream: StockUpstream) -> Pages {
+pub(crate) fn at_store(store: StockAtStore) -> Pages {
     // The other lines come as tabs within the relayed pages, because a store of an earlier release has no more.
-    Pages::new(&MENU[..1], || with_assets(relay::store_routes()), upstream)
+    Pages::new(&MENU[..1], || with_assets(store_routes()), store)
+}
+
+/// A store server draws only the page of its waiting deliveries itself.
+fn store_routes() -> Vec<GuardedRoute> {
+    let mut routes = relay::forwarded_routes();
+    routes.push(get(WAITING, Some(HandleGoods), |route| route.to(waiting::page)).for_stores());
+    routes.push(post(WAITING, Some(HandleGoods), |route| route.to(waiting::act)).for_stores());
+    routes
 }
 
 /// Store servers reach those that are for stores through the relay. The others concern the whole chain.
 fn routes() -> Vec<GuardedRoute> {
     let mut routes = vec![
-        get(STOCK, Some(ViewStock), |route| layered(route.to(list::page))).for_stores().follows_switcher(),
-        get(ITEM, Some(ViewStock), |route| layered(route.to(item::page))).for_stores(),
+        get(STOCK, Some(ViewQuantities), |route| without_costs(route.to(list::page))).for_stores().follows_switcher(),
+        get(ITEM, Some(ViewQuantities), |route| without_costs(route.to(item::page))).for_stores(),
         post(ITEM, Some(KeepStock), |route| layered(route.to(item::act))).for_stores(),
-        get(DOCUMENTS, Some(ViewStock), |route| layered(route.to(listing::page))).for_stores().follows_switcher(),
-        post(DOCUMENTS, Some(KeepStock), |route| layered(route.to(listing::create))).for_stores(),
-        get(DOCUMENT, Some(ViewStock), |route| layered(route.to(document::page))).for_stores(),
-        post(DOCUMENT, Some(KeepStock), |route| layered(route.to(document_actions::act))).for_stores(),
+        get(DOCUMENTS, Some(ViewQuantities), |route| without_costs(route.to(listing::page)))
+            .for_stores()
+            .follows_switcher(),
+        post(DOCUMENTS, Some(HandleGoods), |route| without_costs(route.to(listing::create))).for_stores(),
+        get(DOCUMENT, Some(ViewQuantities), |route| without_costs(route.to(document::page))).for_stores(),
+        post(DOCUMENT, Some(HandleGoods), |route| without_costs(route.to(document_actions::act))).for_stores(),
         post(LINES_FILE, Some(KeepStock), |route| layered(route.to(import::upload))).for_stores(),
-        get(ORDERS, Some(ViewStock), |route| layered(route.to(orders::page))).for_stores().follows_switcher(),
+        get(ORDERS, Some(ViewQuantities), |route| without_costs(route.to(orders::page)))
+            .for_stores()
+            .follows_switcher(),
         post(ORDERS, Some(KeepStock), |route| layered(route.to(orders::create))).for_stores(),
-        get(WARNINGS, Some(ViewStock), |route| layered(route.to(warnings::page))).for_stores().follows_switcher(),
+        get(WARNINGS, Some(ViewQuantities), |route| without_costs(route.to(warnings::page)))
+            .for_stores()
+            .follows_switcher(),
         get(SUPPLIERS, Some(ViewStock), |route| layered(route.to(suppliers::page))).for_stores(),
         post(SUPPLIERS, Some(ManageStock), |route| layered(route.to(suppliers::act))),
         get(DEBTS, Some(ViewDebts), |route| layered(route.to(debts::page))),
         post(DEBTS, Some(ManageStock), |route| layered(route.to(debts::act))),
-        get(PLACES, Some(ViewStock), |route| layered(route.to(places::page))).for_stores().follows_switcher(),
+        get(PLACES, Some(ViewQuantities), |route| without_costs(route.to(places::page)))
+            .for_stores()
+            .follows_switcher(),
         post(PLACES, Some(KeepStock), |route| layered(route.to(places::act))).for_stores(),
         get(RECIPES, Some(ManageStock), |route| layered(route.to(import::recipes))),
         post(RECIPES, Some(ManageStock), |route| layered(route.to(import::submit_recipes))),
@@ -144,11 +170,11 @@ fn routes() -> Vec<GuardedRoute> {
         get(REPORTS, Some(ViewStock), |route| layered(route.to(periods::report))).for_stores().follows_switcher(),
         get(PERIODS, Some(ViewStock), |route| layered(route.to(periods::page))).for_stores(),
         post(PERIODS, Some(ManageStock), |route| layered(route.to(periods::close))),
-        get(SCAN, Some(KeepStock), |route| layered(route.to(phone::page))).for_stores(),
-        get(SCAN_ITEMS, Some(KeepStock), |route| layered(route.to(phone::items))).for_stores(),
-        rest::post(API_SCANS, Some(KeepStock), phone::scans, "Add scans to documents.")
+        get(SCAN, Some(HandleGoods), |route| without_costs(route.to(phone::page))).for_stores(),
+        get(SCAN_ITEMS, Some(HandleGoods), |route| without_costs(route.to(phone::items))).for_stores(),
+        rest::post(API_SCANS, Some(HandleGoods), phone::scans, "Add scans to documents.")
             .documented(|operation| operation.body::<Vec<CountScan>>())
-            .map_handler(layered)
+            .map_handler(without_costs)
             .for_stores(),
         rest::post(API_IMPORT, Some(KeepStock), import::api_upload, "Fill a draft from an invoice or a count.")
             .documented(imports::rest::document_upload)

@@ -3,11 +3,13 @@
 use std::sync::Arc;
 
 use chrono::NaiveDateTime;
+use db::Executor;
 use domain::item::Item;
 use domain::prices::PriceDocument;
 use domain::quantity::Quantity;
 use futures_util::future::{BoxFuture, LocalBoxFuture};
 use messages::v1::exchange::ExchangedStockDocument;
+use messages::v1::stock::{Reservation, ReservationFilter};
 use sea_orm::{DatabaseTransaction, DbErr};
 use serde::Serialize;
 use web::authentication::Principal;
@@ -36,6 +38,15 @@ pub trait LevelWatcher: Send + Sync {
     ) -> BoxFuture<'a, Result<(), DbErr>>;
 }
 
+pub trait Reservations: Send + Sync {
+    /// Lists what customers' open orders still wait for. Rows of the same store and item are added up.
+    fn list<'a>(
+        &'a self,
+        db: &'a dyn Executor,
+        filter: ReservationFilter<'a>,
+    ) -> BoxFuture<'a, Result<Vec<Reservation>, DbErr>>;
+}
+
 pub struct SupplierMail {
     pub to: String,
     pub subject: String,
@@ -58,4 +69,5 @@ pub struct StockPorts {
     pub commerceml: fn(&[ExchangedStockDocument], &str, NaiveDateTime) -> String,
     pub watcher: Arc<dyn LevelWatcher>,
     pub mail: Arc<dyn SupplierMailer>,
+    pub reservations: Arc<dyn Reservations>,
 }

@@ -51,7 +51,10 @@ async fn clear(change: &StockTransaction, chosen: &str, store: &str) -> Result<(
     for table in ["stock_movement", "stock_balance", "stock_cursor"] {
         db::sql(format!("DELETE FROM {table} WHERE {chosen}"), values![store]).execute(transaction).await?;
     }
-    let reset = format!("UPDATE stock_store SET average = 0, fifo = 0, in_stock = 0, negative = 0 WHERE {chosen}");
+    let reset = format!(
+        "UPDATE stock_store SET average = 0, fifo = 0, in_stock = 0, negative = 0, rebuilds = rebuilds + 1 \
+         WHERE {chosen}"
+    );
     db::sql(reset, values![store]).execute(transaction).await?;
     for table in ["stock_day", "stock_transit"] {
         let open_days = format!("DELETE FROM {table} WHERE {chosen} AND day > $2");

@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 
 use db::bulk::{self, UpsertSpec};
-use db::{Executor, SelectExt};
+use db::{Executor, QueryExt, SelectExt};
 use domain::require;
+use domain::stock::document::StockDocument;
 use domain::validation::{ValidationError, check_count, check_range, check_text};
 use migrations::stock::stock_supplier;
 use schemars::JsonSchema;
-use sea_orm::{DbErr, EntityTrait};
+use sea_orm::{DbErr, EntityTrait, FromQueryResult};
 use serde::{Deserialize, Serialize};
 
 use crate::rows::values;
@@ -111,9 +112,30 @@ pub(crate) async fn all(db: &dyn Executor) -> Result<BTreeMap<String, Supplier>,
     Ok(rows.into_iter().map(|row| (row.id.clone(), row.into())).collect())
 }
 
-pub(crate) async fn get(db: &dyn Executor, id: &str) -> Result<Supplier, StockError> {
+/// Returns the names of the suppliers by their ids. Every store asks for them often, so nothing else is read.
+pub(crate) async fn names(db: &dyn Executor) -> Result<BTreeMap<String, String>, DbErr> {
+    let rows: Vec<SupplierName> = db::sql("SELECT id, name FROM stock_supplier", []).fetch_rows(db).await?;
+    Ok(rows.into_iter().map(|row| (row.id, row.name)).collect())
+}
+
+#[derive(FromQueryResult)]
+struct SupplierName {
+    id: String,
+    name: String,
+}
+
+async fn find(db: &dyn Executor, id: &str) -> Result<Option<Supplier>, DbErr> {
     let row = stock_supplier::Entity::find_by_id(id.replace('\0', "")).fetch_optional(db).await?;
-    row.map(Supplier::from).ok_or(StockError::Unknown)
+    Ok(row.map(Supplier::from))
+}
+
+pub(crate) async fn get(db: &dyn Executor, id: &str) -> Result<Supplier, StockError> {
+    find(db, id).await?.ok_or(StockError::Unknown)
+}
+
+/// Returns `None` if the document's kind has no supplier, or its party is none.
+pub(crate) async fn of_document(db: &dyn Executor, document: &StockDocument) -> Result<Option<Supplier>, DbErr> {
+    if document.kind.has_supplier() { find(db, &document.party).await } else { Ok(None) }
 }
 
 impl StockTransaction {

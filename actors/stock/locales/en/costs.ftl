@@ -37,3 +37,5 @@ word-equally = equally over the lines
 bad-not-delivered = that goods receipt has brought no “{ $given }” into stock
 send-back = Return goods to the supplier
 notice-claimed = These goods were missing or damaged, so they are neither in stock nor owed. The supplier's credit note for them needs no entry: it would count twice. Enter only what is credited for goods that you have kept.
+column-is-for-kept-goods = The credit is for goods that we have kept
+bad-claimed = the draft is saved but not posted, because a credit for missing or damaged goods would count twice. Delete it, or tick the box above the buttons and post again

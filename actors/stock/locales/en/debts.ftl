@@ -94,3 +94,7 @@ column-cases = Cases
 bad-no-email = { $supplier } has no email address; add one on the page Suppliers
 bad-pdf-long = a PDF holds at most { $most } lines; download the order as a table
 bad-pdf-large = the order does not fit a PDF; download it as a table
+## Questions about an entry
+column-is-amount-right = The amount is right
+bad-overpaid = only { $owed } is owed. If you are paying in advance, tick “The amount is right” and save again
+bad-credit-claimed = it is exactly the sum of goods that were missing or damaged. They were never owed, so their credit would count twice. If it is for something else, tick “The amount is right” and save again

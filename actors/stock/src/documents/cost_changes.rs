@@ -1,48 +1,18 @@
-//! Drafts and checks the documents that change a cost without moving goods: credit notes, landed costs and
+//! Completes and checks the documents that change a cost without moving goods: credit notes, landed costs and
 //! changes of cost.
 
 use std::collections::BTreeMap;
 
 use db::{Executor, QueryExt};
 use domain::money::Money;
-use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
+use domain::stock::document::{StockDocument, StockDocumentKind};
 use domain::validation::ValidationError;
 use domain::{require, validation_error};
 
 use super::{answers, queries};
 use crate::rows::{KEYS_MAX, in_keys};
 use crate::rules::landed_cost::ChargeableGoods;
-use crate::{Stock, StockError, StockTransaction};
-
-impl Stock {
-    /// Finds or makes the draft of a supplier's credit note for a posted delivery. Its lines have no prices yet.
-    pub async fn credit(&self, who: &str, id: i64) -> Result<StockDocument, StockError> {
-        let reader = &self.database.reader;
-        let delivery = posted_delivery(reader, id).await?;
-        let draft = queries::draft_answer(reader, id, StockDocumentKind::CreditNote).await?;
-        if let Some(draft) = draft.filter(|draft| draft.store == delivery.store) {
-            return Ok(draft);
-        }
-
-        let unpriced =
-            |line: &DocumentLine| DocumentLine { vat: line.vat, ..DocumentLine::new(&line.item, line.accepted()) };
-        let lines = delivery.lines.iter().filter(|line| line.accepted().is_positive()).map(unpriced).collect();
-        let note = StockDocument::new(StockDocumentKind::CreditNote, &delivery.store);
-        self.save(who, StockDocument { party: delivery.party, basis: id, lines, ..note }).await
-    }
-
-    /// Finds or makes the draft that adds freight or duty to a posted delivery. It has no charge yet.
-    pub async fn charge(&self, who: &str, id: i64) -> Result<StockDocument, StockError> {
-        let reader = &self.database.reader;
-        let delivery = posted_delivery(reader, id).await?;
-        let draft = queries::draft_answer(reader, id, StockDocumentKind::LandedCost).await?;
-        if let Some(draft) = draft.filter(|draft| draft.store == delivery.store) {
-            return Ok(draft);
-        }
-        let draft = StockDocument::new(StockDocumentKind::LandedCost, &delivery.store);
-        self.save(who, StockDocument { party: delivery.party, basis: id, ..draft }).await
-    }
-}
+use crate::{StockError, StockTransaction};
 
 pub(super) async fn posted_delivery(db: &dyn Executor, id: i64) -> Result<StockDocument, StockError> {
     let delivery = queries::posted(db, id).await?.filter(|document| document.kind == StockDocumentKind::Delivery);

@@ -130,7 +130,7 @@ async fn cancel(
     Ok(ledger::of_document(&change.transaction, document.id).await?.into_iter().map(reversal).collect())
 }
 
-fn check_reversal(document: &StockDocument, answers: &[StockDocument]) -> Result<(), ValidationError> {
+pub(super) fn check_reversal(document: &StockDocument, answers: &[StockDocument]) -> Result<(), ValidationError> {
     require!(document.state == DocumentState::Posted, "", "bad-not-posted");
     require!(answers.is_empty() || document.kind != StockDocumentKind::Delivery, "", "bad-credited");
     require!(answers.is_empty(), "", "bad-answered");
@@ -199,7 +199,7 @@ async fn complete(change: &StockTransaction, document: &mut StockDocument) -> Re
 async fn check_references(change: &StockTransaction, document: &StockDocument) -> Result<(), StockError> {
     let transaction = &change.transaction;
     let party = &document.party;
-    if document.kind.has_supplier() && !crate::suppliers::all(transaction).await?.contains_key(party) {
+    if document.kind.has_supplier() && crate::suppliers::of_document(transaction, document).await?.is_none() {
         return Err(validation_error!("supplier", "bad-supplier", given = party).into());
     }
     if document.kind == StockDocumentKind::Transfer

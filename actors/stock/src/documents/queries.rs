@@ -9,7 +9,8 @@ use migrations::stock::stock_change;
 use migrations::stock::stock_document::{Column, Entity};
 use sea_orm::sea_query::Expr;
 use sea_orm::{
-    ColumnTrait, Condition, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect, Select,
+    ColumnTrait, Condition, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect, QueryTrait,
+    Select,
 };
 
 use super::body;
@@ -73,7 +74,8 @@ pub(crate) async fn by_ids(db: &dyn Executor, ids: &[i64]) -> Result<Vec<StockDo
     find(db, query.order_by_asc(Column::Day).order_by_asc(Column::Id)).await
 }
 
-/// Returns the posted deliveries of an order, the arrivals of a transfer, or a delivery's credits and landed costs.
+/// Returns the posted deliveries of an order, the arrivals of a transfer, or a delivery's credit notes, landed
+/// costs and returns.
 pub(crate) async fn answers(db: &dyn Executor, id: i64) -> Result<Vec<StockDocument>, DbErr> {
     find(db, in_state(DocumentState::Posted).filter(Column::Basis.eq(id)).order_by_asc(Column::Id)).await
 }
@@ -139,6 +141,21 @@ pub(crate) async fn draft_order(
         .order_by_asc(Column::Id)
         .limit(1);
     Ok(find(db, query).await?.pop())
+}
+
+/// Returns the newest posted documents of a kind. `None` stands for any store or party.
+pub(crate) async fn newest_posted(
+    db: &dyn Executor,
+    kind: StockDocumentKind,
+    store: Option<&str>,
+    party: Option<&str>,
+    limit: u64,
+) -> Result<Vec<StockDocument>, DbErr> {
+    let query = in_state(DocumentState::Posted)
+        .filter(is_kind(kind))
+        .apply_if(store, |query, store| query.filter(Column::Store.eq(store)))
+        .apply_if(party, |query, party| query.filter(Column::Party.eq(party)));
+    find(db, query.order_by_desc(Column::Id).limit(limit)).await
 }
 
 pub(crate) async fn count_drafts(db: &dyn Executor) -> Result<u64, DbErr> {

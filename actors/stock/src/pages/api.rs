@@ -14,12 +14,12 @@ use web::routes::GuardedRoute;
 use web::routes::api::{get, post, put};
 
 use super::context::StockContext;
-use super::layer::layered;
+use super::layer::{layered, layered_for};
 use super::{API_DOCUMENTS, PageResult};
 use crate::debts::NewDebtEntry;
 use crate::offers::OfferTerms;
 use crate::requests::RequestKey;
-use crate::rights::{KeepStock, ManageStock, ViewDebts, ViewStock};
+use crate::rights::{KeepStock, ManageStock, ViewDebts, ViewLevels, ViewStock};
 use crate::suppliers::Supplier;
 
 const LEVELS: &str = "/api/v1/stock/levels";
@@ -34,8 +34,10 @@ const VOID_ENTRY: &str = "/api/v1/stock/suppliers/{id}/entries/{entry}/void";
 
 /// They must come after the routes of imports, whose addresses would fit that of a document.
 pub(super) fn routes() -> Vec<GuardedRoute> {
+    let levels =
+        get(LEVELS, Some(ViewLevels), levels::list, "List the quantities in stock.").documented(checks_address);
+    let levels = levels.for_stores().map_handler(layered_for::<ViewLevels>);
     let for_stores = [
-        get(LEVELS, Some(ViewStock), levels::list, "List the quantities in stock.").documented(checks_address),
         get(API_DOCUMENTS, Some(ViewStock), documents::list, "List stock documents, newest first.")
             .documented(checks_address),
         post(API_DOCUMENTS, Some(KeepStock), documents::enter, "Make a new stock document.")
@@ -64,7 +66,7 @@ pub(super) fn routes() -> Vec<GuardedRoute> {
         post(VOID_ENTRY, Some(ManageStock), suppliers::void, "Take such an entry back."),
     ];
     let all = for_stores.into_iter().map(GuardedRoute::for_stores).chain(for_chain);
-    all.map(|route| route.map_handler(layered)).collect()
+    [levels].into_iter().chain(all.map(|route| route.map_handler(layered))).collect()
 }
 
 fn checks_address(operation: &mut OperationDoc<'_>) {

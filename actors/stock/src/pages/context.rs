@@ -1,13 +1,15 @@
 //! What the handlers of all stock pages share: the chosen store and its clock, fields, tables and the tabs.
 
+use std::borrow::Cow;
 use std::cell::RefCell;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use actix_web::HttpResponse;
 use actix_web::web::Query;
 use chrono::{DateTime, Datelike, FixedOffset, NaiveDate, NaiveDateTime};
 use domain::quantity::{Quantity, Unit};
+use domain::stock::document::StockDocumentKind;
 use domain::validation::ValidationError;
 use domain::{require, validation_error};
 use messages::v1::business::Directory;
@@ -33,8 +35,12 @@ use web::routes::AcceptedRequest;
 use web::routes::api::EmptyObject;
 use web::texts::{Language, Localizer};
 
-use super::{MENU, PageResult, StockBackend, StockPageError, error_message, label};
+use super::{MENU, PageResult, StockBackend, StockPageError, costs, error_message, label};
+use crate::needs::{self, ItemNeed};
+use crate::ports::Reservations;
 use crate::reports::CostMethod;
+use crate::rights::{HandleGoods, KeepStock, ViewStock};
+use crate::rules::document::is_warehouse_work;
 use crate::{Stock, StockError, setup};
 
 /// A worksheet holds this many rows.
@@ -62,7 +68,7 @@ pub(super) struct ViewQuery {
 
 pub(super) struct StockContext {
     pub(super) page: Page<(), StockBackend>,
-    /// A store's visitor has all the rights of their role here. The store checks narrower rights at the route.
+    /// A store of an earlier release sends only the role, and checks narrower rights at the route.
     pub(super) principal: Principal,
     pub(super) l10n: Localizer,
     /// The server that was visited gives it. Its offset counts while the store has no recorded zone.
@@ -89,10 +95,41 @@ impl StockContext {
     /// Makes the page show a mistake, and the form as it was filled in. Any other error is returned.
     pub(super) fn refuse_form(&self, error: StockPageError, form: FormData) -> Result<(), StockPageError> {
         let StockPageError::Ledger(StockError::Invalid(invalid)) = error else { return Err(error) };
+        let invalid = self.told(invalid);
         let refusal = web::forms::refusal(&self.l10n, error_message(&self.l10n, &invalid), &invalid);
         self.flash.replace(Flash::refused(refusal, form));
         self.mistake.replace(Some(invalid));
         Ok(())
+    }
+
+    pub(super) fn sees_costs(&self) -> bool {
+        self.principal.may(ViewStock)
+    }
+
+    /// Returns a mistake as the visitor may be told it.
+    pub(super) fn told(&self, invalid: ValidationError) -> ValidationError {
+        if self.sees_costs() { invalid } else { costs::out_of_mistake(invalid) }
+    }
+
+    /// Returns the columns that the visitor may see.
+    pub(super) fn shown(&self, table: ReportTable) -> ReportTable {
+        if self.sees_costs() { table } else { costs::out_of_table(table) }
+    }
+
+    /// Tells whether the visitor may write and post documents of this kind.
+    pub(super) fn may_write(&self, kind: StockDocumentKind) -> bool {
+        if is_warehouse_work(kind) { self.principal.may(HandleGoods) } else { self.may_buy() }
+    }
+
+    /// Tells whether the visitor may order from suppliers, send goods back and change costs.
+    pub(super) fn may_buy(&self) -> bool {
+        self.principal.may(KeepStock) && self.sees_costs()
+    }
+
+    /// Refuses what needs [`StockContext::may_buy`].
+    pub(super) fn not_buying(&self) -> StockPageError {
+        let missing = if self.principal.may(KeepStock) { ViewStock } else { KeepStock };
+        HttpError::right_missing(&self.principal, missing).into()
     }
 
     /// A form with a template of its own reads from this how it was filled in.
@@ -128,6 +165,14 @@ impl StockContext {
 
     pub(super) fn db(&self) -> &DatabaseConnection {
         &self.page.stock.database.reader
+    }
+
+    pub(super) fn reservations(&self) -> &dyn Reservations {
+        &*self.page.ports.reservations
+    }
+
+    pub(super) async fn needs(&self, store: &str) -> Result<BTreeMap<String, ItemNeed>, StockError> {
+        Ok(needs::of_store(self.db(), self.reservations(), store, &self.principal.stores, self.now_in(store)).await?)
     }
 
     pub(super) fn directory(&self) -> Arc<Directory> {
@@ -248,18 +293,12 @@ impl StockContext {
     }
 
     pub(super) fn decimals(&self) -> DecimalMark {
-        if self.principal.language == Language::En { DecimalMark::Point } else { DecimalMark::Unknown }
+        decimal_mark(self.principal.language)
     }
 
     /// Reads a quantity and converts it to `unit`. A bare number is in that unit already.
     pub(super) fn quantity(&self, field: &str, text: &str, unit: Unit) -> Result<Option<Quantity>, ValidationError> {
-        parse_optional(field, text, |text| cell::quantity(text, self.decimals())?.in_unit(unit))
-    }
-
-    pub(super) fn day(&self, field: &str, text: &str) -> Result<Option<NaiveDate>, ValidationError> {
-        let day = parse_optional(field, text, |text| cell::date(text, DateOrder::Unknown))?;
-        require!(day.is_none_or(|day| (2000..=2999).contains(&day.year())), field, "bad-year");
-        Ok(day)
+        parse_quantity(field, text, self.decimals(), unit)
     }
 
     /// Reads a wall time of `store`.
@@ -280,6 +319,7 @@ impl StockContext {
 
     /// A section with a table and its downloads.
     pub(super) fn table(&self, title: String, table: &ReportTable, link: impl Fn(usize) -> Option<String>) -> Section {
+        let table = &if self.sees_costs() { Cow::Borrowed(table) } else { Cow::Owned(self.shown(table.clone())) };
         let named = table.with_names(&self.directory());
         Section::new(title)
             .table(&self.l10n, &named, &self.tr("nothing-here"), link)
@@ -297,7 +337,7 @@ impl StockContext {
         if !web::report::FILES.iter().any(|(_, known)| *known == format) {
             return Err(validation_error!("", "form-not-choice", given = sheets::excerpt(&format)).into());
         }
-        Ok(export::respond_off_thread(name, format, table).await?)
+        Ok(export::respond_off_thread(name, format, self.shown(table)).await?)
     }
 
     pub(super) fn render(&self, title: String, tab: &'static str, sections: Vec<Section>) -> PageResult {
@@ -329,4 +369,23 @@ pub(super) fn parse_optional<T>(
         return Ok(None);
     }
     read(text).map(Some).map_err(|invalid| invalid.within(field, "."))
+}
+
+pub(super) fn decimal_mark(language: Language) -> DecimalMark {
+    if language == Language::En { DecimalMark::Point } else { DecimalMark::Unknown }
+}
+
+pub(super) fn parse_quantity(
+    field: &str,
+    text: &str,
+    decimals: DecimalMark,
+    unit: Unit,
+) -> Result<Option<Quantity>, ValidationError> {
+    parse_optional(field, text, |text| cell::quantity(text, decimals)?.in_unit(unit))
+}
+
+pub(super) fn parse_day(field: &str, text: &str) -> Result<Option<NaiveDate>, ValidationError> {
+    let day = parse_optional(field, text, |text| cell::date(text, DateOrder::Unknown))?;
+    require!(day.is_none_or(|day| (2000..=2999).contains(&day.year())), field, "bad-year");
+    Ok(day)
 }

@@ -2,6 +2,7 @@
 
 use actix_web::web::Query;
 use chrono::{Days, NaiveDate};
+use db::Executor;
 use domain::money::Money;
 use domain::validation_error;
 use serde::Deserialize;
@@ -16,19 +17,22 @@ use web::page::Page;
 use web::page_layout::{ROWS_SHOWN, Section, redirect};
 use web::report::{ReportBuilder, ReportTable};
 
-use super::context::{StockContext, ViewQuery, parse_optional};
+use super::context::{StockContext, ViewQuery, parse_day, parse_optional};
 use super::listing::address_of;
 use super::{DEBTS, PageResult, SUPPLIERS, StockBackend, label};
 use crate::debts::NewDebtEntry;
 use crate::debts::reading::{self, DebtEntry, SupplierAccount, SupplierStatement};
+use crate::documents::claims;
 use crate::requests::RequestKey;
 use crate::rights::{ManageStock, ViewDebts};
 use crate::rows::to_json;
-use crate::rules::debts::DebtKind;
+use crate::rules::debts::{DebtKind, is_far_above};
 use crate::{StockError, reports, suppliers};
 
 /// A statement covers this many days unless others are chosen.
 const STATEMENT_DAYS: Days = Days::new(90);
+/// These refusals are questions, which a ticked box answers.
+const QUESTIONS: [&str; 2] = ["bad-overpaid", "bad-credit-claimed"];
 
 #[derive(Deserialize)]
 pub(super) struct DebtsQuery {
@@ -52,6 +56,7 @@ pub(super) struct DebtEntryForm {
     paper: String,
     note: String,
     entry: String,
+    is_amount_right: bool,
 }
 
 pub(super) fn address(supplier: &str) -> String {
@@ -68,7 +73,7 @@ pub(super) async fn page(
 }
 
 async fn draw_ageing(context: &StockContext, query: &DebtsQuery) -> PageResult {
-    let day = context.day("to", &query.to)?.unwrap_or(context.today());
+    let day = parse_day("to", &query.to)?.unwrap_or(context.today());
     let rows = reports::debts::ageing(context.db(), day, None).await?;
     let table = reports::debts::table(&rows);
     if context.wants_file() {
@@ -94,8 +99,8 @@ async fn draw_ageing(context: &StockContext, query: &DebtsQuery) -> PageResult {
 async fn draw_account(context: &StockContext, query: &DebtsQuery) -> PageResult {
     let supplier = suppliers::get(context.db(), &query.supplier).await?;
     let today = context.today();
-    let to = context.day("to", &query.to)?.unwrap_or(today);
-    let from = context.day("from", &query.from)?.unwrap_or(to - STATEMENT_DAYS).min(to);
+    let to = parse_day("to", &query.to)?.unwrap_or(today);
+    let from = parse_day("from", &query.from)?.unwrap_or(to - STATEMENT_DAYS).min(to);
     let snapshot = db::database::snapshot(context.db()).await?;
     let statement = reading::statement(&snapshot, &supplier.id, from..=to).await?;
     // A store further east may have posted tomorrow's delivery already.
@@ -195,7 +200,7 @@ fn entry_section(context: &StockContext, account: &SupplierAccount, statement: &
     let unpaid = account.unpaid.iter().take(ROWS_SHOWN);
     invoices.extend(unpaid.map(|invoice| entry_choice(context, &invoice.entry, invoice.unpaid)));
     let kinds = context.word_choices(DebtKind::ENTERED.map(<&str>::from));
-    let fields = vec![
+    let mut fields = vec![
         context.field("entry_kind", FieldKind::Choice(kinds)).heading(context.tr("about")),
         context.field("amount", FieldKind::Amount),
         context.field("day", FieldKind::Day).with(context.today().to_string()),
@@ -206,6 +211,9 @@ fn entry_section(context: &StockContext, account: &SupplierAccount, statement: &
             .optional()
             .help(context.tr("debts-pay-by-help")),
     ];
+    if context.mistake().is_some_and(|mistake| QUESTIONS.contains(&mistake.key)) {
+        fields.insert(2, context.field("is_amount_right", FieldKind::Flag));
+    }
     let form = Form::post("", context.current_address(), vec![button("enter", context.tr("save"))]);
     let form = form.fields(fields).hidden("form_id", Uuid::now_v7().to_string());
     let mut section = Section::new(context.tr("debts-enter")).note(context.tr("debts-enter-note"));
@@ -252,8 +260,8 @@ async fn save(context: &StockContext, supplier: &str, form: &Lenient<DebtEntryFo
     let entry = NewDebtEntry {
         kind: form.entry_kind.parse().map_err(|_| validation_error!("entry_kind", "bad-empty"))?,
         amount: amount.ok_or_else(|| validation_error!("amount", "bad-empty"))?,
-        day: Some(context.day("day", &form.day)?.unwrap_or(context.today())),
-        pay_by: context.day("pay_by", &form.pay_by)?,
+        day: Some(parse_day("day", &form.day)?.unwrap_or(context.today())),
+        pay_by: parse_day("pay_by", &form.pay_by)?,
         settles: parse_optional("settles", &form.settles, |id| {
             id.parse().map_err(|_| validation_error!("", "bad-no-invoice"))
         })?,
@@ -263,5 +271,35 @@ async fn save(context: &StockContext, supplier: &str, form: &Lenient<DebtEntryFo
     // Somebody may go back and send the same form with other values, so these belong to the key.
     let key = format!("{supplier} {}", to_json(&form.pairs));
     let request = (!form.form_id.is_empty()).then(|| RequestKey::new(who, &key, DEBTS, &[]));
-    stock.once(request, async |change| change.enter_debt(who, supplier, entry).await).await.map(drop)
+    // Only the page can ask. A second click must find its own payment and no question, so the key comes first.
+    let is_questioned = request.is_some() && !form.is_amount_right && context.principal.may(ViewDebts);
+    let entered = stock.once(request, async |change| {
+        if is_questioned {
+            question(context, &change.transaction, supplier, &entry).await?;
+        }
+        change.enter_debt(who, supplier, entry).await
+    });
+    entered.await.map(drop)
+}
+
+/// Refuses an amount that is more likely a slip than meant.
+async fn question(
+    context: &StockContext,
+    db: &dyn Executor,
+    supplier: &str,
+    entry: &NewDebtEntry,
+) -> Result<(), StockError> {
+    match entry.kind {
+        DebtKind::Payment => {
+            let owed = reading::account(db, supplier, context.today() + Days::new(1)).await?.balance.max(Money::ZERO);
+            if is_far_above(entry.amount, owed) {
+                return Err(validation_error!("amount", "bad-overpaid", owed = context.page.amount(owed)).into());
+            }
+        }
+        DebtKind::OtherCredit if !claims::of_amount(db, supplier, entry.amount).await?.is_empty() => {
+            return Err(validation_error!("amount", "bad-credit-claimed").into());
+        }
+        _ => {}
+    }
+    Ok(())
 }

@@ -1,6 +1,7 @@
 //! The page of a document, which is also its paper form, and its report of differences.
 
 use actix_web::web::Query;
+use domain::money::Money;
 use domain::stock::document::{DocumentLine, DocumentState, StockDocument, StockDocumentKind};
 use domain::word::word_of;
 use serde::Deserialize;
@@ -8,6 +9,7 @@ use web::address::with_query;
 use web::components::dotted;
 use web::forms::lenient::{Lenient, parsed};
 use web::forms::{Form, button};
+use web::http_error::HttpError;
 use web::page::Page;
 use web::page_layout::{Flash, ROWS_SHOWN, Section};
 use web::report::ReportBuilder;
@@ -22,10 +24,10 @@ use super::{
     import, label, matrix, order_paper, places,
 };
 use crate::reports::{self, number};
-use crate::rights::{KeepStock, ViewStock};
+use crate::rights::{HandleGoods, ViewQuantities, ViewStock};
 use crate::rules::document::orders::OrderRest;
 use crate::rules::document::{SupplierClaim, outstanding};
-use crate::{StockError, catalogue, debts, documents};
+use crate::{StockError, catalogue, debts, documents, suppliers};
 
 /// At most this many lines are printed. A longer document must be downloaded.
 const PRINTED_MAX: usize = 3_000;
@@ -46,14 +48,15 @@ impl StockDocumentQuery {
     }
 }
 
-/// A posted transfer is also seen by the store that it goes to.
+/// A posted transfer is also seen by the store that it goes to. A change of cost needs the right to see costs.
 pub(super) async fn visible(context: &StockContext, id: i64) -> Result<StockDocument, StockError> {
     let document = context.stock().document(id).await?;
     let stores = &context.principal.stores;
     let is_coming = document.kind == StockDocumentKind::Transfer
         && document.state != DocumentState::Draft
         && stores.has(&document.party);
-    if stores.has(&document.store) || is_coming { Ok(document) } else { Err(StockError::Unknown) }
+    let is_hidden = document.kind.changes_cost() && !context.sees_costs();
+    if (stores.has(&document.store) || is_coming) && !is_hidden { Ok(document) } else { Err(StockError::Unknown) }
 }
 
 pub(super) async fn requested_document(
@@ -63,18 +66,26 @@ pub(super) async fn requested_document(
     visible(context, query.id.ok_or(StockError::Unknown)?).await
 }
 
-pub(super) fn title(context: &StockContext, document: &StockDocument) -> String {
+/// A document without a number goes by its supplier, or else by its store.
+pub(super) async fn title(context: &StockContext, document: &StockDocument) -> Result<String, StockError> {
     let state = if document.state == DocumentState::Posted {
         String::new()
     } else {
         format!(" ({})", context.l10n.word(word_of(&document.state)))
     };
-    let name = if document.number == 0 { context.store_name(&document.store) } else { number(document) };
-    format!("{} {name}{state}", context.l10n.word(word_of(&document.kind)))
+    let kind = context.l10n.word(word_of(&document.kind));
+    Ok(match document.number {
+        0 if document.kind.has_supplier() => match suppliers::of_document(context.db(), document).await? {
+            Some(supplier) => format!("{kind}, {}{state}", supplier.name),
+            None => format!("{kind}{state}"),
+        },
+        0 => format!("{kind} {}{state}", context.store_name(&document.store)),
+        _ => format!("{kind} {}{state}", number(document)),
+    })
 }
 
 pub(super) async fn page(
-    page: Page<ViewStock, StockBackend>,
+    page: Page<ViewQuantities, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
     query: Query<Lenient<StockDocumentQuery>>,
 ) -> PageResult {
@@ -90,13 +101,16 @@ pub(super) async fn draw(
     let document = requested_document(context, query).await?;
     if query.view == count_sheet::VIEW && is_being_counted(context, &document) {
         let sections = count_sheet::sections(context, &document, refused).await?;
-        return context.render(title(context, &document), DOCUMENTS, sections);
+        return context.render(title(context, &document).await?, DOCUMENTS, sections);
     }
     if query.view == matrix::VIEW && takes_matrix(context, &document) {
         let sections = matrix::sections(context, &document, refused).await?;
-        return context.render(title(context, &document), DOCUMENTS, sections);
+        return context.render(title(context, &document).await?, DOCUMENTS, sections);
     }
     if web::forms::text(&context.view.pairs, "format") == order_paper::FORMAT {
+        if !context.sees_costs() {
+            return Err(HttpError::right_missing(&context.principal, ViewStock).into());
+        }
         return order_paper::download(context, &document).await;
     }
     let compared = ComparedDocument::read(context, &document).await?;
@@ -125,7 +139,7 @@ pub(super) async fn draw(
         table.totals.clear();
     }
     if is_paper {
-        return draw_paper(context, &document, filter, vec![about, lines]);
+        return draw_paper(context, &document, filter, vec![about, lines]).await;
     }
 
     about.links = links(context, &compared).await?;
@@ -134,7 +148,7 @@ pub(super) async fn draw(
     let mut sections = vec![about, lines.files(&address_of(document.id, ""))];
     sections.extend(revaluations(context, &document).await?);
     sections.push(history(context, &document.store, document.id).await?);
-    context.render(title(context, &document), DOCUMENTS, sections)
+    context.render(title(context, &document).await?, DOCUMENTS, sections)
 }
 
 fn next_page(context: &StockContext, from: usize) -> (String, String) {
@@ -172,9 +186,10 @@ async fn draw_draft(
     refused: Option<&StockDraftForm>,
 ) -> PageResult {
     let draft = compared.document;
-    let last_import = import::latest(context, draft).await?;
-    if last_import.is_waiting && refused.is_none() {
-        return import::draw_preview(context, draft, &last_import, Flash::default()).await;
+    // The preview of a file shows its prices.
+    let last_import = if context.may_buy() { Some(import::latest(context, draft).await?) } else { None };
+    if let Some(waiting) = last_import.as_ref().filter(|last| last.is_waiting && refused.is_none()) {
+        return import::draw_preview(context, draft, waiting, Flash::default()).await;
     }
     let mut about = Section::new(context.tr("about"));
     about.facts.push((label(&context.l10n, "store"), context.store_name(&draft.store)));
@@ -207,16 +222,16 @@ async fn draw_draft(
         edit.links.push(next_page(context, from + ROWS_SHOWN));
     }
     sections.push(if draft.lines.is_empty() { edit } else { edit.files(&address_of(draft.id, "")) });
-    sections.push(import::file_section(context, draft, &last_import));
+    sections.extend(last_import.map(|last| import::file_section(context, draft, &last)));
     sections.push(history(context, &draft.store, draft.id).await?);
-    context.render_with(title(context, draft), DOCUMENTS, draft_notices::figures(context, compared), sections)
+    context.render_with(title(context, draft).await?, DOCUMENTS, draft_notices::figures(context, compared), sections)
 }
 
 fn view_address(document: &StockDocument, view: &str) -> String {
     with_query(DOCUMENT, [("id", document.id.to_string().as_str()), ("view", view)])
 }
 
-fn draw_paper(
+async fn draw_paper(
     context: &StockContext,
     document: &StockDocument,
     filter: LineFilter,
@@ -229,7 +244,7 @@ fn draw_paper(
 
     let prefix =
         if filter == LineFilter::Differing { format!("{}: ", context.tr("differences")) } else { String::new() };
-    context.render(prefix + &title(context, document), DOCUMENTS, sections)
+    context.render(prefix + &title(context, document).await?, DOCUMENTS, sections)
 }
 
 /// The new item takes the code that the line has, so the line finds it.
@@ -256,7 +271,7 @@ fn takes_matrix(context: &StockContext, document: &StockDocument) -> bool {
 }
 
 fn may_change(context: &StockContext, document: &StockDocument) -> bool {
-    context.principal.may(KeepStock) && context.principal.stores.has(&document.store)
+    context.may_write(document.kind) && context.principal.stores.has(&document.store)
 }
 
 /// Shows what the document has revalued in the visitor's stores.
@@ -264,7 +279,7 @@ async fn revaluations(context: &StockContext, document: &StockDocument) -> Resul
     const STORE_COLUMN: usize = 2;
     let stores = &context.principal.stores;
     let mut table = reports::revaluations_by(context.db(), context.method(), document.id).await?;
-    if table.rows.is_empty() || !stores.has(&document.store) {
+    if table.rows.is_empty() || !context.sees_costs() || !stores.has(&document.store) {
         return Ok(None);
     }
 
@@ -279,11 +294,7 @@ async fn facts(
 ) -> Result<Vec<(String, String)>, StockError> {
     let kind = document.kind;
     let l10n = &context.l10n;
-    let supplier = crate::suppliers::all(context.db())
-        .await?
-        .remove(&document.party)
-        .filter(|_| kind.has_supplier())
-        .unwrap_or_default();
+    let supplier = suppliers::of_document(context.db(), document).await?.unwrap_or_default();
     let only_for = |wanted: StockDocumentKind, text: String| if kind == wanted { text } else { String::new() };
     let (sum_name, sum) = if kind == StockDocumentKind::Delivery && filter == LineFilter::Differing {
         let claims = document.lines.iter().map(SupplierClaim::of);
@@ -302,6 +313,9 @@ async fn facts(
     let is_paper = !web::forms::text(&context.view.pairs, "view").is_empty();
     let rest = order_rest(context, document).await?.filter(|_| !is_paper);
 
+    let amount = |amount: Option<Money>| {
+        amount.filter(|_| context.sees_costs()).map(|amount| context.page.amount(amount)).unwrap_or_default()
+    };
     let facts = [
         ("buyer", only_for(StockDocumentKind::Order, buyer.unwrap_or_default())),
         ("store", context.store_name(&document.store)),
@@ -320,13 +334,13 @@ async fn facts(
         ("reference", document.reference.clone()),
         ("invoice_day", document.invoice_day.map(|day| l10n.day(day)).unwrap_or_default()),
         ("pay_by", pay_by.map(|day| l10n.day(day)).unwrap_or_default()),
-        ("invoice_total", document.invoice_total.map(|total| context.page.amount(total)).unwrap_or_default()),
+        ("invoice_total", amount(document.invoice_total)),
         ("spread", document.charge.map(|charge| l10n.word(word_of(&charge.spread))).unwrap_or_default()),
         ("due", document.due.map(|due| l10n.day(due)).unwrap_or_default()),
         ("rest", rest.map(|rest| l10n.word(rest_word(rest))).unwrap_or_default()),
         ("reason", only_for(StockDocumentKind::WriteOff, l10n.word(word_of(&document.reason)))),
         ("is_full", if document.is_full { context.tr("yes") } else { String::new() }),
-        (sum_name, if kind.has_supplier() { context.page.amount(sum) } else { String::new() }),
+        (sum_name, amount(kind.has_supplier().then_some(sum))),
         ("note", document.note.clone()),
     ];
     Ok(facts.into_iter().filter(|(_, text)| !text.is_empty()).map(|(name, text)| (label(l10n, name), text)).collect())
@@ -358,11 +372,11 @@ async fn links(context: &StockContext, compared: &ComparedDocument<'_>) -> Resul
     if takes_matrix(context, document) && catalogue::has_variants(context.db()).await? {
         links.push((context.tr("matrix"), view_address(document, matrix::VIEW)));
     }
-    if document.state == DocumentState::Draft && context.principal.may(KeepStock) {
+    if document.state == DocumentState::Draft && context.may_write(document.kind) {
         links.push((context.tr("scan-by-phone"), with_query(SCAN, [("id", document.id.to_string().as_str())])));
     }
     links.push((context.tr("paper"), view_address(document, "paper")));
-    if document.kind == StockDocumentKind::Order && !document.party.is_empty() {
+    if document.kind == StockDocumentKind::Order && !document.party.is_empty() && context.sees_costs() {
         let parameters = [("id", &*document.id.to_string()), ("format", order_paper::FORMAT)];
         links.push((context.tr("order-pdf"), with_query(DOCUMENT, parameters)));
     }
@@ -374,7 +388,7 @@ async fn links(context: &StockContext, compared: &ComparedDocument<'_>) -> Resul
     }
     for other in documents::queries::related(context.db(), document).await? {
         if visible(context, other.id).await.is_ok() {
-            links.push((title(context, &other), address_of(other.id, "")));
+            links.push((title(context, &other).await?, address_of(other.id, "")));
         }
     }
     Ok(links)
@@ -407,14 +421,14 @@ async fn actions(context: &StockContext, document: &StockDocument) -> Result<Opt
         }
         buttons.push(button("correct", context.tr("correct")));
         buttons.push(button("reverse", context.tr("reverse")).asks(context.tr("reverse-sure")));
-        if document.kind == StockDocumentKind::Delivery {
+        if document.kind == StockDocumentKind::Delivery && context.may_buy() {
             buttons.push(button("credit", context.tr("credit")));
             buttons.push(button("charge", context.tr("charge")));
             buttons.push(button("send_back", context.tr("send-back")));
         }
     }
 
-    if buttons.is_empty() || !context.principal.may(KeepStock) {
+    if buttons.is_empty() || !context.principal.may(HandleGoods) {
         return Ok(None);
     }
     Ok(Some(Form::post("", address_of(document.id, ""), buttons)))
@@ -427,5 +441,7 @@ pub(super) async fn history(context: &StockContext, store: &str, id: i64) -> Res
         .text("at", |change| context.time(store, change.at_ms))
         .text("who", |change| &change.who)
         .word("action", |change| &change.action);
-    Ok(context.table(context.tr("history"), &rows.text("note", |change| &change.detail).table(), |_| None))
+    // The notes name the sums of a draft.
+    let rows = if context.sees_costs() { rows.text("note", |change| &change.detail) } else { rows };
+    Ok(context.table(context.tr("history"), &rows.table(), |_| None))
 }

@@ -3,7 +3,6 @@
 use actix_web::web::Query;
 use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
 use domain::validation::ValidationError;
-use domain::validation_error;
 use web::address::with_query;
 use web::body::FormBody;
 use web::forms::lenient::Lenient;
@@ -17,19 +16,22 @@ use super::listing::address_of;
 use super::{
     DOCUMENT, DOCUMENTS, PageResult, StockBackend, StockPageError, draft_notices, import, matrix, order_paper,
 };
-use crate::rights::KeepStock;
+use crate::rights::HandleGoods;
 use crate::rules::document::orders::OrderRest;
 use crate::rules::document::outstanding;
 use crate::{StockError, documents};
 
 pub(super) async fn act(
-    page: Page<KeepStock, StockBackend>,
+    page: Page<HandleGoods, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
     query: Query<Lenient<StockDocumentQuery>>,
     FormBody(form): FormBody<Lenient<StockDraftForm>>,
 ) -> PageResult {
     let context = &StockContext::new(page.erase_right(), DOCUMENT, view);
     if !web::forms::text(&form.pairs, imports::page::ID).is_empty() {
+        if !context.may_buy() {
+            return Err(context.not_buying());
+        }
         return import::submit(context, &query, &form.pairs).await;
     }
     match apply(context, &query, &form).await {
@@ -51,6 +53,15 @@ enum NextStep {
     Ask(ValidationError),
 }
 
+fn is_allowed(context: &StockContext, action: DocumentAction, kind: StockDocumentKind) -> bool {
+    use DocumentAction::{AwaitRest, Charge, CloseRest, Credit, Mail, Receive, SendBack};
+    match action {
+        Receive | CloseRest | AwaitRest => true,
+        Credit | Charge | SendBack | Mail => context.may_buy(),
+        _ => context.may_write(kind),
+    }
+}
+
 async fn apply(
     context: &StockContext,
     query: &StockDocumentQuery,
@@ -66,6 +77,9 @@ async fn apply(
     let acting_store = if is_receiving { &document.party } else { &document.store };
     if !context.principal.stores.has(acting_store) {
         return Err(context.other_stores());
+    }
+    if !is_allowed(context, action, document.kind) {
+        return Err(context.not_buying());
     }
 
     let from = query.first_line(context, &document);
@@ -104,13 +118,7 @@ async fn apply(
         DocumentAction::Credit => address_of(stock.credit(who, id).await?.id, ""),
         DocumentAction::Charge => address_of(stock.charge(who, id).await?.id, ""),
         DocumentAction::SendBack => address_of(stock.send_back(who, id).await?.id, ""),
-        DocumentAction::Correct => {
-            // Posting the copy would say the same, but only after all the typing.
-            if document.kind == StockDocumentKind::Delivery && !documents::answers(context.db(), id).await?.is_empty() {
-                return Err(validation_error!("", "bad-credited").into());
-            }
-            address_of(stock.correct(who, id).await?.id, "correcting")
-        }
+        DocumentAction::Correct => address_of(stock.correct(who, id).await?.id, "correcting"),
         DocumentAction::Receive => address_of(stock.receive(who, id).await?.id, ""),
         DocumentAction::Lose if is_receiving => address_of(write_off_rest(context, &document).await?.id, "posted"),
         DocumentAction::CloseRest | DocumentAction::AwaitRest => {

@@ -21,6 +21,14 @@ pub(super) async fn table(
     document: &StockDocument,
     page: &LinePage<'_>,
 ) -> Result<ReportTable, StockError> {
+    Ok(context.shown(whole_table(context, document, page).await?))
+}
+
+async fn whole_table(
+    context: &StockContext,
+    document: &StockDocument,
+    page: &LinePage<'_>,
+) -> Result<ReportTable, StockError> {
     let views = page.views.as_slice();
     let mut columns = item_columns(context, document, views, &page.names);
     // A supplier does not know our codes. Programs rely on the columns of the file.

@@ -4,18 +4,18 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 
 use askama::Template;
 use domain::money::Money;
-use domain::stock::document::{StockDocument, StockDocumentKind};
+use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
 use domain::validation::ValidationError;
 use domain::validation_error;
+use web::forms::{Field, FieldKind};
 use web::page_layout::Section;
 
 use super::context::StockContext;
 use super::editor::StockDraftForm;
 use super::line_views::ComparedDocument;
 use crate::catalogue::NamesByCode;
-use crate::documents::queries;
+use crate::documents::claims;
 use crate::documents::review::{self, DraftReview, ItemReview};
-use crate::rules::document::SupplierClaim;
 use crate::{StockError, rows};
 
 /// A notice names at most this many items.
@@ -40,7 +40,7 @@ fn moved_between_counts(review: &DraftReview) -> Vec<&str> {
     review.items.iter().filter(|(_, item)| item.book_before_moves.is_some()).map(|(code, _)| code.as_str()).collect()
 }
 
-pub(super) fn is_short(review: &DraftReview) -> bool {
+fn is_short(review: &DraftReview) -> bool {
     review.items.values().any(ItemReview::is_short)
 }
 
@@ -67,6 +67,11 @@ pub(super) async fn question(
     if is_short(&review) && !form.is_shortage_right {
         return Ok(Some(validation_error!("", "bad-too-little")));
     }
+    let claimed = claims::of_note(context.db(), draft).await?;
+    let is_claimed = |line: &DocumentLine| line.price.is_some() && claimed.iter().any(|goods| goods.item == line.item);
+    if draft.lines.iter().any(is_claimed) && !form.is_for_kept_goods {
+        return Ok(Some(validation_error!("", "bad-claimed")));
+    }
     let has_warnings =
         !review.uncounted.is_empty() || !without_cost(&review).is_empty() || !moved_between_counts(&review).is_empty();
     Ok((has_warnings && form.seen_warnings != fingerprint(&review)).then(|| validation_error!("", "bad-not-seen")))
@@ -87,12 +92,16 @@ async fn notice(context: &StockContext, text: String, all: Vec<(&str, String)>) 
     Ok(DraftNotice { text, items })
 }
 
-async fn credited_delivery(context: &StockContext, draft: &StockDocument) -> Result<Option<StockDocument>, StockError> {
-    if draft.kind != StockDocumentKind::CreditNote {
-        return Ok(None);
+/// Makes the box that answers the draft's question, if it has one.
+pub(super) async fn consent_field(
+    context: &StockContext,
+    draft: &ComparedDocument<'_>,
+) -> Result<Option<Field>, StockError> {
+    if is_short(&draft.review) {
+        return Ok(Some(context.field("is_shortage_right", FieldKind::Flag)));
     }
-    // A draft that came by REST may name anything as its basis.
-    Ok(queries::posted(context.db(), draft.basis).await?.filter(|delivery| delivery.store == draft.store))
+    let claimed = claims::of_note(context.db(), draft.document).await?;
+    Ok((!claimed.is_empty()).then(|| context.field("is_for_kept_goods", FieldKind::Flag)))
 }
 
 pub(super) async fn section(
@@ -121,10 +130,8 @@ pub(super) async fn section(
     }
     let rest = draft.order.iter().filter(|order| !order.is_closed).flat_map(|order| &order.rest);
     let rest = rest.map(|line| (line.item.as_str(), context.number(line.quantity))).collect();
-    let credited = credited_delivery(context, draft.document).await?.unwrap_or_default();
-    let claims = credited.lines.iter().map(|line| (line.item.as_str(), SupplierClaim::of(line)));
-    let claims = claims.filter(|(_, claim)| claim.net.is_positive());
-    let claimed = claims.map(|(item, claim)| (item, context.page.amount(claim.net + claim.vat))).collect();
+    let claimed = claims::of_note(context.db(), draft.document).await?;
+    let claimed = claimed.iter().map(|goods| (goods.item.as_str(), context.page.amount(goods.gross))).collect();
     let lists = [
         ("notice-too-little", short),
         ("notice-moved", moved),
@@ -141,8 +148,12 @@ pub(super) async fn section(
     if !review.uncounted.is_empty() {
         let lost: Money =
             review.uncounted.iter().filter_map(|line| review.items.get(&line.item)).map(|it| it.value).sum();
-        let args = [("count", review.uncounted.len().into()), ("value", context.page.amount(lost).into())];
-        notices.push(DraftNotice { text: context.l10n.tr_with("notice-uncounted", args), items: Vec::new() });
+        let count = ("count", review.uncounted.len().into());
+        let text = match context.sees_costs() {
+            true => context.l10n.tr_with("notice-uncounted", [count, ("value", context.page.amount(lost).into())]),
+            false => context.l10n.tr_with("notice-uncounted-items", [count]),
+        };
+        notices.push(DraftNotice { text, items: Vec::new() });
     }
     if notices.is_empty() {
         return Ok(None);
@@ -156,13 +167,10 @@ pub(super) async fn section(
 pub(super) fn figures(context: &StockContext, draft: &ComparedDocument) -> Vec<(&'static str, String)> {
     let document = draft.document;
     let amount = |amount: Money| context.page.amount(amount);
-    if document.kind.has_supplier() && !document.lines.is_empty() {
-        let vat: Money = document.lines.iter().map(|line| line.vat_amount()).sum();
-        return vec![
-            ("net", amount(document.amount())),
-            ("vat", amount(vat)),
-            ("gross", amount(document.amount() + vat)),
-        ];
+    if document.kind.has_supplier() && !document.lines.is_empty() && context.sees_costs() {
+        let net = document.amount();
+        let gross = document.gross_amount();
+        return vec![("net", amount(net)), ("vat", amount(gross - net)), ("gross", amount(gross))];
     }
     if document.kind != StockDocumentKind::Count || draft.review.items.is_empty() {
         return Vec::new();
@@ -171,10 +179,13 @@ pub(super) fn figures(context: &StockContext, draft: &ComparedDocument) -> Vec<(
     let differing = || draft.review.items.values().filter(|item| !item.change.is_zero());
     let surplus: Money = differing().filter(|item| item.change.is_positive()).map(|item| item.value).sum();
     let total: Money = differing().map(|item| item.value).sum();
-    vec![
-        ("differing", context.l10n.count(differing().count())),
-        ("shortage", amount(surplus - total)),
-        ("surplus", amount(surplus)),
-        ("value_change", amount(total)),
-    ]
+    let mut figures = vec![("differing", context.l10n.count(differing().count()))];
+    if context.sees_costs() {
+        figures.extend([
+            ("shortage", amount(surplus - total)),
+            ("surplus", amount(surplus)),
+            ("value_change", amount(total)),
+        ]);
+    }
+    figures
 }

@@ -8,6 +8,7 @@ use chrono::{DateTime, FixedOffset};
 use domain::stock::document::{SpreadRule, StockDocument, StockDocumentKind, WriteOffReason};
 use domain::validation::ValidationError;
 use domain::validation_error;
+use domain::vat::VatRate;
 use domain::word::word_of;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -18,11 +19,12 @@ use web::page_layout::Section;
 use web::places::store_choices;
 use web::texts::Localizer;
 
-pub(super) use self::reading::{add_counts, read, set_matrix};
+pub(super) use self::reading::{TypedLineReader, add_counts, read, set_matrix};
 use super::context::StockContext;
 use super::line_views::{ComparedDocument, LinePage};
 use super::{draft_notices, places, suppliers};
 use crate::catalogue::NamesByCode;
+use crate::documents::queries;
 use crate::rules::document::orders::OrderRest;
 use crate::{StockError, rows, setup};
 
@@ -56,6 +58,7 @@ pub(super) struct StockDraftForm {
     /// It is the [`draft_notices::fingerprint`] of the page that the form stood on.
     pub(super) seen_warnings: String,
     pub(super) is_shortage_right: bool,
+    pub(super) is_for_kept_goods: bool,
     rest: String,
     #[serde(deserialize_with = "filled_rows")]
     lines: Vec<LineRow>,
@@ -133,7 +136,7 @@ pub(super) enum DocumentAction {
 }
 
 #[derive(Default, PartialEq, Deserialize)]
-struct LineRow {
+pub(super) struct LineRow {
     /// It is that of the draft's line which the row shows, and empty for a new row.
     index: String,
     item: String,
@@ -191,7 +194,7 @@ async fn header_fields(context: &StockContext, draft: &StockDocument) -> Result<
         fields.push(context.field("reference", FieldKind::Text));
         fields.push(context.field("invoice_day", FieldKind::Day));
         fields.extend(kind.is_invoiced().then(|| context.field("pay_by", FieldKind::Day)));
-        fields.push(context.field("invoice_total", FieldKind::Amount));
+        fields.extend(context.sees_costs().then(|| context.field("invoice_total", FieldKind::Amount)));
     }
     if kind == StockDocumentKind::LandedCost {
         fields.push(context.field("charge", FieldKind::Amount));
@@ -226,7 +229,20 @@ async fn header_fields(context: &StockContext, draft: &StockDocument) -> Result<
     Ok(fields)
 }
 
-fn header_values(context: &StockContext, draft: &StockDocument) -> Value {
+/// Freight without a sum yet is offered the rate of the store's last freight, or else the highest of its delivery.
+async fn charge_vat(context: &StockContext, draft: &StockDocument) -> Result<Option<VatRate>, StockError> {
+    if draft.kind != StockDocumentKind::LandedCost || draft.charge.is_some() {
+        return Ok(draft.charge.and_then(|charge| charge.vat));
+    }
+    let last = queries::newest_posted(context.db(), draft.kind, Some(&draft.store), None, 1).await?.pop();
+    if let Some(charge) = last.and_then(|last| last.charge) {
+        return Ok(charge.vat);
+    }
+    let delivery = queries::posted(context.db(), draft.basis).await?.unwrap_or_default();
+    Ok(delivery.lines.iter().filter_map(|line| line.vat).max())
+}
+
+fn header_values(context: &StockContext, draft: &StockDocument, charge_vat: Option<VatRate>) -> Value {
     json!({
         "supplier": draft.party,
         "to_store": draft.party,
@@ -236,7 +252,7 @@ fn header_values(context: &StockContext, draft: &StockDocument) -> Value {
         "pay_by": draft.pay_by,
         "invoice_total": draft.invoice_total,
         "charge": draft.charge.map(|charge| charge.amount),
-        "charge_vat": draft.charge.and_then(|charge| charge.vat),
+        "charge_vat": charge_vat,
         "spread": draft.charge.map(|charge| charge.spread).unwrap_or_default(),
         "reason": draft.reason,
         "due": draft.due,
@@ -276,11 +292,13 @@ async fn form_html(
     if is_long_ago(context, typed_at.or(saved_at)) {
         fields.push(context.field("is_date_right", FieldKind::Flag));
     }
-    let consent =
-        draft_notices::is_short(&compared.review).then(|| context.field("is_shortage_right", FieldKind::Flag));
+    let consent = draft_notices::consent_field(context, compared).await?;
 
     let flash = context.flash();
-    let values = if refused.is_some() { flash.form_data } else { forms::fill(&fields, &header_values(context, draft)) };
+    let values = match refused {
+        Some(_) => flash.form_data,
+        None => forms::fill(&fields, &header_values(context, draft, charge_vat(context, draft).await?)),
+    };
     let render = |fields: &[Field]| {
         forms::render(&context.l10n, "save", fields, &values, flash.refusal.as_ref()).map_err(rows::unreadable)
     };

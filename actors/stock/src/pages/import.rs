@@ -65,10 +65,10 @@ pub(super) async fn draw_preview(
     report: &ImportReport,
     flash: Flash,
 ) -> PageResult {
-    let supplier = crate::suppliers::all(context.db()).await?.remove(&draft.party);
+    let supplier = crate::suppliers::of_document(context.db(), draft).await?;
     let title = match supplier.filter(|_| draft.kind == StockDocumentKind::Delivery) {
         Some(supplier) => context.l10n.tr_with("import-title-invoice", [("supplier", supplier.name.into())]),
-        None => context.l10n.tr_with("import-title-draft", [("draft", document::title(context, draft).into())]),
+        None => context.l10n.tr_with("import-title-draft", [("draft", document::title(context, draft).await?.into())]),
     };
     let cards = report_html(context, report, &address_of(draft.id, ""), "import-apply-lines")?;
     Ok(context.page.render_sheet(&title, DOCUMENTS, &PageLayout { flash, cards, ..PageLayout::default() })?)

@@ -23,12 +23,12 @@ use super::{DOCUMENT, ITEM, PageResult, STOCK, StockBackend, StockPageError, lab
 use crate::catalogue::{ItemFinder, NamesByCode, unit_of};
 use crate::ledger::{self, StoredMovement};
 use crate::offers::OfferTerms;
-use crate::rights::{KeepStock, ManageStock, ViewStock};
+use crate::rights::{KeepStock, ManageStock, ViewQuantities};
 use crate::rules::recipe::Recipe;
 use crate::rules::{MovementEffect, MovementKey, MovementType, StockBalance, StockMovement};
 use crate::setup::{self, SupplyTerms};
 use crate::suppliers::Supplier;
-use crate::{StockError, balances, documents};
+use crate::{StockError, balances, documents, reservations};
 use sheets::cell;
 
 #[derive(Deserialize)]
@@ -77,7 +77,7 @@ struct LinkedTable {
 }
 
 pub(super) async fn page(
-    page: Page<ViewStock, StockBackend>,
+    page: Page<ViewQuantities, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
     query: Query<Lenient<StockItemQuery>>,
 ) -> PageResult {
@@ -93,12 +93,14 @@ async fn draw(context: &StockContext, query: &StockItemQuery) -> PageResult {
 
     let mut figures = Vec::new();
     let mut sections = Vec::new();
+    let mut reserved = reservations::by_store(context.reservations(), context.db(), item).await?;
+    reserved.retain(|store, _| context.principal.stores.has(store));
     let LinkedTable { table, links } = if store.is_empty() {
-        in_all_stores(context, item).await?
+        in_all_stores(context, item, &reserved).await?
     } else {
         let balance = ledger::balances(context.db(), store, vec![item]).await?.remove(item).unwrap_or_default();
         let unit = unit_of(context.db(), item).await?;
-        figures = balance_figures(context, &balance, unit);
+        figures = balance_figures(context, &balance, reserved.get(store).copied(), unit);
         sections.extend(whereabouts(context, &balance));
         movements(context, store, item, &balance).await?
     };
@@ -116,37 +118,58 @@ async fn draw(context: &StockContext, query: &StockItemQuery) -> PageResult {
     };
     let mut main = context.table(title, &table, |row| links[row].clone()).files(&context.current_address());
     let mut fields = Vec::from_iter(context.store_field(&stores, store, StoreSelection::OneOrAll));
-    fields.push(context.method_field());
-    main.filter = Some(Form::get(ITEM, fields, context.tr("show")).hidden("item", item));
+    fields.extend(context.sees_costs().then(|| context.method_field()));
+    main.filter = (!fields.is_empty()).then(|| Form::get(ITEM, fields, context.tr("show")).hidden("item", item));
     sections.push(main);
     sections.push(terms(context, &stores, store, item).await?);
-    sections.push(offers::of_item(context, item).await?);
+    if context.sees_costs() {
+        sections.push(offers::of_item(context, item).await?);
+    }
     sections.push(recipe(context, item).await?);
     context.render_with(format!("{item} {}", names.get(item)), STOCK, figures, sections)
 }
 
-fn balance_figures(context: &StockContext, balance: &StockBalance, unit: Unit) -> Vec<(&'static str, String)> {
-    let value = context.method().of(balance.value());
-    let cost = match unit_cost(balance.quantity().thousandths(), value.minor()) {
-        Some(minor) => Money::from_minor(minor),
-        None => context.method().of(balance.cost_of(Quantity::ONE)),
-    };
-    let on_hand = context.l10n.quantity(balance.quantity(), unit);
-    vec![("quantity", on_hand), ("unit_cost", context.l10n.money(cost)), ("value", context.l10n.money(value))]
+fn balance_figures(
+    context: &StockContext,
+    balance: &StockBalance,
+    reserved: Option<Quantity>,
+    unit: Unit,
+) -> Vec<(&'static str, String)> {
+    let mut figures = vec![("quantity", context.l10n.quantity(balance.quantity(), unit))];
+    if let Some(reserved) = reserved {
+        figures.push(("reserved", context.l10n.quantity(reserved, unit)));
+        figures.push(("available", context.l10n.quantity(balance.quantity() - reserved, unit)));
+    }
+    if context.sees_costs() {
+        let value = context.method().of(balance.value());
+        let cost = match unit_cost(balance.quantity().thousandths(), value.minor()) {
+            Some(minor) => Money::from_minor(minor),
+            None => context.method().of(balance.cost_of(Quantity::ONE)),
+        };
+        figures.extend([("unit_cost", context.l10n.money(cost)), ("value", context.l10n.money(value))]);
+    }
+    figures
 }
 
-async fn in_all_stores(context: &StockContext, item: &str) -> Result<LinkedTable, StockError> {
-    let found = balances::of_item(context.db(), item, context.scope("").as_deref(), context.method()).await?;
-    let table = ReportBuilder::new(&found)
+async fn in_all_stores(
+    context: &StockContext,
+    item: &str,
+    reserved: &BTreeMap<String, Quantity>,
+) -> Result<LinkedTable, StockError> {
+    let mut found = balances::of_item(context.db(), item, context.scope("").as_deref(), context.method()).await?;
+    balances::add_stores(&mut found, reserved.keys());
+    let mut columns = ReportBuilder::new(&found)
         .text("store", |row| &row.store)
         .quantity("quantity", |row| Quantity::from_thousandths(row.quantity))
         .summed()
         .money("unit_cost", |row| unit_cost(row.quantity, row.value))
         .money("value", |row| row.value)
-        .summed()
-        .table();
+        .summed();
+    if !reserved.is_empty() {
+        columns = columns.quantity("reserved", |row| reserved.get(&row.store).copied().unwrap_or_default()).summed();
+    }
     let links = found.iter().map(|row| Some(context.address_with("store", &row.store))).collect();
-    Ok(LinkedTable { table, links })
+    Ok(LinkedTable { table: columns.table(), links })
 }
 
 /// Shows places and expiry dates, if the store uses them.
@@ -205,7 +228,9 @@ async fn movements(
     balance: &StockBalance,
 ) -> Result<LinkedTable, StockError> {
     let limit = if context.wants_file() { FILE_ROWS_MAX } else { ROWS_SHOWN + 1 };
-    let found = ledger::newest_of_item(context.db(), store, item, limit).await?;
+    let mut found = ledger::newest_of_item(context.db(), store, item, limit).await?;
+    // A movement without a quantity is only about cost.
+    found.retain(|row| context.sees_costs() || !row.effect.quantity.is_zero());
 
     let ids: BTreeSet<i64> =
         found.iter().map(|row| row.movement.key).filter(|key| key.till == 0).map(|key| key.number).collect();
@@ -259,12 +284,12 @@ async fn terms(
         ("pack", terms.pack.map(|quantity| context.l10n.number(&quantity.to_string()))),
         ("least", terms.least.map(|quantity| context.l10n.number(&quantity.to_string()))),
     ];
-    for (name, value) in facts {
+    for (name, value) in facts.into_iter().filter(|(name, _)| *name != "last_price" || context.sees_costs()) {
         section.facts.push((label(&context.l10n, name), value.unwrap_or_else(|| web::texts::NOTHING.to_owned())));
     }
 
     let right = if store.is_empty() { ManageStock } else { KeepStock };
-    if context.principal.may(right) {
+    if context.principal.may(right) && context.sees_costs() {
         section.forms.push(terms_form(context, terms, &suppliers));
     }
     Ok(section)

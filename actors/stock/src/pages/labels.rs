@@ -6,7 +6,7 @@ use web::forms::{Form, button};
 
 use super::context::StockContext;
 use super::line_views::LinePage;
-use crate::rights::KeepStock;
+use crate::rights::HandleGoods;
 use crate::{StockError, catalogue};
 
 /// The scales feature serves this. It takes `store`, and `item` and `copies` for each line.
@@ -20,8 +20,11 @@ pub(super) async fn form(
 ) -> Result<Option<Form>, StockError> {
     let has_brought_goods = document.kind.receives() && document.state == DocumentState::Posted;
     // A relayed page is shown by the store's server, whose routes the head office does not know.
-    let is_reachable =
-        if context.page.is_relayed() { context.principal.may(KeepStock) } else { context.page.leads_to(PRINT_LABELS) };
+    let is_reachable = if context.page.is_relayed() {
+        context.principal.may(HandleGoods)
+    } else {
+        context.page.leads_to(PRINT_LABELS)
+    };
     let lines = Vec::from_iter(page.views.iter().map(|view| view.line).filter(|line| line.accepted().is_positive()));
     if !has_brought_goods || !is_reachable || lines.is_empty() {
         return Ok(None);

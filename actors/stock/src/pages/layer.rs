@@ -13,6 +13,7 @@ use web::http_error::HttpError;
 use web::openapi::operation::OperationPart;
 use web::page::Page;
 use web::page::relay::RelayedCause;
+use web::rights::RequiredRight;
 use web::texts::Localizer;
 
 use super::{
@@ -21,7 +22,7 @@ use super::{
 };
 use crate::StockError;
 use crate::invoice::FILE_BYTES_MAX;
-use crate::rights::ViewStock;
+use crate::rights::{ViewQuantities, ViewStock};
 
 /// A page of a document has 200 lines.
 const FORM_BYTES_MAX: usize = 1 << 20;
@@ -83,18 +84,37 @@ impl StockPageError {
     }
 }
 
+/// The route may show costs, so it needs the right to see them beside its own.
 pub(super) fn layered(route: Route) -> Route {
-    route.wrap(from_fn(around_handler))
+    layered_for::<ViewStock>(route)
+}
+
+/// The handler itself leaves out the costs for a visitor who may not see them.
+pub(super) fn without_costs(route: Route) -> Route {
+    layered_for::<ViewQuantities>(route)
+}
+
+/// The route needs the right `R` beside its own.
+pub(super) fn layered_for<R: RequiredRight>(route: Route) -> Route {
+    route.wrap(from_fn(around_handler::<R>))
 }
 
 /// Refusals are responses, because an error would bypass the middleware that adds the security headers.
-async fn around_handler(mut request: ServiceRequest, next: Next<BoxBody>) -> Result<ServiceResponse, Error> {
-    // Every route shows stock, so it needs this right beside its own.
-    let page = match request.extract::<Page<ViewStock, StockBackend>>().await {
-        Ok(page) => page,
-        Err(refusal) => return Ok(request.error_response(refusal)),
-    };
+async fn around_handler<R: RequiredRight>(
+    mut request: ServiceRequest,
+    next: Next<BoxBody>,
+) -> Result<ServiceResponse, Error> {
+    match request.extract::<Page<R, StockBackend>>().await {
+        Ok(page) => handle(page.erase_right(), request, next).await,
+        Err(refusal) => Ok(request.error_response(refusal)),
+    }
+}
 
+async fn handle(
+    page: Page<(), StockBackend>,
+    mut request: ServiceRequest,
+    next: Next<BoxBody>,
+) -> Result<ServiceResponse, Error> {
     let format = body_format(request.request());
     let payload = request.take_payload();
     match read_body(&page.l10n, request.request(), payload, FILE_BYTES_MAX, format).await {

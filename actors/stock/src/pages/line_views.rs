@@ -124,8 +124,12 @@ async fn answered_order(context: &StockContext, delivery: &StockDocument) -> Res
     let posted = documents::answers(context.db(), order.id).await?;
     let decided = documents::orders::rest_of(context.db(), order.id, &posted).await?;
     let others = posted.iter().filter(|other| other.id != delivery.id && other.id != delivery.replaces);
+    let mut comparison = OrderComparison::new(&order, &posted, delivery);
+    if !context.sees_costs() {
+        comparison.prices.clear();
+    }
     Ok(Some(AnsweredOrder {
-        comparison: OrderComparison::new(&order, &posted, delivery),
+        comparison,
         rest: outstanding(&order, others.chain([delivery])),
         is_closed: decided == OrderRest::Closed && !outstanding(&order, &posted).is_empty(),
     }))
@@ -222,7 +226,7 @@ impl<'a> ComparedDocument<'a> {
         views.truncate(limit);
 
         let items = Vec::from_iter(BTreeSet::from_iter(views.iter().map(|view| view.line.item.as_str())));
-        if document.kind == StockDocumentKind::Delivery {
+        if document.kind == StockDocumentKind::Delivery && context.sees_costs() {
             let last_prices = review::last_prices(context.db(), document, &items, context.now).await?;
             for view in &mut views {
                 let last = last_prices.get(&view.line.item).copied().filter(|last| view.line.price > Some(*last));

@@ -3,8 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use actix_web::web::Query;
-use db::filter::SqlFilter;
-use domain::item::search_form;
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::rounding::{line_amount, worth};
@@ -20,13 +18,10 @@ use web::sorting::TableSort;
 use super::context::{FILE_ROWS_MAX, StockContext, StoreSelection, ViewQuery};
 use super::{DOCUMENTS, ITEM, PageResult, STOCK, StockBackend};
 use crate::balances::{self, BalancePaging, ListedItems, NamedBalance, SORTED_COLUMNS, StoreStock};
-use crate::catalogue::{self, ItemFinder};
+use crate::catalogue;
 use crate::ledger::transit::TransitQuery;
-use crate::rights::ViewStock;
+use crate::rights::ViewQuantities;
 use crate::{StockError, setup};
-
-/// Only this many words of a search count.
-const WORDS_MAX: usize = 8;
 
 #[derive(Deserialize)]
 pub(super) struct StockListQuery {
@@ -44,7 +39,7 @@ pub(super) fn unit_cost(quantity: i64, value: i64) -> Option<i64> {
 }
 
 pub(super) async fn page(
-    page: Page<ViewStock, StockBackend>,
+    page: Page<ViewQuantities, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
     query: Query<Lenient<StockListQuery>>,
 ) -> PageResult {
@@ -92,7 +87,7 @@ fn filter_form(context: &StockContext, stores: &BTreeSet<String>, store: &str) -
     if !store.is_empty() {
         fields.push(context.filter("at", FieldKind::Moment));
     }
-    fields.push(context.method_field());
+    fields.extend(context.sees_costs().then(|| context.method_field()));
     Form::get(STOCK, fields, context.tr("show"))
 }
 
@@ -108,9 +103,10 @@ fn total_figures(
     let on_the_way: i64 = totals.iter().filter_map(|store| sent.get(&store.store)).sum();
     let amount = |minor| context.page.amount(Money::from_minor(minor));
 
-    let mut figures = vec![("value", amount(value + on_the_way))];
-    if on_the_way != 0 {
-        figures.push(("of_it_on_the_way", amount(on_the_way)));
+    let mut figures = Vec::new();
+    if context.sees_costs() {
+        figures.push(("value", amount(value + on_the_way)));
+        figures.extend((on_the_way != 0).then(|| ("of_it_on_the_way", amount(on_the_way))));
     }
     figures.extend([("in_stock", context.l10n.count(in_stock)), ("negative", context.l10n.count(negative))]);
     figures
@@ -137,33 +133,9 @@ fn stores_table(context: &StockContext, totals: &[StoreStock], sent: &BTreeMap<S
         .table()
 }
 
-/// Binds the word in `filter`, and returns the condition that an item has it.
-fn has_word(filter: &mut SqlFilter, word: &str) -> String {
-    let pattern = format!("%{}%", word.replace('!', "!!").replace('%', "!%").replace('_', "!_"));
-    // SQLite checks the escape character again for every row. Without one, PostgreSQL takes a backslash for it.
-    let escape = if pattern.contains(['!', '\\']) { " ESCAPE '!'" } else { "" };
-    format!("i.search LIKE {}{escape}", filter.bind(pattern))
-}
-
-/// Makes a filter on `stock_item i` for what was searched.
-pub(super) async fn search_filter(context: &StockContext, text: &str) -> Result<SqlFilter, StockError> {
-    let words = search_form(text);
-    let scanned = ItemFinder::new(context.db(), context.today()).await?.find(text).await?.map(|found| found.item);
-    let words: BTreeSet<&str> = words.split(' ').take(WORDS_MAX).collect();
-
-    let mut filter = SqlFilter::default();
-    let code = scanned.map(|code| filter.bind(code));
-    let conditions: Vec<String> = words.into_iter().map(|word| has_word(&mut filter, word)).collect();
-    let has_words = conditions.join(" AND ");
-    filter.sql = match code {
-        Some(code) => format!("(i.code = {code} OR ({has_words}))"),
-        None => has_words,
-    };
-    Ok(filter)
-}
-
 async fn found_items(context: &StockContext, text: &str) -> Result<Section, StockError> {
-    let found = catalogue::search(context.db(), search_filter(context, text).await?, ROWS_SHOWN + 1).await?;
+    let filter = catalogue::search_filter(context.db(), context.today(), text).await?;
+    let found = catalogue::search(context.db(), filter, ROWS_SHOWN + 1).await?;
     let table = ReportBuilder::new(&found).text("item", |row| &row.code).text("name", |row| &row.name).table();
     let link = |row: usize| Some(with_query(ITEM, [("item", found[row].code.as_str())]));
     Ok(context.table(context.tr("found-items"), &table, link))
@@ -186,11 +158,12 @@ async fn read_balances(context: &StockContext, query: &StockListQuery, store: &s
     let items = match query.q.as_str() {
         "" if at.is_some() => ListedItems::EverStocked,
         "" => ListedItems::NonZero,
-        text => ListedItems::Matching(search_filter(context, text).await?),
+        text => ListedItems::Matching(catalogue::search_filter(context.db(), context.today(), text).await?),
     };
 
     // The database can sort only by the figures of now.
-    let is_sorted = !query.sort.is_empty() && at.is_none() && !context.wants_file();
+    let tells_costs = TableSort::parse(&query.sort).column == "value" && !context.sees_costs();
+    let is_sorted = !query.sort.is_empty() && at.is_none() && !context.wants_file() && !tells_costs;
     let sort = TableSort::parse(if is_sorted { &query.sort } else { "" });
     let offset = query.offset.filter(|_| is_sorted).unwrap_or_default();
     let paging = BalancePaging { after, sort, offset, limit: limit + 1 };
@@ -221,7 +194,7 @@ async fn read_balances(context: &StockContext, query: &StockListQuery, store: &s
         rows = with_catalogue_columns(context, store, &found, rows).await?;
         rows = if is_whole { rows.summed() } else { rows };
     }
-    let table = rows.table();
+    let table = context.shown(rows.table());
     Ok(BalancePage { balances: found, table, next, is_whole })
 }
 

@@ -18,11 +18,11 @@ use web::page::Page;
 use web::page_layout::{ROWS_SHOWN, Section, redirect};
 use web::report::{ReportBuilder, ReportTable};
 
-use super::context::{FILE_ROWS_MAX, StockContext, StoreSelection, ViewQuery};
+use super::context::{FILE_ROWS_MAX, StockContext, StoreSelection, ViewQuery, parse_day};
 use super::{DOCUMENT, DOCUMENTS, PageResult, StockBackend};
 use crate::StockError;
 use crate::documents::queries::{self, StockDocumentSummary};
-use crate::rights::{KeepStock, ViewStock};
+use crate::rights::{HandleGoods, ViewQuantities};
 use crate::suppliers::Supplier;
 
 const SUPPLIER_DOCUMENTS_SHOWN: usize = 10;
@@ -58,6 +58,11 @@ pub(super) fn from_word<T: VariantArray + Serialize + Copy>(word: &str) -> Optio
     T::VARIANTS.iter().copied().find(|variant| word_of(variant) == word)
 }
 
+/// The other kinds say nothing but costs.
+pub(super) fn kinds_without_costs() -> Vec<&'static str> {
+    StockDocumentKind::VARIANTS.iter().filter(|kind| !kind.changes_cost()).map(word_of).collect()
+}
+
 pub(super) async fn find_documents(
     context: &StockContext,
     query: &StockDocumentsQuery,
@@ -82,7 +87,10 @@ pub(super) async fn find_documents(
         let kinds = StockDocumentKind::VARIANTS.iter().filter(|kind| kind.has_supplier());
         filter.among("kind", Some(kinds.map(word_of).collect()));
     }
-    if let Some(day) = context.day("day", &query.day)? {
+    if !context.sees_costs() {
+        filter.among("kind", Some(kinds_without_costs()));
+    }
+    if let Some(day) = parse_day("day", &query.day)? {
         filter.and("day = ?", day);
     }
     filter.contains(context.db(), &["reference"], &query.reference);
@@ -97,7 +105,7 @@ pub(super) async fn find_documents(
 }
 
 pub(super) async fn page(
-    page: Page<ViewStock, StockBackend>,
+    page: Page<ViewQuantities, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
     query: Query<Lenient<StockDocumentsQuery>>,
 ) -> PageResult {
@@ -124,7 +132,7 @@ async fn draw(context: &StockContext, query: &StockDocumentsQuery) -> PageResult
     }
 
     let mut sections = Vec::new();
-    if context.principal.may(KeepStock) {
+    if context.principal.may(HandleGoods) {
         sections.push(new_document_section(context, &stores, store));
     }
     sections.push(list.files(&context.current_address()));
@@ -185,7 +193,8 @@ fn filter_form(
     store: &str,
     suppliers: &BTreeMap<String, Supplier>,
 ) -> Form {
-    let mut kinds = context.word_choices(StockDocumentKind::VARIANTS.iter().map(word_of));
+    let kinds = StockDocumentKind::VARIANTS.iter().filter(|kind| context.sees_costs() || !kind.changes_cost());
+    let mut kinds = context.word_choices(kinds.map(word_of));
     kinds.insert(0, choice("", context.tr("any")));
     let mut states = context.word_choices(DocumentState::VARIANTS.iter().map(word_of).chain(["open"]));
     states.insert(0, choice("", context.tr("any")));
@@ -207,7 +216,7 @@ fn can_begin_empty(kind: &StockDocumentKind) -> bool {
 }
 
 fn new_document_section(context: &StockContext, stores: &BTreeSet<String>, store: &str) -> Section {
-    let kinds = StockDocumentKind::VARIANTS.iter().filter(|kind| can_begin_empty(kind));
+    let kinds = StockDocumentKind::VARIANTS.iter().filter(|kind| can_begin_empty(kind) && context.may_write(**kind));
     let mut fields = vec![context.filter("new", FieldKind::Choice(context.word_choices(kinds.map(word_of))))];
     fields.extend(context.store_field(stores, store, StoreSelection::One));
 
@@ -219,7 +228,7 @@ fn new_document_section(context: &StockContext, stores: &BTreeSet<String>, store
 }
 
 pub(super) async fn create(
-    page: Page<KeepStock, StockBackend>,
+    page: Page<HandleGoods, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
     query: Query<Lenient<StockDocumentsQuery>>,
     FormBody(form): FormBody<Lenient<NewStockDocumentForm>>,
@@ -228,18 +237,21 @@ pub(super) async fn create(
     match create_draft(context, &form).await {
         Ok(next) => Ok(redirect(&next)),
         Err(error) => {
-            context.refuse_form(error.into(), form.pairs)?;
+            context.refuse_form(error, form.pairs)?;
             draw(context, &query).await
         }
     }
 }
 
 /// Returns the address to go on to.
-async fn create_draft(context: &StockContext, form: &NewStockDocumentForm) -> Result<String, StockError> {
+async fn create_draft(context: &StockContext, form: &NewStockDocumentForm) -> PageResult<String> {
     let stores = context.stores().await?;
     let store = stores.get(&form.store).or(stores.first().filter(|_| stores.len() == 1 && form.store.is_empty()));
     let store = store.ok_or_else(|| validation_error!("store", "bad-store", given = sheets::excerpt(&form.store)))?;
     let kind = from_word(&form.new).filter(can_begin_empty).ok_or_else(|| validation_error!("new", "bad-empty"))?;
+    if !context.may_write(kind) {
+        return Err(context.not_buying());
+    }
     let draft = context.stock().save(&context.principal.name, StockDocument::new(kind, store)).await?;
     Ok(address_of(draft.id, ""))
 }

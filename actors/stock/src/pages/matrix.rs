@@ -10,6 +10,8 @@ use domain::stock::document::{StockDocument, StockDocumentKind};
 use web::forms::picker::PRODUCT_OPTIONS;
 use web::forms::{FieldKind, Form, text};
 use web::page_layout::Section;
+use web::report::ReportBuilder;
+use web::rights::ViewCatalogue;
 use web::texts::Localizer;
 
 use super::DOCUMENT;
@@ -20,6 +22,7 @@ use crate::catalogue::{self, ItemFinder};
 use crate::{StockError, balances, rows};
 
 pub(super) const VIEW: &str = "matrix";
+const PRODUCTS_OFFERED_MAX: usize = 50;
 
 /// The lines of other kinds come from another document, or need more than a quantity.
 pub(super) fn suits(kind: StockDocumentKind) -> bool {
@@ -80,6 +83,7 @@ struct MatrixTemplate<'a> {
     /// It is empty for a count, which must not be led by the books.
     in_stock: BTreeMap<String, Quantity>,
     refused: Option<&'a StockDraftForm>,
+    has_price: bool,
 }
 
 impl MatrixTemplate<'_> {
@@ -96,24 +100,29 @@ impl MatrixTemplate<'_> {
     fn price(&self) -> &str {
         self.refused.map_or("", StockDraftForm::matrix_price)
     }
-
-    fn has_price(&self) -> bool {
-        self.draft.kind.has_supplier() || self.draft.kind == StockDocumentKind::Count
-    }
 }
 
-/// Takes the code of a product, or whatever names one of its variants.
-async fn variants_named(context: &StockContext, typed: &str) -> Result<Vec<Item>, StockError> {
-    let variants = catalogue::variants(context.db(), typed).await?;
-    if !variants.is_empty() || typed.is_empty() {
-        return Ok(variants);
+/// Takes the code of a product, whatever names one of its variants, or words of their names. Returns a variant of each
+/// product that it may mean.
+async fn products_named(context: &StockContext, typed: &str) -> Result<Vec<Item>, StockError> {
+    let db = context.db();
+    let mut by_code = catalogue::variants(db, typed).await?;
+    if !by_code.is_empty() || typed.is_empty() {
+        by_code.truncate(1);
+        return Ok(by_code);
     }
-    let finder = ItemFinder::new(context.db(), context.today()).await?;
-    let Some(found) = finder.find(typed).await? else { return Ok(variants) };
-    match catalogue::items(context.db(), vec![&found.item]).await?.into_values().find_map(|item| item.variant_of) {
-        Some(product) => Ok(catalogue::variants(context.db(), &product).await?),
-        None => Ok(variants),
+    if let Some(found) = ItemFinder::new(db, context.today()).await?.find(typed).await?
+        && let Some(item) = catalogue::items(db, vec![&found.item]).await?.into_values().next()
+        && item.variant_of.is_some()
+    {
+        return Ok(vec![item]);
     }
+    let filter = catalogue::search_filter(db, context.today(), typed).await?;
+    Ok(catalogue::search_products(db, filter, PRODUCTS_OFFERED_MAX).await?)
+}
+
+fn product_of(variant: &Item) -> &str {
+    variant.variant_of.as_deref().unwrap_or_default()
 }
 
 pub(super) async fn sections(
@@ -122,17 +131,28 @@ pub(super) async fn sections(
     refused: Option<&StockDraftForm>,
 ) -> Result<Vec<Section>, StockError> {
     let typed = text(&context.view.pairs, "product");
-    let variants = variants_named(context, typed).await?;
-    let is_unknown = variants.is_empty() && !typed.is_empty();
+    let products = products_named(context, typed).await?;
+    let is_unknown = products.is_empty() && !typed.is_empty();
     let note = context.tr(if is_unknown { "matrix-unknown" } else { "matrix-note" });
     let mut choosing = Section::new(context.tr("matrix")).note(note);
     let field = context.filter("product", FieldKind::Text);
-    // A store server has no pages of the catalogue to ask.
-    let field = if context.page.is_relayed() { field } else { field.suggests(PRODUCT_OPTIONS) };
+    // A store server has no pages of the catalogue to ask, and a storekeeper may not see them.
+    let has_catalogue = !context.page.is_relayed() && context.principal.may(ViewCatalogue);
+    let field = if has_catalogue { field.suggests(PRODUCT_OPTIONS) } else { field };
     let form = Form::get(DOCUMENT, vec![field], context.tr("show"));
     choosing.filter = Some(form.hidden("id", draft.id.to_string()).hidden("view", VIEW));
     let back = context.l10n.tr_with("matrix-back", [("count", draft.lines.len().into())]);
     choosing.links.push((back, address_of(draft.id, "")));
+    let variants = match products.as_slice() {
+        [] => Vec::new(),
+        [only] => catalogue::variants(context.db(), product_of(only)).await?,
+        several => {
+            let table =
+                ReportBuilder::new(several).text("name", |it| it.product_name()).text("product", |it| product_of(it));
+            let link = |row: usize| Some(context.address_with("product", product_of(&several[row])));
+            return Ok(vec![choosing, context.table(context.tr("matrix-found"), &table.table(), link)]);
+        }
+    };
     let Some(first) = variants.first() else { return Ok(vec![choosing]) };
 
     let mut in_stock = BTreeMap::new();
@@ -150,6 +170,7 @@ pub(super) async fn sections(
         listed: draft.quantities(),
         in_stock,
         refused,
+        has_price: context.sees_costs() && (draft.kind.has_supplier() || draft.kind == StockDocumentKind::Count),
     };
     let mut section = Section::new(first.product_name());
     section.html = template.render().map_err(rows::unreadable)?;

@@ -22,9 +22,9 @@ use super::context::{StockContext, StoreSelection, ViewQuery};
 use super::listing::address_of;
 use super::{API_ORDER_REST, DOCUMENTS, ITEM, ORDERS, PageResult, StockBackend, document, json_response, parse_json};
 use crate::catalogue::NamesByCode;
-use crate::needs::{self, ItemNeed};
+use crate::needs::ItemNeed;
 use crate::offers;
-use crate::rights::{KeepStock, ViewStock};
+use crate::rights::{KeepStock, ViewQuantities};
 use crate::rules::document::orders::OrderRest;
 use crate::rules::supply::ItemDemand;
 use crate::setup::{self, SupplyTerms};
@@ -58,7 +58,7 @@ pub(super) fn store_filter(context: &StockContext, stores: &BTreeSet<String>, st
 
 /// Goods that the store makes itself are not ordered.
 async fn proposals(context: &StockContext, store: &str) -> Result<Vec<OrderProposal>, StockError> {
-    let mut needs = needs::of_store(context.db(), store, &context.principal.stores, context.now_in(store)).await?;
+    let mut needs = context.needs(store).await?;
     needs.retain(|_, entry| entry.need.to_order().is_positive());
     let recipes = setup::recipes_of(context.db(), needs.keys().map(String::as_str).collect()).await?;
     let is_made = |item: &str| {
@@ -75,7 +75,7 @@ async fn proposals(context: &StockContext, store: &str) -> Result<Vec<OrderPropo
     Ok(proposals)
 }
 
-pub(super) async fn page(page: Page<ViewStock, StockBackend>, view: Query<Lenient<ViewQuery>>) -> PageResult {
+pub(super) async fn page(page: Page<ViewQuantities, StockBackend>, view: Query<Lenient<ViewQuery>>) -> PageResult {
     let context = &StockContext::new(page.erase_right(), ORDERS, view);
     draw(context).await
 }
@@ -89,7 +89,7 @@ async fn draw(context: &StockContext) -> PageResult {
 
     let supplier =
         |terms: &SupplyTerms| terms.supplier.as_ref().and_then(|id| suppliers.get(id)).map_or("", |known| &known.name);
-    let table = ReportBuilder::new(&proposals)
+    let mut columns = ReportBuilder::new(&proposals)
         .text("item", |row| &row.item)
         .text("name", |row| names.get(&row.item))
         .text("supplier", |row| supplier(&row.terms))
@@ -98,8 +98,11 @@ async fn draw(context: &StockContext) -> PageResult {
         .quantity("per_week", |row| row.need.sold_a_week())
         .quantity("least", |row| row.terms.least)
         .quantity("pack", |row| row.terms.pack)
-        .quantity("order", |row| row.need.to_order())
-        .table();
+        .quantity("order", |row| row.need.to_order());
+    if proposals.iter().any(|row| row.need.reserved.is_positive()) {
+        columns = columns.quantity("reserved", |row| row.need.reserved);
+    }
+    let table = columns.table();
     if context.wants_file() {
         return context.file("orders", table).await;
     }
@@ -110,7 +113,7 @@ async fn draw(context: &StockContext) -> PageResult {
         .note(context.tr("orders-note"))
         .files(&context.current_address());
     section.filter = store_filter(context, &stores, store);
-    if context.principal.may(KeepStock) && !proposals.is_empty() {
+    if context.may_buy() && !proposals.is_empty() {
         let buttons = vec![button("create", context.tr("draft-orders"))];
         section.forms.push(Form::post("", context.address_with("store", store), buttons));
     }

@@ -16,7 +16,7 @@ use web::page_layout::Section;
 use web::report::export::attachment;
 use web::report::{ReportArguments, ReportTable};
 
-use super::context::{StockContext, StoreSelection, ViewQuery};
+use super::context::{StockContext, StoreSelection, ViewQuery, parse_day};
 use super::{DOCUMENTS, ITEM, PERIODS, PageResult, REPORTS, StockBackend, document, label};
 use crate::reports::{self, METHOD, StockPeriod};
 use crate::rights::{ManageStock, ViewStock};
@@ -47,8 +47,8 @@ async fn chosen_period(context: &StockContext, query: &StockPeriodQuery) -> Resu
     let stores = context.stores().await?;
     let today = context.today();
     let store = context.store(&stores)?;
-    let from = context.day("from", &query.from)?.or(today.with_day(1)).unwrap_or(today);
-    let to = context.day("to", &query.to)?.unwrap_or(today);
+    let from = parse_day("from", &query.from)?.or(today.with_day(1)).unwrap_or(today);
+    let to = parse_day("to", &query.to)?.unwrap_or(today);
 
     let mut fields = Vec::from_iter(context.store_field(&stores, store, StoreSelection::OneOrAll));
     fields.push(context.filter("from", FieldKind::Day).with(from.to_string()));
@@ -214,7 +214,7 @@ pub(super) async fn close(
 
 /// Returns the address to go on to.
 async fn close_until(context: &StockContext, form: &PeriodClosingForm) -> Result<String, StockError> {
-    let day = context.day("until", &form.until)?.ok_or_else(|| validation_error!("until", "bad-empty"))?;
+    let day = parse_day("until", &form.until)?.ok_or_else(|| validation_error!("until", "bad-empty"))?;
     context.stock().close(&context.principal.name, day).await?;
     Ok(with_query(PERIODS, [("done", "saved")]))
 }

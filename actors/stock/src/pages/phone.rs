@@ -1,11 +1,16 @@
 //! The page for a phone with a scanner or a camera. Its script keeps every scan until the server has taken it.
 
+use std::collections::BTreeSet;
+
 use actix_web::HttpResponse;
 use actix_web::http::header::{HeaderName, HeaderValue};
 use actix_web::web::Query;
 use askama::Template;
+use chrono::NaiveDate;
+use db::Executor;
 use domain::validation::check_count;
 use schemars::JsonSchema;
+use sea_orm::DbErr;
 use serde::{Deserialize, Serialize};
 use web::body::BufferedBody;
 use web::forms::lenient::Lenient;
@@ -18,12 +23,11 @@ use super::context::{StockContext, ViewQuery};
 use super::document::StockDocumentQuery;
 use super::listing::address_of;
 use super::{
-    API_SCANS, PageResult, SCAN, SCAN_ITEMS, STOCK, StockBackend, document, error_message, json_response, list,
-    parse_json,
+    API_SCANS, PageResult, SCAN, SCAN_ITEMS, STOCK, StockBackend, document, error_message, json_response, parse_json,
 };
 use crate::StockError;
 use crate::catalogue::{self, IndexedItem, NamesByCode};
-use crate::rights::KeepStock;
+use crate::rights::HandleGoods;
 use crate::scans::{BATCH_MAX, CountScan, ScanOutcome};
 
 /// One answer has this many items of the catalogue, or fewer if they are long.
@@ -59,7 +63,7 @@ struct TakenScan {
 pub(super) fn assets() -> [GuardedRoute; 6] {
     macro_rules! asset {
         ($name:literal, $kind:literal) => {
-            get(concat!("/stock/", $name), Some(KeepStock), |route| {
+            get(concat!("/stock/", $name), Some(HandleGoods), |route| {
                 let text = || include_str!(concat!("../../assets/", $name));
                 route.to(move || async move {
                     HttpResponse::Ok().content_type(concat!($kind, "; charset=utf-8")).body(text())
@@ -87,7 +91,7 @@ struct ScanPage<'a> {
 }
 
 pub(super) async fn page(
-    page: Page<KeepStock, StockBackend>,
+    page: Page<HandleGoods, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
     query: Query<Lenient<StockDocumentQuery>>,
 ) -> PageResult {
@@ -96,7 +100,7 @@ pub(super) async fn page(
     let id = document.id;
     let receives = document.kind.receives();
     let body = ScanPage { l10n: &context.l10n, id, back: address_of(id, ""), receives };
-    Ok(allow_camera(context.page.render(&document::title(context, &document), STOCK, &body)?))
+    Ok(allow_camera(context.page.render(&document::title(context, &document).await?, STOCK, &body)?))
 }
 
 pub(super) fn allow_camera(mut answer: HttpResponse) -> HttpResponse {
@@ -108,15 +112,13 @@ pub(super) fn allow_camera(mut answer: HttpResponse) -> HttpResponse {
 /// Lists code, name and barcodes of the items after `after`, so that the phone can name them offline. With `q` it
 /// lists the first that match.
 pub(super) async fn items(
-    page: Page<KeepStock, StockBackend>,
+    page: Page<HandleGoods, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
     query: Query<Lenient<ScanItemsQuery>>,
 ) -> PageResult<ItemsResponse> {
     let context = &StockContext::new(page.erase_right(), SCAN_ITEMS, view);
     if !query.q.is_empty() {
-        let found =
-            catalogue::search(context.db(), list::search_filter(context, &query.q).await?, SUGGESTIONS_MAX).await?;
-        return Ok(items_response(&found));
+        return Ok(suggestions(context.db(), context.today(), &query.q).await?);
     }
 
     let mut found = catalogue::items_after(context.db(), &query.after, PAGE_ITEMS).await?;
@@ -128,21 +130,35 @@ pub(super) async fn items(
     Ok(items_response(&found))
 }
 
+pub(super) async fn suggestions(db: &dyn Executor, today: NaiveDate, text: &str) -> Result<ItemsResponse, DbErr> {
+    let filter = catalogue::search_filter(db, today, text).await?;
+    Ok(items_response(&catalogue::search(db, filter, SUGGESTIONS_MAX).await?))
+}
+
 /// The scripts read each item as an array.
-type ItemsResponse = JsonResponse<Vec<[&'static String; 3]>>;
+pub(super) type ItemsResponse = JsonResponse<Vec<[&'static String; 3]>>;
 
 fn items_response(items: &[IndexedItem]) -> ItemsResponse {
     json_response(&Vec::from_iter(items.iter().map(|item| [&item.code, &item.name, &item.barcodes])))
 }
 
 pub(super) async fn scans(
-    page: Page<KeepStock, StockBackend>,
+    page: Page<HandleGoods, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
     body: BufferedBody,
 ) -> PageResult<JsonResponse<Vec<ScanAnswer>>> {
     let context = &StockContext::new(page.erase_right(), API_SCANS, view);
     let scans: Vec<CountScan> = parse_json(body)?;
     check_count("lines", scans.len(), BATCH_MAX)?;
+    if !context.may_buy() {
+        for id in BTreeSet::from_iter(scans.iter().map(|scan| scan.document)) {
+            match context.stock().document(id).await {
+                Ok(document) if !context.may_write(document.kind) => return Err(context.not_buying()),
+                Err(StockError::Database(error)) => return Err(error.into()),
+                _ => {}
+            }
+        }
+    }
 
     let results =
         context.stock().take_scans(&context.principal.name, &context.principal.stores, context.now, &scans).await?;
@@ -165,7 +181,8 @@ fn scan_answer(
             ScanAnswer { id: scan.id.clone(), taken, refused: None }
         }
         Err(StockError::Invalid(invalid)) => {
-            ScanAnswer { id: scan.id.clone(), taken: None, refused: Some(error_message(&context.l10n, invalid)) }
+            let refused = Some(error_message(&context.l10n, &context.told(invalid.clone())));
+            ScanAnswer { id: scan.id.clone(), taken: None, refused }
         }
         Err(_) => ScanAnswer { id: scan.id.clone(), taken: None, refused: Some(context.tr("refusal-no-such-page")) },
     }

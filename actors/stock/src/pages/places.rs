@@ -15,7 +15,7 @@ use super::orders::{chosen_store, store_filter};
 use super::{DOCUMENTS, PLACES, PageResult, StockBackend};
 use crate::StockError;
 use crate::documents::places::{self, PlaceChange};
-use crate::rights::{KeepStock, ViewStock};
+use crate::rights::{KeepStock, ViewQuantities};
 
 #[derive(Deserialize)]
 pub(super) struct StorePlaceQuery {
@@ -55,7 +55,7 @@ pub(super) async fn choices(context: &StockContext, store: &str, current: &str) 
 }
 
 pub(super) async fn page(
-    page: Page<ViewStock, StockBackend>,
+    page: Page<ViewQuantities, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
     query: Query<Lenient<StorePlaceQuery>>,
 ) -> PageResult {
@@ -68,7 +68,7 @@ async fn draw(context: &StockContext, query: &StorePlaceQuery) -> PageResult {
     let store = chosen_store(context, &stores)?;
     let places = places::of_store(context.db(), store).await?;
     let names = places.names();
-    let may_change = context.principal.may(KeepStock) && !store.is_empty();
+    let may_change = context.may_buy() && !store.is_empty();
     if may_change && names.contains(&query.place.as_str()) {
         return context.render(query.place.clone(), DOCUMENTS, vec![edit_section(context, store, &query.place)]);
     }

@@ -7,20 +7,20 @@ use actix_web::HttpRequest;
 use actix_web::web::Payload;
 use link::apply::{Peer, PeerRole};
 use link::document::DOCUMENT_BYTES_MAX;
-use link::requests::{self, LinkRequest, Question, RequestRefusal, Responder, WireBody};
+use link::requests::{self, LinkRequest, RequestRefusal, Responder, WireBody};
 use messages::codec::BodyError;
 use program::feature::NodeContext;
-use runtime::reference::ActorRef;
 use serde::Serialize;
 use web::http_error::HttpResult;
+use web::page::Page;
 use web::page::relay::{self, RelayHeader, RelayRefusal, RelayServer, RelayedRequest, RelayedResponse};
-use web::page::{AppState, Page};
 use web::routes::GuardedRoute;
 use web::site::Site;
-use web::texts::{Localizer, Texts};
+use web::texts::Localizer;
 
-use super::{SCAN, STOCK, StockBackend, layer, phone};
-use crate::rights::ViewStock;
+use super::{SCAN, STOCK, StockBackend, cut_off, layer, phone};
+use crate::rights::ViewLevels;
+use crate::stores::StockAtStore;
 
 /// With its header it fits a frame of the link.
 const BYTES_MAX: usize = 900 * 1024;
@@ -65,20 +65,10 @@ fn too_large(l10n: &Localizer) -> RelayedResponse {
     RelayedResponse::refused(RelayRefusal::TooLarge, layer::too_large(l10n, BYTES_MAX))
 }
 
-/// A store server gets the pages through this link.
-#[derive(Clone)]
-pub(crate) struct StockUpstream(pub(crate) ActorRef<Question>);
-
-impl AppState for StockUpstream {
-    fn texts() -> &'static Texts {
-        &crate::TEXTS
-    }
-}
-
-impl StockUpstream {
+impl StockAtStore {
     async fn ask(&self, l10n: &Localizer, request: &RelayedRequest, body: &[u8]) -> RelayedResponse {
         let Some(packed) = pack(request, body) else { return too_large(l10n) };
-        match requests::ask::<StockPageRpc>(&self.0, &packed, TIMEOUT).await {
+        match requests::ask::<StockPageRpc>(&self.upstream, &packed, TIMEOUT).await {
             Ok(answer) => match relay::unpack(&answer.bytes) {
                 Some((header, body)) => RelayedResponse { header, body },
                 None => RelayedResponse::refused(RelayRefusal::Failed, "the head office's stock page cannot be read"),
@@ -89,16 +79,29 @@ impl StockUpstream {
     }
 }
 
-pub(super) fn store_routes() -> Vec<GuardedRoute> {
+pub(super) fn forwarded_routes() -> Vec<GuardedRoute> {
     let forwarded = |at_office: GuardedRoute| at_office.with_handler(|route| route.to(forward));
     super::routes().into_iter().filter(|route| route.is_for_stores).map(forwarded).collect()
 }
 
-async fn forward(page: Page<ViewStock, StockUpstream>, request: HttpRequest, payload: Payload) -> HttpResult {
+/// Every route needs at least this right beside its own, and the head office checks which more.
+async fn forward(page: Page<ViewLevels, StockAtStore>, request: HttpRequest, payload: Payload) -> HttpResult {
+    let page = page.erase_right();
     let format = layer::body_format(&request);
     let body = layer::read_body(&page.l10n, &request, payload.into_inner(), BYTES_MAX, format).await?;
     let relayed = RelayedRequest::new(&page.site, &page.principal, &request, &body);
-    let answer = page.ask(&page.l10n, &relayed, &body.bytes).await.respond(&page.site, &page.principal, STOCK);
+    let answer = page.ask(&page.l10n, &relayed, &body.bytes).await;
+    if matches!(answer.header, RelayHeader::Refused(RelayRefusal::NoLine, _))
+        && let Some(own) = cut_off::answer(&page, &relayed, &request).await?
+    {
+        return Ok(own);
+    }
+    // The copy should soon have what the store itself has changed.
+    if relayed.is_post {
+        page.wake();
+    }
+
+    let answer = answer.respond(&page.site, &page.principal, STOCK);
     let answer = answer.map_err(|refusal| layer::for_sender(refusal, format))?;
     // Headers do not travel over the link.
     Ok(if relayed.path == SCAN { phone::allow_camera(answer) } else { answer })

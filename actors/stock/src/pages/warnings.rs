@@ -17,7 +17,7 @@ use super::orders::{chosen_store, store_filter};
 use super::{ITEM, PageResult, StockBackend, WARNINGS};
 use crate::catalogue::NamesByCode;
 use crate::needs::{self, ItemNeed};
-use crate::rights::ViewStock;
+use crate::rights::ViewQuantities;
 use crate::{StockError, balances, ledger};
 
 const IDLE_AFTER: TimeDelta = TimeDelta::days(60);
@@ -50,14 +50,14 @@ struct ExpiringLot<'a> {
 }
 
 pub(super) async fn page(
-    page: Page<ViewStock, StockBackend>,
+    page: Page<ViewQuantities, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
     query: Query<Lenient<StockWarningsQuery>>,
 ) -> PageResult {
     let context = &StockContext::new(page.erase_right(), WARNINGS, view);
     let stores = context.stores().await?;
     let store = chosen_store(context, &stores)?;
-    let items = needs::of_store(context.db(), store, &context.principal.stores, context.now_in(store)).await?;
+    let items = context.needs(store).await?;
     let tables = [
         ("negative", negative_stock(context, store, &items).await?),
         ("short", shortages(context, &items).await?),
@@ -152,7 +152,10 @@ async fn expiring_lots(context: &StockContext, store: &str) -> Result<ReportTabl
 
 async fn idle_stock(context: &StockContext, store: &str) -> Result<ReportTable, StockError> {
     let since_ms = (context.now - IDLE_AFTER).timestamp_millis();
-    let rows = balances::idle(context.db(), store, since_ms, context.method()).await?;
+    let mut rows = balances::idle(context.db(), store, since_ms, context.method()).await?;
+    if !context.sees_costs() {
+        rows.sort_by(|one, other| (one.idle_since_ms, &one.item).cmp(&(other.idle_since_ms, &other.item)));
+    }
     // Writing a time in the reader's language takes longer than reading its row.
     let mut times = BTreeMap::new();
     for row in visible_rows(context, &rows) {

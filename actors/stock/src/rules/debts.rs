@@ -77,6 +77,11 @@ pub(crate) fn owed_for(document: &StockDocument) -> Result<Money, ValidationErro
     Ok((accepted + rounding).max(Money::ZERO))
 }
 
+/// Tells whether a payment is over a tenth more than what is owed. Less than that is somebody rounding up.
+pub(crate) fn is_far_above(payment: Money, owed: Money) -> bool {
+    (payment - owed).minor() > owed.minor() / 10
+}
+
 /// Finds the unpaid invoices by going through a supplier's, from the one that is due last.
 pub(crate) struct UnpaidFinder {
     /// This much of the balance has not been found on an invoice yet.

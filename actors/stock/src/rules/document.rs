@@ -29,6 +29,12 @@ pub(crate) fn original_id(document: &StockDocument) -> i64 {
     if document.replaces == 0 { document.id } else { document.replaces }
 }
 
+/// These kinds can be written by somebody who sees no prices.
+pub(crate) fn is_warehouse_work(kind: StockDocumentKind) -> bool {
+    use StockDocumentKind::{Arrival, Count, Delivery, Move, Production, Transfer, WriteOff};
+    matches!(kind, Delivery | Arrival | Count | Transfer | WriteOff | Move | Production)
+}
+
 /// The lines of these kinds take their quantity out of the document's place.
 pub(crate) fn takes_goods_out(kind: StockDocumentKind) -> bool {
     use StockDocumentKind::{Move, SupplierReturn, Transfer, WriteOff};
@@ -183,9 +189,13 @@ pub(crate) fn check_open(document: &StockDocument, closed: Option<NaiveDate>) ->
     if document.kind == StockDocumentKind::Order {
         return Ok(());
     }
+    document.lines.iter().try_for_each(|line| check_day_open(document.moment_of(line).date_naive(), closed))
+}
+
+/// `closed` is the last day of the closed periods.
+pub(crate) fn check_day_open(day: NaiveDate, closed: Option<NaiveDate>) -> Result<(), ValidationError> {
     let Some(closed) = closed else { return Ok(()) };
-    let is_open = document.lines.iter().all(|line| document.moment_of(line).date_naive() > closed);
-    require!(is_open, "", "bad-closed", given = closed);
+    require!(day > closed, "", "bad-closed", given = closed);
     Ok(())
 }
 

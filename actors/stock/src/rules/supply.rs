@@ -19,6 +19,8 @@ pub struct ItemDemand {
     pub stock: Quantity,
     /// This much is ordered, or on the way from another store.
     pub coming: Quantity,
+    /// Customers' open orders wait for this much.
+    pub reserved: Quantity,
     /// This much was sold, used or sent to other stores in the last `days`.
     pub used: Quantity,
     /// This much of it was sent to other stores.
@@ -43,9 +45,10 @@ impl ItemDemand {
         ItemDemand { used: self.used - self.sent, ..*self }.demand(WEEK_DAYS)
     }
 
-    /// Orders enough to have the least stock left when the next order arrives. Negative stock counts as none.
+    /// Orders enough to serve customers' orders, and to have the least stock left when the next order arrives.
+    /// Negative stock counts as none.
     pub fn to_order(&self) -> Quantity {
-        let wanted = self.demand(self.lead_days + self.interval_days) + self.least;
+        let wanted = self.demand(self.lead_days + self.interval_days) + self.least + self.reserved;
         let lacking = (wanted - self.stock.max(Quantity::ZERO) - self.coming).thousandths().max(0);
         let pack = if self.pack.is_positive() { self.pack } else { Quantity::ONE }.thousandths();
         Quantity::from_thousandths((lacking + pack - 1) / pack * pack)

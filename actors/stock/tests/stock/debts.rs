@@ -1,11 +1,9 @@
 //! What is owed to suppliers: due days, payments, credits, the statement and the ageing report.
 
-use chrono::{Days, NaiveDate, TimeDelta};
+use chrono::TimeDelta;
 use domain::money::Money;
 use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
 use domain::vat::VatRate;
-use rand::rngs::StdRng;
-use rand::{RngExt, SeedableRng};
 use reqwest::Method;
 use sandbox::books::{Moment, SUPPLIER, document, pieces, supplier};
 use sandbox::in_system;
@@ -21,7 +19,7 @@ use web::rights::Role;
 use crate::drafts::{DraftForm, cells};
 
 const ACCOUNT: &str = "/stock/debts?supplier=1";
-const ENTRIES: &str = "/api/v1/stock/suppliers/1/entries";
+pub(super) const ENTRIES: &str = "/api/v1/stock/suppliers/1/entries";
 const AGES: [&str; 7] = ["owed", "not_due", "overdue_30", "overdue_60", "overdue_90", "overdue_longer", "advance"];
 
 /// A line without a rate gets that of its item, so milk is free of VAT here.
@@ -31,7 +29,7 @@ async fn open() -> (Shop, Stock, Visitor) {
     (shop, stock, admin)
 }
 
-fn days_ago(days: i64) -> Moment {
+pub(super) fn days_ago(days: i64) -> Moment {
     at("08:00") - TimeDelta::days(days)
 }
 
@@ -40,12 +38,12 @@ fn invoice(days: i64, reference: &str, price: &str) -> StockDocument {
     StockDocument { reference: reference.to_owned(), ..delivery }
 }
 
-async fn give_terms(stock: &Stock, days: u32) {
+pub(super) async fn give_terms(stock: &Stock, days: u32) {
     let terms = Supplier { id: SUPPLIER.to_owned(), payment_days: Some(days), ..supplier() };
     stock.put_supplier(terms).await.expect("saved");
 }
 
-fn money(value: &Value) -> Money {
+pub(super) fn money(value: &Value) -> Money {
     value.as_str().and_then(|text| text.parse().ok()).expect("an amount")
 }
 
@@ -156,6 +154,11 @@ fn a_return_lowers_its_own_invoice_and_a_credit_note_is_told_what_is_not_owed_an
         let note = stock.credit("test", delivery.id).await.expect("a draft").id;
         let page = admin.page(&format!("/stock/document?id={note}")).await;
         assert!(page.contains("it would count twice") && page.contains("Milk: 30.00"), "{page}");
+        let for_missing = DraftForm::open(&admin, note).await.row(0, &[("quantity", "3"), ("price", "10.00")]);
+        assert!(for_missing.press(&admin, "post").await.expect_err("a question").contains("saved but not posted"));
+        let by_hand = [("do", "enter"), ("form_id", "1"), ("entry_kind", "other_credit"), ("amount", "30")];
+        assert!(admin.post(ACCOUNT, &by_hand).await.expect_err("a question").contains("would count twice"));
+        assert_eq!(unpaid(&admin).await, ["OLD 500.00", "NEW 40.00"]);
 
         admin.submit(&address, &[("do", "send_back")]).await;
         let draft = stock.send_back("test", delivery.id).await.expect("the same draft").id;
@@ -170,10 +173,26 @@ fn a_return_lowers_its_own_invoice_and_a_credit_note_is_told_what_is_not_owed_an
         );
 
         // The return is no cost of its delivery when that is valued again.
-        let mut note = stock.document(note).await.expect("the draft");
-        note.lines[0] = DocumentLine { quantity: pieces(1), price: "1.00".parse().ok(), ..note.lines[0].clone() };
-        enter(&stock, note).await;
+        let for_kept = DraftForm::open(&admin, note).await.row(0, &[("quantity", "1"), ("price", "1.00")]);
+        for_kept.with("is_for_kept_goods", "true").press(&admin, "post").await.expect("posted");
         assert_eq!(cells(&admin, "/stock?store=S1&q=milk&method=fifo", &["quantity", "value"]).await, ["2 509.00"]);
+        shop.close().await;
+    });
+}
+
+#[test]
+fn a_payment_far_above_the_debt_is_questioned_and_a_second_click_is_not() {
+    in_system(async {
+        let (shop, stock, admin) = open().await;
+        enter(&stock, invoice(2, "A", "100.00")).await;
+        let payment = |amount| [("do", "enter"), ("form_id", "1"), ("entry_kind", "payment"), ("amount", amount)];
+        let question = admin.post(ACCOUNT, &payment("1000")).await.expect_err("a zero too many");
+        assert!(question.contains("100.00") && question.contains("name=\"is_amount_right\""), "{question}");
+        for _ in 0..2 {
+            admin.submit(ACCOUNT, &payment("105")).await;
+        }
+        admin.submit(ACCOUNT, &[&payment("1000")[..], &[("is_amount_right", "true")]].concat()).await;
+        assert_eq!(cells(&admin, "/stock/debts?", &["advance"]).await, ["1005.00"]);
         shop.close().await;
     });
 }
@@ -207,71 +226,6 @@ fn a_wrong_entry_is_refused_with_its_cause_and_a_store_sees_no_debts() {
         let analyst = user(&mut shop, "analyst", Role::HqAnalyst, &[]).await;
         assert_eq!(status(&analyst, ACCOUNT).await, 200);
         assert!(analyst.post(ACCOUNT, &payment).await.is_err());
-        shop.close().await;
-    });
-}
-
-/// What the test itself knows of an entry that stands.
-struct KnownEntry {
-    day: NaiveDate,
-    amount: Money,
-    source: EntrySource,
-}
-
-enum EntrySource {
-    Document(i64),
-    ByHand(i64),
-}
-
-#[test]
-fn on_every_day_the_balance_is_invoices_less_payments_less_credits() {
-    in_system(async {
-        let (shop, stock, admin) = open().await;
-        give_terms(&stock, 14).await;
-        let mut random = StdRng::seed_from_u64(46);
-        let mut known: Vec<KnownEntry> = Vec::new();
-        for step in 0..120 {
-            let when = days_ago(random.random_range(0..50));
-            let day = when.date_naive();
-            let amount = Money::from_minor(random.random_range(1..10_000));
-            match random.random_range(0..10) {
-                choice @ 0..=4 => {
-                    let kind =
-                        if choice == 4 { StockDocumentKind::SupplierReturn } else { StockDocumentKind::Delivery };
-                    let posted = enter(&stock, document(kind, "S1", when, &[("MILK", 1, &amount.to_string())])).await;
-                    let amount = if choice == 4 { -amount } else { amount };
-                    known.push(KnownEntry { day, amount, source: EntrySource::Document(posted.id) });
-                }
-                5..=8 => {
-                    let kinds =
-                        [("payment", -amount), ("other_credit", -amount), ("refund", amount), ("other_debt", amount)];
-                    let (kind, signed) = kinds[random.random_range(0..7) % kinds.len()];
-                    let account = admin.json(ENTRIES).await;
-                    let settles = &account["unpaid"][random.random_range(0..6)]["id"];
-                    let settles = if signed.is_negative() { settles } else { &Value::Null };
-                    let entry = json!({ "kind": kind, "amount": amount, "day": day, "settles": settles });
-                    let id = admin.send_json(Method::POST, ENTRIES, &entry).await["id"].as_i64().expect("an id");
-                    known.push(KnownEntry { day, amount: signed, source: EntrySource::ByHand(id) });
-                }
-                _ if known.is_empty() => {}
-                _ => match known.swap_remove(random.random_range(0..known.len())).source {
-                    EntrySource::Document(id) => stock.reverse("test", id).await.expect("reversed"),
-                    EntrySource::ByHand(id) => {
-                        admin.send_json(Method::POST, &format!("{ENTRIES}/{id}/void"), &Value::Null).await;
-                    }
-                },
-            }
-
-            let balance = |until| known.iter().filter(|it| it.day <= until).map(|it| it.amount).sum::<Money>();
-            let from = day - Days::new(7);
-            let account = admin.json(&format!("{ENTRIES}?from={from}&to={day}")).await;
-            assert_eq!(money(&account["opening"]), balance(from - Days::new(1)), "step {step}");
-            assert_eq!(money(&account["closing"]), balance(day), "step {step}");
-            let invoices = account["unpaid"].as_array().expect("a list");
-            assert!(invoices.iter().all(|invoice| money(&invoice["unpaid"]) <= money(&invoice["amount"])));
-            let unpaid: Money = invoices.iter().map(|invoice| money(&invoice["unpaid"])).sum();
-            assert_eq!(unpaid, balance(day).max(Money::ZERO), "step {step}");
-        }
         shop.close().await;
     });
 }

@@ -5,6 +5,7 @@ use domain::stock::document::{LandedCharge, SpreadRule, StockDocument, StockDocu
 use domain::vat::VatRate;
 use sandbox::books::{Books, document};
 use sandbox::in_system;
+use sandbox::management::between;
 use sandbox::stock_room::{at, enter, open};
 use stock::suppliers::Supplier;
 
@@ -162,8 +163,16 @@ fn a_carrier_is_owed_the_freight_that_is_added_on_the_page_of_a_delivery() {
 
         let draft = stock.charge("test", delivery.id).await.expect("the same draft").id;
         assert_eq!(draft, delivery.id + 1);
+        let unnamed = DraftForm::open(&admin, draft).await.with("charge", "50").press(&admin, "post").await;
+        assert!(unnamed.expect_err("nobody is owed it").contains("Supplier:"));
+        // The rate is that of the toothpaste, and its sum is rounded once: two lines would have 0.04 and 0.12.
+        DraftForm::open(&admin, draft).await.with("charge", "0.75").press(&admin, "save").await.expect("saved");
+        assert!(admin.page(&format!("/stock/document?id={draft}")).await.contains("0.92"));
         let form = DraftForm::open(&admin, draft).await.with("supplier", &carrier).with("charge", "50");
         form.with("charge_vat", "20").press(&admin, "post").await.expect("posted");
+        let next = stock.charge("test", delivery.id).await.expect("another draft").id;
+        let page = admin.page(&format!("/stock/document?id={next}")).await;
+        assert!(between(&page, "name=\"charge_vat\"", ">").contains("value=\"20\""), "{page}");
 
         let shares = cells(&admin, &format!("/stock/document?id={draft}"), &["item", "amount"]).await;
         assert_eq!(shares, ["MILK 12.50", "PASTE 37.50"]);

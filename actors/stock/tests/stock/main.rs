@@ -1,7 +1,9 @@
 //! Stock and its cost: the ledger against a model, the scenarios through a chain, and the pages.
 
+mod balances;
 mod costs;
 mod counts;
+mod cut_off;
 mod debts;
 mod drafts;
 mod invoices;
@@ -16,5 +18,8 @@ mod papers;
 mod phone;
 mod previews;
 mod rest;
+mod restores;
 mod scenarios;
+mod storekeeper;
+mod tills;
 mod turnover;

@@ -2,10 +2,11 @@
 
 use domain::stock::document::{StockDocument, StockDocumentKind};
 use reqwest::Method;
+use sandbox::browser::Browser;
 use sandbox::in_system;
 use sandbox::management::between;
 use sandbox::stock_room::open;
-use sandbox::visitor::Visitor;
+use sandbox::visitor::{PASSWORD, Visitor};
 use serde_json::json;
 use stock::Stock;
 
@@ -75,7 +76,13 @@ fn a_product_is_ordered_sold_exchanged_marked_down_and_counted_by_size_and_colou
         let delivery = delivery.id;
         post(&admin, delivery).await;
         let freight = stock.charge("test", delivery).await.expect("a draft").id;
-        DraftForm::open(&admin, freight).await.with("charge", "50").press(&admin, "post").await.expect("posted");
+        DraftForm::open(&admin, freight)
+            .await
+            .with("supplier", "1")
+            .with("charge", "50")
+            .press(&admin, "post")
+            .await
+            .expect("posted");
 
         shop.run(
             r#"{"do":"scan","at":"2026-06-01T10:00:00+03:00","data":"TEE","expect":{"ok":false,"error.code":"asks_item"}}
@@ -116,6 +123,54 @@ fn a_product_is_ordered_sold_exchanged_marked_down_and_counted_by_size_and_colou
         let payment = json!({ "kind": "payment", "amount": "450.00" });
         admin.send_json(Method::POST, "/api/v1/stock/suppliers/1/entries", &payment).await;
         assert_eq!(cells(&admin, "/stock/debts?", &["owed"]).await, [""; 0]);
+        shop.close().await;
+    });
+}
+
+#[test]
+fn the_matrix_finds_a_product_by_name_and_takes_only_whole_pieces() {
+    in_system(async {
+        let (shop, stock, admin) = open().await;
+        admin.submit(NEW_PRODUCT, &TEE).await;
+        admin.submit(NEW_PRODUCT, &[&[("code", "POLO"), ("name", "Polo shirt")], &TEE[..]].concat()).await;
+        let order = draft(&stock, StockDocumentKind::Order).await;
+        let address = format!("/stock/document?id={}&view=matrix&product=", order.id);
+
+        let several = admin.page(&format!("{address}shirt")).await;
+        assert!(several.contains("product=TEE") && several.contains("product=POLO"), "{several}");
+        assert!(several.contains("Order, Dairy"), "{several}");
+        assert!(admin.page(&format!("{address}polo+SHIRT")).await.contains("value=\"POLO-M-RED\""));
+        assert!(admin.page(&format!("{address}milk")).await.contains("No product with variants"));
+
+        let half = [("do", "set_matrix"), ("version", "1"), ("lines.item", "TEE-M-RED"), ("lines.quantity", "2.5")];
+        let refusal = admin.post(&format!("{address}TEE"), &half).await.expect_err("half a shirt");
+        assert!(refusal.contains("whole pieces") && refusal.contains("value=\"2.5\""), "{refusal}");
+        shop.close().await;
+    });
+}
+
+#[test]
+#[ignore = "needs Chromium and its driver"]
+fn on_a_phone_a_wide_matrix_needs_no_scrolling_sideways() {
+    in_system(async {
+        let (shop, stock, admin) = open().await;
+        admin.submit(NEW_PRODUCT, &[&[("values1", "XS, S, M, L, XL, XXL, 3XL")], &TEE[..]].concat()).await;
+        let order = draft(&stock, StockDocumentKind::Order).await;
+        let browser = Browser::open(shop.folder.path()).await;
+        let phone = json!({ "width": 390, "height": 844, "deviceScaleFactor": 3, "mobile": true });
+        browser.devtools("Emulation.setDeviceMetricsOverride", phone).await;
+        browser.go(&format!("{}/stock/document?id={}&view=matrix&product=TEE", admin.at, order.id)).await;
+        browser.key_in("[name=name]", "admin").await;
+        browser.key_in("[name=password]", &format!("{PASSWORD}\n")).await;
+        browser
+            .holds("document.readyState == 'complete' && document.querySelectorAll('.matrix input').length == 28")
+            .await;
+        let is_in_view = "input => input.getBoundingClientRect().right <= 390";
+        browser.holds(&format!("[...document.querySelectorAll('.matrix input')].every({is_in_view})")).await;
+        assert_eq!(browser.value("document.documentElement.scrollWidth").await, 390);
+        let size = "getComputedStyle(document.querySelector('.matrix td'), '::before').content";
+        assert_eq!(browser.value(size).await, "\"XS\"");
+        browser.close().await;
         shop.close().await;
     });
 }

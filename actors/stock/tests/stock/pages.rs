@@ -108,7 +108,7 @@ fn every_page_opens_in_every_language_and_a_store_sees_only_its_own() {
             assert_eq!(answer.status().as_u16(), expected);
         }
         shop.run(r#"{"do":"link","between":["store","hq"],"up":false}"#).await;
-        assert_eq!(status(&local, "/stock").await, 503);
+        assert_eq!(status(&local, "/stock/suppliers").await, 503);
         shop.close().await;
     });
 }

@@ -47,7 +47,7 @@ fn a_repeated_request_posts_and_reverses_once_at_the_head_office_and_through_a_s
             for _ in 0..2 {
                 assert_eq!(send("post", &format!("{path}/post"), &empty).await.expect("posted")["state"], "posted");
             }
-            assert_eq!(milk().await, json!([{ "item": "MILK", "quantity": "7" }]));
+            assert_eq!(milk().await, json!([{ "item": "MILK", "quantity": "7", "reserved": "0", "available": "7" }]));
             send("post-again", &format!("{path}/post"), &empty).await.expect_err("it is no draft");
             assert_eq!(visitor.json(&path).await["document"]["lines"][0]["price"], "50.00");
 
@@ -55,7 +55,7 @@ fn a_repeated_request_posts_and_reverses_once_at_the_head_office_and_through_a_s
                 let reversed = send("reverse", &format!("{path}/reverse"), &empty).await.expect("reversed");
                 assert_eq!(reversed["state"], "reversed");
             }
-            assert_eq!(milk().await, json!([{ "item": "MILK", "quantity": "0" }]));
+            assert_eq!(milk().await, json!([{ "item": "MILK", "quantity": "0", "reserved": "0", "available": "0" }]));
         }
         let listed = admin.json(&format!("{DOCUMENTS}?kind=delivery")).await;
         let numbers = listed["documents"].as_array().expect("a list").iter().map(|document| &document["number"]);
@@ -117,7 +117,10 @@ fn a_webhook_hears_the_new_quantity_after_a_delivery_and_after_a_sale() {
         )
         .await;
         heard("6").await;
-        assert_eq!(levels(&admin, "").await, json!([{ "item": "MILK", "quantity": "6" }]));
+        assert_eq!(
+            levels(&admin, "").await,
+            json!([{ "item": "MILK", "quantity": "6", "reserved": "0", "available": "6" }])
+        );
         assert_eq!(levels(&admin, "&after=MILK").await, json!([]));
         receiver.stop().await;
         shop.close().await;

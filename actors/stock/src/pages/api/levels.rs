@@ -1,5 +1,7 @@
 //! Lists the quantities in stock, for a web shop or another program. It shows no costs.
 
+use std::collections::BTreeMap;
+
 use actix_web::web::Query;
 use domain::quantity::Quantity;
 use domain::validation::check_count;
@@ -12,11 +14,11 @@ use web::page::Page;
 use web::routes::api::JsonResponse;
 
 use super::LEVELS;
-use crate::balances;
 use crate::pages::context::{StockContext, ViewQuery};
 use crate::pages::{PageResult, StockBackend, json_response};
-use crate::rights::ViewStock;
+use crate::rights::ViewLevels;
 use crate::rows::KEYS_MAX;
+use crate::{balances, reservations};
 
 const PAGE_LEVELS: usize = 1_000;
 
@@ -38,20 +40,25 @@ struct ItemLevel {
     item: String,
     /// It is negative if more was sold than the books have.
     quantity: Quantity,
+    /// Customers' open orders wait for this much.
+    reserved: Quantity,
+    /// It is the quantity less what is reserved, and may be negative too.
+    available: Quantity,
 }
 
 #[derive(Serialize, JsonSchema)]
 #[schemars(inline)]
 pub(super) struct LevelsPage {
     store: String,
-    /// They are in the order of their codes. An item that the store has never had is left out.
+    /// They are in the order of their codes. An item that the store has never had is left out, unless it is
+    /// asked for and reserved.
     levels: Vec<ItemLevel>,
     /// If there may be more, this is `after` for the next request.
     next_after: Option<String>,
 }
 
 pub(super) async fn list(
-    page: Page<ViewStock, StockBackend>,
+    page: Page<ViewLevels, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
     query: Query<Lenient<LevelsQuery>>,
 ) -> PageResult<JsonResponse<LevelsPage>> {
@@ -64,11 +71,24 @@ pub(super) async fn list(
 
     let found = balances::levels(context.db(), store, items.as_deref(), &query.after, PAGE_LEVELS).await?;
     let next_after = found.last().filter(|_| found.len() == PAGE_LEVELS).map(|last| last.item.clone());
-    let level =
-        |row: balances::ItemBalance| ItemLevel { item: row.item, quantity: Quantity::from_thousandths(row.quantity) };
+    let mut quantities =
+        BTreeMap::from_iter(found.into_iter().map(|row| (row.item, Quantity::from_thousandths(row.quantity))));
+    let codes: Vec<String> = match &items {
+        Some(items) => items.iter().filter(|item| **item > query.after.as_str()).map(ToString::to_string).collect(),
+        None => quantities.keys().cloned().collect(),
+    };
+    let reserved = reservations::by_item(context.reservations(), context.db(), store, Some(&codes)).await?;
+    for item in reserved.keys() {
+        quantities.entry(item.clone()).or_default();
+    }
+
+    let level = |(item, quantity): (String, Quantity)| {
+        let reserved = reserved.get(&item).copied().unwrap_or_default();
+        ItemLevel { item, quantity, reserved, available: quantity - reserved }
+    };
     Ok(json_response(&LevelsPage {
         store: store.to_owned(),
-        levels: found.into_iter().map(level).collect(),
+        levels: quantities.into_iter().map(level).collect(),
         next_after,
     }))
 }

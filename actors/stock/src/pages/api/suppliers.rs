@@ -14,7 +14,7 @@ use web::routes::api::{EmptyObject, JsonResponse};
 use super::{SUPPLIERS, request_key};
 use crate::debts::reading::{self, DebtEntry};
 use crate::offers::{self, OfferTerms};
-use crate::pages::context::{StockContext, ViewQuery};
+use crate::pages::context::{StockContext, ViewQuery, parse_day};
 use crate::pages::{PageResult, StockBackend, json_response, parse_json};
 use crate::rights::{ManageStock, ViewDebts, ViewStock};
 use crate::suppliers::{self, Supplier};
@@ -193,8 +193,8 @@ pub(super) async fn statement(
 ) -> PageResult<JsonResponse<AccountStatement>> {
     let context = &StockContext::new(page.erase_right(), SUPPLIERS, view);
     let supplier = suppliers::get(context.db(), &id).await?.id;
-    let to = context.day("to", &query.to)?.unwrap_or(context.today());
-    let from = context.day("from", &query.from)?.unwrap_or_default().min(to);
+    let to = parse_day("to", &query.to)?.unwrap_or(context.today());
+    let from = parse_day("from", &query.from)?.unwrap_or_default().min(to);
     let snapshot = db::database::snapshot(context.db()).await?;
     let statement = reading::statement(&snapshot, &supplier, from..=to).await?;
     let unpaid = reading::account(&snapshot, &supplier, to).await?.unpaid;

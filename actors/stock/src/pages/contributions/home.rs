@@ -81,7 +81,8 @@ pub(super) async fn low_stock_tab(page: &PanelPage, shown: &str, scope: &StoreSc
 
 async fn low_stock<'a>(page: &PanelPage, store: &'a str) -> Result<Vec<LowStock<'a>>, DbErr> {
     let now = page.stock.clock.of_store(store).now();
-    let needs = needs::of_store(&page.stock.database.reader, store, &page.principal.stores, now).await?;
+    let db = &page.stock.database.reader;
+    let needs = needs::of_store(db, &*page.ports.reservations, store, &page.principal.stores, now).await?;
     let low = needs.into_iter().filter_map(|(item, entry)| {
         let days_left = entry.need.days_left().filter(|days| *days < entry.days_to_delivery(now.date_naive()))?;
         Some(LowStock { store, item, stock: entry.need.stock, days_left })

@@ -9,7 +9,8 @@ use web::contributions::{Contribution, SEARCH_HITS_MAX, SearchText};
 use super::PanelPage;
 use crate::documents::queries;
 use crate::pages::SUPPLIERS;
-use crate::pages::listing::address_of;
+use crate::pages::listing::{address_of, kinds_without_costs};
+use crate::rights::ViewStock;
 
 /// No index finds a part of a number, so only this many of the newest documents are read.
 const SEARCHED_MAX: i64 = 50_000;
@@ -17,7 +18,8 @@ const SEARCHED_MAX: i64 = 50_000;
 pub(super) async fn contribute(page: &PanelPage, text: &SearchText) -> Result<Contribution, DbErr> {
     let db = &page.stock.database.reader;
     let suppliers = crate::suppliers::all(db).await?;
-    let named = suppliers.values().filter(|supplier| text.matches(&supplier.name));
+    let sees_costs = page.may(ViewStock);
+    let named = suppliers.values().filter(|supplier| sees_costs && text.matches(&supplier.name));
     let supplier_rows = named.take(SEARCH_HITS_MAX).map(|supplier| PanelRow {
         icon: "box",
         title: supplier.name.clone(),
@@ -30,6 +32,7 @@ pub(super) async fn contribute(page: &PanelPage, text: &SearchText) -> Result<Co
     filter.and(&format!("id > {oldest}"), SEARCHED_MAX);
     filter.and("state <> ?", "deleted");
     filter.among("store", page.principal.stores.only());
+    filter.among("kind", (!sees_costs).then(kinds_without_costs));
     filter.contains(db, &["reference", "(store || '-' || CAST(number AS TEXT))"], text.as_str());
     let documents = queries::summaries(db, filter, SEARCH_HITS_MAX).await?;
     let document_rows = documents.iter().map(|document| {

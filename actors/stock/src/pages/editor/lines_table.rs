@@ -112,6 +112,7 @@ fn columns(context: &StockContext, draft: &ComparedDocument) -> Vec<EditorColumn
     let kind = draft.document.kind;
     let is_count = kind == StockDocumentKind::Count;
     let is_shown = |name: &&str| match *name {
+        "price" | "vat_rate" | "amount" | "value" if !context.sees_costs() => false,
         "ordered" => draft.order.is_some(),
         "stock" => takes_goods_out(kind),
         "book" | "difference" | "value" => is_count,

@@ -2,18 +2,21 @@
 
 use std::collections::BTreeMap;
 
+use chrono::NaiveDate;
+use db::Executor;
 use domain::item::variant::VARIANTS_MAX;
 use domain::quantity::Quantity;
 use domain::stock::document::{DocumentLine, LandedCharge, StockDocument, StockDocumentKind};
 use domain::validation::{ValidationError, check_count};
 use domain::validation_error;
-use sheets::cell;
+use sea_orm::DbErr;
+use sheets::{DecimalMark, cell};
 use web::page_layout::ROWS_SHOWN;
 
 use super::{LineRow, StockDraftForm, moment_text};
 use crate::catalogue::{self, ItemFinder, ItemMatch};
 use crate::documents::items::NamedGoods;
-use crate::pages::context::{StockContext, parse_optional};
+use crate::pages::context::{StockContext, parse_day, parse_optional, parse_quantity};
 use crate::pages::listing::from_word;
 use crate::rules::document::{check_line, exact_sum};
 use crate::{StockError, scans};
@@ -24,39 +27,73 @@ struct TypedLine {
     index: Option<usize>,
 }
 
-async fn read_line(context: &StockContext, finder: &ItemFinder<'_>, row: &LineRow) -> Result<DocumentLine, StockError> {
-    let LineRow { item: name, quantity, expected, damaged, price, vat_rate, expires, .. } = row;
-    let found = finder.find_typed(name).await?.unwrap_or_else(|| ItemMatch::one(name));
-    let goods = NamedGoods::read(context.db(), name, found).await?;
-    let quantity = match context.quantity("quantity", quantity, goods.unit)? {
-        Some(quantity) => quantity,
-        None if goods.has_quantity() => Quantity::ONE,
-        None => return Err(validation_error!("quantity", "bad-empty").into()),
-    };
+/// Reads the rows of a form's table. It needs only the catalogue, so a store without its line can use it too.
+pub(in crate::pages) struct TypedLineReader<'a> {
+    db: &'a dyn Executor,
+    finder: ItemFinder<'a>,
+    decimals: DecimalMark,
+}
 
-    Ok(goods.convert(DocumentLine {
-        damaged: context.quantity("damaged", damaged, goods.unit)?.unwrap_or_default(),
-        expected: context.quantity("expected", expected, goods.unit)?,
-        price: parse_optional("price", price, |text| cell::price(text, context.decimals()))?,
-        vat: parse_optional("vat_rate", vat_rate, cell::vat)?,
-        expires: context.day("expires", expires)?,
-        ..DocumentLine::new(name, quantity)
-    })?)
+impl<'a> TypedLineReader<'a> {
+    pub(in crate::pages) async fn new(
+        db: &'a dyn Executor,
+        today: NaiveDate,
+        decimals: DecimalMark,
+    ) -> Result<TypedLineReader<'a>, DbErr> {
+        Ok(TypedLineReader { db, finder: ItemFinder::new(db, today).await?, decimals })
+    }
+
+    /// A mistake names the number of its row.
+    pub(in crate::pages) async fn read(&self, rows: &[&LineRow]) -> Result<Vec<DocumentLine>, StockError> {
+        let mut lines = Vec::new();
+        for (number, row) in (1_usize..).zip(rows) {
+            match self.read_row(row).await {
+                Ok(line) => lines.push(line),
+                Err(StockError::Invalid(invalid)) => return Err(invalid.within(&number.to_string(), ".").into()),
+                Err(other) => return Err(other),
+            }
+        }
+        Ok(lines)
+    }
+
+    async fn read_row(&self, row: &LineRow) -> Result<DocumentLine, StockError> {
+        let LineRow { item: name, quantity, expected, damaged, price, vat_rate, expires, .. } = row;
+        let found = self.finder.find_typed(name).await?.unwrap_or_else(|| ItemMatch::one(name));
+        let goods = NamedGoods::read(self.db, name, found).await?;
+        let read_quantity = |field, text| parse_quantity(field, text, self.decimals, goods.unit);
+        let quantity = match read_quantity("quantity", quantity)? {
+            Some(quantity) => quantity,
+            None if goods.has_quantity() => Quantity::ONE,
+            None => return Err(validation_error!("quantity", "bad-empty").into()),
+        };
+
+        Ok(goods.convert(DocumentLine {
+            damaged: read_quantity("damaged", damaged)?.unwrap_or_default(),
+            expected: read_quantity("expected", expected)?,
+            price: parse_optional("price", price, |text| cell::price(text, self.decimals))?,
+            vat: parse_optional("vat_rate", vat_rate, cell::vat)?,
+            expires: parse_day("expires", expires)?,
+            ..DocumentLine::new(name, quantity)
+        })?)
+    }
 }
 
 async fn read_lines(context: &StockContext, rows: Vec<&LineRow>) -> Result<Vec<TypedLine>, StockError> {
-    let finder = ItemFinder::new(context.db(), context.today()).await?;
     check_count("lines", rows.len(), ROWS_SHOWN * 10)?;
+    let reader = TypedLineReader::new(context.db(), context.today(), context.decimals()).await?;
+    let lines = reader.read(&rows).await?.into_iter().zip(rows);
+    Ok(lines.map(|(line, row)| TypedLine { line, index: row.index.parse().ok() }).collect())
+}
 
-    let mut lines = Vec::new();
-    for (number, row) in (1_usize..).zip(rows) {
-        match read_line(context, &finder, row).await {
-            Ok(line) => lines.push(TypedLine { line, index: row.index.parse().ok() }),
-            Err(StockError::Invalid(invalid)) => return Err(invalid.within(&number.to_string(), ".").into()),
-            Err(other) => return Err(other),
-        }
+/// A visitor who sees no prices cannot change them. A line keeps its own while it stands for the same goods.
+fn with_hidden_price(previous: Option<&DocumentLine>, line: DocumentLine) -> DocumentLine {
+    let same = previous.filter(|previous| previous.item == line.item || !previous.description.is_empty());
+    DocumentLine {
+        price: same.and_then(|same| same.price),
+        vat: same.and_then(|same| same.vat),
+        invoiced: None,
+        ..line
     }
-    Ok(lines)
 }
 
 fn is_scanned_or_imported(line: &DocumentLine) -> bool {
@@ -116,8 +153,11 @@ fn read_invoice(
     draft: &mut StockDocument,
 ) -> Result<(), ValidationError> {
     let money = |field, text| parse_optional(field, text, |text| cell::money(text, context.decimals()));
-    draft.invoice_day = context.day("invoice_day", &form.invoice_day)?;
-    draft.pay_by = context.day("pay_by", &form.pay_by)?;
+    draft.invoice_day = parse_day("invoice_day", &form.invoice_day)?;
+    draft.pay_by = parse_day("pay_by", &form.pay_by)?;
+    if !context.sees_costs() {
+        return Ok(());
+    }
     draft.invoice_total = money("invoice_total", &form.invoice_total)?;
     let vat = parse_optional("charge_vat", &form.charge_vat, cell::vat)?;
     let spread = from_word(&form.spread).unwrap_or_default();
@@ -149,7 +189,7 @@ pub(in crate::pages) async fn read(
     read_invoice(context, form, &mut draft)?;
     draft.place = form.place.clone();
     draft.note = form.note.clone();
-    draft.due = context.day("due", &form.due)?;
+    draft.due = parse_day("due", &form.due)?;
     draft.is_full = form.is_full;
     draft.reason = from_word(&form.reason).unwrap_or_default();
 
@@ -165,6 +205,7 @@ pub(in crate::pages) async fn read(
     let mut new = Vec::with_capacity(typed.len());
     for (TypedLine { line, .. }, previous) in typed.into_iter().zip(previous) {
         let is_recounted = previous.as_ref().is_none_or(|previous| previous.quantity != line.quantity);
+        let line = if context.sees_costs() { line } else { with_hidden_price(previous.as_ref(), line) };
         let line = carry_over(kind, previous.unwrap_or_default(), line);
         new.push(DocumentLine { counted_ms: line.counted_ms.or(counted_ms.filter(|_| is_recounted)), ..line });
     }
@@ -211,6 +252,7 @@ pub(in crate::pages) async fn set_matrix(
     check_count("lines", form.lines.len(), VARIANTS_MAX)?;
     draft.version = form.version()?;
     let price = parse_optional("matrix_price", &form.matrix_price, |text| cell::price(text, context.decimals()))?;
+    let price = price.filter(|_| context.sees_costs());
     let items = catalogue::items(context.db(), form.lines.iter().map(|row| row.item.as_str()).collect()).await?;
     let is_count = draft.kind == StockDocumentKind::Count;
     let is_undated = draft.at.is_none() || (draft.is_scanned && draft.replaces == 0);
@@ -230,6 +272,9 @@ pub(in crate::pages) async fn set_matrix(
         let listed =
             first.map(|_| draft.lines.iter().filter(|line| line.item == row.item).map(|line| line.quantity).sum());
         if typed != listed {
+            if item.unit.is_piece() && typed.is_some_and(|quantity| !quantity.is_whole()) {
+                return Err(validation_error!("", "bad-not-whole", given = row.quantity, item = item.name).into());
+            }
             let old = first.map(|index| draft.lines[index].clone()).unwrap_or_default();
             draft.lines.retain(|line| line.item != row.item);
             let Some(quantity) = typed else { continue };
