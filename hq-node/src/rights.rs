@@ -10,6 +10,7 @@ pub const SETS: &[&[Right]] = &[
     business::rights::RIGHTS,
     exchange::rights::RIGHTS,
     licence::rights::RIGHTS,
+    orders::rights::RIGHTS,
     processing::rights::RIGHTS,
     receipts::rights::RIGHTS,
     scales::rights::RIGHTS,

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use hq_node::rights::{SETS, all};
-use web::rights::Role::{self, HqAdmin, HqAnalyst, Operator, Shop, StoreAdmin, Waiter};
+use web::rights::Role::{self, HqAdmin, HqAnalyst, Operator, Shop, StoreAdmin, Storekeeper, Waiter};
 use web::texts::{Language, Localizer};
 
 /// A row has the stored name of a right, its English text and its roles. Pages show the rights in this order.
@@ -17,7 +17,7 @@ const TABLE: &[(&str, &str, &[Role])] = &[
     ("ViewAccounts", "view accounts", &[HqAnalyst, HqAdmin, Shop]),
     ("ChangeAccounts", "change accounts", &[HqAdmin]),
     ("UseAccounts", "pay with accounts", &[HqAdmin, Shop]),
-    ("OperateScales", "operate scales", &[HqAdmin, Operator, StoreAdmin]),
+    ("OperateScales", "operate scales", &[HqAdmin, Operator, StoreAdmin, Storekeeper]),
     ("CloseDays", "close business days", &[HqAdmin, StoreAdmin]),
     ("ManageLicence", "manage the licence", &[HqAdmin]),
     ("FreeSeats", "free licensed seats", &[HqAdmin, StoreAdmin]),
@@ -27,14 +27,21 @@ const TABLE: &[(&str, &str, &[Role])] = &[
     ("SetUpRestaurant", "set up the restaurant", &[HqAdmin, StoreAdmin]),
     ("AdmitGuests", "admit guests", &[HqAdmin, StoreAdmin, Waiter]),
     ("ManageTickets", "manage tickets", &[HqAdmin, StoreAdmin]),
+    ("ViewLevels", "read stock levels", &[HqAnalyst, HqAdmin, StoreAdmin, Shop, Storekeeper]),
+    ("ViewQuantities", "view stock without costs", &[HqAnalyst, HqAdmin, StoreAdmin, Storekeeper]),
     ("ViewStock", "view stock", &[HqAnalyst, HqAdmin, StoreAdmin]),
+    ("HandleGoods", "receive, count and move goods", &[HqAdmin, StoreAdmin, Storekeeper]),
     ("KeepStock", "keep stock", &[HqAdmin, StoreAdmin]),
     ("ManageStock", "manage stock", &[HqAdmin]),
     ("ViewDebts", "view debts to suppliers", &[HqAnalyst, HqAdmin]),
     ("OperateTills", "operate tills", &[HqAdmin, Operator, StoreAdmin]),
+    ("ViewOrders", "view customers' orders", &[HqAnalyst, HqAdmin, StoreAdmin, Shop]),
+    ("KeepOrders", "keep customers' orders", &[HqAdmin, StoreAdmin, Shop]),
+    ("RefundOrders", "refund deposits", &[HqAdmin, StoreAdmin, Shop]),
+    ("IssueInvoices", "issue invoices", &[HqAdmin, StoreAdmin]),
     ("MailReceipts", "mail receipts", &[HqAdmin, StoreAdmin]),
     ("ManageUsers", "manage users", &[HqAdmin, StoreAdmin]),
-    ("KeepOwnAccount", "keep own account", &[HqAnalyst, HqAdmin, Operator, StoreAdmin]),
+    ("KeepOwnAccount", "keep own account", &[HqAnalyst, HqAdmin, Operator, StoreAdmin, Storekeeper]),
     ("OperateNode", "operate the node", &[HqAdmin, Operator]),
     ("ManageBusiness", "manage the business", &[HqAdmin]),
 ];

@@ -41,7 +41,12 @@ pub fn all() -> Vec<Feature<StoreDeps>> {
         Feature::after_links(backoffice::DAYS_RECOVERY, business_days),
         Feature::new(backoffice::RECOVERY, sales),
         Feature::new(receipts::RECOVERY, |context, _| receipts::register(context, till::receipt_text::plain, None)),
-        Feature::new(stock::STORE_RECOVERY, |_, deps: &StoreDeps| stock::register_at_store(deps.upstream.clone())),
+        Feature::new(stock::STORE_RECOVERY, |context, deps: &StoreDeps| {
+            stock::register_at_store(context, deps.parts.store.clone(), deps.upstream.clone())
+        }),
+        Feature::new(FeatureRecovery::stateless("orders"), |context, deps: &StoreDeps| {
+            orders::register_at_store(context, deps.upstream.clone())
+        }),
         // Its section is read by the line to the head office and by the exchange.
         Feature::new(dataserver::STORE_RECOVERY, |_, _| Ok(None)).section::<CatalogueSettings>("catalogue"),
         Feature::new(exchange::RECOVERY, partners)
