@@ -2,6 +2,7 @@
 
 mod bad_input;
 mod countries;
+mod customer_orders;
 mod demo;
 mod faultproxy;
 mod features;

@@ -8,6 +8,7 @@ mod back_office;
 mod checks;
 mod company;
 mod counter;
+mod deposits;
 mod history;
 mod people;
 mod slips;
@@ -117,4 +118,11 @@ fn a_stolen_till_stays_out_after_its_store_is_restored() {
 fn a_restored_kitchen_screen_has_what_is_still_to_be_cooked() {
     use Action::*;
     play_case(Server::Restaurant, &[OrderByPhone], &[OrderByPhone, CookDish, PayOrder]);
+}
+
+#[test]
+fn orders_keep_their_deposits_and_are_not_handed_over_again_after_the_head_office_is_restored() {
+    use Action::*;
+    let later = [CollectOrder, OrderOnTheWeb, OrderAtTill, RefundOrder, OrderOnTheWeb, CollectOrder, OrderAtTill];
+    play_case(Server::HeadOffice, &[OrderAtTill, OrderOnTheWeb], &later);
 }

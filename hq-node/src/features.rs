@@ -53,6 +53,7 @@ pub fn all() -> Vec<Feature<HqDeps>> {
         })
         .commands::<promotions::commands::PromotionsCommand>(),
         Feature::new(stock::RECOVERY, stock_ledger).commands::<stock::commands::StockCommand>(),
+        Feature::new(orders::RECOVERY, managing::customer_orders),
         Feature::new(processing::RECOVERY, accounts)
             .commands::<AccountsCommand>()
             .section::<AccountsPort>("accounts_port"),
@@ -151,6 +152,7 @@ fn stock_ledger(context: &mut NodeContext, deps: &HqDeps) -> Registration {
         commerceml: commerceml::stock_documents,
         watcher: messenger.clone(),
         mail: messenger,
+        reservations: Arc::new(managing::OrderReservations),
     };
     stock::register(context, ports, deps.settings.does(ProcessRole::Root))
 }

@@ -1,19 +1,25 @@
 //! Where the manager's features meet: alarms and receipts go to the outbox, and saved reports are made for their users.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use anyhow::Context;
+use db::Executor;
 use db::database::Database;
 use dispatch::saved::{ReportParameters, ReportSource};
 use dispatch::{AlarmNotification, DeliveryQueue, MailedFile};
+use domain::customer_order::CustomerOrderView;
+use domain::quantity::Quantity;
 use fleet::alarms::AlarmNotice;
 use fleet::wire::OFFICE;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
+use messages::v1::stock::{Reservation, ReservationFilter};
+use orders::ports::OrderPorts;
 use program::feature::{DownlinksHandle, NodeContext, Registration};
 use sea_orm::{DatabaseTransaction, DbErr};
 use serde_json::json;
-use stock::ports::{LevelWatcher, StockLevel, SupplierMail, SupplierMailer};
+use stock::ports::{LevelWatcher, Reservations, StockLevel, SupplierMail, SupplierMailer};
 use tokio::sync::watch;
 use web::authentication::{Principal, UserStoreError};
 use web::http_error::HttpError;
@@ -59,6 +65,46 @@ impl SupplierMailer for StockMessenger {
         let SupplierMail { to, subject, text, file_name, content_type, file } = mail;
         let file = MailedFile { name: file_name, content_type, bytes: file };
         async move { self.0.send_mail(language, &to, &subject, text, Some(file)).await }.boxed()
+    }
+}
+
+pub(crate) fn customer_orders(context: &mut NodeContext, deps: &HqDeps) -> Registration {
+    let ports = Arc::new(OrderNeighbours(outbox(context, deps)));
+    orders::register(context, ports)
+}
+
+/// Gives orders the quantities in stock, and tells webhooks of changed orders.
+struct OrderNeighbours(DeliveryQueue);
+
+impl OrderPorts for OrderNeighbours {
+    fn on_hand<'a>(
+        &'a self,
+        db: &'a dyn Executor,
+        store: &'a str,
+        items: &'a [String],
+    ) -> BoxFuture<'a, Result<BTreeMap<String, Quantity>, DbErr>> {
+        stock::on_hand(db, store, items).boxed()
+    }
+
+    fn order_changed<'a>(
+        &'a self,
+        transaction: &'a DatabaseTransaction,
+        order: CustomerOrderView,
+    ) -> BoxFuture<'a, Result<(), DbErr>> {
+        let store = order.summary.store.clone();
+        async move { self.0.announce(transaction, "order.changed", store.as_str(), || json!(order)).await }.boxed()
+    }
+}
+
+pub(crate) struct OrderReservations;
+
+impl Reservations for OrderReservations {
+    fn list<'a>(
+        &'a self,
+        db: &'a dyn Executor,
+        filter: ReservationFilter<'a>,
+    ) -> BoxFuture<'a, Result<Vec<Reservation>, DbErr>> {
+        orders::reservations::list(db, filter).boxed()
     }
 }
 

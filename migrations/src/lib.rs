@@ -17,6 +17,7 @@ pub mod imports;
 pub mod licence;
 pub mod link;
 pub mod months;
+pub mod orders;
 pub mod print;
 pub mod processing;
 pub mod promotions;
@@ -103,6 +104,9 @@ impl MigratorTrait for ServerMigrator {
             Box::new(stock::m20261230_stock_origins::Migration),
             Box::new(shared::m20261231_change_packs::Migration),
             Box::new(stock::m20261231_supplier_debts::Migration),
+            Box::new(stock::m20261231_stock_at_stores::Migration),
+            Box::new(orders::m20261231_customer_orders::Migration),
+            Box::new(trade::m20261231_serial_numbers::Migration),
         ]
     }
 }

@@ -11,6 +11,7 @@ pub(crate) mod m20261226_receipt_days;
 pub(crate) mod m20261226_sales_days;
 pub(crate) mod m20261227_compact_server;
 pub(crate) mod m20261227_taxes;
+pub(crate) mod m20261231_serial_numbers;
 
 pub mod audit;
 pub mod cash_movement;

@@ -68,6 +68,8 @@ impl Trial {
             self.pay_order().await;
         }
         self.pay_from_wallet().await;
+        self.act(&[OrderOnTheWeb]).await;
+        soon(async || self.deposits_are_whole().await).await;
         soon(async || self.money_is_whole().await).await;
     }
 
@@ -104,6 +106,7 @@ impl Trial {
     }
 
     async fn check_nothing_is_taken_twice(&self) {
+        self.check_no_order_is_given_twice().await;
         for seat in &self.history.taken_seats {
             let scanned = self.company.till(Venue).scan(&seats(seat.session, [seat.number]).code()).await;
             assert!(scanned.is_err(), "{seat:?} is sold twice");
@@ -225,7 +228,7 @@ impl Trial {
         }
         let sales = office.json("/api/v1/reports/sales?by=store&format=json").await;
         for store in STORES.map(Server::code) {
-            let own = self.history.receipts.iter().filter(|receipt| receipt.store.as_str() == store);
+            let own = self.history.receipts.iter().filter(|it| it.store.as_str() == store && !it.moves_deposit());
             let total: domain::money::Money = own.map(|receipt| receipt.total).sum();
             let is_right = |row: &Value| row["store"] == store && row["sales"] == total.to_string();
             ensure!(rows(&sales).iter().any(is_right), "{store} has sold for {total}, and the report says {sales}");

@@ -12,6 +12,7 @@ use tickets::plan::SeatNo;
 use tickets::programme::SessionId;
 
 use super::company::{Company, Node, Server};
+use super::deposits::PlacedOrder;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray)]
 pub(super) enum Action {
@@ -47,6 +48,10 @@ pub(super) enum Action {
     PayFromWallet,
     Sell,
     UseCoupon,
+    OrderAtTill,
+    OrderOnTheWeb,
+    CollectOrder,
+    RefundOrder,
     ChangeRooms,
     ChangePrinters,
     OrderByPhone,
@@ -126,6 +131,7 @@ pub(super) struct History {
     pub(super) fresh_coupons: Vec<String>,
     pub(super) used_coupons: Vec<String>,
     pub(super) spent_from_wallet: Money,
+    pub(super) customer_orders: Vec<PlacedOrder>,
     pub(super) open_orders: BTreeSet<OrderId>,
     pub(super) uncooked: BTreeSet<String>,
 
@@ -243,6 +249,10 @@ impl Trial {
             Action::PayFromWallet => self.pay_from_wallet().await,
             Action::Sell => self.sell().await,
             Action::UseCoupon => self.use_coupon().await,
+            Action::OrderAtTill => self.order_at_till().await,
+            Action::OrderOnTheWeb => self.order_on_the_web().await,
+            Action::CollectOrder => self.collect_order().await,
+            Action::RefundOrder => self.refund_order().await,
             Action::ChangeRooms => self.change_rooms().await,
             Action::ChangePrinters => self.change_printers().await,
             Action::OrderByPhone => self.order_by_phone().await,

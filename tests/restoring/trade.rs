@@ -61,7 +61,7 @@ impl Trial {
         soon(async || self.company.till(store).scan(data).await.with_context(|| format!("scanning {data}"))).await
     }
 
-    fn keep(&mut self, receipt: Receipt) {
+    pub(super) fn keep(&mut self, receipt: Receipt) {
         self.history.take_number(&format!("receipt {}/{}", receipt.store, receipt.sequence));
         self.history.receipts.push(receipt);
     }

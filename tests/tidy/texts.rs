@@ -118,7 +118,8 @@ fn every_text_that_is_named_is_written() {
 /// The feature that shows the mistakes of a file of `domain`.
 fn shown_by(file: &Path) -> &'static str {
     let is_in = |name: &str| file.with_extension("").starts_with(root().join("actors/core/domain/src").join(name));
-    let owners = [("promotion", "actors/promotions"), ("prices", "actors/promotions")];
+    let owners =
+        [("customer_order", "actors/orders"), ("promotion", "actors/promotions"), ("prices", "actors/promotions")];
     owners.into_iter().find(|(name, _)| is_in(name)).map_or("actors/dataserver", |(_, feature)| feature)
 }
 
@@ -126,7 +127,7 @@ fn shown_by(file: &Path) -> &'static str {
 fn every_mistake_has_a_text() {
     let mut findings = Vec::new();
     let of_kit = known(KIT);
-    for feature in ["actors/dataserver", "actors/promotions", "actors/receipts", "actors/stock"] {
+    for feature in ["actors/dataserver", "actors/orders", "actors/promotions", "actors/receipts", "actors/stock"] {
         let mut files = Vec::new();
         let own = known(feature);
         sources_below(&root().join("actors/core/domain/src"), &mut files);

@@ -124,6 +124,11 @@ pub async fn find_sale(database: &DatabaseConnection, by: &SaleBy, own_store: &s
             let what = format!("receipt {sequence} of {store}/{till}");
             query.fetch_optional(database).await?.ok_or(FindError::Unknown { what })?
         }
+        SaleBy::Serial(serial) => {
+            let uid = trade::receipts::by_serial(database, serial, 1).await?.pop();
+            let uid = uid.ok_or_else(|| FindError::Unknown { what: format!("sale of the serial number {serial}") })?;
+            return find(database, uid.0).await;
+        }
         SaleBy::Fiscal(code) => {
             let what = format!("fiscal document {} of {}", code.number, code.device);
             by_fiscal(database, code).await?.ok_or(FindError::Unknown { what })?

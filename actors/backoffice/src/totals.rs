@@ -92,21 +92,34 @@ fn manual_discounts(line: &ReceiptLine) -> i64 {
     parts.iter().filter(|part| part.by == OffBy::Hand).map(|part| part.amount.minor()).sum()
 }
 
+/// Names the money of a receipt that is no revenue: its goods count on the day on which they are handed over.
+fn held_as(receipt: &Receipt) -> Option<&'static str> {
+    if receipt.moves_deposit() { Some("deposit_taken") } else { receipt.pays_debt().then_some("debt_paid") }
+}
+
 impl DayTotals {
     /// Add a closed receipt whose sums have been checked.
     pub(crate) fn add(&mut self, receipt: &Receipt) {
         let day: DayKey = (receipt.business_day, receipt.store.as_str().to_owned());
-        self.add_total(&day, receipt);
-        self.add_lines(&day, receipt);
-        taxes::add(&mut self.taxes, &day, receipt);
-        self.add_customers(&day, receipt);
+        let held_as = held_as(receipt);
+        self.add_total(&day, receipt, held_as.is_none());
+        if let Some(word) = held_as {
+            // The row offsets the money, so that the ways of payment still add up to the sales.
+            let sums = self.tenders.entry((day.clone(), word.to_owned())).or_default();
+            sums.receipts += 1;
+            sums.add(receipt.kind, -receipt.total.minor(), 0);
+        } else {
+            self.add_lines(&day, receipt);
+            taxes::add(&mut self.taxes, &day, receipt);
+            self.add_customers(&day, receipt);
+        }
         self.add_tenders(day, receipt);
     }
 
     /// Adds the receipt as a whole to its hour, its cashier and its store.
-    fn add_total(&mut self, day: &DayKey, receipt: &Receipt) {
+    fn add_total(&mut self, day: &DayKey, receipt: &Receipt, is_revenue: bool) {
         let kind = receipt.kind;
-        let total = receipt.total.minor();
+        let total = if is_revenue { receipt.total.minor() } else { 0 };
         let vat = receipt.vat.iter().map(|sum| sum.amount.minor()).sum();
         let hour =
             self.hours.entry((day.clone(), i64::from(receipt.till.0), i64::from(receipt.at.hour()))).or_default();
@@ -120,9 +133,7 @@ impl DayTotals {
             ReceiptKind::Sale => {
                 cashier.discounts += receipt.lines.iter().filter(|line| !line.voided).map(manual_discounts).sum::<i64>()
             }
-            ReceiptKind::Return if receipt.of.is_none() && receipt.of_fiscal.is_none() => {
-                cashier.without_receipt += total
-            }
+            ReceiptKind::Return if receipt.is_without_receipt() => cashier.without_receipt += total,
             ReceiptKind::Return => {}
         }
     }

@@ -15,6 +15,9 @@ pub enum CashierAction {
     Clear,
     Search,
     CheckPrice,
+    CheckStock,
+    /// Open the menu of customers' orders and debts.
+    Orders,
     /// Which promotions the lines got, and why not others.
     Explain,
     Customer,
@@ -126,6 +129,8 @@ pub const ALL: &[ActionDefinition] = &[
     define(CashierAction::Park, "park", Sale, &["F7"], &["SU", "RC", "ОТЛ", "ВІД"], "key-park"),
     define(CashierAction::Return, "return", Sale, &["F8"], &["RF", "ВЗ", "ПВ"], "key-return"),
     define(CashierAction::BuyBack, "buy_back", Sale, &["Ctrl+B"], &[], "key-buy-back"),
+    define(CashierAction::Orders, "orders", Sale, &["F11", "Ctrl+K"], &[], "key-orders"),
+    define(CashierAction::CheckStock, "check_stock", Sale, &["Ctrl+N"], &[], "key-stock"),
     define(CashierAction::Explain, "explain", Both, &["Ctrl+E"], &["WHY", "ПОЧЕМУ", "ЧОМУ"], "key-explain"),
     define(CashierAction::Buyer, "buyer", Both, &["Ctrl+R"], &[], "key-buyer"),
     define(CashierAction::CorrectTender, "correct_tender", Sale, &["Ctrl+T"], &[], "key-correct"),

@@ -99,6 +99,9 @@ pub fn lines(view: &TillView, money_in: MoneyWriter) -> [String; 2] {
         };
         return [total("display-total", view.total), last];
     }
+    if view.order.as_ref().is_some_and(|order| order.deposit_used.is_positive()) {
+        return [total("display-total", view.total), total("display-due", view.due)];
+    }
     let paid = !view.tenders.is_empty();
     match (view.lines.iter().find(|line| Some(line.line) == view.last_line), view.change) {
         _ if view.mode == TillMode::Paying && paid => {

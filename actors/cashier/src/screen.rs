@@ -6,10 +6,12 @@
 mod answer;
 mod count;
 mod form;
+mod form_layout;
 mod host;
 mod limits;
 mod list;
 mod menu;
+mod orders;
 mod page;
 mod payment;
 mod prompt_dialog;
@@ -41,11 +43,13 @@ use prompt_dialog::RepliedPrompt;
 use typing::{PendingLookup, TypingState};
 
 pub use count::CountDialog;
-pub(crate) use form::FormLayout;
-pub use form::{DialogField, DialogFieldKind, FormDialog, FormKind};
+pub use form::{DialogField, FormDialog};
+pub(crate) use form_layout::FormLayout;
+pub use form_layout::{DialogFieldKind, FormKind};
 pub(crate) use limits::UnusualNumber;
 pub use list::{ListChoices, ListDialog, ListPurpose};
 pub use menu::{CashierMenu, MenuRow, rows};
+pub(crate) use orders::OrderChoice;
 pub(crate) use page::{Confirmation, ScreenPage};
 pub use page::{InfoDialog, Notice};
 pub use prompt_dialog::PromptDialog;

@@ -12,7 +12,8 @@ use serde::Deserialize;
 use web::rights::StoreScope;
 use web::texts::Language;
 
-pub const EVENTS: [&str; 5] = ["alarm.raised", "alarm.cleared", "receipt.closed", "shift.closed", "stock.changed"];
+pub const EVENTS: [&str; 6] =
+    ["alarm.raised", "alarm.cleared", "receipt.closed", "shift.closed", "stock.changed", "order.changed"];
 /// The least that the Standard Webhooks specification allows.
 const SECRET_BYTES_MIN: usize = 24;
 

@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use chrono::{Datelike, Days, Months, NaiveDate};
 use domain::money::Money;
+use domain::serial_number::serial_number;
 use sea_orm::DbErr;
 use trade::receipts::{self, ReceiptKey, StoredReceiptKind};
 use web::address::with_query;
@@ -18,6 +19,9 @@ use web::rights::ViewSales;
 use crate::list::item_names;
 use crate::search::{PAGE_BUDGET, ReceiptFilter, SearchCursor, search};
 use crate::{LoadedReceipt, PATH, ReceiptsState, address, number};
+
+/// A piece is sold again only after it has come back.
+const SERIAL_SALES_MAX: u32 = 5;
 
 type PanelPage = Page<(), ReceiptsState>;
 
@@ -33,11 +37,15 @@ pub(crate) async fn contribute(page: PanelPage, topic: Rc<PageTopic>) -> Contrib
 }
 
 async fn for_search(page: &PanelPage, typed: &str) -> Result<Contribution, DbErr> {
-    let panel = match by_number(page, typed).await? {
-        // The codes of stores are usually in capitals, which few people type.
-        None => by_number(page, &typed.to_uppercase()).await?,
-        found => found,
-    };
+    let mut keys = Vec::from_iter(ReceiptKey::parse(typed));
+    // The codes of stores are usually in capitals, which few people type.
+    keys.extend(ReceiptKey::parse(&typed.to_uppercase()));
+    let mut rows = Vec::from_iter(listed(page, &keys).await?.into_iter().take(1));
+    if let Ok(serial) = serial_number(typed) {
+        let sales = receipts::by_serial(&page.reader, &serial, SERIAL_SALES_MAX).await?;
+        rows.extend(listed(page, &Vec::from_iter(sales.into_iter().map(ReceiptKey::Uid))).await?);
+    }
+    let panel = (!rows.is_empty()).then(|| Panel { title: page.tr("menu-receipts"), rows, ..Panel::default() });
     Ok(Contribution::of_panels(panel.into_iter().collect()))
 }
 
@@ -77,22 +85,25 @@ async fn for_customer(page: &PanelPage, numbers: &[String], may_see_numbers: boo
     Ok(answer)
 }
 
-async fn by_number(page: &PanelPage, typed: &str) -> Result<Option<Panel>, DbErr> {
-    let Some(key) = ReceiptKey::parse(typed) else { return Ok(None) };
-    let found = receipts::listing(&page.reader, &key).await?;
-    let Some(found) = found.filter(|found| page.principal.stores.has(found.address.store.as_str())) else {
-        return Ok(None);
-    };
-    let store = found.address.store.as_str();
-    let row = PanelRow {
-        icon: "receipt",
-        title: number(store, found.address.till, found.sequence),
-        href: address(store, found.address.till, found.sequence),
-        note: page.site.directory().store_name(store).to_owned(),
-        value: page.amount(found.total),
-        ..PanelRow::default()
-    };
-    Ok(Some(Panel { title: page.tr("menu-receipts"), rows: vec![row], ..Panel::default() }))
+/// Leaves out the receipts of stores that the visitor may not see.
+async fn listed(page: &PanelPage, keys: &[ReceiptKey]) -> Result<Vec<PanelRow>, DbErr> {
+    let mut rows = Vec::new();
+    for key in keys {
+        let found = receipts::listing(&page.reader, key).await?;
+        let Some(found) = found.filter(|found| page.principal.stores.has(found.address.store.as_str())) else {
+            continue;
+        };
+        let store = found.address.store.as_str();
+        rows.push(PanelRow {
+            icon: "receipt",
+            title: number(store, found.address.till, found.sequence),
+            href: address(store, found.address.till, found.sequence),
+            note: page.site.directory().store_name(store).to_owned(),
+            value: page.amount(found.total),
+            ..PanelRow::default()
+        });
+    }
+    Ok(rows)
 }
 
 /// The daily sums say where and when the customer came, so only the receipts of their last visits are read.

@@ -181,7 +181,7 @@ impl ReceiptFilter {
         let mut proofs = receipt.tenders.iter().filter_map(|tender| tender.proof.as_ref());
         let is_kind = match self.kind {
             "with_voids" => receipt.lines.iter().any(|line| line.voided) || !receipt.reductions.is_empty(),
-            "return_without_receipt" => receipt.of.is_none() && receipt.of_fiscal.is_none(),
+            "return_without_receipt" => receipt.is_without_receipt(),
             "with_discounts" => !receipt.discounts.is_empty(),
             _ => true,
         };

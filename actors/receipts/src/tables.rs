@@ -14,7 +14,7 @@ use crate::OperatorNames;
 pub(crate) fn lines(l10n: &Localizer, receipt: &Receipt) -> ReportTable {
     let mut builder = ReportBuilder::new(receipt.lines.iter().filter(|line| !line.voided))
         .text("item", |line| &line.code)
-        .text("name", |line| &line.name)
+        .text("name", |line| line.name_with_serial())
         .quantity("quantity", |line| line.quantity);
     if receipt.lines.iter().any(|line| !line.unit.is_piece()) {
         builder = builder.word("unit", |line| line.unit.symbol());

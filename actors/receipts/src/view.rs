@@ -159,6 +159,13 @@ async fn sections(
     let mut about = Section::new(l10n.tr("about"));
     about.facts = facts(l10n, &page.site.directory(), receipt, &staff);
     about.links = related(page, receipt).await?;
+    if let Some(order) = &receipt.order {
+        let link = page.link("customer-order", "/customer-orders".to_owned());
+        about.links.extend(link.map(|(label, list)| (label, format!("{list}/{}", order.id))));
+    }
+    if was_printed && !receipt.pays_debt() && !receipt.moves_deposit() {
+        about.links.extend(page.link("invoice", with_query("/invoices", [("receipt", loaded.number().as_str())])));
+    }
     about.links.extend(page.link("steps", with_query("/nodes/trace", [("receipt", loaded.number().as_str())])));
     about.links.push(("JSON".to_owned(), format!("{}?format=json", loaded.address())));
 

@@ -30,6 +30,7 @@ mod release;
 mod settles;
 mod witness;
 
+pub(crate) use authorise::declined;
 pub(crate) use gift::{check_load, check_loads};
 pub(crate) use identify::{CustomerAnswered, customer_digits};
 pub(crate) use limits::{check_cashier_limits, check_cashier_limits_of};

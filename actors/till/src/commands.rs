@@ -18,6 +18,7 @@ use crate::promoting;
 use crate::receipt_hooks::ReceiptHook;
 use crate::returns::{choose_next, pick};
 use crate::selling::check_price;
+use crate::stock::check_stock;
 use crate::taxes::exempt;
 use crate::till::Till;
 use crate::till_state::refused;
@@ -59,6 +60,9 @@ impl Till {
             }
             (TillCommand::Scan { data, .. }, Some(TillPrompt::Stamp { .. })) => {
                 self.answered(PromptAnswer::Stamp(data)).await
+            }
+            (TillCommand::Scan { data, .. }, Some(TillPrompt::Serial { .. })) => {
+                self.answered(PromptAnswer::Serial(data)).await
             }
             (TillCommand::Scan { data, .. }, Some(TillPrompt::Gift { .. })) => {
                 self.answered(PromptAnswer::Gift(data)).await
@@ -136,6 +140,9 @@ impl Till {
             Do::Weigh { data, tare } => self.weigh(data, tare).await,
             Do::RepeatLast => self.repeat_last().await,
             Do::CheckPrice { data } => check_price(till_state, &dialogue.answers, data).await,
+            Do::CheckStock { data } => check_stock(till_state, &dialogue.answers, data).await,
+            Do::PayDebt { number, amount } => Box::pin(self.pay_debt(&number, amount)).await,
+            Do::Order(command) => Box::pin(self.work_on_order(command)).await,
             Do::Explain => self.explain(),
             Do::Sell { item, quantity, price, vat } => self.sell(item, quantity, price, vat).await,
             Do::ChangeQuantity { line, quantity } => {
@@ -211,9 +218,12 @@ fn is_barred_in_correction(command: &TillCommand) -> bool {
     use TillCommand as Do;
     match command {
         Do::Pay { tender, .. } | Do::Return { tender, .. } => tender.wallet().is_some(),
-        Do::Burn { .. } | Do::ChangeToPoints { .. } | Do::Exchange { .. } | Do::BuyBack { .. } | Do::Park { .. } => {
-            true
-        }
+        Do::Burn { .. }
+        | Do::ChangeToPoints { .. }
+        | Do::Exchange { .. }
+        | Do::BuyBack { .. }
+        | Do::Park { .. }
+        | Do::Order(_) => true,
         _ => false,
     }
 }
@@ -248,5 +258,7 @@ fn changes_lines(command: &TillCommand) -> bool {
             | Do::Park { .. }
             | Do::ListParked
             | Do::Recall { .. }
+            | Do::PayDebt { .. }
+            | Do::Order(_)
     )
 }

@@ -39,11 +39,8 @@ impl Till {
         tender: TenderKind,
     ) -> Result<TillReply, TillError> {
         let till_state = &self.till_state;
-        till_state.may_sell()?;
-        if till_state.receipt().is_some() {
-            return Err(refused(SaleError::ReceiptOpen));
-        }
-        if !is_money(tender) || (tender.needs_terminal() && !self.devices.has_terminal(tender)) {
+        till_state.require_no_receipt()?;
+        if !tender.is_money() || (tender.needs_terminal() && !self.devices.has_terminal(tender)) {
             return Err(refused(SaleError::TenderNotTaken(tender)));
         }
         unsettled::require_free_terminal(till_state, tender)?;
@@ -68,10 +65,6 @@ impl Till {
     }
 }
 
-fn is_money(tender: TenderKind) -> bool {
-    tender == TenderKind::Cash || tender.is_electronic()
-}
-
 async fn find_correctable(till_state: &TillState, sequence: Option<u64>) -> Result<FoundReceipt, TillError> {
     let database = &till_state.database.reader;
     let own = match sequence {
@@ -89,7 +82,8 @@ async fn find_correctable(till_state: &TillState, sequence: Option<u64>) -> Resu
 fn is_correctable(sale: &Sale, open_shift: u32) -> bool {
     sale.kind == ReceiptKind::Sale
         && sale.shift == open_shift
-        && sale.tenders.iter().all(|paid| is_money(paid.tender))
+        && sale.tenders.iter().all(|paid| paid.tender.is_money())
+        && !sale.moves_deposit()
         // The return would free the seats of tickets.
         && sale.lines.iter().all(|line| line.voided || line.ticket.is_none())
         && sale.accounts.iter().all(|movement| movement.kind == MovementKind::Earn)

@@ -32,6 +32,7 @@ pub(crate) struct PromptAnswers {
     pub(crate) old_enough: Option<bool>,
     pub(crate) mark: Option<String>,
     pub(crate) stamp: Option<String>,
+    pub(crate) serial: Option<String>,
     pub(crate) price: Option<Money>,
     pub(crate) quantity: Option<Quantity>,
     pub(crate) gift: Option<String>,

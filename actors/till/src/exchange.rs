@@ -7,14 +7,13 @@ use domain::ids::ReceiptId;
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::receipt::off::OffBy;
-use domain::receipt::{Line, LineSource, OpenReceipt, ReceiptInput, ReceiptKind, ReceiptState, Tender};
+use domain::receipt::{Line, LineSource, ReceiptInput, ReceiptKind, ReceiptState};
 use domain::sale_error::SaleError;
 use domain::tender::TenderKind;
 use messages::v1::settings::CashRules;
 use messages::v1::till::{ReturnLine, TillError, TillReply};
 use messages::v1::view::ExchangeShown;
 
-use crate::accounts::check_cashier_limits;
 use crate::deferred::LinkedReceipt;
 use crate::dialogue::ends_exchange;
 use crate::draft::ReceiptDraft;
@@ -46,28 +45,6 @@ impl TillState {
                 returned.live_lines().cloned().collect()
             }
             _ => Vec::new(),
-        }
-    }
-
-    /// Returns the part of the open sale that returned goods will pay, until it becomes the sale's first tender.
-    pub(crate) fn credit(&self) -> Money {
-        match (self.receipt(), self.exchange_return()) {
-            (Some(sale), Some(return_draft)) if *sale.state() == ReceiptState::Open => {
-                return_draft.receipt.due().min(sale.due())
-            }
-            _ => Money::ZERO,
-        }
-    }
-
-    /// Lets the lines change again if no payment of the difference stands.
-    pub(crate) async fn withdraw_credit(&mut self) {
-        let only_credit = |sale: &OpenReceipt| matches!(sale.paid()[..], [(TenderKind::Exchange, _)]);
-        if self.status().linked.is_some()
-            && self.receipt().is_some_and(only_credit)
-            && let Ok(records) = self.decide(&ReceiptInput::UndoTender)
-            && let Err(error) = self.commit(TillChanges::of(records)).await
-        {
-            tracing::warn!(%error, "cannot reopen the lines of an exchange yet");
         }
     }
 }
@@ -143,35 +120,17 @@ impl Till {
         Ok(dialogue.added(till_state, line))
     }
 
-    /// Tenders the returned goods before the customer's first payment, of `offered`. Returns whether they pay the whole
-    /// sale. What could stop the return is checked here, while the sale can still be cancelled.
-    pub(crate) async fn tender_credit(&mut self, offered: Money) -> Result<bool, TillError> {
-        let is_open = self.till_state.receipt().is_some_and(|sale| *sale.state() == ReceiptState::Open);
-        let Some(return_draft) = self.till_state.exchange_return().filter(|_| is_open) else { return Ok(false) };
-
-        let credit = self.till_state.credit();
-        let mut cash = return_draft.receipt.due() - credit;
+    /// Checks what could stop the return, while the sale can still be cancelled.
+    pub(crate) async fn require_refundable(&mut self, return_draft: &ReceiptDraft) -> Result<(), TillError> {
+        let mut cash = return_draft.receipt.due() - self.till_state.credit();
         if let Some(of) = return_draft.receipt.opening().of {
             let found = sale(&self.till_state, of).await?;
             require_returnable(Some(&return_draft.receipt), &found)?;
             let parts = self.refundable(&found).await?.plan(AS_PAID, cash).map_err(refused)?;
             cash = cash_of(&parts);
         }
-        let till_state = &mut self.till_state;
-        till_state.shift()?.decide_drawer(cash).map_err(refused)?;
-        till_state.require_vat_rates_of(&return_draft.records).await?;
-        if credit.is_zero() {
-            return Ok(false);
-        }
-
-        let input = ReceiptInput::Tender { tender: Tender::new(TenderKind::Exchange, credit), rounding: None };
-        let covered = till_state.after_input(&input)?.is_unfinished();
-        if covered && !offered.is_zero() {
-            return Err(refused(SaleError::OverDue { due: Money::ZERO }));
-        }
-        let permitted = check_cashier_limits(till_state, &[]).await?;
-        till_state.commit(permitted.and(TillChanges::of(till_state.decide(&input)?))).await?;
-        Ok(covered)
+        self.till_state.shift()?.decide_drawer(cash).map_err(refused)?;
+        self.till_state.require_vat_rates_of(&return_draft.records).await
     }
 }
 
@@ -210,6 +169,8 @@ fn require_unpaid_sale(till_state: &TillState) -> Result<(), TillError> {
     match till_state.receipt() {
         Some(receipt) if receipt.opening().kind == ReceiptKind::Return => Err(refused(SaleError::ReceiptOpen)),
         Some(receipt) if *receipt.state() != ReceiptState::Open => Err(refused(SaleError::PaymentBegun)),
+        Some(receipt) if receipt.order().is_some() => Err(refused(SaleError::OrderOpen)),
+        Some(receipt) if receipt.moves_only_money() => Err(refused(SaleError::OnlyMoney)),
         _ => Ok(()),
     }
 }

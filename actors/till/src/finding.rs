@@ -1,4 +1,4 @@
-//! Finds a sale by what is printed on its receipt, at this till and in the nodes above.
+//! Finds a sale by what is printed on its receipt or by a serial number, at this till and in the nodes above.
 
 use std::time::Duration;
 
@@ -6,10 +6,11 @@ use domain::fiscal_code::FiscalCode;
 use domain::ids::{ReceiptId, TillId};
 use domain::receipt::ReceiptKind;
 use domain::sale_error::SaleError;
+use domain::serial_number::serial_number;
 use link::requests::{FindSaleRpc, RequestError, ask_above};
 use messages::v1::receipt::{FoundReceipt, Receipt as Closed, ReturnedLine};
 use messages::v1::requests::SaleBy;
-use messages::v1::till::{TillError, TillReply};
+use messages::v1::till::{ReturnLine, TillError, TillReply};
 
 use crate::store;
 use crate::till_state::{TillState, read_error, refused};
@@ -22,9 +23,33 @@ pub(crate) struct UpstreamUnreachable;
 
 pub(crate) async fn find_sale(till_state: &TillState, text: String) -> Result<TillReply, TillError> {
     till_state.may_sell()?;
-    let by = sale_by(till_state, &text)?;
-    let found = load_sale(till_state, &by, &text).await?;
-    Ok(TillReply { found: Some(Box::new(found)), ..TillReply::default() })
+    let by_receipt = match sale_by(till_state, &text) {
+        Ok(by) => load_sale(till_state, &by, &text).await,
+        Err(error) => Err(error),
+    };
+    let (found, picked) = match (by_receipt, serial_number(&text)) {
+        (Err(error), Ok(serial)) if matches!(error.code(), "sale_not_found" | "sale_unreachable") => {
+            // Waiting a second time would not help a till that is cut off.
+            let is_cut_off = error.code() == "sale_unreachable";
+            let by = SaleBy::Serial(serial.clone());
+            let found = match own_sale(till_state, &by).await.map_err(read_error)? {
+                Some(own) if is_cut_off => with_own_returns(till_state, own, Vec::new()).await?,
+                None if is_cut_off => return Err(error),
+                _ => load_sale(till_state, &by, &text).await?,
+            };
+            let picked = numbered_piece(&found, &serial).map(|line| vec![line]);
+            (found, picked)
+        }
+        (found, _) => (found?, None),
+    };
+    Ok(TillReply { found: Some(Box::new(found)), picked, ..TillReply::default() })
+}
+
+/// Finds the line of a sale that has this serial number.
+pub(crate) fn numbered_piece(found: &FoundReceipt, serial: &str) -> Option<ReturnLine> {
+    let mut lines = found.receipt.lines.iter().filter(|line| !line.voided);
+    let line = lines.find(|line| line.fiscal.serial_number.as_deref() == Some(serial))?;
+    Some(ReturnLine { line: line.line, quantity: line.quantity })
 }
 
 /// Parses a number of this till ("117"), of another one ("2-117", "S1/2-117"), a uid, or the text of a QR code.
@@ -59,25 +84,38 @@ pub(crate) fn fiscal_code(text: &str) -> Result<FiscalCode, TillError> {
 async fn load_sale(till_state: &TillState, by: &SaleBy, text: &str) -> Result<FoundReceipt, TillError> {
     let own = own_sale(till_state, by).await.map_err(read_error)?;
     let upstream = ask_upstream(till_state, by).await;
-    let (receipt, mut returned) = match (own, upstream) {
+    let (receipt, returned) = match (own, upstream) {
         // Returns at other tills count too, but an unreachable store does not hold up the customer.
-        (Some(own), Ok(Some(found))) => (own, found.returned),
+        (Some(own), Ok(Some(found))) if own.uid == found.receipt.uid => (own, found.returned),
+        // A piece with a serial number has come back, and another till has sold it again.
+        (Some(own), Ok(Some(found))) if own.at < found.receipt.at => (found.receipt, found.returned),
         (Some(own), _) => (own, Vec::new()),
         (None, Ok(Some(found))) => (found.receipt, found.returned),
         (None, Ok(None)) => {
             return Err(refused(match by {
                 SaleBy::Uid(uid) => SaleError::UnknownReceipt(*uid),
-                SaleBy::Number { .. } | SaleBy::Fiscal(_) => SaleError::SaleNotFound(text.to_owned()),
+                SaleBy::Number { .. } | SaleBy::Fiscal(_) | SaleBy::Serial(_) => {
+                    SaleError::SaleNotFound(text.to_owned())
+                }
             }));
         }
         (None, Err(UpstreamUnreachable)) => {
             return Err(refused(match by {
                 SaleBy::Uid(uid) => SaleError::StoreUnreachable(*uid),
-                SaleBy::Number { .. } | SaleBy::Fiscal(_) => SaleError::SaleUnreachable(text.to_owned()),
+                SaleBy::Number { .. } | SaleBy::Fiscal(_) | SaleBy::Serial(_) => {
+                    SaleError::SaleUnreachable(text.to_owned())
+                }
             }));
         }
     };
+    with_own_returns(till_state, receipt, returned).await
+}
 
+async fn with_own_returns(
+    till_state: &TillState,
+    receipt: Closed,
+    mut returned: Vec<ReturnedLine>,
+) -> Result<FoundReceipt, TillError> {
     merge(&mut returned, store::returned(&till_state.database.reader, receipt.uid).await.map_err(read_error)?);
     if receipt.kind != ReceiptKind::Sale {
         return Err(refused(SaleError::NotASale));
@@ -89,6 +127,13 @@ async fn own_sale(till_state: &TillState, by: &SaleBy) -> Result<Option<Closed>,
     let database = &till_state.database.reader;
     match by {
         SaleBy::Uid(uid) => store::receipt(database, *uid).await,
+        SaleBy::Serial(serial) => {
+            let uid = store::mark_sold(database, &store::serial_key(serial)).await?;
+            match uid.and_then(|uid| uid.parse().ok()) {
+                Some(uid) => store::receipt(database, ReceiptId(uid)).await,
+                None => Ok(None),
+            }
+        }
         SaleBy::Fiscal(code) => store::receipt_by_fiscal(database, &code.device, code.number).await,
         SaleBy::Number { store, till, sequence } => {
             let here = *till == till_state.settings.till

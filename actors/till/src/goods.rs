@@ -5,7 +5,7 @@ use domain::barcode::ScannedCode;
 use domain::barcode::stamp::is_egais_stamp;
 use domain::ids::ItemCode;
 use domain::loyalty::{gift, phone};
-use domain::money::Price;
+use domain::money::{Money, Price};
 use domain::promotion::LineFacts;
 use domain::quantity::Quantity;
 use domain::receipt::account::AccountLoad;
@@ -18,12 +18,13 @@ use domain::tender::Wallet;
 use domain::vat::VatRate;
 use messages::v1::catalogue::Item;
 use messages::v1::document::{AuditKind, AuditNoted};
-use messages::v1::settings::Loyalty;
+use messages::v1::settings::{Loyalty, ReceiptText};
 use messages::v1::till::{ItemShown, TillError, TillPrompt, VariantShown, WholeLine};
 
 use crate::accounts::check_load;
 use crate::catalogue::LookupResult;
 use crate::dialogue::PromptAnswers;
+use crate::receipt_text::MoneyLine;
 use crate::store::TillChanges;
 use crate::till_state::{TillState, read_error, refused};
 use crate::till_status::JournalRecord;
@@ -134,7 +135,7 @@ pub(crate) async fn check_line(
     let mut permitted = TillChanges::default().noting(old_label_note(till_state, item, &line));
     if line.source == LineSource::OpenPrice {
         permitted = permit_price(till_state, Some(item), line.price).await?;
-    } else if let Some([from, to]) = item.open_price {
+    } else if let Some([from, to]) = item.open_price.filter(|_| line.traits.collected.is_none()) {
         let Some(price) = answered.price else {
             return Err(TillError::Asks(TillPrompt::Price { name: item.name.clone(), from, to }));
         };
@@ -155,6 +156,9 @@ pub(crate) async fn check_line(
     if item.excise_stamp && item.unit.is_piece() {
         unit_codes::add_stamp(till_state, answered, &mut line)?;
     }
+    if item.has_serial && item.unit.is_piece() {
+        unit_codes::add_serial(till_state, answered, &mut line).await?;
+    }
     let dates = expiry::check_dates(till_state, &mut line, scanned).await?;
     check_load(till_state, &mut line).await?;
     Ok(CheckedLine { line, answers, permitted: permitted.and(dates.permitted), is_past_date: dates.is_past })
@@ -163,7 +167,7 @@ pub(crate) async fn check_line(
 /// Notes a label whose sum does not follow from the item's price: the scale or the label has an old price, or somebody
 /// set a price at the scale. The customer pays what the label says.
 fn old_label_note(till_state: &TillState, item: &Item, line: &NewLine) -> Option<AuditNoted> {
-    if line.source != LineSource::Label || line.traits.facts.is_pack {
+    if line.source != LineSource::Label || line.traits.facts.is_pack || line.traits.collected.is_some() {
         return None;
     }
     let amount = line.amount?;
@@ -318,6 +322,17 @@ pub(crate) fn line_of(till_state: &TillState, item: Item, quantity: Quantity) ->
     let source = LineSource::Catalogue;
     let line = NewLine { traits, source, ..entered(item.code, item.name, item.price, quantity, item.vat) };
     till_state.with_taxes(line, item.tax_class.as_ref())
+}
+
+/// Makes the one line of a receipt that moves a deposit or pays off a debt. It has no tax, and its sum is final.
+pub(crate) fn money_line(till_state: &TillState, what: MoneyLine<'_>, amount: Money) -> NewLine {
+    let store = till_state.catalogue.directory().profile(&till_state.settings.store);
+    let name = what.name(till_state.section::<ReceiptText>().language_at(Some(&store)));
+    let mut line = entered(ItemCode(what.code().to_owned()), name, amount, Quantity::ONE, VatRate::None);
+    line.amount = Some(amount);
+    line.source = LineSource::Label;
+    line.traits.no_discount = true;
+    line
 }
 
 /// Makes a line with a manually entered price.

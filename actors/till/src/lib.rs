@@ -23,6 +23,7 @@
 //! - `dialogue`: prompts to the cashier, and the last results; `prompting` runs a command again with the answer.
 //! - `linked`: pairs of receipts, for `exchange` and `correction`.
 //! - `accounts`: customers, their points and gift cards.
+//! - `orders`, `debts`: customers' orders with their deposits, and what was bought on credit.
 //! - `pricing`, `store_clock`, `promoting`: the store's prices and time, promotions and coupons.
 //! - `participants`: features that take part in receipts, such as `marks`. One implements `receipt_hooks` and joins
 //!   with a row in [`TillPorts`].
@@ -38,6 +39,8 @@ mod changing;
 mod commands;
 mod correction;
 mod counter;
+mod credit;
+mod debts;
 mod deferred;
 mod dialogue;
 mod draft;
@@ -50,6 +53,7 @@ mod linked;
 mod marks;
 pub mod old;
 mod operations;
+mod orders;
 mod parking;
 mod participants;
 mod paying;
@@ -70,6 +74,7 @@ mod saga;
 mod selling;
 mod settings;
 mod staff;
+mod stock;
 mod store;
 mod store_clock;
 mod taxes;

@@ -49,6 +49,10 @@ impl Till {
                 // Parking frees the check, which could then be paid twice.
                 return Err(refused(SaleError::OnCheck));
             }
+            if receipt.order().is_some() {
+                // Parking frees the order, which could then be handed over twice.
+                return Err(refused(SaleError::OrderOpen));
+            }
             if receipt.live_lines().any(|line| line.traits.ticket.is_some()) {
                 return Err(refused(SaleError::HasTickets));
             }
@@ -85,10 +89,7 @@ impl Till {
 
     pub(crate) async fn recall(&mut self, parked: Option<ReceiptId>) -> Result<TillReply, TillError> {
         let Till { till_state, devices, dialogue, accounts, participants, .. } = self;
-        till_state.may_sell()?;
-        if till_state.receipt().is_some() {
-            return Err(refused(SaleError::ReceiptOpen));
-        }
+        till_state.require_no_receipt()?;
 
         let uid = match parked {
             Some(uid) => uid,
@@ -307,6 +308,7 @@ async fn recalled_line(
     new.traits.mark = line.fiscal.kept_mark.as_deref().cloned();
     new.traits.fiscal.is_part_of_unit = line.fiscal.is_part_of_unit;
     new.traits.fiscal.excise_stamp.clone_from(&line.fiscal.excise_stamp);
+    new.traits.fiscal.serial_number.clone_from(&line.fiscal.serial_number);
     if line.fiscal.has_lawful_price && line.of_line.is_none() {
         new.set_lawful_price(regular_amount);
     }

@@ -64,6 +64,7 @@ impl Till {
         }
 
         let receipt_kind = receipt.opening().kind;
+        let refunds_deposit = receipt_kind == ReceiptKind::Return && receipt.order().is_some();
         let returned_sale = receipt.opening().of;
         let account =
             accounts.takes_from(till_state, kind, number.as_ref()).filter(|_| receipt_kind == ReceiptKind::Sale);
@@ -72,6 +73,9 @@ impl Till {
         till_state.decide(&input)?;
         require_cash_in_drawer(till_state, receipt_kind, &tender)?;
 
+        if refunds_deposit {
+            return Box::pin(self.refund_deposit(tender)).await;
+        }
         if let Some(wallet) = account {
             let permitted = check_cashier_limits(till_state, &[]).await?;
             let taken = accounts.pay(till_state, wallet, tender, pin, permitted).await?;

@@ -13,7 +13,10 @@ use crate::till::Till;
 use crate::till_state::{MissingRightRequest, TillState, read_error, refused};
 
 /// An answer that is refused with one of these codes was probably mistyped, so the till prompts again.
-const TYPING_MISTAKES: [&str; 9] = [
+const TYPING_MISTAKES: [&str; 12] = [
+    "not_a_serial",
+    "serial_twice",
+    "over_debt",
     "not_the_mark",
     "not_a_stamp",
     "stamp_twice",
@@ -66,7 +69,10 @@ impl Till {
             (TillPrompt::Item { .. }, PromptAnswer::Item(code)) => pending.answers.item = Some(code),
             (TillPrompt::Mark { .. }, PromptAnswer::Mark(code)) => pending.answers.mark = Some(code),
             (TillPrompt::Stamp { .. }, PromptAnswer::Stamp(code)) => pending.answers.stamp = Some(code),
-            (TillPrompt::Price { .. }, PromptAnswer::Price(price)) => pending.answers.price = Some(price),
+            (TillPrompt::Serial { .. }, PromptAnswer::Serial(serial)) => pending.answers.serial = Some(serial),
+            (TillPrompt::Price { .. } | TillPrompt::Debt { .. }, PromptAnswer::Price(price)) => {
+                pending.answers.price = Some(price)
+            }
             (TillPrompt::Quantity { .. }, PromptAnswer::Quantity(quantity)) => {
                 pending.answers.quantity = Some(quantity)
             }
@@ -87,11 +93,15 @@ impl Till {
             && !matches!(before.prompt, TillPrompt::Age { .. } | TillPrompt::Approval { .. })
             && TYPING_MISTAKES.contains(&code.as_str())
         {
-            let answers = PromptAnswers {
-                item: before.answers.item.clone(),
-                old_enough: before.answers.old_enough,
-                quantity: before.answers.quantity.filter(|quantity| quantity.is_positive()),
-                ..PromptAnswers::default()
+            let answers = match before.prompt {
+                // It is asked last, so all other answers were right.
+                TillPrompt::Serial { .. } => PromptAnswers { serial: None, ..before.answers.clone() },
+                _ => PromptAnswers {
+                    item: before.answers.item.clone(),
+                    old_enough: before.answers.old_enough,
+                    quantity: before.answers.quantity.filter(|quantity| quantity.is_positive()),
+                    ..PromptAnswers::default()
+                },
             };
             self.dialogue.pending = Some(PendingCommand { answers, ..before });
         }

@@ -2,7 +2,8 @@
 //!
 //! Modules: `template` parses a template, `fields` defines its fields, `writing` renders it for one receipt, `layout`
 //! fits the lines to the paper, `words` has what depends on the language and the country. `reports` draws shift
-//! reports and cash slips, `example` a receipt for previews and test prints.
+//! reports and cash slips, `orders` the slip of a customer's order, `example` a receipt for previews and test
+//! prints.
 //!
 //! Invariants:
 //! - RT-1 No line is wider than the paper, whatever the names, the sums and the template are.
@@ -26,6 +27,7 @@ pub use example::example;
 pub(crate) use example::example_at;
 use fields::SlipData;
 use layout::{SlipLayout, Style};
+pub(crate) use orders::{MoneyLine, order_slip};
 pub(crate) use reports::{DrawerCount, ShiftReport, cash_slip, shift_report};
 pub use template::{Problem, TemplateError};
 use words::{CHANGE_IN_POINTS, COPY, NO_RECEIPT, NOT_FISCAL, SlipLocalizer, TEMPLATE, TEST, TRAINING, Translations};
@@ -34,6 +36,7 @@ mod example;
 mod fields;
 mod heading;
 mod layout;
+mod orders;
 mod reports;
 mod template;
 #[cfg(test)]

@@ -11,7 +11,6 @@ use db::writes::Writes;
 use devices::fiscal::{FiscalDevice, FiscalDocument, FiscalDocumentKind, FiscalError};
 use domain::ids::{OperatorNumber, ReceiptId};
 use domain::money::Money;
-use domain::receipt::ReceiptKind;
 use domain::sale_error::SaleError;
 use domain::shift::{Shift, ShiftContribution};
 use futures_util::future::BoxFuture;
@@ -161,7 +160,7 @@ fn shift_contribution(receipt: &v1::Receipt) -> ShiftContribution {
     ShiftContribution {
         kind,
         total: receipt.total,
-        without_receipt: kind == ReceiptKind::Return && receipt.of.is_none() && receipt.of_fiscal.is_none(),
+        without_receipt: receipt.is_without_receipt(),
         tenders: tenders.collect(),
         change: receipt.change,
         turnover: live().map(|line| (line.vat_rate, line.amount)).collect(),

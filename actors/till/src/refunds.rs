@@ -78,6 +78,12 @@ impl Till {
         self.pay_back(&found, parts).await
     }
 
+    /// Has the terminal refund a part of the payment whose proof it has.
+    pub(crate) async fn refund_to_card(&mut self, part: Tender) -> Result<TillReply, TillError> {
+        let of = part.proof.map(|proof| proof.reference).filter(|of| !of.starts_with(SEEN_ON_SLIP));
+        self.ask_terminal(part.kind, part.amount, PendingPaymentKind::Refund { of }).await
+    }
+
     /// Pays `parts` one after another. If one fails, the return stays open with the rest due.
     pub(crate) async fn pay_back(&mut self, found: &FoundReceipt, parts: Vec<Tender>) -> Result<TillReply, TillError> {
         self.participants.change(&mut self.till_state, ReceiptHook::Paying).await?;
@@ -87,8 +93,7 @@ impl Till {
 
         for part in unpaid_parts {
             if self.devices.has_terminal(part.kind) && part.amount.is_positive() {
-                let of = part.proof.map(|proof| proof.reference).filter(|of| !of.starts_with(SEEN_ON_SLIP));
-                let reply = self.ask_terminal(part.kind, part.amount, PendingPaymentKind::Refund { of }).await?;
+                let reply = self.refund_to_card(part).await?;
                 if reply.receipt.is_some() {
                     return Ok(reply);
                 }

@@ -9,6 +9,7 @@ use domain::receipt::{OpenReceipt, ReceiptEvent, ReceiptInput, ReceiptKind, Tend
 use domain::returns::{self, SoldLine};
 use domain::rights::{RightRequest, TillRight};
 use domain::sale_error::SaleError;
+use domain::serial_number::serial_number;
 use domain::tender::TenderKind;
 use messages::v1::receipt::FoundReceipt;
 use messages::v1::settings::SaleRules;
@@ -20,7 +21,7 @@ use crate::accounts::{
 use crate::catalogue::LookupResult;
 use crate::dialogue::PromptAnswers;
 use crate::draft::ReceiptDraft;
-use crate::finding::{fiscal_code, sale};
+use crate::finding::{fiscal_code, numbered_piece, sale};
 use crate::goods::not_one_item;
 use crate::marks::claim_for_return;
 use crate::promoting::price_return;
@@ -190,7 +191,12 @@ pub(crate) async fn pick(
 ) -> Result<TillReply, TillError> {
     till_state.may_sell()?;
     let scanned = identify(till_state, answers, data).await?;
-    let Some(code) = scanned.item().map(|item| item.code.clone()) else { return Err(not_one_item(scanned, data)) };
+    let Some(code) = scanned.item().map(|item| item.code.clone()) else {
+        let found = sale(till_state, of).await?;
+        let piece = serial_number(data).ok().and_then(|serial| numbered_piece(&found, &serial));
+        let piece = piece.ok_or_else(|| not_one_item(scanned, data))?;
+        return Ok(TillReply { picked: Some(vec![piece]), ..TillReply::default() });
+    };
     let (label_quantity, label_amount) = match scanned {
         LookupResult::Weighed { quantity, .. } | LookupResult::Pieces { quantity, .. } => (Some(quantity), None),
         LookupResult::Priced { amount, .. } => (None, Some(amount)),
@@ -234,10 +240,7 @@ fn require_return_period(till_state: &TillState, age: TimeDelta) -> Result<(), T
 /// cannot be found now, it is a return against that sale: the cashier enters the goods, and the head office matches
 /// them later.
 pub(crate) async fn choose_next(till_state: &mut TillState, code: Option<String>) -> Result<TillReply, TillError> {
-    till_state.may_sell()?;
-    if till_state.receipt().is_some() {
-        return Err(refused(SaleError::ReceiptOpen));
-    }
+    till_state.require_no_receipt()?;
 
     let chosen = match (code, till_state.status().kind) {
         (Some(code), _) => {

@@ -155,9 +155,9 @@ impl Till {
     /// first.
     pub(crate) async fn cancel(&mut self) -> Result<TillReply, TillError> {
         let Some(receipt) = self.till_state.receipt() else { return Err(refused(SaleError::NoReceipt)) };
-        // The lines of a check are still owed afterwards, so cancelling hides nothing.
-        let is_check = |line: &Line| line.source == LineSource::Ordered;
-        let untouched = receipt.lines().iter().all(is_check) && receipt.tenders().is_empty();
+        // The lines of a check or an order are still owed afterwards, so cancelling hides nothing.
+        let stays_owed = |line: &Line| line.source == LineSource::Ordered || line.traits.collected.is_some();
+        let untouched = receipt.lines().iter().all(stays_owed) && receipt.tenders().is_empty();
         // The goods of such a return have already paid for a sale: without it the books do not balance.
         let right = if ends_exchange(receipt) { TillRight::ResolveConflict } else { TillRight::CancelReceipt };
         self.require_not_registered().await?;

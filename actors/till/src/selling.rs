@@ -14,6 +14,7 @@ use messages::v1::till::{ItemChoice, TillError, TillPrompt, TillReply, WholeLine
 use crate::catalogue::LookupResult;
 use crate::dialogue::PromptAnswers;
 use crate::goods::{self, CheckedLine, line_of};
+use crate::orders::price_as_ordered;
 use crate::pricing::scanned_barcode;
 use crate::receipt_hooks::ReceiptHook;
 use crate::staff::noted_grants;
@@ -99,6 +100,7 @@ impl Till {
             // Repeat the entered price, without the traits that belong to that one piece.
             let mut traits = LineTraits { mark: None, deposit_of: None, load: None, ..last.traits };
             traits.fiscal.excise_stamp = None;
+            traits.fiscal.serial_number = None;
             let line = goods::entered(last.code, last.name, last.price, Quantity::ONE, last.vat_rate);
             return self.add_line(item, NewLine { traits, taxes: last.taxes, ..line }, None).await;
         }
@@ -126,10 +128,10 @@ impl Till {
     }
 
     /// Checks and adds a line; `item` is `None` if it is not in the catalogue. The first line opens the receipt.
-    async fn add_line(
+    pub(crate) async fn add_line(
         &mut self,
         item: Option<Item>,
-        line: NewLine,
+        mut line: NewLine,
         scanned: Option<&str>,
     ) -> Result<TillReply, TillError> {
         let Till { till_state, devices, dialogue, participants, .. } = self;
@@ -138,6 +140,10 @@ impl Till {
             // The return of a sale stays open when its refund fails. It must not take goods that were never sold.
             return Err(refused(SaleError::ReceiptOpen));
         }
+        if till_state.receipt().is_some_and(OpenReceipt::moves_only_money) {
+            return Err(refused(SaleError::OnlyMoney));
+        }
+        price_as_ordered(till_state, &mut line)?;
         if !line.price.is_zero() && item.as_ref().is_none_or(|item| !item.gift_card) {
             // The commit would refuse it too, but only after the cashier was asked for an age or a supervisor.
             till_state.require_one_tax(&line.name, &line.taxes)?;
@@ -147,7 +153,10 @@ impl Till {
         let CheckedLine { mut line, mut answers, permitted, is_past_date } = match &item {
             Some(item) => goods::check_line(till_state, &dialogue.answers, item, line, scanned).await?,
             None => {
-                let permitted = goods::permit_price(till_state, None, line.price).await?;
+                let permitted = match line.traits.collected {
+                    Some(_) => TillChanges::default(),
+                    None => goods::permit_price(till_state, None, line.price).await?,
+                };
                 CheckedLine { line, answers: Vec::new(), permitted, is_past_date: false }
             }
         };

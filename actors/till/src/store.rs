@@ -386,11 +386,18 @@ pub(crate) fn returned_key(identity: &str) -> String {
     format!("returned {identity}")
 }
 
-/// Records marked units and stamped bottles as sold, or as returned.
+/// `mark_sold` keeps the sale of a piece with a serial number under this key.
+pub(crate) fn serial_key(serial: &str) -> String {
+    format!("serial {serial}")
+}
+
+/// Records marked units, stamped bottles and numbered pieces as sold, or as returned.
 async fn write_marks(writes: &mut Writes<'_>, receipt: &v1::Receipt) -> Result<(), DbErr> {
     let lines = receipt.lines.iter().filter(|line| !line.voided);
-    let marks: Vec<&String> = lines.flat_map(|line| line.mark.iter().chain(&line.fiscal.excise_stamp)).collect();
-    for mark in marks {
+    let keys = |line: &v1::ReceiptLine| {
+        [line.mark.clone(), line.fiscal.excise_stamp.clone(), line.fiscal.serial_number.as_deref().map(serial_key)]
+    };
+    for mark in &Vec::from_iter(lines.flat_map(keys).flatten()) {
         let (now, before) = match receipt.kind {
             ReceiptKind::Sale => (mark.clone(), returned_key(mark)),
             ReceiptKind::Return => (returned_key(mark), mark.clone()),

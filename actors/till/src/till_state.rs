@@ -229,6 +229,12 @@ impl TillState {
         self.require_disk_room()
     }
 
+    /// Refuses unless the till may sell and is between receipts.
+    pub(crate) fn require_no_receipt(&self) -> Result<(), TillError> {
+        self.may_sell()?;
+        if self.receipt.is_some() { Err(refused(SaleError::ReceiptOpen)) } else { Ok(()) }
+    }
+
     /// Refuses a sale in a shift that was opened for returns only.
     pub(crate) fn shift_allows(&self, kind: ReceiptKind) -> Result<(), TillError> {
         if self.status().returns_only && kind == ReceiptKind::Sale {

@@ -7,10 +7,11 @@ use std::collections::BTreeMap;
 
 use chrono::{DateTime, FixedOffset, NaiveDate};
 use domain::fiscal_code::FiscalCode;
-use domain::ids::OperatorNumber;
+use domain::ids::{OperatorNumber, ReceiptId};
 use domain::loyalty::limits::{self, SoFar};
 use domain::money::Money;
 use domain::receipt::fiscal::{Buyer, CorrectionBasis};
+use domain::receipt::order::OrderStep;
 use domain::receipt::{OpenReceipt, ReceiptEvent, ReceiptKind};
 use domain::rights::RightGrant;
 use domain::shift::Shift;
@@ -101,6 +102,9 @@ pub(crate) struct TillStatus {
     /// Earlier releases never settled.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) has_ever_settled: bool,
+    /// It is the last receipt of this shift that was about a customer's order.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) last_order_receipt: Option<ReceiptId>,
 }
 
 impl TillStatus {
@@ -215,12 +219,19 @@ impl TillStatus {
         }
         if is_closed || matches!(event, ReceiptEvent::Cancelled { .. } | ReceiptEvent::Parked { .. }) {
             self.correction = None;
+            if let Some(receipt) = receipt.filter(|receipt| receipt.order().is_some()) {
+                self.last_order_receipt = Some(receipt.opening().uid);
+            }
             // Both receipts of an exchange or a corrected tender name the buyer.
             if !is_closed || self.linked.is_none() {
                 self.buyer = Buyer::default();
             }
         }
         match event {
+            // A placement ends in the same commit, before `receipt` knows of its order.
+            ReceiptEvent::ForOrder(task) if task.step == OrderStep::Placement => {
+                self.last_order_receipt = Some(ReceiptId(task.order.id));
+            }
             ReceiptEvent::Opened(opening) => {
                 assert_eq!(opening.sequence, self.next_sequence, "TL-3: numbers have no gaps");
                 self.next_sequence += 1;
@@ -322,6 +333,7 @@ impl TillStatus {
         self.bought_back = None;
         self.buyer = Buyer::default();
         self.returns_only = false;
+        self.last_order_receipt = None;
         self.shift_without_device = false;
     }
 }

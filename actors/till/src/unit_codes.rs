@@ -1,4 +1,4 @@
-//! Gives a line the marking code or the excise stamp of its unit, and asks the cashier for one that is missing.
+//! Gives a line the marking code, the excise stamp or the serial number of its unit, and asks for one that is missing.
 
 use domain::barcode::mark::UnitCode;
 use domain::barcode::stamp::{excise_stamp, is_egais_stamp};
@@ -6,6 +6,7 @@ use domain::limits::{AMOUNT_MAX, QUANTITY_MAX};
 use domain::quantity::{Quantity, Unit};
 use domain::receipt::{NewLine, UnitMark};
 use domain::sale_error::SaleError;
+use domain::serial_number::{NO_SERIAL, serial_number};
 use messages::v1::catalogue::Item;
 use messages::v1::till::{TillError, TillPrompt};
 
@@ -76,5 +77,28 @@ pub(crate) fn add_stamp(till_state: &TillState, answered: &PromptAnswers, line: 
         return Err(TillError::Asks(TillPrompt::Stamp { name: line.name.clone() }));
     };
     line.traits.fiscal.excise_stamp = Some(excise_stamp(stamp).map_err(refused)?);
+    Ok(())
+}
+
+/// Makes the line one piece with its serial number.
+pub(crate) async fn add_serial(
+    till_state: &TillState,
+    answered: &PromptAnswers,
+    line: &mut NewLine,
+) -> Result<(), TillError> {
+    if line.quantity != Quantity::ONE {
+        return Err(refused(one_unit_error(till_state)));
+    }
+    let Some(typed) = &answered.serial else {
+        return Err(TillError::Asks(TillPrompt::Serial { name: line.name.clone() }));
+    };
+    if typed.trim() == NO_SERIAL {
+        return Ok(());
+    }
+    // A box has several codes, and the item's own is the one that is scanned by mistake.
+    if till_state.goods().find(typed).await.map_err(read_error)?.of_item(&line.code).is_some() {
+        return Err(refused(SaleError::NotASerial));
+    }
+    line.traits.fiscal.serial_number = Some(serial_number(typed).map_err(refused)?);
     Ok(())
 }

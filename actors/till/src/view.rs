@@ -11,7 +11,7 @@ use messages::v1::view::{PlaceShown, StatusLight, TerminalWork, TillLock, TillVi
 use crate::paying::due_by;
 use crate::till::Till;
 use crate::till_state::TillState;
-use crate::{exchange, wire};
+use crate::{exchange, orders, wire};
 
 fn place(till_state: &TillState) -> Box<PlaceShown> {
     let directory = till_state.catalogue.directory();
@@ -117,6 +117,7 @@ impl Till {
             buyer: (!status.buyer.is_empty()).then(|| Box::new(status.buyer.clone())),
             correction: status.correction.clone().map(Box::new),
             fiscal_warnings: self.devices.upkeep.warnings.clone(),
+            order: orders::order_view(till_state),
         }
     }
 }

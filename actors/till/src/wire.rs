@@ -2,16 +2,19 @@
 
 use chrono::{DateTime, FixedOffset, NaiveDate};
 use domain::journal::JournalHead;
+use domain::money::Money;
 use domain::promotion::{PromotionSummary, SaleContext};
 use domain::quantity::{Quantity, Unit};
 use domain::receipt::account::AccountMovement;
 use domain::receipt::fiscal::FiscalTraits;
 use domain::receipt::off::parts_of;
+use domain::receipt::order::{OrderStep, OrderTask};
 use domain::receipt::{Discount, DiscountBy, FiscalProof, Line, LineSource, OpenReceipt, Tender};
 use domain::returns::SoldLine;
 use domain::shift::Shift;
 use domain::vat::VatRate;
 use messages::v1::document::{ShiftTotals, TenderTotal, VatTotal};
+use messages::v1::orders::ReceiptOrder;
 use messages::v1::{accounts, receipt as v1};
 
 use crate::settings::TillSettings;
@@ -74,7 +77,7 @@ pub(crate) fn line(line: &Line) -> v1::ReceiptLine {
         unit: line.traits.unit,
         points: line.points(),
         off: line.off().to_vec(),
-        load: line.traits.load.is_some(),
+        load: line.traits.is_money(),
         ticket: line.traits.ticket.clone(),
         facts: line.traits.facts.clone(),
         fiscal: FiscalTraits { kept_mark: line.traits.mark.clone().map(Box::new), ..line.traits.fiscal.clone() },
@@ -105,7 +108,7 @@ pub(crate) fn receipt(
     sign: Option<&FiscalProof>,
 ) -> v1::Receipt {
     let opening = receipt.opening();
-    v1::Receipt {
+    let mut ended = v1::Receipt {
         uid: opening.uid,
         store: settings.store.clone(),
         till: settings.till,
@@ -150,6 +153,30 @@ pub(crate) fn receipt(
         promotions: unpaid_report(receipt),
         price_version: Some(opening.price_version).filter(|version| *version > 0),
         correction: None,
+        order: None,
+    };
+    if let Some(task) = receipt.order() {
+        add_order(&mut ended, receipt, task);
+    }
+    ended
+}
+
+fn add_order(ended: &mut v1::Receipt, receipt: &OpenReceipt, task: &OrderTask) {
+    let mut order = task.order.clone();
+    ended.order = Some(Box::new(ReceiptOrder {
+        id: order.id,
+        number: order.number.clone(),
+        step: task.step,
+        amount: receipt.deposit_moved(),
+        lines: receipt.collected_lines(),
+        deposit: Money::ZERO,
+        balance: Money::ZERO,
+        terms: (task.step == OrderStep::Placement).then(|| order.terms.clone()),
+    }));
+    order.entries.extend(ended.order_entry());
+    if let Some(said) = &mut ended.order {
+        said.deposit = order.deposit();
+        said.balance = order.balance();
     }
 }
 

@@ -63,6 +63,8 @@ pub enum PaymentMethod {
     Advance,
     PartlyOnCredit,
     OnCredit,
+    /// The customer pays for goods that were sold on credit earlier.
+    CreditPayment,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,5 +1,6 @@
 //! `store-node replay`: runs a till script on real tills, stores and a head office, with a clock that the script sets.
 
+mod actions;
 mod commands;
 pub mod expect;
 mod head_office;

@@ -90,6 +90,7 @@ impl TerminalWindow {
             buyer: None,
             correction: None,
             fiscal_warnings: Vec::new(),
+            order: None,
             version: 0,
             store,
             till,

@@ -193,6 +193,7 @@ pub(crate) fn receipt(store: &str, number: u64) -> Receipt {
         points: None,
         promotions: None,
         price_version: None,
+        order: None,
         correction: None,
     }
 }

@@ -15,6 +15,7 @@ pub mod management;
 pub mod model;
 pub mod office;
 pub mod paper;
+pub mod pdf;
 pub mod process_shop;
 pub mod program;
 pub mod retail;

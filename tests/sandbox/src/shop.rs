@@ -53,15 +53,20 @@ impl Shop {
 
     /// Every expectation must be met. Returns the result of the last line, once all linked nodes agree.
     pub async fn run(&mut self, script: &str) -> Value {
+        let mut results = self.try_run(script).await;
+        assert_eq!(unexpected(&results).join("\n"), "", "{script}");
+        results.pop().expect("a result")
+    }
+
+    /// Returns the result of every line, whether it was refused or not.
+    pub async fn try_run(&mut self, script: &str) -> Vec<Value> {
         self.script = format!("{}\n{script}", self.script);
         let operations = parse(&self.script).split_off(self.done);
         let mut out = Vec::new();
         self.done += operations.len();
         self.runner.run(&operations, &mut out, |_| {}).await.expect("no node fails");
         let results = serde_json::Deserializer::from_slice(&out).into_iter().collect::<Result<Vec<Value>, _>>();
-        let mut results = results.expect("results are JSON");
-        assert_eq!(unexpected(&results).join("\n"), "", "{script}");
-        results.pop().expect("a result")
+        results.expect("results are JSON")
     }
 
     pub fn chain(&mut self) -> &mut Chain {

@@ -168,3 +168,7 @@ index-four-way = Whether all records of each shift's money agree.
 day-title-today = Today compared with a week ago
 day-unfinished = Today is not over, but the tables below have the whole of the earlier day.
 home-stores-online = Stores online: { $online } of { $all }.
+word-deposit-taken = Less deposits for orders
+word-debt-paid = Less debts paid off
+word-order-overdrawn = More was taken from an order than it had
+advice-order-overdrawn = Goods or money may have been given twice, since the order was freed from a till. Look at its receipts.

@@ -49,7 +49,12 @@ impl TradeAnswers {
             // Ask anyway: goods sold here may have been returned at another store.
             Ok(mut local) => {
                 if let UpstreamResponse::Found(remote) = ask_upstream.await {
-                    merge(&mut local.returned, remote.returned);
+                    if remote.receipt.uid == local.receipt.uid {
+                        merge(&mut local.returned, remote.returned);
+                    } else if remote.receipt.at > local.receipt.at {
+                        // A piece with a serial number has come back, and another store has sold it again.
+                        return Ok(*remote);
+                    }
                 }
                 return Ok(local);
             }

@@ -1,8 +1,12 @@
-//! The writes for a batch of receipts: rows, totals, voided and returned lines, marked units and parked receipts.
+//! The writes for a batch of receipts: rows, totals, voids, returns, marked units, serial numbers and parked receipts.
+
+use std::collections::BTreeSet;
 
 use chrono::Timelike;
 use db::bulk::{self, UpsertSpec};
 use db::writes::Writes;
+use domain::receipt::ReceiptKind;
+use domain::serial_number::serial_number;
 use domain::word::word_of;
 use messages::codec::stored::compress;
 use messages::codec::to_body;
@@ -26,6 +30,7 @@ pub(super) struct LedgerBatch {
     /// The bodies are still plain.
     rows: Vec<Value>,
     voids: Vec<Value>,
+    serials: Vec<Value>,
     totals: DayTotals,
     returned: ReturnChanges,
     marks: MarkChanges,
@@ -37,6 +42,7 @@ impl LedgerBatch {
         self.add_row(&receipt, word_of(&receipt.kind), body);
         self.totals.add(&receipt);
         self.marks.closed(&receipt);
+        self.add_serials(&receipt);
         self.returned.add(receipt);
     }
 
@@ -50,6 +56,14 @@ impl LedgerBatch {
         self.add_row(&parked.receipt, "parked", &body);
         self.marks.ended(&parked.receipt);
         self.parked.add(parked, body);
+    }
+
+    fn add_serials(&mut self, receipt: &Receipt) {
+        let sold = receipt.lines.iter().filter(|line| !line.voided && receipt.kind == ReceiptKind::Sale);
+        let serials = sold.filter_map(|line| serial_number(line.fiscal.serial_number.as_deref()?).ok());
+        for serial in BTreeSet::from_iter(serials) {
+            self.serials.extend([serial.into(), receipt.uid.to_string().into(), receipt.at.timestamp_millis().into()]);
+        }
     }
 
     fn add_row(&mut self, receipt: &Receipt, kind: &str, body: &[u8]) {
@@ -77,6 +91,7 @@ impl LedgerBatch {
         let (rows, ()) = tokio::try_join!(biased; with_compressed_bodies(self.rows), self.totals.write(&mut writes))?;
         bulk::add(&mut writes, &RECEIPT, rows).await?;
         bulk::add(&mut writes, &VOIDED_LINE, self.voids).await?;
+        bulk::add(&mut writes, &SOLD_SERIAL, self.serials).await?;
         self.marks.release_claims(&mut writes).await?;
         tills.write(&mut writes).await?;
         writes.flush().await?;
@@ -103,6 +118,9 @@ async fn with_compressed_bodies(mut rows: Vec<Value>) -> Result<Vec<Value>, DbEr
     }
     tokio::task::spawn_blocking(compress_all).await.map_err(|error| DbErr::Custom(error.to_string()))
 }
+
+const SOLD_SERIAL: UpsertSpec =
+    UpsertSpec { key: &["serial", "receipt"], ..UpsertSpec::new("sold_serial", &["at_ms"]) };
 
 const RECEIPT: UpsertSpec = UpsertSpec::new(
     "receipt",

@@ -5,6 +5,7 @@ use db::QueryExt;
 use domain::ids::{OperatorNumber, ReceiptId};
 use domain::rights::TillRight;
 use futures_util::TryStreamExt;
+use messages::v1::orders::ReceiptOrder;
 use messages::v1::receipt::{ApprovedAction, FiscalCode};
 use migrations::trade::receipt::{Column, Entity};
 use sea_orm::sea_query::Expr;
@@ -35,6 +36,13 @@ pub(super) struct ReceiptDetails {
     pub(super) of_fiscal: Option<FiscalCode>,
     #[serde(default)]
     approvals: Vec<ApprovedAction>,
+    pub(super) order: Option<ReceiptOrder>,
+}
+
+impl ReceiptDetails {
+    pub(super) fn is_without_receipt(&self) -> bool {
+        self.of.is_none() && self.of_fiscal.is_none() && self.order.is_none()
+    }
 }
 
 pub(super) struct ReportedReceipt {

@@ -33,14 +33,14 @@ impl Report<DatabaseConnection> for ReturnsReport {
 async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
     let mut found = read_receipts(database, "return", arguments).await?;
     if arguments.chosen(WITHOUT_RECEIPT.name).is_some() {
-        found.retain(|receipt| receipt.details.of.is_none() && receipt.details.of_fiscal.is_none());
+        found.retain(|receipt| receipt.details.is_without_receipt());
     }
     let sales = found.iter().filter_map(|receipt| receipt.details.of.map(|of| of.0)).collect();
     let sales = numbers(database, sales).await?;
     let sale = |receipt: &ReceiptDetails| match (receipt.of, &receipt.of_fiscal) {
         (Some(of), _) => sales.get(&of.0).cloned().unwrap_or_else(|| of.to_string()),
         (None, Some(code)) => format!("fiscal document {} of {}", code.number, code.device),
-        (None, None) => String::new(),
+        (None, None) => receipt.order.as_ref().map(|order| format!("order {}", order.number)).unwrap_or_default(),
     };
     Ok(trailing_columns(leading_columns(found).text("sale", |receipt| sale(&receipt.details)), &RIGHTS))
 }

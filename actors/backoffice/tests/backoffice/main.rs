@@ -126,6 +126,7 @@ fn sale(store: &str, sequence: u64, when: &str, tender: TenderKind, lines: &[(&s
         points: None,
         promotions: None,
         price_version: None,
+        order: None,
         correction: None,
     }
 }

@@ -3,6 +3,7 @@
 mod asking;
 mod help;
 mod lists;
+mod orders;
 mod reports;
 mod waiting;
 
@@ -51,7 +52,7 @@ pub(super) fn dialog(
         (ScreenStage::Search, ScreenPage::Search(search)) => Some(lists::search(search, texts)),
         (ScreenStage::QuickKeys, _) => Some(lists::quick_keys(screen, texts)),
         (ScreenStage::Count, ScreenPage::Count(count)) => Some(reports::count(count, texts)),
-        (ScreenStage::Report, ScreenPage::Report { report, from }) => Some(reports::report(report, *from, texts)),
+        (ScreenStage::Report, ScreenPage::Report { report, from }) => Some(reports::report(report, *from, texts, now)),
         _ => None,
     }
 }
@@ -69,6 +70,7 @@ fn menu(menu: CashierMenu, at: usize, view: &TillView, texts: &ScreenTexts) -> D
         CashierMenu::Away => "menu-away",
         CashierMenu::Discounts => "menu-discounts",
         CashierMenu::Returns => "menu-returns",
+        CashierMenu::Orders => "menu-orders",
         CashierMenu::Settle => "menu-settle",
     };
     let text = |key: &'static str| match key {
@@ -110,6 +112,9 @@ fn form(form: &FormDialog, view: &TillView, texts: &ScreenTexts) -> Dialog {
         FormKind::Discount { line: Some(line), .. } | FormKind::ChangePrice { line } => {
             rows.extend(line_row(line, view, texts));
             rows.push(DialogRow::Blank);
+        }
+        FormKind::Deposit | FormKind::RefundDeposit => {
+            rows.push(DialogRow::Sum { left: texts.tr("order-kind-order"), right: form.subject.clone() });
         }
         FormKind::Gift { amount } => rows.push(sum(texts, "field-amount", amount)),
         _ => {}
@@ -166,6 +171,10 @@ fn confirmation(question: &Confirmation, screen: &Screen, view: &TillView, texts
         Confirmation::CancelExchange => {
             (texts.tr("menu-cancel-exchange") + "?", vec![text("ask-cancel-exchange-what")])
         }
+        Confirmation::CancelOrder(order) => (
+            texts.tr("order-cancel") + "?",
+            vec![DialogRow::Text(orders::title(order, texts)), text("ask-cancel-order")],
+        ),
         Confirmation::CorrectTender(sale) => return tender_correction(sale, screen, texts),
         Confirmation::Leave if screen.has_server => {
             (texts.tr("ask-leave"), vec![text("ask-leave-what"), DialogRow::Blank, text("ask-leave-server")])

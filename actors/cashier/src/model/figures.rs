@@ -48,7 +48,10 @@ fn closed(receipt: &Receipt, returned: Option<&Receipt>, texts: &ScreenTexts) ->
     let refunds: Vec<&ReceiptTender> = refund.into_iter().flat_map(|refund| &refund.tenders).filter(is_money).collect();
 
     let paid = receipt.tenders.iter().filter(|paid| is_sale && !paid.amount.is_zero());
-    let ways = [("paid-by", tender_list(paid, texts)), ("refunded-by", tender_list(refunds.iter().copied(), texts))];
+    let ways = [
+        ("paid-by", tender_list(receipt, paid, texts)),
+        ("refunded-by", tender_list(receipt, refunds.iter().copied(), texts)),
+    ];
     let ways = ways.iter().filter(|(_, list)| !list.is_empty()).map(|(key, list)| format!("{} {list}", texts.tr(key)));
     let head = LargeFigure {
         label: texts.tr_with("closed", [("n", format!("{:08}", receipt.sequence).into())]),
@@ -79,11 +82,14 @@ fn closing_notes(receipt: &Receipt, texts: &ScreenTexts) -> impl Iterator<Item =
     let saved = has_saved.then(|| labelled(texts, "saves", receipt.discount + receipt.rounding));
     let has_coupon = receipt.promotions.iter().any(|promotion| !promotion.coupons.is_empty());
     let coupon = has_coupon.then(|| texts.tr("coupon-printed"));
-    saved.into_iter().chain(coupon).chain(account_notes(receipt, texts))
+    let order = receipt.order.iter().flat_map(|order| [("deposit", order.deposit), ("order-balance", order.balance)]);
+    let order = order.filter(|(_, amount)| amount.is_positive()).map(|(key, amount)| labelled(texts, key, amount));
+    order.chain(saved).chain(coupon).chain(account_notes(receipt, texts))
 }
 
-fn tender_list<'a>(tenders: impl Iterator<Item = &'a ReceiptTender>, texts: &ScreenTexts) -> String {
-    tenders.map(|paid| labelled(texts, &tender_key(paid.tender), paid.amount)).collect::<Vec<_>>().join(" + ")
+fn tender_list<'a>(receipt: &Receipt, tenders: impl Iterator<Item = &'a ReceiptTender>, texts: &ScreenTexts) -> String {
+    let key = |paid| if receipt.is_deposit(paid) { "deposit".to_owned() } else { tender_key(paid.tender) };
+    tenders.map(|paid| labelled(texts, &key(paid), paid.amount)).collect::<Vec<_>>().join(" + ")
 }
 
 /// "3 lines, 7 pieces". A weighed line is one piece, and a deposit is none.
@@ -139,7 +145,7 @@ fn line_state(line: &ReceiptLine, texts: &ScreenTexts) -> String {
 }
 
 fn total(view: &TillView, texts: &ScreenTexts) -> LargeFigure {
-    if view.exchange.is_some() {
+    if view.exchange.is_some() || view.order.is_some() {
         return LargeFigure { stressed: false, ..to_pay(view, texts) };
     }
     let change = view.change.filter(|_| view.lines.is_empty());
@@ -167,9 +173,10 @@ fn to_pay(view: &TillView, texts: &ScreenTexts) -> LargeFigure {
         } else {
             labelled(texts, "total-small", view.total)
         },
-        second: match &view.exchange {
-            Some(exchange) => labelled(texts, "taken-back", -exchange.credit),
-            None => discount(view, texts),
+        second: match (&view.exchange, &view.order) {
+            (Some(exchange), _) => labelled(texts, "taken-back", -exchange.credit),
+            (_, Some(order)) if order.deposit_used.is_positive() => labelled(texts, "deposit", -order.deposit_used),
+            _ => discount(view, texts),
         },
         third: other_dues(view, texts),
         fourth: customer(view, texts),
@@ -259,6 +266,9 @@ pub(super) fn masked(number: &str) -> String {
 }
 
 fn customer(view: &TillView, texts: &ScreenTexts) -> String {
+    if let Some(order) = view.order.as_ref().filter(|_| view.customer.is_none()) {
+        return format!("{} {}", order.number, order.customer);
+    }
     if let Some(summary) = view.account.as_deref().and_then(|account| account_summary(account, texts)) {
         return summary;
     }

@@ -65,6 +65,7 @@ fn mode_word(view: &TillView, stage: ScreenStage, texts: &ScreenTexts) -> String
         (_, ReceiptKind::Return, _) | (_, _, ScreenStage::Back) => "mode-return",
         (_, ReceiptKind::Sale, ScreenStage::Payment { .. }) => "mode-payment",
         (_, ReceiptKind::Sale, _) if view.exchange.is_some() => "mode-exchange",
+        (_, ReceiptKind::Sale, _) if view.order.is_some() => "mode-order",
         (_, ReceiptKind::Sale, _) => "mode-sale",
     })
 }

@@ -1,13 +1,13 @@
-//! Small forms of one to three fields: sign-on, cash in and out, discounts, codes of receipts and cards, answers.
+//! Small forms of a few fields: sign-on, cash in and out, discounts, codes of receipts and cards, answers.
 
 use chrono::NaiveDate;
+use domain::customer_order::OrderCustomer;
 use domain::ids::OperatorNumber;
 use domain::money::Money;
-use domain::quantity::Unit;
 use domain::receipt::DiscountBy;
 use domain::receipt::fiscal::{Buyer, CorrectionBasis};
 use domain::tender::TenderKind;
-use messages::v1::document::CashKind;
+use messages::v1::orders::{CustomerOrderCommand, NewOrderAtTill};
 use messages::v1::till::{PromptAnswer, TillCommand};
 use messages::v1::view::{TillMode, TillView};
 use tui::entry::{self, InputLine, ParsedInput};
@@ -15,73 +15,7 @@ use tui::input::ScreenEffect;
 use tui::key::{KeyCode, KeyEvent};
 
 use super::typing::PendingLookup;
-use super::{Screen, ScreenPage};
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum FormKind {
-    SignOn,
-    /// Sign on and open the shift in one.
-    OpenShift,
-    MoveCash(CashKind),
-    OpenDrawer,
-    CheckPrice,
-    Customer,
-    /// The discount is taken off a line, or off the whole receipt.
-    Discount {
-        line: Option<u32>,
-        percent: bool,
-    },
-    ChangePrice {
-        line: u32,
-    },
-    Park,
-    /// The certificate by which the buyer pays no tax.
-    Exempt,
-    /// It leads back to the screen on which it was opened.
-    Buyer {
-        is_on_payment: bool,
-    },
-    Correction,
-    FindSale,
-    /// `code` or `3*code` of what is bought back.
-    BuyBack,
-    ReturnByFiscalCode,
-    /// The number of a gift card that pays this much.
-    Gift {
-        amount: Money,
-    },
-    /// Points to redeem.
-    Burn,
-    /// What a supervisor saw: made, or not made.
-    Settle {
-        made: bool,
-    },
-    // Answers to the till's questions.
-    Mark,
-    Stamp,
-    Price,
-    Quantity(Unit),
-    /// The number of the gift card that is sold.
-    GiftCard,
-    /// The PIN of the card that pays.
-    CardPin,
-    Approve,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum DialogFieldKind {
-    Operator,
-    Pin,
-    Amount,
-    Percent,
-    Quantity,
-    /// A barcode, a number of a receipt, a card or a phone.
-    Code,
-    /// It is typed as 31.12.2026.
-    Date,
-    /// A text that may be empty.
-    Reason,
-}
+use super::{DialogFieldKind, FormKind, Screen, ScreenPage};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DialogField {
@@ -96,6 +30,8 @@ pub struct FormDialog {
     pub kind: FormKind,
     pub fields: Vec<DialogField>,
     pub at: usize,
+    /// It is the number of the order that the form is about, if any.
+    pub subject: String,
 }
 
 impl Default for FormDialog {
@@ -104,102 +40,11 @@ impl Default for FormDialog {
     }
 }
 
-/// Lists the kinds of a form's fields with the text keys of their labels.
-type FieldList = &'static [(DialogFieldKind, &'static str)];
-
-/// Holds the text keys of a form's title and introduction, and its fields.
-pub(crate) struct FormLayout {
-    pub(crate) title: &'static str,
-    pub(crate) lead: Option<&'static str>,
-    fields: FieldList,
-}
-
-fn titled(title: &'static str, fields: FieldList) -> FormLayout {
-    FormLayout { title, lead: None, fields }
-}
-
-fn with_lead(title: &'static str, lead: &'static str, fields: FieldList) -> FormLayout {
-    FormLayout { title, lead: Some(lead), fields }
-}
-
-/// The till's prompts have their own titles.
-fn untitled(fields: FieldList) -> FormLayout {
-    titled("", fields)
-}
-
-impl FormKind {
-    pub(crate) fn layout(self) -> FormLayout {
-        use DialogFieldKind::{Amount, Code, Date, Operator, Percent, Pin, Quantity, Reason};
-        const REASON: (DialogFieldKind, &str) = (Reason, "field-reason");
-        const PIN: (DialogFieldKind, &str) = (Pin, "field-pin");
-        const OPERATOR: (DialogFieldKind, &str) = (Operator, "field-operator");
-        match self {
-            FormKind::SignOn => titled("form-sign-on", &[OPERATOR, PIN]),
-            FormKind::OpenShift => {
-                with_lead("form-open-shift", "lead-open-shift", &[OPERATOR, PIN, (Amount, "field-float")])
-            }
-            FormKind::MoveCash(kind) => {
-                let title = match kind {
-                    CashKind::Loan => "menu-loan",
-                    CashKind::PaidIn => "menu-paid-in",
-                    CashKind::Pickup => "menu-pickup",
-                    CashKind::PaidOut => "menu-paid-out",
-                };
-                titled(title, &[(Amount, "field-amount"), REASON])
-            }
-            FormKind::OpenDrawer => with_lead("form-drawer", "lead-drawer", &[REASON]),
-            FormKind::CheckPrice => with_lead("form-price", "lead-price", &[(Code, "field-code")]),
-            FormKind::Customer => with_lead("form-customer", "lead-customer", &[(Code, "field-customer")]),
-            FormKind::Discount { line, percent: true } => {
-                let title = if line.is_some() { "menu-line-percent" } else { "menu-receipt-percent" };
-                titled(title, &[(Percent, "field-percent"), REASON])
-            }
-            FormKind::Discount { line, percent: false } => {
-                let title = if line.is_some() { "menu-line-sum" } else { "menu-receipt-sum" };
-                titled(title, &[(Amount, "field-discount"), REASON])
-            }
-            FormKind::ChangePrice { .. } => titled("menu-line-price", &[(Amount, "field-price"), REASON]),
-            FormKind::Exempt => with_lead("menu-exempt", "lead-exempt", &[(Reason, "field-certificate")]),
-            FormKind::Buyer { .. } => {
-                const FIELDS: FieldList =
-                    &[(Reason, "field-contact"), (Reason, "field-company"), (Reason, "field-tax-number")];
-                with_lead("form-buyer", "lead-buyer", FIELDS)
-            }
-            FormKind::Correction => {
-                with_lead("menu-correction", "lead-correction", &[(Date, "field-trade-day"), (Reason, "field-order")])
-            }
-            FormKind::Park => with_lead("form-park", "lead-park", &[(Reason, "field-name")]),
-            FormKind::BuyBack => with_lead("menu-buy-back", "lead-buy-back", &[(Code, "field-code")]),
-            FormKind::FindSale => with_lead("menu-return-receipt", "lead-find-sale", &[(Code, "field-sale")]),
-            FormKind::ReturnByFiscalCode => {
-                with_lead("menu-return-fiscal", "lead-fiscal-code", &[(Code, "field-fiscal-code")])
-            }
-            FormKind::Gift { .. } => with_lead("tender-gift", "lead-gift", &[(Reason, "field-gift")]),
-            FormKind::Settle { made: true } => with_lead("menu-settle-made", "lead-settle", &[REASON]),
-            FormKind::Settle { made: false } => with_lead("menu-settle-not-made", "lead-settle", &[REASON]),
-            FormKind::Burn => with_lead("form-points", "lead-points", &[(Amount, "field-points")]),
-            FormKind::GiftCard => untitled(&[(Code, "field-gift")]),
-            FormKind::CardPin => untitled(&[PIN]),
-            FormKind::Stamp => untitled(&[(Code, "field-stamp")]),
-            FormKind::Mark => untitled(&[(Code, "field-mark")]),
-            FormKind::Price => untitled(&[(Amount, "field-price")]),
-            FormKind::Quantity(Unit::Piece) => untitled(&[(Quantity, "field-quantity")]),
-            FormKind::Quantity(Unit::Kilogram) => untitled(&[(Quantity, "field-weight")]),
-            FormKind::Quantity(Unit::Gram) => untitled(&[(Quantity, "field-grams")]),
-            FormKind::Quantity(Unit::Pound) => untitled(&[(Quantity, "field-pounds")]),
-            FormKind::Quantity(Unit::Ounce) => untitled(&[(Quantity, "field-ounces")]),
-            FormKind::Quantity(Unit::Litre) => untitled(&[(Quantity, "field-litres")]),
-            FormKind::Quantity(Unit::Metre) => untitled(&[(Quantity, "field-metres")]),
-            FormKind::Approve => untitled(&[(Operator, "field-supervisor"), PIN, REASON]),
-        }
-    }
-}
-
 impl FormDialog {
     pub fn new(kind: FormKind) -> FormDialog {
         let fields = kind.layout().fields;
         let field = |&(kind, label)| DialogField { kind, label, value: InputLine::default() };
-        FormDialog { kind, fields: fields.iter().map(field).collect(), at: 0 }
+        FormDialog { kind, fields: fields.iter().map(field).collect(), at: 0, subject: String::new() }
     }
 
     /// Makes a form whose first field is filled already.
@@ -262,6 +107,22 @@ impl FormDialog {
             FormKind::MoveCash(kind) => TillCommand::MoveCash { kind, amount, reason },
             FormKind::OpenDrawer => TillCommand::OpenDrawer { reason },
             FormKind::CheckPrice => TillCommand::CheckPrice { data: code },
+            FormKind::CheckStock => TillCommand::CheckStock { data: code },
+            FormKind::Debtor => TillCommand::PayDebt { number: code, amount: None },
+            FormKind::FindOrder => TillCommand::Order(CustomerOrderCommand::Find { text: code }),
+            FormKind::PlaceOrder(kind) => {
+                let text = |at: usize| self.fields[at].value.as_str().trim().to_owned();
+                let customer = OrderCustomer { name: text(0), phone: text(1), ..OrderCustomer::default() };
+                let due = typed_date(&self.text(DialogFieldKind::Date));
+                TillCommand::Order(CustomerOrderCommand::Place(NewOrderAtTill { kind, customer, due, deposit: amount }))
+            }
+            FormKind::Deposit => {
+                TillCommand::Order(CustomerOrderCommand::PayDeposit { number: self.subject.clone(), amount })
+            }
+            FormKind::RefundDeposit => {
+                let number = self.subject.clone();
+                TillCommand::Order(CustomerOrderCommand::RefundDeposit { number, amount: Some(amount) })
+            }
             FormKind::Customer => TillCommand::Customer { number: code },
             FormKind::Discount { line, percent: true } => {
                 let hundredths = entry::hundredths(&self.text(DialogFieldKind::Percent))?;
@@ -295,9 +156,10 @@ impl FormDialog {
             FormKind::Settle { made } => TillCommand::SettleConflict { made, reason },
             FormKind::Mark => TillCommand::Answer(PromptAnswer::Mark(code)),
             FormKind::Stamp => TillCommand::Answer(PromptAnswer::Stamp(code)),
+            FormKind::Serial => TillCommand::Answer(PromptAnswer::Serial(code)),
             FormKind::GiftCard => TillCommand::Answer(PromptAnswer::Gift(code)),
             FormKind::CardPin => TillCommand::Answer(PromptAnswer::Pin(pin)),
-            FormKind::Price => TillCommand::Answer(PromptAnswer::Price(amount)),
+            FormKind::Price | FormKind::Debt => TillCommand::Answer(PromptAnswer::Price(amount)),
             FormKind::Quantity(_) => {
                 TillCommand::Answer(PromptAnswer::Quantity(entry::quantity(&self.text(DialogFieldKind::Quantity))?))
             }
@@ -319,6 +181,7 @@ pub(super) enum FormStep {
 impl FormDialog {
     pub(super) fn key(&mut self, key: KeyEvent) -> FormStep {
         let last = self.fields.len() - 1;
+        let kind = self.kind;
         let Some(field) = self.fields.get_mut(self.at) else { return FormStep::Leave };
         match key.code {
             KeyCode::Esc if field.value.is_empty() && self.at == 0 => return FormStep::Leave,
@@ -327,16 +190,12 @@ impl FormDialog {
             KeyCode::Backspace => field.value.erase(),
             KeyCode::Up => self.at = self.at.saturating_sub(1),
             KeyCode::Down | KeyCode::Tab => self.at = (self.at + 1).min(last),
-            // Only a PIN (not always required) and a reason may be left empty.
-            KeyCode::Enter
-                if field.value.is_empty() && !matches!(field.kind, DialogFieldKind::Pin | DialogFieldKind::Reason) =>
-            {
-                return FormStep::Bell;
-            }
+            KeyCode::Enter if field.value.is_empty() && !kind.may_leave_empty(self.at) => return FormStep::Bell,
             KeyCode::Enter => {
                 // An earlier field may have been left with ↓ or Tab.
                 for (index, field) in self.fields[..=self.at].iter_mut().enumerate() {
-                    if let Some(code) = error_code(field) {
+                    let is_left_out = field.value.is_empty() && kind.may_leave_empty(index);
+                    if let Some(code) = error_code(field).filter(|_| !is_left_out) {
                         self.at = index;
                         field.value.clear();
                         return FormStep::Invalid(code);

@@ -36,6 +36,12 @@ impl Screen {
                 amount(if kind.goes_out() { "ask-cash-out" } else { "ask-cash-in" }, *cash, limits.cash_movement_max)
             }
             TillCommand::OpenShift { float, .. } => amount("ask-float", *float, limits.cash_movement_max),
+            // The till knows what is owed, and takes no more.
+            TillCommand::Answer(_)
+                if self.asking.as_ref().is_some_and(|it| matches!(it.ask, TillPrompt::Debt { .. })) =>
+            {
+                None
+            }
             TillCommand::ChangePrice { price, .. } | TillCommand::Answer(PromptAnswer::Price(price)) => {
                 amount("ask-price", *price, limits.price_max)
             }

@@ -1,5 +1,7 @@
-//! Lists to choose from: parked receipts, the last receipts, lines that may be taken out of a paid receipt.
+//! Lists to choose from: parked receipts, the last receipts, customers' orders, lines that may be taken out of a paid receipt.
 
+use domain::customer_order::{CustomerOrderSummary, CustomerOrderView};
+use messages::v1::orders::CustomerOrderCommand;
 use messages::v1::receipt::Receipt;
 use messages::v1::requests::ParkedReceipt;
 use messages::v1::till::TillCommand;
@@ -8,7 +10,7 @@ use tui::input::ScreenEffect;
 use tui::key::{KeyCode, KeyEvent};
 use tui::navigation::{by_digit, moved};
 
-use super::{Confirmation, InfoDialog, Screen, ScreenPage};
+use super::{Confirmation, InfoDialog, OrderChoice, Screen, ScreenPage};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ListDialog {
@@ -26,6 +28,9 @@ pub enum ListChoices {
     },
     /// The lines of the receipt that waits for the fiscal device.
     TakeOut,
+    Orders(Vec<CustomerOrderSummary>),
+    /// What can be done with this order.
+    Order(Box<CustomerOrderView>),
 }
 
 /// What happens to the receipt that is chosen.
@@ -54,6 +59,8 @@ impl Screen {
         let count = match &list.choices {
             ListChoices::Parked(parked) => parked.len(),
             ListChoices::Receipts { receipts, .. } => receipts.len(),
+            ListChoices::Orders(orders) => orders.len(),
+            ListChoices::Order(order) => OrderChoice::all_for(&order.summary).len(),
             ListChoices::TakeOut => view.lines.iter().filter(|line| !line.voided).count(),
         };
         if let Some(to) = moved(list.at, count, key.code) {
@@ -87,6 +94,14 @@ impl Screen {
                     ListPurpose::Print => self.send_by_hand(TillCommand::Reprint { sequence: Some(receipt.sequence) }),
                     ListPurpose::CorrectTender => self.open(ScreenPage::Ask(Confirmation::CorrectTender(receipt))),
                 }
+            }
+            ListChoices::Orders(orders) => {
+                let text = orders.into_iter().nth(row)?.number;
+                self.send_by_hand(TillCommand::Order(CustomerOrderCommand::Find { text }))
+            }
+            ListChoices::Order(order) => {
+                let choice = *OrderChoice::all_for(&order.summary).get(row)?;
+                self.choose_for_order(order.summary, choice)
             }
             ListChoices::TakeOut => {
                 let line = view.lines.iter().filter(|line| !line.voided).nth(row).map(|line| line.line);

@@ -1,7 +1,9 @@
 //! Menus and confirmations. No irreversible action takes only one key press.
 
+use domain::customer_order::CustomerOrderKind;
 use domain::tender::TenderKind;
 use messages::v1::document::CashKind;
+use messages::v1::orders::CustomerOrderCommand;
 use messages::v1::till::TillCommand;
 use messages::v1::view::TillView;
 use tui::input::ScreenEffect;
@@ -21,6 +23,7 @@ pub enum CashierMenu {
     Away,
     Discounts,
     Returns,
+    Orders,
     /// What a supervisor saw on the paper.
     Settle,
 }
@@ -97,6 +100,14 @@ const RETURNS: [MenuRow; 7] = [
     row('6', "menu-cancel-exchange", MenuAction::CancelExchange),
     row('7', "menu-correction", MenuAction::Form(FormKind::Correction)),
 ];
+const ORDERS: [MenuRow; 6] = [
+    row('1', "menu-find-order", MenuAction::Form(FormKind::FindOrder)),
+    row('2', "menu-new-order", MenuAction::Form(FormKind::PlaceOrder(CustomerOrderKind::Order))),
+    row('3', "menu-new-layaway", MenuAction::Form(FormKind::PlaceOrder(CustomerOrderKind::Layaway))),
+    row('4', "menu-new-quote", MenuAction::Form(FormKind::PlaceOrder(CustomerOrderKind::Quote))),
+    row('5', "menu-pay-debt", MenuAction::Form(FormKind::Debtor)),
+    row('6', "menu-stock", MenuAction::Form(FormKind::CheckStock)),
+];
 const SETTLE: [MenuRow; 2] = [
     row('1', "menu-settle-made", MenuAction::Form(FormKind::Settle { made: true })),
     row('2', "menu-settle-not-made", MenuAction::Form(FormKind::Settle { made: false })),
@@ -117,6 +128,7 @@ pub fn rows(menu: CashierMenu, view: &TillView) -> Vec<MenuRow> {
         CashierMenu::Away => &AWAY,
         CashierMenu::Discounts => &DISCOUNTS,
         CashierMenu::Returns => &RETURNS,
+        CashierMenu::Orders => &ORDERS,
         CashierMenu::Settle => &SETTLE,
     };
     let has_fiscal_storage = view.printer.is_none();
@@ -155,6 +167,10 @@ impl Screen {
             MenuAction::Act(act) => {
                 self.page = ScreenPage::Base;
                 self.act(view, act, None)
+            }
+            MenuAction::Form(FormKind::PlaceOrder(_)) if view.lines.iter().all(|line| line.voided) => {
+                self.page = ScreenPage::Base;
+                self.refuse("order_without_goods", None)
             }
             MenuAction::Form(kind) => self.open_form(kind),
             MenuAction::LineDiscount { .. } | MenuAction::LinePrice => {
@@ -226,6 +242,9 @@ impl Screen {
             Confirmation::Cancel | Confirmation::GiveUp => self.send_by_hand(TillCommand::Cancel),
             Confirmation::CloseExpired => self.send_by_hand(TillCommand::CloseShift { counted: None }),
             Confirmation::RemoveDiscount { line } => self.send_by_hand(TillCommand::RemoveDiscount { line }),
+            Confirmation::CancelOrder(order) => {
+                self.send_by_hand(TillCommand::Order(CustomerOrderCommand::Cancel { number: order.number }))
+            }
             Confirmation::CancelExchange => self.send_by_hand(TillCommand::CancelExchange),
             Confirmation::CorrectTender(sale) => {
                 self.send_by_hand(TillCommand::CorrectTender { sequence: Some(sale.sequence), tender: tender? })

@@ -1,8 +1,10 @@
 //! What can be shown over the sale: pages, confirmations, reports and notices.
 
+use domain::customer_order::CustomerOrderSummary;
 use domain::money::Money;
 use messages::v1::document::ShiftTotals;
 use messages::v1::receipt::Receipt;
+use messages::v1::stock::ItemStock;
 use messages::v1::till::{CountedCash, ItemShown, PriceExplanation, Printout, TillCommand};
 
 use super::{CashierMenu, CountDialog, FormDialog, ListDialog, ReturnDialog, SearchDialog, UnusualNumber};
@@ -27,6 +29,7 @@ pub(crate) enum Confirmation {
         line: Option<u32>,
     },
     CancelExchange,
+    CancelOrder(Box<CustomerOrderSummary>),
     /// How was this sale really paid?
     CorrectTender(Box<Receipt>),
     /// Cancel a receipt that is paid but not fiscalised.
@@ -64,6 +67,12 @@ pub enum InfoDialog {
         over_short: Option<Money>,
     },
     Item(Box<ItemShown>),
+    Stock {
+        item: Box<ItemShown>,
+        stock: Box<ItemStock>,
+    },
+    /// These goods of an order were not put on the receipt, because the till must ask about them.
+    ToScan(Vec<String>),
     Receipt(Box<Receipt>),
     /// With the line that is shown first.
     Explained(Box<PriceExplanation>, Option<u32>),

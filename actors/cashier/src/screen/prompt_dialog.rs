@@ -37,6 +37,8 @@ impl PromptDialog {
             TillPrompt::Clock { .. } | TillPrompt::Age { .. } | TillPrompt::Item { .. } => None,
             TillPrompt::Mark { .. } => Some(FormKind::Mark),
             TillPrompt::Stamp { .. } => Some(FormKind::Stamp),
+            TillPrompt::Serial { .. } => Some(FormKind::Serial),
+            TillPrompt::Debt { .. } => Some(FormKind::Debt),
             TillPrompt::Price { .. } => Some(FormKind::Price),
             TillPrompt::Quantity { unit, .. } => Some(FormKind::Quantity(*unit)),
             TillPrompt::Gift { .. } => Some(FormKind::GiftCard),
@@ -128,6 +130,9 @@ impl Screen {
             }
             Some(PromptDialog { ask: TillPrompt::Stamp { .. }, .. }) => {
                 self.send_scanned(TillCommand::Answer(PromptAnswer::Stamp(data)))
+            }
+            Some(PromptDialog { ask: TillPrompt::Serial { .. }, .. }) => {
+                self.send_scanned(TillCommand::Answer(PromptAnswer::Serial(data)))
             }
             Some(PromptDialog { ask: TillPrompt::Gift { .. }, .. }) => {
                 self.send_scanned(TillCommand::Answer(PromptAnswer::Gift(data)))

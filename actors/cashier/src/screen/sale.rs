@@ -93,6 +93,9 @@ impl Screen {
             CashierAction::Search => self.open_search(&typed),
             CashierAction::CheckPrice if typed.is_empty() => self.open_form(FormKind::CheckPrice),
             CashierAction::CheckPrice => self.send_by_hand(TillCommand::CheckPrice { data: typed }),
+            CashierAction::CheckStock if typed.is_empty() => self.open_form(FormKind::CheckStock),
+            CashierAction::CheckStock => self.send_by_hand(TillCommand::CheckStock { data: typed }),
+            CashierAction::Orders => self.open(ScreenPage::Menu { menu: CashierMenu::Orders, at: 0 }),
             CashierAction::Customer if typed.is_empty() => self.open_form(FormKind::Customer),
             CashierAction::Customer => self.send_by_hand(TillCommand::Customer { number: typed }),
             CashierAction::Discount if typed.is_empty() => {
@@ -237,6 +240,7 @@ fn takes_input_line(action: CashierAction) -> bool {
         CashierAction::Weigh
             | CashierAction::Search
             | CashierAction::CheckPrice
+            | CashierAction::CheckStock
             | CashierAction::Customer
             | CashierAction::Discount
             | CashierAction::Pay(_)

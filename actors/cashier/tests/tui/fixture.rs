@@ -81,6 +81,7 @@ pub(crate) fn empty() -> TillView {
         buyer: None,
         correction: None,
         fiscal_warnings: Vec::new(),
+        order: None,
         version: 1,
         store: StoreId::new("S0012").unwrap(),
         till: TillId(3),
@@ -187,6 +188,7 @@ pub(crate) fn closed(view: &TillView, given: &str) -> Receipt {
         points: None,
         promotions: None,
         price_version: None,
+        order: None,
         correction: None,
     }
 }

@@ -129,6 +129,9 @@ pub struct Item {
     /// The till asks for the number on the paper stamp of each piece, as Ukraine does for wine and spirits.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub excise_stamp: bool,
+    /// The till asks for the serial number of each piece, by which its sale can be found.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_serial: bool,
     /// Four to ten digits: UKT ZED in Ukraine.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub customs_code: Option<String>,
@@ -181,6 +184,7 @@ impl Item {
             service: false,
             excise: false,
             excise_stamp: false,
+            has_serial: false,
             customs_code: None,
             variant_of: None,
             base_name: None,
@@ -289,6 +293,7 @@ pub const FIELDS: &[ItemField] = &[
     optional("variant_of", ItemFieldKind::Text),
     optional("base_name", ItemFieldKind::Text),
     optional("variant_options", ItemFieldKind::Texts),
+    optional("has_serial", ItemFieldKind::Flag),
 ];
 
 const fn needed(name: &'static str, kind: ItemFieldKind) -> ItemField {

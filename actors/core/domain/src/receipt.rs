@@ -41,6 +41,7 @@ pub mod fiscal;
 mod input;
 mod line;
 pub mod off;
+pub mod order;
 mod payment;
 mod pricing;
 mod promoted;
@@ -59,6 +60,7 @@ pub use tax::SettledTaxes;
 
 use account::{AccountAsked, AccountMovement, KnownCustomer, Redemption};
 use off::OffBy;
+use order::OrderTask;
 use promoted::AppliedPromotions;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -97,6 +99,7 @@ pub struct OpenReceipt {
     promoted: AppliedPromotions,
     rounding: Money,
     customer: Option<String>,
+    order: Option<Box<OrderTask>>,
     known: Option<Box<KnownCustomer>>,
     account_asked: Option<AccountAsked>,
     burn: Option<Box<Redemption>>,
@@ -133,6 +136,7 @@ impl OpenReceipt {
             promoted: AppliedPromotions::default(),
             rounding: Money::ZERO,
             customer: None,
+            order: None,
             known: None,
             account_asked: None,
             burn: None,
@@ -326,6 +330,7 @@ impl OpenReceipt {
                 self.customer = Some(number.clone());
                 self.known = None;
             }
+            ReceiptEvent::ForOrder(task) => self.order = Some(task.clone()),
             ReceiptEvent::CustomerKnown(known) => self.known = Some(known.clone()),
             ReceiptEvent::AccountAsked(asked) => self.account_asked = Some(asked.clone()),
             ReceiptEvent::AccountRefused { .. } => self.account_asked = None,

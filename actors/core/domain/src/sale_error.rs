@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::customer_order::ORDERED_LINES_MAX;
 use crate::hours::Hours;
 use crate::ids::{ItemCode, OperatorNumber, ReceiptId, TillId};
 use crate::limits::{AMOUNT_MAX, DISCOUNTS_MAX, LINES_MAX, TENDERS_MAX};
@@ -115,7 +116,7 @@ pub enum SaleError {
     WeightNeeded,
     #[error("several items have the name {0}: choose by code")]
     AmbiguousName(String),
-    #[error("line {0} is one marked unit, stamped bottle or gift card: scan each one separately")]
+    #[error("line {0} is one marked, stamped or numbered piece, or a gift card: scan each one separately")]
     OneUnit(u32),
     #[error("this unit is on the receipt already")]
     MarkTwice,
@@ -157,6 +158,12 @@ pub enum SaleError {
     StampTwice,
     #[error("the bottle with this excise stamp was sold already")]
     StampSold,
+    #[error("this is not the serial number: scan the other code on the box, or enter \"-\" if it has none")]
+    NotASerial,
+    #[error("this serial number is on the receipt already")]
+    SerialTwice,
+    #[error("the stock is not known: the store does not answer, or has no figures yet")]
+    StockUnknown,
     #[error("this is an EGAIS stamp: this till does not report to EGAIS, so it cannot sell such alcohol")]
     EgaisStamp,
     #[error("this is not the code of the unit: {0}")]
@@ -231,6 +238,46 @@ pub enum SaleError {
     LoadNotReturned,
     #[error("only {left} of this sale was paid this way and can be refunded this way")]
     PutBackTooMuch { left: Money },
+
+    // Customers' orders and debts.
+    #[error("no order was found")]
+    NoSuchOrder,
+    #[error("the head office does not answer, so orders cannot be found, handed over or refunded now")]
+    OrdersUnreachable,
+    #[error("receipt {0} is being paid for this order: finish or cancel it first")]
+    OrderHeld(String),
+    #[error("the order has changed meanwhile: cancel this receipt, and open the order again")]
+    OrderChanged,
+    #[error("this order is cancelled, or was handed over")]
+    OrderEnded,
+    #[error("this quote has expired")]
+    QuoteExpired,
+    #[error("this order is kept at another store: {0}")]
+    OrderElsewhere(String),
+    #[error("this receipt belongs to an order: finish or cancel it first")]
+    OrderOpen,
+    #[error("an order needs the customer's name, and its day cannot be in the past")]
+    NotAnOrder,
+    #[error("{0} cannot be put on an order")]
+    NotOrderable(String),
+    #[error("a coupon or a limited promotion cannot be used for an order")]
+    OrderWithCoupon,
+    #[error("an order has at most {ORDERED_LINES_MAX} lines")]
+    OrderTooLong,
+    #[error("{0}: the order has less of it left, so enter the rest on a line of its own")]
+    MoreThanOrdered(String),
+    #[error("only {left} is left to pay")]
+    DepositTooLarge { left: Money },
+    #[error("this order takes no more deposits: the rest is paid with the goods")]
+    TooManyDeposits,
+    #[error("the deposit of this order is {held}")]
+    RefundOverDeposit { held: Money },
+    #[error("a deposit or a debt has a receipt of its own, and is paid in cash or through the bank")]
+    OnlyMoney,
+    #[error("this customer owes nothing")]
+    NoDebt,
+    #[error("the customer owes only {owed}")]
+    OverDebt { owed: Money },
 
     // Parked receipts.
     #[error("a return is not put aside: finish or cancel it")]
@@ -356,6 +403,9 @@ impl SaleError {
             | SaleError::PutBackTooMuch { left: sum }
             | SaleError::MarkPriceLow { min: sum }
             | SaleError::MarkPriceHigh { max: sum }
+            | SaleError::DepositTooLarge { left: sum }
+            | SaleError::RefundOverDeposit { held: sum }
+            | SaleError::OverDebt { owed: sum }
             | SaleError::OverDue { due: sum }
             | SaleError::NotCovered { due: sum }
             | SaleError::ReturnOverSale { left: sum } => amount = Some(*sum),
@@ -368,7 +418,12 @@ impl SaleError {
             | SaleError::Fiscal(why) => {
                 reason = Some(why.clone());
             }
-            SaleError::MissingRight { name: of, .. } | SaleError::NotBoughtBack(of) => name = Some(of.clone()),
+            SaleError::MissingRight { name: of, .. }
+            | SaleError::NotBoughtBack(of)
+            | SaleError::OrderHeld(of)
+            | SaleError::OrderElsewhere(of)
+            | SaleError::NotOrderable(of)
+            | SaleError::MoreThanOrdered(of) => name = Some(of.clone()),
             _ => {}
         }
         ErrorDetails { amount, number, reason, name }

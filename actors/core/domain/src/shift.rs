@@ -196,10 +196,11 @@ impl Shift {
 
     pub fn count_receipt(&mut self, receipt: &OpenReceipt) {
         let opening = receipt.opening();
+        let names_origin = opening.of.is_some() || opening.of_fiscal.is_some() || receipt.order().is_some();
         self.add(&ShiftContribution {
             kind: opening.kind,
             total: receipt.total(),
-            without_receipt: opening.kind == ReceiptKind::Return && opening.of.is_none() && opening.of_fiscal.is_none(),
+            without_receipt: opening.kind == ReceiptKind::Return && !names_origin,
             tenders: receipt.paid(),
             change: Money::ZERO,
             turnover: receipt.turnover(),

@@ -78,6 +78,11 @@ impl TenderKind {
         self.traits().terminal.is_some()
     }
 
+    /// Tells whether it is cash or goes through a bank.
+    pub fn is_money(self) -> bool {
+        self == TenderKind::Cash || self.is_electronic()
+    }
+
     /// Whether a till without the terminal refuses it. For a card payment the cashier vouches instead.
     pub fn needs_terminal(self) -> bool {
         self.traits().terminal == Some(Terminal::Qr)

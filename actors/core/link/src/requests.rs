@@ -15,8 +15,9 @@ pub use body::{EmptyBody, EncodedBody, NilBody, PlainText, WireBody};
 pub use refusal::{RequestRefusal, require_store};
 pub use router::{DuplicateRoute, RequestHandler, RequestRouter, Responder};
 pub use shared::{
-    AuthoriseRpc, BusinessDayRpc, ClaimMarkRpc, ClaimUsesRpc, FindSaleRpc, IdentifyRpc, ListParkedRpc, ProgramRpc,
-    ReleaseRpc, RenewRpc, StoreTimeRpc, TakeParkedRpc, TillOperationsRpc, TillPresenceRpc,
+    AuthoriseRpc, BusinessDayRpc, ClaimMarkRpc, ClaimUsesRpc, CustomerOrdersRpc, FindSaleRpc, IdentifyRpc,
+    ItemStockRpc, ListParkedRpc, ProgramRpc, ReleaseRpc, RenewRpc, StoreTimeRpc, TakeParkedRpc, TillOperationsRpc,
+    TillPresenceRpc,
 };
 
 /// A kind of request, named by a marker type. A feature that holds both ends of a request declares it itself.

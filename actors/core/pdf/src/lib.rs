@@ -66,6 +66,13 @@ pub enum PaperSize {
     Letter,
 }
 
+impl PaperSize {
+    /// Returns what the printers hold in the country with this code.
+    pub fn of_country(code: Option<&str>) -> PaperSize {
+        if matches!(code, Some("US" | "CA")) { PaperSize::Letter } else { PaperSize::A4 }
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PdfError {
     #[error("the paper has {0} rows, and at most {ROWS_MAX} are printed")]

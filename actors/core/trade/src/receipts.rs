@@ -137,6 +137,13 @@ pub async fn listing(db: &dyn Executor, key: &ReceiptKey) -> Result<Option<Recei
     key.select("store, till, sequence, total").fetch_row(db).await?.map(ListingRow::into_listing).transpose()
 }
 
+/// Lists up to `limit` sales of a piece with this serial number, the last first.
+pub async fn by_serial(db: &dyn Executor, serial: &str, limit: u32) -> Result<Vec<ReceiptId>, DbErr> {
+    let select = "SELECT receipt FROM sold_serial WHERE serial = $1 ORDER BY at_ms DESC LIMIT $2";
+    let uids: Vec<String> = db::sql(select, [serial.into(), i64::from(limit).into()]).fetch_column(db).await?;
+    Ok(uids.iter().filter_map(|uid| uid.parse().ok()).map(ReceiptId).collect())
+}
+
 /// Lists the receipts above a total, the largest first. Totals have no index, so the database scans all receipts.
 pub async fn largest(db: &dyn Executor, above: Money, limit: u64) -> Result<Vec<ReceiptListing>, DbErr> {
     list(db, Entity::find().filter(Column::Total.gt(above.minor())).order_by_desc(Column::Total).limit(limit)).await

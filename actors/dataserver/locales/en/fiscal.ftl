@@ -29,3 +29,6 @@ import-note-unread-value = Values in "{ $field }" that could not be read were le
 import-note-zero-restored = A spreadsheet seems to have dropped a zero in "{ $field }". It was put back; check these values ({ $count })
 import-note-service-type = By their type or group, these items are taken to be services ({ $count })
 import-note-service-excise = These items would be both a service and excise goods, so neither was changed ({ $count })
+item-has-serial = A serial number is recorded at the till
+item-has-serial-help = The cashier scans the number of each piece. A claim under warranty then finds the sale by it.
+import-field-has-serial = { item-has-serial }

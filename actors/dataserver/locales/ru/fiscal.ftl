@@ -29,3 +29,6 @@ import-note-unread-value = Непонятные значения поля «{ $f
 import-note-zero-restored = Похоже, таблица потеряла ноль в поле «{ $field }». Он восстановлен; проверьте эти значения ({ $count })
 import-note-service-type = По типу или группе эти позиции считаются услугами ({ $count })
 import-note-service-excise = Эти позиции стали бы и услугой, и подакцизным товаром, поэтому оба признака не изменены ({ $count })
+item-has-serial = На кассе записывается серийный номер
+item-has-serial-help = Кассир сканирует номер каждой единицы. По нему находят продажу при обращении по гарантии.
+import-field-has-serial = { item-has-serial }

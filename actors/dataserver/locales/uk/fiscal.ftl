@@ -29,3 +29,6 @@ import-note-unread-value = Незрозумілі значення поля «{ 
 import-note-zero-restored = Схоже, таблиця втратила нуль у полі «{ $field }». Його відновлено; перевірте ці значення ({ $count })
 import-note-service-type = За типом або групою ці позиції вважаються послугами ({ $count })
 import-note-service-excise = Ці позиції стали б і послугою, і підакцизним товаром, тому обидві ознаки не змінено ({ $count })
+item-has-serial = На касі записується серійний номер
+item-has-serial-help = Касир сканує номер кожної одиниці. За ним знаходять продаж у разі звернення за гарантією.
+import-field-has-serial = { item-has-serial }

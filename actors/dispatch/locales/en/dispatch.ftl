@@ -112,3 +112,4 @@ advice-encryption = The server expects another kind of encryption on this port.
 advice-sign-in = The server has refused the user or the password. Some providers need an app password.
 advice-address = Nothing answers there. Check the server’s name and port.
 event-stock-changed = Changes of stock
+event-order-changed = Changes of customers' orders

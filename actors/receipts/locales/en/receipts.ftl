@@ -90,3 +90,5 @@ day-yesterday = Yesterday
 spent-in-year = Spent in 12 months
 receipts-in-year = Receipts in 12 months
 spent-by-month = Spending by month
+customer-order = Customer's order
+invoice = Invoice

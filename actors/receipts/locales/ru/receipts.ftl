@@ -90,3 +90,5 @@ day-yesterday = Вчера
 spent-in-year = Покупки за 12 месяцев
 receipts-in-year = Чеков за 12 месяцев
 spent-by-month = Покупки по месяцам
+customer-order = Заказ покупателя
+invoice = Счёт

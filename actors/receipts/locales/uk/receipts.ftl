@@ -90,3 +90,5 @@ day-yesterday = Учора
 spent-in-year = Покупки за 12 місяців
 receipts-in-year = Чеків за 12 місяців
 spent-by-month = Покупки за місяцями
+customer-order = Замовлення покупця
+invoice = Рахунок

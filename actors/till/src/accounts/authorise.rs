@@ -234,7 +234,7 @@ fn last_chars(number: &str) -> String {
 }
 
 /// Returns the processing centre's decline as an error, with the available amount.
-pub(super) fn declined(decline: &Declined) -> TillError {
+pub(crate) fn declined(decline: &Declined) -> TillError {
     let mut text = decline.code.to_string();
     if let Some(available) = decline.available {
         text.push_str(&format!(": {available} can be taken"));

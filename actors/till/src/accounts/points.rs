@@ -308,7 +308,7 @@ fn loyalty_line(line: &Line) -> LoyaltyLine {
         quantity: line.quantity,
         amount: line.amount,
         points: line.points(),
-        excluded: line.traits.load.is_some() || line.traits.deposit_of.is_some(),
+        excluded: line.traits.is_money() || line.traits.deposit_of.is_some(),
     }
 }
 
@@ -326,7 +326,7 @@ fn load_movement(line: &Line) -> Option<AccountMovement> {
         wallet: load.wallet,
         asset: load.points.map_or(super::MONEY_ASSET, |bought| bought.asset),
         amount,
-        lots: if load.wallet == Wallet::Prepaid { Vec::new() } else { vec![lot] },
+        lots: if matches!(load.wallet, Wallet::Prepaid | Wallet::Credit) { Vec::new() } else { vec![lot] },
         of: None,
         online: false,
         left: None,

@@ -54,7 +54,12 @@ pub(crate) fn of_receipt(
 
 fn fiscal_line(till_state: &TillState, line: &Line, method: PaymentMethod) -> FiscalLine {
     let traits = &line.traits.fiscal;
-    let is_advance = line.traits.load.is_some();
+    let is_advance = line.traits.is_money();
+    let method = match is_advance {
+        true if line.traits.pays_debt() => PaymentMethod::CreditPayment,
+        true => PaymentMethod::Advance,
+        false => method,
+    };
     let subject = if is_advance {
         FiscalSubject::Payment
     } else if traits.is_service {
@@ -81,7 +86,7 @@ fn fiscal_line(till_state: &TillState, line: &Line, method: PaymentMethod) -> Fi
             code: line.code.0.clone(),
             barcode: traits.barcode.clone(),
             subject,
-            method: if is_advance { PaymentMethod::Advance } else { method },
+            method,
             taxes: line.taxes.clone(),
             rounding: -rounded_off,
             customs_code: traits.customs_code.clone(),

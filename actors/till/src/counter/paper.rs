@@ -251,7 +251,7 @@ impl Devices {
     }
 
     /// Returns what every printout of this till shows about the store, the till and the operator.
-    fn paper(&self, till_state: &TillState) -> PrintContext {
+    pub(crate) fn paper(&self, till_state: &TillState) -> PrintContext {
         let address = TillAddress { store: till_state.settings.store.clone(), till: till_state.settings.till };
         PrintContext {
             training: till_state.settings.training,

@@ -6,13 +6,14 @@ use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::receipt::{PaymentProof, PriceVat, ReceiptKind};
 use domain::tax::{TaxSum, TaxSummary};
+use messages::v1::orders::ReceiptOrder;
 use messages::v1::receipt::{
     ApprovedAction, FiscalProof, ManualDiscount, Receipt, ReceiptLine, ReceiptPoints, ReceiptTender, VatSum,
 };
 use messages::v1::settings::ReceiptText;
 
 use super::PrintContext;
-use super::words::{SlipLocalizer, TRAINING, VOIDED, masked};
+use super::words::{DEPOSIT, SlipLocalizer, TRAINING, VOIDED, masked};
 
 /// One printout of a receipt.
 pub(super) struct SlipData<'a> {
@@ -170,6 +171,15 @@ fn points(slip: &SlipData<'_>, read: fn(&ReceiptPoints) -> Money) -> String {
     slip.l10n.points_if_any(points)
 }
 
+fn of_order(slip: &SlipData<'_>, read: impl Fn(&ReceiptOrder) -> String) -> String {
+    slip.receipt.order.as_deref().map(read).unwrap_or_default()
+}
+
+fn tender_name(slip: &SlipData<'_>, tender: &ReceiptTender) -> String {
+    let name = if slip.receipt.is_deposit(tender) { slip.l10n.tr(DEPOSIT) } else { slip.l10n.tender(tender.tender) };
+    name.to_owned()
+}
+
 /// The note of a supervisor is not for the customer.
 fn bank_reference(proof: &PaymentProof) -> String {
     if proof.reference.starts_with(crate::paying::SEEN_ON_SLIP) { String::new() } else { proof.reference.clone() }
@@ -279,6 +289,9 @@ pub(super) static FIELDS: &[(&str, TemplateField)] = &[
     ("vat", TemplateField::Receipt(|slip| slip.l10n.money_if_any(slip.receipt.vat.iter().map(|vat| vat.amount).sum()))),
     ("change", TemplateField::Receipt(|slip| slip.l10n.money_if_any(slip.receipt.change))),
     ("customer", TemplateField::Receipt(|slip| slip.receipt.customer.as_deref().map(masked).unwrap_or_default())),
+    ("order", TemplateField::Receipt(|slip| of_order(slip, |order| order.number.clone()))),
+    ("order.deposit", TemplateField::Receipt(|slip| of_order(slip, |order| slip.l10n.money_if_any(order.deposit)))),
+    ("order.balance", TemplateField::Receipt(|slip| of_order(slip, |order| slip.l10n.money_if_any(order.balance)))),
     ("points.earned", TemplateField::Receipt(|slip| points(slip, |points| points.earned))),
     ("points.burned", TemplateField::Receipt(|slip| points(slip, |points| points.burned))),
     ("points.kept", TemplateField::Receipt(withheld_for_points)),
@@ -301,6 +314,7 @@ pub(super) static FIELDS: &[(&str, TemplateField)] = &[
     ("line.code", TemplateField::Line(|_, line| line.code.to_string())),
     ("line.name", TemplateField::Line(|_, line| line.name.clone())),
     ("line.mark", TemplateField::Line(|_, line| word_if(line.mark.is_some() || line.fiscal.is_part_of_unit, "[M]"))),
+    ("line.serial", TemplateField::Line(|_, line| line.fiscal.serial_number.clone().unwrap_or_default())),
     ("line.quantity", TemplateField::Line(|slip, line| slip.l10n.quantity(line.quantity, line.unit))),
     ("line.is_simple", TemplateField::Line(|_, line| word_if(is_simple(line), "1"))),
     ("line.price", TemplateField::Line(|slip, line| slip.l10n.figure(line.unit_price))),
@@ -335,7 +349,7 @@ pub(super) static FIELDS: &[(&str, TemplateField)] = &[
     ("vat.rate", TemplateField::Vat(|slip, vat| slip.l10n.rate(vat.rate))),
     ("vat.amount", TemplateField::Vat(|slip, vat| slip.l10n.figure(vat.amount))),
     ("vat.turnover", TemplateField::Vat(vat_turnover)),
-    ("tender.name", TemplateField::Tender(|slip, tender| slip.l10n.tender(tender.tender).to_owned())),
+    ("tender.name", TemplateField::Tender(tender_name)),
     ("tender.amount", TemplateField::Tender(|slip, tender| slip.l10n.figure(tender.amount))),
     ("tender.card", TemplateField::Tender(|_, tender| proof(tender, |proof| masked(&proof.card)))),
     ("tender.reference", TemplateField::Tender(|_, tender| proof(tender, bank_reference))),

@@ -120,6 +120,7 @@ pub(super) fn receipt_of(kind: ReceiptKind, lines: Vec<ReceiptLine>) -> Receipt 
         points: None,
         promotions: None,
         price_version: None,
+        order: None,
         lines,
         correction: None,
     }

@@ -27,6 +27,7 @@ pub(super) const TRAINING: Translations = ["TRAINING", "УЧЕБНЫЙ", "НАВ
 pub(super) const TEST: Translations = ["TEST PRINT", "ТЕСТ ПЕЧАТИ", "ТЕСТ ДРУКУ"];
 pub(super) const NOT_FISCAL: Translations = ["NOT A FISCAL RECEIPT", "НЕФИСКАЛЬНЫЙ ЧЕК", "НЕФІСКАЛЬНИЙ ЧЕК"];
 pub(super) const NO_RECEIPT: Translations = ["NOT A RECEIPT", "НЕ ЯВЛЯЕТСЯ ЧЕКОМ", "НЕ Є ЧЕКОМ"];
+pub(super) const DEPOSIT: Translations = ["Deposit", "Аванс", "Аванс"];
 /// Name of the line that sells points for change.
 pub(super) const CHANGE_IN_POINTS: Translations = ["Change in points", "Сдача баллами", "Решта балами"];
 

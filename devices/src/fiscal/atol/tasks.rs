@@ -212,6 +212,7 @@ fn position(line: &FiscalLine) -> Result<Value, FiscalError> {
         PaymentMethod::Full => "fullPayment",
         PaymentMethod::PartlyOnCredit => "partialPayment",
         PaymentMethod::OnCredit => "credit",
+        PaymentMethod::CreditPayment => "creditPayment",
     };
     let subject = match line.details.subject {
         FiscalSubject::Goods => "commodity",

@@ -200,6 +200,7 @@ fn method_code(method: PaymentMethod) -> u8 {
         PaymentMethod::Full => 4,
         PaymentMethod::PartlyOnCredit => 5,
         PaymentMethod::OnCredit => 6,
+        PaymentMethod::CreditPayment => 7,
     }
 }
 

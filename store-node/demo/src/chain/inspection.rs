@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::Context;
 use backoffice::reports;
@@ -18,6 +18,7 @@ use web::report::ReportArguments;
 
 use super::{Chain, ChainRefusal};
 
+const REDIAL_WAIT_MAX: Duration = Duration::from_secs(5);
 /// How often a state is checked while waiting for it.
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
@@ -58,6 +59,30 @@ impl Chain {
             Ok(())
         };
         tokio::time::timeout(deadline, settled).await.context("the connected nodes did not agree in time")?
+    }
+
+    /// Waits until the lines that are up are connected. Nodes that have nothing to send agree without that, and yet
+    /// could not ask each other anything. A node that is refused never connects, so the wait ends without an error.
+    pub async fn wait_for_links(&self) -> anyhow::Result<()> {
+        let deadline = Instant::now() + REDIAL_WAIT_MAX;
+        while !self.are_links_connected().await? && Instant::now() < deadline {
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+        Ok(())
+    }
+
+    async fn are_links_connected(&self) -> anyhow::Result<bool> {
+        for (store, place) in &self.stores {
+            if place.line_up && !self.store_status(store).await?.connected {
+                return Ok(false);
+            }
+            for (till, _) in place.tills.iter().filter(|(_, till)| till.line_up) {
+                if !self.till_status(store, *till).await?.connected {
+                    return Ok(false);
+                }
+            }
+        }
+        Ok(true)
     }
 
     async fn first_unsettled(&self) -> anyhow::Result<Option<&StoreId>> {

@@ -5,6 +5,7 @@ use domain::receipt::ReceiptKind;
 use domain::receipt::fiscal::{Buyer, CorrectionBasis};
 use domain::vat::VatRate;
 use messages::v1::document::CashKind;
+use messages::v1::orders::CustomerOrderCommand;
 use messages::v1::receipt::ReceiptTender;
 use messages::v1::till::{
     CountedCash, DiscountBy, ItemChoice, PromptAnswer, ReturnLine, TillCommand, WholeLine, WholeReceipt,
@@ -92,23 +93,26 @@ impl Runner {
             }
             ScriptAction::SignOff {} => TillCommand::SignOff,
             ScriptAction::Lock { r#break } => TillCommand::Lock { break_: *r#break },
-            ScriptAction::Answer { old_enough, mark, stamp, price, quantity, gift, item, pin } => TillCommand::Answer(
-                old_enough
-                    .map(PromptAnswer::OldEnough)
-                    .or_else(|| mark.clone().map(PromptAnswer::Mark))
-                    .or_else(|| stamp.clone().map(PromptAnswer::Stamp))
-                    .or_else(|| price.map(PromptAnswer::Price))
-                    .or_else(|| quantity.map(PromptAnswer::Quantity))
-                    .or_else(|| gift.clone().map(PromptAnswer::Gift))
-                    .or_else(|| item.clone().map(PromptAnswer::Item))
-                    .or_else(|| pin.clone().map(PromptAnswer::Pin))
-                    .ok_or_else(|| {
-                        refuse(
-                            "no_answer",
-                            "\"answer\" needs old_enough, mark, stamp, price, quantity, gift, item or pin",
-                        )
-                    })?,
-            ),
+            ScriptAction::Answer { old_enough, mark, stamp, serial, price, quantity, gift, item, pin } => {
+                TillCommand::Answer(
+                    old_enough
+                        .map(PromptAnswer::OldEnough)
+                        .or_else(|| mark.clone().map(PromptAnswer::Mark))
+                        .or_else(|| stamp.clone().map(PromptAnswer::Stamp))
+                        .or_else(|| serial.clone().map(PromptAnswer::Serial))
+                        .or_else(|| price.map(PromptAnswer::Price))
+                        .or_else(|| quantity.map(PromptAnswer::Quantity))
+                        .or_else(|| gift.clone().map(PromptAnswer::Gift))
+                        .or_else(|| item.clone().map(PromptAnswer::Item))
+                        .or_else(|| pin.clone().map(PromptAnswer::Pin))
+                        .ok_or_else(|| {
+                            refuse(
+                                "no_answer",
+                                "\"answer\" needs old_enough, mark, stamp, serial, price, quantity, gift, item or pin",
+                            )
+                        })?,
+                )
+            }
             ScriptAction::Approve { operator, pin, reason } => {
                 TillCommand::Approve { operator: operator.clone(), pin: pin.clone(), reason: reason.clone() }
             }
@@ -117,6 +121,30 @@ impl Runner {
             ScriptAction::Explain {} => TillCommand::Explain,
             ScriptAction::Repeat {} => TillCommand::RepeatLast,
             ScriptAction::PriceCheck { data } => TillCommand::CheckPrice { data: data.clone() },
+            ScriptAction::StockCheck { data } => TillCommand::CheckStock { data: data.clone() },
+            ScriptAction::PayDebt { number, amount } => {
+                TillCommand::PayDebt { number: number.clone(), amount: *amount }
+            }
+            ScriptAction::PlaceOrder(new) => TillCommand::Order(CustomerOrderCommand::Place((**new).clone())),
+            ScriptAction::FindOrder { text } => {
+                TillCommand::Order(CustomerOrderCommand::Find { text: self.order_of(text)? })
+            }
+            ScriptAction::Deposit { order, amount } => {
+                TillCommand::Order(CustomerOrderCommand::PayDeposit { number: self.order_of(order)?, amount: *amount })
+            }
+            ScriptAction::Collect { order, goods } => {
+                TillCommand::Order(CustomerOrderCommand::Collect { number: self.order_of(order)?, goods: *goods })
+            }
+            ScriptAction::CancelOrder { order } => {
+                TillCommand::Order(CustomerOrderCommand::Cancel { number: self.order_of(order)? })
+            }
+            ScriptAction::RefundDeposit { order, amount } => {
+                let number = self.order_of(order)?;
+                TillCommand::Order(CustomerOrderCommand::RefundDeposit { number, amount: *amount })
+            }
+            ScriptAction::PrintOrder { order } => {
+                TillCommand::Order(CustomerOrderCommand::Print { number: self.order_of(order)? })
+            }
             ScriptAction::Discount { line, percent, amount, reason } => {
                 TillCommand::Discount { line: *line, by: discount_by(*percent, *amount)?, reason: reason.clone() }
             }

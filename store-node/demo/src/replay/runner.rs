@@ -79,6 +79,7 @@ pub(super) fn refuse(code: &str, text: impl Into<String>) -> OperationError {
 pub struct Runner {
     chain: Chain,
     closed_by_id: BTreeMap<String, ReceiptId>,
+    orders_by_id: BTreeMap<String, String>,
     keyboards: BTreeMap<(StoreId, TillId), Keyboard>,
     /// PINs that the script assigned to operators.
     pub(super) pins: BTreeMap<OperatorNumber, String>,
@@ -92,6 +93,7 @@ impl Runner {
         Runner {
             chain,
             closed_by_id: BTreeMap::new(),
+            orders_by_id: BTreeMap::new(),
             keyboards: BTreeMap::new(),
             pins: BTreeMap::new(),
             catalogue_changed: false,
@@ -189,6 +191,7 @@ impl Runner {
                 Ok(Map::new())
             }
             ScriptAction::Settle {} => {
+                self.chain.wait_for_links().await?;
                 self.chain.settle(SETTLE_DEADLINE).await?;
                 Ok(Map::new())
             }
@@ -411,7 +414,17 @@ impl Runner {
         }
     }
 
+    /// Returns the number of the order that `text` names.
+    pub(super) fn order_of(&self, text: &str) -> Result<String, OperationError> {
+        let Some(id) = text.strip_prefix('@') else { return Ok(text.to_owned()) };
+        let number = self.orders_by_id.get(id).cloned();
+        number.ok_or_else(|| refuse("no_such_order", format!("no operation with the id \"{id}\" has placed an order")))
+    }
+
     fn fields(&mut self, operation: &ScriptOperation, reply: TillReply) -> Map<String, Value> {
+        if let (Some(id), Some(order)) = (&operation.id, &reply.order) {
+            self.orders_by_id.insert(id.clone(), order.summary.number.clone());
+        }
         if let (Some(id), Some(receipt)) = (&operation.id, &reply.receipt) {
             self.closed_by_id.insert(id.clone(), receipt.uid);
         }

@@ -34,6 +34,11 @@ pub(super) fn asking(asking: &PromptDialog, view: &TillView, texts: &ScreenTexts
         }
         TillPrompt::Mark { name } => of_item("asks-mark-title", name, texts.tr("asks-mark")),
         TillPrompt::Stamp { name } => of_item("asks-stamp-title", name, texts.tr("asks-stamp")),
+        TillPrompt::Serial { name } => of_item("asks-serial-title", name, texts.tr("asks-serial")),
+        TillPrompt::Debt { name, owed } => {
+            let owes = texts.tr_with("asks-debt", [("amount", texts.money(*owed).into())]);
+            (texts.tr("menu-pay-debt"), vec![DialogRow::Text(name.clone()), DialogRow::Text(owes)], "foot-form")
+        }
         TillPrompt::Price { name, from, to } => {
             let range = [("from", texts.money(*from).into()), ("to", texts.money(*to).into())];
             of_item("asks-price-title", name, texts.tr_with("asks-price", range))

@@ -5,7 +5,7 @@ use messages::v1::receipt::ReceiptTender;
 use messages::v1::view::TillView;
 use tui::model::{Dialog, DialogRow};
 
-use super::{NARROW, WIDE, line_name, sum, warning_dialog};
+use super::{NARROW, WIDE, line_name, orders, sum, warning_dialog};
 use crate::model::figures::tender_key;
 use crate::screen::{ListChoices, ListDialog, ListPurpose, ReturnDialog, Screen, SearchDialog};
 use crate::texts::ScreenTexts;
@@ -50,6 +50,14 @@ pub(super) fn list(list: &ListDialog, view: &TillView, texts: &ScreenTexts) -> D
             };
             (title, "foot-list", rows.collect())
         }
+        ListChoices::Orders(found) => {
+            let rows = found.iter().enumerate().map(|(index, order)| {
+                let left = format!("{}  {}", order.number, order.customer.name);
+                choice(index, left, format!("{}  {:>12}", orders::state(order, texts), texts.money(order.total)))
+            });
+            ("menu-orders", "foot-list", rows.collect())
+        }
+        ListChoices::Order(order) => return orders::order(order, list.at, texts),
         ListChoices::TakeOut => {
             let lines = view.lines.iter().filter(|line| !line.voided).enumerate();
             let rows = lines.map(|(index, line)| choice(index, line_name(line), texts.money(line.amount)));
@@ -77,7 +85,7 @@ pub(super) fn return_lines(dialog: &ReturnDialog, texts: &ScreenTexts) -> Dialog
         let counted = format!("{:>8} / {:<8}", texts.quantity(row.taken), texts.measure(row.left, line.unit));
         Some(DialogRow::Choice {
             key: line.line.to_string(),
-            left: line.name.clone(),
+            left: line.name_with_serial(),
             right: format!("{counted} {:>12}", texts.money(line.amount)),
             chosen: index == dialog.at,
         })

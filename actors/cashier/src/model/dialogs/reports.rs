@@ -1,10 +1,14 @@
-//! Dialogs with figures: reports, counts, a price check, a past receipt.
+//! Dialogs with figures: reports, counts, a price check, stock, a past receipt.
 
+use chrono::{DateTime, FixedOffset};
 use domain::money::Money;
+use domain::quantity::Quantity;
 use domain::reason::ReasonKind;
 use domain::receipt::ReceiptKind;
 use messages::v1::document::ShiftTotals;
+use messages::v1::orders::MUST_BE_SCANNED;
 use messages::v1::receipt::Receipt;
+use messages::v1::stock::ItemStock;
 use messages::v1::till::{ItemShown, PriceExplanation, Printout};
 use tui::model::{Dialog, DialogRow};
 
@@ -16,7 +20,7 @@ use crate::promotion_texts::LineExplanation;
 use crate::screen::{CountDialog, InfoDialog};
 use crate::texts::ScreenTexts;
 
-pub(super) fn report(report: &InfoDialog, from: usize, texts: &ScreenTexts) -> Dialog {
+pub(super) fn report(report: &InfoDialog, from: usize, texts: &ScreenTexts, now: DateTime<FixedOffset>) -> Dialog {
     let (title, rows, width) = match report {
         InfoDialog::X { totals, printout } => {
             let mut rows = printout_rows(printout.as_ref(), "paper-report-missing", texts);
@@ -34,6 +38,11 @@ pub(super) fn report(report: &InfoDialog, from: usize, texts: &ScreenTexts) -> D
             return Dialog::new(texts.tr("menu-count"), rows, texts.tr("foot-recount"), NARROW);
         }
         InfoDialog::Item(item) => (texts.tr("form-price"), item_rows(item, texts), WIDE),
+        InfoDialog::Stock { item, stock } => (texts.tr("menu-stock"), stock_rows(item, stock, texts, now), WIDE),
+        InfoDialog::ToScan(notes) => {
+            let name = |note: &String| DialogRow::Text(note.trim_end_matches(MUST_BE_SCANNED).to_owned());
+            (texts.tr("order-to-scan"), notes.iter().map(name).collect(), WIDE)
+        }
         InfoDialog::Receipt(receipt) => {
             let number = format!("{:08}", receipt.sequence);
             (texts.tr_with("receipt-number", [("n", number.into())]), receipt_rows(receipt, texts), WIDE)
@@ -124,6 +133,24 @@ fn item_rows(item: &ItemShown, texts: &ScreenTexts) -> Vec<DialogRow> {
     ]
 }
 
+fn stock_rows(item: &ItemShown, stock: &ItemStock, texts: &ScreenTexts, now: DateTime<FixedOffset>) -> Vec<DialogRow> {
+    let age = [("age", texts.age(now.signed_duration_since(stock.as_of)).into())];
+    let mut rows = vec![
+        DialogRow::Sum { left: item.name.clone(), right: texts.money(item.price) },
+        DialogRow::Text(texts.tr_with(if stock.is_last_known { "stock-last-known" } else { "stock-age" }, age)),
+        DialogRow::Blank,
+    ];
+    for (index, store) in stock.stores.iter().enumerate() {
+        let free = ("free", texts.measure(store.on_hand - store.reserved, item.unit).into());
+        let right = match store.reserved {
+            Quantity::ZERO => texts.measure(store.on_hand, item.unit),
+            reserved => texts.tr_with("stock-reserved", [free, ("reserved", texts.quantity(reserved).into())]),
+        };
+        rows.push(DialogRow::Sum { left: if index == 0 { texts.tr("stock-here") } else { store.name.clone() }, right });
+    }
+    rows
+}
+
 fn receipt_rows(receipt: &Receipt, texts: &ScreenTexts) -> Vec<DialogRow> {
     let is_return = receipt.kind == ReceiptKind::Return;
     let mut rows = vec![DialogRow::Sum {
@@ -133,7 +160,7 @@ fn receipt_rows(receipt: &Receipt, texts: &ScreenTexts) -> Vec<DialogRow> {
     for line in &receipt.lines {
         let paid = line.shelf_amount(receipt.price_vat()) - line.taxed().rounding();
         let amount = if line.voided { texts.tr("voided") } else { texts.money(paid) };
-        rows.push(DialogRow::Sum { left: format!("{}  {}", line.line, line.name), right: amount });
+        rows.push(DialogRow::Sum { left: format!("{}  {}", line.line, line.name_with_serial()), right: amount });
         rows.push(DialogRow::Text(format!("     {}", calculation(line, paid, texts))));
     }
     rows.push(DialogRow::Blank);

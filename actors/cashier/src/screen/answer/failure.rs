@@ -105,9 +105,10 @@ fn failure_code(failure: &CommandFailure) -> &str {
 /// Returns the code of the goods that was scanned or keyed for `command`.
 fn entered_code(command: &TillCommand) -> Option<String> {
     match command {
-        TillCommand::Scan { data, .. } | TillCommand::Weigh { data, .. } | TillCommand::CheckPrice { data } => {
-            Some(data.clone())
-        }
+        TillCommand::Scan { data, .. }
+        | TillCommand::Weigh { data, .. }
+        | TillCommand::CheckPrice { data }
+        | TillCommand::CheckStock { data } => Some(data.clone()),
         _ => None,
     }
 }

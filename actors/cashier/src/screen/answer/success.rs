@@ -69,6 +69,9 @@ impl Screen {
             TillCommand::NameBuyer(_) => self.finish_buyer_form("done-buyer"),
             TillCommand::DeclareCorrection(_) => self.finish_form(Notice::Plain("done-correction")),
             TillCommand::CheckPrice { .. } => self.show_price(reply),
+            TillCommand::CheckStock { .. } => self.show_stock(reply),
+            TillCommand::PayDebt { .. } => self.continue_payment(None),
+            TillCommand::Order(command) => self.show_order_result(command, reply),
             TillCommand::Explain => self.show_explanation(view, reply),
 
             TillCommand::Pay { .. } if stays_open => self.continue_payment(debit_notice("done-taken", &reply)),
@@ -154,6 +157,12 @@ impl Screen {
         }
     }
 
+    fn show_stock(&mut self, reply: TillReply) {
+        if let Some((item, stock)) = reply.item.zip(reply.stock) {
+            self.report(InfoDialog::Stock { item, stock });
+        }
+    }
+
     fn show_explanation(&mut self, view: &TillView, reply: TillReply) {
         let line = self.current_line(view).map(|line| line.line);
         self.report(InfoDialog::Explained(reply.explained.unwrap_or_default(), line));
@@ -194,7 +203,8 @@ impl Screen {
 
     fn show_found_sale(&mut self, reply: TillReply) {
         let Some(found) = reply.found else { return };
-        let dialog = ReturnDialog::of(*found);
+        let mut dialog = ReturnDialog::of(*found);
+        dialog.pick(&reply.picked.unwrap_or_default());
         if dialog.lines.is_empty() {
             self.page = ScreenPage::Base;
             self.refuse("nothing_left", None);

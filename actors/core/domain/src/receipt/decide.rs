@@ -26,6 +26,7 @@ impl OpenReceipt {
             ReceiptInput::ChangePrice { line, price, reason } => self.decide_price(*line, *price, reason),
             ReceiptInput::Promote(shares) => self.decide_promotions(shares),
             ReceiptInput::ShowCode(code) => self.decide_code(code),
+            ReceiptInput::ForOrder(task) => self.decide_order(task),
             ReceiptInput::Exempt(exemption) => self.decide_exemption(exemption.as_ref()),
             ReceiptInput::Customer { .. } if self.burn.is_some() => Err(SaleError::PointsBurned),
             ReceiptInput::Customer { number } if self.is_waived_for_other_than(number) => Err(SaleError::PaymentBegun),
@@ -162,6 +163,7 @@ impl OpenReceipt {
 
     fn decide_add(&self, new: &[NewLine]) -> Result<Vec<ReceiptEvent>, SaleError> {
         self.lines_may_change()?;
+        self.check_may_join(new)?;
         if self.lines.len() + new.len() > LINES_MAX {
             return Err(SaleError::TooManyLines);
         }
@@ -175,6 +177,12 @@ impl OpenReceipt {
                 && self.live_lines().chain(&lines).any(|other| other.traits.fiscal.excise_stamp == *stamp)
             {
                 return Err(SaleError::StampTwice);
+            }
+            let has_same_serial = |other: &Line| {
+                other.code == line.code && other.traits.fiscal.serial_number == line.traits.fiscal.serial_number
+            };
+            if line.traits.fiscal.serial_number.is_some() && self.live_lines().chain(&lines).any(has_same_serial) {
+                return Err(SaleError::SerialTwice);
             }
             total += line.amount;
             lines.push(line);

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::SupervisorApproval;
 use super::account::{AccountAsked, AccountMovement, KnownCustomer, Redemption};
 use super::line::Line;
+use super::order::OrderTask;
 use super::promoted::PromotedLine;
 use super::tax::SettledTaxes;
 use crate::claims::{Claim, ClaimKind};
@@ -268,6 +269,8 @@ pub enum ReceiptEvent {
     CustomerIdentified {
         number: String,
     },
+    /// The receipt is about this customer's order from now on.
+    ForOrder(Box<OrderTask>),
     AgeConfirmed {
         years: u8,
     },

@@ -31,6 +31,9 @@ pub struct FiscalTraits {
     /// It is the number on the paper stamp of this bottle.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub excise_stamp: Option<String>,
+    /// It is the maker's number of this piece, in capitals.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub serial_number: Option<String>,
     /// A line that loads an account has no tax in our books, but its advance is reported at this rate.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub advance_vat: Option<VatRate>,

@@ -4,6 +4,7 @@ use chrono::{DateTime, FixedOffset};
 use uuid::Uuid;
 
 use super::account::{AccountAsked, AccountMovement, KnownCustomer, Redemption};
+use super::order::OrderTask;
 use super::{Discount, FiscalBaseline, FiscalProof, NewLine, PaymentProof, PendingPayment, SupervisorApproval, Tender};
 use crate::money::Money;
 use crate::promotion::PromotionShare;
@@ -40,6 +41,7 @@ pub enum ReceiptInput {
     Customer {
         number: String,
     },
+    ForOrder(Box<OrderTask>),
     /// The buyer pays no tax; `None`: the buyer does after all.
     Exempt(Option<Exemption>),
     /// The processing centre identified the customer.

@@ -7,6 +7,7 @@ use super::account::AccountLoad;
 use super::fiscal::{FiscalTraits, SalePermit};
 use super::off::{Deduction, OffBy};
 use crate::claims::ClaimKind;
+use crate::customer_order::CollectedLine;
 use crate::hours::Hours;
 use crate::ids::ItemCode;
 use crate::money::{Money, Price};
@@ -14,6 +15,7 @@ use crate::promotion::LineFacts;
 use crate::quantity::{Quantity, Unit};
 use crate::rounding;
 use crate::tax::LineTax;
+use crate::tender::Wallet;
 use crate::vat::VatRate;
 
 /// Where a line's price and sum come from.
@@ -112,6 +114,12 @@ pub struct LineTraits {
     pub points: Money,
     /// Set if the line loads this gift card or account.
     pub load: Option<AccountLoad>,
+    /// The line takes or refunds the deposit of a customer's order.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_advance: bool,
+    /// The line hands over this part of a customer's order.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub collected: Option<CollectedLine>,
     /// Any cashier may take the item back without a receipt, at its catalogue price.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub buy_back: bool,
@@ -132,7 +140,19 @@ impl LineTraits {
 
     /// Tells whether a code, a stamp or a card belongs to exactly this quantity.
     pub(super) fn is_indivisible(&self) -> bool {
-        self.mark.is_some() || self.fiscal.excise_stamp.is_some() || self.load.is_some()
+        self.mark.is_some()
+            || self.fiscal.excise_stamp.is_some()
+            || self.fiscal.serial_number.is_some()
+            || self.load.is_some()
+    }
+
+    /// Tells whether the line sells no goods, but puts money on a card, an account or an order.
+    pub fn is_money(&self) -> bool {
+        self.load.is_some() || self.is_advance
+    }
+
+    pub fn pays_debt(&self) -> bool {
+        self.load.as_ref().is_some_and(|load| load.wallet == Wallet::Credit)
     }
 
     fn are_plain(&self) -> bool {

@@ -64,6 +64,10 @@ impl OpenReceipt {
             return Err(SaleError::TooManyTenders);
         }
 
+        if self.moves_only_money() && !kind.is_money() {
+            return Err(SaleError::OnlyMoney);
+        }
+
         let due = if kind == TenderKind::Cash { self.due_in_cash(rounding) } else { self.due() };
         if amount.is_negative() || (amount.is_zero() && !due.is_zero()) {
             return Err(SaleError::AmountNotPositive);
@@ -154,6 +158,7 @@ impl OpenReceipt {
         rounding: Option<CashRounding>,
         line: &NewLine,
     ) -> Result<Vec<ReceiptEvent>, SaleError> {
+        self.check_may_join(std::slice::from_ref(line))?;
         let mut events = self.decide_tender(tender, rounding)?;
         let line = self.number(self.next_line(), line)?;
         let change = match events.pop() {

@@ -73,7 +73,7 @@ impl OpenReceipt {
             is_discountable: pricing::is_discountable(line) && !line.traits.facts.is_overridden,
             facts: LineFacts { is_deposit: line.traits.deposit_of.is_some(), ..line.traits.facts.clone() },
         };
-        self.live_lines().filter(|line| line.traits.load.is_none()).map(article).collect()
+        self.live_lines().filter(|line| !line.traits.is_money()).map(article).collect()
     }
 
     /// What the cashier has taken off.

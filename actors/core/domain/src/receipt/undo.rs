@@ -24,6 +24,7 @@ impl OpenReceipt {
             TenderKind::Points => false,
             // The sale of an exchange is closed by the time its return is open.
             TenderKind::Exchange => self.opening.kind == ReceiptKind::Sale && tender.amount == self.tendered,
+            _ if self.is_deposit(tender) => tender.amount == self.tendered,
             _ => tender.proof.is_none(),
         };
         let debits = |tender: &Tender| tender.account.as_ref().is_some_and(|moved| moved.kind == MovementKind::Spend);

@@ -4,11 +4,13 @@ use chrono::{DateTime, FixedOffset};
 use messages::v1::accounts::{
     Authorisation, Authorise, Identification, IdentifyCustomer, OperationsTaken, ReleaseHold, TillOperations,
 };
+use messages::v1::orders::{OrderInquiry, OrderInquiryAnswer};
 use messages::v1::promotions::ClaimUses;
 use messages::v1::receipt::FoundReceipt;
 use messages::v1::requests::{
     AskBusinessDay, BusinessDay, ClaimMark, ListParked, MarkClaimed, ParkedList, RecallOutcome, SaleBy, TakeParked,
 };
+use messages::v1::stock::{AskStock, ItemStock};
 
 use super::{EmptyBody, LinkRequest, NilBody, PlainText};
 use crate::presence::Presence;
@@ -137,4 +139,22 @@ impl LinkRequest for StoreTimeRpc {
     const ID: u32 = 20;
     type Params = NilBody;
     type Response = DateTime<FixedOffset>;
+}
+
+/// A till asks how much of an item the stores have. Its store asks the head office, or answers from its last copy.
+pub enum ItemStockRpc {}
+
+impl LinkRequest for ItemStockRpc {
+    const ID: u32 = 30;
+    type Params = AskStock;
+    type Response = ItemStock;
+}
+
+/// A till finds, holds or cancels a customer's order. Its store passes that on to the head office.
+pub enum CustomerOrdersRpc {}
+
+impl LinkRequest for CustomerOrdersRpc {
+    const ID: u32 = 31;
+    type Params = OrderInquiry;
+    type Response = OrderInquiryAnswer;
 }

@@ -9,17 +9,19 @@ use domain::money::{Money, Price};
 use domain::promotion::{LineFacts, PromotionSummary};
 use domain::quantity::{Quantity, Unit};
 pub use domain::receipt::FiscalProof;
+use domain::receipt::account::MovementKind;
 use domain::receipt::fiscal::{CorrectionBasis, FiscalTraits};
 use domain::receipt::off::{self, Deduction};
 use domain::receipt::{PaymentProof, PriceVat, ReceiptKind};
 use domain::tax::{LineTax, TaxSummary, TaxedLine};
-use domain::tender::TenderKind;
+use domain::tender::{TenderKind, Wallet};
 use domain::vat::VatRate;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::accounts::AccountOperation;
+use super::orders::ReceiptOrder;
 
 /// Amounts of a return are positive too: `kind` says which way they go.
 ///
@@ -101,6 +103,9 @@ pub struct Receipt {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(skip)]
     pub correction: Option<CorrectionBasis>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(skip)]
+    pub order: Option<Box<ReceiptOrder>>,
 }
 
 /// The points of a receipt. On a return, `earned` is what was clawed back and `burned` what was given back.
@@ -206,7 +211,7 @@ pub struct ReceiptLine {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(skip)]
     pub off: Vec<Deduction>,
-    /// The line loads a gift card or a prepaid account, and cannot be returned.
+    /// The line is no goods but money for a gift card, an account or an order, and cannot be returned.
     #[serde(default)]
     pub load: bool,
     /// The id of the ticket that the line sells or refunds.
@@ -274,6 +279,24 @@ impl Receipt {
         format!("{}/{}-{}", self.store, self.till, self.sequence)
     }
 
+    /// Tells whether it is a return that names neither a sale nor an order.
+    pub fn is_without_receipt(&self) -> bool {
+        self.kind == ReceiptKind::Return && self.of.is_none() && self.of_fiscal.is_none() && self.order.is_none()
+    }
+
+    pub fn moves_deposit(&self) -> bool {
+        self.order.as_ref().is_some_and(|order| order.step.moves_only_money())
+    }
+
+    pub fn pays_debt(&self) -> bool {
+        self.accounts.iter().any(|moved| moved.kind == MovementKind::Load && moved.wallet == Wallet::Credit)
+    }
+
+    /// Tells whether this tender is the deposit of the order that the receipt hands over.
+    pub fn is_deposit(&self, tender: &ReceiptTender) -> bool {
+        tender.tender == TenderKind::Prepaid && self.order.as_ref().is_some_and(|order| order.amount == tender.amount)
+    }
+
     /// The subtotal at shelf prices, and each tax with its name, rate, base and amount.
     pub fn tax_summary(&self) -> TaxSummary {
         match &self.tax {
@@ -292,6 +315,14 @@ impl Receipt {
 }
 
 impl ReceiptLine {
+    /// Returns "Kettle, S/N K-1042", or just the name.
+    pub fn name_with_serial(&self) -> String {
+        match &self.fiscal.serial_number {
+            Some(serial) => format!("{}, S/N {serial}", self.name),
+            None => self.name.clone(),
+        }
+    }
+
     pub fn taxed(&self) -> TaxedLine<'_> {
         TaxedLine { amount: self.amount, rate: self.vat_rate, tax: self.vat, taxes: &self.taxes, off: &self.off }
     }

@@ -19,6 +19,8 @@ pub enum SaleBy {
         sequence: u64,
     },
     Fiscal(FiscalCode),
+    /// It means the last sale of a piece with this serial number.
+    Serial(String),
 }
 
 /// A parked receipt.

@@ -5,6 +5,7 @@ mod prompt;
 use std::time::Duration;
 
 use actix::Message;
+use domain::customer_order::{CustomerOrderSummary, CustomerOrderView};
 use domain::ids::{ItemCode, OperatorNumber, ReceiptId};
 use domain::item::variant::VariantOption;
 use domain::money::{Money, Price};
@@ -23,8 +24,10 @@ use serde::{Deserialize, Serialize};
 pub use self::prompt::{PromptAnswer, TillPrompt};
 use super::catalogue::Unit;
 use super::document::{CashKind, DenominationCount, ShiftTotals};
+use super::orders::CustomerOrderCommand;
 use super::receipt::{FoundReceipt, Receipt, ReceiptLine, ReceiptTender};
 use super::requests::ParkedReceipt;
+use super::stock::ItemStock;
 
 /// How long a screen or a script waits for a command. A customer at the payment terminal takes up to two minutes, and a
 /// silent device is then retried three times, for seconds each.
@@ -66,6 +69,10 @@ pub enum TillCommand {
     RepeatLast,
     /// Show an item and its price without selling it.
     CheckPrice {
+        data: String,
+    },
+    /// Show how much of an item this store and the others have.
+    CheckStock {
         data: String,
     },
     /// Say what became of each promotion on the open receipt, or else on the last one. Changes nothing.
@@ -123,6 +130,12 @@ pub enum TillCommand {
     Customer {
         number: String,
     },
+    /// Open a receipt that pays off what a customer has bought on credit. Without `amount` the till asks for it.
+    PayDebt {
+        number: String,
+        amount: Option<Money>,
+    },
+    Order(CustomerOrderCommand),
     /// Redeem the customer's points against the lines; `None`: as many as are available and allowed. Lines cannot
     /// change afterwards.
     Burn {
@@ -155,7 +168,7 @@ pub enum TillCommand {
     },
     /// A whole receipt at once.
     Whole(WholeReceipt),
-    /// The sale by its number ("S1/2-117" or "117"), its uid or the QR code of its fiscal document.
+    /// The sale by its number ("S1/2-117" or "117"), its uid, the QR code of its fiscal document or a serial number.
     FindSale {
         text: String,
     },
@@ -355,6 +368,14 @@ pub struct TillReply {
     pub found: Option<Box<FoundReceipt>>,
     pub parked: Option<Vec<ParkedReceipt>>,
     pub receipts: Option<Vec<Receipt>>,
+    /// This is the customer's order that was placed, found or cancelled.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub order: Option<Box<CustomerOrderView>>,
+    /// A search lists these unless it has found just one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub orders: Option<Vec<CustomerOrderSummary>>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stock: Option<Box<ItemStock>>,
     /// What was debited from a customer account.
     pub taken: Option<AccountDebit>,
     /// The answer to `Explain`.

@@ -119,6 +119,17 @@ pub struct TillView {
     pub correction: Option<Box<CorrectionBasis>>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub fiscal_warnings: Vec<FiscalWarning>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub order: Option<Box<OrderAtTill>>,
+}
+
+/// The open receipt is about this customer's order.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OrderAtTill {
+    pub number: String,
+    pub customer: String,
+    /// The deposit pays this much of the receipt. `due` and `due_in_cash` already allow for it.
+    pub deposit_used: Money,
 }
 
 /// The fiscal device is going to stop making documents.

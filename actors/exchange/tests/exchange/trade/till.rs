@@ -330,6 +330,7 @@ impl Till {
             points: None,
             promotions: None,
             price_version: None,
+            order: None,
             correction: None,
         }
     }

@@ -127,6 +127,7 @@ fn is(receipt: &Receipt, by: &SaleBy) -> bool {
         SaleBy::Fiscal(code) => {
             receipt.fiscal.as_ref().is_some_and(|fiscal| fiscal.device == code.device && fiscal.number == code.number)
         }
+        SaleBy::Serial(serial) => receipt.lines.iter().any(|line| line.fiscal.serial_number.as_ref() == Some(serial)),
     }
 }
 

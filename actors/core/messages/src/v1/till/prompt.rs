@@ -23,6 +23,11 @@ pub enum TillPrompt {
     Mark { name: String },
     #[display("{name}: scan its excise stamp")]
     Stamp { name: String },
+    #[display("{name}: scan or enter its serial number")]
+    Serial { name: String },
+    /// How much of the debt is paid off? The answer is a price.
+    #[display("{name} owes {owed}: enter the amount that is paid")]
+    Debt { name: String, owed: Money },
     #[display("{name}: enter its price, from {from} to {to}")]
     Price { name: String, from: Money, to: Money },
     /// The quantity, in `unit`, of an item that is not sold by the piece.
@@ -68,6 +73,7 @@ pub enum PromptAnswer {
     Item(ItemCode),
     Mark(String),
     Stamp(String),
+    Serial(String),
     Price(Money),
     Quantity(Quantity),
     Gift(String),

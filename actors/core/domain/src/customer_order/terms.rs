@@ -1,0 +1,206 @@
+//! What was agreed with the customer: the goods and their prices, the store and the day.
+
+use std::collections::BTreeSet;
+
+use chrono::{DateTime, NaiveDate};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+use super::AwaitedLine;
+use crate::ids::{ItemCode, OperatorNumber, ReceiptId, StoreId};
+use crate::limits::{AMOUNT_MAX, QUANTITY_MAX};
+use crate::money::{Money, Price};
+use crate::quantity::{Quantity, Unit};
+use crate::receipt::{
+    LineSource, LineTraits, NewLine, OpenReceipt, PriceVat, ReceiptInput, ReceiptKind, ReceiptOpening, VatRounding,
+};
+use crate::rounding;
+use crate::tax::{LineTax, TaxSummary};
+use crate::validation::{ValidationError, check_amount, check_count, check_text, check_year};
+use crate::vat::VatRate;
+use crate::{require, validation_error};
+
+/// An order must fit one answer to a till, and one action of the trail.
+pub const ORDERED_LINES_MAX: usize = 200;
+const NAME_CHARS_MAX: usize = 128;
+const CONTACT_CHARS_MAX: usize = 128;
+const TAX_NUMBER_CHARS_MAX: usize = 32;
+const ADDRESS_CHARS_MAX: usize = 256;
+const NOTE_CHARS_MAX: usize = 1_000;
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[schemars(inline)]
+pub enum CustomerOrderKind {
+    /// It promises prices until its day, and reserves nothing.
+    Quote,
+    /// Its deposit pays for the first goods that are handed over.
+    #[default]
+    Order,
+    /// Its deposit stays with the goods that are left, and pays for the last ones.
+    Layaway,
+}
+
+impl CustomerOrderKind {
+    pub const ALL: [CustomerOrderKind; 3] =
+        [CustomerOrderKind::Order, CustomerOrderKind::Layaway, CustomerOrderKind::Quote];
+}
+
+/// Only the name is needed.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(default)]
+#[schemars(extend("required" = ["name"]))]
+pub struct OrderCustomer {
+    pub name: String,
+    pub phone: String,
+    pub email: String,
+    /// It stands on papers, in one line.
+    pub address: String,
+    pub tax_number: String,
+}
+
+impl OrderCustomer {
+    pub fn check(&self) -> Result<(), ValidationError> {
+        check_text("name", &self.name, NAME_CHARS_MAX)?;
+        check_optional("phone", &self.phone, CONTACT_CHARS_MAX)?;
+        check_optional("email", &self.email, CONTACT_CHARS_MAX)?;
+        check_optional("address", &self.address, ADDRESS_CHARS_MAX)?;
+        check_optional("tax_number", &self.tax_number, TAX_NUMBER_CHARS_MAX)
+    }
+}
+
+fn check_optional(field: &str, text: &str, chars_max: usize) -> Result<(), ValidationError> {
+    if text.is_empty() { Ok(()) } else { check_text(field, text, chars_max) }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OrderedLine {
+    /// It stays with the line when others are added or removed.
+    pub line: u32,
+    pub code: ItemCode,
+    pub name: String,
+    pub quantity: Quantity,
+    pub unit: Unit,
+    /// It is what the whole line costs at shelf prices, after discounts.
+    pub amount: Money,
+    /// These are the taxes of the day of the order. The sale takes those of its own day.
+    pub vat_rate: VatRate,
+    pub taxes: Vec<LineTax>,
+}
+
+impl OrderedLine {
+    /// Returns the price of one unit, which is rounded if a discount does not divide evenly.
+    pub fn price(&self) -> Price {
+        rounding::worth(self.amount, Quantity::ONE, self.quantity).into()
+    }
+
+    pub fn whole(&self) -> AwaitedLine<'_> {
+        AwaitedLine { ordered: self, quantity: self.quantity, amount: self.amount }
+    }
+
+    fn check(&self) -> Result<(), ValidationError> {
+        let is_quantity = self.quantity.is_positive() && self.quantity <= QUANTITY_MAX;
+        require!(is_quantity, "quantity", "bad-range", given = self.quantity, min = "0.001", max = QUANTITY_MAX);
+        check_amount("amount", self.amount, AMOUNT_MAX)?;
+        check_amount("price", self.price().rounded(), AMOUNT_MAX)
+    }
+}
+
+impl AwaitedLine<'_> {
+    /// Makes a line whose sum no cashier, discount or promotion can change.
+    pub fn to_new_line(&self) -> NewLine {
+        NewLine {
+            code: self.ordered.code.clone(),
+            name: self.ordered.name.clone(),
+            price: self.ordered.price(),
+            quantity: self.quantity,
+            off: Vec::new(),
+            amount: Some(self.amount),
+            vat_rate: self.ordered.vat_rate,
+            vat: None,
+            taxes: self.ordered.taxes.clone(),
+            source: LineSource::Label,
+            of_line: None,
+            traits: LineTraits { no_discount: true, unit: self.ordered.unit, ..LineTraits::default() },
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CustomerOrderTerms {
+    pub kind: CustomerOrderKind,
+    /// The goods are kept and handed over here.
+    pub store: StoreId,
+    pub customer: OrderCustomer,
+    /// It is the last day of a quote, or the day by which the goods are to be collected.
+    pub due: Option<NaiveDate>,
+    /// It is the customer's own number for the order, or a web shop's.
+    pub reference: String,
+    pub note: String,
+    pub prices: PriceVat,
+    pub vat_rounding: VatRounding,
+    pub lines: Vec<OrderedLine>,
+}
+
+impl CustomerOrderTerms {
+    /// A mistake in a line is named by its place in the list, as in "3.quantity".
+    pub fn check(&self) -> Result<(), ValidationError> {
+        self.customer.check()?;
+        check_year("due", self.due)?;
+        check_optional("reference", &self.reference, CONTACT_CHARS_MAX)?;
+        check_optional("note", &self.note.replace('\n', " "), NOTE_CHARS_MAX)?;
+        require!(!self.lines.is_empty(), "lines", "bad-empty");
+        check_count("lines", self.lines.len(), ORDERED_LINES_MAX)?;
+        for (place, line) in (1..).zip(&self.lines) {
+            line.check().map_err(|invalid| invalid.within(&format!("{place}"), "."))?;
+        }
+        if BTreeSet::from_iter(self.lines.iter().map(|line| line.line)).len() != self.lines.len() {
+            return Err(validation_error!("lines", "bad-count", given = self.lines.len(), max = self.lines.len() - 1));
+        }
+        check_amount("lines", self.lines.iter().map(|line| line.amount).sum(), AMOUNT_MAX)
+    }
+
+    /// Returns the taxes of all its goods.
+    pub fn tax_summary(&self) -> TaxSummary {
+        self.taxes_of(&Vec::from_iter(self.lines.iter().map(OrderedLine::whole)))
+    }
+
+    /// Returns what all its goods cost with tax.
+    pub fn total(&self) -> Money {
+        self.cost_of(&Vec::from_iter(self.lines.iter().map(OrderedLine::whole)))
+    }
+
+    pub(super) fn cost_of(&self, lines: &[AwaitedLine<'_>]) -> Money {
+        let at_shelf_prices: Money = lines.iter().map(|line| line.amount).sum();
+        match self.prices {
+            PriceVat::Included => at_shelf_prices,
+            PriceVat::Added => at_shelf_prices + self.taxes_of(lines).added(),
+        }
+    }
+
+    /// A receipt works the taxes out, so that an order and its sale cannot differ by a penny.
+    fn taxes_of(&self, lines: &[AwaitedLine<'_>]) -> TaxSummary {
+        let mut receipt = OpenReceipt::new(ReceiptOpening {
+            uid: ReceiptId(Uuid::nil()),
+            sequence: 0,
+            shift: 0,
+            kind: ReceiptKind::Sale,
+            operator: OperatorNumber(String::new()),
+            at: DateTime::UNIX_EPOCH.fixed_offset(),
+            vat_rounding: self.vat_rounding,
+            price_vat: self.prices,
+            of: None,
+            of_number: None,
+            of_fiscal: None,
+            recalled: None,
+            price_version: 0,
+        });
+        let added = receipt.decide(&ReceiptInput::Add(lines.iter().map(AwaitedLine::to_new_line).collect()));
+        // Terms that have passed their check are within the limits of a receipt.
+        for event in added.iter().flatten() {
+            receipt.apply(event);
+        }
+        receipt.tax_summary()
+    }
+}

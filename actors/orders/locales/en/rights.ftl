@@ -1,0 +1,4 @@
+right-ViewOrders = view customers' orders
+right-KeepOrders = keep customers' orders
+right-RefundOrders = refund deposits
+right-IssueInvoices = issue invoices

@@ -1,0 +1,69 @@
+//! Customers' quotes, orders and layaways, their deposits and reserved goods, and invoices for companies.
+//!
+//! The head office keeps them all. Tills tell it what they did in their receipts, and ask it before they hand goods
+//! over or pay a deposit back. A store server only passes these questions on. The rules are in
+//! [`domain::customer_order`].
+//!
+//! Invariants:
+//! - OD-1 An order's entries, its reservations and its row in the lists change in one transaction, under one lock.
+//! - OD-2 A receipt adds one entry, however often it arrives, and is never refused: the money has moved.
+//! - OD-3 An order is held for at most one open receipt. While it is, nobody else takes from it or changes it.
+//! - OD-4 Whatever no receipt carries is in the trail, holds too, so a restore cannot free an order for a second
+//!   receipt.
+//! - OD-5 A receipt has at most one invoice, and a number is never given twice.
+//!
+//! Must never: move stock or count a sale. The receipt that hands the goods over does both.
+
+mod book;
+mod changes;
+mod holds;
+mod inquiries;
+mod invoices;
+mod pages;
+mod papers;
+pub mod ports;
+mod pricing;
+mod receipts;
+mod records;
+pub mod reports;
+pub mod reservations;
+pub mod rights;
+
+use std::sync::{Arc, LazyLock};
+
+use link::requests::{CustomerOrdersRpc, Question, Undecoded};
+use program::feature::{NodeContext, Registration};
+use program::recovery::FeatureRecovery;
+use runtime::reference::ActorRef;
+use web::texts::Texts;
+
+use crate::book::OrderBook;
+use crate::inquiries::InquiryForwarder;
+use crate::ports::OrderPorts;
+use crate::receipts::OrderReceipts;
+
+pub const RECOVERY: FeatureRecovery = FeatureRecovery {
+    area: "orders",
+    comes_back: &["customer-orders"],
+    jumps: &["order-numbers"],
+    loses: &[],
+    own_routes: &["/customer-orders", "/invoices", "/api/v1/customer-orders", "/api/v1/invoices"],
+};
+
+static TEXTS: LazyLock<Texts> = web::locales!("orders.ftl");
+
+/// Runs at the head office.
+pub fn register(context: &mut NodeContext, ports: Arc<dyn OrderPorts>) -> Registration {
+    let book = OrderBook { database: context.database.clone(), clock: context.clock.clone(), ports };
+    context.apply = Arc::new(OrderReceipts { next: context.apply.clone(), book: book.clone() });
+    context.requests.route_spawned::<CustomerOrdersRpc>(book.clone());
+    changes::take_part_in_restores(context, &book);
+    holds::take_part_in_restores(context);
+    invoices::take_part_in_restores(context);
+    Ok(Some(pages::pages(book)))
+}
+
+pub fn register_at_store(context: &mut NodeContext, upstream: ActorRef<Question>) -> Registration {
+    context.requests.route::<Undecoded<CustomerOrdersRpc>>(InquiryForwarder(upstream));
+    Ok(None)
+}

@@ -1,0 +1,81 @@
+//! Finds orders and invoices for the site's search, and puts the orders that need somebody into the inbox.
+
+use std::rc::Rc;
+
+use domain::customer_order::CustomerOrderSummary;
+use sea_orm::DbErr;
+use web::components::{PageLink, Panel, PanelRow, StatusTone, dotted};
+use web::contributions::{Contribution, ContributionResult, InboxEntry, PageTopic, SEARCH_HITS_MAX};
+use web::http_error::HttpError;
+
+use super::invoices::paper_address;
+use super::list::tab_address;
+use super::{OrdersPage, address, kind_name};
+use crate::invoices::{self, CustomerInvoice};
+use crate::papers::invoice_title;
+use crate::records::{self, OrderFilter, OrderStage};
+use crate::rights::ViewOrders;
+
+pub(super) async fn contribute(page: OrdersPage, topic: Rc<PageTopic>) -> ContributionResult {
+    let answer = match &*topic {
+        PageTopic::Search(text) if page.may(ViewOrders) && !text.is_empty() => for_search(&page, text.as_str()).await,
+        PageTopic::Inbox if page.may(ViewOrders) => for_inbox(&page).await,
+        _ => Ok(Contribution::default()),
+    };
+    answer.map_err(HttpError::internal)
+}
+
+async fn for_search(page: &OrdersPage, text: &str) -> Result<Contribution, DbErr> {
+    let reader = &page.database.reader;
+    let stores = &page.principal.stores;
+    let filter = OrderFilter { stores: stores.only(), text, ..OrderFilter::default() };
+    let order_row = |order: CustomerOrderSummary| PanelRow {
+        icon: "basket",
+        title: format!("{} {}", kind_name(&page.l10n, order.kind), order.number),
+        href: address(order.id),
+        note: dotted(&[&order.customer.name, &page.l10n.day(order.placed_on)]),
+        value: page.amount(order.total),
+        ..PanelRow::default()
+    };
+    let invoice_row = |invoice: CustomerInvoice| PanelRow {
+        icon: "receipt",
+        title: invoice_title(&page.l10n, &invoice),
+        href: paper_address(&invoice),
+        note: dotted(&[&invoice.customer.name, &page.l10n.day(invoice.issued_on)]),
+        value: page.amount(invoice.total),
+        ..PanelRow::default()
+    };
+    let orders = records::list(reader, &filter, SEARCH_HITS_MAX).await?;
+    let invoices = invoices::list(reader, stores, text, None, SEARCH_HITS_MAX).await?;
+    let mut panels = vec![
+        Panel { title: page.tr("menu-orders"), rows: orders.into_iter().map(order_row).collect(), ..Panel::default() },
+        Panel {
+            title: page.tr("menu-invoices"),
+            rows: invoices.into_iter().map(invoice_row).collect(),
+            ..Panel::default()
+        },
+    ];
+    panels.retain(|panel| !panel.rows.is_empty());
+    Ok(Contribution::of_panels(panels))
+}
+
+async fn for_inbox(page: &OrdersPage) -> Result<Contribution, DbErr> {
+    let stores = page.chosen_stores();
+    let today = page.clock.now().date_naive();
+    let mut inbox = Vec::new();
+    for (stage, due_before, name) in
+        [(OrderStage::Open, Some(today), "overdue"), (OrderStage::ToRefund, None, "to-refund")]
+    {
+        let filter = OrderFilter { stores: stores.only(), stages: &[stage], due_before, ..OrderFilter::default() };
+        let count = records::totals(&page.database.reader, &filter).await?.orders;
+        inbox.extend((count > 0).then(|| InboxEntry {
+            tone: StatusTone::Info,
+            icon: "basket",
+            title: page.l10n.tr_with(&format!("inbox-{name}"), [("count", count.into())]),
+            place: String::new(),
+            advice: page.tr(&format!("inbox-{name}-advice")),
+            action: Some(PageLink::new(page.tr("menu-orders"), tab_address(stage))),
+        }));
+    }
+    Ok(Contribution::of_inbox(inbox))
+}

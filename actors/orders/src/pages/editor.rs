@@ -1,0 +1,183 @@
+//! The form in which an order is placed or changed.
+
+use actix_web::web::Query;
+use domain::customer_order::{CustomerOrder, CustomerOrderKind, OrderCustomer};
+use domain::quantity::Quantity;
+use domain::validation::ValidationError;
+use domain::validation_error;
+use serde::Deserialize;
+use serde_json::json;
+use sheets::cell;
+use uuid::Uuid;
+use web::body::FormBody;
+use web::forms::lenient::{Lenient, filled_rows};
+use web::forms::picker::ITEM_OPTIONS;
+use web::forms::{Field, FieldKind, Form, button, choice};
+use web::http_error::HttpResult;
+use web::page::Page;
+use web::page_layout::{Flash, PageLayout, Section, redirect};
+use web::places::store_choices;
+
+use super::{
+    NEW_ORDER, ORDERS, OrdersPage, address, chosen_store, kind_name, kind_word, label, optional_field, own_stores,
+    parse_day, parse_optional, refusal,
+};
+use crate::book::{OrderBook, OrderError};
+use crate::changes::request_id;
+use crate::pricing::{OrderRequest, RequestedLine};
+use crate::records::to_json;
+use crate::rights::KeepOrders;
+
+#[derive(Deserialize)]
+pub(super) struct NewOrderQuery {
+    store: String,
+}
+
+/// All the forms of an order's page are sent to the same address.
+#[derive(Deserialize)]
+pub(super) struct CustomerOrderForm {
+    #[serde(rename = "do")]
+    pub(super) action: String,
+    /// Each drawing of a form has its own, so that a second click adds nothing.
+    form_id: String,
+    pub(super) revision: String,
+    kind: String,
+    store: String,
+    name: String,
+    phone: String,
+    email: String,
+    address: String,
+    tax_number: String,
+    due: String,
+    pub(super) reference: String,
+    note: String,
+    #[serde(deserialize_with = "filled_rows")]
+    lines: Vec<OrderFormRow>,
+    pub(super) amount: String,
+    pub(super) receipt: String,
+}
+
+#[derive(Default, PartialEq, Deserialize)]
+struct OrderFormRow {
+    item: String,
+    quantity: String,
+    price: String,
+}
+
+/// Somebody may go back and send the same form with other values, so these belong to the id.
+pub(super) fn id_of(page: &OrdersPage, form: &Lenient<CustomerOrderForm>) -> Uuid {
+    let key = (!form.form_id.is_empty()).then(|| to_json(&form.pairs));
+    request_id(&page.principal.name, key.as_deref())
+}
+
+impl CustomerOrderForm {
+    /// People may order what the store lacks. The order's page then says so.
+    pub(super) fn to_request(&self, page: &OrdersPage) -> Result<OrderRequest, ValidationError> {
+        let decimals = page.l10n.decimal_mark();
+        let mut lines = Vec::with_capacity(self.lines.len());
+        for (place, row) in (1_usize..).zip(&self.lines) {
+            let quantity = parse_optional(&format!("{place}.quantity"), &row.quantity, |text| {
+                let figure = cell::figure(text, decimals)?;
+                Quantity::from_decimal_exact(figure)
+                    .ok_or_else(|| validation_error!("", "bad-quantity", given = figure))
+            })?;
+            let price = parse_optional(&format!("{place}.price"), &row.price, |text| cell::price(text, decimals))?;
+            lines.push(RequestedLine { item: row.item.clone(), quantity: quantity.unwrap_or(Quantity::ONE), price });
+        }
+        Ok(OrderRequest {
+            kind: CustomerOrderKind::ALL.into_iter().find(|kind| kind_word(*kind) == self.kind).unwrap_or_default(),
+            store: self.store.clone(),
+            customer: OrderCustomer {
+                name: self.name.clone(),
+                phone: self.phone.clone(),
+                email: self.email.clone(),
+                address: self.address.clone(),
+                tax_number: self.tax_number.clone(),
+            },
+            due: parse_day("due", &self.due)?,
+            reference: self.reference.clone(),
+            note: self.note.clone(),
+            lines,
+            allow_backorder: true,
+        })
+    }
+}
+
+fn fields(page: &OrdersPage, store: &str) -> Vec<Field> {
+    let l10n = &page.l10n;
+    let text = |name| optional_field(l10n, name, FieldKind::Text);
+    let required = |name, kind| Field::new(name, label(l10n, name), kind);
+    let kinds = CustomerOrderKind::ALL.map(|kind| choice(kind_word(kind), kind_name(l10n, kind)));
+    let stores = store_choices(&page.site.directory(), own_stores(page).iter().map(ToString::to_string), &[store]);
+    let columns = ["item", "quantity", "price"].map(|name| choice(name, label(l10n, name)));
+
+    let mut fields = vec![required("kind", FieldKind::Choice(kinds.into())).help(l10n.tr("help-kind"))];
+    if stores.len() > 1 {
+        fields.push(required("store", FieldKind::Choice(stores)).with(store));
+    }
+    fields.extend([
+        optional_field(l10n, "due", FieldKind::Day).help(l10n.tr("help-due")),
+        required("name", FieldKind::Text).heading(label(l10n, "customer")),
+        text("phone"),
+        text("email"),
+        required("lines", FieldKind::Rows(columns.into()))
+            .heading(l10n.tr("order-goods"))
+            .help(l10n.tr("help-lines"))
+            .suggests_in("item", ITEM_OPTIONS)
+            .with_decimals_in(["quantity", "price"]),
+        text("address").folded(l10n.tr("order-for-papers")),
+        text("tax_number"),
+        text("reference").help(l10n.tr("help-reference")),
+        optional_field(l10n, "note", FieldKind::Area).help(l10n.tr("help-note")),
+    ]);
+    fields
+}
+
+pub(super) fn change_form(page: &OrdersPage, order: &CustomerOrder) -> Form {
+    let terms = &order.terms;
+    let lines =
+        terms.lines.iter().map(|line| json!({ "item": line.code, "quantity": line.quantity, "price": line.price() }));
+    let mut values = json!(terms.customer);
+    for (name, value) in [
+        ("kind", json!(order.kind())),
+        ("store", json!(terms.store)),
+        ("due", json!(terms.due)),
+        ("reference", json!(terms.reference)),
+        ("note", json!(terms.note)),
+        ("lines", lines.collect()),
+    ] {
+        values[name] = value;
+    }
+    Form::post(page.tr("order-change"), address(order.id), vec![button("change", page.tr("save"))])
+        .fields(fields(page, terms.store.as_str()))
+        .editing(&values)
+        .hidden("revision", order.revision.to_string())
+}
+
+fn draw(page: &OrdersPage, store: &str, flash: Flash) -> HttpResult {
+    let form = Form::post("", NEW_ORDER, vec![button("place", page.tr("order-place"))]);
+    let mut section = Section::new(page.tr("order-new")).note(page.tr("order-new-note"));
+    section.forms.push(form.fields(fields(page, store)).hidden("form_id", Uuid::now_v7().to_string()));
+    let layout = PageLayout { flash, sections: vec![section], ..PageLayout::default() };
+    page.render_sheet(&page.tr("order-new"), ORDERS, &layout)
+}
+
+pub(super) async fn new_page(page: Page<KeepOrders, OrderBook>, query: Query<Lenient<NewOrderQuery>>) -> HttpResult {
+    draw(&page.erase_right(), &query.store, Flash::default())
+}
+
+pub(super) async fn place(
+    page: Page<KeepOrders, OrderBook>,
+    FormBody(form): FormBody<Lenient<CustomerOrderForm>>,
+) -> HttpResult {
+    let page = &page.erase_right();
+    match save(page, &form).await {
+        Ok(order) => Ok(redirect(&format!("{}?done=place", address(order.id)))),
+        Err(error) => draw(page, &form.store, Flash::refused(refusal(page, error), form.pairs.clone())),
+    }
+}
+
+async fn save(page: &OrdersPage, form: &Lenient<CustomerOrderForm>) -> Result<CustomerOrder, OrderError> {
+    let request = form.to_request(page)?;
+    page.place(&page.principal.name, id_of(page, form), chosen_store(page, &request.store)?, &request).await
+}

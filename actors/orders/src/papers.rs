@@ -1,0 +1,195 @@
+//! Lays out the papers for customers: a quote, an order, an invoice and a credit note. They are in the language of
+//! their store, whoever asks for them.
+
+use domain::customer_order::{CustomerOrder, CustomerOrderKind, CustomerOrderStatus, OrderCustomer};
+use domain::ids::StoreId;
+use domain::money::{Money, Price};
+use domain::quantity::{Quantity, Unit};
+use domain::tax::TaxSummary;
+use domain::vat::VatRate;
+use messages::v1::business::{Directory, StoreProfile};
+use messages::v1::receipt::Receipt;
+use pdf::{BusinessPaper, PaperColumn, PaperFact, PaperParty, PaperSize};
+use web::texts::{Language, Localizer};
+
+use crate::invoices::{self, CustomerInvoice};
+use crate::pages::{kind_name, label};
+
+pub(crate) struct CustomerPapers {
+    l10n: Localizer,
+    store: StoreProfile,
+    seller: OrderCustomer,
+}
+
+struct PaperLine {
+    code: String,
+    name: String,
+    quantity: Quantity,
+    unit: Unit,
+    price: Price,
+    discount: Money,
+    rate: VatRate,
+    /// It is at shelf prices, after the discount.
+    amount: Money,
+}
+
+impl CustomerPapers {
+    /// A store without a language has that of the `reader`.
+    pub(crate) fn of_store(directory: &Directory, code: &StoreId, reader: Language) -> CustomerPapers {
+        let store = directory.profile(code);
+        let l10n = Localizer::of_store(&crate::TEXTS, &store, reader);
+        CustomerPapers { l10n, store, seller: invoices::seller(directory, code) }
+    }
+
+    pub(crate) fn order(&self, order: &CustomerOrder) -> BusinessPaper {
+        let l10n = &self.l10n;
+        let terms = &order.terms;
+        let lines = terms.lines.iter().map(|line| PaperLine {
+            code: line.code.0.clone(),
+            name: line.name.clone(),
+            quantity: line.quantity,
+            unit: line.unit,
+            price: line.price(),
+            discount: Money::ZERO,
+            rate: line.vat_rate,
+            amount: line.amount,
+        });
+        let mut paper = self.paper(&self.seller, &terms.customer, &Vec::from_iter(lines));
+
+        paper.title = format!("{} {}", kind_name(l10n, order.kind()), order.number);
+        if order.status() == CustomerOrderStatus::Cancelled {
+            paper.title = format!("{} ({})", paper.title, l10n.word("cancelled"));
+        }
+        let is_quote = order.kind() == CustomerOrderKind::Quote;
+        paper.facts = self.facts([
+            ("placed_on", l10n.day(order.placed_at.date_naive())),
+            (
+                if is_quote { "valid_until" } else { "collect_by" },
+                terms.due.map(|day| l10n.day(day)).unwrap_or_default(),
+            ),
+            ("reference", terms.reference.clone()),
+            ("store", self.store.name.clone()),
+        ]);
+        paper.totals = self.totals(&terms.tax_summary(), terms.total());
+        if !order.entries.is_empty() {
+            paper.totals.extend([self.sum("deposit", order.deposit()), self.sum("balance", order.balance())]);
+        }
+        paper.note.clone_from(&terms.note);
+        paper
+    }
+
+    pub(crate) fn invoice(&self, invoice: &CustomerInvoice, receipt: &Receipt) -> BusinessPaper {
+        let l10n = &self.l10n;
+        let prices = receipt.price_vat();
+        let lines = receipt.lines.iter().filter(|line| !line.voided).map(|line| PaperLine {
+            code: line.code.0.clone(),
+            name: line.name_with_serial(),
+            quantity: line.quantity,
+            unit: line.unit,
+            price: line.unit_price,
+            discount: line.discount,
+            rate: line.vat_rate,
+            amount: line.shelf_amount(prices),
+        });
+        let mut paper = self.paper(&invoice.seller, &invoice.customer, &Vec::from_iter(lines));
+
+        paper.title = invoice_title(l10n, invoice);
+        paper.facts = self.facts([
+            ("issued_on", l10n.day(invoice.issued_on)),
+            (if invoice.is_credit_note { "returned_on" } else { "sold_on" }, l10n.day(receipt.at.date_naive())),
+            ("receipt", invoice.receipt.clone()),
+            ("corrects", invoice.corrects.map(|number| number.to_string()).unwrap_or_default()),
+            ("reference", invoice.reference.clone()),
+            ("pay_by", invoice.pay_by.map(|day| l10n.day(day)).unwrap_or_default()),
+        ]);
+        paper.totals = self.totals(&receipt.tax_summary(), receipt.total);
+        if !invoice.is_credit_note {
+            paper.totals.push(self.sum("paid", invoice.total - invoice.on_credit));
+            paper.totals.push(self.sum("balance", invoice.on_credit));
+        }
+        paper.note.clone_from(&invoice.note);
+        paper
+    }
+
+    /// Returns a paper with its parties and lines. It has the column of discounts only if there are any.
+    fn paper(&self, seller: &OrderCustomer, customer: &OrderCustomer, lines: &[PaperLine]) -> BusinessPaper {
+        let l10n = &self.l10n;
+        let has_discounts = lines.iter().any(|line| !line.discount.is_zero());
+        let column = |name, is_number| PaperColumn { title: label(l10n, name), is_number };
+        let mut columns = vec![column("code", false), column("item", false), column("quantity", true)];
+        columns.push(column("price", true));
+        columns.extend(has_discounts.then(|| column("discount", true)));
+        columns.extend([column("tax_rate", true), column("amount", true)]);
+        let row = |line: &PaperLine| {
+            let mut cells = vec![line.code.clone(), line.name.clone(), l10n.quantity(line.quantity, line.unit)];
+            cells.push(l10n.money(line.price));
+            cells.extend(has_discounts.then(|| l10n.money(line.discount)));
+            cells.extend([self.rate(line.rate), l10n.money(line.amount)]);
+            cells
+        };
+        BusinessPaper {
+            title: String::new(),
+            parties: vec![self.party("seller", seller), self.party("customer", customer)],
+            facts: Vec::new(),
+            columns,
+            rows: lines.iter().map(row).collect(),
+            totals: Vec::new(),
+            note: String::new(),
+            page_label: l10n.tr("paper-page"),
+            size: PaperSize::of_country(self.store.country.map(|country| country.code.as_str())),
+        }
+    }
+
+    fn party(&self, heading: &str, party: &OrderCustomer) -> PaperParty {
+        let OrderCustomer { name, phone, email, address, mut tax_number } = party.clone();
+        if !tax_number.is_empty() {
+            tax_number = format!("{}: {tax_number}", label(&self.l10n, "tax_number"));
+        }
+        let lines = [name, address, tax_number, phone, email].into_iter().filter(|line| !line.is_empty());
+        PaperParty { heading: label(&self.l10n, heading), lines: lines.collect() }
+    }
+
+    /// Leaves out those that are empty.
+    fn facts<const N: usize>(&self, facts: [(&str, String); N]) -> Vec<PaperFact> {
+        let filled = facts.into_iter().filter(|(_, value)| !value.is_empty());
+        filled.map(|(name, value)| PaperFact { label: label(&self.l10n, name), value }).collect()
+    }
+
+    fn amount(&self, amount: Money) -> String {
+        self.l10n.amount(amount.into(), self.store.currency)
+    }
+
+    fn sum(&self, name: &str, amount: Money) -> PaperFact {
+        PaperFact { label: label(&self.l10n, name), value: self.amount(amount) }
+    }
+
+    fn rate(&self, rate: VatRate) -> String {
+        if rate == VatRate::None { String::new() } else { format!("{}%", self.l10n.number(&rate.to_string())) }
+    }
+
+    /// Each tax stands with its rate and the amount that it is charged on.
+    fn totals(&self, summary: &TaxSummary, total: Money) -> Vec<PaperFact> {
+        let l10n = &self.l10n;
+        let taxes = Vec::from_iter(summary.taxes.iter().filter(|tax| tax.rate != VatRate::None));
+        let mut facts = Vec::new();
+        if !taxes.is_empty() {
+            facts.push(self.sum("net", total - taxes.iter().map(|tax| tax.amount).sum::<Money>()));
+        }
+        for tax in taxes {
+            let name = if tax.name.is_empty() { l10n.tr("paper-vat") } else { tax.name.clone() };
+            let words =
+                [("name", name.into()), ("rate", self.rate(tax.rate).into()), ("base", l10n.money(tax.base).into())];
+            facts.push(PaperFact { label: l10n.tr_with("paper-tax", words), value: self.amount(tax.amount) });
+        }
+        let lines_with_tax = summary.subtotal + summary.added();
+        if lines_with_tax != total {
+            facts.push(self.sum("rounding", total - lines_with_tax));
+        }
+        facts.push(self.sum("total", total));
+        facts
+    }
+}
+
+pub(crate) fn invoice_title(l10n: &Localizer, invoice: &CustomerInvoice) -> String {
+    format!("{} {}", l10n.word(if invoice.is_credit_note { "credit_note" } else { "invoice" }), invoice.number)
+}

@@ -1,0 +1,78 @@
+//! The goods that open orders wait for, by store and item.
+
+use std::collections::BTreeMap;
+
+use db::filter::SqlFilter;
+use db::{Executor, QueryExt};
+use domain::customer_order::CustomerOrder;
+use domain::quantity::Quantity;
+use messages::v1::stock::{Reservation, ReservationFilter};
+use sea_orm::{DatabaseTransaction, DbErr, FromQueryResult};
+
+use crate::book::OrderBook;
+
+#[derive(FromQueryResult)]
+struct ReservedSum {
+    store: String,
+    item: String,
+    quantity: i64,
+}
+
+/// Adds up the lines of the same item.
+pub(crate) fn of_order(order: &CustomerOrder) -> BTreeMap<String, Quantity> {
+    let mut by_item = BTreeMap::<String, Quantity>::new();
+    for line in order.reserved() {
+        let sum = by_item.entry(line.ordered.code.0.clone()).or_default();
+        *sum = *sum + line.quantity;
+    }
+    by_item
+}
+
+pub(crate) async fn replace(transaction: &DatabaseTransaction, order: &CustomerOrder) -> Result<(), DbErr> {
+    let id = order.id.to_string();
+    let delete = "DELETE FROM customer_order_reservation WHERE order_id = $1";
+    db::sql(delete, [id.as_str().into()]).execute(transaction).await?;
+    let insert = "INSERT INTO customer_order_reservation (order_id, item, store, quantity) VALUES ($1, $2, $3, $4)";
+    for (item, quantity) in of_order(order) {
+        let values =
+            [id.as_str().into(), item.into(), order.terms.store.as_str().into(), quantity.thousandths().into()];
+        db::sql(insert, values).execute(transaction).await?;
+    }
+    Ok(())
+}
+
+/// Lists them in the order of stores and items. Those of the same store and item are added up.
+pub async fn list(db: &dyn Executor, wanted: ReservationFilter<'_>) -> Result<Vec<Reservation>, DbErr> {
+    let mut filter = SqlFilter::default();
+    filter.among("store", wanted.store.map(|store| vec![store]));
+    filter.among("item", wanted.items.map(|items| items.iter().map(String::as_str).collect()));
+    let select = format!(
+        "SELECT store, item, CAST(SUM(quantity) AS BIGINT) AS quantity FROM customer_order_reservation WHERE {} \
+         GROUP BY store, item ORDER BY store, item",
+        filter.sql
+    );
+    let sums: Vec<ReservedSum> = db::sql(select, filter.values).fetch_rows(db).await?;
+    let reservation = |ReservedSum { store, item, quantity }| Reservation {
+        store,
+        item,
+        quantity: Quantity::from_thousandths(quantity),
+    };
+    Ok(sums.into_iter().map(reservation).collect())
+}
+
+impl OrderBook {
+    /// Returns how much of each item the store has beyond all that is reserved. That is negative if it has too little.
+    pub(crate) async fn available(
+        &self,
+        db: &dyn Executor,
+        store: &str,
+        items: &[String],
+    ) -> Result<BTreeMap<String, Quantity>, DbErr> {
+        let mut free = self.ports.on_hand(db, store, items).await?;
+        for reserved in list(db, ReservationFilter { store: Some(store), items: Some(items) }).await? {
+            let left = free.entry(reserved.item).or_default();
+            *left = *left - reserved.quantity;
+        }
+        Ok(free)
+    }
+}

@@ -1,0 +1,93 @@
+//! Takes the deposit of an order, and refunds it the way it was paid.
+
+use domain::customer_order::CustomerOrder;
+use domain::money::Money;
+use domain::receipt::order::{OrderStep, OrderTask};
+use domain::receipt::{ReceiptInput, ReceiptKind, Tender};
+use domain::rights::{RightRequest, TillRight};
+use domain::sale_error::SaleError;
+use domain::vat::VatRate;
+use messages::v1::till::{TillError, TillReply};
+
+use super::own_order;
+use crate::draft::ReceiptDraft;
+use crate::goods::money_line;
+use crate::receipt_text::MoneyLine;
+use crate::refunds::permit_cash;
+use crate::staff::noted_grants;
+use crate::store::TillChanges;
+use crate::till::Till;
+use crate::till_state::{TillState, refused};
+
+impl Till {
+    pub(super) async fn open_deposit(&mut self, order: CustomerOrder, amount: Money) -> Result<TillReply, TillError> {
+        order.check_deposit(amount, self.till_state.now().date_naive()).map_err(refused)?;
+        let draft = draft(&self.till_state, OrderTask { step: OrderStep::Deposit, order }, amount)?;
+        self.till_state.commit(TillChanges::of(draft.records)).await?;
+        Ok(self.dialogue.added(&self.till_state, Some(1)))
+    }
+
+    pub(super) async fn open_refund(&mut self, number: String, amount: Option<Money>) -> Result<TillReply, TillError> {
+        let till_state = &mut self.till_state;
+        till_state.require_no_receipt()?;
+        let order = own_order(till_state, number).await?;
+        let amount = amount.unwrap_or_else(|| order.deposit());
+        order.check_refund(amount).map_err(refused)?;
+
+        let mut draft = draft(till_state, OrderTask { step: OrderStep::Refund, order }, amount)?;
+        let permitted = till_state.permit_for(RightRequest::Right(TillRight::ReturnByReceipt), amount).await?;
+        for event in noted_grants(&permitted) {
+            draft.note(event);
+        }
+        till_state.commit(permitted.and(TillChanges::of(draft.records))).await?;
+        Ok(self.dialogue.added(till_state, Some(1)))
+    }
+
+    /// Pays `tender` out of the open refund. A card gets back at most what it has paid, and cash beyond what was paid in
+    /// cash needs a right.
+    pub(crate) async fn refund_deposit(&mut self, tender: Tender) -> Result<TillReply, TillError> {
+        let Some(receipt) = self.till_state.receipt() else { return Err(refused(SaleError::NoReceipt)) };
+        let Some(task) = receipt.order() else { return Err(refused(SaleError::NoSuchOrder)) };
+        if tender.kind.needs_terminal() && !self.devices.has_terminal(tender.kind) {
+            return Err(refused(SaleError::NoTerminal));
+        }
+        let mut left = task.order.refundable();
+        for paid in receipt.tenders() {
+            left.deduct(Some(paid.kind), paid.amount);
+        }
+
+        let parts = left.only_to(tender.kind, tender.amount).map_err(refused)?;
+        let permitted = permit_cash(&mut self.till_state, &left, &parts).await?;
+        self.till_state.commit_if_any(permitted).await?;
+        for part in parts {
+            if self.devices.has_terminal(part.kind) && part.amount.is_positive() {
+                let reply = self.refund_to_card(part).await?;
+                if reply.receipt.is_some() {
+                    return Ok(reply);
+                }
+            } else {
+                let tender = Tender { proof: None, ..part };
+                let rounding = self.till_state.cash_rounding();
+                self.till_state.record(&ReceiptInput::Tender { tender, rounding }).await?;
+            }
+        }
+        self.finish_if_paid().await
+    }
+}
+
+fn draft(till_state: &TillState, task: OrderTask, amount: Money) -> Result<ReceiptDraft, TillError> {
+    let kind = if task.step == OrderStep::Refund { ReceiptKind::Return } else { ReceiptKind::Sale };
+    let mut opening = till_state.opening(kind, till_state.signed_on()?.number.clone(), None)?;
+    opening.of_fiscal = None;
+
+    let mut line = money_line(till_state, MoneyLine::Deposit(&task.order.number), amount);
+    line.traits.is_advance = true;
+    // An advance for goods at several rates is reported at the highest.
+    let rates = task.order.terms.lines.iter().map(|line| line.vat_rate).filter(|rate| *rate != VatRate::None);
+    line.traits.fiscal.advance_vat = rates.max_by_key(|rate| rate.millionths());
+
+    let mut draft = ReceiptDraft::open(opening);
+    draft.decide(&ReceiptInput::ForOrder(Box::new(task))).map_err(refused)?;
+    draft.decide(&ReceiptInput::Add(vec![line])).map_err(refused)?;
+    Ok(draft)
+}

@@ -1,0 +1,3 @@
+//! Customers' orders, and invoices to companies.
+
+pub(crate) mod m20261231_customer_orders;
