@@ -21,6 +21,7 @@ mod table;
 mod tap;
 mod till_steps;
 mod turns;
+mod variants;
 mod visits;
 
 use std::time::{Duration, Instant};
@@ -31,7 +32,7 @@ use table::Table;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-const NAMES: [&str; 17] = [
+const NAMES: [&str; 18] = [
     "till",
     "ledger",
     "screen",
@@ -47,6 +48,7 @@ const NAMES: [&str; 17] = [
     "stock",
     "receipts",
     "console",
+    "variants",
     "stores",
     "cluster",
 ];
@@ -80,6 +82,7 @@ fn main() {
             "stock" => system.block_on(stocking::measure(&mut table)),
             "receipts" => system.block_on(visits::receipts(&mut table)),
             "console" => system.block_on(console::pages(&mut table)),
+            "variants" => system.block_on(variants::measure(&mut table)),
             "stores" => system.block_on(estate::measure(&mut table)),
             _ => system.block_on(cluster::measure(&mut table)),
         }

@@ -26,7 +26,7 @@ use crate::{ledger, reporting};
 const VISITS: usize = 15;
 /// Some bare queries take many seconds each.
 const BARE_FOR: Duration = Duration::from_secs(2);
-const TOKEN: &str = "the-token-of-the-benches";
+pub(crate) const TOKEN: &str = "the-token-of-the-benches";
 pub(crate) const STORES: u64 = 1_000;
 const STORES_BOOKED_AT_ONCE: u64 = 50;
 const TILLS: u32 = 5;
