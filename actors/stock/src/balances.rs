@@ -16,7 +16,7 @@ use crate::reports::CostMethod;
 use crate::rows::{KEYS_MAX, in_keys, in_stores, sum, values};
 
 #[derive(FromQueryResult)]
-pub(crate) struct StoreStock {
+pub(crate) struct StoreValuation {
     pub(crate) store: String,
     pub(crate) since_ms: i64,
     pub(crate) in_stock: i64,
@@ -80,7 +80,7 @@ pub(crate) async fn store_totals(
     db: &dyn Executor,
     stores: Option<&[String]>,
     method: CostMethod,
-) -> Result<Vec<StoreStock>, DbErr> {
+) -> Result<Vec<StoreValuation>, DbErr> {
     let SqlFilter { sql: scope, values } = in_stores(stores);
     let text = format!(
         "SELECT store, since_ms, in_stock, negative, {method} AS value FROM stock_store \

@@ -33,7 +33,7 @@ use web::places::store_choices;
 use web::report::{ReportTable, export};
 use web::routes::AcceptedRequest;
 use web::routes::api::EmptyObject;
-use web::texts::{Language, Localizer};
+use web::texts::Localizer;
 
 use super::{MENU, PageResult, StockBackend, StockPageError, costs, error_message, label};
 use crate::needs::{self, ItemNeed};
@@ -293,7 +293,7 @@ impl StockContext {
     }
 
     pub(super) fn decimals(&self) -> DecimalMark {
-        decimal_mark(self.principal.language)
+        self.l10n.decimal_mark()
     }
 
     /// Reads a quantity and converts it to `unit`. A bare number is in that unit already.
@@ -369,10 +369,6 @@ pub(super) fn parse_optional<T>(
         return Ok(None);
     }
     read(text).map(Some).map_err(|invalid| invalid.within(field, "."))
-}
-
-pub(super) fn decimal_mark(language: Language) -> DecimalMark {
-    if language == Language::En { DecimalMark::Point } else { DecimalMark::Unknown }
 }
 
 pub(super) fn parse_quantity(

@@ -17,7 +17,7 @@ use web::sorting::TableSort;
 
 use super::context::{FILE_ROWS_MAX, StockContext, StoreSelection, ViewQuery};
 use super::{DOCUMENTS, ITEM, PageResult, STOCK, StockBackend};
-use crate::balances::{self, BalancePaging, ListedItems, NamedBalance, SORTED_COLUMNS, StoreStock};
+use crate::balances::{self, BalancePaging, ListedItems, NamedBalance, SORTED_COLUMNS, StoreValuation};
 use crate::catalogue;
 use crate::ledger::transit::TransitQuery;
 use crate::rights::ViewQuantities;
@@ -94,7 +94,7 @@ fn filter_form(context: &StockContext, stores: &BTreeSet<String>, store: &str) -
 /// `sent` has the value of the goods on the way, by the store that sent them and still owns them.
 fn total_figures(
     context: &StockContext,
-    totals: &[StoreStock],
+    totals: &[StoreValuation],
     sent: &BTreeMap<String, i64>,
 ) -> Vec<(&'static str, String)> {
     let value: i64 = totals.iter().map(|store| store.value).sum();
@@ -118,7 +118,7 @@ fn introduction(context: &StockContext, store: &str) -> Section {
     section
 }
 
-fn stores_table(context: &StockContext, totals: &[StoreStock], sent: &BTreeMap<String, i64>) -> ReportTable {
+fn stores_table(context: &StockContext, totals: &[StoreValuation], sent: &BTreeMap<String, i64>) -> ReportTable {
     ReportBuilder::new(totals)
         .text("store", |row| &row.store)
         .text("kept_since", |row| context.time(&row.store, row.since_ms))

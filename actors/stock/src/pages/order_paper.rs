@@ -13,7 +13,7 @@ use messages::v1::business::StoreProfile;
 use pdf::{BusinessPaper, PaperColumn, PaperFact, PaperParty, PaperSize, PdfError};
 use web::http_error::HttpError;
 use web::report::export::attachment;
-use web::texts::{Language, Localizer};
+use web::texts::Localizer;
 
 use super::context::StockContext;
 use super::{PageResult, label};
@@ -26,8 +26,6 @@ use crate::{StockError, catalogue};
 /// The parameter `format` asks for it with this word.
 pub(super) const FORMAT: &str = "pdf";
 const CONTENT_TYPE: &str = "application/pdf";
-/// Printers in these countries hold US Letter.
-const LETTER_COUNTRIES: [&str; 2] = ["US", "CA"];
 
 /// All that the paper says. Its language is that of the store, whoever sends it.
 struct OrderPaper<'a> {
@@ -64,7 +62,6 @@ impl<'a> OrderPaper<'a> {
         check_printable(order)?;
         let directory = context.directory();
         let store = directory.profile(&order.store.parse().map_err(|_| StockError::Unknown)?);
-        let language = store.language.as_deref().and_then(Language::with_code).unwrap_or(context.l10n.language());
         let codes = Vec::from_iter(order.lines.iter().map(|line| line.item.as_str()));
         let clock = context.clock_of(&order.store);
         Ok(OrderPaper {
@@ -74,7 +71,7 @@ impl<'a> OrderPaper<'a> {
             day: order.at.map(|at| clock.local(at.timestamp_millis()).date_naive()),
             offers: offers::for_items(context.db(), &order.party, &codes).await?,
             items: catalogue::items(context.db(), codes).await?,
-            l10n: Localizer::new(&crate::TEXTS, language).with_formats(store.formats()),
+            l10n: Localizer::of_store(&crate::TEXTS, &store, context.l10n.language()),
             store,
         })
     }
@@ -167,7 +164,6 @@ impl<'a> OrderPaper<'a> {
         let row = |index: usize| columns.iter().map(|column| column.cells[index].clone()).collect();
         let heading =
             |column: &OrderColumn| PaperColumn { title: label(&self.l10n, column.name), is_number: column.is_number };
-        let uses_letter = self.store.country.is_some_and(|country| LETTER_COUNTRIES.contains(&country.code.as_str()));
         BusinessPaper {
             title: self.title(),
             parties: self.parties(),
@@ -177,7 +173,7 @@ impl<'a> OrderPaper<'a> {
             totals: self.totals(),
             note: self.order.note.clone(),
             page_label: self.l10n.tr("order-page"),
-            size: if uses_letter { PaperSize::Letter } else { PaperSize::A4 },
+            size: PaperSize::of_country(self.store.country.map(|country| country.code.as_str())),
         }
     }
 

@@ -18,7 +18,7 @@ use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::ReportBuilder;
 
-use super::context::{decimal_mark, parse_day};
+use super::context::parse_day;
 use super::cut_off::StorePage;
 use super::editor::{LineRow, TypedLineReader, item_script};
 use super::{STOCK, WAITING, error_message, label};
@@ -171,7 +171,7 @@ async fn enter(page: &StorePage, form: &Lenient<WaitingDeliveryForm>) -> Result<
     check_count("lines", form.lines.len(), LINES_MAX)?;
     page.stock.index_catalogue().await?;
     let at = page.stock.clock.of_store(page.store.as_str()).now();
-    let reader = TypedLineReader::new(db, at.date_naive(), decimal_mark(page.principal.language)).await?;
+    let reader = TypedLineReader::new(db, at.date_naive(), page.l10n.decimal_mark()).await?;
     let mut lines = reader.read(&Vec::from_iter(&form.lines)).await?;
 
     let names = NamesByCode::of(db, lines.iter().map(|line| line.item.as_str()).collect()).await?;

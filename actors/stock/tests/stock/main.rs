@@ -20,6 +20,7 @@ mod previews;
 mod rest;
 mod restores;
 mod scenarios;
+mod season;
 mod storekeeper;
 mod tills;
 mod turnover;

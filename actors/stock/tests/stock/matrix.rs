@@ -1,4 +1,4 @@
-//! A clothes shop's season by the pages and the till: a product is made, ordered, sold and counted by size and colour.
+//! A product is made, ordered, sold and counted by size and colour.
 
 use domain::stock::document::{StockDocument, StockDocumentKind};
 use reqwest::Method;

@@ -1,7 +1,5 @@
 //! An order as a PDF, as a foreign reader sees it.
 
-use std::process::Command;
-
 use domain::stock::document::{StockDocument, StockDocumentKind};
 use domain::vat::VatRate;
 use reqwest::Method;
@@ -18,12 +16,7 @@ fn address(document: &StockDocument) -> String {
 }
 
 async fn pdf_text(visitor: &Visitor, order: &StockDocument) -> String {
-    let answer = visitor.ask(Method::GET, &format!("{}&format=pdf", address(order))).send().await.expect("an answer");
-    assert_eq!(answer.headers()["content-type"], "application/pdf");
-    let file = tempfile::NamedTempFile::new().expect("a file");
-    std::fs::write(&file, answer.bytes().await.expect("a body")).expect("written");
-    let read = Command::new("pdftotext").arg("-layout").arg(file.path()).arg("-").output().expect("pdftotext runs");
-    Vec::from_iter(String::from_utf8_lossy(&read.stdout).split_whitespace()).join(" ")
+    sandbox::pdf::pdf_text(visitor, &format!("{}&format=pdf", address(order))).await
 }
 
 #[test]

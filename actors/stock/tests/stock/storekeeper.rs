@@ -115,6 +115,7 @@ fn no_page_file_or_route_shows_a_storekeeper_a_cost() {
         let of_chain = user(&mut shop, "chain", Role::Storekeeper, &[]).await;
         let at_the_store = local_keeper(&mut shop, &administrator).await;
         for keeper in [&of_chain, &at_the_store] {
+            assert_eq!(status(keeper, "/").await, 303, "it leads to their first page");
             let found = crawl(keeper).await;
             assert_eq!(found.with_costs, [""; 0]);
             assert!(found.opened > 80, "{}", found.opened);

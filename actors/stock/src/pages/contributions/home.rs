@@ -9,7 +9,7 @@ use web::report::ReportArguments;
 use web::rights::StoreScope;
 
 use super::PanelPage;
-use crate::balances::StoreStock;
+use crate::balances::StoreValuation;
 use crate::pages::{ITEM, ORDERS};
 use crate::reports::margin::{self, PeriodMargin};
 use crate::reports::{CostMethod, StockPeriod};
@@ -59,7 +59,7 @@ fn margin_figure(page: &PanelPage, margin: &PeriodMargin) -> KeyFigure {
     KeyFigure::new(page.tr("column-margin"), page.l10n.percent(margin.percent)).note(note)
 }
 
-fn are_too_many(stores: &[StoreStock]) -> bool {
+fn are_too_many(stores: &[StoreValuation]) -> bool {
     let balances: i64 = stores.iter().map(|store| store.in_stock + store.negative).sum();
     stores.len() > STORES_MAX || (stores.len() > 1 && balances > BALANCES_MAX)
 }
