@@ -137,7 +137,7 @@ fn a_deposit_cannot_be_taken_back_as_a_return_or_a_corrected_tender() {
 {"do":"place_order","id":"o","customer":{"name":"Ann"},"deposit":"100.00"}
 {"do":"pay","id":"paid","tender":"cash","amount":"100.00"}
 {"do":"correct_tender","tender":"card","approver":"9","expect":{"ok":false}}
-{"do":"return","of":"@paid","lines":[],"tender":"cash","approver":"9","expect":{"ok":false}}
+{"do":"return","of":"@paid","lines":[],"tender":"cash","approver":"9","expect":{"error.code":"money_not_returned"}}
 {"do":"collect","order":"@o"}
 {"do":"pay","id":"sold","tender":"cash","amount":"249.00"}
 {"do":"return","of":"@sold","lines":[],"tender":"cash","approver":"9","expect":{"receipt.total":"349.00"}}
@@ -251,9 +251,44 @@ fn a_cashier_places_finds_pays_and_hands_over_a_layaway_by_keys_alone() {
 {"do":"keys","text":"4600000000039<Enter><F11>3Ann Lee<Enter>07700900123<Enter>30.06.2026<Enter>100<Enter>"}
 {"do":"keys","text":"<+>","expect":{"receipt.order.deposit":"100.00"}}
 {"do":"keys","text":"<F11>107700900123<Enter>","expect":{"order.due":"2026-06-30","order.customer.name":"Ann Lee"}}
-{"do":"keys","text":"3<Enter>49<Enter><F2>","expect":{"receipt.order.balance":"200.00"}}
-{"do":"keys","text":"<F11>1ann<Enter>1<Enter><+><+>","expect":{"receipt.total":"349.00","receipt.order.amount":"149.00"}}
+{"do":"keys","text":"349<Enter><F2>","expect":{"receipt.order.balance":"200.00"}}
+{"do":"keys","text":"<F11>1ann<Enter>1<+><+>","expect":{"receipt.total":"349.00","receipt.order.amount":"149.00"}}
 {"do":"close_shift","counted":"5300.00","expect":{"over_short":"0.00"}}
+"#,
+    );
+}
+
+#[test]
+fn returned_goods_go_back_to_the_card_that_paid_their_deposit() {
+    check(
+        r#"
+{"do":"sell","code":"PASTE","quantity":"3"}
+{"do":"place_order","id":"o","customer":{"name":"Ann"},"deposit":"150.00"}
+{"do":"pay","tender":"card","amount":"150.00"}
+{"do":"deposit","order":"@o","amount":"30.00"}
+{"do":"pay","tender":"cash","amount":"30.00"}
+{"do":"collect","order":"@o","goods":"scanned"}
+{"do":"sell","code":"PASTE"}
+{"do":"pay","id":"first","tender":"cash","amount":"0"}
+{"do":"collect","order":"@o"}
+{"do":"pay","id":"rest","tender":"cash","amount":"120.00"}
+{"do":"return","of":"@first","lines":[],"tender":"card","expect":{"receipt.tenders.0.tender":"card","receipt.tenders.0.amount":"100.00"}}
+{"do":"return","of":"@rest","lines":[],"tender":"card","expect":{"receipt.tenders.0.amount":"50.00","receipt.tenders.1.amount":"150.00"}}
+{"do":"close_shift","counted":"5000.00","expect":{"over_short":"0.00"}}
+"#,
+    );
+}
+
+#[test]
+fn a_customer_who_was_exempt_from_tax_at_the_order_is_so_at_the_collection() {
+    check(
+        r#"
+{"do":"sell","code":"PASTE"}
+{"do":"exempt","reason":"Embassy 44","approver":"9","expect":{"due":"81.97"}}
+{"do":"place_order","id":"o","customer":{"name":"Ann"},"deposit":"81.97","expect":{"order.total":"81.97"}}
+{"do":"pay","tender":"cash","amount":"81.97"}
+{"do":"collect","order":"@o","expect":{"due":"0.00"}}
+{"do":"pay","tender":"cash","amount":"0","expect":{"receipt.total":"81.97","receipt.order.deposit":"0.00","receipt.tax.exemption.reason":"Embassy 44"}}
 "#,
     );
 }

@@ -27,7 +27,9 @@ fn a_debt_is_paid_off_at_another_store_and_is_sold_only_once() {
 {"do":"pay","tender":"credit","amount":"349.00","number":"7100000001","approver":"9"}
 {"do":"close_shift","counted":"300.00","expect":{"over_short":"0.00"}}
 {"do":"settle"}
-{"do":"pay_debt","store":"S1","till":1,"number":"7100000001","amount":"398.01","expect":{"error.text":"the customer owes only 398.00"}}"#,
+{"do":"pay_debt","store":"S1","till":1,"number":"7100000001","amount":"398.01","expect":{"error.text":"the customer owes only 398.00"}}
+{"do":"link","between":["store","hq"],"up":false}
+{"do":"pay_debt","number":"7100000001","amount":"1.00","expect":{"error.code":"accounts_unreachable"}}"#,
         )
         .await;
         let admin = shop.visitor("admin").await;

@@ -60,6 +60,11 @@ fn a_rush_of_orders_reserves_only_what_is_there_and_a_repeat_adds_nothing() {
         for _ in 0..2 {
             assert_eq!(send(&admin, &refunds, "back", &payment("47.00")).await.expect("taken")["deposit"], "0.00");
         }
+        let mut quote = coffee("4");
+        quote["kind"] = "quote".into();
+        let quote = admin.send_json(Method::POST, ORDERS, &quote).await;
+        let paid = send(&admin, &format!("{}/deposits", address(&quote)), "pay", &payment("1.00")).await;
+        assert!(paid.expect_err("a paid quote reserves its goods").contains("only 3 of Coffee"));
         assert_eq!(reserved().await, json!([{ "item": "COFFEE", "quantity": "2" }]));
         shop.close().await;
     });

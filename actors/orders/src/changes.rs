@@ -5,7 +5,7 @@
 use db::changes::LoggedChange;
 use db::trail::Redo;
 use db::{QueryExt, counters};
-use domain::customer_order::{CustomerOrder, CustomerOrderStatus, OrderEntry, OrderEntryKind};
+use domain::customer_order::{CustomerOrder, CustomerOrderKind, CustomerOrderStatus, OrderEntry, OrderEntryKind};
 use domain::ids::StoreId;
 use domain::money::Money;
 use domain::quantity::Quantity;
@@ -47,6 +47,9 @@ pub(crate) struct OutsidePayment {
     pub(crate) amount: Money,
     /// It names the transfer or the web shop's payment.
     pub(crate) reference: String,
+    /// The first deposit makes an order of a quote. Without this, it is refused if the store lacks the goods.
+    #[serde(default)]
+    pub(crate) allow_backorder: bool,
 }
 
 /// Makes the id of what a request creates. The same key of the same sender gives the same id, so a repeat finds it.
@@ -163,7 +166,7 @@ impl OrderBook {
             entries: Vec::new(),
         };
         if !request.allow_backorder {
-            self.require_stock(&transaction, &catalogue, &order, None).await?;
+            self.require_stock(&transaction, &order, None).await?;
         }
         self.save(&transaction, &order).await?;
         set_fingerprint(&transaction, id, fingerprint).await?;
@@ -203,7 +206,7 @@ impl OrderBook {
 
         let order = CustomerOrder { revision: before.revision + 1, terms, ..before.clone() };
         if !request.allow_backorder {
-            self.require_stock(&transaction, &catalogue, &order, Some(&before)).await?;
+            self.require_stock(&transaction, &order, Some(&before)).await?;
         }
         self.save(&transaction, &order).await?;
         let fields = LoggedChange::between("", "", &logged_terms(&before), &logged_terms(&order)).fields;
@@ -218,20 +221,18 @@ impl OrderBook {
     async fn require_stock(
         &self,
         transaction: &DatabaseTransaction,
-        catalogue: &OrderCatalogue,
         order: &CustomerOrder,
         before: Option<&CustomerOrder>,
     ) -> Result<(), OrderError> {
         let store = &order.terms.store;
         let own = before.filter(|before| before.terms.store == *store).map(reservations::of_order).unwrap_or_default();
-        let mut needed = reservations::of_order(order);
-        needed.retain(|item, _| !catalogue.is_service(item));
+        let needed = reservations::of_order(order);
         let items = Vec::from_iter(needed.keys().cloned());
         let available = self.available(transaction, store.as_str(), &items).await?;
         for (place, line) in (1_usize..).zip(&order.terms.lines) {
             let item = &line.code.0;
-            let free = available.get(item).copied().unwrap_or_default().max(Quantity::ZERO);
-            let most = free + own.get(item).copied().unwrap_or_default();
+            let Some(free) = available.get(item) else { continue };
+            let most = (*free).max(Quantity::ZERO) + own.get(item).copied().unwrap_or_default();
             if needed.get(item).is_some_and(|quantity| *quantity > most) {
                 let field = format!("{place}.quantity");
                 return Err(validation_error!(field, "bad-not-in-stock", name = line.name, available = most).into());
@@ -265,7 +266,7 @@ impl OrderBook {
         kind: OrderEntryKind,
         payment: OutsidePayment,
     ) -> Result<CustomerOrder, OrderError> {
-        let OutsidePayment { amount, reference } = payment;
+        let OutsidePayment { amount, reference, allow_backorder } = payment;
         check_text("reference", &reference, REFERENCE_CHARS_MAX)?;
         // The same key may come with another order.
         let entry_id = Uuid::new_v5(&id, entry_id.as_bytes());
@@ -298,8 +299,11 @@ impl OrderBook {
             tenders: Vec::new(),
             lines: Vec::new(),
         };
-        let redo =
-            OrderRedo { order: CustomerOrder { entries: vec![entry.clone()], ..order.clone() }, fingerprint: None };
+        let with_entry = CustomerOrder { entries: vec![entry.clone()], ..order.clone() };
+        if order.kind() == CustomerOrderKind::Quote && !allow_backorder {
+            self.require_stock(&transaction, &with_entry, None).await?;
+        }
+        let redo = OrderRedo { order: with_entry, fingerprint: None };
         self.add_entry(&transaction, &mut order, entry).await?;
         self.commit(transaction, who, change, redo).await?;
         Ok(order)

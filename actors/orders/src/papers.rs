@@ -170,7 +170,7 @@ impl CustomerPapers {
     /// Each tax stands with its rate and the amount that it is charged on.
     fn totals(&self, summary: &TaxSummary, total: Money) -> Vec<PaperFact> {
         let l10n = &self.l10n;
-        let taxes = Vec::from_iter(summary.taxes.iter().filter(|tax| tax.rate != VatRate::None));
+        let taxes = Vec::from_iter(summary.taxes.iter().filter(|tax| tax.rate != VatRate::None && !tax.base.is_zero()));
         let mut facts = Vec::new();
         if !taxes.is_empty() {
             facts.push(self.sum("net", total - taxes.iter().map(|tax| tax.amount).sum::<Money>()));
@@ -181,7 +181,11 @@ impl CustomerPapers {
                 [("name", name.into()), ("rate", self.rate(tax.rate).into()), ("base", l10n.money(tax.base).into())];
             facts.push(PaperFact { label: l10n.tr_with("paper-tax", words), value: self.amount(tax.amount) });
         }
-        let lines_with_tax = summary.subtotal + summary.added();
+        if let Some(exemption) = &summary.exemption {
+            let label = l10n.tr_with("paper-exempt", [("reason", exemption.reason.as_str().into())]);
+            facts.push(PaperFact { label, value: self.amount(-summary.waived) });
+        }
+        let lines_with_tax = summary.subtotal + summary.added() - summary.waived;
         if lines_with_tax != total {
             facts.push(self.sum("rounding", total - lines_with_tax));
         }

@@ -85,11 +85,6 @@ impl OrderCatalogue {
         Ok(OrderCatalogue { items, taxes, store, today: now.date_naive() })
     }
 
-    /// Stock is not kept of services.
-    pub(crate) fn is_service(&self, code: &str) -> bool {
-        self.items.get(code).is_some_and(|item| item.service)
-    }
-
     /// `before` is the order that is being changed.
     pub(crate) fn terms(
         &self,
@@ -123,6 +118,7 @@ impl OrderCatalogue {
             note: request.note.replace("\r\n", "\n"),
             prices: old_terms.map_or(self.taxes.price_vat, |terms| terms.prices),
             vat_rounding: old_terms.map_or(self.taxes.vat_rounding, |terms| terms.vat_rounding),
+            exemption: old_terms.and_then(|terms| terms.exemption.clone()),
             lines,
         };
         terms.check()?;

@@ -70,6 +70,7 @@ impl OrderReceipt {
             note: String::new(),
             prices: self.receipt.price_vat(),
             vat_rounding: VatRounding::Line,
+            exemption: None,
             lines: Vec::new(),
         };
         self.to_order(0, terms)

@@ -5,7 +5,10 @@ use std::collections::BTreeMap;
 use db::filter::SqlFilter;
 use db::{Executor, QueryExt};
 use domain::customer_order::CustomerOrder;
+use domain::item::Item;
 use domain::quantity::Quantity;
+use link::datasets::read::by_keys;
+use messages::v1::catalogue::ITEMS;
 use messages::v1::stock::{Reservation, ReservationFilter};
 use sea_orm::{DatabaseTransaction, DbErr, FromQueryResult};
 
@@ -62,6 +65,7 @@ pub async fn list(db: &dyn Executor, wanted: ReservationFilter<'_>) -> Result<Ve
 
 impl OrderBook {
     /// Returns how much of each item the store has beyond all that is reserved. That is negative if it has too little.
+    /// Services are left out, since no stock is kept of them.
     pub(crate) async fn available(
         &self,
         db: &dyn Executor,
@@ -73,6 +77,9 @@ impl OrderBook {
             let left = free.entry(reserved.item).or_default();
             *left = *left - reserved.quantity;
         }
-        Ok(free)
+        let known: BTreeMap<String, Item> =
+            by_keys(db, ITEMS, Vec::from_iter(items.iter().map(String::as_str))).await?;
+        let goods = items.iter().filter(|code| known.get(*code).is_none_or(|item| !item.service));
+        Ok(goods.map(|code| (code.clone(), free.get(code).copied().unwrap_or_default())).collect())
     }
 }

@@ -23,9 +23,10 @@ impl Till {
         till_state.require_no_receipt()?;
         let number = customer_digits(number).map_err(refused)?;
         let customer = match accounts.fetch_balances(till_state, number.clone()).await {
-            Some(Identification::Customer(customer)) => customer,
+            // A store that is cut off knows neither what was bought nor what was paid elsewhere.
+            Some(Identification::Customer(customer)) if customer.online => customer,
             Some(Identification::Declined(decline)) => return Err(declined(&decline)),
-            None => return Err(refused(SaleError::AccountsUnreachable)),
+            _ => return Err(refused(SaleError::AccountsUnreachable)),
         };
         let account = customer.wallets.iter().find(|state| state.wallet == Wallet::Credit);
         let owed = account.and_then(|account| account.owed);

@@ -122,7 +122,8 @@ pub(crate) async fn refundable(till_state: &TillState, found: &FoundReceipt) -> 
     };
     let payment =
         |paid: &v1::ReceiptTender| Tender { proof: paid.proof.clone(), ..Tender::new(paid.tender, paid.amount) };
-    let mut left = Refundable::new(sale.tenders.iter().filter(can_take).map(payment), sale.change);
+    let deposits = sale.order.iter().flat_map(|order| &order.paid_by);
+    let mut left = Refundable::new(sale.tenders.iter().filter(can_take).chain(deposits).map(payment), sale.change);
 
     let mut unexplained: Money = sold(found).iter().map(|line| line.amount_up_to(line.returned)).sum();
     let returns = earlier_returns(till_state, found).await?;

@@ -116,6 +116,9 @@ impl Till {
         let till_state = &self.till_state;
         let sale = &found.receipt;
         require_return_period(till_state, till_state.now() - sale.at)?;
+        if sale.moves_deposit() || sale.pays_debt() {
+            return Err(refused(SaleError::MoneyNotReturned));
+        }
         if lines.iter().any(|requested| sale.lines.iter().any(|sold| sold.line == requested.line && sold.load)) {
             return Err(refused(SaleError::LoadNotReturned));
         }

@@ -163,7 +163,11 @@ pub(crate) fn receipt(
 
 fn add_order(ended: &mut v1::Receipt, receipt: &OpenReceipt, task: &OrderTask) {
     let mut order = task.order.clone();
+    let used = if task.step == OrderStep::Collection { receipt.deposit_moved() } else { Money::ZERO };
+    let paid_by = order.payments_for(used).into_iter();
+    let paid_by = paid_by.map(|paid| v1::ReceiptTender { tender: paid.kind, amount: paid.amount, proof: paid.proof });
     ended.order = Some(Box::new(ReceiptOrder {
+        paid_by: paid_by.collect(),
         id: order.id,
         number: order.number.clone(),
         step: task.step,

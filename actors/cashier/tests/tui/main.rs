@@ -15,6 +15,7 @@ mod licensing;
 mod lists;
 mod live;
 mod mistakes;
+mod orders;
 mod pages;
 mod paper;
 mod pole;

@@ -217,6 +217,13 @@ impl CustomerOrder {
         left
     }
 
+    /// Returns the payments at tills that make up the next `used` of the deposit. Money from elsewhere is used first.
+    pub fn payments_for(&self, used: Money) -> Vec<Tender> {
+        let mut at_tills = self.refundable();
+        let from_elsewhere = (self.deposit() - at_tills.total()).max(Money::ZERO);
+        at_tills.deduct(None, used - from_elsewhere)
+    }
+
     /// Refuses an order that is done with, and a quote whose last day has passed.
     pub fn check_open(&self, today: NaiveDate) -> Result<(), SaleError> {
         if self.status() != CustomerOrderStatus::Open {

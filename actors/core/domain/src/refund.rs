@@ -43,6 +43,10 @@ impl Refundable {
         refundable
     }
 
+    pub fn total(&self) -> Money {
+        self.payments.iter().map(|payment| payment.amount).sum()
+    }
+
     pub fn left(&self, kind: TenderKind) -> Money {
         self.payments.iter().filter(|payment| payment.kind == kind).map(|payment| payment.amount).sum()
     }

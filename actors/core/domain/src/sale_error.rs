@@ -274,6 +274,8 @@ pub enum SaleError {
     RefundOverDeposit { held: Money },
     #[error("a deposit or a debt has a receipt of its own, and is paid in cash or through the bank")]
     OnlyMoney,
+    #[error("a deposit or the payment of a debt cannot be returned or corrected: refund a deposit from its order")]
+    MoneyNotReturned,
     #[error("this customer owes nothing")]
     NoDebt,
     #[error("the customer owes only {owed}")]
@@ -353,7 +355,9 @@ pub enum SaleError {
     NoExchange,
     #[error("{0} is not bought back: return it by its receipt")]
     NotBoughtBack(String),
-    #[error("only a sale of this shift without returns, spent points or gift cards can be corrected: make a return")]
+    #[error(
+        "only a sale of this shift without returns, spent points, gift cards or an order can be corrected: make a return"
+    )]
     NotCorrectable,
     #[error("the sale was already paid this way")]
     SameTender,

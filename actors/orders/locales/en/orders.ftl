@@ -72,6 +72,7 @@ paper-download = Download PDF
 paper-page = Page
 paper-vat = VAT
 paper-tax = { $name } { $rate } on { $base }
+paper-exempt = Exempt from tax: { $reason }
 paper-too-large = This paper has too much text for a PDF.
 
 # The report
@@ -110,6 +111,7 @@ column-due = Until
 column-valid-until = Valid until
 column-collect-by = Collect by
 column-reference = Reference
+column-exemption = Exempt from tax
 column-note = Note
 column-lines = Items
 column-item = Item

@@ -72,6 +72,7 @@ paper-download = Скачать PDF
 paper-page = Страница
 paper-vat = НДС
 paper-tax = { $name } { $rate } с { $base }
+paper-exempt = Освобождение от налога: { $reason }
 paper-too-large = В этом документе слишком много текста для PDF.
 
 # The report
@@ -110,6 +111,7 @@ column-due = Срок
 column-valid-until = Действует до
 column-collect-by = Забрать до
 column-reference = Основание
+column-exemption = Освобождение от налога
 column-note = Примечание
 column-lines = Позиции
 column-item = Товар

@@ -72,6 +72,7 @@ paper-download = Завантажити PDF
 paper-page = Сторінка
 paper-vat = ПДВ
 paper-tax = { $name } { $rate } з { $base }
+paper-exempt = Звільнення від податку: { $reason }
 paper-too-large = У цьому документі забагато тексту для PDF.
 
 # The report
@@ -110,6 +111,7 @@ column-due = Термін
 column-valid-until = Діє до
 column-collect-by = Забрати до
 column-reference = Підстава
+column-exemption = Звільнення від податку
 column-note = Примітка
 column-lines = Позиції
 column-item = Товар

@@ -4,12 +4,11 @@ use std::collections::BTreeMap;
 
 use actix_web::web::{Path, Query};
 use domain::customer_order::{CustomerOrder, CustomerOrderKind, CustomerOrderStatus, OrderEntry, OrderEntryKind};
-use domain::item::Item;
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::validation_error;
 use link::datasets::read::by_keys;
-use messages::v1::catalogue::{ITEMS, OPERATORS, Operator};
+use messages::v1::catalogue::{OPERATORS, Operator};
 use sea_orm::DbErr;
 use serde::Deserialize;
 use sheets::cell;
@@ -99,7 +98,7 @@ async fn carry_out(
     };
     let amount = parse_optional("amount", &form.amount, |text| cell::money(text, page.l10n.decimal_mark()))?;
     let amount = amount.ok_or_else(|| validation_error!("amount", "bad-empty"))?;
-    let payment = OutsidePayment { amount, reference: form.reference.clone() };
+    let payment = OutsidePayment { amount, reference: form.reference.clone(), allow_backorder: true };
     page.enter_payment(who, order.id, editor::id_of(page, form), kind, payment).await.map(drop)
 }
 
@@ -163,6 +162,7 @@ fn about_section(page: &OrdersPage, order: &CustomerOrder, placed_by: String) ->
         ("store", page.site.directory().store_name(terms.store.as_str()).to_owned()),
         ("placed_on", dotted(&[&l10n.moment(order.placed_at.naive_local()), &placed_by])),
         (due, terms.due.map(|day| l10n.day(day)).unwrap_or_default()),
+        ("exemption", terms.exemption.as_ref().map(|exemption| exemption.reason.clone()).unwrap_or_default()),
         ("reference", terms.reference.clone()),
         ("note", terms.note.clone()),
     ];
@@ -187,8 +187,6 @@ async fn goods_section(page: &OrdersPage, order: &CustomerOrder) -> Result<Secti
     let reader = &page.database.reader;
     let codes = Vec::from_iter(order.terms.lines.iter().map(|line| line.code.0.clone()));
     let available = page.available(reader, order.terms.store.as_str(), &codes).await?;
-    let items: BTreeMap<String, Item> =
-        by_keys(reader, ITEMS, Vec::from_iter(codes.iter().map(String::as_str))).await?;
     let lines = order.view().lines;
     let table = TableOf::new(l10n.tr("order-goods"), order.terms.lines.iter().zip(&lines))
         .text(label(l10n, "item"), |(line, _)| Cell::text(&line.name).note(&line.code.0).tone("wide"))
@@ -199,8 +197,7 @@ async fn goods_section(page: &OrdersPage, order: &CustomerOrder) -> Result<Secti
         .number(label(l10n, "reserved"), |(line, shown)| {
             let cell = Cell::text(l10n.quantity(shown.reserved, line.unit));
             let lacking = Quantity::ZERO - available.get(&line.code.0).copied().unwrap_or_default();
-            let is_service = items.get(&line.code.0).is_some_and(|item| item.service);
-            if is_service || !shown.reserved.is_positive() || !lacking.is_positive() {
+            if !shown.reserved.is_positive() || !lacking.is_positive() {
                 return cell;
             }
             cell.note(l10n.tr_with("order-lacking", [("quantity", l10n.quantity(lacking, line.unit).into())]))

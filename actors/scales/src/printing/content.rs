@@ -56,8 +56,7 @@ pub struct LabelWriter {
 impl LabelWriter {
     /// Until the business is set up, the language is Russian.
     pub fn new(store: StoreProfile, today: NaiveDate) -> LabelWriter {
-        let language = store.language.as_deref().and_then(Language::with_code).unwrap_or(Language::Ru);
-        LabelWriter { l10n: Localizer::new(&TEXTS, language).with_formats(store.formats()), store, today }
+        LabelWriter { l10n: Localizer::of_store(&TEXTS, &store, Language::Ru), store, today }
     }
 
     pub fn content(&self, item: &Item) -> LabelContent {

@@ -78,6 +78,9 @@ async fn begin_collection(till_state: &mut TillState, number: String) -> Result<
             ReceiptDraft::open(opening)
         }
     };
+    if let Some(exemption) = order.terms.exemption.clone() {
+        draft.decide(&ReceiptInput::Exempt(Some(exemption))).map_err(refused)?;
+    }
     let task = OrderTask { step: OrderStep::Collection, order };
     draft.decide(&ReceiptInput::ForOrder(Box::new(task))).map_err(refused)?;
     till_state.commit(TillChanges::of(draft.records)).await

@@ -6,7 +6,7 @@ use domain::customer_order::{CustomerOrder, CustomerOrderTerms, ORDERED_LINES_MA
 use domain::receipt::order::{OrderStep, OrderTask};
 use domain::receipt::{Line, LineSource, OpenReceipt, ReceiptInput, ReceiptKind};
 use domain::sale_error::SaleError;
-use domain::tax::LineTax;
+use domain::tax::{ExemptBy, Exemption, LineTax};
 use messages::v1::document::{Document, ParkedRecalled, ReceiptParked};
 use messages::v1::orders::NewOrderAtTill;
 use messages::v1::till::{Printout, TillError, TillReply};
@@ -62,6 +62,8 @@ fn order_of(till_state: &TillState, sale: &OpenReceipt, new: NewOrderAtTill) -> 
         note: String::new(),
         prices: opening.price_vat,
         vat_rounding: opening.vat_rounding,
+        // An exemption by the customer's record would end with that customer's card, which the order does not have.
+        exemption: sale.exemption().map(|exemption| Exemption { by: ExemptBy::Cashier, ..exemption.clone() }),
         lines: ordered_lines(sale).map_err(refused)?,
     };
     if terms.check().is_err() || terms.due.is_some_and(|due| due < till_state.now().date_naive()) {

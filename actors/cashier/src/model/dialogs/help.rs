@@ -39,7 +39,12 @@ fn action_rows(scope: ActionScope, screen: &Screen, texts: &ScreenTexts, notes: 
         .filter(|action| action.on.includes(scope) && action.digit.is_none())
         .map(|action| {
             let keys: Vec<&str> = screen.shop.keys_of(action.act).collect();
-            [keys.join(" "), texts.tr(action.text), word(action, texts.language())]
+            let word = word(action, texts.language());
+            match keys.split_first() {
+                // The column of command words has room for the keys that their own column would cut off.
+                Some((first, more)) if word.is_empty() => [(*first).to_owned(), texts.tr(action.text), more.join(" ")],
+                _ => [keys.join(" "), texts.tr(action.text), word],
+            }
         })
         .collect();
     let half = cells.len().div_ceil(2);

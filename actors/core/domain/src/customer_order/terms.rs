@@ -16,7 +16,7 @@ use crate::receipt::{
     LineSource, LineTraits, NewLine, OpenReceipt, PriceVat, ReceiptInput, ReceiptKind, ReceiptOpening, VatRounding,
 };
 use crate::rounding;
-use crate::tax::{LineTax, TaxSummary};
+use crate::tax::{Exemption, LineTax, TaxSummary};
 use crate::validation::{ValidationError, check_amount, check_count, check_text, check_year};
 use crate::vat::VatRate;
 use crate::{require, validation_error};
@@ -140,6 +140,9 @@ pub struct CustomerOrderTerms {
     pub note: String,
     pub prices: PriceVat,
     pub vat_rounding: VatRounding,
+    /// The customer pays no tax, as the sale had it that became the order.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exemption: Option<Exemption>,
     pub lines: Vec<OrderedLine>,
 }
 
@@ -173,10 +176,11 @@ impl CustomerOrderTerms {
 
     pub(super) fn cost_of(&self, lines: &[AwaitedLine<'_>]) -> Money {
         let at_shelf_prices: Money = lines.iter().map(|line| line.amount).sum();
-        match self.prices {
-            PriceVat::Included => at_shelf_prices,
-            PriceVat::Added => at_shelf_prices + self.taxes_of(lines).added(),
+        if self.prices == PriceVat::Included && self.exemption.is_none() {
+            return at_shelf_prices;
         }
+        let taxes = self.taxes_of(lines);
+        at_shelf_prices + taxes.added() - taxes.waived
     }
 
     /// A receipt works the taxes out, so that an order and its sale cannot differ by a penny.
@@ -196,10 +200,13 @@ impl CustomerOrderTerms {
             recalled: None,
             price_version: 0,
         });
-        let added = receipt.decide(&ReceiptInput::Add(lines.iter().map(AwaitedLine::to_new_line).collect()));
-        // Terms that have passed their check are within the limits of a receipt.
-        for event in added.iter().flatten() {
-            receipt.apply(event);
+        let goods = ReceiptInput::Add(lines.iter().map(AwaitedLine::to_new_line).collect());
+        let exempt = self.exemption.clone().map(|exemption| ReceiptInput::Exempt(Some(exemption)));
+        for input in [goods].into_iter().chain(exempt) {
+            // Terms that have passed their check are within the limits of a receipt.
+            for event in receipt.decide(&input).iter().flatten() {
+                receipt.apply(event);
+            }
         }
         receipt.tax_summary()
     }

@@ -14,7 +14,7 @@ use domain::tender::TenderKind;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use super::receipt::Receipt;
+use super::receipt::{Receipt, ReceiptTender};
 
 /// A note of `Collect` is the name of goods that were left out, followed by these words.
 pub const MUST_BE_SCANNED: &str = " must be scanned";
@@ -119,6 +119,9 @@ pub struct ReceiptOrder {
     pub amount: Money,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lines: Vec<CollectedLine>,
+    /// The deposit that a sale has used was paid by these tenders, so a return of its goods goes back to them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub paid_by: Vec<ReceiptTender>,
     /// The shop holds this much after the receipt, as far as the till knew.
     pub deposit: Money,
     /// The customer has this much left to pay after it.
