@@ -77,7 +77,7 @@ fn a_malformed_script_runs_nothing() {
         r#"{"do":"scna","data":"4600000000015"}"#,
         &expect![[r#"
             exit 2
-            day.jsonl:2: unknown variant `scna`, expected one of `item`, `account`, `promotion`, `prices`, `groups`, `end_promotion`, `explain`, `barcode_rule`, `operator`, `settings`, `sign_on`, `sign_off`, `lock`, `open_shift`, `scan`, `keys`, `answer`, `approve`, `decline`, `weigh`, `repeat`, `price_check`, `discount`, `price`, `exempt`, `remove_exemption`, `buyer`, `correction`, `card`, `burn`, `change_to_points`, `give_back`, `park`, `recall`, `find`, `return_mode`, `resume`, `take_out`, `settle_conflict`, `reprint`, `open_drawer`, `train`, `sell`, `quantity`, `void`, `pay`, `receipt`, `return`, `plan_return`, `exchange`, `buy_back`, `cancel_exchange`, `correct_tender`, `remove_discount`, `undo_tender`, `cancel`, `cash_in`, `cash_out`, `x_report`, `count`, `close_shift`, `link`, `crash`, `device`, `settle`, `report`
+            day.jsonl:2: unknown variant `scna`, expected one of `item`, `account`, `promotion`, `prices`, `groups`, `end_promotion`, `explain`, `barcode_rule`, `operator`, `settings`, `sign_on`, `sign_off`, `lock`, `open_shift`, `scan`, `keys`, `answer`, `approve`, `decline`, `weigh`, `repeat`, `price_check`, `stock_check`, `pay_debt`, `place_order`, `find_order`, `deposit`, `collect`, `cancel_order`, `refund_deposit`, `print_order`, `discount`, `price`, `exempt`, `remove_exemption`, `buyer`, `correction`, `card`, `burn`, `change_to_points`, `give_back`, `park`, `recall`, `find`, `return_mode`, `resume`, `take_out`, `settle_conflict`, `reprint`, `open_drawer`, `train`, `sell`, `quantity`, `void`, `pay`, `receipt`, `return`, `plan_return`, `exchange`, `buy_back`, `cancel_exchange`, `correct_tender`, `remove_discount`, `undo_tender`, `cancel`, `cash_in`, `cash_out`, `x_report`, `count`, `close_shift`, `link`, `crash`, `device`, `settle`, `report`
         "#]],
     );
     replay(
@@ -299,7 +299,7 @@ fn a_report_that_does_not_exist() {
         &["report", "profit", "--data", "hq"],
         &expect![[r#"
             exit 1
-            hq-node: there is no report "profit": choose one of sales, store_sales, shifts, cash, returns, cancelled, voids, voids_by_cashier, audit, reconcile, compare, weekdays, cashiers, four_way, taxes, promotion_results, stock_margin, stock_turnover, stock_losses, stock_suppliers, stock_vat_sales, stock_vat_purchases, stock_on_the_way, stock_revaluations, stock_debts
+            hq-node: there is no report "profit": choose one of sales, store_sales, shifts, cash, returns, cancelled, voids, voids_by_cashier, audit, reconcile, compare, weekdays, cashiers, four_way, taxes, promotion_results, stock_margin, stock_turnover, stock_losses, stock_suppliers, stock_vat_sales, stock_vat_purchases, stock_on_the_way, stock_revaluations, stock_debts, orders_deposits
         "#]],
     );
     check(

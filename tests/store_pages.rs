@@ -151,7 +151,13 @@ fn every_page_of_a_store_asks_who_comes_and_what_they_may() {
             assert!(is_told || to.unwrap_or_default().starts_with("/sign-in?next="), "{method} {path}");
             for (role, session) in &sessions {
                 let answer = store.ask(method.clone(), &path, session).send().await.expect("an answer");
-                assert_eq!(answer.status() != StatusCode::FORBIDDEN, role.may(right), "{method} {path} as {role}");
+                // Who may not see the home page is led to the first page that they may see.
+                let is_led_away = path == "/" && !role.may(right) && answer.status() == StatusCode::SEE_OTHER;
+                assert_eq!(
+                    answer.status() != StatusCode::FORBIDDEN && !is_led_away,
+                    role.may(right),
+                    "{method} {path} as {role}"
+                );
             }
         }
         assert_eq!(

@@ -49,7 +49,7 @@ fn a_layaway_is_paid_in_parts_keeps_its_price_and_counts_as_sold_when_it_is_coll
 {"do":"sell","code":"BAG","expect":{"due":"56.00"}}
 {"do":"pay","tender":"cash","amount":"56.00","expect":{"receipt.total":"356.00","receipt.order.deposit":"0.00"}}
 {"do":"collect","order":"@o","expect":{"ok":false,"error.code":"order_ended"}}
-{"do":"close_shift","counted":"5256.00","expect":{"over_short":"0.00"}}
+{"do":"close_shift","counted":"5256.00","expect":{"over_short":"0.00","totals.unsold.deposits":"200.00"}}
 {"do":"close_shift","till":1,"counted":"5349.00","expect":{"over_short":"0.00"}}"#,
         )
         .await;

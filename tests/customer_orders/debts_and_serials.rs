@@ -25,7 +25,7 @@ fn a_debt_is_paid_off_at_another_store_and_is_sold_only_once() {
 {"do":"report","name":"account","args":{"card":"7100000001"},"expect":{"rows.0.balance":"-49.00"}}
 {"do":"sell","code":"COFFEE"}
 {"do":"pay","tender":"credit","amount":"349.00","number":"7100000001","approver":"9"}
-{"do":"close_shift","counted":"300.00","expect":{"over_short":"0.00"}}
+{"do":"close_shift","counted":"300.00","expect":{"over_short":"0.00","totals.unsold.debts":"300.00"}}
 {"do":"settle"}
 {"do":"pay_debt","store":"S1","till":1,"number":"7100000001","amount":"398.01","expect":{"error.text":"the customer owes only 398.00"}}
 {"do":"link","between":["store","hq"],"up":false}
@@ -52,11 +52,17 @@ fn a_serial_number_is_recorded_at_the_sale_and_finds_it_at_another_store() {
 {"do":"answer","serial":"K-1042","expect":{"ok":false,"error.code":"serial_twice"}}
 {"do":"scan","data":"4600000000169","expect":{"ok":false}}
 {"do":"answer","serial":"K-1043"}
-{"do":"pay","tender":"cash","amount":"1800.00","expect":{"receipt.lines.0.fiscal.serial_number":"K-1042"}}
+{"do":"pay","id":"sold","tender":"cash","amount":"1800.00","expect":{"receipt.lines.0.fiscal.serial_number":"K-1042"}}
 {"do":"settle"}
 {"do":"open_shift","store":"S2","till":1,"operator":"2","pin":"2222","float":"0"}
 {"do":"find","text":"k-1043","expect":{"found.receipt.total":"1800.00"}}
 {"do":"find","text":"K-9999","expect":{"ok":false}}
+{"do":"scan","data":"4600000000169","expect":{"ok":false}}
+{"do":"answer","serial":"K-1042","expect":{"error.code":"serial_sold"}}
+{"do":"return","store":"S1","till":1,"of":"@sold","lines":[{"line":1,"quantity":"1"}],"tender":"cash"}
+{"do":"settle"}
+{"do":"scan","store":"S2","till":1,"data":"4600000000169","expect":{"ok":false}}
+{"do":"answer","serial":"K-1042","expect":{"due":"900.00"}}
 "#,
     );
 }

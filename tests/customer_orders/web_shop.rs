@@ -71,6 +71,24 @@ fn a_rush_of_orders_reserves_only_what_is_there_and_a_repeat_adds_nothing() {
 }
 
 #[test]
+fn a_charge_for_delivery_needs_no_stock_and_leaves_none_missing() {
+    in_system(async {
+        let (mut shop, stock, admin) = stocked_shop().await;
+        shop.run(r#"{"do":"item","code":"POST","name":"Delivery","price":"5.00","vat":"22","service":true}"#).await;
+        let order = json!({ "customer": { "name": "Ann" }, "lines": [{ "item": "POST", "quantity": "1" }] });
+        admin.send_json(Method::POST, ORDERS, &order).await;
+        shop.run(
+            r#"{"do":"collect","order":"1001"}
+{"do":"pay","tender":"cash","amount":"5.00"}"#,
+        )
+        .await;
+        stock.catch_up().await.expect("posted");
+        assert_eq!(admin.json("/api/v1/stock/levels?item=POST").await["levels"], json!([]));
+        shop.close().await;
+    });
+}
+
+#[test]
 #[ignore = "needs python3"]
 fn the_example_of_the_manual_sells_what_a_till_then_hands_over() {
     in_system(async {

@@ -16,7 +16,7 @@ use crate::records::{self, OrderStage, to_json};
 use crate::reservations;
 
 #[derive(Debug)]
-pub(crate) enum OrderError {
+pub(crate) enum OrderBookError {
     Invalid(ValidationError),
     /// The order's own rules forbid it, as they would at a till.
     Refused(SaleError),
@@ -25,21 +25,21 @@ pub(crate) enum OrderError {
     Database(DbErr),
 }
 
-impl From<ValidationError> for OrderError {
-    fn from(invalid: ValidationError) -> OrderError {
-        OrderError::Invalid(invalid)
+impl From<ValidationError> for OrderBookError {
+    fn from(invalid: ValidationError) -> OrderBookError {
+        OrderBookError::Invalid(invalid)
     }
 }
 
-impl From<SaleError> for OrderError {
-    fn from(refusal: SaleError) -> OrderError {
-        OrderError::Refused(refusal)
+impl From<SaleError> for OrderBookError {
+    fn from(refusal: SaleError) -> OrderBookError {
+        OrderBookError::Refused(refusal)
     }
 }
 
-impl From<DbErr> for OrderError {
-    fn from(error: DbErr) -> OrderError {
-        OrderError::Database(error)
+impl From<DbErr> for OrderBookError {
+    fn from(error: DbErr) -> OrderBookError {
+        OrderBookError::Database(error)
     }
 }
 

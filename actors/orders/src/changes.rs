@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-use crate::book::{OrderBook, OrderError};
+use crate::book::{OrderBook, OrderBookError};
 use crate::pricing::{OrderCatalogue, OrderRequest};
 use crate::records::{self, to_json, without_entries};
 use crate::{RECOVERY, holds, reservations};
@@ -143,7 +143,7 @@ impl OrderBook {
         id: Uuid,
         store: StoreId,
         request: &OrderRequest,
-    ) -> Result<CustomerOrder, OrderError> {
+    ) -> Result<CustomerOrder, OrderBookError> {
         let fingerprint = Uuid::new_v5(&id, to_json(request).as_bytes());
         let now = self.now_at(store.as_str());
         let transaction = self.begin().await?;
@@ -186,10 +186,10 @@ impl OrderBook {
         revision: Option<u32>,
         store: StoreId,
         request: &OrderRequest,
-    ) -> Result<CustomerOrder, OrderError> {
+    ) -> Result<CustomerOrder, OrderBookError> {
         let now = self.now_at(store.as_str());
         let transaction = self.begin().await?;
-        let before = records::get(&transaction, id).await?.ok_or(OrderError::Unknown)?;
+        let before = records::get(&transaction, id).await?.ok_or(OrderBookError::Unknown)?;
         let catalogue = OrderCatalogue::read(&transaction, store, now, &request.lines).await?;
         let terms = catalogue.terms(request, Some(&before))?;
         if terms == before.terms {
@@ -223,7 +223,7 @@ impl OrderBook {
         transaction: &DatabaseTransaction,
         order: &CustomerOrder,
         before: Option<&CustomerOrder>,
-    ) -> Result<(), OrderError> {
+    ) -> Result<(), OrderBookError> {
         let store = &order.terms.store;
         let own = before.filter(|before| before.terms.store == *store).map(reservations::of_order).unwrap_or_default();
         let needed = reservations::of_order(order);
@@ -242,9 +242,9 @@ impl OrderBook {
     }
 
     /// Frees the goods. The deposit stays until it is refunded. An order that is cancelled already is returned.
-    pub(crate) async fn cancel(&self, who: &str, id: Uuid) -> Result<CustomerOrder, OrderError> {
+    pub(crate) async fn cancel(&self, who: &str, id: Uuid) -> Result<CustomerOrder, OrderBookError> {
         let transaction = self.begin().await?;
-        let before = records::get(&transaction, id).await?.ok_or(OrderError::Unknown)?;
+        let before = records::get(&transaction, id).await?.ok_or(OrderBookError::Unknown)?;
         match before.status() {
             CustomerOrderStatus::Cancelled => return Ok(before),
             CustomerOrderStatus::Collected => return Err(SaleError::OrderEnded.into()),
@@ -265,13 +265,13 @@ impl OrderBook {
         entry_id: Uuid,
         kind: OrderEntryKind,
         payment: OutsidePayment,
-    ) -> Result<CustomerOrder, OrderError> {
+    ) -> Result<CustomerOrder, OrderBookError> {
         let OutsidePayment { amount, reference, allow_backorder } = payment;
         check_text("reference", &reference, REFERENCE_CHARS_MAX)?;
         // The same key may come with another order.
         let entry_id = Uuid::new_v5(&id, entry_id.as_bytes());
         let transaction = self.begin().await?;
-        let mut order = records::get(&transaction, id).await?.ok_or(OrderError::Unknown)?;
+        let mut order = records::get(&transaction, id).await?.ok_or(OrderBookError::Unknown)?;
         if let Some(entered) = order.entries.iter().find(|entry| entry.id == entry_id) {
             require_same(entered, kind, amount, &reference)?;
             return Ok(order);

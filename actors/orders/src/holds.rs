@@ -11,7 +11,7 @@ use sea_orm::{DatabaseTransaction, DbErr, FromQueryResult};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use crate::book::{OrderBook, OrderError};
+use crate::book::{OrderBook, OrderBookError};
 use crate::changes::logged;
 
 const REDO: &str = "customer_order_hold";
@@ -59,7 +59,7 @@ pub(crate) async fn has_ended(db: &dyn Executor, receipt: ReceiptId) -> Result<b
     Ok(select.fetch_value(db).await?.unwrap_or(false))
 }
 
-pub(crate) async fn require_free(transaction: &DatabaseTransaction, order: Uuid) -> Result<(), OrderError> {
+pub(crate) async fn require_free(transaction: &DatabaseTransaction, order: Uuid) -> Result<(), OrderBookError> {
     match of_order(transaction, order).await? {
         Some(hold) => Err(SaleError::OrderHeld(hold.place).into()),
         None => Ok(()),

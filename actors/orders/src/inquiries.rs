@@ -12,7 +12,7 @@ use sea_orm::DbErr;
 use tokio::time::{Instant, sleep};
 use uuid::Uuid;
 
-use crate::book::{OrderBook, OrderError};
+use crate::book::{OrderBook, OrderBookError};
 use crate::holds::{self, OrderHold};
 use crate::records::{self, OrderFilter, OrderStage};
 
@@ -39,11 +39,11 @@ impl Responder<CustomerOrdersRpc> for OrderBook {
         let store = from.name.split('/').next().unwrap_or_default();
         match self.answer(store, inquiry).await {
             Ok(answer) => Ok(answer),
-            Err(OrderError::Refused(refusal)) => Ok(OrderInquiryAnswer::Refused(refusal)),
-            Err(OrderError::Unknown | OrderError::Invalid(_)) => {
+            Err(OrderBookError::Refused(refusal)) => Ok(OrderInquiryAnswer::Refused(refusal)),
+            Err(OrderBookError::Unknown | OrderBookError::Invalid(_)) => {
                 Ok(OrderInquiryAnswer::Refused(SaleError::NoSuchOrder))
             }
-            Err(OrderError::Database(error)) => Err(RequestRefusal::other(error)),
+            Err(OrderBookError::Database(error)) => Err(RequestRefusal::other(error)),
         }
     }
 }
@@ -53,7 +53,7 @@ fn plain(text: &str) -> String {
 }
 
 impl OrderBook {
-    async fn answer(&self, store: &str, inquiry: OrderInquiry) -> Result<OrderInquiryAnswer, OrderError> {
+    async fn answer(&self, store: &str, inquiry: OrderInquiry) -> Result<OrderInquiryAnswer, OrderBookError> {
         if let Some(receipt) = inquiry.after {
             self.wait_for(receipt).await?;
         }
@@ -80,8 +80,8 @@ impl OrderBook {
         Ok(())
     }
 
-    async fn require_own(&self, store: &str, id: Uuid) -> Result<(), OrderError> {
-        let order = records::get(&self.database.reader, id).await?.ok_or(OrderError::Unknown)?;
+    async fn require_own(&self, store: &str, id: Uuid) -> Result<(), OrderBookError> {
+        let order = records::get(&self.database.reader, id).await?.ok_or(OrderBookError::Unknown)?;
         let own = order.terms.store.as_str();
         if own == store {
             return Ok(());
@@ -90,7 +90,7 @@ impl OrderBook {
     }
 
     /// A search looks in the whole chain. Ended orders are listed only if no other fits.
-    async fn find(&self, store: &str, text: &str) -> Result<OrderInquiryAnswer, OrderError> {
+    async fn find(&self, store: &str, text: &str) -> Result<OrderInquiryAnswer, OrderBookError> {
         let snapshot = db::database::snapshot(&self.database.reader).await?;
         let mut order = records::by_number(&snapshot, text).await?;
         let mut matches = Vec::new();
@@ -112,14 +112,14 @@ impl OrderBook {
     }
 
     /// A receipt that has the hold already gets it again, since the first answer may have been lost.
-    async fn hold(&self, id: Uuid, version: Uuid, receipt: ReceiptId, number: &str) -> Result<(), OrderError> {
+    async fn hold(&self, id: Uuid, version: Uuid, receipt: ReceiptId, number: &str) -> Result<(), OrderBookError> {
         let transaction = self.begin().await?;
         match holds::of_order(&transaction, id).await? {
             Some(hold) if hold.receipt == receipt.to_string() => return Ok(()),
             Some(hold) => return Err(SaleError::OrderHeld(hold.place).into()),
             None => {}
         }
-        let order = records::get(&transaction, id).await?.ok_or(OrderError::Unknown)?;
+        let order = records::get(&transaction, id).await?.ok_or(OrderBookError::Unknown)?;
         if order.version() != version || holds::has_ended(&transaction, receipt).await? {
             return Err(SaleError::OrderChanged.into());
         }

@@ -27,7 +27,7 @@ use trade::receipts::{self, ReceiptKey};
 use web::rights::StoreScope;
 
 use crate::RECOVERY;
-use crate::book::{OrderBook, OrderError};
+use crate::book::{OrderBook, OrderBookError};
 use crate::records::{self, from_json, to_json};
 
 const REDO: &str = "customer_invoice";
@@ -137,11 +137,15 @@ pub(crate) async fn of_receipt(db: &dyn Executor, receipt: ReceiptId) -> Result<
     Ok(select(db, filter, 1).await?.pop())
 }
 
-pub(crate) async fn get(db: &dyn Executor, stores: &StoreScope, number: i64) -> Result<CustomerInvoice, OrderError> {
+pub(crate) async fn get(
+    db: &dyn Executor,
+    stores: &StoreScope,
+    number: i64,
+) -> Result<CustomerInvoice, OrderBookError> {
     let mut filter = SqlFilter::default();
     filter.and("number = ?", number);
     filter.among("store", stores.only());
-    select(db, filter, 1).await?.pop().ok_or(OrderError::Unknown)
+    select(db, filter, 1).await?.pop().ok_or(OrderBookError::Unknown)
 }
 
 /// Lists the newest first, below the number `before`.
@@ -162,7 +166,11 @@ pub(crate) async fn list(
 }
 
 /// Returns the sale or return with this number or id, if it is one of these stores.
-pub(crate) async fn find_receipt(db: &dyn Executor, stores: &StoreScope, typed: &str) -> Result<Receipt, OrderError> {
+pub(crate) async fn find_receipt(
+    db: &dyn Executor,
+    stores: &StoreScope,
+    typed: &str,
+) -> Result<Receipt, OrderBookError> {
     let mut stored = None;
     for key in [typed.to_owned(), typed.to_uppercase()].iter().filter_map(|text| ReceiptKey::parse(text)) {
         stored = stored.or(receipts::find(db, &key).await?);
@@ -185,7 +193,7 @@ impl OrderBook {
         who: &str,
         stores: &StoreScope,
         request: InvoiceRequest,
-    ) -> Result<CustomerInvoice, OrderError> {
+    ) -> Result<CustomerInvoice, OrderBookError> {
         let receipt = find_receipt(&self.database.reader, stores, &request.receipt).await?;
         if receipt.pays_debt() || receipt.moves_deposit() {
             return Err(validation_error!("receipt", "bad-only-money").into());

@@ -28,7 +28,7 @@ use web::routes::{GuardedRoute, get, post};
 use web::site::Pages;
 use web::texts::{Localizer, Texts};
 
-use crate::book::{OrderBook, OrderError};
+use crate::book::{OrderBook, OrderBookError};
 use crate::records;
 use crate::reports::REPORTS;
 use crate::rights::{IssueInvoices, KeepOrders, ViewOrders};
@@ -107,14 +107,14 @@ fn status_word(order: &CustomerOrderSummary, today: NaiveDate) -> &'static str {
 }
 
 /// Finds an order by its id or its number, among those of the visitor's stores.
-async fn visible_order(page: &OrdersPage, key: &str) -> Result<CustomerOrder, OrderError> {
+async fn visible_order(page: &OrdersPage, key: &str) -> Result<CustomerOrder, OrderBookError> {
     let snapshot = db::database::snapshot(&page.database.reader).await?;
     let found = match key.parse() {
         Ok(id) => records::get(&snapshot, id).await?,
         Err(_) => records::by_number(&snapshot, key).await?,
     };
     snapshot.commit().await?;
-    found.filter(|order| page.principal.stores.has(order.terms.store.as_str())).ok_or(OrderError::Unknown)
+    found.filter(|order| page.principal.stores.has(order.terms.store.as_str())).ok_or(OrderBookError::Unknown)
 }
 
 /// Lists the stores that are open and for which the visitor may place orders.
@@ -166,13 +166,13 @@ fn as_invalid(page: &OrdersPage, refusal: &SaleError) -> ValidationError {
 }
 
 /// A field of a line stands behind the line's number, as in "3.price".
-fn refusal(page: &OrdersPage, error: OrderError) -> HttpError {
+fn refusal(page: &OrdersPage, error: OrderBookError) -> HttpError {
     let l10n = &page.l10n;
     let invalid = match error {
-        OrderError::Invalid(invalid) => invalid,
-        OrderError::Refused(refusal) => as_invalid(page, &refusal),
-        OrderError::Unknown => return HttpError::not_found(l10n.tr("order-unknown")),
-        OrderError::Database(error) => return HttpError::internal(error),
+        OrderBookError::Invalid(invalid) => invalid,
+        OrderBookError::Refused(refusal) => as_invalid(page, &refusal),
+        OrderBookError::Unknown => return HttpError::not_found(l10n.tr("order-unknown")),
+        OrderBookError::Database(error) => return HttpError::internal(error),
     };
     let why = forms::explain(l10n, &invalid);
     if invalid.field.is_empty() {

@@ -26,7 +26,7 @@ use sea_orm::DbErr;
 use serde::{Deserialize, Serialize};
 use sheets::excerpt;
 
-use crate::book::OrderError;
+use crate::book::OrderBookError;
 
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -77,7 +77,7 @@ impl OrderCatalogue {
         store: StoreId,
         now: DateTime<FixedOffset>,
         lines: &[RequestedLine],
-    ) -> Result<OrderCatalogue, OrderError> {
+    ) -> Result<OrderCatalogue, OrderBookError> {
         check_count("lines", lines.len(), ORDERED_LINES_MAX)?;
         let codes = Vec::from_iter(lines.iter().map(|line| line.item.as_str()).filter(|code| !code.contains('\0')));
         let items = priced_items(db, &store, now, codes).await?;

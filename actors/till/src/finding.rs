@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use domain::fiscal_code::FiscalCode;
-use domain::ids::{ReceiptId, TillId};
+use domain::ids::{ItemCode, ReceiptId, TillId};
 use domain::receipt::ReceiptKind;
 use domain::sale_error::SaleError;
 use domain::serial_number::serial_number;
@@ -50,6 +50,16 @@ pub(crate) fn numbered_piece(found: &FoundReceipt, serial: &str) -> Option<Retur
     let mut lines = found.receipt.lines.iter().filter(|line| !line.voided);
     let line = lines.find(|line| line.fiscal.serial_number.as_deref() == Some(serial))?;
     Some(ReturnLine { line: line.line, quantity: line.quantity })
+}
+
+/// Returns the number of the receipt that has sold this piece, unless it has come back. A till that is cut off knows only
+/// its own sales.
+pub(crate) async fn last_sale_of(till_state: &TillState, item: &ItemCode, serial: &str) -> Option<String> {
+    let found = load_sale(till_state, &SaleBy::Serial(serial.to_owned()), serial).await.ok()?;
+    let piece = numbered_piece(&found, serial)?.line;
+    let is_same_item = found.receipt.lines.iter().any(|line| line.line == piece && line.code == *item);
+    let is_back = found.returned.iter().any(|returned| returned.line == piece);
+    (is_same_item && !is_back).then(|| found.receipt.full_number())
 }
 
 /// Parses a number of this till ("117"), of another one ("2-117", "S1/2-117"), a uid, or the text of a QR code.

@@ -166,6 +166,7 @@ fn shift_contribution(receipt: &v1::Receipt) -> ShiftContribution {
         turnover: live().map(|line| (line.vat_rate, line.amount)).collect(),
         vat: live().map(|line| (line.vat_rate, line.vat)).collect(),
         tax: receipt.tax_summary(),
+        unsold: receipt.unsold_takings(),
         tips: tips.filter(|(_, tip)| tip.is_positive()).collect(),
     }
 }

@@ -4,13 +4,14 @@ use domain::barcode::mark::UnitCode;
 use domain::barcode::stamp::{excise_stamp, is_egais_stamp};
 use domain::limits::{AMOUNT_MAX, QUANTITY_MAX};
 use domain::quantity::{Quantity, Unit};
-use domain::receipt::{NewLine, UnitMark};
+use domain::receipt::{NewLine, ReceiptKind, UnitMark};
 use domain::sale_error::SaleError;
 use domain::serial_number::{NO_SERIAL, serial_number};
 use messages::v1::catalogue::Item;
 use messages::v1::till::{TillError, TillPrompt};
 
 use crate::dialogue::PromptAnswers;
+use crate::finding;
 use crate::goods::one_unit_error;
 use crate::till_state::{TillState, read_error, refused};
 
@@ -99,6 +100,11 @@ pub(crate) async fn add_serial(
     if till_state.goods().find(typed).await.map_err(read_error)?.of_item(&line.code).is_some() {
         return Err(refused(SaleError::NotASerial));
     }
-    line.traits.fiscal.serial_number = Some(serial_number(typed).map_err(refused)?);
+    let serial = serial_number(typed).map_err(refused)?;
+    let is_return = till_state.receipt().is_some_and(|receipt| receipt.opening().kind == ReceiptKind::Return);
+    if !is_return && let Some(sale) = finding::last_sale_of(till_state, &line.code, &serial).await {
+        return Err(refused(SaleError::SerialSold(sale)));
+    }
+    line.traits.fiscal.serial_number = Some(serial);
     Ok(())
 }

@@ -252,6 +252,7 @@ pub(crate) fn totals(shift: &Shift, head: JournalHead) -> ShiftTotals {
             .collect(),
         taxes: shift.taxes.clone(),
         exempt: shift.exempt,
+        unsold: shift.unsold,
         tips: shift.tips.iter().map(|(kind, tips)| (*kind, *tips)).collect(),
         vat: shift
             .rates

@@ -146,6 +146,10 @@ async fn every_route_has_a_guard_and_a_refusal_names_the_right() {
             let asked = office.ask(method.clone(), &path).bearer_auth(token(role)).send();
             let answer = asked.await.unwrap();
             let allowed = role.may(right);
+            if path == "/" && role == Role::Storekeeper {
+                assert_eq!(answer.headers()[LOCATION], "/stock", "the first page that the role may see");
+                continue;
+            }
             assert_eq!(answer.status() != StatusCode::FORBIDDEN, allowed, "{method} {path} as {role}");
             if !allowed {
                 let text = answer.text().await.unwrap();

@@ -172,3 +172,4 @@ word-deposit-taken = Less deposits for orders
 word-debt-paid = Less debts paid off
 word-order-overdrawn = More was taken from an order than it had
 advice-order-overdrawn = Goods or money may have been given twice, since the order was freed from a till. Look at its receipts.
+advice-delivery-unposted = Open the draft under Stock, Documents, and post or delete it.

@@ -61,6 +61,7 @@ async fn shifts_cash_and_cancelled_receipts() {
             taxes: Vec::new(),
             exempt: Default::default(),
             tips: Vec::new(),
+            unsold: Default::default(),
         },
         pieces: Vec::new(),
         not_counted: false,

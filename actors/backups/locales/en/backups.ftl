@@ -172,3 +172,4 @@ word-deposit-entered = Deposit entered
 word-deposit-refunded = Deposit refunded
 word-invoice-issued = Invoice issued
 word-invoice-corrected = Invoice corrected
+topic-waiting-deliveries = deliveries that wait for the head office, as drafts

@@ -172,3 +172,4 @@ word-deposit-entered = Внесён аванс
 word-deposit-refunded = Возвращён аванс
 word-invoice-issued = Выставлен счёт
 word-invoice-corrected = Исправлен счёт
+topic-waiting-deliveries = приходы, ждущие связи с офисом, как черновики

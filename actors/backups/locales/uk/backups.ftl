@@ -172,3 +172,4 @@ word-deposit-entered = Внесено аванс
 word-deposit-refunded = Повернено аванс
 word-invoice-issued = Виставлено рахунок
 word-invoice-corrected = Виправлено рахунок
+topic-waiting-deliveries = приходи, що чекають на зв’язок з офісом, як чернетки

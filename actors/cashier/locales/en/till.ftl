@@ -807,3 +807,7 @@ refusal-no-debt = this customer owes nothing
 refusal-over-debt = the customer owes only { $amount }
 field-customer-name = Customer's name
 refusal-money-not-returned = this receipt has no goods: refund a deposit from its order
+report-less-deposits = Less deposits
+report-less-debts = Less debts paid
+report-sold = Sold
+refusal-serial-sold = receipt { $name } has sold this number: return it, or key -

@@ -814,3 +814,7 @@ refusal-no-debt = у покупателя нет долга
 refusal-over-debt = долг покупателя только { $amount }
 field-customer-name = Имя покупателя
 refusal-money-not-returned = в чеке нет товаров: аванс возвращают из заказа
+report-less-deposits = Минус авансы
+report-less-debts = Минус оплата долгов
+report-sold = Продано
+refusal-serial-sold = этот номер продан по чеку { $name }: верните или введите -

@@ -816,3 +816,7 @@ refusal-no-debt = покупець не має боргу
 refusal-over-debt = борг покупця лише { $amount }
 field-customer-name = Ім’я покупця
 refusal-money-not-returned = у чеку немає товарів: аванс повертають із замовлення
+report-less-deposits = Мінус аванси
+report-less-debts = Мінус сплата боргів
+report-sold = Продано
+refusal-serial-sold = цей номер продано за чеком { $name }: поверніть або введіть -

@@ -218,6 +218,7 @@ pub(crate) fn totals() -> ShiftTotals {
         taxes: Vec::new(),
         exempt: Default::default(),
         tips: Vec::new(),
+        unsold: Default::default(),
     }
 }
 

@@ -128,7 +128,7 @@ impl CustomerOrder {
     pub fn status(&self) -> CustomerOrderStatus {
         if self.cancelled_by.is_some() {
             CustomerOrderStatus::Cancelled
-        } else if self.awaited(&[]).is_empty() {
+        } else if self.outstanding(&[]).is_empty() {
             CustomerOrderStatus::Collected
         } else {
             CustomerOrderStatus::Open
@@ -155,7 +155,7 @@ impl CustomerOrder {
     }
 
     /// Lists what the customer still waits for once `taken` is handed over too. A cancelled order has nothing.
-    pub fn awaited(&self, taken: &[CollectedLine]) -> Vec<AwaitedLine<'_>> {
+    pub fn outstanding(&self, taken: &[CollectedLine]) -> Vec<AwaitedLine<'_>> {
         if self.cancelled_by.is_some() {
             return Vec::new();
         }
@@ -172,12 +172,12 @@ impl CustomerOrder {
 
     /// Lists the goods that are kept for the customer (CO-3).
     pub fn reserved(&self) -> Vec<AwaitedLine<'_>> {
-        if self.kind() == CustomerOrderKind::Quote { Vec::new() } else { self.awaited(&[]) }
+        if self.kind() == CustomerOrderKind::Quote { Vec::new() } else { self.outstanding(&[]) }
     }
 
     /// Returns what the goods cost with tax that are left once `taken` is handed over too.
     fn rest(&self, taken: &[CollectedLine]) -> Money {
-        self.terms.cost_of(&self.awaited(taken))
+        self.terms.cost_of(&self.outstanding(taken))
     }
 
     /// Returns what the customer has yet to pay.

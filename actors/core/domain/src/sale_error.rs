@@ -162,6 +162,8 @@ pub enum SaleError {
     NotASerial,
     #[error("this serial number is on the receipt already")]
     SerialTwice,
+    #[error("receipt {0} has sold this serial number: return that piece first, or enter - for none")]
+    SerialSold(String),
     #[error("the stock is not known: the store does not answer, or has no figures yet")]
     StockUnknown,
     #[error("this is an EGAIS stamp: this till does not report to EGAIS, so it cannot sell such alcohol")]
@@ -424,6 +426,7 @@ impl SaleError {
             }
             SaleError::MissingRight { name: of, .. }
             | SaleError::NotBoughtBack(of)
+            | SaleError::SerialSold(of)
             | SaleError::OrderHeld(of)
             | SaleError::OrderElsewhere(of)
             | SaleError::NotOrderable(of)

@@ -85,6 +85,33 @@ pub struct ShiftContribution {
     pub vat: Vec<(VatRate, Money)>,
     pub tax: TaxSummary,
     pub tips: Vec<(TenderKind, Money)>,
+    pub unsold: UnsoldTakings,
+}
+
+/// This part of the takings has bought no goods yet, or has paid for earlier ones.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UnsoldTakings {
+    /// These are deposits for customers' orders, less their refunds.
+    pub deposits: Money,
+    pub debts: Money,
+}
+
+impl UnsoldTakings {
+    pub fn of_deposit(kind: ReceiptKind, total: Money) -> UnsoldTakings {
+        UnsoldTakings { deposits: if kind == ReceiptKind::Sale { total } else { -total }, debts: Money::ZERO }
+    }
+
+    pub fn of_debt(total: Money) -> UnsoldTakings {
+        UnsoldTakings { deposits: Money::ZERO, debts: total }
+    }
+
+    pub fn is_zero(&self) -> bool {
+        *self == UnsoldTakings::default()
+    }
+
+    pub fn total(&self) -> Money {
+        self.deposits + self.debts
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -116,6 +143,8 @@ pub struct Shift {
     /// Customers added these at a terminal. They are in no other sum.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub tips: BTreeMap<TenderKind, Money>,
+    #[serde(default, skip_serializing_if = "UnsoldTakings::is_zero")]
+    pub unsold: UnsoldTakings,
 }
 
 impl Shift {
@@ -151,6 +180,7 @@ impl Shift {
             taxes: Vec::new(),
             exempt: BothWays::default(),
             tips: BTreeMap::new(),
+            unsold: UnsoldTakings::default(),
         })
     }
 
@@ -197,7 +227,15 @@ impl Shift {
     pub fn count_receipt(&mut self, receipt: &OpenReceipt) {
         let opening = receipt.opening();
         let names_origin = opening.of.is_some() || opening.of_fiscal.is_some() || receipt.order().is_some();
+        let unsold = if receipt.order().is_some_and(|task| task.step.moves_only_money()) {
+            UnsoldTakings::of_deposit(opening.kind, receipt.total())
+        } else if receipt.live_lines().any(|line| line.traits.pays_debt()) {
+            UnsoldTakings::of_debt(receipt.total())
+        } else {
+            UnsoldTakings::default()
+        };
         self.add(&ShiftContribution {
+            unsold,
             kind: opening.kind,
             total: receipt.total(),
             without_receipt: opening.kind == ReceiptKind::Return && !names_origin,
@@ -242,6 +280,8 @@ impl Shift {
         for (tender, tip) in &receipt.tips {
             *self.tips.entry(*tender).or_default() += *tip;
         }
+        self.unsold.deposits += receipt.unsold.deposits;
+        self.unsold.debts += receipt.unsold.debts;
         self.add_taxes(kind, &receipt.tax);
         if receipt.tax.taxes.iter().any(|sum| !sum.exempt.is_zero()) {
             let without_tax = receipt.turnover.iter().filter(|(rate, _)| *rate == VatRate::None);

@@ -6,6 +6,7 @@ use std::path::Path;
 
 use domain::receipt::ReceiptKind;
 use messages::v1::document::Document;
+use messages::v1::receipt::Receipt;
 use serde::Deserialize;
 use uuid::Uuid;
 
@@ -60,8 +61,9 @@ impl Default for CommerceMl {
 }
 
 impl CommerceMl {
-    fn sends(&self, kind: ReceiptKind) -> bool {
-        kind == ReceiptKind::Sale || !self.sales_as_orders
+    fn sends(&self, receipt: &Receipt) -> bool {
+        let sells_goods = receipt.kind == ReceiptKind::Sale && receipt.unsold_takings().is_zero();
+        sells_goods || !self.sales_as_orders
     }
 }
 
@@ -72,7 +74,7 @@ impl ExchangeFormat for CommerceMl {
 
     fn stream(&self, document: &Document) -> Option<&'static str> {
         let Document::ReceiptClosed(receipt) = document else { return None };
-        self.sends(receipt.kind).then_some(STREAM)
+        self.sends(receipt).then_some(STREAM)
     }
 
     fn streams(&self) -> &'static [&'static str] {

@@ -227,6 +227,18 @@ fn orders_hold_nothing_on_which_the_built_in_exchange_of_1c_fails() {
 }
 
 #[test]
+fn a_deposit_is_a_payment_without_goods_and_no_order() {
+    let mut receipt = trade::receipts().remove(0);
+    let order = json!({ "id": receipt.uid, "number": "1001", "step": "deposit", "amount": "1", "deposit": "1", "balance": "0" });
+    receipt.order = serde_json::from_value(order).expect("an order");
+    let paid = [Document::ReceiptClosed(Box::new(receipt))];
+    let sent = dom::parse(&office::write("commerceml", json!({}), &paid));
+    assert!(sent.text_of("Документ/ХозОперация").starts_with("Выплата") && sent.descendants("Товар").is_empty());
+    let as_orders = dom::parse(&office::write("commerceml", json!({"sales_as_orders": true}), &paid));
+    assert_eq!(as_orders.all("Документ").count(), 0);
+}
+
+#[test]
 fn the_type_of_a_product_tells_a_service() {
     let property = |name: &str, value: &str| {
         format!(

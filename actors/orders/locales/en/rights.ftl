@@ -1,4 +1,4 @@
-right-ViewOrders = view customers' orders
-right-KeepOrders = keep customers' orders
+right-ViewOrders = view customer orders
+right-KeepOrders = keep customer orders
 right-RefundOrders = refund deposits
 right-IssueInvoices = issue invoices

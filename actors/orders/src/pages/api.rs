@@ -20,7 +20,7 @@ use web::routes::api::{JsonError, JsonResponse, JsonResult, get, post, put};
 
 use super::list::shown_stores;
 use super::{OrdersPage, chosen_store, refusal, visible_order};
-use crate::book::{OrderBook, OrderError};
+use crate::book::{OrderBook, OrderBookError};
 use crate::changes::{OutsidePayment, request_id};
 use crate::invoices::{self, CustomerInvoice, InvoiceRequest};
 use crate::pricing::OrderRequest;
@@ -105,7 +105,7 @@ struct ListedOrderEntry {
     reference: String,
 }
 
-fn answer(page: &OrdersPage, outcome: Result<CustomerOrder, OrderError>) -> JsonResult<OrderWithEntries> {
+fn answer(page: &OrdersPage, outcome: Result<CustomerOrder, OrderBookError>) -> JsonResult<OrderWithEntries> {
     let order = outcome.map_err(|error| refusal(page, error))?;
     let view = order.view();
     let entries = order.entries.into_iter().map(|entry| ListedOrderEntry {

@@ -22,7 +22,7 @@ use super::{
     NEW_ORDER, ORDERS, OrdersPage, address, chosen_store, kind_name, kind_word, label, optional_field, own_stores,
     parse_day, parse_optional, refusal,
 };
-use crate::book::{OrderBook, OrderError};
+use crate::book::{OrderBook, OrderBookError};
 use crate::changes::request_id;
 use crate::pricing::{OrderRequest, RequestedLine};
 use crate::records::to_json;
@@ -177,7 +177,7 @@ pub(super) async fn place(
     }
 }
 
-async fn save(page: &OrdersPage, form: &Lenient<CustomerOrderForm>) -> Result<CustomerOrder, OrderError> {
+async fn save(page: &OrdersPage, form: &Lenient<CustomerOrderForm>) -> Result<CustomerOrder, OrderBookError> {
     let request = form.to_request(page)?;
     page.place(&page.principal.name, id_of(page, form), chosen_store(page, &request.store)?, &request).await
 }

@@ -15,7 +15,7 @@ use web::table::{Cell, TableOf};
 
 use super::list::shown_stores;
 use super::{INVOICES, OrdersPage, label, optional_field, parse_day, pdf_response, refusal};
-use crate::book::{OrderBook, OrderError};
+use crate::book::{OrderBook, OrderBookError};
 use crate::invoices::{self, CustomerInvoice, InvoiceRequest};
 use crate::papers::{CustomerPapers, invoice_title};
 use crate::records;
@@ -95,13 +95,13 @@ async fn draw(page: &OrdersPage, query: &InvoiceListQuery, flash: Flash) -> Http
 
 /// The customer is that of the receipt's own invoice, of its sale's, or of its order. A note usually names the bank
 /// account, so a new invoice begins with that of the last one.
-async fn known_values(page: &OrdersPage, typed: &str) -> Result<Value, OrderError> {
+async fn known_values(page: &OrdersPage, typed: &str) -> Result<Value, OrderBookError> {
     let reader = &page.database.reader;
     let stores = &page.principal.stores;
     let last = invoices::list(reader, stores, "", None, 1).await?.pop();
     let mut values = json!({ "receipt": typed, "note": last.map(|invoice| invoice.note) });
     let receipt = match invoices::find_receipt(reader, stores, typed).await {
-        Err(OrderError::Invalid(_)) => return Ok(values),
+        Err(OrderBookError::Invalid(_)) => return Ok(values),
         found => found?,
     };
 
@@ -123,7 +123,7 @@ async fn known_values(page: &OrdersPage, typed: &str) -> Result<Value, OrderErro
     Ok(values)
 }
 
-async fn form_section(page: &OrdersPage, receipt: &str) -> Result<Section, OrderError> {
+async fn form_section(page: &OrdersPage, receipt: &str) -> Result<Section, OrderBookError> {
     let l10n = &page.l10n;
     let required = |name| Field::new(name, label(l10n, name), FieldKind::Text);
     let fields = vec![
@@ -153,7 +153,7 @@ pub(super) async fn issue(
     }
 }
 
-async fn save(page: &OrdersPage, form: &InvoiceForm) -> Result<CustomerInvoice, OrderError> {
+async fn save(page: &OrdersPage, form: &InvoiceForm) -> Result<CustomerInvoice, OrderBookError> {
     let request = InvoiceRequest {
         receipt: form.receipt.clone(),
         customer: OrderCustomer {

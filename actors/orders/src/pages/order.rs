@@ -28,7 +28,7 @@ use super::{
     ORDERS, OrdersPage, PDF, address, chosen_store, kind_name, label, parse_optional, pdf_response, refusal,
     status_word, visible_order,
 };
-use crate::book::{OrderBook, OrderError, stored_kind};
+use crate::book::{OrderBook, OrderBookError, stored_kind};
 use crate::changes::OutsidePayment;
 use crate::holds::{self, OrderHold};
 use crate::papers::CustomerPapers;
@@ -81,7 +81,7 @@ async fn carry_out(
     page: &OrdersPage,
     order: &CustomerOrder,
     form: &Lenient<CustomerOrderForm>,
-) -> Result<(), OrderError> {
+) -> Result<(), OrderBookError> {
     let who = &page.principal.name;
     let kind = match form.action.as_str() {
         "deposit" => OrderEntryKind::Deposit,
@@ -94,7 +94,7 @@ async fn carry_out(
                 if request.store.is_empty() { order.terms.store.clone() } else { chosen_store(page, &request.store)? };
             return page.change(who, order.id, form.revision.parse().ok(), store, &request).await.map(drop);
         }
-        _ => return Err(OrderError::Unknown),
+        _ => return Err(OrderBookError::Unknown),
     };
     let amount = parse_optional("amount", &form.amount, |text| cell::money(text, page.l10n.decimal_mark()))?;
     let amount = amount.ok_or_else(|| validation_error!("amount", "bad-empty"))?;

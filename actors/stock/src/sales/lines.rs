@@ -93,8 +93,13 @@ impl ReceiptBatch<'_> {
         self.posting.sold(day, kind, code, sold, revenue);
 
         let is_made_to_order = self.recipes.is_made_to_order(code, at_ms);
-        let parts =
-            if is_made_to_order { self.recipes.parts(code, sold, at_ms) } else { vec![(code.to_owned(), sold)] };
+        let parts = if is_made_to_order {
+            self.recipes.parts(code, sold, at_ms)
+        } else if line.fiscal.is_service {
+            Vec::new()
+        } else {
+            vec![(code.to_owned(), sold)]
+        };
         let about = if is_made_to_order { code } else { "" };
         for ((item, quantity), part) in parts.into_iter().zip(0..) {
             let movement = StockMovement {

@@ -148,12 +148,12 @@ impl Venue {
         }
     }
 
-    pub fn awaited(&self) -> Vec<TillId> {
+    pub fn outstanding(&self) -> Vec<TillId> {
         self.machines.iter().filter(|(_, machine)| machine.is_awaited).map(|(till, _)| *till).collect()
     }
 
     pub(super) fn require_reports(&self) -> Result<(), TicketError> {
-        let awaited = Vec::from_iter(self.awaited().iter().map(TillId::to_string));
+        let awaited = Vec::from_iter(self.outstanding().iter().map(TillId::to_string));
         ensure(awaited.is_empty(), TicketError::TillsAwaited(awaited.join(", ")))
     }
 

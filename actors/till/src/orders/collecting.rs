@@ -26,7 +26,7 @@ impl Till {
 
         let mut notes = Vec::new();
         if goods == CollectedGoods::All {
-            let awaited = self.till_state.receipt().map(OpenReceipt::awaited_lines).unwrap_or_default();
+            let awaited = self.till_state.receipt().map(OpenReceipt::outstanding_lines).unwrap_or_default();
             for ordered in Vec::from_iter(awaited.iter().map(AwaitedLine::to_new_line)) {
                 let name = ordered.name.clone();
                 match self.add_ordered(ordered).await {
@@ -64,7 +64,7 @@ async fn begin_collection(till_state: &mut TillState, number: String) -> Result<
         order.check_open(till_state.now().date_naive()).map_err(refused)?;
     }
     // Goods that are on the receipt already have their shelf price, and would be handed over a second time.
-    let awaited = order.awaited(&[]);
+    let awaited = order.outstanding(&[]);
     let is_awaited = |code: &ItemCode| awaited.iter().any(|left| left.ordered.code == *code);
     if till_state.receipt().is_some_and(|sale| sale.live_lines().any(|line| is_awaited(&line.code))) {
         return Err(refused(SaleError::ReceiptOpen));
@@ -88,7 +88,7 @@ async fn begin_collection(till_state: &mut TillState, number: String) -> Result<
 
 /// Gives a line that is about to be added the agreed price, if the order of the open receipt waits for its goods.
 pub(crate) fn price_as_ordered(till_state: &TillState, line: &mut NewLine) -> Result<(), TillError> {
-    let mut awaited = till_state.receipt().map(OpenReceipt::awaited_lines).unwrap_or_default();
+    let mut awaited = till_state.receipt().map(OpenReceipt::outstanding_lines).unwrap_or_default();
     awaited.retain(|left| left.ordered.code == line.code && left.ordered.unit == line.traits.unit);
     if awaited.is_empty() || line.quantity <= Quantity::ZERO {
         return Ok(());

@@ -22,6 +22,9 @@ const BUSINESS_DAY: Translations = ["Business day", "Торговый день",
 const SALES: Translations = ["Sales", "Продажи", "Продажі"];
 const RETURNS: Translations = ["Returns", "Возвраты", "Повернення"];
 const NET: Translations = ["Takings", "Выручка", "Виторг"];
+const DEPOSITS: Translations = ["Less deposits", "Минус авансы", "Мінус аванси"];
+const DEBTS: Translations = ["Less debts paid", "Минус оплата долгов", "Мінус сплата боргів"];
+const SOLD: Translations = ["Sold", "Продано", "Продано"];
 const TIPS: Translations = ["Tips at the terminal", "Чаевые на терминале", "Чайові на терміналі"];
 const CANCELLED: Translations = ["Cancelled", "Отменено", "Скасовано"];
 const EXEMPT: Translations = ["exempt sales", "освобождено от налога", "звільнено від податку"];
@@ -130,6 +133,11 @@ impl<'a> SlipBuilder<'a> {
         for tender in &totals.tenders {
             let net = self.l10n.figure(tender.sales - tender.returns);
             self.sheet.columns(self.l10n.tender(tender.tender), 2, &net, Style::default());
+        }
+        if !totals.unsold.is_zero() {
+            self.sum(DEPOSITS, -totals.unsold.deposits);
+            self.sum(DEBTS, -totals.unsold.debts);
+            self.total(SOLD, totals.sales - totals.returns - totals.unsold.total());
         }
         if !totals.tips.is_empty() {
             self.row(self.l10n.tr(TIPS), &self.l10n.figure(totals.tips.iter().map(|(_, tips)| *tips).sum::<Money>()));

@@ -176,6 +176,24 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         GET /stock/lines.js
         GET /stock/scan.css
         GET /stock/lines.css
+        GET /customer-orders
+        GET /customer-orders/new
+        POST /customer-orders/new
+        GET /customer-orders/{id}
+        POST /customer-orders/{id}
+        GET /invoices
+        POST /invoices
+        GET /invoices/{number}
+        GET /api/v1/customer-orders
+        POST /api/v1/customer-orders
+        GET /api/v1/customer-orders/reservations
+        GET /api/v1/customer-orders/{id}
+        PUT /api/v1/customer-orders/{id}
+        POST /api/v1/customer-orders/{id}/deposits
+        POST /api/v1/customer-orders/{id}/refunds
+        POST /api/v1/customer-orders/{id}/cancel
+        GET /api/v1/invoices
+        POST /api/v1/invoices
         GET /api/v1/business
         GET /saved-reports
         POST /saved-reports

@@ -200,6 +200,13 @@ fn totals_rows(totals: &ShiftTotals, texts: &ScreenTexts) -> Vec<DialogRow> {
         DialogRow::Blank,
     ];
     rows.extend(totals.tenders.iter().map(|total| sum(texts, &tender_key(total.tender), total.sales - total.returns)));
+    if !totals.unsold.is_zero() {
+        rows.extend([
+            sum(texts, "report-less-deposits", -totals.unsold.deposits),
+            sum(texts, "report-less-debts", -totals.unsold.debts),
+            sum(texts, "report-sold", totals.sales - totals.returns - totals.unsold.total()),
+        ]);
+    }
 
     let taxes = taxes::of_shift(totals, texts);
     if !taxes.is_empty() {

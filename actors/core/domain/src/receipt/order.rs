@@ -61,8 +61,8 @@ impl OpenReceipt {
     }
 
     /// Lists the goods of its order that are neither handed over nor on the receipt.
-    pub fn awaited_lines(&self) -> Vec<AwaitedLine<'_>> {
-        self.collected_order().map(|order| order.awaited(&self.collected_lines())).unwrap_or_default()
+    pub fn outstanding_lines(&self) -> Vec<AwaitedLine<'_>> {
+        self.collected_order().map(|order| order.outstanding(&self.collected_lines())).unwrap_or_default()
     }
 
     /// Returns how much of it the order's deposit can pay.

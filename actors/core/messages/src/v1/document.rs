@@ -3,7 +3,7 @@
 use chrono::{DateTime, FixedOffset, NaiveDate};
 use domain::ids::{OperatorNumber, ReceiptId, StoreId, TillId};
 use domain::money::Money;
-use domain::shift::{BothWays, TaxTotal, TaxedTurnover};
+use domain::shift::{BothWays, TaxTotal, TaxedTurnover, UnsoldTakings};
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use serde::{Deserialize, Serialize};
@@ -283,6 +283,9 @@ pub struct ShiftTotals {
     /// Customers added these at a terminal. They are in no other sum.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub tips: Vec<(TenderKind, Money)>,
+    /// It is part of `sales` and `returns`, as it is of a fiscal device's sums.
+    #[serde(default, skip_serializing_if = "UnsoldTakings::is_zero")]
+    pub unsold: UnsoldTakings,
 }
 
 impl ShiftTotals {

@@ -13,6 +13,7 @@ use domain::receipt::account::MovementKind;
 use domain::receipt::fiscal::{CorrectionBasis, FiscalTraits};
 use domain::receipt::off::{self, Deduction};
 use domain::receipt::{PaymentProof, PriceVat, ReceiptKind};
+use domain::shift::UnsoldTakings;
 use domain::tax::{LineTax, TaxSummary, TaxedLine};
 use domain::tender::{TenderKind, Wallet};
 use domain::vat::VatRate;
@@ -286,6 +287,16 @@ impl Receipt {
 
     pub fn moves_deposit(&self) -> bool {
         self.order.as_ref().is_some_and(|order| order.step.moves_only_money())
+    }
+
+    pub fn unsold_takings(&self) -> UnsoldTakings {
+        if self.moves_deposit() {
+            UnsoldTakings::of_deposit(self.kind, self.total)
+        } else if self.pays_debt() {
+            UnsoldTakings::of_debt(self.total)
+        } else {
+            UnsoldTakings::default()
+        }
     }
 
     pub fn pays_debt(&self) -> bool {

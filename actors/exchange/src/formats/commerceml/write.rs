@@ -28,7 +28,7 @@ pub(super) fn documents(options: &CommerceMl, batch: &ExportBatch, out: &mut dyn
     for next in batch.documents() {
         // The batch may have been cut before the options changed.
         if let Document::ReceiptClosed(receipt) = next?
-            && options.sends(receipt.kind)
+            && options.sends(&receipt)
         {
             write_document(&mut xml, options, &receipt);
             xml.drain_to(out)?;
@@ -40,7 +40,14 @@ pub(super) fn documents(options: &CommerceMl, batch: &ExportBatch, out: &mut dyn
 fn write_document(xml: &mut XmlWriter, options: &CommerceMl, receipt: &Receipt) {
     let Receipt { store, till, sequence, at, .. } = receipt;
     let number = format!("{store}-{till}-{sequence}");
+    // A deposit or the payment of a debt must not be booked as a sale, since its goods have a document of their own.
+    let is_only_money = !receipt.unsold_takings().is_zero();
+    let is_cash = receipt.tenders.iter().all(|paid| paid.tender == TenderKind::Cash);
     let operation = match receipt.kind {
+        ReceiptKind::Sale if is_only_money && is_cash => "Выплата наличных денег",
+        ReceiptKind::Sale if is_only_money => "Выплата безналичных денег",
+        ReceiptKind::Return if is_only_money && is_cash => "Возврат наличных денег",
+        ReceiptKind::Return if is_only_money => "Возврат безналичных денег",
         ReceiptKind::Sale if options.sales_as_orders => "Заказ товара",
         ReceiptKind::Sale => "Отпуск товара",
         ReceiptKind::Return => "Возврат товара",
@@ -61,7 +68,7 @@ fn write_document(xml: &mut XmlWriter, options: &CommerceMl, receipt: &Receipt) 
         xml.open("Склады").open("Склад").leaf("Ид", store).leaf("Наименование", store).close().close();
     }
 
-    let lines = receipt.lines.iter().filter(|line| !line.voided);
+    let lines = receipt.lines.iter().filter(|line| !line.voided && !is_only_money);
     write_list(xml, ["Товары", "Товар"], lines, |xml, line| write_item(xml, options, line, vat_on_top));
     write_receipt_properties(xml, options, receipt);
     xml.close();
@@ -80,6 +87,7 @@ fn write_receipt_properties(xml: &mut XmlWriter, options: &CommerceMl, receipt: 
             ("Кассир", text(&receipt.operator)),
             ("Карта покупателя", receipt.customer.clone()),
             ("Чек продажи", receipt.of.and_then(text)),
+            ("Заказ покупателя", receipt.order.as_ref().map(|order| order.number.clone())),
             ("Номер ФН", fiscal.and_then(|fiscal| text(&fiscal.device))),
             ("Номер ФД", fiscal.and_then(|fiscal| text(fiscal.number))),
             ("Фискальный признак", fiscal.and_then(|fiscal| text(&fiscal.sign))),

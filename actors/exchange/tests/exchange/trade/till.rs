@@ -220,6 +220,7 @@ impl Till {
             taxes: shift.taxes.clone(),
             exempt: shift.exempt,
             tips: Vec::new(),
+            unsold: Default::default(),
         };
         let over_short = Money::from_minor(-50);
         self.documents.push(Document::ShiftClosed(Box::new(ShiftClosed {
