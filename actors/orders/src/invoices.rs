@@ -158,7 +158,7 @@ pub(crate) async fn list(
 ) -> Result<Vec<CustomerInvoice>, DbErr> {
     let mut filter = SqlFilter::default();
     filter.among("store", stores.only());
-    records::add_search(&mut filter, db, text);
+    records::add_search(&mut filter, text);
     if let Some(number) = before {
         filter.and("number < ?", number);
     }

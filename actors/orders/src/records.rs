@@ -6,6 +6,7 @@ use db::{Executor, QueryExt};
 use domain::customer_order::{
     CustomerOrder, CustomerOrderKind, CustomerOrderStatus, CustomerOrderSummary, OrderCustomer,
 };
+use domain::item::search_form;
 use domain::money::Money;
 use schemars::JsonSchema;
 use sea_orm::{DbErr, FromQueryResult};
@@ -15,6 +16,8 @@ use uuid::Uuid;
 
 /// A search looks at this many words.
 const WORDS_MAX: usize = 6;
+const SEARCH_CHARS_MAX: usize = 200;
+const PHONE_DIGITS_MIN: usize = 7;
 
 /// Says in which list an order stands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
@@ -72,21 +75,19 @@ fn digits(phone: &str) -> String {
 /// Returns the text in which a search looks. It has the phone as digits alone, however it was typed.
 pub(crate) fn search_words(numbers: &[&str], customer: &OrderCustomer) -> String {
     let OrderCustomer { name, phone, email, tax_number, .. } = customer;
-    format!("{} {name} {email} {tax_number} {}", numbers.join(" "), digits(phone))
+    search_form(&format!("{} {name} {email} {tax_number} {}", numbers.join(" "), digits(phone)))
 }
 
 /// Narrows `filter` to the rows whose column `words` has all the words of `text`.
-pub(crate) fn add_search(filter: &mut SqlFilter, db: &dyn Executor, text: &str) {
-    let text = text.replace(char::is_control, " ");
+pub(crate) fn add_search(filter: &mut SqlFilter, text: &str) {
+    let text = String::from_iter(text.chars().filter(|sign| !sign.is_control()).take(SEARCH_CHARS_MAX));
     let is_phone = text.chars().all(|sign| sign.is_ascii_digit() || "+()- ".contains(sign));
     // A national number has a zero where the international one has the country's code.
-    let phone = digits(&text);
-    let phone = phone.trim_start_matches('0');
-    if is_phone && phone.len() >= 7 {
-        return filter.contains(db, &["words"], phone);
-    }
-    for word in text.split_whitespace().take(WORDS_MAX) {
-        filter.contains(db, &["words"], word);
+    let phone = digits(&text).trim_start_matches('0').to_owned();
+    let words = if is_phone && phone.len() >= PHONE_DIGITS_MIN { phone } else { search_form(&text) };
+    for word in words.split_whitespace().take(WORDS_MAX) {
+        let condition = filter.has_folded("words", word);
+        filter.sql += &format!(" AND {condition}");
     }
 }
 
@@ -122,12 +123,12 @@ pub(crate) struct OrderFilter<'a> {
 }
 
 impl OrderFilter<'_> {
-    fn to_sql(&self, db: &dyn Executor) -> SqlFilter {
+    fn to_sql(&self) -> SqlFilter {
         let mut filter = SqlFilter::default();
         filter.among("store", self.stores.clone());
         let stages = Vec::from_iter(self.stages.iter().map(|stage| stage.as_str()));
         filter.among("stage", Some(stages).filter(|stages| !stages.is_empty()));
-        add_search(&mut filter, db, self.text);
+        add_search(&mut filter, self.text);
         if let Some(day) = self.due_before {
             filter.and("due < ?", day);
         }
@@ -144,7 +145,7 @@ pub(crate) async fn list(
     filter: &OrderFilter<'_>,
     limit: usize,
 ) -> Result<Vec<CustomerOrderSummary>, DbErr> {
-    let SqlFilter { sql, values } = filter.to_sql(db);
+    let SqlFilter { sql, values } = filter.to_sql();
     let select =
         format!("SELECT summary FROM customer_order WHERE {sql} ORDER BY placed_ms DESC, id DESC LIMIT {limit}");
     let rows: Vec<String> = db::sql(select, values).fetch_column(db).await?;
@@ -164,7 +165,7 @@ impl OrderTotals {
 }
 
 pub(crate) async fn totals(db: &dyn Executor, filter: &OrderFilter<'_>) -> Result<OrderTotals, DbErr> {
-    let SqlFilter { sql, values } = filter.to_sql(db);
+    let SqlFilter { sql, values } = filter.to_sql();
     let select = format!(
         "SELECT COUNT(*) AS orders, CAST(COALESCE(SUM(deposit), 0) AS BIGINT) AS deposits FROM customer_order WHERE {sql}"
     );

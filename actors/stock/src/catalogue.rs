@@ -154,14 +154,6 @@ pub(crate) async fn groups(db: &dyn Executor) -> Result<Vec<String>, DbErr> {
     db::sql(text, Vec::new()).fetch_column(db).await
 }
 
-/// Binds the word in `filter`, and returns the condition that an item has it.
-fn has_word(filter: &mut SqlFilter, word: &str) -> String {
-    let pattern = format!("%{}%", word.replace('!', "!!").replace('%', "!%").replace('_', "!_"));
-    // SQLite checks the escape character again for every row. Without one, PostgreSQL takes a backslash for it.
-    let escape = if pattern.contains(['!', '\\']) { " ESCAPE '!'" } else { "" };
-    format!("i.search LIKE {}{escape}", filter.bind(pattern))
-}
-
 /// Makes a filter on `stock_item i` for what was searched.
 pub(crate) async fn search_filter(db: &dyn Executor, today: NaiveDate, text: &str) -> Result<SqlFilter, DbErr> {
     let words = search_form(text);
@@ -170,7 +162,7 @@ pub(crate) async fn search_filter(db: &dyn Executor, today: NaiveDate, text: &st
 
     let mut filter = SqlFilter::default();
     let code = scanned.map(|code| filter.bind(code));
-    let conditions: Vec<String> = words.into_iter().map(|word| has_word(&mut filter, word)).collect();
+    let conditions: Vec<String> = words.into_iter().map(|word| filter.has_folded("i.search", word)).collect();
     let has_words = conditions.join(" AND ");
     filter.sql = match code {
         Some(code) => format!("(i.code = {code} OR ({has_words}))"),

@@ -7,13 +7,15 @@ use crate::ddl::execute;
 #[derive(Debug, DeriveMigrationName)]
 pub(crate) struct Migration;
 
-const STATEMENTS: [&str; 16] = [
+const STATEMENTS: [&str; 17] = [
     "CREATE TABLE customer_order (id TEXT NOT NULL PRIMARY KEY, number TEXT NOT NULL, store TEXT NOT NULL, \
      stage TEXT NOT NULL, placed_ms BIGINT NOT NULL, due DATE, deposit BIGINT NOT NULL, words TEXT NOT NULL, \
      fingerprint TEXT NOT NULL, body TEXT NOT NULL, summary TEXT NOT NULL)",
     "CREATE INDEX customer_order_number ON customer_order (number)",
-    "CREATE INDEX customer_order_stage ON customer_order (stage, placed_ms)",
-    "CREATE INDEX customer_order_placed ON customer_order (placed_ms)",
+    "CREATE INDEX customer_order_stage ON customer_order (stage, placed_ms, id)",
+    // Counts and searches read these alone, and so need not pass over the bodies.
+    "CREATE INDEX customer_order_totals ON customer_order (stage, due, store, deposit)",
+    "CREATE INDEX customer_order_search ON customer_order (placed_ms, id, store, words)",
     "CREATE TABLE customer_order_entry (id TEXT NOT NULL PRIMARY KEY, order_id TEXT NOT NULL, at_ms BIGINT NOT NULL, \
      day DATE NOT NULL, store TEXT NOT NULL, kind TEXT NOT NULL, amount BIGINT NOT NULL, body TEXT NOT NULL)",
     "CREATE INDEX customer_order_entry_order ON customer_order_entry (order_id)",

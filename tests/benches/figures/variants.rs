@@ -73,7 +73,7 @@ async fn scans(table: &mut Table) {
         sell(&clothes, VARIANTS, &mut random, &mut of_variants).await;
     }
     table.row(
-        "variants: a durable scan among a million",
+        "variants: a scan among a million",
         format!("{:.3} ms", ms(of_variants.median())),
         format!("among {PRODUCTS} plain items: {:.3} ms", ms(of_items.median())),
         of_variants.median().as_secs_f64() / of_items.median().as_secs_f64(),

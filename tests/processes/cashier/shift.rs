@@ -92,7 +92,7 @@ async fn find_form(desk: &mut Desk, sale: u64) {
     desk.till.press(F8).await;
     desk.till.shows("By the receipt: number or QR code").await;
     desk.till.press("1").await;
-    desk.till.shows("Scan the QR code of the receipt, or key its number").await;
+    desk.till.shows("Scan the QR code of the receipt or a serial number").await;
     desk.till.press(&format!("{sale}\r")).await;
 }
 

@@ -41,6 +41,15 @@ impl SqlFilter {
         self.sql += &format!(" AND {column} IN ({})", placeholders.join(", "));
     }
 
+    /// Binds `word`, and returns the condition that `column` has it. Both must be folded already, which makes this
+    /// several times as fast as [`SqlFilter::contains`].
+    pub fn has_folded(&mut self, column: &str, word: &str) -> String {
+        let pattern = format!("%{}%", word.replace('!', "!!").replace('%', "!%").replace('_', "!_"));
+        // SQLite checks the escape character again for every row. Without one, PostgreSQL takes a backslash for it.
+        let escape = if pattern.contains(['!', '\\']) { " ESCAPE '!'" } else { "" };
+        format!("{column} LIKE {}{escape}", self.bind(pattern))
+    }
+
     /// One of the columns has the first 200 characters of `text` in it, in any case and with any kind of apostrophe.
     /// SQLite folds only Latin letters and PostgreSQL goes by its locale, so the pattern spells out each letter's forms.
     pub fn contains(&mut self, db: &dyn Executor, columns: &[&str], text: &str) {

@@ -105,6 +105,10 @@ async fn carry_out(
 async fn draw(page: &OrdersPage, order: &CustomerOrder, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
     let mut figures = vec![KeyFigure::new(label(l10n, "total"), page.amount(order.terms.total()))];
+    let collected = order.terms.total() - order.balance() - order.deposit() + order.surplus();
+    if order.status() == CustomerOrderStatus::Open && collected.is_positive() {
+        figures.push(KeyFigure::new(label(l10n, "collected"), page.amount(collected)));
+    }
     figures.push(KeyFigure::new(label(l10n, "deposit"), page.amount(order.deposit())));
     figures.push(match order.surplus() {
         owed if owed.is_positive() => KeyFigure::new(l10n.tr("stage-to-refund"), page.amount(owed)),

@@ -27,8 +27,8 @@ fn a_marked_unit_is_claimed_once() {
             refused mark_twice: this unit is on the receipt already
             claimed W2
             2. WATER 1 x 64.90 = 64.90 vat 11.70
-            refused one_unit: line 1 is one marked unit, stamped bottle or gift card: scan each one separately
-            refused one_unit: line 1 is one marked unit, stamped bottle or gift card: scan each one separately
+            refused one_unit: line 1 is one marked, stamped or numbered piece, or a gift card: scan each one separately
+            refused one_unit: line 1 is one marked, stamped or numbered piece, or a gift card: scan each one separately
             1. voided
             released W1
             claimed W1
