@@ -22,7 +22,7 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use licence::documents::FREE_TILLS;
 use licence::registry::Registry;
-use messages::v1::machines::{ListenAddress, TillInvitation};
+use messages::v1::machines::{ListenAddress, ScreenRole, TillInvitation};
 use messages::v1::view::TillMode;
 use program::feature::{DownlinksHandle, NodeContext, Registration};
 use sea_orm::{DatabaseConnection, DbErr};
@@ -172,6 +172,32 @@ impl ChainPorts for ChainMachines {
         Box::pin(async move {
             let outcome = self.fleet.order(store.as_str(), NodeAction::InviteTill(invitation), who, "").await;
             outcome.map(drop).map_err(order_refused)
+        })
+    }
+
+    fn pair_screen<'a>(
+        &'a self,
+        till: &'a TillAddress,
+        role: ScreenRole,
+        who: &'a str,
+    ) -> BoxFuture<'a, Result<String, OrderRefused>> {
+        Box::pin(async move {
+            let answer = self.fleet.order(&till.to_string(), NodeAction::PairScreen { role }, who, "").await;
+            let grids = answer.map_err(order_refused)?;
+            let code = grids.first().and_then(|grid| grid.rows.first()?.first()).cloned();
+            code.ok_or_else(|| order_refused(OrderRejection::failed("the till has sent no code")))
+        })
+    }
+
+    fn revoke_screen<'a>(
+        &'a self,
+        till: &'a TillAddress,
+        id: &'a str,
+        who: &'a str,
+    ) -> BoxFuture<'a, Result<(), OrderRefused>> {
+        Box::pin(async move {
+            let action = NodeAction::RevokeScreen { id: id.to_owned() };
+            self.fleet.order(&till.to_string(), action, who, "").await.map(drop).map_err(order_refused)
         })
     }
 }

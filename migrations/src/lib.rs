@@ -59,6 +59,7 @@ impl MigratorTrait for CatalogueMigrator {
             Box::new(till::m20261128_datasets::Migration),
             Box::new(till::m20261226_offers::Migration),
             Box::new(till::m20261227_business::Migration),
+            Box::new(till::m20261231_pictures::Migration),
         ]
     }
 }

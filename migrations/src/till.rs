@@ -8,6 +8,7 @@ pub(crate) mod m20261128_datasets;
 pub(crate) mod m20261226_offers;
 pub(crate) mod m20261227_business;
 pub(crate) mod m20261227_compact_till;
+pub(crate) mod m20261231_pictures;
 
 pub mod dataset_cursor;
 pub mod journal;

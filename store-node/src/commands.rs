@@ -5,6 +5,7 @@ mod enrol;
 mod join;
 mod nodes;
 mod run;
+mod screens;
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -59,6 +60,8 @@ pub(crate) enum MachineCommand {
     Enrol(enrol::EnrolArgs),
     /// Manage which tills may link to this store's server with a key.
     Node(nodes::StoreNodeArgs),
+    /// Pair, list and revoke the touch screens of this machine's tills. It needs no server.
+    Screen(screens::ScreenArgs),
     /// Copy the databases of this machine while it runs. `backup verify FOLDER` checks a copy.
     Backup(backup::StoreBackupArgs),
     /// Restore a copy while this machine's nodes are stopped.
@@ -86,6 +89,7 @@ impl RunCommand for MachineCommand {
             MachineCommand::Join(command) => join::run(command).await,
             MachineCommand::Enrol(command) => enrol::run(command).await,
             MachineCommand::Node(command) => nodes::run(command).await,
+            MachineCommand::Screen(command) => screens::run(command),
             MachineCommand::Backup(command) => backup::back_up(command).await,
             MachineCommand::Restore(command) => backup::restore(command).await,
             MachineCommand::Report(command) => machine::reports::print(command).await,

@@ -3,7 +3,6 @@
 mod changes;
 mod grants;
 mod me;
-mod qr;
 mod tokens;
 mod trust;
 mod users;

@@ -29,12 +29,13 @@ pub(crate) enum PostgresHandling {
 }
 
 /// Whether a backup skips this file: it is run-time state, can be made again, or was replaced by a restore.
-/// `node.state` and `.seen` are how a node notices a restore. The keys of devices never leave their till.
+/// `node.state` and `.seen` are how a node notices a restore. The keys of devices never leave their till, and a
+/// restore must not let a revoked screen in again.
 fn is_left_out(name: &str) -> bool {
     let ends = [".sqlite-wal", ".sqlite-shm", ".lock", ".seen", ".new", ".log", ".log.1", BEFORE_UPGRADE];
     ends.iter().any(|end| name.ends_with(end))
         || ["node.state", "ballast", "training", "exchange-spool", "lost+found", RESTORED_FILE].contains(&name)
-        || name == "device-keys.json"
+        || ["device-keys.json", "paired-screens"].contains(&name)
 }
 
 /// Whether this entry of a data folder has other states of it. A backup skips it, and a restore leaves it in place.

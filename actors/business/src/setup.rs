@@ -27,7 +27,7 @@ use web::routes::{GuardedRoute, get, post};
 use web::site::{Banner, Pages};
 use web::texts::{Localizer, Texts};
 
-pub use first_run::{FirstRun, RunningStore, SampleTariff, StoreSamples};
+pub use first_run::{FirstRun, RunningStore, SampleTariff, StoreSamples, TouchTillDoor};
 
 use crate::devices::DevicePorts;
 use crate::rights::ManageBusiness;
@@ -94,6 +94,7 @@ fn routes() -> Vec<GuardedRoute> {
         post(SetupStep::Cashier.path(), Some(RIGHT), |route| route.to(cashier::save)),
         get(SetupStep::Till.path(), Some(RIGHT), |route| route.to(till::page)),
         post(SetupStep::Till.path(), Some(RIGHT), |route| route.to(till::save)),
+        get(till::OPEN_TILL, Some(RIGHT), |route| route.to(till::open_till)),
     ]
 }
 

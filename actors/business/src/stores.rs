@@ -6,6 +6,7 @@ mod contributions;
 mod joining;
 mod list;
 pub mod ports;
+mod screens;
 mod store;
 mod till;
 

@@ -37,6 +37,8 @@ pub enum CashierAction {
     Menu,
     Help,
     Copy,
+    /// Have the last receipt mailed to the customer.
+    Mail,
     Lock,
     Drawer,
     Leave,
@@ -167,6 +169,7 @@ pub const ALL: &[ActionDefinition] = &[
     define(CashierAction::Break, "break", Both, &[], &["BRK", "ПЕРЕРЫВ", "ПЕРЕРВА"], "menu-break"),
     define(CashierAction::SignOff, "sign_off", Both, &[], &["SO", "ВЫХОД", "ВИХІД"], "menu-sign-off"),
     define(CashierAction::Copy, "copy", Both, &["Ctrl+P"], &["COPY", "КОПИЯ", "КОПІЯ"], "key-copy"),
+    define(CashierAction::Mail, "mail", Sale, &["Ctrl+U"], &[], "key-mail"),
     define(CashierAction::Drawer, "drawer", Both, &["Ctrl+O"], &["NS", "ЯЩИК", "СКР"], "key-drawer"),
     define(CashierAction::Clear, "clear", Both, &["Esc"], &["CL", "НЕТ", "НІ"], "key-clear"),
     define(CashierAction::Leave, "leave", Both, &["Ctrl+Q"], &[], "key-leave"),

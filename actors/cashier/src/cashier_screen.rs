@@ -29,7 +29,7 @@ use runtime::reference::ActorRef;
 use runtime::spec::{ChildSpec, StartError};
 use serde::Serialize;
 use tokio::sync::{Mutex, mpsc, watch};
-use tui::display::{Console, ScreenOutput};
+use tui::display::{Console, NoTerminal, ScreenOutput};
 use tui::events::terminal_events;
 use tui::input::{InputEvent, InputStream};
 use tui::key::TimedKey;
@@ -38,6 +38,7 @@ use web::texts::Language;
 
 use crate::promotion_texts::PromotionTexts;
 use crate::screen::Screen;
+use crate::touch::TouchHub;
 use session::ScreenSession;
 
 /// Capacity of the scan channel from the mailbox to the session, which drains it at once.
@@ -76,6 +77,8 @@ pub struct ScreenOptions {
     pub has_server: bool,
     /// The product's own screen, such as the waiter's or the box office's.
     pub plugin: Option<PluginFactory>,
+    /// Browsers reach the screen through it.
+    pub touch: Option<TouchHub>,
 }
 
 impl Default for ScreenOptions {
@@ -97,6 +100,7 @@ impl Default for ScreenOptions {
             trouble: None,
             has_server: false,
             plugin: None,
+            touch: None,
         }
     }
 }
@@ -149,6 +153,17 @@ impl CashierScreen {
         let ports = ScreenPorts { till, views, quit, options };
         let display = || Console::open().map(|console| Box::new(console) as Box<dyn ScreenOutput>);
         CashierScreen::child(path, ports, display, terminal_events)
+    }
+
+    /// Makes a screen that only browsers show, through `options.touch`.
+    pub fn for_touch(
+        path: impl Into<String>,
+        till: ActorRef<TillCommand>,
+        views: watch::Receiver<Arc<TillView>>,
+        options: ScreenOptions,
+    ) -> ChildSpec<CashierScreen> {
+        let ports = ScreenPorts { till, views, quit: watch::Sender::default(), options };
+        CashierScreen::child(path, ports, || Ok(Box::new(NoTerminal)), || stream::pending().boxed_local())
     }
 
     /// Makes a screen without a terminal: keys come from a channel, frames go to what `display` makes.

@@ -1,9 +1,9 @@
 //! Builds the view-model of the cashier's screen from its state and the till's view.
 
-mod dialogs;
-mod figures;
+pub(crate) mod dialogs;
+pub(crate) mod figures;
 mod frame;
-mod taxes;
+pub(crate) mod taxes;
 
 use std::time::Duration;
 

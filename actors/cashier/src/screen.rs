@@ -4,10 +4,12 @@
 //! [`Screen::reduce`] takes one input, [`Screen::answered`] one answer. Both are pure and are given the current view.
 
 mod answer;
+mod causes;
 mod count;
 mod form;
 mod form_layout;
 mod host;
+mod kiosk;
 mod limits;
 mod list;
 mod menu;
@@ -19,8 +21,10 @@ mod refusals;
 mod return_dialog;
 mod run;
 mod sale;
+mod scene;
 mod search;
 mod stage;
+mod tapping;
 mod typing;
 mod variant_choice;
 mod waiting;
@@ -37,15 +41,18 @@ use messages::v1::view::{TillMode, TillView};
 use tui::entry::InputLine;
 use tui::input::{ScreenEffect, ScreenInput};
 use tui::key::{KeyCode, KeyEvent, KeyEventKind};
+use tui::navigation::by_digit;
 
 use super::shop::ShopKeys;
 use prompt_dialog::RepliedPrompt;
+use tapping::TouchState;
 use typing::{PendingLookup, TypingState};
 
 pub use count::CountDialog;
 pub use form::{DialogField, FormDialog};
 pub(crate) use form_layout::FormLayout;
 pub use form_layout::{DialogFieldKind, FormKind};
+pub use kiosk::{AttendantCall, AttendantDecision, Kiosk, KioskStage};
 pub(crate) use limits::UnusualNumber;
 pub use list::{ListChoices, ListDialog, ListPurpose};
 pub use menu::{CashierMenu, MenuRow, rows};
@@ -83,6 +90,9 @@ pub struct Screen {
     pub(crate) trouble: Option<String>,
     /// The cashier asked the terminal to stop.
     pub(crate) cancelling: bool,
+    pub(crate) touch: TouchState,
+    /// It is there while a self-checkout controls the till.
+    pub(crate) kiosk: Option<Kiosk>,
     replied_prompt: Option<RepliedPrompt>,
     /// The command that caused the prompt.
     prompted_command: Option<TillCommand>,
@@ -145,8 +155,14 @@ impl Screen {
     /// Handles one input against the current view.
     pub fn reduce(&mut self, view: &TillView, input: ScreenInput) -> Option<ScreenEffect> {
         self.follow(view);
+        if let Some(kiosk) = &mut self.kiosk {
+            kiosk.idle_seconds = 0;
+        }
         let action = match input {
             ScreenInput::Key(key) if key.kind == KeyEventKind::Release => None,
+            // A customer's keyboard is a scanner, and nothing else.
+            ScreenInput::Key(key) if self.serves_customer() => self.on_early_key(view, key),
+            ScreenInput::Tap(seen) => self.on_tap(view, seen),
             ScreenInput::Key(key) => self.on_key(view, key),
             ScreenInput::Early(key) => self.on_early_key(view, key),
             ScreenInput::Scan(data) => self.burst(view, data),
@@ -204,6 +220,9 @@ impl Screen {
         }
         if view.mode != TillMode::WaitingForTerminal {
             self.cancelling = false;
+        }
+        if view.lines.is_empty() && !self.sent {
+            self.touch.delivery = Default::default();
         }
         self.follow_prompt(view);
     }
@@ -268,6 +287,9 @@ impl Screen {
         if matches!(self.page, ScreenPage::Report { report: InfoDialog::Count { .. }, .. }) && count::is_recount(key) {
             return self.open(ScreenPage::Count(CountDialog::new(false, &self.shop.cash)));
         }
+        if let Some(row) = by_digit(key.code).filter(|row| *row < self.causes().len()) {
+            return self.correct_cause(row);
+        }
         if let ScreenPage::Report { from, .. } = &mut self.page {
             match scrolled(*from, key.code) {
                 Some(to) => *from = to,
@@ -278,6 +300,9 @@ impl Screen {
     }
 
     fn scanned(&mut self, view: &TillView, data: String) -> Option<ScreenEffect> {
+        if self.serves_customer() {
+            return self.scan_by_customer(view, data);
+        }
         match self.stage(view) {
             ScreenStage::Stopped => return self.refuse("till_restarting", Some(data)),
             ScreenStage::SignOn => return self.scan_on_sign_on(view, data),

@@ -13,7 +13,7 @@ use web::texts::{FluentValue, Language, Localizer, Texts as Files};
 use super::screen::UnreadError;
 use crate::promotion_texts::PromotionTexts;
 
-static FILES: LazyLock<Files> = web::locales!("till.ftl");
+static FILES: LazyLock<Files> = web::locales!("till.ftl", "touch.ftl");
 
 /// How many characters of a refused code are shown: a whole marking code would leave no room for the reason.
 const SUBJECT_CHARS_MAX: usize = 20;
@@ -38,6 +38,8 @@ const DETAILED: [&str; 11] = [
 pub struct ScreenTexts {
     formats: ScreenFormats,
     pub(crate) promotions: PromotionTexts,
+    /// Where a text names keys, a touch screen has one of its own, whose name begins with `touch-`.
+    is_for_touch: bool,
 }
 
 impl Deref for ScreenTexts {
@@ -54,13 +56,18 @@ impl ScreenTexts {
     }
 
     pub fn with_promotions(language: Language, promotions: PromotionTexts) -> ScreenTexts {
-        ScreenTexts { formats: ScreenFormats::new(language), promotions }
+        ScreenTexts { formats: ScreenFormats::new(language), promotions, is_for_touch: false }
     }
 
     /// The same texts with the figures, dates and times of the till's country, if its records name one.
     #[must_use]
     pub fn at(&self, place: &PlaceShown) -> ScreenTexts {
         ScreenTexts { formats: self.formats.at(place), ..*self }
+    }
+
+    #[must_use]
+    pub fn for_touch(&self) -> ScreenTexts {
+        ScreenTexts { is_for_touch: true, ..*self }
     }
 
     /// Says why a printer does not print, in a few words where the kind of fault has them.
@@ -76,11 +83,15 @@ impl ScreenTexts {
     }
 
     pub fn tr(&self, key: &str) -> String {
-        self.words().tr(key)
+        self.tr_with(key, [])
     }
 
     pub fn tr_with<const N: usize>(&self, key: &str, args: [(&'static str, FluentValue<'_>); N]) -> String {
-        self.words().tr_with(key, args)
+        self.touch_text(key, args.clone()).unwrap_or_else(|| self.words().tr_with(key, args))
+    }
+
+    fn touch_text<const N: usize>(&self, key: &str, args: [(&'static str, FluentValue<'_>); N]) -> Option<String> {
+        self.is_for_touch.then(|| self.words().find_with(&format!("touch-{key}"), args)).flatten()
     }
 
     /// Returns the text of `key`, if this language or English has it.
@@ -123,7 +134,8 @@ impl ScreenTexts {
             ("amount", amount.into()),
             ("name", name.clone().unwrap_or_default().into()),
         ];
-        self.words().find_with(&format!("refusal-{}", refusal.code.replace('_', "-")), args)
+        let key = format!("refusal-{}", refusal.code.replace('_', "-"));
+        self.touch_text(&key, args.clone()).or_else(|| self.words().find_with(&key, args))
     }
 
     /// Formats a note about a recalled receipt. The till sends English sentences, which scripts compare; the usual two

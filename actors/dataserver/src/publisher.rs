@@ -21,7 +21,7 @@ use db::database::Database;
 use domain::validation_error;
 use link::datasets;
 use messages::codec::to_body;
-use messages::v1::catalogue::{BARCODE_RULES, ITEMS, Item, STORE_DATASETS};
+use messages::v1::catalogue::{BARCODE_RULES, DATASETS, ITEMS, Item};
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;
 use runtime::spec::StartError;
@@ -89,7 +89,7 @@ impl Actor for CataloguePublisher {
     type State = PublisherState;
 
     async fn started(&mut self, _: &Scope<Self>) -> Result<(), StartError> {
-        for dataset in STORE_DATASETS {
+        for dataset in DATASETS {
             let version = datasets::version(&self.ports.database.reader, dataset).await.map_err(StartError::new)?;
             let rows = datasets::read::count(&self.ports.database.reader, dataset).await.map_err(StartError::new)?;
             self.datasets.insert(dataset, DatasetState { version, rows });

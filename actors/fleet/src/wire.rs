@@ -8,7 +8,7 @@ use domain::money::Money;
 use link::requests::LinkRequest;
 use messages::v1::business::TillDevices;
 use messages::v1::catalogue::ITEMS;
-use messages::v1::machines::{ServerSetup, TillInvitation, TillSetup};
+use messages::v1::machines::{ScreenRole, ServerSetup, TillInvitation, TillSetup};
 use messages::v1::promotions::{PRICES, PROMOTIONS};
 use messages::v1::view::TillMode;
 use schemars::JsonSchema;
@@ -173,6 +173,13 @@ pub enum NodeAction {
     OfferKey,
     /// It holds a list of [`DeviceKeys`](messages::v1::machines::DeviceKeys).
     StoreKeys(SealedBox),
+    /// A till answers with a code by which one browser can pair. Only for one whose [`TillSetup`] has touch screens.
+    PairScreen {
+        role: ScreenRole,
+    },
+    RevokeScreen {
+        id: String,
+    },
     /// The entries of a till's journal before this one.
     Journal {
         before: u64,
@@ -212,6 +219,8 @@ impl NodeAction {
             NodeAction::SendCatalogue { node } => ("catalogue_sent", node.clone()),
             NodeAction::Message { text } => ("message_sent", text.clone()),
             NodeAction::StoreKeys(_) => ("device_keys_changed", String::new()),
+            NodeAction::PairScreen { role } => ("screen_code_made", role.name().to_owned()),
+            NodeAction::RevokeScreen { id } => ("screen_revoked", id.clone()),
             NodeAction::Lock => ("till_locked", String::new()),
             NodeAction::CloseShift { shift } => ("shift_closed_remotely", shift.to_string()),
             _ => return None,

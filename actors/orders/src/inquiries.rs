@@ -5,9 +5,8 @@ use std::time::Duration;
 use domain::ids::ReceiptId;
 use domain::sale_error::SaleError;
 use link::apply::Peer;
-use link::requests::{self, CustomerOrdersRpc, EncodedBody, Question, RequestRefusal, Responder, Undecoded};
+use link::requests::{CustomerOrdersRpc, RequestRefusal, Responder};
 use messages::v1::orders::{OrderInquiry, OrderInquiryAnswer, OrderInquiryKind};
-use runtime::reference::ActorRef;
 use sea_orm::DbErr;
 use tokio::time::{Instant, sleep};
 use uuid::Uuid;
@@ -17,27 +16,16 @@ use crate::holds::{self, OrderHold};
 use crate::records::{self, OrderFilter, OrderStage};
 
 /// The till waits a second longer.
-const UPSTREAM_TIMEOUT: Duration = Duration::from_secs(4);
+pub(crate) const UPSTREAM_TIMEOUT: Duration = Duration::from_secs(4);
 /// A question may overtake the till's last receipt, so it waits this long for it. Safety does not depend on that.
 const RECEIPT_WAIT_MAX: Duration = Duration::from_millis(1_500);
 const RECEIPT_POLL_INTERVAL: Duration = Duration::from_millis(25);
 const MATCHES_MAX: usize = 20;
 const NAME_CHARS_MAX: usize = 128;
 
-pub(crate) struct InquiryForwarder(pub(crate) ActorRef<Question>);
-
-impl Responder<Undecoded<CustomerOrdersRpc>> for InquiryForwarder {
-    async fn respond(&self, _: &Peer, inquiry: EncodedBody) -> Result<EncodedBody, RequestRefusal> {
-        let answer = requests::ask::<Undecoded<CustomerOrdersRpc>>(&self.0, &inquiry, UPSTREAM_TIMEOUT).await;
-        answer.map_err(RequestRefusal::other)
-    }
-}
-
 impl Responder<CustomerOrdersRpc> for OrderBook {
     async fn respond(&self, from: &Peer, inquiry: OrderInquiry) -> Result<OrderInquiryAnswer, RequestRefusal> {
-        // The name of a till begins with the code of its store.
-        let store = from.name.split('/').next().unwrap_or_default();
-        match self.answer(store, inquiry).await {
+        match self.answer(from.store_code(), inquiry).await {
             Ok(answer) => Ok(answer),
             Err(OrderBookError::Refused(refusal)) => Ok(OrderInquiryAnswer::Refused(refusal)),
             Err(OrderBookError::Unknown | OrderBookError::Invalid(_)) => {

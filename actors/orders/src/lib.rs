@@ -31,14 +31,14 @@ pub mod rights;
 
 use std::sync::{Arc, LazyLock};
 
-use link::requests::{CustomerOrdersRpc, Question, Undecoded};
+use link::requests::{CustomerOrdersRpc, Question, RequestForwarder, Undecoded};
 use program::feature::{NodeContext, Registration};
 use program::recovery::FeatureRecovery;
 use runtime::reference::ActorRef;
 use web::texts::Texts;
 
 use crate::book::OrderBook;
-use crate::inquiries::InquiryForwarder;
+use crate::inquiries::UPSTREAM_TIMEOUT;
 use crate::ports::OrderPorts;
 use crate::receipts::OrderReceipts;
 
@@ -64,6 +64,6 @@ pub fn register(context: &mut NodeContext, ports: Arc<dyn OrderPorts>) -> Regist
 }
 
 pub fn register_at_store(context: &mut NodeContext, upstream: ActorRef<Question>) -> Registration {
-    context.requests.route::<Undecoded<CustomerOrdersRpc>>(InquiryForwarder(upstream));
+    context.requests.route::<Undecoded<CustomerOrdersRpc>>(RequestForwarder { upstream, timeout: UPSTREAM_TIMEOUT });
     Ok(None)
 }

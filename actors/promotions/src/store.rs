@@ -15,7 +15,7 @@ use link::apply::Peer;
 use link::datasets::{DatasetRow, DatasetSource};
 use link::notifier::Notifier;
 use link::requests::{
-    self, ClaimUsesRpc, EncodedBody, NilBody, Question, RequestRefusal, Responder, StoreTimeRpc, Undecoded,
+    ClaimUsesRpc, NilBody, Question, RequestForwarder, RequestRefusal, Responder, StoreTimeRpc, Undecoded,
 };
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::ITEMS;
@@ -33,7 +33,7 @@ const UPSTREAM_TIMEOUT: Duration = Duration::from_secs(2);
 /// Answers the tills' questions about promotions.
 pub fn register(context: &mut NodeContext, upstream: ActorRef<Question>) -> Registration {
     context.requests.route::<StoreTimeRpc>(TimeResponder(context.clock.clone()));
-    context.requests.route::<Undecoded<ClaimUsesRpc>>(ClaimForwarder(upstream));
+    context.requests.route::<Undecoded<ClaimUsesRpc>>(RequestForwarder { upstream, timeout: UPSTREAM_TIMEOUT });
     Ok(None)
 }
 
@@ -42,14 +42,6 @@ struct TimeResponder(Clock);
 impl Responder<StoreTimeRpc> for TimeResponder {
     async fn respond(&self, _: &Peer, _: NilBody) -> Result<DateTime<FixedOffset>, RequestRefusal> {
         Ok(self.0.now())
-    }
-}
-
-struct ClaimForwarder(ActorRef<Question>);
-
-impl Responder<Undecoded<ClaimUsesRpc>> for ClaimForwarder {
-    async fn respond(&self, _: &Peer, claim: EncodedBody) -> Result<EncodedBody, RequestRefusal> {
-        requests::ask::<Undecoded<ClaimUsesRpc>>(&self.0, &claim, UPSTREAM_TIMEOUT).await.map_err(RequestRefusal::other)
     }
 }
 

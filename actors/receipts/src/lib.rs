@@ -5,6 +5,7 @@
 mod api;
 mod contributions;
 mod list;
+mod mailing;
 mod query;
 pub mod rights;
 mod search;
@@ -16,10 +17,11 @@ use std::sync::{Arc, LazyLock};
 
 use futures_util::future::BoxFuture;
 use link::datasets::read::by_keys;
+use link::requests::MailReceiptRpc;
 use messages::v1::business::Directory;
 use messages::v1::catalogue::{OPERATORS, Operator};
 use messages::v1::receipt::Receipt;
-use messages::v1::settings::ReceiptText;
+use messages::v1::settings::{ReceiptText, SettingsSection as _, TILL_SETTINGS};
 use program::directory::DirectoryCache;
 use program::feature::{NodeContext, Registration};
 use program::recovery::FeatureRecovery;
@@ -36,6 +38,8 @@ use web::site::Pages;
 use web::texts::{Language, Localizer, Texts};
 
 use crate::rights::MailReceipts;
+
+pub use mailing::forward_mail_requests;
 
 /// A mail that was sent stays sent.
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
@@ -81,6 +85,26 @@ impl ReceiptsState {
     fn mail_sender(&self) -> Option<&dyn MailSender> {
         self.mail.as_deref().filter(|mail| mail.is_set_up())
     }
+
+    /// Lays the receipt out as it was printed, or as a copy.
+    async fn printed(&self, receipt: &Receipt, copy: Option<ReceiptCopy<'_>>) -> Result<Vec<String>, DbErr> {
+        let own = format!("{}/{}", ReceiptText::NAME, receipt.store);
+        let mut settings: BTreeMap<String, ReceiptText> =
+            by_keys(&self.reader, TILL_SETTINGS, [&own, ReceiptText::NAME]).await?;
+        let settings = settings.remove(&own).or(settings.remove(ReceiptText::NAME)).unwrap_or_default();
+        let staff = OperatorNames::load(&self.reader, [receipt.operator.0.as_str()]).await?;
+        let cashier = match &copy {
+            Some(copy) => copy.printed_by,
+            None => staff.0.get(&receipt.operator.0).unwrap_or(&receipt.operator.0),
+        };
+        let number = copy.as_ref().map(|copy| copy.number);
+        Ok((self.print)(&settings, &self.directory.current(), receipt, cashier.to_owned(), number))
+    }
+}
+
+struct ReceiptCopy<'a> {
+    number: u32,
+    printed_by: &'a str,
 }
 
 impl AppState for ReceiptsState {
@@ -99,6 +123,9 @@ pub fn register(context: &mut NodeContext, print: ReceiptRenderer, mail: Option<
         print,
         mail,
     };
+    if state.mail.is_some() {
+        context.requests.route::<MailReceiptRpc>(state.clone());
+    }
     Ok(Some(Pages::new(&MENU, routes, state).contributes(contributions::contribute)))
 }
 

@@ -1,16 +1,12 @@
 //! One receipt: as it was printed, and all that the paper does not say.
 
-use std::collections::BTreeMap;
-
 use actix_web::HttpResponse;
 use actix_web::web::{Path, Query};
 use askama::Template;
 use domain::ids::{TillAddress, TillId};
 use domain::loyalty::phone;
-use link::datasets::read::by_keys;
 use messages::v1::business::Directory;
 use messages::v1::receipt::Receipt;
-use messages::v1::settings::{ReceiptText, SettingsSection as _, TILL_SETTINGS};
 use schemars::JsonSchema;
 use sea_orm::DbErr;
 use serde::Deserialize;
@@ -25,7 +21,7 @@ use web::report::ReportTable;
 use web::texts::Localizer;
 
 use crate::rights::MailReceipts;
-use crate::{LoadedReceipt, OperatorNames, PATH, ReceiptsPage, address, label, number, tables};
+use crate::{LoadedReceipt, OperatorNames, PATH, ReceiptCopy, ReceiptsPage, address, label, number, tables};
 
 /// The page shows this many of a receipt's events, and as many returns.
 const RELATED_MAX: u64 = 200;
@@ -123,17 +119,7 @@ pub(crate) async fn send(page: &ReceiptsPage, path: &ReceiptPath, to: &str) -> R
 
 /// A copy has a number, and names who printed it.
 async fn printed(page: &ReceiptsPage, receipt: &Receipt, copy: Option<u32>) -> Result<Vec<String>, DbErr> {
-    let own = format!("{}/{}", ReceiptText::NAME, receipt.store);
-    let mut settings: BTreeMap<String, ReceiptText> =
-        by_keys(&page.reader, TILL_SETTINGS, [&own, ReceiptText::NAME]).await?;
-    let settings = settings.remove(&own).or(settings.remove(ReceiptText::NAME)).unwrap_or_default();
-    let staff = OperatorNames::load(&page.reader, [receipt.operator.0.as_str()]).await?;
-    let cashier = if copy.is_some() {
-        &page.principal.name
-    } else {
-        staff.0.get(&receipt.operator.0).unwrap_or(&receipt.operator.0)
-    };
-    Ok((page.print)(&settings, &page.directory.current(), receipt, cashier.clone(), copy))
+    page.printed(receipt, copy.map(|number| ReceiptCopy { number, printed_by: &page.principal.name })).await
 }
 
 async fn sections(

@@ -16,6 +16,7 @@ mod rows;
 mod search;
 mod settings;
 mod sink;
+mod tiles;
 
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -44,6 +45,7 @@ use settings::SettingsSnapshot;
 use tokio::sync::watch;
 
 pub use sink::CatalogueSink;
+pub use tiles::{TileGroup, TileIndex};
 
 /// Most items offered for one code: each has a digit key. Others are found by their name or their own code.
 const CHOICES_MAX: usize = 9;
@@ -145,6 +147,7 @@ struct CatalogueInner {
     price_version: AtomicU64,
     till: OnceLock<TillAddress>,
     directory: watch::Sender<Arc<Directory>>,
+    tiles: tiles::TileCache,
 }
 
 impl Catalogue {
@@ -167,6 +170,7 @@ impl Catalogue {
             items_version: AtomicU64::new(items_version),
             till: OnceLock::new(),
             directory: watch::Sender::default(),
+            tiles: tiles::TileCache::default(),
         };
         Ok(Catalogue { shared: Arc::new(shared), pricing: None })
     }

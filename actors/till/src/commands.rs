@@ -3,7 +3,8 @@
 use domain::ids::OperatorNumber;
 use domain::receipt::{Discount, OpenReceipt, ReceiptInput};
 use domain::sale_error::SaleError;
-use messages::v1::till::{PromptAnswer, TillCommand, TillError, TillPrompt, TillReply};
+use messages::v1::orders::CustomerOrderCommand;
+use messages::v1::till::{PromptAnswer, SelfServiceCommand, TillCommand, TillError, TillPrompt, TillReply};
 
 use crate::buyer::{declare_correction, name_buyer, require_plain_receipt};
 use crate::changing::change;
@@ -12,11 +13,13 @@ use crate::counter::terminal::pending_request;
 use crate::dialogue::PromptAnswers;
 use crate::exchange::cancel_exchange;
 use crate::finding::find_sale;
+use crate::mailing::mail_receipt;
 use crate::operations::{close_shift, count, move_cash, open_drawer, open_shift, report_x};
 use crate::parking::list_parked;
 use crate::promoting;
 use crate::receipt_hooks::ReceiptHook;
 use crate::returns::{choose_next, pick};
+use crate::self_service::{only_identifies, require_checked_age};
 use crate::selling::check_price;
 use crate::stock::check_stock;
 use crate::taxes::exempt;
@@ -67,6 +70,7 @@ impl Till {
             (TillCommand::Scan { data, .. }, Some(TillPrompt::Gift { .. })) => {
                 self.answered(PromptAnswer::Gift(data)).await
             }
+            (TillCommand::SelfService(command), _) => Box::pin(self.serve_self(command)).await,
             (command, _) => {
                 self.dialogue.decline(&mut self.till_state).await?;
                 self.run(command, PromptAnswers::default()).await
@@ -79,6 +83,9 @@ impl Till {
         let answers_prompt =
             matches!(command, TillCommand::Approve { .. } | TillCommand::Decline) && self.dialogue.asks().is_some();
         let unlocks = answers_prompt || matches!(command, TillCommand::SignOn { .. } | TillCommand::Resume);
+        if matches!(command, TillCommand::SelfService(command) if only_identifies(command)) {
+            return Ok(());
+        }
         if self.till_state.status().locked.is_some() && !unlocks {
             return Err(refused(SaleError::Locked(self.till_state.operator_name())));
         }
@@ -110,7 +117,11 @@ impl Till {
         if is_barred_in_correction(&command) {
             require_plain_receipt(&self.till_state)?;
         }
-        if matches!(command, Do::Pay { .. } | Do::Burn { .. } | Do::ChangeToPoints { .. }) {
+        let pays = matches!(command, Do::Pay { .. } | Do::Burn { .. } | Do::ChangeToPoints { .. });
+        if pays || matches!(command, Do::Park { .. } | Do::Order(CustomerOrderCommand::Place(_))) {
+            require_checked_age(&mut self.till_state, &self.dialogue.answers).await?;
+        }
+        if pays {
             self.till_state.require_vat_rates_to_pay().await?;
             self.participants.change(&mut self.till_state, ReceiptHook::Paying).await?;
             Box::pin(self.promote_payment(&mut command)).await?;
@@ -195,11 +206,16 @@ impl Till {
             }
             Do::MoveCash { kind, amount, reason } => move_cash(till_state, devices, kind, amount, reason).await,
             Do::ReportX => report_x(till_state, devices).await,
-            Do::Count { counted } => count(till_state, counted).await,
+            Do::Count { counted } => count(till_state, devices, counted).await,
             Do::CloseShift { counted } => close_shift(till_state, devices, counted).await,
             Do::OpenDrawer { reason } => open_drawer(till_state, devices, reason).await,
             Do::ListReceipts => list_receipts(till_state).await,
             Do::Reprint { sequence } => devices.reprint(till_state, sequence).await,
+            Do::MailReceipt { sequence, to } => mail_receipt(till_state, sequence, to).await,
+            Do::Paper { is_wanted } => {
+                devices.is_paperless = !is_wanted && !till_state.has_fiscal_printer();
+                Ok(TillReply::default())
+            }
             Do::Permit(request) => till_state.require(request).await.map(|()| TillReply::default()),
             Do::PrintSlip(slip) => devices.print_slip(till_state, slip).await,
             Do::PrintBill { mut slip, articles, total, label, language } => {
@@ -207,7 +223,7 @@ impl Till {
                 devices.print_slip(till_state, slip).await
             }
             Do::Train { on: true } => self.begin_training().await,
-            Do::Train { on: false } | Do::Answer(_) | Do::Approve { .. } | Do::Decline => {
+            Do::Train { on: false } | Do::Answer(_) | Do::Approve { .. } | Do::Decline | Do::SelfService(_) => {
                 Err(refused(SaleError::NothingAsked))
             }
         }
@@ -237,6 +253,7 @@ fn begins_business(command: &TillCommand) -> bool {
     }
     changes_lines(command)
         || matches!(command, Do::Return { .. } | Do::Exchange { .. } | Do::BuyBack { .. } | Do::MoveCash { .. })
+        || matches!(command, Do::SelfService(SelfServiceCommand::Scan { .. } | SelfServiceCommand::Pick { .. }))
 }
 
 /// Commands that change the lines of the open receipt or its customer. Participants look at the lines again after them.

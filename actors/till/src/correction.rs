@@ -66,11 +66,7 @@ impl Till {
 }
 
 async fn find_correctable(till_state: &TillState, sequence: Option<u64>) -> Result<FoundReceipt, TillError> {
-    let database = &till_state.database.reader;
-    let own = match sequence {
-        Some(sequence) => store::receipt_by_number(database, sequence).await.map_err(read_error)?,
-        None => store::last_closed(database, 1).await.map_err(read_error)?.pop(),
-    };
+    let own = store::closed_or_last(&till_state.database.reader, sequence).await.map_err(read_error)?;
     let shift = till_state.shift()?.number;
     let Some(own) = own.filter(|sale| is_correctable(sale, shift)) else {
         return Err(refused(SaleError::NotCorrectable));

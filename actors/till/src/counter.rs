@@ -10,6 +10,7 @@ use domain::reason::{Reason, ReasonKind};
 use domain::sale_error::SaleError;
 use messages::v1::catalogue::Item;
 use messages::v1::till::{TerminalNotice, TillError};
+use messages::v1::view::CounterShown;
 
 use crate::counter::fiscal::FiscalFailure;
 use crate::counter::printing::PrintQueue;
@@ -56,6 +57,8 @@ pub(crate) struct Devices {
     scale: Option<Box<dyn Scale>>,
     permits: Option<Box<dyn PermitService>>,
     pub(crate) printer: Option<PrintQueue>,
+    /// The customer of the open receipt wants no paper. A restart forgets it, and prints.
+    pub(crate) is_paperless: bool,
     pub(crate) trouble: Option<DeviceFault>,
     /// Why the fiscal device failed its last check. Nothing waits for it yet.
     pub(crate) silent: Option<DeviceFault>,
@@ -82,6 +85,20 @@ impl Devices {
             silent: None,
             upkeep: FiscalUpkeep::default(),
             expired_shift: None,
+            is_paperless: false,
+        }
+    }
+
+    pub(crate) fn has_scale(&self) -> bool {
+        self.scale.is_some()
+    }
+
+    pub(crate) fn counter_view(&self) -> CounterShown {
+        CounterShown {
+            has_card_terminal: self.card_terminal.is_some(),
+            has_qr_terminal: self.qr_terminal.is_some(),
+            has_scale: self.has_scale(),
+            is_paperless: self.is_paperless,
         }
     }
 

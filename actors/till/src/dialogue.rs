@@ -30,6 +30,8 @@ pub(crate) struct PendingCommand {
 pub(crate) struct PromptAnswers {
     pub(crate) item: Option<ItemCode>,
     pub(crate) old_enough: Option<bool>,
+    /// At a self-checkout the age is checked before the payment, and not for each item.
+    pub(crate) defers_age: bool,
     pub(crate) mark: Option<String>,
     pub(crate) stamp: Option<String>,
     pub(crate) serial: Option<String>,

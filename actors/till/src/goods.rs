@@ -123,10 +123,11 @@ pub(crate) async fn check_line(
     }
     let confirmed = till_state.receipt().map_or(0, OpenReceipt::age_confirmed);
     if let Some(years) = item.min_age.filter(|years| !is_return && *years > confirmed) {
-        if answered.old_enough != Some(true) {
-            return Err(TillError::Asks(TillPrompt::Age { years, name: item.name.clone() }));
-        }
-        answers.push(JournalRecord::Receipt(ReceiptEvent::AgeConfirmed { years }));
+        answers.push(match answered.old_enough {
+            Some(true) => JournalRecord::Receipt(ReceiptEvent::AgeConfirmed { years }),
+            _ if answered.defers_age => JournalRecord::AgeCheckDeferred { item: item.code.clone(), years },
+            _ => return Err(TillError::Asks(TillPrompt::Age { years, name: item.name.clone() })),
+        });
     }
     if item.gift_card {
         line = account_load_line(till_state, answered, item, line)?;

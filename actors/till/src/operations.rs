@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use chrono::{DateTime, FixedOffset, NaiveDate, TimeDelta};
+use domain::drawer::{DrawerCheck, likely_causes};
 use domain::ids::OperatorNumber;
 use domain::limits::AMOUNT_MAX;
 use domain::money::Money;
@@ -20,6 +21,7 @@ use messages::v1::till::{CountedCash, Printout, TillError, TillPrompt, TillReply
 use crate::counter::fiscal;
 use crate::counter::{Devices, device_error};
 use crate::dialogue::PromptAnswers;
+use crate::drawer::shift_entries;
 use crate::licence::Licensing;
 use crate::receipt_text::{DrawerCount, ShiftReport};
 use crate::store::TillChanges;
@@ -224,7 +226,11 @@ pub(crate) async fn close_remotely(
     begin_operation(till_state, devices, operation).await
 }
 
-pub(crate) async fn count(till_state: &mut TillState, counted: CountedCash) -> Result<TillReply, TillError> {
+pub(crate) async fn count(
+    till_state: &mut TillState,
+    devices: &Devices,
+    counted: CountedCash,
+) -> Result<TillReply, TillError> {
     let CountedCash { amount: counted, pieces } = counted;
     check_counted(counted)?;
     let shift = till_state.shift()?;
@@ -233,11 +239,16 @@ pub(crate) async fn count(till_state: &mut TillState, counted: CountedCash) -> R
     let number = till_state.signed_on()?.number.clone();
     let blind = till_state.section::<CashRules>().blind_count
         && !till_state.permissions(&number).await?.allow(RightRequest::Right(TillRight::SeeExpectedCash));
+    let is_counted_by_pieces = !pieces.is_empty();
     till_state.commit(TillChanges::of(vec![JournalRecord::Counted { counted, over_short, pieces }])).await?;
     if blind {
         return Ok(TillReply::default());
     }
-    Ok(TillReply { over_short: Some(over_short), totals: Some(Box::new(totals)), ..TillReply::default() })
+    let entries = if over_short.is_zero() { Vec::new() } else { shift_entries(till_state, devices).await };
+    let denominations = &till_state.section::<CashRules>().denominations;
+    let check = DrawerCheck { entries: &entries, counted, over_short, is_counted_by_pieces, denominations };
+    let causes = likely_causes(&check);
+    Ok(TillReply { over_short: Some(over_short), causes, totals: Some(Box::new(totals)), ..TillReply::default() })
 }
 
 pub(crate) async fn report_x(till_state: &mut TillState, devices: &mut Devices) -> Result<TillReply, TillError> {

@@ -46,6 +46,8 @@ impl Till {
         }
         let mut result = Box::pin(self.follow_up(result)).await;
         self.devices.print_slips(&self.till_state).await;
+        // The next customer has not said no to paper.
+        self.devices.is_paperless &= self.till_state.receipt().is_some();
         if let Ok(reply) = &mut result {
             reply.terminal_notices = std::mem::take(&mut self.devices.notices);
         }
@@ -99,6 +101,7 @@ impl Till {
                 _ => PromptAnswers {
                     item: before.answers.item.clone(),
                     old_enough: before.answers.old_enough,
+                    defers_age: before.answers.defers_age,
                     quantity: before.answers.quantity.filter(|quantity| quantity.is_positive()),
                     ..PromptAnswers::default()
                 },

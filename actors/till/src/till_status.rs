@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use chrono::{DateTime, FixedOffset, NaiveDate};
 use domain::fiscal_code::FiscalCode;
-use domain::ids::{OperatorNumber, ReceiptId};
+use domain::ids::{ItemCode, OperatorNumber, ReceiptId};
 use domain::loyalty::limits::{self, SoFar};
 use domain::money::Money;
 use domain::receipt::fiscal::{Buyer, CorrectionBasis};
@@ -102,6 +102,9 @@ pub(crate) struct TillStatus {
     /// Earlier releases never settled.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) has_ever_settled: bool,
+    /// It holds the ages that the items of the open receipt need, where their check was put off.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) deferred_ages: BTreeMap<ItemCode, u8>,
     /// It is the last receipt of this shift that was about a customer's order.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) last_order_receipt: Option<ReceiptId>,
@@ -151,6 +154,9 @@ impl TillStatus {
             JournalRecord::TerminalsSettled => {
                 self.is_settlement_due = false;
                 self.has_ever_settled = true;
+            }
+            JournalRecord::AgeCheckDeferred { item, years } => {
+                self.deferred_ages.insert(item.clone(), *years);
             }
             JournalRecord::Unlinked => self.linked = None,
             JournalRecord::PaymentParked(unsettled) => self.unsettled = Some(unsettled.clone()),
@@ -219,6 +225,7 @@ impl TillStatus {
         }
         if is_closed || matches!(event, ReceiptEvent::Cancelled { .. } | ReceiptEvent::Parked { .. }) {
             self.correction = None;
+            self.deferred_ages.clear();
             if let Some(receipt) = receipt.filter(|receipt| receipt.order().is_some()) {
                 self.last_order_receipt = Some(receipt.opening().uid);
             }

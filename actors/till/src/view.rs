@@ -9,6 +9,7 @@ use domain::tender::TenderKind;
 use messages::v1::view::{PlaceShown, StatusLight, TerminalWork, TillLock, TillView};
 
 use crate::paying::due_by;
+use crate::self_service::owed_age_check;
 use crate::till::Till;
 use crate::till_state::TillState;
 use crate::{exchange, orders, wire};
@@ -118,6 +119,8 @@ impl Till {
             correction: status.correction.clone().map(Box::new),
             fiscal_warnings: self.devices.upkeep.warnings.clone(),
             order: orders::order_view(till_state),
+            counter: self.devices.counter_view(),
+            age_check: owed_age_check(till_state).map(Box::new),
         }
     }
 }

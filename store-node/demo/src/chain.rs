@@ -226,7 +226,7 @@ impl Chain {
             credentials: None,
             reconnect: RECONNECT,
             kept: None,
-            screen: None,
+            screen: self.options.screen_of(store, till),
             computer: None,
             product: self.options.product,
         };

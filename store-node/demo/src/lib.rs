@@ -24,6 +24,7 @@ mod scales;
 pub mod shopper;
 mod summary;
 mod third_party;
+mod touch_till;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -53,6 +54,7 @@ use market::Market;
 use opening::{open_business, publish_basics};
 use shopper::{DemoPace, Footfall};
 use third_party::ThirdParty;
+use touch_till::DemoTouchTill;
 
 pub use invitation::Invitation;
 pub use opening::open_grocery;
@@ -192,6 +194,7 @@ pub async fn run(
     if let Some(third_party) = &third_party {
         options.sections.insert(HQ.to_owned(), third_party.exchange_settings()?);
     }
+    let touch_till = DemoTouchTill::plan(&mut options, StoreId::new(STORES[0])?).await?;
     let token = options.token.clone();
     let mut chain = Chain::start(options).await?;
 
@@ -212,6 +215,7 @@ pub async fn run(
     let shoppers = start_tills(&mut chain, stores, product, market, footfall).await?;
     let store = StoreId::new(STORES[0])?;
     market.equip(&chain, &store, GUEST_TILL).await?;
+    let touch_links = touch_till.open(&mut chain, product, market).await?;
     let server = chain.store(&store)?.clone();
     let simulation = Simulation::open(product, &mut chain, &store, footfall).await?;
     if product != Product::Store {
@@ -232,7 +236,7 @@ pub async fn run(
         follows_record: market != Market::Generic,
     };
     invitation.leave()?;
-    welcome(&chain, &invitation, size, third_party.as_ref(), runs_for)?;
+    welcome(&chain, &invitation, size, third_party.as_ref(), &touch_links, runs_for)?;
     let first_till = chain.till(&invitation.store, TillId(TILLS[0]))?;
     let announcer = actix::spawn(announce_first_receipt(first_till.database.clone()));
 
@@ -245,6 +249,7 @@ pub async fn run(
         shopper.abort();
     }
     invitation.withdraw();
+    touch_till.close().await;
 
     let closing = simulation.close().await?;
     let sales = summary::reconcile(&chain, third_party.as_ref(), SETTLE_DEADLINE).await?;
@@ -340,6 +345,7 @@ fn welcome(
     invitation: &Invitation,
     size: &str,
     third_party: Option<&ThirdParty>,
+    touch_links: &str,
     runs_for: Option<Duration>,
 ) -> anyhow::Result<()> {
     let hq = chain.hq()?.addr();
@@ -374,6 +380,7 @@ OpenStore is running: {size}{at_work}.
   Operations       http://{hq}/ops     of the head office
                    http://{door}/ops     of store {}
   Operator's token {}
+{touch_links}
   Your own till    cargo till          in another terminal; operator 1, PIN 1111; {hint}
   Databases        {}
 

@@ -40,7 +40,10 @@ pub fn all() -> Vec<Feature<StoreDeps>> {
         Feature::after_links(scales::RECOVERY, scales),
         Feature::after_links(backoffice::DAYS_RECOVERY, business_days),
         Feature::new(backoffice::RECOVERY, sales),
-        Feature::new(receipts::RECOVERY, |context, _| receipts::register(context, till::receipt_text::plain, None)),
+        Feature::new(receipts::RECOVERY, |context, deps: &StoreDeps| {
+            receipts::forward_mail_requests(context, deps.upstream.clone());
+            receipts::register(context, till::receipt_text::plain, None)
+        }),
         Feature::new(stock::STORE_RECOVERY, |context, deps: &StoreDeps| {
             stock::register_at_store(context, deps.parts.store.clone(), deps.upstream.clone())
         }),

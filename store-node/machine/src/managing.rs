@@ -1,6 +1,7 @@
 //! What a store server and a till tell the fleet about themselves, and the orders that only they can carry out.
 
 pub(crate) mod joining;
+pub(crate) mod screens;
 pub(crate) mod store;
 pub(crate) mod till;
 

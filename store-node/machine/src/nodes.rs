@@ -11,6 +11,7 @@ use actix_web::web::{Data, ServiceConfig};
 use anyhow::Context;
 use cashier::ScreenOptions;
 use cashier::pole::DisplayFactory;
+use cashier::touch::TouchSite;
 use chrono::Months;
 use db::database::{Database, Location};
 use devices::port::Connector;
@@ -23,6 +24,7 @@ use link::settings::LinkSettings;
 use link::transport::{Accept, Dial, websocket};
 use link::trust::credentials::Credentials;
 use link::{enrolment, uplink};
+use messages::v1::business::Directory;
 use messages::v1::licence::Product;
 use messages::v1::till::TillCommand;
 use messages::v1::view::TillView;
@@ -91,8 +93,10 @@ pub struct ScreenParts {
     pub options: ScreenOptions,
     /// The waiter's screen works by order numbers even if there are tables.
     pub is_counter: bool,
-    /// It becomes true when the cashier leaves.
-    pub quit: watch::Sender<bool>,
+    /// It becomes true when the cashier leaves. It is `None` for a screen that is not in this process's terminal.
+    pub quit: Option<watch::Sender<bool>>,
+    /// The till adds itself to this site, for browsers.
+    pub touch: Option<TouchSite>,
 }
 
 /// A running till.
@@ -161,6 +165,7 @@ pub struct ServerNode {
     pub gate: LinkGate,
     pub storage: StorageCheck,
     pub site: Site,
+    pub directory: watch::Receiver<Arc<Directory>>,
     pub shop: watch::Receiver<Arc<ShopNow>>,
 }
 

@@ -1,6 +1,7 @@
 //! Runs this machine: starts the nodes that its settings name, until it is asked to stop.
 
 mod first_run;
+mod hosted;
 mod site;
 mod till;
 
@@ -11,6 +12,7 @@ use access::sign_in::FIRST_NAME;
 use anyhow::Context;
 use business::setup::FirstRun;
 use cashier::ScreenOptions;
+use cashier::touch::{PairingBook, TouchSite};
 use domain::ids::TillId;
 use hq_node::node::HqNode;
 use hq_node::settings::HqSettings;
@@ -27,14 +29,18 @@ use runtime::logging::{self, LogForm, LogTo};
 use runtime::node::Node;
 use runtime::node_lock::{ClaimError, NodeLock};
 use tokio::sync::watch;
+use web::client::TrustedProxies;
 use web::ops::OpsToken;
 use web::texts::Language;
 
+use crate::hosting::TillsOfProcess;
 use crate::node_thread::NodeThread;
 use crate::nodes::{self, STORE_RECONNECT, ScreenParts, ServerNode, ServerParts, TillNode};
 use crate::print_node::{self, PrintNode};
 use crate::settings::{MachineRole, ServerSettings, StoreSettings, TillNodeSettings};
+use crate::touch::{self, TouchServer};
 use crate::tree::till_peer;
+use hosted::HostedTills;
 
 /// This filter applies if `RUST_LOG` is not set.
 const LOG_FILTER: &str = "info,sea_orm_migration=warn,actix_server=warn";
@@ -43,6 +49,7 @@ const HQ: &str = "hq";
 const SERVER: &str = "server";
 
 /// The links between the nodes of this process. They need neither a port nor a secret in the settings.
+#[derive(Clone)]
 struct LocalLinks {
     hub: MemoryHub,
     token: String,
@@ -86,7 +93,7 @@ pub async fn machine(mut settings: StoreSettings, with_screen: bool) -> anyhow::
     if let Some(own) = settings.head_office.clone() {
         let own = HqSettings { first_run: first_run.clone(), sections: own.sections.with(backup.clone()), ..own };
         if let Err(error) = running.add_head_office(&settings, own).await {
-            sell_despite(error, "the head office", with_screen)?;
+            sell_despite(error, "the head office", &settings, with_screen)?;
         }
     }
 
@@ -106,22 +113,25 @@ pub async fn machine(mut settings: StoreSettings, with_screen: bool) -> anyhow::
     if let Some(own) = settings.own_server()
         && let Err(error) = running.add_server(&settings, own).await
     {
-        sell_despite(error, "the store server", with_screen)?;
+        sell_despite(error, "the store server", &settings, with_screen)?;
     }
     if let Some(own) = settings.own_print()
         && let Err(error) = running.add_print_server(&settings, own.clone()).await
     {
-        sell_despite(error, "the print server", with_screen)?;
+        sell_despite(error, "the print server", &settings, with_screen)?;
     }
     let (quit, mut quits) = watch::channel(false);
+    let site = running.add_touch_server(&settings).await;
     if let Some(own) = settings.own_till() {
-        running.add_till(&settings, own, &quit).await?;
+        running.add_till(&settings, own, &quit, site.clone()).await?;
     }
     if let (Some(first_run), Some(server)) = (&first_run, &running.server) {
-        first_run::announce(first_run, server.handle(), settings.product);
+        first_run::announce(first_run, server.handle(), &settings, running.touch.as_ref());
     }
 
+    let directory = running.server.as_ref().map(|server| server.handle().directory.clone());
     let why = tokio::select! {
+        never = running.hosted.follow(&settings, &running.links, site, directory) => match never {},
         _ = quits.wait_for(|left| *left) => "the cashier left",
         signal = stop_signal => signal?,
     };
@@ -147,6 +157,8 @@ fn start_logging(settings: &StoreSettings, with_screen: bool) -> anyhow::Result<
 struct RunningNodes {
     printing: Option<NodeThread<PrintNode>>,
     till: Option<TillNode>,
+    hosted: HostedTills,
+    touch: Option<TouchServer>,
     server: Option<NodeThread<ServerNode>>,
     hq: Option<NodeThread<HqNode>>,
     links: LocalLinks,
@@ -159,6 +171,8 @@ impl RunningNodes {
         RunningNodes {
             printing: None,
             till: None,
+            hosted: HostedTills::default(),
+            touch: None,
             server: None,
             hq: None,
             links: LocalLinks::new(),
@@ -209,14 +223,34 @@ impl RunningNodes {
         Ok(show_first_password(node.first_password.as_deref(), self.with_screen)?)
     }
 
+    /// A port that cannot be opened is reported, and the till starts all the same.
+    async fn add_touch_server(&mut self, settings: &StoreSettings) -> Option<TouchSite> {
+        let listen = &settings.touch.as_ref()?.listen;
+        let site = TouchSite::default();
+        let proxies = TrustedProxies::new(&settings.link.trusted_proxies);
+        let started =
+            async { TouchServer::start(site.clone(), listen, touch::certificate(settings, listen)?, proxies).await };
+        match started.await {
+            Ok(server) => {
+                eprintln!("touch screens pair at {}/", site.address().unwrap_or_default().url());
+                self.touch = Some(server);
+            }
+            Err(error) => tracing::error!(error = format!("{error:#}"), "the touch screens are not served"),
+        }
+        Some(site)
+    }
+
     async fn add_till(
         &mut self,
         settings: &StoreSettings,
         own: &TillNodeSettings,
         quit: &watch::Sender<bool>,
+        touch: Option<TouchSite>,
     ) -> anyhow::Result<()> {
         let options = ScreenOptions { has_server: self.server.is_some(), ..ScreenOptions::default() };
-        let screen = self.with_screen.then(|| ScreenParts { options, is_counter: own.counter, quit: quit.clone() });
+        let quit = self.with_screen.then(|| quit.clone());
+        let has_screen = quit.is_some() || touch.is_some();
+        let screen = has_screen.then_some(ScreenParts { options, is_counter: own.counter, quit, touch });
         let node = self.till.insert(till::start_till(settings, own, &self.links, screen).await?);
 
         // A till without a server serves its own pages; otherwise the server's pages cover the machine.
@@ -232,6 +266,10 @@ impl RunningNodes {
     }
 
     async fn stop(self) {
+        if let Some(touch) = self.touch {
+            touch.stop().await;
+        }
+        self.hosted.stop().await;
         if let Some(till) = self.till {
             stop(&till.node).await;
         }
@@ -257,12 +295,23 @@ async fn stop(node: &Node) {
     }
 }
 
-/// A cashier must be able to sell without the servers. A service exits instead, so that it is restarted.
-fn sell_despite(error: anyhow::Error, node: &str, with_screen: bool) -> anyhow::Result<()> {
-    if !with_screen {
+fn has_paired_screens(settings: &StoreSettings) -> bool {
+    let is_paired = |till| {
+        let book = PairingBook::in_till_folder(&nodes::till_folder(&settings.data, &settings.store, till));
+        book.screens().is_ok_and(|screens| !screens.is_empty())
+    };
+    settings.touch.is_some() && settings.till_numbers().into_iter().any(is_paired)
+}
+
+/// A cashier must be able to sell without the servers. A service without screens exits, so that it is restarted.
+fn sell_despite(error: anyhow::Error, node: &str, settings: &StoreSettings, with_screen: bool) -> anyhow::Result<()> {
+    if !with_screen && !has_paired_screens(settings) {
         return Err(error);
     }
     tracing::error!(node, error = format!("{error:#}"), "start failed; the till opens anyway");
+    if !with_screen {
+        return Ok(());
+    }
     eprintln!("{node} did not start: {error:#}");
     eprintln!("press Enter to sell without it; no sale is lost. Restart when the cause is fixed");
     std::io::stdin().read_line(&mut String::new())?;
@@ -296,9 +345,9 @@ pub fn claims(settings: &StoreSettings) -> Result<Vec<NodeLock>, ClaimError> {
         settings.head_office.as_ref().map(|hq| hq.data.join(DATABASE_FILE)),
         settings.own_server().map(|_| nodes::server_file(&settings.data, &settings.store)),
         settings.own_print().map(|_| print_node::file(&settings.data, &settings.store)),
-        settings.own_till().map(|own| nodes::till_file(&settings.data, &settings.store, own.number)),
     ];
-    files.iter().flatten().map(|file| NodeLock::take(file)).collect()
+    let tills = settings.till_numbers().into_iter().map(|till| nodes::till_file(&settings.data, &settings.store, till));
+    files.into_iter().flatten().chain(tills).map(|file| NodeLock::take(&file)).collect()
 }
 
 async fn start_server(
@@ -311,9 +360,12 @@ async fn start_server(
         let number = number.parse().map(TillId).with_context(|| format!("\"{number}\" is not a till's number"))?;
         tills.push((till_peer(&settings.store, number), token.clone()));
     }
-    if let Some(till) = settings.own_till().filter(|till| till.server.is_none()) {
-        tills.push((till_peer(&settings.store, till.number), local.token.clone()));
+    let elsewhere = settings.own_till().filter(|till| till.server.is_some()).map(|till| till.number);
+    for number in settings.till_numbers().into_iter().filter(|number| Some(*number) != elsewhere) {
+        tills.push((till_peer(&settings.store, number), local.token.clone()));
     }
+    let others = Arc::new(StaticTokens::new(tills.clone()));
+    let admit = TillsOfProcess { store: settings.store.clone(), token: local.token.clone(), others };
 
     let UplinkRoute { dial, token, credentials } = match &own.hq {
         Some(url) => network_route(settings, url, &own.token, &nodes::store_folder(&settings.data, &settings.store))?,
@@ -327,7 +379,7 @@ async fn start_server(
         dial,
         token,
         credentials,
-        admit: settings.link.admitting(StaticTokens::new(tills.clone())),
+        admit: settings.link.admitting(admit),
         clock: Clock::system(),
         reconnect: STORE_RECONNECT,
         kept: settings.retention(),

@@ -29,7 +29,7 @@ use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 use web::texts::Language;
 
-use crate::nodes;
+use crate::{hosting, nodes};
 
 pub use joined::save_product;
 pub(crate) use joined::{Placement, note_product};
@@ -88,6 +88,8 @@ pub struct StoreSettings {
     pub keep_years: u16,
     pub server: Option<ServerSettings>,
     pub till: Option<TillNodeSettings>,
+    /// Without it this machine serves no touch screens.
+    pub touch: Option<TouchSettings>,
     /// The sections that belong to features.
     #[serde(skip)]
     pub sections: ConfigSections,
@@ -112,6 +114,18 @@ impl StoreSettings {
     /// The section of the print server, if this machine has that role.
     pub fn own_print(&self) -> Option<&PrintSettings> {
         self.sections.get().filter(|_| self.roles.contains(&MachineRole::Print))
+    }
+
+    /// Whether its server starts the tills whose records say that they run on it.
+    pub(crate) fn hosts_tills(&self) -> bool {
+        self.touch.is_some() && self.own_server().is_some() && self.link.tokens
+    }
+
+    /// Lists the tills that have run on this machine, its own first.
+    pub fn till_numbers(&self) -> Vec<TillId> {
+        let own = self.own_till().map(|own| own.number);
+        let hosted = if self.hosts_tills() { hosting::remembered(&self.data, &self.store) } else { Vec::new() };
+        own.into_iter().chain(hosted.into_iter().filter(|number| Some(*number) != own)).collect()
     }
 
     /// Whether the settings and the data share a folder, as those of the first run and of `join` do.
@@ -199,6 +213,13 @@ pub struct ServerSettings {
     /// The label scales of the store.
     #[serde(default)]
     pub scales: Vec<ScaleSetting>,
+}
+
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct TouchSettings {
+    /// Tablets reach the tills of this machine at this address. It has TLS, except for browsers on this machine.
+    pub listen: String,
 }
 
 /// A language, device, protocol or currency that is `None` here is taken from the till's record: see [`crate::outfit`].

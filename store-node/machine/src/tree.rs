@@ -5,6 +5,7 @@
 
 mod screen_options;
 mod server_node;
+mod tiles;
 mod till_node;
 
 pub use till_node::till_peer;

@@ -14,7 +14,7 @@ use domain::receipt::ReceiptKind;
 use futures_util::future::LocalBoxFuture;
 use licence::till::LeaseClient;
 use link::uplink::{Status, UplinkStatus};
-use messages::v1::view::{StatusLight, TillMode, TillView};
+use messages::v1::view::{CounterShown, StatusLight, TillMode, TillView};
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
@@ -91,6 +91,8 @@ impl TerminalWindow {
             correction: None,
             fiscal_warnings: Vec::new(),
             order: None,
+            counter: CounterShown::default(),
+            age_check: None,
             version: 0,
             store,
             till,

@@ -2,7 +2,7 @@
 
 use std::fs::{self, OpenOptions};
 use std::io::{IsTerminal, Write};
-use std::net::TcpListener;
+use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::path::Path;
 
 use anyhow::Context;
@@ -13,7 +13,7 @@ use link::enrolment::ask::enrol;
 use link::enrolment::code::{JoinCode, ServerAddress};
 use link::enrolment::introduction::{Introduction, introduce};
 use link::trust;
-use machine::settings::{self, DATA_FOLDER, FILE_IN_FOLDER};
+use machine::settings::{self, DATA_FOLDER, FILE_IN_FOLDER, first_run};
 use machine::{nodes, run};
 
 const SERVER_LISTEN: &str = "0.0.0.0:7800";
@@ -109,10 +109,12 @@ pub(super) async fn run(JoinArgs { code, listen }: JoinArgs) -> anyhow::Result<(
         TcpListener::bind(&listen)
             .with_context(|| format!("cannot listen on \"{listen}\"; choose another address with --listen"))?;
     }
+    let host = listen.parse().map_or(Ipv4Addr::UNSPECIFIED.into(), |address: SocketAddr| address.ip());
+    let touch = first_run::touch_section(SocketAddr::new(host, first_run::TOUCH_PORT))?;
     let file = OpenOptions::new().write(true).create_new(true).open(FILE_IN_FOLDER);
     let file = file.with_context(|| format!("cannot write {FILE_IN_FOLDER} in this folder"))?;
 
-    let settings_text = machine.settings(&code.server, &listen);
+    let settings_text = machine.settings(&code.server, &listen) + &touch;
     if let Err(error) = save_and_enrol(file, &settings_text, &machine, &code, &introduction).await {
         fs::remove_file(FILE_IN_FOLDER).ok();
         fs::remove_dir_all(DATA_FOLDER).ok();

@@ -12,7 +12,7 @@ use web::places::store_names;
 use web::rights::KeepOwnAccount;
 
 use super::grants::role_name;
-use super::{AccessState, ME, qr};
+use super::{AccessState, ME};
 use crate::people::{self, Account};
 use crate::second_factor::{self, FactorSecret, SECRET_BYTES};
 use crate::{account_changes, factor_codes};
@@ -97,7 +97,7 @@ fn factor_setup_section(page: &OwnAccountPage, refused_form: &FormData) -> Secti
     let address = format!("otpauth://totp/{issuer}:{}?secret={key}&issuer={issuer}", escaped(&page.principal.name));
 
     let mut section = Section::new(page.tr("field-second-factor")).note(page.tr("me-factor-off"));
-    section.html = qr::picture(page.tr("me-qr"), &address).unwrap_or_default();
+    section.html = web::qr::picture(page.tr("me-qr"), &address).unwrap_or_default();
     section.facts.push((page.tr("me-key"), key.clone()));
     section.forms.push(factor_form(page, "factor_on", "me-turn-on").hidden("secret", key));
     section

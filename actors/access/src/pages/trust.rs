@@ -17,12 +17,11 @@ use web::console;
 use web::http_error::{HttpError, HttpResult};
 use web::menu::{MenuGroup, MenuItem};
 use web::page::AppState;
+use web::qr;
 use web::rights::{KeepOwnAccount, ViewStores};
 use web::routes::{GuardedRoute, get};
 use web::site::{Banner, Pages, Site};
 use web::texts::{Language, Localizer, Texts};
-
-use super::qr;
 
 const DOWNLOAD: &str = "/trust/openstore.crt";
 const HTTPS_PORT: u16 = 443;

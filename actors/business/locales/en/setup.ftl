@@ -136,3 +136,6 @@ sample-show = Sample film
 sample-adult = Adult
 sample-child = Child
 setup-advice = Go through the remaining steps, so that your till has items, taxes and a cashier.
+ready-open-till = Open the till
+ready-touch-screen = Press “Open the till”, and pair this browser as its touch screen.
+ready-both-screens = Press “Open the till” for its touch screen, or go to the terminal in which you started OpenStore.

@@ -33,6 +33,16 @@ pub struct RunningStore {
     pub product: Product,
     /// It changes nothing if the store has a menu or a hall already.
     pub add_samples: Arc<dyn Fn(StoreSamples) -> BoxFuture<'static, anyhow::Result<()>> + Send + Sync>,
+    /// It is `None` if the process serves no touch screens.
+    pub touch_till: Option<TouchTillDoor>,
+}
+
+/// Leads the owner's browser to the touch screen of till 1.
+#[derive(Clone)]
+pub struct TouchTillDoor {
+    pub port: u16,
+    pub is_encrypted: bool,
+    pub make_code: Arc<dyn Fn() -> std::io::Result<String> + Send + Sync>,
 }
 
 /// A restaurant or a venue needs these beside items before it can sell.
@@ -96,6 +106,10 @@ impl FirstRun {
     /// Returns the product that the store server runs, if it has started.
     pub(super) fn running_product(&self) -> Option<Product> {
         self.running.borrow().as_ref().map(|store| store.product)
+    }
+
+    pub(super) fn touch_till(&self) -> Option<TouchTillDoor> {
+        self.running.borrow().as_ref()?.touch_till.clone()
     }
 
     /// Has the store server and the till started; `None` if they do not run in time.

@@ -1,5 +1,7 @@
 //! The last step, with the first till's devices and a test print, and the page that says how to make the first sale.
 
+use actix_web::http::header::LOCATION;
+use actix_web::{HttpRequest, HttpResponse};
 use askama::Template;
 use domain::country::Country;
 use domain::ids::{TillAddress, TillId};
@@ -7,6 +9,7 @@ use domain::validation::ValidationError;
 use messages::v1::business::{Business, TillRecord};
 use messages::v1::licence::Product;
 use web::body::FormBody;
+use web::channel::{is_from_this_machine, requested_host};
 use web::forms::FormData;
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::redirect;
@@ -16,6 +19,7 @@ use super::{PATH, SetupPage, SetupStep, back_to_start, items, render_step};
 use crate::devices::{self, DevicesForm, OutcomeNotice};
 use crate::settings::form::{FormError, FormState};
 
+pub(super) const OPEN_TILL: &str = "/setup/open-till";
 const TEST_PRINT: &str = "test-print";
 
 #[derive(Template)]
@@ -94,6 +98,7 @@ struct ReadyTemplate {
     l10n: Localizer,
     title: String,
     needs_restart: bool,
+    has_touch_till: bool,
     steps: Vec<String>,
     links: Vec<NextLink>,
 }
@@ -107,8 +112,14 @@ pub(super) async fn ready(page: &SetupPage, business: &Business) -> HttpResult {
     let l10n = page.l10n;
     let product = page.site.directory().profile(&page.first_run.store).product.unwrap_or(business.product);
     let cashier = page.settings.tills.first_cashier().await?;
+    let has_touch_till = page.first_run.touch_till().is_some();
     let mut steps = vec![
-        l10n.tr(if page.first_run.has_screen { "ready-screen" } else { "ready-no-screen" }),
+        l10n.tr(match (page.first_run.has_screen, has_touch_till) {
+            (true, true) => "ready-both-screens",
+            (true, false) => "ready-screen",
+            (false, true) => "ready-touch-screen",
+            (false, false) => "ready-no-screen",
+        }),
         match cashier {
             Some(cashier) => l10n.tr_with("ready-sign-on", [("number", cashier.number.0.into())]),
             None => l10n.tr("ready-link-cashiers"),
@@ -125,10 +136,21 @@ pub(super) async fn ready(page: &SetupPage, business: &Business) -> HttpResult {
         l10n,
         title: l10n.tr_with("ready-title", [("name", business.name.as_str().into())]),
         needs_restart: page.first_run.running_product().is_some_and(|running| running != product),
+        has_touch_till,
         steps,
         links: next_links(&l10n, product),
     };
     page.render_console(&page.tr("setup-menu"), PATH, None, &body)
+}
+
+/// Sends the browser to the till's own port, with a code that pairs it.
+pub(super) async fn open_till(page: SetupPage, request: HttpRequest) -> HttpResult {
+    let door = page.first_run.touch_till().ok_or_else(HttpError::no_such_page)?;
+    let host = requested_host(&request).ok_or_else(HttpError::no_such_page)?;
+    let code = (door.make_code)().map_err(HttpError::internal)?;
+    let scheme = if door.is_encrypted && !is_from_this_machine(&request) { "https" } else { "http" };
+    let address = format!("{scheme}://{}:{}/?code={code}", host.host(), door.port);
+    Ok(HttpResponse::SeeOther().insert_header((LOCATION, address)).finish())
 }
 
 fn next_links(l10n: &Localizer, product: Product) -> Vec<NextLink> {

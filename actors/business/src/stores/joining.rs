@@ -25,6 +25,7 @@ use web::forms::lenient::Lenient;
 use web::forms::{FormData, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
+use web::page_layout::redirect;
 use web::rights::OperateTills;
 use web::texts::Localizer;
 
@@ -32,7 +33,7 @@ use super::board::StoreBoard;
 use super::list::{self, StoreFilter};
 use super::ports::MachineContact;
 use super::store::StoreRecordForm;
-use super::{ADD_STORE, ADD_TILL, FormDraft, FormRejection, LIST, StoreOrTill, StoresState};
+use super::{ADD_STORE, ADD_TILL, FormDraft, FormRejection, LIST, StoreOrTill, StoresState, TILL};
 use super::{products, store_address, till_address, till_title};
 use crate::controls::FormControl;
 use crate::devices::OutcomeNotice;
@@ -41,6 +42,8 @@ use crate::settings::taxes;
 
 /// The field in which the owner corrects the server's address.
 const SERVER: &str = "server";
+/// This choice makes the store's server run the new till.
+const ON_SERVER: &str = "store-server";
 
 #[derive(Template)]
 #[template(path = "stores/dialog.html")]
@@ -173,7 +176,7 @@ pub(super) async fn issue_for_till<R>(
     if till.is_closed {
         return Err(conflict(&page.l10n, "join-closed"));
     }
-    if server.local_tills.contains(&till.number) {
+    if till.is_hosted || server.local_tills.contains(&till.number) {
         return Err(conflict(&page.l10n, "till-is-local"));
     }
 
@@ -307,6 +310,8 @@ async fn till_dialog(page: &Page<OperateTills, StoresState>, draft: FormDraft) -
         controls: vec![
             control("store", "till-store").among(stores),
             control("name", "till-name").placeholder(l10n.tr("till-name-optional")),
+            control("machine", "till-runs-on")
+                .among([choice("", l10n.tr("till-runs-alone")), choice(ON_SERVER, l10n.tr("till-runs-on-server"))]),
         ],
         folded: Vec::new(),
         code: None,
@@ -318,6 +323,7 @@ async fn till_dialog(page: &Page<OperateTills, StoresState>, draft: FormDraft) -
 pub(super) struct NewTillForm {
     store: String,
     name: String,
+    machine: String,
 }
 
 async fn create_till(
@@ -326,6 +332,10 @@ async fn create_till(
     form: &NewTillForm,
 ) -> Result<TillRecord, FormRejection> {
     let server = ready_server(page, store)?;
+    let is_hosted = form.machine == ON_SERVER;
+    if is_hosted && !server.hosts_tills {
+        return Err(conflict(&page.l10n, "join-cannot-host"));
+    }
     let _editing = page.editing.lock().await;
     // A till may have a key or a token before it has a record.
     let recorded: Vec<TillId> = page.records.directory().tills_of(&store.code).map(|till| till.number).collect();
@@ -335,7 +345,7 @@ async fn create_till(
         return Err(conflict(&page.l10n, "join-no-number"));
     }
 
-    let till = TillRecord { name: form.name.clone(), ..TillRecord::new(store.code.clone(), TillId(number)) };
+    let till = TillRecord { name: form.name.clone(), is_hosted, ..TillRecord::new(store.code.clone(), TillId(number)) };
     page.records.put_till(&page.principal.name, &till).await?;
     Ok(till)
 }
@@ -347,6 +357,7 @@ pub(super) async fn add_till(
     let store = StoreOrTill { store: form.store.clone(), till: None, done: String::new() }.store(&page)?;
 
     match create_till(&page, &store, &form).await {
+        Ok(till) if till.is_hosted => Ok(redirect(&till_address(TILL, &till))),
         Ok(till) => Ok(resend_form_to(till_address(LIST, &till))),
         Err(rejection) => till_dialog(&page, FormDraft::rejected(&page.l10n, form.pairs, rejection)?).await,
     }

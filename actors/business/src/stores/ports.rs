@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use domain::ids::{StoreId, TillId};
+use domain::ids::{StoreId, TillAddress, TillId};
 use domain::money::Money;
 use futures_util::future::BoxFuture;
-use messages::v1::machines::{ServerSetup, TillInvitation, TillSetup};
+use messages::v1::machines::{ScreenRole, ServerSetup, TillInvitation, TillSetup};
 use messages::v1::view::TillMode;
 use sea_orm::DbErr;
 
@@ -22,6 +22,21 @@ pub trait ChainPorts: Send + Sync + 'static {
         &'a self,
         store: &'a StoreId,
         invitation: TillInvitation,
+        who: &'a str,
+    ) -> BoxFuture<'a, Result<(), OrderRefused>>;
+
+    /// Returns the code by which one browser can pair with the till. The till must be online.
+    fn pair_screen<'a>(
+        &'a self,
+        till: &'a TillAddress,
+        role: ScreenRole,
+        who: &'a str,
+    ) -> BoxFuture<'a, Result<String, OrderRefused>>;
+
+    fn revoke_screen<'a>(
+        &'a self,
+        till: &'a TillAddress,
+        id: &'a str,
         who: &'a str,
     ) -> BoxFuture<'a, Result<(), OrderRefused>>;
 }

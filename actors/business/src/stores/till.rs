@@ -19,6 +19,7 @@ use web::texts::{Language, Localizer};
 
 use super::board::{StoreBoard, TillRow, TillSummary};
 use super::ports::MachineStatus;
+use super::screens::{self, ScreensCard, ScreensChange};
 use super::{FormDraft, FormRejection, LIST, STORE, StoreOrTill, StoresState, TILL};
 use super::{languages, non_empty, store_address, till_address, till_title};
 use crate::checks::check_till;
@@ -42,6 +43,7 @@ struct TillPage<'a> {
     controls: Vec<FormControl>,
     devices: DevicesForm,
     keys: KeysForm,
+    screens: ScreensCard,
     stamp: String,
     may_edit: bool,
     /// Whether it runs on its store server's machine, and so has no key.
@@ -93,7 +95,7 @@ fn all_controls<R>(page: &Page<R, StoresState>, till: &TillRecord, values: &Form
 
 fn is_local<R>(page: &Page<R, StoresState>, till: &TillRecord) -> bool {
     let server = page.chain.machine(till.store.as_str()).and_then(|machine| machine.server);
-    server.is_some_and(|server| server.local_tills.contains(&till.number))
+    till.is_hosted || server.is_some_and(|server| server.local_tills.contains(&till.number))
 }
 
 /// Lists what the owner should know about the till's machine now.
@@ -129,6 +131,15 @@ fn notes(l10n: &Localizer, status: TillSummary, machine: Option<&MachineStatus>)
 }
 
 async fn render<R>(page: &Page<R, StoresState>, subject: &StoreOrTill, draft: FormDraft) -> HttpResult {
+    render_after(page, subject, draft, ScreensChange::Nothing).await
+}
+
+async fn render_after<R>(
+    page: &Page<R, StoresState>,
+    subject: &StoreOrTill,
+    draft: FormDraft,
+    screens_change: ScreensChange,
+) -> HttpResult {
     let l10n = page.l10n;
     let store = subject.store(page)?;
     let till = subject.till(page)?;
@@ -175,6 +186,7 @@ async fn render<R>(page: &Page<R, StoresState>, subject: &StoreOrTill, draft: Fo
             &setup.keys.unwrap_or_default(),
             row.address.clone(),
         ),
+        screens: ScreensCard::new(&board, &till, screens_change),
         row,
         controls,
         devices,
@@ -206,6 +218,14 @@ pub(super) async fn submit(
         let outcome = keys::send(&*page.devices, page.l10n.language(), &till, &form.pairs, &page.principal.name).await;
         return render(&page, &subject, FormDraft { values: current, outcome: Some(outcome), ..FormDraft::default() })
             .await;
+    }
+    if [screens::PAIR, screens::UNPAIR].contains(&action) {
+        drop(editing);
+        let draft = FormDraft { values: current, ..FormDraft::default() };
+        return match screens::carry_out(&page, &till, &form.pairs).await? {
+            Ok(change) => render_after(&page, &subject, draft, change).await,
+            Err(refusal) => render(&page, &subject, FormDraft { outcome: Some(refusal), ..draft }).await,
+        };
     }
     let is_saving = matches!(action, "save" | "print" | "check");
     if is_saving

@@ -811,3 +811,44 @@ report-less-deposits = Less deposits
 report-less-debts = Less debts paid
 report-sold = Sold
 refusal-serial-sold = receipt { $name } has sold this number: return it, or key -
+## Mailed receipts, self-checkout and touch screens
+key-mail = mail receipt
+form-mail = Mail the last receipt
+field-mail = Mail address
+done-mailed = Receipt { $n } is on its way by mail
+refusal-mail-unreachable = not mailed: no line to the head office. Print a copy
+refusal-mail-not-set-up = not mailed: the head office has no mail server
+refusal-bad-mail-address = this is not a mail address
+refusal-age-not-checked = an attendant must check the buyer's age first
+form-attend = For staff
+lead-attend = Scan your badge, or key your number and PIN.
+banner-touch = A touch screen has this till. Esc takes it over
+
+## Why the drawer differs
+causes-title = The likeliest causes. Check one before you correct it.
+cause-correct = correct
+cause-receipts = { $n ->
+    [1] See receipt { $numbers }.
+   *[other] See receipts { $numbers }.
+}
+cause-cash-was-card = { $amount } was keyed as cash, but paid by card
+cause-card-was-cash = { $amount } was keyed as card, but paid in cash
+cause-wrong-note = Change was given for { $amount }, but the note was { $other }
+cause-change-kept = The change of { $amount } was not handed over
+cause-refund-kept = A refund of { $amount } was not paid out
+cause-sale-twice = A sale of { $amount } was rung up twice: return one
+cause-cancelled-paid = A sale of { $amount } was paid, but cancelled
+cause-pickup-twice = A pickup of { $amount } was keyed twice
+cause-loan-twice = Cash in of { $amount } was keyed twice
+cause-in-as-out = { $amount } was put in, but keyed as cash out
+cause-out-as-in = { $amount } was taken out, but keyed as cash in
+cause-move-mistyped = { $other } was moved, but { $amount } was keyed
+cause-float-mistyped = The float was { $other }, but { $amount } was keyed
+cause-out-not-keyed = { $amount } was taken out, but not keyed
+cause-in-not-keyed = { $amount } was put in, but not keyed
+cause-miscounted = The notes or coins of { $amount } were miscounted
+cause-count-mistyped = The count was { $amount }, and was mistyped
+cause-no-correction = No entry corrects this. Tell your manager what you found
+cause-books-only = This corrects only the books: move no cash, and say why
+ask-retender = Was receipt { $n } really paid by { $tender }? It is then returned and rung up again.
+ask-retender-other = No, it was receipt { $n }

@@ -818,3 +818,44 @@ report-less-deposits = Минус авансы
 report-less-debts = Минус оплата долгов
 report-sold = Продано
 refusal-serial-sold = этот номер продан по чеку { $name }: верните или введите -
+## Mailed receipts, self-checkout and touch screens
+key-mail = чек на почту
+form-mail = Отправить последний чек
+field-mail = Адрес почты
+done-mailed = Чек { $n } отправляется на почту
+refusal-mail-unreachable = не отправлен: нет связи с офисом. Напечатайте копию
+refusal-mail-not-set-up = не отправлен: в офисе не настроена почта
+refusal-bad-mail-address = это не адрес почты
+refusal-age-not-checked = сначала сотрудник должен проверить возраст
+form-attend = Для сотрудников
+lead-attend = Отсканируйте бейдж или введите номер и PIN-код.
+banner-touch = Кассой управляет сенсорный экран. Esc — перехватить
+
+## Why the drawer differs
+causes-title = Вероятные причины. Проверьте, прежде чем исправлять.
+cause-correct = исправить
+cause-receipts = { $n ->
+    [1] Посмотрите чек { $numbers }.
+   *[other] Посмотрите чеки { $numbers }.
+}
+cause-cash-was-card = { $amount } пробили наличными, а платили картой
+cause-card-was-cash = { $amount } пробили картой, а платили наличными
+cause-wrong-note = Сдачу дали с { $amount }, а купюра была { $other }
+cause-change-kept = Сдачу { $amount } не отдали
+cause-refund-kept = Возврат { $amount } не выплатили
+cause-sale-twice = Продажу на { $amount } пробили дважды: верните одну
+cause-cancelled-paid = Чек на { $amount } оплатили, но отменили
+cause-pickup-twice = Изъятие { $amount } ввели дважды
+cause-loan-twice = Внесение { $amount } ввели дважды
+cause-in-as-out = { $amount } внесли, а ввели как изъятие
+cause-out-as-in = { $amount } изъяли, а ввели как внесение
+cause-move-mistyped = Переложили { $other }, а ввели { $amount }
+cause-float-mistyped = Размен был { $other }, а ввели { $amount }
+cause-out-not-keyed = { $amount } изъяли, но не ввели
+cause-in-not-keyed = { $amount } внесли, но не ввели
+cause-miscounted = Неверно сосчитан номинал { $amount }
+cause-count-mistyped = Насчитали { $amount }, но ввели с опечаткой
+cause-no-correction = Записью это не исправить. Сообщите старшему
+cause-books-only = Исправляется только учёт: деньги не трогайте, укажите причину
+ask-retender = Чек { $n } на самом деле оплачен так: { $tender }? Тогда он будет возвращён и пробит заново.
+ask-retender-other = Нет, это чек { $n }

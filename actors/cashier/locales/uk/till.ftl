@@ -820,3 +820,44 @@ report-less-deposits = Мінус аванси
 report-less-debts = Мінус сплата боргів
 report-sold = Продано
 refusal-serial-sold = цей номер продано за чеком { $name }: поверніть або введіть -
+## Mailed receipts, self-checkout and touch screens
+key-mail = чек на пошту
+form-mail = Надіслати останній чек
+field-mail = Адреса пошти
+done-mailed = Чек { $n } надсилається на пошту
+refusal-mail-unreachable = не надіслано: немає зв’язку з офісом. Надрукуйте копію
+refusal-mail-not-set-up = не надіслано: в офісі не налаштовано пошту
+refusal-bad-mail-address = це не адреса пошти
+refusal-age-not-checked = спершу працівник має перевірити вік
+form-attend = Для працівників
+lead-attend = Відскануйте бейдж або введіть номер і PIN-код.
+banner-touch = Касою керує сенсорний екран. Esc — перехопити
+
+## Why the drawer differs
+causes-title = Імовірні причини. Перевірте, перш ніж виправляти.
+cause-correct = виправити
+cause-receipts = { $n ->
+    [1] Перегляньте чек { $numbers }.
+   *[other] Перегляньте чеки { $numbers }.
+}
+cause-cash-was-card = { $amount } пробили готівкою, а платили карткою
+cause-card-was-cash = { $amount } пробили карткою, а платили готівкою
+cause-wrong-note = Решту дали з { $amount }, а купюра була { $other }
+cause-change-kept = Решту { $amount } не віддали
+cause-refund-kept = Повернення { $amount } не виплатили
+cause-sale-twice = Продаж на { $amount } пробили двічі: поверніть один
+cause-cancelled-paid = Чек на { $amount } оплатили, але скасували
+cause-pickup-twice = Вилучення { $amount } ввели двічі
+cause-loan-twice = Внесення { $amount } ввели двічі
+cause-in-as-out = { $amount } внесли, а ввели як вилучення
+cause-out-as-in = { $amount } вилучили, а ввели як внесення
+cause-move-mistyped = Переклали { $other }, а ввели { $amount }
+cause-float-mistyped = Розмін був { $other }, а ввели { $amount }
+cause-out-not-keyed = { $amount } вилучили, але не ввели
+cause-in-not-keyed = { $amount } внесли, але не ввели
+cause-miscounted = Неправильно пораховано номінал { $amount }
+cause-count-mistyped = Нарахували { $amount }, але ввели з помилкою
+cause-no-correction = Записом цього не виправити. Повідомте старшого
+cause-books-only = Виправляється лише облік: гроші не чіпайте, вкажіть причину
+ask-retender = Чек { $n } насправді оплачено так: { $tender }? Тоді його буде повернено й пробито знову.
+ask-retender-other = Ні, це чек { $n }

@@ -1,5 +1,7 @@
 //! One run of the screen, from opening the terminal to restoring it.
 
+mod touching;
+
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 use std::io;
@@ -18,6 +20,7 @@ use tui::display::ScreenOutput;
 use tui::input::{CommandFailure, InputEvent, InputStream, ScreenEffect, ScreenInput};
 use tui::key::{KeyCode, KeyEventKind};
 use tui::plugin::{PluginEffect, ScreenPlugin};
+use tui::tap::Tap;
 use tui::wedge::{KeyboardWedge, character};
 
 use super::asking::{TillResponse, answer};
@@ -27,6 +30,7 @@ use crate::model::view_model;
 use crate::screen::{Screen, ScreenStage};
 use crate::shop::ShopKeys;
 use crate::texts::ScreenTexts;
+use touching::TouchSession;
 
 /// Most keys and scans queued while a command is in flight: half a minute of the fastest scanning.
 const INPUTS_MAX: usize = 256;
@@ -68,6 +72,7 @@ pub(super) struct ScreenSession {
     texts: ScreenTexts,
     screen: Screen,
     plugin: Option<Box<dyn ScreenPlugin>>,
+    touch: Option<TouchSession>,
     wedge: KeyboardWedge,
     inputs: VecDeque<ScreenInput>,
     in_flight: Option<SentCommand>,
@@ -100,6 +105,7 @@ impl ScreenSession {
             wedge: KeyboardWedge::new(ports.options.scanner.clone(), Instant::now()),
             searches: SearchRunner::new(ports.options.finder.clone()),
             plugin: ports.options.plugin.as_ref().map(|make| make(ports.options.language)),
+            touch: ports.options.touch.clone().map(TouchSession::new),
             ports,
             display,
             keys,
@@ -128,9 +134,11 @@ impl ScreenSession {
     }
 
     async fn event_loop(&mut self) -> io::Result<()> {
+        self.screen.begin_scenes_at(rand::random());
         let mut clock = tokio::time::interval(CLOCK_PERIOD);
         clock.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
+            self.follow_controller();
             while self.in_flight.is_none()
                 && self.lookup.is_none()
                 && !self.plugin.as_ref().is_some_and(|plugin| plugin.is_busy())
@@ -141,11 +149,13 @@ impl ScreenSession {
                 }
             }
 
+            self.attend()?;
             let settle_at = self.wedge.deadline();
             let draw_at = self.draw_at();
             let answer = OptionFuture::from(self.in_flight.as_mut().map(|sent| &mut sent.answer));
             let known = OptionFuture::from(self.lookup.as_mut());
             let plugin_changed = OptionFuture::from(self.plugin.as_mut().map(|plugin| plugin.changed()));
+            let touched = OptionFuture::from(self.touch.as_mut().map(TouchSession::next));
             tokio::select! {
                 biased;
                 Some(answer) = answer => self.answered(answer)?,
@@ -158,6 +168,7 @@ impl ScreenSession {
                     Some(event) => self.on_event(event?)?,
                     None => return Ok(()),
                 },
+                Some(change) = touched => self.on_touch(change)?,
                 Some(data) = self.scans.recv() => self.on_event(InputEvent::Scan(data))?,
                 changed = self.ports.views.changed(), if !self.views_ended => {
                     self.views_ended = changed.is_err();
@@ -171,7 +182,7 @@ impl ScreenSession {
                     let mut inputs = VecDeque::new();
                     let now = Instant::now();
                     self.wedge.settle(now, &mut inputs);
-                    self.queue(inputs, now)?;
+                    self.queue_from_terminal(inputs, now)?;
                 }
                 (text, items) = self.searches.found() => {
                     let view = self.view();
@@ -184,6 +195,7 @@ impl ScreenSession {
                     self.refresh_language();
                     self.refresh_shop_settings();
                     self.repeat_cancel();
+                    self.count_idle_second()?;
                     self.needs_redraw = true;
                 }
             }
@@ -249,12 +261,12 @@ impl ScreenSession {
                 }
                 self.screen.too_fast();
                 self.needs_redraw = true;
-                self.display.bell()?;
+                self.bell()?;
             }
             InputEvent::Key(key, at) => {
                 let mut inputs = VecDeque::new();
                 self.wedge.press(key, at, &mut inputs);
-                self.queue(inputs, at)?;
+                self.queue_from_terminal(inputs, at)?;
             }
             InputEvent::Scan(data) => {
                 let mut inputs = VecDeque::new();
@@ -271,7 +283,7 @@ impl ScreenSession {
         let unread = self.prompted_at.is_some_and(|prompted| at < prompted + READ_MIN) && self.screen.asks_yes_or_no();
         if unread && inputs.iter().any(|input| matches!(input, ScreenInput::Key(_))) {
             disarm(&mut inputs);
-            self.display.bell()?;
+            self.bell()?;
         }
         self.inputs.extend(inputs);
         self.filter_inputs_for_terminal()
@@ -284,16 +296,21 @@ impl ScreenSession {
         let view = self.view();
         let is_terminal_busy =
             self.in_flight.is_some() && self.screen.stage(&view) == (ScreenStage::Terminal { lost: false });
-        if !is_terminal_busy || !self.inputs.iter().any(|input| matches!(input, ScreenInput::Key(_))) {
+        let acts = |input: &ScreenInput| matches!(input, ScreenInput::Key(_) | ScreenInput::Tap(_));
+        if !is_terminal_busy || !self.inputs.iter().any(acts) {
             return Ok(());
         }
-        let is_escape = |input: &&ScreenInput| matches!(input, ScreenInput::Key(key) if key.code == KeyCode::Esc);
+        let is_escape = |input: &&ScreenInput| match input {
+            ScreenInput::Key(key) => key.code == KeyCode::Esc,
+            ScreenInput::Tap(seen) => seen.tap == Tap::Back,
+            _ => false,
+        };
         let escape = self.inputs.iter().find(is_escape).cloned();
         disarm(&mut self.inputs);
         self.needs_redraw = true;
         match escape.and_then(|key| self.screen.reduce(&view, key)) {
             Some(ScreenEffect::CancelTerminal) => self.ports.options.cancel.ask(),
-            _ => self.display.bell()?,
+            _ => self.bell()?,
         }
         Ok(())
     }
@@ -305,8 +322,9 @@ impl ScreenSession {
         self.needs_redraw = true;
         self.screen.follow(&view);
         let effect = match &mut self.plugin {
-            Some(plugin) => plugin.on_input(&mut self.screen, &view, input),
-            None => Some(PluginEffect::Pass(input)),
+            // A browser does not show a product's own screen.
+            Some(plugin) if !self.screen.touch.is_in_control => plugin.on_input(&mut self.screen, &view, input),
+            _ => Some(PluginEffect::Pass(input)),
         };
         let Some(input) = self.act_for_plugin(&view, effect)? else { return Ok(false) };
         let action = self.screen.reduce(&view, input);
@@ -346,7 +364,7 @@ impl ScreenSession {
                 let known = timeout(LOOK_UP_TIMEOUT, found).map(|items| items.ok().flatten().unwrap_or_default());
                 self.lookup = Some(known.boxed_local());
             }
-            Some(ScreenEffect::Bell) => self.display.bell()?,
+            Some(ScreenEffect::Bell) => self.bell()?,
             Some(ScreenEffect::Leave) => return Ok(true),
             Some(ScreenEffect::Search(text)) => self.searches.search(text),
             Some(ScreenEffect::CancelTerminal) => self.ports.options.cancel.ask(),
@@ -407,6 +425,7 @@ impl ScreenSession {
         if let Some(plugin) = &mut self.plugin {
             plugin.present(&self.screen, &view, now, &mut model);
         }
+        self.draw_touch(&view, now, busy, &mut model);
         self.display.draw(&model)?;
         self.drawn_at = Some(Instant::now());
         self.needs_redraw = false;
@@ -428,7 +447,7 @@ impl ScreenSession {
 /// beginning, the end of a barcode would look like an amount.
 fn disarm(inputs: &mut VecDeque<ScreenInput>) {
     inputs.retain_mut(|input| {
-        let ScreenInput::Key(key) = *input else { return true };
+        let ScreenInput::Key(key) = *input else { return !matches!(input, ScreenInput::Tap(_)) };
         *input = ScreenInput::Early(key);
         let may_be_code = character(&key).is_some() || matches!(key.code, KeyCode::Enter | KeyCode::Tab);
         may_be_code && key.kind == KeyEventKind::Press

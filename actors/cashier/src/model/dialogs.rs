@@ -1,6 +1,7 @@
 //! Picks the open dialog, and builds those for forms, menus and confirmations.
 
 mod asking;
+mod causes;
 mod help;
 mod lists;
 mod orders;
@@ -102,7 +103,7 @@ fn sign_on(screen: &Screen, view: &TillView, texts: &ScreenTexts, now: DateTime<
     dialog
 }
 
-fn form(form: &FormDialog, view: &TillView, texts: &ScreenTexts) -> Dialog {
+pub(crate) fn form(form: &FormDialog, view: &TillView, texts: &ScreenTexts) -> Dialog {
     let mut rows: Vec<DialogRow> = Vec::new();
     let FormLayout { title, lead, .. } = form.kind.layout();
     if let Some(lead) = lead {
@@ -159,8 +160,9 @@ fn confirmation(question: &Confirmation, screen: &Screen, view: &TillView, texts
         }
         Confirmation::CloseExpired => (texts.tr("ask-close-expired"), vec![text("ask-close-expired-what")]),
         Confirmation::Number { number, .. } => return unusual_number(*number, view, texts),
-        Confirmation::CloseShift { counted, over_short } => {
+        Confirmation::CloseShift { counted, over_short, causes } => {
             let mut rows = reports::count_rows(counted.amount, *over_short, texts);
+            rows.extend(causes::rows(causes, texts));
             rows.extend([DialogRow::Blank, text(if cannot_print { "paper-close" } else { "ask-close-what" })]);
             return warning_dialog(texts.tr("ask-close"), rows, texts.tr("foot-close-shift"));
         }
@@ -175,6 +177,9 @@ fn confirmation(question: &Confirmation, screen: &Screen, view: &TillView, texts
             texts.tr("order-cancel") + "?",
             vec![DialogRow::Text(orders::title(order, texts)), text("ask-cancel-order")],
         ),
+        Confirmation::Retender { receipt, tender, others } => {
+            (texts.tr("menu-correct"), causes::retender_rows(*receipt, *tender, others, texts))
+        }
         Confirmation::CorrectTender(sale) => return tender_correction(sale, screen, texts),
         Confirmation::Leave if screen.has_server => {
             (texts.tr("ask-leave"), vec![text("ask-leave-what"), DialogRow::Blank, text("ask-leave-server")])

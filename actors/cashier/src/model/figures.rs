@@ -43,10 +43,7 @@ pub(super) fn figures(screen: &Screen, view: &TillView, stage: ScreenStage, text
 /// half of an exchange.
 fn closed(receipt: &Receipt, returned: Option<&Receipt>, texts: &ScreenTexts) -> LargeFigures {
     let is_sale = receipt.kind == ReceiptKind::Sale;
-    let is_money = |paid: &&ReceiptTender| !matches!(paid.tender, TenderKind::Points | TenderKind::Exchange);
-    let refund = if is_sale { returned } else { Some(receipt) };
-    let refunds: Vec<&ReceiptTender> = refund.into_iter().flat_map(|refund| &refund.tenders).filter(is_money).collect();
-
+    let refunds = refunds(receipt, returned);
     let paid = receipt.tenders.iter().filter(|paid| is_sale && !paid.amount.is_zero());
     let ways = [
         ("paid-by", tender_list(receipt, paid, texts)),
@@ -61,8 +58,8 @@ fn closed(receipt: &Receipt, returned: Option<&Receipt>, texts: &ScreenTexts) ->
     };
 
     // The big figure is what leaves the drawer, and nothing else.
-    let cash: Money = refunds.iter().filter(|paid| paid.tender == TenderKind::Cash).map(|paid| paid.amount).sum();
-    let label = texts.tr(if is_sale && cash.is_zero() { "change" } else { "cash-back" });
+    let cash = cash_to_hand_over(receipt, returned);
+    let label = texts.tr(if is_sale && cash == receipt.change { "change" } else { "cash-back" });
     let mut notes = closing_notes(receipt, texts);
     let change = LargeFigure {
         label,
@@ -70,10 +67,22 @@ fn closed(receipt: &Receipt, returned: Option<&Receipt>, texts: &ScreenTexts) ->
         second: notes.next().unwrap_or_default(),
         third: notes.next().unwrap_or_default(),
         fourth: notes.next().unwrap_or_default(),
-        amount: texts.money(receipt.change + cash),
+        amount: texts.money(cash),
         stressed: true,
     };
     LargeFigures { left: head, middle: None, right: change }
+}
+
+fn refunds<'a>(receipt: &'a Receipt, returned: Option<&'a Receipt>) -> Vec<&'a ReceiptTender> {
+    let is_money = |paid: &&ReceiptTender| !matches!(paid.tender, TenderKind::Points | TenderKind::Exchange);
+    let refund = if receipt.kind == ReceiptKind::Sale { returned } else { Some(receipt) };
+    refund.into_iter().flat_map(|refund| &refund.tenders).filter(is_money).collect()
+}
+
+/// Returns the change and the cash refund of a closed receipt. `returned` is the other half of an exchange.
+pub(crate) fn cash_to_hand_over(receipt: &Receipt, returned: Option<&Receipt>) -> Money {
+    let in_cash = refunds(receipt, returned).into_iter().filter(|paid| paid.tender == TenderKind::Cash);
+    receipt.change + in_cash.map(|paid| paid.amount).sum::<Money>()
 }
 
 /// Lists what the cashier may tell the customer: the savings, a coupon, and the balances.
@@ -92,14 +101,18 @@ fn tender_list<'a>(receipt: &Receipt, tenders: impl Iterator<Item = &'a ReceiptT
     tenders.map(|paid| labelled(texts, &key(paid), paid.amount)).collect::<Vec<_>>().join(" + ")
 }
 
-/// "3 lines, 7 pieces". A weighed line is one piece, and a deposit is none.
-fn line_and_piece_count(lines: &[ReceiptLine], texts: &ScreenTexts) -> String {
-    let live = || lines.iter().filter(|line| !line.voided);
+/// A weighed line is one piece, and a deposit is none.
+pub(crate) fn piece_count<'a>(lines: impl IntoIterator<Item = &'a ReceiptLine>) -> i64 {
     let pieces = |line: &ReceiptLine| {
         if line.unit.is_piece() && line.quantity.is_whole() { line.quantity.thousandths() / 1_000 } else { 1 }
     };
-    let pieces: i64 = live().filter(|line| line.deposit_of.is_none()).map(pieces).sum();
-    match live().count() {
+    lines.into_iter().filter(|line| !line.voided && line.deposit_of.is_none()).map(pieces).sum()
+}
+
+/// "3 lines, 7 pieces".
+fn line_and_piece_count(lines: &[ReceiptLine], texts: &ScreenTexts) -> String {
+    let pieces = piece_count(lines);
+    match lines.iter().filter(|line| !line.voided).count() {
         0 => String::new(),
         n => format!(
             "{}, {}",
@@ -126,7 +139,7 @@ fn current_line(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> LargeF
     }
 }
 
-fn promotion_names(line: &ReceiptLine, view: &TillView, texts: &ScreenTexts) -> String {
+pub(crate) fn promotion_names(line: &ReceiptLine, view: &TillView, texts: &ScreenTexts) -> String {
     let name = |(id, _)| {
         let known = view.promotions.iter().find(|(own, _)| *own == id).map(|(_, name)| name.as_str());
         (texts.promotions.name)(texts.language(), id, known)
@@ -214,12 +227,12 @@ fn paying(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> LargeFigures
     LargeFigures { left: tendered, middle: Some(change), right: to_pay(view, texts) }
 }
 
-pub(super) fn tender_key(tender: TenderKind) -> String {
+pub(crate) fn tender_key(tender: TenderKind) -> String {
     format!("tender-{}", tender.name().replace('_', "-"))
 }
 
 /// Formats the customer's name and points, or `None` if the store has not answered.
-fn account_summary(account: &CustomerAccount, texts: &ScreenTexts) -> Option<String> {
+pub(crate) fn account_summary(account: &CustomerAccount, texts: &ScreenTexts) -> Option<String> {
     match account.known.as_ref()? {
         Identification::Customer(customer) => {
             let points = customer.wallets.iter().find(|wallet| wallet.wallet == Wallet::Points);
@@ -257,7 +270,7 @@ fn account_notes(receipt: &Receipt, texts: &ScreenTexts) -> Vec<String> {
 }
 
 /// Only the last digits of a card or phone number, since others can see the screen.
-pub(super) fn masked(number: &str) -> String {
+pub(crate) fn masked(number: &str) -> String {
     const VISIBLE_DIGITS: usize = 4;
     let hidden = number.chars().count().saturating_sub(VISIBLE_DIGITS);
     let mut text = "*".to_owned();

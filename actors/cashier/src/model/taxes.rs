@@ -9,13 +9,13 @@ use messages::v1::document::ShiftTotals;
 use crate::texts::ScreenTexts;
 
 /// A caption with its amount.
-pub(super) struct TaxCaption {
-    pub(super) label: String,
-    pub(super) amount: Money,
+pub(crate) struct TaxCaption {
+    pub(crate) label: String,
+    pub(crate) amount: Money,
 }
 
 /// Returns the rows that lead from shelf prices to the total. There are none if the prices add up as they are.
-pub(super) fn below_lines(summary: &TaxSummary, texts: &ScreenTexts) -> Vec<TaxCaption> {
+pub(crate) fn below_lines(summary: &TaxSummary, texts: &ScreenTexts) -> Vec<TaxCaption> {
     let rounding = TaxCaption { label: texts.tr("cash-rounding"), amount: summary.rounding };
     let rounding = Some(rounding).filter(|row| !row.amount.is_zero());
     if summary.prices == PriceVat::Included && summary.exemption.is_none() {

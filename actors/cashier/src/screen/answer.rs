@@ -23,6 +23,7 @@ impl Screen {
         let by_digit = std::mem::take(&mut self.typing.by_digit);
         let original = self.original_command(command);
 
+        let has_failed = answer.is_err();
         let effect = match answer {
             Ok(reply) => {
                 if by_digit {
@@ -32,7 +33,7 @@ impl Screen {
                 None
             }
             Err(CommandFailure::Till(TillError::Asks(prompt))) => {
-                self.on_prompt(view, original, prompt);
+                self.on_prompt(view, original.clone(), prompt);
                 Some(ScreenEffect::Bell)
             }
             Err(failure) => self.search_typed_name(&original, &failure).or_else(|| {
@@ -41,6 +42,10 @@ impl Screen {
             }),
         };
         self.follow(view);
+        if let Some(decline) = self.after_customer_answer(&original, has_failed) {
+            self.sent = true;
+            return Some(ScreenEffect::Send(decline));
+        }
 
         if let Some(answer) = self.take_item_answer() {
             self.sent = true;

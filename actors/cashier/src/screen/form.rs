@@ -8,7 +8,7 @@ use domain::receipt::DiscountBy;
 use domain::receipt::fiscal::{Buyer, CorrectionBasis};
 use domain::tender::TenderKind;
 use messages::v1::orders::{CustomerOrderCommand, NewOrderAtTill};
-use messages::v1::till::{PromptAnswer, TillCommand};
+use messages::v1::till::{PromptAnswer, SelfServiceCommand, TillCommand};
 use messages::v1::view::{TillMode, TillView};
 use tui::entry::{self, InputLine, ParsedInput};
 use tui::input::ScreenEffect;
@@ -91,6 +91,11 @@ impl FormDialog {
             .map_or_else(String::new, |field| field.value.as_str().into())
     }
 
+    /// Whether the fields after the current one are only remarks, which most cashiers leave empty.
+    pub(crate) fn is_at_last_question(&self) -> bool {
+        self.fields.iter().skip(self.at + 1).all(|field| field.label == "field-reason")
+    }
+
     fn amount(&self) -> Money {
         entry::amount(&self.text(DialogFieldKind::Amount)).unwrap_or_default()
     }
@@ -154,6 +159,8 @@ impl FormDialog {
             }
             FormKind::Burn => TillCommand::Burn { points: Some(amount) },
             FormKind::Settle { made } => TillCommand::SettleConflict { made, reason },
+            FormKind::Mail => TillCommand::MailReceipt { sequence: None, to: reason },
+            FormKind::Attend(task) => TillCommand::SelfService(SelfServiceCommand::Attend { operator, pin, task }),
             FormKind::Mark => TillCommand::Answer(PromptAnswer::Mark(code)),
             FormKind::Stamp => TillCommand::Answer(PromptAnswer::Stamp(code)),
             FormKind::Serial => TillCommand::Answer(PromptAnswer::Serial(code)),

@@ -4,6 +4,7 @@ use domain::customer_order::CustomerOrderKind;
 use domain::money::Money;
 use domain::quantity::Unit;
 use messages::v1::document::CashKind;
+use messages::v1::till::AttendantTask;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FormKind {
@@ -51,6 +52,10 @@ pub enum FormKind {
     Settle {
         made: bool,
     },
+    /// The address that the last receipt is mailed to.
+    Mail,
+    /// Who does this at a self-checkout?
+    Attend(AttendantTask),
     // Answers to the till's questions.
     Mark,
     Stamp,
@@ -108,6 +113,7 @@ impl FormKind {
     pub(super) fn may_leave_empty(self, place: usize) -> bool {
         match self {
             FormKind::FindOrder => true,
+            FormKind::Mail => false,
             FormKind::PlaceOrder(_) => place > 0,
             // A PIN is not always required.
             _ => matches!(self.layout().fields[place].0, DialogFieldKind::Pin | DialogFieldKind::Reason),
@@ -178,6 +184,8 @@ impl FormKind {
             FormKind::Settle { made: true } => with_lead("menu-settle-made", "lead-settle", &[REASON]),
             FormKind::Settle { made: false } => with_lead("menu-settle-not-made", "lead-settle", &[REASON]),
             FormKind::Burn => with_lead("form-points", "lead-points", &[(Amount, "field-points")]),
+            FormKind::Mail => titled("form-mail", &[(Reason, "field-mail")]),
+            FormKind::Attend(_) => with_lead("form-attend", "lead-attend", &[OPERATOR, PIN]),
             FormKind::GiftCard => untitled(&[(Code, "field-gift")]),
             FormKind::CardPin => untitled(&[PIN]),
             FormKind::Stamp => untitled(&[(Code, "field-stamp")]),

@@ -8,6 +8,7 @@ use messages::v1::till::TillCommand;
 use messages::v1::view::TillView;
 use tui::input::ScreenEffect;
 use tui::key::{KeyCode, KeyEvent};
+use tui::navigation::by_digit;
 
 use super::count::is_recount;
 use super::{Confirmation, CountDialog, FormDialog, FormKind, Screen, ScreenPage};
@@ -203,6 +204,12 @@ impl Screen {
     pub(super) fn key_on_question(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
         let ScreenPage::Ask(question) = &self.page else { return None };
         let question = question.clone();
+        if let Some(row) = by_digit(key.code).filter(|row| *row < self.causes().len()) {
+            return self.correct_cause(row);
+        }
+        if by_digit(key.code).is_some_and(|row| self.choose_retendered(row)) {
+            return None;
+        }
         let tender = match self.shop.act_of(&key, ActionScope::Payment) {
             Some(CashierAction::Pay(tender @ (TenderKind::Cash | TenderKind::Card | TenderKind::Qr))) => Some(tender),
             _ => None,
@@ -249,6 +256,10 @@ impl Screen {
             Confirmation::CorrectTender(sale) => {
                 self.send_by_hand(TillCommand::CorrectTender { sequence: Some(sale.sequence), tender: tender? })
             }
+            Confirmation::Retender { receipt, tender, .. } => {
+                self.send_by_hand(TillCommand::CorrectTender { sequence: Some(receipt), tender })
+            }
+            Confirmation::Leave if self.touch.is_in_control => Some(ScreenEffect::Bell),
             Confirmation::Leave => Some(ScreenEffect::Leave),
         }
     }

@@ -1,7 +1,9 @@
 //! What can be shown over the sale: pages, confirmations, reports and notices.
 
 use domain::customer_order::CustomerOrderSummary;
+use domain::drawer::DrawerCause;
 use domain::money::Money;
+use domain::tender::TenderKind;
 use messages::v1::document::ShiftTotals;
 use messages::v1::receipt::Receipt;
 use messages::v1::stock::ItemStock;
@@ -40,6 +42,14 @@ pub(crate) enum Confirmation {
     CloseShift {
         counted: CountedCash,
         over_short: Option<Money>,
+        causes: Vec<DrawerCause>,
+    },
+    /// Was this sale really paid in this way, as a count suggests?
+    Retender {
+        receipt: u64,
+        tender: TenderKind,
+        /// These sales fit the difference too.
+        others: Vec<u64>,
     },
     /// Is the number in the command meant? Either answer leads back to the page `behind`.
     Number {
@@ -65,6 +75,7 @@ pub enum InfoDialog {
     Count {
         counted: Money,
         over_short: Option<Money>,
+        causes: Vec<DrawerCause>,
     },
     Item(Box<ItemShown>),
     Stock {

@@ -2,7 +2,7 @@
 
 use domain::ids::OperatorNumber;
 use domain::quantity::Quantity;
-use messages::v1::till::{PromptAnswer, TillCommand, TillPrompt};
+use messages::v1::till::{AttendantTask, PromptAnswer, SelfServiceCommand, TillCommand, TillPrompt};
 use messages::v1::view::{TillMode, TillView};
 use tui::entry::{self, ParsedInput};
 use tui::input::ScreenEffect;
@@ -148,7 +148,11 @@ impl Screen {
     pub(super) fn badge(&mut self, data: String) -> Option<ScreenEffect> {
         let operator = OperatorNumber(data);
         let pin = String::new();
+        let serves_customer = self.serves_customer();
         self.send_scanned(match self.asking {
+            _ if serves_customer => {
+                TillCommand::SelfService(SelfServiceCommand::Attend { operator, pin, task: AttendantTask::TakeOver })
+            }
             Some(_) => TillCommand::Approve { operator, pin, reason: String::new() },
             None => TillCommand::SignOn { operator, pin },
         })

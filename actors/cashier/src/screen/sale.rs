@@ -129,6 +129,7 @@ impl Screen {
                 None
             }
             CashierAction::Copy => self.send_by_hand(TillCommand::Reprint { sequence: None }),
+            CashierAction::Mail => self.open_form(FormKind::Mail),
             CashierAction::Lock => self.send_by_hand(TillCommand::Lock { break_: false }),
             CashierAction::Drawer => self.open_form(FormKind::OpenDrawer),
             CashierAction::Leave => self.open(ScreenPage::Ask(Confirmation::Leave)),
@@ -212,7 +213,7 @@ impl Screen {
     }
 
     /// Returns the selected line, or else the last one that is not voided.
-    pub(super) fn current_line<'view>(&self, view: &'view TillView) -> Option<&'view ReceiptLine> {
+    pub(crate) fn current_line<'view>(&self, view: &'view TillView) -> Option<&'view ReceiptLine> {
         let by_number = |number: u32| view.lines.iter().find(|line| line.line == number);
         if let Some(selected) = self.selected {
             return by_number(selected);

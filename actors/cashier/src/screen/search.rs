@@ -121,7 +121,7 @@ impl Screen {
         self.sell_chosen(code, quantity)
     }
 
-    fn sell_chosen(&mut self, code: ItemCode, quantity: Option<Quantity>) -> Option<ScreenEffect> {
+    pub(super) fn sell_chosen(&mut self, code: ItemCode, quantity: Option<Quantity>) -> Option<ScreenEffect> {
         self.page = ScreenPage::Base;
         self.chosen_item = Some(code.clone());
         self.send_by_hand(TillCommand::Scan { data: code.0, quantity })

@@ -82,6 +82,8 @@ pub(crate) fn empty() -> TillView {
         correction: None,
         fiscal_warnings: Vec::new(),
         order: None,
+        counter: Default::default(),
+        age_check: None,
         version: 1,
         store: StoreId::new("S0012").unwrap(),
         till: TillId(3),

@@ -166,6 +166,14 @@ pub enum SaleError {
     SerialSold(String),
     #[error("the stock is not known: the store does not answer, or has no figures yet")]
     StockUnknown,
+    #[error("the receipt was not mailed: the head office cannot be reached")]
+    MailUnreachable,
+    #[error("the receipt was not mailed: the head office has no mail server")]
+    MailNotSetUp,
+    #[error("this is not a mail address")]
+    BadMailAddress,
+    #[error("an attendant must check the buyer's age first")]
+    AgeNotChecked,
     #[error("this is an EGAIS stamp: this till does not report to EGAIS, so it cannot sell such alcohol")]
     EgaisStamp,
     #[error("this is not the code of the unit: {0}")]

@@ -17,6 +17,13 @@ pub struct Peer {
     pub role: PeerRole,
 }
 
+impl Peer {
+    /// Returns the code of a store, or of a till's store, with which the till's name begins.
+    pub fn store_code(&self) -> &str {
+        self.name.split('/').next().unwrap_or_default()
+    }
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[derive(strum::Display, strum::EnumString, strum::IntoStaticStr)]

@@ -1,6 +1,7 @@
 //! Requests between nodes. Each has a deadline and ends in an answer or an error. None moves money by itself.
 
 mod body;
+mod forwarder;
 mod refusal;
 mod router;
 mod shared;
@@ -12,12 +13,13 @@ use runtime::reference::ActorRef;
 use tokio::sync::oneshot;
 
 pub use body::{EmptyBody, EncodedBody, NilBody, PlainText, WireBody};
+pub use forwarder::RequestForwarder;
 pub use refusal::{RequestRefusal, require_store};
 pub use router::{DuplicateRoute, RequestHandler, RequestRouter, Responder};
 pub use shared::{
     AuthoriseRpc, BusinessDayRpc, ClaimMarkRpc, ClaimUsesRpc, CustomerOrdersRpc, FindSaleRpc, IdentifyRpc,
-    ItemStockRpc, ListParkedRpc, ProgramRpc, ReleaseRpc, RenewRpc, StoreTimeRpc, TakeParkedRpc, TillOperationsRpc,
-    TillPresenceRpc,
+    ItemStockRpc, ListParkedRpc, MailReceiptRpc, ProgramRpc, ReleaseRpc, RenewRpc, StoreTimeRpc, TakeParkedRpc,
+    TillOperationsRpc, TillPresenceRpc,
 };
 
 /// A kind of request, named by a marker type. A feature that holds both ends of a request declares it itself.

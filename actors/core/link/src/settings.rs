@@ -16,6 +16,7 @@ use crate::gate::LinkGate;
 use crate::transport::connect::{PlainRefused, may_be_plain};
 use crate::transport::tls;
 use crate::trust::TrustError;
+use crate::trust::authority::CertificateAuthority;
 use crate::trust::browsers::{BrowserCertificate, CertificateFiles};
 
 #[derive(Clone, Debug, Deserialize)]
@@ -86,17 +87,7 @@ pub struct ListenerTls {
 impl LinkSettings {
     /// The listener's TLS settings; none if it runs without TLS, which is allowed only where nobody can eavesdrop.
     pub fn listener(&self, listen: &str, gate: &LinkGate) -> Result<Option<ListenerTls>, ListenError> {
-        let browsers = match (self.tls_certificate.clone(), self.tls_key.clone()) {
-            (None, None) if self.tls => {
-                Some(BrowserCertificate::own(gate.authority().clone(), listen, &self.tls_names)?)
-            }
-            (None, None) => None,
-            (Some(certificate), Some(key)) => {
-                Some(BrowserCertificate::from_files(CertificateFiles { certificate, key }, listen)?)
-            }
-            _ => return Err(ListenError::HalfCertificate),
-        };
-        if let Some(browsers) = browsers.map(Arc::new) {
+        if let Some(browsers) = self.browser_certificate(listen, gate.authority().clone())? {
             return Ok(Some(ListenerTls { config: tls::server(gate, browsers.clone())?, browsers }));
         }
         let unknown = |source| ListenError::Address { listen: listen.to_owned(), source };
@@ -104,6 +95,23 @@ impl LinkSettings {
             may_be_plain(address, self.allow_plain)?;
         }
         Ok(None)
+    }
+
+    /// The certificate that a listener shows to browsers; none if these settings ask for no TLS.
+    pub fn browser_certificate(
+        &self,
+        listen: &str,
+        authority: Arc<CertificateAuthority>,
+    ) -> Result<Option<Arc<BrowserCertificate>>, ListenError> {
+        let certificate = match (self.tls_certificate.clone(), self.tls_key.clone()) {
+            (None, None) if self.tls => BrowserCertificate::own(authority, listen, &self.tls_names)?,
+            (None, None) => return Ok(None),
+            (Some(certificate), Some(key)) => {
+                BrowserCertificate::from_files(CertificateFiles { certificate, key }, listen)?
+            }
+            _ => return Err(ListenError::HalfCertificate),
+        };
+        Ok(Some(Arc::new(certificate)))
     }
 
     /// Whether browsers and nodes connect over TLS.

@@ -64,6 +64,20 @@ impl ScreenOutput for Console {
     }
 }
 
+/// Takes the frames of a screen that only browsers show.
+#[derive(Debug)]
+pub struct NoTerminal;
+
+impl ScreenOutput for NoTerminal {
+    fn draw(&mut self, _: &ViewModel) -> io::Result<()> {
+        Ok(())
+    }
+
+    fn bell(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
 /// The contents of a headless screen.
 #[derive(Clone, Debug)]
 pub struct HeadlessContents {

@@ -10,6 +10,7 @@ use messages::v1::till::{TillCommand, TillError};
 use runtime::reference::SendError;
 
 use crate::key::KeyEvent;
+use crate::tap::SeenTap;
 
 /// An event from the terminal or from a separate scanner.
 #[derive(Clone, Debug)]
@@ -21,13 +22,14 @@ pub enum InputEvent {
 
 pub type InputStream = Pin<Box<dyn Stream<Item = io::Result<InputEvent>>>>;
 
-/// A key press, a complete scan, or an answer of the catalogue.
+/// A key press, a complete scan, a tap, or an answer of the catalogue.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ScreenInput {
     Key(KeyEvent),
     /// A character or Enter that came while no key could act. It counts only as a part of a barcode.
     Early(KeyEvent),
     Scan(String),
+    Tap(SeenTap),
     /// The answer to [`ScreenEffect::LookUp`].
     Known(Vec<Item>),
     Found {

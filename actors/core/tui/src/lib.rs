@@ -17,4 +17,5 @@ pub mod layout;
 pub mod model;
 pub mod navigation;
 pub mod plugin;
+pub mod tap;
 pub mod wedge;

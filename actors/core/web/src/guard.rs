@@ -126,6 +126,11 @@ fn is_same_origin(request: &HttpRequest) -> bool {
     if [Method::GET, Method::HEAD, Method::OPTIONS].contains(request.method()) || bearer(request).is_some() {
         return true;
     }
+    comes_from_this_site(request)
+}
+
+/// Whether a page of this site has sent the request, or a program that has no session.
+pub fn comes_from_this_site(request: &HttpRequest) -> bool {
     let text = |name| request.headers().get(name).and_then(|value| value.to_str().ok());
     match (text(header::ORIGIN), text(header::HOST)) {
         (Some(origin), Some(host)) => origin.split_once("://").is_some_and(|(scheme, origin_host)| {

@@ -46,6 +46,7 @@ pub mod password;
 pub mod pictures;
 pub mod places;
 mod principal;
+pub mod qr;
 pub mod report;
 pub mod rights;
 mod route_scope;

@@ -307,3 +307,5 @@ advice-shift-expired = A fiscal device refuses to sell in such a shift. Have the
 word-scale-silent = A label scale does not answer
 advice-scale-silent = It gets no new prices. Check its power, its cable and its address under Label scales. It catches up by itself.
 word-variants = choosing variants, and promotions by product, brand or tag
+word-screen-code-made = Code made for a touch screen
+word-screen-revoked = Touch screen revoked

@@ -92,3 +92,4 @@ receipts-in-year = Receipts in 12 months
 spent-by-month = Spending by month
 customer-order = Customer's order
 invoice = Invoice
+mail-subject = { $store }: receipt { $number }

@@ -92,3 +92,4 @@ receipts-in-year = Чеков за 12 месяцев
 spent-by-month = Покупки по месяцам
 customer-order = Заказ покупателя
 invoice = Счёт
+mail-subject = { $store }: чек { $number }

@@ -92,3 +92,4 @@ receipts-in-year = Чеків за 12 місяців
 spent-by-month = Покупки за місяцями
 customer-order = Замовлення покупця
 invoice = Рахунок
+mail-subject = { $store }: чек { $number }

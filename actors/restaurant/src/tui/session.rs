@@ -190,7 +190,9 @@ impl ScreenPlugin for WaiterSession {
                 return Some(PluginEffect::Retype(data));
             }
             ScreenInput::Early(_) => None,
-            ScreenInput::Known(_) | ScreenInput::Found { .. } => return Some(PluginEffect::Pass(input)),
+            ScreenInput::Tap(_) | ScreenInput::Known(_) | ScreenInput::Found { .. } => {
+                return Some(PluginEffect::Pass(input));
+            }
         };
         host.clear_notices();
         self.paying = None;

@@ -132,7 +132,7 @@ async fn source_of(db: &dyn Executor, store: &str) -> Result<String, DbErr> {
 impl Responder<ItemStockRpc> for StockAnswers {
     async fn respond(&self, from: &Peer, question: AskStock) -> Result<ItemStock, RequestRefusal> {
         // The name of a till begins with the code of its store.
-        let store = from.name.split('/').next().unwrap_or_default();
+        let store = from.store_code();
         self.item_stock(store, &question.item.0).await.map_err(RequestRefusal::other)
     }
 }

@@ -225,7 +225,7 @@ impl ScreenPlugin for BoxOfficeSession {
                     None
                 }
             },
-            ScreenInput::Known(_) | ScreenInput::Found { .. } => Some(PluginEffect::Pass(input)),
+            ScreenInput::Tap(_) | ScreenInput::Known(_) | ScreenInput::Found { .. } => Some(PluginEffect::Pass(input)),
         }
     }
 

@@ -54,7 +54,7 @@ impl Catalogue {
     }
 
     /// Returns `None` if the product has only one variant, or if its code would sell another item.
-    async fn product_entry(&self, product: &str) -> Result<Option<Item>, DbErr> {
+    pub(super) async fn product_entry(&self, product: &str) -> Result<Option<Item>, DbErr> {
         let LookupResult::Several(all) = self.find(product).await? else { return Ok(None) };
         let variants = Vec::from_iter(all.iter().filter_map(LookupResult::item));
         if variants.iter().any(|item| item.variant_of.as_deref() != Some(product)) {

@@ -15,7 +15,7 @@ use futures_util::future::BoxFuture;
 use link::datasets::digest::{BucketSums, Buckets, RepairSummary, repair};
 use link::datasets::{DatasetRow, DatasetSink, Versioned, newest_of_each_key};
 use messages::v1::business::BUSINESS;
-use messages::v1::catalogue::{BARCODE_RULES, ITEMS, OPERATORS};
+use messages::v1::catalogue::{BARCODE_RULES, ITEM_PICTURES, ITEMS, OPERATORS};
 use messages::v1::promotions::{PRICES, PROMOTIONS};
 use messages::v1::settings::TILL_SETTINGS;
 use migrations::till::dataset_cursor;
@@ -155,6 +155,7 @@ fn table_of(dataset: &str) -> Result<Option<BodyTable>, DbErr> {
         TILL_SETTINGS => Ok(Some(BodyTable { table: "till_setting", key: "key" })),
         PROMOTIONS => Ok(Some(BodyTable { table: "promotion", key: "key" })),
         PRICES => Ok(Some(BodyTable { table: "item_price", key: "key" })),
+        ITEM_PICTURES => Ok(Some(BodyTable { table: "item_picture", key: "key" })),
         other => Err(DbErr::Custom(format!("a till keeps no dataset \"{other}\""))),
     }
 }

@@ -52,10 +52,7 @@ impl Devices {
         sequence: Option<u64>,
     ) -> Result<TillReply, TillError> {
         let database = &till_state.database.reader;
-        let receipt = match sequence {
-            Some(sequence) => store::receipt_by_number(database, sequence).await.map_err(read_error)?,
-            None => store::last_closed(database, 1).await.map_err(read_error)?.pop(),
-        };
+        let receipt = store::closed_or_last(database, sequence).await.map_err(read_error)?;
         let Some(receipt) = receipt else { return Err(refused(SaleError::NothingToPrint)) };
         let copy = store::copies(database, receipt.sequence).await.map_err(read_error)? + 1;
         let permitted = till_state.permit(RightRequest::Right(TillRight::Reprint)).await?;
@@ -119,9 +116,10 @@ impl Devices {
     /// Leaves a receipt and its coupons to the printer, if there is one, without waiting for it.
     pub(crate) fn queue_receipt(&mut self, till_state: &TillState, receipt: &Receipt, opens_drawer: bool) {
         let fiscal_paper = self.fiscal_paper().filter(|_| receipt.fiscal.is_some());
+        let is_paperless = std::mem::take(&mut self.is_paperless);
         let Some(printer) = &self.printer else { return };
-        let mut job = self.receipt_job(till_state, receipt, None);
-        job.document = fiscal_paper.unwrap_or(job.document);
+        let mut job = if is_paperless { PrinterJob::default() } else { self.receipt_job(till_state, receipt, None) };
+        job.document = fiscal_paper.filter(|_| !is_paperless).unwrap_or(job.document);
         job.opens_drawer = opens_drawer && !till_state.settings.training;
         job.document.extend(self.coupons(till_state, receipt));
         printer.enqueue(job);

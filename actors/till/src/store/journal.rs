@@ -45,6 +45,18 @@ pub(crate) async fn entries(connection: &dyn Executor, from: u64, limit: u64) ->
     select.limit(limit.min(1 << 40)).fetch_all(connection).await?.into_iter().map(entry).collect()
 }
 
+/// Like [`entries`], but reads only those of these kinds.
+pub(crate) async fn entries_of_kinds(
+    connection: &dyn Executor,
+    kinds: &[&str],
+    from: u64,
+    limit: u64,
+) -> Result<Vec<JournalEntry>, DbErr> {
+    let select = journal::Entity::find().filter(Column::Seq.gte(signed(from)?)).order_by_asc(Column::Seq);
+    let select = select.filter(Column::Kind.is_in(kinds.iter().copied())).limit(limit);
+    select.fetch_all(connection).await?.into_iter().map(entry).collect()
+}
+
 fn entry(row: journal::Model) -> Result<JournalEntry, DbErr> {
     Ok(JournalEntry {
         sequence: unsigned(row.seq)?,
@@ -91,6 +103,12 @@ pub(crate) async fn last_entry_number(connection: &dyn Executor) -> Result<u64, 
 /// Returns the number of the last entry that began to close a shift.
 pub(crate) async fn last_shift_closing(connection: &dyn Executor) -> Result<Option<u64>, DbErr> {
     let select = select_last(Column::Seq).filter(Column::Kind.eq("closing_shift"));
+    Ok(select.fetch_value(connection).await?.map(i64::unsigned_abs))
+}
+
+/// Returns the number of the last entry that began to open a shift.
+pub(crate) async fn last_shift_opening(connection: &dyn Executor) -> Result<Option<u64>, DbErr> {
+    let select = select_last(Column::Seq).filter(Column::Kind.eq("opening_shift"));
     Ok(select.fetch_value(connection).await?.map(i64::unsigned_abs))
 }
 

@@ -50,6 +50,17 @@ pub(crate) async fn receipt_by_number(connection: &dyn Executor, sequence: u64) 
     first_receipt(connection, select_closed().filter(Column::Sequence.eq(signed(sequence)?))).await
 }
 
+/// Reads the closed receipt with this number, or without one the last.
+pub(crate) async fn closed_or_last(
+    connection: &dyn Executor,
+    sequence: Option<u64>,
+) -> Result<Option<v1::Receipt>, DbErr> {
+    match sequence {
+        Some(sequence) => receipt_by_number(connection, sequence).await,
+        None => Ok(last_closed(connection, 1).await?.pop()),
+    }
+}
+
 pub(crate) async fn receipt_by_fiscal(
     connection: &dyn Executor,
     device: &str,

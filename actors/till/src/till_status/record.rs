@@ -2,7 +2,7 @@
 
 use chrono::{DateTime, FixedOffset, NaiveDate};
 use domain::fiscal_code::FiscalCode;
-use domain::ids::OperatorNumber;
+use domain::ids::{ItemCode, OperatorNumber};
 use domain::money::Money;
 use domain::receipt::fiscal::{Buyer, CorrectionBasis};
 use domain::receipt::{FiscalBaseline, FiscalProof, ReceiptEvent, ReceiptKind};
@@ -61,6 +61,11 @@ pub enum JournalRecord {
     Reprinted {
         sequence: u64,
         copy: u32,
+    },
+    /// The open receipt cannot be paid or parked with this item until somebody has checked the buyer's age.
+    AgeCheckDeferred {
+        item: ItemCode,
+        years: u8,
     },
     TrainingBegan,
     TrainingEnded,

@@ -3,7 +3,10 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use domain::ids::{StoreId, TillId};
+use cashier::ScreenOptions;
+use cashier::touch::TouchSite;
+use domain::ids::{StoreId, TillAddress, TillId};
+use machine::nodes::ScreenParts;
 use machine::settings::TillNodeSettings;
 use machine::tree::StoreDeps;
 use messages::v1::licence::Product;
@@ -37,6 +40,8 @@ pub struct ChainOptions {
     /// With these settings of its file, a till takes the devices that they or its record name, as an installed till does.
     /// Scripts then cannot set faults.
     pub till_file: Option<TillNodeSettings>,
+    /// These tills have a screen, which browsers reach through the site.
+    pub touch_tills: BTreeMap<TillAddress, TouchSite>,
     /// The label scales of each store.
     pub scales: BTreeMap<StoreId, Vec<ScaleSettings>>,
     /// Addresses of PostgreSQL databases, by store code or "hq"; the others are files.
@@ -64,11 +69,17 @@ impl ChainOptions {
             devices_remember: false,
             has_fiscal_devices: true,
             till_file: None,
+            touch_tills: BTreeMap::new(),
             scales: BTreeMap::new(),
             databases: BTreeMap::new(),
             sections: BTreeMap::new(),
             product: Product::default(),
             features: machine::features::all,
         }
+    }
+
+    pub(super) fn screen_of(&self, store: &StoreId, till: TillId) -> Option<ScreenParts> {
+        let site = self.touch_tills.get(&TillAddress { store: store.clone(), till })?.clone();
+        Some(ScreenParts { options: ScreenOptions::default(), is_counter: false, quit: None, touch: Some(site) })
     }
 }

@@ -210,6 +210,10 @@ pub enum ScriptAction {
     Reprint {
         sequence: Option<u64>,
     },
+    MailReceipt {
+        sequence: Option<u64>,
+        to: String,
+    },
     OpenDrawer {
         #[serde(default)]
         reason: String,

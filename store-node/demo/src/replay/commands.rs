@@ -166,6 +166,9 @@ impl Runner {
                 TillCommand::SettleConflict { made: *made, reason: reason.clone() }
             }
             ScriptAction::Reprint { sequence } => TillCommand::Reprint { sequence: *sequence },
+            ScriptAction::MailReceipt { sequence, to } => {
+                TillCommand::MailReceipt { sequence: *sequence, to: to.clone() }
+            }
             ScriptAction::OpenDrawer { reason } => TillCommand::OpenDrawer { reason: reason.clone() },
             ScriptAction::Train { on } => TillCommand::Train { on: *on },
             other => return Err(refuse("not_of_a_till", format!("{other:?} is not an operation of a till"))),

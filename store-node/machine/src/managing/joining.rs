@@ -1,5 +1,6 @@
 //! A store server's part in joining tills from the head office: it says where it listens, and takes their codes.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use business::admission;
@@ -15,6 +16,7 @@ use program::feature::{DownlinksHandle, NodeContext, Registration};
 use runtime::clock::Clock;
 use sea_orm::DbErr;
 
+use crate::hosting;
 use crate::settings::{self, Placement};
 use crate::store_deps::StoreDeps;
 
@@ -49,6 +51,11 @@ impl JoinSettings {
         })
     }
 
+    fn local_tills(&self) -> Vec<TillId> {
+        let hosted = hosting::recorded(&self.directory.current(), &self.store);
+        BTreeSet::from_iter(self.placement.local_tills.iter().copied().chain(hosted)).into_iter().collect()
+    }
+
     pub(super) async fn setup(&self) -> Result<ServerSetup, DbErr> {
         if let Err(error) = settings::note_product(&self.folder, &self.directory.current(), &self.store) {
             tracing::warn!(%error, "the store's product cannot be kept for the next start");
@@ -58,7 +65,8 @@ impl JoinSettings {
         Ok(ServerSetup {
             listener: hq_node::estate::listener(&self.placement.listen, self.placement.is_encrypted),
             product: self.product,
-            local_tills: self.placement.local_tills.clone(),
+            local_tills: self.local_tills(),
+            hosts_tills: self.placement.hosts_tills,
             enrolled_tills: nodes.peers().await?.iter().filter_map(|peer| number(&peer.name)).collect(),
             last_revocation_ms: nodes.last_revocation_ms().await?,
             is_local: self.placement.is_beside_head_office,
@@ -68,7 +76,7 @@ impl JoinSettings {
 
     pub(super) async fn invite(&self, invitation: &TillInvitation) -> Result<(), OrderRejection> {
         let mut tills = below::expected(&self.database).await.map_err(OrderRejection::failed)?;
-        tills.extend(self.placement.local_tills.iter().map(TillId::to_string));
+        tills.extend(self.local_tills().iter().map(TillId::to_string));
         licence::store::may_add_till(&self.folder, &tills, invitation.till, &self.clock)
             .map_err(|error| OrderRejection::new("licence", error))?;
         admission::invite_till(&self.database, &self.store, invitation).await.map_err(OrderRejection::failed)

@@ -22,6 +22,7 @@ use till::{JournalRecord, RemoteOrder, records};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
+use super::screens::TillScreens;
 use crate::outfit::fitter::RecordFollower;
 
 /// With [`DETAILS_BYTES_MAX`] an answer stays below the link's limit for a request.
@@ -44,6 +45,7 @@ pub(crate) struct LocalTill {
     pub(crate) message: watch::Sender<Option<CashierMessage>>,
     pub(crate) database: Database,
     pub(crate) follower: Option<RecordFollower>,
+    pub(crate) screens: Option<TillScreens>,
     /// It waits for the order that brings the keys of devices.
     pub(crate) offered_key: Mutex<Option<OneTimeKey>>,
 }
@@ -177,6 +179,8 @@ impl LocalTill {
             NodeAction::StoreKeys(sealed) => {
                 self.store_keys(self.follower.as_ref()?, sealed).map(|()| Vec::new()).map_err(OrderRejection::failed)
             }
+            NodeAction::PairScreen { role } => self.screens.as_ref()?.make_code(*role),
+            NodeAction::RevokeScreen { id } => self.screens.as_ref()?.revoke(id),
             NodeAction::Lock => self.order(RemoteOrder::Lock { by: by.to_owned() }).await,
             NodeAction::CloseShift { shift } => {
                 self.order(RemoteOrder::CloseShift { shift: *shift, by: by.to_owned() }).await
@@ -230,6 +234,9 @@ impl fleet::LocalNode for LocalTill {
             report.till = Some(facts(&view));
             report.disk_percent = view.disk_percent;
             report.till_setup = self.follower.as_ref().map(RecordFollower::setup);
+            if let Some(setup) = &mut report.till_setup {
+                setup.touch = self.screens.as_ref().and_then(TillScreens::setup);
+            }
             let failed_printer = view.printer.as_ref().filter(|printer| !printer.light.works);
             report.printer_fault = failed_printer.and_then(|printer| Some(printer.light.reason.as_ref()?.to_string()));
             report.has_unsettled_payment = view.unsettled.is_some();

@@ -5,13 +5,15 @@ mod samples;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 
-use business::setup::{FirstRun, RunningStore};
+use business::setup::{FirstRun, RunningStore, TouchTillDoor};
+use cashier::touch::CODE_LIFETIME;
 use futures_util::FutureExt;
 use hq_node::node::HqNode;
-use messages::v1::licence::Product;
+use messages::v1::machines::ScreenRole;
 
 use crate::nodes::{self, ServerNode};
 use crate::settings::{self, StoreSettings};
+use crate::touch::TouchServer;
 
 /// Says where to go on in a browser, and returns when the store server can start.
 pub(super) async fn guide(first_run: &FirstRun, head_office: &HqNode, settings: &StoreSettings) -> anyhow::Result<()> {
@@ -89,8 +91,21 @@ pub(super) fn with_chosen_product(settings: &StoreSettings, head_office: &HqNode
 }
 
 /// Tells the steps in the browser that the store server and the till run.
-pub(super) fn announce(first_run: &FirstRun, server: &ServerNode, product: Product) {
+pub(super) fn announce(
+    first_run: &FirstRun,
+    server: &ServerNode,
+    settings: &StoreSettings,
+    touch: Option<&TouchServer>,
+) {
     let site = server.site.clone();
     let add_samples = Arc::new(move |wanted| samples::add(site.clone(), wanted).boxed());
-    first_run.store_started(RunningStore { product, add_samples });
+    let touch_till = touch.zip(settings.own_till()).and_then(|(touch, own)| {
+        let pairings = touch.site.till(own.number)?.pairings;
+        Some(TouchTillDoor {
+            port: touch.address.port(),
+            is_encrypted: touch.site.address()?.is_encrypted,
+            make_code: Arc::new(move || pairings.make_code(ScreenRole::Till, CODE_LIFETIME)),
+        })
+    });
+    first_run.store_started(RunningStore { product: settings.product, add_samples, touch_till });
 }

@@ -22,9 +22,9 @@ impl StoreSettings {
             let kind = NodeKind::Server(self.server_location()?);
             all.push(NodeData { name: store.to_string(), kind, file: nodes::server_file(top, store) });
         }
-        if let Some(till) = self.own_till() {
-            let file = nodes::till_file(top, store, till.number);
-            all.push(NodeData { name: format!("{store}/{}", till.number), kind: NodeKind::Till, file });
+        for till in self.till_numbers() {
+            let file = nodes::till_file(top, store, till);
+            all.push(NodeData { name: format!("{store}/{till}"), kind: NodeKind::Till, file });
         }
         if self.own_print().is_some() {
             all.push(NodeData {

@@ -10,8 +10,11 @@ use anyhow::Context;
 use super::{DATA_FOLDER, FILE_IN_FOLDER, HEAD_OFFICE_FILE};
 
 const PAGES_ADDRESS: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::UNSPECIFIED), 7700);
+pub const TOUCH_PORT: u16 = 7900;
 /// Tills link this many ports above the pages.
 const TILLS_PORT_OFFSET: u16 = 100;
+/// Touch screens connect this many ports above the pages.
+const TOUCH_PORT_OFFSET: u16 = 200;
 /// A port may be taken by the demo or by another shop. This many are tried after it.
 const PORTS_TRIED: u16 = 50;
 
@@ -31,10 +34,18 @@ pub fn write(listen: Option<SocketAddr>) -> anyhow::Result<()> {
     let tills_port = pages_address.port().checked_add(TILLS_PORT_OFFSET).unwrap_or(PAGES_ADDRESS.port());
     let tills_address = bind_from(SocketAddr::new(pages_address.ip(), tills_port))?.local_addr()?;
 
+    let touch_port = pages_address.port().checked_add(TOUCH_PORT_OFFSET).unwrap_or(TOUCH_PORT);
+    let touch = touch_section(SocketAddr::new(pages_address.ip(), touch_port))?;
     create(HEAD_OFFICE_FILE, &head_office_settings(pages_address))?;
-    create(FILE_IN_FOLDER, &store_settings(tills_address)).inspect_err(|_| {
+    create(FILE_IN_FOLDER, &(store_settings(tills_address) + &touch)).inspect_err(|_| {
         fs::remove_file(HEAD_OFFICE_FILE).ok();
     })
+}
+
+/// Returns the section `[touch]` of a new machine, with the first free port from `first` on.
+pub fn touch_section(first: SocketAddr) -> anyhow::Result<String> {
+    let listen = bind_from(first)?.local_addr()?;
+    Ok(format!("\n# Where tablets reach the touch screens of this machine's tills.\n[touch]\nlisten = \"{listen}\"\n"))
 }
 
 fn bind_from(first: SocketAddr) -> anyhow::Result<TcpListener> {

@@ -52,6 +52,7 @@ pub(crate) struct Placement {
     /// The tills that link by a token.
     pub(crate) local_tills: Vec<TillId>,
     pub(crate) is_beside_head_office: bool,
+    pub(crate) hosts_tills: bool,
 }
 
 impl Placement {
@@ -63,6 +64,7 @@ impl Placement {
             listen: settings.listen.clone(),
             is_encrypted: settings.link.is_encrypted(),
             local_tills: with_token.map(TillId).chain(in_process).collect(),
+            hosts_tills: settings.hosts_tills(),
             is_beside_head_office: server.is_some_and(|server| server.hq.is_none()),
         }
     }

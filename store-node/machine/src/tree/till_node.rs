@@ -8,6 +8,7 @@ use anyhow::Context;
 use cashier::CashierScreen;
 use cashier::pole::PoleDisplay;
 use cashier::scanner::Scanner;
+use cashier::touch::{PairingBook, TouchHub, TouchSite, TouchTill};
 use db::database::Database;
 use domain::ids::{StoreId, TillAddress, TillId};
 use futures_util::FutureExt;
@@ -31,7 +32,9 @@ use tokio::sync::watch;
 use web::texts::Language;
 
 use super::screen_options::connect_screen;
+use super::tiles::CatalogueTiles;
 use crate::catering::{self, CateringDatabases};
+use crate::managing::screens::TillScreens;
 use crate::managing::till::{CashierMessage, LocalTill};
 use crate::nodes::{self, ScreenParts, TillNode, TillParts};
 use crate::outfit::Equipment;
@@ -135,10 +138,11 @@ impl TillTree {
         self.tree.group("screen", Strategy::RestForOne);
         let window = self.add_window(&line, &sales);
         self.add_display(&sales, &window);
+        let touch = self.parts.screen.as_ref().and_then(|screen| screen.touch.clone());
         self.add_cashier_screen(&product, &sales, &window);
 
         self.add_fitter(&product, &sales, &window);
-        self.add_fleet_agent(&line, &sales, &window);
+        self.add_fleet_agent(&line, &sales, &window, touch);
 
         TillNode {
             node: self.tree.start().await,
@@ -298,7 +302,8 @@ impl TillTree {
     }
 
     fn add_cashier_screen(&mut self, product: &ProductHandles, sales: &SalesGroup, window: &WindowChannels) {
-        let Some(ScreenParts { mut options, is_counter, quit }) = self.parts.screen.take() else { return };
+        let Some(ScreenParts { mut options, is_counter, quit, touch }) = self.parts.screen.take() else { return };
+        options.touch = touch.map(|site| self.join_touch_site(&site));
         options.plugin = match &product.desk {
             Some(desk) => Some(restaurant::tui::plugin(desk.clone(), is_counter, catering::KITCHEN_TEXTS)),
             None => product.office.clone().map(|office| ticketing::screen(office, sales.till.reference())),
@@ -308,7 +313,11 @@ impl TillTree {
         options.language_now = Some(Arc::new(move || equipment.borrow().outfit.language));
 
         let codes = options.scanner.clone();
-        let screen = CashierScreen::spec("screen/cashier", sales.till.reference(), window.views.clone(), options, quit);
+        let till = sales.till.reference();
+        let screen = match quit {
+            Some(quit) => CashierScreen::spec("screen/cashier", till, window.views.clone(), options, quit),
+            None => CashierScreen::for_touch("screen/cashier", till, window.views.clone(), options),
+        };
         let cashier = self.tree.child(screen);
 
         // The scanner starts after the screen, so that the screen does not restart with it.
@@ -317,6 +326,17 @@ impl TillTree {
             let scanner = move || Scanner::new(FittedScanner(equipment.clone()), codes.clone(), cashier.reference());
             self.tree.child(ChildSpec::of("screen/scanner", "scanner", scanner));
         }
+    }
+
+    fn join_touch_site(&self, site: &TouchSite) -> TouchHub {
+        let store = self.address.store.clone();
+        let hub =
+            TouchHub::new(CatalogueTiles { catalogue: self.catalogue.clone(), store, clock: self.parts.clock.clone() });
+        site.add_till(
+            self.address.till,
+            TouchTill { hub: hub.clone(), pairings: PairingBook::in_till_folder(&self.folder) },
+        );
+        hub
     }
 
     /// The fitter changes the till's devices and language when its record does.
@@ -335,7 +355,14 @@ impl TillTree {
     }
 
     /// Lets the nodes above watch this till and send it orders.
-    fn add_fleet_agent(&mut self, line: &LineGroup, sales: &SalesGroup, window: &WindowChannels) {
+    fn add_fleet_agent(
+        &mut self,
+        line: &LineGroup,
+        sales: &SalesGroup,
+        window: &WindowChannels,
+        touch: Option<TouchSite>,
+    ) {
+        let pairings = PairingBook::in_till_folder(&self.folder);
         let local = LocalTill {
             link: line.uplink.reference(),
             orders: sales.till.reference(),
@@ -343,6 +370,7 @@ impl TillTree {
             message: window.message.clone(),
             database: self.database.clone(),
             follower: self.record_follower(),
+            screens: touch.map(|site| TillScreens { site, pairings }),
             offered_key: std::sync::Mutex::default(),
         };
         fleet::register_at_till(&mut self.tree, self.address.to_string(), Arc::new(local), line.uplink.reference());

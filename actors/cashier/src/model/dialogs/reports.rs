@@ -33,9 +33,11 @@ pub(super) fn report(report: &InfoDialog, from: usize, texts: &ScreenTexts, now:
             rows.extend(over_short.map(|amount| over_short_row(amount, texts)));
             (texts.tr("report-z"), rows, NARROW)
         }
-        InfoDialog::Count { counted, over_short } => {
-            let rows = count_rows(*counted, *over_short, texts);
-            return Dialog::new(texts.tr("menu-count"), rows, texts.tr("foot-recount"), NARROW);
+        InfoDialog::Count { counted, over_short, causes } => {
+            let mut rows = count_rows(*counted, *over_short, texts);
+            rows.extend(super::causes::rows(causes, texts));
+            let width = if causes.is_empty() { NARROW } else { WIDE };
+            return Dialog::new(texts.tr("menu-count"), rows, texts.tr("foot-recount"), width);
         }
         InfoDialog::Item(item) => (texts.tr("form-price"), item_rows(item, texts), WIDE),
         InfoDialog::Stock { item, stock } => (texts.tr("menu-stock"), stock_rows(item, stock, texts, now), WIDE),

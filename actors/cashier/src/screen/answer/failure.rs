@@ -3,7 +3,7 @@
 use domain::receipt::ReceiptKind;
 use domain::rights::RightRequest;
 use domain::sale_error::ErrorDetails;
-use messages::v1::till::{TillCommand, TillError, TillPrompt};
+use messages::v1::till::{SelfServiceCommand, TillCommand, TillError, TillPrompt};
 use messages::v1::view::{TillMode, TillView};
 use runtime::reference::SendError;
 use tui::input::CommandFailure;
@@ -108,6 +108,7 @@ fn entered_code(command: &TillCommand) -> Option<String> {
         TillCommand::Scan { data, .. }
         | TillCommand::Weigh { data, .. }
         | TillCommand::CheckPrice { data }
+        | TillCommand::SelfService(SelfServiceCommand::Scan { data, .. })
         | TillCommand::CheckStock { data } => Some(data.clone()),
         _ => None,
     }

@@ -91,6 +91,8 @@ impl Screen {
             TillCommand::Cancel => self.finish_with_receipt("done-cancelled", &reply),
             TillCommand::Park { .. } => self.finish_with_receipt("done-parked", &reply),
             TillCommand::Reprint { .. } => self.finish_with_receipt("done-reprinted", &reply),
+            TillCommand::MailReceipt { .. } => self.finish_with_receipt("done-mailed", &reply),
+            TillCommand::SelfService(_) => self.show_served(reply),
             TillCommand::Recall { .. } => self.show_recalled(reply),
             TillCommand::ListParked => self.show_parked(reply),
             TillCommand::ListReceipts => self.show_receipts(reply),
@@ -119,6 +121,7 @@ impl Screen {
             | TillCommand::Lock { .. } => self.page = ScreenPage::Base,
 
             TillCommand::ChangeQuantity { .. }
+            | TillCommand::Paper { .. }
             | TillCommand::Whole(_)
             | TillCommand::Permit(_)
             | TillCommand::PrintSlip(_)
@@ -145,6 +148,7 @@ impl Screen {
     }
 
     fn show_last_line(&mut self) {
+        self.touch.keyboard = None;
         self.selected = None;
         if self.page == ScreenPage::Payment {
             self.page = ScreenPage::Base;
@@ -187,7 +191,8 @@ impl Screen {
         self.continue_payment(Some(notice));
     }
 
-    fn show_closed(&mut self, reply: TillReply) {
+    pub(in crate::screen) fn show_closed(&mut self, reply: TillReply) {
+        self.touch.closed_delivery = std::mem::take(&mut self.touch.delivery);
         self.closed = reply.receipt;
         self.page = ScreenPage::Base;
     }
@@ -246,11 +251,13 @@ impl Screen {
 
     fn show_count(&mut self, counted: &CountedCash, reply: &TillReply) {
         let over_short = reply.over_short;
+        // The keys of a script must mean the same whatever the till suspects.
+        let causes = if self.scripted { Vec::new() } else { reply.causes.clone() };
         let closes_shift = matches!(&self.page, ScreenPage::Count(dialog) if dialog.closing);
         if closes_shift {
-            self.page = ScreenPage::Ask(Confirmation::CloseShift { counted: counted.clone(), over_short });
+            self.page = ScreenPage::Ask(Confirmation::CloseShift { counted: counted.clone(), over_short, causes });
         } else {
-            self.report(InfoDialog::Count { counted: counted.amount, over_short });
+            self.report(InfoDialog::Count { counted: counted.amount, over_short, causes });
         }
     }
 

@@ -8,7 +8,8 @@ use messages::v1::orders::{OrderInquiry, OrderInquiryAnswer};
 use messages::v1::promotions::ClaimUses;
 use messages::v1::receipt::FoundReceipt;
 use messages::v1::requests::{
-    AskBusinessDay, BusinessDay, ClaimMark, ListParked, MarkClaimed, ParkedList, RecallOutcome, SaleBy, TakeParked,
+    AskBusinessDay, BusinessDay, ClaimMark, ListParked, MailReceiptOutcome, MailReceiptRequest, MarkClaimed,
+    ParkedList, RecallOutcome, SaleBy, TakeParked,
 };
 use messages::v1::stock::{AskStock, ItemStock};
 
@@ -157,4 +158,13 @@ impl LinkRequest for CustomerOrdersRpc {
     const ID: u32 = 31;
     type Params = OrderInquiry;
     type Response = OrderInquiryAnswer;
+}
+
+/// A till has a receipt mailed. Its store passes that on to the head office.
+pub enum MailReceiptRpc {}
+
+impl LinkRequest for MailReceiptRpc {
+    const ID: u32 = 32;
+    type Params = MailReceiptRequest;
+    type Response = MailReceiptOutcome;
 }

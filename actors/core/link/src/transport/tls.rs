@@ -42,6 +42,21 @@ pub fn server(gate: &LinkGate, browsers: Arc<BrowserCertificate>) -> Result<Serv
     Ok(config)
 }
 
+/// The TLS server configuration of a port that only browsers use.
+pub fn browser_server(browsers: Arc<BrowserCertificate>) -> Result<ServerConfig, TrustError> {
+    let config = ServerConfig::builder_with_provider(Arc::new(ring::default_provider()))
+        .with_protocol_versions(&[&version::TLS13, &version::TLS12])?
+        .with_no_client_auth()
+        .with_cert_resolver(browsers);
+    Ok(config)
+}
+
+impl ResolvesServerCert for BrowserCertificate {
+    fn resolve(&self, _: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
+        Some(self.current())
+    }
+}
+
 #[derive(Debug)]
 struct ServerNameResolver {
     links: Arc<CertifiedKey>,

@@ -124,6 +124,9 @@ pub struct TillRecord {
     pub has_chosen_devices: bool,
     #[serde(default)]
     pub is_closed: bool,
+    /// It runs on the machine of its store's server, and is used through a touch screen.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_hosted: bool,
     /// When it was last revoked, in milliseconds since 1970. Its store revokes its keys once for each new value.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "i64")]
@@ -140,6 +143,7 @@ impl TillRecord {
             language: None,
             devices: TillDevices::default(),
             has_chosen_devices: false,
+            is_hosted: false,
             is_closed: false,
             revoked_ms: None,
         }

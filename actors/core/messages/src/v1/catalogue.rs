@@ -18,10 +18,9 @@ pub const BARCODE_RULES: &str = "barcode_rules";
 pub const OPERATORS: &str = "operators";
 /// The key is the code of an item, and the body is a small JPEG file.
 pub const ITEM_PICTURES: &str = "item_pictures";
-/// Those of a till, in the order in which it asks for them: the business, people, rules, goods.
-pub const DATASETS: [&str; 7] = [BUSINESS, OPERATORS, TILL_SETTINGS, BARCODE_RULES, PROMOTIONS, PRICES, ITEMS];
-/// A store server gets the pictures too. They come last, so that no price waits for them.
-pub const STORE_DATASETS: [&str; 8] =
+/// Those of a store and a till, in the order in which they ask for them: the business, people, rules, goods. The
+/// pictures come last, so that no price waits for them.
+pub const DATASETS: [&str; 8] =
     [BUSINESS, OPERATORS, TILL_SETTINGS, BARCODE_RULES, PROMOTIONS, PRICES, ITEMS, ITEM_PICTURES];
 
 /// An in-store barcode rule (dataset [`BARCODE_RULES`], key = prefix and length). Positions count from 0.

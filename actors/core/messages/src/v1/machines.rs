@@ -19,6 +19,52 @@ pub struct TillSetup {
     /// `None` from a release whose devices have no options.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub keys: Option<Vec<String>>,
+    /// It is `None` if the till's machine serves no touch screens.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub touch: Option<TouchSetup>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct TouchSetup {
+    pub listener: ListenAddress,
+    pub screens: Vec<PairedScreen>,
+}
+
+/// Says what a paired browser is to its till.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum ScreenRole {
+    Till,
+    Display,
+    SelfCheckout,
+    /// It answers the calls of all self-checkouts on the till's machine.
+    Attendant,
+}
+
+impl ScreenRole {
+    pub const ALL: [ScreenRole; 4] =
+        [ScreenRole::Till, ScreenRole::Display, ScreenRole::SelfCheckout, ScreenRole::Attendant];
+
+    /// Returns its name in addresses and commands.
+    pub fn name(self) -> &'static str {
+        domain::word::word_of(&self)
+    }
+
+    pub fn named(name: &str) -> Option<ScreenRole> {
+        ScreenRole::ALL.into_iter().find(|role| role.name() == name)
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PairedScreen {
+    /// It names the screen for revoking, and lets nobody in.
+    pub id: String,
+    pub role: ScreenRole,
+    /// The browser had this network address when it was paired.
+    pub address: String,
+    /// It counts milliseconds since 1970.
+    pub paired_ms: i64,
 }
 
 /// The keys and passwords of one device. They hold only for this address and protocol, so that whoever changes the
@@ -42,6 +88,14 @@ pub struct ListenAddress {
     pub is_encrypted: bool,
 }
 
+impl ListenAddress {
+    /// Returns the likeliest address for a browser, without a slash at its end.
+    pub fn url(&self) -> String {
+        let scheme = if self.is_encrypted { "https" } else { "http" };
+        format!("{scheme}://{}", self.addresses.first().map_or("", String::as_str))
+    }
+}
+
 /// What the head office must know of a store's server to make codes for it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
@@ -59,6 +113,8 @@ pub struct ServerSetup {
     pub is_local: bool,
     /// The ids of the codes that were used lately.
     pub used_codes: Vec<String>,
+    /// It starts the tills whose records say that they run on it.
+    pub hosts_tills: bool,
 }
 
 /// Lets one machine enrol as this till. It holds what a server keeps of a code, never the code itself.

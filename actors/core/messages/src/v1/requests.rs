@@ -99,3 +99,19 @@ pub struct AskBusinessDay {
 pub struct BusinessDay {
     pub day: NaiveDate,
 }
+
+/// A till asks the head office to mail one of its receipts. Each request sends one mail.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MailReceiptRequest {
+    pub till: TillId,
+    pub sequence: u64,
+    pub to: String,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum MailReceiptOutcome {
+    Queued,
+    NoMailServer,
+    BadAddress,
+}

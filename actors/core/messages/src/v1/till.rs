@@ -1,11 +1,13 @@
 //! The commands of a till, the same for screens, scripts and tests.
 
 mod prompt;
+mod self_service;
 
 use std::time::Duration;
 
 use actix::Message;
 use domain::customer_order::{CustomerOrderSummary, CustomerOrderView};
+use domain::drawer::DrawerCause;
 use domain::ids::{ItemCode, OperatorNumber, ReceiptId};
 use domain::item::variant::VariantOption;
 use domain::money::{Money, Price};
@@ -22,6 +24,7 @@ use domain::vat::VatRate;
 use serde::{Deserialize, Serialize};
 
 pub use self::prompt::{PromptAnswer, TillPrompt};
+pub use self::self_service::{AttendantTask, SelfServiceCommand};
 use super::catalogue::Unit;
 use super::document::{CashKind, DenominationCount, ShiftTotals};
 use super::orders::CustomerOrderCommand;
@@ -252,6 +255,16 @@ pub enum TillCommand {
     Reprint {
         sequence: Option<u64>,
     },
+    /// Have the head office mail a closed receipt; none: the last one. Nothing is queued while it cannot be reached.
+    MailReceipt {
+        sequence: Option<u64>,
+        to: String,
+    },
+    /// Say whether the open receipt is printed. A fiscal device with paper of its own always prints.
+    Paper {
+        is_wanted: bool,
+    },
+    SelfService(SelfServiceCommand),
     /// Succeed if the operator or a supervisor allows this: for what a product does outside of receipts.
     Permit(RightRequest),
     /// Print a document that is not fiscal.
@@ -362,6 +375,12 @@ pub struct TillReply {
     /// What is still to pay.
     pub due: Option<Money>,
     pub over_short: Option<Money>,
+    /// These may explain the difference of a count, the likeliest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub causes: Vec<DrawerCause>,
+    /// An attendant has done this at a self-checkout.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub attended: Option<AttendantTask>,
     pub totals: Option<Box<ShiftTotals>>,
     pub item: Option<Box<ItemShown>>,
     /// A sale and its returns so far.

@@ -121,6 +121,30 @@ pub struct TillView {
     pub fiscal_warnings: Vec<FiscalWarning>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub order: Option<Box<OrderAtTill>>,
+    #[serde(default)]
+    pub counter: CounterShown,
+    /// A self-checkout has sold goods for which nobody has checked the buyer's age yet.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub age_check: Option<Box<OwedAgeCheck>>,
+}
+
+/// Says which devices the till has besides the fiscal device and the printer.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct CounterShown {
+    pub has_card_terminal: bool,
+    pub has_qr_terminal: bool,
+    pub has_scale: bool,
+    /// The open receipt is not going to be printed.
+    pub is_paperless: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OwedAgeCheck {
+    /// It is the highest age that any of the lines needs.
+    pub years: u8,
+    /// There is at least one.
+    pub lines: Vec<u32>,
 }
 
 /// The open receipt is about this customer's order.

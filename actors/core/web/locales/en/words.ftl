@@ -94,3 +94,4 @@ word-pause = pause
 word-stop = stop
 word-resume = resume
 word-start = start
+word-self-checkout = Self-checkout

@@ -94,3 +94,4 @@ word-pause = пауза
 word-stop = остановить
 word-resume = продолжить
 word-start = запустить
+word-self-checkout = Самообслуживание

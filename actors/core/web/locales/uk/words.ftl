@@ -94,3 +94,4 @@ word-pause = пауза
 word-stop = зупинити
 word-resume = продовжити
 word-start = запустити
+word-self-checkout = Самообслуговування

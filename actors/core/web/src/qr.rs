@@ -18,7 +18,7 @@ struct QrTemplate {
 }
 
 /// Returns the markup of the code of `text`, or `None` if that is too long for one.
-pub(super) fn picture(label: String, text: &str) -> Option<String> {
+pub fn picture(label: String, text: &str) -> Option<String> {
     let code = QrCode::new(text).ok()?;
     let dark = code.to_colors().into_iter().enumerate().filter(|(_, color)| *color == Color::Dark);
     let path =

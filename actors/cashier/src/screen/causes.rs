@@ -1,0 +1,55 @@
+//! Offers the correction for a likely cause of a drawer's difference. The cashier confirms each in a form or a question.
+
+use domain::drawer::{DrawerCause, DrawerCorrection, DrawerMistake};
+use messages::v1::document::CashKind;
+use tui::input::ScreenEffect;
+
+use super::{Confirmation, CountDialog, DialogFieldKind, FormDialog, FormKind, InfoDialog, Notice, Screen, ScreenPage};
+
+impl Screen {
+    /// Returns the causes that are on the screen.
+    pub(super) fn causes(&self) -> &[DrawerCause] {
+        match &self.page {
+            ScreenPage::Report { report: InfoDialog::Count { causes, .. }, .. }
+            | ScreenPage::Ask(Confirmation::CloseShift { causes, .. }) => causes,
+            _ => &[],
+        }
+    }
+
+    pub(super) fn correct_cause(&mut self, row: usize) -> Option<ScreenEffect> {
+        let cause = self.causes().get(row)?.clone();
+        let is_closing = matches!(self.page, ScreenPage::Ask(_));
+        match cause.correction {
+            None => {
+                self.notice = Some(Notice::Plain("cause-no-correction"));
+                None
+            }
+            Some(DrawerCorrection::Recount) => {
+                self.open(ScreenPage::Count(CountDialog::new(is_closing, &self.shop.cash)))
+            }
+            // Only the cashier can tell which of several receipts it was.
+            Some(DrawerCorrection::CorrectTender { receipt, tender }) => {
+                let others = cause.receipts.into_iter().filter(|other| *other != receipt).collect();
+                self.open(ScreenPage::Ask(Confirmation::Retender { receipt, tender, others }))
+            }
+            Some(DrawerCorrection::MoveCash(amount)) => {
+                let kind = match cause.mistake {
+                    DrawerMistake::CashWasCard => CashKind::PaidOut,
+                    _ if amount.is_negative() => CashKind::Pickup,
+                    _ => CashKind::Loan,
+                };
+                let mut form = FormDialog::prefilled(FormKind::MoveCash(kind), &amount.abs().to_string());
+                // The cashier says why in own words, which the owner reads.
+                form.go_to(DialogFieldKind::Reason);
+                self.notice = Some(Notice::Plain("cause-books-only"));
+                self.open(ScreenPage::Form(form))
+            }
+        }
+    }
+
+    /// Turns the question to another of the receipts that fit the difference. Returns false if there is no such row.
+    pub(super) fn choose_retendered(&mut self, row: usize) -> bool {
+        let ScreenPage::Ask(Confirmation::Retender { receipt, others, .. }) = &mut self.page else { return false };
+        others.get_mut(row).map(|other| std::mem::swap(receipt, other)).is_some()
+    }
+}

@@ -1,0 +1,248 @@
+//! Taps of a cashier. Each does what one or two keys do, by the same functions.
+
+use domain::ids::ItemCode;
+use domain::quantity::Quantity;
+use messages::v1::till::{DiscountBy, TillCommand};
+use messages::v1::view::{TillMode, TillView};
+use tui::entry;
+use tui::input::ScreenEffect;
+use tui::key::KeyCode;
+use tui::key_names;
+use tui::tap::{KeyboardLayer, ReceiptDelivery, SeenTap, Tap};
+
+use super::scene::SceneCounter;
+use super::typing::TypingState;
+use super::{CashierMenu, FormDialog, Screen, ScreenPage, ScreenStage};
+use crate::actions::{self, ActionScope, CashierAction};
+use crate::shop::CommandWord;
+
+/// No key of a keypad types more.
+const TYPED_CHARS_MAX: usize = 4;
+
+/// What only a touch screen shows of the screen's state.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct TouchState {
+    /// A browser has the till, and not the terminal.
+    pub(crate) is_in_control: bool,
+    /// The tiles are those of this group; `None` means the favourites.
+    pub(crate) group: Option<String>,
+    /// The cashier has asked for this keyboard, in place of the one that suits the field.
+    pub(crate) keyboard: Option<KeyboardLayer>,
+    pub(crate) delivery: ReceiptDelivery,
+    /// This is how the customer wanted the receipt that was closed last.
+    pub(crate) closed_delivery: ReceiptDelivery,
+    pub(super) scenes: SceneCounter,
+}
+
+impl Screen {
+    pub(super) fn on_tap(&mut self, view: &TillView, seen: SeenTap) -> Option<ScreenEffect> {
+        if !self.is_meant(view, &seen) {
+            return None;
+        }
+        // No scanner taps, so what is typed from here on is not a barcode.
+        self.typing = TypingState::default();
+        if self.serves_customer() { self.tap_by_customer(view, seen.tap) } else { self.tap_by_cashier(view, seen.tap) }
+    }
+
+    pub(super) fn tap_by_cashier(&mut self, view: &TillView, tap: Tap) -> Option<ScreenEffect> {
+        let stage = self.stage(view);
+        match tap {
+            Tap::Key(name) => return self.pressed(view, key_names::named(&name)?),
+            Tap::Type(text) => {
+                let keys = text.chars().take(TYPED_CHARS_MAX).map(KeyCode::Char);
+                return keys.fold(None, |_, key| self.pressed(view, key.into()));
+            }
+            Tap::Erase => return self.pressed(view, KeyCode::Backspace.into()),
+            Tap::Next => return self.go_on(view),
+            Tap::Back => return self.go_back(view),
+            Tap::Action { name, argument } => return self.tap_action(view, actions::by_name(&name)?, argument),
+            Tap::Row(row) => return self.tap_row(view, row),
+            Tap::Item(code) => return self.tap_item(view, code, false),
+            Tap::Weigh(code) => return self.tap_item(view, code, true),
+            Tap::Receipt(delivery) => return self.choose_delivery(view, delivery),
+            Tap::Home | Tap::Parked if self.return_to_sale(view) != ScreenStage::Sale => {
+                return self.refuse_elsewhere(view);
+            }
+            Tap::Home => self.closed = None,
+            Tap::Parked => return self.send_by_hand(TillCommand::ListParked),
+            Tap::Dismiss => self.dismiss_all(),
+            Tap::Amount(amount) if matches!(stage, ScreenStage::Payment { .. }) => self.entry.set(&amount),
+            Tap::Field(place) => self.focus_field(view, place),
+            Tap::Group(group) => self.touch.group = group,
+            Tap::Keyboard(layer) => self.touch.keyboard = layer,
+            Tap::Line(line) => self.selected = Some(line),
+            Tap::Quantity { line, quantity } if stage == ScreenStage::Sale => {
+                return self.send_by_hand(TillCommand::ChangeQuantity { line, quantity });
+            }
+            Tap::Remove { line } if stage == ScreenStage::Sale => {
+                return self.send_by_hand(TillCommand::VoidLine { line, quantity: None });
+            }
+            Tap::Percent { line, hundredths }
+                if matches!(self.page, ScreenPage::Menu { menu: CashierMenu::Discounts, .. }) =>
+            {
+                let by = DiscountBy::Percent { hundredths };
+                return self.send_by_hand(TillCommand::Discount { line, by, reason: String::new() });
+            }
+            Tap::TakeBack { line, quantity } => self.take_back(line, quantity),
+            Tap::SelfService => self.hand_to_customers(),
+            Tap::Amount(_) | Tap::Quantity { .. } | Tap::Remove { .. } | Tap::Percent { .. } => {}
+            Tap::Language(_) | Tap::Help(_) | Tap::Attend(_) => {}
+        }
+        None
+    }
+
+    pub(super) fn dismiss_all(&mut self) {
+        self.refusals.clear();
+        self.notice = None;
+        self.restored_read = true;
+    }
+
+    /// Returns the form that takes the keys now.
+    pub(crate) fn open_form_at(&self, stage: ScreenStage) -> Option<&FormDialog> {
+        match (stage, &self.page) {
+            (ScreenStage::SignOn, _) => Some(&self.sign_on),
+            (ScreenStage::Asking, _) => self.asking.as_ref()?.form.as_ref(),
+            (ScreenStage::Form, ScreenPage::Form(form)) => Some(form),
+            _ => None,
+        }
+    }
+
+    fn open_form_mut(&mut self, view: &TillView) -> Option<&mut FormDialog> {
+        match (self.stage(view), &mut self.page) {
+            (ScreenStage::SignOn, _) => Some(&mut self.sign_on),
+            (ScreenStage::Asking, _) => self.asking.as_mut()?.form.as_mut(),
+            (ScreenStage::Form, ScreenPage::Form(form)) => Some(form),
+            _ => None,
+        }
+    }
+
+    fn focus_field(&mut self, view: &TillView, place: usize) {
+        self.touch.keyboard = None;
+        if let Some(form) = self.open_form_mut(view) {
+            form.at = place.min(form.fields.len() - 1);
+        } else if let ScreenPage::Count(count) = &mut self.page {
+            count.at = place.min(count.pieces.len());
+        }
+    }
+
+    fn go_on(&mut self, view: &TillView) -> Option<ScreenEffect> {
+        self.closed = None;
+        self.touch.keyboard = None;
+        if let Some(form) = self.open_form_mut(view)
+            && form.is_at_last_question()
+            && (!form.fields[form.at].value.is_empty() || form.kind.may_leave_empty(form.at))
+        {
+            form.at = form.fields.len() - 1;
+        }
+        self.pressed(view, KeyCode::Enter.into())
+    }
+
+    /// Esc would first dismiss a refusal, and then clear a field. A button that says Back must go back.
+    fn go_back(&mut self, view: &TillView) -> Option<ScreenEffect> {
+        self.dismiss_all();
+        if let Some(form) = self.open_form_mut(view) {
+            form.clear();
+        }
+        let escape = KeyCode::Esc.into();
+        match (self.stage(view), &mut self.page) {
+            (ScreenStage::Count, _) => return self.turn_to(ScreenPage::Base),
+            // The change stays in view behind the form that mails its receipt.
+            (ScreenStage::Form, _) => return self.key_on_form(escape),
+            (ScreenStage::Back, ScreenPage::Back(dialog)) => dialog.entry.clear(),
+            (ScreenStage::Search, ScreenPage::Search(search)) => search.at = None,
+            _ => {}
+        }
+        self.pressed(view, escape)
+    }
+
+    /// Closes whatever the cashier may simply walk away from, and returns the stage that is left.
+    fn return_to_sale(&mut self, view: &TillView) -> ScreenStage {
+        self.help = None;
+        if self.asking.is_none() && self.page != ScreenPage::Base {
+            self.open(ScreenPage::Base);
+        }
+        self.stage(view)
+    }
+
+    fn refuse_elsewhere(&mut self, view: &TillView) -> Option<ScreenEffect> {
+        match self.stage(view) {
+            ScreenStage::Payment { .. } => self.refuse("payment_begun", None),
+            _ => Some(ScreenEffect::Bell),
+        }
+    }
+
+    fn tap_action(&mut self, view: &TillView, act: CashierAction, argument: String) -> Option<ScreenEffect> {
+        let scope = actions::of(act).on;
+        let mut stage = self.stage(view);
+        if !matches!(stage, ScreenStage::Payment { .. }) || scope == ActionScope::Sale {
+            stage = self.return_to_sale(view);
+        }
+        let is_possible = match stage {
+            _ if act == CashierAction::Leave => false,
+            ScreenStage::Sale => scope.includes(ActionScope::Sale),
+            ScreenStage::Payment { begun: true } if act == CashierAction::ToReceipt => false,
+            ScreenStage::Payment { .. } => scope.includes(ActionScope::Payment),
+            ScreenStage::SignOn | ScreenStage::Expired => act == CashierAction::Menu && view.mode != TillMode::Locked,
+            _ => false,
+        };
+        if !is_possible {
+            return self.refuse_elsewhere(view);
+        }
+        self.notice = None;
+        if !matches!(act, CashierAction::Copy | CashierAction::Mail) {
+            self.closed = None;
+        }
+        self.act(view, act, Some(CommandWord { act, argument, word: String::new() }))
+    }
+
+    fn tap_row(&mut self, view: &TillView, row: usize) -> Option<ScreenEffect> {
+        match (self.stage(view), &mut self.page) {
+            (ScreenStage::Asking, _) => self.asking.as_mut().filter(|asking| asking.form.is_none())?.at = Some(row),
+            (ScreenStage::Menu, ScreenPage::Menu { at, .. }) => *at = row,
+            (ScreenStage::List, ScreenPage::List(list)) => list.at = row,
+            (ScreenStage::Ask | ScreenStage::Report, _) => {
+                return if self.choose_retendered(row) { None } else { self.correct_cause(row) };
+            }
+            _ => return None,
+        }
+        self.closed = None;
+        self.pressed(view, KeyCode::Enter.into())
+    }
+
+    /// A number that was keyed before the tile is its quantity, and then the scale is not asked.
+    fn tap_item(&mut self, view: &TillView, code: ItemCode, is_weighed: bool) -> Option<ScreenEffect> {
+        let quantity = match (self.stage(view), &self.page) {
+            (ScreenStage::Search, ScreenPage::Search(search)) => search.quantity,
+            (ScreenStage::Sale | ScreenStage::QuickKeys, _) => entry::quantity(self.entry.take().trim_end_matches('*')),
+            _ => return None,
+        };
+        self.closed = None;
+        self.notice = None;
+        if !is_weighed || quantity.is_some() {
+            return self.sell_chosen(code, quantity);
+        }
+        self.page = ScreenPage::Base;
+        self.chosen_item = Some(code.clone());
+        self.send_by_hand(TillCommand::Weigh { data: code.0, tare: None })
+    }
+
+    fn take_back(&mut self, line: u32, quantity: Quantity) {
+        let ScreenPage::Back(dialog) = &mut self.page else { return };
+        if let Some(at) = dialog.lines.iter().position(|row| row.line == line).filter(|_| dialog.refund.is_none()) {
+            dialog.at = at;
+            dialog.entry.clear();
+            dialog.lines[at].taken = quantity.clamp(Quantity::ZERO, dialog.lines[at].left);
+        }
+    }
+
+    pub(super) fn choose_delivery(&mut self, view: &TillView, delivery: ReceiptDelivery) -> Option<ScreenEffect> {
+        if self.closed.is_some() {
+            self.touch.closed_delivery = delivery;
+            return None;
+        }
+        self.touch.delivery = delivery;
+        let is_wanted = delivery == ReceiptDelivery::Print;
+        let changes_paper = view.printer.is_some() && view.counter.is_paperless == is_wanted;
+        changes_paper.then_some(ScreenEffect::Send(TillCommand::Paper { is_wanted }))
+    }
+}

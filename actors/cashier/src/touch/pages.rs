@@ -1,0 +1,220 @@
+//! Draws the screen's state as the pages of `assets/touch.css`. Every figure comes from the till's view.
+
+mod bar;
+mod button;
+mod display;
+mod keyboard;
+mod kiosk;
+mod lines;
+mod outcome;
+mod payment;
+mod sale;
+mod sheet;
+mod sheet_buttons;
+
+use std::time::Duration;
+
+use askama::Template;
+use chrono::{DateTime, FixedOffset};
+use domain::country::Country;
+use domain::money::Price;
+use messages::v1::view::TillView;
+use tui::model::{MessageKind, ViewModel};
+use tui::tap::Tap;
+use web::address::with_query;
+use web::texts::Language;
+
+use super::hub::TouchFrame;
+use super::tiles::TileBoard;
+use crate::actions::CashierAction;
+use crate::model::view_model;
+use crate::screen::{Screen, ScreenStage};
+use crate::texts::ScreenTexts;
+use bar::TopBar;
+use button::TouchButton;
+use sheet::TouchSheet;
+
+const TINTS: [&str; 5] = ["sky", "wheat", "leaf", "rose", "lilac"];
+const UNGROUPED_TINT: &str = "stone";
+
+/// Holds everything that the pages are drawn from.
+#[derive(Clone, Copy)]
+pub(crate) struct PageSource<'a> {
+    pub(crate) screen: &'a Screen,
+    pub(crate) view: &'a TillView,
+    pub(crate) texts: ScreenTexts,
+    pub(crate) board: &'a TileBoard,
+    pub(crate) now: DateTime<FixedOffset>,
+    /// The command in flight has run for this long.
+    pub(crate) busy: Option<Duration>,
+}
+
+impl PageSource<'_> {
+    fn model(&self) -> ViewModel {
+        view_model(self.screen, self.view, &self.texts, self.now, self.busy)
+    }
+
+    /// Customers read the store's language, which need not be the cashier's.
+    fn for_customer(self, chosen: Option<Language>) -> Self {
+        let of_store = self.view.place.language.as_deref().and_then(Language::with_code);
+        let language = chosen.or(of_store).unwrap_or(self.texts.language());
+        let texts = ScreenTexts::with_promotions(language, self.texts.promotions).at(&self.view.place).for_touch();
+        PageSource { texts, ..self }
+    }
+
+    /// Writes an amount with its currency, if the till's records name one.
+    fn price(&self, amount: impl Into<Price>) -> String {
+        let code = self.view.place.currency.as_deref();
+        let currency = code.and_then(|code| Country::all().iter().find_map(|country| country.currency(code)));
+        match self.texts.formats().zip(currency) {
+            Some((formats, currency)) => formats.money(amount, currency),
+            None => self.texts.money(amount),
+        }
+    }
+
+    fn store_name(&self) -> String {
+        self.view.place.store_name.clone().unwrap_or_else(|| self.view.store.to_string())
+    }
+
+    fn till_name(&self) -> String {
+        let numbered = || self.texts.tr_with("tap-till", [("n", self.view.till.0.into())]);
+        self.view.place.till_name.clone().unwrap_or_else(numbered)
+    }
+
+    /// Returns the address of an item's picture, relative to that of a screen.
+    fn picture(&self, code: &str) -> Option<String> {
+        let version = self.board.pictures.get(code)?;
+        Some(with_query("picture", [("code", code), ("version", &version.to_string())]))
+    }
+
+    fn tint(&self, group: Option<&str>) -> &'static str {
+        let place = self.board.all_groups.iter().position(|known| Some(known.as_str()) == group);
+        place.map_or(UNGROUPED_TINT, |place| TINTS[place % TINTS.len()])
+    }
+
+    fn button(&self, key: &str, tap: &Tap) -> TouchButton {
+        TouchButton::new(self.texts.tr(key), tap)
+    }
+
+    fn action(&self, key: &str, action: CashierAction) -> TouchButton {
+        self.button(key, &button::action_tap(action, ""))
+    }
+}
+
+pub(super) fn icon(name: &str) -> String {
+    format!(r##"<svg class="icon" aria-hidden="true"><use href="#i-{name}"/></svg>"##)
+}
+
+/// Pages are written into a string, which cannot fail.
+fn html(page: &impl Template) -> String {
+    page.render().unwrap_or_default()
+}
+
+/// A refusal stays until it is dismissed, and a notice until the next action.
+#[derive(Template)]
+#[template(path = "touch/message.html")]
+struct TouchMessage {
+    is_refusal: bool,
+    lines: Vec<String>,
+    buttons: Vec<TouchButton>,
+}
+
+impl TouchMessage {
+    fn of_cashier(source: &PageSource<'_>, model: &ViewModel) -> Option<TouchMessage> {
+        let message = model.message.as_ref()?;
+        let is_refusal = message.kind == MessageKind::Refusal;
+        let mut buttons = Vec::new();
+        let is_unknown = source.screen.refusal().is_some_and(|refusal| refusal.code == "unknown_code");
+        if is_refusal && is_unknown && source.screen.stage(source.view) == ScreenStage::Sale {
+            buttons.push(source.action("tap-find-by-name", CashierAction::Search));
+        }
+        if is_refusal || source.screen.notice.is_some() || source.view.restored.is_some() {
+            buttons.push(source.button("tap-dismiss", &Tap::Dismiss).icon("close").only_icon());
+        }
+        Some(TouchMessage { is_refusal, lines: message.text.lines().map(capitalised).collect(), buttons })
+    }
+}
+
+/// The terminal's refusals and labels begin with a small letter.
+fn capitalised(text: &str) -> String {
+    let mut letters = text.chars();
+    letters.next().map(|first| first.to_uppercase().chain(letters).collect()).unwrap_or_default()
+}
+
+#[derive(Template)]
+#[template(path = "touch/till.html")]
+struct TillScreenPage {
+    language: Language,
+    stage: &'static str,
+    title: String,
+    bar: TopBar,
+    banners: Vec<String>,
+    message: Option<TouchMessage>,
+    work: String,
+    sheet: Option<TouchSheet>,
+    side: String,
+}
+
+fn till_page(source: &PageSource<'_>) -> String {
+    let model = source.model();
+    let stage = source.screen.stage(source.view);
+    let mut sheet = sheet::of_cashier(source, &model);
+    let mut message = TouchMessage::of_cashier(source, &model);
+    if let Some(sheet) = &mut sheet {
+        sheet.message = message.take();
+    }
+    let is_paying = matches!(stage, ScreenStage::Payment { .. } | ScreenStage::Terminal { .. });
+    let training = source.view.training.then(|| source.texts.tr("tap-training"));
+    let busy = Some(model.prompt.busy.clone()).filter(|busy| !busy.is_empty() && sheet.is_none());
+    html(&TillScreenPage {
+        language: source.texts.language(),
+        stage: if is_paying { "payment" } else { "sale" },
+        title: model.mode.clone(),
+        bar: TopBar::new(source, &model),
+        banners: training.into_iter().chain(model.banner.clone()).collect(),
+        message,
+        work: if is_paying { payment::work(source) } else { sale::work(source, busy) },
+        sheet,
+        side: if is_paying { payment::side(source) } else { sale::side(source) },
+    })
+}
+
+/// `controller` is the connection that has the till.
+pub(crate) fn draw(source: &PageSource<'_>, controller: Option<u64>, scene: u32, bells: u64) -> TouchFrame {
+    let control = match source.screen.kiosk_stage(source.view) {
+        _ if controller.is_none() => String::new(),
+        Some(stage) => kiosk::page(source, stage),
+        None => till_page(source),
+    };
+    TouchFrame {
+        controller,
+        scene,
+        bells,
+        control,
+        display: display::page(source),
+        attendant: kiosk::attendant_card(source),
+        is_calling: source.screen.attendant_call(source.view).is_some(),
+    }
+}
+
+#[derive(Template)]
+#[template(path = "touch/taken.html")]
+struct TakenPage {
+    texts: ScreenTexts,
+}
+
+/// A screen that does not have the till sees nothing of it.
+pub(super) fn taken(language: Language) -> String {
+    html(&TakenPage { texts: ScreenTexts::new(language) })
+}
+
+#[derive(Template)]
+#[template(path = "touch/attendant.html")]
+struct AttendantPage {
+    texts: ScreenTexts,
+    cards: String,
+}
+
+pub(super) fn attendant(language: Language, cards: String) -> String {
+    html(&AttendantPage { texts: ScreenTexts::new(language), cards })
+}

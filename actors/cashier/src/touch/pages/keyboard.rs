@@ -1,0 +1,94 @@
+//! The keypad and the keyboard of the page. A tablet hides its own keyboard while a scanner is connected.
+
+use askama::Template;
+use tui::tap::{KeyboardLayer, Tap};
+use web::texts::Language;
+
+use super::{PageSource, TouchButton};
+use crate::screen::DialogFieldKind;
+
+const LATIN: [&str; 4] = ["1234567890", "qwertyuiop", "asdfghjkl@", "zxcvbnm-_."];
+const RUSSIAN: [&str; 3] = ["йцукенгшщзхъ", "фывапролджэё", "ячсмитьбю-."];
+const UKRAINIAN: [&str; 3] = ["йцукенгшщзхї", "фівапролджєґ", "ячсмитьбю-’"];
+
+#[derive(Template)]
+#[template(path = "touch/keyboard.html")]
+pub(super) struct TouchKeyboard {
+    label: String,
+    pub(super) is_keypad: bool,
+    rows: Vec<Vec<TouchButton>>,
+}
+
+fn key(text: &str) -> TouchButton {
+    TouchButton::new(text.to_owned(), &Tap::Type(text.to_owned())).class("")
+}
+
+fn erase(source: &PageSource<'_>) -> TouchButton {
+    source.button("tap-erase", &Tap::Erase).icon("erase").only_icon().class("")
+}
+
+fn switch(label: &str, layer: KeyboardLayer) -> TouchButton {
+    TouchButton::new(label.to_owned(), &Tap::Keyboard(Some(layer))).class("switch")
+}
+
+fn letters_of(language: Language) -> KeyboardLayer {
+    match language {
+        Language::En => KeyboardLayer::Latin { is_capital: false },
+        Language::Ru | Language::Uk => KeyboardLayer::Cyrillic { is_capital: false },
+    }
+}
+
+impl TouchKeyboard {
+    pub(super) fn for_number(source: &PageSource<'_>) -> TouchKeyboard {
+        let mut keys = Vec::from(["1", "2", "3", "4", "5", "6", "7", "8", "9", ".", "0"].map(key));
+        keys.push(erase(source));
+        TouchKeyboard { label: source.texts.tr("tap-keypad"), is_keypad: true, rows: vec![keys] }
+    }
+
+    /// Returns the keyboard that suits a field, unless the person has chosen another.
+    pub(super) fn for_field(source: &PageSource<'_>, kind: DialogFieldKind, label: &str) -> TouchKeyboard {
+        use DialogFieldKind::{Amount, Code, Date, Operator, Percent, Pin, Quantity, Reason};
+        let usual = match kind {
+            Amount | Percent | Quantity | Date => return TouchKeyboard::for_number(source),
+            _ if matches!(label, "field-mail" | "field-contact") => KeyboardLayer::Latin { is_capital: false },
+            _ if matches!(label, "field-phone" | "field-gift" | "field-tax-number") => KeyboardLayer::Digits,
+            Operator | Pin | Code => KeyboardLayer::Digits,
+            Reason => letters_of(source.texts.language()),
+        };
+        TouchKeyboard::for_text(source, source.screen.touch.keyboard.unwrap_or(usual))
+    }
+
+    pub(super) fn for_text(source: &PageSource<'_>, layer: KeyboardLayer) -> TouchKeyboard {
+        let language = source.texts.language();
+        let latin = KeyboardLayer::Latin { is_capital: false };
+        let (letters, is_capital, shifted, other): (&[&str], _, _, _) = match layer {
+            KeyboardLayer::Digits => {
+                let mut keypad = TouchKeyboard::for_number(source);
+                keypad.rows[0].extend([switch("abc", latin), key("-"), key("/")]);
+                return keypad;
+            }
+            KeyboardLayer::Latin { is_capital } => {
+                let cyrillic = switch("абв", KeyboardLayer::Cyrillic { is_capital: false });
+                (&LATIN, is_capital, KeyboardLayer::Latin { is_capital: !is_capital }, cyrillic)
+            }
+            KeyboardLayer::Cyrillic { is_capital } => {
+                let letters = if language == Language::Uk { &UKRAINIAN } else { &RUSSIAN };
+                (letters, is_capital, KeyboardLayer::Cyrillic { is_capital: !is_capital }, switch("abc", latin))
+            }
+        };
+        let row = |letters: &&str| {
+            let letters = if is_capital { letters.to_uppercase() } else { (*letters).to_owned() };
+            Vec::from_iter(letters.chars().map(|letter| key(&letter.to_string())))
+        };
+        let mut rows = Vec::from_iter(letters.iter().map(row));
+        rows.push(vec![
+            switch(if is_capital { "a" } else { "A" }, shifted),
+            switch("123", KeyboardLayer::Digits),
+            other,
+            source.button("tap-space", &Tap::Type(" ".to_owned())).class("space"),
+            key("+"),
+            erase(source),
+        ]);
+        TouchKeyboard { label: source.texts.tr("tap-keyboard"), is_keypad: false, rows }
+    }
+}

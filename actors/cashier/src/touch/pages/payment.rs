@@ -1,0 +1,207 @@
+//! The payment: cash with its keypad, the other tenders, and how the customer gets the receipt.
+
+use askama::Template;
+use domain::money::Money;
+use domain::receipt::ReceiptKind;
+use domain::tender::{TenderKind, Wallet};
+use messages::v1::accounts::Identification;
+use messages::v1::view::TillMode;
+use tui::tap::{ReceiptDelivery, Tap};
+
+use super::button::action_tap;
+use super::keyboard::TouchKeyboard;
+use super::lines::{ShownLine, TotalRow, shown_lines, totals};
+use super::sale::CustomerHead;
+use super::{PageSource, TouchButton, capitalised, html, icon};
+use crate::actions::CashierAction;
+use crate::model::figures::tender_key;
+use crate::screen::ScreenStage;
+use crate::texts::ScreenTexts;
+
+const SPLITS: [i64; 3] = [2, 3, 4];
+/// The round sums are multiples of notes that are at least this part of what is due: one near it, and two of big notes.
+const NEAR_SUM_DIVISOR: i64 = 20;
+const BIG_NOTE_DIVISOR: i64 = 3;
+const ROUND_SUMS_MAX: usize = 3;
+
+#[derive(Template)]
+#[template(path = "touch/payment.html")]
+struct PaymentWork {
+    texts: ScreenTexts,
+    back: TouchButton,
+    due_label: String,
+    due: String,
+    round_sums: Vec<TouchButton>,
+    typed: String,
+    change_label: String,
+    change: String,
+    keypad: TouchKeyboard,
+    card: TouchButton,
+    tenders: Vec<TouchButton>,
+    splits: Vec<TouchButton>,
+}
+
+fn due_by(source: &PageSource<'_>, tender: TenderKind) -> Money {
+    let view = source.view;
+    let usual = if tender == TenderKind::Cash { view.due_in_cash } else { view.due };
+    view.due_by_tender.iter().find(|(own, _)| *own == tender).map_or(usual, |(_, due)| *due)
+}
+
+/// Returns the sums that a customer is likely to hand over, smallest first.
+fn round_sums(due: Money, denominations: &[Money]) -> Vec<Money> {
+    let mut worths = Vec::from_iter(denominations.iter().map(|worth| worth.minor()).filter(|worth| *worth > 0));
+    worths.sort_unstable();
+    let due = due.minor();
+    let near = worths.iter().find(|worth| **worth >= due / NEAR_SUM_DIVISOR);
+    let big = worths.iter().filter(|worth| **worth >= due / BIG_NOTE_DIVISOR);
+    let mut sums = Vec::from_iter(near.into_iter().chain(big).map(|worth| (due + worth - 1) / worth * worth));
+    sums.retain(|sum| *sum > due);
+    sums.sort_unstable();
+    sums.dedup();
+    sums.into_iter().take(ROUND_SUMS_MAX).map(Money::from_minor).collect()
+}
+
+fn cash_buttons(source: &PageSource<'_>) -> Vec<TouchButton> {
+    let texts = &source.texts;
+    let due = due_by(source, TenderKind::Cash);
+    let button = |sum: Money, typed: &str| {
+        TouchButton::new(source.price(sum), &action_tap(CashierAction::Pay(TenderKind::Cash), typed)).class("btn soft")
+    };
+    let mut buttons = vec![button(due, "").note(texts.tr("tap-exact"))];
+    if source.view.kind == ReceiptKind::Sale {
+        buttons.extend(round_sums(due, &source.screen.shop.cash.denominations).into_iter().map(|sum| {
+            button(sum, &sum.to_string())
+                .note(texts.tr_with("tap-change-of", [("amount", source.price(sum - due).into())]))
+        }));
+    }
+    buttons
+}
+
+/// A keyed amount that is less than what is due makes the tender a part of the payment.
+fn tender_button(source: &PageSource<'_>, tender: TenderKind, note_key: &str) -> TouchButton {
+    let due = due_by(source, tender);
+    let part = source.screen.entry.amount().filter(|typed| typed.is_positive() && *typed < due);
+    let tap = action_tap(CashierAction::Pay(tender), &part.map(|part| part.to_string()).unwrap_or_default());
+    let note = source.texts.tr_with(note_key, [("amount", source.price(part.unwrap_or(due)).into())]);
+    TouchButton::new(capitalised(&source.texts.tr(&tender_key(tender))), &tap).note(note).class("btn tender")
+}
+
+fn other_tenders(source: &PageSource<'_>) -> Vec<TouchButton> {
+    let PageSource { screen, view, texts, .. } = source;
+    let mut buttons = Vec::new();
+    if view.counter.has_qr_terminal {
+        buttons.push(tender_button(source, TenderKind::Qr, "tap-amount").icon("scan"));
+    }
+    buttons.push(tender_button(source, TenderKind::Gift, "tap-amount").icon("gift"));
+    let Some(account) = &view.account else { return buttons };
+    if account.points_max.is_positive() {
+        let note = texts.tr_with("tap-points-up-to", [("points", texts.money(account.points_max).into())]);
+        buttons.push(source.action("field-points", CashierAction::Burn).note(note).icon("star").class("btn tender"));
+    }
+    // While the store has not said which accounts the customer has, it is for the till to refuse.
+    let may_have = |wallet: Option<Wallet>| match &account.known {
+        Some(Identification::Customer(customer)) => customer.wallets.iter().any(|own| Some(own.wallet) == wallet),
+        Some(Identification::Declined(_)) => false,
+        None => true,
+    };
+    for tender in [TenderKind::Credit, TenderKind::Prepaid].into_iter().filter(|tender| may_have(tender.wallet())) {
+        buttons.push(tender_button(source, tender, "tap-amount").icon("user"));
+    }
+    if screen.entry.amount().is_some_and(|cash| cash > view.due_in_cash) && may_have(Some(Wallet::Points)) {
+        let tap = action_tap(CashierAction::ChangeToPoints, screen.entry.as_str());
+        buttons.push(source.button("tap-change-to-points", &tap).icon("star").class("btn tender"));
+    }
+    buttons
+}
+
+pub(super) fn work(source: &PageSource<'_>) -> String {
+    let PageSource { screen, view, texts, .. } = source;
+    let refund = view.exchange.as_ref().map(|exchange| exchange.refund).filter(|refund| refund.is_positive());
+    let gives_back = view.kind == ReceiptKind::Return || refund.is_some();
+    let surplus = screen.entry.amount().map(|typed| typed - due_by(source, TenderKind::Cash));
+    let split = |parts: i64| {
+        let part = Money::from_minor((view.due.minor() + parts - 1) / parts);
+        let label = texts.tr_with("tap-split-in", [("n", parts.into())]);
+        TouchButton::new(label, &Tap::Amount(part.to_string())).note(source.price(part))
+    };
+    let card_note = if view.counter.has_card_terminal { "tap-card-send" } else { "tap-card-vouch" };
+    let back = source.action("tap-back-to-sale", CashierAction::ToReceipt).icon("left");
+    html(&PaymentWork {
+        texts: *texts,
+        back: back.disabled_if(view.mode != TillMode::Selling),
+        due_label: texts.tr(if gives_back { "tap-to-give-back" } else { "tap-left-to-pay" }),
+        due: source.price(refund.unwrap_or(view.due)),
+        round_sums: cash_buttons(source),
+        typed: screen.entry.as_str().to_owned(),
+        change_label: texts.tr(if surplus.is_some_and(Money::is_negative) {
+            "tap-left-to-pay"
+        } else {
+            "tap-change-due"
+        }),
+        change: surplus.map(|surplus| source.price(surplus.abs())).unwrap_or_default(),
+        keypad: TouchKeyboard::for_number(source),
+        card: tender_button(source, TenderKind::Card, card_note).icon("card").class("btn tender dark"),
+        tenders: other_tenders(source),
+        splits: if gives_back { Vec::new() } else { SPLITS.map(split).into() },
+    })
+}
+
+#[derive(Template)]
+#[template(path = "touch/paid_so_far.html")]
+struct PaymentSide {
+    texts: ScreenTexts,
+    customer: CustomerHead,
+    lines: Vec<ShownLine>,
+    totals: Vec<TotalRow>,
+    payments: Vec<String>,
+    undo: TouchButton,
+    deliveries: Vec<TouchButton>,
+    go: TouchButton,
+}
+
+fn deliveries(source: &PageSource<'_>) -> Vec<TouchButton> {
+    let chosen = match source.screen.touch.delivery {
+        ReceiptDelivery::Print if source.view.counter.is_paperless => ReceiptDelivery::None,
+        // The till has restarted, and is going to print.
+        ReceiptDelivery::None if !source.view.counter.is_paperless => ReceiptDelivery::Print,
+        chosen => chosen,
+    };
+    let choice = |key, icon, delivery| {
+        source.button(key, &Tap::Receipt(delivery)).icon(icon).class("choice tall").current_if(chosen == delivery)
+    };
+    let mut choices = vec![
+        choice("tap-print", "printer", ReceiptDelivery::Print),
+        choice("tap-mail", "mail", ReceiptDelivery::Mail),
+        choice("tap-qr", "scan", ReceiptDelivery::QrCode),
+    ];
+    // A fiscal device with paper of its own always prints.
+    if source.view.printer.is_some() {
+        choices.push(choice("tap-no-receipt", "none", ReceiptDelivery::None));
+    }
+    choices
+}
+
+pub(super) fn side(source: &PageSource<'_>) -> String {
+    let PageSource { screen, view, texts, .. } = source;
+    let paid = |tender, amount: Money| format!("{} · {}", source.price(amount), texts.tr(&tender_key(tender)));
+    let burned = view.account.iter().map(|account| account.burned).filter(|burned| burned.is_positive());
+    let payments = burned.map(|burned| paid(TenderKind::Points, burned));
+    let total = TotalRow { class: "total", label: texts.tr("tap-total"), amount: source.price(view.total) };
+    let cash = screen.entry.amount().filter(|cash| cash.is_positive());
+    let label = if view.kind == ReceiptKind::Return { "tap-give-cash" } else { "tap-take-cash" };
+    let go = source.button(label, &action_tap(CashierAction::Pay(TenderKind::Cash), screen.entry.as_str()));
+    let takes_payments = matches!(screen.stage(view), ScreenStage::Payment { .. });
+    html(&PaymentSide {
+        texts: *texts,
+        customer: CustomerHead::new(source),
+        lines: shown_lines(source, &view.lines, None),
+        totals: totals(source).into_iter().chain([total]).collect(),
+        payments: payments.chain(view.tenders.iter().map(|taken| paid(taken.tender, taken.amount))).collect(),
+        undo: source.action("tap-undo", CashierAction::GiveBack).icon("back").class("btn"),
+        deliveries: deliveries(source).into_iter().map(|choice| choice.disabled_if(!takes_payments)).collect(),
+        go: go
+            .class("go")
+            .sum(cash.map(|cash| source.price(cash)).unwrap_or_default())
+            .disabled_if(cash.is_none() || !takes_payments),
+    })
+}

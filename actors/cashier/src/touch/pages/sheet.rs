@@ -1,0 +1,232 @@
+//! The dialogs of the terminal screen as sheets: the same rows, which a finger can pick, with buttons in place of keys.
+
+use askama::Template;
+use domain::quantity::Quantity;
+use tui::model::{Dialog, DialogRow, ViewModel};
+use tui::tap::Tap;
+
+use super::button::tap_json;
+use super::keyboard::TouchKeyboard;
+use super::sale::{QuantityStepper, TileGrid};
+use super::{PageSource, TouchButton, TouchMessage, capitalised, icon, outcome, sheet_buttons};
+use crate::screen::{CashierMenu, DialogFieldKind, FormDialog, ReturnDialog, ScreenPage, ScreenStage, SearchDialog};
+
+/// A question has no more rows than this; anything longer is a sheet.
+const QUESTION_ROWS_MAX: usize = 6;
+const PERCENT_STEPS: [u32; 4] = [5, 10, 15, 20];
+
+#[derive(Default, Template)]
+#[template(path = "touch/sheet.html")]
+pub(super) struct TouchSheet {
+    pub(super) title: String,
+    pub(super) subtitle: String,
+    /// A sheet with a sign is a small question in the middle of the work area.
+    pub(super) sign: Option<SheetSign>,
+    pub(super) message: Option<TouchMessage>,
+    pub(super) rows: Vec<SheetRow>,
+    pub(super) has_two_columns: bool,
+    pub(super) keyboard: Option<TouchKeyboard>,
+    /// The camera may fill the current field.
+    pub(super) camera_label: Option<String>,
+    pub(super) buttons: Vec<TouchButton>,
+}
+
+pub(super) struct SheetSign {
+    pub(super) icon: &'static str,
+    pub(super) tone: &'static str,
+}
+
+pub(super) enum SheetRow {
+    Gap,
+    Text(String),
+    Sum {
+        left: String,
+        right: String,
+    },
+    Figure {
+        label: String,
+        amount: String,
+    },
+    Choice {
+        tap: String,
+        left: String,
+        right: String,
+    },
+    Field {
+        tap: String,
+        label: String,
+        value: String,
+        is_current: bool,
+    },
+    Counted {
+        name: String,
+        note: String,
+        stepper: Box<QuantityStepper>,
+    },
+    Buttons {
+        label: String,
+        buttons: Vec<TouchButton>,
+    },
+    Link {
+        address: &'static str,
+        label: String,
+    },
+    Tiles(Box<TileGrid>),
+    /// It is markup that the till has drawn itself.
+    Picture(String),
+}
+
+impl TouchSheet {
+    pub(super) fn of_dialog(dialog: &Dialog) -> TouchSheet {
+        let rows = rows_of(dialog);
+        let is_plain = |row: &SheetRow| matches!(row, SheetRow::Gap | SheetRow::Text(_) | SheetRow::Sum { .. });
+        let is_question = dialog.warning && rows.len() <= QUESTION_ROWS_MAX && rows.iter().all(is_plain);
+        let sign = is_question.then_some(SheetSign { icon: "help", tone: "is-warn" });
+        TouchSheet { title: dialog.title.clone(), sign, rows, ..TouchSheet::default() }
+    }
+
+    pub(super) fn typing_into(mut self, source: &PageSource<'_>, form: &FormDialog) -> TouchSheet {
+        let field = &form.fields[form.at];
+        let takes_scans = matches!(field.kind, DialogFieldKind::Code | DialogFieldKind::Operator);
+        self.camera_label = (takes_scans || field.label == "field-gift").then(|| source.texts.tr("tap-camera"));
+        self.keyboard = Some(TouchKeyboard::for_field(source, field.kind, field.label));
+        self
+    }
+}
+
+fn rows_of(dialog: &Dialog) -> Vec<SheetRow> {
+    let mut choices = 0..;
+    let mut fields = 0..;
+    let mut rows = Vec::new();
+    for row in &dialog.rows {
+        rows.push(match row {
+            DialogRow::Blank => SheetRow::Gap,
+            // A touch screen's own text for a hint about keys is empty.
+            DialogRow::Text(text) if text.is_empty() => continue,
+            DialogRow::Text(text) => SheetRow::Text(text.trim().to_owned()),
+            DialogRow::Sum { left, right } => SheetRow::Sum { left: capitalised(left.trim()), right: right.clone() },
+            DialogRow::Pair { left, right } => SheetRow::Sum { left: capitalised(right), right: left.clone() },
+            DialogRow::Keys(pair) => {
+                let key_row =
+                    |[key, text, _]: &[String; 3]| SheetRow::Sum { left: capitalised(text), right: key.clone() };
+                rows.extend(pair.iter().flatten().map(key_row));
+                continue;
+            }
+            DialogRow::Choice { left, right, .. } => SheetRow::Choice {
+                tap: tap_json(&Tap::Row(choices.next().unwrap_or_default())),
+                left: left.clone(),
+                right: right.trim().to_owned(),
+            },
+            DialogRow::Field { label, value, at } => SheetRow::Field {
+                tap: tap_json(&Tap::Field(fields.next().unwrap_or_default())),
+                label: label.trim().to_owned(),
+                value: value.clone(),
+                is_current: *at,
+            },
+        });
+    }
+    rows
+}
+
+/// Returns `None` while nothing covers the sale or the payment.
+pub(super) fn of_cashier(source: &PageSource<'_>, model: &ViewModel) -> Option<TouchSheet> {
+    let PageSource { screen, view, .. } = source;
+    let stage = screen.stage(view);
+    let Some(dialog) = &model.dialog else { return outcome::paid(source, model) };
+    let mut sheet = match (stage, &screen.page) {
+        _ if screen.help.is_some() => TouchSheet { has_two_columns: true, ..TouchSheet::of_dialog(dialog) },
+        (ScreenStage::Terminal { lost: false }, _) => return Some(outcome::at_terminal(source)),
+        (ScreenStage::Menu, ScreenPage::Menu { menu, .. }) => self::menu(source, dialog, *menu),
+        (ScreenStage::Search, ScreenPage::Search(search)) => self::search(source, dialog, search),
+        (ScreenStage::Back, ScreenPage::Back(chosen)) if chosen.refund.is_none() => take_back(source, dialog, chosen),
+        (ScreenStage::Count, _) => TouchSheet {
+            keyboard: Some(TouchKeyboard::for_number(source)),
+            has_two_columns: true,
+            ..TouchSheet::of_dialog(dialog)
+        },
+        (ScreenStage::Back | ScreenStage::Ask, _) => {
+            // Buttons stand for the keys that these dialogs list.
+            let rows = dialog.rows.iter().filter(|row| !matches!(row, DialogRow::Pair { .. })).cloned().collect();
+            TouchSheet::of_dialog(&Dialog { rows, ..dialog.clone() })
+        }
+        _ => TouchSheet::of_dialog(dialog),
+    };
+    if let Some(form) = screen.open_form_at(stage).filter(|_| screen.help.is_none()) {
+        sheet = sheet.typing_into(source, form);
+    }
+    if matches!(stage, ScreenStage::Terminal { .. } | ScreenStage::Waiting | ScreenStage::Stopped) {
+        sheet.sign = Some(SheetSign { icon: "alert", tone: "is-bad" });
+    }
+    sheet.subtitle.clone_from(&model.prompt.busy);
+    sheet.buttons = sheet_buttons::of_stage(source, stage);
+    Some(sheet)
+}
+
+fn menu(source: &PageSource<'_>, dialog: &Dialog, menu: CashierMenu) -> TouchSheet {
+    let mut sheet = TouchSheet { has_two_columns: true, ..TouchSheet::of_dialog(dialog) };
+    for row in &mut sheet.rows {
+        // That column has the words for programmable keyboards.
+        if let SheetRow::Choice { right, .. } = row {
+            right.clear();
+        }
+    }
+    match menu {
+        CashierMenu::Discounts => {
+            let line = source.screen.current_line(source.view);
+            let of_line = line.map(|line| percent_steps(source, line.name.clone(), Some(line.line)));
+            let of_receipt = percent_steps(source, source.texts.tr("tap-whole-receipt"), None);
+            sheet.rows.splice(0..0, of_line.into_iter().chain([of_receipt]));
+        }
+        CashierMenu::Cashier => {
+            sheet.rows.extend(sheet_buttons::further_actions(source));
+            if source.screen.kiosk.is_none() {
+                sheet.rows.push(SheetRow::Link { address: "display", label: source.texts.tr("role-display") });
+            }
+        }
+        _ => {}
+    }
+    sheet
+}
+
+fn percent_steps(source: &PageSource<'_>, label: String, line: Option<u32>) -> SheetRow {
+    let step = |percent: u32| {
+        let label = source.texts.tr_with("tap-percent", [("n", percent.into())]);
+        TouchButton::new(label, &Tap::Percent { line, hundredths: percent * 100 }).class("btn tall soft")
+    };
+    SheetRow::Buttons { label, buttons: PERCENT_STEPS.map(step).into() }
+}
+
+fn search(source: &PageSource<'_>, dialog: &Dialog, search: &SearchDialog) -> TouchSheet {
+    let mut sheet = TouchSheet::of_dialog(dialog);
+    sheet.rows.retain(|row| matches!(row, SheetRow::Field { .. } | SheetRow::Text(_)));
+    sheet.rows.push(SheetRow::Tiles(Box::new(TileGrid::of_items(source, &search.items, None))));
+    sheet.keyboard = Some(TouchKeyboard::for_field(source, DialogFieldKind::Reason, "field-search"));
+    sheet
+}
+
+/// Pieces are counted up and down. What was weighed comes back whole, or in a part that is keyed.
+fn take_back(source: &PageSource<'_>, dialog: &Dialog, chosen: &ReturnDialog) -> TouchSheet {
+    let texts = &source.texts;
+    let sale = &chosen.found.receipt;
+    let subtitle = SheetRow::Text(texts.date_and_time(sale.at));
+    let mut sheet = TouchSheet { title: dialog.title.clone(), rows: vec![subtitle], ..TouchSheet::default() };
+    for (at, row) in chosen.lines.iter().enumerate() {
+        let Some(sold) = sale.lines.iter().find(|line| line.line == row.line) else { continue };
+        let step = if sold.unit.is_piece() { Quantity::ONE } else { row.left };
+        let steps = [(row.taken.is_positive(), row.taken - step), (row.taken < row.left, row.taken + step)];
+        let taps = steps.map(|(may, quantity)| may.then_some(Tap::TakeBack { line: row.line, quantity }));
+        let left = [("left", texts.measure(row.left, sold.unit).into()), ("paid", source.price(sold.amount).into())];
+        sheet.rows.push(SheetRow::Counted {
+            name: sold.name_with_serial(),
+            note: texts.tr_with("tap-back-left", left),
+            stepper: Box::new(QuantityStepper::new(texts, &sold.name, texts.quantity(row.taken), taps)),
+        });
+        if at == chosen.at && (!sold.unit.is_piece() || !chosen.entry.is_empty()) {
+            let value = chosen.entry.as_str().to_owned();
+            let tap = tap_json(&Tap::Field(0));
+            sheet.rows.push(SheetRow::Field { tap, label: texts.tr("field-quantity"), value, is_current: true });
+            sheet.keyboard = Some(TouchKeyboard::for_number(source));
+        }
+    }
+    sheet
+}

@@ -1,0 +1,126 @@
+//! The buttons under each sheet. Most send the key that answers the same dialog on the terminal.
+
+use domain::tender::TenderKind;
+use messages::v1::till::TillPrompt;
+use messages::v1::view::TillMode;
+use tui::tap::Tap;
+
+use super::button::{action_tap, key_tap, tap_json};
+use super::sheet::SheetRow;
+use super::{PageSource, TouchButton, capitalised};
+use crate::actions::CashierAction;
+use crate::model::figures::tender_key;
+use crate::screen::{Confirmation, InfoDialog, ReturnDialog, ScreenPage, ScreenStage};
+
+/// The terminal has keys for these, and so no rows in its menu.
+const FURTHER_ACTIONS: [(CashierAction, &str); 6] = [
+    (CashierAction::Orders, "menu-orders"),
+    (CashierAction::CheckStock, "menu-stock"),
+    (CashierAction::Buyer, "form-buyer"),
+    (CashierAction::Mail, "form-mail"),
+    (CashierAction::Drawer, "form-drawer"),
+    (CashierAction::Repeat, "tap-repeat"),
+];
+
+pub(super) fn further_actions(source: &PageSource<'_>) -> Vec<SheetRow> {
+    let row = |(action, key): (CashierAction, &str)| SheetRow::Choice {
+        tap: tap_json(&action_tap(action, "")),
+        left: source.texts.tr(key),
+        right: String::new(),
+    };
+    let may_sell = matches!(source.view.mode, TillMode::Selling | TillMode::Paying) && !source.view.shift_expired;
+    if may_sell { FURTHER_ACTIONS.map(row).into() } else { Vec::new() }
+}
+
+pub(super) fn of_stage(source: &PageSource<'_>, stage: ScreenStage) -> Vec<TouchButton> {
+    let PageSource { screen, view, .. } = source;
+    let key = |label, name| source.button(label, &key_tap(name));
+    let back = || source.button("tap-back", &Tap::Back);
+    let close = || source.button("tap-close", &Tap::Back).dark();
+    let next = || {
+        let is_last = screen.open_form_at(stage).is_none_or(|form| form.is_at_last_question());
+        source.button(if is_last { "tap-done" } else { "tap-next" }, &Tap::Next).dark()
+    };
+    match (stage, &screen.page) {
+        _ if screen.help.is_some() => vec![close()],
+        (ScreenStage::Stopped, _) => Vec::new(),
+        (ScreenStage::SignOn, _) if view.mode == TillMode::Locked => vec![key("tap-other-operator", "Up"), next()],
+        (ScreenStage::SignOn, _) => vec![next()],
+        (ScreenStage::Form, _) => vec![back(), next()],
+        (ScreenStage::Count, ScreenPage::Count(count)) if count.at > 0 => {
+            vec![back(), key("tap-to-sum", "+"), source.button("tap-next", &Tap::Next).dark()]
+        }
+        (ScreenStage::Count, _) => vec![back(), next()],
+        (ScreenStage::Asking, _) => match screen.asking.as_ref().map(|asking| &asking.ask) {
+            Some(TillPrompt::Age { .. } | TillPrompt::Clock { .. }) => {
+                vec![source.button("tap-no", &Tap::Back).dark(), key("tap-yes", "y")]
+            }
+            Some(TillPrompt::Item { .. }) => vec![back()],
+            Some(TillPrompt::Quantity { unit, .. }) if unit.is_weight() && view.counter.has_scale => {
+                vec![back(), key("tap-weigh", "/").icon("scale"), next()]
+            }
+            _ => vec![back(), next()],
+        },
+        (ScreenStage::Terminal { .. }, _) => {
+            vec![key("tap-ask-again", "r").dark(), key("tap-by-slip", "s"), key("tap-park-sale", "F7")]
+        }
+        (ScreenStage::Waiting, _) => {
+            let mut buttons = vec![key("tap-try-again", "r").dark(), key("tap-by-printout", "s")];
+            if !view.lines.is_empty() {
+                buttons.extend([key("tap-take-out", "t"), key("tap-cancel-sale", "9")]);
+            }
+            buttons
+        }
+        (ScreenStage::Expired, _) => {
+            vec![key("tap-close-uncounted", "z"), source.action("tap-more", CashierAction::Menu).dark()]
+        }
+        (ScreenStage::Ask, ScreenPage::Ask(question)) => of_question(source, question),
+        (ScreenStage::Back, ScreenPage::Back(dialog)) => of_return(source, dialog),
+        (ScreenStage::Report, ScreenPage::Report { report: InfoDialog::Count { .. }, .. }) => {
+            vec![key("tap-recount", "r"), close()]
+        }
+        (ScreenStage::Report, _) => vec![close()],
+        _ => vec![back()],
+    }
+}
+
+/// The dark button is the answer that changes nothing.
+fn of_question(source: &PageSource<'_>, question: &Confirmation) -> Vec<TouchButton> {
+    let key = |label, name| source.button(label, &key_tap(name));
+    let no = |label| source.button(label, &Tap::Back).dark();
+    match question {
+        Confirmation::Leave => vec![no("tap-back")],
+        Confirmation::Number { .. } => vec![no("tap-no-change"), key("tap-yes-right", "y")],
+        Confirmation::CloseShift { .. } => vec![no("tap-back"), key("tap-recount", "r"), key("tap-close-shift", "z")],
+        Confirmation::CorrectTender(_) => {
+            let tender = |tender| {
+                let name = source.screen.shop.keys_of(CashierAction::Pay(tender)).next()?;
+                Some(TouchButton::new(capitalised(&source.texts.tr(&tender_key(tender))), &key_tap(name)))
+            };
+            let tenders = [TenderKind::Cash, TenderKind::Card, TenderKind::Qr].into_iter().filter_map(tender);
+            [no("tap-back")].into_iter().chain(tenders).collect()
+        }
+        _ => vec![no("tap-no"), key("tap-yes", "Enter")],
+    }
+}
+
+fn of_return(source: &PageSource<'_>, dialog: &ReturnDialog) -> Vec<TouchButton> {
+    let key = |label, name| source.button(label, &key_tap(name));
+    let mut buttons = vec![source.button("tap-back", &Tap::Back)];
+    match &dialog.refund {
+        None if !dialog.entry.is_empty() => buttons.push(source.button("tap-done", &Tap::Next).dark()),
+        None => {
+            let has_none = dialog.lines.iter().all(|line| !line.taken.is_positive());
+            buttons.push(key("tap-all", "*"));
+            buttons.push(key("tap-exchange", "F8").disabled_if(has_none));
+            buttons.push(key("tap-refund", "+").dark().disabled_if(has_none));
+        }
+        Some(refund) => {
+            buttons.push(key("tap-in-cash", "+"));
+            if refund.iter().any(|part| !matches!(part.tender, TenderKind::Cash | TenderKind::Points)) {
+                buttons.push(key("tap-as-paid", "F2").dark());
+            }
+        }
+    }
+    buttons
+}

@@ -1,0 +1,47 @@
+//! What the tiles of a touch screen show. The node reads it from the till's catalogue.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use futures_util::future::BoxFuture;
+use messages::v1::catalogue::Item;
+
+pub trait TileSource: Send + Sync {
+    /// A catalogue that cannot be read gives an empty board.
+    fn board(&self, request: TileRequest) -> BoxFuture<'static, TileBoard>;
+
+    /// Returns the JPEG file of an item.
+    fn picture(&self, code: String) -> BoxFuture<'static, Option<Vec<u8>>>;
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TileRequest {
+    /// `None` asks for the favourites. The first group stands in for a tab that does not exist.
+    pub group: Option<String>,
+    /// A customer is offered only the goods that cannot be scanned.
+    pub is_for_customer: bool,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct TileBoard {
+    pub tabs: Vec<TileTab>,
+    /// The items are those of this tab.
+    pub group: Option<String>,
+    pub items: Vec<Item>,
+    /// The group has more goods than tiles.
+    pub is_cut: bool,
+    /// An idle display shows these goods, which all have pictures.
+    pub showcase: Vec<Item>,
+    /// It holds the version of each picture, by the code of its item.
+    pub pictures: Arc<HashMap<String, u64>>,
+    /// It holds every group in its order, which decides the colours.
+    pub all_groups: Vec<String>,
+}
+
+#[derive(Clone, Debug)]
+pub struct TileTab {
+    /// `None` is the tab of the favourites, and an empty name that of goods without a group.
+    pub group: Option<String>,
+    /// The picture of this item stands for the group.
+    pub cover: Option<String>,
+}

@@ -1,0 +1,98 @@
+//! Serves the touch screens of a machine's tills, on a port and under a supervisor of their own, so that they work
+//! whatever becomes of the servers.
+
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use actix_web::web::ServiceConfig;
+use cashier::touch::{TouchAuthority, TouchListener, TouchSite};
+use domain::ids::StoreId;
+use link::settings::LinkSettings;
+use link::transport::tls;
+use link::trust::authority::CertificateAuthority;
+use link::trust::browsers::BrowserCertificate;
+use messages::v1::machines::ListenAddress;
+use runtime::node::{Node, Tree};
+use web::client::TrustedProxies;
+use web::server::{Routes, Serve};
+
+use crate::nodes;
+use crate::settings::StoreSettings;
+
+pub struct TouchServer {
+    pub site: TouchSite,
+    pub address: SocketAddr,
+    node: Node,
+}
+
+struct TouchPort {
+    address: SocketAddr,
+    certificate: Option<Arc<BrowserCertificate>>,
+}
+
+impl TouchListener for TouchPort {
+    fn address(&self) -> ListenAddress {
+        hq_node::estate::listener(&self.address.to_string(), self.certificate.is_some())
+    }
+
+    fn authority(&self) -> Option<TouchAuthority> {
+        let authority = self.certificate.as_ref()?.status().authority?;
+        Some(TouchAuthority { pem: authority.pem(), fingerprint: authority.fingerprint() })
+    }
+}
+
+fn authority_folder(data: &Path, store: &StoreId) -> PathBuf {
+    nodes::store_folder(data, store).join("touch-trust")
+}
+
+/// PINs never cross a network in the clear, so only a port on the loopback address has no TLS.
+pub fn is_encrypted(listen: &str) -> bool {
+    !listen.parse::<SocketAddr>().is_ok_and(|address| address.ip().is_loopback())
+}
+
+/// Where a browser reaches the port, as the machine's network is now.
+pub fn address(listen: &str) -> ListenAddress {
+    hq_node::estate::listener(listen, is_encrypted(listen))
+}
+
+/// Returns the certificate that `[link]` names, or else one of the port's own authority.
+pub fn certificate(settings: &StoreSettings, listen: &str) -> anyhow::Result<Option<Arc<BrowserCertificate>>> {
+    if !is_encrypted(listen) {
+        return Ok(None);
+    }
+    let authority = CertificateAuthority::open_or_make(&authority_folder(&settings.data, &settings.store))?;
+    Ok(LinkSettings { tls: true, ..settings.link.clone() }.browser_certificate(listen, Arc::new(authority))?)
+}
+
+impl TouchServer {
+    pub async fn start(
+        site: TouchSite,
+        listen: &str,
+        certificate: Option<Arc<BrowserCertificate>>,
+        proxies: TrustedProxies,
+    ) -> anyhow::Result<TouchServer> {
+        let tls = certificate.clone().map(tls::browser_server).transpose()?;
+        let mut tree = Tree::new("touch");
+        let http = web::server::register(&mut tree);
+        let node = tree.start().await;
+        let served = site.clone();
+        let routes = Routes::new(move |config: &mut ServiceConfig| served.configure(config));
+        let serve = Serve { tls, proxies, plain_on_loopback: true, ..Serve::plain(listen, routes) };
+        match nodes::serve(&http, serve).await {
+            Ok(address) => {
+                site.listens_by(TouchPort { address, certificate });
+                Ok(TouchServer { site, address, node })
+            }
+            Err(error) => {
+                node.shutdown().await;
+                Err(error)
+            }
+        }
+    }
+
+    pub async fn stop(self) {
+        self.site.close();
+        self.node.shutdown().await;
+    }
+}

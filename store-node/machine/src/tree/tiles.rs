@@ -1,0 +1,112 @@
+//! Fills the tiles of a touch screen from its till's catalogue.
+
+use std::time::Duration;
+
+use cashier::touch::tiles::{TileBoard, TileRequest, TileSource, TileTab};
+use domain::ids::{ItemCode, StoreId};
+use futures_util::FutureExt;
+use futures_util::future::BoxFuture;
+use messages::v1::catalogue::Item;
+use messages::v1::settings::{QuickKey, QuickKeys};
+use runtime::clock::Clock;
+use sea_orm::DbErr;
+use till::catalogue::{Catalogue, TileGroup, TileIndex};
+
+/// A small catalogue is indexed within this time. With a large one the favourites come first, and the groups later.
+const INDEX_PATIENCE: Duration = Duration::from_millis(200);
+const SHOWCASE_MAX: usize = 12;
+
+#[derive(Clone)]
+pub(super) struct CatalogueTiles {
+    pub(super) catalogue: Catalogue,
+    pub(super) store: StoreId,
+    pub(super) clock: Clock,
+}
+
+impl TileSource for CatalogueTiles {
+    fn board(&self, request: TileRequest) -> BoxFuture<'static, TileBoard> {
+        let tiles = self.clone();
+        let failed = |error: &DbErr| tracing::error!(%error, "the tiles cannot be read");
+        async move { tiles.read_board(request).await.inspect_err(failed).unwrap_or_default() }.boxed()
+    }
+
+    fn picture(&self, code: String) -> BoxFuture<'static, Option<Vec<u8>>> {
+        let catalogue = self.catalogue.clone();
+        let failed = |error: &DbErr| tracing::error!(%error, "a picture cannot be read");
+        async move { catalogue.picture(&code).await.inspect_err(failed).ok()? }.boxed()
+    }
+}
+
+fn offered(group: &TileGroup, request: &TileRequest) -> Vec<ItemCode> {
+    if request.is_for_customer { group.loose_codes().cloned().collect() } else { group.codes().cloned().collect() }
+}
+
+fn tabs(index: &TileIndex, favourites: &[ItemCode], request: &TileRequest) -> Vec<TileTab> {
+    let tab = |group: Option<&String>, codes: &[ItemCode]| {
+        let cover = codes.iter().find(|code| index.pictures.contains_key(&code.0)).map(|code| code.0.clone());
+        (!codes.is_empty()).then(|| TileTab { group: group.cloned(), cover })
+    };
+    let mut groups = Vec::from_iter(&index.groups);
+    // Customers look for fruit and bread, which are the groups with the most loose goods. Goods without a group come last.
+    groups.sort_by_cached_key(|(name, group)| {
+        let loose = if request.is_for_customer { group.loose_codes().count() } else { 0 };
+        (name.is_empty(), std::cmp::Reverse(loose))
+    });
+    let groups = groups.into_iter().filter_map(|(name, group)| tab(Some(name), &offered(group, request)));
+    tab(None, favourites).into_iter().chain(groups).collect()
+}
+
+impl CatalogueTiles {
+    async fn read_board(&self, request: TileRequest) -> Result<TileBoard, DbErr> {
+        let index = self.catalogue.tile_index(INDEX_PATIENCE).await;
+        let quick_keys = self.catalogue.section::<QuickKeys>(&self.store);
+        let favourites = Vec::from_iter(quick_keys.keys.iter().map(|key| key.item.clone()));
+        let tabs = tabs(&index, &favourites, &request);
+        let tab = tabs.iter().find(|tab| tab.group == request.group).or(tabs.first());
+        let group = tab.and_then(|tab| tab.group.clone());
+        let shown = group.as_ref().and_then(|name| index.groups.get(name));
+
+        let items = match shown {
+            Some(shown) => self.items(&offered(shown, &request)).await?,
+            None => labelled(self.items(&favourites).await?, &quick_keys.keys),
+        };
+        let pictured = |code: &&ItemCode| index.pictures.contains_key(&code.0);
+        let of_groups = index.groups.values().filter_map(|group| group.codes().find(pictured));
+        let mut showcase = Vec::from_iter(favourites.iter().filter(pictured).take(SHOWCASE_MAX).cloned());
+        if showcase.is_empty() {
+            showcase.extend(of_groups.take(SHOWCASE_MAX).cloned());
+        }
+        let mut showcase = self.items(&showcase).await?;
+        // Many countries forbid advertising these.
+        showcase.retain(|item| item.min_age.is_none() && item.open_price.is_none());
+
+        Ok(TileBoard {
+            tabs,
+            group,
+            items,
+            is_cut: shown.is_some_and(|shown| shown.is_cut) && !request.is_for_customer,
+            showcase,
+            pictures: index.pictures.clone(),
+            all_groups: index.groups.keys().filter(|name| !name.is_empty()).cloned().collect(),
+        })
+    }
+
+    /// Returns the items at their prices of now, without those that have been removed.
+    async fn items(&self, codes: &[ItemCode]) -> Result<Vec<Item>, DbErr> {
+        let priced = self.catalogue.priced_at(&self.store, self.clock.now(), self.catalogue.price_version());
+        let mut items = Vec::with_capacity(codes.len());
+        for code in codes {
+            items.extend(priced.tile_item(code).await?);
+        }
+        Ok(items)
+    }
+}
+
+fn labelled(mut items: Vec<Item>, keys: &[QuickKey]) -> Vec<Item> {
+    for item in &mut items {
+        if let Some(key) = keys.iter().find(|key| key.item == item.code && !key.label.is_empty()) {
+            item.name.clone_from(&key.label);
+        }
+    }
+    items
+}
