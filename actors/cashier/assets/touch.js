@@ -137,12 +137,15 @@ function show(html) {
   parsed.innerHTML = html;
   patchChildren(root, parsed.content);
   document.documentElement.lang = root.querySelector("[lang]")?.getAttribute("lang") ?? document.documentElement.lang;
+  follow();
+}
 
-  // The newest or chosen line comes into view when it changes, and otherwise the list stays where the finger left it.
+/** The newest or chosen line comes into view when it changes, and otherwise the list stays where the finger left it. */
+function follow() {
   const list = root.querySelector("[data-follow]");
   const line = list?.querySelector(".chosen") ?? list?.querySelector("li:last-child");
   const field = root.querySelector(".entry[aria-current]");
-  const now = `${list?.querySelectorAll("li").length} ${line?.textContent} ${field?.textContent}`;
+  const now = `${list?.querySelectorAll("li").length} ${list?.clientHeight} ${line?.textContent} ${field?.textContent}`;
   if (now !== followed) for (const element of [line, field]) element?.scrollIntoView({ block: "nearest" });
   followed = now;
 }
@@ -328,6 +331,7 @@ if ("takesKeys" in root.dataset) document.addEventListener("keydown", onKey, tru
 offline.addEventListener("cancel", (event) => event.preventDefault());
 root.addEventListener("contextmenu", (event) => event.preventDefault());
 document.addEventListener("visibilitychange", keepAwake);
+window.addEventListener("resize", follow);
 keepAwake();
 connect();
 

@@ -14,6 +14,7 @@ use domain::vat::VatRate;
 use messages::v1::catalogue::{BarcodeKind, OperatorRole};
 use messages::v1::document::CashKind;
 use messages::v1::orders::{CollectedGoods, NewOrderAtTill};
+use messages::v1::till::AttendantTask;
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -213,6 +214,19 @@ pub enum ScriptAction {
     MailReceipt {
         sequence: Option<u64>,
         to: String,
+    },
+    SelfScan {
+        data: String,
+    },
+    SelfPick {
+        code: ItemCode,
+    },
+    SelfPay {},
+    Attend {
+        operator: OperatorNumber,
+        #[serde(default)]
+        pin: String,
+        task: AttendantTask,
     },
     OpenDrawer {
         #[serde(default)]

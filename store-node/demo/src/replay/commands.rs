@@ -8,7 +8,7 @@ use messages::v1::document::CashKind;
 use messages::v1::orders::CustomerOrderCommand;
 use messages::v1::receipt::ReceiptTender;
 use messages::v1::till::{
-    CountedCash, DiscountBy, ItemChoice, PromptAnswer, ReturnLine, TillCommand, WholeLine, WholeReceipt,
+    AttendantTask, SelfServiceCommand, CountedCash, DiscountBy, ItemChoice, PromptAnswer, ReturnLine, TillCommand, WholeLine, WholeReceipt,
 };
 
 use super::runner::{OperationError, Runner, refuse};
@@ -169,6 +169,17 @@ impl Runner {
             ScriptAction::MailReceipt { sequence, to } => {
                 TillCommand::MailReceipt { sequence: *sequence, to: to.clone() }
             }
+            ScriptAction::SelfScan { data } => TillCommand::SelfService(SelfServiceCommand::Scan {
+                data: data.clone(),
+                badge_task: AttendantTask::Dismiss,
+            }),
+            ScriptAction::SelfPick { code } => TillCommand::SelfService(SelfServiceCommand::Pick { code: code.clone() }),
+            ScriptAction::SelfPay {} => TillCommand::SelfService(SelfServiceCommand::Pay),
+            ScriptAction::Attend { operator, pin, task } => TillCommand::SelfService(SelfServiceCommand::Attend {
+                operator: operator.clone(),
+                pin: pin.clone(),
+                task: *task,
+            }),
             ScriptAction::OpenDrawer { reason } => TillCommand::OpenDrawer { reason: reason.clone() },
             ScriptAction::Train { on } => TillCommand::Train { on: *on },
             other => return Err(refuse("not_of_a_till", format!("{other:?} is not an operation of a till"))),
