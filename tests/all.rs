@@ -27,5 +27,6 @@ mod supervision;
 mod taxes;
 mod tidy;
 mod time_zones;
+mod touch;
 mod trade_days;
 mod units;

@@ -4,6 +4,7 @@
 mod accounts;
 mod catalogue;
 mod discounts;
+mod drawer;
 mod exchange;
 mod first;
 mod marks;
@@ -14,4 +15,5 @@ mod promotions;
 mod returns;
 mod sale;
 mod scales;
+mod self_checkout;
 mod shifts;

@@ -331,6 +331,8 @@ if ("takesKeys" in root.dataset) document.addEventListener("keydown", onKey, tru
 offline.addEventListener("cancel", (event) => event.preventDefault());
 root.addEventListener("contextmenu", (event) => event.preventDefault());
 document.addEventListener("visibilitychange", keepAwake);
+// A page that the browser keeps for its Back button must not keep the till.
+window.addEventListener("pagehide", disconnect);
 window.addEventListener("resize", follow);
 keepAwake();
 connect();

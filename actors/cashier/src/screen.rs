@@ -42,6 +42,7 @@ use tui::entry::InputLine;
 use tui::input::{ScreenEffect, ScreenInput};
 use tui::key::{KeyCode, KeyEvent, KeyEventKind};
 use tui::navigation::by_digit;
+use web::texts::Language;
 
 use super::shop::ShopKeys;
 use prompt_dialog::RepliedPrompt;
@@ -70,6 +71,8 @@ pub use variant_choice::{ItemQuestion, ItemQuestionRow};
 pub struct Screen {
     pub(crate) shop: Arc<ShopKeys>,
     pub(crate) limits: EntryLimits,
+    /// The reasons that the screen itself fills in are in this language.
+    pub(crate) language: Language,
     /// Leaving stops the store's server too.
     pub(crate) has_server: bool,
     pub(crate) page: ScreenPage,

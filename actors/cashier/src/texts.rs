@@ -1,5 +1,7 @@
 //! Texts and figures in the cashier's language. The Fluent files are built in; missing texts fall back to English.
 
+pub(crate) mod causes;
+
 use std::ops::Deref;
 use std::sync::LazyLock;
 

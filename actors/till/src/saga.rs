@@ -165,7 +165,10 @@ impl Till {
             // Use up the grant before money moves, so that it cannot be used for anything else.
             self.till_state.require(RightRequest::Right(right)).await?;
         }
+        self.cancel_as_permitted().await
+    }
 
+    pub(crate) async fn cancel_as_permitted(&mut self) -> Result<TillReply, TillError> {
         self.reverse_payments().await?;
         let Till { till_state, devices, dialogue, accounts, .. } = self;
         let at = till_state.now();

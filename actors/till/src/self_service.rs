@@ -2,7 +2,7 @@
 //! allows what a customer may not do alone. Each command ends in the ordinary ones of a cashier.
 
 use domain::ids::OperatorNumber;
-use domain::receipt::ReceiptInput;
+use domain::receipt::{ReceiptInput, ReceiptState};
 use domain::sale_error::SaleError;
 use domain::tender::TenderKind;
 use messages::v1::document::{AuditKind, AuditNoted};
@@ -13,6 +13,7 @@ use crate::dialogue::{PromptAnswers, note_age_declined};
 use crate::store::TillChanges;
 use crate::till::Till;
 use crate::till_state::{TillState, read_error, refused};
+use crate::till_status::JournalRecord;
 
 const SUBJECT: &str = "self_checkout";
 
@@ -73,8 +74,17 @@ impl Till {
                 let amount = self.till_state.due().ok_or_else(|| refused(SaleError::NoReceipt))?;
                 self.run(TillCommand::Pay { tender: TenderKind::Card, amount, number: None }, answers).await
             }
+            SelfServiceCommand::Abandon => self.abandon().await,
             SelfServiceCommand::Attend { operator, pin, task } => self.attend(operator, pin, task).await,
         }
+    }
+
+    async fn abandon(&mut self) -> Result<TillReply, TillError> {
+        let receipt = self.till_state.receipt().ok_or_else(|| refused(SaleError::NoReceipt))?;
+        if *receipt.state() != ReceiptState::Open || !receipt.tenders().is_empty() {
+            return Err(refused(SaleError::PaymentBegun));
+        }
+        self.cancel_as_permitted().await
     }
 
     /// A customer is never asked for a weight: the scale says it.
@@ -118,6 +128,10 @@ impl Till {
             AttendantTask::Void { line } => {
                 self.void_for_attendant(line, &operator, &pin).await?;
                 subject = "void_lines";
+            }
+            // The attendant must not work with another's rights. A locked till asks for its PIN anyway.
+            AttendantTask::TakeOver if self.till_state.shift().is_ok() && self.till_state.status().locked.is_none() => {
+                changes = TillChanges::of(vec![JournalRecord::SignedOn(attendant.clone())]);
             }
             AttendantTask::Dismiss | AttendantTask::TakeOver => {}
         }

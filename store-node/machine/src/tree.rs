@@ -3,7 +3,7 @@
 //! Till and server are two nodes, each with its own database and tree, even if one process runs both: a store server
 //! that fails must not stop the till next to it.
 
-mod screen_options;
+pub mod screen_options;
 mod server_node;
 mod tiles;
 mod till_node;

@@ -25,7 +25,7 @@ use link::datasets::{DatasetRow, DatasetSink};
 use link::downlinks::{DownlinkSettings, Downlinks};
 use link::transport::Acceptor;
 use link::transport::memory::MemoryHub;
-use machine::nodes::{TILL_RECONNECT, TillNode, TillParts};
+use machine::nodes::{ScreenParts, TILL_RECONNECT, TillNode, TillParts};
 use messages::codec::to_body;
 use messages::v1::catalogue::{ITEMS, Item};
 use messages::v1::till::{TillCommand, TillReply};
@@ -112,6 +112,10 @@ pub(crate) struct Counter {
 
 impl Counter {
     pub(crate) async fn open(folder: &Path, goods: u64) -> Counter {
+        Counter::with_screen(folder, goods, None).await
+    }
+
+    pub(crate) async fn with_screen(folder: &Path, goods: u64, screen: Option<ScreenParts>) -> Counter {
         let mut settings = TillSettings::new(StoreId::new(STORE).expect("a code"), TillId(1));
         settings.unknown_operators = UnknownOperators::Allow;
         let emulator = EmulatorHandle::new(EmulatorSettings::default());
@@ -139,7 +143,7 @@ impl Counter {
             reconnect: TILL_RECONNECT,
             kept: None,
             product: Default::default(),
-            screen: None,
+            screen,
             computer: None,
         });
         let counter = Counter { till: till.await.expect("a till"), in_device };

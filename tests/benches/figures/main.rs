@@ -20,6 +20,7 @@ mod stocking;
 mod table;
 mod tap;
 mod till_steps;
+mod touch;
 mod turns;
 mod variants;
 mod visits;
@@ -32,10 +33,11 @@ use table::Table;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-const NAMES: [&str; 18] = [
+const NAMES: [&str; 19] = [
     "till",
     "ledger",
     "screen",
+    "touch",
     "catalogue",
     "replay",
     "backlog",
@@ -70,6 +72,7 @@ fn main() {
             "till" => system.block_on(till_steps::measure(&mut table)),
             "ledger" => system.block_on(ledger::measure(&mut table)),
             "screen" => system.block_on(screen::measure(&mut table)),
+            "touch" => system.block_on(touch::measure(&mut table)),
             "catalogue" => system.block_on(catalogue::measure(&mut table)),
             "replay" => system.block_on(replay::measure(&mut table)),
             "backlog" => system.block_on(backlog::measure(&mut table)),

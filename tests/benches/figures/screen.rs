@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use cashier::{CashierScreen, ScreenOptions};
 use domain::money::Money;
-use runtime::node::Tree;
+use runtime::node::{Node, Tree};
 use runtime::spec::Strategy;
 use tokio::sync::{mpsc, watch};
 use tokio::time::MissedTickBehavior;
@@ -26,11 +26,12 @@ const BURSTS: u64 = 10;
 const BURST: u64 = 10;
 const FRAME: Duration = Duration::from_nanos(1_000_000_000 / 60);
 /// Pause between scans. Not a multiple of a frame, so that scans fall anywhere within one.
-const PACE: Duration = Duration::from_millis(37);
+pub(crate) const PACE: Duration = Duration::from_millis(37);
 const PATIENCE: Duration = Duration::from_secs(10);
 
-struct Desk {
-    counter: Counter,
+pub(crate) struct Desk {
+    pub(crate) counter: Counter,
+    node: Node,
     keys: mpsc::Sender<TimedKey>,
     frames: watch::Receiver<HeadlessContents>,
 }
@@ -38,22 +39,7 @@ struct Desk {
 pub(crate) async fn measure(table: &mut Table) {
     let folder = tempfile::tempdir().expect("a folder");
     let counter = Counter::open(folder.path(), GOODS).await;
-    let (keys, typed) = mpsc::channel(1_024);
-    let (quit, _leaves) = watch::channel(false);
-    let (headless, frames) = Headless::new(80, 25);
-    let mut tree = Tree::new("screen");
-    tree.group("screen", Strategy::OneForOne);
-    tree.child(CashierScreen::headless(
-        "screen/1",
-        counter.till.commands.clone(),
-        counter.till.views.clone(),
-        ScreenOptions { language: Language::En, ..ScreenOptions::default() },
-        quit,
-        typed,
-        move || Box::new(headless.clone()),
-    ));
-    let node = tree.start().await;
-    let mut desk = Desk { counter, keys, frames };
+    let mut desk = Desk::at(counter).await;
 
     let mut lines = Times::default();
     let mut answers = Times::default();
@@ -106,13 +92,36 @@ pub(crate) async fn measure(table: &mut Table) {
         frames as f64 / SCANS as f64,
         bursts.spread(),
     ));
-    node.shutdown().await;
-    desk.counter.close().await;
+    desk.leave().await.close().await;
 }
 
 impl Desk {
+    pub(crate) async fn at(counter: Counter) -> Desk {
+        let (keys, typed) = mpsc::channel(1_024);
+        let (quit, _leaves) = watch::channel(false);
+        let (headless, frames) = Headless::new(80, 25);
+        let mut tree = Tree::new("screen");
+        tree.group("screen", Strategy::OneForOne);
+        tree.child(CashierScreen::headless(
+            "screen/1",
+            counter.till.commands.clone(),
+            counter.till.views.clone(),
+            ScreenOptions { language: Language::En, ..ScreenOptions::default() },
+            quit,
+            typed,
+            move || Box::new(headless.clone()),
+        ));
+        let node = tree.start().await;
+        Desk { counter, node, keys, frames }
+    }
+
+    pub(crate) async fn leave(self) -> Counter {
+        self.node.shutdown().await;
+        self.counter
+    }
+
     /// Type a barcode like a scanner. Returns the time of the last key.
-    async fn scanned(&self, number: u64) -> Instant {
+    pub(crate) async fn scanned(&self, number: u64) -> Instant {
         let mut at = Instant::now();
         for key in parse(&format!("{}<Enter>", barcode(number))).expect("keys") {
             at = Instant::now();
@@ -122,7 +131,7 @@ impl Desk {
     }
 
     /// Wait for the frame that shows `what`. Returns its time.
-    async fn sees(&mut self, what: &str) -> Instant {
+    pub(crate) async fn sees(&mut self, what: &str) -> Instant {
         let seen = async {
             loop {
                 self.frames.changed().await.expect("a screen that draws");

@@ -22,6 +22,10 @@ async fn call(method: Method, address: &str, body: Value) -> Result<Value, Value
 
 impl Browser {
     pub async fn open(folder: &Path) -> Browser {
+        Browser::open_with(folder, &[]).await
+    }
+
+    pub async fn open_with(folder: &Path, flags: &[&str]) -> Browser {
         let port = free_port();
         let mut driver =
             Program::begin(Path::new("chromedriver"), &[&format!("--port={port}")], folder.join("browser.log"));
@@ -30,7 +34,8 @@ impl Browser {
         let profile = format!("--user-data-dir={}", folder.join("chromium").display());
         let plain = ["--headless", "--no-sandbox", "--remote-debugging-pipe", "--disable-dev-shm-usage", "--lang=en"];
         // A click does not wait for smooth scrolling.
-        let args = [&plain[..], &["--force-prefers-reduced-motion", "--window-size=1280,900", &profile]].concat();
+        let args =
+            [&plain[..], &["--force-prefers-reduced-motion", "--window-size=1280,900", &profile], flags].concat();
         let at = format!("http://127.0.0.1:{port}/session");
         let wanted =
             json!({ "goog:chromeOptions": { "args": args }, "timeouts": { "script": crate::PATIENCE.as_millis() } });
@@ -45,8 +50,13 @@ impl Browser {
     }
 
     /// A command of the DevTools protocol.
-    pub async fn devtools(&self, command: &str, params: Value) {
-        self.post("goog/cdp/execute", json!({ "cmd": command, "params": params })).await.expect("it is carried out");
+    pub async fn devtools(&self, command: &str, params: Value) -> Value {
+        self.post("goog/cdp/execute", json!({ "cmd": command, "params": params })).await.expect("it is carried out")
+    }
+
+    /// Returns `None` if the expression fails, as it does while a page is loading.
+    pub async fn try_value(&self, expression: &str) -> Option<Value> {
+        self.post("execute/sync", json!({ "script": format!("return {expression}"), "args": [] })).await.ok()
     }
 
     pub async fn go(&self, url: &str) {

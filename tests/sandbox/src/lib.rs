@@ -23,6 +23,7 @@ pub mod rush;
 pub mod shop;
 pub mod stock_room;
 pub mod terminal;
+pub mod touch;
 pub mod trade;
 pub mod visitor;
 pub mod webhooks;

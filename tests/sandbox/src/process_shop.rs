@@ -272,6 +272,23 @@ impl ProcessShop {
         Terminal::open(&self.till_settings(counter, self.store_address(), Some(step)))
     }
 
+    /// A till without a terminal, whose touch screens pair at `port`. It dies when a receipt reaches `kill_at`.
+    pub async fn touch_till(&self, counter: &Counter, port: u16, kill_at: Option<SagaStep>) -> Program {
+        let file = self.till_settings(counter, self.store_address(), kill_at);
+        let settings = std::fs::read_to_string(&file).expect("the settings are there");
+        std::fs::write(&file, format!("{settings}[touch]\nlisten = \"127.0.0.1:{port}\"\n")).expect("it is written");
+        let mut till =
+            Program::start("store-node", &["run", "--config", &file.to_string_lossy()], self.path("till.log"));
+        till.listens(port).await;
+        till
+    }
+
+    /// Runs `store-node screen` on the machine of a till.
+    pub fn screen_command(&self, till: TillId, args: &[&str]) -> Result<String, CommandFailure> {
+        let mut command = Command::new(binary("store-node"));
+        output_of(command.arg("screen").args(args).arg("--config").arg(self.path(&format!("till-{till}.toml"))))
+    }
+
     /// A counter with a fiscal device.
     pub async fn counter(&self, till: TillId) -> Counter {
         let fiscal = Emulator::on("shtrih", self.path(&format!("fiscal-{till}"))).await;

@@ -4,6 +4,7 @@ mod refusals;
 mod second_thoughts;
 mod settings;
 mod shop;
+mod touch;
 
 use std::path::Path;
 

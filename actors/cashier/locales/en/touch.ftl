@@ -19,6 +19,7 @@ trust-how = On Android, install it as a CA certificate in the security settings.
 ## The connection
 tap-offline = Not connected to the till
 tap-offline-hint = The receipt is safe in the till. This screen connects again by itself: check the Wi-Fi. Do not scan, and do not take money twice.
+tap-offline-wait = This screen connects again by itself. If you have paid, do not pay again: ask the staff.
 tap-input-lost = The last scan or tap may not have reached the till. Check the receipt.
 tap-taken = Another screen has this till
 tap-taken-hint = One screen controls a till at a time. The open receipt comes along.
@@ -108,6 +109,9 @@ tap-no-receipt = None
 tap-qr-label = The receipt as a QR code
 tap-qr-more = … and further goods
 tap-take-cash = Take cash
+tap-back-as-paid = The difference goes back the way it was paid. Tap Finish before you hand anything over.
+tap-nothing-due = There is nothing to pay.
+tap-finish = Finish
 tap-give-cash = Give back in cash
 tap-card-wait = Waiting for the card
 tap-card-hint = Ask the customer to use the terminal
@@ -116,6 +120,7 @@ tap-card-cancel = Cancel on the terminal
 tap-paid = Paid
 tap-refunded = Refunded
 tap-give-change = Give change
+tap-refund-on-terminal = Refund on your card terminal
 tap-next-sale = Next sale
 
 ## The buttons of sheets
@@ -144,7 +149,7 @@ tap-all = Everything
 tap-exchange = Exchange
 tap-in-cash = All in cash
 tap-as-paid = As it was paid
-tap-back-left = { $left } can come back; paid { $paid }
+tap-back-left = { $left } can come back; { $sold } cost { $paid }
 
 ## For customers
 tap-welcome = Welcome
@@ -161,6 +166,7 @@ tap-hello = Hello, { $name }
 tap-you-earn = You earn { $points } points today
 tap-thanks = Thank you
 tap-thanks-hint = You have paid. Please take your shopping and your receipt.
+tap-thanks-no-paper = You have paid. Your receipt is available as a QR code.
 tap-scan-first = Scan your first item
 tap-scan-next = Scan your next item
 tap-no-barcode = No barcode? Find it with the pictures below. Cards only.
@@ -168,6 +174,8 @@ tap-cards-only = This till takes cards only.
 tap-find-item = Choose your item. Put it on the scale first if it is sold by weight.
 tap-remove-item = Remove { $name }
 tap-not-added = An item was not added. Put it aside, or ask for help.
+tap-too-young = Goods with an age limit were removed. Please leave them here.
+tap-card-failed = The payment did not go through. Try again with another card, or ask for help.
 tap-awaits-age = Waiting for an age check
 tap-help = Help
 tap-no-help = Never mind
@@ -199,6 +207,7 @@ tap-state-busy = In use
 
 ## These stand in for the terminal's texts that name keys. An empty one leaves its row out.
 touch-lead-buyer = Fill in what the buyer asks for, and leave the rest empty.
+touch-cause-correct = Correct it ›
 touch-lead-gift = Scan the gift card, or key its number.
 touch-lead-points = How many points to use? To change the receipt afterwards, undo them.
 touch-lead-buy-back = Scan the bottle, or key its code.

@@ -19,6 +19,7 @@ trust-how = На Android установите его как сертификат
 ## The connection
 tap-offline = Нет связи с кассой
 tap-offline-hint = Чек сохранён в кассе. Экран подключится сам: проверьте Wi-Fi. Не сканируйте и не берите деньги дважды.
+tap-offline-wait = Экран подключится сам. Если вы уже заплатили, не платите снова: позовите сотрудника.
 tap-input-lost = Последнее сканирование или нажатие могло не дойти до кассы. Проверьте чек.
 tap-taken = Кассой управляет другой экран
 tap-taken-hint = Кассой управляет только один экран. Открытый чек перейдёт сюда.
@@ -109,6 +110,9 @@ tap-no-receipt = Не нужен
 tap-qr-label = Чек в виде QR-кода
 tap-qr-more = … и другие товары
 tap-take-cash = Принять
+tap-back-as-paid = Разница вернётся тем же способом, каким платили. Сначала нажмите «Завершить».
+tap-nothing-due = Платить ничего не нужно.
+tap-finish = Завершить
 tap-give-cash = Выдать наличными
 tap-card-wait = Ожидание карты
 tap-card-hint = Попросите покупателя оплатить на терминале
@@ -117,6 +121,7 @@ tap-card-cancel = Отменить на терминале
 tap-paid = Оплачено
 tap-refunded = Возврат оформлен
 tap-give-change = Выдайте сдачу
+tap-refund-on-terminal = Верните через свой терминал
 tap-next-sale = Следующий чек
 
 ## The buttons of sheets
@@ -145,7 +150,7 @@ tap-all = Всё
 tap-exchange = Обменять
 tap-in-cash = Всё наличными
 tap-as-paid = Как было оплачено
-tap-back-left = Можно вернуть { $left }; оплачено { $paid }
+tap-back-left = Можно вернуть { $left }; за { $sold } уплачено { $paid }
 
 ## For customers
 tap-welcome = Добро пожаловать
@@ -163,6 +168,7 @@ tap-hello = Здравствуйте, { $name }
 tap-you-earn = Баллы за покупку: { $points }
 tap-thanks = Спасибо
 tap-thanks-hint = Оплата прошла. Заберите покупки и чек.
+tap-thanks-no-paper = Покупка оплачена. Чек можно получить как QR-код.
 tap-scan-first = Отсканируйте первый товар
 tap-scan-next = Отсканируйте следующий товар
 tap-no-barcode = Нет штрихкода? Найдите товар ниже. Оплата только картой.
@@ -170,6 +176,8 @@ tap-cards-only = Оплата только картой.
 tap-find-item = Выберите товар. Весовой товар сначала положите на весы.
 tap-remove-item = Убрать: { $name }
 tap-not-added = Товар не добавлен. Отложите его или позовите сотрудника.
+tap-too-young = Товары с возрастным ограничением убраны из чека. Оставьте их здесь.
+tap-card-failed = Оплата не прошла. Попробуйте другую карту или позовите сотрудника.
 tap-awaits-age = Ждёт проверки возраста
 tap-help = Помощь
 tap-no-help = Не нужно
@@ -201,6 +209,7 @@ tap-state-busy = Занята
 
 ## These stand in for the terminal's texts that name keys. An empty one leaves its row out.
 touch-lead-buyer = Заполните то, что просит покупатель, остальное оставьте пустым.
+touch-cause-correct = Исправить ›
 touch-lead-gift = Отсканируйте подарочную карту или введите её номер.
 touch-lead-points = Сколько баллов списать? Чтобы потом изменить чек, отмените списание.
 touch-lead-buy-back = Отсканируйте бутылку или введите её код.

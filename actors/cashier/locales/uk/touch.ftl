@@ -19,6 +19,7 @@ trust-how = На Android установіть його як сертифікат
 ## The connection
 tap-offline = Немає зв’язку з касою
 tap-offline-hint = Чек збережено в касі. Екран підключиться сам: перевірте Wi-Fi. Не скануйте й не беріть гроші двічі.
+tap-offline-wait = Екран підключиться сам. Якщо ви вже заплатили, не платіть знову: покличте працівника.
 tap-input-lost = Останнє сканування чи дотик могли не дійти до каси. Перевірте чек.
 tap-taken = Касою керує інший екран
 tap-taken-hint = Касою керує лише один екран. Відкритий чек перейде сюди.
@@ -109,6 +110,9 @@ tap-no-receipt = Не треба
 tap-qr-label = Чек у вигляді QR-коду
 tap-qr-more = … та інші товари
 tap-take-cash = Прийняти
+tap-back-as-paid = Різниця повернеться тим самим способом, яким платили. Спершу натисніть «Завершити».
+tap-nothing-due = Платити нічого не потрібно.
+tap-finish = Завершити
 tap-give-cash = Видати готівкою
 tap-card-wait = Очікування картки
 tap-card-hint = Попросіть покупця сплатити на терміналі
@@ -117,6 +121,7 @@ tap-card-cancel = Скасувати на терміналі
 tap-paid = Сплачено
 tap-refunded = Повернення оформлено
 tap-give-change = Видайте решту
+tap-refund-on-terminal = Поверніть через свій термінал
 tap-next-sale = Наступний чек
 
 ## The buttons of sheets
@@ -145,7 +150,7 @@ tap-all = Усе
 tap-exchange = Обміняти
 tap-in-cash = Усе готівкою
 tap-as-paid = Як було сплачено
-tap-back-left = Можна повернути { $left }; сплачено { $paid }
+tap-back-left = Можна повернути { $left }; за { $sold } сплачено { $paid }
 
 ## For customers
 tap-welcome = Ласкаво просимо
@@ -163,6 +168,7 @@ tap-hello = Вітаємо, { $name }
 tap-you-earn = Бали за покупку: { $points }
 tap-thanks = Дякуємо
 tap-thanks-hint = Оплата пройшла. Заберіть покупки та чек.
+tap-thanks-no-paper = Покупку сплачено. Чек можна отримати як QR-код.
 tap-scan-first = Відскануйте перший товар
 tap-scan-next = Відскануйте наступний товар
 tap-no-barcode = Немає штрихкоду? Знайдіть товар нижче. Оплата лише карткою.
@@ -170,6 +176,8 @@ tap-cards-only = Оплата лише карткою.
 tap-find-item = Виберіть товар. Ваговий товар спершу покладіть на ваги.
 tap-remove-item = Прибрати: { $name }
 tap-not-added = Товар не додано. Відкладіть його або покличте працівника.
+tap-too-young = Товари з віковим обмеженням прибрано з чека. Залиште їх тут.
+tap-card-failed = Оплата не пройшла. Спробуйте іншу картку або покличте працівника.
 tap-awaits-age = Чекає на перевірку віку
 tap-help = Допомога
 tap-no-help = Не потрібно
@@ -201,6 +209,7 @@ tap-state-busy = Зайнята
 
 ## These stand in for the terminal's texts that name keys. An empty one leaves its row out.
 touch-lead-buyer = Заповніть те, що просить покупець, решту залиште порожньою.
+touch-cause-correct = Виправити ›
 touch-lead-gift = Відскануйте подарункову картку або введіть її номер.
 touch-lead-points = Скільки балів списати? Щоб потім змінити чек, скасуйте списання.
 touch-lead-buy-back = Відскануйте пляшку або введіть її код.

@@ -20,7 +20,7 @@ use tui::display::ScreenOutput;
 use tui::input::{CommandFailure, InputEvent, InputStream, ScreenEffect, ScreenInput};
 use tui::key::{KeyCode, KeyEventKind};
 use tui::plugin::{PluginEffect, ScreenPlugin};
-use tui::tap::Tap;
+use tui::tap::ScreenTap;
 use tui::wedge::{KeyboardWedge, character};
 
 use super::asking::{TillResponse, answer};
@@ -238,6 +238,7 @@ impl ScreenSession {
     fn refresh_shop_settings(&mut self) {
         let options = &self.ports.options;
         self.screen.limits = (options.limits)();
+        self.screen.language = self.texts.language();
         self.screen.has_server = options.has_server;
         let bindings = (options.bindings)();
         let quick_keys = (options.quick_keys)();
@@ -302,7 +303,7 @@ impl ScreenSession {
         }
         let is_escape = |input: &&ScreenInput| match input {
             ScreenInput::Key(key) => key.code == KeyCode::Esc,
-            ScreenInput::Tap(seen) => seen.tap == Tap::Back,
+            ScreenInput::Tap(seen) => seen.tap == ScreenTap::Back,
             _ => false,
         };
         let escape = self.inputs.iter().find(is_escape).cloned();

@@ -153,6 +153,9 @@ fn confirmation(question: &Confirmation, screen: &Screen, view: &TillView, texts
         Confirmation::Void { line } => {
             (texts.tr_with("ask-void", [("n", (*line).into())]), line_row(*line, view, texts).into_iter().collect())
         }
+        Confirmation::Cancel if !view.tenders.is_empty() => {
+            (texts.tr("ask-cancel"), vec![text("ask-cancel-what"), text("ask-cancel-paid"), total()])
+        }
         Confirmation::Cancel => (texts.tr("ask-cancel"), vec![text("ask-cancel-what"), total()]),
         Confirmation::GiveUp => (texts.tr("ask-give-up"), vec![text("ask-give-up-what"), total()]),
         Confirmation::CloseExpired if cannot_print => {

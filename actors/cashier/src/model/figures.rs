@@ -73,7 +73,7 @@ fn closed(receipt: &Receipt, returned: Option<&Receipt>, texts: &ScreenTexts) ->
     LargeFigures { left: head, middle: None, right: change }
 }
 
-fn refunds<'a>(receipt: &'a Receipt, returned: Option<&'a Receipt>) -> Vec<&'a ReceiptTender> {
+pub(crate) fn refunds<'a>(receipt: &'a Receipt, returned: Option<&'a Receipt>) -> Vec<&'a ReceiptTender> {
     let is_money = |paid: &&ReceiptTender| !matches!(paid.tender, TenderKind::Points | TenderKind::Exchange);
     let refund = if receipt.kind == ReceiptKind::Sale { returned } else { Some(receipt) };
     refund.into_iter().flat_map(|refund| &refund.tenders).filter(is_money).collect()

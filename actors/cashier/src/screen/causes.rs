@@ -5,6 +5,8 @@ use messages::v1::document::CashKind;
 use tui::input::ScreenEffect;
 
 use super::{Confirmation, CountDialog, DialogFieldKind, FormDialog, FormKind, InfoDialog, Notice, Screen, ScreenPage};
+use crate::texts::ScreenTexts;
+use crate::texts::causes::{cause_receipts, cause_sentence};
 
 impl Screen {
     /// Returns the causes that are on the screen.
@@ -39,7 +41,10 @@ impl Screen {
                     _ => CashKind::Loan,
                 };
                 let mut form = FormDialog::prefilled(FormKind::MoveCash(kind), &amount.abs().to_string());
-                // The cashier says why in own words, which the owner reads.
+                // The owner reads this in the report of cash movements.
+                let texts = ScreenTexts::new(self.language);
+                let reason = [Some(cause_sentence(&cause, &texts)), cause_receipts(&cause, &texts)];
+                form.fill(DialogFieldKind::Reason, &Vec::from_iter(reason.into_iter().flatten()).join(". "));
                 form.go_to(DialogFieldKind::Reason);
                 self.notice = Some(Notice::Plain("cause-books-only"));
                 self.open(ScreenPage::Form(form))

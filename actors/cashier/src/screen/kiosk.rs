@@ -8,7 +8,7 @@ use messages::v1::view::{TillMode, TillView};
 use serde::Deserialize;
 use tui::input::ScreenEffect;
 use tui::key::KeyCode;
-use tui::tap::Tap;
+use tui::tap::ScreenTap;
 use web::texts::Language;
 
 use super::typing::PendingLookup;
@@ -112,6 +112,7 @@ impl Screen {
         self.open(ScreenPage::Base);
         self.sign_on.clear();
         self.help = None;
+        self.closed = None;
         self.selected = None;
         self.dismiss_all();
     }
@@ -129,6 +130,7 @@ impl Screen {
     fn customer_stage(&self, kiosk: &Kiosk, view: &TillView) -> KioskStage {
         let can_take_cards = view.counter.has_card_terminal && view.unsettled.is_none();
         match self.stage(view) {
+            _ if kiosk.call == Some(AttendantCall::Stuck) => KioskStage::Stuck,
             ScreenStage::Terminal { lost: false } => KioskStage::Paying,
             ScreenStage::Waiting if self.sent => KioskStage::Paying,
             ScreenStage::Terminal { lost: true } | ScreenStage::Waiting => KioskStage::Stuck,
@@ -185,36 +187,38 @@ impl Screen {
         }
     }
 
-    pub(super) fn tap_by_customer(&mut self, view: &TillView, tap: Tap) -> Option<ScreenEffect> {
+    pub(super) fn tap_by_customer(&mut self, view: &TillView, tap: ScreenTap) -> Option<ScreenEffect> {
         let stage = self.kiosk_stage(view)?;
         let kiosk = self.kiosk.as_mut()?;
         match (stage, tap) {
-            (KioskStage::Paying, tap @ Tap::Back) | (KioskStage::Asking, tap @ (Tap::Back | Tap::Row(_))) => {
+            (KioskStage::Paying, tap @ ScreenTap::Back)
+            | (KioskStage::Asking, tap @ (ScreenTap::Back | ScreenTap::Row(_))) => {
                 return self.tap_by_cashier(view, tap);
             }
             (KioskStage::Paying, _) => {}
-            (_, Tap::Language(language)) => kiosk.language = Some(language),
-            (_, Tap::Attend(task)) => {
+            (_, ScreenTap::Language(language)) => kiosk.language = Some(language),
+            (_, ScreenTap::Attend(task)) => {
                 let kind = FormKind::Attend(task);
                 kiosk.form = Some(FormDialog { kind, ..kiosk.form.take().unwrap_or_else(|| FormDialog::new(kind)) });
                 kiosk.attendant_refusal = None;
             }
             (KioskStage::Attending, tap) => return self.tap_by_attendant(tap),
-            (_, Tap::Help(is_wanted)) => kiosk.call = is_wanted.then_some(AttendantCall::Help),
-            (_, Tap::Dismiss) => self.dismiss_all(),
-            (KioskStage::Thanks, Tap::Home) => self.greet_next_customer(),
-            (KioskStage::Thanks, Tap::Receipt(delivery)) => return self.choose_delivery(view, delivery),
-            (KioskStage::Browsing, Tap::Back) => kiosk.is_browsing = false,
-            (KioskStage::Shopping | KioskStage::Browsing, Tap::Group(group)) => {
+            (KioskStage::Stuck, _) => {}
+            (_, ScreenTap::Help(is_wanted)) => kiosk.call = is_wanted.then_some(AttendantCall::Help),
+            (_, ScreenTap::Dismiss) => self.dismiss_all(),
+            (KioskStage::Thanks, ScreenTap::Home) => self.greet_next_customer(),
+            (KioskStage::Thanks, ScreenTap::Receipt(delivery)) => return self.choose_delivery(view, delivery),
+            (KioskStage::Browsing, ScreenTap::Back) => kiosk.is_browsing = false,
+            (KioskStage::Shopping | KioskStage::Browsing, ScreenTap::Group(group)) => {
                 kiosk.is_browsing = true;
                 self.touch.group = group;
             }
-            (KioskStage::Browsing, Tap::Item(code) | Tap::Weigh(code)) => {
+            (KioskStage::Browsing, ScreenTap::Item(code) | ScreenTap::Weigh(code)) => {
                 kiosk.is_browsing = false;
                 return self.send_by_hand(TillCommand::SelfService(SelfServiceCommand::Pick { code }));
             }
-            (KioskStage::Shopping, Tap::Remove { line }) => kiosk.call = Some(AttendantCall::Void { line }),
-            (KioskStage::Shopping, Tap::Next) if kiosk.call.is_none() => {
+            (KioskStage::Shopping, ScreenTap::Remove { line }) => kiosk.call = Some(AttendantCall::Void { line }),
+            (KioskStage::Shopping, ScreenTap::Next) if kiosk.call.is_none() => {
                 return self.send_by_hand(TillCommand::SelfService(SelfServiceCommand::Pay));
             }
             _ => {}
@@ -222,22 +226,22 @@ impl Screen {
         None
     }
 
-    fn tap_by_attendant(&mut self, tap: Tap) -> Option<ScreenEffect> {
+    fn tap_by_attendant(&mut self, tap: ScreenTap) -> Option<ScreenEffect> {
         let kiosk = self.kiosk.as_mut()?;
         let form = kiosk.form.as_mut()?;
         let key = match tap {
-            Tap::Type(text) => KeyCode::Char(text.chars().next()?),
-            Tap::Erase => KeyCode::Backspace,
-            Tap::Next => KeyCode::Enter,
-            Tap::Field(place) => {
+            ScreenTap::Type(text) => KeyCode::Char(text.chars().next()?),
+            ScreenTap::Erase => KeyCode::Backspace,
+            ScreenTap::Next => KeyCode::Enter,
+            ScreenTap::Field(place) => {
                 form.at = place.min(form.fields.len() - 1);
                 return None;
             }
-            Tap::Keyboard(layer) => {
+            ScreenTap::Keyboard(layer) => {
                 self.touch.keyboard = layer;
                 return None;
             }
-            Tap::Back => {
+            ScreenTap::Back => {
                 kiosk.form = None;
                 return None;
             }
@@ -263,6 +267,9 @@ impl Screen {
             let is_staffed = task == AttendantTask::TakeOver;
             *kiosk = Kiosk { is_staffed, language: kiosk.language, ..Kiosk::default() };
             self.closed = None;
+            if task == AttendantTask::RefuseAge {
+                self.refuse("too_young", None);
+            }
         } else if reply.receipt.is_some() {
             self.show_closed(reply);
         }
@@ -284,8 +291,10 @@ impl Screen {
                 kiosk.attendant_refusal = self.refusals.pop_back();
                 kiosk.form.iter_mut().for_each(FormDialog::clear);
             }
-            TillCommand::Cancel if has_failed => kiosk.call = Some(AttendantCall::Help),
-            TillCommand::Cancel => self.greet_next_customer(),
+            TillCommand::SelfService(SelfServiceCommand::Abandon) if has_failed => {
+                kiosk.call = Some(AttendantCall::Stuck)
+            }
+            TillCommand::SelfService(SelfServiceCommand::Abandon) => self.greet_next_customer(),
             _ => {}
         }
         None
@@ -313,10 +322,12 @@ impl Screen {
                 self.greet_next_customer();
             }
             Some(KioskStage::Shopping | KioskStage::Browsing) if is_uncalled && view.mode == TillMode::Paying => {
-                kiosk.call = Some(AttendantCall::Help);
+                kiosk.call = Some(AttendantCall::Stuck);
             }
             Some(KioskStage::Asking) if idle >= STILL_THERE_S => return self.send_unasked(TillCommand::Decline),
-            Some(KioskStage::StillThere) if idle >= ABANDONED_S => return self.send_unasked(TillCommand::Cancel),
+            Some(KioskStage::StillThere) if idle >= ABANDONED_S => {
+                return self.send_unasked(TillCommand::SelfService(SelfServiceCommand::Abandon));
+            }
             _ => {}
         }
         None

@@ -5,7 +5,7 @@ use std::mem::{Discriminant, discriminant};
 use domain::money::Money;
 use messages::v1::till::TillPrompt;
 use messages::v1::view::TillView;
-use tui::tap::{SeenTap, Tap};
+use tui::tap::{ScreenTap, SeenTap};
 
 use super::{CashierMenu, Confirmation, FormKind, KioskStage, ListChoices, Screen, ScreenPage, ScreenStage};
 
@@ -66,7 +66,7 @@ impl Screen {
             prompt: self.asking.as_ref().map(|asking| asking.ask.clone()),
             options_chosen: self.asking.as_ref().map_or(0, |asking| asking.option_values.len()),
             receipt: view.sequence,
-            shows_change: self.closed.is_some(),
+            shows_change: self.closed.is_some() && stage == ScreenStage::Sale,
             due: (matches!(stage, ScreenStage::Payment { .. }) || self.serves_customer()).then_some(view.due),
         };
         let scenes = &mut self.touch.scenes;
@@ -87,12 +87,12 @@ impl Screen {
     }
 }
 
-fn repeats(first: &Tap, second: &Tap) -> bool {
+fn repeats(first: &ScreenTap, second: &ScreenTap) -> bool {
     match (first, second) {
         // People key 100 as fast as they double-tap.
-        (_, Tap::Type(_) | Tap::Erase) => false,
+        (_, ScreenTap::Type(_) | ScreenTap::Erase) => false,
         // The next line's button has moved under the finger.
-        (Tap::Remove { .. }, Tap::Remove { .. }) => true,
+        (ScreenTap::Remove { .. }, ScreenTap::Remove { .. }) => true,
         _ => first == second,
     }
 }

@@ -8,7 +8,7 @@ use tui::entry;
 use tui::input::ScreenEffect;
 use tui::key::KeyCode;
 use tui::key_names;
-use tui::tap::{KeyboardLayer, ReceiptDelivery, SeenTap, Tap};
+use tui::tap::{KeyboardLayer, ReceiptDelivery, ScreenTap, SeenTap};
 
 use super::scene::SceneCounter;
 use super::typing::TypingState;
@@ -44,49 +44,52 @@ impl Screen {
         if self.serves_customer() { self.tap_by_customer(view, seen.tap) } else { self.tap_by_cashier(view, seen.tap) }
     }
 
-    pub(super) fn tap_by_cashier(&mut self, view: &TillView, tap: Tap) -> Option<ScreenEffect> {
+    pub(super) fn tap_by_cashier(&mut self, view: &TillView, tap: ScreenTap) -> Option<ScreenEffect> {
         let stage = self.stage(view);
         match tap {
-            Tap::Key(name) => return self.pressed(view, key_names::named(&name)?),
-            Tap::Type(text) => {
+            ScreenTap::Key(name) => return self.pressed(view, key_names::named(&name)?),
+            ScreenTap::Type(text) => {
                 let keys = text.chars().take(TYPED_CHARS_MAX).map(KeyCode::Char);
                 return keys.fold(None, |_, key| self.pressed(view, key.into()));
             }
-            Tap::Erase => return self.pressed(view, KeyCode::Backspace.into()),
-            Tap::Next => return self.go_on(view),
-            Tap::Back => return self.go_back(view),
-            Tap::Action { name, argument } => return self.tap_action(view, actions::by_name(&name)?, argument),
-            Tap::Row(row) => return self.tap_row(view, row),
-            Tap::Item(code) => return self.tap_item(view, code, false),
-            Tap::Weigh(code) => return self.tap_item(view, code, true),
-            Tap::Receipt(delivery) => return self.choose_delivery(view, delivery),
-            Tap::Home | Tap::Parked if self.return_to_sale(view) != ScreenStage::Sale => {
+            ScreenTap::Erase => return self.pressed(view, KeyCode::Backspace.into()),
+            ScreenTap::Next => return self.go_on(view),
+            ScreenTap::Back => return self.go_back(view),
+            ScreenTap::Action { name, argument } => return self.tap_action(view, actions::by_name(&name)?, argument),
+            ScreenTap::Row(row) => return self.tap_row(view, row),
+            ScreenTap::Item(code) => return self.tap_item(view, code, false),
+            ScreenTap::Weigh(code) => return self.tap_item(view, code, true),
+            ScreenTap::Receipt(delivery) => return self.choose_delivery(view, delivery),
+            ScreenTap::Home | ScreenTap::Parked if self.return_to_sale(view) != ScreenStage::Sale => {
                 return self.refuse_elsewhere(view);
             }
-            Tap::Home => self.closed = None,
-            Tap::Parked => return self.send_by_hand(TillCommand::ListParked),
-            Tap::Dismiss => self.dismiss_all(),
-            Tap::Amount(amount) if matches!(stage, ScreenStage::Payment { .. }) => self.entry.set(&amount),
-            Tap::Field(place) => self.focus_field(view, place),
-            Tap::Group(group) => self.touch.group = group,
-            Tap::Keyboard(layer) => self.touch.keyboard = layer,
-            Tap::Line(line) => self.selected = Some(line),
-            Tap::Quantity { line, quantity } if stage == ScreenStage::Sale => {
+            ScreenTap::Home => self.closed = None,
+            ScreenTap::Parked => return self.send_by_hand(TillCommand::ListParked),
+            ScreenTap::Dismiss => self.dismiss_all(),
+            ScreenTap::Amount(amount) if matches!(stage, ScreenStage::Payment { .. }) => self.entry.set(&amount),
+            ScreenTap::Field(place) => self.focus_field(view, place),
+            ScreenTap::Group(group) => self.touch.group = group,
+            ScreenTap::Keyboard(layer) => self.touch.keyboard = layer,
+            ScreenTap::Line(line) => self.selected = Some(line),
+            ScreenTap::Quantity { line, quantity } if stage == ScreenStage::Sale => {
                 return self.send_by_hand(TillCommand::ChangeQuantity { line, quantity });
             }
-            Tap::Remove { line } if stage == ScreenStage::Sale => {
+            ScreenTap::Remove { line } if stage == ScreenStage::Sale => {
                 return self.send_by_hand(TillCommand::VoidLine { line, quantity: None });
             }
-            Tap::Percent { line, hundredths }
+            ScreenTap::Percent { line, hundredths }
                 if matches!(self.page, ScreenPage::Menu { menu: CashierMenu::Discounts, .. }) =>
             {
                 let by = DiscountBy::Percent { hundredths };
                 return self.send_by_hand(TillCommand::Discount { line, by, reason: String::new() });
             }
-            Tap::TakeBack { line, quantity } => self.take_back(line, quantity),
-            Tap::SelfService => self.hand_to_customers(),
-            Tap::Amount(_) | Tap::Quantity { .. } | Tap::Remove { .. } | Tap::Percent { .. } => {}
-            Tap::Language(_) | Tap::Help(_) | Tap::Attend(_) => {}
+            ScreenTap::TakeBack { line, quantity } => self.take_back(line, quantity),
+            ScreenTap::SelfService => self.hand_to_customers(),
+            ScreenTap::Amount(_)
+            | ScreenTap::Quantity { .. }
+            | ScreenTap::Remove { .. }
+            | ScreenTap::Percent { .. } => {}
+            ScreenTap::Language(_) | ScreenTap::Help(_) | ScreenTap::Attend(_) => {}
         }
         None
     }

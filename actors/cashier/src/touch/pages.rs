@@ -20,7 +20,7 @@ use domain::country::Country;
 use domain::money::Price;
 use messages::v1::view::TillView;
 use tui::model::{MessageKind, ViewModel};
-use tui::tap::Tap;
+use tui::tap::ScreenTap;
 use web::address::with_query;
 use web::texts::Language;
 
@@ -92,7 +92,7 @@ impl PageSource<'_> {
         place.map_or(UNGROUPED_TINT, |place| TINTS[place % TINTS.len()])
     }
 
-    fn button(&self, key: &str, tap: &Tap) -> TouchButton {
+    fn button(&self, key: &str, tap: &ScreenTap) -> TouchButton {
         TouchButton::new(self.texts.tr(key), tap)
     }
 
@@ -129,7 +129,7 @@ impl TouchMessage {
             buttons.push(source.action("tap-find-by-name", CashierAction::Search));
         }
         if is_refusal || source.screen.notice.is_some() || source.view.restored.is_some() {
-            buttons.push(source.button("tap-dismiss", &Tap::Dismiss).icon("close").only_icon());
+            buttons.push(source.button("tap-dismiss", &ScreenTap::Dismiss).icon("close").only_icon());
         }
         Some(TouchMessage { is_refusal, lines: message.text.lines().map(capitalised).collect(), buttons })
     }
@@ -149,7 +149,6 @@ struct TillScreenPage {
     title: String,
     bar: TopBar,
     banners: Vec<String>,
-    message: Option<TouchMessage>,
     work: String,
     sheet: Option<TouchSheet>,
     side: String,
@@ -172,10 +171,10 @@ fn till_page(source: &PageSource<'_>) -> String {
         title: model.mode.clone(),
         bar: TopBar::new(source, &model),
         banners: training.into_iter().chain(model.banner.clone()).collect(),
-        message,
         work: if is_paying { payment::work(source) } else { sale::work(source, busy) },
         sheet,
-        side: if is_paying { payment::side(source) } else { sale::side(source) },
+        // A message stands above the total, where it moves no tile and no key from under a finger.
+        side: if is_paying { payment::side(source, message) } else { sale::side(source, message) },
     })
 }
 

@@ -3,12 +3,13 @@
 use actix_web::cookie::{Cookie, SameSite, time};
 use actix_web::http::StatusCode;
 use actix_web::http::header::{self, ContentType};
-use actix_web::web::{Data, Form, Path, Payload, Query, ServiceConfig, get, post};
+use actix_web::web::{Data, Path, Payload, Query, ServiceConfig, get, post};
 use actix_web::{HttpRequest, HttpResponse, HttpResponseBuilder};
 use askama::Template;
 use domain::ids::TillId;
 use messages::v1::machines::{PairedScreen, ScreenRole};
 use serde::Deserialize;
+use web::body::FormBody;
 use web::channel::TRUST_PAGE;
 use web::http_error::{HttpError, HttpResult};
 use web::texts::Language;
@@ -77,6 +78,11 @@ pub(super) struct BrowserPairing {
 impl BrowserPairing {
     fn address(&self) -> String {
         format!("/till/{}/{}", self.number, self.screen.role.name())
+    }
+
+    /// Customers must not find a cashier's screen in the browser of a self-checkout.
+    fn replaces(&self, earlier: &BrowserPairing) -> bool {
+        earlier.address() == self.address() || self.screen.role == ScreenRole::SelfCheckout
     }
 
     fn cookie(&self, request: &HttpRequest) -> Cookie<'static> {
@@ -177,7 +183,7 @@ async fn front_page(site: Data<TouchSite>, request: HttpRequest, Query(link): Qu
     }
 }
 
-async fn pair(site: Data<TouchSite>, request: HttpRequest, Form(form): Form<CodeField>) -> HttpResult {
+async fn pair(site: Data<TouchSite>, request: HttpRequest, FormBody(form): FormBody<CodeField>) -> HttpResult {
     let address = web::client::address(&request);
     let mut page = front(&site, &request, form.code);
     if let Err(wait) = site.guesses.attempt(&[&address]) {
@@ -191,8 +197,8 @@ async fn pair(site: Data<TouchSite>, request: HttpRequest, Form(form): Form<Code
         tracing::info!(till = %number, role = new.screen.role.name(), address, "a screen was paired");
         let pairing = BrowserPairing { number, till, screen: new.screen, secret: new.secret };
         let mut answer = see_other(pairing.address());
-        for replaced in earlier.iter().filter(|old| old.address() == pairing.address()) {
-            pairing.till.pairings.revoke(&replaced.screen.id).map_err(HttpError::internal)?;
+        for replaced in earlier.iter().filter(|old| pairing.replaces(old)) {
+            replaced.till.pairings.revoke(&replaced.screen.id).map_err(HttpError::internal)?;
             let mut cookie = replaced.cookie(&request);
             cookie.make_removal();
             answer.cookie(cookie);

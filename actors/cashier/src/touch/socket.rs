@@ -17,7 +17,7 @@ use tokio::time::{MissedTickBehavior, timeout};
 use tui::entry::ENTRY_CHARS_MAX;
 use tui::input::ScreenInput;
 use tui::key_names;
-use tui::tap::{SeenTap, Tap};
+use tui::tap::{ScreenTap, SeenTap};
 use tui::wedge::KeyboardWedge;
 
 use super::hub::{ControllingBrowser, TouchEvent, TouchFrame};
@@ -48,7 +48,7 @@ struct BrowserMessage {
 #[serde(rename_all = "snake_case")]
 enum BrowserInput {
     Tap {
-        tap: Tap,
+        tap: ScreenTap,
         scene: u32,
         at_ms: u64,
         scene_age_ms: u64,

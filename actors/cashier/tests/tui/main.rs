@@ -4,6 +4,7 @@
 
 mod accounts;
 mod barcodes;
+mod causes;
 mod fiscal_forms;
 mod fixture;
 mod frames;
@@ -22,6 +23,7 @@ mod pole;
 mod questions;
 mod scanner;
 mod scripted;
+mod self_checkout;
 mod taxes;
 mod terminal_notices;
 mod terminals;

@@ -8,7 +8,7 @@ use web::texts::Language;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Tap {
+pub enum ScreenTap {
     /// It names a key of the terminal screen, as a till script does.
     Key(String),
     /// These characters are typed on a keypad or keyboard of the page.
@@ -89,7 +89,7 @@ pub enum ReceiptDelivery {
 /// A tap with what the person saw. It is dropped if the screen has moved on since.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SeenTap {
-    pub tap: Tap,
+    pub tap: ScreenTap,
     /// The screen changes this number whenever its buttons take on another meaning.
     pub scene: u32,
     /// It counts milliseconds on the browser's own clock, so that a slow network does not move taps together.

@@ -60,10 +60,15 @@ impl TileGroup {
 impl TileIndex {
     fn add(&mut self, item: Item) {
         let code = item.variant_of.clone().map_or_else(|| item.code.clone(), ItemCode);
-        let is_packaged = item.variant_of.is_some() || (!item.unit.is_weight() && !item.barcodes.is_empty());
+        let is_packaged = !item.unit.is_weight() && !item.barcodes.is_empty();
         let name = item.base_name.as_ref().unwrap_or(&item.name).to_lowercase();
         let group = self.groups.entry(item.group.unwrap_or_default()).or_default();
-        group.tiles.insert(TileRank { is_packaged, name, code: code.clone() }, code);
+        // A product has one tile, which is loose if any of its variants is.
+        let rank = |is_packaged| TileRank { is_packaged, name: name.clone(), code: code.clone() };
+        if !group.tiles.contains_key(&rank(false)) {
+            group.tiles.remove(&rank(true));
+            group.tiles.insert(rank(is_packaged), code.clone());
+        }
         if group.tiles.len() > TILES_MAX {
             group.tiles.pop_last();
             group.is_cut = true;

@@ -222,6 +222,7 @@ pub enum ScriptAction {
         code: ItemCode,
     },
     SelfPay {},
+    SelfAbandon {},
     Attend {
         operator: OperatorNumber,
         #[serde(default)]

@@ -8,7 +8,8 @@ use messages::v1::document::CashKind;
 use messages::v1::orders::CustomerOrderCommand;
 use messages::v1::receipt::ReceiptTender;
 use messages::v1::till::{
-    AttendantTask, SelfServiceCommand, CountedCash, DiscountBy, ItemChoice, PromptAnswer, ReturnLine, TillCommand, WholeLine, WholeReceipt,
+    AttendantTask, CountedCash, DiscountBy, ItemChoice, PromptAnswer, ReturnLine, SelfServiceCommand, TillCommand,
+    WholeLine, WholeReceipt,
 };
 
 use super::runner::{OperationError, Runner, refuse};
@@ -173,8 +174,11 @@ impl Runner {
                 data: data.clone(),
                 badge_task: AttendantTask::Dismiss,
             }),
-            ScriptAction::SelfPick { code } => TillCommand::SelfService(SelfServiceCommand::Pick { code: code.clone() }),
+            ScriptAction::SelfPick { code } => {
+                TillCommand::SelfService(SelfServiceCommand::Pick { code: code.clone() })
+            }
             ScriptAction::SelfPay {} => TillCommand::SelfService(SelfServiceCommand::Pay),
+            ScriptAction::SelfAbandon {} => TillCommand::SelfService(SelfServiceCommand::Abandon),
             ScriptAction::Attend { operator, pin, task } => TillCommand::SelfService(SelfServiceCommand::Attend {
                 operator: operator.clone(),
                 pin: pin.clone(),

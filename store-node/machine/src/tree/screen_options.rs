@@ -17,7 +17,7 @@ use crate::promoting::PROMOTION_TEXTS;
 const FOUND_MAX: usize = 30;
 
 /// The screen's options, with access to this till's catalogue, settings and terminals.
-pub(super) fn connect_screen(
+pub fn connect_screen(
     options: ScreenOptions,
     store: &StoreId,
     catalogue: &Catalogue,

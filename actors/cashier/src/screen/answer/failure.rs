@@ -26,7 +26,8 @@ impl Screen {
             code: failure_code(&failure).to_owned(),
             text: failure.to_string(),
             facts: ErrorDetails::default(),
-            subject: entered_code(command),
+            // The code of an item that was chosen by its tile or its name means nothing to the cashier.
+            subject: entered_code(command).filter(|_| self.chosen_item.is_none() || !self.touch.is_in_control),
             keyed,
         };
         match failure {

@@ -2,6 +2,7 @@
 
 use messages::v1::till::{CountedCash, TerminalNotice, TillCommand, TillReply};
 use messages::v1::view::TillView;
+use tui::tap::ReceiptDelivery;
 
 use crate::screen::{
     Confirmation, FormDialog, FormKind, InfoDialog, ListChoices, ListDialog, Notice, ReturnDialog, Screen, ScreenPage,
@@ -193,8 +194,12 @@ impl Screen {
 
     pub(in crate::screen) fn show_closed(&mut self, reply: TillReply) {
         self.touch.closed_delivery = std::mem::take(&mut self.touch.delivery);
+        // The form would cover the change.
+        let has_change = reply.receipt.as_ref().is_some_and(|receipt| receipt.change.is_positive());
+        let asks_address =
+            self.touch.closed_delivery == ReceiptDelivery::Mail && !has_change && reply.returned.is_none();
         self.closed = reply.receipt;
-        self.page = ScreenPage::Base;
+        self.page = if asks_address { ScreenPage::Form(FormDialog::new(FormKind::Mail)) } else { ScreenPage::Base };
     }
 
     fn show_recalled(&mut self, reply: TillReply) {

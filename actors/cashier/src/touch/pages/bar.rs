@@ -3,7 +3,7 @@
 use askama::Template;
 use messages::v1::view::TillMode;
 use tui::model::ViewModel;
-use tui::tap::Tap;
+use tui::tap::ScreenTap;
 
 use super::{PageSource, TouchButton, capitalised, icon};
 use crate::actions::CashierAction;
@@ -40,7 +40,7 @@ impl TopBar {
     pub(super) fn new(source: &PageSource<'_>, model: &ViewModel) -> TopBar {
         let who = match (&source.view.operator, source.view.mode) {
             _ if source.screen.kiosk.is_some() => {
-                Some(source.button("tap-self-service", &Tap::SelfService).icon("user"))
+                Some(source.button("tap-self-service", &ScreenTap::SelfService).icon("user"))
             }
             (Some(name), TillMode::Selling | TillMode::Paying) => {
                 Some(source.action("menu-lock", CashierAction::Lock).icon("lock").note(name.clone()))
@@ -75,8 +75,12 @@ fn places(source: &PageSource<'_>) -> Vec<TouchButton> {
     let place =
         |button: TouchButton, place, is_open: bool| button.class("").current_if(current == place).disabled_if(!is_open);
     vec![
-        place(source.button("tap-sale", &Tap::Home).icon("basket"), BarPlace::Sale, may_sell),
-        place(source.button("tap-parked", &Tap::Parked).icon("park").count(view.parked), BarPlace::Parked, may_sell),
+        place(source.button("tap-sale", &ScreenTap::Home).icon("basket"), BarPlace::Sale, may_sell),
+        place(
+            source.button("tap-parked", &ScreenTap::Parked).icon("park").count(view.parked),
+            BarPlace::Parked,
+            may_sell,
+        ),
         place(source.action("tap-returns", CashierAction::Return).icon("back"), BarPlace::Returns, may_sell),
         place(source.action("tap-more", CashierAction::Menu).icon("menu"), BarPlace::More, has_menu),
     ]

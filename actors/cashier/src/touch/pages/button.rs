@@ -1,7 +1,7 @@
 //! A button of a touch page, with the tap that it sends.
 
 use askama::Template;
-use tui::tap::Tap;
+use tui::tap::ScreenTap;
 
 use super::icon;
 use crate::actions::{self, CashierAction};
@@ -21,20 +21,20 @@ pub(super) struct TouchButton {
     is_disabled: bool,
 }
 
-pub(super) fn tap_json(tap: &Tap) -> String {
+pub(super) fn tap_json(tap: &ScreenTap) -> String {
     serde_json::to_string(tap).expect("a tap has only texts and numbers")
 }
 
-pub(super) fn action_tap(action: CashierAction, argument: &str) -> Tap {
-    Tap::Action { name: actions::of(action).name.to_owned(), argument: argument.to_owned() }
+pub(super) fn action_tap(action: CashierAction, argument: &str) -> ScreenTap {
+    ScreenTap::Action { name: actions::of(action).name.to_owned(), argument: argument.to_owned() }
 }
 
-pub(super) fn key_tap(name: &str) -> Tap {
-    Tap::Key(name.to_owned())
+pub(super) fn key_tap(name: &str) -> ScreenTap {
+    ScreenTap::Key(name.to_owned())
 }
 
 impl TouchButton {
-    pub(super) fn new(label: String, tap: &Tap) -> TouchButton {
+    pub(super) fn new(label: String, tap: &ScreenTap) -> TouchButton {
         TouchButton {
             tap: tap_json(tap),
             label,
@@ -84,6 +84,6 @@ impl TouchButton {
     }
 
     pub(super) fn disabled_if(self, is_disabled: bool) -> TouchButton {
-        TouchButton { is_disabled, ..self }
+        TouchButton { is_disabled: self.is_disabled || is_disabled, ..self }
     }
 }

@@ -1,7 +1,7 @@
 //! The keypad and the keyboard of the page. A tablet hides its own keyboard while a scanner is connected.
 
 use askama::Template;
-use tui::tap::{KeyboardLayer, Tap};
+use tui::tap::{KeyboardLayer, ScreenTap};
 use web::texts::Language;
 
 use super::{PageSource, TouchButton};
@@ -20,15 +20,15 @@ pub(super) struct TouchKeyboard {
 }
 
 fn key(text: &str) -> TouchButton {
-    TouchButton::new(text.to_owned(), &Tap::Type(text.to_owned())).class("")
+    TouchButton::new(text.to_owned(), &ScreenTap::Type(text.to_owned())).class("")
 }
 
 fn erase(source: &PageSource<'_>) -> TouchButton {
-    source.button("tap-erase", &Tap::Erase).icon("erase").only_icon().class("")
+    source.button("tap-erase", &ScreenTap::Erase).icon("erase").only_icon().class("")
 }
 
 fn switch(label: &str, layer: KeyboardLayer) -> TouchButton {
-    TouchButton::new(label.to_owned(), &Tap::Keyboard(Some(layer))).class("switch")
+    TouchButton::new(label.to_owned(), &ScreenTap::Keyboard(Some(layer))).class("switch")
 }
 
 fn letters_of(language: Language) -> KeyboardLayer {
@@ -85,7 +85,7 @@ impl TouchKeyboard {
             switch(if is_capital { "a" } else { "A" }, shifted),
             switch("123", KeyboardLayer::Digits),
             other,
-            source.button("tap-space", &Tap::Type(" ".to_owned())).class("space"),
+            source.button("tap-space", &ScreenTap::Type(" ".to_owned())).class("space"),
             key("+"),
             erase(source),
         ]);

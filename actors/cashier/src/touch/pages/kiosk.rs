@@ -3,7 +3,7 @@
 use askama::Template;
 use messages::v1::till::AttendantTask;
 use serde_json::json;
-use tui::tap::{ReceiptDelivery, Tap};
+use tui::tap::{ReceiptDelivery, ScreenTap};
 use web::texts::Language;
 
 use super::button::tap_json;
@@ -60,24 +60,24 @@ pub(super) fn page(source: &PageSource<'_>, stage: KioskStage) -> String {
     let lines = if stage == KioskStage::Closed { &[][..] } else { &view.lines };
     let rows = Vec::from_iter(shown_lines(source, lines, None).into_iter().map(|line| {
         let label = texts.tr_with("tap-remove-item", [("name", line.name.as_str().into())]);
-        let remove = TouchButton::new(label, &Tap::Remove { line: line.number }).icon("bin").only_icon();
+        let remove = TouchButton::new(label, &ScreenTap::Remove { line: line.number }).icon("bin").only_icon();
         KioskRow { remove: remove.class("btn square bare"), line }
     }));
     let call = screen.attendant_call(view);
     let may_take_call_back = matches!(call, Some(AttendantCall::Help | AttendantCall::Void { .. }));
     let language = |language: Language| {
-        let button = TouchButton::new(language.name().to_owned(), &Tap::Language(language));
+        let button = TouchButton::new(language.name().to_owned(), &ScreenTap::Language(language));
         button.class("btn").current_if(language == texts.language())
     };
     let groups = source.board.tabs.iter().take(GROUP_BUTTONS_MAX).map(|tab| GroupButton {
-        tap: tap_json(&Tap::Group(tab.group.clone())),
+        tap: tap_json(&ScreenTap::Group(tab.group.clone())),
         label: group_label(texts, tab.group.as_deref()),
         picture: tab.cover.as_deref().and_then(|code| source.picture(code)),
     });
     let due = if rows.is_empty() { String::new() } else { source.price(view.due) };
-    let go = source.button("tap-pay", &Tap::Next).class("go").icon("card").sum(due);
-    let help =
-        source.button(if may_take_call_back { "tap-no-help" } else { "tap-help" }, &Tap::Help(!may_take_call_back));
+    let go = source.button("tap-pay", &ScreenTap::Next).class("go").icon("card").sum(due);
+    let help = source
+        .button(if may_take_call_back { "tap-no-help" } else { "tap-help" }, &ScreenTap::Help(!may_take_call_back));
     html(&KioskPage {
         texts: *texts,
         store: source.store_name(),
@@ -101,9 +101,11 @@ fn customer_message(source: &PageSource<'_>, refusal: &UnreadError) -> TouchMess
     let text = match refusal.code.as_str() {
         "unknown_code" | "bad_check_digit" | "not_for_sale" | "not_added_earlier" => source.texts.tr("tap-not-added"),
         "scan_while_asked" | "scan_while_paying" | "already_paid" => source.texts.tr("tap-not-added"),
+        "card_declined" | "terminal" => source.texts.tr("tap-card-failed"),
+        "too_young" => source.texts.tr("tap-too-young"),
         _ => capitalised(&source.texts.refusal(&UnreadError { subject: None, ..refusal.clone() })),
     };
-    TouchMessage { is_refusal: true, lines: vec![text], buttons: vec![source.button("tap-ok", &Tap::Dismiss)] }
+    TouchMessage { is_refusal: true, lines: vec![text], buttons: vec![source.button("tap-ok", &ScreenTap::Dismiss)] }
 }
 
 fn line_name(source: &PageSource<'_>, number: u32) -> String {
@@ -122,7 +124,7 @@ fn call_for_customer(source: &PageSource<'_>, call: AttendantCall) -> String {
 
 fn staff_button(source: &PageSource<'_>) -> TouchButton {
     let task = source.screen.attendant_call(source.view).map_or(AttendantTask::TakeOver, |call| call.tasks()[0]);
-    source.button("tap-staff", &Tap::Attend(task)).icon("lock")
+    source.button("tap-staff", &ScreenTap::Attend(task)).icon("lock")
 }
 
 fn task_label(texts: &ScreenTexts, task: AttendantTask) -> String {
@@ -144,7 +146,7 @@ fn sheet(source: &PageSource<'_>, kiosk: &Kiosk, stage: KioskStage) -> Option<To
         buttons,
         ..TouchSheet::default()
     };
-    let back = || source.button("tap-back", &Tap::Back);
+    let back = || source.button("tap-back", &ScreenTap::Back);
     Some(match stage {
         KioskStage::Shopping => return None,
         KioskStage::Closed => {
@@ -153,14 +155,16 @@ fn sheet(source: &PageSource<'_>, kiosk: &Kiosk, stage: KioskStage) -> Option<To
         }
         KioskStage::Stuck => question("tap-help-coming", "tap-stuck", "alert", "is-bad", vec![staff_button(source)]),
         KioskStage::StillThere => {
-            let stay = source.button("tap-still-here", &Tap::Dismiss).dark();
+            let stay = source.button("tap-still-here", &ScreenTap::Dismiss).dark();
             question("tap-still-there", "tap-still-there-hint", "clock", "is-warn", vec![stay])
         }
         KioskStage::Paying => TouchSheet { subtitle: texts.tr("tap-use-terminal"), ..outcome::at_terminal(source) },
         KioskStage::Thanks => {
-            let code = source.button("tap-qr", &Tap::Receipt(ReceiptDelivery::QrCode)).icon("scan");
-            let buttons = vec![code, source.button("tap-done", &Tap::Home).dark()];
-            let mut sheet = question("tap-thanks", "tap-thanks-hint", "tick", "is-good", buttons);
+            let code = source.button("tap-qr", &ScreenTap::Receipt(ReceiptDelivery::QrCode)).icon("scan");
+            let buttons = vec![code, source.button("tap-done", &ScreenTap::Home).dark()];
+            let is_printed = source.view.printer.as_ref().is_none_or(|printer| printer.light.works);
+            let hint = if is_printed { "tap-thanks-hint" } else { "tap-thanks-no-paper" };
+            let mut sheet = question("tap-thanks", hint, "tick", "is-good", buttons);
             sheet.rows.extend(outcome::receipt_code(source).map(SheetRow::Picture));
             sheet
         }
@@ -187,13 +191,13 @@ fn attending(source: &PageSource<'_>, kiosk: &Kiosk) -> Option<TouchSheet> {
         tasks.push(AttendantTask::TakeOver);
     }
     let choice = |task| {
-        let button = TouchButton::new(task_label(texts, task), &Tap::Attend(task));
+        let button = TouchButton::new(task_label(texts, task), &ScreenTap::Attend(task));
         button.class("choice tall").current_if(form.kind == FormKind::Attend(task))
     };
     let mut sheet = TouchSheet::of_dialog(&dialogs::form(form, view, texts)).typing_into(source, form);
     sheet.rows.insert(0, SheetRow::Buttons { label: String::new(), buttons: tasks.into_iter().map(choice).collect() });
-    let next = source.button(if form.is_at_last_question() { "tap-done" } else { "tap-next" }, &Tap::Next).dark();
-    sheet.buttons = vec![source.button("tap-back", &Tap::Back), next];
+    let next = source.button(if form.is_at_last_question() { "tap-done" } else { "tap-next" }, &ScreenTap::Next).dark();
+    sheet.buttons = vec![source.button("tap-back", &ScreenTap::Back), next];
     sheet.camera_label = None;
     sheet.message = attendant_message(texts, kiosk);
     Some(sheet)

@@ -86,6 +86,9 @@ fn shown_line(source: &PageSource<'_>, repeats: &[&ReceiptLine]) -> ShownLine {
     }
 }
 
+/// This is the class of a row that is taken off the total.
+pub(super) const CREDITED: &str = "credited";
+
 pub(super) struct TotalRow {
     pub(super) class: &'static str,
     pub(super) label: String,
@@ -110,7 +113,7 @@ pub(super) fn totals(source: &PageSource<'_>) -> Vec<TotalRow> {
     if view.tax.prices == PriceVat::Included && included.is_positive() {
         rows.push(row(texts.tr("tap-tax-included"), included));
     }
-    rows.extend(view.exchange.iter().filter_map(|exchange| deduction("", "tap-taken-back", exchange.credit)));
-    rows.extend(view.order.iter().filter_map(|order| deduction("", "deposit", order.deposit_used)));
+    rows.extend(view.exchange.iter().filter_map(|exchange| deduction(CREDITED, "tap-taken-back", exchange.credit)));
+    rows.extend(view.order.iter().filter_map(|order| deduction(CREDITED, "deposit", order.deposit_used)));
     rows
 }

@@ -1,15 +1,17 @@
 //! The two sheets of every sale: the wait for the card, and the change with the receipt.
 
-use domain::receipt::ReceiptKind;
+use domain::money::Money;
+use domain::receipt::{PriceVat, ReceiptKind};
+use domain::tender::TenderKind;
 use messages::v1::receipt::Receipt;
 use tui::model::ViewModel;
-use tui::tap::{ReceiptDelivery, Tap};
+use tui::tap::{ReceiptDelivery, ScreenTap};
 
 use super::lines::shown_lines;
 use super::sheet::{SheetRow, SheetSign, TouchSheet};
 use super::{PageSource, capitalised};
 use crate::actions::CashierAction;
-use crate::model::figures::{cash_to_hand_over, tender_key};
+use crate::model::figures::{cash_to_hand_over, refunds, tender_key};
 use crate::model::taxes::below_lines;
 
 /// A phone still reads a code of this many bytes from a screen. The rest of a long receipt is summed up.
@@ -26,7 +28,7 @@ pub(super) fn at_terminal(source: &PageSource<'_>) -> TouchSheet {
         subtitle: texts.tr(if screen.cancelling { "terminal-cancelling" } else { "tap-card-hint" }),
         sign: Some(SheetSign { icon: "card", tone: "is-info" }),
         rows: amount.into_iter().collect(),
-        buttons: vec![source.button("tap-card-cancel", &Tap::Back)],
+        buttons: vec![source.button("tap-card-cancel", &ScreenTap::Back)],
         ..TouchSheet::default()
     }
 }
@@ -41,17 +43,22 @@ pub(super) fn paid(source: &PageSource<'_>, model: &ViewModel) -> Option<TouchSh
         let label = texts.tr(if is_sale { "tap-give-change" } else { "tap-give-cash" });
         rows.push(SheetRow::Figure { label, amount: source.price(cash) });
     }
+    // No terminal of this till has paid these back.
+    let refunded = refunds(receipt, view.returned.as_deref()).into_iter();
+    for refund in refunded.filter(|refund| refund.tender == TenderKind::Card && refund.proof.is_none()) {
+        rows.push(SheetRow::Figure { label: texts.tr("tap-refund-on-terminal"), amount: source.price(refund.amount) });
+    }
     let notes = [&model.last.first, &model.total.first, &model.total.second, &model.total.third, &model.total.fourth];
     rows.extend(notes.into_iter().filter(|note| !note.is_empty()).map(|note| SheetRow::Text(capitalised(note))));
     rows.extend(receipt_code(source).map(SheetRow::Picture));
 
     let wants_mail = screen.touch.closed_delivery == ReceiptDelivery::Mail && screen.notice.is_none();
     let mail = source.action("tap-mail", CashierAction::Mail).icon("mail");
-    let next = source.button("tap-next-sale", &Tap::Home);
+    let next = source.button("tap-next-sale", &ScreenTap::Home);
     let ways = vec![
         source.action("tap-copy", CashierAction::Copy).icon("printer"),
         if wants_mail { mail.dark() } else { mail },
-        source.button("tap-qr", &Tap::Receipt(ReceiptDelivery::QrCode)).icon("scan"),
+        source.button("tap-qr", &ScreenTap::Receipt(ReceiptDelivery::QrCode)).icon("scan"),
     ];
     rows.push(SheetRow::Buttons { label: String::new(), buttons: ways });
     Some(TouchSheet {
@@ -87,7 +94,9 @@ fn receipt_text(source: &PageSource<'_>, receipt: &Receipt) -> String {
 
     let mut bytes = 0;
     for line in shown_lines(source, &receipt.lines, None) {
-        let row = format!("{} {}", line.counted_name(), line.sum);
+        let saving = line.saving.as_ref().map(|saving| format!("(−{saving})")).unwrap_or_default();
+        let parts = [line.counted_name(), line.note, saving, line.sum];
+        let row = Vec::from_iter(parts.into_iter().filter(|part| !part.is_empty())).join(" ");
         bytes += row.len();
         if bytes > CODE_LINES_BYTES_MAX {
             rows.push(texts.tr("tap-qr-more"));
@@ -100,6 +109,11 @@ fn receipt_text(source: &PageSource<'_>, receipt: &Receipt) -> String {
     rows.push(format!("{} {}", texts.tr("total"), source.price(receipt.total)));
     let tenders = receipt.tenders.iter();
     rows.extend(tenders.map(|paid| format!("{} {}", texts.tr(&tender_key(paid.tender)), source.price(paid.amount))));
+    let included = receipt.tax_summary().taxes.iter().map(|tax| tax.amount).sum::<Money>();
+    let included = if receipt.price_vat() == PriceVat::Included { included } else { Money::ZERO };
+    for (key, amount) in [("tap-change-due", receipt.change), ("tap-tax-included", included)] {
+        rows.extend(amount.is_positive().then(|| format!("{} {}", texts.tr(key), source.price(amount))));
+    }
     rows.extend(receipt.fiscal.iter().map(|fiscal| format!("{} {} {}", fiscal.device, fiscal.number, fiscal.sign)));
     rows.join("\n")
 }

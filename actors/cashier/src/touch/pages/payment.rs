@@ -5,23 +5,22 @@ use domain::money::Money;
 use domain::receipt::ReceiptKind;
 use domain::tender::{TenderKind, Wallet};
 use messages::v1::accounts::Identification;
-use messages::v1::view::TillMode;
-use tui::tap::{ReceiptDelivery, Tap};
+use messages::v1::view::{TillMode, TillView};
+use tui::tap::{ReceiptDelivery, ScreenTap};
 
 use super::button::action_tap;
 use super::keyboard::TouchKeyboard;
-use super::lines::{ShownLine, TotalRow, shown_lines, totals};
+use super::lines::{CREDITED, ShownLine, TotalRow, shown_lines, totals};
 use super::sale::CustomerHead;
-use super::{PageSource, TouchButton, capitalised, html, icon};
+use super::{PageSource, TouchButton, TouchMessage, capitalised, html, icon};
 use crate::actions::CashierAction;
 use crate::model::figures::tender_key;
 use crate::screen::ScreenStage;
 use crate::texts::ScreenTexts;
 
 const SPLITS: [i64; 3] = [2, 3, 4];
-/// The round sums are multiples of notes that are at least this part of what is due: one near it, and two of big notes.
-const NEAR_SUM_DIVISOR: i64 = 20;
-const BIG_NOTE_DIVISOR: i64 = 3;
+/// The round sums are multiples of notes that are at least this part of what is due: a small note, and a big one.
+const NOTE_DIVISORS: [i64; 2] = [10, 3];
 const ROUND_SUMS_MAX: usize = 3;
 
 #[derive(Template)]
@@ -31,6 +30,8 @@ struct PaymentWork {
     back: TouchButton,
     due_label: String,
     due: String,
+    /// It says why no tender is offered.
+    settled: Option<String>,
     round_sums: Vec<TouchButton>,
     typed: String,
     change_label: String,
@@ -47,14 +48,19 @@ fn due_by(source: &PageSource<'_>, tender: TenderKind) -> Money {
     view.due_by_tender.iter().find(|(own, _)| *own == tender).map_or(usual, |(_, due)| *due)
 }
 
+/// Goods that came back, a deposit or points may cover a sale. The till then decides alone how a surplus goes back.
+fn is_settled(view: &TillView) -> bool {
+    view.due.is_zero()
+}
+
 /// Returns the sums that a customer is likely to hand over, smallest first.
 fn round_sums(due: Money, denominations: &[Money]) -> Vec<Money> {
     let mut worths = Vec::from_iter(denominations.iter().map(|worth| worth.minor()).filter(|worth| *worth > 0));
     worths.sort_unstable();
     let due = due.minor();
-    let near = worths.iter().find(|worth| **worth >= due / NEAR_SUM_DIVISOR);
-    let big = worths.iter().filter(|worth| **worth >= due / BIG_NOTE_DIVISOR);
-    let mut sums = Vec::from_iter(near.into_iter().chain(big).map(|worth| (due + worth - 1) / worth * worth));
+    let notes = NOTE_DIVISORS.iter().filter_map(|divisor| worths.iter().find(|worth| **worth >= due / divisor));
+    let single_notes = worths.iter().filter(|worth| **worth > due).take(2);
+    let mut sums = Vec::from_iter(notes.chain(single_notes).map(|worth| (due + worth - 1) / worth * worth));
     sums.retain(|sum| *sum > due);
     sums.sort_unstable();
     sums.dedup();
@@ -122,7 +128,7 @@ pub(super) fn work(source: &PageSource<'_>) -> String {
     let split = |parts: i64| {
         let part = Money::from_minor((view.due.minor() + parts - 1) / parts);
         let label = texts.tr_with("tap-split-in", [("n", parts.into())]);
-        TouchButton::new(label, &Tap::Amount(part.to_string())).note(source.price(part))
+        TouchButton::new(label, &ScreenTap::Amount(part.to_string())).note(source.price(part))
     };
     let card_note = if view.counter.has_card_terminal { "tap-card-send" } else { "tap-card-vouch" };
     let back = source.action("tap-back-to-sale", CashierAction::ToReceipt).icon("left");
@@ -131,6 +137,8 @@ pub(super) fn work(source: &PageSource<'_>) -> String {
         back: back.disabled_if(view.mode != TillMode::Selling),
         due_label: texts.tr(if gives_back { "tap-to-give-back" } else { "tap-left-to-pay" }),
         due: source.price(refund.unwrap_or(view.due)),
+        settled: is_settled(view)
+            .then(|| texts.tr(if refund.is_some() { "tap-back-as-paid" } else { "tap-nothing-due" })),
         round_sums: cash_buttons(source),
         typed: screen.entry.as_str().to_owned(),
         change_label: texts.tr(if surplus.is_some_and(Money::is_negative) {
@@ -154,7 +162,8 @@ struct PaymentSide {
     lines: Vec<ShownLine>,
     totals: Vec<TotalRow>,
     payments: Vec<String>,
-    undo: TouchButton,
+    undo: Option<TouchButton>,
+    message: Option<TouchMessage>,
     deliveries: Vec<TouchButton>,
     go: TouchButton,
 }
@@ -167,7 +176,7 @@ fn deliveries(source: &PageSource<'_>) -> Vec<TouchButton> {
         chosen => chosen,
     };
     let choice = |key, icon, delivery| {
-        source.button(key, &Tap::Receipt(delivery)).icon(icon).class("choice tall").current_if(chosen == delivery)
+        source.button(key, &ScreenTap::Receipt(delivery)).icon(icon).class("choice tall").current_if(chosen == delivery)
     };
     let mut choices = vec![
         choice("tap-print", "printer", ReceiptDelivery::Print),
@@ -181,27 +190,37 @@ fn deliveries(source: &PageSource<'_>) -> Vec<TouchButton> {
     choices
 }
 
-pub(super) fn side(source: &PageSource<'_>) -> String {
+pub(super) fn side(source: &PageSource<'_>, message: Option<TouchMessage>) -> String {
     let PageSource { screen, view, texts, .. } = source;
     let paid = |tender, amount: Money| format!("{} · {}", source.price(amount), texts.tr(&tender_key(tender)));
     let burned = view.account.iter().map(|account| account.burned).filter(|burned| burned.is_positive());
     let payments = burned.map(|burned| paid(TenderKind::Points, burned));
+    let mut totals = totals(source);
     let total = TotalRow { class: "total", label: texts.tr("tap-total"), amount: source.price(view.total) };
-    let cash = screen.entry.amount().filter(|cash| cash.is_positive());
-    let label = if view.kind == ReceiptKind::Return { "tap-give-cash" } else { "tap-take-cash" };
-    let go = source.button(label, &action_tap(CashierAction::Pay(TenderKind::Cash), screen.entry.as_str()));
+    totals.insert(totals.iter().position(|row| row.class == CREDITED).unwrap_or(totals.len()), total);
+    let may_undo = view.tenders.last().is_none_or(|last| last.proof.is_none() || last.tender.wallet().is_some());
     let takes_payments = matches!(screen.stage(view), ScreenStage::Payment { .. });
     html(&PaymentSide {
         texts: *texts,
         customer: CustomerHead::new(source),
         lines: shown_lines(source, &view.lines, None),
-        totals: totals(source).into_iter().chain([total]).collect(),
+        totals,
         payments: payments.chain(view.tenders.iter().map(|taken| paid(taken.tender, taken.amount))).collect(),
-        undo: source.action("tap-undo", CashierAction::GiveBack).icon("back").class("btn"),
+        undo: may_undo.then(|| source.action("tap-undo", CashierAction::GiveBack).icon("back").class("btn")),
         deliveries: deliveries(source).into_iter().map(|choice| choice.disabled_if(!takes_payments)).collect(),
-        go: go
-            .class("go")
-            .sum(cash.map(|cash| source.price(cash)).unwrap_or_default())
-            .disabled_if(cash.is_none() || !takes_payments),
+        message,
+        go: go_button(source).disabled_if(!takes_payments),
     })
+}
+
+fn go_button(source: &PageSource<'_>) -> TouchButton {
+    let PageSource { screen, view, .. } = source;
+    let in_cash = |typed| action_tap(CashierAction::Pay(TenderKind::Cash), typed);
+    if is_settled(view) {
+        return source.button("tap-finish", &in_cash("")).class("go");
+    }
+    let cash = screen.entry.amount().filter(|cash| cash.is_positive());
+    let label = if view.kind == ReceiptKind::Return { "tap-give-cash" } else { "tap-take-cash" };
+    let sum = cash.map(|cash| source.price(cash)).unwrap_or_default();
+    source.button(label, &in_cash(screen.entry.as_str())).class("go").sum(sum).disabled_if(cash.is_none())
 }

@@ -7,12 +7,12 @@ use domain::receipt::{PriceVat, ReceiptKind};
 use domain::tender::Wallet;
 use messages::v1::accounts::Identification;
 use messages::v1::catalogue::Item;
-use tui::tap::{KeyboardLayer, Tap};
+use tui::tap::{KeyboardLayer, ScreenTap};
 
 use super::button::{action_tap, key_tap, tap_json};
 use super::keyboard::TouchKeyboard;
 use super::lines::{ShownLine, TotalRow, item_count, shown_lines, totals};
-use super::{PageSource, TouchButton, capitalised, html, icon};
+use super::{PageSource, TouchButton, TouchMessage, capitalised, html, icon};
 use crate::actions::CashierAction;
 use crate::model::figures::{account_summary, masked, piece_count};
 use crate::screen::ScreenStage;
@@ -59,7 +59,7 @@ impl TileGrid {
     pub(super) fn of_board(source: &PageSource<'_>) -> TileGrid {
         let PageSource { board, texts, .. } = source;
         let tabs = board.tabs.iter().map(|tab| GroupTab {
-            tap: tap_json(&Tap::Group(tab.group.clone())),
+            tap: tap_json(&ScreenTap::Group(tab.group.clone())),
             label: group_label(texts, tab.group.as_deref()),
             tint: tab.group.as_deref().map(|group| source.tint(Some(group))),
             is_current: tab.group == board.group,
@@ -80,7 +80,8 @@ impl TileGrid {
 fn tile(source: &PageSource<'_>, item: &Item) -> GoodsTile {
     let PageSource { view, texts, .. } = source;
     let code = item.code.clone();
-    let tap = if item.unit.is_weight() && view.counter.has_scale { Tap::Weigh(code) } else { Tap::Item(code) };
+    let tap =
+        if item.unit.is_weight() && view.counter.has_scale { ScreenTap::Weigh(code) } else { ScreenTap::Item(code) };
     let note = match item.min_age {
         _ if !item.unit.is_piece() => texts.tr_with("tap-per", [("unit", texts.unit(item.unit).into())]),
         Some(years) => format!("{years}+"),
@@ -115,12 +116,12 @@ pub(super) fn work(source: &PageSource<'_>, busy: Option<String>) -> String {
     let layer = screen.touch.keyboard.filter(|_| screen.stage(view) == ScreenStage::Sale);
     let other_layer = if layer.is_some() { None } else { Some(KeyboardLayer::Digits) };
     let is_empty = view.lines.is_empty() && view.exchange.is_none();
-    let capitals = Tap::Keyboard(Some(KeyboardLayer::Latin { is_capital: true }));
+    let capitals = ScreenTap::Keyboard(Some(KeyboardLayer::Latin { is_capital: true }));
     let actions = match layer {
         Some(_) => vec![
             source.button("tap-clear", &key_tap("Esc")).icon("close"),
-            source.button("tap-times", &Tap::Type("*".to_owned())),
-            source.button("tap-enter", &Tap::Next).dark(),
+            source.button("tap-times", &ScreenTap::Type("*".to_owned())),
+            source.button("tap-enter", &ScreenTap::Next).dark(),
         ],
         None => vec![
             source
@@ -140,7 +141,7 @@ pub(super) fn work(source: &PageSource<'_>, busy: Option<String>) -> String {
         typed: screen.entry.as_str().to_owned(),
         busy,
         keypad_button: source
-            .button("tap-keypad", &Tap::Keyboard(other_layer))
+            .button("tap-keypad", &ScreenTap::Keyboard(other_layer))
             .icon("keys")
             .current_if(layer.is_some()),
         tiles: TileGrid::of_board(source),
@@ -206,6 +207,7 @@ struct SaleSide {
     customer: CustomerHead,
     taken_back: Vec<ShownLine>,
     rows: Vec<LineRow>,
+    message: Option<TouchMessage>,
     totals: Vec<TotalRow>,
     go: TouchButton,
 }
@@ -232,10 +234,15 @@ pub(super) struct QuantityStepper {
 
 impl QuantityStepper {
     /// A step that is `None` cannot be taken.
-    pub(super) fn new(texts: &ScreenTexts, name: &str, value: String, steps: [Option<Tap>; 2]) -> QuantityStepper {
-        let step = |key, icon, tap: Option<Tap>| {
+    pub(super) fn new(
+        texts: &ScreenTexts,
+        name: &str,
+        value: String,
+        steps: [Option<ScreenTap>; 2],
+    ) -> QuantityStepper {
+        let step = |key, icon, tap: Option<ScreenTap>| {
             let label = texts.tr_with(key, [("name", name.into())]);
-            TouchButton::new(label, tap.as_ref().unwrap_or(&Tap::Dismiss))
+            TouchButton::new(label, tap.as_ref().unwrap_or(&ScreenTap::Dismiss))
                 .icon(icon)
                 .only_icon()
                 .disabled_if(tap.is_none())
@@ -250,25 +257,25 @@ fn line_actions(source: &PageSource<'_>, shown: &ShownLine) -> LineActions {
     let stepper = shown.pieces.clone().map(|pieces| {
         let fewer = Some(shown.quantity - Quantity::ONE).filter(|fewer| fewer.is_positive());
         let steps = [fewer, Some(shown.quantity + Quantity::ONE)];
-        let taps = steps.map(|step| step.map(|quantity| Tap::Quantity { line, quantity }));
+        let taps = steps.map(|step| step.map(|quantity| ScreenTap::Quantity { line, quantity }));
         QuantityStepper::new(&source.texts, &shown.name, pieces, taps)
     });
     let buttons = vec![
         source.action("tap-discount", CashierAction::Discount).icon("percent").class("btn upright tall"),
         source.action("tap-details", CashierAction::Explain).icon("info").class("btn upright tall"),
-        source.button("tap-remove", &Tap::Remove { line }).icon("bin").class("btn upright tall danger"),
+        source.button("tap-remove", &ScreenTap::Remove { line }).icon("bin").class("btn upright tall danger"),
     ];
     LineActions { stepper, buttons }
 }
 
-pub(super) fn side(source: &PageSource<'_>) -> String {
+pub(super) fn side(source: &PageSource<'_>, message: Option<TouchMessage>) -> String {
     let PageSource { screen, view, texts, .. } = source;
     let closed = screen.closed.as_deref();
     let lines = closed.map_or(&view.lines, |receipt| &receipt.lines);
     let chosen = screen.current_line(view).map(|line| line.line).filter(|_| closed.is_none());
     let is_selling = screen.stage(view) == ScreenStage::Sale;
     let rows = shown_lines(source, lines, chosen).into_iter().map(|line| LineRow {
-        tap: closed.is_none().then(|| tap_json(&Tap::Line(line.number))),
+        tap: closed.is_none().then(|| tap_json(&ScreenTap::Line(line.number))),
         actions: (Some(line.number) == chosen && is_selling).then(|| line_actions(source, &line)),
         line,
     });
@@ -287,6 +294,7 @@ pub(super) fn side(source: &PageSource<'_>) -> String {
         customer: CustomerHead::new(source),
         taken_back: view.exchange.iter().flat_map(|exchange| shown_lines(source, &exchange.lines, None)).collect(),
         rows: rows.collect(),
+        message,
         totals: [count].into_iter().chain(totals(source).into_iter().filter(|_| has_goods)).collect(),
         go: go.disabled_if(!has_goods || !is_selling),
     })

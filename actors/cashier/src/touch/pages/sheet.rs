@@ -3,7 +3,7 @@
 use askama::Template;
 use domain::quantity::Quantity;
 use tui::model::{Dialog, DialogRow, ViewModel};
-use tui::tap::Tap;
+use tui::tap::ScreenTap;
 
 use super::button::tap_json;
 use super::keyboard::TouchKeyboard;
@@ -82,7 +82,7 @@ impl TouchSheet {
         let is_plain = |row: &SheetRow| matches!(row, SheetRow::Gap | SheetRow::Text(_) | SheetRow::Sum { .. });
         let is_question = dialog.warning && rows.len() <= QUESTION_ROWS_MAX && rows.iter().all(is_plain);
         let sign = is_question.then_some(SheetSign { icon: "help", tone: "is-warn" });
-        TouchSheet { title: dialog.title.clone(), sign, rows, ..TouchSheet::default() }
+        TouchSheet { title: capitalised(&dialog.title), sign, rows, ..TouchSheet::default() }
     }
 
     pub(super) fn typing_into(mut self, source: &PageSource<'_>, form: &FormDialog) -> TouchSheet {
@@ -113,12 +113,13 @@ fn rows_of(dialog: &Dialog) -> Vec<SheetRow> {
                 continue;
             }
             DialogRow::Choice { left, right, .. } => SheetRow::Choice {
-                tap: tap_json(&Tap::Row(choices.next().unwrap_or_default())),
+                tap: tap_json(&ScreenTap::Row(choices.next().unwrap_or_default())),
                 left: left.clone(),
-                right: right.trim().to_owned(),
+                // The terminal sets columns apart with spaces.
+                right: Vec::from_iter(right.split("  ").map(str::trim).filter(|part| !part.is_empty())).join(" · "),
             },
             DialogRow::Field { label, value, at } => SheetRow::Field {
-                tap: tap_json(&Tap::Field(fields.next().unwrap_or_default())),
+                tap: tap_json(&ScreenTap::Field(fields.next().unwrap_or_default())),
                 label: label.trim().to_owned(),
                 value: value.clone(),
                 is_current: *at,
@@ -191,7 +192,7 @@ fn menu(source: &PageSource<'_>, dialog: &Dialog, menu: CashierMenu) -> TouchShe
 fn percent_steps(source: &PageSource<'_>, label: String, line: Option<u32>) -> SheetRow {
     let step = |percent: u32| {
         let label = source.texts.tr_with("tap-percent", [("n", percent.into())]);
-        TouchButton::new(label, &Tap::Percent { line, hundredths: percent * 100 }).class("btn tall soft")
+        TouchButton::new(label, &ScreenTap::Percent { line, hundredths: percent * 100 }).class("btn tall soft")
     };
     SheetRow::Buttons { label, buttons: PERCENT_STEPS.map(step).into() }
 }
@@ -214,8 +215,12 @@ fn take_back(source: &PageSource<'_>, dialog: &Dialog, chosen: &ReturnDialog) ->
         let Some(sold) = sale.lines.iter().find(|line| line.line == row.line) else { continue };
         let step = if sold.unit.is_piece() { Quantity::ONE } else { row.left };
         let steps = [(row.taken.is_positive(), row.taken - step), (row.taken < row.left, row.taken + step)];
-        let taps = steps.map(|(may, quantity)| may.then_some(Tap::TakeBack { line: row.line, quantity }));
-        let left = [("left", texts.measure(row.left, sold.unit).into()), ("paid", source.price(sold.amount).into())];
+        let taps = steps.map(|(may, quantity)| may.then_some(ScreenTap::TakeBack { line: row.line, quantity }));
+        let left = [
+            ("left", texts.measure(row.left, sold.unit).into()),
+            ("sold", texts.measure(sold.quantity, sold.unit).into()),
+            ("paid", source.price(sold.amount).into()),
+        ];
         sheet.rows.push(SheetRow::Counted {
             name: sold.name_with_serial(),
             note: texts.tr_with("tap-back-left", left),
@@ -223,7 +228,7 @@ fn take_back(source: &PageSource<'_>, dialog: &Dialog, chosen: &ReturnDialog) ->
         });
         if at == chosen.at && (!sold.unit.is_piece() || !chosen.entry.is_empty()) {
             let value = chosen.entry.as_str().to_owned();
-            let tap = tap_json(&Tap::Field(0));
+            let tap = tap_json(&ScreenTap::Field(0));
             sheet.rows.push(SheetRow::Field { tap, label: texts.tr("field-quantity"), value, is_current: true });
             sheet.keyboard = Some(TouchKeyboard::for_number(source));
         }

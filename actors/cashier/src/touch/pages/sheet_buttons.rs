@@ -3,7 +3,7 @@
 use domain::tender::TenderKind;
 use messages::v1::till::TillPrompt;
 use messages::v1::view::TillMode;
-use tui::tap::Tap;
+use tui::tap::ScreenTap;
 
 use super::button::{action_tap, key_tap, tap_json};
 use super::sheet::SheetRow;
@@ -35,11 +35,11 @@ pub(super) fn further_actions(source: &PageSource<'_>) -> Vec<SheetRow> {
 pub(super) fn of_stage(source: &PageSource<'_>, stage: ScreenStage) -> Vec<TouchButton> {
     let PageSource { screen, view, .. } = source;
     let key = |label, name| source.button(label, &key_tap(name));
-    let back = || source.button("tap-back", &Tap::Back);
-    let close = || source.button("tap-close", &Tap::Back).dark();
+    let back = || source.button("tap-back", &ScreenTap::Back);
+    let close = || source.button("tap-close", &ScreenTap::Back).dark();
     let next = || {
         let is_last = screen.open_form_at(stage).is_none_or(|form| form.is_at_last_question());
-        source.button(if is_last { "tap-done" } else { "tap-next" }, &Tap::Next).dark()
+        source.button(if is_last { "tap-done" } else { "tap-next" }, &ScreenTap::Next).dark()
     };
     match (stage, &screen.page) {
         _ if screen.help.is_some() => vec![close()],
@@ -48,12 +48,12 @@ pub(super) fn of_stage(source: &PageSource<'_>, stage: ScreenStage) -> Vec<Touch
         (ScreenStage::SignOn, _) => vec![next()],
         (ScreenStage::Form, _) => vec![back(), next()],
         (ScreenStage::Count, ScreenPage::Count(count)) if count.at > 0 => {
-            vec![back(), key("tap-to-sum", "+"), source.button("tap-next", &Tap::Next).dark()]
+            vec![back(), key("tap-to-sum", "+"), source.button("tap-next", &ScreenTap::Next).dark()]
         }
         (ScreenStage::Count, _) => vec![back(), next()],
         (ScreenStage::Asking, _) => match screen.asking.as_ref().map(|asking| &asking.ask) {
             Some(TillPrompt::Age { .. } | TillPrompt::Clock { .. }) => {
-                vec![source.button("tap-no", &Tap::Back).dark(), key("tap-yes", "y")]
+                vec![source.button("tap-no", &ScreenTap::Back).dark(), key("tap-yes", "y")]
             }
             Some(TillPrompt::Item { .. }) => vec![back()],
             Some(TillPrompt::Quantity { unit, .. }) if unit.is_weight() && view.counter.has_scale => {
@@ -87,7 +87,7 @@ pub(super) fn of_stage(source: &PageSource<'_>, stage: ScreenStage) -> Vec<Touch
 /// The dark button is the answer that changes nothing.
 fn of_question(source: &PageSource<'_>, question: &Confirmation) -> Vec<TouchButton> {
     let key = |label, name| source.button(label, &key_tap(name));
-    let no = |label| source.button(label, &Tap::Back).dark();
+    let no = |label| source.button(label, &ScreenTap::Back).dark();
     match question {
         Confirmation::Leave => vec![no("tap-back")],
         Confirmation::Number { .. } => vec![no("tap-no-change"), key("tap-yes-right", "y")],
@@ -106,9 +106,9 @@ fn of_question(source: &PageSource<'_>, question: &Confirmation) -> Vec<TouchBut
 
 fn of_return(source: &PageSource<'_>, dialog: &ReturnDialog) -> Vec<TouchButton> {
     let key = |label, name| source.button(label, &key_tap(name));
-    let mut buttons = vec![source.button("tap-back", &Tap::Back)];
+    let mut buttons = vec![source.button("tap-back", &ScreenTap::Back)];
     match &dialog.refund {
-        None if !dialog.entry.is_empty() => buttons.push(source.button("tap-done", &Tap::Next).dark()),
+        None if !dialog.entry.is_empty() => buttons.push(source.button("tap-done", &ScreenTap::Next).dark()),
         None => {
             let has_none = dialog.lines.iter().all(|line| !line.taken.is_positive());
             buttons.push(key("tap-all", "*"));

@@ -12,6 +12,8 @@ pub enum SelfServiceCommand {
     Pick { code: ItemCode },
     /// Have the card terminal take all that is due. A till without one refuses, since nobody would vouch for the card.
     Pay,
+    /// Cancel the sale of a customer who has left without paying any of it. That needs no right.
+    Abandon,
     /// `operator` may be the code of a badge, which needs no PIN. Anybody on the store's staff may attend.
     Attend { operator: OperatorNumber, pin: String, task: AttendantTask },
 }
@@ -30,6 +32,6 @@ pub enum AttendantTask {
     },
     /// The call is answered, and nothing on the receipt changes.
     Dismiss,
-    /// The attendant goes on at the cashier's screen.
+    /// The attendant is signed on, and goes on at the cashier's screen.
     TakeOver,
 }

@@ -1,0 +1,105 @@
+//! Every kind of page is accessible and fits, in three languages and four sizes.
+
+use domain::ids::TillId;
+use sandbox::in_system;
+use sandbox::process_shop::{Counter, ProcessShop};
+use sandbox::program::free_port;
+use sandbox::terminal::{BEER, COFFEE, MILK};
+use sandbox::touch::{ScreenSize, TILL_SIZE, Tablet};
+use serde_json::json;
+
+const SIZES: [ScreenSize; 4] = [
+    ScreenSize { width: 1024, height: 600 },
+    ScreenSize { width: 768, height: 1024 },
+    ScreenSize { width: 390, height: 844 },
+    TILL_SIZE,
+];
+
+const VIOLATIONS: &str = "axe.run({ resultTypes: ['violations'], preload: false }).then((result) => result.violations\
+                          .map((rule) => `${rule.id}: ${rule.nodes[0].html.slice(0, 200)}`))";
+
+/// The keys of a keyboard may be narrower than a finger, as on any tablet.
+const MISFITS: &str = "[...document.querySelectorAll('button, a, input')].filter((it) => it.checkVisibility())
+    .filter((it) => {
+        const box = it.getBoundingClientRect();
+        const isSmall = box.height < 47.5 || (box.width < 47.5 && !it.closest('.keyboard'));
+        return isSmall || (it.scrollWidth > it.clientWidth + 2 && !it.matches('.choice, .tile'));
+    })
+    .map((it) => `${it.textContent} does not fit`)
+    .concat(document.documentElement.scrollWidth > innerWidth ? ['the page is too wide'] : [])
+    .concat(document.body.innerText.match(/\\b(tap|touch)-[a-z-]+/g) ?? [])";
+
+struct Inspection {
+    tablet: Tablet,
+    pages: usize,
+    findings: Vec<String>,
+}
+
+impl Inspection {
+    /// axe takes a while, so the short run lets it see each page in one size, which changes from page to page.
+    async fn check(&mut self, page: &str, selector: &str) {
+        let browser = &self.tablet.browser;
+        browser.holds(&format!("document.querySelector({}) !== null", json!(selector))).await;
+        self.pages += 1;
+        for (place, size) in SIZES.into_iter().enumerate() {
+            self.tablet.resize(size).await;
+            let is_for_axe = harness::effort::is_long() || place == self.pages % SIZES.len();
+            for check in [MISFITS].into_iter().chain(is_for_axe.then_some(VIOLATIONS)) {
+                let faults: Vec<String> = serde_json::from_value(browser.value(check).await).unwrap();
+                self.findings.extend(faults.iter().map(|fault| format!("{page} at {size:?}: {fault}")));
+            }
+        }
+    }
+}
+
+#[test]
+#[ignore = "needs Chromium, its driver, and AXE_SCRIPT, the path of axe.min.js"]
+fn every_kind_of_touch_page_is_accessible_and_fits() {
+    in_system(async {
+        let axe = std::fs::read_to_string(std::env::var("AXE_SCRIPT").expect("AXE_SCRIPT is set")).unwrap();
+        let shop = ProcessShop::prepare();
+        let _running = shop.start().await;
+        let tablet = Tablet::switch_on().await;
+        tablet.browser.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": axe })).await;
+        let mut inspection = Inspection { tablet, pages: 0, findings: Vec::new() };
+
+        for (number, language) in (1..).map(TillId).zip(["en", "ru", "uk"]) {
+            let counter = Counter { language, ..shop.counter_with_card(number).await };
+            let port = free_port();
+            let _till = shop.touch_till(&counter, port, None).await;
+            let link = |role| {
+                format!(
+                    "http://127.0.0.1:{port}/?code={}",
+                    shop.screen_command(number, &["pair", role]).unwrap().trim()
+                )
+            };
+            let page = |name| format!("{name} in {language}");
+
+            inspection.tablet.pair(&link("till")).await;
+            inspection.check(&page("signing on"), ".tile").await;
+            inspection.tablet.fill_in(&["1", "1111", "5000"]).await;
+            inspection.tablet.spot_of(".who").await;
+            inspection.tablet.scan(&format!("{MILK}\n{COFFEE}")).await;
+            inspection.check(&page("the sale"), "li + .chosen").await;
+            inspection.tablet.tap(".field").await;
+            inspection.check(&page("the search"), ".keyboard").await;
+            inspection.tablet.tap_all(&[".answers .btn", ".go"]).await;
+            inspection.check(&page("the payment"), ".tenders").await;
+            inspection.tablet.tap(".quick .btn:last-child").await;
+            inspection.check(&page("the change"), ".ask .figure").await;
+            inspection.tablet.tap(".bar nav button:last-child").await;
+            inspection.check(&page("the menu"), ".option").await;
+
+            inspection.tablet.pair(&link("self-checkout")).await;
+            inspection.tablet.spot_of(".pair .btn").await;
+            inspection.tablet.scan(BEER).await;
+            inspection.check(&page("the self-checkout"), ".kiosk .notice").await;
+            inspection.tablet.pair(&link("attendant")).await;
+            inspection.check(&page("the attendant"), "[data-decision]").await;
+            inspection.tablet.pair(&link("display")).await;
+            inspection.check(&page("the display"), ".newest").await;
+        }
+        assert!(inspection.findings.is_empty(), "{}", inspection.findings.join("\n"));
+        inspection.tablet.switch_off().await;
+    });
+}
