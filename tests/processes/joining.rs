@@ -228,6 +228,7 @@ fn bad_codes_and_bad_forms_get_clear_errors_and_change_nothing() {
 
         let till = "/api/v1/stores/north/tills/1";
         assert_eq!(owner.api(Method::PUT, till, json!({})).await.0, StatusCode::OK);
+        assert_eq!(owner.api(Method::PUT, till, json!({ "devices": { "permits": null } })).await.0, StatusCode::OK);
         for devices in [json!({ "printer": { "address": "serial:///etc/hosts" } }), json!({ "printr": null })] {
             assert!(owner.api(Method::PUT, till, json!({ "devices": devices })).await.0.is_client_error(), "{devices}");
         }

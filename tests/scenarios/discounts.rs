@@ -105,3 +105,29 @@ fn goods_that_take_no_discount_keep_their_price() {
 "#,
     );
 }
+
+#[test]
+fn a_customer_who_is_removed_takes_their_exemption_and_points_along() {
+    check(
+        r#"
+{"do":"settings","section":"loyalty","value":{"programmes":[{"asset":1,"name":"Points","from":"2026-01-01","campaigns":[{"id":1,"name":"Everyday"}],"earn":[{"name":"A point for 10","campaign":1,"give":{"per_step":{"step":"10","points":"1"}}}],"burn":{"share_hundredths_max":3000}}]}}
+{"do":"account","card":"2900000000018","name":"Vera","opening":{"points":"1000"}}
+{"do":"account","card":"2900000000025","name":"School","tax_certificate":"EX-1"}
+{"do":"settle"}
+{"do":"sell","code":"COFFEE"}
+{"do":"card","number":"2900000000025"}
+{"do":"remove_card"}
+{"do":"card","number":"2900000000018"}
+{"do":"burn","points":"10"}
+{"do":"remove_card","expect":{"ok":false,"error.code":"points_burned"}}
+{"do":"give_back"}
+{"do":"remove_card","expect":{"due":"349.00"}}
+{"do":"crash","node":"till"}
+{"do":"pay","tender":"cash","amount":"349.00","expect":{"receipt.customer":null,"receipt.points.earned":"0","receipt.vat.0.amount":"62.93"}}
+{"do":"sell","code":"COFFEE"}
+{"do":"card","number":"2900000000018"}
+{"do":"pay","tender":"cash","amount":"49.00"}
+{"do":"remove_card","expect":{"ok":false,"error.code":"payment_begun"}}
+"#,
+    );
+}

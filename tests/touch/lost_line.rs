@@ -1,9 +1,10 @@
 //! Bad Wi-Fi, reloads, double taps and repeated requests lose no receipt and double no money.
 
 use messages::v1::machines::ScreenRole;
+use sandbox::in_system;
 use sandbox::terminal::{BREAD, MILK};
 use sandbox::touch::Tablet;
-use sandbox::{in_system, until};
+use serde_json::json;
 
 use super::TouchShop;
 use crate::faultproxy::{Fault, FaultProxy, Way};
@@ -119,13 +120,8 @@ fn double_taps_count_once_and_a_reload_returns_to_the_receipt_without_the_stores
         tablet.tap("Card").await;
         tablet.shows("Receipt S1/1-1").await;
 
-        let is_installable = async || {
-            let has_worker = "navigator.serviceWorker.controller !== null";
-            let display = "fetch(document.querySelector('[rel=manifest]').href).then((it) => it.json())";
-            let manifest = tablet.browser.value(display).await;
-            (tablet.browser.value(has_worker).await == true && manifest["display"] == "fullscreen").then_some(())
-        };
-        until("an app that can be installed", is_installable).await;
+        let obstacles = tablet.browser.devtools("Page.getInstallabilityErrors", json!({})).await;
+        assert_eq!(obstacles["installabilityErrors"], json!([]));
         assert_eq!(shop.charges(), ["32.50"]);
         assert_eq!(shop.closed_receipts().await[0].lines.len(), 2);
         tablet.switch_off().await;

@@ -47,6 +47,8 @@ fn usual_tasks_take_one_to_three_taps_and_the_customer_sees_them() {
         tablet.scan("2900000000018").await;
         display.shows("Hello, Vera You earn 55.00 points").await;
         assert!(!display.text().await.contains("Lind"));
+        tablet.tap("Remove the customer").await;
+        display.hides("Vera").await;
 
         tablet.tap_all(&["Pay", "554.08", "QR code"]).await;
         display.browser.holds("document.querySelector('.qr') !== null").await;

@@ -21,6 +21,7 @@ pub enum CashierAction {
     /// Which promotions the lines got, and why not others.
     Explain,
     Customer,
+    RemoveCustomer,
     /// Say where the electronic receipt goes, or which company buys.
     Buyer,
     Discount,
@@ -134,6 +135,7 @@ pub const ALL: &[ActionDefinition] = &[
     define(CashierAction::Orders, "orders", Sale, &["F11", "Ctrl+K"], &[], "key-orders"),
     define(CashierAction::CheckStock, "check_stock", Sale, &["Ctrl+N"], &[], "key-stock"),
     define(CashierAction::Explain, "explain", Both, &["Ctrl+E"], &["WHY", "ПОЧЕМУ", "ЧОМУ"], "key-explain"),
+    define(CashierAction::RemoveCustomer, "remove_customer", Sale, &["Ctrl+D"], &[], "key-no-customer"),
     define(CashierAction::Buyer, "buyer", Both, &["Ctrl+R"], &[], "key-buyer"),
     define(CashierAction::CorrectTender, "correct_tender", Sale, &["Ctrl+T"], &[], "key-correct"),
     define(CashierAction::QuickKeys, "quick_keys", Sale, &["Ins"], &["QK", "БК", "ШК"], "key-quick"),

@@ -176,6 +176,9 @@ impl Till {
             Do::Exempt { reason } => exempt(till_state, reason).await,
             Do::NameBuyer(buyer) => name_buyer(till_state, buyer).await,
             Do::DeclareCorrection(basis) => declare_correction(till_state, basis).await,
+            Do::RemoveCustomer => {
+                till_state.record(&ReceiptInput::RemoveCustomer).await.map(|()| till_state.due_reply())
+            }
             Do::Customer { number } => accounts.customer(till_state, &number).await,
             Do::Park { name } => self.park(name).await,
             Do::ListParked => list_parked(till_state).await,
@@ -272,6 +275,7 @@ fn changes_lines(command: &TillCommand) -> bool {
             | Do::RemoveDiscount { .. }
             | Do::ChangePrice { .. }
             | Do::Customer { .. }
+            | Do::RemoveCustomer
             | Do::Park { .. }
             | Do::ListParked
             | Do::Recall { .. }

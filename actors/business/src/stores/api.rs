@@ -131,7 +131,9 @@ fn read_devices(
     page: &Page<OperateTills, StoresState>,
     fields: serde_json::Map<String, Value>,
 ) -> Result<TillDevices, HttpError> {
-    let kinds = json!(TillDevices::default());
+    // The record leaves `permits` out while there are none.
+    let mut kinds = json!(TillDevices::default());
+    kinds["permits"] = Value::Null;
     if let Some(unknown) = fields.keys().find(|kind| kinds.get(kind).is_none()) {
         return Err(HttpError::bad_request(format!("\"{unknown}\" is not a kind of device.")));
     }

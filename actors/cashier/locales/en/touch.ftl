@@ -70,6 +70,7 @@ tap-dismiss = Dismiss
 tap-receipt = Receipt
 tap-lines = Lines
 tap-add-customer = Add a customer
+tap-remove-customer = Remove the customer
 tap-points = { $points } points
 tap-points-stale = { $points } points, not confirmed
 tap-earns = Earns { $points }

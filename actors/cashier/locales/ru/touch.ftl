@@ -70,6 +70,7 @@ tap-dismiss = Скрыть
 tap-receipt = Чек
 tap-lines = Строки
 tap-add-customer = Добавить покупателя
+tap-remove-customer = Убрать покупателя
 tap-points = Баллы: { $points }
 tap-points-stale = Баллы: { $points }, не подтверждено
 tap-earns = Начислим { $points }

@@ -70,6 +70,7 @@ tap-dismiss = Сховати
 tap-receipt = Чек
 tap-lines = Рядки
 tap-add-customer = Додати покупця
+tap-remove-customer = Прибрати покупця
 tap-points = Бали: { $points }
 tap-points-stale = Бали: { $points }, не підтверджено
 tap-earns = Нарахуємо { $points }

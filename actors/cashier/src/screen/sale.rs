@@ -129,6 +129,7 @@ impl Screen {
                 None
             }
             CashierAction::Copy => self.send_by_hand(TillCommand::Reprint { sequence: None }),
+            CashierAction::RemoveCustomer => self.send_by_hand(TillCommand::RemoveCustomer),
             CashierAction::Mail => self.open_form(FormKind::Mail),
             CashierAction::Lock => self.send_by_hand(TillCommand::Lock { break_: false }),
             CashierAction::Drawer => self.open_form(FormKind::OpenDrawer),

@@ -62,12 +62,12 @@ impl PageSource<'_> {
         PageSource { texts, ..self }
     }
 
-    /// Writes an amount with its currency, if the till's records name one.
+    /// Writes an amount with its currency, if the till's records name one. No line breaks within it.
     fn price(&self, amount: impl Into<Price>) -> String {
         let code = self.view.place.currency.as_deref();
         let currency = code.and_then(|code| Country::all().iter().find_map(|country| country.currency(code)));
         match self.texts.formats().zip(currency) {
-            Some((formats, currency)) => formats.money(amount, currency),
+            Some((formats, currency)) => formats.money(amount, currency).replace(' ', "\u{A0}"),
             None => self.texts.money(amount),
         }
     }

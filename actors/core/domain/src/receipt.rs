@@ -330,6 +330,11 @@ impl OpenReceipt {
                 self.customer = Some(number.clone());
                 self.known = None;
             }
+            ReceiptEvent::CustomerRemoved => {
+                self.exemption.take_if(|exemption| exemption.by == ExemptBy::Customer);
+                self.customer = None;
+                self.known = None;
+            }
             ReceiptEvent::ForOrder(task) => self.order = Some(task.clone()),
             ReceiptEvent::CustomerKnown(known) => self.known = Some(known.clone()),
             ReceiptEvent::AccountAsked(asked) => self.account_asked = Some(asked.clone()),

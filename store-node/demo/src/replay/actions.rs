@@ -157,6 +157,7 @@ pub enum ScriptAction {
         reason: String,
     },
     RemoveExemption {},
+    RemoveCard {},
     Buyer {
         #[serde(default)]
         contact: String,

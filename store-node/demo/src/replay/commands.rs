@@ -153,6 +153,7 @@ impl Runner {
                 TillCommand::ChangePrice { line: *line, price: *price, reason: reason.clone() }
             }
             ScriptAction::Card { number } => TillCommand::Customer { number: number.clone() },
+            ScriptAction::RemoveCard {} => TillCommand::RemoveCustomer,
             ScriptAction::Burn { points } => TillCommand::Burn { points: *points },
             ScriptAction::ChangeToPoints { cash } => TillCommand::ChangeToPoints { cash: *cash },
             ScriptAction::GiveBack {} => TillCommand::GiveBack,

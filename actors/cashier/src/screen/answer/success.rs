@@ -63,6 +63,7 @@ impl Screen {
             | TillCommand::RepeatLast
             | TillCommand::VoidLine { .. } => self.show_last_line(),
             TillCommand::Customer { .. } => self.finish_form(Notice::Plain("done-customer")),
+            TillCommand::RemoveCustomer => self.finish_form(Notice::Plain("done-no-customer")),
             TillCommand::RemoveDiscount { .. } => self.finish_form(Notice::Plain("done-no-discount")),
             TillCommand::Exempt { reason: Some(_) } => self.finish_form(Notice::Plain("done-exempt")),
             TillCommand::Exempt { reason: None } => self.finish_form(Notice::Plain("done-not-exempt")),

@@ -158,13 +158,17 @@ pub(super) struct CustomerHead {
     name: String,
     note: String,
     earns: Option<String>,
+    remove: Option<TouchButton>,
 }
 
 impl CustomerHead {
     pub(super) fn new(source: &PageSource<'_>) -> CustomerHead {
         let PageSource { view, texts, .. } = source;
         let account = view.account.as_deref();
+        let may_remove = view.customer.is_some() && source.screen.stage(view) == ScreenStage::Sale;
+        let remove = source.action("tap-remove-customer", CashierAction::RemoveCustomer).icon("close").only_icon();
         let mut head = CustomerHead {
+            remove: may_remove.then(|| remove.class("btn square bare")),
             tap: tap_json(&action_tap(CashierAction::Customer, "")),
             initials: String::new(),
             name: texts.tr("tap-add-customer"),

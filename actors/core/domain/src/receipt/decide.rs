@@ -28,8 +28,15 @@ impl OpenReceipt {
             ReceiptInput::ShowCode(code) => self.decide_code(code),
             ReceiptInput::ForOrder(task) => self.decide_order(task),
             ReceiptInput::Exempt(exemption) => self.decide_exemption(exemption.as_ref()),
-            ReceiptInput::Customer { .. } if self.burn.is_some() => Err(SaleError::PointsBurned),
+            ReceiptInput::Customer { .. } | ReceiptInput::RemoveCustomer if self.burn.is_some() => {
+                Err(SaleError::PointsBurned)
+            }
             ReceiptInput::Customer { number } if self.is_waived_for_other_than(number) => Err(SaleError::PaymentBegun),
+            ReceiptInput::RemoveCustomer if self.moves_only_money() => Err(SaleError::OnlyMoney),
+            ReceiptInput::RemoveCustomer if self.taxed => Err(SaleError::PaymentBegun),
+            ReceiptInput::RemoveCustomer => {
+                self.only_if(self.state == ReceiptState::Open, || ReceiptEvent::CustomerRemoved)
+            }
             ReceiptInput::Known(known) => {
                 self.only_if(takes_money && self.customer.is_some(), || ReceiptEvent::CustomerKnown(known.clone()))
             }

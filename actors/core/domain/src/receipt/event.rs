@@ -269,6 +269,7 @@ pub enum ReceiptEvent {
     CustomerIdentified {
         number: String,
     },
+    CustomerRemoved,
     /// The receipt is about this customer's order from now on.
     ForOrder(Box<OrderTask>),
     AgeConfirmed {

@@ -41,6 +41,7 @@ pub enum ReceiptInput {
     Customer {
         number: String,
     },
+    RemoveCustomer,
     ForOrder(Box<OrderTask>),
     /// The buyer pays no tax; `None`: the buyer does after all.
     Exempt(Option<Exemption>),

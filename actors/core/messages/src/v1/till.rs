@@ -133,6 +133,8 @@ pub enum TillCommand {
     Customer {
         number: String,
     },
+    /// Take the customer off a receipt whose payment has not begun.
+    RemoveCustomer,
     /// Open a receipt that pays off what a customer has bought on credit. Without `amount` the till asks for it.
     PayDebt {
         number: String,
