@@ -162,3 +162,43 @@ fn an_exchange_for_less_offers_no_tender_and_an_address_keeps_every_letter() {
         shop.close().await;
     });
 }
+
+#[test]
+#[ignore = "needs Chromium and its driver"]
+fn empties_are_counted_a_proposal_is_replaced_and_the_change_outlasts_a_dead_fiscal_device() {
+    in_system(async {
+        let mut shop = TouchShop::open().await;
+        shop.shop
+            .run(r#"{"do":"item","code":"77","name":"Empty bottle","price":"10.00","vat":"22","buy_back":true}"#)
+            .await;
+        let tablet = shop.tablet(ScreenRole::Till).await;
+        tablet.tap_all(&["Returns", "Take back empty bottles"]).await;
+        tablet.fill_in(&["3*77"]).await;
+        tablet.shows("Add what the customer buys. To pay out only").await;
+        tablet.browser.holds("document.querySelector('.go').disabled").await;
+        tablet.tap_all(&["Cancel sale", "Yes"]).await;
+        tablet.shows("is cancelled").await;
+        tablet.tap_all(&["Returns", "Without a receipt"]).await;
+        tablet.shows("Refund 0.00").await;
+        tablet.tap("Keypad").await;
+        tablet.key_in("3").await;
+        tablet.tap_all(&["Other goods", "Empty bottle", "Refund 30.00", "30.00"]).await;
+        tablet.shows("Give back in cash 30.00").await;
+
+        tablet.scan(COFFEE).await;
+        tablet.spot_of("Pay 349.00").await;
+        tablet.tap("Add a customer").await;
+        tablet.fill_in(&["2900000000018"]).await;
+        tablet.shows("Vera Lind").await;
+        tablet.tap_all(&["Pay", "Points"]).await;
+        tablet.fill_in(&["49"]).await;
+        tablet.shows("Left to pay 300.00").await;
+        shop.shop.run(r#"{"do":"device","device":"fiscal","fault":"paper_out"}"#).await;
+        tablet.tap("500.00").await;
+        tablet
+            .waits_for("the change", |page| page.contains("not fiscalised yet") && page.contains("Change due 200.00"))
+            .await;
+        tablet.switch_off().await;
+        shop.close().await;
+    });
+}

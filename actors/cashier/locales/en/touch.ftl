@@ -81,6 +81,7 @@ tap-items = { $n ->
 tap-savings = Savings
 tap-tax-included = Tax included
 tap-taken-back = Taken back
+tap-exchange-needs-goods = Add what the customer buys. To pay out only, tap Cancel sale, and make a return under Returns.
 tap-total = Total
 tap-pay = Pay
 tap-refund = Refund
@@ -208,10 +209,12 @@ tap-state-busy = In use
 
 ## These stand in for the terminal's texts that name keys. An empty one leaves its row out.
 touch-lead-buyer = Fill in what the buyer asks for, and leave the rest empty.
+touch-waiting-safe = Nothing is lost. Do not take the money again, and do not ring the goods up again.
+touch-tender-qr = QR payment
 touch-cause-correct = Correct it ›
 touch-lead-gift = Scan the gift card, or key its number.
 touch-lead-points = How many points to use? To change the receipt afterwards, undo them.
-touch-lead-buy-back = Scan the bottle, or key its code.
+touch-lead-buy-back = Scan the bottle, or key its code. For several, key 6 × first.
 touch-lead-find-order = Scan the slip, or key a number, a name or a phone. Leave it empty to list the open orders.
 touch-menu-return-no-receipt = Without a receipt, or back to selling
 touch-asks-quantity = Key the weight: 350 g is 0.350.

@@ -82,6 +82,7 @@ tap-items = { $n ->
 tap-savings = Скидки
 tap-tax-included = В том числе налог
 tap-taken-back = Принято обратно
+tap-exchange-needs-goods = Добавьте покупки. Чтобы только выдать деньги, отмените чек и оформите возврат в «Возвратах».
 tap-total = Итого
 tap-pay = Оплата
 tap-refund = Вернуть
@@ -210,10 +211,12 @@ tap-state-busy = Занята
 
 ## These stand in for the terminal's texts that name keys. An empty one leaves its row out.
 touch-lead-buyer = Заполните то, что просит покупатель, остальное оставьте пустым.
+touch-waiting-safe = Ничего не потеряно. Не берите деньги второй раз и не пробивайте товары заново.
+touch-tender-qr = оплата по QR
 touch-cause-correct = Исправить ›
 touch-lead-gift = Отсканируйте подарочную карту или введите её номер.
 touch-lead-points = Сколько баллов списать? Чтобы потом изменить чек, отмените списание.
-touch-lead-buy-back = Отсканируйте бутылку или введите её код.
+touch-lead-buy-back = Отсканируйте бутылку или введите код. Если их несколько, сначала наберите 6 ×.
 touch-lead-find-order = Отсканируйте бланк или введите номер, имя или телефон. Пустое поле покажет открытые заказы.
 touch-menu-return-no-receipt = Без чека или обратно к продаже
 touch-asks-quantity = Введите вес: 350 г — это 0.350.

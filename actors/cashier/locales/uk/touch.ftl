@@ -82,6 +82,7 @@ tap-items = { $n ->
 tap-savings = Знижки
 tap-tax-included = У тому числі податок
 tap-taken-back = Прийнято назад
+tap-exchange-needs-goods = Додайте покупки. Щоб лише видати гроші, скасуйте чек і оформіть повернення в «Поверненнях».
 tap-total = Разом
 tap-pay = Оплата
 tap-refund = Повернути
@@ -210,10 +211,12 @@ tap-state-busy = Зайнята
 
 ## These stand in for the terminal's texts that name keys. An empty one leaves its row out.
 touch-lead-buyer = Заповніть те, що просить покупець, решту залиште порожньою.
+touch-waiting-safe = Нічого не втрачено. Не беріть гроші вдруге й не пробивайте товари знову.
+touch-tender-qr = оплата за QR
 touch-cause-correct = Виправити ›
 touch-lead-gift = Відскануйте подарункову картку або введіть її номер.
 touch-lead-points = Скільки балів списати? Щоб потім змінити чек, скасуйте списання.
-touch-lead-buy-back = Відскануйте пляшку або введіть її код.
+touch-lead-buy-back = Відскануйте пляшку або введіть код. Якщо їх кілька, спершу наберіть 6 ×.
 touch-lead-find-order = Відскануйте бланк або введіть номер, ім’я чи телефон. Порожнє поле покаже відкриті замовлення.
 touch-menu-return-no-receipt = Без чека або назад до продажу
 touch-asks-quantity = Введіть вагу: 350 г — це 0.350.

@@ -32,6 +32,8 @@ pub struct FormDialog {
     pub at: usize,
     /// It is the number of the order that the form is about, if any.
     pub subject: String,
+    /// The first field holds a proposal or a refused code, which the first key of a touch screen replaces.
+    pub(super) is_replaceable: bool,
 }
 
 impl Default for FormDialog {
@@ -44,7 +46,13 @@ impl FormDialog {
     pub fn new(kind: FormKind) -> FormDialog {
         let fields = kind.layout().fields;
         let field = |&(kind, label)| DialogField { kind, label, value: InputLine::default() };
-        FormDialog { kind, fields: fields.iter().map(field).collect(), at: 0, subject: String::new() }
+        FormDialog {
+            kind,
+            fields: fields.iter().map(field).collect(),
+            at: 0,
+            subject: String::new(),
+            is_replaceable: false,
+        }
     }
 
     /// Makes a form whose first field is filled already.
@@ -53,6 +61,7 @@ impl FormDialog {
         if let Some(first) = form.fields.first_mut() {
             first.value.set(text);
         }
+        form.is_replaceable = true;
         form
     }
 
@@ -189,6 +198,7 @@ impl FormDialog {
     pub(super) fn key(&mut self, key: KeyEvent) -> FormStep {
         let last = self.fields.len() - 1;
         let kind = self.kind;
+        self.is_replaceable = false;
         let Some(field) = self.fields.get_mut(self.at) else { return FormStep::Leave };
         match key.code {
             KeyCode::Esc if field.value.is_empty() && self.at == 0 => return FormStep::Leave,

@@ -49,6 +49,9 @@ impl Screen {
         match tap {
             ScreenTap::Key(name) => return self.pressed(view, key_names::named(&name)?),
             ScreenTap::Type(text) => {
+                if let Some(form) = self.open_form_mut(view).filter(|form| form.is_replaceable && form.at == 0) {
+                    form.fields[0].value.clear();
+                }
                 let keys = text.chars().take(TYPED_CHARS_MAX).map(KeyCode::Char);
                 return keys.fold(None, |_, key| self.pressed(view, key.into()));
             }

@@ -66,10 +66,13 @@ impl CatalogueTiles {
         let group = tab.and_then(|tab| tab.group.clone());
         let shown = group.as_ref().and_then(|name| index.groups.get(name));
 
-        let items = match shown {
+        let mut items = match shown {
             Some(shown) => self.items(&offered(shown, &request)).await?,
             None => labelled(self.items(&favourites).await?, &quick_keys.keys),
         };
+        // Only a cashier can sell these.
+        items
+            .retain(|item| !request.is_for_customer || !(item.gift_card || item.buy_back || item.open_price.is_some()));
         let pictured = |code: &&ItemCode| index.pictures.contains_key(&code.0);
         let of_groups = index.groups.values().filter_map(|group| group.codes().find(pictured));
         let mut showcase = Vec::from_iter(favourites.iter().filter(pictured).take(SHOWCASE_MAX).cloned());

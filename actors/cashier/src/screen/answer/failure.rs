@@ -69,6 +69,9 @@ impl Screen {
         if matches!(command, TillCommand::SignOn { .. } | TillCommand::OpenShift { .. }) {
             self.sign_on.clear_from(DialogFieldKind::Pin);
         }
+        if let ScreenPage::Form(form) = &mut self.page {
+            form.is_replaceable = form.fields[form.at].kind == DialogFieldKind::Code;
+        }
         if let Some(asking) = &mut self.asking
             && let Some(form) = &mut asking.form
         {

@@ -40,10 +40,11 @@ impl TopBar {
     pub(super) fn new(source: &PageSource<'_>, model: &ViewModel) -> TopBar {
         let who = match (&source.view.operator, source.view.mode) {
             _ if source.screen.kiosk.is_some() => {
-                Some(source.button("tap-self-service", &ScreenTap::SelfService).icon("user"))
+                let name = source.view.operator.clone().unwrap_or_default();
+                Some(source.button("tap-self-service", &ScreenTap::SelfService).icon("user").note(name).class("who"))
             }
             (Some(name), TillMode::Selling | TillMode::Paying) => {
-                Some(source.action("menu-lock", CashierAction::Lock).icon("lock").note(name.clone()))
+                Some(source.action("menu-lock", CashierAction::Lock).icon("lock").note(name.clone()).class("who named"))
             }
             _ => None,
         };
@@ -54,7 +55,7 @@ impl TopBar {
             places: places(source),
             lights: lights(source, model),
             time: source.texts.time(source.now.time()),
-            who: who.map(|who| who.class("who")),
+            who,
         }
     }
 }

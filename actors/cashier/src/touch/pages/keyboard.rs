@@ -55,7 +55,13 @@ impl TouchKeyboard {
             Operator | Pin | Code => KeyboardLayer::Digits,
             Reason => letters_of(source.texts.language()),
         };
-        TouchKeyboard::for_text(source, source.screen.touch.keyboard.unwrap_or(usual))
+        let mut keyboard = TouchKeyboard::for_text(source, source.screen.touch.keyboard.unwrap_or(usual));
+        // An item's code may follow a quantity, and only a receipt's number has a slash.
+        if keyboard.is_keypad && label == "field-code" {
+            keyboard.rows[0].pop();
+            keyboard.rows[0].push(TouchButton::new("×".to_owned(), &ScreenTap::Type("*".to_owned())).class(""));
+        }
+        keyboard
     }
 
     pub(super) fn for_text(source: &PageSource<'_>, layer: KeyboardLayer) -> TouchKeyboard {

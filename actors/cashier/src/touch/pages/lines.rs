@@ -69,7 +69,9 @@ fn shown_line(source: &PageSource<'_>, repeats: &[&ReceiptLine]) -> ShownLine {
     } else {
         String::new()
     };
-    let promotions = repeats.iter().map(|line| promotion_names(line, view, texts));
+    // The view has the names of the open receipt's promotions only.
+    let named = repeats.iter().filter(|_| source.screen.closed.is_none());
+    let promotions = named.map(|line| promotion_names(line, view, texts));
     ShownLine {
         number: line.line,
         name: line.name.clone(),

@@ -124,11 +124,7 @@ pub(super) fn work(source: &PageSource<'_>, busy: Option<String>) -> String {
             source.button("tap-enter", &ScreenTap::Next).dark(),
         ],
         None => vec![
-            source
-                .action("tap-cancel-sale", CashierAction::CancelReceipt)
-                .icon("close")
-                .class("btn tall danger")
-                .disabled_if(is_empty),
+            source.action("tap-cancel-sale", CashierAction::CancelReceipt).icon("close").class("btn tall danger"),
             source.action("tap-park", CashierAction::Park).icon("park").disabled_if(is_empty),
             source.action("form-price", CashierAction::CheckPrice).icon("scan"),
             source.button("tap-coupon", &capitals).icon("ticket"),
@@ -211,6 +207,8 @@ struct SaleSide {
     customer: CustomerHead,
     taken_back: Vec<ShownLine>,
     rows: Vec<LineRow>,
+    /// It says why goods that came back cannot be paid out yet.
+    hint: Option<String>,
     message: Option<TouchMessage>,
     totals: Vec<TotalRow>,
     go: TouchButton,
@@ -291,15 +289,16 @@ pub(super) fn side(source: &PageSource<'_>, message: Option<TouchMessage>) -> St
     let count = TotalRow { class: "", label: item_count(source, lines), amount };
     let refund = view.exchange.as_ref().map(|exchange| exchange.refund).filter(|refund| refund.is_positive());
     let label = if view.kind == ReceiptKind::Return || refund.is_some() { "tap-refund" } else { "tap-pay" };
-    let has_goods = view.lines.iter().any(|line| !line.voided) || view.exchange.is_some();
+    let has_goods = view.lines.iter().any(|line| !line.voided);
     let go = source.action(label, CashierAction::Total).class("go").sum(source.price(refund.unwrap_or(view.due)));
     html(&SaleSide {
         texts: *texts,
         customer: CustomerHead::new(source),
         taken_back: view.exchange.iter().flat_map(|exchange| shown_lines(source, &exchange.lines, None)).collect(),
         rows: rows.collect(),
+        hint: (view.exchange.is_some() && !has_goods).then(|| texts.tr("tap-exchange-needs-goods")),
         message,
-        totals: [count].into_iter().chain(totals(source).into_iter().filter(|_| has_goods)).collect(),
+        totals: [count].into_iter().chain(totals(source).into_iter().filter(|_| closed.is_none())).collect(),
         go: go.disabled_if(!has_goods || !is_selling),
     })
 }

@@ -1,6 +1,7 @@
 //! The dialogs of the terminal screen as sheets: the same rows, which a finger can pick, with buttons in place of keys.
 
 use askama::Template;
+use domain::money::Money;
 use domain::quantity::Quantity;
 use tui::model::{Dialog, DialogRow, ViewModel};
 use tui::tap::ScreenTap;
@@ -157,6 +158,12 @@ pub(super) fn of_cashier(source: &PageSource<'_>, model: &ViewModel) -> Option<T
     }
     if matches!(stage, ScreenStage::Terminal { .. } | ScreenStage::Waiting | ScreenStage::Stopped) {
         sheet.sign = Some(SheetSign { icon: "alert", tone: "is-bad" });
+    }
+    let change = view.tenders.iter().map(|paid| paid.amount).sum::<Money>() - view.total;
+    if stage == ScreenStage::Waiting && change.is_positive() {
+        sheet
+            .rows
+            .insert(0, SheetRow::Figure { label: source.texts.tr("tap-change-due"), amount: source.price(change) });
     }
     sheet.subtitle.clone_from(&model.prompt.busy);
     sheet.buttons = sheet_buttons::of_stage(source, stage);
