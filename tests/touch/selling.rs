@@ -4,6 +4,7 @@ use messages::v1::machines::ScreenRole;
 use sandbox::in_system;
 use sandbox::terminal::{BAG, BREAD, CHOC, COFFEE, MILK};
 use sandbox::touch::Tablet;
+use serde_json::json;
 
 use super::{APPLE_TILE, TouchShop};
 
@@ -31,6 +32,13 @@ fn usual_tasks_take_one_to_three_taps_and_the_customer_sees_them() {
         // The next scan clears the change.
         tablet.scan(COFFEE).await;
         tablet.shows("Pay 349.00").await;
+
+        // A finger that slides from a tile only scrolls.
+        let tile = tablet.spot_of("Bag").await;
+        let lower = json!({ "x": tile["x"], "y": tile["y"].as_f64().unwrap() + 30.0 });
+        for (kind, points) in [("touchStart", vec![tile]), ("touchMove", vec![lower]), ("touchEnd", Vec::new())] {
+            tablet.browser.devtools("Input.dispatchTouchEvent", json!({ "type": kind, "touchPoints": points })).await;
+        }
         takes(&tablet, &[APPLE_TILE], "Pay 413.95").await;
         takes(&tablet, &["Remove"], "Pay 349.00").await;
         tablet.scan(CHOC).await;

@@ -9,6 +9,10 @@ const OFFLINE_SHOWN_AFTER_MS = 300;
 /** A scanner's keys are closer together than this, so a run of them is sent in one piece. */
 const KEY_SILENCE_MS = 60;
 const KEYS_MAX = 400;
+/** A finger that moves less than this many points has tapped. */
+const TAP_SLOP = 12;
+/** A finger that comes down this soon after scrolling may only want to stop the list. */
+const SCROLL_REST_MS = 150;
 const CAMERA_PAUSE_MS = 120;
 const CAMERA_WIDTH = 960;
 /** An attendant's screen that lies around must not approve for ever. */
@@ -193,7 +197,41 @@ function touchOf(event) {
   return { button, tap: button?.dataset.tap ?? "", scene, sceneAge: Math.max(0, event.timeStamp - sceneSince) };
 }
 
-document.addEventListener("pointerdown", (event) => (touched = touchOf(event)));
+let scrolledAt = -Infinity;
+let landing = { x: 0, y: 0, isOnRestingPage: false };
+
+document.addEventListener("scroll", (event) => (scrolledAt = event.timeStamp), true);
+
+document.addEventListener("pointerdown", (event) => {
+  touched = touchOf(event);
+  landing = { x: event.clientX, y: event.clientY, isOnRestingPage: event.timeStamp - scrolledAt > SCROLL_REST_MS };
+});
+
+/**
+ * @param {typeof touched} touch
+ * @param {Event} event
+ */
+function sendTap(touch, event) {
+  const times = { at_ms: Math.round(event.timeStamp), scene_age_ms: Math.round(touch.sceneAge) };
+  send({ tap: { tap: JSON.parse(touch.tap), scene: touch.scene, ...times } });
+}
+
+/**
+ * After a click the browser paints once before it reads the till's answer, so a plain tap does not wait to become one.
+ * @param {TouchEvent} event
+ */
+function onFingerLifted(event) {
+  const { button } = touchOf(event);
+  const { clientX, clientY } = event.changedTouches[0];
+  const isPlain = event.cancelable && landing.isOnRestingPage && Math.hypot(clientX - landing.x, clientY - landing.y) < TAP_SLOP;
+  if (!isPlain || !touched.tap || button !== touched.button || button?.disabled) return;
+  event.preventDefault();
+  sendKeys();
+  sendTap(touched, event);
+  keepAwake();
+}
+
+document.addEventListener("touchend", onFingerLifted, { passive: false });
 
 document.addEventListener("click", (event) => {
   const now = touchOf(event);
@@ -203,8 +241,7 @@ document.addEventListener("click", (event) => {
   sendKeys();
   keepAwake();
   if (touch.tap) {
-    const times = { at_ms: Math.round(event.timeStamp), scene_age_ms: Math.round(touch.sceneAge) };
-    send({ tap: { tap: JSON.parse(touch.tap), scene: touch.scene, ...times } });
+    sendTap(touch, event);
   } else if (button.dataset.decision) {
     decide(JSON.parse(button.dataset.decision));
   } else if ("takeOver" in button.dataset) {
