@@ -77,7 +77,7 @@ fn a_malformed_script_runs_nothing() {
         r#"{"do":"scna","data":"4600000000015"}"#,
         &expect![[r#"
             exit 2
-            day.jsonl:2: unknown variant `scna`, expected one of `item`, `account`, `promotion`, `prices`, `groups`, `end_promotion`, `explain`, `barcode_rule`, `operator`, `settings`, `sign_on`, `sign_off`, `lock`, `open_shift`, `scan`, `keys`, `answer`, `approve`, `decline`, `weigh`, `repeat`, `price_check`, `stock_check`, `pay_debt`, `place_order`, `find_order`, `deposit`, `collect`, `cancel_order`, `refund_deposit`, `print_order`, `discount`, `price`, `exempt`, `remove_exemption`, `buyer`, `correction`, `card`, `burn`, `change_to_points`, `give_back`, `park`, `recall`, `find`, `return_mode`, `resume`, `take_out`, `settle_conflict`, `reprint`, `open_drawer`, `train`, `sell`, `quantity`, `void`, `pay`, `receipt`, `return`, `plan_return`, `exchange`, `buy_back`, `cancel_exchange`, `correct_tender`, `remove_discount`, `undo_tender`, `cancel`, `cash_in`, `cash_out`, `x_report`, `count`, `close_shift`, `link`, `crash`, `device`, `settle`, `report`
+            day.jsonl:2: unknown variant `scna`, expected one of `item`, `account`, `promotion`, `prices`, `groups`, `end_promotion`, `explain`, `barcode_rule`, `operator`, `settings`, `sign_on`, `sign_off`, `lock`, `open_shift`, `scan`, `keys`, `answer`, `approve`, `decline`, `weigh`, `repeat`, `price_check`, `stock_check`, `pay_debt`, `place_order`, `find_order`, `deposit`, `collect`, `cancel_order`, `refund_deposit`, `print_order`, `discount`, `price`, `exempt`, `remove_exemption`, `remove_card`, `buyer`, `correction`, `card`, `burn`, `change_to_points`, `give_back`, `park`, `recall`, `find`, `return_mode`, `resume`, `take_out`, `settle_conflict`, `reprint`, `mail_receipt`, `self_scan`, `self_pick`, `self_pay`, `self_abandon`, `attend`, `open_drawer`, `train`, `sell`, `quantity`, `void`, `pay`, `receipt`, `return`, `plan_return`, `exchange`, `buy_back`, `cancel_exchange`, `correct_tender`, `remove_discount`, `undo_tender`, `cancel`, `cash_in`, `cash_out`, `x_report`, `count`, `close_shift`, `link`, `crash`, `device`, `settle`, `report`
         "#]],
     );
     replay(
@@ -195,7 +195,7 @@ fn settings_that_make_no_sense() {
         &format!("colour = 3\n{TILL}"),
         &expect![[r#"
             exit 64
-            store-node: settings node.toml: unknown field `colour`, expected one of `roles`, `product`, `hq_config`, `one_site`, `guided_setup`, `store`, `data`, `listen`, `ops_token`, `link`, `ballast_mib`, `keep_years`, `server`, `till`, `print`, `tickets`, `catalogue`, `exchange`, `backup`
+            store-node: settings node.toml: unknown field `colour`, expected one of `roles`, `product`, `hq_config`, `one_site`, `guided_setup`, `store`, `data`, `listen`, `ops_token`, `link`, `ballast_mib`, `keep_years`, `server`, `till`, `touch`, `print`, `tickets`, `catalogue`, `exchange`, `backup`
         "#]],
     );
     settings(

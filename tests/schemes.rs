@@ -275,7 +275,8 @@ fn the_demo_shows_every_scheme_and_its_back_offices_agree() {
             demo.signal(Signal::SIGINT);
             says("\ntills ").await
         });
-        assert_eq!(said.matches("unbroken").count(), tills, "{said}");
+        // The visitor's touch till comes on top of those with shoppers.
+        assert_eq!(said.matches("unbroken").count(), tills + 1, "{said}");
         assert!(said.contains("The head office agrees"), "{said}");
         assert_eq!(said.contains("The third-party back-office agrees"), has_third_party, "{said}");
     };

@@ -79,7 +79,7 @@ const SALES: &[Scenario] = &[
         by_touch: &[
             Tap(&["Next sale", "Scan, or search", "v", "e", ".sheet .tile", "M"]), See("Pay 550.00"),
             Tap(&[".actions .btn:nth-child(2)", "Done"]), See("is put aside"), Tap(&["Parked", ".option", "Pay 550.00", "In 2"]),
-            Tap(&["Take cash 275.00", "QR payment 275.00"]), See("S1/1-5"),
+            Tap(&["Take cash 275.00"]), See("275.00 · cash"), Tap(&["QR payment 275.00"]), See("S1/1-5"),
         ],
     },
     Scenario {

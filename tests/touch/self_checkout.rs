@@ -19,6 +19,7 @@ fn a_customer_pays_by_card_once_the_attendant_has_answered_each_call() {
         kiosk.scan(BEER).await;
         kiosk.shows("We need to check your age").await;
         kiosk.scan(MILK).await;
+        kiosk.shows("Pay 188.90").await;
         kiosk.tap_all(&["Favourites", APPLE_TILE]).await;
         kiosk.shows("Pay 253.85").await;
         kiosk.browser.holds("document.querySelector('.go').disabled").await;

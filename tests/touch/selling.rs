@@ -58,7 +58,8 @@ fn usual_tasks_take_one_to_three_taps_and_the_customer_sees_them() {
         tablet.tap("Remove the customer").await;
         display.hides("Vera").await;
 
-        tablet.tap_all(&["Pay", "554.08", "QR code"]).await;
+        takes(&tablet, &["Pay", "554.08"], "Receipt S1/1-3").await;
+        tablet.tap("QR code").await;
         display.browser.holds("document.querySelector('.qr') !== null").await;
         let code = read_code(display.browser.value("document.querySelector('.qr').outerHTML").await.as_str().unwrap());
         assert!(code.contains("S1/1-3") && code.contains("3 × Chocolate 119.99 each (−119.99) 239.98"), "{code}");

@@ -131,7 +131,7 @@ impl DemoPlan {
             Product::Store => DemoPlan {
                 folder: scheme.folder(),
                 stores: &STORES,
-                size: "a head office, two stores and five tills",
+                size: "a head office, two stores and four tills",
                 items: goods::items(market),
             },
             Product::Service => DemoPlan { folder: cafe::FOLDER, stores, size: cafe::SIZE, items: cafe::items() },

@@ -2,6 +2,7 @@
 (() => {
   const READING_MS = 330;
   const QUIET_MS = 40;
+  const ANSWER_MS = 1000;
   const times = { scene: 0, change: 0, tap: 0 };
   const line = { sent: 0, heard: 0, lastTap: "", socket: undefined };
   window.tillLine = line;
@@ -15,7 +16,11 @@
     constructor(address) {
       super(address);
       Object.assign(line, { sent: 0, heard: 0, socket: this });
-      this.addEventListener("message", (event) => (line.heard = JSON.parse(event.data).heard));
+      this.addEventListener("message", (event) => {
+        // A heartbeat may overtake the page that answers a tap, so it counts only when no page has come for a while.
+        const { heard, html } = JSON.parse(event.data);
+        if (html !== undefined || performance.now() - times.tap > ANSWER_MS) line.heard = heard;
+      });
     }
 
     send(text) {
