@@ -60,6 +60,7 @@ pub use menu::{CashierMenu, MenuRow, rows};
 pub(crate) use orders::OrderChoice;
 pub(crate) use page::{Confirmation, ScreenPage};
 pub use page::{InfoDialog, Notice};
+pub(crate) use payment::exact_amount;
 pub use prompt_dialog::PromptDialog;
 pub use refusals::UnreadError;
 pub use return_dialog::ReturnDialog;

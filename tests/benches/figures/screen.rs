@@ -29,7 +29,7 @@ const FRAME: Duration = Duration::from_nanos(1_000_000_000 / 60);
 pub(crate) const PACE: Duration = Duration::from_millis(37);
 const PATIENCE: Duration = Duration::from_secs(10);
 
-pub(crate) struct Desk {
+pub(crate) struct TimedTerminal {
     pub(crate) counter: Counter,
     node: Node,
     keys: mpsc::Sender<TimedKey>,
@@ -39,7 +39,7 @@ pub(crate) struct Desk {
 pub(crate) async fn measure(table: &mut Table) {
     let folder = tempfile::tempdir().expect("a folder");
     let counter = Counter::open(folder.path(), GOODS).await;
-    let mut desk = Desk::at(counter).await;
+    let mut terminal = TimedTerminal::at(counter).await;
 
     let mut lines = Times::default();
     let mut answers = Times::default();
@@ -50,20 +50,20 @@ pub(crate) async fn measure(table: &mut Table) {
     let _turn = Turn::take();
     for n in 1..=SCANS {
         pace.tick().await;
-        let drawn = desk.frames.borrow().frames;
-        let began = desk.scanned(2 * n).await;
-        let shown = desk.sees(&name(2 * n)).await - began;
-        frames += desk.frames.borrow().frames - drawn;
+        let drawn = terminal.frames.borrow().frames;
+        let began = terminal.scanned(2 * n).await;
+        let shown = terminal.sees(&name(2 * n)).await - began;
+        frames += terminal.frames.borrow().frames - drawn;
         pace.tick().await;
         let began = Instant::now();
-        due = desk.counter.scan(2 * n + 1).await.due.unwrap_or(due);
+        due = terminal.counter.scan(2 * n + 1).await.due.unwrap_or(due);
         // The first ones are for warming up.
         if n > 5 {
             answers.add(began.elapsed());
             lines.add(shown);
         }
         if 2 * n % RECEIPT_SCANS == 0 {
-            desk.counter.pay(due).await;
+            terminal.counter.pay(due).await;
         }
     }
     let mut bursts = Times::default();
@@ -72,11 +72,11 @@ pub(crate) async fn measure(table: &mut Table) {
         let first = 1_000 + burst * BURST;
         let mut began = Instant::now();
         for number in first..first + BURST {
-            began = desk.scanned(number).await;
+            began = terminal.scanned(number).await;
         }
-        bursts.add(desk.sees(&name(first + BURST - 1)).await - began);
-        let due = desk.counter.till.views.borrow().due;
-        desk.counter.pay(due).await;
+        bursts.add(terminal.sees(&name(first + BURST - 1)).await - began);
+        let due = terminal.counter.till.views.borrow().due;
+        terminal.counter.pay(due).await;
     }
     let limit = answers.per_mille(990) + FRAME;
     table.row(
@@ -92,11 +92,11 @@ pub(crate) async fn measure(table: &mut Table) {
         frames as f64 / SCANS as f64,
         bursts.spread(),
     ));
-    desk.leave().await.close().await;
+    terminal.leave().await.close().await;
 }
 
-impl Desk {
-    pub(crate) async fn at(counter: Counter) -> Desk {
+impl TimedTerminal {
+    pub(crate) async fn at(counter: Counter) -> TimedTerminal {
         let (keys, typed) = mpsc::channel(1_024);
         let (quit, _leaves) = watch::channel(false);
         let (headless, frames) = Headless::new(80, 25);
@@ -112,7 +112,7 @@ impl Desk {
             move || Box::new(headless.clone()),
         ));
         let node = tree.start().await;
-        Desk { counter, node, keys, frames }
+        TimedTerminal { counter, node, keys, frames }
     }
 
     pub(crate) async fn leave(self) -> Counter {

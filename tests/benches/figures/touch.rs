@@ -14,7 +14,7 @@ use serde_json::json;
 use web::client::TrustedProxies;
 
 use crate::counter::{Counter, name};
-use crate::screen::{Desk, PACE};
+use crate::screen::{PACE, TimedTerminal};
 use crate::table::{Table, Times, memory_mb, ms};
 use crate::turns::Turn;
 
@@ -73,11 +73,11 @@ pub(crate) async fn measure(table: &mut Table) {
     let server = server.await.expect("a port");
     let touch = Some(server.site.clone());
     let screen = ScreenParts { options: ScreenOptions::default(), is_counter: false, quit: None, touch };
-    let mut desk = Desk::at(Counter::with_screen(folder.path(), GOODS, Some(screen)).await).await;
+    let mut terminal = TimedTerminal::at(Counter::with_screen(folder.path(), GOODS, Some(screen)).await).await;
 
     let _turn = Turn::take();
-    let mut scans = time_scans(&mut desk).await;
-    let counter = desk.leave().await;
+    let mut scans = time_scans(&mut terminal).await;
+    let counter = terminal.leave().await;
     let pairings = server.site.till(TillId(1)).expect("the till has a screen").pairings;
     let code = pairings.make_code(ScreenRole::Till, CODE_LIFETIME).expect("a code");
     let tablet = Tablet::switch_on().await;
@@ -113,17 +113,17 @@ pub(crate) async fn measure(table: &mut Table) {
     counter.close().await;
 }
 
-async fn time_scans(desk: &mut Desk) -> Times {
+async fn time_scans(terminal: &mut TimedTerminal) -> Times {
     let mut times = Times::default();
     for receipt in 0..TIMED_RECEIPTS {
         for line in 1..=LINES {
             tokio::time::sleep(PACE).await;
             let number = (receipt * LINES + line) * 163 % GOODS + 1;
-            let began = desk.scanned(number).await;
-            times.add(desk.sees(&name(number)).await - began);
+            let began = terminal.scanned(number).await;
+            times.add(terminal.sees(&name(number)).await - began);
         }
-        let due = desk.counter.till.views.borrow().due;
-        desk.counter.pay(due).await;
+        let due = terminal.counter.till.views.borrow().due;
+        terminal.counter.pay(due).await;
     }
     times
 }

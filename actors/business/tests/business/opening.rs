@@ -43,14 +43,7 @@ fn a_new_york_grocery_opens_and_adds_a_till_and_a_store() {
         shop.previews("Hudson Grocery").await;
         browser.click("#next").await;
 
-        let goods = shop.scratch.path().join("goods.csv");
-        std::fs::write(&goods, NEW_YORK_GOODS).expect("a file can be written");
-        browser.key_in("#items-file", goods.to_str().expect("a plain path")).await;
-        browser.click("button[value=apply]").await;
-        browser.holds("document.querySelector('[data-live=import] .done') !== null").await;
-        browser.click("[role=status] a[href='/setup']").await;
-        browser.holds("document.querySelector('#items')?.innerText.includes('Bananas')").await;
-        browser.click("#next").await;
+        shop.import_goods(NEW_YORK_GOODS, "Bananas").await;
         let roll = shop.finish_with_printer().await;
 
         let till = &mut shop.terminal;

@@ -177,8 +177,13 @@ fn total(view: &TillView, texts: &ScreenTexts) -> LargeFigure {
     }
 }
 
+/// Returns what the customer gets back, if the goods that came back are worth more than the sale.
+pub(crate) fn exchange_refund(view: &TillView) -> Option<Money> {
+    view.exchange.as_ref().map(|exchange| exchange.refund).filter(|refund| refund.is_positive())
+}
+
 fn to_pay(view: &TillView, texts: &ScreenTexts) -> LargeFigure {
-    let refund = view.exchange.as_ref().map(|exchange| exchange.refund).filter(|refund| refund.is_positive());
+    let refund = exchange_refund(view);
     LargeFigure {
         label: texts.tr(if view.kind == ReceiptKind::Return || refund.is_some() { "to-give-back" } else { "to-pay" }),
         first: if view.due == view.total {

@@ -12,6 +12,12 @@ use tui::key::{KeyCode, KeyEvent};
 use super::{FormDialog, FormKind, Screen, ScreenPage};
 use crate::actions::{ActionScope, CashierAction};
 
+/// Returns what a tender takes if no amount is keyed. Cash may be rounded, and a promotion may depend on the tender.
+pub(crate) fn exact_amount(view: &TillView, tender: TenderKind) -> Money {
+    let usual = if tender == TenderKind::Cash { view.due_in_cash } else { view.due };
+    view.due_by_tender.iter().find(|(own, _)| *own == tender).map_or(usual, |(_, due)| *due)
+}
+
 impl Screen {
     pub(super) fn key_on_payment(&mut self, view: &TillView, key: KeyEvent, begun: bool) -> Option<ScreenEffect> {
         match self.shop.act_of(&key, ActionScope::Payment) {
@@ -83,9 +89,7 @@ impl Screen {
     }
 
     pub(super) fn pay(&mut self, view: &TillView, tender: TenderKind, typed: &str) -> Option<ScreenEffect> {
-        let exact = if tender == TenderKind::Cash { view.due_in_cash } else { view.due };
-        let exact = view.due_by_tender.iter().find(|(own, _)| *own == tender).map_or(exact, |(_, due)| *due);
-        let amount = if typed.is_empty() { Some(exact) } else { entry::amount(typed) };
+        let amount = if typed.is_empty() { Some(exact_amount(view, tender)) } else { entry::amount(typed) };
         self.entry.clear();
         match amount {
             Some(amount) if tender == TenderKind::Gift && view.kind == ReceiptKind::Sale && amount.is_positive() => {

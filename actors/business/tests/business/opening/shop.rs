@@ -77,6 +77,20 @@ impl NewShop {
 
     pub(super) async fn add_samples(&self, among_them: &str) {
         self.browser.click("#samples").await;
+        self.leave_items(among_them).await;
+    }
+
+    pub(super) async fn import_goods(&self, csv: &str, among_them: &str) {
+        let goods = self.scratch.path().join("goods.csv");
+        std::fs::write(&goods, csv).expect("a file can be written");
+        self.browser.key_in("#items-file", goods.to_str().expect("a plain path")).await;
+        self.browser.click("button[value=apply]").await;
+        self.browser.holds("document.querySelector('[data-live=import] .done') !== null").await;
+        self.browser.click("[role=status] a[href='/setup']").await;
+        self.leave_items(among_them).await;
+    }
+
+    async fn leave_items(&self, among_them: &str) {
         self.browser.holds(&format!("document.querySelector('#items')?.innerText.includes('{among_them}')")).await;
         self.browser.click("#next").await;
     }

@@ -22,14 +22,7 @@ fn a_shop_opens_with_one_machine_and_tablets() {
         shop.choose_country("GB", "GBP").await;
         browser.key_in("[name=name]", "Corner Shop").await;
         browser.click("#next").await;
-        let goods = shop.scratch.path().join("goods.csv");
-        std::fs::write(&goods, "code,name,price,vat\n1,Tea,2.40,0\n").expect("a file can be written");
-        browser.key_in("#items-file", goods.to_str().expect("a plain path")).await;
-        browser.click("button[value=apply]").await;
-        browser.holds("document.querySelector('[data-live=import] .done') !== null").await;
-        browser.click("[role=status] a[href='/setup']").await;
-        browser.holds("document.querySelector('#items')?.innerText.includes('Tea')").await;
-        browser.click("#next").await;
+        shop.import_goods("code,name,price,vat\n1,Tea,2.40,0\n", "Tea").await;
         let roll = shop.finish_with_printer().await;
 
         let tablet = Tablet::switch_on().await;

@@ -10,7 +10,7 @@ use messages::v1::view::TillMode;
 
 use super::lines::{ShownLine, shown_lines};
 use super::{PageSource, html, icon, outcome};
-use crate::model::figures::{cash_to_hand_over, piece_count};
+use crate::model::figures::{cash_to_hand_over, exchange_refund, piece_count};
 use crate::texts::ScreenTexts;
 
 const LINES_SHOWN: usize = 6;
@@ -75,7 +75,7 @@ pub(super) fn saving(source: &PageSource<'_>, saved: Money) -> Option<String> {
 
 fn of_open_receipt(source: &PageSource<'_>) -> OwedPanel {
     let PageSource { view, texts, .. } = source;
-    let refund = view.exchange.as_ref().map(|exchange| exchange.refund).filter(|refund| refund.is_positive());
+    let refund = exchange_refund(view);
     let heading = match &view.terminal {
         _ if view.kind == ReceiptKind::Return || refund.is_some() => texts.tr("tap-you-get"),
         Some(_) => texts.tr("tap-use-terminal"),

@@ -63,17 +63,12 @@ pub(super) fn paid(source: &PageSource<'_>, model: &ViewModel) -> Option<TouchSh
     rows.push(SheetRow::Buttons { label: String::new(), buttons: ways });
     Some(TouchSheet {
         title: texts.tr(if is_sale { "tap-paid" } else { "tap-refunded" }),
-        subtitle: capitalised(&texts.tr_with("receipt-number", [("n", number(receipt).into())])),
+        subtitle: capitalised(&texts.tr_with("receipt-number", [("n", receipt.full_number().into())])),
         sign: Some(SheetSign { icon: "tick", tone: "is-good" }),
         rows,
         buttons: vec![if wants_mail { next } else { next.dark() }],
         ..TouchSheet::default()
     })
-}
-
-/// A return finds the receipt by this number.
-pub(super) fn number(receipt: &Receipt) -> String {
-    format!("{}/{}-{}", receipt.store, receipt.till, receipt.sequence)
 }
 
 /// Draws the closed receipt as a QR code, if the customer has asked for one. It holds the tax office's address of the
@@ -90,7 +85,10 @@ fn receipt_text(source: &PageSource<'_>, receipt: &Receipt) -> String {
     let texts = &source.texts;
     let heading = texts.tr(if receipt.kind == ReceiptKind::Sale { "mode-sale" } else { "mode-return" });
     let mut rows = Vec::from_iter(source.view.training.then(|| texts.tr("mode-training")));
-    rows.extend([source.store_name(), format!("{heading} {} {}", number(receipt), texts.date_and_time(receipt.at))]);
+    rows.extend([
+        source.store_name(),
+        format!("{heading} {} {}", receipt.full_number(), texts.date_and_time(receipt.at)),
+    ]);
 
     let mut bytes = 0;
     for line in shown_lines(source, &receipt.lines, None) {

@@ -14,8 +14,8 @@ use super::lines::{CREDITED, ShownLine, TotalRow, shown_lines, totals};
 use super::sale::CustomerHead;
 use super::{PageSource, TouchButton, TouchMessage, capitalised, html, icon};
 use crate::actions::CashierAction;
-use crate::model::figures::tender_key;
-use crate::screen::ScreenStage;
+use crate::model::figures::{exchange_refund, tender_key};
+use crate::screen::{ScreenStage, exact_amount};
 use crate::texts::ScreenTexts;
 
 const SPLITS: [i64; 3] = [2, 3, 4];
@@ -42,12 +42,6 @@ struct PaymentWork {
     splits: Vec<TouchButton>,
 }
 
-fn due_by(source: &PageSource<'_>, tender: TenderKind) -> Money {
-    let view = source.view;
-    let usual = if tender == TenderKind::Cash { view.due_in_cash } else { view.due };
-    view.due_by_tender.iter().find(|(own, _)| *own == tender).map_or(usual, |(_, due)| *due)
-}
-
 /// Goods that came back, a deposit or points may cover a sale. The till then decides alone how a surplus goes back.
 fn is_settled(view: &TillView) -> bool {
     view.due.is_zero()
@@ -69,7 +63,7 @@ fn round_sums(due: Money, denominations: &[Money]) -> Vec<Money> {
 
 fn cash_buttons(source: &PageSource<'_>) -> Vec<TouchButton> {
     let texts = &source.texts;
-    let due = due_by(source, TenderKind::Cash);
+    let due = exact_amount(source.view, TenderKind::Cash);
     let button = |sum: Money, typed: &str| {
         TouchButton::new(source.price(sum), &action_tap(CashierAction::Pay(TenderKind::Cash), typed)).class("btn soft")
     };
@@ -85,7 +79,7 @@ fn cash_buttons(source: &PageSource<'_>) -> Vec<TouchButton> {
 
 /// A keyed amount that is less than what is due makes the tender a part of the payment.
 fn tender_button(source: &PageSource<'_>, tender: TenderKind, note_key: &str) -> TouchButton {
-    let due = due_by(source, tender);
+    let due = exact_amount(source.view, tender);
     let part = source.screen.entry.amount().filter(|typed| typed.is_positive() && *typed < due);
     let tap = action_tap(CashierAction::Pay(tender), &part.map(|part| part.to_string()).unwrap_or_default());
     let note = source.texts.tr_with(note_key, [("amount", source.price(part.unwrap_or(due)).into())]);
@@ -122,9 +116,9 @@ fn other_tenders(source: &PageSource<'_>) -> Vec<TouchButton> {
 
 pub(super) fn work(source: &PageSource<'_>) -> String {
     let PageSource { screen, view, texts, .. } = source;
-    let refund = view.exchange.as_ref().map(|exchange| exchange.refund).filter(|refund| refund.is_positive());
+    let refund = exchange_refund(view);
     let gives_back = view.kind == ReceiptKind::Return || refund.is_some();
-    let surplus = screen.entry.amount().map(|typed| typed - due_by(source, TenderKind::Cash));
+    let surplus = screen.entry.amount().map(|typed| typed - exact_amount(source.view, TenderKind::Cash));
     let split = |parts: i64| {
         let part = Money::from_minor((view.due.minor() + parts - 1) / parts);
         let label = texts.tr_with("tap-split-in", [("n", parts.into())]);

@@ -14,7 +14,7 @@ use super::keyboard::TouchKeyboard;
 use super::lines::{ShownLine, TotalRow, item_count, shown_lines, totals};
 use super::{PageSource, TouchButton, TouchMessage, capitalised, html, icon};
 use crate::actions::CashierAction;
-use crate::model::figures::{account_summary, masked, piece_count};
+use crate::model::figures::{account_summary, exchange_refund, masked, piece_count};
 use crate::screen::ScreenStage;
 use crate::texts::ScreenTexts;
 
@@ -287,7 +287,7 @@ pub(super) fn side(source: &PageSource<'_>, message: Option<TouchMessage>) -> St
     let has_subtotal = closed.is_none() && view.tax.prices == PriceVat::Added;
     let amount = if has_subtotal { String::new() } else { source.price(total + view.discount) };
     let count = TotalRow { class: "", label: item_count(source, lines), amount };
-    let refund = view.exchange.as_ref().map(|exchange| exchange.refund).filter(|refund| refund.is_positive());
+    let refund = exchange_refund(view);
     let label = if view.kind == ReceiptKind::Return || refund.is_some() { "tap-refund" } else { "tap-pay" };
     let has_goods = view.lines.iter().any(|line| !line.voided);
     let go = source.action(label, CashierAction::Total).class("go").sum(source.price(refund.unwrap_or(view.due)));
