@@ -38,7 +38,7 @@ use link::intake::{DocumentIntake, LocalIntake};
 use link::notifier::Notifier;
 use link::requests::LinkRequest;
 use link::transport::Acceptor;
-use messages::v1::catalogue::DATASETS;
+use messages::v1::catalogue::SERVER_DATASETS;
 use processing::ledger_writer::LedgerHandle;
 use processing::machine::root::Root;
 use processing::root_client::AccountsSyncRpc;
@@ -153,7 +153,7 @@ pub async fn tree(
     };
 
     let http = web::server::register(&mut context.tree);
-    recovery::datasets::take_part(&context, &DATASETS, deps.published.clone());
+    recovery::datasets::take_part(&context, &SERVER_DATASETS, deps.published.clone());
     let storage = housekeeping(&mut context.tree, &settings.data, database);
     context.tree.child(context.directory.follower(&context.datasets_changed));
     let (links, site) = context.register(&settings.name, features, &deps, |context| links(context, &deps, admit))?;
@@ -172,7 +172,7 @@ fn links(context: &mut NodeContext, deps: &HqDeps, admit: Arc<dyn Admit>) -> Chi
         None => Arc::new(LocalIntake { database: context.database.clone(), apply: context.apply.clone() }),
     };
 
-    let build = context.downlinks(DownlinkSettings::new(me()).datasets(&DATASETS), admit);
+    let build = context.downlinks(DownlinkSettings::new(me()).datasets(&SERVER_DATASETS), admit);
     let cluster = deps.cluster.clone();
     let downlinks = ChildSpec::of("link/down", "downlinks", move || {
         let downlinks = build().with_intake(intake.clone());

@@ -27,7 +27,7 @@ use web::routes::{GuardedRoute, get, post};
 use web::site::{Banner, Pages};
 use web::texts::{Localizer, Texts};
 
-pub use first_run::{FirstRun, RunningStore, SampleTariff, StoreSamples, TouchTillDoor};
+pub use first_run::{FirstRun, RunningStore, SampleDishes, SampleTariff, StoreSamples, TouchTillDoor};
 
 use crate::devices::DevicePorts;
 use crate::rights::ManageBusiness;

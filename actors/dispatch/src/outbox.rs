@@ -234,6 +234,23 @@ impl DeliveryQueue {
         Ok(())
     }
 
+    /// Does the same for an event that concerns every store, so a webhook that is bound to stores gets it too.
+    pub async fn announce_to_all(
+        &self,
+        transaction: &DatabaseTransaction,
+        kind: &str,
+        data: &Value,
+    ) -> Result<(), DbErr> {
+        let settings = self.channels.complete_settings(transaction).await?;
+        let event = WebhookEvent { kind, cause: Uuid::now_v7(), data };
+        for hook in &settings.webhooks {
+            if hook.wants(kind) {
+                event.call(hook).into_insert().execute(transaction).await?;
+            }
+        }
+        Ok(())
+    }
+
     pub fn alarms(&self, alarms: &[AlarmNotification]) -> Vec<RawSql> {
         self.alarm_deliveries(alarms).into_iter().map(Delivery::into_insert).collect()
     }

@@ -12,8 +12,15 @@ use serde::Deserialize;
 use web::rights::StoreScope;
 use web::texts::Language;
 
-pub const EVENTS: [&str; 6] =
-    ["alarm.raised", "alarm.cleared", "receipt.closed", "shift.closed", "stock.changed", "order.changed"];
+pub const EVENTS: [&str; 7] = [
+    "alarm.raised",
+    "alarm.cleared",
+    "receipt.closed",
+    "shift.closed",
+    "stock.changed",
+    "order.changed",
+    "menu.changed",
+];
 /// The least that the Standard Webhooks specification allows.
 const SECRET_BYTES_MIN: usize = 24;
 

@@ -3,7 +3,7 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use domain::ids::StoreId;
+use domain::ids::{ItemCode, StoreId};
 use domain::money::Money;
 use domain::tax::TaxClass;
 use futures_util::future::BoxFuture;
@@ -47,8 +47,17 @@ pub struct TouchTillDoor {
 
 /// A restaurant or a venue needs these beside items before it can sell.
 pub enum StoreSamples {
-    Restaurant { room: String },
+    Restaurant { room: String, dishes: Option<SampleDishes> },
     Venue { hall: String, zone: String, show: String, tax_class: Option<TaxClass>, tariffs: Vec<SampleTariff> },
+}
+
+/// Describes the sample dishes, if the owner has asked for them.
+pub struct SampleDishes {
+    /// The code of the language of their names.
+    pub language: String,
+    pub drinks_group: String,
+    pub burger: Option<ItemCode>,
+    pub topping_price: Money,
 }
 
 pub struct SampleTariff {

@@ -13,13 +13,16 @@ use web::page::AppState;
 use web::page_layout::redirect;
 use web::texts::{Language, Localizer};
 
-use super::{SampleTariff, SetupPage, SetupState, SetupStep, StoreSamples, back_to_start, render_step, samples};
+use super::{
+    SampleDishes, SampleTariff, SetupPage, SetupState, SetupStep, StoreSamples, back_to_start, render_step, samples,
+};
 use crate::settings::form::FormState;
 
 /// Enough to see that the names and prices have come in right.
 const ITEMS_SHOWN: usize = 12;
 const ADULT_CENTS: i64 = 1_200;
 const CHILD_CENTS: i64 = 800;
+const TOPPING_CENTS: i64 = 100;
 
 #[derive(Template)]
 #[template(path = "setup_items.html")]
@@ -124,7 +127,20 @@ pub(super) async fn store_samples(page: &SetupPage, business: &Business) -> Resu
     let rules = page.settings.tax_rules(None).await?;
     Ok(match business.product {
         Product::Store => None,
-        Product::Service => Some(StoreSamples::Restaurant { room: l10n.tr("sample-room") }),
+        Product::Service => {
+            let untouched = untouched_samples(page, business).await?;
+            let is_burger = |item: &Item| item.name == l10n.tr("sample-burger") && untouched.contains(&item.code);
+            let dishes = SampleDishes {
+                language: business.language.clone(),
+                drinks_group: l10n.tr("sample-group-drinks"),
+                burger: sample_items(page, business).await?.into_iter().find(is_burger).map(|item| item.code),
+                topping_price: samples::price(country, TOPPING_CENTS),
+            };
+            Some(StoreSamples::Restaurant {
+                room: l10n.tr("sample-room"),
+                dishes: (!untouched.is_empty()).then_some(dishes),
+            })
+        }
         Product::Show if untouched_samples(page, business).await?.is_empty() => None,
         Product::Show => Some(StoreSamples::Venue {
             hall: l10n.tr("sample-hall"),

@@ -61,6 +61,7 @@ impl RouteAccess {
 #[derive(Clone)]
 pub struct Pages {
     menu: &'static [MenuItem],
+    is_listed: fn(&Site, &MenuItem) -> bool,
     texts: &'static Texts,
     routes: fn() -> Vec<GuardedRoute>,
     access: Vec<RouteAccess>,
@@ -92,6 +93,7 @@ impl Pages {
         let share = Arc::new(share);
         Pages {
             menu,
+            is_listed: |_, _| true,
             texts: G::texts(),
             routes,
             access,
@@ -123,6 +125,13 @@ impl Pages {
     #[must_use]
     pub fn observed(self, observer: RequestObserver) -> Pages {
         Pages { observer: Some(observer), ..self }
+    }
+
+    /// Hides the lines of the menu that this business has no use for; their pages stay reachable. `is_listed` is called
+    /// for every page that is drawn, so it must only read memory.
+    #[must_use]
+    pub fn listed_if(self, is_listed: fn(&Site, &MenuItem) -> bool) -> Pages {
+        Pages { is_listed, ..self }
     }
 
     /// Adds the feature's reports to those of the node.
@@ -294,7 +303,7 @@ impl Site {
             let l10n = Localizer::new(feature.texts, principal.language);
             for item in feature.menu {
                 let is_open = self.is_served(feature, item.href) && feature.is_in_reach(item.href, &principal.stores);
-                if is_open && principal.may(item.right) {
+                if is_open && principal.may(item.right) && (feature.is_listed)(self, item) {
                     let MenuItem { href, label, group, position, .. } = *item;
                     lines.push(MenuLine { href, label: l10n.tr(label), group, position });
                 }

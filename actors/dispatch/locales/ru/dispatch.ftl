@@ -113,3 +113,4 @@ advice-sign-in = Сервер не принял пользователя или 
 advice-address = По этому адресу никто не отвечает. Проверьте имя сервера и порт.
 event-stock-changed = Изменения остатков
 event-order-changed = Изменения заказов покупателей
+event-menu-changed = Изменения меню

@@ -113,3 +113,4 @@ advice-sign-in = Сервер не прийняв користувача або 
 advice-address = За цією адресою ніхто не відповідає. Перевірте ім’я сервера й порт.
 event-stock-changed = Зміни залишків
 event-order-changed = Зміни замовлень покупців
+event-menu-changed = Зміни меню

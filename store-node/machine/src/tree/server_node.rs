@@ -20,7 +20,7 @@ use link::requests::Question;
 use link::trust;
 use link::trust::authority::CertificateAuthority;
 use link::uplink::{Uplink, UplinkSettings};
-use messages::v1::catalogue::DATASETS;
+use messages::v1::catalogue::{DATASETS, SERVER_DATASETS};
 use migrations::ScalesMigrator;
 use processing::ledger_writer::LedgerHandle;
 use processing::root_client::RootClient;
@@ -176,7 +176,7 @@ fn server_uplink(
     let me = Peer { name: parts.store.to_string(), role: PeerRole::Store };
     let (pause_min, pause_max) = parts.reconnect;
     let settings = UplinkSettings::new(me.clone(), parts.token.clone())
-        .datasets(&DATASETS)
+        .datasets(&SERVER_DATASETS)
         .reconnect(pause_min, pause_max)
         .credentials(parts.credentials.clone());
     let dial = parts.dial.clone();

@@ -22,6 +22,11 @@ pub const ITEM_PICTURES: &str = "item_pictures";
 /// pictures come last, so that no price waits for them.
 pub const DATASETS: [&str; 8] =
     [BUSINESS, OPERATORS, TILL_SETTINGS, BARCODE_RULES, PROMOTIONS, PRICES, ITEMS, ITEM_PICTURES];
+/// The menu of a chain of restaurants, and what differs in its stores. Tills get the finished menu from their server.
+pub const MENUS: &str = "menus";
+/// The head office gives these to store servers: [`DATASETS`], and those that go no further.
+pub const SERVER_DATASETS: [&str; 9] =
+    [BUSINESS, OPERATORS, TILL_SETTINGS, BARCODE_RULES, PROMOTIONS, PRICES, ITEMS, MENUS, ITEM_PICTURES];
 
 /// An in-store barcode rule (dataset [`BARCODE_RULES`], key = prefix and length). Positions count from 0.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

@@ -31,7 +31,7 @@ const SESSION_HOURS: [u32; 3] = [14, 17, 20];
 /// `site` is the store server's.
 pub(super) async fn add(site: Site, samples: StoreSamples) -> anyhow::Result<()> {
     match samples {
-        StoreSamples::Restaurant { room } => add_menu(&site, room).await,
+        StoreSamples::Restaurant { room, .. } => add_menu(&site, room).await,
         StoreSamples::Venue { hall, zone, show, tax_class, tariffs } => {
             let server = site.app_state::<TicketServer>().context("no ticket server runs")?;
             await_zone(&site).await?;
