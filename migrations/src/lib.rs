@@ -108,6 +108,7 @@ impl MigratorTrait for ServerMigrator {
             Box::new(stock::m20261231_stock_at_stores::Migration),
             Box::new(orders::m20261231_customer_orders::Migration),
             Box::new(trade::m20261231_serial_numbers::Migration),
+            Box::new(restaurant::m20261231_chain_entries::Migration),
         ]
     }
 }
@@ -141,7 +142,10 @@ pub struct RestaurantMigrator;
 
 impl MigratorTrait for RestaurantMigrator {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
-        vec![Box::new(restaurant::m20261225_restaurant::Migration)]
+        vec![
+            Box::new(restaurant::m20261225_restaurant::Migration),
+            Box::new(restaurant::m20261231_restaurant_entries::Migration),
+        ]
     }
 }
 

@@ -1,5 +1,9 @@
 //! A restaurant's orders and sales.
 
 pub(crate) mod m20261225_restaurant;
+pub(crate) mod m20261231_chain_entries;
+pub(crate) mod m20261231_restaurant_entries;
 
 pub mod record;
+
+pub use m20261231_restaurant_entries::EARLIER_ENTRIES;

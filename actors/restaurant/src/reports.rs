@@ -38,7 +38,7 @@ async fn in_period<R: FromQueryResult + 'static>(
     select: &str,
     arguments: &ReportArguments,
 ) -> Result<Vec<R>, ReportError> {
-    let select = format!("{select} LIMIT {}", ROWS_MAX + 1).replace("IN_PERIOD", "day BETWEEN $1 AND $2");
+    let select = format!("{select} LIMIT {}", ROWS_MAX + 1).replace("IN_PERIOD", "business_day BETWEEN $1 AND $2");
     let days = [arguments.first_day().to_string().into(), arguments.last_day().to_string().into()];
     let rows = db::sql(select, days).fetch_rows(database).await?;
     not_too_many(rows, ROWS_MAX)

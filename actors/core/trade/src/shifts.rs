@@ -4,10 +4,11 @@
 
 use std::ops::RangeInclusive;
 
-use chrono::NaiveDate;
+use chrono::{DateTime, FixedOffset, NaiveDate, TimeDelta};
 use db::{Executor, QueryExt};
 use domain::ids::{OperatorNumber, StoreId, TillAddress};
 use domain::money::Money;
+use domain::shift::SHIFT_MAX;
 use messages::codec::{BodyError, from_body};
 use messages::v1::document::{ShiftClosed, ShiftOpened, ShiftTotals};
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
@@ -87,6 +88,29 @@ pub async fn last_clocks(db: &dyn Executor) -> Result<Vec<ShiftClock>, DbErr> {
     rows.into_iter()
         .map(|ClockRow { store, at_ms, offset_s }| Ok(ShiftClock { store: store_id(&store)?, at_ms, offset_s }))
         .collect()
+}
+
+/// Returns the business day that a store had at the local time `at`: that of the shift which was open, or had closed
+/// in the two hours before, when people still cash up. Without such a shift it is the day of the calendar.
+pub async fn business_day_at(
+    db: &dyn Executor,
+    store: &StoreId,
+    at: DateTime<FixedOffset>,
+) -> Result<NaiveDate, DbErr> {
+    let closed_after = at - TimeDelta::hours(2);
+    let opened_after = at - SHIFT_MAX;
+    let select = "SELECT business_day FROM shift WHERE store = $1 AND business_day BETWEEN $2 AND $3 \
+        AND opened_ms BETWEEN $4 AND $5 AND (closed_ms IS NULL OR closed_ms > $6) ORDER BY opened_ms DESC LIMIT 1";
+    let values = [
+        store.as_str().into(),
+        (opened_after - SHIFT_MAX).date_naive().into(),
+        at.date_naive().into(),
+        opened_after.timestamp_millis().into(),
+        at.timestamp_millis().into(),
+        closed_after.timestamp_millis().into(),
+    ];
+    let of_shift: Option<NaiveDate> = db::sql(select, values).fetch_value(db).await?;
+    Ok(of_shift.unwrap_or(at.date_naive()))
 }
 
 /// Returns the number of the last receipt before the first shift that had not ended by `at_ms`.

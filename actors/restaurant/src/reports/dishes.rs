@@ -8,7 +8,7 @@ use super::{in_period, restaurant_spec};
 
 /// The plainest name of a dish is the one without modifiers.
 const DISHES: &str =
-    "SELECT code, name, SUM(quantity) AS thousandths, SUM(amount) AS sales, MIN(LENGTH(name)) FROM sale
+    "SELECT code, name, SUM(quantity) AS thousandths, SUM(amount) AS sales, MIN(LENGTH(name)) FROM restaurant_entry
     WHERE IN_PERIOD AND kind = 'dish' GROUP BY code ORDER BY 4 DESC, 1";
 
 #[derive(FromQueryResult)]

@@ -5,8 +5,8 @@ use web::report::{Report, ReportArguments, ReportBuilder, ReportFuture, ReportRe
 
 use super::{in_period, restaurant_spec};
 
-const INCIDENTS: &str = "SELECT day, time, kind, waiter, place, name, count, amount, reason FROM incident
-    WHERE IN_PERIOD ORDER BY day DESC, time DESC, rowid DESC";
+const INCIDENTS: &str = "SELECT business_day AS day, time, kind, waiter, place, name, quantity / 1000 AS count,
+    amount, reason FROM restaurant_entry WHERE is_incident AND IN_PERIOD ORDER BY day DESC, time DESC, rowid DESC";
 
 #[derive(FromQueryResult)]
 struct IncidentRow {

@@ -57,7 +57,9 @@ pub(crate) fn log_event(batch: &mut WriteBatch, fact: &OrderFact, event: &OrderE
             amount.minor().into(),
             reason.into(),
         ];
-        batch.push(db::sql("INSERT INTO incident VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)", values));
+        let insert = "INSERT INTO restaurant_entry VALUES (NULL, random(), hex(randomblob(16)), $1, 0, $2, 0, 0, \
+                      TRUE, $3, '', $4, '', $5, 0, '', $6, '', $7 * 1000, $8, $9, '', FALSE)";
+        batch.push(db::sql(insert, values));
     }
 }
 
@@ -97,5 +99,7 @@ fn insert_sale(batch: &mut WriteBatch, row: &SaleRow<'_>) {
         row.thousandths.into(),
         row.amount.into(),
     ];
-    batch.push(db::sql("INSERT INTO sale VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)", values));
+    let insert = "INSERT INTO restaurant_entry VALUES (NULL, random(), hex(randomblob(16)), $1, $2, '', 0, 0, FALSE, \
+                  $7, $3, $4, $4, $5, $6, $8, $9, '', $10, $11, '', '', FALSE)";
+    batch.push(db::sql(insert, values));
 }

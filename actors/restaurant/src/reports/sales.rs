@@ -13,7 +13,7 @@ const SALES: &str = "SELECT key, SUM(order_id != '') AS orders, SUM(guests) AS g
     SELECT KEY AS key, order_id, MAX(guests) AS guests, SUM(amount * (kind = 'dish')) AS dishes,
         SUM(amount * (kind = 'service')) AS service, SUM(amount * (kind = 'cash_tip')) AS cash,
         SUM(amount * (kind = 'card_tip')) AS card
-    FROM sale WHERE IN_PERIOD GROUP BY 1, 2) GROUP BY 1 ORDER BY CAST(key AS INTEGER), key";
+    FROM restaurant_entry WHERE NOT is_incident AND IN_PERIOD GROUP BY 1, 2) GROUP BY 1 ORDER BY CAST(key AS INTEGER), key";
 
 #[derive(FromQueryResult)]
 struct SalesRow {
@@ -31,7 +31,7 @@ pub const BY_TABLE: OrderSalesReport = OrderSalesReport { name: "restaurant_tabl
 /// An order counts in the hour in which it was opened.
 pub const BY_HOUR: OrderSalesReport =
     OrderSalesReport { name: "restaurant_hour", column: "hour", key: "printf('%02d:00', hour)" };
-pub const BY_DAY: OrderSalesReport = OrderSalesReport { name: "restaurant_day", column: "day", key: "day" };
+pub const BY_DAY: OrderSalesReport = OrderSalesReport { name: "restaurant_day", column: "day", key: "business_day" };
 
 pub struct OrderSalesReport {
     name: &'static str,

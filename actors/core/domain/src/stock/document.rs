@@ -88,6 +88,9 @@ pub enum WriteOffReason {
     OwnUse,
     Tasting,
     InTransit,
+    // A dish was made and then voided, or its guests left without paying.
+    Waste,
+    WalkOut,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, strum::VariantArray, JsonSchema)]
