@@ -81,8 +81,8 @@ pub(crate) fn payments(receipt: &Receipt) -> ReportTable {
     let mut rows = Vec::new();
     for payment in &receipt.tenders {
         let mut row = PaymentRow { tender: payment.tender.name(), amount: payment.amount, ..PaymentRow::default() };
+        row.tip = payment.tip().is_positive().then(|| payment.tip().minor());
         if let Some(proof) = &payment.proof {
-            row.tip = proof.tip.is_positive().then(|| proof.tip.minor());
             row.card = &proof.card;
             row.reference = &proof.reference;
             row.authorisation = &proof.authorisation;

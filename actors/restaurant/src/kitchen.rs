@@ -65,6 +65,7 @@ impl OutgoingTickets {
             tickets: fitting(self.tickets.iter().take(DELIVERED_MAX).cloned()),
             decisions: std::mem::take(&mut self.decisions),
             about: open.into_iter().filter(|id| !states.get(id).is_some_and(|state| state.is_final())).collect(),
+            stations: None,
         }
     }
 

@@ -142,7 +142,7 @@ impl Till {
 
     async fn dispatch(&mut self, command: TillCommand) -> Result<TillReply, TillError> {
         use TillCommand as Do;
-        let Till { till_state, devices, dialogue, accounts, licensing, .. } = self;
+        let Till { till_state, devices, dialogue, accounts, licensing, participants, .. } = self;
         match command {
             Do::SignOn { operator, pin } => till_state.sign_on(operator, pin).await,
             Do::SignOff => till_state.sign_off().await,
@@ -187,6 +187,7 @@ impl Till {
             Do::Burn { points } => accounts.burn(till_state, points, dialogue.answers.pin.as_deref()).await,
             Do::ChangeToPoints { cash } => self.change_to_points(cash).await,
             Do::GiveBack => accounts.give_back(till_state).await,
+            Do::Tip { amount } => self.key_tip(amount).await,
             Do::UndoTender => self.undo_tender().await,
             Do::Whole(receipt) => self.whole(receipt).await,
             Do::Cancel => self.cancel().await,
@@ -208,9 +209,14 @@ impl Till {
                 open_shift(till_state, devices, licensing, &dialogue.answers, operator, pin, float).await
             }
             Do::MoveCash { kind, amount, reason } => move_cash(till_state, devices, kind, amount, reason).await,
-            Do::ReportX => report_x(till_state, devices).await,
-            Do::Count { counted } => count(till_state, devices, counted).await,
-            Do::CloseShift { counted } => close_shift(till_state, devices, counted).await,
+            Do::ReportX => report_x(till_state, devices, participants.open_checks().await).await,
+            Do::Count { counted } => {
+                let reply = count(till_state, devices, counted).await?;
+                Ok(TillReply { open_checks: participants.open_checks().await, ..reply })
+            }
+            Do::CloseShift { counted } => {
+                close_shift(till_state, devices, counted, participants.open_checks().await).await
+            }
             Do::OpenDrawer { reason } => open_drawer(till_state, devices, reason).await,
             Do::ListReceipts => list_receipts(till_state).await,
             Do::Reprint { sequence } => devices.reprint(till_state, sequence).await,
@@ -240,6 +246,7 @@ fn is_barred_in_correction(command: &TillCommand) -> bool {
         Do::Burn { .. }
         | Do::ChangeToPoints { .. }
         | Do::Exchange { .. }
+        | Do::Tip { .. }
         | Do::BuyBack { .. }
         | Do::Park { .. }
         | Do::Order(_) => true,

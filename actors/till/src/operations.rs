@@ -16,7 +16,7 @@ use link::requests::{BusinessDayRpc, NilBody, PlainText, ProgramRpc, StoreTimeRp
 use messages::v1::document::{AuditKind, CashKind, CashMoved, Document, ShiftClosed, ShiftOpened, ShiftTotals};
 use messages::v1::requests::{AskBusinessDay, BusinessDay};
 use messages::v1::settings::CashRules;
-use messages::v1::till::{CountedCash, Printout, TillError, TillPrompt, TillReply};
+use messages::v1::till::{CountedCash, OpenCheck, Printout, TillError, TillPrompt, TillReply};
 
 use crate::counter::fiscal;
 use crate::counter::{Devices, device_error};
@@ -158,6 +158,7 @@ pub(crate) async fn close_shift(
     till_state: &mut TillState,
     devices: &mut Devices,
     counted: Option<CountedCash>,
+    open_checks: Vec<OpenCheck>,
 ) -> Result<TillReply, TillError> {
     let shift = till_state.shift()?;
     let expired = shift.is_expired(till_state.now());
@@ -196,7 +197,8 @@ pub(crate) async fn close_shift(
 
     check_journal(till_state).await?;
     till_state.commit_if_any(permitted).await?;
-    begin_operation(till_state, devices, FiscalOperation::CloseShift { counted, pieces, not_counted, approver }).await
+    let operation = FiscalOperation::CloseShift { counted, pieces, not_counted, approver, open_checks };
+    begin_operation(till_state, devices, operation).await
 }
 
 /// Notes a broken journal. The shift closes all the same: the shop must go on selling.
@@ -211,6 +213,7 @@ pub(crate) async fn close_remotely(
     till_state: &mut TillState,
     devices: &mut Devices,
     by: String,
+    open_checks: Vec<OpenCheck>,
 ) -> Result<TillReply, TillError> {
     let counted = till_state.shift()?.cash_expected();
     if till_state.receipt().is_some() {
@@ -222,7 +225,8 @@ pub(crate) async fn close_remotely(
     check_journal(till_state).await?;
     let note = till_state.audit(AuditKind::Approved, TillRight::CloseShift.name().to_owned(), by);
     till_state.commit(TillChanges::default().noting(note)).await?;
-    let operation = FiscalOperation::CloseShift { counted, pieces: Vec::new(), not_counted: true, approver: None };
+    let operation =
+        FiscalOperation::CloseShift { counted, pieces: Vec::new(), not_counted: true, approver: None, open_checks };
     begin_operation(till_state, devices, operation).await
 }
 
@@ -251,7 +255,11 @@ pub(crate) async fn count(
     Ok(TillReply { over_short: Some(over_short), causes, totals: Some(Box::new(totals)), ..TillReply::default() })
 }
 
-pub(crate) async fn report_x(till_state: &mut TillState, devices: &mut Devices) -> Result<TillReply, TillError> {
+pub(crate) async fn report_x(
+    till_state: &mut TillState,
+    devices: &mut Devices,
+    open_checks: Vec<OpenCheck>,
+) -> Result<TillReply, TillError> {
     let totals = wire::totals(till_state.shift()?, till_state.head());
     if till_state.section::<CashRules>().blind_count {
         // The report reveals what the drawer should hold.
@@ -264,9 +272,11 @@ pub(crate) async fn report_x(till_state: &mut TillState, devices: &mut Devices) 
         tracing::warn!(till = %till_state.settings.till, %error, "the X report was not printed");
         reply.printout = Some(Printout::NotPrinted(Box::new(error.into())));
     } else if !till_state.has_fiscal_printer() {
-        reply.printout = Some(print_report(till_state, devices, &totals, None).await);
+        reply.printout = Some(print_report(till_state, devices, &totals, None, &open_checks).await);
+    } else {
+        devices.print_open_checks(till_state, &open_checks).await;
     }
-    Ok(TillReply { totals: Some(Box::new(totals)), ..reply })
+    Ok(TillReply { totals: Some(Box::new(totals)), open_checks, ..reply })
 }
 
 async fn print_report(
@@ -274,6 +284,7 @@ async fn print_report(
     devices: &mut Devices,
     totals: &ShiftTotals,
     count: Option<DrawerCount>,
+    open_checks: &[OpenCheck],
 ) -> Printout {
     let report = ShiftReport {
         store: &till_state.settings.store,
@@ -281,6 +292,7 @@ async fn print_report(
         at: till_state.now(),
         totals,
         count,
+        open_checks,
     };
     devices.print_report(till_state, &report).await
 }
@@ -374,6 +386,10 @@ async fn end_operation(
     let is_journalled = till_state.status().begun.is_some();
     let mut records = if is_journalled { Vec::new() } else { vec![JournalRecord::DeviceBegun(begun.clone())] };
     records.push(JournalRecord::DeviceDone { at, sign });
+    let mut reply = TillReply::default();
+    if let FiscalOperation::CloseShift { open_checks, .. } = &begun.operation {
+        reply.open_checks.clone_from(open_checks);
+    }
     let document = operation_document(till_state, begun, at)?;
 
     let changes = TillChanges { records, documents: vec![document.clone()], ..TillChanges::default() };
@@ -383,14 +399,16 @@ async fn end_operation(
     devices.trouble = None;
     devices.silent = None;
 
-    let mut reply = TillReply::default();
     match document {
         Document::CashMoved(moved) if !is_on_paper => devices.queue_cash_slip(till_state, &moved),
         Document::ShiftClosed(closed) => {
-            if !is_on_paper {
+            if is_on_paper {
+                devices.print_open_checks(till_state, &reply.open_checks).await;
+            } else {
                 let count =
                     if closed.not_counted { DrawerCount::NotCounted } else { DrawerCount::Counted(closed.counted) };
-                reply.printout = Some(print_report(till_state, devices, &closed.totals, Some(count)).await);
+                reply.printout =
+                    Some(print_report(till_state, devices, &closed.totals, Some(count), &reply.open_checks).await);
             }
             reply.over_short = Some(closed.over_short);
             reply.totals = Some(Box::new(closed.totals));
@@ -426,7 +444,7 @@ fn operation_document(
             let operator = signed_on.unwrap_or(&shift.operator).clone();
             Document::CashMoved(CashMoved { store, till, shift: shift.number, at, operator, amount, reason, kind })
         }
-        FiscalOperation::CloseShift { counted, pieces, not_counted, approver } => {
+        FiscalOperation::CloseShift { counted, pieces, not_counted, approver, .. } => {
             let shift = till_state.shift()?;
             let operator = signed_on.unwrap_or(&shift.operator).clone();
             let over_short = shift.over_short(counted);

@@ -45,7 +45,7 @@ impl Till {
             return Err(refused(SaleError::ExchangeOpen));
         }
         if let Some(receipt) = self.till_state.receipt() {
-            if receipt.live_lines().any(|line| line.source == LineSource::Ordered) {
+            if receipt.pays_check() {
                 // Parking frees the check, which could then be paid twice.
                 return Err(refused(SaleError::OnCheck));
             }

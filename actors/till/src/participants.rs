@@ -3,7 +3,7 @@
 
 use actix::Message;
 use domain::receipt::{NewLine, ReceiptKind, ReceiptState};
-use messages::v1::till::TillError;
+use messages::v1::till::{OpenCheck, TillError};
 
 use crate::counter::Devices;
 use crate::marks::MarksParticipant;
@@ -76,6 +76,14 @@ impl Participants {
             Some(ReceiptState::Open) => self.change(till_state, ReceiptHook::Changed).await,
             _ => Ok(false),
         }
+    }
+
+    pub(crate) async fn open_checks(&mut self) -> Vec<OpenCheck> {
+        let mut checks = Vec::new();
+        for participant in &mut self.all {
+            checks.extend(participant.open_checks().await);
+        }
+        checks
     }
 
     pub(crate) async fn price_return(&mut self, lines: &mut [NewLine]) -> Result<(), TillError> {

@@ -3,7 +3,7 @@
 use devices::terminal::BankApproval;
 use domain::money::Money;
 use domain::receipt::{
-    Line, OpenReceipt, PaymentProof, PendingPaymentKind, ReceiptInput, ReceiptKind, ReceiptState, Tender,
+    Line, OpenReceipt, PaymentProof, PendingPaymentKind, ReceiptInput, ReceiptKind, ReceiptState, Tender, TippedAmount,
 };
 use domain::rights::{RightRequest, TillRight};
 use domain::sale_error::SaleError;
@@ -68,7 +68,8 @@ impl Till {
         let returned_sale = receipt.opening().of;
         let account =
             accounts.takes_from(till_state, kind, number.as_ref()).filter(|_| receipt_kind == ReceiptKind::Sale);
-        let tender = Tender { number, ..Tender::new(kind, amount) };
+        let charge = receipt.charge_for(kind, amount);
+        let tender = Tender { number, vouched_tip: charge.tip, ..Tender::new(kind, charge.amount) };
         let input = ReceiptInput::Tender { tender: tender.clone(), rounding: till_state.cash_rounding() };
         till_state.decide(&input)?;
         require_cash_in_drawer(till_state, receipt_kind, &tender)?;
@@ -102,7 +103,7 @@ impl Till {
                 ReceiptKind::Sale => PendingPaymentKind::Payment,
                 ReceiptKind::Return => PendingPaymentKind::Refund { of: tender.number },
             };
-            return self.ask_terminal(kind, amount, for_what).await;
+            return self.ask_terminal(kind, charge, for_what).await;
         }
         if kind.needs_terminal() && !has_terminal && !is_correction {
             return Err(refused(SaleError::NoTerminal));
@@ -111,6 +112,12 @@ impl Till {
         let records = till_state.decide(&input)?;
         till_state.commit(permitted.and(TillChanges::of(records))).await?;
         self.finish_if_paid().await
+    }
+
+    pub(crate) async fn key_tip(&mut self, amount: Money) -> Result<TillReply, TillError> {
+        self.till_state.may_sell()?;
+        self.till_state.record(&ReceiptInput::Tip(amount)).await?;
+        Ok(self.till_state.due_reply())
     }
 
     pub(crate) async fn undo_tender(&mut self) -> Result<TillReply, TillError> {
@@ -195,10 +202,10 @@ impl Till {
     pub(crate) async fn ask_terminal(
         &mut self,
         kind: TenderKind,
-        amount: Money,
+        charge: TippedAmount,
         for_what: PendingPaymentKind,
     ) -> Result<TillReply, TillError> {
-        self.devices.begin_request(&mut self.till_state, kind, amount, for_what).await?;
+        self.devices.begin_request(&mut self.till_state, kind, charge, for_what).await?;
         self.show();
         let response = self.devices.perform_request(&self.till_state).await;
         Box::pin(self.apply_terminal_response(response)).await
@@ -215,7 +222,7 @@ impl Till {
         let Some(proof) = &tender.proof else { return Err(refused(SaleError::PaymentNotReversed)) };
         let whole = self.till_state.receipt().is_some_and(|receipt| receipt.is_whole(place, amount));
         let for_what = PendingPaymentKind::Reversal { tender: place, of: proof.reference.clone(), whole, line };
-        self.ask_terminal(tender.kind, amount, for_what).await.map(drop)
+        self.ask_terminal(tender.kind, TippedAmount::without_tip(amount), for_what).await.map(drop)
     }
 
     /// Finds out the outcome of a terminal request after a crash or a lost answer.
@@ -245,7 +252,7 @@ impl Till {
         if made {
             let reference = if is_bank_reference(&reason) { reason } else { format!("{SEEN_ON_SLIP}{reason}") };
             let proof = PaymentProof { reference, ..PaymentProof::default() };
-            let amount = pending_request(&self.till_state).map_or(Money::ZERO, |request| request.amount);
+            let amount = pending_request(&self.till_state).map_or(Money::ZERO, |request| request.with_tip());
             return self.apply_late_approval(BankApproval { amount, proof, slip: Vec::new() }).await;
         }
         match self.apply_terminal_response(TerminalResponse::Declined(reason.into())).await {

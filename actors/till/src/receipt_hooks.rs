@@ -7,7 +7,7 @@
 use domain::ids::ReceiptId;
 use domain::receipt::{NewLine, ReceiptKind};
 use futures_util::future::LocalBoxFuture;
-use messages::v1::till::{Slip, TillError};
+use messages::v1::till::{OpenCheck, Slip, TillError};
 
 use crate::records::EndedReceipt;
 use crate::till_state::TillState;
@@ -43,6 +43,11 @@ pub trait Participant {
 
     /// Lists receipts for which something is held, as far as its owner knows now.
     fn holds(&mut self) -> LocalBoxFuture<'_, Vec<ReceiptId>> {
+        Box::pin(std::future::ready(Vec::new()))
+    }
+
+    /// Lists what guests have ordered and not paid yet, for the reports of a shift.
+    fn open_checks(&mut self) -> LocalBoxFuture<'_, Vec<OpenCheck>> {
         Box::pin(std::future::ready(Vec::new()))
     }
 

@@ -28,7 +28,7 @@ pub(crate) use example::example_at;
 use fields::SlipData;
 use layout::{SlipLayout, Style};
 pub(crate) use orders::{MoneyLine, order_slip};
-pub(crate) use reports::{DrawerCount, ShiftReport, cash_slip, shift_report};
+pub(crate) use reports::{DrawerCount, ShiftReport, cash_slip, open_checks_slip, shift_report};
 pub use template::{Problem, TemplateError};
 use words::{CHANGE_IN_POINTS, COPY, NO_RECEIPT, NOT_FISCAL, SlipLocalizer, TEMPLATE, TEST, TRAINING, Translations};
 

@@ -155,7 +155,7 @@ fn add_to_shift(status: &mut TillStatus, receipt: &v1::Receipt) -> Result<(), Db
 fn shift_contribution(receipt: &v1::Receipt) -> ShiftContribution {
     let live = || receipt.lines.iter().filter(|line| !line.voided);
     let tenders = receipt.tenders.iter().map(|tender| (tender.tender, tender.amount));
-    let tips = receipt.tenders.iter().filter_map(|tender| Some((tender.tender, tender.proof.as_ref()?.tip)));
+    let tips = receipt.tenders.iter().map(|tender| (tender.tender, tender.tip()));
     let kind = receipt.kind;
     ShiftContribution {
         kind,

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use domain::ids::ReceiptId;
 use domain::money::Money;
 use domain::receipt::account::MovementKind;
-use domain::receipt::{OpenReceipt, PendingPaymentKind, ReceiptInput, ReceiptState, Tender};
+use domain::receipt::{OpenReceipt, PendingPaymentKind, ReceiptInput, ReceiptState, Tender, TippedAmount};
 use domain::refund::{Refundable, rounding_of};
 use domain::returns::{self, promoted_of};
 use domain::rights::{RightRequest, TillRight};
@@ -81,7 +81,7 @@ impl Till {
     /// Has the terminal refund a part of the payment whose proof it has.
     pub(crate) async fn refund_to_card(&mut self, part: Tender) -> Result<TillReply, TillError> {
         let of = part.proof.map(|proof| proof.reference).filter(|of| !of.starts_with(SEEN_ON_SLIP));
-        self.ask_terminal(part.kind, part.amount, PendingPaymentKind::Refund { of }).await
+        self.ask_terminal(part.kind, TippedAmount::without_tip(part.amount), PendingPaymentKind::Refund { of }).await
     }
 
     /// Pays `parts` one after another. If one fails, the return stays open with the rest due.

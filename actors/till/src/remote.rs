@@ -45,7 +45,8 @@ impl Till {
                 if self.till_state.shift()?.number != shift {
                     return Ok(());
                 }
-                close_remotely(&mut self.till_state, &mut self.devices, by).await.map(drop)
+                let open_checks = self.participants.open_checks().await;
+                close_remotely(&mut self.till_state, &mut self.devices, by, open_checks).await.map(drop)
             }
         }
     }

@@ -41,7 +41,7 @@ impl Till {
 
         let at = till_state.now();
         let ended = wire::receipt(&till_state.settings, till_state.shift()?.business_day, receipt, at, None);
-        let payment = TerminalWork { tender: request.kind, amount: request.amount, since: at, gives_back: false };
+        let payment = TerminalWork { tender: request.kind, amount: request.with_tip(), since: at, gives_back: false };
         let unsettled = UnsettledWork {
             parked: parked_summary(&name, &ended),
             payment,

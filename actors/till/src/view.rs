@@ -97,7 +97,7 @@ impl Till {
             }),
             terminal: receipt.and_then(OpenReceipt::pending_payment).map(|payment| TerminalWork {
                 tender: payment.kind,
-                amount: payment.amount,
+                amount: payment.with_tip(),
                 since: self.devices.terminal_since.unwrap_or(now),
                 gives_back: !matches!(payment.for_what, PendingPaymentKind::Payment),
             }),
@@ -121,6 +121,8 @@ impl Till {
             order: orders::order_view(till_state),
             counter: self.devices.counter_view(),
             age_check: owed_age_check(till_state).map(Box::new),
+            tip: receipt.map(OpenReceipt::keyed_tip).filter(|tip| tip.is_positive()),
+            pays_check: receipt.is_some_and(OpenReceipt::pays_check),
         }
     }
 }

@@ -20,7 +20,8 @@ use messages::v1::{accounts, receipt as v1};
 use crate::settings::TillSettings;
 
 pub(crate) fn tender(tender: &Tender) -> v1::ReceiptTender {
-    v1::ReceiptTender { tender: tender.kind, amount: tender.amount, proof: tender.proof.clone() }
+    let vouched_tip = tender.vouched_tip.is_positive().then_some(tender.vouched_tip);
+    v1::ReceiptTender { tender: tender.kind, amount: tender.amount, proof: tender.proof.clone(), vouched_tip }
 }
 
 /// Tenders that were not reversed.
@@ -165,7 +166,7 @@ fn add_order(ended: &mut v1::Receipt, receipt: &OpenReceipt, task: &OrderTask) {
     let mut order = task.order.clone();
     let used = if task.step == OrderStep::Collection { receipt.deposit_moved() } else { Money::ZERO };
     let paid_by = order.payments_for(used).into_iter();
-    let paid_by = paid_by.map(|paid| v1::ReceiptTender { tender: paid.kind, amount: paid.amount, proof: paid.proof });
+    let paid_by = paid_by.map(|paid| tender(&paid));
     ended.order = Some(Box::new(ReceiptOrder {
         paid_by: paid_by.collect(),
         id: order.id,

@@ -93,6 +93,8 @@ impl TerminalWindow {
             order: None,
             counter: CounterShown::default(),
             age_check: None,
+            tip: None,
+            pays_check: false,
             version: 0,
             store,
             till,

@@ -84,6 +84,8 @@ pub(crate) fn empty() -> TillView {
         order: None,
         counter: Default::default(),
         age_check: None,
+        tip: None,
+        pays_check: false,
         version: 1,
         store: StoreId::new("S0012").unwrap(),
         till: TillId(3),

@@ -46,6 +46,7 @@ mod payment;
 mod pricing;
 mod promoted;
 mod tax;
+mod tip;
 mod undo;
 
 pub use event::{
@@ -57,6 +58,7 @@ pub use line::{Line, LineSource, LineTraits, NewLine, UnitMark};
 pub(crate) use pricing::discount_amount;
 pub use pricing::hundredths_of;
 pub use tax::SettledTaxes;
+pub use tip::TippedAmount;
 
 use account::{AccountAsked, AccountMovement, KnownCustomer, Redemption};
 use off::OffBy;
@@ -95,6 +97,7 @@ pub struct OpenReceipt {
     change: Money,
     sign: Option<FiscalProof>,
     asked: Option<PendingPayment>,
+    keyed_tip: Money,
     discounts: Vec<Discount>,
     promoted: AppliedPromotions,
     rounding: Money,
@@ -132,6 +135,7 @@ impl OpenReceipt {
             change: Money::ZERO,
             sign: None,
             asked: None,
+            keyed_tip: Money::ZERO,
             discounts: Vec::new(),
             promoted: AppliedPromotions::default(),
             rounding: Money::ZERO,
@@ -374,6 +378,7 @@ impl OpenReceipt {
                 }
                 self.rounding += *by;
             }
+            ReceiptEvent::TipKeyed { amount } => self.keyed_tip = *amount,
             ReceiptEvent::TerminalAsked(asked) => self.asked = Some(asked.clone()),
             ReceiptEvent::TerminalRefused { .. } => self.asked = None,
             ReceiptEvent::TenderReversed { tender, amount, .. } => {
@@ -388,6 +393,9 @@ impl OpenReceipt {
             ReceiptEvent::Tendered(tender) => {
                 self.asked = None;
                 self.account_asked = None;
+                if tender.kind == TenderKind::Card {
+                    self.keyed_tip = Money::ZERO;
+                }
                 self.tendered += tender.amount;
                 self.tenders.push(tender.clone());
                 self.state = ReceiptState::Paying;

@@ -312,6 +312,10 @@ pub enum SaleError {
     TenderNotTaken(TenderKind),
     #[error("only {due} is due, and only cash gives change")]
     OverDue { due: Money },
+    #[error("a tip can be at most {max}, the total of the receipt")]
+    TipTooLarge { max: Money },
+    #[error("a return takes no tip")]
+    TipOnReturn,
     #[error("the tenders do not cover the receipt: {due} is still due")]
     NotCovered { due: Money },
     #[error("this receipt leaves no change that may be taken in points")]
@@ -421,6 +425,7 @@ impl SaleError {
             | SaleError::RefundOverDeposit { held: sum }
             | SaleError::OverDebt { owed: sum }
             | SaleError::OverDue { due: sum }
+            | SaleError::TipTooLarge { max: sum }
             | SaleError::NotCovered { due: sum }
             | SaleError::ReturnOverSale { left: sum } => amount = Some(*sum),
             SaleError::PinWait { seconds: count } | SaleError::MarksUnchecked { hours: count } => number = Some(*count),

@@ -12,7 +12,7 @@ use domain::tender::TenderKind;
 use messages::v1::document::{AuditKind, AuditNoted, CashMoved};
 use messages::v1::receipt::Receipt;
 use messages::v1::settings::ReceiptText;
-use messages::v1::till::{Printout, Slip, TerminalNotice, TillError, TillReply};
+use messages::v1::till::{OpenCheck, Printout, Slip, TerminalNotice, TillError, TillReply};
 
 use super::light::FiscalLight;
 use super::printing::{PrintQueue, PrintSubject, PrinterJob};
@@ -203,6 +203,17 @@ impl Devices {
         match within_deadline(printer, PrinterJob { document, opens_drawer: false, subject }).await {
             Ok(()) => Printout::Printed,
             Err(error) => Printout::NotPrinted(Box::new(error.into())),
+        }
+    }
+
+    /// A fiscal device knows no tables, so they follow its report on a slip. If that fails, the screen still has them.
+    pub(crate) async fn print_open_checks(&mut self, till_state: &TillState, checks: &[OpenCheck]) {
+        if checks.is_empty() {
+            return;
+        }
+        let document = receipt_text::open_checks_slip(&till_state.section(), checks, &self.paper(till_state));
+        if let Err(error) = Box::pin(self.print(till_state, PrinterJob { document, ..PrinterJob::default() })).await {
+            tracing::warn!(till = %till_state.settings.till, %error, "the unpaid orders were not printed");
         }
     }
 

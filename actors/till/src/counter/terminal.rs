@@ -8,7 +8,7 @@ use devices::terminal::{
 };
 use domain::money::Money;
 use domain::reason::{Reason, ReasonKind};
-use domain::receipt::{OpenReceipt, PendingPayment, PendingPaymentKind, ReceiptInput, Tender};
+use domain::receipt::{OpenReceipt, PendingPayment, PendingPaymentKind, ReceiptInput, Tender, TippedAmount};
 use domain::sale_error::SaleError;
 use domain::tender::{TenderKind, Terminal};
 use messages::v1::till::{TerminalNotice, TillError, TillReply};
@@ -102,14 +102,14 @@ impl Devices {
         &mut self,
         till_state: &mut TillState,
         kind: TenderKind,
-        amount: Money,
+        TippedAmount { amount, tip }: TippedAmount,
         for_what: PendingPaymentKind,
     ) -> Result<(), TillError> {
         require_free_terminal(till_state, kind)?;
         let Some(terminal) = self.terminal(kind) else { return Err(refused(SaleError::NoTerminal)) };
         let mark = terminal.ask_within(PATIENCE, async |driver| driver.mark().await).await;
         let mark = mark.map_err(|error| refused(SaleError::Terminal(error.into())))?;
-        let request = PendingPayment { kind, amount, for_what, mark, id: Uuid::now_v7() };
+        let request = PendingPayment { kind, amount, for_what, mark, id: Uuid::now_v7(), tip };
         till_state.record(&ReceiptInput::AskTerminal(request)).await?;
         self.terminal_since = Some(till_state.now());
         Ok(())
@@ -173,7 +173,7 @@ impl Devices {
         }
         self.trouble = None;
         self.terminal_since = None;
-        if pending.for_what == PendingPaymentKind::Payment && approval.amount < pending.amount {
+        if pending.for_what == PendingPaymentKind::Payment && approval.amount < pending.with_tip() {
             self.notices.push(TerminalNotice::PartApproved(approval.amount));
         }
         self.slips.push(approval.slip);
@@ -224,33 +224,36 @@ async fn inquire(driver: &mut dyn PaymentTerminal, mark: &str, request: &Termina
 
 /// Returns what the approval of a request means for the receipt.
 fn approval_input(pending: &PendingPayment, approval: &BankApproval) -> ReceiptInput {
-    let proof = approval.proof.clone();
+    let mut proof = approval.proof.clone();
     match &pending.for_what {
         PendingPaymentKind::Reversal { line: Some(line), .. } => {
             ReceiptInput::TakeOut { line: *line, reversed: Some(proof) }
         }
         PendingPaymentKind::Reversal { line: None, .. } => ReceiptInput::Reversed { proof },
         PendingPaymentKind::Payment | PendingPaymentKind::Refund { .. } => {
-            let tender = Tender { proof: Some(proof), ..Tender::new(pending.kind, approval.amount) };
+            // The terminal takes a keyed tip for a part of the bill, and reports only what the guest added there.
+            let approved = pending.divide(approval.amount);
+            proof.tip += approved.tip;
+            let tender = Tender { proof: Some(proof), ..Tender::new(pending.kind, approved.amount) };
             ReceiptInput::Tender { tender, rounding: None }
         }
     }
 }
 
 fn request(till_state: &TillState, pending: &PendingPayment) -> TerminalRequest {
-    let sale = TerminalRequest { id: pending.id, operation: TerminalOperation::Sale, amount: pending.amount, of: None };
+    let sale =
+        TerminalRequest { id: pending.id, operation: TerminalOperation::Sale, amount: pending.with_tip(), of: None };
     match &pending.for_what {
         PendingPaymentKind::Payment => sale,
         PendingPaymentKind::Refund { of } => {
             TerminalRequest { operation: TerminalOperation::Refund, of: of.clone(), ..sale }
         }
-        PendingPaymentKind::Reversal { of, whole: false, .. } => {
-            TerminalRequest { operation: TerminalOperation::Refund, of: Some(of.clone()), ..sale }
-        }
-        PendingPaymentKind::Reversal { of, whole: true, tender, .. } => {
-            let proof = till_state.receipt().and_then(|receipt| receipt.tenders().get(*tender)?.proof.as_ref());
-            let amount = pending.amount + proof.map_or(Money::ZERO, |proof| proof.tip);
-            TerminalRequest { operation: TerminalOperation::Reverse, amount, of: Some(of.clone()), ..sale }
+        PendingPaymentKind::Reversal { of, whole, tender, .. } => {
+            // The tip goes back with the last of its payment.
+            let paid = till_state.receipt().and_then(|receipt| receipt.tenders().get(*tender));
+            let tip = paid.filter(|paid| paid.amount == pending.amount).map_or(Money::ZERO, Tender::tip);
+            let operation = if *whole { TerminalOperation::Reverse } else { TerminalOperation::Refund };
+            TerminalRequest { operation, amount: pending.amount + tip, of: Some(of.clone()), ..sale }
         }
     }
 }

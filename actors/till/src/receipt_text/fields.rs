@@ -175,6 +175,10 @@ fn of_order(slip: &SlipData<'_>, read: impl Fn(&ReceiptOrder) -> String) -> Stri
     slip.receipt.order.as_deref().map(read).unwrap_or_default()
 }
 
+fn tender_tip(slip: &SlipData<'_>, tender: &ReceiptTender) -> String {
+    word_if(tender.tip().is_positive(), &slip.l10n.figure(tender.tip()))
+}
+
 fn tender_name(slip: &SlipData<'_>, tender: &ReceiptTender) -> String {
     let name = if slip.receipt.is_deposit(tender) { slip.l10n.tr(DEPOSIT) } else { slip.l10n.tender(tender.tender) };
     name.to_owned()
@@ -351,6 +355,7 @@ pub(super) static FIELDS: &[(&str, TemplateField)] = &[
     ("vat.turnover", TemplateField::Vat(vat_turnover)),
     ("tender.name", TemplateField::Tender(tender_name)),
     ("tender.amount", TemplateField::Tender(|slip, tender| slip.l10n.figure(tender.amount))),
+    ("tender.tip", TemplateField::Tender(tender_tip)),
     ("tender.card", TemplateField::Tender(|_, tender| proof(tender, |proof| masked(&proof.card)))),
     ("tender.reference", TemplateField::Tender(|_, tender| proof(tender, bank_reference))),
     ("tender.authorisation", TemplateField::Tender(|_, tender| proof(tender, |proof| proof.authorisation.clone()))),

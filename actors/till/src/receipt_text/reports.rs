@@ -7,6 +7,7 @@ use domain::money::Money;
 use domain::vat::VatRate;
 use messages::v1::document::{CashKind, CashMoved, ShiftTotals};
 use messages::v1::settings::ReceiptText;
+use messages::v1::till::OpenCheck;
 
 use super::layout::{SlipLayout, Style};
 use super::words::{SlipLocalizer, Translations};
@@ -38,6 +39,7 @@ const COUNTED: Translations = ["Counted", "Пересчитано", "Перер�
 const NOT_COUNTED: Translations = ["The drawer was not counted", "Ящик не пересчитан", "Скриньку не перераховано"];
 const OVER: Translations = ["Over", "Излишек", "Надлишок"];
 const SHORT: Translations = ["Short", "Недостача", "Нестача"];
+const UNPAID: Translations = ["Unpaid orders", "Неоплаченные заказы", "Неоплачені замовлення"];
 const AMOUNT: Translations = ["Amount", "Сумма", "Сума"];
 const SIGNATURE: Translations = ["Signature", "Подпись", "Підпис"];
 
@@ -49,6 +51,7 @@ pub(crate) struct ShiftReport<'a> {
     pub(crate) totals: &'a ShiftTotals,
     /// Only a Z report has one.
     pub(crate) count: Option<DrawerCount>,
+    pub(crate) open_checks: &'a [OpenCheck],
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -71,6 +74,16 @@ pub(crate) fn shift_report(settings: &ReceiptText, report: &ShiftReport<'_>, pap
         slip.sheet.rule('-');
     }
     slip.drawer(totals, report.count);
+    if !report.open_checks.is_empty() {
+        slip.sheet.rule('-');
+        slip.open_checks(report.open_checks);
+    }
+    slip.finish()
+}
+
+pub(crate) fn open_checks_slip(settings: &ReceiptText, checks: &[OpenCheck], paper: &PrintContext) -> Vec<PrintLine> {
+    let mut slip = SlipBuilder::new(settings, paper);
+    slip.open_checks(checks);
     slip.finish()
 }
 
@@ -181,6 +194,13 @@ impl<'a> SlipBuilder<'a> {
             }
             Some(DrawerCount::NotCounted) => self.sheet.text(self.l10n.tr(NOT_COUNTED), 0, Style::BOLD),
             None => {}
+        }
+    }
+
+    fn open_checks(&mut self, checks: &[OpenCheck]) {
+        self.counted(UNPAID, checks.len() as u64, checks.iter().map(|check| check.amount).sum());
+        for OpenCheck { place, waiter, amount } in checks {
+            self.sheet.columns(&format!("{place}, {waiter}"), 2, &self.l10n.figure(*amount), Style::default());
         }
     }
 

@@ -9,6 +9,7 @@ use domain::receipt::{FiscalBaseline, FiscalProof, ReceiptEvent, ReceiptKind};
 use domain::rights::RightGrant;
 use domain::word::word_of;
 use messages::v1::document::{CashKind, DenominationCount, DeviceTotals};
+use messages::v1::till::OpenCheck;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -183,6 +184,8 @@ pub enum FiscalOperation {
         not_counted: bool,
         #[serde(default)]
         approver: Option<OperatorNumber>,
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        open_checks: Vec<OpenCheck>,
     },
 }
 

@@ -296,6 +296,9 @@ pub enum ScriptAction {
         line: Option<u32>,
     },
     UndoTender {},
+    Tip {
+        amount: Money,
+    },
     Cancel {},
     CashIn {
         amount: Money,

@@ -75,6 +75,7 @@ impl Runner {
                 TillCommand::DeclareCorrection(CorrectionBasis { date: *date, order: order.clone() })
             }
             ScriptAction::UndoTender {} => TillCommand::UndoTender,
+            ScriptAction::Tip { amount } => TillCommand::Tip { amount: *amount },
             ScriptAction::Cancel {} => TillCommand::Cancel,
             ScriptAction::CashIn { amount, reason, kind } => {
                 TillCommand::MoveCash { kind: kind.unwrap_or(CashKind::Loan), amount: *amount, reason: reason.clone() }

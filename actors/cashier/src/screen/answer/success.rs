@@ -79,6 +79,7 @@ impl Screen {
             TillCommand::Pay { .. } if stays_open => self.continue_payment(debit_notice("done-taken", &reply)),
             TillCommand::Burn { .. } if stays_open => self.continue_payment(debit_notice("done-points", &reply)),
             TillCommand::GiveBack if stays_open => self.show_given_back(&reply),
+            TillCommand::Tip { .. } => self.continue_payment(None),
             TillCommand::UndoTender => self.continue_payment(Some(Notice::Plain("done-undone"))),
             TillCommand::Pay { .. }
             | TillCommand::ChangeToPoints { .. }

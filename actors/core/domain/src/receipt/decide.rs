@@ -62,6 +62,7 @@ impl OpenReceipt {
             }
             ReceiptInput::ConfirmAge { years } => Ok(vec![ReceiptEvent::AgeConfirmed { years: *years }]),
             ReceiptInput::Approve(approval) => Ok(vec![ReceiptEvent::Approved(approval.clone())]),
+            ReceiptInput::Tip(amount) => self.decide_tip(*amount),
             ReceiptInput::AskTerminal(request) => self.decide_ask(request),
             ReceiptInput::TerminalRefused { reason } => match self.asked {
                 Some(_) => Ok(vec![ReceiptEvent::TerminalRefused { reason: reason.clone() }]),

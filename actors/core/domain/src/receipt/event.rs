@@ -100,11 +100,14 @@ pub struct Tender {
     /// The customer account that it was taken from, or is returned to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub account: Option<Box<AccountMovement>>,
+    /// The cashier has charged this on top, at a terminal that the till does not drive. Any other tip is in `proof`.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub vouched_tip: Money,
 }
 
 impl Tender {
     pub fn new(kind: TenderKind, amount: Money) -> Tender {
-        Tender { kind, amount, number: None, proof: None, account: None }
+        Tender { kind, amount, number: None, proof: None, account: None, vouched_tip: Money::ZERO }
     }
 }
 
@@ -118,7 +121,7 @@ pub struct PaymentProof {
     /// The card number with all but the last digits hidden.
     #[serde(default)]
     pub card: String,
-    /// The customer added it at the terminal. The bank charged it with the tender, but it is no part of the receipt.
+    /// It was keyed at the till or the terminal. The bank charged it with the tender, but it is no part of the receipt.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub tip: Money,
     /// These three are empty if the terminal does not tell them.
@@ -146,6 +149,9 @@ pub struct PendingPayment {
     /// A terminal that takes our own id knows the request by it. It is nil in journals of earlier releases.
     #[serde(default, skip_serializing_if = "Uuid::is_nil")]
     pub id: Uuid,
+    /// The terminal is asked for this on top of `amount`. Only a payment has one.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub tip: Money,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -299,6 +305,10 @@ pub enum ReceiptEvent {
     Rounded {
         by: Money,
         lines: Vec<LinePrice>,
+    },
+    /// The next card is to be charged this on top. It replaces any earlier amount.
+    TipKeyed {
+        amount: Money,
     },
     TerminalAsked(PendingPayment),
     /// No money moved.

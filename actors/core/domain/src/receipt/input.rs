@@ -69,6 +69,8 @@ pub enum ReceiptInput {
     },
     /// A supervisor's approval that was used for this receipt.
     Approve(SupervisorApproval),
+    /// The next card is to be charged this on top. Zero takes it back.
+    Tip(Money),
     /// A terminal is about to be asked.
     AskTerminal(PendingPayment),
     /// It refused, or certainly did nothing.

@@ -35,13 +35,6 @@ impl OpenReceipt {
         self.tenders.iter().filter(|tender| tender.kind == kind).map(|tender| tender.amount).sum()
     }
 
-    /// Lists the tips that the bank still has. A payment that was reversed as a whole took its tip with it.
-    pub fn tips(&self) -> Vec<(TenderKind, Money)> {
-        let standing = self.tenders.iter().filter(|tender| tender.amount.is_positive());
-        let tips = standing.filter_map(|tender| Some((tender.kind, tender.proof.as_ref()?.tip)));
-        tips.filter(|(_, tip)| tip.is_positive()).collect()
-    }
-
     /// On a return: what is paid for goods that any cashier may buy back.
     pub fn bought_back(&self) -> Money {
         self.live_lines().filter(|line| line.is_bought_back()).map(|line| line.amount).sum()
@@ -101,6 +94,7 @@ impl OpenReceipt {
             Some(request) if request.answered_by(tender) => {}
             Some(_) => return Err(SaleError::TerminalAsked),
         }
+        self.check_tip(tender.vouched_tip)?;
         let spending = tender.account.as_deref().filter(|movement| movement.kind == MovementKind::Spend);
         match spending {
             Some(spending) => self.check_matches_request(spending)?,
@@ -192,6 +186,7 @@ impl OpenReceipt {
         match &request.for_what {
             PendingPaymentKind::Payment | PendingPaymentKind::Refund { .. } => {
                 self.may_tender(request.kind, request.amount, None)?;
+                self.check_tip(request.tip)?;
                 if request.amount.is_zero() {
                     return Err(SaleError::AmountNotPositive);
                 }

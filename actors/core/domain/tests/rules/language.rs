@@ -105,7 +105,7 @@ pub(crate) fn proof() -> PaymentProof {
 }
 
 pub(crate) fn asked(kind: TenderKind, amount: Money, for_what: PendingPaymentKind) -> PendingPayment {
-    PendingPayment { kind, amount, for_what, mark: "m".to_owned(), id: uuid::Uuid::nil() }
+    PendingPayment { kind, amount, for_what, mark: "m".to_owned(), id: uuid::Uuid::nil(), tip: Money::ZERO }
 }
 
 /// The terminal approves what it is asked for.

@@ -133,7 +133,7 @@ impl TicketState {
 #[serde(default)]
 pub struct Routing {
     pub outlets: Vec<Outlet>,
-    /// A ticket takes the first route that fits it.
+    /// A ticket takes the first route that fits it. A later one that the first would always hide gets a copy.
     pub routes: Vec<Route>,
     /// Tickets are printed in this language: "en", "ru" or "uk".
     pub language: String,
@@ -204,6 +204,9 @@ pub struct Deliver {
     pub decisions: Vec<(KitchenTicketId, Decision)>,
     /// The tickets whose states are wanted.
     pub about: Vec<KitchenTicketId>,
+    /// The menu sends dishes to these stations. `None`: the sender does not say.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stations: Option<Vec<String>>,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]

@@ -244,11 +244,20 @@ pub struct ReceiptTender {
     #[serde(default)]
     #[schemars(skip)]
     pub proof: Option<PaymentProof>,
+    /// The cashier has charged this on top, at a terminal that the till does not drive. Any other tip is in `proof`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(skip)]
+    pub vouched_tip: Option<Money>,
 }
 
 impl ReceiptTender {
     pub fn new(tender: TenderKind, amount: Money) -> ReceiptTender {
-        ReceiptTender { tender, amount, proof: None }
+        ReceiptTender { tender, amount, proof: None, vouched_tip: None }
+    }
+
+    /// Returns what was charged on top of its amount.
+    pub fn tip(&self) -> Money {
+        self.proof.as_ref().map(|proof| proof.tip).or(self.vouched_tip).unwrap_or_default()
     }
 }
 
@@ -283,6 +292,11 @@ impl Receipt {
     /// Tells whether it is a return that names neither a sale nor an order.
     pub fn is_without_receipt(&self) -> bool {
         self.kind == ReceiptKind::Return && self.of.is_none() && self.of_fiscal.is_none() && self.order.is_none()
+    }
+
+    /// Returns what its cards were charged on top of the total.
+    pub fn tips(&self) -> Money {
+        self.tenders.iter().map(ReceiptTender::tip).sum()
     }
 
     pub fn moves_deposit(&self) -> bool {

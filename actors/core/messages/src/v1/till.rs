@@ -2,6 +2,7 @@
 
 mod prompt;
 mod self_service;
+mod shift_end;
 
 use std::time::Duration;
 
@@ -25,8 +26,9 @@ use serde::{Deserialize, Serialize};
 
 pub use self::prompt::{PromptAnswer, TillPrompt};
 pub use self::self_service::{AttendantTask, SelfServiceCommand};
+pub use self::shift_end::{CountedCash, OpenCheck};
 use super::catalogue::Unit;
-use super::document::{CashKind, DenominationCount, ShiftTotals};
+use super::document::{CashKind, ShiftTotals};
 use super::orders::CustomerOrderCommand;
 use super::receipt::{FoundReceipt, Receipt, ReceiptLine, ReceiptTender};
 use super::requests::ParkedReceipt;
@@ -165,7 +167,12 @@ pub enum TillCommand {
     Recall {
         parked: Option<ReceiptId>,
     },
+    /// Charge this on top of the open receipt's next card payment. It is at most the total, and zero takes it back.
+    Tip {
+        amount: Money,
+    },
     /// One tender. The receipt closes when it is covered. `number` is the gift card or the account that pays.
+    /// On a restaurant's check, what a card pays beyond the sum due is its tip.
     Pay {
         tender: TenderKind,
         amount: Money,
@@ -295,20 +302,6 @@ pub struct Slip {
     pub code: String,
 }
 
-/// What a person counted in the drawer.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct CountedCash {
-    pub amount: Money,
-    /// Banknotes and coins that make up `amount`; empty if only the sum was entered.
-    pub pieces: Vec<DenominationCount>,
-}
-
-impl From<Money> for CountedCash {
-    fn from(amount: Money) -> CountedCash {
-        CountedCash { amount, pieces: Vec::new() }
-    }
-}
-
 /// An item as a price check shows it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ItemShown {
@@ -384,6 +377,9 @@ pub struct TillReply {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attended: Option<AttendantTask>,
     pub totals: Option<Box<ShiftTotals>>,
+    /// A count and the X and Z reports name these.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub open_checks: Vec<OpenCheck>,
     pub item: Option<Box<ItemShown>>,
     /// A sale and its returns so far.
     pub found: Option<Box<FoundReceipt>>,

@@ -126,6 +126,12 @@ pub struct TillView {
     /// A self-checkout has sold goods for which nobody has checked the buyer's age yet.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub age_check: Option<Box<OwedAgeCheck>>,
+    /// The next card is charged this on top of what it pays.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tip: Option<Money>,
+    /// The open receipt has the lines of a restaurant's check.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub pays_check: bool,
 }
 
 /// Says which devices the till has besides the fiscal device and the printer.

@@ -418,7 +418,7 @@ fn tender_of(element: &Element, sink: &mut dyn FormatSink) -> anyhow::Result<Opt
         }
     });
     let amount = if element.attribute("TypeCode") == Some("Refund") { -amount.abs() } else { amount };
-    Ok(Some(ReceiptTender { tender, amount, proof }))
+    Ok(Some(ReceiptTender { proof, ..ReceiptTender::new(tender, amount) }))
 }
 
 /// Reads a total without its sign.

@@ -144,6 +144,7 @@ impl Till {
                 for_what: PendingPaymentKind::Payment,
                 mark: String::new(),
                 id: uuid::Uuid::nil(),
+                tip: Money::ZERO,
             }));
             let card = if kind == TenderKind::Card { "************4242" } else { "" }.to_owned();
             let reference = self.now.timestamp().to_string();
@@ -295,8 +296,10 @@ impl Till {
     fn document(&self) -> v1::Receipt {
         let receipt = self.receipt();
         let opening = self.receipt().opening();
-        let tender =
-            |paid: &Tender| v1::ReceiptTender { tender: paid.kind, amount: paid.amount, proof: paid.proof.clone() };
+        let tender = |paid: &Tender| v1::ReceiptTender {
+            proof: paid.proof.clone(),
+            ..v1::ReceiptTender::new(paid.kind, paid.amount)
+        };
         let reductions = receipt.reductions().iter();
         v1::Receipt {
             uid: opening.uid,
