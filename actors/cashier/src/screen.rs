@@ -176,7 +176,11 @@ impl Screen {
                 None
             }
         };
+        self.before_sending(view, action)
+    }
 
+    /// Holds back an unlikely command for a question, or notes that it is in flight.
+    fn before_sending(&mut self, view: &TillView, action: Option<ScreenEffect>) -> Option<ScreenEffect> {
         let checked = std::mem::take(&mut self.confirmed) || self.scripted;
         let action = match action {
             Some(ScreenEffect::Send(command)) if !checked => self.check_limits(view, command),

@@ -323,9 +323,9 @@ impl ScreenSession {
         self.needs_redraw = true;
         self.screen.follow(&view);
         let effect = match &mut self.plugin {
-            // A browser does not show a product's own screen.
-            Some(plugin) if !self.screen.touch.is_in_control => plugin.on_input(&mut self.screen, &view, input),
-            _ => Some(PluginEffect::Pass(input)),
+            _ if self.screen.touch.is_in_control => self.offer_to_touch_plugin(&view, input),
+            Some(plugin) => plugin.on_input(&mut self.screen, &view, input),
+            None => Some(PluginEffect::Pass(input)),
         };
         let Some(input) = self.act_for_plugin(&view, effect)? else { return Ok(false) };
         let action = self.screen.reduce(&view, input);
@@ -344,6 +344,7 @@ impl ScreenSession {
         let action = match effect {
             None => None,
             Some(PluginEffect::Pass(input)) => return Ok(Some(input)),
+            Some(PluginEffect::PassTap(tap)) => self.screen.on_passed_tap(view, tap),
             Some(PluginEffect::Retype(data)) => {
                 let keys =
                     data.chars().map(KeyCode::Char).chain([KeyCode::Enter]).map(|code| ScreenInput::Key(code.into()));

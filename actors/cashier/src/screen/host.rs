@@ -1,6 +1,7 @@
 //! The cashier's screen as the host of a product's own screen.
 
 use domain::sale_error::ErrorDetails;
+use domain::tender::TenderKind;
 use messages::v1::receipt::Receipt;
 use messages::v1::till::{ReturnLine, TillCommand, TillReply};
 use messages::v1::view::TillView;
@@ -36,6 +37,19 @@ impl ScreenHost for Screen {
 
     fn open_payment(&mut self) {
         self.page = ScreenPage::Payment;
+    }
+
+    fn is_touched(&self) -> bool {
+        self.touch.is_in_control
+    }
+
+    fn close_dialogs(&mut self, till: &TillView) {
+        self.return_to_sale(till);
+    }
+
+    fn pay_by_card(&mut self, till: &TillView) -> Option<ScreenEffect> {
+        let payment = self.pay(till, TenderKind::Card, "");
+        self.before_sending(till, payment)
     }
 
     fn returned_sale(&self) -> Option<&Receipt> {

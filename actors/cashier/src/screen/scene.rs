@@ -20,6 +20,7 @@ struct Scene {
     page: PageIdentity,
     prompt: Option<TillPrompt>,
     options_chosen: usize,
+    product: u64,
     receipt: u64,
     shows_change: bool,
     /// It is only there while the screen takes payments.
@@ -65,6 +66,7 @@ impl Screen {
             },
             prompt: self.asking.as_ref().map(|asking| asking.ask.clone()),
             options_chosen: self.asking.as_ref().map_or(0, |asking| asking.option_values.len()),
+            product: self.touch.product_scene,
             receipt: view.sequence,
             shows_change: self.closed.is_some() && stage == ScreenStage::Sale,
             due: (matches!(stage, ScreenStage::Payment { .. }) || self.serves_customer()).then_some(view.due),
@@ -78,7 +80,7 @@ impl Screen {
         self.touch.scenes.number
     }
 
-    pub(super) fn is_meant(&mut self, view: &TillView, seen: &SeenTap) -> bool {
+    pub(crate) fn is_meant(&mut self, view: &TillView, seen: &SeenTap) -> bool {
         let is_seen = seen.scene == self.scene(view) && seen.scene_age_ms >= DOUBLE_TAP_MS;
         let before = self.touch.scenes.last_tap.replace(seen.clone());
         let is_double = before

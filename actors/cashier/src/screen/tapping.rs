@@ -31,6 +31,8 @@ pub(crate) struct TouchState {
     pub(crate) delivery: ReceiptDelivery,
     /// This is how the customer wanted the receipt that was closed last.
     pub(crate) closed_delivery: ReceiptDelivery,
+    /// The product's own screen changes it whenever its buttons take on another meaning.
+    pub(crate) product_scene: u64,
     pub(super) scenes: SceneCounter,
 }
 
@@ -42,6 +44,13 @@ impl Screen {
         // No scanner taps, so what is typed from here on is not a barcode.
         self.typing = TypingState::default();
         if self.serves_customer() { self.tap_by_customer(view, seen.tap) } else { self.tap_by_cashier(view, seen.tap) }
+    }
+
+    /// Takes a tap that was meant, and for which the product's screen has no use.
+    pub(crate) fn on_passed_tap(&mut self, view: &TillView, tap: ScreenTap) -> Option<ScreenEffect> {
+        self.typing = TypingState::default();
+        let action = self.tap_by_cashier(view, tap);
+        self.before_sending(view, action)
     }
 
     pub(super) fn tap_by_cashier(&mut self, view: &TillView, tap: ScreenTap) -> Option<ScreenEffect> {
@@ -92,7 +101,7 @@ impl Screen {
             | ScreenTap::Quantity { .. }
             | ScreenTap::Remove { .. }
             | ScreenTap::Percent { .. } => {}
-            ScreenTap::Language(_) | ScreenTap::Help(_) | ScreenTap::Attend(_) => {}
+            ScreenTap::Language(_) | ScreenTap::Help(_) | ScreenTap::Attend(_) | ScreenTap::Product(_) => {}
         }
         None
     }
@@ -162,7 +171,7 @@ impl Screen {
     }
 
     /// Closes whatever the cashier may simply walk away from, and returns the stage that is left.
-    fn return_to_sale(&mut self, view: &TillView) -> ScreenStage {
+    pub(super) fn return_to_sale(&mut self, view: &TillView) -> ScreenStage {
         self.help = None;
         if self.asking.is_none() && self.page != ScreenPage::Base {
             self.open(ScreenPage::Base);

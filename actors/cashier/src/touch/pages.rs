@@ -8,6 +8,7 @@ mod kiosk;
 mod lines;
 mod outcome;
 mod payment;
+mod product;
 mod sale;
 mod sheet;
 mod sheet_buttons;
@@ -16,12 +17,11 @@ use std::time::Duration;
 
 use askama::Template;
 use chrono::{DateTime, FixedOffset};
-use domain::country::Country;
 use domain::money::Price;
 use messages::v1::view::TillView;
 use tui::model::{MessageKind, ViewModel};
 use tui::tap::ScreenTap;
-use web::address::with_query;
+use tui::touch::{PluginFrame, TouchButton, html, icon, picture_address};
 use web::texts::Language;
 
 use super::hub::TouchFrame;
@@ -31,7 +31,6 @@ use crate::model::view_model;
 use crate::screen::{Screen, ScreenStage};
 use crate::texts::ScreenTexts;
 use bar::TopBar;
-use button::TouchButton;
 use sheet::TouchSheet;
 
 const TINTS: [&str; 5] = ["sky", "wheat", "leaf", "rose", "lilac"];
@@ -44,6 +43,7 @@ pub(crate) struct PageSource<'a> {
     pub(crate) view: &'a TillView,
     pub(crate) texts: ScreenTexts,
     pub(crate) board: &'a TileBoard,
+    pub(crate) product: &'a PluginFrame,
     pub(crate) now: DateTime<FixedOffset>,
     /// The command in flight has run for this long.
     pub(crate) busy: Option<Duration>,
@@ -62,14 +62,8 @@ impl PageSource<'_> {
         PageSource { texts, ..self }
     }
 
-    /// Writes an amount with its currency, if the till's records name one. No line breaks within it.
     fn price(&self, amount: impl Into<Price>) -> String {
-        let code = self.view.place.currency.as_deref();
-        let currency = code.and_then(|code| Country::all().iter().find_map(|country| country.currency(code)));
-        match self.texts.formats().zip(currency) {
-            Some((formats, currency)) => formats.money(amount, currency).replace(' ', "\u{A0}"),
-            None => self.texts.money(amount),
-        }
+        self.texts.price(&self.view.place, amount)
     }
 
     fn store_name(&self) -> String {
@@ -81,10 +75,8 @@ impl PageSource<'_> {
         self.view.place.till_name.clone().unwrap_or_else(numbered)
     }
 
-    /// Returns the address of an item's picture, relative to that of a screen.
     fn picture(&self, code: &str) -> Option<String> {
-        let version = self.board.pictures.get(code)?;
-        Some(with_query("picture", [("code", code), ("version", &version.to_string())]))
+        picture_address(&self.board.pictures, code)
     }
 
     fn tint(&self, group: Option<&str>) -> &'static str {
@@ -99,15 +91,6 @@ impl PageSource<'_> {
     fn action(&self, key: &str, action: CashierAction) -> TouchButton {
         self.button(key, &button::action_tap(action, ""))
     }
-}
-
-pub(super) fn icon(name: &str) -> String {
-    format!(r##"<svg class="icon" aria-hidden="true"><use href="#i-{name}"/></svg>"##)
-}
-
-/// Pages are written into a string, which cannot fail.
-fn html(page: &impl Template) -> String {
-    page.render().unwrap_or_default()
 }
 
 /// A refusal stays until it is dismissed, and a notice until the next action.
@@ -146,19 +129,27 @@ fn capitalised(text: &str) -> String {
 struct TillScreenPage {
     language: Language,
     stage: &'static str,
+    is_of_product: bool,
     title: String,
     bar: TopBar,
     banners: Vec<String>,
     work: String,
-    sheet: Option<TouchSheet>,
+    sheet: Option<String>,
     side: String,
 }
 
 fn till_page(source: &PageSource<'_>) -> String {
     let model = source.model();
     let stage = source.screen.stage(source.view);
-    let mut sheet = sheet::of_cashier(source, &model);
+    let page = source.product.page.as_ref();
+    let mut sheet = sheet::of_cashier(source, &model).or_else(|| product::sheet(source, page?));
     let mut message = TouchMessage::of_cashier(source, &model);
+    // A product's notice must not hide what the till has refused.
+    if let Some(own) = page.and_then(|page| product::message(source, page))
+        && (own.is_refusal || message.is_none())
+    {
+        message = Some(own);
+    }
     if let Some(sheet) = &mut sheet {
         sheet.message = message.take();
     }
@@ -167,14 +158,23 @@ fn till_page(source: &PageSource<'_>) -> String {
     let busy = Some(model.prompt.busy.clone()).filter(|busy| !busy.is_empty() && sheet.is_none());
     html(&TillScreenPage {
         language: source.texts.language(),
-        stage: if is_paying { "payment" } else { "sale" },
-        title: model.mode.clone(),
+        stage: page.map_or(if is_paying { "payment" } else { "sale" }, |page| page.stage),
+        is_of_product: page.is_some(),
+        title: page.map_or(&model.mode, |page| &page.title).clone(),
         bar: TopBar::new(source, &model),
-        banners: training.into_iter().chain(model.banner.clone()).collect(),
-        work: if is_paying { payment::work(source) } else { sale::work(source, busy) },
-        sheet,
+        banners: training.into_iter().chain(source.product.banners.clone()).chain(model.banner.clone()).collect(),
+        work: match page {
+            Some(page) => product::work(source, page),
+            None if is_paying => payment::work(source),
+            None => sale::work(source, busy),
+        },
+        sheet: sheet.as_ref().map(html).or_else(|| product::own_sheet(page?)),
         // A message stands above the total, where it moves no tile and no key from under a finger.
-        side: if is_paying { payment::side(source, message) } else { sale::side(source, message) },
+        side: match page {
+            Some(page) => product::side(page, message),
+            None if is_paying => payment::side(source, message),
+            None => sale::side(source, message),
+        },
     })
 }
 

@@ -9,12 +9,12 @@ use askama::Template;
 use domain::ids::TillId;
 use messages::v1::machines::{PairedScreen, ScreenRole};
 use serde::Deserialize;
+use tui::touch::icon;
 use web::body::FormBody;
 use web::channel::TRUST_PAGE;
 use web::http_error::{HttpError, HttpResult};
 use web::texts::Language;
 
-use super::pages::icon;
 use super::{TouchAuthority, TouchSite, TouchTill, assets, camera, socket};
 use crate::texts::ScreenTexts;
 

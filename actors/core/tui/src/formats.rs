@@ -61,6 +61,16 @@ impl ScreenFormats {
         self.grouped(&money.into().to_string())
     }
 
+    /// Writes an amount with its currency, if the till's records name one. No line breaks within it.
+    pub fn price(&self, place: &PlaceShown, amount: impl Into<Price>) -> String {
+        let code = place.currency.as_deref();
+        let currency = code.and_then(|code| Country::all().iter().find_map(|country| country.currency(code)));
+        match self.formats.zip(currency) {
+            Some((formats, currency)) => formats.money(amount, currency).replace(' ', "\u{A0}"),
+            None => self.money(amount),
+        }
+    }
+
     pub fn quantity(&self, quantity: Quantity) -> String {
         self.grouped(&quantity.to_string())
     }

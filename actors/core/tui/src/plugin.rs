@@ -14,6 +14,8 @@ use web::texts::Language;
 
 use crate::input::{CommandFailure, ScreenEffect, ScreenInput};
 use crate::model::ViewModel;
+use crate::tap::ScreenTap;
+use crate::touch::TouchPlugin;
 
 /// A burst that is shorter than this was typed by a quick hand.
 const BARCODE_CHARS_MIN: usize = 8;
@@ -26,6 +28,8 @@ pub type PluginFactory = Arc<dyn Fn(Language) -> Box<dyn ScreenPlugin> + Send + 
 pub enum PluginEffect {
     /// The input is for the host.
     Pass(ScreenInput),
+    /// The tap that [`TouchPlugin::on_tap`] was given is for the host.
+    PassTap(ScreenTap),
     /// The burst was no barcode, so it comes again as single keys and Enter.
     Retype(String),
     Send(TillCommand),
@@ -50,6 +54,10 @@ pub trait ScreenPlugin {
     ) -> Option<ScreenEffect>;
     /// Adds to the host's view-model, or covers it.
     fn present(&mut self, host: &dyn ScreenHost, till: &TillView, now: DateTime<FixedOffset>, model: &mut ViewModel);
+    /// Without touch pages, a browser shows only the cashier's screen, and the plugin sees none of its inputs.
+    fn touch(&mut self) -> Option<&mut dyn TouchPlugin> {
+        None
+    }
 }
 
 /// A plugin knows this much of the cashier's screen.
@@ -64,6 +72,12 @@ pub trait ScreenHost {
     /// Puts the change and the notices away.
     fn clear_notices(&mut self);
     fn open_payment(&mut self);
+    /// A browser has the till, and not the terminal.
+    fn is_touched(&self) -> bool;
+    /// Closes whatever the cashier may simply walk away from. A question of the till stays.
+    fn close_dialogs(&mut self, till: &TillView);
+    /// Pays all that is due by card, as the button of the open payment does.
+    fn pay_by_card(&mut self, till: &TillView) -> Option<ScreenEffect>;
     /// Returns the sale whose lines are being chosen for a return.
     fn returned_sale(&self) -> Option<&Receipt>;
     /// Chooses lines of that sale. Returns false if none of them is left.

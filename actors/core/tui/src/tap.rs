@@ -65,6 +65,8 @@ pub enum ScreenTap {
     Attend(AttendantTask),
     /// The attendant hands the till back to the customers.
     SelfService,
+    /// Only the product's own screen knows what it means.
+    Product(serde_json::Value),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -11,6 +11,8 @@ use messages::v1::view::TillView;
 use tui::input::ScreenInput;
 use tui::key::KeyCode;
 use tui::model::ViewModel;
+use tui::plugin::PluginEffect;
+use tui::touch::PluginFrame;
 
 use super::{INPUTS_MAX, ScreenSession, disarm};
 use crate::screen::AttendantDecision;
@@ -140,6 +142,17 @@ impl ScreenSession {
         Ok(())
     }
 
+    /// A product's screen sees a browser's inputs only if it has touch pages, and never at a self-checkout.
+    pub(super) fn offer_to_touch_plugin(&mut self, view: &TillView, input: ScreenInput) -> Option<PluginEffect> {
+        let Some(plugin) = self.plugin.as_mut().filter(|_| self.screen.kiosk.is_none()) else {
+            return Some(PluginEffect::Pass(input));
+        };
+        let Some(pages) = plugin.touch() else { return Some(PluginEffect::Pass(input)) };
+        let ScreenInput::Tap(seen) = input else { return plugin.on_input(&mut self.screen, view, input) };
+        self.screen.touch.product_scene = pages.scene(view);
+        if self.screen.is_meant(view, &seen) { pages.on_tap(&mut self.screen, view, seen.tap) } else { None }
+    }
+
     fn is_idle(&self) -> bool {
         self.in_flight.is_none() && self.lookup.is_none() && self.inputs.is_empty()
     }
@@ -176,12 +189,20 @@ impl ScreenSession {
         if !touch.hub.is_watched() && self.screen.kiosk.is_none() {
             return;
         }
+        let mut product = PluginFrame::default();
+        if self.screen.touch.is_in_control
+            && self.screen.kiosk.is_none()
+            && let Some(pages) = self.plugin.as_mut().and_then(|plugin| plugin.touch())
+        {
+            self.screen.touch.product_scene = pages.scene(view);
+            product = pages.draw(view, now, &touch.board.pictures);
+        }
         let scene = self.screen.scene(view);
         let request =
             TileRequest { group: self.screen.touch.group.clone(), is_for_customer: self.screen.serves_customer() };
         touch.load_tiles(request);
         let texts = self.texts.at(&view.place).for_touch();
-        let state = PageSource { screen: &self.screen, view, texts, board: &touch.board, now, busy };
+        let state = PageSource { screen: &self.screen, view, texts, board: &touch.board, product: &product, now, busy };
         touch.hub.publish(pages::draw(&state, touch.controller.connection(), scene, touch.bells));
     }
 }

@@ -1,4 +1,4 @@
-//! The bar on top of the cashier's page: where the till is, its four places, its health, and who works at it.
+//! The bar on top of the cashier's page: where the till is, its places, its health, and who works at it.
 
 use askama::Template;
 use messages::v1::view::TillMode;
@@ -75,7 +75,8 @@ fn places(source: &PageSource<'_>) -> Vec<TouchButton> {
         is_free && !matches!(view.mode, TillMode::Locked | TillMode::WaitingForFiscal | TillMode::WaitingForTerminal);
     let place =
         |button: TouchButton, place, is_open: bool| button.class("").current_if(current == place).disabled_if(!is_open);
-    vec![
+    let mut places = source.product.places.clone();
+    let of_sale = [
         place(source.button("tap-sale", &ScreenTap::Home).icon("basket"), BarPlace::Sale, may_sell),
         place(
             source.button("tap-parked", &ScreenTap::Parked).icon("park").count(view.parked),
@@ -83,8 +84,12 @@ fn places(source: &PageSource<'_>) -> Vec<TouchButton> {
             may_sell,
         ),
         place(source.action("tap-returns", CashierAction::Return).icon("back"), BarPlace::Returns, may_sell),
-        place(source.action("tap-more", CashierAction::Menu).icon("menu"), BarPlace::More, has_menu),
-    ]
+    ];
+    if source.product.page.is_none() {
+        places.extend(of_sale);
+    }
+    places.push(place(source.action("tap-more", CashierAction::Menu).icon("menu"), BarPlace::More, has_menu));
+    places
 }
 
 /// Only what the till really watches has a light.

@@ -1,29 +1,9 @@
-//! A button of a touch page, with the tap that it sends.
+//! The taps that the cashier's buttons send.
 
-use askama::Template;
 use tui::tap::ScreenTap;
+pub(super) use tui::touch::tap_json;
 
-use super::icon;
 use crate::actions::{self, CashierAction};
-
-#[derive(Template)]
-#[template(path = "touch/button.html")]
-pub(super) struct TouchButton {
-    tap: String,
-    label: String,
-    class: &'static str,
-    icon: &'static str,
-    note: String,
-    sum: String,
-    count: String,
-    has_only_icon: bool,
-    is_current: bool,
-    is_disabled: bool,
-}
-
-pub(super) fn tap_json(tap: &ScreenTap) -> String {
-    serde_json::to_string(tap).expect("a tap has only texts and numbers")
-}
 
 pub(super) fn action_tap(action: CashierAction, argument: &str) -> ScreenTap {
     ScreenTap::Action { name: actions::of(action).name.to_owned(), argument: argument.to_owned() }
@@ -31,59 +11,4 @@ pub(super) fn action_tap(action: CashierAction, argument: &str) -> ScreenTap {
 
 pub(super) fn key_tap(name: &str) -> ScreenTap {
     ScreenTap::Key(name.to_owned())
-}
-
-impl TouchButton {
-    pub(super) fn new(label: String, tap: &ScreenTap) -> TouchButton {
-        TouchButton {
-            tap: tap_json(tap),
-            label,
-            class: "btn tall",
-            icon: "",
-            note: String::new(),
-            sum: String::new(),
-            count: String::new(),
-            has_only_icon: false,
-            is_current: false,
-            is_disabled: false,
-        }
-    }
-
-    pub(super) fn class(self, class: &'static str) -> TouchButton {
-        TouchButton { class, ..self }
-    }
-
-    /// It is the safe or the usual answer.
-    pub(super) fn dark(self) -> TouchButton {
-        self.class("btn tall dark")
-    }
-
-    pub(super) fn icon(self, icon: &'static str) -> TouchButton {
-        TouchButton { icon, ..self }
-    }
-
-    /// Only screen readers get the label.
-    pub(super) fn only_icon(self) -> TouchButton {
-        TouchButton { has_only_icon: true, class: "btn square", ..self }
-    }
-
-    pub(super) fn note(self, note: String) -> TouchButton {
-        TouchButton { note, ..self }
-    }
-
-    pub(super) fn sum(self, sum: String) -> TouchButton {
-        TouchButton { sum, ..self }
-    }
-
-    pub(super) fn count(self, count: u32) -> TouchButton {
-        TouchButton { count: if count > 0 { count.to_string() } else { String::new() }, ..self }
-    }
-
-    pub(super) fn current_if(self, is_current: bool) -> TouchButton {
-        TouchButton { is_current, ..self }
-    }
-
-    pub(super) fn disabled_if(self, is_disabled: bool) -> TouchButton {
-        TouchButton { is_disabled: self.is_disabled || is_disabled, ..self }
-    }
 }

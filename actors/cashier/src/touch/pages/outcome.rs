@@ -54,7 +54,7 @@ pub(super) fn paid(source: &PageSource<'_>, model: &ViewModel) -> Option<TouchSh
 
     let wants_mail = screen.touch.closed_delivery == ReceiptDelivery::Mail && screen.notice.is_none();
     let mail = source.action("tap-mail", CashierAction::Mail).icon("mail");
-    let next = source.button("tap-next-sale", &ScreenTap::Home);
+    let next = source.button(if source.product.page.is_some() { "tap-ok" } else { "tap-next-sale" }, &ScreenTap::Home);
     let ways = vec![
         source.action("tap-copy", CashierAction::Copy).icon("printer"),
         if wants_mail { mail.dark() } else { mail },

@@ -128,7 +128,7 @@ pub(super) fn work(source: &PageSource<'_>) -> String {
     let back = source.action("tap-back-to-sale", CashierAction::ToReceipt).icon("left");
     html(&PaymentWork {
         texts: *texts,
-        back: back.disabled_if(view.mode != TillMode::Selling),
+        back: source.product.way_back.clone().unwrap_or(back).disabled_if(view.mode != TillMode::Selling),
         due_label: texts.tr(if gives_back { "tap-to-give-back" } else { "tap-left-to-pay" }),
         due: source.price(refund.unwrap_or(view.due)),
         settled: is_settled(view)
