@@ -21,6 +21,11 @@ pub struct NotHours {
 }
 
 impl Hours {
+    /// Returns whether `time` is in the part of the hours that has run past midnight.
+    pub fn began_the_day_before(self, time: NaiveTime) -> bool {
+        self.contain(time) && time.num_seconds_from_midnight() / 60 < u32::from(self.from_minute)
+    }
+
     pub fn contain(self, time: NaiveTime) -> bool {
         let minute = u16::try_from(time.num_seconds_from_midnight() / 60).unwrap_or(u16::MAX);
         if self.from_minute < self.until_minute {
