@@ -40,8 +40,11 @@ fn a_pre_bill_shows_the_taxes_that_the_till_adds_to_dishes_and_service() {
         let dish = Item { price: money("100.00").into(), tax_class, ..dishes[0].clone() };
         cafe.chain.put_items(vec![dish]).await.expect("the dish");
         cafe.chain.settle_catalogue(&cafe.store, TillId(1), PATIENCE).await.expect("they arrive");
-        cafe.sees(1, "the classes", |view| view.menu.added_tax.is_some() && view.menu.dishes[0].tax_class.is_some())
-            .await;
+        cafe.sees(1, "the classes", |view| {
+            view.menu.pricing.as_ref().is_some_and(|rules| !rules.tax.classes.is_empty())
+                && view.menu.dishes[0].tax_class.is_some()
+        })
+        .await;
 
         let admin = Visitor::admin(&cafe).await;
         let form =
@@ -55,8 +58,7 @@ fn a_pre_bill_shows_the_taxes_that_the_till_adds_to_dishes_and_service() {
         let order = cafe.seat(1, "5").await;
         cafe.send(1, order, &["0"]).await;
         let open = cafe.order(1, order);
-        let slip =
-            bill::pre_bill(&open.head, &open.checks[0], &cafe.view(1).menu, &restaurant::localizer(Language::En));
+        let slip = bill::pre_bill(&open.head, &open.checks[0], &restaurant::localizer(Language::En));
         let rows: Vec<String> = slip.rows.iter().map(|(left, right)| format!("{left} {right}")).collect();
         let foot = ["Subtotal 110.00", "GST 5 % 5.50", "QST 9.975 % 9.98", "TOTAL 125.48"];
         assert!(rows.windows(foot.len()).any(|rows| rows == foot), "{rows:#?}");

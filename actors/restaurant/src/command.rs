@@ -2,17 +2,22 @@
 
 use actix::Message;
 use chrono::NaiveDate;
+use domain::dish::DishRole;
 use domain::ids::{ItemCode, ReceiptId};
 use domain::money::Money;
 use domain::quantity::Quantity;
+use domain::receipt::off::OffBy;
+use domain::tender::TenderKind;
 use messages::v1::kitchen::{Decision, KitchenTicketId, OrderKind};
+use messages::v1::receipt::{Receipt, ReceiptLine};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use web::texts::Language;
 
 use crate::menu::DishChoice;
-use crate::order::{CheckId, LineId, LinePick, OrderHead, OrderId};
+use crate::order::{CheckId, GuestDetails, LineId, LinePick, OrderHead, OrderId};
 use crate::order_error::OrderError;
+use crate::portion::PricedModifier;
 
 /// Sender: a waiter's screen, to its desk; a page, to the server. Answer: the order that an `Open` led to. Repeat: yes
 /// at the server, which carries an id out once; no at a desk.
@@ -79,6 +84,44 @@ pub enum OrderCommand {
         reason: String,
         is_wasted: bool,
     },
+    /// Give portions another seat or course or, with `choice`, other modifiers and notes. The dish stays the same.
+    Change {
+        picks: Vec<LinePick>,
+        choice: Option<DishChoice>,
+        seat: u8,
+        course: u8,
+    },
+    /// Divide one portion into an equal share for each of two to ten `seats`. The portion is sent first.
+    Share {
+        line: LineId,
+        seats: Vec<u8>,
+    },
+    /// Join all shares of a portion on the check of this one.
+    Unshare {
+        line: LineId,
+    },
+    /// Give portions free. They stay on the receipt, and so leave the stock.
+    Comp {
+        picks: Vec<LinePick>,
+        reason: String,
+    },
+    /// Take a sum off the check, in place of an earlier one; zero takes it back.
+    SumOff {
+        check: CheckId,
+        amount: Money,
+        reason: String,
+    },
+    /// Write off whatever of the check is not paid.
+    WalkOut {
+        check: CheckId,
+        reason: String,
+    },
+    Describe {
+        order: OrderId,
+        guest: GuestDetails,
+    },
+    /// Dishes were sold on the cashier's screen, and must be made and counted. Never refused.
+    SellDirectly(Box<DirectSale>),
     /// Tell the kitchen what it does not know yet, except for held courses.
     Send {
         order: OrderId,
@@ -145,11 +188,13 @@ pub enum OrderCommand {
     },
     /// The receipt is closed. Never refused.
     Settle(Box<CheckPayment>),
-    /// A tip is credited to the order's waiter or, without an order, to the sender. It is not revenue.
+    /// A tip is credited to the order's waiter or, without an order, to `waiter` or the sender. It is not revenue.
     Tip {
         order: Option<OrderId>,
         amount: Money,
         is_by_card: bool,
+        #[serde(default)]
+        waiter: Option<String>,
     },
     /// `left` is in portions; `None` takes the item off the stop list.
     Stop {
@@ -177,6 +222,12 @@ pub struct CheckHold {
     pub parts: usize,
     pub lines: Vec<LinePick>,
     pub is_pinned: bool,
+    /// These are the first lines of the receipt, as reports will name them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub rows: Vec<SoldDish>,
+    /// The rows have this much of a waiter's discounts.
+    #[serde(default)]
+    pub discount: Money,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -185,6 +236,37 @@ pub struct CheckPayment {
     pub business_day: NaiveDate,
     /// The lines of the receipt, so that reports agree with it to the penny.
     pub sold: Vec<SoldDish>,
+    /// They add up to the receipt: the change is already taken off. Earlier tills send none.
+    #[serde(default)]
+    pub tenders: Vec<PaidTender>,
+    /// It was charged on top, and belongs to the order's waiter.
+    #[serde(default)]
+    pub card_tip: Money,
+    /// This is the number of the operator who took the money.
+    #[serde(default)]
+    pub cashier: String,
+    /// The cashier has given this on the payment screen.
+    #[serde(default)]
+    pub discount: Money,
+    #[serde(default)]
+    pub discount_reason: String,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PaidTender {
+    pub tender: TenderKind,
+    pub amount: Money,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DirectSale {
+    pub receipt: ReceiptId,
+    /// The kitchen calls the guest by the receipt's number.
+    pub number: String,
+    pub business_day: NaiveDate,
+    pub dishes: Vec<SoldDish>,
+    /// The receipt also pays a check, whose payment has all its lines.
+    pub is_reported: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -193,6 +275,88 @@ pub struct SoldDish {
     pub name: String,
     pub quantity: Quantity,
     pub amount: Money,
+    /// Earlier tills call every line a dish, and put its modifiers into its name.
+    #[serde(default)]
+    pub role: DishRole,
+    /// A part or a modifier belongs to this dish.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub dish: Option<ItemCode>,
+    /// A dish lists all that was chosen for one portion, also what has a line of its own.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub modifiers: Vec<PricedModifier>,
+}
+
+impl CheckHold {
+    /// Holds a whole check.
+    pub(crate) fn new(receipt: ReceiptId, head: OrderHead, check: CheckId, lines: Vec<LinePick>) -> CheckHold {
+        CheckHold {
+            receipt,
+            head,
+            check,
+            part: 0,
+            parts: 1,
+            lines,
+            is_pinned: false,
+            rows: Vec::new(),
+            discount: Money::ZERO,
+        }
+    }
+}
+
+impl CheckPayment {
+    pub(crate) fn new(hold: CheckHold, business_day: NaiveDate, sold: Vec<SoldDish>) -> CheckPayment {
+        CheckPayment {
+            hold,
+            business_day,
+            sold,
+            tenders: Vec::new(),
+            card_tip: Money::ZERO,
+            cashier: String::new(),
+            discount: Money::ZERO,
+            discount_reason: String::new(),
+        }
+    }
+
+    pub(crate) fn of_receipt(mut hold: CheckHold, receipt: &Receipt) -> CheckPayment {
+        let rows = std::mem::take(&mut hold.rows);
+        let lines = || receipt.lines.iter().filter(|line| !line.voided);
+        let sold = |line: &ReceiptLine| match rows.get(line.line as usize - 1).filter(|row| row.code == line.code) {
+            Some(row) => SoldDish { amount: line.amount, ..row.clone() },
+            None => SoldDish::of_line(line),
+        };
+        let mut change = receipt.change;
+        let mut tenders = Vec::new();
+        for paid in &receipt.tenders {
+            let back = if paid.tender == TenderKind::Cash { change.min(paid.amount) } else { Money::ZERO };
+            change -= back;
+            tenders.push(PaidTender { tender: paid.tender, amount: paid.amount - back });
+        }
+        let by_hand: Money =
+            lines().flat_map(|line| &line.off).filter(|off| off.by == OffBy::Hand).map(|off| off.amount).sum();
+        let reasons = receipt.discounts.iter().map(|discount| discount.reason.as_str());
+        CheckPayment {
+            tenders,
+            card_tip: receipt.tips(),
+            cashier: receipt.operator.0.clone(),
+            discount: if receipt.discounts.is_empty() { Money::ZERO } else { by_hand - hold.discount },
+            discount_reason: Vec::from_iter(reasons.filter(|reason| !reason.is_empty())).join(", "),
+            ..CheckPayment::new(hold, receipt.business_day, lines().map(sold).collect())
+        }
+    }
+}
+
+impl SoldDish {
+    pub(crate) fn of_line(line: &ReceiptLine) -> SoldDish {
+        SoldDish {
+            code: line.code.clone(),
+            name: line.name.clone(),
+            quantity: line.quantity,
+            amount: line.amount,
+            role: DishRole::Dish,
+            dish: None,
+            modifiers: Vec::new(),
+        }
+    }
 }
 
 /// Sender: a waiter's screen, to its desk. Answer: none; the board shows what followed. Repeat: no.

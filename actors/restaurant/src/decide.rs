@@ -1,5 +1,7 @@
 //! The rules: from a request to its events. Pure, and the same at the server and at a till.
 
+mod changes;
+mod direct_sale;
 mod lines;
 mod moves;
 mod payment;
@@ -18,10 +20,12 @@ use crate::command::{OrderCommand, Request};
 use crate::event::{Destination, IncidentKind, OrderEvent, OrderFact, OrderIncident};
 use crate::floor::Floor;
 use crate::menu::Menu;
-use crate::order::{Check, CheckId, LineTerms, Order, OrderHead, OrderId, derived};
+use crate::order::{Check, CheckId, GuestDetails, LineTerms, Order, OrderHead, OrderId, derived};
 use crate::order_error::OrderError;
 
 const ORDERS_MAX: usize = 1_000;
+/// This is added to the numbers of orders where tables have taken the usual ones.
+const SPARE_NUMBERS: u64 = 9_000;
 const GUESTS_MAX: u32 = 99;
 const STOCK_MAX: u32 = 99_999;
 /// A note or a reason has at most this many characters.
@@ -52,7 +56,7 @@ impl<'a> DecisionDraft<'a> {
         DecisionDraft {
             floor: floor.clone(),
             context,
-            fact: OrderFact { id, at: context.at, waiter: waiter.to_owned(), events: Vec::new() },
+            fact: OrderFact { id, at: context.at, waiter: waiter.to_owned(), events: Vec::new(), till: context.till },
         }
     }
 
@@ -77,10 +81,7 @@ impl<'a> DecisionDraft<'a> {
 
     /// Returns the terms that a new check of the order begins with.
     fn terms(&self, head: &OrderHead) -> LineTerms {
-        LineTerms {
-            discount_hundredths: 0,
-            service: if head.kind == OrderKind::Table { self.context.menu.service } else { None },
-        }
+        LineTerms { service: self.context.menu.service_for(head), ..LineTerms::default() }
     }
 
     /// Chooses the check `wanted` if it is open, else the first open one, else a new one.
@@ -110,24 +111,38 @@ impl<'a> DecisionDraft<'a> {
             return Err(OrderError::TooManyOrders);
         }
 
-        let id = OrderId(self.fact.id);
-        let home = self.context.till;
-        let waiter = self.fact.waiter.clone();
-        let head =
-            OrderHead { id, number: self.next_number(), kind, table, guests, waiter, home, opened: self.context.at };
-        let check = CheckId(derived(id.0, "check"));
-        let terms = self.terms(&head);
-        self.push(OrderEvent::Opened(Destination { head, check, terms }));
+        let to = self.new_order(kind, table, guests);
+        let id = to.head.id;
+        self.push(OrderEvent::Opened(to));
         Ok(id)
     }
 
-    /// Each till has a hundred numbers of its own, so that it needs no server for them. Numbers in use are skipped.
+    fn new_order(&self, kind: OrderKind, table: Option<String>, guests: u8) -> Destination {
+        let head = OrderHead {
+            id: OrderId(self.fact.id),
+            number: self.next_number(),
+            kind,
+            table,
+            guests,
+            waiter: self.fact.waiter.clone(),
+            home: self.context.till,
+            opened: self.context.at,
+            guest: GuestDetails::default(),
+        };
+        Destination { check: CheckId(derived(self.fact.id, "check")), terms: self.terms(&head), head }
+    }
+
+    /// Each till has a hundred numbers of its own, so that it needs no server for them. Numbers in use are skipped,
+    /// and so are those of tables.
     fn next_number(&self) -> u64 {
         let till = self.context.till.map_or(0, |till| till.0);
         let last = self.floor.counts.numbers.get(&till).map_or(0, |last| last % 100);
         let next = |step: u64| u64::from(till) * 100 + (last + step) % 99 + 1;
-        let is_free = |number: &u64| self.floor.orders.values().all(|order| order.head.number != *number);
-        (0..99).map(next).find(is_free).unwrap_or(next(0))
+        let is_free = |number: &u64| {
+            self.context.menu.table(&number.to_string()).is_none()
+                && self.floor.orders.values().all(|order| order.head.number != *number)
+        };
+        (0..99).map(next).chain((0..99).map(|step| SPARE_NUMBERS + next(step))).find(is_free).unwrap_or(next(0))
     }
 
     fn close(&mut self, order: OrderId) -> Result<(), OrderError> {
@@ -138,18 +153,17 @@ impl<'a> DecisionDraft<'a> {
         Ok(())
     }
 
-    fn set_guests(&mut self, order: OrderId, guests: u8) -> Result<(), OrderError> {
-        self.order(order)?;
-        require_number(guests.into(), GUESTS_MAX)?;
-        self.push(OrderEvent::Guests { order, guests });
-        Ok(())
-    }
-
-    fn set_kind(&mut self, order: OrderId, kind: OrderKind) -> Result<(), OrderError> {
-        if self.order(order)?.head.table.is_some() {
-            return Err(OrderError::Changed);
+    fn adopt(&mut self, id: OrderId) -> Result<(), OrderError> {
+        let order = self.order(id)?;
+        if order.head.waiter != self.fact.waiter && order.lines().any(|line| line.sent > 0) {
+            let reason = format!("{} → {}", order.head.waiter, self.fact.waiter);
+            self.push(OrderEvent::Noted(OrderIncident {
+                amount: order.total(),
+                reason,
+                ..OrderIncident::at(IncidentKind::TakenOver, &order.head)
+            }));
         }
-        self.push(OrderEvent::Seated { order, kind, table: None });
+        self.push(OrderEvent::Adopted { order: id, waiter: self.fact.waiter.clone() });
         Ok(())
     }
 
@@ -163,18 +177,24 @@ impl<'a> DecisionDraft<'a> {
         let order = self.order(id)?;
         let till = self.context.till.ok_or(OrderError::Changed)?;
         let incident =
-            OrderIncident { amount: order.total(), ..OrderIncident::new(IncidentKind::TakenOver, order.head.place()) };
+            OrderIncident { amount: order.total(), ..OrderIncident::at(IncidentKind::TakenOver, &order.head) };
         self.push(OrderEvent::TakenOver { order: id, till });
         self.push(OrderEvent::Noted(incident));
         Ok(())
     }
 
-    fn tip(&mut self, order: Option<OrderId>, amount: Money, is_by_card: bool) -> Result<(), OrderError> {
+    fn tip(
+        &mut self,
+        order: Option<OrderId>,
+        waiter: Option<&String>,
+        amount: Money,
+        is_by_card: bool,
+    ) -> Result<(), OrderError> {
         if !amount.is_positive() || amount > AMOUNT_MAX {
             return Err(OrderError::BadAmount);
         }
         let order = order.map(|id| self.order(id)).transpose()?;
-        let waiter = order.map_or(&self.fact.waiter, |order| &order.head.waiter).clone();
+        let waiter = order.map_or(waiter.unwrap_or(&self.fact.waiter), |order| &order.head.waiter).clone();
         let place = order.map(|order| order.head.place()).unwrap_or_default();
         self.push(OrderEvent::Tipped { waiter, place, amount, is_by_card });
         Ok(())
@@ -201,9 +221,17 @@ impl<'a> DecisionDraft<'a> {
             OrderCommand::Guests { order, guests } => self.set_guests(*order, *guests)?,
             OrderCommand::Takeaway { order, is_takeaway: true } => self.set_kind(*order, OrderKind::Takeaway)?,
             OrderCommand::Takeaway { order, is_takeaway: false } => self.set_kind(*order, OrderKind::Counter)?,
-            OrderCommand::Adopt { order } => {
-                self.push(OrderEvent::Adopted { order: self.order(*order)?.head.id, waiter: self.fact.waiter.clone() });
+            OrderCommand::Adopt { order } => self.adopt(*order)?,
+            OrderCommand::Describe { order, guest } => self.describe(*order, guest)?,
+            OrderCommand::Change { picks, choice, seat, course } => {
+                self.change(picks, choice.as_ref(), *seat, *course)?
             }
+            OrderCommand::Share { line, seats } => self.share(*line, seats)?,
+            OrderCommand::Unshare { line } => self.unshare(*line)?,
+            OrderCommand::Comp { picks, reason } => self.comp(picks, reason)?,
+            OrderCommand::SumOff { check, amount, reason } => self.take_sum_off(*check, *amount, reason)?,
+            OrderCommand::WalkOut { check, reason } => self.walk_out(*check, reason)?,
+            OrderCommand::SellDirectly(sale) => self.sell_directly(sale),
             OrderCommand::Add { order, check, choice, count, seat, course } => {
                 self.add(self.destination(self.order(*order)?, *check), choice, *count, *seat, *course)?;
             }
@@ -232,7 +260,9 @@ impl<'a> DecisionDraft<'a> {
             OrderCommand::Pin { receipt } => self.pin(*receipt)?,
             OrderCommand::Release { receipt } => self.release(*receipt),
             OrderCommand::Settle(payment) => self.settle(payment),
-            OrderCommand::Tip { order, amount, is_by_card } => self.tip(*order, *amount, *is_by_card)?,
+            OrderCommand::Tip { order, amount, is_by_card, waiter } => {
+                self.tip(*order, waiter.as_ref(), *amount, *is_by_card)?
+            }
             OrderCommand::Stop { item, left } => self.change_stop_list(item, *left)?,
         }
         Ok(None)

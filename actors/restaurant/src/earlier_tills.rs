@@ -3,6 +3,7 @@
 //! Such a till hashes the menu as it has read it. If it has skipped a field, or cannot read a rate, it never agrees with
 //! its server and goes on alone with its old menu. So it gets a menu of its own, and no order that it would tax wrongly.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use domain::stand_in::is_known_rate;
@@ -10,7 +11,7 @@ use uuid::Uuid;
 
 use crate::menu::{Dish, Menu};
 use crate::order::{Order, OrderLine};
-use crate::setup::ServiceCharge;
+use crate::setup::{Room, ServiceCharge};
 use crate::wire::version;
 
 /// The part of a menu that earlier tills can sell.
@@ -26,10 +27,18 @@ impl EarlierMenu {
         // Any dish may come to a table, where the service is charged on it.
         let is_known = |dish: &&Dish| is_service_known && dish.tax_class.is_none() && is_known_rate(dish.vat);
         let earlier = Menu {
-            dishes: menu.dishes.iter().filter(is_known).cloned().collect(),
+            dishes: menu
+                .dishes
+                .iter()
+                .filter(is_known)
+                .map(|dish| Dish { dining: BTreeMap::new(), traits: None, ..dish.clone() })
+                .collect(),
             groups: menu.groups.clone(),
-            rooms: menu.rooms.clone(),
-            service: if is_service_known { menu.service } else { None },
+            rooms: menu.rooms.iter().map(|room| Room { plan: BTreeMap::new(), ..room.clone() }).collect(),
+            service: menu
+                .service
+                .filter(|_| is_service_known)
+                .map(|charge| ServiceCharge { is_before_discounts: false, ..charge }),
             ..Menu::default()
         };
         EarlierMenu { version: version(&earlier), menu: Arc::new(earlier) }
@@ -43,7 +52,10 @@ pub(crate) fn can_serve(order: &Order, menu: &Menu) -> bool {
 }
 
 fn is_known_line(line: &OrderLine, menu: &Menu) -> bool {
-    line.portion.tax_class.is_none() && is_known_rate(line.portion.vat) && is_known_service(line.terms.service, menu)
+    line.share.is_none()
+        && line.portion.tax_class.is_none()
+        && is_known_rate(line.portion.vat)
+        && is_known_service(line.terms.service, menu)
 }
 
 fn is_known_service(service: Option<ServiceCharge>, menu: &Menu) -> bool {

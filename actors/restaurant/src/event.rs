@@ -2,14 +2,20 @@
 //! with defaults.
 
 use chrono::{DateTime, FixedOffset};
+use domain::dish::DishRole;
 use domain::ids::{ItemCode, ReceiptId, TillId};
 use domain::money::Money;
+use domain::quantity::Quantity;
 use messages::v1::kitchen::{KitchenTicket, KitchenTicketId, OrderKind};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
+use crate::bill::BillRow;
 use crate::command::CheckPayment;
-use crate::order::{CheckId, LineId, LinePick, LineTerms, OrderHead, OrderId, OrderLine, PaymentClaim};
+use crate::order::{
+    CheckId, GuestDetails, LineId, LinePick, LineTerms, OrderHead, OrderId, OrderLine, PaymentClaim, times,
+};
+use crate::portion::Portion;
 use crate::setup::ServiceCharge;
 
 /// The events of one command.
@@ -20,6 +26,9 @@ pub struct OrderFact {
     pub at: DateTime<FixedOffset>,
     pub waiter: String,
     pub events: Vec<OrderEvent>,
+    /// It is `None` for a phone or a page.
+    #[serde(default)]
+    pub till: Option<TillId>,
 }
 
 /// Lines go to this check. If it is locked or gone when the event arrives, they go to another one and are never lost.
@@ -112,6 +121,58 @@ pub enum OrderEvent {
         left: Option<u32>,
     },
     Noted(OrderIncident),
+    Described {
+        order: OrderId,
+        guest: GuestDetails,
+    },
+    /// `split` names the changed portions if others stay as they are.
+    Changed {
+        pick: LinePick,
+        split: LineId,
+        change: Box<LineChange>,
+    },
+    /// One portion of the line becomes a share for each seat. Their ids follow from `whole`.
+    Shared {
+        line: LineId,
+        whole: LineId,
+        seats: Vec<u8>,
+    },
+    Unshared(LineId),
+    SumTakenOff {
+        check: CheckId,
+        amount: Money,
+    },
+    WrittenOff {
+        order: OrderId,
+        check: CheckId,
+        lines: Vec<LinePick>,
+    },
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LineChange {
+    pub portion: Portion,
+    pub seat: u8,
+    pub course: u8,
+    pub is_free: bool,
+    /// These tell the kitchen of it.
+    pub tickets: Vec<KitchenTicketId>,
+    /// It counts towards the order's limit of voids.
+    pub voided: Money,
+}
+
+impl LineChange {
+    /// Returns the change that leaves the line as it is.
+    pub(crate) fn none(line: &OrderLine) -> LineChange {
+        LineChange {
+            portion: line.portion.clone(),
+            seat: line.seat,
+            course: line.course,
+            is_free: line.terms.is_free,
+            tickets: Vec::new(),
+            voided: Money::ZERO,
+        }
+    }
 }
 
 /// Names a line in an incident, should it be gone when its event arrives.
@@ -141,6 +202,27 @@ pub struct OrderIncident {
     pub count: u32,
     pub amount: Money,
     pub reason: String,
+    /// They were made and will be on no receipt, so they must be written off.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub goods: Vec<IncidentGoods>,
+    /// The order belongs to this waiter, who need not be the one that acted.
+    #[serde(default)]
+    pub table_waiter: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct IncidentGoods {
+    pub code: ItemCode,
+    pub name: String,
+    pub quantity: Quantity,
+    pub role: DishRole,
+    pub quantity_before: Quantity,
+}
+
+impl IncidentGoods {
+    pub(crate) fn of(BillRow { item, quantity, quantity_before, .. }: BillRow<'_>) -> IncidentGoods {
+        IncidentGoods { code: item.code, name: item.name, quantity, role: item.role, quantity_before }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -161,10 +243,45 @@ pub enum IncidentKind {
     Unbilled,
     /// A till without its server voided something that was gone, or being paid, by then.
     VoidMissed,
+    Comp,
+    /// Dishes that were sent went to another order or table, which the reason names.
+    Moved,
+    WalkOut,
 }
 
 impl OrderIncident {
     pub(crate) fn new(kind: IncidentKind, place: String) -> OrderIncident {
-        OrderIncident { kind, place, name: String::new(), count: 0, amount: Money::ZERO, reason: String::new() }
+        OrderIncident {
+            kind,
+            place,
+            name: String::new(),
+            count: 0,
+            amount: Money::ZERO,
+            reason: String::new(),
+            goods: Vec::new(),
+            table_waiter: String::new(),
+        }
+    }
+
+    pub(crate) fn at(kind: IncidentKind, head: &OrderHead) -> OrderIncident {
+        OrderIncident { table_waiter: head.waiter.clone(), ..OrderIncident::new(kind, head.place()) }
+    }
+
+    /// Its amount is the regular price of `count` portions.
+    pub(crate) fn of_portions(
+        kind: IncidentKind,
+        head: &OrderHead,
+        line: &OrderLine,
+        count: u32,
+        reason: &str,
+    ) -> OrderIncident {
+        let amount = if count == line.count { line.regular() } else { times(line.portion.price, count) };
+        OrderIncident {
+            name: line.portion.full_name(),
+            count,
+            amount,
+            reason: reason.to_owned(),
+            ..OrderIncident::at(kind, head)
+        }
     }
 }

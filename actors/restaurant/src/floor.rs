@@ -3,27 +3,30 @@
 //! An event may have been decided long ago on a till's old copy. Applying it therefore never fails: it does as much as
 //! still makes sense, loses no line, and reports the rest.
 
+mod changes;
 mod payment;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use domain::ids::{ItemCode, ReceiptId, TillId};
+use domain::money::Money;
 use messages::v1::kitchen::KitchenTicketId;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use crate::bill::reprice;
 use crate::event::{Destination, IncidentKind, LineLabel, OrderEvent, OrderIncident};
 use crate::order::{
-    Check, CheckId, CheckPart, LineId, LinePick, Order, OrderHead, OrderId, OrderLine, PaymentClaim, derived,
+    Check, CheckId, CheckPart, LineId, LinePick, Order, OrderHead, OrderId, OrderLine, PaymentClaim, derived, times,
 };
-use crate::setup::ServiceCharge;
+use crate::pricing::{PricingRules, reprice};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Floor {
     pub orders: BTreeMap<OrderId, Arc<Order>>,
     pub counts: FloorCounts,
+    /// These are the rules of the menu. They are not stored with the floor.
+    pub pricing: Option<Arc<PricingRules>>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -103,6 +106,18 @@ impl Floor {
         Some((check, index))
     }
 
+    /// Prices a check anew after what it holds has changed. Moving lines within an order must not lead here.
+    fn reprice(&mut self, check: CheckId) -> Option<()> {
+        let (order, _) = self.check(check)?;
+        self.reprice_order(order.head.id, Some(check))
+    }
+
+    fn reprice_order(&mut self, order: OrderId, changed: Option<CheckId>) -> Option<()> {
+        let rules = self.pricing.clone();
+        reprice(self.order_mut(order)?, changed, rules.as_deref());
+        Some(())
+    }
+
     /// `sequence` is the number of the event's command at the server.
     pub fn apply(&mut self, event: &OrderEvent, sequence: u64) -> Vec<OrderIncident> {
         match event {
@@ -151,11 +166,24 @@ impl Floor {
             OrderEvent::Fired { order, course } => {
                 let order = self.order_mut(*order)?;
                 order.fired = order.fired.max(*course);
+                for line in order.checks.iter_mut().flat_map(|check| &mut check.lines) {
+                    line.is_held &= line.course > *course;
+                }
             }
             OrderEvent::Told { line, by, tickets, .. } => self.mark_cancelled((*line, by.unsigned_abs()), tickets)?,
             OrderEvent::Ticketed(ticket) => self.order_mut(OrderId(ticket.order))?.tickets += 1,
-            OrderEvent::Discounted { check, hundredths } => self.check_mut(*check)?.set_discount(*hundredths),
-            OrderEvent::Charged { check, service } => self.check_mut(*check)?.set_service(*service),
+            OrderEvent::Discounted { check, hundredths } => {
+                self.change_terms(*check, |check| check.set_discount(*hundredths))?
+            }
+            OrderEvent::Charged { check, service } => self.change_terms(*check, |check| check.set_service(*service))?,
+            OrderEvent::SumTakenOff { check, amount } => {
+                self.change_terms(*check, |check| check.set_sum_off(*amount))?
+            }
+            OrderEvent::Described { order, guest } => self.order_mut(*order)?.head.guest.clone_from(guest),
+            OrderEvent::Changed { pick, split, change } => self.change_line(*pick, *split, change)?,
+            OrderEvent::Shared { line, whole, seats } => self.share(*line, *whole, seats)?,
+            OrderEvent::Unshared(line) => self.join_shares(*line)?,
+            OrderEvent::WrittenOff { order, check, lines } => self.write_off(*order, *check, lines),
             OrderEvent::Locked { check, lines, parts, is_prebilled } => {
                 self.lock(check, lines, *parts, *is_prebilled, sequence)?
             }
@@ -202,7 +230,8 @@ impl Floor {
     fn add(&mut self, to: &Destination, line: &OrderLine) -> Vec<OrderIncident> {
         let check = self.destination(to, line.id.seed());
         check.lines.push(line.clone());
-        reprice(&mut check.lines);
+        let check = check.id;
+        self.reprice_order(to.head.id, Some(check));
 
         let mut incidents = Vec::new();
         for item in &line.portion.uses {
@@ -245,6 +274,7 @@ impl Floor {
 
     /// Voids the portions wherever they are by now. Returns how many of them are gone or being paid.
     fn void_traced(&mut self, (id, wanted): LinePick) -> u32 {
+        self.join_shares_of(&[(id, wanted)]);
         let mut missed = wanted;
         for (line, count) in self.trace(&[(id, wanted)], |check| !check.has_money()) {
             if self.void((line, count)).is_some() {
@@ -259,11 +289,16 @@ impl Floor {
         let (check, index) = self.line_mut(id)?;
         let line = &mut check.lines[index];
         let unsent = count.min(line.count.saturating_sub(line.sent));
+        let voided = times(line.portion.price, count - unsent);
+        line.split_cost(count, line.count - count);
         line.count -= count;
         let uses = line.portion.uses.clone();
         check.lines.retain(|line| line.count > 0 || line.sent > 0);
-        reprice(&mut check.lines);
         check.unlock();
+        let check = check.id;
+        self.reprice(check);
+        let (order, _) = self.check(check)?;
+        self.order_mut(order.head.id)?.voided += voided;
 
         for item in uses {
             self.counts.stop_list.entry(item).and_modify(|stock| stock.left = (stock.left + unsent).min(stock.most));
@@ -278,22 +313,25 @@ impl Floor {
         if count >= line.count {
             return Some(check.lines.remove(index));
         }
+        let taken = line.split_cost(count, line.count - count);
         let sent = line.sent.min(count);
         line.count -= count;
         line.sent -= sent;
-        let sums = line.sums.split_off(count, line.count);
-        Some(OrderLine { id: split, count, sent, sums, ..line.clone() })
+        Some(OrderLine { id: split, count, sent, ..taken })
     }
 
     fn relocate(&mut self, pick: LinePick, split: LineId, to: &Destination, seats: u8, sequence: u64) -> Option<()> {
         let (id, _) = pick;
-        let FoundLine { order: from, check, .. } = self.line(id)?;
+        let FoundLine { order: from, check, line } = self.line(id)?;
+        let was_held = from.holds(line);
+        let voided = from.voided;
         let mut homes = from.former_homes.clone();
         let home = from.head.home;
         let from = from.head.id;
         let check = check.id;
 
         let mut line = self.take(pick, split)?;
+        line.is_held |= was_held && from != to.head.id;
         if line.seat != 0 {
             line.seat = line.seat.saturating_add(seats);
         }
@@ -301,7 +339,14 @@ impl Floor {
         self.check_mut(check)?.unlock();
         self.order_mut(from)?.drop_if_empty(check);
 
+        if from != to.head.id && self.has_promotions() {
+            self.reprice_order(from, None);
+            self.reprice_order(to.head.id, None);
+        }
+
         let order = self.order_mut(to.head.id)?;
+        // A fresh table must not mean a fresh limit.
+        order.voided = order.voided.max(voided);
         if let Some(till) = home
             && home != order.head.home
         {
@@ -341,6 +386,10 @@ impl Floor {
         found
     }
 
+    fn has_promotions(&self) -> bool {
+        self.pricing.as_ref().is_some_and(|rules| !rules.promotions.is_empty())
+    }
+
     fn remove_if_empty(&mut self, id: OrderId) {
         if self.orders.get(&id).is_some_and(|order| order.lines().next().is_none()) {
             self.orders.remove(&id);
@@ -354,7 +403,16 @@ fn incident_if_any(line: &LineLabel, kind: IncidentKind, portions: u32) -> Vec<O
 
 impl Order {
     fn new(head: OrderHead) -> Order {
-        Order { head, checks: Vec::new(), fired: 1, tickets: 0, former_homes: BTreeMap::new(), version: Uuid::nil() }
+        Order {
+            head,
+            checks: Vec::new(),
+            fired: 1,
+            tickets: 0,
+            former_homes: BTreeMap::new(),
+            version: Uuid::nil(),
+            paid: Vec::new(),
+            voided: Money::ZERO,
+        }
     }
 
     fn drop_if_empty(&mut self, id: CheckId) {
@@ -388,29 +446,6 @@ impl Check {
         if !self.has_money() {
             self.parts = Vec::new();
             self.is_prebilled = false;
-        }
-    }
-
-    fn set_discount(&mut self, hundredths: u32) {
-        self.terms.discount_hundredths = hundredths;
-        for line in &mut self.lines {
-            line.terms.discount_hundredths = if line.portion.is_discountable { hundredths } else { 0 };
-        }
-        self.apply_new_terms();
-    }
-
-    fn set_service(&mut self, service: Option<ServiceCharge>) {
-        self.terms.service = service;
-        for line in &mut self.lines {
-            line.terms.service = service;
-        }
-        self.apply_new_terms();
-    }
-
-    fn apply_new_terms(&mut self) {
-        reprice(&mut self.lines);
-        if self.claims().next().is_some() {
-            self.unlock();
         }
     }
 }

@@ -8,7 +8,7 @@
 //! Invariants:
 //! - I-R1 No accepted line is lost or doubled, and each accepted command has one sequence number.
 //! - I-R2 The tickets of a line add up to what the kitchen was told, and it is told the difference from what is wanted.
-//! - I-R4 The parts of a split add up to the check, in money and in VAT.
+//! - I-R4 The parts of a split add up to the check, in money, promotions, taxes and quantities.
 //! - I-R5 Unless a supervisor takes an order over, at most one till pays a check, even if tills are cut off.
 //! - I-R6 The stop list is exact while tills are connected. One that is cut off sells from its share.
 //! - I-R7 A command is one transaction.
@@ -29,6 +29,8 @@ pub mod order;
 pub mod order_error;
 pub mod order_replica;
 pub mod pages;
+pub mod portion;
+pub mod pricing;
 pub mod reports;
 pub mod server;
 pub mod setup;

@@ -2,7 +2,9 @@
 //! kitchen. Pure.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
+use chrono::NaiveDateTime;
 use domain::hours::Hours;
 use domain::ids::ItemCode;
 use domain::item::{Item, search_form};
@@ -10,18 +12,17 @@ use domain::money::Money;
 use domain::quantity::Unit;
 use domain::tax::TaxClassId;
 use domain::vat::VatRate;
-use messages::v1::settings::TaxRules;
+use messages::v1::kitchen::OrderKind;
 use serde::{Deserialize, Serialize};
 use web::texts::Localizer;
 
-use crate::order::{KitchenItem, Portion, share_of};
-use crate::order_error::OrderError;
-use crate::setup::{ALL_ITEMS, MenuEntry, Modifier, ModifierGroup, RestaurantSetup, Room, ServiceCharge};
+use crate::order::OrderHead;
+use crate::portion::DishTraits;
+use crate::pricing::PricingRules;
+use crate::setup::{ALL_ITEMS, MenuEntry, ModifierGroup, RestaurantSetup, Room, ServiceCharge};
 
 /// The menu travels to the tills in one answer.
 pub const DISHES_MAX: usize = 1_500;
-/// One portion has at most this many modifiers.
-const CHOSEN_MAX: usize = 40;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Menu {
@@ -32,9 +33,27 @@ pub struct Menu {
     pub service: Option<ServiceCharge>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub service_tax_class: Option<TaxClassId>,
-    /// The store's rules if it adds tax to its prices, so that pre-bills can show it.
+    /// The items that modifiers name, as far as they can be ordered.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub parts: BTreeMap<ItemCode, Dish>,
+    /// The menus of earlier releases have none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub added_tax: Option<TaxRules>,
+    pub pricing: Option<Arc<PricingRules>>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum DiningOption {
+    EatIn,
+    Takeaway,
+    Delivery,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DiningTerms {
+    pub price: Money,
+    pub vat: VatRate,
+    pub tax_class: Option<TaxClassId>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -54,6 +73,11 @@ pub struct Dish {
     pub course: u8,
     pub half_percent: Option<u32>,
     pub groups: Vec<String>,
+    /// It has the options whose price or tax differs from the dish's own.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub dining: BTreeMap<DiningOption, DiningTerms>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub traits: Option<Box<DishTraits>>,
 }
 
 /// Describes a dish as a guest wants it.
@@ -64,6 +88,9 @@ pub struct DishChoice {
     pub modifiers: Vec<ChosenModifier>,
     /// Only the kitchen sees the note.
     pub note: String,
+    /// The kitchen shows it so that nobody can miss it.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub allergy: String,
 }
 
 /// A modifier by its names; it may be chosen more than once.
@@ -76,7 +103,13 @@ pub struct ChosenModifier {
 
 impl DishChoice {
     pub fn plain(dish: &str) -> DishChoice {
-        DishChoice { dish: ItemCode(dish.to_owned()), is_half: false, modifiers: Vec::new(), note: String::new() }
+        DishChoice {
+            dish: ItemCode(dish.to_owned()),
+            is_half: false,
+            modifiers: Vec::new(),
+            note: String::new(),
+            allergy: String::new(),
+        }
     }
 }
 
@@ -84,6 +117,11 @@ impl DishChoice {
 pub fn entry_index(setup: &RestaurantSetup, code: &ItemCode, group: Option<&String>) -> Option<usize> {
     let find = |what: &str| setup.entries.iter().position(|entry| entry.what == what);
     find(&code.0).or_else(|| find(group?)).or_else(|| find(ALL_ITEMS))
+}
+
+/// Returns whether a modifier names the item.
+pub fn is_part(setup: &RestaurantSetup, code: &ItemCode) -> bool {
+    setup.groups.iter().flat_map(|group| &group.modifiers).any(|modifier| modifier.item.as_ref() == Some(code))
 }
 
 /// Goods that need a scale, a scan or an answer are sold on the receipt instead.
@@ -119,7 +157,19 @@ impl Dish {
             course: entry.course.unwrap_or(1),
             half_percent: entry.half_percent,
             groups: entry.groups.clone(),
+            dining: BTreeMap::new(),
+            traits: DishTraits::of(item),
         }
+    }
+
+    pub fn terms(&self, option: DiningOption) -> DiningTerms {
+        let own = || DiningTerms { price: self.price, vat: self.vat, tax_class: self.tax_class.clone() };
+        self.dining.get(&option).cloned().unwrap_or_else(own)
+    }
+
+    /// `at` is the store's time.
+    pub fn is_sold_at(&self, at: NaiveDateTime) -> bool {
+        !self.no_sale.is_some_and(|hours| hours.contain(at.time()))
     }
 
     /// `query` must come from [`search_form`].
@@ -143,7 +193,8 @@ impl Dish {
 }
 
 impl Menu {
-    pub fn of<'a>(setup: &RestaurantSetup, items: impl Iterator<Item = &'a Item>) -> Menu {
+    pub fn of<'a>(setup: &RestaurantSetup, items: impl Iterator<Item = &'a Item> + Clone) -> Menu {
+        let parts = items.clone().filter(|item| can_be_ordered(item) && is_part(setup, &item.code));
         let mut listed: Vec<_> = items
             .filter(|item| can_be_ordered(item))
             .filter_map(|item| Some((entry_index(setup, &item.code, item.group.as_ref())?, item)))
@@ -156,7 +207,8 @@ impl Menu {
             rooms: setup.rooms.clone(),
             service: setup.service,
             service_tax_class: setup.service_tax_class.clone(),
-            added_tax: None,
+            parts: parts.map(|item| (item.code.clone(), Dish::new(item, &MenuEntry::default()))).collect(),
+            pricing: None,
         }
     }
 
@@ -188,77 +240,9 @@ impl Menu {
         self.rooms.iter().flat_map(|room| &room.tables).find(|table| table.to_lowercase() == typed.to_lowercase())
     }
 
-    pub fn portion(&self, dish: &Dish, choice: &DishChoice) -> Result<Portion, OrderError> {
-        let (name, price) = match dish.half_percent {
-            _ if !choice.is_half => (dish.name.clone(), dish.price),
-            Some(percent) => (format!("{} 1/2", dish.name), share_of(dish.price, percent * 100)),
-            None => return Err(OrderError::NoHalves(dish.name.clone())),
-        };
-        let mut portion = Portion {
-            code: dish.code.clone(),
-            name: name.clone(),
-            modifiers: Vec::new(),
-            price,
-            is_half: choice.is_half,
-            vat: dish.vat,
-            tax_class: dish.tax_class.clone(),
-            section: dish.section.clone(),
-            is_discountable: dish.is_discountable,
-            note: choice.note.clone(),
-            cooked: Vec::new(),
-            uses: vec![dish.code.clone()],
-        };
-
-        let main = portion.add_kitchen_item(dish.station.as_ref(), &name);
-        self.add_modifiers(&mut portion, main, &dish.groups, &choice.modifiers)?;
-        if !choice.note.is_empty() {
-            for cooked in &mut portion.cooked {
-                cooked.details.push(format!("! {}", choice.note));
-            }
-        }
-        Ok(portion)
-    }
-
-    /// `parent_item` is the index of the kitchen item that these modifiers belong to.
-    fn add_modifiers(
-        &self,
-        portion: &mut Portion,
-        parent_item: Option<usize>,
-        groups: &[String],
-        chosen: &[ChosenModifier],
-    ) -> Result<(), OrderError> {
-        if let Some(unknown) = chosen.iter().find(|choice| !groups.contains(&choice.group)) {
-            return Err(OrderError::NotOnMenu(unknown.name.clone()));
-        }
-
-        for group in groups.iter().filter_map(|name| self.groups.get(name)) {
-            let mut prices = Vec::new();
-            for choice in chosen.iter().filter(|choice| choice.group == group.name) {
-                let modifier = group.modifiers.iter().find(|modifier| modifier.name == choice.name);
-                let Modifier { name, price, station, item, groups } =
-                    modifier.ok_or_else(|| OrderError::NotOnMenu(choice.name.clone()))?;
-                if prices.len() == group.most as usize || portion.modifiers.len() == CHOSEN_MAX {
-                    return Err(OrderError::TooManyChosen(group.name.clone(), group.most));
-                }
-
-                prices.push(*price);
-                portion.modifiers.push(name.clone());
-                portion.uses.extend(item.clone());
-                let own_item = portion.add_kitchen_item(station.as_ref(), name);
-                if let (None, Some(parent_item)) = (own_item, parent_item) {
-                    portion.cooked[parent_item].details.push(name.clone());
-                }
-                self.add_modifiers(portion, own_item.or(parent_item), groups, &choice.nested)?;
-            }
-
-            if prices.len() < group.least as usize {
-                return Err(OrderError::TooFewChosen(group.name.clone(), group.least));
-            }
-            // The cheapest modifiers are the free ones.
-            prices.sort();
-            portion.price += prices.into_iter().skip(group.free as usize).sum();
-        }
-        Ok(())
+    /// Returns the service charge that the checks of this order begin with.
+    pub fn service_for(&self, head: &OrderHead) -> Option<ServiceCharge> {
+        self.service.filter(|_| head.kind == OrderKind::Table)
     }
 }
 
@@ -272,14 +256,5 @@ impl ModifierGroup {
         } else {
             format!("{rule}, {}", l10n.tr_with("group-free", [("free", self.free.into())]))
         }
-    }
-}
-
-impl Portion {
-    /// Returns the index of the new item. Without a station, nothing is added.
-    fn add_kitchen_item(&mut self, station: Option<&String>, name: &str) -> Option<usize> {
-        let station = station?.clone();
-        self.cooked.push(KitchenItem { station, name: name.to_owned(), details: Vec::new() });
-        Some(self.cooked.len() - 1)
     }
 }

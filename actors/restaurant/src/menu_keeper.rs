@@ -7,7 +7,7 @@ use std::time::Duration;
 use actix::Message;
 use domain::ids::StoreId;
 use domain::item::Item;
-use domain::receipt::PriceVat;
+use domain::promotion::Promotion;
 use link::datasets::DatasetSource;
 use link::notifier::{Notifier, POLL_INTERVAL};
 use messages::codec::{from_body, to_body};
@@ -23,7 +23,8 @@ use tokio::time::timeout;
 use uuid::Uuid;
 
 use crate::earlier_tills::EarlierMenu;
-use crate::menu::{DISHES_MAX, Menu, entry_index};
+use crate::menu::{DISHES_MAX, Menu, entry_index, is_part};
+use crate::pricing::{PricingRules, read_promotions};
 use crate::setup::RestaurantSetup;
 use crate::store::{ONLY, OrderStore, RowKind, WriteBatch};
 use crate::wire::version;
@@ -71,6 +72,7 @@ pub struct MenuKeeper {
     /// `items` are up to date with this state of the catalogue. It is `None` if they must be read anew.
     synced: Option<CatalogueHead>,
     tax: TaxRules,
+    promotions: Vec<Promotion>,
 }
 
 /// Replace the set-up, which has passed [`RestaurantSetup::check`].
@@ -88,7 +90,14 @@ struct Refresh;
 impl MenuKeeper {
     pub(crate) async fn open(ports: MenuPorts) -> Result<MenuKeeper, StartError> {
         let setup = ports.store.only(RowKind::Setup).await.map_err(StartError::new)?;
-        let mut keeper = MenuKeeper { ports, setup, items: BTreeMap::new(), synced: None, tax: TaxRules::default() };
+        let mut keeper = MenuKeeper {
+            ports,
+            setup,
+            items: BTreeMap::new(),
+            synced: None,
+            tax: TaxRules::default(),
+            promotions: Vec::new(),
+        };
         // This must happen before the server starts, or tills would be given an empty menu.
         keeper.refresh().await.map_err(StartError::new)?;
         Ok(keeper)
@@ -96,9 +105,11 @@ impl MenuKeeper {
 
     async fn refresh(&mut self) -> Result<(), DbErr> {
         let tax = read_tax_rules(&self.ports.settings, Some(self.ports.store_code.as_str())).await?;
-        let has_tax_changed = tax != self.tax;
+        let promotions = read_promotions(&self.ports.settings, &self.ports.store_code).await?;
+        let has_pricing_changed = tax != self.tax || promotions != self.promotions;
         self.tax = tax;
-        if has_tax_changed && self.synced.is_some() {
+        self.promotions = promotions;
+        if has_pricing_changed && self.synced.is_some() {
             self.publish();
         }
 
@@ -124,7 +135,7 @@ impl MenuKeeper {
                 let Ok(item) = from_body::<Item>(&change.body) else { continue };
                 let is_on_menu = entry_index(&self.setup, &item.code, item.group.as_ref()).is_some();
                 // One item more than fits is kept, so that the page can say that there are too many.
-                if is_on_menu && self.items.len() <= DISHES_MAX {
+                if (is_on_menu && self.items.len() <= DISHES_MAX) || is_part(&self.setup, &item.code) {
                     self.items.insert(change.key, item);
                 }
             }
@@ -137,13 +148,17 @@ impl MenuKeeper {
 
     fn publish(&self) {
         let mut menu = Menu::of(&self.setup, self.items.values());
-        menu.added_tax = (self.tax.price_vat == PriceVat::Added).then(|| self.tax.clone());
+        menu.pricing = Some(Arc::new(PricingRules::of(&menu, &self.tax, &self.promotions)));
         while to_body(&menu).len() > MENU_BYTES_MAX && !menu.dishes.is_empty() {
             menu.dishes.truncate(menu.dishes.len() * 9 / 10);
         }
 
-        let left_out =
-            self.items.values().filter(|item| menu.dish(&item.code).is_none()).map(|item| item.name.clone()).collect();
+        let left_out = self
+            .items
+            .values()
+            .filter(|item| menu.dish(&item.code).is_none() && !menu.parts.contains_key(&item.code))
+            .map(|item| item.name.clone())
+            .collect();
         let published = PublishedMenu {
             setup: self.setup.clone(),
             version: version(&menu),

@@ -5,16 +5,18 @@ use std::str::FromStr;
 
 use chrono::{DateTime, FixedOffset, NaiveDateTime};
 use derive_more::Display;
-use domain::ids::{ItemCode, ReceiptId, TillId};
+use domain::ids::{ReceiptId, TillId};
 use domain::money::Money;
 use domain::rounding;
-use domain::tax::TaxClassId;
-use domain::vat::VatRate;
 use messages::v1::kitchen::{KitchenTicketId, OrderKind};
 use rust_decimal::Decimal;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
+use crate::bill::equal_shares;
+use crate::menu::DiningOption;
+use crate::portion::Portion;
+use crate::pricing::LineCost;
 use crate::setup::ServiceCharge;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, Display)]
@@ -83,9 +85,36 @@ pub struct OrderHead {
     /// The one till that may take its payment without the server.
     pub home: Option<TillId>,
     pub opened: DateTime<FixedOffset>,
+    #[serde(default, skip_serializing_if = "GuestDetails::is_empty")]
+    pub guest: GuestDetails,
+}
+
+/// Says whose order it is. Any of it may be empty.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct GuestDetails {
+    pub name: String,
+    pub phone: String,
+    /// A take-away order with an address is a delivery.
+    pub address: String,
+    pub due: Option<DateTime<FixedOffset>>,
+}
+
+impl GuestDetails {
+    fn is_empty(&self) -> bool {
+        *self == GuestDetails::default()
+    }
 }
 
 impl OrderHead {
+    pub fn dining(&self) -> DiningOption {
+        match self.kind {
+            OrderKind::Table | OrderKind::Counter => DiningOption::EatIn,
+            OrderKind::Takeaway if self.guest.address.is_empty() => DiningOption::Takeaway,
+            OrderKind::Takeaway => DiningOption::Delivery,
+        }
+    }
+
     /// Returns the table, or else the number.
     pub fn place(&self) -> String {
         self.table.clone().unwrap_or_else(|| self.number.to_string())
@@ -107,6 +136,12 @@ pub struct Order {
     pub former_homes: BTreeMap<TillId, u64>,
     /// The server's last command that changed it; nil if a till has changed its copy since.
     pub version: Uuid,
+    /// Promotions still count these lines, so that paying in turns costs the same.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub paid: Vec<OrderLine>,
+    /// The regular price of all that was voided after it was sent. A role's limit applies to this sum.
+    #[serde(default)]
+    pub voided: Money,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -127,6 +162,9 @@ pub struct LineTerms {
     /// The unit is a hundredth of a per cent.
     pub discount_hundredths: u32,
     pub service: Option<ServiceCharge>,
+    /// The house pays for it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_free: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -147,43 +185,14 @@ pub struct PaymentClaim {
     pub is_pinned: bool,
 }
 
-/// One portion, priced when it was ordered.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Portion {
-    pub code: ItemCode,
-    pub name: String,
-    pub modifiers: Vec<String>,
-    /// The price includes the modifiers.
-    pub price: Money,
-    pub is_half: bool,
-    pub vat: VatRate,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub tax_class: Option<TaxClassId>,
-    pub section: Option<String>,
-    pub is_discountable: bool,
-    pub note: String,
-    /// The stations make these items for it.
-    pub cooked: Vec<KitchenItem>,
-    /// The items that it takes off the stop list.
-    pub uses: Vec<ItemCode>,
-}
-
-impl Portion {
-    /// Returns a text such as "Burger (Cheese, No onion)".
-    pub fn full_name(&self) -> String {
-        if self.modifiers.is_empty() {
-            self.name.clone()
-        } else {
-            format!("{} ({})", self.name, self.modifiers.join(", "))
-        }
-    }
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct KitchenItem {
-    pub station: String,
-    pub name: String,
-    pub details: Vec<String>,
+/// One of the equal shares of a portion, such as a bottle that three guests pay for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LineShare {
+    /// The portion was this line, and becomes it again when its shares are joined.
+    pub whole: LineId,
+    /// It is counted from 0.
+    pub index: usize,
+    pub of: usize,
 }
 
 /// Its count never grows: more of the same is another line. That is why changes from two devices never collide.
@@ -204,22 +213,71 @@ pub struct OrderLine {
     /// The minute in which it was ordered, for happy hours.
     #[serde(default)]
     pub ordered: Option<NaiveDateTime>,
+    /// Read it by [`OrderLine::cost`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) cost: Option<Box<LineCost>>,
+    /// Its share of a sum that was taken off its check.
+    #[serde(default)]
+    pub sum_off: Money,
+    /// With a share its count is 1, and its portion is the whole one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub share: Option<LineShare>,
+    /// It was held in another order, and waits for a fire even if this order is past its course.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_held: bool,
 }
 
-/// A line's shares of what is rounded once for its check. They move with it, so a split changes no total (I-R4).
+/// The totals of a line's cost. The tills of earlier releases know nothing else of it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LineSums {
-    /// The discount is already taken off.
+    /// Promotions and discounts are already taken off.
     pub amount: Money,
     pub vat: Money,
     pub service: Money,
     pub service_vat: Money,
+    /// It is zero where prices include tax.
+    #[serde(default)]
+    pub added_tax: Money,
 }
 
 impl OrderLine {
-    /// Returns the amount before the discount.
+    /// Returns the amount before promotions and discounts.
     pub fn regular(&self) -> Money {
-        Money::from_minor(self.portion.price.minor() * i64::from(self.count))
+        match self.share {
+            Some(_) => self.portion.items().iter().map(|item| self.regular_of(item.price)).sum(),
+            None => self.regular_of(self.portion.price),
+        }
+    }
+
+    /// Returns the line's amount for something that costs `price` in one portion.
+    pub(crate) fn regular_of(&self, price: Money) -> Money {
+        let whole = times(price, self.count);
+        self.share.map_or(whole, |share| equal_shares(whole, share.of)[share.index])
+    }
+
+    /// Returns a text such as "Soup" or "1/3 House red".
+    pub fn name(&self) -> String {
+        match self.share {
+            Some(share) => format!("1/{} {}", share.of, self.portion.name),
+            None => self.portion.name.clone(),
+        }
+    }
+
+    /// It includes the line's share of the service charge and of added tax.
+    pub fn total(&self) -> Money {
+        self.sums.amount + self.sums.service + self.sums.added_tax
+    }
+
+    pub(crate) fn is_shared_with(&self, other: &OrderLine) -> bool {
+        self.share.zip(other.share).is_some_and(|(own, other)| own.whole == other.whole)
+    }
+
+    /// Returns whether two lines are one row of the bill.
+    pub(crate) fn is_billed_like(&self, other: &OrderLine) -> bool {
+        self.portion.is_billed_like(&other.portion)
+            && self.terms.discount_hundredths == other.terms.discount_hundredths
+            && self.terms.is_free == other.terms.is_free
+            && self.share == other.share
     }
 
     fn looks_the_same_as(&self, other: &OrderLine) -> bool {
@@ -229,6 +287,8 @@ impl OrderLine {
             && self.terms == other.terms
             && (self.sent > 0) == (other.sent > 0)
             && self.tickets == other.tickets
+            && self.share == other.share
+            && self.is_held == other.is_held
     }
 }
 
@@ -263,6 +323,11 @@ impl<'a> OrderRow<'a> {
         self.lines.iter().map(|line| line.regular()).sum()
     }
 
+    /// Promotions and discounts are already taken off.
+    pub fn amount(&self) -> Money {
+        self.lines.iter().map(|line| line.sums.amount).sum()
+    }
+
     /// Picks up to `count` of its portions, the newest first.
     pub fn pick(&self, mut count: u32) -> Vec<LinePick> {
         let mut picks = Vec::new();
@@ -286,9 +351,19 @@ impl Check {
         !self.parts.is_empty()
     }
 
-    /// The total includes the service charge.
+    pub(crate) fn billed_lines(&self) -> impl Iterator<Item = &OrderLine> {
+        self.lines.iter().filter(|line| line.count > 0)
+    }
+
+    /// Returns what its unpaid parts cost.
+    pub fn due(&self) -> Money {
+        let parts = crate::bill::part_totals(self).into_iter().enumerate();
+        parts.filter(|(index, _)| self.parts.get(*index) != Some(&CheckPart::Paid)).map(|(_, total)| total).sum()
+    }
+
+    /// The total includes the service charge and added tax.
     pub fn total(&self) -> Money {
-        self.lines.iter().map(|line| line.sums.amount + line.sums.service).sum()
+        self.lines.iter().map(OrderLine::total).sum()
     }
 
     pub fn rows(&self) -> Vec<OrderRow<'_>> {
@@ -298,7 +373,7 @@ impl Check {
 
     /// Picks all portions of the check.
     pub fn picks(&self) -> Vec<LinePick> {
-        self.lines.iter().filter(|line| line.count > 0).map(|line| (line.id, line.count)).collect()
+        self.billed_lines().map(|line| (line.id, line.count)).collect()
     }
 
     /// Returns each claim with the index of its part.
@@ -330,13 +405,22 @@ impl Order {
         self.checks.iter().map(Check::total).sum()
     }
 
+    /// Returns whether the line waits to be fired. Food that leaves the house is made all at once.
+    pub fn holds(&self, line: &OrderLine) -> bool {
+        line.sent < line.count && self.head.kind != OrderKind::Takeaway && (line.course > self.fired || line.is_held)
+    }
+
     /// Returns the next course that waits to be fired.
     pub fn held(&self) -> Option<u8> {
-        self.lines().filter(|line| line.course > self.fired && line.sent < line.count).map(|line| line.course).min()
+        self.lines().filter(|line| self.holds(line)).map(|line| line.course).min()
     }
 }
 
 /// Returns `hundredths` of a per cent of `sum`.
 pub(crate) fn share_of(sum: Money, hundredths: u32) -> Money {
     rounding::to_money(sum.to_decimal() * Decimal::from(hundredths) / Decimal::from(10_000))
+}
+
+pub(crate) fn times(price: Money, count: u32) -> Money {
+    Money::from_minor(price.minor() * i64::from(count))
 }

@@ -44,6 +44,12 @@ pub enum OrderError {
     NotStored(String),
     /// It may have been done all the same.
     NoAnswer,
+    /// Earlier tills cannot read the refusals from here on, and send no command that leads to one.
+    OnlyHeld,
+    NothingToSend,
+    Shared,
+    BadShares(u32),
+    MoreThanCheck,
 }
 
 impl OrderError {
@@ -59,7 +65,11 @@ impl OrderError {
             TooFewChosen(name, number) | TooManyChosen(name, number) | Stopped(name, number) => {
                 (name.as_str(), *number)
             }
-            BadNumber(number) | BadText(number) | BeingPaid(TillId(number)) | TillAway(TillId(number)) => ("", *number),
+            BadNumber(number)
+            | BadShares(number)
+            | BadText(number)
+            | BeingPaid(TillId(number))
+            | TillAway(TillId(number)) => ("", *number),
             _ => ("", 0),
         };
         l10n.tr_with(

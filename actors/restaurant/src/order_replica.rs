@@ -4,6 +4,7 @@
 //! events as facts, and prints by its own queue, until the server has taken all of that. A restart loses nothing.
 
 mod claims;
+mod direct_sales;
 mod payments;
 mod sync;
 
@@ -33,7 +34,8 @@ use crate::order_error::OrderError;
 use crate::store::{OrderStore, RowKind, WriteBatch};
 use crate::view::RestaurantView;
 use crate::wire::version;
-pub use claims::{ClaimCheck, CurrentMenu, EndClaim, Holds, PinClaim};
+pub use claims::{ClaimCheck, EndClaim, Holds, PinClaim};
+pub use direct_sales::{ExpectDirectSale, check_direct_sale};
 use payments::RecentPayment;
 use sync::SyncFailure;
 
@@ -85,6 +87,7 @@ pub struct OrderReplica {
     /// The last command that each till has stored, this one included.
     seen: BTreeMap<TillId, u64>,
     holds: BTreeMap<ReceiptId, CheckHold>,
+    direct_sales: Vec<ExpectDirectSale>,
     /// The oldest is first.
     payments: Vec<RecentPayment>,
     /// It counts the facts that wait for the server.
@@ -107,7 +110,8 @@ impl OrderReplica {
         let menu: Menu = store.only(RowKind::Menu).await?;
         let holds: Vec<CheckHold> = store.records(RowKind::Hold, None).await?;
         Ok(OrderReplica {
-            floor: store.floor().await?,
+            floor: Floor { pricing: menu.pricing.clone(), ..store.floor().await? },
+            direct_sales: store.records(RowKind::DirectSale, None).await?,
             menu: VersionedMenu::new(Arc::new(menu)),
             seen: store.only(RowKind::Seen).await?,
             holds: holds.into_iter().map(|hold| (hold.receipt, hold)).collect(),
@@ -225,7 +229,7 @@ impl OrderReplica {
             Some(known) => known.clone(),
             None => ServerKnowledge { counts: self.floor.counts.clone(), kitchen: self.outgoing.kitchen.clone() },
         };
-        let floor = Floor { orders: self.floor.orders.clone(), counts };
+        let floor = Floor { orders: self.floor.orders.clone(), counts, pricing: self.floor.pricing.clone() };
         let view = RestaurantView {
             floor,
             menu: self.menu.content.clone(),

@@ -136,7 +136,8 @@ impl PendingCommit {
 impl RestaurantServer {
     pub(crate) async fn open(ports: RestaurantPorts) -> Result<RestaurantServer, StartError> {
         let store = &ports.store;
-        let floor = store.floor().await.map_err(StartError::new)?;
+        let mut floor = store.floor().await.map_err(StartError::new)?;
+        floor.pricing.clone_from(&ports.menu.borrow().menu.pricing);
         let sequence = store.last_sequence().await.map_err(StartError::new)?;
         let tickets = store.records(RowKind::Ticket, None).await.map_err(StartError::new)?;
         let seen = BTreeMap::new();
@@ -146,7 +147,7 @@ impl RestaurantServer {
 
     fn begin_commit(&self) -> PendingCommit {
         PendingCommit {
-            floor: self.floor.clone(),
+            floor: Floor { pricing: self.ports.menu.borrow().menu.pricing.clone(), ..self.floor.clone() },
             sequence: self.sequence,
             tickets: Vec::new(),
             batch: WriteBatch::default(),

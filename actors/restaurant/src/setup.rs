@@ -1,7 +1,7 @@
 //! The set-up that a store's administrator enters, and its validation. Names and prices of dishes are not here:
 //! they come from the catalogue.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use domain::ids::ItemCode;
 use domain::money::Money;
@@ -85,6 +85,20 @@ pub struct Modifier {
 pub struct Room {
     pub name: String,
     pub tables: Vec<String>,
+    /// The places of its tables, by their names. A table may have none.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub plan: BTreeMap<String, TablePlace>,
+}
+
+/// The unit is a cell of the room's grid, which is 48 wide and 32 high.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TablePlace {
+    pub x: u8,
+    pub y: u8,
+    pub width: u8,
+    pub height: u8,
+    pub is_round: bool,
+    pub seats: u8,
 }
 
 /// The service charge that orders at tables begin with.
@@ -93,6 +107,9 @@ pub struct ServiceCharge {
     /// The unit is a hundredth of a per cent.
     pub hundredths: u32,
     pub vat: VatRate,
+    /// It is charged on regular prices, whatever promotions and discounts take off. A free dish bears none.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_before_discounts: bool,
 }
 
 fn check_name(name: &str, chars_max: usize) -> Result<(), ValidationError> {

@@ -37,6 +37,7 @@ pub(crate) enum RowKind {
     Fact,
     Hold,
     Payment,
+    DirectSale,
 }
 
 impl From<RowKind> for Value {
@@ -135,7 +136,7 @@ impl OrderStore {
     pub(crate) async fn floor(&self) -> Result<Floor, DbErr> {
         let orders = self.records::<Order>(RowKind::Order, None).await?;
         let orders = orders.into_iter().map(|order| (order.head.id, Arc::new(order))).collect();
-        Ok(Floor { orders, counts: self.only(RowKind::Counts).await? })
+        Ok(Floor { orders, counts: self.only(RowKind::Counts).await?, pricing: None })
     }
 
     pub(crate) async fn count(&self, kind: RowKind) -> Result<u64, DbErr> {

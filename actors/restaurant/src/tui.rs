@@ -325,15 +325,10 @@ impl WaiterScreen {
         None
     }
 
-    /// Promotions are shown only for a check that is paid in one part.
     fn print_pre_bill(&mut self, view: &RestaurantView, check: CheckId) -> Option<WaiterEffect> {
         let (order, check) = view.floor.check(check)?;
         let l10n = crate::localizer(self.language).with_formats(self.figures.formats());
-        let slip = bill::pre_bill(&order.head, check, &view.menu, &l10n);
-        let command = match bill::parts(check, &l10n, true).as_slice() {
-            [rows] => bill::with_promotions(slip, rows, &view.menu, &l10n),
-            _ => TillCommand::PrintSlip(slip),
-        };
+        let command = TillCommand::PrintSlip(bill::pre_bill(&order.head, check, &l10n));
         self.show_notice("done-pre-bill");
         Some(WaiterEffect::Print(command))
     }

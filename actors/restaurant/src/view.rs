@@ -25,15 +25,19 @@ pub struct RestaurantView {
 /// Says whether the kitchen has a line. The states go from the best to the worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum KitchenStatus {
+    /// It has no station, so nobody is told.
+    NoTicket,
     Ready,
-    /// It is on paper or on a screen, with proof; or there is nothing to cook.
+    /// It is on paper or on a screen, with proof.
     Has,
-    /// A printer without proof has taken it, or a person has settled it.
+    /// A printer without proof has taken it.
     Probably,
     Held,
     OnItsWay,
     /// It has not been sent yet.
     New,
+    /// Its ticket never came out, and a person has given it up.
+    Discarded,
     /// A person must look.
     Lacks,
 }
@@ -41,6 +45,8 @@ pub enum KitchenStatus {
 impl KitchenStatus {
     pub fn name(self) -> &'static str {
         match self {
+            KitchenStatus::NoTicket => "no-ticket",
+            KitchenStatus::Discarded => "discarded",
             KitchenStatus::Ready => "ready",
             KitchenStatus::Has => "has",
             KitchenStatus::Probably => "probably",
@@ -60,16 +66,17 @@ impl KitchenStatus {
 impl RestaurantView {
     pub fn light(&self, order: &Order, line: &OrderLine) -> KitchenStatus {
         if line.sent < line.count {
-            return if line.course > order.fired { KitchenStatus::Held } else { KitchenStatus::New };
+            return if order.holds(line) { KitchenStatus::Held } else { KitchenStatus::New };
         }
         let of_ticket = |id| match self.kitchen.board.states.get(id) {
             Some(TicketState::Ready) => KitchenStatus::Ready,
             Some(TicketState::Confirmed | TicketState::Shown) => KitchenStatus::Has,
-            Some(TicketState::Assumed | TicketState::Discarded) => KitchenStatus::Probably,
+            Some(TicketState::Assumed) => KitchenStatus::Probably,
+            Some(TicketState::Discarded) => KitchenStatus::Discarded,
             Some(TicketState::Queued | TicketState::Sending) | None => KitchenStatus::OnItsWay,
             Some(TicketState::Unknown | TicketState::Failed | TicketState::Stale) => KitchenStatus::Lacks,
         };
-        line.tickets.iter().map(of_ticket).max().unwrap_or(KitchenStatus::Has)
+        line.tickets.iter().map(of_ticket).max().unwrap_or(KitchenStatus::NoTicket)
     }
 
     /// Returns the worst status of the order's lines, or `None` if it has none.

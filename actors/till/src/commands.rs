@@ -16,7 +16,6 @@ use crate::finding::find_sale;
 use crate::mailing::mail_receipt;
 use crate::operations::{close_shift, count, move_cash, open_drawer, open_shift, report_x};
 use crate::parking::list_parked;
-use crate::promoting;
 use crate::receipt_hooks::ReceiptHook;
 use crate::returns::{choose_next, pick};
 use crate::self_service::{only_identifies, require_checked_age};
@@ -227,10 +226,6 @@ impl Till {
             }
             Do::Permit(request) => till_state.require(request).await.map(|()| TillReply::default()),
             Do::PrintSlip(slip) => devices.print_slip(till_state, slip).await,
-            Do::PrintBill { mut slip, articles, total, label, language } => {
-                slip.rows.extend(promoting::quote(till_state, articles, total, label, &language));
-                devices.print_slip(till_state, slip).await
-            }
             Do::Train { on: true } => self.begin_training().await,
             Do::Train { on: false } | Do::Answer(_) | Do::Approve { .. } | Do::Decline | Do::SelfService(_) => {
                 Err(refused(SaleError::NothingAsked))

@@ -301,20 +301,8 @@ pub(crate) fn traits_of(item: &Item) -> LineTraits {
         unit: item.unit,
         buy_back: item.buy_back,
         facts: LineFacts { least_price: item.least_price, facets: item.facets(), ..LineFacts::default() },
-        fiscal: fiscal_traits_of(item),
+        fiscal: FiscalTraits::of(item),
         ..LineTraits::default()
-    }
-}
-
-fn fiscal_traits_of(item: &Item) -> FiscalTraits {
-    let is_excise = item.excise || item.excise_stamp;
-    let needs_barcode = is_excise || item.customs_code.is_some();
-    FiscalTraits {
-        is_service: item.service,
-        is_excise,
-        customs_code: item.customs_code.clone(),
-        barcode: item.barcodes.first().filter(|_| needs_barcode).cloned(),
-        ..FiscalTraits::default()
     }
 }
 

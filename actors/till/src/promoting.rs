@@ -10,8 +10,8 @@ use std::sync::Arc;
 use domain::claims::ClaimKind;
 use domain::money::Money;
 use domain::promotion::{
-    Basket, BasketCustomer, BasketLine, ConsideredPromotion, Promotion, PromotionOutcome, PromotionRules,
-    PromotionSummary, PromotionUse, PromotionVerdict, SaleContext, coupon,
+    Basket, BasketCustomer, ConsideredPromotion, Promotion, PromotionOutcome, PromotionRules, PromotionSummary,
+    PromotionUse, PromotionVerdict, SaleContext, coupon,
 };
 use domain::receipt::off::OffBy;
 use domain::receipt::{OpenReceipt, ReceiptEvent, ReceiptInput};
@@ -26,7 +26,7 @@ use crate::store::TillChanges;
 use crate::till::Till;
 use crate::till_state::{TillState, refused};
 use crate::till_status::JournalRecord;
-use crate::{receipt_text, wire};
+use crate::wire;
 
 pub(crate) use exchange::carry_by_hand;
 pub(crate) use returns::{has_tickets, price_return};
@@ -124,7 +124,12 @@ impl Till {
     fn outcome(&self, sale: &OpenReceipt, intent: PaymentIntent) -> (Basket, PromotionOutcome) {
         let rules = self.rules();
         let basket = self.basket(&rules, sale, intent);
-        let outcome = self.promoting.outcomes.outcome(&rules, &self.till_state.settings.store, &basket);
+        let store = &self.till_state.settings.store;
+        let outcome = if sale.has_check() {
+            sale.promotions_with_check(&rules, store, &basket)
+        } else {
+            self.promoting.outcomes.outcome(&rules, store, &basket)
+        };
         (basket, outcome)
     }
 
@@ -312,33 +317,6 @@ impl Till {
         }
         cheaper
     }
-}
-
-/// Returns the rows of a pre-bill for the promotions that any guest gets now; none if there are none.
-pub(crate) fn quote(
-    till_state: &TillState,
-    articles: Vec<BasketLine>,
-    total: Money,
-    label: String,
-    language: &str,
-) -> Vec<(String, String)> {
-    let rules = till_state.catalogue.promotions();
-    let till = till_state.settings.till.0;
-    let at = till_state.store_time(till_state.now()).naive_local();
-    let occasion = SaleContext {
-        at,
-        till,
-        sequence: till_state.status().next_sequence,
-        barred: barred_without_claim(&rules),
-        ..SaleContext::default()
-    };
-    let outcome = rules.apply(&till_state.settings.store, &Basket { occasion, articles });
-
-    let saved =
-        |id| outcome.shares.iter().filter(|share| share.promotion == id).map(|share| share.amount).sum::<Money>();
-    let rows = applied_promotions(&rules, &outcome).map(|promotion| (promotion.name.clone(), -saved(promotion.id)));
-    let left = outcome.saved().is_positive().then(|| (label, total - outcome.saved()));
-    rows.chain(left).map(|(text, amount)| (text, receipt_text::figure(language, amount))).collect()
 }
 
 /// Bars the promotions that need the head office's answer.

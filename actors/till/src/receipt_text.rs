@@ -154,11 +154,6 @@ pub(crate) fn change_in_points(language: &str) -> &'static str {
     SlipLocalizer::of(language).tr(CHANGE_IN_POINTS)
 }
 
-/// Formats an amount as receipts print it, for a slip.
-pub(crate) fn figure(language: &str, amount: Money) -> String {
-    SlipLocalizer::of(language).figure(amount).replace(char::is_whitespace, " ")
-}
-
 /// Can receipts be printed with this template?
 pub fn check(template: &str) -> Result<(), TemplateError> {
     template::parse(template).map(|_| ())

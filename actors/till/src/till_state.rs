@@ -194,7 +194,7 @@ impl TillState {
         self.status().operator.as_ref().ok_or_else(|| refused(SaleError::NotSignedOn))
     }
 
-    pub(crate) fn operator_name(&self) -> String {
+    pub fn operator_name(&self) -> String {
         self.status().operator.as_ref().map(|operator| operator.name.clone()).unwrap_or_default()
     }
 

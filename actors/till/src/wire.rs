@@ -218,6 +218,7 @@ fn sold_line(found: &v1::FoundReceipt, line: &v1::ReceiptLine) -> SoldLine {
         prices: found.receipt.price_vat(),
         mark: line.mark.clone(),
         fiscal: line.fiscal.clone(),
+        dish: line.facts.dish,
         returned: returned(found, line.line),
     }
 }

@@ -84,7 +84,11 @@ impl Plan {
         stations.dedup();
         let entry =
             |name: &String| MenuEntry { what: name.clone(), station: Some(name.clone()), ..MenuEntry::default() };
-        let rooms = vec![Room { name: "Hall".to_owned(), tables: (1..=50).map(|it| it.to_string()).collect() }];
+        let rooms = vec![Room {
+            name: "Hall".to_owned(),
+            tables: (1..=50).map(|it| it.to_string()).collect(),
+            ..Room::default()
+        }];
         let setup =
             RestaurantSetup { entries: stations.iter().map(entry).collect(), rooms, ..RestaurantSetup::default() };
         Plan { items, setup, stations, ..Plan::cafe(tills) }

@@ -47,7 +47,7 @@ pub fn spread(total: Money, weights: &[Money]) -> Vec<Money> {
 }
 
 /// `total` in proportion to `weights`, but no part above its room. The parts add up to it if the rooms allow.
-pub(crate) fn spread_within(total: Money, weights: &[Money], rooms: &[Money]) -> Vec<Money> {
+pub fn spread_within(total: Money, weights: &[Money], rooms: &[Money]) -> Vec<Money> {
     let mut parts: Vec<Money> =
         spread(total, weights).into_iter().zip(rooms).map(|(part, room)| part.min(*room)).collect();
     let over = total - parts.iter().copied().sum();

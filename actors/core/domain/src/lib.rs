@@ -14,6 +14,7 @@ pub mod barcode;
 pub mod claims;
 pub mod country;
 pub mod customer_order;
+pub mod dish;
 pub mod drawer;
 pub mod fiscal_code;
 mod fixed_point;

@@ -41,6 +41,7 @@ use crate::validation::{ValidationError, check_count, check_range, check_text};
 pub use basket::{Basket, BasketCustomer, BasketLine, LineFacts, SaleContext};
 pub use condition::Condition;
 pub use deal::Percent;
+pub use engine::apply as apply_promotions;
 pub use goods::PromotionGoods;
 pub use offers::Offer;
 pub use outcome::{
@@ -59,6 +60,8 @@ pub const PLACES_MAX: usize = 1_000;
 /// Stores in zones and cards in groups together; they travel as one row.
 const MEMBERS_MAX: usize = 15_000;
 const PRIORITY_MAX: u32 = 99;
+const PAYER_CHECKS: [&str; 9] =
+    ["member", "customers", "birthday", "coupon", "code", "tender", "points", "receipt", "till"];
 
 /// An offer on some goods, and the conditions under which tills give it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -197,6 +200,11 @@ impl Promotion {
     /// Whether its condition has this check, such as "tender".
     pub fn asks(&self, word: &str) -> bool {
         self.when.iter().flat_map(Condition::checks).any(|(own, _)| own == word)
+    }
+
+    /// Whether it depends on who pays, where or how, or on a counter. A restaurant's check cannot know that.
+    pub fn needs_payer(&self) -> bool {
+        PAYER_CHECKS.iter().any(|word| self.asks(word)) || !self.uses(NaiveDateTime::default(), "").is_empty()
     }
 
     /// Whether such a check has this argument, in any case.

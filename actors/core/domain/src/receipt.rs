@@ -35,6 +35,7 @@ use crate::tax::{ExemptBy, Exemption};
 use crate::tender::TenderKind;
 
 pub mod account;
+mod check;
 mod decide;
 mod event;
 pub mod fiscal;
@@ -49,6 +50,7 @@ mod tax;
 mod tip;
 mod undo;
 
+pub use check::CheckPrice;
 pub use event::{
     Discount, DiscountBy, FiscalBaseline, FiscalProof, LinePrice, PaymentProof, PendingPayment, PendingPaymentKind,
     PriceVat, ReceiptEvent, ReceiptKind, ReceiptOpening, Tender, VatRounding,
@@ -57,7 +59,7 @@ pub use input::ReceiptInput;
 pub use line::{Line, LineSource, LineTraits, NewLine, UnitMark};
 pub(crate) use pricing::discount_amount;
 pub use pricing::hundredths_of;
-pub use tax::SettledTaxes;
+pub use tax::{SettledTaxes, TaxableAmount, taxes_on};
 pub use tip::TippedAmount;
 
 use account::{AccountAsked, AccountMovement, KnownCustomer, Redemption};

@@ -14,8 +14,10 @@ mod withholding;
 
 use rust_decimal::Decimal;
 
+use crate::dish::DishFacts;
 use crate::ids::ItemCode;
 use crate::money::{Money, Price};
+use crate::promotion::LineFacts;
 use crate::quantity::{Quantity, Unit};
 use crate::receipt::fiscal::FiscalTraits;
 use crate::receipt::off::{Deduction, OffBy};
@@ -48,6 +50,7 @@ pub struct SoldLine {
     /// The marked unit, if the line is one.
     pub mark: Option<String>,
     pub fiscal: FiscalTraits,
+    pub dish: Option<DishFacts>,
     pub returned: Quantity,
 }
 
@@ -87,6 +90,7 @@ impl SoldLine {
                 mark: self.returned_mark(),
                 fiscal: self.fiscal.reopened(),
                 unit: self.unit,
+                facts: LineFacts { dish: self.dish, ..LineFacts::default() },
                 ..LineTraits::default()
             },
         })
@@ -268,6 +272,7 @@ mod tests {
             mark: None,
             returned: Quantity::ZERO,
             fiscal: Default::default(),
+            dish: None,
         }
     }
 

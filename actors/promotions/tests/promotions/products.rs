@@ -7,6 +7,7 @@ use domain::ids::{StoreId, TillId};
 use domain::promotion::Promotion;
 use domain::quantity::Quantity;
 use emulators::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
+use messages::v1::till::TillCommand;
 use promotions::book::PublishState;
 use restaurant::bill;
 use sandbox::cafe::{BORSCHT, Cafe, Plan, TEA};
@@ -41,6 +42,7 @@ fn a_drink_that_was_ordered_in_the_happy_hour_is_cheaper_whenever_it_is_paid() {
             json!({ "name": "Happy hour", "goods": goods, "offer": offer, "when": "hours 12:00-13:00" }),
         )
         .await;
+        cafe.sees(1, "the promotion", |view| view.menu.pricing.iter().any(|rules| !rules.promotions.is_empty())).await;
         let order = cafe.seat(1, "5").await;
         cafe.send(1, order, &[BORSCHT, TEA]).await;
         cafe.pass(70);
@@ -48,17 +50,16 @@ fn a_drink_that_was_ordered_in_the_happy_hour_is_cheaper_whenever_it_is_paid() {
 
         let open = cafe.order(1, order);
         let l10n = restaurant::localizer(Default::default());
-        let menu = restaurant::menu::Menu::default();
-        let slip = bill::pre_bill(&open.head, &open.checks[0], &menu, &l10n);
-        let rows = bill::parts(&open.checks[0], &l10n, true);
-        cafe.key(1, bill::with_promotions(slip, &rows[0], &menu, &l10n)).await.expect("it is printed");
+        cafe.key(1, TillCommand::PrintSlip(bill::pre_bill(&open.head, &open.checks[0], &l10n)))
+            .await
+            .expect("it is printed");
         let paper = cafe.chain.emulated_devices(&cafe.store, TillId(1)).expect("the till runs").printer.paper();
         let has = |left: &str, right: &str| paper.iter().any(|row| row.starts_with(left) && row.ends_with(right));
-        assert!(has("Happy hour", "-90.00") && has(&l10n.tr("bill-promoted"), "735.00"), "{paper:#?}");
+        assert!(has("Happy hour", "-90.00") && has(&l10n.tr("bill-total"), "726.00"), "{paper:#?}");
 
         let receipt = cafe.pay(1, order).await;
         let amounts: Vec<String> = receipt.lines.iter().map(|line| line.amount.to_string()).collect();
-        assert_eq!(amounts, ["390.00", "90.00", "180.00", "75.00"]);
+        assert_eq!(amounts, ["390.00", "90.00", "180.00", "66.00"]);
         cafe.sees(0, "a closed order", |view| view.floor.orders.is_empty()).await;
         assert_eq!(cafe.report("restaurant_incidents").await, [0; 0]);
         cafe.close().await;

@@ -1,26 +1,40 @@
 //! Adding lines and voiding them.
 
 use chrono::{DurationRound, TimeDelta};
+use domain::ids::ItemCode;
 use domain::limits::AMOUNT_MAX;
 use domain::money::Money;
+use messages::codec::to_body;
+use uuid::Uuid;
 
 use super::{DecisionDraft, GUESTS_MAX, require_number, require_open, require_reason, require_text};
-use crate::event::{Destination, IncidentKind, LineLabel, OrderEvent, OrderIncident};
+use crate::bill::dish_rows;
+use crate::event::{Destination, IncidentGoods, IncidentKind, LineLabel, OrderEvent, OrderIncident};
 use crate::floor::FoundLine;
 use crate::menu::DishChoice;
-use crate::order::{LineId, LinePick, LineSums, LineTerms, OrderId, OrderLine, Portion};
+use crate::order::{LineId, LinePick, LineSums, LineTerms, OrderId, OrderLine};
 use crate::order_error::OrderError;
+use crate::portion::Portion;
 use crate::setup::COURSE_MAX;
 
 const COUNT_MAX: u32 = 999;
 /// An order must fit one answer to a till. This is room for about 500 plain lines.
-const ORDER_BYTES_MAX: usize = 200_000;
-const LINE_BASE_BYTES: usize = 350;
+const ORDER_BYTES_MAX: usize = 400_000;
+/// An order with fewer dishes and modifiers than this fits without being measured.
+const SMALL_ORDER_ITEMS: usize = 50;
 
-fn estimated_bytes(line: &OrderLine) -> usize {
-    let Portion { name, modifiers, note, cooked, .. } = &line.portion;
-    let cooked = cooked.iter().flat_map(|cooked| cooked.details.iter().chain([&cooked.name, &cooked.station]));
-    LINE_BASE_BYTES + modifiers.iter().chain([name, note]).chain(cooked).map(String::len).sum::<usize>()
+pub(super) fn require_notes(choice: &DishChoice) -> Result<(), OrderError> {
+    require_text(&choice.note)?;
+    require_text(&choice.allergy)
+}
+
+pub(super) fn require_seat_and_course(seat: u8, course: u8) -> Result<(), OrderError> {
+    require_number(course.into(), COURSE_MAX.into())?;
+    require_number(seat.max(1).into(), GUESTS_MAX)
+}
+
+pub(super) fn require_whole(line: &OrderLine) -> Result<(), OrderError> {
+    if line.share.is_some() { Err(OrderError::Shared) } else { Ok(()) }
 }
 
 impl DecisionDraft<'_> {
@@ -36,10 +50,10 @@ impl DecisionDraft<'_> {
         let dish =
             menu.dish(&choice.dish).ok_or_else(|| OrderError::NotOnMenu(choice.dish.0.chars().take(20).collect()))?;
         let course = course.unwrap_or(dish.course);
-        require_text(&choice.note)?;
-        require_number(course.into(), COURSE_MAX.into())?;
-        require_number(seat.max(1).into(), GUESTS_MAX)?;
-        self.add_portions(to, menu.portion(dish, choice)?, count, seat, course)
+        require_notes(choice)?;
+        require_seat_and_course(seat, course)?;
+        let portion = menu.portion(dish, choice, to.head.dining())?;
+        self.add_portions(to, portion, count, seat, course)
     }
 
     pub(super) fn repeat(&mut self, line: LineId, count: u32) -> Result<(), OrderError> {
@@ -56,32 +70,51 @@ impl DecisionDraft<'_> {
         course: u8,
     ) -> Result<(), OrderError> {
         require_number(count, COUNT_MAX)?;
-        self.require_available(&portion, count)?;
-
-        let discount_hundredths = if portion.is_discountable { to.terms.discount_hundredths } else { 0 };
-        let id = LineId { origin: self.fact.id, piece: 0 };
-        let terms = LineTerms { discount_hundredths, ..to.terms };
+        if self.context.menu.dish(&portion.code).is_none() {
+            return Err(OrderError::NotOnMenu(portion.name));
+        }
+        self.require_available(&portion.uses, count)?;
         let order = to.head.id;
-        let ordered = self.context.at.naive_local().duration_trunc(TimeDelta::minutes(1)).ok();
-        let sums = LineSums::default();
-        let line = OrderLine { id, portion, count, sent: 0, tickets: Vec::new(), seat, course, terms, sums, ordered };
+        let line = OrderLine { seat, course, ..self.new_line(self.fact.id, portion, count, to.terms) };
         self.push(OrderEvent::Added { to, line: Box::new(line) });
         self.require_room(order)
     }
 
-    /// Refuses a dish that is off the menu, is not sold at this hour, or has run out.
-    fn require_available(&self, portion: &Portion, count: u32) -> Result<(), OrderError> {
-        let menu = self.context.menu;
-        let dish = menu.dish(&portion.code).ok_or_else(|| OrderError::NotOnMenu(portion.name.clone()))?;
-        if dish.no_sale.is_some_and(|hours| hours.contain(self.context.at.time())) {
-            return Err(OrderError::NotSoldNow(dish.name.clone()));
+    /// The line is for the whole table and the first course. It is priced when it is applied.
+    pub(super) fn new_line(&self, origin: Uuid, portion: Portion, count: u32, terms: LineTerms) -> OrderLine {
+        let discount_hundredths = if portion.is_discountable { terms.discount_hundredths } else { 0 };
+        OrderLine {
+            id: LineId { origin, piece: 0 },
+            portion,
+            count,
+            sent: 0,
+            tickets: Vec::new(),
+            seat: 0,
+            course: 1,
+            terms: LineTerms { discount_hundredths, ..terms },
+            sums: LineSums::default(),
+            ordered: self.context.at.naive_local().duration_trunc(TimeDelta::minutes(1)).ok(),
+            cost: None,
+            sum_off: Money::ZERO,
+            share: None,
+            is_held: false,
         }
-        for item in &portion.uses {
-            let needed = count * portion.uses.iter().filter(|used| *used == item).count() as u32;
+    }
+
+    /// Refuses `count` portions if any item that one of them `uses` is not sold at this hour, or has run out.
+    pub(super) fn require_available(&self, uses: &[ItemCode], count: u32) -> Result<(), OrderError> {
+        let menu = self.context.menu;
+        for item in uses {
+            if let Some(dish) = menu.dish(item).or_else(|| menu.parts.get(item))
+                && !dish.is_sold_at(self.context.at.naive_local())
+            {
+                return Err(OrderError::NotSoldNow(dish.name.clone()));
+            }
+            let needed = count * uses.iter().filter(|used| *used == item).count() as u32;
             if let Some(stock) = self.floor.counts.stop_list.get(item)
                 && stock.left < needed
             {
-                return Err(OrderError::Stopped(menu.name_of(item).unwrap_or(&dish.name).clone(), stock.left));
+                return Err(OrderError::Stopped(menu.name_of(item).unwrap_or(&item.0).clone(), stock.left));
             }
         }
         Ok(())
@@ -90,8 +123,9 @@ impl DecisionDraft<'_> {
     /// This is checked after the change, which a refusal then discards.
     pub(super) fn require_room(&self, order: OrderId) -> Result<(), OrderError> {
         let order = self.order(order)?;
-        let fits = order.lines().map(estimated_bytes).sum::<usize>() <= ORDER_BYTES_MAX && order.total() <= AMOUNT_MAX;
-        if fits { Ok(()) } else { Err(OrderError::OrderFull) }
+        let items: usize = order.lines().chain(&order.paid).map(|line| 1 + line.portion.modifiers.len()).sum();
+        let fits = items < SMALL_ORDER_ITEMS || to_body(order).len() <= ORDER_BYTES_MAX;
+        if fits && order.total() <= AMOUNT_MAX { Ok(()) } else { Err(OrderError::OrderFull) }
     }
 
     /// Finds a line that may be changed and has at least that many portions.
@@ -108,15 +142,16 @@ impl DecisionDraft<'_> {
     pub(super) fn void(&mut self, picks: &[LinePick], reason: &str, kind: IncidentKind) -> Result<(), OrderError> {
         for &(id, count) in picks {
             let FoundLine { order, line, .. } = self.find_changeable((id, count))?;
+            require_whole(line)?;
             let label = LineLabel::of(&order.head, line);
             if line.sent > 0 {
                 require_reason(reason)?;
-                let amount = Money::from_minor(line.portion.price.minor() * i64::from(count));
-                self.push(OrderEvent::Noted(OrderIncident {
-                    amount,
-                    reason: reason.to_owned(),
-                    ..label.incident(kind, count)
-                }));
+                let mut incident = OrderIncident::of_portions(kind, &order.head, line, count, reason);
+                if kind == IncidentKind::Waste {
+                    let wasted = OrderLine { count, ..line.clone() };
+                    incident.goods = dish_rows(&[&wasted]).into_iter().map(IncidentGoods::of).collect();
+                }
+                self.push(OrderEvent::Noted(incident));
             }
             self.push(OrderEvent::Voided((id, count), label));
         }

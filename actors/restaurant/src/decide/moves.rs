@@ -2,13 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use messages::v1::kitchen::OrderKind;
+use messages::v1::kitchen::{NoticeKind, OrderKind};
 
+use super::lines::require_whole;
 use super::{DecisionDraft, GUESTS_MAX, require_open};
 use crate::command::MoveTarget;
-use crate::event::{Destination, OrderEvent};
+use crate::event::{Destination, IncidentKind, OrderEvent, OrderIncident};
 use crate::floor::FoundLine;
-use crate::order::{CheckId, LinePick, OrderId, OrderLine, derived};
+use crate::order::{CheckId, LinePick, OrderHead, OrderId, OrderLine, derived};
 use crate::order_error::OrderError;
 
 impl DecisionDraft<'_> {
@@ -18,8 +19,14 @@ impl DecisionDraft<'_> {
             let FoundLine { order, check, line } = self.find_changeable(pick)?;
             self.require_own(order)?;
             if check.id != to.check {
-                let split = line.id.split(derived(self.fact.id, self.fact.events.len()));
+                let split = self.split_id(line.id);
+                let (id, count) = pick;
+                let moved = if count < line.count { split } else { id };
+                let dining = order.head.dining();
                 self.push(OrderEvent::Moved { pick, split, to: to.clone(), seats });
+                if dining != to.head.dining() {
+                    self.follow_dining(moved, dining)?;
+                }
             }
         }
         self.require_room(to.head.id)
@@ -27,8 +34,7 @@ impl DecisionDraft<'_> {
 
     pub(super) fn move_lines(&mut self, picks: &[LinePick], target: MoveTarget) -> Result<(), OrderError> {
         let FoundLine { order, check, .. } = self.find_changeable(*picks.first().ok_or(OrderError::EmptyCheck)?)?;
-        let from = order.head.id;
-        let place = order.head.place();
+        let from = order.head.clone();
         let to = match target {
             MoveTarget::NewCheck => Destination {
                 head: order.head.clone(),
@@ -43,10 +49,51 @@ impl DecisionDraft<'_> {
             MoveTarget::Order(id) => self.destination(self.order(id)?, None),
         };
 
-        let lines: Vec<OrderLine> =
-            picks.iter().filter_map(|(id, _)| Some(self.floor.line(*id)?.line.clone())).collect();
+        let mut leaving = Vec::new();
+        for &(id, count) in picks {
+            let FoundLine { order, line, .. } = self.find_changeable((id, count))?;
+            if order.head.id != to.head.id {
+                require_whole(line)?;
+                leaving.push(OrderLine { count, ..line.clone() });
+            }
+        }
         self.relocate(picks, &to, 0)?;
-        if from == to.head.id { Ok(()) } else { self.announce_move(to.head.id, &place, &lines) }
+        self.report_move(to.head.id, NoticeKind::LinesMoved, &from, &leaving)
+    }
+
+    /// Tells the kitchen and the manager where the dishes have gone that were sent already.
+    fn report_move(
+        &mut self,
+        to: OrderId,
+        kind: NoticeKind,
+        from: &OrderHead,
+        lines: &[OrderLine],
+    ) -> Result<(), OrderError> {
+        let head = &self.order(to)?.head;
+        if head.id == from.id && head.table == from.table {
+            return Ok(());
+        }
+        let reason = format!("{} → {}", from.place(), head.place());
+        let sent: Vec<&OrderLine> = lines.iter().filter(|line| line.sent > 0).collect();
+        if kind == NoticeKind::LinesMoved {
+            for line in sent {
+                self.push(OrderEvent::Noted(OrderIncident::of_portions(
+                    IncidentKind::Moved,
+                    from,
+                    line,
+                    line.count,
+                    &reason,
+                )));
+            }
+        } else if !sent.is_empty() {
+            self.push(OrderEvent::Noted(OrderIncident {
+                count: sent.iter().map(|line| line.count).sum(),
+                amount: sent.iter().map(|line| line.regular()).sum(),
+                reason,
+                ..OrderIncident::at(IncidentKind::Moved, from)
+            }));
+        }
+        self.announce(to, kind, from, lines)
     }
 
     /// Lines for the whole table stay on the check. If there are none, those of the first seat stay.
@@ -79,7 +126,8 @@ impl DecisionDraft<'_> {
 
         self.require_own(&order)?;
         self.push(OrderEvent::Seated { order: id, kind: OrderKind::Table, table: Some(table) });
-        self.announce_move(id, &order.head.place(), &order.lines().cloned().collect::<Vec<_>>())
+        order.lines().try_for_each(|line| self.follow_dining(line.id, order.head.dining()))?;
+        self.report_move(id, NoticeKind::OrderMoved, &order.head, &order.lines().cloned().collect::<Vec<_>>())
     }
 
     /// The seats of `from` are numbered on after those of `into`. Courses that are held stay held until the next fire.
@@ -101,6 +149,6 @@ impl DecisionDraft<'_> {
             guests: seats.saturating_add(source.head.guests).min(GUESTS_MAX as u8),
         });
         self.push(OrderEvent::Closed(from));
-        self.announce_move(into, &source.head.place(), &source.lines().cloned().collect::<Vec<_>>())
+        self.report_move(into, NoticeKind::OrderMoved, &source.head, &source.lines().cloned().collect::<Vec<_>>())
     }
 }

@@ -3,14 +3,16 @@
 //! A till that is cut off may take the payment of its own orders. So another till pays such an order only after its
 //! home has stored the claim: from then on the home refuses, with or without its server (I-R5).
 
+use domain::dish::DishRole;
 use domain::ids::{ReceiptId, TillId};
+use domain::money::Money;
 use messages::v1::kitchen::{BILL_STATION, KitchenTicket};
 use web::texts::Language;
 
 use super::{DecisionDraft, require_number, require_open, require_reason, require_text, require_unpaid};
 use crate::bill;
 use crate::command::CheckPayment;
-use crate::event::{Destination, IncidentKind, OrderEvent, OrderIncident};
+use crate::event::{Destination, IncidentGoods, IncidentKind, OrderEvent, OrderIncident};
 use crate::floor::FoundClaim;
 use crate::order::{Check, CheckId, CheckPart, Order, PaymentClaim};
 use crate::order_error::OrderError;
@@ -25,7 +27,7 @@ impl DecisionDraft<'_> {
     }
 
     /// Changes what a check costs, and notes by how much it became cheaper.
-    fn reduce_total(
+    pub(super) fn reduce_total(
         &mut self,
         id: CheckId,
         event: OrderEvent,
@@ -38,7 +40,7 @@ impl DecisionDraft<'_> {
         let (order, check) = self.check(id)?;
         let amount = before - check.total();
         let reason = reason.to_owned();
-        self.push(OrderEvent::Noted(OrderIncident { amount, reason, ..OrderIncident::new(kind, order.head.place()) }));
+        self.push(OrderEvent::Noted(OrderIncident { amount, reason, ..OrderIncident::at(kind, &order.head) }));
         Ok(())
     }
 
@@ -56,6 +58,47 @@ impl DecisionDraft<'_> {
             IncidentKind::Discount,
             reason.trim_end(),
         )
+    }
+
+    pub(super) fn take_sum_off(&mut self, id: CheckId, amount: Money, reason: &str) -> Result<(), OrderError> {
+        let (_, check) = self.own_check(id)?;
+        require_open(check)?;
+        require_text(reason)?;
+        if amount.is_negative() {
+            return Err(OrderError::BadAmount);
+        }
+        if amount > check.rooms_for_sum_off().into_iter().sum() {
+            return Err(OrderError::MoreThanCheck);
+        }
+        self.reduce_total(id, OrderEvent::SumTakenOff { check: id, amount }, IncidentKind::Discount, reason)
+    }
+
+    pub(super) fn walk_out(&mut self, id: CheckId, reason: &str) -> Result<(), OrderError> {
+        let (order, check) = self.own_check(id)?;
+        require_reason(reason)?;
+        if let Some((_, claim)) = check.claims().next() {
+            return Err(OrderError::BeingPaid(claim.till));
+        }
+        let lines = check.picks();
+        if lines.is_empty() {
+            return Err(OrderError::EmptyCheck);
+        }
+
+        let mut made = check.clone();
+        made.lines.retain(|line| line.sent > 0);
+        let parts = bill::parts(&made, &crate::localizer(Language::default()), false).into_iter().enumerate();
+        let unpaid =
+            parts.filter(|(index, _)| check.parts.get(*index) != Some(&CheckPart::Paid)).flat_map(|(_, rows)| rows);
+        let goods = unpaid.filter(|row| row.item.role != DishRole::ServiceCharge).map(IncidentGoods::of).collect();
+        let incident = OrderIncident {
+            amount: check.due(),
+            reason: reason.to_owned(),
+            goods,
+            ..OrderIncident::at(IncidentKind::WalkOut, &order.head)
+        };
+        self.push(OrderEvent::WrittenOff { order: order.head.id, check: id, lines });
+        self.push(OrderEvent::Noted(incident));
+        Ok(())
     }
 
     pub(super) fn charge_service(&mut self, id: CheckId) -> Result<(), OrderError> {
@@ -94,7 +137,7 @@ impl DecisionDraft<'_> {
 
         if let Some(language) = print {
             let (order, check) = self.check(id)?;
-            let slip = Some(bill::pre_bill(&order.head, check, self.context.menu, &crate::localizer(language)));
+            let slip = Some(bill::pre_bill(&order.head, check, &crate::localizer(language)));
             self.push(OrderEvent::Ticketed(Box::new(KitchenTicket {
                 slip,
                 ..self.ticket(order, BILL_STATION, "bill", 0)
@@ -109,7 +152,7 @@ impl DecisionDraft<'_> {
         if check.is_locked() {
             self.push(OrderEvent::Noted(OrderIncident {
                 amount: check.total(),
-                ..OrderIncident::new(IncidentKind::Reopened, order.head.place())
+                ..OrderIncident::at(IncidentKind::Reopened, &order.head)
             }));
             self.push(OrderEvent::Unlocked(id));
         }
@@ -177,5 +220,13 @@ impl DecisionDraft<'_> {
             });
         }
         self.push(OrderEvent::Paid(Box::new(payment.clone())));
+        if payment.discount.is_positive() {
+            let reason = format!("{} (#{})", payment.discount_reason, payment.cashier).trim_start().to_owned();
+            self.push(OrderEvent::Noted(OrderIncident {
+                amount: payment.discount,
+                reason,
+                ..OrderIncident::at(IncidentKind::Discount, &hold.head)
+            }));
+        }
     }
 }

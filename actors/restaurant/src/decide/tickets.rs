@@ -1,13 +1,14 @@
 //! Tells the kitchen the difference between what is wanted and what was sent, one ticket for each station.
 
-use std::collections::BTreeSet;
-
-use messages::v1::kitchen::{KitchenTicket, KitchenTicketId, TicketItem};
+use messages::v1::kitchen::{KitchenTicket, KitchenTicketId, NoticeKind, TicketItem, TicketNotice};
 
 use super::DecisionDraft;
-use crate::event::{LineLabel, OrderEvent};
-use crate::order::{Check, Order, OrderId, OrderLine, derived};
+use super::changes::without;
+use crate::event::{LineChange, LineLabel, OrderEvent};
+use crate::menu::DiningOption;
+use crate::order::{Check, Order, OrderHead, OrderId, OrderLine, derived};
 use crate::order_error::OrderError;
+use crate::portion::KitchenItem;
 
 impl DecisionDraft<'_> {
     /// Makes an empty ticket. `pending_tickets` counts the tickets of this command that are not applied yet.
@@ -23,6 +24,9 @@ impl DecisionDraft<'_> {
             station: station.to_owned(),
             items: Vec::new(),
             moved_from: None,
+            notice: None,
+            guest: order.head.guest.name.clone(),
+            is_delivery: order.head.dining() == DiningOption::Delivery,
             slip: None,
             is_repeat: false,
             settled: None,
@@ -30,8 +34,17 @@ impl DecisionDraft<'_> {
     }
 
     pub(super) fn send(&mut self, order: OrderId) -> Result<(), OrderError> {
-        let fired = self.order(order)?.fired;
-        self.notify_kitchen(order, |_, line| line.course <= fired);
+        let before = self.floor.orders.get(&order).cloned().ok_or(OrderError::Changed)?;
+        self.notify_kitchen(order, |_, line| !before.holds(line));
+        // A till says this by itself, and an earlier one could not read the refusals.
+        if self.fact.events.is_empty() && self.context.till.is_none() {
+            if before.held().is_some() {
+                return Err(OrderError::OnlyHeld);
+            }
+            if before.lines().next().is_none() {
+                return Err(OrderError::NothingToSend);
+            }
+        }
         Ok(())
     }
 
@@ -57,15 +70,8 @@ impl DecisionDraft<'_> {
             let by = line.count as i32 - line.sent as i32;
             let mut ids = Vec::new();
             for cooked in &line.portion.cooked {
-                let ticket = self.ticket_for_station(&mut tickets, order, &cooked.station);
-                let item = TicketItem {
-                    name: cooked.name.clone(),
-                    count: by,
-                    details: cooked.details.clone(),
-                    seat: line.seat,
-                    course: line.course,
-                };
-                add_item(&mut ticket.items, item);
+                let ticket = self.ticket_for_station(&mut tickets, order, &cooked.station, "items");
+                add_item(&mut ticket.items, ticket_item(cooked, line, by));
                 ids.push(ticket.id);
             }
             line_events.push(OrderEvent::Told {
@@ -90,28 +96,82 @@ impl DecisionDraft<'_> {
         tickets: &'t mut Vec<KitchenTicket>,
         order: &Order,
         station: &str,
+        purpose: &str,
     ) -> &'t mut KitchenTicket {
         if let Some(index) = tickets.iter().position(|ticket| ticket.station == station) {
             return &mut tickets[index];
         }
         let index = tickets.len();
-        tickets.push(self.ticket(order, station, "items", index));
+        tickets.push(self.ticket(order, station, purpose, index));
         &mut tickets[index]
     }
 
-    /// Tells the stations that have had `lines` where the food must go now. Nothing is cooked again.
-    pub(super) fn announce_move(&mut self, order: OrderId, from: &str, lines: &[OrderLine]) -> Result<(), OrderError> {
-        let cooked = lines.iter().filter(|line| line.sent > 0).flat_map(|line| &line.portion.cooked);
-        for station in cooked.map(|cooked| &cooked.station).collect::<BTreeSet<_>>() {
-            let notice = self.ticket(self.order(order)?, station, &format!("moved from {from}"), 0);
-            if notice.place != from {
-                self.push(OrderEvent::Ticketed(Box::new(KitchenTicket {
-                    moved_from: Some(from.to_owned()),
-                    ..notice
-                })));
+    /// Tells the stations that have had `lines` where or how the food is served now. Nothing is cooked again.
+    pub(super) fn announce(
+        &mut self,
+        id: OrderId,
+        kind: NoticeKind,
+        before: &OrderHead,
+        lines: &[OrderLine],
+    ) -> Result<(), OrderError> {
+        let order = self.order(id)?;
+        let from = before.place();
+        // A till of an earlier release arrives at the same id for this ticket.
+        let purpose = format!("moved from {from}");
+        let mut tickets = Vec::new();
+        for line in lines.iter().filter(|line| line.sent > 0 && line.share.is_none_or(|share| share.index == 0)) {
+            for cooked in &line.portion.cooked {
+                let ticket = self.ticket_for_station(&mut tickets, order, &cooked.station, &purpose);
+                add_item(&mut ticket.items, ticket_item(cooked, line, line.count as i32));
             }
         }
+        let from_order = (before.id != id).then_some(before.id.0);
+        for mut ticket in tickets.into_iter().filter(|ticket| kind == NoticeKind::Dining || ticket.place != from) {
+            ticket.notice = Some(TicketNotice { kind, items: std::mem::take(&mut ticket.items), from_order });
+            ticket.moved_from = (kind != NoticeKind::Dining).then(|| from.clone());
+            self.push(OrderEvent::Ticketed(Box::new(ticket)));
+        }
         Ok(())
+    }
+
+    /// Cancels what differs in the `old` line, and orders it in its new form. Returns the tickets.
+    pub(super) fn announce_change(
+        &mut self,
+        id: OrderId,
+        old: &OrderLine,
+        change: &LineChange,
+    ) -> Result<Vec<KitchenTicketId>, OrderError> {
+        let order = self.order(id)?;
+        let purpose = format!("changed {}", old.id);
+        let count = old.count as i32;
+        let mut tickets = Vec::new();
+        for cooked in without(&old.portion.cooked, &change.portion.cooked) {
+            let ticket = self.ticket_for_station(&mut tickets, order, &cooked.station, &purpose);
+            add_item(&mut ticket.items, ticket_item(&cooked, old, -count));
+        }
+        for cooked in without(&change.portion.cooked, &old.portion.cooked) {
+            let ticket = self.ticket_for_station(&mut tickets, order, &cooked.station, &purpose);
+            add_item(
+                &mut ticket.items,
+                TicketItem { seat: change.seat, course: change.course, ..ticket_item(&cooked, old, count) },
+            );
+        }
+        let ids = tickets.iter().map(|ticket| ticket.id).collect();
+        for ticket in tickets {
+            let notice = Some(TicketNotice { kind: NoticeKind::Changed, items: Vec::new(), from_order: None });
+            self.push(OrderEvent::Ticketed(Box::new(KitchenTicket { notice, ..ticket })));
+        }
+        Ok(ids)
+    }
+}
+
+fn ticket_item(cooked: &KitchenItem, line: &OrderLine, count: i32) -> TicketItem {
+    TicketItem {
+        name: cooked.name.clone(),
+        count,
+        details: cooked.details.clone(),
+        seat: line.seat,
+        course: line.course,
     }
 }
 

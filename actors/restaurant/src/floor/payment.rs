@@ -1,10 +1,12 @@
 //! Applies the events that lock a check for its payment, and that pay it.
 
 use super::{Floor, FoundLine};
-use crate::bill::reprice;
 use crate::command::{CheckHold, CheckPayment};
 use crate::event::{Destination, IncidentKind, OrderEvent, OrderIncident};
-use crate::order::{Check, CheckPart, LineId, LinePick, derived, portions};
+use crate::order::{Check, CheckId, CheckPart, LineId, LinePick, OrderId, derived, portions};
+
+/// An order remembers this many paid lines for its promotions.
+const PAID_LINES_MAX: usize = 200;
 
 impl Floor {
     /// Makes the check what the till saw: `lines` come back to it, and its other lines go to another check.
@@ -24,6 +26,7 @@ impl Floor {
             check.unlock();
         }
 
+        self.join_shares_of(lines);
         let lines = self.trace(lines, |check| !check.has_money());
         for (line, _) in &lines {
             let billed = lines.iter().filter(|(other, _)| other == line).map(|(_, count)| count).sum();
@@ -37,6 +40,7 @@ impl Floor {
         }
 
         let (_, check) = self.check(id)?;
+        let is_unpriced = self.pricing.is_some() && check.lines.iter().any(|line| line.cost().prices.is_none());
         let mut others = check.picks();
         others.retain(|(line, _)| lines.iter().all(|(billed, _)| billed != line));
         let check = self.check_mut(id)?;
@@ -47,10 +51,11 @@ impl Floor {
             let line = self.take((unbilled, count), unbilled)?;
             let other = self.destination(to, line.id.seed());
             other.lines.push(line);
-            reprice(&mut other.lines);
+            let other = other.id;
+            self.reprice(other);
         }
-        if !others.is_empty() {
-            reprice(&mut self.check_mut(id)?.lines);
+        if !others.is_empty() || is_unpriced {
+            self.reprice(id);
         }
         Some(())
     }
@@ -74,7 +79,7 @@ impl Floor {
             return None;
         }
         let amount = sold.iter().map(|dish| dish.amount).sum();
-        Some(OrderIncident { amount, ..OrderIncident::new(IncidentKind::Overpaid, hold.head.place()) })
+        Some(OrderIncident { amount, ..OrderIncident::at(IncidentKind::Overpaid, &hold.head) })
     }
 
     /// Marks one of several equal parts as paid. Returns whether all that it paid for was still owed.
@@ -93,16 +98,35 @@ impl Floor {
         portions(&hold.lines).iter().all(|(origin, paid)| owed.get(origin).is_some_and(|owed| owed >= paid))
     }
 
-    /// Returns whether all the paid portions were found.
+    /// A check whose money a till is taking was not left unpaid after all.
+    pub(super) fn write_off(&mut self, order: OrderId, id: CheckId, lines: &[LinePick]) {
+        if self.check(id).is_none_or(|(_, check)| check.claims().all(|(_, claim)| !claim.is_pinned)) {
+            self.remove_lines(order, id, lines);
+        }
+    }
+
     fn remove_paid_lines(&mut self, hold: &CheckHold) -> bool {
-        let may_change = |check: &Check| check.id == hold.check || !check.has_money();
-        let found = self.trace(&hold.lines, may_change);
-        let mut affected = vec![(hold.head.id, hold.check)];
+        self.remove_lines(hold.head.id, hold.check, &hold.lines)
+    }
+
+    /// Returns whether all the portions were found.
+    fn remove_lines(&mut self, order: OrderId, id: CheckId, lines: &[LinePick]) -> bool {
+        self.join_shares_of(lines);
+        let may_change = |check: &Check| check.id == id || !check.has_money();
+        let found = self.trace(lines, may_change);
+        let mut affected = vec![(order, id)];
+        let mut removed = Vec::new();
         for &(line, count) in &found {
             if let Some(FoundLine { order, check, .. }) = self.line(line) {
                 affected.push((order.head.id, check.id));
             }
-            self.take((line, count), line);
+            removed.extend(self.take((line, count), line));
+        }
+        if self.has_promotions()
+            && let Some(order) = self.order_mut(order)
+        {
+            order.paid.extend(removed);
+            order.paid.drain(..order.paid.len().saturating_sub(PAID_LINES_MAX));
         }
 
         for (order, check) in affected {
@@ -117,7 +141,7 @@ impl Floor {
             }
             self.remove_if_empty(order);
         }
-        portions(&found) == portions(&hold.lines)
+        portions(&found) == portions(lines)
     }
 }
 

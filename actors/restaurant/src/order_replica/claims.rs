@@ -1,16 +1,15 @@
 //! A check as a claim of a receipt: claimed with its lines, pinned before money is taken, and then settled or released.
 
-use std::sync::Arc;
-
 use actix::Message;
 use domain::ids::ReceiptId;
 use messages::v1::receipt::Receipt;
 use runtime::actor::{Handle, Scope};
+use web::texts::Language;
 
 use super::OrderReplica;
-use crate::command::{CheckHold, CheckPayment, OrderCommand, Request, SoldDish};
+use crate::bill::{self, BillRow};
+use crate::command::{CheckHold, CheckPayment, OrderCommand, Request};
 use crate::floor::FoundClaim;
-use crate::menu::Menu;
 use crate::order::{Check, CheckId, portions};
 use crate::order_error::OrderError;
 use crate::store::{RowKind, WriteBatch};
@@ -23,6 +22,9 @@ use crate::store::{RowKind, WriteBatch};
 pub struct ClaimCheck {
     pub check: CheckId,
     pub receipt: ReceiptId,
+    /// The till will make its lines by [`bill::parts`] with these two.
+    pub language: Language,
+    pub by_time: bool,
 }
 
 /// Sender: the till, before each payment. Answer: a refusal if the check must not be paid here. Repeat: yes.
@@ -44,11 +46,6 @@ pub enum EndClaim {
 #[derive(Clone, Copy, Debug, Message)]
 #[rtype(result = "Vec<ReceiptId>")]
 pub struct Holds;
-
-/// Sender: the till, for the tax class of the service charge. Answer: the menu. Repeat: yes.
-#[derive(Clone, Copy, Debug, Message)]
-#[rtype(result = "Arc<Menu>")]
-pub struct CurrentMenu;
 
 impl OrderReplica {
     async fn store_hold(&mut self, hold: CheckHold) -> Result<(), OrderError> {
@@ -87,7 +84,7 @@ impl OrderReplica {
 impl Handle<ClaimCheck> for OrderReplica {
     async fn handle(
         &mut self,
-        ClaimCheck { check, receipt }: ClaimCheck,
+        ClaimCheck { check, receipt, language, by_time }: ClaimCheck,
         _: &Scope<OrderReplica>,
     ) -> Result<(Check, usize), OrderError> {
         // A receipt that was never opened passes its id on to the next one.
@@ -105,14 +102,13 @@ impl Handle<ClaimCheck> for OrderReplica {
         let FoundClaim { order, check, part, .. } = self.floor.claim(receipt).ok_or(OrderError::Changed)?;
         let head = order.head.clone();
         let check = check.clone();
+        let rows = bill::parts(&check, &crate::localizer(language), by_time).swap_remove(part);
         let hold = CheckHold {
-            receipt,
-            head,
-            check: check.id,
             part,
             parts: check.parts.len(),
-            lines: check.picks(),
-            is_pinned: false,
+            rows: rows.iter().map(BillRow::sold).collect(),
+            discount: rows.iter().map(|row| row.cost.discount).sum(),
+            ..CheckHold::new(receipt, head, check.id, check.picks())
         };
         self.store_hold(hold).await?;
         Ok((check, part))
@@ -142,21 +138,12 @@ impl Handle<EndClaim> for OrderReplica {
             EndClaim::Closed(receipt) => receipt.uid,
             EndClaim::Cancelled(uid) | EndClaim::Unknown(uid) => *uid,
         };
+        let closed = if let EndClaim::Closed(receipt) = &end { Some(&**receipt) } else { None };
+        self.end_direct_sale(uid, closed).await?;
         let Some(hold) = self.holds.get(&uid).cloned() else { return Ok(()) };
         match end {
             // A receipt that closed without a pin never had the check's lines.
-            EndClaim::Closed(receipt) if hold.is_pinned => {
-                let lines = receipt.lines.into_iter().filter(|line| !line.voided);
-                let sold = lines
-                    .map(|line| SoldDish {
-                        code: line.code,
-                        name: line.name,
-                        quantity: line.quantity,
-                        amount: line.amount,
-                    })
-                    .collect();
-                self.settle(CheckPayment { hold, business_day: receipt.business_day, sold }).await
-            }
+            EndClaim::Closed(receipt) if hold.is_pinned => self.settle(CheckPayment::of_receipt(hold, &receipt)).await,
             // It may have been paid before the till lost its database: the claim stays for a supervisor.
             EndClaim::Unknown(_) if hold.is_pinned => self.remove_hold(uid).await,
             _ => self.release(uid).await,
@@ -166,12 +153,6 @@ impl Handle<EndClaim> for OrderReplica {
 
 impl Handle<Holds> for OrderReplica {
     async fn handle(&mut self, _: Holds, _: &Scope<OrderReplica>) -> Vec<ReceiptId> {
-        self.holds.keys().copied().collect()
-    }
-}
-
-impl Handle<CurrentMenu> for OrderReplica {
-    async fn handle(&mut self, _: CurrentMenu, _: &Scope<OrderReplica>) -> Arc<Menu> {
-        self.menu.content.clone()
+        self.holds.keys().copied().chain(self.direct_sales.iter().map(|sale| sale.receipt)).collect()
     }
 }

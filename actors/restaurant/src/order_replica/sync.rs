@@ -239,6 +239,7 @@ impl OrderReplica {
     async fn store_copy(&mut self, copy: PendingCopy, response: OrderSyncResponse) -> Result<(), DbErr> {
         let PendingCopy { mut floor, menu } = copy;
         floor.counts = self.own_share_of_counts(&response);
+        floor.pricing.clone_from(&menu.content.pricing);
 
         let mut batch = WriteBatch::default();
         batch.floor(&self.floor, &mut floor, None);

@@ -167,7 +167,13 @@ pub(super) async fn add(page: WaiterPage, FormBody(form): FormBody<Lenient<DishF
     let command = OrderCommand::Add {
         order,
         check: None,
-        choice: DishChoice { dish: code, is_half: form.is_half(), modifiers, note: form.note.clone() },
+        choice: DishChoice {
+            dish: code,
+            is_half: form.is_half(),
+            modifiers,
+            note: form.note.clone(),
+            allergy: String::new(),
+        },
         count: form.count.unwrap_or(0),
         seat: form.seat.and_then(|seat| seat.try_into().ok()).unwrap_or(0),
         course: form.course.and_then(|course| course.try_into().ok()),

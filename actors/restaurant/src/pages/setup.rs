@@ -221,7 +221,7 @@ fn read_rooms(values: &Value, tax: &TaxRules, setup: &mut RestaurantSetup) -> Re
             }
             require!(tables.len() <= TABLES_MAX, "", "bad-many-tables", max = TABLES_MAX);
         }
-        setup.rooms.push(Room { name: cell(row, "room").unwrap_or_default(), tables });
+        setup.rooms.push(Room { name: cell(row, "room").unwrap_or_default(), tables, ..Room::default() });
     }
     read_service_charge(values, tax, setup)
 }
@@ -234,7 +234,7 @@ fn read_service_charge(values: &Value, tax: &TaxRules, setup: &mut RestaurantSet
     if let Some(hundredths) = hundredths {
         let choice =
             tax.choose(values["vat"].as_str().unwrap_or_default()).ok_or_else(|| validation_error!("", "bad-vat"))?;
-        setup.service = Some(ServiceCharge { hundredths, vat: choice.rate });
+        setup.service = Some(ServiceCharge { hundredths, vat: choice.rate, is_before_discounts: false });
         setup.service_tax_class = choice.class;
     }
     Ok(())

@@ -279,7 +279,9 @@ impl WaiterScreen {
                 let hundredths = if percent == "0" { 0 } else { hundredths(percent.trim_end_matches('%'))? };
                 OrderCommand::Discount { check, hundredths, reason: reason.trim().to_owned() }
             }
-            WaiterPrompt::Tip { order, is_by_card } => OrderCommand::Tip { order, amount: amount(typed)?, is_by_card },
+            WaiterPrompt::Tip { order, is_by_card } => {
+                OrderCommand::Tip { order, amount: amount(typed)?, is_by_card, waiter: None }
+            }
             WaiterPrompt::Left(item, _) => {
                 let left = if typed.is_empty() { None } else { Some(typed.parse().ok()?) };
                 OrderCommand::Stop { item, left }

@@ -9,9 +9,10 @@ use web::texts::Localizer;
 use super::dialogs::{ChoiceList, WaiterDialog, WaiterPrompt};
 use super::picker::ModifierPicker;
 use super::{WaiterMode, WaiterScreen, order, sorted_orders};
-use crate::bill::{self, SERVICE_CODE};
+use crate::bill;
 use crate::menu::Dish;
-use crate::order::{Check, CheckPart, Order, OrderRow, Portion};
+use crate::order::{Check, CheckPart, Order, OrderRow};
+use crate::portion::Portion;
 use crate::view::{KitchenStatus, RestaurantView};
 
 const DIALOG_WIDTH: u16 = 60;
@@ -65,15 +66,17 @@ fn status_sign(status: KitchenStatus) -> &'static str {
         KitchenStatus::OnItsWay => "~",
         KitchenStatus::New => "+",
         KitchenStatus::Lacks => "!",
+        KitchenStatus::NoTicket => "·",
+        KitchenStatus::Discarded => "×",
     }
 }
 
 fn status_tone(status: KitchenStatus) -> Tone {
     match status {
         KitchenStatus::Ready | KitchenStatus::Has | KitchenStatus::Probably => Tone::Good,
-        KitchenStatus::Held | KitchenStatus::OnItsWay => Tone::Plain,
+        KitchenStatus::NoTicket | KitchenStatus::Held | KitchenStatus::OnItsWay => Tone::Plain,
         KitchenStatus::New => Tone::Attention,
-        KitchenStatus::Lacks => Tone::Bad,
+        KitchenStatus::Discarded | KitchenStatus::Lacks => Tone::Bad,
     }
 }
 
@@ -263,17 +266,8 @@ impl WaiterScreen {
 
     fn sums(&self, order: &Order) -> Vec<PaneRow> {
         let l10n = self.localizer();
-        let rows: Vec<_> = order.checks.iter().flat_map(|check| bill::rows(check, &self.bill_localizer())).collect();
-        let discount: Money = rows.iter().map(|row| row.discount).sum();
-        let service: Money = rows.iter().filter(|row| row.code.0 == SERVICE_CODE).map(|row| row.amount).sum();
-
-        let mut sums = Vec::new();
-        if !discount.is_zero() {
-            sums.push(row(l10n.tr("order-discount"), self.money(-discount)));
-        }
-        if !service.is_zero() {
-            sums.push(row(l10n.tr("service-charge"), self.money(service)));
-        }
+        let rows = bill::summary(self.selected_check(order), &self.bill_localizer());
+        let mut sums = Vec::from_iter(rows.into_iter().map(|sum| row(sum.label, self.money(sum.amount))));
         sums.push(heading(l10n.tr("order-total"), self.money(order.total())));
         sums
     }

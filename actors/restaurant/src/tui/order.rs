@@ -169,7 +169,7 @@ impl WaiterScreen {
                 }
                 OrderCommand::Void { picks, reason: String::new(), is_wasted: false }
             }
-            KeyCode::F(2) if order.lines().any(|line| line.sent < line.count && line.course <= order.fired) => {
+            KeyCode::F(2) if order.lines().any(|line| line.sent < line.count && !order.holds(line)) => {
                 OrderCommand::Send { order: id }
             }
             KeyCode::F(2) => {
@@ -201,7 +201,13 @@ impl WaiterScreen {
         if let Some(stock) = view.floor.counts.stop_list.get(&dish.code).filter(|stock| stock.left < count) {
             return self.show_error(&OrderError::Stopped(dish.name.clone(), stock.left));
         }
-        let choice = DishChoice { dish: dish.code.clone(), is_half, modifiers: Vec::new(), note: note.to_owned() };
+        let choice = DishChoice {
+            dish: dish.code.clone(),
+            is_half,
+            modifiers: Vec::new(),
+            note: note.to_owned(),
+            allergy: String::new(),
+        };
         self.continue_picking(view, ModifierPicker::new(DishRequest { choice, count }, dish))
     }
 

@@ -97,16 +97,19 @@ impl WaiterSession {
                     Err(_) => Some(PluginEffect::Bell),
                 }
             }
-            WaiterEffect::Run(command) => match command.needs(&self.view().floor) {
-                Some(right) => {
-                    self.unapproved = Some(command);
-                    Some(PluginEffect::Send(TillCommand::Permit(right)))
+            WaiterEffect::Run(command) => {
+                match command.needs(&self.view().floor, &self.view().menu, till.operator.as_deref().unwrap_or_default())
+                {
+                    Some(right) => {
+                        self.unapproved = Some(command);
+                        Some(PluginEffect::Send(TillCommand::Permit(right)))
+                    }
+                    None => {
+                        self.run(till, command);
+                        None
+                    }
                 }
-                None => {
-                    self.run(till, command);
-                    None
-                }
-            },
+            }
         }
     }
 

@@ -21,7 +21,7 @@ use sandbox::{in_system, until};
 use web::texts::Language;
 
 /// Pays all checks and parts of an order.
-async fn pay_all(cafe: &Cafe, order: OrderId) -> Vec<Receipt> {
+pub(crate) async fn pay_all(cafe: &Cafe, order: OrderId) -> Vec<Receipt> {
     let mut receipts = Vec::new();
     while cafe.view(1).floor.orders.contains_key(&order) {
         let before = cafe.order(1, order);
@@ -33,7 +33,7 @@ async fn pay_all(cafe: &Cafe, order: OrderId) -> Vec<Receipt> {
     receipts
 }
 
-fn totals(receipts: &[Receipt]) -> String {
+pub(crate) fn totals(receipts: &[Receipt]) -> String {
     receipts.iter().map(|receipt| receipt.total.to_string()).collect::<Vec<_>>().join(" ")
 }
 
@@ -94,7 +94,8 @@ fn invariant_r4_however_a_check_is_split_its_receipts_add_up_to_it() {
             let check = cafe.order(1, order).checks[0].id;
             let hundredths = random.random_range(0..5_000);
             cafe.run(1, OrderCommand::Discount { check, hundredths, reason: String::new() }).await;
-            let whole = bill::rows(&cafe.order(1, order).checks[0], &restaurant::localizer(Language::default()));
+            let unsplit = cafe.order(1, order);
+            let whole = bill::parts(&unsplit.checks[0], &restaurant::localizer(Language::default()), false).remove(0);
             for _ in 0..random.random_range(0..4) {
                 let now = cafe.order(1, order);
                 let (id, count) =
@@ -110,7 +111,7 @@ fn invariant_r4_however_a_check_is_split_its_receipts_add_up_to_it() {
             let receipts = pay_all(&cafe, order).await;
             assert_eq!(
                 sums_of(&receipts),
-                sums(whole.iter().map(|row| (&row.code, row.amount, row.vat))),
+                sums(whole.iter().map(|row| (&row.item.code, row.cost.amount, row.cost.tax()))),
                 "seed {seed}"
             );
         }
@@ -193,7 +194,10 @@ fn one_of_two_tills_gets_the_check_and_keeps_it_until_a_supervisor_takes_it_over
         .await;
         cafe.sees(loser, "the server", |view| view.is_online).await;
         let take_over = OrderCommand::TakeOver { order };
-        assert!(take_over.needs(&cafe.view(loser).floor).is_some(), "the screen asks for a supervisor");
+        assert!(
+            take_over.needs(&cafe.view(loser).floor, &cafe.view(loser).menu, "Waiter 0").is_some(),
+            "the screen asks for a supervisor"
+        );
         cafe.run(loser, take_over).await;
         assert_eq!(cafe.pay(loser, order).await.total, due);
 
@@ -301,8 +305,11 @@ fn a_refused_service_charge_is_on_no_receipt_and_a_tip_is_no_revenue() {
         assert_eq!(cafe.ask(1, refuse("")).await, Err(OrderError::NeedsReason));
         cafe.pass(42);
         cafe.run(1, refuse("The tea was cold")).await;
-        cafe.run(1, OrderCommand::Tip { order: Some(order), amount: Money::from_minor(5_000), is_by_card: false })
-            .await;
+        cafe.run(
+            1,
+            OrderCommand::Tip { order: Some(order), amount: Money::from_minor(5_000), is_by_card: false, waiter: None },
+        )
+        .await;
         pay_all(&cafe, order).await;
 
         let fiscal =

@@ -14,8 +14,12 @@ use crate::till_state::{TillState, refused};
 use crate::wire::{discount_of, sold};
 
 /// Whether returns of this sale are repriced here. Tickets without a promotion have their own terms of refund.
+/// A check was priced as a whole, of which its receipt may be only a part.
 pub(super) fn reprices(till_state: &TillState, sale: &Sale) -> bool {
-    till_state.section::<SaleRules>().returns_reprice && (!has_tickets(sale) || sale.promoted().is_positive())
+    let is_check = sale.lines.iter().any(|line| line.facts.dish.is_some());
+    till_state.section::<SaleRules>().returns_reprice
+        && !is_check
+        && (!has_tickets(sale) || sale.promoted().is_positive())
 }
 
 pub(crate) fn has_tickets(sale: &Sale) -> bool {

@@ -69,6 +69,7 @@ fn group(name: &str, choices: RangeInclusive<u32>, modifiers: Vec<Modifier>) -> 
 pub fn setup() -> RestaurantSetup {
     let toppings = vec![modifier("Cheese", 60), modifier("Bacon", 90), modifier("Jalapeno", 40)];
     let room = |name: &str, tables: RangeInclusive<u32>| Room {
+        plan: Default::default(),
         name: name.to_owned(),
         tables: tables.map(|table| table.to_string()).collect(),
     };
@@ -94,7 +95,7 @@ pub fn setup() -> RestaurantSetup {
             group("Combo drink", 1..=1, vec![part("54", 0, "bar", &[]), part("52", 0, "bar", &["Milk"])]),
         ],
         rooms: vec![room("Hall", 1..=12), room("Terrace", 21..=26)],
-        service: Some(ServiceCharge { hundredths: 1_000, vat: VAT }),
+        service: Some(ServiceCharge { hundredths: 1_000, vat: VAT, is_before_discounts: false }),
         service_tax_class: None,
     }
 }

@@ -116,7 +116,12 @@ impl Waiter {
             }
             2 | 3 => OrderCommand::SplitBySeat { check: check.id },
             4 => OrderCommand::PreBill { check: check.id, parts: guests, print: None },
-            _ => OrderCommand::Tip { order: Some(order), amount: Money::from_minor(20_000), is_by_card: false },
+            _ => OrderCommand::Tip {
+                order: Some(order),
+                amount: Money::from_minor(20_000),
+                is_by_card: false,
+                waiter: None,
+            },
         };
         self.ask_desk(command).await;
         self.pause(random, 30_000).await;

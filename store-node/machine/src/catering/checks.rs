@@ -1,20 +1,25 @@
 //! A restaurant check in a receipt: scanning its code claims it and adds its lines, and the receipt's end settles it.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use domain::claims::{Claim, ClaimKind};
 use domain::ids::ReceiptId;
-use domain::receipt::{OpenReceipt, ReceiptEvent, ReceiptKind};
+use domain::receipt::{LineSource, NewLine, OpenReceipt, ReceiptEvent, ReceiptKind, ReceiptState};
 use futures_util::FutureExt;
 use futures_util::future::LocalBoxFuture;
-use messages::v1::till::TillError;
+use messages::v1::till::{OpenCheck, TillError};
 use restaurant::bill;
 use restaurant::order::CheckId;
 use restaurant::order_error::OrderError;
-use restaurant::order_replica::{ClaimCheck, CurrentMenu, EndClaim, Holds, OrderReplica, PinClaim};
+use restaurant::order_replica::{
+    ClaimCheck, EndClaim, ExpectDirectSale, Holds, OrderReplica, PinClaim, check_direct_sale,
+};
+use restaurant::view::RestaurantView;
 use runtime::node::ChildRef;
 use runtime::reference::SendError;
 use till::{HookResult, JournalRecord, Participant, ReceiptHook, TillState};
+use tokio::sync::watch;
 use web::texts::Language;
 
 /// The till that opened the order stores a claim within a second, if it is there at all.
@@ -25,6 +30,7 @@ const HOLDS_TIMEOUT: Duration = Duration::from_millis(250);
 
 pub(super) struct ChecksParticipant {
     pub(super) desk: ChildRef<OrderReplica>,
+    pub(super) views: watch::Receiver<Arc<RestaurantView>>,
     pub(super) language: Language,
 }
 
@@ -45,15 +51,20 @@ impl ChecksParticipant {
             return Err(refused(refusal.code(), refusal.to_string()));
         }
 
-        let claimed = self.desk.reference().ask(ClaimCheck { check, receipt: till_state.uid() }).await;
+        let by_time = till_state.has_promotions();
+        let claimed = self
+            .desk
+            .reference()
+            .ask(ClaimCheck { check, receipt: till_state.uid(), language: self.language, by_time })
+            .await;
         let (check, part) = self.till_result(claimed)?;
         let l10n = restaurant::localizer(self.language);
-        let rows = bill::parts(&check, &l10n, till_state.has_promotions()).swap_remove(part);
-        let menu = self.till_result(self.desk.reference().ask(CurrentMenu).await.map(Ok))?;
-
+        let rows = bill::parts(&check, &l10n, by_time).swap_remove(part);
+        let menu = self.views.borrow().menu.clone();
         let lines = rows.iter().map(|row| till_state.with_taxes(row.line(), row.tax_class(&menu)));
         let mut records = till_state.adding(lines.collect::<Result<_, _>>()?)?;
-        let claim = Claim { kind: ClaimKind::Check, key: check.id.to_string(), amount: Some(bill::total(&rows)) };
+        let claim =
+            Claim { kind: ClaimKind::Check, key: check.id.to_string(), amount: Some(bill::part_totals(&check)[part]) };
         records.push(JournalRecord::Receipt(ReceiptEvent::Claimed { claim }));
         Ok(records)
     }
@@ -69,21 +80,46 @@ impl ChecksParticipant {
         self.till_result(desk.ask(PinClaim(receipt)).await)
     }
 
-    async fn answer(&self, hook: ReceiptHook<'_>, till_state: &TillState) -> Result<Vec<JournalRecord>, TillError> {
+    /// Returns whether the sale has dishes that came from no check, together with a `new` line.
+    fn has_direct_dishes(&self, till_state: &TillState, new: Option<&NewLine>) -> Result<bool, TillError> {
+        // Once money is taken, a dish that runs out must not hold the receipt up.
+        let sale = till_state
+            .receipt()
+            .filter(|receipt| receipt.opening().kind == ReceiptKind::Sale && *receipt.state() == ReceiptState::Open);
+        let lines = sale
+            .into_iter()
+            .flat_map(OpenReceipt::live_lines)
+            .filter(|line| line.source != LineSource::Ordered && line.of_line.is_none());
+        let lines = lines.filter(|line| new.is_none_or(|new| new.code == line.code));
+        let goods = lines.map(|line| (&line.code, line.quantity)).chain(new.map(|line| (&line.code, line.quantity)));
+        self.till_result(Ok(check_direct_sale(&self.views.borrow(), goods)))
+    }
+
+    async fn before_payment(&self, till_state: &TillState) -> Result<(), TillError> {
+        let receipt = till_state.uid();
+        if self.has_direct_dishes(till_state, None)? {
+            let sale = ExpectDirectSale { receipt, cashier: till_state.operator_name() };
+            self.till_result(self.desk.reference().ask(sale).await)?;
+        }
         let has_check = |receipt: &OpenReceipt| receipt.claims().all().any(|(claim, _)| claim.kind == ClaimKind::Check);
+        if till_state.receipt().is_some_and(has_check) { self.pin(receipt).await } else { Ok(()) }
+    }
+
+    async fn answer(&self, hook: ReceiptHook<'_>, till_state: &TillState) -> Result<Vec<JournalRecord>, TillError> {
         let end = match hook {
             ReceiptHook::Scanned(code) => match bill::read_code(code) {
                 Some(check) => return self.claim(check, till_state).await,
                 None => return Ok(Vec::new()),
             },
             // `Pinned` comes after the money, too late: a till that has lost its claim must still be able to refuse.
-            ReceiptHook::Paying if till_state.receipt().is_some_and(has_check) => {
-                return self.pin(till_state.uid()).await.map(|()| Vec::new());
+            ReceiptHook::Paying => return self.before_payment(till_state).await.map(|()| Vec::new()),
+            ReceiptHook::Adding { line, kind: ReceiptKind::Sale } => {
+                return self.has_direct_dishes(till_state, Some(line)).map(|_| Vec::new());
             }
             ReceiptHook::Ended(ended) if ended.is_closed() => EndClaim::Closed(Box::new(ended.receipt.clone())),
             ReceiptHook::Ended(ended) => EndClaim::Cancelled(ended.receipt.uid),
             ReceiptHook::Unknown(receipt) => EndClaim::Unknown(receipt),
-            ReceiptHook::Adding { .. } | ReceiptHook::Changed | ReceiptHook::Paying | ReceiptHook::Pinned => {
+            ReceiptHook::Adding { .. } | ReceiptHook::Changed | ReceiptHook::Pinned => {
                 return Ok(Vec::new());
             }
         };
@@ -94,6 +130,18 @@ impl ChecksParticipant {
 impl Participant for ChecksParticipant {
     fn at<'a>(&'a mut self, hook: ReceiptHook<'a>, till_state: &'a TillState) -> HookResult<'a> {
         self.answer(hook, till_state).boxed_local()
+    }
+
+    fn open_checks(&mut self) -> LocalBoxFuture<'_, Vec<OpenCheck>> {
+        let l10n = restaurant::localizer(self.language);
+        let view = self.views.borrow().clone();
+        let unpaid = view.floor.orders.values().filter(|order| order.lines().next().is_some());
+        let open = unpaid.map(|order| OpenCheck {
+            place: bill::place(&order.head, &l10n),
+            waiter: order.head.waiter.clone(),
+            amount: order.checks.iter().map(|check| check.due()).sum(),
+        });
+        std::future::ready(open.collect()).boxed_local()
     }
 
     fn holds(&mut self) -> LocalBoxFuture<'_, Vec<ReceiptId>> {

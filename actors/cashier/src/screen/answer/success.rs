@@ -128,7 +128,6 @@ impl Screen {
             | TillCommand::Whole(_)
             | TillCommand::Permit(_)
             | TillCommand::PrintSlip(_)
-            | TillCommand::PrintBill { .. }
             | TillCommand::Answer(_)
             | TillCommand::Approve { .. }
             | TillCommand::Decline => {}

@@ -6,6 +6,7 @@ use chrono::{NaiveDate, NaiveDateTime, TimeDelta};
 use serde::{Deserialize, Serialize};
 
 use super::{PromotionShare, PromotionVerdict, STAFF, goods};
+use crate::dish::DishFacts;
 use crate::ids::ItemCode;
 use crate::item::variant::ItemFacet;
 use crate::money::{Money, Price};
@@ -96,6 +97,8 @@ pub struct LineFacts {
     /// When a dish was ordered. That is its time for every promotion.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ordered: Option<NaiveDateTime>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub dish: Option<DishFacts>,
     /// The cashier has set its price, so no promotion applies.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_overridden: bool,
@@ -143,6 +146,11 @@ impl BasketLine {
             self.regular - crate::returns::up_to(self.quantity, self.quantity - quantity, self.regular)
         };
         BasketLine { quantity, regular, ..self.clone() }
+    }
+
+    /// Returns what the modifiers of one unit cost.
+    pub(super) fn extras(&self) -> Money {
+        self.facts.dish.map_or(Money::ZERO, |dish| dish.extras)
     }
 
     pub(super) fn is_in(&self, group: &str) -> bool {

@@ -86,7 +86,11 @@ impl PriceReduction {
             (PriceReduction::Percent(percent), None) => percent.off(regular),
             (PriceReduction::Amount(amount), _) => rounding::line_amount(amount, quantity),
         };
-        off.clamp(Money::ZERO, regular)
+        let extras = match (self, article.facts.dish) {
+            (PriceReduction::Price(_), Some(dish)) => rounding::line_amount(dish.extras, quantity),
+            _ => Money::ZERO,
+        };
+        (off - extras).clamp(Money::ZERO, regular)
     }
 
     pub(super) fn check(self) -> Result<(), ValidationError> {
@@ -155,7 +159,13 @@ impl<'a> DealSet<'a> {
 
 impl SetPart<'_> {
     /// What comes off a piece in this place of the part, counted from 0 and from the dearest.
-    pub(super) fn off(&self, place: u32, price: Money) -> Money {
-        if place < self.paid { Money::ZERO } else { self.percent.off(price) }
+    pub(super) fn off(&self, place: u32, price: Money, article: &BasketLine) -> Money {
+        if place < self.paid {
+            Money::ZERO
+        } else if self.percent == Percent::ALL {
+            (price - article.extras()).max(Money::ZERO)
+        } else {
+            self.percent.off(price)
+        }
     }
 }

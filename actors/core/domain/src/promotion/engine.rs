@@ -16,7 +16,8 @@ use super::{
 };
 use crate::money::Money;
 
-pub(super) fn apply<'a>(promotions: impl Iterator<Item = &'a Promotion>, basket: &Basket) -> PromotionOutcome {
+/// Each promotion must have passed [`Promotion::check`]. Its stores are not looked at.
+pub fn apply<'a>(promotions: impl Iterator<Item = &'a Promotion>, basket: &Basket) -> PromotionOutcome {
     let card_price = Promotion::new(CARD_PRICE, "", Offer::card_price());
     let mut running = running_promotions(promotions, basket);
     running.push(&card_price);

@@ -323,7 +323,8 @@ impl<'t, 'a> Allocator<'t, 'a> {
             let regular = table.pieces[piece].regular;
             // Each piece bears an equal share of the charge, so that sets that are still open compare fairly.
             let charge = precise(set.charge) / PreciseAmount::from(shapes[shape].counts.iter().sum::<u32>());
-            let net = precise(regular - set.parts[part].off(place, regular)) + charge;
+            let article = table.articles[table.pieces[piece].article];
+            let net = precise(regular - set.parts[part].off(place, regular, article)) + charge;
 
             // A set that gains nothing but the rounding of those shares is not made.
             costs_alone[piece] - self.stacked_cost_in_set(index, piece, net) - PENNY / 1_000_000_000
@@ -370,11 +371,10 @@ impl<'t, 'a> Allocator<'t, 'a> {
 
     fn make_set(&mut self, index: usize, set: &DealSet<'_>, parts: &[&[usize]]) {
         let pieces = &self.table.pieces;
-        let offs = set
-            .parts
-            .iter()
-            .zip(parts)
-            .flat_map(|(part, own)| (0..).zip(*own).map(|(place, piece)| part.off(place, pieces[*piece].regular)));
+        let offs = set.parts.iter().zip(parts).flat_map(|(part, own)| {
+            let own = own.iter().map(|piece| &pieces[*piece]);
+            (0..).zip(own).map(|(place, piece)| part.off(place, piece.regular, self.table.articles[piece.article]))
+        });
         let off = offs.sum::<Money>() - set.charge;
         let all = parts.concat();
         if !off.is_positive() {

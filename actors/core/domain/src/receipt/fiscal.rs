@@ -4,6 +4,7 @@ use chrono::NaiveDate;
 use serde::{Deserialize, Serialize};
 
 use super::UnitMark;
+use crate::item::Item;
 use crate::sale_error::SaleError;
 use crate::vat::VatRate;
 
@@ -49,6 +50,18 @@ pub struct FiscalTraits {
 }
 
 impl FiscalTraits {
+    pub fn of(item: &Item) -> FiscalTraits {
+        let is_excise = item.excise || item.excise_stamp;
+        let needs_barcode = is_excise || item.customs_code.is_some();
+        FiscalTraits {
+            is_service: item.service,
+            is_excise,
+            customs_code: item.customs_code.clone(),
+            barcode: item.barcodes.first().filter(|_| needs_barcode).cloned(),
+            ..FiscalTraits::default()
+        }
+    }
+
     pub fn service() -> FiscalTraits {
         FiscalTraits { is_service: true, ..FiscalTraits::default() }
     }

@@ -2,10 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::ReceiptEvent;
 use super::account::AccountLoad;
 use super::fiscal::{FiscalTraits, SalePermit};
 use super::off::{Deduction, OffBy};
+use super::{CheckPrice, ReceiptEvent};
 use crate::claims::ClaimKind;
 use crate::customer_order::CollectedLine;
 use crate::hours::Hours;
@@ -120,6 +120,9 @@ pub struct LineTraits {
     /// The line hands over this part of a customer's order.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub collected: Option<CollectedLine>,
+    /// A restaurant's check has priced the line so.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub check: Option<Box<CheckPrice>>,
     /// Any cashier may take the item back without a receipt, at its catalogue price.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub buy_back: bool,

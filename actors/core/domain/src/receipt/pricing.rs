@@ -8,6 +8,7 @@ use rust_decimal::Decimal;
 
 use super::{Discount, DiscountBy, Line, LinePrice, LineSource, PriceVat};
 use crate::allocation;
+use crate::dish::DishRole;
 use crate::money::Money;
 use crate::rounding;
 
@@ -19,12 +20,29 @@ pub(super) fn is_discountable(line: &Line) -> bool {
 /// The lines whose price changes under `discounts`.
 pub(super) fn reprice(lines: &[Line], discounts: &[Discount]) -> Vec<LinePrice> {
     let eligible: Vec<&Line> = lines.iter().filter(|line| is_discountable(line)).collect();
-    eligible
-        .iter()
-        .zip(net_amounts(&eligible, discounts.iter()))
+    let mut nets: Vec<(&Line, Money)> =
+        eligible.iter().copied().zip(net_amounts(&eligible, discounts.iter())).collect();
+    nets.extend(service_charges(lines, &nets));
+    nets.into_iter()
         .filter(|(line, net)| line.amount != *net)
         .map(|(line, net)| priced(line, line.amount + line.discount - net, net))
         .collect()
+}
+
+/// Reduces a check's service charges in the proportion in which its dishes were reduced to `nets`.
+fn service_charges<'a>(lines: &'a [Line], nets: &[(&Line, Money)]) -> Vec<(&'a Line, Money)> {
+    let is_dish = |line: &Line| line.traits.check.is_some() && !line.has_role(DishRole::ServiceCharge);
+    let before: Money = lines.iter().filter(|line| is_dish(line)).map(Line::after_promotions).sum();
+    if !before.is_positive() {
+        return Vec::new();
+    }
+    let off: Money =
+        nets.iter().filter(|(line, _)| is_dish(line)).map(|(line, net)| line.after_promotions() - *net).sum();
+    let reduced = |line: &'a Line| {
+        let charge = line.traits.check.as_ref().filter(|charge| charge.follows_discounts)?;
+        Some((line, rounding::share(charge.amount, (before - off).minor(), before.minor())))
+    };
+    lines.iter().filter_map(reduced).collect()
 }
 
 /// What the other discounts leave of a line: a new discount of this line applies to that.

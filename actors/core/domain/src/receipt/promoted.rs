@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::off::{self, Deduction, OffBy};
 use super::{Line, OpenReceipt, ReceiptEvent, ReceiptKind, pricing};
+use crate::dish::DishRole;
 use crate::money::Money;
 use crate::promotion::{BasketLine, LineFacts, PromotionShare, PromotionSummary};
 use crate::sale_error::SaleError;
@@ -34,9 +35,9 @@ impl Line {
         self.promotions().map(|off| off.amount).sum()
     }
 
-    /// What it costs before manual discounts, points and rounding.
+    /// What it costs before the cashier's discounts, points and rounding.
     pub(super) fn after_promotions(&self) -> Money {
-        self.amount + self.discount - self.promoted()
+        self.amount + self.discount - self.promoted() - self.check_discount()
     }
 
     pub(super) fn drop_promotions(&mut self) {
@@ -78,7 +79,8 @@ impl OpenReceipt {
 
     /// What the cashier has taken off.
     pub fn discount_by_hand(&self) -> Money {
-        self.live_lines().map(|line| line.discount - line.promoted()).sum()
+        let goods = self.live_lines().filter(|line| !line.has_role(DishRole::ServiceCharge));
+        goods.map(|line| line.discount - line.promoted()).sum()
     }
 
     pub(super) fn decide_code(&self, code: &str) -> Result<Vec<ReceiptEvent>, SaleError> {
@@ -106,7 +108,9 @@ impl OpenReceipt {
                 .take_while(|share| share.line == line.number)
                 .map(|share| Deduction { by: OffBy::Promotion(share.promotion), amount: share.amount })
                 .collect();
-            if off::sum(&off) > line.amount + line.discount || off.iter().any(|off| !off.amount.is_positive()) {
+            if off::sum(&off) + line.check_discount() > line.amount + line.discount
+                || off.iter().any(|off| !off.amount.is_positive())
+            {
                 return Err(SaleError::DiscountTooLarge);
             }
             if !line.promotions().eq(&off) {
@@ -120,7 +124,7 @@ impl OpenReceipt {
     pub(super) fn promote(&mut self, lines: &[PromotedLine]) {
         for promoted in lines {
             let line = self.line_mut(promoted.line);
-            let discount = off::sum(&promoted.off);
+            let discount = off::sum(&promoted.off) + line.check_discount();
             line.off.clone_from(&promoted.off);
             let priced = pricing::priced(line, discount, line.amount + line.discount - discount);
             self.put(&priced, OffBy::Hand);

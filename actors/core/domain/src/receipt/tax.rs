@@ -8,8 +8,10 @@ use std::collections::BTreeMap;
 use rust_decimal::Decimal;
 use serde::{Deserialize, Serialize};
 
-use super::{Line, LinePrice, LineSource, OpenReceipt, PriceVat, ReceiptEvent, ReceiptState, VatRounding};
+use super::{Line, LinePrice, LineSource, LineTraits, OpenReceipt, PriceVat, ReceiptEvent, ReceiptState, VatRounding};
+use crate::ids::ItemCode;
 use crate::money::Money;
+use crate::quantity::Quantity;
 use crate::sale_error::SaleError;
 use crate::tax::{self, EXEMPTION_CHARS_MAX, Exemption, LineTax, TaxSummary, TaxedLine};
 use crate::validation::is_plain;
@@ -71,6 +73,13 @@ impl Line {
     fn rates(&self) -> impl Iterator<Item = (&str, VatRate)> {
         let is_unnamed = self.taxes.is_empty() && self.vat_rate != VatRate::None;
         self.taxes.iter().map(|tax| (tax.name.as_str(), tax.rate)).chain(is_unnamed.then_some(("", self.vat_rate)))
+    }
+
+    /// Returns the taxes that its check has computed, unless its price has changed since.
+    fn check_taxes(&self, prices: PriceVat) -> Option<Vec<Money>> {
+        let check = self.traits.check.as_ref().filter(|check| check.amount == self.amount && check.prices == prices)?;
+        let has_same_rates = check.taxes.iter().map(|tax| tax.rate).eq(self.rates().map(|(_, rate)| rate));
+        has_same_rates.then(|| check.taxes.iter().map(|tax| tax.amount).collect())
     }
 
     /// The tax at `rate`, one of its own, before rounding.
@@ -225,19 +234,62 @@ impl OpenReceipt {
     /// The taxes of all lines that do not bring their own.
     fn charges(&self) -> Vec<LineTaxes<'_>> {
         let prices = self.opening.price_vat;
-        let charge = |line| {
-            let amounts = Line::rates(line).map(|(_, rate)| rounding::to_money(line.exact_tax(rate, prices)));
-            LineTaxes { line, amounts: amounts.collect() }
-        };
-        let mut charges: Vec<LineTaxes<'_>> =
-            self.live_lines().filter(|line| !line.brings_its_taxes()).map(charge).collect();
-        match self.opening.vat_rounding {
-            VatRounding::Line => {}
-            VatRounding::Group => round_each_tax(&mut charges, prices),
-            VatRounding::Combined => round_combined(&mut charges, prices),
-        }
+        let lines = || self.live_lines().filter(|line| !line.brings_its_taxes());
+        let unpriced = lines().filter(|line| line.check_taxes(prices).is_none());
+        let mut charges = charges_on(unpriced, prices, self.opening.vat_rounding);
+        charges.extend(lines().filter_map(|line| Some(LineTaxes { line, amounts: line.check_taxes(prices)? })));
+        charges.sort_by_key(|charge| charge.line.number);
         charges
     }
+}
+
+/// An amount at shelf prices that is on no receipt yet.
+#[derive(Clone, Debug)]
+pub struct TaxableAmount {
+    pub amount: Money,
+    /// Each has its name and rate. One without a name is the rate of an item without a class.
+    pub taxes: Vec<LineTax>,
+}
+
+/// Returns the amount of each tax of each of `amounts`, as a receipt with these lines would compute them.
+pub fn taxes_on(amounts: Vec<TaxableAmount>, prices: PriceVat, vat_rounding: VatRounding) -> Vec<Vec<Money>> {
+    let line = |TaxableAmount { amount, taxes }| Line {
+        number: 0,
+        code: ItemCode(String::new()),
+        name: String::new(),
+        quantity: Quantity::ONE,
+        price: amount.into(),
+        discount: Money::ZERO,
+        amount,
+        vat_rate: VatRate::sum(taxes.iter().map(|tax| tax.rate)),
+        vat: Money::ZERO,
+        taxes,
+        source: LineSource::Ordered,
+        of_line: None,
+        voided: false,
+        traits: LineTraits::default(),
+        off: Vec::new(),
+    };
+    let lines: Vec<Line> = amounts.into_iter().map(line).collect();
+    charges_on(lines.iter(), prices, vat_rounding).into_iter().map(|charge| charge.amounts).collect()
+}
+
+fn charges_on<'a>(
+    lines: impl Iterator<Item = &'a Line>,
+    prices: PriceVat,
+    vat_rounding: VatRounding,
+) -> Vec<LineTaxes<'a>> {
+    let charge = |line| {
+        let amounts = Line::rates(line).map(|(_, rate)| rounding::to_money(line.exact_tax(rate, prices)));
+        LineTaxes { line, amounts: amounts.collect() }
+    };
+    let mut charges: Vec<LineTaxes<'_>> = lines.map(charge).collect();
+    match vat_rounding {
+        VatRounding::Line => {}
+        VatRounding::Group => round_each_tax(&mut charges, prices),
+        VatRounding::Combined => round_combined(&mut charges, prices),
+    }
+    charges
 }
 
 fn round_each_tax(charges: &mut [LineTaxes<'_>], prices: PriceVat) {

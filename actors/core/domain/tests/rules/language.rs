@@ -66,6 +66,7 @@ pub(crate) fn sold(sale: &OpenReceipt) -> Vec<SoldLine> {
         mark: line.traits.mark.as_ref().map(|mark| mark.identity.clone()),
         returned: Quantity::ZERO,
         fiscal: Default::default(),
+        dish: None,
     };
     sale.live_lines().map(sold).collect()
 }

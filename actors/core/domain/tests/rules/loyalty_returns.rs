@@ -43,6 +43,7 @@ fn refund(sold: &OriginalLine, now: Quantity) -> Money {
         mark: None,
         returned: sold.returned,
         fiscal: Default::default(),
+        dish: None,
     };
     if now.is_zero() { Money::ZERO } else { line.part(now).expect("a part").amount.expect("money") }
 }

@@ -55,6 +55,13 @@ pub struct KitchenTicket {
     /// Set on a notice that the guests have changed tables.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub moved_from: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub notice: Option<TicketNotice>,
+    /// The name of a tab, or of whoever collects the order.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub guest: String,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_delivery: bool,
     /// Printed instead of items.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub slip: Option<Slip>,
@@ -64,6 +71,27 @@ pub struct KitchenTicket {
     /// Set if a till has dealt with it while its server was away. It is then only recorded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub settled: Option<TicketState>,
+}
+
+/// Says what has changed about dishes that the station already has.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TicketNotice {
+    pub kind: NoticeKind,
+    /// They are only named, and must not be cooked again.
+    pub items: Vec<TicketItem>,
+    /// Their earlier tickets belong to this order, if it is another one.
+    pub from_order: Option<Uuid>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum NoticeKind {
+    LinesMoved,
+    OrderMoved,
+    /// The order is now eaten here, taken away or delivered, as the ticket says.
+    Dining,
+    /// The ticket's own items cancel a dish and order it in its new form.
+    Changed,
 }
 
 impl KitchenTicket {

@@ -12,7 +12,7 @@ use domain::drawer::DrawerCause;
 use domain::ids::{ItemCode, OperatorNumber, ReceiptId};
 use domain::item::variant::VariantOption;
 use domain::money::{Money, Price};
-use domain::promotion::{BasketLine, ConsideredPromotion};
+use domain::promotion::ConsideredPromotion;
 use domain::quantity::Quantity;
 use domain::reason::Reason;
 pub use domain::receipt::DiscountBy;
@@ -278,15 +278,6 @@ pub enum TillCommand {
     Permit(RightRequest),
     /// Print a document that is not fiscal.
     PrintSlip(Slip),
-    /// Print a bill of `total`. It shows what promotions will take off the articles and, after `label`, what is left.
-    PrintBill {
-        slip: Slip,
-        articles: Vec<BasketLine>,
-        total: Money,
-        label: String,
-        /// This is the language of the slip, so that all its amounts are written alike.
-        language: String,
-    },
     /// Turn training on or off. Nothing done in training is kept.
     Train {
         on: bool,

@@ -111,6 +111,7 @@ impl Till {
                 mark,
                 returned,
                 fiscal: Default::default(),
+                dish: None,
             };
             sold.part(Quantity::from_thousandths(thousandths)).expect("no more than was sold")
         };

@@ -63,7 +63,8 @@ async fn add_menu(site: &Site, room: String) -> anyhow::Result<()> {
     }
     setup.entries = vec![MenuEntry { what: ALL_ITEMS.to_owned(), ..MenuEntry::default() }];
     if setup.rooms.is_empty() {
-        setup.rooms = vec![Room { name: room, tables: TABLES.map(|number| number.to_string()).collect() }];
+        setup.rooms =
+            vec![Room { name: room, tables: TABLES.map(|number| number.to_string()).collect(), ..Room::default() }];
     }
     restaurant.put_setup.ask(PutSetup(setup)).await?.map_err(anyhow::Error::msg)
 }

@@ -1,0 +1,353 @@
+//! One portion as a guest has chosen it: what it costs, which items it is made of, and what the kitchen is told. Pure.
+//!
+//! Portions are stored and sent within orders: fields may only be added, with defaults.
+
+use domain::allocation::spread;
+use domain::dish::DishRole;
+use domain::ids::ItemCode;
+use domain::item::Item;
+use domain::money::Money;
+use domain::promotion::LineFacts;
+use domain::receipt::fiscal::FiscalTraits;
+use domain::tax::TaxClassId;
+use domain::vat::VatRate;
+use serde::{Deserialize, Serialize};
+
+use crate::menu::{ChosenModifier, DiningOption, Dish, DishChoice, Menu};
+use crate::order::share_of;
+use crate::order_error::OrderError;
+use crate::setup::{Modifier, ModifierGroup};
+
+/// One portion has at most this many modifiers.
+const CHOSEN_MAX: usize = 40;
+
+/// One portion, priced when it was ordered.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Portion {
+    pub code: ItemCode,
+    pub name: String,
+    pub modifiers: Vec<String>,
+    /// The price includes the modifiers and parts.
+    pub price: Money,
+    pub is_half: bool,
+    pub vat: VatRate,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tax_class: Option<TaxClassId>,
+    pub section: Option<String>,
+    pub is_discountable: bool,
+    pub note: String,
+    /// The stations make these items for it.
+    pub cooked: Vec<KitchenItem>,
+    /// The items that it takes off the stop list.
+    pub uses: Vec<ItemCode>,
+    /// A portion from an earlier release has none, nor any of the fields below.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub choice: Option<DishChoice>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub chosen: Vec<PricedModifier>,
+    /// Each is a line of the receipt. The parts of a combo come first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub parts: Vec<PortionItem>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_combo: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub traits: Option<Box<DishTraits>>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KitchenItem {
+    pub station: String,
+    pub name: String,
+    pub details: Vec<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PricedModifier {
+    pub group: String,
+    pub name: String,
+    /// It adds this to one portion: nothing if it was a free choice, and less than that if it lowers the price.
+    pub price: Money,
+    /// It is set if the modifier is a line of its own.
+    pub role: Option<DishRole>,
+}
+
+/// A catalogue item within a portion.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PortionItem {
+    pub code: ItemCode,
+    pub name: String,
+    pub role: DishRole,
+    /// It bears this much of the portion's price.
+    pub price: Money,
+    pub vat: VatRate,
+    pub tax_class: Option<TaxClassId>,
+    pub section: Option<String>,
+    pub is_discountable: bool,
+    pub is_prepared: bool,
+    pub traits: Option<Box<DishTraits>>,
+}
+
+/// What promotions and fiscal documents need to know about a few items.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct DishTraits {
+    pub facts: LineFacts,
+    pub fiscal: FiscalTraits,
+}
+
+impl DishTraits {
+    /// Returns `None` for a plain item.
+    pub(crate) fn of(item: &Item) -> Option<Box<DishTraits>> {
+        let facts = LineFacts { least_price: item.least_price, facets: item.facets(), ..LineFacts::default() };
+        let traits = DishTraits { facts, fiscal: FiscalTraits::of(item) };
+        (traits != DishTraits::default()).then(|| Box::new(traits))
+    }
+}
+
+fn with_modifiers<'a>(name: &str, modifiers: impl Iterator<Item = &'a String>) -> String {
+    let modifiers: Vec<&str> = modifiers.map(String::as_str).collect();
+    if modifiers.is_empty() { name.to_owned() } else { format!("{name} ({})", modifiers.join(", ")) }
+}
+
+impl Portion {
+    /// Makes a whole portion without modifiers, even if the dish requires some.
+    pub(crate) fn plain(dish: &Dish, option: DiningOption) -> Portion {
+        let terms = dish.terms(option);
+        let cooked =
+            dish.station.clone().map(|station| KitchenItem { station, name: dish.name.clone(), details: Vec::new() });
+        Portion {
+            code: dish.code.clone(),
+            name: dish.name.clone(),
+            modifiers: Vec::new(),
+            price: terms.price,
+            is_half: false,
+            vat: terms.vat,
+            tax_class: terms.tax_class,
+            section: dish.section.clone(),
+            is_discountable: dish.is_discountable,
+            note: String::new(),
+            cooked: Vec::from_iter(cooked),
+            uses: vec![dish.code.clone()],
+            choice: None,
+            chosen: Vec::new(),
+            parts: Vec::new(),
+            is_combo: false,
+            traits: dish.traits.clone(),
+        }
+    }
+
+    /// Returns a text such as "Burger (Cheese, No onion)".
+    pub fn full_name(&self) -> String {
+        with_modifiers(&self.name, self.modifiers.iter())
+    }
+
+    /// Returns the name of the dish in the catalogue.
+    pub(crate) fn plain_name(&self) -> &str {
+        self.name.strip_suffix(" 1/2").filter(|_| self.is_half).unwrap_or(&self.name)
+    }
+
+    /// Returns the dish itself and then its parts. Their prices add up to the portion's.
+    pub(crate) fn items(&self) -> Vec<PortionItem> {
+        let in_line = self.chosen.iter().filter(|chosen| chosen.role.is_none()).map(|chosen| &chosen.name);
+        let dish = PortionItem {
+            code: self.code.clone(),
+            name: if self.parts.is_empty() { self.full_name() } else { with_modifiers(&self.name, in_line) },
+            role: if self.is_combo { DishRole::Combo } else { DishRole::Dish },
+            price: self.price - self.parts.iter().map(|part| part.price).sum(),
+            vat: self.vat,
+            tax_class: self.tax_class.clone(),
+            section: self.section.clone(),
+            is_discountable: self.is_discountable,
+            is_prepared: !self.cooked.is_empty(),
+            traits: self.traits.clone(),
+        };
+        std::iter::once(dish).chain(self.parts.iter().cloned()).collect()
+    }
+
+    /// Returns the surcharges that are within the price of the dish and of its combo parts.
+    pub(crate) fn extras(&self) -> Money {
+        let within = self.chosen.iter().filter(|chosen| chosen.role != Some(DishRole::Modifier));
+        within.map(|chosen| chosen.price.max(Money::ZERO)).sum()
+    }
+
+    /// Returns whether the two are one row of a bill. Notes do not matter there.
+    pub(crate) fn is_billed_like(&self, other: &Portion) -> bool {
+        self.price == other.price
+            && self.code == other.code
+            && self.vat == other.vat
+            && self.is_half == other.is_half
+            && self.is_discountable == other.is_discountable
+            && self.tax_class == other.tax_class
+            && self.modifiers == other.modifiers
+            && self.parts == other.parts
+    }
+}
+
+impl Menu {
+    pub fn portion(&self, dish: &Dish, choice: &DishChoice, option: DiningOption) -> Result<Portion, OrderError> {
+        let mut portion =
+            Portion { note: choice.note.clone(), choice: Some(choice.clone()), ..Portion::plain(dish, option) };
+        if choice.is_half {
+            let percent = dish.half_percent.ok_or_else(|| OrderError::NoHalves(dish.name.clone()))?;
+            portion.is_half = true;
+            portion.price = share_of(portion.price, percent * 100);
+            portion.name = format!("{} 1/2", dish.name);
+            for cooked in &mut portion.cooked {
+                cooked.name.clone_from(&portion.name);
+            }
+        }
+
+        let mut draft = PortionDraft { menu: self, option, portion, parts: Vec::new() };
+        draft.add_groups(dish.station.as_ref().map(|_| 0), &dish.groups, &choice.modifiers)?;
+        let mut portion = draft.priced(dish);
+        for (mark, text) in [("!!", &choice.allergy), ("!", &choice.note)] {
+            for cooked in portion.cooked.iter_mut().filter(|_| !text.is_empty()) {
+                cooked.details.push(format!("{mark} {text}"));
+            }
+        }
+        Ok(portion)
+    }
+
+    /// A new note leaves the price at which the portion was ordered.
+    pub(crate) fn changed_portion(
+        &self,
+        old: &Portion,
+        choice: &DishChoice,
+        option: DiningOption,
+    ) -> Result<Portion, OrderError> {
+        let dish = self.dish(&old.code).filter(|dish| dish.code == choice.dish);
+        let new = self.portion(dish.ok_or_else(|| OrderError::NotOnMenu(old.name.clone()))?, choice, option)?;
+        if new.modifiers == old.modifiers && new.uses == old.uses && new.is_half == old.is_half {
+            return Ok(Portion { note: new.note, cooked: new.cooked, choice: new.choice, ..old.clone() });
+        }
+        Ok(new)
+    }
+}
+
+/// Its portion has the price of the bare dish until [`PortionDraft::priced`].
+struct PortionDraft<'a> {
+    menu: &'a Menu,
+    option: DiningOption,
+    portion: Portion,
+    parts: Vec<DraftPart>,
+}
+
+struct DraftPart {
+    /// It has the price at which the item is sold alone.
+    item: PortionItem,
+    /// This is an index into [`Portion::chosen`].
+    chosen: usize,
+    is_cooked_apart: bool,
+}
+
+impl PortionDraft<'_> {
+    /// `parent` is the index of the kitchen item that these modifiers belong to.
+    fn add_groups(
+        &mut self,
+        parent: Option<usize>,
+        groups: &[String],
+        chosen: &[ChosenModifier],
+    ) -> Result<(), OrderError> {
+        if let Some(unknown) = chosen.iter().find(|choice| !groups.contains(&choice.group)) {
+            return Err(OrderError::NotOnMenu(unknown.name.clone()));
+        }
+        for group in groups.iter().filter_map(|name| self.menu.groups.get(name)) {
+            let mut indexes = Vec::new();
+            for choice in chosen.iter().filter(|choice| choice.group == group.name) {
+                let modifier = group.modifiers.iter().find(|modifier| modifier.name == choice.name);
+                let modifier = modifier.ok_or_else(|| OrderError::NotOnMenu(choice.name.clone()))?;
+                if indexes.len() == group.most as usize || self.portion.chosen.len() == CHOSEN_MAX {
+                    return Err(OrderError::TooManyChosen(group.name.clone(), group.most));
+                }
+                indexes.push(self.portion.chosen.len());
+                let kitchen_item = self.add_modifier(parent, group, modifier);
+                self.add_groups(kitchen_item, &modifier.groups, &choice.nested)?;
+            }
+            if indexes.len() < group.least as usize {
+                return Err(OrderError::TooFewChosen(group.name.clone(), group.least));
+            }
+
+            // The cheapest modifiers are the free ones. One that lowers the price still does.
+            indexes.retain(|index| !self.portion.chosen[*index].price.is_negative());
+            indexes.sort_by_key(|index| self.portion.chosen[*index].price);
+            for index in indexes.into_iter().take(group.free as usize) {
+                self.portion.chosen[index].price = Money::ZERO;
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the index of the kitchen item that has the modifier.
+    fn add_modifier(&mut self, parent: Option<usize>, group: &ModifierGroup, modifier: &Modifier) -> Option<usize> {
+        let portion = &mut self.portion;
+        let name = &modifier.name;
+        let on_menu = modifier.item.as_ref().and_then(|code| self.menu.dish(code));
+        // With no dish to be written under, a part must go to its own station, or nobody would make it.
+        let usual_station = on_menu.filter(|_| parent.is_none()).and_then(|dish| dish.station.clone());
+        let mut kitchen_item = parent;
+        if let Some(station) = modifier.station.clone().or(usual_station) {
+            kitchen_item = Some(portion.cooked.len());
+            portion.cooked.push(KitchenItem { station, name: name.clone(), details: Vec::new() });
+        } else if let Some(parent) = parent {
+            portion.cooked[parent].details.push(name.clone());
+        }
+
+        let is_cooked_apart = kitchen_item != parent;
+        let is_included = group.least > 0 && (is_cooked_apart || on_menu.is_some());
+        let role = if is_included { DishRole::ComboPart } else { DishRole::Modifier };
+        let item = on_menu.or_else(|| self.menu.parts.get(modifier.item.as_ref()?));
+        if let Some(item) = item {
+            let terms = item.terms(self.option);
+            let item = PortionItem {
+                code: item.code.clone(),
+                name: item.name.clone(),
+                role,
+                price: terms.price,
+                vat: terms.vat,
+                tax_class: terms.tax_class,
+                section: item.section.clone(),
+                is_discountable: item.is_discountable && portion.is_discountable,
+                is_prepared: kitchen_item.is_some(),
+                traits: item.traits.clone(),
+            };
+            self.parts.push(DraftPart { item, chosen: portion.chosen.len(), is_cooked_apart });
+        }
+        portion.chosen.push(PricedModifier {
+            group: group.name.clone(),
+            name: name.clone(),
+            price: modifier.price,
+            role: item.map(|_| role),
+        });
+        portion.modifiers.push(name.clone());
+        portion.uses.extend(modifier.item.clone());
+        kitchen_item
+    }
+
+    /// A modifier bears its surcharge. The rest is shared between the dish and its combo parts by the prices at which
+    /// they are sold alone, so that beer in a meal is taxed as beer.
+    fn priced(self, dish: &Dish) -> Portion {
+        let PortionDraft { mut portion, parts, .. } = self;
+        let (mut included, mut modifiers): (Vec<_>, Vec<_>) =
+            parts.into_iter().partition(|part| part.item.role == DishRole::ComboPart);
+        for part in &mut modifiers {
+            part.item.price = portion.chosen[part.chosen].price.max(Money::ZERO);
+        }
+        let of_modifiers: Money = modifiers.iter().map(|part| part.item.price).sum();
+        let surcharges: Money = portion.chosen.iter().map(|chosen| chosen.price).sum();
+        let shared = (portion.price + surcharges - of_modifiers).max(Money::ZERO);
+
+        portion.is_combo = dish.station.is_none() && included.iter().any(|part| part.is_cooked_apart);
+        let mut weights = vec![if portion.is_combo { Money::ZERO } else { portion.price }];
+        for DraftPart { item, .. } in &included {
+            // A steak keeps its whole price beside chips that are taxed like it.
+            let is_taxed_alike = item.vat == portion.vat && item.tax_class == portion.tax_class;
+            weights.push(if is_taxed_alike && !portion.is_combo { Money::ZERO } else { item.price });
+        }
+        for (part, share) in included.iter_mut().zip(spread(shared, &weights).into_iter().skip(1)) {
+            part.item.price = share;
+        }
+        portion.price = shared + of_modifiers;
+        portion.parts = included.into_iter().chain(modifiers).map(|part| part.item).collect();
+        portion
+    }
+}
