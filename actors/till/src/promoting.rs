@@ -24,7 +24,7 @@ use crate::paying::due_after_credit;
 use crate::promotion_state::{PromotionState, RefusedUses};
 use crate::store::TillChanges;
 use crate::till::Till;
-use crate::till_state::{TillState, refused};
+use crate::till_state::refused;
 use crate::till_status::JournalRecord;
 use crate::wire;
 

@@ -31,7 +31,6 @@ use crate::model::view_model;
 use crate::screen::{Screen, ScreenStage};
 use crate::texts::ScreenTexts;
 use bar::TopBar;
-use sheet::TouchSheet;
 
 const TINTS: [&str; 5] = ["sky", "wheat", "leaf", "rose", "lilac"];
 const UNGROUPED_TINT: &str = "stone";

@@ -164,7 +164,7 @@ pub(crate) fn dish_rows<'a>(lines: &[&'a OrderLine]) -> Vec<BillRow<'a>> {
         let item = PortionItem { price: source.unit_price(&item, item.price), ..item };
         match rows.last_mut() {
             Some(last) if last.item == item && item.role == DishRole::Modifier && source.share.is_none() => {
-                last.quantity += quantity;
+                last.quantity = last.quantity + quantity;
                 last.cost = ItemCost::sum([&last.cost, &cost]);
             }
             _ => rows.push(BillRow { item, quantity, quantity_before, cost, source }),

@@ -34,7 +34,8 @@ pub fn check_direct_sale<'a>(
 ) -> Result<bool, OrderError> {
     let mut quantities: BTreeMap<&ItemCode, Quantity> = BTreeMap::new();
     for (code, quantity) in goods {
-        *quantities.entry(code).or_default() += quantity;
+        let sum = quantities.entry(code).or_default();
+        *sum = *sum + quantity;
     }
     let mut has_dishes = false;
     for (code, quantity) in quantities {

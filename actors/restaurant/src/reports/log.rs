@@ -45,7 +45,7 @@ pub(crate) fn log_event(batch: &mut WriteBatch, fact: &OrderFact, event: &OrderE
     }
 
     let time = fact.at.format("%H:%M:%S").to_string();
-    for OrderIncident { kind, place, name, count, amount, reason } in incidents {
+    for OrderIncident { kind, place, name, count, amount, reason, .. } in incidents {
         let values = [
             day.as_str().into(),
             time.as_str().into(),
