@@ -54,6 +54,7 @@ pub fn all() -> Vec<Feature<HqDeps>> {
         .commands::<promotions::commands::PromotionsCommand>(),
         Feature::new(stock::RECOVERY, stock_ledger).commands::<stock::commands::StockCommand>(),
         Feature::new(orders::RECOVERY, managing::customer_orders),
+        Feature::new(restaurant::reports::receiving::RECOVERY, crate::restaurant_losses::register),
         Feature::new(processing::RECOVERY, accounts)
             .commands::<AccountsCommand>()
             .section::<AccountsPort>("accounts_port"),

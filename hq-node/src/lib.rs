@@ -25,6 +25,7 @@ mod managing;
 pub mod node;
 mod owner_pages;
 pub mod reports;
+mod restaurant_losses;
 pub mod rights;
 pub mod settings;
 pub mod tiers;

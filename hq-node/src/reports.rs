@@ -9,6 +9,7 @@ pub static SETS: &[&ReportSet<DatabaseConnection>] = &[
     &promotions::reports::REPORTS,
     &stock::reports::REPORTS,
     &orders::reports::REPORTS,
+    &restaurant::reports::CHAIN_REPORTS,
 ];
 
 /// A node that lacks these reports says where to ask. Both kinds of server have the reports on receipts and shifts.
@@ -16,6 +17,7 @@ pub const HOMES: &[ReportHome] = &[
     ReportHome { prefix: "promotion_", node: ReportNode::HeadOffice },
     ReportHome { prefix: "stock_", node: ReportNode::HeadOffice },
     ReportHome { prefix: "orders_", node: ReportNode::HeadOffice },
+    ReportHome { prefix: "chain_", node: ReportNode::HeadOffice },
     ReportHome { prefix: "restaurant_", node: ReportNode::StoreServer },
     ReportHome { prefix: "tickets_", node: ReportNode::StoreServer },
 ];

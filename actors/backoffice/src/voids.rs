@@ -1,6 +1,8 @@
 //! Keeps voided lines in a table of their own, so that their reports decode no receipts. A receipt without voids
 //! causes no write.
 
+pub mod of_orders;
+
 use std::collections::BTreeSet;
 use std::time::Duration;
 

@@ -1,5 +1,6 @@
 //! The restaurant's pages at the store server: orders on a phone, the stop list, reports and the set-up.
 
+mod cash_up;
 mod dish;
 mod phone;
 mod sales;
@@ -23,7 +24,7 @@ use crate::order_error::OrderError;
 use crate::reports::REPORTS;
 use crate::tree::RestaurantHandle;
 
-const MENU: [MenuItem; 4] = [
+const MENU: [MenuItem; 5] = [
     MenuItem {
         href: phone::PATH,
         label: "tables-title",
@@ -37,6 +38,13 @@ const MENU: [MenuItem; 4] = [
         right: ServeGuests,
         group: MenuGroup::Restaurant,
         position: 30,
+    },
+    MenuItem {
+        href: cash_up::PATH,
+        label: "cash-up-title",
+        right: ServeGuests,
+        group: MenuGroup::Restaurant,
+        position: 65,
     },
     MenuItem { href: sales::PATH, label: "sales-title", right: ViewSales, group: MenuGroup::Restaurant, position: 70 },
     MenuItem {
@@ -94,6 +102,7 @@ fn routes() -> Vec<GuardedRoute> {
         post(dish::PATH, Some(ServeGuests), |route| route.to(dish::add)),
         get(stop_list::PATH, Some(ServeGuests), |route| route.to(stop_list::page)),
         post(stop_list::PATH, Some(ServeGuests), |route| route.to(stop_list::change)),
+        get(cash_up::PATH, Some(ServeGuests), |route| route.to(cash_up::page)),
         get(sales::PATH, Some(ViewSales), |route| route.to(sales::page)),
         get(setup::PATH, Some(SetUpRestaurant), |route| route.to(setup::page)),
         post(setup::PATH, Some(SetUpRestaurant), |route| route.to(setup::save)),

@@ -1,45 +1,112 @@
-//! The reports on what a restaurant has sold and what went wrong. Each has a line in [`REPORTS`].
+//! The reports on what restaurants have sold and what went wrong.
+//!
+//! The restaurant server logs entries, and hands them in to the head office. Each report reads them at both: it has a
+//! line in [`REPORTS`] and one in [`CHAIN_REPORTS`].
 
-pub mod dishes;
-pub mod incidents;
+pub(crate) mod cash_up;
+mod dishes;
+mod entry;
+mod incidents;
 mod log;
-pub mod sales;
+mod modifiers;
+pub(crate) mod period;
+pub mod receiving;
+mod sales;
+pub(crate) mod sending;
+mod store_records;
+mod wire;
 
-use db::QueryExt;
-use sea_orm::{DatabaseConnection, FromQueryResult};
-use web::report::{ReportArguments, ReportError, ReportScope, ReportSet, ReportSpec, not_too_many};
+use std::sync::LazyLock;
+
+use sea_orm::DatabaseConnection;
+use web::report::{Report, ReportArguments, ReportFuture, ReportScope, ReportSet, ReportSpec};
 use web::rights::ViewSales;
+use web::texts::{Language, Localizer, Texts};
 
-pub(crate) use log::log_event;
+pub(crate) use log::ReportLog;
+use period::EntryPeriod;
+use sales::OrderGrouping;
+pub(crate) use store_records::StoreRecords;
 
-/// A report has at most this many rows, which is far more than a year has.
-const ROWS_MAX: usize = 100_000;
+static TEXTS: LazyLock<Texts> = web::locales!("reports.ftl");
+static CHAIN_TEXTS: LazyLock<Texts> = web::locales!("reports.ftl", "chain_reports.ftl");
 
+/// A store server makes these from the restaurant's own database.
 pub static REPORTS: ReportSet<DatabaseConnection> = ReportSet {
     heading: Some("sales-title"),
-    texts: &crate::TEXTS,
+    texts: &TEXTS,
     reports: &[
-        &sales::BY_WAITER,
-        &sales::BY_TABLE,
-        &sales::BY_HOUR,
-        &sales::BY_DAY,
-        &dishes::DishesReport,
-        &incidents::OrderIncidentsReport,
+        &at_store("restaurant_waiter", Subject::Sales(OrderGrouping::Waiter)),
+        &at_store("restaurant_table", Subject::Sales(OrderGrouping::Table)),
+        &at_store("restaurant_hour", Subject::Sales(OrderGrouping::Hour)),
+        &at_store("restaurant_day", Subject::Sales(OrderGrouping::Day)),
+        &at_store("restaurant_dish", Subject::Dishes),
+        &at_store("restaurant_incidents", Subject::Incidents),
+        &at_store("restaurant_modifier", Subject::Modifiers),
+        &at_store("restaurant_losses", Subject::Losses),
+        &at_store("restaurant_cash_up", Subject::CashUp),
     ],
 };
 
-const fn restaurant_spec(name: &'static str) -> ReportSpec {
-    ReportSpec::new(name, &[ViewSales], ReportScope::OwnStore)
+/// The head office makes these. They have names of their own, because a single site serves both sets.
+pub static CHAIN_REPORTS: ReportSet<DatabaseConnection> = ReportSet {
+    heading: Some("chain-sales-title"),
+    texts: &CHAIN_TEXTS,
+    reports: &[
+        &at_office("chain_waiter", Subject::Sales(OrderGrouping::Waiter)),
+        &at_office("chain_table", Subject::Sales(OrderGrouping::Table)),
+        &at_office("chain_hour", Subject::Sales(OrderGrouping::Hour)),
+        &at_office("chain_day", Subject::Sales(OrderGrouping::Day)),
+        &at_office("chain_dish", Subject::Dishes),
+        &at_office("chain_incidents", Subject::Incidents),
+        &at_office("chain_modifier", Subject::Modifiers),
+        &at_office("chain_losses", Subject::Losses),
+        &at_office("chain_cash_up", Subject::CashUp),
+    ],
+};
+
+/// Returns the texts of the reports, for a page.
+pub(crate) fn localizer(language: Language) -> Localizer {
+    Localizer::new(&TEXTS, language).for_page()
 }
 
-/// Fills in `IN_PERIOD`. Sales count on the business day of their receipt, and the rest on the day of the calendar.
-async fn in_period<R: FromQueryResult + 'static>(
-    database: &DatabaseConnection,
-    select: &str,
-    arguments: &ReportArguments,
-) -> Result<Vec<R>, ReportError> {
-    let select = format!("{select} LIMIT {}", ROWS_MAX + 1).replace("IN_PERIOD", "business_day BETWEEN $1 AND $2");
-    let days = [arguments.first_day().to_string().into(), arguments.last_day().to_string().into()];
-    let rows = db::sql(select, days).fetch_rows(database).await?;
-    not_too_many(rows, ROWS_MAX)
+enum Subject {
+    Sales(OrderGrouping),
+    Dishes,
+    Modifiers,
+    Incidents,
+    Losses,
+    CashUp,
+}
+
+struct EntryReport {
+    name: &'static str,
+    scope: ReportScope,
+    subject: Subject,
+}
+
+const fn at_store(name: &'static str, subject: Subject) -> EntryReport {
+    EntryReport { name, scope: ReportScope::OwnStore, subject }
+}
+
+const fn at_office(name: &'static str, subject: Subject) -> EntryReport {
+    EntryReport { name, scope: ReportScope::AllowedStores, subject }
+}
+
+impl Report<DatabaseConnection> for EntryReport {
+    fn spec(&self) -> ReportSpec {
+        ReportSpec::new(self.name, &[ViewSales], self.scope)
+    }
+
+    fn table<'a>(&'a self, database: &'a DatabaseConnection, arguments: &'a ReportArguments) -> ReportFuture<'a> {
+        let period = EntryPeriod { database, arguments, scope: self.scope };
+        match self.subject {
+            Subject::Sales(grouping) => Box::pin(sales::table(period, grouping)),
+            Subject::Dishes => Box::pin(dishes::table(period)),
+            Subject::Modifiers => Box::pin(modifiers::table(period)),
+            Subject::Incidents => Box::pin(incidents::table(period)),
+            Subject::Losses => Box::pin(incidents::losses_table(period)),
+            Subject::CashUp => Box::pin(cash_up::table(period)),
+        }
+    }
 }

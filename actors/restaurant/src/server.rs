@@ -32,7 +32,7 @@ use crate::kitchen::OutgoingTickets;
 use crate::menu_keeper::PublishedMenu;
 use crate::order::Order;
 use crate::order_error::OrderError;
-use crate::reports;
+use crate::reports::{ReportLog, StoreRecords};
 use crate::size_limit::fitting;
 use crate::store::{OrderStore, RowKind, WriteBatch};
 use crate::view::RestaurantView;
@@ -54,6 +54,7 @@ pub(crate) struct RestaurantPorts {
     pub(crate) menu: watch::Receiver<Arc<PublishedMenu>>,
     pub(crate) print: PrintConnection,
     pub(crate) trail: TrailWriter,
+    pub(crate) records: StoreRecords,
     pub(crate) views: watch::Sender<Arc<RestaurantView>>,
 }
 
@@ -109,6 +110,7 @@ struct PendingCommit {
     sequence: u64,
     tickets: Vec<KitchenTicket>,
     batch: WriteBatch,
+    log: ReportLog,
     /// Changed orders get the id of the last command as their version.
     version: Option<Uuid>,
     /// They go to the trail after the commit.
@@ -121,15 +123,16 @@ impl PendingCommit {
         self.version = Some(fact.id);
         self.facts.push(fact.clone());
         self.batch.command(fact.id, Some(self.sequence), now_ms, outcome);
+        let mut incidents = Vec::new();
         for event in &fact.events {
-            let incidents = self.floor.apply(event, self.sequence);
-            reports::log_event(&mut self.batch, fact, event, &incidents);
+            incidents.extend(self.floor.apply(event, self.sequence));
             if let OrderEvent::Ticketed(ticket) = event
                 && printed_by == PrintedBy::Server
             {
                 self.tickets.push(KitchenTicket::clone(ticket));
             }
         }
+        self.log.note(fact, incidents);
     }
 }
 
@@ -151,6 +154,7 @@ impl RestaurantServer {
             sequence: self.sequence,
             tickets: Vec::new(),
             batch: WriteBatch::default(),
+            log: ReportLog::default(),
             version: None,
             facts: Vec::new(),
         }
@@ -215,10 +219,11 @@ impl RestaurantServer {
     }
 
     async fn commit(&mut self, change: PendingCommit) -> Result<(), DbErr> {
-        let PendingCommit { mut floor, sequence, tickets, mut batch, version, facts } = change;
+        let PendingCommit { mut floor, sequence, tickets, mut batch, log, version, facts } = change;
         if batch.is_empty() && tickets.is_empty() {
             return Ok(());
         }
+        log.write(&mut batch, &self.ports.records).await;
         batch.floor(&self.floor, &mut floor, version);
         batch.tickets(&self.outgoing.delivered, &tickets);
         self.ports.store.commit(batch).await.inspect_err(|error| tracing::error!(%error, "orders cannot be stored"))?;
@@ -375,6 +380,7 @@ impl Handle<RedoFact> for RestaurantServer {
         }
         // The trail has it already.
         change.facts.clear();
+        change.log.is_redone = true;
         self.commit(change).await
     }
 }

@@ -21,6 +21,7 @@ use tokio::sync::watch;
 use crate::command::Request;
 use crate::menu_keeper::{self, MenuKeeper, PublishedMenu, PutSetup};
 use crate::order_replica::{self, OrderReplica, OwnPrinting};
+use crate::reports::{StoreRecords, sending};
 use crate::server::{self, FromTill, PrintConnection, RestaurantServer};
 use crate::store::OrderStore;
 use crate::view::RestaurantView;
@@ -37,6 +38,7 @@ pub struct RestaurantHandle {
     pub menu: watch::Receiver<Arc<PublishedMenu>>,
     /// Reports read from here.
     pub reader: DatabaseConnection,
+    pub(crate) records: StoreRecords,
     pub clock: Clock,
 }
 
@@ -47,8 +49,10 @@ pub fn register(
     database: Database,
     catalogue: Arc<dyn DatasetSource>,
     print: PrintConnection,
+    upstream: ActorRef<Question>,
 ) -> RestaurantHandle {
     let reader = database.reader.clone();
+    let records = StoreRecords { store: store_code.clone(), reader: context.database.reader.clone() };
     let store = OrderStore { database };
     let clock = context.clock.clone();
     let (published, menu) = watch::channel(Arc::default());
@@ -64,6 +68,7 @@ pub fn register(
         menu: menu.clone(),
         print,
         trail: context.trail.clone(),
+        records: records.clone(),
         views: view_sender,
     };
 
@@ -72,6 +77,7 @@ pub fn register(
         tree.child(ChildSpec::new("restaurant/menu", "menu_keeper", move || MenuKeeper::open(menu_ports.clone())));
     let server = tree
         .child(ChildSpec::new("restaurant/server", "restaurant", move || RestaurantServer::open(server_ports.clone())));
+    tree.child(sending::spec(reader.clone(), upstream));
     let retention_clock = clock.clone();
     tree.child(PeriodicTask::spec("restaurant/retention", FORGET_INTERVAL, FORGET_INTERVAL, async move || {
         store.forget_old(retention_clock.now_ms()).await
@@ -83,7 +89,15 @@ pub fn register(
         Ok(RedoOutcome::Done)
     });
     context.requests.route::<OrdersRpc>(TillSyncHandler { server: server.reference() });
-    RestaurantHandle { requests: server.reference(), put_setup: keeper.reference(), views, menu, reader, clock }
+    RestaurantHandle {
+        requests: server.reference(),
+        put_setup: keeper.reference(),
+        views,
+        menu,
+        reader,
+        records,
+        clock,
+    }
 }
 
 /// Takes the tills' reports off the link.

@@ -98,6 +98,9 @@ pub(crate) async fn note_in_trail(
     document: &StockDocument,
 ) -> Result<(), DbErr> {
     const LINES_NAMED_MAX: usize = 200;
+    if !change.lists_in_trail {
+        return Ok(());
+    }
     let StockDocument { store, number, party, reference, lines, .. } = document;
     let kind = web::texts::humanise(word_of(&document.kind));
     let subject = if *number == 0 { format!("{kind} {store}") } else { format!("{kind} {store}-{number}") };

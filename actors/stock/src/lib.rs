@@ -10,7 +10,7 @@
 //!   under one lock. So a receipt, a document or a scan counts once.
 //! - SK-3 The sums of a closed day never change; what comes late goes to the first open day.
 //! - SK-4 A supplier's balance is the sum of its entries, and a document's entry is written in the document's transaction.
-//! - SK-5 A delivery that has waited at a store makes one document, however often it is handed in.
+//! - SK-5 A delivery that has waited at a store, or a restaurant's waste, makes one document, however often it is handed in.
 //! - SK-6 A visitor without [`rights::ViewStock`] is shown no cost and no buying price, and changes none.
 //!
 //! Must never: delay or refuse a sale, or take part in the transaction that applies receipts.
@@ -43,6 +43,7 @@ pub mod setup;
 mod stores;
 pub mod suppliers;
 mod vat_book;
+pub mod waste;
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, LazyLock};
@@ -86,8 +87,7 @@ const FOLLOW_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Runs at the head office. In a process that `follows`, `stock/sales` posts receipts; while it is down, stock only lags.
 pub fn register(context: &mut NodeContext, ports: StockPorts, follows: bool) -> Registration {
-    let watcher = Some(ports.watcher.clone());
-    let stock = Stock { watcher, ..Stock::new(context.database.clone(), context.clock.clone()) };
+    let stock = Stock::new(context.database.clone(), context.clock.clone()).watched_by(ports.watcher.clone());
     StockAnswers { stock: stock.clone(), reservations: ports.reservations.clone() }.route(&mut context.requests);
     let backend = StockBackend { stock, ports, trail: context.trail.clone() };
     pages::relay::serve(context, backend.clone());
@@ -148,6 +148,8 @@ pub struct Stock {
     /// The last poll found nothing to post at these totals.
     idle_at: Arc<Mutex<Option<changed_tills::PollTotals>>>,
     watcher: Option<Arc<dyn LevelWatcher>>,
+    /// A restore lists the documents that it has lost, so that somebody enters them again.
+    lists_in_trail: bool,
 }
 
 /// One change of the ledger.
@@ -159,6 +161,7 @@ struct StockTransaction {
     closed: Option<NaiveDate>,
     deposits: OnceCell<BTreeSet<String>>,
     watcher: Option<Arc<dyn LevelWatcher>>,
+    lists_in_trail: bool,
 }
 
 impl StockTransaction {
@@ -194,7 +197,13 @@ impl StockTransaction {
 
 impl Stock {
     pub fn new(database: Database, clock: Clock) -> Stock {
-        Stock { database, clock, idle_at: Arc::default(), watcher: None }
+        Stock { database, clock, idle_at: Arc::default(), watcher: None, lists_in_trail: true }
+    }
+
+    /// `watcher` hears of every level that this handle changes.
+    #[must_use]
+    pub fn watched_by(self, watcher: Arc<dyn LevelWatcher>) -> Stock {
+        Stock { watcher: Some(watcher), ..self }
     }
 
     async fn begin(&self) -> Result<StockTransaction, DbErr> {
@@ -208,6 +217,7 @@ impl Stock {
             clock: self.clock.clone(),
             deposits: OnceCell::new(),
             watcher: self.watcher.clone(),
+            lists_in_trail: self.lists_in_trail,
         })
     }
 }

@@ -1,6 +1,7 @@
 //! The list of the reports on a period, and what they share. They read the sums of days and the documents.
 
 pub(crate) mod debts;
+mod food_cost;
 mod losses;
 pub(crate) mod margin;
 mod on_the_way;
@@ -48,6 +49,7 @@ pub static REPORTS: ReportSet<DatabaseConnection> = ReportSet {
         &on_the_way::StockOnTheWayReport,
         &revaluations::StockRevaluationsReport,
         &debts::StockDebtsReport,
+        &food_cost::StockFoodCostReport,
     ],
 };
 

@@ -8,6 +8,7 @@
 mod balance;
 mod credits;
 pub mod debts;
+pub(crate) mod dishes;
 pub(crate) mod document;
 pub(crate) mod invoice_number;
 pub(crate) mod landed_cost;

@@ -45,7 +45,7 @@ impl Till {
         }
         unsettled::require_free_terminal(till_state, tender)?;
 
-        let found = find_correctable(till_state, sequence).await?;
+        let mut found = find_correctable(till_state, sequence).await?;
         let sale = &found.receipt;
         if sale.tenders.iter().all(|paid| paid.tender == tender) {
             return Err(refused(SaleError::SameTender));
@@ -61,6 +61,10 @@ impl Till {
         let buyer = buyer.cloned().map(JournalRecord::BuyerNamed);
         let records = buyer.into_iter().chain([LinkedReceipt::record(&new_sale, tender)?]);
         let linked = TillChanges::of(records.collect()).noting(note);
+        // The new sale takes a dish's ingredients again, so unlike a refund this return must bring them back.
+        for dish in found.receipt.lines.iter_mut().filter_map(|line| line.facts.dish.as_mut()) {
+            dish.is_prepared = false;
+        }
         Box::pin(self.begin_return(&found, &[], AS_PAID, ReturnPurpose::Correction, linked)).await
     }
 }

@@ -338,6 +338,7 @@ fn corrected_line(line: &ReceiptLine) -> NewLine {
     new.vat_rate = line.vat_rate;
     new.taxes = line.taxes.clone();
     new.traits.group = line.group.clone();
+    new.traits.facts.dish = line.facts.dish;
     new.traits.unit = line.unit;
     new.traits.fiscal = line.fiscal.reopened();
     new.traits.no_discount = true;

@@ -60,6 +60,7 @@ impl CateringDatabases {
         context: &mut NodeContext,
         store: StoreId,
         items: Arc<PricedItems>,
+        upstream: ActorRef<Question>,
     ) -> Registration {
         let CateringDatabases { orders, queue, print_server } = self.clone();
         let remote =
@@ -72,7 +73,7 @@ impl CateringDatabases {
             }
         };
 
-        let handle = restaurant::tree::register(context, store, orders, items, connection);
+        let handle = restaurant::tree::register(context, store, orders, items, connection, upstream);
         let prints_remotely = print_server.get().is_none();
         Ok(Some(restaurant::pages::pages(handle, prints_remotely)))
     }

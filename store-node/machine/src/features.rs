@@ -82,7 +82,7 @@ fn accounts(context: &mut NodeContext, deps: &StoreDeps) -> Registration {
 
 fn restaurant(context: &mut NodeContext, deps: &StoreDeps) -> Registration {
     let Some(catering) = &deps.catering else { return Ok(None) };
-    catering.register_restaurant(context, deps.parts.store.clone(), deps.items.clone())
+    catering.register_restaurant(context, deps.parts.store.clone(), deps.items.clone(), deps.upstream.clone())
 }
 
 fn printing(_: &mut NodeContext, deps: &StoreDeps) -> Registration {

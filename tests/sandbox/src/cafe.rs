@@ -61,6 +61,8 @@ pub struct Plan {
     pub clock: Clock,
     pub sections: ConfigSections,
     pub has_fiscal_devices: bool,
+    /// The head office is on PostgreSQL if the tests have a server.
+    pub is_office_on_server: bool,
 }
 
 impl Plan {
@@ -74,6 +76,7 @@ impl Plan {
             clock: Clock::by_hand("2026-06-01T12:00:00+03:00".parse().expect("a time")),
             sections: ConfigSections::default(),
             has_fiscal_devices: true,
+            is_office_on_server: false,
         }
     }
 
@@ -139,6 +142,10 @@ impl Cafe {
         let line = Line::default();
         (options.product, options.features) = (Product::Service, line::features);
         options.has_fiscal_devices = plan.has_fiscal_devices;
+        if plan.is_office_on_server {
+            let address = db::scratch::address(folder.path(), "hq").await;
+            options.databases.extend(address.map(|address| ("hq".to_owned(), address)));
+        }
         options.sections.insert(store.to_string(), plan.sections.with(line.clone()));
         let chain = Chain::start(options).await.expect("the chain starts");
         let mut cafe = Cafe { chain, store, line, printers: BTreeMap::new(), folder };

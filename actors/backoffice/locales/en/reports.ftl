@@ -129,3 +129,9 @@ column-style = Product code
 column-style-name = Product
 column-brand = Brand
 no-brand = (no brand)
+
+## What was taken off a restaurant's order
+word-order-void = Void on an order
+word-order-waste = Void with waste
+word-order-comp = On the house
+word-order-walk-out = Walk-out

@@ -129,3 +129,9 @@ column-style = Код модели
 column-style-name = Модель
 column-brand = Бренд
 no-brand = (без бренда)
+
+## What was taken off a restaurant's order
+word-order-void = Удаление из заказа
+word-order-waste = Удаление со списанием
+word-order-comp = За счёт заведения
+word-order-walk-out = Уход без оплаты

@@ -129,3 +129,9 @@ column-style = Код моделі
 column-style-name = Модель
 column-brand = Бренд
 no-brand = (без бренду)
+
+## What was taken off a restaurant's order
+word-order-void = Вилучення із замовлення
+word-order-waste = Вилучення зі списанням
+word-order-comp = За рахунок закладу
+word-order-walk-out = Пішли без оплати

@@ -1,4 +1,5 @@
 //! Voided lines: one by one, and summed by cashier with the largest amount first. A lowered quantity counts as a void.
+//! At the head office so does what was taken off a restaurant's order, which has no receipt number.
 
 use std::cmp::Reverse;
 
@@ -13,6 +14,7 @@ use web::report::{
 
 use super::rows::{DOCUMENTS_MAX, local_ms, operator_names, within};
 use super::trade_spec;
+use crate::voids::of_orders::NO_RECEIPT;
 
 pub struct VoidsReport;
 
@@ -30,7 +32,7 @@ async fn lines(database: &DatabaseConnection, arguments: &ReportArguments) -> Re
     let rows = Entity::find().filter(within(arguments)).limit(DOCUMENTS_MAX as u64 + 1).fetch_all(database).await?;
     let mut rows = not_too_many(rows, DOCUMENTS_MAX)?;
     rows.sort_by_cached_key(|row| {
-        (row.business_day, row.store.clone(), row.till, row.sequence, row.line, !row.partial)
+        (row.business_day, row.store.clone(), row.till, row.sequence, row.at_ms, row.line, !row.partial)
     });
 
     let names = operator_names(database, rows.iter().map(|row| row.operator.as_str()).collect()).await?;
@@ -38,8 +40,11 @@ async fn lines(database: &DatabaseConnection, arguments: &ReportArguments) -> Re
     let report = ReportBuilder::new(rows)
         .text("day", |row| row.business_day)
         .text("store", |row| row.store.clone())
-        .text("till", |row| row.till)
-        .text("number", |row| row.sequence)
+        .text(
+            "till",
+            |row| if row.sequence == NO_RECEIPT && row.till == 0 { String::new() } else { row.till.to_string() },
+        )
+        .text("number", |row| if row.sequence == NO_RECEIPT { String::new() } else { row.sequence.to_string() })
         .column(ReportColumn::text("at"), |row| local_ms(row.at_ms, row.offset_s))
         .word("kind", |row| row.kind.clone())
         .text("operator", |row| row.operator.clone())

@@ -94,45 +94,21 @@ stop-lift = Take off the list
 
 ## Reports
 sales-title = Restaurant sales
-sales-report = Report
-sales-from = From
-sales-to = To
-sales-none = There is nothing in this period.
-report-restaurant-waiter = By waiter
-report-restaurant-table = By table
-report-restaurant-hour = By hour
-report-restaurant-day = By day
-report-restaurant-dish = Dishes
-report-restaurant-incidents = Voids and incidents
+sales-food-cost = Food cost
+cash-up-title = Cash-up
 word-counter = Counter
 word-takeaway = Takeaway
-word-void = Void
-word-waste = Void with waste
-word-discount = Discount
-word-service-refused = Service charge refused
-word-reopened = Pre-bill cancelled
-word-taken-over = Taken over by another till
-word-oversold = Sold beyond the stop list
-word-overpaid = Paid, but no longer owed
-word-unbilled = Cooked, but on no check
-word-void-missed = Voided too late: check the bill
 
 ## Columns
 column-waiter = Waiter
 column-table = Table
-column-hour = Hour
 column-day = Day
-column-orders = Orders
 column-guests = Guests
-column-sales = Sales
 column-service = Service charge
-column-cash-tips = Tips in cash
-column-card-tips = Tips by card
 column-dish = Dish
 column-code = Code
 column-portions = Portions
 column-time = Time
-column-incident = What
 column-amount = Amount
 column-reason = Reason
 column-left = Left

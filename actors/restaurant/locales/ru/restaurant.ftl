@@ -94,45 +94,21 @@ stop-lift = Снять со стопа
 
 ## Reports
 sales-title = Продажи ресторана
-sales-report = Отчёт
-sales-from = С
-sales-to = По
-sales-none = За этот период ничего нет.
-report-restaurant-waiter = По официантам
-report-restaurant-table = По столам
-report-restaurant-hour = По часам
-report-restaurant-day = По дням
-report-restaurant-dish = Блюда
-report-restaurant-incidents = Удаления и происшествия
+sales-food-cost = Фудкост
+cash-up-title = Расчёт официанта
 word-counter = Стойка
 word-takeaway = С собой
-word-void = Удаление
-word-waste = Удаление со списанием
-word-discount = Скидка
-word-service-refused = Отказ от сервисного сбора
-word-reopened = Отмена пречека
-word-taken-over = Забран другой кассой
-word-oversold = Продано сверх стоп-листа
-word-overpaid = Оплачено уже закрытое
-word-unbilled = Приготовлено без счёта
-word-void-missed = Отмена опоздала: проверьте счёт
 
 ## Columns
 column-waiter = Официант
 column-table = Стол
-column-hour = Час
 column-day = День
-column-orders = Заказы
 column-guests = Гости
-column-sales = Продажи
 column-service = Сервисный сбор
-column-cash-tips = Чаевые наличными
-column-card-tips = Чаевые картой
 column-dish = Блюдо
 column-code = Код
 column-portions = Порции
 column-time = Время
-column-incident = Что
 column-amount = Сумма
 column-reason = Причина
 column-left = Осталось

@@ -94,45 +94,21 @@ stop-lift = Зняти зі стопу
 
 ## Reports
 sales-title = Продажі ресторану
-sales-report = Звіт
-sales-from = З
-sales-to = По
-sales-none = За цей період нічого немає.
-report-restaurant-waiter = За офіціантами
-report-restaurant-table = За столами
-report-restaurant-hour = За годинами
-report-restaurant-day = За днями
-report-restaurant-dish = Страви
-report-restaurant-incidents = Видалення та події
+sales-food-cost = Фудкост
+cash-up-title = Розрахунок офіціанта
 word-counter = Стійка
 word-takeaway = З собою
-word-void = Видалення
-word-waste = Видалення зі списанням
-word-discount = Знижка
-word-service-refused = Відмова від сервісного збору
-word-reopened = Скасування пречека
-word-taken-over = Забрано іншою касою
-word-oversold = Продано понад стоп-лист
-word-overpaid = Сплачено вже закрите
-word-unbilled = Приготовано без рахунку
-word-void-missed = Скасування запізнилося: перевірте рахунок
 
 ## Columns
 column-waiter = Офіціант
 column-table = Стіл
-column-hour = Година
 column-day = День
-column-orders = Замовлення
 column-guests = Гості
-column-sales = Продажі
 column-service = Сервісний збір
-column-cash-tips = Чайові готівкою
-column-card-tips = Чайові карткою
 column-dish = Страва
 column-code = Код
 column-portions = Порції
 column-time = Час
-column-incident = Що
 column-amount = Сума
 column-reason = Причина
 column-left = Залишилось

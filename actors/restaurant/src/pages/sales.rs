@@ -10,8 +10,9 @@ use web::page::Page;
 use web::page_layout::{PageLayout, Section};
 use web::report::{ReportArguments, ReportSpec, export};
 use web::rights::ViewSales;
+use web::texts::Localizer;
 
-use crate::reports::REPORTS;
+use crate::reports::{self, REPORTS};
 use crate::tree::RestaurantHandle;
 
 pub(super) const PATH: &str = "/restaurant/sales";
@@ -22,7 +23,7 @@ const NAME_PREFIX: &str = "restaurant_";
 pub(super) struct RestaurantSalesQuery {
     /// This is the short name of a report. If it is empty, the first report is shown.
     by: String,
-    /// An empty day means today.
+    /// An empty day means the current business day.
     from: String,
     to: String,
     /// With a format, the report is sent as a file.
@@ -33,21 +34,28 @@ fn short_name(spec: &ReportSpec) -> &'static str {
     spec.name.trim_start_matches(NAME_PREFIX)
 }
 
+fn invalid(l10n: &Localizer, key: &str, given: &str) -> HttpError {
+    HttpError::bad_request(l10n.tr_with(key, [("given", given.into())]))
+}
+
+/// Reads a day from a filter. An empty one is the current business day.
+pub(super) async fn chosen_day<R>(page: &Page<R, RestaurantHandle>, typed: &str) -> Result<NaiveDate, HttpError> {
+    if typed.is_empty() {
+        return Ok(page.records.business_day(page.clock.now()).await);
+    }
+    typed.parse().map_err(|_| invalid(&page.l10n, "form-not-day", typed))
+}
+
 pub(super) async fn page(
     page: Page<ViewSales, RestaurantHandle>,
     query: Query<Lenient<RestaurantSalesQuery>>,
 ) -> HttpResult {
-    let l10n = &page.l10n;
-    let invalid = |key: &str, value: &str| HttpError::bad_request(l10n.tr_with(key, [("given", value.into())]));
-    let parse_day = |typed: &str| match typed {
-        "" => Ok(page.clock.now().date_naive()),
-        value => value.parse::<NaiveDate>().map_err(|_| invalid("form-not-day", value)),
-    };
-    let from = parse_day(&query.from)?;
-    let to = parse_day(&query.to)?;
+    let l10n = &reports::localizer(page.l10n.language());
+    let from = chosen_day(&page, &query.from).await?;
+    let to = chosen_day(&page, &query.to).await?;
     let report = match query.by.as_str() {
         "" => REPORTS.reports[0],
-        value => REPORTS.find(&format!("{NAME_PREFIX}{value}")).map_err(|_| invalid("form-not-choice", value))?,
+        value => REPORTS.find(&format!("{NAME_PREFIX}{value}")).map_err(|_| invalid(l10n, "form-not-choice", value))?,
     };
 
     let arguments = ReportArguments::between(from, to);
@@ -72,6 +80,7 @@ pub(super) async fn page(
         .in_currency(&table, &page.site.directory())
         .files(&format!("{PATH}?by={name}&from={from}&to={to}"));
     section.links.extend(page.link("report-save", spec.saving_address(&arguments)));
+    section.links.extend(page.link("sales-food-cost", format!("/stock/reports?report=food_cost&from={from}&to={to}")));
     section.filter = Some(Form::get(PATH, filter, l10n.tr("show")));
     page.render_sheet(&l10n.tr("sales-title"), PATH, &PageLayout { sections: vec![section], ..PageLayout::default() })
 }

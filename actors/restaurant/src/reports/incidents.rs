@@ -1,48 +1,96 @@
-//! Voids, discounts, refused service charges and conflicts, each with who and when.
+//! Voids, comps, discounts, moves, walk-outs and conflicts: each with who and when, and summed by who did it.
 
-use sea_orm::{DatabaseConnection, FromQueryResult};
-use web::report::{Report, ReportArguments, ReportBuilder, ReportFuture, ReportResult, ReportSpec};
+use std::cmp::Reverse;
 
-use super::{in_period, restaurant_spec};
+use domain::word::word_of;
+use sea_orm::FromQueryResult;
+use web::report::ReportResult;
 
-const INCIDENTS: &str = "SELECT business_day AS day, time, kind, waiter, place, name, quantity / 1000 AS count,
-    amount, reason FROM restaurant_entry WHERE is_incident AND IN_PERIOD ORDER BY day DESC, time DESC, rowid DESC";
+use super::period::{EntryPeriod, amount_of};
+use crate::event::IncidentKind;
 
 #[derive(FromQueryResult)]
 struct IncidentRow {
-    day: String,
+    store: String,
     time: String,
     kind: String,
     waiter: String,
+    table_waiter: String,
     place: String,
     name: String,
-    count: i64,
+    portions: i64,
     amount: i64,
     reason: String,
 }
 
-pub struct OrderIncidentsReport;
-
-impl Report<DatabaseConnection> for OrderIncidentsReport {
-    fn spec(&self) -> ReportSpec {
-        restaurant_spec("restaurant_incidents")
-    }
-
-    fn table<'a>(&'a self, database: &'a DatabaseConnection, arguments: &'a ReportArguments) -> ReportFuture<'a> {
-        Box::pin(read_table(database, arguments))
-    }
-}
-
-async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
-    let rows: Vec<IncidentRow> = in_period(database, INCIDENTS, arguments).await?;
-    Ok(ReportBuilder::new(rows)
-        .text("time", |row| format!("{} {}", row.day, row.time))
+pub(super) async fn table(period: EntryPeriod<'_>) -> ReportResult {
+    let select = "SELECT store, time, kind, waiter, table_waiter, place, name, quantity / 1000 AS portions, amount, \
+                  reason FROM entries WHERE is_incident ORDER BY business_day DESC, at_ms DESC, time DESC, id DESC";
+    let rows: Vec<IncidentRow> = period.rows(select).await?;
+    let mut table = period
+        .by_store(rows, |row| &row.store)
+        .text("time", |row| row.time.clone())
         .word("incident", |row| row.kind.clone())
         .text("waiter", |row| row.waiter.clone())
         .text("table", |row| row.place.clone())
         .text("dish", |row| row.name.clone())
-        .count("portions", |row| row.count)
+        .count("portions", |row| row.portions)
         .money("amount", |row| row.amount)
-        .text("reason", |row| row.reason.clone())
+        .text("reason", |row| row.reason.clone());
+    // The store's report keeps the columns that programs already read.
+    if period.is_at_office() {
+        table = table.text("table_waiter", |row| row.table_waiter.clone());
+    }
+    Ok(table.table())
+}
+
+#[derive(FromQueryResult)]
+struct LossRow {
+    store: String,
+    waiter: String,
+    incidents: i64,
+    at_other_tables: i64,
+    voided: i64,
+    wasted: i64,
+    comped: i64,
+    discounts: i64,
+    walk_outs: i64,
+    moved: i64,
+}
+
+pub(super) async fn losses_table(period: EntryPeriod<'_>) -> ReportResult {
+    use IncidentKind::{Comp, Discount, Moved, Void, WalkOut, Waste};
+    let [voided, wasted, comped, discounts, walk_outs, moved] =
+        [Void, Waste, Comp, Discount, WalkOut, Moved].map(|kind| amount_of(word_of(&kind)));
+    let select = format!(
+        "SELECT store, waiter, COUNT(*) AS incidents, \
+         COUNT(CASE WHEN table_waiter NOT IN ('', waiter) THEN 1 END) AS at_other_tables, {voided} AS voided, \
+         {wasted} AS wasted, {comped} AS comped, {discounts} AS discounts, {walk_outs} AS walk_outs, \
+         {moved} AS moved FROM entries WHERE is_incident GROUP BY 1, 2"
+    );
+    let mut rows: Vec<LossRow> = period.rows(&select).await?;
+    rows.sort_by_cached_key(|row| {
+        let lost = row.voided + row.wasted + row.comped + row.discounts + row.walk_outs;
+        (Reverse(lost), row.store.clone(), row.waiter.clone())
+    });
+    Ok(period
+        .by_store(rows, |row| &row.store)
+        .text("waiter", |row| row.waiter.clone())
+        .count("incidents", |row| row.incidents)
+        .summed()
+        .count("at_other_tables", |row| row.at_other_tables)
+        .summed()
+        .money("voided", |row| row.voided)
+        .summed()
+        .money("wasted", |row| row.wasted)
+        .summed()
+        .money("comped", |row| row.comped)
+        .summed()
+        .money("discounts", |row| row.discounts)
+        .summed()
+        .money("walk_outs", |row| row.walk_outs)
+        .summed()
+        .money("moved", |row| row.moved)
+        .summed()
         .table())
 }

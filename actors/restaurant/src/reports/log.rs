@@ -1,105 +1,182 @@
-//! The rows that reports read. They are written together with the commands that cause them.
+//! Makes the entries that reports read. They are committed together with the commands that cause them.
 
 use chrono::Timelike;
+use db::bulk::places;
+use domain::dish::DishRole;
 use domain::word::word_of;
+use sea_orm::DbBackend;
+use serde_json::json;
 
+use super::StoreRecords;
+use super::entry::{CARD_TIP, CASH_TIP, COLUMNS, DISH, MODIFIER, OrderEntry, SERVICE, TENDER, TIME_FORMAT};
 use crate::bill::SERVICE_CODE;
-use crate::command::CheckPayment;
-use crate::event::{OrderEvent, OrderFact, OrderIncident};
+use crate::command::{CheckPayment, SoldDish};
+use crate::event::{IncidentKind, OrderEvent, OrderFact, OrderIncident};
 use crate::store::WriteBatch;
 
-/// A row of the table `sale` is a dish, a service charge or a tip. A tip has no order, guests or item.
+/// Collects what one transaction leaves for the reports.
 #[derive(Default)]
-struct SaleRow<'a> {
-    day: &'a str,
-    hour: u32,
-    order_id: &'a str,
-    waiter: &'a str,
-    place: &'a str,
-    guests: u8,
-    kind: &'a str,
-    code: &'a str,
-    name: &'a str,
-    thousandths: i64,
-    amount: i64,
+pub(crate) struct ReportLog {
+    facts: Vec<LoggedFact>,
+    /// The facts come from the trail, after a restore.
+    pub(crate) is_redone: bool,
 }
 
-/// Adds the rows that an event and its incidents leave for the reports.
-pub(crate) fn log_event(batch: &mut WriteBatch, fact: &OrderFact, event: &OrderEvent, incidents: &[OrderIncident]) {
-    let day = fact.at.date_naive().to_string();
-    match event {
-        OrderEvent::Paid(payment) => log_payment(batch, payment),
-        OrderEvent::Tipped { waiter, place, amount, is_by_card } => {
-            let tip = SaleRow {
-                day: &day,
-                hour: fact.at.hour(),
-                waiter,
-                place,
-                kind: if *is_by_card { "card_tip" } else { "cash_tip" },
-                amount: amount.minor(),
-                ..SaleRow::default()
-            };
-            insert_sale(batch, &tip);
+struct LoggedFact {
+    fact: OrderFact,
+    incidents: Vec<OrderIncident>,
+}
+
+impl ReportLog {
+    /// `incidents` are all that applying the fact has raised.
+    pub(crate) fn note(&mut self, fact: &OrderFact, incidents: Vec<OrderIncident>) {
+        let is_money = |event| matches!(event, &OrderEvent::Paid(_) | &OrderEvent::Tipped { .. });
+        if !incidents.is_empty() || fact.events.iter().any(is_money) {
+            self.facts.push(LoggedFact { fact: fact.clone(), incidents });
         }
-        _ => {}
     }
 
-    let time = fact.at.format("%H:%M:%S").to_string();
-    for OrderIncident { kind, place, name, count, amount, reason, .. } in incidents {
-        let values = [
-            day.as_str().into(),
-            time.as_str().into(),
-            word_of(kind).into(),
-            fact.waiter.as_str().into(),
-            place.into(),
-            name.into(),
-            (*count).into(),
-            amount.minor().into(),
-            reason.into(),
-        ];
-        let insert = "INSERT INTO restaurant_entry VALUES (NULL, random(), hex(randomblob(16)), $1, 0, $2, 0, 0, \
-                      TRUE, $3, '', $4, '', $5, 0, '', $6, '', $7 * 1000, $8, $9, '', FALSE)";
-        batch.push(db::sql(insert, values));
+    pub(crate) async fn write(self, batch: &mut WriteBatch, records: &StoreRecords) {
+        for logged in self.facts {
+            let mut insert = format!("INSERT INTO restaurant_entry (id, {}) ", COLUMNS.join(", "));
+            places(&mut insert, DbBackend::Sqlite, 1, COLUMNS.len() + 1);
+            for (index, entry) in logged.entries(records).await.into_iter().enumerate() {
+                let id = format!("{}-{index:03}", logged.fact.id.simple());
+                batch.push(db::sql(&insert, OrderEntry { id, is_redone: self.is_redone, ..entry }.values()));
+            }
+        }
     }
 }
 
-fn log_payment(batch: &mut WriteBatch, payment: &CheckPayment) {
-    let head = &payment.hold.head;
-    let day = payment.business_day.to_string();
-    let order_id = head.id.to_string();
-    for sold in &payment.sold {
-        let row = SaleRow {
-            day: &day,
-            hour: head.opened.hour(),
-            order_id: &order_id,
-            waiter: &head.waiter,
-            place: head.table.as_deref().unwrap_or(head.kind.name()),
-            guests: head.guests,
-            kind: if sold.code.0 == SERVICE_CODE { "service" } else { "dish" },
-            code: &sold.code.0,
-            name: &sold.name,
-            thousandths: sold.quantity.thousandths(),
-            amount: sold.amount.minor(),
+impl LoggedFact {
+    /// An entry's place in the list is part of its id. Conflicts come last, since they may differ after a restore.
+    async fn entries(&self, records: &StoreRecords) -> Vec<OrderEntry> {
+        let fact = &self.fact;
+        let payment = fact.events.iter().find_map(|event| match event {
+            OrderEvent::Paid(payment) => Some(payment),
+            _ => None,
+        });
+        let mut of_fact = OrderEntry {
+            hour: fact.at.hour().into(),
+            time: fact.at.format(TIME_FORMAT).to_string(),
+            at_ms: fact.at.timestamp_millis(),
+            till: fact.till.map_or(0, |till| till.0.into()),
+            waiter: fact.waiter.clone(),
+            ..OrderEntry::default()
         };
-        insert_sale(batch, &row);
+
+        let mut entries = Vec::new();
+        if let Some(payment) = payment {
+            of_fact.business_day = payment.business_day;
+            of_fact.waiter = records.operator_name(&payment.cashier).await.unwrap_or(of_fact.waiter);
+            entries = payment_entries(payment, &of_fact);
+        } else {
+            of_fact.business_day = records.business_day(fact.at).await;
+        }
+        entries.extend(fact.events.iter().filter_map(|event| tip_entry(event, &of_fact)));
+
+        let mut incidents = Vec::from_iter(&self.incidents);
+        incidents.sort_by_key(|incident| is_conflict(incident.kind));
+        entries.extend(incidents.into_iter().map(|incident| incident_entry(incident, &of_fact)));
+        entries
     }
 }
 
-fn insert_sale(batch: &mut WriteBatch, row: &SaleRow<'_>) {
-    let values = [
-        row.day.into(),
-        row.hour.into(),
-        row.order_id.into(),
-        row.waiter.into(),
-        row.place.into(),
-        row.guests.into(),
-        row.kind.into(),
-        row.code.into(),
-        row.name.into(),
-        row.thousandths.into(),
-        row.amount.into(),
-    ];
-    let insert = "INSERT INTO restaurant_entry VALUES (NULL, random(), hex(randomblob(16)), $1, $2, '', 0, 0, FALSE, \
-                  $7, $3, $4, $4, $5, $6, $8, $9, '', $10, $11, '', '', FALSE)";
-    batch.push(db::sql(insert, values));
+fn is_conflict(kind: IncidentKind) -> bool {
+    matches!(kind, IncidentKind::Oversold | IncidentKind::Overpaid | IncidentKind::Unbilled | IncidentKind::VoidMissed)
+}
+
+fn tip_entry(event: &OrderEvent, of_fact: &OrderEntry) -> Option<OrderEntry> {
+    let OrderEvent::Tipped { waiter, place, amount, is_by_card } = event else { return None };
+    Some(OrderEntry {
+        kind: if *is_by_card { CARD_TIP } else { CASH_TIP }.to_owned(),
+        waiter: waiter.clone(),
+        table_waiter: waiter.clone(),
+        place: place.clone(),
+        amount: amount.minor(),
+        ..of_fact.clone()
+    })
+}
+
+fn incident_entry(incident: &OrderIncident, of_fact: &OrderEntry) -> OrderEntry {
+    let dish = incident.goods.first().filter(|_| !incident.name.is_empty());
+    OrderEntry {
+        is_incident: true,
+        kind: word_of(&incident.kind).to_owned(),
+        table_waiter: incident.table_waiter.clone(),
+        place: incident.place.clone(),
+        code: dish.map(|dish| dish.code.0.clone()).unwrap_or_default(),
+        name: incident.name.clone(),
+        quantity: i64::from(incident.count) * 1_000,
+        amount: incident.amount.minor(),
+        reason: incident.reason.clone(),
+        goods: if incident.goods.is_empty() { String::new() } else { json!(incident.goods).to_string() },
+        ..of_fact.clone()
+    }
+}
+
+/// The waiter in `of_fact` is who took the money.
+fn payment_entries(payment: &CheckPayment, of_fact: &OrderEntry) -> Vec<OrderEntry> {
+    let head = &payment.hold.head;
+    let of_order = OrderEntry {
+        hour: head.opened.hour().into(),
+        order_id: head.id.to_string(),
+        waiter: head.waiter.clone(),
+        table_waiter: head.waiter.clone(),
+        place: head.table.as_deref().unwrap_or(head.kind.name()).to_owned(),
+        guests: head.guests.into(),
+        ..of_fact.clone()
+    };
+
+    let mut entries = line_entries(payment, &of_order);
+    entries.extend(payment.sold.iter().flat_map(|sold| modifier_entries(sold, &of_order)));
+    entries.extend(payment.tenders.iter().map(|paid| OrderEntry {
+        kind: TENDER.to_owned(),
+        waiter: of_fact.waiter.clone(),
+        code: paid.tender.name().to_owned(),
+        amount: paid.amount.minor(),
+        ..of_order.clone()
+    }));
+    if !payment.card_tip.is_zero() {
+        entries.push(OrderEntry { kind: CARD_TIP.to_owned(), amount: payment.card_tip.minor(), ..of_order });
+    }
+    entries
+}
+
+/// Their amounts add up to those of the receipt's lines.
+fn line_entries(payment: &CheckPayment, of_order: &OrderEntry) -> Vec<OrderEntry> {
+    // Earlier tills name no cashier, and put the modifiers into the names of dishes.
+    let has_plain_names = !payment.cashier.is_empty();
+    let mut entries: Vec<OrderEntry> = Vec::new();
+    for sold in &payment.sold {
+        if sold.role == DishRole::Modifier
+            && let Some(code) = &sold.dish
+            && let Some(dish) = entries.iter_mut().rfind(|entry| entry.code == code.0)
+        {
+            dish.amount += sold.amount.minor();
+            continue;
+        }
+        entries.push(OrderEntry {
+            kind: if sold.code.0 == SERVICE_CODE { SERVICE } else { DISH }.to_owned(),
+            code: sold.code.0.clone(),
+            name: sold.name.clone(),
+            dish: if has_plain_names { sold.name.clone() } else { String::new() },
+            quantity: sold.quantity.thousandths(),
+            amount: sold.amount.minor(),
+            ..of_order.clone()
+        });
+    }
+    entries
+}
+
+fn modifier_entries(sold: &SoldDish, of_order: &OrderEntry) -> impl Iterator<Item = OrderEntry> {
+    sold.modifiers.iter().map(|modifier| OrderEntry {
+        kind: MODIFIER.to_owned(),
+        code: modifier.group.clone(),
+        name: modifier.name.clone(),
+        dish: sold.name.clone(),
+        quantity: sold.quantity.thousandths(),
+        amount: modifier.price.minor(),
+        ..of_order.clone()
+    })
 }

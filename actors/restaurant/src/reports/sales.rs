@@ -1,77 +1,93 @@
 //! Orders, guests, sales and tips by waiter, table, hour or day.
 
-use sea_orm::{DatabaseConnection, FromQueryResult};
-use web::report::{
-    Report, ReportArguments, ReportBuilder, ReportCell, ReportColumn, ReportFuture, ReportResult, ReportSpec,
-};
+use sea_orm::FromQueryResult;
+use web::report::{ReportCell, ReportColumn, ReportError, ReportResult};
 
-use super::{in_period, restaurant_spec};
+use super::entry::{CARD_TIP, CASH_TIP, DISH, SERVICE};
+use super::period::{EntryPeriod, amount_of};
+
+/// Its word is the name of its column.
+#[derive(Clone, Copy, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
+pub(super) enum OrderGrouping {
+    Waiter,
+    Table,
+    /// An order counts in the hour in which it was opened.
+    Hour,
+    Day,
+}
+
+impl OrderGrouping {
+    fn sql(self) -> &'static str {
+        match self {
+            OrderGrouping::Waiter => "waiter",
+            OrderGrouping::Table => "place",
+            OrderGrouping::Hour => "CAST(hour AS TEXT)",
+            OrderGrouping::Day => "CAST(business_day AS TEXT)",
+        }
+    }
+
+    fn cell(self, label: &str) -> ReportCell {
+        match (self, label) {
+            (OrderGrouping::Table, "counter" | "takeaway") => ReportCell::Word(label.to_owned()),
+            (OrderGrouping::Hour, _) => ReportCell::Text(format!("{label:0>2}:00")),
+            _ => ReportCell::Text(label.to_owned()),
+        }
+    }
+}
+
+/// Amounts are in minor units.
+#[derive(FromQueryResult)]
+pub(super) struct OrderSalesRow {
+    pub(super) store: String,
+    pub(super) label: String,
+    pub(super) orders: i64,
+    guests: i64,
+    pub(super) sales: i64,
+    pub(super) service: i64,
+    pub(super) cash_tips: i64,
+    pub(super) card_tips: i64,
+}
 
 /// An order with several receipts counts once, and so do its guests.
-const SALES: &str = "SELECT key, SUM(order_id != '') AS orders, SUM(guests) AS guests, SUM(dishes) AS sales,
-    SUM(service) AS service, SUM(cash) AS cash_tips, SUM(card) AS card_tips FROM (
-    SELECT KEY AS key, order_id, MAX(guests) AS guests, SUM(amount * (kind = 'dish')) AS dishes,
-        SUM(amount * (kind = 'service')) AS service, SUM(amount * (kind = 'cash_tip')) AS cash,
-        SUM(amount * (kind = 'card_tip')) AS card
-    FROM restaurant_entry WHERE NOT is_incident AND IN_PERIOD GROUP BY 1, 2) GROUP BY 1 ORDER BY CAST(key AS INTEGER), key";
-
-#[derive(FromQueryResult)]
-struct SalesRow {
-    key: String,
-    orders: i64,
-    guests: i64,
-    sales: i64,
-    service: i64,
-    cash_tips: i64,
-    card_tips: i64,
+pub(super) async fn read(period: EntryPeriod<'_>, grouping: OrderGrouping) -> Result<Vec<OrderSalesRow>, ReportError> {
+    let label = grouping.sql();
+    let [sales, service, cash_tips, card_tips] = [DISH, SERVICE, CASH_TIP, CARD_TIP].map(amount_of);
+    let summed = ["guests", "sales", "service", "cash_tips", "card_tips"];
+    let sums = summed.map(|column| format!("CAST(SUM({column}) AS BIGINT) AS {column}")).join(", ");
+    let select = format!(
+        "SELECT store, label, COUNT(NULLIF(order_id, '')) AS orders, {sums} FROM ( \
+            SELECT store, {label} AS label, order_id, MAX(guests) AS guests, {sales} AS sales, {service} AS service, \
+            {cash_tips} AS cash_tips, {card_tips} AS card_tips FROM entries \
+            WHERE kind IN ('{DISH}', '{SERVICE}', '{CASH_TIP}', '{CARD_TIP}') GROUP BY 1, 2, 3 \
+         ) by_order GROUP BY 1, 2"
+    );
+    let mut rows: Vec<OrderSalesRow> = period.rows(&select).await?;
+    rows.sort_by_cached_key(|row| (row.store.clone(), leading_number(&row.label), row.label.clone()));
+    Ok(rows)
 }
 
-pub const BY_WAITER: OrderSalesReport = OrderSalesReport { name: "restaurant_waiter", column: "waiter", key: "waiter" };
-pub const BY_TABLE: OrderSalesReport = OrderSalesReport { name: "restaurant_table", column: "table", key: "place" };
-/// An order counts in the hour in which it was opened.
-pub const BY_HOUR: OrderSalesReport =
-    OrderSalesReport { name: "restaurant_hour", column: "hour", key: "printf('%02d:00', hour)" };
-pub const BY_DAY: OrderSalesReport = OrderSalesReport { name: "restaurant_day", column: "day", key: "business_day" };
-
-pub struct OrderSalesReport {
-    name: &'static str,
-    /// The name of the first column.
-    column: &'static str,
-    /// The SQL expression by which sales are grouped.
-    key: &'static str,
+/// Table 2 comes before table 10.
+fn leading_number(label: &str) -> u64 {
+    label.split(|sign: char| !sign.is_ascii_digit()).next().and_then(|digits| digits.parse().ok()).unwrap_or(0)
 }
 
-impl Report<DatabaseConnection> for OrderSalesReport {
-    fn spec(&self) -> ReportSpec {
-        restaurant_spec(self.name)
-    }
-
-    fn table<'a>(&'a self, database: &'a DatabaseConnection, arguments: &'a ReportArguments) -> ReportFuture<'a> {
-        Box::pin(self.read_table(database, arguments))
-    }
-}
-
-impl OrderSalesReport {
-    async fn read_table(&self, database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
-        let rows: Vec<SalesRow> = in_period(database, &SALES.replace("KEY", self.key), arguments).await?;
-        let key_cell = |row: &SalesRow| match row.key.as_str() {
-            "counter" | "takeaway" if self.column == BY_TABLE.column => ReportCell::Word(row.key.clone()),
-            _ => ReportCell::Text(row.key.clone()),
-        };
-        Ok(ReportBuilder::new(rows)
-            .column(ReportColumn::text(self.column), key_cell)
-            .count("orders", |row| row.orders)
-            .summed()
-            .count("guests", |row| row.guests)
-            .summed()
-            .money("sales", |row| row.sales)
-            .summed()
-            .money("service", |row| row.service)
-            .summed()
-            .money("cash_tips", |row| row.cash_tips)
-            .summed()
-            .money("card_tips", |row| row.card_tips)
-            .summed()
-            .table())
-    }
+pub(super) async fn table(period: EntryPeriod<'_>, grouping: OrderGrouping) -> ReportResult {
+    let rows = read(period, grouping).await?;
+    Ok(period
+        .by_store(rows, |row| &row.store)
+        .column(ReportColumn::text(grouping.into()), |row| grouping.cell(&row.label))
+        .count("orders", |row| row.orders)
+        .summed()
+        .count("guests", |row| row.guests)
+        .summed()
+        .money("sales", |row| row.sales)
+        .summed()
+        .money("service", |row| row.service)
+        .summed()
+        .money("cash_tips", |row| row.cash_tips)
+        .summed()
+        .money("card_tips", |row| row.card_tips)
+        .summed()
+        .table())
 }

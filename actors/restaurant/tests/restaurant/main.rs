@@ -8,6 +8,7 @@ mod evening;
 mod invariants;
 mod killed;
 mod late_parts;
+mod office;
 mod orders;
 mod pages;
 mod printers;

@@ -39,3 +39,11 @@ send-back = Return goods to the supplier
 notice-claimed = These goods were missing or damaged, so they are neither in stock nor owed. The supplier's credit note for them needs no entry: it would count twice. Enter only what is credited for goods that you have kept.
 column-is-for-kept-goods = The credit is for goods that we have kept
 bad-claimed = the draft is saved but not posted, because a credit for missing or damaged goods would count twice. Delete it, or tick the box above the buttons and post again
+
+## Food cost
+report-stock-food-cost = { word-food-cost }
+word-food-cost = Food cost
+about-stock-food-cost = What the sold dishes cost by their recipes, as a share of their revenue without VAT. Waste and walk-outs stand under their ingredients. A dish without a known cost has no percentage.
+column-portion-cost = Cost of a portion
+column-food-cost-percent = Food cost, %
+column-waste = Waste and walk-outs

@@ -10,6 +10,7 @@ use uuid::Uuid;
 use crate::documents::booking::follow_sources;
 use crate::ledger::returns::{self, NewReturns};
 use crate::ledger::{CostSources, PostingCause, StorePosting};
+use crate::rules::dishes::TradedItem;
 use crate::rules::recipe::Recipes;
 use crate::rules::{ExpiryLots, MovementKey, MovementType, PER_LINE, StockMovement};
 use crate::{StockTransaction, setup};
@@ -92,15 +93,10 @@ impl ReceiptBatch<'_> {
         let sold = if is_sale { line.quantity } else { -line.quantity };
         self.posting.sold(day, kind, code, sold, revenue);
 
-        let is_made_to_order = self.recipes.is_made_to_order(code, at_ms);
-        let parts = if is_made_to_order {
-            self.recipes.parts(code, sold, at_ms)
-        } else if line.fiscal.is_service {
-            Vec::new()
-        } else {
-            vec![(code.to_owned(), sold)]
-        };
-        let about = if is_made_to_order { code } else { "" };
+        let dish = line.facts.dish.unwrap_or_default();
+        let traded = TradedItem { code, quantity: line.quantity, at_ms, is_service: line.fiscal.is_service, dish };
+        let parts = if is_sale { traded.taken(&self.recipes) } else { traded.brought_back(&self.recipes) };
+        let about = if self.recipes.is_made_to_order(code, at_ms) { code } else { "" };
         for ((item, quantity), part) in parts.into_iter().zip(0..) {
             let movement = StockMovement {
                 store: receipt.store.to_string(),
@@ -109,7 +105,7 @@ impl ReceiptBatch<'_> {
                 kind,
                 day,
                 place: String::new(),
-                quantity: -quantity,
+                quantity: if is_sale { -quantity } else { quantity },
                 cost: None,
                 expires: line.facts.expires.filter(|_| about.is_empty()),
                 about: about.to_owned(),

@@ -168,7 +168,7 @@ impl Stock {
         let delivery = &handed.delivery;
         let who = format!("{} ({store})", delivery.who.replace(char::is_control, ""));
         self.index_catalogue().await?;
-        let posted = self.take_once(store, delivery, async |change| {
+        let posted = self.take_once(store, &delivery.id, async |change| {
             if handed.is_doubtful {
                 return Err(validation_error!("", "bad-store-restored").into());
             }
@@ -181,7 +181,7 @@ impl Stock {
             settled => return settled,
         };
 
-        self.take_once(store, delivery, async |change| {
+        self.take_once(store, &delivery.id, async |change| {
             let draft = change.save_draft(&who, delivery.document(store.as_str())).await?;
             report_unposted(change, store, delivery, &obstacle).await?;
             Ok(draft.id)
@@ -189,23 +189,23 @@ impl Stock {
         .await
     }
 
-    /// A restored store may send a delivery again after any time, so its id is never forgotten.
-    async fn take_once(
+    /// A restored store may send a delivery or its waste again after any time, so the id is never forgotten.
+    pub(crate) async fn take_once(
         &self,
         store: &StoreId,
-        delivery: &WaitingDelivery,
+        id: &str,
         make_document: impl AsyncFnOnce(&StockTransaction) -> Result<i64, StockError>,
     ) -> Result<(), StockError> {
         let change = self.begin().await?;
         let select = "SELECT document FROM stock_taken_delivery WHERE store = $1 AND id = $2";
-        let earlier = db::sql(select, values![store.as_str(), &delivery.id]);
+        let earlier = db::sql(select, values![store.as_str(), id]);
         if earlier.fetch_value::<i64>(&change.transaction).await?.is_some() {
             return Ok(());
         }
 
         let document = make_document(&change).await?;
         let insert = "INSERT INTO stock_taken_delivery (store, id, document) VALUES ($1, $2, $3)";
-        db::sql(insert, values![store.as_str(), &delivery.id, document]).execute(&change.transaction).await?;
+        db::sql(insert, values![store.as_str(), id, document]).execute(&change.transaction).await?;
         Ok(change.transaction.commit().await?)
     }
 }

@@ -5,6 +5,7 @@ mod costs;
 mod counts;
 mod cut_off;
 mod debts;
+mod dishes;
 mod drafts;
 mod invoices;
 mod landed_costs;

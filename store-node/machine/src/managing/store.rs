@@ -9,8 +9,7 @@ use fleet::wire::{Grid, NodeAction, NodeFigure, NodeOrderResult, NodeReport, Ord
 use futures_util::future::BoxFuture;
 use link::uplink::Status;
 use program::feature::{DownlinksHandle, NodeContext, Registration};
-use restaurant::reports::dishes::DishesReport;
-use restaurant::reports::sales::{BY_DAY, BY_HOUR, BY_WAITER};
+use restaurant::reports::REPORTS as RESTAURANT_REPORTS;
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use scales::shop::ShopNow;
@@ -19,14 +18,14 @@ use tickets::reports::sales::{BY_SESSION, BY_TARIFF};
 use tokio::sync::{Mutex, watch};
 use tokio::time::Instant;
 use web::report::{Report, ReportArguments, ReportCell, ReportError, ReportTable};
-use web::texts::Language;
+use web::texts::{Language, Localizer};
 
 use super::joining::JoinSettings;
 use crate::store_deps::StoreDeps;
 
 const FIGURES_INTERVAL: Duration = Duration::from_secs(15);
 /// The head office shows these reports on the store's page.
-const RESTAURANT_SALES: [&dyn Report<DatabaseConnection>; 3] = [&DishesReport, &BY_WAITER, &BY_HOUR];
+const RESTAURANT_SALES: [&str; 3] = ["restaurant_dish", "restaurant_waiter", "restaurant_hour"];
 const TICKET_SALES: [&dyn Report<DatabaseConnection>; 2] = [&BY_SESSION, &BY_TARIFF];
 
 struct CachedFigures {
@@ -79,8 +78,10 @@ impl LocalStore {
         let period = ReportArguments::between(day, day);
         let mut counts = Vec::new();
         if let Some(orders) = &self.orders {
-            counts.push(("covers", total(&BY_DAY.run(orders, &period).await?, "guests")));
-            counts.push(("dishes", total(&DishesReport.run(orders, &period).await?, "portions")));
+            let by_day = RESTAURANT_REPORTS.find("restaurant_day")?.run(orders, &period).await?;
+            let dishes = RESTAURANT_REPORTS.find("restaurant_dish")?.run(orders, &period).await?;
+            counts.push(("covers", total(&by_day, "guests")));
+            counts.push(("dishes", total(&dishes, "portions")));
         }
         if let Some(tickets) = &self.tickets {
             let sessions = BY_SESSION.run(tickets, &period).await?;
@@ -113,8 +114,9 @@ impl LocalStore {
         let period = ReportArguments::between(from, to);
         let mut grids = Vec::new();
         if let Some(orders) = &self.orders {
-            let l10n = restaurant::localizer(language);
-            for report in RESTAURANT_SALES {
+            let l10n = Localizer::new(RESTAURANT_REPORTS.texts, language);
+            for name in RESTAURANT_SALES {
+                let report = RESTAURANT_REPORTS.find(name)?;
                 grids.push(Grid::of_report(&l10n, report.spec().title(&l10n), &report.table(orders, &period).await?));
             }
         }

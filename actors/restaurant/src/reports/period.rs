@@ -1,0 +1,59 @@
+//! Selects the entries that a report is about, at a store or at the head office.
+
+use db::QueryExt;
+use db::filter::SqlFilter;
+use migrations::restaurant::EARLIER_ENTRIES;
+use sea_orm::{DatabaseConnection, DbErr, FromQueryResult};
+use web::report::{ReportArguments, ReportBuilder, ReportError, ReportScope, not_too_many};
+
+/// A report has at most this many rows, which is far more than a restaurant's year has.
+const ROWS_MAX: usize = 100_000;
+
+#[derive(Clone, Copy)]
+pub(crate) struct EntryPeriod<'a> {
+    pub(crate) database: &'a DatabaseConnection,
+    pub(crate) arguments: &'a ReportArguments,
+    pub(crate) scope: ReportScope,
+}
+
+impl EntryPeriod<'_> {
+    pub(super) fn is_at_office(self) -> bool {
+        self.scope != ReportScope::OwnStore
+    }
+
+    /// `select` reads from `entries`, whose column `store` is empty at a store. It must run on PostgreSQL too.
+    pub(super) async fn rows<R: FromQueryResult + 'static>(self, select: &str) -> Result<Vec<R>, ReportError> {
+        let mut filter = SqlFilter::default();
+        filter.and("business_day >= ?", self.arguments.first_day());
+        filter.and("business_day <= ?", self.arguments.last_day());
+        let entries = if !self.is_at_office() {
+            format!("SELECT '' AS store, * FROM {}", self.table_at_store().await?)
+        } else if self.arguments.is_before_upgrade {
+            return Ok(Vec::new());
+        } else {
+            let stores = self.arguments.stores();
+            filter.among("store", stores.as_ref().map(|stores| stores.iter().map(String::as_str).collect()));
+            "SELECT * FROM restaurant_entry".to_owned()
+        };
+        let select = format!("WITH entries AS ({entries} WHERE {}) {select} LIMIT {}", filter.sql, ROWS_MAX + 1);
+        not_too_many(db::sql(select, filter.values).fetch_rows(self.database).await?, ROWS_MAX)
+    }
+
+    /// A command only reads, so it may meet a database that no server has upgraded yet.
+    async fn table_at_store(self) -> Result<String, DbErr> {
+        let select = db::sql("SELECT name FROM sqlite_master WHERE name = 'restaurant_entry'", []);
+        let table: Option<String> = select.fetch_value(self.database).await?;
+        Ok(table.unwrap_or_else(|| format!("({EARLIER_ENTRIES})")))
+    }
+
+    /// Begins a table, whose first column at the head office is the store.
+    pub(super) fn by_store<T>(self, rows: Vec<T>, store: fn(&T) -> &str) -> ReportBuilder<T> {
+        let table = ReportBuilder::new(rows);
+        if self.is_at_office() { table.text("store", |row| store(row).to_owned()) } else { table }
+    }
+}
+
+/// Returns the SQL that adds up the amounts of one kind of entry.
+pub(super) fn amount_of(kind: &str) -> String {
+    format!("CAST(SUM(CASE WHEN kind = '{kind}' THEN amount ELSE 0 END) AS BIGINT)")
+}

@@ -1,0 +1,36 @@
+//! Reads what only the store server's own database knows: its business day, and its staff.
+
+use std::time::Duration;
+
+use chrono::{DateTime, FixedOffset, NaiveDate};
+use domain::ids::StoreId;
+use link::datasets::read::by_keys;
+use messages::v1::catalogue::{OPERATORS, Operator};
+use sea_orm::{DatabaseConnection, DbErr};
+use tokio::time::timeout;
+
+/// Orders go on while that database is away, so they wait no longer for it.
+const READ_TIMEOUT: Duration = Duration::from_secs(1);
+
+#[derive(Clone)]
+pub(crate) struct StoreRecords {
+    pub(crate) store: StoreId,
+    pub(crate) reader: DatabaseConnection,
+}
+
+impl StoreRecords {
+    /// If the shifts cannot be read, it is the day of the calendar.
+    pub(crate) async fn business_day(&self, at: DateTime<FixedOffset>) -> NaiveDate {
+        in_time(trade::shifts::business_day_at(&self.reader, &self.store, at)).await.unwrap_or(at.date_naive())
+    }
+
+    pub(super) async fn operator_name(&self, number: &str) -> Option<String> {
+        let mut found = in_time(by_keys::<Operator>(&self.reader, OPERATORS, [number])).await?;
+        Some(found.remove(number)?.name)
+    }
+}
+
+async fn in_time<T>(reading: impl Future<Output = Result<T, DbErr>>) -> Option<T> {
+    let read = timeout(READ_TIMEOUT, reading).await.unwrap_or_else(|late| Err(DbErr::Custom(late.to_string())));
+    read.inspect_err(|error| tracing::warn!(%error, "the restaurant's reports go without shifts and staff")).ok()
+}
