@@ -48,6 +48,7 @@ pub fn all() -> Vec<Feature<HqDeps>> {
         Feature::new(receipts::RECOVERY, managing::receipts),
         Feature::after_links(business::RECOVERY, crate::estate::register),
         Feature::new(dataserver::RECOVERY, catalogue).commands::<OfficeCatalogueCommand>(),
+        Feature::new(restaurant::chain::RECOVERY, managing::chain_menu),
         Feature::new(promotions::RECOVERY, |context, deps: &HqDeps| {
             promotions::register(context, deps.published.clone())
         })

@@ -96,6 +96,30 @@ impl OrderPorts for OrderNeighbours {
     }
 }
 
+pub(crate) fn chain_menu(context: &mut NodeContext, deps: &HqDeps) -> Registration {
+    let watcher = Arc::new(MenuMessenger(outbox(context, deps)));
+    restaurant::chain::register(context, deps.published.clone(), watcher)
+}
+
+/// Tells webhooks of a changed menu.
+struct MenuMessenger(DeliveryQueue);
+
+impl restaurant::chain::MenuWatcher for MenuMessenger {
+    fn menu_changed<'a>(
+        &'a self,
+        transaction: &'a DatabaseTransaction,
+        store: Option<&'a str>,
+        version: u64,
+    ) -> BoxFuture<'a, Result<(), DbErr>> {
+        const EVENT: &str = "menu.changed";
+        let data = json!({ "store": store, "version": version });
+        match store {
+            Some(store) => self.0.announce(transaction, EVENT, store, move || data).boxed(),
+            None => async move { self.0.announce_to_all(transaction, EVENT, &data).await }.boxed(),
+        }
+    }
+}
+
 pub(crate) struct OrderReservations;
 
 impl Reservations for OrderReservations {

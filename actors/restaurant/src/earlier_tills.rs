@@ -31,13 +31,15 @@ impl EarlierMenu {
                 .dishes
                 .iter()
                 .filter(is_known)
-                .map(|dish| Dish { dining: BTreeMap::new(), traits: None, ..dish.clone() })
+                // Without its server such a till would sell these at the wrong price or time.
+                .filter(|dish| dish.dining.is_empty() && dish.times.is_always())
+                .map(|dish| Dish { traits: None, ..dish.clone() })
                 .collect(),
             groups: menu.groups.clone(),
             rooms: menu.rooms.iter().map(|room| Room { plan: BTreeMap::new(), ..room.clone() }).collect(),
             service: menu
                 .service
-                .filter(|_| is_service_known)
+                .filter(|_| is_service_known && menu.service_scope.is_uniform())
                 .map(|charge| ServiceCharge { is_before_discounts: false, ..charge }),
             ..Menu::default()
         };

@@ -16,6 +16,7 @@
 //! Must never: take money, talk to a printer, or wait for one.
 
 pub mod bill;
+pub mod chain;
 pub mod command;
 mod command_rights;
 mod decide;
@@ -57,7 +58,7 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
 /// The database, in the folder of the store server and of each till.
 pub const FILE: &str = "restaurant.sqlite";
 
-static TEXTS: LazyLock<Texts> = web::locales!("restaurant.ftl");
+static TEXTS: LazyLock<Texts> = web::locales!("restaurant.ftl", "menu.ftl");
 
 /// The texts of refusals and pre-bills.
 pub fn localizer(language: Language) -> Localizer {

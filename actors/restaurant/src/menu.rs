@@ -1,5 +1,4 @@
-//! The menu as waiters see it, made of the set-up and the catalogue, and what a choice from it costs and tells the
-//! kitchen. Pure.
+//! The menu as waiters see it, made of the set-up and the catalogue. Pure.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -13,26 +12,32 @@ use domain::quantity::Unit;
 use domain::tax::TaxClassId;
 use domain::vat::VatRate;
 use messages::v1::kitchen::OrderKind;
+use messages::v1::settings::{TaxChoice, TaxRules};
 use serde::{Deserialize, Serialize};
 use web::texts::Localizer;
 
 use crate::order::OrderHead;
 use crate::portion::DishTraits;
 use crate::pricing::PricingRules;
-use crate::setup::{ALL_ITEMS, MenuEntry, ModifierGroup, RestaurantSetup, Room, ServiceCharge};
+use crate::setup::cells::find_tax;
+use crate::setup::{
+    EntryFinder, MenuEntry, ModifierGroup, RestaurantSetup, Room, ServiceCharge, ServiceScope, ServingTimes,
+};
 
 /// The menu travels to the tills in one answer.
 pub const DISHES_MAX: usize = 1_500;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Menu {
-    /// Dishes are sorted by their entries, then by group and name.
+    /// The dishes of a group stand together, sorted by their entries and names.
     pub dishes: Vec<Dish>,
     pub groups: BTreeMap<String, ModifierGroup>,
     pub rooms: Vec<Room>,
     pub service: Option<ServiceCharge>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub service_tax_class: Option<TaxClassId>,
+    #[serde(default, skip_serializing_if = "ServiceScope::is_uniform")]
+    pub service_scope: ServiceScope,
     /// The items that modifiers name, as far as they can be ordered.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub parts: BTreeMap<ItemCode, Dish>,
@@ -78,6 +83,8 @@ pub struct Dish {
     pub dining: BTreeMap<DiningOption, DiningTerms>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub traits: Option<Box<DishTraits>>,
+    #[serde(default, skip_serializing_if = "ServingTimes::is_always")]
+    pub times: ServingTimes,
 }
 
 /// Describes a dish as a guest wants it.
@@ -113,17 +120,6 @@ impl DishChoice {
     }
 }
 
-/// Returns the index of the entry that puts an item on the menu. The narrowest entry wins.
-pub fn entry_index(setup: &RestaurantSetup, code: &ItemCode, group: Option<&String>) -> Option<usize> {
-    let find = |what: &str| setup.entries.iter().position(|entry| entry.what == what);
-    find(&code.0).or_else(|| find(group?)).or_else(|| find(ALL_ITEMS))
-}
-
-/// Returns whether a modifier names the item.
-pub fn is_part(setup: &RestaurantSetup, code: &ItemCode) -> bool {
-    setup.groups.iter().flat_map(|group| &group.modifiers).any(|modifier| modifier.item.as_ref() == Some(code))
-}
-
 /// Goods that need a scale, a scan or an answer are sold on the receipt instead.
 pub fn can_be_ordered(item: &Item) -> bool {
     let needs_input = item.marked || item.gift_card || item.open_price.is_some() || item.deposit.is_some();
@@ -141,8 +137,22 @@ enum SearchRank {
     Anywhere,
 }
 
+/// A tax that the store does not know leaves the item's own.
+fn dining_terms(item: &Item, price: Option<Money>, tax: Option<&str>, rules: &TaxRules) -> Option<DiningTerms> {
+    let tax = tax.and_then(|text| find_tax(rules, text));
+    if price.is_none() && tax.is_none() {
+        return None;
+    }
+    let tax = tax.unwrap_or_else(|| TaxChoice { rate: item.vat, class: item.tax_class.clone() });
+    Some(DiningTerms { price: price.unwrap_or(item.price.rounded()), vat: tax.rate, tax_class: tax.class })
+}
+
 impl Dish {
-    fn new(item: &Item, entry: &MenuEntry) -> Dish {
+    fn new(item: &Item, entry: &MenuEntry, rules: &TaxRules) -> Dish {
+        let takeaway = dining_terms(item, entry.takeaway_price, entry.takeaway_tax.as_deref(), rules);
+        let delivery = dining_terms(item, entry.delivery_price, entry.delivery_tax.as_deref(), rules);
+        let mut dining = BTreeMap::from_iter(takeaway.map(|terms| (DiningOption::Takeaway, terms)));
+        dining.extend(delivery.map(|terms| (DiningOption::Delivery, terms)));
         Dish {
             code: item.code.clone(),
             name: item.name.clone(),
@@ -157,7 +167,8 @@ impl Dish {
             course: entry.course.unwrap_or(1),
             half_percent: entry.half_percent,
             groups: entry.groups.clone(),
-            dining: BTreeMap::new(),
+            dining,
+            times: ServingTimes { hours: entry.hours, days: entry.days.clone() },
             traits: DishTraits::of(item),
         }
     }
@@ -169,7 +180,7 @@ impl Dish {
 
     /// `at` is the store's time.
     pub fn is_sold_at(&self, at: NaiveDateTime) -> bool {
-        !self.no_sale.is_some_and(|hours| hours.contain(at.time()))
+        self.times.contain(at) && !self.no_sale.is_some_and(|hours| hours.contain(at.time()))
     }
 
     /// `query` must come from [`search_form`].
@@ -193,21 +204,27 @@ impl Dish {
 }
 
 impl Menu {
-    pub fn of<'a>(setup: &RestaurantSetup, items: impl Iterator<Item = &'a Item> + Clone) -> Menu {
-        let parts = items.clone().filter(|item| can_be_ordered(item) && is_part(setup, &item.code));
-        let mut listed: Vec<_> = items
-            .filter(|item| can_be_ordered(item))
-            .filter_map(|item| Some((entry_index(setup, &item.code, item.group.as_ref())?, item)))
-            .collect();
-        listed.sort_by_key(|(index, item)| (*index, &item.group, &item.name));
-        let dishes = listed.into_iter().take(DISHES_MAX).map(|(index, item)| Dish::new(item, &setup.entries[index]));
+    pub fn of<'a>(setup: &RestaurantSetup, items: impl Iterator<Item = &'a Item>, rules: &TaxRules) -> Menu {
+        let content = setup.own_menu();
+        let finder = EntryFinder::new(&content);
+        let mut items = Vec::from_iter(items.filter(|item| can_be_ordered(item)));
+        let dish = |item: &Item| Dish::new(item, &finder.resolve(item).unwrap_or_default(), rules);
+
+        let part_codes = content.part_codes();
+        let parts = items.iter().filter(|item| part_codes.contains(item.code.0.as_str()));
+        let parts = parts.map(|item| (item.code.clone(), dish(item))).collect();
+
+        items.retain(|item| finder.serves(item));
+        finder.sort(&mut items);
+        let dishes = items.into_iter().take(DISHES_MAX).map(dish);
         Menu {
             dishes: dishes.collect(),
             groups: setup.groups.iter().map(|group| (group.name.clone(), group.clone())).collect(),
             rooms: setup.rooms.clone(),
             service: setup.service,
             service_tax_class: setup.service_tax_class.clone(),
-            parts: parts.map(|item| (item.code.clone(), Dish::new(item, &MenuEntry::default()))).collect(),
+            service_scope: setup.service_scope.clone(),
+            parts,
             pricing: None,
         }
     }
@@ -235,14 +252,30 @@ impl Menu {
         found.into_iter().map(|(_, dish)| dish).collect()
     }
 
-    /// Returns the table's name as it is set up, whatever the case of `typed`.
+    /// Returns the table's name as it is set up, whatever the case of `typed`. A room's name in it may be shortened,
+    /// as in "t1" for "Terrace 1", if only one table fits.
     pub fn table(&self, typed: &str) -> Option<&String> {
-        self.rooms.iter().flat_map(|room| &room.tables).find(|table| table.to_lowercase() == typed.to_lowercase())
+        let typed = typed.to_lowercase();
+        let tables = self.rooms.iter().flat_map(|room| &room.tables);
+        let is_shortened = |table: &&String| {
+            let table = table.to_lowercase();
+            let Some((room, number)) = table.rsplit_once(' ') else { return false };
+            typed.strip_suffix(number).map(str::trim).is_some_and(|start| !start.is_empty() && room.starts_with(start))
+        };
+        let mut shortened = tables.clone().filter(is_shortened);
+        tables
+            .into_iter()
+            .find(|table| table.to_lowercase() == typed)
+            .or_else(|| shortened.next().filter(|_| shortened.next().is_none()))
     }
 
     /// Returns the service charge that the checks of this order begin with.
     pub fn service_for(&self, head: &OrderHead) -> Option<ServiceCharge> {
-        self.service.filter(|_| head.kind == OrderKind::Table)
+        let scope = &self.service_scope;
+        let usual = self.service.filter(|_| head.kind == OrderKind::Table && head.guests >= scope.guests_min)?;
+        let room = head.table.as_ref().and_then(|table| self.rooms.iter().find(|room| room.tables.contains(table)));
+        let hundredths = room.and_then(|room| scope.rooms.get(&room.name)).copied().unwrap_or(usual.hundredths);
+        (hundredths > 0).then_some(ServiceCharge { hundredths, ..usual })
     }
 }
 

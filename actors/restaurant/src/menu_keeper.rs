@@ -1,4 +1,4 @@
-//! Keeps the set-up, follows the store's catalogue, and publishes the menu that the two make.
+//! Keeps the set-up, follows the store's catalogue and the chain's menu, and publishes the menu that they make.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -22,10 +22,11 @@ use tokio::sync::watch;
 use tokio::time::timeout;
 use uuid::Uuid;
 
+use crate::chain::menus::{CHAIN_KEY, StoreMenuRow, read_row, store_key};
 use crate::earlier_tills::EarlierMenu;
-use crate::menu::{DISHES_MAX, Menu, entry_index, is_part};
+use crate::menu::{DISHES_MAX, Menu};
 use crate::pricing::{PricingRules, read_promotions};
-use crate::setup::RestaurantSetup;
+use crate::setup::{EntryFinder, MenuContent, MenuEntry, RestaurantSetup};
 use crate::store::{ONLY, OrderStore, RowKind, WriteBatch};
 use crate::wire::version;
 
@@ -38,6 +39,13 @@ const REFRESH_PAUSE: Duration = Duration::from_millis(100);
 #[derive(Clone, Debug, Default)]
 pub struct PublishedMenu {
     pub setup: RestaurantSetup,
+    /// These are the entries and modifiers in force: the store's own, or else the chain's with its overrides.
+    pub content: MenuContent,
+    pub is_own: bool,
+    /// It is `None` if the store has no menu of its own.
+    pub own_version: Option<Uuid>,
+    /// These entries lead to no item.
+    pub unused_entries: Vec<String>,
     pub menu: Arc<Menu>,
     pub version: Uuid,
     pub for_earlier_tills: EarlierMenu,
@@ -67,6 +75,8 @@ struct CatalogueHead {
 pub struct MenuKeeper {
     ports: MenuPorts,
     setup: RestaurantSetup,
+    content: MenuContent,
+    is_own: bool,
     /// It has the items that an entry names, by their codes.
     items: BTreeMap<String, Item>,
     /// `items` are up to date with this state of the catalogue. It is `None` if they must be read anew.
@@ -93,6 +103,8 @@ impl MenuKeeper {
         let mut keeper = MenuKeeper {
             ports,
             setup,
+            content: MenuContent::default(),
+            is_own: false,
             items: BTreeMap::new(),
             synced: None,
             tax: TaxRules::default(),
@@ -100,10 +112,47 @@ impl MenuKeeper {
         };
         // This must happen before the server starts, or tills would be given an empty menu.
         keeper.refresh().await.map_err(StartError::new)?;
+        // What an earlier release has stored can be reworded only when the groups of its dishes are known.
+        if keeper.setup.menu_revision == 0 && keeper.is_own && !keeper.items.is_empty() {
+            let entries = EntryFinder::new(&keeper.content).with_explicit_nones(keeper.items.values());
+            keeper.put(RestaurantSetup { entries, ..keeper.setup.clone() }).await.map_err(StartError::new)?;
+        }
         Ok(keeper)
     }
 
+    async fn put(&mut self, mut setup: RestaurantSetup) -> Result<(), DbErr> {
+        setup.menu_revision = setup.menu_revision.max(1);
+        let mut batch = WriteBatch::default();
+        batch.put(RowKind::Setup, ONLY, &setup);
+        self.ports.store.commit(batch).await?;
+        self.setup = setup;
+        self.synced = None;
+        self.refresh().await
+    }
+
+    fn own_version(&self) -> Option<Uuid> {
+        let own = self.setup.own_menu();
+        (!own.is_empty()).then(|| version(&(self.setup.menu_revision, own)))
+    }
+
+    /// Chooses between the store's own menu and the chain's.
+    async fn refresh_content(&mut self) -> Result<(), DbErr> {
+        let reader = &self.ports.settings;
+        let stored = read_row(reader, &store_key(self.ports.store_code.as_str())).await?;
+        let row = StoreMenuRow { own_version: self.own_version(), ..stored };
+        let is_own = row.has_own_menu();
+        let content =
+            if is_own { self.setup.own_menu() } else { row.overrides.applied_to(&read_row(reader, CHAIN_KEY).await?) };
+        if content != self.content || is_own != self.is_own {
+            self.content = content;
+            self.is_own = is_own;
+            self.synced = None;
+        }
+        Ok(())
+    }
+
     async fn refresh(&mut self) -> Result<(), DbErr> {
+        self.refresh_content().await?;
         let tax = read_tax_rules(&self.ports.settings, Some(self.ports.store_code.as_str())).await?;
         let promotions = read_promotions(&self.ports.settings, &self.ports.store_code).await?;
         let has_pricing_changed = tax != self.tax || promotions != self.promotions;
@@ -127,15 +176,17 @@ impl MenuKeeper {
             }
         };
 
-        while after < head.version && !self.setup.entries.is_empty() {
+        let finder = EntryFinder::new(&self.content);
+        let part_codes = self.content.part_codes();
+        while after < head.version && !self.content.is_empty() {
             let changes = catalogue.changes(ITEMS, after, PAGE_ROWS).await?;
             after = changes.last().map_or(head.version, |last| last.version);
             for change in changes {
                 self.items.remove(&change.key);
                 let Ok(item) = from_body::<Item>(&change.body) else { continue };
-                let is_on_menu = entry_index(&self.setup, &item.code, item.group.as_ref()).is_some();
+                let is_on_menu = finder.serves(&item);
                 // One item more than fits is kept, so that the page can say that there are too many.
-                if (is_on_menu && self.items.len() <= DISHES_MAX) || is_part(&self.setup, &item.code) {
+                if (is_on_menu && self.items.len() <= DISHES_MAX) || part_codes.contains(item.code.0.as_str()) {
                     self.items.insert(change.key, item);
                 }
             }
@@ -147,7 +198,9 @@ impl MenuKeeper {
     }
 
     fn publish(&self) {
-        let mut menu = Menu::of(&self.setup, self.items.values());
+        let mut served = self.setup.clone();
+        served.set_own_menu(self.content.clone());
+        let mut menu = Menu::of(&served, self.items.values(), &self.tax);
         menu.pricing = Some(Arc::new(PricingRules::of(&menu, &self.tax, &self.promotions)));
         while to_body(&menu).len() > MENU_BYTES_MAX && !menu.dishes.is_empty() {
             menu.dishes.truncate(menu.dishes.len() * 9 / 10);
@@ -159,7 +212,13 @@ impl MenuKeeper {
             .filter(|item| menu.dish(&item.code).is_none() && !menu.parts.contains_key(&item.code))
             .map(|item| item.name.clone())
             .collect();
+        let mut unused_entries = EntryFinder::new(&self.content).unused(self.items.values());
+        unused_entries.retain(|what| self.content.entry(what).is_some_and(MenuEntry::is_served));
         let published = PublishedMenu {
+            content: self.content.clone(),
+            is_own: self.is_own,
+            own_version: self.own_version(),
+            unused_entries,
             setup: self.setup.clone(),
             version: version(&menu),
             for_earlier_tills: EarlierMenu::of(&menu),
@@ -203,11 +262,6 @@ impl Handle<Refresh> for MenuKeeper {
 
 impl Handle<PutSetup> for MenuKeeper {
     async fn handle(&mut self, PutSetup(setup): PutSetup, _: &Scope<MenuKeeper>) -> Result<(), DbErr> {
-        let mut batch = WriteBatch::default();
-        batch.put(RowKind::Setup, ONLY, &setup);
-        self.ports.store.commit(batch).await?;
-        self.setup = setup;
-        self.synced = None;
-        self.refresh().await
+        self.put(setup).await
     }
 }

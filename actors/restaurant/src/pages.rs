@@ -12,7 +12,7 @@ use web::forms::{FormData, text};
 use web::http_error::HttpError;
 use web::menu::{MenuGroup, MenuItem};
 use web::page::{AppState, Page};
-use web::rights::{ServeGuests, SetUpRestaurant, ViewSales};
+use web::rights::{ServeGuests, SetUpRestaurant, ViewSales, ViewStores};
 use web::routes::{GuardedRoute, get, post};
 use web::site::{Banner, Pages};
 use web::texts::{Localizer, Texts};
@@ -49,10 +49,17 @@ const MENU: [MenuItem; 5] = [
     MenuItem { href: sales::PATH, label: "sales-title", right: ViewSales, group: MenuGroup::Restaurant, position: 70 },
     MenuItem {
         href: setup::PATH,
-        label: "menu-title",
+        label: "setup-store-menu",
         right: SetUpRestaurant,
         group: MenuGroup::Restaurant,
         position: 20,
+    },
+    MenuItem {
+        href: setup::floor::PATH,
+        label: "plan-title",
+        right: SetUpRestaurant,
+        group: MenuGroup::Restaurant,
+        position: 25,
     },
 ];
 
@@ -66,7 +73,7 @@ impl AppState for RestaurantHandle {
 pub fn pages(restaurant: RestaurantHandle, repeats_alarm: bool) -> Pages {
     let views = restaurant.views.clone();
     let reports = REPORTS.bind(restaurant.reader.clone());
-    Pages::new(&MENU, routes, restaurant).reports(reports).banner(move |l10n, _| {
+    Pages::new(&MENU, routes, restaurant).listed_if(setup::is_listed).reports(reports).banner(move |l10n, _| {
         let kitchen = &views.borrow().kitchen;
         if repeats_alarm || kitchen.is_silent { kitchen_alarm(l10n, kitchen) } else { None }
     })
@@ -106,6 +113,12 @@ fn routes() -> Vec<GuardedRoute> {
         get(sales::PATH, Some(ViewSales), |route| route.to(sales::page)),
         get(setup::PATH, Some(SetUpRestaurant), |route| route.to(setup::page)),
         post(setup::PATH, Some(SetUpRestaurant), |route| route.to(setup::save)),
+        get(setup::floor::PATH, Some(SetUpRestaurant), |route| route.to(setup::floor::page)),
+        post(setup::floor::PATH, Some(SetUpRestaurant), |route| route.to(setup::floor::save)),
+        get("/restaurant/floor/editor.js", Some(SetUpRestaurant), |route| route.to(setup::floor::script)),
+        get("/restaurant/floor/editor.css", Some(SetUpRestaurant), |route| route.to(setup::floor::style)),
+        // The first feature with a path serves it, and the restaurant stands before the scales.
+        get("/", Some(ViewStores), |route| route.to(setup::home::page)),
     ]
 }
 

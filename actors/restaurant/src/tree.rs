@@ -60,6 +60,7 @@ pub fn register(
 
     let changed = context.datasets_changed.clone();
     let settings = context.database.reader.clone();
+    let menu_offers = crate::chain::offer::task(menu.clone(), settings.clone(), store_code.as_str(), upstream.clone());
     let menu_ports =
         menu_keeper::MenuPorts { store: store.clone(), catalogue, changed, settings, store_code, published };
     let server_ports = server::RestaurantPorts {
@@ -78,6 +79,7 @@ pub fn register(
     let server = tree
         .child(ChildSpec::new("restaurant/server", "restaurant", move || RestaurantServer::open(server_ports.clone())));
     tree.child(sending::spec(reader.clone(), upstream));
+    tree.child(menu_offers);
     let retention_clock = clock.clone();
     tree.child(PeriodicTask::spec("restaurant/retention", FORGET_INTERVAL, FORGET_INTERVAL, async move || {
         store.forget_old(retention_clock.now_ms()).await

@@ -15,7 +15,9 @@ use messages::v1::kitchen::{KitchenPrinter, Outlet, Route, Routing, SetRouting, 
 use print::queue::ScreenAction;
 use print::spooler::{ListJobs, Watch};
 use print::tree::PrintServer;
+use restaurant::chain::MenuBook;
 use restaurant::menu_keeper::PutSetup;
+use restaurant::setup::{RestaurantSetup, Room};
 use restaurant::tree::RestaurantHandle;
 use tokio::task::JoinHandle;
 use tokio::time::sleep;
@@ -63,6 +65,29 @@ pub(super) fn pages(door: &str) -> String {
     )
 }
 
+/// The menu goes through the head office, where visitors can edit it.
+async fn publish_menu(chain: &Chain, restaurant: &RestaurantHandle) -> anyhow::Result<()> {
+    const MENU_DEADLINE: Duration = Duration::from_secs(60);
+    let whole = setup();
+    chain
+        .hq()?
+        .site()
+        .app_state::<MenuBook>()
+        .context("the head office has no menu")?
+        .start_with(whole.own_menu())
+        .await?;
+    let rooms = whole.rooms.into_iter().map(Room::arranged).collect();
+    restaurant
+        .put_setup
+        .ask(PutSetup(RestaurantSetup { rooms, service: whole.service, ..RestaurantSetup::default() }))
+        .await??;
+    let mut menu = restaurant.menu.clone();
+    tokio::time::timeout(MENU_DEADLINE, menu.wait_for(|published| !published.content.is_empty()))
+        .await
+        .context("the menu did not reach the café")??;
+    Ok(())
+}
+
 impl Cafe {
     pub(super) async fn open(
         chain: &Chain,
@@ -74,8 +99,8 @@ impl Cafe {
         let restaurant = site.app_state::<RestaurantHandle>().context("no restaurant runs")?;
         let print = site.app_state::<PrintServer>().context("no restaurant runs")?;
         // What a visitor has changed in an earlier run stays.
-        if restaurant.menu.borrow().setup.entries.is_empty() {
-            restaurant.put_setup.ask(PutSetup(setup())).await?.map_err(anyhow::Error::msg)?;
+        if restaurant.menu.borrow().content.is_empty() {
+            publish_menu(chain, restaurant).await?;
         }
 
         let mut printers = Vec::new();

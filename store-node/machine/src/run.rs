@@ -125,8 +125,8 @@ pub async fn machine(mut settings: StoreSettings, with_screen: bool) -> anyhow::
     if let Some(own) = settings.own_till() {
         running.add_till(&settings, own, &quit, site.clone()).await?;
     }
-    if let (Some(first_run), Some(server)) = (&first_run, &running.server) {
-        first_run::announce(first_run, server.handle(), &settings, running.touch.as_ref());
+    if let (Some(first_run), Some(office), Some(server)) = (&first_run, &running.hq, &running.server) {
+        first_run::announce(first_run, office.handle(), server.handle(), &settings, running.touch.as_ref());
     }
 
     let directory = running.server.as_ref().map(|server| server.handle().directory.clone());

@@ -44,10 +44,10 @@ impl Line {
     }
 }
 
-/// The features of a store server, behind the [`Line`] among its sections.
+/// The features of a store server, behind the [`Line`] among its sections. A store without one has a good line.
 pub fn features() -> Vec<Feature<StoreDeps>> {
     let spoil = Feature::new(FeatureRecovery::stateless("spoiling"), |context, _| {
-        let line = context.sections.get::<Line>().expect("the line is among the sections").clone();
+        let line = context.sections.get::<Line>().cloned().unwrap_or_default();
         for type_id in SPOILED_REQUESTS {
             context.requests.wrap(type_id, |server| Spoiled { line: line.clone(), server });
         }

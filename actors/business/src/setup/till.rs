@@ -158,7 +158,7 @@ fn next_links(l10n: &Localizer, product: Product) -> Vec<NextLink> {
     let mut links = vec![link("/", "ready-link-home"), link("/catalogue", "ready-link-items")];
     match product {
         Product::Store => {}
-        Product::Service => links.push(link("/restaurant/menu", "ready-link-menu")),
+        Product::Service => links.push(link("/menu", "ready-link-menu")),
         Product::Show => links.push(link("/sessions", "ready-link-sessions")),
     }
     links.push(link("/tills/people", "ready-link-cashiers"));

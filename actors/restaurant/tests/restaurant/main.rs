@@ -8,6 +8,8 @@ mod evening;
 mod invariants;
 mod killed;
 mod late_parts;
+mod menu_chain;
+mod menu_setup;
 mod office;
 mod orders;
 mod pages;

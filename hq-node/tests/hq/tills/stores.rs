@@ -136,6 +136,16 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         GET /api/v1/till-settings
         GET /api/v1/till-settings/{section}
         GET /api/v1/till-settings/{section}/{store}
+        GET /menu
+        GET /menu/menu.css
+        GET /menu/dish
+        POST /menu/dish
+        GET /menu/modifiers
+        GET /menu/modifiers/group
+        POST /menu/modifiers/group
+        GET /menu/stores
+        POST /menu/stores
+        GET /api/v1/menu
         GET /promotions
         GET /promotions/{id}
         GET /price-documents

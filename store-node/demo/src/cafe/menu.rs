@@ -6,7 +6,7 @@ use domain::ids::ItemCode;
 use domain::money::Money;
 use domain::vat::VatRate;
 use messages::v1::catalogue::Item;
-use restaurant::setup::{MenuEntry, Modifier, ModifierGroup, RestaurantSetup, Room, ServiceCharge};
+use restaurant::setup::{MenuEntry, Modifier, ModifierGroup, NONE, RestaurantSetup, Room, ServiceCharge};
 
 const VAT: VatRate = VatRate::percent(22);
 
@@ -47,7 +47,7 @@ fn names(names: &[&str]) -> Vec<String> {
 
 fn entry(what: &str, station: &str, course: u8, groups: &[&str]) -> MenuEntry {
     let station = (!station.is_empty()).then(|| station.to_owned());
-    MenuEntry { what: what.to_owned(), station, course: Some(course), half_percent: None, groups: names(groups) }
+    MenuEntry { what: what.to_owned(), station, course: Some(course), groups: names(groups), ..MenuEntry::default() }
 }
 
 fn modifier(name: &str, price: i64) -> Modifier {
@@ -83,7 +83,7 @@ pub fn setup() -> RestaurantSetup {
             entry("Desserts", "kitchen", 3, &[]),
             entry("Drinks", "bar", 1, &[]),
             entry("52", "bar", 1, &["Milk"]),
-            entry("56", "", 1, &[]),
+            entry("56", NONE, 1, &[]),
             entry("Combos", "", 1, &["Combo burger", "Combo drink"]),
         ],
         groups: vec![
@@ -96,6 +96,6 @@ pub fn setup() -> RestaurantSetup {
         ],
         rooms: vec![room("Hall", 1..=12), room("Terrace", 21..=26)],
         service: Some(ServiceCharge { hundredths: 1_000, vat: VAT, is_before_discounts: false }),
-        service_tax_class: None,
+        ..RestaurantSetup::default()
     }
 }

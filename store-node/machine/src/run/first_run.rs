@@ -93,12 +93,14 @@ pub(super) fn with_chosen_product(settings: &StoreSettings, head_office: &HqNode
 /// Tells the steps in the browser that the store server and the till run.
 pub(super) fn announce(
     first_run: &FirstRun,
+    office: &HqNode,
     server: &ServerNode,
     settings: &StoreSettings,
     touch: Option<&TouchServer>,
 ) {
     let site = server.site.clone();
-    let add_samples = Arc::new(move |wanted| samples::add(site.clone(), wanted).boxed());
+    let office = office.site().clone();
+    let add_samples = Arc::new(move |wanted| samples::add(office.clone(), site.clone(), wanted).boxed());
     let touch_till = touch.zip(settings.own_till()).and_then(|(touch, own)| {
         let pairings = touch.site.till(own.number)?.pairings;
         Some(TouchTillDoor {

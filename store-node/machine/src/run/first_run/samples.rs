@@ -1,5 +1,7 @@
 //! A menu of all items and some tables for a restaurant, and a sample hall with sessions for a venue.
 
+mod cafe;
+
 use std::time::Duration;
 
 use anyhow::Context;
@@ -8,9 +10,6 @@ use chrono::{Days, NaiveDateTime, NaiveTime};
 use domain::tax::TaxClass;
 use domain::validation::ValidationError;
 use domain::vat::VatRate;
-use restaurant::menu_keeper::PutSetup;
-use restaurant::setup::{ALL_ITEMS, MenuEntry, Room};
-use restaurant::tree::RestaurantHandle;
 use runtime::clock::Clock;
 use tickets::VenueTime;
 use tickets::plan::HallDesign;
@@ -21,7 +20,6 @@ use tickets::venue::Venue;
 use tickets::venue::planning::SessionSeries;
 use web::site::Site;
 
-const TABLES: std::ops::RangeInclusive<u32> = 1..=8;
 const SHOW_MINUTES: u32 = 100;
 const RECORDS_DEADLINE: Duration = Duration::from_secs(30);
 const RECORDS_POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -29,9 +27,9 @@ const DAYS_PLANNED: u64 = 7;
 const SESSION_HOURS: [u32; 3] = [14, 17, 20];
 
 /// `site` is the store server's.
-pub(super) async fn add(site: Site, samples: StoreSamples) -> anyhow::Result<()> {
+pub(super) async fn add(office: Site, site: Site, samples: StoreSamples) -> anyhow::Result<()> {
     match samples {
-        StoreSamples::Restaurant { room, .. } => add_menu(&site, room).await,
+        StoreSamples::Restaurant { room, dishes } => cafe::add(&office, &site, room, dishes).await,
         StoreSamples::Venue { hall, zone, show, tax_class, tariffs } => {
             let server = site.app_state::<TicketServer>().context("no ticket server runs")?;
             await_zone(&site).await?;
@@ -52,21 +50,6 @@ async fn await_zone(site: &Site) -> anyhow::Result<()> {
         }
     };
     tokio::time::timeout(RECORDS_DEADLINE, arrived).await.context("the store has not received its records")
-}
-
-/// No dish has a station, since the kitchen has no printer or screen yet.
-async fn add_menu(site: &Site, room: String) -> anyhow::Result<()> {
-    let restaurant = site.app_state::<RestaurantHandle>().context("no restaurant runs")?;
-    let mut setup = restaurant.menu.borrow().setup.clone();
-    if !setup.entries.is_empty() {
-        return Ok(());
-    }
-    setup.entries = vec![MenuEntry { what: ALL_ITEMS.to_owned(), ..MenuEntry::default() }];
-    if setup.rooms.is_empty() {
-        setup.rooms =
-            vec![Room { name: room, tables: TABLES.map(|number| number.to_string()).collect(), ..Room::default() }];
-    }
-    restaurant.put_setup.ask(PutSetup(setup)).await?.map_err(anyhow::Error::msg)
 }
 
 struct SampleVenue {

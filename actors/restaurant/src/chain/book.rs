@@ -1,0 +1,192 @@
+//! Changes the chain's menu. A change, its entries in the log and its webhook calls are one transaction.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use db::database::Database;
+use db::node_settings;
+use domain::require;
+use domain::validation::ValidationError;
+use futures_util::future::BoxFuture;
+use link::datasets::{self, ROW_BYTES_MAX};
+use link::notifier::Notifier;
+use messages::codec::to_body;
+use messages::v1::catalogue::{ITEMS, MENUS};
+use program::feature::NodeContext;
+use runtime::clock::Clock;
+use sea_orm::{DatabaseTransaction, DbErr};
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+use super::log;
+use super::menus::{CHAIN_KEY, ChainMenus, store_key};
+use crate::setup::MenuContent;
+
+const REQUESTS_SETTING: &str = "menu_requests";
+/// This many idempotency keys are remembered.
+const REQUESTS_MAX: usize = 1_000;
+
+/// It is told of each change within its transaction.
+pub trait MenuWatcher: Send + Sync {
+    /// Without a `store` the change is the whole chain's. `version` grows with every change.
+    fn menu_changed<'a>(
+        &'a self,
+        transaction: &'a DatabaseTransaction,
+        store: Option<&'a str>,
+        version: u64,
+    ) -> BoxFuture<'a, Result<(), DbErr>>;
+}
+
+#[derive(Debug)]
+pub(super) enum MenuBookError {
+    Invalid(ValidationError),
+    Database(DbErr),
+}
+
+impl From<ValidationError> for MenuBookError {
+    fn from(invalid: ValidationError) -> MenuBookError {
+        MenuBookError::Invalid(invalid)
+    }
+}
+
+impl From<DbErr> for MenuBookError {
+    fn from(error: DbErr) -> MenuBookError {
+        MenuBookError::Database(error)
+    }
+}
+
+/// Keeps the chain's menu at the head office.
+#[derive(Clone)]
+pub struct MenuBook {
+    pub(super) database: Database,
+    pub(super) clock: Clock,
+    notifiers: [Notifier; 2],
+    watcher: Arc<dyn MenuWatcher>,
+    is_used: Arc<AtomicBool>,
+}
+
+/// Holds the lock on the dataset. Nothing is changed unless it is committed.
+pub(super) struct MenuEdit<'a> {
+    book: &'a MenuBook,
+    pub(super) transaction: DatabaseTransaction,
+    before: ChainMenus,
+    pub(super) menus: ChainMenus,
+}
+
+#[derive(Serialize, Deserialize)]
+struct KeyedMenuRequest {
+    key: Uuid,
+    fingerprint: Uuid,
+}
+
+impl MenuBook {
+    pub(super) fn new(context: &NodeContext, published: Notifier, watcher: Arc<dyn MenuWatcher>) -> MenuBook {
+        MenuBook {
+            database: context.database.clone(),
+            clock: context.clock.clone(),
+            notifiers: [context.datasets_changed.clone(), published],
+            watcher,
+            is_used: Arc::default(),
+        }
+    }
+
+    /// Returns whether there is a menu, or a restaurant has ever connected.
+    pub fn is_used(&self) -> bool {
+        self.is_used.load(Ordering::Relaxed)
+    }
+
+    pub(super) async fn notice_use(&self) -> Result<(), DbErr> {
+        if !self.is_used() && datasets::read::count(&self.database.reader, MENUS).await? > 0 {
+            self.is_used.store(true, Ordering::Relaxed);
+        }
+        Ok(())
+    }
+
+    /// Gives a new business its first menu. One that exists stays.
+    pub async fn start_with(&self, content: MenuContent) -> anyhow::Result<()> {
+        let mut edit = self.edit().await?;
+        if edit.menus.chain.is_empty() {
+            edit.menus.chain = content;
+        }
+        edit.commit("").await.map_err(|error| anyhow::anyhow!("the first menu was not stored: {error:?}"))
+    }
+
+    pub(super) async fn lock(&self) -> Result<DatabaseTransaction, DbErr> {
+        let transaction = self.database.begin().await?;
+        datasets::create_and_lock(&transaction, MENUS).await?;
+        Ok(transaction)
+    }
+
+    pub(super) async fn publish(&self, transaction: DatabaseTransaction) -> Result<(), DbErr> {
+        transaction.commit().await?;
+        self.is_used.store(true, Ordering::Relaxed);
+        self.notifiers.iter().for_each(Notifier::notify);
+        Ok(())
+    }
+
+    pub(super) async fn edit(&self) -> Result<MenuEdit<'_>, DbErr> {
+        let transaction = self.lock().await?;
+        let menus = ChainMenus::read(&transaction).await?;
+        Ok(MenuEdit { book: self, transaction, before: menus.clone(), menus })
+    }
+}
+
+impl MenuEdit<'_> {
+    /// Remembers a request, and returns whether it was carried out before. Refuses a key that came with another one.
+    pub(super) async fn is_repeat(&self, key: Uuid, fingerprint: Uuid) -> Result<bool, MenuBookError> {
+        let mut requests: VecDeque<KeyedMenuRequest> = node_settings::read(&self.transaction, REQUESTS_SETTING).await?;
+        match requests.iter().find(|request| request.key == key) {
+            Some(earlier) if earlier.fingerprint == fingerprint => return Ok(true),
+            Some(_) => return Err(domain::validation_error!("", "bad-menu-key").into()),
+            None => requests.push_front(KeyedMenuRequest { key, fingerprint }),
+        }
+        requests.truncate(REQUESTS_MAX);
+        node_settings::write(&self.transaction, REQUESTS_SETTING, &requests).await?;
+        Ok(false)
+    }
+
+    /// Refuses modifiers whose items the catalogue cannot sell. A menu that is adopted or brought back is not asked this.
+    pub(super) async fn check_new_parts(&self) -> Result<(), MenuBookError> {
+        let items = datasets::read::by_keys(&self.transaction, ITEMS, self.menus.chain.part_codes()).await?;
+        Ok(self.menus.chain.check_new_parts(&self.before.chain, &items)?)
+    }
+
+    /// Validates and publishes whatever differs from before.
+    pub(super) async fn commit(self, who: &str) -> Result<(), MenuBookError> {
+        let MenuEdit { book, transaction, before, mut menus } = self;
+        let mut changes = Vec::new();
+        menus.chain.unify_spelling();
+        let has_chain_changed = menus.chain != before.chain;
+        if has_chain_changed {
+            menus.chain.check()?;
+            let version =
+                datasets::put(&transaction, MENUS, vec![encoded_row(CHAIN_KEY.to_owned(), &menus.chain)?]).await?;
+            book.watcher.menu_changed(&transaction, None, version).await?;
+            changes.extend(log::of_chain(&before.chain, &menus.chain));
+        }
+
+        for (store, row) in &mut menus.stores {
+            if has_chain_changed {
+                row.overrides.prune(&menus.chain);
+            }
+            let old_row = before.stores.get(store).cloned().unwrap_or_default();
+            if *row != old_row {
+                row.overrides.check(&menus.chain)?;
+                let version = datasets::put(&transaction, MENUS, vec![encoded_row(store_key(store), row)?]).await?;
+                book.watcher.menu_changed(&transaction, Some(store), version).await?;
+                changes.extend(log::of_store(store, &old_row, row));
+            }
+        }
+
+        log::name_dishes(&transaction, &mut changes).await?;
+        db::changes::write(&transaction, who, book.clock.now_ms(), changes).await?;
+        Ok(book.publish(transaction).await?)
+    }
+}
+
+fn encoded_row(key: String, value: &impl Serialize) -> Result<(String, Vec<u8>), ValidationError> {
+    let body = to_body(value);
+    require!(key.len() + body.len() <= ROW_BYTES_MAX, "", "bad-menu-size");
+    Ok((key, body))
+}

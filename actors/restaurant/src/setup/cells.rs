@@ -1,0 +1,146 @@
+//! Entries and modifiers as the texts that people type, in forms and in files alike. A row is a JSON object of texts.
+
+use std::collections::BTreeSet;
+use std::str::FromStr;
+
+use domain::hours::Hours;
+use domain::ids::ItemCode;
+use domain::money::plain_amount;
+use domain::tax::TaxClassId;
+use domain::validation::ValidationError;
+use domain::validation_error;
+use messages::v1::settings::{TaxChoice, TaxRules};
+use serde_json::{Value, json};
+use web::forms::cell;
+
+use super::schedule::MenuDay;
+use super::{MenuEntry, Modifier, ModifierGroup, NONE};
+
+pub(crate) fn number<T: FromStr>(row: &Value, column: &str) -> Result<Option<T>, ValidationError> {
+    let Some(text) = cell(row, column) else { return Ok(None) };
+    let parsed = plain_amount(&text).trim_end_matches(['%', ' ']).parse();
+    parsed.map(Some).map_err(|_| validation_error!(column, "bad-number", given = text))
+}
+
+/// Reads a list with commas, or the values of ticked boxes.
+pub(crate) fn list(row: &Value, column: &str) -> Vec<String> {
+    let texts = row[column].as_array().map_or(std::slice::from_ref(&row[column]), Vec::as_slice);
+    let names = texts.iter().filter_map(Value::as_str).flat_map(|text| text.split(','));
+    names.map(str::trim).filter(|name| !name.is_empty()).map(str::to_owned).collect()
+}
+
+pub(crate) fn flag(row: &Value, column: &str) -> Result<Option<bool>, ValidationError> {
+    cell(row, column).map(|text| sheets::cell::flag(&text)).transpose()
+}
+
+/// Returns `row` with the cells that `changes` has.
+pub(crate) fn overlaid(mut row: Value, changes: &Value) -> Value {
+    for (column, text) in changes.as_object().into_iter().flatten() {
+        row[column] = text.clone();
+    }
+    row
+}
+
+/// Finds a tax by the id or the name of its class, or by its rate.
+pub(crate) fn find_tax(rules: &TaxRules, text: &str) -> Option<TaxChoice> {
+    match rules.class(&TaxClassId(text.to_owned())) {
+        Some(class) => Some(TaxChoice { rate: class.rate(), class: Some(class.id.clone()) }),
+        None => rules.choose(text).filter(|_| !text.trim().is_empty()),
+    }
+}
+
+/// A class is stored by its id, so that it can be renamed.
+pub(crate) fn stored_tax(rules: &TaxRules, text: String) -> Result<String, ValidationError> {
+    if text == NONE {
+        return Ok(text);
+    }
+    let choice = find_tax(rules, &text).ok_or_else(|| validation_error!("", "bad-menu-tax", given = text))?;
+    Ok(choice.class.map_or_else(|| choice.rate.to_string(), |class| class.0))
+}
+
+fn tax_name(rules: &TaxRules, stored: &str) -> String {
+    rules.class(&TaxClassId(stored.to_owned())).map_or(stored, |class| &class.name).to_owned()
+}
+
+fn parse_hours(text: &str) -> Result<Hours, ValidationError> {
+    let plain = if text == NONE { "00:00-24:00".to_owned() } else { text.replace('–', "-").replace(' ', "") };
+    plain.parse().map_err(|_| validation_error!("hours", "bad-menu-hours", given = text))
+}
+
+impl MenuEntry {
+    pub(crate) fn cells(&self, rules: &TaxRules) -> Value {
+        json!({
+            "what": self.what,
+            "station": self.station,
+            "course": self.course.map(|course| course.to_string()),
+            "half": self.half_percent.map(|percent| if percent == 0 { NONE.to_owned() } else { percent.to_string() }),
+            "groups": self.groups.join(", "),
+            "off": self.is_off.map(|is_off| if is_off { "yes" } else { "no" }),
+            "hours": self.hours,
+            "days": Vec::from_iter(self.days.iter().map(MenuDay::to_string)).join(", "),
+            "takeaway_price": self.takeaway_price,
+            "takeaway_tax": self.takeaway_tax.as_ref().map(|tax| tax_name(rules, tax)),
+            "delivery_price": self.delivery_price,
+            "delivery_tax": self.delivery_tax.as_ref().map(|tax| tax_name(rules, tax)),
+        })
+    }
+
+    pub(crate) fn of_cells(row: &Value, rules: &TaxRules) -> Result<MenuEntry, ValidationError> {
+        let tax = |column| cell(row, column).map(|text| stored_tax(rules, text)).transpose();
+        let mut days = BTreeSet::new();
+        for range in list(row, "days") {
+            days.extend(MenuDay::parse_range(if range == NONE { "mon-sun" } else { &range })?);
+        }
+        Ok(MenuEntry {
+            what: cell(row, "what").unwrap_or_default(),
+            station: cell(row, "station"),
+            course: number(row, "course")?,
+            half_percent: if row["half"] == NONE { Some(0) } else { number(row, "half")? },
+            groups: list(row, "groups"),
+            is_off: flag(row, "off")?,
+            hours: cell(row, "hours").as_deref().map(parse_hours).transpose()?,
+            days,
+            takeaway_price: number(row, "takeaway_price")?,
+            takeaway_tax: tax("takeaway_tax")?,
+            delivery_price: number(row, "delivery_price")?,
+            delivery_tax: tax("delivery_tax")?,
+        })
+    }
+}
+
+impl ModifierGroup {
+    /// The modifiers have rows of their own.
+    pub(crate) fn cells(&self) -> Value {
+        let ModifierGroup { name, least, most, free, .. } = self;
+        json!({ "group": name, "least": least.to_string(), "most": most.to_string(), "free": free.to_string() })
+    }
+
+    pub(crate) fn of_cells(row: &Value, modifiers: Vec<Modifier>) -> Result<ModifierGroup, ValidationError> {
+        let least = number(row, "least")?.unwrap_or(0);
+        let most = number(row, "most")?.unwrap_or(least.max(1));
+        let free = number(row, "free")?.unwrap_or(0);
+        Ok(ModifierGroup { name: cell(row, "group").unwrap_or_default(), least, most, free, modifiers })
+    }
+
+    /// Returns a row for each modifier, with the cells of the group too.
+    pub(crate) fn modifier_rows(&self) -> impl Iterator<Item = Value> {
+        self.modifiers.iter().map(|modifier| overlaid(self.cells(), &modifier.cells()))
+    }
+}
+
+impl Modifier {
+    pub(crate) fn cells(&self) -> Value {
+        let Modifier { name, price, station, item, groups } = self;
+        json!({ "name": name, "price": price, "apart": station, "item": item, "nested": groups.join(", ") })
+    }
+
+    pub(crate) fn of_cells(row: &Value) -> Result<Modifier, ValidationError> {
+        Ok(Modifier {
+            name: cell(row, "name").unwrap_or_default(),
+            price: number(row, "price")?.unwrap_or_default(),
+            station: cell(row, "apart").filter(|station| station != NONE),
+            item: cell(row, "item").map(ItemCode),
+            groups: list(row, "nested"),
+        })
+    }
+}

@@ -1,0 +1,196 @@
+//! The entry that puts an item or a group on the menu, and how a dish takes what its entry leaves empty.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use domain::hours::Hours;
+use domain::item::{Item, search_form};
+use domain::money::Money;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::schedule::MenuDay;
+use super::{MenuContent, ModifierGroup};
+
+/// The entry for every item whose group has none.
+pub const ALL_ITEMS: &str = "*";
+/// In place of a station, modifier groups or a tax, it keeps a dish from taking its group's.
+pub const NONE: &str = "-";
+
+/// Puts an item, or all items of a catalogue group, on the menu. What an item's entry leaves out is as in its group's.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(default)]
+pub struct MenuEntry {
+    /// An item's code, the name of a group, or `*` for all other items.
+    pub what: String,
+    /// With `-` nobody prepares it, like a bottle of water.
+    pub station: Option<String>,
+    /// It is 1 to 9. The default is the first course.
+    pub course: Option<u8>,
+    /// Half a portion costs this many per cent of a whole one. With 0, and by default, there are no halves.
+    pub half_percent: Option<u32>,
+    /// The names of its groups of modifiers, or only `-` for none.
+    pub groups: Vec<String>,
+    /// It takes the dishes off the menu.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub is_off: Option<bool>,
+    /// It is served at these hours of the store's time, such as `07:00-11:30`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub hours: Option<Hours>,
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub days: BTreeSet<MenuDay>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub takeaway_price: Option<Money>,
+    /// The id of a tax class, a rate in per cent, or `-` for the item's own tax.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub takeaway_tax: Option<String>,
+    /// The default is the takeaway price.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub delivery_price: Option<Money>,
+    /// The default is the takeaway tax.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub delivery_tax: Option<String>,
+}
+
+impl MenuEntry {
+    pub fn of(what: &str) -> MenuEntry {
+        MenuEntry { what: what.to_owned(), ..MenuEntry::default() }
+    }
+
+    /// Fills what this entry leaves empty from a wider one.
+    pub(crate) fn or(&self, wider: &MenuEntry) -> MenuEntry {
+        let own = self.clone();
+        let wider = wider.clone();
+        MenuEntry {
+            what: own.what,
+            station: own.station.or(wider.station),
+            course: own.course.or(wider.course),
+            half_percent: own.half_percent.or(wider.half_percent),
+            groups: if own.groups.is_empty() { wider.groups } else { own.groups },
+            is_off: own.is_off.or(wider.is_off),
+            hours: own.hours.or(wider.hours),
+            days: if own.days.is_empty() { wider.days } else { own.days },
+            takeaway_price: own.takeaway_price.or(wider.takeaway_price),
+            takeaway_tax: own.takeaway_tax.or(wider.takeaway_tax),
+            delivery_price: own.delivery_price.or(wider.delivery_price),
+            delivery_tax: own.delivery_tax.or(wider.delivery_tax),
+        }
+    }
+
+    /// Applies the defaults of deliveries, and empties what says "none".
+    pub(crate) fn settled(mut self) -> MenuEntry {
+        self.delivery_price = self.delivery_price.or(self.takeaway_price);
+        self.delivery_tax = self.delivery_tax.or(self.takeaway_tax.clone());
+        for text in [&mut self.station, &mut self.takeaway_tax, &mut self.delivery_tax] {
+            text.take_if(|text| text == NONE);
+        }
+        self.half_percent.take_if(|percent| *percent == 0);
+        self.groups.retain(|name| name != NONE);
+        self
+    }
+
+    pub(crate) fn is_served(&self) -> bool {
+        self.is_off != Some(true)
+    }
+}
+
+/// Finds the entries of items. A code must match exactly, and a group in any case.
+pub(crate) struct EntryFinder<'a> {
+    content: &'a MenuContent,
+    by_code: BTreeMap<&'a str, usize>,
+    by_group: BTreeMap<String, usize>,
+}
+
+impl<'a> EntryFinder<'a> {
+    pub(crate) fn new(content: &'a MenuContent) -> EntryFinder<'a> {
+        let names = content.entries.iter().map(|entry| entry.what.as_str());
+        EntryFinder {
+            content,
+            by_code: names.clone().zip(0..).collect(),
+            by_group: names.map(search_form).zip(0..).collect(),
+        }
+    }
+
+    fn own_index(&self, item: &Item) -> Option<usize> {
+        self.by_code.get(item.code.0.as_str()).copied()
+    }
+
+    /// Returns the index of the group's entry, or else of [`ALL_ITEMS`].
+    pub(crate) fn group_index(&self, group: Option<&str>) -> Option<usize> {
+        group.and_then(|name| self.by_group.get(&search_form(name))).or(self.by_code.get(ALL_ITEMS)).copied()
+    }
+
+    /// Returns the index of the narrowest entry that covers the item.
+    pub(crate) fn index(&self, item: &Item) -> Option<usize> {
+        self.own_index(item).or_else(|| self.group_index(item.group.as_deref()))
+    }
+
+    /// Returns all that holds for the item, or `None` if no entry covers it.
+    pub(crate) fn resolve(&self, item: &Item) -> Option<MenuEntry> {
+        let own = &self.content.entries[self.index(item)?];
+        let wider = self.group_index(item.group.as_deref()).map_or(own, |index| &self.content.entries[index]);
+        let mut entry = own.or(wider);
+        if own.station.is_none() && self.is_combo(own) {
+            entry.station = None;
+        }
+        Some(entry.settled())
+    }
+
+    pub(crate) fn serves(&self, item: &Item) -> bool {
+        self.resolve(item).is_some_and(|entry| entry.is_served())
+    }
+
+    /// All that a combo must ask for are its parts, some of which are cooked apart.
+    fn is_combo(&self, entry: &MenuEntry) -> bool {
+        let mut required = self.content.groups_of(entry).filter(|group| group.least > 0);
+        let has_parts = |group: &ModifierGroup| {
+            group.is_cooked_apart() || group.modifiers.iter().all(|modifier| modifier.item.is_some())
+        };
+        required.clone().all(has_parts) && required.any(ModifierGroup::is_cooked_apart)
+    }
+
+    /// Sorts covered items by their entries and names, and keeps those of one group together.
+    pub(crate) fn sort(&self, items: &mut [&Item]) {
+        // A dish does not move to the end of its group just because it has got an entry.
+        let rank = |item: &Item| self.own_index(item).into_iter().chain(self.group_index(item.group.as_deref())).min();
+        items.sort_by_cached_key(|item| (rank(item), item.name.clone()));
+        let mut group_ranks = BTreeMap::new();
+        for item in items.iter() {
+            group_ranks
+                .entry(item.group.clone())
+                .or_insert_with(|| self.group_index(item.group.as_deref()).or(self.index(item)));
+        }
+        items.sort_by_cached_key(|item| (group_ranks[&item.group], item.group.clone()));
+    }
+
+    /// Returns the names of the entries that cover none of these items.
+    pub(crate) fn unused<'i>(&self, items: impl Iterator<Item = &'i Item>) -> Vec<String> {
+        let used =
+            BTreeSet::from_iter(items.flat_map(|item| [self.own_index(item), self.group_index(item.group.as_deref())]));
+        let unused = self.content.entries.iter().enumerate().filter(|(index, _)| !used.contains(&Some(*index)));
+        unused.map(|(_, entry)| entry.what.clone()).filter(|what| what != ALL_ITEMS).collect()
+    }
+
+    /// In earlier releases an item's empty cell meant "none". Returns entries that say so wherever it matters.
+    ///
+    /// The exception is a dish with plain modifiers. Its entry was made to name those, and it needs its group's station.
+    pub(crate) fn with_explicit_nones<'i>(&self, items: impl Iterator<Item = &'i Item>) -> Vec<MenuEntry> {
+        let mut entries = self.content.entries.clone();
+        for item in items {
+            let Some((own, wider)) = self.own_index(item).zip(self.group_index(item.group.as_deref())) else {
+                continue;
+            };
+            let own = &mut entries[own];
+            let wider = &self.content.entries[wider];
+            let is_unprepared =
+                own.groups.is_empty() || self.content.groups_of(own).any(ModifierGroup::is_cooked_apart);
+            *own = own.or(&MenuEntry {
+                station: (is_unprepared && wider.station.is_some()).then(|| NONE.to_owned()),
+                course: wider.course.and(Some(1)),
+                half_percent: wider.half_percent.and(Some(0)),
+                groups: if wider.groups.is_empty() { Vec::new() } else { vec![NONE.to_owned()] },
+                ..MenuEntry::default()
+            });
+        }
+        entries
+    }
+}
