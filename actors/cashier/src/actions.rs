@@ -65,6 +65,8 @@ pub enum CashierAction {
     GiveBack,
     /// Cash, whose change is taken in points.
     ChangeToPoints,
+    /// The typed amount is charged on top of the next card payment.
+    Tip,
     ToReceipt,
 }
 
@@ -155,6 +157,7 @@ pub const ALL: &[ActionDefinition] = &[
         &["CTP", "СДАЧА", "РЕШТА"],
         "key-change-points",
     ),
+    define(CashierAction::Tip, "tip", Payment, &["Ctrl+T"], &["TIP", "ЧАЙ"], "key-tip"),
     define(CashierAction::ToReceipt, "to_receipt", Payment, &["F7"], &["BACK", "НАЗАД"], "key-to-receipt"),
     define(CashierAction::Menu, "menu", Both, &["F9"], &["MG", "МЕНЮ"], "key-menu"),
     in_menu(CashierAction::CashIn, "cash_in", '1', &["RA", "ВН"], "menu-cash-in"),

@@ -67,6 +67,7 @@ pub use return_dialog::ReturnDialog;
 pub use search::{FOUND_MAX, SearchDialog};
 pub use stage::ScreenStage;
 pub use variant_choice::{ItemQuestion, ItemQuestionRow};
+pub(crate) use waiting::may_park_payment;
 
 #[derive(Clone, Debug, Default)]
 pub struct Screen {
@@ -276,7 +277,7 @@ impl Screen {
             ScreenStage::Sale => self.key_on_sale(view, key),
             ScreenStage::Payment { begun } => self.key_on_payment(view, key, begun),
             ScreenStage::Expired => self.key_on_expired(key),
-            ScreenStage::Terminal { lost } => self.key_on_terminal(key, lost),
+            ScreenStage::Terminal { lost } => self.key_on_terminal(view, key, lost),
             ScreenStage::Waiting => self.key_on_waiting(view, key),
             ScreenStage::Asking => self.key_on_prompt(view, key),
             ScreenStage::Menu => self.key_on_menu(view, key),

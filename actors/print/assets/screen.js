@@ -1,18 +1,57 @@
 // Asks for the tickets once a second, and reports those that it has drawn. A hidden page asks for nothing, so that the
 // tills are told that nobody sees the tickets.
-const screen = document.getElementById("screen");
-const lost = document.getElementById("screen-lost");
+const screen = /** @type {HTMLElement} */ (document.getElementById("screen"));
+const lost = /** @type {HTMLElement} */ (document.getElementById("screen-lost"));
+const sound = /** @type {HTMLElement} */ (document.getElementById("screen-sound"));
 const ANSWER_WITHIN_MS = 3000;
 // Cards move up when one leaves, and the second half of a double tap must not bump the next.
 const SETTLE_MS = 400;
-let [drawn, bumpedAt, turn] = ["", -Infinity, Promise.resolve()];
+const CHIME_HERTZ = [880, 1320];
+const NOTE_SECONDS = 0.25;
+const MUTED_KEY = `muted ${location.pathname}${location.search}`;
+const audio = new AudioContext();
+let drawn = "";
+let bumpedAt = -Infinity;
+let turn = Promise.resolve();
 
+// A browser stays silent until its page is touched, so the button tells what will really happen.
+const isAudible = () => audio.state === "running" && !localStorage.getItem(MUTED_KEY);
+
+function showSound() {
+  sound.textContent = sound.getAttribute(isAudible() ? "data-on" : "data-off");
+}
+
+function chime() {
+  if (!isAudible()) return;
+  for (const [index, frequency] of CHIME_HERTZ.entries()) {
+    const start = audio.currentTime + index * NOTE_SECONDS;
+    const note = new OscillatorNode(audio, { frequency, type: "triangle" });
+    const fade = new GainNode(audio);
+    fade.gain.setTargetAtTime(0, start, NOTE_SECONDS / 2);
+    note.connect(fade).connect(audio.destination);
+    note.start(start);
+    note.stop(start + 2 * NOTE_SECONDS);
+  }
+}
+
+audio.addEventListener("statechange", showSound);
+sound.addEventListener("click", async () => {
+  localStorage.setItem(MUTED_KEY, isAudible() ? "yes" : "");
+  await audio.resume();
+  showSound();
+  chime();
+});
+
+/** @param {string} attribute */
+const valuesOf = (attribute) => [...screen.querySelectorAll(`[${attribute}]`)].map((it) => it.getAttribute(attribute) ?? "");
+
+/** @param {[string, string]} [touch] */
 async function ask(touch) {
-  const body = new URLSearchParams({ name: screen.dataset.name });
-  for (const card of screen.querySelectorAll("[data-new]")) body.append("seen", card.dataset.new);
+  const body = new URLSearchParams({ name: screen.dataset.name ?? "" });
+  for (const ticket of valuesOf("data-new")) body.append("seen", ticket);
   if (touch) body.append(...touch);
   try {
-    const answer = await fetch("/kitchen/screen", { method: "POST", body, signal: AbortSignal.timeout(ANSWER_WITHIN_MS) });
+    const answer = await fetch(location.pathname, { method: "POST", body, signal: AbortSignal.timeout(ANSWER_WITHIN_MS) });
     // The session has ended: the reload shows the sign-in page.
     if (answer.redirected) return location.reload();
     if (!answer.ok) throw new Error(answer.statusText);
@@ -23,18 +62,23 @@ async function ask(touch) {
   }
 }
 
+/** @param {string} html */
 function draw(html) {
   if (html === drawn) return;
-  const { name, value } = document.activeElement;
+  const { name, value } = /** @type {HTMLButtonElement} */ (document.activeElement);
+  const known = new Set(valuesOf("data-chime"));
   screen.innerHTML = drawn = html;
+  if (valuesOf("data-chime").some((key) => !known.has(key))) chime();
   [...screen.querySelectorAll("button")].find((it) => it.name === name && it.value === value)?.focus({ preventScroll: true });
 }
 
 // One request at a time, so that an old answer never replaces a newer one.
+/** @param {[string, string]} [touch] */
 const queue = (touch) => (turn = turn.then(() => ask(touch)));
 
 screen.addEventListener("click", (event) => {
-  const button = event.target.closest("button");
+  audio.resume();
+  const button = /** @type {Element} */ (event.target).closest("button");
   if (!button || event.timeStamp - bumpedAt < SETTLE_MS) return;
   if (button.name !== "tick") bumpedAt = event.timeStamp;
   queue([button.name, button.value]);

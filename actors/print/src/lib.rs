@@ -12,8 +12,11 @@
 //!
 //! Must never: know a price or an order, or drop a ticket that nobody has confirmed.
 
+mod dishes;
+mod lettering;
 pub mod pages;
 pub mod paper;
+mod pass;
 mod printer;
 pub mod queue;
 mod recovery;
@@ -33,7 +36,7 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     comes_back: &["kitchen-tickets"],
     jumps: &[],
     loses: &["printers"],
-    own_routes: &["/kitchen/screen", "/kitchen/tickets"],
+    own_routes: &["/kitchen/screen", "/kitchen/tickets", "/kitchen/pass", "/kitchen/board"],
 };
 
 /// The database, in the folder of the node.

@@ -1,6 +1,7 @@
 //! The pages of a print server: kitchen screens, tickets, printers and routes, and the alarm on every other page.
 
 mod delivery;
+mod pass;
 mod printers;
 mod screen;
 mod tickets;
@@ -16,17 +17,25 @@ use web::routes::{GuardedRoute, get, post};
 use web::site::{Banner, Pages};
 use web::texts::{Localizer, Texts};
 
-use crate::remote;
 use crate::spooler::SpoolerStatus;
 use crate::tree::PrintServer;
+use crate::{remote, routing};
 
-const MENU: [MenuItem; 3] = [
+const MENU: [MenuItem; 5] = [
     MenuItem {
         href: screen::PATH,
         label: "screens-title",
         right: ServeGuests,
         group: MenuGroup::Restaurant,
         position: 40,
+    },
+    MenuItem { href: pass::PATH, label: "pass-title", right: ServeGuests, group: MenuGroup::Restaurant, position: 43 },
+    MenuItem {
+        href: pass::BOARD_PATH,
+        label: "board-title",
+        right: ServeGuests,
+        group: MenuGroup::Restaurant,
+        position: 46,
     },
     MenuItem {
         href: tickets::PATH,
@@ -76,6 +85,10 @@ fn routes() -> Vec<GuardedRoute> {
         post("/kitchen/screen", Some(ServeGuests), |route| route.to(screen::watch)),
         get("/kitchen/screen.css", Some(ServeGuests), |route| route.to(screen::style)),
         get("/kitchen/screen.js", Some(ServeGuests), |route| route.to(screen::script)),
+        get(pass::PATH, Some(ServeGuests), |route| route.to(pass::page)),
+        post(pass::PATH, Some(ServeGuests), |route| route.to(pass::watch)),
+        get(pass::BOARD_PATH, Some(ServeGuests), |route| route.to(pass::board_page)),
+        post(pass::BOARD_PATH, Some(ServeGuests), |route| route.to(pass::watch_board)),
         get(tickets::PATH, Some(ServeGuests), |route| route.to(tickets::page)),
         post(tickets::PATH, Some(ServeGuests), |route| route.to(tickets::decide)),
         get(printers::PATH, Some(SetUpRestaurant), |route| route.to(printers::page)),
@@ -91,13 +104,16 @@ fn alarm(l10n: &Localizer, status: &SpoolerStatus) -> Option<Banner> {
     for (name, trouble) in &status.troubles {
         sentences.push(format!("{name}: {}.", l10n.word(trouble.name())));
     }
+    let has_trouble = !sentences.is_empty();
+    let unrouted = status.stations.iter().filter(|station| !routing::has_route(&status.routing, station));
+    sentences.extend(unrouted.map(|station| l10n.tr_with("alarm-no-route", [("station", station.as_str().into())])));
     if sentences.is_empty() {
         return None;
     }
     Some(Banner {
         text: sentences.join(" "),
-        advice: l10n.tr("alarm-advice"),
-        href: tickets::PATH,
+        advice: l10n.tr(if has_trouble { "alarm-advice" } else { "alarm-no-route-advice" }),
+        href: if has_trouble { tickets::PATH } else { printers::PATH },
         is_way_back: false,
         is_urgent: status.flagged > 0,
     })

@@ -19,9 +19,9 @@ use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
 use web::texts::Language;
 
-use crate::paper;
 use crate::queue::PrintOutcome;
 use crate::spooler::{Finished, HasWork, PrintAttempt, Spooler, SpoolerStatus, Take};
+use crate::{lettering, paper};
 
 /// An idle or broken printer is checked this often.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
@@ -30,6 +30,8 @@ const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
 const PRINT_TIMEOUT: Duration = Duration::from_secs(6);
 const SHORT_TICKET_LINES: usize = 30;
 const PER_LINE: Duration = Duration::from_millis(200);
+/// A row that is drawn takes this long over a serial line of 9,600 baud.
+const PER_PICTURE: Duration = Duration::from_secs(4);
 
 /// Says where the queue runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -122,8 +124,12 @@ impl PrinterActor {
 
     async fn print(&self, driver: &mut dyn ReceiptPrinter, attempt: &PrintAttempt, columns: usize) -> PrintOutcome {
         let language = Language::with_code(&self.status.borrow().routing.language).unwrap_or_default();
-        let document = paper::document(&attempt.job, &crate::localizer(language), columns);
-        let time_limit = PRINT_TIMEOUT + PER_LINE * document.len().saturating_sub(SHORT_TICKET_LINES) as u32;
+        let l10n = crate::localizer(language);
+        let document = paper::document(&attempt.job, &l10n, columns);
+        let document = lettering::legible(document, driver.charset(), columns, &l10n);
+        let time_limit = PRINT_TIMEOUT
+            + PER_LINE * document.len().saturating_sub(SHORT_TICKET_LINES) as u32
+            + PER_PICTURE * lettering::picture_count(&document) as u32;
 
         driver.number_from(attempt.proof);
         match timeout(time_limit, driver.print(&document)).await {

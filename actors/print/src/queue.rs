@@ -8,7 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use messages::v1::kitchen::{Decision, KitchenTicket, KitchenTicketId, Outlet, OutletFault, Routing, TicketState};
 use serde::{Deserialize, Serialize};
+use uuid::Uuid;
 
+use crate::dishes::TrackedDish;
 use crate::routing;
 
 /// A first copy and one marked repeat. After that a person decides: a printer that prints without confirming would
@@ -42,6 +44,21 @@ pub struct PrintJob {
     pub bumped_ms: Option<i64>,
     /// A till has offered it to its server, and does not print it before this time.
     pub offered_until_ms: i64,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) copy: Option<TicketCopy>,
+    /// These jobs bring the same ticket to other outlets.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) copies: Vec<KitchenTicketId>,
+    /// It is `None` while its dishes are as the ticket says.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) tracked: Option<Vec<TrackedDish>>,
+}
+
+/// A copy is a job with its own id, attempts and proof.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct TicketCopy {
+    pub(crate) of: KitchenTicketId,
+    outlet: String,
 }
 
 impl PrintJob {
@@ -58,7 +75,23 @@ impl PrintJob {
             ticked: BTreeSet::new(),
             bumped_ms: None,
             offered_until_ms: i64::MIN,
+            copy: None,
+            copies: Vec::new(),
+            tracked: None,
         }
+    }
+
+    /// Makes the job that brings this ticket to a further outlet, and notes it here.
+    pub(crate) fn add_copy(&mut self, position: i64, outlet: String) -> PrintJob {
+        let of = self.ticket.id;
+        let id = KitchenTicketId(Uuid::new_v5(&of.0, format!("copy at {outlet}").as_bytes()));
+        self.copies.push(id);
+        let ticket = KitchenTicket { id, settled: None, ..self.ticket.clone() };
+        PrintJob { copy: Some(TicketCopy { of, outlet }), ..PrintJob::new(position, ticket) }
+    }
+
+    pub(crate) fn is_on_paper(&self) -> bool {
+        matches!(self.stage, TicketState::Confirmed | TicketState::Assumed)
     }
 
     /// Returns whether the queue still needs it in memory.
@@ -192,8 +225,11 @@ impl TicketQueue {
         if let Some(name) = &job.only {
             return Some(JobOutlets { primary: routing::outlet(&self.routing, name)?, backup: None });
         }
-        let route = routing::route(&self.routing, &job.ticket)?;
-        let primary = routing::outlet(&self.routing, &route.outlet)?;
+        let name = match &job.copy {
+            Some(copy) => &copy.outlet,
+            None => &routing::route(&self.routing, &job.ticket)?.outlet,
+        };
+        let primary = routing::outlet(&self.routing, name)?;
         let backup = primary.backup.as_deref().and_then(|name| routing::outlet(&self.routing, name));
         Some(JobOutlets { primary, backup })
     }
@@ -217,6 +253,16 @@ impl TicketQueue {
             TicketState::Queued if !self.has_working_outlet(job, context) => TicketState::Failed,
             stage => stage,
         }
+    }
+
+    /// Returns what waiters are told: the worst state among a ticket and its copies, until a cook has finished it.
+    pub(crate) fn joint_state(&self, job: &PrintJob, copies: &[&PrintJob], context: &QueueContext) -> TicketState {
+        let is_copy_ready = copies.iter().any(|copy| copy.stage == TicketState::Ready);
+        if job.stage == TicketState::Ready || (job.is_on_paper() && is_copy_ready) {
+            return TicketState::Ready;
+        }
+        let wanted = copies.iter().filter(|copy| copy.stage != TicketState::Discarded);
+        wanted.map(|copy| self.state(copy, context)).fold(self.state(job, context), Ord::max)
     }
 
     /// Returns the job as `outlet` would take it now, if it may.

@@ -1,10 +1,11 @@
 //! Which outlet a ticket goes to, and which routes are allowed. Pure.
 
+use chrono::NaiveTime;
 use devices::port::PortAddress;
 use devices::printer::PrinterKind;
 use domain::require;
 use domain::validation::{ValidationError, is_plain};
-use messages::v1::kitchen::{KitchenTicket, Outlet, Route, Routing};
+use messages::v1::kitchen::{KitchenTicket, OrderKind, Outlet, Route, Routing};
 
 /// Each printer has an actor waiting for it in the tree.
 pub const PRINTERS_MAX: usize = 12;
@@ -16,14 +17,53 @@ const STALE_MINUTES: u32 = 20;
 const BAR_STALE_MINUTES: u32 = 5;
 const STALE_MINUTES_MAX: u32 = 600;
 
-/// Returns the first route that fits. Stations are compared without case.
+/// Stations are compared without case.
+fn serves(route: &Route, station: &str) -> bool {
+    route.station.as_ref().is_none_or(|named| named.to_lowercase() == station.to_lowercase())
+}
+
+fn holds_for(route: &Route, kind: OrderKind, time: NaiveTime) -> bool {
+    route.kind.is_none_or(|own| own == kind) && route.hours.is_none_or(|hours| hours.contain(time))
+}
+
+fn fits(route: &Route, ticket: &KitchenTicket) -> bool {
+    holds_for(route, ticket.kind, ticket.at.time()) && serves(route, &ticket.station)
+}
+
+/// Tests every kind of order at every minute of the day.
+fn is_always(test: impl Fn(OrderKind, NaiveTime) -> bool) -> bool {
+    let mut minutes = (0..24 * 60).filter_map(|minute| NaiveTime::from_hms_opt(minute / 60, minute % 60, 0));
+    minutes.all(|time| OrderKind::ALL.into_iter().all(|kind| test(kind, time)))
+}
+
+/// Tells whether `earlier` fits every ticket that `later` does.
+fn hides(earlier: &Route, later: &Route) -> bool {
+    later.station.as_ref().map_or(earlier.station.is_none(), |station| serves(earlier, station))
+        && is_always(|kind, time| holds_for(earlier, kind, time) || !holds_for(later, kind, time))
+}
+
+/// Returns the first route that fits.
 pub fn route<'a>(routing: &'a Routing, ticket: &KitchenTicket) -> Option<&'a Route> {
-    let station = ticket.station.to_lowercase();
-    routing.routes.iter().find(|route| {
-        route.station.as_ref().is_none_or(|named| named.to_lowercase() == station)
-            && route.kind.is_none_or(|kind| kind == ticket.kind)
-            && route.hours.is_none_or(|hours| hours.contain(ticket.at.time()))
-    })
+    routing.routes.iter().find(|route| fits(route, ticket))
+}
+
+/// Lists the outlet of the first route that fits, and then those that get a copy. A route that the first one hides can
+/// only be meant as a second place, whereas a wider one is for the tickets that are left.
+pub fn outlet_names<'a>(routing: &'a Routing, ticket: &KitchenTicket) -> Vec<&'a str> {
+    let mut fitting = routing.routes.iter().filter(|route| fits(route, ticket));
+    let Some(first) = fitting.next() else { return Vec::new() };
+    let copies = fitting.filter(|later| hides(first, later));
+    std::iter::once(first).chain(copies).map(|route| route.outlet.as_str()).collect()
+}
+
+pub(crate) fn has_route(routing: &Routing, station: &str) -> bool {
+    routing.routes.iter().any(|route| serves(route, station))
+}
+
+/// Tells whether the station has routes, but not for every kind of order and hour.
+pub(crate) fn has_gap(routing: &Routing, station: &str) -> bool {
+    let own = Vec::from_iter(routing.routes.iter().filter(|route| serves(route, station)));
+    !own.is_empty() && !is_always(|kind, time| own.iter().any(|route| holds_for(route, kind, time)))
 }
 
 pub fn outlet<'a>(routing: &'a Routing, name: &str) -> Option<&'a Outlet> {

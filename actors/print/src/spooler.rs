@@ -2,6 +2,8 @@
 //!
 //! A restart keeps every job. It loses only the health of the outlets, which they report again within seconds.
 
+mod following;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,6 +22,8 @@ use serde_json::{Value, json};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
+pub(crate) use self::following::WatchPass;
+use crate::printer::QueueLocation;
 use crate::queue::{OutletOutage, PrintJob, PrintOutcome, QueueContext, ScreenAction, TicketQueue};
 use crate::recovery::RecoveryPorts;
 use crate::routing;
@@ -35,6 +39,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// A board travels to every till, so its flagged tickets and their items are limited.
 const FLAGGED_MAX: usize = 30;
 const FLAGGED_ITEMS_MAX: usize = 12;
+const STATIONS_MAX: usize = 100;
 
 /// Pages and printers read this without asking the spooler.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -42,12 +47,15 @@ pub struct SpoolerStatus {
     pub routing: Routing,
     pub troubles: BTreeMap<String, OutletFault>,
     pub flagged: usize,
+    /// The menu sends dishes to these stations, as the restaurant server last said.
+    pub stations: Vec<String>,
 }
 
 #[derive(Clone)]
 pub(crate) struct SpoolerPorts {
     pub(crate) store: QueueStore,
     pub(crate) clock: Clock,
+    pub(crate) place: QueueLocation,
     /// It is notified when a printer may have work.
     pub(crate) work: Notifier,
     pub(crate) status: watch::Sender<Arc<SpoolerStatus>>,
@@ -63,6 +71,7 @@ pub struct Spooler {
     ports: SpoolerPorts,
     queue: TicketQueue,
     last_position: i64,
+    stations: Vec<String>,
     /// Printers that are down, and since when.
     down: BTreeMap<String, PrinterOutage>,
     /// It has the time at which each screen last asked.
@@ -161,7 +170,16 @@ impl Spooler {
         let proof = chrono::Utc::now().timestamp_millis() as u16;
         let down = BTreeMap::new();
         let last_polls = BTreeMap::new();
-        Ok(Spooler { ports, queue, last_position, down, last_polls, started: Instant::now(), proof })
+        Ok(Spooler {
+            ports,
+            queue,
+            last_position,
+            stations: Vec::new(),
+            down,
+            last_polls,
+            started: Instant::now(),
+            proof,
+        })
     }
 
     /// Returns `None` while the outlet works.
@@ -181,12 +199,14 @@ impl Spooler {
         QueueContext { now_ms: self.ports.clock.now_ms(), down: down.collect() }
     }
 
-    /// Stores the jobs. A job also goes to the trail when it is new, has ended, or is opened again.
+    /// Stores the jobs. A job also goes to the trail when it is new, is amended, has ended, or is opened again.
     async fn commit(&mut self, jobs: Vec<PrintJob>) -> Result<(), SpoolerError> {
         let mut for_trail = Vec::new();
         if self.ports.recovery.is_some() {
             for job in &jobs {
-                if self.queue.job(job.ticket.id).is_none_or(|known| known.stage.is_final() != job.stage.is_final()) {
+                let differs =
+                    |known: &PrintJob| known.stage.is_final() != job.stage.is_final() || known.tracked != job.tracked;
+                if self.queue.job(job.ticket.id).is_none_or(differs) {
                     for_trail.push(job.clone());
                 }
             }
@@ -237,28 +257,6 @@ impl Spooler {
         PrintJob::new(self.last_position, ticket)
     }
 
-    async fn queue_tickets(&mut self, tickets: Vec<KitchenTicket>) -> Result<(), SpoolerError> {
-        let mut known = self.find(tickets.iter().map(|ticket| ticket.id)).await?;
-        let mut changed = Vec::new();
-        for mut ticket in tickets {
-            if known.get(&ticket.id).is_some_and(|job| job.ticket.items != ticket.items) {
-                ticket.id = ticket.diverged_id();
-                known.extend(self.find([ticket.id].into_iter()).await?);
-            }
-            let job = match (known.get(&ticket.id), ticket.settled) {
-                (None, _) => self.new_job(ticket),
-                // The server and a till that lost its answer both made this ticket, and the till has printed it.
-                (Some(job), Some(stage)) if job.stage == TicketState::Queued && stage.is_final() => {
-                    PrintJob { stage, ..job.clone() }
-                }
-                (Some(_), _) => continue,
-            };
-            known.insert(job.ticket.id, job.clone());
-            changed.push(job);
-        }
-        self.commit(changed).await
-    }
-
     async fn decide(&mut self, decisions: &[(KitchenTicketId, Decision)]) -> Result<(), SpoolerError> {
         let known = self.find(decisions.iter().map(|(id, _)| *id)).await?;
         let context = self.context();
@@ -269,16 +267,19 @@ impl Spooler {
     }
 
     async fn deliver(&mut self, deliver: Deliver) -> Result<DeliveryResponse, SpoolerError> {
+        if let Some(stations) = deliver.stations {
+            self.stations = stations;
+            self.stations.truncate(STATIONS_MAX);
+        }
         let is_taken = self.queue.jobs().len() + deliver.tickets.len() <= JOBS_MAX;
         if is_taken {
             self.queue_tickets(deliver.tickets).await?;
         }
         self.decide(&deliver.decisions).await?;
 
-        let about = self.find(deliver.about.into_iter()).await?;
+        let states = self.joint_states(deliver.about).await?;
         let context = self.context();
-        let SpoolerStatus { routing, troubles, flagged: flagged_count } = self.status();
-        let states = about.iter().map(|(id, job)| (*id, self.queue.state(job, &context))).collect();
+        let SpoolerStatus { routing, troubles, flagged: flagged_count, .. } = self.status();
         let flagged =
             self.flagged(&context).take(FLAGGED_MAX).map(|(job, state)| (shortened(&job.ticket), state)).collect();
         Ok(DeliveryResponse { is_taken, board: KitchenBoard { states, flagged, flagged_count, troubles }, routing })
@@ -320,7 +321,8 @@ impl Spooler {
     fn status(&self) -> SpoolerStatus {
         let context = self.context();
         let troubles = context.down.iter().map(|(name, down)| (name.clone(), down.trouble)).collect();
-        SpoolerStatus { routing: self.queue.routing.clone(), troubles, flagged: self.flagged(&context).count() }
+        let flagged = self.flagged(&context).count();
+        SpoolerStatus { routing: self.queue.routing.clone(), troubles, flagged, stations: self.stations.clone() }
     }
 
     fn publish(&self) {
@@ -338,6 +340,9 @@ impl Spooler {
 /// Leaves out what a board does not need.
 fn shortened(ticket: &KitchenTicket) -> KitchenTicket {
     let mut ticket = KitchenTicket { slip: None, ..ticket.clone() };
+    if let Some(notice) = &mut ticket.notice {
+        notice.items.clear();
+    }
     ticket.items.truncate(FLAGGED_ITEMS_MAX);
     for item in &mut ticket.items {
         item.details.clear();

@@ -62,6 +62,7 @@ fn register_children(
     let ports = SpoolerPorts {
         store: store.clone(),
         clock: clock.clone(),
+        place,
         work: work.clone(),
         status: status_sender,
         recovery,

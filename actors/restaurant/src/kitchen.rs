@@ -8,6 +8,7 @@ use messages::v1::kitchen::{
 use serde::{Deserialize, Serialize};
 
 use crate::floor::Floor;
+use crate::menu::Menu;
 use crate::size_limit::fitting;
 
 /// Beyond this many undelivered tickets nothing more is ordered.
@@ -87,6 +88,18 @@ impl OutgoingTickets {
             board.flagged_count += unprinted().count();
         }
         self.kitchen = KitchenView { board, is_silent: answer.is_none() };
+    }
+}
+
+impl Menu {
+    /// Lists the stations of the dishes and modifiers, so that the print server can warn of one without a route.
+    pub(crate) fn stations_in_use(&self) -> Vec<String> {
+        let of_dishes = self.dishes.iter().flat_map(|dish| &dish.station);
+        let of_modifiers =
+            self.groups.values().flat_map(|group| &group.modifiers).flat_map(|modifier| &modifier.station);
+        let mut stations = BTreeSet::<&String>::new();
+        stations.extend(of_dishes.chain(of_modifiers));
+        stations.into_iter().cloned().collect()
     }
 }
 

@@ -387,7 +387,8 @@ impl Handle<RedoFact> for RestaurantServer {
 
 impl Handle<NextDelivery> for RestaurantServer {
     async fn handle(&mut self, _: NextDelivery, _: &Scope<RestaurantServer>) -> Deliver {
-        self.outgoing.next_delivery(&self.floor)
+        let stations = Some(self.ports.menu.borrow().menu.stations_in_use());
+        Deliver { stations, ..self.outgoing.next_delivery(&self.floor) }
     }
 }
 

@@ -74,6 +74,7 @@ tender-gift = gift card
 tender-credit = credit
 tender-points = points
 in-cash = in cash
+tip-by-card = tip by card
 points-earned = points earned
 points-taken-back = points taken back
 points-now = points now
@@ -147,6 +148,7 @@ key-gift = gift card
 key-credit = credit
 key-prepaid = prepaid
 key-give-back = undo payment
+key-tip = tip by card
 key-change-points = change: points
 key-close-shift = close the shift
 key-stop = stop the terminal
@@ -298,6 +300,8 @@ report-sales = Sales: { $n }
 report-returns = Returns: { $n }
 report-cancelled = Cancelled: { $n }
 report-float = Float
+report-unpaid = Unpaid orders: { $n }
+report-tips = Tips on top
 report-cash-in = Cash in
 report-cash-out = Cash out
 cash-expected = Cash expected
@@ -381,6 +385,7 @@ refusal-on-check = a check cannot change here: cancel the receipt (F9 9)
 refusal-empty-receipt = the receipt has no lines to pay for
 refusal-tender-not-taken = this till does not take this kind of payment
 refusal-over-due = only { $amount } is due, and only cash gives change
+refusal-no-tip-typed = key the amount of the tip first
 refusal-tip-on-return = a return takes no tip
 refusal-tip-too-large = a tip can be at most { $amount }, the total
 refusal-not-covered = { $amount } is still to pay
@@ -550,6 +555,7 @@ terminal-lost = It is not known whether the money was taken.
 terminal-do-r = R = ask the terminal what it did. It does not charge twice.
 terminal-do-s = S = a senior cashier settles it by the slip.
 terminal-lost-foot = R = ask again, S = by the slip, F7 = park
+terminal-held-foot = R = ask again, S = by the slip
 terminal-do-park = F7 = park this receipt and go on selling for cash.
 expired-title = The shift is over 24 hours old
 expired-what = Close this shift and open a new one to go on selling.

@@ -93,7 +93,8 @@ fn closing_notes(receipt: &Receipt, texts: &ScreenTexts) -> impl Iterator<Item =
     let coupon = has_coupon.then(|| texts.tr("coupon-printed"));
     let order = receipt.order.iter().flat_map(|order| [("deposit", order.deposit), ("order-balance", order.balance)]);
     let order = order.filter(|(_, amount)| amount.is_positive()).map(|(key, amount)| labelled(texts, key, amount));
-    order.chain(saved).chain(coupon).chain(account_notes(receipt, texts))
+    let tip = receipt.tips().is_positive().then(|| labelled(texts, "tip-by-card", receipt.tips()));
+    order.chain(tip).chain(saved).chain(coupon).chain(account_notes(receipt, texts))
 }
 
 fn tender_list<'a>(receipt: &Receipt, tenders: impl Iterator<Item = &'a ReceiptTender>, texts: &ScreenTexts) -> String {
@@ -224,7 +225,10 @@ fn paying(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> LargeFigures
     };
 
     let surplus = typed.map(|typed| typed - view.due_in_cash);
+    let beyond_due =
+        typed.map(|typed| typed - view.due).filter(|tip| view.pays_check && tip.is_positive() && *tip <= view.total);
     let change = LargeFigure {
+        first: beyond_due.or(view.tip).map(|tip| labelled(texts, "tip-by-card", tip)).unwrap_or_default(),
         label: texts.tr(if surplus.is_some_and(Money::is_negative) { "still-to-pay" } else { "change" }),
         amount: surplus.map_or_else(String::new, |surplus| texts.money(surplus.abs())),
         ..LargeFigure::default()

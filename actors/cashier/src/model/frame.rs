@@ -15,7 +15,7 @@ use web::texts::Language;
 
 use super::keys_of;
 use crate::actions::{self, ActionScope};
-use crate::screen::{Confirmation, Notice, Screen, ScreenPage, ScreenStage};
+use crate::screen::{Confirmation, Notice, Screen, ScreenPage, ScreenStage, may_park_payment};
 use crate::texts::ScreenTexts;
 
 /// A command that takes longer than this shows the busy indicator.
@@ -325,6 +325,9 @@ pub(super) fn keys(screen: &Screen, view: &TillView, stage: ScreenStage, texts: 
             &[("+", "key-cash"), ("F2", "key-as-paid"), ("F8", "key-exchange"), ("Esc", "key-back")]
         }
         (ScreenPage::Ask(Confirmation::CorrectTender(_)), _) => &[("Esc", "key-back")],
+        (_, ScreenStage::Terminal { lost: true }) if !may_park_payment(view) => {
+            &[("R", "key-resume"), ("S", "key-settle"), ("F1", "key-help"), ("Ctrl+Q", "key-leave")]
+        }
         _ => &[],
     };
     // A till that is locked has no menu.

@@ -7,7 +7,7 @@ use domain::tender::TenderKind;
 use messages::v1::document::ShiftTotals;
 use messages::v1::receipt::Receipt;
 use messages::v1::stock::ItemStock;
-use messages::v1::till::{CountedCash, ItemShown, PriceExplanation, Printout, TillCommand};
+use messages::v1::till::{CountedCash, ItemShown, OpenCheck, PriceExplanation, Printout, TillCommand};
 
 use super::{CashierMenu, CountDialog, FormDialog, ListDialog, ReturnDialog, SearchDialog, UnusualNumber};
 
@@ -43,6 +43,7 @@ pub(crate) enum Confirmation {
         counted: CountedCash,
         over_short: Option<Money>,
         causes: Vec<DrawerCause>,
+        open_checks: Vec<OpenCheck>,
     },
     /// Was this sale really paid in this way, as a count suggests?
     Retender {
@@ -65,10 +66,12 @@ pub(crate) enum Confirmation {
 pub enum InfoDialog {
     X {
         totals: Box<ShiftTotals>,
+        open_checks: Vec<OpenCheck>,
         printout: Option<Printout>,
     },
     Z {
         totals: Option<Box<ShiftTotals>>,
+        open_checks: Vec<OpenCheck>,
         over_short: Option<Money>,
         printout: Option<Printout>,
     },

@@ -79,6 +79,17 @@ impl Screen {
         self.send_by_hand(if self.scripted && has_debit { TillCommand::GiveBack } else { TillCommand::UndoTender })
     }
 
+    /// The key alone takes a tip back.
+    pub(super) fn key_tip(&mut self, view: &TillView, typed: &str) -> Option<ScreenEffect> {
+        self.entry.clear();
+        match entry::amount(typed) {
+            Some(amount) => self.send_by_hand(TillCommand::Tip { amount }),
+            None if !typed.is_empty() => self.refuse("bad_amount", None),
+            None if view.tip.is_some() => self.send_by_hand(TillCommand::Tip { amount: Money::ZERO }),
+            None => self.refuse("no_tip_typed", None),
+        }
+    }
+
     /// Pays the cash that was typed, and gives its change in points.
     pub(super) fn change_to_points(&mut self, typed: &str) -> Option<ScreenEffect> {
         self.entry.clear();

@@ -138,6 +138,7 @@ impl Screen {
             CashierAction::Burn => self.burn(view, &typed),
             CashierAction::GiveBack => self.undo_tender(view),
             CashierAction::ChangeToPoints => self.change_to_points(&typed),
+            CashierAction::Tip => self.key_tip(view, &typed),
             CashierAction::ToReceipt => self.open(ScreenPage::Base),
             CashierAction::CashIn => self.open(ScreenPage::Menu { menu: CashierMenu::CashIn, at: 0 }),
             CashierAction::CashOut => self.open(ScreenPage::Menu { menu: CashierMenu::CashOut, at: 0 }),
@@ -247,6 +248,7 @@ fn takes_input_line(action: CashierAction) -> bool {
             | CashierAction::Discount
             | CashierAction::Pay(_)
             | CashierAction::Burn
+            | CashierAction::Tip
             | CashierAction::ChangeToPoints
             | CashierAction::PercentOff
     )

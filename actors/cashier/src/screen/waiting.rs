@@ -7,15 +7,25 @@ use tui::key::{KeyCode, KeyEvent};
 
 use super::{CashierMenu, Confirmation, ListChoices, ListDialog, Screen, ScreenPage};
 
+/// Tells whether the till would park the receipt whose terminal answer was lost. It keeps one that holds a check, an
+/// order or seats, because parking would free them for a second payment.
+pub(crate) fn may_park_payment(view: &TillView) -> bool {
+    let has_tickets = view.lines.iter().any(|line| !line.voided && line.ticket.is_some());
+    let holds_something = view.pays_check || view.order.is_some() || view.exchange.is_some() || has_tickets;
+    !holds_something && view.unsettled.is_none() && view.terminal.as_ref().is_none_or(|work| !work.gives_back)
+}
+
 impl Screen {
     /// While the terminal is busy only Esc has an effect, and the caller has already handled it.
-    pub(super) fn key_on_terminal(&mut self, key: KeyEvent, lost: bool) -> Option<ScreenEffect> {
+    pub(super) fn key_on_terminal(&mut self, view: &TillView, key: KeyEvent, lost: bool) -> Option<ScreenEffect> {
         match key.code {
             KeyCode::Char('r' | 'R' | 'к' | 'К') if lost => self.send_by_hand(TillCommand::Resume),
             KeyCode::Char('s' | 'S' | 'ы' | 'Ы' | 'і' | 'І') if lost => {
                 self.open(ScreenPage::Menu { menu: CashierMenu::Settle, at: 0 })
             }
-            KeyCode::F(7) if lost => self.send_by_hand(TillCommand::Park { name: String::new() }),
+            KeyCode::F(7) if lost && may_park_payment(view) => {
+                self.send_by_hand(TillCommand::Park { name: String::new() })
+            }
             _ => Some(ScreenEffect::Bell),
         }
     }

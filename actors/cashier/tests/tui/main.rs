@@ -5,6 +5,7 @@
 mod accounts;
 mod barcodes;
 mod causes;
+mod check_payment;
 mod fiscal_forms;
 mod fixture;
 mod frames;

@@ -14,7 +14,7 @@ use super::fixture::{Fingers, check, closed, empty, money, pressed, refused_by, 
 use super::terminals::lost;
 
 /// Presses keys whose command gets this reply and leaves this view.
-async fn answered(mut fingers: Fingers, keys: &str, reply: TillReply, after: TillView) -> Fingers {
+pub(crate) async fn answered(mut fingers: Fingers, keys: &str, reply: TillReply, after: TillView) -> Fingers {
     let after = Arc::new(after);
     let send = |_| std::future::ready((Ok(reply.clone()), after.clone()));
     fingers.keyboard.press(fingers.view.clone(), tui::key_names::parse(keys).unwrap(), send).await;
@@ -22,7 +22,7 @@ async fn answered(mut fingers: Fingers, keys: &str, reply: TillReply, after: Til
     fingers
 }
 
-fn assert_shows(fingers: &Fingers, sentence: &str) {
+pub(crate) fn assert_shows(fingers: &Fingers, sentence: &str) {
     let frame = text(fingers, Language::En);
     assert!(frame.contains(sentence), "{frame}");
 }

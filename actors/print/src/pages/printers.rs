@@ -1,5 +1,7 @@
 //! The page of printers, screens and routes, with a test print.
 
+use std::collections::BTreeSet;
+
 use actix_web::web::Query;
 use domain::validation::ValidationError;
 use domain::validation_error;
@@ -21,11 +23,15 @@ use web::texts::{Language, Localizer};
 
 use super::{spooler_answer, tickets};
 use crate::routing;
-use crate::spooler::TestPrint;
+use crate::spooler::{SpoolerStatus, TestPrint};
 use crate::tree::PrintServer;
 
 pub(super) const PATH: &str = "/kitchen/printers";
 const DEFAULT_COLUMNS: u32 = 42;
+/// Letters of both alphabets show whether the code page is right.
+const TEXT_SAMPLE: &str = "ABC xyz АБВ эюя 0123";
+/// No code page has these, so they show whether the printer prints pictures.
+const PICTURE_SAMPLE: &str = "饺子 すし 김치 γύρος";
 
 type PrintersPage = Page<SetUpRestaurant, PrintServer>;
 
@@ -47,6 +53,7 @@ pub(super) struct PrintersForm {
 #[serde(rename_all = "snake_case")]
 enum PrintersAction {
     Test,
+    TestPictures,
     #[serde(other)]
     Save,
 }
@@ -85,7 +92,9 @@ fn route_row(l10n: &Localizer, route: &Route) -> Value {
     json!({ "station": station, "kind": kind, "hours": hours, "outlet": outlet, "stale": stale_minutes })
 }
 
-fn form(l10n: &Localizer, routing: &Routing) -> Form {
+fn form(l10n: &Localizer, status: &SpoolerStatus) -> Form {
+    let routing = &status.routing;
+    let routed = routing.routes.iter().filter_map(|route| route.station.as_ref());
     let outlets: Value = routing.outlets.iter().map(outlet_row).collect();
     let routes: Value = routing.routes.iter().map(|route| route_row(l10n, route)).collect();
     let values = json!({ "outlets": outlets, "routes": routes, "language": routing.language });
@@ -96,7 +105,7 @@ fn form(l10n: &Localizer, routing: &Routing) -> Form {
         .offering_names("protocol", devices::printer::all().iter().map(|protocol| protocol.name))
         .offering_names("backup", names.clone())
         .offering_names("outlet", names)
-        .offering_names("station", routing.routes.iter().filter_map(|route| route.station.as_ref()))
+        .offering_names("station", BTreeSet::from_iter(routed.chain(&status.stations)))
         .offering_names("kind", OrderKind::ALL.map(|kind| l10n.word(kind.name())))
 }
 
@@ -114,12 +123,15 @@ fn render(page: &PrintersPage, flash: Flash) -> HttpResult {
         Section::new(l10n.tr("outlets-now")).table(l10n, &table.table(), &l10n.tr("outlets-none"), |_| None);
     if !outlets.is_empty() {
         let names = FieldKind::Choice(outlets.iter().map(|outlet| choice(&outlet.name, &outlet.name)).collect());
-        let test = Form::post("", PATH, vec![button("test", l10n.tr("test-print"))]);
+        let buttons = vec![button("test", l10n.tr("test-print")), button("test_pictures", l10n.tr("test-pictures"))];
+        let test = Form::post("", PATH, buttons).note(l10n.tr("test-pictures-note"));
         overview.forms.push(test.fields(vec![Field::new("outlet", l10n.tr("column-outlet"), names)]));
     }
 
-    let mut set_up = Section::new(l10n.tr("set-up"));
-    set_up.forms.push(form(l10n, &status.routing));
+    let gaps = status.stations.iter().filter(|station| routing::has_gap(&status.routing, station));
+    let gaps = gaps.map(|station| l10n.tr_with("routes-gap", [("station", station.as_str().into())]));
+    let mut set_up = Section::new(l10n.tr("set-up")).note(Vec::from_iter(gaps).join(" "));
+    set_up.forms.push(form(l10n, &status));
     page.render_sheet(
         &page.tr("printers-title"),
         PATH,
@@ -129,21 +141,22 @@ fn render(page: &PrintersPage, flash: Flash) -> HttpResult {
 
 pub(super) async fn change(page: PrintersPage, FormBody(form): FormBody<Lenient<PrintersForm>>) -> HttpResult {
     match form.action {
-        PrintersAction::Test => print_test(page, &form.outlet).await,
+        PrintersAction::Test => print_test(page, &form.outlet, TEXT_SAMPLE).await,
+        PrintersAction::TestPictures => print_test(page, &form.outlet, PICTURE_SAMPLE).await,
         PrintersAction::Save => save(page, form.pairs).await,
     }
 }
 
-async fn print_test(page: PrintersPage, name: &str) -> HttpResult {
+async fn print_test(page: PrintersPage, name: &str, sample: &str) -> HttpResult {
     let routing = page.status.borrow().routing.clone();
     let outlet = routing::outlet(&routing, name).ok_or_else(|| HttpError::not_found(page.tr("no-such-outlet")))?;
-    let ticket = test_ticket(&page, &routing, &outlet.name);
+    let ticket = test_ticket(&page, &routing, &outlet.name, sample);
     spooler_answer(page.spooler.reference().ask(TestPrint { outlet: outlet.name.clone(), ticket }).await)?;
     Ok(redirect(tickets::PATH))
 }
 
 async fn save(page: PrintersPage, form_data: FormData) -> HttpResult {
-    let before = page.status.borrow().routing.clone();
+    let before = page.status.borrow().clone();
     let l10n = &page.l10n;
     if let Some(stale) = form(l10n, &before).stale(l10n, &form_data) {
         return render(&page, stale);
@@ -211,10 +224,9 @@ fn order_kind(typed: &str) -> Result<OrderKind, ValidationError> {
     OrderKind::ALL.into_iter().find(is_named).ok_or_else(|| validation_error!("", "bad-kind", given = typed))
 }
 
-fn test_ticket(page: &PrintersPage, routing: &Routing, outlet: &str) -> KitchenTicket {
+fn test_ticket(page: &PrintersPage, routing: &Routing, outlet: &str, sample: &str) -> KitchenTicket {
     let l10n = crate::localizer(Language::with_code(&routing.language).unwrap_or_default());
-    // Letters of both alphabets show whether the code page is right.
-    let details = vec!["ABC xyz АБВ эюя 0123".to_owned()];
+    let details = vec![sample.to_owned()];
     KitchenTicket {
         id: KitchenTicketId(Uuid::now_v7()),
         number: "0-0".to_owned(),

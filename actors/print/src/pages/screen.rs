@@ -1,11 +1,13 @@
 //! Kitchen screens. The page asks for its tickets once a second and reports those that it has drawn; only that report
 //! counts as proof.
 
+use std::collections::BTreeMap;
+
 use actix_web::HttpResponse;
 use actix_web::http::header::{CACHE_CONTROL, ContentType};
 use actix_web::web::Query;
 use askama::Template;
-use messages::v1::kitchen::{KitchenTicketId, Routing, TicketItem, TicketState};
+use messages::v1::kitchen::{KitchenTicketId, Routing, TicketState};
 use serde::Deserialize;
 use web::address::escaped;
 use web::body::FormBody;
@@ -18,6 +20,7 @@ use web::rights::ServeGuests;
 use web::texts::Localizer;
 
 use super::spooler_answer;
+use crate::paper::{DetailKind, DishDetail};
 use crate::queue::{PrintJob, ScreenAction};
 use crate::spooler::Watch;
 use crate::tree::PrintServer;
@@ -25,10 +28,12 @@ use crate::{paper, routing};
 
 pub(super) const PATH: &str = "/kitchen";
 /// The oldest tickets that a screen draws; the others follow as these are bumped, and are confirmed only then.
-const CARDS_MAX: usize = 100;
-const RECALLS_MAX: usize = 8;
+pub(super) const CARDS_MAX: usize = 100;
+pub(super) const RECALLS_MAX: usize = 8;
 
-type KitchenPage = Page<ServeGuests, PrintServer>;
+pub(super) type KitchenPage = Page<ServeGuests, PrintServer>;
+/// It has the portions that are still to cook, by the names of their dishes.
+pub(super) type DishTotals<'a> = BTreeMap<&'a str, i64>;
 
 pub(super) async fn list(page: KitchenPage) -> HttpResult {
     let status = page.status.borrow().clone();
@@ -43,9 +48,9 @@ pub(super) async fn list(page: KitchenPage) -> HttpResult {
 
 #[derive(Template)]
 #[template(path = "screen.html")]
-struct ScreenTemplate<'a> {
-    l10n: &'a Localizer,
-    name: &'a str,
+pub(super) struct ScreenTemplate<'a> {
+    pub(super) l10n: &'a Localizer,
+    pub(super) name: &'a str,
 }
 
 /// The other fields of a post are touches, in any number; see [`touch`].
@@ -78,6 +83,7 @@ struct CardsTemplate<'a> {
     l10n: &'a Localizer,
     cards: Vec<TicketCard<'a>>,
     more: usize,
+    totals: DishTotals<'a>,
     bumped: Vec<&'a PrintJob>,
 }
 
@@ -91,7 +97,7 @@ struct TicketCard<'a> {
 
 struct CardRow {
     text: String,
-    details: Vec<String>,
+    details: Vec<DishDetail>,
     is_struck: bool,
     is_ticked: bool,
 }
@@ -106,10 +112,15 @@ pub(super) async fn watch(page: KitchenPage, FormBody(form): FormBody<Lenient<Sc
     bumped.sort_by_key(|job| std::cmp::Reverse(job.bumped_ms));
     bumped.truncate(RECALLS_MAX);
     let status = page.status.borrow().clone();
-    let cards = open.iter().take(CARDS_MAX).map(|job| card(&page, &status.routing, job, &jobs)).collect();
+    let cards = open.iter().take(CARDS_MAX).map(|job| card(&page, &status.routing, job)).collect();
 
-    let cards = CardsTemplate { l10n: &page.l10n, cards, more: open.len().saturating_sub(CARDS_MAX), bumped };
-    let html = cards.render().map_err(HttpError::internal)?;
+    let more = open.len().saturating_sub(CARDS_MAX);
+    fragment(&CardsTemplate { l10n: &page.l10n, cards, more, totals: open_portions(&open), bumped })
+}
+
+/// Answers a screen's poll with what it is to draw.
+pub(super) fn fragment(template: &impl Template) -> HttpResult {
+    let html = template.render().map_err(HttpError::internal)?;
     Ok(HttpResponse::Ok().insert_header(ContentType::html()).insert_header((CACHE_CONTROL, "no-store")).body(html))
 }
 
@@ -126,39 +137,46 @@ fn touch(name: &str, value: &str) -> Option<(KitchenTicketId, ScreenAction)> {
     Some((KitchenTicketId(id.parse().ok()?), touch))
 }
 
-fn card<'a>(page: &KitchenPage, routing: &Routing, job: &'a PrintJob, jobs: &[PrintJob]) -> TicketCard<'a> {
+fn card<'a>(page: &KitchenPage, routing: &Routing, job: &'a PrintJob) -> TicketCard<'a> {
     let age_ms = (page.clock.now_ms() - job.ticket.at.timestamp_millis()).max(0);
-    let age = match 2 * age_ms / routing::stale_ms(routing, &job.ticket) {
+    let items = (0..job.ticket.items.len()).map(|index| card_row(page, job, index)).collect();
+    TicketCard { job, minutes: age_ms / 60_000, age: age_class(age_ms, routing::stale_ms(routing, &job.ticket)), items }
+}
+
+pub(super) fn age_class(age_ms: i64, late_ms: i64) -> &'static str {
+    match 2 * age_ms / late_ms {
         0 => "fresh",
         1 => "slow",
         _ => "late",
-    };
-    let items = (0..job.ticket.items.len()).map(|index| card_row(page, job, index, jobs)).collect();
-    TicketCard { job, minutes: age_ms / 60_000, age, items }
-}
-
-fn card_row(page: &KitchenPage, job: &PrintJob, index: usize, jobs: &[PrintJob]) -> CardRow {
-    let item = &job.ticket.items[index];
-    let cancelled = cancelled_portions(job, item, jobs);
-    let mut details = paper::details(item, &page.l10n);
-    if cancelled > 0 {
-        details.push(format!("{} {cancelled}", page.tr("ticket-cancel")));
     }
-    let is_struck = cancelled >= item.count;
-    CardRow { text: paper::item(item, &page.l10n), details, is_struck, is_ticked: job.ticked.contains(&index) }
 }
 
-/// Counts the portions of an item that the later tickets of its order have cancelled. A cancellation has a negative
-/// count, and goes to the newest ticket that has the same thing.
-fn cancelled_portions(job: &PrintJob, item: &TicketItem, jobs: &[PrintJob]) -> i32 {
-    let later =
-        jobs.iter().rev().filter(|other| other.ticket.order == job.ticket.order && other.position > job.position);
-    let mut cancelled = 0;
-    for other in later.flat_map(|other| &other.ticket.items) {
-        let is_same_dish = TicketItem { count: item.count, ..other.clone() } == *item;
-        if is_same_dish {
-            cancelled = (cancelled - other.count).max(0);
+fn card_row(page: &KitchenPage, job: &PrintJob, index: usize) -> CardRow {
+    let item = &job.ticket.items[index];
+    let left = job.portions_left(index);
+    let mut details = paper::current_details(job, index, &page.l10n);
+    if left < item.count {
+        let text = format!("{} {}", page.tr("ticket-cancel"), item.count - left);
+        details.push(DishDetail { text, kind: DetailKind::Note });
+    }
+    CardRow {
+        text: paper::item(item, &page.l10n),
+        details,
+        is_struck: left == 0,
+        is_ticked: job.ticked.contains(&index),
+    }
+}
+
+/// Counts the portions that are neither cancelled nor ticked off.
+fn open_portions<'a>(open: &[&'a PrintJob]) -> DishTotals<'a> {
+    // A backup may get a ticket of which it already has the copy.
+    let is_here = |id| open.iter().any(|job| job.ticket.id == id);
+    let mut totals = DishTotals::new();
+    for job in open.iter().filter(|job| !job.copy.as_ref().is_some_and(|copy| is_here(copy.of))) {
+        for (index, item) in job.ticket.items.iter().enumerate().filter(|(index, _)| !job.ticked.contains(index)) {
+            *totals.entry(&item.name).or_default() += i64::from(job.portions_left(index));
         }
     }
-    cancelled.min(item.count.max(0))
+    totals.retain(|_, count| *count > 0);
+    totals
 }

@@ -64,14 +64,14 @@ fn choices(l10n: &Localizer, jobs: &[ListedTicket]) -> Vec<web::forms::Choice> {
 
 fn table_section(l10n: &Localizer, title: &str, jobs: &[ListedTicket], empty: &str) -> Section {
     let items = |job: &PrintJob| {
-        let items = job.ticket.items.iter().map(|item| paper::item(item, l10n));
+        let items = job.ticket.items.iter().chain(paper::named_items(&job.ticket)).map(|item| paper::item(item, l10n));
         paper::marks(job, l10n).into_iter().chain(items).collect::<Vec<_>>().join(", ")
     };
     let table = ReportBuilder::new(jobs)
         .text("ticket", |(job, _)| job.ticket.number.clone())
         .word("state", |(_, state)| state.name())
         .text("time", |(job, _)| l10n.time(job.ticket.at.timestamp_millis(), *job.ticket.at.offset()))
-        .text("place", |(job, _)| paper::heading(&job.ticket, l10n))
+        .text("place", |(job, _)| paper::current_heading(job, l10n))
         .text("station", |(job, _)| job.ticket.station.clone())
         .text("outlet", |(job, _)| job.outlet.clone().unwrap_or_default())
         .text("items", |(job, _)| items(job));

@@ -1,5 +1,6 @@
 //! OpenService through real nodes, databases, links and emulated printers.
 
+mod card_tips;
 mod checks;
 mod cuts;
 mod days;
@@ -7,6 +8,7 @@ mod earlier_tills;
 mod evening;
 mod invariants;
 mod killed;
+mod kitchen;
 mod late_parts;
 mod menu_chain;
 mod menu_setup;

@@ -17,7 +17,7 @@ async fn with_screen() -> (Cafe, Visitor) {
     (cafe, cook)
 }
 
-async fn light(cafe: &Cafe, order: OrderId, light: KitchenStatus) {
+pub(crate) async fn light(cafe: &Cafe, order: OrderId, light: KitchenStatus) {
     cafe.sees(1, light.name(), |view| view.order_light(&view.floor.orders[&order]) == Some(light)).await;
 }
 
@@ -30,9 +30,14 @@ fn a_screen_without_wifi_is_noticed_at_the_till_and_catches_up_in_order() {
         browser.go(&format!("{}/kitchen/screen?name=kitchen", cook.at)).await;
         browser.key_in("[name=name]", "admin").await;
         browser.key_in("[name=password]", &format!("{PASSWORD}\n")).await;
+        browser.holds("document.getElementById('screen')?.textContent.includes('Nothing to cook')").await;
+        browser.click("#screen").await;
+        browser.holds("document.getElementById('screen-sound').textContent == 'Sound is on'").await;
+        browser.value("(OscillatorNode.prototype.stop = () => { window.hasChimed = true }, true)").await;
         let first = cafe.seat(1, "7").await;
         cafe.send(1, first, &[BORSCHT]).await;
         light(&cafe, first, KitchenStatus::Has).await;
+        browser.holds("window.hasChimed === true").await;
 
         let wifi = async |is_up: bool| {
             let line = json!({ "offline": !is_up, "latency": 0, "downloadThroughput": -1, "uploadThroughput": -1 });

@@ -44,6 +44,7 @@ mod split_refunds;
 mod stamps;
 mod terminal_day;
 mod terminals;
+mod tips;
 mod tobacco;
 mod units;
 mod vat_rates;

@@ -10,11 +10,11 @@ use domain::receipt::{Discount, DiscountBy, LineSource, LineTraits, NewLine, Ope
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use futures_util::future::LocalBoxFuture;
-use messages::v1::till::{TillCommand, TillError};
+use messages::v1::till::{OpenCheck, TillCommand, TillError};
 use till::{HookResult, JournalRecord, Participant, ReceiptHook, SagaStep, TillState};
 
 use crate::accounts::until;
-use crate::shop::{Counter, Shop, closed, money, pay, scan, void};
+use crate::shop::{Counter, Shop, close_shift, closed, money, pay, scan, void};
 
 /// What a shop's other system keeps; it outlives the till.
 #[derive(Clone, Default)]
@@ -113,6 +113,11 @@ impl Participant for Hall {
         Box::pin(std::future::ready(self.answer(moment, till_state)))
     }
 
+    fn open_checks(&mut self) -> LocalBoxFuture<'_, Vec<OpenCheck>> {
+        let check = OpenCheck { place: "Box 5".to_owned(), waiter: "Anna".to_owned(), amount: money("96.00") };
+        Box::pin(std::future::ready(vec![check]))
+    }
+
     fn holds(&mut self) -> LocalBoxFuture<'_, Vec<ReceiptId>> {
         let held = |(receipt, state): &(ReceiptId, ClaimState)| {
             matches!(state, ClaimState::Claimed | ClaimState::Pinned).then_some(*receipt)
@@ -205,4 +210,24 @@ fn a_hall_hears_after_a_power_cut_how_a_receipt_ended() {
     assert_eq!(hall.state("SEAT-7"), Some(ClaimState::Pinned));
     shop.settings.on_step = None;
     shop.run(async |_| until_it_is(&hall, "SEAT-7", ClaimState::Confirmed).await);
+}
+
+#[test]
+fn unpaid_orders_are_on_the_paper_of_x_and_z_reports_with_and_without_a_fiscal_device() {
+    for has_fiscal_device in [true, false] {
+        let (mut shop, _) = with_hall(Shop::new());
+        shop.has_fiscal_device = has_fiscal_device;
+        shop.run(async |counter| {
+            counter.open_shift("0.00").await;
+            for command in [TillCommand::ReportX, TillCommand::Count { counted: money("0").into() }, close_shift("0")] {
+                assert_eq!(counter.give(command).await.open_checks[0].amount, money("96.00"));
+            }
+            let paper = shop.printer.paper();
+            assert_eq!(
+                paper.iter().filter(|row| row.contains("Box 5, Anna") && row.contains("96")).count(),
+                2,
+                "{paper:#?}"
+            );
+        });
+    }
 }

@@ -25,7 +25,7 @@ fn currency_of(protocol: &TerminalProtocol) -> u16 {
     if protocol.name == "privatbank" { HRYVNIA } else { DOLLAR }
 }
 
-fn shop_with(protocol: &'static TerminalProtocol, tap: &Arc<Tap>) -> (Shop, Box<dyn SimulatedTerminal>) {
+pub(crate) fn shop_with(protocol: &'static TerminalProtocol, tap: &Arc<Tap>) -> (Shop, Box<dyn SimulatedTerminal>) {
     let currency = currency_of(protocol);
     let terminal = emulators::terminal::start(protocol, currency, None).expect("an emulator");
     let mut shop = Shop::new();
@@ -38,7 +38,7 @@ fn shop_with(protocol: &'static TerminalProtocol, tap: &Arc<Tap>) -> (Shop, Box<
 }
 
 /// The protocols mostly wait, so they run side by side.
-fn in_every_protocol(test: impl Fn(&'static TerminalProtocol) + Sync) {
+pub(crate) fn in_every_protocol(test: impl Fn(&'static TerminalProtocol) + Sync) {
     std::thread::scope(|scope| {
         for protocol in terminal::all() {
             let thread = std::thread::Builder::new().name(protocol.name.to_owned()).stack_size(8 << 20);
@@ -120,7 +120,7 @@ fn a_day_has_slips_a_tip_a_partial_approval_a_reversal_a_refund_and_its_settleme
 }
 
 /// Returns the card terminal's sum and the tips of each closed shift.
-async fn counted_at_close(counter: &Counter) -> Vec<(Money, Money)> {
+pub(crate) async fn counted_at_close(counter: &Counter) -> Vec<(Money, Money)> {
     let mut counted = Vec::new();
     for document in counter.outbox().await {
         let Document::ShiftClosed(shift) = document else { continue };

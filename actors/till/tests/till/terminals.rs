@@ -79,7 +79,7 @@ fn a_lost_yes_is_found_and_not_asked_for_again() {
 }
 
 /// The terminal takes the money, and dies with its answer.
-async fn dies_with_its_yes(shop: &Shop, counter: &Counter) {
+pub(crate) async fn dies_with_its_yes(shop: &Shop, counter: &Counter) {
     shop.card.set_fault(InjectedFault::Slow(std::time::Duration::from_millis(100)));
     let pays = counter.ask(pay(Card, "349.00"));
     let dies = async {

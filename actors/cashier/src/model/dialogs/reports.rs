@@ -9,7 +9,7 @@ use messages::v1::document::ShiftTotals;
 use messages::v1::orders::MUST_BE_SCANNED;
 use messages::v1::receipt::Receipt;
 use messages::v1::stock::ItemStock;
-use messages::v1::till::{ItemShown, PriceExplanation, Printout};
+use messages::v1::till::{ItemShown, OpenCheck, PriceExplanation, Printout};
 use tui::model::{Dialog, DialogRow};
 
 use super::{NARROW, WIDE, sum};
@@ -20,15 +20,20 @@ use crate::promotion_texts::LineExplanation;
 use crate::screen::{CountDialog, InfoDialog};
 use crate::texts::ScreenTexts;
 
+/// A question cannot be scrolled, so it names only this many unpaid orders.
+const PLACES_NAMED_MAX: usize = 8;
+
 pub(super) fn report(report: &InfoDialog, from: usize, texts: &ScreenTexts, now: DateTime<FixedOffset>) -> Dialog {
     let (title, rows, width) = match report {
-        InfoDialog::X { totals, printout } => {
+        InfoDialog::X { totals, open_checks, printout } => {
             let mut rows = printout_rows(printout.as_ref(), "paper-report-missing", texts);
+            rows.extend(open_check_rows(open_checks, texts));
             rows.extend(totals_rows(totals, texts));
             (texts.tr_with("report-x", [("n", totals.shift.into())]), rows, NARROW)
         }
-        InfoDialog::Z { totals, over_short, printout } => {
+        InfoDialog::Z { totals, open_checks, over_short, printout } => {
             let mut rows = printout_rows(printout.as_ref(), "paper-report-later", texts);
+            rows.extend(open_check_rows(open_checks, texts));
             rows.extend(totals.iter().flat_map(|totals| totals_rows(totals, texts)));
             rows.extend(over_short.map(|amount| over_short_row(amount, texts)));
             (texts.tr("report-z"), rows, NARROW)
@@ -74,6 +79,32 @@ fn printout_rows(printout: Option<&Printout>, fault_key: &str, texts: &ScreenTex
         _ => texts.tr_with(fault_key, why),
     };
     vec![DialogRow::Text(text)]
+}
+
+fn unpaid_row(checks: &[OpenCheck], texts: &ScreenTexts) -> DialogRow {
+    let unpaid: Money = checks.iter().map(|check| check.amount).sum();
+    DialogRow::Sum { left: texts.tr_with("report-unpaid", [("n", checks.len().into())]), right: texts.money(unpaid) }
+}
+
+fn open_check_rows(checks: &[OpenCheck], texts: &ScreenTexts) -> Vec<DialogRow> {
+    if checks.is_empty() {
+        return Vec::new();
+    }
+    let mut rows = vec![unpaid_row(checks, texts)];
+    for OpenCheck { place, waiter, amount } in checks {
+        rows.push(DialogRow::Sum { left: format!("  {place}, {waiter}"), right: texts.money(*amount) });
+    }
+    rows.push(DialogRow::Blank);
+    rows
+}
+
+pub(super) fn open_checks_summary(checks: &[OpenCheck], texts: &ScreenTexts) -> Vec<DialogRow> {
+    if checks.is_empty() {
+        return Vec::new();
+    }
+    let mut places = Vec::from_iter(checks.iter().take(PLACES_NAMED_MAX).map(|check| check.place.as_str()));
+    places.extend((checks.len() > PLACES_NAMED_MAX).then_some("…"));
+    vec![unpaid_row(checks, texts), DialogRow::Text(places.join(", ")), DialogRow::Blank]
 }
 
 /// Shows what was counted and, unless the count is blind, how it differs.
@@ -208,6 +239,9 @@ fn totals_rows(totals: &ShiftTotals, texts: &ScreenTexts) -> Vec<DialogRow> {
             sum(texts, "report-less-debts", -totals.unsold.debts),
             sum(texts, "report-sold", totals.sales - totals.returns - totals.unsold.total()),
         ]);
+    }
+    if !totals.tips.is_empty() {
+        rows.push(sum(texts, "report-tips", totals.tips.iter().map(|(_, tips)| *tips).sum()));
     }
 
     let taxes = taxes::of_shift(totals, texts);

@@ -6,7 +6,7 @@ use tui::model::{Dialog, DialogRow};
 
 use super::{sum, warning_dialog};
 use crate::model::figures::tender_key;
-use crate::screen::Screen;
+use crate::screen::{Screen, may_park_payment};
 use crate::texts::ScreenTexts;
 
 fn reason(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> Option<DialogRow> {
@@ -52,8 +52,11 @@ pub(super) fn terminal(
         rows.push(DialogRow::Text(texts.tr("terminal-lost")));
         rows.extend(reason(screen, view, texts));
         rows.push(DialogRow::Blank);
-        rows.extend(text_rows(texts, &["waiting-safe", "terminal-do-r", "terminal-do-s", "terminal-do-park"]));
-        return warning_dialog(texts.tr("terminal-lost-title"), rows, texts.tr("terminal-lost-foot"));
+        rows.extend(text_rows(texts, &["waiting-safe", "terminal-do-r", "terminal-do-s"]));
+        let may_park = may_park_payment(view);
+        rows.extend(may_park.then(|| DialogRow::Text(texts.tr("terminal-do-park"))));
+        let foot = if may_park { "terminal-lost-foot" } else { "terminal-held-foot" };
+        return warning_dialog(texts.tr("terminal-lost-title"), rows, texts.tr(foot));
     }
 
     let seconds = work.map_or(0, |work| now.signed_duration_since(work.since).num_seconds().max(0));

@@ -261,7 +261,9 @@ impl Screen {
         let causes = if self.scripted { Vec::new() } else { reply.causes.clone() };
         let closes_shift = matches!(&self.page, ScreenPage::Count(dialog) if dialog.closing);
         if closes_shift {
-            self.page = ScreenPage::Ask(Confirmation::CloseShift { counted: counted.clone(), over_short, causes });
+            let open_checks = reply.open_checks.clone();
+            self.page =
+                ScreenPage::Ask(Confirmation::CloseShift { counted: counted.clone(), over_short, causes, open_checks });
         } else {
             self.report(InfoDialog::Count { counted: counted.amount, over_short, causes });
         }
@@ -269,12 +271,13 @@ impl Screen {
 
     fn show_x_report(&mut self, reply: TillReply) {
         if let Some(totals) = reply.totals {
-            self.report(InfoDialog::X { totals, printout: reply.printout });
+            self.report(InfoDialog::X { totals, open_checks: reply.open_checks, printout: reply.printout });
         }
     }
 
     fn show_z_report(&mut self, reply: TillReply) {
-        self.report(InfoDialog::Z { totals: reply.totals, over_short: reply.over_short, printout: reply.printout });
+        let TillReply { totals, open_checks, over_short, printout, .. } = reply;
+        self.report(InfoDialog::Z { totals, open_checks, over_short, printout });
     }
 
     fn finish_with_receipt(&mut self, text: &'static str, reply: &TillReply) {

@@ -3,6 +3,7 @@
 use askama::Template;
 use domain::money::Money;
 use domain::receipt::ReceiptKind;
+use domain::rounding::share;
 use domain::tender::{TenderKind, Wallet};
 use messages::v1::accounts::Identification;
 use messages::v1::view::{TillMode, TillView};
@@ -19,6 +20,7 @@ use crate::screen::{ScreenStage, exact_amount};
 use crate::texts::ScreenTexts;
 
 const SPLITS: [i64; 3] = [2, 3, 4];
+const TIP_PERCENTS: [i64; 3] = [10, 15, 20];
 /// The round sums are multiples of notes that are at least this part of what is due: a small note, and a big one.
 const NOTE_DIVISORS: [i64; 2] = [10, 3];
 const ROUND_SUMS_MAX: usize = 3;
@@ -38,6 +40,7 @@ struct PaymentWork {
     change: String,
     keypad: TouchKeyboard,
     card: TouchButton,
+    tips: Vec<TouchButton>,
     tenders: Vec<TouchButton>,
     splits: Vec<TouchButton>,
 }
@@ -78,21 +81,55 @@ fn cash_buttons(source: &PageSource<'_>) -> Vec<TouchButton> {
 }
 
 /// A keyed amount that is less than what is due makes the tender a part of the payment.
-fn tender_button(source: &PageSource<'_>, tender: TenderKind, note_key: &str) -> TouchButton {
+fn tender_button(source: &PageSource<'_>, tender: TenderKind) -> TouchButton {
     let due = exact_amount(source.view, tender);
     let part = source.screen.entry.amount().filter(|typed| typed.is_positive() && *typed < due);
     let tap = action_tap(CashierAction::Pay(tender), &part.map(|part| part.to_string()).unwrap_or_default());
-    let note = source.texts.tr_with(note_key, [("amount", source.price(part.unwrap_or(due)).into())]);
+    let note = source.texts.tr_with("tap-amount", [("amount", source.price(part.unwrap_or(due)).into())]);
     TouchButton::new(capitalised(&source.texts.tr(&tender_key(tender))), &tap).note(note).class("btn tender")
+}
+
+/// It names all that the card is charged. On a check, a keyed amount above what is due has the tip in it.
+fn card_button(source: &PageSource<'_>) -> TouchButton {
+    let PageSource { screen, view, texts, .. } = source;
+    let due = exact_amount(view, TenderKind::Card);
+    let keyed = screen.entry.amount().filter(|typed| typed.is_positive() && (*typed < due || view.pays_check));
+    let amount = keyed.unwrap_or(due);
+    let charged = if amount > due { amount } else { amount + view.tip.unwrap_or_default() };
+    let tap = action_tap(CashierAction::Pay(TenderKind::Card), &keyed.map(|sum| sum.to_string()).unwrap_or_default());
+    let note_key = if view.counter.has_card_terminal { "tap-card-send" } else { "tap-card-vouch" };
+    let note = texts.tr_with(note_key, [("amount", source.price(charged).into())]);
+    TouchButton::new(capitalised(&texts.tr(&tender_key(TenderKind::Card))), &tap).note(note)
+}
+
+/// None is chosen beforehand, and a tap on the chosen one takes it back. The last takes its amount from the keypad.
+fn tip_buttons(source: &PageSource<'_>) -> Vec<TouchButton> {
+    let PageSource { screen, view, texts, .. } = source;
+    if !view.pays_check && view.tip.is_none() {
+        return Vec::new();
+    }
+    let button = |label: String, tip: Option<Money>| {
+        let is_chosen = tip.is_some() && tip == view.tip;
+        let argument = tip.filter(|_| !is_chosen).map(|tip| tip.to_string()).unwrap_or_default();
+        let note = tip.map(|tip| texts.money(tip)).unwrap_or_default();
+        TouchButton::new(label, &action_tap(CashierAction::Tip, &argument)).note(note).current_if(is_chosen)
+    };
+    let suggested = TIP_PERCENTS.map(|percent| share(view.due, percent, 100));
+    let mut buttons = Vec::from_iter(
+        TIP_PERCENTS.iter().zip(suggested).map(|(percent, tip)| button(format!("{percent}%"), Some(tip))),
+    );
+    let other = screen.entry.amount().or(view.tip.filter(|tip| !suggested.contains(tip)));
+    buttons.push(button(texts.tr("tap-tip-other"), other));
+    buttons
 }
 
 fn other_tenders(source: &PageSource<'_>) -> Vec<TouchButton> {
     let PageSource { screen, view, texts, .. } = source;
     let mut buttons = Vec::new();
     if view.counter.has_qr_terminal {
-        buttons.push(tender_button(source, TenderKind::Qr, "tap-amount").icon("scan"));
+        buttons.push(tender_button(source, TenderKind::Qr).icon("scan"));
     }
-    buttons.push(tender_button(source, TenderKind::Gift, "tap-amount").icon("gift"));
+    buttons.push(tender_button(source, TenderKind::Gift).icon("gift"));
     let Some(account) = &view.account else { return buttons };
     if account.points_max.is_positive() {
         let note = texts.tr_with("tap-points-up-to", [("points", texts.money(account.points_max).into())]);
@@ -105,7 +142,7 @@ fn other_tenders(source: &PageSource<'_>) -> Vec<TouchButton> {
         None => true,
     };
     for tender in [TenderKind::Credit, TenderKind::Prepaid].into_iter().filter(|tender| may_have(tender.wallet())) {
-        buttons.push(tender_button(source, tender, "tap-amount").icon("user"));
+        buttons.push(tender_button(source, tender).icon("user"));
     }
     if screen.entry.amount().is_some_and(|cash| cash > view.due_in_cash) && may_have(Some(Wallet::Points)) {
         let tap = action_tap(CashierAction::ChangeToPoints, screen.entry.as_str());
@@ -124,7 +161,6 @@ pub(super) fn work(source: &PageSource<'_>) -> String {
         let label = texts.tr_with("tap-split-in", [("n", parts.into())]);
         TouchButton::new(label, &ScreenTap::Amount(part.to_string())).note(source.price(part))
     };
-    let card_note = if view.counter.has_card_terminal { "tap-card-send" } else { "tap-card-vouch" };
     let back = source.action("tap-back-to-sale", CashierAction::ToReceipt).icon("left");
     html(&PaymentWork {
         texts: *texts,
@@ -142,7 +178,8 @@ pub(super) fn work(source: &PageSource<'_>) -> String {
         }),
         change: surplus.map(|surplus| source.price(surplus.abs())).unwrap_or_default(),
         keypad: TouchKeyboard::for_number(source),
-        card: tender_button(source, TenderKind::Card, card_note).icon("card").class("btn tender dark"),
+        tips: tip_buttons(source),
+        card: card_button(source).icon("card").class("btn tender dark"),
         tenders: other_tenders(source),
         splits: if gives_back { Vec::new() } else { SPLITS.map(split).into() },
     })

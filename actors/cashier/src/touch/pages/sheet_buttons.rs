@@ -10,7 +10,7 @@ use super::sheet::SheetRow;
 use super::{PageSource, TouchButton, capitalised};
 use crate::actions::CashierAction;
 use crate::model::figures::tender_key;
-use crate::screen::{Confirmation, InfoDialog, ReturnDialog, ScreenPage, ScreenStage};
+use crate::screen::{Confirmation, InfoDialog, ReturnDialog, ScreenPage, ScreenStage, may_park_payment};
 
 /// The terminal has keys for these, and so no rows in its menu.
 const FURTHER_ACTIONS: [(CashierAction, &str); 6] = [
@@ -62,7 +62,9 @@ pub(super) fn of_stage(source: &PageSource<'_>, stage: ScreenStage) -> Vec<Touch
             _ => vec![back(), next()],
         },
         (ScreenStage::Terminal { .. }, _) => {
-            vec![key("tap-ask-again", "r").dark(), key("tap-by-slip", "s"), key("tap-park-sale", "F7")]
+            let mut buttons = vec![key("tap-ask-again", "r").dark(), key("tap-by-slip", "s")];
+            buttons.extend(may_park_payment(view).then(|| key("tap-park-sale", "F7")));
+            buttons
         }
         (ScreenStage::Waiting, _) => {
             let mut buttons = vec![key("tap-try-again", "r").dark(), key("tap-by-printout", "s")];
