@@ -23,7 +23,7 @@ use web::report::{Report, ReportArguments, ReportFuture, ReportScope, ReportSet,
 use web::rights::ViewSales;
 use web::texts::{Language, Localizer, Texts};
 
-pub(crate) use log::ReportLog;
+pub(crate) use log::EntryLog;
 use period::EntryPeriod;
 use sales::OrderGrouping;
 pub(crate) use store_records::StoreRecords;

@@ -32,7 +32,7 @@ use crate::kitchen::OutgoingTickets;
 use crate::menu_keeper::PublishedMenu;
 use crate::order::Order;
 use crate::order_error::OrderError;
-use crate::reports::{ReportLog, StoreRecords};
+use crate::reports::{EntryLog, StoreRecords};
 use crate::size_limit::fitting;
 use crate::store::{OrderStore, RowKind, WriteBatch};
 use crate::view::RestaurantView;
@@ -110,7 +110,7 @@ struct PendingCommit {
     sequence: u64,
     tickets: Vec<KitchenTicket>,
     batch: WriteBatch,
-    log: ReportLog,
+    log: EntryLog,
     /// Changed orders get the id of the last command as their version.
     version: Option<Uuid>,
     /// They go to the trail after the commit.
@@ -154,7 +154,7 @@ impl RestaurantServer {
             sequence: self.sequence,
             tickets: Vec::new(),
             batch: WriteBatch::default(),
-            log: ReportLog::default(),
+            log: EntryLog::default(),
             version: None,
             facts: Vec::new(),
         }

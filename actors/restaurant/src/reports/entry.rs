@@ -17,7 +17,7 @@ pub(super) const TENDER: &str = "tender";
 
 pub(super) const TIME_FORMAT: &str = "%Y-%m-%d %H:%M:%S";
 
-/// These follow `id` in [`OrderEntry::values`].
+/// These follow `id` in [`ReportEntry::values`].
 pub(super) const COLUMNS: &[&str] = &[
     "business_day",
     "hour",
@@ -43,7 +43,7 @@ pub(super) const COLUMNS: &[&str] = &[
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize, FromQueryResult)]
 #[serde(default)]
-pub(super) struct OrderEntry {
+pub(super) struct ReportEntry {
     /// It follows from the command, so an entry that a restored store makes again has the same.
     pub(super) id: String,
     pub(super) business_day: NaiveDate,
@@ -80,7 +80,7 @@ pub(super) struct OrderEntry {
     pub(super) is_redone: bool,
 }
 
-impl OrderEntry {
+impl ReportEntry {
     pub(super) fn values(self) -> Vec<Value> {
         vec![
             self.id.into(),

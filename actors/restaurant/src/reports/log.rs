@@ -8,7 +8,7 @@ use sea_orm::DbBackend;
 use serde_json::json;
 
 use super::StoreRecords;
-use super::entry::{CARD_TIP, CASH_TIP, COLUMNS, DISH, MODIFIER, OrderEntry, SERVICE, TENDER, TIME_FORMAT};
+use super::entry::{CARD_TIP, CASH_TIP, COLUMNS, DISH, MODIFIER, ReportEntry, SERVICE, TENDER, TIME_FORMAT};
 use crate::bill::SERVICE_CODE;
 use crate::command::{CheckPayment, SoldDish};
 use crate::event::{IncidentKind, OrderEvent, OrderFact, OrderIncident};
@@ -16,7 +16,7 @@ use crate::store::WriteBatch;
 
 /// Collects what one transaction leaves for the reports.
 #[derive(Default)]
-pub(crate) struct ReportLog {
+pub(crate) struct EntryLog {
     facts: Vec<LoggedFact>,
     /// The facts come from the trail, after a restore.
     pub(crate) is_redone: bool,
@@ -27,7 +27,7 @@ struct LoggedFact {
     incidents: Vec<OrderIncident>,
 }
 
-impl ReportLog {
+impl EntryLog {
     /// `incidents` are all that applying the fact has raised.
     pub(crate) fn note(&mut self, fact: &OrderFact, incidents: Vec<OrderIncident>) {
         let is_money = |event| matches!(event, &OrderEvent::Paid(_) | &OrderEvent::Tipped { .. });
@@ -42,7 +42,7 @@ impl ReportLog {
             places(&mut insert, DbBackend::Sqlite, 1, COLUMNS.len() + 1);
             for (index, entry) in logged.entries(records).await.into_iter().enumerate() {
                 let id = format!("{}-{index:03}", logged.fact.id.simple());
-                batch.push(db::sql(&insert, OrderEntry { id, is_redone: self.is_redone, ..entry }.values()));
+                batch.push(db::sql(&insert, ReportEntry { id, is_redone: self.is_redone, ..entry }.values()));
             }
         }
     }
@@ -50,19 +50,19 @@ impl ReportLog {
 
 impl LoggedFact {
     /// An entry's place in the list is part of its id. Conflicts come last, since they may differ after a restore.
-    async fn entries(&self, records: &StoreRecords) -> Vec<OrderEntry> {
+    async fn entries(&self, records: &StoreRecords) -> Vec<ReportEntry> {
         let fact = &self.fact;
         let payment = fact.events.iter().find_map(|event| match event {
             OrderEvent::Paid(payment) => Some(payment),
             _ => None,
         });
-        let mut of_fact = OrderEntry {
+        let mut of_fact = ReportEntry {
             hour: fact.at.hour().into(),
             time: fact.at.format(TIME_FORMAT).to_string(),
             at_ms: fact.at.timestamp_millis(),
             till: fact.till.map_or(0, |till| till.0.into()),
             waiter: fact.waiter.clone(),
-            ..OrderEntry::default()
+            ..ReportEntry::default()
         };
 
         let mut entries = Vec::new();
@@ -86,9 +86,9 @@ fn is_conflict(kind: IncidentKind) -> bool {
     matches!(kind, IncidentKind::Oversold | IncidentKind::Overpaid | IncidentKind::Unbilled | IncidentKind::VoidMissed)
 }
 
-fn tip_entry(event: &OrderEvent, of_fact: &OrderEntry) -> Option<OrderEntry> {
+fn tip_entry(event: &OrderEvent, of_fact: &ReportEntry) -> Option<ReportEntry> {
     let OrderEvent::Tipped { waiter, place, amount, is_by_card } = event else { return None };
-    Some(OrderEntry {
+    Some(ReportEntry {
         kind: if *is_by_card { CARD_TIP } else { CASH_TIP }.to_owned(),
         waiter: waiter.clone(),
         table_waiter: waiter.clone(),
@@ -98,9 +98,9 @@ fn tip_entry(event: &OrderEvent, of_fact: &OrderEntry) -> Option<OrderEntry> {
     })
 }
 
-fn incident_entry(incident: &OrderIncident, of_fact: &OrderEntry) -> OrderEntry {
+fn incident_entry(incident: &OrderIncident, of_fact: &ReportEntry) -> ReportEntry {
     let dish = incident.goods.first().filter(|_| !incident.name.is_empty());
-    OrderEntry {
+    ReportEntry {
         is_incident: true,
         kind: word_of(&incident.kind).to_owned(),
         table_waiter: incident.table_waiter.clone(),
@@ -116,9 +116,9 @@ fn incident_entry(incident: &OrderIncident, of_fact: &OrderEntry) -> OrderEntry 
 }
 
 /// The waiter in `of_fact` is who took the money.
-fn payment_entries(payment: &CheckPayment, of_fact: &OrderEntry) -> Vec<OrderEntry> {
+fn payment_entries(payment: &CheckPayment, of_fact: &ReportEntry) -> Vec<ReportEntry> {
     let head = &payment.hold.head;
-    let of_order = OrderEntry {
+    let of_order = ReportEntry {
         hour: head.opened.hour().into(),
         order_id: head.id.to_string(),
         waiter: head.waiter.clone(),
@@ -130,7 +130,7 @@ fn payment_entries(payment: &CheckPayment, of_fact: &OrderEntry) -> Vec<OrderEnt
 
     let mut entries = line_entries(payment, &of_order);
     entries.extend(payment.sold.iter().flat_map(|sold| modifier_entries(sold, &of_order)));
-    entries.extend(payment.tenders.iter().map(|paid| OrderEntry {
+    entries.extend(payment.tenders.iter().map(|paid| ReportEntry {
         kind: TENDER.to_owned(),
         waiter: of_fact.waiter.clone(),
         code: paid.tender.name().to_owned(),
@@ -138,16 +138,16 @@ fn payment_entries(payment: &CheckPayment, of_fact: &OrderEntry) -> Vec<OrderEnt
         ..of_order.clone()
     }));
     if !payment.card_tip.is_zero() {
-        entries.push(OrderEntry { kind: CARD_TIP.to_owned(), amount: payment.card_tip.minor(), ..of_order });
+        entries.push(ReportEntry { kind: CARD_TIP.to_owned(), amount: payment.card_tip.minor(), ..of_order });
     }
     entries
 }
 
 /// Their amounts add up to those of the receipt's lines.
-fn line_entries(payment: &CheckPayment, of_order: &OrderEntry) -> Vec<OrderEntry> {
+fn line_entries(payment: &CheckPayment, of_order: &ReportEntry) -> Vec<ReportEntry> {
     // Earlier tills name no cashier, and put the modifiers into the names of dishes.
     let has_plain_names = !payment.cashier.is_empty();
-    let mut entries: Vec<OrderEntry> = Vec::new();
+    let mut entries: Vec<ReportEntry> = Vec::new();
     for sold in &payment.sold {
         if sold.role == DishRole::Modifier
             && let Some(code) = &sold.dish
@@ -156,7 +156,7 @@ fn line_entries(payment: &CheckPayment, of_order: &OrderEntry) -> Vec<OrderEntry
             dish.amount += sold.amount.minor();
             continue;
         }
-        entries.push(OrderEntry {
+        entries.push(ReportEntry {
             kind: if sold.code.0 == SERVICE_CODE { SERVICE } else { DISH }.to_owned(),
             code: sold.code.0.clone(),
             name: sold.name.clone(),
@@ -169,8 +169,8 @@ fn line_entries(payment: &CheckPayment, of_order: &OrderEntry) -> Vec<OrderEntry
     entries
 }
 
-fn modifier_entries(sold: &SoldDish, of_order: &OrderEntry) -> impl Iterator<Item = OrderEntry> {
-    sold.modifiers.iter().map(|modifier| OrderEntry {
+fn modifier_entries(sold: &SoldDish, of_order: &ReportEntry) -> impl Iterator<Item = ReportEntry> {
+    sold.modifiers.iter().map(|modifier| ReportEntry {
         kind: MODIFIER.to_owned(),
         code: modifier.group.clone(),
         name: modifier.name.clone(),

@@ -22,7 +22,7 @@ use web::page::AppState;
 use web::site::Pages;
 use web::texts::Texts;
 
-use super::entry::{COLUMNS, OrderEntry, TIME_FORMAT};
+use super::entry::{COLUMNS, ReportEntry, TIME_FORMAT};
 use super::wire::{ENTRIES_MAX, EntryCursor, HandInEntries, HandInEntriesRpc};
 use super::{CHAIN_REPORTS, CHAIN_TEXTS};
 use crate::event::{IncidentGoods, IncidentKind};
@@ -120,7 +120,7 @@ impl EntryReceiver {
         Ok(last)
     }
 
-    async fn unknown(&self, store: &StoreId, entries: Vec<OrderEntry>) -> Result<Vec<OrderEntry>, DbErr> {
+    async fn unknown(&self, store: &StoreId, entries: Vec<ReportEntry>) -> Result<Vec<ReportEntry>, DbErr> {
         let mut filter = SqlFilter::default();
         filter.and("store = ?", store.as_str());
         filter.among("id", Some(entries.iter().map(|entry| entry.id.as_str()).collect()));
@@ -140,7 +140,7 @@ impl EntryReceiver {
 
     /// A store that goes back to a backup from before its upgrade makes the last rows of the earlier release again,
     /// under other ids. That release counted tips and incidents on the day of the calendar.
-    async fn has_earlier_form(&self, store: &StoreId, entry: &OrderEntry) -> Result<bool, DbErr> {
+    async fn has_earlier_form(&self, store: &StoreId, entry: &ReportEntry) -> Result<bool, DbErr> {
         let mut filter = SqlFilter::default();
         filter.and("store = ?", store.as_str());
         filter.and("business_day >= ?", entry.business_day);
@@ -158,7 +158,7 @@ impl EntryReceiver {
     }
 }
 
-fn loss_of(entry: &OrderEntry) -> Option<OrderLoss> {
+fn loss_of(entry: &ReportEntry) -> Option<OrderLoss> {
     let kind = LOSSES.into_iter().find(|kind| entry.is_incident && word_of(kind) == entry.kind)?;
     let mut details = vec![entry.place.as_str(), &entry.name, &entry.reason];
     details.retain(|detail| !detail.is_empty());
@@ -178,7 +178,7 @@ fn loss_of(entry: &OrderEntry) -> Option<OrderLoss> {
     })
 }
 
-fn moment_of(entry: &OrderEntry) -> Option<DateTime<FixedOffset>> {
+fn moment_of(entry: &ReportEntry) -> Option<DateTime<FixedOffset>> {
     let local = NaiveDateTime::parse_from_str(&entry.time, TIME_FORMAT).ok()?.and_utc();
     let instant = if entry.at_ms == 0 { local } else { DateTime::from_timestamp_millis(entry.at_ms)? };
     let offset = FixedOffset::east_opt((local.timestamp() - instant.timestamp()).try_into().ok()?)?;

@@ -11,7 +11,7 @@ use runtime::spec::ChildSpec;
 use sea_orm::{DatabaseConnection, DbErr, FromQueryResult};
 use tokio::time::{Instant, sleep};
 
-use super::entry::OrderEntry;
+use super::entry::ReportEntry;
 use super::wire::{ENTRIES_MAX, EntryCursor, HandInEntries, HandInEntriesRpc};
 use crate::size_limit::fitting;
 
@@ -34,7 +34,7 @@ struct StoredEntry {
     #[sea_orm(nested)]
     cursor: EntryCursor,
     #[sea_orm(nested)]
-    entry: OrderEntry,
+    entry: ReportEntry,
 }
 
 struct EntrySender {

@@ -8,7 +8,7 @@ use link::requests::LinkRequest;
 use sea_orm::FromQueryResult;
 use serde::{Deserialize, Serialize};
 
-use super::entry::OrderEntry;
+use super::entry::ReportEntry;
 
 /// One request is one transaction at the head office.
 pub(super) const ENTRIES_MAX: usize = 500;
@@ -35,6 +35,6 @@ pub(super) struct EntryCursor {
 pub(super) struct HandInEntries {
     /// The entries are taken only if this is the head office's cursor, or the very beginning.
     pub(super) after: EntryCursor,
-    pub(super) entries: Vec<OrderEntry>,
+    pub(super) entries: Vec<ReportEntry>,
     pub(super) last: EntryCursor,
 }
