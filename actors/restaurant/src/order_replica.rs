@@ -88,6 +88,8 @@ pub struct OrderReplica {
     seen: BTreeMap<TillId, u64>,
     holds: BTreeMap<ReceiptId, CheckHold>,
     direct_sales: Vec<ExpectDirectSale>,
+    /// The copy has this revision of the server. The task that waits for changes reads it.
+    revision: watch::Sender<Option<u64>>,
     /// The oldest is first.
     payments: Vec<RecentPayment>,
     /// It counts the facts that wait for the server.
@@ -118,6 +120,7 @@ impl OrderReplica {
             payments: store.records(RowKind::Payment, None).await?.into_iter().map(RecentPayment::new).collect(),
             unsent: store.count(RowKind::Fact).await?,
             online: None,
+            revision: watch::Sender::new(None),
             unreported_lines: BTreeSet::new(),
             outgoing: OutgoingTickets::of(store.records(RowKind::Ticket, None).await?),
             routing: Uuid::nil(),

@@ -24,7 +24,7 @@ use crate::order_error::OrderError;
 use crate::reports::REPORTS;
 use crate::tree::RestaurantHandle;
 
-const MENU: [MenuItem; 5] = [
+const MENU: [MenuItem; 6] = [
     MenuItem {
         href: phone::PATH,
         label: "tables-title",

@@ -76,6 +76,8 @@ pub struct PricedModifier {
 pub struct PortionItem {
     pub code: ItemCode,
     pub name: String,
+    /// These were chosen for it, and have no lines of their own.
+    pub modifiers: Vec<String>,
     pub role: DishRole,
     /// It bears this much of the portion's price.
     pub price: Money,
@@ -104,8 +106,25 @@ impl DishTraits {
     }
 }
 
-fn with_modifiers<'a>(name: &str, modifiers: impl Iterator<Item = &'a String>) -> String {
-    let modifiers: Vec<&str> = modifiers.map(String::as_str).collect();
+impl PortionItem {
+    /// Returns its name on a receipt.
+    pub(crate) fn full_name(&self) -> String {
+        with_modifiers(&self.name, &self.modifiers)
+    }
+}
+
+/// Returns `all` less one equal member for each of `others`.
+pub(crate) fn without<T: Clone + PartialEq>(all: &[T], others: &[T]) -> Vec<T> {
+    let mut left = all.to_vec();
+    for other in others {
+        if let Some(index) = left.iter().position(|own| own == other) {
+            left.remove(index);
+        }
+    }
+    left
+}
+
+fn with_modifiers(name: &str, modifiers: &[String]) -> String {
     if modifiers.is_empty() { name.to_owned() } else { format!("{name} ({})", modifiers.join(", ")) }
 }
 
@@ -138,7 +157,7 @@ impl Portion {
 
     /// Returns a text such as "Burger (Cheese, No onion)".
     pub fn full_name(&self) -> String {
-        with_modifiers(&self.name, self.modifiers.iter())
+        with_modifiers(&self.name, &self.modifiers)
     }
 
     /// Returns the name of the dish in the catalogue.
@@ -148,10 +167,13 @@ impl Portion {
 
     /// Returns the dish itself and then its parts. Their prices add up to the portion's.
     pub(crate) fn items(&self) -> Vec<PortionItem> {
-        let in_line = self.chosen.iter().filter(|chosen| chosen.role.is_none()).map(|chosen| &chosen.name);
+        let with_lines = self.chosen.iter().filter(|chosen| chosen.role.is_some()).map(|chosen| &chosen.name);
+        let elsewhere: Vec<String> =
+            with_lines.chain(self.parts.iter().flat_map(|part| &part.modifiers)).cloned().collect();
         let dish = PortionItem {
             code: self.code.clone(),
-            name: if self.parts.is_empty() { self.full_name() } else { with_modifiers(&self.name, in_line) },
+            name: self.name.clone(),
+            modifiers: without(&self.modifiers, &elsewhere),
             role: if self.is_combo { DishRole::Combo } else { DishRole::Dish },
             price: self.price - self.parts.iter().map(|part| part.price).sum(),
             vat: self.vat,
@@ -198,7 +220,8 @@ impl Menu {
         }
 
         let mut draft = PortionDraft { menu: self, option, portion, parts: Vec::new() };
-        draft.add_groups(dish.station.as_ref().map(|_| 0), &dish.groups, &choice.modifiers)?;
+        let owner = ModifierOwner { kitchen_item: dish.station.as_ref().map(|_| 0), part: None };
+        draft.add_groups(owner, &dish.groups, &choice.modifiers)?;
         let mut portion = draft.priced(dish);
         for (mark, text) in [("!!", &choice.allergy), ("!", &choice.note)] {
             for cooked in portion.cooked.iter_mut().filter(|_| !text.is_empty()) {
@@ -240,11 +263,17 @@ struct DraftPart {
     is_cooked_apart: bool,
 }
 
+/// Says what a modifier was chosen for, by indexes into the draft's kitchen items and parts.
+#[derive(Clone, Copy)]
+struct ModifierOwner {
+    kitchen_item: Option<usize>,
+    part: Option<usize>,
+}
+
 impl PortionDraft<'_> {
-    /// `parent` is the index of the kitchen item that these modifiers belong to.
     fn add_groups(
         &mut self,
-        parent: Option<usize>,
+        owner: ModifierOwner,
         groups: &[String],
         chosen: &[ChosenModifier],
     ) -> Result<(), OrderError> {
@@ -260,8 +289,8 @@ impl PortionDraft<'_> {
                     return Err(OrderError::TooManyChosen(group.name.clone(), group.most));
                 }
                 indexes.push(self.portion.chosen.len());
-                let kitchen_item = self.add_modifier(parent, group, modifier);
-                self.add_groups(kitchen_item, &modifier.groups, &choice.nested)?;
+                let nested_owner = self.add_modifier(owner, group, modifier);
+                self.add_groups(nested_owner, &modifier.groups, &choice.nested)?;
             }
             if indexes.len() < group.least as usize {
                 return Err(OrderError::TooFewChosen(group.name.clone(), group.least));
@@ -277,8 +306,9 @@ impl PortionDraft<'_> {
         Ok(())
     }
 
-    /// Returns the index of the kitchen item that has the modifier.
-    fn add_modifier(&mut self, parent: Option<usize>, group: &ModifierGroup, modifier: &Modifier) -> Option<usize> {
+    /// Returns the owner of the modifiers that are nested in this one.
+    fn add_modifier(&mut self, owner: ModifierOwner, group: &ModifierGroup, modifier: &Modifier) -> ModifierOwner {
+        let ModifierOwner { kitchen_item: parent, mut part } = owner;
         let portion = &mut self.portion;
         let name = &modifier.name;
         let on_menu = modifier.item.as_ref().and_then(|code| self.menu.dish(code));
@@ -301,6 +331,7 @@ impl PortionDraft<'_> {
             let item = PortionItem {
                 code: item.code.clone(),
                 name: item.name.clone(),
+                modifiers: Vec::new(),
                 role,
                 price: terms.price,
                 vat: terms.vat,
@@ -310,7 +341,12 @@ impl PortionDraft<'_> {
                 is_prepared: kitchen_item.is_some(),
                 traits: item.traits.clone(),
             };
+            part = Some(self.parts.len());
             self.parts.push(DraftPart { item, chosen: portion.chosen.len(), is_cooked_apart });
+        } else if let Some(part) = part {
+            let item = &mut self.parts[part].item;
+            item.modifiers.push(name.clone());
+            item.price = (item.price + modifier.price).max(Money::ZERO);
         }
         portion.chosen.push(PricedModifier {
             group: group.name.clone(),
@@ -320,7 +356,7 @@ impl PortionDraft<'_> {
         });
         portion.modifiers.push(name.clone());
         portion.uses.extend(modifier.item.clone());
-        kitchen_item
+        ModifierOwner { kitchen_item, part }
     }
 
     /// A modifier bears its surcharge. The rest is shared between the dish and its combo parts by the prices at which

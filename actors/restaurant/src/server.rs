@@ -56,6 +56,8 @@ pub(crate) struct RestaurantPorts {
     pub(crate) trail: TrailWriter,
     pub(crate) records: StoreRecords,
     pub(crate) views: watch::Sender<Arc<RestaurantView>>,
+    /// It counts the changes of the view.
+    pub(crate) revision: watch::Sender<u64>,
 }
 
 struct VersionedRouting {
@@ -246,7 +248,10 @@ impl RestaurantServer {
         let floor = self.floor.clone();
         let menu = self.ports.menu.borrow().menu.clone();
         let kitchen = self.outgoing.kitchen.clone();
-        self.ports.views.send_replace(Arc::new(RestaurantView { floor, menu, kitchen, is_online: true, unsent: 0 }));
+        let view = Arc::new(RestaurantView { floor, menu, kitchen, is_online: true, unsent: 0 });
+        if self.ports.views.send_replace(view.clone()) != view {
+            self.ports.revision.send_modify(|revision| *revision += 1);
+        }
     }
 
     /// An earlier till could never release its claim on an order that it is not shown.
@@ -281,6 +286,7 @@ impl RestaurantServer {
             routing: new_routing.map(|routing| routing.content.clone()),
             counts: self.floor.counts.clone(),
             seen: self.seen.clone(),
+            revision: Some(*self.ports.revision.borrow()),
             kitchen: self.outgoing.kitchen.clone(),
             ..OrderSyncResponse::default()
         }

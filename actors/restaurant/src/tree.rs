@@ -25,7 +25,7 @@ use crate::reports::{StoreRecords, sending};
 use crate::server::{self, FromTill, PrintConnection, RestaurantServer};
 use crate::store::OrderStore;
 use crate::view::RestaurantView;
-use crate::wire::{OrderSyncRequest, OrderSyncResponse, OrdersRpc};
+use crate::wire::{OrderSyncRequest, OrderSyncResponse, OrdersRpc, SYNC_INTERVAL};
 
 const FORGET_INTERVAL: Duration = Duration::from_secs(3_600);
 
@@ -58,6 +58,7 @@ pub fn register(
     let (published, menu) = watch::channel(Arc::default());
     let (view_sender, views) = watch::channel(Arc::default());
 
+    let (revision_sender, revision) = watch::channel(0);
     let changed = context.datasets_changed.clone();
     let settings = context.database.reader.clone();
     let menu_offers = crate::chain::offer::task(menu.clone(), settings.clone(), store_code.as_str(), upstream.clone());
@@ -71,6 +72,7 @@ pub fn register(
         trail: context.trail.clone(),
         records: records.clone(),
         views: view_sender,
+        revision: revision_sender,
     };
 
     let tree = context.tree.group("restaurant", Strategy::OneForOne);
@@ -90,7 +92,7 @@ pub fn register(
         redo_target.ask(server::RedoFact(fact)).await??;
         Ok(RedoOutcome::Done)
     });
-    context.requests.route::<OrdersRpc>(TillSyncHandler { server: server.reference() });
+    context.requests.route::<OrdersRpc>(TillSyncHandler { server: server.reference(), revision });
     RestaurantHandle {
         requests: server.reference(),
         put_setup: keeper.reference(),
@@ -105,6 +107,7 @@ pub fn register(
 /// Takes the tills' reports off the link.
 struct TillSyncHandler {
     server: ActorRef<FromTill>,
+    revision: watch::Receiver<u64>,
 }
 
 impl Responder<OrdersRpc> for TillSyncHandler {
@@ -119,6 +122,11 @@ impl Responder<OrdersRpc> for TillSyncHandler {
             Some(till) if from.role == PeerRole::Till => till,
             _ => return Err(RequestRefusal::other("only a till takes orders")),
         };
+        if let Some(known) = report.wait_after {
+            let mut revision = self.revision.clone();
+            tokio::time::timeout(SYNC_INTERVAL, revision.wait_for(|now| *now != known)).await.ok();
+            return Ok(OrderSyncResponse { revision: Some(*self.revision.borrow()), ..OrderSyncResponse::default() });
+        }
         let response = self.server.ask(FromTill(till, report)).await.map_err(RequestRefusal::other)?;
         response.map_err(|refusal| RequestRefusal::other(refusal.code()))
     }

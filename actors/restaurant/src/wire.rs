@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use domain::ids::TillId;
 use link::requests::LinkRequest;
@@ -17,6 +18,9 @@ use crate::floor::FloorCounts;
 use crate::kitchen::KitchenView;
 use crate::menu::Menu;
 use crate::order::{Order, OrderId};
+
+/// A till reports to its server this often, even if nothing changes.
+pub(crate) const SYNC_INTERVAL: Duration = Duration::from_millis(400);
 
 /// A till gives its server what was ordered, and gets what has changed.
 pub(crate) enum OrdersRpc {}
@@ -47,6 +51,8 @@ pub(crate) struct OrderSyncRequest {
     pub(crate) seen: u64,
     /// It is false from the tills of earlier releases: see [`crate::earlier_tills`].
     pub(crate) has_named_taxes: bool,
+    /// The till only waits until the server is past this revision, for [`SYNC_INTERVAL`] at most.
+    pub(crate) wait_after: Option<u64>,
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -66,6 +72,8 @@ pub(crate) struct OrderSyncResponse {
     /// The last command that each till has stored.
     pub(crate) seen: BTreeMap<TillId, u64>,
     pub(crate) kitchen: KitchenView,
+    /// It rises with each change that a screen shows, and begins again when the server starts. Earlier servers have none.
+    pub(crate) revision: Option<u64>,
 }
 
 /// Returns a version that follows from the content.

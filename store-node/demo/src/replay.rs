@@ -7,6 +7,7 @@ mod head_office;
 mod parts;
 pub mod runner;
 pub mod script;
+mod waiter;
 
 use std::fs::File;
 use std::io::{BufWriter, IsTerminal, Write};
@@ -14,10 +15,12 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use indicatif::{ProgressBar, ProgressStyle};
+use messages::v1::licence::Product;
 use runtime::clock::Clock;
 
 use crate::chain::{Chain, ChainOptions};
 use runner::Runner;
+use script::ScriptAction;
 
 /// Exit status of a malformed script.
 const EXIT_MALFORMED: u8 = 2;
@@ -90,6 +93,9 @@ async fn run_operations(
     let mut options = ChainOptions::new(data, Clock::by_hand(start));
     options.hq = arguments.hq.clone().map(|url| (url, arguments.token.clone()));
     options.has_fiscal_devices = !arguments.no_fiscal_device;
+    if operations.iter().any(|operation| matches!(operation.act, ScriptAction::Waiter(_))) {
+        options.product = Product::Service;
+    }
     let chain = Chain::start(options).await?;
 
     let bar = progress(operations.len());

@@ -73,6 +73,32 @@ async fn to_paper(cafe: &Cafe, printer: &str, dishes: &[&str]) -> Duration {
     pressed.elapsed()
 }
 
+/// Times a change from its key at one till until all others have it.
+async fn measure_other_tills(cafe: &Cafe, table: &mut Table) {
+    let order = cafe.seat(1, "1").await;
+    let mut times = Times::default();
+    for round in 0..300_u64 {
+        sleep(Duration::from_millis(round * 37 % 150)).await;
+        let guests = 3 + (round % 2) as u8;
+        let pressed = Instant::now();
+        cafe.run(1, OrderCommand::Guests { order, guests }).await;
+        for till in 2..=TILLS {
+            let mut views = cafe.desk(till).views.clone();
+            let shown =
+                views.wait_for(|view| view.floor.orders.get(&order).is_some_and(|order| order.head.guests == guests));
+            tokio::time::timeout(crate::PATIENCE, shown).await.expect("the change arrives").expect("the till runs");
+        }
+        times.add(pressed.elapsed());
+    }
+    let slowest = ms(times.per_mille(990));
+    table.row(
+        "a change, at nine other tills",
+        format!("p99 {slowest:.1} ms"),
+        "limit 100 ms".to_owned(),
+        slowest / 100.0,
+    );
+}
+
 /// The store server runs in a process of its own, so that tills and emulators do not count.
 pub(crate) async fn measure_memory(table: &mut Table) {
     let mut cafe = Cafe::open(Plan { clock: Clock::system(), ..Plan::of(0, numbered_dishes(DISHES, 6)) }).await;
@@ -151,6 +177,8 @@ pub(crate) async fn measure(table: &mut Table) {
         "a busy kitchen, 2000".to_owned(),
         hourly / 2_000.0,
     );
+
+    measure_other_tills(&cafe, table).await;
 
     let mut outlets = cafe.outlets();
     outlets[0].backup = Some("s5".to_owned());

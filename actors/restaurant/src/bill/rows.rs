@@ -97,7 +97,7 @@ impl BillRow<'_> {
         };
         NewLine {
             code: item.code.clone(),
-            name: item.name.clone(),
+            name: item.full_name(),
             price: item.price.into(),
             quantity: self.quantity,
             off,
@@ -183,6 +183,7 @@ pub(super) fn service_rows<'a>(check: &'a Check, l10n: &Localizer) -> Vec<BillRo
         let item = PortionItem {
             code: ItemCode(SERVICE_CODE.to_owned()),
             name: l10n.tr_with("bill-service", [("percent", percent(charge.hundredths).into())]),
+            modifiers: Vec::new(),
             role: DishRole::ServiceCharge,
             price: cost.amount,
             vat: charge.vat,

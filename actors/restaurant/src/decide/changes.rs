@@ -10,6 +10,7 @@ use crate::floor::FoundLine;
 use crate::menu::{DiningOption, DishChoice};
 use crate::order::{GuestDetails, LineId, LinePick, OrderId, OrderLine, derived, times};
 use crate::order_error::OrderError;
+use crate::portion::without;
 
 /// A tenth of half a portion can still be paid in fifty parts.
 const SHARES_MAX: u32 = 10;
@@ -167,15 +168,4 @@ impl DecisionDraft<'_> {
         self.push_change(pick, LineChange { portion, ..LineChange::none(line) });
         Ok(())
     }
-}
-
-/// Returns `all` less one equal member for each of `others`.
-pub(super) fn without<T: Clone + PartialEq>(all: &[T], others: &[T]) -> Vec<T> {
-    let mut left = all.to_vec();
-    for other in others {
-        if let Some(index) = left.iter().position(|own| own == other) {
-            left.remove(index);
-        }
-    }
-    left
 }

@@ -3,12 +3,11 @@
 use messages::v1::kitchen::{KitchenTicket, KitchenTicketId, NoticeKind, TicketItem, TicketNotice};
 
 use super::DecisionDraft;
-use super::changes::without;
 use crate::event::{LineChange, LineLabel, OrderEvent};
 use crate::menu::DiningOption;
 use crate::order::{Check, Order, OrderHead, OrderId, OrderLine, derived};
 use crate::order_error::OrderError;
-use crate::portion::KitchenItem;
+use crate::portion::{KitchenItem, without};
 
 impl DecisionDraft<'_> {
     /// Makes an empty ticket. `pending_tickets` counts the tickets of this command that are not applied yet.

@@ -13,6 +13,8 @@ use messages::v1::kitchen::{HandOver, KitchenTicket, KitchenTicketId, Routing, S
 use runtime::actor::{Handle, Scope};
 use runtime::reference::ActorRef;
 use sea_orm::DbErr;
+use tokio::sync::watch;
+use tokio::time::sleep;
 
 use super::{OrderReplica, ServerKnowledge, VersionedMenu};
 use crate::command::{OrderResult, Request};
@@ -20,10 +22,10 @@ use crate::event::OrderFact;
 use crate::floor::{Floor, FloorCounts};
 use crate::size_limit::fitting;
 use crate::store::{ONLY, RowKind, WriteBatch};
-use crate::wire::{OrderSyncRequest, OrderSyncResponse, OrdersRpc, version};
+use crate::wire::{OrderSyncRequest, OrderSyncResponse, OrdersRpc, SYNC_INTERVAL, version};
 
-/// Other waiters' changes and the kitchen's light are at most this old.
-const SYNC_INTERVAL: Duration = Duration::from_millis(400);
+/// A busy restaurant changes all the time, so a till fetches changes no more often than this.
+const SYNC_PAUSE: Duration = Duration::from_millis(40);
 const FACTS_AT_ONCE: i64 = 50;
 /// This limits the requests in a row. A longer backlog waits for the next tick, so that the waiter gets a turn.
 const ROUNDS_MAX: usize = 20;
@@ -74,17 +76,42 @@ async fn probe(server: &ActorRef<Question>) -> bool {
     requests::ask::<Undecoded<OrdersRpc>>(server, &EncodedBody::default(), ASK_TIMEOUT).await.is_ok()
 }
 
+/// Waits until the server has something that the desk lacks, or until the next report is due.
+async fn wait_for_changes(server: &ActorRef<Question>, revision: &watch::Receiver<Option<u64>>) {
+    let changes = async {
+        loop {
+            sleep(SYNC_PAUSE).await;
+            let known = (*revision.borrow())?;
+            let request = OrderSyncRequest { has_more: true, wait_after: Some(known), ..OrderSyncRequest::default() };
+            let newest = requests::ask::<OrdersRpc>(server, &request, ASK_TIMEOUT).await.ok()?.revision;
+            // The answer to the desk's own command may have brought the change already.
+            if newest > *revision.borrow() {
+                return Some(());
+            }
+        }
+    };
+    tokio::select! {
+        Some(()) = changes => {}
+        () = sleep(SYNC_INTERVAL) => {}
+    }
+}
+
 impl OrderReplica {
     pub(super) fn spawn_sync_task(&self, scope: &Scope<OrderReplica>) {
         let me = scope.me::<Tick>();
         let server = self.ports.server.clone();
+        let revision = self.revision.subscribe();
         scope.spawn(async move {
             let mut is_online = false;
             loop {
                 // The task probes, so that a line that swallows requests does not hold up the waiter again and again.
                 let is_reachable = is_online || probe(&server).await;
                 is_online = me.ask(Tick { is_reachable }).await == Ok(true);
-                tokio::time::sleep(SYNC_INTERVAL).await;
+                if is_online {
+                    wait_for_changes(&server, &revision).await;
+                } else {
+                    sleep(SYNC_INTERVAL).await;
+                }
             }
         });
     }
@@ -254,6 +281,7 @@ impl OrderReplica {
         self.floor = floor;
         self.menu = menu;
         self.seen = response.seen;
+        self.revision.send_replace(response.revision);
         self.online = Some(ServerKnowledge { counts: response.counts, kitchen: response.kitchen });
         if let Some(routing) = response.routing {
             self.set_own_routing(routing).await;

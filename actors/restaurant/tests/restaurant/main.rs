@@ -1,6 +1,7 @@
 //! OpenService through real nodes, databases, links and emulated printers.
 
 mod card_tips;
+mod changes;
 mod checks;
 mod cuts;
 mod days;
@@ -15,6 +16,7 @@ mod menu_setup;
 mod office;
 mod orders;
 mod pages;
+mod pricing;
 mod printers;
 mod restores;
 mod screens;

@@ -198,12 +198,18 @@ fn modifiers_combos_and_halves_are_priced_and_each_part_goes_to_its_station() {
         assert_eq!([wish("61", false, combo).await, wish(BORSCHT, true, vec![]).await], [Ok(None), Ok(None)]);
 
         // At a counter the payment sends the order. The cheaper topping is the free one: 850 + 90 + 50.
+        // The parts share that as 740 to 290, their prices with modifiers.
         let receipt = cafe.pay(1, order).await;
         let lines: Vec<_> =
             receipt.lines.iter().map(|it| format!("{} {} {}", it.quantity, it.name, it.amount)).collect();
         assert_eq!(
             lines,
-            ["1 Burger combo (Burger, Bacon, Cheese, Cappuccino, Oat milk) 990.00", "0.5 Borscht 1/2 234.00"]
+            [
+                "1 Burger combo 0.00",
+                "1 Burger (Bacon, Cheese) 711.26",
+                "1 Cappuccino (Oat milk) 278.74",
+                "0.5 Borscht 1/2 234.00"
+            ]
         );
         cafe.printed(3).await;
         assert_eq!(listed(&cafe.all_paper()), "Borscht 1/2 1, Burger 1, Cappuccino 1");

@@ -20,12 +20,16 @@ use serde_json::Value;
 
 use super::head_office::{AccountAct, ItemAct};
 use super::parts::{ReceiptLineAct, ReturnLineAct, ScriptCount, ScriptNode, TenderAct};
+use super::waiter::WaiterAct;
 
 #[derive(Clone, Debug, Deserialize)]
 #[serde(tag = "do", rename_all = "snake_case", deny_unknown_fields)]
 pub enum ScriptAction {
     Item(Box<ItemAct>),
     Account(AccountAct),
+    /// The reader tells these by their names.
+    #[serde(skip)]
+    Waiter(Box<WaiterAct>),
     /// Its `id` is the promotion's number, not a name for the result.
     Promotion(Box<Promotion>),
     Prices(PriceDocument),

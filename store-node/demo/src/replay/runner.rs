@@ -11,10 +11,11 @@ use serde_json::{Map, Value, json};
 
 use super::expect::{expects_refusal, unmet};
 use super::script::{ScriptAction, ScriptNode, ScriptOperation};
+use super::waiter::ScriptRestaurants;
 use crate::chain::Chain;
 
 /// How long one operation may take; a receipt of 2,000 lines on a slow fiscal device takes a minute.
-const OPERATION_DEADLINE: Duration = Duration::from_secs(120);
+pub(super) const OPERATION_DEADLINE: Duration = Duration::from_secs(120);
 /// How long all connected nodes may take to agree.
 pub const SETTLE_DEADLINE: Duration = Duration::from_secs(600);
 /// How often an operation is restarted because its till died before anything was stored.
@@ -22,7 +23,7 @@ const ATTEMPTS_MAX: u32 = 5;
 /// How long a script waits for the store to say who a customer is.
 const CUSTOMER_DEADLINE: Duration = Duration::from_secs(6);
 /// How often it checks.
-const POLL_INTERVAL: Duration = Duration::from_millis(5);
+pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(5);
 /// Most approvals that one operation may need.
 const APPROVALS_MAX: u32 = 4;
 /// The till's code for something that a supervisor must approve.
@@ -85,6 +86,7 @@ pub struct Runner {
     pub(super) pins: BTreeMap<OperatorNumber, String>,
     /// The catalogue has changed since the script last waited for a till to receive it.
     pub(super) catalogue_changed: bool,
+    pub(super) restaurants: ScriptRestaurants,
     realtime: bool,
 }
 
@@ -97,6 +99,7 @@ impl Runner {
             keyboards: BTreeMap::new(),
             pins: BTreeMap::new(),
             catalogue_changed: false,
+            restaurants: ScriptRestaurants::default(),
             realtime,
         }
     }
@@ -176,6 +179,7 @@ impl Runner {
 
     async fn act(&mut self, operation: &ScriptOperation) -> Result<Map<String, Value>, OperationError> {
         if let Some(done) = self.head_office(&operation.act).await {
+            self.restaurants.outdate_menus();
             return done;
         }
         match &operation.act {
@@ -200,6 +204,7 @@ impl Runner {
                 let rows = rows?.map_err(|error| refuse("bad_report", error.to_string()))?;
                 Ok(Map::from_iter([("rows".to_owned(), rows)]))
             }
+            ScriptAction::Waiter(act) => self.waiter_operation(operation, act).await,
             ScriptAction::Keys { text } => self.keys(operation, text).await,
             _ => self.till_operation(operation).await,
         }
@@ -211,6 +216,16 @@ impl Runner {
             ScriptAction::Recall { name: Some(name) } => self.recall(&store, till, name).await?,
             act => self.command(act)?,
         };
+        self.send(operation, command).await
+    }
+
+    /// Gives the operation's till a command, and answers its questions about the clock and about approval.
+    pub(super) async fn send(
+        &mut self,
+        operation: &ScriptOperation,
+        command: TillCommand,
+    ) -> Result<Map<String, Value>, OperationError> {
+        let (store, till) = self.prepare_till(operation).await?;
         let identifies = matches!(command, TillCommand::Customer { .. });
         let reply = match self.ask(&store, till, command).await {
             // A script states its times itself.
@@ -229,7 +244,10 @@ impl Runner {
     }
 
     /// The till of an operation. It is started on first use and, if connected, has the current catalogue.
-    async fn prepare_till(&mut self, operation: &ScriptOperation) -> Result<(StoreId, TillId), OperationError> {
+    pub(super) async fn prepare_till(
+        &mut self,
+        operation: &ScriptOperation,
+    ) -> Result<(StoreId, TillId), OperationError> {
         let store = operation.store.clone().ok_or_else(|| refuse("no_store", "the operation names no store"))?;
         let till = operation.till.unwrap_or(TillId(1));
         let is_new = self.chain.ensure_till(&store, till).await?;

@@ -7,9 +7,11 @@ use std::path::{Path, PathBuf};
 use chrono::{DateTime, Duration, FixedOffset, NaiveDateTime};
 use domain::ids::{OperatorNumber, StoreId, TillId};
 use serde_json::{Map, Value};
+use strum::VariantNames;
 
 pub use super::actions::ScriptAction;
 pub use super::parts::{ReceiptLineAct, ReturnLineAct, ScriptCount, ScriptNode, TenderAct};
+use super::waiter::WaiterAct;
 
 /// Longest line of a script, in bytes: a receipt of 2,000 lines takes about 300 kB.
 const LINE_BYTES_MAX: usize = 4 << 20;
@@ -88,8 +90,13 @@ impl<R: BufRead> ScriptReader<R> {
         let approver = self.field::<OperatorNumber>(&mut fields, "approver")?;
         let approver_pin = self.field::<String>(&mut fields, "approver_pin")?;
         let approver = approver.map(|number| (number, approver_pin));
-        let act = serde_json::from_value::<ScriptAction>(Value::Object(fields))
-            .map_err(|error| self.refuse(error.to_string()))?;
+        let fields = Value::Object(fields);
+        let act = if WaiterAct::VARIANTS.contains(&name.as_str()) {
+            serde_json::from_value(fields).map(ScriptAction::Waiter)
+        } else {
+            serde_json::from_value(fields)
+        };
+        let act = act.map_err(|error| self.refuse(error.to_string()))?;
         if let ScriptAction::Count { counted } | ScriptAction::CloseShift { counted: Some(counted) } = &act {
             counted.counted().map_err(|error| self.refuse(error.to_string()))?;
         }
