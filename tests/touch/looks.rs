@@ -5,7 +5,7 @@ use sandbox::in_system;
 use sandbox::process_shop::{Counter, ProcessShop};
 use sandbox::program::free_port;
 use sandbox::terminal::{BEER, COFFEE, MILK};
-use sandbox::touch::{ScreenSize, TILL_SIZE, Tablet};
+use sandbox::touch::{MISFITS, ScreenSize, TILL_SIZE, Tablet, VIOLATIONS};
 use serde_json::json;
 
 const SIZES: [ScreenSize; 4] = [
@@ -14,20 +14,6 @@ const SIZES: [ScreenSize; 4] = [
     ScreenSize { width: 390, height: 844 },
     TILL_SIZE,
 ];
-
-const VIOLATIONS: &str = "axe.run({ resultTypes: ['violations'], preload: false }).then((result) => result.violations\
-                          .map((rule) => `${rule.id}: ${rule.nodes[0].html.slice(0, 200)}`))";
-
-/// The keys of a keyboard may be narrower than a finger, as on any tablet.
-const MISFITS: &str = "[...document.querySelectorAll('button, a, input')].filter((it) => it.checkVisibility())
-    .filter((it) => {
-        const box = it.getBoundingClientRect();
-        const isSmall = box.height < 47.5 || (box.width < 47.5 && !it.closest('.keyboard'));
-        return isSmall || (it.scrollWidth > it.clientWidth + 2 && !it.matches('.choice, .tile'));
-    })
-    .map((it) => `${it.textContent} does not fit`)
-    .concat(document.documentElement.scrollWidth > innerWidth ? ['the page is too wide'] : [])
-    .concat(document.body.innerText.match(/\\b(tap|touch)-[a-z-]+/g) ?? [])";
 
 struct Inspection {
     tablet: Tablet,

@@ -135,6 +135,7 @@ function beep() {
 
 const parsed = document.createElement("template");
 let followed = "";
+let followedTabs = "";
 
 /** @param {string} html */
 function show(html) {
@@ -152,6 +153,12 @@ function follow() {
   const now = `${list?.querySelectorAll("li").length} ${list?.clientHeight} ${line?.textContent} ${field?.textContent}`;
   if (now !== followed) for (const element of [line, field]) element?.scrollIntoView({ block: "nearest" });
   followed = now;
+
+  // Tabs and the parts of a check slide, and the current ones must not be out of sight.
+  const current = [...root.querySelectorAll(".tabs > [aria-current], .share.now > header")];
+  const tabsNow = current.map((element) => `${element.textContent} ${element.clientWidth}`).join();
+  if (tabsNow !== followedTabs) for (const element of current) element.scrollIntoView({ block: "nearest", inline: "nearest" });
+  followedTabs = tabsNow;
 }
 
 /**

@@ -58,7 +58,7 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
 /// The database, in the folder of the store server and of each till.
 pub const FILE: &str = "restaurant.sqlite";
 
-static TEXTS: LazyLock<Texts> = web::locales!("restaurant.ftl", "menu.ftl");
+static TEXTS: LazyLock<Texts> = web::locales!("restaurant.ftl", "menu.ftl", "phone.ftl");
 
 /// The texts of refusals and pre-bills.
 pub fn localizer(language: Language) -> Localizer {

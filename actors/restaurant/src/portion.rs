@@ -155,6 +155,11 @@ impl Portion {
         }
     }
 
+    /// It is empty if the guest has named none.
+    pub(crate) fn allergy(&self) -> &str {
+        self.choice.as_ref().map_or("", |choice| &choice.allergy)
+    }
+
     /// Returns a text such as "Burger (Cheese, No onion)".
     pub fn full_name(&self) -> String {
         with_modifiers(&self.name, &self.modifiers)

@@ -4,33 +4,42 @@
 //! Pure, like the cashier's: [`WaiterScreen::press`] and [`WaiterScreen::on_result`] take the current view and ask for at most one
 //! [`WaiterEffect`]. It knows only what is selected and half typed.
 
+mod choices;
 mod dialogs;
+mod guest;
 mod model;
 mod order;
 mod picker;
+mod prompts;
+mod results;
 mod session;
+mod touch;
 
 use std::sync::LazyLock;
 
+use chrono::{DateTime, FixedOffset};
+use domain::money::Money;
 use messages::v1::kitchen::{Decision, KitchenTicket, KitchenTicketId, OrderKind, TicketItem};
 use messages::v1::till::TillCommand;
+use serde::{Deserialize, Serialize};
 use tui::entry::InputLine;
 use tui::formats::ScreenFormats;
 use tui::key::{KeyCode, KeyEvent, KeyEventKind};
 use tui::model::{MessageKind, ScreenMessage};
 use web::texts::{Language, Localizer, Texts};
 
-use crate::bill;
-use crate::command::{MoveTarget, OrderCommand, OrderResult};
-use crate::order::{CheckId, LinePick, Order, OrderId};
+use crate::command::OrderCommand;
+use crate::order::{CheckId, GuestDetails, LineId, LinePick, Order, OrderId};
 use crate::order_error::OrderError;
 use crate::view::RestaurantView;
-use dialogs::{WaiterDialog, WaiterPrompt};
+use dialogs::WaiterDialog;
 use picker::DishRequest;
+use prompts::WaiterPrompt;
+use touch::{SplitWay, WaiterTouch};
 
 pub use session::plugin;
 
-static TEXTS: LazyLock<Texts> = web::locales!("waiter.ftl");
+static TEXTS: LazyLock<Texts> = web::locales!("waiter.ftl", "waiter_touch.ftl");
 
 /// The print server lends its words, so that the screen says the same as the kitchen's paper.
 #[derive(Clone, Copy, Debug)]
@@ -47,18 +56,33 @@ pub enum WaiterEffect {
     Decide(KitchenTicketId, Decision),
     /// Open a receipt for the check.
     Pay(CheckId),
+    /// Open a receipt for the check, and charge a card at once.
+    PayByCard(CardCharge),
     Print(TillCommand),
     /// The key is one of the cashier's screen.
     Pass(KeyEvent),
     Bell,
 }
 
-/// Says what follows once an order is open.
+/// The card is charged only if the receipt comes to what the button said.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CardCharge {
+    check: CheckId,
+    due: Money,
+    tip: Money,
+}
+
+/// Says what follows once the command in flight has succeeded.
 #[derive(Clone, Debug, Default)]
-enum AfterOpening {
+enum FollowUp {
     #[default]
     Show,
-    Add(DishRequest),
+    Add(Box<DishRequest>),
+    Describe(GuestDetails),
+    /// These lines had not been sent before the command.
+    ReportSent(Vec<LineId>),
+    /// The checks have been joined, to be split anew.
+    Split(SplitWay),
     MoveThere(Vec<LinePick>),
 }
 
@@ -101,10 +125,17 @@ pub struct WaiterScreen {
     seat: u8,
     course: Option<u8>,
     dialog: Option<WaiterDialog>,
-    after_opening: AfterOpening,
+    follow_up: FollowUp,
     message: Option<ScreenMessage>,
     /// The waiter has asked for the list, so a counter does not go straight to a new order.
     wants_list: bool,
+    /// A cash tip is for the waiter whose check was paid last, until another order is shown.
+    last_paid_waiter: Option<String>,
+    /// It is the store's time when the screen was last drawn.
+    now: DateTime<FixedOffset>,
+    /// A browser has the till, and not the terminal.
+    is_touched: bool,
+    touch: WaiterTouch,
 }
 
 impl WaiterScreen {
@@ -123,9 +154,13 @@ impl WaiterScreen {
             seat: 0,
             course: None,
             dialog: None,
-            after_opening: AfterOpening::Show,
+            follow_up: FollowUp::Show,
             message: None,
             wants_list: false,
+            last_paid_waiter: None,
+            now: DateTime::UNIX_EPOCH.fixed_offset(),
+            is_touched: false,
+            touch: WaiterTouch::default(),
         }
     }
 
@@ -151,6 +186,8 @@ impl WaiterScreen {
         self.dialog = None;
         self.wants_list = false;
         self.entry.clear();
+        self.last_paid_waiter.take_if(|_| mode.order().is_some());
+        self.touch.leave_order();
     }
 
     /// Leaves an order that has been paid or merged, here or elsewhere.
@@ -171,6 +208,7 @@ impl WaiterScreen {
     pub fn paid(&mut self, view: &RestaurantView, check: CheckId) {
         let is_undivided = view.floor.check(check).is_some_and(|(_, paid)| paid.parts.len() <= 1);
         self.paid_check = is_undivided.then_some(check);
+        self.note_paid_part(check);
         let is_last = |order: &Order| order.checks.len() == 1 && order.checks[0].parts.len() <= 1;
         if self.current_order(view).is_some_and(|order| order.checks[0].id == check && is_last(order)) {
             self.show(WaiterMode::List);
@@ -186,9 +224,8 @@ impl WaiterScreen {
         self.refuse(refusal.message(&crate::localizer(self.language)))
     }
 
-    fn show_notice(&mut self, key: &str) {
-        self.message =
-            Some(ScreenMessage { kind: MessageKind::Notice, text: self.localizer().tr(key), way_out: String::new() });
+    fn show_notice(&mut self, text: String) {
+        self.message = Some(ScreenMessage { kind: MessageKind::Notice, text, way_out: String::new() });
     }
 
     /// Returns whether a barcode should be sold on the cashier's screen instead of being typed here.
@@ -197,7 +234,7 @@ impl WaiterScreen {
     }
 
     pub fn is_asking(&self) -> bool {
-        self.dialog.is_some()
+        self.dialog.is_some() || self.touch.draft.is_some()
     }
 
     pub fn press(&mut self, view: &RestaurantView, key: KeyEvent) -> Option<WaiterEffect> {
@@ -216,6 +253,7 @@ impl WaiterScreen {
 
         match (self.dialog.take(), key.code) {
             (Some(dialog), _) => self.key_in_dialog(view, dialog, key.code),
+            (None, code) if self.touch.draft.is_some() => self.key_in_draft(view, code),
             (None, KeyCode::F(1)) => self.open(WaiterDialog::Help),
             (None, KeyCode::F(10)) => self.list_tickets(view),
             (None, KeyCode::Esc) if !self.entry.is_empty() || self.dish.is_some() => {
@@ -262,12 +300,15 @@ impl WaiterScreen {
         None
     }
 
-    /// Goes to the table, or to the order with the number, that was typed.
+    /// Goes to the table, or to the order with the number or the name, that was typed.
     fn go_to(&mut self, view: &RestaurantView, typed: &str) -> Option<WaiterEffect> {
         let table = view.menu.table(typed);
         let is_match = |order: &&Order| match table {
             Some(name) => order.head.table.as_ref() == Some(name),
-            None => order.head.number.to_string() == typed,
+            None => {
+                order.head.number.to_string() == typed
+                    || (!typed.is_empty() && order.head.guest.name.to_lowercase() == typed.to_lowercase())
+            }
         };
         match (sorted_orders(view).into_iter().find(is_match), table) {
             (Some(order), _) => self.show(WaiterMode::Order(order.head.id)),
@@ -282,55 +323,10 @@ impl WaiterScreen {
         kind: OrderKind,
         table: Option<String>,
         guests: u8,
-        after_opening: AfterOpening,
+        follow_up: FollowUp,
     ) -> Option<WaiterEffect> {
-        self.after_opening = after_opening;
+        self.follow_up = follow_up;
         Some(WaiterEffect::Run(OrderCommand::Open { kind, table, guests }))
-    }
-
-    /// Takes the answer to [`WaiterEffect::Run`], with the view that follows it.
-    pub fn on_result(
-        &mut self,
-        view: &RestaurantView,
-        command: &OrderCommand,
-        outcome: OrderResult,
-    ) -> Option<WaiterEffect> {
-        let after_opening = std::mem::take(&mut self.after_opening);
-        let opened = match outcome {
-            Ok(opened) => opened,
-            Err(refusal) => return self.show_error(&refusal),
-        };
-
-        match (command, opened, after_opening) {
-            (_, Some(order), AfterOpening::MoveThere(picks)) => {
-                return Some(WaiterEffect::Run(OrderCommand::Move { picks, to: MoveTarget::Order(order) }));
-            }
-            (_, Some(order), AfterOpening::Add(request)) => {
-                self.mode = WaiterMode::Order(order);
-                return self.add(view, request);
-            }
-            (_, Some(order), AfterOpening::Show) => self.show(WaiterMode::Order(order)),
-            (OrderCommand::Add { .. } | OrderCommand::Repeat { .. }, ..) => self.select_newest(view),
-            (OrderCommand::Send { .. } | OrderCommand::Fire { .. }, ..) => self.show_notice("done-sent"),
-            (OrderCommand::Transfer { table, .. }, ..) => {
-                let at_table = view.menu.table(table).and_then(|table| view.floor.at_table(table).next());
-                self.show(at_table.map_or(WaiterMode::List, |order| WaiterMode::Order(order.head.id)));
-                self.show_notice("done-moved");
-            }
-            (OrderCommand::PreBill { check, .. }, ..) => return self.print_pre_bill(view, *check),
-            (OrderCommand::Close { .. }, ..) => {}
-            _ => self.show_notice("done-done"),
-        }
-        self.follow(view);
-        None
-    }
-
-    fn print_pre_bill(&mut self, view: &RestaurantView, check: CheckId) -> Option<WaiterEffect> {
-        let (order, check) = view.floor.check(check)?;
-        let l10n = crate::localizer(self.language).with_formats(self.figures.formats());
-        let command = TillCommand::PrintSlip(bill::pre_bill(&order.head, check, &l10n));
-        self.show_notice("done-pre-bill");
-        Some(WaiterEffect::Print(command))
     }
 }
 

@@ -136,6 +136,10 @@ pub fn routing(outlets: Vec<Outlet>) -> Routing {
 
 impl Cafe {
     pub async fn open(plan: Plan) -> Cafe {
+        Cafe::open_with(plan, |_| {}).await
+    }
+
+    pub async fn open_with(plan: Plan, adjust: impl FnOnce(&mut ChainOptions)) -> Cafe {
         let folder = tempfile::tempdir().expect("a folder");
         let store = StoreId::new("S1").expect("a code");
         let mut options = ChainOptions::new(folder.path().to_owned(), plan.clock);
@@ -147,6 +151,7 @@ impl Cafe {
             options.databases.extend(address.map(|address| ("hq".to_owned(), address)));
         }
         options.sections.insert(store.to_string(), plan.sections.with(line.clone()));
+        adjust(&mut options);
         let chain = Chain::start(options).await.expect("the chain starts");
         let mut cafe = Cafe { chain, store, line, printers: BTreeMap::new(), folder };
         let dishes = plan.items.len();

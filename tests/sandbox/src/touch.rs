@@ -18,6 +18,21 @@ pub struct ScreenSize {
 
 pub const TILL_SIZE: ScreenSize = ScreenSize { width: 1280, height: 800 };
 
+/// This expression lists what axe finds, once its script is on the page.
+pub const VIOLATIONS: &str = "axe.run({ resultTypes: ['violations'], preload: false }).then((result) => result.violations\
+                          .map((rule) => `${rule.id}: ${rule.nodes[0].html.slice(0, 200)}`))";
+
+/// This one lists what is too small or cut off. The keys of a keyboard may be narrower than a finger, as on any tablet.
+pub const MISFITS: &str = "[...document.querySelectorAll('button, a, input')].filter((it) => it.checkVisibility())
+    .filter((it) => {
+        const box = it.getBoundingClientRect();
+        const isSmall = box.height < 47.5 || (box.width < 47.5 && !it.closest('.keyboard'));
+        return isSmall || (it.scrollWidth > it.clientWidth + 2 && !it.matches('.choice, .tile'));
+    })
+    .map((it) => `${it.textContent} does not fit`)
+    .concat(document.documentElement.scrollWidth > innerWidth ? ['the page is too wide'] : [])
+    .concat(document.body.innerText.match(/\\b(tap|touch)-[a-z-]+/g) ?? [])";
+
 pub struct Tablet {
     pub browser: Browser,
     _folder: TempDir,

@@ -50,6 +50,7 @@ pub(super) struct DishForm {
     dish: String,
     half: String,
     note: String,
+    allergy: String,
     #[serde(deserialize_with = "parsed")]
     count: Option<u32>,
     #[serde(deserialize_with = "parsed")]
@@ -75,7 +76,8 @@ struct GroupPart<'a> {
 
 struct ModifierInput<'a> {
     modifier: &'a Modifier,
-    is_chosen: bool,
+    /// It was ticked this many times.
+    count: usize,
     /// It has the inputs of the modifier's own groups.
     nested_html: String,
 }
@@ -102,8 +104,8 @@ fn render_groups(
         for modifier in &group.modifiers {
             let nested_path = [path, &[&group.name, &modifier.name]].concat();
             let nested_html = render_groups(l10n, menu, &modifier.groups, &nested_path, form_data, inputs_left)?;
-            let is_chosen = form_data.contains(&(field.clone(), modifier.name.clone()));
-            inputs.push(ModifierInput { modifier, is_chosen, nested_html });
+            let count = form_data.iter().filter(|(input, name)| *input == field && *name == modifier.name).count();
+            inputs.push(ModifierInput { modifier, count, nested_html });
         }
         html += &GroupPart { l10n, group, field, inputs }.render()?;
     }
@@ -172,7 +174,7 @@ pub(super) async fn add(page: WaiterPage, FormBody(form): FormBody<Lenient<DishF
             is_half: form.is_half(),
             modifiers,
             note: form.note.clone(),
-            allergy: String::new(),
+            allergy: form.allergy.clone(),
         },
         count: form.count.unwrap_or(0),
         seat: form.seat.and_then(|seat| seat.try_into().ok()).unwrap_or(0),

@@ -6,12 +6,13 @@ use domain::money::Money;
 use tui::model::{self, DialogRow, LightModel, Pane, PaneRow, Prompt, Tone, ViewModel};
 use web::texts::Localizer;
 
-use super::dialogs::{ChoiceList, WaiterDialog, WaiterPrompt};
+use super::dialogs::{ChoiceList, WaiterDialog};
 use super::picker::ModifierPicker;
+use super::prompts::WaiterPrompt;
 use super::{WaiterMode, WaiterScreen, order, sorted_orders};
-use crate::bill;
-use crate::menu::Dish;
-use crate::order::{Check, CheckPart, Order, OrderRow};
+use crate::bill::{self, SummaryRow};
+use crate::menu::{DiningOption, Dish};
+use crate::order::{Check, CheckPart, Order, OrderHead, OrderRow, grouped};
 use crate::portion::Portion;
 use crate::view::{KitchenStatus, RestaurantView};
 
@@ -41,7 +42,7 @@ const ORDER_KEYS: [(&str, &str); 12] = [
 ];
 const HELP: [(&str, &str); 14] = [
     ("2*", "help-portions"),
-    ("!", "help-note"),
+    ("! !!", "help-note"),
     ("→", "help-browse"),
     ("- *", "help-fewer"),
     ("F2 F3", "help-send"),
@@ -52,13 +53,15 @@ const HELP: [(&str, &str); 14] = [
     ("F10", "help-kitchen"),
     ("F9", "help-till"),
     ("Ctrl+R", "help-goods"),
-    ("● ○ ✓", "help-has"),
-    ("+ ~ ‖ !", "help-lacks"),
+    ("● ○ ✓ ·", "help-has"),
+    ("+ ~ ‖ ! ×", "help-lacks"),
 ];
 
 /// A status has a sign as well as a colour, for terminals and eyes that have no colours.
 fn status_sign(status: KitchenStatus) -> &'static str {
     match status {
+        KitchenStatus::NoTicket => "·",
+        KitchenStatus::Discarded => "×",
         KitchenStatus::Ready => "✓",
         KitchenStatus::Has => "●",
         KitchenStatus::Probably => "○",
@@ -66,17 +69,17 @@ fn status_sign(status: KitchenStatus) -> &'static str {
         KitchenStatus::OnItsWay => "~",
         KitchenStatus::New => "+",
         KitchenStatus::Lacks => "!",
-        KitchenStatus::NoTicket => "·",
-        KitchenStatus::Discarded => "×",
     }
 }
 
 fn status_tone(status: KitchenStatus) -> Tone {
     match status {
-        KitchenStatus::Ready | KitchenStatus::Has | KitchenStatus::Probably => Tone::Good,
-        KitchenStatus::NoTicket | KitchenStatus::Held | KitchenStatus::OnItsWay => Tone::Plain,
-        KitchenStatus::New => Tone::Attention,
-        KitchenStatus::Discarded | KitchenStatus::Lacks => Tone::Bad,
+        KitchenStatus::Ready | KitchenStatus::Has => Tone::Good,
+        KitchenStatus::NoTicket | KitchenStatus::Probably | KitchenStatus::Held | KitchenStatus::OnItsWay => {
+            Tone::Plain
+        }
+        KitchenStatus::New | KitchenStatus::Discarded => Tone::Attention,
+        KitchenStatus::Lacks => Tone::Bad,
     }
 }
 
@@ -95,13 +98,48 @@ fn details_row(portion: &Portion) -> Option<PaneRow> {
     (!details.is_empty()).then(|| row(format!("    {details}"), String::new()))
 }
 
+fn allergy_row(portion: &Portion) -> Option<PaneRow> {
+    let allergy = portion.allergy();
+    (!allergy.is_empty()).then(|| PaneRow { tone: Tone::Bad, ..row(format!("    !! {allergy}"), String::new()) })
+}
+
+/// Writes what a modifier adds or takes off, with its sign. It is empty if the modifier is free.
+pub(super) fn surcharge(price: Money, write: impl Fn(Money) -> String) -> String {
+    let sign = if price.is_positive() { "+" } else { "" };
+    if price.is_zero() { String::new() } else { format!("{sign}{}", write(price)) }
+}
+
 impl WaiterScreen {
     fn money(&self, amount: Money) -> String {
         self.figures.money(amount)
     }
 
-    fn bill_localizer(&self) -> Localizer {
-        crate::localizer(self.language)
+    pub(super) fn bill_localizer(&self) -> Localizer {
+        crate::localizer(self.language).with_formats(self.figures.formats())
+    }
+
+    pub(super) fn place(&self, head: &OrderHead) -> String {
+        let place = bill::place(head, &self.bill_localizer());
+        if head.guest.name.is_empty() { place } else { format!("{place} · {}", head.guest.name) }
+    }
+
+    pub(super) fn dining(&self, view: &RestaurantView) -> DiningOption {
+        self.current_order(view).map_or(DiningOption::EatIn, |order| order.head.dining())
+    }
+
+    /// Says how many portions the stop list allows.
+    pub(super) fn left(&self, count: u32) -> String {
+        self.localizer().tr_with(if count == 0 { "sold-out" } else { "portions-left" }, [("count", count.into())])
+    }
+
+    /// Adds up the promotions, discounts, service charge and added tax of the checks.
+    pub(super) fn summary(&self, checks: &[Check]) -> Vec<SummaryRow> {
+        let rows = checks.iter().flat_map(|check| bill::summary(check, &self.bill_localizer()));
+        let sum = |same: Vec<SummaryRow>| SummaryRow {
+            label: same[0].label.clone(),
+            amount: same.iter().map(|row| row.amount).sum(),
+        };
+        grouped(rows, |a, b| a.label == b.label).into_iter().map(sum).collect()
     }
 
     /// Returns a sentence for each thing that is down in the kitchen.
@@ -178,7 +216,7 @@ impl WaiterScreen {
         let head = &order.head;
         let status = view.order_light(order);
         let sign = status.map_or(" ", status_sign);
-        let left = format!("{sign} {}  {}", bill::place(head, &self.bill_localizer()), head.waiter);
+        let left = format!("{sign} {}  {}", self.place(head), head.waiter);
 
         let is_billed = order.checks.iter().any(Check::is_locked);
         let state = if is_billed { self.localizer().tr("state-billed") } else { self.figures.age(now - head.opened) };
@@ -206,7 +244,7 @@ impl WaiterScreen {
         Pane { title: heading(self.localizer().tr("free-tables"), String::new()), rows, foot: Vec::new() }
     }
 
-    fn check_state(&self, check: &Check) -> String {
+    pub(super) fn check_state(&self, check: &Check) -> String {
         let l10n = self.localizer();
         let paid = check.parts.iter().filter(|part| **part == CheckPart::Paid).count();
         match check.claims().next() {
@@ -237,13 +275,13 @@ impl WaiterScreen {
             for lines in check.rows() {
                 rows.push(PaneRow { is_selected: selected == Some(index), ..self.line_row(view, order, &lines) });
                 rows.extend(details_row(&lines.line().portion));
+                rows.extend(allergy_row(&lines.line().portion));
                 index += 1;
             }
         }
 
         let guests = l10n.tr_with("guests", [("count", order.head.guests.into())]);
-        let title =
-            heading(format!("{}  {}", bill::place(&order.head, &self.bill_localizer()), order.head.waiter), guests);
+        let title = heading(format!("{}  {}", self.place(&order.head), order.head.waiter), guests);
         Pane { title, rows, foot: self.sums(order) }
     }
 
@@ -251,7 +289,7 @@ impl WaiterScreen {
         let l10n = self.localizer();
         let line = lines.line();
         let status = view.light(order, line);
-        let left = format!("{} {} {}", status_sign(status), lines.count(), line.portion.name);
+        let left = format!("{} {} {}", status_sign(status), lines.count(), line.name());
 
         let mut right = Vec::new();
         if line.seat > 0 {
@@ -266,8 +304,8 @@ impl WaiterScreen {
 
     fn sums(&self, order: &Order) -> Vec<PaneRow> {
         let l10n = self.localizer();
-        let rows = bill::summary(self.selected_check(order), &self.bill_localizer());
-        let mut sums = Vec::from_iter(rows.into_iter().map(|sum| row(sum.label, self.money(sum.amount))));
+        let mut sums =
+            Vec::from_iter(self.summary(&order.checks).into_iter().map(|sum| row(sum.label, self.money(sum.amount))));
         sums.push(heading(l10n.tr("order-total"), self.money(order.total())));
         sums
     }
@@ -291,11 +329,12 @@ impl WaiterScreen {
     }
 
     fn dish_row(&self, view: &RestaurantView, dish: &Dish) -> PaneRow {
-        // A file without codes gives each item its name as its code.
-        let code = if dish.code.0 == dish.name { String::new() } else { format!("{} ", dish.code) };
+        // A file without codes gives each item its name as its code, or the beginning of a long one and a digest.
+        let is_cut_name = dish.code.0.rsplit_once('~').is_some_and(|(beginning, _)| dish.name.starts_with(beginning));
+        let code = if dish.code.0 == dish.name || is_cut_name { String::new() } else { format!("{} ", dish.code) };
         let age = dish.min_age.map(|years| format!(" {years}+")).unwrap_or_default();
         let name = format!("{code}{}{age}", dish.name);
-        let price = self.money(dish.price);
+        let price = self.money(dish.terms(self.dining(view)).price);
 
         let Some(stock) = view.floor.counts.stop_list.get(&dish.code) else {
             return PaneRow { tone: Tone::Plain, ..row(name, price) };
@@ -304,12 +343,15 @@ impl WaiterScreen {
         PaneRow { tone, ..row(name, format!("[{}] {price}", stock.left)) }
     }
 
-    fn dialog(&self, view: &RestaurantView, dialog: &WaiterDialog) -> model::Dialog {
+    pub(super) fn dialog(&self, view: &RestaurantView, dialog: &WaiterDialog) -> model::Dialog {
         let l10n = self.localizer();
         match dialog {
             WaiterDialog::Help => help_dialog(&l10n),
             WaiterDialog::List(list) => list_dialog(&l10n, list),
             WaiterDialog::Ask(question) => self.prompt_dialog(view, question),
+            WaiterDialog::Guest(form) => {
+                model::Dialog::new(l10n.tr(form.title()), form.rows(&l10n), l10n.tr("foot-ask"), DIALOG_WIDTH)
+            }
             WaiterDialog::Pick(picker) => self.picker_dialog(view, picker),
         }
     }
@@ -319,8 +361,17 @@ impl WaiterScreen {
         let title = match question {
             WaiterPrompt::NewGuests(table) => l10n.tr_with("new-guests", [("table", table.as_str().into())]),
             WaiterPrompt::Left(_, name) => l10n.tr_with("stop-list", [("name", name.as_str().into())]),
+            WaiterPrompt::CashTip { waiter: Some(waiter), .. } => {
+                l10n.tr_with("more-tip-for", [("waiter", waiter.as_str().into())])
+            }
+            WaiterPrompt::Dish(_, request) => {
+                view.menu.name_of(&request.choice.dish).unwrap_or(&request.choice.dish.0).clone()
+            }
+            WaiterPrompt::Share(line) | WaiterPrompt::Portions { line, .. } => {
+                view.floor.line(*line).map_or_else(|| l10n.tr("key-more"), |found| found.line.name())
+            }
             _ => match self.current_order(view) {
-                Some(order) => bill::place(&order.head, &self.bill_localizer()),
+                Some(order) => self.place(&order.head),
                 None => l10n.tr("key-more"),
             },
         };
@@ -338,8 +389,7 @@ impl WaiterScreen {
         let mut rows = vec![DialogRow::Text(format!("{}: {}", group.name, group.rule(&self.bill_localizer())))];
         for (index, modifier) in group.modifiers.iter().enumerate() {
             let ticks = " ✓".repeat(picker.chosen(group).filter(|name| **name == modifier.name).count());
-            let price =
-                if modifier.price.is_zero() { String::new() } else { format!("+{}", self.money(modifier.price)) };
+            let price = surcharge(modifier.price, |price| self.money(price));
             rows.push(choice(index, picker.selected, format!("{}{ticks}", modifier.name), price));
         }
         let foot = if picker.chosen(group).count() < group.least as usize { "foot-choose" } else { "foot-pick" };

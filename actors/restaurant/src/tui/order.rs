@@ -5,30 +5,32 @@ use tui::key::KeyCode;
 
 use super::dialogs::WaiterDialog;
 use super::picker::{DishRequest, ModifierPicker};
-use super::{AfterOpening, WaiterEffect, WaiterMode, WaiterScreen, move_selection};
+use super::{FollowUp, WaiterEffect, WaiterMode, WaiterScreen, move_selection};
 use crate::command::OrderCommand;
 use crate::menu::{Dish, DishChoice};
-use crate::order::{Check, Order, OrderRow};
+use crate::order::{Check, GuestDetails, LineId, Order, OrderRow};
 use crate::order_error::OrderError;
 use crate::setup::COURSE_MAX;
 use crate::view::RestaurantView;
 
-/// A dish is typed as `2*soup!no salt`, or as `0.5*soup` for half a portion.
+/// A dish is typed as `2*soup!no salt!!nuts` with a note and an allergy, or as `0.5*soup` for half a portion.
 pub(super) struct DishInput<'a> {
     /// It is `None` if the text before `*` is not a number.
     count: Option<u32>,
     is_half: bool,
     name: &'a str,
     note: &'a str,
+    allergy: &'a str,
 }
 
 impl DishInput<'_> {
     fn read(text: &str) -> DishInput<'_> {
+        let (text, allergy) = text.split_once("!!").unwrap_or((text, ""));
         let (dish, note) = text.split_once('!').unwrap_or((text, ""));
         let (portions, name) = dish.split_once('*').unwrap_or(("1", dish));
         let is_half = ["0.5", "0,5", ".5", ",5", "1/2"].contains(&portions.trim());
         let count = if is_half { Some(1) } else { portions.trim().parse().ok() };
-        DishInput { count, is_half, name: name.trim(), note: note.trim() }
+        DishInput { count, is_half, name: name.trim(), note: note.trim(), allergy: allergy.trim() }
     }
 }
 
@@ -74,9 +76,18 @@ impl WaiterScreen {
         let Some(order) = self.current_order(view) else { return };
         let target_check =
             [self.selected_check(order)].into_iter().chain(&order.checks).find(|check| !check.is_locked());
-        let newest = target_check.and_then(|check| check.lines.last()).map(|line| line.id);
-        self.row =
-            rows(order).iter().position(|(_, row)| row.pick(u32::MAX).iter().any(|(line, _)| Some(*line) == newest));
+        self.row = None;
+        if let Some(newest) = target_check.and_then(|check| check.lines.last()) {
+            self.select_line(order, newest.id);
+        }
+    }
+
+    /// Selects the row that has the line. Returns `None` if the line has left the order.
+    pub(super) fn select_line<'a>(&mut self, order: &'a Order, line: LineId) -> Option<OrderRow<'a>> {
+        let mut rows = rows(order).into_iter().map(|(_, row)| row).enumerate();
+        let (index, row) = rows.find(|(_, row)| row.pick(u32::MAX).iter().any(|(picked, _)| *picked == line))?;
+        self.row = Some(index);
+        Some(row)
     }
 
     /// Takes the entry if it is a number.
@@ -112,11 +123,12 @@ impl WaiterScreen {
         None
     }
 
-    /// An order without lines is closed when the waiter leaves it.
-    fn leave_order(&mut self, order: Option<&Order>) -> Option<WaiterEffect> {
+    /// An order without lines and without a guest's details is closed when the waiter leaves it.
+    pub(super) fn leave_order(&mut self, order: Option<&Order>) -> Option<WaiterEffect> {
         self.show(WaiterMode::List);
         self.wants_list = true;
-        let empty = order.filter(|order| order.lines().next().is_none())?;
+        let empty =
+            order.filter(|order| order.lines().next().is_none() && order.head.guest == GuestDetails::default())?;
         Some(WaiterEffect::Run(OrderCommand::Close { order: empty.head.id }))
     }
 
@@ -137,7 +149,7 @@ impl WaiterScreen {
         };
     }
 
-    fn edit_dish_input(&mut self, code: KeyCode) -> Option<WaiterEffect> {
+    pub(super) fn edit_dish_input(&mut self, code: KeyCode) -> Option<WaiterEffect> {
         let name_before = DishInput::read(self.entry.as_str()).name.to_owned();
         let effect = self.edit(code);
         // Another list follows, unless only the portions or the note change.
@@ -159,28 +171,16 @@ impl WaiterScreen {
                 OrderCommand::Repeat { line: row.line().id, count: 1 }
             }
             KeyCode::Char('-') | KeyCode::Delete => {
-                let (_, row) = self.selected_row(order)?;
-                let picks = row.pick(self.take_number().unwrap_or(1));
-                if check.is_locked() {
-                    return self.show_error(&OrderError::Locked);
-                }
-                if row.line().sent > 0 {
-                    return self.offer_void(&row, picks);
-                }
-                OrderCommand::Void { picks, reason: String::new(), is_wasted: false }
+                let count = self.take_number().unwrap_or(1);
+                return self.void(order, count);
             }
-            KeyCode::F(2) if order.lines().any(|line| line.sent < line.count && !order.holds(line)) => {
-                OrderCommand::Send { order: id }
+            KeyCode::F(2) => return self.send(order, OrderCommand::Send { order: id }),
+            KeyCode::F(3) => return self.send(order, OrderCommand::Fire { order: id }),
+            KeyCode::F(6) => {
+                let count = self.take_number().unwrap_or(u32::MAX);
+                return self.offer_split(view, order, count);
             }
-            KeyCode::F(2) => {
-                let key = if order.held().is_some() { "only-held" } else { "nothing-to-send" };
-                return self.refuse(self.localizer().tr(key));
-            }
-            KeyCode::F(3) => OrderCommand::Fire { order: id },
-            KeyCode::F(6) => return self.offer_split(view, order),
-            KeyCode::F(7) => {
-                OrderCommand::PreBill { check: check.id, parts: check.parts.len().max(1).try_into().ok()?, print: None }
-            }
+            KeyCode::F(7) => return pre_bill(check),
             _ => return None,
         };
         Some(WaiterEffect::Run(command))
@@ -190,7 +190,7 @@ impl WaiterScreen {
         let index = self.selected_dish()?;
         let dishes = self.dishes(view);
         let typed = self.entry.take();
-        let DishInput { count, is_half, name, note } = DishInput::read(&typed);
+        let DishInput { count, is_half, name, note, allergy } = DishInput::read(&typed);
         // While the menu is browsed, the selection stays for the next dish.
         if !name.is_empty() {
             self.dish = None;
@@ -201,14 +201,28 @@ impl WaiterScreen {
         if let Some(stock) = view.floor.counts.stop_list.get(&dish.code).filter(|stock| stock.left < count) {
             return self.show_error(&OrderError::Stopped(dish.name.clone(), stock.left));
         }
-        let choice = DishChoice {
-            dish: dish.code.clone(),
-            is_half,
-            modifiers: Vec::new(),
-            note: note.to_owned(),
-            allergy: String::new(),
-        };
-        self.continue_picking(view, ModifierPicker::new(DishRequest { choice, count }, dish))
+        let mut request = self.new_request(dish);
+        request.count = count;
+        request.choice = DishChoice { is_half, note: note.to_owned(), allergy: allergy.to_owned(), ..request.choice };
+        self.continue_picking(view, ModifierPicker::new(request, dish))
+    }
+
+    /// Returns one plain portion for the seat and the course that the waiter has set.
+    pub(super) fn new_request(&self, dish: &Dish) -> DishRequest {
+        DishRequest {
+            choice: DishChoice::plain(&dish.code.0),
+            count: 1,
+            seat: self.seat,
+            course: self.course,
+            replaces: None,
+        }
+    }
+
+    /// Notes which lines the command may send, so that its answer can say which of them made no ticket.
+    pub(super) fn send(&mut self, order: &Order, command: OrderCommand) -> Option<WaiterEffect> {
+        let unsent = order.lines().filter(|line| line.sent < line.count);
+        self.follow_up = FollowUp::ReportSent(unsent.map(|line| line.id).collect());
+        Some(WaiterEffect::Run(command))
     }
 
     /// Asks for the next group of modifiers, or adds the dish once all are chosen.
@@ -218,18 +232,41 @@ impl WaiterScreen {
         mut picker: ModifierPicker,
     ) -> Option<WaiterEffect> {
         match picker.finish(&view.menu) {
-            Some(request) => self.add(view, request),
-            None => self.open(WaiterDialog::Pick(picker)),
+            Some(request) => self.submit(view, request),
+            None => self.open(WaiterDialog::Pick(Box::new(picker))),
         }
     }
 
-    pub(super) fn add(&mut self, view: &RestaurantView, request: DishRequest) -> Option<WaiterEffect> {
+    /// Adds the portions, or changes those that they replace.
+    pub(super) fn submit(&mut self, view: &RestaurantView, request: DishRequest) -> Option<WaiterEffect> {
         let Some(order) = self.current_order(view) else {
-            return self.open_order(OrderKind::Counter, None, 1, AfterOpening::Add(request));
+            return self.open_order(OrderKind::Counter, None, 1, FollowUp::Add(Box::new(request)));
         };
-        let DishRequest { choice, count } = request;
-        let check = Some(self.selected_check(order).id);
-        let order = order.head.id;
-        Some(WaiterEffect::Run(OrderCommand::Add { order, check, choice, count, seat: self.seat, course: self.course }))
+        let DishRequest { choice, count, seat, course, replaces } = request;
+        let Some(replaced) = replaces else {
+            let check = Some(self.selected_check(order).id);
+            return Some(WaiterEffect::Run(OrderCommand::Add {
+                order: order.head.id,
+                check,
+                choice,
+                count,
+                seat,
+                course,
+            }));
+        };
+        let Some(row) = self.select_line(order, replaced.line) else { return self.show_error(&OrderError::Changed) };
+        let choice = (choice != replaced.choice).then_some(choice);
+        let portion = &row.line().portion;
+        if choice.is_some() && portion.choice.is_none() && !portion.modifiers.is_empty() {
+            return self.refuse(self.localizer().tr("line-too-old"));
+        }
+        let course = course.unwrap_or(row.line().course);
+        Some(WaiterEffect::Run(OrderCommand::Change { picks: row.pick(count), choice, seat, course }))
     }
+}
+
+/// Printing a pre-bill once more keeps its equal parts.
+pub(super) fn pre_bill(check: &Check) -> Option<WaiterEffect> {
+    let parts = check.parts.len().max(1).try_into().ok()?;
+    Some(WaiterEffect::Run(OrderCommand::PreBill { check: check.id, parts, print: None }))
 }

@@ -3,13 +3,41 @@
 use std::collections::VecDeque;
 
 use crate::menu::{ChosenModifier, Dish, DishChoice, Menu};
+use crate::order::{LineId, OrderLine, OrderRow};
 use crate::setup::ModifierGroup;
 
-/// A choice and its number of portions.
+/// Describes portions that are to be added, or what portions of a check are to become.
 #[derive(Clone, Debug)]
 pub(super) struct DishRequest {
     pub(super) choice: DishChoice,
     pub(super) count: u32,
+    pub(super) seat: u8,
+    /// `None` means the dish's own.
+    pub(super) course: Option<u8>,
+    pub(super) replaces: Option<ReplacedRow>,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct ReplacedRow {
+    pub(super) line: LineId,
+    pub(super) count: u32,
+    pub(super) choice: DishChoice,
+}
+
+impl DishRequest {
+    /// Begins a change of up to `count` portions of the row.
+    pub(super) fn changing(row: &OrderRow<'_>, count: u32) -> DishRequest {
+        let OrderLine { id, portion, seat, course, .. } = row.line();
+        // The lines of earlier releases do not say how they were chosen.
+        let guessed = || DishChoice {
+            is_half: portion.is_half,
+            note: portion.note.clone(),
+            ..DishChoice::plain(&portion.code.0)
+        };
+        let choice = portion.choice.clone().unwrap_or_else(guessed);
+        let replaces = Some(ReplacedRow { line: *id, count: row.count(), choice: choice.clone() });
+        DishRequest { choice, count: count.min(row.count()), seat: *seat, course: Some(*course), replaces }
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -90,7 +118,7 @@ impl ModifierPicker {
                 Some(parent) => parent.nested = chosen,
                 None => {
                     let choice = DishChoice { modifiers: chosen, ..self.request.choice.clone() };
-                    return Some(DishRequest { choice, ..self.request });
+                    return Some(DishRequest { choice, ..self.request.clone() });
                 }
             }
         }

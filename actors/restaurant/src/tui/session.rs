@@ -1,5 +1,7 @@
 //! The waiter's screen within a session: when it is in front, and how its effects reach the desk and the till.
 
+mod touching;
+
 use std::sync::Arc;
 
 use chrono::{DateTime, FixedOffset};
@@ -10,8 +12,9 @@ use tui::input::{CommandFailure, ScreenEffect, ScreenInput};
 use tui::key::{KeyCode, KeyEvent};
 use tui::model::{MessageKind, ScreenMessage, ViewModel};
 use tui::plugin::{PluginEffect, PluginFactory, ScreenHost, ScreenPlugin, is_barcode};
+use tui::touch::TouchPlugin;
 
-use super::{KitchenTexts, WaiterEffect, WaiterScreen};
+use super::{CardCharge, KitchenTexts, WaiterEffect, WaiterScreen};
 use crate::bill;
 use crate::command::{DecideTicket, OrderCommand, OrderResult, Request};
 use crate::order::{CheckId, OrderHead};
@@ -30,6 +33,8 @@ struct WaiterSession {
     unapproved: Option<OrderCommand>,
     /// The check of the open receipt, or of the one whose change is shown.
     paying: Option<CheckInPayment>,
+    /// It follows once the check is on the receipt, and then its tip.
+    charge: Option<CardCharge>,
     /// The cashier's screen was asked for.
     wants_cashier_screen: bool,
 }
@@ -54,6 +59,7 @@ pub fn plugin(desk: TillDesk, is_counter: bool, kitchen_texts: KitchenTexts) -> 
             finished: None,
             unapproved: None,
             paying: None,
+            charge: None,
             wants_cashier_screen: false,
         })
     })
@@ -61,9 +67,15 @@ pub fn plugin(desk: TillDesk, is_counter: bool, kitchen_texts: KitchenTexts) -> 
 
 /// The cashier's screen has nothing to do or to say.
 fn is_till_idle(host: &dyn ScreenHost, till: &TillView) -> bool {
-    let has_receipt =
-        !till.lines.is_empty() || till.exchange.is_some() || till.kind == domain::receipt::ReceiptKind::Return;
-    host.takes_items(till) && !has_receipt && !till.training
+    host.takes_items(till) && !is_selling_goods(till)
+}
+
+/// A receipt is open, or the till is set to returns or to training.
+fn is_selling_goods(till: &TillView) -> bool {
+    !till.lines.is_empty()
+        || till.exchange.is_some()
+        || till.kind == domain::receipt::ReceiptKind::Return
+        || till.training
 }
 
 impl WaiterSession {
@@ -82,14 +94,19 @@ impl WaiterSession {
     }
 
     fn carry_out(&mut self, till: &TillView, effect: WaiterEffect) -> Option<PluginEffect> {
+        let view = self.view();
         match effect {
             WaiterEffect::Pass(key) => Some(PluginEffect::Pass(ScreenInput::Key(key))),
             WaiterEffect::Bell => Some(PluginEffect::Bell),
             WaiterEffect::Print(command) => Some(PluginEffect::Send(command)),
             WaiterEffect::Pay(check) => {
                 self.paying =
-                    self.view().floor.check(check).map(|(order, _)| CheckInPayment { check, head: order.head.clone() });
+                    view.floor.check(check).map(|(order, _)| CheckInPayment { check, head: order.head.clone() });
                 Some(PluginEffect::Send(TillCommand::Scan { data: bill::code(check), quantity: None }))
+            }
+            WaiterEffect::PayByCard(charge) => {
+                self.charge = Some(charge);
+                self.carry_out(till, WaiterEffect::Pay(charge.check))
             }
             WaiterEffect::Decide(ticket, decision) => {
                 match self.desk.desk.reference().tell(DecideTicket(ticket, decision)) {
@@ -98,8 +115,7 @@ impl WaiterSession {
                 }
             }
             WaiterEffect::Run(command) => {
-                match command.needs(&self.view().floor, &self.view().menu, till.operator.as_deref().unwrap_or_default())
-                {
+                match command.needs(&view.floor, &view.menu, till.operator.as_deref().unwrap_or_default()) {
                     Some(right) => {
                         self.unapproved = Some(command);
                         Some(PluginEffect::Send(TillCommand::Permit(right)))
@@ -127,6 +143,7 @@ impl WaiterSession {
     fn on_receipt_closed(&mut self) -> Option<ScreenEffect> {
         let CheckInPayment { check, head } = self.paying.as_ref()?;
         self.waiter.paid(&self.view(), *check);
+        self.waiter.last_paid_waiter = Some(head.waiter.clone());
         if head.table.is_some() {
             return None;
         }
@@ -167,6 +184,7 @@ impl ScreenPlugin for WaiterSession {
             return Some(PluginEffect::Pass(input));
         }
 
+        self.waiter.set_touched(host.is_touched());
         let scanned_check = if let ScreenInput::Scan(data) = &input { bill::read_code(data) } else { None };
         let effect = match input {
             ScreenInput::Key(KeyEvent { code: KeyCode::Char('r' | 'к'), is_control: true, .. }) => {
@@ -211,10 +229,27 @@ impl ScreenPlugin for WaiterSession {
     ) -> Option<ScreenEffect> {
         let is_check = matches!(command, TillCommand::Scan { data, .. } if bill::read_code(data).is_some())
             && host.is_on_receipt(till);
+        let charge = self.charge.take().filter(|charge| charge.due == till.due);
         match answer {
             Ok(_) if is_check => {
                 host.on_answer(till, command, answer);
                 host.open_payment();
+                let tip = charge?.tip;
+                if tip.is_zero() {
+                    return host.pay_by_card(till);
+                }
+                self.charge = charge;
+                Some(ScreenEffect::Send(TillCommand::Tip { amount: tip }))
+            }
+            Ok(_) if charge.is_some() && matches!(command, TillCommand::Tip { .. }) => {
+                host.on_answer(till, command, answer);
+                host.pay_by_card(till)
+            }
+            // The waiter has only gone back to the check, so there is nothing to report.
+            Ok(_) if *command == TillCommand::Cancel && !host.awaits_answer() => {
+                self.paying = None;
+                host.on_answer(till, command, answer);
+                host.clear_notices();
                 None
             }
             Err(CommandFailure::Till(TillError::Refused { code, text, facts }))
@@ -237,10 +272,16 @@ impl ScreenPlugin for WaiterSession {
         }
     }
 
+    fn touch(&mut self) -> Option<&mut dyn TouchPlugin> {
+        Some(self)
+    }
+
     fn present(&mut self, host: &dyn ScreenHost, till: &TillView, now: DateTime<FixedOffset>, model: &mut ViewModel) {
         let is_idle = is_till_idle(host, till);
         let view = self.view();
         self.waiter.figures = self.waiter.figures.at(&till.place);
+        self.waiter.now = now;
+        self.waiter.set_touched(host.is_touched());
         self.waiter.follow(&view);
         self.waiter.add_light(&view, model);
 

@@ -120,6 +120,9 @@ fn a_waiter_serves_two_tables_through_an_empty_roll_and_a_dead_server() {
         till.read().await;
         till.pay(CASH).await;
         till.closed(2).await;
+        till.press(F8).await;
+        till.answer("1 Tip in cash for Anna", "1").await;
+        enter(&mut till, "50", "Done.").await;
 
         cafe.chain.crash_store(&cafe.store).await.expect("it starts again");
         serve(&cafe, &address).await;

@@ -20,3 +20,5 @@ mod pricing;
 mod printers;
 mod restores;
 mod screens;
+mod touch;
+mod waiter_keys;

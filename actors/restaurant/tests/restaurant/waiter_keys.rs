@@ -1,0 +1,78 @@
+//! The lists and questions of the waiter's terminal, against a real desk.
+
+use restaurant::menu::DiningOption;
+use restaurant::order::Order;
+use restaurant::tui::{WaiterEffect, WaiterScreen};
+use sandbox::cafe::{Cafe, Plan};
+use sandbox::in_system;
+use tui::key::{KeyCode, KeyEvent};
+
+struct KeyedWaiter {
+    cafe: Cafe,
+    screen: WaiterScreen,
+}
+
+impl KeyedWaiter {
+    async fn begin() -> KeyedWaiter {
+        let screen = WaiterScreen::new(web::texts::Language::En, false, machine::catering::KITCHEN_TEXTS);
+        KeyedWaiter { cafe: Cafe::open(Plan::cafe(1)).await, screen }
+    }
+
+    /// Each word is the name of a key, or else is typed.
+    async fn keys(&mut self, words: &str) {
+        let typed = |word: &str| Vec::from_iter(word.chars().map(|character| KeyEvent::from(KeyCode::Char(character))));
+        for key in
+            words.split(' ').flat_map(|word| tui::key_names::named(word).map_or_else(|| typed(word), |key| vec![key]))
+        {
+            let mut effect = self.screen.press(&self.cafe.view(1), key);
+            while let Some(WaiterEffect::Run(command)) = effect {
+                let outcome = self.cafe.ask(1, command.clone()).await;
+                assert!(outcome.is_ok(), "{command:?}: {outcome:?}");
+                effect = self.screen.on_result(&self.cafe.view(1), &command, outcome);
+            }
+        }
+    }
+
+    fn only_order(&self) -> Order {
+        let view = self.cafe.view(1);
+        assert_eq!(view.floor.orders.len(), 1);
+        Order::clone(view.floor.orders.values().next().expect("an order"))
+    }
+}
+
+#[test]
+fn keys_change_share_and_comp_a_line() {
+    in_system(async {
+        let mut waiter = KeyedWaiter::begin().await;
+        waiter.keys("5 Enter 3 Enter 22!hot!!nuts Enter Enter F8 2 1 2 Enter F8 2 2 1 Enter F8 2 7 2 2 Enter").await;
+        let burger = waiter.only_order().checks[0].lines[0].clone();
+        assert_eq!([burger.seat, burger.course], [2, 1]);
+        assert_eq!(burger.portion.full_name(), "Burger (Bacon, Bacon)");
+        let choice = burger.portion.choice.expect("a choice");
+        assert_eq!([choice.note, choice.allergy], ["hot", "nuts"]);
+
+        waiter.keys("F8 2 5 1,3 Enter").await;
+        assert_eq!(Vec::from_iter(waiter.only_order().lines().map(|line| line.seat)), [1, 3]);
+        waiter.keys("F8 2 5 F8 PgDn Up Enter 80 Enter").await;
+        assert_eq!(waiter.only_order().total().to_string(), "660.00");
+        waiter.keys("F8 2 6 1").await;
+        assert!(waiter.only_order().total().is_zero());
+        waiter.cafe.close().await;
+    });
+}
+
+#[test]
+fn a_delivery_keeps_its_details_through_a_bad_time_and_is_found_by_name() {
+    in_system(async {
+        let mut waiter = KeyedWaiter::begin().await;
+        waiter.keys("F8 3 Imogen Enter 555 Enter Elm Enter 1975 Enter").await;
+        assert!(waiter.cafe.view(1).floor.orders.is_empty());
+        waiter.keys("BS BS 45 Enter Esc imogen Enter 51 Enter").await;
+        let order = waiter.only_order();
+        assert_eq!(order.head.dining(), DiningOption::Delivery);
+        assert_eq!(order.total().to_string(), "160.00");
+        assert_eq!(order.head.guest.phone, "555");
+        assert_eq!(order.head.guest.due.expect("a time").time().to_string(), "19:45:00");
+        waiter.cafe.close().await;
+    });
+}
