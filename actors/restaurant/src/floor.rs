@@ -332,7 +332,10 @@ impl Floor {
 
         let mut line = self.take(pick, split)?;
         line.is_held |= was_held && from != to.head.id;
-        if line.seat != 0 {
+        if seats == 0 && from != to.head.id {
+            // The dish leaves its guest, whose seat means nothing at the other table.
+            line.seat = 0;
+        } else if line.seat != 0 {
             line.seat = line.seat.saturating_add(seats);
         }
         self.destination(to, line.id.seed()).lines.push(line);

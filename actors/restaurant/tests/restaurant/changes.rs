@@ -49,13 +49,14 @@ fn the_kitchen_is_told_of_takeaways_changes_and_moved_dishes() {
         let topping =
             |name: &str| ChosenModifier { group: "Toppings".to_owned(), name: name.to_owned(), nested: Vec::new() };
         let choice = DishChoice { modifiers: vec![topping("Cheese"), topping("Bacon")], ..DishChoice::plain(BURGER) };
-        cafe.run(1, OrderCommand::Add { order, check: None, choice, count: 2, seat: 0, course: Some(1) }).await;
+        cafe.run(1, OrderCommand::Add { order, check: None, choice, count: 2, seat: 1, course: Some(1) }).await;
         cafe.send(1, order, &[]).await;
         let picks = cafe.order(1, order).checks[0].rows()[0].pick(1);
         let choice = Some(DishChoice { allergy: "Milk".to_owned(), ..DishChoice::plain(BURGER) });
         cafe.run(1, OrderCommand::Change { picks: picks.clone(), choice, seat: 2, course: 1 }).await;
         assert_eq!(cafe.order(1, order).total().to_string(), "1397.00", "680 and 590, with service");
         cafe.run(1, OrderCommand::Move { picks, to: MoveTarget::Order(cafe.seat(1, "6").await) }).await;
+        assert_eq!(cafe.order(1, cafe.seat(1, "6").await).checks[0].lines[0].seat, 0);
         cafe.printed(5).await;
 
         let changed = notice(&cafe, NoticeKind::Changed).await.items;

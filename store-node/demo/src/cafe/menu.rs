@@ -94,7 +94,7 @@ pub fn setup() -> RestaurantSetup {
             group("Combo burger", 1..=1, vec![part("22", 0, "grill", &["Toppings"])]),
             group("Combo drink", 1..=1, vec![part("54", 0, "bar", &[]), part("52", 0, "bar", &["Milk"])]),
         ],
-        rooms: vec![room("Hall", 1..=12), room("Terrace", 21..=26)],
+        rooms: vec![room("Hall", 1..=12).arranged(), room("Terrace", 21..=26).arranged()],
         service: Some(ServiceCharge { hundredths: 1_000, vat: VAT, is_before_discounts: false }),
         ..RestaurantSetup::default()
     }
