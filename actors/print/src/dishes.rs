@@ -41,6 +41,16 @@ pub(crate) struct TrackedDish {
     /// The pass has called them ready at this time.
     pub(crate) called_ms: Option<i64>,
     pub(crate) served_ms: Option<i64>,
+    /// It is set once they are for another seat than the ticket says.
+    #[serde(default)]
+    pub(crate) seat: Option<u8>,
+}
+
+/// Says where portions go that are not cancelled.
+#[derive(Clone, Copy)]
+struct NewPlace<'a> {
+    destination: &'a DishDestination,
+    seat: u8,
 }
 
 impl PrintJob {
@@ -55,6 +65,7 @@ impl PrintJob {
             destination: DishDestination::of(&self.ticket),
             called_ms: None,
             served_ms: None,
+            seat: None,
         };
         ordered.map(dish).collect()
     }
@@ -86,6 +97,12 @@ impl PrintJob {
         destinations
     }
 
+    /// Returns the portions as a ticket would name them now.
+    pub(crate) fn current_item(&self, dish: &TrackedDish) -> TicketItem {
+        let item = &self.ticket.items[dish.item];
+        TicketItem { count: dish.count, seat: dish.seat.unwrap_or(item.seat), ..item.clone() }
+    }
+
     /// Counts the portions of the item with this index that are not cancelled.
     pub(crate) fn portions_left(&self, item: usize) -> i32 {
         match &self.tracked {
@@ -113,12 +130,26 @@ pub(crate) fn amend(earlier: &mut [PrintJob], ticket: &KitchenTicket) {
     }
     let mut whole_orders = vec![ticket.order];
     match &ticket.notice {
-        Some(notice) if notice.kind == NoticeKind::LinesMoved => {
-            for moved in &notice.items {
-                take_portions(earlier, ticket, moved, Some(&destination));
+        Some(notice) => {
+            let mut take = |seat: Option<u8>| {
+                for named in &notice.items {
+                    take_portions(
+                        earlier,
+                        ticket,
+                        named,
+                        seat.map(|seat| NewPlace { destination: &destination, seat }),
+                    );
+                }
+            };
+            match notice.kind {
+                NoticeKind::LinesMoved => take(Some(0)),
+                NoticeKind::Reseated(seat) => take(Some(seat)),
+                NoticeKind::WalkedOut => take(None),
+                NoticeKind::OrderMoved | NoticeKind::Dining | NoticeKind::Changed => {
+                    whole_orders.extend(notice.from_order)
+                }
             }
         }
-        Some(notice) => whole_orders.extend(notice.from_order),
         None if ticket.moved_from.is_some() => {}
         // A cancellation may come from a till that has missed a move.
         None => whole_orders.clear(),
@@ -139,25 +170,32 @@ pub(crate) fn amend(earlier: &mut [PrintJob], ticket: &KitchenTicket) {
     }
 }
 
-/// Takes the portions from the newest tickets that have them, and sends them on `to` other guests or cancels them.
-fn take_portions(earlier: &mut [PrintJob], ticket: &KitchenTicket, named: &TicketItem, to: Option<&DishDestination>) {
+/// Takes the portions from the tickets that ordered them, and sends them on `to` other guests or cancels them.
+fn take_portions(earlier: &mut [PrintJob], ticket: &KitchenTicket, named: &TicketItem, to: Option<NewPlace<'_>>) {
     let order = amended_order(ticket);
+    let has_ordered =
+        |job: &PrintJob| job.copy.is_none() && job.ticket.station == ticket.station && ticket.may_amend(job.ticket.id);
     let mut wanted = named.count.saturating_abs();
     // A line may have changed its seat or course without a ticket, so a second round disregards them.
     for is_strict in [true, false] {
-        let is_named = |item: &TicketItem| {
-            let is_same_serving = item.seat == named.seat && item.course == named.course;
+        let is_named = |item: &TicketItem, seat: Option<u8>| {
+            let is_same_serving = seat.unwrap_or(item.seat) == named.seat && item.course == named.course;
             item.name == named.name && item.details == named.details && (is_same_serving || !is_strict)
         };
-        for job in earlier.iter_mut().rev().filter(|job| job.copy.is_none() && job.ticket.station == ticket.station) {
+        for job in earlier.iter_mut().rev().filter(|job| has_ordered(job)) {
             job.change_dishes(|dishes, items| {
                 let mut moved = Vec::new();
                 for dish in dishes.iter_mut().filter(|dish| dish.destination.order == order) {
-                    let count = if is_named(&items[dish.item]) { wanted.min(dish.count) } else { 0 };
+                    let count = if is_named(&items[dish.item], dish.seat) { wanted.min(dish.count) } else { 0 };
                     dish.count -= count;
                     wanted -= count;
-                    if let Some(destination) = to.filter(|_| count > 0) {
-                        moved.push(TrackedDish { count, destination: destination.clone(), ..dish.clone() });
+                    if let Some(NewPlace { destination, seat }) = to.filter(|_| count > 0) {
+                        moved.push(TrackedDish {
+                            count,
+                            destination: destination.clone(),
+                            seat: Some(seat),
+                            ..dish.clone()
+                        });
                     }
                 }
                 if !moved.is_empty() {

@@ -1,5 +1,7 @@
 //! The texts of a kitchen ticket, and its layout on paper. Pure.
 
+use std::collections::BTreeMap;
+
 use devices::printer::{Align, PrintLine, rows};
 use messages::v1::kitchen::{KitchenTicket, NoticeKind, OrderKind, TicketItem};
 use web::texts::Localizer;
@@ -34,6 +36,9 @@ fn notice_mark(ticket: &KitchenTicket, l10n: &Localizer) -> Option<String> {
         None if ticket.moved_from.is_none() => return None,
         None | Some(NoticeKind::OrderMoved) => "ticket-moved",
         Some(NoticeKind::LinesMoved) => "ticket-lines-moved",
+        Some(NoticeKind::WalkedOut) => "ticket-walked-out",
+        Some(NoticeKind::Reseated(0)) => "ticket-now-shared",
+        Some(NoticeKind::Reseated(seat)) => return Some(l10n.tr_with("ticket-now-seat", [("seat", seat.into())])),
         Some(NoticeKind::Changed) => "ticket-changed",
         Some(NoticeKind::Dining) if ticket.is_delivery => "ticket-now-delivery",
         Some(NoticeKind::Dining) if ticket.kind == OrderKind::Takeaway => "ticket-now-takeaway",
@@ -110,7 +115,18 @@ pub(crate) fn details(item: &TicketItem, l10n: &Localizer) -> Vec<DishDetail> {
 
 /// Lists the details of the item with this index and, if the job's dishes have parted, who gets how many.
 pub(crate) fn current_details(job: &PrintJob, index: usize, l10n: &Localizer) -> Vec<DishDetail> {
-    let mut details = details(&job.ticket.items[index], l10n);
+    let ordered = &job.ticket.items[index];
+    let mut seats = BTreeMap::<u8, i32>::new();
+    for dish in job.dishes().iter().filter(|dish| dish.item == index && dish.count > 0) {
+        *seats.entry(dish.seat.unwrap_or(ordered.seat)).or_default() += dish.count;
+    }
+    let mut details =
+        details(&TicketItem { seat: if seats.is_empty() { ordered.seat } else { 0 }, ..ordered.clone() }, l10n);
+    for (seat, count) in seats.iter().filter(|(seat, _)| **seat > 0) {
+        let name = l10n.tr_with("ticket-seat", [("seat", (*seat).into())]);
+        let text = if seats.len() > 1 { format!("{name}: {count}") } else { name };
+        details.push(DishDetail { text, kind: DetailKind::Plain });
+    }
     if job.destinations().len() > 1 {
         for dish in job.dishes().iter().filter(|dish| dish.item == index && dish.count > 0) {
             let text = format!("{}: {}", place(&dish.destination, l10n), dish.count);

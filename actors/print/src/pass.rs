@@ -73,7 +73,7 @@ pub(crate) fn orders(jobs: &[PrintJob], state: impl Fn(&PrintJob) -> TicketState
             }
             let ready_ms = dish.called_ms.or(bumped_ms(job, jobs));
             let shown = PassDish {
-                item: TicketItem { count: dish.count, ..job.ticket.items[dish.item].clone() },
+                item: job.current_item(&dish),
                 station: job.ticket.station.clone(),
                 state: if ready_ms.is_some() { TicketState::Ready } else { state(job) },
                 ready_ms,

@@ -2,14 +2,12 @@
 
 use domain::money::Money;
 use domain::receipt::{DiscountBy, hundredths_of};
-use domain::rights::{RightRequest, TillRight};
+use domain::rights::{OrderAction, RightRequest, TillRight};
 
 use crate::command::{MoveTarget, OrderCommand};
 use crate::floor::{Floor, FoundLine};
 use crate::menu::Menu;
 use crate::order::{Check, LinePick, Order, times};
-
-const SUPERVISOR: RightRequest = RightRequest::Right(TillRight::Approve);
 
 impl OrderCommand {
     /// Returns the right that the till must grant `waiter` first. The server's page for phones offers no such command.
@@ -30,28 +28,43 @@ impl OrderCommand {
                 Some(discount_right(*hundredths, of_sum))
             }
             OrderCommand::SumOff { check, amount, .. } if amount.is_positive() => {
-                let Some((_, check)) = floor.check(*check) else { return Some(SUPERVISOR) };
+                let Some((_, check)) = floor.check(*check) else { return Some(discount_right(10_000, 0)) };
                 let given = check.lines.iter().map(|line| line.terms.discount_hundredths).max().unwrap_or(0);
                 Some(discount_right(given, share_of_check(check, *amount)))
             }
             OrderCommand::Reopen { .. } => Some(RightRequest::Right(TillRight::CancelReceipt)),
-            OrderCommand::TakeOver { .. } | OrderCommand::Comp { .. } | OrderCommand::WalkOut { .. } => {
-                Some(SUPERVISOR)
+            OrderCommand::Comp { picks, .. } => supervisor(OrderAction::Comp, worth(floor, picks)),
+            OrderCommand::WalkOut { check, .. } => {
+                supervisor(OrderAction::WalkOut, floor.check(*check).map_or(Money::ZERO, |(_, check)| check.due()))
+            }
+            OrderCommand::TakeOver { order } => {
+                supervisor(OrderAction::TakeOver, floor.orders.get(order).map_or(Money::ZERO, |order| order.total()))
             }
             // Else anybody could take a table's tips, or void there as its waiter.
-            OrderCommand::Adopt { order } => is_served_by_other(floor.orders.get(order)?, waiter).then_some(SUPERVISOR),
+            OrderCommand::Adopt { order } => right_to_order(floor.orders.get(order)?, waiter, OrderAction::TakeOver),
             OrderCommand::Transfer { order, table } => {
                 let is_merge = floor.at_table(menu.table(table)?).any(|other| other.head.id != *order);
-                (is_merge && is_served_by_other(floor.orders.get(order)?, waiter)).then_some(SUPERVISOR)
+                right_to_order(floor.orders.get(order)?, waiter, OrderAction::OthersTable).filter(|_| is_merge)
             }
-            OrderCommand::Merge { from, .. } => from
-                .iter()
-                .filter_map(|id| floor.orders.get(id))
-                .any(|order| is_served_by_other(order, waiter))
-                .then_some(SUPERVISOR),
+            OrderCommand::Merge { from, .. } => {
+                from.iter().find_map(|id| right_to_order(floor.orders.get(id)?, waiter, OrderAction::OthersTable))
+            }
             _ => None,
         }
     }
+}
+
+fn supervisor(action: OrderAction, sum: Money) -> Option<RightRequest> {
+    Some(RightRequest::Order { action, sum })
+}
+
+fn right_to_order(order: &Order, waiter: &str, action: OrderAction) -> Option<RightRequest> {
+    supervisor(action, order.total()).filter(|_| is_served_by_other(order, waiter))
+}
+
+fn worth(floor: &Floor, picks: &[LinePick]) -> Money {
+    let lines = picks.iter().filter_map(|(id, count)| Some((floor.line(*id)?.line, *count)));
+    lines.map(|(line, count)| times(line.portion.price, count.min(line.count))).sum()
 }
 
 /// Orders at a counter belong to whoever stands there.
@@ -83,7 +96,7 @@ fn right_to_void(
             && let Some(loss) = loss(found)
         {
             if is_served_by_other(found.order, waiter) {
-                return Some(SUPERVISOR);
+                return supervisor(OrderAction::OthersTable, worth(floor, picks));
             }
             *sum.get_or_insert(found.order.voided) += times(loss, count.min(found.line.count));
         }
@@ -100,5 +113,8 @@ fn right_to_move(floor: &Floor, picks: &[LinePick], to: MoveTarget, waiter: &str
     };
     let mut lines = picks.iter().filter_map(|(id, _)| floor.line(*id));
     let leaving = lines.find(|found| found.line.sent > 0 && Some(found.order.head.id) != target)?;
-    Some(if is_served_by_other(leaving.order, waiter) { SUPERVISOR } else { RightRequest::Right(TillRight::VoidLines) })
+    if is_served_by_other(leaving.order, waiter) {
+        return supervisor(OrderAction::OthersTable, worth(floor, picks));
+    }
+    Some(RightRequest::Right(TillRight::VoidLines))
 }

@@ -9,6 +9,7 @@ use domain::money::Money;
 use domain::receipt::{ReceiptEvent, SupervisorApproval};
 use domain::rights::{GRANT_LIFETIME, Permissions, RightGrant, RightRequest, TillRight};
 use domain::sale_error::SaleError;
+use domain::word::word_of;
 use messages::v1::catalogue::Operator;
 use messages::v1::document::{AuditKind, AuditNoted};
 use messages::v1::settings::Roles;
@@ -217,8 +218,13 @@ impl TillState {
             | RightRequest::ShiftInGrace
             | RightRequest::ExpiredGoods
             | RightRequest::FullRefund => None,
+            RightRequest::Order { sum, .. } => Some(sum),
         };
-        let note = self.audit(AuditKind::Approved, grant.asked.right().name().to_owned(), grant.reason.clone());
+        let subject = match grant.asked {
+            RightRequest::Order { action, .. } => word_of(&action),
+            asked => asked.right().name(),
+        };
+        let note = self.audit(AuditKind::Approved, subject.to_owned(), grant.reason.clone());
         let operator = grant.requester;
         let approver = Some(grant.approver);
         TillChanges::of(records).noting(note.map(|note| AuditNoted { operator, approver, amount, ..note }))

@@ -135,3 +135,7 @@ word-order-void = Void on an order
 word-order-waste = Void with waste
 word-order-comp = On the house
 word-order-walk-out = Walk-out
+word-comp = Free dishes
+word-walk-out = Walk-out
+word-others-table = Another waiter’s table
+word-take-over = Taking an order over

@@ -135,3 +135,7 @@ word-order-void = Удаление из заказа
 word-order-waste = Удаление со списанием
 word-order-comp = За счёт заведения
 word-order-walk-out = Уход без оплаты
+word-comp = За счёт заведения
+word-walk-out = Уход без оплаты
+word-others-table = Чужой стол
+word-take-over = Передача заказа

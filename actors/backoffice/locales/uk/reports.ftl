@@ -135,3 +135,7 @@ word-order-void = Вилучення із замовлення
 word-order-waste = Вилучення зі списанням
 word-order-comp = За рахунок закладу
 word-order-walk-out = Пішли без оплати
+word-comp = За рахунок закладу
+word-walk-out = Пішли без оплати
+word-others-table = Чужий стіл
+word-take-over = Передача замовлення

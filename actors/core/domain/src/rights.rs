@@ -157,6 +157,7 @@ impl Permissions {
             RightRequest::Right(_)
             | RightRequest::Given { .. }
             | RightRequest::ShiftInGrace
+            | RightRequest::Order { .. }
             | RightRequest::ExpiredGoods
             | RightRequest::FullRefund => has_right,
             RightRequest::SettleBySlip => has_right || self.rights.contains(&TillRight::Approve),
@@ -178,6 +179,7 @@ impl Permissions {
             | RightRequest::Given { .. }
             | RightRequest::SettleBySlip
             | RightRequest::ShiftInGrace
+            | RightRequest::Order { .. }
             | RightRequest::ExpiredGoods
             | RightRequest::FullRefund => {
                 return None;
@@ -218,6 +220,21 @@ pub enum RightRequest {
     /// Sell goods after the date in their code. Every supervisor may, so that the roles need no right which an older
     /// till could not read.
     ExpiredGoods,
+    /// Every supervisor may allow this in a restaurant. `sum` is what the dishes in question cost.
+    Order {
+        action: OrderAction,
+        sum: Money,
+    },
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum OrderAction {
+    Comp,
+    WalkOut,
+    /// Void or move dishes at another waiter's table.
+    OthersTable,
+    TakeOver,
 }
 
 impl RightRequest {
@@ -229,7 +246,10 @@ impl RightRequest {
             RightRequest::ReturnsWithoutReceipt { .. } => TillRight::ReturnWithoutReceipt,
             RightRequest::Given { .. } => TillRight::GiveOverLimit,
             RightRequest::SettleBySlip => TillRight::ResolveConflict,
-            RightRequest::ShiftInGrace | RightRequest::FullRefund | RightRequest::ExpiredGoods => TillRight::Approve,
+            RightRequest::ShiftInGrace
+            | RightRequest::FullRefund
+            | RightRequest::Order { .. }
+            | RightRequest::ExpiredGoods => TillRight::Approve,
         }
     }
 }

@@ -238,6 +238,7 @@ fn test_ticket(page: &PrintersPage, routing: &Routing, outlet: &str, sample: &st
         station: outlet.to_owned(),
         items: vec![TicketItem { name: l10n.tr("test-print"), count: 1, details, seat: 0, course: 1 }],
         moved_from: None,
+        amends: Default::default(),
         notice: None,
         guest: String::new(),
         is_delivery: false,

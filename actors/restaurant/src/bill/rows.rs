@@ -198,23 +198,33 @@ pub(super) fn service_rows<'a>(check: &'a Check, l10n: &Localizer) -> Vec<BillRo
     rows
 }
 
+/// Divides sums into `count` equal parts, which take the odd pennies in turn.
+struct PennyTurns {
+    count: usize,
+    handed_out: usize,
+}
+
+impl PennyTurns {
+    fn divide(&mut self, sum: Money) -> Vec<Money> {
+        let mut shares = equal_shares(sum, self.count);
+        shares.rotate_right(self.handed_out % self.count);
+        self.handed_out += sum.minor().unsigned_abs() as usize % self.count;
+        shares
+    }
+}
+
 /// The rows of each of the check's equal parts, the service charge last. Odd pennies go to the parts that have had the
 /// fewest, so the totals are those of [`super::part_totals`]. `by_time` keeps portions apart that were ordered at
 /// different times.
 pub fn parts<'a>(check: &'a Check, l10n: &Localizer, by_time: bool) -> Vec<Vec<BillRow<'a>>> {
     let count = check.parts.len().max(1);
-    let mut odd_pennies = 0;
-    let mut in_turn = |sum: Money| {
-        let mut shares = equal_shares(sum, count);
-        shares.rotate_right(odd_pennies % count);
-        odd_pennies += sum.minor().unsigned_abs() as usize % count;
-        shares
-    };
+    let mut owed = PennyTurns { count, handed_out: 0 };
+    let mut contained_tax = PennyTurns { count, handed_out: 0 };
 
     let dishes = grouped(check.billed_lines(), |a, b| a.is_billed_like(b) && (!by_time || a.ordered == b.ordered));
     let mut parts = vec![Vec::new(); count];
     for row in dishes.iter().flat_map(|lines| dish_rows(lines)).chain(service_rows(check, l10n)) {
-        let amounts = in_turn(row.cost.amount);
+        let amounts = owed.divide(row.cost.amount);
         let mut costs: Vec<ItemCost> = amounts.iter().copied().map(ItemCost::of).collect();
         for (cost, discount) in costs.iter_mut().zip(equal_shares(row.cost.discount, count)) {
             cost.discount = discount;
@@ -226,7 +236,13 @@ pub fn parts<'a>(check: &'a Check, l10n: &Localizer, by_time: bool) -> Vec<Vec<B
         }
         let is_tax_added = row.source.cost().prices == Some(PriceVat::Added);
         for tax in &row.cost.taxes {
-            let shares = if is_tax_added { in_turn(tax.amount) } else { spread(tax.amount, &amounts) };
+            let shares = if is_tax_added {
+                owed.divide(tax.amount)
+            } else if amounts.iter().all(|amount| amount.is_positive()) {
+                contained_tax.divide(tax.amount)
+            } else {
+                spread(tax.amount, &amounts)
+            };
             for (cost, amount) in costs.iter_mut().zip(shares) {
                 cost.taxes.push(LineTax { amount, ..tax.clone() });
             }

@@ -8,7 +8,7 @@ use super::{DecisionDraft, GUESTS_MAX, require_number, require_open, require_rea
 use crate::event::{IncidentKind, LineChange, OrderEvent, OrderIncident};
 use crate::floor::FoundLine;
 use crate::menu::{DiningOption, DishChoice};
-use crate::order::{GuestDetails, LineId, LinePick, OrderId, OrderLine, derived, times};
+use crate::order::{GuestDetails, LineId, LinePick, OrderHead, OrderId, OrderLine, derived, times};
 use crate::order_error::OrderError;
 use crate::portion::without;
 
@@ -53,6 +53,11 @@ impl DecisionDraft<'_> {
 
             if old.sent > 0 {
                 change.tickets = self.announce_change(head.id, &old, &change)?;
+                if seat != old.seat && old.share.is_none() {
+                    let mut unchanged = old.clone();
+                    unchanged.portion.cooked.retain(|cooked| change.portion.cooked.contains(cooked));
+                    self.announce(head.id, NoticeKind::Reseated(seat), &head, &[unchanged])?;
+                }
                 change.voided = times(old.portion.price - change.portion.price, count).max(Money::ZERO);
             }
             if change.voided.is_positive() {
@@ -108,13 +113,17 @@ impl DecisionDraft<'_> {
         Ok(())
     }
 
-    /// A service charge that depends on the size of the party follows, except where a waiter has changed it.
     pub(super) fn set_guests(&mut self, id: OrderId, guests: u8) -> Result<(), OrderError> {
-        let before = self.context.menu.service_for(&self.order(id)?.head);
+        let before = self.order(id)?.head.clone();
         require_number(guests.into(), GUESTS_MAX)?;
         self.push(OrderEvent::Guests { order: id, guests });
+        self.follow_service(&before)
+    }
 
-        let order = self.order(id)?.clone();
+    /// The service charge follows the party's size and table, except where a waiter has changed it.
+    pub(super) fn follow_service(&mut self, before: &OrderHead) -> Result<(), OrderError> {
+        let order = self.order(before.id)?.clone();
+        let before = self.context.menu.service_for(before);
         let service = self.context.menu.service_for(&order.head);
         for check in
             order.checks.iter().filter(|check| service != before && check.terms.service == before && !check.is_locked())

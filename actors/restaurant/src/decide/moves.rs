@@ -73,6 +73,7 @@ impl DecisionDraft<'_> {
         if head.id == from.id && head.table == from.table {
             return Ok(());
         }
+        let head = head.clone();
         let reason = format!("{} → {}", from.place(), head.place());
         let sent: Vec<&OrderLine> = lines.iter().filter(|line| line.sent > 0).collect();
         if kind == NoticeKind::LinesMoved {
@@ -93,7 +94,8 @@ impl DecisionDraft<'_> {
                 ..OrderIncident::at(IncidentKind::Moved, from)
             }));
         }
-        self.announce(to, kind, from, lines)
+        self.announce(to, kind, from, lines)?;
+        if head.dining() == from.dining() { Ok(()) } else { self.announce(to, NoticeKind::Dining, &head, lines) }
     }
 
     /// Lines for the whole table stay on the check. If there are none, those of the first seat stay.
@@ -127,6 +129,7 @@ impl DecisionDraft<'_> {
         self.require_own(&order)?;
         self.push(OrderEvent::Seated { order: id, kind: OrderKind::Table, table: Some(table) });
         order.lines().try_for_each(|line| self.follow_dining(line.id, order.head.dining()))?;
+        self.follow_service(&order.head)?;
         self.report_move(id, NoticeKind::OrderMoved, &order.head, &order.lines().cloned().collect::<Vec<_>>())
     }
 
@@ -149,6 +152,7 @@ impl DecisionDraft<'_> {
             guests: seats.saturating_add(source.head.guests).min(GUESTS_MAX as u8),
         });
         self.push(OrderEvent::Closed(from));
+        self.follow_service(&to.head)?;
         self.report_move(into, NoticeKind::OrderMoved, &source.head, &source.lines().cloned().collect::<Vec<_>>())
     }
 }

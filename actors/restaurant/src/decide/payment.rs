@@ -6,7 +6,7 @@
 use domain::dish::DishRole;
 use domain::ids::{ReceiptId, TillId};
 use domain::money::Money;
-use messages::v1::kitchen::{BILL_STATION, KitchenTicket};
+use messages::v1::kitchen::{BILL_STATION, KitchenTicket, NoticeKind};
 use web::texts::Language;
 
 use super::{DecisionDraft, require_number, require_open, require_reason, require_text, require_unpaid};
@@ -91,12 +91,16 @@ impl DecisionDraft<'_> {
             parts.filter(|(index, _)| check.parts.get(*index) != Some(&CheckPart::Paid)).flat_map(|(_, rows)| rows);
         let goods = unpaid.filter(|row| row.item.role != DishRole::ServiceCharge).map(IncidentGoods::of).collect();
         let incident = OrderIncident {
-            amount: check.due(),
+            amount: made.due(),
             reason: reason.to_owned(),
             goods,
             ..OrderIncident::at(IncidentKind::WalkOut, &order.head)
         };
-        self.push(OrderEvent::WrittenOff { order: order.head.id, check: id, lines });
+        let head = order.head.clone();
+        // Whoever has paid a part, or has another share, still waits for the food.
+        made.lines.retain(|line| line.share.is_none() && !check.has_money());
+        self.announce(head.id, NoticeKind::WalkedOut, &head, &made.lines)?;
+        self.push(OrderEvent::WrittenOff { order: head.id, check: id, lines });
         self.push(OrderEvent::Noted(incident));
         Ok(())
     }

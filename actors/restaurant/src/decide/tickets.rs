@@ -23,6 +23,7 @@ impl DecisionDraft<'_> {
             station: station.to_owned(),
             items: Vec::new(),
             moved_from: None,
+            amends: Default::default(),
             notice: None,
             guest: order.head.guest.name.clone(),
             is_delivery: order.head.dining() == DiningOption::Delivery,
@@ -71,6 +72,7 @@ impl DecisionDraft<'_> {
             for cooked in &line.portion.cooked {
                 let ticket = self.ticket_for_station(&mut tickets, order, &cooked.station, "items");
                 add_item(&mut ticket.items, ticket_item(cooked, line, by));
+                ticket.amends.extend(&line.tickets);
                 ids.push(ticket.id);
             }
             line_events.push(OrderEvent::Told {
@@ -115,19 +117,21 @@ impl DecisionDraft<'_> {
     ) -> Result<(), OrderError> {
         let order = self.order(id)?;
         let from = before.place();
-        // A till of an earlier release arrives at the same id for this ticket.
-        let purpose = format!("moved from {from}");
+        let is_move = matches!(kind, NoticeKind::LinesMoved | NoticeKind::OrderMoved);
+        // A till of an earlier release arrives at the same id for the ticket of a move.
+        let purpose = if is_move { format!("moved from {from}") } else { format!("notice {}", self.fact.events.len()) };
         let mut tickets = Vec::new();
         for line in lines.iter().filter(|line| line.sent > 0 && line.share.is_none_or(|share| share.index == 0)) {
             for cooked in &line.portion.cooked {
                 let ticket = self.ticket_for_station(&mut tickets, order, &cooked.station, &purpose);
                 add_item(&mut ticket.items, ticket_item(cooked, line, line.count as i32));
+                ticket.amends.extend(&line.tickets);
             }
         }
         let from_order = (before.id != id).then_some(before.id.0);
-        for mut ticket in tickets.into_iter().filter(|ticket| kind == NoticeKind::Dining || ticket.place != from) {
+        for mut ticket in tickets.into_iter().filter(|ticket| !is_move || ticket.place != from) {
             ticket.notice = Some(TicketNotice { kind, items: std::mem::take(&mut ticket.items), from_order });
-            ticket.moved_from = (kind != NoticeKind::Dining).then(|| from.clone());
+            ticket.moved_from = is_move.then(|| from.clone());
             self.push(OrderEvent::Ticketed(Box::new(ticket)));
         }
         Ok(())
@@ -147,6 +151,7 @@ impl DecisionDraft<'_> {
         for cooked in without(&old.portion.cooked, &change.portion.cooked) {
             let ticket = self.ticket_for_station(&mut tickets, order, &cooked.station, &purpose);
             add_item(&mut ticket.items, ticket_item(&cooked, old, -count));
+            ticket.amends.extend(&old.tickets);
         }
         for cooked in without(&change.portion.cooked, &old.portion.cooked) {
             let ticket = self.ticket_for_station(&mut tickets, order, &cooked.station, &purpose);

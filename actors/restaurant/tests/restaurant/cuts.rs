@@ -120,6 +120,7 @@ async fn one_ticket(cafe: &Cafe, cable: &Cable, station: usize, offset: usize) -
         station: format!("s{station}"),
         items: vec![item; ITEMS],
         moved_from: None,
+        amends: Default::default(),
         notice: None,
         guest: String::new(),
         is_delivery: false,

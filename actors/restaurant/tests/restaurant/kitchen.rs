@@ -190,3 +190,32 @@ fn a_station_without_a_route_is_named_at_once_and_a_chinese_dish_is_drawn() {
         cafe.close().await;
     });
 }
+
+#[test]
+fn a_remade_dish_outlasts_the_void_of_the_first_and_follows_its_seat_until_its_guest_leaves() {
+    in_system(async {
+        let cafe = Cafe::open(Plan::cafe(1)).await;
+        let cook = set_routes(&cafe, &[["", "", "line"]]).await;
+        let order = cafe.seat(1, "9").await;
+        let first_line = || cafe.order(1, order).checks[0].rows()[0].pick(1);
+        cafe.send(1, order, &[BORSCHT]).await;
+        press(&cook, SCREEN, &shows(&cook, SCREEN, "Borscht <b>1</b>").await, "bump").await;
+        cafe.send(1, order, &[BORSCHT]).await;
+        cafe.run(1, OrderCommand::Void { picks: first_line(), reason: "Sent back".to_owned(), is_wasted: true }).await;
+        assert_has(&shows(&cook, SCREEN, "CANCEL 1 Borscht").await, &["Borscht <b>1</b>"]);
+
+        cafe.run(1, OrderCommand::Change { picks: first_line(), choice: None, seat: 2, course: 1 }).await;
+        assert_has(&shows(&cook, SCREEN, "NOW FOR SEAT 2").await, &["seat 2", "Borscht <b>1</b>"]);
+        assert_has(&poll(&cook, PASS).await, &["seat 2"]);
+
+        cafe.run(1, add(order, SALAD, 1)).await;
+        cafe.run(1, OrderCommand::WalkOut { check: cafe.order(1, order).checks[0].id, reason: "Gone".to_owned() })
+            .await;
+        let cards = shows(&cook, SCREEN, "GUESTS HAVE LEFT").await;
+        assert!(!cards.contains("Borscht <b>"), "{cards}");
+        let incidents = cafe.report("restaurant_incidents").await;
+        let walk_out = incidents.iter().find(|row| row["incident"] == "walk_out").expect("it is listed");
+        assert_eq!(walk_out["amount"], "429.00", "the salad was never sent");
+        cafe.close().await;
+    });
+}

@@ -1,7 +1,7 @@
 //! Dialogs for the till's prompts.
 
 use domain::quantity::Unit;
-use domain::rights::RightRequest;
+use domain::rights::{OrderAction, RightRequest};
 use messages::v1::till::TillPrompt;
 use messages::v1::view::{ApprovalShown, TillView};
 use tui::model::{Dialog, DialogRow};
@@ -99,6 +99,15 @@ fn code_and_price(row: &ItemQuestionRow<'_>, texts: &ScreenTexts) -> String {
 fn approval(right: &str, details: Option<&ApprovalShown>, texts: &ScreenTexts) -> Vec<DialogRow> {
     if details.is_some_and(|details| details.asked == RightRequest::ShiftInGrace) {
         return ["asks-licence", "asks-licence-confirm"].map(|key| DialogRow::Text(texts.tr(key))).into();
+    }
+    if let Some(RightRequest::Order { action, sum }) = details.map(|details| details.asked) {
+        let key = match action {
+            OrderAction::Comp => "asks-comp",
+            OrderAction::WalkOut => "asks-walk-out",
+            OrderAction::OthersTable => "asks-others-table",
+            OrderAction::TakeOver => "asks-take-over",
+        };
+        return vec![DialogRow::Text(texts.tr_with(key, [("amount", texts.money(sum).into())]))];
     }
     if details.is_some_and(|details| details.asked == RightRequest::FullRefund) {
         return vec![DialogRow::Text(texts.tr("asks-full-refund"))];

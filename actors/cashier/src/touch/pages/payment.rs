@@ -1,11 +1,13 @@
 //! The payment: cash with its keypad, the other tenders, and how the customer gets the receipt.
 
 use askama::Template;
+use domain::dish::DishRole;
 use domain::money::Money;
 use domain::receipt::ReceiptKind;
 use domain::rounding::share;
 use domain::tender::{TenderKind, Wallet};
 use messages::v1::accounts::Identification;
+use messages::v1::receipt::ReceiptLine;
 use messages::v1::view::{TillMode, TillView};
 use tui::tap::{ReceiptDelivery, ScreenTap};
 
@@ -114,7 +116,11 @@ fn tip_buttons(source: &PageSource<'_>) -> Vec<TouchButton> {
         let note = tip.map(|tip| texts.money(tip)).unwrap_or_default();
         TouchButton::new(label, &action_tap(CashierAction::Tip, &argument)).note(note).current_if(is_chosen)
     };
-    let suggested = TIP_PERCENTS.map(|percent| share(view.due, percent, 100));
+    // A tip is on the dishes, as on the waiter's page: not on the service charge or on added tax.
+    let is_service = |line: &&ReceiptLine| line.facts.dish.is_some_and(|dish| dish.role == DishRole::ServiceCharge);
+    let dishes = view.lines.iter().filter(|line| !line.voided && !is_service(line));
+    let base = dishes.map(|line| line.shelf_amount(view.tax.prices)).sum::<Money>().min(view.due);
+    let suggested = TIP_PERCENTS.map(|percent| share(base, percent, 100));
     let mut buttons = Vec::from_iter(
         TIP_PERCENTS.iter().zip(suggested).map(|(percent, tip)| button(format!("{percent}%"), Some(tip))),
     );

@@ -1,6 +1,6 @@
 //! What a restaurant server and a print server tell each other: kitchen tickets, their routes, and what became of them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use actix::Message;
 use chrono::{DateTime, FixedOffset};
@@ -20,6 +20,12 @@ pub const DELIVERED_MAX: usize = 32;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, derive_more::Display)]
 #[serde(transparent)]
 pub struct KitchenTicketId(pub Uuid);
+
+impl KitchenTicketId {
+    fn diverged(self) -> KitchenTicketId {
+        KitchenTicketId(Uuid::new_v5(&self.0, b"diverged"))
+    }
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -57,6 +63,9 @@ pub struct KitchenTicket {
     pub moved_from: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notice: Option<TicketNotice>,
+    /// The portions that it cancels or names were ordered by these tickets. Earlier tills do not say.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub amends: BTreeSet<KitchenTicketId>,
     /// The name of a tab, or of whoever collects the order.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub guest: String,
@@ -92,6 +101,10 @@ pub enum NoticeKind {
     Dining,
     /// The ticket's own items cancel a dish and order it in its new form.
     Changed,
+    /// The dishes are now for this seat; 0 is the whole table.
+    Reseated(u8),
+    /// The guests have left, so whatever of the dishes is not made yet is not wanted.
+    WalkedOut,
 }
 
 impl KitchenTicket {
@@ -100,7 +113,12 @@ impl KitchenTicket {
     /// A till that misses the server's answer makes the same ticket again, but from an older copy of the order. If the
     /// items differ, neither ticket can stand in for the other.
     pub fn diverged_id(&self) -> KitchenTicketId {
-        KitchenTicketId(Uuid::new_v5(&self.id.0, b"diverged"))
+        self.id.diverged()
+    }
+
+    /// Tells whether what it cancels or names can be on the `earlier` ticket.
+    pub fn may_amend(&self, earlier: KitchenTicketId) -> bool {
+        self.amends.is_empty() || self.amends.iter().any(|id| *id == earlier || id.diverged() == earlier)
     }
 }
 
