@@ -146,6 +146,7 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         GET /menu/stores
         POST /menu/stores
         GET /api/v1/menu
+        PUT /api/v1/menu/stores/{store}
         GET /promotions
         GET /promotions/{id}
         GET /price-documents
