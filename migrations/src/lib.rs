@@ -109,6 +109,7 @@ impl MigratorTrait for ServerMigrator {
             Box::new(orders::m20261231_customer_orders::Migration),
             Box::new(trade::m20261231_serial_numbers::Migration),
             Box::new(restaurant::m20261231_chain_entries::Migration),
+            Box::new(restaurant::m20261231_online_orders::Migration),
         ]
     }
 }
@@ -145,6 +146,7 @@ impl MigratorTrait for RestaurantMigrator {
         vec![
             Box::new(restaurant::m20261225_restaurant::Migration),
             Box::new(restaurant::m20261231_restaurant_entries::Migration),
+            Box::new(restaurant::m20261231_ended_orders::Migration),
         ]
     }
 }

@@ -2,6 +2,8 @@
 
 pub(crate) mod m20261225_restaurant;
 pub(crate) mod m20261231_chain_entries;
+pub(crate) mod m20261231_ended_orders;
+pub(crate) mod m20261231_online_orders;
 pub(crate) mod m20261231_restaurant_entries;
 
 pub mod record;

@@ -12,7 +12,7 @@ use serde::Deserialize;
 use web::rights::StoreScope;
 use web::texts::Language;
 
-pub const EVENTS: [&str; 7] = [
+pub const EVENTS: [&str; 9] = [
     "alarm.raised",
     "alarm.cleared",
     "receipt.closed",
@@ -20,6 +20,8 @@ pub const EVENTS: [&str; 7] = [
     "stock.changed",
     "order.changed",
     "menu.changed",
+    "online_order.changed",
+    "reservation.changed",
 ];
 /// The least that the Standard Webhooks specification allows.
 const SECRET_BYTES_MIN: usize = 24;

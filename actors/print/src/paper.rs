@@ -3,15 +3,12 @@
 use std::collections::BTreeMap;
 
 use devices::printer::{Align, PrintLine, rows};
-use messages::v1::kitchen::{KitchenTicket, NoticeKind, OrderKind, TicketItem};
+use messages::v1::kitchen::{ALLERGY_PREFIX, KitchenTicket, NOTE_PREFIX, NoticeKind, OrderKind, TicketItem};
 use web::texts::Localizer;
 
 use crate::dishes::DishDestination;
 use crate::queue::PrintJob;
 
-/// A detail that begins so is an allergy, or a waiter's note.
-const ALLERGY_PREFIX: &str = "!! ";
-const NOTE_PREFIX: &str = "! ";
 /// A note with one of these stems is taken for an allergy too: older tills have no other place for it.
 const ALLERGY_STEMS: [&str; 3] = ["allerg", "аллерг", "алерг"];
 

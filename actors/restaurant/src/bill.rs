@@ -16,8 +16,6 @@ use crate::pricing::ItemCost;
 pub(crate) use rows::dish_rows;
 pub use rows::{BillRow, parts};
 
-/// The item code of the service charge on receipts.
-pub const SERVICE_CODE: &str = "SERVICE-CHARGE";
 const CODE_PREFIX: &str = "CHECK-";
 
 /// A promotion, the discounts, a service charge or an added tax.

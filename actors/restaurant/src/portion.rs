@@ -11,6 +11,7 @@ use domain::promotion::LineFacts;
 use domain::receipt::fiscal::FiscalTraits;
 use domain::tax::TaxClassId;
 use domain::vat::VatRate;
+use messages::v1::kitchen::{ALLERGY_PREFIX, NOTE_PREFIX};
 use serde::{Deserialize, Serialize};
 
 use crate::menu::{ChosenModifier, DiningOption, Dish, DishChoice, Menu};
@@ -228,9 +229,9 @@ impl Menu {
         let owner = ModifierOwner { kitchen_item: dish.station.as_ref().map(|_| 0), part: None };
         draft.add_groups(owner, &dish.groups, &choice.modifiers)?;
         let mut portion = draft.priced(dish);
-        for (mark, text) in [("!!", &choice.allergy), ("!", &choice.note)] {
+        for (mark, text) in [(ALLERGY_PREFIX, &choice.allergy), (NOTE_PREFIX, &choice.note)] {
             for cooked in portion.cooked.iter_mut().filter(|_| !text.is_empty()) {
-                cooked.details.push(format!("{mark} {text}"));
+                cooked.details.push(format!("{mark}{text}"));
             }
         }
         Ok(portion)

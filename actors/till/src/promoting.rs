@@ -125,7 +125,7 @@ impl Till {
         let rules = self.rules();
         let basket = self.basket(&rules, sale, intent);
         let store = &self.till_state.settings.store;
-        let outcome = if sale.has_check() {
+        let outcome = if sale.has_check_prices() {
             sale.promotions_with_check(&rules, store, &basket)
         } else {
             self.promoting.outcomes.outcome(&rules, store, &basket)

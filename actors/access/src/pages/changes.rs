@@ -48,7 +48,7 @@ struct LogArea {
     undo_route: Option<&'static str>,
 }
 
-const AREAS: [LogArea; 18] = [
+const AREAS: [LogArea; 20] = [
     LogArea { name: "business", right: ViewStores, is_shared: true, undo_route: None },
     LogArea { name: "items", right: ViewCatalogue, is_shared: true, undo_route: Some("/catalogue/undo") },
     LogArea { name: "prices", right: ViewCatalogue, is_shared: false, undo_route: None },
@@ -62,6 +62,8 @@ const AREAS: [LogArea; 18] = [
     LogArea { name: "tokens", right: ManageUsers, is_shared: false, undo_route: None },
     LogArea { name: "accounts", right: ViewAccounts, is_shared: false, undo_route: None },
     LogArea { name: "orders", right: ViewSales, is_shared: false, undo_route: None },
+    LogArea { name: "online_orders", right: ViewSales, is_shared: false, undo_route: None },
+    LogArea { name: "reservations", right: ViewSales, is_shared: false, undo_route: None },
     LogArea { name: "alarms", right: ViewStores, is_shared: true, undo_route: None },
     LogArea { name: "label_printers", right: ViewStores, is_shared: false, undo_route: None },
     LogArea { name: "saved_reports", right: ManageUsers, is_shared: false, undo_route: None },

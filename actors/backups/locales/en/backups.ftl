@@ -102,6 +102,7 @@ topic-saved-reports = scheduled reports
 topic-alarm-settings = limits and silences of alarms
 topic-orders = a restaurant's orders
 topic-menu = a restaurant's menu and tables
+topic-online-orders = restaurants' online orders and reservations
 topic-printers = kitchen printers
 topic-venue = a venue's halls, prices, tickets and admissions
 topic-sessions = sessions and reservations

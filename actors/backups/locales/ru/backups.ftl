@@ -102,6 +102,7 @@ topic-saved-reports = отчёты по расписанию
 topic-alarm-settings = пороги и отключения тревог
 topic-orders = заказы ресторана
 topic-menu = меню и столы ресторана
+topic-online-orders = онлайн-заказы и брони ресторанов
 topic-printers = кухонные принтеры
 topic-venue = залы, цены, билеты и проходы
 topic-sessions = сеансы и брони

@@ -102,6 +102,7 @@ topic-saved-reports = звіти за розкладом
 topic-alarm-settings = пороги та вимкнення тривог
 topic-orders = замовлення ресторану
 topic-menu = меню та столи ресторану
+topic-online-orders = онлайн-замовлення та бронювання ресторанів
 topic-printers = кухонні принтери
 topic-venue = зали, ціни, квитки та проходи
 topic-sessions = сеанси та броні

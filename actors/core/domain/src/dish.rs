@@ -5,6 +5,9 @@ use serde::{Deserialize, Serialize};
 use crate::money::Money;
 use crate::quantity::Quantity;
 
+/// The line of a service charge has this code. Tills of earlier releases mark it in no other way.
+pub const SERVICE_CODE: &str = "SERVICE-CHARGE";
+
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(default)]
 pub struct DishFacts {

@@ -8,6 +8,7 @@ pub mod feature;
 pub mod hq_location;
 pub mod http;
 mod memory;
+pub mod page_relay;
 pub mod recovery;
 pub mod report_command;
 pub mod server_database;

@@ -17,6 +17,11 @@ use crate::tap::ScreenTap;
 
 pub use button::{TouchButton, tap_json};
 
+/// Payment pages suggest these tips, in per cent.
+pub const TIP_PERCENTS: [u32; 3] = [10, 15, 20];
+/// Sheets for a discount offer these, in per cent.
+pub const PERCENT_STEPS: [u32; 4] = [5, 10, 15, 20];
+
 /// It holds the version of each picture, by the code of its item.
 pub type PictureVersions = HashMap<String, u64>;
 

@@ -113,4 +113,6 @@ advice-sign-in = The server has refused the user or the password. Some providers
 advice-address = Nothing answers there. Check the server’s name and port.
 event-stock-changed = Changes of stock
 event-order-changed = Changes of customers' orders
+event-online-order-changed = Changes of restaurants' online orders
+event-reservation-changed = Changes of table reservations
 event-menu-changed = Changes of the menu

@@ -113,4 +113,6 @@ advice-sign-in = Сервер не принял пользователя или 
 advice-address = По этому адресу никто не отвечает. Проверьте имя сервера и порт.
 event-stock-changed = Изменения остатков
 event-order-changed = Изменения заказов покупателей
+event-online-order-changed = Изменения онлайн-заказов ресторанов
+event-reservation-changed = Изменения броней столов
 event-menu-changed = Изменения меню

@@ -113,4 +113,6 @@ advice-sign-in = Сервер не прийняв користувача або 
 advice-address = За цією адресою ніхто не відповідає. Перевірте ім’я сервера й порт.
 event-stock-changed = Зміни залишків
 event-order-changed = Зміни замовлень покупців
+event-online-order-changed = Зміни онлайн-замовлень ресторанів
+event-reservation-changed = Зміни бронювань столів
 event-menu-changed = Зміни меню

@@ -78,7 +78,7 @@ pub(super) async fn save(
 }
 
 pub(super) fn event_label(l10n: &Localizer, event: &str) -> String {
-    l10n.tr(&format!("event-{}", event.replace('.', "-")))
+    l10n.tr(&format!("event-{}", event.replace(['.', '_'], "-")))
 }
 
 fn field(l10n: &Localizer, name: &str, kind: FieldKind) -> Field {

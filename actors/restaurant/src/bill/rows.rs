@@ -1,7 +1,7 @@
 //! The lines of a check's receipts: a row for each dish, part and modifier, whole or in equal parts.
 
 use domain::allocation::spread;
-use domain::dish::{DishFacts, DishRole};
+use domain::dish::{DishFacts, DishRole, SERVICE_CODE};
 use domain::ids::ItemCode;
 use domain::money::Money;
 use domain::promotion::LineFacts;
@@ -13,7 +13,7 @@ use domain::tax::{LineTax, TaxClassId};
 use domain::vat::VatRate;
 use web::texts::Localizer;
 
-use super::{SERVICE_CODE, equal_shares, percent};
+use super::{equal_shares, percent};
 use crate::command::SoldDish;
 use crate::menu::Menu;
 use crate::order::{Check, OrderLine, grouped};

@@ -2,14 +2,13 @@
 
 use chrono::Timelike;
 use db::bulk::places;
-use domain::dish::DishRole;
+use domain::dish::{DishRole, SERVICE_CODE};
 use domain::word::word_of;
 use sea_orm::DbBackend;
 use serde_json::json;
 
 use super::StoreRecords;
 use super::entry::{CARD_TIP, CASH_TIP, COLUMNS, DISH, MODIFIER, ReportEntry, SERVICE, TENDER, TIME_FORMAT};
-use crate::bill::SERVICE_CODE;
 use crate::command::{CheckPayment, SoldDish};
 use crate::event::{IncidentKind, OrderEvent, OrderFact, OrderIncident};
 use crate::store::WriteBatch;

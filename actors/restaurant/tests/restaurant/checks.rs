@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use domain::dish::SERVICE_CODE;
 use domain::ids::{ItemCode, TillId};
 use domain::money::Money;
 use futures_util::future::join_all;
@@ -12,7 +13,7 @@ use messages::v1::till::TillCommand;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
-use restaurant::bill::{self, SERVICE_CODE};
+use restaurant::bill;
 use restaurant::command::{MoveTarget, OrderCommand, Request};
 use restaurant::order::OrderId;
 use restaurant::order_error::OrderError;

@@ -108,7 +108,7 @@ async fn pay_everything(shop: &mut Shop, parts_max: u8, random: &mut StdRng) -> 
                 |what: &str, value| *sums.entry(format!("{} {what}", line["code"])).or_default() += decimal(value);
             add("amount", &line["amount"]);
             add("vat", &line["vat"]);
-            if line["code"] != restaurant::bill::SERVICE_CODE {
+            if line["code"] != domain::dish::SERVICE_CODE {
                 add("quantity", &line["quantity"]);
             }
             list(&line["off"]).iter().for_each(|off| add(&off["by"].to_string(), &off["amount"]));

@@ -2,6 +2,7 @@
 
 use db::QueryExt;
 use db::filter::SqlFilter;
+use domain::dish::SERVICE_CODE;
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::rounding::worth;
@@ -13,7 +14,6 @@ use web::report::{
 use super::{METHOD, ROWS_MAX, StockPeriod, stock_spec};
 use crate::catalogue::NamesByCode;
 use crate::rows::sum;
-use crate::rules::dishes::SERVICE_CHARGE;
 
 /// The ingredients of a sold dish count under the dish, and wasted ones under themselves.
 const ITEM: &str = "CASE WHEN about = '' OR kind = 'write_off' THEN stock_day.item ELSE about END";
@@ -61,7 +61,7 @@ async fn read_table(period: StockPeriod<'_>, by: &'static str) -> ReportResult {
     let waste = sum(&format!("CASE WHEN kind = 'write_off' THEN -{method} ELSE 0 END"));
     let select = format!(
         "SELECT {key} AS label, {sold} AS sold, {revenue} AS revenue, {cost} AS cost, {waste} AS waste FROM stock_day \
-         WHERE {filter} AND item <> '{SERVICE_CHARGE}' \
+         WHERE {filter} AND item <> '{SERVICE_CODE}' \
          AND (kind IN ('sale', 'return', 'shortfall') OR (kind = 'write_off' AND about IN ('waste', 'walk_out'))) \
          GROUP BY 1 HAVING {revenue} <> 0 OR {cost} <> 0 OR {waste} <> 0 LIMIT {}",
         ROWS_MAX + 1

@@ -1,12 +1,9 @@
 //! Which goods a line of a receipt moves, with the rules for a restaurant's dishes.
 
-use domain::dish::{DishFacts, DishRole};
+use domain::dish::{DishFacts, DishRole, SERVICE_CODE};
 use domain::quantity::Quantity;
 
 use super::recipe::Recipes;
-
-/// Tills of earlier releases mark a restaurant's service charge only by this code.
-pub(crate) const SERVICE_CHARGE: &str = "SERVICE-CHARGE";
 
 pub(crate) struct TradedItem<'a> {
     pub(crate) code: &'a str,
@@ -21,7 +18,7 @@ pub(crate) struct TradedItem<'a> {
 impl TradedItem<'_> {
     /// Returns the stocked items that a sale takes.
     pub(crate) fn taken(&self, recipes: &Recipes) -> Vec<(String, Quantity)> {
-        if self.code == SERVICE_CHARGE || self.dish.role == DishRole::ServiceCharge {
+        if self.code == SERVICE_CODE || self.dish.role == DishRole::ServiceCharge {
             Vec::new()
         } else if recipes.is_made_to_order(self.code, self.at_ms) {
             self.ingredients(recipes)

@@ -101,8 +101,8 @@ impl ChecksParticipant {
             let sale = ExpectDirectSale { receipt, cashier: till_state.operator_name() };
             self.till_result(self.desk.reference().ask(sale).await)?;
         }
-        let has_check = |receipt: &OpenReceipt| receipt.claims().all().any(|(claim, _)| claim.kind == ClaimKind::Check);
-        if till_state.receipt().is_some_and(has_check) { self.pin(receipt).await } else { Ok(()) }
+        let has_claim = |receipt: &OpenReceipt| receipt.claims().all().any(|(claim, _)| claim.kind == ClaimKind::Check);
+        if till_state.receipt().is_some_and(has_claim) { self.pin(receipt).await } else { Ok(()) }
     }
 
     async fn answer(&self, hook: ReceiptHook<'_>, till_state: &TillState) -> Result<Vec<JournalRecord>, TillError> {

@@ -10,6 +10,7 @@ use messages::v1::accounts::Identification;
 use messages::v1::receipt::ReceiptLine;
 use messages::v1::view::{TillMode, TillView};
 use tui::tap::{ReceiptDelivery, ScreenTap};
+use tui::touch::TIP_PERCENTS;
 
 use super::button::action_tap;
 use super::keyboard::TouchKeyboard;
@@ -22,7 +23,6 @@ use crate::screen::{ScreenStage, exact_amount};
 use crate::texts::ScreenTexts;
 
 const SPLITS: [i64; 3] = [2, 3, 4];
-const TIP_PERCENTS: [i64; 3] = [10, 15, 20];
 /// The round sums are multiples of notes that are at least this part of what is due: a small note, and a big one.
 const NOTE_DIVISORS: [i64; 2] = [10, 3];
 const ROUND_SUMS_MAX: usize = 3;
@@ -120,7 +120,7 @@ fn tip_buttons(source: &PageSource<'_>) -> Vec<TouchButton> {
     let is_service = |line: &&ReceiptLine| line.facts.dish.is_some_and(|dish| dish.role == DishRole::ServiceCharge);
     let dishes = view.lines.iter().filter(|line| !line.voided && !is_service(line));
     let base = dishes.map(|line| line.shelf_amount(view.tax.prices)).sum::<Money>().min(view.due);
-    let suggested = TIP_PERCENTS.map(|percent| share(base, percent, 100));
+    let suggested = TIP_PERCENTS.map(|percent| share(base, percent.into(), 100));
     let mut buttons = Vec::from_iter(
         TIP_PERCENTS.iter().zip(suggested).map(|(percent, tip)| button(format!("{percent}%"), Some(tip))),
     );

@@ -5,6 +5,7 @@ use domain::money::Money;
 use domain::quantity::Quantity;
 use tui::model::{Dialog, DialogRow, ViewModel};
 use tui::tap::ScreenTap;
+use tui::touch::PERCENT_STEPS;
 
 use super::button::tap_json;
 use super::keyboard::TouchKeyboard;
@@ -14,7 +15,6 @@ use crate::screen::{CashierMenu, DialogFieldKind, FormDialog, ReturnDialog, Scre
 
 /// A question has no more rows than this; anything longer is a sheet.
 const QUESTION_ROWS_MAX: usize = 6;
-const PERCENT_STEPS: [u32; 4] = [5, 10, 15, 20];
 
 #[derive(Default, Template)]
 #[template(path = "touch/sheet.html")]

@@ -43,7 +43,8 @@ impl Line {
 }
 
 impl OpenReceipt {
-    pub fn has_check(&self) -> bool {
+    /// It is false for the lines of a check that an earlier release has priced.
+    pub fn has_check_prices(&self) -> bool {
         self.live_lines().any(|line| line.traits.check.is_some())
     }
 

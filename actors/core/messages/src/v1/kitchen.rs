@@ -15,6 +15,10 @@ use super::till::Slip;
 pub const BILL_STATION: &str = "bill";
 /// Most tickets in one [`Deliver`].
 pub const DELIVERED_MAX: usize = 32;
+/// A detail of a [`TicketItem`] that begins so is an allergy.
+pub const ALLERGY_PREFIX: &str = "!! ";
+/// A detail that begins so is a note to the cook.
+pub const NOTE_PREFIX: &str = "! ";
 
 /// One identity for a ticket through rerouting, repeats and restarts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, derive_more::Display)]

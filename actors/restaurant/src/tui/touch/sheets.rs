@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use tui::model::DialogRow;
-use tui::touch::{KeyboardKind, PluginCover, PluginDialog, TouchButton};
+use tui::touch::{KeyboardKind, PERCENT_STEPS, PluginCover, PluginDialog, TouchButton};
 
 use super::pages::labelled;
 use super::{DialogTap, WaiterPages, WaiterTap};
@@ -12,7 +12,6 @@ use crate::tui::prompts::{DishField, WaiterPrompt, sharing_seats};
 
 /// Larger numbers are keyed.
 const SUGGESTED_MAX: u32 = 8;
-const PERCENT_STEPS: [u32; 4] = [5, 10, 15, 20];
 
 impl From<DialogTap> for WaiterTap {
     fn from(tap: DialogTap) -> WaiterTap {

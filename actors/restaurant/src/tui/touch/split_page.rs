@@ -2,7 +2,7 @@
 
 use askama::Template;
 use domain::money::Money;
-use tui::touch::{PluginPage, TouchButton, html, icon};
+use tui::touch::{PluginPage, TIP_PERCENTS, TouchButton, html, icon};
 
 use super::check_page::row_name;
 use super::pages::{SideFooter, SideHeader, SumLine, dotted, labelled, tap_text};
@@ -11,8 +11,6 @@ use super::{LineTap, OrderPane, OrderTap, SplitWay, WaiterPages, WaiterTap};
 use crate::bill;
 use crate::order::{Check, CheckPart, Order, OrderRow, share_of};
 use crate::tui::CardCharge;
-
-const TIP_PERCENTS: [u32; 4] = [5, 10, 15, 20];
 
 #[derive(Template)]
 #[template(path = "touch/parts.html")]
