@@ -75,6 +75,8 @@ pub fn all() -> Vec<Feature<HqDeps>> {
             .section::<access::office_users::AccessSettings>("access")
             .rights(crate::rights::all()),
         Feature::new(backups::RECOVERY, backups).section::<backups::schedule::BackupSchedule>("backup"),
+        // It stands behind a single café's own pages, so that a waiter who signs in still lands on the tables.
+        Feature::new(restaurant::online::office::RECOVERY, managing::online_orders),
     ]
 }
 

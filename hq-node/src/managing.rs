@@ -97,14 +97,19 @@ impl OrderPorts for OrderNeighbours {
 }
 
 pub(crate) fn chain_menu(context: &mut NodeContext, deps: &HqDeps) -> Registration {
-    let watcher = Arc::new(MenuMessenger(outbox(context, deps)));
+    let watcher = Arc::new(RestaurantMessenger(outbox(context, deps)));
     restaurant::chain::register(context, deps.published.clone(), watcher)
 }
 
-/// Tells webhooks of a changed menu.
-struct MenuMessenger(DeliveryQueue);
+pub(crate) fn online_orders(context: &mut NodeContext, deps: &HqDeps) -> Registration {
+    let watcher = Arc::new(RestaurantMessenger(outbox(context, deps)));
+    restaurant::online::office::register(context, watcher)
+}
 
-impl restaurant::chain::MenuWatcher for MenuMessenger {
+/// Tells webhooks of changed menus, online orders and reservations.
+struct RestaurantMessenger(DeliveryQueue);
+
+impl restaurant::chain::MenuWatcher for RestaurantMessenger {
     fn menu_changed<'a>(
         &'a self,
         transaction: &'a DatabaseTransaction,
@@ -117,6 +122,18 @@ impl restaurant::chain::MenuWatcher for MenuMessenger {
             Some(store) => self.0.announce(transaction, EVENT, store, move || data).boxed(),
             None => async move { self.0.announce_to_all(transaction, EVENT, &data).await }.boxed(),
         }
+    }
+}
+
+impl restaurant::online::office::OnlineWatcher for RestaurantMessenger {
+    fn announce<'a>(
+        &'a self,
+        transaction: &'a DatabaseTransaction,
+        event: &'static str,
+        store: &'a str,
+        data: serde_json::Value,
+    ) -> BoxFuture<'a, Result<(), DbErr>> {
+        self.0.announce(transaction, event, store, move || data).boxed()
     }
 }
 

@@ -13,6 +13,7 @@ pub const SETS: &[&[Right]] = &[
     orders::rights::RIGHTS,
     processing::rights::RIGHTS,
     receipts::rights::RIGHTS,
+    restaurant::rights::RIGHTS,
     scales::rights::RIGHTS,
     stock::rights::RIGHTS,
     tickets::rights::RIGHTS,

@@ -7,6 +7,8 @@ use domain::money::Money;
 use domain::tax::LineTax;
 use messages::v1::till::Slip;
 use rust_decimal::Decimal;
+use schemars::JsonSchema;
+use serde::Serialize;
 use web::texts::Localizer;
 
 use crate::menu::DiningOption;
@@ -19,7 +21,8 @@ pub use rows::{BillRow, parts};
 const CODE_PREFIX: &str = "CHECK-";
 
 /// A promotion, the discounts, a service charge or an added tax.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(inline)]
 pub struct SummaryRow {
     pub label: String,
     /// It is below zero if it comes off.
@@ -92,6 +95,7 @@ pub fn pre_bill(head: &OrderHead, check: &Check, l10n: &Localizer) -> Slip {
     let mut slip = vec![text(l10n.tr("bill-title")), (place(head, l10n), head.waiter.clone())];
     let contacts = [&head.guest.name, &head.guest.phone, &head.guest.address];
     slip.extend(contacts.into_iter().filter(|contact| !contact.is_empty()).cloned().map(text));
+    slip.extend(head.online.iter().flat_map(|label| label.texts(l10n)).map(text));
     slip.push(text(String::new()));
     for lines in grouped(check.billed_lines(), |a, b| a.is_billed_like(b)) {
         let count = match lines[0].share {

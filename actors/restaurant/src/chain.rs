@@ -21,7 +21,7 @@ use runtime::periodic_task::PeriodicTask;
 use runtime::spec::Strategy;
 
 pub use self::book::{MenuBook, MenuWatcher};
-pub(crate) use self::pages::DISHES as PATH;
+pub(crate) use self::pages::{DISHES as PATH, has_restaurants};
 
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "menu",

@@ -15,6 +15,7 @@ use uuid::Uuid;
 use web::texts::Language;
 
 use crate::menu::DishChoice;
+use crate::online::inbox::OnlineCommand;
 use crate::order::{CheckId, GuestDetails, LineId, LinePick, OrderHead, OrderId};
 use crate::order_error::OrderError;
 use crate::portion::PricedModifier;
@@ -201,6 +202,7 @@ pub enum OrderCommand {
         item: ItemCode,
         left: Option<u32>,
     },
+    Online(OnlineCommand),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -4,6 +4,7 @@ mod changes;
 mod direct_sale;
 mod lines;
 mod moves;
+mod online;
 mod payment;
 mod tickets;
 
@@ -23,13 +24,16 @@ use crate::menu::Menu;
 use crate::order::{Check, CheckId, GuestDetails, LineTerms, Order, OrderHead, OrderId, derived};
 use crate::order_error::OrderError;
 
+pub(crate) use lines::require_notes;
+pub(crate) use online::quote;
+
 const ORDERS_MAX: usize = 1_000;
 /// This is added to the numbers of orders where tables have taken the usual ones.
 const SPARE_NUMBERS: u64 = 9_000;
-const GUESTS_MAX: u32 = 99;
+pub(crate) const GUESTS_MAX: u32 = 99;
 const STOCK_MAX: u32 = 99_999;
 /// A note or a reason has at most this many characters.
-const TEXT_CHARS_MAX: u32 = 100;
+pub(crate) const TEXT_CHARS_MAX: u32 = 100;
 
 /// Holds all that a decision depends on besides the floor.
 #[derive(Clone, Copy)]
@@ -45,6 +49,7 @@ pub(crate) struct DecisionContext<'a> {
 }
 
 /// A command half decided: each event is applied at once, so that the next rule sees it.
+#[derive(Clone)]
 struct DecisionDraft<'a> {
     floor: Floor,
     context: DecisionContext<'a>,
@@ -107,11 +112,13 @@ impl<'a> DecisionDraft<'a> {
             return Ok(order.head.id);
         }
         require_number(guests.into(), GUESTS_MAX)?;
+        self.begin_order(self.new_order(kind, table, guests))
+    }
+
+    fn begin_order(&mut self, to: Destination) -> Result<OrderId, OrderError> {
         if self.floor.orders.len() >= ORDERS_MAX {
             return Err(OrderError::TooManyOrders);
         }
-
-        let to = self.new_order(kind, table, guests);
         let id = to.head.id;
         self.push(OrderEvent::Opened(to));
         Ok(id)
@@ -128,6 +135,7 @@ impl<'a> DecisionDraft<'a> {
             home: self.context.till,
             opened: self.context.at,
             guest: GuestDetails::default(),
+            online: None,
         };
         Destination { check: CheckId(derived(self.fact.id, "check")), terms: self.terms(&head), head }
     }
@@ -217,6 +225,7 @@ impl<'a> DecisionDraft<'a> {
     fn carry_out(&mut self, command: &OrderCommand) -> Result<Option<OrderId>, OrderError> {
         match command {
             OrderCommand::Open { kind, table, guests } => return self.open(*kind, table.as_deref(), *guests).map(Some),
+            OrderCommand::Online(command) => return self.carry_out_online(command),
             OrderCommand::Close { order } => self.close(*order)?,
             OrderCommand::Guests { order, guests } => self.set_guests(*order, *guests)?,
             OrderCommand::Takeaway { order, is_takeaway: true } => self.set_kind(*order, OrderKind::Takeaway)?,
@@ -271,7 +280,7 @@ impl<'a> DecisionDraft<'a> {
 
 pub(crate) struct DecidedCommand {
     pub(crate) fact: OrderFact,
-    /// Only an `Open` leads to an order.
+    /// A command that opens an order leads to it.
     pub(crate) order: Option<OrderId>,
 }
 
@@ -297,7 +306,7 @@ fn require_number(number: u32, max: u32) -> Result<(), OrderError> {
 }
 
 /// An empty text is accepted.
-fn require_text(text: &str) -> Result<(), OrderError> {
+pub(crate) fn require_text(text: &str) -> Result<(), OrderError> {
     let is_plain = text.chars().count() <= TEXT_CHARS_MAX as usize && !text.chars().any(char::is_control);
     if is_plain { Ok(()) } else { Err(OrderError::BadText(TEXT_CHARS_MAX)) }
 }

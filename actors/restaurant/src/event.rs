@@ -12,6 +12,7 @@ use uuid::Uuid;
 
 use crate::bill::BillRow;
 use crate::command::CheckPayment;
+use crate::online::inbox::OnlineEvent;
 use crate::order::{
     CheckId, GuestDetails, LineId, LinePick, LineTerms, OrderHead, OrderId, OrderLine, PaymentClaim, times,
 };
@@ -147,6 +148,7 @@ pub enum OrderEvent {
         check: CheckId,
         lines: Vec<LinePick>,
     },
+    Online(OnlineEvent),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use crate::event::{Destination, IncidentKind, LineLabel, OrderEvent, OrderIncident};
+use crate::online::inbox::OnlineInbox;
 use crate::order::{
     Check, CheckId, CheckPart, LineId, LinePick, Order, OrderHead, OrderId, OrderLine, PaymentClaim, derived, times,
 };
@@ -25,6 +26,7 @@ use crate::pricing::{PricingRules, reprice};
 pub struct Floor {
     pub orders: BTreeMap<OrderId, Arc<Order>>,
     pub counts: FloorCounts,
+    pub inbox: Arc<OnlineInbox>,
     /// These are the rules of the menu. They are not stored with the floor.
     pub pricing: Option<Arc<PricingRules>>,
 }
@@ -146,6 +148,7 @@ impl Floor {
                 self.counts.numbers.insert(to.head.home.map_or(0, |till| till.0), to.head.number);
                 self.destination(to, to.check.0);
             }
+            OrderEvent::Online(event) => Arc::make_mut(&mut self.inbox).apply(event)?,
             OrderEvent::Closed(order) => self.remove_if_empty(*order),
             OrderEvent::Seated { order, kind, table } => {
                 let head = &mut self.order_mut(*order)?.head;

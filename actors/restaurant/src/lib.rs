@@ -26,6 +26,7 @@ pub mod floor;
 pub mod kitchen;
 pub mod menu;
 pub mod menu_keeper;
+pub mod online;
 pub mod order;
 pub mod order_error;
 pub mod order_replica;
@@ -33,6 +34,7 @@ pub mod pages;
 pub mod portion;
 pub mod pricing;
 pub mod reports;
+pub mod rights;
 pub mod server;
 pub mod setup;
 mod size_limit;
@@ -52,13 +54,13 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     comes_back: &["orders"],
     jumps: &[],
     loses: &["menu"],
-    own_routes: &["/tables", "/stop-list"],
+    own_routes: &["/tables", "/stop-list", "/online-orders", "/reservations"],
 };
 
 /// The database, in the folder of the store server and of each till.
 pub const FILE: &str = "restaurant.sqlite";
 
-static TEXTS: LazyLock<Texts> = web::locales!("restaurant.ftl", "menu.ftl", "phone.ftl");
+static TEXTS: LazyLock<Texts> = web::locales!("restaurant.ftl", "menu.ftl", "phone.ftl", "online.ftl");
 
 /// The texts of refusals and pre-bills.
 pub fn localizer(language: Language) -> Localizer {

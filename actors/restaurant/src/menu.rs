@@ -13,10 +13,12 @@ use domain::tax::TaxClassId;
 use domain::vat::VatRate;
 use messages::v1::kitchen::OrderKind;
 use messages::v1::settings::{TaxChoice, TaxRules};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use web::texts::Localizer;
 
 use crate::order::OrderHead;
+use crate::order_error::OrderError;
 use crate::portion::DishTraits;
 use crate::pricing::PricingRules;
 use crate::setup::cells::find_tax;
@@ -46,7 +48,7 @@ pub struct Menu {
     pub pricing: Option<Arc<PricingRules>>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum DiningOption {
     EatIn,
@@ -101,10 +103,12 @@ pub struct DishChoice {
 }
 
 /// A modifier by its names; it may be chosen more than once.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ChosenModifier {
     pub group: String,
     pub name: String,
+    /// These are chosen from the modifier's own groups.
+    #[serde(default)]
     pub nested: Vec<ChosenModifier>,
 }
 
@@ -231,6 +235,10 @@ impl Menu {
 
     pub fn dish(&self, code: &ItemCode) -> Option<&Dish> {
         self.dishes.iter().find(|dish| dish.code == *code)
+    }
+
+    pub(crate) fn find_dish(&self, code: &ItemCode) -> Result<&Dish, OrderError> {
+        self.dish(code).ok_or_else(|| OrderError::NotOnMenu(code.0.chars().take(20).collect()))
     }
 
     /// Everything that can be on the stop list: dishes, and the items that modifiers use up.

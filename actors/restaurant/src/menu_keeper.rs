@@ -11,7 +11,7 @@ use domain::promotion::Promotion;
 use link::datasets::DatasetSource;
 use link::notifier::{Notifier, POLL_INTERVAL};
 use messages::codec::{from_body, to_body};
-use messages::v1::catalogue::ITEMS;
+use messages::v1::catalogue::{ITEMS, MENUS, PROMOTIONS};
 use messages::v1::settings::TaxRules;
 use program::taxes::read_tax_rules;
 use runtime::actor::{Actor, Handle, Scope};
@@ -48,6 +48,8 @@ pub struct PublishedMenu {
     pub unused_entries: Vec<String>,
     pub menu: Arc<Menu>,
     pub version: Uuid,
+    /// Dishes of the menu are made at these stations.
+    pub stations: Vec<String>,
     pub for_earlier_tills: EarlierMenu,
     /// Items that an entry names, but that cannot be ordered or did not fit.
     pub left_out: Vec<String>,
@@ -81,6 +83,8 @@ pub struct MenuKeeper {
     items: BTreeMap<String, Item>,
     /// `items` are up to date with this state of the catalogue. It is `None` if they must be read anew.
     synced: Option<CatalogueHead>,
+    /// The chain's menu and the promotions were last read at these heads.
+    rule_heads: Option<[CatalogueHead; 2]>,
     tax: TaxRules,
     promotions: Vec<Promotion>,
 }
@@ -107,6 +111,7 @@ impl MenuKeeper {
             is_own: false,
             items: BTreeMap::new(),
             synced: None,
+            rule_heads: None,
             tax: TaxRules::default(),
             promotions: Vec::new(),
         };
@@ -126,6 +131,7 @@ impl MenuKeeper {
         batch.put(RowKind::Setup, ONLY, &setup);
         self.ports.store.commit(batch).await?;
         self.setup = setup;
+        self.rule_heads = None;
         self.synced = None;
         self.refresh().await
     }
@@ -151,19 +157,26 @@ impl MenuKeeper {
         Ok(())
     }
 
+    async fn head(&self, dataset: &'static str) -> Result<CatalogueHead, DbErr> {
+        let catalogue = &self.ports.catalogue;
+        Ok(CatalogueHead { generation: catalogue.generation(), version: catalogue.head(dataset).await? })
+    }
+
     async fn refresh(&mut self) -> Result<(), DbErr> {
-        self.refresh_content().await?;
         let tax = read_tax_rules(&self.ports.settings, Some(self.ports.store_code.as_str())).await?;
-        let promotions = read_promotions(&self.ports.settings, &self.ports.store_code).await?;
-        let has_pricing_changed = tax != self.tax || promotions != self.promotions;
-        self.tax = tax;
-        self.promotions = promotions;
-        if has_pricing_changed && self.synced.is_some() {
-            self.publish();
+        let rule_heads = Some([self.head(MENUS).await?, self.head(PROMOTIONS).await?]);
+        if rule_heads != self.rule_heads || tax != self.tax {
+            self.refresh_content().await?;
+            self.promotions = read_promotions(&self.ports.settings, &self.ports.store_code).await?;
+            self.tax = tax;
+            self.rule_heads = rule_heads;
+            if self.synced.is_some() {
+                self.publish();
+            }
         }
 
         let catalogue = &self.ports.catalogue;
-        let head = CatalogueHead { generation: catalogue.generation(), version: catalogue.head(ITEMS).await? };
+        let head = self.head(ITEMS).await?;
         let mut after = match self.synced.take() {
             Some(synced) if synced == head => {
                 self.synced = Some(synced);
@@ -221,6 +234,7 @@ impl MenuKeeper {
             unused_entries,
             setup: self.setup.clone(),
             version: version(&menu),
+            stations: menu.stations_in_use(),
             for_earlier_tills: EarlierMenu::of(&menu),
             menu: Arc::new(menu),
             left_out,

@@ -15,6 +15,7 @@ use uuid::Uuid;
 
 use crate::bill::equal_shares;
 use crate::menu::DiningOption;
+use crate::online::order::OnlineLabel;
 use crate::portion::Portion;
 use crate::pricing::LineCost;
 use crate::setup::ServiceCharge;
@@ -87,6 +88,9 @@ pub struct OrderHead {
     pub opened: DateTime<FixedOffset>,
     #[serde(default, skip_serializing_if = "GuestDetails::is_empty")]
     pub guest: GuestDetails,
+    /// It is set if an online order without a table has opened this one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub online: Option<Box<OnlineLabel>>,
 }
 
 /// Says whose order it is. Any of it may be empty.
@@ -101,6 +105,14 @@ pub struct GuestDetails {
 }
 
 impl GuestDetails {
+    /// Returns a text such as "Ann @ 19:30".
+    pub(crate) fn for_kitchen(&self) -> String {
+        match self.due {
+            Some(due) => format!("{} @ {}", self.name, due.format("%H:%M")).trim_start().to_owned(),
+            None => self.name.clone(),
+        }
+    }
+
     fn is_empty(&self) -> bool {
         *self == GuestDetails::default()
     }

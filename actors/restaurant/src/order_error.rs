@@ -50,6 +50,9 @@ pub enum OrderError {
     Shared,
     BadShares(u32),
     MoreThanCheck,
+    TableTaken(String),
+    /// An online order cannot be accepted or rejected without the server.
+    Offline,
 }
 
 impl OrderError {
@@ -61,7 +64,8 @@ impl OrderError {
     pub fn message(&self, l10n: &Localizer) -> String {
         use OrderError::*;
         let (name, number) = match self {
-            NoTable(name) | NotOnMenu(name) | NotSoldNow(name) | NoHalves(name) | NotStored(name) => (name.as_str(), 0),
+            NoTable(name) | NotOnMenu(name) | NotSoldNow(name) | NoHalves(name) | NotStored(name)
+            | TableTaken(name) => (name.as_str(), 0),
             TooFewChosen(name, number) | TooManyChosen(name, number) | Stopped(name, number) => {
                 (name.as_str(), *number)
             }
@@ -76,6 +80,17 @@ impl OrderError {
             &format!("refusal-{}", self.code().replace('_', "-")),
             [("name", name.into()), ("number", number.into())],
         )
+    }
+
+    /// Guests know nothing of a stop list.
+    pub(crate) fn message_for_guests(&self, l10n: &Localizer) -> String {
+        match self {
+            OrderError::Stopped(name, left) => {
+                let key = if *left == 0 { "online-sold-out" } else { "online-few-left" };
+                l10n.tr_with(key, [("name", name.as_str().into()), ("number", (*left).into())])
+            }
+            _ => self.message(l10n),
+        }
     }
 }
 

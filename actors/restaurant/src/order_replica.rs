@@ -232,7 +232,7 @@ impl OrderReplica {
             Some(known) => known.clone(),
             None => ServerKnowledge { counts: self.floor.counts.clone(), kitchen: self.outgoing.kitchen.clone() },
         };
-        let floor = Floor { orders: self.floor.orders.clone(), counts, pricing: self.floor.pricing.clone() };
+        let floor = Floor { counts, ..self.floor.clone() };
         let view = RestaurantView {
             floor,
             menu: self.menu.content.clone(),

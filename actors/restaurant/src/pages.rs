@@ -2,6 +2,7 @@
 
 mod cash_up;
 mod dish;
+pub(crate) mod modifier_inputs;
 mod phone;
 mod sales;
 mod setup;
@@ -19,12 +20,13 @@ use web::texts::{Localizer, Texts};
 
 use crate::command::{OrderCommand, OrderResult, Request};
 use crate::kitchen::KitchenView;
+use crate::online;
 use crate::order::derived;
 use crate::order_error::OrderError;
 use crate::reports::REPORTS;
 use crate::tree::RestaurantHandle;
 
-const MENU: [MenuItem; 6] = [
+const MENU: [MenuItem; 8] = [
     MenuItem {
         href: phone::PATH,
         label: "tables-title",
@@ -61,6 +63,8 @@ const MENU: [MenuItem; 6] = [
         group: MenuGroup::Restaurant,
         position: 25,
     },
+    online::pages::RESERVATIONS_ITEM,
+    online::pages::ORDERS_ITEM,
 ];
 
 impl AppState for RestaurantHandle {
@@ -100,7 +104,7 @@ fn kitchen_alarm(l10n: &Localizer, kitchen: &KitchenView) -> Option<Banner> {
 }
 
 fn routes() -> Vec<GuardedRoute> {
-    vec![
+    let mut routes = vec![
         get(phone::PATH, Some(ServeGuests), |route| route.to(phone::page)),
         post(phone::PATH, Some(ServeGuests), |route| route.to(phone::act)),
         get("/live/tables", Some(ServeGuests), |route| route.to(phone::live)),
@@ -119,7 +123,9 @@ fn routes() -> Vec<GuardedRoute> {
         get("/restaurant/floor/editor.css", Some(SetUpRestaurant), |route| route.to(setup::floor::style)),
         // The first feature with a path serves it, and the restaurant stands before the scales.
         get("/", Some(ViewStores), |route| route.to(setup::home::page)),
-    ]
+    ];
+    routes.extend(online::pages::relay::forwarded_routes());
+    routes
 }
 
 /// Carries out what a form asks. A form with a `token` that is sent twice, by a double tap or a reload over bad Wi-Fi,

@@ -135,6 +135,9 @@ impl PendingCommit {
             }
         }
         self.log.note(fact, incidents);
+        for (id, progress) in self.floor.take_ended_online_orders() {
+            self.batch.end_online_order(id, now_ms, &progress);
+        }
     }
 }
 
@@ -279,7 +282,9 @@ impl RestaurantServer {
         let is_complete = orders.len() == changed.count();
         let gone = report.orders.keys().filter(|id| !self.floor.orders.get(id).is_some_and(is_visible));
         let new_routing = self.routing.as_ref().filter(|routing| routing.version != report.routing);
+        let lacks_inbox = report.inbox.is_some_and(|version| version != self.floor.inbox.version);
         OrderSyncResponse {
+            inbox: lacks_inbox.then(|| self.floor.inbox.for_tills()),
             sequence: is_complete.then_some(self.sequence),
             orders,
             gone: gone.copied().collect(),
@@ -393,7 +398,7 @@ impl Handle<RedoFact> for RestaurantServer {
 
 impl Handle<NextDelivery> for RestaurantServer {
     async fn handle(&mut self, _: NextDelivery, _: &Scope<RestaurantServer>) -> Deliver {
-        let stations = Some(self.ports.menu.borrow().menu.stations_in_use());
+        let stations = Some(self.ports.menu.borrow().stations.clone());
         Deliver { stations, ..self.outgoing.next_delivery(&self.floor) }
     }
 }

@@ -15,6 +15,7 @@ use uuid::Uuid;
 
 use crate::command::OrderResult;
 use crate::floor::Floor;
+use crate::online::order::OnlineProgress;
 use crate::order::Order;
 
 /// A command's id is remembered for longer than any till stays away.
@@ -27,6 +28,7 @@ pub(crate) const ONLY: &str = "";
 pub(crate) enum RowKind {
     Order,
     Counts,
+    Inbox,
     /// A ticket waits here for the print server.
     Ticket,
     /// Only the server has it.
@@ -46,7 +48,7 @@ impl From<RowKind> for Value {
     }
 }
 
-fn decode<T: DeserializeOwned>(body: &[u8]) -> Result<T, DbErr> {
+pub(crate) fn decode<T: DeserializeOwned>(body: &[u8]) -> Result<T, DbErr> {
     from_body(body).map_err(|error| DbErr::Custom(error.to_string()))
 }
 
@@ -91,6 +93,17 @@ impl WriteBatch {
         if before.counts != after.counts {
             self.put(RowKind::Counts, ONLY, &after.counts);
         }
+        if !Arc::ptr_eq(&before.inbox, &after.inbox) {
+            if let Some(version) = version {
+                Arc::make_mut(&mut after.inbox).version = version;
+            }
+            self.put(RowKind::Inbox, ONLY, &after.inbox);
+        }
+    }
+
+    pub(crate) fn end_online_order(&mut self, id: Uuid, at_ms: i64, progress: &OnlineProgress) {
+        let row = [id.to_string().into(), at_ms.into(), to_body(progress).into()];
+        self.push(db::sql("INSERT OR REPLACE INTO ended_online_order VALUES ($1, $2, $3)", row));
     }
 
     pub(crate) fn tickets(&mut self, delivered: &[KitchenTicketId], new: &[KitchenTicket]) {
@@ -136,7 +149,12 @@ impl OrderStore {
     pub(crate) async fn floor(&self) -> Result<Floor, DbErr> {
         let orders = self.records::<Order>(RowKind::Order, None).await?;
         let orders = orders.into_iter().map(|order| (order.head.id, Arc::new(order))).collect();
-        Ok(Floor { orders, counts: self.only(RowKind::Counts).await?, pricing: None })
+        Ok(Floor {
+            orders,
+            counts: self.only(RowKind::Counts).await?,
+            inbox: self.only(RowKind::Inbox).await?,
+            pricing: None,
+        })
     }
 
     pub(crate) async fn count(&self, kind: RowKind) -> Result<u64, DbErr> {
@@ -154,10 +172,18 @@ impl OrderStore {
         select.fetch_value::<Vec<u8>>(&self.database.reader).await?.as_deref().map(decode).transpose()
     }
 
+    pub(crate) async fn ended_online_order(&self, id: Uuid) -> Result<Option<OnlineProgress>, DbErr> {
+        let select = db::sql("SELECT progress FROM ended_online_order WHERE id = $1", [id.to_string().into()]);
+        select.fetch_value::<Vec<u8>>(&self.database.reader).await?.as_deref().map(decode).transpose()
+    }
+
     /// The last command stays, so that sequence numbers never begin again.
     pub(crate) async fn forget_old(&self, now_ms: i64) -> Result<(), DbErr> {
-        let text = "DELETE FROM command WHERE at_ms < $1 AND sequence IS NOT (SELECT MAX(sequence) FROM command)";
-        db::sql(text, [(now_ms - COMMAND_RETENTION_MS).into()]).execute(&self.database.writer).await.map(drop)
+        let commands = "DELETE FROM command WHERE at_ms < $1 AND sequence IS NOT (SELECT MAX(sequence) FROM command)";
+        for text in [commands, "DELETE FROM ended_online_order WHERE at_ms < $1"] {
+            db::sql(text, [(now_ms - COMMAND_RETENTION_MS).into()]).execute(&self.database.writer).await?;
+        }
+        Ok(())
     }
 
     /// After an error nothing was stored.

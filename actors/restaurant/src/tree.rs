@@ -40,6 +40,7 @@ pub struct RestaurantHandle {
     pub reader: DatabaseConnection,
     pub(crate) records: StoreRecords,
     pub clock: Clock,
+    pub(crate) upstream: ActorRef<Question>,
 }
 
 /// `database` has the schema of `RestaurantMigrator`.
@@ -80,11 +81,21 @@ pub fn register(
         tree.child(ChildSpec::new("restaurant/menu", "menu_keeper", move || MenuKeeper::open(menu_ports.clone())));
     let server = tree
         .child(ChildSpec::new("restaurant/server", "restaurant", move || RestaurantServer::open(server_ports.clone())));
-    tree.child(sending::spec(reader.clone(), upstream));
+    tree.child(sending::spec(reader.clone(), upstream.clone()));
     tree.child(menu_offers);
-    let retention_clock = clock.clone();
+    let handle = RestaurantHandle {
+        requests: server.reference(),
+        put_setup: keeper.reference(),
+        views,
+        menu,
+        reader,
+        records,
+        clock: clock.clone(),
+        upstream,
+    };
+    tree.child(crate::online::sync::spec(handle.clone(), store.clone()));
     tree.child(PeriodicTask::spec("restaurant/retention", FORGET_INTERVAL, FORGET_INTERVAL, async move || {
-        store.forget_old(retention_clock.now_ms()).await
+        store.forget_old(clock.now_ms()).await
     }));
 
     let redo_target = server.reference();
@@ -93,15 +104,7 @@ pub fn register(
         Ok(RedoOutcome::Done)
     });
     context.requests.route::<OrdersRpc>(TillSyncHandler { server: server.reference(), revision });
-    RestaurantHandle {
-        requests: server.reference(),
-        put_setup: keeper.reference(),
-        views,
-        menu,
-        reader,
-        records,
-        clock,
-    }
+    handle
 }
 
 /// Takes the tills' reports off the link.

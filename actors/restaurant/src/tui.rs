@@ -4,6 +4,7 @@
 //! Pure, like the cashier's: [`WaiterScreen::press`] and [`WaiterScreen::on_result`] take the current view and ask for at most one
 //! [`WaiterEffect`]. It knows only what is selected and half typed.
 
+mod arrivals;
 mod choices;
 mod dialogs;
 mod guest;
@@ -34,7 +35,6 @@ use crate::order_error::OrderError;
 use crate::view::RestaurantView;
 use dialogs::WaiterDialog;
 use picker::DishRequest;
-use prompts::WaiterPrompt;
 use touch::{SplitWay, WaiterTouch};
 
 pub use session::plugin;
@@ -255,6 +255,7 @@ impl WaiterScreen {
             (Some(dialog), _) => self.key_in_dialog(view, dialog, key.code),
             (None, code) if self.touch.draft.is_some() => self.key_in_draft(view, code),
             (None, KeyCode::F(1)) => self.open(WaiterDialog::Help),
+            (None, KeyCode::F(3)) if self.mode.order().is_none() => self.list_arrivals(view),
             (None, KeyCode::F(10)) => self.list_tickets(view),
             (None, KeyCode::Esc) if !self.entry.is_empty() || self.dish.is_some() => {
                 self.entry.clear();
@@ -312,7 +313,7 @@ impl WaiterScreen {
         };
         match (sorted_orders(view).into_iter().find(is_match), table) {
             (Some(order), _) => self.show(WaiterMode::Order(order.head.id)),
-            (None, Some(table)) => return self.open(WaiterDialog::Ask(WaiterPrompt::NewGuests(table.clone()))),
+            (None, Some(table)) => return self.ask_for_guests(view, table),
             (None, None) => return self.show_error(&OrderError::NoTable(typed.to_owned())),
         }
         None

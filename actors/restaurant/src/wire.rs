@@ -17,6 +17,7 @@ use crate::event::OrderFact;
 use crate::floor::FloorCounts;
 use crate::kitchen::KitchenView;
 use crate::menu::Menu;
+use crate::online::inbox::OnlineInbox;
 use crate::order::{Order, OrderId};
 
 /// A till reports to its server this often, even if nothing changes.
@@ -47,6 +48,8 @@ pub(crate) struct OrderSyncRequest {
     pub(crate) orders: BTreeMap<OrderId, Uuid>,
     pub(crate) menu: Uuid,
     pub(crate) routing: Uuid,
+    /// Tills of earlier releases have no inbox.
+    pub(crate) inbox: Option<Uuid>,
     /// The last command whose effects it has stored.
     pub(crate) seen: u64,
     /// It is false from the tills of earlier releases: see [`crate::earlier_tills`].
@@ -66,6 +69,7 @@ pub(crate) struct OrderSyncResponse {
     pub(crate) gone: Vec<OrderId>,
     pub(crate) menu: Option<Arc<Menu>>,
     pub(crate) routing: Option<Routing>,
+    pub(crate) inbox: Option<OnlineInbox>,
     /// The last command, if the till now has everything up to it. `None`: it must ask again.
     pub(crate) sequence: Option<u64>,
     pub(crate) counts: FloorCounts,

@@ -25,6 +25,8 @@ const TABLE: &[(&str, &str, &[Role])] = &[
     ("ConnectSystems", "connect other systems", &[HqAdmin]),
     ("ServeGuests", "serve guests", &[HqAdmin, StoreAdmin, Waiter]),
     ("SetUpRestaurant", "set up the restaurant", &[HqAdmin, StoreAdmin]),
+    ("PlaceOnlineOrders", "place online orders", &[HqAdmin, StoreAdmin, Shop]),
+    ("BookTables", "book tables", &[HqAdmin, StoreAdmin, Shop]),
     ("AdmitGuests", "admit guests", &[HqAdmin, StoreAdmin, Waiter]),
     ("ManageTickets", "manage tickets", &[HqAdmin, StoreAdmin]),
     ("ViewLevels", "read stock levels", &[HqAnalyst, HqAdmin, StoreAdmin, Shop, Storekeeper]),

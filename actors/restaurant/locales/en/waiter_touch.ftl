@@ -113,3 +113,4 @@ tap-no-tip = No tip
 tap-cash = Cash or other
 tap-card = Card
 tap-card-taken = Paid by card
+tap-online-order = Online order to accept

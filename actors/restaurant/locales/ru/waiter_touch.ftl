@@ -112,3 +112,4 @@ tap-no-tip = Без чаевых
 tap-cash = Наличные и др.
 tap-card = Карта
 tap-card-taken = Оплачено картой
+tap-online-order = Примите онлайн-заказ

@@ -112,3 +112,4 @@ tap-no-tip = Без чайових
 tap-cash = Готівка та ін.
 tap-card = Картка
 tap-card-taken = Сплачено карткою
+tap-online-order = Прийміть онлайн-замовлення

@@ -62,7 +62,7 @@ pub(super) fn pages(book: MenuBook) -> Pages {
 }
 
 /// A store whose product is only in its settings file is known by its offer of a menu.
-fn has_restaurants(site: &Site) -> bool {
+pub(crate) fn has_restaurants(site: &Site) -> bool {
     let directory = site.directory();
     site.app_state::<MenuBook>().is_some_and(MenuBook::is_used)
         || directory.business.as_ref().is_some_and(|business| business.product == Product::Service)

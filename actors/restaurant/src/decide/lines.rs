@@ -1,6 +1,6 @@
 //! Adding lines and voiding them.
 
-use chrono::{DurationRound, TimeDelta};
+use chrono::{DurationRound, NaiveDateTime, TimeDelta};
 use domain::ids::ItemCode;
 use domain::limits::AMOUNT_MAX;
 use domain::money::Money;
@@ -17,13 +17,13 @@ use crate::order_error::OrderError;
 use crate::portion::Portion;
 use crate::setup::COURSE_MAX;
 
-const COUNT_MAX: u32 = 999;
+pub(super) const COUNT_MAX: u32 = 999;
 /// An order must fit one answer to a till. This is room for about 500 plain lines.
 const ORDER_BYTES_MAX: usize = 400_000;
 /// An order with fewer dishes and modifiers than this fits without being measured.
 const SMALL_ORDER_ITEMS: usize = 50;
 
-pub(super) fn require_notes(choice: &DishChoice) -> Result<(), OrderError> {
+pub(crate) fn require_notes(choice: &DishChoice) -> Result<(), OrderError> {
     require_text(&choice.note)?;
     require_text(&choice.allergy)
 }
@@ -47,8 +47,7 @@ impl DecisionDraft<'_> {
         course: Option<u8>,
     ) -> Result<(), OrderError> {
         let menu = self.context.menu;
-        let dish =
-            menu.dish(&choice.dish).ok_or_else(|| OrderError::NotOnMenu(choice.dish.0.chars().take(20).collect()))?;
+        let dish = menu.find_dish(&choice.dish)?;
         let course = course.unwrap_or(dish.course);
         require_notes(choice)?;
         require_seat_and_course(seat, course)?;
@@ -70,9 +69,7 @@ impl DecisionDraft<'_> {
         course: u8,
     ) -> Result<(), OrderError> {
         require_number(count, COUNT_MAX)?;
-        if self.context.menu.dish(&portion.code).is_none() {
-            return Err(OrderError::NotOnMenu(portion.name));
-        }
+        self.require_on_menu(&portion)?;
         self.require_available(&portion.uses, count)?;
         let order = to.head.id;
         let line = OrderLine { seat, course, ..self.new_line(self.fact.id, portion, count, to.terms) };
@@ -101,12 +98,25 @@ impl DecisionDraft<'_> {
         }
     }
 
+    pub(super) fn require_on_menu(&self, portion: &Portion) -> Result<(), OrderError> {
+        self.context.menu.dish(&portion.code).map(drop).ok_or_else(|| OrderError::NotOnMenu(portion.name.clone()))
+    }
+
     /// Refuses `count` portions if any item that one of them `uses` is not sold at this hour, or has run out.
     pub(super) fn require_available(&self, uses: &[ItemCode], count: u32) -> Result<(), OrderError> {
+        self.require_available_at(uses, count, self.context.at.naive_local())
+    }
+
+    pub(super) fn require_available_at(
+        &self,
+        uses: &[ItemCode],
+        count: u32,
+        at: NaiveDateTime,
+    ) -> Result<(), OrderError> {
         let menu = self.context.menu;
         for item in uses {
             if let Some(dish) = menu.dish(item).or_else(|| menu.parts.get(item))
-                && !dish.is_sold_at(self.context.at.naive_local())
+                && !dish.is_sold_at(at)
             {
                 return Err(OrderError::NotSoldNow(dish.name.clone()));
             }

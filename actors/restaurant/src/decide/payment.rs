@@ -215,12 +215,19 @@ impl DecisionDraft<'_> {
         }
     }
 
-    /// Fast food is paid first and cooked then: whatever the kitchen has not had yet is sent now.
+    /// Fast food is paid first and cooked then: whatever the kitchen has not had yet is sent now. Held courses
+    /// wait while other equal parts are unpaid, because they can still be fired.
     pub(super) fn settle(&mut self, payment: &CheckPayment) {
         let hold = &payment.hold;
-        if let Some((order, _)) = self.floor.check(hold.check) {
+        if let Some((order, check)) = self.floor.check(hold.check) {
+            let stays_open = check.parts.iter().filter(|part| **part != CheckPart::Paid).count() > 1;
+            // A till without its server cannot know whether the other parts are paid by now.
+            let can_wait = stays_open && hold.parts > 1 && self.context.sequence.is_some();
+            let held =
+                Vec::from_iter(check.lines.iter().filter(|line| can_wait && order.holds(line)).map(|line| line.id));
             self.notify_kitchen(order.head.id, |check, line| {
-                check.id == hold.check && hold.lines.iter().any(|(paid, _)| paid.origin == line.id.origin)
+                let is_paid = hold.lines.iter().any(|(paid, _)| paid.origin == line.id.origin);
+                check.id == hold.check && is_paid && !held.contains(&line.id)
             });
         }
         self.push(OrderEvent::Paid(Box::new(payment.clone())));

@@ -5,7 +5,7 @@ use messages::v1::kitchen::{KitchenTicket, KitchenTicketId, NoticeKind, TicketIt
 use super::DecisionDraft;
 use crate::event::{LineChange, LineLabel, OrderEvent};
 use crate::menu::DiningOption;
-use crate::order::{Check, Order, OrderHead, OrderId, OrderLine, derived};
+use crate::order::{Check, Order, OrderHead, OrderId, OrderLine, derived, grouped};
 use crate::order_error::OrderError;
 use crate::portion::{KitchenItem, without};
 
@@ -25,7 +25,7 @@ impl DecisionDraft<'_> {
             moved_from: None,
             amends: Default::default(),
             notice: None,
-            guest: order.head.guest.name.clone(),
+            guest: order.head.guest.for_kitchen(),
             is_delivery: order.head.dining() == DiningOption::Delivery,
             slip: None,
             is_repeat: false,
@@ -121,7 +121,9 @@ impl DecisionDraft<'_> {
         // A till of an earlier release arrives at the same id for the ticket of a move.
         let purpose = if is_move { format!("moved from {from}") } else { format!("notice {}", self.fact.events.len()) };
         let mut tickets = Vec::new();
-        for line in lines.iter().filter(|line| line.sent > 0 && line.share.is_none_or(|share| share.index == 0)) {
+        // The kitchen knows a shared portion as one, however many of its shares are left.
+        for shares in grouped(lines.iter().filter(|line| line.sent > 0), |a, b| a.is_shared_with(b)) {
+            let line = shares[0];
             for cooked in &line.portion.cooked {
                 let ticket = self.ticket_for_station(&mut tickets, order, &cooked.station, &purpose);
                 add_item(&mut ticket.items, ticket_item(cooked, line, line.count as i32));

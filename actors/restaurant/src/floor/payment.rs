@@ -74,6 +74,7 @@ impl Floor {
 
     /// The lines leave with the last part, wherever they are by then.
     pub(super) fn pay(&mut self, CheckPayment { hold, sold, .. }: &CheckPayment) -> Option<OrderIncident> {
+        self.note_online_payment(hold);
         let was_owed = if hold.parts > 1 { self.pay_part(hold) } else { self.remove_paid_lines(hold) };
         if was_owed {
             return None;

@@ -65,6 +65,9 @@ impl PendingCopy {
         for order in response.orders.drain(..) {
             self.floor.orders.insert(order.head.id, order);
         }
+        if let Some(inbox) = response.inbox.take() {
+            self.floor.inbox = inbox.into();
+        }
         if let Some(menu) = response.menu.take() {
             self.menu = VersionedMenu::new(menu);
         }
@@ -253,6 +256,7 @@ impl OrderReplica {
     ) -> Result<OrderSyncResponse, SyncFailure> {
         request.orders = copy.floor.orders.iter().map(|(id, order)| (*id, order.version)).collect();
         request.menu = copy.menu.version;
+        request.inbox = Some(copy.floor.inbox.version);
         request.routing = self.routing;
         request.has_named_taxes = true;
         request.seen = self.seen.get(&self.ports.till).copied().unwrap_or(0);

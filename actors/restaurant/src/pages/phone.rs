@@ -6,6 +6,7 @@ use std::sync::Arc;
 use actix_web::HttpResponse;
 use actix_web::web::Query;
 use askama::Template;
+use chrono::{DateTime, FixedOffset};
 use messages::v1::kitchen::OrderKind;
 use serde::Deserialize;
 use uuid::Uuid;
@@ -23,6 +24,8 @@ use super::{refused, run};
 use crate::bill;
 use crate::command::OrderCommand;
 use crate::menu::{Dish, DishChoice};
+use crate::online::inbox::OnlineCommand;
+use crate::online::order::OnlineFailure;
 use crate::order::{CheckId, LineId, Order, OrderId, grouped};
 use crate::order_error::OrderError;
 use crate::tree::RestaurantHandle;
@@ -63,6 +66,7 @@ struct TablesTemplate<'a> {
     l10n: &'a Localizer,
     view: &'a RestaurantView,
     rooms: Vec<RoomTiles<'a>>,
+    now: DateTime<FixedOffset>,
 }
 
 struct RoomTiles<'a> {
@@ -94,8 +98,13 @@ pub(super) struct PhoneForm {
 }
 
 /// Renders the part of the page that other waiters change.
-fn live_part(l10n: &Localizer, view: &RestaurantView, order: Option<OrderId>) -> askama::Result<String> {
-    let Some(id) = order else { return TablesTemplate { l10n, view, rooms: room_tiles(l10n, view) }.render() };
+fn live_part(
+    l10n: &Localizer,
+    view: &RestaurantView,
+    order: Option<OrderId>,
+    now: DateTime<FixedOffset>,
+) -> askama::Result<String> {
+    let Some(id) = order else { return TablesTemplate { l10n, view, rooms: room_tiles(l10n, view), now }.render() };
     match view.floor.orders.get(&id) {
         Some(order) => LinesTemplate { l10n, view, order }.render(),
         None => Ok(l10n.tr("order-gone")),
@@ -140,7 +149,7 @@ fn render(page: &WaiterPage, form: &PhoneForm, refusal: Option<OrderError>) -> H
         refusal: refusal.as_ref().map(|refusal| refusal.message(l10n)),
         token: Uuid::now_v7(),
         order,
-        live: live_part(l10n, &view, id).map_err(HttpError::internal)?,
+        live: live_part(l10n, &view, id, page.clock.now()).map_err(HttpError::internal)?,
         sections: grouped(&view.menu.dishes, |a, b| a.section == b.section),
         last: &form.add,
     };
@@ -160,8 +169,9 @@ pub(super) async fn page(page: WaiterPage, query: Query<Lenient<PhoneForm>>) -> 
 
 pub(super) async fn live(page: WaiterPage, query: Query<Lenient<PhoneForm>>) -> HttpResult {
     let order = query.order;
+    let clock = page.clock.clone();
     page.stream(page.views.clone(), move |l10n, view| {
-        Vec::from_iter(live_part(l10n, view, order).ok().map(|html| Fragment { name: "tables", html }))
+        Vec::from_iter(live_part(l10n, view, order, clock.now()).ok().map(|html| Fragment { name: "tables", html }))
     })
 }
 
@@ -179,6 +189,16 @@ fn button_command(page: &WaiterPage, order: Option<OrderId>, field: &str, value:
     Some(match field {
         "open" => OrderCommand::Open { kind: OrderKind::Table, table: Some(value.to_owned()), guests: 1 },
         "takeaway" => OrderCommand::Open { kind: OrderKind::Takeaway, table: None, guests: 1 },
+        "accept" => OrderCommand::Online(OnlineCommand::Accept(value.parse().ok()?)),
+        "reject" => {
+            let (order, code) = value.split_once(' ')?;
+            let reason = OnlineFailure::OF_WAITERS.into_iter().find(|reason| reason.code() == code)?;
+            OrderCommand::Online(OnlineCommand::Reject { order: order.parse().ok()?, reason })
+        }
+        "seat" => {
+            let (party, table) = value.split_once(' ')?;
+            OrderCommand::Online(OnlineCommand::Seat { reservation: party.parse().ok()?, table: table.to_owned() })
+        }
         "close" => OrderCommand::Close { order: order? },
         "guests" => OrderCommand::Guests { order: order?, guests: value.parse().ok()? },
         "add" => OrderCommand::Add {

@@ -30,7 +30,7 @@ fn ask(question: WaiterPrompt) -> WaiterStep {
 }
 
 fn list(title: String, rows: Vec<WaiterChoice>) -> WaiterDialog {
-    WaiterDialog::List(ChoiceList { title, note: String::new(), rows, selected: 0 })
+    WaiterDialog::List(ChoiceList { title, notes: Vec::new(), rows, selected: 0 })
 }
 
 fn counted_name(row: &OrderRow<'_>, picks: &[LinePick]) -> String {
@@ -47,11 +47,11 @@ pub(super) fn join(order: &Order, check: &Check) -> Option<OrderCommand> {
 
 impl WaiterScreen {
     /// `key` names the text of the row.
-    fn choice(&self, key: &str, step: WaiterStep) -> WaiterChoice {
+    pub(super) fn choice(&self, key: &str, step: WaiterStep) -> WaiterChoice {
         WaiterChoice { label: self.localizer().tr(key), step }
     }
 
-    fn sublist(&self, key: &str, rows: Vec<WaiterChoice>) -> WaiterChoice {
+    pub(super) fn sublist(&self, key: &str, rows: Vec<WaiterChoice>) -> WaiterChoice {
         self.choice(key, WaiterStep::Open(list(self.localizer().tr(key), rows)))
     }
 
@@ -263,7 +263,7 @@ impl WaiterScreen {
         let note = std::iter::once(note).chain(self.troubles(view)).collect::<Vec<_>>().join(" ");
         self.open(WaiterDialog::List(ChoiceList {
             title: self.localizer().tr("tickets-title"),
-            note,
+            notes: vec![note],
             rows,
             selected: 0,
         }))
@@ -278,7 +278,7 @@ impl WaiterScreen {
             self.choice("ticket-print", WaiterStep::Do(WaiterEffect::Decide(ticket.id, Decision::Print))),
             self.choice("ticket-discard", WaiterStep::Do(WaiterEffect::Decide(ticket.id, Decision::Discard))),
         ];
-        let decisions = ChoiceList { title, note: items.join(", "), rows, selected: 0 };
+        let decisions = ChoiceList { title, notes: vec![items.join(", ")], rows, selected: 0 };
         WaiterChoice { label, step: WaiterStep::Open(WaiterDialog::List(decisions)) }
     }
 }

@@ -20,7 +20,8 @@ pub(super) enum WaiterDialog {
 #[derive(Clone, Debug)]
 pub(super) struct ChoiceList {
     pub(super) title: String,
-    pub(super) note: String,
+    /// These lines stand above the rows. Empty ones are left out.
+    pub(super) notes: Vec<String>,
     pub(super) rows: Vec<WaiterChoice>,
     pub(super) selected: usize,
 }

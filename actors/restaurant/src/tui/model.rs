@@ -18,13 +18,14 @@ use crate::view::{KitchenStatus, RestaurantView};
 
 const DIALOG_WIDTH: u16 = 60;
 const HELP_WIDTH: u16 = 72;
-const LIST_KEYS: [(&str, &str); 6] = [
+const LIST_KEYS: [(&str, &str); 7] = [
     ("Enter", "key-open"),
     ("+", "key-new"),
     ("F10", "key-kitchen"),
     ("F9", "key-till"),
     ("F1", "key-help"),
     ("Ctrl+R", "key-goods"),
+    ("F3", "key-arrivals"),
 ];
 const ORDER_KEYS: [(&str, &str); 12] = [
     ("F2", "key-send"),
@@ -170,6 +171,10 @@ impl WaiterScreen {
         if flagged > 0 {
             banner.push(self.localizer().tr_with("not-printed", [("count", flagged.into())]));
         }
+        let waiting = view.floor.inbox.waiting.len();
+        if waiting > 0 && view.is_online {
+            banner.push(self.localizer().tr_with("online-waiting", [("count", waiting.into())]));
+        }
         if !view.is_online {
             banner.push(self.localizer().tr("alone"));
         }
@@ -236,6 +241,9 @@ impl WaiterScreen {
                 rows.push(row(format!(" {line}"), String::new()));
             }
         }
+        let parties = Vec::from_iter(view.floor.inbox.expected().filter(|party| party.is_near(self.now)));
+        rows.extend((!parties.is_empty()).then(|| heading(self.localizer().tr("table-booked"), String::new())));
+        rows.extend(parties.iter().map(|party| row(format!(" {}", self.party_title(party)), party.tables.join(", "))));
         if view.menu.dishes.is_empty() {
             for line in wrap(&self.localizer().tr("no-menu"), ROW_CHARS) {
                 rows.push(row(line, String::new()));
@@ -262,7 +270,8 @@ impl WaiterScreen {
         let Some(order) = self.current_order(view) else {
             return Pane { title: heading(l10n.tr("new-order"), String::new()), ..Pane::default() };
         };
-        let mut rows = Vec::new();
+        let about = order.head.online.iter().flat_map(|label| label.texts(&self.bill_localizer()));
+        let mut rows = Vec::from_iter(about.map(|text| PaneRow { tone: Tone::Attention, ..row(text, String::new()) }));
         let is_in_menu = self.selected_dish().is_some();
         let selected = if is_in_menu { None } else { self.selected_row_index(order::rows(order).len()) };
         let mut index = 0;
@@ -403,10 +412,7 @@ fn help_dialog(l10n: &Localizer) -> model::Dialog {
 }
 
 fn list_dialog(l10n: &Localizer, list: &ChoiceList) -> model::Dialog {
-    let mut rows = Vec::new();
-    if !list.note.is_empty() {
-        rows.push(DialogRow::Text(list.note.clone()));
-    }
+    let mut rows = Vec::from_iter(list.notes.iter().filter(|note| !note.is_empty()).cloned().map(DialogRow::Text));
     for (index, row) in list.rows.iter().enumerate() {
         rows.push(choice(index, list.selected, row.label.clone(), String::new()));
     }

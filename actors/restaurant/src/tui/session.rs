@@ -13,6 +13,7 @@ use tui::key::{KeyCode, KeyEvent};
 use tui::model::{MessageKind, ScreenMessage, ViewModel};
 use tui::plugin::{PluginEffect, PluginFactory, ScreenHost, ScreenPlugin, is_barcode};
 use tui::touch::TouchPlugin;
+use uuid::Uuid;
 
 use super::{CardCharge, KitchenTexts, WaiterEffect, WaiterScreen};
 use crate::bill;
@@ -37,6 +38,8 @@ struct WaiterSession {
     charge: Option<CardCharge>,
     /// The cashier's screen was asked for.
     wants_cashier_screen: bool,
+    /// The bell has rung for these online orders.
+    announced: Vec<Uuid>,
 }
 
 struct FinishedCommand {
@@ -61,6 +64,7 @@ pub fn plugin(desk: TillDesk, is_counter: bool, kitchen_texts: KitchenTexts) -> 
             paying: None,
             charge: None,
             wants_cashier_screen: false,
+            announced: Vec::new(),
         })
     })
 }
@@ -140,6 +144,13 @@ impl WaiterSession {
         }
     }
 
+    fn ring_for_online_orders(&mut self) -> Option<PluginEffect> {
+        let waiting = Vec::from_iter(self.view().floor.inbox.waiting.iter().map(|order| order.id));
+        let has_new = waiting.iter().any(|id| !self.announced.contains(id));
+        self.announced = waiting;
+        has_new.then_some(PluginEffect::Bell)
+    }
+
     fn on_receipt_closed(&mut self) -> Option<ScreenEffect> {
         let CheckInPayment { check, head } = self.paying.as_ref()?;
         self.waiter.paid(&self.view(), *check);
@@ -174,7 +185,9 @@ impl ScreenPlugin for WaiterSession {
     }
 
     fn on_changed(&mut self, till: &TillView) -> Option<PluginEffect> {
-        let FinishedCommand { command, outcome } = self.finished.take()?;
+        let Some(FinishedCommand { command, outcome }) = self.finished.take() else {
+            return self.ring_for_online_orders();
+        };
         let effect = self.waiter.on_result(&self.view(), &command, outcome);
         self.carry_out(till, effect?)
     }
@@ -294,7 +307,9 @@ impl ScreenPlugin for WaiterSession {
         if model.message.is_none()
             && let Some(CheckInPayment { head, .. }) = &self.paying
         {
-            let text = bill::place(head, &crate::localizer(self.waiter.language));
+            let l10n = crate::localizer(self.waiter.language);
+            let online = head.online.iter().flat_map(|label| label.texts(&l10n));
+            let text = Vec::from_iter([bill::place(head, &l10n)].into_iter().chain(online)).join(" · ");
             model.message = Some(ScreenMessage { kind: MessageKind::Notice, text, way_out: String::new() });
         }
     }

@@ -48,6 +48,9 @@ pub(super) enum WaiterTap {
     PutCheckBack,
     Tickets,
     Ticket(KitchenTicketId, Decision),
+    Arrivals,
+    OnlineOrder(Uuid),
+    Party(Uuid),
     Room(usize),
     OnlyMine(bool),
     Table(String),
@@ -206,6 +209,14 @@ impl WaiterScreen {
             WaiterTap::Floor => return self.go_to_floor(view),
             WaiterTap::Tickets => return self.list_tickets(view),
             WaiterTap::Ticket(ticket, decision) => return Some(WaiterEffect::Decide(ticket, decision)),
+            WaiterTap::Arrivals => return self.list_arrivals(view),
+            WaiterTap::OnlineOrder(id) => {
+                return self.open(WaiterDialog::List(self.online_order_list(view.floor.inbox.waiting_order(id)?)));
+            }
+            WaiterTap::Party(id) => {
+                let party = view.floor.inbox.expected().find(|party| party.id == id)?;
+                return self.open(WaiterDialog::List(self.party_list(view, party)));
+            }
             WaiterTap::Room(room) => self.touch.room = room,
             WaiterTap::OnlyMine(is_only_mine) => self.touch.is_only_mine = is_only_mine,
             WaiterTap::Table(table) => return self.go_to(view, &table),

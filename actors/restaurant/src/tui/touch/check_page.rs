@@ -173,7 +173,12 @@ impl WaiterPages<'_> {
             dotted(guests.into_iter().chain([order.head.waiter.clone(), self.age(order), state]))
         };
         let contact = |order: &Order| {
-            dotted([self.due_time(order), order.head.guest.phone.clone(), order.head.guest.address.clone()])
+            let online = order.head.online.iter().flat_map(|label| label.texts(&self.screen.bill_localizer()));
+            dotted(online.chain([
+                self.due_time(order),
+                order.head.guest.phone.clone(),
+                order.head.guest.address.clone(),
+            ]))
         };
         let side = CheckSide {
             pages: self,

@@ -8,6 +8,8 @@ use super::floor_plan::{PlanBox, PlanChair, PlanView, chairs};
 use super::pages::{KitchenSign, SideFooter, SideHeader, dotted, labelled, tap_text};
 use super::{WaiterPages, WaiterTap};
 use crate::bill;
+use crate::online::order::OnlineOrder;
+use crate::online::reservation::TableReservation;
 use crate::order::{Check, Order, OrderLine};
 use crate::setup::Room;
 use crate::tui::sorted_orders;
@@ -20,6 +22,7 @@ const SHORT_NAME_CHARS_MAX: usize = 4;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum TableState {
     Free,
+    Booked,
     Eating,
     Seated,
     Billed,
@@ -72,6 +75,7 @@ struct FloorSide<'a> {
     header: SideHeader,
     urgent: Vec<ShownJob>,
     others: Vec<ShownJob>,
+    parties: Vec<ShownJob>,
 }
 
 #[derive(Template)]
@@ -103,6 +107,7 @@ impl WaiterPages<'_> {
         let look = |class, icon, key| StateLook { class, icon, text: self.tr(key) };
         match state {
             TableState::Free => look("free", "", "table-free"),
+            TableState::Booked => look("booked", "calendar", "table-booked"),
             TableState::Eating => look("eating", "", "table-ordered"),
             TableState::Seated => look("seated", "clock", "table-seated"),
             TableState::Billed => look("bill", "bill", "table-billed"),
@@ -158,7 +163,7 @@ impl WaiterPages<'_> {
         }
         let look = self.look(TableState::Free);
         let seats = place.map(|place| place.seats).filter(|seats| *seats > 0);
-        ShownTable {
+        let free = ShownTable {
             name: name.to_owned(),
             has_long_name: name.chars().count() > SHORT_NAME_CHARS_MAX,
             label: self.tr_with("tap-table", name),
@@ -168,11 +173,19 @@ impl WaiterPages<'_> {
             look,
             guests: 0,
             drawing,
+        };
+        let Some(party) = self.view.floor.inbox.booking_of(name, self.now) else { return free };
+        let figure = self.screen.figures.time(party.start.time());
+        ShownTable {
+            look: self.look(TableState::Booked),
+            figure,
+            note: format!("{}, {}", party.name, party.guests),
+            ..free
         }
     }
 
     fn floor_work(&self, orders: &[&Order]) -> String {
-        use TableState::{Billed, Eating, Free, NotPrinted, Ready, Seated, Unsent};
+        use TableState::{Billed, Booked, Eating, Free, NotPrinted, Ready, Seated, Unsent};
         let rooms = &self.view.menu.rooms;
         let shown = self.screen.touch.room.min(rooms.len().saturating_sub(1));
         let tab = |(index, room): (usize, &Room)| {
@@ -197,7 +210,9 @@ impl WaiterPages<'_> {
                 .current_if(is_only_mine),
             plan: PlanView::around(&tops),
             tables,
-            legend: [Free, Seated, Unsent, Eating, Ready, Billed, NotPrinted].map(|state| self.look(state)).into(),
+            legend: [Free, Booked, Seated, Unsent, Eating, Ready, Billed, NotPrinted]
+                .map(|state| self.look(state))
+                .into(),
         })
     }
 
@@ -227,6 +242,28 @@ impl WaiterPages<'_> {
         }
     }
 
+    fn online_job(&self, order: &OnlineOrder) -> ShownJob {
+        ShownJob {
+            tap: tap_text(WaiterTap::OnlineOrder(order.id)),
+            look: StateLook { icon: "send", ..self.look(TableState::Ready) },
+            title: order.title(&self.screen.bill_localizer()),
+            note: dotted([self.tr("tap-online-order"), self.screen.figures.time(order.served_at().time())]),
+            sum: self.price(order.total),
+            sign: None,
+        }
+    }
+
+    fn party_job(&self, party: &TableReservation) -> ShownJob {
+        ShownJob {
+            tap: tap_text(WaiterTap::Party(party.id)),
+            look: self.look(TableState::Booked),
+            title: self.screen.party_title(party),
+            note: dotted([self.tr_with("tap-table", party.tables.join(", ")), party.note.clone()]),
+            sum: String::new(),
+            sign: None,
+        }
+    }
+
     /// It is empty for an order that has no time.
     pub(super) fn due_time(&self, order: &Order) -> String {
         let Some(due) = order.head.guest.due else { return String::new() };
@@ -244,9 +281,16 @@ impl WaiterPages<'_> {
         let (mut urgent, others): (Vec<&Order>, Vec<&Order>) = orders.iter().partition(|order| self.is_on_plan(order));
         urgent.retain(|order| self.state(order) > TableState::Eating);
         urgent.sort_by_cached_key(|order| (std::cmp::Reverse(self.state(order)), order.head.opened));
-        let jobs = |orders: Vec<&Order>| orders.into_iter().map(|order| self.job(order)).collect();
+        let inbox = &self.view.floor.inbox;
+        let online = inbox.waiting.iter().map(|order| self.online_job(order));
+        let urgent = Vec::from_iter(online.chain(urgent.into_iter().map(|order| self.job(order))));
+        let others = others.into_iter().map(|order| self.job(order)).collect();
+        let parties =
+            inbox.expected().filter(|party| party.is_near(self.now)).map(|party| self.party_job(party)).collect();
+        let book = self.button("arrivals-title", WaiterTap::Arrivals).icon("calendar").only_icon();
+        let buttons = Vec::from_iter(inbox.expected().next().map(|_| book));
         let subtitle = self.tr(if urgent.is_empty() { "tap-nobody-waits" } else { "tap-urgent-first" });
-        let header = SideHeader { back: None, title: self.tr("tap-needs-you"), subtitle, buttons: Vec::new() };
+        let header = SideHeader { back: None, title: self.tr("tap-needs-you"), subtitle, buttons };
 
         let owed = orders.iter().flat_map(|order| &order.checks).map(Check::due).sum();
         let footer = SideFooter {
@@ -265,7 +309,7 @@ impl WaiterPages<'_> {
             title: self.tr("tap-tables"),
             work: self.floor_work(&orders),
             side_label: self.tr("tap-needs-you"),
-            side: html(&FloorSide { pages: self, header, urgent: jobs(urgent), others: jobs(others) }),
+            side: html(&FloorSide { pages: self, header, urgent, others, parties }),
             footer: html(&footer),
             ..PluginPage::default()
         }

@@ -122,7 +122,10 @@ impl WaiterPages<'_> {
     }
 
     pub(in crate::tui) fn floor_button(&self, tap: WaiterTap) -> TouchButton {
-        self.button(if self.view.menu.rooms.is_empty() { "tap-orders" } else { "tap-tables" }, tap).icon("tables")
+        let waiting = self.view.floor.inbox.waiting.len().try_into().unwrap_or(u32::MAX);
+        self.button(if self.view.menu.rooms.is_empty() { "tap-orders" } else { "tap-tables" }, tap)
+            .icon("tables")
+            .count(waiting)
     }
 
     pub(super) fn more_button(&self) -> TouchButton {

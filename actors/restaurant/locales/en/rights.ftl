@@ -1,0 +1,2 @@
+right-PlaceOnlineOrders = place online orders
+right-BookTables = book tables

@@ -1,0 +1,2 @@
+right-PlaceOnlineOrders = оформлять онлайн-заказы
+right-BookTables = бронировать столы

@@ -1,0 +1,2 @@
+right-PlaceOnlineOrders = оформлювати онлайн-замовлення
+right-BookTables = бронювати столи

@@ -1,0 +1,141 @@
+//! Reservations, and which tables they get. Pure.
+
+use chrono::{DateTime, FixedOffset, TimeDelta};
+use domain::validation::ValidationError;
+use domain::word::word_of;
+use domain::{require, validation_error};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+use crate::menu::Menu;
+
+/// Waiters see a table as booked from this long before its guests are due.
+const SHOWN_BEFORE: TimeDelta = TimeDelta::hours(2);
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct TableReservation {
+    pub id: Uuid,
+    pub store: String,
+    pub start: DateTime<FixedOffset>,
+    /// The tables are held for this long.
+    pub minutes: u32,
+    pub guests: u8,
+    /// A large party may have several.
+    pub tables: Vec<String>,
+    pub name: String,
+    pub phone: String,
+    pub note: String,
+    pub status: ReservationStatus,
+    /// This user or token has made it.
+    pub made_by: String,
+    /// It grows with every change.
+    pub revision: u64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum ReservationStatus {
+    Booked,
+    Seated,
+    /// The guests have left before their time was up.
+    Finished,
+    NoShow,
+    Cancelled,
+}
+
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub(crate) struct TableSeats {
+    pub(crate) name: String,
+    pub(crate) room: String,
+    /// It is 0 if the floor plan does not say.
+    pub(crate) seats: u8,
+}
+
+/// A table is wanted from `start` until just before `end`.
+#[derive(Clone, Copy)]
+pub(crate) struct ReservedSpan {
+    pub(crate) start: DateTime<FixedOffset>,
+    pub(crate) end: DateTime<FixedOffset>,
+}
+
+impl ReservedSpan {
+    pub(crate) fn new(start: DateTime<FixedOffset>, minutes: u32) -> ReservedSpan {
+        ReservedSpan { start, end: start + TimeDelta::minutes(minutes.into()) }
+    }
+}
+
+impl ReservationStatus {
+    pub(crate) const ALL: [ReservationStatus; 5] =
+        [Self::Booked, Self::Seated, Self::Finished, Self::NoShow, Self::Cancelled];
+
+    pub(crate) fn name(self) -> &'static str {
+        word_of(&self)
+    }
+
+    pub(crate) fn holds_tables(self) -> bool {
+        matches!(self, ReservationStatus::Booked | ReservationStatus::Seated)
+    }
+}
+
+impl TableReservation {
+    pub(crate) fn span(&self) -> ReservedSpan {
+        ReservedSpan::new(self.start, self.minutes)
+    }
+
+    /// Returns whether other guests who sat down `now` would be in its way.
+    pub(crate) fn is_near(&self, now: DateTime<FixedOffset>) -> bool {
+        self.start - SHOWN_BEFORE <= now && now < self.span().end
+    }
+
+    fn holds(&self, table: &str, wanted: ReservedSpan) -> bool {
+        let overlaps = self.start < wanted.end && wanted.start < self.span().end;
+        self.status.holds_tables() && overlaps && self.tables.iter().any(|own| own == table)
+    }
+
+    /// Checks the tables that it names, or gives it the smallest free table that seats the party (I-R9). A table that
+    /// is named may have too few seats, because staff can add a chair.
+    pub(crate) fn assign_tables(&mut self, menu: &Menu, others: &[TableReservation]) -> Result<(), ValidationError> {
+        let span = self.span();
+        if self.tables.is_empty() {
+            let has_large_table = all_tables(menu).iter().any(|table| table.seats >= self.guests);
+            require!(has_large_table, "tables", "bad-party-size", guests = self.guests);
+            let free = free_tables(menu, others, span, self.guests).into_iter().next();
+            self.tables = vec![free.ok_or_else(|| validation_error!("start", "bad-fully-booked"))?.name];
+            return Ok(());
+        }
+
+        for typed in std::mem::take(&mut self.tables) {
+            let table =
+                menu.table(&typed).ok_or_else(|| validation_error!("tables", "refusal-no-table", name = typed))?;
+            if let Some(other) = others.iter().find(|other| other.holds(table, span)) {
+                let from = other.start.format("%H:%M");
+                let until = other.span().end.format("%H:%M");
+                return Err(validation_error!("tables", "bad-table-booked", name = table, from = from, until = until));
+            }
+            if !self.tables.contains(table) {
+                self.tables.push(table.clone());
+            }
+        }
+        Ok(())
+    }
+}
+
+pub(crate) fn all_tables(menu: &Menu) -> Vec<TableSeats> {
+    let mut tables = Vec::new();
+    for room in &menu.rooms {
+        for name in &room.tables {
+            let seats = room.plan.get(name).map_or(0, |place| place.seats);
+            tables.push(TableSeats { name: name.clone(), room: room.name.clone(), seats });
+        }
+    }
+    tables
+}
+
+/// Returns the tables that seat the party and that nobody has reserved, the smallest first.
+pub(crate) fn free_tables(menu: &Menu, others: &[TableReservation], span: ReservedSpan, guests: u8) -> Vec<TableSeats> {
+    let mut tables = all_tables(menu);
+    tables.retain(|table| table.seats >= guests && !others.iter().any(|other| other.holds(&table.name, span)));
+    tables.sort_by_key(|table| table.seats);
+    tables
+}
