@@ -134,7 +134,7 @@ impl DecisionDraft<'_> {
         }
         let order = self.open(OrderKind::Table, Some(&table), party.guests)?;
         self.push(OrderEvent::Described { order, guest: GuestDetails { name: party.name, ..GuestDetails::default() } });
-        self.push(OrderEvent::Online(OnlineEvent::Arrived(id)));
+        self.push(OrderEvent::Online(OnlineEvent::Arrived { reservation: id, table }));
         Ok(order)
     }
 }

@@ -1,6 +1,6 @@
 //! The part of a floor that follows online orders and reservations, with its commands and events. Pure.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use chrono::{DateTime, FixedOffset};
@@ -23,8 +23,8 @@ pub struct OnlineInbox {
     pub(crate) tracked: BTreeMap<Uuid, TrackedOrder>,
     /// These guests are expected within a day. The earliest are first.
     pub(crate) reservations: Vec<TableReservation>,
-    /// These of them have come, which the head office does not know yet.
-    pub(crate) arrived: BTreeSet<Uuid>,
+    /// These of them sit at these tables, which the head office does not know yet.
+    pub(crate) arrived: BTreeMap<Uuid, String>,
     /// The server's last command that changed it; nil if a till has changed its copy since.
     pub(crate) version: Uuid,
 }
@@ -64,13 +64,13 @@ pub enum OnlineEvent {
     Failed { order: Uuid, failure: OnlineFailure },
     Kept(Uuid),
     Expected(Vec<TableReservation>),
-    Arrived(Uuid),
+    Arrived { reservation: Uuid, table: String },
 }
 
 impl OnlineInbox {
     /// Lists the reservations whose guests have not come yet.
     pub fn expected(&self) -> impl Iterator<Item = &TableReservation> {
-        self.reservations.iter().filter(|reservation| !self.arrived.contains(&reservation.id))
+        self.reservations.iter().filter(|reservation| !self.arrived.contains_key(&reservation.id))
     }
 
     /// Returns the reservation for which the table should be kept free.
@@ -107,11 +107,11 @@ impl OnlineInbox {
             OnlineEvent::Failed { order, failure } => self.stop_waiting(*order)?.fail(failure.clone()),
             OnlineEvent::Kept(order) => self.tracked.get_mut(order)?.progress.is_kept = true,
             OnlineEvent::Expected(reservations) => {
-                self.arrived.retain(|id| reservations.iter().any(|reservation| reservation.id == *id));
+                self.arrived.retain(|id, _| reservations.iter().any(|reservation| reservation.id == *id));
                 self.reservations.clone_from(reservations);
             }
-            OnlineEvent::Arrived(reservation) => {
-                self.arrived.insert(*reservation);
+            OnlineEvent::Arrived { reservation, table } => {
+                self.arrived.insert(*reservation, table.clone());
             }
         }
         Some(())

@@ -88,7 +88,7 @@ impl TableReservation {
         self.start - SHOWN_BEFORE <= now && now < self.span().end
     }
 
-    fn holds(&self, table: &str, wanted: ReservedSpan) -> bool {
+    pub(crate) fn holds(&self, table: &str, wanted: ReservedSpan) -> bool {
         let overlaps = self.start < wanted.end && wanted.start < self.span().end;
         self.status.holds_tables() && overlaps && self.tables.iter().any(|own| own == table)
     }

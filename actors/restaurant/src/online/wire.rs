@@ -3,7 +3,7 @@
 //! Each side says how things stand, and not what has happened. So any request or answer may be lost or repeated, and
 //! either side may have been restored from a backup.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use domain::ids::ItemCode;
@@ -34,8 +34,8 @@ pub(super) struct OnlineSyncRequest {
     /// It has the orders that are open here, and those that the head office still takes for open.
     pub(super) progress: BTreeMap<Uuid, OnlineProgress>,
     pub(super) reservations_version: Uuid,
-    /// The guests of these reservations were seated.
-    pub(super) arrived: BTreeSet<Uuid>,
+    /// The guests of these reservations were seated at these tables.
+    pub(super) arrived: BTreeMap<Uuid, String>,
 }
 
 #[derive(Default, Serialize, Deserialize)]

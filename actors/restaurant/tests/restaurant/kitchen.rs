@@ -11,12 +11,12 @@ use sandbox::{in_system, until};
 
 use crate::screens::light;
 
-const SCREEN: &str = "/kitchen/screen";
+pub(crate) const SCREEN: &str = "/kitchen/screen";
 const PASS: &str = "/kitchen/pass";
 const BOARD: &str = "/kitchen/board";
 
 /// Saves the café's printers, the screen "line", and routes as station, kind of order and outlet.
-async fn set_routes(cafe: &Cafe, routes: &[[&str; 3]]) -> Visitor {
+pub(crate) async fn set_routes(cafe: &Cafe, routes: &[[&str; 3]]) -> Visitor {
     let admin = Visitor::admin(cafe).await;
     let printers = cafe.printers.iter().map(|(name, (_, port))| (name.as_str(), port.address().to_string()));
     let outlets = Vec::from_iter(printers.chain([("line", String::new())]));
@@ -37,24 +37,24 @@ async fn poll(cook: &Visitor, path: &str) -> String {
     cook.post(path, &[("name", "line")]).await.expect("cards")
 }
 
-async fn shows(cook: &Visitor, path: &str, text: &str) -> String {
+pub(crate) async fn shows(cook: &Visitor, path: &str, text: &str) -> String {
     until(text, async || Some(poll(cook, path).await).filter(|cards| cards.contains(text))).await
 }
 
 /// Presses the last button with this name among `cards`, and returns what is shown then.
-async fn press(cook: &Visitor, path: &str, cards: &str, button: &str) -> String {
+pub(crate) async fn press(cook: &Visitor, path: &str, cards: &str, button: &str) -> String {
     let (_, rest) = cards.rsplit_once(&format!("name=\"{button}\" value=\"")).expect("the button");
     let (value, _) = rest.split_once('"').expect("its value");
     cook.post(path, &[("name", "line"), (button, value)]).await.expect("cards")
 }
 
-fn assert_has(shown: &str, texts: &[&str]) {
+pub(crate) fn assert_has(shown: &str, texts: &[&str]) {
     for text in texts {
         assert!(shown.contains(text), "{text} is not in {shown}");
     }
 }
 
-fn paper(cafe: &Cafe, printer: &str) -> String {
+pub(crate) fn paper(cafe: &Cafe, printer: &str) -> String {
     cafe.printer(printer).paper().join(" ")
 }
 
@@ -216,6 +216,52 @@ fn a_remade_dish_outlasts_the_void_of_the_first_and_follows_its_seat_until_its_g
         let incidents = cafe.report("restaurant_incidents").await;
         let walk_out = incidents.iter().find(|row| row["incident"] == "walk_out").expect("it is listed");
         assert_eq!(walk_out["amount"], "429.00", "the salad was never sent");
+        cafe.close().await;
+    });
+}
+
+#[test]
+fn a_held_course_waits_for_the_last_equal_part() {
+    in_system(async {
+        let cafe = Cafe::open(Plan::cafe(1)).await;
+        let order = cafe.seat(1, "1").await;
+        cafe.run(
+            1,
+            OrderCommand::Add {
+                order,
+                check: None,
+                choice: DishChoice::plain(SALAD),
+                count: 1,
+                seat: 0,
+                course: Some(2),
+            },
+        )
+        .await;
+        cafe.run(1, OrderCommand::PreBill { check: cafe.order(1, order).checks[0].id, parts: 2, print: None }).await;
+        cafe.pay(1, order).await;
+        cafe.sees(1, "the payment", |view| view.floor.checks().all(|(_, check)| check.due() < check.total())).await;
+        assert_eq!(cafe.order(1, order).held(), Some(2));
+        cafe.pay(1, order).await;
+        cafe.printed(1).await;
+        cafe.close().await;
+    });
+}
+
+#[test]
+fn the_kitchen_hears_of_a_move_after_the_first_share_is_paid() {
+    in_system(async {
+        let cafe = Cafe::open(Plan::cafe(1)).await;
+        let order = cafe.seat(1, "1").await;
+        cafe.send(1, order, &[SALAD]).await;
+        let check = cafe.order(1, order).checks[0].clone();
+        cafe.run(1, OrderCommand::Share { line: check.lines[0].id, seats: vec![1, 2, 3] }).await;
+        cafe.run(1, OrderCommand::SplitBySeat { check: check.id }).await;
+        cafe.pay(1, order).await;
+        cafe.sees(1, "the payment", |view| view.floor.checks().count() == 2).await;
+        cafe.run(1, OrderCommand::Transfer { order, table: "2".to_owned() }).await;
+        cafe.printed(2).await;
+        let notice = cafe.jobs().await.into_iter().find_map(|(job, _)| job.ticket.notice).expect("a notice");
+        assert_eq!(Vec::from_iter(notice.items.iter().map(|item| item.count)), [1]);
         cafe.close().await;
     });
 }

@@ -16,7 +16,7 @@ use crate::menu_setup::{grid, save};
 
 const API: &str = "/api/v1/menu";
 
-async fn owner(cafe: &Cafe) -> Visitor {
+pub(crate) async fn owner(cafe: &Cafe) -> Visitor {
     let office = cafe.chain.hq().unwrap();
     access::sign_in::put(office.database(), "owner", Role::HqAdmin, PASSWORD).await.unwrap();
     Visitor::sign_in(&format!("http://{}", office.addr()), "owner", PASSWORD).await.unwrap()

@@ -1,6 +1,6 @@
 //! What an evening leaves in the reports of the store and of the head office, and in stock.
 
-mod deliveries;
+pub(crate) mod deliveries;
 mod goods;
 mod reports;
 

@@ -12,6 +12,8 @@ use sandbox::in_system;
 use sandbox::touch::{MISFITS, ScreenSize, Tablet, VIOLATIONS};
 use serde_json::json;
 
+use crate::online::{OrderingSite, RESERVATIONS, table_links};
+
 const TILL: TillId = TillId(1);
 const PHONE_SIZE: ScreenSize = ScreenSize { width: 390, height: 844 };
 
@@ -22,7 +24,8 @@ struct TouchEvening {
     findings: Vec<String>,
 }
 
-fn plan() -> Plan {
+/// Tables 1 to 4 have two seats, the next four have four, and the rest of the hall six.
+pub(crate) fn plan() -> Plan {
     let mut plan = Plan::cafe(0);
     let hall = &mut plan.setup.rooms[0];
     for (index, table) in (0..).zip(&hall.tables) {
@@ -186,6 +189,49 @@ fn an_evening_by_touch_alone_outlasts_the_store_server() {
         assert!(cafe.view(0).floor.orders.is_empty());
         let totals = Vec::from_iter(cafe.receipts().await.iter().map(|receipt| receipt.total.to_string()));
         assert_eq!(totals, ["2293.50", "962.50", "187.00", "187.00"]);
+        tablet.switch_off().await;
+        server.stop().await;
+        cafe.close().await;
+    });
+}
+
+#[test]
+#[ignore = "needs Chromium, its driver, and AXE_SCRIPT, the path of axe.min.js"]
+fn a_party_that_has_reserved_orders_on_its_phone_and_the_waiter_accepts() {
+    in_system(async {
+        let mut evening = TouchEvening::begin().await;
+        let owner = crate::menu_chain::owner(&evening.cafe).await;
+        let site = OrderingSite::connect(&evening.cafe, &owner, "site").await;
+        let party = json!({ "name": "Lee", "guests": 6, "start": "2026-06-01T12:15:00+03:00", "note": "Birthday" });
+        site.post(RESERVATIONS, "party", &party).await.expect("it is reserved");
+        let links = table_links(&owner).await;
+
+        let till_page = evening.tablet.browser.value("location.href").await;
+        let phone = &evening.tablet.browser;
+        phone.go(&links[8]).await;
+        for (button, leads_to) in [
+            ("button[value='11']", "Your order · 1"),
+            ("a[href$='dish=21']", "Doneness"),
+            ("input[value='Medium']", "Doneness"),
+            (".go", "Your order · 2"),
+            (".go", "2,508.00"),
+            (".go", "A waiter will confirm"),
+        ] {
+            assert_eq!(phone.value(VIOLATIONS).await, json!([]), "before {leads_to}");
+            phone.click(button).await;
+            phone.holds(&format!("document.body.innerText.includes('{leads_to}')")).await;
+        }
+
+        phone.go(till_page.as_str().expect("an address")).await;
+        evening.tablet.shows("Online order to accept").await;
+        evening.inspect("floor-booked").await;
+        evening.taps(&[".booked .top", "Seat them at table 9"], "Table 9 · Lee").await;
+        evening.taps(&["Tables", ".jobs .line"], "1 × Ribeye").await;
+        evening.inspect("online-order").await;
+        evening.taps(&["Accept and send"], "1,890.00 Kitchen has it").await;
+
+        let TouchEvening { cafe, server, tablet, findings } = evening;
+        assert!(findings.is_empty(), "{}", findings.join("\n"));
         tablet.switch_off().await;
         server.stop().await;
         cafe.close().await;

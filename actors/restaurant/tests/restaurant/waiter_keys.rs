@@ -5,7 +5,10 @@ use restaurant::order::Order;
 use restaurant::tui::{WaiterEffect, WaiterScreen};
 use sandbox::cafe::{Cafe, Plan};
 use sandbox::in_system;
+use serde_json::json;
 use tui::key::{KeyCode, KeyEvent};
+
+use crate::online::{ORDERS, OrderingSite};
 
 struct KeyedWaiter {
     cafe: Cafe,
@@ -73,6 +76,22 @@ fn a_delivery_keeps_its_details_through_a_bad_time_and_is_found_by_name() {
         assert_eq!(order.total().to_string(), "160.00");
         assert_eq!(order.head.guest.phone, "555");
         assert_eq!(order.head.guest.due.expect("a time").time().to_string(), "19:45:00");
+        waiter.cafe.close().await;
+    });
+}
+
+#[test]
+fn keys_reject_one_online_order_and_accept_the_next() {
+    in_system(async {
+        let mut waiter = KeyedWaiter::begin().await;
+        let site = OrderingSite::connect(&waiter.cafe, &crate::menu_chain::owner(&waiter.cafe).await, "site").await;
+        let order = json!({ "dining": "takeaway", "name": "Ann", "needs_acceptance": true, "lines": [{ "dish": "11", "count": 2 }] });
+        site.place("first", &order).await;
+        site.place("second", &order).await;
+        waiter.cafe.sees(1, "both", |view| view.floor.inbox.waiting.len() == 2).await;
+        waiter.keys("F3 1 2 1 F3 1 1").await;
+        assert_eq!(waiter.only_order().checks[0].lines[0].sent, 2);
+        site.sees(&format!("{ORDERS}?status=rejected"), |list| list["orders"][0]["reason_code"] == "busy").await;
         waiter.cafe.close().await;
     });
 }

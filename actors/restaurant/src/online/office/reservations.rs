@@ -1,6 +1,5 @@
 //! Makes, changes and lists the reservations of tables.
 
-use std::collections::BTreeSet;
 use std::ops::Range;
 
 use chrono::{DateTime, Days, FixedOffset, NaiveDate, TimeDelta};
@@ -217,29 +216,37 @@ impl OnlineOffice {
         Ok(self.commit_reservation(transaction, who, Some(before), ReservationRecord { reservation, ..record }).await?)
     }
 
-    /// Gives a booked reservation another status. Any other is returned as it is.
-    pub(crate) async fn end_booking(
+    /// A repeat changes nothing.
+    pub(crate) async fn cancel_reservation(
         &self,
         who: &str,
-        store: &str,
-        id: Uuid,
-        status: ReservationStatus,
-    ) -> Result<Option<TableReservation>, DbErr> {
-        let transaction = self.lock(store).await?;
-        let record = ReservationRecord::read(&transaction, id).await?;
-        let Some(mut record) = record.filter(|record| record.reservation.store == store) else { return Ok(None) };
+        seen: &TableReservation,
+    ) -> Result<TableReservation, OnlineError> {
+        let transaction = self.lock(&seen.store).await?;
+        let mut record = ReservationRecord::read(&transaction, seen.id).await?.ok_or(OnlineError::NotFound)?;
         let before = record.reservation.clone();
-        if before.status == ReservationStatus::Booked {
-            record.reservation.status = status;
+        if !matches!(before.status, ReservationStatus::Booked | ReservationStatus::Cancelled) {
+            return Err(OnlineError::Conflict(validation_error!("", "bad-reservation-cancel")));
         }
-        self.commit_reservation(transaction, who, Some(&before), record).await.map(Some)
+        record.reservation.status = ReservationStatus::Cancelled;
+        Ok(self.commit_reservation(transaction, who, Some(&before), record).await?)
     }
 
-    pub(super) async fn note_arrivals(&self, store: &str, arrived: &BTreeSet<Uuid>) -> Result<(), DbErr> {
-        for id in arrived {
-            self.end_booking(store, store, *id, ReservationStatus::Seated).await?;
+    /// A party that was seated elsewhere gives up its own tables. If another party has reserved the new one, it keeps
+    /// them, so that staff have a table for that other party.
+    pub(super) async fn note_arrival(&self, store: &str, id: Uuid, table: &str) -> Result<(), DbErr> {
+        let transaction = self.lock(store).await?;
+        let Some(mut record) = ReservationRecord::read(&transaction, id).await? else { return Ok(()) };
+        let before = record.reservation.clone();
+        if before.store != store || before.status != ReservationStatus::Booked {
+            return Ok(());
         }
-        Ok(())
+        record.reservation.status = ReservationStatus::Seated;
+        let all = nearby(&transaction, store, before.span()).await?;
+        if !all.iter().any(|party| party.holds(table, before.span())) {
+            record.reservation.tables = vec![table.to_owned()];
+        }
+        self.commit_reservation(transaction, store, Some(&before), record).await.map(drop)
     }
 
     async fn commit_reservation(

@@ -87,7 +87,9 @@ impl OnlineOffice {
             }
         }
 
-        self.note_arrivals(store, &report.arrived).await?;
+        for (reservation, table) in &report.arrived {
+            self.note_arrival(store, *reservation, table).await?;
+        }
         let expected = self.expected_guests(store).await?;
         if version(&expected) != report.reservations_version {
             response.reservations = Some(expected);

@@ -6,7 +6,7 @@ use actix_web::HttpRequest;
 use actix_web::web::Payload;
 use link::requests::LinkRequest;
 use program::page_relay::{self, PackedBody, PageRpc};
-use web::body::BufferedBody;
+use web::body::{BodyFormat, BufferedBody};
 use web::http_error::HttpResult;
 use web::page::Page;
 use web::page::relay::{RelayHeader, RelayedRequest};
@@ -44,8 +44,9 @@ pub(crate) fn forwarded_routes() -> impl Iterator<Item = GuardedRoute> {
 }
 
 async fn forward(page: Page<ServeGuests, RestaurantHandle>, request: HttpRequest, payload: Payload) -> HttpResult {
-    let body =
-        BufferedBody::read(&request, payload.into_inner(), FORM_BYTES_MAX).await.map_err(|error| error.refusal())?;
+    let body = BufferedBody::read(&request, payload.into_inner(), FORM_BYTES_MAX, BodyFormat::Form)
+        .await
+        .map_err(|error| error.refusal())?;
     let relayed = RelayedRequest::new(&page.site, &page.principal, &request, &body);
     let answer = page_relay::ask::<OnlinePageRpc>(&page.upstream, &relayed, &[]).await;
     let here = if relayed.path.starts_with(RESERVATIONS) { RESERVATIONS } else { ORDERS };

@@ -27,15 +27,15 @@ const REDONE: &str =
     unixepoch(time) * 1000, till, is_incident, kind, order_id, waiter, table_waiter, place, guests, code, name, dish,
     quantity, column1, reason, goods, TRUE FROM restaurant_entry, (VALUES (1800), (700)) WHERE is_incident";
 
-fn orders_file(cafe: &Cafe) -> PathBuf {
+pub(crate) fn orders_file(cafe: &Cafe) -> PathBuf {
     store_folder(cafe.folder.path(), &cafe.store).join(restaurant::FILE)
 }
 
-fn back_up(file: &Path) {
+pub(crate) fn back_up(file: &Path) {
     Connection::open(file).expect("it opens").backup(MAIN_DB, file.with_extension("copy"), None).expect("a copy");
 }
 
-fn restore(file: &Path) {
+pub(crate) fn restore(file: &Path) {
     let mut database = Connection::open(file).expect("it opens");
     database.restore(MAIN_DB, file.with_extension("copy"), None::<fn(Progress)>).expect("it is restored");
 }

@@ -15,7 +15,7 @@ use crate::online::office::OnlineOffice;
 use crate::online::office::reservations::TableReservationRequest;
 use crate::online::pages::own_storefront;
 use crate::online::pages::reservations::own_reservation;
-use crate::online::reservation::{ReservationStatus, TableReservation, TableSeats};
+use crate::online::reservation::{TableReservation, TableSeats};
 use crate::rights::BookTables;
 
 type TableBookPage = Page<BookTables, OnlineOffice>;
@@ -100,8 +100,6 @@ pub(super) async fn change(
 
 pub(super) async fn cancel(page: TableBookPage, path: Path<OnlineIdPath>) -> JsonResult<TableReservation> {
     let page = &page.erase_right();
-    let store = own_reservation(page, path.id).await?.store;
-    let party = page.end_booking(&page.principal.name, &store, path.id, ReservationStatus::Cancelled).await;
-    let cancelled = party.map_err(HttpError::internal)?.filter(|party| party.status == ReservationStatus::Cancelled);
-    Ok(JsonResponse::ok(&cancelled.ok_or_else(|| HttpError::conflict(page.tr("bad-reservation-cancel")))?))
+    let cancelled = page.cancel_reservation(&page.principal.name, &own_reservation(page, path.id).await?).await;
+    Ok(JsonResponse::ok(&cancelled.map_err(|error| refusal(page, error))?))
 }

@@ -1,0 +1,105 @@
+//! Guests order by the QR code on their table. The same in a real browser is in `touch`.
+
+use reqwest::header::{COOKIE, SET_COOKIE};
+use reqwest::redirect::Policy;
+use restaurant::view::KitchenStatus;
+
+use super::*;
+
+#[derive(Clone)]
+struct GuestPhone {
+    link: String,
+    cookie: String,
+}
+
+impl GuestPhone {
+    fn scan(link: &str) -> GuestPhone {
+        GuestPhone { link: link.to_owned(), cookie: String::new() }
+    }
+
+    fn request(&self, method: Method, query: &str) -> RequestBuilder {
+        let client = harness::http_client_builder().redirect(Policy::none()).build().unwrap();
+        client.request(method, format!("{}?{query}", self.link)).header(COOKIE, &self.cookie)
+    }
+
+    async fn page(&self, query: &str) -> String {
+        self.request(Method::GET, query).send().await.unwrap().text().await.unwrap()
+    }
+
+    /// Returns the page of a refusal, and else nothing.
+    async fn press(&mut self, form: &str) -> String {
+        let request = self.request(Method::POST, "").header("content-type", web::body::FORM_TYPE);
+        let answer = request.body(form.to_owned()).send().await.unwrap();
+        if let Some(cookie) = answer.headers().get(SET_COOKIE) {
+            self.cookie = cookie.to_str().unwrap().split(';').next().unwrap().to_owned();
+        }
+        answer.text().await.unwrap()
+    }
+
+    async fn order_soup(&mut self) -> String {
+        self.press("dish=11&count=1").await + &self.press("send=429.00").await
+    }
+
+    async fn is_told(&self, text: &str) {
+        until(text, async || self.page("view=orders").await.contains(text).then_some(())).await;
+    }
+}
+
+#[test]
+fn a_waiter_accepts_a_guests_order_onto_the_check_of_the_table() {
+    with_site(async |cafe, owner, _| {
+        let links = table_links(owner).await;
+        let table = cafe.seat(1, "2").await;
+        cafe.run(1, add(table, TEA, 1)).await;
+        let mut phone = GuestPhone::scan(&links[1]);
+        assert_has(&phone.press("dish=21&count=1&note=kept").await, &["choose at least 1", "value=\"kept\""]);
+        assert_eq!(phone.press("dish=11&count=1&allergy=%3Cmilk%3E").await, "");
+        assert_has(&phone.press("send=390.00").await, &["now comes to 429.00", "Service charge"]);
+        assert_eq!(phone.clone().press("send=429.00").await + &phone.press("send=429.00").await, "");
+        has_waiting(cafe, 1).await;
+        assert!(cafe.jobs().await.is_empty());
+
+        let waiter = Visitor::admin(cafe).await;
+        let waiting = || cafe.view(0).floor.inbox.waiting[0].id.to_string();
+        assert!(!waiter.page("/tables").await.contains("<milk>"));
+        waiter.submit("/tables", &[("accept", &waiting())]).await;
+        phone.is_told("Your order is accepted").await;
+        cafe.printed(1).await;
+        assert_has(&paper(cafe, "kitchen"), &["Borscht", "<milk>"]);
+        let order = cafe.order(0, table);
+        assert_eq!(cafe.view(0).light(&order, &order.checks[0].lines[0]), KitchenStatus::New);
+        let stranger = GuestPhone { link: links[0].clone(), ..phone.clone() };
+        assert!(!stranger.page("view=orders").await.contains("Borscht"));
+
+        cafe.agree().await;
+        assert_eq!(phone.order_soup().await, "");
+        has_waiting(cafe, 1).await;
+        waiter.submit("/tables", &[("reject", &format!("{} busy", waiting()))]).await;
+        phone.is_told("The kitchen is too busy.").await;
+
+        cafe.run(1, OrderCommand::Share { line: order.checks[0].lines[1].id, seats: vec![1, 2] }).await;
+        cafe.run(1, OrderCommand::Transfer { order: table, table: "9".to_owned() }).await;
+        cafe.pay(1, table).await;
+        phone.is_told("Paid. Thank you!").await;
+    });
+}
+
+#[test]
+fn a_code_can_send_only_so_much_and_can_be_withdrawn() {
+    with_site(async |_, owner, _| {
+        let links = table_links(owner).await;
+        let mut phone = GuestPhone::scan(&links[0]);
+        for _ in 0..8 {
+            assert_eq!(phone.order_soup().await, "");
+        }
+        assert_has(&phone.order_soup().await, &["Please call your waiter", "Borscht"]);
+        assert_has(&phone.press("dish=11&count=20").await, &["too much for one order"]);
+        assert_eq!(GuestPhone::scan(&links[1]).order_soup().await, "");
+
+        phone.cookie = "basket=e30".to_owned();
+        assert_has(&phone.page("view=basket").await, &["not chosen anything"]);
+        assert_eq!(table_links(owner).await, links);
+        owner.submit(SETTINGS, &[("do", "renew")]).await;
+        assert_has(&phone.page("").await, &["This code is not in use"]);
+    });
+}

@@ -1,0 +1,145 @@
+//! What a web site or a delivery service can do through REST, and what it is told.
+
+use domain::ids::ItemCode;
+use futures_util::future::join_all;
+use sandbox::webhooks::Receiver;
+
+use super::*;
+use crate::kitchen::{SCREEN, press, set_routes, shows};
+
+#[test]
+fn a_delivery_that_is_sent_eight_times_is_cooked_once_and_a_webhook_hears_of_each_step() {
+    with_site(async |cafe, owner, site| {
+        let receiver = Receiver::start();
+        let url = format!("http://{}/orders", receiver.address);
+        let hook = [("name", "site"), ("url", &url), ("events", "online_order.changed")];
+        owner.submit("/deliveries/channel?kind=webhook", &hook).await;
+        let cook = set_routes(cafe, &[["grill", "", "line"]]).await;
+        let bacon = json!({ "group": "Toppings", "name": "Bacon" });
+        let body = json!({
+            "dining": "delivery", "name": "<b>Ann", "phone": "555 0100", "address": "1 High St", "reference": "W-17",
+            "due": "2026-06-01T09:20:00Z", "is_prepaid": true, "expected_total": "1360.00",
+            "lines": [{ "dish": BURGER, "count": 2, "modifiers": [bacon, bacon], "allergy": "nuts" }],
+        });
+        assert_eq!(site.post(&format!("{ORDERS}/quote"), "q", &body).await.unwrap()["total"], "1360.00");
+        let ids = join_all((0..8).map(|_| site.place("W-17", &body))).await;
+        let order = ids[0];
+        assert_eq!(ids, [order; 8]);
+        assert_refused(site.post(ORDERS, "W-17", &takeaway(TEA, &json!({}))).await, 422, "Idempotency-Key");
+
+        site.reaches(order, "accepted").await;
+        let cards = shows(&cook, SCREEN, "Burger").await;
+        assert_has(&cards, &["Ann @ 12:20", "nuts", "Bacon"]);
+        press(&cook, SCREEN, &cards, "ready").await;
+        site.reaches(order, "ready").await;
+        assert_refused(site.cancel(order).await, 409, "too late");
+        assert_has(&cook.page(&format!("/tables?order={order}")).await, &["ALREADY PAID · site W-17"]);
+
+        let receipt = hand_over(cafe, order).await;
+        assert_eq!(receipt.total.to_string(), "1360.00");
+        assert_eq!(site.reaches(order, "completed").await["receipts"], json!([receipt.uid.0]));
+        assert_eq!(site.post(ORDERS, "W-17", &body).await.unwrap()["status"], "completed");
+        assert_eq!(cafe.jobs().await.len(), 1);
+        let calls = until("four calls", async || Some(receiver.calls()).filter(|calls| calls.len() == 4)).await;
+        let statuses = Vec::from_iter(calls.iter().map(|call| call.event["data"]["status"].clone()));
+        assert_eq!(statuses, ["placed", "accepted", "ready", "completed"]);
+
+        let page = cook.page(&format!("/online-orders/order?id={order}")).await;
+        assert!(page.contains("1 High St") && !page.contains("<b>Ann"), "{page}");
+        let rival = OrderingSite::connect(cafe, owner, "rival").await;
+        assert_refused(rival.get(&format!("{ORDERS}/{order}")).await, 404, "no such order");
+        assert_eq!(rival.get(ORDERS).await.unwrap()["orders"], json!([]));
+        assert_eq!(site.get(&format!("{ORDERS}?after={order}")).await.unwrap()["orders"], json!([]));
+        receiver.stop().await;
+    });
+}
+
+#[test]
+fn a_wrong_order_is_refused_with_its_cause_and_the_last_portion_is_sold_once() {
+    with_site(async |cafe, owner, site| {
+        cafe.run(1, OrderCommand::Stop { item: ItemCode(SALAD.to_owned()), left: Some(1) }).await;
+        site.sees(OFFER, |offer| offer["stop_list"][SALAD] == 1).await;
+        let line = |dish: &str, count: u32| json!({ "dish": dish, "count": count });
+        for (changes, status, words) in [
+            (json!({ "lines": [] }), 422, "1 to 50 lines"),
+            (json!({ "lines": [line("999", 1)] }), 422, "not on the menu"),
+            (json!({ "lines": [line(TEA, 0)] }), 422, "1 to 999"),
+            (json!({ "lines": [line(TEA, u32::MAX)] }), 422, "1 to 999"),
+            (json!({ "lines": [line("21", 1)] }), 422, "choose at least 1"),
+            (json!({ "lines": [line(SALAD, 1), line(SALAD, 1)] }), 422, "sold out"),
+            (json!({ "dining": "delivery" }), 422, "address: "),
+            (json!({ "dining": "eat_in", "table": "77" }), 422, "no table"),
+            (json!({ "dining": "eat_in", "table": "1", "is_prepaid": true }), 422, "table: "),
+            (json!({ "name": "Ann\u{1b}p" }), 422, "name: "),
+            (json!({ "due": "2026-06-01T11:00:00+03:00" }), 422, "due: "),
+            (json!({ "expected_total": "1.00" }), 409, "comes to"),
+            (json!({ "store": "S9" }), 404, "No such restaurant"),
+            (json!({ "adress": "1 High St" }), 400, "adress"),
+        ] {
+            assert_refused(site.post(ORDERS, "wrong", &takeaway(TEA, &changes)).await, status, words);
+        }
+
+        cafe.chain.set_store_link(&cafe.store, false).await.unwrap();
+        let order = site.place("late", &takeaway(TEA, &json!({ "lines": [line(TEA, 1), line(SALAD, 1)] }))).await;
+        cafe.send(1, cafe.seat(1, "1").await, &[SALAD]).await;
+        cafe.chain.set_store_link(&cafe.store, true).await.unwrap();
+        assert_eq!(site.reaches(order, "rejected").await["reason_code"], "unavailable");
+        assert_eq!(cafe.view(0).floor.orders.len(), 1);
+        cafe.printed(1).await;
+
+        switch_on(owner, "is_paused").await;
+        assert_refused(site.post(ORDERS, "paused", &takeaway(TEA, &json!({}))).await, 503, "paused");
+    });
+}
+
+#[test]
+fn a_cancellation_reaches_the_kitchen_until_the_order_is_billed() {
+    with_site(async |cafe, _, site| {
+        let tea = takeaway(TEA, &json!({}));
+        let cooking = site.place("cooking", &tea).await;
+        let billed = site.place("billed", &tea).await;
+        let voided = site.place("voided", &tea).await;
+        let later = site.place("later", &takeaway(TEA, &json!({ "due": "2026-06-02T12:00:00+03:00" }))).await;
+        assert_eq!(site.cancel(later).await.unwrap()["status"], "cancelled");
+        cafe.printed(3).await;
+        cafe.agree().await;
+        let check = |order| cafe.order(1, OrderId(order)).checks[0].clone();
+        cafe.run(1, OrderCommand::PreBill { check: check(billed).id, parts: 1, print: None }).await;
+
+        assert_eq!(site.cancel(cooking).await.unwrap()["is_cancelling"], true);
+        site.cancel(billed).await.unwrap();
+        cafe.run(1, OrderCommand::Void { picks: check(voided).picks(), reason: "Spilt".to_owned(), is_wasted: false })
+            .await;
+        assert_eq!(site.reaches(cooking, "cancelled").await["reason_code"], "withdrawn");
+        assert_eq!(site.reaches(voided, "cancelled").await["reason_code"], "voided");
+        site.sees(&format!("{ORDERS}/{billed}"), |order| order["is_cancellation_refused"] == true).await;
+        cafe.printed(5).await;
+        assert_eq!(sandbox::paper::portions(&cafe.all_paper()).values().sum::<i32>(), 1);
+        assert!(!cafe.view(0).floor.orders.contains_key(&OrderId(cooking)));
+        hand_over(cafe, billed).await;
+        site.reaches(billed, "completed").await;
+    });
+}
+
+#[test]
+fn an_order_for_later_waits_at_the_head_office_and_keeps_its_price() {
+    with_site(async |cafe, owner, site| {
+        let later = site.place("later", &takeaway(BORSCHT, &json!({ "due": "2026-06-01T14:00:00+03:00" }))).await;
+        let ignored = site.place("ignored", &takeaway(TEA, &json!({ "needs_acceptance": true }))).await;
+        let mut items = Plan::cafe(0).items;
+        items.iter_mut().for_each(|item| item.price = "999".parse().unwrap());
+        cafe.chain.put_items(items).await.unwrap();
+        site.sees(OFFER, |offer| offer["dishes"][0]["price"] == "999.00").await;
+        has_waiting(cafe, 1).await;
+        cafe.pass(6);
+        assert_has(&owner.page("/inbox").await, &["An online order has not been accepted"]);
+
+        cafe.pass(83);
+        assert_eq!(site.reaches(ignored, "rejected").await["reason_code"], "expired");
+        assert!(cafe.view(0).floor.orders.is_empty());
+        cafe.pass(1);
+        site.reaches(later, "accepted").await;
+        assert_eq!(hand_over(cafe, later).await.total.to_string(), "390.00");
+        cafe.printed(1).await;
+    });
+}

@@ -1,0 +1,84 @@
+//! Tables are reserved by programs and on pages, and their guests are seated at a till.
+
+use futures_util::future::join_all;
+use restaurant::order_error::OrderError;
+
+use super::*;
+
+fn party(time: &str, changes: &Value) -> Value {
+    with(json!({ "name": "Ann", "guests": 3, "start": format!("2026-06-01T{time}:00+03:00") }), changes)
+}
+
+#[test]
+fn invariant_r9_a_rush_of_reservations_gets_each_table_once() {
+    with_site(async |_, _, site| {
+        let keys = Vec::from_iter((0..24).map(|index| format!("party-{}", index % 12)));
+        let body = party("19:00", &json!({}));
+        let answers = join_all(keys.iter().map(|key| site.post(RESERVATIONS, key, &body))).await;
+        assert_eq!(answers[..12], answers[12..]);
+        let booked = Vec::from_iter(answers[..12].iter().flatten());
+        let mut tables = Vec::from_iter(booked.iter().map(|party| party["tables"][0].as_str().unwrap()));
+        tables.sort_by_key(|table| table.parse::<u8>().ok());
+        assert_eq!(tables, ["5", "6", "7", "8", "9", "10", "11", "12"]);
+
+        let reserve = async |time, changes| site.post(RESERVATIONS, time, &party(time, &changes)).await;
+        assert_refused(reserve("20:59", json!({})).await, 422, "are reserved at that time");
+        assert_refused(reserve("17:01", json!({ "tables": ["1", "5"] })).await, 422, "from 19:00 to 21:00");
+        assert_refused(reserve("09:00", json!({})).await, 422, "has passed");
+        assert_refused(reserve("13:00", json!({ "guests": 7 })).await, 422, "seats 7");
+        assert_eq!(reserve("21:00", json!({})).await.unwrap()["tables"], json!(["5"]));
+        assert_eq!(reserve("17:00", json!({ "guests": 2 })).await.unwrap()["tables"], json!(["1"]));
+
+        let first = format!("{RESERVATIONS}/{}", id_of(booked[0]));
+        let change = async |changes| answer(site.request(Method::PUT, &first).json(&party("19:00", &changes))).await;
+        assert_eq!(change(json!({ "guests": 4, "revision": 1 })).await.unwrap()["revision"], 2);
+        assert_refused(change(json!({ "revision": 1 })).await, 409, "Somebody else");
+        site.post(&format!("{first}/cancel"), "cancel", &json!({})).await.unwrap();
+        let free = site.get(&format!("{RESERVATIONS}/free-tables?start=2026-06-01T16:00:00Z&guests=3")).await.unwrap();
+        assert_eq!(free["tables"][0]["name"], booked[0]["tables"][0]);
+        reserve("19:00", json!({})).await.unwrap();
+        assert_refused(change(json!({ "status": "booked" })).await, 422, "are reserved");
+    });
+}
+
+#[test]
+fn a_host_reserves_at_the_store_and_a_till_without_its_server_seats_the_party() {
+    with_site(async |cafe, owner, site| {
+        let host = Visitor::admin(cafe).await;
+        let form = |name| {
+            [
+                ("name", name),
+                ("guests", "7"),
+                ("start", "2026-06-01T13:00"),
+                ("minutes", "90"),
+                ("tables", "5"),
+                ("tables", "6"),
+            ]
+        };
+        for _ in 0..2 {
+            host.submit("/reservations", &form("<i>Lee")).await;
+        }
+        let refused = host.post("/reservations", &form("Kim")).await.unwrap_err();
+        assert_has(&refused, &["Table 5 is reserved from 13:00 to 14:30", "value=\"Kim\""]);
+        assert!(!refused.contains("<i>Lee"));
+        assert_eq!(site.get(RESERVATIONS).await.unwrap()["reservations"], json!([]));
+        let reservation = id_of(&owner.json(RESERVATIONS).await["reservations"][0]);
+        let now = cafe.chain.clock().now();
+        cafe.sees(1, "the booking", |view| view.floor.inbox.booking_of("6", now).is_some()).await;
+
+        cafe.link(1, false).await;
+        cafe.seat(1, "5").await;
+        let seat = |table: &str| OnlineCommand::Seat { reservation, table: table.to_owned() };
+        assert_eq!(decide(cafe, 1, seat("5")).await, Err(OrderError::TableTaken("5".to_owned())));
+        let order = decide(cafe, 1, seat("9")).await.unwrap().unwrap();
+        assert_eq!(cafe.order(1, order).head.guests, 7);
+        assert_eq!(decide(cafe, 1, seat("10")).await, Err(OrderError::Changed));
+
+        cafe.link(1, true).await;
+        let address = format!("{RESERVATIONS}/{reservation}");
+        let seated =
+            until("the arrival", async || Some(owner.json(&address).await).filter(|it| it["status"] == "seated")).await;
+        assert_eq!(seated["tables"], json!(["9"]));
+        assert_has(&owner.page("/changes?area=reservations").await, &["Lee"]);
+    });
+}
