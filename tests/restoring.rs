@@ -10,6 +10,7 @@ mod company;
 mod counter;
 mod deposits;
 mod history;
+mod online;
 mod people;
 mod slips;
 mod trade;
@@ -118,6 +119,11 @@ fn a_stolen_till_stays_out_after_its_store_is_restored() {
 fn a_restored_kitchen_screen_has_what_is_still_to_be_cooked() {
     use Action::*;
     play_case(Server::Restaurant, &[OrderByPhone], &[OrderByPhone, CookDish, PayOrder]);
+}
+
+#[test]
+fn online_orders_and_reservations_come_back_after_the_head_office_is_restored() {
+    play_case(Server::HeadOffice, &[], &[Action::OrderAndBookOnline]);
 }
 
 #[test]
