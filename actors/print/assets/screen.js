@@ -1,9 +1,12 @@
-// Asks for the tickets once a second, and reports those that it has drawn. A hidden page asks for nothing, so that the
-// tills are told that nobody sees the tickets.
+// Asks for the tickets after each change and at least once a second, and reports those that it has drawn. A hidden page
+// asks for nothing, so that the tills are told that nobody sees the tickets.
 const screen = /** @type {HTMLElement} */ (document.getElementById("screen"));
 const lost = /** @type {HTMLElement} */ (document.getElementById("screen-lost"));
 const sound = /** @type {HTMLElement} */ (document.getElementById("screen-sound"));
 const ANSWER_WITHIN_MS = 3000;
+const RETRY_MS = 1000;
+// A rush of changes is drawn no more often than this.
+const REDRAW_MS = 25;
 // Cards move up when one leaves, and the second half of a double tap must not bump the next.
 const SETTLE_MS = 400;
 const CHIME_HERTZ = [880, 1320];
@@ -84,7 +87,22 @@ screen.addEventListener("click", (event) => {
   queue([button.name, button.value]);
 });
 
+/**
+ * Returns the revision of the queue once it has changed or a second has passed, and "" if the server does not say.
+ * @param {string} known
+ */
+async function nextRevision(known) {
+  try {
+    const answer = await fetch(`/kitchen/revision?after=${known}`, { signal: AbortSignal.timeout(ANSWER_WITHIN_MS) });
+    return answer.ok && !answer.redirected ? await answer.text() : "";
+  } catch {
+    return "";
+  }
+}
+
+let revision = "";
 for (;;) {
+  revision = document.hidden ? "" : await nextRevision(revision);
   if (!document.hidden) await queue();
-  await new Promise((wake) => setTimeout(wake, 1000));
+  await new Promise((wake) => setTimeout(wake, revision ? REDRAW_MS : RETRY_MS));
 }

@@ -83,6 +83,7 @@ fn routes() -> Vec<GuardedRoute> {
         get(screen::PATH, Some(ServeGuests), |route| route.to(screen::list)),
         get("/kitchen/screen", Some(ServeGuests), |route| route.to(screen::page)),
         post("/kitchen/screen", Some(ServeGuests), |route| route.to(screen::watch)),
+        get("/kitchen/revision", Some(ServeGuests), |route| route.to(screen::wait_for_change)),
         get("/kitchen/screen.css", Some(ServeGuests), |route| route.to(screen::style)),
         get("/kitchen/screen.js", Some(ServeGuests), |route| route.to(screen::script)),
         get(pass::PATH, Some(ServeGuests), |route| route.to(pass::page)),

@@ -33,7 +33,7 @@ use crate::store::{QueueStore, StoredQueue};
 const JOBS_MAX: usize = 5_000;
 /// A backup takes over after this long, so that changing a roll or a hiccup does not send cooks running.
 const REROUTE_AFTER: Duration = Duration::from_secs(5);
-/// A screen asks once a second.
+/// A screen asks at least once a second.
 const SCREEN_SILENT: Duration = Duration::from_secs(3);
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// A board travels to every till, so its flagged tickets and their items are limited.
@@ -58,6 +58,10 @@ pub(crate) struct SpoolerPorts {
     pub(crate) place: QueueLocation,
     /// It is notified when a printer may have work.
     pub(crate) work: Notifier,
+    /// It is notified when something was done on a screen.
+    pub(crate) touched: Notifier,
+    /// It counts the changes of jobs.
+    pub(crate) revision: watch::Sender<u64>,
     pub(crate) status: watch::Sender<Arc<SpoolerStatus>>,
     pub(crate) recovery: Option<RecoveryPorts>,
 }
@@ -238,6 +242,7 @@ impl Spooler {
             self.ports.work.notify();
         }
         self.queue.apply(jobs, now_ms);
+        self.ports.revision.send_modify(|revision| *revision += 1);
         Ok(())
     }
 
@@ -441,6 +446,9 @@ impl Handle<Watch> for Spooler {
         let touched =
             touches.iter().filter_map(|(id, touch)| self.queue.after_touch(&screen, *id, *touch, context.now_ms));
         self.commit(touched.chain(self.queue.next_jobs(&screen, &context)).collect()).await?;
+        if !touches.is_empty() {
+            self.ports.touched.notify();
+        }
         Ok(self.queue.on_screen(&screen).filter(|job| job.is_open(context.now_ms)).cloned().collect())
     }
 }

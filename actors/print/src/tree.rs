@@ -29,6 +29,9 @@ const FORGET_INTERVAL: Duration = Duration::from_secs(3_600);
 pub struct PrintServer {
     pub spooler: ChildRef<Spooler>,
     pub status: watch::Receiver<Arc<SpoolerStatus>>,
+    /// It is notified when a screen has shown a ticket, or a cook has marked one.
+    pub touched: Notifier,
+    pub(crate) revision: watch::Receiver<u64>,
     pub clock: Clock,
 }
 
@@ -59,11 +62,15 @@ fn register_children(
     let (status_sender, status) = watch::channel(Arc::default());
     let store = QueueStore { database };
     let work = Notifier::new();
+    let touched = Notifier::new();
+    let (revision_sender, revision) = watch::channel(0);
     let ports = SpoolerPorts {
         store: store.clone(),
         clock: clock.clone(),
         place,
         work: work.clone(),
+        touched: touched.clone(),
+        revision: revision_sender,
         status: status_sender,
         recovery,
     };
@@ -86,5 +93,5 @@ fn register_children(
         let spec = ChildSpec::of(format!("{group}/driver"), "printer", move || printer.clone());
         tree.group(group, Strategy::OneForOne).child(spec.shutdown_timeout(PRINTER_SHUTDOWN));
     }
-    PrintServer { spooler, status, clock: clock.clone() }
+    PrintServer { spooler, status, touched, revision, clock: clock.clone() }
 }

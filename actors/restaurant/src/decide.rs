@@ -24,7 +24,7 @@ use crate::menu::Menu;
 use crate::order::{Check, CheckId, GuestDetails, LineTerms, Order, OrderHead, OrderId, derived};
 use crate::order_error::OrderError;
 
-pub(crate) use lines::require_notes;
+pub(crate) use lines::{COUNT_MAX, require_notes};
 pub(crate) use online::quote;
 
 const ORDERS_MAX: usize = 1_000;
@@ -136,6 +136,7 @@ impl<'a> DecisionDraft<'a> {
             opened: self.context.at,
             guest: GuestDetails::default(),
             online: None,
+            joined_tables: Vec::new(),
         };
         Destination { check: CheckId(derived(self.fact.id, "check")), terms: self.terms(&head), head }
     }
@@ -202,7 +203,7 @@ impl<'a> DecisionDraft<'a> {
             return Err(OrderError::BadAmount);
         }
         let order = order.map(|id| self.order(id)).transpose()?;
-        let waiter = order.map_or(waiter.unwrap_or(&self.fact.waiter), |order| &order.head.waiter).clone();
+        let waiter = order.map_or(waiter, |order| order.head.tip_owner()).unwrap_or(&self.fact.waiter).clone();
         let place = order.map(|order| order.head.place()).unwrap_or_default();
         self.push(OrderEvent::Tipped { waiter, place, amount, is_by_card });
         Ok(())
@@ -291,6 +292,7 @@ pub(crate) fn decide(
 ) -> Result<DecidedCommand, OrderError> {
     let mut draft = DecisionDraft::new(floor, context, request.id, &request.waiter);
     let order = draft.carry_out(&request.command)?;
+    online::require_prepaid_kept(floor, &draft.fact.events)?;
     Ok(DecidedCommand { fact: draft.fact, order })
 }
 

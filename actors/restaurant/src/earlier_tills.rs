@@ -47,9 +47,10 @@ impl EarlierMenu {
     }
 }
 
-/// Returns whether an earlier till can read the order and would tax all of it rightly.
+/// Returns whether an earlier till can read the order, and would tax and charge all of it rightly.
 pub(crate) fn can_serve(order: &Order, menu: &Menu) -> bool {
-    order.checks.iter().all(|check| is_known_service(check.terms.service, menu))
+    !order.head.is_prepaid()
+        && order.checks.iter().all(|check| is_known_service(check.terms.service, menu))
         && order.lines().all(|line| is_known_line(line, menu))
 }
 

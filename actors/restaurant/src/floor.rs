@@ -88,7 +88,7 @@ impl Floor {
 
     /// A table usually has one order at most. A till without its server may have opened a second.
     pub fn at_table<'a>(&'a self, table: &'a str) -> impl Iterator<Item = &'a Order> {
-        self.orders.values().map(|order| &**order).filter(move |order| order.head.table.as_deref() == Some(table))
+        self.orders.values().map(|order| &**order).filter(move |order| order.head.sits_at(table))
     }
 
     fn order_mut(&mut self, id: OrderId) -> Option<&mut Order> {
@@ -154,6 +154,7 @@ impl Floor {
                 let head = &mut self.order_mut(*order)?.head;
                 head.kind = *kind;
                 head.table = table.clone();
+                head.joined_tables.clear();
             }
             OrderEvent::Guests { order, guests } => self.order_mut(*order)?.head.guests = *guests,
             OrderEvent::Adopted { order, waiter } => self.order_mut(*order)?.head.waiter.clone_from(waiter),

@@ -91,6 +91,9 @@ pub struct OrderHead {
     /// It is set if an online order without a table has opened this one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub online: Option<Box<OnlineLabel>>,
+    /// A large party also sits at these tables.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub joined_tables: Vec<String>,
 }
 
 /// Says whose order it is. Any of it may be empty.
@@ -119,6 +122,19 @@ impl GuestDetails {
 }
 
 impl OrderHead {
+    pub fn is_prepaid(&self) -> bool {
+        self.online.as_ref().is_some_and(|label| label.is_prepaid)
+    }
+
+    pub(crate) fn sits_at(&self, table: &str) -> bool {
+        self.table.iter().chain(&self.joined_tables).any(|own| own == table)
+    }
+
+    /// Returns who gets its tips. While a program stands as its waiter, they belong to whoever takes them.
+    pub(crate) fn tip_owner(&self) -> Option<&String> {
+        self.online.as_ref().is_none_or(|label| label.channel != self.waiter).then_some(&self.waiter)
+    }
+
     pub fn dining(&self) -> DiningOption {
         match self.kind {
             OrderKind::Table | OrderKind::Counter => DiningOption::EatIn,

@@ -53,6 +53,7 @@ pub enum OrderError {
     TableTaken(String),
     /// An online order cannot be accepted or rejected without the server.
     Offline,
+    Prepaid,
 }
 
 impl OrderError {

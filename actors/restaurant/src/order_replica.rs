@@ -34,7 +34,7 @@ use crate::order_error::OrderError;
 use crate::store::{OrderStore, RowKind, WriteBatch};
 use crate::view::RestaurantView;
 use crate::wire::version;
-pub use claims::{ClaimCheck, EndClaim, Holds, PinClaim};
+pub use claims::{ClaimCheck, ClaimedLine, ClaimedPart, EndClaim, Holds, PinClaim};
 pub use direct_sales::{ExpectDirectSale, check_direct_sale};
 use payments::RecentPayment;
 use sync::SyncFailure;

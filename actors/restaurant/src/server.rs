@@ -53,6 +53,8 @@ pub(crate) struct RestaurantPorts {
     pub(crate) clock: Clock,
     pub(crate) menu: watch::Receiver<Arc<PublishedMenu>>,
     pub(crate) print: PrintConnection,
+    /// It is notified when there is something for the print server, or news from it.
+    pub(crate) ask_print: Notifier,
     pub(crate) trail: TrailWriter,
     pub(crate) records: StoreRecords,
     pub(crate) views: watch::Sender<Arc<RestaurantView>>,
@@ -74,8 +76,6 @@ pub struct RestaurantServer {
     outgoing: OutgoingTickets,
     /// Tills that must print alone need the print server's routes. They are `None` until it has answered.
     routing: Option<VersionedRouting>,
-    /// It is notified when there is something for the print server.
-    to_print: Notifier,
 }
 
 /// Sender: a till, through the link. Answer: what it lacks, after the commit. Repeat: yes.
@@ -150,7 +150,7 @@ impl RestaurantServer {
         let tickets = store.records(RowKind::Ticket, None).await.map_err(StartError::new)?;
         let seen = BTreeMap::new();
         let outgoing = OutgoingTickets::of(tickets);
-        Ok(RestaurantServer { ports, floor, sequence, seen, outgoing, routing: None, to_print: Notifier::new() })
+        Ok(RestaurantServer { ports, floor, sequence, seen, outgoing, routing: None })
     }
 
     fn begin_commit(&self) -> PendingCommit {
@@ -241,7 +241,7 @@ impl RestaurantServer {
         }
         if !tickets.is_empty() {
             self.outgoing.tickets.extend(tickets);
-            self.to_print.notify();
+            self.ports.ask_print.notify();
         }
         self.publish();
         Ok(())
@@ -306,7 +306,7 @@ impl Actor for RestaurantServer {
         let next = scope.me::<NextDelivery>();
         let answered = scope.me::<Answered>();
         let print = self.ports.print.clone();
-        let mut to_print = self.to_print.listen();
+        let mut ask_print = self.ports.ask_print.listen();
         // This runs in a task, so that no waiter waits for a print server.
         scope.spawn(async move {
             loop {
@@ -316,7 +316,7 @@ impl Actor for RestaurantServer {
                     has_more = answered.ask(Answered(offered, print(deliver).await)).await == Ok(true);
                 }
                 if !has_more {
-                    timeout(ASK_PRINT_INTERVAL, to_print.notified()).await.ok();
+                    timeout(ASK_PRINT_INTERVAL, ask_print.notified()).await.ok();
                 }
             }
         });
@@ -365,7 +365,7 @@ impl Handle<FromTill> for RestaurantServer {
 
         if !report.decisions.is_empty() {
             self.outgoing.queue_decisions(std::mem::take(&mut report.decisions));
-            self.to_print.notify();
+            self.ports.ask_print.notify();
         }
         if report.has_more {
             return Ok(OrderSyncResponse { has_tickets, ..OrderSyncResponse::default() });

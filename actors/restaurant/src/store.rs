@@ -94,8 +94,9 @@ impl WriteBatch {
             self.put(RowKind::Counts, ONLY, &after.counts);
         }
         if !Arc::ptr_eq(&before.inbox, &after.inbox) {
-            if let Some(version) = version {
-                Arc::make_mut(&mut after.inbox).version = version;
+            // After a restore the same command may lead to another inbox, so its id would not do.
+            if version.is_some() {
+                Arc::make_mut(&mut after.inbox).version = Uuid::now_v7();
             }
             self.put(RowKind::Inbox, ONLY, &after.inbox);
         }

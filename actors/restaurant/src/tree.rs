@@ -7,6 +7,7 @@ use db::database::Database;
 use domain::ids::{StoreId, TillId};
 use link::apply::{Peer, PeerRole};
 use link::datasets::DatasetSource;
+use link::notifier::Notifier;
 use link::requests::{Question, RequestRefusal, Responder};
 use program::feature::NodeContext;
 use program::recovery::RedoOutcome;
@@ -43,13 +44,14 @@ pub struct RestaurantHandle {
     pub(crate) upstream: ActorRef<Question>,
 }
 
-/// `database` has the schema of `RestaurantMigrator`.
+/// `database` has the schema of `RestaurantMigrator`. `ask_print` makes the server ask about its tickets at once.
 pub fn register(
     context: &mut NodeContext,
     store_code: StoreId,
     database: Database,
     catalogue: Arc<dyn DatasetSource>,
     print: PrintConnection,
+    ask_print: Notifier,
     upstream: ActorRef<Question>,
 ) -> RestaurantHandle {
     let reader = database.reader.clone();
@@ -70,6 +72,7 @@ pub fn register(
         clock: clock.clone(),
         menu: menu.clone(),
         print,
+        ask_print,
         trail: context.trail.clone(),
         records: records.clone(),
         views: view_sender,

@@ -305,7 +305,7 @@ impl WaiterScreen {
     fn go_to(&mut self, view: &RestaurantView, typed: &str) -> Option<WaiterEffect> {
         let table = view.menu.table(typed);
         let is_match = |order: &&Order| match table {
-            Some(name) => order.head.table.as_ref() == Some(name),
+            Some(name) => order.head.sits_at(name),
             None => {
                 order.head.number.to_string() == typed
                     || (!typed.is_empty() && order.head.guest.name.to_lowercase() == typed.to_lowercase())

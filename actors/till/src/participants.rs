@@ -78,6 +78,12 @@ impl Participants {
         }
     }
 
+    /// Tells whether all of the open receipt was paid elsewhere, so that putting it on credit risks nothing.
+    pub(crate) fn is_paid_elsewhere(&self, till_state: &TillState) -> bool {
+        let paid = self.all.iter().find_map(|participant| participant.paid_elsewhere(till_state.uid()));
+        till_state.receipt().zip(paid).is_some_and(|(receipt, paid)| receipt.total() <= paid)
+    }
+
     pub(crate) async fn open_checks(&mut self) -> Vec<OpenCheck> {
         let mut checks = Vec::new();
         for participant in &mut self.all {

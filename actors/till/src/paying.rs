@@ -56,7 +56,7 @@ impl Till {
             return self.finish_and_hand_over().await;
         }
 
-        let Till { till_state, accounts, dialogue, devices, .. } = self;
+        let Till { till_state, accounts, dialogue, devices, participants, .. } = self;
         let pin = dialogue.answers.pin.as_deref();
         let Some(receipt) = till_state.receipt() else { return Err(refused(SaleError::NoReceipt)) };
         if kind == TenderKind::Points {
@@ -88,7 +88,11 @@ impl Till {
         if returned_sale.is_none() && receipt_kind == ReceiptKind::Return && kind.wallet().is_some() && !is_on_credit {
             return Err(refused(SaleError::NotOfAReturn));
         }
-        let permitted = permit_payment(till_state, kind).await?;
+        let permitted = if is_on_credit && participants.is_paid_elsewhere(till_state) {
+            TillChanges::default()
+        } else {
+            permit_payment(till_state, kind).await?
+        };
         if let Some(returned_sale) = returned_sale {
             return Box::pin(self.refund(returned_sale, tender, permitted)).await;
         }

@@ -5,6 +5,7 @@
 //! crashed, the end is reported again for as long as [`Participant::holds`] lists the receipt.
 
 use domain::ids::ReceiptId;
+use domain::money::Money;
 use domain::receipt::{NewLine, ReceiptKind};
 use futures_util::future::LocalBoxFuture;
 use messages::v1::till::{OpenCheck, Slip, TillError};
@@ -49,6 +50,11 @@ pub trait Participant {
     /// Lists what guests have ordered and not paid yet, for the reports of a shift.
     fn open_checks(&mut self) -> LocalBoxFuture<'_, Vec<OpenCheck>> {
         Box::pin(std::future::ready(Vec::new()))
+    }
+
+    /// Returns what the customer of this receipt has paid to somebody who now owes it, such as a delivery service.
+    fn paid_elsewhere(&self, _receipt: ReceiptId) -> Option<Money> {
+        None
     }
 
     /// These lines of a sale are to be returned: lower their refunds, or refuse. Nothing is claimed yet.

@@ -73,7 +73,8 @@ impl CateringDatabases {
             }
         };
 
-        let handle = restaurant::tree::register(context, store, orders, items, connection, upstream);
+        let touched = print_server.get().map(|server| server.touched.clone()).unwrap_or_default();
+        let handle = restaurant::tree::register(context, store, orders, items, connection, touched, upstream);
         let prints_remotely = print_server.get().is_none();
         Ok(Some(restaurant::pages::pages(handle, prints_remotely)))
     }

@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use domain::ids::TillId;
 use emulators::fault::InjectedFault;
 use futures_util::future::join_all;
+use messages::v1::kitchen::TicketState;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use restaurant::command::OrderCommand;
@@ -14,6 +15,7 @@ use runtime::clock::Clock;
 use sandbox::cafe::{Cafe, Plan, add, numbered_dishes};
 use sandbox::program::{Program, free_port};
 use sandbox::until;
+use sandbox::visitor::Visitor;
 use tokio::time::sleep;
 
 use crate::bare::Bare;
@@ -90,13 +92,49 @@ async fn measure_other_tills(cafe: &Cafe, table: &mut Table) {
         }
         times.add(pressed.elapsed());
     }
+    add_delay(table, "a change, at nine other tills", &mut times);
+}
+
+fn add_delay(table: &mut Table, what: &str, times: &mut Times) {
     let slowest = ms(times.per_mille(990));
-    table.row(
-        "a change, at nine other tills",
-        format!("p99 {slowest:.1} ms"),
-        "limit 100 ms".to_owned(),
-        slowest / 100.0,
-    );
+    table.row(what, format!("p99 {slowest:.1} ms"), "limit 100 ms".to_owned(), slowest / 100.0);
+}
+
+/// Times a dish from its key to a kitchen screen, and its bump from there to another till. The screen asks as its script does.
+async fn measure_kitchen_screen(cafe: &Cafe, table: &mut Table) {
+    const SCREEN: &str = "/kitchen/screen";
+    let mut outlets = cafe.outlets();
+    outlets[0].printer = None;
+    cafe.route(outlets).await;
+    let cook = Visitor::admin(cafe).await;
+    let mut sent = Times::default();
+    let mut bumped = Times::default();
+    for round in 0..200_u64 {
+        let order = cafe.seat(1, "").await;
+        cafe.run(1, add(order, "0", 1)).await;
+        let revision = cook.page("/kitchen/revision").await;
+        sleep(Duration::from_millis(round * 37 % 150)).await;
+        let pressed = Instant::now();
+        let drawing = async {
+            cook.page(&format!("/kitchen/revision?after={revision}")).await;
+            cook.submit(SCREEN, &[("name", "s0")]).await
+        };
+        let ((), cards) = tokio::join!(cafe.run(1, OrderCommand::Send { order }), drawing);
+        sent.add(pressed.elapsed());
+
+        let ticket = cafe.order(1, order).checks[0].lines[0].tickets[0];
+        assert!(cards.contains(&ticket.to_string()), "the screen lacks the ticket");
+        cook.submit(SCREEN, &[("name", "s0"), ("seen", &ticket.to_string())]).await;
+        let pressed = Instant::now();
+        cook.submit(SCREEN, &[("name", "s0"), ("bump", &ticket.to_string())]).await;
+        let mut views = cafe.desk(2).views.clone();
+        let shown = views.wait_for(|view| view.kitchen.board.states.get(&ticket) == Some(&TicketState::Ready));
+        tokio::time::timeout(crate::PATIENCE, shown).await.expect("the bump arrives").expect("the till runs");
+        bumped.add(pressed.elapsed());
+        cafe.pay(1, order).await;
+    }
+    add_delay(table, "a send, at a kitchen screen", &mut sent);
+    add_delay(table, "a bump, at another till", &mut bumped);
 }
 
 /// The store server runs in a process of its own, so that tills and emulators do not count.
@@ -179,6 +217,7 @@ pub(crate) async fn measure(table: &mut Table) {
     );
 
     measure_other_tills(&cafe, table).await;
+    measure_kitchen_screen(&cafe, table).await;
 
     let mut outlets = cafe.outlets();
     outlets[0].backup = Some("s5".to_owned());

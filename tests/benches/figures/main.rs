@@ -11,6 +11,7 @@ mod counter;
 mod estate;
 mod kitchen;
 mod ledger;
+mod online_orders;
 mod promoting;
 mod replay;
 mod reporting;
@@ -33,7 +34,7 @@ use table::Table;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-const NAMES: [&str; 19] = [
+const NAMES: [&str; 20] = [
     "till",
     "ledger",
     "screen",
@@ -44,6 +45,7 @@ const NAMES: [&str; 19] = [
     "tap",
     "kitchen",
     "kitchen-memory",
+    "online-orders",
     "seats",
     "plans",
     "promotions",
@@ -79,6 +81,7 @@ fn main() {
             "tap" => system.block_on(tap::measure(&mut table)),
             "kitchen" => system.block_on(kitchen::measure(&mut table)),
             "kitchen-memory" => system.block_on(kitchen::measure_memory(&mut table)),
+            "online-orders" => system.block_on(online_orders::measure(&mut table)),
             "seats" => system.block_on(seats::measure(&mut table)),
             "plans" => system.block_on(seats::measure_plans(&mut table)),
             "promotions" => system.block_on(promoting::measure(&mut table)),

@@ -151,7 +151,7 @@ pub async fn live(page: HomePage, query: Query<Lenient<HomeQuery>>) -> HttpResul
     let sums = read_sums(&page, HomePeriod::Today, arguments).await?;
     let contributed = gather(&page.site, &page.principal, PageTopic::Home(sums.arguments.clone())).await.figures;
     let viewers = page.site.viewers.clone();
-    web::live::stream(&viewers, page.now.clone(), move |now| {
+    web::live::stream(&viewers, web::live::GATHER, page.now.clone(), move |now| {
         let LiveParts { subtitle, warning, figures, chart, stores } = live_parts(&page, now, &sums, &contributed);
         vec![subtitle, warning, figures, chart, stores]
     })

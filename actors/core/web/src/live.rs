@@ -24,8 +24,8 @@ const STREAM_LIFETIME: Duration = Duration::from_secs(300);
 const KEEP_ALIVE: Duration = Duration::from_secs(15);
 /// A browser that lost its connection waits this long.
 const RETRY: Duration = Duration::from_secs(3);
-/// Changes are batched for this long; nobody reads faster.
-const GATHER: Duration = Duration::from_millis(500);
+/// Most pages batch their changes for this long; nobody reads figures faster.
+pub const GATHER: Duration = Duration::from_millis(500);
 
 /// A part of a page by its name.
 #[derive(Clone, Debug)]
@@ -93,6 +93,7 @@ struct LiveStream<T, F> {
     state: watch::Receiver<T>,
     draw: F,
     browser: BrowserState,
+    gather: Duration,
     ends: Instant,
     _permit: OwnedSemaphorePermit,
 }
@@ -109,7 +110,7 @@ impl<T, F: Fn(&T) -> Vec<Fragment>> LiveStream<T, F> {
                 // Draw an unchanged state too: ages grow, and a state that nobody refreshes becomes unknown.
                 Err(_) => true,
             };
-            tokio::time::sleep_until((Instant::now() + GATHER).min(self.ends)).await;
+            tokio::time::sleep_until((Instant::now() + self.gather).min(self.ends)).await;
 
             let parts = (self.draw)(&self.state.borrow_and_update());
             let events: String = parts.iter().filter_map(|part| self.browser.event(part)).collect();
@@ -124,7 +125,8 @@ impl<T, F: Fn(&T) -> Vec<Fragment>> LiveStream<T, F> {
 }
 
 /// Send the fragments of the newest state at once, and after each change what is new in them, as server-sent events.
-pub fn stream<T, F>(viewers: &StreamSlots, mut state: watch::Receiver<T>, draw: F) -> HttpResult
+/// Changes are batched for `gather`.
+pub fn stream<T, F>(viewers: &StreamSlots, gather: Duration, mut state: watch::Receiver<T>, draw: F) -> HttpResult
 where
     T: Clone + 'static,
     F: Fn(&T) -> Vec<Fragment> + 'static,
@@ -134,7 +136,7 @@ where
     };
     state.mark_changed();
     let ends = Instant::now() + STREAM_LIFETIME;
-    let page = LiveStream { state, draw, browser: BrowserState::default(), ends, _permit: permit };
+    let page = LiveStream { state, draw, browser: BrowserState::default(), gather, ends, _permit: permit };
     let events = stream::unfold(page, |mut page| async move {
         let events = page.next_events().await?;
         Some((events, page))

@@ -205,6 +205,6 @@ impl<R, G: AppState> Page<R, G> {
         F: Fn(&Localizer, &T) -> Vec<Fragment> + 'static,
     {
         let l10n = self.l10n;
-        live::stream(&self.site.viewers, state, move |now| draw(&l10n, now))
+        live::stream(&self.site.viewers, live::GATHER, state, move |now| draw(&l10n, now))
     }
 }

@@ -1,7 +1,8 @@
-//! Kitchen screens. The page asks for its tickets once a second and reports those that it has drawn; only that report
-//! counts as proof.
+//! Kitchen screens. The page asks for its tickets after each change, and at least once a second. It reports those that
+//! it has drawn; only that report counts as proof.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use actix_web::HttpResponse;
 use actix_web::http::header::{CACHE_CONTROL, ContentType};
@@ -11,7 +12,7 @@ use messages::v1::kitchen::{KitchenTicketId, Routing, TicketState};
 use serde::Deserialize;
 use web::address::escaped;
 use web::body::FormBody;
-use web::forms::lenient::Lenient;
+use web::forms::lenient::{Lenient, parsed};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{PageLayout, Section};
@@ -27,6 +28,7 @@ use crate::tree::PrintServer;
 use crate::{paper, routing};
 
 pub(super) const PATH: &str = "/kitchen";
+const WAIT_MAX: Duration = Duration::from_secs(1);
 /// The oldest tickets that a screen draws; the others follow as these are bumped, and are confirmed only then.
 pub(super) const CARDS_MAX: usize = 100;
 pub(super) const RECALLS_MAX: usize = 8;
@@ -116,6 +118,20 @@ pub(super) async fn watch(page: KitchenPage, FormBody(form): FormBody<Lenient<Sc
 
     let more = open.len().saturating_sub(CARDS_MAX);
     fragment(&CardsTemplate { l10n: &page.l10n, cards, more, totals: open_portions(&open), bumped })
+}
+
+#[derive(Deserialize)]
+pub(super) struct QueueRevisionQuery {
+    #[serde(deserialize_with = "parsed")]
+    after: Option<u64>,
+}
+
+/// Answers with the revision of the queue as soon as that differs from `after`, or else after [`WAIT_MAX`].
+pub(super) async fn wait_for_change(page: KitchenPage, query: Query<Lenient<QueueRevisionQuery>>) -> HttpResponse {
+    let mut revision = page.revision.clone();
+    tokio::time::timeout(WAIT_MAX, revision.wait_for(|now| Some(*now) != query.after)).await.ok();
+    let now = page.revision.borrow().to_string();
+    HttpResponse::Ok().insert_header(ContentType::plaintext()).insert_header((CACHE_CONTROL, "no-store")).body(now)
 }
 
 /// Answers a screen's poll with what it is to draw.

@@ -123,6 +123,7 @@ impl Handle<WatchPass> for Spooler {
         let context = self.context();
         if let Some(touch) = touch {
             self.commit(pass::apply(&mut jobs, touch, context.now_ms)).await?;
+            self.ports.touched.notify();
         }
         Ok(pass::orders(&jobs, |job| self.queue.state(job, &context), context.now_ms))
     }

@@ -1,5 +1,5 @@
 ## Online orders
-online-accept = Accept and send to the kitchen
+online-accept = Accept and send
 online-reject = Reject
 online-title = Online orders
 online-restaurant = Restaurant
@@ -67,10 +67,12 @@ online-renew-sure = All printed codes will stop working. Make new ones?
 ## The guest's page
 guest-invitation = Scan to see the menu and order
 guest-unknown-code = This code is not in use. Please order from your waiter.
-guest-ask-waiter = We cannot take orders by phone just now. Please order from your waiter.
+guest-ask-waiter = This page cannot take orders just now. Please order from your waiter.
 guest-nothing-served = Nothing is served at this hour.
 guest-sold-out = Sold out
 guest-dish-gone = This is no longer on the menu.
+guest-choose-again = The menu has changed. Take this out, and choose it again.
+guest-again = Choose these again
 guest-basket = Your order
 guest-basket-empty = You have not chosen anything yet.
 guest-basket-full = That is too much for one order. Send this one, and then order more.
@@ -110,6 +112,7 @@ field-contact = Phone or note
 ## Refusals
 refusal-table-taken = Table { $name } is taken.
 refusal-offline = Online orders need the server, which does not answer.
+refusal-prepaid = This order is already paid. Open a new one for anything else.
 online-sold-out = { $name } is sold out.
 online-few-left = { $name }: only { $number } left.
 online-paused = The restaurant has paused online orders.

@@ -114,3 +114,5 @@ tap-cash = Cash or other
 tap-card = Card
 tap-card-taken = Paid by card
 tap-online-order = Online order to accept
+tap-expected = Expected
+tap-hand-over = Hand over (already paid)

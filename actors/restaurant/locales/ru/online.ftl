@@ -1,5 +1,5 @@
 ## Online orders
-online-accept = Принять и отправить на кухню
+online-accept = Принять и отправить
 online-reject = Отклонить
 online-title = Онлайн-заказы
 online-restaurant = Ресторан
@@ -71,6 +71,8 @@ guest-ask-waiter = Сейчас нельзя заказать с телефон�
 guest-nothing-served = В это время блюда не подаются.
 guest-sold-out = Закончилось
 guest-dish-gone = Этого больше нет в меню.
+guest-choose-again = Меню изменилось. Уберите это блюдо и выберите его заново.
+guest-again = Выбрать это снова
 guest-basket = Ваш заказ
 guest-basket-empty = Вы ещё ничего не выбрали.
 guest-basket-full = Для одного заказа это слишком много. Отправьте его, а потом закажите ещё.
@@ -110,6 +112,7 @@ field-contact = Телефон или заметка
 ## Refusals
 refusal-table-taken = Стол { $name } занят.
 refusal-offline = Для онлайн-заказов нужен сервер, а он не отвечает.
+refusal-prepaid = Этот заказ уже оплачен. Для остального откройте новый.
 online-sold-out = { $name }: закончилось.
 online-few-left = { $name }: осталось только { $number }.
 online-paused = Ресторан приостановил онлайн-заказы.

@@ -113,3 +113,5 @@ tap-cash = Наличные и др.
 tap-card = Карта
 tap-card-taken = Оплачено картой
 tap-online-order = Примите онлайн-заказ
+tap-expected = Ожидаются
+tap-hand-over = Выдать (уже оплачен)

@@ -1,5 +1,5 @@
 ## Online orders
-online-accept = Прийняти й надіслати на кухню
+online-accept = Прийняти й надіслати
 online-reject = Відхилити
 online-title = Онлайн-замовлення
 online-restaurant = Ресторан
@@ -71,6 +71,8 @@ guest-ask-waiter = Зараз не можна замовити з телефон
 guest-nothing-served = У цей час страви не подаються.
 guest-sold-out = Закінчилося
 guest-dish-gone = Цього більше немає в меню.
+guest-choose-again = Меню змінилося. Приберіть цю страву та виберіть її знову.
+guest-again = Вибрати це знову
 guest-basket = Ваше замовлення
 guest-basket-empty = Ви ще нічого не вибрали.
 guest-basket-full = Для одного замовлення це забагато. Надішліть його, а потім замовте ще.
@@ -110,6 +112,7 @@ field-contact = Телефон або примітка
 ## Refusals
 refusal-table-taken = Стіл { $name } зайнятий.
 refusal-offline = Для онлайн-замовлень потрібен сервер, а він не відповідає.
+refusal-prepaid = Це замовлення вже оплачено. Для іншого відкрийте нове.
 online-sold-out = { $name }: закінчилося.
 online-few-left = { $name }: залишилося лише { $number }.
 online-paused = Ресторан призупинив онлайн-замовлення.

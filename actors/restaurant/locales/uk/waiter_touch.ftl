@@ -113,3 +113,5 @@ tap-cash = Готівка та ін.
 tap-card = Картка
 tap-card-taken = Сплачено карткою
 tap-online-order = Прийміть онлайн-замовлення
+tap-expected = Очікуються
+tap-hand-over = Видати (уже оплачено)

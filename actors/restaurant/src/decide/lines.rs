@@ -17,7 +17,7 @@ use crate::order_error::OrderError;
 use crate::portion::Portion;
 use crate::setup::COURSE_MAX;
 
-pub(super) const COUNT_MAX: u32 = 999;
+pub(crate) const COUNT_MAX: u32 = 999;
 /// An order must fit one answer to a till. This is room for about 500 plain lines.
 const ORDER_BYTES_MAX: usize = 400_000;
 /// An order with fewer dishes and modifiers than this fits without being measured.

@@ -74,6 +74,11 @@ impl DecisionDraft<'_> {
             return Ok(());
         }
         let head = head.clone();
+        if kind == NoticeKind::OrderMoved
+            && let Some(table) = &head.table
+        {
+            self.move_waiting_orders(from, table);
+        }
         let reason = format!("{} → {}", from.place(), head.place());
         let sent: Vec<&OrderLine> = lines.iter().filter(|line| line.sent > 0).collect();
         if kind == NoticeKind::LinesMoved {

@@ -8,12 +8,12 @@ use messages::v1::kitchen::OrderKind;
 use uuid::Uuid;
 
 use super::lines::COUNT_MAX;
-use super::{DecisionContext, DecisionDraft, require_number};
+use super::{DecisionContext, DecisionDraft, TEXT_CHARS_MAX, require_number};
 use crate::event::{IncidentKind, OrderEvent};
 use crate::floor::Floor;
 use crate::online::inbox::{OnlineCommand, OnlineEvent};
 use crate::online::order::{OnlineFailure, OnlineOrder};
-use crate::order::{GuestDetails, Order, OrderId, OrderLine};
+use crate::order::{LineId, Order, OrderHead, OrderId, OrderLine};
 use crate::order_error::OrderError;
 
 /// Returns the order that accepting `online` would lead to, with its prices.
@@ -23,15 +23,29 @@ pub(crate) fn quote(floor: &Floor, context: DecisionContext<'_>, online: &Online
     draft.order(order).cloned()
 }
 
+/// A prepaid order is closed without money, so its dishes must not be mixed with any that are still to be paid.
+pub(super) fn require_prepaid_kept(before: &Floor, events: &[OrderEvent]) -> Result<(), OrderError> {
+    let is_prepaid = |id: &OrderId| before.orders.get(id).is_some_and(|order| order.head.is_prepaid());
+    let prepaid_line = |id: &LineId| before.line(*id).filter(|found| found.order.head.is_prepaid());
+    let changes_prepaid = |event: &OrderEvent| match event {
+        OrderEvent::Added { to, .. } => is_prepaid(&to.head.id),
+        OrderEvent::Moved { pick: (line, _), to, .. } => is_prepaid(&to.head.id) || prepaid_line(line).is_some(),
+        OrderEvent::Changed { pick: (line, _), change, .. } => {
+            prepaid_line(line).is_some_and(|found| found.line.portion.price < change.portion.price)
+        }
+        OrderEvent::Seated { order, table, .. } => table.is_some() && is_prepaid(order),
+        OrderEvent::Charged { check, .. } => before.check(*check).is_some_and(|(order, _)| order.head.is_prepaid()),
+        _ => false,
+    };
+    if events.iter().any(changes_prepaid) { Err(OrderError::Prepaid) } else { Ok(()) }
+}
+
 impl DecisionDraft<'_> {
     pub(super) fn carry_out_online(&mut self, command: &OnlineCommand) -> Result<Option<OrderId>, OrderError> {
         match command {
             OnlineCommand::Receive(order) => self.receive(order),
             OnlineCommand::Accept(order) => return self.accept(*order).map(Some),
-            OnlineCommand::Reject { order, reason } => {
-                self.waiting_order(*order)?;
-                self.fail(*order, reason.clone());
-            }
+            OnlineCommand::Reject { order, reason } => self.reject(*order, reason)?,
             OnlineCommand::Cancel(order) => match self.all_or_nothing(|draft| draft.void_online(*order)) {
                 Ok(()) => self.fail(*order, OnlineFailure::Withdrawn),
                 Err(_) => self.push(OrderEvent::Online(OnlineEvent::Kept(*order))),
@@ -67,10 +81,30 @@ impl DecisionDraft<'_> {
             return;
         }
         self.push(OrderEvent::Online(OnlineEvent::Received(order.clone())));
+        // A free table has no waiter yet.
+        let is_attended = order.table.as_ref().is_none_or(|table| self.floor.at_table(table).next().is_some());
         if !order.needs_acceptance
+            && is_attended
             && let Err(refusal) = self.all_or_nothing(|draft| draft.accept(order.id))
         {
             self.fail(order.id, OnlineFailure::Unavailable(refusal));
+        }
+    }
+
+    /// If the stop list knows what has run out, the guest is told.
+    fn reject(&mut self, id: Uuid, reason: &OnlineFailure) -> Result<(), OrderError> {
+        let online = self.waiting_order(id)?;
+        let obstacle = self.clone().put_on_check(&online).err().filter(|_| *reason == OnlineFailure::SoldOut);
+        self.fail(id, obstacle.map_or_else(|| reason.clone(), OnlineFailure::Unavailable));
+        Ok(())
+    }
+
+    /// What guests have sent from their table moves with them.
+    pub(super) fn move_waiting_orders(&mut self, from: &OrderHead, table: &str) {
+        for order in self.floor.inbox.waiting.clone() {
+            if order.table.as_ref().is_some_and(|own| from.sits_at(own)) {
+                self.push(OrderEvent::Online(OnlineEvent::Moved { order: order.id, table: table.to_owned() }));
+            }
         }
     }
 
@@ -118,8 +152,9 @@ impl DecisionDraft<'_> {
         let picks = Vec::from_iter(lines.iter().map(|found| (found.line.id, found.line.count)));
         let heads = lines.iter().map(|found| &found.order.head);
         let without_table = BTreeSet::from_iter(heads.filter(|head| head.table.is_none()).map(|head| head.id));
-        // The reason leads a manager from the report of voids to the online order.
-        self.void(&picks, &id.to_string(), IncidentKind::Void)?;
+        let label = lines.iter().find_map(|found| found.order.head.online.as_ref());
+        let reason = label.map_or_else(|| self.fact.waiter.clone(), |label| label.source());
+        self.void(&picks, &String::from_iter(reason.chars().take(TEXT_CHARS_MAX as usize)), IncidentKind::Void)?;
         for order in without_table {
             self.push(OrderEvent::Closed(order));
         }
@@ -132,8 +167,13 @@ impl DecisionDraft<'_> {
         if self.floor.at_table(&table).next().is_some() {
             return Err(OrderError::TableTaken(table));
         }
-        let order = self.open(OrderKind::Table, Some(&table), party.guests)?;
-        self.push(OrderEvent::Described { order, guest: GuestDetails { name: party.name, ..GuestDetails::default() } });
+        let mut to = self.new_order(OrderKind::Table, Some(table.clone()), party.guests);
+        to.head.guest.name = party.name;
+        if party.tables.contains(&table) {
+            to.head.joined_tables = party.tables;
+            to.head.joined_tables.retain(|other| *other != table && self.floor.at_table(other).next().is_none());
+        }
+        let order = self.begin_order(to)?;
         self.push(OrderEvent::Online(OnlineEvent::Arrived { reservation: id, table }));
         Ok(order)
     }

@@ -25,7 +25,7 @@ pub struct OnlineInbox {
     pub(crate) reservations: Vec<TableReservation>,
     /// These of them sit at these tables, which the head office does not know yet.
     pub(crate) arrived: BTreeMap<Uuid, String>,
-    /// The server's last command that changed it; nil if a till has changed its copy since.
+    /// It is new after each change, at the server or at a till.
     pub(crate) version: Uuid,
 }
 
@@ -62,6 +62,7 @@ pub enum OnlineEvent {
     Received(Arc<OnlineOrder>),
     Accepted { order: Uuid, number: u64 },
     Failed { order: Uuid, failure: OnlineFailure },
+    Moved { order: Uuid, table: String },
     Kept(Uuid),
     Expected(Vec<TableReservation>),
     Arrived { reservation: Uuid, table: String },
@@ -76,6 +77,10 @@ impl OnlineInbox {
     /// Returns the reservation for which the table should be kept free.
     pub fn booking_of(&self, table: &str, now: DateTime<FixedOffset>) -> Option<&TableReservation> {
         self.expected().find(|booking| booking.is_near(now) && booking.tables.iter().any(|own| own == table))
+    }
+
+    pub(crate) fn waiting_at(&self, table: &str) -> Option<&Arc<OnlineOrder>> {
+        self.waiting.iter().find(|order| order.table.as_deref() == Some(table))
     }
 
     pub(crate) fn waiting_order(&self, id: Uuid) -> Option<&Arc<OnlineOrder>> {
@@ -105,6 +110,10 @@ impl OnlineInbox {
                 progress.number = Some(*number);
             }
             OnlineEvent::Failed { order, failure } => self.stop_waiting(*order)?.fail(failure.clone()),
+            OnlineEvent::Moved { order, table } => {
+                Arc::make_mut(self.waiting.iter_mut().find(|waiting| waiting.id == *order)?).table =
+                    Some(table.clone());
+            }
             OnlineEvent::Kept(order) => self.tracked.get_mut(order)?.progress.is_kept = true,
             OnlineEvent::Expected(reservations) => {
                 self.arrived.retain(|id, _| reservations.iter().any(|reservation| reservation.id == *id));

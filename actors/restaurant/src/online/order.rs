@@ -124,11 +124,14 @@ impl OnlineOrder {
 }
 
 impl OnlineLabel {
+    pub(crate) fn source(&self) -> String {
+        format!("{} {}", self.channel, self.reference).trim().to_owned()
+    }
+
     /// Returns its lines for a screen or a slip. `l10n` must come from [`crate::localizer`].
     pub fn texts(&self, l10n: &Localizer) -> Vec<String> {
         let paid = if self.is_prepaid { l10n.tr("online-prepaid") } else { String::new() };
-        let source = format!("{} {}", self.channel, self.reference).trim().to_owned();
-        [paid, source, self.note.clone()].into_iter().filter(|text| !text.is_empty()).collect()
+        [paid, self.source(), self.note.clone()].into_iter().filter(|text| !text.is_empty()).collect()
     }
 }
 

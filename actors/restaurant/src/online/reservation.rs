@@ -2,8 +2,8 @@
 
 use chrono::{DateTime, FixedOffset, TimeDelta};
 use domain::validation::ValidationError;
+use domain::validation_error;
 use domain::word::word_of;
-use domain::{require, validation_error};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -59,6 +59,13 @@ pub(crate) struct ReservedSpan {
     pub(crate) end: DateTime<FixedOffset>,
 }
 
+pub(crate) enum TableRefusal {
+    /// There is no such table, or none that is large enough.
+    Unfit(ValidationError),
+    /// Another time might do.
+    Reserved(ValidationError),
+}
+
 impl ReservedSpan {
     pub(crate) fn new(start: DateTime<FixedOffset>, minutes: u32) -> ReservedSpan {
         ReservedSpan { start, end: start + TimeDelta::minutes(minutes.into()) }
@@ -95,23 +102,32 @@ impl TableReservation {
 
     /// Checks the tables that it names, or gives it the smallest free table that seats the party (I-R9). A table that
     /// is named may have too few seats, because staff can add a chair.
-    pub(crate) fn assign_tables(&mut self, menu: &Menu, others: &[TableReservation]) -> Result<(), ValidationError> {
+    pub(crate) fn assign_tables(&mut self, menu: &Menu, others: &[TableReservation]) -> Result<(), TableRefusal> {
         let span = self.span();
         if self.tables.is_empty() {
-            let has_large_table = all_tables(menu).iter().any(|table| table.seats >= self.guests);
-            require!(has_large_table, "tables", "bad-party-size", guests = self.guests);
+            if all_tables(menu).iter().all(|table| table.seats < self.guests) {
+                return Err(TableRefusal::Unfit(validation_error!("tables", "bad-party-size", guests = self.guests)));
+            }
             let free = free_tables(menu, others, span, self.guests).into_iter().next();
-            self.tables = vec![free.ok_or_else(|| validation_error!("start", "bad-fully-booked"))?.name];
+            self.tables =
+                vec![free.ok_or_else(|| TableRefusal::Reserved(validation_error!("start", "bad-fully-booked")))?.name];
             return Ok(());
         }
 
         for typed in std::mem::take(&mut self.tables) {
-            let table =
-                menu.table(&typed).ok_or_else(|| validation_error!("tables", "refusal-no-table", name = typed))?;
+            let table = menu
+                .table(&typed)
+                .ok_or_else(|| TableRefusal::Unfit(validation_error!("tables", "refusal-no-table", name = typed)))?;
             if let Some(other) = others.iter().find(|other| other.holds(table, span)) {
                 let from = other.start.format("%H:%M");
                 let until = other.span().end.format("%H:%M");
-                return Err(validation_error!("tables", "bad-table-booked", name = table, from = from, until = until));
+                return Err(TableRefusal::Reserved(validation_error!(
+                    "tables",
+                    "bad-table-booked",
+                    name = table,
+                    from = from,
+                    until = until
+                )));
             }
             if !self.tables.contains(table) {
                 self.tables.push(table.clone());

@@ -2,6 +2,9 @@
 
 use actix::Message;
 use domain::ids::ReceiptId;
+use domain::money::Money;
+use domain::receipt::NewLine;
+use domain::tax::TaxClassId;
 use messages::v1::receipt::Receipt;
 use runtime::actor::{Handle, Scope};
 use web::texts::Language;
@@ -10,21 +13,34 @@ use super::OrderReplica;
 use crate::bill::{self, BillRow};
 use crate::command::{CheckHold, CheckPayment, OrderCommand, Request};
 use crate::floor::FoundClaim;
-use crate::order::{Check, CheckId, portions};
+use crate::order::{CheckId, portions};
 use crate::order_error::OrderError;
 use crate::store::{RowKind, WriteBatch};
 
 /// Claim a check, or its next equal part, for a receipt that is about to be opened.
 ///
-/// Sender: the till. Answer: the locked check and the index of the part. Repeat: yes.
+/// Sender: the till. Answer: what the receipt is to have. Repeat: yes.
 #[derive(Clone, Copy, Debug, Message)]
-#[rtype(result = "Result<(Check, usize), OrderError>")]
+#[rtype(result = "Result<ClaimedPart, OrderError>")]
 pub struct ClaimCheck {
     pub check: CheckId,
     pub receipt: ReceiptId,
-    /// The till will make its lines by [`bill::parts`] with these two.
+    /// The lines are made by [`bill::parts`] with these two.
     pub language: Language,
     pub by_time: bool,
+}
+
+#[derive(Debug)]
+pub struct ClaimedPart {
+    pub lines: Vec<ClaimedLine>,
+    pub total: Money,
+}
+
+/// The till gives the line the taxes of its class.
+#[derive(Debug)]
+pub struct ClaimedLine {
+    pub line: NewLine,
+    pub tax_class: Option<TaxClassId>,
 }
 
 /// Sender: the till, before each payment. Answer: a refusal if the check must not be paid here. Repeat: yes.
@@ -86,7 +102,7 @@ impl Handle<ClaimCheck> for OrderReplica {
         &mut self,
         ClaimCheck { check, receipt, language, by_time }: ClaimCheck,
         _: &Scope<OrderReplica>,
-    ) -> Result<(Check, usize), OrderError> {
+    ) -> Result<ClaimedPart, OrderError> {
         // A receipt that was never opened passes its id on to the next one.
         if self.holds.contains_key(&receipt) || self.floor.claim(receipt).is_some() {
             self.release(receipt).await?;
@@ -101,8 +117,7 @@ impl Handle<ClaimCheck> for OrderReplica {
 
         let FoundClaim { order, check, part, .. } = self.floor.claim(receipt).ok_or(OrderError::Changed)?;
         let head = order.head.clone();
-        let check = check.clone();
-        let rows = bill::parts(&check, &crate::localizer(language), by_time).swap_remove(part);
+        let rows = bill::parts(check, &crate::localizer(language), by_time).swap_remove(part);
         let hold = CheckHold {
             part,
             parts: check.parts.len(),
@@ -110,8 +125,11 @@ impl Handle<ClaimCheck> for OrderReplica {
             discount: rows.iter().map(|row| row.cost.discount).sum(),
             ..CheckHold::new(receipt, head, check.id, check.picks())
         };
+        let line =
+            |row: &BillRow<'_>| ClaimedLine { line: row.line(), tax_class: row.tax_class(&self.menu.content).cloned() };
+        let claimed = ClaimedPart { lines: rows.iter().map(line).collect(), total: bill::part_totals(check)[part] };
         self.store_hold(hold).await?;
-        Ok((check, part))
+        Ok(claimed)
     }
 }
 

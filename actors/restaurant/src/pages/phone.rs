@@ -2,6 +2,7 @@
 //! receipt is left to the tills.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use actix_web::HttpResponse;
 use actix_web::web::Query;
@@ -32,6 +33,8 @@ use crate::tree::RestaurantHandle;
 use crate::view::RestaurantView;
 
 pub(super) const PATH: &str = "/tables";
+/// A waiter must see at once what another has done.
+const GATHER: Duration = Duration::from_millis(40);
 
 type WaiterPage = Page<ServeGuests, RestaurantHandle>;
 
@@ -170,8 +173,9 @@ pub(super) async fn page(page: WaiterPage, query: Query<Lenient<PhoneForm>>) -> 
 pub(super) async fn live(page: WaiterPage, query: Query<Lenient<PhoneForm>>) -> HttpResult {
     let order = query.order;
     let clock = page.clock.clone();
-    page.stream(page.views.clone(), move |l10n, view| {
-        Vec::from_iter(live_part(l10n, view, order, clock.now()).ok().map(|html| Fragment { name: "tables", html }))
+    let l10n = page.l10n;
+    web::live::stream(&page.site.viewers, GATHER, page.views.clone(), move |view| {
+        Vec::from_iter(live_part(&l10n, view, order, clock.now()).ok().map(|html| Fragment { name: "tables", html }))
     })
 }
 

@@ -137,7 +137,8 @@ fn payment_entries(payment: &CheckPayment, of_fact: &ReportEntry) -> Vec<ReportE
         ..of_order.clone()
     }));
     if !payment.card_tip.is_zero() {
-        entries.push(ReportEntry { kind: CARD_TIP.to_owned(), amount: payment.card_tip.minor(), ..of_order });
+        let waiter = head.tip_owner().unwrap_or(&of_fact.waiter).clone();
+        entries.push(ReportEntry { kind: CARD_TIP.to_owned(), waiter, amount: payment.card_tip.minor(), ..of_order });
     }
     entries
 }

@@ -19,9 +19,19 @@ fn choice_of(list: ChoiceList) -> WaiterChoice {
     WaiterChoice { label: list.title.clone(), step: WaiterStep::Open(WaiterDialog::List(list)) }
 }
 
+impl ChoiceList {
+    /// Its first row accepts an online order, and its second rejects it.
+    pub(super) fn is_online_order(&self) -> bool {
+        let Some(WaiterStep::Do(WaiterEffect::Run(first))) = self.rows.first().map(|row| &row.step) else {
+            return false;
+        };
+        matches!(first, OrderCommand::Online(OnlineCommand::Accept(_)))
+    }
+}
+
 impl WaiterScreen {
     /// Shows the whole order, and offers to accept or reject it.
-    pub(super) fn online_order_list(&self, order: &OnlineOrder) -> ChoiceList {
+    pub(super) fn online_order_list(&self, view: &RestaurantView, order: &OnlineOrder) -> ChoiceList {
         let l10n = self.bill_localizer();
         let reject = |reason: OnlineFailure| WaiterChoice {
             label: reason.message(&l10n),
@@ -34,7 +44,14 @@ impl WaiterScreen {
         let due = order.guest.due.map(|due| self.figures.time(due.time())).unwrap_or_default();
         let mut notes =
             vec![order.label.texts(&l10n).join(" · "), dotted(&[&due, &order.guest.phone, &order.guest.address])];
-        notes.extend(order.lines.iter().map(|line| line.text(&l10n)));
+        for line in &order.lines {
+            let stocks = line.portion.uses.iter().filter_map(|item| view.floor.counts.stop_list.get(item));
+            let shortage = stocks.map(|stock| stock.left).min().filter(|left| *left < line.count);
+            notes.push(dotted(&[
+                &line.text(&l10n),
+                &shortage.map(|left| self.left(left).to_uppercase()).unwrap_or_default(),
+            ]));
+        }
         ChoiceList { title: dotted(&[&order.title(&l10n), &self.figures.money(order.total)]), notes, rows, selected: 0 }
     }
 
@@ -79,7 +96,7 @@ impl WaiterScreen {
 
     pub(super) fn list_arrivals(&mut self, view: &RestaurantView) -> Option<WaiterEffect> {
         let inbox = &view.floor.inbox;
-        let orders = inbox.waiting.iter().map(|order| self.online_order_list(order));
+        let orders = inbox.waiting.iter().map(|order| self.online_order_list(view, order));
         let parties =
             inbox.expected().filter(|party| party.span().end > self.now).map(|party| self.party_list(view, party));
         let rows = Vec::from_iter(orders.chain(parties).map(choice_of));

@@ -4,6 +4,7 @@ use chrono::{DateTime, FixedOffset};
 use devices::printer::rows::wrap;
 use domain::money::Money;
 use tui::model::{self, DialogRow, LightModel, Pane, PaneRow, Prompt, Tone, ViewModel};
+use web::components::dotted;
 use web::texts::Localizer;
 
 use super::dialogs::{ChoiceList, WaiterDialog};
@@ -120,8 +121,9 @@ impl WaiterScreen {
     }
 
     pub(super) fn place(&self, head: &OrderHead) -> String {
-        let place = bill::place(head, &self.bill_localizer());
-        if head.guest.name.is_empty() { place } else { format!("{place} · {}", head.guest.name) }
+        let l10n = self.bill_localizer();
+        let paid = if head.is_prepaid() { l10n.tr("online-prepaid") } else { String::new() };
+        dotted(&[&bill::place(head, &l10n), &head.guest.name, &paid])
     }
 
     pub(super) fn dining(&self, view: &RestaurantView) -> DiningOption {
@@ -235,6 +237,7 @@ impl WaiterScreen {
         let mut rows = Vec::new();
         for room in &view.menu.rooms {
             let free = room.tables.iter().filter(|table| view.floor.at_table(table).next().is_none());
+            let free = free.filter(|table| view.floor.inbox.booking_of(table, self.now).is_none());
             rows.push(heading(room.name.clone(), String::new()));
             let names: Vec<String> = free.map(|table| table.replace(' ', "_")).collect();
             for line in wrap(&names.join(" "), ROW_CHARS) {

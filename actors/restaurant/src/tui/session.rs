@@ -5,6 +5,7 @@ mod touching;
 use std::sync::Arc;
 
 use chrono::{DateTime, FixedOffset};
+use domain::tender::TenderKind;
 use futures_util::future::{FutureExt, LocalBoxFuture, OptionFuture};
 use messages::v1::till::{Slip, TillCommand, TillError, TillReply};
 use messages::v1::view::TillView;
@@ -154,8 +155,8 @@ impl WaiterSession {
     fn on_receipt_closed(&mut self) -> Option<ScreenEffect> {
         let CheckInPayment { check, head } = self.paying.as_ref()?;
         self.waiter.paid(&self.view(), *check);
-        self.waiter.last_paid_waiter = Some(head.waiter.clone());
-        if head.table.is_some() {
+        self.waiter.last_paid_waiter = head.tip_owner().cloned();
+        if head.table.is_some() || head.online.is_some() {
             return None;
         }
 
@@ -247,6 +248,10 @@ impl ScreenPlugin for WaiterSession {
             Ok(_) if is_check => {
                 host.on_answer(till, command, answer);
                 host.open_payment();
+                if self.paying.as_ref().is_some_and(|paying| paying.head.is_prepaid()) {
+                    let on_credit = TillCommand::Pay { tender: TenderKind::Credit, amount: till.due, number: None };
+                    return Some(ScreenEffect::Send(on_credit));
+                }
                 let tip = charge?.tip;
                 if tip.is_zero() {
                     return host.pay_by_card(till);

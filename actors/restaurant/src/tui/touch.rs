@@ -211,7 +211,8 @@ impl WaiterScreen {
             WaiterTap::Ticket(ticket, decision) => return Some(WaiterEffect::Decide(ticket, decision)),
             WaiterTap::Arrivals => return self.list_arrivals(view),
             WaiterTap::OnlineOrder(id) => {
-                return self.open(WaiterDialog::List(self.online_order_list(view.floor.inbox.waiting_order(id)?)));
+                return self
+                    .open(WaiterDialog::List(self.online_order_list(view, view.floor.inbox.waiting_order(id)?)));
             }
             WaiterTap::Party(id) => {
                 let party = view.floor.inbox.expected().find(|party| party.id == id)?;

@@ -2,15 +2,21 @@
 
 use std::collections::BTreeMap;
 
+use domain::quantity::Quantity;
+use domain::stock::document::StockDocumentKind;
 use harness::effort;
 use messages::v1::licence::Product;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
 use rust_decimal::Decimal;
+use sandbox::books::{document, supplier};
 use sandbox::in_system;
 use sandbox::shop::Shop;
 use serde_json::{Value, json};
+use stock::rules::recipe::Recipe;
+
+const STOCKED: [&str; 4] = ["BACON", "BEER", "WINE", "OLIVES"];
 
 async fn bistro(has_fiscal_devices: bool) -> Shop {
     let mut shop = Shop::empty(async |options| {
@@ -82,8 +88,32 @@ fn random_order(random: &mut StdRng) -> String {
     script(&lines)
 }
 
-/// Pays each check in up to `parts_max` parts. Returns every figure of the receipts, summed by item.
+/// A portion takes 0.142 of bacon, so that a third of one must be rounded.
+async fn stock_up(shop: &mut Shop) {
+    let now = shop.chain().clock().now();
+    let stock = shop.chain().hq().expect("it runs").stock();
+    stock.put_supplier(supplier()).await.expect("a supplier");
+    for dish in ["SOUP", "BURGER", "LOBSTER", "LATTE"] {
+        let parts = vec![("BACON".to_owned(), Quantity::from_thousandths(142))];
+        let recipe = Recipe { is_made_to_order: true, yields: Quantity::ONE, parts };
+        stock.put_recipe(dish, recipe).await.expect("a recipe");
+    }
+    let lines = STOCKED.map(|item| (item, 90_000, "1"));
+    stock.enter("test", document(StockDocumentKind::Delivery, "S1", now, &lines)).await.expect("it is posted");
+}
+
+/// Returns what is left of [`STOCKED`], in thousandths.
+async fn stock_levels(shop: &mut Shop) -> [i64; 4] {
+    shop.chain().settle(sandbox::PATIENCE).await.expect("the receipts arrive");
+    let office = shop.chain().hq().expect("it runs");
+    office.stock().catch_up().await.expect("they are posted");
+    let left = stock::on_hand(&office.database().reader, "S1", &STOCKED.map(str::to_owned)).await.expect("quantities");
+    STOCKED.map(|item| left[item].thousandths())
+}
+
+/// Pays each check in up to `parts_max` parts. Returns every figure of the receipts and what left the stock, by item.
 async fn pay_everything(shop: &mut Shop, parts_max: u8, random: &mut StdRng) -> BTreeMap<String, Decimal> {
+    let stocked = stock_levels(shop).await;
     let shown = shop.run(r#"{"do":"show_order"}"#).await;
     let mut lines = Vec::new();
     for _ in list(&shown["order"]["checks"]) {
@@ -117,6 +147,11 @@ async fn pay_everything(shop: &mut Shop, parts_max: u8, random: &mut StdRng) -> 
     }
     assert_eq!(printed, charged, "pre-bills and receipts");
     assert_eq!(charged.iter().sum::<Decimal>(), decimal(&shown["order"]["total"]), "receipts and the screen");
+    let left = stock_levels(shop).await;
+    assert_ne!(left, stocked);
+    for (index, item) in STOCKED.iter().enumerate() {
+        sums.insert(format!("{item} from stock"), Decimal::new(stocked[index] - left[index], 3));
+    }
     sums
 }
 
@@ -124,6 +159,7 @@ async fn pay_everything(shop: &mut Shop, parts_max: u8, random: &mut StdRng) -> 
 fn invariant_r4_every_split_adds_up_to_the_same_order_paid_whole() {
     in_system(async {
         let mut shop = bistro(false).await;
+        stock_up(&mut shop).await;
         for seed in (effort::first_seed()..).take(effort::share(6, 300)) {
             let mut random = StdRng::seed_from_u64(seed);
             let prices = ["added", "included"][seed as usize % 2];

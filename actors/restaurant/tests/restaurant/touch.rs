@@ -2,10 +2,12 @@
 
 use chrono::TimeDelta;
 use domain::ids::{OperatorNumber, TillAddress, TillId};
+use domain::tender::TenderKind;
 use emulators::fault::InjectedFault;
 use machine::touch::TouchServer;
 use messages::v1::catalogue::OperatorRole;
 use messages::v1::machines::ScreenRole;
+use messages::v1::till::{TillCommand, TillError};
 use restaurant::setup::TablePlace;
 use sandbox::cafe::{Cafe, Plan};
 use sandbox::in_system;
@@ -225,10 +227,29 @@ fn a_party_that_has_reserved_orders_on_its_phone_and_the_waiter_accepts() {
         phone.go(till_page.as_str().expect("an address")).await;
         evening.tablet.shows("Online order to accept").await;
         evening.inspect("floor-booked").await;
-        evening.taps(&[".booked .top", "Seat them at table 9"], "Table 9 · Lee").await;
+        evening.taps(&[".jobs .line:has(.booked)", "Seat them at table 9"], "Table 9 · Lee").await;
         evening.taps(&["Tables", ".jobs .line"], "1 × Ribeye").await;
         evening.inspect("online-order").await;
         evening.taps(&["Accept and send"], "1,890.00 Kitchen has it").await;
+
+        site.place(
+            "soup",
+            &json!({ "dining": "takeaway", "is_prepaid": true, "lines": [{ "dish": "11", "count": 1 }] }),
+        )
+        .await;
+        evening.taps(&["Tables"], "ALREADY PAID").await;
+        evening.taps(&["Takeaway 11", "Pay"], "Hand over").await;
+        evening.tablet.tap("Hand over").await;
+        let receipt = sandbox::until("its receipt", async || evening.cafe.receipts().await.pop()).await;
+        let tenders =
+            Vec::from_iter(receipt.tenders.iter().map(|paid| format!("{} {}", paid.tender.name(), paid.amount)));
+        assert_eq!(tenders, ["credit 390.00"]);
+
+        let cafe = &evening.cafe;
+        let table = cafe.order(1, cafe.seat(1, "9").await);
+        let amount = cafe.claim(1, table.checks[0].id).await.expect("it is claimed");
+        let on_credit = cafe.key(1, TillCommand::Pay { tender: TenderKind::Credit, amount, number: None }).await;
+        assert!(matches!(on_credit, Err(TillError::Asks(_))), "any other check needs a supervisor: {on_credit:?}");
 
         let TouchEvening { cafe, server, tablet, findings } = evening;
         assert!(findings.is_empty(), "{}", findings.join("\n"));

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use domain::claims::{Claim, ClaimKind};
 use domain::ids::ReceiptId;
+use domain::money::Money;
 use domain::receipt::{LineSource, NewLine, OpenReceipt, ReceiptEvent, ReceiptKind, ReceiptState};
 use futures_util::FutureExt;
 use futures_util::future::LocalBoxFuture;
@@ -57,14 +58,11 @@ impl ChecksParticipant {
             .reference()
             .ask(ClaimCheck { check, receipt: till_state.uid(), language: self.language, by_time })
             .await;
-        let (check, part) = self.till_result(claimed)?;
-        let l10n = restaurant::localizer(self.language);
-        let rows = bill::parts(&check, &l10n, by_time).swap_remove(part);
-        let menu = self.views.borrow().menu.clone();
-        let lines = rows.iter().map(|row| till_state.with_taxes(row.line(), row.tax_class(&menu)));
+        let part = self.till_result(claimed)?;
+        let lines =
+            part.lines.into_iter().map(|claimed| till_state.with_taxes(claimed.line, claimed.tax_class.as_ref()));
         let mut records = till_state.adding(lines.collect::<Result<_, _>>()?)?;
-        let claim =
-            Claim { kind: ClaimKind::Check, key: check.id.to_string(), amount: Some(bill::part_totals(&check)[part]) };
+        let claim = Claim { kind: ClaimKind::Check, key: check.to_string(), amount: Some(part.total) };
         records.push(JournalRecord::Receipt(ReceiptEvent::Claimed { claim }));
         Ok(records)
     }
@@ -142,6 +140,12 @@ impl Participant for ChecksParticipant {
             amount: order.checks.iter().map(|check| check.due()).sum(),
         });
         std::future::ready(open.collect()).boxed_local()
+    }
+
+    fn paid_elsewhere(&self, receipt: ReceiptId) -> Option<Money> {
+        let view = self.views.borrow();
+        let claim = view.floor.claim(receipt).filter(|claim| claim.order.head.is_prepaid())?;
+        Some(bill::part_totals(claim.check)[claim.part])
     }
 
     fn holds(&mut self) -> LocalBoxFuture<'_, Vec<ReceiptId>> {

@@ -14,7 +14,7 @@ use uuid::Uuid;
 
 use super::storefront::Storefront;
 use super::{OnlineError, require_line};
-use crate::decide::{DecisionContext, quote, require_notes};
+use crate::decide::{COUNT_MAX, DecisionContext, quote, require_notes};
 use crate::floor::Floor;
 use crate::menu::{ChosenModifier, DiningOption, DishChoice, Menu};
 use crate::online::order::{OnlineLabel, OnlineLine, OnlineOrder};
@@ -35,7 +35,7 @@ pub(crate) struct OnlineOrderRequest {
     #[serde(default)]
     pub(crate) store: String,
     pub(crate) dining: DiningOption,
-    /// The dishes go on the check of this table. It needs `eat_in`.
+    /// The dishes go on the check of this table. It needs `eat_in`, and at a free table a waiter must accept it.
     pub(crate) table: Option<String>,
     #[serde(default)]
     pub(crate) name: String,
@@ -52,7 +52,7 @@ pub(crate) struct OnlineOrderRequest {
     /// It is for whoever hands the order over. The kitchen sees only the notes of lines.
     #[serde(default)]
     pub(crate) note: String,
-    /// Staff are told to take no money from the guest.
+    /// The guest has paid you, so the till takes no money and closes the check on credit.
     #[serde(default)]
     pub(crate) is_prepaid: bool,
     /// The order waits for a waiter, and does not go straight to the kitchen.
@@ -89,6 +89,12 @@ pub(crate) struct PricedOnlineOrder {
 }
 
 impl OnlineLineRequest {
+    /// Returns the request that has led to `line`.
+    pub(crate) fn of(line: &OnlineLine) -> Option<OnlineLineRequest> {
+        let DishChoice { dish, is_half, modifiers, note, allergy } = line.portion.choice.clone()?;
+        Some(OnlineLineRequest { dish: dish.0, count: line.count, is_half, modifiers, note, allergy })
+    }
+
     pub(crate) fn priced(&self, menu: &Menu, dining: DiningOption) -> Result<OnlineLine, OrderError> {
         let choice = DishChoice {
             dish: ItemCode(self.dish.clone()),
@@ -129,6 +135,14 @@ impl OnlineOrderRequest {
         require_line("reference", &self.reference)?;
         require_line("note", &self.note)?;
         require!((1..=LINES_MAX).contains(&self.lines.len()), "lines", "bad-online-lines", max = LINES_MAX);
+        for (index, line) in self.lines.iter().enumerate() {
+            require!(
+                (1..=COUNT_MAX).contains(&line.count),
+                format!("lines[{index}].count"),
+                "refusal-bad-number",
+                number = COUNT_MAX
+            );
+        }
         let has_address = !self.address.trim().is_empty();
         require!(has_address == (self.dining == DiningOption::Delivery), "address", "bad-online-address");
         // The check of a table has other dishes too, so nothing can be said about the whole of it.

@@ -19,7 +19,9 @@ use super::records::fetch_bodies;
 use super::storefront::Storefront;
 use super::{AREA, OnlineError, OnlineOffice, OnlineRedo, require_line};
 use crate::decide::GUESTS_MAX;
-use crate::online::reservation::{ReservationStatus, ReservedSpan, TableReservation, TableSeats, free_tables};
+use crate::online::reservation::{
+    ReservationStatus, ReservedSpan, TableRefusal, TableReservation, TableSeats, free_tables,
+};
 use crate::size_limit::fitting;
 use crate::wire::version;
 
@@ -109,7 +111,10 @@ async fn find_tables(
     if others.len() >= NEARBY_MAX {
         return Err(validation_error!("start", "bad-many-reservations", max = NEARBY_MAX).into());
     }
-    Ok(reservation.assign_tables(&front.menu, &others)?)
+    reservation.assign_tables(&front.menu, &others).map_err(|refusal| match refusal {
+        TableRefusal::Unfit(why) => OnlineError::Invalid(why),
+        TableRefusal::Reserved(why) => OnlineError::Conflict(why),
+    })
 }
 
 /// The log outlasts a reservation, so it gets neither the phone nor the note.

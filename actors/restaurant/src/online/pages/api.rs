@@ -47,7 +47,10 @@ pub(super) fn routes() -> impl Iterator<Item = GuardedRoute> {
             .documented(|operation| operation.status("409", "It is ready, billed or completed.")),
         get("/api/v1/reservations", book, reservations::list, "List a restaurant's reservations of one day.")
             .documented(needs_store),
-        post("/api/v1/reservations", book, reservations::reserve, "Reserve a table.").documented(creates_once),
+        post("/api/v1/reservations", book, reservations::reserve, "Reserve a table.").documented(|operation| {
+            creates_once(operation);
+            operation.status("409", "The tables are reserved at that time.");
+        }),
         get(
             "/api/v1/reservations/free-tables",
             book,
@@ -56,8 +59,9 @@ pub(super) fn routes() -> impl Iterator<Item = GuardedRoute> {
         )
         .documented(needs_store),
         get("/api/v1/reservations/{id}", book, reservations::read, "Read a reservation."),
-        put("/api/v1/reservations/{id}", book, reservations::change, "Replace a reservation.")
-            .documented(|operation| operation.status("409", "It has another revision by now.")),
+        put("/api/v1/reservations/{id}", book, reservations::change, "Replace a reservation.").documented(
+            |operation| operation.status("409", "It has another revision by now, or the tables are reserved."),
+        ),
         post("/api/v1/reservations/{id}/cancel", book, reservations::cancel, "Cancel a reservation.")
             .documented(|operation| operation.status("409", "It is no longer booked.")),
     ];

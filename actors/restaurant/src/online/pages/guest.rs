@@ -24,6 +24,7 @@ use web::texts::{Language, Localizer};
 use self::basket::{GuestBasket, PORTIONS_MAX};
 use crate::menu::Dish;
 use crate::online::office::pricing::{OnlineLineRequest, OnlineOrderRequest, PricedOnlineOrder};
+use crate::online::office::records::OnlineRecord;
 use crate::online::office::storefront::Storefront;
 use crate::online::office::{OnlineError, OnlineOffice};
 use crate::order_error::OrderError;
@@ -53,6 +54,8 @@ struct GuestInput {
     more: Option<Uuid>,
     #[serde(deserialize_with = "parsed")]
     fewer: Option<Uuid>,
+    #[serde(deserialize_with = "parsed")]
+    again: Option<Uuid>,
     /// The button that sends the order has the total that the guest saw.
     #[serde(deserialize_with = "parsed")]
     send: Option<Money>,
@@ -146,6 +149,30 @@ impl GuestVisit {
         self.keep(&basket, &self.view_address("basket"))
     }
 
+    async fn sent_orders(&self) -> Result<Vec<OnlineRecord>, HttpError> {
+        let is_from_here = |record: &OnlineRecord| {
+            let order = &record.order;
+            record.store == self.front.store
+                && order.table.as_ref() == Some(&self.table)
+                && order.label.channel.is_empty()
+        };
+        let mut records = Vec::new();
+        for id in &self.basket.sent {
+            let record = OnlineRecord::read(&self.office.database.reader, *id).await.map_err(HttpError::internal)?;
+            records.extend(record.filter(is_from_here));
+        }
+        Ok(records)
+    }
+
+    /// Puts the dishes of an earlier order into the basket, so that a rejected one can be corrected.
+    async fn order_again(&self, id: Uuid) -> HttpResult {
+        let mut basket = self.basket.clone();
+        for record in self.sent_orders().await?.iter().filter(|record| record.order.id == id) {
+            record.order.lines.iter().filter_map(OnlineLineRequest::of).for_each(|line| basket.add(line));
+        }
+        self.keep(&basket, &self.view_address("basket"))
+    }
+
     async fn send(&self, total: Money) -> HttpResult {
         let mut basket = self.basket.clone();
         // A second tap may come after the first has emptied the basket.
@@ -193,6 +220,7 @@ async fn act(
     let outcome = match *input {
         GuestInput { more: Some(line), .. } => visit.change_count(line, 1),
         GuestInput { fewer: Some(line), .. } => visit.change_count(line, -1),
+        GuestInput { again: Some(order), .. } => visit.order_again(order).await,
         GuestInput { send: Some(total), .. } => visit.send(total).await,
         _ => return visit.menu_view("", Some(HttpError::against_rules(visit.l10n.tr("guest-dish-gone")))).await,
     };

@@ -56,10 +56,7 @@ fn status(page: &OnlinePage, record: &OnlineRecord) -> Cell {
 
 fn source(page: &OnlinePage, record: &OnlineRecord) -> String {
     let label = &record.order.label;
-    match label.channel.as_str() {
-        "" => page.tr("online-from-table"),
-        channel => format!("{channel} {}", label.reference),
-    }
+    if label.channel.is_empty() { page.tr("online-from-table") } else { label.source() }
 }
 
 fn due_time(page: &OnlinePage, record: &OnlineRecord) -> String {
@@ -80,7 +77,10 @@ fn table(page: &OnlinePage, caption: &str, records: Vec<OnlineRecord>) -> Table 
         .text(page.tr("online-placed"), |record| l10n.moment(record.order.placed.naive_local()))
         .text(page.tr("online-due"), |record| due_time(page, record))
         .number(page.tr("online-number"), number)
-        .number(page.tr("phone-total"), |record| page.amount(record.order.total))
+        .number(page.tr("phone-total"), |record| {
+            let total = Cell::text(page.amount(record.order.total));
+            if record.order.label.is_prepaid { total.note(page.tr("online-prepaid")) } else { total }
+        })
         .or(page.tr("online-none"))
 }
 

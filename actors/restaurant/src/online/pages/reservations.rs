@@ -2,7 +2,7 @@
 
 use actix_web::HttpResponse;
 use actix_web::web::Query;
-use chrono::{NaiveDate, NaiveDateTime};
+use chrono::{DurationRound, NaiveDate, NaiveDateTime, TimeDelta};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use uuid::Uuid;
@@ -58,7 +58,7 @@ fn status_name(l10n: &Localizer, status: ReservationStatus) -> String {
     l10n.tr(&format!("reservation-{}", status.name().replace('_', "-")))
 }
 
-/// A new reservation is suggested for the evening of `day`.
+/// A new reservation is suggested for the evening of `day`, or for the next half hour if that has begun.
 fn fields(l10n: &Localizer, front: &Storefront, day: NaiveDate) -> Vec<Field> {
     let table = |table: TableSeats| match table.seats {
         0 => choice(&table.name, &table.name),
@@ -67,12 +67,14 @@ fn fields(l10n: &Localizer, front: &Storefront, day: NaiveDate) -> Vec<Field> {
             l10n.tr_with("reservation-seats", [("name", table.name.as_str().into()), ("seats", seats.into())]),
         ),
     };
+    let now = front.clock.now().naive_local();
+    let start = day.and_hms_opt(19, 0, 0).max(now.duration_round_up(TimeDelta::minutes(30)).ok()).unwrap_or(now);
     let tables = FieldKind::Words(all_tables(&front.menu).into_iter().map(table).collect());
     vec![
         Field::new("name", l10n.tr("reservation-name"), FieldKind::Text),
         Field::new("phone", l10n.tr("online-phone"), FieldKind::Text).optional(),
         Field::new("guests", l10n.tr("column-guests"), FieldKind::Whole).with("2"),
-        Field::new("start", l10n.tr("field-start"), FieldKind::Moment).with(format!("{day}T19:00")),
+        Field::new("start", l10n.tr("field-start"), FieldKind::Moment).with(start.format(MOMENT_FORMAT).to_string()),
         Field::new("minutes", l10n.tr("field-minutes"), FieldKind::Whole)
             .with(front.settings.reservation_minutes.to_string()),
         Field::new("note", l10n.tr("online-note"), FieldKind::Text).optional(),
@@ -135,7 +137,8 @@ async fn render_day(
 ) -> HttpResult {
     let front = &shown.front;
     let l10n = &page.l10n;
-    let day = query.day.unwrap_or(front.clock.now().date_naive());
+    let refused_start = NaiveDateTime::parse_from_str(text(&flash.form_data, "start"), MOMENT_FORMAT).ok();
+    let day = refused_start.map(|start| start.date()).or(query.day).unwrap_or(front.clock.now().date_naive());
     let parties = page.reservations_on(front, day).await.map_err(HttpError::internal)?;
     flash.done = parties.iter().find(|party| Some(party.id) == query.id).map(|party| {
         l10n.tr_with(

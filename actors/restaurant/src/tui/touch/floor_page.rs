@@ -151,7 +151,15 @@ impl WaiterPages<'_> {
         }
     }
 
+    /// A table from which guests have sent an order leads to that order first.
     fn table(&self, room: &Room, name: &str) -> ShownTable {
+        let tile = self.table_tile(room, name);
+        let Some(order) = self.view.floor.inbox.waiting_at(name).filter(|_| self.view.is_online) else { return tile };
+        let ShownJob { tap, look, .. } = self.online_job(order);
+        ShownTable { tap, look, ..tile }
+    }
+
+    fn table_tile(&self, room: &Room, name: &str) -> ShownTable {
         let place = room.plan.get(name);
         let drawing = place.map(|place| TableDrawing {
             top: PlanBox::of(place),
@@ -159,7 +167,17 @@ impl WaiterPages<'_> {
             chairs: chairs(place),
         });
         if let Some(order) = self.view.floor.at_table(name).next() {
-            return ShownTable { drawing, ..self.order_tile(order) };
+            let tile = ShownTable { drawing, ..self.order_tile(order) };
+            if tile.name == name {
+                return tile;
+            }
+            let joined = format!("+ {}", tile.name);
+            return ShownTable {
+                name: name.to_owned(),
+                label: self.tr_with("tap-table", name),
+                figure: joined,
+                ..tile
+            };
         }
         let look = self.look(TableState::Free);
         let seats = place.map(|place| place.seats).filter(|seats| *seats > 0);
@@ -245,7 +263,7 @@ impl WaiterPages<'_> {
     fn online_job(&self, order: &OnlineOrder) -> ShownJob {
         ShownJob {
             tap: tap_text(WaiterTap::OnlineOrder(order.id)),
-            look: StateLook { icon: "send", ..self.look(TableState::Ready) },
+            look: StateLook { icon: "send", text: self.tr("tap-online-order"), ..self.look(TableState::Ready) },
             title: order.title(&self.screen.bill_localizer()),
             note: dotted([self.tr("tap-online-order"), self.screen.figures.time(order.served_at().time())]),
             sum: self.price(order.total),

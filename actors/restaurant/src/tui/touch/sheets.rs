@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use tui::model::DialogRow;
+use tui::tap::ScreenTap;
 use tui::touch::{KeyboardKind, PERCENT_STEPS, PluginCover, PluginDialog, TouchButton};
 
 use super::pages::labelled;
@@ -108,6 +109,11 @@ impl WaiterPages<'_> {
             buttons: vec![self.button("tap-back", DialogTap::Close)],
         };
         match open {
+            WaiterDialog::List(list) if list.is_online_order() => {
+                sheet.dialog.rows.retain(|row| matches!(row, DialogRow::Text(_)));
+                let button = |row: usize| TouchButton::new(list.rows[row].label.clone(), &ScreenTap::Row(row));
+                sheet.buttons.extend([button(1), button(0).dark()]);
+            }
             WaiterDialog::Help | WaiterDialog::List(_) | WaiterDialog::Pick(_) => {}
             WaiterDialog::Guest(form) => sheet.keyboard = Some(form.keyboard()),
             WaiterDialog::Ask(question) => {

@@ -151,7 +151,12 @@ impl WaiterPages<'_> {
         tips
     }
 
-    fn pay_footer(&self, check: &Check) -> SideFooter {
+    fn pay_footer(&self, order: &Order) -> SideFooter {
+        let check = self.screen.selected_check(order);
+        if order.head.is_prepaid() {
+            let hand_over = self.button("tap-hand-over", OrderTap::Pay(check.id)).class("go low plain");
+            return SideFooter { next_steps: vec![hand_over], ..SideFooter::default() };
+        }
         let due = due(check);
         let tip = self.screen.chosen_tip(check).unwrap_or_default();
         // Without a terminal of the till's own, the waiter vouches for the payment.
@@ -195,8 +200,11 @@ impl WaiterPages<'_> {
             checks: self.unpaid_checks(order).into_iter().map(tab).collect(),
             due: self.price(due(check)),
             sums,
-            tip_question: self.tr_with("tap-tip-for", order.head.waiter.as_str()),
-            tips: if due(check).is_zero() { Vec::new() } else { self.tips(check) },
+            tip_question: self.tr_with(
+                "tap-tip-for",
+                order.head.tip_owner().or(self.till.operator.as_ref()).cloned().unwrap_or_default(),
+            ),
+            tips: if due(check).is_zero() || order.head.is_prepaid() { Vec::new() } else { self.tips(check) },
         })
     }
 
@@ -220,7 +228,7 @@ impl WaiterPages<'_> {
             paid: settled.iter().map(|paid| paid.check.total()).chain(paid_parts).sum(),
             owed: checks.iter().map(|check| check.due()).sum(),
         });
-        let mut footer = self.pay_footer(self.screen.selected_check(order));
+        let mut footer = self.pay_footer(order);
         let shows_parts = self.screen.touch.pane == OrderPane::Parts;
         if shows_parts {
             footer.next_steps.insert(

@@ -2,6 +2,7 @@
 
 use reqwest::header::{COOKIE, SET_COOKIE};
 use reqwest::redirect::Policy;
+use restaurant::online::order::OnlineFailure;
 use restaurant::view::KitchenStatus;
 
 use super::*;
@@ -101,5 +102,24 @@ fn a_code_can_send_only_so_much_and_can_be_withdrawn() {
         assert_eq!(table_links(owner).await, links);
         owner.submit(SETTINGS, &[("do", "renew")]).await;
         assert_has(&phone.page("").await, &["This code is not in use"]);
+    });
+}
+
+#[test]
+fn a_waiting_order_moves_with_its_guests_and_a_rejection_names_what_has_run_out() {
+    with_site(async |cafe, owner, _| {
+        let mut phone = GuestPhone::scan(&table_links(owner).await[3]);
+        let order = cafe.seat(1, "4").await;
+        let merged = cafe.seat(1, "8").await;
+        assert_eq!(phone.order_soup().await + &phone.order_soup().await, "");
+        has_waiting(cafe, 2).await;
+        cafe.run(1, OrderCommand::Stop { item: domain::ids::ItemCode(BORSCHT.to_owned()), left: Some(1) }).await;
+        cafe.run(1, OrderCommand::Transfer { order, table: "8".to_owned() }).await;
+        let waiting = cafe.view(1).floor.inbox.waiting.clone();
+        assert_eq!(decide(cafe, 1, OnlineCommand::Accept(waiting[0].id)).await, Ok(Some(merged)));
+        decide(cafe, 1, OnlineCommand::Reject { order: waiting[1].id, reason: OnlineFailure::SoldOut }).await.unwrap();
+        phone.is_told("Borscht is sold out.").await;
+        phone.press(&format!("again={}", waiting[1].id)).await;
+        assert_has(&phone.page("view=basket").await, &["One fewer: Borscht"]);
     });
 }

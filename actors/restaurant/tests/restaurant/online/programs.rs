@@ -1,7 +1,10 @@
 //! What a web site or a delivery service can do through REST, and what it is told.
 
 use domain::ids::ItemCode;
+use domain::tender::TenderKind;
 use futures_util::future::join_all;
+use messages::v1::till::TillCommand;
+use restaurant::order_error::OrderError;
 use sandbox::webhooks::Receiver;
 
 use super::*;
@@ -30,10 +33,10 @@ fn a_delivery_that_is_sent_eight_times_is_cooked_once_and_a_webhook_hears_of_eac
         site.reaches(order, "accepted").await;
         let cards = shows(&cook, SCREEN, "Burger").await;
         assert_has(&cards, &["Ann @ 12:20", "nuts", "Bacon"]);
-        press(&cook, SCREEN, &cards, "ready").await;
+        press(&cook, SCREEN, &cards, "bump").await;
         site.reaches(order, "ready").await;
         assert_refused(site.cancel(order).await, 409, "too late");
-        assert_has(&cook.page(&format!("/tables?order={order}")).await, &["ALREADY PAID · site W-17"]);
+        assert_has(&cook.page(&format!("/tables?order={order}")).await, &["ALREADY PAID · site (token) W-17"]);
 
         let receipt = hand_over(cafe, order).await;
         assert_eq!(receipt.total.to_string(), "1360.00");
@@ -63,7 +66,7 @@ fn a_wrong_order_is_refused_with_its_cause_and_the_last_portion_is_sold_once() {
         for (changes, status, words) in [
             (json!({ "lines": [] }), 422, "1 to 50 lines"),
             (json!({ "lines": [line("999", 1)] }), 422, "not on the menu"),
-            (json!({ "lines": [line(TEA, 0)] }), 422, "1 to 999"),
+            (json!({ "lines": [line(TEA, 0)] }), 422, "lines[0].count: "),
             (json!({ "lines": [line(TEA, u32::MAX)] }), 422, "1 to 999"),
             (json!({ "lines": [line("21", 1)] }), 422, "choose at least 1"),
             (json!({ "lines": [line(SALAD, 1), line(SALAD, 1)] }), 422, "sold out"),
@@ -141,5 +144,31 @@ fn an_order_for_later_waits_at_the_head_office_and_keeps_its_price() {
         site.reaches(later, "accepted").await;
         assert_eq!(hand_over(cafe, later).await.total.to_string(), "390.00");
         cafe.printed(1).await;
+    });
+}
+
+#[test]
+fn prepaid_dishes_stay_apart_and_a_tip_goes_to_a_person() {
+    with_site(async |cafe, _, site| {
+        let prepaid = OrderId(site.place("prepaid", &takeaway(TEA, &json!({ "is_prepaid": true }))).await);
+        let unpaid = OrderId(site.place("unpaid", &takeaway(BORSCHT, &json!({}))).await);
+        cafe.sees(1, "both", |view| view.floor.orders.len() == 2).await;
+        for command in [
+            add(prepaid, BEER, 1),
+            OrderCommand::Merge { from: vec![unpaid], into: prepaid },
+            OrderCommand::Merge { from: vec![prepaid], into: unpaid },
+            OrderCommand::Transfer { order: prepaid, table: "1".to_owned() },
+        ] {
+            assert_eq!(cafe.ask(1, command).await, Err(OrderError::Prepaid));
+        }
+
+        cafe.claim(1, cafe.order(1, unpaid).checks[0].id).await.unwrap();
+        cafe.key(1, TillCommand::Pay { tender: TenderKind::Card, amount: "400".parse().unwrap(), number: None })
+            .await
+            .unwrap();
+        site.reaches(unpaid.0, "completed").await;
+        let waiters = cafe.report("restaurant_waiter").await;
+        let tipped = waiters.iter().find(|row| row["card_tips"] == "10.00").expect("the tip is reported");
+        assert_ne!(tipped["waiter"], "site (token)");
     });
 }

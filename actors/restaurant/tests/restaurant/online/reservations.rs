@@ -12,18 +12,18 @@ fn party(time: &str, changes: &Value) -> Value {
 #[test]
 fn invariant_r9_a_rush_of_reservations_gets_each_table_once() {
     with_site(async |_, _, site| {
-        let keys = Vec::from_iter((0..24).map(|index| format!("party-{}", index % 12)));
+        let keys = Vec::from_iter((0..32).map(|index| format!("party-{}", index % 16)));
         let body = party("19:00", &json!({}));
         let answers = join_all(keys.iter().map(|key| site.post(RESERVATIONS, key, &body))).await;
-        assert_eq!(answers[..12], answers[12..]);
-        let booked = Vec::from_iter(answers[..12].iter().flatten());
+        assert_eq!(answers[..16], answers[16..]);
+        let booked = Vec::from_iter(answers[..16].iter().flatten());
         let mut tables = Vec::from_iter(booked.iter().map(|party| party["tables"][0].as_str().unwrap()));
         tables.sort_by_key(|table| table.parse::<u8>().ok());
-        assert_eq!(tables, ["5", "6", "7", "8", "9", "10", "11", "12"]);
+        assert_eq!(tables, ["5", "6", "7", "8", "9", "10", "21", "22", "23", "24", "25", "26"]);
 
         let reserve = async |time, changes| site.post(RESERVATIONS, time, &party(time, &changes)).await;
-        assert_refused(reserve("20:59", json!({})).await, 422, "are reserved at that time");
-        assert_refused(reserve("17:01", json!({ "tables": ["1", "5"] })).await, 422, "from 19:00 to 21:00");
+        assert_refused(reserve("20:59", json!({})).await, 409, "are reserved at that time");
+        assert_refused(reserve("17:01", json!({ "tables": ["1", "5"] })).await, 409, "from 19:00 to 21:00");
         assert_refused(reserve("09:00", json!({})).await, 422, "has passed");
         assert_refused(reserve("13:00", json!({ "guests": 7 })).await, 422, "seats 7");
         assert_eq!(reserve("21:00", json!({})).await.unwrap()["tables"], json!(["5"]));
@@ -37,7 +37,7 @@ fn invariant_r9_a_rush_of_reservations_gets_each_table_once() {
         let free = site.get(&format!("{RESERVATIONS}/free-tables?start=2026-06-01T16:00:00Z&guests=3")).await.unwrap();
         assert_eq!(free["tables"][0]["name"], booked[0]["tables"][0]);
         reserve("19:00", json!({})).await.unwrap();
-        assert_refused(change(json!({ "status": "booked" })).await, 422, "are reserved");
+        assert_refused(change(json!({ "status": "booked" })).await, 409, "are reserved");
     });
 }
 
@@ -47,6 +47,7 @@ fn a_host_reserves_at_the_store_and_a_till_without_its_server_seats_the_party() 
         let host = Visitor::admin(cafe).await;
         let form = |name| {
             [
+                ("do", "reserve"),
                 ("name", name),
                 ("guests", "7"),
                 ("start", "2026-06-01T13:00"),
@@ -80,5 +81,18 @@ fn a_host_reserves_at_the_store_and_a_till_without_its_server_seats_the_party() 
             until("the arrival", async || Some(owner.json(&address).await).filter(|it| it["status"] == "seated")).await;
         assert_eq!(seated["tables"], json!(["9"]));
         assert_has(&owner.page("/changes?area=reservations").await, &["Lee"]);
+    });
+}
+
+#[test]
+fn a_large_party_takes_all_its_tables_until_it_moves() {
+    with_site(async |cafe, _, site| {
+        let large = party("12:00", &json!({ "guests": 8, "tables": ["7", "8"] }));
+        let reservation = id_of(&site.post(RESERVATIONS, "large", &large).await.unwrap());
+        cafe.sees(1, "the booking", |view| view.floor.inbox.expected().count() == 1).await;
+        let order = decide(cafe, 1, OnlineCommand::Seat { reservation, table: "8".to_owned() }).await.unwrap().unwrap();
+        assert_eq!(cafe.seat(1, "7").await, order);
+        cafe.run(1, OrderCommand::Transfer { order, table: "9".to_owned() }).await;
+        assert_ne!(cafe.seat(1, "7").await, order);
     });
 }

@@ -166,7 +166,7 @@ impl GuestVisit {
         let count = line.count;
         let Ok(priced) = line.priced(&self.front.menu, DiningOption::EatIn) else {
             let name = self.dish(&line.dish).map_or(&line.dish, |dish| &dish.name).clone();
-            return GuestBillRow { key, name, details: self.tr("guest-dish-gone"), count, amount: String::new() };
+            return GuestBillRow { key, name, details: self.tr("guest-choose-again"), count, amount: String::new() };
         };
         let details = dotted(&[&priced.portion.modifiers.join(", "), &priced.notes(&self.l10n)]);
         let amount = self.amount(&times(priced.portion.price, count));
@@ -187,17 +187,7 @@ impl GuestVisit {
     }
 
     pub(super) async fn orders_view(&self) -> HttpResult {
-        let is_from_here = |record: &OnlineRecord| {
-            let order = &record.order;
-            record.store == self.front.store
-                && order.table.as_ref() == Some(&self.table)
-                && order.label.channel.is_empty()
-        };
-        let mut records = Vec::new();
-        for id in &self.basket.sent {
-            let record = OnlineRecord::read(&self.office.database.reader, *id).await.map_err(HttpError::internal)?;
-            records.extend(record.filter(is_from_here));
-        }
+        let records = self.sent_orders().await?;
         let mut answer = self.respond(&GuestOrders { visit: self, records: &records }, None)?;
         if records.iter().any(|record| record.progress.status == OnlineStatus::Placed) {
             answer.headers_mut().insert(REFRESH, HeaderValue::from(REFRESH_SECONDS));
