@@ -137,8 +137,12 @@ fn payment_entries(payment: &CheckPayment, of_fact: &ReportEntry) -> Vec<ReportE
         ..of_order.clone()
     }));
     if !payment.card_tip.is_zero() {
-        let waiter = head.tip_owner().unwrap_or(&of_fact.waiter).clone();
-        entries.push(ReportEntry { kind: CARD_TIP.to_owned(), waiter, amount: payment.card_tip.minor(), ..of_order });
+        // Whoever only took the tip must not have the order counted as theirs too.
+        let of_owner = match head.tip_owner() {
+            Some(_) => of_order,
+            None => ReportEntry { waiter: of_fact.waiter.clone(), order_id: String::new(), guests: 0, ..of_order },
+        };
+        entries.push(ReportEntry { kind: CARD_TIP.to_owned(), amount: payment.card_tip.minor(), ..of_owner });
     }
     entries
 }

@@ -47,7 +47,7 @@ fn every_route_of_a_restaurant_asks_for_its_right() {
         }
         reached.sort();
         reached.dedup();
-        assert_eq!(reached, ["kitchen", "live", "stop-list", "tables"].map(Some));
+        assert_eq!(reached, ["kitchen", "live", "online-orders", "reservations", "stop-list", "tables"].map(Some));
         cafe.close().await;
     });
 }

@@ -134,10 +134,10 @@ impl TouchEvening {
     /// Seat 1 has dishes for 2,085.00, and seat 2 for 875.00. The service charge is a tenth.
     async fn split_by_seat(&mut self) {
         self.taps(&["Table 7", "Split", "10% 208.50", "Card 2,502.00"], "Left to pay 962.50").await;
-        self.taps(&["5%"], "Card 1,006.25").await;
+        self.taps(&["10%"], "Card 1,050.00").await;
         self.inspect("split").await;
         self.taps(&["Card"], "Needs you").await;
-        assert_eq!(self.charges(), ["2502.00", "1006.25"]);
+        assert_eq!(self.charges(), ["2502.00", "1050.00"]);
     }
 
     async fn serve_by_phone(&mut self) {
@@ -238,7 +238,7 @@ fn a_party_that_has_reserved_orders_on_its_phone_and_the_waiter_accepts() {
         )
         .await;
         evening.taps(&["Tables"], "ALREADY PAID").await;
-        evening.taps(&["Takeaway 11", "Pay"], "Hand over").await;
+        evening.taps(&["Takeaway 13", "Pay"], "Hand over").await;
         evening.tablet.tap("Hand over").await;
         let receipt = sandbox::until("its receipt", async || evening.cafe.receipts().await.pop()).await;
         let tenders =

@@ -234,6 +234,29 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         POST /users/tokens
         GET /me
         POST /me
+        GET /online-orders
+        GET /online-orders/order
+        POST /online-orders/order
+        GET /online-orders/settings
+        POST /online-orders/settings
+        GET /online-orders/codes
+        GET /online-orders/codes.css
+        GET /reservations
+        POST /reservations
+        GET /reservations/party
+        POST /reservations/party
+        GET /api/v1/restaurants
+        GET /api/v1/online-orders
+        POST /api/v1/online-orders
+        POST /api/v1/online-orders/quote
+        GET /api/v1/online-orders/{id}
+        POST /api/v1/online-orders/{id}/cancel
+        GET /api/v1/reservations
+        POST /api/v1/reservations
+        GET /api/v1/reservations/free-tables
+        GET /api/v1/reservations/{id}
+        PUT /api/v1/reservations/{id}
+        POST /api/v1/reservations/{id}/cancel
         GET /search
         GET /inbox
         GET /inbox/count

@@ -1,8 +1,9 @@
 //! What a web site or a delivery service can do through REST, and what it is told.
 
-use domain::ids::ItemCode;
+use domain::ids::{ItemCode, OperatorNumber};
 use domain::tender::TenderKind;
 use futures_util::future::join_all;
+use messages::v1::catalogue::OperatorRole;
 use messages::v1::till::TillCommand;
 use restaurant::order_error::OrderError;
 use sandbox::webhooks::Receiver;
@@ -150,6 +151,15 @@ fn an_order_for_later_waits_at_the_head_office_and_keeps_its_price() {
 #[test]
 fn prepaid_dishes_stay_apart_and_a_tip_goes_to_a_person() {
     with_site(async |cafe, _, site| {
+        let theo = cafe.chain.put_operator(
+            OperatorNumber("1".to_owned()),
+            "Theo".to_owned(),
+            "1111".to_owned(),
+            OperatorRole::Cashier,
+            None,
+        );
+        theo.await.unwrap();
+        cafe.chain.settle(sandbox::PATIENCE).await.unwrap();
         let prepaid = OrderId(site.place("prepaid", &takeaway(TEA, &json!({ "is_prepaid": true }))).await);
         let unpaid = OrderId(site.place("unpaid", &takeaway(BORSCHT, &json!({}))).await);
         cafe.sees(1, "both", |view| view.floor.orders.len() == 2).await;
@@ -169,6 +179,6 @@ fn prepaid_dishes_stay_apart_and_a_tip_goes_to_a_person() {
         site.reaches(unpaid.0, "completed").await;
         let waiters = cafe.report("restaurant_waiter").await;
         let tipped = waiters.iter().find(|row| row["card_tips"] == "10.00").expect("the tip is reported");
-        assert_ne!(tipped["waiter"], "site (token)");
+        assert_eq!([&tipped["waiter"], &tipped["orders"]], [&json!("Theo"), &json!(0)]);
     });
 }

@@ -19,7 +19,7 @@ fn invariant_r9_a_rush_of_reservations_gets_each_table_once() {
         let booked = Vec::from_iter(answers[..16].iter().flatten());
         let mut tables = Vec::from_iter(booked.iter().map(|party| party["tables"][0].as_str().unwrap()));
         tables.sort_by_key(|table| table.parse::<u8>().ok());
-        assert_eq!(tables, ["5", "6", "7", "8", "9", "10", "21", "22", "23", "24", "25", "26"]);
+        assert_eq!(tables, ["5", "6", "7", "8", "9", "10", "11", "12", "21", "22", "23", "24", "25", "26"]);
 
         let reserve = async |time, changes| site.post(RESERVATIONS, time, &party(time, &changes)).await;
         assert_refused(reserve("20:59", json!({})).await, 409, "are reserved at that time");
