@@ -4,9 +4,9 @@
 //! The office prices an order with the menu that the restaurant has last reported, by the restaurant's own rules.
 //!
 //! Invariants:
-//! - I-R8 An online order is cooked at most once. From the moment that it may have reached its restaurant, only the
+//! - I-R10 An online order is cooked at most once. From the moment that it may have reached its restaurant, only the
 //!   restaurant decides how it ends.
-//! - I-R9 No two reservations hold one table at the same time.
+//! - I-R11 No two reservations hold one table at the same time.
 
 pub mod inbox;
 pub mod office;

@@ -68,7 +68,7 @@ impl DecisionDraft<'_> {
         self.push(OrderEvent::Online(OnlineEvent::Failed { order, failure }));
     }
 
-    /// Only the server decides, or two tills could both have it cooked (I-R8).
+    /// Only the server decides, or two tills could both have it cooked (I-R10).
     fn waiting_order(&self, id: Uuid) -> Result<Arc<OnlineOrder>, OrderError> {
         if self.context.sequence.is_none() {
             return Err(OrderError::Offline);

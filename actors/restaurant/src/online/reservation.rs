@@ -100,7 +100,7 @@ impl TableReservation {
         self.status.holds_tables() && overlaps && self.tables.iter().any(|own| own == table)
     }
 
-    /// Checks the tables that it names, or gives it the smallest free table that seats the party (I-R9). A table that
+    /// Checks the tables that it names, or gives it the smallest free table that seats the party (I-R11). A table that
     /// is named may have too few seats, because staff can add a chair.
     pub(crate) fn assign_tables(&mut self, menu: &Menu, others: &[TableReservation]) -> Result<(), TableRefusal> {
         let span = self.span();

@@ -98,7 +98,7 @@ impl OnlineSync {
         })
     }
 
-    /// The ids of the requests follow from the orders, so the server carries each out once (I-R8).
+    /// The ids of the requests follow from the orders, so the server carries each out once (I-R10).
     async fn follow(&self, response: &OnlineSyncResponse) -> anyhow::Result<()> {
         for order in &response.orders {
             self.run(order.id, &order.label.channel, OnlineCommand::Receive(order.clone())).await?;

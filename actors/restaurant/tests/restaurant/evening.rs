@@ -10,9 +10,12 @@ use runtime::clock::Clock;
 use sandbox::cafe::*;
 use sandbox::in_system;
 use sandbox::paper::listed;
-use sandbox::program::free_port;
+use sandbox::program::{free_port, use_earlier, uses_earlier};
 use sandbox::terminal::{CASH, ESC, F2, F6, F7, F8, MILK, Terminal, UP};
+use serde_json::json;
 use web::ops::OpsToken;
+
+use crate::online::{ORDERS, OrderingSite};
 
 const F3: &str = "\x1bOR";
 const F4: &str = "\x1bOS";
@@ -175,6 +178,42 @@ fn at_a_counter_the_first_dish_opens_an_order_and_only_a_supervisor_reopens_its_
         assert_eq!(listed(&cafe.paper("bar")), "Black tea 2, Espresso 1");
         enter(&mut till, "espr", "Order 102").await;
         till.leave().await;
+        cafe.close().await;
+    });
+}
+
+/// `tests/releases` runs this with the till of a release.
+#[test]
+fn newer_and_older_tills_serve_online_orders_and_never_charge_a_prepaid_one() {
+    in_system(async {
+        let cafe = Cafe::open(Plan { clock: Clock::system(), ..Plan::cafe(0) }).await;
+        use_earlier(true);
+        let mut till = terminal(&cafe, &format!("127.0.0.1:{}", free_port()), OperatorRole::Cashier, false).await;
+        till.shows("21 22 23").await;
+        let site = OrderingSite::connect(&cafe, &crate::menu_chain::owner(&cafe).await, "site").await;
+        let lines = json!([{ "dish": BORSCHT, "count": 1 }]);
+        let prepaid = site.place("prepaid", &json!({ "dining": "takeaway", "is_prepaid": true, "lines": lines })).await;
+        site.sees(&format!("{ORDERS}/{prepaid}"), |order| order["number"] == 13).await;
+
+        seat(&mut till, "5").await;
+        enter(&mut till, "tea", "+ 1 Black tea").await;
+        till.press(F2).await;
+        let at_table = site.place("table", &json!({ "dining": "eat_in", "table": "5", "lines": lines })).await;
+        till.shows("● 1 Borscht").await;
+        till.pay(CASH).await;
+        till.closed(1).await;
+        till.shows("total 627.00").await;
+        site.sees(&format!("{ORDERS}/{at_table}"), |order| order["status"] == "completed").await;
+        cafe.printed(3).await;
+
+        till.back_to(" ORDERS ").await;
+        assert_eq!(till.has("Takeaway 13"), !uses_earlier());
+        if !uses_earlier() {
+            enter(&mut till, "13", "● 1 Borscht").await;
+            till.press("+").await;
+            till.closed(2).await;
+            till.shows("credit 390.00").await;
+        }
         cafe.close().await;
     });
 }

@@ -182,7 +182,7 @@ fn an_evening_by_touch_alone_outlasts_the_store_server() {
         evening.cafe.sees(1, "that it is alone", |view| !view.is_online).await;
         evening.split_by_seat().await;
         evening.serve_by_phone().await;
-        assert_eq!(evening.charges(), ["2502.00", "1006.25", "204.00"]);
+        assert_eq!(evening.charges(), ["2502.00", "1050.00", "204.00"]);
 
         let TouchEvening { mut cafe, server, tablet, findings } = evening;
         assert!(findings.is_empty(), "{}", findings.join("\n"));

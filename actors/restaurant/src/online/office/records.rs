@@ -30,7 +30,7 @@ pub(crate) struct OnlineRecord {
     pub(super) fingerprint: Uuid,
     /// The restaurant is given the order from this time on.
     pub(crate) release_ms: i64,
-    /// The restaurant may have it, so the head office no longer ends it by itself (I-R8).
+    /// The restaurant may have it, so the head office no longer ends it by itself (I-R10).
     pub(super) is_handed_over: bool,
     pub(crate) cancelled_by: Option<String>,
     pub(crate) progress: OnlineProgress,

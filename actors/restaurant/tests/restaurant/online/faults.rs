@@ -23,7 +23,7 @@ fn an_order_that_cannot_reach_its_restaurant_is_rejected_and_never_cooked() {
 }
 
 #[test]
-fn invariant_r8_no_order_is_cooked_twice_after_either_node_has_gone_back() {
+fn invariant_r10_no_order_is_cooked_twice_after_either_node_has_gone_back() {
     in_system(async {
         let mut cafe = Cafe::open(Plan::cafe(1)).await;
         let mut site = OrderingSite::connect(&cafe, &owner(&cafe).await, "site").await;

@@ -10,7 +10,7 @@ fn party(time: &str, changes: &Value) -> Value {
 }
 
 #[test]
-fn invariant_r9_a_rush_of_reservations_gets_each_table_once() {
+fn invariant_r11_a_rush_of_reservations_gets_each_table_once() {
     with_site(async |_, _, site| {
         let keys = Vec::from_iter((0..32).map(|index| format!("party-{}", index % 16)));
         let body = party("19:00", &json!({}));
