@@ -14,7 +14,7 @@ use runtime::actor::{Handle, Scope};
 use runtime::reference::ActorRef;
 use sea_orm::DbErr;
 use tokio::sync::watch;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 use super::{OrderReplica, ServerKnowledge, VersionedMenu};
 use crate::command::{OrderResult, Request};
@@ -80,10 +80,11 @@ async fn probe(server: &ActorRef<Question>) -> bool {
 }
 
 /// Waits until the server has something that the desk lacks, or until the next report is due.
-async fn wait_for_changes(server: &ActorRef<Question>, revision: &watch::Receiver<Option<u64>>) {
+async fn wait_for_changes(server: &ActorRef<Question>, revision: &mut watch::Receiver<Option<u64>>) {
     let changes = async {
         loop {
-            sleep(SYNC_PAUSE).await;
+            // While a waiter works at this till, the answers to their commands keep its copy fresh.
+            while let Ok(Ok(())) = timeout(SYNC_PAUSE, revision.changed()).await {}
             let known = (*revision.borrow())?;
             let request = OrderSyncRequest { has_more: true, wait_after: Some(known), ..OrderSyncRequest::default() };
             let newest = requests::ask::<OrdersRpc>(server, &request, ASK_TIMEOUT).await.ok()?.revision;
@@ -103,7 +104,7 @@ impl OrderReplica {
     pub(super) fn spawn_sync_task(&self, scope: &Scope<OrderReplica>) {
         let me = scope.me::<Tick>();
         let server = self.ports.server.clone();
-        let revision = self.revision.subscribe();
+        let mut revision = self.revision.subscribe();
         scope.spawn(async move {
             let mut is_online = false;
             loop {
@@ -111,7 +112,7 @@ impl OrderReplica {
                 let is_reachable = is_online || probe(&server).await;
                 is_online = me.ask(Tick { is_reachable }).await == Ok(true);
                 if is_online {
-                    wait_for_changes(&server, &revision).await;
+                    wait_for_changes(&server, &mut revision).await;
                 } else {
                     sleep(SYNC_INTERVAL).await;
                 }

@@ -13,6 +13,9 @@ use crate::command::{CheckPayment, SoldDish};
 use crate::event::{IncidentKind, OrderEvent, OrderFact, OrderIncident};
 use crate::store::WriteBatch;
 
+/// Each number of rows is another prepared statement, so there are few of them.
+const ENTRIES_PER_INSERT: usize = 16;
+
 /// Collects what one transaction leaves for the reports.
 #[derive(Default)]
 pub(crate) struct EntryLog {
@@ -36,13 +39,17 @@ impl EntryLog {
     }
 
     pub(crate) async fn write(self, batch: &mut WriteBatch, records: &StoreRecords) {
+        let mut rows = Vec::new();
         for logged in self.facts {
-            let mut insert = format!("INSERT INTO restaurant_entry (id, {}) ", COLUMNS.join(", "));
-            places(&mut insert, DbBackend::Sqlite, 1, COLUMNS.len() + 1);
             for (index, entry) in logged.entries(records).await.into_iter().enumerate() {
                 let id = format!("{}-{index:03}", logged.fact.id.simple());
-                batch.push(db::sql(&insert, ReportEntry { id, is_redone: self.is_redone, ..entry }.values()));
+                rows.push(ReportEntry { id, is_redone: self.is_redone, ..entry }.values());
             }
+        }
+        for rows in rows.chunks(ENTRIES_PER_INSERT) {
+            let mut insert = format!("INSERT INTO restaurant_entry (id, {}) ", COLUMNS.join(", "));
+            places(&mut insert, DbBackend::Sqlite, rows.len(), COLUMNS.len() + 1);
+            batch.push(db::sql(insert, rows.concat()));
         }
     }
 }
