@@ -20,10 +20,18 @@ pub fn copies(printer: &PrinterHandle) -> Vec<Copy> {
     let mut copies = Vec::<Copy>::new();
     let mut next = Copy::default();
     let mut has_heading = false;
+    let mut is_heading_open = false;
     for line in printer.paper() {
         next.is_repeat |= line.contains("ПОВТОР");
         next.is_rerouted |= line.contains("ПЕРЕАДРЕСОВАНО");
-        if ["Стол ", "Заказ ", "С собой "].iter().any(|heading| line.contains(heading)) {
+        // A ticket whose dishes have parted is headed "Стол 2 + Стол 5", which may wrap, and has rows like "Стол 5: 1".
+        let continues_heading = has_heading && (is_heading_open || line.starts_with('+'));
+        is_heading_open = ["+", "Стол"].iter().any(|end| line.trim_end().ends_with(end));
+        if continues_heading {
+            continue;
+        }
+        if ["Стол ", "Заказ ", "С собой "].iter().any(|heading| line.contains(heading)) && !line.contains(": ")
+        {
             copies.push(std::mem::take(&mut next));
             has_heading = true;
             continue;

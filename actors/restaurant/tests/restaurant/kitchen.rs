@@ -265,3 +265,26 @@ fn the_kitchen_hears_of_a_move_after_the_first_share_is_paid() {
         cafe.close().await;
     });
 }
+
+#[test]
+fn a_ticket_whose_dishes_part_before_it_is_printed_names_all_their_tables() {
+    in_system(async {
+        let cafe = Cafe::open(Plan::cafe(1)).await;
+        cafe.printer("kitchen").set_fault(InjectedFault::PaperOut);
+        let order = cafe.seat(1, "1").await;
+        cafe.run(1, add(order, BORSCHT, 4)).await;
+        cafe.run(1, OrderCommand::Send { order }).await;
+        for table in ["2", "3", "4"] {
+            let picks = cafe.order(1, order).checks[0].rows()[0].pick(1);
+            cafe.run(1, OrderCommand::Move { picks, to: MoveTarget::Order(cafe.seat(1, table).await) }).await;
+        }
+        until("all notices", async || (cafe.jobs().await.len() == 4).then_some(())).await;
+        cafe.printer("kitchen").set_fault(InjectedFault::None);
+        cafe.printed(4).await;
+        assert_has(&paper(&cafe, "kitchen"), &["Стол 1: 1", "Стол 4: 1"]);
+        let copies = cafe.paper("kitchen");
+        assert!(copies.len() == 4 && copies.iter().all(|copy| copy.is_whole), "{copies:?}");
+        assert_eq!(sandbox::paper::listed(&copies), "Borscht 4");
+        cafe.close().await;
+    });
+}
