@@ -44,7 +44,10 @@ fn a_delivery_that_is_sent_eight_times_is_cooked_once_and_a_webhook_hears_of_eac
         assert_eq!(site.reaches(order, "completed").await["receipts"], json!([receipt.uid.0]));
         assert_eq!(site.post(ORDERS, "W-17", &body).await.unwrap()["status"], "completed");
         assert_eq!(cafe.jobs().await.len(), 1);
-        let calls = until("four calls", async || Some(receiver.calls()).filter(|calls| calls.len() == 4)).await;
+        let mut calls = until("four calls", async || Some(receiver.calls()).filter(|calls| calls.len() == 4)).await;
+        // Calls come in any order, so a receiver goes by the revision.
+        calls.sort_by_key(|call| call.event["data"]["revision"].as_u64());
+        assert_eq!(Vec::from_iter(calls.iter().map(|call| call.event["data"]["revision"].clone())), [1, 2, 3, 4]);
         let statuses = Vec::from_iter(calls.iter().map(|call| call.event["data"]["status"].clone()));
         assert_eq!(statuses, ["placed", "accepted", "ready", "completed"]);
 
