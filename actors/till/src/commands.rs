@@ -121,6 +121,7 @@ impl Till {
             require_checked_age(&mut self.till_state, &self.dialogue.answers).await?;
         }
         if pays {
+            self.participants.require_unpaid(&self.till_state, &command)?;
             self.till_state.require_vat_rates_to_pay().await?;
             self.participants.change(&mut self.till_state, ReceiptHook::Paying).await?;
             Box::pin(self.promote_payment(&mut command)).await?;

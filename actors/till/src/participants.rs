@@ -2,8 +2,11 @@
 //! The till is given a list of them and calls each at fixed points in a receipt's life.
 
 use actix::Message;
+use domain::money::Money;
 use domain::receipt::{NewLine, ReceiptKind, ReceiptState};
-use messages::v1::till::{OpenCheck, TillError};
+use domain::sale_error::SaleError;
+use domain::tender::TenderKind;
+use messages::v1::till::{OpenCheck, TillCommand, TillError};
 
 use crate::counter::Devices;
 use crate::marks::MarksParticipant;
@@ -11,7 +14,7 @@ use crate::receipt_hooks::{Participant, ReceiptHook};
 use crate::records;
 use crate::settings::ParticipantFactory;
 use crate::store::TillChanges;
-use crate::till_state::{TillState, read_error};
+use crate::till_state::{TillState, read_error, refused};
 use crate::till_status::JournalRecord;
 
 /// Commands get their turn after this many papers.
@@ -78,10 +81,21 @@ impl Participants {
         }
     }
 
-    /// Tells whether all of the open receipt was paid elsewhere, so that putting it on credit risks nothing.
-    pub(crate) fn is_paid_elsewhere(&self, till_state: &TillState) -> bool {
-        let paid = self.all.iter().find_map(|participant| participant.paid_elsewhere(till_state.uid()));
-        till_state.receipt().zip(paid).is_some_and(|(receipt, paid)| receipt.total() <= paid)
+    /// Returns how much of what is due was paid elsewhere. Putting that on credit risks nothing.
+    pub(crate) fn paid_elsewhere(&self, till_state: &TillState) -> Option<Money> {
+        let receipt = till_state.receipt()?;
+        let paid = self.all.iter().find_map(|participant| participant.paid_elsewhere(till_state.uid()))?;
+        let tendered = receipt.total() - receipt.due();
+        Some((paid - tendered).min(receipt.due()))
+    }
+
+    /// What was paid elsewhere goes on credit before any other tender, so that nobody is charged twice.
+    pub(crate) fn require_unpaid(&self, till_state: &TillState, payment: &TillCommand) -> Result<(), TillError> {
+        let is_on_credit = matches!(payment, TillCommand::Pay { tender: TenderKind::Credit, .. });
+        if !is_on_credit && self.paid_elsewhere(till_state).is_some_and(Money::is_positive) {
+            return Err(refused(SaleError::PaidElsewhere));
+        }
+        Ok(())
     }
 
     pub(crate) async fn open_checks(&mut self) -> Vec<OpenCheck> {

@@ -66,8 +66,12 @@ impl Till {
         let receipt_kind = receipt.opening().kind;
         let refunds_deposit = receipt_kind == ReceiptKind::Return && receipt.order().is_some();
         let returned_sale = receipt.opening().of;
-        let account =
-            accounts.takes_from(till_state, kind, number.as_ref()).filter(|_| receipt_kind == ReceiptKind::Sale);
+        let is_on_credit = kind == TenderKind::Credit;
+        let is_paid_elsewhere =
+            is_on_credit && participants.paid_elsewhere(till_state).is_some_and(|paid| amount <= paid);
+        let account = accounts
+            .takes_from(till_state, kind, number.as_ref())
+            .filter(|_| receipt_kind == ReceiptKind::Sale && !is_paid_elsewhere);
         let charge = receipt.charge_for(kind, amount);
         let tender = Tender { number, vouched_tip: charge.tip, ..Tender::new(kind, charge.amount) };
         let input = ReceiptInput::Tender { tender: tender.clone(), rounding: till_state.cash_rounding() };
@@ -84,15 +88,11 @@ impl Till {
             return Ok(TillReply { taken: Some(taken), ..reply });
         }
 
-        let is_on_credit = kind == TenderKind::Credit;
         if returned_sale.is_none() && receipt_kind == ReceiptKind::Return && kind.wallet().is_some() && !is_on_credit {
             return Err(refused(SaleError::NotOfAReturn));
         }
-        let permitted = if is_on_credit && participants.is_paid_elsewhere(till_state) {
-            TillChanges::default()
-        } else {
-            permit_payment(till_state, kind).await?
-        };
+        let permitted =
+            if is_paid_elsewhere { TillChanges::default() } else { permit_payment(till_state, kind).await? };
         if let Some(returned_sale) = returned_sale {
             return Box::pin(self.refund(returned_sale, tender, permitted)).await;
         }

@@ -384,6 +384,7 @@ refusal-has-tickets = tickets cannot be parked: reserve the seats instead
 refusal-on-check = a check cannot change here: cancel the receipt (F9 9)
 refusal-empty-receipt = the receipt has no lines to pay for
 refusal-tender-not-taken = this till does not take this kind of payment
+refusal-paid-elsewhere = this order is already paid: put it on credit, and take no money for it
 refusal-over-due = only { $amount } is due, and only cash gives change
 refusal-no-tip-typed = key the amount of the tip first
 refusal-tip-on-return = a return takes no tip

@@ -394,6 +394,7 @@ refusal-has-tickets = билеты нельзя отложить: оформит
 refusal-on-check = счёт здесь не изменить: отмените чек (F9 9)
 refusal-empty-receipt = в чеке нет позиций к оплате
 refusal-tender-not-taken = этот вид оплаты касса не принимает
+refusal-paid-elsewhere = заказ уже оплачен: закройте его в кредит и не берите за него деньги
 refusal-over-due = к оплате { $amount }; сдача только с наличных
 refusal-no-tip-typed = сначала наберите сумму чаевых
 refusal-tip-on-return = при возврате чаевых не бывает

@@ -417,6 +417,7 @@ refusal-has-tickets = квитки не можна відкласти: офор�
 refusal-on-check = рахунок тут не змінити: скасуйте чек (F9 9)
 refusal-empty-receipt = у чеку немає позицій до сплати
 refusal-tender-not-taken = такої оплати каса не приймає
+refusal-paid-elsewhere = замовлення вже сплачене: закрийте його в кредит і не беріть за нього гроші
 refusal-over-due = до сплати { $amount }; решта лише з готівки
 refusal-no-tip-typed = спершу наберіть суму чайових
 refusal-tip-on-return = у поверненні чайових не буває

@@ -310,6 +310,8 @@ pub enum SaleError {
     EmptyReceipt,
     #[error("this till does not take {0}")]
     TenderNotTaken(TenderKind),
+    #[error("this order is already paid: put it on credit, and take no money for it")]
+    PaidElsewhere,
     #[error("only {due} is due, and only cash gives change")]
     OverDue { due: Money },
     #[error("a tip can be at most {max}, the total of the receipt")]

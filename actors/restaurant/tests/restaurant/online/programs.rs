@@ -39,7 +39,11 @@ fn a_delivery_that_is_sent_eight_times_is_cooked_once_and_a_webhook_hears_of_eac
         assert_refused(site.cancel(order).await, 409, "too late");
         assert_has(&cook.page(&format!("/tables?order={order}")).await, &["ALREADY PAID · site (token) W-17"]);
 
-        let receipt = hand_over(cafe, order).await;
+        cafe.agree().await;
+        let amount = cafe.claim(1, cafe.order(1, OrderId(order)).checks[0].id).await.unwrap();
+        assert_eq!(cafe.cash(1, amount).await.unwrap_err().code(), "paid_elsewhere");
+        let on_credit = TillCommand::Pay { tender: TenderKind::Credit, amount, number: None };
+        let receipt = cafe.key(1, on_credit).await.unwrap().receipt.unwrap();
         assert_eq!(receipt.total.to_string(), "1360.00");
         assert_eq!(site.reaches(order, "completed").await["receipts"], json!([receipt.uid.0]));
         assert_eq!(site.post(ORDERS, "W-17", &body).await.unwrap()["status"], "completed");
