@@ -3,12 +3,14 @@
 use std::fmt::Display;
 use std::sync::Arc;
 
+use db::bulk::{self, UpsertSpec};
 use db::database::Database;
+use db::writes::Writes;
 use db::{QueryExt, RawSql, SelectExt};
 use messages::codec::{from_body, to_body};
 use messages::v1::kitchen::{KitchenTicket, KitchenTicketId};
 use migrations::restaurant::record;
-use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, Value};
+use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, Value};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use uuid::Uuid;
@@ -22,8 +24,9 @@ use crate::order::Order;
 const COMMAND_RETENTION_MS: i64 = 35 * 24 * 3_600_000;
 /// The id of a record that is the only one of its kind.
 pub(crate) const ONLY: &str = "";
+const RECORD: UpsertSpec = UpsertSpec { key: &["kind", "id"], replace: &["body"], ..UpsertSpec::new("record", &[]) };
 
-#[derive(Clone, Copy, Debug, strum::IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 pub(crate) enum RowKind {
     Order,
@@ -52,15 +55,31 @@ pub(crate) fn decode<T: DeserializeOwned>(body: &[u8]) -> Result<T, DbErr> {
     from_body(body).map_err(|error| DbErr::Custom(error.to_string()))
 }
 
-/// The statements of one transaction. They are written out, because every command waits for them.
-#[derive(Debug, Default)]
+#[derive(PartialEq, Eq)]
+struct RowKey {
+    kind: RowKind,
+    id: String,
+}
+
+struct PendingRow {
+    key: RowKey,
+    body: Vec<u8>,
+}
+
+/// The writes of one transaction. Every command waits for them, so they reach the database in one trip, as a few
+/// statements whose text seldom changes.
+#[derive(Default)]
 pub(crate) struct WriteBatch {
+    deleted: Vec<RowKey>,
+    /// They are written after the deletions.
+    stored: Vec<PendingRow>,
+    /// These change other tables than that of the records.
     statements: Vec<RawSql>,
 }
 
 impl WriteBatch {
     pub(crate) fn is_empty(&self) -> bool {
-        self.statements.is_empty()
+        self.deleted.is_empty() && self.stored.is_empty() && self.statements.is_empty()
     }
 
     pub(crate) fn push(&mut self, statement: RawSql) {
@@ -68,13 +87,28 @@ impl WriteBatch {
     }
 
     pub(crate) fn put(&mut self, kind: RowKind, id: impl Display, record: &impl Serialize) {
-        let text = "INSERT INTO record (kind, id, body) VALUES ($1, $2, $3) \
-                    ON CONFLICT (kind, id) DO UPDATE SET body = excluded.body";
-        self.push(db::sql(text, [kind.into(), id.to_string().into(), to_body(record).into()]));
+        self.stored.push(PendingRow { key: RowKey { kind, id: id.to_string() }, body: to_body(record) });
     }
 
     pub(crate) fn delete(&mut self, kind: RowKind, id: impl Display) {
-        self.push(db::sql("DELETE FROM record WHERE kind = $1 AND id = $2", [kind.into(), id.to_string().into()]));
+        let key = RowKey { kind, id: id.to_string() };
+        self.stored.retain(|record| record.key != key);
+        self.deleted.push(key);
+    }
+
+    async fn write(self, transaction: &DatabaseTransaction) -> Result<(), DbErr> {
+        let mut writes = Writes::new(transaction);
+        for keys in self.deleted.chunk_by(|one, other| one.kind == other.kind) {
+            let ids = serde_json::Value::from_iter(keys.iter().map(|key| key.id.as_str()));
+            let delete = "DELETE FROM record WHERE kind = $1 AND id IN (SELECT value FROM json_each($2))";
+            writes.add(db::sql(delete, [keys[0].kind.into(), ids.to_string().into()])).await?;
+        }
+        let row = |PendingRow { key, body }| [key.kind.into(), key.id.into(), body.into()];
+        bulk::add(&mut writes, &RECORD, self.stored.into_iter().flat_map(row).collect()).await?;
+        for statement in self.statements {
+            writes.add(statement).await?;
+        }
+        writes.flush().await
     }
 
     /// Stores what differs between two floors. With a `version`, the changed orders get it.
@@ -196,9 +230,7 @@ impl OrderStore {
             return Ok(());
         }
         let transaction = self.database.begin().await?;
-        for statement in batch.statements {
-            statement.execute(&transaction).await?;
-        }
+        batch.write(&transaction).await?;
         transaction.commit().await.expect("I-R7: it is known whether a commit was stored");
         Ok(())
     }

@@ -18,6 +18,7 @@ use runtime::reference::ActorRef;
 use runtime::spec::{ChildSpec, StartError, Strategy};
 use sea_orm::DatabaseConnection;
 use tokio::sync::watch;
+use tokio::time::{sleep, timeout};
 
 use crate::command::Request;
 use crate::menu_keeper::{self, MenuKeeper, PublishedMenu, PutSetup};
@@ -29,6 +30,9 @@ use crate::view::RestaurantView;
 use crate::wire::{OrderSyncRequest, OrderSyncResponse, OrdersRpc, SYNC_INTERVAL};
 
 const FORGET_INTERVAL: Duration = Duration::from_secs(3_600);
+/// Changes come in bursts, such as a send and its printers' proofs. Other tills fetch a burst as one, and not while
+/// the waiter who caused it still waits.
+const GATHER_DELAY: Duration = Duration::from_millis(20);
 
 /// Pages reach a running restaurant server through this handle.
 #[derive(Clone)]
@@ -116,6 +120,16 @@ struct TillSyncHandler {
     revision: watch::Receiver<u64>,
 }
 
+impl TillSyncHandler {
+    async fn wait_for_change(&self, known: u64) {
+        let mut revision = self.revision.clone();
+        let is_up_to_date = *revision.borrow_and_update() == known;
+        if is_up_to_date && timeout(SYNC_INTERVAL, revision.changed()).await.is_ok() {
+            sleep(GATHER_DELAY).await;
+        }
+    }
+}
+
 impl Responder<OrdersRpc> for TillSyncHandler {
     /// An empty body only asks whether the server is there.
     fn default_params() -> Option<OrderSyncRequest> {
@@ -129,8 +143,7 @@ impl Responder<OrdersRpc> for TillSyncHandler {
             _ => return Err(RequestRefusal::other("only a till takes orders")),
         };
         if let Some(known) = report.wait_after {
-            let mut revision = self.revision.clone();
-            tokio::time::timeout(SYNC_INTERVAL, revision.wait_for(|now| *now != known)).await.ok();
+            self.wait_for_change(known).await;
             return Ok(OrderSyncResponse { revision: Some(*self.revision.borrow()), ..OrderSyncResponse::default() });
         }
         let response = self.server.ask(FromTill(till, report)).await.map_err(RequestRefusal::other)?;
