@@ -30,6 +30,7 @@ use crate::event::{OrderEvent, OrderFact};
 use crate::floor::Floor;
 use crate::kitchen::OutgoingTickets;
 use crate::menu_keeper::PublishedMenu;
+use crate::online::inbox::OnlineCommand;
 use crate::order::Order;
 use crate::order_error::OrderError;
 use crate::reports::{EntryLog, StoreRecords};
@@ -141,6 +142,19 @@ impl PendingCommit {
     }
 }
 
+/// While too many tickets wait for the print server, no dish is added. An online order then waits for a waiter.
+fn without_new_dishes(request: &Request) -> Result<Request, OrderError> {
+    let mut request = request.clone();
+    match &mut request.command {
+        OrderCommand::Add { .. } | OrderCommand::Repeat { .. } | OrderCommand::Online(OnlineCommand::Accept(_)) => {
+            return Err(OrderError::Backlog);
+        }
+        OrderCommand::Online(OnlineCommand::Receive(order)) => Arc::make_mut(order).needs_acceptance = true,
+        _ => {}
+    }
+    Ok(request)
+}
+
 impl RestaurantServer {
     pub(crate) async fn open(ports: RestaurantPorts) -> Result<RestaurantServer, StartError> {
         let store = &ports.store;
@@ -207,11 +221,11 @@ impl RestaurantServer {
         }
         let menu = self.ports.menu.borrow().clone();
         let now_ms = self.ports.clock.now_ms();
-        let decided = match request.command {
-            OrderCommand::Add { .. } | OrderCommand::Repeat { .. } if self.outgoing.is_full() => {
-                Err(OrderError::Backlog)
-            }
-            _ => decide(&change.floor, self.context(change, &menu, till), request),
+        let context = self.context(change, &menu, till);
+        let decided = if self.outgoing.is_full() {
+            without_new_dishes(request).and_then(|request| decide(&change.floor, context, &request))
+        } else {
+            decide(&change.floor, context, request)
         };
 
         let outcome = decided.as_ref().map(|accepted| accepted.order).map_err(OrderError::clone);
