@@ -168,10 +168,12 @@ impl MenuKeeper {
         let rule_heads = Some([self.head(MENUS).await?, self.head(PROMOTIONS).await?]);
         if rule_heads != self.rule_heads || tax != self.tax {
             self.refresh_content().await?;
-            self.promotions = read_promotions(&self.ports.settings, &self.ports.store_code).await?;
+            let promotions = read_promotions(&self.ports.settings, &self.ports.store_code).await?;
+            let has_new_prices = promotions != self.promotions || tax != self.tax;
+            self.promotions = promotions;
             self.tax = tax;
             self.rule_heads = rule_heads;
-            if self.synced.is_some() {
+            if has_new_prices && self.synced.is_some() {
                 self.publish();
             }
         }

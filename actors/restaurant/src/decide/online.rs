@@ -94,7 +94,10 @@ impl DecisionDraft<'_> {
     /// If the stop list knows what has run out, the guest is told.
     fn reject(&mut self, id: Uuid, reason: &OnlineFailure) -> Result<(), OrderError> {
         let online = self.waiting_order(id)?;
-        let obstacle = self.clone().put_on_check(&online).err().filter(|_| *reason == OnlineFailure::SoldOut);
+        let obstacle = match reason {
+            OnlineFailure::SoldOut => self.clone().put_on_check(&online).err(),
+            _ => None,
+        };
         self.fail(id, obstacle.map_or_else(|| reason.clone(), OnlineFailure::Unavailable));
         Ok(())
     }

@@ -2,6 +2,7 @@
 
 use std::cell::Cell;
 use std::collections::btree_map::Entry;
+use std::sync::Arc;
 use std::time::Duration;
 
 use link::requests;
@@ -19,6 +20,7 @@ use crate::order::derived;
 use crate::order_error::OrderError;
 use crate::store::OrderStore;
 use crate::tree::RestaurantHandle;
+use crate::view::RestaurantView;
 use crate::wire::version;
 
 /// A change in the restaurant waits at most this long before it is reported.
@@ -43,6 +45,8 @@ struct LastExchange {
     open: Vec<Uuid>,
     wants_menu: bool,
     next_at: Option<Instant>,
+    /// This view had no news for the head office.
+    quiet_view: Option<Arc<RestaurantView>>,
 }
 
 /// While this child is down, the head office takes the restaurant for unreachable.
@@ -56,10 +60,15 @@ pub(crate) fn spec(restaurant: RestaurantHandle, store: OrderStore) -> ChildSpec
 
 impl OnlineSync {
     async fn exchange(&self, last: LastExchange) -> anyhow::Result<LastExchange> {
-        let request = self.report(&last).await?;
-        let has_news = last.reported.as_ref().is_some_and(|reported| *reported != request);
-        if !has_news && last.next_at.is_some_and(|at| at > Instant::now()) {
+        let view = self.restaurant.views.borrow().clone();
+        let is_due = last.next_at.is_none_or(|at| at <= Instant::now());
+        if !is_due && last.quiet_view.as_ref() == Some(&view) {
             return Ok(last);
+        }
+        let request = self.report(&view, &last).await?;
+        let has_news = last.reported.as_ref().is_some_and(|reported| *reported != request);
+        if !is_due && !has_news {
+            return Ok(LastExchange { quiet_view: Some(view), ..last });
         }
         let response = match requests::ask::<OnlineSyncRpc>(&self.restaurant.upstream, &request, ANSWER_TIMEOUT).await {
             Ok(response) => response,
@@ -74,11 +83,11 @@ impl OnlineSync {
             open: response.open,
             wants_menu: response.wants_menu,
             next_at: Some(Instant::now() + FETCH_INTERVAL),
+            quiet_view: None,
         })
     }
 
-    async fn report(&self, last: &LastExchange) -> Result<OnlineSyncRequest, DbErr> {
-        let view = self.restaurant.views.borrow().clone();
+    async fn report(&self, view: &RestaurantView, last: &LastExchange) -> Result<OnlineSyncRequest, DbErr> {
         let published = self.restaurant.menu.borrow().clone();
         let mut progress = view.online_progress();
         for id in &last.open {

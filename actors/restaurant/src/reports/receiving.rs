@@ -18,6 +18,7 @@ use link::requests::{RequestRefusal, Responder, require_store};
 use program::feature::{NodeContext, Registration};
 use program::recovery::FeatureRecovery;
 use sea_orm::{DbErr, Value};
+use web::components::dotted;
 use web::page::AppState;
 use web::site::Pages;
 use web::texts::Texts;
@@ -160,8 +161,6 @@ impl EntryReceiver {
 
 fn loss_of(entry: &ReportEntry) -> Option<OrderLoss> {
     let kind = LOSSES.into_iter().find(|kind| entry.is_incident && word_of(kind) == entry.kind)?;
-    let mut details = vec![entry.place.as_str(), &entry.name, &entry.reason];
-    details.retain(|detail| !detail.is_empty());
     Some(OrderLoss {
         id: entry.id.clone(),
         kind,
@@ -173,7 +172,7 @@ fn loss_of(entry: &ReportEntry) -> Option<OrderLoss> {
         name: entry.name.clone(),
         quantity: Quantity::from_thousandths(entry.quantity),
         amount: Money::from_minor(entry.amount),
-        description: details.join(" · "),
+        description: dotted(&[&entry.place, &entry.name, &entry.reason]),
         goods: serde_json::from_str(&entry.goods).unwrap_or_default(),
     })
 }

@@ -113,7 +113,8 @@ impl OnlineOffice {
         if !record.is_handed_over {
             record.progress.fail(OnlineFailure::Withdrawn);
         }
-        self.publish_order(&transaction, &mut record).await?;
+        self.announce_revision(&transaction, &mut record).await?;
+        record.write(&transaction).await?;
         db::changes::write(&transaction, who, self.clock.now_ms(), vec![logged.redone_by(record.redo())]).await?;
         transaction.commit().await?;
         Ok(record)
@@ -146,8 +147,16 @@ impl OnlineOffice {
         transaction: &DatabaseTransaction,
         record: &mut OnlineRecord,
     ) -> Result<(), DbErr> {
+        self.announce_revision(transaction, record).await?;
+        record.save(transaction).await
+    }
+
+    async fn announce_revision(
+        &self,
+        transaction: &DatabaseTransaction,
+        record: &mut OnlineRecord,
+    ) -> Result<(), DbErr> {
         record.revision += 1;
-        record.save(transaction).await?;
         let view = json!(record.view(&crate::localizer(Language::En)));
         self.watcher.announce(transaction, EVENT, &record.store, view).await
     }

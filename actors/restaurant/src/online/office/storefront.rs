@@ -166,7 +166,7 @@ impl OnlineOffice {
 
     async fn storefront_head(&self, store: &str) -> Result<Option<StorefrontHead>, DbErr> {
         let select = "SELECT seen_ms, menu_version, state FROM restaurant_storefront WHERE store = $1";
-        Ok(db::sql(select, [store.into()]).fetch_rows(&self.database.reader).await?.pop())
+        db::sql(select, [store.into()]).fetch_row(&self.database.reader).await
     }
 
     async fn reported_menu(&self, store: &str, version: &str) -> Result<Arc<Menu>, OnlineError> {
@@ -174,8 +174,7 @@ impl OnlineOffice {
             return Ok(menu.clone());
         }
         let select = db::sql("SELECT menu_version, menu FROM restaurant_storefront WHERE store = $1", [store.into()]);
-        let row: ReportedMenu =
-            select.fetch_rows(&self.database.reader).await?.pop().ok_or(OnlineError::NoRestaurant)?;
+        let row: ReportedMenu = select.fetch_row(&self.database.reader).await?.ok_or(OnlineError::NoRestaurant)?;
         let menu: Arc<Menu> = decode(&row.menu)?;
         self.menus.keep(row.menu_version, menu.clone());
         Ok(menu)
