@@ -157,6 +157,8 @@ pub struct LineChange {
     pub seat: u8,
     pub course: u8,
     pub is_free: bool,
+    /// Its own service charge is replaced by that of its check.
+    pub follows_service: bool,
     /// These tell the kitchen of it.
     pub tickets: Vec<KitchenTicketId>,
     /// It counts towards the order's limit of voids.
@@ -171,6 +173,7 @@ impl LineChange {
             seat: line.seat,
             course: line.course,
             is_free: line.terms.is_free,
+            follows_service: false,
             tickets: Vec::new(),
             voided: Money::ZERO,
         }

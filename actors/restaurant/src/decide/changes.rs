@@ -163,6 +163,15 @@ impl DecisionDraft<'_> {
         self.announce(id, NoticeKind::Dining, &before.head, &lines)
     }
 
+    /// A dish that is taken away after all loses its table's service charge, and one that is eaten in gets it.
+    pub(super) fn follow_check_service(&mut self, id: LineId) {
+        if let Some(FoundLine { check, line, .. }) = self.floor.line(id)
+            && line.terms.service != check.terms.service
+        {
+            self.push_change((id, line.count), LineChange { follows_service: true, ..LineChange::none(line) });
+        }
+    }
+
     /// Gives a line the prices and taxes of its order's dining option, if those differ from the ones `before`.
     pub(super) fn follow_dining(&mut self, id: LineId, before: DiningOption) -> Result<(), OrderError> {
         let menu = self.context.menu;

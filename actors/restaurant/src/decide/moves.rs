@@ -26,6 +26,7 @@ impl DecisionDraft<'_> {
                 self.push(OrderEvent::Moved { pick, split, to: to.clone(), seats });
                 if dining != to.head.dining() {
                     self.follow_dining(moved, dining)?;
+                    self.follow_check_service(moved);
                 }
             }
         }

@@ -5,7 +5,7 @@ use domain::money::Money;
 
 use super::{Floor, FoundLine};
 use crate::event::LineChange;
-use crate::order::{Check, CheckId, LineId, LinePick, LineShare, OrderLine, derived, portions};
+use crate::order::{Check, CheckId, LineId, LinePick, LineShare, LineTerms, OrderLine, derived, portions};
 use crate::setup::ServiceCharge;
 
 impl Floor {
@@ -32,13 +32,15 @@ impl Floor {
 
     pub(super) fn change_line(&mut self, pick: LinePick, split: LineId, change: &LineChange) -> Option<()> {
         let TakenLine { mut line, check, index } = self.take_to_change(pick, split)?;
-        let costs_the_same = line.portion.is_billed_like(&change.portion) && line.terms.is_free == change.is_free;
+        let service = if change.follows_service { check.terms.service } else { line.terms.service };
+        let terms = LineTerms { is_free: change.is_free, service, ..line.terms };
+        let costs_the_same = line.portion.is_billed_like(&change.portion) && line.terms == terms;
         let old = std::mem::replace(&mut line.portion, change.portion.clone());
         let count = line.count;
         line.seat = change.seat;
         line.is_held &= line.course == change.course;
         line.course = change.course;
-        line.terms.is_free = change.is_free;
+        line.terms = terms;
         line.tickets.extend(&change.tickets);
         check.lines.insert(index, line);
         let check = check.id;
