@@ -4,6 +4,7 @@ use chrono::{DateTime, FixedOffset, TimeDelta};
 use domain::validation::ValidationError;
 use domain::validation_error;
 use domain::word::word_of;
+use runtime::clock::Clock;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -90,6 +91,11 @@ impl TableReservation {
         ReservedSpan::new(self.start, self.minutes)
     }
 
+    /// Summer time may begin or end while the guests sit.
+    pub(crate) fn local_end(&self, clock: &Clock) -> DateTime<FixedOffset> {
+        clock.local(self.span().end.timestamp_millis())
+    }
+
     /// Returns whether other guests who sat down `now` would be in its way.
     pub(crate) fn is_near(&self, now: DateTime<FixedOffset>) -> bool {
         self.start - SHOWN_BEFORE <= now && now < self.span().end
@@ -101,8 +107,13 @@ impl TableReservation {
     }
 
     /// Checks the tables that it names, or gives it the smallest free table that seats the party (I-R11). A table that
-    /// is named may have too few seats, because staff can add a chair.
-    pub(crate) fn assign_tables(&mut self, menu: &Menu, others: &[TableReservation]) -> Result<(), TableRefusal> {
+    /// is named may have too few seats, because staff can add a chair. `clock` only gives the store's zone.
+    pub(crate) fn assign_tables(
+        &mut self,
+        menu: &Menu,
+        others: &[TableReservation],
+        clock: &Clock,
+    ) -> Result<(), TableRefusal> {
         let span = self.span();
         if self.tables.is_empty() {
             if all_tables(menu).iter().all(|table| table.seats < self.guests) {
@@ -120,7 +131,7 @@ impl TableReservation {
                 .ok_or_else(|| TableRefusal::Unfit(validation_error!("tables", "refusal-no-table", name = typed)))?;
             if let Some(other) = others.iter().find(|other| other.holds(table, span)) {
                 let from = other.start.format("%H:%M");
-                let until = other.span().end.format("%H:%M");
+                let until = other.local_end(clock).format("%H:%M");
                 return Err(TableRefusal::Reserved(validation_error!(
                     "tables",
                     "bad-table-booked",

@@ -111,7 +111,7 @@ async fn find_tables(
     if others.len() >= NEARBY_MAX {
         return Err(validation_error!("start", "bad-many-reservations", max = NEARBY_MAX).into());
     }
-    reservation.assign_tables(&front.menu, &others).map_err(|refusal| match refusal {
+    reservation.assign_tables(&front.menu, &others, &front.clock).map_err(|refusal| match refusal {
         TableRefusal::Unfit(why) => OnlineError::Invalid(why),
         TableRefusal::Reserved(why) => OnlineError::Conflict(why),
     })

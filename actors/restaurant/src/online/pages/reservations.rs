@@ -107,7 +107,7 @@ fn read_form(
 
 fn day_table(page: &OnlinePage, front: &Storefront, day: NaiveDate, parties: &[TableReservation]) -> Table {
     let hours = |party: &&TableReservation| {
-        let end = front.clock.local(party.span().end.timestamp_millis());
+        let end = party.local_end(&front.clock);
         format!("{}–{}", party.start.format("%H:%M"), end.format("%H:%M"))
     };
     let tables = |party: &&TableReservation| {

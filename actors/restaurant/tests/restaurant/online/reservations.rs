@@ -1,7 +1,10 @@
 //! Tables are reserved by programs and on pages, and their guests are seated at a till.
 
 use futures_util::future::join_all;
+use messages::v1::business::Business;
+use messages::v1::licence::Product;
 use restaurant::order_error::OrderError;
+use runtime::clock::Clock;
 
 use super::*;
 
@@ -94,5 +97,48 @@ fn a_large_party_takes_all_its_tables_until_it_moves() {
         assert_eq!(cafe.seat(1, "7").await, order);
         cafe.run(1, OrderCommand::Transfer { order, table: "9".to_owned() }).await;
         assert_ne!(cafe.seat(1, "7").await, order);
+    });
+}
+
+#[test]
+fn a_table_is_held_for_real_minutes_when_summer_time_ends_or_begins() {
+    in_system(async {
+        let clock = Clock::machine_at("2026-10-24T12:00:00Z".parse().unwrap());
+        let cafe = Cafe::open(Plan { clock, ..crate::touch::plan() }).await;
+        let business = Business {
+            name: "Night café".to_owned(),
+            country: "other".to_owned(),
+            currency: "GBP".to_owned(),
+            zone: "Europe/London".parse().unwrap(),
+            language: "en".to_owned(),
+            product: Product::Service,
+            address: String::new(),
+            tax_number: String::new(),
+            is_setup_pending: false,
+        };
+        let office = cafe.chain.hq().unwrap();
+        office.records().put_business("test", &business).await.unwrap();
+        until("the zone", async || office.site().clock.zone()).await;
+        cafe.sees(0, "the menu", |view| !view.menu.dishes.is_empty()).await;
+        let owner = owner(&cafe).await;
+        let site = OrderingSite::connect(&cafe, &owner, "site").await;
+        let reserve = async |start| {
+            site.post(RESERVATIONS, start, &json!({ "name": "Ann", "guests": 2, "start": start, "tables": ["1"] }))
+                .await
+        };
+
+        // This day has 25 hours, and the wall shows 01:30 twice.
+        assert_eq!(reserve("2026-10-24T23:30:00Z").await.unwrap()["start"], "2026-10-25T00:30:00+01:00");
+        assert_refused(reserve("2026-10-25T01:30:00+01:00").await, 409, "from 00:30 to 01:30");
+        reserve("2026-10-25T01:30:00Z").await.unwrap();
+        reserve("2026-10-25T23:45:00Z").await.unwrap();
+        assert_has(&owner.page("/reservations?day=2026-10-25").await, &["00:30–01:30", "01:30–03:30", "23:45–01:45"]);
+
+        let skipped =
+            [("do", "reserve"), ("name", "Lee"), ("guests", "2"), ("start", "2027-03-28T01:30"), ("minutes", "90")];
+        assert_has(&owner.post("/reservations", &skipped).await.unwrap_err(), &["clocks"]);
+        reserve("2027-03-28T00:30:00Z").await.unwrap();
+        assert_refused(reserve("2027-03-28T03:00:00+01:00").await, 409, "from 00:30 to 03:30");
+        cafe.close().await;
     });
 }
