@@ -5,6 +5,7 @@ pub(super) mod orders;
 pub(super) mod pricing;
 pub(super) mod records;
 pub(super) mod reservations;
+pub mod scripted;
 pub(super) mod storefront;
 mod sync;
 
@@ -60,7 +61,7 @@ pub trait OnlineWatcher: Send + Sync {
 }
 
 #[derive(Clone)]
-pub(crate) struct OnlineOffice {
+pub struct OnlineOffice {
     pub(super) database: Database,
     pub(super) clock: Clock,
     watcher: Arc<dyn OnlineWatcher>,

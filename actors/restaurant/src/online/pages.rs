@@ -77,7 +77,7 @@ fn staff_routes() -> Vec<GuardedRoute> {
 }
 
 impl OnlineError {
-    fn refusal(self, l10n: &Localizer) -> HttpError {
+    pub(super) fn refusal(self, l10n: &Localizer) -> HttpError {
         match self {
             OnlineError::Invalid(invalid) => forms::refusal(l10n, forms::explain(l10n, &invalid), &invalid),
             OnlineError::Refused(refusal) => HttpError::against_rules(refusal.message_for_guests(l10n)),

@@ -51,6 +51,11 @@ fn limits_apply_to_the_order_and_other_waiters_tables_need_a_supervisor() {
     play(include_str!("scripts/limits.jsonl"));
 }
 
+#[test]
+fn a_script_seats_a_party_takes_online_orders_and_charges_only_what_is_not_prepaid() {
+    play(include_str!("scripts/online.jsonl"));
+}
+
 fn script(lines: &[Value]) -> String {
     lines.iter().map(|line| format!("{line}\n")).collect()
 }

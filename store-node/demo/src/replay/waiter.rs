@@ -1,6 +1,7 @@
 //! The operations of a script that a waiter does. They go the way of the waiter's screen: past the till's rights, to its desk.
 
 mod acts;
+mod online;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -75,11 +76,24 @@ impl Runner {
         self.catch_up(&place, &desk).await?;
 
         let id = match act {
-            WaiterAct::OpenOrder(opening) => {
-                let order = self.run_at_desk(operation, &desk, opening.command()).await?.ok_or(OrderError::Changed)?;
-                self.restaurants.orders_by_id.extend(operation.id.clone().map(|id| (id, order)));
-                order
+            WaiterAct::OnlineOrder { order } => {
+                let office = self.online_office(store, &desk).await?;
+                office.place_for_script(store.as_str(), order).await.map_err(online::refused_online)?;
+                return Ok(Map::new());
             }
+            WaiterAct::ReserveTable { reservation } => {
+                let office = self.online_office(store, &desk).await?;
+                office.reserve_for_script(store.as_str(), reservation).await.map_err(online::refused_online)?;
+                return Ok(Map::new());
+            }
+            WaiterAct::RejectOnline { .. } => {
+                self.run_at_desk(operation, &desk, act.online_command(&desk).await?).await?;
+                return Ok(Map::new());
+            }
+            WaiterAct::AcceptOnline { .. } | WaiterAct::SeatParty { .. } => {
+                self.open_at_desk(operation, &desk, act.online_command(&desk).await?).await?
+            }
+            WaiterAct::OpenOrder(opening) => self.open_at_desk(operation, &desk, opening.command()).await?,
             WaiterAct::ShowOrder { order: Some(name) } => self.restaurants.order_named(name)?,
             _ => *self
                 .restaurants
@@ -138,6 +152,18 @@ impl Runner {
             timeout(OPERATION_DEADLINE, settled).await.context("the last payment was not settled")?;
         }
         Ok(())
+    }
+
+    /// Later lines can name the order by the id of this one.
+    async fn open_at_desk(
+        &mut self,
+        operation: &ScriptOperation,
+        desk: &TillDesk,
+        command: OrderCommand,
+    ) -> Result<OrderId, OperationError> {
+        let order = self.run_at_desk(operation, desk, command).await?.ok_or(OrderError::Changed)?;
+        self.restaurants.orders_by_id.extend(operation.id.clone().map(|id| (id, order)));
+        Ok(order)
     }
 
     async fn run_at_desk(

@@ -28,9 +28,9 @@ const DAYS_AHEAD_MAX: i64 = 30;
 /// A due time may have passed by this much, because clocks differ and requests are repeated.
 const LATE_MAX: TimeDelta = TimeDelta::minutes(15);
 
-#[derive(Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct OnlineOrderRequest {
+pub struct OnlineOrderRequest {
     /// It may be left out if there is only one restaurant.
     #[serde(default)]
     pub(crate) store: String,
@@ -64,7 +64,7 @@ pub(crate) struct OnlineOrderRequest {
 }
 
 /// Empty fields are left out, because a guest's basket must fit a cookie.
-#[derive(Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct OnlineLineRequest {
     /// It is the code of the item.

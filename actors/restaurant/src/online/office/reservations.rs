@@ -35,9 +35,9 @@ const NEARBY_MAX: usize = 2_000;
 /// A restaurant is told of the guests that it must expect within this many minutes.
 const EXPECTED_MINUTES: u32 = 24 * 60;
 
-#[derive(Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct TableReservationRequest {
+pub struct TableReservationRequest {
     /// It may be left out if there is only one restaurant, and in a change.
     #[serde(default)]
     pub(crate) store: String,

@@ -7,12 +7,14 @@ use domain::vat::VatRate;
 use messages::v1::kitchen::OrderKind;
 use restaurant::command::{MoveTarget, OrderCommand};
 use restaurant::menu::{ChosenModifier, DishChoice};
+use restaurant::online::office::scripted::{OnlineOrderRequest, TableReservationRequest};
 use restaurant::order::{Check, GuestDetails, LinePick, Order, OrderRow};
 use restaurant::order_error::OrderError;
 use restaurant::setup::RestaurantSetup;
 use serde::Deserialize;
 
 use super::ScriptRestaurants;
+use super::online::WaiterRejection;
 use crate::replay::runner::{OperationError, refuse};
 
 /// Lines are counted from 1 through all checks of the order, and checks from 1. Without `count` a line is meant whole.
@@ -26,6 +28,25 @@ pub enum WaiterAct {
     OpenOrder(OrderOpening),
     ShowOrder {
         order: Option<String>,
+    },
+    OnlineOrder {
+        order: Box<OnlineOrderRequest>,
+    },
+    AcceptOnline {
+        #[serde(default)]
+        reference: String,
+    },
+    RejectOnline {
+        #[serde(default)]
+        reference: String,
+        reason: WaiterRejection,
+    },
+    ReserveTable {
+        reservation: Box<TableReservationRequest>,
+    },
+    SeatParty {
+        name: String,
+        table: Option<String>,
     },
     AddDish {
         code: ItemCode,
@@ -165,7 +186,14 @@ impl WaiterAct {
         let order = open.head.id;
         let check_id = |number| numbered_check(open, number).map(|check| check.id);
         Ok(Some(match self.clone() {
-            WaiterAct::Restaurant { .. } | WaiterAct::ShowOrder { .. } | WaiterAct::TakeCheck { .. } => {
+            WaiterAct::Restaurant { .. }
+            | WaiterAct::ShowOrder { .. }
+            | WaiterAct::OnlineOrder { .. }
+            | WaiterAct::AcceptOnline { .. }
+            | WaiterAct::RejectOnline { .. }
+            | WaiterAct::ReserveTable { .. }
+            | WaiterAct::SeatParty { .. }
+            | WaiterAct::TakeCheck { .. } => {
                 return Ok(None);
             }
             WaiterAct::OpenOrder(OrderOpening { name, phone, address, due, .. }) => {

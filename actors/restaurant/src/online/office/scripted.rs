@@ -1,0 +1,36 @@
+//! Lets a till script play the web site: it orders and reserves with the bodies and refusals of REST.
+
+use uuid::Uuid;
+use web::http_error::HttpError;
+use web::texts::Language;
+
+pub use super::pricing::OnlineOrderRequest;
+pub use super::reservations::TableReservationRequest;
+use super::{OnlineError, OnlineOffice};
+use crate::view::RestaurantView;
+
+/// It stands in for the name of a token.
+const CHANNEL: &str = "script";
+
+fn in_english(error: OnlineError) -> HttpError {
+    error.refusal(&crate::localizer(Language::En))
+}
+
+impl OnlineOffice {
+    /// Returns whether the restaurant has lately reported the menu of this view.
+    pub async fn has_menu_of(&self, store: &str, view: &RestaurantView) -> bool {
+        self.storefront(store).await.is_ok_and(|front| front.is_connected && front.menu == view.menu)
+    }
+
+    /// The order always waits for a waiter, so that the script decides when it is cooked.
+    pub async fn place_for_script(&self, store: &str, request: &OnlineOrderRequest) -> Result<(), HttpError> {
+        let front = self.storefront(store).await.map_err(in_english)?;
+        let request = OnlineOrderRequest { needs_acceptance: true, ..request.clone() };
+        self.place(&front, Uuid::now_v7(), CHANNEL, &request).await.map(drop).map_err(in_english)
+    }
+
+    pub async fn reserve_for_script(&self, store: &str, request: &TableReservationRequest) -> Result<(), HttpError> {
+        let front = self.storefront(store).await.map_err(in_english)?;
+        self.reserve(CHANNEL, &front, Uuid::now_v7(), request).await.map(drop).map_err(in_english)
+    }
+}
