@@ -44,7 +44,7 @@ impl OrderingSite {
         let token = page[page.find("os_").expect("it is shown")..][..67].to_owned();
         let client = harness::http_client_builder().pool_max_idle_per_host(0).build().expect("a client");
         let site = OrderingSite { at: owner.at.clone(), token, client };
-        let last = cafe.server().menu.borrow().menu.dishes.len() - 1;
+        let last = until("the dishes", async || cafe.server().menu.borrow().menu.dishes.len().checked_sub(1)).await;
         site.sees(OFFER, |offer| offer["dishes"][last].is_object()).await;
         site
     }

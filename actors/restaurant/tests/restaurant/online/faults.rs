@@ -1,6 +1,8 @@
 //! Cut lines, killed processes and restored databases.
 
 use restaurant::order_error::OrderError;
+use runtime::supervisor::SupervisorOrder;
+use rusqlite::Connection;
 
 use super::*;
 use crate::office::deliveries::{back_up, orders_file, restore};
@@ -61,5 +63,32 @@ fn invariant_r10_no_order_is_cooked_twice_after_either_node_has_gone_back() {
         assert_eq!(decide(&cafe, 0, OnlineCommand::Accept(lost)).await, Err(OrderError::Changed));
         cafe.printed(3).await;
         cafe.close().await;
+    });
+}
+
+/// It makes 5,000 copies of the one ticket that waits.
+const FILL_QUEUE: &str = "WITH RECURSIVE copies (number) AS (SELECT 1 UNION SELECT number + 1 FROM copies LIMIT 5000)
+    INSERT INTO record (kind, id, body) SELECT kind, number, body FROM record, copies WHERE kind = 'ticket'";
+
+#[test]
+fn an_online_order_waits_while_the_queue_of_tickets_is_full() {
+    with_site(async |cafe, _, site| {
+        let node = &cafe.chain.store(&cafe.store).unwrap().node;
+        let waiting_tickets = async |count: u32| {
+            let tree = serde_json::to_string(&node.inspect().await?.children).unwrap();
+            tree.contains(&format!("\"tickets_undelivered\":{count}")).then_some(())
+        };
+        node.order("print/spooler", SupervisorOrder::Stop).await.unwrap();
+        cafe.sees(0, "that nothing prints", |view| view.kitchen.is_silent).await;
+        let table = cafe.seat(0, "1").await;
+        cafe.send(0, table, &[TEA]).await;
+        Connection::open(orders_file(cafe)).unwrap().execute_batch(FILL_QUEUE).unwrap();
+        node.order("restaurant/server", SupervisorOrder::Restart).await.unwrap();
+        until("the full queue", async || waiting_tickets(5_001).await).await;
+
+        let order = site.place("tea", &takeaway(TEA, &json!({}))).await;
+        has_waiting(cafe, 1).await;
+        assert_eq!(decide(cafe, 0, OnlineCommand::Accept(order)).await, Err(OrderError::Backlog));
+        assert_eq!(cafe.ask(0, add(table, TEA, 1)).await, Err(OrderError::Backlog));
     });
 }

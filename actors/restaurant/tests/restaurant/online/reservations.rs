@@ -119,7 +119,6 @@ fn a_table_is_held_for_real_minutes_when_summer_time_ends_or_begins() {
         let office = cafe.chain.hq().unwrap();
         office.records().put_business("test", &business).await.unwrap();
         until("the zone", async || office.site().clock.zone()).await;
-        cafe.sees(0, "the menu", |view| !view.menu.dishes.is_empty()).await;
         let owner = owner(&cafe).await;
         let site = OrderingSite::connect(&cafe, &owner, "site").await;
         let reserve = async |start| {
@@ -136,7 +135,7 @@ fn a_table_is_held_for_real_minutes_when_summer_time_ends_or_begins() {
 
         let skipped =
             [("do", "reserve"), ("name", "Lee"), ("guests", "2"), ("start", "2027-03-28T01:30"), ("minutes", "90")];
-        assert_has(&owner.post("/reservations", &skipped).await.unwrap_err(), &["clocks"]);
+        assert_has(&owner.post("/reservations", &skipped).await.unwrap_err(), &["the clocks go forward"]);
         reserve("2027-03-28T00:30:00Z").await.unwrap();
         assert_refused(reserve("2027-03-28T03:00:00+01:00").await, 409, "from 00:30 to 03:30");
         cafe.close().await;
