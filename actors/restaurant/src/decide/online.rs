@@ -11,7 +11,7 @@ use super::lines::COUNT_MAX;
 use super::{DecisionContext, DecisionDraft, TEXT_CHARS_MAX, require_number};
 use crate::event::{IncidentKind, OrderEvent};
 use crate::floor::Floor;
-use crate::online::inbox::{OnlineCommand, OnlineEvent};
+use crate::online::inbox::{OnlineCommand, OnlineEvent, TableMove};
 use crate::online::order::{OnlineFailure, OnlineOrder};
 use crate::order::{LineId, Order, OrderHead, OrderId, OrderLine};
 use crate::order_error::OrderError;
@@ -80,6 +80,7 @@ impl DecisionDraft<'_> {
         if self.floor.inbox.tracked.contains_key(&order.id) {
             return;
         }
+        let order = self.floor.inbox.at_present_table(order);
         self.push(OrderEvent::Online(OnlineEvent::Received(order.clone())));
         // A free table has no waiter yet.
         let is_attended = order.table.as_ref().is_none_or(|table| self.floor.at_table(table).next().is_some());
@@ -104,10 +105,13 @@ impl DecisionDraft<'_> {
 
     /// What guests have sent from their table moves with them.
     pub(super) fn move_waiting_orders(&mut self, from: &OrderHead, table: &str) {
-        for order in self.floor.inbox.waiting.clone() {
-            if order.table.as_ref().is_some_and(|own| from.sits_at(own)) {
-                self.push(OrderEvent::Online(OnlineEvent::Moved { order: order.id, table: table.to_owned() }));
-            }
+        if from.table.is_some() {
+            let from = from.table.iter().chain(&from.joined_tables).cloned().collect();
+            self.push(OrderEvent::Online(OnlineEvent::Moved(TableMove {
+                from,
+                to: table.to_owned(),
+                at: self.context.at,
+            })));
         }
     }
 

@@ -14,6 +14,8 @@ use crate::floor::{Floor, FoundLine};
 use crate::size_limit::fitting;
 use crate::view::{KitchenStatus, RestaurantView};
 
+const RECENT_MOVES_MAX: usize = 50;
+
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct OnlineInbox {
@@ -25,8 +27,18 @@ pub struct OnlineInbox {
     pub(crate) reservations: Vec<TableReservation>,
     /// These of them sit at these tables, which the head office does not know yet.
     pub(crate) arrived: BTreeMap<Uuid, String>,
+    /// An order that was on its way meanwhile must follow its guests. Only the server keeps them, the oldest first.
+    recent_moves: Vec<TableMove>,
     /// It is new after each change, at the server or at a till.
     pub(crate) version: Uuid,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TableMove {
+    /// A large party leaves several tables.
+    pub(crate) from: Vec<String>,
+    pub(crate) to: String,
+    pub(crate) at: DateTime<FixedOffset>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -62,13 +74,31 @@ pub enum OnlineEvent {
     Received(Arc<OnlineOrder>),
     Accepted { order: Uuid, number: u64 },
     Failed { order: Uuid, failure: OnlineFailure },
-    Moved { order: Uuid, table: String },
+    Moved(TableMove),
     Kept(Uuid),
     Expected(Vec<TableReservation>),
     Arrived { reservation: Uuid, table: String },
 }
 
+impl TableMove {
+    /// A later order is from the next guests at that table.
+    fn take_along(&self, order: &mut Arc<OnlineOrder>) {
+        if order.placed <= self.at && order.table.as_ref().is_some_and(|table| self.from.contains(table)) {
+            Arc::make_mut(order).table = Some(self.to.clone());
+        }
+    }
+}
+
 impl OnlineInbox {
+    /// Returns the order with the table to which its guests have moved since they placed it.
+    pub(crate) fn at_present_table(&self, placed: &Arc<OnlineOrder>) -> Arc<OnlineOrder> {
+        let mut order = placed.clone();
+        for moved in &self.recent_moves {
+            moved.take_along(&mut order);
+        }
+        order
+    }
+
     /// Lists the reservations whose guests have not come yet.
     pub fn expected(&self) -> impl Iterator<Item = &TableReservation> {
         self.reservations.iter().filter(|reservation| !self.arrived.contains_key(&reservation.id))
@@ -110,9 +140,10 @@ impl OnlineInbox {
                 progress.number = Some(*number);
             }
             OnlineEvent::Failed { order, failure } => self.stop_waiting(*order)?.fail(failure.clone()),
-            OnlineEvent::Moved { order, table } => {
-                Arc::make_mut(self.waiting.iter_mut().find(|waiting| waiting.id == *order)?).table =
-                    Some(table.clone());
+            OnlineEvent::Moved(moved) => {
+                self.waiting.iter_mut().for_each(|order| moved.take_along(order));
+                self.recent_moves.push(moved.clone());
+                self.recent_moves.drain(..self.recent_moves.len().saturating_sub(RECENT_MOVES_MAX));
             }
             OnlineEvent::Kept(order) => self.tracked.get_mut(order)?.progress.is_kept = true,
             OnlineEvent::Expected(reservations) => {

@@ -123,3 +123,24 @@ fn a_waiting_order_moves_with_its_guests_and_a_rejection_names_what_has_run_out(
         assert_has(&phone.page("view=basket").await, &["One fewer: Borscht"]);
     });
 }
+
+#[test]
+fn an_order_on_its_way_follows_its_guests_and_that_of_the_next_party_stays() {
+    with_site(async |cafe, _, site| {
+        let order = cafe.seat(1, "4").await;
+        let from_table = |dish| json!({ "dining": "eat_in", "table": "4", "lines": [{ "dish": dish, "count": 1 }] });
+        cafe.chain.set_store_link(&cafe.store, false).await.unwrap();
+        let soup = site.place("soup", &from_table(BORSCHT)).await;
+        for table in ["8", "9"] {
+            cafe.run(1, OrderCommand::Transfer { order, table: table.to_owned() }).await;
+        }
+        cafe.chain.clock().set(cafe.chain.clock().now() + chrono::TimeDelta::seconds(30));
+        let next_party = cafe.seat(1, "4").await;
+        let tea = site.place("tea", &from_table(TEA)).await;
+
+        cafe.chain.set_store_link(&cafe.store, true).await.unwrap();
+        site.reaches(soup, "accepted").await;
+        site.reaches(tea, "accepted").await;
+        assert_eq!([order, next_party].map(|id| cafe.order(0, id).total().to_string()), ["429.00", "198.00"]);
+    });
+}
