@@ -116,3 +116,4 @@ tap-card-taken = Paid by card
 tap-online-order = Online order to accept
 tap-expected = Expected
 tap-hand-over = Hand over (already paid)
+tap-to-hand-over = Hand over

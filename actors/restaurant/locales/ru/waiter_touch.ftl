@@ -115,3 +115,4 @@ tap-card-taken = Оплачено картой
 tap-online-order = Примите онлайн-заказ
 tap-expected = Ожидаются
 tap-hand-over = Выдать (уже оплачен)
+tap-to-hand-over = Выдать

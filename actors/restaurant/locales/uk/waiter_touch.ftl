@@ -115,3 +115,4 @@ tap-card-taken = Сплачено карткою
 tap-online-order = Прийміть онлайн-замовлення
 tap-expected = Очікуються
 tap-hand-over = Видати (уже оплачено)
+tap-to-hand-over = Видати

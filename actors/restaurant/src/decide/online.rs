@@ -24,6 +24,7 @@ pub(crate) fn quote(floor: &Floor, context: DecisionContext<'_>, online: &Online
 }
 
 /// A prepaid order is closed without money, so its dishes must not be mixed with any that are still to be paid.
+/// A discount would only lower what the site owes.
 pub(super) fn require_prepaid_kept(before: &Floor, events: &[OrderEvent]) -> Result<(), OrderError> {
     let is_prepaid = |id: &OrderId| before.orders.get(id).is_some_and(|order| order.head.is_prepaid());
     let prepaid_line = |id: &LineId| before.line(*id).filter(|found| found.order.head.is_prepaid());
@@ -31,10 +32,15 @@ pub(super) fn require_prepaid_kept(before: &Floor, events: &[OrderEvent]) -> Res
         OrderEvent::Added { to, .. } => is_prepaid(&to.head.id),
         OrderEvent::Moved { pick: (line, _), to, .. } => is_prepaid(&to.head.id) || prepaid_line(line).is_some(),
         OrderEvent::Changed { pick: (line, _), change, .. } => {
-            prepaid_line(line).is_some_and(|found| found.line.portion.price < change.portion.price)
+            prepaid_line(line).is_some_and(|found| change.is_free || found.line.portion.price < change.portion.price)
         }
         OrderEvent::Seated { order, table, .. } => table.is_some() && is_prepaid(order),
-        OrderEvent::Charged { check, .. } => before.check(*check).is_some_and(|(order, _)| order.head.is_prepaid()),
+        OrderEvent::Charged { check, .. }
+        | OrderEvent::Discounted { check, .. }
+        | OrderEvent::SumTakenOff { check, .. }
+        | OrderEvent::WrittenOff { check, .. } => {
+            before.check(*check).is_some_and(|(order, _)| order.head.is_prepaid())
+        }
         _ => false,
     };
     if events.iter().any(changes_prepaid) { Err(OrderError::Prepaid) } else { Ok(()) }

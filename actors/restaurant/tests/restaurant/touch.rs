@@ -238,7 +238,8 @@ fn a_party_that_has_reserved_orders_on_its_phone_and_the_waiter_accepts() {
         )
         .await;
         evening.taps(&["Tables"], "ALREADY PAID").await;
-        evening.taps(&["Takeaway 13", "Pay"], "Hand over").await;
+        evening.taps(&["Takeaway 13", "Hand over"], "Hand over (already paid)").await;
+        evening.tablet.hides("Left to pay").await;
         evening.tablet.tap("Hand over").await;
         let receipt = sandbox::until("its receipt", async || evening.cafe.receipts().await.pop()).await;
         let tenders =

@@ -142,7 +142,10 @@ impl WaiterPages<'_> {
 
         let to_check = self.button("tap-check", WaiterTap::Pane(OrderPane::Check)).icon("list").class("btn handheld");
         let mut next_steps = Vec::from_iter(is_in_menu.then_some(to_check));
-        let pay = self.button("tap-pay", WaiterTap::Pane(OrderPane::Pay)).icon("card");
+        let pay = match order {
+            Some(order) if order.head.is_prepaid() => self.button("tap-to-hand-over", WaiterTap::Pane(OrderPane::Pay)),
+            _ => self.button("tap-pay", WaiterTap::Pane(OrderPane::Pay)).icon("card"),
+        };
         // Guests who begin with a later course would otherwise wait for nothing.
         let first_course = order.filter(|order| order.lines().all(|line| order.holds(line))).and_then(Order::held);
         let to_kitchen = match first_course {

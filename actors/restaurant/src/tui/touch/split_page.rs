@@ -21,6 +21,7 @@ struct SplitWork<'a> {
     ways: &'a [TouchButton],
     cards: Vec<PartCard>,
     can_move_lines: bool,
+    is_prepaid: bool,
     paid: Money,
     owed: Money,
 }
@@ -111,6 +112,7 @@ impl WaiterPages<'_> {
             name: self.screen.check_name(order, check),
             state: match check.is_locked() {
                 true => self.screen.check_state(check),
+                false if order.head.is_prepaid() => self.tr("online-prepaid"),
                 false => self.tr(if is_selected { "tap-paying-now" } else { "tap-to-pay" }),
             },
             lines: self.part_lines(check),
@@ -224,6 +226,7 @@ impl WaiterPages<'_> {
             title: &title,
             ways: &ways,
             cards,
+            is_prepaid: order.head.is_prepaid(),
             can_move_lines: checks.iter().any(|check| !check.is_locked()),
             paid: settled.iter().map(|paid| paid.check.total()).chain(paid_parts).sum(),
             owed: checks.iter().map(|check| check.due()).sum(),

@@ -170,7 +170,12 @@ fn prepaid_dishes_stay_apart_and_a_tip_goes_to_a_person() {
         let prepaid = OrderId(site.place("prepaid", &takeaway(TEA, &json!({ "is_prepaid": true }))).await);
         let unpaid = OrderId(site.place("unpaid", &takeaway(BORSCHT, &json!({}))).await);
         cafe.sees(1, "both", |view| view.floor.orders.len() == 2).await;
+        let check = cafe.order(1, prepaid).checks.remove(0);
         for command in [
+            OrderCommand::Discount { check: check.id, hundredths: 5_000, reason: String::new() },
+            OrderCommand::SumOff { check: check.id, amount: "1".parse().unwrap(), reason: String::new() },
+            OrderCommand::Comp { picks: check.picks(), reason: "Late".to_owned() },
+            OrderCommand::WalkOut { check: check.id, reason: "Gone".to_owned() },
             add(prepaid, BEER, 1),
             OrderCommand::Merge { from: vec![unpaid], into: prepaid },
             OrderCommand::Merge { from: vec![prepaid], into: unpaid },
