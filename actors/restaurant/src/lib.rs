@@ -26,6 +26,7 @@ pub mod floor;
 pub mod kitchen;
 pub mod menu;
 pub mod menu_keeper;
+pub mod offset_time;
 pub mod online;
 pub mod order;
 pub mod order_error;

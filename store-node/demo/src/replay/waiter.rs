@@ -75,7 +75,7 @@ impl Runner {
         }
         self.catch_up(&place, &desk).await?;
 
-        let id = match act {
+        let mut id = match act {
             WaiterAct::OnlineOrder { order } => {
                 let office = self.online_office(store, &desk).await?;
                 office.place_for_script(store.as_str(), order).await.map_err(online::refused_online)?;
@@ -101,11 +101,11 @@ impl Runner {
                 .get(&place)
                 .ok_or_else(|| refuse("no_such_order", "the till has opened no order"))?,
         };
-        self.restaurants.current.insert(place, id);
-        let current = || desk.views.borrow().floor.orders.get(&id).cloned();
+        self.restaurants.current.insert(place.clone(), id);
+        let current = |id| desk.views.borrow().floor.orders.get(&id).cloned();
         let mut fields = Map::new();
         if !matches!(act, WaiterAct::ShowOrder { .. }) {
-            let order = current().ok_or_else(|| refuse("no_such_order", "the order is closed"))?;
+            let order = current(id).ok_or_else(|| refuse("no_such_order", "the order is closed"))?;
             if let WaiterAct::TakeCheck { check } = act {
                 let data = bill::code(acts::numbered_check(&order, *check)?.id);
                 fields = self.send(operation, TillCommand::Scan { data, quantity: None }).await?;
@@ -113,7 +113,16 @@ impl Runner {
                 self.run_at_desk(operation, &desk, command).await?;
             }
         }
-        fields.insert("order".to_owned(), current().as_deref().map_or(Value::Null, order_json));
+        // At an occupied table the orders are merged, and the till goes on with the one that is left.
+        if let WaiterAct::MoveOrder { table } = act
+            && current(id).is_none()
+        {
+            let view = desk.views.borrow().clone();
+            let merged = view.menu.table(table).and_then(|table| view.floor.at_table(table).next());
+            id = merged.map_or(id, |order| order.head.id);
+            self.restaurants.current.insert(place, id);
+        }
+        fields.insert("order".to_owned(), current(id).as_deref().map_or(Value::Null, order_json));
         Ok(fields)
     }
 

@@ -45,6 +45,7 @@ pub struct OnlineOrderRequest {
     #[serde(default)]
     pub(crate) address: String,
     /// Without it the food is made at once.
+    #[serde(default, deserialize_with = "crate::offset_time::optional")]
     pub(crate) due: Option<DateTime<FixedOffset>>,
     /// Staff see your own number for the order.
     #[serde(default)]

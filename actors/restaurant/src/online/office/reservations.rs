@@ -41,6 +41,7 @@ pub struct TableReservationRequest {
     /// It may be left out if there is only one restaurant, and in a change.
     #[serde(default)]
     pub(crate) store: String,
+    #[serde(deserialize_with = "crate::offset_time::required")]
     pub(crate) start: DateTime<FixedOffset>,
     /// Without it the restaurant's usual length applies.
     pub(crate) minutes: Option<u32>,

@@ -85,6 +85,7 @@ fn a_wrong_order_is_refused_with_its_cause_and_the_last_portion_is_sold_once() {
             (json!({ "due": "2026-06-01T11:00:00+03:00" }), 422, "due: "),
             (json!({ "expected_total": "1.00" }), 409, "comes to"),
             (json!({ "store": "S9" }), 404, "No such restaurant"),
+            (json!({ "due": "2026-06-01T14:00:00" }), 400, "with its offset"),
             (json!({ "adress": "1 High St" }), 400, "adress"),
         ] {
             assert_refused(site.post(ORDERS, "wrong", &takeaway(TEA, &changes)).await, status, words);

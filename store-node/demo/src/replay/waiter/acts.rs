@@ -125,6 +125,7 @@ pub struct OrderOpening {
     name: String,
     phone: String,
     address: String,
+    #[serde(deserialize_with = "restaurant::offset_time::optional")]
     due: Option<DateTime<FixedOffset>>,
 }
 

@@ -66,9 +66,9 @@ impl WaiterAct {
         let mut views = desk.views.clone();
         timeout(ARRIVAL_TIMEOUT, views.wait_for(|view| self.find_in(&view.floor.inbox).is_some())).await.ok();
         let command = self.find_in(&views.borrow().floor.inbox);
-        command
-            .map(OrderCommand::Online)
-            .ok_or_else(|| refuse("not_waiting", "no such order or party waits at this till"))
+        command.map(OrderCommand::Online).ok_or_else(|| {
+            refuse("not_waiting", "nothing of this reference or name waits at the till; it may have expired")
+        })
     }
 
     fn find_in(&self, inbox: &OnlineInbox) -> Option<OnlineCommand> {

@@ -34,6 +34,7 @@ pub(super) struct FreeTablesQuery {
     /// It may be left out if there is only one restaurant.
     #[serde(default)]
     store: String,
+    #[serde(deserialize_with = "crate::offset_time::required")]
     start: DateTime<FixedOffset>,
     guests: u32,
     /// Without it the restaurant's usual length applies.
