@@ -169,9 +169,11 @@ impl Cafe {
         }
         for number in 1..=plan.tills {
             cafe.chain.ensure_till(&cafe.store, TillId(number)).await.expect("the till starts");
-            cafe.open_shift(number).await;
         }
+        // A till's menu comes by another way than its catalogue, and may be there first.
+        cafe.chain.settle(PATIENCE).await.expect("the catalogue arrives");
         for number in 1..=plan.tills {
+            cafe.open_shift(number).await;
             cafe.sees(number, "the menu", |view| view.is_online && view.menu.dishes.len() == dishes).await;
         }
         cafe

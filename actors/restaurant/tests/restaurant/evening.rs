@@ -33,6 +33,7 @@ async fn terminal(cafe: &Cafe, address: &str, role: OperatorRole, is_counter: bo
         let number = OperatorNumber(number.to_owned());
         cafe.chain.put_operator(number, name.to_owned(), pin, role, None).await.expect("an operator");
     }
+    cafe.chain.settle(sandbox::PATIENCE).await.expect("the store gets the staff list");
     serve(cafe, address).await;
     let file = cafe.folder.path().join("till.toml");
     let data = cafe.folder.path().join("counter");

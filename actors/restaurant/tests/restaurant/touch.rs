@@ -62,6 +62,7 @@ impl TouchEvening {
                 .expect("an operator");
         }
         cafe.chain.ensure_till(&cafe.store, TILL).await.expect("the till starts");
+        cafe.chain.settle(sandbox::PATIENCE).await.expect("the till gets the staff list");
         cafe.sees(1, "the menu", |view| view.is_online && !view.menu.dishes.is_empty()).await;
 
         let tablet = Tablet::switch_on().await;
