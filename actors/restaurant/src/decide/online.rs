@@ -86,7 +86,7 @@ impl DecisionDraft<'_> {
         if self.floor.inbox.tracked.contains_key(&order.id) {
             return;
         }
-        let order = self.floor.inbox.at_present_table(order);
+        let order = self.floor.inbox.at_present_table(order, self.context.at);
         self.push(OrderEvent::Online(OnlineEvent::Received(order.clone())));
         // A free table has no waiter yet.
         let is_attended = order.table.as_ref().is_none_or(|table| self.floor.at_table(table).next().is_some());

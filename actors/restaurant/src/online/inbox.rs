@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use chrono::{DateTime, FixedOffset};
+use chrono::{DateTime, FixedOffset, TimeDelta};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -15,6 +15,8 @@ use crate::size_limit::fitting;
 use crate::view::{KitchenStatus, RestaurantView};
 
 const RECENT_MOVES_MAX: usize = 50;
+/// A move counts only this long, or a clock that is ahead would redirect the orders of the next guests too.
+const MOVE_WINDOW: TimeDelta = TimeDelta::minutes(2);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
@@ -91,9 +93,9 @@ impl TableMove {
 
 impl OnlineInbox {
     /// Returns the order with the table to which its guests have moved since they placed it.
-    pub(crate) fn at_present_table(&self, placed: &Arc<OnlineOrder>) -> Arc<OnlineOrder> {
+    pub(crate) fn at_present_table(&self, placed: &Arc<OnlineOrder>, now: DateTime<FixedOffset>) -> Arc<OnlineOrder> {
         let mut order = placed.clone();
-        for moved in &self.recent_moves {
+        for moved in self.recent_moves.iter().filter(|moved| (now - moved.at).abs() <= MOVE_WINDOW) {
             moved.take_along(&mut order);
         }
         order
