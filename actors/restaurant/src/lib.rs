@@ -34,6 +34,7 @@ pub mod order_replica;
 pub mod pages;
 pub mod portion;
 pub mod pricing;
+mod recent_commands;
 pub mod reports;
 pub mod rights;
 pub mod server;

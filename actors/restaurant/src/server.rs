@@ -33,6 +33,7 @@ use crate::menu_keeper::PublishedMenu;
 use crate::online::inbox::OnlineCommand;
 use crate::order::Order;
 use crate::order_error::OrderError;
+use crate::recent_commands::RecentCommands;
 use crate::reports::{EntryLog, StoreRecords};
 use crate::size_limit::fitting;
 use crate::store::{OrderStore, RowKind, WriteBatch};
@@ -73,6 +74,7 @@ pub struct RestaurantServer {
     floor: Floor,
     /// This is the number of the last accepted command.
     sequence: u64,
+    recent: RecentCommands,
     seen: BTreeMap<TillId, u64>,
     outgoing: OutgoingTickets,
     /// Tills that must print alone need the print server's routes. They are `None` until it has answered.
@@ -162,9 +164,10 @@ impl RestaurantServer {
         floor.pricing.clone_from(&ports.menu.borrow().menu.pricing);
         let sequence = store.last_sequence().await.map_err(StartError::new)?;
         let tickets = store.records(RowKind::Ticket, None).await.map_err(StartError::new)?;
+        let recent = RecentCommands::after(store.newest_command().await.map_err(StartError::new)?);
         let seen = BTreeMap::new();
         let outgoing = OutgoingTickets::of(tickets);
-        Ok(RestaurantServer { ports, floor, sequence, seen, outgoing, routing: None })
+        Ok(RestaurantServer { ports, floor, sequence, recent, seen, outgoing, routing: None })
     }
 
     fn begin_commit(&self) -> PendingCommit {
@@ -194,12 +197,17 @@ impl RestaurantServer {
         }
     }
 
+    /// Every id that comes from outside must pass through here before it is stored.
+    async fn earlier_outcome(&mut self, id: Uuid) -> Result<Option<OrderResult>, DbErr> {
+        if self.recent.check_and_add(id) { self.ports.store.outcome(id).await } else { Ok(None) }
+    }
+
     /// A fact is skipped if its command was accepted before: then the till had only missed the answer.
-    async fn take_facts(&self, change: &mut PendingCommit, facts: &[OrderFact]) -> Result<(), DbErr> {
+    async fn take_facts(&mut self, change: &mut PendingCommit, facts: &[OrderFact]) -> Result<(), DbErr> {
         let menu = self.ports.menu.borrow().clone();
         let now_ms = self.ports.clock.now_ms();
         for fact in facts {
-            if !matches!(self.ports.store.outcome(fact.id).await?, Some(Ok(_))) {
+            if !matches!(self.earlier_outcome(fact.id).await?, Some(Ok(_))) {
                 change.accept(fact, &Ok(None), PrintedBy::Till, now_ms);
                 let cancellations = cancel_late_voids(&change.floor, self.context(change, &menu, None), fact);
                 if !cancellations.events.is_empty() {
@@ -211,12 +219,12 @@ impl RestaurantServer {
     }
 
     async fn take_request(
-        &self,
+        &mut self,
         change: &mut PendingCommit,
         request: &Request,
         till: Option<TillId>,
     ) -> Result<OrderResult, DbErr> {
-        if let Some(outcome) = self.ports.store.outcome(request.id).await? {
+        if let Some(outcome) = self.earlier_outcome(request.id).await? {
             return Ok(outcome);
         }
         let menu = self.ports.menu.borrow().clone();
@@ -394,7 +402,7 @@ impl Handle<FromTill> for RestaurantServer {
 
 impl Handle<RedoFact> for RestaurantServer {
     async fn handle(&mut self, RedoFact(fact): RedoFact, _: &Scope<RestaurantServer>) -> Result<(), DbErr> {
-        if matches!(self.ports.store.outcome(fact.id).await?, Some(Ok(_))) {
+        if matches!(self.earlier_outcome(fact.id).await?, Some(Ok(_))) {
             return Ok(());
         }
         let mut change = self.begin_commit();

@@ -201,6 +201,13 @@ impl OrderStore {
         Ok(last.map_or(0, i64::unsigned_abs))
     }
 
+    /// Returns the greatest id of version 7, which begins with its time.
+    pub(crate) async fn newest_command(&self) -> Result<Uuid, DbErr> {
+        let select = db::sql("SELECT id FROM command WHERE substr(id, 15, 1) = '7' ORDER BY id DESC LIMIT 1", []);
+        let newest = select.fetch_value::<String>(&self.database.reader).await?;
+        Ok(newest.map_or(Uuid::nil(), |id| id.parse().unwrap_or(Uuid::max())))
+    }
+
     /// Returns how the command with this id ended, if it is known.
     pub(crate) async fn outcome(&self, id: Uuid) -> Result<Option<OrderResult>, DbErr> {
         let select = db::sql("SELECT outcome FROM command WHERE id = $1", [id.to_string().into()]);

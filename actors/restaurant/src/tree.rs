@@ -33,6 +33,9 @@ const FORGET_INTERVAL: Duration = Duration::from_secs(3_600);
 /// Changes come in bursts, such as a send and its printers' proofs. Other tills fetch a burst as one, and not while
 /// the waiter who caused it still waits.
 const GATHER_DELAY: Duration = Duration::from_millis(20);
+/// Tills are told in turns that are this far apart, so that the next command does not wait for all of them.
+const TURN_LENGTH: Duration = Duration::from_millis(3);
+const TURN_COUNT: u32 = 10;
 
 /// Pages reach a running restaurant server through this handle.
 #[derive(Clone)]
@@ -121,11 +124,11 @@ struct TillSyncHandler {
 }
 
 impl TillSyncHandler {
-    async fn wait_for_change(&self, known: u64) {
+    async fn wait_for_change(&self, till: TillId, known: u64) {
         let mut revision = self.revision.clone();
         let is_up_to_date = *revision.borrow_and_update() == known;
         if is_up_to_date && timeout(SYNC_INTERVAL, revision.changed()).await.is_ok() {
-            sleep(GATHER_DELAY).await;
+            sleep(GATHER_DELAY + TURN_LENGTH * (till.0 % TURN_COUNT)).await;
         }
     }
 }
@@ -143,7 +146,7 @@ impl Responder<OrdersRpc> for TillSyncHandler {
             _ => return Err(RequestRefusal::other("only a till takes orders")),
         };
         if let Some(known) = report.wait_after {
-            self.wait_for_change(known).await;
+            self.wait_for_change(till, known).await;
             return Ok(OrderSyncResponse { revision: Some(*self.revision.borrow()), ..OrderSyncResponse::default() });
         }
         let response = self.server.ask(FromTill(till, report)).await.map_err(RequestRefusal::other)?;
