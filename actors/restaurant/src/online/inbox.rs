@@ -83,9 +83,8 @@ pub enum OnlineEvent {
 }
 
 impl TableMove {
-    /// A later order is from the next guests at that table.
     fn take_along(&self, order: &mut Arc<OnlineOrder>) {
-        if order.placed <= self.at && order.table.as_ref().is_some_and(|table| self.from.contains(table)) {
+        if order.table.as_ref().is_some_and(|table| self.from.contains(table)) {
             Arc::make_mut(order).table = Some(self.to.clone());
         }
     }
@@ -95,7 +94,9 @@ impl OnlineInbox {
     /// Returns the order with the table to which its guests have moved since they placed it.
     pub(crate) fn at_present_table(&self, placed: &Arc<OnlineOrder>, now: DateTime<FixedOffset>) -> Arc<OnlineOrder> {
         let mut order = placed.clone();
-        for moved in self.recent_moves.iter().filter(|moved| (now - moved.at).abs() <= MOVE_WINDOW) {
+        // An order that was placed after a move is from the next guests at that table.
+        let has_overtaken = |moved: &&TableMove| placed.placed <= moved.at && (now - moved.at).abs() <= MOVE_WINDOW;
+        for moved in self.recent_moves.iter().filter(has_overtaken) {
             moved.take_along(&mut order);
         }
         order

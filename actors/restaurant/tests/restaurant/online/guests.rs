@@ -144,3 +144,20 @@ fn an_order_on_its_way_follows_its_guests_and_that_of_the_next_party_stays() {
         assert_eq!([order, next_party].map(|id| cafe.order(0, id).total().to_string()), ["429.00", "198.00"]);
     });
 }
+
+#[test]
+fn an_order_that_arrives_long_after_a_move_keeps_its_table() {
+    with_site(async |cafe, _, site| {
+        let moved = cafe.seat(1, "4").await;
+        cafe.chain.set_store_link(&cafe.store, false).await.unwrap();
+        let order = json!({ "dining": "eat_in", "table": "4", "lines": [{ "dish": TEA, "count": 1 }] });
+        let tea = site.place("tea", &order).await;
+        cafe.run(1, OrderCommand::Transfer { order: moved, table: "8".to_owned() }).await;
+        let next_party = cafe.seat(1, "4").await;
+        cafe.chain.clock().set(cafe.chain.clock().now() + chrono::TimeDelta::seconds(125));
+
+        cafe.chain.set_store_link(&cafe.store, true).await.unwrap();
+        site.reaches(tea, "accepted").await;
+        assert_eq!([moved, next_party].map(|id| cafe.order(0, id).total().to_string()), ["0.00", "198.00"]);
+    });
+}
