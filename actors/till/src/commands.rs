@@ -120,8 +120,10 @@ impl Till {
         if pays || matches!(command, Do::Park { .. } | Do::Order(CustomerOrderCommand::Place(_))) {
             require_checked_age(&mut self.till_state, &self.dialogue.answers).await?;
         }
-        if pays {
+        if pays || matches!(command, Do::Discount { .. } | Do::ChangePrice { .. } | Do::Tip { .. }) {
             self.participants.require_unpaid(&self.till_state, &command)?;
+        }
+        if pays {
             self.till_state.require_vat_rates_to_pay().await?;
             self.participants.change(&mut self.till_state, ReceiptHook::Paying).await?;
             Box::pin(self.promote_payment(&mut command)).await?;

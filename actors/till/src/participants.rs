@@ -89,9 +89,10 @@ impl Participants {
         Some((paid - tendered).min(receipt.due()))
     }
 
-    /// What was paid elsewhere goes on credit before any other tender, so that nobody is charged twice.
-    pub(crate) fn require_unpaid(&self, till_state: &TillState, payment: &TillCommand) -> Result<(), TillError> {
-        let is_on_credit = matches!(payment, TillCommand::Pay { tender: TenderKind::Credit, .. });
+    /// What was paid elsewhere goes on credit before any other tender, tip or discount, so that it counts once
+    /// and in full.
+    pub(crate) fn require_unpaid(&self, till_state: &TillState, command: &TillCommand) -> Result<(), TillError> {
+        let is_on_credit = matches!(command, TillCommand::Pay { tender: TenderKind::Credit, .. });
         if !is_on_credit && self.paid_elsewhere(till_state).is_some_and(Money::is_positive) {
             return Err(refused(SaleError::PaidElsewhere));
         }

@@ -42,6 +42,10 @@ fn a_delivery_that_is_sent_eight_times_is_cooked_once_and_a_webhook_hears_of_eac
         cafe.agree().await;
         let amount = cafe.claim(1, cafe.order(1, OrderId(order)).checks[0].id).await.unwrap();
         assert_eq!(cafe.cash(1, amount).await.unwrap_err().code(), "paid_elsewhere");
+        let by = messages::v1::till::DiscountBy::Amount(amount);
+        for change in [TillCommand::Discount { line: None, by, reason: "Friend".into() }, TillCommand::Tip { amount }] {
+            assert_eq!(cafe.key(1, change).await.unwrap_err().code(), "paid_elsewhere");
+        }
         let on_credit = TillCommand::Pay { tender: TenderKind::Credit, amount, number: None };
         let receipt = cafe.key(1, on_credit).await.unwrap().receipt.unwrap();
         assert_eq!(receipt.total.to_string(), "1360.00");
