@@ -62,7 +62,7 @@ pub const FILE: &str = "tickets.sqlite";
 /// The venue's wall clock. Sessions keep their local times across a change to summer time.
 pub type VenueTime = chrono::DateTime<chrono::FixedOffset>;
 
-static TEXTS: LazyLock<Texts> = web::locales!("tickets.ftl");
+static TEXTS: LazyLock<Texts> = web::locales!("tickets.ftl", "halls.ftl", "reports.ftl");
 
 /// The texts of refusals, verdicts and tickets.
 pub fn localizer(language: Language) -> Localizer {

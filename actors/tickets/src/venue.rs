@@ -6,6 +6,7 @@
 pub mod bookings;
 mod claims;
 mod gates;
+mod halls;
 mod marks;
 pub mod planning;
 pub(crate) mod recovery;

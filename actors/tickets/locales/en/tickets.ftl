@@ -71,10 +71,6 @@ booking = Reservation { $number }
 cancelled = { $name } (cancelled)
 
 ## Seats
-plan = Plan of the hall
-plan-chosen = Chosen:
-plan-keys = Click a seat, or use the arrows and Space. Shift adds a block of seats.
-seat-label = row { $row }, seat { $seat }
 taken = Taken
 not-for-sale = not for sale
 word-free = Free
@@ -143,27 +139,6 @@ column-what = What
 column-who = Who
 column-zone = Zone
 
-## Halls
-halls-title = Halls
-halls-none = There are no halls yet. Draw one, or import a plan.
-halls-draw = Draw a hall
-halls-edit = Design
-halls-places = Places: { $count }
-halls-import = Import a plan
-halls-import-help = A JSON file from pretix's seating editor. Sold seats stay sold in a new version of a plan.
-halls-file = File
-grid-drawing = Rows
-grid-drawing-help = From the screen backwards. Row: A, or 1-8 for equal rows. Seats: 1-6 _ 7-12, where _ is an aisle; a line with _ alone is a passage. An empty zone or section is that of the row before.
-grid-standing = General admission
-grid-standing-help = Places without a seat: a dance floor, or a museum's visitors in one time slot.
-grid-names = Zones
-grid-names-help = The names that prices and tickets use for the file's categories.
-warn-guid = Repeated ids, told apart by position
-warn-copy = Exact copies, left out
-warn-label = Repeated labels
-warn-overlap = Drawn over other seats
-warn-zones = Zones that need a name
-
 ## Schedule
 schedule-title = Sessions
 schedule-week = Week from { $day }
@@ -231,15 +206,6 @@ setup-public-percent = % of a session that the public page /book may reserve; 0 
 setup-doors-minutes = Minutes before the start when doors open
 
 ## Reports
-sales-title = Ticket sales
-sales-report = Report
-report-tickets-session = By session
-report-tickets-tariff = By tariff
-report-tickets-till = By till
-report-tickets-box-office = Box-office export
-report-tickets-incidents = Incidents
-about-tickets-session = This report goes by the day of the session, so choose later days to see advance sales. The other reports go by the day of the sale.
-sales-none = Nothing in this period.
 sales-ticket-number = Number, as 2-117
 sales-block = Block the ticket
 sales-unblock = Unblock the ticket
@@ -251,17 +217,6 @@ tills-ask = Ask a second person
 tills-asked = { $name } wants to write off till { $till }. A second person must confirm here; a cashier signs in with number and PIN.
 tills-confirm = Confirm
 tills-withdraw = Withdraw
-
-## Customers
-book-title = Reserve seats
-book-help = Choose seats on the plan, or say how many. Pay at the box office by { $time }.
-book-count = Or the best seats: how many
-book-any-zone = Any
-book-name = Your name
-book-do = Reserve
-book-done = Reserved for { $name }. Give this number at the box office and pay by { $time }.
-book-cancel = Cancel the reservation
-book-cancel-sure = The seats will go on sale again.
 
 ## Mistakes in forms and files
 bad-name = "{ $name }" is empty or longer than { $max } characters.
@@ -275,24 +230,12 @@ bad-row = { $name }, line { $row }: “{ $column }” is not a number that fits 
 bad-row-empty = { $name }, line { $row }: "{ $column }" is empty.
 bad-season = { $name }: write its sessions as 3 Opera, 2 Ballet.
 bad-key = That is not an Ed25519 key of pretix.
-bad-no-seats = The hall has no places.
-bad-many-seats = A hall has at most { $max } places.
-bad-many-zones = A hall has at most { $max } zones and as many sections.
-bad-long-row = Row { $name } has more than { $max } places.
-bad-no-zone = Row { $name } needs a zone.
-bad-seat-twice = { $name } appears twice.
-bad-seat-needed = The new plan lacks seats that are sold or kept for somebody ({ $count }): { $name }.
-bad-plan-file = This is not a seating plan of pretix: { $name }.
-bad-plan-size = The file is larger than { $max } MiB.
-bad-category = Seat { $name } has the category "{ $given }", which the file does not declare.
-bad-no-number = A seat in row { $name } has no number.
 bad-no-sessions = The period has no such days or times.
 bad-past = { $name } is in the past.
 bad-overlap = At { $name } the hall is busy with { $given }.
 bad-time = "{ $name }" is not a time such as 19:30.
 bad-run = Plan at most { $max } days and 96 times at once.
 bad-programme-full = Limit reached: about 6,000 coming sessions.
-bad-report-size = The report has more than { $max } rows: choose a shorter period.
 tills-awaited = No seats are given out until till { $name } has reported its sales after the restore. Switch it on.
 tills-go-on = Sell without waiting for it
 tills-go-on-sure = Seats that it has sold since the backup may be sold twice.

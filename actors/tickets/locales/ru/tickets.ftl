@@ -71,10 +71,6 @@ booking = Бронь { $number }
 cancelled = { $name } (отменён)
 
 ## Seats
-plan = Схема зала
-plan-chosen = Выбрано:
-plan-keys = Нажмите на место или используйте стрелки и пробел. Shift добавляет блок мест.
-seat-label = ряд { $row }, место { $seat }
 taken = Занято
 not-for-sale = не продаётся
 word-free = Свободно
@@ -143,27 +139,6 @@ column-what = Что
 column-who = Кто
 column-zone = Зона
 
-## Halls
-halls-title = Залы
-halls-none = Залов пока нет. Нарисуйте зал или загрузите схему.
-halls-draw = Нарисовать зал
-halls-edit = Устройство
-halls-places = Мест: { $count }
-halls-import = Загрузить схему
-halls-import-help = Файл JSON из редактора схем pretix. В новой версии схемы проданные места остаются проданными.
-halls-file = Файл
-grid-drawing = Ряды
-grid-drawing-help = От экрана назад. Ряд: A или 1-8 для одинаковых рядов. Места: 1-6 _ 7-12, где _ означает проход; строка с одним _ даёт поперечный проход. Пустые зона и сектор берутся из ряда выше.
-grid-standing = Входные билеты
-grid-standing-help = Места без кресел: танцпол или посетители музея на один сеанс.
-grid-names = Зоны
-grid-names-help = Как категории из файла называются в ценах и на билетах.
-warn-guid = Повторные id, различены по месту
-warn-copy = Точные копии, пропущены
-warn-label = Повторные номера мест
-warn-overlap = Лежат поверх других мест
-warn-zones = Зоны без названия
-
 ## Schedule
 schedule-title = Сеансы
 schedule-week = Неделя с { $day }
@@ -231,15 +206,6 @@ setup-public-percent = % сеанса для брони на открытой с
 setup-doors-minutes = За сколько минут до начала открывается вход
 
 ## Reports
-sales-title = Продажи билетов
-sales-report = Отчёт
-report-tickets-session = По сеансам
-report-tickets-tariff = По тарифам
-report-tickets-till = По кассам
-report-tickets-box-office = Выгрузка кассовых сборов
-report-tickets-incidents = Происшествия
-about-tickets-session = Этот отчёт строится по дню сеанса, поэтому для предварительных продаж выберите более поздние дни. Остальные отчёты строятся по дню продажи.
-sales-none = За этот период ничего нет.
 sales-ticket-number = Номер, например 2-117
 sales-block = Заблокировать билет
 sales-unblock = Разблокировать билет
@@ -251,17 +217,6 @@ tills-ask = Запросить подтверждение
 tills-asked = { $name } хочет списать кассу { $till }. Второй человек должен подтвердить это здесь; кассир входит по номеру и PIN.
 tills-confirm = Подтвердить
 tills-withdraw = Отозвать
-
-## Customers
-book-title = Бронирование мест
-book-help = Выберите места на схеме или укажите их число. Оплата в кассе до { $time }.
-book-count = Или лучшие места: сколько
-book-any-zone = Любая
-book-name = Ваше имя
-book-do = Забронировать
-book-done = Бронь на имя { $name }. Назовите этот номер в кассе и оплатите до { $time }.
-book-cancel = Снять бронь
-book-cancel-sure = Места снова поступят в продажу.
 
 ## Mistakes in forms and files
 bad-name = «{ $name }»: пусто или длиннее { $max } знаков.
@@ -275,24 +230,12 @@ bad-row = { $name }, строка { $row }: в поле «{ $column }» нужн
 bad-row-empty = { $name }, строка { $row }: не заполнено «{ $column }».
 bad-season = { $name }: запишите сеансы так: 3 Опера, 2 Балет.
 bad-key = Это не ключ Ed25519 из pretix.
-bad-no-seats = В зале нет мест.
-bad-many-seats = В зале может быть до { $max } мест.
-bad-many-zones = В зале может быть до { $max } зон и столько же секторов.
-bad-long-row = В ряду { $name } больше { $max } мест.
-bad-no-zone = Ряду { $name } нужна зона.
-bad-seat-twice = Место { $name } встречается дважды.
-bad-seat-needed = В новой схеме нет мест, которые проданы или выделены ({ $count }): { $name }.
-bad-plan-file = Это не схема зала из pretix: { $name }.
-bad-plan-size = Файл больше { $max } МиБ.
-bad-category = У места { $name } категория «{ $given }», которой нет в файле.
-bad-no-number = У места в ряду { $name } нет номера.
 bad-no-sessions = В периоде нет таких дней или не указано время.
 bad-past = { $name } уже прошло.
 bad-overlap = В { $name } зал занят: { $given }.
 bad-time = «{ $name }» не похоже на время 19:30.
 bad-run = За один раз можно до { $max } дней и 96 сеансов в день.
 bad-programme-full = Достигнут предел: около 6000 предстоящих сеансов.
-bad-report-size = В отчёте больше { $max } строк: выберите период короче.
 tills-awaited = Места не выдаются, пока касса { $name } не сообщит о своих продажах после восстановления. Включите её.
 tills-go-on = Продавать, не дожидаясь её
 tills-go-on-sure = Места, проданные ею после создания копии, могут быть проданы дважды.

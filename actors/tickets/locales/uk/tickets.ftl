@@ -71,10 +71,6 @@ booking = Бронь { $number }
 cancelled = { $name } (скасовано)
 
 ## Seats
-plan = Схема зали
-plan-chosen = Обрано:
-plan-keys = Натисніть на місце або скористайтеся стрілками й пробілом. Shift додає блок місць.
-seat-label = ряд { $row }, місце { $seat }
 taken = Зайнято
 not-for-sale = не продається
 word-free = Вільно
@@ -143,27 +139,6 @@ column-what = Що
 column-who = Хто
 column-zone = Зона
 
-## Halls
-halls-title = Зали
-halls-none = Зал поки немає. Намалюйте залу або завантажте схему.
-halls-draw = Намалювати залу
-halls-edit = Будова
-halls-places = Місць: { $count }
-halls-import = Завантажити схему
-halls-import-help = Файл JSON з редактора схем pretix. У новій версії схеми продані місця лишаються проданими.
-halls-file = Файл
-grid-drawing = Ряди
-grid-drawing-help = Від екрана назад. Ряд: A або 1-8 для однакових рядів. Місця: 1-6 _ 7-12, де _ означає прохід; рядок з одним _ дає поперечний прохід. Порожні зона й сектор беруться з ряду вище.
-grid-standing = Вхідні квитки
-grid-standing-help = Місця без крісел: танцмайданчик або відвідувачі музею на один сеанс.
-grid-names = Зони
-grid-names-help = Як категорії з файлу називаються в цінах і на квитках.
-warn-guid = Повторні id, розрізнено за місцем
-warn-copy = Точні копії, пропущено
-warn-label = Повторні номери місць
-warn-overlap = Лежать поверх інших місць
-warn-zones = Зони без назви
-
 ## Schedule
 schedule-title = Сеанси
 schedule-week = Тиждень з { $day }
@@ -231,15 +206,6 @@ setup-public-percent = % сеансу для броні на відкритій 
 setup-doors-minutes = За скільки хвилин до початку відкривається вхід
 
 ## Reports
-sales-title = Продажі квитків
-sales-report = Звіт
-report-tickets-session = За сеансами
-report-tickets-tariff = За тарифами
-report-tickets-till = За касами
-report-tickets-box-office = Вивантаження касових зборів
-report-tickets-incidents = Інциденти
-about-tickets-session = Цей звіт складається за днем сеансу, тому для попередніх продажів виберіть пізніші дні. Інші звіти складаються за днем продажу.
-sales-none = За цей період нічого немає.
 sales-ticket-number = Номер, наприклад 2-117
 sales-block = Заблокувати квиток
 sales-unblock = Розблокувати квиток
@@ -251,17 +217,6 @@ tills-ask = Запросити підтвердження
 tills-asked = { $name } хоче списати касу { $till }. Друга людина має підтвердити це тут; касир входить за номером і PIN.
 tills-confirm = Підтвердити
 tills-withdraw = Відкликати
-
-## Customers
-book-title = Бронювання місць
-book-help = Оберіть місця на схемі або вкажіть їх кількість. Оплата в касі до { $time }.
-book-count = Або найкращі місця: скільки
-book-any-zone = Будь-яка
-book-name = Ваше ім’я
-book-do = Забронювати
-book-done = Бронь на ім’я { $name }. Назвіть цей номер у касі й оплатіть до { $time }.
-book-cancel = Зняти бронь
-book-cancel-sure = Місця знову надійдуть у продаж.
 
 ## Mistakes in forms and files
 bad-name = «{ $name }»: порожньо або довше за { $max } знаків.
@@ -275,24 +230,12 @@ bad-row = { $name }, рядок { $row }: у полі «{ $column }» потрі
 bad-row-empty = { $name }, рядок { $row }: не заповнено «{ $column }».
 bad-season = { $name }: запишіть сеанси так: 3 Опера, 2 Балет.
 bad-key = Це не ключ Ed25519 з pretix.
-bad-no-seats = У залі немає місць.
-bad-many-seats = У залі може бути до { $max } місць.
-bad-many-zones = У залі може бути до { $max } зон і стільки ж секторів.
-bad-long-row = У ряду { $name } понад { $max } місць.
-bad-no-zone = Ряду { $name } потрібна зона.
-bad-seat-twice = Місце { $name } трапляється двічі.
-bad-seat-needed = У новій схемі немає місць, які продано або виділено ({ $count }): { $name }.
-bad-plan-file = Це не схема зали з pretix: { $name }.
-bad-plan-size = Файл більший за { $max } МіБ.
-bad-category = Місце { $name } має категорію «{ $given }», якої немає у файлі.
-bad-no-number = Місце в ряду { $name } не має номера.
 bad-no-sessions = У періоді немає таких днів або не вказано час.
 bad-past = { $name } уже минуло.
 bad-overlap = О { $name } зала зайнята: { $given }.
 bad-time = «{ $name }» не схоже на час 19:30.
 bad-run = За один раз можна до { $max } днів і 96 сеансів на день.
 bad-programme-full = Досягнуто межі: близько 6000 майбутніх сеансів.
-bad-report-size = У звіті понад { $max } рядків: оберіть коротший період.
 tills-awaited = Місця не видаються, доки каса { $name } не повідомить про свої продажі після відновлення. Увімкніть її.
 tills-go-on = Продавати, не чекаючи на неї
 tills-go-on-sure = Місця, продані нею після створення копії, можуть бути продані двічі.
