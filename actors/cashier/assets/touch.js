@@ -136,6 +136,7 @@ function beep() {
 const parsed = document.createElement("template");
 let followed = "";
 let followedTabs = "";
+let followedSeat = "";
 
 /** @param {string} html */
 function show(html) {
@@ -155,10 +156,26 @@ function follow() {
   followed = now;
 
   // Tabs and the parts of a check slide, and the current ones must not be out of sight.
-  const current = [...root.querySelectorAll(".tabs > [aria-current], .share.now > header")];
+  const current = [...root.querySelectorAll(".tabs > [aria-current], .shows > [aria-current], .share.now > header")];
   const tabsNow = current.map((element) => `${element.textContent} ${element.clientWidth}`).join();
   if (tabsNow !== followedTabs) for (const element of current) element.scrollIntoView({ block: "nearest", inline: "nearest" });
   followedTabs = tabsNow;
+  followSeat();
+}
+
+/** A hall slides to the seat that the till points at, unless that seat and its neighbours are in sight. */
+function followSeat() {
+  const seat = root.querySelector("[data-centre]");
+  const hall = seat?.closest(".hall");
+  const now = `${seat?.getAttribute("data-centre")} ${hall?.clientWidth}`;
+  if (seat && hall && now !== followedSeat) {
+    const inner = seat.getBoundingClientRect();
+    const outer = hall.getBoundingClientRect();
+    const across = inner.x + inner.width / 2 - (outer.x + outer.width / 2);
+    const down = inner.y + inner.height / 2 - (outer.y + outer.height / 2);
+    hall.scrollBy(Math.abs(across) > outer.width / 8 ? across : 0, Math.abs(down) > outer.height / 4 ? down : 0);
+  }
+  followedSeat = now;
 }
 
 /**

@@ -21,6 +21,10 @@ impl ScreenHost for Screen {
         self.stage(till) == ScreenStage::Sale
     }
 
+    fn is_on_payment(&self, till: &TillView) -> bool {
+        self.page == ScreenPage::Payment || matches!(self.stage(till), ScreenStage::Payment { .. })
+    }
+
     fn shows_change(&self) -> bool {
         self.closed.is_some()
     }

@@ -9,7 +9,11 @@ use data_encoding::HEXLOWER;
 use web::authentication::hash_of;
 
 pub(super) const SPRITE: &str = include_str!("../../assets/icons.svg");
-const STYLE: &str = concat!(include_str!("../../assets/touch.css"), include_str!("../../assets/tables.css"));
+const STYLE: &str = concat!(
+    include_str!("../../assets/touch.css"),
+    include_str!("../../assets/tables.css"),
+    include_str!("../../assets/tickets.css")
+);
 const SCRIPT: &str = include_str!("../../assets/touch.js");
 const WORKER: &str = include_str!("../../assets/worker.js");
 const MANIFEST: &str = include_str!("../../assets/app.webmanifest");

@@ -141,7 +141,9 @@ fn till_page(source: &PageSource<'_>) -> String {
     let model = source.model();
     let stage = source.screen.stage(source.view);
     let page = source.product.page.as_ref();
-    let mut sheet = sheet::of_cashier(source, &model).or_else(|| product::sheet(source, page?));
+    let skips_sign_on = stage == ScreenStage::SignOn && page.is_some_and(|page| page.needs_no_operator);
+    let mut sheet =
+        sheet::of_cashier(source, &model).filter(|_| !skips_sign_on).or_else(|| product::sheet(source, page?));
     let mut message = TouchMessage::of_cashier(source, &model);
     // A product's notice must not hide what the till has refused.
     if let Some(own) = page.and_then(|page| product::message(source, page))

@@ -66,6 +66,7 @@ pub trait ScreenHost {
     fn takes_items(&self, till: &TillView) -> bool;
     /// It is on the page of the receipt, though help or a refusal may cover that.
     fn is_on_receipt(&self, till: &TillView) -> bool;
+    fn is_on_payment(&self, till: &TillView) -> bool;
     fn shows_change(&self) -> bool;
     /// The command in flight is the host's own.
     fn awaits_answer(&self) -> bool;

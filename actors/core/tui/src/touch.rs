@@ -62,6 +62,8 @@ pub struct PluginPage {
     pub side: String,
     pub message: Option<ScreenMessage>,
     pub footer: String,
+    /// The page works without a shift, so the sign-on does not cover it.
+    pub needs_no_operator: bool,
 }
 
 /// It lies over the work area.
