@@ -110,6 +110,7 @@ impl MigratorTrait for ServerMigrator {
             Box::new(trade::m20261231_serial_numbers::Migration),
             Box::new(restaurant::m20261231_chain_entries::Migration),
             Box::new(restaurant::m20261231_online_orders::Migration),
+            Box::new(tickets::m20270101_chain_tickets::Migration),
         ]
     }
 }
@@ -157,7 +158,7 @@ pub struct TicketsMigrator;
 
 impl MigratorTrait for TicketsMigrator {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
-        vec![Box::new(tickets::m20261226_tickets::Migration)]
+        vec![Box::new(tickets::m20261226_tickets::Migration), Box::new(tickets::m20270101_ticket_entries::Migration)]
     }
 }
 

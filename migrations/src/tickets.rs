@@ -1,5 +1,9 @@
 //! A venue's records, sales and history.
 
 pub(crate) mod m20261226_tickets;
+pub(crate) mod m20270101_chain_tickets;
+pub(crate) mod m20270101_ticket_entries;
 
 pub mod record;
+
+pub use m20270101_ticket_entries::{EARLIER_ENTRIES, EARLIER_SESSIONS};
