@@ -5,11 +5,11 @@ use std::collections::{BTreeSet, VecDeque};
 use messages::v1::kitchen::{
     DELIVERED_MAX, Decision, Deliver, DeliveryResponse, KitchenBoard, KitchenTicket, KitchenTicketId, TicketState,
 };
+use program::size_limit::fitting;
 use serde::{Deserialize, Serialize};
 
 use crate::floor::Floor;
 use crate::menu::Menu;
-use crate::size_limit::fitting;
 
 /// Beyond this many undelivered tickets nothing more is ordered.
 const WAITING_MAX: usize = 5_000;

@@ -39,7 +39,6 @@ pub mod reports;
 pub mod rights;
 pub mod server;
 pub mod setup;
-mod size_limit;
 mod store;
 pub mod tree;
 pub mod tui;

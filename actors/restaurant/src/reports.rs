@@ -12,7 +12,6 @@ mod modifiers;
 pub(crate) mod period;
 pub mod receiving;
 mod sales;
-pub(crate) mod sending;
 mod store_records;
 mod wire;
 
@@ -27,6 +26,7 @@ pub(crate) use log::EntryLog;
 use period::EntryPeriod;
 use sales::OrderGrouping;
 pub(crate) use store_records::StoreRecords;
+pub(crate) use wire::sender;
 
 static TEXTS: LazyLock<Texts> = web::locales!("reports.ftl");
 static CHAIN_TEXTS: LazyLock<Texts> = web::locales!("reports.ftl", "chain_reports.ftl");

@@ -23,7 +23,7 @@ use tokio::time::{sleep, timeout};
 use crate::command::Request;
 use crate::menu_keeper::{self, MenuKeeper, PublishedMenu, PutSetup};
 use crate::order_replica::{self, OrderReplica, OwnPrinting};
-use crate::reports::{StoreRecords, sending};
+use crate::reports::{self, StoreRecords};
 use crate::server::{self, FromTill, PrintConnection, RestaurantServer};
 use crate::store::OrderStore;
 use crate::view::RestaurantView;
@@ -91,7 +91,7 @@ pub fn register(
         tree.child(ChildSpec::new("restaurant/menu", "menu_keeper", move || MenuKeeper::open(menu_ports.clone())));
     let server = tree
         .child(ChildSpec::new("restaurant/server", "restaurant", move || RestaurantServer::open(server_ports.clone())));
-    tree.child(sending::spec(reader.clone(), upstream.clone()));
+    tree.child(reports::sender(reader.clone(), upstream.clone()));
     tree.child(menu_offers);
     let handle = RestaurantHandle {
         requests: server.reference(),

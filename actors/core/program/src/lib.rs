@@ -5,6 +5,7 @@
 pub mod commands;
 pub mod directory;
 pub mod feature;
+pub mod hand_in;
 pub mod hq_location;
 pub mod http;
 mod memory;
@@ -13,5 +14,6 @@ pub mod recovery;
 pub mod report_command;
 pub mod server_database;
 pub mod settings;
+pub mod size_limit;
 pub mod storage;
 pub mod taxes;

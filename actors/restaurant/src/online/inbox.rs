@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use chrono::{DateTime, FixedOffset, TimeDelta};
+use program::size_limit::fitting;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -11,7 +12,6 @@ use super::order::{OnlineFailure, OnlineOrder, OnlineProgress, OnlineStatus};
 use super::reservation::TableReservation;
 use crate::command::CheckHold;
 use crate::floor::{Floor, FoundLine};
-use crate::size_limit::fitting;
 use crate::view::{KitchenStatus, RestaurantView};
 
 const RECENT_MOVES_MAX: usize = 50;

@@ -10,6 +10,7 @@ use actix::Message;
 use link::requests::{self, EncodedBody, Question, RequestError, Undecoded, decode_answer};
 use link::uplink::ASK_TIMEOUT;
 use messages::v1::kitchen::{HandOver, KitchenTicket, KitchenTicketId, Routing, SetRouting};
+use program::size_limit::fitting;
 use runtime::actor::{Handle, Scope};
 use runtime::reference::ActorRef;
 use sea_orm::DbErr;
@@ -20,7 +21,6 @@ use super::{OrderReplica, ServerKnowledge, VersionedMenu};
 use crate::command::{OrderResult, Request};
 use crate::event::OrderFact;
 use crate::floor::{Floor, FloorCounts};
-use crate::size_limit::fitting;
 use crate::store::{ONLY, RowKind, WriteBatch};
 use crate::wire::{OrderSyncRequest, OrderSyncResponse, OrdersRpc, SYNC_INTERVAL, version};
 

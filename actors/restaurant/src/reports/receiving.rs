@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime};
 use db::QueryExt;
-use db::bulk::{self, UpsertSpec};
+use db::bulk::UpsertSpec;
 use db::database::Database;
 use db::filter::SqlFilter;
 use domain::ids::StoreId;
@@ -16,6 +16,7 @@ use futures_util::future::LocalBoxFuture;
 use link::apply::Peer;
 use link::requests::{RequestRefusal, Responder, require_store};
 use program::feature::{NodeContext, Registration};
+use program::hand_in::{EntryCursor, HandInEntries, HandInTables};
 use program::recovery::FeatureRecovery;
 use sea_orm::{DbErr, Value};
 use web::components::dotted;
@@ -24,7 +25,7 @@ use web::site::Pages;
 use web::texts::Texts;
 
 use super::entry::{COLUMNS, ReportEntry, TIME_FORMAT};
-use super::wire::{ENTRIES_MAX, EntryCursor, HandInEntries, HandInEntriesRpc};
+use super::wire::HandInEntriesRpc;
 use super::{CHAIN_REPORTS, CHAIN_TEXTS};
 use crate::event::{IncidentGoods, IncidentKind};
 
@@ -32,9 +33,10 @@ use crate::event::{IncidentGoods, IncidentKind};
 pub const RECOVERY: FeatureRecovery = FeatureRecovery::stateless("restaurant");
 
 const LOSSES: [IncidentKind; 4] = [IncidentKind::Void, IncidentKind::Waste, IncidentKind::Comp, IncidentKind::WalkOut];
-const ENTRY: UpsertSpec = UpsertSpec { key: &["store", "id"], ..UpsertSpec::new("restaurant_entry", COLUMNS) };
-const CURSOR: UpsertSpec =
-    UpsertSpec { key: &["store"], replace: &["position", "mark"], ..UpsertSpec::new("restaurant_cursor", &[]) };
+static TABLES: HandInTables = HandInTables {
+    entries: UpsertSpec { key: &["store", "id"], ..UpsertSpec::new("restaurant_entry", COLUMNS) },
+    cursors: "restaurant_cursor",
+};
 
 /// Something was ordered and not paid for.
 pub struct OrderLoss {
@@ -85,27 +87,20 @@ impl Responder<HandInEntriesRpc> for EntryReceiver {
         require_store(from, "only a store reports its orders")
     }
 
-    async fn respond(&self, from: &Peer, handed: HandInEntries) -> Result<EntryCursor, RequestRefusal> {
+    async fn respond(&self, from: &Peer, handed: HandInEntries<ReportEntry>) -> Result<EntryCursor, RequestRefusal> {
         let store: StoreId = from.name.parse().map_err(RequestRefusal::other)?;
         let receiver = self.clone();
         // In a task of its own the work runs to its end, even if the line is cut meanwhile.
-        let taking = tokio::task::spawn_local(async move { receiver.take(&store, handed).await });
+        let taking = tokio::task::spawn_local(async move {
+            TABLES.take(&receiver.database, store.as_str(), handed, |entries| receiver.book(&store, entries)).await
+        });
         taking.await.map_err(RequestRefusal::other)?.map_err(RequestRefusal::other)
     }
 }
 
 impl EntryReceiver {
-    /// A late copy of a request may set the cursor back, which only makes the store send some entries again.
-    async fn take(&self, store: &StoreId, handed: HandInEntries) -> anyhow::Result<EntryCursor> {
-        let HandInEntries { after, entries, last } = handed;
-        anyhow::ensure!(entries.len() <= ENTRIES_MAX, "a request takes at most {ENTRIES_MAX} entries");
-        let select = db::sql("SELECT position, mark FROM restaurant_cursor WHERE store = $1", [store.as_str().into()]);
-        let cursor: EntryCursor = select.fetch_row(&self.database.reader).await?.unwrap_or_default();
-        let leaves_gap = after != cursor && after != EntryCursor::default();
-        if entries.is_empty() || leaves_gap {
-            return Ok(cursor);
-        }
-
+    /// Books the losses among the new entries, and returns the rows of all new ones.
+    async fn book(&self, store: &StoreId, entries: Vec<ReportEntry>) -> anyhow::Result<Vec<Value>> {
         let entries = self.unknown(store, entries).await?;
         let losses = Vec::from_iter(entries.iter().filter_map(loss_of));
         if !losses.is_empty() {
@@ -113,12 +108,7 @@ impl EntryReceiver {
         }
 
         let store = Value::from(store.as_str());
-        let rows = entries.into_iter().flat_map(|entry| std::iter::once(store.clone()).chain(entry.values())).collect();
-        let transaction = self.database.begin().await?;
-        bulk::write(&transaction, &ENTRY, rows).await?;
-        bulk::write(&transaction, &CURSOR, vec![store, last.position.into(), last.mark.into()]).await?;
-        transaction.commit().await?;
-        Ok(last)
+        Ok(entries.into_iter().flat_map(|entry| std::iter::once(store.clone()).chain(entry.values())).collect())
     }
 
     async fn unknown(&self, store: &StoreId, entries: Vec<ReportEntry>) -> Result<Vec<ReportEntry>, DbErr> {

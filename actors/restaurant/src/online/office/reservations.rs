@@ -9,6 +9,7 @@ use db::{Executor, QueryExt};
 use domain::validation::ValidationError;
 use domain::{require, validation_error};
 use messages::codec::to_body;
+use program::size_limit::fitting;
 use schemars::JsonSchema;
 use sea_orm::{DatabaseTransaction, DbErr};
 use serde::{Deserialize, Serialize};
@@ -22,7 +23,6 @@ use crate::decide::GUESTS_MAX;
 use crate::online::reservation::{
     ReservationStatus, ReservedSpan, TableRefusal, TableReservation, TableSeats, free_tables,
 };
-use crate::size_limit::fitting;
 use crate::wire::version;
 
 const LOG_AREA: &str = "reservations";

@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use link::apply::Peer;
 use link::requests::{RequestRefusal, Responder, require_store};
+use program::size_limit::fitting;
 use sea_orm::DbErr;
 
 use super::OnlineOffice;
 use super::records::OnlineRecord;
 use crate::online::order::{OnlineFailure, OnlineOrder, OnlineStatus};
 use crate::online::wire::{OnlineSyncRequest, OnlineSyncResponse, OnlineSyncRpc};
-use crate::size_limit::fitting;
 use crate::wire::version;
 
 impl OnlineRecord {

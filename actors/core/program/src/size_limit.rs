@@ -7,7 +7,7 @@ use serde::Serialize;
 const LIST_BYTES_MAX: usize = 128 * 1024;
 
 /// Returns the first items that fit one list. The very first is taken whatever its size.
-pub(crate) fn fitting<T: Serialize>(items: impl IntoIterator<Item = T>) -> Vec<T> {
+pub fn fitting<T: Serialize>(items: impl IntoIterator<Item = T>) -> Vec<T> {
     let mut list = Vec::new();
     let mut bytes = 0;
     for item in items {
