@@ -56,6 +56,9 @@ pub fn all() -> Vec<Feature<HqDeps>> {
         Feature::new(stock::RECOVERY, stock_ledger).commands::<stock::commands::StockCommand>(),
         Feature::new(orders::RECOVERY, managing::customer_orders),
         Feature::new(restaurant::reports::receiving::RECOVERY, crate::restaurant_losses::register),
+        Feature::new(tickets::reports::hand_in::OFFICE_RECOVERY, |context, _| {
+            tickets::reports::hand_in::register_at_office(context)
+        }),
         Feature::new(processing::RECOVERY, accounts)
             .commands::<AccountsCommand>()
             .section::<AccountsPort>("accounts_port"),

@@ -10,6 +10,7 @@ pub static SETS: &[&ReportSet<DatabaseConnection>] = &[
     &stock::reports::REPORTS,
     &orders::reports::REPORTS,
     &restaurant::reports::CHAIN_REPORTS,
+    &tickets::reports::CHAIN_REPORTS,
 ];
 
 /// A node that lacks these reports says where to ask. Both kinds of server have the reports on receipts and shifts.
@@ -18,6 +19,7 @@ pub const HOMES: &[ReportHome] = &[
     ReportHome { prefix: "stock_", node: ReportNode::HeadOffice },
     ReportHome { prefix: "orders_", node: ReportNode::HeadOffice },
     ReportHome { prefix: "chain_", node: ReportNode::HeadOffice },
+    ReportHome { prefix: "venues_", node: ReportNode::HeadOffice },
     ReportHome { prefix: "restaurant_", node: ReportNode::StoreServer },
     ReportHome { prefix: "tickets_", node: ReportNode::StoreServer },
 ];

@@ -36,7 +36,7 @@ pub fn all() -> Vec<Feature<StoreDeps>> {
         }),
         Feature::new(restaurant::RECOVERY, restaurant),
         Feature::new(print::RECOVERY, printing).section::<print::remote::PrintSettings>("print"),
-        Feature::new(tickets::RECOVERY, ticketing::server).section::<tickets::tree::TicketSettings>("tickets"),
+        Feature::new(tickets::RECOVERY, venue).section::<tickets::tree::TicketSettings>("tickets"),
         Feature::after_links(scales::RECOVERY, scales),
         Feature::after_links(backoffice::DAYS_RECOVERY, business_days),
         Feature::new(backoffice::RECOVERY, sales),
@@ -83,6 +83,14 @@ fn accounts(context: &mut NodeContext, deps: &StoreDeps) -> Registration {
 fn restaurant(context: &mut NodeContext, deps: &StoreDeps) -> Registration {
     let Some(catering) = &deps.catering else { return Ok(None) };
     catering.register_restaurant(context, deps.parts.store.clone(), deps.items.clone(), deps.upstream.clone())
+}
+
+fn venue(context: &mut NodeContext, deps: &StoreDeps) -> Registration {
+    let pages = ticketing::server(context, deps)?;
+    if let Some(database) = &deps.tickets {
+        tickets::reports::hand_in::register_at_store(&mut context.tree, &database.reader, &deps.upstream);
+    }
+    Ok(pages)
 }
 
 fn printing(_: &mut NodeContext, deps: &StoreDeps) -> Registration {

@@ -1,19 +1,16 @@
 //! Every ticket, with sales before refunds, as a cinema must report them.
 
-use db::QueryExt;
 use domain::money::Money;
-use sea_orm::{DatabaseConnection, FromQueryResult};
-use web::report::{
-    Report, ReportArguments, ReportCell, ReportColumn, ReportFuture, ReportResult, ReportSpec, ReportTable,
-    not_too_many,
-};
+use sea_orm::FromQueryResult;
+use web::report::{ReportCell, ReportColumn, ReportResult, ReportTable};
 
-use super::{ROWS_MAX, in_period, ticket_spec};
+use super::period::TicketPeriod;
 
-const BOX_OFFICE: &str = "SELECT iif(count > 0, 'sale', 'refund') AS what, at, title, certificate, hall,
+const BOX_OFFICE: &str = "SELECT kind AS what, at, title, certificate, hall,
     substr(starts, 1, 16) AS start_minute, section, row_label, seat_label, tariff, series, number, amount,
     iif(count > 0, MAX(price - amount, 0), 0) AS discount
-    FROM sale WHERE at BETWEEN $1 AND $2 ORDER BY count DESC, at, series, number";
+    FROM entries WHERE business_day BETWEEN $1 AND $2 AND kind IN ('sale', 'refund')
+    ORDER BY count DESC, at, series, number";
 
 #[derive(FromQueryResult)]
 struct BoxOfficeRow {
@@ -33,21 +30,9 @@ struct BoxOfficeRow {
     discount: i64,
 }
 
-pub struct BoxOfficeReport;
-
-impl Report<DatabaseConnection> for BoxOfficeReport {
-    fn spec(&self) -> ReportSpec {
-        ticket_spec("tickets_box_office")
-    }
-
-    fn table<'a>(&'a self, database: &'a DatabaseConnection, arguments: &'a ReportArguments) -> ReportFuture<'a> {
-        Box::pin(read_table(database, arguments))
-    }
-}
-
 /// This report is long, so its texts are moved into the cells, where a `ReportBuilder` would copy them.
-async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
-    let rows: Vec<BoxOfficeRow> = not_too_many(in_period(BOX_OFFICE, arguments).fetch_rows(database).await?, ROWS_MAX)?;
+pub(super) async fn table(period: TicketPeriod<'_>) -> ReportResult {
+    let rows: Vec<BoxOfficeRow> = period.rows(BOX_OFFICE).await?;
     let texts = [
         "what",
         "time",

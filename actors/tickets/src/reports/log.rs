@@ -1,16 +1,36 @@
-//! Writes sales, refunds and incidents, which are kept for good, and the history of live sessions' seats.
+//! Writes entries, sessions and incidents, which are kept for good, and the history of live sessions' seats.
+//!
+//! An entry's id follows from what happened, so the head office knows one that is logged again after a restore.
 
-use chrono::NaiveDateTime;
+mod passages;
+mod sessions;
+
+use std::collections::BTreeMap;
+
+use chrono::{NaiveDate, NaiveDateTime};
 use db::RawSql;
 use domain::ids::TillId;
 use domain::money::Money;
+use domain::rounding;
+use domain::vat::VatRate;
 use sea_orm::Value;
 
 use crate::VenueTime;
 use crate::ids::SessionId;
+use crate::plan::SeatNo;
+use crate::programme::business_day;
 use crate::seats::{SeatRef, SeatState};
+use crate::setup::{Show, VenueSetup};
 use crate::ticket::{Ticket, TicketIssue};
 use crate::writer::inserts;
+use sessions::SessionWrites;
+
+const TIME_FORMAT: &str = "%Y-%m-%d %H:%M:%S";
+const INSERT_SALES: &str = "INSERT INTO ticket_entry (id, kind, business_day, tax, at, count, has_seat, session, seat,
+    till, series, number, title, certificate, hall, starts, section, row_label, seat_label, tariff, price, amount)";
+/// This is [`VatRate::contained_in`] for the rate `$1` in millionths.
+const FILL_TAX: &str = "UPDATE ticket_entry SET tax = CAST(round(1.0 * amount * $1 / (1000000 + $1)) AS BIGINT)
+    WHERE tax IS NULL";
 
 #[derive(Clone, Copy, Debug, strum::IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
@@ -22,6 +42,8 @@ pub(crate) enum TicketIncident {
     AdmittedTwice,
     AdmittedRevoked,
     Excused,
+    ScanUndone,
+    CodeReplaced,
 }
 
 /// Rows for the next commit.
@@ -29,7 +51,8 @@ pub(crate) enum TicketIncident {
 pub(crate) struct ReportLog {
     /// These run in order and before the rest, because a seat may be refunded and sold within one commit.
     ordered: Vec<RawSql>,
-    sales: Vec<[Value; 18]>,
+    sales: Vec<[Value; 22]>,
+    sessions: SessionWrites,
     history: Vec<[Value; 5]>,
     incidents: Vec<[Value; 4]>,
 }
@@ -40,6 +63,9 @@ pub(crate) struct RefundPayout {
     pub(crate) till: TillId,
     pub(crate) amount: Money,
     pub(crate) at: VenueTime,
+    /// The tills of earlier releases report neither of these.
+    pub(crate) business_day: Option<NaiveDate>,
+    pub(crate) tax: Option<Money>,
 }
 
 #[derive(Clone, Copy)]
@@ -50,15 +76,31 @@ struct SaleEvent {
     has_seat: bool,
     till: TillId,
     amount: Money,
+    tax: Option<Money>,
+    business_day: Option<NaiveDate>,
 }
 
 fn time(at: NaiveDateTime) -> Value {
-    at.format("%Y-%m-%d %H:%M:%S").to_string().into()
+    at.format(TIME_FORMAT).to_string().into()
 }
 
-fn sale_row(ticket: &Ticket, issue: &TicketIssue, certificate: &str, event: SaleEvent) -> [Value; 18] {
-    let SaleEvent { at, count, has_seat, till, amount } = event;
+/// Returns the tax within a part of what was paid for a ticket.
+fn tax_within(part: Money, ticket: &Ticket, issue: &TicketIssue) -> Money {
+    match issue.tax {
+        Some(tax) if issue.paid > Money::ZERO => rounding::share(tax, part.min(issue.paid).minor(), issue.paid.minor()),
+        _ => ticket.vat.contained_in(part),
+    }
+}
+
+fn sale_row(ticket: &Ticket, issue: &TicketIssue, show: Option<&Show>, event: SaleEvent) -> [Value; 22] {
+    let SaleEvent { at, count, has_seat, till, amount, tax, business_day } = event;
+    let kind = if count > 0 { "sale" } else { "refund" };
+    let tax = tax.unwrap_or_else(|| tax_within(amount, ticket, issue));
     [
+        format!("{kind} {}-{} {}", issue.till, issue.number, issue.at.format(TIME_FORMAT)).into(),
+        kind.into(),
+        business_day.unwrap_or(at.date()).to_string().into(),
+        (count * tax.minor()).into(),
         time(at),
         count.into(),
         i64::from(has_seat).into(),
@@ -68,7 +110,7 @@ fn sale_row(ticket: &Ticket, issue: &TicketIssue, certificate: &str, event: Sale
         issue.till.0.into(),
         (issue.number as i64).into(),
         ticket.title.as_str().into(),
-        certificate.into(),
+        show.map_or("", |show| &show.certificate).into(),
         ticket.hall.as_str().into(),
         time(ticket.starts),
         ticket.section.as_str().into(),
@@ -81,9 +123,31 @@ fn sale_row(ticket: &Ticket, issue: &TicketIssue, certificate: &str, event: Sale
 }
 
 impl ReportLog {
-    pub(crate) fn sale(&mut self, ticket: &Ticket, issue: &TicketIssue, certificate: &str, has_seat: bool) {
-        let event = SaleEvent { at: issue.at, count: 1, has_seat, till: issue.till, amount: issue.paid };
-        self.sales.push(sale_row(ticket, issue, certificate, event));
+    /// Completes the upgrade from a release that stored no tax, which needs the rates of the set-up. A show that is gone
+    /// gets the rate of all others, if they agree.
+    pub(crate) fn started(&mut self, setup: &VenueSetup) {
+        let of_passes = setup.passes.iter().map(|pass| (&pass.name, pass.vat));
+        for (title, rate) in setup.shows.iter().map(|show| (&show.name, show.vat)).chain(of_passes) {
+            self.ordered.push(db::sql(format!("{FILL_TAX} AND title = $2"), [rate.millionths().into(), title.into()]));
+        }
+        let first_rate = setup.shows.first().map(|show| show.vat);
+        let common_rate = first_rate.filter(|rate| setup.shows.iter().all(|show| show.vat == *rate));
+        self.ordered.push(db::sql(FILL_TAX, [common_rate.map_or(0, VatRate::millionths).into()]));
+        self.sessions.note_changes();
+    }
+
+    pub(crate) fn sale(&mut self, ticket: &Ticket, issue: &TicketIssue, show: Option<&Show>, has_seat: bool) {
+        let event = SaleEvent {
+            at: issue.at,
+            count: 1,
+            has_seat,
+            till: issue.till,
+            amount: issue.paid,
+            tax: issue.tax,
+            business_day: issue.business_day,
+        };
+        self.sales.push(sale_row(ticket, issue, show, event));
+        self.sessions.add_if_missing(ticket, show);
     }
 
     /// `freed` is the seat that it gives up.
@@ -91,17 +155,32 @@ impl ReportLog {
         &mut self,
         ticket: &Ticket,
         issue: &TicketIssue,
-        certificate: &str,
-        RefundPayout { till, amount, at }: RefundPayout,
+        show: Option<&Show>,
+        RefundPayout { till, amount, at, business_day, tax }: RefundPayout,
         freed: Option<SeatRef>,
     ) {
-        let event = SaleEvent { at: at.naive_local(), count: -1, has_seat: false, till, amount };
-        self.sales.push(sale_row(ticket, issue, certificate, event));
+        let event = SaleEvent { at: at.naive_local(), count: -1, has_seat: false, till, amount, tax, business_day };
+        self.sales.push(sale_row(ticket, issue, show, event));
         if let Some((session, seat)) = freed {
-            self.ordered.extend(inserts("INSERT INTO sale", std::mem::take(&mut self.sales)));
-            let vacate = "UPDATE sale SET has_seat = 0 WHERE session = $1 AND seat = $2 AND has_seat = 1";
+            self.flush_sales();
+            let vacate = "UPDATE ticket_entry SET has_seat = 0 WHERE session = $1 AND seat = $2 AND has_seat = 1";
             self.ordered.push(db::sql(vacate, [session.into(), seat.into()]));
         }
+    }
+
+    /// The tickets pass through negative seats, because one may get the seat that another has yet to leave.
+    pub(crate) fn reseated(&mut self, session: SessionId, new_by_old: &BTreeMap<SeatNo, SeatNo>) {
+        self.flush_sales();
+        let leave = "UPDATE ticket_entry SET seat = -1 - $3 WHERE session = $1 AND seat = $2 AND has_seat = 1";
+        for (&old, &new) in new_by_old {
+            self.ordered.push(db::sql(leave, [session.into(), old.into(), new.into()]));
+        }
+        let arrive = "UPDATE ticket_entry SET seat = -1 - seat WHERE session = $1 AND seat < 0 AND has_seat = 1";
+        self.ordered.push(db::sql(arrive, [session.into()]));
+    }
+
+    fn flush_sales(&mut self) {
+        self.ordered.extend(inserts(INSERT_SALES, std::mem::take(&mut self.sales)));
     }
 
     /// `who` is empty if time has run out.
@@ -110,6 +189,7 @@ impl ReportLog {
     }
 
     pub(crate) fn forget_history(&mut self, session: SessionId) {
+        self.sessions.forget(session);
         self.ordered.push(db::sql("DELETE FROM history WHERE session = $1", [session.into()]));
     }
 
@@ -118,9 +198,13 @@ impl ReportLog {
         self.incidents.push([time(now.naive_local()), <&str>::from(what).into(), who.into(), about.into()]);
     }
 
-    pub(crate) fn statements(self) -> Vec<RawSql> {
-        let sales = inserts("INSERT INTO sale", self.sales);
-        let history = inserts("INSERT INTO history", self.history);
-        [self.ordered, sales, history, inserts("INSERT INTO incident", self.incidents)].into_iter().flatten().collect()
+    /// Takes all that was logged since the last call.
+    pub(crate) fn statements(&mut self) -> Vec<RawSql> {
+        self.flush_sales();
+        let mut statements = std::mem::take(&mut self.ordered);
+        statements.extend(self.sessions.take());
+        statements.extend(inserts("INSERT INTO history", std::mem::take(&mut self.history)));
+        statements.extend(inserts("INSERT INTO incident", std::mem::take(&mut self.incidents)));
+        statements
     }
 }

@@ -1,84 +1,193 @@
-//! Sold and refunded tickets by session, tariff or till.
+//! Takings, admissions and occupancy by film, tariff, session, day, venue or till.
 
-use db::QueryExt;
-use sea_orm::{DatabaseConnection, FromQueryResult};
-use web::report::{Report, ReportArguments, ReportBuilder, ReportFuture, ReportResult, ReportSpec, not_too_many};
+use chrono::NaiveDate;
+use sea_orm::FromQueryResult;
+use web::report::{ColumnShare, ReportBuilder, ReportCell, ReportColumn, ReportResult, percent};
 
-use super::{ROWS_MAX, in_period, ticket_spec};
+use super::period::{CountedDay, TicketPeriod, facts};
 
-const SUMS: &str = "SUM(count > 0) AS sold, SUM(count < 0) AS refunded, SUM(MAX(amount, 0)) AS sales,
-    -SUM(MIN(amount, 0)) AS refunds, SUM(amount) AS net";
+const SESSION_DAY: &str = "session_day";
+const SALE_DAY: &str = "sale_day";
 
-/// Only the sums of a session have a title and a hall.
+struct FactSum {
+    name: &'static str,
+    of: &'static str,
+    condition: &'static str,
+}
+
+const SUMS: [FactSum; 11] = [
+    FactSum { name: "sold", of: "count", condition: "kind = 'sale'" },
+    FactSum { name: "refunded", of: "-count", condition: "kind = 'refund'" },
+    FactSum { name: "sales", of: "amount", condition: "kind = 'sale'" },
+    FactSum { name: "refunds", of: "-amount", condition: "kind = 'refund'" },
+    FactSum { name: "tax", of: "tax", condition: "kind IN ('sale', 'refund')" },
+    FactSum { name: "pass_visits", of: "count", condition: "kind = 'visit'" },
+    FactSum { name: "pass_credit", of: "amount", condition: "kind = 'visit'" },
+    FactSum { name: "admissions", of: "count", condition: "kind = 'admission'" },
+    FactSum { name: "sessions", of: "count", condition: "kind = 'session' AND is_held" },
+    FactSum { name: "capacity", of: "capacity", condition: "kind = 'session' AND is_held" },
+    FactSum {
+        name: "occupied",
+        of: "count",
+        condition: "kind IN ('sale', 'refund', 'visit') AND is_held AND capacity > 0",
+    },
+];
+
+/// Of the optional fields, a row has those that it is grouped by.
 #[derive(FromQueryResult)]
 struct SumsRow {
-    label: String,
+    store: Option<String>,
+    day: Option<NaiveDate>,
+    starts: Option<String>,
     title: Option<String>,
     hall: Option<String>,
+    state: Option<String>,
+    tariff: Option<String>,
+    till: Option<i64>,
     sold: i64,
     refunded: i64,
     sales: i64,
     refunds: i64,
-    net: i64,
+    tax: i64,
+    pass_visits: i64,
+    pass_credit: i64,
+    admissions: i64,
+    sessions: i64,
+    capacity: i64,
+    occupied: i64,
 }
 
-/// This one goes by the day of the session. All other reports go by the day of the sale or refund.
-pub const BY_SESSION: TicketSalesReport = TicketSalesReport {
-    name: "tickets_session",
-    column: "starts",
-    select: "SELECT substr(starts, 1, 16) AS label, title, hall, SUMS
-        FROM sale WHERE starts BETWEEN $1 AND $2 GROUP BY 1, 3, 2",
-};
-pub const BY_TARIFF: TicketSalesReport = TicketSalesReport {
-    name: "tickets_tariff",
-    column: "tariff",
-    select: "SELECT tariff AS label, SUMS FROM sale WHERE at BETWEEN $1 AND $2 GROUP BY 1",
-};
-pub const BY_TILL: TicketSalesReport = TicketSalesReport {
-    name: "tickets_till",
-    column: "till",
-    select: "SELECT '' || till AS label, SUMS FROM sale WHERE at BETWEEN $1 AND $2 GROUP BY till",
-};
+type SumsTable = ReportBuilder<SumsRow>;
 
-pub struct TicketSalesReport {
-    name: &'static str,
-    /// The name of the first column.
-    column: &'static str,
-    /// The word `SUMS` in it stands for [`SUMS`].
-    select: &'static str,
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum TicketGrouping {
+    Film,
+    FilmAndTariff,
+    Tariff,
+    Session,
+    Day,
+    Venue,
+    Till,
 }
 
-impl Report<DatabaseConnection> for TicketSalesReport {
-    fn spec(&self) -> ReportSpec {
-        ticket_spec(self.name)
-    }
-
-    fn table<'a>(&'a self, database: &'a DatabaseConnection, arguments: &'a ReportArguments) -> ReportFuture<'a> {
-        Box::pin(self.read_table(database, arguments))
-    }
-}
-
-impl TicketSalesReport {
-    async fn read_table(&self, database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
-        let select = in_period(&self.select.replace("SUMS", SUMS), arguments);
-        let rows: Vec<SumsRow> = not_too_many(select.fetch_rows(database).await?, ROWS_MAX)?;
-        let mut report = ReportBuilder::new(rows).text(self.column, |row| row.label.clone());
-        if self.name == BY_SESSION.name {
-            report = report
-                .text("show", |row| row.title.clone().unwrap_or_default())
-                .text("hall", |row| row.hall.clone().unwrap_or_default());
+impl TicketGrouping {
+    /// Returns the values of `by`, with the default first.
+    pub(super) fn day_choices(self) -> &'static [&'static str] {
+        match self {
+            Self::Film | Self::FilmAndTariff | Self::Day | Self::Venue => &[SESSION_DAY, SALE_DAY],
+            Self::Tariff => &[SALE_DAY, SESSION_DAY],
+            Self::Session | Self::Till => &[],
         }
-        Ok(report
-            .count("sold", |row| row.sold)
-            .summed()
-            .count("refunded", |row| row.refunded)
-            .summed()
-            .money("sales", |row| row.sales)
-            .summed()
-            .money("refunds", |row| row.refunds)
-            .summed()
-            .money("net", |row| row.net)
-            .summed()
-            .table())
     }
+
+    fn keys(self) -> &'static str {
+        match self {
+            Self::Film => "title",
+            Self::FilmAndTariff => "title, tariff",
+            Self::Tariff => "tariff",
+            Self::Session => "store, starts, hall, title, state",
+            Self::Day => "store, day",
+            Self::Venue => "store",
+            Self::Till => "till",
+        }
+    }
+
+    fn condition(self) -> &'static str {
+        match self {
+            Self::Film | Self::Day | Self::Venue => "TRUE",
+            Self::FilmAndTariff | Self::Tariff => "kind <> 'session'",
+            Self::Session => "session IS NOT NULL",
+            Self::Till => "kind IN ('sale', 'refund')",
+        }
+    }
+
+    fn key_columns(self, period: TicketPeriod<'_>, table: SumsTable) -> SumsTable {
+        let with_store = |table: SumsTable| period.with_store(table, |row| label(&row.store));
+        match self {
+            Self::Film => with_show(table),
+            Self::FilmAndTariff => with_show(table).text("tariff", |row| label(&row.tariff)),
+            Self::Tariff => table.text("tariff", |row| label(&row.tariff)),
+            Self::Session => with_show(with_store(table).text("starts", |row| label(&row.starts)))
+                .text("hall", |row| label(&row.hall)),
+            Self::Day => with_store(table).text("day", |row| label(&row.day)),
+            Self::Venue => with_store(table),
+            Self::Till => table.text("till", |row| label(&row.till)),
+        }
+    }
+}
+
+fn label<T: ToString>(key: &Option<T>) -> String {
+    key.as_ref().map(T::to_string).unwrap_or_default()
+}
+
+pub(super) async fn table(period: TicketPeriod<'_>, grouping: TicketGrouping, by: &str) -> ReportResult {
+    let is_by_session = by == SESSION_DAY || grouping == TicketGrouping::Session;
+    let facts = facts(if is_by_session { CountedDay::OfSession } else { CountedDay::OfSale });
+    let sum = |FactSum { name, of, condition }| {
+        format!("CAST(COALESCE(SUM({of}) FILTER (WHERE {condition}), 0) AS BIGINT) AS {name}")
+    };
+    let sums = SUMS.map(sum).join(", ");
+    let keys = grouping.keys();
+    let condition = grouping.condition();
+    let select = format!("SELECT {keys}, {sums} FROM {facts} WHERE {condition} GROUP BY {keys} ORDER BY {keys}");
+    let rows: Vec<SumsRow> = period.rows(&select).await?;
+
+    let table = with_takings(grouping.key_columns(period, ReportBuilder::new(rows)));
+    let table = match grouping {
+        TicketGrouping::Till => table,
+        TicketGrouping::Session => {
+            with_occupancy(with_tax_and_guests(table.word("session_state", |row| label(&row.state))))
+        }
+        TicketGrouping::Film | TicketGrouping::Day | TicketGrouping::Venue if is_by_session => {
+            with_occupancy(with_tax_and_guests(table).count("sessions", |row| row.sessions).summed())
+        }
+        _ => with_tax_and_guests(table),
+    };
+    Ok(table.table())
+}
+
+/// What was sold without a session has a row of its own, so that the total is that of the receipts.
+fn with_show(table: SumsTable) -> SumsTable {
+    table.column(ReportColumn::text("show"), |row| match label(&row.title) {
+        title if title.is_empty() => ReportCell::Word("passes".to_owned()),
+        title => ReportCell::Text(title),
+    })
+}
+
+fn with_takings(table: SumsTable) -> SumsTable {
+    table
+        .count("sold", |row| row.sold)
+        .summed()
+        .count("refunded", |row| row.refunded)
+        .summed()
+        .money("sales", |row| row.sales)
+        .summed()
+        .money("refunds", |row| row.refunds)
+        .summed()
+        .money("net", |row| row.sales - row.refunds)
+        .summed()
+}
+
+fn with_tax_and_guests(table: SumsTable) -> SumsTable {
+    table
+        .money("tax", |row| row.tax)
+        .summed()
+        .money("without_tax", |row| row.sales - row.refunds - row.tax)
+        .summed()
+        .count("pass_visits", |row| row.pass_visits)
+        .summed()
+        .money("pass_credit", |row| row.pass_credit)
+        .summed()
+        .count("admissions", |row| row.admissions)
+        .summed()
+}
+
+fn with_occupancy(table: SumsTable) -> SumsTable {
+    table
+        .count("capacity", |row| row.capacity)
+        .summed()
+        .count("occupied", |row| row.occupied)
+        .summed()
+        .quantity("occupancy", |row| percent(row.occupied, row.capacity))
+        .totalled_as(ColumnShare { part: "occupied", whole: "capacity" })
 }

@@ -14,10 +14,10 @@ use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use scales::shop::ShopNow;
 use sea_orm::DatabaseConnection;
-use tickets::reports::sales::{BY_SESSION, BY_TARIFF};
+use tickets::reports::REPORTS as TICKET_REPORTS;
 use tokio::sync::{Mutex, watch};
 use tokio::time::Instant;
-use web::report::{Report, ReportArguments, ReportCell, ReportError, ReportTable};
+use web::report::{ReportArguments, ReportCell, ReportError, ReportTable};
 use web::texts::{Language, Localizer};
 
 use super::joining::JoinSettings;
@@ -26,7 +26,7 @@ use crate::store_deps::StoreDeps;
 const FIGURES_INTERVAL: Duration = Duration::from_secs(15);
 /// The head office shows these reports on the store's page.
 const RESTAURANT_SALES: [&str; 3] = ["restaurant_dish", "restaurant_waiter", "restaurant_hour"];
-const TICKET_SALES: [&dyn Report<DatabaseConnection>; 2] = [&BY_SESSION, &BY_TARIFF];
+const TICKET_SALES: [&str; 2] = ["tickets_session", "tickets_tariff"];
 
 struct CachedFigures {
     read_at: Instant,
@@ -84,9 +84,9 @@ impl LocalStore {
             counts.push(("dishes", total(&dishes, "portions")));
         }
         if let Some(tickets) = &self.tickets {
-            let sessions = BY_SESSION.run(tickets, &period).await?;
-            counts.push(("seats", total(&sessions, "sold") - total(&sessions, "refunded")));
-            counts.push(("sessions", i64::try_from(sessions.rows.len()).unwrap_or_default()));
+            let by_day = TICKET_REPORTS.find("tickets_day")?.run(tickets, &period).await?;
+            counts.push(("seats", total(&by_day, "occupied")));
+            counts.push(("sessions", total(&by_day, "sessions")));
         }
         Ok(counts)
     }
@@ -122,7 +122,8 @@ impl LocalStore {
         }
         if let Some(tickets) = &self.tickets {
             let l10n = tickets::localizer(language);
-            for report in TICKET_SALES {
+            for name in TICKET_SALES {
+                let report = TICKET_REPORTS.find(name)?;
                 grids.push(Grid::of_report(&l10n, report.spec().title(&l10n), &report.table(tickets, &period).await?));
             }
         }
