@@ -4,41 +4,42 @@
 //! Pure, like the cashier's: [`BoxOffice::press`] and [`BoxOffice::on_job_done`] take the current view and ask for at most one
 //! [`BoxOfficeEffect`]. It knows only what is selected and half typed.
 
+mod dialogs;
 mod gate;
 mod hall;
 mod jobs;
 mod model;
+mod offers;
+mod seat_grid;
 mod session;
+mod touch;
 
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
+use chrono::NaiveDateTime;
 use tui::entry::InputLine;
 use tui::formats::ScreenFormats;
 use tui::key::{KeyCode, KeyEvent, KeyEventKind};
 use tui::model::{MessageKind, ScreenMessage};
-use tui::navigation::{by_digit, moved};
 use web::texts::{Language, Localizer, Texts};
 
 use crate::VenueTime;
-use crate::admission::{GateLight, GateVerdict};
+use crate::admission::{GateAction, GateLight, GateVerdict};
 use crate::ids::{SessionId, TicketId};
-use crate::setup::Season;
+use crate::seats::SeatRef;
 use crate::ticket::TicketOrder;
 use crate::ticket_error::TicketError;
 use crate::ticket_replica::{PendingPrint, ReplicaView};
 use crate::venue::bookings::Booking;
 use crate::venue::sales::FoundTicket;
 use crate::wire::BookingRequest;
-use hall::{HallView, SeasonChoice};
+use dialogs::{BookingChoices, BoxOfficeDialog, BoxOfficeQuestion};
+use hall::{HallView, SeatPurpose};
+use touch::OfferTab;
 
 pub use jobs::PrintTrigger;
 pub use session::plugin;
-
-// A ticket's dialog lists its choices in this order.
-const REFUND_CHOICE: usize = 0;
-const REPRINT_CHOICE: usize = 1;
-const EXCUSE_CHOICE: usize = 2;
 
 static TEXTS: LazyLock<Texts> = web::locales!("box_office.ftl");
 
@@ -54,11 +55,35 @@ pub enum BoxOfficeJob {
     Reprint(Option<Box<PendingPrint>>),
     /// The text is the ticket's code.
     Excuse(TicketId, String),
-    Scan {
+    NameHolder {
+        pass: TicketId,
         code: String,
-        is_exit: bool,
-        is_waved: bool,
+        name: String,
     },
+    BookVisit {
+        pass: TicketId,
+        seat: SeatRef,
+    },
+    Gate {
+        code: String,
+        request: UsherRequest,
+    },
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum UsherRequest {
+    Scan { is_exit: bool },
+    WaveThrough { is_exit: bool },
+    Act(GateAction),
+}
+
+/// The cashier goes on to this screen.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum AfterSeats {
+    Tickets,
+    Receipt,
+    Payment,
 }
 
 #[derive(Clone, Debug)]
@@ -74,7 +99,8 @@ pub enum JobOutcome {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum BoxOfficeEffect {
     /// The order goes into the receipt.
-    Add(TicketOrder),
+    Add(TicketOrder, AfterSeats),
+    GoOn(AfterSeats),
     Run(BoxOfficeJob),
     /// Open the cashier's return of this ticket's sale.
     Refund(Box<FoundTicket>),
@@ -84,7 +110,8 @@ pub enum BoxOfficeEffect {
 }
 
 /// A row of the first list.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "snake_case")]
 enum Offer {
     Session(SessionId),
     Season(String),
@@ -101,12 +128,10 @@ enum BoxOfficePage {
 }
 
 #[derive(Clone, Debug)]
-enum BoxOfficeDialog {
-    Help,
-    Ticket(Box<FoundTicket>),
-    Bookings(Vec<Booking>),
-    /// The name for a reservation of the chosen seats.
-    Name,
+struct VisitingPass {
+    id: TicketId,
+    title: String,
+    until: NaiveDateTime,
 }
 
 #[derive(Clone, Debug)]
@@ -118,6 +143,14 @@ pub struct BoxOffice {
     entry: InputLine,
     /// The selection is kept by its content, since sessions come and go.
     selected: Option<Offer>,
+    /// This offer fits the typed number that is being looked up as a reservation.
+    namesake: Option<Offer>,
+    /// A session and a seat are being chosen for this pass.
+    visiting: Option<VisitingPass>,
+    /// Without one, a touch screen shows the first day that has sessions.
+    tab: Option<OfferTab>,
+    /// A touch screen shows its keyboard for `entry`.
+    is_typing: bool,
     dialog: Option<BoxOfficeDialog>,
     message: Option<ScreenMessage>,
     /// A gate lets guests out instead of in.
@@ -128,6 +161,7 @@ pub struct BoxOffice {
 #[derive(Clone, Debug)]
 struct JudgedScan {
     code: String,
+    request: UsherRequest,
     verdict: GateVerdict,
     judged_at: VenueTime,
 }
@@ -142,6 +176,10 @@ impl BoxOffice {
             page,
             entry,
             selected: None,
+            namesake: None,
+            visiting: None,
+            tab: None,
+            is_typing: false,
             dialog: None,
             message: None,
             is_exit: false,
@@ -173,55 +211,52 @@ impl BoxOffice {
 
     /// The chosen seats are in the receipt. The session stays selected for the next customer.
     pub fn added(&mut self) -> Option<BoxOfficeEffect> {
+        self.visiting = None;
+        self.show_offers()
+    }
+
+    fn show_offers(&mut self) -> Option<BoxOfficeEffect> {
         self.page = BoxOfficePage::Offers;
         self.dialog = None;
+        self.is_typing = false;
         self.entry.clear();
         Some(BoxOfficeEffect::Run(BoxOfficeJob::Watch(None)))
     }
 
-    /// Returns what is on sale and fits the typed words.
-    fn offers(&self, view: &ReplicaView, now: VenueTime) -> Vec<Offer> {
-        let programme = &view.programme;
-        let typed = self.entry.as_str().to_lowercase();
-        let fits = |text: String| typed.split_whitespace().all(|word| text.to_lowercase().contains(word));
-
-        let mut offers = Vec::new();
-        for (id, session) in programme.sessions_on_sale(now) {
-            let is_offered = if let BoxOfficePage::Season(name, _) = &self.page {
-                let groups = programme.setup.season(name).map(Season::groups).unwrap_or_default();
-                groups.iter().any(|(series, _)| *series == session.series)
-            } else {
-                let starts = self.figures.day_and_time(session.starts);
-                fits(format!("{starts} {} {}", session.show, programme.hall_name(session.hall)))
-            };
-            if is_offered {
-                offers.push(Offer::Session(id));
-            }
+    fn hall(&self) -> Option<&HallView> {
+        match &self.page {
+            BoxOfficePage::Hall(hall) => Some(hall),
+            BoxOfficePage::Offers | BoxOfficePage::Season(..) => None,
         }
-
-        if matches!(self.page, BoxOfficePage::Offers) {
-            for season in &programme.setup.seasons {
-                if fits(format!("{} {}", self.localizer().tr("season"), season.name)) {
-                    offers.push(Offer::Season(season.name.clone()));
-                }
-            }
-            for pass in &programme.setup.passes {
-                if fits(format!("{} {}", self.localizer().tr("pass"), pass.name)) {
-                    offers.push(Offer::Pass(pass.name.clone()));
-                }
-            }
-        }
-        offers
     }
 
-    /// Without a selection, the cursor is on the first session that has not begun.
-    fn selected_index(&self, offers: &[Offer], view: &ReplicaView, now: VenueTime) -> usize {
-        let is_next = |offer: &Offer| match offer {
-            Offer::Session(id) => view.programme.sessions[id].starts > now.naive_local(),
-            Offer::Season(_) | Offer::Pass(_) => false,
+    /// Keeps up with a manager's changes. The numbers of chosen seats would mean other seats in another hall.
+    pub fn follow(&mut self, view: &ReplicaView, now: VenueTime) -> Option<BoxOfficeEffect> {
+        if let BoxOfficePage::Season(_, chosen) = &mut self.page {
+            chosen.retain(|id| view.programme.on_sale(*id, now).is_ok());
+        }
+        let BoxOfficePage::Hall(hall) = &mut self.page else { return None };
+        let Ok(session) = view.programme.on_sale(hall.session, now) else {
+            self.show_offers();
+            return self.show_error(&TicketError::NotOnSale);
         };
-        let selected = offers.iter().position(|offer| Some(offer) == self.selected.as_ref());
-        selected.or_else(|| offers.iter().position(is_next)).unwrap_or(0)
+
+        let plan = view.plan(hall.session);
+        if session.hall != hall.planned.hall || plan != Some(&hall.plan) {
+            match plan {
+                Some(plan) => **hall = HallView::new(hall.session, session, plan.clone(), hall.purpose.clone()),
+                None => self.page = BoxOfficePage::Offers,
+            }
+            self.dialog = None;
+            self.entry.clear();
+            return self.refuse(self.localizer().tr("hall-changed"));
+        }
+        if session.starts != hall.planned.starts || session.show != hall.planned.show {
+            hall.planned = session.clone();
+            self.tab = Some(OfferTab::Day(session.business_day()));
+            return self.refuse(self.localizer().tr("session-changed"));
+        }
+        None
     }
 
     pub fn press(&mut self, view: &ReplicaView, now: VenueTime, key: KeyEvent) -> Option<BoxOfficeEffect> {
@@ -237,7 +272,7 @@ impl BoxOffice {
         }
 
         match (self.dialog.take(), key.code) {
-            (Some(dialog), code) => return self.key_in_dialog(dialog, code),
+            (Some(dialog), code) => return self.key_in_dialog(view, now, dialog, code),
             (None, KeyCode::F(1)) => self.dialog = Some(BoxOfficeDialog::Help),
             (None, KeyCode::Esc) if !self.entry.is_empty() => self.entry.clear(),
             (None, KeyCode::Esc) => return self.added(),
@@ -247,188 +282,106 @@ impl BoxOffice {
         None
     }
 
-    fn edit(&mut self, code: KeyCode) -> Option<BoxOfficeEffect> {
-        match code {
-            KeyCode::Backspace => self.entry.erase(),
-            KeyCode::Char(c) if !self.entry.push(c) => return Some(BoxOfficeEffect::Bell),
-            _ => {}
-        }
-        None
-    }
-
-    fn key_in_list(&mut self, view: &ReplicaView, now: VenueTime, code: KeyCode) -> Option<BoxOfficeEffect> {
-        let offers = self.offers(view, now);
-        let at = self.selected_index(&offers, view, now);
-
-        match (code, &mut self.page) {
-            (KeyCode::Char(' '), BoxOfficePage::Season(_, chosen)) => {
-                if let Some(Offer::Session(id)) = offers.get(at)
-                    && !chosen.remove(id)
-                {
-                    chosen.insert(*id);
-                }
-                None
-            }
-            (KeyCode::Enter, BoxOfficePage::Season(name, chosen)) => {
-                let first = *chosen.first()?;
-                let season = SeasonChoice { name: name.clone(), sessions: chosen.iter().copied().collect() };
-                self.open_hall(view, first, Some(season))
-            }
-            (KeyCode::Enter, _) => self.submit_entry(view, now, offers.get(at)),
-            (KeyCode::F(7), _) => Some(BoxOfficeEffect::Run(BoxOfficeJob::Reprint(None))),
-            (KeyCode::F(6), _) => {
-                Some(BoxOfficeEffect::Run(BoxOfficeJob::Bookings(self.entry.take().trim().to_owned())))
-            }
-            (code, page) => match moved(at, offers.len(), code) {
-                Some(to) => {
-                    self.selected = offers.get(to).cloned();
-                    None
-                }
-                None if matches!(page, BoxOfficePage::Offers) => self.edit(code),
-                None => None,
-            },
-        }
-    }
-
-    /// Looks up the typed number of a booking or a ticket, or else opens the selected offer.
-    fn submit_entry(
-        &mut self,
-        view: &ReplicaView,
-        now: VenueTime,
-        selected: Option<&Offer>,
-    ) -> Option<BoxOfficeEffect> {
-        let typed = self.entry.as_str().trim();
-        if selected.is_none() && is_number(typed) {
-            return Some(BoxOfficeEffect::Run(BoxOfficeJob::Bookings(self.entry.take())));
-        }
-        if is_ticket_number(typed) {
-            return Some(BoxOfficeEffect::Run(BoxOfficeJob::Find(self.entry.take())));
-        }
-
-        let offer = selected?;
-        self.entry.clear();
-        self.selected = Some(offer.clone());
-        self.choose(view, now, offer)
-    }
-
-    fn choose(&mut self, view: &ReplicaView, now: VenueTime, offer: &Offer) -> Option<BoxOfficeEffect> {
-        match offer {
-            Offer::Session(id) => self.open_hall(view, *id, None),
-            Offer::Pass(name) => Some(BoxOfficeEffect::Add(TicketOrder::Pass(name.clone()))),
-            Offer::Season(name) => {
-                // The first sessions of each series are proposed.
-                let season = view.programme.setup.season(name)?;
-                let coming = view.programme.sessions_on_sale(now);
-                let mut proposed = BTreeSet::new();
-                for (series, count) in season.groups() {
-                    let in_series = coming.iter().filter(|(_, session)| session.series == series);
-                    proposed.extend(in_series.take(count as usize).map(|(id, _)| *id));
-                }
-                self.page = BoxOfficePage::Season(name.clone(), proposed);
-                None
-            }
-        }
-    }
-
-    fn open_hall(
-        &mut self,
-        view: &ReplicaView,
-        session: SessionId,
-        season: Option<SeasonChoice>,
-    ) -> Option<BoxOfficeEffect> {
-        let Some(plan) = view.plan(session) else { return self.show_error(&TicketError::NeedsServer) };
-        self.page = BoxOfficePage::Hall(Box::new(HallView::new(session, plan.clone(), season)));
-        Some(BoxOfficeEffect::Run(BoxOfficeJob::Watch(Some(session))))
-    }
-
     fn key_in_hall(&mut self, view: &ReplicaView, code: KeyCode) -> Option<BoxOfficeEffect> {
+        let is_typing = !self.entry.is_empty();
+        match code {
+            KeyCode::Char(c) if c.is_alphanumeric() || (is_typing && c != '+') => edit(&mut self.entry, code),
+            KeyCode::Backspace => edit(&mut self.entry, code),
+            KeyCode::Enter if is_typing => self.submit_in_hall(view),
+            KeyCode::Enter | KeyCode::Char('+') => self.take_chosen_seats(AfterSeats::Receipt),
+            KeyCode::F(6) => self.ask_booking_name(),
+            code => self.change_hall(|hall| hall.press(view, code)),
+        }
+    }
+
+    fn change_hall(
+        &mut self,
+        change: impl FnOnce(&mut HallView) -> Result<(), TicketError>,
+    ) -> Option<BoxOfficeEffect> {
         let BoxOfficePage::Hall(hall) = &mut self.page else { return None };
-        let outcome = match code {
-            KeyCode::Char(c) if c.is_ascii_digit() => return self.edit(code),
-            KeyCode::Backspace => return self.edit(code),
-            KeyCode::Enter if !self.entry.is_empty() => {
-                match hall.take_best(view, self.entry.take().parse().unwrap_or(0)) {
-                    Ok(true) => return self.show_notice(self.localizer().tr("leaves-one")),
-                    taken => taken.map(drop),
-                }
-            }
-            KeyCode::Enter | KeyCode::Char('+') | KeyCode::F(6) if hall.chosen.is_empty() => Err(TicketError::NoSeat),
-            KeyCode::Enter | KeyCode::Char('+') => return Some(BoxOfficeEffect::Add(hall.order())),
-            KeyCode::F(6) if hall.season.is_none() => {
-                self.entry.clear();
-                self.dialog = Some(BoxOfficeDialog::Name);
-                Ok(())
-            }
-            code => hall.press(view, code),
-        };
-        match outcome {
-            Ok(()) => None,
-            Err(error) => self.show_error(&error),
+        let refusal = change(hall).err()?;
+        self.show_error(&refusal)
+    }
+
+    /// A number asks for so many places, and anything else names a seat.
+    fn submit_in_hall(&mut self, view: &ReplicaView) -> Option<BoxOfficeEffect> {
+        let l10n = self.localizer();
+        let typed = self.entry.take();
+        if is_number(typed.trim()) {
+            let count = typed.trim().parse().unwrap_or(usize::MAX);
+            let refusal = self.change_hall(|hall| hall.type_count(view, count));
+            return refusal.or_else(|| self.show_notice(self.hall()?.warning(&l10n)?));
+        }
+
+        let hall = self.hall()?;
+        match hall.seats_named(&typed)[..] {
+            [] => self.refuse(l10n.tr_with("no-such-seat", [("name", typed.into())])),
+            [seat] => self.change_hall(|hall| {
+                hall.move_to_seat(seat);
+                hall.toggle_seat(view, seat)
+            }),
+            [first, ..] => self.refuse(l10n.tr_with("which-section", [("name", hall.plan.name_of(first).into())])),
         }
     }
 
-    fn key_in_dialog(&mut self, dialog: BoxOfficeDialog, code: KeyCode) -> Option<BoxOfficeEffect> {
-        match (dialog, by_digit(code), code) {
-            (_, _, KeyCode::Esc) | (BoxOfficeDialog::Help, ..) => {
-                self.entry.clear();
-                None
+    fn take_chosen_seats(&mut self, next: AfterSeats) -> Option<BoxOfficeEffect> {
+        let hall = self.hall()?;
+        let Some(first) = hall.seats().next() else { return self.show_error(&TicketError::NoSeat) };
+        let order = match hall.purpose.clone() {
+            SeatPurpose::Tickets => TicketOrder::Seats { session: hall.session, seats: hall.chosen.clone() },
+            SeatPurpose::Season { name, sessions } => {
+                TicketOrder::Season { name, sessions, seats: hall.seats().collect() }
             }
-            (BoxOfficeDialog::Ticket(found), Some(REFUND_CHOICE), _) => Some(BoxOfficeEffect::Refund(found)),
-            (BoxOfficeDialog::Ticket(found), Some(REPRINT_CHOICE), _) => {
-                let paper = PendingPrint { ticket: found.sold.ticket, issue: found.sold.issue, is_copy: true };
-                Some(BoxOfficeEffect::Run(BoxOfficeJob::Reprint(Some(Box::new(paper)))))
+            SeatPurpose::Visit(pass) => {
+                return Some(BoxOfficeEffect::Run(BoxOfficeJob::BookVisit {
+                    pass: pass.id,
+                    seat: (hall.session, first),
+                }));
             }
-            (BoxOfficeDialog::Ticket(found), Some(EXCUSE_CHOICE), _) => {
-                Some(BoxOfficeEffect::Run(BoxOfficeJob::Excuse(found.sold.ticket.grant.id, found.sold.issue.code)))
-            }
-            (BoxOfficeDialog::Bookings(found), Some(at), _) if at < found.len() => {
-                Some(BoxOfficeEffect::Add(TicketOrder::Booking(found[at].number)))
-            }
-            (BoxOfficeDialog::Bookings(found), _, KeyCode::Enter) if found.len() == 1 => {
-                Some(BoxOfficeEffect::Add(TicketOrder::Booking(found[0].number)))
-            }
-            (BoxOfficeDialog::Name, _, KeyCode::Enter) => self.book_chosen_seats(),
-            (BoxOfficeDialog::Name, ..) => {
-                self.dialog = Some(BoxOfficeDialog::Name);
-                self.edit(code)
-            }
-            (dialog, ..) => {
-                self.dialog = Some(dialog);
-                None
-            }
-        }
+        };
+        Some(BoxOfficeEffect::Add(order, next))
     }
 
-    fn book_chosen_seats(&mut self) -> Option<BoxOfficeEffect> {
-        let BoxOfficePage::Hall(hall) = &self.page else { return None };
-        let request = BookingRequest {
-            id: uuid::Uuid::from_u128(rand::random()),
-            session: hall.session,
-            seats: hall.chosen.clone(),
-            name: self.entry.take().trim().to_owned(),
-            ..BookingRequest::default()
-        };
-        Some(BoxOfficeEffect::Run(BoxOfficeJob::Book(request)))
+    fn ask_booking_name(&mut self) -> Option<BoxOfficeEffect> {
+        let hall = self.hall().filter(|hall| matches!(hall.purpose, SeatPurpose::Tickets))?;
+        if hall.chosen.is_empty() {
+            return self.show_error(&TicketError::NoSeat);
+        }
+        self.ask(BoxOfficeQuestion::BookingName)
     }
 
     pub fn on_job_done(
         &mut self,
+        view: &ReplicaView,
         now: VenueTime,
         job: BoxOfficeJob,
         outcome: Result<JobOutcome, TicketError>,
     ) -> Option<BoxOfficeEffect> {
+        let namesake = self.namesake.take();
+        let has_bookings = matches!(&outcome, Ok(JobOutcome::Bookings(found)) if !found.is_empty());
+        if let Some(offer) = namesake.as_ref().filter(|_| !has_bookings) {
+            return self.choose(view, now, offer);
+        }
+
         match (job, outcome) {
             (_, Err(refusal)) => return self.show_error(&refusal),
-            (BoxOfficeJob::Scan { code, .. }, Ok(JobOutcome::Judged(verdict))) => {
+            (BoxOfficeJob::BookVisit { seat: (session, seat), .. }, Ok(_)) => {
+                let name = view.plan(session).map(|plan| plan.name_of(seat)).unwrap_or_default();
+                self.show_notice(self.localizer().tr_with("visit-booked", [("name", name.into())]));
+                return self.added();
+            }
+            (BoxOfficeJob::Gate { code, request }, Ok(JobOutcome::Judged(verdict))) => {
                 let is_green = verdict.light() == GateLight::Green;
-                self.last_scan = Some(JudgedScan { code, verdict, judged_at: now });
+                self.last_scan = Some(JudgedScan { code, request, verdict, judged_at: now });
                 return (!is_green).then_some(BoxOfficeEffect::Bell);
             }
             (_, Ok(JobOutcome::Found(found))) => self.dialog = Some(BoxOfficeDialog::Ticket(found)),
             (_, Ok(JobOutcome::Bookings(found))) if found.is_empty() => {
                 return self.show_error(&TicketError::NoBooking);
             }
-            (_, Ok(JobOutcome::Bookings(found))) => self.dialog = Some(BoxOfficeDialog::Bookings(found)),
+            (_, Ok(JobOutcome::Bookings(found))) => {
+                self.dialog = Some(BoxOfficeDialog::Bookings(BookingChoices::new(found, namesake)))
+            }
             (_, Ok(JobOutcome::Booked(booking))) => {
                 let number = booking.number.to_string();
                 let time = self.figures.day_and_time(booking.until);
@@ -444,6 +397,15 @@ impl BoxOffice {
         }
         None
     }
+}
+
+fn edit(line: &mut InputLine, code: KeyCode) -> Option<BoxOfficeEffect> {
+    match code {
+        KeyCode::Backspace => line.erase(),
+        KeyCode::Char(c) if !line.push(c) => return Some(BoxOfficeEffect::Bell),
+        _ => {}
+    }
+    None
 }
 
 fn is_number(text: &str) -> bool {

@@ -1,16 +1,48 @@
-//! The usher's keys and scans at a gate.
+//! The usher's keys and scans at a gate, and the words of its answer.
 
-use tui::entry::InputLine;
+use chrono::TimeDelta;
 use tui::key::{KeyCode, KeyEvent, KeyEventKind};
 
-use super::{BoxOffice, BoxOfficeEffect, BoxOfficeJob};
-use crate::admission::GateLight;
+use super::model::title_with_age;
+use super::{BoxOffice, BoxOfficeEffect, BoxOfficeJob, JudgedScan, UsherRequest, edit};
+use crate::admission::{GateAction, GateLight};
+use crate::ticket_replica::ReplicaView;
+use crate::{VenueTime, code};
+
+/// An old green must not pass for the next guest's.
+const GREEN_LIFETIME: TimeDelta = TimeDelta::seconds(4);
 
 impl BoxOffice {
     pub fn scan_at_gate(&mut self, code: String) -> Option<BoxOfficeEffect> {
+        self.clear_gate();
+        Some(BoxOfficeEffect::Run(BoxOfficeJob::Gate { code, request: UsherRequest::Scan { is_exit: self.is_exit } }))
+    }
+
+    pub(super) fn clear_gate(&mut self) {
         self.entry.clear();
+        self.is_typing = false;
         self.last_scan = None;
-        Some(BoxOfficeEffect::Run(BoxOfficeJob::Scan { code, is_exit: self.is_exit, is_waved: false }))
+    }
+
+    /// Returns whether the request makes sense for the ticket that was scanned last.
+    pub(super) fn can_follow_scan(&self, request: UsherRequest) -> bool {
+        let Some(scan) = &self.last_scan else { return false };
+        let light = scan.verdict.light();
+        let was_action = matches!(scan.request, UsherRequest::Act(_));
+        match request {
+            // An action that got no answer can be tried again.
+            UsherRequest::Act(_) if scan.request == request => light == GateLight::Amber,
+            UsherRequest::Act(GateAction::AdmitParty) => light == GateLight::Green && !was_action && !self.is_exit,
+            UsherRequest::Act(GateAction::Undo) => light != GateLight::Amber,
+            UsherRequest::WaveThrough { .. } => light == GateLight::Amber && !was_action,
+            UsherRequest::Scan { .. } => true,
+        }
+    }
+
+    pub(super) fn follow_scan(&mut self, request: UsherRequest) -> Option<BoxOfficeEffect> {
+        let is_possible = self.can_follow_scan(request);
+        let code = self.last_scan.take_if(|_| is_possible)?.code;
+        Some(BoxOfficeEffect::Run(BoxOfficeJob::Gate { code, request }))
     }
 
     pub fn press_at_gate(&mut self, key: KeyEvent) -> Option<BoxOfficeEffect> {
@@ -22,25 +54,44 @@ impl BoxOffice {
         }
 
         match key.code {
-            KeyCode::Enter if !self.entry.is_empty() => {
-                let code = self.entry.take();
-                return self.scan_at_gate(code);
-            }
+            KeyCode::Enter if !self.entry.is_empty() => return self.scan_at_gate(self.entry.as_str().to_owned()),
             // Enter must not wave a guest through, because scanners send it.
-            KeyCode::F(2) => {
-                let code = self.last_scan.take_if(|scan| scan.verdict.light() == GateLight::Amber)?.code;
-                return Some(BoxOfficeEffect::Run(BoxOfficeJob::Scan { code, is_exit: self.is_exit, is_waved: true }));
-            }
+            KeyCode::F(2) => return self.follow_scan(UsherRequest::WaveThrough { is_exit: self.is_exit }),
+            KeyCode::F(5) => return self.follow_scan(UsherRequest::Act(GateAction::AdmitParty)),
+            KeyCode::F(8) => return self.follow_scan(UsherRequest::Act(GateAction::Undo)),
             KeyCode::F(4) => {
                 self.is_exit = !self.is_exit;
                 self.last_scan = None;
             }
-            KeyCode::Esc => {
-                self.entry = InputLine::default();
-                self.last_scan = None;
-            }
-            code => return self.edit(code),
+            KeyCode::Esc => self.clear_gate(),
+            code => return edit(&mut self.entry, code),
         }
         None
+    }
+
+    pub(super) fn current_scan(&self, now: VenueTime) -> Option<&JudgedScan> {
+        self.last_scan
+            .as_ref()
+            .filter(|scan| scan.verdict.light() != GateLight::Green || now - scan.judged_at < GREEN_LIFETIME)
+    }
+
+    /// The first line is the large one.
+    pub(super) fn gate_lines(&self, view: &ReplicaView, now: VenueTime) -> Vec<String> {
+        let Some(scan) = self.current_scan(now) else { return vec![self.localizer().tr("gate-ready")] };
+        let message = scan.verdict.message(&self.ticket_localizer());
+        message.into_iter().chain(self.describe_ticket(view, &scan.code)).collect()
+    }
+
+    fn describe_ticket(&self, view: &ReplicaView, code: &str) -> Option<String> {
+        let programme = &view.programme;
+        let grant = code::read(code, &programme.keys).ok()?;
+        let session = programme.sessions.get(&grant.session)?;
+        let starts = self.figures.day_and_time(session.starts);
+        let mut parts = vec![title_with_age(view, session), starts, programme.hall_name(session.hall).to_owned()];
+        // The code names a seat of the hall for which it was sold.
+        if session.hall == grant.hall {
+            parts.push(view.plan(grant.session)?.name_of(grant.seat));
+        }
+        Some(parts.join(", "))
     }
 }

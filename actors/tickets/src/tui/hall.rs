@@ -1,43 +1,29 @@
-//! A hall in rows of characters, a cursor in it, and the seats that are chosen.
+//! An open hall with the places that are chosen in it, and their tariffs.
 
-use std::collections::{BTreeMap, BTreeSet};
+mod keys;
+
 use std::sync::Arc;
 
-use tui::key::KeyCode;
+use domain::money::Money;
+use web::texts::Localizer;
 
+use super::VisitingPass;
+use super::seat_grid::{SeatCell, SeatRow, lay_out};
 use crate::best::best;
 use crate::ids::SessionId;
-use crate::plan::{SeatNo, SeatingPlan, distance_squared};
+use crate::plan::{SeatKind, SeatNo, SeatingPlan, distance_squared};
+use crate::programme::Session;
 use crate::seats::SeatState;
 use crate::setup::TicketPrice;
-use crate::ticket::{TICKETS_MAX, TicketOrder};
-use crate::ticket_error::TicketError;
+use crate::ticket::TICKETS_MAX;
+use crate::ticket_error::{TicketError, ensure};
 use crate::ticket_replica::ReplicaView;
 
-/// A court or a stage in the middle takes no more columns than a wide aisle.
-const COLUMN_STEP_MAX: usize = 3;
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct SeatCell {
-    pub(super) column: usize,
-    pub(super) seat: SeatNo,
-}
-
-/// The seats go from left to right.
-pub(super) type SeatRow = Vec<SeatCell>;
-
-/// Runs are sorted from the top left, so the order of the fields matters.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct StraightRun<'a> {
-    y: i64,
-    column: i64,
-    seats: &'a [SeatNo],
-}
-
 #[derive(Clone, Debug)]
-pub(super) struct SeasonChoice {
-    pub(super) name: String,
-    pub(super) sessions: Vec<SessionId>,
+pub(super) enum SeatPurpose {
+    Tickets,
+    Season { name: String, sessions: Vec<SessionId> },
+    Visit(VisitingPass),
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -50,110 +36,61 @@ pub(super) struct HallCursor {
 #[derive(Clone, Debug)]
 pub(super) struct HallView {
     pub(super) session: SessionId,
-    /// The season that is being sold, with its sessions.
-    pub(super) season: Option<SeasonChoice>,
+    /// This is the session as the cashier knows it.
+    pub(super) planned: Session,
+    pub(super) purpose: SeatPurpose,
     pub(super) plan: Arc<SeatingPlan>,
     pub(super) lines: Vec<SeatRow>,
     pub(super) cursor: HallCursor,
+    /// A touch screen shows the cursor only once a key was pressed.
+    pub(super) is_keyed: bool,
+    /// Where there are no seats, the cursor is on this tariff.
+    pub(super) tariff_row: usize,
     /// Each seat comes with its tariff.
     pub(super) chosen: Vec<(SeatNo, String)>,
     /// Where the best seats are looked for; `None`: anywhere.
     pub(super) zone: Option<u8>,
-}
-
-/// Curved and slanted rows are straightened: neighbours must stay side by side.
-fn lay_out(plan: &SeatingPlan) -> Vec<SeatRow> {
-    let pitch = seat_pitch(plan);
-    let mut runs: Vec<StraightRun> = plan.runs.iter().map(|run| straighten(plan, run, pitch)).collect();
-    runs.sort();
-    let first_column = runs.iter().map(|run| run.column).min().unwrap_or(0);
-
-    let mut lines = Vec::<SeatRow>::new();
-    let mut line_y = runs.first().map_or(0, |run| run.y);
-    for run in runs {
-        let start = (run.column - first_column) as usize;
-        let columns = start..start + run.seats.len();
-        let has_room = |line: &SeatRow| line.iter().all(|cell| !columns.contains(&cell.column));
-        let distance = run.y - line_y;
-        if distance > pitch * 3 / 4 || !lines.last().is_some_and(has_room) {
-            if distance > 2 * pitch {
-                // A passage stays a blank line.
-                lines.push(SeatRow::new());
-            }
-            lines.push(SeatRow::new());
-            line_y = run.y;
-        }
-        if let Some(line) = lines.last_mut() {
-            line.extend(columns.zip(run.seats).map(|(column, &seat)| SeatCell { column, seat }));
-        }
-    }
-
-    narrow_gaps(&mut lines);
-    for line in &mut lines {
-        line.sort_unstable();
-    }
-    lines
-}
-
-/// Returns the median distance between neighbours, in pixels.
-fn seat_pitch(plan: &SeatingPlan) -> i64 {
-    let seat = |number: SeatNo| &plan.seats[number as usize];
-    let pairs = plan.runs.iter().flat_map(|run| run.windows(2));
-    let mut gaps: Vec<i64> = pairs.map(|pair| distance_squared(seat(pair[0]), seat(pair[1])).isqrt()).collect();
-    gaps.sort_unstable();
-    gaps.get(gaps.len() / 2).map_or(26, |gap| *gap.max(&8))
-}
-
-fn straighten<'a>(plan: &SeatingPlan, run: &'a [SeatNo], pitch: i64) -> StraightRun<'a> {
-    let count = run.len() as i64;
-    let seats = || run.iter().map(|number| &plan.seats[*number as usize]);
-    let middle_x = seats().map(|seat| i64::from(seat.x)).sum::<i64>() / count;
-    let middle_y = seats().map(|seat| i64::from(seat.y)).sum::<i64>() / count;
-    let left = middle_x - (count - 1) * pitch / 2;
-    StraightRun { y: middle_y, column: (left + pitch / 4).div_euclid(pitch), seats: run }
-}
-
-fn narrow_gaps(lines: &mut [SeatRow]) {
-    let used: BTreeSet<usize> = lines.iter().flatten().map(|cell| cell.column).collect();
-    let mut previous = 0;
-    let mut narrowed = 0;
-    let mut moved_to = BTreeMap::new();
-    for column in used {
-        narrowed += (column - previous).min(COLUMN_STEP_MAX);
-        moved_to.insert(column, narrowed);
-        previous = column;
-    }
-    for cell in lines.iter_mut().flatten() {
-        cell.column = moved_to[&cell.column];
-    }
+    /// The cashier has picked these, so they stay when a count changes, and come back when it rises again.
+    by_hand: Vec<SeatNo>,
+    /// The next seats that are tapped get these tariffs of seats that were given back.
+    spare_tariffs: Vec<String>,
+    leaves_one: bool,
 }
 
 impl HallView {
-    pub(super) fn new(session: SessionId, plan: Arc<SeatingPlan>, season: Option<SeasonChoice>) -> HallView {
+    pub(super) fn new(session: SessionId, planned: &Session, plan: Arc<SeatingPlan>, purpose: SeatPurpose) -> HallView {
         let lines = lay_out(&plan);
         let line = (lines.len() / 2..lines.len()).find(|at| !lines[*at].is_empty()).unwrap_or(0);
         let cursor = HallCursor { line, place: lines.get(line).map_or(0, |line| line.len() / 2) };
-        HallView { session, season, plan, lines, cursor, chosen: Vec::new(), zone: None }
+        HallView {
+            session,
+            planned: planned.clone(),
+            purpose,
+            plan,
+            lines,
+            cursor,
+            is_keyed: false,
+            tariff_row: 0,
+            chosen: Vec::new(),
+            zone: None,
+            by_hand: Vec::new(),
+            spare_tariffs: Vec::new(),
+            leaves_one: false,
+        }
     }
 
     pub(super) fn under_cursor(&self) -> Option<SeatCell> {
         self.lines.get(self.cursor.line)?.get(self.cursor.place).copied()
     }
 
-    pub(super) fn tariffs<'a>(&self, view: &'a ReplicaView, zone: u8) -> Vec<&'a TicketPrice> {
-        let scale = view.programme.sessions.get(&self.session).map_or("", |session| &session.scale);
-        view.programme.setup.tariffs(scale, self.zone_name(zone))
-    }
-
-    /// Without a tariff, this returns the zone's usual price.
-    pub(super) fn price<'a>(
-        &self,
-        view: &'a ReplicaView,
-        seat: SeatNo,
-        tariff: Option<&str>,
-    ) -> Option<&'a TicketPrice> {
-        let prices = self.tariffs(view, self.zone_of(seat));
-        prices.into_iter().find(|price| tariff.is_none_or(|tariff| price.tariff == tariff))
+    /// The cursor stays where it is for a standing place.
+    pub(super) fn move_to_seat(&mut self, wanted: SeatNo) {
+        for (line, seats) in self.lines.iter().enumerate() {
+            if let Some(place) = seats.iter().position(|cell| cell.seat == wanted) {
+                self.cursor = HallCursor { line, place };
+                return;
+            }
+        }
     }
 
     pub(super) fn zone_of(&self, seat: SeatNo) -> u8 {
@@ -164,142 +101,276 @@ impl HallView {
         &self.plan.zones[usize::from(zone)].name
     }
 
-    pub(super) fn order(&self) -> TicketOrder {
-        match self.season.clone() {
-            Some(SeasonChoice { name, sessions }) => {
-                TicketOrder::Season { name, sessions, seats: self.chosen.iter().map(|(seat, _)| *seat).collect() }
+    fn is_wanted(&self, zone: u8) -> bool {
+        self.zone.is_none_or(|wanted| wanted == zone)
+    }
+
+    /// The hall or its chosen zone has no seats to point at.
+    pub(super) fn has_only_counts(&self) -> bool {
+        !self.plan.seats.iter().any(|seat| seat.is_drawn() && self.is_wanted(seat.zone))
+    }
+
+    /// A season or a pass counts as the only tariff.
+    pub(super) fn tariffs(&self, view: &ReplicaView, zone: u8) -> Vec<TicketPrice> {
+        let setup = &view.programme.setup;
+        let scale = view.programme.sessions.get(&self.session).map_or("", |session| &session.scale);
+        let prices = setup.tariffs(scale, self.zone_name(zone));
+        let only = |name: &str, price| vec![TicketPrice { tariff: name.to_owned(), price, ..TicketPrice::default() }];
+        match &self.purpose {
+            _ if prices.is_empty() => Vec::new(),
+            SeatPurpose::Tickets => prices.into_iter().cloned().collect(),
+            SeatPurpose::Season { name, .. } => match setup.season(name) {
+                Some(season) if season.zone.is_empty() || season.zone == self.zone_name(zone) => {
+                    only(name, season.price)
+                }
+                _ => Vec::new(),
+            },
+            SeatPurpose::Visit(pass) => only(&pass.title, Money::ZERO),
+        }
+    }
+
+    pub(super) fn priced_zones(&self, view: &ReplicaView) -> Vec<u8> {
+        self.plan.zones_in_use().map(|(zone, _)| zone).filter(|zone| !self.tariffs(view, *zone).is_empty()).collect()
+    }
+
+    /// Returns each tariff of the wanted zones once, if possible with its price where the party sits or the cursor is.
+    pub(super) fn all_tariffs(&self, view: &ReplicaView) -> Vec<TicketPrice> {
+        let near_zone =
+            self.seats().next().or(self.under_cursor().map(|cell| cell.seat)).map(|seat| self.zone_of(seat));
+        let mut all = Vec::<TicketPrice>::new();
+        for zone in self.priced_zones(view).into_iter().filter(|zone| self.is_wanted(*zone)) {
+            for price in self.tariffs(view, zone) {
+                match all.iter_mut().find(|known| known.tariff == price.tariff) {
+                    Some(known) if near_zone == Some(zone) => *known = price,
+                    Some(_) => {}
+                    None => all.push(price),
+                }
             }
-            None => TicketOrder::Seats { session: self.session, seats: self.chosen.clone() },
+        }
+        all
+    }
+
+    /// An empty tariff is the zone's first.
+    pub(super) fn price(&self, view: &ReplicaView, seat: SeatNo, tariff: &str) -> Option<TicketPrice> {
+        self.tariffs(view, self.zone_of(seat)).into_iter().find(|price| tariff.is_empty() || price.tariff == tariff)
+    }
+
+    pub(super) fn total(&self, view: &ReplicaView) -> Money {
+        self.chosen.iter().filter_map(|(seat, tariff)| self.price(view, *seat, tariff)).map(|price| price.price).sum()
+    }
+
+    pub(super) fn seats(&self) -> impl Iterator<Item = SeatNo> {
+        self.chosen.iter().map(|(seat, _)| *seat)
+    }
+
+    pub(super) fn has(&self, seat: SeatNo) -> bool {
+        self.seats().any(|chosen| chosen == seat)
+    }
+
+    pub(super) fn count_of(&self, tariff: &str) -> usize {
+        self.chosen.iter().filter(|(_, chosen)| chosen == tariff).count()
+    }
+
+    pub(super) fn is_free(&self, view: &ReplicaView, seat: SeatNo) -> bool {
+        view.state(self.session, seat) == Some(SeatState::Free)
+    }
+
+    /// Returns the chosen seats in groups of neighbours, without standing places.
+    pub(super) fn groups(&self) -> Vec<&[SeatNo]> {
+        let mut chosen = Vec::from_iter(self.seats());
+        chosen.sort_unstable();
+        let stretches = self.plan.runs.iter().flat_map(|run| run.split(|seat| chosen.binary_search(seat).is_err()));
+        stretches.filter(|stretch| !stretch.is_empty()).collect()
+    }
+
+    /// Returns what the guests should be told about their seats.
+    pub(super) fn warning(&self, l10n: &Localizer) -> Option<String> {
+        match self.groups().len() {
+            0 | 1 => self.leaves_one.then(|| l10n.tr("leaves-one")),
+            count => Some(l10n.tr_with("seats-split", [("count", count.into())])),
         }
     }
 
-    fn take(&mut self, view: &ReplicaView, seat: SeatNo) -> Result<(), TicketError> {
-        let zone = self.zone_of(seat);
-        let tariffs = self.tariffs(view, zone);
-        let usual = tariffs.first().ok_or_else(|| TicketError::NoPrice(self.zone_name(zone).to_owned()))?;
-        self.chosen.push((seat, usual.tariff.clone()));
-        Ok(())
+    pub(super) fn seats_max(&self) -> usize {
+        if matches!(self.purpose, SeatPurpose::Visit(_)) { 1 } else { TICKETS_MAX }
     }
 
-    /// Replaces the choice. Returns whether a single seat stays free beside it.
-    pub(super) fn take_best(&mut self, view: &ReplicaView, count: usize) -> Result<bool, TicketError> {
-        if !(1..=TICKETS_MAX).contains(&count) {
-            return Err(TicketError::SeatCount(TICKETS_MAX as u32));
-        }
+    fn check_count(&self, count: usize) -> Result<(), TicketError> {
+        ensure((1..=self.seats_max()).contains(&count), TicketError::SeatCount(self.seats_max() as u32))
+    }
 
-        let season = self.season.as_ref().and_then(|choice| view.programme.setup.season(&choice.name));
-        let is_wanted = |zone: u8| {
-            let is_of_season =
-                season.is_none_or(|season| season.zone.is_empty() || season.zone == self.zone_name(zone));
-            is_of_season && self.zone.is_none_or(|wanted| wanted == zone) && !self.tariffs(view, zone).is_empty()
-        };
-        let wanted: Vec<bool> = (0..self.plan.zones.len() as u8).map(is_wanted).collect();
-        let is_free = |seat| view.state(self.session, seat) == Some(SeatState::Free);
-        let found = match best(&self.plan, count, is_free, |seat| wanted[usize::from(seat.zone)]) {
-            Some(found) => found,
-            None if view.is_online => return Err(TicketError::NoneTogether(count as u32)),
-            None => return Err(TicketError::NeedsServer),
-        };
-
+    fn clear(&mut self) {
         self.chosen.clear();
-        for seat in &found.seats {
-            self.take(view, *seat)?;
-        }
-        self.move_to_seat(found.seats[0]);
-        Ok(found.leaves_one)
+        self.by_hand.clear();
+        self.spare_tariffs.clear();
+        self.leaves_one = false;
     }
 
-    /// The cursor stays where it is for a standing place.
-    fn move_to_seat(&mut self, wanted: SeatNo) {
-        for (line, seats) in self.lines.iter().enumerate() {
-            if let Some(place) = seats.iter().position(|cell| cell.seat == wanted) {
-                self.cursor = HallCursor { line, place };
-                return;
-            }
-        }
+    fn tariff_at(&self, view: &ReplicaView, seat: SeatNo, tariff: &str) -> Result<String, TicketError> {
+        let name = || format!("{} {tariff}", self.zone_name(self.zone_of(seat))).trim_end().to_owned();
+        self.price(view, seat, tariff).map(|price| price.tariff).ok_or_else(|| TicketError::NoPrice(name()))
     }
 
-    /// The cursor stays as near to its column as it can.
-    fn move_to_line(&mut self, line: Option<usize>) {
-        let Some(line) = line else { return };
-        let Some(SeatCell { column: near_column, .. }) = self.under_cursor() else { return };
-        let places = self.lines[line].iter().enumerate();
-        if let Some((place, _)) = places.min_by_key(|(_, cell)| cell.column.abs_diff(near_column)) {
-            self.cursor = HallCursor { line, place };
-        }
+    /// Says for each zone whether it is wanted and has all these tariffs.
+    fn zones_with(&self, view: &ReplicaView, tariffs: &[String]) -> Vec<bool> {
+        let has_all = |zone| {
+            let prices = self.tariffs(view, zone);
+            tariffs.iter().all(|tariff| prices.iter().any(|price| tariff.is_empty() || price.tariff == *tariff))
+        };
+        (0..self.plan.zones.len() as u8).map(|zone| self.is_wanted(zone) && has_all(zone)).collect()
     }
 
-    /// Returns the tariff after that of the chosen seat `at`.
-    fn next_tariff(&self, view: &ReplicaView, at: usize) -> Option<String> {
-        let (seat, tariff) = self.chosen.get(at)?;
-        let tariffs = self.tariffs(view, self.zone_of(*seat));
-        let next = tariffs.iter().position(|price| price.tariff == *tariff).map_or(0, |at| (at + 1) % tariffs.len());
-        Some(tariffs.get(next)?.tariff.clone())
-    }
-
-    pub(super) fn press(&mut self, view: &ReplicaView, code: KeyCode) -> Result<(), TicketError> {
-        let HallCursor { line, place } = self.cursor;
-        let last_place = self.lines.get(line).map_or(0, |line| line.len().saturating_sub(1));
-        let has_seats = |line: &usize| !self.lines[*line].is_empty();
-        match code {
-            KeyCode::Char(' ') => self.toggle_seat(view)?,
-            KeyCode::Char('-') | KeyCode::Delete => self.chosen.clear(),
-            KeyCode::Tab => self.cycle_one_tariff(view)?,
-            KeyCode::F(4) => self.cycle_all_tariffs(view)?,
-            KeyCode::F(5) => self.cycle_zone(view),
-            KeyCode::Left => self.cursor.place = place.saturating_sub(1),
-            KeyCode::Right => self.cursor.place = last_place.min(place + 1),
-            KeyCode::Home => self.cursor.place = 0,
-            KeyCode::End => self.cursor.place = last_place,
-            KeyCode::Up => self.move_to_line((0..line).rfind(has_seats)),
-            KeyCode::Down => self.move_to_line((line + 1..self.lines.len()).find(has_seats)),
-            _ => {}
-        }
-        Ok(())
-    }
-
-    /// Returns the index in `chosen` of the seat under the cursor.
-    fn chosen_under_cursor(&self) -> Option<usize> {
-        let cell = self.under_cursor()?;
-        self.chosen.iter().position(|(seat, _)| *seat == cell.seat)
-    }
-
-    fn toggle_seat(&mut self, view: &ReplicaView) -> Result<(), TicketError> {
-        if let Some(index) = self.chosen_under_cursor() {
-            self.chosen.remove(index);
+    /// Replaces the choice with one of the best seats for each entry of `tariffs`.
+    fn take_best(&mut self, view: &ReplicaView, tariffs: &[String]) -> Result<(), TicketError> {
+        if tariffs.is_empty() {
+            self.clear();
             return Ok(());
         }
-        let Some(SeatCell { seat, .. }) = self.under_cursor() else { return Ok(()) };
+        let zones = self.zones_with(view, tariffs);
+        if !zones.contains(&true) {
+            let mut names = tariffs.to_vec();
+            names.dedup();
+            let place = self.zone.map_or(self.planned.show.as_str(), |zone| self.zone_name(zone));
+            return Err(TicketError::NoPrice(format!("{place} {}", names.join(" + ")).trim_end().to_owned()));
+        }
+        let found =
+            best(&self.plan, tariffs.len(), |seat| self.is_free(view, seat), |seat| zones[usize::from(seat.zone)]);
+        let found = found.ok_or_else(|| too_few_free(view, tariffs.len()))?;
+
+        self.clear();
+        for (seat, tariff) in found.seats.iter().zip(tariffs) {
+            self.chosen.push((*seat, self.tariff_at(view, *seat, tariff)?));
+        }
+        self.move_to_seat(found.seats[0]);
+        self.leaves_one = found.leaves_one;
+        Ok(())
+    }
+
+    /// Moves the party to the best seats of a zone, or of the whole hall. Nothing changes if it does not fit there.
+    pub(super) fn choose_zone(&mut self, view: &ReplicaView, zone: Option<u8>) -> Result<(), TicketError> {
+        ensure(zone.is_none_or(|zone| self.priced_zones(view).contains(&zone)), TicketError::NoSeat)?;
+        let before = std::mem::replace(&mut self.zone, zone);
+        let tariffs = Vec::from_iter(self.chosen.iter().map(|(_, tariff)| tariff.clone()));
+        self.take_best(view, &tariffs).inspect_err(|_| self.zone = before)?;
+        self.tariff_row = 0;
+        if tariffs.is_empty()
+            && let Some(found) = best(&self.plan, 1, |seat| self.is_free(view, seat), |seat| self.is_wanted(seat.zone))
+        {
+            self.move_to_seat(found.seats[0]);
+        }
+        Ok(())
+    }
+
+    /// Nothing changes if there are too few places.
+    pub(super) fn set_count(&mut self, view: &ReplicaView, tariff: &str, count: usize) -> Result<(), TicketError> {
+        let before = self.count_of(tariff);
+        if count > before {
+            self.check_count(self.chosen.len().saturating_add(count - before))?;
+        }
+        self.spare_tariffs.clear();
+        if self.by_hand.is_empty() {
+            let others = self.chosen.iter().map(|(_, other)| other.as_str()).filter(|other| *other != tariff);
+            let tariffs = Vec::from_iter(others.chain(std::iter::repeat_n(tariff, count)).map(str::to_owned));
+            return self.take_best(view, &tariffs);
+        }
+
+        for _ in count..before {
+            self.remove_ticket(view, tariff);
+        }
+        self.add_nearest(view, tariff, count.saturating_sub(before))
+    }
+
+    /// The newest seat is the one that goes, so that one child more and one adult fewer leave the party where it sat.
+    fn remove_ticket(&mut self, view: &ReplicaView, tariff: &str) {
+        let Some(index) = self.chosen.iter().rposition(|(_, chosen)| chosen == tariff) else { return };
+        let (seat, _) = self.chosen.remove(index);
+        if let Some((newest, newest_tariff)) = self.chosen[index..].last().cloned()
+            && self.plan.seats[newest as usize].kind == SeatKind::Standard
+            && self.price(view, seat, &newest_tariff).is_some()
+        {
+            self.chosen.pop();
+            self.chosen.insert(index, (seat, newest_tariff));
+        }
+    }
+
+    fn add_nearest(&mut self, view: &ReplicaView, tariff: &str, count: usize) -> Result<(), TicketError> {
+        let Some(anchor) = self.by_hand.last().and_then(|seat| self.plan.seat(*seat)) else { return Ok(()) };
+        let zones = self.zones_with(view, &[tariff.to_owned()]);
+        let is_suitable = |number: &SeatNo| {
+            let seat = &self.plan.seats[*number as usize];
+            let is_for_anybody = seat.kind == SeatKind::Standard || self.by_hand.contains(number);
+            is_for_anybody && zones[usize::from(seat.zone)] && self.is_free(view, *number) && !self.has(*number)
+        };
+        let mut seats = Vec::from_iter(self.lines.iter().flatten().map(|cell| cell.seat).filter(is_suitable));
+        ensure(seats.len() >= count, too_few_free(view, self.chosen.len() + count))?;
+        seats.sort_by_cached_key(|number| {
+            let seat = &self.plan.seats[*number as usize];
+            let is_in_row = seat.section == anchor.section && seat.row == anchor.row;
+            (!self.by_hand.contains(number), seat.zone != anchor.zone, !is_in_row, distance_squared(anchor, seat))
+        });
+        self.chosen.extend(seats.into_iter().take(count).map(|seat| (seat, tariff.to_owned())));
+        Ok(())
+    }
+
+    /// Takes one more seat at its usual tariff, or gives it back.
+    pub(super) fn toggle_seat(&mut self, view: &ReplicaView, seat: SeatNo) -> Result<(), TicketError> {
+        if self.give_back(seat).is_some() { Ok(()) } else { self.take(view, seat, "", None) }
+    }
+
+    /// Guests who are counted already move to the tapped seats one by one. Only then does a tap add a guest.
+    pub(super) fn tap_seat(&mut self, view: &ReplicaView, seat: SeatNo) -> Result<(), TicketError> {
+        if let Some(tariff) = self.give_back(seat) {
+            self.spare_tariffs.push(tariff);
+            return Ok(());
+        }
+        if let Some(tariff) = self.spare_tariffs.last().cloned() {
+            self.take(view, seat, &tariff, None)?;
+            self.spare_tariffs.pop();
+            return Ok(());
+        }
+        match self.chosen.iter().find(|(chosen, _)| !self.by_hand.contains(chosen)).cloned() {
+            Some((proposed, tariff)) => self.take(view, seat, &tariff, Some(proposed)),
+            None => self.take(view, seat, "", None),
+        }
+    }
+
+    /// Returns the seat's tariff if it was chosen.
+    fn give_back(&mut self, seat: SeatNo) -> Option<String> {
+        let index = self.seats().position(|chosen| chosen == seat)?;
+        self.by_hand.retain(|picked| *picked != seat);
+        self.leaves_one = false;
+        let (_, tariff) = self.chosen.remove(index);
+        Some(tariff)
+    }
+
+    fn take(
+        &mut self,
+        view: &ReplicaView,
+        seat: SeatNo,
+        tariff: &str,
+        replaced: Option<SeatNo>,
+    ) -> Result<(), TicketError> {
+        self.plan.seat(seat).ok_or(TicketError::NoSeat)?;
         match view.state(self.session, seat) {
-            Some(SeatState::Free) => self.take(view, seat),
-            None if !view.is_online => Err(TicketError::NeedsServer),
-            _ => Err(TicketError::SeatTaken(self.plan.name_of(seat))),
+            Some(SeatState::Free) => {}
+            None if !view.is_online => return Err(TicketError::NeedsServer),
+            _ => return Err(TicketError::SeatTaken(self.plan.name_of(seat))),
         }
-    }
+        let tariff = self.tariff_at(view, seat, tariff)?;
+        if self.seats_max() == 1 {
+            self.clear();
+        }
+        self.chosen.retain(|(chosen, _)| Some(*chosen) != replaced);
+        self.check_count(self.chosen.len() + 1)?;
 
-    fn cycle_one_tariff(&mut self, view: &ReplicaView) -> Result<(), TicketError> {
-        // Standing places have no cursor: one more of them gets the next tariff.
-        let first_tariff = self.chosen.first().map(|(_, tariff)| tariff);
-        let last_alike = self.chosen.iter().rposition(|(_, tariff)| Some(tariff) == first_tariff);
-        let index = self.chosen_under_cursor().or(last_alike).ok_or(TicketError::NoSeat)?;
-
-        let next = self.next_tariff(view, index).unwrap_or_default();
-        let (_, tariff) = &mut self.chosen[index];
-        *tariff = next;
+        self.by_hand = self.seats().filter(|chosen| self.by_hand.contains(chosen)).chain([seat]).collect();
+        self.chosen.push((seat, tariff));
+        self.zone = self.zone.filter(|zone| *zone == self.zone_of(seat));
+        self.leaves_one = false;
         Ok(())
     }
+}
 
-    fn cycle_all_tariffs(&mut self, view: &ReplicaView) -> Result<(), TicketError> {
-        let next = self.next_tariff(view, 0).ok_or(TicketError::NoSeat)?;
-        for (_, tariff) in &mut self.chosen {
-            tariff.clone_from(&next);
-        }
-        Ok(())
-    }
-
-    /// After the last zone that has prices, no zone is preferred.
-    fn cycle_zone(&mut self, view: &ReplicaView) {
-        let mut zones = self.plan.zones_in_use().map(|(zone, _)| zone);
-        self.zone = zones.find(|zone| Some(*zone) > self.zone && !self.tariffs(view, *zone).is_empty());
-    }
+fn too_few_free(view: &ReplicaView, count: usize) -> TicketError {
+    if view.is_online { TicketError::NoneTogether(count as u32) } else { TicketError::NeedsServer }
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use domain::rights::{RightRequest, TillRight};
 
-use super::{BoxOfficeJob, JobOutcome};
+use super::{BoxOfficeJob, JobOutcome, UsherRequest};
 use crate::office::BoxOfficeHandle;
 use crate::ticket_error::TicketError;
 use crate::wire::TicketRequest;
@@ -40,9 +40,20 @@ pub(super) async fn run_job(
             office.ask::<()>(&TicketRequest::Excuse { ticket, by: operator }).await?;
             find_ticket(&office, code).await
         }
-        BoxOfficeJob::Scan { code, is_exit, is_waved } => {
-            let verdict =
-                if is_waved { office.wave_through(&code, is_exit).await } else { office.scan(&code, is_exit).await };
+        BoxOfficeJob::NameHolder { pass, code, name } => {
+            office.ask::<()>(&TicketRequest::NameHolder { pass, name }).await?;
+            find_ticket(&office, code).await
+        }
+        BoxOfficeJob::BookVisit { pass, seat } => {
+            office.ask::<()>(&TicketRequest::BookVisit { pass, seat }).await?;
+            Ok(JobOutcome::Nothing)
+        }
+        BoxOfficeJob::Gate { code, request } => {
+            let verdict = match request {
+                UsherRequest::Scan { is_exit } => office.scan(&code, is_exit).await,
+                UsherRequest::WaveThrough { is_exit } => office.wave_through(&code, is_exit).await,
+                UsherRequest::Act(action) => office.act_at_gate(&code, action).await,
+            };
             Ok(JobOutcome::Judged(verdict))
         }
     }

@@ -1,5 +1,7 @@
 //! The box office within a session: when it is in front, and how its effects reach the office and the till.
 
+mod touching;
+
 use std::sync::Arc;
 
 use chrono::{DateTime, FixedOffset};
@@ -12,13 +14,15 @@ use tui::input::{CommandFailure, ScreenEffect, ScreenInput};
 use tui::key::{KeyCode, KeyEvent};
 use tui::model::ViewModel;
 use tui::plugin::{PluginEffect, PluginFactory, ScreenHost, ScreenPlugin, is_barcode};
+use tui::touch::TouchPlugin;
 
 use super::jobs::{FinishedJob, PrintTrigger, required_right, run_job};
-use super::{BoxOffice, BoxOfficeEffect, BoxOfficeJob};
+use super::touch::cashier_action;
+use super::{AfterSeats, BoxOffice, BoxOfficeEffect, BoxOfficeJob};
 use crate::code::{self, CodeError};
 use crate::ids::TicketId;
 use crate::office::BoxOfficeHandle;
-use crate::ticket::{self, TicketOrder};
+use crate::ticket;
 use crate::ticket_replica::ReplicaView;
 
 struct BoxOfficeSession {
@@ -35,6 +39,12 @@ struct BoxOfficeSession {
     refunding: Option<TicketId>,
     /// The other screen was asked for: the box office during a receipt, or the cashier's without one.
     is_switched: bool,
+    /// A touch screen shows the receipt beside the tickets, so it leaves them only when it is asked to.
+    wants_goods: bool,
+    /// The cashier's screen took a payment when it was last drawn.
+    is_paying: bool,
+    /// The till works on an order of tickets, or has asked a supervisor about it.
+    ordering: Option<AfterSeats>,
 }
 
 /// Makes the screen of a box office or a gate.
@@ -49,6 +59,9 @@ pub fn plugin(office: BoxOfficeHandle, print: PrintTrigger) -> PluginFactory {
             unapproved: None,
             refunding: None,
             is_switched: false,
+            wants_goods: false,
+            is_paying: false,
+            ordering: None,
         })
     })
 }
@@ -82,13 +95,14 @@ impl BoxOfficeSession {
         if self.is_gate(till) {
             return if self.is_switched { ActiveScreen::Receipt } else { ActiveScreen::Gate };
         }
-        let is_sale = host.takes_items(till) && till.kind == ReceiptKind::Sale;
+        let is_free = if host.is_touched() { host.is_on_receipt(till) } else { host.takes_items(till) };
+        let is_sale = is_free && till.kind == ReceiptKind::Sale;
         if !is_sale || till.training {
             return ActiveScreen::Till;
         }
 
         let has_receipt = !till.lines.is_empty();
-        let shows_box_office = if has_receipt { self.is_switched } else { !self.is_switched };
+        let shows_box_office = if host.is_touched() { !self.wants_goods } else { has_receipt == self.is_switched };
         if shows_box_office { ActiveScreen::BoxOffice } else { ActiveScreen::Receipt }
     }
 
@@ -107,14 +121,17 @@ impl BoxOfficeSession {
             ActiveScreen::Till => return pass_to_till,
             _ if switches_screens(key) => {
                 self.is_switched = !self.is_switched;
+                self.wants_goods = !self.wants_goods;
                 None
             }
             ActiveScreen::Receipt => return pass_to_till,
             ActiveScreen::Gate => self.screen.press_at_gate(key),
+            ActiveScreen::BoxOffice if !host.takes_items(till) && key.code == KeyCode::Esc => return pass_to_till,
             ActiveScreen::BoxOffice if host.shows_change() && dismisses_change(key) => return pass_to_till,
             ActiveScreen::BoxOffice => {
                 let view = self.view();
-                self.screen.press(&view, self.office.clock.now(), key)
+                let now = self.office.clock.now();
+                self.screen.follow(&view, now).or_else(|| self.screen.press(&view, now, key))
             }
         };
         host.clear_notices();
@@ -131,6 +148,7 @@ impl BoxOfficeSession {
             ActiveScreen::Receipt | ActiveScreen::BoxOffice if !self.is_gate(till) && is_ticket_code(&data) => {
                 // The box office comes to the front to show the ticket.
                 self.is_switched = !till.lines.is_empty();
+                self.wants_goods = false;
                 Some(BoxOfficeEffect::Run(BoxOfficeJob::Find(data)))
             }
             ActiveScreen::Till | ActiveScreen::Receipt => return Some(PluginEffect::Pass(ScreenInput::Scan(data))),
@@ -158,7 +176,12 @@ impl BoxOfficeSession {
         match effect {
             BoxOfficeEffect::Pass(key) => Some(PluginEffect::Pass(ScreenInput::Key(key))),
             BoxOfficeEffect::Bell => Some(PluginEffect::Bell),
-            BoxOfficeEffect::Add(order) => {
+            BoxOfficeEffect::GoOn(next) => {
+                self.wants_goods = next == AfterSeats::Receipt;
+                (next == AfterSeats::Payment).then(|| PluginEffect::PassTap(cashier_action("total")))
+            }
+            BoxOfficeEffect::Add(order, next) => {
+                self.ordering = Some(next);
                 Some(PluginEffect::Send(TillCommand::Scan { data: order.code(), quantity: None }))
             }
             BoxOfficeEffect::Refund(found) => {
@@ -180,10 +203,9 @@ impl BoxOfficeSession {
     /// Starts the job that waits for a right once the till grants it, and drops the job once the till stops asking.
     fn settle_approval(&mut self, till: &TillView, command: &TillCommand, answer: &Result<TillReply, CommandFailure>) {
         let is_granted = answer.is_ok() && matches!(command, TillCommand::Permit(_) | TillCommand::Approve { .. });
-        let is_asking = till.asks.is_some() || matches!(answer, Err(CommandFailure::Till(TillError::Asks(_))));
         if is_granted && let Some(job) = self.unapproved.take() {
             self.start_job(till, job);
-        } else if !is_asking {
+        } else if !is_asking(till, answer) {
             self.unapproved = None;
         }
     }
@@ -209,8 +231,12 @@ impl ScreenPlugin for BoxOfficeSession {
     }
 
     fn on_changed(&mut self, till: &TillView) -> Option<PluginEffect> {
-        let FinishedJob { job, outcome } = self.finished.take()?;
-        let effect = self.screen.on_job_done(self.office.clock.now(), job, outcome)?;
+        let view = self.view();
+        let now = self.office.clock.now();
+        let effect = match self.finished.take() {
+            Some(FinishedJob { job, outcome }) => self.screen.on_job_done(&view, now, job, outcome),
+            None => self.screen.follow(&view, now),
+        }?;
         self.carry_out(till, effect)
     }
 
@@ -236,15 +262,18 @@ impl ScreenPlugin for BoxOfficeSession {
         command: &TillCommand,
         answer: Result<TillReply, CommandFailure>,
     ) -> Option<ScreenEffect> {
-        let is_order = matches!(command, TillCommand::Scan { data, .. } if TicketOrder::read(data).is_some());
+        let ordered = self.ordering.take_if(|_| !is_asking(till, &answer));
+        let is_order = ordered.is_some() && matches!(command, TillCommand::Scan { .. }) && !host.awaits_answer();
         if is_order && let Err(CommandFailure::Till(TillError::Refused { code, text, facts })) = &answer {
             let refusal = host.refusal_text(self.screen.language, code, text, facts);
             return self.screen.refuse(refusal).map(|_| ScreenEffect::Bell);
         }
 
         self.settle_approval(till, command, &answer);
-        if is_order
-            && answer.is_ok()
+        let next = ordered.filter(|_| {
+            answer.is_ok() && (is_order || matches!(command, TillCommand::Approve { .. } | TillCommand::Answer(_)))
+        });
+        if next.is_some()
             && let Some(BoxOfficeEffect::Run(job)) = self.screen.added()
         {
             self.start_job(till, job);
@@ -255,18 +284,35 @@ impl ScreenPlugin for BoxOfficeSession {
             self.is_switched = false;
         }
 
+        if answer.as_ref().is_ok_and(|reply| reply.receipt.is_some()) && till.lines.is_empty() {
+            // The next customer must not get tickets for the last one's day by mistake.
+            self.screen.tab = self.screen.tab.filter(|_| self.screen.hall().is_some());
+            self.wants_goods = false;
+        }
+
         let effect = host.on_answer(till, command, answer);
+        match next {
+            Some(AfterSeats::Payment) => host.open_payment(),
+            Some(AfterSeats::Receipt) => self.wants_goods = true,
+            Some(AfterSeats::Tickets) | None => {}
+        }
         if let Some(id) = self.refunding.take() {
             pick_ticket_line(host, id);
         }
         effect
     }
 
+    fn touch(&mut self) -> Option<&mut dyn TouchPlugin> {
+        Some(self)
+    }
+
     fn present(&mut self, host: &dyn ScreenHost, till: &TillView, _: DateTime<FixedOffset>, model: &mut ViewModel) {
         self.screen.figures = self.screen.figures.at(&till.place);
-        let screen = &self.screen;
+        self.is_paying = host.is_on_payment(till);
         let view = self.view();
         let now = self.office.clock.now();
+        self.screen.follow(&view, now);
+        let screen = &self.screen;
         let gate = view.gate(till.till);
         screen.add_banner(&view, gate.is_some(), model);
 
@@ -282,6 +328,10 @@ impl ScreenPlugin for BoxOfficeSession {
             ActiveScreen::BoxOffice | ActiveScreen::Till => {}
         }
     }
+}
+
+fn is_asking(till: &TillView, answer: &Result<TillReply, CommandFailure>) -> bool {
+    till.asks.is_some() || matches!(answer, Err(CommandFailure::Till(TillError::Asks(_))))
 }
 
 /// Chooses a ticket's line for a return. Returns false if the sale has none that is left.
