@@ -13,7 +13,7 @@ const PRETIX: &str = r##"{"name":"Small hall","categories":[{"name":"Stalls","co
 {"seat_guid":"a1","seat_number":"1","position":{"x":0,"y":0},"category":"Stalls"},
 {"seat_guid":"a2","seat_number":"2","position":{"x":25.5,"y":0},"category":"Stalls"},
 {"seat_guid":"a2","seat_number":"3","position":{"x":125,"y":-3},"category":""}]}]},
-{"name":"Balcony","rows":[{"row_number":"B","seats":[
+{"name":"Balcony","rows":[{"row_number":"B","row_label":"Table %s","seat_label":"Chair %s","seats":[
 {"seat_guid":"b1","seat_number":"1","position":{},"category":""}]}]}]}"##;
 
 pub(crate) fn seeds() -> Vec<Vec<u8>> {
@@ -22,6 +22,7 @@ pub(crate) fn seeds() -> Vec<Vec<u8>> {
         PRETIX,
         r#"{"categories":[{"name":"A"}],"zones":[{"name":"Box","rows":[{"row_number":"1","seats":[["a","1",[0,0],"A"]]}]}]}"#,
         "1-3;1-3 _ 4-6;Stalls\n\nA;4–1;Boxes;Balcony\nB;1,2a,_,3",
+        "A-C,E;1:w 2-3:c;Front\nA-C,E;a-d;Back\nT1-T3;1-4",
         &with_passages,
     ];
     plans.map(Vec::from).to_vec()
@@ -57,7 +58,11 @@ pub(crate) fn check(input: &[u8]) {
         let name = plan.name_of(number);
         assert!(!name.contains(char::is_control), "{name:?} cannot be printed on a ticket");
     }
-    assert!(best(&plan, 1, |_| true, |_| true).is_some());
+    let standard = plan.seats.iter().filter(|seat| seat.kind.is_standard()).count();
+    for count in [1, 7] {
+        let found = best(&plan, count, |_| true, |_| true);
+        assert_eq!(found.map(|found| found.seats.len()), (count <= standard).then_some(count));
+    }
 }
 
 #[test]

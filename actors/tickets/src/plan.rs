@@ -5,6 +5,8 @@
 
 pub mod drawn;
 pub mod pretix;
+pub(crate) mod sketch;
+mod zones;
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -24,8 +26,32 @@ const LABEL_CHARS_MAX: usize = 16;
 pub(crate) const NAME_CHARS_MAX: usize = 80;
 /// Coordinates are pixels, and a seat is 20 wide.
 pub(crate) const EXTENT_MAX: i32 = 100_000;
+const CAPTIONS_MAX: usize = 200;
+/// Seats within one square of this size are drawn over each other.
+const OVERLAP: i32 = 8;
 /// Zones that bring no colour get one of these.
-const COLOURS: [&str; 6] = ["#2e9e8a", "#e0a100", "#7a6fe0", "#d8638a", "#3f8fd6", "#8aa83a"];
+pub(crate) const COLOURS: [&str; 6] = ["#2e9e8a", "#e0a100", "#7a6fe0", "#d8638a", "#3f8fd6", "#8aa83a"];
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, strum::IntoStaticStr)]
+#[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
+pub enum SeatKind {
+    #[default]
+    Standard,
+    Wheelchair,
+    /// A seat for somebody who comes with the user of a wheelchair.
+    Companion,
+}
+
+impl SeatKind {
+    pub fn is_standard(&self) -> bool {
+        *self == SeatKind::Standard
+    }
+
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+}
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Seat {
@@ -39,9 +65,29 @@ pub struct Seat {
     pub x: i32,
     pub y: i32,
     pub is_removed: bool,
+    #[serde(default, skip_serializing_if = "SeatKind::is_standard")]
+    pub kind: SeatKind,
+    /// What an imported plan calls the row, such as "Table 3".
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub row_label: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seat_label: Option<String>,
 }
 
 impl Seat {
+    /// Returns the row as a ticket names it.
+    pub fn row_name(&self) -> &str {
+        self.row_label.as_deref().unwrap_or(&self.row)
+    }
+
+    pub fn seat_name(&self) -> &str {
+        self.seat_label.as_deref().unwrap_or(&self.number)
+    }
+
+    pub(crate) fn address(&self) -> SeatAddress<'_> {
+        SeatAddress { section: self.section, row: self.row_name(), number: self.seat_name() }
+    }
+
     pub fn is_standing(&self) -> bool {
         self.number.is_empty()
     }
@@ -49,6 +95,14 @@ impl Seat {
     pub fn is_drawn(&self) -> bool {
         !self.is_removed && !self.is_standing()
     }
+}
+
+/// What a guest finds a seat by.
+#[derive(PartialEq, Eq, Hash)]
+pub(crate) struct SeatAddress<'a> {
+    section: u16,
+    row: &'a str,
+    number: &'a str,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -102,11 +156,25 @@ pub struct StandingZone {
 pub struct HallDesign {
     pub name: String,
     pub draft: PlanDraft,
-    /// What the draft was drawn from; empty if it was imported.
+    /// What the draft was typed as; empty if it was imported or comes from the editor.
     pub drawing: Vec<drawn::DrawnRow>,
     pub standing: Vec<StandingZone>,
     /// Names of zones, by their keys.
     pub names: BTreeMap<String, String>,
+    /// A removed hall keeps its plan for the tickets of its past sessions.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_removed: bool,
+}
+
+impl HallDesign {
+    /// A file cannot tell the kinds of its seats, so those that were set in the editor stay.
+    pub(crate) fn with_imported(self, mut draft: PlanDraft) -> HallDesign {
+        let kinds: HashMap<u64, SeatKind> = self.draft.rows.iter().flatten().map(|seat| (seat.id, seat.kind)).collect();
+        for seat in draft.rows.iter_mut().flatten() {
+            seat.kind = kinds.get(&seat.id).copied().unwrap_or_default();
+        }
+        HallDesign { draft, drawing: Vec::new(), ..self }
+    }
 }
 
 /// Returns the index of the first member that `matches`. If there is none, `new` is added at the end.
@@ -120,6 +188,10 @@ fn find_or_push<T>(list: &mut Vec<T>, matches: impl Fn(&T) -> bool, new: impl Fn
 /// Adds the section if it is new.
 fn section_index(sections: &mut Vec<String>, name: &str) -> usize {
     find_or_push(sections, |known| known == name, || name.to_owned())
+}
+
+fn is_colour(text: &str) -> bool {
+    text.strip_prefix('#').is_some_and(|digits| digits.len() == 6 && digits.bytes().all(|it| it.is_ascii_hexdigit()))
 }
 
 fn check_label(label: &str) -> Result<(), ValidationError> {
@@ -154,7 +226,7 @@ impl SeatingPlan {
     pub fn name_of(&self, seat: SeatNo) -> String {
         match self.seats.get(seat as usize) {
             Some(seat) if seat.is_standing() => self.zone_of(seat).name.clone(),
-            Some(seat) => format!("{} {}-{}", self.section_of(seat), seat.row, seat.number).trim_start().to_owned(),
+            Some(seat) => format!("{} {}-{}", self.section_of(seat), seat.row_name(), seat.seat_name()).trim_start().to_owned(),
             None => String::new(),
         }
     }
@@ -162,8 +234,9 @@ impl SeatingPlan {
     /// Builds the next version of this plan.
     pub fn redesigned(
         &self,
-        HallDesign { draft, standing, names, .. }: &HallDesign,
+        design: &HallDesign,
     ) -> Result<SeatingPlan, ValidationError> {
+let HallDesign { draft, standing, names, .. } = design;
         let count = draft.rows.iter().map(Vec::len).sum::<usize>();
         let count = standing.iter().fold(count, |count, zone| count.saturating_add(zone.places as usize));
         require!(count > 0, "", "bad-no-seats");
@@ -177,7 +250,11 @@ impl SeatingPlan {
         numbers.reserve(count);
         plan.seats.reserve(count.saturating_sub(self.seats.len()));
 
+        for (index, key) in zones::new_keys(self, design) {
+            plan.rekey_zone(index, key);
+        }
         let zones: Vec<u8> = draft.zones.iter().map(|zone| plan.put_zone(zone, names)).collect::<Result<_, _>>()?;
+        let kinds: Vec<SeatKind> = plan.zones.iter().map(PriceZone::seat_kind).collect();
         let sections: Vec<usize> = draft.sections.iter().map(|name| section_index(&mut plan.sections, name)).collect();
         require!(plan.sections.len() <= ZONES_MAX, "", "bad-many-zones", max = ZONES_MAX);
 
@@ -188,7 +265,8 @@ impl SeatingPlan {
                 check_label(&seat.number)?;
                 let zone = zones[usize::from(seat.zone)];
                 let section = sections[usize::from(seat.section)] as u16;
-                let number = plan.put_seat(&mut numbers, Seat { zone, section, ..seat.clone() })?;
+                let kind = if seat.kind.is_standard() { kinds[usize::from(zone)] } else { seat.kind };
+let number = plan.put_seat(&mut numbers, Seat { zone, section, kind, ..seat.clone() })?;
                 placed.push(NumberedSeat { number, seat });
             }
             plan.runs.extend(split_into_runs(placed));
@@ -197,8 +275,10 @@ impl SeatingPlan {
         for StandingZone { zone: name, places } in standing {
             let zone =
                 plan.put_zone(&PriceZone { key: name.clone(), name: name.clone(), colour: String::new() }, names)?;
+            let mut earlier = self.seats.iter().filter(|seat| seat.is_standing() && seat.zone == zone);
             for place in 0..*places {
-                plan.put_seat(&mut numbers, Seat { id: crate::digest(&(name, place)), zone, ..Seat::default() })?;
+                let id = earlier.next().map_or_else(|| crate::digest(&(zone, place)), |seat| seat.id);
+                plan.put_seat(&mut numbers, Seat { id, zone, ..Seat::default() })?;
             }
         }
         require!(plan.seats.len() <= SEATS_MAX, "", "bad-many-seats", max = SEATS_MAX);
@@ -215,6 +295,15 @@ impl SeatingPlan {
             require!(previous.is_removed, "", "bad-seat-twice", name = self.name_of(number as SeatNo));
         }
         Ok(number as SeatNo)
+    }
+
+    /// Keys stay distinct: a zone of an earlier version that has this key gets the one that becomes free.
+    fn rekey_zone(&mut self, index: u8, key: &str) {
+        let holder = self.zones.iter().position(|zone| zone.key == key);
+        let freed = std::mem::replace(&mut self.zones[usize::from(index)].key, key.to_owned());
+        if let Some(holder) = holder {
+            self.zones[holder].key = freed;
+        }
     }
 
     fn put_zone(&mut self, zone: &PriceZone, names: &BTreeMap<String, String>) -> Result<u8, ValidationError> {

@@ -1,25 +1,30 @@
-//! Halls: drawn row by row, or imported from pretix's editor.
+//! Halls: drawn in the editor, typed row by row, or imported from pretix's editor.
+
+mod editor;
 
 use std::sync::Arc;
 
-use actix_web::web::{Path, Payload, Query};
+use actix_web::web::{Bytes, Path, Payload, Query};
 use actix_web::{HttpRequest, HttpResponse};
 use askama::Template;
 use serde::Deserialize;
 use serde_json::json;
 use web::body::{self, BodyFormat, FormBody, JsonLimits, RequestBodyError};
 use web::forms::lenient::Lenient;
-use web::forms::{Field, FieldKind, Form, FormData, button, cell};
+use web::forms::{Field, FieldKind, Form, FormData, button, cell, text, texts};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::ReportBuilder;
+use web::routes::{GuardedRoute, get, post};
 use web::texts::Localizer;
 
 use super::grid::{CellKind, InputGrid, grid_field, read_grid};
 use super::picture::PlanTemplate;
-use super::{ManagerPage, read, validation_refusal};
+use super::{ManagerPage, asset, read, validation_refusal};
 use crate::plan::pretix::{self, FILE_BYTES_MAX};
-use crate::plan::{HallDesign, HallId, SEATS_MAX, drawn};
+use crate::plan::{HallDesign, HallId, NAME_CHARS_MAX, SEATS_MAX, drawn};
+use crate::programme::Programme;
+use crate::rights::ManageTickets;
 use crate::venue::Hall;
 
 pub(super) const PATH: &str = "/halls";
@@ -41,6 +46,8 @@ const NAMES: InputGrid = InputGrid { name: "names", columns: &[("key", CellKind:
 
 #[derive(Deserialize)]
 struct NamedKey {
+    /// The seats that a file gives no category have an empty one.
+    #[serde(default)]
     key: String,
     name: String,
 }
@@ -52,21 +59,39 @@ struct UploadTemplate<'a> {
     hall: HallId,
 }
 
+pub(super) fn routes() -> Vec<GuardedRoute> {
+    vec![
+        get(PATH, Some(ManageTickets), |route| route.to(list)),
+        get("/halls/{id}", Some(ManageTickets), |route| route.to(page)),
+        post("/halls/{id}", Some(ManageTickets), |route| route.to(save)),
+        post("/halls/{id}/plan", Some(ManageTickets), |route| route.to(import)),
+        get("/halls/{id}/editor", Some(ManageTickets), |route| route.to(editor::page)),
+        post("/halls/{id}/editor", Some(ManageTickets), |route| route.to(editor::save)),
+get("/tickets/pages.css", None, |route| route.to(async || asset("css", include_str!("../../assets/pages.css")))),
+get("/tickets/elements.js", None, |route| route.to(async || asset("javascript", include_str!("../../assets/elements.js")))),
+get("/tickets/plan.js", None, |route| route.to(async || asset("javascript", include_str!("../../assets/plan.js")))),
+get("/tickets/hall_editor.js", None, |route| route.to(async || asset("javascript", include_str!("../../assets/hall_editor.js")))),
+get("/tickets/hall_sketch.js", None, |route| route.to(async || asset("javascript", include_str!("../../assets/hall_sketch.js")))),
+    ]
+}
+
 fn upload_section(l10n: &Localizer, hall: HallId) -> Result<Section, HttpError> {
     let mut section = Section::new(l10n.tr("halls-import")).note(l10n.tr("halls-import-help"));
     section.html = UploadTemplate { l10n, hall }.render().map_err(HttpError::internal)?;
     Ok(section)
 }
 
-pub(super) async fn list(page: ManagerPage) -> HttpResult {
+async fn list(page: ManagerPage) -> HttpResult {
     let l10n = &page.l10n;
-    let halls = Vec::from_iter(page.run(l10n, |venue, _| Ok(venue.halls())).await?);
+    let mut halls = Vec::from_iter(page.run(l10n, |venue, _| Ok(venue.halls())).await?);
+halls.retain(|(_, hall)| !hall.design.is_removed);
     let table = ReportBuilder::new(&halls)
         .text("hall", |(_, hall)| hall.design.name.clone())
         .count("places", |(_, hall)| hall.plan.capacity());
     let link = |row: usize| Some(format!("{PATH}/{}", halls[row].0));
     let mut list = Section::new(l10n.tr("halls-title")).table(l10n, &table.table(), &l10n.tr("halls-none"), link);
-    list.links.push((l10n.tr("halls-draw"), format!("{PATH}/{NEW}")));
+    list.links.push((l10n.tr("halls-draw"), format!("{PATH}/{NEW}/editor")));
+list.links.push((l10n.tr("halls-type"), format!("{PATH}/{NEW}")));
     page.render_sheet(
         &l10n.tr("halls-title"),
         PATH,
@@ -76,20 +101,21 @@ pub(super) async fn list(page: ManagerPage) -> HttpResult {
 
 async fn find_hall(page: &ManagerPage, id: HallId) -> Result<Arc<Hall>, HttpError> {
     let found = page.run(&page.l10n, move |venue, _| Ok(venue.halls().remove(&id))).await?;
-    match found {
+    match found.filter(|hall| !hall.design.is_removed) {
         Some(hall) => Ok(hall),
         None if id == NEW => Ok(Arc::default()),
         None => Err(HttpError::no_such_page()),
     }
 }
 
-fn is_imported(design: &HallDesign) -> bool {
+/// The seats of an imported plan, or of one from the editor, cannot be shown as typed rows.
+fn is_placed_freely(design: &HallDesign) -> bool {
     design.drawing.is_empty() && !design.draft.rows.is_empty()
 }
 
 fn fields(l10n: &Localizer, design: &HallDesign) -> Vec<Field> {
     let name = Field::new("name", l10n.tr("column-name"), FieldKind::Text).heading(l10n.tr("column-hall"));
-    vec![name, grid_field(l10n, if is_imported(design) { NAMES } else { DRAWING }), grid_field(l10n, STANDING)]
+    vec![name, grid_field(l10n, if is_placed_freely(design) { NAMES } else { DRAWING }), grid_field(l10n, STANDING)]
 }
 
 fn form(l10n: &Localizer, id: HallId, Hall { design, .. }: &Hall) -> Form {
@@ -114,33 +140,42 @@ fn render(page: &ManagerPage, id: HallId, hall: &Hall, flash: Flash) -> HttpResu
                 .html()?;
         preview.facts =
             hall.design.draft.warnings.iter().map(|(key, names)| (l10n.tr(key), names.join(", "))).collect();
+        preview.links.push((l10n.tr("halls-open-editor"), format!("{PATH}/{id}/editor")));
         sections.push(preview);
     }
 
     let mut edit = Section::new(l10n.tr("halls-edit"));
     edit.forms.push(form(l10n, id, hall));
     sections.extend([edit, upload_section(l10n, id)?]);
-    let title = if id == NEW { l10n.tr("halls-draw") } else { hall.design.name.clone() };
+    if id != NEW {
+        let remove = button("remove", l10n.tr("halls-remove")).asks(l10n.tr("halls-remove-sure"));
+        let mut removal = Section::new(l10n.tr("halls-remove"));
+        removal.forms.push(Form::post("", format!("{PATH}/{id}"), vec![remove]));
+        sections.push(removal);
+    }
+    let title = if id == NEW { l10n.tr("halls-type") } else { hall.design.name.clone() };
     page.render_sheet(&title, PATH, &PageLayout { flash, sections, ..PageLayout::default() })
 }
 
 #[derive(Deserialize)]
-pub(super) struct HallQuery {
+struct HallQuery {
     done: String,
 }
 
-pub(super) async fn page(page: ManagerPage, id: Path<HallId>, query: Query<Lenient<HallQuery>>) -> HttpResult {
+async fn page(page: ManagerPage, id: Path<HallId>, query: Query<Lenient<HallQuery>>) -> HttpResult {
     let hall = find_hall(&page, *id).await?;
     let done = (query.done == "save").then(|| page.tr("saved"));
     render(&page, *id, &hall, Flash::done(done))
 }
 
 fn read_design(l10n: &Localizer, before: &HallDesign, sent: &FormData) -> Result<HallDesign, HttpError> {
-    let values = read(l10n, &fields(l10n, before), sent)?;
-    let mut design = before.clone();
+    // Typed rows replace the plan, however it was made.
+    let has_rows = texts(sent, "drawing.row").any(|row| !row.is_empty());
+    let mut design = if has_rows { HallDesign::default() } else { before.clone() };
+    let values = read(l10n, &fields(l10n, &design), sent)?;
     design.name = cell(&values, "name").unwrap_or_default();
     design.standing = read_grid(l10n, STANDING, &values)?;
-    if is_imported(&design) {
+    if is_placed_freely(&design) {
         design.names = read_grid(l10n, NAMES, &values)?.into_iter().map(|NamedKey { key, name }| (key, name)).collect();
         let has_unnamed_zone = design.names.values().any(|name| name.starts_with('#'));
         design.draft.warnings.retain(|(key, _)| key != "warn-zones" || has_unnamed_zone);
@@ -151,10 +186,17 @@ fn read_design(l10n: &Localizer, before: &HallDesign, sent: &FormData) -> Result
     Ok(design)
 }
 
-pub(super) async fn save(page: ManagerPage, id: Path<HallId>, FormBody(sent): FormBody<FormData>) -> HttpResult {
+async fn save(page: ManagerPage, id: Path<HallId>, FormBody(sent): FormBody<FormData>) -> HttpResult {
     let id = *id;
     let l10n = &page.l10n;
     let hall = find_hall(&page, id).await?;
+    if text(&sent, "do") == "remove" && id != NEW {
+        let design = HallDesign { is_removed: true, ..hall.design.clone() };
+        return match page.change(l10n, move |venue, now| venue.put_hall(Some(id), design, now)).await {
+            Ok(_) => Ok(redirect(PATH)),
+            Err(refusal) => render(&page, id, &hall, Flash::refused(refusal, sent)),
+        };
+    }
     if let Some(stale) = form(l10n, id, &hall).stale(l10n, &sent) {
         return render(&page, id, &hall, stale);
     }
@@ -169,10 +211,36 @@ pub(super) async fn save(page: ManagerPage, id: Path<HallId>, FormBody(sent): Fo
     }
 }
 
-/// The body is the file. A new hall gets the plan's own name; a hall of that name gets the plan.
-pub(super) async fn import(page: ManagerPage, id: Path<HallId>, request: HttpRequest, payload: Payload) -> HttpResult {
+/// The body is the file. A new hall gets the plan's own name.
+async fn import(page: ManagerPage, id: Path<HallId>, request: HttpRequest, payload: Payload) -> HttpResult {
     let id = import_plan(&page, *id, &request, payload).await.map_err(HttpError::as_json)?;
-    Ok(HttpResponse::Ok().json(json!({ "page": format!("{PATH}/{id}?done=save") })))
+    Ok(saved_answer(id))
+}
+
+/// Tells a script which page to open next.
+fn saved_answer(id: HallId) -> HttpResponse {
+    HttpResponse::Ok().json(json!({ "page": format!("{PATH}/{id}?done=save") }))
+}
+
+async fn read_plan_body(l10n: &Localizer, request: &HttpRequest, payload: Payload) -> Result<Bytes, HttpError> {
+    /// Each seat is an object with a position and a handful of fields.
+    const LIMITS: JsonLimits = JsonLimits { containers: 3 * SEATS_MAX, values: 16 * SEATS_MAX };
+
+    let bytes = body::read(request, payload.into_inner(), FILE_BYTES_MAX, BodyFormat::Json(LIMITS)).await;
+    bytes.map_err(|error| match error {
+        RequestBodyError::TooManyBytes(_) => {
+            let megabytes = FILE_BYTES_MAX >> 20;
+            HttpError::too_large(l10n.tr_with("bad-plan-size", [("max", megabytes.into())]))
+        }
+        error => error.refusal(),
+    })
+}
+
+/// Adds a number to a name that another hall has.
+fn free_name(programme: &Programme, name: String) -> String {
+    let stem: String = name.chars().take(NAME_CHARS_MAX - " (100)".len()).collect();
+    let numbered = (2..=programme.halls.len() + 1).map(|number| format!("{stem} ({number})"));
+    std::iter::once(name).chain(numbered).find(|name| programme.hall_named(name).is_none()).unwrap_or_default()
 }
 
 async fn import_plan(
@@ -181,19 +249,8 @@ async fn import_plan(
     request: &HttpRequest,
     payload: Payload,
 ) -> Result<HallId, HttpError> {
-    /// Each seat is an object with a position and a handful of fields.
-    const LIMITS: JsonLimits = JsonLimits { containers: 3 * SEATS_MAX, values: 16 * SEATS_MAX };
-
     let l10n = &page.l10n;
-    let bytes = match body::read(request, payload.into_inner(), FILE_BYTES_MAX, BodyFormat::Json(LIMITS)).await {
-        Ok(bytes) => bytes,
-        Err(RequestBodyError::TooManyBytes(_)) => {
-            let megabytes = FILE_BYTES_MAX >> 20;
-            return Err(HttpError::too_large(l10n.tr_with("bad-plan-size", [("max", megabytes.into())])));
-        }
-        Err(error) => return Err(error.refusal()),
-    };
-
+    let bytes = read_plan_body(l10n, request, payload).await?;
     let parsed = actix_web::web::block(move || pretix::read(&bytes)).await.map_err(HttpError::internal)?;
     let (name, draft) = parsed.map_err(|invalid| validation_refusal(l10n, &invalid))?;
     let name = match name.trim() {
@@ -202,12 +259,11 @@ async fn import_plan(
     };
 
     page.change(l10n, move |venue, now| {
-        let id = if id == NEW { venue.programme().hall_named(&name) } else { Some(id) };
-        let before = match id.and_then(|id| venue.halls().remove(&id)) {
+        let before = match venue.halls().remove(&id) {
             Some(hall) => hall.design.clone(),
-            None => HallDesign { name, ..HallDesign::default() },
+            None => HallDesign { name: free_name(&venue.programme(), name), ..HallDesign::default() },
         };
-        venue.put_hall(id, HallDesign { draft, drawing: Vec::new(), ..before }, now)
+        venue.put_hall(Some(id), before.with_imported(draft), now)
     })
     .await
 }

@@ -6,7 +6,7 @@ use askama::Template;
 use web::http_error::HttpError;
 use web::texts::Localizer;
 
-use crate::plan::{Caption, Seat, SeatNo, SeatingPlan};
+use crate::plan::{Caption, Seat, SeatKind, SeatNo, SeatingPlan};
 use crate::seats::{SeatMap, SeatState};
 use crate::setup::{TicketPrice, VenueSetup};
 
@@ -25,7 +25,7 @@ pub(super) struct PlanTemplate<'a> {
     pub(super) live: Option<(String, SeatMap)>,
     /// The legend explains these states.
     pub(super) states: &'a [SeatState],
-    /// Whether seats that are not free can be chosen too.
+    /// A manager can also choose seats that are not free. The customers' page has a legend of its own.
     pub(super) is_for_manager: bool,
     /// The text names the scale whose prices are shown.
     pub(super) prices: Option<(&'a VenueSetup, &'a str)>,
@@ -95,9 +95,14 @@ impl PlanTemplate<'_> {
     }
 
     fn label(&self, seat: &Seat) -> String {
-        let place =
-            self.l10n.tr_with("seat-label", [("row", seat.row.as_str().into()), ("seat", seat.number.as_str().into())]);
-        format!("{} {place}, {}", self.plan.section_of(seat), self.plan.zone_of(seat).name).trim_start().to_owned()
+        let label = format!("{}, {}", seat_in_words(self.l10n, self.plan, seat), self.plan.zone_of(seat).name);
+        if seat.kind.is_standard() { label } else { format!("{label}, {}", self.l10n.word(seat.kind.name())) }
+    }
+
+    /// Returns the kinds that the legend must explain.
+    pub(super) fn kinds(&self) -> Vec<&'static str> {
+        let is_present = |kind: &SeatKind| self.seats().any(|(_, seat)| seat.kind == *kind);
+        [SeatKind::Wheelchair, SeatKind::Companion].into_iter().filter(is_present).map(SeatKind::name).collect()
     }
 
     /// Returns the colour of each zone that has seats, and its name with its size or its prices.
@@ -125,6 +130,14 @@ impl PlanTemplate<'_> {
         let prices = tariffs.iter().map(|price| format!("{} {}", price.tariff, self.l10n.money(price.price)));
         prices.collect::<Vec<_>>().join(", ")
     }
+}
+
+/// Returns "Balcony row C, seat 12", or the plan's own words, such as "Table 3, seat 2".
+fn seat_in_words(l10n: &Localizer, plan: &SeatingPlan, seat: &Seat) -> String {
+    let numbered = |key, number: &str| l10n.tr_with(key, [("name", number.into())]);
+    let row = seat.row_label.clone().unwrap_or_else(|| numbered("plan-row", &seat.row));
+    let number = seat.seat_label.clone().unwrap_or_else(|| numbered("plan-seat", &seat.number));
+    format!("{} {row}, {number}", plan.section_of(seat)).trim_start().to_owned()
 }
 
 /// Reads the value of the input [`SEATS`].

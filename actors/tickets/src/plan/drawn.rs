@@ -5,7 +5,7 @@ use domain::{require, validation_error};
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Caption, EXTENT_MAX, NAME_CHARS_MAX, PlanDraft, PriceZone, SEATS_MAX, Seat, ZONES_MAX, find_or_push, section_index,
+    Caption, EXTENT_MAX, NAME_CHARS_MAX, PlanDraft, PriceZone, SEATS_MAX, Seat, SeatKind, ZONES_MAX, find_or_push, section_index,
 };
 
 const GAP: &str = "_";
@@ -17,75 +17,131 @@ const ROWS_MAX: usize = 1_000;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct DrawnRow {
-    /// "A", or several equal rows such as "1-8". Empty: a passage.
+    /// "A", or several equal rows such as "1-8" or "A-H". Empty: a passage. The same as in the line before: that
+    /// row goes on.
     pub row: String,
-    /// From left to right: "1-6 _ 7-12", or "12-1".
+    /// From left to right: "1-6 _ 7-12", or "12-1". "1:w" is a wheelchair place and "2:c" a companion's seat.
     pub seats: String,
     /// An empty zone or section means that of the row before.
     pub zone: String,
     pub section: String,
 }
 
-/// Reads "3-1" as 3, 2, 1, and anything else as itself.
-fn expand_range(text: &str) -> Vec<String> {
-    let ends = text.split_once(['-', '–']).and_then(|(a, b)| a.parse::<u32>().ok().zip(b.parse::<u32>().ok()));
-    let Some((first, last)) = ends else { return vec![text.to_owned()] };
-    let steps = 0..=first.abs_diff(last).min(ROW_PLACES_MAX as u32);
-    steps.map(|step| if first < last { first + step } else { first - step }.to_string()).collect()
+/// A seat or a gap.
+struct TypedPlace<'a> {
+    number: String,
+    kind: SeatKind,
+    zone: &'a str,
 }
 
-pub fn draw(rows: &[DrawnRow]) -> Result<PlanDraft, ValidationError> {
-    let mut draft = PlanDraft::default();
-    let mut line = 0;
+/// Rows that look alike.
+struct TypedRows<'a> {
+    labels: &'a str,
+    section: &'a str,
+    places: Vec<TypedPlace<'a>>,
+}
+
+/// Counts up or down, and stops once a row or a hall would be too large.
+fn count_between(first: u32, last: u32) -> impl Iterator<Item = u32> {
+    let steps = 0..=first.abs_diff(last).min(ROW_PLACES_MAX as u32);
+    steps.map(move |step| if first < last { first + step } else { first - step })
+}
+
+/// Reads "3-1" and "T1-T3".
+fn numbers_between(first: &str, last: &str) -> Option<Vec<String>> {
+    let prefix = first.trim_end_matches(|letter: char| letter.is_ascii_digit());
+    let numbers = count_between(first.strip_prefix(prefix)?.parse().ok()?, last.strip_prefix(prefix)?.parse().ok()?);
+    Some(numbers.map(|number| format!("{prefix}{number}")).collect())
+}
+
+/// Reads "A-H", "AA-AF" and "AA-DD".
+fn letters_between(first: &str, last: &str) -> Option<Vec<String>> {
+    let from = first.chars().last()?;
+    let to = last.chars().last()?;
+    let alphabets = ['A'..='Z', 'a'..='z', 'А'..='Я', 'а'..='я'];
+    alphabets.iter().find(|alphabet| alphabet.contains(&from) && alphabet.contains(&to))?;
+
+    let letters = count_between(from.into(), to.into()).filter_map(char::from_u32);
+    let prefix = first.strip_suffix(from)?;
+    if last.strip_suffix(to) == Some(prefix) {
+        return Some(letters.map(|letter| format!("{prefix}{letter}")).collect());
+    }
+    let doubled = |letter: char| format!("{letter}{letter}");
+    (first == doubled(from) && last == doubled(to)).then(|| letters.map(doubled).collect())
+}
+
+/// A text that is no range, such as "VIP-1", is read as itself. One that only looks like a range is refused.
+fn expand_range(text: &str) -> Result<Vec<String>, ValidationError> {
+    require!(text.chars().count() <= NAME_CHARS_MAX, "", "bad-name", name = text, max = NAME_CHARS_MAX);
+    let Some((first, last)) = text.split_once(['-', '–', '—']) else { return Ok(vec![text.to_owned()]) };
+    let first = first.trim();
+    let last = last.trim();
+    if let Some(labels) = numbers_between(first, last).or_else(|| letters_between(first, last)) {
+        return Ok(labels);
+    }
+    let is_letters = |end: &str| (1..=2).contains(&end.chars().count()) && end.chars().all(char::is_alphabetic);
+    let looks_like_range = is_letters(first) && is_letters(last);
+    require!(!looks_like_range, "", "bad-label-range", name = text);
+    Ok(vec![text.to_owned()])
+}
+
+fn read_rows(lines: &[DrawnRow]) -> Result<Vec<TypedRows<'_>>, ValidationError> {
+    let mut all: Vec<TypedRows> = Vec::new();
     let mut place_count = 0;
     let mut zone = "";
     let mut section = "";
-    for DrawnRow { row, seats, zone: own_zone, section: own_section } in rows {
-        if !own_section.is_empty() && own_section != section {
-            require!(is_plain(own_section, NAME_CHARS_MAX), "", "bad-name", name = own_section, max = NAME_CHARS_MAX);
-            section = own_section;
-            line += 1;
-            draft.captions.push(Caption { text: section.to_owned(), x: 0, y: line * ROW_PITCH });
+    for line in lines {
+        if !line.section.is_empty() {
+            section = &line.section;
+            require!(is_plain(section, NAME_CHARS_MAX), "", "bad-name", name = section, max = NAME_CHARS_MAX);
         }
-        if !own_zone.is_empty() {
-            zone = own_zone;
+        if !line.zone.is_empty() {
+            zone = &line.zone;
         }
+        require!(line.row.is_empty() || !zone.is_empty(), "", "bad-no-zone", name = line.row);
 
-        let words = seats.split([' ', ',']).filter(|word| !word.is_empty());
-        let places: Vec<String> = words.flat_map(expand_range).take(ROW_PLACES_MAX + 1).collect();
-        require!(places.len() <= ROW_PLACES_MAX, "", "bad-long-row", name = row, max = ROW_PLACES_MAX);
-        require!(row.is_empty() || !zone.is_empty(), "", "bad-no-zone", name = row);
+        let begun = all.pop_if(|last| !line.row.is_empty() && last.labels == line.row && last.section == section);
+        let mut places = begun.map(|rows| rows.places).unwrap_or_default();
+        for word in line.seats.split([' ', ',']).filter(|word| !word.is_empty()) {
+            let (range, kind) = match word.rsplit_once(':') {
+                Some((range, "w" | "W")) => (range, SeatKind::Wheelchair),
+                Some((range, "c" | "C")) => (range, SeatKind::Companion),
+                _ => (word, SeatKind::Standard),
+            };
+            require!(!range.is_empty(), "", "bad-no-number", name = line.row);
+            let numbers = expand_range(range)?;
+            place_count += numbers.len();
+            places.extend(numbers.into_iter().map(|number| TypedPlace { number, kind, zone }));
+            require!(places.len() <= ROW_PLACES_MAX, "", "bad-long-row", name = line.row, max = ROW_PLACES_MAX);
+            require!(place_count <= SEATS_MAX, "", "bad-many-seats", max = SEATS_MAX);
+        }
+        all.push(TypedRows { labels: &line.row, section, places });
+    }
+    Ok(all)
+}
 
-        for row in expand_range(row) {
-            line += 1;
-            place_count += places.len();
-            require!(place_count <= SEATS_MAX && draft.rows.len() < ROWS_MAX, "", "bad-many-seats", max = SEATS_MAX);
-            // Passages have no seats and are not rows, but they take room.
-            require!(line * ROW_PITCH <= EXTENT_MAX, "", "bad-many-seats", max = SEATS_MAX);
-            if row.is_empty() {
-                continue;
-            }
-
-            let zone_index = zone_index(&mut draft.zones, zone)?;
-            let section_index = section_index(&mut draft.sections, section) as u16;
-            let half_width = (places.len() as i32 - 1) * PITCH / 2;
-            let mut seats = Vec::new();
-            for (place, number) in (0..).zip(&places) {
-                if number == GAP {
-                    continue;
+pub fn draw(lines: &[DrawnRow]) -> Result<PlanDraft, ValidationError> {
+    let mut draft = PlanDraft::default();
+    let mut y = 0;
+    let mut place_count = 0;
+    let mut section = "";
+    for rows in read_rows(lines)? {
+        if rows.section != section {
+            section = rows.section;
+            y += ROW_PITCH;
+            draft.captions.push(Caption { text: section.to_owned(), x: 0, y });
+        }
+        for range in rows.labels.split(',') {
+            for label in expand_range(range.trim())? {
+                y += ROW_PITCH;
+                place_count += rows.places.len();
+                // Passages have no seats and are not rows, but they take room.
+                let has_room = place_count <= SEATS_MAX && draft.rows.len() < ROWS_MAX && y <= EXTENT_MAX;
+                require!(has_room, "", "bad-many-seats", max = SEATS_MAX);
+                if !label.is_empty() {
+                    add_row(&mut draft, &rows, &label, y)?;
                 }
-                seats.push(Seat {
-                    id: crate::digest(&(section, &row, number)),
-                    section: section_index,
-                    row: row.clone(),
-                    number: number.clone(),
-                    zone: zone_index,
-                    x: place * PITCH - half_width,
-                    y: line * ROW_PITCH,
-                    is_removed: false,
-                });
             }
-            draft.rows.push(seats);
         }
     }
 
@@ -94,6 +150,27 @@ pub fn draw(rows: &[DrawnRow]) -> Result<PlanDraft, ValidationError> {
         draft.captions.push(screen);
     }
     Ok(draft)
+}
+
+fn add_row(draft: &mut PlanDraft, rows: &TypedRows, label: &str, y: i32) -> Result<(), ValidationError> {
+    let section = section_index(&mut draft.sections, rows.section) as u16;
+    let half_width = (rows.places.len() as i32 - 1) * PITCH / 2;
+    let mut seats = Vec::new();
+    for (column, place) in (0..).zip(&rows.places).filter(|(_, place)| place.number != GAP) {
+        seats.push(Seat {
+            id: crate::digest(&(rows.section, label, &place.number)),
+            section,
+            row: label.to_owned(),
+            number: place.number.clone(),
+            zone: zone_index(&mut draft.zones, place.zone)?,
+            x: column * PITCH - half_width,
+            y,
+            kind: place.kind,
+            ..Seat::default()
+        });
+    }
+    draft.rows.push(seats);
+    Ok(())
 }
 
 /// Adds the zone if it is new.

@@ -10,15 +10,12 @@ use domain::validation::{ValidationError, is_plain};
 use domain::{require, validation_error};
 use serde::Deserialize;
 
-use super::{Caption, EXTENT_MAX, NAME_CHARS_MAX, PlanDraft, PriceZone, Seat, ZONES_MAX, section_index};
+use super::{CAPTIONS_MAX, Caption, EXTENT_MAX, NAME_CHARS_MAX, OVERLAP, is_colour, PlanDraft, PriceZone, Seat, ZONES_MAX, section_index};
 
 /// The editor writes about 400 bytes for a seat.
 pub const FILE_BYTES_MAX: usize = 32 << 20;
-const CAPTIONS_MAX: usize = 200;
 /// One warning names at most this many seats.
 const NAMED_MAX: usize = 100;
-/// Seats within one square of this size are drawn over each other.
-const OVERLAP: i32 = 8;
 
 #[derive(Clone, Copy, Default, Deserialize)]
 #[serde(default)]
@@ -30,12 +27,12 @@ struct Position {
 #[derive(Deserialize)]
 struct PretixPlan<'a> {
     name: Option<String>,
-    categories: Vec<Category>,
+    categories: Option<Vec<Category>>,
     #[serde(borrow)]
     zones: Vec<PretixSection<'a>>,
 }
 
-#[derive(Deserialize)]
+#[derive(Clone, Deserialize)]
 struct Category {
     name: String,
     color: Option<String>,
@@ -53,6 +50,9 @@ struct PretixSection<'a> {
 #[derive(Deserialize)]
 struct PretixRow<'a> {
     row_number: String,
+    /// In both labels "%s" stands for the number.
+    row_label: Option<String>,
+    seat_label: Option<String>,
     position: Option<Position>,
     #[serde(borrow)]
     seats: Vec<PretixSeat<'a>>,
@@ -65,8 +65,7 @@ struct PretixSeat<'a> {
     #[serde(borrow)]
     seat_number: Cow<'a, str>,
     position: Position,
-    #[serde(borrow)]
-    category: Cow<'a, str>,
+    category: Option<String>,
 }
 
 fn pixels(offsets: [Option<Position>; 3]) -> (i32, i32) {
@@ -80,14 +79,11 @@ fn pixels(offsets: [Option<Position>; 3]) -> (i32, i32) {
 }
 
 fn zone(number: usize, Category { name, color }: &Category) -> PriceZone {
-    let is_colour = |text: &String| {
-        text.len() == 7 && text.starts_with('#') && text[1..].bytes().all(|byte| byte.is_ascii_hexdigit())
-    };
     let is_readable = is_plain(name, NAME_CHARS_MAX) && uuid::Uuid::try_parse(name).is_err();
     PriceZone {
         key: name.chars().take(NAME_CHARS_MAX).collect(),
         name: if is_readable { name.clone() } else { format!("#{number}") },
-        colour: color.clone().filter(is_colour).unwrap_or_default(),
+        colour: color.clone().filter(|text| is_colour(text)).unwrap_or_default(),
     }
 }
 
@@ -105,16 +101,36 @@ fn caption(section: &PretixSection, area: &serde_json::Value) -> Option<Caption>
     is_plain(&text, NAME_CHARS_MAX).then_some(Caption { text, x, y })
 }
 
+fn fill_label(pattern: Option<&str>, number: &str) -> Option<String> {
+    let label = plain_name(Some(&plain_name(Some(pattern?)).replacen("%s", number, 1)));
+    (is_plain(&label, NAME_CHARS_MAX) && label != number).then_some(label)
+}
+
+/// Seats without a category get one without a name. A file that declares none has those that its seats name.
+fn categories(file: &PretixPlan) -> Result<Vec<Category>, ValidationError> {
+    let mut categories = file.categories.clone().unwrap_or_default();
+    let declares_none = categories.is_empty();
+    for seat in file.zones.iter().flat_map(|section| &section.rows).flat_map(|row| &row.seats) {
+        let name = seat.category.as_deref().unwrap_or_default();
+        if (declares_none || name.is_empty()) && categories.iter().all(|known| known.name != name) {
+            categories.push(Category { name: name.to_owned(), color: None });
+        }
+        require!(categories.len() <= ZONES_MAX, "", "bad-many-zones", max = ZONES_MAX);
+    }
+    Ok(categories)
+}
+
 /// Returns the plan's own name too.
 pub fn read(bytes: &[u8]) -> Result<(String, PlanDraft), ValidationError> {
     let bytes = bytes.strip_prefix(b"\xEF\xBB\xBF").unwrap_or(bytes);
     let file: PretixPlan =
         serde_json::from_slice(bytes).map_err(|error| validation_error!("", "bad-plan-file", name = error))?;
-    require!(file.categories.len().max(file.zones.len()) <= ZONES_MAX, "", "bad-many-zones", max = ZONES_MAX);
+    let categories = categories(&file)?;
+    require!(categories.len().max(file.zones.len()) <= ZONES_MAX, "", "bad-many-zones", max = ZONES_MAX);
 
-    let zones = (1..).zip(&file.categories).map(|(number, category)| zone(number, category)).collect();
+    let zones = (1..).zip(&categories).map(|(number, category)| zone(number, category)).collect();
     let mut draft = PlanDraft { zones, ..PlanDraft::default() };
-    let mut reader = SeatReader::new(&file);
+    let mut reader = SeatReader::new(&file, &categories);
     for section in &file.zones {
         let index = section_index(&mut draft.sections, &plain_name(section.name.as_deref())) as u16;
         draft.captions.extend(section.areas.iter().flatten().filter_map(|area| caption(section, area)));
@@ -159,7 +175,7 @@ struct SeatReader<'a> {
 }
 
 impl<'a> SeatReader<'a> {
-    fn new(file: &'a PretixPlan) -> SeatReader<'a> {
+    fn new(file: &'a PretixPlan, categories: &'a [Category]) -> SeatReader<'a> {
         let rows = || file.zones.iter().flat_map(|section| &section.rows);
         let capacity = rows().map(|row| row.seats.len()).sum();
         let mut guid_counts: HashMap<&str, u32> = HashMap::with_capacity(capacity);
@@ -167,7 +183,7 @@ impl<'a> SeatReader<'a> {
             *guid_counts.entry(&seat.seat_guid).or_default() += 1;
         }
         SeatReader {
-            categories: &file.categories,
+            categories,
             guid_counts,
             ids: HashSet::with_capacity(capacity),
             names: HashSet::with_capacity(capacity),
@@ -183,11 +199,15 @@ impl<'a> SeatReader<'a> {
         row: &'a PretixRow,
     ) -> Result<Vec<Seat>, ValidationError> {
         let label = row.row_number.trim();
+        let row_label = fill_label(row.row_label.as_deref(), label);
+        // Without its number, a label would be the same for all seats of the row.
+        let seat_pattern = row.seat_label.as_deref().filter(|pattern| pattern.contains("%s") || row.seats.len() == 1);
         let mut seats = Vec::with_capacity(row.seats.len());
         for PretixSeat { seat_guid, seat_number, position, category } in &row.seats {
             let number = seat_number.trim();
+            let category = category.as_deref().unwrap_or_default();
             let name = || format!("{label}-{number}");
-            let Some(zone) = self.categories.iter().position(|known| known.name == *category) else {
+            let Some(zone) = self.categories.iter().position(|known| known.name == category) else {
                 return Err(validation_error!("", "bad-category", name = name(), given = category));
             };
             require!(!number.is_empty(), "", "bad-no-number", name = label);
@@ -218,7 +238,9 @@ impl<'a> SeatReader<'a> {
                 zone: zone as u8,
                 x,
                 y,
-                is_removed: false,
+                row_label: row_label.clone(),
+seat_label: fill_label(seat_pattern, number),
+..Seat::default()
             });
         }
         Ok(seats)
