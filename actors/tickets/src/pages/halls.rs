@@ -4,7 +4,7 @@ mod editor;
 
 use std::sync::Arc;
 
-use actix_web::web::{Bytes, Path, Payload, Query};
+use actix_web::web::{Path, Payload, Query};
 use actix_web::{HttpRequest, HttpResponse};
 use askama::Template;
 use serde::Deserialize;
@@ -222,7 +222,7 @@ fn saved_answer(id: HallId) -> HttpResponse {
     HttpResponse::Ok().json(json!({ "page": format!("{PATH}/{id}?done=save") }))
 }
 
-async fn read_plan_body(l10n: &Localizer, request: &HttpRequest, payload: Payload) -> Result<Bytes, HttpError> {
+async fn read_plan_body(l10n: &Localizer, request: &HttpRequest, payload: Payload) -> Result<Vec<u8>, HttpError> {
     /// Each seat is an object with a position and a handful of fields.
     const LIMITS: JsonLimits = JsonLimits { containers: 3 * SEATS_MAX, values: 16 * SEATS_MAX };
 

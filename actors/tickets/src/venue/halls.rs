@@ -1,6 +1,8 @@
-//! Adds halls and gives them new plans.
+//! Adds and removes halls, and gives them new plans.
 
-use std::collections::BTreeSet;
+mod names;
+
+use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
 use domain::require;
@@ -9,28 +11,57 @@ use domain::validation::ValidationError;
 use super::recovery::VenueChange;
 use super::{Hall, Venue};
 use crate::VenueTime;
-use crate::plan::{HallDesign, HallId, SeatingPlan};
+use crate::plan::{HallDesign, HallId, SeatAddress, SeatNo, SeatingPlan};
 use crate::seats::{SeatMark, SeatSlot};
 use crate::setup::check_name;
 
 const HALLS_MAX: usize = 100;
+/// A removed hall keeps its id.
+const HALL_ID_MAX: HallId = 1_000;
 /// A refusal names at most this many seats.
 const NAMED_MAX: usize = 10;
 
-#[derive(Clone, Copy)]
-struct Renaming<'a> {
-    old: &'a str,
-    new: &'a str,
+fn count_addresses(plan: &SeatingPlan) -> HashMap<SeatAddress<'_>, usize> {
+    let mut counts = HashMap::new();
+    for seat in plan.seats.iter().filter(|seat| seat.is_drawn()) {
+        *counts.entry(seat.address()).or_default() += 1;
+    }
+    counts
 }
 
-fn rename(name: &mut String, renamings: &[Renaming]) {
-    if let Some(renaming) = renamings.iter().find(|renaming| renaming.old == name) {
-        renaming.new.clone_into(name);
+/// Each of the `needed` seats must stay, and its ticket must lead to it and to no other.
+fn check_needed_seats(needed: &BTreeSet<SeatNo>, old: &SeatingPlan, new: &SeatingPlan) -> Result<(), ValidationError> {
+    if needed.is_empty() {
+        return Ok(());
     }
+    let old_counts = count_addresses(old);
+    let new_counts = count_addresses(new);
+    let mut dropped = Vec::new();
+    let mut relabelled = Vec::new();
+    for &number in needed {
+        let Some(before) = old.seat(number) else { continue };
+        let Some(after) = new.seat(number) else {
+            dropped.push(number);
+            continue;
+        };
+        // Row "3" may become "Table 3", and a section that tickets do not name may get another name.
+        let keeps_row = [after.row_name(), &after.row].contains(&before.row_name());
+        let keeps_number = [after.seat_name(), &after.number].contains(&before.seat_name());
+        let keeps_section = before.section == after.section || old.section_of(before).is_empty();
+        let gets_namesake = new_counts.get(&after.address()) > old_counts.get(&before.address());
+        if !keeps_row || !keeps_number || !keeps_section || gets_namesake {
+            relabelled.push(number);
+        }
+    }
+
+    let names = |seats: &[SeatNo]| Vec::from_iter(seats.iter().take(NAMED_MAX).map(|it| old.name_of(*it))).join(", ");
+    require!(dropped.is_empty(), "", "bad-seat-needed", name = names(&dropped), count = dropped.len());
+    require!(relabelled.is_empty(), "", "bad-seat-relabelled", name = names(&relabelled), count = relabelled.len());
+    Ok(())
 }
 
 impl Venue {
-    /// Adds a hall, or gives one a new plan, which all its sessions then use (I-T10).
+    /// Adds a hall, removes one, or gives one a new plan, which all its sessions then use (I-T10).
     pub fn put_hall(
         &mut self,
         id: Option<HallId>,
@@ -39,23 +70,45 @@ impl Venue {
     ) -> Result<HallId, ValidationError> {
         check_name(&design.name)?;
         let id = id.filter(|id| self.halls.contains_key(id)).unwrap_or(self.halls.len() as HallId + 1);
-        require!(usize::from(id) <= HALLS_MAX, "", "bad-many-rows", max = HALLS_MAX);
-        let is_name_free = self.programme.hall_named(&design.name).is_none_or(|named| named == id);
+        require!(id <= HALL_ID_MAX, "", "bad-many-rows", max = HALL_ID_MAX);
+        require!(self.other_halls(id).count() < HALLS_MAX, "", "bad-many-rows", max = HALLS_MAX);
+        let is_name_free = self.other_halls(id).all(|other| other.design.name != design.name);
         require!(is_name_free, "", "bad-twice", name = design.name);
 
         let before = self.halls.get(&id).cloned().unwrap_or_default();
+        require!(!before.design.is_removed || design.is_removed, "", "bad-hall-changed");
         let plan = before.plan.redesigned(&design)?;
-        self.release_dropped_seats(id, &before.plan, &plan, now)?;
-
-        self.add_to_trail(VenueChange::Hall { id, design: Box::new(design.clone()) });
         let hall = Hall { design, version: crate::digest(&plan), plan: Arc::new(plan) };
-        self.follow_names(&before, &hall);
+        let setup = if hall.design.is_removed {
+            self.check_hall_unused(id, now)?;
+            self.setup_without_hall(id, &before, now)?
+        } else {
+            self.setup_with_new_names(id, &before, &hall, now)?
+        };
+        self.release_dropped_seats(id, &before.plan, &hall.plan, now)?;
+
+        self.add_to_trail(VenueChange::Hall { id, design: Box::new(hall.design.clone()) });
+        *self.setup = Arc::new(setup);
         self.halls.insert(id, Arc::new(hall));
         self.publish(now);
         Ok(id)
     }
 
-    /// Unblocks the seats that the new plan lacks. Refuses if one of them is taken in any other way.
+    fn other_halls(&self, id: HallId) -> impl Iterator<Item = &Hall> {
+        self.halls.iter().filter(move |(other, hall)| **other != id && !hall.design.is_removed).map(|(_, hall)| &**hall)
+    }
+
+    fn check_hall_unused(&self, hall: HallId, now: VenueTime) -> Result<(), ValidationError> {
+        let sessions = self.sessions.values().filter(|session| session.hall == hall && session.is_coming(now)).count();
+        require!(sessions == 0, "", "bad-hall-has-sessions", count = sessions);
+
+        let passes = self.tickets.values().map(|sold| &sold.ticket).filter(|ticket| ticket.place().is_none());
+        let valid = passes.filter(|pass| pass.grant.hall == hall && now.naive_local() < pass.grant.until).count();
+        require!(valid == 0, "", "bad-hall-has-passes", count = valid);
+        Ok(())
+    }
+
+    /// Unblocks the seats that the new plan lacks. Refuses if it drops or relabels one that is taken in any other way.
     fn release_dropped_seats(
         &mut self,
         hall: HallId,
@@ -65,53 +118,19 @@ impl Venue {
     ) -> Result<(), ValidationError> {
         let mut blocked = Vec::new();
         let mut needed = BTreeSet::new();
-        let sessions = self.sessions.iter().filter(|(_, session)| session.hall == hall && session.is_on_sale(now));
+        let sessions = self.sessions.iter().filter(|(_, session)| session.hall == hall && session.is_coming(now));
         for (&(session, seat), slot) in sessions.flat_map(|(id, _)| self.slots(*id)) {
-            if new_plan.seat(seat).is_some() {
-                continue;
-            }
-            if slot.mark == Some(SeatMark::Blocked) {
-                blocked.push((session, seat));
-            } else {
+            if slot.mark != Some(SeatMark::Blocked) || slot.taker.is_some() {
                 needed.insert(seat);
+            } else if new_plan.seat(seat).is_none() {
+                blocked.push((session, seat));
             }
         }
 
-        let names: Vec<String> = needed.iter().take(NAMED_MAX).map(|seat| old_plan.name_of(*seat)).collect();
-        require!(needed.is_empty(), "", "bad-seat-needed", name = names.join(", "), count = needed.len());
+        check_needed_seats(&needed, old_plan, new_plan)?;
         for seat in blocked {
             self.put_slot(seat, SeatSlot::default(), "", now);
         }
         Ok(())
-    }
-
-    /// Prices, passes and gates follow a hall or a zone that is renamed, unless another hall still has the old name.
-    fn follow_names(&mut self, before: &Hall, after: &Hall) {
-        let hall = [Renaming { old: &before.design.name, new: &after.design.name }];
-        let mut zones = Vec::new();
-        for (old, new) in before.plan.zones.iter().zip(&after.plan.zones) {
-            let is_shared = self.programme.halls.values().filter(|head| head.zones.contains(&old.name)).count() > 1;
-            if !is_shared {
-                zones.push(Renaming { old: &old.name, new: &new.name });
-            }
-        }
-        let hall_and_zones = [&hall[..], &zones].concat();
-
-        let setup = Arc::make_mut(&mut self.setup);
-        for price in &mut setup.prices {
-            rename(&mut price.zone, &zones);
-        }
-        for season in &mut setup.seasons {
-            rename(&mut season.zone, &zones);
-        }
-        for pass in &mut setup.passes {
-            rename(&mut pass.hall, &hall);
-        }
-        for event in &mut setup.pretix {
-            rename(&mut event.hall, &hall);
-        }
-        for name in setup.gates.iter_mut().flat_map(|gate| &mut gate.admits) {
-            rename(name, &hall_and_zones);
-        }
     }
 }
