@@ -58,7 +58,11 @@ pub fn best(
 
 /// Returns a seat that the choice leaves alone, if the buyer could avoid that in the same zones and without parting
 /// people who sit together. `is_free` tells the state before the choice.
-pub fn orphaned_seat(plan: &SeatingPlan, chosen: &BTreeSet<SeatNo>, is_free: impl Fn(SeatNo) -> bool) -> Option<SeatNo> {
+pub fn orphaned_seat(
+    plan: &SeatingPlan,
+    chosen: &BTreeSet<SeatNo>,
+    is_free: impl Fn(SeatNo) -> bool,
+) -> Option<SeatNo> {
     let orphan = lone_seat(plan, chosen, &is_free)?;
     let mut counts: BTreeMap<u8, usize> = BTreeMap::new();
     for seat in chosen.iter().filter_map(|number| plan.seat(*number)).filter(|seat| seat.is_drawn()) {

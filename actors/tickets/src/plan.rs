@@ -226,17 +226,16 @@ impl SeatingPlan {
     pub fn name_of(&self, seat: SeatNo) -> String {
         match self.seats.get(seat as usize) {
             Some(seat) if seat.is_standing() => self.zone_of(seat).name.clone(),
-            Some(seat) => format!("{} {}-{}", self.section_of(seat), seat.row_name(), seat.seat_name()).trim_start().to_owned(),
+            Some(seat) => {
+                format!("{} {}-{}", self.section_of(seat), seat.row_name(), seat.seat_name()).trim_start().to_owned()
+            }
             None => String::new(),
         }
     }
 
     /// Builds the next version of this plan.
-    pub fn redesigned(
-        &self,
-        design: &HallDesign,
-    ) -> Result<SeatingPlan, ValidationError> {
-let HallDesign { draft, standing, names, .. } = design;
+    pub fn redesigned(&self, design: &HallDesign) -> Result<SeatingPlan, ValidationError> {
+        let HallDesign { draft, standing, names, .. } = design;
         let count = draft.rows.iter().map(Vec::len).sum::<usize>();
         let count = standing.iter().fold(count, |count, zone| count.saturating_add(zone.places as usize));
         require!(count > 0, "", "bad-no-seats");
@@ -266,7 +265,7 @@ let HallDesign { draft, standing, names, .. } = design;
                 let zone = zones[usize::from(seat.zone)];
                 let section = sections[usize::from(seat.section)] as u16;
                 let kind = if seat.kind.is_standard() { kinds[usize::from(zone)] } else { seat.kind };
-let number = plan.put_seat(&mut numbers, Seat { zone, section, kind, ..seat.clone() })?;
+                let number = plan.put_seat(&mut numbers, Seat { zone, section, kind, ..seat.clone() })?;
                 placed.push(NumberedSeat { number, seat });
             }
             plan.runs.extend(split_into_runs(placed));

@@ -67,11 +67,21 @@ pub(super) fn routes() -> Vec<GuardedRoute> {
         post("/halls/{id}/plan", Some(ManageTickets), |route| route.to(import)),
         get("/halls/{id}/editor", Some(ManageTickets), |route| route.to(editor::page)),
         post("/halls/{id}/editor", Some(ManageTickets), |route| route.to(editor::save)),
-get("/tickets/pages.css", None, |route| route.to(async || asset("css", include_str!("../../assets/pages.css")))),
-get("/tickets/elements.js", None, |route| route.to(async || asset("javascript", include_str!("../../assets/elements.js")))),
-get("/tickets/plan.js", None, |route| route.to(async || asset("javascript", include_str!("../../assets/plan.js")))),
-get("/tickets/hall_editor.js", None, |route| route.to(async || asset("javascript", include_str!("../../assets/hall_editor.js")))),
-get("/tickets/hall_sketch.js", None, |route| route.to(async || asset("javascript", include_str!("../../assets/hall_sketch.js")))),
+        get("/tickets/pages.css", None, |route| {
+            route.to(async || asset("css", include_str!("../../assets/pages.css")))
+        }),
+        get("/tickets/elements.js", None, |route| {
+            route.to(async || asset("javascript", include_str!("../../assets/elements.js")))
+        }),
+        get("/tickets/plan.js", None, |route| {
+            route.to(async || asset("javascript", include_str!("../../assets/plan.js")))
+        }),
+        get("/tickets/hall_editor.js", None, |route| {
+            route.to(async || asset("javascript", include_str!("../../assets/hall_editor.js")))
+        }),
+        get("/tickets/hall_sketch.js", None, |route| {
+            route.to(async || asset("javascript", include_str!("../../assets/hall_sketch.js")))
+        }),
     ]
 }
 
@@ -84,14 +94,14 @@ fn upload_section(l10n: &Localizer, hall: HallId) -> Result<Section, HttpError> 
 async fn list(page: ManagerPage) -> HttpResult {
     let l10n = &page.l10n;
     let mut halls = Vec::from_iter(page.run(l10n, |venue, _| Ok(venue.halls())).await?);
-halls.retain(|(_, hall)| !hall.design.is_removed);
+    halls.retain(|(_, hall)| !hall.design.is_removed);
     let table = ReportBuilder::new(&halls)
         .text("hall", |(_, hall)| hall.design.name.clone())
         .count("places", |(_, hall)| hall.plan.capacity());
     let link = |row: usize| Some(format!("{PATH}/{}", halls[row].0));
     let mut list = Section::new(l10n.tr("halls-title")).table(l10n, &table.table(), &l10n.tr("halls-none"), link);
     list.links.push((l10n.tr("halls-draw"), format!("{PATH}/{NEW}/editor")));
-list.links.push((l10n.tr("halls-type"), format!("{PATH}/{NEW}")));
+    list.links.push((l10n.tr("halls-type"), format!("{PATH}/{NEW}")));
     page.render_sheet(
         &l10n.tr("halls-title"),
         PATH,

@@ -1,165 +1,234 @@
 //! The customers' pages: choose a session and seats, and get a number to pay with at the box office.
 
+mod listing;
+mod offer;
+mod views;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
 use actix_web::http::header::{self, ContentType};
-use actix_web::web::{Data, Path};
+use actix_web::web::{Data, Path, Query};
 use actix_web::{HttpRequest, HttpResponse};
 use askama::Template;
-use domain::money::Money;
+use chrono::NaiveDate;
 use serde::Deserialize;
 use uuid::Uuid;
 use web::body::FormBody;
 use web::forms::lenient::{Lenient, parsed};
-use web::forms::{Field, FieldKind, Form, FormData, button, choice, text};
+use web::forms::{FormData, text};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::redirect;
-use web::table::{Cell, TableOf};
-use web::texts::{Language, Localizer};
+use web::routes::{GuardedRoute, get, post};
+use web::site::Site;
+use web::texts::Language;
 
+use super::asset;
 use super::picture::{self, PlanTemplate, SEATS};
-use super::{choices, schedule};
-use crate::ids::SessionId;
-use crate::plan::{Seat, SeatingPlan};
-use crate::seats::{SeatMap, SeatState};
-use crate::setup::VenueSetup;
-use crate::ticket_error::TicketError;
+use crate::VenueTime;
+use crate::programme::{Programme, SessionId};
+use crate::seats::SeatState;
+use crate::ticket_error::{TicketError, ensure};
 use crate::tree::TicketServer;
 use crate::venue::Venue;
-use crate::venue::bookings::BookingChannel;
+use crate::venue::bookings::{Booking, BookingChannel};
 use crate::wire::BookingRequest;
+use listing::{ListingTemplate, ProgrammeDay, is_reservable, open_days};
+use offer::{SessionOffer, TicketWish};
+use views::{COUNT_PREFIX, PublicTemplate, SeatBookingTemplate, SeatOrderTemplate, SeatsQuoteView, VenueFront};
 
 pub(super) const PATH: &str = "/book";
-const LISTED_MAX: usize = 500;
 
-#[derive(Template)]
-#[template(path = "public.html")]
-struct PublicTemplate<'a> {
-    l10n: &'a Localizer,
-    title: &'a str,
-    refusal: Option<&'a HttpError>,
-    /// Each part is HTML.
-    parts: &'a [String],
-}
-
-fn render(l10n: &Localizer, title: &str, refusal: Option<&HttpError>, parts: &[String]) -> HttpResult {
-    let page = PublicTemplate { l10n, title, refusal, parts }.render().map_err(HttpError::internal)?;
-    let mut answer = HttpResponse::build(refusal.map_or(actix_web::http::StatusCode::OK, HttpError::status));
-    Ok(answer.insert_header(ContentType::html()).insert_header((header::CACHE_CONTROL, "no-store")).body(page))
-}
-
-/// Refuses unless the set-up allows public booking. Returns the texts in the visitor's language.
-async fn require_open(server: &TicketServer, request: &HttpRequest) -> Result<Localizer, HttpError> {
-    let l10n = crate::localizer(Language::of(request)).for_page();
-    let is_open = server.run(&l10n, |venue, _| Ok(venue.programme().setup.public_percent > 0)).await?;
-    if is_open { Ok(l10n) } else { Err(HttpError::no_such_page()) }
-}
-
-/// Customers see only what they can have, and what they cannot.
-fn public_map(venue: &Venue, id: SessionId) -> Result<SeatMap, TicketError> {
-    let (session, plan) = venue.session(id)?;
-    let map = venue.map(id)?;
-    let setup = venue.programme().setup.clone();
-    let is_priced: Vec<bool> =
-        plan.zones.iter().map(|zone| !setup.tariffs(&session.scale, &zone.name).is_empty()).collect();
-    let letter = |(seat, letter): (&Seat, char)| match letter {
-        'f' if is_priced[usize::from(seat.zone)] => letter,
-        '-' => letter,
-        _ => SeatState::Sold.letter(),
-    };
-    Ok(SeatMap(plan.seats.iter().zip(map.0.chars()).map(letter).collect()))
-}
-
-pub(super) async fn list(server: Data<TicketServer>, request: HttpRequest) -> HttpResult {
-    let l10n = require_open(&server, &request).await?;
-    let (programme, now) = server.run(&l10n, |venue, now| Ok((venue.programme(), now))).await?;
-    let sessions = programme
-        .sessions_on_sale(now)
-        .into_iter()
-        .filter(|(_, session)| now.naive_local() < programme.setup.released(session.starts));
-    let table = TableOf::new(l10n.tr("book-title"), sessions.take(LISTED_MAX))
-        .text(l10n.tr("column-starts"), |(id, session)| Cell::link(l10n.moment(session.starts), format!("{PATH}/{id}")))
-        .text(l10n.tr("column-show"), |(_, session)| Cell::text(&session.show).tone("wide"))
-        .text(l10n.tr("column-hall"), |(_, session)| programme.hall_name(session.hall).to_owned());
-    render(&l10n, &l10n.tr("book-title"), None, &[table.or(l10n.tr("schedule-none")).to_string()])
-}
-
-async fn render_session(
-    server: &TicketServer,
-    l10n: &Localizer,
-    id: SessionId,
-    sent: &FormData,
-    refusal: Option<&HttpError>,
-) -> HttpResult {
-    let found = server.run(l10n, move |venue, now| {
-        let programme = venue.programme();
-        let plan = venue.plan_of(id)?.clone();
-        Ok((programme.on_sale(id, now)?.clone(), plan, public_map(venue, id)?, programme))
-    });
-    let (session, plan, map, programme) = found.await?;
-
-    let here = format!("{PATH}/{id}");
-    let setup = &*programme.setup;
-    let live = Some((format!("{here}/seats"), map));
-    let prices = Some((setup, session.scale.as_str()));
-    let picture = PlanTemplate {
-        l10n,
-        plan: &plan,
-        live,
-        states: &[SeatState::Free],
-        is_for_manager: false,
-        prices,
-        chosen: text(sent, SEATS),
-    };
-
-    let collected_by = l10n.moment(setup.collected_by(session.starts, server.clock.now()));
-    let form = Form::post("", here, vec![button("book", l10n.tr("book-do"))])
-        .hidden(SEATS, "")
-        .hidden("id", Uuid::from_u128(rand::random()).to_string())
-        .note(l10n.tr_with("book-help", [("time", collected_by.into())]))
-        .fields(booking_fields(l10n, setup, &session.scale, &plan, sent));
-    let parts = [picture.html()?, form.html(l10n).map_err(HttpError::internal)?];
-    render(l10n, &schedule::title(l10n, &session), refusal, &parts)
-}
-
-fn booking_fields(
-    l10n: &Localizer,
-    setup: &VenueSetup,
-    scale: &str,
-    plan: &SeatingPlan,
-    sent: &FormData,
-) -> Vec<Field> {
-    let single_prices = setup.prices.iter().filter(|price| price.scale == scale && price.least.is_none());
-    let tariffs = single_prices.map(|price| &price.tariff);
-
-    let mut zones = vec![choice("", l10n.tr("book-any-zone"))];
-    for (_, zone) in plan.zones_in_use() {
-        if !setup.tariffs(scale, &zone.name).is_empty() {
-            zones.push(choice(&zone.name, &zone.name));
-        }
-    }
-
+/// These are open to everybody, once the set-up allows it.
+pub(super) fn routes() -> Vec<GuardedRoute> {
     vec![
-        Field::new("count", l10n.tr("book-count"), FieldKind::Whole).optional().with(text(sent, "count")),
-        Field::new("zone", l10n.tr("column-zone"), FieldKind::Choice(zones)).with(text(sent, "zone")),
-        Field::new("tariff", l10n.tr("column-tariff"), choices(tariffs)).with(text(sent, "tariff")),
-        Field::new("name", l10n.tr("book-name"), FieldKind::Text).with(text(sent, "name")),
+        get(PATH, None, |route| route.to(list)),
+        get("/book/{id}", None, |route| route.to(page)),
+        post("/book/{id}", None, |route| route.to(book)),
+        get("/book/{id}/seats", None, |route| route.to(seats)),
+        get("/book/{id}/quote", None, |route| route.to(quote)),
+        get("/booking/{id}", None, |route| route.to(booking)),
+        post("/booking/{id}", None, |route| route.to(cancel)),
+        get("/tickets/book.css", None, |route| route.to(async || asset("css", include_str!("../../assets/book.css")))),
+        get("/tickets/book.js", None, |route| {
+            route.to(async || asset("javascript", include_str!("../../assets/book.js")))
+        }),
     ]
 }
 
-pub(super) async fn page(server: Data<TicketServer>, request: HttpRequest, id: Path<SessionId>) -> HttpResult {
-    render_session(&server, &require_open(&server, &request).await?, *id, &FormData::new(), None).await
+fn html(part: &impl Template) -> Result<String, HttpError> {
+    part.render().map_err(HttpError::internal)
 }
 
-pub(super) async fn seats(server: Data<TicketServer>, request: HttpRequest, id: Path<SessionId>) -> HttpResult {
-    let l10n = require_open(&server, &request).await?;
-    Ok(HttpResponse::Ok().json(server.run(&l10n, move |venue, _| public_map(venue, *id)).await?))
+fn offer_of(venue: &Venue, id: SessionId, now: VenueTime) -> Result<SessionOffer, TicketError> {
+    let programme = venue.programme();
+    let session = programme.on_sale(id, now)?.clone();
+    Ok(SessionOffer::new(&programme.setup, session, venue.plan_of(id)?.clone(), &venue.map(id)?))
+}
+
+fn day_of(venue: &Venue, day: NaiveDate, now: VenueTime) -> Result<ProgrammeDay, TicketError> {
+    let mut free = BTreeMap::new();
+    for (id, session) in &venue.programme().sessions {
+        if session.business_day() == day && session.is_on_sale(now) {
+            free.insert(*id, offer_of(venue, *id, now)?.map.count(SeatState::Free));
+        }
+    }
+    Ok(ProgrammeDay { day, free })
+}
+
+/// A customer's request to a venue whose page is open.
+struct PublicVisit {
+    server: Data<TicketServer>,
+    front: VenueFront,
+    programme: Arc<Programme>,
+    now: VenueTime,
+}
+
+impl PublicVisit {
+    /// Refuses unless the set-up allows public booking.
+    async fn begin(server: Data<TicketServer>, request: &HttpRequest) -> Result<PublicVisit, HttpError> {
+        let l10n = crate::localizer(Language::of(request)).for_page();
+        let programme = server.run(&l10n, |venue, _| Ok(venue.programme())).await?;
+        if programme.setup.public_percent == 0 {
+            return Err(HttpError::no_such_page());
+        }
+
+        let site = request.app_data::<Data<Site>>().ok_or_else(|| HttpError::internal("the node has no site"))?;
+        let directory = site.directory();
+        let name = site.title();
+        let store = directory.stores.get(directory.code_of(&name));
+        let address = store.map(|store| store.address.clone()).unwrap_or_default();
+        let front = VenueFront { l10n, name, address, currency: directory.currency() };
+        Ok(PublicVisit { now: server.clock.now(), server, front, programme })
+    }
+
+    async fn run<T: Send + 'static>(
+        &self,
+        step: impl FnOnce(&mut Venue, VenueTime) -> Result<T, TicketError> + Send + 'static,
+    ) -> Result<T, HttpError> {
+        self.server.run(&self.front.l10n, step).await
+    }
+
+    async fn offer(&self, id: SessionId) -> Result<SessionOffer, HttpError> {
+        self.run(move |venue, now| offer_of(venue, id, now)).await
+    }
+
+    fn render(&self, title: &str, refusal: Option<&HttpError>, parts: &[String]) -> HttpResult {
+        let page = html(&PublicTemplate { front: &self.front, title, refusal, parts })?;
+        let mut answer = HttpResponse::build(refusal.map_or(actix_web::http::StatusCode::OK, HttpError::status));
+        Ok(answer.insert_header(ContentType::html()).insert_header((header::CACHE_CONTROL, "no-store")).body(page))
+    }
+
+    async fn listing(&self, day: NaiveDate, chosen: Option<SessionId>) -> Result<String, HttpError> {
+        let shown = &self.run(move |venue, now| day_of(venue, day, now)).await?;
+        html(&ListingTemplate { l10n: &self.front.l10n, programme: &self.programme, shown, chosen, now: self.now })
+    }
+
+    /// Without a day, the first is shown on which something can be reserved.
+    async fn render_programme(&self, day: Option<NaiveDate>, refusal: Option<&HttpError>) -> HttpResult {
+        let day = day.or_else(|| open_days(&self.programme, self.now).pop_first()).unwrap_or(self.now.date_naive());
+        self.render(&self.front.l10n.tr("book-title"), refusal, &[self.listing(day, None).await?])
+    }
+
+    async fn render_session(&self, id: SessionId, sent: &FormData, refusal: Option<&HttpError>) -> HttpResult {
+        let found = self.run(move |venue, now| {
+            let offer = offer_of(venue, id, now)?;
+            ensure(is_reservable(&venue.programme(), &offer.session, now), TicketError::NotOnSale)?;
+            Ok(offer)
+        });
+        let offer = match found.await {
+            Ok(offer) => offer,
+            Err(refusal) => return self.render_programme(None, Some(&refusal)).await,
+        };
+
+        let here = format!("{PATH}/{id}");
+        let order = SeatOrderTemplate {
+            front: &self.front,
+            programme: &self.programme,
+            offer: &offer,
+            picture: PlanTemplate {
+                l10n: &self.front.l10n,
+                plan: &offer.plan,
+                live: Some((format!("{here}/seats"), offer.map.clone())),
+                states: &[SeatState::Free],
+                is_for_manager: false,
+                prices: None,
+                chosen: text(sent, SEATS),
+            },
+            here: &here,
+            booking: Uuid::from_u128(rand::random()),
+            sent,
+            now: self.now,
+        };
+        let listing = self.listing(offer.session.business_day(), Some(id)).await?;
+        self.render(&offer.session.show, refusal, &[listing, html(&order)?])
+    }
+
+    async fn reserve(&self, mut request: BookingRequest, wish: TicketWish) -> Result<Booking, HttpError> {
+        if wish.seats.is_empty() {
+            request.tariffs = wish.tariffs;
+        } else if wish.tariffs.is_empty() {
+            request.seats = wish.seats.into_iter().map(|seat| (seat, request.tariff.clone())).collect();
+        } else {
+            let offer = self.offer(request.session).await?;
+            let quote = offer.quote(&wish).map_err(|it| HttpError::against_rules(it.message(&self.front.l10n)))?;
+            request.seats = quote.seats.iter().map(|seat| (seat.number, seat.price.tariff.clone())).collect();
+        }
+        self.run(move |venue, now| venue.book(request, BookingChannel::Public, now)).await
+    }
 }
 
 #[derive(Deserialize)]
-pub(super) struct BookingForm {
+struct DayQuery {
+    #[serde(deserialize_with = "parsed")]
+    day: Option<NaiveDate>,
+}
+
+async fn list(server: Data<TicketServer>, request: HttpRequest, query: Query<Lenient<DayQuery>>) -> HttpResult {
+    PublicVisit::begin(server, &request).await?.render_programme(query.day, None).await
+}
+
+async fn page(server: Data<TicketServer>, request: HttpRequest, id: Path<SessionId>) -> HttpResult {
+    PublicVisit::begin(server, &request).await?.render_session(*id, &FormData::new(), None).await
+}
+
+async fn seats(server: Data<TicketServer>, request: HttpRequest, id: Path<SessionId>) -> HttpResult {
+    let offer = PublicVisit::begin(server, &request).await?.offer(*id).await?;
+    Ok(HttpResponse::Ok().json(offer.map))
+}
+
+fn read_wish(sent: &FormData) -> TicketWish {
+    let counted = sent.iter().filter_map(|(input, count)| {
+        let count = count.trim().parse().ok().filter(|count| *count > 0)?;
+        Some((input.strip_prefix(COUNT_PREFIX)?.to_owned(), count))
+    });
+    TicketWish {
+        seats: picture::chosen(text(sent, SEATS)),
+        zone: text(sent, "zone").to_owned(),
+        tariffs: counted.collect(),
+    }
+}
+
+/// The query has the inputs of the form. Nothing is held.
+async fn quote(
+    server: Data<TicketServer>,
+    request: HttpRequest,
+    id: Path<SessionId>,
+    sent: Query<FormData>,
+) -> HttpResult {
+    let visit = PublicVisit::begin(server, &request).await?;
+    let offer = visit.offer(*id).await.map_err(HttpError::as_json)?;
+    match offer.quote(&read_wish(&sent)) {
+        Ok(quote) => Ok(HttpResponse::Ok().json(SeatsQuoteView::new(&visit.front, &offer.plan, &quote))),
+        Err(refusal) => Err(HttpError::against_rules(refusal.message(&visit.front.l10n)).as_json()),
+    }
+}
+
+#[derive(Deserialize)]
+struct BookingForm {
     #[serde(deserialize_with = "parsed")]
     id: Option<Uuid>,
-    seats: String,
-    /// If no seats are chosen, this many of the best ones in `zone` are taken.
+    /// The form of earlier releases has one count and one tariff for all seats.
     #[serde(deserialize_with = "parsed")]
     count: Option<usize>,
     zone: String,
@@ -167,53 +236,41 @@ pub(super) struct BookingForm {
     name: String,
 }
 
-pub(super) async fn book(
+async fn book(
     server: Data<TicketServer>,
     request: HttpRequest,
     id: Path<SessionId>,
     FormBody(form): FormBody<Lenient<BookingForm>>,
 ) -> HttpResult {
-    let l10n = require_open(&server, &request).await?;
+    let visit = PublicVisit::begin(server, &request).await?;
     let booking = BookingRequest {
         id: form.id.ok_or_else(HttpError::no_such_page)?,
         session: *id,
-        seats: picture::chosen(&form.seats).into_iter().map(|seat| (seat, form.tariff.clone())).collect(),
         count: form.count.unwrap_or(0),
         zone: form.zone.clone(),
         tariff: form.tariff.clone(),
         name: form.name.clone(),
         visitor: Some(web::client::address(&request)),
+        ..BookingRequest::default()
     };
-    match server.run(&l10n, move |venue, now| venue.book(booking, BookingChannel::Public, now)).await {
+    match visit.reserve(booking, read_wish(&form.pairs)).await {
         Ok(booking) => Ok(redirect(&format!("/booking/{}", booking.id))),
-        Err(refusal) => render_session(&server, &l10n, *id, &form.pairs, Some(&refusal)).await,
+        Err(refusal) => visit.render_session(*id, &form.pairs, Some(&refusal)).await,
     }
 }
 
-pub(super) async fn booking(server: Data<TicketServer>, request: HttpRequest, id: Path<Uuid>) -> HttpResult {
-    let l10n = require_open(&server, &request).await?;
-    let id = *id;
-    let booking = match server.run(&l10n, move |venue, _| venue.booking(id)).await {
+async fn booking(server: Data<TicketServer>, request: HttpRequest, id: Path<Uuid>) -> HttpResult {
+    let visit = PublicVisit::begin(server, &request).await?;
+    let booking = match visit.run(move |venue, _| venue.booking(*id)).await {
         Ok(booking) => booking,
-        Err(refusal) => return render(&l10n, &l10n.tr("book-title"), Some(&refusal), &[]),
+        Err(refusal) => return visit.render_programme(None, Some(&refusal)).await,
     };
-
-    let mut table = TableOf::new(l10n.tr("column-seats"), &booking.tickets)
-        .text(l10n.tr("ticket"), |ticket| Cell::text(ticket.name(&l10n)).tone("wide"))
-        .number(l10n.tr("column-price"), |ticket| l10n.money(ticket.price))
-        .or(String::new());
-    table.totals = vec![l10n.tr("total"), l10n.money(booking.tickets.iter().map(|ticket| ticket.price).sum::<Money>())];
-
-    let cancel = button("cancel", l10n.tr("book-cancel")).asks(l10n.tr("book-cancel-sure"));
-    let note = l10n.tr_with("book-done", [("name", booking.name.into()), ("time", l10n.moment(booking.until).into())]);
-    let form =
-        Form::post("", format!("/booking/{id}"), vec![cancel]).note(note).html(&l10n).map_err(HttpError::internal)?;
-    let title = l10n.tr_with("booking", [("number", booking.number.to_string().into())]);
-    render(&l10n, &title, None, &[table.to_string(), form])
+    let title = visit.front.l10n.tr_with("booking", [("number", booking.number.to_string().into())]);
+    visit.render(&title, None, &[html(&SeatBookingTemplate { front: &visit.front, booking: &booking })?])
 }
 
-pub(super) async fn cancel(server: Data<TicketServer>, request: HttpRequest, id: Path<Uuid>) -> HttpResult {
-    let l10n = require_open(&server, &request).await?;
-    server.run(&l10n, move |venue, now| Ok(venue.cancel_booking(*id, "web", now).ok())).await?;
+async fn cancel(server: Data<TicketServer>, request: HttpRequest, id: Path<Uuid>) -> HttpResult {
+    let visit = PublicVisit::begin(server, &request).await?;
+    visit.run(move |venue, now| Ok(venue.cancel_booking(*id, "web", now).ok())).await?;
     Ok(redirect(PATH))
 }

@@ -5,7 +5,8 @@ use domain::{require, validation_error};
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Caption, EXTENT_MAX, NAME_CHARS_MAX, PlanDraft, PriceZone, SEATS_MAX, Seat, SeatKind, ZONES_MAX, find_or_push, section_index,
+    Caption, EXTENT_MAX, NAME_CHARS_MAX, PlanDraft, PriceZone, SEATS_MAX, Seat, SeatKind, ZONES_MAX, find_or_push,
+    section_index,
 };
 
 const GAP: &str = "_";

@@ -10,7 +10,10 @@ use domain::validation::{ValidationError, is_plain};
 use domain::{require, validation_error};
 use serde::Deserialize;
 
-use super::{CAPTIONS_MAX, Caption, EXTENT_MAX, NAME_CHARS_MAX, OVERLAP, is_colour, PlanDraft, PriceZone, Seat, ZONES_MAX, section_index};
+use super::{
+    CAPTIONS_MAX, Caption, EXTENT_MAX, NAME_CHARS_MAX, OVERLAP, PlanDraft, PriceZone, Seat, ZONES_MAX, is_colour,
+    section_index,
+};
 
 /// The editor writes about 400 bytes for a seat.
 pub const FILE_BYTES_MAX: usize = 32 << 20;
@@ -239,8 +242,8 @@ impl<'a> SeatReader<'a> {
                 x,
                 y,
                 row_label: row_label.clone(),
-seat_label: fill_label(seat_pattern, number),
-..Seat::default()
+                seat_label: fill_label(seat_pattern, number),
+                ..Seat::default()
             });
         }
         Ok(seats)

@@ -148,7 +148,8 @@ impl HallSketch {
     fn draft(&self, before: &PlanDraft) -> Result<PlanDraft, ValidationError> {
         let earlier = earlier_seats(before);
         let kept_ids: HashSet<&str> = self.seats.iter().map(|seat| seat.id.as_str()).collect();
-        let mut draft = PlanDraft { zones: self.zones.clone(), captions: self.captions.clone(), ..PlanDraft::default() };
+        let mut draft =
+            PlanDraft { zones: self.zones.clone(), captions: self.captions.clone(), ..PlanDraft::default() };
         let mut row_indexes = HashMap::new();
         let mut labels = HashMap::new();
         let mut squares = HashMap::new();

@@ -219,6 +219,11 @@ fn a_customer_chooses_seats_by_keyboard_and_an_usher_admits_them() {
         browser.key_in("[data-seat][tabindex='0']", "\u{e014} \u{e015} \u{e014} ").await;
         browser.holds("document.querySelector('[name=seats]').value == '21,22'").await;
         browser.key_in("[name=name]", "Vera <K>\n").await;
+        // That would leave the first seat of the row alone. The refused page has kept the seats and the name.
+        browser.holds("document.querySelector('.refusal') != null && document.querySelector('#total')?.textContent == '900.00'").await;
+        browser.key_in("[data-seat][tabindex='0']", "\u{e014} \u{e012}\u{e012} ").await;
+        browser.holds("document.querySelector('[name=seats]').value == '20,21'").await;
+        browser.key_in("[name=name]", "\n").await;
         browser.holds("document.querySelector('h1').textContent == 'Reservation 1001' && document.body.textContent.includes('Vera <K>')").await;
         let (_, codes) = house.sell(1, TicketOrder::Booking(1_001)).await;
         house.agree().await;
@@ -229,7 +234,7 @@ fn a_customer_chooses_seats_by_keyboard_and_an_usher_admits_them() {
         browser.go(&format!("{}/gate", admin.at)).await;
         browser.key_in("[name=name]", "admin").await;
         browser.key_in("[name=password]", &format!("{PASSWORD}\n")).await;
-        for (light, text) in [("green", "2-2 Adult"), ("red", "Already used 1 Jun 2026 12:00, gate G1")] {
+        for (light, text) in [("green", "2-1 Adult"), ("red", "Already used 1 Jun 2026 12:00, gate G1")] {
             browser.key_in("[name=code]", &format!("{}\n", codes[0])).await;
             browser
                 .holds(&format!("document.querySelector('#verdict.{light}')?.textContent.includes('{text}') === true"))
@@ -303,6 +308,46 @@ fn an_usher_has_a_camera_and_is_the_second_person_of_a_write_off_and_nothing_mor
         usher.post("/tickets/tills", &act("confirm")).await.expect("confirmed");
         house.agree().await;
         assert_eq!(house.count(session, Free).await, 193);
+        house.close().await;
+    });
+}
+
+#[test]
+fn a_family_finds_a_far_day_and_reserves_with_a_count_for_each_tariff() {
+    in_system(async {
+        let house = House::open(1, 0).await;
+        let mut prices = VenueSetup { public_percent: 100, visitor_seats: 0, ..setup(0) };
+        prices.prices.retain(|price| price.zone != "Comfort" || price.tariff == "Adult");
+        house.set_up(prices).await;
+        let small = house.add_hall(block("Small", 1, 2)).await;
+        house.sell(1, seats(house.session(small).await, [0, 1])).await;
+        let far = house.plan(RED, "", (1..=600).map(|at| at * 240)).await[599];
+        let visitor = Visitor::admin_of(&house.chain, &house.store).await;
+        let today = visitor.page("/book?day=soon").await;
+        assert!(today.contains("12:40<small>Sold out") && today.contains("max=\"2026-09-09\""));
+        let path = format!("/book/{far}");
+        assert!(visitor.page("/book?day=2026-09-09").await.contains(&format!("{path}#")));
+
+        let reserve = async |inputs: &[(&str, &str)]| {
+            let id = uuid::Uuid::from_u128(rand::random());
+            visitor.post(&path, &[&[("id", id.to_string().as_str()), ("name", "Vera")], inputs].concat()).await?;
+            let booking = house.venue(move |venue, _| venue.booking(id)).await.expect("it is kept");
+            Ok::<_, String>(Vec::from_iter(booking.tickets.into_iter().map(|ticket| ticket.tariff)))
+        };
+        assert_eq!(visitor.json(&format!("{path}/quote?count.Adult=1&count.Child=2")).await["total"], "950.00");
+        assert_eq!(reserve(&[("count.Adult", "1"), ("count.Child", "2")]).await.unwrap(), ["Adult", "Child", "Child"]);
+        for (count, refusal) in
+            [("1", "Seats chosen: 2. Tickets: 1."), ("2", "is not sold for"), ("99", "from 1 to 10")]
+        {
+            assert!(reserve(&[("seats", "0,140"), ("count.Child", count)]).await.unwrap_err().contains(refusal));
+        }
+        let in_two_zones = reserve(&[("seats", "0,140"), ("count.Adult", "1"), ("count.Child", "1")]).await;
+        assert_eq!(in_two_zones.unwrap(), ["Child", "Adult"]);
+        assert!(reserve(&[("seats", "6,8")]).await.unwrap_err().contains("1-8"), "it would stay alone");
+
+        for earlier_form in [("count", "2"), ("seats", "20,21")] {
+            assert_eq!(reserve(&[earlier_form, ("tariff", "Child")]).await.unwrap(), ["Child", "Child"]);
+        }
         house.close().await;
     });
 }

@@ -8,14 +8,15 @@ use sandbox::house::*;
 use sandbox::in_system;
 use sandbox::visitor::Visitor;
 use serde_json::{Value, json};
-use tickets::best::{BestSeats, best};
+use tickets::best::{BestSeats, best, orphaned_seat};
+use tickets::plan::drawn::{self, DrawnRow};
 use tickets::plan::{HallDesign, SeatingPlan, StandingZone, pretix};
 use tickets::seats::SeatState::Sold;
 
 /// The hall's page, or the sentence of the refusal.
-async fn import(admin: &Visitor, file: impl Into<reqwest::Body>) -> Result<String, String> {
+async fn import(admin: &Visitor, hall: u16, file: impl Into<reqwest::Body>) -> Result<String, String> {
     let answer: Value = admin
-        .ask(Method::POST, "/halls/0/plan")
+        .ask(Method::POST, &format!("/halls/{hall}/plan"))
         .body(file)
         .send()
         .await
@@ -49,13 +50,16 @@ fn the_best_four_leave_nobody_alone_unless_there_is_no_other_way() {
                 |_| true,
             )
         };
-        let found = |seats: std::ops::Range<u32>, leaves_one| Some(BestSeats { seats: seats.collect(), leaves_one });
+        let found = |seats: std::ops::Range<u32>, leaves_one| {
+            Some(BestSeats { seats: seats.collect(), leaves_one, is_split: false })
+        };
         assert_eq!(four(&[], 4), found(11..15, false));
         assert_eq!(four(&[11, 12], 4), found(13..17, false));
         assert_eq!(four(&[11, 12, 13, 14], 4), found(15..19, false), "not the nearer four of five");
         assert_eq!(four(&[11, 15], 4), found(3..7, true));
         assert_eq!(four(&[4, 11, 15], 4), found(20..24, false), "standing places");
-        assert_eq!((four(&[], 9), four(&[], 0)), (None, None));
+        assert!(four(&[], 9).is_some_and(|found| found.is_split && found.seats.len() == 9));
+        assert_eq!((four(&[], 14), four(&[], 0)), (None, None));
         house.close().await;
     });
 }
@@ -66,7 +70,7 @@ fn a_plan_is_imported_again_but_never_without_a_sold_seat() {
         let house = House::open(1, 0).await;
         let admin = Visitor::admin_of(&house.chain, &house.store).await;
         let mut plan = plan_file("Grand", 40);
-        assert!(import(&admin, plan.to_string()).await.expect("imported").contains("Places: 2000"));
+        assert!(import(&admin, 0, plan.to_string()).await.expect("imported").contains("Places: 2000"));
         let hall = async || house.venue(|venue, _| venue.halls().pop_last()).await.expect("a hall");
         let (id, first) = hall().await;
         let labels = Vec::from_iter(first.plan.runs[1].iter().map(|seat| first.plan.name_of(*seat)));
@@ -74,14 +78,14 @@ fn a_plan_is_imported_again_but_never_without_a_sold_seat() {
         let session = house.session(id).await;
         let (sale, _) = house.sell(1, seats(session, [57])).await;
         house.agree().await;
-        import(&admin, plan.to_string()).await.expect("imported again");
+        import(&admin, id, plan.to_string()).await.expect("imported again");
         assert_eq!(hall().await, (id, first));
 
         assert!(sale.lines[0].name.starts_with("2-43 "));
         let rows = plan["zones"][0]["rows"].as_array_mut().expect("rows");
         rows.remove(0);
         rows.reverse();
-        import(&admin, plan.to_string()).await.expect("nothing is sold in the first row");
+        import(&admin, id, plan.to_string()).await.expect("nothing is sold in the first row");
         let map = house.map(session).await;
         let shorter = hall().await.1;
         assert_eq!(
@@ -89,10 +93,14 @@ fn a_plan_is_imported_again_but_never_without_a_sold_seat() {
             (Some(Sold), None, "2-43".into(), 1_950)
         );
         plan["zones"][0]["rows"].as_array_mut().expect("rows").pop();
-        let refusal = import(&admin, plan.to_string()).await.expect_err("a seat is sold");
+        let refusal = import(&admin, id, plan.to_string()).await.expect_err("a seat is sold");
         assert_eq!(refusal, "The new plan lacks seats that are sold or kept for somebody (1): 2-43.");
         house.agree().await;
         assert_eq!(house.add(1, seats(session, [0])).await, Err("tickets_no_seat".into()));
+
+        import(&admin, 0, plan.to_string()).await.expect("a new hall replaces none of its name");
+        let halls = house.venue(|venue, _| venue.halls()).await;
+        assert_eq!((&halls[&id], halls[&(id + 1)].design.name.as_str()), (&shorter, "Grand (2)"));
         house.close().await;
     });
 }
@@ -114,7 +122,7 @@ fn what_the_editor_really_writes_imports_with_warnings() {
             (Value::Null, "D".into(), "D".into());
         rows[1]["seats"][0]["seat_guid"] = "Floor-1-50".into();
         rows[1]["seats"][1]["category"] = category.into();
-        let page = import(&admin, format!("\u{feff}{plan}")).await.expect("warnings only");
+        let page = import(&admin, 0, format!("\u{feff}{plan}")).await.expect("warnings only");
         for text in [
             "Places: 150",
             "told apart by position</dt><dd>D-50, 2-50<",
@@ -132,7 +140,7 @@ fn what_the_editor_really_writes_imports_with_warnings() {
             (plan_file("Vast", 1_001).to_string(), "at most 50000 places"),
             ("row;seat\n1;1".to_owned(), "not a seating plan"),
         ] {
-            let said = import(&admin, file).await.expect_err("refused");
+            let said = import(&admin, 0, file).await.expect_err("refused");
             assert!(said.contains(refusal), "{said}");
         }
         house.close().await;
@@ -147,7 +155,8 @@ fn on_real_data_plans_import_with_warnings_only() {
         let house = House::open(0, 0).await;
         let admin = Visitor::admin_of(&house.chain, &house.store).await;
         for (name, seats) in [("theatre.json", 1_132), ("arena.json", 300)] {
-            let page = import(&admin, std::fs::read(folder.join(name)).expect("a file")).await.expect("warnings only");
+            let page =
+                import(&admin, 0, std::fs::read(folder.join(name)).expect("a file")).await.expect("warnings only");
             assert!(page.contains(&format!("Places: {seats}")) && page.contains("Repeated ids"), "{name}");
             let (_, hall) = house.venue(|venue, _| venue.halls().pop_last()).await.expect("a hall");
             assert_eq!(hall.plan.runs.iter().flatten().collect::<BTreeSet<_>>().len(), seats);
@@ -167,4 +176,92 @@ fn escaped_texts_are_read_and_a_caption_of_two_lines_becomes_one() {
     let plan = SeatingPlan::default().redesigned(&design).expect("a hall");
     assert_eq!(plan.seat(0).expect("a seat").number, "1а");
     assert_eq!(Vec::from_iter(plan.captions.iter().map(|caption| &caption.text)), ["Stage left"]);
+}
+
+/// Each line has a row, its seats and their zone.
+pub(crate) fn typed(name: &str, lines: &[[&str; 3]]) -> HallDesign {
+    let drawing = Vec::from_iter(lines.iter().copied().map(line));
+    HallDesign { name: name.into(), draft: drawn::draw(&drawing).expect("rows"), drawing, ..HallDesign::default() }
+}
+
+fn line([row, seats, zone]: [&str; 3]) -> DrawnRow {
+    DrawnRow { row: row.into(), seats: seats.into(), zone: zone.into(), section: String::new() }
+}
+
+fn plan_of(lines: &[[&str; 3]]) -> SeatingPlan {
+    SeatingPlan::default().redesigned(&typed("Hall", lines)).expect("a plan")
+}
+
+#[test]
+fn rows_are_counted_by_letters_too() {
+    for (range, rows) in [
+        ("A-C", "A B C"),
+        ("c – a", "c b a"),
+        ("А-В", "А Б В"),
+        ("G-H, J", "G H J"),
+        ("AA-CC", "AA BB CC"),
+        ("AA-AC", "AA AB AC"),
+        ("T9-T11", "T9 T10 T11"),
+        ("VIP-1", "VIP-1"),
+    ] {
+        let plan = plan_of(&[[range, "1", "Stalls"]]);
+        assert_eq!(Vec::from_iter(plan.seats.iter().map(|seat| seat.row.as_str())).join(" "), rows);
+    }
+    for range in ["A-h", "A-Д", "A-BB"] {
+        assert_eq!(drawn::draw(&[line([range, "1", "Stalls"])]).map_err(|it| it.key), Err("bad-label-range"));
+    }
+}
+
+#[test]
+fn a_file_needs_no_categories_and_names_its_own_rows() {
+    for (categories, category) in [(json!([]), json!("")), (Value::Null, Value::Null), (json!([]), json!("Bench"))] {
+        let seat = json!({ "seat_guid": "a", "seat_number": "2", "position": {}, "category": category });
+        let row = json!({ "row_number": "3", "row_label": "Table %s", "seat_label": "Chair %s", "seats": [seat] });
+        let file = json!({ "categories": categories, "zones": [{ "rows": [row] }] });
+        let (_, draft) = pretix::read(file.to_string().as_bytes()).expect("a plan");
+        let plan = SeatingPlan::default().redesigned(&HallDesign { draft, ..HallDesign::default() }).expect("a hall");
+        assert_eq!(plan.name_of(0), "Table 3-Chair 2");
+    }
+}
+
+#[test]
+fn wheelchair_places_stand_in_their_row_and_are_never_the_best() {
+    let plan = plan_of(&[["A", "1 2:w 3:c", "Stalls"], ["A", "4", "Wheelchair"], ["A", "5", "No wheelchair access"]]);
+    assert_eq!(plan.runs, [[0, 1, 2, 3, 4]]);
+    let kinds = Vec::from_iter(plan.seats.iter().map(|seat| seat.kind.name()));
+    assert_eq!(kinds, ["standard", "wheelchair", "companion", "wheelchair", "standard"]);
+    let found = |count| best(&plan, count, |_| true, |_| true).map(|found| BTreeSet::from_iter(found.seats));
+    assert_eq!([found(2), found(3)], [Some([0, 4].into()), None]);
+}
+
+#[test]
+fn a_class_sits_in_few_blocks_behind_each_other() {
+    let plan = plan_of(&[["1-7", "1-6 _ 7-12", "Stalls"], ["8", "1-6", "Sofa"]]);
+    for count in 7..=90 {
+        let found = best(&plan, count, |_| true, |_| true).expect("there is room");
+        let chosen = BTreeSet::from_iter(found.seats);
+        assert!(found.is_split && chosen.len() == count);
+        assert_eq!(chosen.iter().any(|seat| *seat >= 84), count > 84, "one price while it is possible");
+
+        let in_runs = plan.runs.iter().map(|run| run.iter().filter(|seat| chosen.contains(seat)).count());
+        let blocks = Vec::from_iter(in_runs.filter(|seats| *seats > 0));
+        assert!(blocks.len() == count.div_ceil(6) && !blocks.contains(&1), "{blocks:?}");
+        let rows = chosen.last().unwrap() / 12 - chosen.first().unwrap() / 12 + 1;
+        assert!(rows as usize <= blocks.len());
+        assert_eq!(orphaned_seat(&plan, &chosen, |_| true), None);
+    }
+    assert_eq!(best(&plan, 91, |_| true, |_| true), None);
+}
+
+#[test]
+fn a_seat_left_alone_counts_only_if_the_buyer_could_avoid_it() {
+    let plan = plan_of(&[["A", "1-8", "Stalls"], ["B", "1-3", "Sofa"], ["C", "1 2:w 3:c 4-6", "Stalls"]]);
+    let orphan = |chosen: &[u32], taken: &[u32]| {
+        orphaned_seat(&plan, &chosen.iter().copied().collect(), |seat| !taken.contains(&seat))
+    };
+    assert_eq!([orphan(&[2, 4], &[]), orphan(&[1, 2], &[]), orphan(&[2, 3], &[5])], [Some(3), Some(0), Some(4)]);
+    assert_eq!(orphan(&[2, 3], &[1]), None, "the first seat was alone before");
+    assert_eq!(orphan(&[8, 9], &[]), None, "no two sofas leave none");
+    assert_eq!(orphan(&[0, 1, 2, 3, 4, 5, 6], &[]), None, "the party would have to part");
+    assert_eq!(orphan(&[12, 13], &[]), None, "a wheelchair has no other place");
 }
