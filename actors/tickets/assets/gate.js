@@ -11,6 +11,7 @@ const GREEN_LASTS_MS = 4000;
 const form = document.getElementById("gate");
 const verdict = document.getElementById("verdict");
 const wave = document.getElementById("wave");
+const actionButtons = [...document.querySelectorAll("[data-gate-action]")];
 const video = document.getElementById("camera");
 const cameraButton = document.getElementById("use-camera");
 const ready = { light: "", answer: verdict.querySelector(".answer").textContent };
@@ -34,14 +35,15 @@ async function post(address, body) {
   return answer.json();
 }
 
-async function scan(code, isWaved) {
+async function scan(code, action) {
   const mine = ++lastScan;
   lastCode = code;
+  for (const button of actionButtons) button.disabled = false;
   show({ light: "", answer: "…" });
-  const scanned = { code, gate: form.gate?.value, is_exit: form.exit.checked, is_waved: isWaved };
+  const scanned = { code, gate: form.gate?.value, is_exit: form.exit.checked, action };
   const answer = await post("/gate", JSON.stringify(scanned)).catch(() => null);
   if (mine !== lastScan) return;
-  if (answer) show(answer, answer.light === "amber");
+  if (answer) show(answer, answer.light === "amber" && !action);
   else show({ light: "amber", answer: verdict.dataset.noLine, reason: verdict.dataset.noLineReason });
 }
 
@@ -54,7 +56,7 @@ form.code.addEventListener("keydown", (event) => {
 });
 form.addEventListener("submit", (event) => {
   event.preventDefault();
-  scan(form.code.value, false);
+  scan(form.code.value);
   form.code.value = "";
   form.code.focus();
 });
@@ -62,10 +64,12 @@ form.addEventListener("change", (event) => {
   if (event.target === form.gate) localStorage.setItem("gate", form.gate.value);
   if (event.target !== form.code && video.hidden) form.code.focus();
 });
-wave.addEventListener("click", () => {
-  scan(lastCode, true);
-  if (video.hidden) form.code.focus();
-});
+for (const button of actionButtons) {
+  button.addEventListener("click", () => {
+    scan(lastCode, button.dataset.gateAction);
+    if (video.hidden) form.code.focus();
+  });
+}
 if ([...(form.gate ?? [])].some((gate) => gate.value === localStorage.getItem("gate"))) form.gate.value = localStorage.getItem("gate");
 
 async function watch(stream) {
@@ -78,7 +82,7 @@ async function watch(stream) {
     const code = await post(`/gate/frame?side=${FRAME_SIDE}`, green).catch(() => {
       show({ light: "amber", answer: verdict.dataset.noLine, reason: verdict.dataset.noLineReason });
     });
-    if (code && (code !== seen.code || Date.now() - seen.at > SAME_CODE_MS)) await scan(code, false);
+    if (code && (code !== seen.code || Date.now() - seen.at > SAME_CODE_MS)) await scan(code);
     if (code) Object.assign(seen, { code, at: Date.now() });
     await new Promise((done) => setTimeout(done, FRAME_EVERY_MS));
   }

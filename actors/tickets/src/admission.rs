@@ -9,9 +9,10 @@ use uuid::Uuid;
 use web::texts::Localizer;
 
 use crate::VenueTime;
-use crate::code::{self, CodeError, TicketGrant};
+use crate::code::{self, ALL_HALLS, CodeError, TicketGrant};
 use crate::programme::Programme;
-use crate::setup::Gate;
+use crate::setup::{Gate, UNLIMITED_VISITS};
+pub(crate) use pretix::UNKNOWN_DATE;
 
 /// One ticket keeps enough scans for a pass with the most visits, and their exits.
 const SCANS_MAX: usize = 200;
@@ -23,6 +24,18 @@ pub struct GateScan {
     pub at: NaiveDateTime,
     pub gate: String,
     pub is_exit: bool,
+}
+
+/// What an usher can do with a ticket besides scanning it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum GateAction {
+    /// Let the guest pass on amber.
+    Wave,
+    /// Admit the unused tickets that were sold with it for the same session.
+    AdmitParty,
+    /// Take back its last scan.
+    Undo,
 }
 
 /// Why a ticket admits nobody any more.
@@ -45,21 +58,37 @@ pub struct TicketUsage {
     pub recalled: Option<u64>,
     /// The server's last change of it.
     pub version: u64,
+    /// A gate that reports these scans again must not bring them back.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub undone: Vec<Uuid>,
 }
 
 impl TicketUsage {
     pub(crate) fn new(grant: TicketGrant) -> TicketUsage {
-        TicketUsage { grant, scans: Vec::new(), bar: None, recalled: None, version: 0 }
+        TicketUsage { grant, scans: Vec::new(), bar: None, recalled: None, version: 0, undone: Vec::new() }
     }
 
     pub(crate) fn has(&self, scan: &GateScan) -> bool {
-        self.scans.iter().any(|known| known.nonce == scan.nonce)
+        self.scans.iter().any(|known| known.nonce == scan.nonce) || self.undone.contains(&scan.nonce)
     }
 
     pub(crate) fn add(&mut self, scan: GateScan) {
         if !self.has(&scan) && self.scans.len() < SCANS_MAX {
             self.scans.push(scan);
         }
+        if self.grant.visits == UNLIMITED_VISITS && self.scans.len() == SCANS_MAX {
+            self.scans.remove(0);
+        }
+    }
+
+    pub(crate) fn undo(&mut self, nonces: &[Uuid]) {
+        self.scans.retain(|scan| !nonces.contains(&scan.nonce));
+        self.undone.extend(nonces);
+        self.undone.drain(..self.undone.len().saturating_sub(SCANS_MAX));
+    }
+
+    pub(crate) fn entries(&self) -> impl DoubleEndedIterator<Item = &GateScan> {
+        self.scans.iter().filter(|scan| !scan.is_exit)
     }
 
     /// Decides by the entries and exits so far. A scan that is reported again is allowed again.
@@ -68,13 +97,21 @@ impl TicketUsage {
         let exits = self.scans.iter().filter(|scan| scan.is_exit).count();
         let entries = self.scans.len() - exits;
         if scan.is_exit {
-            return if entries > exits || is_repeat { GateVerdict::Left } else { GateVerdict::NotInside };
+            let has_just_entered = self.scans.last().is_some_and(|last| !last.is_exit);
+            return if entries > exits || has_just_entered || is_repeat {
+                GateVerdict::Left
+            } else {
+                GateVerdict::NotInside
+            };
         }
 
+        if self.grant.visits == UNLIMITED_VISITS {
+            return GateVerdict::Admitted(None);
+        }
         let visits = usize::from(self.grant.visits);
         let allowed = if visits == 0 { exits + 1 } else { visits };
         let is_used_up = !is_repeat && (entries >= allowed || self.scans.len() >= SCANS_MAX);
-        if is_used_up && let Some(last) = self.scans.iter().rfind(|scan| !scan.is_exit) {
+        if is_used_up && let Some(last) = self.entries().next_back() {
             return GateVerdict::Used(last.at, last.gate.clone());
         }
         let entries_after = if is_repeat { entries } else { entries + 1 };
@@ -106,6 +143,25 @@ pub enum GateVerdict {
     /// The time and the gate are those of the last entry.
     Used(NaiveDateTime, String),
     NotInside,
+    /// A pass has taken this seat.
+    Seated {
+        seat: String,
+        visits_left: Option<usize>,
+    },
+    /// This many more guests may enter.
+    Party(usize),
+    NoParty,
+    Undone,
+    NothingToUndo,
+    /// The number is that of a valid ticket. Anybody can guess a number, so the usher must see the paper.
+    Keyed,
+    /// No session has a date of pretix, so the usher must read it.
+    UnknownDate,
+    WrongDate,
+    HallFull,
+    /// Several halls are open to the pass, and it has a seat in none.
+    NeedsSeat,
+    DailyLimit,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -120,8 +176,14 @@ pub enum GateLight {
 impl GateVerdict {
     pub fn light(&self) -> GateLight {
         match self {
-            GateVerdict::Admitted(_) | GateVerdict::Left => GateLight::Green,
-            GateVerdict::HomeAway(_) | GateVerdict::NoLine => GateLight::Amber,
+            GateVerdict::Admitted(_)
+            | GateVerdict::Left
+            | GateVerdict::Seated { .. }
+            | GateVerdict::Party(_)
+            | GateVerdict::Undone => GateLight::Green,
+            GateVerdict::HomeAway(_) | GateVerdict::NoLine | GateVerdict::Keyed | GateVerdict::UnknownDate => {
+                GateLight::Amber
+            }
             _ => GateLight::Red,
         }
     }
@@ -133,11 +195,20 @@ impl GateVerdict {
             GateVerdict::Early(at) | GateVerdict::Late(at) => (Some(at), String::new()),
             GateVerdict::HomeAway(name) | GateVerdict::WrongGate(name) => (None, name.clone()),
             GateVerdict::Admitted(left) => (None, left.map_or_else(|| "none".to_owned(), |left| left.to_string())),
+            GateVerdict::Party(count) => (None, count.to_string()),
+            GateVerdict::Seated { seat, visits_left } => {
+                let [answer, reason] = GateVerdict::Admitted(*visits_left).message(l10n);
+                return [answer, format!("{seat}. {reason}")];
+            }
             _ => (None, String::new()),
         };
         let time = at.map(|at| l10n.moment(*at)).unwrap_or_default();
         let reason = format!("verdict-{}", word_of(self).replace('_', "-"));
-        let answer = if *self == GateVerdict::Left { "exit" } else { word_of(&self.light()) };
+        let answer = match self {
+            GateVerdict::Left => "exit",
+            GateVerdict::Undone => "undone",
+            _ => word_of(&self.light()),
+        };
         [l10n.tr(&format!("answer-{answer}")), l10n.tr_with(&reason, [("time", time.into()), ("name", name.into())])]
     }
 }
@@ -176,7 +247,12 @@ pub(crate) fn check(
     }
 
     let grant = &usage.grant;
-    let hall = programme.hall_name(grant.hall);
+    // The schedule overrules what is printed, since a session may have been moved.
+    let session = programme.sessions.get(&grant.session).filter(|session| session.is_session_of(grant));
+    let from = session.map_or(grant.from, |session| programme.setup.doors_open(session));
+    let last_entry = session.and_then(|session| session.last_entry).filter(|_| usage.scans.is_empty());
+    let until = last_entry.unwrap_or(session.map_or(grant.until, |session| session.ends));
+    let hall = programme.hall_name(session.map_or(grant.hall, |session| session.hall));
     let zone = programme.zone_name(grant.hall, grant.zone);
     let is_cancelled = programme.sessions.get(&grant.session).is_some_and(|session| session.is_cancelled);
     match usage.bar {
@@ -184,9 +260,9 @@ pub(crate) fn check(
         Some(BarReason::Conflict) => Err(GateVerdict::Conflict),
         _ if is_cancelled => Err(GateVerdict::Cancelled),
         Some(BarReason::Blocked) => Err(GateVerdict::Blocked),
-        None if scan.at < grant.from => Err(GateVerdict::Early(grant.from)),
-        None if scan.at >= grant.until => Err(GateVerdict::Late(grant.until)),
-        None if !gate.admits(hall, zone) => Err(GateVerdict::WrongGate(hall.to_owned())),
+        None if scan.at < from => Err(GateVerdict::Early(from)),
+        None if scan.at >= until => Err(GateVerdict::Late(until)),
+        None if grant.hall != ALL_HALLS && !gate.admits(hall, zone) => Err(GateVerdict::WrongGate(hall.to_owned())),
         None => Ok(()),
     }
 }

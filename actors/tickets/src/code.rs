@@ -14,6 +14,8 @@ use crate::plan::{HallId, SeatNo};
 const PREFIX: &str = "OS1";
 const CONTEXT: &[u8] = b"os-ticket1/";
 const PAYLOAD_BYTES: usize = 36;
+/// A pass may have this in place of a hall.
+pub(crate) const ALL_HALLS: HallId = 0;
 const NO_HOME_GATE: u32 = u32::MAX;
 
 /// Tickets are signed with Ed25519.
@@ -35,6 +37,16 @@ pub struct TicketGrant {
     /// Local times, to the minute.
     pub from: NaiveDateTime,
     pub until: NaiveDateTime,
+}
+
+impl TicketGrant {
+    pub(crate) fn is_pass(&self) -> bool {
+        self.visits > 0
+    }
+
+    pub(crate) fn is_pass_for(&self, hall: HallId) -> bool {
+        self.is_pass() && [hall, ALL_HALLS].contains(&self.hall)
+    }
 }
 
 pub(crate) struct Signer(Ed25519KeyPair);

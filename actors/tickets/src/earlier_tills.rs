@@ -8,9 +8,11 @@ use std::sync::Arc;
 use domain::stand_in::{self, HasStandIn, UNSELLABLE_RATE, is_known_rate};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+use crate::admission::GateVerdict;
 use crate::programme::Programme;
-use crate::setup::VenueSetup;
+use crate::setup::{TariffRule, UNLIMITED_VISITS, VenueSetup};
 use crate::ticket::Ticket;
+use crate::ticket_error::TicketError;
 
 /// The result has a version of its own if it differs, so that a till fetches the real programme once it is updated.
 pub(crate) fn programme(actual: &Programme) -> Programme {
@@ -22,8 +24,38 @@ pub(crate) fn programme(actual: &Programme) -> Programme {
             *rate = UNSELLABLE_RATE;
         }
     }
-    let earlier = Programme { version: 0, setup: Arc::new(setup), ..actual.clone() };
+    // They would sell these without their limits.
+    let is_restricted = |rule: &TariffRule| rule.needs_approval || rule.session_max.is_some();
+    setup.prices.retain(|price| !actual.setup.tariff_rules.get(&price.tariff).is_some_and(is_restricted));
+    setup.passes.retain(|pass| pass.visits != UNLIMITED_VISITS && pass.details.daily_visits.is_none());
+
+    let mut earlier = Programme { version: 0, setup: Arc::new(setup), ..actual.clone() };
+    for draft in earlier.sessions.values_mut().filter(|session| session.is_draft) {
+        draft.scale.clear();
+    }
     Programme { version: crate::digest(&earlier), ..earlier }
+}
+
+/// Returns the nearest refusal that they can read.
+pub(crate) fn refusal(actual: TicketError) -> TicketError {
+    match actual {
+        TicketError::Stolen | TicketError::BreaksGroup(_) => TicketError::NeedsOther,
+        TicketError::Replaced => TicketError::NoTicket,
+        known => known,
+    }
+}
+
+/// Returns the nearest verdict that their gates can read.
+pub(crate) fn verdict(actual: GateVerdict) -> GateVerdict {
+    match actual {
+        GateVerdict::Seated { visits_left, .. } => GateVerdict::Admitted(visits_left),
+        GateVerdict::Keyed => GateVerdict::NoTicket,
+        GateVerdict::UnknownDate => GateVerdict::NoLine,
+        GateVerdict::WrongDate | GateVerdict::HallFull | GateVerdict::NeedsSeat | GateVerdict::DailyLimit => {
+            GateVerdict::WrongProduct
+        }
+        known => known,
+    }
 }
 
 /// Tickets reach a till in bookings and in answers to searches.

@@ -15,7 +15,8 @@
 //! - I-T8 A gate refuses for the first reason of: signature, revoked, blocked, time, gate, already used.
 //! - I-T9 While the doors are open, a refund is paid only after the ticket's home gate has given it up.
 //! - I-T10 A new plan never drops a seat that is sold, held, reserved or allotted.
-//! - I-T11 A pass is used at most as often as it has visits.
+//! - I-T11 A pass is used at most as often as it has visits, and a visit to a session takes a seat.
+//! - I-T12 An edit of the schedule reaches every ticket and reservation of its sessions, or changes nothing.
 //!
 //! Must never: take money, or talk to a device.
 
@@ -34,6 +35,7 @@ pub mod seats;
 mod server_sync;
 pub mod setup;
 mod tables;
+pub mod terms;
 pub mod ticket;
 pub mod ticket_error;
 pub mod ticket_replica;
@@ -53,7 +55,16 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     comes_back: &["venue", "sessions"],
     jumps: &["sessions"],
     loses: &["write-offs"],
-    own_routes: &["/gate", "/sessions", "/halls", "/tickets/setup", "/tickets/sales", "/book", "/api/v1/tickets"],
+    own_routes: &[
+        "/gate",
+        "/sessions",
+        "/tickets/calendar",
+        "/halls",
+        "/tickets/setup",
+        "/tickets/sales",
+        "/book",
+        "/api/v1/tickets",
+    ],
 };
 
 /// The database, in the folder of the store server and of each till.
@@ -62,7 +73,7 @@ pub const FILE: &str = "tickets.sqlite";
 /// The venue's wall clock. Sessions keep their local times across a change to summer time.
 pub type VenueTime = chrono::DateTime<chrono::FixedOffset>;
 
-static TEXTS: LazyLock<Texts> = web::locales!("tickets.ftl", "halls.ftl", "reports.ftl");
+static TEXTS: LazyLock<Texts> = web::locales!("tickets.ftl", "schedule.ftl", "halls.ftl", "reports.ftl");
 
 /// The texts of refusals, verdicts and tickets.
 pub fn localizer(language: Language) -> Localizer {
@@ -73,4 +84,9 @@ pub fn localizer(language: Language) -> Localizer {
 fn digest(content: &impl serde::Serialize) -> u64 {
     let hash = blake3::hash(&messages::codec::to_body(content));
     u64::from_be_bytes(*hash.as_bytes().first_chunk().expect("a hash has 32 bytes"))
+}
+
+/// Tickets and sessions are many, so their rare fields are left out when they are stored or sent.
+fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
 }

@@ -16,10 +16,10 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 use uuid::Uuid;
 
-use crate::admission::{GateLight, GateScan, GateVerdict};
+use crate::admission::{GateAction, GateLight, GateScan, GateVerdict};
 use crate::ids::SessionId;
 use crate::seats::BookingNo;
-use crate::ticket::{Ticket, TicketOrder};
+use crate::ticket::{Ticket, TicketOrder, read_number};
 use crate::ticket_error::TicketError;
 use crate::ticket_replica::{GateDecision, ReceiptEnding, ReceiptTickets, ReplicaView, TicketReplica};
 use crate::venue::bookings::Booking;
@@ -90,14 +90,31 @@ impl BoxOfficeHandle {
     ) -> Result<Vec<Ticket>, TicketError> {
         self.await_first_report().await?;
         if let TicketOrder::Booking(number) = order {
-            wanted.added = self.booked_tickets(number).await?;
             wanted.booking = Some(number);
-        } else {
-            wanted.added = self.counter.run(move |counter, now| counter.price(receipt, &order, now)).await?;
         }
+        wanted.added = self.price(receipt, order).await?;
         let tickets = wanted.added.clone();
         self.want(receipt, wanted).await?;
         Ok(tickets)
+    }
+
+    /// Returns whether the order has a complimentary ticket.
+    pub async fn needs_approval(&self, order: TicketOrder) -> Result<bool, TicketError> {
+        let setup = self.views.borrow().programme.setup.clone();
+        let has_complimentary = setup.prices.iter().any(|price| setup.tariff_rule(price).needs_approval);
+        if !has_complimentary && self.views.borrow().has_synced {
+            return Ok(false);
+        }
+        self.await_first_report().await?;
+        let tickets = self.price(ReceiptId(Uuid::nil()), order).await?;
+        Ok(tickets.iter().any(|ticket| ticket.terms.needs_approval))
+    }
+
+    async fn price(&self, receipt: ReceiptId, order: TicketOrder) -> Result<Vec<Ticket>, TicketError> {
+        match order {
+            TicketOrder::Booking(number) => self.booked_tickets(number).await,
+            order => self.counter.run(move |counter, now| counter.price(receipt, &order, now)).await,
+        }
     }
 
     async fn booked_tickets(&self, number: BookingNo) -> Result<Vec<Ticket>, TicketError> {
@@ -132,7 +149,7 @@ impl BoxOfficeHandle {
             return Ok(());
         };
         let began = Instant::now();
-        let needs_nothing = declared.seats.is_empty() && declared.refunds.is_empty();
+        let needs_nothing = declared.is_empty();
         loop {
             let is_last_try = began.elapsed() >= REVOKED_TIMEOUT;
             match self.ask(&TicketRequest::Claim(ReceiptNeeds { is_last_try, ..declared.clone() })).await {
@@ -194,6 +211,12 @@ impl BoxOfficeHandle {
         verdict
     }
 
+    /// It needs the server.
+    pub async fn act_at_gate(&self, code: &str, action: GateAction) -> GateVerdict {
+        let request = TicketRequest::AtGate { action, code: code.to_owned(), scan: self.new_scan(false) };
+        self.ask_for_verdict(&request).await.unwrap_or(GateVerdict::NoLine)
+    }
+
     /// Asks again for a while if the ticket's home gate has yet to give it up.
     async fn ask_for_verdict(&self, request: &TicketRequest) -> Result<GateVerdict, TicketError> {
         let began = Instant::now();
@@ -213,6 +236,10 @@ impl BoxOfficeHandle {
     pub async fn wave_through(&self, code: &str, is_exit: bool) -> GateVerdict {
         let code = code.to_owned();
         let scan = self.new_scan(is_exit);
+        if read_number(&code).is_some() {
+            let request = TicketRequest::AtGate { action: GateAction::Wave, code, scan };
+            return self.ask_for_verdict(&request).await.unwrap_or(GateVerdict::NoLine);
+        }
         let verdict = self.counter.run(move |counter, now| Ok(counter.wave_through(&code, scan, now))).await;
         verdict.unwrap_or(GateVerdict::NoLine)
     }

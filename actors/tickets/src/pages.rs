@@ -1,15 +1,20 @@
 //! OpenShow's pages at the store server: the manager's, the ushers', and those for customers and agents.
 
 mod api;
+mod calendar;
+mod details;
 mod grid;
 mod halls;
 mod picture;
 mod public;
+mod renaming;
 mod sales;
 mod schedule;
 mod session;
+mod session_edit;
 mod setup;
 mod taxes;
+mod ticket;
 mod tills;
 mod usher;
 
@@ -36,7 +41,14 @@ use crate::venue::Venue;
 
 type ManagerPage = Page<ManageTickets, TicketServer>;
 
-const MENU: [MenuItem; 6] = [
+const MENU: [MenuItem; 7] = [
+    MenuItem {
+        href: ticket::OWED_PATH,
+        label: "owed-title",
+        right: ViewSales,
+        group: MenuGroup::Tickets,
+        position: 80,
+    },
     MenuItem { href: usher::PATH, label: "gate-title", right: AdmitGuests, group: MenuGroup::Tickets, position: 40 },
     MenuItem {
         href: schedule::PATH,
@@ -82,32 +94,27 @@ fn routes() -> Vec<GuardedRoute> {
         get("/sessions/{id}", Some(ManageTickets), |route| route.to(session::page)),
         post("/sessions/{id}", Some(ManageTickets), |route| route.to(session::act)),
         get("/sessions/{id}/seats", Some(ManageTickets), |route| route.to(session::seats)),
-        get(halls::PATH, Some(ManageTickets), |route| route.to(halls::list)),
-        get("/halls/{id}", Some(ManageTickets), |route| route.to(halls::page)),
-        post("/halls/{id}", Some(ManageTickets), |route| route.to(halls::save)),
-        post("/halls/{id}/plan", Some(ManageTickets), |route| route.to(halls::import)),
+        post(calendar::PATH, Some(ManageTickets), |route| route.to(calendar::act)),
+        get(details::PATH, Some(ManageTickets), |route| route.to(details::page)),
+        post(details::PATH, Some(ManageTickets), |route| route.to(details::save)),
+        get(ticket::OWED_PATH, Some(ViewSales), |route| route.to(ticket::owed)),
         get(setup::PATH, Some(ManageTickets), |route| route.to(setup::page)),
         post(setup::PATH, Some(ManageTickets), |route| route.to(setup::save)),
         get(sales::PATH, Some(ViewSales), |route| route.to(sales::page)),
-        post(sales::PATH, Some(ManageTickets), |route| route.to(sales::block)),
+        post(sales::PATH, Some(ManageTickets), |route| route.to(ticket::act)),
         get(tills::PATH, Some(AdmitGuests), |route| route.to(tills::page)),
         post(tills::PATH, Some(AdmitGuests), |route| route.to(tills::act)),
-        // These are open to everybody, once the set-up allows it. Agents are known by their tokens.
-        get(public::PATH, None, |route| route.to(public::list)),
-        get("/book/{id}", None, |route| route.to(public::page)),
-        post("/book/{id}", None, |route| route.to(public::book)),
-        get("/book/{id}/seats", None, |route| route.to(public::seats)),
-        get("/booking/{id}", None, |route| route.to(public::booking)),
-        post("/booking/{id}", None, |route| route.to(public::cancel)),
-        get("/tickets/pages.css", None, |route| route.to(async || asset("css", include_str!("../assets/pages.css")))),
-        get("/tickets/plan.js", None, |route| {
-            route.to(async || asset("javascript", include_str!("../assets/plan.js")))
+        get("/tickets/calendar.css", None, |route| {
+            route.to(async || asset("css", include_str!("../assets/calendar.css")))
+        }),
+        get("/tickets/calendar.js", None, |route| {
+            route.to(async || asset("javascript", include_str!("../assets/calendar.js")))
         }),
         get("/tickets/gate.js", None, |route| {
             route.to(async || asset("javascript", include_str!("../assets/gate.js")))
         }),
     ];
-    pages.into_iter().chain(api::routes()).collect()
+    pages.into_iter().chain(halls::routes()).chain(public::routes()).chain(api::routes()).collect()
 }
 
 fn asset(kind: &str, text: &'static str) -> HttpResponse {

@@ -3,18 +3,25 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use chrono::NaiveDateTime;
+use chrono::{NaiveDate, NaiveDateTime, TimeDelta};
 use serde::{Deserialize, Serialize};
 
-use crate::VenueTime;
-use crate::code::TicketPublicKey;
+use crate::code::{TicketGrant, TicketPublicKey};
 pub use crate::ids::SessionId;
 use crate::plan::HallId;
 use crate::setup::VenueSetup;
 use crate::ticket_error::{TicketError, ensure};
+use crate::{VenueTime, is_default};
+
+/// A session that starts before this hour is a late show of the day before.
+pub(crate) const DAY_START_HOUR: u32 = 6;
+
+pub(crate) fn business_day(at: NaiveDateTime) -> NaiveDate {
+    (at - TimeDelta::hours(DAY_START_HOUR.into())).date()
+}
 
 /// Times are the venue's local ones.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Session {
     pub show: String,
     pub hall: HallId,
@@ -24,12 +31,50 @@ pub struct Session {
     /// Seasons choose their sessions by this name.
     pub series: String,
     pub is_cancelled: bool,
+    /// A draft is not on sale, but the tickets that it has stay valid.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub is_draft: bool,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub sales_from: Option<NaiveDateTime>,
+    /// With timed entry, only guests who have stepped out come in after this.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub last_entry: Option<NaiveDateTime>,
+    /// Once its times or its hall have changed, this is the latest end that any of its tickets can carry.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub latest_end: Option<NaiveDateTime>,
+    /// This is the id of its date in an event series of pretix.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub pretix_date: Option<u32>,
+    /// It grows with each edit, also across a restore, so that the trail never undoes a later one.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub version: u64,
 }
 
 impl Session {
     /// Latecomers and museum visitors buy after the start.
     pub fn is_on_sale(&self, now: VenueTime) -> bool {
+        let local = now.naive_local();
+        let has_opened = !self.is_draft && self.sales_from.is_none_or(|from| from <= local);
+        has_opened && self.is_coming(now) && self.last_entry.is_none_or(|last| local < last)
+    }
+
+    /// Returns whether it is neither cancelled nor over.
+    pub fn is_coming(&self, now: VenueTime) -> bool {
         !self.is_cancelled && now.naive_local() < self.ends
+    }
+
+    pub fn business_day(&self) -> NaiveDate {
+        business_day(self.starts)
+    }
+
+    /// Gates must know a session until then, or a ticket would admit again at the time that is printed on it.
+    pub(crate) fn needed_until(&self) -> NaiveDateTime {
+        self.latest_end.unwrap_or(self.ends)
+    }
+
+    /// A server whose database was replaced may have given the ticket's session number to another session.
+    pub(crate) fn is_session_of(&self, grant: &TicketGrant) -> bool {
+        self.latest_end.is_some() || (self.hall == grant.hall && self.ends == grant.until)
     }
 
     /// Returns whether this session needs the hall at any moment between the two times.
@@ -72,6 +117,21 @@ impl Programme {
             .collect();
         coming.sort_by_key(|(_, session)| (session.starts, session.hall));
         coming
+    }
+
+    /// Lists the sessions that let the holder of a pass in at this time.
+    pub(crate) fn open_to_pass(&self, pass: &TicketGrant, at: NaiveDateTime) -> Vec<(SessionId, &Session)> {
+        let is_open = |session: &Session| {
+            let is_running = !session.is_cancelled && at < session.last_entry.unwrap_or(session.ends);
+            is_running && pass.is_pass_for(session.hall) && self.setup.doors_open(session) <= at
+        };
+        self.sessions.iter().filter(|(_, session)| is_open(session)).map(|(id, session)| (*id, session)).collect()
+    }
+
+    /// Lists the sessions of this day that the holder of a pass could still visit.
+    pub(crate) fn left_today(&self, pass: &TicketGrant, at: NaiveDateTime) -> impl Iterator<Item = &Session> {
+        let sessions = self.sessions.values().filter(|session| !session.is_cancelled && pass.is_pass_for(session.hall));
+        sessions.filter(move |session| at < session.ends && self.setup.doors_open(session).date() <= at.date())
     }
 
     pub fn hall_name(&self, hall: HallId) -> &str {

@@ -11,7 +11,7 @@ pub type SeatRef = (SessionId, SeatNo);
 pub type BookingNo = u32;
 
 /// Who a seat is kept for. It outlasts a claim, and ends with the sale.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum SeatMark {
     Blocked,
@@ -33,6 +33,12 @@ pub(crate) enum SeatHolder {
 pub(crate) struct SeatSlot {
     pub(crate) mark: Option<SeatMark>,
     pub(crate) taker: Option<SeatHolder>,
+}
+
+impl SeatSlot {
+    pub(crate) fn is_for_guest(&self) -> bool {
+        matches!(self.taker, Some(SeatHolder::Ticket(_))) || matches!(self.mark, Some(SeatMark::Reserved(_)))
+    }
 }
 
 /// In a [`SeatMap`] each is the first letter of its name.
@@ -67,6 +73,10 @@ impl SeatMap {
     pub fn state(&self, seat: SeatNo) -> Option<SeatState> {
         let letter = char::from(*self.0.as_bytes().get(seat as usize)?);
         <SeatState as strum::VariantArray>::VARIANTS.iter().copied().find(|state| state.letter() == letter)
+    }
+
+    pub(crate) fn set(&mut self, seat: SeatNo, state: SeatState) {
+        self.0.replace_range(seat as usize..=seat as usize, &state.name()[..1]);
     }
 
     pub fn count(&self, state: SeatState) -> usize {

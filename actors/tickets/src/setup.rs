@@ -1,6 +1,11 @@
-//! What a manager sets once: shows, prices, refund rules, seasons, passes and gates. Things refer to each other by name.
+//! What a manager sets once: shows, prices, refund rules, seasons, passes and gates.
+//!
+//! Things refer to each other by name, as the tills of all releases expect. Shows and scales also have ids, by which the
+//! server tells a renaming from a replacement, and rewrites those names.
 
-use std::collections::BTreeSet;
+mod details;
+
+use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::{NaiveDateTime, SubsecRound, TimeDelta};
 use data_encoding::BASE64;
@@ -14,9 +19,13 @@ use domain::vat::VatRate;
 use serde::{Deserialize, Serialize};
 
 use crate::code::TicketPublicKey;
+pub use crate::ids::ShowId;
 use crate::plan::NAME_CHARS_MAX;
 use crate::ticket::TICKETS_MAX;
+pub use details::{PassDetails, PriceScale, ShowDetails, TariffRule};
 
+/// A pass with this number of visits has no limit but its days.
+pub const UNLIMITED_VISITS: u8 = u8::MAX;
 const ROWS_MAX: usize = 1_000;
 const MINUTES_MAX: u32 = 7 * 24 * 60;
 /// This is the length of the SubjectPublicKeyInfo of an Ed25519 key.
@@ -24,6 +33,8 @@ const KEY_INFO_BYTES: usize = 44;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Show {
+    #[serde(default)]
+    pub id: ShowId,
     pub name: String,
     pub minutes: u32,
     pub vat: VatRate,
@@ -38,6 +49,8 @@ pub struct Show {
     /// The name of its refund rules. Without any, all is refunded until the start.
     #[serde(default)]
     pub rules: String,
+    #[serde(default)]
+    pub details: ShowDetails,
 }
 
 /// A seat that no price of its session's scale fits is not for sale.
@@ -99,7 +112,7 @@ impl Season {
     }
 }
 
-/// Visits without a seat or a session.
+/// Visits whose sessions are chosen later. With one visit it is an open-dated ticket.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Pass {
     pub name: String,
@@ -108,10 +121,19 @@ pub struct Pass {
     /// With a class, `vat` is its rate when this was saved, and tills go by the class.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tax_class: Option<TaxClassId>,
+    #[serde(default = "unlimited_visits")]
     pub visits: u8,
     /// Days count from the day of the sale, which is the first.
     pub days: u32,
+    /// If this is empty, the pass is for all halls.
+    #[serde(default)]
     pub hall: String,
+    #[serde(default)]
+    pub details: PassDetails,
+}
+
+fn unlimited_visits() -> u8 {
+    UNLIMITED_VISITS
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -163,6 +185,9 @@ impl PretixEvent {
 pub struct VenueSetup {
     pub shows: Vec<Show>,
     pub prices: Vec<TicketPrice>,
+    /// The server keeps this list in line with the prices.
+    pub scales: Vec<PriceScale>,
+    pub tariff_rules: BTreeMap<String, TariffRule>,
     pub refunds: Vec<RefundRule>,
     pub seasons: Vec<Season>,
     pub passes: Vec<Pass>,
@@ -186,6 +211,8 @@ impl Default for VenueSetup {
         VenueSetup {
             shows: Vec::new(),
             prices: Vec::new(),
+            scales: Vec::new(),
+            tariff_rules: BTreeMap::new(),
             refunds: Vec::new(),
             seasons: Vec::new(),
             passes: Vec::new(),
@@ -252,16 +279,6 @@ impl VenueSetup {
         if own_prices.is_empty() { prices_of("") } else { own_prices }
     }
 
-    /// Returns the refund in per cent, `days` calendar days before the session's day.
-    pub fn refund(&self, show: &Show, days: i64) -> u32 {
-        let rules = self.refunds.iter().filter(|rule| rule.rules == show.rules && i64::from(rule.days) <= days);
-        match rules.max_by_key(|rule| rule.days) {
-            Some(rule) => rule.percent,
-            None if show.rules.is_empty() => 100,
-            None => 0,
-        }
-    }
-
     /// Returns when a session's reservations and quotas end.
     pub fn released(&self, session_start: NaiveDateTime) -> NaiveDateTime {
         session_start - TimeDelta::minutes(self.release_minutes.into())
@@ -298,13 +315,16 @@ impl VenueSetup {
         for Pass { name, price, visits, days, .. } in &self.passes {
             check_name(name)?;
             check_price(name, *price)?;
-            check_range(name, (*visits).into(), 1, 100)?;
+            if *visits != UNLIMITED_VISITS {
+                check_range(name, (*visits).into(), 1, 100)?;
+            }
             check_range(name, *days, 1, 3_660)?;
         }
         for gate in &self.gates {
             check_name(&gate.name)?;
         }
         require!(self.pretix.iter().all(|event| event.public_key().is_some()), "", "bad-key");
+        self.check_details()?;
         self.check_limits()
     }
 

@@ -1,6 +1,6 @@
 //! A ticket: what is asked for at a till, what that comes to, and what is printed.
 
-use chrono::{NaiveDateTime, NaiveTime, TimeDelta};
+use chrono::{NaiveDate, NaiveDateTime, NaiveTime, TimeDelta};
 use domain::allocation::spread;
 use domain::country::{LocalFormats, day_and_time};
 use domain::ids::{ReceiptId, TillId};
@@ -11,14 +11,16 @@ use messages::v1::till::Slip;
 use serde::{Deserialize, Serialize};
 use web::texts::{Language, Localizer};
 
-use crate::VenueTime;
-use crate::code::TicketGrant;
+use crate::code::{ALL_HALLS, TicketGrant};
 use crate::ids::SessionId;
 pub use crate::ids::TicketId;
 use crate::plan::{SeatNo, SeatingPlan};
 use crate::programme::Programme;
 use crate::seats::{BookingNo, SeatRef};
+use crate::setup::UNLIMITED_VISITS;
+use crate::terms::TicketTerms;
 use crate::ticket_error::{TicketError, ensure};
+use crate::{VenueTime, is_default};
 
 /// One receipt or reservation has at most this many tickets.
 pub const TICKETS_MAX: usize = 500;
@@ -63,6 +65,12 @@ pub struct TicketIssue {
     /// This is the price after discounts and points.
     pub paid: Money,
     pub code: String,
+    /// The tills of earlier releases send neither this nor the tax.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub business_day: Option<NaiveDate>,
+    /// This much of `paid` is tax.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub tax: Option<Money>,
 }
 
 /// It carries its own texts, since plans and prices change after the sale.
@@ -89,6 +97,11 @@ pub struct Ticket {
     pub gate: String,
     /// A receipt needs at least this many tickets with this key: those of a group, or of a season.
     pub bundle: Option<(u64, u32)>,
+    /// It is printed if there is no `age`.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub rating: String,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub terms: TicketTerms,
 }
 
 /// A ticket's id on a line of a receipt.
@@ -128,9 +141,13 @@ impl Ticket {
         }
     }
 
+    pub(crate) fn age_label(&self) -> String {
+        self.age.map_or_else(|| self.rating.clone(), |age| format!("{age}+"))
+    }
+
     /// Returns the rows that are printed, and shown to cashiers and ushers.
     pub fn rows(&self, l10n: &Localizer) -> Vec<(String, String)> {
-        let age = self.age.map(|age| format!("{age}+")).unwrap_or_default();
+        let age = self.age_label();
         let when = match self.place() {
             Some(_) => (l10n.moment(self.starts), String::new()),
             None => (l10n.tr("ticket-until"), l10n.day((self.grant.until - TimeDelta::minutes(1)).date())),
@@ -138,7 +155,8 @@ impl Ticket {
         let hall: Vec<&str> = [self.hall.as_str(), &self.section].into_iter().filter(|name| !name.is_empty()).collect();
         let mut rows = vec![(self.title.clone(), age), when, (hall.join(", "), String::new())];
 
-        let visits = if self.grant.visits > 0 { self.grant.visits.to_string() } else { String::new() };
+        let is_counted = (1..UNLIMITED_VISITS).contains(&self.grant.visits);
+        let visits = if is_counted { self.grant.visits.to_string() } else { String::new() };
         let facts = [
             ("ticket-row", &self.row),
             ("ticket-seat", &self.seat),
@@ -196,7 +214,13 @@ impl SeatPricing<'_> {
             "" => zone.as_str(),
             section => section,
         };
-        let from = session.starts - TimeDelta::minutes(setup.doors_minutes.into());
+        let mut terms = TicketTerms::of_session(setup, show, session);
+        terms.needs_approval = setup.tariff_rule(price).needs_approval;
+        if price.least.is_some() {
+            let single = setup.tariffs(&session.scale, zone).into_iter().find(|price| price.least.is_none());
+            terms.single_price = single.map(|single| single.price);
+        }
+        let from = setup.doors_open(session);
         let until = session.ends;
         let ticket = Ticket {
             grant: TicketGrant {
@@ -213,14 +237,16 @@ impl SeatPricing<'_> {
             hall: self.programme.hall_name(session.hall).to_owned(),
             starts: session.starts,
             section: section.to_owned(),
-            row: seat.row.clone(),
-            seat: seat.number.clone(),
+            row: seat.row_name().to_owned(),
+            seat: seat.seat_name().to_owned(),
             tariff: price.tariff.clone(),
             price: price.price,
             vat: show.vat,
             tax_class: show.tax_class.clone(),
             gate: String::new(),
             bundle: price.least.map(|least| (crate::digest(&(id, &price.tariff)), least)),
+            rating: show.details.rating.clone(),
+            terms,
         };
         Ok(ticket.with_id_and_gate(self.programme, self.party))
     }
@@ -245,7 +271,8 @@ impl SeatPricing<'_> {
         let bundle = Some((rand::random(), sessions.len() as u32));
         let mut tickets = Vec::with_capacity(sessions.len());
         for (session, price) in sessions.iter().zip(shares) {
-            let ticket = self.seat((*session, seat), "")?;
+            let mut ticket = self.seat((*session, seat), "")?;
+            ticket.terms.single_price = Some(ticket.price);
             let zone = self.programme.zone_name(ticket.grant.hall, ticket.grant.zone);
             ensure(season.zone.is_empty() || season.zone == zone, TicketError::NoPrice(format!("{zone} {name}")))?;
             tickets.push(Ticket { tariff: name.to_owned(), price, bundle, ..ticket });
@@ -256,7 +283,15 @@ impl SeatPricing<'_> {
     pub(crate) fn pass(&self, name: &str) -> Result<Ticket, TicketError> {
         let no_price = || TicketError::NoPrice(name.to_owned());
         let pass = self.programme.setup.pass(name).ok_or_else(no_price)?;
-        let hall = self.programme.hall_named(&pass.hall).ok_or_else(no_price)?;
+        let hall = if pass.hall.is_empty() {
+            ALL_HALLS
+        } else {
+            self.programme.hall_named(&pass.hall).ok_or_else(no_price)?
+        };
+        let mut details = pass.details;
+        if pass.visits == UNLIMITED_VISITS {
+            details.daily_visits.get_or_insert(1);
+        }
 
         let from = self.now.date_naive().and_time(NaiveTime::MIN);
         let until = from + TimeDelta::days(pass.days.into());
@@ -275,17 +310,35 @@ impl SeatPricing<'_> {
             tax_class: pass.tax_class.clone(),
             gate: String::new(),
             bundle: None,
+            rating: String::new(),
+            terms: TicketTerms::of_pass(details),
         };
-        Ok(ticket.with_id_and_gate(self.programme, self.party))
+        let mut ticket = ticket.with_id_and_gate(self.programme, self.party);
+        // The code does not carry a daily limit, so no gate can admit such a pass alone.
+        if details.daily_visits.is_some() {
+            ticket.grant.home = None;
+            ticket.gate.clear();
+        }
+        Ok(ticket)
     }
 }
 
-/// Refuses a part of a season, and a group that is too small for its tariff.
+/// Lists the tickets that are only a part of a season, or of a group that is too small for its tariff.
+pub(crate) fn short_of_bundle(tickets: &[Ticket]) -> impl Iterator<Item = &Ticket> {
+    let count = |ticket: &Ticket| tickets.iter().filter(|other| other.bundle == ticket.bundle).count();
+    tickets.iter().filter(move |ticket| ticket.bundle.is_some_and(|(_, least)| count(ticket) < least as usize))
+}
+
 pub(crate) fn check_bundles(tickets: &[Ticket]) -> Result<(), TicketError> {
-    for ticket in tickets {
-        let Some((_, least)) = ticket.bundle else { continue };
-        let count = tickets.iter().filter(|other| other.bundle == ticket.bundle).count();
-        ensure(count >= least as usize, TicketError::TooFew(ticket.tariff.clone(), least))?;
-    }
-    Ok(())
+    short_of_bundle(tickets).next().map_or(Ok(()), |ticket| Err(too_few(ticket)))
+}
+
+pub(crate) fn too_few(ticket: &Ticket) -> TicketError {
+    TicketError::TooFew(ticket.tariff.clone(), ticket.bundle.map_or(0, |(_, least)| least))
+}
+
+/// Reads a number such as "2-117".
+pub(crate) fn read_number(text: &str) -> Option<(TillId, u64)> {
+    let (till, number) = text.trim().split_once('-')?;
+    Some((TillId(till.parse().ok()?), number.parse().ok()?))
 }

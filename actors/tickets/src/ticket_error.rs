@@ -44,6 +44,23 @@ pub enum TicketError {
     Backlog,
     /// It may have been done all the same.
     NoAnswer,
+    /// The session was moved after its tickets were put into the receipt.
+    SessionChanged,
+    /// A session has at most this many tickets at that tariff.
+    TariffLimit(String, u32),
+    /// The choice would leave that seat alone.
+    LeavesSeatAlone(String),
+    /// The ticket was reported as lost or stolen.
+    Stolen,
+    /// The ticket has got a new code since.
+    Replaced,
+    NotBlocked,
+    /// Without these tickets, the rest of that group or season would owe more than is refunded.
+    BreaksGroup(String),
+    /// An exchange saves the fee only for as many tickets as it sells.
+    ExchangeNeedsTickets,
+    PassNotValid,
+    PassUsedUp,
 }
 
 impl TicketError {
@@ -55,8 +72,13 @@ impl TicketError {
     pub fn message(&self, l10n: &Localizer) -> String {
         use TicketError::*;
         let (name, number) = match self {
-            SeatTaken(name) | NoPrice(name) | GateAway(name) | TillsAwaited(name) => (name.as_str(), 0),
-            TooFew(name, number) | SeasonNeeds(name, number) => (name.as_str(), *number),
+            SeatTaken(name)
+            | NoPrice(name)
+            | GateAway(name)
+            | TillsAwaited(name)
+            | LeavesSeatAlone(name)
+            | BreaksGroup(name) => (name.as_str(), 0),
+            TooFew(name, number) | SeasonNeeds(name, number) | TariffLimit(name, number) => (name.as_str(), *number),
             NoneTogether(number) | SeatCount(number) | BadName(number) | VisitorLimit(number) => ("", *number),
             _ => ("", 0),
         };

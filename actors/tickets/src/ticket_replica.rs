@@ -25,7 +25,7 @@ use crate::wire::{SeatAllotment, TicketFact};
 use crate::writer::WriterState;
 pub use gate::GateDecision;
 use holds::SeatHold;
-pub use holds::{ReceiptEnding, ReceiptTickets};
+pub use holds::{ReceiptEnding, ReceiptTickets, TicketAmounts};
 
 /// This is enough for months of a busy gate's scans.
 const FACTS_MAX: usize = 500_000;

@@ -1,16 +1,22 @@
 //! The ticket server's state and rules. Each method is one step of its [`WriterHandle`](crate::writer::WriterHandle).
 //!
 //! A step checks everything before it changes anything. Sessions and their tickets stay here until [`KEPT`] after
-//! their end, for late refunds; after that only the reports have them.
+//! their end, for late refunds; after that only the reports have them. A ticket whose money is owed stays until it is paid.
 
 pub mod bookings;
 mod claims;
+mod following;
 mod gates;
 mod halls;
 mod marks;
+mod passes;
 pub mod planning;
 pub(crate) mod recovery;
+mod refunds;
 pub mod sales;
+mod seat_rules;
+mod setup_changes;
+mod stolen;
 mod sync;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -26,10 +32,10 @@ use uuid::Uuid;
 
 use crate::VenueTime;
 use crate::admission::TicketUsage;
-use crate::code::TicketPublicKey;
+use crate::code::{TicketGrant, TicketPublicKey};
 use crate::earlier_tills;
 use crate::ids::{SessionId, TicketId};
-use crate::plan::{HallDesign, HallId, SeatingPlan};
+use crate::plan::{HallDesign, HallId, SeatNo, SeatingPlan};
 use crate::programme::{HallHead, Programme, Session};
 use crate::reports::ReportLog;
 use crate::seats::{BookingNo, SeatHolder, SeatMap, SeatMark, SeatRef, SeatSlot, SeatState};
@@ -40,7 +46,10 @@ use crate::writer::WriterState;
 use bookings::Booking;
 use claims::SeatClaim;
 pub use marks::Holdings;
+use passes::PassVisit;
 use sales::SoldTicket;
+use seat_rules::RuleStage;
+use stolen::ServerKeys;
 
 /// Documents that excuse a visitor may follow within 14 days.
 pub const KEPT: TimeDelta = TimeDelta::days(15);
@@ -110,7 +119,18 @@ pub struct Venue {
     tickets: RecordTable<TicketId, SoldTicket>,
     usages: RecordTable<TicketId, TicketUsage>,
     machines: RecordTable<TillId, VenueMachine>,
+    visits: RecordTable<SeatRef, PassVisit>,
+    /// These seats are kept in every session of their hall.
+    seat_rules: RecordTable<(HallId, SeatNo), SeatMark>,
+    rule_stages: RecordTable<SessionId, RuleStage>,
+    own_keys: SingleRecord<ServerKeys>,
     // The rest is not stored.
+    /// This has the tickets that got new codes, by the ids in those codes.
+    reissued: BTreeMap<TicketId, TicketId>,
+    /// These machines run an earlier release.
+    earlier_machines: BTreeSet<TillId>,
+    /// This has a digest of what the reports were last told of each session.
+    logged_sessions: BTreeMap<SessionId, u64>,
     programme: Arc<Programme>,
     /// The tills of earlier releases get this one.
     earlier_programme: Arc<Programme>,
@@ -145,17 +165,23 @@ impl WriterState for Venue {
             ("ticket", &mut self.tickets),
             ("usage", &mut self.usages),
             ("machine", &mut self.machines),
+            ("visit", &mut self.visits),
+            ("seat_rule", &mut self.seat_rules),
+            ("rule_stage", &mut self.rule_stages),
+            ("keys", &mut self.own_keys),
         ]
     }
 
     fn loaded(&mut self, now: VenueTime) {
         self.run = rand::random();
+        self.adopt_earlier_records();
+        self.log.started(&self.setup);
         self.rebuild_indexes();
         self.publish(now);
     }
 
     fn statements(&mut self) -> Vec<RawSql> {
-        std::mem::take(&mut self.log).statements()
+        self.log.statements()
     }
 
     fn actions(&mut self) -> Vec<TrailAction> {
@@ -184,6 +210,9 @@ impl Venue {
             Some((key, usage.grant.id))
         });
         self.changes = changes.collect();
+
+        let reissued = self.tickets.iter().flat_map(|(id, sold)| sold.new_codes.iter().map(|code| (*code, *id)));
+        self.reissued = reissued.collect();
     }
 
     fn programme_of(&self, setup: &Arc<VenueSetup>, now: VenueTime) -> Programme {
@@ -193,13 +222,23 @@ impl Venue {
             zones: plan.zones.iter().map(|zone| zone.name.clone()).collect(),
         };
         // Sessions drop out by whole days, so that the tills do not fetch the programme after every session.
-        let sessions = self.sessions.iter().filter(|(_, session)| session.ends.date() >= now.date_naive());
+        let sessions = self.sessions.iter().filter(|(_, session)| session.needed_until().date() >= now.date_naive());
         let programme = Programme {
             version: 0,
             setup: setup.clone(),
             sessions: sessions.map(|(id, session)| (*id, session.clone())).collect(),
-            halls: self.halls.iter().map(|(id, hall)| (*id, head(hall))).collect(),
-            keys: self.machines.values().flat_map(|machine| machine.keys.clone()).collect(),
+            halls: self
+                .halls
+                .iter()
+                .filter(|(_, hall)| !hall.design.is_removed)
+                .map(|(id, hall)| (*id, head(hall)))
+                .collect(),
+            keys: self
+                .machines
+                .values()
+                .flat_map(|machine| machine.keys.clone())
+                .chain(self.own_keys.keys.clone())
+                .collect(),
         };
         Programme { version: crate::digest(&programme), ..programme }
     }
@@ -207,6 +246,20 @@ impl Venue {
     fn publish(&mut self, now: VenueTime) {
         self.programme = Arc::new(self.programme_of(&self.setup, now));
         self.earlier_programme = Arc::new(earlier_tills::programme(&self.programme));
+        self.log_changed_sessions();
+    }
+
+    fn log_changed_sessions(&mut self) {
+        let capacities: BTreeMap<_, _> = self.halls.iter().map(|(id, hall)| (*id, hall.plan.capacity())).collect();
+        for (id, session) in self.sessions.iter() {
+            let Some(hall) = self.halls.get(&session.hall) else { continue };
+            let show = self.setup.show(&session.show);
+            let capacity = capacities[&session.hall];
+            let digest = crate::digest(&(session, show, &hall.design.name, capacity));
+            if self.logged_sessions.insert(*id, digest) != Some(digest) {
+                self.log.session(*id, session, show, &hall.design.name, capacity);
+            }
+        }
     }
 
     fn next_version(&mut self) -> u64 {
@@ -243,6 +296,11 @@ impl Venue {
 
     fn slots(&self, session: SessionId) -> impl Iterator<Item = (&SeatRef, &SeatSlot)> {
         self.seats.range((session, 0)..=(session, u32::MAX))
+    }
+
+    /// Counts the seats that are sold or reserved.
+    pub(crate) fn guest_count(&self, session: SessionId) -> usize {
+        self.slots(session).filter(|(_, slot)| slot.is_for_guest()).count()
     }
 
     fn state_of(&self, slot: &SeatSlot) -> SeatState {
@@ -300,6 +358,8 @@ impl Venue {
             return;
         }
         self.expire_bookings(now);
+        self.expire_excuses(now);
+        self.apply_seat_rules(now);
 
         let is_new_day = self.swept.is_none_or(|swept| swept.date_naive() != now.date_naive());
         self.swept = Some(now);
@@ -308,19 +368,28 @@ impl Venue {
         }
     }
 
+    fn forget_session(&mut self, id: SessionId) {
+        self.log.forget_history(id);
+        self.logged_sessions.remove(&id);
+        self.rule_stages.remove(id);
+        self.sessions.remove(id);
+    }
+
     fn forget_old(&mut self, now: VenueTime) {
         let oldest = now.naive_local() - KEPT;
-        for (id, session) in self.sessions.iter() {
-            if session.ends <= oldest {
-                self.log.forget_history(*id);
-            }
+        let owed: BTreeSet<TicketId> = self.owed_tickets().map(|sold| sold.ticket.grant.id).collect();
+        let owing: BTreeSet<SessionId> = owed.iter().map(|id| self.tickets[id].ticket.grant.session).collect();
+        let old = self.sessions.iter().filter(|(id, session)| session.needed_until() <= oldest && !owing.contains(id));
+        for id in Vec::from_iter(old.map(|(id, _)| *id)) {
+            self.forget_session(id);
         }
-        self.sessions.retain(|_, session| session.ends > oldest);
 
         let live: BTreeSet<SessionId> = self.sessions.keys().copied().collect();
         self.seats.retain(|(session, _), _| live.contains(&session));
-        self.tickets.retain(|_, sold| sold.ticket.grant.until > oldest);
-        self.usages.retain(|_, usage| usage.grant.until > oldest);
+        self.visits.retain(|(session, _), _| live.contains(&session));
+        let is_needed = |grant: &TicketGrant| grant.until > oldest || live.contains(&grant.session);
+        self.tickets.retain(|id, sold| is_needed(&sold.ticket.grant) || owed.contains(&id));
+        self.usages.retain(|_, usage| is_needed(&usage.grant));
         self.ended.retain(|_, at_ms| *at_ms > (now - TimeDelta::days(1)).timestamp_millis());
         for till in Vec::from_iter(self.machines.keys().copied()) {
             self.machine_mut(till).recalled.retain(|(session, _), _| live.contains(session));

@@ -1,23 +1,26 @@
 //! What a till or a gate asks its server ([`TicketsRpc`]). Each answer is a `Result` with a
-//! [`TicketError`](crate::ticket_error::TicketError). Every request may be lost, repeated or late.
+//! [`TicketError`]. Every request may be lost, repeated or late.
 //! Fields may only be added.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use chrono::{NaiveDate, NaiveDateTime};
 use domain::money::Money;
 use link::requests::{EncodedBody, LinkRequest};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use crate::admission::{GateScan, TicketUsage};
+use crate::admission::{GateAction, GateScan, TicketUsage};
 use crate::code::{TicketGrant, TicketPublicKey};
 use crate::ids::{SessionId, TicketId};
+use crate::is_default;
 use crate::plan::{HallId, SeatNo};
 use crate::programme::Programme;
 use crate::seats::{BookingNo, SeatMap, SeatRef};
 use crate::ticket::{Ticket, TicketIssue};
+use crate::ticket_error::{TicketError, ensure};
 
 /// What one list in a request or an answer may take, beyond its first member. A link carries 1 MiB.
 const LIST_BYTES_MAX: usize = 200 * 1024;
@@ -42,7 +45,7 @@ pub enum TicketRequest {
     Plan { hall: HallId, from: SeatNo },
     /// Answer: `false` while a gate has yet to give up a ticket that is to be refunded.
     Claim(ReceiptNeeds),
-    /// Answer: the refund of each, in per cent.
+    /// The tills of earlier releases ask this in place of `Return`. Answer: the refund of each, in per cent.
     Quote(Vec<TicketId>),
     /// Answer: a [`GateVerdict`](crate::admission::GateVerdict). While that is `HomeAway`, asking again may change it.
     Scan { code: String, scan: GateScan },
@@ -54,6 +57,32 @@ pub enum TicketRequest {
     Book(BookingRequest),
     /// Searches by number or name. Answer: a few bookings.
     Bookings(String),
+    /// Answer: a [`RefundShare`] for each.
+    Return { tickets: Vec<TicketId>, is_exchange: bool },
+    /// Answer: as for `Scan`.
+    AtGate { action: GateAction, code: String, scan: GateScan },
+    /// Answer: nothing.
+    NameHolder { pass: TicketId, name: String },
+    /// Answer: nothing.
+    BookVisit { pass: TicketId, seat: SeatRef },
+}
+
+/// This fraction of what was paid for a ticket goes back. `whole` is positive.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RefundShare {
+    pub part: i64,
+    pub whole: i64,
+}
+
+impl RefundShare {
+    pub(crate) fn of_percent(percent: u32) -> RefundShare {
+        RefundShare { part: percent.into(), whole: 100 }
+    }
+
+    /// It is rounded down.
+    pub(crate) fn percent(self) -> u32 {
+        (self.part * 100 / self.whole) as u32
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -69,7 +98,11 @@ pub struct BookingRequest {
     /// For the best seats. Empty: any zone, and its first tariff.
     pub zone: String,
     pub tariff: String,
+    /// For the best seats at several tariffs, in place of `count` and `tariff`. Each is a pair of a tariff and its count.
+    pub tariffs: Vec<(String, usize)>,
     pub name: String,
+    /// Refuse seats that leave a single one free beside them, if that can be avoided.
+    pub avoids_orphans: bool,
     /// The address from which it came to the public page.
     #[serde(skip)]
     pub visitor: Option<String>,
@@ -87,6 +120,68 @@ pub struct ReceiptNeeds {
     pub is_paying: bool,
     /// The till has waited long enough for a gate.
     pub is_last_try: bool,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub conditions: SaleConditions,
+}
+
+/// What only the server can check of a receipt, beyond its seats.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct SaleConditions {
+    /// The sessions must still be what the tickets say.
+    pub(crate) sessions: BTreeSet<PrintedSession>,
+    /// These tickets are at tariffs that have a limit.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) limited: Vec<Ticket>,
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) exchange: Option<TicketExchange>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) struct PrintedSession {
+    pub(crate) id: SessionId,
+    hall: HallId,
+    starts: NaiveDateTime,
+}
+
+impl PrintedSession {
+    pub(crate) fn on(ticket: &Ticket) -> Option<PrintedSession> {
+        let (id, _) = ticket.place()?;
+        Some(PrintedSession { id, hall: ticket.grant.hall, starts: ticket.starts })
+    }
+
+    pub(crate) fn check(&self, programme: &Programme) -> Result<(), TicketError> {
+        let session = programme.sessions.get(&self.id).ok_or(TicketError::NoSession)?;
+        ensure(!session.is_cancelled, TicketError::NotOnSale)?;
+        ensure(session.hall == self.hall && session.starts == self.starts, TicketError::SessionChanged)
+    }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct TicketExchange {
+    /// The receipt may take the seats of these tickets again.
+    pub(crate) returned: BTreeSet<TicketId>,
+    pub(crate) sold_count: usize,
+    /// These are too few for their group's tariff, so each must take the place of a returned member.
+    pub(crate) joining: Vec<Ticket>,
+}
+
+impl ReceiptNeeds {
+    pub(crate) fn is_empty(&self) -> bool {
+        let SaleConditions { limited, exchange, .. } = &self.conditions;
+        self.seats.is_empty() && self.refunds.is_empty() && limited.is_empty() && exchange.is_none()
+    }
+
+    pub(crate) fn exchanged(&self) -> impl Iterator<Item = TicketId> {
+        self.conditions.exchange.iter().flat_map(|exchange| exchange.returned.iter().copied())
+    }
+}
+
+/// Says how the till has booked its refunds. The tills of earlier releases do not.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RefundPosting {
+    pub(crate) business_day: Option<NaiveDate>,
+    pub(crate) taxes: BTreeMap<TicketId, Money>,
 }
 
 /// What a till or a gate has done. The server cannot refuse it.
@@ -98,6 +193,8 @@ pub enum TicketFact {
         claim: Uuid,
         sold: Vec<(Ticket, TicketIssue)>,
         refunded: Vec<(TicketId, Money)>,
+        #[serde(default)]
+        posting: RefundPosting,
     },
     Scanned(TicketGrant, GateScan),
 }

@@ -61,7 +61,7 @@ impl Till {
         }
 
         let found = sale(&self.till_state, of).await?;
-        let mut return_draft = self.draft_return(&found, lines, ReturnPurpose::Refund).await?;
+        let mut return_draft = self.draft_return(&found, lines, ReturnPurpose::Exchange).await?;
         count_unrounded(&self.till_state, &mut return_draft).map_err(refused)?;
 
         let permitted = permit_return(&mut self.till_state, &return_draft.receipt).await?;
@@ -69,7 +69,10 @@ impl Till {
             return_draft.note(event);
         }
         self.promoting.exchanged = None;
-        self.link_return(&return_draft, AS_PAID, permitted).await
+        let reply = self.link_return(&return_draft, AS_PAID, permitted).await?;
+        // A participant that does not hear of it now does so with the next line.
+        self.participants.lines_changed(&mut self.till_state).await.ok();
+        Ok(reply)
     }
 
     pub(crate) async fn buy_back(&mut self, data: &str, quantity: Option<Quantity>) -> Result<TillReply, TillError> {

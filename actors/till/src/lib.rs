@@ -99,6 +99,7 @@ pub use receipt_hooks::{HookResult, Participant, ReceiptHook};
 pub use recovery::TillRestore;
 pub use refitting::Refit;
 pub use remote::RemoteOrder;
+pub use returns::ReturnPurpose;
 pub use settings::{
     DeviceFactory, NotAStep, ParticipantFactory, Peripherals, PermitFactory, PrinterFactory, SagaStep, ScaleFactory,
     ShiftBar, StepHook, TerminalFactory, TillPorts, TillSettings, TrainingGround, UnknownOperators, ViewSender, views,

@@ -12,6 +12,7 @@ use crate::counter::Devices;
 use crate::marks::MarksParticipant;
 use crate::receipt_hooks::{Participant, ReceiptHook};
 use crate::records;
+use crate::returns::ReturnPurpose;
 use crate::settings::ParticipantFactory;
 use crate::store::TillChanges;
 use crate::till_state::{TillState, read_error, refused};
@@ -74,6 +75,16 @@ impl Participants {
         Ok(changed)
     }
 
+    /// Offers a code that the catalogue lacks. Returns whether it has added lines.
+    pub(crate) async fn scanned(&mut self, till_state: &mut TillState, code: &str) -> Result<bool, TillError> {
+        for participant in &mut self.all {
+            if let Some(right) = participant.right_to_add(code).await? {
+                till_state.require(right).await?;
+            }
+        }
+        self.change(till_state, ReceiptHook::Scanned(code)).await
+    }
+
     pub(crate) async fn lines_changed(&mut self, till_state: &mut TillState) -> Result<bool, TillError> {
         match till_state.receipt().map(|receipt| receipt.state()) {
             Some(ReceiptState::Open) => self.change(till_state, ReceiptHook::Changed).await,
@@ -107,9 +118,13 @@ impl Participants {
         checks
     }
 
-    pub(crate) async fn price_return(&mut self, lines: &mut [NewLine]) -> Result<(), TillError> {
+    pub(crate) async fn price_return(
+        &mut self,
+        lines: &mut [NewLine],
+        purpose: ReturnPurpose,
+    ) -> Result<(), TillError> {
         for participant in &mut self.all {
-            participant.price_return(lines).await?;
+            participant.price_return(lines, purpose).await?;
         }
         Ok(())
     }

@@ -7,10 +7,12 @@
 use domain::ids::ReceiptId;
 use domain::money::Money;
 use domain::receipt::{NewLine, ReceiptKind};
+use domain::rights::RightRequest;
 use futures_util::future::LocalBoxFuture;
 use messages::v1::till::{OpenCheck, Slip, TillError};
 
 use crate::records::EndedReceipt;
+use crate::returns::ReturnPurpose;
 use crate::till_state::TillState;
 use crate::till_status::JournalRecord;
 
@@ -57,8 +59,17 @@ pub trait Participant {
         None
     }
 
+    /// Returns the right that is needed before a scanned code goes to [`ReceiptHook::Scanned`].
+    fn right_to_add<'a>(&'a mut self, _code: &'a str) -> LocalBoxFuture<'a, Result<Option<RightRequest>, TillError>> {
+        Box::pin(std::future::ready(Ok(None)))
+    }
+
     /// These lines of a sale are to be returned: lower their refunds, or refuse. Nothing is claimed yet.
-    fn price_return<'a>(&'a mut self, _lines: &'a mut [NewLine]) -> LocalBoxFuture<'a, Result<(), TillError>> {
+    fn price_return<'a>(
+        &'a mut self,
+        _lines: &'a mut [NewLine],
+        _purpose: ReturnPurpose,
+    ) -> LocalBoxFuture<'a, Result<(), TillError>> {
         Box::pin(std::future::ready(Ok(())))
     }
 

@@ -38,9 +38,11 @@ use crate::wire::{self, sold};
 pub(crate) const AS_PAID: TenderKind = TenderKind::Card;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum ReturnPurpose {
-    /// The customer gives the goods back, for money or for other goods.
+pub enum ReturnPurpose {
+    /// The customer gives the goods back for money.
     Refund,
+    /// The customer gives the goods back for other goods.
+    Exchange,
     /// The same goods are sold again with another tender.
     Correction,
 }
@@ -115,7 +117,11 @@ impl Till {
     ) -> Result<ReceiptDraft, TillError> {
         let till_state = &self.till_state;
         let sale = &found.receipt;
-        require_return_period(till_state, till_state.now() - sale.at)?;
+        // A ticket has its own terms, and may be sold months ahead.
+        let is_requested = |line| lines.is_empty() || lines.iter().any(|requested| requested.line == line);
+        if sale.lines.iter().any(|sold| !sold.voided && sold.ticket.is_none() && is_requested(sold.line)) {
+            require_return_period(till_state, till_state.now() - sale.at)?;
+        }
         if sale.moves_deposit() || sale.pays_debt() {
             return Err(refused(SaleError::MoneyNotReturned));
         }
@@ -142,10 +148,10 @@ impl Till {
         }
         let report = Box::pin(price_return(till_state, found, draft.receipt.opening(), &mut returned_lines)).await?;
         // The sale of a correction takes over the coupons.
-        if let Some(report) = report.filter(|_| purpose == ReturnPurpose::Refund) {
+        if let Some(report) = report.filter(|_| purpose != ReturnPurpose::Correction) {
             draft.note(ReceiptEvent::Explained(Box::new(report)));
         }
-        self.participants.price_return(&mut returned_lines).await?;
+        self.participants.price_return(&mut returned_lines, purpose).await?;
         draft.decide(&ReceiptInput::Add(returned_lines)).map_err(refused)?;
 
         let customer = self.accounts.owner_of(till_state, found).await;

@@ -16,7 +16,6 @@ use crate::dialogue::PromptAnswers;
 use crate::goods::{self, CheckedLine, line_of};
 use crate::orders::price_as_ordered;
 use crate::pricing::scanned_barcode;
-use crate::receipt_hooks::ReceiptHook;
 use crate::staff::noted_grants;
 use crate::store::TillChanges;
 use crate::till::Till;
@@ -43,9 +42,7 @@ impl Till {
         {
             return Ok(reply);
         }
-        if found == LookupResult::Unknown
-            && self.participants.change(&mut self.till_state, ReceiptHook::Scanned(&data)).await?
-        {
+        if found == LookupResult::Unknown && Box::pin(self.participants.scanned(&mut self.till_state, &data)).await? {
             let line = self.till_state.receipt().and_then(|receipt| receipt.lines().last()).map(|line| line.number);
             return Ok(self.dialogue.added(&self.till_state, line));
         }

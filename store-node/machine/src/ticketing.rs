@@ -1,7 +1,6 @@
 //! OpenShow: where the box office and the till meet. An order that is scanned claims its seats and adds their lines,
 //! and the receipt's end issues or refunds the tickets.
 
-use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -15,6 +14,7 @@ use domain::promotion::LineFacts;
 use domain::quantity::Quantity;
 use domain::receipt::fiscal::FiscalTraits;
 use domain::receipt::{LineSource, LineTraits, NewLine, ReceiptKind, off};
+use domain::rights::RightRequest;
 use domain::rounding::to_money;
 use futures_util::FutureExt;
 use futures_util::future::LocalBoxFuture;
@@ -27,9 +27,11 @@ use rust_decimal::Decimal;
 use tickets::office::BoxOfficeHandle;
 use tickets::ticket::{self, Ticket, TicketId, TicketOrder};
 use tickets::ticket_error::TicketError;
-use tickets::ticket_replica::{ReceiptEnding, ReceiptTickets};
-use tickets::wire::TicketRequest;
-use till::{HookResult, JournalRecord, Participant, ParticipantFactory, ReceiptHook, TellEnds, TillState};
+use tickets::ticket_replica::{ReceiptEnding, ReceiptTickets, TicketAmounts};
+use tickets::wire::{RefundShare, TicketRequest};
+use till::{
+    HookResult, JournalRecord, Participant, ParticipantFactory, ReceiptHook, ReturnPurpose, TellEnds, TillState,
+};
 use tui::plugin::PluginFactory;
 use web::texts::Language;
 
@@ -107,22 +109,25 @@ fn sold_tickets(till_state: &TillState) -> ReceiptTickets {
     let sale = till_state.receipt().filter(|receipt| receipt.opening().kind == ReceiptKind::Sale);
     let kept =
         sale.iter().flat_map(|sale| sale.live_lines()).filter_map(|line| ticket_id(&line.traits.ticket)).collect();
-    ReceiptTickets { kept, ..ReceiptTickets::default() }
+    let returned = sale.map(|_| till_state.returned_lines()).unwrap_or_default();
+    let exchanged = returned.iter().filter_map(|line| ticket_id(&line.traits.ticket)).collect();
+    ReceiptTickets { kept, exchanged, ..ReceiptTickets::default() }
 }
 
 /// Returned tickets count only once the receipt is being paid.
 fn tickets_in_payment(till_state: &TillState) -> ReceiptTickets {
-    let refunds = till_state
-        .returned_lines()
-        .into_iter()
-        .filter_map(|line| Some((ticket_id(&line.traits.ticket)?, before_rounding(line.amount, line.off()))))
-        .collect();
-    ReceiptTickets { refunds, is_paying: true, ..sold_tickets(till_state) }
+    let mut tickets = ReceiptTickets { is_paying: true, ..sold_tickets(till_state) };
+    for line in till_state.returned_lines() {
+        let Some(id) = ticket_id(&line.traits.ticket) else { continue };
+        tickets.refunds.insert(id, before_rounding(line.amount, line.off()));
+        tickets.refund_taxes.insert(id, line.vat);
+    }
+    tickets
 }
 
-/// Refunds only `percent` of the line. The price falls with it, so that the rest does not count as a discount.
-fn reduce_refund(line: &mut NewLine, percent: u32) {
-    let share = |sum: Money| to_money(sum.to_decimal() * Decimal::new(percent.into(), 2));
+/// Refunds only a share of the line. The price falls with it, so that the rest does not count as a discount.
+fn reduce_refund(line: &mut NewLine, RefundShare { part, whole }: RefundShare) {
+    let share = |sum: Money| to_money(sum.to_decimal() * Decimal::from(part) / Decimal::from(whole));
     line.amount = line.amount.map(share);
     line.vat = line.vat.map(share);
     for tax in &mut line.taxes {
@@ -158,7 +163,7 @@ impl SeatsParticipant {
 
     async fn update_hold(&self, till_state: &TillState, wanted: ReceiptTickets) -> Result<(), TicketError> {
         let has_hold = self.office.views.borrow().holds.contains(&till_state.uid());
-        let has_tickets = !wanted.refunds.is_empty() || !wanted.kept.is_empty();
+        let has_tickets = !wanted.refunds.is_empty() || !wanted.kept.is_empty() || !wanted.exchanged.is_empty();
         if till_state.receipt().is_none() || (!has_hold && !has_tickets) {
             return Ok(());
         }
@@ -174,10 +179,13 @@ impl SeatsParticipant {
             ReceiptHook::Changed => self.update_hold(till_state, sold_tickets(till_state)).await,
             ReceiptHook::Paying => self.update_hold(till_state, tickets_in_payment(till_state)).await,
             ReceiptHook::Ended(ended) => {
-                let lines = ended.receipt.lines.iter().filter(|line| !line.voided);
-                let amounts: BTreeMap<_, _> = lines
-                    .filter_map(|line| Some((ticket_id(&line.ticket)?, before_rounding(line.amount, &line.off))))
-                    .collect();
+                let mut amounts =
+                    TicketAmounts { business_day: Some(ended.receipt.business_day), ..TicketAmounts::default() };
+                for line in ended.receipt.lines.iter().filter(|line| !line.voided) {
+                    let Some(id) = ticket_id(&line.ticket) else { continue };
+                    amounts.amounts.insert(id, before_rounding(line.amount, &line.off));
+                    amounts.taxes.insert(id, line.vat);
+                }
                 let ending = match ended.receipt.kind {
                     _ if !ended.is_closed() => ReceiptEnding::Cancelled,
                     ReceiptKind::Sale => ReceiptEnding::Sale(amounts),
@@ -191,7 +199,7 @@ impl SeatsParticipant {
         done.map(|()| Vec::new()).map_err(|refusal| self.refused(refusal))
     }
 
-    async fn quote(&self, lines: &mut [NewLine]) -> Result<(), TicketError> {
+    async fn quote(&self, lines: &mut [NewLine], purpose: ReturnPurpose) -> Result<(), TicketError> {
         let lines: Vec<_> = lines.iter_mut().filter_map(|line| Some((ticket_id(&line.traits.ticket)?, line))).collect();
         if lines.is_empty() {
             return Ok(());
@@ -200,11 +208,12 @@ impl SeatsParticipant {
             return Err(TicketError::WholeTickets);
         }
 
-        let ids = lines.iter().map(|(id, _)| *id).collect();
-        let percents: Vec<u32> = self.office.ask(&TicketRequest::Quote(ids)).await?;
-        for ((_, line), percent) in lines.into_iter().zip(percents) {
-            if percent < 100 {
-                reduce_refund(line, percent);
+        let tickets = lines.iter().map(|(id, _)| *id).collect();
+        let request = TicketRequest::Return { tickets, is_exchange: purpose == ReturnPurpose::Exchange };
+        let shares: Vec<RefundShare> = self.office.ask(&request).await?;
+        for ((_, line), share) in lines.into_iter().zip(shares) {
+            if share.part < share.whole {
+                reduce_refund(line, share);
             }
         }
         Ok(())
@@ -220,8 +229,20 @@ impl Participant for SeatsParticipant {
         std::future::ready(self.office.views.borrow().holds.clone()).boxed_local()
     }
 
-    fn price_return<'a>(&'a mut self, lines: &'a mut [NewLine]) -> LocalBoxFuture<'a, Result<(), TillError>> {
-        async { self.quote(lines).await.map_err(|refusal| self.refused(refusal)) }.boxed_local()
+    fn right_to_add<'a>(&'a mut self, code: &'a str) -> LocalBoxFuture<'a, Result<Option<RightRequest>, TillError>> {
+        Box::pin(async {
+            let Some(order) = TicketOrder::read(code) else { return Ok(None) };
+            let needs_approval = self.office.needs_approval(order).await.map_err(|refusal| self.refused(refusal))?;
+            Ok(needs_approval.then_some(RightRequest::Discount { hundredths: 10_000 }))
+        })
+    }
+
+    fn price_return<'a>(
+        &'a mut self,
+        lines: &'a mut [NewLine],
+        purpose: ReturnPurpose,
+    ) -> LocalBoxFuture<'a, Result<(), TillError>> {
+        async move { self.quote(lines, purpose).await.map_err(|refusal| self.refused(refusal)) }.boxed_local()
     }
 
     fn paper(&mut self) -> Option<Slip> {

@@ -11,15 +11,22 @@ use ring::signature::{ED25519, UnparsedPublicKey};
 use super::GateVerdict;
 use crate::VenueTime;
 use crate::code::{TicketGrant, TicketPublicKey};
+use crate::ids::SessionId;
 use crate::programme::Programme;
 
 /// How long the admission of a ticket without an end is remembered.
 const REMEMBERED: TimeDelta = TimeDelta::days(730);
 
+/// A ticket of an event series has this session as long as no session has a date of pretix.
+pub(crate) const UNKNOWN_DATE: SessionId = SessionId::MAX;
+
 #[derive(Message)]
 struct Payload {
     #[prost(int64, tag = "2")]
     product: i64,
+    /// This is the id of a date in an event series, or 0.
+    #[prost(int64, tag = "4")]
+    date: i64,
     /// Unix times; 0 for none.
     #[prost(int64, tag = "5")]
     from: i64,
@@ -55,7 +62,18 @@ pub(super) fn read(code: &str, programme: &Programme, now: VenueTime) -> Result<
 
     let from = venue_time(ticket.from, now).unwrap_or(now).naive_local();
     let until = venue_time(ticket.until, now).unwrap_or(now + REMEMBERED).naive_local();
-    Ok(TicketGrant { id: crate::digest(&payload), hall, zone: u8::MAX, from, until, ..TicketGrant::default() })
+    let grant = TicketGrant { id: crate::digest(&payload), hall, zone: u8::MAX, from, until, ..TicketGrant::default() };
+    if ticket.date == 0 {
+        return Ok(grant);
+    }
+
+    let mut dated = programme.sessions.iter().filter(|(_, session)| session.pretix_date.is_some()).peekable();
+    if dated.peek().is_none() {
+        return Ok(TicketGrant { session: UNKNOWN_DATE, ..grant });
+    }
+    let own = dated.filter(|(_, session)| session.pretix_date.map(i64::from) == Some(ticket.date));
+    let (id, session) = own.min_by_key(|(_, session)| session.is_cancelled).ok_or(GateVerdict::WrongDate)?;
+    Ok(TicketGrant { session: *id, hall: session.hall, until: session.ends, ..grant })
 }
 
 fn venue_time(unix_seconds: i64, now: VenueTime) -> Option<VenueTime> {

@@ -118,10 +118,13 @@ struct ComingSession {
     hall: String,
     starts: NaiveDateTime,
     ends: NaiveDateTime,
+    /// This is the start with its offset from UTC.
+    starts_at: VenueTime,
 }
 
 async fn sessions(server: Data<TicketServer>, request: HttpRequest) -> JsonResult<Vec<ComingSession>> {
-    answer(&server, &request, |venue, _, now| {
+    let clock = server.clock.clone();
+    answer(&server, &request, move |venue, _, now| {
         let programme = venue.programme();
         let session = |(id, session): (SessionId, &Session)| ComingSession {
             id,
@@ -129,6 +132,7 @@ async fn sessions(server: Data<TicketServer>, request: HttpRequest) -> JsonResul
             hall: programme.hall_name(session.hall).to_owned(),
             starts: session.starts,
             ends: session.ends,
+            starts_at: clock.instant_from(session.starts),
         };
         Ok(programme.sessions_on_sale(now).into_iter().map(session).collect())
     })
@@ -177,7 +181,8 @@ fn seats_on_sale(
     let programme = venue.programme();
     let plan = venue.plan_of(id)?;
     let scale = &programme.on_sale(id, now)?.scale;
-    let tariffs_by_zone: Vec<_> = plan.zones.iter().map(|zone| programme.setup.tariffs(scale, &zone.name)).collect();
+    let tariffs_by_zone: Vec<_> =
+        plan.zones.iter().map(|zone| programme.setup.public_tariffs(scale, &zone.name)).collect();
 
     let mut seats = Vec::new();
     for number in venue.open_to(id, channel)? {

@@ -1,25 +1,22 @@
 //! The schedule: the sessions of a week, and a form that plans a show for weeks at once.
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
-
 use actix_web::web::Query;
-use chrono::{Datelike, Days, NaiveDate, NaiveTime};
+use chrono::{Datelike, Days, NaiveDate, NaiveTime, TimeDelta, Timelike};
+use domain::validation::ValidationError;
+use domain::{require, validation_error};
 use serde::Deserialize;
 use web::body::FormBody;
 use web::forms::lenient::{Lenient, parsed};
-use web::forms::{Field, FieldKind, Form, FormData, button, cell, choice, rows_of};
+use web::forms::{Field, FieldKind, Form, FormData, button, cell, choice, rows_of, text};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
-use web::report::ReportBuilder;
 use web::texts::Localizer;
 
-use super::{ManagerPage, choices, read};
-use crate::ids::SessionId;
-use crate::plan::HallId;
-use crate::programme::{Programme, Session};
-use crate::venue::Hall;
-use crate::venue::planning::SessionSeries;
+use super::calendar::WeekCalendar;
+use super::session_edit::read_moment;
+use super::{ManagerPage, choices, read, validation_refusal};
+use crate::programme::{DAY_START_HOUR, Programme, Session};
+use crate::venue::planning::{SessionEdit, SessionSeries};
 
 pub(super) const PATH: &str = "/sessions";
 const DAYS_MAX: usize = 366;
@@ -36,65 +33,41 @@ fn fields(l10n: &Localizer, programme: &Programme, today: NaiveDate) -> Vec<Fiel
         Field::new("from", l10n.tr("period-from"), FieldKind::Day).with(today.to_string()),
         Field::new("to", l10n.tr("period-to"), FieldKind::Day).optional(),
         Field::new("times", l10n.tr("schedule-times"), FieldKind::Text),
+        Field::new("every", l10n.tr("schedule-every"), FieldKind::Whole).optional(),
         Field::new("series", l10n.tr("schedule-series"), FieldKind::Text).optional(),
         Field::new("weekdays", l10n.tr("schedule-weekdays"), FieldKind::Words(weekdays)),
+        Field::new("sales_from", l10n.tr("session-sales-from"), FieldKind::Moment).optional(),
+        Field::new("is_draft", l10n.tr("session-is-draft"), FieldKind::Flag),
     ]
 }
 
-struct ScheduleRow {
-    id: SessionId,
-    session: Session,
-    /// This many seats are not free.
-    taken: u32,
-}
-
-fn day_section(
-    l10n: &Localizer,
-    rows: &[ScheduleRow],
-    programme: &Programme,
-    halls: &BTreeMap<HallId, Arc<Hall>>,
-) -> Section {
-    let table = ReportBuilder::new(rows)
-        .text("starts", |row| format!("{}–{}", row.session.starts.format("%H:%M"), row.session.ends.format("%H:%M")))
-        .text("show", |row| mark_if_cancelled(l10n, &row.session, row.session.show.clone()))
-        .text("hall", |row| programme.hall_name(row.session.hall).to_owned())
-        .text("scale", |row| row.session.scale.clone())
-        .count("free", |row| halls[&row.session.hall].plan.capacity().saturating_sub(row.taken as usize));
-    let date = rows[0].session.starts.date();
-    let weekday = l10n.tr(&format!("weekday-{}", date.weekday().number_from_monday()));
-    let link = |index: usize| Some(format!("{PATH}/{}", rows[index].id));
-    Section::new(format!("{weekday}, {}", l10n.day(date))).table(l10n, &table.table(), "", link)
-}
-
-async fn render(page: &ManagerPage, from: Option<NaiveDate>, flash: Flash) -> HttpResult {
+pub(super) async fn render(page: &ManagerPage, from: Option<NaiveDate>, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
     let today = page.clock.now().date_naive();
-    let from = from.unwrap_or(today);
-    let to = from.checked_add_days(Days::new(7)).unwrap_or(from);
-    let found = page.run(l10n, move |venue, _| {
-        let week = venue.sessions().filter(|(_, session, _)| (from..to).contains(&session.starts.date()));
-        let rows = week.map(|(id, session, taken)| ScheduleRow { id, session: session.clone(), taken });
-        Ok((rows.collect::<Vec<_>>(), venue.programme(), venue.halls()))
-    });
-    let (mut sessions, programme, halls) = found.await?;
-
-    sessions.sort_by_key(|row| (row.session.starts, row.session.hall));
-    let days = sessions.chunk_by(|a, b| a.session.starts.date() == b.session.starts.date());
-    let mut sections: Vec<Section> = days.map(|day| day_section(l10n, day, &programme, &halls)).collect();
+    let from = from.filter(|day| (1_000..9_000).contains(&day.year())).unwrap_or(today);
+    let week = page.run(l10n, move |venue, now| Ok(WeekCalendar::read(venue, from, now))).await?;
+    let programme = &week.programme;
 
     let mut head = Section::new(l10n.tr_with("schedule-week", [("day", l10n.day(from).into())]));
     let first_day = Field::new("from", l10n.tr("period-from"), FieldKind::Day).with(from.to_string());
     head.filter = Some(Form::get(PATH, vec![first_day], l10n.tr("show")));
-    head.links.push((l10n.tr("schedule-next"), format!("{PATH}?from={to}")));
+    for (label, day) in
+        [("schedule-previous", from - Days::new(7)), ("schedule-today", today), ("schedule-next", from + Days::new(7))]
+    {
+        head.switch.push((l10n.tr(label), format!("{PATH}?from={day}"), day == from));
+    }
     if programme.halls.is_empty() || programme.setup.shows.is_empty() || programme.setup.prices.is_empty() {
         head.note = l10n.tr("schedule-first");
     } else {
-        head.note = if sections.is_empty() { l10n.tr("schedule-none") } else { String::new() };
+        head.note = if week.is_empty() { l10n.tr("schedule-none") } else { String::new() };
         let form = Form::post(l10n.tr("schedule-plan"), PATH, vec![button("plan", l10n.tr("schedule-plan"))])
             .main_action(l10n.tr("schedule-plan"));
-        head.forms.push(form.note(l10n.tr("schedule-help")).fields(fields(l10n, &programme, today)));
+        head.forms.push(form.note(l10n.tr("schedule-help")).fields(fields(l10n, programme, from.max(today))));
     }
-    sections.insert(0, head);
+    let mut sections = vec![head];
+    if !week.is_empty() {
+        sections.push(week.section(l10n, text(&flash.form_data, "sessions"))?);
+    }
     page.render_sheet(&l10n.tr("schedule-title"), PATH, &PageLayout { flash, sections, ..PageLayout::default() })
 }
 
@@ -105,16 +78,49 @@ pub(super) struct ScheduleQuery {
     /// This many sessions have just been planned.
     #[serde(deserialize_with = "parsed")]
     planned: Option<u32>,
+    #[serde(deserialize_with = "parsed")]
+    changed: Option<u32>,
 }
 
 pub(super) async fn page(page: ManagerPage, query: Query<Lenient<ScheduleQuery>>) -> HttpResult {
     let done = query.planned.map(|count| page.l10n.tr_with("schedule-done", [("count", count.into())]));
-    render(&page, query.from, Flash::done(done)).await
+    let changed = query.changed.map(|count| page.l10n.tr_with("schedule-changed", [("count", count.into())]));
+    render(&page, query.from, Flash::done(done.or(changed))).await
 }
 
 struct SeriesForm {
     from: NaiveDate,
     series: SessionSeries,
+    options: SessionEdit,
+}
+
+/// Reads "16:00, 00:55" or "10:00-17:30" as times since the day's midnight. A time in the small hours that follows a
+/// later one is in the next night. A range gives a start `every` so often.
+fn read_times(typed: &str, every: Option<TimeDelta>) -> Result<Vec<TimeDelta>, ValidationError> {
+    let typed = typed.split(['-', '–']).map(str::trim).collect::<Vec<_>>().join("-");
+    let mut times: Vec<TimeDelta> = Vec::new();
+    let mut has_range = false;
+    for word in typed.split([',', ' ', ';']).filter(|word| !word.is_empty()).take(TIMES_MAX + 1) {
+        let read = |text: &str, before: Option<&TimeDelta>| {
+            let time = NaiveTime::parse_from_str(&text.replace('.', ":"), "%H:%M");
+            let time = time.map_err(|_| validation_error!("", "bad-time", name = word))?;
+            let is_late_show =
+                time.hour() < DAY_START_HOUR && before.is_some_and(|before| *before > time - NaiveTime::MIN);
+            Ok::<_, ValidationError>(time - NaiveTime::MIN + TimeDelta::days(is_late_show.into()))
+        };
+        let Some((first, last)) = word.split_once('-') else {
+            times.push(read(word, times.last())?);
+            continue;
+        };
+        has_range = true;
+        let every = every.ok_or_else(|| validation_error!("", "bad-every"))?;
+        let first = read(first, times.last())?;
+        let last = read(last, Some(&first))?;
+        require!(first <= last, "", "bad-time", name = word);
+        times.extend((0..=TIMES_MAX as i32).map(|step| first + every * step).take_while(|time| *time <= last));
+    }
+    require!(has_range == every.is_some(), "", "bad-every");
+    Ok(times)
 }
 
 fn read_series(l10n: &Localizer, programme: &Programme, sent: &FormData) -> Result<SeriesForm, HttpError> {
@@ -124,11 +130,8 @@ fn read_series(l10n: &Localizer, programme: &Programme, sent: &FormData) -> Resu
         HttpError::against_rules(l10n.tr_with(key, [("name", typed.into()), ("max", DAYS_MAX.into())]))
     };
 
-    let mut times = Vec::new();
-    for typed in field("times").split([',', ' ', ';']).filter(|typed| !typed.is_empty()) {
-        let time = NaiveTime::parse_from_str(&typed.replace('.', ":"), "%H:%M");
-        times.push(time.map_err(|_| refused("bad-time", typed))?);
-    }
+    let every = values["every"].as_i64().filter(|minutes| *minutes > 0).map(TimeDelta::minutes);
+    let times = read_times(&field("times"), every).map_err(|invalid| validation_refusal(l10n, &invalid))?;
 
     let from = field("from").parse::<NaiveDate>().ok().filter(|day| day.year() < 9_000);
     let from = from.ok_or_else(|| refused("bad-run", ""))?;
@@ -147,18 +150,23 @@ fn read_series(l10n: &Localizer, programme: &Programme, sent: &FormData) -> Resu
         hall: programme.hall_named(&field("hall")).unwrap_or_default(),
         scale: field("scale"),
         series: field("series"),
-        starts: days.iter().flat_map(|day| times.iter().map(move |time| day.and_time(*time))).collect(),
+        starts: days
+            .iter()
+            .flat_map(|day| times.iter().map(move |time| day.and_time(NaiveTime::MIN) + *time))
+            .collect(),
     };
-    Ok(SeriesForm { from, series })
+    let sales_from = Some(read_moment(l10n, &values, "sales_from")?);
+    let options = SessionEdit { is_draft: values["is_draft"].as_bool(), sales_from, ..SessionEdit::default() };
+    Ok(SeriesForm { from, series, options })
 }
 
 pub(super) async fn plan(page: ManagerPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
     let l10n = &page.l10n;
     let planned = async {
         let programme = page.run(l10n, |venue, _| Ok(venue.programme())).await?;
-        let SeriesForm { from, series } = read_series(l10n, &programme, &sent)?;
+        let SeriesForm { from, series, options } = read_series(l10n, &programme, &sent)?;
         let clock = page.clock.clone();
-        let ids = page.change(l10n, move |venue, now| venue.plan(series, now, &clock)).await?;
+        let ids = page.change(l10n, move |venue, now| venue.plan_with(series, &options, now, &clock)).await?;
         Ok(redirect(&format!("{PATH}?from={from}&planned={}", ids.len())))
     };
     match planned.await {
@@ -169,9 +177,6 @@ pub(super) async fn plan(page: ManagerPage, FormBody(sent): FormBody<FormData>) 
 
 /// Returns a title such as "Hamlet, 2026-01-31 19:00".
 pub(super) fn title(l10n: &Localizer, session: &Session) -> String {
-    mark_if_cancelled(l10n, session, format!("{}, {}", session.show, l10n.moment(session.starts)))
-}
-
-fn mark_if_cancelled(l10n: &Localizer, session: &Session, title: String) -> String {
+    let title = format!("{}, {}", session.show, l10n.moment(session.starts));
     if session.is_cancelled { l10n.tr_with("cancelled", [("name", title.into())]) } else { title }
 }

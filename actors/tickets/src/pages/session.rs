@@ -17,7 +17,8 @@ use web::report::ReportBuilder;
 use web::texts::Localizer;
 
 use super::picture::{self, PlanTemplate, SEATS};
-use super::{ManagerPage, choices, schedule};
+use super::{ManagerPage, schedule, session_edit};
+use crate::VenueTime;
 use crate::ids::SessionId;
 use crate::plan::{SeatNo, SeatingPlan};
 use crate::programme::{Programme, Session};
@@ -25,6 +26,7 @@ use crate::reports;
 use crate::seats::{SeatMap, SeatMark, SeatState};
 use crate::ticket_error::{TicketError, ensure};
 use crate::venue::bookings::{Booking, BookingChannel};
+use crate::venue::planning::SessionEdit;
 use crate::venue::{Holdings, Venue};
 
 fn seats_form(page: &ManagerPage, here: &str, plan: &SeatingPlan, tills: &BTreeMap<TillId, Holdings>) -> Form {
@@ -43,6 +45,7 @@ fn seats_form(page: &ManagerPage, here: &str, plan: &SeatingPlan, tills: &BTreeM
         Field::new("zone", l10n.tr("session-which"), FieldKind::Choice(zones)),
         Field::new("count", l10n.tr("session-count"), FieldKind::Whole).optional(),
         Field::new("for", l10n.tr("session-for"), FieldKind::Choice(holders)),
+        Field::new("always", l10n.tr("session-always"), FieldKind::Flag),
     ];
     let buttons = ["keep", "release", "history"].map(|name| button(name, l10n.tr(&format!("session-{name}"))));
     Form::post("", here, buttons.into()).hidden(SEATS, "").fields(fields)
@@ -75,16 +78,27 @@ fn bookings_section(l10n: &Localizer, here: &str, plan: &SeatingPlan, bookings: 
 
 fn changes_section(l10n: &Localizer, here: &str, session: &Session, programme: &Programme) -> Section {
     let mut changes = Section::new(l10n.tr("session-changes"));
-    let scales = choices(programme.setup.prices.iter().map(|price| &price.scale));
-    let scale = Field::new("scale", l10n.tr("column-scale"), scales).with(&session.scale);
-    changes.forms.push(Form::post("", here, vec![button("scale", l10n.tr("save"))]).fields(vec![scale]));
+    changes.forms.push(session_edit::form(l10n, here, session, programme));
 
     let cancel = button("cancel", l10n.tr("session-cancel")).asks(l10n.tr("session-cancel-sure"));
     changes.forms.push(Form::post("", here, vec![cancel]));
     changes
 }
 
+fn describe_rule(l10n: &Localizer, plan: &SeatingPlan, mark: &SeatMark, seats: &BTreeSet<SeatNo>) -> (String, String) {
+    const NAMED_MAX: usize = 40;
+    let holder = match mark {
+        SeatMark::Allotted(till) => l10n.tr_with("session-for-till", [("name", till.to_string().into())]),
+        SeatMark::Quota(agent) => l10n.tr_with("session-for-agent", [("name", agent.as_str().into())]),
+        _ => l10n.tr("session-for-nobody"),
+    };
+    let mut names: Vec<String> = seats.iter().take(NAMED_MAX).map(|seat| plan.name_of(*seat)).collect();
+    names.dedup();
+    (holder, l10n.tr_with("session-rule", [("count", seats.len().into()), ("name", names.join(", ").into())]))
+}
+
 struct SessionOverview {
+    rules: BTreeMap<SeatMark, BTreeSet<SeatNo>>,
     session: Session,
     plan: Arc<SeatingPlan>,
     map: SeatMap,
@@ -96,6 +110,7 @@ struct SessionOverview {
 fn read_overview(venue: &Venue, id: SessionId) -> Result<SessionOverview, TicketError> {
     let (session, plan) = venue.session(id)?;
     Ok(SessionOverview {
+        rules: venue.seat_rules(session.hall),
         session: session.clone(),
         plan: plan.clone(),
         map: venue.map(id)?,
@@ -108,7 +123,7 @@ fn read_overview(venue: &Venue, id: SessionId) -> Result<SessionOverview, Ticket
 async fn render(page: &ManagerPage, id: SessionId, seat: Option<SeatNo>, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
     let here = format!("{}/{id}", schedule::PATH);
-    let SessionOverview { session, plan, map, bookings, programme, tills } =
+    let SessionOverview { rules, session, plan, map, bookings, programme, tills } =
         page.run(l10n, move |venue, _| read_overview(venue, id)).await?;
 
     let mut sections = Vec::new();
@@ -125,6 +140,7 @@ async fn render(page: &ManagerPage, id: SessionId, seat: Option<SeatNo>, flash: 
     seats.html =
         PlanTemplate { l10n, plan: &plan, live, states: SeatState::VARIANTS, is_for_manager: true, prices, chosen }
             .html()?;
+    seats.facts = rules.iter().map(|(mark, seats)| describe_rule(l10n, &plan, mark, seats)).collect();
     seats.forms.push(seats_form(page, &here, &plan, &tills));
     if session.scale.is_empty() {
         seats.note = l10n.tr("session-revived");
@@ -175,6 +191,8 @@ pub(super) struct SessionForm {
     /// This is `till:NUMBER` or `agent:NAME`. Anything else blocks the seats.
     #[serde(rename = "for")]
     kept_for: String,
+    /// Unless it is empty, the seats are kept or released in every session of the hall.
+    always: String,
     scale: String,
 }
 
@@ -185,6 +203,7 @@ enum SessionAction {
     Keep,
     Release,
     Scale,
+    Edit,
     CancelPublic,
     CancelAllPublic,
     Cancel,
@@ -209,8 +228,11 @@ impl SessionForm {
         }
         let plan = venue.plan_of(id)?;
         let map = venue.map(id)?;
+        let (session, _) = venue.session(id)?;
+        let ruled: BTreeSet<SeatNo> = venue.seat_rules(session.hall).into_values().flatten().collect();
         let is_in_zone = |seat: &SeatNo| plan.seat(*seat).is_some_and(|seat| plan.zone_of(seat).name == self.zone);
         let can_change = |seat: &SeatNo| match map.state(*seat) {
+            _ if !self.always.is_empty() => ruled.contains(seat) != (self.action == SessionAction::Keep),
             None | Some(SeatState::Sold) => false,
             Some(SeatState::Free) => self.action == SessionAction::Keep,
             Some(_) => self.action != SessionAction::Keep,
@@ -220,6 +242,33 @@ impl SessionForm {
         ensure(!seats.is_empty(), TicketError::NoSeat)?;
         Ok(seats)
     }
+
+    /// Without a mark, the seats are released.
+    fn keep_seats(
+        &self,
+        venue: &mut Venue,
+        id: SessionId,
+        mark: Option<&SeatMark>,
+        by: &str,
+        now: VenueTime,
+    ) -> Result<(), TicketError> {
+        let (session, plan) = venue.session(id)?;
+        let seats = self.target_seats(venue, id)?;
+        match mark {
+            _ if !self.always.is_empty() => {
+                ensure(seats.iter().all(|seat| plan.seat(*seat).is_some()), TicketError::NoSeat)?;
+                venue.put_seat_rule(session.hall, &seats, mark, by, now);
+            }
+            Some(mark) => venue.mark(id, &seats, mark, by, now)?,
+            None => venue.unmark(id, &seats, by, now),
+        }
+        Ok(())
+    }
+}
+
+async fn edit(page: &ManagerPage, id: SessionId, edit: SessionEdit) -> Result<(), HttpError> {
+    let clock = page.clock.clone();
+    page.change(&page.l10n, move |venue, now| venue.edit_sessions(&[id].into(), &edit, now, &clock)).await
 }
 
 pub(super) async fn act(
@@ -228,28 +277,44 @@ pub(super) async fn act(
     FormBody(sent): FormBody<Lenient<SessionForm>>,
 ) -> HttpResult {
     let id = *id;
+    let l10n = &page.l10n;
+    let here = format!("{}/{id}", schedule::PATH);
     let by = page.principal.name.clone();
     let form = sent.value;
-    let mark = form.mark(&page);
-    let done = page.run(&page.l10n, move |venue, now| {
-        // An unknown session is refused first, whatever the action.
-        venue.session(id)?;
-        match form.action {
-            SessionAction::Keep => venue.mark(id, &form.target_seats(venue, id)?, &mark, &by, now)?,
-            SessionAction::Release => venue.unmark(id, &form.target_seats(venue, id)?, &by, now),
-            SessionAction::Scale => venue.set_scale(id, form.scale, now)?,
-            SessionAction::CancelPublic => venue.cancel_public_bookings(Some(id), &by, now)?,
-            SessionAction::CancelAllPublic => venue.cancel_public_bookings(None, &by, now)?,
-            SessionAction::Cancel => venue.cancel_session(id, &by, now)?,
+    let action = form.action;
+    let SessionOverview { session, programme, .. } = page.run(l10n, move |venue, _| read_overview(venue, id)).await?;
+    if action == SessionAction::Edit
+        && let Some(stale) = session_edit::form(l10n, &here, &session, &programme).stale(l10n, &sent.pairs)
+    {
+        return render(&page, id, None, stale).await;
+    }
+
+    let done = async {
+        match action {
+            SessionAction::Keep | SessionAction::Release => {
+                let mark = (action == SessionAction::Keep).then(|| form.mark(&page));
+                page.run(l10n, move |venue, now| form.keep_seats(venue, id, mark.as_ref(), &by, now)).await?;
+            }
+            SessionAction::Scale => {
+                edit(&page, id, SessionEdit { scale: Some(form.scale), ..SessionEdit::default() }).await?
+            }
+            SessionAction::Edit => edit(&page, id, session_edit::read_edit(l10n, &programme, &sent.pairs)?).await?,
+            SessionAction::CancelPublic | SessionAction::CancelAllPublic => {
+                let only = (action == SessionAction::CancelPublic).then_some(id);
+                page.run(l10n, move |venue, now| venue.cancel_public_bookings(only, &by, now)).await?;
+            }
+            SessionAction::Cancel => {
+                page.change(l10n, move |venue, now| venue.cancel_sessions(&[id].into(), &by, now)).await?
+            }
             SessionAction::History => {
-                let seats = form.target_seats(venue, id)?;
+                let seats = page.run(l10n, move |venue, _| form.target_seats(venue, id)).await?;
                 return Ok(format!("seat={}", seats.first().unwrap_or(&0)));
             }
         }
-        Ok(format!("done={}", <&str>::from(form.action)))
-    });
+        Ok(format!("done={}", <&str>::from(action)))
+    };
     match done.await {
-        Ok(query) => Ok(redirect(&format!("{}/{id}?{query}", schedule::PATH))),
+        Ok(query) => Ok(redirect(&format!("{here}?{query}"))),
         Err(refusal) => render(&page, id, None, Flash::refused(refusal, sent.pairs)).await,
     }
 }

@@ -7,15 +7,15 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use web::body::FormBody;
 use web::forms::lenient::Lenient;
-use web::forms::{Field, FieldKind, Form, FormData, button};
+use web::forms::{Field, FieldKind, Form, FormData, button, cell};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::texts::Localizer;
 
 use super::grid::CellKind::{Decimal, List, Text, Whole};
 use super::grid::{InputGrid, grid_field, grid_values, read_grid};
-use super::{ManagerPage, read, taxes};
-use crate::setup::{Gate, Pass, PretixEvent, RefundRule, Season, Show, TicketPrice, VenueSetup};
+use super::{ManagerPage, details, read, renaming, taxes};
+use crate::setup::{Gate, Pass, PretixEvent, RefundRule, Season, Show, TicketPrice, UNLIMITED_VISITS, VenueSetup};
 
 pub(super) const PATH: &str = "/tickets/setup";
 /// The grids with a column for tax.
@@ -127,6 +127,12 @@ impl Tab {
 
     fn form(&self, l10n: &Localizer, setup: &VenueSetup, tax: &TaxRules) -> Form {
         let mut values = json!(setup);
+        for (index, show) in setup.shows.iter().enumerate().filter(|(_, show)| show.age.is_none()) {
+            values["shows"][index]["age"] = show.details.rating.as_str().into();
+        }
+        for (index, _) in setup.passes.iter().enumerate().filter(|(_, pass)| pass.visits == UNLIMITED_VISITS) {
+            values["passes"][index]["visits"].take();
+        }
         for name in TAXED_GRIDS {
             taxes::show_classes(tax, &mut values[name]);
         }
@@ -146,7 +152,7 @@ impl Tab {
                 classes = taxes::read_classes(l10n, tax, &mut values[grid.name])?;
             }
             values[grid.name] = match grid.name {
-                "shows" => json!(read_grid::<Show>(l10n, *grid, &values)?),
+                "shows" => json!(read_shows(l10n, *grid, &mut values)?),
                 "refunds" => json!(read_grid::<RefundRule>(l10n, *grid, &values)?),
                 "prices" => json!(read_grid::<TicketPrice>(l10n, *grid, &values)?),
                 "seasons" => json!(read_grid::<Season>(l10n, *grid, &values)?),
@@ -162,6 +168,23 @@ impl Tab {
     }
 }
 
+/// The column "Age" holds a number, or a rating with letters.
+fn read_shows(l10n: &Localizer, grid: InputGrid, values: &mut Value) -> Result<Vec<Show>, HttpError> {
+    let mut ratings = Vec::new();
+    for row in values[grid.name].as_array_mut().into_iter().flatten() {
+        let rating = cell(row, "age").filter(|age| age.contains(char::is_alphabetic));
+        if rating.is_some() {
+            row["age"].take();
+        }
+        ratings.push(rating.unwrap_or_default());
+    }
+    let mut shows: Vec<Show> = read_grid(l10n, grid, values)?;
+    for (show, rating) in shows.iter_mut().zip(ratings) {
+        show.details.rating = rating;
+    }
+    Ok(shows)
+}
+
 async fn tax_rules(page: &ManagerPage) -> Result<TaxRules, HttpError> {
     read_tax_rules(&page.settings.reader, None).await.map_err(HttpError::internal)
 }
@@ -169,7 +192,8 @@ async fn tax_rules(page: &ManagerPage) -> Result<TaxRules, HttpError> {
 async fn render(page: &ManagerPage, tab: &Tab, setup: &VenueSetup, tax: &TaxRules, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
     let mut edit = Section::new(l10n.tr(&format!("tab-{}", tab.name)));
-    let halls = page.run(l10n, |venue, _| Ok(venue.halls())).await?;
+    let mut halls = page.run(l10n, |venue, _| Ok(venue.halls())).await?;
+    halls.retain(|_, hall| !hall.design.is_removed);
     let hall_names = halls.values().map(|hall| &hall.design.name);
     let form = tab
         .form(l10n, setup, tax)
@@ -182,7 +206,8 @@ async fn render(page: &ManagerPage, tab: &Tab, setup: &VenueSetup, tax: &TaxRule
         .offering_names("admits", hall_names);
     edit.forms.push(form);
     let tabs = TABS.iter().map(|tab| (tab.address, l10n.tr(&format!("tab-{}", tab.name)))).collect();
-    let layout = PageLayout { flash, tabs, tab: tab.address, sections: vec![edit], ..PageLayout::default() };
+    let sections = [edit].into_iter().chain(details::links(l10n, tab.name, setup)).collect();
+    let layout = PageLayout { flash, tabs, tab: tab.address, sections, ..PageLayout::default() };
     page.render_sheet(&l10n.tr("setup-title"), PATH, &layout)
 }
 
@@ -205,7 +230,15 @@ pub(super) async fn save(page: ManagerPage, FormBody(form): FormBody<Lenient<Ven
 
     let saved = async {
         let changed = tab.read(l10n, &sent, tax)?;
-        page.change(l10n, move |venue, now| venue.put_setup(merge(&venue.programme().setup, &changed), now)).await
+        let sent = sent.clone();
+        let clock = page.clock.clone();
+        page.change(l10n, move |venue, now| {
+            let programme = venue.programme();
+            let mut setup = merge(&programme.setup, &changed);
+            renaming::carry_over(&mut setup, &programme, &sent, now);
+            venue.change_setup(setup, now, &clock)
+        })
+        .await
     };
     match saved.await {
         Ok(()) => Ok(redirect(&format!("{PATH}?tab={}&done=save", tab.name))),

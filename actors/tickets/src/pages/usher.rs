@@ -13,12 +13,12 @@ use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::texts::Localizer;
 
-use crate::admission::{GateScan, GateVerdict};
+use crate::admission::{GateAction, GateScan, GateVerdict};
 use crate::office::{ASK_AGAIN_AFTER, RECALLED_TIMEOUT};
 use crate::plan::NAME_CHARS_MAX;
 use crate::rights::AdmitGuests;
-use crate::ticket::Ticket;
 use crate::tree::TicketServer;
+use crate::venue::sales::SoldTicket;
 
 pub(super) const PATH: &str = "/gate";
 /// A camera's picture comes as a square of one byte for each pixel.
@@ -55,22 +55,27 @@ pub(super) struct ScanForm {
     /// The usher overrides amber.
     #[serde(default)]
     is_waved: bool,
+    action: Option<GateAction>,
 }
 
 pub(super) async fn scan(
     page: UsherPage,
-    Json(ScanForm { code, gate, is_exit, is_waved }): Json<ScanForm>,
+    Json(ScanForm { code, gate, is_exit, is_waved, action }): Json<ScanForm>,
 ) -> HttpResult {
     let gate = if gate.is_empty() { &page.principal.name } else { &gate };
     let gate = gate.chars().take(NAME_CHARS_MAX).collect();
     let scan = GateScan { nonce: Uuid::now_v7(), at: page.clock.now().naive_local(), gate, is_exit };
 
+    let action = action.or(is_waved.then_some(GateAction::Wave));
     let began = Instant::now();
     let (verdict, found) = loop {
         let code = code.clone();
         let scan = scan.clone();
         let judged = page.run(&page.l10n, move |venue, now| {
-            let verdict = if is_waved { venue.wave_through(&code, scan, now) } else { venue.scan(&code, scan, now) };
+            let verdict = match action {
+                Some(action) => venue.act_at_gate(action, &code, scan, now),
+                None => venue.scan(&code, scan, now),
+            };
             let found = venue.find(&code, now).ok().filter(|_| verdict != GateVerdict::NoTicket);
             Ok((verdict, found))
         });
@@ -81,17 +86,15 @@ pub(super) async fn scan(
     };
 
     let [answer, reason] = verdict.message(&page.l10n);
-    let ticket = found.map(|found| name_with_age_limit(&page.l10n, &found.sold.ticket));
+    let ticket = found.map(|found| describe(&page.l10n, &found.sold));
     let body = json!({ "light": verdict.light(), "answer": answer, "reason": reason, "ticket": ticket });
     Ok(HttpResponse::Ok().json(body))
 }
 
-fn name_with_age_limit(l10n: &Localizer, ticket: &Ticket) -> String {
-    let mut name = ticket.name(l10n);
-    if let Some(age) = ticket.age {
-        name.push_str(&format!(", {age}+"));
-    }
-    name
+fn describe(l10n: &Localizer, SoldTicket { ticket, holder, .. }: &SoldTicket) -> String {
+    let mut parts = vec![ticket.name(l10n), ticket.age_label(), ticket.hall.clone(), holder.clone()];
+    parts.retain(|part| !part.is_empty());
+    parts.join(", ")
 }
 
 #[derive(Deserialize)]

@@ -6,6 +6,7 @@ use super::{FACTS_MAX, TicketReplica, push};
 use crate::VenueTime;
 use crate::admission::{self, CodeReader, GateLight, GateScan, GateVerdict, TicketUsage};
 use crate::code::TicketGrant;
+use crate::ticket::read_number;
 use crate::wire::TicketFact;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -19,10 +20,12 @@ impl TicketReplica {
     pub fn judge(&mut self, till: TillId, code: &str, scan: &GateScan, now: VenueTime) -> GateDecision {
         let grant = match admission::read(code, &self.programme, CodeReader::Gate, now) {
             Ok(grant) => grant,
+            Err(_) if read_number(code).is_some() => return GateDecision::Elsewhere(GateVerdict::NoLine),
             Err(verdict) => return GateDecision::Elsewhere(verdict),
         };
         let usage = self.usages.get(&grant.id).cloned().unwrap_or_else(|| TicketUsage::new(grant));
-        let may_decide_alone = grant.home == Some(till) && self.own.is_open && usage.recalled.is_none();
+        let needs_seat = grant.is_pass() && self.programme.left_today(&grant, scan.at).next().is_some();
+        let may_decide_alone = grant.home == Some(till) && self.own.is_open && usage.recalled.is_none() && !needs_seat;
         let gate = self.programme.setup.gate_at(till).cloned().unwrap_or_default();
         let verdict = match admission::check(&usage, &self.programme, &gate, scan) {
             Ok(()) => usage.allows(scan),

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use chrono::NaiveDate;
 use domain::ids::{ReceiptId, TillId};
 use domain::money::Money;
 use serde::{Deserialize, Serialize};
@@ -12,9 +13,9 @@ use crate::VenueTime;
 use crate::code::Signer;
 use crate::ids::TicketId;
 use crate::seats::{BookingNo, SeatRef};
-use crate::ticket::{SeatPricing, TICKETS_MAX, Ticket, TicketIssue, TicketOrder, check_bundles};
+use crate::ticket::{SeatPricing, TICKETS_MAX, Ticket, TicketIssue, TicketOrder, check_bundles, short_of_bundle};
 use crate::ticket_error::{TicketError, ensure};
-use crate::wire::{ReceiptNeeds, TicketFact};
+use crate::wire::{PrintedSession, ReceiptNeeds, RefundPosting, SaleConditions, TicketExchange, TicketFact};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct SeatHold {
@@ -22,6 +23,8 @@ pub(super) struct SeatHold {
     /// Their seats that are from this till's allotment.
     own: BTreeSet<SeatRef>,
     refunds: BTreeMap<TicketId, Money>,
+    #[serde(default)]
+    refund_taxes: BTreeMap<TicketId, Money>,
     /// What was last sent to the server. It is stored before it is sent.
     declared: ReceiptNeeds,
     is_granted: bool,
@@ -35,12 +38,15 @@ impl SeatHold {
 
     /// Returns whether the receipt can go on without asking the server again.
     fn covers(&self, needs: &ReceiptNeeds) -> bool {
-        if needs.seats != self.declared.seats || needs.refunds != self.declared.refunds {
-            return false;
+        let declared = &self.declared;
+        if needs.is_empty() {
+            return declared.is_empty();
         }
-        let needs_nothing = needs.seats.is_empty() && needs.refunds.is_empty();
-        let begins_payment = needs.is_paying && !self.declared.is_paying;
-        needs_nothing || (self.is_granted && !begins_payment)
+        let is_same = needs.seats == declared.seats
+            && needs.refunds == declared.refunds
+            && needs.conditions == declared.conditions;
+        let begins_payment = needs.is_paying && !declared.is_paying;
+        is_same && self.is_granted && !begins_payment
     }
 }
 
@@ -53,15 +59,25 @@ pub struct ReceiptTickets {
     /// The added tickets are from this booking.
     pub booking: Option<BookingNo>,
     pub refunds: BTreeMap<TicketId, Money>,
+    pub refund_taxes: BTreeMap<TicketId, Money>,
+    /// These tickets come back in exchange for those of this sale.
+    pub exchanged: BTreeSet<TicketId>,
     pub is_paying: bool,
+}
+
+/// What a closed receipt says of its tickets.
+#[derive(Clone, Debug, Default)]
+pub struct TicketAmounts {
+    pub business_day: Option<NaiveDate>,
+    /// This much was paid or refunded for each.
+    pub amounts: BTreeMap<TicketId, Money>,
+    pub taxes: BTreeMap<TicketId, Money>,
 }
 
 #[derive(Clone, Debug)]
 pub enum ReceiptEnding {
-    /// The map says what was paid for each ticket.
-    Sale(BTreeMap<TicketId, Money>),
-    /// The map says what was refunded for each ticket.
-    Return(BTreeMap<TicketId, Money>),
+    Sale(TicketAmounts),
+    Return(TicketAmounts),
     Cancelled,
     /// The till has no trace of the receipt.
     Unknown,
@@ -102,8 +118,12 @@ impl TicketReplica {
         // Otherwise a line would be paid for, and no ticket would follow.
         ensure(hold.tickets.len() == wanted.kept.len(), TicketError::ClaimLost)?;
         let seats = self.add_tickets(receipt, &mut hold, wanted.added)?;
+        let conditions = self.conditions_of(&hold.tickets, wanted.exchanged);
         if wanted.is_paying {
-            check_bundles(&hold.tickets)?;
+            if conditions.exchange.is_none() {
+                check_bundles(&hold.tickets)?;
+            }
+            conditions.sessions.iter().try_for_each(|printed| printed.check(&self.programme))?;
         }
 
         let before = &hold.declared;
@@ -112,10 +132,12 @@ impl TicketReplica {
             bookings: before.bookings.iter().copied().chain(wanted.booking).collect(),
             refunds: wanted.refunds.keys().copied().collect(),
             is_paying: wanted.is_paying,
+            conditions,
             ..before.clone()
         };
         let is_settled = hold.covers(&declared);
         hold.refunds = wanted.refunds;
+        hold.refund_taxes = wanted.refund_taxes;
         if !is_settled {
             declared.epoch += 1;
             hold.declared = declared.clone();
@@ -126,6 +148,20 @@ impl TicketReplica {
             self.holds.insert(receipt, hold);
         }
         Ok((!is_settled).then_some(declared))
+    }
+
+    fn conditions_of(&self, tickets: &[Ticket], returned: BTreeSet<TicketId>) -> SaleConditions {
+        let is_limited = |ticket: &&Ticket| self.programme.setup.tariff_limit(&ticket.tariff).is_some();
+        let exchange = (!returned.is_empty()).then(|| TicketExchange {
+            returned,
+            sold_count: tickets.len(),
+            joining: short_of_bundle(tickets).cloned().collect(),
+        });
+        SaleConditions {
+            sessions: tickets.iter().filter_map(PrintedSession::on).collect(),
+            limited: tickets.iter().filter(is_limited).cloned().collect(),
+            exchange,
+        }
     }
 
     /// Returns all the seats that the hold has afterwards.
@@ -165,20 +201,26 @@ impl TicketReplica {
 
     /// Numbers and signs the tickets of a closed sale. The seats are this till's by then, so no server is needed.
     pub fn end(&mut self, till: TillId, receipt: ReceiptId, ending: ReceiptEnding, now: VenueTime) {
-        let Some(SeatHold { tickets, own, refunds, declared, .. }) = self.holds.remove(receipt) else { return };
-        let (paid, refunded) = match ending {
+        let Some(SeatHold { tickets, own, refunds, refund_taxes, declared, .. }) = self.holds.remove(receipt) else {
+            return;
+        };
+        let (sale, refunded) = match ending {
             // A sale's refunds are those of its exchange, whose return must follow.
-            ReceiptEnding::Sale(paid) => (paid, refunds),
-            ReceiptEnding::Return(refunded) => (BTreeMap::new(), refunded),
+            ReceiptEnding::Sale(sale) => {
+                let refunded = TicketAmounts { business_day: sale.business_day, amounts: refunds, taxes: refund_taxes };
+                (sale, refunded)
+            }
+            ReceiptEnding::Return(refunded) => (TicketAmounts::default(), refunded),
             // It may have been paid, so the seats stay in payment until somebody writes them off.
             ReceiptEnding::Unknown if declared.is_paying => return,
             ReceiptEnding::Cancelled | ReceiptEnding::Unknown => Default::default(),
         };
 
+        let business_day = sale.business_day;
         let signer = Signer::new(&self.own.seed);
         let mut sold = Vec::new();
         for ticket in tickets {
-            let Some(paid) = paid.get(&ticket.grant.id).copied() else { continue };
+            let Some(paid) = sale.amounts.get(&ticket.grant.id).copied() else { continue };
             self.own.last_number += 1;
             if let Some((session, seat)) = ticket.place().filter(|seat| own.contains(seat)) {
                 self.allotted.entry(session).or_default().remove(&seat);
@@ -186,7 +228,8 @@ impl TicketReplica {
             let number = self.own.last_number;
             let at = now.naive_local();
             let code = signer.code(&ticket.grant);
-            sold.push((ticket, TicketIssue { till, number, receipt, at, paid, code }));
+            let tax = sale.taxes.get(&ticket.grant.id).copied();
+            sold.push((ticket, TicketIssue { till, number, receipt, at, paid, code, business_day, tax }));
         }
 
         if !sold.is_empty() {
@@ -197,8 +240,9 @@ impl TicketReplica {
             }
         }
         if declared.epoch > 0 || !sold.is_empty() {
-            let refunded = refunded.into_iter().collect();
-            push(&mut self.facts, TicketFact::Ended { claim: declared.claim, sold, refunded });
+            let posting = RefundPosting { business_day: refunded.business_day, taxes: refunded.taxes };
+            let refunded = refunded.amounts.into_iter().collect();
+            push(&mut self.facts, TicketFact::Ended { claim: declared.claim, sold, refunded, posting });
         }
     }
 }

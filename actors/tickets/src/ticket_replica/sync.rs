@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use chrono::TimeDelta;
+use chrono::{NaiveDateTime, TimeDelta};
 
 use super::{TicketReplica, push};
 use crate::VenueTime;
@@ -14,6 +14,14 @@ use crate::wire::{SeatAllotment, TicketFact, TicketSyncRequest, TicketSyncRespon
 
 /// Reported facts stay as long as a link keeps documents for a node that has lost its database.
 const REPORTED_RETENTION: TimeDelta = TimeDelta::days(35);
+
+/// A reported sale outlasts its time if its session has been put off since.
+fn is_needed(until: NaiveDateTime, fact: &TicketFact, programme: &Programme, now: VenueTime) -> bool {
+    let TicketFact::Ended { sold, .. } = fact else { return false };
+    let mut recent = sold.iter().filter(|(_, issue)| issue.at + REPORTED_RETENTION > now.naive_local());
+    let is_coming = |id| programme.sessions.get(id).is_some_and(|session| session.is_coming(now));
+    until > now.naive_local() || recent.any(|(ticket, _)| is_coming(&ticket.grant.session))
+}
 
 impl TicketReplica {
     pub fn report(&self) -> TicketSyncRequest {
@@ -97,8 +105,10 @@ impl TicketReplica {
     /// Forgets what is over, too.
     fn replace_programme(&mut self, programme: Arc<Programme>, now: VenueTime) {
         self.allotted.retain(|session, _| programme.sessions.contains_key(session));
-        self.usages.retain(|_, usage| usage.grant.until.date() >= now.date_naive());
-        self.reported.retain(|_, (until, _)| *until > now.naive_local());
+        self.usages.retain(|_, usage| {
+            usage.grant.until.date() >= now.date_naive() || programme.sessions.contains_key(&usage.grant.session)
+        });
+        self.reported.retain(|_, (until, fact)| is_needed(*until, fact, &programme, now));
         *self.programme = programme;
     }
 
@@ -134,7 +144,11 @@ impl TicketReplica {
 
     /// Queues the old facts before any newer ones, because a seat may have been refunded and sold again since.
     fn report_again(&mut self, now: VenueTime) {
-        let old = self.reported.values().filter(|(until, _)| *until > now.naive_local()).map(|(_, fact)| fact);
+        let old = self
+            .reported
+            .values()
+            .filter(|(until, fact)| is_needed(*until, fact, &self.programme, now))
+            .map(|(_, fact)| fact);
         let facts: Vec<TicketFact> = old.chain(self.facts.values()).cloned().collect();
         self.reported.retain(|_, _| false);
         self.facts.retain(|_, _| false);

@@ -11,18 +11,18 @@ use uuid::Uuid;
 use super::Venue;
 use super::recovery::VenueChange;
 use crate::VenueTime;
-use crate::best::best;
+use crate::best::{best, orphaned_seat};
 use crate::ids::SessionId;
 use crate::plan::{NAME_CHARS_MAX, PriceZone, SeatNo, SeatingPlan};
 use crate::seats::{BookingNo, SeatMark, SeatSlot};
 use crate::setup::TicketPrice;
 use crate::ticket::{SeatPricing, TICKETS_MAX, Ticket, check_bundles};
 use crate::ticket_error::{TicketError, ensure};
-use crate::wire::BookingRequest;
+use crate::wire::{BookingRequest, ReceiptNeeds};
 
 /// One order of the public page has at most this many seats.
 pub const PUBLIC_SEATS_MAX: usize = 10;
-const FOUND_MAX: usize = 9;
+const FOUND_MAX: usize = 50;
 /// Numbers start here, so that the first ones are not taken for a count of seats or a row.
 pub(super) const NUMBERS_FROM: BookingNo = 1_000;
 
@@ -74,7 +74,13 @@ impl Venue {
         };
         ensure(now.naive_local() < until, TicketError::NotOnSale)?;
 
-        let count = if request.seats.is_empty() { request.count } else { request.seats.len() };
+        let mut tariffs = request.tariffs.clone();
+        tariffs.retain(|(_, count)| *count > 0);
+        if tariffs.is_empty() {
+            tariffs.push((request.tariff.clone(), request.count));
+        }
+        let best_count = tariffs.iter().map(|(_, count)| *count).fold(0, usize::saturating_add);
+        let count = if request.seats.is_empty() { best_count } else { request.seats.len() };
         let seats_max = if channel == BookingChannel::Public { PUBLIC_SEATS_MAX } else { TICKETS_MAX };
         ensure((1..=seats_max).contains(&count), TicketError::SeatCount(seats_max as u32))?;
         if channel == BookingChannel::Public {
@@ -84,10 +90,10 @@ impl Venue {
 
         let open = SeatSlot { mark: quota_of(&channel), taker: None };
         let seats = if request.seats.is_empty() {
-            let found = self.best_seats(&request, &session.scale, plan, &open)?;
-            found.into_iter().map(|seat| (seat, request.tariff.clone())).collect()
+            let tariffs: Vec<String> = tariffs.into_iter().flat_map(|(tariff, count)| vec![tariff; count]).collect();
+            self.best_seats(&request, &tariffs, &channel)?.into_iter().zip(tariffs).collect()
         } else {
-            request.seats
+            request.seats.clone()
         };
 
         let pricing =
@@ -96,8 +102,18 @@ impl Venue {
         let mut seen = BTreeSet::new();
         for (seat, tariff) in &seats {
             self.check_seat((request.session, *seat), |slot| slot == open && seen.insert(*seat))?;
-            tickets.push(pricing.seat((request.session, *seat), tariff)?);
+            let zone = &plan.zone_of(&plan.seats[*seat as usize]).name;
+            let price = self.price_for(&channel, &session.scale, zone, tariff);
+            let price = price.ok_or_else(|| TicketError::NoPrice(format!("{zone} {tariff}").trim_end().to_owned()))?;
+            tickets.push(pricing.seat((request.session, *seat), &price.tariff)?);
         }
+        if request.avoids_orphans
+            && !request.seats.is_empty()
+            && let Some(alone) = orphaned_seat(plan, &seen, |seat| self.slot((request.session, seat)) == open)
+        {
+            return Err(TicketError::LeavesSeatAlone(plan.name_of(alone)));
+        }
+        self.check_tariff_limits(&tickets, &ReceiptNeeds::default())?;
         check_bundles(&tickets)?;
 
         self.counters.booking = self.counters.booking.max(NUMBERS_FROM) + 1;
@@ -132,23 +148,35 @@ impl Venue {
         ensure(held + count <= limit as usize, TicketError::VisitorLimit(limit))
     }
 
-    /// Chooses among the seats whose slot is `open`, in the zone and with the tariff that were asked for.
+    /// An empty tariff means the first one that the channel may have.
+    fn price_for(&self, channel: &BookingChannel, scale: &str, zone: &str, tariff: &str) -> Option<&TicketPrice> {
+        let is_at_till = *channel == BookingChannel::Till;
+        let prices = if is_at_till { self.setup.tariffs(scale, zone) } else { self.setup.public_tariffs(scale, zone) };
+        prices.into_iter().find(|price| tariff.is_empty() || price.tariff == tariff)
+    }
+
+    /// Chooses a seat for each of `tariffs`, in the zone that was asked for.
     fn best_seats(
         &self,
         request: &BookingRequest,
-        scale: &str,
-        plan: &SeatingPlan,
-        open: &SeatSlot,
+        tariffs: &[String],
+        channel: &BookingChannel,
     ) -> Result<Vec<SeatNo>, TicketError> {
-        let has_tariff = |price: &&TicketPrice| request.tariff.is_empty() || price.tariff == request.tariff;
+        let (session, plan) = self.session(request.session)?;
+        let distinct: BTreeSet<&String> = tariffs.iter().collect();
         let is_wanted = |zone: &PriceZone| {
             let is_named = request.zone.is_empty() || request.zone == zone.name;
-            is_named && self.setup.tariffs(scale, &zone.name).iter().any(has_tariff)
+            is_named
+                && distinct.iter().all(|tariff| self.price_for(channel, &session.scale, &zone.name, tariff).is_some())
         };
         let wanted_zones: Vec<bool> = plan.zones.iter().map(is_wanted).collect();
-        let is_open = |seat| self.slot((request.session, seat)) == *open;
-        let found = best(plan, request.count, is_open, |seat| wanted_zones[usize::from(seat.zone)]);
-        found.map(|found| found.seats).ok_or(TicketError::NoneTogether(request.count as u32))
+        let wish = || distinct.iter().fold(request.zone.clone(), |wish, tariff| format!("{wish} {tariff}"));
+        ensure(wanted_zones.contains(&true), TicketError::NoPrice(wish().trim().to_owned()))?;
+
+        let open = SeatSlot { mark: quota_of(channel), taker: None };
+        let is_open = |seat| self.slot((request.session, seat)) == open;
+        let found = best(plan, tariffs.len(), is_open, |seat| wanted_zones[usize::from(seat.zone)]);
+        found.map(|found| found.seats).ok_or(TicketError::NoneTogether(tariffs.len() as u32))
     }
 
     pub(super) fn put_booking(&mut self, booking: Booking, now: VenueTime) {
@@ -201,7 +229,9 @@ impl Venue {
         }
         let text = search_form(text);
         let matching = self.bookings.values().filter(|booking| search_form(&booking.name).contains(&text));
-        crate::wire::fitting(matching.take(FOUND_MAX))
+        let mut matching: Vec<&Booking> = matching.collect();
+        matching.sort_by_key(|booking| booking.tickets.first().map(|ticket| ticket.starts));
+        crate::wire::fitting(matching.into_iter().take(FOUND_MAX))
     }
 
     /// An agent's seats go back to its quota.

@@ -1,5 +1,7 @@
 //! What open receipts hold: seats that they may sell, and tickets that they may refund.
 
+use std::collections::BTreeMap;
+
 use chrono::TimeDelta;
 use domain::ids::TillId;
 use serde::{Deserialize, Serialize};
@@ -7,8 +9,9 @@ use uuid::Uuid;
 
 use super::{Venue, till_label};
 use crate::VenueTime;
-use crate::seats::{SeatHolder, SeatMark, SeatSlot};
-use crate::ticket::TICKETS_MAX;
+use crate::ids::SessionId;
+use crate::seats::{SeatHolder, SeatMap, SeatMark, SeatRef, SeatSlot, SeatState};
+use crate::ticket::{TICKETS_MAX, Ticket};
 use crate::ticket_error::{TicketError, ensure};
 use crate::wire::ReceiptNeeds;
 
@@ -34,7 +37,9 @@ impl Venue {
         let this_claim = Some(SeatHolder::Claim(id));
         for seat in &declared.seats {
             let slot = self.slot(*seat);
-            if slot.taker != this_claim || before.is_paying != declared.is_paying {
+            // The seat of an exchanged ticket stays sold, so that it is still the guest's if the exchange is cancelled.
+            let is_exchanged = matches!(slot.taker, Some(SeatHolder::Ticket(_)));
+            if !is_exchanged && (slot.taker != this_claim || before.is_paying != declared.is_paying) {
                 self.put_slot(*seat, SeatSlot { taker: this_claim, ..slot }, &till_label(till), now);
             }
         }
@@ -56,12 +61,16 @@ impl Venue {
         let ticket_count = declared.seats.len().max(declared.refunds.len());
         ensure(ticket_count <= TICKETS_MAX, TicketError::SeatCount(TICKETS_MAX as u32))?;
 
+        self.check_conditions(declared, now)?;
+        let exchanged = self.exchanged_seats(declared);
         for &seat in &declared.seats {
-            if self.slot(seat).taker == Some(SeatHolder::Claim(id)) {
+            let (session, _) = seat;
+            if self.slot(seat).taker == Some(SeatHolder::Claim(id)) || exchanged.contains(&seat) {
+                let is_cancelled = self.sessions.get(&session).is_none_or(|session| session.is_cancelled);
+                ensure(!(declared.is_paying && is_cancelled), TicketError::NotOnSale)?;
                 continue;
             }
             self.require_reports()?;
-            let (session, _) = seat;
             self.programme.on_sale(session, now)?;
             self.check_seat(seat, |SeatSlot { mark, taker }| match mark {
                 Some(SeatMark::Reserved(booking)) => taker.is_none() && declared.bookings.contains(&booking),
@@ -73,6 +82,62 @@ impl Venue {
             self.check_refund(*ticket, till, id)?;
         }
         Ok(())
+    }
+
+    fn check_conditions(&self, declared: &ReceiptNeeds, now: VenueTime) -> Result<(), TicketError> {
+        let conditions = &declared.conditions;
+        conditions.sessions.iter().try_for_each(|printed| printed.check(&self.programme))?;
+        self.check_tariff_limits(&conditions.limited, declared)?;
+        match &conditions.exchange {
+            Some(exchange) if declared.is_paying => self.check_exchange(exchange, now),
+            _ => Ok(()),
+        }
+    }
+
+    /// Sold, reserved and claimed seats count, except those that `receipt` gives back or has declared before.
+    pub(super) fn check_tariff_limits(&self, tickets: &[Ticket], receipt: &ReceiptNeeds) -> Result<(), TicketError> {
+        let mut wanted: BTreeMap<(SessionId, &str), Vec<_>> = BTreeMap::new();
+        for ticket in tickets {
+            wanted.entry((ticket.grant.session, &ticket.tariff)).or_default().push(ticket.grant.seat);
+        }
+        for ((session, tariff), mut seats) in wanted {
+            let Some(limit) = self.setup.tariff_limit(tariff) else { continue };
+            let sold = self.slots(session).filter_map(|(_, slot)| match slot.taker? {
+                SeatHolder::Ticket(id) if receipt.exchanged().all(|exchanged| exchanged != id) => {
+                    self.tickets.get(&id).map(|sold| &sold.ticket)
+                }
+                _ => None,
+            });
+            let reserved = self.bookings.values().flat_map(|booking| &booking.tickets);
+            let others = self.claims.iter().filter(|(id, _)| **id != receipt.claim);
+            let taken = sold.chain(reserved).chain(others.flat_map(|(_, claim)| &claim.declared.conditions.limited));
+            let taken = taken.filter(|ticket| ticket.grant.session == session && ticket.tariff == tariff);
+            seats.extend(taken.map(|ticket| ticket.grant.seat));
+            seats.sort_unstable();
+            seats.dedup();
+            ensure(seats.len() <= limit as usize, TicketError::TariffLimit(tariff.to_owned(), limit))?;
+        }
+        Ok(())
+    }
+
+    fn exchanged_seats(&self, declared: &ReceiptNeeds) -> Vec<SeatRef> {
+        let seat_of = |id| {
+            let seat = self.known_seat_of(&self.tickets.get(&id)?.ticket)?;
+            (self.slot(seat).taker == Some(SeatHolder::Ticket(id))).then_some(seat)
+        };
+        declared.exchanged().filter_map(seat_of).collect()
+    }
+
+    /// A till may sell the seats of the tickets that it takes in exchange.
+    pub(super) fn map_for_till(&self, till: TillId, session: SessionId) -> Option<SeatMap> {
+        let mut map = self.map(session).ok()?;
+        for SeatClaim { declared, .. } in self.claims.values().filter(|claim| claim.till == till) {
+            let open = self.exchanged_seats(declared).into_iter().filter(|seat| !declared.seats.contains(seat));
+            for (_, seat) in open.filter(|(own, _)| *own == session) {
+                map.set(seat, SeatState::Free);
+            }
+        }
+        Some(map)
     }
 
     /// Frees what `before` holds and `after` does not.

@@ -1,12 +1,24 @@
 //! Admission at the server: tickets that come to another gate than their home, and what the gates have done alone.
 
+use chrono::TimeDelta;
+use uuid::Uuid;
+
 use super::recovery::VenueChange;
 use super::{Venue, VenueMachine};
 use crate::VenueTime;
-use crate::admission::{self, CodeReader, GateLight, GateScan, GateVerdict, TicketUsage};
+use crate::admission::{self, CodeReader, GateAction, GateLight, GateScan, GateVerdict, TicketUsage, UNKNOWN_DATE};
 use crate::code::TicketGrant;
 use crate::reports::TicketIncident;
 use crate::setup::Gate;
+
+/// An older scan stays, or a guest who has seen the show could be refunded.
+const UNDO_WINDOW: TimeDelta = TimeDelta::minutes(10);
+
+struct ShownTicket {
+    grant: TicketGrant,
+    /// The usher gets this amber in place of green.
+    doubt: Option<GateVerdict>,
+}
 
 impl Venue {
     /// Every change of a usage goes through here, so that its home gate learns of it.
@@ -18,6 +30,7 @@ impl Venue {
     ) {
         let version = self.next_version();
         let usage = self.usages.or_insert(grant.id, || TicketUsage::new(grant));
+        let entries_before: Vec<GateScan> = usage.entries().cloned().collect();
         change(usage);
         if is_recalled && usage.recalled.is_none() {
             usage.recalled = Some(version);
@@ -27,6 +40,22 @@ impl Venue {
         if let Some(home) = grant.home {
             self.changes.remove(&(home, before));
             self.changes.insert((home, version), grant.id);
+        }
+        self.log_admissions(&grant, &entries_before);
+    }
+
+    /// A ticket counts once, however often its guest steps out. A visit that takes a seat is counted with that seat.
+    fn log_admissions(&mut self, grant: &TicketGrant, entries_before: &[GateScan]) {
+        let usage = &self.usages[&grant.id];
+        let counted = if grant.is_pass() { usize::MAX } else { 1 };
+        let new = usage.entries().take(counted).filter(|entry| !entries_before.contains(entry)).map(|entry| (entry, 1));
+        let undone = entries_before.iter().take(counted).filter(|entry| usage.undone.contains(&entry.nonce));
+        let session = if grant.session == UNKNOWN_DATE { 0 } else { grant.session };
+        for (entry, count) in new.chain(undone.map(|entry| (entry, -1))) {
+            if !grant.is_pass() || self.seat_of_entry(entry.nonce).is_none() {
+                let tariff = self.ticket_of(grant).map(|sold| sold.ticket.tariff.clone()).unwrap_or_default();
+                self.log.admission(grant.id, session, &tariff, count, entry.at);
+            }
         }
     }
 
@@ -42,51 +71,159 @@ impl Venue {
         self.machines.get(&home).is_some_and(VenueMachine::is_open_gate)
     }
 
-    /// A gate that is not in the set-up admits to every hall.
-    pub fn scan(&mut self, code: &str, scan: GateScan, now: VenueTime) -> GateVerdict {
-        let grant = match admission::read(code, &self.programme, CodeReader::Server, now) {
-            Ok(grant) => grant,
-            Err(verdict) => return verdict,
-        };
-        let scan = GateScan { at: now.naive_local(), ..scan };
-        let unlisted_gate = Gate::default();
-        let gate = self.setup.gates.iter().find(|gate| gate.name == scan.gate).unwrap_or(&unlisted_gate);
-        let usage = self.usages.get(&grant.id).cloned().unwrap_or_else(|| TicketUsage::new(grant));
-        if let Err(verdict) = admission::check(&usage, &self.programme, gate, &scan) {
-            return verdict;
+    /// Asks the home gate to give the ticket up, and returns amber until it has.
+    fn recall(&mut self, grant: TicketGrant) -> Result<(), GateVerdict> {
+        if !self.is_at_home_gate(&grant) {
+            return Ok(());
         }
-
-        let verdict = usage.allows(&scan);
-        if self.is_at_home_gate(&grant) {
-            if usage.recalled.is_none() {
-                self.change_usage(grant, true, |_| {});
-            }
-            // The home gate may have let the guest out since, but red is the safer answer.
-            if matches!(verdict, GateVerdict::Used(..)) {
-                return verdict;
-            }
-            let home = grant.home.and_then(|till| self.setup.gate_at(till));
-            return GateVerdict::HomeAway(home.map(|gate| gate.name.clone()).unwrap_or_default());
+        if self.usage_of(grant).recalled.is_none() {
+            self.change_usage(grant, true, |_| {});
         }
-
-        if verdict.light() == GateLight::Green && !usage.has(&scan) {
-            self.add_to_trail(VenueChange::Scanned { grant, scan: scan.clone(), is_recalled: true });
-            self.change_usage(grant, true, |usage| usage.add(scan));
-        }
-        verdict
+        let home = grant.home.and_then(|till| self.setup.gate_at(till));
+        Err(GateVerdict::HomeAway(home.map(|gate| gate.name.clone()).unwrap_or_default()))
     }
 
-    /// An usher has let a guest in on amber.
-    pub fn wave_through(&mut self, code: &str, scan: GateScan, now: VenueTime) -> GateVerdict {
-        let verdict = self.scan(code, scan.clone(), now);
-        if !matches!(verdict, GateVerdict::HomeAway(_)) {
-            return verdict;
-        }
-        let Ok(grant) = admission::read(code, &self.programme, CodeReader::Server, now) else { return verdict };
+    fn usage_of(&self, grant: TicketGrant) -> TicketUsage {
+        self.usages
+            .get(&grant.id)
+            .map_or_else(|| TicketUsage::new(grant), |usage| TicketUsage { grant, ..usage.clone() })
+    }
 
-        let is_exit = scan.is_exit;
-        self.record_passage(grant, GateScan { at: now.naive_local(), ..scan }, now);
-        if is_exit { GateVerdict::Left } else { GateVerdict::Admitted(None) }
+    /// A gate that is not in the set-up admits to every hall.
+    fn gate_of(&self, scan: &GateScan) -> Gate {
+        self.setup.gates.iter().find(|gate| gate.name == scan.gate).cloned().unwrap_or_default()
+    }
+
+    fn read_at_gate(&self, text: &str, now: VenueTime) -> Result<ShownTicket, GateVerdict> {
+        if let Some(sold) = self.numbered_ticket(text) {
+            // The stolen paper has the same number as the new one.
+            if !sold.new_codes.is_empty() {
+                return Err(GateVerdict::Blocked);
+            }
+            return Ok(ShownTicket { grant: sold.grant(), doubt: Some(GateVerdict::Keyed) });
+        }
+        let grant = admission::read(text, &self.programme, CodeReader::Server, now)?;
+        Ok(ShownTicket { grant, doubt: (grant.session == UNKNOWN_DATE).then_some(GateVerdict::UnknownDate) })
+    }
+
+    /// `text` is a ticket's code or its number.
+    pub fn scan(&mut self, text: &str, scan: GateScan, now: VenueTime) -> GateVerdict {
+        let scan = GateScan { at: now.naive_local(), ..scan };
+        let admitted = self.read_at_gate(text, now).and_then(|shown| self.admit(shown, &scan, now));
+        admitted.unwrap_or_else(|refusal| refusal)
+    }
+
+    pub fn act_at_gate(&mut self, action: GateAction, text: &str, scan: GateScan, now: VenueTime) -> GateVerdict {
+        let scan = GateScan { at: now.naive_local(), ..scan };
+        let done = self.read_at_gate(text, now).and_then(|ShownTicket { grant, .. }| match action {
+            GateAction::Wave => self.wave_through(grant, scan, now),
+            GateAction::AdmitParty => self.admit_party(grant, &GateScan { is_exit: false, ..scan }, now),
+            GateAction::Undo => self.undo_scan(grant, &scan, now),
+        });
+        done.unwrap_or_else(|refusal| refusal)
+    }
+
+    /// The error is any verdict but a green one.
+    fn admit(
+        &mut self,
+        ShownTicket { grant, doubt }: ShownTicket,
+        scan: &GateScan,
+        now: VenueTime,
+    ) -> Result<GateVerdict, GateVerdict> {
+        let gate = self.gate_of(scan);
+        let usage = self.usage_of(grant);
+        admission::check(&usage, &self.programme, &gate, scan)?;
+        let verdict = usage.allows(scan);
+        // The home gate may have let the guest out since, but red is the safer answer.
+        self.recall(grant)
+            .map_err(|amber| if matches!(verdict, GateVerdict::Used(..)) { verdict.clone() } else { amber })?;
+
+        let stepped_out = self.exit_during_visit(&usage, scan, now);
+        if verdict.light() != GateLight::Green && stepped_out.is_none() {
+            return Err(verdict);
+        }
+        if let Some(amber) = doubt.filter(|_| !scan.is_exit) {
+            return Err(amber);
+        }
+        if let Some(exit) = stepped_out {
+            self.strike_scans(grant, vec![exit, scan.nonce]);
+            return Ok(GateVerdict::Admitted(None));
+        }
+
+        let is_visit = grant.is_pass() && !scan.is_exit;
+        if !usage.has(scan) {
+            if is_visit {
+                self.enter_with_pass(&grant, &gate, scan, now)?;
+            }
+            self.add_to_trail(VenueChange::Scanned { grant, scan: scan.clone(), is_recalled: true });
+            self.change_usage(grant, true, |usage| usage.add(scan.clone()));
+        }
+        let visit = is_visit.then(|| self.describe_visit(self.seat_of_entry(scan.nonce)?)).flatten();
+        Ok(match (verdict, visit) {
+            (GateVerdict::Admitted(visits_left), Some(visit)) => GateVerdict::Seated { seat: visit.place, visits_left },
+            (verdict, _) => verdict,
+        })
+    }
+
+    /// The holder of a pass who comes back to their seat uses no further visit.
+    fn exit_during_visit(&self, usage: &TicketUsage, scan: &GateScan, now: VenueTime) -> Option<Uuid> {
+        let is_new_entry = usage.grant.is_pass() && !scan.is_exit && !usage.has(scan);
+        let exit = usage.scans.last().filter(|last| last.is_exit && is_new_entry)?;
+        let (session, _) = self.seat_of_entry(usage.entries().next_back()?.nonce)?;
+        self.sessions.get(&session)?.is_coming(now).then_some(exit.nonce)
+    }
+
+    fn wave_through(&mut self, grant: TicketGrant, scan: GateScan, now: VenueTime) -> Result<GateVerdict, GateVerdict> {
+        match self.admit(ShownTicket { grant, doubt: None }, &scan, now) {
+            Err(amber) if amber.light() == GateLight::Amber => {
+                let verdict = if scan.is_exit { GateVerdict::Left } else { GateVerdict::Admitted(None) };
+                self.record_passage(grant, scan, now);
+                Ok(verdict)
+            }
+            decided => decided,
+        }
+    }
+
+    /// Nobody is admitted until the home gates have given up all the tickets.
+    fn admit_party(&mut self, grant: TicketGrant, scan: &GateScan, now: VenueTime) -> Result<GateVerdict, GateVerdict> {
+        admission::check(&self.usage_of(grant), &self.programme, &self.gate_of(scan), scan)?;
+        let party = self.ticket_of(&grant).filter(|_| !grant.is_pass()).ok_or(GateVerdict::NoParty)?.party();
+        let members =
+            self.tickets.values().filter(|sold| sold.party() == party && sold.ticket.grant.session == grant.session);
+        let members: Vec<TicketGrant> = members.map(|sold| sold.grant()).collect();
+        let recalls: Vec<_> = members.iter().map(|member| self.recall(*member)).collect();
+        recalls.into_iter().collect::<Result<(), _>>()?;
+
+        let mut count = 0;
+        for grant in members {
+            count += usize::from(self.admit(ShownTicket { grant, doubt: None }, scan, now).is_ok());
+        }
+        if count == 0 { Err(GateVerdict::NoParty) } else { Ok(GateVerdict::Party(count)) }
+    }
+
+    fn undo_scan(
+        &mut self,
+        grant: TicketGrant,
+        undoing: &GateScan,
+        now: VenueTime,
+    ) -> Result<GateVerdict, GateVerdict> {
+        self.recall(grant)?;
+        let usage = self.usage_of(grant);
+        if usage.has(undoing) {
+            return Ok(GateVerdict::Undone);
+        }
+        let is_own = |last: &&GateScan| last.gate == undoing.gate && undoing.at - last.at <= UNDO_WINDOW;
+        let last = usage.scans.last().filter(is_own).ok_or(GateVerdict::NothingToUndo)?;
+        self.strike_scans(grant, vec![last.nonce, undoing.nonce]);
+        self.undo_visit(last.nonce, now);
+        let ticket_name = self.ticket_of(&grant).map(|sold| sold.ticket.logged_name()).unwrap_or_default();
+        self.log.incident(now, TicketIncident::ScanUndone, &undoing.gate, ticket_name);
+        Ok(GateVerdict::Undone)
+    }
+
+    pub(super) fn strike_scans(&mut self, grant: TicketGrant, nonces: Vec<Uuid>) {
+        self.change_usage(grant, true, |usage| usage.undo(&nonces));
+        self.add_to_trail(VenueChange::ScansUndone { grant, nonces });
     }
 
     /// A guest has passed already. If that should not have been, it is an incident.
@@ -97,10 +234,13 @@ impl Venue {
         }
 
         // A refund that is only under way will now be refused.
-        let sold = self.tickets.get(&grant.id);
+        let sold = self.ticket_of(&grant);
+        let excused = sold.filter(|sold| sold.excused_by.is_some() && !scan.is_exit).map(|sold| sold.ticket.grant.id);
         let incident = if scan.is_exit {
             None
-        } else if sold.is_some_and(|sold| sold.refunded_by.is_some() || sold.bar.is_some()) {
+        } else if sold
+            .is_some_and(|sold| sold.refunded_by.is_some() || sold.bar.is_some() || sold.grant().id != grant.id)
+        {
             Some(TicketIncident::AdmittedRevoked)
         } else if usage.is_some_and(|usage| usage.allows(&scan).light() == GateLight::Red) {
             Some(TicketIncident::AdmittedTwice)
@@ -112,6 +252,13 @@ impl Venue {
             self.log.incident(now, incident, &scan.gate, ticket_name);
         }
 
+        if let Some(id) = excused {
+            self.withdraw_excuse(id);
+        }
+        if grant.is_pass() && !scan.is_exit {
+            // The guest is inside, whether or not there is a seat.
+            self.enter_with_pass(&grant, &self.gate_of(&scan), &scan, now).ok();
+        }
         self.add_to_trail(VenueChange::Scanned { grant, scan: scan.clone(), is_recalled: false });
         self.change_usage(grant, false, |usage| usage.add(scan));
     }

@@ -39,7 +39,8 @@ impl Venue {
         by: &str,
         now: VenueTime,
     ) -> Result<(), TicketError> {
-        self.programme.on_sale(session, now)?;
+        let (planned, _) = self.session(session)?;
+        ensure(planned.is_coming(now), TicketError::NotOnSale)?;
         for seat in seats {
             self.check_seat((session, *seat), |slot| slot == SeatSlot::default())?;
         }
@@ -65,6 +66,9 @@ impl Venue {
         let version = self.next_version();
         self.add_to_trail(VenueChange::Marked { session, seats: seats.clone(), mark: None });
         for seat in seats.iter().map(|seat| (session, *seat)) {
+            if self.visits.get(&seat).is_some_and(|visit| visit.entry.is_none()) {
+                self.put_visit(seat, None, now);
+            }
             let slot = self.slot(seat);
             match &slot.mark {
                 Some(SeatMark::Allotted(till)) => {
@@ -88,7 +92,8 @@ impl Venue {
         for seat in Vec::from_iter(returned.map(|(seat, _)| *seat)) {
             self.machine_mut(till).recalled.remove(&seat);
             if self.slot(seat).mark == Some(SeatMark::Allotted(till)) {
-                self.put_slot(seat, SeatSlot::default(), &till_label(till), now);
+                let (session, number) = seat;
+                self.put_slot(seat, self.vacated_slot(session, number), &till_label(till), now);
             }
         }
     }

@@ -11,8 +11,10 @@ use uuid::Uuid;
 
 use super::Venue;
 use super::bookings::{Booking, NUMBERS_FROM};
+use super::passes::PassVisit;
+use super::stolen::ReplacedCode;
 use crate::VenueTime;
-use crate::admission::GateScan;
+use crate::admission::{BarReason, GateScan};
 use crate::code::{TicketGrant, TicketPublicKey};
 use crate::ids::{SessionId, TicketId};
 use crate::plan::{HallDesign, HallId, SeatNo};
@@ -67,15 +69,34 @@ pub(crate) enum VenueChange {
         scan: GateScan,
         is_recalled: bool,
     },
+    SessionRemoved(SessionId),
+    SeatRule {
+        hall: HallId,
+        seats: BTreeSet<SeatNo>,
+        mark: Option<SeatMark>,
+    },
+    CodeReplaced(ReplacedCode),
+    HolderNamed {
+        id: TicketId,
+        name: String,
+    },
+    Visit {
+        seat: SeatRef,
+        visit: Option<PassVisit>,
+    },
+    ScansUndone {
+        grant: TicketGrant,
+        nonces: Vec<Uuid>,
+    },
 }
 
 impl VenueChange {
-    /// Names the record whose whole state the change carries, if any.
+    /// Names the record whose whole state the change carries, if any. A session has no key: each of its states is
+    /// redone, because the seats that were taken in between are numbered by the hall that it had then.
     fn key(&self) -> Option<String> {
         match self {
             VenueChange::Setup(_) => Some("setup".to_owned()),
             VenueChange::Hall { id, .. } => Some(format!("hall {id}")),
-            VenueChange::Session { id, .. } => Some(format!("session {id}")),
             VenueChange::TicketBlocked { id, .. } => Some(format!("ticket {id:?}")),
             VenueChange::MachineRecognised { till, .. } => Some(format!("machine {till}")),
             _ => None,
@@ -122,10 +143,15 @@ impl Venue {
                     .with_details(&Vec::from_iter(names).join("; "))
             }
             VenueChange::TicketBlocked { id, is_blocked: true } => action("blocked", &ticket(id)),
-            VenueChange::TicketBlocked { id, .. } | VenueChange::TicketExcused { id, .. } => {
-                action("changed", &ticket(id))
-            }
+            VenueChange::TicketBlocked { id, .. }
+            | VenueChange::TicketExcused { id, .. }
+            | VenueChange::HolderNamed { id, .. }
+            | VenueChange::CodeReplaced(ReplacedCode { ticket: id, .. }) => action("changed", &ticket(id)),
+            VenueChange::SessionRemoved(id) => action("removed", &title(id)),
+            VenueChange::SeatRule { hall, .. } => action("changed", self.programme.hall_name(*hall)),
             VenueChange::BookingCancelled(_)
+            | VenueChange::Visit { .. }
+            | VenueChange::ScansUndone { .. }
             | VenueChange::MachineRecognised { .. }
             | VenueChange::Reported { .. }
             | VenueChange::Scanned { .. } => TrailAction::new("", "", ""),
@@ -194,6 +220,27 @@ impl Venue {
                 self.change_usage(grant, is_recalled, |usage| usage.add(scan));
                 true
             }
+            VenueChange::SessionRemoved(id) => {
+                !self.sessions.contains_key(&id) || self.remove_sessions(&[id].into(), now).is_ok()
+            }
+            VenueChange::SeatRule { hall, seats, mark } => {
+                self.put_seat_rule(hall, &seats, mark.as_ref(), "", now);
+                true
+            }
+            VenueChange::CodeReplaced(replaced) => self.put_code(replaced, now).is_ok(),
+            VenueChange::HolderNamed { id, name } => self.name_holder(id, &name).is_ok(),
+            VenueChange::Visit { seat, visit } => {
+                let is_unsold = |slot: SeatSlot| !matches!(slot.taker, Some(SeatHolder::Ticket(_)));
+                let fits = self.visits.contains_key(&seat) || self.check_seat(seat, is_unsold).is_ok();
+                if fits {
+                    self.put_visit(seat, visit, now);
+                }
+                fits
+            }
+            VenueChange::ScansUndone { grant, nonces } => {
+                self.strike_scans(grant, nonces);
+                true
+            }
             VenueChange::Reported { till, fact } => {
                 self.take_fact(till, fact, now);
                 true
@@ -205,15 +252,22 @@ impl Venue {
 
     fn put_session_back(&mut self, id: SessionId, session: Session, now: VenueTime) -> bool {
         self.counters.session = self.counters.session.max(id);
-        let overlaps = |other: &Session| other.occupies(session.hall, session.starts, session.ends);
+        if self.sessions.get(&id).is_some_and(|stored| stored.version > session.version) {
+            return true;
+        }
+        let overlaps = |other: &Session| {
+            other.occupies(session.hall, session.starts, session.ends) && !self.are_slots(other, &session)
+        };
         let is_new = !self.sessions.contains_key(&id);
-        if is_new && (!self.halls.contains_key(&session.hall) || self.sessions.values().any(overlaps)) {
+        if !self.halls.contains_key(&session.hall) || (is_new && self.sessions.values().any(overlaps)) {
             return false;
         }
-        self.sessions.insert(id, session);
-        self.publish(now);
         if is_new {
+            self.sessions.insert(id, session);
+            self.publish(now);
             self.seat_sold_tickets(id..=id, now);
+        } else {
+            self.put_sessions([(id, session)].into(), now);
         }
         true
     }
@@ -248,9 +302,7 @@ impl Venue {
                 hall: ticket.grant.hall,
                 starts: ticket.starts,
                 ends: ticket.grant.until,
-                scale: String::new(),
-                series: String::new(),
-                is_cancelled: false,
+                ..Session::default()
             };
             self.put_session_back(id, session, now);
         }
@@ -274,7 +326,9 @@ impl Venue {
     /// Gives these new sessions the tickets that were reported while their hall was missing.
     pub(super) fn seat_sold_tickets(&mut self, sessions: std::ops::RangeInclusive<SessionId>, now: VenueTime) {
         let mut seats = Vec::new();
-        for sold in self.tickets.values().filter(|sold| sold.refunded_by.is_none()) {
+        for sold in
+            self.tickets.values().filter(|sold| sold.refunded_by.is_none() && sold.bar != Some(BarReason::Conflict))
+        {
             if let Some((session, seat)) = self.known_seat_of(&sold.ticket)
                 && sessions.contains(&session)
             {

@@ -1,6 +1,7 @@
-//! Tickets at the server: sales that tills report, and refunds.
+//! Tickets at the server: the sales and refunds that tills report.
 
-use domain::ids::TillId;
+use chrono::NaiveDateTime;
+use domain::ids::{ReceiptId, TillId};
 use domain::money::Money;
 use domain::word::word_of;
 use serde::{Deserialize, Serialize};
@@ -10,13 +11,15 @@ use web::texts::Localizer;
 use super::recovery::VenueChange;
 use super::{Venue, till_label};
 use crate::admission::{BarReason, GateScan};
+use crate::code::{self, TicketGrant};
 use crate::ids::TicketId;
+use crate::programme::Session;
 use crate::reports::{RefundPayout, TicketIncident};
-use crate::seats::{SeatHolder, SeatMark, SeatSlot};
-use crate::ticket::{Ticket, TicketIssue};
+use crate::seats::{SeatHolder, SeatMark, SeatRef, SeatSlot};
+use crate::ticket::{Ticket, TicketIssue, read_number};
 use crate::ticket_error::{TicketError, ensure};
-use crate::wire::{ReceiptNeeds, TicketFact};
-use crate::{VenueTime, code};
+use crate::wire::{RefundPosting, TicketFact};
+use crate::{VenueTime, is_default};
 
 const SCANS_SHOWN_MAX: usize = 3;
 
@@ -26,11 +29,54 @@ pub struct SoldTicket {
     pub issue: TicketIssue,
     pub refunded_by: Option<TillId>,
     /// The claim that is refunding it.
-    refunding: Option<Uuid>,
+    pub(super) refunding: Option<Uuid>,
     /// Why gates refuse it, apart from a refund.
     pub bar: Option<BarReason>,
     /// Who allowed a full refund, as for illness.
     pub excused_by: Option<String>,
+    /// Earlier releases did not store it, and their permissions do not run out.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(super) excused_at: Option<NaiveDateTime>,
+    /// These are the ids in the codes that it has got since its sale. Only the last one admits.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(super) new_codes: Vec<TicketId>,
+    /// Through an exchange it has joined the group of that receipt.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(super) joined: Option<ReceiptId>,
+    /// A pass may belong to one person.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub holder: String,
+}
+
+impl SoldTicket {
+    fn new(ticket: Ticket, issue: TicketIssue) -> SoldTicket {
+        SoldTicket {
+            ticket,
+            issue,
+            refunded_by: None,
+            refunding: None,
+            bar: None,
+            excused_by: None,
+            excused_at: None,
+            new_codes: Vec::new(),
+            joined: None,
+            holder: String::new(),
+        }
+    }
+
+    pub fn number(&self) -> String {
+        format!("{}-{}", self.issue.till, self.issue.number)
+    }
+
+    /// Returns what its present code allows.
+    pub(super) fn grant(&self) -> TicketGrant {
+        TicketGrant { id: self.new_codes.last().copied().unwrap_or(self.ticket.grant.id), ..self.ticket.grant }
+    }
+
+    /// Tickets with the same party were bought together.
+    pub(super) fn party(&self) -> ReceiptId {
+        self.joined.unwrap_or(self.issue.receipt)
+    }
 }
 
 /// A ticket with all that a cashier may want to know.
@@ -40,14 +86,33 @@ pub struct FoundTicket {
     pub scans: Vec<GateScan>,
     /// The refund is given in per cent.
     pub refund: Result<u32, TicketError>,
+    /// A pass has these seats in coming sessions.
+    #[serde(default)]
+    pub booked: Vec<BookedVisit>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BookedVisit {
+    pub starts: NaiveDateTime,
+    /// It names the show, the hall and the seat.
+    pub place: String,
 }
 
 impl FoundTicket {
     /// Returns the facts with their labels. `l10n` must come from [`crate::localizer`].
     pub fn rows(&self, l10n: &Localizer) -> Vec<(String, String)> {
-        let SoldTicket { ticket, issue, bar, .. } = &self.sold;
+        let SoldTicket { ticket, issue, bar, holder, .. } = &self.sold;
         let sold = format!("{}, {}", l10n.money(issue.paid), l10n.moment(issue.at));
-        let mut rows = vec![(format!("{}-{}", issue.till, issue.number), ticket.name(l10n)), (l10n.word("sold"), sold)];
+        let mut rows = vec![(self.sold.number(), ticket.name(l10n)), (l10n.word("sold"), sold)];
+        if !holder.is_empty() {
+            rows.push((l10n.tr("pass-holder"), holder.clone()));
+        }
+        if let Some(printed) = ticket.terms.starts.filter(|printed| *printed != ticket.starts) {
+            rows.push((l10n.tr("found-moved-from"), l10n.moment(printed)));
+        }
+        rows.extend(
+            self.booked.iter().take(SCANS_SHOWN_MAX).map(|visit| (l10n.moment(visit.starts), visit.place.clone())),
+        );
         rows.extend(bar.map(|bar| (l10n.tr("column-gate"), l10n.tr(&format!("verdict-{}", word_of(&bar))))));
         for scan in self.scans.iter().rev().take(SCANS_SHOWN_MAX).rev() {
             let what = if scan.is_exit { l10n.tr("found-left") } else { l10n.tr("found-entered") };
@@ -71,34 +136,51 @@ impl Venue {
         claim: Uuid,
         sold: Vec<(Ticket, TicketIssue)>,
         refunded: Vec<(TicketId, Money)>,
+        posting: RefundPosting,
         now: VenueTime,
     ) {
         let has_new_sale = sold.iter().any(|(ticket, _)| !self.tickets.contains_key(&ticket.grant.id));
         let is_unrefunded = |id| self.tickets.get(id).is_some_and(|ticket| ticket.refunded_by.is_none());
         if has_new_sale || refunded.iter().any(|(id, _)| is_unrefunded(id)) {
-            let fact = TicketFact::Ended { claim, sold: sold.clone(), refunded: refunded.clone() };
+            let fact =
+                TicketFact::Ended { claim, sold: sold.clone(), refunded: refunded.clone(), posting: posting.clone() };
             self.add_to_trail(VenueChange::Reported { till, fact });
         }
 
-        for (ticket, issue) in sold {
-            if !self.tickets.contains_key(&ticket.grant.id) {
-                self.sell(till, claim, ticket, issue, now);
-            }
-        }
+        let new = sold.into_iter().filter(|(ticket, _)| !self.tickets.contains_key(&ticket.grant.id));
+        let mut new: Vec<SoldTicket> = new.map(|(ticket, issue)| SoldTicket::new(ticket, issue)).collect();
+        new.iter_mut().for_each(|sold| self.adopt_ticket(&mut sold.ticket));
+        self.inherit_terms(&mut new, &Vec::from_iter(refunded.iter().map(|(id, _)| *id)));
+
+        // Refunds come first, because an exchange may sell the same seat again.
+        let mut vacated = Vec::new();
         for (id, amount) in refunded {
-            self.refund(till, id, amount, now);
+            let tax = posting.taxes.get(&id).copied();
+            vacated.extend(
+                self.refund(id, RefundPayout { till, amount, tax, at: now, business_day: posting.business_day }),
+            );
+        }
+        for sold in new {
+            self.sell(till, claim, sold, &vacated, now);
         }
         self.drop_claim(claim, now);
         self.ended.insert(claim, now.timestamp_millis());
     }
 
-    fn sell(&mut self, till: TillId, claim: Uuid, ticket: Ticket, issue: TicketIssue, now: VenueTime) {
+    fn sell(&mut self, till: TillId, claim: Uuid, sold: SoldTicket, vacated: &[SeatRef], now: VenueTime) {
+        let SoldTicket { ticket, issue, .. } = &sold;
         let id = ticket.grant.id;
-        let mut bar = None;
-        let place = self.seat_of(&ticket, now);
+        let place = self.seat_of(ticket, now);
+        let has_left_hall = |session: &Session| session.latest_end.is_some() && session.hall != ticket.grant.hall;
+        let mut bar = self
+            .sessions
+            .get(&ticket.grant.session)
+            .filter(|session| has_left_hall(session))
+            .map(|_| BarReason::Conflict);
+        let place = place.filter(|_| bar.is_none());
         if let Some(seat) = place {
             let slot = self.slot(seat);
-            if !self.expects_sale(till, claim, &slot) {
+            if !vacated.contains(&seat) && !self.expects_sale(till, claim, &slot) {
                 let incident = if slot == SeatSlot::default() {
                     TicketIncident::SoldLate
                 } else {
@@ -109,12 +191,7 @@ impl Venue {
                 self.log.incident(now, incident, &till_label(till), about);
             }
             if bar.is_none() {
-                self.put_slot(
-                    seat,
-                    SeatSlot { mark: None, taker: Some(SeatHolder::Ticket(id)) },
-                    &till_label(till),
-                    now,
-                );
+                self.put_slot(seat, SeatSlot { mark: None, taker: Some(SeatHolder::Ticket(id)) }, &sold.number(), now);
                 if let Some(mark) = &slot.mark {
                     self.prune_booking(mark, now);
                 }
@@ -123,10 +200,9 @@ impl Venue {
 
         let last_number = self.counters.numbers.entry(till).or_default();
         *last_number = issue.number.max(*last_number);
-        let certificate = self.setup.show(&ticket.title).map_or("", |show| &show.certificate);
-        self.log.sale(&ticket, &issue, certificate, place.is_some() && bar.is_none());
-        self.tickets
-            .insert(id, SoldTicket { ticket, issue, refunded_by: None, refunding: None, bar, excused_by: None });
+        self.log.sale(ticket, issue, self.setup.show(&ticket.title), place.is_some() && bar.is_none());
+        self.tickets.insert(id, SoldTicket { bar, ..sold });
+        self.recall_from_earlier_gates([id]);
         self.update_gates(id);
     }
 
@@ -140,8 +216,10 @@ impl Venue {
         is_repeated && !matches!(slot.taker, Some(SeatHolder::Ticket(_)))
     }
 
-    fn refund(&mut self, till: TillId, id: TicketId, amount: Money, now: VenueTime) {
-        let Some(sold) = self.tickets.get_mut(id).filter(|sold| sold.refunded_by.is_none()) else { return };
+    /// Returns the seat that it frees.
+    fn refund(&mut self, id: TicketId, payout: RefundPayout) -> Option<SeatRef> {
+        let RefundPayout { till, at: now, .. } = payout;
+        let sold = self.tickets.get_mut(id).filter(|sold| sold.refunded_by.is_none())?;
         sold.refunded_by = Some(till);
         sold.refunding = None;
         let SoldTicket { ticket, issue, .. } = sold.clone();
@@ -153,137 +231,58 @@ impl Venue {
         }
 
         let seat = self.known_seat_of(&ticket).filter(|seat| self.slot(*seat).taker == Some(SeatHolder::Ticket(id)));
-        if let Some(seat) = seat {
-            self.put_slot(seat, SeatSlot::default(), &till_label(till), now);
+        if let Some((session, number)) = seat {
+            self.put_slot((session, number), self.vacated_slot(session, number), &till_label(till), now);
         }
-        let certificate = self.setup.show(&ticket.title).map_or("", |show| &show.certificate);
-        self.log.refund(&ticket, &issue, certificate, RefundPayout { till, amount, at: now }, seat);
+        if ticket.grant.is_pass() {
+            self.booked_seats(id, now).into_iter().for_each(|seat| self.put_visit(seat, None, now));
+        }
+        self.log.refund(&ticket, &issue, self.setup.show(&ticket.title), payout, seat);
         self.update_gates(id);
+        seat
     }
 
     /// Brings what gates know of a ticket in line with its state.
-    fn update_gates(&mut self, id: TicketId) {
+    pub(super) fn update_gates(&mut self, id: TicketId) {
         let Some(sold) = self.tickets.get(&id) else { return };
-        let is_refunded = sold.refunded_by.is_some() || sold.refunding.is_some();
+        let is_refunded = sold.refunded_by.is_some() || sold.refunding.is_some() || sold.excused_at.is_some();
         let bar = if is_refunded { Some(BarReason::Refunded) } else { sold.bar };
-        let grant = sold.ticket.grant;
-        if self.usages.get(&id).and_then(|usage| usage.bar) != bar {
+        let grant = sold.grant();
+        if self.usages.get(&grant.id).and_then(|usage| usage.bar) != bar {
             self.change_usage(grant, true, |usage| usage.bar = bar);
         }
     }
 
-    fn scans(&self, id: TicketId) -> &[GateScan] {
-        self.usages.get(&id).map_or(&[], |usage| &usage.scans)
+    pub(super) fn scans(&self, id: TicketId) -> &[GateScan] {
+        let usage = self.tickets.get(&id).and_then(|sold| self.usages.get(&sold.grant().id));
+        usage.map_or(&[], |usage| &usage.scans)
     }
 
-    /// A refund is owed if the visitor is not at fault. Then neither the day nor an admission matters.
-    fn is_owed(&self, sold: &SoldTicket) -> bool {
-        let is_cancelled = self.sessions.get(&sold.ticket.grant.session).is_some_and(|session| session.is_cancelled);
-        is_cancelled || sold.bar == Some(BarReason::Conflict) || sold.excused_by.is_some()
+    /// Finds a ticket by any of its codes.
+    pub(super) fn ticket_of(&self, grant: &TicketGrant) -> Option<&SoldTicket> {
+        self.tickets.get(self.reissued.get(&grant.id).unwrap_or(&grant.id))
     }
 
-    /// Returns what is refunded of a ticket today, in per cent.
-    pub fn quote(&self, id: TicketId, now: VenueTime) -> Result<u32, TicketError> {
-        let sold = self.tickets.get(&id).ok_or(TicketError::NoTicket)?;
-        let ticket = &sold.ticket;
-        let local = now.naive_local();
-        ensure(sold.refunded_by.is_none(), TicketError::Refunded)?;
-        if self.is_owed(sold) {
-            return Ok(100);
-        }
-        ensure(self.scans(id).is_empty(), TicketError::Used)?;
-
-        let show = if ticket.place().is_some() { self.setup.show(&ticket.title) } else { None };
-        let percent = match show {
-            Some(_) if local >= ticket.starts => 0,
-            Some(show) => self.setup.refund(show, (ticket.starts.date() - local.date()).num_days()),
-            None if local < ticket.grant.until => 100,
-            None => 0,
-        };
-        ensure(percent > 0, TicketError::TooLateToRefund)?;
-        Ok(percent)
-    }
-
-    pub(super) fn check_refund(&self, id: TicketId, till: TillId, claim: Uuid) -> Result<(), TicketError> {
-        let sold = self.tickets.get(&id).ok_or(TicketError::NoTicket)?;
-        // A till knows its own returns. It may be ending an exchange, or trying a cancelled return again.
-        let is_other_tills_claim =
-            |holder: Uuid| holder != claim && self.claims.get(&holder).is_some_and(|claim| claim.till != till);
-        let is_refunded_elsewhere =
-            sold.refunded_by.is_some_and(|by| by != till) || sold.refunding.is_some_and(is_other_tills_claim);
-        ensure(!is_refunded_elsewhere, TicketError::Refunded)
-    }
-
-    /// Closes the gates to the tickets that a claim refunds. Returns whether every gate knows (I-T9).
-    pub(super) fn revoke(&mut self, declared: &ReceiptNeeds, now: VenueTime) -> Result<bool, TicketError> {
-        let mut all_gates_know = true;
-        for id in &declared.refunds {
-            let Some(sold) = self.tickets.get_mut(*id).filter(|sold| sold.refunded_by.is_none()) else { continue };
-            sold.refunding = Some(declared.claim);
-            self.update_gates(*id);
-
-            let sold = &self.tickets[id];
-            let grant = sold.ticket.grant;
-            let is_owed = self.is_owed(sold);
-            ensure(is_owed || self.scans(*id).is_empty(), TicketError::Used)?;
-            if self.is_at_home_gate(&grant) {
-                let may_be_used = !is_owed && now.naive_local() >= grant.from;
-                if !declared.is_last_try {
-                    all_gates_know = false;
-                } else if may_be_used {
-                    return Err(TicketError::GateAway(sold.ticket.gate.clone()));
-                }
-            }
-        }
-        Ok(all_gates_know)
-    }
-
-    /// Its refund was not paid after all.
-    pub(super) fn reinstate(&mut self, id: TicketId, claim: Uuid) {
-        if let Some(sold) = self.tickets.get_mut(id) {
-            sold.refunding.take_if(|by| *by == claim);
-            self.update_gates(id);
-        }
-    }
-
-    pub fn excuse(&mut self, id: TicketId, by: &str, now: VenueTime) -> Result<(), TicketError> {
-        let sold = self.tickets.get_mut(id).ok_or(TicketError::NoTicket)?;
-        if sold.excused_by.replace(by.to_owned()).is_none() {
-            self.log.incident(now, TicketIncident::Excused, by, sold.ticket.logged_name());
-            self.add_to_trail(VenueChange::TicketExcused { id, by: by.to_owned() });
-        }
-        Ok(())
-    }
-
-    /// Blocks a ticket that was lost or stolen, or unblocks it. It keeps its seat.
-    pub fn block_ticket(&mut self, id: TicketId, is_blocked: bool) -> Result<(), TicketError> {
-        let sold = self.tickets.get_mut(id).ok_or(TicketError::NoTicket)?;
-        // Any other reason to refuse the ticket stays.
-        if matches!(sold.bar, None | Some(BarReason::Blocked)) {
-            sold.bar = is_blocked.then_some(BarReason::Blocked);
-        }
-        self.add_to_trail(VenueChange::TicketBlocked { id, is_blocked });
-        self.update_gates(id);
-        Ok(())
+    pub(super) fn numbered_ticket(&self, text: &str) -> Option<&SoldTicket> {
+        let number = read_number(text)?;
+        self.tickets.values().find(|sold| (sold.issue.till, sold.issue.number) == number)
     }
 
     /// Finds a ticket by its code, or by its number such as "2-117".
     pub fn find(&self, text: &str, now: VenueTime) -> Result<FoundTicket, TicketError> {
-        let sold = match parse_ticket_number(text) {
-            Some(number) => self.tickets.values().find(|ticket| (ticket.issue.till, ticket.issue.number) == number),
-            None => code::read(text, &self.programme.keys).ok().and_then(|grant| self.tickets.get(&grant.id)),
-        };
+        let grant = code::read(text, &self.programme.keys).ok();
+        let sold = grant.map_or_else(|| self.numbered_ticket(text), |grant| self.ticket_of(&grant));
         let sold = sold.ok_or(TicketError::NoTicket)?.clone();
+        // Whoever shows the old paper must not get a copy of the new one.
+        ensure(grant.is_none_or(|grant| grant.id == sold.grant().id), TicketError::Replaced)?;
+
         let id = sold.ticket.grant.id;
-        Ok(FoundTicket { sold, scans: self.scans(id).to_vec(), refund: self.quote(id, now) })
+        let seats = if sold.ticket.grant.is_pass() { self.booked_seats(id, now) } else { Vec::new() };
+        let booked = seats.into_iter().filter_map(|seat| self.describe_visit(seat)).collect();
+        Ok(FoundTicket { sold, scans: self.scans(id).to_vec(), refund: self.quote(id, now), booked })
     }
 
     pub fn tickets(&self) -> impl Iterator<Item = &SoldTicket> {
         self.tickets.values()
     }
-}
-
-fn parse_ticket_number(text: &str) -> Option<(TillId, u64)> {
-    let (till, number) = text.trim().split_once('-')?;
-    Some((TillId(till.parse().ok()?), number.parse().ok()?))
 }

@@ -7,13 +7,16 @@ use messages::codec::to_body;
 
 use super::bookings::BookingChannel;
 use super::recovery::VenueChange;
+use super::sales::FoundTicket;
 use super::{Venue, VenueMachine};
-use crate::VenueTime;
 use crate::code::TicketPublicKey;
 use crate::ids::SessionId;
 use crate::plan::{HallId, SeatNo, SeatingPlan};
 use crate::ticket_error::TicketError;
-use crate::wire::{SeatAllotment, TicketFact, TicketRequest, TicketSyncRequest, TicketSyncResponse, fitting};
+use crate::wire::{
+    RefundShare, SeatAllotment, TicketFact, TicketRequest, TicketSyncRequest, TicketSyncResponse, fitting,
+};
+use crate::{VenueTime, earlier_tills};
 
 /// A machine keeps this many keys. Tickets that were signed with an older key no longer admit.
 const KEYS_MAX: usize = 8;
@@ -23,15 +26,31 @@ const NEVER: u64 = u64::MAX;
 impl Venue {
     /// Returns the body of the answer.
     pub fn handle_request(&mut self, till: TillId, request: TicketRequest, now: VenueTime) -> Vec<u8> {
+        let is_earlier = self.earlier_machines.contains(&till);
+        let readable = |refusal| if is_earlier { earlier_tills::refusal(refusal) } else { refusal };
         match request {
             TicketRequest::Sync(report) => to_body(&self.sync(till, *report, now)),
             TicketRequest::Plan { hall, from } => to_body(&self.part_of_plan(hall, from)),
-            TicketRequest::Claim(declared) => to_body(&self.claim(till, declared, now)),
+            TicketRequest::Claim(declared) => to_body(&self.claim(till, declared, now).map_err(readable)),
             TicketRequest::Quote(ids) => {
-                to_body(&ids.iter().map(|id| self.quote(*id, now)).collect::<Result<Vec<_>, _>>())
+                let shares = self.refund_shares(&ids, now).map_err(readable);
+                to_body(&shares.map(|shares| Vec::from_iter(shares.into_iter().map(RefundShare::percent))))
             }
-            TicketRequest::Scan { code, scan } => to_body(&Ok::<_, TicketError>(self.scan(&code, scan, now))),
-            TicketRequest::Find(text) => to_body(&self.find(&text, now)),
+            TicketRequest::Return { tickets, is_exchange: true } => to_body(&self.exchange_shares(&tickets, now)),
+            TicketRequest::Return { tickets, .. } => to_body(&self.refund_shares(&tickets, now)),
+            TicketRequest::Scan { code, scan } => {
+                let verdict = self.scan(&code, scan, now);
+                to_body(&Ok::<_, TicketError>(if is_earlier { earlier_tills::verdict(verdict) } else { verdict }))
+            }
+            TicketRequest::AtGate { action, code, scan } => {
+                to_body(&Ok::<_, TicketError>(self.act_at_gate(action, &code, scan, now)))
+            }
+            TicketRequest::Find(text) => {
+                let found = self.find(&text, now).map_err(readable);
+                to_body(&found.map(|found| FoundTicket { refund: found.refund.map_err(readable), ..found }))
+            }
+            TicketRequest::NameHolder { pass, name } => to_body(&self.name_holder(pass, &name)),
+            TicketRequest::BookVisit { pass, seat } => to_body(&self.book_visit(pass, seat, now)),
             TicketRequest::Excuse { ticket, by } => to_body(&self.excuse(ticket, &by, now)),
             TicketRequest::Book(request) => to_body(&self.book(request, BookingChannel::Till, now)),
             TicketRequest::Bookings(text) => to_body(&Ok::<_, TicketError>(self.find_bookings(&text))),
@@ -74,7 +93,7 @@ impl Venue {
 
     pub(super) fn take_fact(&mut self, till: TillId, fact: TicketFact, now: VenueTime) {
         match fact {
-            TicketFact::Ended { claim, sold, refunded } => self.end(till, claim, sold, refunded, now),
+            TicketFact::Ended { claim, sold, refunded, posting } => self.end(till, claim, sold, refunded, posting, now),
             TicketFact::Scanned(grant, scan) => self.record_passage(grant, scan, now),
         }
     }
@@ -86,6 +105,11 @@ impl Venue {
         now: VenueTime,
     ) -> Result<TicketSyncResponse, TicketError> {
         self.recognise(till, report.key, now);
+        if report.has_named_taxes {
+            self.earlier_machines.remove(&till);
+        } else if self.earlier_machines.insert(till) {
+            self.recall_from_earlier_gates(Vec::from_iter(self.tickets.keys().copied()));
+        }
         for fact in report.facts {
             self.take_fact(till, fact, now);
         }
@@ -127,7 +151,7 @@ impl Venue {
             usages,
             gate: machine.gate,
             last_number: self.counters.numbers.get(&till).copied().unwrap_or(0),
-            map: report.watching.and_then(|session| Some((session, self.map(session).ok()?))),
+            map: report.watching.and_then(|session| Some((session, self.map_for_till(till, session)?))),
             taken: self.taken_in_programme(),
         })
     }

@@ -74,6 +74,8 @@ impl DemoShow {
 
     fn to_show(&self) -> Show {
         Show {
+            id: 0,
+            details: Default::default(),
             name: self.name.to_owned(),
             minutes: self.minutes,
             vat: VatRate::None,
@@ -190,6 +192,7 @@ pub fn setup() -> VenueSetup {
             visits: 8,
             days: 90,
             hall: "Studio".to_owned(),
+            details: Default::default(),
         }],
         gates: vec![Gate { name: "Main".to_owned(), till: Some(GATE.0), admits: Vec::new() }],
         public_percent: 50,

@@ -85,6 +85,8 @@ impl SampleVenue {
         let mut setup = tickets::setup::VenueSetup::clone(&venue.programme().setup);
         setup.prices.extend(self.tariffs.into_iter().map(price));
         setup.shows.push(Show {
+            id: 0,
+            details: Default::default(),
             name: self.show.clone(),
             minutes: SHOW_MINUTES,
             vat: self.tax_class.as_ref().map_or(VatRate::None, TaxClass::rate),

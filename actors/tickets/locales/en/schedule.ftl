@@ -1,0 +1,64 @@
+## The calendar
+schedule-previous = Previous week
+schedule-today = Today
+schedule-every = In a range, every … minutes
+schedule-changed = Sessions changed: { $count }.
+calendar-title = Calendar
+calendar-help = Drag a session to another day or hall, or tick several and change them below. Copies are drafts until you publish them.
+calendar-all = The whole week
+calendar-ticked = Ticked:
+calendar-cancelled = Cancelled
+calendar-draft = Not on sale
+calendar-opens = On sale from { $time }
+calendar-same = As it is
+calendar-days = Days later, as 7 or -1
+calendar-minutes = Minutes later
+calendar-change = Change
+calendar-copy = Copy
+calendar-publish = Publish
+calendar-withdraw = Take off sale
+calendar-cancel = Cancel the sessions
+calendar-remove = Delete
+calendar-remove-sure = The ticked sessions will be gone for good.
+calendar-move-sure = This session has guests, and their tickets will move with it. Move it?
+
+## One session
+session-sales-from = Sales open, if not at once
+session-is-draft = Draft: not on sale
+session-pretix-date = Id of its date in pretix
+session-edit-help = Tickets follow the session. After another show, an earlier start or a delay of over 30 minutes, guests can have all their money back.
+session-always = In every session of this hall
+session-rule = { $count } in every session: { $name }
+
+## Details of shows, tariffs and passes
+details-of-shows = Distributor, timed entry and breaks
+details-of-prices = Rules of tariffs
+details-of-seasons = Rules of passes
+details-distributor = Distributor
+details-share = Distributor's share, % of takings without tax
+details-times = Times, in minutes
+details-entry-minutes = Timed entry
+details-entry-help = Guests come in for this long from the start. Empty: until the end.
+details-doors-minutes = Doors open before the start
+details-doors-help = Empty: as under Gates, or 0 with timed entry.
+details-break-minutes = Break before the next session
+details-note = Who it is for, as "under 16"
+details-session-max = Most tickets in a session
+details-is-box-office-only = Only at the box office
+details-needs-approval = Needs the right to give 100 % off
+details-daily-visits = Most visits in a day
+details-daily-help = Empty: no limit, or 1 for a pass with unlimited visits.
+details-visit-value = A visit credits its show with
+details-value-help = Empty: the price divided by the visits.
+
+## Mistakes
+bad-every = A range such as 10:00-17:00 and the minutes between its sessions go together.
+bad-shift = "{ $name }" is not a whole number such as 15 or -1.
+bad-moment = "{ $name }" is not a day with a time.
+bad-none-chosen = Tick at least one session.
+bad-session-gone = One of these sessions has been deleted.
+bad-session-over = The session of { $name } is over or cancelled.
+bad-session-sold = The session of { $name } has had tickets or has reservations. Cancel it instead.
+bad-session-held = A till holds seats for { $name }. Take the session off sale, and try again when the tills have given them back.
+bad-hall-lacks = The other hall lacks seats that guests have for { $name } ({ $count }): { $given }. Exchange those tickets first.
+bad-sales-late = Sales would open only after the session of { $name }.

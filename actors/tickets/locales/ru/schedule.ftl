@@ -1,0 +1,64 @@
+## The calendar
+schedule-previous = Предыдущая неделя
+schedule-today = Сегодня
+schedule-every = В диапазоне: каждые … минут
+schedule-changed = Изменено сеансов: { $count }.
+calendar-title = Календарь
+calendar-help = Перетащите сеанс в другой день или зал либо отметьте несколько и измените их ниже. Копии остаются черновиками до публикации.
+calendar-all = Вся неделя
+calendar-ticked = Отмечено:
+calendar-cancelled = Отменён
+calendar-draft = Не продаётся
+calendar-opens = Продажа с { $time }
+calendar-same = Без изменений
+calendar-days = Сдвиг в днях: 7 или -1
+calendar-minutes = Сдвиг в минутах
+calendar-change = Изменить
+calendar-copy = Копировать
+calendar-publish = Опубликовать
+calendar-withdraw = Снять с продажи
+calendar-cancel = Отменить сеансы
+calendar-remove = Удалить
+calendar-remove-sure = Отмеченные сеансы будут удалены навсегда.
+calendar-move-sure = На этот сеанс есть билеты, и они перенесутся вместе с ним. Перенести?
+
+## One session
+session-sales-from = Начало продаж, если не сразу
+session-is-draft = Черновик: не продаётся
+session-pretix-date = Номер даты в pretix
+session-edit-help = Билеты следуют за сеансом. При замене показа, более раннем начале или задержке больше 30 минут гости могут вернуть всю сумму.
+session-always = На всех сеансах этого зала
+session-rule = { $count } на каждом сеансе: { $name }
+
+## Details of shows, tariffs and passes
+details-of-shows = Прокатчик, вход по времени и перерывы
+details-of-prices = Правила тарифов
+details-of-seasons = Правила пропусков
+details-distributor = Прокатчик
+details-share = Доля прокатчика, % выручки без налога
+details-times = Время в минутах
+details-entry-minutes = Вход по времени
+details-entry-help = Столько времени с начала гости могут войти. Пусто: до конца.
+details-doors-minutes = Вход открывается до начала за
+details-doors-help = Пусто: как в настройках входов, а при входе по времени 0.
+details-break-minutes = Перерыв до следующего сеанса
+details-note = Для кого, например «до 16 лет»
+details-session-max = Не больше билетов на сеанс
+details-is-box-office-only = Только в кассе
+details-needs-approval = Нужно право на скидку 100 %
+details-daily-visits = Не больше посещений в день
+details-daily-help = Пусто: без ограничения, а для безлимитного пропуска 1.
+details-visit-value = Посещение засчитывается показу на сумму
+details-value-help = Пусто: цена, делённая на число посещений.
+
+## Mistakes
+bad-every = Диапазон, например 10:00-17:00, задаётся вместе с интервалом в минутах.
+bad-shift = «{ $name }» — не целое число вроде 15 или -1.
+bad-moment = «{ $name }» — не дата со временем.
+bad-none-chosen = Отметьте хотя бы один сеанс.
+bad-session-gone = Один из этих сеансов уже удалён.
+bad-session-over = Сеанс { $name } закончился или отменён.
+bad-session-sold = На сеанс { $name } были билеты или есть брони. Отмените его.
+bad-session-held = Касса держит места на { $name }. Снимите сеанс с продажи и повторите, когда кассы их вернут.
+bad-hall-lacks = В другом зале нет мест, занятых на { $name } ({ $count }): { $given }. Сначала обменяйте эти билеты.
+bad-sales-late = Продажи открылись бы только после сеанса { $name }.

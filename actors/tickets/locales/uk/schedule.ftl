@@ -1,0 +1,64 @@
+## The calendar
+schedule-previous = Попередній тиждень
+schedule-today = Сьогодні
+schedule-every = У діапазоні: кожні … хвилин
+schedule-changed = Змінено сеансів: { $count }.
+calendar-title = Календар
+calendar-help = Перетягніть сеанс в інший день чи зал або позначте кілька і змініть їх нижче. Копії залишаються чернетками до публікації.
+calendar-all = Увесь тиждень
+calendar-ticked = Позначено:
+calendar-cancelled = Скасовано
+calendar-draft = Не продається
+calendar-opens = Продаж з { $time }
+calendar-same = Без змін
+calendar-days = Зсув у днях: 7 або -1
+calendar-minutes = Зсув у хвилинах
+calendar-change = Змінити
+calendar-copy = Копіювати
+calendar-publish = Опублікувати
+calendar-withdraw = Зняти з продажу
+calendar-cancel = Скасувати сеанси
+calendar-remove = Видалити
+calendar-remove-sure = Позначені сеанси буде видалено назавжди.
+calendar-move-sure = На цей сеанс є квитки, і вони перенесуться разом із ним. Перенести?
+
+## One session
+session-sales-from = Початок продажу, якщо не одразу
+session-is-draft = Чернетка: не продається
+session-pretix-date = Номер дати в pretix
+session-edit-help = Квитки переходять разом із сеансом. У разі заміни показу, ранішого початку чи затримки понад 30 хвилин гості можуть повернути всю суму.
+session-always = На всіх сеансах цього залу
+session-rule = { $count } на кожному сеансі: { $name }
+
+## Details of shows, tariffs and passes
+details-of-shows = Прокатник, вхід за часом і перерви
+details-of-prices = Правила тарифів
+details-of-seasons = Правила перепусток
+details-distributor = Прокатник
+details-share = Частка прокатника, % виручки без податку
+details-times = Час у хвилинах
+details-entry-minutes = Вхід за часом
+details-entry-help = Стільки часу від початку гості можуть увійти. Порожньо: до кінця.
+details-doors-minutes = Вхід відкривається до початку за
+details-doors-help = Порожньо: як у налаштуваннях входів, а для входу за часом 0.
+details-break-minutes = Перерва до наступного сеансу
+details-note = Для кого, наприклад «до 16 років»
+details-session-max = Не більше квитків на сеанс
+details-is-box-office-only = Лише в касі
+details-needs-approval = Потрібне право на знижку 100 %
+details-daily-visits = Не більше відвідувань на день
+details-daily-help = Порожньо: без обмеження, а для безлімітної перепустки 1.
+details-visit-value = Відвідування зараховується показу на суму
+details-value-help = Порожньо: ціна, поділена на кількість відвідувань.
+
+## Mistakes
+bad-every = Діапазон, наприклад 10:00-17:00, задається разом з інтервалом у хвилинах.
+bad-shift = «{ $name }» — не ціле число на зразок 15 або -1.
+bad-moment = «{ $name }» — не дата з часом.
+bad-none-chosen = Позначте хоча б один сеанс.
+bad-session-gone = Один із цих сеансів уже видалено.
+bad-session-over = Сеанс { $name } закінчився або скасований.
+bad-session-sold = На сеанс { $name } були квитки або є броні. Скасуйте його.
+bad-session-held = Каса тримає місця на { $name }. Зніміть сеанс із продажу й повторіть, коли каси їх повернуть.
+bad-hall-lacks = В іншому залі немає місць, зайнятих на { $name } ({ $count }): { $given }. Спочатку обміняйте ці квитки.
+bad-sales-late = Продаж відкрився б лише після сеансу { $name }.

@@ -1,0 +1,180 @@
+//! The page of one show, tariff or pass, with the settings for which its row in the set-up has no room.
+
+use std::collections::BTreeSet;
+
+use actix_web::web::Query;
+use domain::validation_error;
+use serde::Deserialize;
+use serde_json::{Value, json};
+use web::address::escaped;
+use web::body::FormBody;
+use web::forms::lenient::Lenient;
+use web::forms::{Field, FieldKind, Form, FormData, button, cell};
+use web::http_error::{HttpError, HttpResult};
+use web::page_layout::{Flash, PageLayout, Section, redirect};
+use web::texts::Localizer;
+
+use super::{ManagerPage, read, setup};
+use crate::setup::{ShowDetails, VenueSetup};
+
+pub(super) const PATH: &str = "/tickets/setup/details";
+
+#[derive(Clone, Copy, Deserialize, strum::IntoStaticStr)]
+#[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
+pub(super) enum DetailedKind {
+    Tariff,
+    Pass,
+    #[serde(other)]
+    Show,
+}
+
+#[derive(Clone, Deserialize)]
+pub(super) struct DetailsQuery {
+    kind: DetailedKind,
+    name: String,
+}
+
+impl DetailedKind {
+    fn tab(self) -> &'static str {
+        match self {
+            DetailedKind::Show => "shows",
+            DetailedKind::Tariff => "prices",
+            DetailedKind::Pass => "seasons",
+        }
+    }
+
+    /// Each is named after a field of the details.
+    fn fields(self, l10n: &Localizer) -> Vec<Field> {
+        let field = |name: &str, kind| {
+            Field::new(name, l10n.tr(&format!("details-{}", name.replace('_', "-"))), kind).optional()
+        };
+        match self {
+            DetailedKind::Show => vec![
+                Field::new("title", l10n.tr("column-name"), FieldKind::Text),
+                field("distributor", FieldKind::Text),
+                field("share", FieldKind::Percent),
+                field("entry_minutes", FieldKind::Whole)
+                    .heading(l10n.tr("details-times"))
+                    .help(l10n.tr("details-entry-help")),
+                field("doors_minutes", FieldKind::Whole).help(l10n.tr("details-doors-help")),
+                field("break_minutes", FieldKind::Whole),
+            ],
+            DetailedKind::Tariff => vec![
+                field("note", FieldKind::Text),
+                field("session_max", FieldKind::Whole),
+                field("is_box_office_only", FieldKind::Flag),
+                field("needs_approval", FieldKind::Flag),
+            ],
+            DetailedKind::Pass => vec![
+                field("daily_visits", FieldKind::Whole).help(l10n.tr("details-daily-help")),
+                field("visit_value", FieldKind::Amount).help(l10n.tr("details-value-help")),
+            ],
+        }
+    }
+}
+
+/// Links to the pages of the records that a tab of the set-up lists.
+pub(super) fn links(l10n: &Localizer, tab: &str, setup: &VenueSetup) -> Option<Section> {
+    let kind =
+        [DetailedKind::Show, DetailedKind::Tariff, DetailedKind::Pass].into_iter().find(|kind| kind.tab() == tab)?;
+    let names: BTreeSet<&String> = match kind {
+        DetailedKind::Show => setup.shows.iter().map(|show| &show.name).collect(),
+        DetailedKind::Tariff => setup.prices.iter().map(|price| &price.tariff).collect(),
+        DetailedKind::Pass => setup.passes.iter().map(|pass| &pass.name).collect(),
+    };
+    let mut section = Section::new(l10n.tr(&format!("details-of-{tab}")));
+    section.links =
+        names.into_iter().map(|name| (name.clone(), DetailsQuery { kind, name: name.clone() }.address())).collect();
+    (!section.links.is_empty()).then_some(section)
+}
+
+impl DetailsQuery {
+    fn address(&self) -> String {
+        format!("{PATH}?kind={}&name={}", <&str>::from(self.kind), escaped(&self.name))
+    }
+
+    fn values(&self, setup: &VenueSetup) -> Option<Value> {
+        let mut values = match self.kind {
+            DetailedKind::Show => json!(setup.show(&self.name)?.details),
+            DetailedKind::Tariff => {
+                json!(setup.tariff_rule(setup.prices.iter().find(|price| price.tariff == self.name)?))
+            }
+            DetailedKind::Pass => json!(setup.pass(&self.name)?.details),
+        };
+        values["title"] = self.name.as_str().into();
+        Some(values)
+    }
+
+    /// Returns `None` if the record is gone.
+    fn applied(&self, mut values: Value, mut setup: VenueSetup) -> Option<VenueSetup> {
+        values.as_object_mut()?.retain(|_, value| !value.is_null());
+        match self.kind {
+            DetailedKind::Show => {
+                let show = setup.shows.iter_mut().find(|show| show.name == self.name)?;
+                show.name = cell(&values, "title")?;
+                show.details =
+                    ShowDetails { rating: show.details.rating.clone(), ..serde_json::from_value(values).ok()? };
+            }
+            DetailedKind::Tariff => {
+                drop(setup.tariff_rules.insert(self.name.clone(), serde_json::from_value(values).ok()?))
+            }
+            DetailedKind::Pass => {
+                setup.passes.iter_mut().find(|pass| pass.name == self.name)?.details =
+                    serde_json::from_value(values).ok()?;
+            }
+        }
+        Some(setup)
+    }
+
+    async fn form(&self, page: &ManagerPage) -> Result<Form, HttpError> {
+        let programme = page.run(&page.l10n, |venue, _| Ok(venue.programme())).await?;
+        let values = self.values(&programme.setup).ok_or_else(HttpError::no_such_page)?;
+        let form = Form::post("", self.address(), vec![button("save", page.tr("save"))]);
+        Ok(form.fields(self.kind.fields(&page.l10n)).editing(&values))
+    }
+
+    fn render(&self, page: &ManagerPage, form: Form, flash: Flash) -> HttpResult {
+        let mut section = Section::new(page.tr(&format!("details-of-{}", self.kind.tab())));
+        section.forms.push(form);
+        page.render_sheet(
+            &self.name,
+            setup::PATH,
+            &PageLayout { flash, sections: vec![section], ..PageLayout::default() },
+        )
+    }
+}
+
+pub(super) async fn page(page: ManagerPage, query: Query<Lenient<DetailsQuery>>) -> HttpResult {
+    query.render(&page, query.form(&page).await?, Flash::default())
+}
+
+pub(super) async fn save(
+    page: ManagerPage,
+    query: Query<Lenient<DetailsQuery>>,
+    FormBody(sent): FormBody<FormData>,
+) -> HttpResult {
+    let l10n = &page.l10n;
+    let form = query.form(&page).await?;
+    if let Some(stale) = form.stale(l10n, &sent) {
+        return query.render(&page, form, stale);
+    }
+    let saved = async {
+        let values = read(l10n, &query.kind.fields(l10n), &sent)?;
+        let record = query.value.clone();
+        let clock = page.clock.clone();
+        page.change(l10n, move |venue, now| {
+            let setup = record.applied(values, VenueSetup::clone(&venue.programme().setup));
+            venue.change_setup(
+                setup.ok_or_else(|| validation_error!("", "bad-unknown", name = record.name))?,
+                now,
+                &clock,
+            )
+        })
+        .await
+    };
+    match saved.await {
+        Ok(()) => Ok(redirect(&format!("{}?tab={}&done=save", setup::PATH, query.kind.tab()))),
+        Err(refusal) => query.render(&page, form, Flash::refused(refusal, sent)),
+    }
+}

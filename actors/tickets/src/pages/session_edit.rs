@@ -1,0 +1,72 @@
+//! The form that edits one session.
+
+use chrono::{Datelike, NaiveDateTime};
+use serde_json::{Value, json};
+use web::forms::{Choice, Field, FieldKind, Form, FormData, button, cell, choice};
+use web::http_error::HttpError;
+use web::texts::Localizer;
+
+use super::read;
+use crate::programme::{Programme, Session};
+use crate::venue::planning::{NewStart, SessionEdit};
+
+const MOMENT_FORMAT: &str = "%Y-%m-%dT%H:%M";
+
+pub(super) fn hall_choices(programme: &Programme) -> Vec<Choice> {
+    programme.halls.iter().map(|(id, hall)| choice(id.to_string(), &hall.name)).collect()
+}
+
+pub(super) fn show_choices(programme: &Programme) -> Vec<Choice> {
+    programme.setup.shows.iter().map(|show| choice(&show.name, &show.name)).collect()
+}
+
+pub(super) fn scale_choices(programme: &Programme) -> Vec<Choice> {
+    programme.setup.scales.iter().map(|scale| choice(&scale.name, &scale.name)).collect()
+}
+
+pub(super) fn read_moment(l10n: &Localizer, values: &Value, name: &str) -> Result<Option<NaiveDateTime>, HttpError> {
+    let Some(typed) = cell(values, name) else { return Ok(None) };
+    match NaiveDateTime::parse_from_str(&typed.replace(' ', "T"), MOMENT_FORMAT) {
+        Ok(moment) if (1_000..9_000).contains(&moment.year()) => Ok(Some(moment)),
+        _ => Err(HttpError::about_field(name, &l10n.tr_with("bad-moment", [("name", typed.into())]))),
+    }
+}
+
+fn fields(l10n: &Localizer, programme: &Programme) -> Vec<Field> {
+    let mut fields = vec![
+        Field::new("show", l10n.tr("column-show"), FieldKind::Choice(show_choices(programme))),
+        Field::new("hall", l10n.tr("column-hall"), FieldKind::Choice(hall_choices(programme))),
+        Field::new("starts", l10n.tr("column-starts"), FieldKind::Moment),
+        Field::new("scale", l10n.tr("column-scale"), FieldKind::Choice(scale_choices(programme))),
+        Field::new("series", l10n.tr("schedule-series"), FieldKind::Text).optional(),
+        Field::new("sales_from", l10n.tr("session-sales-from"), FieldKind::Moment).optional(),
+    ];
+    if !programme.setup.pretix.is_empty() {
+        fields.push(Field::new("pretix_date", l10n.tr("session-pretix-date"), FieldKind::Whole).optional());
+    }
+    fields.push(Field::new("is_draft", l10n.tr("session-is-draft"), FieldKind::Flag));
+    fields
+}
+
+pub(super) fn form(l10n: &Localizer, here: &str, session: &Session, programme: &Programme) -> Form {
+    let moment = |at: NaiveDateTime| at.format(MOMENT_FORMAT).to_string();
+    let mut values = json!(session);
+    values["starts"] = moment(session.starts).into();
+    values["sales_from"] = session.sales_from.map(moment).into();
+    let form = Form::post("", here, vec![button("edit", l10n.tr("save"))]).note(l10n.tr("session-edit-help"));
+    form.fields(fields(l10n, programme)).editing(&values)
+}
+
+pub(super) fn read_edit(l10n: &Localizer, programme: &Programme, sent: &FormData) -> Result<SessionEdit, HttpError> {
+    let values = read(l10n, &fields(l10n, programme), sent)?;
+    Ok(SessionEdit {
+        show: cell(&values, "show"),
+        hall: cell(&values, "hall").and_then(|id| id.parse().ok()),
+        scale: cell(&values, "scale"),
+        series: Some(cell(&values, "series").unwrap_or_default()),
+        start: read_moment(l10n, &values, "starts")?.map(NewStart::At),
+        is_draft: values["is_draft"].as_bool(),
+        sales_from: Some(read_moment(l10n, &values, "sales_from")?),
+        pretix_date: Some(values["pretix_date"].as_u64().map(|date| date as u32)),
+    })
+}

@@ -1,0 +1,124 @@
+//! One ticket by its number, with what a manager can do to it, and the list of tickets whose money is owed.
+
+use actix_web::web::Query;
+use serde::Deserialize;
+use web::address::escaped;
+use web::body::FormBody;
+use web::forms::lenient::Lenient;
+use web::forms::{Field, FieldKind, Form, button};
+use web::http_error::HttpResult;
+use web::page::Page;
+use web::page_layout::{PageLayout, Section, redirect};
+use web::report::{ReportBuilder, export};
+use web::rights::ViewSales;
+
+use super::ManagerPage;
+use super::sales::PATH;
+use crate::admission::BarReason;
+use crate::rights::ManageTickets;
+use crate::tree::TicketServer;
+
+pub(super) const OWED_PATH: &str = "/tickets/owed";
+
+fn address(number: &str) -> String {
+    format!("{PATH}?ticket={}", escaped(number))
+}
+
+pub(super) async fn section(page: &Page<ViewSales, TicketServer>, number: &str) -> Section {
+    let l10n = &page.l10n;
+    let search_text = number.to_owned();
+    let mut section = Section::new(l10n.tr("ticket"));
+    let field = Field::new("ticket", l10n.tr("sales-ticket-number"), FieldKind::Search).with(number);
+    section.filter = Some(Form::get(PATH, vec![field], l10n.tr("search")));
+    if number.is_empty() {
+        return section;
+    }
+    let found = match page.run(l10n, move |venue, now| venue.find(&search_text, now)).await {
+        Ok(found) => found,
+        Err(refusal) => return section.note(refusal.message(l10n)),
+    };
+    section.facts = found.rows(l10n);
+    if !page.may(ManageTickets) || found.sold.refunded_by.is_some() {
+        return section;
+    }
+
+    let form = |buttons| Form::post("", PATH, buttons).hidden("ticket", found.sold.number());
+    if found.sold.ticket.grant.is_pass() {
+        let holder = Field::new("holder", l10n.tr("pass-holder"), FieldKind::Text).optional().with(&found.sold.holder);
+        section.forms.push(form(vec![button("holder", l10n.tr("save"))]).fields(vec![holder]));
+    }
+    section.forms.push(form(if found.sold.bar == Some(BarReason::Blocked) {
+        let replace = button("replace", l10n.tr("sales-replace")).asks(l10n.tr("sales-replace-sure"));
+        vec![button("unblock", l10n.tr("sales-unblock")), replace]
+    } else {
+        vec![button("block", l10n.tr("sales-block"))]
+    }));
+    section
+}
+
+#[derive(Deserialize)]
+pub(super) struct SoldTicketForm {
+    #[serde(rename = "do")]
+    action: SoldTicketAction,
+    ticket: String,
+    holder: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum SoldTicketAction {
+    Block,
+    Replace,
+    Holder,
+    #[serde(other)]
+    Unblock,
+}
+
+pub(super) async fn act(page: ManagerPage, FormBody(form): FormBody<Lenient<SoldTicketForm>>) -> HttpResult {
+    let by = page.principal.name.clone();
+    let number = page.run(&page.l10n, move |venue, now| {
+        let sold = venue.find(&form.ticket, now)?.sold;
+        let id = sold.ticket.grant.id;
+        match form.action {
+            SoldTicketAction::Block => venue.block_ticket(id, true)?,
+            SoldTicketAction::Unblock => venue.block_ticket(id, false)?,
+            SoldTicketAction::Replace => venue.replace_code(id, &by, now)?,
+            SoldTicketAction::Holder => venue.name_holder(id, form.holder.trim())?,
+        }
+        Ok(sold.number())
+    });
+    Ok(redirect(&address(&number.await?)))
+}
+
+#[derive(Deserialize)]
+pub(super) struct OwedQuery {
+    /// With a format, the list is sent as a file.
+    format: String,
+}
+
+pub(super) async fn owed(page: Page<ViewSales, TicketServer>, query: Query<Lenient<OwedQuery>>) -> HttpResult {
+    let l10n = &page.l10n;
+    let mut owed = page.run(l10n, |venue, _| Ok(Vec::from_iter(venue.owed_tickets().cloned()))).await?;
+    owed.sort_by_key(|sold| (sold.ticket.starts, sold.issue.till, sold.issue.number));
+    let table = ReportBuilder::new(&owed)
+        .text("number", |sold| sold.number())
+        .text("about", |sold| sold.ticket.name(l10n))
+        .text("sold", |sold| l10n.moment(sold.issue.at))
+        .money("amount", |sold| sold.issue.paid.minor())
+        .summed()
+        .table();
+    if !query.format.is_empty() {
+        return export::respond_off_thread("tickets", query.format.clone(), table).await;
+    }
+    let section = Section::new(l10n.tr("owed-title"))
+        .note(l10n.tr("owed-help"))
+        .table(l10n, &table, &l10n.tr("owed-none"), |row| Some(address(&owed[row].number())))
+        .totals(l10n, &table)
+        .in_currency(&table, &page.site.directory())
+        .files(&format!("{OWED_PATH}?"));
+    page.render_sheet(
+        &l10n.tr("owed-title"),
+        OWED_PATH,
+        &PageLayout { sections: vec![section], ..PageLayout::default() },
+    )
+}

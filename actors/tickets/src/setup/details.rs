@@ -1,0 +1,147 @@
+//! The ids of shows and scales, and the finer rules of shows, tariffs and passes.
+
+use std::collections::BTreeSet;
+
+use chrono::{NaiveDateTime, TimeDelta};
+use domain::money::Money;
+use domain::require;
+use domain::validation::{ValidationError, is_plain};
+use serde::{Deserialize, Serialize};
+
+use super::{MINUTES_MAX, Show, ShowId, TicketPrice, VenueSetup, check_name, check_price, check_range};
+use crate::plan::SEATS_MAX;
+use crate::programme::Session;
+
+const RATING_CHARS_MAX: usize = 8;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ShowDetails {
+    /// This is an age rating that is no number, such as "PG-13".
+    pub rating: String,
+    pub distributor: String,
+    /// The distributor gets this much of the takings without tax, in hundredths of a per cent.
+    pub share: Option<u32>,
+    /// With timed entry, guests may first come in for this long from the start.
+    pub entry_minutes: Option<u32>,
+    /// It stands in place of the venue's own value.
+    pub doors_minutes: Option<u32>,
+    /// The hall stays empty for this long afterwards.
+    pub break_minutes: u32,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PriceScale {
+    pub id: u32,
+    pub name: String,
+}
+
+/// A rule holds for the tariff of its name in all scales.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct TariffRule {
+    /// It says who may have the tariff, as in "under 16".
+    pub note: String,
+    pub is_box_office_only: bool,
+    /// It takes the right to give a discount of 100 %.
+    pub needs_approval: bool,
+    /// One session has at most this many tickets at the tariff.
+    pub session_max: Option<u32>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PassDetails {
+    /// Without it, a pass with unlimited visits admits once a day.
+    pub daily_visits: Option<u32>,
+    /// A visit credits its show with this sum. Without it, the visits share what was paid for the pass.
+    pub visit_value: Option<Money>,
+}
+
+impl Show {
+    /// Returns "16+", "PG-13" or nothing.
+    pub fn age_label(&self) -> String {
+        self.age.map_or_else(|| self.details.rating.clone(), |age| format!("{age}+"))
+    }
+}
+
+/// An id follows from the first name, so that a restored server gives the same one again.
+fn new_id(name: &str, taken: &mut BTreeSet<u32>) -> u32 {
+    let first = crate::digest(&name) as u32 / 2 + 1;
+    (first..u32::MAX).find(|id| taken.insert(*id)).unwrap_or(first)
+}
+
+impl VenueSetup {
+    pub(crate) fn show_with_id(&self, id: ShowId) -> Option<&Show> {
+        self.shows.iter().find(|show| show.id == id)
+    }
+
+    /// Gives an id to each show and scale without one: that of its name in `before`, or a new one.
+    pub(crate) fn assign_ids(&mut self, before: &VenueSetup) {
+        let kept: BTreeSet<ShowId> = self.shows.iter().map(|show| show.id).collect();
+        let mut taken = &kept | &before.shows.iter().map(|show| show.id).collect();
+        for show in self.shows.iter_mut().filter(|show| show.id == 0) {
+            let known = before.show(&show.name).map(|known| known.id).filter(|id| !kept.contains(id));
+            show.id = known.unwrap_or_else(|| new_id(&show.name, &mut taken));
+        }
+
+        let known = if self.scales.is_empty() { before.scales.clone() } else { std::mem::take(&mut self.scales) };
+        let mut taken = known.iter().map(|scale| scale.id).collect();
+        for TicketPrice { scale: name, .. } in &self.prices {
+            if self.scales.iter().all(|scale| scale.name != *name) {
+                let id = known.iter().find(|scale| scale.name == *name).map(|scale| scale.id);
+                self.scales.push(PriceScale { id: id.unwrap_or_else(|| new_id(name, &mut taken)), name: name.clone() });
+            }
+        }
+    }
+
+    /// A free tariff without a rule is complimentary, unless its whole scale is free.
+    pub fn tariff_rule(&self, price: &TicketPrice) -> TariffRule {
+        if let Some(rule) = self.tariff_rules.get(&price.tariff) {
+            return rule.clone();
+        }
+        let is_complimentary = price.price.is_zero()
+            && self.prices.iter().any(|other| other.scale == price.scale && other.price.is_positive());
+        TariffRule { is_box_office_only: is_complimentary, needs_approval: is_complimentary, ..TariffRule::default() }
+    }
+
+    /// Returns the tariffs of a zone that the public and agents may have.
+    pub fn public_tariffs(&self, scale: &str, zone: &str) -> Vec<&TicketPrice> {
+        let mut tariffs = self.tariffs(scale, zone);
+        tariffs.retain(|price| !self.tariff_rule(price).is_box_office_only);
+        tariffs
+    }
+
+    pub(crate) fn tariff_limit(&self, tariff: &str) -> Option<u32> {
+        self.tariff_rules.get(tariff)?.session_max
+    }
+
+    /// With timed entry nobody comes in early, unless the show allows it.
+    pub(crate) fn doors_open(&self, session: &Session) -> NaiveDateTime {
+        let usual = if session.last_entry.is_some() { 0 } else { self.doors_minutes };
+        let own = self.show(&session.show).and_then(|show| show.details.doors_minutes);
+        session.starts - TimeDelta::minutes(own.unwrap_or(usual).into())
+    }
+
+    pub(super) fn check_details(&self) -> Result<(), ValidationError> {
+        let check_note = |note: &str| if note.is_empty() { Ok(()) } else { check_name(note) };
+        for Show { name, minutes, details, .. } in &self.shows {
+            let is_rating = details.rating.is_empty() || is_plain(&details.rating, RATING_CHARS_MAX);
+            require!(is_rating, "", "bad-name", name = details.rating, max = RATING_CHARS_MAX);
+            check_note(&details.distributor)?;
+            check_range(name, details.share.unwrap_or(0).div_ceil(100), 0, 100)?;
+            check_range(name, details.entry_minutes.unwrap_or(1), 1, *minutes)?;
+            check_range(name, details.doors_minutes.unwrap_or(0), 0, MINUTES_MAX)?;
+            check_range(name, details.break_minutes, 0, MINUTES_MAX)?;
+        }
+        for (tariff, rule) in &self.tariff_rules {
+            check_note(&rule.note)?;
+            check_range(tariff, rule.session_max.unwrap_or(1), 1, SEATS_MAX as u32)?;
+        }
+        for pass in &self.passes {
+            check_range(&pass.name, pass.details.daily_visits.unwrap_or(1), 1, 100)?;
+            check_price(&pass.name, pass.details.visit_value.unwrap_or_default())?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,67 @@
+//! The terms of a sale, which a ticket keeps whatever the manager changes later.
+
+use chrono::NaiveDateTime;
+use domain::money::Money;
+use serde::{Deserialize, Serialize};
+
+use crate::ids::ShowId;
+use crate::is_default;
+use crate::programme::Session;
+use crate::setup::{PassDetails, Show, VenueSetup};
+
+/// From `days` calendar days before the session's day, `percent` is refunded.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+struct RefundStep {
+    days: u32,
+    percent: u32,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct TicketTerms {
+    pub(crate) show: ShowId,
+    /// It is `None` for a pass, and from the tills of earlier releases until the server adds the terms.
+    pub(crate) starts: Option<NaiveDateTime>,
+    /// The session had been edited, so a restored server may have it at another time.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) was_edited: bool,
+    /// Without any, all is refunded.
+    #[serde(skip_serializing_if = "is_default")]
+    refunds: Vec<RefundStep>,
+    /// A ticket from an exchange gets no more back than the old one would have.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) percent_max: Option<u32>,
+    /// Outside its group or season the seat would have cost this much.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) single_price: Option<Money>,
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) needs_approval: bool,
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) pass: PassDetails,
+}
+
+impl TicketTerms {
+    pub(crate) fn of_session(setup: &VenueSetup, show: &Show, session: &Session) -> TicketTerms {
+        let rules = setup.refunds.iter().filter(|rule| rule.rules == show.rules);
+        TicketTerms {
+            show: show.id,
+            starts: Some(session.starts),
+            was_edited: session.latest_end.is_some(),
+            refunds: rules.map(|rule| RefundStep { days: rule.days, percent: rule.percent }).collect(),
+            ..TicketTerms::default()
+        }
+    }
+
+    pub(crate) fn of_pass(pass: PassDetails) -> TicketTerms {
+        TicketTerms { pass, ..TicketTerms::default() }
+    }
+
+    /// Returns the refund in per cent, `days` calendar days before the session's day.
+    pub(crate) fn refund_percent(&self, days: i64) -> u32 {
+        if self.refunds.is_empty() {
+            return 100;
+        }
+        let reached = self.refunds.iter().filter(|step| i64::from(step.days) <= days);
+        reached.max_by_key(|step| step.days).map_or(0, |step| step.percent)
+    }
+}

@@ -1,0 +1,199 @@
+//! The visits of passes. A visit takes a seat, ahead at the box office or else at the gate, and credits its show.
+
+use chrono::{NaiveDate, NaiveDateTime};
+use domain::money::Money;
+use domain::validation::is_plain;
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+use super::Venue;
+use super::recovery::VenueChange;
+use super::sales::{BookedVisit, SoldTicket};
+use crate::VenueTime;
+use crate::admission::{GateScan, GateVerdict};
+use crate::best::best;
+use crate::code::{ALL_HALLS, TicketGrant};
+use crate::ids::{SessionId, TicketId};
+use crate::plan::{NAME_CHARS_MAX, PriceZone, SeatNo};
+use crate::seats::{SeatHolder, SeatRef, SeatSlot};
+use crate::setup::{Gate, UNLIMITED_VISITS};
+use crate::ticket_error::{TicketError, ensure};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct PassVisit {
+    pub(super) pass: TicketId,
+    /// It is `None` until the holder comes.
+    pub(super) entry: Option<VisitEntry>,
+    /// The seat was taken ahead, and so outlasts a scan that is undone.
+    is_booked: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct VisitEntry {
+    scan: Uuid,
+    at: NaiveDateTime,
+    credit: Money,
+}
+
+/// The credits of all the visits of a pass add up to what was paid for it.
+fn visit_credit(SoldTicket { ticket, issue, .. }: &SoldTicket, earlier_visits: usize) -> Money {
+    let visits = i64::from(ticket.grant.visits);
+    let credited_after = |count: usize| Money::from_minor(issue.paid.minor() * visits.min(count as i64) / visits);
+    match ticket.terms.pass.visit_value {
+        Some(value) => value,
+        None if ticket.grant.visits == UNLIMITED_VISITS => Money::ZERO,
+        None => credited_after(earlier_visits + 1) - credited_after(earlier_visits),
+    }
+}
+
+impl Venue {
+    /// Gates show the name, so that an usher can ask for a document. An empty one makes the pass anybody's.
+    pub fn name_holder(&mut self, id: TicketId, name: &str) -> Result<(), TicketError> {
+        ensure(name.is_empty() || is_plain(name, NAME_CHARS_MAX), TicketError::BadName(NAME_CHARS_MAX as u32))?;
+        let sold = self.tickets.get_mut(id).filter(|sold| sold.ticket.grant.is_pass()).ok_or(TicketError::NoTicket)?;
+        name.clone_into(&mut sold.holder);
+        self.add_to_trail(VenueChange::HolderNamed { id, name: name.to_owned() });
+        Ok(())
+    }
+
+    /// Keeps a seat for a pass. The same request again changes nothing.
+    pub fn book_visit(&mut self, id: TicketId, seat: SeatRef, now: VenueTime) -> Result<(), TicketError> {
+        if self.visits.get(&seat).is_some_and(|visit| visit.pass == id) {
+            return Ok(());
+        }
+        let sold = self.tickets.get(&id).ok_or(TicketError::NoTicket)?;
+        let grant = sold.ticket.grant;
+        let (session, _) = seat;
+        let session = self.programme.on_sale(session, now)?;
+        ensure(sold.refunded_by.is_none(), TicketError::Refunded)?;
+        let is_valid = sold.bar.is_none() && grant.is_pass_for(session.hall) && session.starts < grant.until;
+        ensure(is_valid, TicketError::PassNotValid)?;
+
+        let booked = self.booked_seats(id, now);
+        let used = self.entry_days(id).count();
+        ensure(grant.visits == UNLIMITED_VISITS || used + booked.len() < grant.visits.into(), TicketError::PassUsedUp)?;
+        let day = session.starts.date();
+        let booked_that_day = booked.iter().filter(|(other, _)| self.sessions[other].starts.date() == day).count();
+        ensure(self.is_within_daily_limit(sold, day, booked_that_day), TicketError::PassUsedUp)?;
+        self.require_reports()?;
+        self.check_seat(seat, |slot| slot == SeatSlot::default())?;
+        self.put_visit(seat, Some(PassVisit { pass: id, entry: None, is_booked: true }), now);
+        Ok(())
+    }
+
+    fn entry_days(&self, id: TicketId) -> impl Iterator<Item = NaiveDate> {
+        self.scans(id).iter().filter(|scan| !scan.is_exit).map(|scan| scan.at.date())
+    }
+
+    fn is_within_daily_limit(&self, sold: &SoldTicket, day: NaiveDate, booked: usize) -> bool {
+        let used = self.entry_days(sold.ticket.grant.id).filter(|entered| *entered == day).count();
+        sold.ticket.terms.pass.daily_visits.is_none_or(|limit| used + booked < limit as usize)
+    }
+
+    /// Lists the seats of coming sessions that wait for this pass.
+    pub(super) fn booked_seats(&self, id: TicketId, now: VenueTime) -> Vec<SeatRef> {
+        let booked = self.visits.iter().filter(|(_, visit)| visit.pass == id && visit.entry.is_none());
+        let is_coming =
+            |(session, _): &SeatRef| self.sessions.get(session).is_some_and(|session| session.is_coming(now));
+        booked.map(|(seat, _)| *seat).filter(is_coming).collect()
+    }
+
+    pub(super) fn seat_of_entry(&self, scan: Uuid) -> Option<SeatRef> {
+        let mut visits = self.visits.iter();
+        visits.rfind(|(_, visit)| visit.entry.is_some_and(|entry| entry.scan == scan)).map(|(seat, _)| *seat)
+    }
+
+    pub(super) fn describe_visit(&self, (session, seat): SeatRef) -> Option<BookedVisit> {
+        let (session, plan) = self.session(session).ok()?;
+        let place = format!("{}, {}, {}", session.show, self.programme.hall_name(session.hall), plan.name_of(seat));
+        Some(BookedVisit { starts: session.starts, place })
+    }
+
+    /// Seats the holder of a pass who comes to a gate. Where no session is open, as in a museum without time slots,
+    /// there is no seat to take.
+    pub(super) fn enter_with_pass(
+        &mut self,
+        grant: &TicketGrant,
+        gate: &Gate,
+        scan: &GateScan,
+        now: VenueTime,
+    ) -> Result<(), GateVerdict> {
+        let mut open = self.programme.open_to_pass(grant, scan.at);
+        let Some(sold) = self.ticket_of(grant) else {
+            return if open.is_empty() { Ok(()) } else { Err(GateVerdict::NoLine) };
+        };
+        if !self.is_within_daily_limit(sold, scan.at.date(), 0) {
+            return Err(GateVerdict::DailyLimit);
+        }
+        open.retain(|(_, session)| grant.hall != ALL_HALLS || gate.admits(self.programme.hall_name(session.hall), ""));
+        let id = sold.ticket.grant.id;
+        let booked =
+            self.booked_seats(id, now).into_iter().find(|(session, _)| open.iter().any(|(id, _)| id == session));
+        let nearest = open.iter().min_by_key(|(_, session)| (session.starts - scan.at).abs());
+        let seat = match (booked, nearest) {
+            (Some(seat), _) => seat,
+            (None, None) => return self.check_doors(grant, gate, scan.at),
+            (None, Some((_, nearest))) if open.iter().any(|(_, other)| other.hall != nearest.hall) => {
+                return Err(GateVerdict::NeedsSeat);
+            }
+            (None, Some(_)) if self.require_reports().is_err() => return Err(GateVerdict::NoLine),
+            (None, Some((session, _))) => (*session, self.seat_for_pass(*session).ok_or(GateVerdict::HallFull)?),
+        };
+        let credit = visit_credit(sold, self.entry_days(id).count());
+        let entry = Some(VisitEntry { scan: scan.nonce, at: scan.at, credit });
+        self.put_visit(seat, Some(PassVisit { pass: id, entry, is_booked: booked.is_some() }), now);
+        Ok(())
+    }
+
+    /// A holder who came in before the doors open would sit in a session without a seat.
+    fn check_doors(&self, grant: &TicketGrant, gate: &Gate, at: NaiveDateTime) -> Result<(), GateVerdict> {
+        let later = self
+            .programme
+            .left_today(grant, at)
+            .filter(|session| gate.admits(self.programme.hall_name(session.hall), ""));
+        let doors = later.map(|session| self.setup.doors_open(session)).filter(|doors| *doors > at).min();
+        doors.map_or(Ok(()), |doors| Err(GateVerdict::Early(doors)))
+    }
+
+    /// It takes the best seat of the cheapest zone that has one.
+    fn seat_for_pass(&self, id: SessionId) -> Option<SeatNo> {
+        let (session, plan) = self.session(id).ok().filter(|(session, _)| !session.is_draft)?;
+        let usual_price = |zone: &PriceZone| Some(self.setup.tariffs(&session.scale, &zone.name).first()?.price);
+        let mut zones: Vec<_> =
+            plan.zones_in_use().filter_map(|(index, zone)| Some((usual_price(zone)?, index))).collect();
+        zones.sort_unstable();
+        let is_free = |seat| self.slot((id, seat)) == SeatSlot::default();
+        zones.into_iter().find_map(|(_, zone)| best(plan, 1, is_free, |seat| seat.zone == zone)?.seats.pop())
+    }
+
+    pub(super) fn undo_visit(&mut self, scan: Uuid, now: VenueTime) {
+        if let Some(seat) = self.seat_of_entry(scan) {
+            let visit = self.visits[&seat];
+            self.put_visit(seat, visit.is_booked.then_some(PassVisit { entry: None, ..visit }), now);
+        }
+    }
+
+    /// Every change of a visit goes through here, and into the reports.
+    pub(super) fn put_visit(&mut self, seat: SeatRef, visit: Option<PassVisit>, now: VenueTime) {
+        let before = match visit {
+            Some(visit) => self.visits.insert(seat, visit),
+            None => self.visits.remove(seat),
+        };
+        if before == visit {
+            return;
+        }
+        let (session, _) = seat;
+        let mut number = String::new();
+        for (changed, count) in [(before, -1), (visit, 1)] {
+            let Some(sold) = changed.and_then(|changed| self.tickets.get(&changed.pass)) else { continue };
+            number = sold.number();
+            if let Some(entry) = changed.and_then(|changed| changed.entry) {
+                self.log.admission(sold.ticket.grant.id, session, &sold.ticket.tariff, count, entry.at);
+                self.log.pass_visit(session, &sold.ticket, &sold.issue, entry.credit, count, entry.at);
+            }
+        }
+        let taker = visit.map(|visit| SeatHolder::Ticket(visit.pass));
+        self.put_slot(seat, SeatSlot { mark: None, taker }, &number, now);
+        self.add_to_trail(VenueChange::Visit { seat, visit });
+    }
+}

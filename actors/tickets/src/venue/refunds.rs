@@ -1,0 +1,276 @@
+//! What a ticket is worth when it comes back, for money or for another ticket.
+
+use std::collections::BTreeMap;
+
+use chrono::{NaiveDateTime, TimeDelta};
+use domain::allocation::spread;
+use domain::ids::TillId;
+use domain::money::Money;
+use uuid::Uuid;
+
+use super::Venue;
+use super::recovery::VenueChange;
+use super::sales::SoldTicket;
+use crate::VenueTime;
+use crate::admission::BarReason;
+use crate::ids::TicketId;
+use crate::reports::TicketIncident;
+use crate::ticket::{TICKETS_MAX, too_few};
+use crate::ticket_error::{TicketError, ensure};
+use crate::wire::{ReceiptNeeds, RefundShare, TicketExchange};
+
+/// A cashier has this long to put a slip right, even if the session has begun.
+const SLIP_GRACE: TimeDelta = TimeDelta::minutes(15);
+/// A guest need not accept a longer delay, nor any earlier start.
+const DELAY_MAX: TimeDelta = TimeDelta::minutes(30);
+/// A supervisor's permission lasts this long. The gates refuse the ticket meanwhile.
+const EXCUSE_LIFETIME: TimeDelta = TimeDelta::minutes(30);
+
+impl SoldTicket {
+    /// The number on a stolen ticket stays the same, so a supervisor must see who asks for its money.
+    fn needs_proof(&self) -> bool {
+        (self.bar == Some(BarReason::Blocked) || !self.new_codes.is_empty()) && self.excused_by.is_none()
+    }
+
+    fn percent_by_terms(&self, at: NaiveDateTime) -> u32 {
+        let SoldTicket { ticket, issue, .. } = self;
+        let is_slip = at <= issue.at + SLIP_GRACE;
+        let percent = match ticket.place() {
+            None if at < ticket.grant.until => 100,
+            Some(_) if is_slip && issue.at >= ticket.starts => 100,
+            Some(_) if is_slip || at < ticket.starts => {
+                ticket.terms.refund_percent((ticket.starts.date() - at.date()).num_days().max(0))
+            }
+            _ => 0,
+        };
+        percent.min(ticket.terms.percent_max.unwrap_or(100))
+    }
+}
+
+/// Returns what the members of a group or a season have saved, if they are too few to deserve it.
+fn undeserved_saving(members: &[&SoldTicket]) -> Money {
+    let mut saving = Money::ZERO;
+    for SoldTicket { ticket, refunded_by, .. } in members {
+        if refunded_by.is_none() && ticket.bundle.is_some_and(|(_, least)| members.len() < least as usize) {
+            saving += (ticket.terms.single_price.unwrap_or_default() - ticket.price).max(Money::ZERO);
+        }
+    }
+    saving
+}
+
+impl Venue {
+    fn is_void(&self, sold: &SoldTicket) -> bool {
+        let is_cancelled = self.sessions.get(&sold.ticket.grant.session).is_some_and(|session| session.is_cancelled);
+        is_cancelled || sold.bar == Some(BarReason::Conflict)
+    }
+
+    /// Lists the tickets that were paid for and cannot be used, until they are refunded.
+    pub fn owed_tickets(&self) -> impl Iterator<Item = &SoldTicket> {
+        self.tickets
+            .values()
+            .filter(|sold| sold.refunded_by.is_none() && sold.issue.paid.is_positive() && self.is_void(sold))
+    }
+
+    /// A refund is owed if the visitor is not at fault. Then neither the day nor an earlier admission matters.
+    pub(super) fn is_owed(&self, sold: &SoldTicket) -> bool {
+        self.is_void(sold) || sold.excused_by.is_some()
+    }
+
+    /// Returns whether the session is no longer what the guest has bought.
+    fn is_rescheduled(&self, SoldTicket { ticket, .. }: &SoldTicket) -> bool {
+        let Some(printed) = ticket.terms.starts else { return false };
+        let is_other_show =
+            self.setup.show(&ticket.title).is_some_and(|show| ![0, show.id].contains(&ticket.terms.show));
+        is_other_show || !(printed..=printed + DELAY_MAX).contains(&ticket.starts)
+    }
+
+    fn is_blameless(&self, sold: &SoldTicket) -> bool {
+        self.is_owed(sold) || self.is_rescheduled(sold)
+    }
+
+    fn returnable(&self, id: TicketId) -> Result<&SoldTicket, TicketError> {
+        let sold = self.tickets.get(&id).ok_or(TicketError::NoTicket)?;
+        ensure(sold.refunded_by.is_none(), TicketError::Refunded)?;
+        ensure(!sold.needs_proof(), TicketError::Stolen)?;
+        ensure(self.is_owed(sold) || self.scans(id).is_empty(), TicketError::Used)?;
+        Ok(sold)
+    }
+
+    fn refund_percent(&self, sold: &SoldTicket, at: NaiveDateTime) -> u32 {
+        if self.is_blameless(sold) { 100 } else { sold.percent_by_terms(at) }
+    }
+
+    /// Returns what is refunded of a ticket today, in per cent, before its group is looked at.
+    pub fn quote(&self, id: TicketId, now: VenueTime) -> Result<u32, TicketError> {
+        let percent = self.refund_percent(self.returnable(id)?, now.naive_local());
+        ensure(percent > 0, TicketError::TooLateToRefund)?;
+        Ok(percent)
+    }
+
+    pub(super) fn refund_shares(&self, ids: &[TicketId], now: VenueTime) -> Result<Vec<RefundShare>, TicketError> {
+        ensure(ids.len() <= TICKETS_MAX, TicketError::SeatCount(TICKETS_MAX as u32))?;
+        ids.iter().try_for_each(|id| self.quote(*id, now).map(drop))?;
+        let shares = self.shares_at(ids, now.naive_local());
+        if let Some((id, _)) = shares.iter().find(|(_, share)| share.part <= 0) {
+            return Err(TicketError::BreaksGroup(self.tickets[id].ticket.tariff.clone()));
+        }
+        Ok(ids.iter().map(|id| shares[id]).collect())
+    }
+
+    /// An unused ticket counts in full towards another one until its session is over.
+    pub(super) fn exchange_shares(&self, ids: &[TicketId], now: VenueTime) -> Result<Vec<RefundShare>, TicketError> {
+        for id in ids {
+            if now.naive_local() >= self.returnable(*id)?.ticket.grant.until {
+                self.quote(*id, now)?;
+            }
+        }
+        Ok(vec![RefundShare::of_percent(100); ids.len()])
+    }
+
+    /// Those who leave a group pay for the discount that the others no longer deserve. Unknown ids are left out.
+    fn shares_at(&self, ids: &[TicketId], at: NaiveDateTime) -> BTreeMap<TicketId, RefundShare> {
+        let mut shares = BTreeMap::new();
+        let mut leaving: BTreeMap<_, Vec<&SoldTicket>> = BTreeMap::new();
+        for sold in ids.iter().filter_map(|id| self.tickets.get(id)) {
+            shares.insert(sold.ticket.grant.id, RefundShare::of_percent(self.refund_percent(sold, at)));
+            if sold.ticket.bundle.is_some() && sold.ticket.price.is_positive() && !self.is_blameless(sold) {
+                leaving.entry((sold.party(), sold.ticket.bundle)).or_default().push(sold);
+            }
+        }
+
+        for (group, leavers) in leaving {
+            let members = self.tickets.values().filter(|sold| (sold.party(), sold.ticket.bundle) == group);
+            let mut members: Vec<_> =
+                members.filter(|sold| sold.refunded_by.is_none() || self.is_blameless(sold)).collect();
+            let paid_before = undeserved_saving(&members);
+            members.retain(|member| leavers.iter().all(|leaver| leaver.ticket.grant.id != member.ticket.grant.id));
+            let withheld = undeserved_saving(&members) - paid_before;
+            if !withheld.is_positive() {
+                continue;
+            }
+            let prices: Vec<Money> = leavers.iter().map(|leaver| leaver.ticket.price).collect();
+            for (leaver, own) in leavers.iter().zip(spread(withheld, &prices)) {
+                let whole = leaver.ticket.price.minor();
+                let part = whole * i64::from(self.refund_percent(leaver, at)) / 100 - own.minor();
+                shares.insert(leaver.ticket.grant.id, RefundShare { part: part.max(0), whole });
+            }
+        }
+        shares
+    }
+
+    /// Refuses an exchange that is a refund without its fee, or that gives a group's price to a stranger.
+    pub(super) fn check_exchange(&self, exchange: &TicketExchange, now: VenueTime) -> Result<(), TicketError> {
+        let returned = Vec::from_iter(exchange.returned.iter().copied());
+        let shares = self.shares_at(&returned, now.naive_local());
+        let with_fee = shares.values().filter(|share| share.part < share.whole).count();
+        ensure(with_fee <= exchange.sold_count, TicketError::ExchangeNeedsTickets)?;
+
+        let mut places: Vec<_> = shares.keys().map(|id| self.tickets[id].ticket.bundle).collect();
+        for ticket in &exchange.joining {
+            let place = places.iter().position(|bundle| *bundle == ticket.bundle).ok_or_else(|| too_few(ticket))?;
+            places.swap_remove(place);
+        }
+        Ok(())
+    }
+
+    /// The dearest new tickets of an exchange take over the worst terms of the old ones, and their places in a group.
+    pub(super) fn inherit_terms(&self, new: &mut [SoldTicket], returned: &[TicketId]) {
+        let Some(at) = new.first().map(|sold| sold.issue.at).filter(|_| !returned.is_empty()) else { return };
+        let mut old: Vec<&SoldTicket> = returned.iter().filter_map(|id| self.tickets.get(id)).collect();
+        for sold in new.iter_mut().filter(|sold| sold.ticket.bundle.is_some()) {
+            if let Some(place) = old.iter().position(|old| old.ticket.bundle == sold.ticket.bundle) {
+                let replaced = old.swap_remove(place);
+                sold.joined = Some(replaced.party());
+                sold.ticket.terms.percent_max = Some(self.refund_percent(replaced, at));
+            }
+        }
+
+        let shares = self.shares_at(&Vec::from_iter(old.iter().map(|old| old.ticket.grant.id)), at);
+        let mut percents: Vec<u32> = shares.into_values().map(RefundShare::percent).collect();
+        percents.sort_unstable();
+        let mut others: Vec<&mut SoldTicket> = new.iter_mut().filter(|sold| sold.joined.is_none()).collect();
+        others.sort_by_key(|sold| std::cmp::Reverse(sold.issue.paid));
+        for (sold, percent) in others.into_iter().zip(percents) {
+            sold.ticket.terms.percent_max = Some(percent);
+        }
+    }
+
+    pub(super) fn check_refund(&self, id: TicketId, till: TillId, claim: Uuid) -> Result<(), TicketError> {
+        let sold = self.tickets.get(&id).ok_or(TicketError::NoTicket)?;
+        // A till knows its own returns. It may be ending an exchange, or trying a cancelled return again.
+        let is_other_tills_claim =
+            |holder: Uuid| holder != claim && self.claims.get(&holder).is_some_and(|claim| claim.till != till);
+        let is_refunded_elsewhere =
+            sold.refunded_by.is_some_and(|by| by != till) || sold.refunding.is_some_and(is_other_tills_claim);
+        ensure(!is_refunded_elsewhere, TicketError::Refunded)?;
+        let is_under_way = sold.refunding.is_some() || sold.refunded_by.is_some();
+        ensure(is_under_way || !sold.needs_proof(), TicketError::Stolen)
+    }
+
+    /// Closes the gates to the tickets that a claim refunds. Returns whether every gate knows (I-T9).
+    pub(super) fn revoke(&mut self, declared: &ReceiptNeeds, now: VenueTime) -> Result<bool, TicketError> {
+        let mut all_gates_know = true;
+        for id in &declared.refunds {
+            let Some(sold) = self.tickets.get_mut(*id).filter(|sold| sold.refunded_by.is_none()) else { continue };
+            sold.refunding = Some(declared.claim);
+            self.update_gates(*id);
+
+            let sold = &self.tickets[id];
+            let grant = sold.grant();
+            let is_owed = self.is_owed(sold);
+            ensure(is_owed || self.scans(*id).is_empty(), TicketError::Used)?;
+            if self.is_at_home_gate(&grant) {
+                let doors =
+                    self.sessions.get(&grant.session).map_or(grant.from, |session| self.setup.doors_open(session));
+                // A gate that is cut off may not have heard that the session was put off.
+                let was_moved = sold.ticket.terms.starts.is_some_and(|printed| printed < sold.ticket.starts);
+                let may_be_used = !is_owed && (was_moved || now.naive_local() >= doors.min(grant.from));
+                if !declared.is_last_try {
+                    all_gates_know = false;
+                } else if may_be_used {
+                    return Err(TicketError::GateAway(sold.ticket.gate.clone()));
+                }
+            }
+        }
+        Ok(all_gates_know)
+    }
+
+    /// Its refund was not paid after all.
+    pub(super) fn reinstate(&mut self, id: TicketId, claim: Uuid) {
+        if let Some(sold) = self.tickets.get_mut(id) {
+            sold.refunding.take_if(|by| *by == claim);
+            self.update_gates(id);
+        }
+    }
+
+    /// A supervisor allows a full refund.
+    pub fn excuse(&mut self, id: TicketId, by: &str, now: VenueTime) -> Result<(), TicketError> {
+        let sold = self.tickets.get_mut(id).ok_or(TicketError::NoTicket)?;
+        ensure(sold.refunded_by.is_none(), TicketError::Refunded)?;
+        sold.excused_at = Some(now.naive_local());
+        if sold.excused_by.replace(by.to_owned()).is_none() {
+            self.log.incident(now, TicketIncident::Excused, by, sold.ticket.logged_name());
+            self.add_to_trail(VenueChange::TicketExcused { id, by: by.to_owned() });
+        }
+        self.update_gates(id);
+        Ok(())
+    }
+
+    /// The guest has gone in after all, or has not taken the money in time.
+    pub(super) fn withdraw_excuse(&mut self, id: TicketId) {
+        if let Some(sold) = self.tickets.get_mut(id).filter(|sold| sold.refunded_by.is_none()) {
+            sold.excused_by = None;
+            sold.excused_at = None;
+            self.update_gates(id);
+        }
+    }
+
+    pub(super) fn expire_excuses(&mut self, now: VenueTime) {
+        let unpaid = self.tickets.iter().filter(|(_, sold)| sold.refunded_by.is_none() && sold.refunding.is_none());
+        let expired =
+            unpaid.filter(|(_, sold)| sold.excused_at.is_some_and(|at| at + EXCUSE_LIFETIME <= now.naive_local()));
+        for id in Vec::from_iter(expired.map(|(id, _)| *id)) {
+            self.withdraw_excuse(id);
+        }
+    }
+}
