@@ -87,7 +87,12 @@ impl BoxOfficePages<'_> {
 
     fn sold_rows(&self, lines: &[ReceiptLine]) -> Vec<SoldRow> {
         let row = |line: &ReceiptLine| SoldRow {
-            tap: tap_json(&ScreenTap::Line(line.line)),
+            // The receipt can be paid from the cashier's page, so the chosen seats must not stay behind.
+            tap: tap_json(&if self.screen.has_seats_to_sell() {
+                own_tap(BoxOfficeTap::GoOn(AfterSeats::Receipt))
+            } else {
+                ScreenTap::Line(line.line)
+            }),
             quantity: self.screen.figures.quantity(line.quantity),
             name: line.name.clone(),
             sum: self.price(line.amount),
