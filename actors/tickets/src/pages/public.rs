@@ -37,7 +37,7 @@ use listing::{ListingTemplate, ProgrammeDay, is_reservable, open_days};
 use offer::{SessionOffer, TicketWish};
 use views::{COUNT_PREFIX, PublicTemplate, SeatBookingTemplate, SeatOrderTemplate, SeatsQuoteView, VenueFront};
 
-pub(super) const PATH: &str = "/book";
+const PATH: &str = "/book";
 
 /// These are open to everybody, once the set-up allows it.
 pub(super) fn routes() -> Vec<GuardedRoute> {
@@ -251,6 +251,7 @@ async fn book(
         tariff: form.tariff.clone(),
         name: form.name.clone(),
         visitor: Some(web::client::address(&request)),
+        avoids_orphans: true,
         ..BookingRequest::default()
     };
     match visit.reserve(booking, read_wish(&form.pairs)).await {

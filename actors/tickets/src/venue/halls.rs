@@ -86,6 +86,8 @@ impl Venue {
             self.setup_with_new_names(id, &before, &hall, now)?
         };
         self.release_dropped_seats(id, &before.plan, &hall.plan, now)?;
+        let has_seat = |seat| !hall.design.is_removed && hall.plan.seat(seat).is_some();
+        self.seat_rules.retain(|(of_hall, seat), _| of_hall != id || has_seat(seat));
 
         self.add_to_trail(VenueChange::Hall { id, design: Box::new(hall.design.clone()) });
         *self.setup = Arc::new(setup);
@@ -102,7 +104,8 @@ impl Venue {
         let sessions = self.sessions.values().filter(|session| session.hall == hall && session.is_coming(now)).count();
         require!(sessions == 0, "", "bad-hall-has-sessions", count = sessions);
 
-        let passes = self.tickets.values().map(|sold| &sold.ticket).filter(|ticket| ticket.place().is_none());
+        let kept = self.tickets.values().filter(|sold| sold.refunded_by.is_none());
+        let passes = kept.map(|sold| &sold.ticket).filter(|ticket| ticket.place().is_none());
         let valid = passes.filter(|pass| pass.grant.hall == hall && now.naive_local() < pass.grant.until).count();
         require!(valid == 0, "", "bad-hall-has-passes", count = valid);
         Ok(())

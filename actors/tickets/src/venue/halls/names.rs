@@ -179,6 +179,7 @@ impl Venue {
         }
 
         setup.prices.retain(|price| zone_stays(&price.zone));
+        setup.assign_ids(&self.setup);
         for session in self.sessions.values().filter(|session| session.is_coming(now) && !session.scale.is_empty()) {
             require!(setup.has_scale(&session.scale), "", "bad-hall-needed", name = session.scale);
         }
