@@ -17,7 +17,6 @@ mod touch;
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
-use chrono::NaiveDateTime;
 use tui::entry::InputLine;
 use tui::formats::ScreenFormats;
 use tui::key::{KeyCode, KeyEvent, KeyEventKind};
@@ -26,6 +25,7 @@ use web::texts::{Language, Localizer, Texts};
 
 use crate::VenueTime;
 use crate::admission::{GateAction, GateLight, GateVerdict};
+use crate::code::TicketGrant;
 use crate::ids::{SessionId, TicketId};
 use crate::seats::SeatRef;
 use crate::ticket::TicketOrder;
@@ -129,9 +129,8 @@ enum BoxOfficePage {
 
 #[derive(Clone, Debug)]
 struct VisitingPass {
-    id: TicketId,
+    grant: TicketGrant,
     title: String,
-    until: NaiveDateTime,
 }
 
 #[derive(Clone, Debug)]
@@ -334,7 +333,7 @@ impl BoxOffice {
             }
             SeatPurpose::Visit(pass) => {
                 return Some(BoxOfficeEffect::Run(BoxOfficeJob::BookVisit {
-                    pass: pass.id,
+                    pass: pass.grant.id,
                     seat: (hall.session, first),
                 }));
             }

@@ -189,7 +189,7 @@ impl BoxOffice {
             TicketChoice::NameHolder => self.ask(BoxOfficeQuestion::Holder(found)),
             TicketChoice::BookVisit => {
                 let pass = found.sold.ticket;
-                self.visiting = Some(VisitingPass { id, title: pass.title, until: pass.grant.until });
+                self.visiting = Some(VisitingPass { grant: pass.grant, title: pass.title });
                 self.tab = None;
                 self.show_offers()
             }

@@ -34,7 +34,9 @@ impl BoxOffice {
             UsherRequest::Act(_) if scan.request == request => light == GateLight::Amber,
             UsherRequest::Act(GateAction::AdmitParty) => light == GateLight::Green && !was_action && !self.is_exit,
             UsherRequest::Act(GateAction::Undo) => light != GateLight::Amber,
-            UsherRequest::WaveThrough { .. } => light == GateLight::Amber && !was_action,
+            UsherRequest::WaveThrough { .. } | UsherRequest::Act(GateAction::Wave) => {
+                light == GateLight::Amber && !was_action
+            }
             UsherRequest::Scan { .. } => true,
         }
     }
@@ -87,11 +89,8 @@ impl BoxOffice {
         let grant = code::read(code, &programme.keys).ok()?;
         let session = programme.sessions.get(&grant.session)?;
         let starts = self.figures.day_and_time(session.starts);
-        let mut parts = vec![title_with_age(view, session), starts, programme.hall_name(session.hall).to_owned()];
-        // The code names a seat of the hall for which it was sold.
-        if session.hall == grant.hall {
-            parts.push(view.plan(grant.session)?.name_of(grant.seat));
-        }
-        Some(parts.join(", "))
+        // The code counts the seats of the hall for which it was sold, even after the session has moved.
+        let seat = view.plans.get(&grant.hall)?.name_of(grant.seat);
+        Some(format!("{}, {starts}, {}, {seat}", title_with_age(view, session), programme.hall_name(session.hall)))
     }
 }

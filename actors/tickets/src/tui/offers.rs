@@ -31,7 +31,9 @@ impl BoxOffice {
             let is_offered = if let BoxOfficePage::Season(name, _) = &self.page {
                 let groups = programme.setup.season(name).map(Season::groups).unwrap_or_default();
                 groups.iter().any(|(series, _)| *series == session.series)
-            } else if self.visiting.as_ref().is_some_and(|pass| session.starts >= pass.until) {
+            } else if let Some(pass) = &self.visiting
+                && (session.starts >= pass.grant.until || !pass.grant.is_pass_for(session.hall))
+            {
                 false
             } else if typed.is_empty() {
                 true

@@ -13,12 +13,18 @@ use program::settings::ConfigSections;
 use runtime::clock::Clock;
 use sandbox::house::*;
 use sandbox::program::free_port;
-use sandbox::terminal::{CASH, F6, Terminal};
+use sandbox::terminal::{CASH, DOWN, F5, F6, F8, Terminal};
 use sandbox::{in_system, until};
 use tickets::seats::{SeatMark, SeatState};
+use tickets::venue::bookings::Booking;
+use tickets::venue::planning::SessionEdit;
+use tickets::wire::{BookingRequest, TicketRequest};
 use tokio::io::{AsyncBufReadExt, BufReader};
 use web::ops::OpsToken;
 
+use crate::touch::{galleries, plan_show};
+
+const END: &str = "\x1b[F";
 const CTRL_R: &str = "\x12";
 
 fn terminal(house: &House, address: &str, number: u32, more: &str) -> Terminal {
@@ -30,6 +36,21 @@ fn terminal(house: &House, address: &str, number: u32, more: &str) -> Terminal {
     );
     std::fs::write(&file, settings).expect("a file can be written");
     Terminal::open(&file)
+}
+
+/// Hires Anna, and returns the address to which her till connects.
+async fn serve_terminals(house: &mut House) -> String {
+    house
+        .chain
+        .put_operator(OperatorNumber("1".into()), "Anna".into(), "1111".into(), OperatorRole::SeniorCashier, None)
+        .await
+        .expect("an operator");
+    let address = format!("127.0.0.1:{}", free_port());
+    let server = house.chain.store(&house.store).expect("it runs");
+    nodes::serve_store(&address, &LinkSettings::default(), server, OpsToken::random(), false)
+        .await
+        .expect("it listens");
+    address
 }
 
 /// The code on the ticket that came out as that number, from 0.
@@ -88,16 +109,7 @@ fn a_cashier_sells_reserves_and_refunds_and_goes_on_without_the_server() {
         let folder = house.folder.path().to_owned();
         house.set_up(setup(1)).await;
         let session = house.session(RED).await;
-        house
-            .chain
-            .put_operator(OperatorNumber("1".into()), "Anna".into(), "1111".into(), OperatorRole::SeniorCashier, None)
-            .await
-            .expect("an operator");
-        let address = format!("127.0.0.1:{}", free_port());
-        let server = house.chain.store(&house.store).expect("it runs");
-        nodes::serve_store(&address, &LinkSettings::default(), server, OpsToken::random(), false)
-            .await
-            .expect("it listens");
+        let address = serve_terminals(&mut house).await;
         let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../devices/emulators/testdata/emupos_printer.py");
         let mut printer =
             tokio::process::Command::new(std::env::var("EMUPOS_PYTHON").expect("EMUPOS_PYTHON names a Python"));
@@ -183,6 +195,72 @@ fn a_cashier_sells_reserves_and_refunds_and_goes_on_without_the_server() {
             gate.scan(&last).await;
             gate.shows(text).await;
         }
+        house.close().await;
+    });
+}
+
+#[test]
+fn the_keys_reach_every_title_seat_tariff_and_reservation() {
+    in_system(async {
+        let mut house = House::open_with(1, 0, Clock::system(), ConfigSections::default()).await;
+        let mut bill = setup(1);
+        bill.shows[1].name = "Amélie".to_owned();
+        bill.shows[2].name = "1001 Nights".to_owned();
+        house.set_up(bill).await;
+        let amelie = plan_show(&house, "Amélie", RED).await;
+        let nights = plan_show(&house, "1001 Nights", house.add_hall(galleries()).await).await;
+        let spare_hall = house.add_hall(block("Spare", 2, 4)).await;
+        let (_, codes) = house.sell(1, seats(nights, 0..3)).await;
+        let address = serve_terminals(&mut house).await;
+        let mut till = terminal(&house, &address, 2, "");
+        let mut gate = terminal(&house, &address, FIRST_GATE, "");
+        till.open_shift_to("1111", " TICKETS ").await;
+        till.shows("Amélie 6+ Red 194").await;
+
+        enter(&mut till, "amelie", "○ ○ ○").await;
+        enter(&mut till, "7-12", "1 × Adult: 7-12").await;
+        enter(&mut till, "z9", "This hall has no seat z9.").await;
+        enter(&mut till, "25", "The seats are split").await;
+        let edit = SessionEdit { hall: Some(spare_hall), ..SessionEdit::default() };
+        let moved =
+            house.venue(move |venue, now| venue.edit_sessions(&[amelie].into(), &edit, now, &Clock::by_hand(now)));
+        moved.await.expect("the session moves");
+        till.shows("The hall of this session has changed.").await;
+        assert!(till.has("Spare") && !till.has("25 × Adult"), "{}", till.screen());
+        let cancelled = house.venue(move |venue, now| venue.cancel_sessions(&[amelie].into(), "admin", now));
+        cancelled.await.expect("the session is cancelled");
+        till.hides("Amélie").await;
+
+        enter(&mut till, "1001", "0 × Group").await;
+        enter(&mut till, "2", "2 × Adult").await;
+        till.press(DOWN).await;
+        till.press(DOWN).await;
+        enter(&mut till, "10", "2 × Adult, 10 × Group").await;
+        till.press(F6).await;
+        enter(&mut till, "Vera", "Reservation 1001").await;
+        enter(&mut till, "1001", "1001 Vera: 12 ×").await;
+        till.press("2").await;
+        till.shows("0 × Group").await;
+        till.back_to("Sessions").await;
+
+        for number in 1..=11 {
+            let id = uuid::Uuid::now_v7();
+            let name = format!("Guest {number}");
+            let request = BookingRequest { id, session: nights, count: number, name, ..BookingRequest::default() };
+            house.office(1).ask::<Booking>(&TicketRequest::Book(request)).await.expect("it is booked");
+        }
+        till.press(F6).await;
+        till.shows("The 12 soonest").await;
+        till.press(END).await;
+        enter(&mut till, "", "11 lines").await;
+
+        gate.shows("Scan a ticket").await;
+        gate.scan(&codes[0]).await;
+        gate.shows("1001 Nights 16+").await;
+        gate.press(F5).await;
+        gate.shows("More guests who may enter: 2.").await;
+        gate.press(F8).await;
+        gate.shows("no longer counts").await;
         house.close().await;
     });
 }
