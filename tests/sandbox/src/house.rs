@@ -104,12 +104,23 @@ impl House {
     }
 
     pub async fn open_with(tills: u32, gates: u32, clock: Clock, sections: ConfigSections) -> House {
+        House::open_adjusted(tills, gates, clock, sections, |_| {}).await
+    }
+
+    pub async fn open_adjusted(
+        tills: u32,
+        gates: u32,
+        clock: Clock,
+        sections: ConfigSections,
+        adjust: impl FnOnce(&mut ChainOptions),
+    ) -> House {
         let folder = tempfile::tempdir().expect("a folder");
         let store = StoreId::new("S1").expect("a code");
         let mut options = ChainOptions::new(folder.path().to_owned(), clock);
         let line = Line::default();
         (options.product, options.features) = (Product::Show, line::features);
         options.sections.insert(store.to_string(), sections.with(line.clone()));
+        adjust(&mut options);
         let mut house = House { chain: Chain::start(options).await.expect("the chain starts"), store, line, folder };
         house.chain.put_items(cinema::items()).await.expect("the goods are published");
         house.chain.ensure_store(&house.store).await.expect("the store starts");
@@ -149,6 +160,14 @@ impl House {
 
     pub async fn add_hall(&self, design: HallDesign) -> HallId {
         self.venue(|venue, now| venue.put_hall(None, design, now)).await.expect("the hall is stored")
+    }
+
+    /// Changes the set-up that the server has, and waits until all machines have it.
+    pub async fn change_setup(&self, change: impl FnOnce(&mut VenueSetup)) {
+        let mut setup = self.venue(|venue, _| VenueSetup::clone(&venue.programme().setup)).await;
+        change(&mut setup);
+        self.set_up(setup).await;
+        self.agree().await;
     }
 
     pub async fn set_up(&self, setup: VenueSetup) {

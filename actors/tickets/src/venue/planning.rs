@@ -232,8 +232,6 @@ impl Venue {
         require!(day.year() <= now.year() + YEARS_AHEAD_MAX, "", "bad-far-ahead", name = day);
         require!(day.year() >= now.year() - 1, "", "bad-past", name = start_text(&session));
         set_times(&mut session, show, clock)?;
-        let opens_in_time = session.sales_from.is_none_or(|from| from < session.ends);
-        require!(opens_in_time, "", "bad-sales-late", name = start_text(&session));
         Ok(session)
     }
 
@@ -251,6 +249,8 @@ impl Venue {
     fn check_schedule(&self, edited: &BTreeMap<SessionId, Session>, now: VenueTime) -> Result<(), ValidationError> {
         for session in edited.values() {
             require!(session.is_coming(now), "", "bad-past", name = start_text(session));
+            let opens_in_time = session.sales_from.is_none_or(|from| from < session.ends);
+            require!(opens_in_time, "", "bad-sales-late", name = start_text(session));
         }
         let mut programme = Programme::clone(&self.programme);
         programme.sessions.extend(edited.clone());

@@ -138,10 +138,13 @@ impl Venue {
             }
         }
 
+        // A refund that another receipt has begun may have been paid already.
+        let has_left = |sold: &SoldTicket| {
+            sold.refunded_by.is_some() || (sold.refunding.is_some() && !ids.contains(&sold.ticket.grant.id))
+        };
         for (group, leavers) in leaving {
             let members = self.tickets.values().filter(|sold| (sold.party(), sold.ticket.bundle) == group);
-            let mut members: Vec<_> =
-                members.filter(|sold| sold.refunded_by.is_none() || self.is_blameless(sold)).collect();
+            let mut members: Vec<_> = members.filter(|sold| !has_left(sold) || self.is_blameless(sold)).collect();
             let paid_before = undeserved_saving(&members);
             members.retain(|member| leavers.iter().all(|leaver| leaver.ticket.grant.id != member.ticket.grant.id));
             let withheld = undeserved_saving(&members) - paid_before;

@@ -6,9 +6,10 @@ use futures_util::future::join_all;
 use harness::effort;
 use ring::signature::{Ed25519KeyPair, KeyPair};
 use sandbox::house::*;
+use sandbox::visitor::Visitor;
 use sandbox::{in_system, until};
-use tickets::admission::GateLight;
 use tickets::admission::GateVerdict::{self, Admitted};
+use tickets::admission::{GateAction, GateLight};
 use tickets::code;
 use tickets::setup::{PretixEvent, VenueSetup};
 use tickets::ticket::TicketOrder;
@@ -156,7 +157,7 @@ fn invariant_it8_validity_comes_before_use_and_a_guest_who_left_comes_back() {
         let id = sale.lines[0].ticket.as_deref().and_then(tickets::ticket::read_key).expect("a ticket");
         house.venue(move |venue, _| venue.block_ticket(id, true)).await.expect("blocked");
         assert_eq!(house.scan(wrong, code, false).await, GateVerdict::Blocked);
-        house.venue(move |venue, now| venue.cancel_session(session, "admin", now)).await.expect("cancelled");
+        house.venue(move |venue, now| venue.cancel_sessions(&[session].into(), "admin", now)).await.expect("cancelled");
         assert_eq!(house.scan(wrong, code, false).await, GateVerdict::Cancelled);
         for place in [3, 20, 40, 100, 160] {
             let mut changed = code.clone();
@@ -201,7 +202,7 @@ fn tickets_that_pretix_has_signed_pass_once() {
         };
         let until_2023 = "2023-02-03T14:00:00".parse().expect("a time");
         for (code, verdict) in [
-            (secret(b"seed00001", b"\x10\x01\x20\x0e", true), Admitted(None)),
+            (secret(b"seed00001", b"\x10\x01", true), Admitted(None)),
             (secret(b"seed00002", b"\x10\x2a", true), Admitted(None)),
             (secret(b"seed00003", b"\x10\x01\x28\xf0\xa3\xf6\x9e\x06\x30\x00", true), Admitted(None)),
             (secret(b"seed00004", b"\x10\x01\x28\x00\x30\xb0\xd2\xf3\x9e\x06", true), GateVerdict::Late(until_2023)),
@@ -212,6 +213,60 @@ fn tickets_that_pretix_has_signed_pass_once() {
             assert_eq!(house.office(FIRST_GATE).scan(&code, false).await, verdict, "{code}");
             assert_eq!(house.office(FIRST_GATE).scan(&code, false).await.light(), GateLight::Red);
         }
+
+        let gate = house.office(FIRST_GATE);
+        let of_date = |date: u8| secret(b"seed00007", &[0x10, 1, 0x20, date], true);
+        assert_eq!(gate.scan(&of_date(41), false).await, GateVerdict::UnknownDate);
+        house.plan(RED, "", [30, 300]).await;
+        let admin = Visitor::admin_of(&house.chain, &house.store).await;
+        for (path, starts, date) in
+            [("/sessions/1", "2026-06-01T12:30", "41"), ("/sessions/2", "2026-06-01T17:00", "42")]
+        {
+            let session = [("do", "edit"), ("show", "The Long Tide"), ("hall", "1"), ("scale", "Cinema")];
+            admin.submit(path, &[&session[..], &[("starts", starts), ("pretix_date", date)]].concat()).await;
+        }
+        let doors = "2026-06-01T16:15:00".parse().expect("a time");
+        for (date, verdict) in [(41, Admitted(None)), (42, GateVerdict::Early(doors)), (43, GateVerdict::WrongDate)] {
+            assert_eq!(gate.scan(&of_date(date), false).await, verdict);
+        }
+        house.close().await;
+    });
+}
+
+#[test]
+fn an_usher_keys_a_number_undoes_a_scan_and_admits_a_class_at_once() {
+    in_system(async {
+        let house = House::open(1, 1).await;
+        let session = house.session(RED).await;
+        let (sale, class) = house.sell(1, seats(session, 0..6)).await;
+        let (_, stranger) = house.sell(1, seats(session, [9])).await;
+        house.agree().await;
+        let gate = house.office(FIRST_GATE);
+        let act = async |code: &str, action| {
+            let decided =
+                async || Some(gate.act_at_gate(code, action).await).filter(|it| it.light() != GateLight::Amber);
+            until("green or red", decided).await
+        };
+
+        until("amber for a number", async || (gate.scan("1-1", false).await == GateVerdict::Keyed).then_some(())).await;
+        assert_eq!(gate.wave_through("1-1", false).await, Admitted(None));
+        assert!(matches!(house.scan(FIRST_GATE, &class[0], false).await, GateVerdict::Used(..)));
+        assert_eq!(gate.scan("1-99", false).await, GateVerdict::NoTicket);
+
+        assert_eq!(gate.scan(&class[1], false).await, Admitted(None));
+        assert_eq!(act(&class[1], GateAction::Undo).await, GateVerdict::Undone);
+        assert_eq!(act(&class[1], GateAction::Undo).await, GateVerdict::NothingToUndo);
+        house.refund(1, &sale, 6).await.expect("one pupil is absent");
+        assert_eq!(act(&class[0], GateAction::AdmitParty).await, GateVerdict::Party(4));
+        assert_eq!(act(&class[0], GateAction::AdmitParty).await, GateVerdict::NoParty);
+        assert!(matches!(house.scan(FIRST_GATE, &class[1], false).await, GateVerdict::Used(..)));
+        assert_eq!(gate.scan(&stranger[0], false).await, Admitted(None));
+
+        house.pass(11).await;
+        assert_eq!(act(&class[2], GateAction::Undo).await, GateVerdict::NothingToUndo);
+        house.agree().await;
+        assert_eq!(house.report("tickets_session").await[0]["admissions"], 6);
+        assert_eq!(house.incidents().await, ["scan_undone"]);
         house.close().await;
     });
 }

@@ -1,5 +1,5 @@
 //! The invariants, on the real rules of a server, three tills and two gates. Requests are lost, doubled and late,
-//! machines are cut off and restart from what they have stored, and the manager keeps moving seats.
+//! machines are cut off and restart from what they have stored, and the manager keeps moving seats and the session.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,12 +19,16 @@ use serde::de::DeserializeOwned;
 use tickets::VenueTime;
 use tickets::admission::{GateLight, GateScan, GateVerdict};
 use tickets::plan::SeatingPlan;
+use tickets::plan::drawn;
 use tickets::seats::{SeatMark, SeatState};
 use tickets::ticket::{Ticket, TicketId, TicketOrder};
 use tickets::ticket_error::TicketError;
-use tickets::ticket_replica::{GateDecision, PendingPrint, ReceiptEnding, ReceiptTickets, TicketReplica};
+use tickets::ticket_replica::{
+    GateDecision, PendingPrint, ReceiptEnding, ReceiptTickets, TicketAmounts, TicketReplica,
+};
 use tickets::venue::Venue;
 use tickets::venue::bookings::{Booking, BookingChannel};
+use tickets::venue::planning::{NewStart, SessionEdit};
 use tickets::wire::{BookingRequest, ReceiptNeeds, TicketRequest, TicketSyncResponse};
 use tickets::writer::WriterState;
 use uuid::Uuid;
@@ -34,6 +38,10 @@ const SESSION: u32 = 1;
 const TILLS: [u32; 3] = [1, 2, 3];
 const GATES: [u32; 2] = [FIRST_GATE, FIRST_GATE + 1];
 const STEPS: u32 = 1_500;
+
+fn closed(amounts: BTreeMap<TicketId, Money>) -> TicketAmounts {
+    TicketAmounts { amounts, ..TicketAmounts::default() }
+}
 
 /// A state with what it has stored.
 #[derive(Default)]
@@ -93,6 +101,11 @@ impl World {
         let venue = &mut server.state;
         cinema::halls().into_iter().for_each(|design| assert!(venue.put_hall(None, design, now).is_ok()));
         let hall = venue.put_hall(None, block("Small", 5, SEATS / 5), now).expect("a hall");
+        // It has the same labels under other numbers.
+        let mut mirror = block("Mirror", 5, SEATS / 5);
+        mirror.drawing[0].seats = format!("{}-1", SEATS / 5);
+        mirror.draft = drawn::draw(&mirror.drawing).expect("rows");
+        venue.put_hall(None, mirror, now).expect("a hall");
         // The doors are open from the first step, and the session is still ahead at the last.
         venue.put_setup(tickets::setup::VenueSetup { doors_minutes: 10_000, ..setup(2) }, now).expect("a set-up");
         venue
@@ -220,7 +233,10 @@ impl World {
                         seats(SESSION, [own.filter(|_| way < 6).unwrap_or_else(|| self.random.random_range(0..SEATS))])
                     }
                 };
-                wanted.added = self.counter(till).price(receipt, &order, now).expect("it has a price");
+                wanted.added = match self.counter(till).price(receipt, &order, now) {
+                    Err(TicketError::NotOnSale) => Vec::new(),
+                    priced => priced.expect("it has a price"),
+                };
             }
             _ => {}
         }
@@ -236,11 +252,12 @@ impl World {
         self.now += TimeDelta::minutes(11);
         (0..3).for_each(|_| self.background());
         let paid = lines.iter().map(|ticket| (ticket.grant.id, ticket.price)).collect();
-        self.counter(till).end(TillId(till), receipt, ReceiptEnding::Sale(paid), now);
+        self.counter(till).end(TillId(till), receipt, ReceiptEnding::Sale(closed(paid)), now);
         while let Some(paper) = self.counter(till).view().paper {
             self.counter(till).printed();
+            let label = |ticket: &Ticket| (ticket.row.clone(), ticket.seat.clone());
             let rival =
-                self.tickets.values().find(|it| !it.is_refunded && it.paper.ticket.place() == paper.ticket.place());
+                self.tickets.values().find(|it| !it.is_refunded && label(&it.paper.ticket) == label(&paper.ticket));
             assert!(rival.is_none() || paper.ticket.place().is_none(), "I-T1, I-T2, I-T3: {paper:?}");
             let before = self.tickets.values().filter(|it| it.paper.issue.till == paper.issue.till).count();
             assert_eq!(paper.issue.number, before as u64 + 1, "I-T6");
@@ -265,7 +282,7 @@ impl World {
         self.counter(till).end(
             TillId(till),
             receipt,
-            if is_paid { ReceiptEnding::Return(refunds) } else { ReceiptEnding::Cancelled },
+            if is_paid { ReceiptEnding::Return(closed(refunds)) } else { ReceiptEnding::Cancelled },
             now,
         );
         let held = self.tickets.get_mut(&id).expect("sold");
@@ -308,6 +325,25 @@ impl World {
         let visits = u32::from(held.paper.ticket.grant.visits);
         assert!(held.entries <= if visits == 0 { held.exits + 1 } else { visits }, "I-T7, I-T11");
         assert!(!held.is_refunded, "I-T9: a refunded ticket is admitted");
+    }
+
+    fn edit(&mut self, edit: SessionEdit) -> bool {
+        let clock = runtime::clock::Clock::by_hand(self.now);
+        self.server.state.edit_sessions(&[SESSION].into(), &edit, self.now, &clock).is_ok()
+    }
+
+    /// Returns whether the session has changed its hall. Receipts stay open meanwhile, and machines stay cut off.
+    fn move_session(&mut self) -> bool {
+        assert!(self.edit(SessionEdit { is_draft: Some(true), ..SessionEdit::default() }));
+        self.now += TimeDelta::minutes(11);
+        self.server.state.tick(self.now);
+        (0..10).flat_map(|_| TILLS).for_each(|till| self.sync(till));
+        let programme = self.server.state.programme();
+        let halls = ["Small", "Mirror"].map(|name| programme.hall_named(name));
+        let hall = halls.into_iter().flatten().find(|hall| *hall != programme.sessions[&SESSION].hall);
+        let is_moved = self.edit(SessionEdit { hall, ..SessionEdit::default() });
+        assert!(self.edit(SessionEdit { is_draft: Some(false), ..SessionEdit::default() }));
+        is_moved
     }
 
     /// Everything but a cashier's or an usher's step.
@@ -354,6 +390,10 @@ impl World {
                 let (till, request) = self.late.swap_remove(self.random.random_range(0..self.late.len()));
                 venue.handle_request(TillId(till), request, now);
             }
+            20 if self.random.random_ratio(1, 8) => {
+                let start = Some(NewStart::Later(TimeDelta::minutes(self.random.random_range(-60..60))));
+                assert!(self.edit(SessionEdit { start, ..SessionEdit::default() }));
+            }
             _ => self.sync(any),
         }
         self.server.state.tick(now);
@@ -373,8 +413,9 @@ impl World {
 
 #[test]
 #[ignore = "slow"]
-fn invariant_it1_to_it11_hold_through_lost_doubled_and_late_requests_cuts_and_restarts() {
+fn invariant_it1_to_it12_hold_through_lost_doubled_and_late_requests_cuts_and_restarts() {
     let mut done = [0; 3];
+    let mut hall_changes = 0;
     for seed in (effort::first_seed()..).take(effort::setting("OPENSTORE_TEST_SEEDS").unwrap_or(effort::share(10, 500)))
     {
         eprintln!("seed {seed}");
@@ -384,6 +425,7 @@ fn invariant_it1_to_it11_hold_through_lost_doubled_and_late_requests_cuts_and_re
                 (0..4, till) => world.cashier(till),
                 (4, till) => world.refund(till),
                 (5, till) => world.usher(GATES[till as usize % 2]),
+                (6, 1) if world.random.random_ratio(1, 5) => hall_changes += u32::from(world.move_session()),
                 _ => world.background(),
             }
         }
@@ -408,10 +450,18 @@ fn invariant_it1_to_it11_hold_through_lost_doubled_and_late_requests_cuts_and_re
         let live = world.tickets.values().filter(|it| !it.is_refunded);
         assert_eq!(map.count(SeatState::Sold), live.filter_map(|it| it.paper.ticket.place()).count());
         assert_eq!(map.count(SeatState::Held) + map.count(SeatState::Paying), 0);
+        let (session, plan) = venue.session(SESSION).expect("the session");
+        for sold in venue.tickets().filter(|sold| sold.refunded_by.is_none()) {
+            let Some((_, seat)) = sold.ticket.place() else { continue };
+            let printed = &world.tickets[&sold.ticket.grant.id].paper.ticket;
+            let expected = (format!("{}-{}", printed.row, printed.seat), Some(SeatState::Sold), session.starts);
+            assert_eq!((plan.name_of(seat), map.state(seat), sold.ticket.starts), expected, "I-T12");
+        }
         for held in world.tickets.values() {
             done = [done[0] + 1, done[1] + u32::from(held.is_refunded), done[2] + held.entries];
         }
     }
+    assert!(hall_changes >= 3, "the session has changed its hall only {hall_changes} times");
     assert!(done.iter().all(|count| *count >= 24), "too few sales, refunds or entries to prove anything: {done:?}");
 }
 
@@ -428,7 +478,7 @@ fn an_allotment_that_was_under_way_during_a_sale_does_not_bring_the_seat_back() 
     let added = world.counter(1).price(receipt, &seats(SESSION, [0]), now).expect("a price");
     let paid = [(added[0].grant.id, added[0].price)].into();
     assert!(world.want(1, receipt, ReceiptTickets { added, is_paying: true, ..ReceiptTickets::default() }));
-    world.counter(1).end(TillId(1), receipt, ReceiptEnding::Sale(paid), now);
+    world.counter(1).end(TillId(1), receipt, ReceiptEnding::Sale(closed(paid)), now);
     world.sync(1);
     assert_eq!(world.counter(1).view().allotted[&SESSION], [1].into());
 }

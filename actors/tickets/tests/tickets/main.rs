@@ -1,10 +1,16 @@
 //! OpenShow through real nodes, databases, links and emulated devices.
 
 mod evening;
+mod exchanges;
 mod gates;
+mod halls;
 mod invariants;
+mod museums;
 mod pages;
 mod plans;
 mod refunds;
+mod reports;
 mod restores;
 mod sales;
+mod schedule;
+mod touch;

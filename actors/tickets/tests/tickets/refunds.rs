@@ -135,7 +135,7 @@ fn a_season_takes_its_seat_in_all_sessions_and_a_cancelled_one_refunds_its_share
         }
         assert_eq!(house.refund(1, &sale, 1).await, Err("tickets_too_late_to_refund".into()));
         let first = a[0];
-        house.venue(move |venue, now| venue.cancel_session(first, "admin", now)).await.expect("cancelled");
+        house.venue(move |venue, now| venue.cancel_sessions(&[first].into(), "admin", now)).await.expect("cancelled");
         assert_eq!(house.refund(1, &sale, 1).await, Ok(money("1000.01")));
         house.agree().await;
 

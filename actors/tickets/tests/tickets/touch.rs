@@ -30,9 +30,23 @@ pub(crate) fn galleries() -> HallDesign {
 }
 
 fn accessible_hall() -> HallDesign {
-    let rows = [("A", "1:w 2:c 3 _ 4-11 _ 12-14", "Standard"), ("B-F", "1-3 _ 4-11 _ 12-14", ""), ("G-H", "1-3 _ 4-11 _ 12-14", "Comfort")];
-    let drawing = rows.map(|(row, seats, zone)| DrawnRow { row: row.into(), seats: seats.into(), zone: zone.into(), section: String::new() });
-    HallDesign { name: "Screen 1".to_owned(), draft: drawn::draw(&drawing).expect("rows"), drawing: drawing.into(), ..HallDesign::default() }
+    let rows = [
+        ("A", "1:w 2:c 3 _ 4-11 _ 12-14", "Standard"),
+        ("B-F", "1-3 _ 4-11 _ 12-14", ""),
+        ("G-H", "1-3 _ 4-11 _ 12-14", "Comfort"),
+    ];
+    let drawing = rows.map(|(row, seats, zone)| DrawnRow {
+        row: row.into(),
+        seats: seats.into(),
+        zone: zone.into(),
+        section: String::new(),
+    });
+    HallDesign {
+        name: "Screen 1".to_owned(),
+        draft: drawn::draw(&drawing).expect("rows"),
+        drawing: drawing.into(),
+        ..HallDesign::default()
+    }
 }
 
 /// Its doors are open, and it can still be reserved.
@@ -54,14 +68,21 @@ struct TouchHouse {
 impl TouchHouse {
     /// The tablet is paired with that till or gate. Iris works at till 1, and Olga, number 9, is her supervisor.
     async fn open(till: u32) -> TouchHouse {
-        let server = TouchServer::start(Default::default(), "127.0.0.1:0", None, Default::default()).await.expect("it listens");
+        let server =
+            TouchServer::start(Default::default(), "127.0.0.1:0", None, Default::default()).await.expect("it listens");
         let address = TillAddress { store: "S1".parse().expect("a code"), till: TillId(till) };
         let clock = Clock::by_hand("2026-06-01T12:00:00+03:00".parse().expect("a time"));
         let add_screen = |options: &mut ChainOptions| drop(options.touch_tills.insert(address, server.site.clone()));
         let mut house = House::open_adjusted(0, 1, clock, Default::default(), add_screen).await;
-        for (number, name, role) in [("1", "Iris", OperatorRole::SeniorCashier), ("9", "Olga", OperatorRole::StoreAdmin)] {
+        for (number, name, role) in
+            [("1", "Iris", OperatorRole::SeniorCashier), ("9", "Olga", OperatorRole::StoreAdmin)]
+        {
             let operator = OperatorNumber(number.to_owned());
-            house.chain.put_operator(operator, name.to_owned(), number.repeat(4), role, None).await.expect("an operator");
+            house
+                .chain
+                .put_operator(operator, name.to_owned(), number.repeat(4), role, None)
+                .await
+                .expect("an operator");
         }
         house.chain.ensure_till(&house.store, TillId(1)).await.expect("the till starts");
         house.chain.settle(sandbox::PATIENCE).await.expect("the till gets the staff list");
@@ -92,7 +113,8 @@ impl TouchHouse {
         for (size, checks) in [(PHONE_SIZE, &[MISFITS][..]), (TILL_SIZE, &[MISFITS, VIOLATIONS])] {
             self.tablet.resize(size).await;
             for check in checks {
-                let faults: Vec<String> = serde_json::from_value(self.tablet.browser.value(check).await).expect("texts");
+                let faults: Vec<String> =
+                    serde_json::from_value(self.tablet.browser.value(check).await).expect("texts");
                 self.findings.extend(faults.iter().map(|fault| format!("{page} at {}: {fault}", size.width)));
             }
             let shot = self.tablet.browser.devtools("Page.captureScreenshot", json!({})).await;

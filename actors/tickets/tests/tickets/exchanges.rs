@@ -1,0 +1,205 @@
+//! The money of exchanges, groups, complimentary and stolen tickets.
+
+use domain::ids::{OperatorNumber, TillId};
+use domain::money::Money;
+use domain::quantity::Quantity;
+use domain::tender::TenderKind::Cash;
+use messages::v1::catalogue::OperatorRole;
+use messages::v1::receipt::Receipt;
+use messages::v1::till::{ReturnLine, TillCommand};
+use sandbox::house::*;
+use sandbox::visitor::Visitor;
+use sandbox::{PATIENCE, in_system, until};
+use tickets::admission::GateVerdict::{self, Admitted};
+use tickets::seats::SeatState::{Free, Sold};
+use tickets::setup::TicketPrice;
+use tickets::ticket::{TicketId, TicketOrder, read_key};
+use tickets::ticket_error::TicketError;
+use tickets::venue::bookings::BookingChannel;
+use tickets::wire::BookingRequest;
+
+use crate::schedule::post;
+
+const DAY: i64 = 24 * 60;
+
+fn at_tariff(tariff: &str, seats: impl IntoIterator<Item = u32>) -> TicketOrder {
+    TicketOrder::Seats { session: 1, seats: seats.into_iter().map(|seat| (seat, tariff.to_owned())).collect() }
+}
+
+fn lines(numbers: impl IntoIterator<Item = u32>) -> Vec<ReturnLine> {
+    numbers.into_iter().map(|line| ReturnLine { line, quantity: Quantity::ONE }).collect()
+}
+
+pub(crate) fn first_ticket(sale: &Receipt) -> TicketId {
+    read_key(sale.lines[0].ticket.as_ref().unwrap()).unwrap()
+}
+
+/// Takes the first ticket of the sale in exchange.
+async fn begin_exchange(house: &House, sale: &Receipt) {
+    house.agree().await;
+    house.key(1, TillCommand::Exchange { of: sale.uid, lines: lines([1]) }).await.unwrap();
+}
+
+#[test]
+fn an_exchange_costs_no_fee_and_is_no_way_around_one() {
+    in_system(async {
+        let house = House::open(1, 0).await;
+        house.plan(THEATRE, "", [6 * DAY, 20 * DAY]).await;
+        let (sale, _) = house.sell(1, seats(1, 0..2)).await;
+        house.change_setup(|setup| setup.refunds[1].percent = 10).await;
+        assert_eq!(house.refund(1, &sale, 2).await, Ok(money("1250")), "it was sold with half back");
+
+        begin_exchange(&house, &sale).await;
+        house.key(1, TillCommand::Scan { data: "11".into(), quantity: None }).await.unwrap();
+        assert_eq!(house.pay(1, Cash, Money::ZERO).await, Err("tickets_exchange_needs_tickets".into()));
+        assert_eq!(house.add(1, seats(2, [0])).await, Ok(money("350")));
+        let exchanged = house.pay(1, Cash, money("350")).await.unwrap();
+        house.agree().await;
+        assert_eq!(house.refund(1, &exchanged, 2).await, Ok(money("1250")), "the later date brings no better terms");
+        house.close().await;
+    });
+}
+
+#[test]
+fn a_wrong_tariff_is_put_right_on_the_same_seat_which_nobody_else_can_take() {
+    in_system(async {
+        let house = House::open(2, 0).await;
+        house.session(RED).await;
+        let (sale, _) = house.sell(1, at_tariff("Child", [0])).await;
+        house.office(1).watch(Some(1)).await.unwrap();
+        for is_paid in [false, true] {
+            begin_exchange(&house, &sale).await;
+            house.sees(1, "the guest's own seat", |view| view.state(1, 0) == Some(Free)).await;
+            assert_eq!(house.add(1, at_tariff("Adult", [0])).await, Ok(money("200")));
+            assert_eq!(house.add(2, seats(1, [0])).await, Err("tickets_seat_taken".into()));
+            if is_paid {
+                house.pay(1, Cash, money("200")).await.unwrap();
+            } else {
+                house.key(1, TillCommand::Cancel).await.unwrap();
+            }
+            house.agree().await;
+            assert_eq!(house.map(1).await.state(0), Some(Sold));
+        }
+        assert_eq!(house.report("tickets_session").await[0]["net"], "450.00");
+        assert_eq!(house.incidents().await, [""; 0]);
+        house.close().await;
+    });
+}
+
+#[test]
+fn those_who_stay_of_a_group_end_up_paying_the_single_price() {
+    in_system(async {
+        let house = House::open(1, 0).await;
+        house.session(RED).await;
+        // Ten or more pay 300 in place of 450.
+        let (sale, _) = house.sell(1, at_tariff("Group", 0..11)).await;
+        begin_exchange(&house, &sale).await;
+        house.add(1, at_tariff("Group", 50..52)).await.unwrap();
+        assert_eq!(house.pay(1, Cash, money("300")).await, Err("tickets_too_few".into()));
+        house.key(1, TillCommand::VoidLine { line: 2, quantity: None }).await.unwrap();
+        house.pay(1, Cash, Money::ZERO).await.expect("one member changes seats");
+        house.agree().await;
+
+        assert_eq!(house.refund(1, &sale, 2).await, Ok(money("300")));
+        assert_eq!(house.refund(1, &sale, 3).await, Err("tickets_breaks_group".into()));
+        let seven = TillCommand::Return { of: Some(sale.uid), lines: lines(3..10), tender: Cash };
+        assert_eq!(house.key(1, seven).await.unwrap().receipt.unwrap().total, money("1650"));
+        house.agree().await;
+        assert_eq!(house.report("tickets_session").await[0]["net"], "1350.00");
+        house.close().await;
+    });
+}
+
+#[test]
+fn an_excused_ticket_admits_nobody_until_the_permission_runs_out() {
+    in_system(async {
+        let house = House::open(1, 1).await;
+        let (sale, codes) = house.sell(1, seats(house.session(THEATRE).await, [0])).await;
+        house.agree().await;
+        let id = first_ticket(&sale);
+        house.venue(move |venue, now| venue.excuse(id, "Olga", now)).await.unwrap();
+        // A till is not the ticket's home, so it asks the server.
+        assert_eq!(house.scan(1, &codes[0], false).await, GateVerdict::Refunded);
+        house.pass(30).await;
+        assert_eq!(house.refund(1, &sale, 1).await, Err("tickets_too_late_to_refund".into()));
+        assert_eq!(house.scan(FIRST_GATE, &codes[0], false).await, Admitted(None));
+        house.close().await;
+    });
+}
+
+#[test]
+fn a_stolen_ticket_brings_no_money_and_its_owner_gets_a_new_code() {
+    in_system(async {
+        let mut house = House::open(1, 1).await;
+        let admin = Visitor::admin_of(&house.chain, &house.store).await;
+        let (sale, codes) = house.sell(1, seats(house.session(RED).await, [0])).await;
+        house.agree().await;
+        house.link(FIRST_GATE, false).await;
+        post(&admin, "/tickets/sales", "do=block&ticket=1-1").await.unwrap();
+        assert_eq!(house.refund(1, &sale, 1).await, Err("tickets_stolen".into()));
+        let replace = async || post(&admin, "/tickets/sales", "do=replace&ticket=1-1").await;
+        assert!(replace().await.unwrap_err().contains("is cut off"));
+        house.link(FIRST_GATE, true).await;
+        until("a new code", async || replace().await.ok()).await;
+
+        house.chain.crash_store(&house.store).await.unwrap();
+        house.agree().await;
+        let find = async |text: String| house.venue(move |venue, now| venue.find(&text, now)).await;
+        assert_eq!(find(codes[0].clone()).await, Err(TicketError::Replaced));
+        let found = find("1-1".to_owned()).await.unwrap();
+        assert_eq!(found.refund, Err(TicketError::Stolen));
+        assert_eq!(house.scan(FIRST_GATE, &codes[0], false).await, GateVerdict::Blocked);
+        assert_eq!(house.scan(FIRST_GATE, &found.sold.issue.code, false).await, Admitted(None));
+        assert!(matches!(house.scan(FIRST_GATE, &found.sold.issue.code, false).await, GateVerdict::Used(..)));
+        house.close().await;
+    });
+}
+
+#[test]
+fn a_complimentary_ticket_needs_a_supervisor_is_not_public_and_has_a_limit() {
+    in_system(async {
+        let house = House::open(1, 0).await;
+        let admin = Visitor::admin_of(&house.chain, &house.store).await;
+        let session = house.session(RED).await;
+        house
+            .change_setup(|setup| {
+                setup.prices.push(TicketPrice { scale: "Cinema".into(), tariff: "Guest".into(), ..Default::default() })
+            })
+            .await;
+        let book = async |channel| {
+            let wish =
+                BookingRequest { session, count: 1, tariff: "Guest".into(), name: "Vera".into(), ..Default::default() };
+            house.venue(|venue, now| venue.book(wish, channel, now)).await
+        };
+        assert_eq!(book(BookingChannel::Public).await, Err(TicketError::NoPrice("Guest".into())));
+        let booking = book(BookingChannel::Till).await.unwrap();
+        post(&admin, "/tickets/setup/details?kind=tariff&name=Guest", "session_max=2&needs_approval=true")
+            .await
+            .unwrap();
+        for (number, role) in [("1", OperatorRole::Cashier), ("2", OperatorRole::StoreAdmin)] {
+            house
+                .chain
+                .put_operator(OperatorNumber(number.into()), "Anna".into(), "1111".into(), role, None)
+                .await
+                .unwrap();
+        }
+        house.chain.settle_catalogue(&house.store, TillId(1), PATIENCE).await.unwrap();
+        house.agree().await;
+
+        for (order, outcome) in [
+            (at_tariff("Guest", 0..2), Err("tickets_tariff_limit".to_owned())),
+            (at_tariff("Guest", [0]), Ok(())),
+            (TicketOrder::Booking(booking.number), Ok(())),
+        ] {
+            assert_eq!(house.add(1, order).await, Err("asks_approval".into()));
+            let approve = TillCommand::Approve {
+                operator: OperatorNumber("2".into()),
+                pin: "1111".into(),
+                reason: "Press".into(),
+            };
+            assert_eq!(house.key(1, approve).await.map(drop).map_err(|error| error.code().to_owned()), outcome);
+        }
+        assert_eq!(house.pay(1, Cash, Money::ZERO).await.unwrap().lines.len(), 2);
+        house.close().await;
+    });
+}
