@@ -22,9 +22,6 @@ use crate::seats::{BookingNo, SeatMap, SeatRef};
 use crate::ticket::{Ticket, TicketIssue};
 use crate::ticket_error::{TicketError, ensure};
 
-/// What one list in a request or an answer may take, beyond its first member. A link carries 1 MiB.
-const LIST_BYTES_MAX: usize = 200 * 1024;
-
 /// A till or a gate asks its server. The type of the answer depends on the variant of [`TicketRequest`].
 pub enum TicketsRpc {}
 
@@ -241,18 +238,4 @@ pub struct TicketSyncResponse {
     pub map: Option<(SessionId, SeatMap)>,
     /// Seats that are not free, of sessions that have any.
     pub taken: BTreeMap<SessionId, u32>,
-}
-
-/// Returns as many of the first `items` as fit one list, and at least one if there is any.
-pub(crate) fn fitting<'a, T: Serialize + Clone + 'a>(items: impl IntoIterator<Item = &'a T>) -> Vec<T> {
-    let mut list = Vec::new();
-    let mut bytes = 0;
-    for item in items {
-        bytes += messages::codec::to_body(item).len();
-        if bytes > LIST_BYTES_MAX && !list.is_empty() {
-            break;
-        }
-        list.push(item.clone());
-    }
-    list
 }

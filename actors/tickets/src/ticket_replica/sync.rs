@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use chrono::{NaiveDateTime, TimeDelta};
+use program::size_limit::fitting;
 
 use super::{TicketReplica, push};
 use crate::VenueTime;
@@ -10,7 +11,7 @@ use crate::admission::TicketUsage;
 use crate::code::Signer;
 use crate::plan::{HallId, SeatingPlan};
 use crate::programme::Programme;
-use crate::wire::{SeatAllotment, TicketFact, TicketSyncRequest, TicketSyncResponse, fitting};
+use crate::wire::{SeatAllotment, TicketFact, TicketSyncRequest, TicketSyncResponse};
 
 /// Reported facts stay as long as a link keeps documents for a node that has lost its database.
 const REPORTED_RETENTION: TimeDelta = TimeDelta::days(35);
@@ -25,7 +26,7 @@ fn is_needed(until: NaiveDateTime, fact: &TicketFact, programme: &Programme, now
 
 impl TicketReplica {
     pub fn report(&self) -> TicketSyncRequest {
-        let facts = fitting(self.facts.values());
+        let facts = fitting(self.facts.values().cloned());
         TicketSyncRequest {
             key: Signer::new(&self.own.seed).key(),
             has_more: facts.len() < self.facts.len(),

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use chrono::NaiveDateTime;
 use domain::item::search_form;
 use domain::validation::is_plain;
+use program::size_limit::fitting;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -231,7 +232,7 @@ impl Venue {
         let matching = self.bookings.values().filter(|booking| search_form(&booking.name).contains(&text));
         let mut matching: Vec<&Booking> = matching.collect();
         matching.sort_by_key(|booking| booking.tickets.first().map(|ticket| ticket.starts));
-        crate::wire::fitting(matching.into_iter().take(FOUND_MAX))
+        fitting(matching.into_iter().take(FOUND_MAX).cloned())
     }
 
     /// An agent's seats go back to its quota.

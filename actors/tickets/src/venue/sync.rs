@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use domain::ids::TillId;
 use messages::codec::to_body;
+use program::size_limit::fitting;
 
 use super::bookings::BookingChannel;
 use super::recovery::VenueChange;
@@ -13,9 +14,7 @@ use crate::code::TicketPublicKey;
 use crate::ids::SessionId;
 use crate::plan::{HallId, SeatNo, SeatingPlan};
 use crate::ticket_error::TicketError;
-use crate::wire::{
-    RefundShare, SeatAllotment, TicketFact, TicketRequest, TicketSyncRequest, TicketSyncResponse, fitting,
-};
+use crate::wire::{RefundShare, SeatAllotment, TicketFact, TicketRequest, TicketSyncRequest, TicketSyncResponse};
 use crate::{VenueTime, earlier_tills};
 
 /// A machine keeps this many keys. Tickets that were signed with an older key no longer admit.
@@ -60,7 +59,8 @@ impl Venue {
     fn part_of_plan(&self, hall: HallId, from: SeatNo) -> Result<(u64, usize, SeatingPlan), TicketError> {
         let hall = self.halls.get(&hall).ok_or(TicketError::NoSession)?;
         let SeatingPlan { sections, zones, seats, runs, .. } = &*hall.plan;
-        let mut part = SeatingPlan { seats: fitting(seats.iter().skip(from as usize)), ..SeatingPlan::default() };
+        let mut part =
+            SeatingPlan { seats: fitting(seats.iter().skip(from as usize).cloned()), ..SeatingPlan::default() };
         if from == 0 {
             part.sections = sections.clone();
             part.zones = zones.clone();
@@ -140,7 +140,7 @@ impl Venue {
         self.informed.insert(till);
         let machine = &self.machines[&till];
         let changes = self.changes.range((till, usages_from + 1)..=(till, u64::MAX));
-        let usages = fitting(changes.clone().map(|(_, id)| &self.usages[id]));
+        let usages = fitting(changes.clone().map(|(_, id)| self.usages[id].clone()));
         let is_allotment_stale = report.allotment != machine.allotment;
         Ok(TicketSyncResponse {
             programme: None,
