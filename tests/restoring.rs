@@ -12,6 +12,7 @@ mod deposits;
 mod history;
 mod online;
 mod people;
+mod schedule;
 mod slips;
 mod trade;
 

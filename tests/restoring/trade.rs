@@ -30,7 +30,7 @@ pub(super) const BOOKINGS: &str = "/api/v1/tickets/bookings";
 pub(super) const SEATS: usize = 50;
 
 /// Saves one row of a table of a form. Its cells are written as "name=Red,zone=".
-async fn save_row(admin: &Visitor, page: &str, table: &str, cells: &str, fields: &[(&str, &str)]) {
+pub(super) async fn save_row(admin: &Visitor, page: &str, table: &str, cells: &str, fields: &[(&str, &str)]) {
     let cells = Vec::from_iter(cells.split(',').map(|cell| format!("{table}.{cell}")));
     let cells = cells.iter().filter_map(|cell| cell.split_once('='));
     admin.submit(page, &Vec::from_iter(cells.chain(fields.iter().copied()).chain([("do", "save")]))).await;
