@@ -71,7 +71,10 @@ impl Venue {
 
         let booked = self.booked_seats(id, now);
         let used = self.entry_days(id).count();
-        ensure(grant.visits == UNLIMITED_VISITS || used + booked.len() < grant.visits.into(), TicketError::PassUsedUp)?;
+        ensure(
+            grant.visits == UNLIMITED_VISITS || used + booked.len() < usize::from(grant.visits),
+            TicketError::PassUsedUp,
+        )?;
         let day = session.starts.date();
         let booked_that_day = booked.iter().filter(|(other, _)| self.sessions[other].starts.date() == day).count();
         ensure(self.is_within_daily_limit(sold, day, booked_that_day), TicketError::PassUsedUp)?;
