@@ -133,7 +133,7 @@ impl TouchHouse {
 }
 
 #[test]
-#[ignore = "needs chromium and chromedriver, and AXE_SCRIPT"]
+#[ignore = "needs Chromium, its driver, and AXE_SCRIPT, the path of axe.min.js"]
 fn a_family_pays_in_seven_taps_and_comes_back_to_change_its_tickets() {
     in_system(async {
         let mut office = TouchHouse::open(1).await;
@@ -169,7 +169,7 @@ fn a_family_pays_in_seven_taps_and_comes_back_to_change_its_tickets() {
 }
 
 #[test]
-#[ignore = "needs chromium and chromedriver, and AXE_SCRIPT"]
+#[ignore = "needs Chromium, its driver, and AXE_SCRIPT, the path of axe.min.js"]
 fn a_pass_gets_its_holder_and_seat_and_a_season_its_sessions() {
     in_system(async {
         let mut office = TouchHouse::open(1).await;
@@ -192,7 +192,7 @@ fn a_pass_gets_its_holder_and_seat_and_a_season_its_sessions() {
 }
 
 #[test]
-#[ignore = "needs chromium and chromedriver, and AXE_SCRIPT"]
+#[ignore = "needs Chromium, its driver, and AXE_SCRIPT, the path of axe.min.js"]
 fn a_free_ticket_needs_a_supervisor_and_an_arena_sells_without_the_server() {
     in_system(async {
         let mut office = TouchHouse::open(1).await;
@@ -229,7 +229,7 @@ fn a_free_ticket_needs_a_supervisor_and_an_arena_sells_without_the_server() {
 }
 
 #[test]
-#[ignore = "needs chromium and chromedriver, and AXE_SCRIPT"]
+#[ignore = "needs Chromium, its driver, and AXE_SCRIPT, the path of axe.min.js"]
 fn an_usher_keys_a_number_undoes_it_and_admits_a_party() {
     in_system(async {
         let mut gate = TouchHouse::open(FIRST_GATE).await;
