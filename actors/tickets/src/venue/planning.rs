@@ -90,8 +90,8 @@ fn wall_time_after(end: VenueTime, clock: &Clock) -> NaiveDateTime {
 pub(super) fn set_times(session: &mut Session, show: &Show, clock: &Clock) -> Result<(), ValidationError> {
     let beginning = clock.instant_of(session.starts).map_err(|skipped| skipped.for_field(""))?;
     let after = |minutes: u32| wall_time_after(beginning + TimeDelta::minutes(minutes.into()), clock);
-    session.ends = after(show.minutes);
     session.last_entry = show.details.entry_minutes.map(after);
+    session.ends = after(show.minutes);
     Ok(())
 }
 
