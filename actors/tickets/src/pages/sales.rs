@@ -12,6 +12,7 @@ use web::report::{ReportArguments, ReportError, ReportSpec, export};
 use web::rights::ViewSales;
 use web::texts::Localizer;
 
+use crate::programme::business_day;
 use crate::reports::REPORTS;
 use crate::tree::TicketServer;
 
@@ -25,7 +26,7 @@ pub(super) struct VenueSalesQuery {
     by: String,
     /// This says which day a ticket counts on, for the reports that offer a choice.
     days: String,
-    /// An empty day means today.
+    /// Empty days mean today, and at night also the business day that is still running.
     from: String,
     to: String,
     /// With a format, the report is sent as a file.
@@ -41,12 +42,13 @@ fn short_name(spec: &ReportSpec) -> &'static str {
 pub(super) async fn page(page: Page<ViewSales, TicketServer>, query: Query<Lenient<VenueSalesQuery>>) -> HttpResult {
     let l10n = &page.l10n;
     let unknown = |key: &str, typed: &str| HttpError::bad_request(l10n.tr_with(key, [("given", typed.into())]));
-    let day = |typed: &str| match typed {
-        "" => Ok(page.clock.now().date_naive()),
+    let day = |typed: &str, usual: NaiveDate| match typed {
+        "" => Ok(usual),
         typed => typed.parse::<NaiveDate>().map_err(|_| unknown("form-not-day", typed)),
     };
-    let from = day(&query.from)?;
-    let to = day(&query.to)?;
+    let now = page.clock.now().naive_local();
+    let from = day(&query.from, business_day(now))?;
+    let to = day(&query.to, now.date())?;
     let report = match query.by.as_str() {
         "" => REPORTS.reports[0],
         typed => REPORTS.find(&format!("{NAME_PREFIX}{typed}")).map_err(|_| unknown("form-not-choice", typed))?,
