@@ -178,7 +178,7 @@ fn no_money_is_taken_for_a_cancelled_session_and_what_was_taken_stays_owed() {
             house.agree().await;
         }
 
-        house.key(1, TillCommand::CloseShift { counted: None }).await.unwrap();
+        house.key(1, TillCommand::CloseShift { counted: Some(Default::default()) }).await.unwrap();
         house.pass(20 * 24 * 60).await;
         house.open_shift(1).await;
         let admin = Visitor::admin_of(&house.chain, &house.store).await;
