@@ -139,11 +139,11 @@ fn a_family_pays_in_seven_taps_and_comes_back_to_change_its_tickets() {
         let mut office = TouchHouse::open(1).await;
         let hall = office.house.add_hall(accessible_hall()).await;
         let session = office.house.plan(hall, "", [40, 200, 360, DAY_MINUTES]).await[0];
-        office.taps(&["12:40", ADULT, ADULT, CHILD, CHILD, "Pay 1,400.00", "Card"], "Next sale").await;
+        office.taps(&["12:40", ADULT, ADULT, CHILD, CHILD, "Pay 1,400.00", "Card"], "Receipt S1").await;
         let codes = office.house.printed(1, 4).await;
         office.house.agree().await;
 
-        office.taps(&["Next sale", "12:40", ADULT, CHILD, "Comfort"], "Pay 1,200.00").await;
+        office.taps(&["OK", "12:40", ADULT, CHILD, "Comfort"], "Pay 1,200.00").await;
         office.inspect("hall").await;
         office.taps(&["Back to the sessions", "12:40", ADULT, "A-1, Wheelchair", "A-2, Companion"], "Pay 900.00").await;
         office.taps(&["One fewer: Adult", CHILD], "Pay 700.00").await;
@@ -152,14 +152,14 @@ fn a_family_pays_in_seven_taps_and_comes_back_to_change_its_tickets() {
         office.taps(&["Reservations", "1001 vera"], "A-2 Child").await;
         office.taps(&["Add snacks", ".tile", "Tickets"], "Lemonade").await;
         office.inspect("sessions").await;
-        office.taps(&["Pay 880.00", "Exact", "Next sale"], "Pay 0.00").await;
+        office.taps(&["Pay 880.00", "Exact", "OK"], "Pay 0.00").await;
         office.house.printed(1, 2).await;
 
         office.answer("Find a ticket", "1-1", "Refund: 100 %").await;
         office.taps(&["Print a copy"], "Copies to print: 1").await;
         assert_eq!(office.house.printed(1, 1).await[0], codes[0]);
         office.tablet.scan(&codes[0]).await;
-        office.taps(&["Refund or exchange", "Exchange", "15:20", ADULT, "Settle", "Finish"], "Next sale").await;
+        office.taps(&["Refund or exchange", "Exchange", "15:20", ADULT, "Settle", "Finish"], "Receipt S1").await;
         office.tablet.scan(&codes[1]).await;
         office.taps(&["Refund or exchange", ".answers .dark", "As it was paid"], "Refunded").await;
         office.house.agree().await;
@@ -179,7 +179,7 @@ fn a_pass_gets_its_holder_and_seat_and_a_season_its_sessions() {
         office.taps(&["Later", "Sat 6 Jun"], "The Seagull").await;
         office.taps(&["Passes", "2,000.00", "6,000.00", "Choose seats", "One more"], "Pay 8,000.00").await;
         office.inspect("season").await;
-        office.taps(&["Pay", "Card"], "Next sale").await;
+        office.taps(&["Pay", "Card"], "Receipt S1").await;
         let codes = office.house.printed(1, 6).await;
         office.house.agree().await;
 
@@ -214,7 +214,7 @@ fn a_free_ticket_needs_a_supervisor_and_an_arena_sells_without_the_server() {
         office.taps(&["Pay"], "supervisor").await;
         office.taps(&[".answers .btn", "Pay 5,400.00"], "supervisor").await;
         office.tablet.fill_in(&["9", "9999"]).await;
-        office.taps(&["Card", "Next sale", "13:00", "Whole hall"], "112 free").await;
+        office.taps(&["Card", "OK", "13:00", "Whole hall"], "112 free").await;
         office.house.printed(1, 13).await;
         office.inspect("overview").await;
         office.taps(&["33-57", "40-60,"], "Row 40, seat 60").await;
@@ -222,7 +222,7 @@ fn a_free_ticket_needs_a_supervisor_and_an_arena_sells_without_the_server() {
         office.house.link(1, false).await;
         office.taps(&["Best seats"], "Row 1, seat 1").await;
         office.taps(&[ADULT], "own seats can be sold").await;
-        office.taps(&["Pay 450.00", "Exact"], "Next sale").await;
+        office.taps(&["Pay 450.00", "Exact"], "Receipt S1").await;
         office.house.printed(1, 1).await;
         office.close().await;
     });
