@@ -1,6 +1,6 @@
 // The hall editor: draws the sketch, and turns dragging, keys and the forms beside it into changes that can be undone.
 
-import { ARROWS, one, sendPlan } from "./elements.js";
+import { ARROWS, all, one, sendPlan } from "./elements.js";
 import {
   PITCH, boxAround, contains, groups, labelRows, nameOf, newBlock, numberSeats, rowOf, sizeInSeats, snap, zoneNamed,
 } from "./hall_sketch.js";
@@ -233,7 +233,7 @@ function deleteSelected() {
   });
 }
 
-/** @param {typeof tool} chosen */
+/** @param {"draw" | "select"} chosen */
 function useTool(chosen) {
   tool = chosen;
   anchor = undefined;
@@ -293,8 +293,9 @@ picture.addEventListener("pointerup", (event) => {
     const way = snap(wayFrom(grip, event));
     const clicked = way.x === 0 && way.y === 0 && itemAt(event);
     grip = undefined;
-    if (clicked) select([clicked]);
-    else moveSelected(way);
+    // A seat that is drawn anew under the pointer would get no double click.
+    if (!clicked) moveSelected(way);
+    else if (selected.size > 1) select([clicked]);
   } else if (anchor) finishBlock(event.shiftKey ? "toggle" : tool);
 });
 picture.addEventListener("pointercancel", () => select([...selected]));
@@ -348,9 +349,19 @@ for (const [name, command] of Object.entries(commands)) button(name).addEventLis
 
 /** @param {Partial<Seat>} values */
 const assign = (values) => selectedSeats().forEach((seat) => Object.assign(seat, values));
+
+/** A whole zone that gets a new name is renamed, so that it keeps its prices. @param {string} name */
+function setZone(name) {
+  const known = [...sketch.zones.map((zone) => zone.name), ...all("#sketch-zone-names option", HTMLOptionElement).map((it) => it.value)];
+  const { zone } = selectedSeats()[0];
+  const isWholeZone = sketch.seats.every((seat) => selected.has(seat) === (seat.zone === zone));
+  if (isWholeZone && !known.includes(name)) sketch.zones[zone].name = name;
+  else assign({ zone: zoneNamed(sketch.zones, name, colours) });
+}
+
 /** What each input beside the board does with its text. @type {Record<string, (text: string) => void>} */
 const properties = {
-  zone: (name) => assign({ zone: zoneNamed(sketch.zones, name, colours) }),
+  zone: setZone,
   section: (section) => assign({ section }),
   row: (first) => labelRows(selectedSeats(), first, Number(list("row-step").value)),
   number: (first) => numberSeats(selectedSeats(), first, Number(list("number-step").value)),

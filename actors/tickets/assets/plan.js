@@ -7,6 +7,8 @@ import { ARROWS, all, one, sendPlan } from "./elements.js";
 
 const REFRESH_MS = 1500;
 const OVERVIEW_PIXELS = 480;
+/** A hall is fitted into this much of the window's height, unless its seats would get too small. */
+const HEIGHT_SHARE = 0.6;
 /**
  * By the letters of a seat map. A free seat shows its number.
  * @type {Record<string, string | undefined>}
@@ -149,10 +151,11 @@ export const seatOf = ({ target }) => seats.find(({ element }) => target instanc
 
 if (plan && picture) {
   // Large enough for a finger, and not absurd in a small hall.
-  const { width } = picture.viewBox.baseVal;
+  const { width, height } = picture.viewBox.baseVal;
   const leastWithMouse = plan.dataset.from && !("any" in plan.dataset) ? 0.9 : 0.7;
   const least = matchMedia("(max-width: 40rem), (pointer: coarse)").matches && seats.length ? 1.5 : leastWithMouse;
-  Object.assign(picture.style, { minWidth: `${width * least}px`, maxWidth: `${width * 1.7}px` });
+  const most = Math.min(1.7, (innerHeight * HEIGHT_SHARE) / height);
+  Object.assign(picture.style, { minWidth: `${width * least}px`, maxWidth: `${width * most}px` });
   plan.scrollLeft = (plan.scrollWidth - plan.clientWidth) / 2;
   plan.addEventListener("scroll", drawOverview);
   addEventListener("resize", drawOverview);

@@ -71,8 +71,8 @@ impl PlanTemplate<'_> {
         let ys = || self.seats().map(|(_, seat)| seat.y).chain(captions.iter().map(|caption| caption.y));
         let left = xs().min().unwrap_or(0) - MARGIN;
         let right = xs().max().unwrap_or(0) + MARGIN;
-        let top = ys().min().unwrap_or(0) - MARGIN;
-        let bottom = ys().max().unwrap_or(0) + MARGIN;
+        let top = ys().min().unwrap_or(0) - MARGIN / 2;
+        let bottom = ys().max().unwrap_or(0) + MARGIN / 2;
         PlanFrame { left, top, width: right - left, height: bottom - top }
     }
 

@@ -1,6 +1,7 @@
 //! Halls that change: renamed zones, relabelled seats, removal, and the editor.
 
 use reqwest::Method;
+use runtime::clock::Clock;
 use sandbox::browser::Browser;
 use sandbox::house::*;
 use sandbox::in_system;
@@ -8,7 +9,7 @@ use sandbox::visitor::{PASSWORD, Visitor};
 use serde_json::{Value, json};
 use tickets::VenueTime;
 use tickets::plan::{HallDesign, SeatKind, StandingZone, pretix};
-use tickets::setup::{Gate, TicketPrice, VenueSetup};
+use tickets::setup::{Gate, Season, TicketPrice, VenueSetup};
 use tickets::venue::Venue;
 
 use crate::plans::typed;
@@ -90,6 +91,31 @@ fn a_zone_is_recognised_among_other_changes_and_never_reprices_another_hall() {
     let swapped = HallDesign { names, ..venue.halls()[&1].design.clone() };
     change(&mut venue, swapped).expect("swapped");
     assert_eq!([price(&venue, "Front"), price(&venue, "Love")], ["20.00", "10.00"]);
+}
+
+#[test]
+fn a_hall_with_sessions_keeps_its_general_price_and_its_season() {
+    let mut venue = venue_of([seated("Main", "Box"), seated("Other", "Sofa"), seated("Third", "Box")]);
+    let season =
+        Season { name: "Year".into(), price: money("9"), sessions: vec!["1 Opera".into()], zone: "Box".into() };
+    let VenueSetup { shows, refunds, .. } = setup(0);
+    let setup = VenueSetup { shows, refunds, seasons: vec![season], ..VenueSetup::clone(&venue.programme().setup) };
+    venue.put_setup(setup, now()).expect("a set-up");
+    let plan_opera = |venue: &mut Venue, hall| {
+        let mut series = run(hall, "Opera", vec![now().naive_local()]);
+        series.scale = "Day".into();
+        venue.plan(series, now(), &Clock::by_hand(now())).expect("a session");
+    };
+    plan_opera(&mut venue, 1);
+    let dearer = typed("Main", &[["1", "1-6", "Sofa"], ["2", "1-4", "Box"]]);
+    assert_eq!(change(&mut venue, dearer), Err("bad-zone-name-taken"));
+
+    let added = venue.put_hall(None, seated("Fourth", "Stalls"), now()).expect("a hall");
+    change(&mut venue, seated("Main", "Loge")).expect("renamed");
+    assert_eq!(venue.programme().setup.seasons[0].zone, "Loge");
+    venue.put_hall(Some(added), seated("Fourth", "Loge"), now()).expect("its second row joins that zone");
+    plan_opera(&mut venue, added);
+    assert_eq!(change(&mut venue, seated("Main", "Circle")), Err("bad-zone-in-season"));
 }
 
 #[test]

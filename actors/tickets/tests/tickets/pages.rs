@@ -220,9 +220,12 @@ fn a_customer_chooses_seats_by_keyboard_and_an_usher_admits_them() {
         browser.holds("document.querySelector('[name=seats]').value == '21,22'").await;
         browser.key_in("[name=name]", "Vera <K>\n").await;
         // That would leave the first seat of the row alone. The refused page has kept the seats and the name.
-        browser.holds("document.querySelector('.refusal') != null && document.querySelector('#total')?.textContent == '900.00'").await;
+        browser
+            .holds("document.querySelector('.refusal') != null && document.querySelector('.is-refused') != null")
+            .await;
         browser.key_in("[data-seat][tabindex='0']", "\u{e014} \u{e012}\u{e012} ").await;
         browser.holds("document.querySelector('[name=seats]').value == '20,21'").await;
+        browser.holds("document.querySelector('#total').textContent == '900.00'").await;
         browser.key_in("[name=name]", "\n").await;
         browser.holds("document.querySelector('h1').textContent == 'Reservation 1001' && document.body.textContent.includes('Vera <K>')").await;
         let (_, codes) = house.sell(1, TicketOrder::Booking(1_001)).await;

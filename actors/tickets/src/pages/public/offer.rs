@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use web::texts::Localizer;
 
-use crate::best::best;
+use crate::best::{best, orphaned_seat};
 use crate::plan::{Seat, SeatNo, SeatingPlan};
 use crate::programme::Session;
 use crate::seats::{SeatMap, SeatState};
@@ -106,7 +106,11 @@ impl SessionOffer {
         if !(1..=PUBLIC_SEATS_MAX).contains(&tickets.max(wish.seats.len())) {
             return Err(WishRefusal::Rule(TicketError::SeatCount(PUBLIC_SEATS_MAX as u32)));
         }
+        let is_free = |seat| self.map.state(seat) == Some(SeatState::Free);
         if wish.seats.len() == tickets {
+            if let Some(alone) = orphaned_seat(&self.plan, &wish.seats, is_free) {
+                return Err(WishRefusal::Rule(TicketError::LeavesSeatAlone(self.plan.name_of(alone))));
+            }
             return Ok(SeatsQuote { seats: self.priced(wish.seats.iter().copied(), wish)?, is_split: false });
         }
         if !wish.seats.is_empty() {
@@ -118,7 +122,6 @@ impl SessionOffer {
             let has_all = wish.tariffs.iter().all(|(tariff, _)| prices.iter().any(|price| price.tariff == *tariff));
             wanted.push(has_all && (wish.zone.is_empty() || wish.zone == zone.name));
         }
-        let is_free = |seat| self.map.state(seat) == Some(SeatState::Free);
         let found = best(&self.plan, tickets, is_free, |seat| wanted[usize::from(seat.zone)]);
         let found = found.ok_or(WishRefusal::NoRoom)?;
         Ok(SeatsQuote { seats: self.priced(found.seats, wish)?, is_split: found.is_split })

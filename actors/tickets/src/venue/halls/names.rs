@@ -20,6 +20,8 @@ struct ZoneRenamings<'a> {
     list: Vec<Renaming<'a>>,
     /// The names of all the zones in any hall that are not renamed.
     staying: BTreeSet<&'a str>,
+    /// Until the hall has sessions, a zone without prices of its own may be named after another to get that one's.
+    has_sessions: bool,
 }
 
 impl ZoneRenamings<'_> {
@@ -42,7 +44,7 @@ impl ZoneRenamings<'_> {
                 let other_prices = prices_of(setup, other);
                 let has_same = prices.len() == other_prices.len() && prices.iter().all(|it| other_prices.contains(it));
                 let mut gates = setup.gates.iter().filter(|gate| gate.admits.iter().any(|name| name == old));
-                let fits = (prices.is_empty() || has_same)
+                let fits = (has_same || (prices.is_empty() && !self.has_sessions))
                     && gates.all(|gate| gate.admits.iter().any(|name| name == other))
                     && setup.seasons.iter().all(|season| season.zone != old);
                 require!(fits, "", "bad-zone-name-taken", name = old, given = new);
@@ -84,7 +86,7 @@ impl Venue {
         after: &Hall,
         now: VenueTime,
     ) -> Result<VenueSetup, ValidationError> {
-        let zones = self.zone_renamings(id, before, after);
+        let zones = self.zone_renamings(id, before, after, now);
         zones.check(&self.setup)?;
         let mut setup = VenueSetup::clone(&self.setup);
         setup.prices = zones.prices(&setup.prices);
@@ -117,7 +119,13 @@ impl Venue {
         Ok(setup)
     }
 
-    fn zone_renamings<'a>(&'a self, id: HallId, before: &'a Hall, after: &'a Hall) -> ZoneRenamings<'a> {
+    fn zone_renamings<'a>(
+        &'a self,
+        id: HallId,
+        before: &'a Hall,
+        after: &'a Hall,
+        now: VenueTime,
+    ) -> ZoneRenamings<'a> {
         let pairs = before.plan.zones.iter().zip(&after.plan.zones);
         let renamed = pairs.filter(|(old, new)| old.name != new.name);
         let list = renamed.map(|(old, new)| Renaming { old: &old.name, new: &new.name }).collect();
@@ -126,7 +134,11 @@ impl Venue {
             before.plan.zones.get(usize::from(*index)).is_none_or(|earlier| earlier.name == zone.name)
         });
         let elsewhere = self.other_halls(id).flat_map(|hall| hall.plan.zones_in_use());
-        ZoneRenamings { list, staying: unchanged.chain(elsewhere).map(|(_, zone)| zone.name.as_str()).collect() }
+        ZoneRenamings {
+            list,
+            staying: unchanged.chain(elsewhere).map(|(_, zone)| zone.name.as_str()).collect(),
+            has_sessions: self.sessions.values().any(|session| session.hall == id && session.is_coming(now)),
+        }
     }
 
     fn halls_of_season(&self, season: &Season, now: VenueTime) -> BTreeSet<HallId> {
