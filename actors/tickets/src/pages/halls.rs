@@ -10,6 +10,7 @@ use askama::Template;
 use serde::Deserialize;
 use serde_json::json;
 use web::body::{self, BodyFormat, FormBody, JsonLimits, RequestBodyError};
+use web::components::PageLink;
 use web::forms::lenient::Lenient;
 use web::forms::{Field, FieldKind, Form, FormData, button, cell, text, texts};
 use web::http_error::{HttpError, HttpResult};
@@ -150,7 +151,6 @@ fn render(page: &ManagerPage, id: HallId, hall: &Hall, flash: Flash) -> HttpResu
                 .html()?;
         preview.facts =
             hall.design.draft.warnings.iter().map(|(key, names)| (l10n.tr(key), names.join(", "))).collect();
-        preview.links.push((l10n.tr("halls-open-editor"), format!("{PATH}/{id}/editor")));
         sections.push(preview);
     }
 
@@ -164,7 +164,8 @@ fn render(page: &ManagerPage, id: HallId, hall: &Hall, flash: Flash) -> HttpResu
         sections.push(removal);
     }
     let title = if id == NEW { l10n.tr("halls-type") } else { hall.design.name.clone() };
-    page.render_sheet(&title, PATH, &PageLayout { flash, sections, ..PageLayout::default() })
+    let actions = vec![PageLink::new(l10n.tr("halls-open-editor"), format!("{PATH}/{id}/editor"))];
+    page.render_sheet(&title, PATH, &PageLayout { flash, actions, sections, ..PageLayout::default() })
 }
 
 #[derive(Deserialize)]
