@@ -8,7 +8,7 @@ use web::forms::{Field, FieldKind, Form, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{PageLayout, Section};
-use web::report::{ReportArguments, ReportError, ReportSpec, export};
+use web::report::{ReportArguments, ReportCell, ReportError, ReportSpec, ReportTable, export};
 use web::rights::ViewSales;
 use web::texts::Localizer;
 
@@ -69,6 +69,7 @@ pub(super) async fn page(page: Page<ViewSales, TicketServer>, query: Query<Lenie
     }
 
     let name = short_name(&spec);
+    let table = without_unused_passes(table);
 
     let section = Section::new(spec.title(l10n)).report_note(&spec, &arguments, l10n);
     let section = section.table(l10n, &table, &l10n.tr("sales-none"), |_| None);
@@ -82,6 +83,16 @@ pub(super) async fn page(page: Page<ViewSales, TicketServer>, query: Query<Lenie
     let ticket = super::ticket::section(&page, &query.ticket).await;
     let sections = if query.ticket.is_empty() { vec![section, ticket] } else { vec![ticket, section] };
     page.render_sheet(&l10n.tr("sales-title"), PATH, &PageLayout { sections, ..PageLayout::default() })
+}
+
+/// The page of a venue without passes needs the room for other columns.
+fn without_unused_passes(table: ReportTable) -> ReportTable {
+    let is_unused = |at: usize| table.rows.iter().all(|row| row[at] == ReportCell::Count(0));
+    if table.column("pass_visits").is_some_and(is_unused) {
+        table.without(&["pass_visits", "pass_credit"])
+    } else {
+        table
+    }
 }
 
 fn filter_form(l10n: &Localizer, shown: &ReportSpec, arguments: &ReportArguments) -> Form {
