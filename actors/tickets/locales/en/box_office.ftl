@@ -143,4 +143,4 @@ tap-camera = Scan with the camera
 tap-check = Check the number
 tap-wave = Let pass
 tap-undo = Undo the scan
-tap-party = Admit the whole party
+tap-party = Admit the party

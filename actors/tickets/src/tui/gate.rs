@@ -5,12 +5,14 @@ use tui::key::{KeyCode, KeyEvent, KeyEventKind};
 
 use super::model::title_with_age;
 use super::{BoxOffice, BoxOfficeEffect, BoxOfficeJob, JudgedScan, UsherRequest, edit};
-use crate::admission::{GateAction, GateLight};
+use crate::admission::{GateAction, GateLight, GateVerdict};
 use crate::ticket_replica::ReplicaView;
 use crate::{VenueTime, code};
 
 /// An old green must not pass for the next guest's.
 const GREEN_LIFETIME: TimeDelta = TimeDelta::seconds(4);
+/// The usher needs the size of a party while counting it in.
+const PARTY_LIFETIME: TimeDelta = TimeDelta::seconds(30);
 
 impl BoxOffice {
     pub fn scan_at_gate(&mut self, code: String) -> Option<BoxOfficeEffect> {
@@ -72,9 +74,9 @@ impl BoxOffice {
     }
 
     pub(super) fn current_scan(&self, now: VenueTime) -> Option<&JudgedScan> {
-        self.last_scan
-            .as_ref()
-            .filter(|scan| scan.verdict.light() != GateLight::Green || now - scan.judged_at < GREEN_LIFETIME)
+        let scan = self.last_scan.as_ref()?;
+        let lifetime = if matches!(scan.verdict, GateVerdict::Party(_)) { PARTY_LIFETIME } else { GREEN_LIFETIME };
+        (scan.verdict.light() != GateLight::Green || now - scan.judged_at < lifetime).then_some(scan)
     }
 
     /// The first line is the large one.

@@ -242,7 +242,7 @@ fn an_usher_keys_a_number_undoes_it_and_admits_a_party() {
         gate.taps(&["Check the number"], "The number is valid").await;
         gate.taps(&["Let pass", "Undo"], "no longer counts").await;
         gate.tablet.scan(&codes[0]).await;
-        gate.taps(&["Admit the whole party"], "More guests who may enter: 2.").await;
+        gate.taps(&["Admit the party"], "More guests who may enter: 2.").await;
         gate.inspect("gate").await;
         gate.tablet.scan(&codes[2]).await;
         gate.tablet.shows("Already used").await;
