@@ -252,8 +252,14 @@ pub(crate) fn check(
     let from = session.map_or(grant.from, |session| programme.setup.doors_open(session));
     let last_entry = session.and_then(|session| session.last_entry).filter(|_| usage.scans.is_empty());
     let until = last_entry.unwrap_or(session.map_or(grant.until, |session| session.ends));
-    let hall = programme.hall_name(session.map_or(grant.hall, |session| session.hall));
-    let zone = programme.zone_name(grant.hall, grant.zone);
+    let hall_id = session.map_or(grant.hall, |session| session.hall);
+    let hall = programme.hall_name(hall_id);
+    let is_right_gate = if hall_id == grant.hall {
+        hall_id == ALL_HALLS || gate.admits(hall, programme.zone_name(hall_id, grant.zone))
+    } else {
+        // The zone in the code is one of the old hall, so every gate of the new one admits.
+        programme.halls.get(&hall_id).is_some_and(|head| head.zones.iter().any(|zone| gate.admits(hall, zone)))
+    };
     let is_cancelled = programme.sessions.get(&grant.session).is_some_and(|session| session.is_cancelled);
     match usage.bar {
         Some(BarReason::Refunded) => Err(GateVerdict::Refunded),
@@ -262,7 +268,7 @@ pub(crate) fn check(
         Some(BarReason::Blocked) => Err(GateVerdict::Blocked),
         None if scan.at < from => Err(GateVerdict::Early(from)),
         None if scan.at >= until => Err(GateVerdict::Late(until)),
-        None if grant.hall != ALL_HALLS && !gate.admits(hall, zone) => Err(GateVerdict::WrongGate(hall.to_owned())),
+        None if !is_right_gate => Err(GateVerdict::WrongGate(hall.to_owned())),
         None => Ok(()),
     }
 }

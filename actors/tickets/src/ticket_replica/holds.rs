@@ -154,7 +154,10 @@ impl TicketReplica {
         let is_limited = |ticket: &&Ticket| self.programme.setup.tariff_limit(&ticket.tariff).is_some();
         let exchange = (!returned.is_empty()).then(|| TicketExchange {
             returned,
-            sold_count: tickets.len(),
+            sold_count: tickets
+                .iter()
+                .filter(|ticket| ticket.price.is_positive() || ticket.terms.needs_approval)
+                .count(),
             joining: short_of_bundle(tickets).cloned().collect(),
         });
         SaleConditions {

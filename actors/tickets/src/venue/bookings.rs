@@ -240,6 +240,7 @@ impl Venue {
         let Booking { number, channel, tickets, until, .. } = self.booking(id)?;
         for seat in tickets.iter().filter_map(Ticket::place) {
             let mark = if now.naive_local() < until { quota_of(&channel) } else { None };
+            let mark = self.vacated_slot(seat).mark.or(mark);
             self.put_slot(seat, SeatSlot { mark, ..self.slot(seat) }, by, now);
         }
         self.bookings.remove(number);

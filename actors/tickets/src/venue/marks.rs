@@ -92,8 +92,7 @@ impl Venue {
         for seat in Vec::from_iter(returned.map(|(seat, _)| *seat)) {
             self.machine_mut(till).recalled.remove(&seat);
             if self.slot(seat).mark == Some(SeatMark::Allotted(till)) {
-                let (session, number) = seat;
-                self.put_slot(seat, self.vacated_slot(session, number), &till_label(till), now);
+                self.put_slot(seat, self.vacated_slot(seat), &till_label(till), now);
             }
         }
     }

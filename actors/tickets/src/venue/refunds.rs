@@ -165,7 +165,8 @@ impl Venue {
     pub(super) fn check_exchange(&self, exchange: &TicketExchange, now: VenueTime) -> Result<(), TicketError> {
         let returned = Vec::from_iter(exchange.returned.iter().copied());
         let shares = self.shares_at(&returned, now.naive_local());
-        let with_fee = shares.values().filter(|share| share.part < share.whole).count();
+        let paid = shares.iter().filter(|(id, _)| self.tickets[id].issue.paid.is_positive());
+        let with_fee = paid.filter(|(_, share)| share.part < share.whole).count();
         ensure(with_fee <= exchange.sold_count, TicketError::ExchangeNeedsTickets)?;
 
         let mut places: Vec<_> = shares.keys().map(|id| self.tickets[id].ticket.bundle).collect();
@@ -220,14 +221,13 @@ impl Venue {
 
             let sold = &self.tickets[id];
             let grant = sold.grant();
-            let is_owed = self.is_owed(sold);
-            ensure(is_owed || self.scans(*id).is_empty(), TicketError::Used)?;
+            ensure(self.is_owed(sold) || self.scans(*id).is_empty(), TicketError::Used)?;
             if self.is_at_home_gate(&grant) {
                 let doors =
                     self.sessions.get(&grant.session).map_or(grant.from, |session| self.setup.doors_open(session));
                 // A gate that is cut off may not have heard that the session was put off.
                 let was_moved = sold.ticket.terms.starts.is_some_and(|printed| printed < sold.ticket.starts);
-                let may_be_used = !is_owed && (was_moved || now.naive_local() >= doors.min(grant.from));
+                let may_be_used = !self.is_void(sold) && (was_moved || now.naive_local() >= doors.min(grant.from));
                 if !declared.is_last_try {
                     all_gates_know = false;
                 } else if may_be_used {

@@ -231,8 +231,8 @@ impl Venue {
         }
 
         let seat = self.known_seat_of(&ticket).filter(|seat| self.slot(*seat).taker == Some(SeatHolder::Ticket(id)));
-        if let Some((session, number)) = seat {
-            self.put_slot((session, number), self.vacated_slot(session, number), &till_label(till), now);
+        if let Some(seat) = seat {
+            self.put_slot(seat, self.vacated_slot(seat), &till_label(till), now);
         }
         if ticket.grant.is_pass() {
             self.booked_seats(id, now).into_iter().for_each(|seat| self.put_visit(seat, None, now));

@@ -12,7 +12,7 @@ use super::recovery::VenueChange;
 use crate::VenueTime;
 use crate::ids::SessionId;
 use crate::plan::{HallId, SeatNo};
-use crate::seats::{SeatMark, SeatSlot};
+use crate::seats::{SeatMark, SeatRef, SeatSlot};
 
 /// A till gets its seats this long before the start. That covers a server that is down for a weekend.
 const ALLOTMENT_LEAD: TimeDelta = TimeDelta::days(3);
@@ -107,7 +107,7 @@ impl Venue {
     }
 
     /// A seat that is refunded or given back stays off sale if it has been blocked for good since.
-    pub(super) fn vacated_slot(&self, session: SessionId, seat: SeatNo) -> SeatSlot {
+    pub(super) fn vacated_slot(&self, (session, seat): SeatRef) -> SeatSlot {
         let rule = self.sessions.get(&session).and_then(|session| self.seat_rules.get(&(session.hall, seat)));
         SeatSlot { mark: rule.filter(|mark| **mark == SeatMark::Blocked).cloned(), taker: None }
     }

@@ -46,16 +46,23 @@ fn an_exchange_costs_no_fee_and_is_no_way_around_one() {
         let house = House::open(1, 0).await;
         house.plan(THEATRE, "", [6 * DAY, 20 * DAY]).await;
         let (sale, _) = house.sell(1, seats(1, 0..2)).await;
-        house.change_setup(|setup| setup.refunds[1].percent = 10).await;
+        house
+            .change_setup(|setup| {
+                setup.refunds[1].percent = 10;
+                setup.prices.push(TicketPrice { scale: "Theatre".into(), tariff: "Baby".into(), ..Default::default() });
+                setup.tariff_rules.insert("Baby".into(), Default::default());
+            })
+            .await;
         assert_eq!(house.refund(1, &sale, 2).await, Ok(money("1250")), "it was sold with half back");
 
         begin_exchange(&house, &sale).await;
         house.key(1, TillCommand::Scan { data: "11".into(), quantity: None }).await.unwrap();
+        house.add(1, at_tariff("Baby", [60])).await.unwrap();
         assert_eq!(house.pay(1, Cash, Money::ZERO).await, Err("tickets_exchange_needs_tickets".into()));
         assert_eq!(house.add(1, seats(2, [0])).await, Ok(money("350")));
         let exchanged = house.pay(1, Cash, money("350")).await.unwrap();
         house.agree().await;
-        assert_eq!(house.refund(1, &exchanged, 2).await, Ok(money("1250")), "the later date brings no better terms");
+        assert_eq!(house.refund(1, &exchanged, 3).await, Ok(money("1250")), "the later date brings no better terms");
         house.close().await;
     });
 }

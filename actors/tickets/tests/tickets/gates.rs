@@ -9,10 +9,11 @@ use sandbox::house::*;
 use sandbox::visitor::Visitor;
 use sandbox::{in_system, until};
 use tickets::admission::GateVerdict::{self, Admitted};
-use tickets::admission::{GateAction, GateLight};
+use tickets::admission::{GateAction, GateLight, GateScan};
 use tickets::code;
 use tickets::setup::{PretixEvent, VenueSetup};
 use tickets::ticket::TicketOrder;
+use tickets::wire::{TicketRequest, TicketSyncRequest};
 
 const SECOND_GATE: u32 = FIRST_GATE + 1;
 
@@ -267,6 +268,34 @@ fn an_usher_keys_a_number_undoes_a_scan_and_admits_a_class_at_once() {
         house.agree().await;
         assert_eq!(house.report("tickets_session").await[0]["admissions"], 6);
         assert_eq!(house.incidents().await, ["scan_undone"]);
+        house.close().await;
+    });
+}
+
+#[test]
+fn a_gate_of_an_earlier_release_must_ask_about_a_moved_session_and_gets_answers_that_it_can_read() {
+    in_system(async {
+        let mut house = House::open(1, 1).await;
+        let session = house.session(RED).await;
+        house.sell(1, seats(session, [0])).await;
+        house.agree().await;
+        house.link(FIRST_GATE, false).await;
+        let current = house.office(FIRST_GATE).step(|replica| replica.report()).await.expect("a report");
+        let report = TicketSyncRequest { has_named_taxes: false, ..current };
+        let admin = Visitor::admin_of(&house.chain, &house.store).await;
+        admin.submit("/tickets/calendar", &[("do", "change"), ("sessions", "1"), ("minutes", "-10")]).await;
+
+        let asked = house.venue(move |venue, now| {
+            let gate = TillId(FIRST_GATE);
+            let programme = venue.sync(gate, report.clone(), now).unwrap().programme.unwrap().version;
+            let news = venue.sync(gate, TicketSyncRequest { programme, ..report.clone() }, now).unwrap();
+            venue.sync(gate, TicketSyncRequest { programme, usages: news.usages_to, ..report }, now).unwrap();
+            let scan = GateScan { nonce: uuid::Uuid::nil(), at: now.naive_local(), gate: "G1".into(), is_exit: false };
+            (news.usages, venue.handle_request(gate, TicketRequest::Scan { code: "1-1".into(), scan }, now))
+        });
+        let (usages, answer) = asked.await;
+        assert_eq!(Vec::from_iter(usages.iter().map(|usage| usage.recalled.is_some())), [true]);
+        assert_eq!(answer, messages::codec::to_body(&Ok::<_, ()>(GateVerdict::NoTicket)));
         house.close().await;
     });
 }

@@ -85,7 +85,7 @@ fn in_another_hall_guests_keep_their_row_and_number_or_the_move_is_refused() {
         house.agree().await;
         post(&admin, CALENDAR, "do=change&sessions=1&hall=2").await.unwrap();
         post(&admin, CALENDAR, "do=publish&sessions=1").await.unwrap();
-        house.change_setup(|setup| setup.gates[0].admits = vec!["Blue".into()]).await;
+        house.change_setup(|setup| setup.gates[0].admits = vec!["Comfort".into()]).await;
         let map = house.map(session).await;
         assert_eq!((map.state(14), map.state(28), map.count(Sold)), (Some(Sold), Some(Reserved), 1));
         assert!(house.sell(1, TicketOrder::Booking(1_001)).await.0.lines[0].name.starts_with("3-1 "));
