@@ -152,7 +152,7 @@ fn a_family_pays_in_seven_taps_and_comes_back_to_change_its_tickets() {
         office.taps(&["Reservations", "1001 vera"], "A-2 Child").await;
         office.taps(&["Add snacks", ".tile", "Tickets"], "Lemonade").await;
         office.inspect("sessions").await;
-        office.taps(&["Pay 880.00", "Exact", "OK"], "Pay 0.00").await;
+        office.taps(&["Pay", "880.00 Exact", "OK"], "Pay 0.00").await;
         office.house.printed(1, 2).await;
 
         office.answer("Find a ticket", "1-1", "Refund: 100 %").await;
@@ -222,7 +222,7 @@ fn a_free_ticket_needs_a_supervisor_and_an_arena_sells_without_the_server() {
         office.house.link(1, false).await;
         office.taps(&["Best seats"], "Row 1, seat 1").await;
         office.taps(&[ADULT], "own seats can be sold").await;
-        office.taps(&["Pay 450.00", "Exact"], "Receipt S1").await;
+        office.taps(&["Pay", "450.00 Exact"], "Receipt S1").await;
         office.house.printed(1, 1).await;
         office.close().await;
     });
