@@ -101,6 +101,11 @@ fn column_count(hall: &HallView) -> usize {
     hall.lines.iter().filter_map(|line| Some(line.last()?.column + 1)).max().unwrap_or(0)
 }
 
+fn has_front_on_top(hall: &HallView) -> bool {
+    let top = hall.plan.seats.iter().filter(|seat| seat.is_drawn()).map(|seat| seat.y).min();
+    hall.plan.captions.iter().any(|caption| caption.text.is_empty() && Some(caption.y) <= top)
+}
+
 impl BoxOfficePages<'_> {
     pub(super) fn hall_panel(&self, hall: &HallView) -> String {
         let zones = hall.priced_zones(self.view);
@@ -120,7 +125,7 @@ impl BoxOfficePages<'_> {
         let is_free_in = |zone, seat: &SeatNo| hall.zone_of(*seat) == zone && hall.is_free(self.view, *seat);
         html(&HallPanel {
             l10n: self.l10n,
-            shows_front: shown.start == 0 && hall.plan.captions.iter().any(|caption| caption.text.is_empty()),
+            shows_front: shown.start == 0 && has_front_on_top(hall),
             is_partial: hall.lines.len() > LINES_MAX || column_count(hall) > COLUMNS_MAX,
             lines: if has_seats { self.seat_lines(hall, shown, &zones) } else { Vec::new() },
             free: match hall.zone {
