@@ -117,10 +117,6 @@ impl TouchHouse {
                     serde_json::from_value(self.tablet.browser.value(check).await).expect("texts");
                 self.findings.extend(faults.iter().map(|fault| format!("{page} at {}: {fault}", size.width)));
             }
-            let shot = self.tablet.browser.devtools("Page.captureScreenshot", json!({})).await;
-            let shot = data_encoding::BASE64.decode(shot["data"].as_str().unwrap_or_default().as_bytes());
-            let file = std::env::temp_dir().join(format!("touch-shots/{page}-{}.png", size.width));
-            std::fs::write(file, shot.unwrap_or_default()).ok();
         }
     }
 
