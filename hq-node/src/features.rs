@@ -80,6 +80,7 @@ pub fn all() -> Vec<Feature<HqDeps>> {
         Feature::new(backups::RECOVERY, backups).section::<backups::schedule::BackupSchedule>("backup"),
         // It stands behind a single café's own pages, so that a waiter who signs in still lands on the tables.
         Feature::new(restaurant::online::office::RECOVERY, managing::online_orders),
+        Feature::new(tickets::chain::RECOVERY, |context, _| tickets::chain::register_at_office(context)),
     ]
 }
 

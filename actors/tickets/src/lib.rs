@@ -22,6 +22,7 @@
 
 pub mod admission;
 pub mod best;
+pub mod chain;
 pub mod code;
 mod earlier_tills;
 mod ids;
@@ -31,6 +32,7 @@ pub mod plan;
 pub mod programme;
 pub mod reports;
 pub mod rights;
+mod schedule;
 pub mod seats;
 mod server_sync;
 pub mod setup;
@@ -73,7 +75,7 @@ pub const FILE: &str = "tickets.sqlite";
 /// The venue's wall clock. Sessions keep their local times across a change to summer time.
 pub type VenueTime = chrono::DateTime<chrono::FixedOffset>;
 
-static TEXTS: LazyLock<Texts> = web::locales!("tickets.ftl", "schedule.ftl", "halls.ftl", "reports.ftl");
+static TEXTS: LazyLock<Texts> = web::locales!("tickets.ftl", "schedule.ftl", "halls.ftl", "reports.ftl", "chain.ftl");
 
 /// The texts of refusals, verdicts and tickets.
 pub fn localizer(language: Language) -> Localizer {

@@ -2,9 +2,12 @@
 
 mod api;
 mod calendar;
+pub(crate) mod chain;
+mod desk;
 mod details;
 mod grid;
 mod halls;
+mod office_rows;
 mod picture;
 mod public;
 mod renaming;
@@ -89,27 +92,23 @@ fn routes() -> Vec<GuardedRoute> {
         get(usher::PATH, Some(AdmitGuests), |route| route.to(usher::page)),
         post(usher::PATH, Some(AdmitGuests), |route| route.to(usher::scan)),
         post("/gate/frame", Some(AdmitGuests), |route| route.to(usher::frame)),
-        get(schedule::PATH, Some(ManageTickets), |route| route.to(schedule::page)),
-        post(schedule::PATH, Some(ManageTickets), |route| route.to(schedule::plan)),
+        get(schedule::PATH, Some(ManageTickets), |route| route.to(schedule::page::<ManagerPage>)),
+        post(schedule::PATH, Some(ManageTickets), |route| route.to(schedule::plan::<ManagerPage>)),
         get("/sessions/{id}", Some(ManageTickets), |route| route.to(session::page)),
         post("/sessions/{id}", Some(ManageTickets), |route| route.to(session::act)),
         get("/sessions/{id}/seats", Some(ManageTickets), |route| route.to(session::seats)),
-        post(calendar::PATH, Some(ManageTickets), |route| route.to(calendar::act)),
-        get(details::PATH, Some(ManageTickets), |route| route.to(details::page)),
-        post(details::PATH, Some(ManageTickets), |route| route.to(details::save)),
+        post(calendar::PATH, Some(ManageTickets), |route| route.to(calendar::act::<ManagerPage>)),
+        get(details::PATH, Some(ManageTickets), |route| route.to(details::page::<ManagerPage>)),
+        post(details::PATH, Some(ManageTickets), |route| route.to(details::save::<ManagerPage>)),
         get(ticket::OWED_PATH, Some(ViewSales), |route| route.to(ticket::owed)),
-        get(setup::PATH, Some(ManageTickets), |route| route.to(setup::page)),
-        post(setup::PATH, Some(ManageTickets), |route| route.to(setup::save)),
+        get(setup::PATH, Some(ManageTickets), |route| route.to(setup::page::<ManagerPage>)),
+        post(setup::PATH, Some(ManageTickets), |route| route.to(setup::save::<ManagerPage>)),
         get(sales::PATH, Some(ViewSales), |route| route.to(sales::page)),
         post(sales::PATH, Some(ManageTickets), |route| route.to(ticket::act)),
         get(tills::PATH, Some(AdmitGuests), |route| route.to(tills::page)),
         post(tills::PATH, Some(AdmitGuests), |route| route.to(tills::act)),
-        get("/tickets/calendar.css", None, |route| {
-            route.to(async || asset("css", include_str!("../assets/calendar.css")))
-        }),
-        get("/tickets/calendar.js", None, |route| {
-            route.to(async || asset("javascript", include_str!("../assets/calendar.js")))
-        }),
+        get("/tickets/calendar.css", None, |route| route.to(calendar::style)),
+        get("/tickets/calendar.js", None, |route| route.to(calendar::script)),
         get("/tickets/gate.js", None, |route| {
             route.to(async || asset("javascript", include_str!("../assets/gate.js")))
         }),

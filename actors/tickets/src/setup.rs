@@ -4,6 +4,7 @@
 //! server tells a renaming from a replacement, and rewrites those names.
 
 mod details;
+pub(crate) mod office_parts;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,6 +17,7 @@ use domain::require;
 use domain::tax::TaxClassId;
 use domain::validation::{ValidationError, is_plain};
 use domain::vat::VatRate;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::code::TicketPublicKey;
@@ -23,6 +25,7 @@ pub use crate::ids::ShowId;
 use crate::plan::NAME_CHARS_MAX;
 use crate::ticket::TICKETS_MAX;
 pub use details::{PassDetails, PriceScale, ShowDetails, TariffRule};
+pub use office_parts::OfficeParts;
 
 /// A pass with this number of visits has no limit but its days.
 pub const UNLIMITED_VISITS: u8 = u8::MAX;
@@ -31,7 +34,7 @@ const MINUTES_MAX: u32 = 7 * 24 * 60;
 /// This is the length of the SubjectPublicKeyInfo of an Ed25519 key.
 const KEY_INFO_BYTES: usize = 44;
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Show {
     #[serde(default)]
     pub id: ShowId,
@@ -54,7 +57,7 @@ pub struct Show {
 }
 
 /// A seat that no price of its session's scale fits is not for sale.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TicketPrice {
     pub scale: String,
     /// If this is empty, the price is for every zone that has no price of its own in this scale.
@@ -67,7 +70,7 @@ pub struct TicketPrice {
 }
 
 /// From `days` calendar days before the session's day, `percent` is refunded.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RefundRule {
     pub rules: String,
     pub days: u32,
@@ -204,6 +207,8 @@ pub struct VenueSetup {
     pub visitor_seats: u32,
     /// A reservation from the public page ends after this long; 0 keeps it as long as any other.
     pub collect_hours: u32,
+    #[serde(skip_serializing_if = "crate::is_default")]
+    pub from_office: OfficeParts,
 }
 
 impl Default for VenueSetup {
@@ -224,6 +229,7 @@ impl Default for VenueSetup {
             public_percent: 0,
             visitor_seats: 20,
             collect_hours: 72,
+            from_office: OfficeParts::default(),
         }
     }
 }
@@ -244,7 +250,7 @@ pub(crate) fn check_name(name: &str) -> Result<(), ValidationError> {
     Ok(())
 }
 
-fn check_distinct(names: impl Iterator<Item = String>) -> Result<(), ValidationError> {
+pub(crate) fn check_distinct(names: impl Iterator<Item = String>) -> Result<(), ValidationError> {
     let mut seen = BTreeSet::new();
     for name in names {
         require!(seen.len() < ROWS_MAX, "", "bad-many-rows", max = ROWS_MAX);

@@ -9,6 +9,7 @@ mod following;
 mod gates;
 mod halls;
 mod marks;
+mod orders;
 mod passes;
 pub mod planning;
 pub(crate) mod recovery;
@@ -46,6 +47,7 @@ use crate::writer::WriterState;
 use bookings::Booking;
 use claims::SeatClaim;
 pub use marks::Holdings;
+use orders::ObeyedOrder;
 use passes::PassVisit;
 use sales::SoldTicket;
 use seat_rules::RuleStage;
@@ -124,6 +126,7 @@ pub struct Venue {
     seat_rules: RecordTable<(HallId, SeatNo), SeatMark>,
     rule_stages: RecordTable<SessionId, RuleStage>,
     own_keys: SingleRecord<ServerKeys>,
+    orders: RecordTable<Uuid, ObeyedOrder>,
     // The rest is not stored.
     /// This has the tickets that got new codes, by the ids in those codes.
     reissued: BTreeMap<TicketId, TicketId>,
@@ -149,6 +152,8 @@ pub struct Venue {
     /// These go to the trail after the next commit.
     actions: Vec<TrailAction>,
     is_redoing: bool,
+    /// A step of a recovery was taken since [`Venue::has_settled`] was last asked.
+    is_recovering: bool,
 }
 
 impl WriterState for Venue {
@@ -169,6 +174,7 @@ impl WriterState for Venue {
             ("seat_rule", &mut self.seat_rules),
             ("rule_stage", &mut self.rule_stages),
             ("keys", &mut self.own_keys),
+            ("order", &mut self.orders),
         ]
     }
 

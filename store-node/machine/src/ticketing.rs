@@ -50,6 +50,7 @@ pub async fn open(product: Product, folder: &Path) -> anyhow::Result<Option<Data
 pub(crate) fn server(context: &mut NodeContext, deps: &StoreDeps) -> Registration {
     let Some(database) = deps.tickets.clone() else { return Ok(None) };
     let server = tickets::tree::register(context, database).map_err(anyhow::Error::msg)?;
+    context.tree.child(tickets::chain::follower::task(server.clone(), deps.upstream.clone()));
     Ok(Some(tickets::pages::pages(server)))
 }
 

@@ -1,8 +1,8 @@
 //! A week's sessions by hall and day, and what can be done with the ticked ones.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::collections::BTreeSet;
 
+use actix_web::HttpResponse;
 use askama::Template;
 use chrono::{Datelike, NaiveDate, TimeDelta};
 use serde::Deserialize;
@@ -10,34 +10,24 @@ use web::body::FormBody;
 use web::forms::lenient::{Lenient, parsed};
 use web::forms::{Choice, Field, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
-use web::page_layout::{Flash, Section, redirect};
+use web::page_layout::{Flash, Section};
 use web::texts::Localizer;
 
+use super::desk::ScheduleDesk;
 use super::session_edit::{hall_choices, scale_choices, show_choices};
-use super::{ManagerPage, schedule};
+use super::{asset, schedule};
 use crate::VenueTime;
 use crate::ids::SessionId;
 use crate::plan::HallId;
-use crate::programme::{Programme, Session};
-use crate::venue::Venue;
-use crate::venue::planning::{NewStart, SessionEdit};
+use crate::schedule::{ScheduleAction, ScheduleChange, SessionCard, VenueSchedule};
 
 pub(super) const PATH: &str = "/tickets/calendar";
 /// The style sheet has this many colours for shows.
 const COLOUR_COUNT: usize = 6;
 
-struct SessionCard {
-    id: SessionId,
-    session: Session,
-    sold: usize,
-    capacity: usize,
-}
-
 pub(super) struct WeekCalendar {
-    pub(super) programme: Arc<Programme>,
+    pub(super) schedule: VenueSchedule,
     days: Vec<NaiveDate>,
-    /// The earliest is first.
-    cards: Vec<SessionCard>,
     now: VenueTime,
 }
 
@@ -47,11 +37,18 @@ struct CalendarTemplate<'a> {
     l10n: &'a Localizer,
     week: &'a WeekCalendar,
     ticked: BTreeSet<SessionId>,
+    assets: &'a str,
+    has_session_pages: bool,
 }
 
 impl CalendarTemplate<'_> {
     fn cards(&self, hall: &HallId, day: &NaiveDate) -> Vec<&SessionCard> {
-        self.week.cards.iter().filter(|card| card.session.hall == *hall && card.session.starts.date() == *day).collect()
+        self.week
+            .schedule
+            .cards
+            .iter()
+            .filter(|card| card.session.hall == *hall && card.session.starts.date() == *day)
+            .collect()
     }
 
     fn day_name(&self, day: &NaiveDate) -> String {
@@ -60,7 +57,7 @@ impl CalendarTemplate<'_> {
     }
 
     fn colour(&self, card: &SessionCard) -> usize {
-        self.week.programme.setup.shows.iter().position(|show| show.name == card.session.show).unwrap_or(0)
+        self.week.schedule.programme.setup.shows.iter().position(|show| show.name == card.session.show).unwrap_or(0)
             % COLOUR_COUNT
     }
 
@@ -84,35 +81,39 @@ fn read_ids(list: &str) -> BTreeSet<SessionId> {
 }
 
 impl WeekCalendar {
-    pub(super) fn read(venue: &Venue, from: NaiveDate, now: VenueTime) -> WeekCalendar {
-        let days: Vec<NaiveDate> = from.iter_days().take(7).collect();
-        let capacities: BTreeMap<_, _> = venue.halls().iter().map(|(id, hall)| (*id, hall.plan.capacity())).collect();
-        let mut cards = Vec::new();
-        for (id, session, _) in venue.sessions().filter(|(_, session, _)| days.contains(&session.starts.date())) {
-            cards.push(SessionCard {
-                id,
-                session: session.clone(),
-                sold: venue.guest_count(id),
-                capacity: capacities[&session.hall],
-            });
-        }
-        cards.sort_by_key(|card| card.session.starts);
-        WeekCalendar { programme: venue.programme(), days, cards, now }
+    pub(super) async fn read(page: &impl ScheduleDesk, from: NaiveDate) -> Result<WeekCalendar, HttpError> {
+        let schedule = page.schedule(from..from + TimeDelta::weeks(1)).await?;
+        Ok(WeekCalendar { schedule, days: from.iter_days().take(7).collect(), now: page.now() })
     }
 
-    pub(super) fn is_empty(&self) -> bool {
-        self.cards.is_empty()
+    pub(super) fn note(&self, l10n: &Localizer) -> String {
+        match self.schedule.cut_at {
+            Some(cut) => l10n.tr_with("chain-cut", [("time", l10n.moment(cut).into())]),
+            None if self.schedule.cards.is_empty() => l10n.tr("schedule-none"),
+            None => String::new(),
+        }
     }
 
     /// `ticked` is the list of sessions that a refused form had.
-    pub(super) fn section(&self, l10n: &Localizer, ticked: &str) -> Result<Section, HttpError> {
+    pub(super) fn section<D: ScheduleDesk>(&self, page: &D, ticked: &str) -> Result<Section, HttpError> {
+        let l10n = page.l10n();
         let mut section = Section::new(l10n.tr("calendar-title")).note(l10n.tr("calendar-help"));
-        section.html =
-            CalendarTemplate { l10n, week: self, ticked: read_ids(ticked) }.render().map_err(HttpError::internal)?;
+        section.html = CalendarTemplate {
+            l10n,
+            week: self,
+            ticked: read_ids(ticked),
+            assets: D::ASSETS,
+            has_session_pages: D::HAS_SESSION_PAGES,
+        }
+        .render()
+        .map_err(HttpError::internal)?;
 
         let action = |name| button(name, l10n.tr(&format!("calendar-{name}")));
-        let form =
-            |buttons| Form::post("", PATH, buttons).hidden("sessions", ticked).hidden("week", self.days[0].to_string());
+        let form = |buttons| {
+            Form::post("", page.calendar_path(), buttons)
+                .hidden("sessions", ticked)
+                .hidden("week", self.days[0].to_string())
+        };
         let or_same = |name: &str, others: Vec<Choice>| {
             let all = [choice("", l10n.tr("calendar-same"))].into_iter().chain(others).collect();
             Field::new(name, l10n.tr(&format!("column-{name}")), FieldKind::Choice(all))
@@ -120,9 +121,9 @@ impl WeekCalendar {
         section.forms.push(form(vec![action("change"), action("copy")]).fields(vec![
             Field::new("days", l10n.tr("calendar-days"), FieldKind::Text).optional(),
             Field::new("minutes", l10n.tr("calendar-minutes"), FieldKind::Text).optional(),
-            or_same("hall", hall_choices(&self.programme)),
-            or_same("show", show_choices(&self.programme)),
-            or_same("scale", scale_choices(&self.programme)),
+            or_same("hall", hall_choices(&self.schedule.programme)),
+            or_same("show", show_choices(&self.schedule.programme)),
+            or_same("scale", scale_choices(&self.schedule.programme)),
         ]));
         section.forms.push(form(vec![
             action("publish"),
@@ -136,8 +137,8 @@ impl WeekCalendar {
 
 #[derive(Deserialize)]
 pub(super) struct CalendarForm {
-    #[serde(rename = "do")]
-    action: CalendarAction,
+    #[serde(rename = "do", deserialize_with = "parsed")]
+    action: Option<ScheduleAction>,
     /// The ids are separated by commas.
     sessions: String,
     #[serde(deserialize_with = "parsed")]
@@ -151,18 +152,6 @@ pub(super) struct CalendarForm {
     scale: String,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "snake_case")]
-enum CalendarAction {
-    Copy,
-    Publish,
-    Withdraw,
-    Cancel,
-    Remove,
-    #[serde(other)]
-    Change,
-}
-
 impl CalendarForm {
     fn shift(&self, l10n: &Localizer) -> Result<TimeDelta, HttpError> {
         let number = |typed: &str| match typed.replace('−', "-").trim() {
@@ -174,54 +163,36 @@ impl CalendarForm {
         Ok(TimeDelta::days(number(&self.days)?.into()) + TimeDelta::minutes(number(&self.minutes)?.into()))
     }
 
-    fn edit(&self, shift: TimeDelta) -> SessionEdit {
+    fn change(&self, shift: TimeDelta) -> ScheduleChange {
         let given = |name: &String| Some(name.clone()).filter(|name| !name.is_empty());
-        SessionEdit {
-            start: Some(NewStart::Later(shift)),
+        ScheduleChange {
+            action: self.action.unwrap_or_default(),
+            sessions: read_ids(&self.sessions),
+            minutes_later: shift.num_minutes() as i32,
             hall: self.hall,
             show: given(&self.show),
             scale: given(&self.scale),
-            is_draft: match self.action {
-                CalendarAction::Publish => Some(false),
-                CalendarAction::Withdraw | CalendarAction::Copy => Some(true),
-                _ => None,
-            },
-            ..SessionEdit::default()
+            ..ScheduleChange::default()
         }
     }
 }
 
-async fn carry_out(page: &ManagerPage, form: &CalendarForm) -> HttpResult {
-    let action = form.action;
-    let shift = form.shift(&page.l10n)?;
-    let edit = form.edit(shift);
-    let mut ids = read_ids(&form.sessions);
-    let by = page.principal.name.clone();
-    let clock = page.clock.clone();
-    let count = page.change(&page.l10n, move |venue, now| {
-        // Ticking a whole day must not cancel this morning's session, whose guests would then be owed their money.
-        let is_coming = |id: &SessionId| venue.session(*id).is_ok_and(|(session, _)| session.is_coming(now));
-        if !matches!(action, CalendarAction::Copy | CalendarAction::Remove) && ids.iter().any(is_coming) {
-            ids.retain(is_coming);
-        }
-        match action {
-            CalendarAction::Copy => drop(venue.copy_sessions(&ids, &edit, now, &clock)?),
-            CalendarAction::Cancel => venue.cancel_sessions(&ids, &by, now)?,
-            CalendarAction::Remove => venue.remove_sessions(&ids, now)?,
-            _ => venue.edit_sessions(&ids, &edit, now, &clock)?,
-        }
-        Ok(ids.len())
-    });
-    let count = count.await?;
-    let week = form.week.and_then(|week| week.checked_add_signed(TimeDelta::weeks(shift.num_weeks())));
-    let week = week.unwrap_or_else(|| page.clock.now().date_naive());
-    let done = if action == CalendarAction::Copy { "planned" } else { "changed" };
-    Ok(redirect(&format!("{}?from={week}&{done}={count}", schedule::PATH)))
-}
-
-pub(super) async fn act(page: ManagerPage, FormBody(form): FormBody<Lenient<CalendarForm>>) -> HttpResult {
-    match carry_out(&page, &form.value).await {
+pub(super) async fn act<D: ScheduleDesk>(page: D, FormBody(form): FormBody<Lenient<CalendarForm>>) -> HttpResult {
+    let done = async {
+        let shift = form.shift(page.l10n())?;
+        let week = form.week.and_then(|week| week.checked_add_signed(TimeDelta::weeks(shift.num_weeks())));
+        schedule::submit(&page, form.change(shift), &form.pairs, week.unwrap_or_else(|| page.now().date_naive())).await
+    };
+    match done.await {
         Ok(response) => Ok(response),
         Err(refusal) => schedule::render(&page, form.value.week, Flash::refused(refusal, form.pairs)).await,
     }
+}
+
+pub(super) async fn style() -> HttpResponse {
+    asset("css", include_str!("../../assets/calendar.css"))
+}
+
+pub(super) async fn script() -> HttpResponse {
+    asset("javascript", include_str!("../../assets/calendar.js"))
 }

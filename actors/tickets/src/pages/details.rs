@@ -14,7 +14,8 @@ use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::texts::Localizer;
 
-use super::{ManagerPage, read, setup};
+use super::desk::SetupDesk;
+use super::read;
 use crate::setup::{ShowDetails, VenueSetup};
 
 pub(super) const PATH: &str = "/tickets/setup/details";
@@ -75,7 +76,7 @@ impl DetailedKind {
 }
 
 /// Links to the pages of the records that a tab of the set-up lists.
-pub(super) fn links(l10n: &Localizer, tab: &str, setup: &VenueSetup) -> Option<Section> {
+pub(super) fn links<D: SetupDesk>(l10n: &Localizer, tab: &str, setup: &VenueSetup) -> Option<Section> {
     let kind =
         [DetailedKind::Show, DetailedKind::Tariff, DetailedKind::Pass].into_iter().find(|kind| kind.tab() == tab)?;
     let names: BTreeSet<&String> = match kind {
@@ -84,14 +85,16 @@ pub(super) fn links(l10n: &Localizer, tab: &str, setup: &VenueSetup) -> Option<S
         DetailedKind::Pass => setup.passes.iter().map(|pass| &pass.name).collect(),
     };
     let mut section = Section::new(l10n.tr(&format!("details-of-{tab}")));
-    section.links =
-        names.into_iter().map(|name| (name.clone(), DetailsQuery { kind, name: name.clone() }.address())).collect();
+    section.links = names
+        .into_iter()
+        .map(|name| (name.clone(), DetailsQuery { kind, name: name.clone() }.address(D::PATH)))
+        .collect();
     (!section.links.is_empty()).then_some(section)
 }
 
 impl DetailsQuery {
-    fn address(&self) -> String {
-        format!("{PATH}?kind={}&name={}", <&str>::from(self.kind), escaped(&self.name))
+    fn address(&self, setup_path: &str) -> String {
+        format!("{setup_path}/details?kind={}&name={}", <&str>::from(self.kind), escaped(&self.name))
     }
 
     fn values(&self, setup: &VenueSetup) -> Option<Value> {
@@ -127,34 +130,47 @@ impl DetailsQuery {
         Some(setup)
     }
 
-    async fn form(&self, page: &ManagerPage) -> Result<Form, HttpError> {
-        let programme = page.run(&page.l10n, |venue, _| Ok(venue.programme())).await?;
-        let values = self.values(&programme.setup).ok_or_else(HttpError::no_such_page)?;
-        let form = Form::post("", self.address(), vec![button("save", page.tr("save"))]);
-        Ok(form.fields(self.kind.fields(&page.l10n)).editing(&values))
+    fn is_from_office(&self, setup: &VenueSetup) -> bool {
+        match self.kind {
+            DetailedKind::Show => setup.from_office.shows.contains_key(&self.name),
+            DetailedKind::Tariff => setup.from_office.tariffs.contains(&self.name),
+            DetailedKind::Pass => false,
+        }
     }
 
-    fn render(&self, page: &ManagerPage, form: Form, flash: Flash) -> HttpResult {
-        let mut section = Section::new(page.tr(&format!("details-of-{}", self.kind.tab())));
+    async fn form<D: SetupDesk>(&self, page: &D) -> Result<Form, HttpError> {
+        let l10n = page.l10n();
+        let setup = page.setup().await?;
+        let values = self.values(&setup).ok_or_else(HttpError::no_such_page)?;
+        let is_fixed = self.is_from_office(&setup);
+        let form = if is_fixed {
+            let note = l10n.tr_with("bad-from-office", [("name", self.name.as_str().into())]);
+            Form::post("", self.address(D::PATH), Vec::new()).note(note)
+        } else {
+            Form::post("", self.address(D::PATH), vec![button("save", l10n.tr("save"))])
+        };
+        Ok(form
+            .fields(self.kind.fields(l10n).into_iter().map(|field| field.fixed(is_fixed)).collect())
+            .editing(&values))
+    }
+
+    fn render(&self, page: &impl SetupDesk, form: Form, flash: Flash) -> HttpResult {
+        let mut section = Section::new(page.l10n().tr(&format!("details-of-{}", self.kind.tab())));
         section.forms.push(form);
-        page.render_sheet(
-            &self.name,
-            setup::PATH,
-            &PageLayout { flash, sections: vec![section], ..PageLayout::default() },
-        )
+        page.render_setup(Some(&self.name), PageLayout { flash, sections: vec![section], ..PageLayout::default() })
     }
 }
 
-pub(super) async fn page(page: ManagerPage, query: Query<Lenient<DetailsQuery>>) -> HttpResult {
+pub(super) async fn page<D: SetupDesk>(page: D, query: Query<Lenient<DetailsQuery>>) -> HttpResult {
     query.render(&page, query.form(&page).await?, Flash::default())
 }
 
-pub(super) async fn save(
-    page: ManagerPage,
+pub(super) async fn save<D: SetupDesk>(
+    page: D,
     query: Query<Lenient<DetailsQuery>>,
     FormBody(sent): FormBody<FormData>,
 ) -> HttpResult {
-    let l10n = &page.l10n;
+    let l10n = page.l10n();
     let form = query.form(&page).await?;
     if let Some(stale) = form.stale(l10n, &sent) {
         return query.render(&page, form, stale);
@@ -162,19 +178,13 @@ pub(super) async fn save(
     let saved = async {
         let values = read(l10n, &query.kind.fields(l10n), &sent)?;
         let record = query.value.clone();
-        let clock = page.clock.clone();
-        page.change(l10n, move |venue, now| {
-            let setup = record.applied(values, VenueSetup::clone(&venue.programme().setup));
-            venue.change_setup(
-                setup.ok_or_else(|| validation_error!("", "bad-unknown", name = record.name))?,
-                now,
-                &clock,
-            )
-        })
-        .await
+        let edit = move |setup| {
+            record.applied(values, setup).ok_or_else(|| validation_error!("", "bad-unknown", name = record.name))
+        };
+        page.edit_setup(Box::new(edit)).await
     };
     match saved.await {
-        Ok(()) => Ok(redirect(&format!("{}?tab={}&done=save", setup::PATH, query.kind.tab()))),
+        Ok(()) => Ok(redirect(&format!("{}?tab={}&done=save", D::PATH, query.kind.tab()))),
         Err(refusal) => query.render(&page, form, Flash::refused(refusal, sent)),
     }
 }

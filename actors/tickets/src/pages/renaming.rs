@@ -1,11 +1,9 @@
 //! The set-up's tables send neither ids nor details. This finds the record that each of their rows stands for.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use web::forms::{FormData, texts};
 
-use crate::VenueTime;
-use crate::programme::Programme;
 use crate::setup::VenueSetup;
 
 /// Returns the old names by the new ones. A name counts as corrected if it is gone, and a new one stands in its rows.
@@ -22,12 +20,10 @@ fn typed_over<'a>(before: impl Iterator<Item = &'a String>, sent: &FormData, inp
     unambiguous.map(|(from, to)| ((*to).to_owned(), *from)).collect()
 }
 
-/// Gives the rows of `setup` the ids and details that they had in `programme`.
-pub(super) fn carry_over(setup: &mut VenueSetup, programme: &Programme, sent: &FormData, now: VenueTime) {
-    let before = &programme.setup;
+/// Gives the rows of `setup` the ids and details that they had `before`. The `planned` shows have coming sessions.
+pub(super) fn carry_over(setup: &mut VenueSetup, before: &VenueSetup, planned: &BTreeSet<String>, sent: &FormData) {
     // Typing over a film that has left the programme enters another film, and must not take over its takings.
-    let is_planned =
-        |name: &str| programme.sessions.values().any(|session| session.show == name && session.is_coming(now));
+    let is_planned = |name: &str| planned.contains(name);
     let shows = typed_over(before.shows.iter().map(|show| &show.name), sent, "shows.name");
     let rules = typed_over(before.refunds.iter().map(|rule| &rule.rules), sent, "refunds.rules");
     for show in &mut setup.shows {

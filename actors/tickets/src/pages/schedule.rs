@@ -1,5 +1,7 @@
 //! The schedule: the sessions of a week, and a form that plans a show for weeks at once.
 
+use std::ops::Range;
+
 use actix_web::web::Query;
 use chrono::{Datelike, Days, NaiveDate, NaiveTime, TimeDelta, Timelike};
 use domain::validation::ValidationError;
@@ -13,10 +15,11 @@ use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::texts::Localizer;
 
 use super::calendar::WeekCalendar;
+use super::desk::{DeskAnswer, ScheduleDesk};
 use super::session_edit::read_moment;
-use super::{ManagerPage, choices, read, validation_refusal};
+use super::{choices, read, validation_refusal};
 use crate::programme::{DAY_START_HOUR, Programme, Session};
-use crate::venue::planning::{SessionEdit, SessionSeries};
+use crate::schedule::{ScheduleAction, ScheduleChange};
 
 pub(super) const PATH: &str = "/sessions";
 const DAYS_MAX: usize = 366;
@@ -29,7 +32,7 @@ fn fields(l10n: &Localizer, programme: &Programme, today: NaiveDate) -> Vec<Fiel
     vec![
         Field::new("show", column("show"), choices(programme.setup.shows.iter().map(|show| &show.name))),
         Field::new("hall", column("hall"), choices(programme.halls.values().map(|hall| &hall.name))),
-        Field::new("scale", column("scale"), choices(programme.setup.prices.iter().map(|price| &price.scale))),
+        Field::new("scale", column("scale"), choices(programme.setup.scales.iter().map(|scale| &scale.name))),
         Field::new("from", l10n.tr("period-from"), FieldKind::Day).with(today.to_string()),
         Field::new("to", l10n.tr("period-to"), FieldKind::Day).optional(),
         Field::new("times", l10n.tr("schedule-times"), FieldKind::Text),
@@ -41,34 +44,50 @@ fn fields(l10n: &Localizer, programme: &Programme, today: NaiveDate) -> Vec<Fiel
     ]
 }
 
-pub(super) async fn render(page: &ManagerPage, from: Option<NaiveDate>, flash: Flash) -> HttpResult {
-    let l10n = &page.l10n;
-    let today = page.clock.now().date_naive();
+pub(super) async fn render(page: &impl ScheduleDesk, from: Option<NaiveDate>, flash: Flash) -> HttpResult {
+    let l10n = page.l10n();
+    let path = page.week_path();
+    let today = page.now().date_naive();
     let from = from.filter(|day| (1_000..9_000).contains(&day.year())).unwrap_or(today);
-    let week = page.run(l10n, move |venue, now| Ok(WeekCalendar::read(venue, from, now))).await?;
-    let programme = &week.programme;
+    let week = WeekCalendar::read(page, from).await?;
+    let programme = &week.schedule.programme;
 
     let mut head = Section::new(l10n.tr_with("schedule-week", [("day", l10n.day(from).into())]));
     let first_day = Field::new("from", l10n.tr("period-from"), FieldKind::Day).with(from.to_string());
-    head.filter = Some(Form::get(PATH, vec![first_day], l10n.tr("show")));
+    head.filter = Some(Form::get(&path, vec![first_day], l10n.tr("show")));
     for (label, day) in
         [("schedule-previous", from - Days::new(7)), ("schedule-today", today), ("schedule-next", from + Days::new(7))]
     {
-        head.switch.push((l10n.tr(label), format!("{PATH}?from={day}"), day == from));
+        head.switch.push((l10n.tr(label), format!("{path}?from={day}"), day == from));
     }
-    if programme.halls.is_empty() || programme.setup.shows.is_empty() || programme.setup.prices.is_empty() {
+    if programme.halls.is_empty() || programme.setup.shows.is_empty() || programme.setup.scales.is_empty() {
         head.note = l10n.tr("schedule-first");
     } else {
-        head.note = if week.is_empty() { l10n.tr("schedule-none") } else { String::new() };
-        let form = Form::post(l10n.tr("schedule-plan"), PATH, vec![button("plan", l10n.tr("schedule-plan"))])
-            .main_action(l10n.tr("schedule-plan"));
-        head.forms.push(form.note(l10n.tr("schedule-help")).fields(fields(l10n, programme, from.max(today))));
+        head.note = week.note(l10n);
+        let mut fields = fields(l10n, programme, from.max(today));
+        fields.extend(page.other_halls().await?);
+        let form = Form::post(l10n.tr("schedule-plan"), &path, vec![button("plan", l10n.tr("schedule-plan"))]);
+        head.forms.push(form.main_action(l10n.tr("schedule-plan")).note(l10n.tr("schedule-help")).fields(fields));
     }
     let mut sections = vec![head];
-    if !week.is_empty() {
-        sections.push(week.section(l10n, text(&flash.form_data, "sessions"))?);
+    if !week.schedule.cards.is_empty() {
+        sections.push(week.section(page, text(&flash.form_data, "sessions"))?);
     }
-    page.render_sheet(&l10n.tr("schedule-title"), PATH, &PageLayout { flash, sections, ..PageLayout::default() })
+    page.render_week(PageLayout { flash, sections, ..PageLayout::default() }).await
+}
+
+/// Makes the change, and leads to the week that begins with `from`.
+pub(super) async fn submit(
+    page: &impl ScheduleDesk,
+    change: ScheduleChange,
+    sent: &FormData,
+    from: NaiveDate,
+) -> HttpResult {
+    let done = if matches!(change.action, ScheduleAction::Plan | ScheduleAction::Copy) { "planned" } else { "changed" };
+    Ok(redirect(&match page.carry_out(change, sent).await? {
+        DeskAnswer::Done(count) => format!("{}?from={from}&{done}={count}", page.week_path()),
+        DeskAnswer::SeeAt(path) => format!("{path}?from={from}"),
+    }))
 }
 
 #[derive(Deserialize)]
@@ -82,16 +101,15 @@ pub(super) struct ScheduleQuery {
     changed: Option<u32>,
 }
 
-pub(super) async fn page(page: ManagerPage, query: Query<Lenient<ScheduleQuery>>) -> HttpResult {
-    let done = query.planned.map(|count| page.l10n.tr_with("schedule-done", [("count", count.into())]));
-    let changed = query.changed.map(|count| page.l10n.tr_with("schedule-changed", [("count", count.into())]));
+pub(super) async fn page<D: ScheduleDesk>(page: D, query: Query<Lenient<ScheduleQuery>>) -> HttpResult {
+    let done = query.planned.map(|count| page.l10n().tr_with("schedule-done", [("count", count.into())]));
+    let changed = query.changed.map(|count| page.l10n().tr_with("schedule-changed", [("count", count.into())]));
     render(&page, query.from, Flash::done(done.or(changed))).await
 }
 
 struct SeriesForm {
     from: NaiveDate,
-    series: SessionSeries,
-    options: SessionEdit,
+    change: ScheduleChange,
 }
 
 /// Reads "16:00, 00:55" or "10:00-17:30" as times since the day's midnight. A time in the small hours that follows a
@@ -145,29 +163,28 @@ fn read_series(l10n: &Localizer, programme: &Programme, sent: &FormData) -> Resu
         days.retain(|day| weekdays.contains(&day.weekday().number_from_monday()));
     }
 
-    let series = SessionSeries {
-        show: field("show"),
-        hall: programme.hall_named(&field("hall")).unwrap_or_default(),
-        scale: field("scale"),
-        series: field("series"),
+    let change = ScheduleChange {
+        action: ScheduleAction::Plan,
+        show: Some(field("show")),
+        hall: programme.hall_named(&field("hall")),
+        scale: Some(field("scale")),
+        series: Some(field("series")),
         starts: days
             .iter()
             .flat_map(|day| times.iter().map(move |time| day.and_time(NaiveTime::MIN) + *time))
             .collect(),
+        is_draft: values["is_draft"].as_bool(),
+        sales_from: read_moment(l10n, &values, "sales_from")?,
+        ..ScheduleChange::default()
     };
-    let sales_from = Some(read_moment(l10n, &values, "sales_from")?);
-    let options = SessionEdit { is_draft: values["is_draft"].as_bool(), sales_from, ..SessionEdit::default() };
-    Ok(SeriesForm { from, series, options })
+    Ok(SeriesForm { from, change })
 }
 
-pub(super) async fn plan(page: ManagerPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    let l10n = &page.l10n;
+pub(super) async fn plan<D: ScheduleDesk>(page: D, FormBody(sent): FormBody<FormData>) -> HttpResult {
     let planned = async {
-        let programme = page.run(l10n, |venue, _| Ok(venue.programme())).await?;
-        let SeriesForm { from, series, options } = read_series(l10n, &programme, &sent)?;
-        let clock = page.clock.clone();
-        let ids = page.change(l10n, move |venue, now| venue.plan_with(series, &options, now, &clock)).await?;
-        Ok(redirect(&format!("{PATH}?from={from}&planned={}", ids.len())))
+        let programme = page.schedule(Range::default()).await?.programme;
+        let SeriesForm { from, change } = read_series(page.l10n(), &programme, &sent)?;
+        submit(&page, change, &sent, from).await
     };
     match planned.await {
         Ok(response) => Ok(response),

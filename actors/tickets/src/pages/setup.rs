@@ -12,9 +12,10 @@ use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::texts::Localizer;
 
+use super::desk::SetupDesk;
 use super::grid::CellKind::{Decimal, List, Text, Whole};
 use super::grid::{InputGrid, grid_field, grid_values, read_grid};
-use super::{ManagerPage, details, read, renaming, taxes};
+use super::{details, office_rows, read, renaming, taxes};
 use crate::setup::{Gate, Pass, PretixEvent, RefundRule, Season, Show, TicketPrice, UNLIMITED_VISITS, VenueSetup};
 
 pub(super) const PATH: &str = "/tickets/setup";
@@ -34,15 +35,15 @@ pub(super) struct VenueSetupForm {
 }
 
 /// A part of the set-up, with a page of its own. Names are those of the fields of [`VenueSetup`].
-struct Tab {
+pub(super) struct SetupTab {
     name: &'static str,
     address: &'static str,
     grids: &'static [InputGrid],
     numbers: &'static [&'static str],
 }
 
-const TABS: [Tab; 4] = [
-    Tab {
+pub(super) const TABS: [SetupTab; 4] = [
+    SetupTab {
         name: "shows",
         address: PATH,
         grids: &[
@@ -61,7 +62,7 @@ const TABS: [Tab; 4] = [
         ],
         numbers: &[],
     },
-    Tab {
+    SetupTab {
         name: "prices",
         address: "/tickets/setup?tab=prices",
         grids: &[InputGrid {
@@ -70,7 +71,7 @@ const TABS: [Tab; 4] = [
         }],
         numbers: &["hold_minutes", "release_minutes", "public_percent", "visitor_seats", "collect_hours"],
     },
-    Tab {
+    SetupTab {
         name: "seasons",
         address: "/tickets/setup?tab=seasons",
         grids: &[
@@ -92,7 +93,7 @@ const TABS: [Tab; 4] = [
         ],
         numbers: &[],
     },
-    Tab {
+    SetupTab {
         name: "gates",
         address: "/tickets/setup?tab=gates",
         grids: &[
@@ -103,9 +104,14 @@ const TABS: [Tab; 4] = [
     },
 ];
 
-impl Tab {
-    fn named(name: &str) -> &'static Tab {
-        TABS.iter().find(|tab| tab.name == name).unwrap_or(&TABS[0])
+impl SetupTab {
+    fn named<D: SetupDesk>(name: &str) -> &'static SetupTab {
+        D::TABS.iter().find(|tab| tab.name == name).unwrap_or(&D::TABS[0])
+    }
+
+    /// The limits are each venue's own.
+    pub(super) const fn for_chain(&self, address: &'static str) -> SetupTab {
+        SetupTab { address, numbers: &[], ..*self }
     }
 
     fn fields(&self, l10n: &Localizer) -> Vec<Field> {
@@ -125,7 +131,9 @@ impl Tab {
         fields
     }
 
-    fn form(&self, l10n: &Localizer, setup: &VenueSetup, tax: &TaxRules) -> Form {
+    fn form(&self, l10n: &Localizer, path: &str, setup: &VenueSetup, tax: &TaxRules) -> Form {
+        let mut setup = setup.clone();
+        setup.take_office_rows();
         let mut values = json!(setup);
         for (index, show) in setup.shows.iter().enumerate().filter(|(_, show)| show.age.is_none()) {
             values["shows"][index]["age"] = show.details.rating.as_str().into();
@@ -139,7 +147,7 @@ impl Tab {
         for grid in self.grids {
             values[grid.name] = grid_values(&values[grid.name]);
         }
-        let form = Form::post("", PATH, vec![button("save", l10n.tr("save"))]).hidden("tab", self.name);
+        let form = Form::post("", path, vec![button("save", l10n.tr("save"))]).hidden("tab", self.name);
         form.fields(self.fields(l10n)).editing(&values)
     }
 
@@ -185,63 +193,76 @@ fn read_shows(l10n: &Localizer, grid: InputGrid, values: &mut Value) -> Result<V
     Ok(shows)
 }
 
-async fn tax_rules(page: &ManagerPage) -> Result<TaxRules, HttpError> {
-    read_tax_rules(&page.settings.reader, None).await.map_err(HttpError::internal)
+async fn tax_rules(page: &impl SetupDesk) -> Result<TaxRules, HttpError> {
+    read_tax_rules(&page.settings().reader, None).await.map_err(HttpError::internal)
 }
 
-async fn render(page: &ManagerPage, tab: &Tab, setup: &VenueSetup, tax: &TaxRules, flash: Flash) -> HttpResult {
-    let l10n = &page.l10n;
+async fn render<D: SetupDesk>(
+    page: &D,
+    tab: &SetupTab,
+    setup: &VenueSetup,
+    tax: &TaxRules,
+    flash: Flash,
+) -> HttpResult {
+    let l10n = page.l10n();
     let mut edit = Section::new(l10n.tr(&format!("tab-{}", tab.name)));
-    let mut halls = page.run(l10n, |venue, _| Ok(venue.halls())).await?;
-    halls.retain(|_, hall| !hall.design.is_removed);
-    let hall_names = halls.values().map(|hall| &hall.design.name);
+    let halls = page.halls().await?;
+    let hall_names = halls.iter().map(|hall| &hall.name);
     let form = tab
-        .form(l10n, setup, tax)
+        .form(l10n, D::PATH, setup, tax)
         .offering_names("vat", tax.classes.iter().map(|class| &class.name))
         .offering_names("rules", setup.refunds.iter().map(|rule| &rule.rules))
         .offering_names("scale", setup.prices.iter().map(|price| &price.scale))
         .offering_names("tariff", setup.prices.iter().map(|price| &price.tariff))
-        .offering_names("zone", halls.values().flat_map(|hall| &hall.plan.zones).map(|zone| &zone.name))
+        .offering_names("zone", halls.iter().flat_map(|hall| &hall.zones))
         .offering_names("hall", hall_names.clone())
         .offering_names("admits", hall_names);
     edit.forms.push(form);
-    let tabs = TABS.iter().map(|tab| (tab.address, l10n.tr(&format!("tab-{}", tab.name)))).collect();
-    let sections = [edit].into_iter().chain(details::links(l10n, tab.name, setup)).collect();
+    let tabs = D::TABS.iter().map(|tab| (tab.address, l10n.tr(&format!("tab-{}", tab.name)))).collect();
+    let from_office = setup.clone().take_office_rows();
+    let mut sections =
+        Vec::from_iter(tab.grids.iter().filter_map(|grid| office_rows::section(l10n, grid.name, &from_office)));
+    if !sections.is_empty() {
+        edit.title = l10n.tr("chain-own");
+    }
+    sections.push(edit);
+    sections.extend(details::links::<D>(l10n, tab.name, setup));
     let layout = PageLayout { flash, tabs, tab: tab.address, sections, ..PageLayout::default() };
-    page.render_sheet(&l10n.tr("setup-title"), PATH, &layout)
+    page.render_setup(None, layout)
 }
 
-pub(super) async fn page(page: ManagerPage, query: Query<Lenient<VenueSetupQuery>>) -> HttpResult {
-    let programme = page.run(&page.l10n, |venue, _| Ok(venue.programme())).await?;
+pub(super) async fn page<D: SetupDesk>(page: D, query: Query<Lenient<VenueSetupQuery>>) -> HttpResult {
+    let setup = page.setup().await?;
     let tax = tax_rules(&page).await?;
-    let done = (query.done == "save").then(|| page.tr("saved"));
-    render(&page, Tab::named(&query.tab), &programme.setup, &tax, Flash::done(done)).await
+    let done = (query.done == "save").then(|| page.l10n().tr("saved"));
+    render(&page, SetupTab::named::<D>(&query.tab), &setup, &tax, Flash::done(done)).await
 }
 
-pub(super) async fn save(page: ManagerPage, FormBody(form): FormBody<Lenient<VenueSetupForm>>) -> HttpResult {
-    let tab = Tab::named(&form.tab);
+pub(super) async fn save<D: SetupDesk>(page: D, FormBody(form): FormBody<Lenient<VenueSetupForm>>) -> HttpResult {
+    let tab = SetupTab::named::<D>(&form.tab);
     let sent = form.pairs;
-    let l10n = &page.l10n;
-    let setup = &page.run(l10n, |venue, _| Ok(venue.programme())).await?.setup;
+    let l10n = page.l10n();
+    let setup = &page.setup().await?;
     let tax = &tax_rules(&page).await?;
-    if let Some(stale) = tab.form(l10n, setup, tax).stale(l10n, &sent) {
+    if let Some(stale) = tab.form(l10n, D::PATH, setup, tax).stale(l10n, &sent) {
         return render(&page, tab, setup, tax, stale).await;
     }
 
     let saved = async {
         let changed = tab.read(l10n, &sent, tax)?;
         let sent = sent.clone();
-        let clock = page.clock.clone();
-        page.change(l10n, move |venue, now| {
-            let programme = venue.programme();
-            let mut setup = merge(&programme.setup, &changed);
-            renaming::carry_over(&mut setup, &programme, &sent, now);
-            venue.change_setup(setup, now, &clock)
-        })
-        .await
+        let planned = page.planned_shows().await?;
+        let edit = move |mut own: VenueSetup| {
+            let from_office = own.take_office_rows();
+            let mut setup = merge(&own, &changed);
+            renaming::carry_over(&mut setup, &own, &planned, &sent);
+            setup.prepend_rows(from_office);
+            Ok(setup)
+        };
+        page.edit_setup(Box::new(edit)).await
     };
     match saved.await {
-        Ok(()) => Ok(redirect(&format!("{PATH}?tab={}&done=save", tab.name))),
+        Ok(()) => Ok(redirect(&format!("{}?tab={}&done=save", D::PATH, tab.name))),
         Err(refusal) => render(&page, tab, setup, tax, Flash::refused(refusal, sent)).await,
     }
 }

@@ -6,6 +6,7 @@ use chrono::{NaiveDateTime, TimeDelta};
 use domain::money::Money;
 use domain::require;
 use domain::validation::{ValidationError, is_plain};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{MINUTES_MAX, Show, ShowId, TicketPrice, VenueSetup, check_name, check_price, check_range};
@@ -14,7 +15,7 @@ use crate::programme::Session;
 
 const RATING_CHARS_MAX: usize = 8;
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 pub struct ShowDetails {
     /// This is an age rating that is no number, such as "PG-13".
@@ -30,14 +31,14 @@ pub struct ShowDetails {
     pub break_minutes: u32,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PriceScale {
     pub id: u32,
     pub name: String,
 }
 
 /// A rule holds for the tariff of its name in all scales.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 pub struct TariffRule {
     /// It says who may have the tariff, as in "under 16".
@@ -93,6 +94,10 @@ impl VenueSetup {
                 self.scales.push(PriceScale { id: id.unwrap_or_else(|| new_id(name, &mut taken)), name: name.clone() });
             }
         }
+    }
+
+    pub(crate) fn drop_unused_tariff_rules(&mut self) {
+        self.tariff_rules.retain(|tariff, _| self.prices.iter().any(|price| price.tariff == *tariff));
     }
 
     /// A free tariff without a rule is complimentary, unless its whole scale is free.

@@ -6,15 +6,18 @@ use std::collections::BTreeSet;
 use db::counters::JUMP;
 use db::trail::{Redo, TrailAction};
 use domain::ids::TillId;
+use runtime::clock::Clock;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::Venue;
 use super::bookings::{Booking, NUMBERS_FROM};
+use super::orders::ObeyedOrder;
 use super::passes::PassVisit;
 use super::stolen::ReplacedCode;
 use crate::VenueTime;
 use crate::admission::{BarReason, GateScan};
+use crate::chain::wire::ProgrammeDelivery;
 use crate::code::{TicketGrant, TicketPublicKey};
 use crate::ids::{SessionId, TicketId};
 use crate::plan::{HallDesign, HallId, SeatNo};
@@ -69,6 +72,12 @@ pub(crate) enum VenueChange {
         scan: GateScan,
         is_recalled: bool,
     },
+    /// It is no `Setup`, or a delivery just after a restore would keep the venue's own edits from being redone.
+    Followed(Box<ProgrammeDelivery>),
+    Obeyed {
+        id: Uuid,
+        obeyed: ObeyedOrder,
+    },
     SessionRemoved(SessionId),
     SeatRule {
         hall: HallId,
@@ -96,6 +105,7 @@ impl VenueChange {
     fn key(&self) -> Option<String> {
         match self {
             VenueChange::Setup(_) => Some("setup".to_owned()),
+            VenueChange::Followed(_) => Some("chain".to_owned()),
             VenueChange::Hall { id, .. } => Some(format!("hall {id}")),
             VenueChange::TicketBlocked { id, .. } => Some(format!("ticket {id:?}")),
             VenueChange::MachineRecognised { till, .. } => Some(format!("machine {till}")),
@@ -150,6 +160,8 @@ impl Venue {
             VenueChange::SessionRemoved(id) => action("removed", &title(id)),
             VenueChange::SeatRule { hall, .. } => action("changed", self.programme.hall_name(*hall)),
             VenueChange::BookingCancelled(_)
+            | VenueChange::Followed(_)
+            | VenueChange::Obeyed { .. }
             | VenueChange::Visit { .. }
             | VenueChange::ScansUndone { .. }
             | VenueChange::MachineRecognised { .. }
@@ -165,6 +177,7 @@ impl Venue {
         self.counters.version = self.counters.version.max(now_ms);
         self.run = self.run.wrapping_add(1);
         self.informed.clear();
+        self.is_recovering = true;
 
         for till in Vec::from_iter(self.machines.keys().copied()) {
             let version = self.next_version();
@@ -176,6 +189,11 @@ impl Venue {
 
     pub fn outstanding(&self) -> Vec<TillId> {
         self.machines.iter().filter(|(_, machine)| machine.is_awaited).map(|(till, _)| *till).collect()
+    }
+
+    /// Orders of the head office wait for this, or one could take the hall of a session that is about to come back.
+    pub(crate) fn has_settled(&mut self) -> bool {
+        !std::mem::take(&mut self.is_recovering) && self.outstanding().is_empty()
     }
 
     pub(super) fn require_reports(&self) -> Result<(), TicketError> {
@@ -193,12 +211,22 @@ impl Venue {
     /// Returns false if the change no longer fits.
     pub(crate) fn redo(&mut self, change: VenueChange, now: VenueTime) -> bool {
         self.is_redoing = true;
+        self.is_recovering = true;
         let is_done = match change {
             VenueChange::Setup(setup) => self.put_setup(*setup, now).is_ok(),
             VenueChange::Hall { id, design } => {
                 usize::from(id) <= self.halls.len() + 1 && self.put_hall(Some(id), *design, now).is_ok()
             }
             VenueChange::Session { id, session } => self.put_session_back(id, session, now),
+            VenueChange::Followed(delivery) => {
+                // If it does not fit now, nothing is lost: the head office delivers it again.
+                self.follow_chain(&delivery, now, &Clock::by_hand(now)).ok();
+                true
+            }
+            VenueChange::Obeyed { id, obeyed } => {
+                self.orders.or_insert(id, || obeyed);
+                true
+            }
             VenueChange::Booked(booking) => self.book_again(booking, now),
             VenueChange::BookingCancelled(id) => self.cancel_booking(id, "", now).is_ok(),
             VenueChange::Marked { session, mut seats, mark: Some(mark) } => {

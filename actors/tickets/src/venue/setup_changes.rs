@@ -11,6 +11,8 @@ use super::Venue;
 use super::planning::{check_size, set_times};
 use super::recovery::VenueChange;
 use crate::VenueTime;
+use crate::chain::merge::merged;
+use crate::chain::wire::ProgrammeDelivery;
 use crate::programme::Session;
 use crate::setup::VenueSetup;
 
@@ -27,9 +29,34 @@ impl Venue {
         now: VenueTime,
         clock: &Clock,
     ) -> Result<(), ValidationError> {
+        if !self.is_redoing {
+            self.setup.check_office_parts(&setup)?;
+            setup.from_office.clone_from(&self.setup.from_office);
+        }
+        self.store_setup(setup, None, now, clock)
+    }
+
+    /// Takes the chain's programme as a whole, or not at all.
+    pub(crate) fn follow_chain(
+        &mut self,
+        delivery: &ProgrammeDelivery,
+        now: VenueTime,
+        clock: &Clock,
+    ) -> Result<(), ValidationError> {
+        let setup = merged(delivery, &self.programme, now)?;
+        if setup == **self.setup { Ok(()) } else { self.store_setup(setup, Some(delivery), now, clock) }
+    }
+
+    fn store_setup(
+        &mut self,
+        mut setup: VenueSetup,
+        cause: Option<&ProgrammeDelivery>,
+        now: VenueTime,
+        clock: &Clock,
+    ) -> Result<(), ValidationError> {
         setup.check()?;
         setup.assign_ids(&self.setup);
-        setup.tariff_rules.retain(|tariff, _| setup.prices.iter().any(|price| price.tariff == *tariff));
+        setup.drop_unused_tariff_rules();
         let mut edited = BTreeMap::new();
         for (id, session) in self.sessions.iter() {
             let followed = self.under_setup(session, &setup, now, clock)?;
@@ -51,7 +78,10 @@ impl Venue {
                 self.log.show_changed(before, after, now);
             }
         }
-        self.add_to_trail(VenueChange::Setup(Box::new(VenueSetup::clone(&setup))));
+        self.add_to_trail(match cause {
+            Some(delivery) => VenueChange::Followed(Box::new(delivery.clone())),
+            None => VenueChange::Setup(Box::new(VenueSetup::clone(&setup))),
+        });
         *self.setup = setup;
         self.put_sessions(edited, now);
         Ok(())

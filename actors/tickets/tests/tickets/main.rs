@@ -1,5 +1,6 @@
 //! OpenShow through real nodes, databases, links and emulated devices.
 
+mod chain;
 mod evening;
 mod exchanges;
 mod gates;

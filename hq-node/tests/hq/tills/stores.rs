@@ -257,6 +257,11 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         GET /api/v1/reservations/{id}
         PUT /api/v1/reservations/{id}
         POST /api/v1/reservations/{id}/cancel
+        GET /programme
+        GET /programme/calendar.css
+        GET /programme/calendar.js
+        GET /api/v1/programme
+        GET /api/v1/programme/venues
         GET /search
         GET /inbox
         GET /inbox/count

@@ -1,0 +1,190 @@
+//! The chain's programme and the venues' schedules in the REST API.
+
+use actix_web::HttpRequest;
+use actix_web::web::Path;
+use chrono::NaiveDateTime;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+use web::body::Json;
+use web::http_error::HttpError;
+use web::idempotency::{self, IdempotencyKey};
+use web::openapi::operation::OperationDoc;
+use web::routes::GuardedRoute;
+use web::routes::api::{EmptyObject, JsonResponse, JsonResult, get, post, put};
+
+use super::{BookerPage, author, file_of, files, planner};
+use crate::chain::book::{KeyedProgrammeRequest, ProgrammeAuthor};
+use crate::chain::content::{ChainProgramme, VenueMembership};
+use crate::chain::file::{PlanningRecord, PlanningRequest};
+use crate::chain::wire::{PlanningOutcome, VenueRefusal};
+use crate::ids::SessionId;
+use crate::plan::HallId;
+use crate::programme::Session;
+use crate::rights::ManageTickets;
+use crate::schedule::{ScheduleChange, SessionCard};
+
+const PROGRAMME: &str = "/api/v1/programme";
+const VENUE: &str = "/api/v1/programme/venues/{store}";
+const ORDERS: &str = "/api/v1/programme/venues/{store}/orders";
+
+pub(super) fn routes() -> Vec<GuardedRoute> {
+    let right = Some(ManageTickets);
+    vec![
+        get(PROGRAMME, right, read_programme, "Read the chain's shows and prices.").for_stores(),
+        put(PROGRAMME, right, put_programme, "Replace the chain's shows and prices.").documented(document_key),
+        get("/api/v1/programme/venues", right, list_venues, "List the venues and their halls.").for_stores(),
+        get(VENUE, right, read_venue, "Read a venue's sessions and the last orders to it.").for_stores(),
+        put(VENUE, right, put_membership, "Choose what a venue takes from the programme.").documented(document_key),
+        post(ORDERS, right, order, "Have a venue plan or change sessions.").documented(document_key).for_stores(),
+    ]
+}
+
+fn document_key(operation: &mut OperationDoc<'_>) {
+    operation.optional_header::<IdempotencyKey>(idempotency::HEADER);
+}
+
+#[derive(Deserialize, JsonSchema)]
+struct VenuePath {
+    /// The store's code.
+    store: String,
+}
+
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct VenueList {
+    venues: Vec<ListedVenue>,
+}
+
+#[derive(Serialize, JsonSchema)]
+struct ListedVenue {
+    store: String,
+    membership: VenueMembership,
+    /// The venue has not yet answered to the last change of the programme or of its membership.
+    is_waiting: bool,
+    refusal: Option<VenueRefusal>,
+    halls: Vec<ListedHall>,
+}
+
+#[derive(Serialize, JsonSchema)]
+struct ListedHall {
+    id: HallId,
+    name: String,
+}
+
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct VenueSessions {
+    sessions: Vec<PlannedSession>,
+    /// The venue has more sessions than it can report. Those from this time on are missing.
+    cut_at: Option<NaiveDateTime>,
+    orders: Vec<PlanningRecord>,
+}
+
+#[derive(Serialize, JsonSchema)]
+struct PlannedSession {
+    id: SessionId,
+    show: String,
+    hall: HallId,
+    scale: String,
+    starts: NaiveDateTime,
+    ends: NaiveDateTime,
+    is_draft: bool,
+    is_cancelled: bool,
+    /// It counts reserved seats too.
+    sold: usize,
+    capacity: usize,
+}
+
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct AcceptedOrder {
+    id: Uuid,
+    /// It is null while the order waits for the venue, and once it has left the list of the last orders.
+    outcome: Option<PlanningOutcome>,
+}
+
+fn keyed<'a>(
+    page: &'a BookerPage,
+    request: &HttpRequest,
+    body: &impl Serialize,
+) -> Result<ProgrammeAuthor<'a>, HttpError> {
+    let key = IdempotencyKey::of(request).map_err(|bad| HttpError::bad_request(bad.to_string()))?;
+    let request = key.map(|key| KeyedProgrammeRequest {
+        key: Uuid::new_v5(&Uuid::NAMESPACE_OID, format!("{} {}", key.as_str(), page.principal.name).as_bytes()),
+        digest: crate::digest(&(request.path(), body)),
+    });
+    Ok(ProgrammeAuthor { request, ..author(page) })
+}
+
+async fn read_programme(page: BookerPage) -> JsonResult<ChainProgramme> {
+    Ok(JsonResponse::ok(&page.programme().await.map_err(HttpError::internal)?))
+}
+
+async fn put_programme(
+    page: BookerPage,
+    request: HttpRequest,
+    Json(programme): Json<ChainProgramme>,
+) -> JsonResult<ChainProgramme> {
+    let author = keyed(&page, &request, &programme)?;
+    let tax = program::taxes::read_tax_rules(&page.database.reader, None).await.map_err(HttpError::internal)?;
+    let replace = |_| {
+        for id in programme.shows.iter().filter_map(|show| show.tax_class.as_ref()) {
+            domain::require!(tax.classes.iter().any(|class| class.id == *id), "", "bad-unknown", name = id);
+        }
+        Ok(programme.into())
+    };
+    page.edit(author, replace).await.map_err(|error| error.refusal(&page.l10n))?;
+    read_programme(page).await
+}
+
+async fn list_venues(page: BookerPage) -> JsonResult<VenueList> {
+    let revision = page.revision().await.map_err(HttpError::internal)?;
+    let venues = files(&page).await?.into_iter().map(|(store, file)| ListedVenue {
+        store,
+        is_waiting: file.undelivered_since(revision).is_some(),
+        membership: file.membership,
+        refusal: file.receipt.refusal,
+        halls: file.halls.into_iter().map(|(id, hall)| ListedHall { id, name: hall.name }).collect(),
+    });
+    Ok(JsonResponse::ok(&VenueList { venues: venues.collect() }))
+}
+
+async fn read_venue(page: BookerPage, path: Path<VenuePath>) -> JsonResult<VenueSessions> {
+    let orders = file_of(&page, &path.store).await?.orders;
+    let schedule = page.schedule(&path.store).await.map_err(HttpError::internal)?;
+    let sessions = schedule.cards.into_iter().map(|SessionCard { id, session, sold, capacity }| {
+        let Session { show, hall, scale, starts, ends, is_draft, is_cancelled, .. } = session;
+        PlannedSession { id, show, hall, scale, starts, ends, is_draft, is_cancelled, sold, capacity }
+    });
+    Ok(JsonResponse::ok(&VenueSessions { sessions: sessions.collect(), cut_at: schedule.cut_at, orders }))
+}
+
+async fn put_membership(
+    page: BookerPage,
+    path: Path<VenuePath>,
+    request: HttpRequest,
+    Json(membership): Json<VenueMembership>,
+) -> JsonResult<EmptyObject> {
+    file_of(&page, &path.store).await?;
+    let author = keyed(&page, &request, &membership)?;
+    page.set_membership(author, &path.store, membership).await.map_err(|error| error.refusal(&page.l10n))?;
+    Ok(JsonResponse::ok(&EmptyObject {}))
+}
+
+async fn order(
+    page: BookerPage,
+    path: Path<VenuePath>,
+    request: HttpRequest,
+    Json(change): Json<ScheduleChange>,
+) -> JsonResult<AcceptedOrder> {
+    file_of(&page, &path.store).await?;
+    let author = keyed(&page, &request, &change)?;
+    // The id follows from the request, so the venue knows a repeat even if a restored head office does not.
+    let id =
+        author.request.map_or_else(Uuid::now_v7, |request| Uuid::new_v5(&request.key, &request.digest.to_be_bytes()));
+    let requests = [PlanningRequest { id, store: path.into_inner().store, change }];
+    page.order(author, &requests).await.map_err(|error| error.refusal(&page.l10n))?;
+    let outcome = planner::outcomes(&page, &requests).await?.and_then(|mut outcomes| outcomes.pop());
+    Ok(JsonResponse::ok(&AcceptedOrder { id, outcome }))
+}

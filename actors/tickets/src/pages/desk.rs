@@ -1,0 +1,141 @@
+//! A venue and the head office share the pages of the set-up and of the schedule. This is what differs between them.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+use std::sync::Arc;
+
+use actix_web::FromRequest;
+use chrono::NaiveDate;
+use db::database::Database;
+use domain::validation::ValidationError;
+use web::forms::{Field, FormData};
+use web::http_error::{HttpError, HttpResult};
+use web::page_layout::PageLayout;
+use web::texts::Localizer;
+
+use super::{ManagerPage, calendar, schedule, setup};
+use crate::VenueTime;
+use crate::programme::HallHead;
+use crate::schedule::{ScheduleChange, VenueSchedule};
+use crate::setup::VenueSetup;
+
+pub(super) type SetupEdit = Box<dyn FnOnce(VenueSetup) -> Result<VenueSetup, ValidationError> + Send>;
+
+pub(super) trait SetupDesk: FromRequest {
+    const PATH: &str;
+    const TABS: &[setup::SetupTab];
+
+    fn l10n(&self) -> &Localizer;
+    /// This database has the tax rules.
+    fn settings(&self) -> &Database;
+    async fn setup(&self) -> Result<Arc<VenueSetup>, HttpError>;
+    async fn halls(&self) -> Result<Vec<HallHead>, HttpError>;
+    /// Names the shows that have coming sessions.
+    async fn planned_shows(&self) -> Result<BTreeSet<String>, HttpError>;
+    async fn edit_setup(&self, edit: SetupEdit) -> Result<(), HttpError>;
+    /// Without a `title` it is the page of a tab.
+    fn render_setup(&self, title: Option<&str>, layout: PageLayout) -> HttpResult;
+}
+
+pub(super) trait ScheduleDesk: FromRequest {
+    /// The calendar's style sheet and script have this address, with their endings.
+    const ASSETS: &str;
+    const HAS_SESSION_PAGES: bool;
+
+    fn l10n(&self) -> &Localizer;
+    fn now(&self) -> VenueTime;
+    fn week_path(&self) -> String;
+    fn calendar_path(&self) -> String;
+    async fn schedule(&self, days: Range<NaiveDate>) -> Result<VenueSchedule, HttpError>;
+    /// The form that plans a run ends with this field.
+    async fn other_halls(&self) -> Result<Option<Field>, HttpError>;
+    async fn carry_out(&self, change: ScheduleChange, sent: &FormData) -> Result<DeskAnswer, HttpError>;
+    async fn render_week(&self, layout: PageLayout) -> HttpResult;
+}
+
+pub(super) enum DeskAnswer {
+    /// This many sessions were planned or changed.
+    Done(usize),
+    /// The page at this address says what has become of the change.
+    SeeAt(String),
+}
+
+impl SetupDesk for ManagerPage {
+    const PATH: &str = setup::PATH;
+    const TABS: &[setup::SetupTab] = &setup::TABS;
+
+    fn l10n(&self) -> &Localizer {
+        &self.l10n
+    }
+
+    fn settings(&self) -> &Database {
+        &self.settings
+    }
+
+    async fn setup(&self) -> Result<Arc<VenueSetup>, HttpError> {
+        self.run(&self.l10n, |venue, _| Ok(venue.programme().setup.clone())).await
+    }
+
+    async fn halls(&self) -> Result<Vec<HallHead>, HttpError> {
+        self.run(&self.l10n, |venue, _| Ok(venue.programme().halls.values().cloned().collect())).await
+    }
+
+    async fn planned_shows(&self) -> Result<BTreeSet<String>, HttpError> {
+        let programme = self.run(&self.l10n, |venue, _| Ok(venue.programme())).await?;
+        let now = self.clock.now();
+        Ok(programme.sessions.values().filter(|session| session.is_coming(now)).map(|it| it.show.clone()).collect())
+    }
+
+    async fn edit_setup(&self, edit: SetupEdit) -> Result<(), HttpError> {
+        let clock = self.clock.clone();
+        self.change(&self.l10n, move |venue, now| {
+            venue.change_setup(edit(VenueSetup::clone(&venue.programme().setup))?, now, &clock)
+        })
+        .await
+    }
+
+    fn render_setup(&self, title: Option<&str>, layout: PageLayout) -> HttpResult {
+        self.render_sheet(title.unwrap_or(&self.tr("setup-title")), setup::PATH, &layout)
+    }
+}
+
+impl ScheduleDesk for ManagerPage {
+    const ASSETS: &str = calendar::PATH;
+    const HAS_SESSION_PAGES: bool = true;
+
+    fn l10n(&self) -> &Localizer {
+        &self.l10n
+    }
+
+    fn now(&self) -> VenueTime {
+        self.clock.now()
+    }
+
+    fn week_path(&self) -> String {
+        schedule::PATH.to_owned()
+    }
+
+    fn calendar_path(&self) -> String {
+        calendar::PATH.to_owned()
+    }
+
+    async fn schedule(&self, days: Range<NaiveDate>) -> Result<VenueSchedule, HttpError> {
+        self.run(&self.l10n, move |venue, _| Ok(venue.schedule(&days))).await
+    }
+
+    async fn other_halls(&self) -> Result<Option<Field>, HttpError> {
+        Ok(None)
+    }
+
+    async fn carry_out(&self, change: ScheduleChange, _: &FormData) -> Result<DeskAnswer, HttpError> {
+        let by = self.principal.name.clone();
+        let clock = self.clock.clone();
+        self.change(&self.l10n, move |venue, now| venue.change_schedule(change, &by, now, &clock))
+            .await
+            .map(DeskAnswer::Done)
+    }
+
+    async fn render_week(&self, layout: PageLayout) -> HttpResult {
+        self.render_sheet(&self.tr("schedule-title"), schedule::PATH, &layout)
+    }
+}

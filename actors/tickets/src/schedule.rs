@@ -1,0 +1,77 @@
+//! A schedule as a planner sees it, and the changes that a planner can ask for, at the venue or at the head office.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use chrono::NaiveDateTime;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::ids::SessionId;
+use crate::plan::HallId;
+use crate::programme::{Programme, Session};
+
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) struct SessionCard {
+    pub(crate) id: SessionId,
+    pub(crate) session: Session,
+    pub(crate) sold: usize,
+    pub(crate) capacity: usize,
+}
+
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(crate) struct VenueSchedule {
+    /// The head office's copy has only the halls, shows and prices.
+    pub(crate) programme: Arc<Programme>,
+    /// The earliest is first.
+    pub(crate) cards: Vec<SessionCard>,
+    /// The sessions from this time on did not fit the message to the head office.
+    pub(crate) cut_at: Option<NaiveDateTime>,
+}
+
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    Default,
+    PartialEq,
+    Eq,
+    Serialize,
+    Deserialize,
+    JsonSchema,
+    strum::IntoStaticStr,
+    strum::EnumString,
+)]
+#[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
+#[schemars(inline)]
+pub(crate) enum ScheduleAction {
+    Plan,
+    #[default]
+    Change,
+    Copy,
+    Publish,
+    Withdraw,
+    Cancel,
+    Remove,
+}
+
+/// `plan` needs `show`, `hall`, `scale` and `starts`. The others need `sessions`, and leave alone what is not given.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub(crate) struct ScheduleChange {
+    pub(crate) action: ScheduleAction,
+    #[serde(default)]
+    pub(crate) sessions: BTreeSet<SessionId>,
+    /// Times are the venue's local ones.
+    #[serde(default)]
+    pub(crate) starts: Vec<NaiveDateTime>,
+    #[serde(default)]
+    pub(crate) minutes_later: i32,
+    pub(crate) hall: Option<HallId>,
+    pub(crate) show: Option<String>,
+    pub(crate) scale: Option<String>,
+    pub(crate) series: Option<String>,
+    /// Copies are drafts unless this is false.
+    pub(crate) is_draft: Option<bool>,
+    pub(crate) sales_from: Option<NaiveDateTime>,
+}

@@ -1,0 +1,129 @@
+//! Shows planners the schedule and carries out their changes, among them the orders of the head office.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use chrono::{NaiveDate, TimeDelta};
+use domain::validation::ValidationError;
+use domain::{require, validation_error};
+use runtime::clock::Clock;
+use serde::{Deserialize, Serialize};
+
+use super::Venue;
+use super::planning::{NewStart, SessionEdit, SessionSeries, start_text};
+use super::recovery::VenueChange;
+use crate::VenueTime;
+use crate::chain::wire::{PlanningOrder, PlanningOutcome, fingerprint};
+use crate::ids::SessionId;
+use crate::schedule::{ScheduleAction, ScheduleChange, SessionCard, VenueSchedule};
+use crate::setup::office_parts::name_with_id;
+
+/// An older order is refused, so its outcome need not be remembered.
+const ORDER_LIFE: TimeDelta = TimeDelta::days(60);
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct ObeyedOrder {
+    at_ms: i64,
+    outcome: PlanningOutcome,
+}
+
+fn edit_of(change: &ScheduleChange) -> SessionEdit {
+    SessionEdit {
+        show: change.show.clone(),
+        hall: change.hall,
+        scale: change.scale.clone(),
+        series: change.series.clone(),
+        start: Some(NewStart::Later(TimeDelta::minutes(change.minutes_later.into()))),
+        is_draft: match change.action {
+            ScheduleAction::Publish => Some(false),
+            ScheduleAction::Withdraw => Some(true),
+            ScheduleAction::Copy => change.is_draft.or(Some(true)),
+            _ => change.is_draft,
+        },
+        sales_from: change.sales_from.map(Some),
+        pretix_date: None,
+    }
+}
+
+impl Venue {
+    pub(crate) fn schedule(&self, days: &Range<NaiveDate>) -> VenueSchedule {
+        let capacities: BTreeMap<_, _> = self.halls.iter().map(|(id, hall)| (*id, hall.plan.capacity())).collect();
+        let mut cards = Vec::new();
+        for (&id, session) in self.sessions.iter().filter(|(_, session)| days.contains(&session.starts.date())) {
+            let capacity = capacities.get(&session.hall).copied().unwrap_or(0);
+            cards.push(SessionCard { id, session: session.clone(), sold: self.guest_count(id), capacity });
+        }
+        cards.sort_by_key(|card| card.session.starts);
+        VenueSchedule { programme: self.programme(), cards, cut_at: None }
+    }
+
+    /// Returns how many sessions were planned or changed.
+    pub(crate) fn change_schedule(
+        &mut self,
+        change: ScheduleChange,
+        by: &str,
+        now: VenueTime,
+        clock: &Clock,
+    ) -> Result<usize, ValidationError> {
+        let edit = edit_of(&change);
+        let ScheduleChange { action, sessions: mut ids, starts, .. } = change;
+        // Ticking a whole day must not cancel this morning's session, whose guests would then be owed their money.
+        let is_coming = |id: &SessionId| self.sessions.get(id).is_some_and(|session| session.is_coming(now));
+        if !matches!(action, ScheduleAction::Copy | ScheduleAction::Remove) && ids.iter().any(is_coming) {
+            ids.retain(is_coming);
+        }
+        match action {
+            ScheduleAction::Plan => {
+                let series = SessionSeries { starts, ..SessionSeries::default() };
+                return Ok(self.plan_with(series, &edit, now, clock)?.len());
+            }
+            ScheduleAction::Copy => drop(self.copy_sessions(&ids, &edit, now, clock)?),
+            ScheduleAction::Cancel => self.cancel_sessions(&ids, by, now)?,
+            ScheduleAction::Remove => self.remove_sessions(&ids, now)?,
+            ScheduleAction::Change | ScheduleAction::Publish | ScheduleAction::Withdraw => {
+                self.edit_sessions(&ids, &edit, now, clock)?
+            }
+        }
+        Ok(ids.len())
+    }
+
+    /// An order that comes again gets its first outcome (I-T13).
+    pub(crate) fn obey(&mut self, order: &PlanningOrder, now: VenueTime, clock: &Clock) -> PlanningOutcome {
+        if let Some(obeyed) = self.orders.get(&order.id) {
+            return obeyed.outcome.clone();
+        }
+        let changed =
+            self.ordered_change(order, now).and_then(|change| self.change_schedule(change, &order.by, now, clock));
+        let outcome = match changed {
+            Ok(count) => PlanningOutcome { count, refusal: None },
+            Err(invalid) => PlanningOutcome { count: 0, refusal: Some(invalid.into()) },
+        };
+        let obeyed = ObeyedOrder { at_ms: order.at_ms, outcome: outcome.clone() };
+        self.orders.retain(|_, old| old.at_ms > (now - ORDER_LIFE).timestamp_millis());
+        self.orders.insert(order.id, obeyed.clone());
+        self.add_to_trail(VenueChange::Obeyed { id: order.id, obeyed });
+        outcome
+    }
+
+    /// Checks that the order still means what it meant when it was given.
+    fn ordered_change(&self, order: &PlanningOrder, now: VenueTime) -> Result<ScheduleChange, ValidationError> {
+        let is_fresh = order.at_ms > (now - ORDER_LIFE).timestamp_millis();
+        require!(is_fresh, "", "bad-order-old", max = ORDER_LIFE.num_days());
+        let mut sessions = Vec::new();
+        for (id, seen) in &order.seen {
+            let session = self.sessions.get(id).ok_or_else(|| validation_error!("", "bad-session-gone"))?;
+            require!(fingerprint(session, &self.setup) == *seen, "", "bad-order-stale", name = start_text(session));
+            sessions.push(session);
+        }
+        // A session may have been played while the line was cut.
+        if let Some(first) = sessions.first().filter(|_| order.change.action == ScheduleAction::Cancel) {
+            require!(sessions.iter().any(|it| it.is_coming(now)), "", "bad-session-over", name = start_text(first));
+        }
+
+        let parts = &self.setup.from_office;
+        let mut change = order.change.clone();
+        change.show = order.show.and_then(|id| name_with_id(&parts.shows, id)).cloned().or(change.show);
+        change.scale = order.scale.and_then(|id| name_with_id(&parts.scales, id)).cloned().or(change.scale);
+        Ok(change)
+    }
+}
