@@ -9,7 +9,7 @@ use runtime::clock::Clock;
 use rusqlite::backup::Progress;
 use rusqlite::{Connection, MAIN_DB};
 use sandbox::house::*;
-use sandbox::visitor::{PASSWORD, Visitor, shown_password};
+use sandbox::visitor::{PASSWORD, Visitor};
 use sandbox::{in_system, until};
 use serde_json::{Value, json};
 use tickets::programme::Session;
@@ -226,15 +226,13 @@ fn one_run_is_planned_for_two_venues_and_a_manager_plans_only_for_their_own() {
         circuit.shows(VENUE, "\"is_cancelled\":true").await;
         assert!(circuit.sessions().await[1].is_on_sale(house.chain.clock().now()));
 
-        let user = [("do", "add"), ("name", "nina"), ("role", "store_admin"), ("stores", "S1")];
+        let user = [("do", "issue"), ("name", "nina"), ("role", "store_admin"), ("stores", "S1")];
         let added = booker.submit("/users/tokens", &user).await;
+        let token = &added[added.find("os_").expect("it is shown")..][..67];
         let status = async |method, path: &str, form: &'static str| {
-            let request = harness::http_client_builder()
-                .build()
-                .expect("a client")
-                .request(method, format!("{}{path}", booker.at));
+            let request = harness::http_client().request(method, format!("{}{path}", booker.at));
             let request = request.header("content-type", "application/x-www-form-urlencoded").body(form);
-            request.bearer_auth(shown_password(&added)).send().await.expect("an answer").status()
+            request.bearer_auth(token).send().await.expect("an answer").status()
         };
         assert_eq!(status(Method::GET, WEEK, "").await, 200);
         for path in ["/programme/venues/S2", "/api/v1/programme/venues/S2", "/programme/setup", MEMBERSHIP] {
