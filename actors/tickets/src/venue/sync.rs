@@ -58,13 +58,14 @@ impl Venue {
 
     fn part_of_plan(&self, hall: HallId, from: SeatNo) -> Result<(u64, usize, SeatingPlan), TicketError> {
         let hall = self.halls.get(&hall).ok_or(TicketError::NoSession)?;
-        let SeatingPlan { sections, zones, seats, runs, .. } = &*hall.plan;
+        let SeatingPlan { sections, zones, seats, runs, captions } = &*hall.plan;
         let mut part =
             SeatingPlan { seats: fitting(seats.iter().skip(from as usize).cloned()), ..SeatingPlan::default() };
         if from == 0 {
             part.sections = sections.clone();
             part.zones = zones.clone();
             part.runs = runs.clone();
+            part.captions = captions.clone();
         }
         Ok((hall.version, seats.len(), part))
     }

@@ -181,7 +181,7 @@ fn no_money_is_taken_for_a_cancelled_session_and_what_was_taken_stays_owed() {
         house.key(1, TillCommand::CloseShift { counted: Some(Default::default()) }).await.unwrap();
         house.pass(20 * 24 * 60).await;
         house.open_shift(1).await;
-        let admin = Visitor::admin_of(&house.chain, &house.store).await;
+        let admin = Visitor::sign_in(&admin.at, "admin", PASSWORD).await.unwrap();
         assert!(admin.page("/tickets/owed?format=csv").await.contains("450.00"));
         assert_eq!(house.refund(1, &sale, 1).await, Ok(money("450")));
         house.agree().await;
