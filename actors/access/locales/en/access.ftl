@@ -107,6 +107,7 @@ area-accounts = Customer accounts
 area-alarms = Alarms
 area-label-printers = Label printers
 area-menu = Menu
+area-programme = Programme
 area-reservations = Reservations
 area-online-orders = Online orders
 area-saved-reports = Scheduled reports

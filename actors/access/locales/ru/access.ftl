@@ -107,6 +107,7 @@ area-accounts = Счета покупателей
 area-alarms = Тревоги
 area-label-printers = Принтеры этикеток
 area-menu = Меню
+area-programme = Репертуар
 area-reservations = Брони
 area-online-orders = Онлайн-заказы
 area-saved-reports = Отчёты по расписанию

@@ -107,6 +107,7 @@ area-accounts = Рахунки покупців
 area-alarms = Тривоги
 area-label-printers = Принтери етикеток
 area-menu = Меню
+area-programme = Репертуар
 area-reservations = Бронювання
 area-online-orders = Онлайн-замовлення
 area-saved-reports = Звіти за розкладом

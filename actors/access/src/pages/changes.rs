@@ -48,13 +48,14 @@ struct LogArea {
     undo_route: Option<&'static str>,
 }
 
-const AREAS: [LogArea; 20] = [
+const AREAS: [LogArea; 21] = [
     LogArea { name: "business", right: ViewStores, is_shared: true, undo_route: None },
     LogArea { name: "items", right: ViewCatalogue, is_shared: true, undo_route: Some("/catalogue/undo") },
     LogArea { name: "prices", right: ViewCatalogue, is_shared: false, undo_route: None },
     LogArea { name: "promotions", right: ViewCatalogue, is_shared: false, undo_route: None },
     LogArea { name: "item_pictures", right: ViewCatalogue, is_shared: true, undo_route: None },
     LogArea { name: "menu", right: ViewCatalogue, is_shared: true, undo_route: None },
+    LogArea { name: "programme", right: ViewCatalogue, is_shared: true, undo_route: None },
     LogArea { name: "barcode_rules", right: ViewCatalogue, is_shared: true, undo_route: None },
     LogArea { name: "till_settings", right: ViewCatalogue, is_shared: true, undo_route: Some("/catalogue/undo") },
     LogArea { name: "operators", right: ChangePeople, is_shared: false, undo_route: Some("/tills/people/undo") },

@@ -105,6 +105,7 @@ topic-menu = a restaurant's menu and tables
 topic-online-orders = restaurants' online orders and reservations
 topic-printers = kitchen printers
 topic-venue = a venue's halls, prices, tickets and admissions
+topic-programme = a chain's programme, and its orders to venues
 topic-sessions = sessions and reservations
 topic-write-offs = write-offs of box offices
 topic-scales = pauses of scales and hung labels

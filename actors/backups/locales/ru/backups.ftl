@@ -105,6 +105,7 @@ topic-menu = меню и столы ресторана
 topic-online-orders = онлайн-заказы и брони ресторанов
 topic-printers = кухонные принтеры
 topic-venue = залы, цены, билеты и проходы
+topic-programme = репертуар сети и поручения площадкам
 topic-sessions = сеансы и брони
 topic-write-offs = списания билетных касс
 topic-scales = паузы весов и отметки о ценниках

@@ -105,6 +105,7 @@ topic-menu = меню та столи ресторану
 topic-online-orders = онлайн-замовлення та бронювання ресторанів
 topic-printers = кухонні принтери
 topic-venue = зали, ціни, квитки та проходи
+topic-programme = репертуар мережі та доручення майданчикам
 topic-sessions = сеанси та броні
 topic-write-offs = списання квиткових кас
 topic-scales = паузи ваг і позначки про цінники

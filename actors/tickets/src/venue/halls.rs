@@ -85,6 +85,9 @@ impl Venue {
         } else {
             self.setup_with_new_names(id, &before, &hall, now)?
         };
+        if !self.is_redoing && !hall.design.is_removed {
+            self.setup.check_office_parts(&setup)?;
+        }
         self.release_dropped_seats(id, &before.plan, &hall.plan, now)?;
         let has_seat = |seat| !hall.design.is_removed && hall.plan.seat(seat).is_some();
         self.seat_rules.retain(|(of_hall, seat), _| of_hall != id || has_seat(seat));
