@@ -17,6 +17,18 @@ pub(crate) struct SessionCard {
     pub(crate) session: Session,
     pub(crate) sold: usize,
     pub(crate) capacity: usize,
+    #[serde(default, skip_serializing_if = "crate::is_default")]
+    pub(crate) origin: SessionOrigin,
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[schemars(inline)]
+pub(crate) enum SessionOrigin {
+    #[default]
+    Venue,
+    HeadOffice,
+    ChangedAtVenue,
 }
 
 #[derive(Clone, Default, Serialize, Deserialize)]

@@ -127,6 +127,8 @@ pub struct Venue {
     rule_stages: RecordTable<SessionId, RuleStage>,
     own_keys: SingleRecord<ServerKeys>,
     orders: RecordTable<Uuid, ObeyedOrder>,
+    /// This has a digest of each session as the last order of the head office left it.
+    ordered_states: RecordTable<SessionId, u64>,
     // The rest is not stored.
     /// This has the tickets that got new codes, by the ids in those codes.
     reissued: BTreeMap<TicketId, TicketId>,
@@ -175,6 +177,7 @@ impl WriterState for Venue {
             ("rule_stage", &mut self.rule_stages),
             ("keys", &mut self.own_keys),
             ("order", &mut self.orders),
+            ("ordered_state", &mut self.ordered_states),
         ]
     }
 
@@ -378,6 +381,7 @@ impl Venue {
         self.log.forget_history(id);
         self.logged_sessions.remove(&id);
         self.rule_stages.remove(id);
+        self.ordered_states.remove(id);
         self.sessions.remove(id);
     }
 

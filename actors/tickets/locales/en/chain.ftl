@@ -30,6 +30,10 @@ chain-inbox-programme = A venue has not taken the programme
 chain-inbox-orders = Refused changes of the schedule: { $count }
 chain-inbox-waiting = Changes of the programme wait for a venue
 chain-inbox-waiting-advice = It sells as before until its line is back. Ring it if a change is urgent.
+chain-by-office = Head office
+chain-changed-at-venue = Changed locally
+
+bad-not-taken = The venue has not taken "{ $name }" from the chain's programme.
 bad-from-office = "{ $name }" comes from the head office, and can only be changed there.
 bad-own-differs = The venue has its own, with other values: { $name }. Agree to replace them under "Takes from the head office", or rename them.
 bad-own-name = The venue already has another "{ $name }". Rename one of the two.

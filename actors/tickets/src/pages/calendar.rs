@@ -19,7 +19,7 @@ use super::{asset, schedule};
 use crate::VenueTime;
 use crate::ids::SessionId;
 use crate::plan::HallId;
-use crate::schedule::{ScheduleAction, ScheduleChange, SessionCard, VenueSchedule};
+use crate::schedule::{ScheduleAction, ScheduleChange, SessionCard, SessionOrigin, VenueSchedule};
 
 pub(super) const PATH: &str = "/tickets/calendar";
 /// The style sheet has this many colours for shows.

@@ -132,7 +132,7 @@ impl ScheduleDesk for ManagerPage {
         let clock = self.clock.clone();
         self.change(&self.l10n, move |venue, now| venue.change_schedule(change, &by, now, &clock))
             .await
-            .map(DeskAnswer::Done)
+            .map(|ids| DeskAnswer::Done(ids.len()))
     }
 
     async fn render_week(&self, layout: PageLayout) -> HttpResult {

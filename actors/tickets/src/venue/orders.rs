@@ -8,6 +8,7 @@ use domain::validation::ValidationError;
 use domain::{require, validation_error};
 use runtime::clock::Clock;
 use serde::{Deserialize, Serialize};
+use uuid::Uuid;
 
 use super::Venue;
 use super::planning::{NewStart, SessionEdit, SessionSeries, start_text};
@@ -15,7 +16,7 @@ use super::recovery::VenueChange;
 use crate::VenueTime;
 use crate::chain::wire::{PlanningOrder, PlanningOutcome, fingerprint};
 use crate::ids::SessionId;
-use crate::schedule::{ScheduleAction, ScheduleChange, SessionCard, VenueSchedule};
+use crate::schedule::{ScheduleAction, ScheduleChange, SessionCard, SessionOrigin, VenueSchedule};
 use crate::setup::office_parts::name_with_id;
 
 /// An older order is refused, so its outcome need not be remembered.
@@ -51,20 +52,35 @@ impl Venue {
         let mut cards = Vec::new();
         for (&id, session) in self.sessions.iter().filter(|(_, session)| days.contains(&session.starts.date())) {
             let capacity = capacities.get(&session.hall).copied().unwrap_or(0);
-            cards.push(SessionCard { id, session: session.clone(), sold: self.guest_count(id), capacity });
+            let origin = match self.ordered_states.get(&id) {
+                None => SessionOrigin::Venue,
+                Some(ordered) if Some(*ordered) == self.state_digest(id) => SessionOrigin::HeadOffice,
+                Some(_) => SessionOrigin::ChangedAtVenue,
+            };
+            cards.push(SessionCard { id, session: session.clone(), sold: self.guest_count(id), capacity, origin });
         }
         cards.sort_by_key(|card| card.session.starts);
         VenueSchedule { programme: self.programme(), cards, cut_at: None }
     }
 
-    /// Returns how many sessions were planned or changed.
+    fn state_digest(&self, id: SessionId) -> Option<u64> {
+        let session = self.sessions.get(&id)?;
+        Some(crate::digest(&(
+            fingerprint(session, &self.setup),
+            session.is_draft,
+            session.is_cancelled,
+            session.sales_from,
+        )))
+    }
+
+    /// Returns the sessions that were planned or changed.
     pub(crate) fn change_schedule(
         &mut self,
         change: ScheduleChange,
         by: &str,
         now: VenueTime,
         clock: &Clock,
-    ) -> Result<usize, ValidationError> {
+    ) -> Result<Vec<SessionId>, ValidationError> {
         let edit = edit_of(&change);
         let ScheduleChange { action, sessions: mut ids, starts, .. } = change;
         // Ticking a whole day must not cancel this morning's session, whose guests would then be owed their money.
@@ -75,16 +91,16 @@ impl Venue {
         match action {
             ScheduleAction::Plan => {
                 let series = SessionSeries { starts, ..SessionSeries::default() };
-                return Ok(self.plan_with(series, &edit, now, clock)?.len());
+                return self.plan_with(series, &edit, now, clock);
             }
-            ScheduleAction::Copy => drop(self.copy_sessions(&ids, &edit, now, clock)?),
+            ScheduleAction::Copy => return self.copy_sessions(&ids, &edit, now, clock),
             ScheduleAction::Cancel => self.cancel_sessions(&ids, by, now)?,
             ScheduleAction::Remove => self.remove_sessions(&ids, now)?,
             ScheduleAction::Change | ScheduleAction::Publish | ScheduleAction::Withdraw => {
                 self.edit_sessions(&ids, &edit, now, clock)?
             }
         }
-        Ok(ids.len())
+        Ok(Vec::from_iter(ids))
     }
 
     /// An order that comes again gets its first outcome (I-T13).
@@ -94,15 +110,24 @@ impl Venue {
         }
         let changed =
             self.ordered_change(order, now).and_then(|change| self.change_schedule(change, &order.by, now, clock));
+        let states =
+            BTreeMap::from_iter(changed.iter().flatten().filter_map(|id| Some((*id, self.state_digest(*id)?))));
         let outcome = match changed {
-            Ok(count) => PlanningOutcome { count, refusal: None },
+            Ok(ids) => PlanningOutcome { count: ids.len(), refusal: None },
             Err(invalid) => PlanningOutcome { count: 0, refusal: Some(invalid.into()) },
         };
         let obeyed = ObeyedOrder { at_ms: order.at_ms, outcome: outcome.clone() };
         self.orders.retain(|_, old| old.at_ms > (now - ORDER_LIFE).timestamp_millis());
-        self.orders.insert(order.id, obeyed.clone());
-        self.add_to_trail(VenueChange::Obeyed { id: order.id, obeyed });
+        self.remember_order(order.id, obeyed.clone(), states.clone());
+        self.add_to_trail(VenueChange::Obeyed { id: order.id, obeyed, states });
         outcome
+    }
+
+    pub(super) fn remember_order(&mut self, id: Uuid, obeyed: ObeyedOrder, states: BTreeMap<SessionId, u64>) {
+        self.orders.insert(id, obeyed);
+        for (session, state) in states.into_iter().filter(|(session, _)| self.sessions.contains_key(session)) {
+            self.ordered_states.insert(session, state);
+        }
     }
 
     /// Checks that the order still means what it meant when it was given.
@@ -124,6 +149,12 @@ impl Venue {
         let mut change = order.change.clone();
         change.show = order.show.and_then(|id| name_with_id(&parts.shows, id)).cloned().or(change.show);
         change.scale = order.scale.and_then(|id| name_with_id(&parts.scales, id)).cloned().or(change.scale);
+        if let Some(show) = order.show.and(change.show.as_ref()) {
+            require!(self.setup.show(show).is_some(), "", "bad-not-taken", name = show);
+        }
+        if let Some(scale) = order.scale.and(change.scale.as_ref()) {
+            require!(self.setup.has_scale(scale), "", "bad-not-taken", name = scale);
+        }
         Ok(change)
     }
 }

@@ -1,7 +1,7 @@
 //! The venue after a restore. The trail has its changes, and tills report their sales again. No seat is given out until
 //! they all have, because the trail may be lost or may lack the last second.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use db::counters::JUMP;
 use db::trail::{Redo, TrailAction};
@@ -77,6 +77,7 @@ pub(crate) enum VenueChange {
     Obeyed {
         id: Uuid,
         obeyed: ObeyedOrder,
+        states: BTreeMap<SessionId, u64>,
     },
     SessionRemoved(SessionId),
     SeatRule {
@@ -223,8 +224,8 @@ impl Venue {
                 self.follow_chain(&delivery, now, &Clock::by_hand(now)).ok();
                 true
             }
-            VenueChange::Obeyed { id, obeyed } => {
-                self.orders.or_insert(id, || obeyed);
+            VenueChange::Obeyed { id, obeyed, states } => {
+                self.remember_order(id, obeyed, states);
                 true
             }
             VenueChange::Booked(booking) => self.book_again(booking, now),

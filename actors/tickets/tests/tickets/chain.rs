@@ -6,8 +6,7 @@ use domain::ids::StoreId;
 use machine::nodes::store_folder;
 use reqwest::Method;
 use runtime::clock::Clock;
-use rusqlite::backup::Progress;
-use rusqlite::{Connection, MAIN_DB};
+use rusqlite::Connection;
 use sandbox::house::*;
 use sandbox::visitor::{PASSWORD, Visitor};
 use sandbox::{in_system, until};
@@ -226,6 +225,10 @@ fn one_run_is_planned_for_two_venues_and_a_manager_plans_only_for_their_own() {
         circuit.shows(VENUE, "\"is_cancelled\":true").await;
         assert!(circuit.sessions().await[1].is_on_sale(house.chain.clock().now()));
 
+        assert!(!booker.page(WEEK).await.contains("Changed locally"));
+        house.venue(|venue, now| venue.cancel_sessions(&[2].into(), "", now)).await.expect("it is cancelled");
+        circuit.shows(WEEK, "Changed locally").await;
+
         let user = [("do", "issue"), ("name", "nina"), ("role", "store_admin"), ("stores", "S1")];
         let added = booker.submit("/users/tokens", &user).await;
         let token = &added[added.find("os_").expect("it is shown")..][..67];
@@ -285,11 +288,13 @@ fn orders_wait_for_a_cut_line_and_do_not_undo_what_happened_meanwhile() {
     });
 }
 
-/// Returns how to put the copy back. The trail is not told, as if it were lost too.
-fn back_up(file: std::path::PathBuf) -> impl FnOnce() {
-    let copy = file.with_extension("copy");
-    Connection::open(&file).expect("it opens").backup(MAIN_DB, &copy, None).expect("a copy");
-    || Connection::open(file).expect("it opens").restore(MAIN_DB, copy, None::<fn(Progress)>).expect("it is restored")
+/// Returns how to put these rows back. The trail notices nothing and so redoes nothing, as if it were lost too.
+fn back_up(file: &Path, table: &'static str, rows: &'static str) -> impl FnOnce() + use<> {
+    let database = Connection::open(file).expect("it opens");
+    database.execute_batch(&format!("CREATE TEMP TABLE copy AS SELECT * FROM {table} WHERE {rows}")).expect("a copy");
+    let restore =
+        format!("BEGIN IMMEDIATE; DELETE FROM {table} WHERE {rows}; INSERT INTO {table} SELECT * FROM copy; COMMIT");
+    move || database.execute_batch(&restore).expect("it is restored")
 }
 
 #[test]
@@ -299,8 +304,8 @@ fn a_repeated_request_or_a_restored_node_neither_repeats_an_order_nor_brings_bac
         circuit.booker.send_json(Method::POST, ORDERS, &plan_order("2026-06-03T18:00:00")).await;
         circuit.shows(VENUE, "\"count\":1").await;
         let data = circuit.house.folder.path().to_owned();
-        let restore_office = back_up(data.join("hq.sqlite"));
-        let restore_venue = back_up(store_folder(&data, &circuit.house.store).join(tickets::FILE));
+        let restore_office = back_up(&data.join("hq.sqlite"), "node_setting", "name LIKE 'programme/%'");
+        let restore_venue = back_up(&store_folder(&data, &circuit.house.store).join(tickets::FILE), "record", "true");
 
         let first = circuit.booker.json(PROGRAMME).await;
         circuit.keyed(Method::PUT, PROGRAMME, "first", &first).await;

@@ -22,7 +22,7 @@ use crate::ids::SessionId;
 use crate::plan::HallId;
 use crate::programme::Session;
 use crate::rights::ManageTickets;
-use crate::schedule::{ScheduleChange, SessionCard};
+use crate::schedule::{ScheduleChange, SessionCard, SessionOrigin};
 
 const PROGRAMME: &str = "/api/v1/programme";
 const VENUE: &str = "/api/v1/programme/venues/{store}";
@@ -94,6 +94,8 @@ struct PlannedSession {
     /// It counts reserved seats too.
     sold: usize,
     capacity: usize,
+    /// It says whether the head office has planned or changed it, and whether it is still like that.
+    origin: SessionOrigin,
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -153,9 +155,9 @@ async fn list_venues(page: BookerPage) -> JsonResult<VenueList> {
 async fn read_venue(page: BookerPage, path: Path<VenuePath>) -> JsonResult<VenueSessions> {
     let orders = file_of(&page, &path.store).await?.orders;
     let schedule = page.schedule(&path.store).await.map_err(HttpError::internal)?;
-    let sessions = schedule.cards.into_iter().map(|SessionCard { id, session, sold, capacity }| {
+    let sessions = schedule.cards.into_iter().map(|SessionCard { id, session, sold, capacity, origin }| {
         let Session { show, hall, scale, starts, ends, is_draft, is_cancelled, .. } = session;
-        PlannedSession { id, show, hall, scale, starts, ends, is_draft, is_cancelled, sold, capacity }
+        PlannedSession { id, show, hall, scale, starts, ends, is_draft, is_cancelled, sold, capacity, origin }
     });
     Ok(JsonResponse::ok(&VenueSessions { sessions: sessions.collect(), cut_at: schedule.cut_at, orders }))
 }
