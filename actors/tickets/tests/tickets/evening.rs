@@ -12,12 +12,12 @@ use messages::v1::catalogue::OperatorRole;
 use program::settings::ConfigSections;
 use runtime::clock::Clock;
 use sandbox::house::*;
-use sandbox::program::free_port;
+use sandbox::program::{free_port, use_earlier};
 use sandbox::terminal::{CASH, DOWN, F5, F6, F8, Terminal};
 use sandbox::{in_system, until};
 use tickets::seats::{SeatMark, SeatState};
 use tickets::venue::bookings::Booking;
-use tickets::venue::planning::SessionEdit;
+use tickets::venue::planning::{NewStart, SessionEdit};
 use tickets::wire::{BookingRequest, TicketRequest};
 use tokio::io::{AsyncBufReadExt, BufReader};
 use web::ops::OpsToken;
@@ -261,6 +261,44 @@ fn the_keys_reach_every_title_seat_tariff_and_reservation() {
         gate.shows("More guests who may enter: 2.").await;
         gate.press(F8).await;
         gate.shows("no longer counts").await;
+        house.close().await;
+    });
+}
+
+/// `tests/releases` runs it with the programs of each release that sold tickets.
+#[test]
+fn older_tills_sell_and_their_gates_admit_to_a_session_that_was_brought_forward() {
+    in_system(async {
+        let mut house = House::open_with(0, 0, Clock::system(), ConfigSections::default()).await;
+        house.set_up(setup(1)).await;
+        let session = house.plan(RED, "", [300]).await[0];
+        let address = serve_terminals(&mut house).await;
+        use_earlier(true);
+        let mut till = terminal(&house, &address, 1, "");
+        let mut gate = terminal(&house, &address, FIRST_GATE, "");
+        till.open_shift_to("1111", " TICKETS ").await;
+        till.shows("The Long Tide 12+ Red 194").await;
+        enter(&mut till, "tide", "○ ○ ○").await;
+        enter(&mut till, "1", "1 × Adult").await;
+        enter(&mut till, "", "Quantity").await;
+        pay(&mut till, 1, "450.00").await;
+        let sold = until("the sale", async || house.venue(|venue, now| venue.find("1-1", now)).await.ok()).await.sold;
+
+        let start = Some(NewStart::Later(chrono::TimeDelta::minutes(-280)));
+        let edit = SessionEdit { start, ..SessionEdit::default() };
+        house
+            .venue(move |venue, now| venue.edit_sessions(&[session].into(), &edit, now, &Clock::system()))
+            .await
+            .unwrap();
+        enter(&mut till, "1-1", "Refund: 100 %").await;
+        gate.shows("Scan a ticket").await;
+        until("the guest is in", async || {
+            gate.scan(&sold.issue.code).await;
+            gate.read().await;
+            house.venue(|venue, now| venue.find("1-1", now)).await.ok()?.scans.pop()
+        })
+        .await;
+        assert_eq!(house.report("tickets_session").await[0]["net"], "450.00");
         house.close().await;
     });
 }
