@@ -158,10 +158,7 @@ impl PrintedSession {
 pub(crate) struct TicketExchange {
     /// The receipt may take the seats of these tickets again.
     pub(crate) returned: BTreeSet<TicketId>,
-    /// A free ticket counts only if a supervisor allows it, or it would turn any exchange into a full refund.
-    pub(crate) sold_count: usize,
-    /// These are too few for their group's tariff, so each must take the place of a returned member.
-    pub(crate) joining: Vec<Ticket>,
+    pub(crate) sold: Vec<Ticket>,
 }
 
 impl ReceiptNeeds {

@@ -13,7 +13,7 @@ use crate::VenueTime;
 use crate::code::Signer;
 use crate::ids::TicketId;
 use crate::seats::{BookingNo, SeatRef};
-use crate::ticket::{SeatPricing, TICKETS_MAX, Ticket, TicketIssue, TicketOrder, check_bundles, short_of_bundle};
+use crate::ticket::{SeatPricing, TICKETS_MAX, Ticket, TicketIssue, TicketOrder, check_bundles};
 use crate::ticket_error::{TicketError, ensure};
 use crate::wire::{PrintedSession, ReceiptNeeds, RefundPosting, SaleConditions, TicketExchange, TicketFact};
 
@@ -152,14 +152,7 @@ impl TicketReplica {
 
     fn conditions_of(&self, tickets: &[Ticket], returned: BTreeSet<TicketId>) -> SaleConditions {
         let is_limited = |ticket: &&Ticket| self.programme.setup.tariff_limit(&ticket.tariff).is_some();
-        let exchange = (!returned.is_empty()).then(|| TicketExchange {
-            returned,
-            sold_count: tickets
-                .iter()
-                .filter(|ticket| ticket.price.is_positive() || ticket.terms.needs_approval)
-                .count(),
-            joining: short_of_bundle(tickets).cloned().collect(),
-        });
+        let exchange = (!returned.is_empty()).then(|| TicketExchange { returned, sold: tickets.to_vec() });
         SaleConditions {
             sessions: tickets.iter().filter_map(PrintedSession::on).collect(),
             limited: tickets.iter().filter(is_limited).cloned().collect(),

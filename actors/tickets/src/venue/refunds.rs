@@ -1,4 +1,6 @@
-//! What a ticket is worth when it comes back, for money or for another ticket.
+//! What a ticket is worth when it comes back for money.
+
+mod exchanges;
 
 use std::collections::BTreeMap;
 
@@ -15,9 +17,9 @@ use crate::VenueTime;
 use crate::admission::BarReason;
 use crate::ids::TicketId;
 use crate::reports::TicketIncident;
-use crate::ticket::{TICKETS_MAX, too_few};
+use crate::ticket::TICKETS_MAX;
 use crate::ticket_error::{TicketError, ensure};
-use crate::wire::{ReceiptNeeds, RefundShare, TicketExchange};
+use crate::wire::{ReceiptNeeds, RefundShare};
 
 /// A cashier has this long to put a slip right, even if the session has begun.
 const SLIP_GRACE: TimeDelta = TimeDelta::minutes(15);
@@ -117,16 +119,6 @@ impl Venue {
         Ok(ids.iter().map(|id| shares[id]).collect())
     }
 
-    /// An unused ticket counts in full towards another one until its session is over.
-    pub(super) fn exchange_shares(&self, ids: &[TicketId], now: VenueTime) -> Result<Vec<RefundShare>, TicketError> {
-        for id in ids {
-            if now.naive_local() >= self.returnable(*id)?.ticket.grant.until {
-                self.quote(*id, now)?;
-            }
-        }
-        Ok(vec![RefundShare::of_percent(100); ids.len()])
-    }
-
     /// Those who leave a group pay for the discount that the others no longer deserve. Unknown ids are left out.
     fn shares_at(&self, ids: &[TicketId], at: NaiveDateTime) -> BTreeMap<TicketId, RefundShare> {
         let mut shares = BTreeMap::new();
@@ -159,44 +151,6 @@ impl Venue {
             }
         }
         shares
-    }
-
-    /// Refuses an exchange that is a refund without its fee, or that gives a group's price to a stranger.
-    pub(super) fn check_exchange(&self, exchange: &TicketExchange, now: VenueTime) -> Result<(), TicketError> {
-        let returned = Vec::from_iter(exchange.returned.iter().copied());
-        let shares = self.shares_at(&returned, now.naive_local());
-        let paid = shares.iter().filter(|(id, _)| self.tickets[id].issue.paid.is_positive());
-        let with_fee = paid.filter(|(_, share)| share.part < share.whole).count();
-        ensure(with_fee <= exchange.sold_count, TicketError::ExchangeNeedsTickets)?;
-
-        let mut places: Vec<_> = shares.keys().map(|id| self.tickets[id].ticket.bundle).collect();
-        for ticket in &exchange.joining {
-            let place = places.iter().position(|bundle| *bundle == ticket.bundle).ok_or_else(|| too_few(ticket))?;
-            places.swap_remove(place);
-        }
-        Ok(())
-    }
-
-    /// The dearest new tickets of an exchange take over the worst terms of the old ones, and their places in a group.
-    pub(super) fn inherit_terms(&self, new: &mut [SoldTicket], returned: &[TicketId]) {
-        let Some(at) = new.first().map(|sold| sold.issue.at).filter(|_| !returned.is_empty()) else { return };
-        let mut old: Vec<&SoldTicket> = returned.iter().filter_map(|id| self.tickets.get(id)).collect();
-        for sold in new.iter_mut().filter(|sold| sold.ticket.bundle.is_some()) {
-            if let Some(place) = old.iter().position(|old| old.ticket.bundle == sold.ticket.bundle) {
-                let replaced = old.swap_remove(place);
-                sold.joined = Some(replaced.party());
-                sold.ticket.terms.percent_max = Some(self.refund_percent(replaced, at));
-            }
-        }
-
-        let shares = self.shares_at(&Vec::from_iter(old.iter().map(|old| old.ticket.grant.id)), at);
-        let mut percents: Vec<u32> = shares.into_values().map(RefundShare::percent).collect();
-        percents.sort_unstable();
-        let mut others: Vec<&mut SoldTicket> = new.iter_mut().filter(|sold| sold.joined.is_none()).collect();
-        others.sort_by_key(|sold| std::cmp::Reverse(sold.issue.paid));
-        for (sold, percent) in others.into_iter().zip(percents) {
-            sold.ticket.terms.percent_max = Some(percent);
-        }
     }
 
     pub(super) fn check_refund(&self, id: TicketId, till: TillId, claim: Uuid) -> Result<(), TicketError> {

@@ -210,3 +210,31 @@ fn a_complimentary_ticket_needs_a_supervisor_is_not_public_and_has_a_limit() {
         house.close().await;
     });
 }
+
+#[test]
+fn an_exchange_does_not_break_up_a_group_even_after_its_tariff_is_renamed() {
+    in_system(async {
+        let house = House::open(1, 0).await;
+        house.session(RED).await;
+        let (sale, _) = house.sell(1, at_tariff("Group", 0..10)).await;
+        house.change_setup(|setup| setup.prices[2].tariff = "Party".into()).await;
+        begin_exchange(&house, &sale).await;
+        house.add(1, at_tariff("Party", [30])).await.unwrap();
+        let moved = house.pay(1, Cash, Money::ZERO).await.unwrap();
+
+        begin_exchange(&house, &moved).await;
+        house.add(1, at_tariff("Child", [31])).await.unwrap();
+        assert_eq!(house.pay(1, Cash, Money::ZERO).await, Err("tickets_breaks_group".into()));
+        house.key(1, TillCommand::VoidLine { line: 1, quantity: None }).await.unwrap();
+        let due = house.add(1, at_tariff("Adult", [31])).await.unwrap();
+        let adult = house.pay(1, Cash, due).await.unwrap();
+        house.agree().await;
+        for receipt in [&sale, &adult] {
+            assert_eq!(house.refund(1, receipt, 2).await, Err("tickets_breaks_group".into()));
+        }
+        let nine = TillCommand::Return { of: Some(sale.uid), lines: lines(2..=10), tender: Cash };
+        assert_eq!(house.key(1, nine).await.unwrap().receipt.unwrap().total, money("2700"));
+        assert_eq!(house.refund(1, &adult, 2).await, Ok(money("450")));
+        house.close().await;
+    });
+}
