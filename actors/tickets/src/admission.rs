@@ -155,6 +155,8 @@ pub enum GateVerdict {
     NothingToUndo,
     /// The number is that of a valid ticket. Anybody can guess a number, so the usher must see the paper.
     Keyed,
+    /// The number is that of a ticket that has been replaced.
+    NeedsCode,
     /// No session has a date of pretix, so the usher must read it.
     UnknownDate,
     WrongDate,

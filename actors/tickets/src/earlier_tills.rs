@@ -49,7 +49,7 @@ pub(crate) fn refusal(actual: TicketError) -> TicketError {
 pub(crate) fn verdict(actual: GateVerdict) -> GateVerdict {
     match actual {
         GateVerdict::Seated { visits_left, .. } => GateVerdict::Admitted(visits_left),
-        GateVerdict::Keyed => GateVerdict::NoTicket,
+        GateVerdict::Keyed | GateVerdict::NeedsCode => GateVerdict::NoTicket,
         GateVerdict::UnknownDate => GateVerdict::NoLine,
         GateVerdict::WrongDate | GateVerdict::HallFull | GateVerdict::NeedsSeat | GateVerdict::DailyLimit => {
             GateVerdict::WrongProduct

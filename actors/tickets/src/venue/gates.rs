@@ -98,7 +98,7 @@ impl Venue {
         if let Some(sold) = self.numbered_ticket(text) {
             // The stolen paper has the same number as the new one.
             if !sold.new_codes.is_empty() {
-                return Err(GateVerdict::Blocked);
+                return Err(GateVerdict::NeedsCode);
             }
             return Ok(ShownTicket { grant: sold.grant(), doubt: Some(GateVerdict::Keyed) });
         }
@@ -142,6 +142,8 @@ impl Venue {
         if verdict.light() != GateLight::Green && stepped_out.is_none() {
             return Err(verdict);
         }
+        let is_visit = grant.is_pass() && !scan.is_exit && stepped_out.is_none();
+        let new_visit = if is_visit && !usage.has(scan) { self.visit_at_gate(&grant, &gate, scan, now)? } else { None };
         if let Some(amber) = doubt.filter(|_| !scan.is_exit) {
             return Err(amber);
         }
@@ -150,10 +152,9 @@ impl Venue {
             return Ok(GateVerdict::Admitted(None));
         }
 
-        let is_visit = grant.is_pass() && !scan.is_exit;
         if !usage.has(scan) {
-            if is_visit {
-                self.enter_with_pass(&grant, &gate, scan, now)?;
+            if let Some((seat, visit)) = new_visit {
+                self.put_visit(seat, Some(visit), now);
             }
             self.add_to_trail(VenueChange::Scanned { grant, scan: scan.clone(), is_recalled: true });
             self.change_usage(grant, true, |usage| usage.add(scan.clone()));
@@ -255,9 +256,12 @@ impl Venue {
         if let Some(id) = excused {
             self.withdraw_excuse(id);
         }
-        if grant.is_pass() && !scan.is_exit {
-            // The guest is inside, whether or not there is a seat.
-            self.enter_with_pass(&grant, &self.gate_of(&scan), &scan, now).ok();
+        // The guest is inside, whether or not there is a seat.
+        if grant.is_pass()
+            && !scan.is_exit
+            && let Ok(Some((seat, visit))) = self.visit_at_gate(&grant, &self.gate_of(&scan), &scan, now)
+        {
+            self.put_visit(seat, Some(visit), now);
         }
         self.add_to_trail(VenueChange::Scanned { grant, scan: scan.clone(), is_recalled: false });
         self.change_usage(grant, false, |usage| usage.add(scan));

@@ -69,19 +69,20 @@ impl Venue {
         let is_valid = sold.bar.is_none() && grant.is_pass_for(session.hall) && session.starts < grant.until;
         ensure(is_valid, TicketError::PassNotValid)?;
 
-        let booked = self.booked_seats(id, now);
-        let used = self.entry_days(id).count();
-        ensure(
-            grant.visits == UNLIMITED_VISITS || used + booked.len() < usize::from(grant.visits),
-            TicketError::PassUsedUp,
-        )?;
-        let day = session.starts.date();
-        let booked_that_day = booked.iter().filter(|(other, _)| self.sessions[other].starts.date() == day).count();
-        ensure(self.is_within_daily_limit(sold, day, booked_that_day), TicketError::PassUsedUp)?;
+        ensure(self.has_spare_visit(sold, session.starts.date(), now), TicketError::PassUsedUp)?;
         self.require_reports()?;
         self.check_seat(seat, |slot| slot == SeatSlot::default())?;
         self.put_visit(seat, Some(PassVisit { pass: id, entry: None, is_booked: true }), now);
         Ok(())
+    }
+
+    /// Visits that have a seat in a coming session are not spare.
+    fn has_spare_visit(&self, sold: &SoldTicket, day: NaiveDate, now: VenueTime) -> bool {
+        let TicketGrant { id, visits, .. } = sold.ticket.grant;
+        let booked = self.booked_seats(id, now);
+        let booked_that_day = booked.iter().filter(|(session, _)| self.sessions[session].starts.date() == day).count();
+        let has_visit = visits == UNLIMITED_VISITS || self.entry_days(id).count() + booked.len() < usize::from(visits);
+        has_visit && self.is_within_daily_limit(sold, day, booked_that_day)
     }
 
     fn entry_days(&self, id: TicketId) -> impl Iterator<Item = NaiveDate> {
@@ -112,18 +113,18 @@ impl Venue {
         Some(BookedVisit { starts: session.starts, place })
     }
 
-    /// Seats the holder of a pass who comes to a gate. Where no session is open, as in a museum without time slots,
+    /// Finds the seat for the holder of a pass who comes to a gate. Where no session is open, as in a museum without time slots,
     /// there is no seat to take.
-    pub(super) fn enter_with_pass(
-        &mut self,
+    pub(super) fn visit_at_gate(
+        &self,
         grant: &TicketGrant,
         gate: &Gate,
         scan: &GateScan,
         now: VenueTime,
-    ) -> Result<(), GateVerdict> {
+    ) -> Result<Option<(SeatRef, PassVisit)>, GateVerdict> {
         let mut open = self.programme.open_to_pass(grant, scan.at);
         let Some(sold) = self.ticket_of(grant) else {
-            return if open.is_empty() { Ok(()) } else { Err(GateVerdict::NoLine) };
+            return if open.is_empty() { Ok(None) } else { Err(GateVerdict::NoLine) };
         };
         if !self.is_within_daily_limit(sold, scan.at.date(), 0) {
             return Err(GateVerdict::DailyLimit);
@@ -132,10 +133,17 @@ impl Venue {
         let id = sold.ticket.grant.id;
         let booked =
             self.booked_seats(id, now).into_iter().find(|(session, _)| open.iter().any(|(id, _)| id == session));
+        if booked.is_none() && !self.has_spare_visit(sold, scan.at.date(), now) {
+            let sessions = self.booked_seats(id, now).into_iter().map(|(session, _)| &self.sessions[&session]);
+            return Err(match sessions.min_by_key(|session| session.starts) {
+                Some(next) if self.setup.doors_open(next) > scan.at => GateVerdict::Early(self.setup.doors_open(next)),
+                _ => GateVerdict::NeedsSeat,
+            });
+        }
         let nearest = open.iter().min_by_key(|(_, session)| (session.starts - scan.at).abs());
         let seat = match (booked, nearest) {
             (Some(seat), _) => seat,
-            (None, None) => return self.check_doors(grant, gate, scan.at),
+            (None, None) => return self.check_doors(grant, gate, scan.at).map(|()| None),
             (None, Some((_, nearest))) if open.iter().any(|(_, other)| other.hall != nearest.hall) => {
                 return Err(GateVerdict::NeedsSeat);
             }
@@ -144,8 +152,7 @@ impl Venue {
         };
         let credit = visit_credit(sold, self.entry_days(id).count());
         let entry = Some(VisitEntry { scan: scan.nonce, at: scan.at, credit });
-        self.put_visit(seat, Some(PassVisit { pass: id, entry, is_booked: booked.is_some() }), now);
-        Ok(())
+        Ok(Some((seat, PassVisit { pass: id, entry, is_booked: booked.is_some() })))
     }
 
     /// A holder who came in before the doors open would sit in a session without a seat.
@@ -167,6 +174,23 @@ impl Venue {
         zones.sort_unstable();
         let is_free = |seat| self.slot((id, seat)) == SeatSlot::default();
         zones.into_iter().find_map(|(_, zone)| best(plan, 1, is_free, |seat| seat.zone == zone)?.seats.pop())
+    }
+
+    /// A session that is put off after its guests have come in is a new occasion, for which they keep their seats.
+    pub(super) fn forget_admissions(&mut self, session: SessionId, now: VenueTime) {
+        for (seat, slot) in Vec::from_iter(self.slots(session).map(|(seat, slot)| (*seat, slot.clone()))) {
+            let Some(SeatHolder::Ticket(id)) = slot.taker else { continue };
+            let visit = self.visits.get(&seat).copied();
+            let nonces: Vec<Uuid> = match visit {
+                Some(visit) => visit.entry.iter().map(|entry| entry.scan).collect(),
+                None => self.scans(id).iter().map(|scan| scan.nonce).collect(),
+            };
+            let Some(sold) = self.tickets.get(&id).filter(|_| !nonces.is_empty()) else { continue };
+            self.strike_scans(sold.grant(), nonces);
+            if let Some(visit) = visit {
+                self.put_visit(seat, Some(PassVisit { entry: None, is_booked: true, ..visit }), now);
+            }
+        }
     }
 
     pub(super) fn undo_visit(&mut self, scan: Uuid, now: VenueTime) {

@@ -104,7 +104,13 @@ fn a_member_of_all_halls_books_a_seat_and_comes_once_a_day() {
         assert_eq!(answer["reason"], "The Long Tide, Red, 1-5. The ticket is valid.");
         assert_eq!(answer["ticket"], "Member, Vera");
         assert_eq!(house.scan(FIRST_GATE, &codes[0], false).await, GateVerdict::DailyLimit);
+        assert_eq!(house.office(FIRST_GATE).scan("1-1", false).await, GateVerdict::DailyLimit);
+
+        // The session is put off until tomorrow evening, and that day's visit is kept for it.
+        post(&admin, "/tickets/calendar", "do=change&sessions=1&days=1&minutes=300").await.unwrap();
         house.pass(24 * 60).await;
+        assert_eq!(house.scan(FIRST_GATE, &codes[0], false).await, GateVerdict::Early(june("02 16:55")));
+        house.pass(300).await;
         assert!(matches!(house.scan(FIRST_GATE, &codes[0], false).await, Seated { .. }));
         house.close().await;
     });

@@ -42,6 +42,7 @@ fn tickets_admit_at_the_new_time_and_never_at_the_printed_one() {
         house.plan(THEATRE, "", [40, 3 * 24 * 60]).await;
         let (sale, put_off) = house.sell(1, seats(1, 0..3)).await;
         let (_, brought_forward) = house.sell(1, seats(2, [0])).await;
+        assert_eq!(house.scan(FIRST_GATE, &put_off[2], false).await, Admitted(None));
         house.agree().await;
         post(&admin, CALENDAR, "do=change&sessions=1&minutes=15").await.unwrap();
         assert_eq!(house.refund(1, &sale, 1).await, Err("tickets_too_late_to_refund".into()));
@@ -54,6 +55,7 @@ fn tickets_admit_at_the_new_time_and_never_at_the_printed_one() {
 
         house.pass(3 * 24 * 60).await;
         house.agree().await;
+        assert_eq!(house.scan(FIRST_GATE, &put_off[2], false).await, Admitted(None), "the guest was sent home");
         house.link(FIRST_GATE, false).await;
         let gate = house.office(FIRST_GATE);
         assert_eq!(gate.scan(&put_off[0], false).await, GateVerdict::Refunded);
