@@ -237,8 +237,12 @@ impl SessionForm {
             Some(SeatState::Free) => self.action == SessionAction::Keep,
             Some(_) => self.action != SessionAction::Keep,
         };
-        let fitting = (0..plan.seats.len() as SeatNo).filter(is_in_zone).filter(can_change);
-        let seats: BTreeSet<SeatNo> = fitting.take(self.count.unwrap_or(usize::MAX)).collect();
+        let mut fitting = Vec::from_iter((0..plan.seats.len() as SeatNo).filter(is_in_zone).filter(can_change));
+        // Standing places are sold from the first on, so the last ones are free in most sessions.
+        if !self.always.is_empty() && fitting.iter().all(|seat| plan.seats[*seat as usize].is_standing()) {
+            fitting.reverse();
+        }
+        let seats: BTreeSet<SeatNo> = fitting.into_iter().take(self.count.unwrap_or(usize::MAX)).collect();
         ensure(!seats.is_empty(), TicketError::NoSeat)?;
         Ok(seats)
     }
