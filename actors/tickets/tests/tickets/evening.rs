@@ -292,12 +292,16 @@ fn older_tills_sell_and_their_gates_admit_to_a_session_that_was_brought_forward(
             .unwrap();
         enter(&mut till, "1-1", "Refund: 100 %").await;
         gate.shows("Scan a ticket").await;
-        until("the guest is in", async || {
+        // The gate may not have heard of the change at the first scan.
+        for _ in 0..30 {
             gate.scan(&sold.issue.code).await;
             gate.read().await;
-            house.venue(|venue, now| venue.find("1-1", now)).await.ok()?.scans.pop()
-        })
-        .await;
+            if !house.venue(|venue, now| venue.find("1-1", now)).await.unwrap().scans.is_empty() {
+                break;
+            }
+        }
+        until("the admission", async || (house.report("tickets_session").await[0]["admissions"] == 1).then_some(()))
+            .await;
         assert_eq!(house.report("tickets_session").await[0]["net"], "450.00");
         house.close().await;
     });
