@@ -76,7 +76,10 @@ pub(super) fn of_membership(store: &str, before: &VenueMembership, after: &Venue
 pub(super) fn of_order(store: &str, given: &GivenOrder) -> LoggedChange {
     let mut change = of_store(store, &Value::Null, &json!(given.order.change));
     change.fields.retain(|_, values| ![json!([]), json!(0), json!("")].contains(&values[1]));
-    LoggedChange { name: given.record.subject.clone(), ..change }
+    LoggedChange {
+        name: format!("{}, {}", given.record.subject, given.record.first_start.format("%Y-%m-%d %H:%M")),
+        ..change
+    }
 }
 
 fn of_store(store: &str, before: &Value, after: &Value) -> LoggedChange {

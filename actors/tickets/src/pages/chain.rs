@@ -21,7 +21,7 @@ use web::texts::{Localizer, Texts};
 
 use self::planner::VenuePlanner;
 use super::desk::{SetupDesk, SetupEdit};
-use super::setup::SetupTab;
+use super::setup::VenueSetupTab;
 use super::{calendar, details, schedule, setup, validation_refusal};
 use crate::chain::book::{ProgrammeAuthor, ProgrammeBook, ProgrammeBookError};
 use crate::chain::file::VenueFile;
@@ -129,7 +129,7 @@ async fn file_of(page: &BookerPage, store: &str) -> Result<VenueFile, HttpError>
 
 impl SetupDesk for BookerPage {
     const PATH: &str = SETUP;
-    const TABS: &[SetupTab] = &[setup::TABS[0].for_chain(SETUP), setup::TABS[1].for_chain(PRICES)];
+    const TABS: &[VenueSetupTab] = &[setup::TABS[0].for_chain(SETUP), setup::TABS[1].for_chain(PRICES)];
 
     fn l10n(&self) -> &Localizer {
         &self.l10n

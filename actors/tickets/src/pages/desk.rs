@@ -23,7 +23,7 @@ pub(super) type SetupEdit = Box<dyn FnOnce(VenueSetup) -> Result<VenueSetup, Val
 
 pub(super) trait SetupDesk: FromRequest {
     const PATH: &str;
-    const TABS: &[setup::SetupTab];
+    const TABS: &[setup::VenueSetupTab];
 
     fn l10n(&self) -> &Localizer;
     /// This database has the tax rules.
@@ -62,7 +62,7 @@ pub(super) enum DeskAnswer {
 
 impl SetupDesk for ManagerPage {
     const PATH: &str = setup::PATH;
-    const TABS: &[setup::SetupTab] = &setup::TABS;
+    const TABS: &[setup::VenueSetupTab] = &setup::TABS;
 
     fn l10n(&self) -> &Localizer {
         &self.l10n

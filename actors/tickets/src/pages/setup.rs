@@ -35,15 +35,15 @@ pub(super) struct VenueSetupForm {
 }
 
 /// A part of the set-up, with a page of its own. Names are those of the fields of [`VenueSetup`].
-pub(super) struct SetupTab {
+pub(super) struct VenueSetupTab {
     name: &'static str,
     address: &'static str,
     grids: &'static [InputGrid],
     numbers: &'static [&'static str],
 }
 
-pub(super) const TABS: [SetupTab; 4] = [
-    SetupTab {
+pub(super) const TABS: [VenueSetupTab; 4] = [
+    VenueSetupTab {
         name: "shows",
         address: PATH,
         grids: &[
@@ -62,7 +62,7 @@ pub(super) const TABS: [SetupTab; 4] = [
         ],
         numbers: &[],
     },
-    SetupTab {
+    VenueSetupTab {
         name: "prices",
         address: "/tickets/setup?tab=prices",
         grids: &[InputGrid {
@@ -71,7 +71,7 @@ pub(super) const TABS: [SetupTab; 4] = [
         }],
         numbers: &["hold_minutes", "release_minutes", "public_percent", "visitor_seats", "collect_hours"],
     },
-    SetupTab {
+    VenueSetupTab {
         name: "seasons",
         address: "/tickets/setup?tab=seasons",
         grids: &[
@@ -93,7 +93,7 @@ pub(super) const TABS: [SetupTab; 4] = [
         ],
         numbers: &[],
     },
-    SetupTab {
+    VenueSetupTab {
         name: "gates",
         address: "/tickets/setup?tab=gates",
         grids: &[
@@ -104,14 +104,14 @@ pub(super) const TABS: [SetupTab; 4] = [
     },
 ];
 
-impl SetupTab {
-    fn named<D: SetupDesk>(name: &str) -> &'static SetupTab {
+impl VenueSetupTab {
+    fn named<D: SetupDesk>(name: &str) -> &'static VenueSetupTab {
         D::TABS.iter().find(|tab| tab.name == name).unwrap_or(&D::TABS[0])
     }
 
     /// The limits are each venue's own.
-    pub(super) const fn for_chain(&self, address: &'static str) -> SetupTab {
-        SetupTab { address, numbers: &[], ..*self }
+    pub(super) const fn for_chain(&self, address: &'static str) -> VenueSetupTab {
+        VenueSetupTab { address, numbers: &[], ..*self }
     }
 
     fn fields(&self, l10n: &Localizer) -> Vec<Field> {
@@ -199,7 +199,7 @@ async fn tax_rules(page: &impl SetupDesk) -> Result<TaxRules, HttpError> {
 
 async fn render<D: SetupDesk>(
     page: &D,
-    tab: &SetupTab,
+    tab: &VenueSetupTab,
     setup: &VenueSetup,
     tax: &TaxRules,
     flash: Flash,
@@ -235,11 +235,11 @@ pub(super) async fn page<D: SetupDesk>(page: D, query: Query<Lenient<VenueSetupQ
     let setup = page.setup().await?;
     let tax = tax_rules(&page).await?;
     let done = (query.done == "save").then(|| page.l10n().tr("saved"));
-    render(&page, SetupTab::named::<D>(&query.tab), &setup, &tax, Flash::done(done)).await
+    render(&page, VenueSetupTab::named::<D>(&query.tab), &setup, &tax, Flash::done(done)).await
 }
 
 pub(super) async fn save<D: SetupDesk>(page: D, FormBody(form): FormBody<Lenient<VenueSetupForm>>) -> HttpResult {
-    let tab = SetupTab::named::<D>(&form.tab);
+    let tab = VenueSetupTab::named::<D>(&form.tab);
     let sent = form.pairs;
     let l10n = page.l10n();
     let setup = &page.setup().await?;

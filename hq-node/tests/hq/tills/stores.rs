@@ -262,6 +262,7 @@ async fn routes_are_closed_to_a_bound_visitor_unless_they_are_listed() {
         GET /programme/calendar.js
         GET /api/v1/programme
         GET /api/v1/programme/venues
+        POST /api/v1/programme/venues/{store}/orders
         GET /search
         GET /inbox
         GET /inbox/count
