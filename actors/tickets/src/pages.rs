@@ -75,7 +75,7 @@ impl AppState for TicketServer {
 pub fn pages(server: TicketServer) -> Pages {
     let awaited = server.awaited.clone();
     let reports = REPORTS.bind(server.database.reader.clone());
-    Pages::new(&MENU, routes, server).reports(reports).banner(move |l10n, _| {
+    Pages::new(&MENU, routes, server).reports(reports).contributes(ticket::inbox).banner(move |l10n, _| {
         let numbers = Vec::from_iter(awaited.borrow().iter().map(ToString::to_string)).join(", ");
         (!numbers.is_empty()).then(|| Banner {
             text: l10n.tr_with("tills-awaited", [("name", numbers.into())]),

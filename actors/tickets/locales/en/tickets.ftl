@@ -281,3 +281,4 @@ owed-title = Refunds owed
 owed-help = These tickets cannot be used, because the session was cancelled or the seat was sold twice. Each stays here until a till refunds it.
 owed-none = Nothing is owed.
 verdict-needs-code = This ticket was replaced: only its new code admits.
+owed-count = Tickets that wait for their refund: { $count }

@@ -1,9 +1,13 @@
 //! One ticket by its number, with what a manager can do to it, and the list of tickets whose money is owed.
 
+use std::rc::Rc;
+
 use actix_web::web::Query;
 use serde::Deserialize;
 use web::address::escaped;
 use web::body::FormBody;
+use web::components::{PageLink, StatusTone};
+use web::contributions::{Contribution, ContributionResult, InboxEntry, PageTopic};
 use web::forms::lenient::Lenient;
 use web::forms::{Field, FieldKind, Form, button};
 use web::http_error::HttpResult;
@@ -17,6 +21,7 @@ use super::sales::PATH;
 use crate::admission::BarReason;
 use crate::rights::ManageTickets;
 use crate::tree::TicketServer;
+use crate::venue::KEPT;
 
 pub(super) const OWED_PATH: &str = "/tickets/owed";
 
@@ -121,4 +126,26 @@ pub(super) async fn owed(page: Page<ViewSales, TicketServer>, query: Query<Lenie
         OWED_PATH,
         &PageLayout { sections: vec![section], ..PageLayout::default() },
     )
+}
+
+pub(super) async fn inbox(page: Page<(), TicketServer>, topic: Rc<PageTopic>) -> ContributionResult {
+    let mut part = Contribution::default();
+    if !matches!(*topic, PageTopic::Inbox) || !page.may(ViewSales) {
+        return Ok(part);
+    }
+    let l10n = &page.l10n;
+    // Some guests never come for their money, and must not keep the inbox full for good.
+    let count = page.run(l10n, |venue, now| {
+        Ok(venue.owed_tickets().filter(|sold| sold.ticket.starts + KEPT > now.naive_local()).count())
+    });
+    let count = count.await?;
+    part.inbox.extend((count > 0).then(|| InboxEntry {
+        tone: StatusTone::Warning,
+        icon: "alert",
+        title: l10n.tr_with("owed-count", [("count", count.into())]),
+        place: String::new(),
+        advice: String::new(),
+        action: Some(PageLink::new(l10n.tr("owed-title"), OWED_PATH)),
+    }));
+    Ok(part)
 }

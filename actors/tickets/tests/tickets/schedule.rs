@@ -180,6 +180,7 @@ fn no_money_is_taken_for_a_cancelled_session_and_what_was_taken_stays_owed() {
             house.agree().await;
         }
 
+        assert!(admin.page("/inbox").await.contains("wait for their refund: 1"));
         house.key(1, TillCommand::CloseShift { counted: Some(Default::default()) }).await.unwrap();
         house.pass(20 * 24 * 60).await;
         house.open_shift(1).await;

@@ -78,15 +78,12 @@ impl LocalStore {
         let period = ReportArguments::between(day, day);
         let mut counts = Vec::new();
         if let Some(orders) = &self.orders {
-            let by_day = RESTAURANT_REPORTS.find("restaurant_day")?.run(orders, &period).await?;
-            let dishes = RESTAURANT_REPORTS.find("restaurant_dish")?.run(orders, &period).await?;
-            counts.push(("covers", total(&by_day, "guests")));
-            counts.push(("dishes", total(&dishes, "portions")));
-        }
-        if let Some(tickets) = &self.tickets {
-            let by_day = TICKET_REPORTS.find("tickets_day")?.run(tickets, &period).await?;
-            counts.push(("seats", total(&by_day, "occupied")));
-            counts.push(("sessions", total(&by_day, "sessions")));
+            let mut sessions = TICKET_REPORTS.find("tickets_session")?.run(tickets, &period).await?;
+            if let Some(occupied) = sessions.column("occupied") {
+                sessions.rows.retain(|row| matches!(row[occupied], ReportCell::Count(1..)));
+            }
+            counts.push(("seats", total(&sessions, "occupied")));
+            counts.push(("sessions", i64::try_from(sessions.rows.len()).unwrap_or_default()));
         }
         Ok(counts)
     }
