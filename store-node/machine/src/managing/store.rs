@@ -78,6 +78,12 @@ impl LocalStore {
         let period = ReportArguments::between(day, day);
         let mut counts = Vec::new();
         if let Some(orders) = &self.orders {
+            let by_day = RESTAURANT_REPORTS.find("restaurant_day")?.run(orders, &period).await?;
+            let dishes = RESTAURANT_REPORTS.find("restaurant_dish")?.run(orders, &period).await?;
+            counts.push(("covers", total(&by_day, "guests")));
+            counts.push(("dishes", total(&dishes, "portions")));
+        }
+        if let Some(tickets) = &self.tickets {
             let mut sessions = TICKET_REPORTS.find("tickets_session")?.run(tickets, &period).await?;
             if let Some(occupied) = sessions.column("occupied") {
                 sessions.rows.retain(|row| matches!(row[occupied], ReportCell::Count(1..)));
