@@ -85,8 +85,11 @@ impl Venue {
         let ScheduleChange { action, sessions: mut ids, starts, .. } = change;
         // Ticking a whole day must not cancel this morning's session, whose guests would then be owed their money.
         let is_coming = |id: &SessionId| self.sessions.get(id).is_some_and(|session| session.is_coming(now));
-        if !matches!(action, ScheduleAction::Copy | ScheduleAction::Remove) && ids.iter().any(is_coming) {
+        if !matches!(action, ScheduleAction::Copy | ScheduleAction::Remove)
+            && let Some(first) = ids.first().and_then(|id| self.sessions.get(id))
+        {
             ids.retain(is_coming);
+            require!(!ids.is_empty(), "", "bad-session-over", name = start_text(first));
         }
         match action {
             ScheduleAction::Plan => {
@@ -134,15 +137,9 @@ impl Venue {
     fn ordered_change(&self, order: &PlanningOrder, now: VenueTime) -> Result<ScheduleChange, ValidationError> {
         let is_fresh = order.at_ms > (now - ORDER_LIFE).timestamp_millis();
         require!(is_fresh, "", "bad-order-old", max = ORDER_LIFE.num_days());
-        let mut sessions = Vec::new();
         for (id, seen) in &order.seen {
             let session = self.sessions.get(id).ok_or_else(|| validation_error!("", "bad-session-gone"))?;
             require!(fingerprint(session, &self.setup) == *seen, "", "bad-order-stale", name = start_text(session));
-            sessions.push(session);
-        }
-        // A session may have been played while the line was cut.
-        if let Some(first) = sessions.first().filter(|_| order.change.action == ScheduleAction::Cancel) {
-            require!(sessions.iter().any(|it| it.is_coming(now)), "", "bad-session-over", name = start_text(first));
         }
 
         let parts = &self.setup.from_office;

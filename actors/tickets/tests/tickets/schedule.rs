@@ -159,6 +159,15 @@ fn a_week_is_planned_copied_published_and_deleted_whole_or_not_at_all() {
         assert_refused(&admin, CALENDAR, "do=remove&sessions=6,7", "Cancel it instead").await;
         post(&admin, CALENDAR, "do=remove&sessions=5,6").await.unwrap();
         assert_eq!(starts().await.len(), 5);
+
+        house.pass(300).await;
+        let admin = Visitor::sign_in(&admin.at, "admin", PASSWORD).await.unwrap();
+        assert_refused(&admin, CALENDAR, "do=cancel&sessions=1", "is over").await;
+        post(&admin, CALENDAR, "do=cancel&sessions=1,2").await.unwrap();
+        assert_eq!(
+            Vec::from_iter(sessions(&house).await[..2].iter().map(|session| session.is_cancelled)),
+            [false, true]
+        );
         house.close().await;
     });
 }
