@@ -111,6 +111,7 @@ impl MigratorTrait for ServerMigrator {
             Box::new(restaurant::m20261231_chain_entries::Migration),
             Box::new(restaurant::m20261231_online_orders::Migration),
             Box::new(tickets::m20270101_chain_tickets::Migration),
+            Box::new(tickets::m20270101_ticket_shop::Migration),
         ]
     }
 }

@@ -3,6 +3,7 @@
 pub(crate) mod m20261226_tickets;
 pub(crate) mod m20270101_chain_tickets;
 pub(crate) mod m20270101_ticket_entries;
+pub(crate) mod m20270101_ticket_shop;
 
 pub mod record;
 
