@@ -10,7 +10,7 @@ use pdf_writer::{Content, Filter, Finish, Name, Pdf, Rect, Ref, Str, TextStr};
 use subsetter::GlyphRemapper;
 use typeface::{FontWeight, Glyph, Typeface};
 
-use crate::layout::LaidOutPage;
+use crate::layout::{LaidOutPage, PlacedCode};
 use crate::{PaperSize, PdfError};
 
 /// PDF measures glyphs in thousandths of the font's size.
@@ -63,7 +63,7 @@ impl FontSubset {
         format!("{}+{}", String::from_iter((0..6).map(letter)), self.typeface.postscript_name())
     }
 
-    fn embed(&self, pdf: &mut Pdf, next_id: &mut Ref) -> Result<(), PdfError> {
+    fn embed(&self, pdf: &mut Pdf, next_id: &mut Ref, level: Compression) -> Result<(), PdfError> {
         let file = subsetter::subset(self.typeface.file(), 0, &self.remapper).map_err(PdfError::Font)?;
         let tagged_name = self.tagged_name(&file);
         let name = Name(tagged_name.as_bytes());
@@ -102,8 +102,10 @@ impl FontSubset {
         for (number, glyph) in &self.glyphs {
             to_unicode.pair(*number, glyph.character);
         }
-        pdf.cmap(unicode_id, &deflate(&to_unicode.finish())).filter(Filter::FlateDecode);
-        pdf.stream(file_id, &deflate(&file)).filter(Filter::FlateDecode).pair(Name(b"Length1"), file.len() as i32);
+        pdf.cmap(unicode_id, &deflate(&to_unicode.finish(), level)).filter(Filter::FlateDecode);
+        pdf.stream(file_id, &deflate(&file, level))
+            .filter(Filter::FlateDecode)
+            .pair(Name(b"Length1"), file.len() as i32);
         Ok(())
     }
 }
@@ -126,8 +128,8 @@ impl PaperFonts {
     }
 }
 
-fn deflate(bytes: &[u8]) -> Vec<u8> {
-    let mut encoder = ZlibEncoder::new(Vec::new(), Compression::default());
+fn deflate(bytes: &[u8], level: Compression) -> Vec<u8> {
+    let mut encoder = ZlibEncoder::new(Vec::new(), level);
     encoder.write_all(bytes).and_then(|()| encoder.finish()).expect("writing to memory does not fail")
 }
 
@@ -144,10 +146,34 @@ fn page_content(page: &LaidOutPage, height: f32, fonts: &mut PaperFonts) -> Vec<
         content.begin_text().set_font(font.resource, text.size).next_line(text.left, height - text.baseline);
         content.show(Str(&font.encode(&text.text))).end_text();
     }
-    deflate(&content.finish())
+    if let Some(code) = &page.code {
+        draw_code(&mut content, code, height);
+    }
+    content.finish().to_vec()
 }
 
-pub(crate) fn write(title: &str, size: PaperSize, pages: &[LaidOutPage]) -> Result<Vec<u8>, PdfError> {
+/// All modules are filled as one shape, so that no viewer leaves hairlines between them.
+fn draw_code(content: &mut Content, code: &PlacedCode, height: f32) {
+    let module = code.side / code.rows.len().max(1) as f32;
+    content.save_state().transform([module, 0.0, 0.0, -module, code.left, height - code.top]);
+    for (y, row) in code.rows.iter().enumerate() {
+        let mut x = 0;
+        for run in row.chunk_by(PartialEq::eq) {
+            if run[0] {
+                content.rect(x as f32, y as f32, run.len() as f32, 1.0);
+            }
+            x += run.len();
+        }
+    }
+    content.fill_nonzero().restore_state();
+}
+
+pub(crate) fn write(
+    title: &str,
+    size: PaperSize,
+    pages: &[LaidOutPage],
+    level: Compression,
+) -> Result<Vec<u8>, PdfError> {
     let mut pdf = Pdf::new();
     let mut next_id = Ref::new(1);
     let tree_id = next_id.bump();
@@ -162,7 +188,8 @@ pub(crate) fn write(title: &str, size: PaperSize, pages: &[LaidOutPage]) -> Resu
     for page in pages {
         let page_id = next_id.bump();
         let content_id = next_id.bump();
-        pdf.stream(content_id, &page_content(page, size.height(), &mut fonts)).filter(Filter::FlateDecode);
+        pdf.stream(content_id, &deflate(&page_content(page, size.height(), &mut fonts), level))
+            .filter(Filter::FlateDecode);
         let mut entry = pdf.page(page_id);
         entry.parent(tree_id).media_box(Rect::new(0.0, 0.0, size.width(), size.height())).contents(content_id);
         entry.resources().fonts().pairs(fonts.used().map(|font| (font.resource, font.id)));
@@ -171,7 +198,7 @@ pub(crate) fn write(title: &str, size: PaperSize, pages: &[LaidOutPage]) -> Resu
     pdf.pages(tree_id).count(page_ids.len() as i32).kids(page_ids);
 
     for font in fonts.used() {
-        font.embed(&mut pdf, &mut next_id)?;
+        font.embed(&mut pdf, &mut next_id, level)?;
     }
     Ok(pdf.finish())
 }

@@ -5,7 +5,7 @@
 use typeface::FontWeight;
 
 use crate::columns::{self, PADDING, TableMeasures};
-use crate::{BusinessPaper, PaperFact, PdfError};
+use crate::{BusinessPaper, PaperFact, PaperSize, PdfError, TicketPaper};
 
 const MARGIN: f32 = 42.0;
 /// The foot of a page stands within this height above the lower margin.
@@ -21,11 +21,24 @@ const GAP: f32 = 14.0;
 const ROW_PADDING: f32 = 3.0;
 const THIN_RULE: f32 = 0.25;
 const THICK_RULE: f32 = 0.9;
+const TICKET_HEADING_SIZE: f32 = 24.0;
+const TICKET_TEXT_SIZE: f32 = 14.0;
+/// A gate can still read a code of this size from a phone that shows the whole page.
+const CODE_SIDE: f32 = 260.0;
+const CODE_MARGIN: f32 = 28.0;
 
 #[derive(Default)]
 pub(crate) struct LaidOutPage {
     pub(crate) texts: Vec<PlacedText>,
     pub(crate) rules: Vec<PlacedRule>,
+    pub(crate) code: Option<PlacedCode>,
+}
+
+pub(crate) struct PlacedCode {
+    pub(crate) left: f32,
+    pub(crate) top: f32,
+    pub(crate) side: f32,
+    pub(crate) rows: Vec<Vec<bool>>,
 }
 
 pub(crate) struct PlacedText {
@@ -106,6 +119,12 @@ struct Flow {
 }
 
 impl Flow {
+    fn new(size: PaperSize) -> Flow {
+        let body = Span { left: MARGIN, width: size.width() - 2.0 * MARGIN, align: Align::Left };
+        let bottom = size.height() - MARGIN - FOOT_HEIGHT;
+        Flow { full_pages: Vec::new(), page: LaidOutPage::default(), body, bottom, y: MARGIN, table_heading: None }
+    }
+
     fn turn_page(&mut self) {
         self.full_pages.push(std::mem::take(&mut self.page));
         self.y = MARGIN;
@@ -154,6 +173,14 @@ impl Flow {
             bands.iter().for_each(|band| self.put(band));
             self.y += GAP;
         }
+    }
+
+    fn put_code(&mut self, rows: &[Vec<bool>]) {
+        let height = CODE_SIDE + 2.0 * CODE_MARGIN;
+        self.keep_together(height);
+        self.page.code =
+            Some(PlacedCode { left: MARGIN, top: self.y + CODE_MARGIN, side: CODE_SIDE, rows: rows.to_vec() });
+        self.y += height;
     }
 
     fn put_table(&mut self, paper: &BusinessPaper) -> Result<(), PdfError> {
@@ -206,23 +233,23 @@ fn party_bands(paper: &BusinessPaper, body: Span) -> [Band; 2] {
 }
 
 /// The width of the widest text in bold, but at most half that of the body.
-fn shared_width<'a>(texts: impl Iterator<Item = &'a String>, body: Span) -> f32 {
-    let widths = texts.map(|text| FontWeight::Bold.typeface().width(text, TEXT_SIZE));
+fn shared_width<'a>(texts: impl Iterator<Item = &'a String>, size: f32, body: Span) -> f32 {
+    let widths = texts.map(|text| FontWeight::Bold.typeface().width(text, size));
     widths.fold(0.0, f32::max).min(body.width / 2.0)
 }
 
-fn fact_bands(facts: &[PaperFact], body: Span) -> Vec<Band> {
-    let labels = Span { width: shared_width(facts.iter().map(|fact| &fact.label), body), ..body };
+fn fact_bands(facts: &[PaperFact], size: f32, body: Span) -> Vec<Band> {
+    let labels = Span { width: shared_width(facts.iter().map(|fact| &fact.label), size, body), ..body };
     let values = Span { left: body.left + labels.width + GAP, width: body.width - labels.width - GAP, ..body };
     let band = |fact: &PaperFact| {
-        Band::new(TEXT_SIZE).cell(labels, FontWeight::Bold, &fact.label).cell(values, FontWeight::Regular, &fact.value)
+        Band::new(size).cell(labels, FontWeight::Bold, &fact.label).cell(values, FontWeight::Regular, &fact.value)
     };
     facts.iter().map(band).collect()
 }
 
 /// The values end where the numbers of the table's last column do.
 fn total_bands(totals: &[PaperFact], body: Span) -> Vec<Band> {
-    let width = shared_width(totals.iter().map(|total| &total.value), body);
+    let width = shared_width(totals.iter().map(|total| &total.value), TEXT_SIZE, body);
     let values = Span { left: body.left + body.width - PADDING * TABLE_SIZE - width, width, align: Align::Right };
     let labels = Span { left: body.left, width: values.left - GAP - body.left, align: Align::Right };
     let band = |(index, total): (usize, &PaperFact)| {
@@ -247,14 +274,12 @@ fn put_feet(pages: &mut [LaidOutPage], paper: &BusinessPaper, body: Span) {
 }
 
 pub(crate) fn pages(paper: &BusinessPaper) -> Result<Vec<LaidOutPage>, PdfError> {
-    let body = Span { left: MARGIN, width: paper.size.width() - 2.0 * MARGIN, align: Align::Left };
-    let bottom = paper.size.height() - MARGIN - FOOT_HEIGHT;
-    let mut flow =
-        Flow { full_pages: Vec::new(), page: LaidOutPage::default(), body, bottom, y: MARGIN, table_heading: None };
+    let mut flow = Flow::new(paper.size);
+    let body = flow.body;
 
     flow.put_part(&[Band::new(TITLE_SIZE).cell(body, FontWeight::Bold, &paper.title)]);
     flow.put_part(&party_bands(paper, body));
-    flow.put_part(&fact_bands(&paper.facts, body));
+    flow.put_part(&fact_bands(&paper.facts, TEXT_SIZE, body));
     if !paper.columns.is_empty() {
         flow.put_table(paper)?;
     }
@@ -265,4 +290,19 @@ pub(crate) fn pages(paper: &BusinessPaper) -> Result<Vec<LaidOutPage>, PdfError>
     pages.push(flow.page);
     put_feet(&mut pages, paper, body);
     Ok(pages)
+}
+
+pub(crate) fn ticket_pages(paper: &TicketPaper) -> Vec<LaidOutPage> {
+    let mut flow = Flow::new(paper.size);
+    let body = flow.body;
+    for ticket in &paper.tickets {
+        let ruled = Band { padding: ROW_PADDING, rule: Some(THICK_RULE), ..Band::new(TICKET_TEXT_SIZE) };
+        flow.put_part(&[ruled.cell(body, FontWeight::Regular, &paper.title)]);
+        flow.put_part(&[Band::new(TICKET_HEADING_SIZE).cell(body, FontWeight::Bold, &ticket.heading)]);
+        flow.put_part(&fact_bands(&ticket.facts, TICKET_TEXT_SIZE, body));
+        flow.put_code(&ticket.code);
+        flow.put_part(&[Band::new(TEXT_SIZE).cell(body, FontWeight::Regular, &paper.note)]);
+        flow.turn_page();
+    }
+    flow.full_pages
 }

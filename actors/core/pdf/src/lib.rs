@@ -1,4 +1,4 @@
-//! Makes a business paper, such as an order or an invoice, as a PDF.
+//! Makes a business paper, such as an order or an invoice, or tickets, as a PDF.
 //!
 //! The caller gives finished texts: this crate knows no language, currency or feature. The font is embedded with only
 //! the letters that are used, and the text can be searched and copied. The same paper always gives the same bytes, in
@@ -10,6 +10,8 @@
 mod columns;
 mod file;
 mod layout;
+
+use flate2::Compression;
 
 pub const ROWS_MAX: usize = 10_000;
 pub const COLUMNS_MAX: usize = 12;
@@ -59,6 +61,25 @@ pub struct PaperColumn {
     pub is_number: bool,
 }
 
+/// Each ticket begins a page, so that a scanner sees one code at a time and a party can split up.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TicketPaper {
+    /// It stands above every ticket.
+    pub title: String,
+    pub tickets: Vec<PaperTicket>,
+    /// It stands below every ticket.
+    pub note: String,
+    pub size: PaperSize,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PaperTicket {
+    pub heading: String,
+    pub facts: Vec<PaperFact>,
+    /// The rows of a square code, without its margin. A dark module is `true`.
+    pub code: Vec<Vec<bool>>,
+}
+
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum PaperSize {
     #[default]
@@ -97,7 +118,7 @@ pub enum PdfError {
 impl BusinessPaper {
     pub fn to_pdf(&self) -> Result<Vec<u8>, PdfError> {
         self.check_limits()?;
-        file::write(&self.title, self.size, &layout::pages(self)?)
+        file::write(&self.title, self.size, &layout::pages(self)?, Compression::default())
     }
 
     fn check_limits(&self) -> Result<(), PdfError> {
@@ -122,11 +143,27 @@ impl BusinessPaper {
         let parties = self.parties.iter().flat_map(|party| party.lines.iter().chain([&party.heading]));
         let facts = self.facts.iter().chain(&self.totals).flat_map(|fact| [&fact.label, &fact.value]);
         let texts = parties.chain(facts).chain(self.rows.iter().flatten()).chain([&self.title, &self.note]);
-        if texts.map(|text| text.chars().count() + 1).sum::<usize>() > CHARS_MAX {
-            return Err(PdfError::TooMuchText);
-        }
-        Ok(())
+        check_length(texts)
     }
+}
+
+impl TicketPaper {
+    pub fn to_pdf(&self) -> Result<Vec<u8>, PdfError> {
+        let texts = self.tickets.iter().flat_map(|ticket| {
+            let facts = ticket.facts.iter().flat_map(|fact| [&fact.label, &fact.value]);
+            facts.chain([&self.title, &ticket.heading, &self.note])
+        });
+        check_length(texts)?;
+        // A rush makes hundreds of these in a second.
+        file::write(&self.title, self.size, &layout::ticket_pages(self), Compression::fast())
+    }
+}
+
+fn check_length<'a>(texts: impl Iterator<Item = &'a String>) -> Result<(), PdfError> {
+    if texts.map(|text| text.chars().count() + 1).sum::<usize>() > CHARS_MAX {
+        return Err(PdfError::TooMuchText);
+    }
+    Ok(())
 }
 
 impl PaperSize {

@@ -12,9 +12,10 @@ struct Asset {
     text: &'static str,
 }
 
+pub const CONSOLE_CSS: &str = include_str!("../assets/console.css");
 const ASSETS: [Asset; 5] = [
     Asset { name: "live.js", text: include_str!("../assets/live.js") },
-    Asset { name: "console.css", text: include_str!("../assets/console.css") },
+    Asset { name: "console.css", text: CONSOLE_CSS },
     Asset { name: "console.js", text: include_str!("../assets/console.js") },
     Asset { name: "pickers.js", text: include_str!("../assets/pickers.js") },
     Asset { name: "tables.js", text: include_str!("../assets/tables.js") },
@@ -49,7 +50,8 @@ pub fn configure(config: &mut web::ServiceConfig) {
     }
 }
 
-fn file(name: &str, text: &'static str) -> HttpResponse {
+/// Answers with a style sheet or script that browsers keep for good, so its address must change with its text.
+pub fn file(name: &str, text: &'static str) -> HttpResponse {
     let kind = if name.ends_with(".css") { mime::TEXT_CSS_UTF_8 } else { mime::APPLICATION_JAVASCRIPT_UTF_8 };
     HttpResponse::Ok().insert_header(ContentType(kind)).insert_header((header::CACHE_CONTROL, FOR_GOOD)).body(text)
 }

@@ -5,6 +5,11 @@ use actix_web::middleware::DefaultHeaders;
 const CONTENT_POLICY: &str = "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self' data:; \
      connect-src 'self'; font-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
+/// Returns the policy for a page whose form is redirected to another site. Browsers check that target too.
+pub fn content_policy_with_forms_to(sources: &str) -> String {
+    CONTENT_POLICY.replace("form-action 'self'", &format!("form-action 'self' {sources}"))
+}
+
 pub fn security() -> DefaultHeaders {
     DefaultHeaders::new()
         .add(("Content-Security-Policy", CONTENT_POLICY))

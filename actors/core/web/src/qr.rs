@@ -1,7 +1,11 @@
 //! QR codes as pictures in a page.
 
+use std::fmt::Write;
+
 use askama::Template;
-use qrcode::bits::Bits;
+use qrcode::bits::{Bits, encode_auto};
+use qrcode::canvas::{Canvas, MaskPattern};
+use qrcode::ec::construct_codewords;
 use qrcode::{Color, EcLevel, QrCode, Version};
 
 /// Readers need this many white modules around a QR code.
@@ -38,8 +42,46 @@ fn encode(text: &str) -> Option<QrCode> {
 /// Returns the markup of the code of `text`, or `None` if that is too long for one.
 pub fn picture(label: String, text: &str) -> Option<String> {
     let code = encode(text)?;
-    let dark = code.to_colors().into_iter().enumerate().filter(|(_, color)| *color == Color::Dark);
-    let path =
-        dark.map(|(at, _)| format!("M{} {}h1v1h-1z", at % code.width() + MARGIN, at / code.width() + MARGIN)).collect();
-    QrTemplate { label, size: code.width() + 2 * MARGIN, path }.render().ok()
+    QrGrid::new(code.width(), &code.into_colors()).picture(label)
+}
+
+/// The modules of a code, without its margin.
+pub struct QrGrid {
+    /// A dark module is `true`.
+    pub rows: Vec<Vec<bool>>,
+}
+
+impl QrGrid {
+    fn new(width: usize, colors: &[Color]) -> QrGrid {
+        let rows = colors.chunks(width).map(|row| row.iter().map(|color| *color == Color::Dark).collect());
+        QrGrid { rows: rows.collect() }
+    }
+
+    /// Encodes an ASCII text that is mostly a signature. Every mask suits such noise, so the slow search for the best
+    /// one is left out.
+    pub fn of_signed(text: &str) -> Option<QrGrid> {
+        let bits = encode_auto(text.as_bytes(), EcLevel::M).ok()?;
+        let version = bits.version();
+        let (data, correction) = construct_codewords(&bits.into_bytes(), version, EcLevel::M).ok()?;
+        let mut canvas = Canvas::new(version, EcLevel::M);
+        canvas.draw_all_functional_patterns();
+        canvas.draw_data(&data, &correction);
+        canvas.apply_mask(MaskPattern::Checkerboard);
+        Some(QrGrid::new(version.width() as usize, &canvas.into_colors()))
+    }
+
+    pub fn picture(&self, label: String) -> Option<String> {
+        let mut path = String::new();
+        for (y, row) in self.rows.iter().enumerate() {
+            let mut x = MARGIN;
+            for run in row.chunk_by(PartialEq::eq) {
+                let length = run.len();
+                if run[0] {
+                    write!(path, "M{x} {}h{length}v1h-{length}z", y + MARGIN).ok()?;
+                }
+                x += length;
+            }
+        }
+        QrTemplate { label, size: self.rows.len() + 2 * MARGIN, path }.render().ok()
+    }
 }

@@ -48,7 +48,7 @@ impl Default for Throttle {
 }
 
 impl Throttle {
-    pub(crate) fn allowing(free_tries: u32) -> Throttle {
+    pub fn allowing(free_tries: u32) -> Throttle {
         Throttle { free_tries, tries: Mutex::default() }
     }
 
@@ -60,6 +60,12 @@ impl Throttle {
             return Err(MustWait { seconds: wait.as_secs() + 1 });
         }
         Ok(keys.iter().map(|key| count_failure(&mut tries, key)).max().unwrap_or_default())
+    }
+
+    /// Refuses while the key must wait, and counts nothing.
+    pub fn check(&self, key: &str) -> Result<(), MustWait> {
+        let wait = self.tries().get(key).and_then(|tries| self.wait(*tries));
+        wait.map_or(Ok(()), |wait| Err(MustWait { seconds: wait.as_secs() + 1 }))
     }
 
     /// The attempt was right after all.
