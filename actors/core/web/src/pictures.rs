@@ -7,7 +7,8 @@ use actix_web::HttpRequest;
 use actix_web::web::Payload;
 use domain::validation::ValidationError;
 use domain::validation_error;
-use image::{DynamicImage, ImageDecoder, ImageError, ImageReader, Limits};
+use image::codecs::jpeg::JpegEncoder;
+use image::{DynamicImage, ImageDecoder, ImageError, ImageReader, Limits, Rgb, RgbImage};
 use tokio::sync::Semaphore;
 
 use crate::address::with_query;
@@ -18,6 +19,7 @@ use crate::texts::Localizer;
 
 pub const ITEM_PICTURE: &str = "/catalogue/picture";
 const UPLOAD_DEADLINE: Duration = Duration::from_secs(60);
+const JPEG_QUALITY: u8 = 82;
 
 /// A photo takes hundreds of megabytes while it is decoded, so only one is decoded at a time.
 static DECODING: Semaphore = Semaphore::const_new(1);
@@ -25,6 +27,21 @@ static DECODING: Semaphore = Semaphore::const_new(1);
 /// The address changes with the picture's `version`, so a browser may keep what it gets.
 pub fn item_picture_address(code: &str, version: u64) -> String {
     with_query(ITEM_PICTURE, [("code", code), ("version", &version.to_string())])
+}
+
+/// Keeps the proportions, and makes transparent pixels white. The file has nothing of the original but its pixels.
+pub fn small_jpeg(original: &DynamicImage, side_pixels: u32) -> Result<Vec<u8>, ValidationError> {
+    let fits = original.width().max(original.height()) <= side_pixels;
+    let pixels = if fits { original.to_rgba8() } else { original.thumbnail(side_pixels, side_pixels).into_rgba8() };
+    let on_white = RgbImage::from_fn(pixels.width(), pixels.height(), |x, y| {
+        let [red, green, blue, opacity] = pixels.get_pixel(x, y).0;
+        let ink = |channel: u8| (u16::from(u8::MAX - channel) * u16::from(opacity) / u16::from(u8::MAX)) as u8;
+        Rgb([red, green, blue].map(|channel| u8::MAX - ink(channel)))
+    });
+    let mut file = Vec::new();
+    let written = JpegEncoder::new_with_quality(&mut file, JPEG_QUALITY).encode_image(&on_white);
+    written.map_err(|_| validation_error!("", "bad-picture-format"))?;
+    Ok(file)
 }
 
 #[derive(Clone, Copy)]
