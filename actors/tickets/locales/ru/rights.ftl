@@ -1,2 +1,4 @@
 right-AdmitGuests = контроль билетов
 right-ManageTickets = управление билетами
+right-ViewOnlineSales = просмотр онлайн-заказов билетов
+right-ServeOnlineBuyers = возврат и повторная отправка онлайн-билетов

@@ -1,0 +1,153 @@
+//! The pictures and descriptions of shows. They go by ids, so they outlast a renaming.
+
+use std::collections::BTreeMap;
+
+use data_encoding::BASE64;
+use db::changes::{self, LoggedChange};
+use db::filter::SqlFilter;
+use db::trail::Redo;
+use db::{Executor, QueryExt};
+use program::feature::NodeContext;
+use program::recovery::RedoOutcome;
+use sea_orm::{DbErr, FromQueryResult};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use web::address::with_query;
+
+use super::TicketShop;
+use super::settings::LOG_AREA;
+use crate::setup::{Show, ShowId, VenueSetup};
+
+/// No store's code has a dot, so this path hides no venue.
+pub(crate) const PICTURE_PATH: &str = "/shop/poster.jpg";
+/// In Base64 such a picture still fits an action of the trail, so that a restore brings it back.
+pub(crate) const PICTURE_BYTES_MAX: usize = 180_000;
+const REDO_KIND: &str = "shop_poster";
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ShowPoster {
+    /// It changes with the picture, so a browser may keep what it gets.
+    pub url: Option<String>,
+    pub description: String,
+}
+
+/// A show that can have a poster.
+pub(crate) struct PosterSubject {
+    /// It is empty for a show of the chain's programme, which has one poster for all venues.
+    pub(crate) store: String,
+    pub(crate) id: ShowId,
+    pub(crate) title: String,
+}
+
+impl PosterSubject {
+    pub(crate) fn of(store: &str, setup: &VenueSetup, show: &Show) -> PosterSubject {
+        let title = show.name.clone();
+        match setup.from_office.shows.get(&show.name) {
+            Some(id) => PosterSubject { store: String::new(), id: *id, title },
+            None => PosterSubject { store: store.to_owned(), id: show.id, title },
+        }
+    }
+
+    pub(crate) fn key(&self) -> String {
+        key(&self.store, self.id)
+    }
+}
+
+fn key(store: &str, id: ShowId) -> String {
+    if store.is_empty() { id.to_string() } else { format!("{store}/{id}") }
+}
+
+#[derive(Serialize, Deserialize)]
+pub(crate) enum PosterEdit {
+    Description(String),
+    /// It is a JPEG file in Base64. An empty one removes the picture.
+    Picture(String),
+}
+
+#[derive(Serialize, Deserialize)]
+struct PosterRedo {
+    key: String,
+    edit: PosterEdit,
+}
+
+#[derive(FromQueryResult)]
+struct PosterRow {
+    name: String,
+    /// It is 0 without a picture.
+    version: i64,
+    description: String,
+}
+
+pub(crate) fn register(context: &NodeContext) {
+    let database = context.database.clone();
+    context.restore_steps.redo(REDO_KIND, async move |redo: PosterRedo| {
+        write(&database.writer, &redo.key, &redo.edit).await?;
+        Ok(RedoOutcome::Done)
+    });
+}
+
+/// Returns the posters by their keys.
+pub(crate) async fn read(db: &dyn Executor, keys: &[String]) -> Result<BTreeMap<String, ShowPoster>, DbErr> {
+    let mut filter = SqlFilter::default();
+    filter.among("name", Some(keys.iter().map(String::as_str).collect()));
+    let select = format!("SELECT name, version, description FROM ticket_poster WHERE {}", filter.sql);
+    let rows: Vec<PosterRow> = db::sql(select, filter.values).fetch_rows(db).await?;
+    let poster = |PosterRow { name, version, description }| {
+        let address = || with_query(PICTURE_PATH, [("show", name.as_str()), ("version", &version.to_string())]);
+        let url = (version != 0).then(address);
+        (name, ShowPoster { url, description })
+    };
+    Ok(rows.into_iter().map(poster).collect())
+}
+
+pub(crate) async fn picture(db: &dyn Executor, key: &str, version: i64) -> Result<Option<Vec<u8>>, DbErr> {
+    let select = "SELECT picture FROM ticket_poster WHERE name = $1 AND version = $2 AND version <> 0";
+    db::sql(select, [key.into(), version.into()]).fetch_value(db).await
+}
+
+async fn write(db: &dyn Executor, key: &str, edit: &PosterEdit) -> Result<(), DbErr> {
+    let (description, base64, changed) = match edit {
+        PosterEdit::Description(text) => (text.as_str(), "", "description = excluded.description"),
+        PosterEdit::Picture(file) => ("", file.as_str(), "version = excluded.version, picture = excluded.picture"),
+    };
+    let file = BASE64.decode(base64.as_bytes()).map_err(|error| DbErr::Custom(error.to_string()))?;
+    let version = if file.is_empty() { 0 } else { (crate::digest(&base64) >> 1).cast_signed() };
+    let upsert = format!(
+        "INSERT INTO ticket_poster (name, version, description, content_type, picture) \
+         VALUES ($1, $2, $3, 'image/jpeg', $4) ON CONFLICT (name) DO UPDATE SET {changed}"
+    );
+    db::sql(upsert, [key.into(), version.into(), description.into(), file.into()]).execute(db).await.map(drop)
+}
+
+impl TicketShop {
+    /// Returns the posters by the venue's own ids. A show that the chain has taken over keeps the venue's poster until
+    /// the chain gives it one.
+    pub async fn posters(&self, store: &str) -> Result<BTreeMap<ShowId, ShowPoster>, DbErr> {
+        let mirror = self.mirror(store).await?;
+        let setup = &mirror.programme.setup;
+        let keys = |show: &Show| [PosterSubject::of(store, setup, show).key(), key(store, show.id)];
+        let mut found = read(&self.database.reader, &Vec::from_iter(setup.shows.iter().flat_map(keys))).await?;
+        let poster = |show: &Show| Some((show.id, keys(show).iter().find_map(|key| found.remove(key))?));
+        Ok(setup.shows.iter().filter_map(poster).collect())
+    }
+
+    pub(crate) async fn edit_poster(&self, who: &str, subject: &PosterSubject, edit: PosterEdit) -> Result<(), DbErr> {
+        let key = subject.key();
+        let transaction = self.database.begin().await?;
+        let fields = async || {
+            let poster = read(&transaction, std::slice::from_ref(&key)).await?.remove(&key).unwrap_or_default();
+            Ok::<_, DbErr>(
+                json!({ "name": subject.title, "poster_hash": poster.url, "description": poster.description }),
+            )
+        };
+        let before = fields().await?;
+        write(&transaction, &key, &edit).await?;
+        let change = LoggedChange::between(LOG_AREA, &subject.store, &before, &fields().await?);
+
+        let part = if matches!(edit, PosterEdit::Picture(_)) { "picture" } else { "description" };
+        let redo = Redo::of_record(REDO_KIND, &format!("{key}/{part}"), &PosterRedo { key, edit });
+        let change = LoggedChange { store: subject.store.clone(), ..change }.redone_by(redo);
+        changes::write(&transaction, who, self.clock.now_ms(), [change]).await?;
+        transaction.commit().await
+    }
+}
