@@ -42,7 +42,7 @@ pub enum ReportScope {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReportParameter {
     pub name: &'static str,
-    /// The allowed words. A parameter without any takes a whole number.
+    /// The allowed words. A parameter without any takes a whole number, unless its report says that it takes a text.
     pub values: &'static [&'static str],
 }
 
@@ -57,11 +57,13 @@ pub struct ReportSpec {
     pub by: &'static [&'static str],
     /// The parameters besides the grouping, the period and the store.
     pub takes: &'static [ReportParameter],
+    /// These of them take any text.
+    pub text_parameters: &'static [&'static str],
 }
 
 impl ReportSpec {
     pub const fn new(name: &'static str, rights: &'static [Right], scope: ReportScope) -> ReportSpec {
-        ReportSpec { name, rights, scope, by: &[], takes: &[] }
+        ReportSpec { name, rights, scope, by: &[], takes: &[], text_parameters: &[] }
     }
 
     #[must_use]
@@ -117,6 +119,9 @@ impl ReportSpec {
             let Some(parameter) = self.takes.iter().find(|parameter| parameter.name == name) else {
                 return Err(ReportError::NoSuchChoice { report, name: name.clone() });
             };
+            if self.text_parameters.contains(&parameter.name) {
+                continue;
+            }
             if parameter.values.is_empty() {
                 arguments.number(name)?;
             } else if !parameter.values.contains(&value.as_str()) {
