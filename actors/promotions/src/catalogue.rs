@@ -25,7 +25,7 @@ pub(crate) async fn prices(
 }
 
 /// Returns the rules that the tills have, or will have.
-pub(crate) async fn rules(db: &dyn Executor) -> Result<PromotionRules, DbErr> {
+pub async fn rules(db: &dyn Executor) -> Result<PromotionRules, DbErr> {
     let rows = encoded::all(db, PROMOTIONS).await?;
     let (rules, _) = rules_of(rows.into_iter().map(|row| (row.key, row.body)));
     Ok(rules)

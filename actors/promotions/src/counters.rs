@@ -3,9 +3,12 @@
 //! `promotion_use` has a row for each receipt that holds or has taken a use; `promotion_counter` has their number, and
 //! its row is what two processes lock.
 
+use std::collections::BTreeSet;
+
 use db::QueryExt;
 use db::database::Database;
 use db::trail::{self, Redo, TrailAction};
+use domain::ids::ReceiptId;
 use domain::promotion::PromotionUse;
 use link::apply::Peer;
 use link::requests::{ClaimUsesRpc, RequestRefusal, Responder};
@@ -19,8 +22,8 @@ pub(crate) const USES: &str = "promotion_use";
 const USES_MAX: usize = 5;
 const KEY_BYTES_MAX: usize = 100;
 
-pub(crate) struct UsageCounters {
-    pub(crate) database: Database,
+pub struct UsageCounters {
+    pub database: Database,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -77,6 +80,50 @@ pub(crate) fn is_well_formed(usage: &PromotionUse) -> bool {
 }
 
 impl UsageCounters {
+    /// Returns the first of `uses` that the receipt would be refused now. It counts nothing.
+    pub async fn find_used_up<'a>(
+        &self,
+        receipt: ReceiptId,
+        uses: &'a [PromotionUse],
+    ) -> Result<Option<&'a PromotionUse>, DbErr> {
+        let select = "SELECT used FROM promotion_counter WHERE key = $1 \
+                      AND NOT EXISTS (SELECT 1 FROM promotion_use WHERE receipt = $2 AND key = $1)";
+        for usage in uses {
+            let values = [(&usage.key).into(), receipt.to_string().into()];
+            let used: Option<i64> = db::sql(select, values).fetch_value(&self.database.reader).await?;
+            if used.is_some_and(|used| used >= i64::from(usage.max)) {
+                return Ok(Some(usage));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Makes `uses` all that a receipt holds until it arrives. If one is used up, it is returned and nothing changes.
+    pub async fn hold_only<'a>(
+        &self,
+        receipt: ReceiptId,
+        uses: &'a [PromotionUse],
+    ) -> Result<Option<&'a PromotionUse>, DbErr> {
+        let receipt = receipt.to_string();
+        let transaction = self.database.begin().await?;
+        let select = "SELECT key FROM promotion_use WHERE receipt = $1 AND place = ''";
+        let held: Vec<String> = db::sql(select, [(&receipt).into()]).fetch_column(&transaction).await?;
+
+        let keys_in_lock_order: BTreeSet<&String> = held.iter().chain(uses.iter().map(|usage| &usage.key)).collect();
+        for key in keys_in_lock_order {
+            let Some(usage) = uses.iter().find(|usage| usage.key == *key) else {
+                release(&transaction, &receipt, key).await?;
+                continue;
+            };
+            if !take(&transaction, &receipt, usage).await? {
+                transaction.rollback().await?;
+                return Ok(Some(usage));
+            }
+        }
+        transaction.commit().await?;
+        Ok(None)
+    }
+
     async fn claim(&self, ClaimUses { receipt, mut uses }: ClaimUses) -> anyhow::Result<bool> {
         anyhow::ensure!(uses.len() <= USES_MAX && uses.iter().all(is_well_formed), "these are no uses of a promotion");
 

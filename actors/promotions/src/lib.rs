@@ -15,7 +15,7 @@
 pub mod book;
 mod catalogue;
 pub mod commands;
-mod counters;
+pub mod counters;
 pub mod explain;
 mod pages;
 mod recovery;
@@ -37,6 +37,7 @@ use runtime::spec::Strategy;
 use web::texts::{Language, Localizer, Texts};
 
 use crate::book::PromotionBook;
+pub use crate::catalogue::rules as published_rules;
 
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "promotions",

@@ -185,10 +185,11 @@ impl ShiftCounts {
         reading: Money,
     ) -> Result<Option<Finding>, ReportError> {
         let mut receipts = self.receipts(database).await?;
-        // The money of a correction receipt went through the terminal on the day that it corrects.
+        // The money of a correction receipt went through the terminal on the day that it corrects, and that of an
+        // online order never did.
         let mut expected = self.paid_by(kind);
-        for ShiftReceipt { receipt, .. } in
-            receipts.extract_if(.., |row| row.is_closed && row.receipt.correction.is_some())
+        for ShiftReceipt { receipt, .. } in receipts
+            .extract_if(.., |row| row.is_closed && (row.receipt.correction.is_some() || row.receipt.is_paid_online()))
         {
             let paid: Money =
                 receipt.tenders.iter().filter(|tender| tender.tender == kind).map(|tender| tender.amount).sum();

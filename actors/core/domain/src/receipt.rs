@@ -242,7 +242,11 @@ impl OpenReceipt {
 
     /// A tender that a bank must pay back before the receipt can be cancelled, with its index.
     pub fn to_reverse(&self) -> Option<(usize, &Tender)> {
-        self.tenders.iter().enumerate().rev().find(|(_, tender)| tender.proof.is_some() && tender.amount.is_positive())
+        self.tenders.iter().enumerate().rev().find(|(_, tender)| tender.is_by_terminal() && tender.amount.is_positive())
+    }
+
+    pub fn is_paid_online(&self) -> bool {
+        self.tenders.iter().filter_map(|tender| tender.proof.as_ref()).any(PaymentProof::is_online)
     }
 
     /// Whether `amount` is the whole of a tender of which nothing was paid back yet.

@@ -56,7 +56,7 @@ impl Venue {
         }
     }
 
-    fn part_of_plan(&self, hall: HallId, from: SeatNo) -> Result<(u64, usize, SeatingPlan), TicketError> {
+    pub(super) fn part_of_plan(&self, hall: HallId, from: SeatNo) -> Result<(u64, usize, SeatingPlan), TicketError> {
         let hall = self.halls.get(&hall).ok_or(TicketError::NoSession)?;
         let SeatingPlan { sections, zones, seats, runs, captions } = &*hall.plan;
         let mut part =
@@ -158,7 +158,7 @@ impl Venue {
     }
 
     /// Leaves out the seats that the till must give back.
-    fn current_allotment(&self, till: TillId, machine: &VenueMachine) -> SeatAllotment {
+    pub(super) fn current_allotment(&self, till: TillId, machine: &VenueMachine) -> SeatAllotment {
         let mut seats = SeatAllotment::new();
         for (session, seat) in self.allotted(till).filter(|seat| !machine.recalled.contains_key(seat)) {
             seats.entry(session).or_default().insert(seat);

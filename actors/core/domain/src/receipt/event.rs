@@ -109,6 +109,10 @@ impl Tender {
     pub fn new(kind: TenderKind, amount: Money) -> Tender {
         Tender { kind, amount, number: None, proof: None, account: None, vouched_tip: Money::ZERO }
     }
+
+    pub(super) fn is_by_terminal(&self) -> bool {
+        self.proof.as_ref().is_some_and(|proof| !proof.is_online())
+    }
 }
 
 /// A terminal's approval.
@@ -132,6 +136,21 @@ pub struct PaymentProof {
     /// It is the payment system, such as Visa.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub scheme: String,
+}
+
+impl PaymentProof {
+    /// An online payment has this in place of a terminal's number. Nodes of earlier releases keep it too.
+    const ONLINE: &str = "online";
+
+    /// `payment` is the id that the provider of a web shop has given it.
+    pub fn online(payment: String) -> PaymentProof {
+        PaymentProof { reference: payment, terminal: PaymentProof::ONLINE.to_owned(), ..PaymentProof::default() }
+    }
+
+    /// No terminal has counted an online payment, and none can pay it back.
+    pub fn is_online(&self) -> bool {
+        self.terminal == PaymentProof::ONLINE
+    }
 }
 
 fn is_zero(amount: &Money) -> bool {

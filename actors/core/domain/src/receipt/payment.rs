@@ -89,7 +89,7 @@ impl OpenReceipt {
         rounding: Option<CashRounding>,
     ) -> Result<Vec<ReceiptEvent>, SaleError> {
         match &self.asked {
-            None if tender.proof.is_some() => return Err(SaleError::NothingWaits),
+            None if tender.is_by_terminal() => return Err(SaleError::NothingWaits),
             None => {}
             Some(request) if request.answered_by(tender) => {}
             Some(_) => return Err(SaleError::TerminalAsked),
@@ -197,7 +197,7 @@ impl OpenReceipt {
                     return Err(self.wrong_state());
                 }
                 let reversible = match self.tenders.get(*tender) {
-                    Some(tender) if tender.proof.is_some() && tender.kind == request.kind => tender.amount,
+                    Some(tender) if tender.is_by_terminal() && tender.kind == request.kind => tender.amount,
                     _ => Money::ZERO,
                 };
                 if !request.amount.is_positive() || request.amount > reversible {
@@ -222,7 +222,7 @@ impl OpenReceipt {
             return Err(self.wrong_state());
         }
         let amount: Money = self.taken_out(line)?.iter().map(|line| line.amount).sum();
-        let can_refund = |tender: &Tender| tender.proof.is_some() && amount.is_positive() && tender.amount >= amount;
+        let can_refund = |tender: &Tender| tender.is_by_terminal() && amount.is_positive() && tender.amount >= amount;
         let by = self.tenders.iter().enumerate().find(|(_, tender)| can_refund(tender));
         Ok(by.map(|(index, tender)| (index, tender, amount)))
     }

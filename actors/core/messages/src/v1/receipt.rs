@@ -299,6 +299,10 @@ impl Receipt {
         self.tenders.iter().map(ReceiptTender::tip).sum()
     }
 
+    pub fn is_paid_online(&self) -> bool {
+        self.tenders.iter().filter_map(|tender| tender.proof.as_ref()).any(PaymentProof::is_online)
+    }
+
     pub fn moves_deposit(&self) -> bool {
         self.order.as_ref().is_some_and(|order| order.step.moves_only_money())
     }

@@ -1,0 +1,11 @@
+bill-unknown-code = We do not know this promo code. Check its spelling, or order without it.
+bill-code-not-now = This promo code is for other dates or another venue.
+bill-code-used-up = This promo code has been used up. If it is in an unpaid order of yours, pay or cancel that order.
+bill-code-not-for-tickets = This promo code does not apply to these tickets.
+bill-code-outdone = These tickets already get another discount, which cannot be combined with this promo code. Order without it.
+bill-not-priced = These tickets cannot be sold online now. Please ask the box office.
+bill-unavailable = We could not work out the price. Please try again in a moment.
+refusal-sold-online = This ticket was bought online, so a till cannot refund or exchange it. Refund it at the head office, under Online sales.
+receipts-no-till = Online receipts that wait: { $count }. Choose the till that makes them in the settings of online sales.
+receipts-till-silent = Online receipts that wait: { $count }. Check that till { $till } is running and has no open receipt.
+receipts-till-refuses = Online receipts that wait: { $count }. Till { $till } reports: { $reason }

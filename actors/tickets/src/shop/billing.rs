@@ -1,0 +1,189 @@
+//! What an online order costs. Its bill is final: the provider charges it, and the receipt repeats it.
+
+mod rules;
+
+use domain::country::LocalFormats;
+use domain::ids::{ItemCode, ReceiptId};
+use domain::item::TICKET_CODE;
+use domain::money::Money;
+use domain::promotion::{LineFacts, PromotionSummary, PromotionUse, PromotionVerdict};
+use domain::quantity::Quantity;
+use domain::receipt::fiscal::FiscalTraits;
+use domain::receipt::off::{self, Deduction};
+use domain::receipt::{LineSource, LineTraits, NewLine, PriceVat};
+use domain::rounding;
+use domain::tax::LineTax;
+use domain::vat::VatRate;
+use futures_util::future::BoxFuture;
+use sea_orm::DbErr;
+use serde::{Deserialize, Serialize};
+use web::texts::Localizer;
+
+use crate::ticket::{self, Ticket};
+use crate::wire::RefundShare;
+use crate::{VenueTime, is_default};
+pub use rules::BillingRules;
+
+/// The head office prices orders with its promotions and taxes.
+pub trait ShopPricing: Send + Sync {
+    fn quote<'a>(&'a self, request: BillRequest<'a>) -> BoxFuture<'a, Result<PurchaseBill, BillRefusal>>;
+
+    /// Quotes, and counts the uses of coupons and limited promotions. It may be repeated.
+    fn claim<'a>(&'a self, request: BillRequest<'a>) -> BoxFuture<'a, Result<PurchaseBill, BillRefusal>>;
+
+    /// Frees the uses of an order that gets no receipt.
+    fn release<'a>(&'a self, store: &'a str, receipt: ReceiptId) -> BoxFuture<'a, Result<(), BillRefusal>>;
+}
+
+#[derive(Clone, Copy, Debug)]
+pub struct BillRequest<'a> {
+    pub store: &'a str,
+    pub receipt: ReceiptId,
+    pub tickets: &'a [Ticket],
+    /// It is a promo code or a coupon as it was typed, or empty.
+    pub promo_code: &'a str,
+    pub email: &'a str,
+    pub now: VenueTime,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum BillRefusal {
+    UnknownCode,
+    /// The code is for another time or venue.
+    CodeNotNow,
+    CodeUsedUp,
+    CodeNotForTickets,
+    /// The tickets get another promotion in its place.
+    CodeOutdone,
+    /// No till would sell these tickets either, for example since their tax class is gone.
+    NotPriced,
+    /// The database has failed. The same request may succeed later.
+    Unavailable,
+}
+
+impl BillRefusal {
+    pub fn message(&self, l10n: &Localizer) -> String {
+        l10n.tr(match self {
+            BillRefusal::UnknownCode => "bill-unknown-code",
+            BillRefusal::CodeNotNow => "bill-code-not-now",
+            BillRefusal::CodeUsedUp => "bill-code-used-up",
+            BillRefusal::CodeNotForTickets => "bill-code-not-for-tickets",
+            BillRefusal::CodeOutdone => "bill-code-outdone",
+            BillRefusal::NotPriced => "bill-not-priced",
+            BillRefusal::Unavailable => "bill-unavailable",
+        })
+    }
+}
+
+impl From<DbErr> for BillRefusal {
+    fn from(error: DbErr) -> BillRefusal {
+        tracing::warn!(%error, "cannot price an online order");
+        BillRefusal::Unavailable
+    }
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BilledTicket {
+    pub paid: Money,
+    /// This much of `paid` is tax.
+    pub tax: Money,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+struct BilledLine {
+    sums: BilledTicket,
+    rate: VatRate,
+    #[serde(default, skip_serializing_if = "is_default")]
+    taxes: Vec<LineTax>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    off: Vec<Deduction>,
+}
+
+/// It has a line for each ticket of its order, by index.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PurchaseBill {
+    lines: Vec<BilledLine>,
+    pub prices: PriceVat,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub promotions: Option<Box<PromotionSummary>>,
+}
+
+impl PurchaseBill {
+    pub fn total(&self) -> Money {
+        self.lines.iter().map(|line| line.sums.paid).sum()
+    }
+
+    pub fn line(&self, index: usize) -> BilledTicket {
+        self.lines.get(index).map(|line| line.sums).unwrap_or_default()
+    }
+
+    pub fn refund(&self, index: usize, RefundShare { part, whole }: RefundShare) -> BilledTicket {
+        let BilledTicket { paid, tax } = self.line(index);
+        BilledTicket { paid: rounding::share(paid, part, whole), tax: rounding::share(tax, part, whole) }
+    }
+
+    pub fn discount(&self) -> Money {
+        self.lines.iter().map(|line| off::sum(&line.off)).sum()
+    }
+
+    /// It is zero where prices include tax.
+    pub fn added_tax(&self) -> Money {
+        self.lines.iter().map(|line| self.tax_on_top(line.sums)).sum()
+    }
+
+    fn tax_on_top(&self, sums: BilledTicket) -> Money {
+        if self.prices == PriceVat::Added { sums.tax } else { Money::ZERO }
+    }
+
+    pub fn promotion_names(&self) -> Vec<String> {
+        let considered = self.promotions.iter().flat_map(|summary| &summary.considered);
+        considered.filter(|entry| entry.verdict == PromotionVerdict::Taken).map(|entry| entry.name.clone()).collect()
+    }
+
+    /// The head office must count these before the bill is offered for payment.
+    pub fn uses(&self) -> &[PromotionUse] {
+        self.promotions.as_ref().map_or(&[], |summary| &summary.uses)
+    }
+
+    pub fn has_claims(&self) -> bool {
+        !self.uses().is_empty()
+    }
+
+    /// Gives `line` the discounts and taxes of the ticket at `index`, for a receipt that moves `sums`. The price of a part
+    /// refund falls with it, so that the fee does not count as a discount.
+    pub(crate) fn settle(&self, index: usize, sums: BilledTicket, line: NewLine) -> Option<NewLine> {
+        let billed = self.lines.get(index)?;
+        Some(NewLine {
+            price: (sums.paid - self.tax_on_top(sums) + off::sum(&billed.off)).into(),
+            off: billed.off.clone(),
+            amount: Some(sums.paid),
+            vat_rate: billed.rate,
+            vat: Some(sums.tax),
+            taxes: billed.taxes.clone(),
+            // A till computes nothing anew for a line that repeats another.
+            of_line: u32::try_from(index + 1).ok(),
+            ..line
+        })
+    }
+}
+
+/// Returns the line of a receipt that sells this ticket at its regular price.
+pub fn ticket_line(ticket: &Ticket, formats: Option<&LocalFormats>) -> NewLine {
+    let key = Some(ticket::key(ticket.grant.id));
+    let group = Some(TICKET_CODE.to_owned());
+    let facts = LineFacts { tags: vec![ticket.title.clone(), ticket.tariff.clone()], ..LineFacts::default() };
+    NewLine {
+        code: ItemCode(TICKET_CODE.to_owned()),
+        name: ticket.line_name(formats),
+        price: ticket.price.into(),
+        quantity: Quantity::ONE,
+        off: Vec::new(),
+        amount: Some(ticket.price),
+        vat_rate: ticket.vat,
+        vat: None,
+        taxes: Vec::new(),
+        source: LineSource::Label,
+        of_line: None,
+        traits: LineTraits { ticket: key, group, facts, fiscal: FiscalTraits::service(), ..LineTraits::default() },
+    }
+}

@@ -1,0 +1,155 @@
+//! Prices an order by running it through a receipt in memory, so that it costs what a till would take by card.
+
+use domain::ids::{OperatorNumber, StoreId};
+use domain::promotion::{
+    Basket, Promotion, PromotionLimits, PromotionOutcome, PromotionRules, PromotionSummary, PromotionUse,
+    PromotionVerdict, SaleContext, apply_promotions, coupon,
+};
+use domain::receipt::{Line, NewLine, OpenReceipt, ReceiptInput, ReceiptKind, ReceiptOpening, Tender};
+use domain::tender::TenderKind;
+use messages::v1::settings::TaxRules;
+
+use super::{BillRefusal, BillRequest, BilledLine, BilledTicket, PurchaseBill, ticket_line};
+use crate::ticket::Ticket;
+
+/// The promotions and taxes of one venue.
+pub struct BillingRules {
+    store: StoreId,
+    published: PromotionRules,
+    /// The engine gives a promotion with a personal limit only to members, which buyers are not. So it gets the venue's
+    /// promotions without those limits, and they are counted by the buyer's address.
+    for_guests: Vec<Promotion>,
+    taxes: TaxRules,
+}
+
+impl BillingRules {
+    pub fn new(store: StoreId, published: PromotionRules, taxes: TaxRules) -> BillingRules {
+        let for_guest = |promotion: &Promotion| Promotion {
+            limits: PromotionLimits { customer: None, customer_day: None, ..promotion.limits },
+            ..promotion.clone()
+        };
+        // An order has no receipt number yet, so it cannot be the lucky one.
+        let for_guests =
+            published.of_store(&store).filter(|promotion| !promotion.asks("receipt")).map(for_guest).collect();
+        BillingRules { store, published, for_guests, taxes }
+    }
+
+    /// The order gets no promotion that needs one of `used_up`.
+    pub fn bill(&self, request: BillRequest<'_>, used_up: &[PromotionUse]) -> Result<PurchaseBill, BillRefusal> {
+        let mut receipt = OpenReceipt::new(self.opening(request));
+        let lines = request.tickets.iter().map(|ticket| self.taxed_line(ticket)).collect::<Result<_, _>>()?;
+        enter(&mut receipt, &ReceiptInput::Add(lines))?;
+
+        let basket = Basket { occasion: self.occasion(request, used_up), articles: receipt.articles() };
+        let outcome = apply_promotions(self.for_guests.iter(), &basket);
+        self.check_code(&basket.occasion, &outcome)?;
+        let taken = self.published.promotions.iter().filter(|promotion| outcome.takes(promotion.id));
+        let uses = taken.flat_map(|promotion| uses_of(promotion, request)).collect();
+        let summary = PromotionSummary { uses, ..PromotionSummary::new(&basket, outcome.considered) };
+        enter(&mut receipt, &ReceiptInput::Promote(outcome.shares))?;
+
+        let tender = Tender::new(TenderKind::Card, receipt.due());
+        enter(&mut receipt, &ReceiptInput::Tender { tender, rounding: None })?;
+        Ok(PurchaseBill {
+            lines: receipt.lines().iter().map(billed_line).collect(),
+            prices: self.taxes.price_vat,
+            promotions: (!summary.considered.is_empty()).then(|| Box::new(summary)),
+        })
+    }
+
+    fn opening(&self, request: BillRequest<'_>) -> ReceiptOpening {
+        ReceiptOpening {
+            uid: request.receipt,
+            sequence: 0,
+            shift: 0,
+            kind: ReceiptKind::Sale,
+            operator: OperatorNumber(String::new()),
+            at: request.now,
+            vat_rounding: self.taxes.vat_rounding,
+            price_vat: self.taxes.price_vat,
+            of: None,
+            of_number: None,
+            of_fiscal: None,
+            recalled: None,
+            price_version: 0,
+        }
+    }
+
+    fn taxed_line(&self, ticket: &Ticket) -> Result<NewLine, BillRefusal> {
+        let line = ticket_line(ticket, None);
+        let Some(id) = &ticket.tax_class else { return Ok(line) };
+        let Some(class) = self.taxes.class(id) else {
+            tracing::warn!(store = %self.store, class = %id, "a ticket has an unknown tax class");
+            return Err(BillRefusal::NotPriced);
+        };
+        Ok(NewLine { vat_rate: class.rate(), taxes: class.line_taxes(), ..line })
+    }
+
+    fn occasion(&self, request: BillRequest<'_>, used_up: &[PromotionUse]) -> SaleContext {
+        let code = request.promo_code.trim().to_uppercase();
+        let is_used_up =
+            |promotion: &&Promotion| used_up.iter().any(|usage| uses_of(promotion, request).contains(usage));
+        let barred = self.published.promotions.iter().filter(is_used_up);
+        SaleContext {
+            at: request.now.naive_local(),
+            codes: if code.is_empty() { Vec::new() } else { vec![code] },
+            tender: Some(TenderKind::Card),
+            barred: barred.map(|promotion| (promotion.id, PromotionVerdict::UsedUp)).collect(),
+            ..SaleContext::default()
+        }
+    }
+
+    /// Refuses a code that takes nothing off, so that nobody pays more than they expect.
+    fn check_code(&self, occasion: &SaleContext, outcome: &PromotionOutcome) -> Result<(), BillRefusal> {
+        use PromotionVerdict::{Excluded, InSet, Outranked, UsedUp, Worse};
+
+        let Some(code) = occasion.codes.first() else { return Ok(()) };
+        let has_code = |promotion: &Promotion| match coupon::promotion_of(code) {
+            Some(_) => promotion.asks("coupon") && coupon::is_genuine(promotion, code),
+            None => promotion.names("code", code),
+        };
+        if !self.published.promotions.iter().any(has_code) {
+            return Err(BillRefusal::UnknownCode);
+        }
+        let running = self.for_guests.iter().filter(|promotion| has_code(promotion) && promotion.runs_at(occasion.at));
+        let running: Vec<u32> = running.map(|promotion| promotion.id).collect();
+        if running.is_empty() {
+            return Err(BillRefusal::CodeNotNow);
+        }
+        if running.iter().any(|id| outcome.takes(*id)) {
+            return Ok(());
+        }
+
+        let mut considered = outcome.considered.iter().filter(|entry| running.contains(&entry.promotion));
+        let refusal = considered.find_map(|entry| match entry.verdict {
+            UsedUp => Some(BillRefusal::CodeUsedUp),
+            Worse { .. } | Outranked { .. } | Excluded { .. } | InSet { .. } => Some(BillRefusal::CodeOutdone),
+            _ => None,
+        });
+        Err(refusal.unwrap_or(BillRefusal::CodeNotForTickets))
+    }
+}
+
+/// Returns what the head office counts if the order takes this promotion.
+fn uses_of(promotion: &Promotion, request: BillRequest<'_>) -> Vec<PromotionUse> {
+    // Counters have short keys, and are kept longer than addresses.
+    let customer = format!("@{:016x}", crate::digest(&request.email.trim().to_lowercase()));
+    let mut uses = promotion.uses(request.now.naive_local(), &customer);
+    let code = request.promo_code.trim();
+    if coupon::promotion_of(code) == Some(promotion.id) {
+        uses.push(coupon::use_of(promotion.id, code));
+    }
+    uses
+}
+
+fn enter(receipt: &mut OpenReceipt, input: &ReceiptInput) -> Result<(), BillRefusal> {
+    for event in receipt.decide(input).map_err(|_| BillRefusal::NotPriced)? {
+        receipt.apply(&event);
+    }
+    Ok(())
+}
+
+fn billed_line(line: &Line) -> BilledLine {
+    let sums = BilledTicket { paid: line.amount, tax: line.vat };
+    BilledLine { sums, rate: line.vat_rate, taxes: line.taxes.clone(), off: line.off().to_vec() }
+}
