@@ -256,11 +256,11 @@ pub(crate) fn check(
     let until = last_entry.unwrap_or(session.map_or(grant.until, |session| session.ends));
     let hall_id = session.map_or(grant.hall, |session| session.hall);
     let hall = programme.hall_name(hall_id);
-    let is_right_gate = if hall_id == grant.hall {
+    let is_right_gate = if hall_id == grant.hall && !grant.is_pass() {
         hall_id == ALL_HALLS || gate.admits(hall, programme.zone_name(hall_id, grant.zone))
     } else {
-        // The zone in the code is one of the old hall, so every gate of the new one admits.
-        programme.halls.get(&hall_id).is_some_and(|head| head.zones.iter().any(|zone| gate.admits(hall, zone)))
+        // A pass has no zone, and that of a moved ticket is one of the old hall. So every gate of the hall admits.
+        hall_id == ALL_HALLS || programme.leads_into(gate, hall_id)
     };
     let is_cancelled = programme.sessions.get(&grant.session).is_some_and(|session| session.is_cancelled);
     match usage.bar {

@@ -92,18 +92,42 @@ fn lone_seat(plan: &SeatingPlan, chosen: &BTreeSet<SeatNo>, is_free: &dyn Fn(Sea
     })
 }
 
+/// Goes through the runs from the middle outwards, until none can have better seats.
 fn side_by_side(
     plan: &SeatingPlan,
     count: usize,
     is_free: &dyn Fn(SeatNo) -> bool,
     is_suitable: &dyn Fn(SeatNo) -> bool,
 ) -> Option<BestSeats> {
+    let bounds = SeatBounds::of_runs(plan);
+    let centre = DoubledCentre::of(&bounds);
+    let mut runs: Vec<_> = bounds.iter().map(|bounds| centre.least_distance_squared(bounds)).zip(&plan.runs).collect();
+    runs.sort_unstable_by_key(|(distance, _)| *distance);
+
+    let mut found: Option<SeatCandidate<'_>> = None;
+    for (distance, run) in runs {
+        if found.as_ref().is_some_and(|found| !found.leaves_one && found.off_centre < distance) {
+            break;
+        }
+        found = found.into_iter().chain(best_in_run(plan, run, count, &centre, is_free, is_suitable)).min();
+    }
+    let SeatCandidate { leaves_one, seats, .. } = found?;
+    Some(BestSeats { seats: seats.to_vec(), leaves_one, is_split: false })
+}
+
+fn best_in_run<'a>(
+    plan: &SeatingPlan,
+    run: &'a [SeatNo],
+    count: usize,
+    centre: &DoubledCentre,
+    is_free: &dyn Fn(SeatNo) -> bool,
+    is_suitable: &dyn Fn(SeatNo) -> bool,
+) -> Option<SeatCandidate<'a>> {
     let seat = |number: &SeatNo| &plan.seats[*number as usize];
     let is_alone = |rest: &[SeatNo]| matches!(rest, [alone] if seat(alone).kind.is_standard());
-    let centre = DoubledCentre::of(plan);
 
-    let mut candidates = Vec::new();
-    for stretch in plan.runs.iter().flat_map(|run| run.split(|number| !is_free(*number))) {
+    let mut found = None;
+    for stretch in run.split(|number| !is_free(*number)).filter(|stretch| stretch.len() >= count) {
         let mut together = 0;
         for (at, number) in stretch.iter().enumerate() {
             if !is_suitable(*number) {
@@ -116,27 +140,30 @@ fn side_by_side(
             if together >= count {
                 let free_before = at + 1 - count;
                 let seats = &stretch[free_before..=at];
-                candidates.push(SeatCandidate {
+                let candidate = SeatCandidate {
                     leaves_one: is_alone(&stretch[..free_before]) || is_alone(&stretch[at + 1..]),
                     off_centre: centre.distance_squared(seat(&seats[0]), seat(number)),
                     seats,
-                });
+                };
+                found = found.into_iter().chain([candidate]).min();
             }
         }
     }
-    let SeatCandidate { leaves_one, seats, .. } = candidates.into_iter().min()?;
-    Some(BestSeats { seats: seats.to_vec(), leaves_one, is_split: false })
+    found
 }
 
 fn standing(plan: &SeatingPlan, count: usize, is_suitable: &dyn Fn(SeatNo) -> bool) -> Option<BestSeats> {
     let mut by_zone: BTreeMap<u8, Vec<SeatNo>> = BTreeMap::new();
     for (number, seat) in (0..).zip(&plan.seats) {
         if seat.is_standing() && is_suitable(number) {
-            by_zone.entry(seat.zone).or_default().push(number);
+            let places = by_zone.entry(seat.zone).or_default();
+            if places.len() < count {
+                places.push(number);
+            }
         }
     }
-    let places = by_zone.values().find(|places| places.len() >= count)?;
-    Some(BestSeats { seats: places[..count].to_vec(), leaves_one: false, is_split: false })
+    let places = by_zone.into_values().find(|places| places.len() == count)?;
+    Some(BestSeats { seats: places, leaves_one: false, is_split: false })
 }
 
 /// Suitable seats of one zone, side by side.
@@ -170,7 +197,7 @@ fn split(plan: &SeatingPlan, count: usize, is_suitable: &dyn Fn(SeatNo) -> bool)
     let mixes_zones = room.iter().all(|free| *free < count);
     stretches.retain(|stretch| mixes_zones || room[usize::from(stretch.middle.zone)] >= count);
 
-    let centre = DoubledCentre::of(plan);
+    let centre = DoubledCentre::of(&SeatBounds::of_runs(plan));
     stretches.sort_by_key(|it| (Reverse(it.seats.len()), centre.distance_squared(it.middle, it.middle)));
     let tries = stretches.iter().take(ANCHORS_MAX).filter_map(|anchor| {
         let pool = stretches.iter().filter(|stretch| mixes_zones || stretch.middle.zone == anchor.middle.zone);
@@ -207,6 +234,34 @@ fn gather(plan: &SeatingPlan, count: usize, anchor: &Seat, mut pool: Vec<&FreeSt
     Some(found)
 }
 
+/// The smallest rectangle around some seats.
+#[derive(Clone, Copy, Default)]
+struct SeatBounds {
+    left: i32,
+    right: i32,
+    top: i32,
+    bottom: i32,
+}
+
+impl SeatBounds {
+    fn of_runs(plan: &SeatingPlan) -> Vec<SeatBounds> {
+        let of_seat = |number: &SeatNo| {
+            let Seat { x, y, .. } = plan.seats[*number as usize];
+            SeatBounds { left: x, right: x, top: y, bottom: y }
+        };
+        plan.runs.iter().map(|run| run.iter().map(of_seat).reduce(SeatBounds::joined).unwrap_or_default()).collect()
+    }
+
+    fn joined(self, other: SeatBounds) -> SeatBounds {
+        SeatBounds {
+            left: self.left.min(other.left),
+            right: self.right.max(other.right),
+            top: self.top.min(other.top),
+            bottom: self.bottom.max(other.bottom),
+        }
+    }
+}
+
 /// The coordinates of the hall's middle are doubled, so that they stay whole numbers.
 struct DoubledCentre {
     x: i64,
@@ -214,13 +269,15 @@ struct DoubledCentre {
 }
 
 impl DoubledCentre {
-    fn of(plan: &SeatingPlan) -> DoubledCentre {
-        let seats = || plan.seats.iter().filter(|seat| seat.is_drawn());
-        let left = seats().map(|seat| seat.x).min().unwrap_or(0);
-        let right = seats().map(|seat| seat.x).max().unwrap_or(0);
-        let top = seats().map(|seat| seat.y).min().unwrap_or(0);
-        let bottom = seats().map(|seat| seat.y).max().unwrap_or(0);
+    fn of(runs: &[SeatBounds]) -> DoubledCentre {
+        let SeatBounds { left, right, top, bottom } =
+            runs.iter().copied().reduce(SeatBounds::joined).unwrap_or_default();
         DoubledCentre { x: i64::from(left + right), y: i64::from(top + bottom) }
+    }
+
+    fn least_distance_squared(&self, bounds: &SeatBounds) -> i64 {
+        let gap = |own: i64, from: i32, to: i32| own - own.clamp(2 * i64::from(from), 2 * i64::from(to));
+        gap(self.x, bounds.left, bounds.right).pow(2) + gap(self.y, bounds.top, bounds.bottom).pow(2)
     }
 
     /// Measures to the point halfway between the two seats.

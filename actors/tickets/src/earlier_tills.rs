@@ -40,6 +40,7 @@ pub(crate) fn programme(actual: &Programme) -> Programme {
 pub(crate) fn refusal(actual: TicketError) -> TicketError {
     match actual {
         TicketError::Stolen | TicketError::BreaksGroup(_) => TicketError::NeedsOther,
+        TicketError::SoldByAgent(_) | TicketError::SoldOnline => TicketError::TooLateToRefund,
         TicketError::Replaced => TicketError::NoTicket,
         known => known,
     }

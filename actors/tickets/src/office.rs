@@ -31,7 +31,7 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(4);
 const TRY_TIMEOUT: Duration = Duration::from_millis(1_500);
 const TRIES_MAX: usize = 8;
 /// A gate has this long to give up a ticket that is refunded (I-T9).
-const REVOKED_TIMEOUT: Duration = Duration::from_secs(5);
+pub(crate) const REVOKED_TIMEOUT: Duration = Duration::from_secs(5);
 /// A gate has this long to give up a ticket whose holder stands at another one.
 pub(crate) const RECALLED_TIMEOUT: Duration = Duration::from_millis(1_500);
 pub(crate) const ASK_AGAIN_AFTER: Duration = Duration::from_millis(40);

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::code::{TicketGrant, TicketPublicKey};
 pub use crate::ids::SessionId;
 use crate::plan::HallId;
-use crate::setup::VenueSetup;
+use crate::setup::{Gate, VenueSetup};
 use crate::ticket_error::{TicketError, ensure};
 use crate::{VenueTime, is_default};
 
@@ -132,6 +132,11 @@ impl Programme {
     pub(crate) fn left_today(&self, pass: &TicketGrant, at: NaiveDateTime) -> impl Iterator<Item = &Session> {
         let sessions = self.sessions.values().filter(|session| !session.is_cancelled && pass.is_pass_for(session.hall));
         sessions.filter(move |session| at < session.ends && self.setup.doors_open(session).date() <= at.date())
+    }
+
+    /// Returns whether the gate admits to any zone of the hall.
+    pub(crate) fn leads_into(&self, gate: &Gate, hall: HallId) -> bool {
+        self.halls.get(&hall).is_some_and(|head| head.zones.iter().any(|zone| gate.admits(&head.name, zone)))
     }
 
     pub fn hall_name(&self, hall: HallId) -> &str {

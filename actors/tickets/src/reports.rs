@@ -4,6 +4,7 @@
 //! a line in [`REPORTS`] and one in [`CHAIN_REPORTS`].
 
 mod box_office;
+pub(crate) mod channel;
 mod distributor;
 pub mod hand_in;
 mod incidents;
@@ -19,6 +20,7 @@ use web::report::{Report, ReportArguments, ReportFuture, ReportScope, ReportSet,
 use web::rights::ViewSales;
 use web::texts::Texts;
 
+pub(crate) use distributor::DISTRIBUTOR;
 pub(crate) use log::{RefundPayout, ReportLog, TicketIncident};
 use period::TicketPeriod;
 use sales::TicketGrouping;
@@ -41,6 +43,7 @@ pub static REPORTS: ReportSet<DatabaseConnection> = ReportSet {
         &at_store("tickets_film_tariff", Subject::Sales(TicketGrouping::FilmAndTariff)),
         &at_store("tickets_day", Subject::Sales(TicketGrouping::Day)),
         &at_store("tickets_distributor", Subject::Distributor),
+        &at_store("tickets_channel", Subject::Sales(TicketGrouping::Channel)),
     ],
 };
 
@@ -56,6 +59,7 @@ pub static CHAIN_REPORTS: ReportSet<DatabaseConnection> = ReportSet {
         &at_office("venues_venue", Subject::Sales(TicketGrouping::Venue)),
         &at_office("venues_day", Subject::Sales(TicketGrouping::Day)),
         &at_office("venues_distributor", Subject::Distributor),
+        &at_office("venues_channel", Subject::Sales(TicketGrouping::Channel)),
     ],
 };
 
@@ -85,7 +89,8 @@ impl Report<DatabaseConnection> for TicketReport {
         let spec = ReportSpec::new(self.name, &[ViewSales], self.scope);
         match self.subject {
             Subject::Sales(grouping) => spec.grouped_by(grouping.day_choices()),
-            Subject::Distributor | Subject::BoxOffice | Subject::Incidents => spec,
+            Subject::Distributor => ReportSpec { text_parameters: &[DISTRIBUTOR.name], ..spec.taking(&[DISTRIBUTOR]) },
+            Subject::BoxOffice | Subject::Incidents => spec,
         }
     }
 

@@ -334,6 +334,32 @@ impl VenueSetup {
         self.check_limits()
     }
 
+    /// Refuses names that differ only in case or spaces. Earlier releases took them, so those of `before` may stay.
+    pub(crate) fn check_spelling(&self, before: &VenueSetup) -> Result<(), ValidationError> {
+        let kinds: [fn(&VenueSetup) -> BTreeSet<&String>; 3] = [
+            |setup| setup.prices.iter().map(|price| &price.tariff).collect(),
+            |setup| setup.prices.iter().map(|price| &price.scale).collect(),
+            |setup| setup.refunds.iter().map(|rule| &rule.rules).collect(),
+        ];
+        for names_in in kinds {
+            let known = names_in(before);
+            let mut spellings = BTreeMap::new();
+            for name in names_in(self) {
+                let words: Vec<String> = name.split_whitespace().map(str::to_lowercase).collect();
+                if let Some(other) = spellings.insert(words, name) {
+                    require!(
+                        known.contains(name) && known.contains(other),
+                        "",
+                        "bad-spelling",
+                        name = name,
+                        given = other
+                    );
+                }
+            }
+        }
+        Ok(())
+    }
+
     fn check_no_duplicates(&self) -> Result<(), ValidationError> {
         check_distinct(self.shows.iter().map(|show| show.name.clone()))?;
         check_distinct(self.prices.iter().map(|price| format!("{}, {}, {}", price.scale, price.zone, price.tariff)))?;

@@ -38,6 +38,9 @@ pub struct TicketTerms {
     pub(crate) needs_approval: bool,
     #[serde(skip_serializing_if = "is_default")]
     pub(crate) pass: PassDetails,
+    /// This agent has taken the money, and only it pays any back.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) agent: Option<String>,
 }
 
 impl TicketTerms {

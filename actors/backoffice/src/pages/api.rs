@@ -41,6 +41,7 @@ async fn report(
 struct ParameterUse {
     reports: Vec<&'static str>,
     values: BTreeSet<&'static str>,
+    is_text: bool,
 }
 
 fn describe_reports(operation: &mut OperationDoc<'_>) {
@@ -55,14 +56,16 @@ fn describe_reports(operation: &mut OperationDoc<'_>) {
         for parameter in spec.takes.iter().chain(&grouping) {
             let used = parameters.entry(parameter.name).or_default();
             used.reports.push(spec.name);
+            used.is_text |= spec.text_parameters.contains(&parameter.name);
             used.values.extend(parameter.values);
         }
     }
 
     operation.path_parameter("name", json!({ "type": "string", "enum": names }));
-    for (name, ParameterUse { reports, values }) in parameters {
+    for (name, ParameterUse { reports, values, is_text }) in parameters {
         let mut schema = match name {
             OPEN_PARAMETER => json!({ "type": "string" }),
+            _ if is_text => json!({ "type": "string" }),
             _ if values.is_empty() => json!({ "type": "integer", "minimum": 0 }),
             _ => json!({ "type": "string", "enum": values }),
         };

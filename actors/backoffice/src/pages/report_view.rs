@@ -68,8 +68,9 @@ pub struct ParameterSelect {
     pub title: String,
     /// The label of choosing nothing, if that is possible.
     pub all: Option<String>,
-    /// A parameter without options is typed as a number.
+    /// A parameter without options is typed, as a number or as a text.
     pub options: Vec<Choice>,
+    pub is_text: bool,
     /// It is empty if nothing is chosen.
     pub chosen: String,
 }

@@ -80,7 +80,8 @@ pub async fn page(
         *total = l10n.tr("report-part-total");
     }
 
-    let parameters = spec.takes.iter().map(|parameter| parameter_select(l10n, &feature_l10n, parameter, &arguments));
+    let parameters =
+        spec.takes.iter().map(|parameter| parameter_select(l10n, &feature_l10n, spec, parameter, &arguments));
     let mut body = ReportTemplate {
         part: covered,
         next,
@@ -150,6 +151,7 @@ fn grouping_select(
         name: "by",
         title: l10n.tr("sales-by"),
         all: None,
+        is_text: false,
         options: spec.by.iter().map(|by| choice(*by, label(by))).collect(),
         chosen: arguments.by.clone().unwrap_or_default(),
     })
@@ -158,6 +160,7 @@ fn grouping_select(
 fn parameter_select(
     l10n: &Localizer,
     feature_l10n: &Localizer,
+    spec: &ReportSpec,
     parameter: &ReportParameter,
     arguments: &ReportArguments,
 ) -> ParameterSelect {
@@ -165,6 +168,7 @@ fn parameter_select(
     ParameterSelect {
         name: parameter.name,
         title: ReportColumn::text(parameter.name).title(feature_l10n),
+        is_text: spec.text_parameters.contains(&parameter.name),
         all: without.or_else(|| Some(l10n.tr("report-all"))),
         options: parameter.values.iter().map(|value| choice(*value, feature_l10n.word(value))).collect(),
         chosen: arguments.chosen(parameter.name).unwrap_or_default().to_owned(),

@@ -35,7 +35,6 @@ keyed-number = Ticket number, such as 2-117
 visit-for = A seat for { $name }
 visit-booked = The pass has its place: { $name }.
 day-today = Today
-day-names = Mon Tue Wed Thu Fri Sat Sun
 hint-counts = ↑ ↓ the tariff; 4 Enter: the best four places at it
 hint-visit = 1 Enter: the best place
 do-name-holder = Name the holder

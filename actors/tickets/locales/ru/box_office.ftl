@@ -35,7 +35,6 @@ keyed-number = Номер билета, например 2-117
 visit-for = Место для «{ $name }»
 visit-booked = Место закреплено: { $name }.
 day-today = Сегодня
-day-names = Пн Вт Ср Чт Пт Сб Вс
 hint-counts = ↑ ↓ тариф; 4 Enter: четыре места по нему
 hint-visit = 1 Enter: лучшее место
 do-name-holder = Указать владельца

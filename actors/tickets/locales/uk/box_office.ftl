@@ -35,7 +35,6 @@ keyed-number = Номер квитка, наприклад 2-117
 visit-for = Місце для «{ $name }»
 visit-booked = Місце закріплено: { $name }.
 day-today = Сьогодні
-day-names = Пн Вт Ср Чт Пт Сб Нд
 hint-counts = ↑ ↓ тариф; 4 Enter: чотири місця за ним
 hint-visit = 1 Enter: найкраще місце
 do-name-holder = Вказати власника

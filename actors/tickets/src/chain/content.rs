@@ -43,6 +43,7 @@ impl ChainProgramme {
     /// Gives ids to what is new since `before`.
     pub(super) fn checked(mut setup: VenueSetup, before: &VenueSetup) -> Result<ChainProgramme, ValidationError> {
         setup.check()?;
+        setup.check_spelling(before)?;
         setup.assign_ids(before);
         setup.drop_unused_tariff_rules();
         check_distinct(setup.shows.iter().map(|show| show.id.to_string()))?;

@@ -77,7 +77,7 @@ pub(super) fn of_order(store: &str, given: &GivenOrder) -> LoggedChange {
     let mut change = of_store(store, &Value::Null, &json!(given.order.change));
     change.fields.retain(|_, values| ![json!([]), json!(0), json!("")].contains(&values[1]));
     LoggedChange {
-        name: format!("{}, {}", given.record.subject, given.record.first_start.format("%Y-%m-%d %H:%M")),
+        name: format!("{}, {}", given.record.subject, crate::wording::minute_text(given.record.first_start)),
         ..change
     }
 }

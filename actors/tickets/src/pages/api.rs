@@ -1,5 +1,7 @@
 //! The interface for web sites and agents, described in `docs/guides/tickets.md`.
 
+mod sales;
+
 use actix_web::HttpRequest;
 use actix_web::http::header::AUTHORIZATION;
 use actix_web::web::{Data, Path};
@@ -37,7 +39,7 @@ pub(super) fn routes() -> impl Iterator<Item = GuardedRoute> {
         delete("/api/v1/tickets/bookings/{id}", None, cancel, "Cancel a booking."),
     ];
     let keys = get("/api/v1/tickets/keys", None, keys, "The public keys that sign tickets, in hexadecimal.");
-    selling.into_iter().map(|route| route.documented(for_agents)).chain([keys])
+    selling.into_iter().map(|route| route.documented(for_agents)).chain([keys]).chain(sales::routes())
 }
 
 fn for_agents(operation: &mut OperationDoc<'_>) {
@@ -53,23 +55,25 @@ async fn answer<T: Serialize + Send + 'static>(
     request: &HttpRequest,
     step: impl FnOnce(&mut Venue, BookingChannel, VenueTime) -> Result<T, TicketError> + Send + 'static,
 ) -> JsonResult<T> {
-    let channel = booking_channel(server, request);
+    let channel = booking_channel(server, request).await?;
     let l10n = crate::localizer(Language::En);
     let response = server.run(&l10n, move |venue, now| match channel {
-        None => Ok(None),
-        Some(BookingChannel::Public) if venue.programme().setup.public_percent == 0 => Ok(None),
-        Some(channel) => step(venue, channel, now).map(Some),
+        BookingChannel::Public if venue.programme().setup.public_percent == 0 => Ok(None),
+        channel => step(venue, channel, now).map(Some),
     });
     let response = response.await?.ok_or_else(|| HttpError::sign_in_needed(request))?;
     Ok(JsonResponse::ok(&response))
 }
 
-/// Returns `None` for a token that no agent has.
-fn booking_channel(server: &TicketServer, request: &HttpRequest) -> Option<BookingChannel> {
-    let Some(header) = request.headers().get(AUTHORIZATION) else { return Some(BookingChannel::Public) };
+/// Refuses a token that no agent has.
+async fn booking_channel(server: &TicketServer, request: &HttpRequest) -> Result<BookingChannel, HttpError> {
+    let Some(header) = request.headers().get(AUTHORIZATION) else { return Ok(BookingChannel::Public) };
     let hash = blake3::hash(header.as_bytes().strip_prefix(b"Bearer ").unwrap_or_default());
-    let (name, _) = server.agents.iter().find(|(_, known)| **known == hash)?;
-    Some(BookingChannel::Agent(name.clone()))
+    let agent = match server.agents.iter().find(|(_, known)| **known == hash) {
+        Some((name, _)) => Some(name.clone()),
+        None => server.run(&crate::localizer(Language::En), move |venue, _| Ok(venue.agent_with_token(hash))).await?,
+    };
+    agent.map(BookingChannel::Agent).ok_or_else(|| HttpError::sign_in_needed(request))
 }
 
 #[derive(Serialize, JsonSchema)]
@@ -95,18 +99,24 @@ struct BookedSeat {
     price: Money,
 }
 
+impl From<Ticket> for BookedSeat {
+    fn from(Ticket { grant, section, row, seat, tariff, price, .. }: Ticket) -> BookedSeat {
+        BookedSeat { seat: grant.seat, section, row, number: seat, tariff, price }
+    }
+}
+
 fn booking_response(Booking { id, number, name, until, tickets, .. }: Booking) -> BookingResponse {
-    let seat = |Ticket { grant, section, row, seat, tariff, price, .. }| BookedSeat {
-        seat: grant.seat,
-        section,
-        row,
-        number: seat,
-        tariff,
-        price,
-    };
     let total = tickets.iter().map(|ticket| ticket.price).sum::<Money>();
     let session = tickets.first().map(|ticket| ticket.grant.session);
-    BookingResponse { id, number, name, session, until, total, seats: tickets.into_iter().map(seat).collect() }
+    BookingResponse {
+        id,
+        number,
+        name,
+        session,
+        until,
+        total,
+        seats: tickets.into_iter().map(BookedSeat::from).collect(),
+    }
 }
 
 /// Its times are the venue's local ones.

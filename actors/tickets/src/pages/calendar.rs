@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use actix_web::HttpResponse;
 use askama::Template;
-use chrono::{Datelike, NaiveDate, TimeDelta};
+use chrono::{NaiveDate, TimeDelta};
 use serde::Deserialize;
 use web::body::FormBody;
 use web::forms::lenient::{Lenient, parsed};
@@ -20,6 +20,7 @@ use crate::VenueTime;
 use crate::ids::SessionId;
 use crate::plan::HallId;
 use crate::schedule::{ScheduleAction, ScheduleChange, SessionCard, SessionOrigin, VenueSchedule};
+use crate::wording::{day_with_weekday, read_numbers};
 
 pub(super) const PATH: &str = "/tickets/calendar";
 /// The style sheet has this many colours for shows.
@@ -52,8 +53,7 @@ impl CalendarTemplate<'_> {
     }
 
     fn day_name(&self, day: &NaiveDate) -> String {
-        let weekday = self.l10n.tr(&format!("weekday-{}", day.weekday().number_from_monday()));
-        format!("{weekday} {}", self.l10n.short_day(*day))
+        day_with_weekday(self.l10n, *day)
     }
 
     fn colour(&self, card: &SessionCard) -> usize {
@@ -74,10 +74,6 @@ impl CalendarTemplate<'_> {
             None => String::new(),
         }
     }
-}
-
-fn read_ids(list: &str) -> BTreeSet<SessionId> {
-    list.split(',').filter_map(|id| id.trim().parse().ok()).collect()
 }
 
 impl WeekCalendar {
@@ -101,7 +97,7 @@ impl WeekCalendar {
         section.html = CalendarTemplate {
             l10n,
             week: self,
-            ticked: read_ids(ticked),
+            ticked: read_numbers(ticked),
             assets: D::ASSETS,
             has_session_pages: D::HAS_SESSION_PAGES,
         }
@@ -167,7 +163,7 @@ impl CalendarForm {
         let given = |name: &String| Some(name.clone()).filter(|name| !name.is_empty());
         ScheduleChange {
             action: self.action.unwrap_or_default(),
-            sessions: read_ids(&self.sessions),
+            sessions: read_numbers(&self.sessions),
             minutes_later: shift.num_minutes() as i32,
             hall: self.hall,
             show: given(&self.show),

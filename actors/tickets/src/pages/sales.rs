@@ -3,6 +3,7 @@
 use actix_web::web::Query;
 use chrono::NaiveDate;
 use serde::Deserialize;
+use web::address::escaped;
 use web::forms::lenient::Lenient;
 use web::forms::{Field, FieldKind, Form, choice};
 use web::http_error::{HttpError, HttpResult};
@@ -13,7 +14,7 @@ use web::rights::ViewSales;
 use web::texts::Localizer;
 
 use crate::programme::business_day;
-use crate::reports::REPORTS;
+use crate::reports::{DISTRIBUTOR, REPORTS};
 use crate::tree::TicketServer;
 
 pub(super) const PATH: &str = "/tickets/sales";
@@ -29,6 +30,8 @@ pub(super) struct VenueSalesQuery {
     /// Empty days mean today, and at night also the business day that is still running.
     from: String,
     to: String,
+    /// The statement has only this distributor, unless it is empty.
+    distributor: String,
     /// With a format, the report is sent as a file.
     format: String,
     /// This is the number or the code of a ticket to look up.
@@ -56,7 +59,10 @@ pub(super) async fn page(page: Page<ViewSales, TicketServer>, query: Query<Lenie
 
     let spec = report.spec();
     let days = spec.by.iter().copied().find(|days| *days == query.days);
-    let arguments = ReportArguments { by: days.map(str::to_owned), ..ReportArguments::between(from, to) };
+    let mut arguments = ReportArguments { by: days.map(str::to_owned), ..ReportArguments::between(from, to) };
+    if spec.takes.contains(&DISTRIBUTOR) && !query.distributor.is_empty() {
+        arguments.more.insert(DISTRIBUTOR.name.to_owned(), query.distributor.clone());
+    }
     let table = report.table(&page.database.reader, &arguments).await;
     let table = table.map_err(|error| match error {
         ReportError::TooLong { rows_max } => {
@@ -69,14 +75,15 @@ pub(super) async fn page(page: Page<ViewSales, TicketServer>, query: Query<Lenie
     }
 
     let name = short_name(&spec);
+    let distributor = escaped(&query.distributor);
     let table = without_unused_passes(table);
 
     let section = Section::new(spec.title(l10n)).report_note(&spec, &arguments, l10n);
     let section = section.table(l10n, &table, &l10n.tr("sales-none"), |_| None);
-    let mut section = section
-        .totals(l10n, &table)
-        .in_currency(&table, &page.site.directory())
-        .files(&format!("{PATH}?by={name}&from={from}&to={to}&days={}", days.unwrap_or_default()));
+    let mut section = section.totals(l10n, &table).in_currency(&table, &page.site.directory()).files(&format!(
+        "{PATH}?by={name}&from={from}&to={to}&days={}&distributor={distributor}",
+        days.unwrap_or_default()
+    ));
     section.links.extend(page.link("report-save", spec.saving_address(&arguments)));
     section.filter = Some(filter_form(l10n, &spec, &arguments));
 
@@ -107,6 +114,10 @@ fn filter_form(l10n: &Localizer, shown: &ReportSpec, arguments: &ReportArguments
         // The usual day has no value, so that it does not carry over to a report that has another.
         let days = FieldKind::Choice(vec![choice("", l10n.word(usual)), choice(*other, l10n.word(other))]);
         fields.push(Field::new("days", l10n.tr("sales-days"), days).with(arguments.by.clone().unwrap_or_default()));
+    }
+    if shown.takes.contains(&DISTRIBUTOR) {
+        let field = Field::new(DISTRIBUTOR.name, l10n.tr("column-distributor"), FieldKind::Text).optional();
+        fields.push(field.with(arguments.chosen(DISTRIBUTOR.name).unwrap_or_default()));
     }
     Form::get(PATH, fields, l10n.tr("show"))
 }

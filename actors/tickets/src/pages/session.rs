@@ -16,27 +16,41 @@ use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::ReportBuilder;
 use web::texts::Localizer;
 
-use super::picture::{self, PlanTemplate, SEATS};
-use super::{ManagerPage, schedule, session_edit};
+use super::picture::{PlanTemplate, SEATS};
+use super::{ManagerPage, agents, schedule, session_edit};
 use crate::VenueTime;
 use crate::ids::SessionId;
 use crate::plan::{SeatNo, SeatingPlan};
 use crate::programme::{Programme, Session};
 use crate::reports;
 use crate::seats::{SeatMap, SeatMark, SeatState};
+use crate::shop::SHOP;
 use crate::ticket_error::{TicketError, ensure};
 use crate::venue::bookings::{Booking, BookingChannel};
 use crate::venue::planning::SessionEdit;
 use crate::venue::{Holdings, Venue};
+use crate::wording::read_numbers;
 
-fn seats_form(page: &ManagerPage, here: &str, plan: &SeatingPlan, tills: &BTreeMap<TillId, Holdings>) -> Form {
-    let l10n = &page.l10n;
-    let holder_choice = |key: &str, name: String| {
-        choice(format!("{key}:{name}"), l10n.tr_with(&format!("session-for-{key}"), [("name", name.into())]))
-    };
-    let mut holders = vec![holder_choice("nobody", String::new())];
-    holders.extend(tills.keys().map(|till| holder_choice("till", till.to_string())));
-    holders.extend(page.agents.keys().map(|agent| holder_choice("agent", agent.clone())));
+fn holder_name(l10n: &Localizer, mark: &SeatMark) -> String {
+    match mark {
+        SeatMark::Allotted(SHOP) => l10n.tr("word-online-shop"),
+        SeatMark::Allotted(till) => l10n.tr_with("session-for-till", [("name", till.to_string().into())]),
+        SeatMark::Quota(agent) => l10n.tr_with("session-for-agent", [("name", agent.as_str().into())]),
+        SeatMark::Blocked | SeatMark::Reserved(_) => l10n.tr("session-for-nobody"),
+    }
+}
+
+fn seats_form(
+    l10n: &Localizer,
+    here: &str,
+    plan: &SeatingPlan,
+    tills: &BTreeMap<TillId, Holdings>,
+    agents: BTreeSet<String>,
+) -> Form {
+    let holder = |value: String, mark| choice(value, holder_name(l10n, &mark));
+    let mut holders = vec![holder("nobody:".to_owned(), SeatMark::Blocked)];
+    holders.extend(tills.keys().map(|till| holder(format!("till:{till}"), SeatMark::Allotted(*till))));
+    holders.extend(agents.into_iter().map(|agent| holder(format!("agent:{agent}"), SeatMark::Quota(agent))));
 
     let mut zones = vec![choice("", l10n.tr("session-chosen"))];
     zones.extend(plan.zones_in_use().map(|(_, zone)| choice(&zone.name, &zone.name)));
@@ -87,11 +101,7 @@ fn changes_section(l10n: &Localizer, here: &str, session: &Session, programme: &
 
 fn describe_rule(l10n: &Localizer, plan: &SeatingPlan, mark: &SeatMark, seats: &BTreeSet<SeatNo>) -> (String, String) {
     const NAMED_MAX: usize = 40;
-    let holder = match mark {
-        SeatMark::Allotted(till) => l10n.tr_with("session-for-till", [("name", till.to_string().into())]),
-        SeatMark::Quota(agent) => l10n.tr_with("session-for-agent", [("name", agent.as_str().into())]),
-        _ => l10n.tr("session-for-nobody"),
-    };
+    let holder = holder_name(l10n, mark);
     let mut names: Vec<String> = seats.iter().take(NAMED_MAX).map(|seat| plan.name_of(*seat)).collect();
     names.dedup();
     (holder, l10n.tr_with("session-rule", [("count", seats.len().into()), ("name", names.join(", ").into())]))
@@ -141,7 +151,7 @@ async fn render(page: &ManagerPage, id: SessionId, seat: Option<SeatNo>, flash: 
         PlanTemplate { l10n, plan: &plan, live, states: SeatState::VARIANTS, is_for_manager: true, prices, chosen }
             .html()?;
     seats.facts = rules.iter().map(|(mark, seats)| describe_rule(l10n, &plan, mark, seats)).collect();
-    seats.forms.push(seats_form(page, &here, &plan, &tills));
+    seats.forms.push(seats_form(l10n, &here, &plan, &tills, agents::names(page).await?));
     if session.scale.is_empty() {
         seats.note = l10n.tr("session-revived");
     }
@@ -212,17 +222,17 @@ enum SessionAction {
 }
 
 impl SessionForm {
-    fn mark(&self, page: &ManagerPage) -> SeatMark {
+    fn mark(&self, agents: &BTreeSet<String>) -> SeatMark {
         match self.kept_for.split_once(':') {
             Some(("till", till)) => till.parse().map_or(SeatMark::Blocked, |till| SeatMark::Allotted(TillId(till))),
-            Some(("agent", name)) if page.agents.contains_key(name) => SeatMark::Quota(name.to_owned()),
+            Some(("agent", name)) if agents.contains(name) => SeatMark::Quota(name.to_owned()),
             _ => SeatMark::Blocked,
         }
     }
 
     /// Returns the chosen seats, or else those of the zone that the action can change. There is at least one.
     fn target_seats(&self, venue: &Venue, id: SessionId) -> Result<BTreeSet<SeatNo>, TicketError> {
-        let chosen = picture::chosen(&self.seats);
+        let chosen = read_numbers(&self.seats);
         if !chosen.is_empty() {
             return Ok(chosen);
         }
@@ -296,7 +306,8 @@ pub(super) async fn act(
     let done = async {
         match action {
             SessionAction::Keep | SessionAction::Release => {
-                let mark = (action == SessionAction::Keep).then(|| form.mark(&page));
+                let agents = agents::names(&page).await?;
+                let mark = (action == SessionAction::Keep).then(|| form.mark(&agents));
                 page.run(l10n, move |venue, now| form.keep_seats(venue, id, mark.as_ref(), &by, now)).await?;
             }
             SessionAction::Scale => {

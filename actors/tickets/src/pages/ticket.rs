@@ -13,12 +13,13 @@ use web::forms::{Field, FieldKind, Form, button};
 use web::http_error::HttpResult;
 use web::page::Page;
 use web::page_layout::{PageLayout, Section, redirect};
-use web::report::{ReportBuilder, export};
+use web::report::{ReportBuilder, ReportColumn, export};
 use web::rights::ViewSales;
 
 use super::ManagerPage;
 use super::sales::PATH;
 use crate::admission::BarReason;
+use crate::reports::channel::{channel_cell, channel_of};
 use crate::rights::ManageTickets;
 use crate::tree::TicketServer;
 use crate::venue::KEPT;
@@ -111,6 +112,7 @@ pub(super) async fn owed(page: Page<ViewSales, TicketServer>, query: Query<Lenie
         .text("sold", |sold| l10n.moment(sold.issue.at))
         .money("amount", |sold| sold.issue.paid.minor())
         .summed()
+        .column(ReportColumn::text("channel"), |sold| channel_cell(&channel_of(&sold.ticket, &sold.issue)))
         .table();
     if !query.format.is_empty() {
         return export::respond_off_thread("tickets", query.format.clone(), table).await;

@@ -7,15 +7,16 @@ use domain::ids::TillId;
 use serde::Deserialize;
 use web::body::FormBody;
 use web::forms::lenient::{Lenient, parsed};
-use web::forms::{Field, Form, button};
+use web::forms::{Field, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
-use web::report::ReportBuilder;
+use web::report::{ReportBuilder, ReportColumn};
 use web::texts::Localizer;
 
-use super::choices;
+use crate::reports::channel::machine_cell;
 use crate::rights::{AdmitGuests, ManageTickets};
+use crate::shop::SHOP;
 use crate::tree::TicketServer;
 use crate::venue::Holdings;
 
@@ -27,7 +28,7 @@ async fn render(page: &AdmissionPage, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
     let (tills, programme) = page.run(l10n, |venue, _| Ok((venue.holdings(), venue.programme()))).await?;
     let table = ReportBuilder::new(&tills)
-        .text("till", |(till, _)| **till)
+        .column(ReportColumn::text("till"), |(till, _)| machine_cell(**till))
         .count("allotted", |(_, holdings)| holdings.allotted)
         .count("recalled", |(_, holdings)| holdings.recalled)
         .count("paying", |(_, holdings)| holdings.paying)
@@ -53,20 +54,32 @@ async fn render(page: &AdmissionPage, flash: Flash) -> HttpResult {
     page.render_sheet(&l10n.tr("tills-title"), PATH, &layout)
 }
 
+/// Says whose reports a restored server waits for.
+pub(super) fn awaited_note(l10n: &Localizer, machines: &[TillId]) -> String {
+    let tills: Vec<String> = machines.iter().filter(|till| **till != SHOP).map(TillId::to_string).collect();
+    let of_tills = (!tills.is_empty()).then(|| l10n.tr_with("tills-awaited", [("name", tills.join(", ").into())]));
+    let of_shop = machines.contains(&SHOP).then(|| l10n.tr("tills-shop-awaited"));
+    Vec::from_iter(of_tills.into_iter().chain(of_shop)).join(" ")
+}
+
 fn go_on_form(l10n: &Localizer, till: TillId) -> Form {
     let go_on = button("go_on", l10n.tr("tills-go-on")).asks(l10n.tr("tills-go-on-sure"));
-    let note = l10n.tr_with("tills-awaited", [("name", till.to_string().into())]);
+    let note = awaited_note(l10n, &[till]);
     Form::post("", PATH, vec![go_on]).note(note).hidden("till", till.to_string())
 }
 
 fn request_form(l10n: &Localizer, tills: &BTreeMap<TillId, Holdings>) -> Form {
-    let till = Field::new("till", l10n.tr("column-till"), choices(tills.keys().map(TillId::to_string)));
+    let machines = tills.keys().map(|till| choice(till.to_string(), machine_cell(*till).display(l10n)));
+    let till = Field::new("till", l10n.tr("column-till"), FieldKind::Choice(machines.collect()));
     let form = Form::post(l10n.tr("tills-write-off"), PATH, vec![button("ask", l10n.tr("tills-ask"))]);
     form.note(l10n.tr("tills-help")).fields(vec![till])
 }
 
 fn confirmation_form(l10n: &Localizer, till: TillId, requested_by: &str) -> Form {
-    let note = l10n.tr_with("tills-asked", [("name", requested_by.into()), ("till", till.to_string().into())]);
+    let note = match till {
+        SHOP => l10n.tr_with("tills-shop-asked", [("name", requested_by.into())]),
+        _ => l10n.tr_with("tills-asked", [("name", requested_by.into()), ("till", till.to_string().into())]),
+    };
     let buttons = vec![
         button("confirm", l10n.tr("tills-confirm")).asks(l10n.tr("tills-help")),
         button("withdraw", l10n.tr("tills-withdraw")),

@@ -5,10 +5,11 @@ use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::rounding;
 use sea_orm::FromQueryResult;
-use web::report::{ReportBuilder, ReportResult};
+use web::report::{ReportBuilder, ReportParameter, ReportResult};
 
 use super::period::{CountedDay, TicketPeriod, facts};
 
+pub(crate) const DISTRIBUTOR: ReportParameter = ReportParameter { name: "distributor", values: &[] };
 const KEYS: &str = "distributor, title, store, day, tariff, share";
 /// A share is given in hundredths of a per cent.
 const WHOLE_SHARE: i64 = 10_000;
@@ -37,15 +38,20 @@ impl StatementLine {
     }
 }
 
-/// The sale of a pass belongs to no film, so its money is here only as the credit of its visits.
+/// The sale of a pass belongs to no film, so its money is here only as the credit of its visits. A cancelled
+/// session earns no rental, even while its money has not been paid back.
 pub(super) async fn table(period: TicketPeriod<'_>) -> ReportResult {
     let facts = facts(CountedDay::OfSession);
     let select = format!(
         "SELECT {KEYS}, CAST(SUM(count) AS BIGINT) AS tickets, CAST(SUM(amount) AS BIGINT) AS gross,
-        CAST(SUM(tax) AS BIGINT) AS tax FROM {facts} WHERE session IS NOT NULL AND kind IN ('sale', 'refund', 'visit')
+        CAST(SUM(tax) AS BIGINT) AS tax FROM {facts} WHERE state <> 'cancelled' AND kind IN ('sale', 'refund', 'visit')
         GROUP BY {KEYS} HAVING SUM(count) <> 0 OR SUM(amount) <> 0 OR SUM(tax) <> 0 ORDER BY {KEYS}"
     );
-    let lines: Vec<StatementLine> = period.rows(&select).await?;
+    let mut lines: Vec<StatementLine> = period.rows(&select).await?;
+    if let Some(wanted) = period.arguments.chosen(DISTRIBUTOR.name) {
+        let wanted = wanted.trim().to_lowercase();
+        lines.retain(|line| line.distributor.to_lowercase() == wanted);
+    }
     let table = ReportBuilder::new(lines)
         .text("distributor", |line| line.distributor.clone())
         .text("show", |line| line.title.clone());

@@ -25,7 +25,7 @@ use super::{CHAIN_REPORTS, CHAIN_TEXTS};
 pub const OFFICE_RECOVERY: FeatureRecovery = FeatureRecovery::stateless("tickets");
 
 /// Nothing goes up until the sales of an earlier release have their tax, because the head office takes an entry once.
-const ENTRIES_AT_STORE: &str = "(SELECT position, mark, id, kind, business_day, tariff, count, amount, tax,
+const ENTRIES_AT_STORE: &str = "(SELECT position, mark, id, kind, business_day, tariff, count, amount, tax, channel,
     iif(session = 0, 0, session + (SELECT base FROM ticket_numbering)) AS session
     FROM ticket_entry WHERE NOT EXISTS (SELECT 1 FROM ticket_entry WHERE tax IS NULL))";
 /// Each change sends the session as it is now.
@@ -36,7 +36,10 @@ const SESSIONS_AT_STORE: &str = "(SELECT position, mark, id + (SELECT base FROM 
 static ENTRIES_AT_OFFICE: HandInTables = HandInTables {
     entries: UpsertSpec {
         key: &["store", "id"],
-        ..UpsertSpec::new("ticket_entry", &["kind", "business_day", "session", "tariff", "count", "amount", "tax"])
+        ..UpsertSpec::new(
+            "ticket_entry",
+            &["kind", "business_day", "session", "tariff", "count", "amount", "tax", "channel"],
+        )
     },
     cursors: "ticket_entry_cursor",
 };
@@ -62,10 +65,12 @@ struct ReportedEntry {
     count: i64,
     amount: i64,
     tax: i64,
+    #[serde(default)]
+    channel: String,
 }
 
 impl ReportedEntry {
-    fn values(self, store: &str) -> [Value; 9] {
+    fn values(self, store: &str) -> [Value; 10] {
         [
             store.into(),
             self.id.into(),
@@ -76,6 +81,7 @@ impl ReportedEntry {
             self.count.into(),
             self.amount.into(),
             self.tax.into(),
+            self.channel.into(),
         ]
     }
 }

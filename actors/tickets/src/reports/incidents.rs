@@ -1,8 +1,9 @@
 //! The incidents at the box office and at the gates, with the newest first.
 
 use sea_orm::FromQueryResult;
-use web::report::{ReportBuilder, ReportResult};
+use web::report::{ReportBuilder, ReportColumn, ReportResult};
 
+use super::channel::who_cell;
 use super::period::TicketPeriod;
 
 const INCIDENTS: &str =
@@ -21,7 +22,7 @@ pub(super) async fn table(period: TicketPeriod<'_>) -> ReportResult {
     Ok(ReportBuilder::new(rows)
         .text("time", |row| row.at.clone())
         .word("what", |row| row.what.clone())
-        .text("who", |row| row.who.clone())
+        .column(ReportColumn::text("who"), |row| who_cell(&row.who))
         .text("about", |row| row.about.clone())
         .table())
 }

@@ -15,6 +15,7 @@ use domain::rounding;
 use domain::vat::VatRate;
 use sea_orm::Value;
 
+use super::channel::channel_of;
 use crate::VenueTime;
 use crate::ids::SessionId;
 use crate::plan::SeatNo;
@@ -27,7 +28,8 @@ use sessions::SessionWrites;
 
 const TIME_FORMAT: &str = "%Y-%m-%d %H:%M:%S";
 const INSERT_SALES: &str = "INSERT INTO ticket_entry (id, kind, business_day, tax, at, count, has_seat, session, seat,
-    till, series, number, title, certificate, hall, starts, section, row_label, seat_label, tariff, price, amount)";
+    till, series, number, title, certificate, hall, starts, section, row_label, seat_label, tariff, price, amount,
+    channel)";
 /// This is [`VatRate::contained_in`] for the rate `$1` in millionths.
 const FILL_TAX: &str = "UPDATE ticket_entry SET tax = CAST(round(1.0 * amount * $1 / (1000000 + $1)) AS BIGINT)
     WHERE tax IS NULL";
@@ -51,7 +53,7 @@ pub(crate) enum TicketIncident {
 pub(crate) struct ReportLog {
     /// These run in order and before the rest, because a seat may be refunded and sold within one commit.
     ordered: Vec<RawSql>,
-    sales: Vec<[Value; 22]>,
+    sales: Vec<[Value; 23]>,
     sessions: SessionWrites,
     history: Vec<[Value; 5]>,
     incidents: Vec<[Value; 4]>,
@@ -92,7 +94,7 @@ fn tax_within(part: Money, ticket: &Ticket, issue: &TicketIssue) -> Money {
     }
 }
 
-fn sale_row(ticket: &Ticket, issue: &TicketIssue, show: Option<&Show>, event: SaleEvent) -> [Value; 22] {
+fn sale_row(ticket: &Ticket, issue: &TicketIssue, show: Option<&Show>, event: SaleEvent) -> [Value; 23] {
     let SaleEvent { at, count, has_seat, till, amount, tax, business_day } = event;
     let kind = if count > 0 { "sale" } else { "refund" };
     let tax = tax.unwrap_or_else(|| tax_within(amount, ticket, issue));
@@ -119,6 +121,7 @@ fn sale_row(ticket: &Ticket, issue: &TicketIssue, show: Option<&Show>, event: Sa
         ticket.tariff.as_str().into(),
         (count * ticket.price.minor()).into(),
         (count * amount.minor()).into(),
+        channel_of(ticket, issue).into(),
     ]
 }
 

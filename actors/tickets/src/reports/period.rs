@@ -27,7 +27,7 @@ pub(super) struct TicketPeriod<'a> {
 const OF_SESSION: &str = "s.id AS session, s.starts, COALESCE(s.title, '') AS title, s.hall, s.distributor, s.share,
     CASE WHEN s.state = 'planned' AND s.is_moved THEN 'moved' ELSE s.state END AS state,
     s.state = 'planned' AS is_held, s.capacity";
-const OF_ENTRY: &str = "e.store, e.kind, e.till, e.tariff, e.count, e.amount, COALESCE(e.tax, 0) AS tax";
+const OF_ENTRY: &str = "e.store, e.kind, e.till, e.channel, e.tariff, e.count, e.amount, COALESCE(e.tax, 0) AS tax";
 const SAME_SESSION: &str = "s.store = e.store AND s.id = e.session";
 
 /// Returns a subquery with the period's entries, each beside its session. By the day of the session it also has a row of
@@ -43,7 +43,7 @@ pub(super) fn facts(counted: CountedDay) -> String {
             "({by_own_day} AND e.session = 0
             UNION ALL SELECT s.business_day, {OF_SESSION}, {OF_ENTRY}
             FROM sessions s JOIN entries e ON {SAME_SESSION} WHERE s.business_day BETWEEN $1 AND $2
-            UNION ALL SELECT s.business_day, {OF_SESSION}, s.store, 'session', 0, '', 1, 0, 0
+            UNION ALL SELECT s.business_day, {OF_SESSION}, s.store, 'session', 0, '', '', 1, 0, 0
             FROM sessions s WHERE s.business_day BETWEEN $1 AND $2 AND s.state IN ('planned', 'cancelled')) AS facts"
         ),
     }

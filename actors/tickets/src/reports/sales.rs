@@ -1,9 +1,11 @@
-//! Takings, admissions and occupancy by film, tariff, session, day, venue or till.
+//! Takings, admissions and occupancy by film, tariff, session, day, venue, till or channel.
 
 use chrono::NaiveDate;
+use domain::ids::TillId;
 use sea_orm::FromQueryResult;
 use web::report::{ColumnShare, ReportBuilder, ReportCell, ReportColumn, ReportResult, percent};
 
+use super::channel::{channel_cell, machine_cell};
 use super::period::{CountedDay, TicketPeriod, facts};
 
 const SESSION_DAY: &str = "session_day";
@@ -44,6 +46,7 @@ struct SumsRow {
     state: Option<String>,
     tariff: Option<String>,
     till: Option<i64>,
+    channel: Option<String>,
     sold: i64,
     refunded: i64,
     sales: i64,
@@ -68,6 +71,7 @@ pub(super) enum TicketGrouping {
     Day,
     Venue,
     Till,
+    Channel,
 }
 
 impl TicketGrouping {
@@ -75,7 +79,7 @@ impl TicketGrouping {
     pub(super) fn day_choices(self) -> &'static [&'static str] {
         match self {
             Self::Film | Self::FilmAndTariff | Self::Day | Self::Venue => &[SESSION_DAY, SALE_DAY],
-            Self::Tariff => &[SALE_DAY, SESSION_DAY],
+            Self::Tariff | Self::Channel => &[SALE_DAY, SESSION_DAY],
             Self::Session | Self::Till => &[],
         }
     }
@@ -89,6 +93,7 @@ impl TicketGrouping {
             Self::Day => "store, day",
             Self::Venue => "store",
             Self::Till => "till",
+            Self::Channel => "store, channel",
         }
     }
 
@@ -97,7 +102,7 @@ impl TicketGrouping {
             Self::Film | Self::Day | Self::Venue => "TRUE",
             Self::FilmAndTariff | Self::Tariff => "kind <> 'session'",
             Self::Session => "session IS NOT NULL",
-            Self::Till => "kind IN ('sale', 'refund')",
+            Self::Till | Self::Channel => "kind IN ('sale', 'refund')",
         }
     }
 
@@ -111,7 +116,11 @@ impl TicketGrouping {
                 .text("hall", |row| label(&row.hall)),
             Self::Day => with_store(table).text("day", |row| label(&row.day)),
             Self::Venue => with_store(table),
-            Self::Till => table.text("till", |row| label(&row.till)),
+            Self::Till => table
+                .column(ReportColumn::text("till"), |row| machine_cell(TillId(row.till.unwrap_or_default() as u32))),
+            Self::Channel => {
+                with_store(table).column(ReportColumn::text("channel"), |row| channel_cell(&label(&row.channel)))
+            }
         }
     }
 }
@@ -135,6 +144,7 @@ pub(super) async fn table(period: TicketPeriod<'_>, grouping: TicketGrouping, by
     let table = with_takings(grouping.key_columns(period, ReportBuilder::new(rows)));
     let table = match grouping {
         TicketGrouping::Till => table,
+        TicketGrouping::Channel => with_tax(table),
         TicketGrouping::Session => {
             with_occupancy(with_tax_and_guests(table.word("session_state", |row| label(&row.state))))
         }
@@ -168,12 +178,12 @@ fn with_takings(table: SumsTable) -> SumsTable {
         .summed()
 }
 
+fn with_tax(table: SumsTable) -> SumsTable {
+    table.money("tax", |row| row.tax).summed().money("without_tax", |row| row.sales - row.refunds - row.tax).summed()
+}
+
 fn with_tax_and_guests(table: SumsTable) -> SumsTable {
-    table
-        .money("tax", |row| row.tax)
-        .summed()
-        .money("without_tax", |row| row.sales - row.refunds - row.tax)
-        .summed()
+    with_tax(table)
         .count("pass_visits", |row| row.pass_visits)
         .summed()
         .money("pass_credit", |row| row.pass_credit)

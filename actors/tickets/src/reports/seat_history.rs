@@ -2,8 +2,9 @@
 
 use db::QueryExt;
 use sea_orm::{DatabaseConnection, DbErr, FromQueryResult};
-use web::report::{ReportBuilder, ReportTable};
+use web::report::{ReportBuilder, ReportColumn, ReportTable};
 
+use super::channel::who_cell;
 use crate::seats::SeatRef;
 
 const HISTORY_SHOWN_MAX: i64 = 200;
@@ -23,6 +24,6 @@ pub async fn history(reader: &DatabaseConnection, (session, seat): SeatRef) -> R
     Ok(ReportBuilder::new(rows)
         .text("time", |row| row.at.clone())
         .word("what", |row| row.what.clone())
-        .text("who", |row| row.who.clone())
+        .column(ReportColumn::text("who"), |row| who_cell(&row.who))
         .table())
 }

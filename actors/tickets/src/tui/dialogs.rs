@@ -14,6 +14,7 @@ use crate::ticket_replica::{PendingPrint, ReplicaView};
 use crate::venue::bookings::Booking;
 use crate::venue::sales::FoundTicket;
 use crate::wire::BookingRequest;
+use crate::wording::day_with_weekday;
 
 const DIALOG_WIDTH: u16 = 70;
 /// So many rows can be chosen by a digit.
@@ -222,9 +223,7 @@ impl BoxOffice {
         if day == now.date_naive() {
             return l10n.tr("day-today");
         }
-        let weekdays = l10n.tr("day-names");
-        let weekday = weekdays.split(' ').nth(day.weekday().num_days_from_monday() as usize).unwrap_or_default();
-        format!("{weekday} {}", l10n.short_day(day))
+        day_with_weekday(&l10n, day)
     }
 
     pub(super) fn dialog_model(&self, view: &ReplicaView, now: VenueTime, dialog: &BoxOfficeDialog) -> Dialog {

@@ -61,7 +61,8 @@ impl Venue {
         if let Ok(booking) = self.booking(request.id) {
             return Ok(booking);
         }
-        ensure(!self.ended.contains_key(&request.id), TicketError::NoBooking)?;
+        let has_ended = self.ended.contains_key(&request.id) || self.agent_sales.contains_key(&request.id);
+        ensure(!has_ended, TicketError::NoBooking)?;
         ensure(is_plain(&request.name, NAME_CHARS_MAX), TicketError::BadName(NAME_CHARS_MAX as u32))?;
         let session = self.programme.on_sale(request.session, now)?;
         let plan = self.plan_of(request.session)?;
@@ -150,14 +151,20 @@ impl Venue {
     }
 
     /// An empty tariff means the first one that the channel may have.
-    fn price_for(&self, channel: &BookingChannel, scale: &str, zone: &str, tariff: &str) -> Option<&TicketPrice> {
+    pub(super) fn price_for(
+        &self,
+        channel: &BookingChannel,
+        scale: &str,
+        zone: &str,
+        tariff: &str,
+    ) -> Option<&TicketPrice> {
         let is_at_till = *channel == BookingChannel::Till;
         let prices = if is_at_till { self.setup.tariffs(scale, zone) } else { self.setup.public_tariffs(scale, zone) };
         prices.into_iter().find(|price| tariff.is_empty() || price.tariff == tariff)
     }
 
     /// Chooses a seat for each of `tariffs`, in the zone that was asked for.
-    fn best_seats(
+    pub(super) fn best_seats(
         &self,
         request: &BookingRequest,
         tariffs: &[String],
@@ -174,8 +181,8 @@ impl Venue {
         let wish = || distinct.iter().fold(request.zone.clone(), |wish, tariff| format!("{wish} {tariff}"));
         ensure(wanted_zones.contains(&true), TicketError::NoPrice(wish().trim().to_owned()))?;
 
-        let open = SeatSlot { mark: quota_of(channel), taker: None };
-        let is_open = |seat| self.slot((request.session, seat)) == open;
+        let open = self.open_seats(request.session, plan, channel);
+        let is_open = |seat| open[seat as usize];
         let found = best(plan, tariffs.len(), is_open, |seat| wanted_zones[usize::from(seat.zone)]);
         found.map(|found| found.seats).ok_or(TicketError::NoneTogether(tariffs.len() as u32))
     }
@@ -284,9 +291,19 @@ impl Venue {
     /// The seats of a session that a channel may reserve.
     pub fn open_to(&self, session: SessionId, channel: &BookingChannel) -> Result<Vec<SeatNo>, TicketError> {
         let plan = self.plan_of(session)?;
-        let open = SeatSlot { mark: quota_of(channel), taker: None };
+        let open = self.open_seats(session, plan, channel);
         let seats = 0..plan.seats.len() as SeatNo;
-        Ok(seats.filter(|seat| plan.seat(*seat).is_some() && self.slot((session, *seat)) == open).collect())
+        Ok(seats.filter(|seat| plan.seat(*seat).is_some() && open[*seat as usize]).collect())
+    }
+
+    /// Says of each seat whether the channel may take it. One walk is much quicker than looking each seat up.
+    fn open_seats(&self, session: SessionId, plan: &SeatingPlan, channel: &BookingChannel) -> Vec<bool> {
+        let quota = quota_of(channel);
+        let mut open = vec![quota.is_none(); plan.seats.len()];
+        for ((_, seat), slot) in self.slots(session) {
+            open[*seat as usize] = slot.taker.is_none() && slot.mark == quota;
+        }
+        open
     }
 }
 

@@ -1,5 +1,7 @@
 //! The visits of passes. A visit takes a seat, ahead at the box office or else at the gate, and credits its show.
 
+mod visit_table;
+
 use chrono::{NaiveDate, NaiveDateTime};
 use domain::money::Money;
 use domain::validation::is_plain;
@@ -18,6 +20,8 @@ use crate::plan::{NAME_CHARS_MAX, PriceZone, SeatNo};
 use crate::seats::{SeatHolder, SeatRef, SeatSlot};
 use crate::setup::{Gate, UNLIMITED_VISITS};
 use crate::ticket_error::{TicketError, ensure};
+use visit_table::VisitKey;
+pub(super) use visit_table::VisitTable;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct PassVisit {
@@ -96,15 +100,13 @@ impl Venue {
 
     /// Lists the seats of coming sessions that wait for this pass.
     pub(super) fn booked_seats(&self, id: TicketId, now: VenueTime) -> Vec<SeatRef> {
-        let booked = self.visits.iter().filter(|(_, visit)| visit.pass == id && visit.entry.is_none());
         let is_coming =
             |(session, _): &SeatRef| self.sessions.get(session).is_some_and(|session| session.is_coming(now));
-        booked.map(|(seat, _)| *seat).filter(is_coming).collect()
+        self.visits.seats(VisitKey::Awaited(id)).filter(is_coming).collect()
     }
 
     pub(super) fn seat_of_entry(&self, scan: Uuid) -> Option<SeatRef> {
-        let mut visits = self.visits.iter();
-        visits.rfind(|(_, visit)| visit.entry.is_some_and(|entry| entry.scan == scan)).map(|(seat, _)| *seat)
+        self.visits.seats(VisitKey::Entered(scan)).next_back()
     }
 
     pub(super) fn describe_visit(&self, (session, seat): SeatRef) -> Option<BookedVisit> {
@@ -129,7 +131,7 @@ impl Venue {
         if !self.is_within_daily_limit(sold, scan.at.date(), 0) {
             return Err(GateVerdict::DailyLimit);
         }
-        open.retain(|(_, session)| grant.hall != ALL_HALLS || gate.admits(self.programme.hall_name(session.hall), ""));
+        open.retain(|(_, session)| grant.hall != ALL_HALLS || self.programme.leads_into(gate, session.hall));
         let id = sold.ticket.grant.id;
         let booked =
             self.booked_seats(id, now).into_iter().find(|(session, _)| open.iter().any(|(id, _)| id == session));
@@ -157,10 +159,8 @@ impl Venue {
 
     /// A holder who came in before the doors open would sit in a session without a seat.
     fn check_doors(&self, grant: &TicketGrant, gate: &Gate, at: NaiveDateTime) -> Result<(), GateVerdict> {
-        let later = self
-            .programme
-            .left_today(grant, at)
-            .filter(|session| gate.admits(self.programme.hall_name(session.hall), ""));
+        let later =
+            self.programme.left_today(grant, at).filter(|session| self.programme.leads_into(gate, session.hall));
         let doors = later.map(|session| self.setup.doors_open(session)).filter(|doors| *doors > at).min();
         doors.map_or(Ok(()), |doors| Err(GateVerdict::Early(doors)))
     }

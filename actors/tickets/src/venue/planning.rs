@@ -14,6 +14,7 @@ use crate::ids::SessionId;
 use crate::plan::HallId;
 use crate::programme::{Programme, Session};
 use crate::setup::{Show, VenueSetup, check_name};
+use crate::wording::minute_text;
 
 /// The programme travels to the tills in one answer. That is about 6,000 coming sessions.
 const PROGRAMME_BYTES_MAX: usize = 900 * 1024;
@@ -96,7 +97,7 @@ pub(super) fn set_times(session: &mut Session, show: &Show, clock: &Clock) -> Re
 }
 
 pub(super) fn start_text(session: &Session) -> String {
-    session.starts.format("%Y-%m-%d %H:%M").to_string()
+    minute_text(session.starts)
 }
 
 impl Venue {

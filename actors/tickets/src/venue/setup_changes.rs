@@ -31,6 +31,7 @@ impl Venue {
     ) -> Result<(), ValidationError> {
         if !self.is_redoing {
             self.setup.check_office_parts(&setup)?;
+            setup.check_spelling(&self.setup)?;
             setup.from_office.clone_from(&self.setup.from_office);
         }
         self.store_setup(setup, None, now, clock)

@@ -28,6 +28,17 @@ pub(crate) struct ReplacedCode {
 }
 
 impl Venue {
+    pub(super) fn own_signer(&mut self) -> Signer {
+        Signer::new(self.own_keys.seed.get_or_insert_with(rand::random))
+    }
+
+    pub(super) fn publish_own_key(&mut self, key: TicketPublicKey, now: VenueTime) {
+        if !self.own_keys.keys.contains(&key) {
+            self.own_keys.keys.push(key);
+            self.publish(now);
+        }
+    }
+
     /// Blocks a ticket that was lost or stolen, or unblocks it. It keeps its seat.
     pub fn block_ticket(&mut self, id: TicketId, is_blocked: bool) -> Result<(), TicketError> {
         let sold = self.tickets.get_mut(id).ok_or(TicketError::NoTicket)?;
@@ -49,7 +60,7 @@ impl Venue {
         ensure(!self.is_at_home_gate(&grant), TicketError::GateAway(sold.ticket.gate.clone()))?;
         ensure(grant.is_pass() || self.scans(id).is_empty(), TicketError::Used)?;
 
-        let signer = Signer::new(self.own_keys.seed.get_or_insert_with(rand::random));
+        let signer = self.own_signer();
         let new_id = rand::random();
         // It has no home gate, which might not have heard yet of the visits that a pass has used.
         let code = signer.code(&TicketGrant { id: new_id, home: None, ..grant });
@@ -73,10 +84,7 @@ impl Venue {
 
         self.change_usage(old, true, |usage| usage.bar = Some(BarReason::Blocked));
         self.update_gates(replaced.ticket);
-        if !self.own_keys.keys.contains(&replaced.key) {
-            self.own_keys.keys.push(replaced.key);
-            self.publish(now);
-        }
+        self.publish_own_key(replaced.key, now);
         self.add_to_trail(VenueChange::CodeReplaced(replaced));
         Ok(())
     }

@@ -13,6 +13,7 @@ use crate::plan::HallId;
 use crate::programme::Session;
 use crate::setup::Show;
 use crate::ticket::Ticket;
+use crate::wording::minute_text;
 
 const INSERT: &str = "INSERT INTO ticket_session
     (id, business_day, starts, title, hall, hall_id, capacity, state, show_id, distributor, share) ";
@@ -56,7 +57,7 @@ impl SessionRow<'_> {
         [
             self.id.into(),
             business_day(self.starts).into(),
-            self.starts.format("%Y-%m-%d %H:%M").to_string().into(),
+            minute_text(self.starts).into(),
             self.title.into(),
             self.hall.into(),
             self.hall_id.into(),

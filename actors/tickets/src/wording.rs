@@ -1,0 +1,25 @@
+//! Writes days and times, and reads lists of numbers, in the same way for all pages and screens.
+
+use std::collections::BTreeSet;
+
+use chrono::{Datelike, NaiveDate, NaiveDateTime};
+use web::texts::Localizer;
+
+pub(crate) fn weekday(l10n: &Localizer, day: NaiveDate) -> String {
+    // A till's screen has texts of its own.
+    crate::localizer(l10n.language()).tr(&format!("weekday-{}", day.weekday().number_from_monday()))
+}
+
+pub(crate) fn day_with_weekday(l10n: &Localizer, day: NaiveDate) -> String {
+    format!("{} {}", weekday(l10n, day), l10n.short_day(day))
+}
+
+/// Writes a time for a text that is stored, and whose reader's language is not known.
+pub(crate) fn minute_text(at: NaiveDateTime) -> String {
+    at.format("%Y-%m-%d %H:%M").to_string()
+}
+
+/// Reads seats or sessions with commas between them, and leaves out what is no number.
+pub(crate) fn read_numbers(list: &str) -> BTreeSet<u32> {
+    list.split(',').filter_map(|number| number.trim().parse().ok()).collect()
+}
