@@ -1,6 +1,6 @@
 //! An HTTP/1.1 codec for devices and control ports. Pure.
 //!
-//! Only as much as they need: one request per connection, and a body that has a stated length, comes in chunks, or ends
+//! Only as much as they need: one request at a time, and a body that has a stated length, comes in chunks, or ends
 //! with the connection.
 //!
 //! Must never: let the other side decide how much is buffered. A head or a body beyond its limit is noise.

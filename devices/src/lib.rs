@@ -1,5 +1,5 @@
 //! Devices of a shop: fiscal registrars, payment terminals, scales, label scales, scanners, printers, displays, cash
-//! drawers. The crate `emulators` has their counterparts, which speak the same bytes.
+//! drawers, and providers of online payments. The crate `emulators` has their counterparts, which speak the same bytes.
 //!
 //! Layers, each usable alone: [`port`] moves bytes, a codec turns bytes into frames and back without any I/O, a driver
 //! sends commands and recovers from errors, and a trait (such as [`fiscal::FiscalDevice`]) is all that a till sees. A
@@ -12,6 +12,7 @@
 //! used.
 
 pub mod access;
+pub mod checkout;
 pub mod choice;
 pub mod display;
 pub mod fiscal;
@@ -27,3 +28,5 @@ pub mod scanner;
 pub mod terminal;
 pub mod text;
 pub mod web_client;
+
+mod stripe_api;

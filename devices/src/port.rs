@@ -90,6 +90,14 @@ pub enum PortAddress {
 }
 
 impl PortAddress {
+    /// Reads the address of a web server, which has no path. For `http://` the port must be named.
+    pub fn of_web_server(text: &str) -> Result<PortAddress, PortError> {
+        match text.trim_end_matches('/').replacen("http://", "tcp://", 1).parse() {
+            Ok(address @ (PortAddress::Tcp { .. } | PortAddress::Https { .. })) => Ok(address),
+            _ => Err(PortError::NotAWebServer { text: text.to_owned() }),
+        }
+    }
+
     /// Whether a page may send a till to this address. A settings file may name any terminal line; a page only those
     /// under which Linux offers serial adapters, so that it can never reach a file or somebody's console. A page never
     /// names a program.
@@ -120,6 +128,8 @@ pub enum PortError {
         "\"{text}\" is not a port: tcp://host:port, udp://host:port, https://host, serial:///dev/ttyS0?baud=115200, exec:///path or memory is expected"
     )]
     NotAnAddress { text: String },
+    #[error("\"{text}\" is not a web server: https://host or http://host:port is expected")]
+    NotAWebServer { text: String },
     #[error("cannot open {address}: {cause}")]
     NotOpened { address: String, cause: io::Error },
     #[error("{address} did not accept a connection within {} s", after.as_secs())]

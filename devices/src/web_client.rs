@@ -1,14 +1,18 @@
-//! Asks a device or a service that speaks HTTP. Each request has a connection of its own, and none is sent twice or
-//! follows a redirect.
+//! Asks a device or a service that speaks HTTP. No request follows a redirect. Each has a connection of its own and
+//! is sent once, unless the client is made by [`ServiceClient::reusing_connections`].
 
 use std::fmt::Write as _;
+use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::io::AsyncReadExt;
 use tokio::time::{Instant, timeout_at};
 
 use crate::http::{self, ParseProgress};
-use crate::port::{self, Connector};
+use crate::port::{self, BytePort, Connector};
+use pool::ConnectionPool;
+
+mod pool;
 
 /// The longest body that is sent or read: a receipt of a few thousand lines.
 pub const BODY_BYTES_MAX: usize = 1 << 20;
@@ -17,31 +21,32 @@ pub const JSON: &str = "application/json; charset=utf-8";
 const READ_BYTES: usize = 4096;
 
 #[derive(Clone)]
-pub(crate) struct ServiceClient {
+pub struct ServiceClient {
     connector: Connector,
     host: String,
+    pool: Option<Arc<ConnectionPool>>,
 }
 
 /// It has no `Debug`, because its headers hold keys.
-pub(crate) struct ServiceRequest<'a> {
-    pub(crate) method: &'a str,
+pub struct ServiceRequest<'a> {
+    pub method: &'a str,
     /// It includes the query. Whatever comes from outside must be percent-encoded.
-    pub(crate) path: &'a str,
-    pub(crate) headers: &'a [(&'a str, &'a str)],
-    pub(crate) content_type: &'a str,
-    pub(crate) body: &'a [u8],
+    pub path: &'a str,
+    pub headers: &'a [(&'a str, &'a str)],
+    pub content_type: &'a str,
+    pub body: &'a [u8],
     /// It covers connecting, sending and the whole answer.
-    pub(crate) timeout: Duration,
+    pub timeout: Duration,
 }
 
-pub(crate) struct ServiceResponse {
-    pub(crate) status: u16,
-    pub(crate) body: Vec<u8>,
+pub struct ServiceResponse {
+    pub status: u16,
+    pub body: Vec<u8>,
 }
 
 /// Why there is no answer.
 #[derive(Debug)]
-pub(crate) enum NoResponse {
+pub enum NoResponse {
     /// The server certainly received nothing.
     Unreached(String),
     /// The request may have been received and carried out.
@@ -49,9 +54,15 @@ pub(crate) enum NoResponse {
 }
 
 impl ServiceClient {
-    pub(crate) fn new(connector: Connector, host: &str) -> ServiceClient {
+    pub fn new(connector: Connector, host: &str) -> ServiceClient {
         let host = if host.is_empty() { "device" } else { host };
-        ServiceClient { connector, host: host.to_owned() }
+        ServiceClient { connector, host: host.to_owned(), pool: None }
+    }
+
+    /// It is only for requests that do no harm when they are made twice: a server may close an idle connection just as
+    /// a request goes out, which is then sent again. Any runtime may use the client.
+    pub fn reusing_connections(connector: Connector, host: &str) -> ServiceClient {
+        ServiceClient { pool: Some(Arc::new(ConnectionPool::new())), ..ServiceClient::new(connector, host) }
     }
 
     /// Returns `None` if a text would break out of its line.
@@ -71,40 +82,69 @@ impl ServiceClient {
         for (name, value) in *headers {
             write!(head, "{name}: {value}\r\n").ok()?;
         }
-        Some(head + "Connection: close\r\n\r\n")
+        Some(head + if self.pool.is_some() { "\r\n" } else { "Connection: close\r\n\r\n" })
     }
 
-    pub(crate) async fn send(&self, request: ServiceRequest<'_>) -> Result<ServiceResponse, NoResponse> {
+    pub async fn send(&self, request: ServiceRequest<'_>) -> Result<ServiceResponse, NoResponse> {
         let head = self.head(&request);
         let head =
             head.ok_or_else(|| NoResponse::Unreached("an id or a key has a sign that HTTP forbids".to_owned()))?;
         let deadline = Instant::now() + request.timeout;
-        let mut port = match timeout_at(deadline, (self.connector)()).await {
-            Ok(opened) => opened.map_err(|error| NoResponse::Unreached(error.to_string()))?,
-            Err(_) => return Err(NoResponse::Unreached("it does not accept a connection".to_owned())),
+        let bytes = [head.as_bytes(), request.body].concat();
+        let Some(pool) = &self.pool else {
+            return exchange(&mut self.connect(deadline).await?, &bytes, deadline).await;
         };
 
-        let mut bytes = [head.as_bytes(), request.body].concat();
-        let sent = timeout_at(deadline, port::send(&mut port, &bytes)).await;
-        if !matches!(sent, Ok(Ok(()))) {
-            return Err(NoResponse::Unanswered);
-        }
-
-        bytes.clear();
-        let mut chunk = [0; READ_BYTES];
-        loop {
-            let count = match timeout_at(deadline, port.read(&mut chunk)).await {
-                Ok(Ok(count)) => count,
-                _ => return Err(NoResponse::Unanswered),
-            };
-            bytes.extend_from_slice(&chunk[..count]);
-            match http::read_response(&bytes, count == 0, BODY_BYTES_MAX) {
-                ParseProgress::Whole(response) => {
-                    return Ok(ServiceResponse { status: response.status, body: response.body.into_owned() });
+        let turn = timeout_at(deadline, pool.turns.acquire()).await;
+        let _turn = turn.map_err(|_| NoResponse::Unreached("too many requests are waiting for it".to_owned()))?;
+        let mut port = match pool.take() {
+            Some(mut idle) => {
+                if let Ok(response) = exchange(&mut idle, &bytes, deadline).await {
+                    pool.keep(idle);
+                    return Ok(response);
                 }
-                ParseProgress::Part if count > 0 => {}
-                _ => return Err(NoResponse::Unanswered),
+                // The first try may have arrived.
+                self.connect(deadline).await.map_err(|_| NoResponse::Unanswered)?
             }
+            None => self.connect(deadline).await?,
+        };
+        let response = exchange(&mut port, &bytes, deadline).await?;
+        pool.keep(port);
+        Ok(response)
+    }
+
+    async fn connect(&self, deadline: Instant) -> Result<Box<dyn BytePort>, NoResponse> {
+        match timeout_at(deadline, (self.connector)()).await {
+            Ok(opened) => opened.map_err(|error| NoResponse::Unreached(error.to_string())),
+            Err(_) => Err(NoResponse::Unreached("it does not accept a connection".to_owned())),
+        }
+    }
+}
+
+async fn exchange(
+    port: &mut Box<dyn BytePort>,
+    request: &[u8],
+    deadline: Instant,
+) -> Result<ServiceResponse, NoResponse> {
+    let sent = timeout_at(deadline, port::send(port, request)).await;
+    if !matches!(sent, Ok(Ok(()))) {
+        return Err(NoResponse::Unanswered);
+    }
+
+    let mut bytes = Vec::new();
+    let mut chunk = [0; READ_BYTES];
+    loop {
+        let count = match timeout_at(deadline, port.read(&mut chunk)).await {
+            Ok(Ok(count)) => count,
+            _ => return Err(NoResponse::Unanswered),
+        };
+        bytes.extend_from_slice(&chunk[..count]);
+        match http::read_response(&bytes, count == 0, BODY_BYTES_MAX) {
+            ParseProgress::Whole(response) => {
+                return Ok(ServiceResponse { status: response.status, body: response.body.into_owned() });
+            }
+            ParseProgress::Part if count > 0 => {}
+            _ => return Err(NoResponse::Unanswered),
         }
     }
 }

@@ -5,7 +5,8 @@ use super::source::{Source, sources};
 /// These traits are no devices.
 const OTHER_TRAITS: [&str; 3] = ["Protocol", "PollProtocol", "BytePort"];
 /// The product holds a driver in a variable or a field whose name ends like this.
-const DRIVER_NAMES: [&str; 8] = ["driver", "device", "fiscal", "printer", "scale", "display", "service", "permits"];
+const DRIVER_NAMES: [&str; 9] =
+    ["driver", "device", "fiscal", "printer", "scale", "display", "service", "permits", "provider"];
 
 fn product_code(source: &Source) -> impl Iterator<Item = &str> {
     source.lines.iter().filter(|line| !line.is_test).map(|line| line.code.as_str())

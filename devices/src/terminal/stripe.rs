@@ -3,7 +3,7 @@
 //! Idempotency keys are made of the till's id of a request, which each payment and refund also has in its metadata. The
 //! mark is the time, because Stripe forgets a key after a day.
 //!
-//! Files: `sale`, `refund` and `day` are the operations, `api` sends requests, `objects` reads answers.
+//! Files: `sale`, `refund` and `day` are the operations, and `objects` reads answers.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -18,11 +18,10 @@ use super::{
 };
 use crate::access::{OptionError, OptionSpec, Transport};
 use crate::port::Connector;
+use crate::stripe_api::{API_HOST, StripeApi, StripeFailure, StripeId};
 use crate::web_client::ServiceClient;
-use api::{StripeApi, StripeFailure};
-use objects::{StripeId, StripeReader};
+use objects::StripeReader;
 
-mod api;
 mod day;
 mod objects;
 mod refund;
@@ -36,15 +35,12 @@ pub const PARTIAL_APPROVAL: OptionSpec = OptionSpec::switch("partial_approval");
 
 pub const PROTOCOL: TerminalProtocol = TerminalProtocol {
     name: "stripe",
-    transport: Transport::Cloud { host: "api.stripe.com" },
+    transport: Transport::Cloud { host: API_HOST },
     options: &[SECRET_KEY, READER, PARTIAL_APPROVAL],
     driver: |connector, setup| Box::new(Stripe { account: StripeAccount::new(connector, &setup) }),
 };
 
 const INTENTS: &str = "/v1/payment_intents";
-const REFUNDS: &str = "/v1/refunds";
-/// Stripe gives no longer pages.
-const PAGE_OBJECTS: &str = "100";
 
 /// These are our keys in the metadata of Stripe's objects.
 const REQUEST_TAG: &str = "openstore_request";
@@ -54,8 +50,21 @@ const REVERSAL_TAG: &str = "openstore_reversal";
 /// Stripe keeps an idempotency key for 24 hours. We rely on half of that, since the till's clock may have been set.
 const KEY_SECONDS: u64 = 12 * 3_600;
 
-fn form_field(tag: &str) -> String {
-    format!("metadata[{tag}]")
+impl From<StripeFailure> for TerminalError {
+    /// This holds for requests that move no money.
+    fn from(failure: StripeFailure) -> TerminalError {
+        match failure {
+            StripeFailure::Unreached(reason) => TerminalError::Offline { reason },
+            StripeFailure::Unknown => TerminalError::Offline { reason: "Stripe does not answer".to_owned() },
+            StripeFailure::Denied(what) => TerminalError::Protocol { what: what.to_owned() },
+            StripeFailure::Refused(refusal) => match refusal.code.as_deref() {
+                Some("terminal_reader_offline" | "terminal_reader_timeout") => {
+                    TerminalError::Offline { reason: refusal.text() }
+                }
+                _ => TerminalError::Protocol { what: refusal.text() },
+            },
+        }
+    }
 }
 
 struct Stripe {

@@ -4,12 +4,11 @@
 use std::collections::BTreeMap;
 
 use chrono::Utc;
-use serde::de::DeserializeOwned;
 use uuid::Uuid;
 
-use super::api::StripeFailure;
-use super::objects::{IntentStatus, StripeId, StripeIntent, StripeList, StripeReader, StripeRefund, money};
-use super::{DAY_TAG, INTENTS, PAGE_OBJECTS, REFUNDS, REVERSAL_TAG, StripeAccount, form_field};
+use super::objects::{IntentStatus, StripeIntent, StripeReader, StripeRefund};
+use super::{DAY_TAG, INTENTS, REVERSAL_TAG, StripeAccount};
+use crate::stripe_api::{REFUNDS, StripeFailure, StripeId, form_field, money};
 use crate::terminal::{TerminalError, TerminalTotals};
 
 /// Stripe lists the payments of the whole account. This many pages fit into the time that a till gives a settlement.
@@ -58,31 +57,11 @@ impl StripeAccount {
     async fn sum_day(&self) -> Result<Option<TerminalTotals>, StripeFailure> {
         let day = self.open_day().await?;
         let since = began_at(&day).unwrap_or_default().saturating_sub(CLOCK_LEAD_MAX).to_string();
-        let intents = self.list(INTENTS, &since, |intent: &StripeIntent| &intent.id).await?;
-        let refunds = self.list(REFUNDS, &since, |refund: &StripeRefund| &refund.id).await?;
+        let filter = [("created[gte]", since.as_str())];
+        let intents = self.api.list(INTENTS, &filter, PAGES_MAX, |intent: &StripeIntent| &intent.id).await?;
+        let refunds = self.api.list(REFUNDS, &filter, PAGES_MAX, |refund: &StripeRefund| &refund.id).await?;
         let (Some(intents), Some(refunds)) = (intents, refunds) else { return Ok(None) };
         sum(&day, &intents, &refunds).map(Some).ok_or(StripeFailure::Unknown)
-    }
-
-    /// Returns `None` if there are too many pages.
-    async fn list<T: DeserializeOwned>(
-        &self,
-        path: &str,
-        since: &str,
-        id_of: fn(&T) -> &StripeId,
-    ) -> Result<Option<Vec<T>>, StripeFailure> {
-        let mut objects = Vec::new();
-        for _ in 0..PAGES_MAX {
-            let last = objects.last().map(id_of).cloned();
-            let mut query = vec![("created[gte]", since), ("limit", PAGE_OBJECTS)];
-            query.extend(last.as_ref().map(|last| ("starting_after", last.as_str())));
-            let page: StripeList<T> = self.api.get(path, &query).await?;
-            objects.extend(page.data);
-            if !page.has_more {
-                return Ok(Some(objects));
-            }
-        }
-        Ok(None)
     }
 }
 

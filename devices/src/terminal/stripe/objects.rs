@@ -1,52 +1,11 @@
 //! The fields that we read of Stripe's objects, and the slip that is made of them. Amounts are in minor units. Pure.
 
-use std::collections::BTreeMap;
-
 use domain::money::Money;
 use domain::receipt::PaymentProof;
 use serde::Deserialize;
 
+use crate::stripe_api::{StripeId, StripeMetadata, money, printable};
 use crate::terminal::{BankApproval, TerminalOperation, TerminalRequest};
-
-const ID_BYTES_MAX: usize = 255;
-const TEXT_CHARS_MAX: usize = 200;
-
-pub(super) type StripeMetadata = BTreeMap<String, String>;
-
-/// Returns a text that is safe to show and to print.
-pub(super) fn printable(text: &str) -> String {
-    text.chars().filter(|sign| !sign.is_control()).take(TEXT_CHARS_MAX).collect()
-}
-
-/// The id of an object. It is safe in a path.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, derive_more::Display)]
-#[serde(try_from = "String")]
-pub(super) struct StripeId(String);
-
-#[derive(Debug, thiserror::Error)]
-#[error("this is not an id of Stripe")]
-pub(super) struct NotStripeId;
-
-impl TryFrom<String> for StripeId {
-    type Error = NotStripeId;
-
-    fn try_from(text: String) -> Result<StripeId, NotStripeId> {
-        let is_plain = text.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_');
-        if is_plain && (1..=ID_BYTES_MAX).contains(&text.len()) { Ok(StripeId(text)) } else { Err(NotStripeId) }
-    }
-}
-
-impl StripeId {
-    pub(super) fn as_str(&self) -> &str {
-        &self.0
-    }
-}
-
-#[derive(Deserialize)]
-pub(super) struct StripeList<T> {
-    pub(super) data: Vec<T>,
-    pub(super) has_more: bool,
-}
 
 #[derive(Deserialize)]
 pub(super) struct StripeReader {
@@ -126,12 +85,6 @@ impl ExpandableCharge {
         let field = self.0.pointer(&format!("/payment_method_details/card_present/{path}"));
         printable(field.and_then(serde_json::Value::as_str).unwrap_or_default())
     }
-}
-
-/// Stripe's amounts have at most twelve digits, so that no sum of ours can overflow.
-pub(super) fn money(minor: u64) -> Option<Money> {
-    const MINOR_MAX: i64 = 999_999_999_999;
-    i64::try_from(minor).ok().filter(|minor| *minor <= MINOR_MAX).map(Money::from_minor)
 }
 
 impl StripeIntent {

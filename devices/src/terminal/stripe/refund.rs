@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use super::api::StripeFailure;
-use super::objects::{StripeId, StripeList, StripeRefund, printable};
-use super::{DAY_TAG, PAGE_OBJECTS, REFUNDS, REQUEST_TAG, REVERSAL_TAG, StripeAccount, form_field};
+use super::objects::StripeRefund;
+use super::{DAY_TAG, REQUEST_TAG, REVERSAL_TAG, StripeAccount};
+use crate::stripe_api::{PAGE_OBJECTS, REFUNDS, StripeFailure, StripeId, StripeList, form_field, printable};
 use crate::terminal::{BankApproval, TerminalError, TerminalOperation, TerminalOutcome, TerminalRequest};
 
 /// A refund that was on its way when its driver was dropped is listed after this long.

@@ -7,9 +7,9 @@ use std::time::Duration;
 use serde::de::IgnoredAny;
 use tokio::time::{Instant, sleep};
 
-use super::api::StripeFailure;
-use super::objects::{IntentStatus, StripeId, StripeIntent, StripeList, StripeReader, printable};
-use super::{DAY_TAG, INTENTS, REQUEST_TAG, StripeAccount, form_field};
+use super::objects::{IntentStatus, StripeIntent, StripeReader};
+use super::{DAY_TAG, INTENTS, REQUEST_TAG, StripeAccount};
+use crate::stripe_api::{StripeFailure, StripeId, StripeList, form_field, printable};
 use crate::terminal::{BankApproval, TerminalError, TerminalOutcome, TerminalRequest};
 
 const POLL_PAUSE: Duration = Duration::from_millis(500);

@@ -1,12 +1,12 @@
-//! Requests to Stripe's API: forms go out, JSON comes back.
+//! Requests to Stripe's API, for its terminals and its hosted checkout: forms go out, JSON comes back.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
+use domain::money::Money;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-use super::objects::printable;
-use crate::terminal::TerminalError;
 use crate::web_client::{NoResponse, ServiceClient, ServiceRequest};
 
 /// Without it the fields would depend on the day on which the shop's account was opened.
@@ -18,17 +18,71 @@ const WRITE_TIMEOUT: Duration = Duration::from_secs(20);
 /// A request with an idempotency key is sent at most this often.
 const TRIES_MAX: u32 = 3;
 const RETRY_PAUSE: Duration = Duration::from_millis(500);
+/// Stripe gives no longer pages.
+pub(crate) const PAGE_OBJECTS: &str = "100";
+pub(crate) const REFUNDS: &str = "/v1/refunds";
+pub(crate) const API_HOST: &str = "api.stripe.com";
+pub(crate) const RATE_LIMITED: &str = "Stripe gets too many requests from this account";
+const ID_BYTES_MAX: usize = 255;
+const TEXT_CHARS_MAX: usize = 200;
 
-pub(super) type StripeForm<'a> = [(&'a str, &'a str)];
+pub(crate) type StripeMetadata = BTreeMap<String, String>;
+
+/// Returns a text that is safe to show and to print.
+pub(crate) fn printable(text: &str) -> String {
+    text.chars().filter(|sign| !sign.is_control()).take(TEXT_CHARS_MAX).collect()
+}
+
+/// The id of an object. It is safe in a path.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, derive_more::Display)]
+#[serde(try_from = "String")]
+pub(crate) struct StripeId(String);
+
+#[derive(Debug, thiserror::Error)]
+#[error("this is not an id of Stripe")]
+pub(crate) struct NotStripeId;
+
+impl TryFrom<String> for StripeId {
+    type Error = NotStripeId;
+
+    fn try_from(text: String) -> Result<StripeId, NotStripeId> {
+        let is_plain = text.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_');
+        if is_plain && (1..=ID_BYTES_MAX).contains(&text.len()) { Ok(StripeId(text)) } else { Err(NotStripeId) }
+    }
+}
+
+impl StripeId {
+    pub(crate) fn as_str(&self) -> &str {
+        &self.0
+    }
+}
+
+#[derive(Deserialize)]
+pub(crate) struct StripeList<T> {
+    pub(crate) data: Vec<T>,
+    pub(crate) has_more: bool,
+}
+
+/// Stripe's amounts have at most twelve digits, so that no sum of ours can overflow.
+pub(crate) fn money(minor: u64) -> Option<Money> {
+    const MINOR_MAX: i64 = 999_999_999_999;
+    i64::try_from(minor).ok().filter(|minor| *minor <= MINOR_MAX).map(Money::from_minor)
+}
+
+pub(crate) fn form_field(tag: &str) -> String {
+    format!("metadata[{tag}]")
+}
+
+pub(crate) type StripeForm<'a> = [(&'a str, &'a str)];
 
 /// It has no `Debug`, because it holds the secret key.
-pub(super) struct StripeApi {
+pub(crate) struct StripeApi {
     client: ServiceClient,
     authorization: String,
 }
 
 #[derive(Debug)]
-pub(super) enum StripeFailure {
+pub(crate) enum StripeFailure {
     /// Stripe certainly received nothing.
     Unreached(String),
     /// The request may have been carried out.
@@ -39,10 +93,10 @@ pub(super) enum StripeFailure {
 }
 
 #[derive(Debug, Deserialize)]
-pub(super) struct StripeRefusal {
+pub(crate) struct StripeRefusal {
     #[serde(rename = "type")]
-    pub(super) kind: String,
-    pub(super) code: Option<String>,
+    pub(crate) kind: String,
+    pub(crate) code: Option<String>,
     message: Option<String>,
 }
 
@@ -52,25 +106,8 @@ struct ErrorBody {
 }
 
 impl StripeRefusal {
-    pub(super) fn text(&self) -> String {
+    pub(crate) fn text(&self) -> String {
         printable(self.message.as_deref().or(self.code.as_deref()).unwrap_or(&self.kind))
-    }
-}
-
-impl From<StripeFailure> for TerminalError {
-    /// This holds for requests that move no money.
-    fn from(failure: StripeFailure) -> TerminalError {
-        match failure {
-            StripeFailure::Unreached(reason) => TerminalError::Offline { reason },
-            StripeFailure::Unknown => TerminalError::Offline { reason: "Stripe does not answer".to_owned() },
-            StripeFailure::Denied(what) => TerminalError::Protocol { what: what.to_owned() },
-            StripeFailure::Refused(refusal) => match refusal.code.as_deref() {
-                Some("terminal_reader_offline" | "terminal_reader_timeout") => {
-                    TerminalError::Offline { reason: refusal.text() }
-                }
-                _ => TerminalError::Protocol { what: refusal.text() },
-            },
-        }
     }
 }
 
@@ -79,11 +116,11 @@ fn encode(form: &StripeForm<'_>) -> String {
 }
 
 impl StripeApi {
-    pub(super) fn new(client: ServiceClient, secret_key: &str) -> StripeApi {
+    pub(crate) fn new(client: ServiceClient, secret_key: &str) -> StripeApi {
         StripeApi { client, authorization: format!("Bearer {secret_key}") }
     }
 
-    pub(super) async fn get<T: DeserializeOwned>(
+    pub(crate) async fn get<T: DeserializeOwned>(
         &self,
         path: &str,
         query: &StripeForm<'_>,
@@ -92,8 +129,30 @@ impl StripeApi {
         self.send("GET", &format!("{path}{separator}{}", encode(query)), "", None).await
     }
 
+    /// Returns `None` if there are too many pages.
+    pub(crate) async fn list<T: DeserializeOwned>(
+        &self,
+        path: &str,
+        filter: &StripeForm<'_>,
+        pages_max: usize,
+        id_of: fn(&T) -> &StripeId,
+    ) -> Result<Option<Vec<T>>, StripeFailure> {
+        let mut objects = Vec::new();
+        for _ in 0..pages_max {
+            let last = objects.last().map(id_of).cloned();
+            let mut query = [filter, &[("limit", PAGE_OBJECTS)]].concat();
+            query.extend(last.as_ref().map(|last| ("starting_after", last.as_str())));
+            let page: StripeList<T> = self.get(path, &query).await?;
+            objects.extend(page.data);
+            if !page.has_more {
+                return Ok(Some(objects));
+            }
+        }
+        Ok(None)
+    }
+
     /// It is for requests that do no harm when they are made twice.
-    pub(super) async fn post<T: DeserializeOwned>(
+    pub(crate) async fn post<T: DeserializeOwned>(
         &self,
         path: &str,
         form: &StripeForm<'_>,
@@ -102,7 +161,7 @@ impl StripeApi {
     }
 
     /// Repeats a request whose answer is lost. Stripe carries it out once for each key, and repeats its answer.
-    pub(super) async fn post_once<T: DeserializeOwned>(
+    pub(crate) async fn post_once<T: DeserializeOwned>(
         &self,
         path: &str,
         form: &StripeForm<'_>,
@@ -143,7 +202,7 @@ impl StripeApi {
             200 => serde_json::from_slice(&response.body).map_err(|_| StripeFailure::Unknown),
             // Stripe's own message quotes a part of the key.
             401 | 403 => Err(StripeFailure::Denied("Stripe does not accept the option secret_key")),
-            429 => Err(StripeFailure::Denied("Stripe gets too many requests from this account")),
+            429 => Err(StripeFailure::Denied(RATE_LIMITED)),
             400 | 402 | 404 => {
                 let body = serde_json::from_slice::<ErrorBody>(&response.body);
                 Err(body.map_or(StripeFailure::Unknown, |body| StripeFailure::Refused(body.error)))
