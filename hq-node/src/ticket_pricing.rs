@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use domain::ids::{ReceiptId, StoreId};
 use futures_util::FutureExt;
@@ -14,6 +15,10 @@ use program::taxes::read_tax_rules;
 use promotions::counters::UsageCounters;
 use tickets::shop::billing::{BillRefusal, BillRequest, BillingRules, PurchaseBill, ShopPricing};
 use tokio::sync::Mutex;
+use tokio::time::Instant;
+
+/// In a rush, the orders of this long share one look at the versions of the rules.
+const CHECK_INTERVAL: Duration = Duration::from_millis(100);
 
 pub(crate) fn pricing(context: &NodeContext) -> Arc<dyn ShopPricing> {
     let counters = UsageCounters { database: context.database.clone() };
@@ -28,6 +33,7 @@ struct TicketPricing {
 
 #[derive(Default)]
 struct RulesCache {
+    checked: Option<Instant>,
     versions: RuleVersions,
     by_store: BTreeMap<String, Arc<BillingRules>>,
 }
@@ -46,16 +52,25 @@ enum BillPurpose {
 }
 
 impl TicketPricing {
-    async fn rules(&self, store: &str) -> Result<Arc<BillingRules>, BillRefusal> {
+    async fn drop_outdated_rules(&self, cache: &mut RulesCache) -> Result<(), BillRefusal> {
+        if cache.checked.is_some_and(|checked| checked.elapsed() < CHECK_INTERVAL) {
+            return Ok(());
+        }
         let versions = RuleVersions {
             promotions: self.datasets.head(PROMOTIONS).await?,
             settings: self.datasets.head(TILL_SETTINGS).await?,
             generation: self.datasets.generation(),
         };
-        let mut cache = self.cache.lock().await;
         if cache.versions != versions {
-            *cache = RulesCache { versions, by_store: BTreeMap::new() };
+            *cache = RulesCache { versions, ..RulesCache::default() };
         }
+        cache.checked = Some(Instant::now());
+        Ok(())
+    }
+
+    async fn rules(&self, store: &str) -> Result<Arc<BillingRules>, BillRefusal> {
+        let mut cache = self.cache.lock().await;
+        self.drop_outdated_rules(&mut cache).await?;
         if let Some(rules) = cache.by_store.get(store) {
             return Ok(rules.clone());
         }

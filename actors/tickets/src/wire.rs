@@ -21,6 +21,7 @@ use crate::programme::Programme;
 use crate::seats::{BookingNo, SeatMap, SeatRef};
 use crate::ticket::{Ticket, TicketIssue};
 use crate::ticket_error::{TicketError, ensure};
+use crate::venue::receipts::ReceiptAttempt;
 
 /// A till or a gate asks its server. The type of the answer depends on the variant of [`TicketRequest`].
 pub enum TicketsRpc {}
@@ -62,6 +63,8 @@ pub enum TicketRequest {
     NameHolder { pass: TicketId, name: String },
     /// Answer: nothing.
     BookVisit { pass: TicketId, seat: SeatRef },
+    /// Says what became of the last online receipts. Answer: the next [`ReceiptBatch`](crate::venue::receipts::ReceiptBatch).
+    Receipts(Vec<ReceiptAttempt>),
 }
 
 /// This fraction of what was paid for a ticket goes back. `whole` is positive.

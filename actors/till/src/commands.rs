@@ -98,6 +98,7 @@ impl Till {
             | TillCommand::Decline => true,
             TillCommand::Cancel | TillCommand::TakeOut { .. } => awaits_fiscal,
             TillCommand::Park { .. } => awaits_terminal,
+            TillCommand::SignOn { .. } => self.till_state.is_unattended(),
             _ => false,
         };
 
@@ -129,6 +130,12 @@ impl Till {
             Box::pin(self.promote_payment(&mut command)).await?;
         }
 
+        if let Do::OpenShift { operator, pin, .. } = &command
+            && self.online_shift().is_some()
+        {
+            Box::pin(self.take_over(operator.clone(), pin.clone())).await?;
+        }
+
         let may_change_lines = changes_lines(&command);
         let mut reply = Box::pin(self.dispatch(command)).await?;
         if may_change_lines {
@@ -146,7 +153,7 @@ impl Till {
         use TillCommand as Do;
         let Till { till_state, devices, dialogue, accounts, licensing, participants, .. } = self;
         match command {
-            Do::SignOn { operator, pin } => till_state.sign_on(operator, pin).await,
+            Do::SignOn { operator, pin } => Box::pin(self.take_over(operator, pin)).await,
             Do::SignOff => till_state.sign_off().await,
             Do::Lock { break_ } => till_state.lock(break_, String::new()).await,
             Do::Scan { data, quantity } => self.scan(data, quantity).await,

@@ -67,6 +67,10 @@ impl Dialogue {
     }
 
     pub(crate) fn note_closed(&mut self, receipt: v1::Receipt) {
+        // The cashier may still be counting out the change of the receipt before.
+        if receipt.is_paid_online() {
+            return;
+        }
         let exchanged = receipt.tenders.iter().any(|paid| paid.tender == TenderKind::Exchange);
         if exchanged && receipt.kind == ReceiptKind::Return && self.closed.is_some() {
             self.returned = Some(Box::new(receipt));

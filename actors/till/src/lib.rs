@@ -24,6 +24,7 @@
 //! - `linked`: pairs of receipts, for `exchange` and `correction`.
 //! - `accounts`: customers, their points and gift cards.
 //! - `orders`, `debts`: customers' orders with their deposits, and what was bought on credit.
+//! - `online`: receipts of orders that were paid online, which need no cashier.
 //! - `pricing`, `store_clock`, `promoting`: the store's prices and time, promotions and coupons.
 //! - `participants`: features that take part in receipts, such as `marks`. One implements `receipt_hooks` and joins
 //!   with a row in [`TillPorts`].
@@ -54,6 +55,7 @@ mod linked;
 mod mailing;
 mod marks;
 pub mod old;
+mod online;
 mod operations;
 mod orders;
 mod parking;
@@ -94,6 +96,7 @@ mod whole;
 mod wire;
 
 pub use counter::light::FiscalLight;
+pub use online::{MakeOnlineReceipt, OnlineReceiptError, TendOnlineShift};
 pub use participants::TellEnds;
 pub use receipt_hooks::{HookResult, Participant, ReceiptHook};
 pub use recovery::TillRestore;

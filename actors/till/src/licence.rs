@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use domain::rights::RightRequest;
 use domain::sale_error::SaleError;
-use messages::v1::licence::{CheckLicence, NextShift};
+use messages::v1::licence::{CheckLicence, LicenceNotice, NextShift};
 use messages::v1::till::TillError;
 use runtime::reference::ActorRef;
 
@@ -27,16 +27,24 @@ impl Licensing {
         Licensing { keeper, returns_offered: false }
     }
 
+    /// The days of grace need no supervisor here: nobody is at the till, and the buyers have paid.
+    pub(crate) async fn may_sell_unattended(&self, till_state: &TillState) -> bool {
+        !matches!(self.notice(till_state).await.map(|notice| notice.next_shift), Some(NextShift::Refused))
+    }
+
+    async fn notice(&self, till_state: &TillState) -> Option<LicenceNotice> {
+        let question = CheckLicence { journal_ms: till_state.latest_ms() };
+        self.keeper.as_ref()?.ask_within(CHECK_TIMEOUT, question).await.ok()?
+    }
+
     /// Whether the shift that `operator` opens may sell. If not, it is for returns only.
     pub(crate) async fn may_sell(
         &mut self,
         till_state: &mut TillState,
         operator: &SignedOn,
     ) -> Result<bool, TillError> {
-        let Some(keeper) = &self.keeper else { return Ok(true) };
         let returns_offered = std::mem::take(&mut self.returns_offered);
-        let answer = keeper.ask_within(CHECK_TIMEOUT, CheckLicence { journal_ms: till_state.latest_ms() }).await;
-        let Ok(Some(notice)) = answer else { return Ok(true) };
+        let Some(notice) = self.notice(till_state).await else { return Ok(true) };
         match notice.next_shift {
             NextShift::Opens | NextShift::Marked => Ok(true),
             NextShift::NeedsSupervisor => {

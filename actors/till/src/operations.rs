@@ -101,7 +101,7 @@ async fn clock_prompt(till_state: &TillState) -> Option<TillPrompt> {
 
 /// A till that is newer than its store would send what the store cannot read. If the store does not answer, the check
 /// passes: selling never waits for the store.
-async fn require_store_not_older(till_state: &TillState) -> Result<(), TillError> {
+pub(crate) async fn require_store_not_older(till_state: &TillState) -> Result<(), TillError> {
     let Some(upstream) = &till_state.upstream else { return Ok(()) };
     let till = &till_state.settings.software;
     let answer = ask_above::<ProgramRpc>(upstream, &PlainText(till.clone()), DAY_DEADLINE).await;
@@ -120,7 +120,7 @@ async fn business_day(till_state: &TillState) -> Option<NaiveDate> {
 }
 
 /// Closes a shift that is open only on the device, left by another till or from before a disk was replaced.
-async fn close_stray_shift(
+pub(crate) async fn close_stray_shift(
     till_state: &mut TillState,
     devices: &mut Devices,
     operator: &SignedOn,
@@ -202,7 +202,7 @@ pub(crate) async fn close_shift(
 }
 
 /// Notes a broken journal. The shift closes all the same: the shop must go on selling.
-async fn check_journal(till_state: &mut TillState) -> Result<(), TillError> {
+pub(crate) async fn check_journal(till_state: &mut TillState) -> Result<(), TillError> {
     let Err(error) = records::verify_shift(&till_state.database).await else { return Ok(()) };
     let note = till_state.audit(AuditKind::JournalBroken, "journal".to_owned(), error.to_string());
     till_state.commit(TillChanges::default().noting(note)).await
@@ -310,7 +310,7 @@ pub(crate) async fn open_drawer(
     Ok(TillReply::default())
 }
 
-async fn begin_operation(
+pub(crate) async fn begin_operation(
     till_state: &mut TillState,
     devices: &mut Devices,
     operation: FiscalOperation,

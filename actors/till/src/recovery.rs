@@ -11,6 +11,7 @@ use db::writes::Writes;
 use devices::fiscal::{FiscalDevice, FiscalDocument, FiscalDocumentKind, FiscalError};
 use domain::ids::{OperatorNumber, ReceiptId};
 use domain::money::Money;
+use domain::receipt::fiscal::Buyer;
 use domain::sale_error::SaleError;
 use domain::shift::{Shift, ShiftContribution};
 use futures_util::future::BoxFuture;
@@ -123,7 +124,9 @@ async fn restore_receipt(
     status.unsettled.take_if(|unsettled| receipt.recalled == Some(unsettled.parked.uid));
     // A linked receipt in an old backup was made or dropped after the backup.
     status.linked = None;
-    if *open == Some(receipt.uid) {
+    // An online receipt is cancelled under another id (TL-14).
+    if open.is_some_and(|open| open == receipt.uid || receipt.is_paid_online()) {
+        status.buyer = Buyer::default();
         state.receipt_from = None;
         *open = None;
     }

@@ -2,6 +2,7 @@
 //! before the next begins.
 
 use devices::fiscal::{FiscalError, FiscalReceipt};
+use domain::ids::ReceiptId;
 use domain::money::Money;
 use domain::receipt::{
     FiscalBaseline, FiscalProof, Line, LineSource, OpenReceipt, ReceiptEvent, ReceiptInput, ReceiptState,
@@ -11,6 +12,7 @@ use domain::sale_error::SaleError;
 use messages::v1::document::{AuditKind, Document, ReceiptCancelled};
 use messages::v1::receipt as v1;
 use messages::v1::till::{TillError, TillReply};
+use uuid::Uuid;
 
 use crate::counter::fiscal::{self, TRIES_MAX};
 use crate::counter::terminal::pending_request;
@@ -174,7 +176,11 @@ impl Till {
         let at = till_state.now();
         let records = till_state.decide(&ReceiptInput::Cancel { at })?;
         let Some(receipt) = till_state.receipt() else { return Err(refused(SaleError::NoReceipt)) };
-        let ended = wire::receipt(&till_state.settings, till_state.shift()?.business_day, receipt, at, None);
+        let mut ended = wire::receipt(&till_state.settings, till_state.shift()?.business_day, receipt, at, None);
+        if ended.is_paid_online() {
+            // TL-14: the order keeps its id, and with it the uses of its promotions, for the next attempt.
+            ended.uid = ReceiptId(Uuid::now_v7());
+        }
         let cancelled = TillChanges {
             records,
             ended: Some(ReceiptOutcome { receipt: ended.clone(), how: ReceiptEnd::Cancelled }),
@@ -290,7 +296,7 @@ impl Till {
     async fn finish_unattended(&mut self) -> Result<TillReply, TillError> {
         let reply = self.finish_receipt().await?;
         if !self.till_state.has_fiscal_printer()
-            && let Some(receipt) = reply.receipt.as_deref()
+            && let Some(receipt) = reply.receipt.as_deref().filter(|receipt| !receipt.is_paid_online())
         {
             self.devices.queue_receipt(&self.till_state, receipt, false);
         }
@@ -300,6 +306,7 @@ impl Till {
     /// Finishes a device or terminal operation that a restart interrupted.
     pub(crate) async fn finish_interrupted(&mut self) {
         match self.finish_owed().await {
+            Ok(reply) if reply.receipt.as_ref().is_some_and(|receipt| receipt.is_paid_online()) => {}
             Ok(reply) => {
                 self.dialogue.restored = Some(match (&reply.receipt, self.till_state.receipt()) {
                     (Some(_), _) => "finished_receipt",

@@ -147,7 +147,7 @@ impl TillState {
         let receipt = self.receipt();
         if receipt.is_some_and(|receipt| receipt.pending_payment().is_some()) {
             TillMode::WaitingForTerminal
-        } else if self.has_unfinished_work() {
+        } else if self.has_unfinished_work() && !self.is_unattended() {
             TillMode::WaitingForFiscal
         } else if status.operator.is_some() && status.locked.is_some() {
             TillMode::Locked
@@ -194,6 +194,13 @@ impl TillState {
         self.status().operator.as_ref().ok_or_else(|| refused(SaleError::NotSignedOn))
     }
 
+    /// Whether the till does online work while nobody is at it. Somebody must be able to sign on if that gets stuck.
+    pub(crate) fn is_unattended(&self) -> bool {
+        let status = self.status();
+        let is_online = status.online_shift().is_some() || self.receipt().is_some_and(OpenReceipt::is_paid_online);
+        is_online && (status.operator.is_none() || status.locked.is_some())
+    }
+
     pub fn operator_name(&self) -> String {
         self.status().operator.as_ref().map(|operator| operator.name.clone()).unwrap_or_default()
     }
@@ -222,6 +229,10 @@ impl TillState {
 
     pub(crate) fn may_sell(&self) -> Result<(), TillError> {
         self.signed_on()?;
+        self.may_make_receipts()
+    }
+
+    pub(crate) fn may_make_receipts(&self) -> Result<(), TillError> {
         if self.shift()?.is_expired(self.now()) {
             return Err(refused(SaleError::ShiftExpired));
         }

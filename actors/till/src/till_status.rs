@@ -115,6 +115,11 @@ impl TillStatus {
         TillStatus { next_sequence: 1, ..TillStatus::default() }
     }
 
+    /// Returns the open shift, if the till has opened it by itself.
+    pub(crate) fn online_shift(&self) -> Option<&Shift> {
+        self.shift.as_ref().filter(|shift| shift.operator == SignedOn::online().number)
+    }
+
     /// For a receipt event, `receipt` is the receipt it belongs to, as paid.
     pub(crate) fn apply(&mut self, record: &JournalRecord, receipt: Option<&OpenReceipt>) {
         match record {
@@ -217,7 +222,9 @@ impl TillStatus {
 
     fn apply_event(&mut self, event: &ReceiptEvent, receipt: Option<&OpenReceipt>) {
         let is_closed = matches!(event, ReceiptEvent::Closed { .. });
-        if let Some(receipt) = receipt.filter(|_| is_closed && !self.buyer.is_empty()) {
+        if let Some(receipt) =
+            receipt.filter(|receipt| is_closed && !self.buyer.is_empty() && !receipt.is_paid_online())
+        {
             self.buyers_by_sequence.insert(receipt.opening().sequence, self.buyer.clone());
             if self.buyers_by_sequence.len() > BUYERS_KEPT_MAX {
                 self.buyers_by_sequence.pop_first();
@@ -322,7 +329,7 @@ impl TillStatus {
                 let opened = Shift::open(self.last_shift, at, day, operator.number.clone(), float);
                 self.shift = Some(opened.expect("the float was checked before the device was asked"));
                 self.wrong_pins.remove(&operator.number);
-                self.operator = Some(operator);
+                self.operator = (operator != SignedOn::online()).then_some(operator);
                 self.locked = None;
             }
             FiscalOperation::MoveCash { amount, .. } => {

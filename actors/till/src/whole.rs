@@ -49,6 +49,10 @@ impl Till {
             Some(of) => Some(sale(till_state, of).await?),
             None => None,
         };
+        // Only its shop can pay an online payment back.
+        if returned_sale.as_ref().is_some_and(|found| found.receipt.is_paid_online()) {
+            return Err(refused(SaleError::PutBackTooMuch { left: Money::ZERO }));
+        }
         let lines = match &returned_sale {
             Some(found) => returned_lines(found, lines).map_err(refused)?,
             None => whole_lines(till_state, lines).await?,

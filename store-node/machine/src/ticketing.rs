@@ -1,19 +1,18 @@
 //! OpenShow: where the box office and the till meet. An order that is scanned claims its seats and adds their lines,
 //! and the receipt's end issues or refunds the tickets.
 
+pub(crate) mod online_receipts;
+
 use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::Context;
 use db::database::Database;
 use domain::country::LocalFormats;
-use domain::ids::{ItemCode, ReceiptId, StoreId};
-use domain::item::TICKET_CODE;
+use domain::ids::{ReceiptId, StoreId};
 use domain::money::Money;
-use domain::promotion::LineFacts;
 use domain::quantity::Quantity;
-use domain::receipt::fiscal::FiscalTraits;
-use domain::receipt::{LineSource, LineTraits, NewLine, ReceiptKind, off};
+use domain::receipt::{NewLine, ReceiptKind, off};
 use domain::rights::RightRequest;
 use domain::rounding::to_money;
 use futures_util::FutureExt;
@@ -25,7 +24,8 @@ use program::feature::{NodeContext, Registration};
 use runtime::reference::ActorRef;
 use rust_decimal::Decimal;
 use tickets::office::BoxOfficeHandle;
-use tickets::ticket::{self, Ticket, TicketId, TicketOrder};
+use tickets::shop::billing::ticket_line;
+use tickets::ticket::{self, TicketId, TicketOrder};
 use tickets::ticket_error::TicketError;
 use tickets::ticket_replica::{ReceiptEnding, ReceiptTickets, TicketAmounts};
 use tickets::wire::{RefundShare, TicketRequest};
@@ -51,6 +51,7 @@ pub(crate) fn server(context: &mut NodeContext, deps: &StoreDeps) -> Registratio
     let Some(database) = deps.tickets.clone() else { return Ok(None) };
     let server = tickets::tree::register(context, database).map_err(anyhow::Error::msg)?;
     context.tree.child(tickets::chain::follower::task(server.clone(), deps.upstream.clone()));
+    context.tree.child(tickets::shop::follower::task(server.clone(), deps.upstream.clone()));
     Ok(Some(tickets::pages::pages(server)))
 }
 
@@ -75,26 +76,6 @@ struct SeatsParticipant {
     office: BoxOfficeHandle,
     store: StoreId,
     language: Language,
-}
-
-fn line(ticket: &Ticket, formats: Option<&LocalFormats>) -> NewLine {
-    let key = Some(ticket::key(ticket.grant.id));
-    let group = Some(TICKET_CODE.to_owned());
-    let facts = LineFacts { tags: vec![ticket.title.clone(), ticket.tariff.clone()], ..LineFacts::default() };
-    NewLine {
-        code: ItemCode(TICKET_CODE.to_owned()),
-        name: ticket.line_name(formats),
-        price: ticket.price.into(),
-        quantity: Quantity::ONE,
-        off: Vec::new(),
-        amount: Some(ticket.price),
-        vat_rate: ticket.vat,
-        vat: None,
-        taxes: Vec::new(),
-        source: LineSource::Label,
-        of_line: None,
-        traits: LineTraits { ticket: key, group, facts, fiscal: FiscalTraits::service(), ..LineTraits::default() },
-    }
 }
 
 fn ticket_id(key: &Option<String>) -> Option<TicketId> {
@@ -158,7 +139,7 @@ impl SeatsParticipant {
         let tickets = added.map_err(|refusal| self.refused(refusal))?;
         let formats = self.formats();
         let lines =
-            tickets.iter().map(|ticket| till_state.with_taxes(line(ticket, formats), ticket.tax_class.as_ref()));
+            tickets.iter().map(|ticket| till_state.with_taxes(ticket_line(ticket, formats), ticket.tax_class.as_ref()));
         till_state.adding(lines.collect::<Result<_, _>>()?)
     }
 

@@ -37,6 +37,7 @@ pub(crate) fn of_receipt(
     let cards = cards.filter(|card| !card.proof.reference.starts_with(SEEN_ON_SLIP));
     let status = till_state.status();
     let opening = receipt.opening();
+    let operator = operator.filter(|_| !receipt.is_paid_online());
     Some(FiscalReceipt {
         uid: opening.uid.0,
         kind: kind(opening.kind),

@@ -91,7 +91,7 @@ impl Devices {
     /// Opens the drawer and prints, once the receipt is stored. A restart does not repeat this. A fault of the printer
     /// does not fail the sale: the receipt can be printed as a copy.
     pub(crate) async fn hand_over(&mut self, till_state: &TillState, reply: &TillReply) {
-        let Some(receipt) = reply.receipt.as_deref() else { return };
+        let Some(receipt) = reply.receipt.as_deref().filter(|receipt| !receipt.is_paid_online()) else { return };
         let opens_drawer = receipt.tenders.iter().any(|tender| tender.tender == TenderKind::Cash);
         if !till_state.has_fiscal_printer() {
             return self.queue_receipt(till_state, receipt, opens_drawer);

@@ -156,6 +156,13 @@ pub struct SignedOn {
     pub tax_number: Option<String>,
 }
 
+impl SignedOn {
+    /// Online receipts and their shifts have this operator. Without a name, a fiscal device uses its own setting.
+    pub(crate) fn online() -> SignedOn {
+        SignedOn { number: OperatorNumber("online".to_owned()), name: String::new(), tax_number: None }
+    }
+}
+
 /// An operation of the fiscal device other than a receipt.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]

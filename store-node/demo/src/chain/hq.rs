@@ -43,9 +43,15 @@ impl Chain {
 
     /// Kill the head office without warning and restart it on its files.
     pub async fn crash_hq(&mut self) -> anyhow::Result<()> {
+        self.interrupt_hq(async {}).await
+    }
+
+    /// Does the same, and runs `meanwhile` while the head office is down.
+    pub async fn interrupt_hq(&mut self, meanwhile: impl Future<Output = ()>) -> anyhow::Result<()> {
         self.hub.down(HQ);
         if let Some(thread) = self.hq.take() {
             thread.kill().await;
+            meanwhile.await;
             self.start_hq().await?;
         }
         Ok(())

@@ -40,6 +40,7 @@ use crate::nodes::{self, ScreenParts, TillNode, TillParts};
 use crate::outfit::Equipment;
 use crate::outfit::fitted::{FittedDisplay, FittedScanner};
 use crate::outfit::fitter::{ActiveEquipment, EquipmentSync, RecordFollower};
+use crate::ticketing::online_receipts::OnlineReceiptClerk;
 use crate::window::{self, RawViews, TerminalWindow};
 use crate::{ticketing, training};
 
@@ -133,6 +134,7 @@ impl TillTree {
         let line = self.add_line();
         let product = self.add_product(&line);
         let sales = self.add_sales(&line, &product);
+        self.add_online_receipts(&line, &product, &sales);
 
         // The screen stays up while the till cannot start, and says why.
         self.tree.group("screen", Strategy::RestForOne);
@@ -241,6 +243,14 @@ impl TillTree {
             .shutdown_timeout(TILL_SHUTDOWN);
 
         SalesGroup { till: self.tree.child(spec), views, equipment, start_error }
+    }
+
+    /// Every till of a venue asks, since any of them may be named for the receipts of the online shop.
+    fn add_online_receipts(&mut self, line: &LineGroup, product: &ProductHandles, sales: &SalesGroup) {
+        let Some(office) = product.office.clone() else { return };
+        let store = self.address.store.clone();
+        let clerk = OnlineReceiptClerk { office, store, server: line.uplink.reference(), till: sales.till.clone() };
+        self.tree.child(clerk.spec("sales/online"));
     }
 
     fn first_equipment(&self, line: &LineGroup, product: &ProductHandles, views: ViewSender) -> ActiveEquipment {
