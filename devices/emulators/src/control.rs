@@ -256,6 +256,6 @@ fn command_form(word: &str) -> String {
     format!("<form method=post action=/{word}><button>{word}</button>{values}</form>\n")
 }
 
-fn escaped(text: &str) -> String {
+pub(crate) fn escaped(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;")
 }

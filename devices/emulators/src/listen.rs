@@ -13,13 +13,14 @@ use nix::fcntl::{FcntlArg, OFlag, fcntl};
 use tokio::net::TcpListener;
 use tokio::task::{AbortHandle, JoinSet};
 
-/// The limit on concurrent connections. A real device has one, but a reconnecting test briefly has two.
-const LINKS_MAX: usize = 8;
 /// A nominal baud rate for the address of a pseudo-terminal.
 const PTY_BAUD: u32 = 115_200;
 
 /// A device that serves one host at the other end of a port, until the link ends.
 pub trait Emulated: Clone + Send + Sync + 'static {
+    /// The limit on concurrent connections. A real device has one, but a reconnecting test briefly has two.
+    const LINKS_MAX: usize = 8;
+
     fn serve(&self, port: impl BytePort + 'static) -> impl Future<Output = ()> + Send;
 
     /// A handle to the same device for this transport, if its framing depends on that.
@@ -109,13 +110,13 @@ pub fn listen_pty(device: &impl Emulated, link: Option<&Path>) -> io::Result<Dev
     })
 }
 
-async fn accept(device: impl Emulated, listener: TcpListener) {
+async fn accept<D: Emulated>(device: D, listener: TcpListener) {
     let mut links = JoinSet::new();
     loop {
         match listener.accept().await {
             Ok((stream, peer)) => {
                 while links.try_join_next().is_some() {}
-                if links.len() >= LINKS_MAX {
+                if links.len() >= D::LINKS_MAX {
                     tracing::warn!(%peer, "too many hosts");
                     continue;
                 }

@@ -4,12 +4,16 @@
 //! when a till changes the reader's metadata, which is how our driver settles.
 //!
 //! Files: `machine` routes requests, `payments` moves the money, `objects` is what Stripe keeps and shows.
+//! [`checkout`] is a simulator of its own, for online payments, and `calls` serves both.
 
 use std::io;
 use std::path::Path;
 
 use crate::terminal::SimulatedTerminal;
 
+pub mod checkout;
+
+mod calls;
 mod machine;
 mod objects;
 mod payments;

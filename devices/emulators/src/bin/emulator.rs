@@ -21,6 +21,7 @@ use emulators::label_scale::{LabelScaleHandle, LabelScaleSettings};
 use emulators::listen::DeviceListener;
 use emulators::permits::PermitsHandle;
 use emulators::scale::{Platform, ScaleEmulator};
+use emulators::stripe::checkout::CheckoutEmulator;
 use emulators::zpl::ZplPrinterHandle;
 use tokio::signal::unix::{SignalKind, signal};
 
@@ -30,7 +31,7 @@ struct EmulatorArgs {
     #[arg(help = format!(
         "{} (fiscal registrars), {} (bank terminals), ts-piot (permits), escpos (printer), zpl (label printer), cd5220 \
          (display), the protocol of a label scale: shtrih-print, massak-vpm, mertech, cas-cl5000, or that of a \
-         checkout scale: cas, mettler-8217, massa-100, pos2",
+         checkout scale: cas, mettler-8217, massa-100, pos2; or stripe-checkout (online payments)",
         registrars(", "),
         terminals()
     ))]
@@ -54,6 +55,12 @@ struct EmulatorArgs {
     /// The currency of a bank terminal, as a number of ISO 4217.
     #[arg(long, default_value_t = terminal::ROUBLE)]
     currency: u16,
+    /// Send the webhooks of stripe-checkout to this URL, which ends in /shop/webhook.
+    #[arg(long)]
+    webhook: Option<String>,
+    /// Browsers reach stripe-checkout at this URL, if not at the one that the shop uses.
+    #[arg(long)]
+    public_url: Option<String>,
     /// Start with a fault, such as offline, "slow 5s" or "refuse 4F".
     #[arg(long)]
     fault: Option<String>,
@@ -130,7 +137,22 @@ fn options(arguments: &EmulatorArgs) -> Result<DeviceOptions> {
     if let Ok(protocol) = arguments.kind.parse::<TerminalChoice>() {
         return Ok(emulators::terminal::start(protocol.0, arguments.currency, None)?.options());
     }
-    Ok(if arguments.kind == "ts-piot" { PermitsHandle::new().options() } else { DeviceOptions::default() })
+    Ok(match arguments.kind.as_str() {
+        "ts-piot" => PermitsHandle::new().options(),
+        "stripe-checkout" => CheckoutEmulator::options(),
+        _ => DeviceOptions::default(),
+    })
+}
+
+fn checkout(arguments: &EmulatorArgs) -> Result<CheckoutEmulator> {
+    if arguments.memory.is_some() {
+        bail!("stripe-checkout has no memory file");
+    }
+    let emulator = CheckoutEmulator::new(arguments.public_url.as_deref());
+    if let Some(url) = &arguments.webhook {
+        emulator.send_webhooks_to(url)?;
+    }
+    Ok(emulator)
 }
 
 fn device(arguments: &EmulatorArgs) -> Result<Box<dyn Emulator>> {
@@ -154,6 +176,7 @@ fn device(arguments: &EmulatorArgs) -> Result<Box<dyn Emulator>> {
     }
     Ok(match kind {
         "ts-piot" => Box::new(PermitsHandle::new()),
+        "stripe-checkout" => Box::new(checkout(arguments)?),
         "escpos" => Box::new(PrinterHandle::new()),
         "zpl" => Box::new(ZplPrinterHandle::new()),
         "cd5220" => Box::new(DisplayHandle::new()),

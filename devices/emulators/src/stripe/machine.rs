@@ -1,6 +1,6 @@
-//! The simulated API of Stripe: the key, the routes, lists, and idempotency.
+//! The simulated API of Stripe Terminal: its routes and lists.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 
 use devices::access::DeviceOptions;
 use devices::http::DeviceRequest;
@@ -9,17 +9,13 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
+use super::calls::{IdempotentAnswer, IdempotentAnswers, SECRET_KEY, StripeReply, page};
 use super::objects::{self, EmulatedStripeError, KeptIntent, KeptRefund, READER, StripeParameters};
 use super::payments::EmulatedReaderAction;
 use crate::bank::{BankEvent, BankOperation};
 use crate::web_server::json_response;
 use crate::web_terminal::{WebReply, WebTerminalMachine, WebTerminalState};
 
-const SECRET_KEY: &str = "sk_test_emulator";
-/// The answers for this many idempotency keys are remembered.
-const KEYS_MAX: usize = 2_000;
-const PAGE_OBJECTS_DEFAULT: usize = 10;
-const PAGE_OBJECTS_MAX: usize = 100;
 const METADATA_KEYS_MAX: usize = 50;
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -38,49 +34,13 @@ pub(super) enum StripeEvent {
     Answered(IdempotentAnswer),
 }
 
-#[derive(Clone, Serialize, Deserialize)]
-pub(super) struct IdempotentAnswer {
-    key: String,
-    path: String,
-    parameters: BTreeMap<String, String>,
-    reply: Reply,
-}
-
-#[derive(Clone, Serialize, Deserialize)]
-struct Reply {
-    status: String,
-    body: Value,
-}
-
-impl Reply {
-    fn error(status: &str, kind: &str, code: Option<&str>, message: &str) -> Reply {
-        Reply {
-            status: status.to_owned(),
-            body: json!({ "error": { "type": kind, "code": code, "message": message } }),
-        }
-    }
-}
-
-impl From<Result<Value, EmulatedStripeError>> for Reply {
-    fn from(answer: Result<Value, EmulatedStripeError>) -> Reply {
-        match answer {
-            Ok(body) => Reply { status: "200 OK".to_owned(), body },
-            Err(EmulatedStripeError { code, message }) => {
-                let status =
-                    if code == EmulatedStripeError::MISSING.code { "404 Not Found" } else { "400 Bad Request" };
-                Reply::error(status, "invalid_request_error", Some(code), message)
-            }
-        }
-    }
-}
-
 pub(super) struct StripeMachine {
     pub(super) state: WebTerminalState<StripeEvent>,
     pub(super) intents: Vec<KeptIntent>,
     pub(super) refunds: Vec<KeptRefund>,
     pub(super) reader_metadata: BTreeMap<String, String>,
     pub(super) action: Option<EmulatedReaderAction>,
-    answers: VecDeque<IdempotentAnswer>,
+    answers: IdempotentAnswers,
 }
 
 impl WebTerminalMachine for StripeMachine {
@@ -93,7 +53,7 @@ impl WebTerminalMachine for StripeMachine {
             refunds: Vec::new(),
             reader_metadata: BTreeMap::new(),
             action: None,
-            answers: VecDeque::new(),
+            answers: IdempotentAnswers::default(),
         }
     }
 
@@ -127,12 +87,7 @@ impl WebTerminalMachine for StripeMachine {
                 self.state.ledger.apply(BankEvent::DayClosed);
                 self.reader_metadata = metadata;
             }
-            StripeEvent::Answered(answer) => {
-                if self.answers.len() == KEYS_MAX {
-                    self.answers.pop_front();
-                }
-                self.answers.push_back(answer);
-            }
+            StripeEvent::Answered(answer) => self.answers.remember(answer),
         }
     }
 
@@ -141,35 +96,22 @@ impl WebTerminalMachine for StripeMachine {
     }
 
     fn receive(&mut self, request: &DeviceRequest<'_>, now: Instant) -> WebReply {
-        let Reply { status, body } = self.reply(request, now);
+        let StripeReply { status, body } = self.reply(request, now);
         WebReply::Now(json_response(&status, &body))
     }
 }
 
 impl StripeMachine {
-    fn reply(&mut self, request: &DeviceRequest<'_>, now: Instant) -> Reply {
-        if request.header("Authorization").strip_prefix("Bearer ") != Some(SECRET_KEY) {
-            return Reply::error("401 Unauthorized", "invalid_request_error", None, "Invalid API Key provided.");
+    fn reply(&mut self, request: &DeviceRequest<'_>, now: Instant) -> StripeReply {
+        let call = match self.answers.admit(request) {
+            Ok(call) => call,
+            Err(reply) => return reply,
+        };
+        let reply = StripeReply::from(self.route(request.method, call.path, &call.form, now));
+        if let Some(answer) = call.answered(&reply) {
+            self.record(StripeEvent::Answered(answer));
         }
-        let (path, query) = request.path.split_once('?').unwrap_or((request.path, ""));
-        let fields = form_urlencoded::parse(query.as_bytes()).chain(form_urlencoded::parse(request.body));
-        let form = StripeParameters(fields.map(|(name, value)| (name.into_owned(), value.into_owned())).collect());
-        let key = request.header("Idempotency-Key");
-        if request.method != "POST" || key.is_empty() {
-            return self.route(request.method, path, &form, now).into();
-        }
-
-        match self.answers.iter().rfind(|answer| answer.key == key) {
-            Some(answer) if answer.path == path && answer.parameters == form.0 => answer.reply.clone(),
-            Some(_) => Reply::error("400 Bad Request", "idempotency_error", None, "The key had other parameters."),
-            None => {
-                let reply = Reply::from(self.route(request.method, path, &form, now));
-                let key = key.to_owned();
-                let answer = IdempotentAnswer { key, path: path.to_owned(), parameters: form.0, reply: reply.clone() };
-                self.record(StripeEvent::Answered(answer));
-                reply
-            }
-        }
+        reply
     }
 
     fn route(
@@ -239,10 +181,4 @@ fn is_listed(query: &StripeParameters, prefix: &str, number: usize, created: i64
     let since = query.get("created[gte]").and_then(|since| since.parse::<i64>().ok());
     let last_seen = query.get("starting_after").and_then(|id| objects::number_of(prefix, id));
     since.is_none_or(|since| created >= since) && last_seen.is_none_or(|last_seen| number < last_seen)
-}
-
-fn page(path: &str, query: &StripeParameters, mut objects: impl Iterator<Item = Value>) -> Value {
-    let limit = query.get("limit").and_then(|limit| limit.parse().ok()).unwrap_or(PAGE_OBJECTS_DEFAULT);
-    let data: Vec<Value> = objects.by_ref().take(limit.min(PAGE_OBJECTS_MAX)).collect();
-    json!({ "object": "list", "url": path, "data": data, "has_more": objects.next().is_some() })
 }
