@@ -29,6 +29,8 @@ const TABLE: &[(&str, &str, &[Role])] = &[
     ("BookTables", "book tables", &[HqAdmin, StoreAdmin, Shop]),
     ("AdmitGuests", "admit guests", &[HqAdmin, StoreAdmin, Waiter]),
     ("ManageTickets", "manage tickets", &[HqAdmin, StoreAdmin]),
+    ("ViewOnlineSales", "view online ticket orders", &[HqAnalyst, HqAdmin, StoreAdmin]),
+    ("ServeOnlineBuyers", "refund and resend online tickets", &[HqAdmin, StoreAdmin]),
     ("ViewLevels", "read stock levels", &[HqAnalyst, HqAdmin, StoreAdmin, Shop, Storekeeper]),
     ("ViewQuantities", "view stock without costs", &[HqAnalyst, HqAdmin, StoreAdmin, Storekeeper]),
     ("ViewStock", "view stock", &[HqAnalyst, HqAdmin, StoreAdmin]),

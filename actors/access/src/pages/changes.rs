@@ -48,7 +48,7 @@ struct LogArea {
     undo_route: Option<&'static str>,
 }
 
-const AREAS: [LogArea; 21] = [
+const AREAS: [LogArea; 22] = [
     LogArea { name: "business", right: ViewStores, is_shared: true, undo_route: None },
     LogArea { name: "items", right: ViewCatalogue, is_shared: true, undo_route: Some("/catalogue/undo") },
     LogArea { name: "prices", right: ViewCatalogue, is_shared: false, undo_route: None },
@@ -64,6 +64,7 @@ const AREAS: [LogArea; 21] = [
     LogArea { name: "accounts", right: ViewAccounts, is_shared: false, undo_route: None },
     LogArea { name: "orders", right: ViewSales, is_shared: false, undo_route: None },
     LogArea { name: "online_orders", right: ViewSales, is_shared: false, undo_route: None },
+    LogArea { name: "online-sales", right: ViewSales, is_shared: false, undo_route: None },
     LogArea { name: "reservations", right: ViewSales, is_shared: false, undo_route: None },
     LogArea { name: "alarms", right: ViewStores, is_shared: true, undo_route: None },
     LogArea { name: "label_printers", right: ViewStores, is_shared: false, undo_route: None },

@@ -1,0 +1,79 @@
+## The frame
+office-title = Online sales
+office-orders = Orders
+office-waiting = Waiting list
+office-posters = Posters
+office-venues = Venues
+office-settings = Address and payment
+office-done-saved = Saved.
+office-no-action = The form does not say what to do. Open the page again.
+
+## Address and payment
+office-site = The shop's site
+office-field-public-url = Public address
+office-field-public-url-help = Buyers reach this server there, such as https://tickets.example.com
+office-field-terms-url = Link to your terms of sale
+office-field-contact = Contact for buyers
+office-field-contact-help = A phone number or a mail address
+office-account = Payment through Stripe
+office-account-help = Save the public address first. Then add a webhook in Stripe's dashboard, with the address and the events that are shown here, and enter both keys.
+office-webhook = The webhook's address
+office-events = Its events
+office-mode = Test key
+office-mode-test = No money is taken, but tickets and receipts are real.
+office-field-secret-key = Secret key
+office-field-secret-key-help = It begins with sk_ or rk_
+office-field-webhook-secret = The webhook's signing secret
+office-field-webhook-secret-help = It begins with whsec_
+office-secret-stored = One is stored. Leave this empty to keep it.
+office-emulator = For trying out
+office-field-address = The emulator's address
+office-field-address-help = Leave it empty for Stripe itself. When you change it, enter both keys again.
+office-try = Save and try the key
+office-done-tried = Saved. Stripe accepts the secret key.
+office-try-early = The key is saved. To try it, the shop needs its public address, and the business a currency that Stripe takes.
+office-try-failed = The key is saved, but did not work: { $reason }
+office-forget = Remove the keys
+office-forget-sure = Nobody can then pay, and refunds wait until you enter the keys again.
+bad-office-public-url = type https:// and the site's name, with nothing behind it
+bad-office-url = type a whole address that begins with https://
+bad-office-text = type plain text of at most { $max } characters
+bad-office-provider-address = type an address without a path; http:// is only for this computer, such as http://127.0.0.1:12111
+bad-office-key = paste the key that begins with sk_ or rk_
+bad-office-webhook-secret = paste the secret that begins with whsec_
+
+## Venues
+office-field-is-open = Sells online
+office-field-till = Till for receipts
+office-field-till-help = Choose one at which nobody sells. It opens and closes its shifts by itself.
+office-field-guests-may-refund = Buyers may return their tickets themselves
+office-field-has-waiting-list = Sold-out sessions have a waiting list
+office-field-offer-minutes = Minutes to take an offer from the waiting list
+bad-office-no-till = an open shop needs one
+bad-office-minutes = type a number from { $min } to { $max }
+office-visit = Visit the shop
+office-shop-address = Address for buyers
+office-lacks = Still missing
+office-lack-currency = No currency for online payments
+office-lack-currency-advice = Nobody can pay until the business has a currency that Stripe takes.
+office-lack-address = The online shop has no public address
+office-lack-address-advice = Nobody can pay until you enter it.
+office-lack-key = No key for Stripe
+office-lack-key-advice = Payments and refunds need it.
+office-lack-webhook = No secret for Stripe's webhook
+office-lack-webhook-advice = Without it tickets may come late, and disputes and refunds made at Stripe go unnoticed.
+office-lack-mail = No mail server for tickets
+office-lack-mail-advice = Buyers see their tickets after paying, but get no mail.
+office-lack-till = No till for online receipts
+office-lack-till-advice = Add a till to the venue, and choose it as the till for receipts.
+office-lack-line = The online shop cannot reach the venue
+office-lack-line-advice = It sells only the seats that are allotted to it, and refunds wait. Check the venue's server and its line.
+
+## Posters
+office-poster = Poster
+office-poster-choose = Choose a picture, PNG or JPEG
+office-poster-remove = Remove the picture
+office-about-show = What buyers read
+office-field-description = Description
+office-all-venues = All venues
+office-no-shows = No shows yet. A venue's shows appear here once it sells online.

@@ -1,0 +1,79 @@
+## The frame
+office-title = Онлайн-продажи
+office-orders = Заказы
+office-waiting = Лист ожидания
+office-posters = Афиши
+office-venues = Площадки
+office-settings = Адрес и оплата
+office-done-saved = Сохранено.
+office-no-action = В форме не указано действие. Откройте страницу заново.
+
+## Address and payment
+office-site = Сайт продаж
+office-field-public-url = Публичный адрес
+office-field-public-url-help = По нему покупатели попадают на этот сервер, например https://tickets.example.com
+office-field-terms-url = Ссылка на условия продажи
+office-field-contact = Контакт для покупателей
+office-field-contact-help = Телефон или адрес почты
+office-account = Оплата через Stripe
+office-account-help = Сначала сохраните публичный адрес. Затем добавьте в панели Stripe вебхук с показанными здесь адресом и событиями и введите оба ключа.
+office-webhook = Адрес вебхука
+office-events = Его события
+office-mode = Тестовый ключ
+office-mode-test = Деньги не списываются, но билеты и чеки настоящие.
+office-field-secret-key = Секретный ключ
+office-field-secret-key-help = Начинается с sk_ или rk_
+office-field-webhook-secret = Секрет подписи вебхука
+office-field-webhook-secret-help = Начинается с whsec_
+office-secret-stored = Уже сохранён. Оставьте поле пустым, чтобы не менять.
+office-emulator = Для пробы
+office-field-address = Адрес эмулятора
+office-field-address-help = Для самого Stripe оставьте пустым. При смене адреса введите оба ключа заново.
+office-try = Сохранить и проверить ключ
+office-done-tried = Сохранено. Stripe принимает секретный ключ.
+office-try-early = Ключ сохранён. Для проверки нужны публичный адрес и валюта компании, которую принимает Stripe.
+office-try-failed = Ключ сохранён, но не сработал: { $reason }
+office-forget = Удалить ключи
+office-forget-sure = Оплата станет невозможной, а возвраты будут ждать, пока вы снова не введёте ключи.
+bad-office-public-url = введите https:// и имя сайта, без пути
+bad-office-url = введите полный адрес, начиная с https://
+bad-office-text = введите обычный текст не длиннее { $max } знаков
+bad-office-provider-address = введите адрес без пути; http:// допустим только для этого компьютера, например http://127.0.0.1:12111
+bad-office-key = вставьте ключ, который начинается с sk_ или rk_
+bad-office-webhook-secret = вставьте секрет, который начинается с whsec_
+
+## Venues
+office-field-is-open = Продаёт онлайн
+office-field-till = Касса для чеков
+office-field-till-help = Выберите кассу, за которой никто не работает. Смены она открывает и закрывает сама.
+office-field-guests-may-refund = Покупатели могут сами вернуть билеты
+office-field-has-waiting-list = Лист ожидания на распроданные сеансы
+office-field-offer-minutes = Минут на выкуп из листа ожидания
+bad-office-no-till = без неё нельзя открыть продажи
+bad-office-minutes = введите число от { $min } до { $max }
+office-visit = Перейти на сайт
+office-shop-address = Адрес для покупателей
+office-lacks = Чего не хватает
+office-lack-currency = Нет валюты для онлайн-оплаты
+office-lack-currency-advice = Оплата невозможна, пока у компании нет валюты, которую принимает Stripe.
+office-lack-address = У сайта продаж нет публичного адреса
+office-lack-address-advice = Оплата невозможна, пока вы его не введёте.
+office-lack-key = Нет ключа Stripe
+office-lack-key-advice = Он нужен для оплаты и возвратов.
+office-lack-webhook = Нет секрета вебхука Stripe
+office-lack-webhook-advice = Без него билеты могут запаздывать, а споры и возвраты в самом Stripe останутся незамеченными.
+office-lack-mail = Нет почтового сервера для билетов
+office-lack-mail-advice = Покупатели видят билеты после оплаты, но не получают писем.
+office-lack-till = Нет кассы для онлайн-чеков
+office-lack-till-advice = Добавьте площадке кассу и выберите её как кассу для чеков.
+office-lack-line = У сайта продаж нет связи с площадкой
+office-lack-line-advice = Продаются только выделенные сайту места, а возвраты ждут. Проверьте сервер площадки и связь.
+
+## Posters
+office-poster = Афиша
+office-poster-choose = Выберите картинку, PNG или JPEG
+office-poster-remove = Удалить картинку
+office-about-show = Текст для покупателей
+office-field-description = Описание
+office-all-venues = Все площадки
+office-no-shows = Пока пусто. Репертуар площадки появится здесь, когда она начнёт продавать онлайн.

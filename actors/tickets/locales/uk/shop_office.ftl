@@ -1,0 +1,79 @@
+## The frame
+office-title = Онлайн-продажі
+office-orders = Замовлення
+office-waiting = Список очікування
+office-posters = Афіші
+office-venues = Майданчики
+office-settings = Адреса й оплата
+office-done-saved = Збережено.
+office-no-action = У формі не вказано дію. Відкрийте сторінку знову.
+
+## Address and payment
+office-site = Сайт продажів
+office-field-public-url = Публічна адреса
+office-field-public-url-help = За нею покупці потрапляють на цей сервер, наприклад https://tickets.example.com
+office-field-terms-url = Посилання на умови продажу
+office-field-contact = Контакт для покупців
+office-field-contact-help = Телефон або адреса пошти
+office-account = Оплата через Stripe
+office-account-help = Спочатку збережіть публічну адресу. Потім додайте в панелі Stripe вебхук із показаними тут адресою та подіями й уведіть обидва ключі.
+office-webhook = Адреса вебхука
+office-events = Його події
+office-mode = Тестовий ключ
+office-mode-test = Гроші не списуються, але квитки й чеки справжні.
+office-field-secret-key = Секретний ключ
+office-field-secret-key-help = Починається з sk_ або rk_
+office-field-webhook-secret = Секрет підпису вебхука
+office-field-webhook-secret-help = Починається з whsec_
+office-secret-stored = Уже збережено. Залиште поле порожнім, щоб не змінювати.
+office-emulator = Для спроби
+office-field-address = Адреса емулятора
+office-field-address-help = Для самого Stripe залиште порожньою. Змінюючи адресу, введіть обидва ключі знову.
+office-try = Зберегти й перевірити ключ
+office-done-tried = Збережено. Stripe приймає секретний ключ.
+office-try-early = Ключ збережено. Для перевірки потрібні публічна адреса й валюта компанії, яку приймає Stripe.
+office-try-failed = Ключ збережено, але він не спрацював: { $reason }
+office-forget = Видалити ключі
+office-forget-sure = Оплата стане неможливою, а повернення чекатимуть, доки ви знову не введете ключі.
+bad-office-public-url = уведіть https:// та ім’я сайту, без шляху
+bad-office-url = уведіть повну адресу, починаючи з https://
+bad-office-text = уведіть звичайний текст, не довший за { $max } знаків
+bad-office-provider-address = уведіть адресу без шляху; http:// можна лише для цього комп’ютера, наприклад http://127.0.0.1:12111
+bad-office-key = вставте ключ, що починається з sk_ або rk_
+bad-office-webhook-secret = вставте секрет, що починається з whsec_
+
+## Venues
+office-field-is-open = Продає онлайн
+office-field-till = Каса для чеків
+office-field-till-help = Виберіть касу, за якою ніхто не працює. Зміни вона відкриває й закриває сама.
+office-field-guests-may-refund = Покупці можуть самі повернути квитки
+office-field-has-waiting-list = Список очікування на розпродані сеанси
+office-field-offer-minutes = Хвилин на викуп зі списку очікування
+bad-office-no-till = без неї не можна відкрити продажі
+bad-office-minutes = уведіть число від { $min } до { $max }
+office-visit = Перейти на сайт
+office-shop-address = Адреса для покупців
+office-lacks = Чого бракує
+office-lack-currency = Немає валюти для онлайн-оплати
+office-lack-currency-advice = Оплата неможлива, доки компанія не має валюти, яку приймає Stripe.
+office-lack-address = Сайт продажів не має публічної адреси
+office-lack-address-advice = Оплата неможлива, доки ви її не введете.
+office-lack-key = Немає ключа Stripe
+office-lack-key-advice = Він потрібен для оплати й повернень.
+office-lack-webhook = Немає секрету вебхука Stripe
+office-lack-webhook-advice = Без нього квитки можуть запізнюватися, а спори й повернення в самому Stripe лишаться непоміченими.
+office-lack-mail = Немає поштового сервера для квитків
+office-lack-mail-advice = Покупці бачать квитки після оплати, але не отримують листів.
+office-lack-till = Немає каси для онлайн-чеків
+office-lack-till-advice = Додайте майданчику касу й виберіть її як касу для чеків.
+office-lack-line = Сайт продажів не має зв’язку з майданчиком
+office-lack-line-advice = Продаються лише виділені сайту місця, а повернення чекають. Перевірте сервер майданчика та зв’язок.
+
+## Posters
+office-poster = Афіша
+office-poster-choose = Виберіть зображення, PNG або JPEG
+office-poster-remove = Видалити зображення
+office-about-show = Текст для покупців
+office-field-description = Опис
+office-all-venues = Усі майданчики
+office-no-shows = Поки порожньо. Репертуар майданчика з’явиться тут, коли він почне продавати онлайн.
