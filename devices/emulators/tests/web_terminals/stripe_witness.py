@@ -15,6 +15,8 @@ import stripe
 OBJECTS = {
     "payment_intent": stripe.PaymentIntent,
     "charge": stripe.Charge,
+    "checkout.session": stripe.checkout.Session,
+    "dispute": stripe.Dispute,
     "refund": stripe.Refund,
     "terminal.reader": stripe.terminal.Reader,
 }
@@ -120,7 +122,8 @@ def drive(url: str, options: dict[str, str]) -> None:
     assert [refund.amount for refund in api.refunds.list({"payment_intent": intent.id}).auto_paging_iter()] == [234]
 
 
-task = json.loads(Path(sys.argv[1]).read_text())
-assert stripe.api_version == "2025-10-29.clover", "the driver names this version"
-print(" ".join(sorted(check(task["exchanges"]))))
-drive(task["url"], task["options"])
+if __name__ == "__main__":
+    task = json.loads(Path(sys.argv[1]).read_text())
+    assert stripe.api_version == "2025-10-29.clover", "the driver names this version"
+    print(" ".join(sorted(check(task["exchanges"]))))
+    drive(task["url"], task["options"])

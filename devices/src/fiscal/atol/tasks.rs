@@ -119,8 +119,10 @@ pub(super) fn receipt(
         FiscalKind::Sale => "sell",
         FiscalKind::Return => "sellReturn",
     };
+    // Nobody would take the paper of an online sale, which the fiscal data operator mails to the buyer.
+    let is_paperless = !receipt.buyer.contact.is_empty() && receipt.cards.iter().any(|card| card.proof.is_online());
     let mut task = json!({
-        "type": kind, "taxationType": taxation(tax_system), "electronically": false, "items": items,
+        "type": kind, "taxationType": taxation(tax_system), "electronically": is_paperless, "items": items,
         "payments": payments, "total": number(total),
     });
     if !receipt.marks.is_empty() {
