@@ -71,6 +71,7 @@ pub fn all() -> Vec<Feature<HqDeps>> {
         Feature::new(licence::RECOVERY, licensing).commands::<licence::commands::LicenceCommand>(),
         Feature::new(dispatch::RECOVERY, managing::dispatch)
             .section::<dispatch::settings::DispatchSettings>("dispatch"),
+        Feature::new(tickets::shop::RECOVERY, managing::ticket_shop),
         Feature::new(fleet::RECOVERY, managing::listen),
         Feature::after_links(fleet::RECOVERY, managing::fleet).commands::<fleet::commands::FleetCommand>(),
         Feature::new(access::RECOVERY, |context, _| access::register(context))

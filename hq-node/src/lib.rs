@@ -28,5 +28,6 @@ pub mod reports;
 mod restaurant_losses;
 pub mod rights;
 pub mod settings;
+mod ticket_pricing;
 pub mod tiers;
 pub mod tree;

@@ -20,6 +20,7 @@ use program::feature::{DownlinksHandle, NodeContext, Registration};
 use sea_orm::{DatabaseTransaction, DbErr};
 use serde_json::json;
 use stock::ports::{LevelWatcher, Reservations, StockLevel, SupplierMail, SupplierMailer};
+use tickets::shop::{ShopMail, ShopMailer, TicketShopPorts};
 use tokio::sync::watch;
 use web::authentication::{Principal, UserStoreError};
 use web::http_error::HttpError;
@@ -164,6 +165,32 @@ impl receipts::MailSender for ReceiptMail {
         text: String,
     ) -> BoxFuture<'a, Result<(), HttpError>> {
         self.0.send_mail(language, to, subject, text, None).boxed()
+    }
+}
+
+pub(crate) fn ticket_shop(context: &mut NodeContext, deps: &HqDeps) -> Registration {
+    let ports = TicketShopPorts {
+        pricing: crate::ticket_pricing::pricing(context),
+        mailer: Arc::new(TicketMail(outbox(context, deps))),
+        is_active: deps.settings.does(ProcessRole::Web),
+    };
+    tickets::shop::register(context, ports)
+}
+
+struct TicketMail(DeliveryQueue);
+
+impl ShopMailer for TicketMail {
+    fn is_set_up(&self) -> bool {
+        self.0.sends_mail()
+    }
+
+    fn is_address(&self, text: &str) -> bool {
+        DeliveryQueue::is_public_address(text)
+    }
+
+    fn statement(&self, mail: ShopMail) -> Result<db::RawSql, HttpError> {
+        let file = mail.pdf.map(|pdf| MailedFile { name: pdf.name, content_type: "application/pdf", bytes: pdf.bytes });
+        self.0.mail_statement(mail.language, &mail.to, &mail.subject, mail.text, file)
     }
 }
 

@@ -194,7 +194,28 @@ impl DeliveryQueue {
         })
     }
 
-    /// Queues a mail to an address that somebody typed; a refusal is in their `language`.
+    /// Returns whether mail to this address would be queued, and could leave this network.
+    pub fn is_public_address(text: &str) -> bool {
+        let mailbox = parse_address(&Localizer::new(&TEXTS, Language::En), text);
+        mailbox.is_ok_and(|mailbox| mailbox.email.domain().contains('.'))
+    }
+
+    /// Returns the statement that queues a mail to an address that somebody typed; a refusal is in their `language`.
+    pub fn mail_statement(
+        &self,
+        language: Language,
+        to: &str,
+        subject: &str,
+        text: String,
+        file: Option<MailedFile>,
+    ) -> Result<RawSql, HttpError> {
+        let l10n = Localizer::new(&TEXTS, language);
+        let file = file.map(|file| file.into_part(&l10n)).transpose()?;
+        let mail = self.mail(&parse_address(&l10n, to)?, subject, text, file);
+        mail.ok_or_else(|| HttpError::against_rules(l10n.tr("no-mail")))
+    }
+
+    /// Queues such a mail, unless too many wait already.
     pub async fn send_mail(
         &self,
         language: Language,
@@ -204,10 +225,7 @@ impl DeliveryQueue {
         file: Option<MailedFile>,
     ) -> Result<(), HttpError> {
         let l10n = Localizer::new(&TEXTS, language);
-        let file = file.map(|file| file.into_part(&l10n)).transpose()?;
-        let mail = self.mail(&parse_address(&l10n, to)?, subject, text, file);
-        let mail = mail.ok_or_else(|| HttpError::against_rules(l10n.tr("no-mail")))?;
-
+        let mail = self.mail_statement(language, to, subject, text, file)?;
         let waiting = delivery::Entity::find()
             .filter(delivery::Column::Channel.eq(MAIL))
             .filter(delivery::Column::DueMs.is_not_null());

@@ -18,7 +18,7 @@
 //! - I-T11 A pass is used at most as often as it has visits, and a visit to a session takes a seat.
 //! - I-T12 An edit of the schedule reaches every ticket and reservation of its sessions, or changes nothing.
 //!
-//! Must never: take money, or talk to a device.
+//! Must never: make a receipt, or talk to a till's devices.
 
 pub mod admission;
 pub mod best;
@@ -36,6 +36,7 @@ mod schedule;
 pub mod seats;
 mod server_sync;
 pub mod setup;
+pub mod shop;
 mod tables;
 pub mod terms;
 pub mod ticket;
@@ -75,7 +76,18 @@ pub const FILE: &str = "tickets.sqlite";
 /// The venue's wall clock. Sessions keep their local times across a change to summer time.
 pub type VenueTime = chrono::DateTime<chrono::FixedOffset>;
 
-static TEXTS: LazyLock<Texts> = web::locales!("tickets.ftl", "schedule.ftl", "halls.ftl", "reports.ftl", "chain.ftl");
+static TEXTS: LazyLock<Texts> = web::locales!(
+    "tickets.ftl",
+    "schedule.ftl",
+    "halls.ftl",
+    "reports.ftl",
+    "chain.ftl",
+    "shop.ftl",
+    "billing.ftl",
+    "storefront.ftl",
+    "shop_office.ftl",
+    "waiting.ftl"
+);
 
 /// The texts of refusals, verdicts and tickets.
 pub fn localizer(language: Language) -> Localizer {

@@ -16,10 +16,13 @@ mod schedule;
 mod session;
 mod session_edit;
 mod setup;
+pub(crate) mod shop_office;
+mod storefront;
 mod taxes;
 mod ticket;
 mod tills;
 mod usher;
+mod waiting;
 
 use std::collections::BTreeSet;
 

@@ -133,10 +133,15 @@ impl Ticket {
         self.name_starting(&day_and_time(formats, self.starts))
     }
 
-    fn name_starting(&self, starts: &str) -> String {
+    /// Returns a name such as "C-12 Adult".
+    pub(crate) fn seat_and_tariff(&self) -> String {
         let seat = if self.seat.is_empty() { self.section.clone() } else { format!("{}-{}", self.row, self.seat) };
+        format!("{seat} {}", self.tariff)
+    }
+
+    fn name_starting(&self, starts: &str) -> String {
         match self.place() {
-            Some(_) => format!("{seat} {}, {starts}, {}", self.tariff, self.title),
+            Some(_) => format!("{}, {starts}, {}", self.seat_and_tariff(), self.title),
             None => self.title.clone(),
         }
     }

@@ -99,8 +99,8 @@ fn take_part_in_restores(context: &NodeContext, venue: &WriterHandle<Venue>) {
     let to_io_error = |refusal: TicketError| std::io::Error::other(refusal.code());
     let handle = venue.clone();
     context.restore_steps.prepare(recovery::REDO, async move || {
-        let prepared = handle.run(|venue, _| {
-            venue.restored(Clock::system().now_ms().unsigned_abs());
+        let prepared = handle.run(|venue, now| {
+            venue.restored(Clock::system().now_ms().unsigned_abs(), now);
             Ok(())
         });
         Ok(prepared.await.map_err(to_io_error)?)

@@ -3,19 +3,23 @@
 //! A step checks everything before it changes anything. Sessions and their tickets stay here until [`KEPT`] after
 //! their end, for late refunds; after that only the reports have them. A ticket whose money is owed stays until it is paid.
 
+pub mod agents;
 pub mod bookings;
 mod claims;
 mod following;
 mod gates;
 mod halls;
 mod marks;
+mod online;
 mod orders;
 mod passes;
 pub mod planning;
+pub mod receipts;
 pub(crate) mod recovery;
 mod refunds;
 pub mod sales;
 mod seat_rules;
+pub(crate) mod seating;
 mod setup_changes;
 mod stolen;
 mod sync;
@@ -26,7 +30,7 @@ use std::sync::Arc;
 use chrono::TimeDelta;
 use db::RawSql;
 use db::trail::TrailAction;
-use domain::ids::TillId;
+use domain::ids::{ReceiptId, TillId};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use uuid::Uuid;
@@ -41,14 +45,17 @@ use crate::programme::{HallHead, Programme, Session};
 use crate::reports::ReportLog;
 use crate::seats::{BookingNo, SeatHolder, SeatMap, SeatMark, SeatRef, SeatSlot, SeatState};
 use crate::setup::VenueSetup;
+use crate::shop::purchase::Purchase;
 use crate::tables::{RecordTable, SingleRecord, StoredTable};
 use crate::ticket_error::TicketError;
 use crate::writer::WriterState;
 use bookings::Booking;
 use claims::SeatClaim;
 pub use marks::Holdings;
+use online::{OnlineHold, OnlineRecord, ShopLine};
 use orders::ObeyedOrder;
 use passes::PassVisit;
+use receipts::ReceiptJob;
 use sales::SoldTicket;
 use seat_rules::RuleStage;
 use stolen::ServerKeys;
@@ -129,7 +136,13 @@ pub struct Venue {
     orders: RecordTable<Uuid, ObeyedOrder>,
     /// This has a digest of each session as the last order of the head office left it.
     ordered_states: RecordTable<SessionId, u64>,
+    online: SingleRecord<OnlineRecord>,
+    online_holds: RecordTable<Uuid, OnlineHold>,
+    /// These are copies of what the online shop has issued.
+    purchases: RecordTable<Uuid, Purchase>,
+    receipt_jobs: RecordTable<ReceiptId, ReceiptJob>,
     // The rest is not stored.
+    shop_line: ShopLine,
     /// This has the tickets that got new codes, by the ids in those codes.
     reissued: BTreeMap<TicketId, TicketId>,
     /// These machines run an earlier release.
@@ -178,6 +191,10 @@ impl WriterState for Venue {
             ("keys", &mut self.own_keys),
             ("order", &mut self.orders),
             ("ordered_state", &mut self.ordered_states),
+            ("online", &mut self.online),
+            ("online_hold", &mut self.online_holds),
+            ("purchase", &mut self.purchases),
+            ("receipt_job", &mut self.receipt_jobs),
         ]
     }
 
@@ -222,6 +239,7 @@ impl Venue {
 
         let reissued = self.tickets.iter().flat_map(|(id, sold)| sold.new_codes.iter().map(|code| (*code, *id)));
         self.reissued = reissued.collect();
+        self.index_purchases();
     }
 
     fn programme_of(&self, setup: &Arc<VenueSetup>, now: VenueTime) -> Programme {
@@ -356,6 +374,7 @@ impl Venue {
         let was_taken = previous.is_some();
 
         let (session, _) = seat;
+        self.touch_online_map(session);
         let taken = self.taken.entry(session).or_default();
         *taken = *taken + u32::from(is_taken) - u32::from(was_taken);
     }

@@ -162,6 +162,11 @@ impl TrailAction {
 /// Call it in the transaction of the action itself, or after that has been committed. Returns false if the trail has
 /// the action already.
 pub async fn write(db: &dyn Executor, action: &TrailAction) -> Result<bool, DbErr> {
+    Ok(insert(action).execute(db).await? > 0)
+}
+
+/// Returns the statement of [`write`], for a batch.
+pub fn insert(action: &TrailAction) -> impl QueryExt + Send + use<> {
     let mut body = action.to_json();
     let fitted = (body.len() > ACTION_BYTES_MAX).then(|| action.fitted());
     if let Some(fitted) = &fitted {
@@ -179,6 +184,5 @@ pub async fn write(db: &dyn Executor, action: &TrailAction) -> Result<bool, DbEr
         body: Set(body),
         ..Default::default()
     };
-    let inserted = trail_action::Entity::insert(row).on_conflict(keep_existing()).execute(db).await?;
-    Ok(inserted > 0)
+    trail_action::Entity::insert(row).on_conflict(keep_existing())
 }

@@ -10,6 +10,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use db::database::Database;
 use db::trail::{self, TrailAction};
+use db::writes::Writes;
 use futures_util::FutureExt;
 use futures_util::future::LocalBoxFuture;
 use link::notifier::Notifier;
@@ -175,9 +176,11 @@ impl TrailWriter {
             return Ok(());
         }
         let transaction = self.database.begin().await?;
+        let mut writes = Writes::new(&transaction);
         for action in &actions {
-            trail::write(&transaction, action).await?;
+            writes.add(trail::insert(action)).await?;
         }
+        writes.flush().await?;
         transaction.commit().await?;
         self.waiting().drain(..actions.len());
         Ok(())

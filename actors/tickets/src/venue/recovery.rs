@@ -100,6 +100,11 @@ pub(crate) enum VenueChange {
     },
 }
 
+/// This is a change as it comes back from the trail.
+#[derive(Deserialize)]
+#[serde(transparent)]
+pub struct UndoneChange(VenueChange);
+
 impl VenueChange {
     /// Names the record whose whole state the change carries, if any. A session has no key: each of its states is
     /// redone, because the seats that were taken in between are numbered by the hall that it had then.
@@ -172,7 +177,8 @@ impl Venue {
     }
 
     /// Versions go on from `now_ms`, which is above any that a till has from before the restore.
-    pub(crate) fn restored(&mut self, now_ms: u64) {
+    pub fn restored(&mut self, now_ms: u64, now: VenueTime) {
+        self.restore_online(now);
         self.counters.session += JUMP;
         self.counters.booking = self.counters.booking.max(NUMBERS_FROM) + JUMP;
         self.counters.version = self.counters.version.max(now_ms);
@@ -210,7 +216,7 @@ impl Venue {
     }
 
     /// Returns false if the change no longer fits.
-    pub(crate) fn redo(&mut self, change: VenueChange, now: VenueTime) -> bool {
+    pub fn redo(&mut self, UndoneChange(change): UndoneChange, now: VenueTime) -> bool {
         self.is_redoing = true;
         self.is_recovering = true;
         let is_done = match change {

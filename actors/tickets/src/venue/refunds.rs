@@ -153,14 +153,19 @@ impl Venue {
         shares
     }
 
-    pub(super) fn check_refund(&self, id: TicketId, till: TillId, claim: Uuid) -> Result<(), TicketError> {
+    pub(super) fn check_not_refunded(&self, id: TicketId, till: TillId, claim: Uuid) -> Result<(), TicketError> {
         let sold = self.tickets.get(&id).ok_or(TicketError::NoTicket)?;
         // A till knows its own returns. It may be ending an exchange, or trying a cancelled return again.
         let is_other_tills_claim =
             |holder: Uuid| holder != claim && self.claims.get(&holder).is_some_and(|claim| claim.till != till);
         let is_refunded_elsewhere =
             sold.refunded_by.is_some_and(|by| by != till) || sold.refunding.is_some_and(is_other_tills_claim);
-        ensure(!is_refunded_elsewhere, TicketError::Refunded)?;
+        ensure(!is_refunded_elsewhere, TicketError::Refunded)
+    }
+
+    pub(super) fn check_refund(&self, id: TicketId, till: TillId, claim: Uuid) -> Result<(), TicketError> {
+        self.check_not_refunded(id, till, claim)?;
+        let sold = &self.tickets[&id];
         let is_under_way = sold.refunding.is_some() || sold.refunded_by.is_some();
         ensure(is_under_way || !sold.needs_proof(), TicketError::Stolen)
     }

@@ -248,6 +248,7 @@ impl Venue {
         let is_refunded = sold.refunded_by.is_some() || sold.refunding.is_some() || sold.excused_at.is_some();
         let bar = if is_refunded { Some(BarReason::Refunded) } else { sold.bar };
         let grant = sold.grant();
+        self.touch_purchase(sold.issue.receipt);
         if self.usages.get(&grant.id).and_then(|usage| usage.bar) != bar {
             self.change_usage(grant, true, |usage| usage.bar = bar);
         }

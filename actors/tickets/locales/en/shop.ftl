@@ -1,0 +1,12 @@
+shop-refusal-closed = Tickets for this venue are not sold online now.
+shop-refusal-no-purchase = There is no such order. Check the link in your mail.
+shop-refusal-bad-address = Enter a mail address such as name@example.com.
+shop-refusal-venue-away = We cannot reach the box office, so these seats cannot be sold now. Please try again in a few minutes.
+shop-refusal-restoring = The shop is comparing its orders with the box office. Please try again in a few minutes.
+shop-refusal-busy = The shop is very busy. Please try again.
+shop-refusal-hold-ended = These seats are no longer held for you. Please choose again.
+shop-refusal-nothing-to-refund = Choose tickets that have not been refunded yet.
+shop-refusal-refund-under-way = Another refund of this order is still under way.
+shop-refusal-too-many-requests = This has been asked too often for one order.
+shop-refusal-below-minimum = This sum is too small to be paid online.
+shop-refusal-provider = The payment service does not answer. Please try again.

@@ -1,0 +1,12 @@
+shop-refusal-closed = Билеты этой площадки сейчас не продаются онлайн.
+shop-refusal-no-purchase = Такого заказа нет. Проверьте ссылку в письме.
+shop-refusal-bad-address = Введите адрес почты вида name@example.com.
+shop-refusal-venue-away = Нет связи с кассой, поэтому эти места сейчас продать нельзя. Повторите через несколько минут.
+shop-refusal-restoring = Магазин сверяет заказы с кассой. Повторите через несколько минут.
+shop-refusal-busy = Магазин перегружен. Повторите попытку.
+shop-refusal-hold-ended = Эти места больше не закреплены за вами. Выберите заново.
+shop-refusal-nothing-to-refund = Выберите билеты, которые ещё не возвращены.
+shop-refusal-refund-under-way = Другой возврат по этому заказу ещё не завершён.
+shop-refusal-too-many-requests = По этому заказу слишком много запросов.
+shop-refusal-below-minimum = Эта сумма слишком мала для оплаты онлайн.
+shop-refusal-provider = Платёжный сервис не отвечает. Повторите попытку.

@@ -1,0 +1,12 @@
+shop-refusal-closed = Квитки цього майданчика зараз не продаються онлайн.
+shop-refusal-no-purchase = Такого замовлення немає. Перевірте посилання в листі.
+shop-refusal-bad-address = Введіть адресу пошти на зразок name@example.com.
+shop-refusal-venue-away = Немає зв’язку з касою, тому ці місця зараз продати не можна. Повторіть за кілька хвилин.
+shop-refusal-restoring = Магазин звіряє замовлення з касою. Повторіть за кілька хвилин.
+shop-refusal-busy = Магазин перевантажений. Повторіть спробу.
+shop-refusal-hold-ended = Ці місця більше не закріплені за вами. Виберіть знову.
+shop-refusal-nothing-to-refund = Виберіть квитки, які ще не повернуто.
+shop-refusal-refund-under-way = Інше повернення за цим замовленням ще не завершено.
+shop-refusal-too-many-requests = За цим замовленням забагато запитів.
+shop-refusal-below-minimum = Ця сума замала для оплати онлайн.
+shop-refusal-provider = Платіжний сервіс не відповідає. Повторіть спробу.

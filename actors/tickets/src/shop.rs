@@ -1,0 +1,136 @@
+//! The online shop, which the head office runs for each venue. To the venue it is the machine [`SHOP`], with claims,
+//! allotted seats and a signing key like any till. All its state is in the database, so any process can serve a buyer.
+//!
+//! Invariants:
+//! - I-T16 A payment ends in one set of tickets or in a refund, however often and late the provider tells of it.
+//! - I-T17 Only the shop ends its holds. It issues tickets for seats that it holds, and asks again after any restore.
+//! - I-T18 The provider refunds a ticket only after the venue has revoked it, and only once.
+//!
+//! Must never: see the number of a card.
+
+pub mod billing;
+mod book;
+mod exchange;
+pub mod follower;
+pub(crate) mod letters;
+pub mod mirror;
+pub(crate) mod posters;
+pub mod purchase;
+pub mod refusal;
+mod restoring;
+pub(crate) mod rows;
+mod selling;
+pub(crate) mod settings;
+pub mod state;
+pub(crate) mod waiting;
+pub mod wire;
+mod worker;
+
+use std::sync::Arc;
+
+use db::RawSql;
+use db::database::Database;
+use domain::ids::TillId;
+use program::feature::{NodeContext, Registration};
+use program::recovery::FeatureRecovery;
+use runtime::clock::Clock;
+use runtime::spec::Strategy;
+use web::http_error::HttpError;
+use web::page::AppState;
+use web::texts::{Language, Texts};
+
+use self::billing::ShopPricing;
+use self::book::PurchaseBook;
+use self::mirror::MirrorCache;
+pub(crate) use self::refusal::ShopError;
+use self::settings::ShopSettingsBook;
+use crate::VenueTime;
+
+/// The numbers of real tills begin at 1.
+pub const SHOP: TillId = TillId(0);
+
+pub const RECOVERY: FeatureRecovery = FeatureRecovery {
+    area: "online-sales",
+    comes_back: &["online-sales"],
+    jumps: &["online-sales"],
+    loses: &[],
+    own_routes: &["/shop", "/online-sales", "/api/v1/online-sales"],
+};
+
+pub struct ShopMail {
+    pub language: Language,
+    pub to: String,
+    pub subject: String,
+    pub text: String,
+    pub pdf: Option<ShopAttachment>,
+}
+
+pub struct ShopAttachment {
+    pub name: String,
+    pub bytes: Vec<u8>,
+}
+
+pub trait ShopMailer: Send + Sync {
+    fn is_set_up(&self) -> bool;
+    fn is_address(&self, text: &str) -> bool;
+    /// Returns the statement that queues the mail. It refuses if mail is not set up.
+    fn statement(&self, mail: ShopMail) -> Result<RawSql, HttpError>;
+}
+
+pub struct TicketShopPorts {
+    pub pricing: Arc<dyn ShopPricing>,
+    pub mailer: Arc<dyn ShopMailer>,
+    /// This process also does the work that no request asks for. Several may.
+    pub is_active: bool,
+}
+
+#[derive(Clone)]
+pub(crate) struct TicketShop {
+    pub(crate) database: Database,
+    pub(crate) clock: Clock,
+    pub(crate) settings: ShopSettingsBook,
+    pub(crate) pricing: Arc<dyn ShopPricing>,
+    pub(crate) mailer: Arc<dyn ShopMailer>,
+    book: PurchaseBook,
+    mirrors: MirrorCache,
+}
+
+impl AppState for TicketShop {
+    fn texts() -> &'static Texts {
+        &crate::TEXTS
+    }
+}
+
+impl TicketShop {
+    pub(crate) fn now_at(&self, store: &str) -> VenueTime {
+        self.clock.of_store(store).now()
+    }
+}
+
+/// | path | what it is | while it is down |
+/// | --- | --- | --- |
+/// | `shop/book` | commits this process's changes of purchases | buyers and the provider are told to try again |
+/// | `shop/provider` | ends holds, asks about payments, pays refunds | seats stay held |
+/// | `shop/letters` | mails tickets and news | buyers have their tickets on the page |
+/// | `shop/audit` | looks for payments that a restore has lost | they wait |
+/// | `shop/prune` | deletes old purchases | they stay longer |
+pub fn register(context: &mut NodeContext, ports: TicketShopPorts) -> Registration {
+    context.tree.group("shop", Strategy::OneForOne);
+    let shop = TicketShop {
+        database: context.database.clone(),
+        clock: context.clock.clone(),
+        settings: ShopSettingsBook::new(context),
+        pricing: ports.pricing,
+        mailer: ports.mailer,
+        book: PurchaseBook::register(context),
+        mirrors: MirrorCache::default(),
+    };
+    context.requests.route_spawned::<wire::SyncShopRpc>(shop.clone());
+    restoring::take_part(context, &shop);
+    posters::register(context);
+    if ports.is_active {
+        worker::register(&mut context.tree, &shop);
+    }
+    waiting::register(context, &shop, ports.is_active);
+    Ok(Some(crate::pages::shop_office::pages(shop)))
+}

@@ -1,0 +1,342 @@
+//! An order of the online shop, as it is stored and sent to its venue. Fields may only be added.
+
+use std::collections::BTreeSet;
+
+use chrono::NaiveDateTime;
+use devices::checkout::{HostedCheckout, OnlinePayment};
+use domain::ids::ReceiptId;
+use domain::money::Money;
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+use web::texts::Language;
+
+use super::billing::PurchaseBill;
+use super::refusal::ShopRefusal;
+use crate::ids::SessionId;
+use crate::plan::SeatNo;
+use crate::ticket::{Ticket, TicketIssue};
+use crate::ticket_error::TicketError;
+use crate::wire::RefundShare;
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct TicketBuyer {
+    /// It may be empty.
+    pub name: String,
+    pub email: String,
+    pub language: Language,
+    /// This is a digest of the network address, by which unpaid seats are limited.
+    pub visitor: Option<u64>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct SeatWish {
+    pub session: SessionId,
+    /// Each is a seat with its tariff. If there are none, the best seats for `tariffs` are taken.
+    pub seats: Vec<(SeatNo, String)>,
+    /// Each is a tariff with its count.
+    pub tariffs: Vec<(String, usize)>,
+    /// It is empty for any zone.
+    pub zone: String,
+}
+
+impl SeatWish {
+    pub(crate) fn count(&self) -> usize {
+        let best_count = self.tariffs.iter().map(|(_, count)| *count).fold(0, usize::saturating_add);
+        if self.seats.is_empty() { best_count } else { self.seats.len() }
+    }
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct NewPurchase {
+    /// Whoever knows it has the tickets. The same id again is the same purchase, unless that was refused.
+    pub id: Uuid,
+    pub store: String,
+    pub buyer: TicketBuyer,
+    pub wish: SeatWish,
+    pub promo_code: String,
+    /// An offer from the waiting list is held this long, and is announced by mail.
+    pub offer_minutes: Option<u32>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum PurchaseStatus {
+    /// The venue is being asked for seats.
+    Requested,
+    Held,
+    /// The money came after the hold had ended, so the venue is asked again.
+    PaidLate,
+    Issued,
+    /// It has no tickets. A payment is refunded.
+    Ended(PurchaseEnding),
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum PurchaseEnding {
+    Refused(ShopRefusal),
+    Expired,
+    Abandoned,
+    /// It was paid, but the seats were gone or the session was over.
+    TooLate,
+    /// It stands for a payment whose order a restore has lost. The buyer may have tickets, so people decide.
+    UnknownPayment,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum CheckoutPhase {
+    Open,
+    /// The buyer has used a method that takes hours or days.
+    Processing,
+    /// There is no checkout that could still bring money.
+    Closed,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum TicketValidity {
+    Valid,
+    Blocked,
+    SessionCancelled,
+    /// The venue has given the seat away, after writing the shop off.
+    SeatLost,
+    RefundedOnline,
+    /// It was refunded or exchanged at a till.
+    ReturnedAtVenue,
+}
+
+impl TicketValidity {
+    pub fn is_refunded(self) -> bool {
+        matches!(self, TicketValidity::RefundedOnline | TicketValidity::ReturnedAtVenue)
+    }
+
+    pub(crate) fn is_owed(self) -> bool {
+        matches!(self, TicketValidity::SessionCancelled | TicketValidity::SeatLost)
+    }
+}
+
+/// The venue says what has become of a ticket since its sale.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct TicketStanding {
+    pub validity: TicketValidity,
+    pub changed: Option<Box<Ticket>>,
+    pub new_code: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct PurchasedTicket {
+    /// This is the ticket as it was sold.
+    pub ticket: Ticket,
+    pub issue: Option<TicketIssue>,
+    pub standing: TicketStanding,
+}
+
+impl PurchasedTicket {
+    pub(super) fn new(ticket: Ticket) -> PurchasedTicket {
+        let standing = TicketStanding { validity: TicketValidity::Valid, changed: None, new_code: None };
+        PurchasedTicket { ticket, issue: None, standing }
+    }
+
+    pub fn current(&self) -> &Ticket {
+        self.standing.changed.as_deref().unwrap_or(&self.ticket)
+    }
+
+    /// Returns the code that admits now, if any.
+    pub fn code(&self) -> Option<&str> {
+        let issue = self.issue.as_ref().filter(|_| self.standing.validity == TicketValidity::Valid)?;
+        Some(self.standing.new_code.as_ref().unwrap_or(&issue.code))
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum RefundBasis {
+    /// If the tickets' terms give less than `least`, that is only offered.
+    Terms {
+        least: Money,
+    },
+    Full,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct RefundWish {
+    /// The same id again is the same refund.
+    pub id: Uuid,
+    /// These are indexes of the purchase's tickets. A payment without tickets has none.
+    pub tickets: BTreeSet<usize>,
+    pub basis: RefundBasis,
+    /// It is empty for the buyer, and for the shop itself.
+    pub by: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum RefundStatus {
+    /// The venue has yet to revoke the tickets.
+    Asked,
+    /// The provider has yet to pay.
+    Granted,
+    Paid,
+    /// The terms give only this much. Nothing has changed, and the buyer may ask again for this sum.
+    Offered(Money),
+    Refused(TicketError),
+    /// The provider did not pay, and the tickets are as they were.
+    Failed,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct RefundedTicket {
+    pub index: usize,
+    pub share: RefundShare,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct PurchaseRefund {
+    pub wish: RefundWish,
+    /// It names the return's receipt, the claim at the venue, and the refund at the provider.
+    pub receipt: ReceiptId,
+    /// The terms of this moment count, however long the venue is away.
+    pub asked_at: NaiveDateTime,
+    pub status: RefundStatus,
+    /// The venue fills these in when it grants the refund.
+    pub lines: Vec<RefundedTicket>,
+    pub amount: Money,
+    /// This much of `amount` had been refunded at the provider's own pages.
+    pub paid_outside: Money,
+}
+
+impl PurchaseRefund {
+    pub fn is_under_way(&self) -> bool {
+        matches!(self.status, RefundStatus::Asked | RefundStatus::Granted)
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum PurchaseLetter {
+    /// Seats are held for somebody from the waiting list.
+    Offer,
+    Tickets,
+    /// The time, the hall, the show or a code has changed.
+    Changed,
+    /// The tickets cannot be used, and their money is on its way back.
+    Cancelled,
+    /// The payment came too late, and is on its way back.
+    TooLate,
+    Refunded {
+        amount: Money,
+    },
+}
+
+/// People must look at these. A text is the provider's or the mailer's own.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum PurchaseTrouble {
+    UnknownPayment,
+    RefundFailed(String),
+    /// The venue has refused a refund that the shop or the staff had asked for.
+    RefundRefused(TicketError),
+    /// This much went back at the provider's own pages, and the tickets still admit. It counts towards the next refund.
+    RefundedOutside(Money),
+    Disputed,
+    /// The shop goes on trying.
+    ProviderFails(String),
+    MailFailed(String),
+}
+
+/// The shop's own notes of what it has yet to do for a purchase.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PurchaseProgress {
+    /// It grows with every change.
+    pub(crate) revision: u64,
+    /// It grows with every change that the venue must answer.
+    pub(crate) question: u64,
+    /// It has a column of its own, so that one statement can set it for all purchases.
+    #[serde(skip)]
+    pub is_venue_due: bool,
+    pub(crate) is_reported: bool,
+    /// The hold is good only while the shop has the same epoch (I-T17).
+    pub(super) epoch: u64,
+    /// The provider is not asked before this.
+    pub(super) provider_ms: i64,
+    pub(super) provider_failures: u32,
+    pub(super) has_refund_news: bool,
+    pub(super) holds_promotions: bool,
+    pub(super) letters: Vec<PurchaseLetter>,
+    pub(super) letters_sent: u32,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Purchase {
+    pub id: Uuid,
+    pub store: String,
+    /// People call it by this number, which counts within its store and has gaps.
+    pub number: u64,
+    pub placed_ms: i64,
+    /// Until then its seats are held, or the venue's answer is awaited.
+    pub expires_ms: i64,
+    pub receipt: ReceiptId,
+    pub buyer: TicketBuyer,
+    pub wish: SeatWish,
+    pub promo_code: String,
+    pub is_offer: bool,
+    pub status: PurchaseStatus,
+    pub tickets: Vec<PurchasedTicket>,
+    pub bill: Option<PurchaseBill>,
+    pub checkout: Option<HostedCheckout>,
+    pub checkout_phase: CheckoutPhase,
+    pub payment: Option<OnlinePayment>,
+    pub refunds: Vec<PurchaseRefund>,
+    /// This much in all was refunded at the provider's own pages.
+    pub refunded_outside: Money,
+    pub trouble: Option<PurchaseTrouble>,
+    pub progress: PurchaseProgress,
+}
+
+impl Purchase {
+    pub(crate) fn sold_tickets(&self) -> Vec<Ticket> {
+        self.tickets.iter().map(|bought| bought.ticket.clone()).collect()
+    }
+
+    /// Returns the local time at which its session ends.
+    pub(crate) fn ends(&self) -> Option<NaiveDateTime> {
+        self.tickets.first().map(|bought| bought.current().grant.until)
+    }
+
+    pub fn granted_refund(&self) -> Option<&PurchaseRefund> {
+        self.refunds.iter().find(|refund| refund.status == RefundStatus::Granted)
+    }
+
+    pub(crate) fn amount_of(&self, lines: &[RefundedTicket]) -> Money {
+        lines.iter().filter_map(|line| Some(self.bill.as_ref()?.refund(line.index, line.share).paid)).sum()
+    }
+
+    /// Of two copies, the one with the higher rank is the later.
+    pub(crate) fn rank(&self) -> impl Ord + use<> {
+        (self.status == PurchaseStatus::Issued, self.progress.revision)
+    }
+
+    /// Returns whether it ends at `expires_ms`.
+    pub fn is_open(&self) -> bool {
+        matches!(self.status, PurchaseStatus::Requested | PurchaseStatus::Held | PurchaseStatus::PaidLate)
+    }
+
+    /// Returns whether a restore must bring back the change from `before`.
+    pub fn needs_trail(&self, before: Option<&Purchase>) -> bool {
+        let is_same = before.is_some_and(|before| {
+            before.status == self.status
+                && before.checkout == self.checkout
+                && before.refunds == self.refunds
+                && before.buyer == self.buyer
+                && before.trouble == self.trouble
+        });
+        !is_same && (self.bill.is_some() || self.payment.is_some() || self.is_offer)
+    }
+
+    pub(super) fn tell_venue(&mut self) {
+        self.progress.question += 1;
+        self.progress.is_venue_due = true;
+    }
+}

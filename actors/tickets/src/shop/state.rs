@@ -1,0 +1,360 @@
+//! The rules of one venue's online shop. A step checks everything before it changes anything.
+
+mod payments;
+mod refunds;
+mod reports;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use chrono::TimeDelta;
+use devices::checkout::{CheckoutState, HostedCheckout, ProviderRefund};
+use domain::ids::ReceiptId;
+use domain::money::Money;
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+use super::billing::PurchaseBill;
+use super::mirror::VenueMirror;
+use super::purchase::{
+    CheckoutPhase, NewPurchase, Purchase, PurchaseEnding, PurchaseLetter, PurchaseProgress, PurchaseStatus,
+    PurchaseTrouble, PurchasedTicket, RefundWish,
+};
+use super::refusal::ShopRefusal;
+use super::wire::{CopyCursor, ShopAllotment};
+use crate::VenueTime;
+use crate::plan::SeatNo;
+use crate::seats::SeatRef;
+use crate::ticket::Ticket;
+use crate::ticket_error::{TicketError, ensure};
+use crate::venue::receipts::ReceiptBacklog;
+use crate::venue::seating::{SeatChoice, SeatOpening};
+use crate::wire::SeatAllotment;
+pub(super) use payments::stray_id;
+pub use reports::ReportOutcome;
+
+/// Staff cannot have an order's tickets sent again after this many mails.
+const LETTERS_MAX: u32 = 50;
+
+/// An allotted seat is in this purchase, until that ends or the venue has heard of the sale.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+struct BusySeat {
+    purchase: Uuid,
+    visitor: Option<u64>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ShopState {
+    seed: [u8; 32],
+    last_purchase: u64,
+    last_ticket: u64,
+    /// It changes when either side has been restored.
+    epoch: u64,
+    allotment: ShopAllotment,
+    busy: BTreeMap<SeatRef, BusySeat>,
+    wants_copies: Option<CopyCursor>,
+    /// After a restore, the provider is asked for the payments since then.
+    pub(super) audit_from_ms: Option<i64>,
+    /// These three are from the venue's last report that had news.
+    generation: u64,
+    run: u64,
+    sequence: u64,
+    /// The venue reported at this time of the machine's clock, or up to a few seconds later.
+    pub(super) seen_ms: i64,
+    pub(super) mirror_version: i64,
+    pub(super) backlog: ReceiptBacklog,
+}
+
+pub enum PurchaseEvent {
+    /// An order that costs nothing has no checkout.
+    Billed {
+        bill: PurchaseBill,
+        checkout: Option<HostedCheckout>,
+    },
+    Checked(CheckoutState),
+    /// Its time may have run out.
+    Expired,
+    Abandoned,
+    RefundAsked(RefundWish),
+    RefundsListed(Vec<ProviderRefund>),
+    RefundDeclined {
+        receipt: ReceiptId,
+        reason: String,
+    },
+    RefundsChanged,
+    ProviderFailed(String),
+    PromotionsReleased,
+    /// `number` counts the letters before this one, so that only one process queues it.
+    LetterDone {
+        number: u32,
+        failure: Option<String>,
+    },
+    Resent {
+        email: String,
+    },
+    /// `None` dismisses the trouble.
+    Troubled(Option<PurchaseTrouble>),
+}
+
+/// A shop with those of its purchases that the present steps are about.
+#[derive(Clone, Debug)]
+pub struct ShopLedger {
+    pub state: ShopState,
+    pub purchases: BTreeMap<Uuid, Purchase>,
+}
+
+fn require(holds: bool, refusal: ShopRefusal) -> Result<(), ShopRefusal> {
+    if holds { Ok(()) } else { Err(refusal) }
+}
+
+impl ShopLedger {
+    fn require_ready(&self) -> Result<(), ShopRefusal> {
+        require(!self.state.is_restoring(), ShopRefusal::Restoring)
+    }
+
+    fn change(
+        &mut self,
+        id: Uuid,
+        change: impl FnOnce(&mut ShopState, &mut Purchase) -> Result<(), ShopRefusal>,
+    ) -> Result<&Purchase, ShopRefusal> {
+        self.require_ready()?;
+        let purchase = self.purchases.get_mut(&id).ok_or(ShopRefusal::NoPurchase)?;
+        change(&mut self.state, purchase)?;
+        purchase.progress.revision += 1;
+        Ok(purchase)
+    }
+
+    pub fn place(&mut self, new: NewPurchase, mirror: &VenueMirror, now: VenueTime) -> Result<&Purchase, ShopRefusal> {
+        self.require_ready()?;
+        let id = new.id;
+        let earlier = self.purchases.get(&id);
+        if earlier.is_none_or(|earlier| matches!(earlier.status, PurchaseStatus::Ended(PurchaseEnding::Refused(_)))) {
+            let minutes = new.offer_minutes.unwrap_or(mirror.programme.setup.hold_minutes);
+            let mut purchase = self.state.open(new, now);
+            purchase.expires_ms = (now + TimeDelta::minutes(minutes.into())).timestamp_millis();
+            purchase.progress = earlier.map(|earlier| earlier.progress.clone()).unwrap_or_default();
+            purchase.tell_venue();
+            self.purchases.insert(id, purchase);
+        }
+        Ok(&self.purchases[&id])
+    }
+
+    /// The venue is away or has no room, so the purchase gets allotted seats or is refused.
+    pub fn fall_back(&mut self, id: Uuid, mirror: &VenueMirror, now: VenueTime) -> Result<&Purchase, ShopRefusal> {
+        self.change(id, |state, purchase| {
+            let refusal = match &purchase.status {
+                PurchaseStatus::Requested => ShopRefusal::VenueAway,
+                PurchaseStatus::Ended(PurchaseEnding::Refused(refusal)) => refusal.clone(),
+                _ => return Ok(()),
+            };
+            let refusal = match state.hold_allotted(purchase, mirror, now) {
+                Ok(()) => None,
+                Err(TicketError::SeatTaken(_) | TicketError::NoneTogether(_) | TicketError::NeedsServer) => {
+                    Some(refusal)
+                }
+                Err(rule) => Some(rule.into()),
+            };
+            match refusal {
+                Some(refusal) => state.end(purchase, PurchaseEnding::Refused(refusal), now),
+                // The venue may have held other seats for it meanwhile.
+                None => purchase.tell_venue(),
+            }
+            Ok(())
+        })
+    }
+
+    pub fn apply(&mut self, id: Uuid, event: PurchaseEvent, now: VenueTime) -> Result<&Purchase, ShopRefusal> {
+        self.change(id, |state, purchase| state.apply(purchase, event, now))
+    }
+
+    /// Takes a copy from the trail or from the venue, unless a later one is stored.
+    pub fn adopt(&mut self, mut copy: Purchase) {
+        if self.purchases.get(&copy.id).is_some_and(|stored| stored.rank() >= copy.rank()) {
+            return;
+        }
+        let state = &mut self.state;
+        let numbers = copy.tickets.iter().filter_map(|bought| Some(bought.issue.as_ref()?.number));
+        state.last_ticket = numbers.fold(state.last_ticket, u64::max);
+        state.last_purchase = state.last_purchase.max(copy.number);
+        state.release(copy.id);
+        if copy.status == PurchaseStatus::Issued && !copy.progress.is_reported {
+            for seat in copy.tickets.iter().filter_map(|bought| bought.ticket.place()) {
+                state.busy.insert(seat, BusySeat { purchase: copy.id, visitor: None });
+            }
+        }
+        copy.progress.is_venue_due = copy.status != PurchaseStatus::Held;
+        self.purchases.insert(copy.id, copy);
+    }
+}
+
+impl ShopState {
+    /// Even a new shop asks for copies, because the head office may have gone back to before the first sale.
+    pub fn with_new_key() -> ShopState {
+        let mut state = ShopState { seed: rand::random(), ..ShopState::default() };
+        state.begin_epoch();
+        ShopState { wants_copies: Some(CopyCursor::default()), ..state }
+    }
+
+    pub fn restored(&mut self) {
+        self.last_purchase += u64::from(db::counters::JUMP);
+        self.last_ticket += u64::from(db::counters::JUMP);
+        self.wants_copies = Some(CopyCursor::default());
+        self.audit_from_ms.get_or_insert(self.seen_ms);
+        self.begin_epoch();
+    }
+
+    fn begin_epoch(&mut self) {
+        self.epoch = rand::random();
+        self.allotment = ShopAllotment::default();
+    }
+
+    pub fn is_restoring(&self) -> bool {
+        self.wants_copies.is_some()
+    }
+
+    /// Returns the allotted seats that are in no purchase.
+    pub(super) fn free_allotment(&self) -> SeatAllotment {
+        let mut seats = self.allotment.seats.clone();
+        for (session, seat) in self.busy.keys() {
+            seats.entry(*session).or_default().remove(seat);
+        }
+        seats
+    }
+
+    fn may_give(&self, seat: SeatRef) -> bool {
+        let (session, number) = seat;
+        self.allotment.seats.get(&session).is_some_and(|seats| seats.contains(&number))
+            && !self.busy.contains_key(&seat)
+    }
+
+    fn release(&mut self, purchase: Uuid) {
+        self.busy.retain(|_, busy| busy.purchase != purchase);
+    }
+
+    fn open(&mut self, new: NewPurchase, now: VenueTime) -> Purchase {
+        self.last_purchase += 1;
+        Purchase {
+            id: new.id,
+            store: new.store,
+            number: self.last_purchase,
+            placed_ms: now.timestamp_millis(),
+            expires_ms: now.timestamp_millis(),
+            receipt: ReceiptId(Uuid::now_v7()),
+            buyer: new.buyer,
+            wish: new.wish,
+            promo_code: new.promo_code,
+            is_offer: new.offer_minutes.is_some(),
+            status: PurchaseStatus::Requested,
+            tickets: Vec::new(),
+            bill: None,
+            checkout: None,
+            checkout_phase: CheckoutPhase::Closed,
+            payment: None,
+            refunds: Vec::new(),
+            refunded_outside: Money::ZERO,
+            trouble: None,
+            progress: PurchaseProgress::default(),
+        }
+    }
+
+    fn hold_allotted(
+        &mut self,
+        purchase: &mut Purchase,
+        mirror: &VenueMirror,
+        now: VenueTime,
+    ) -> Result<(), TicketError> {
+        let session = purchase.wish.session;
+        let setup = &mirror.programme.setup;
+        let visitor = purchase.buyer.visitor;
+        let held = self.busy.values().filter(|busy| visitor.is_some() && busy.visitor == visitor).count();
+        setup.check_visitor_seats(held + purchase.wish.count())?;
+
+        let opening = |seat| if self.may_give((session, seat)) { SeatOpening::Open } else { SeatOpening::Taken };
+        let plan = mirror.plan(session).ok_or(TicketError::NoSession)?;
+        let choice = SeatChoice { programme: &mirror.programme, plan, opening: &opening, is_at_till: false, now };
+        let tickets = choice.tickets(&purchase.wish, purchase.id)?;
+        // Only the venue can count the tickets of a limited tariff.
+        ensure(tickets.iter().all(|ticket| setup.tariff_limit(&ticket.tariff).is_none()), TicketError::NeedsServer)?;
+        let allotted = tickets.iter().map(|ticket| ticket.grant.seat).collect();
+        self.hold(purchase, tickets, &allotted, now)
+    }
+
+    fn hold(
+        &mut self,
+        purchase: &mut Purchase,
+        tickets: Vec<Ticket>,
+        allotted: &BTreeSet<SeatNo>,
+        now: VenueTime,
+    ) -> Result<(), TicketError> {
+        let session = purchase.wish.session;
+        for Ticket { grant, row, seat, .. } in tickets.iter().filter(|ticket| allotted.contains(&ticket.grant.seat)) {
+            ensure(self.may_give((session, grant.seat)), TicketError::SeatTaken(format!("{row}-{seat}")))?;
+        }
+        for seat in allotted {
+            self.busy.insert((session, *seat), BusySeat { purchase: purchase.id, visitor: purchase.buyer.visitor });
+        }
+        purchase.tickets = tickets.into_iter().map(PurchasedTicket::new).collect();
+        purchase.progress.epoch = self.epoch;
+        if purchase.status == PurchaseStatus::PaidLate {
+            self.issue(purchase, now);
+        } else {
+            purchase.status = PurchaseStatus::Held;
+            purchase.progress.letters.extend(purchase.is_offer.then_some(PurchaseLetter::Offer));
+        }
+        Ok(())
+    }
+
+    /// If it has been paid for, the money goes back (I-T16).
+    fn end(&mut self, purchase: &mut Purchase, ending: PurchaseEnding, now: VenueTime) {
+        self.release(purchase.id);
+        purchase.status = PurchaseStatus::Ended(ending);
+        purchase.progress.letters.clear();
+        purchase.tell_venue();
+        if purchase.payment.is_some() {
+            purchase.status = PurchaseStatus::Ended(PurchaseEnding::TooLate);
+            purchase.progress.letters.push(PurchaseLetter::TooLate);
+            purchase.refund_in_full(BTreeSet::new(), now);
+        }
+    }
+
+    fn apply(&mut self, purchase: &mut Purchase, event: PurchaseEvent, now: VenueTime) -> Result<(), ShopRefusal> {
+        match event {
+            PurchaseEvent::Billed { bill, checkout } => self.bill(purchase, bill, checkout, now)?,
+            PurchaseEvent::Checked(state) => self.take_checkout(purchase, state, now),
+            PurchaseEvent::Expired if purchase.is_open() && purchase.expires_ms <= now.timestamp_millis() => {
+                self.end(purchase, PurchaseEnding::Expired, now);
+            }
+            PurchaseEvent::Abandoned if purchase.is_open() && purchase.payment.is_none() => {
+                self.end(purchase, PurchaseEnding::Abandoned, now);
+            }
+            PurchaseEvent::Expired | PurchaseEvent::Abandoned => {}
+            PurchaseEvent::RefundAsked(wish) => purchase.ask_refund(wish, now)?,
+            PurchaseEvent::RefundsListed(listed) => purchase.take_refunds(&listed, now),
+            PurchaseEvent::RefundDeclined { receipt, reason } => purchase.fail_refund(receipt, reason),
+            PurchaseEvent::RefundsChanged => {
+                purchase.progress.has_refund_news = true;
+                purchase.progress.provider_ms = 0;
+            }
+            PurchaseEvent::ProviderFailed(reason) => purchase.provider_failed(reason, now),
+            PurchaseEvent::PromotionsReleased => purchase.progress.holds_promotions = false,
+            PurchaseEvent::LetterDone { number, failure } => {
+                let progress = &mut purchase.progress;
+                require(progress.letters_sent == number && !progress.letters.is_empty(), ShopRefusal::Busy)?;
+                progress.letters.remove(0);
+                progress.letters_sent += 1;
+                purchase.trouble = purchase.trouble.take().or(failure.map(PurchaseTrouble::MailFailed));
+            }
+            PurchaseEvent::Resent { email } => {
+                require(purchase.tickets.iter().any(|bought| bought.code().is_some()), TicketError::NoTicket.into())?;
+                require(purchase.progress.letters_sent < LETTERS_MAX, ShopRefusal::TooManyRequests)?;
+                purchase.buyer.email = email;
+                purchase.trouble.take_if(|trouble| matches!(trouble, PurchaseTrouble::MailFailed(_)));
+                if !purchase.progress.letters.contains(&PurchaseLetter::Tickets) {
+                    purchase.progress.letters.push(PurchaseLetter::Tickets);
+                }
+            }
+            PurchaseEvent::Troubled(trouble) => purchase.trouble = trouble,
+        }
+        Ok(())
+    }
+}

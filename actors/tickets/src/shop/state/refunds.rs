@@ -1,0 +1,219 @@
+//! The refunds of a purchase. One is under way at a time: the venue grants it, and then the provider pays it (I-T18).
+
+use std::collections::BTreeSet;
+
+use devices::checkout::{ProviderRefund, ProviderRefundState};
+use domain::ids::ReceiptId;
+use domain::money::Money;
+use uuid::Uuid;
+
+use super::payments::SLOW_POLL_INTERVAL;
+use super::require;
+use crate::VenueTime;
+use crate::shop::purchase::{
+    Purchase, PurchaseLetter, PurchaseRefund, PurchaseStatus, PurchaseTrouble, RefundBasis, RefundStatus, RefundWish,
+    TicketStanding, TicketValidity,
+};
+use crate::shop::refusal::ShopRefusal;
+use crate::shop::wire::VenueVerdict;
+use crate::ticket::Ticket;
+
+/// A purchase keeps this many refunds. The oldest that came to nothing makes room for a new one.
+const REFUNDS_MAX: usize = 30;
+
+/// A show or a hall that was only renamed is no reason for a mail.
+fn is_moved(before: &Ticket, after: &Ticket) -> bool {
+    before.starts != after.starts || before.grant.hall != after.grant.hall || before.terms.show != after.terms.show
+}
+
+impl Purchase {
+    fn tickets_where(&self, is_wanted: impl Fn(TicketValidity) -> bool) -> BTreeSet<usize> {
+        let issued = self.tickets.iter().enumerate().filter(|(_, bought)| bought.issue.is_some());
+        issued.filter(|(_, bought)| is_wanted(bought.standing.validity)).map(|(index, _)| index).collect()
+    }
+
+    fn paid_refunds(&self) -> impl Iterator<Item = &PurchaseRefund> {
+        self.refunds.iter().filter(|refund| refund.status == RefundStatus::Paid)
+    }
+
+    pub(super) fn ask_refund(&mut self, wish: RefundWish, now: VenueTime) -> Result<(), ShopRefusal> {
+        if self.refunds.iter().any(|refund| refund.wish.id == wish.id) {
+            return Ok(());
+        }
+        require(!self.refunds.iter().any(PurchaseRefund::is_under_way), ShopRefusal::RefundUnderWay)?;
+        let is_refundable = match self.status {
+            PurchaseStatus::Issued => {
+                !wish.tickets.is_empty()
+                    && wish.tickets.is_subset(&self.tickets_where(|validity| !validity.is_refunded()))
+            }
+            PurchaseStatus::Ended(_) => {
+                self.payment.is_some() && wish.basis == RefundBasis::Full && self.paid_refunds().next().is_none()
+            }
+            _ => false,
+        };
+        require(is_refundable, ShopRefusal::NothingToRefund)?;
+
+        if self.refunds.len() >= REFUNDS_MAX
+            && let Some(oldest) = self.refunds.iter().position(|refund| refund.status != RefundStatus::Paid)
+        {
+            self.refunds.remove(oldest);
+        }
+        let mut refund = PurchaseRefund {
+            wish,
+            receipt: ReceiptId(Uuid::now_v7()),
+            asked_at: now.naive_local(),
+            status: RefundStatus::Asked,
+            lines: Vec::new(),
+            amount: Money::ZERO,
+            paid_outside: Money::ZERO,
+        };
+        match &self.payment {
+            Some(payment) if self.status != PurchaseStatus::Issued => {
+                refund.status = RefundStatus::Granted;
+                refund.amount = payment.amount;
+            }
+            _ => self.tell_venue(),
+        }
+        self.progress.provider_ms = 0;
+        self.refunds.push(refund);
+        Ok(())
+    }
+
+    /// It does nothing if there is nothing to refund, or while another refund is under way.
+    pub(super) fn refund_in_full(&mut self, tickets: BTreeSet<usize>, now: VenueTime) {
+        let wish = RefundWish { id: Uuid::now_v7(), tickets, basis: RefundBasis::Full, by: String::new() };
+        self.ask_refund(wish, now).ok();
+    }
+
+    /// The shop tries once for the same tickets. If that comes to nothing, people are told.
+    fn refund_what_is_owed(&mut self, now: VenueTime) {
+        let owed = self.tickets_where(TicketValidity::is_owed);
+        let is_same = |refund: &PurchaseRefund| refund.wish.basis == RefundBasis::Full && refund.wish.tickets == owed;
+        if !owed.is_empty() && !self.refunds.last().is_some_and(is_same) {
+            self.refund_in_full(owed, now);
+        }
+    }
+
+    pub(super) fn take_refund_verdict(&mut self, verdict: VenueVerdict, now: VenueTime) {
+        let amount = if let VenueVerdict::Revoked(lines) = &verdict { self.amount_of(lines) } else { Money::ZERO };
+        if let Some(refund) = self.refunds.last_mut().filter(|refund| refund.status == RefundStatus::Asked) {
+            match verdict {
+                VenueVerdict::Revoked(lines) => {
+                    refund.status = RefundStatus::Granted;
+                    refund.lines = lines;
+                    refund.amount = amount;
+                }
+                VenueVerdict::Offered(amount) => refund.status = RefundStatus::Offered(amount),
+                VenueVerdict::Refused(rule) => {
+                    if refund.wish.basis == RefundBasis::Full {
+                        self.trouble = Some(PurchaseTrouble::RefundRefused(rule.clone()));
+                    }
+                    refund.status = RefundStatus::Refused(rule);
+                }
+                VenueVerdict::Noted | VenueVerdict::Held { .. } => return,
+            }
+            // The venue's copy must not go on asking, in case it comes back after a restore.
+            self.tell_venue();
+        }
+        self.refund_what_is_owed(now);
+    }
+
+    pub(super) fn take_standings(&mut self, standings: Vec<TicketStanding>, now: VenueTime) {
+        let mut letter = None;
+        let mut is_changed = false;
+        for (bought, standing) in self.tickets.iter_mut().zip(standings) {
+            if bought.standing.validity.is_refunded() || bought.standing == standing {
+                continue;
+            }
+            let before = bought.clone();
+            bought.standing = standing;
+            is_changed = true;
+            let is_other = is_moved(before.current(), bought.current()) || before.code() != bought.code();
+            if bought.standing.validity.is_owed() && !before.standing.validity.is_owed() {
+                letter = Some(PurchaseLetter::Cancelled);
+            } else if is_other && bought.code().is_some() {
+                letter.get_or_insert(PurchaseLetter::Changed);
+            }
+        }
+        self.progress.letters.extend(letter);
+        self.progress.is_venue_due = true;
+        if is_changed {
+            self.tell_venue();
+        }
+        self.refund_what_is_owed(now);
+    }
+
+    /// Takes the provider's whole list for this payment.
+    pub(super) fn take_refunds(&mut self, listed: &[ProviderRefund], now: VenueTime) {
+        let state_of = |refund: &PurchaseRefund| {
+            listed.iter().find(|known| known.own_id == Some(refund.receipt.0)).map(|known| &known.state)
+        };
+        let is_own = |known: &ProviderRefund| self.refunds.iter().any(|refund| Some(refund.receipt.0) == known.own_id);
+        let outside = listed.iter().filter(|known| !is_own(known) && known.state != ProviderRefundState::Failed);
+        let outside: Money = outside.map(|known| known.amount).sum();
+        let has_grown = outside > self.refunded_outside;
+        self.refunded_outside = outside;
+        self.progress.has_refund_news = false;
+
+        let credit = self.unused_outside();
+        match self.refunds.last_mut().filter(|refund| refund.status == RefundStatus::Granted) {
+            None => self.provider_answered(now),
+            Some(refund) => match state_of(refund) {
+                Some(ProviderRefundState::Paid) => self.finish_refund(now),
+                Some(ProviderRefundState::Pending) => self.provider_answered(now + SLOW_POLL_INTERVAL),
+                Some(ProviderRefundState::Failed) => {
+                    let receipt = refund.receipt;
+                    self.fail_refund(receipt, String::new());
+                }
+                None => {
+                    refund.paid_outside = credit.min(refund.amount);
+                    if refund.paid_outside == refund.amount {
+                        self.finish_refund(now);
+                    }
+                }
+            },
+        }
+
+        // A bank may send a refund back days after the provider has called it paid.
+        if self.paid_refunds().any(|refund| state_of(refund) == Some(&ProviderRefundState::Failed)) {
+            self.trouble = Some(PurchaseTrouble::RefundFailed(String::new()));
+        }
+        if has_grown && self.unused_outside().is_positive() {
+            self.trouble = Some(PurchaseTrouble::RefundedOutside(self.unused_outside()));
+            let refunded = self.paid_refunds().map(|refund| refund.amount).sum::<Money>() + self.unused_outside();
+            if self.payment.as_ref().is_some_and(|payment| refunded >= payment.amount) {
+                self.refund_in_full(self.tickets_where(|validity| !validity.is_refunded()), now);
+            }
+        }
+    }
+
+    fn unused_outside(&self) -> Money {
+        (self.refunded_outside - self.paid_refunds().map(|refund| refund.paid_outside).sum()).max(Money::ZERO)
+    }
+
+    fn finish_refund(&mut self, now: VenueTime) {
+        let Some(refund) = self.refunds.last_mut() else { return };
+        refund.status = RefundStatus::Paid;
+        for line in &refund.lines {
+            self.tickets[line.index].standing.validity = TicketValidity::RefundedOnline;
+        }
+        if refund.amount.is_positive() {
+            self.progress.letters.push(PurchaseLetter::Refunded { amount: refund.amount });
+        }
+        let credit = self.unused_outside();
+        let lasting =
+            self.trouble.take().filter(|it| matches!(it, PurchaseTrouble::Disputed | PurchaseTrouble::MailFailed(_)));
+        self.trouble = lasting.or(credit.is_positive().then_some(PurchaseTrouble::RefundedOutside(credit)));
+        self.provider_answered(now);
+        self.tell_venue();
+    }
+
+    pub(super) fn fail_refund(&mut self, receipt: ReceiptId, reason: String) {
+        let refund = self.refunds.iter_mut().find(|refund| refund.receipt == receipt);
+        if let Some(refund) = refund.filter(|refund| refund.status == RefundStatus::Granted) {
+            refund.status = RefundStatus::Failed;
+            self.trouble = Some(PurchaseTrouble::RefundFailed(reason));
+            self.tell_venue();
+        }
+    }
+}

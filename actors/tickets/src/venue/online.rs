@@ -1,0 +1,177 @@
+//! The venue's part in online sales: it answers the shop's requests, and reports what the shop must know.
+
+mod holds;
+mod mirroring;
+mod purchases;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Bound;
+
+use domain::ids::{ReceiptId, TillId};
+use program::size_limit::fitting;
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+use super::Venue;
+use crate::VenueTime;
+use crate::shop::SHOP;
+use crate::shop::mirror::MirrorPart;
+use crate::shop::purchase::{Purchase, PurchaseStatus};
+use crate::shop::wire::{CopyCursor, ShopAllotment, ShopRequests, VenueAnswer, VenueShopReport, VenueVerdict};
+use crate::ticket_error::TicketError;
+pub(super) use holds::OnlineHold;
+use mirroring::MirrorProgress;
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct OnlineRecord {
+    /// This till makes the receipts of online sales.
+    pub(super) till: Option<TillId>,
+    /// It is 0 until the first report, and again after a restore.
+    generation: u64,
+}
+
+/// What the venue knows of the shop's present epoch. None of it is stored.
+#[derive(Debug, Default)]
+struct ShopEpoch {
+    number: u64,
+    wants_copies: Option<CopyCursor>,
+    allotment: Option<u64>,
+    /// These are sent until the shop has answered a report with them.
+    answers: Vec<VenueAnswer>,
+    parts: Vec<MirrorPart>,
+    /// The shop has yet to say whether it knows these holds.
+    unchecked_holds: Vec<Uuid>,
+    mirror: MirrorProgress,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct ShopLine {
+    sequence: u64,
+    epoch: Option<ShopEpoch>,
+    /// This has the id of each purchase by its receipt, which its tickets name.
+    purchase_ids: BTreeMap<ReceiptId, Uuid>,
+    /// The tickets of these purchases may no longer be what the shop thinks.
+    suspects: BTreeSet<Uuid>,
+    /// This counts how often each refund has waited for a gate.
+    refund_tries: BTreeMap<ReceiptId, u32>,
+}
+
+/// One report lists at most this many holds.
+const HOLDS_AT_ONCE_MAX: usize = 500;
+
+impl Venue {
+    /// The shop asks again for each hold that is paid, and sends all its sales once more.
+    pub(super) fn restore_online(&mut self, now: VenueTime) {
+        self.online.generation = 0;
+        self.shop_line.epoch = None;
+        for id in Vec::from_iter(self.online_holds.keys().copied()) {
+            self.release_online(id, now);
+        }
+    }
+
+    pub fn shop_report(&mut self, now: VenueTime) -> VenueShopReport {
+        if self.online.generation == 0 {
+            self.online.generation = rand::random();
+        }
+        self.shop_line.sequence += 1;
+        let mut report = VenueShopReport {
+            generation: self.online.generation,
+            sequence: self.shop_line.sequence,
+            run: self.run,
+            backlog: self.receipt_backlog(now),
+            ..VenueShopReport::default()
+        };
+        if let Some(mut epoch) = self.shop_line.epoch.take() {
+            self.fill_report(&mut report, &mut epoch);
+            self.shop_line.epoch = Some(epoch);
+        }
+        report
+    }
+
+    fn fill_report(&mut self, report: &mut VenueShopReport, epoch: &mut ShopEpoch) {
+        report.epoch = epoch.number;
+        if let Some(CopyCursor { after }) = epoch.wants_copies {
+            let copies = self.purchases.range((after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded));
+            report.copies = Some(fitting(copies.map(|(_, copy)| copy.clone())));
+            return;
+        }
+        if epoch.parts.is_empty() {
+            epoch.parts = self.next_mirror_parts(&mut epoch.mirror);
+        }
+        report.mirror.clone_from(&epoch.parts);
+        report.holds = epoch.unchecked_holds.iter().take(HOLDS_AT_ONCE_MAX).copied().collect();
+        // A programme may fill the request. The shop asks again about whatever gets no answer.
+        if matches!(report.mirror.first(), Some(MirrorPart::Programme(_))) {
+            return;
+        }
+        report.answers = fitting(epoch.answers.iter().cloned());
+
+        // After a restore, neither seats nor tickets are known for sure until all machines have reported.
+        if self.outstanding().is_empty() {
+            report.standings = self.changed_standings();
+            // The seats of an allotment are numbered by the halls that the shop's programme must have by then.
+            let machine = self.machines.get(&SHOP).filter(|_| epoch.mirror.has_programme(&self.programme));
+            report.allotment = machine.filter(|machine| epoch.allotment != Some(machine.allotment)).map(|machine| {
+                ShopAllotment { version: machine.allotment, seats: self.current_allotment(SHOP, machine) }
+            });
+        }
+    }
+
+    /// Takes the answer to the last report.
+    pub fn take_shop_requests(&mut self, requests: ShopRequests, now: VenueTime) {
+        if requests.generation != self.online.generation {
+            return;
+        }
+        let mut epoch = match self.shop_line.epoch.take().filter(|known| known.number == requests.epoch) {
+            Some(mut known) if known.wants_copies.is_none() => {
+                known.unchecked_holds.drain(..known.unchecked_holds.len().min(HOLDS_AT_ONCE_MAX));
+                known
+            }
+            _ => ShopEpoch { unchecked_holds: self.online_holds.keys().copied().collect(), ..ShopEpoch::default() },
+        };
+        epoch.number = requests.epoch;
+        epoch.wants_copies = requests.wants_copies;
+        epoch.allotment = Some(requests.allotment);
+        epoch.parts.clear();
+        self.shop_line.epoch = Some(epoch);
+        if requests.wants_copies.is_some() {
+            return;
+        }
+
+        self.recognise(SHOP, requests.key, now);
+        if self.online.till != requests.till {
+            self.online.till = requests.till;
+        }
+        for id in requests.released {
+            self.release_online(id, now);
+        }
+        let answers = requests.purchases.into_iter().filter_map(|purchase| self.answer_shop(purchase, now)).collect();
+        if let Some(epoch) = &mut self.shop_line.epoch {
+            epoch.answers = answers;
+        }
+        self.take_back(SHOP, requests.allotment, &requests.busy, now);
+        if !requests.has_more {
+            self.stop_awaiting(SHOP);
+        }
+    }
+
+    /// Returns `None` if it is too early to say.
+    fn answer_shop(&mut self, purchase: Purchase, now: VenueTime) -> Option<VenueAnswer> {
+        let id = purchase.id;
+        let question = purchase.progress.question;
+        let verdict = match purchase.status {
+            PurchaseStatus::Requested | PurchaseStatus::PaidLate => match self.hold_online(&purchase, now) {
+                Err(TicketError::TillsAwaited(_)) if purchase.status == PurchaseStatus::PaidLate => return None,
+                held => held.unwrap_or_else(VenueVerdict::Refused),
+            },
+            PurchaseStatus::Issued => self.take_purchase(purchase, now)?,
+            // A held purchase comes here only if the shop has given it allotted seats instead.
+            PurchaseStatus::Held | PurchaseStatus::Ended(_) => {
+                self.release_online(id, now);
+                VenueVerdict::Noted
+            }
+        };
+        Some(VenueAnswer { purchase: id, question, verdict })
+    }
+}

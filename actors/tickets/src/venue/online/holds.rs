@@ -1,0 +1,113 @@
+//! Holds seats for the online shop. Each hold is a claim in payment with the id of its purchase, so it never expires here.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+use crate::VenueTime;
+use crate::plan::SeatNo;
+use crate::seats::{SeatMark, SeatSlot};
+use crate::shop::SHOP;
+use crate::shop::purchase::{Purchase, PurchaseStatus, SeatWish};
+use crate::shop::wire::VenueVerdict;
+use crate::ticket::Ticket;
+use crate::ticket_error::{TicketError, ensure};
+use crate::venue::Venue;
+use crate::venue::bookings::PUBLIC_SEATS_MAX;
+use crate::venue::seating::{SeatChoice, SeatOpening};
+use crate::wire::{PrintedSession, ReceiptNeeds, SaleConditions};
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(in crate::venue) struct OnlineHold {
+    /// The same question gets the same seats again, because the first answer may still arrive.
+    question: u64,
+    visitor: Option<u64>,
+    tickets: Vec<Ticket>,
+    allotted: BTreeSet<SeatNo>,
+}
+
+impl Venue {
+    pub(super) fn hold_online(&mut self, purchase: &Purchase, now: VenueTime) -> Result<VenueVerdict, TicketError> {
+        let id = purchase.id;
+        let is_repeat = self.online_holds.get(&id).is_some_and(|hold| hold.question == purchase.progress.question);
+        if !is_repeat || !self.claims.contains_key(&id) {
+            self.release_online(id, now);
+            self.hold_anew(purchase, now)?;
+        }
+        let OnlineHold { tickets, allotted, .. } = self.online_holds[&id].clone();
+        Ok(VenueVerdict::Held { tickets, allotted })
+    }
+
+    pub(super) fn release_online(&mut self, id: Uuid, now: VenueTime) {
+        if self.online_holds.remove(id).is_some() {
+            self.drop_claim(id, now);
+        }
+    }
+
+    fn hold_anew(&mut self, purchase: &Purchase, now: VenueTime) -> Result<(), TicketError> {
+        self.require_reports()?;
+        let wish = &purchase.wish;
+        let visitor = purchase.buyer.visitor;
+        ensure((1..=PUBLIC_SEATS_MAX).contains(&wish.count()), TicketError::SeatCount(PUBLIC_SEATS_MAX as u32))?;
+        let tickets = if purchase.status == PurchaseStatus::PaidLate {
+            self.tickets_for_late_payment(purchase, now)?
+        } else {
+            let own = self.online_holds.values().filter(|hold| visitor.is_some() && hold.visitor == visitor);
+            self.setup.check_visitor_seats(own.map(|hold| hold.tickets.len()).sum::<usize>() + wish.count())?;
+            self.online_tickets(wish, purchase.id, now)?
+        };
+
+        let places = tickets.iter().filter_map(Ticket::place);
+        let (seats, allotted): (BTreeSet<_>, _) = places.partition(|seat| self.slot(*seat) == SeatSlot::default());
+        let limited = tickets.iter().filter(|ticket| self.setup.tariff_limit(&ticket.tariff).is_some());
+        let conditions = SaleConditions { limited: limited.cloned().collect(), ..SaleConditions::default() };
+        let needs = ReceiptNeeds { claim: purchase.id, seats, is_paying: true, conditions, ..ReceiptNeeds::default() };
+        self.claim(SHOP, needs, now)?;
+
+        let allotted = allotted.into_iter().map(|(_, seat)| seat).collect();
+        self.online_holds
+            .insert(purchase.id, OnlineHold { question: purchase.progress.question, visitor, tickets, allotted });
+        Ok(())
+    }
+
+    /// The shop's allotted seats are kept for when the line is down, or nothing else is left.
+    fn online_tickets(&self, wish: &SeatWish, party: Uuid, now: VenueTime) -> Result<Vec<Ticket>, TicketError> {
+        let plan = self.plan_of(wish.session)?;
+        let mut openings = vec![SeatOpening::Open; plan.seats.len()];
+        for ((_, seat), slot) in self.slots(wish.session) {
+            let is_allotted = matches!(slot, SeatSlot { mark: Some(SeatMark::Allotted(SHOP)), taker: None });
+            openings[*seat as usize] = if is_allotted { SeatOpening::OnRequest } else { SeatOpening::Taken };
+        }
+        let opening = |seat: SeatNo| openings[seat as usize];
+        SeatChoice { programme: &self.programme, plan, opening: &opening, is_at_till: false, now }.tickets(wish, party)
+    }
+
+    /// The buyer gets the same seats. One who has left the choice to us may get others of the same zone.
+    fn tickets_for_late_payment(&self, purchase: &Purchase, now: VenueTime) -> Result<Vec<Ticket>, TicketError> {
+        let paid = purchase.sold_tickets();
+        let first = paid.first().ok_or(TicketError::NoTicket)?;
+        PrintedSession::on(first).ok_or(TicketError::NoSession)?.check(&self.programme)?;
+
+        let mut wish = SeatWish {
+            session: purchase.wish.session,
+            seats: paid.iter().map(|ticket| (ticket.grant.seat, ticket.tariff.clone())).collect(),
+            tariffs: paid.iter().map(|ticket| (ticket.tariff.clone(), 1)).collect(),
+            zone: self.programme.zone_name(first.grant.hall, first.grant.zone).to_owned(),
+        };
+        let same_seats = self.online_tickets(&wish, purchase.id, now);
+        let may_move =
+            purchase.wish.seats.is_empty() && paid.iter().all(|ticket| ticket.grant.zone == first.grant.zone);
+        if same_seats.is_ok() || !may_move {
+            return same_seats.map(|_| paid);
+        }
+
+        wish.seats.clear();
+        let others = self.online_tickets(&wish, purchase.id, now)?;
+        let with_old_terms = |(other, paid): (Ticket, Ticket)| {
+            let Ticket { grant, section, row, seat, gate, .. } = other;
+            Ticket { grant, section, row, seat, gate, ..paid }
+        };
+        Ok(others.into_iter().zip(paid).map(with_old_terms).collect())
+    }
+}

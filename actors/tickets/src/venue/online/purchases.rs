@@ -1,0 +1,180 @@
+//! The venue's copies of issued purchases: their sales and refunds, and what has become of their tickets.
+
+use std::collections::BTreeMap;
+
+use domain::ids::ReceiptId;
+use uuid::Uuid;
+
+use crate::VenueTime;
+use crate::admission::BarReason;
+use crate::ids::TicketId;
+use crate::shop::SHOP;
+use crate::shop::purchase::{
+    Purchase, PurchaseRefund, PurchasedTicket, RefundBasis, RefundStatus, RefundedTicket, TicketStanding,
+    TicketValidity,
+};
+use crate::shop::wire::VenueVerdict;
+use crate::ticket_error::TicketError;
+use crate::venue::{KEPT, Venue, till_label};
+use crate::wire::{ReceiptNeeds, RefundPosting};
+
+/// A refund is tried this often while a gate has yet to give a ticket up, which takes about five seconds.
+const REFUND_TRIES_MAX: u32 = 100;
+/// One report has the tickets of at most this many purchases.
+const STANDINGS_AT_ONCE_MAX: usize = 25;
+
+fn refunded_ids(purchase: &Purchase, refund: &PurchaseRefund) -> Vec<TicketId> {
+    refund.wish.tickets.iter().filter_map(|index| Some(purchase.tickets.get(*index)?.ticket.grant.id)).collect()
+}
+
+fn refund_claim(purchase: &Purchase, refund: &PurchaseRefund) -> ReceiptNeeds {
+    let refunds = refunded_ids(purchase, refund).into_iter().collect();
+    ReceiptNeeds { claim: refund.receipt.0, refunds, is_paying: true, ..ReceiptNeeds::default() }
+}
+
+impl Venue {
+    /// Forgets the purchases whose tickets the venue no longer keeps.
+    pub(in crate::venue) fn index_purchases(&mut self) {
+        let is_kept = |bought: &PurchasedTicket| self.tickets.contains_key(&bought.ticket.grant.id);
+        self.purchases.retain(|_, purchase| purchase.tickets.iter().any(is_kept));
+        self.shop_line.purchase_ids = self.purchases.values().map(|purchase| (purchase.receipt, purchase.id)).collect();
+    }
+
+    /// A ticket of this receipt has changed.
+    pub(in crate::venue) fn touch_purchase(&mut self, receipt: ReceiptId) {
+        self.shop_line.suspects.extend(self.shop_line.purchase_ids.get(&receipt));
+    }
+
+    /// Taking the same state again changes nothing. Returns `None` while a refund waits.
+    pub(super) fn take_purchase(&mut self, mut purchase: Purchase, now: VenueTime) -> Option<VenueVerdict> {
+        let id = purchase.id;
+        let before = self.purchases.get(&id).cloned();
+        if before.is_none() {
+            if purchase.progress.is_reported && purchase.ends().is_none_or(|ends| ends + KEPT <= now.naive_local()) {
+                return Some(VenueVerdict::Refused(TicketError::NoTicket));
+            }
+            let sold =
+                purchase.tickets.iter().filter_map(|bought| Some((bought.ticket.clone(), bought.issue.clone()?)));
+            self.end(SHOP, id, sold.collect(), Vec::new(), RefundPosting::default(), now);
+            self.online_holds.remove(id);
+        }
+
+        let mut verdict = Some(VenueVerdict::Noted);
+        for refund in &purchase.refunds {
+            match refund.status {
+                RefundStatus::Asked => verdict = self.judge_refund(&purchase, refund, now),
+                // A restore may have lost the claim.
+                RefundStatus::Granted => drop(self.claim(SHOP, refund_claim(&purchase, refund), now)),
+                RefundStatus::Paid => self.post_refund(&purchase, refund, now),
+                RefundStatus::Offered(_) | RefundStatus::Refused(_) | RefundStatus::Failed => {
+                    self.drop_refund(&purchase, refund, now);
+                }
+            }
+        }
+
+        purchase.progress.is_reported = true;
+        self.shop_line.purchase_ids.insert(purchase.receipt, id);
+        self.shop_line.suspects.insert(id);
+        if before.as_ref() != Some(&purchase) {
+            self.queue_receipts(&purchase, before.as_ref(), now);
+            self.purchases.insert(id, purchase);
+        }
+        verdict
+    }
+
+    fn judge_refund(&mut self, purchase: &Purchase, refund: &PurchaseRefund, now: VenueTime) -> Option<VenueVerdict> {
+        self.require_reports().ok()?;
+        let verdict = self.revoke_online(purchase, refund, now).transpose()?;
+        self.shop_line.refund_tries.remove(&refund.receipt);
+        Some(verdict.unwrap_or_else(VenueVerdict::Refused))
+    }
+
+    fn revoke_online(
+        &mut self,
+        purchase: &Purchase,
+        refund: &PurchaseRefund,
+        now: VenueTime,
+    ) -> Result<Option<VenueVerdict>, TicketError> {
+        let ids = refunded_ids(purchase, refund);
+        ids.iter().try_for_each(|id| self.check_not_refunded(*id, SHOP, refund.receipt.0))?;
+        let asked_at = now + (refund.asked_at - now.naive_local());
+        let mut shares = self.refund_shares(&ids, asked_at);
+        let is_whole = shares.as_ref().is_ok_and(|shares| shares.iter().all(|share| share.part == share.whole));
+        if refund.wish.basis == RefundBasis::Full && !is_whole {
+            let by = if refund.wish.by.is_empty() { till_label(SHOP) } else { refund.wish.by.clone() };
+            ids.iter().try_for_each(|id| self.excuse(*id, &by, now))?;
+            shares = self.refund_shares(&ids, asked_at);
+        }
+
+        let lines = refund.wish.tickets.iter().zip(shares?).map(|(&index, share)| RefundedTicket { index, share });
+        let lines: Vec<RefundedTicket> = lines.collect();
+        let amount = purchase.amount_of(&lines);
+        if matches!(refund.wish.basis, RefundBasis::Terms { least } if amount < least) {
+            return Ok(Some(VenueVerdict::Offered(amount)));
+        }
+
+        let tries = self.shop_line.refund_tries.entry(refund.receipt).or_default();
+        *tries += 1;
+        let needs = ReceiptNeeds { is_last_try: *tries >= REFUND_TRIES_MAX, ..refund_claim(purchase, refund) };
+        Ok(self.claim(SHOP, needs, now)?.then_some(VenueVerdict::Revoked(lines)))
+    }
+
+    fn post_refund(&mut self, purchase: &Purchase, refund: &PurchaseRefund, now: VenueTime) {
+        let Some(bill) = &purchase.bill else { return };
+        let mut posting = RefundPosting::default();
+        let mut refunded = Vec::new();
+        for (id, line) in refunded_ids(purchase, refund).into_iter().zip(&refund.lines) {
+            let billed = bill.refund(line.index, line.share);
+            posting.taxes.insert(id, billed.tax);
+            refunded.push((id, billed.paid));
+        }
+        self.end(SHOP, refund.receipt.0, Vec::new(), refunded, posting, now);
+    }
+
+    /// The tickets admit again.
+    fn drop_refund(&mut self, purchase: &Purchase, refund: &PurchaseRefund, now: VenueTime) {
+        if self.claims.contains_key(&refund.receipt.0) {
+            self.drop_claim(refund.receipt.0, now);
+            refunded_ids(purchase, refund).into_iter().for_each(|id| self.withdraw_excuse(id));
+        }
+    }
+
+    /// A purchase stays a suspect until the shop has sent a copy that agrees.
+    pub(super) fn changed_standings(&mut self) -> BTreeMap<Uuid, Vec<TicketStanding>> {
+        let mut changed = BTreeMap::new();
+        while changed.len() < STANDINGS_AT_ONCE_MAX
+            && let Some(id) = self.shop_line.suspects.pop_first()
+        {
+            let Some(purchase) = self.purchases.get(&id) else { continue };
+            let standings: Vec<TicketStanding> =
+                purchase.tickets.iter().map(|bought| self.standing_of(bought)).collect();
+            if standings.iter().ne(purchase.tickets.iter().map(|bought| &bought.standing)) {
+                changed.insert(id, standings);
+            }
+        }
+        self.shop_line.suspects.extend(changed.keys());
+        changed
+    }
+
+    fn standing_of(&self, bought: &PurchasedTicket) -> TicketStanding {
+        let sold = self.tickets.get(&bought.ticket.grant.id).filter(|_| !bought.standing.validity.is_refunded());
+        let Some(sold) = sold else { return bought.standing.clone() };
+        let is_cancelled = self.sessions.get(&sold.ticket.grant.session).is_some_and(|session| session.is_cancelled);
+        let validity = match (sold.refunded_by, sold.bar) {
+            (Some(SHOP), _) => TicketValidity::RefundedOnline,
+            (Some(_), _) => TicketValidity::ReturnedAtVenue,
+            _ if is_cancelled => TicketValidity::SessionCancelled,
+            (_, Some(BarReason::Conflict)) => TicketValidity::SeatLost,
+            (_, Some(_)) => TicketValidity::Blocked,
+            (_, None) => TicketValidity::Valid,
+        };
+        // By the id of the show, the shop tells another show from a renamed one.
+        let mut ticket = sold.ticket.clone();
+        ticket.terms.show = self.setup.show(&ticket.title).map_or(ticket.terms.show, |show| show.id);
+        TicketStanding {
+            validity,
+            changed: (ticket != bought.ticket).then(|| Box::new(ticket)),
+            new_code: sold.new_codes.last().map(|_| sold.issue.code.clone()),
+        }
+    }
+}

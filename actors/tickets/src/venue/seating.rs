@@ -1,0 +1,87 @@
+//! Turns a wish into priced tickets, for reservations and for the online shop.
+
+use std::collections::BTreeSet;
+
+use uuid::Uuid;
+
+use crate::VenueTime;
+use crate::best::best;
+use crate::plan::{PriceZone, SeatNo, SeatingPlan};
+use crate::programme::Programme;
+use crate::setup::{TicketPrice, VenueSetup};
+use crate::shop::purchase::SeatWish;
+use crate::ticket::{SeatPricing, Ticket, check_bundles};
+use crate::ticket_error::{TicketError, ensure};
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum SeatOpening {
+    Open,
+    /// It is given only to somebody who asks for this very seat.
+    OnRequest,
+    Taken,
+}
+
+pub(crate) struct SeatChoice<'a> {
+    pub(crate) programme: &'a Programme,
+    pub(crate) plan: &'a SeatingPlan,
+    pub(crate) opening: &'a dyn Fn(SeatNo) -> SeatOpening,
+    /// Some tariffs are only for the box office.
+    pub(crate) is_at_till: bool,
+    pub(crate) now: VenueTime,
+}
+
+impl VenueSetup {
+    /// `count` is what one visitor would hold without having paid.
+    pub(crate) fn check_visitor_seats(&self, count: usize) -> Result<(), TicketError> {
+        let limit = self.visitor_seats;
+        ensure(limit == 0 || count <= limit as usize, TicketError::VisitorLimit(limit))
+    }
+}
+
+impl SeatChoice<'_> {
+    /// The caller has limited the wish's count. The tickets are in the order of its seats or tariffs.
+    pub(crate) fn tickets(&self, wish: &SeatWish, party: Uuid) -> Result<Vec<Ticket>, TicketError> {
+        let SeatChoice { programme, plan, now, .. } = *self;
+        let scale = &programme.on_sale(wish.session, now)?.scale;
+        let seats = if wish.seats.is_empty() { self.best_seats(wish, scale)? } else { wish.seats.clone() };
+
+        let pricing = SeatPricing { programme, plan: &|_| Some(plan), party: crate::digest(&party), now };
+        let mut tickets = Vec::new();
+        let mut seen = BTreeSet::new();
+        for (number, tariff) in seats {
+            let zone = &plan.zone_of(plan.seat(number).ok_or(TicketError::NoSeat)?).name;
+            let is_open = (self.opening)(number) != SeatOpening::Taken && seen.insert(number);
+            ensure(is_open, TicketError::SeatTaken(plan.name_of(number)))?;
+            let price = self.price(scale, zone, &tariff);
+            let price = price.ok_or_else(|| TicketError::NoPrice(format!("{zone} {tariff}").trim_end().to_owned()))?;
+            tickets.push(pricing.seat((wish.session, number), &price.tariff)?);
+        }
+        check_bundles(&tickets)?;
+        Ok(tickets)
+    }
+
+    /// An empty tariff means the first one that the buyer may have.
+    fn price(&self, scale: &str, zone: &str, tariff: &str) -> Option<&TicketPrice> {
+        let setup = &self.programme.setup;
+        let prices = if self.is_at_till { setup.tariffs(scale, zone) } else { setup.public_tariffs(scale, zone) };
+        prices.into_iter().find(|price| tariff.is_empty() || price.tariff == tariff)
+    }
+
+    fn best_seats(&self, wish: &SeatWish, scale: &str) -> Result<Vec<(SeatNo, String)>, TicketError> {
+        let tariffs: Vec<String> =
+            wish.tariffs.iter().flat_map(|(tariff, count)| vec![tariff.clone(); *count]).collect();
+        let distinct: BTreeSet<&String> = tariffs.iter().collect();
+        let is_wanted = |zone: &PriceZone| {
+            let is_named = wish.zone.is_empty() || wish.zone == zone.name;
+            is_named && distinct.iter().all(|tariff| self.price(scale, &zone.name, tariff).is_some())
+        };
+        let wanted_zones: Vec<bool> = self.plan.zones.iter().map(is_wanted).collect();
+        let wished = distinct.iter().fold(wish.zone.clone(), |wished, tariff| format!("{wished} {tariff}"));
+        ensure(wanted_zones.contains(&true), TicketError::NoPrice(wished.trim().to_owned()))?;
+
+        let is_open = |seat| (self.opening)(seat) == SeatOpening::Open;
+        let found = best(self.plan, tariffs.len(), is_open, |seat| wanted_zones[usize::from(seat.zone)]);
+        let found = found.ok_or(TicketError::NoneTogether(tariffs.len() as u32))?;
+        Ok(found.seats.into_iter().zip(tariffs).collect())
+    }
+}
