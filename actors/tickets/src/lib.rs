@@ -46,6 +46,7 @@ pub mod tree;
 pub mod tui;
 pub mod venue;
 pub mod wire;
+mod wording;
 pub mod writer;
 
 use std::sync::LazyLock;
@@ -65,6 +66,7 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
         "/halls",
         "/tickets/setup",
         "/tickets/sales",
+        "/tickets/agents",
         "/book",
         "/api/v1/tickets",
     ],

@@ -1,5 +1,6 @@
 //! OpenShow's pages at the store server: the manager's, the ushers', and those for customers and agents.
 
+mod agents;
 mod api;
 mod calendar;
 pub(crate) mod chain;
@@ -47,7 +48,8 @@ use crate::venue::Venue;
 
 type ManagerPage = Page<ManageTickets, TicketServer>;
 
-const MENU: [MenuItem; 7] = [
+const MENU: [MenuItem; 8] = [
+    agents::MENU_ITEM,
     MenuItem {
         href: ticket::OWED_PATH,
         label: "owed-title",
@@ -79,9 +81,9 @@ pub fn pages(server: TicketServer) -> Pages {
     let awaited = server.awaited.clone();
     let reports = REPORTS.bind(server.database.reader.clone());
     Pages::new(&MENU, routes, server).reports(reports).contributes(ticket::inbox).banner(move |l10n, _| {
-        let numbers = Vec::from_iter(awaited.borrow().iter().map(ToString::to_string)).join(", ");
-        (!numbers.is_empty()).then(|| Banner {
-            text: l10n.tr_with("tills-awaited", [("name", numbers.into())]),
+        let text = tills::awaited_note(l10n, &awaited.borrow());
+        (!text.is_empty()).then(|| Banner {
+            text,
             advice: String::new(),
             href: tills::PATH,
             is_way_back: false,
@@ -116,7 +118,13 @@ fn routes() -> Vec<GuardedRoute> {
             route.to(async || asset("javascript", include_str!("../assets/gate.js")))
         }),
     ];
-    pages.into_iter().chain(halls::routes()).chain(public::routes()).chain(api::routes()).collect()
+    pages
+        .into_iter()
+        .chain(halls::routes())
+        .chain(public::routes())
+        .chain(agents::routes())
+        .chain(api::routes())
+        .collect()
 }
 
 fn asset(kind: &str, text: &'static str) -> HttpResponse {

@@ -61,6 +61,10 @@ pub enum TicketError {
     ExchangeNeedsTickets,
     PassNotValid,
     PassUsedUp,
+    /// That agent has the money.
+    SoldByAgent(String),
+    /// The money goes back through the online shop.
+    SoldOnline,
 }
 
 impl TicketError {
@@ -74,6 +78,7 @@ impl TicketError {
         let (name, number) = match self {
             SeatTaken(name)
             | NoPrice(name)
+            | SoldByAgent(name)
             | GateAway(name)
             | TillsAwaited(name)
             | LeavesSeatAlone(name)

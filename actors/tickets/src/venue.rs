@@ -42,19 +42,20 @@ use crate::earlier_tills;
 use crate::ids::{SessionId, TicketId};
 use crate::plan::{HallDesign, HallId, SeatNo, SeatingPlan};
 use crate::programme::{HallHead, Programme, Session};
-use crate::reports::ReportLog;
+use crate::reports::{RefundPayout, ReportLog};
 use crate::seats::{BookingNo, SeatHolder, SeatMap, SeatMark, SeatRef, SeatSlot, SeatState};
 use crate::setup::VenueSetup;
 use crate::shop::purchase::Purchase;
 use crate::tables::{RecordTable, SingleRecord, StoredTable};
 use crate::ticket_error::TicketError;
 use crate::writer::WriterState;
+use agents::{AgentSale, AgentTokens};
 use bookings::Booking;
 use claims::SeatClaim;
 pub use marks::Holdings;
 use online::{OnlineHold, OnlineRecord, ShopLine};
 use orders::ObeyedOrder;
-use passes::PassVisit;
+use passes::VisitTable;
 use receipts::ReceiptJob;
 use sales::SoldTicket;
 use seat_rules::RuleStage;
@@ -126,9 +127,11 @@ pub struct Venue {
     ended: RecordTable<Uuid, i64>,
     bookings: RecordTable<BookingNo, Booking>,
     tickets: RecordTable<TicketId, SoldTicket>,
+    /// After a restore, a refund may be reported before another machine reports the sale.
+    early_refunds: RecordTable<TicketId, RefundPayout>,
     usages: RecordTable<TicketId, TicketUsage>,
     machines: RecordTable<TillId, VenueMachine>,
-    visits: RecordTable<SeatRef, PassVisit>,
+    visits: VisitTable,
     /// These seats are kept in every session of their hall.
     seat_rules: RecordTable<(HallId, SeatNo), SeatMark>,
     rule_stages: RecordTable<SessionId, RuleStage>,
@@ -136,6 +139,8 @@ pub struct Venue {
     orders: RecordTable<Uuid, ObeyedOrder>,
     /// This has a digest of each session as the last order of the head office left it.
     ordered_states: RecordTable<SessionId, u64>,
+    agents: SingleRecord<AgentTokens>,
+    agent_sales: RecordTable<Uuid, AgentSale>,
     online: SingleRecord<OnlineRecord>,
     online_holds: RecordTable<Uuid, OnlineHold>,
     /// These are copies of what the online shop has issued.
@@ -191,6 +196,9 @@ impl WriterState for Venue {
             ("keys", &mut self.own_keys),
             ("order", &mut self.orders),
             ("ordered_state", &mut self.ordered_states),
+            ("agents", &mut self.agents),
+            ("agent_sale", &mut self.agent_sales),
+            ("early_refund", &mut self.early_refunds),
             ("online", &mut self.online),
             ("online_hold", &mut self.online_holds),
             ("purchase", &mut self.purchases),
@@ -418,6 +426,8 @@ impl Venue {
         self.visits.retain(|(session, _), _| live.contains(&session));
         let is_needed = |grant: &TicketGrant| grant.until > oldest || live.contains(&grant.session);
         self.tickets.retain(|id, sold| is_needed(&sold.ticket.grant) || owed.contains(&id));
+        self.forget_agent_sales();
+        self.early_refunds.retain(|_, payout| payout.at > now - KEPT);
         self.usages.retain(|_, usage| is_needed(&usage.grant));
         self.ended.retain(|_, at_ms| *at_ms > (now - TimeDelta::days(1)).timestamp_millis());
         for till in Vec::from_iter(self.machines.keys().copied()) {

@@ -216,7 +216,8 @@ pub struct TicketSyncRequest {
     pub watching: Option<SessionId>,
     /// False from the tills of earlier releases, which get a programme of their own.
     pub has_named_taxes: bool,
-    /// The last [`TicketSyncResponse::run`] that it has heard of. Tills of earlier releases do not say.
+    /// The last [`TicketSyncResponse::run`] that it has heard of, or the one in which a payment under way
+    /// began. Tills of earlier releases do not say.
     pub run: Option<u64>,
 }
 

@@ -28,6 +28,9 @@ pub(super) struct SeatHold {
     /// What was last sent to the server. It is stored before it is sent.
     declared: ReceiptNeeds,
     is_granted: bool,
+    /// The server had this run when it granted the claim.
+    #[serde(default)]
+    granted_in: u64,
 }
 
 impl SeatHold {
@@ -84,6 +87,12 @@ pub enum ReceiptEnding {
 }
 
 impl TicketReplica {
+    /// A restored server has lost its claims, so it must wait for the end of a payment that an earlier run has allowed.
+    pub(super) fn settled_run(&self) -> u64 {
+        let paying = self.holds.values().filter(|hold| hold.is_granted && hold.declared.is_paying);
+        paying.map(|hold| hold.granted_in).find(|run| *run != self.own.run).unwrap_or(self.own.run)
+    }
+
     pub(super) fn busy(&self) -> BTreeSet<SeatRef> {
         self.holds.values().flat_map(|hold| hold.own.iter().copied()).collect()
     }
@@ -192,6 +201,7 @@ impl TicketReplica {
     pub fn granted(&mut self, receipt: ReceiptId, epoch: u32) {
         if let Some(hold) = self.holds.get_mut(receipt) {
             hold.is_granted = hold.declared.epoch == epoch;
+            hold.granted_in = self.own.run;
         }
     }
 

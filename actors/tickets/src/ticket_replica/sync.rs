@@ -38,7 +38,7 @@ impl TicketReplica {
             gate: self.own.gate,
             watching: self.watching,
             has_named_taxes: true,
-            run: Some(self.own.run),
+            run: Some(self.settled_run()),
         }
     }
 

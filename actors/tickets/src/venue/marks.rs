@@ -138,6 +138,7 @@ impl Venue {
             self.drop_claim(id, now);
         }
 
+        self.release_receipt_jobs(till);
         let allotment = self.next_version();
         let machine = self.machine_mut(till);
         *machine = VenueMachine {

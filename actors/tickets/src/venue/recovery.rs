@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::Venue;
+use super::agents::AgentChange;
 use super::bookings::{Booking, NUMBERS_FROM};
 use super::orders::ObeyedOrder;
 use super::passes::PassVisit;
@@ -79,6 +80,7 @@ pub(crate) enum VenueChange {
         obeyed: ObeyedOrder,
         states: BTreeMap<SessionId, u64>,
     },
+    Agent(AgentChange),
     SessionRemoved(SessionId),
     SeatRule {
         hall: HallId,
@@ -111,6 +113,7 @@ impl VenueChange {
     fn key(&self) -> Option<String> {
         match self {
             VenueChange::Setup(_) => Some("setup".to_owned()),
+            VenueChange::Agent(change) => change.key(),
             VenueChange::Followed(_) => Some("chain".to_owned()),
             VenueChange::Hall { id, .. } => Some(format!("hall {id}")),
             VenueChange::TicketBlocked { id, .. } => Some(format!("ticket {id:?}")),
@@ -145,6 +148,7 @@ impl Venue {
 
         match change {
             VenueChange::Setup(_) => action("saved", "/tickets/setup"),
+            VenueChange::Agent(change) => change.trail_action(),
             VenueChange::Hall { design, .. } => action("saved", &design.name),
             VenueChange::Session { id, session } => {
                 action(if session.is_cancelled { "cancelled" } else { "saved" }, &title(id))
@@ -180,6 +184,7 @@ impl Venue {
     pub fn restored(&mut self, now_ms: u64, now: VenueTime) {
         self.restore_online(now);
         self.counters.session += JUMP;
+        self.jump_agent_numbers();
         self.counters.booking = self.counters.booking.max(NUMBERS_FROM) + JUMP;
         self.counters.version = self.counters.version.max(now_ms);
         self.run = self.run.wrapping_add(1);
@@ -221,6 +226,10 @@ impl Venue {
         self.is_recovering = true;
         let is_done = match change {
             VenueChange::Setup(setup) => self.put_setup(*setup, now).is_ok(),
+            VenueChange::Agent(change) => {
+                self.apply_agent_change(change, now);
+                true
+            }
             VenueChange::Hall { id, design } => {
                 usize::from(id) <= self.halls.len() + 1 && self.put_hall(Some(id), *design, now).is_ok()
             }

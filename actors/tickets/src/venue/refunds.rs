@@ -11,6 +11,7 @@ use domain::money::Money;
 use uuid::Uuid;
 
 use super::Venue;
+use super::agents::AGENTS;
 use super::recovery::VenueChange;
 use super::sales::SoldTicket;
 use crate::VenueTime;
@@ -61,7 +62,7 @@ fn undeserved_saving(members: &[&SoldTicket]) -> Money {
 }
 
 impl Venue {
-    fn is_void(&self, sold: &SoldTicket) -> bool {
+    pub(super) fn is_void(&self, sold: &SoldTicket) -> bool {
         let is_cancelled = self.sessions.get(&sold.ticket.grant.session).is_some_and(|session| session.is_cancelled);
         is_cancelled || sold.bar == Some(BarReason::Conflict)
     }
@@ -166,6 +167,9 @@ impl Venue {
     pub(super) fn check_refund(&self, id: TicketId, till: TillId, claim: Uuid) -> Result<(), TicketError> {
         self.check_not_refunded(id, till, claim)?;
         let sold = &self.tickets[&id];
+        if till != AGENTS {
+            sold.require_own_money()?;
+        }
         let is_under_way = sold.refunding.is_some() || sold.refunded_by.is_some();
         ensure(is_under_way || !sold.needs_proof(), TicketError::Stolen)
     }

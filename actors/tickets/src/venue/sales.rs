@@ -163,6 +163,9 @@ impl Venue {
         for sold in new {
             self.sell(till, claim, sold, &vacated, now);
         }
+        if self.is_catching_up(till) {
+            vacated.into_iter().for_each(|seat| self.seat_displaced_ticket(seat, now));
+        }
         self.drop_claim(claim, now);
         self.ended.insert(claim, now.timestamp_millis());
     }
@@ -204,6 +207,24 @@ impl Venue {
         self.tickets.insert(id, SoldTicket { bar, ..sold });
         self.recall_from_earlier_gates([id]);
         self.update_gates(id);
+        if let Some(payout) = self.early_refunds.remove(id) {
+            self.refund(id, payout);
+        }
+    }
+
+    fn is_catching_up(&self, till: TillId) -> bool {
+        self.is_redoing || self.machines.get(&till).is_some_and(|machine| machine.is_awaited)
+    }
+
+    /// After a restore, the next sale of a seat may be reported before the refund that had freed it.
+    fn seat_displaced_ticket(&mut self, seat: SeatRef, now: VenueTime) {
+        let mut displaced = self.tickets.values().filter(|sold| sold.bar == Some(BarReason::Conflict));
+        let found = displaced.find(|sold| sold.refunded_by.is_none() && self.known_seat_of(&sold.ticket) == Some(seat));
+        let Some(sold) = found.cloned().filter(|_| self.slot(seat).taker.is_none()) else { return };
+        let id = sold.ticket.grant.id;
+        self.put_slot(seat, SeatSlot { mark: None, taker: Some(SeatHolder::Ticket(id)) }, &sold.number(), now);
+        self.tickets.insert(id, SoldTicket { bar: None, ..sold });
+        self.update_gates(id);
     }
 
     /// Returns whether the till had the right to sell the seat with this slot.
@@ -212,13 +233,16 @@ impl Venue {
             return true;
         }
         // A restore has lost the claim, and may have brought back the reservation that this sale has ended.
-        let is_repeated = self.is_redoing || self.machines.get(&till).is_some_and(|machine| machine.is_awaited);
-        is_repeated && !matches!(slot.taker, Some(SeatHolder::Ticket(_)))
+        self.is_catching_up(till) && !matches!(slot.taker, Some(SeatHolder::Ticket(_)))
     }
 
     /// Returns the seat that it frees.
     fn refund(&mut self, id: TicketId, payout: RefundPayout) -> Option<SeatRef> {
         let RefundPayout { till, at: now, .. } = payout;
+        if !self.tickets.contains_key(&id) && self.is_catching_up(till) {
+            self.early_refunds.insert(id, payout);
+            return None;
+        }
         let sold = self.tickets.get_mut(id).filter(|sold| sold.refunded_by.is_none())?;
         sold.refunded_by = Some(till);
         sold.refunding = None;
@@ -280,7 +304,8 @@ impl Venue {
         let id = sold.ticket.grant.id;
         let seats = if sold.ticket.grant.is_pass() { self.booked_seats(id, now) } else { Vec::new() };
         let booked = seats.into_iter().filter_map(|seat| self.describe_visit(seat)).collect();
-        Ok(FoundTicket { sold, scans: self.scans(id).to_vec(), refund: self.quote(id, now), booked })
+        let refund = sold.require_own_money().and_then(|()| self.quote(id, now));
+        Ok(FoundTicket { sold, scans: self.scans(id).to_vec(), refund, booked })
     }
 
     pub fn tickets(&self) -> impl Iterator<Item = &SoldTicket> {
