@@ -10,6 +10,7 @@ use super::touch::OfferTab;
 use super::{AfterSeats, BoxOffice, BoxOfficeEffect, BoxOfficeJob, Offer, VisitingPass, edit};
 use crate::VenueTime;
 use crate::ticket::TicketOrder;
+use crate::ticket_error::TicketError;
 use crate::ticket_replica::{PendingPrint, ReplicaView};
 use crate::venue::bookings::Booking;
 use crate::venue::sales::FoundTicket;
@@ -181,7 +182,10 @@ impl BoxOffice {
     fn act_on_ticket(&mut self, choice: TicketChoice, found: Box<FoundTicket>) -> Option<BoxOfficeEffect> {
         let id = found.sold.ticket.grant.id;
         match choice {
-            TicketChoice::Refund => Some(BoxOfficeEffect::Refund(found)),
+            TicketChoice::Refund => match &found.refund {
+                Err(refusal @ (TicketError::SoldByAgent(_) | TicketError::SoldOnline)) => self.refused(refusal),
+                _ => Some(BoxOfficeEffect::Refund(found)),
+            },
             TicketChoice::Reprint => {
                 let paper = PendingPrint { ticket: found.sold.ticket, issue: found.sold.issue, is_copy: true };
                 Some(BoxOfficeEffect::Run(BoxOfficeJob::Reprint(Some(Box::new(paper)))))

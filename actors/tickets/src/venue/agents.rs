@@ -35,7 +35,7 @@ use crate::ticket_error::{TicketError, ensure};
 use crate::wire::{BookingRequest, ReceiptNeeds, RefundPosting};
 
 /// The tickets of all agents are numbered in this series, which is above the number of any till.
-pub const AGENTS: TillId = TillId(10_000);
+pub const AGENTS: TillId = TillId(1_000_000);
 const AGENTS_MAX: usize = 200;
 
 type AgentTokenHash = [u8; blake3::OUT_LEN];

@@ -115,3 +115,32 @@ fn a_member_of_all_halls_books_a_seat_and_comes_once_a_day() {
         house.close().await;
     });
 }
+
+#[test]
+fn a_pass_takes_a_seat_at_a_gate_that_admits_only_a_zone() {
+    in_system(async {
+        let mut house = House::open(1, 1).await;
+        house.change_setup(|setup| setup.gates[0].admits = vec!["Standard".into()]).await;
+        let session = house.plan(RED, "", [50]).await[0];
+        let mut codes = Vec::new();
+        for hall in ["", "Red"] {
+            house.change_setup(|setup| setup.passes[0].hall = hall.into()).await;
+            let (_, printed) = house.sell(1, TicketOrder::Pass("Studio club".into())).await;
+            house.agree().await;
+            assert_eq!(house.scan(FIRST_GATE, &printed[0], false).await, GateVerdict::Early(june("01 12:05")));
+            codes.extend(printed);
+        }
+        house.pass(5).await;
+        for code in &codes {
+            assert!(matches!(house.scan(FIRST_GATE, code, false).await, Seated { .. }));
+        }
+
+        // The index of the visits is built anew at a start.
+        house.chain.crash_store(&house.store).await.expect("it comes back");
+        house.agree().await;
+        assert_eq!(house.scan(FIRST_GATE, &codes[0], true).await, GateVerdict::Left);
+        assert_eq!(house.scan(FIRST_GATE, &codes[0], false).await, Admitted(None));
+        assert_eq!(house.count(session, Sold).await, 2);
+        house.close().await;
+    });
+}

@@ -265,3 +265,31 @@ fn a_seat_left_alone_counts_only_if_the_buyer_could_avoid_it() {
     assert_eq!(orphan(&[0, 1, 2, 3, 4, 5, 6], &[]), None, "the party would have to part");
     assert_eq!(orphan(&[12, 13], &[]), None, "a wheelchair has no other place");
 }
+
+#[test]
+fn the_best_pair_of_ten_thousand_seats_is_found_by_asking_about_few() {
+    let plan = plan_of(&[["1-100", "1-100", "Standard"]]);
+    let doubled_middle = |a: u32, b: u32| {
+        let [a, b] = [a, b].map(|number| &plan.seats[number as usize]);
+        [a.x + b.x, a.y + b.y].map(i64::from)
+    };
+    let [centre_x, centre_y] = doubled_middle(0, 9_999);
+    let distance = |pair: &[u32]| {
+        let [x, y] = doubled_middle(pair[0], pair[1]);
+        (x - centre_x).pow(2) + (y - centre_y).pow(2)
+    };
+    let mut is_free = vec![true; 10_000];
+    for _ in 0..40 {
+        let questions = std::cell::Cell::new(0);
+        let ask = |seat: u32| {
+            questions.set(questions.get() + 1);
+            is_free[seat as usize]
+        };
+        let found = best(&plan, 2, ask, |_| true).expect("there is room").seats;
+        assert!(questions.get() < 3_000, "{questions:?}");
+        let pairs = plan.runs.iter().flat_map(|run| run.windows(2));
+        let nearest = pairs.filter(|pair| pair.iter().all(|seat| is_free[*seat as usize])).map(distance).min();
+        assert_eq!(Some(distance(&found)), nearest);
+        found.into_iter().for_each(|seat| is_free[seat as usize] = false);
+    }
+}

@@ -98,7 +98,7 @@ async fn assert_report(house: &House, name: &str, arguments: &ReportArguments, e
     .await;
 }
 
-async fn assert_at_both(house: &House, subject: &str, expected: &[&str]) {
+pub(crate) async fn assert_at_both(house: &House, subject: &str, expected: &[&str]) {
     for node in ["tickets", "venues"] {
         assert_report(house, &format!("{node}_{subject}"), &ReportArguments::default(), expected).await;
     }
@@ -303,5 +303,28 @@ fn sales_of_the_last_release_are_read_before_the_upgrade_and_reach_the_head_offi
         assert_at_both(house, "day", &days).await;
         change_setup(house, |setup| setup.shows[0].name = "Ebb".to_owned()).await;
         assert_report(house, "tickets_film", &ReportArguments::default(), &["show,sold", "Ebb,602"]).await;
+    });
+}
+
+#[test]
+fn a_distributor_sees_only_its_own_films_and_nothing_of_a_cancelled_session() {
+    with_house(async |house| {
+        change_setup(house, |setup| setup.shows[0].details.distributor = "Мир & Co".to_owned()).await;
+        let films = house.plan(RED, "", [40, 300]).await;
+        for session in [films[0], films[1], house.session(THEATRE).await] {
+            house.sell(1, seats(session, [0])).await;
+        }
+        house.agree().await;
+        house.venue(move |venue, now| venue.cancel_sessions(&[films[1]].into(), "admin", now)).await.unwrap();
+        assert_at_both(house, "distributor", &["show,tickets", "The Seagull,1", "The Long Tide,1"]).await;
+        let more = [("distributor".to_owned(), "мир & co".to_owned())].into();
+        let own = ReportArguments { more, ..ReportArguments::default() };
+        assert_report(house, "venues_distributor", &own, &["show,gross", "The Long Tide,450.00"]).await;
+
+        let admin = sandbox::visitor::Visitor::admin_of(&house.chain, &house.store).await;
+        for path in ["/tickets/sales?by=distributor&format=csv&", "/reports/tickets_distributor?"] {
+            let page = admin.page(&format!("{path}distributor=Мир %26 Co")).await;
+            assert!(page.contains("The Long Tide") && !page.contains("The Seagull"), "{page}");
+        }
     });
 }

@@ -260,3 +260,30 @@ fn a_session_is_dragged_in_the_calendar_and_a_day_is_taken_off_sale() {
         house.close().await;
     });
 }
+
+#[test]
+fn a_second_spelling_of_a_tariff_is_refused_unless_an_earlier_release_has_stored_it() {
+    in_system(async {
+        let mut house = House::open(0, 0).await;
+        let with_tariff = |mut setup: tickets::setup::VenueSetup, tariff: &str| {
+            setup.prices.push(tickets::setup::TicketPrice { tariff: tariff.into(), ..setup.prices[0].clone() });
+            setup
+        };
+        let admin = Visitor::admin_of(&house.chain, &house.store).await;
+        let row =
+            |tariff| format!("prices.scale=Cinema&prices.zone=&prices.tariff={tariff}&prices.price=5&prices.least=");
+        let limits = "hold_minutes=10&release_minutes=30&public_percent=0&visitor_seats=0&collect_hours=0";
+        let form = format!("tab=prices&{limits}&{}&{}", row("Adult"), row("adult"));
+        assert_refused(&admin, "/tickets/setup", &form, "differ only in capitals").await;
+
+        let released = with_tariff(setup(0), "adult");
+        let store =
+            db::sql("UPDATE record SET body = $1 WHERE kind = 'setup'", [messages::codec::to_body(&released).into()]);
+        db::QueryExt::execute(store, &house.server().database.writer).await.unwrap();
+        house.chain.crash_store(&house.store).await.expect("it comes back");
+        house.set_up(with_tariff(released.clone(), "Senior")).await;
+        let third = with_tariff(released, "ADULT");
+        house.venue(|venue, now| venue.put_setup(third, now)).await.expect_err("it is a new spelling");
+        house.close().await;
+    });
+}

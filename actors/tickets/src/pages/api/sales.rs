@@ -55,7 +55,7 @@ struct AgentSaleResponse {
 #[derive(Serialize, JsonSchema)]
 #[schemars(inline)]
 struct AgentTicketResponse {
-    /// This is the number to print, such as "10000-17".
+    /// This is the number to print, such as "1000000-17".
     ticket: String,
     /// Gates read it from a QR code.
     code: String,
@@ -135,7 +135,7 @@ async fn sale(server: Data<TicketServer>, request: HttpRequest, id: Path<Uuid>) 
 #[derive(Deserialize, JsonSchema)]
 #[schemars(inline)]
 struct ReturnedTickets {
-    /// These are numbers such as "10000-17".
+    /// These are numbers such as "1000000-17".
     tickets: BTreeSet<String>,
 }
 
