@@ -11,9 +11,10 @@ use super::recovery::VenueChange;
 use super::sales::FoundTicket;
 use super::{Venue, VenueMachine};
 use crate::code::TicketPublicKey;
-use crate::ids::SessionId;
+use crate::ids::{SessionId, TicketId};
 use crate::plan::{HallId, SeatNo, SeatingPlan};
-use crate::ticket_error::TicketError;
+use crate::shop::SHOP;
+use crate::ticket_error::{TicketError, ensure};
 use crate::wire::{RefundShare, SeatAllotment, TicketFact, TicketRequest, TicketSyncRequest, TicketSyncResponse};
 use crate::{VenueTime, earlier_tills};
 
@@ -27,6 +28,9 @@ impl Venue {
     pub fn handle_request(&mut self, till: TillId, request: TicketRequest, now: VenueTime) -> Vec<u8> {
         let is_earlier = self.earlier_machines.contains(&till);
         let readable = |refusal| if is_earlier { earlier_tills::refusal(refusal) } else { refusal };
+        if let Err(refusal) = self.require_not_online(&request.returned_tickets()) {
+            return to_body(&Err::<(), _>(readable(refusal)));
+        }
         match request {
             TicketRequest::Sync(report) => to_body(&self.sync(till, *report, now)),
             TicketRequest::Plan { hall, from } => to_body(&self.part_of_plan(hall, from)),
@@ -46,14 +50,26 @@ impl Venue {
             }
             TicketRequest::Find(text) => {
                 let found = self.find(&text, now).map_err(readable);
-                to_body(&found.map(|found| FoundTicket { refund: found.refund.map_err(readable), ..found }))
+                to_body(&found.map(|found| {
+                    let refund = self.require_not_online(&[found.sold.ticket.grant.id]).and(found.refund);
+                    FoundTicket { refund: refund.map_err(readable), ..found }
+                }))
             }
             TicketRequest::NameHolder { pass, name } => to_body(&self.name_holder(pass, &name)),
             TicketRequest::BookVisit { pass, seat } => to_body(&self.book_visit(pass, seat, now)),
             TicketRequest::Excuse { ticket, by } => to_body(&self.excuse(ticket, &by, now)),
             TicketRequest::Book(request) => to_body(&self.book(request, BookingChannel::Till, now)),
             TicketRequest::Bookings(text) => to_body(&Ok::<_, TicketError>(self.find_bookings(&text))),
+            TicketRequest::Receipts(attempts) => {
+                to_body(&Ok::<_, TicketError>(self.next_receipts(till, attempts, now)))
+            }
         }
+    }
+
+    /// Only the shop can pay an online payment back. A ticket that it has refunded is refused as such.
+    fn require_not_online(&self, ids: &[TicketId]) -> Result<(), TicketError> {
+        let mut known = ids.iter().filter_map(|id| self.tickets.get(id));
+        ensure(known.all(|sold| sold.issue.till != SHOP || sold.refunded_by.is_some()), TicketError::SoldOnline)
     }
 
     pub(super) fn part_of_plan(&self, hall: HallId, from: SeatNo) -> Result<(u64, usize, SeatingPlan), TicketError> {

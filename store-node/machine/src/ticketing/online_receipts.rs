@@ -13,7 +13,7 @@ use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
 use runtime::spec::ChildSpec;
 use tickets::office::BoxOfficeHandle;
-use tickets::venue::receipts::{ReceiptAttempt, ReceiptBatch, ReceiptOrderForm, ReceiptProgress};
+use tickets::venue::receipts::{DueReceipt, ReceiptAttempt, ReceiptBatch, ReceiptProgress};
 use tickets::wire::TicketRequest;
 use till::{MakeOnlineReceipt, OnlineReceiptError, TendOnlineShift, Till};
 
@@ -47,7 +47,7 @@ impl OnlineReceiptClerk {
             let answer = self.office.ask::<ReceiptBatch>(&TicketRequest::Receipts(attempts)).await;
             attempts = match answer {
                 _ if is_held_up => return tokio::time::sleep(TROUBLE_PAUSE).await,
-                Ok(batch) if !batch.forms.is_empty() => self.make_all(batch).await,
+                Ok(batch) if !batch.receipts.is_empty() => self.make_all(batch).await,
                 Ok(batch) => return self.tend(TendOnlineShift { is_needed: batch.is_named }).await,
                 Err(_) => return self.tend(TendOnlineShift { is_needed: true }).await,
             };
@@ -66,9 +66,9 @@ impl OnlineReceiptClerk {
 
     async fn make_all(&self, batch: ReceiptBatch) -> Vec<ReceiptAttempt> {
         let mut attempts = Vec::new();
-        for form in batch.forms {
-            let receipt = form.uid;
-            let Some(progress) = self.make(form).await else { break };
+        for due in batch.receipts {
+            let receipt = due.uid;
+            let Some(progress) = self.make(due).await else { break };
             // A till that was replaced answers for every job, so that they can go to its successor.
             let is_last = progress.holds_up_others() && batch.is_named;
             attempts.push(ReceiptAttempt { receipt, progress });
@@ -80,25 +80,25 @@ impl OnlineReceiptClerk {
     }
 
     /// Returns `None` if the server or the till does not answer.
-    async fn make(&self, form: ReceiptOrderForm) -> Option<ReceiptProgress> {
+    async fn make(&self, due: DueReceipt) -> Option<ReceiptProgress> {
         // A server that was restored has forgotten what other tills have made for it.
-        if self.find(form.uid).await.ok()?.is_some() {
+        if self.find(due.uid).await.ok()?.is_some() {
             return Some(ReceiptProgress::Made);
         }
-        let sale = match form.of {
+        let sale = match due.of {
             Some(sale) => self.find(sale).await.ok()?,
             None => None,
         };
 
         let order = MakeOnlineReceipt {
-            uid: form.uid,
-            of: form.of,
+            uid: due.uid,
+            of: due.of,
             of_number: sale.as_ref().map(Receipt::full_number),
-            lines: form.lines(self.office.clock.directory().profile(&self.store).formats()),
-            prices: form.bill.prices,
-            promotions: form.bill.promotions.filter(|_| form.of.is_none()),
-            payment: form.payment,
-            email: form.email,
+            lines: due.lines(self.office.clock.directory().profile(&self.store).formats()),
+            prices: due.bill.prices,
+            promotions: due.bill.promotions.filter(|_| due.of.is_none()),
+            payment: due.payment,
+            email: due.email,
         };
         Some(match self.till.reference().ask_within(TILL_TIMEOUT, order).await.ok()? {
             Ok(()) => ReceiptProgress::Made,
